@@ -2,22 +2,22 @@ package actor
 
 import "time"
 
-// Answer is the outcome of a request: a value, or the reason why there is none: [ErrTimeout], [ErrStopped], [ErrFull],
-// a [*PanicError], or the error passed to [Reply.Fail].
+// Answer is the outcome of a request: the value of the reply, or the reason why there is none. The reason is
+// [ErrTimeout], [ErrStopped], [ErrFull], a [*PanicError], or the error that was passed to [Reply.Fail].
 type Answer[A any] struct {
 	Value A
 	Err   error
 }
 
-// Reply answers one request, once. It travels inside the request. The receiver may keep it and answer later, or pass it
-// to another actor. The sender of the request drops and counts a second answer, and one after the deadline. Two
-// goroutines must not use one Reply at the same time.
+// Reply is the handle through which a request is answered, once. It travels inside the request. The receiver may keep it
+// and reply later, or pass it to another actor. The requester drops and counts a second reply, and a reply that arrives
+// after the deadline. Two goroutines must not use one Reply concurrently.
 type Reply[A any] struct{ request *request[A] }
 
-// Send answers the request. Answering the zero Reply does nothing.
+// Send replies with a value. On the zero Reply it does nothing.
 func (r Reply[A]) Send(value A) { r.answer(Answer[A]{Value: value}) }
 
-// Fail answers the request with an error.
+// Fail replies with an error.
 func (r Reply[A]) Fail(err error) { r.answer(Answer[A]{Err: err}) }
 
 func (r Reply[A]) answer(a Answer[A]) {
@@ -31,39 +31,38 @@ func (r Reply[A]) answer(a Answer[A]) {
 	}
 }
 
-// Ask sends a request to another actor. build puts the [Reply] into the message to send. The answer, the refusal or the
-// timeout arrives in the caller's own mailbox, as the message that wrap returns for it. Ask never blocks. wrap runs
-// later, in the caller's goroutine. An actor that restarts or stops receives no answers to its earlier requests.
+// Ask sends a request to another actor and never blocks. The function build puts the [Reply] into the message to send.
+// The reply, the rejection or the timeout arrives in the caller's own mailbox, as the message that wrap returns for it;
+// wrap runs in the caller's goroutine. An actor that restarts or stops receives no replies to its earlier requests.
 //
-// The caller keeps the deadlines of all its requests, with a single timer. A request costs one allocation, for itself
-// and its answer.
+// The caller tracks the deadlines of all its requests with a single timer. A request and its reply cost one allocation.
 func Ask[M, Q, A any](c *Context[M], to Ref[Q], within time.Duration, build func(Reply[A]) Q, wrap func(Answer[A]) M) {
 	AskBy(ToMessage(c, wrap), to, within, build)
 }
 
-// AskFor is [Ask] for a part of an actor that has a life of its own, such as its journal. The outcome is no message that
-// the actor must know: then handles it, in the actor's goroutine. s is the actor's Context.
+// AskFor is [Ask] for a component of an actor that issues its own requests, such as a journal. The outcome does not
+// become one of the actor's messages; instead, then is called with it in the actor's goroutine. The scope s must be the
+// actor's Context.
 func AskFor[Q, A any](s Scope, to Ref[Q], within time.Duration, build func(Reply[A]) Q, then func(Answer[A])) {
-	AskBy(Asker[A]{s.owner().inbox.(*loop), toPart[A]{}, then}, to, within, build)
+	AskBy(Asker[A]{s.owner().inbox.(*loop), callback[A](then)}, to, within, build)
 }
 
-// Asker is an actor with what it does with an answer. Packages pass it on to functions that do not know the type of the
-// actor's messages, and so are compiled once.
+// Asker is a requesting actor together with the code that handles the outcome. It lets a package issue requests without
+// knowing the actor's message type, so that its functions are compiled only once.
 type Asker[A any] struct {
 	from *loop
-	by   concluder
-	then any // a function of an Answer[A]
+	then answerHandler[A]
 }
 
-// ToMessage returns an Asker that handles the message that wrap returns for the outcome, as with [Ask].
+// ToMessage returns an Asker that turns the outcome into a message by calling wrap, as [Ask] does.
 func ToMessage[M, A any](c *Context[M], wrap func(Answer[A]) M) Asker[A] {
-	return Asker[A]{&c.loop, toMessage[M, A]{}, wrap}
+	return Asker[A]{&c.loop, wrapper[M, A](wrap)}
 }
 
 // AskBy is [Ask] for an [Asker].
 func AskBy[Q, A any](by Asker[A], to Ref[Q], within time.Duration, build func(Reply[A]) Q) {
-	x, from := &request[A]{}, by.from
-	from.requests.open(from, &x.head, x, within, by.by, by.then)
+	x, from := newRequest(by.then), by.from
+	from.requests.open(from, &x.head, x, within)
 	delivery := Stopped
 	if to.to != nil {
 		delivery = to.to.send(build(Reply[A]{x}), &x.head.sig, from.trail)
@@ -77,24 +76,74 @@ func AskBy[Q, A any](by Asker[A], to Ref[Q], within time.Duration, build func(Re
 	from.arm()
 }
 
-// request is the one allocation of a request. It travels to the receiver and returns with the answer. Between, it
-// belongs to the holder of the Reply.
+// answerHandler handles the outcome of a request in the requester's goroutine. timeout is nil unless the request timed
+// out; then it is the cause to record in a trace.
+type answerHandler[A any] interface {
+	handle(l *loop, a Answer[A], timeout *Source)
+}
+
+// wrapper is the answerHandler of [Ask].
+type wrapper[M, A any] func(Answer[A]) M
+
+func (wrap wrapper[M, A]) handle(l *loop, a Answer[A], timeout *Source) {
+	c := l.typed.(*Context[M])
+	if timeout != nil {
+		handleDue(c, wrap(a), RecordTimeout, timeout)
+	} else {
+		c.handle(wrap(a))
+	}
+}
+
+// callback is the answerHandler of [AskFor].
+type callback[A any] func(Answer[A])
+
+func (then callback[A]) handle(l *loop, a Answer[A], _ *Source) {
+	l.received++
+	then(a)
+}
+
+// request is the only allocation of a request. It travels to the receiver and returns with the reply. In between, answer
+// and head.filled belong to whoever holds the Reply; the other fields do not change.
 type request[A any] struct {
 	head   requestHead
+	then   answerHandler[A] // nil for a [Call]
 	answer Answer[A]
 }
 
-// requestHead is the part of a request that does not depend on the type of its answer. Only filled changes.
-type requestHead struct {
-	sig    signal
-	home   inbox    // of the sender
-	owner  *pending // of the sender, which alone uses it; nil for a [Call]
-	asked  *Source  // in a trace: the handling of the request
-	gen    uint32
-	filled bool // holds an answer
+func newRequest[A any](then answerHandler[A]) *request[A] {
+	x := &request[A]{then: then}
+	x.head.sig = signal{request: &x.head, action: x}
+	return x
 }
 
-// source returns the origin of an answer to the request.
+func (*request[A]) name() string    { return "answer" }
+func (x *request[A]) apply(l *loop) { l.conclude(&x.head, nil) }
+
+func (x *request[A]) conclude(l *loop, failure error, timeout *Source) {
+	if failure != nil {
+		x.then.handle(l, Answer[A]{Err: failure}, timeout)
+		return
+	}
+	x.then.handle(l, x.answer, nil)
+}
+
+// concluder is a request with any type of reply.
+type concluder interface {
+	// conclude handles the request's reply, or its failure if that is not nil.
+	conclude(l *loop, failure error, timeout *Source)
+}
+
+// requestHead is the part of a request that does not depend on the type of its reply.
+type requestHead struct {
+	sig    signal
+	home   inbox    // receives the outcome
+	owner  *pending // the requester's entry, which only the requester uses; nil for a [Call]
+	asked  *Source  // in a trace: the step in which the receiver handled the request
+	gen    uint32   // distinguishes the requests that have used the same entry or caller
+	filled bool     // the request holds a reply
+}
+
+// source returns the origin of the reply, for a trace.
 func (h *requestHead) source() Source {
 	if h.asked == nil {
 		return Source{}
@@ -102,73 +151,65 @@ func (h *requestHead) source() Source {
 	return *h.asked
 }
 
-// isAnswerFor distinguishes an answer that has arrived in box from the request itself. An actor that sends a request to
+// isAnswerFor distinguishes a reply that has arrived in box from the request itself. An actor that sends a request to
 // itself receives both.
 func (h *requestHead) isAnswerFor(box inbox) bool { return h.home == box && h.filled }
 
-// fail refuses the request on behalf of the runtime. It uses a signal of its own, because the request belongs to the
+// fail fails the request on behalf of the runtime. It allocates a separate signal, because the request belongs to the
 // holder of the Reply.
 func (h *requestHead) fail(err error) {
-	h.home.deliver(&signal{kind: signalRefusal, request: h, payload: err})
+	f := &requestFailure{request: h, err: err}
+	f.sig.action = f
+	h.home.deliver(&f.sig)
 }
 
-// requests are the requests of an actor that have no outcome yet.
+// requestFailure tells a requester that the runtime has failed its request.
+type requestFailure struct {
+	sig     signal
+	request *requestHead
+	err     error
+}
+
+func (*requestFailure) name() string    { return "refusal" }
+func (f *requestFailure) apply(l *loop) { l.conclude(f.request, f.err) }
+
+// conclude handles the reply to a request, or its failure. If the request is closed already, it only counts the outcome.
+func (l *loop) conclude(head *requestHead, failure error) {
+	switch t := head.owner; {
+	case !l.phase.active():
+	case t == nil || !t.open || head.gen != t.gen:
+		l.recordLate()
+	default:
+		l.agenda.remove(&t.due)
+		t.close(failure, nil)
+	}
+}
+
+func (l *loop) recordLate() {
+	l.requests.late++
+	l.record(Record{Kind: RecordLate, Type: l.typeName(), Count: int(l.requests.late)})
+}
+
+// requests tracks the requests that an actor has sent.
 type requests struct {
-	closed  *pending // to reuse
-	waiting int32
-	late    int32 // outcomes of requests that were closed before
+	closed  *pending // a free list of entries
+	waiting int32    // number of requests without an outcome
+	late    int32    // number of outcomes that arrived for closed requests
 }
 
-// pending is what the sender keeps of a request without an outcome. Closed ones are reused; gen tells their requests
-// apart.
+// pending is the requester's entry for a request that has no outcome yet. Entries are reused after they are closed.
 type pending struct {
-	due   deadline
-	loop  *loop
-	by    concluder
-	then  any // a function of an Answer
-	next  *pending
-	cause Source // in a trace: why the request was sent
-	gen   uint32
-	open  bool
+	due     deadline
+	loop    *loop
+	request concluder
+	next    *pending // the next entry in the free list
+	cause   Source   // in a trace: the step that sent the request
+	gen     uint32   // incremented when the entry is closed
+	open    bool
 }
 
-// concluder handles the outcome of a request: a *request[A] with the answer, or an error. then gets it as an Answer[A].
-// Only the request knows the type of its answer. timeout is nil unless the request timed out; it is the cause in a trace.
-type concluder interface {
-	conclude(l *loop, then, outcome any, timeout *Source)
-}
-
-type (
-	toMessage[M, A any] struct{} // of [Ask]
-	toPart[A any]       struct{} // of [AskFor]
-)
-
-func (toMessage[M, A]) conclude(l *loop, then, outcome any, timeout *Source) {
-	c, m := l.typed.(*Context[M]), then.(func(Answer[A]) M)(answerOf[A](outcome))
-	if timeout != nil {
-		handleDue(c, m, RecordTimeout, timeout)
-	} else {
-		c.handle(m)
-	}
-}
-
-func (toPart[A]) conclude(l *loop, then, outcome any, _ *Source) {
-	l.received++
-	then.(func(Answer[A]))(answerOf[A](outcome))
-}
-
-func answerOf[A any](outcome any) (a Answer[A]) {
-	switch o := outcome.(type) {
-	case *request[A]:
-		return o.answer
-	case error:
-		a.Err = o
-	}
-	return a
-}
-
-// open makes the head of a request, whose outcome goes to l.
-func (r *requests) open(l *loop, head *requestHead, payload any, within time.Duration, by concluder, then any) {
+// open registers a request whose outcome goes to l.
+func (r *requests) open(l *loop, head *requestHead, request concluder, timeout time.Duration) {
 	t := r.closed
 	if t == nil {
 		t = &pending{loop: l}
@@ -176,31 +217,19 @@ func (r *requests) open(l *loop, head *requestHead, payload any, within time.Dur
 	} else {
 		r.closed, t.next = t.next, nil
 	}
-	t.open, t.cause, t.by, t.then = true, l.trail.current(), by, then
+	t.open, t.cause, t.request = true, l.trail.current(), request
 	r.waiting++
-	l.schedule(&t.due, within)
-	*head = requestHead{home: l, owner: t, gen: t.gen, sig: signal{kind: signalAsk, request: head, payload: payload}}
-}
-
-// conclude handles the outcome of a request, and reports false if the request was closed before.
-func (r *requests) conclude(l *loop, head *requestHead, outcome any) bool {
-	t := head.owner
-	if t == nil || !t.open || head.gen != t.gen {
-		r.late++
-		return false
-	}
-	l.agenda.remove(&t.due)
-	t.close(outcome, nil)
-	return true
+	l.schedule(&t.due, timeout)
+	head.home, head.owner, head.gen = l, t, t.gen
 }
 
 // close releases t for reuse and handles the outcome.
-func (t *pending) close(outcome any, timeout *Source) {
-	by, then := t.by, t.then
+func (t *pending) close(failure error, timeout *Source) {
+	request := t.request
 	t.abandon()
 	r := &t.loop.requests
 	t.next, r.closed = r.closed, t
-	by.conclude(t.loop, then, outcome, timeout)
+	request.conclude(t.loop, failure, timeout)
 }
 
 func (t *pending) expire() {
@@ -208,9 +237,9 @@ func (t *pending) expire() {
 	t.close(ErrTimeout, &cause)
 }
 
-// abandon closes the request. Anything that arrives for it later is late.
+// abandon closes the request. Any outcome that arrives for it afterwards counts as late.
 func (t *pending) abandon() {
-	t.open, t.then = false, nil
+	t.open, t.request = false, nil
 	t.gen++
 	t.loop.requests.waiting--
 }

@@ -45,8 +45,8 @@ func CallContext[Q, A any](ctx context.Context, to Ref[Q], build func(Reply[A]) 
 // callWith sends a request whose outcome goes to c.
 func callWith[Q, A any](c *caller, to Ref[Q], build func(Reply[A]) Q) (*request[A], error) {
 	c.calls++
-	x := &request[A]{head: requestHead{home: c, gen: c.calls}}
-	x.head.sig = signal{kind: signalAsk, request: &x.head, payload: x}
+	x := newRequest[A](nil)
+	x.head.home, x.head.gen = c, c.calls
 	switch to.to.send(build(Reply[A]{x}), &x.head.sig, nil) {
 	case Accepted:
 		return x, nil
@@ -58,11 +58,11 @@ func callWith[Q, A any](c *caller, to Ref[Q], build func(Reply[A]) Q) (*request[
 
 // outcome returns the answer in a signal; nil means that none arrived in time.
 func (x *request[A]) outcome(sig *signal) (answer A, err error) {
-	switch {
-	case sig == nil:
+	if sig == nil {
 		return answer, ErrTimeout
-	case sig.kind == signalRefusal:
-		return answer, sig.payload.(error)
+	}
+	if failed, ok := sig.action.(*requestFailure); ok {
+		return answer, failed.err
 	}
 	return x.answer.Value, x.answer.Err
 }
@@ -79,7 +79,7 @@ type caller struct {
 
 func newCaller() *caller {
 	c := &caller{outcomes: make(chan *signal, 1)}
-	c.timeout = signal{kind: signalRefusal, request: &c.timedOut}
+	c.timeout = signal{request: &c.timedOut}
 	return c
 }
 
@@ -93,7 +93,7 @@ func (c *caller) deliver(sig *signal) {
 		}
 		select {
 		case other := <-c.outcomes:
-			if int32(other.request.gen-sig.request.gen) >= 0 {
+			if int32(other.outcomeOf().gen-sig.outcomeOf().gen) >= 0 {
 				sig = other
 			}
 		default:
@@ -110,7 +110,7 @@ func (c *caller) wait() *signal {
 		if sig == &c.timeout {
 			return nil
 		}
-		if sig.request.gen == c.calls {
+		if sig.outcomeOf().gen == c.calls {
 			return sig
 		}
 	}

@@ -49,7 +49,7 @@ func (c *Context[M]) Path() string { return c.loop.id.path }
 func (c *Context[M]) System() *System { return c.loop.id.sys }
 
 // Elapsed returns the time since the executor started. It is monotonic, and virtual on a [Simulator].
-func (c *Context[M]) Elapsed() time.Duration { return c.loop.elapsed() }
+func (c *Context[M]) Elapsed() time.Duration { return c.loop.clock() }
 
 // Now returns the time of day, from the wall clock or from a [Simulator].
 func (c *Context[M]) Now() time.Time { return c.loop.id.sys.exec.now() }

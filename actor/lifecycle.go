@@ -8,23 +8,6 @@ import (
 	"time"
 )
 
-// phase is a phase in the life cycle of an actor, in order.
-type phase uint8
-
-const (
-	starting   phase = iota // not constructed yet
-	running                 // handles messages
-	draining                // told to stop: handles what was queued
-	restarting              // failed: waits for its children to end, keeps messages
-	ending                  // waits for its children to end, refuses messages
-	renewing                // failed, and its children have ended: the constructor runs next
-	finishing               // its children gone: to end
-	ended
-)
-
-// active reports whether the incarnation handles messages.
-func (p phase) active() bool { return p == running || p == draining }
-
 // The stop of a tree has one deadline for all levels. At the deadline, each actor gives up the children that are busy.
 // It keeps a child that only waits for its own children: that child has the same deadline, gives up the busy ones,
 // ends, and so passes their names up the tree. This may take the grace, the last tenth of the time for the stop. After
@@ -72,7 +55,6 @@ type core struct {
 	queued   int32 // during a stop: messages to handle before the end
 	slot     int32 // index in the parent's children; belongs to the parent
 	deepest  int32 // most messages in the mailbox at once
-	rejected int32 // messages that the mailbox refused, as of the last takeRefused
 
 	phase     phase
 	stopAsked bool
@@ -88,7 +70,11 @@ func (p *core) name() string {
 	return p.id.path
 }
 
+// elapsed reads the executor's clock for traces and statistics, which have no effect on what the actor does.
 func (p *core) elapsed() time.Duration { return p.id.sys.exec.elapsed() }
+
+// clock reads the executor's clock for a decision of the actor or its runtime.
+func (p *core) clock() time.Duration { return p.id.sys.Elapsed() }
 
 func (p *core) record(r Record) {
 	r.Path = p.id.path
@@ -112,7 +98,7 @@ func (p *core) adopt(child *core) error {
 		return fmt.Errorf("actor: spawn under %q: invalid name %q: it must not be empty, nor begin or end with a slash", p.id.path, name)
 	case p.family.knows(name):
 		return fmt.Errorf("actor: spawn %q: an actor of this name exists", strings.TrimPrefix(p.id.path+"/"+name, "/"))
-	case p.phase >= ending:
+	case !p.phase.adopts():
 		return fmt.Errorf("actor: spawn %q under %q: %w", name, p.id.path, ErrStopped)
 	}
 	p.ensureFamily().add(child)
@@ -146,7 +132,7 @@ func (p *core) ensureFailure() *failure {
 
 // takes reports whether the actor handles the messages that wait.
 func (p *core) takes() bool {
-	return p.phase == running || p.phase == draining && p.elapsed() < p.order.by
+	return p.phase == running || p.phase == draining && p.clock() < p.order.by
 }
 
 // stop begins to stop the actor, on the order of its parent, or because [Ref.Stop] or [Context.Stop] asked (order is
@@ -156,7 +142,7 @@ func (p *core) stop(order *stopOrder, queued int) {
 		p.phase = finishing // nothing to wait for. The way below needs a larger stack than an idle actor has
 		return
 	}
-	own := stopWithin(p.elapsed(), p.limits.stopWithin)
+	own := stopWithin(p.clock(), p.limits.stopWithin)
 	if order == nil {
 		order = own
 	}
@@ -205,8 +191,8 @@ func (p *core) fail(cause error) {
 		}
 		return
 	}
-	if p.ensureFailure().allowsRestart(p.elapsed(), p.limits) {
-		p.failure.resume = p.elapsed() + p.limits.renewal.pause(len(p.failure.failures))
+	if p.ensureFailure().allowsRestart(p.clock(), p.limits) {
+		p.failure.resume = p.clock() + p.limits.renewal.pause(len(p.failure.failures))
 		p.reportFailure(cause)
 		p.restart(cause, fmt.Sprintf("%d of %d within %v", len(p.failure.failures), p.limits.restartsMax, p.limits.restartWindow))
 		return
@@ -215,7 +201,7 @@ func (p *core) fail(cause error) {
 		cause = &BudgetError{Path: p.id.path, Restarts: int(p.limits.restartsMax), Window: p.limits.restartWindow, Cause: cause}
 	}
 	p.failure.cause = cause
-	p.order = stopWithin(p.elapsed(), p.limits.stopWithin)
+	p.order = stopWithin(p.clock(), p.limits.stopWithin)
 	p.failure.escalates = p.limits.onExhausted == escalate
 	p.record(Record{Kind: RecordEscalate, Err: cause})
 	p.end(ending)
@@ -223,7 +209,7 @@ func (p *core) fail(cause error) {
 
 // restart ends this incarnation, after which the next begins. why is for people.
 func (p *core) restart(cause error, why string) {
-	p.order = stopWithin(p.elapsed(), p.limits.stopWithin)
+	p.order = stopWithin(p.clock(), p.limits.stopWithin)
 	p.restarts++
 	p.record(Record{Kind: RecordRestart, Err: cause, Count: int(p.restarts), Text: why})
 	p.end(restarting)
@@ -246,19 +232,19 @@ func (p *core) stopChildren() {
 	if len(p.family.members()) == 0 {
 		return
 	}
-	if now := p.elapsed(); now >= p.order.by {
+	if now := p.clock(); now >= p.order.by {
 		p.order.by = now + p.order.grace
 	}
 	for _, child := range p.family.members() {
 		order := *p.order
-		child.inbox.deliver(&signal{kind: signalStop, payload: &order})
+		child.inbox.deliver(&signal{action: stopRequest{&order}})
 	}
 }
 
 // awaitChildren tells the parent that this stop only waits for children, if there are any.
 func (p *core) awaitChildren() {
 	if p.phase == ending && p.parent != nil && len(p.family.members()) > 0 {
-		p.parent.inbox.deliver(&signal{kind: signalWaiting, payload: p})
+		p.parent.inbox.deliver(&signal{action: childWaiting{p}})
 	}
 	p.arm()
 	p.checkStop()
@@ -273,10 +259,10 @@ func (p *core) stopDeadline() (at time.Duration, ok bool) {
 		if p.failure == nil {
 			return 0, false
 		}
-		return p.failure.resume, p.elapsed() < p.failure.resume
+		return p.failure.resume, p.clock() < p.failure.resume
 	case p.phase != ending && p.phase != restarting || len(p.family.members()) == 0:
 		return 0, false
-	case p.elapsed() >= p.order.by:
+	case p.clock() >= p.order.by:
 		return p.order.by + p.order.grace, true
 	}
 	return p.order.by, true
@@ -284,14 +270,14 @@ func (p *core) stopDeadline() (at time.Duration, ok bool) {
 
 // checkStop moves to the next phase when all children have ended or were given up.
 func (p *core) checkStop() {
-	if p.phase == draining && p.elapsed() >= p.order.by {
+	if p.phase == draining && p.clock() >= p.order.by {
 		p.end(ending)
 		return
 	}
 	if p.phase != ending && p.phase != restarting {
 		return
 	}
-	if now := p.elapsed(); now >= p.order.by {
+	if now := p.clock(); now >= p.order.by {
 		for _, path := range p.family.giveUp(now >= p.order.by+p.order.grace) {
 			t := p.ensureFailure()
 			t.hung = append(t.hung, path)
@@ -307,7 +293,7 @@ func (p *core) checkStop() {
 	switch {
 	case p.phase == ending:
 		p.phase = finishing
-	case p.failure != nil && p.elapsed() < p.failure.resume:
+	case p.failure != nil && p.clock() < p.failure.resume:
 		p.arm()
 	case p.mayStart():
 		p.phase = renewing
@@ -333,7 +319,7 @@ func (p *core) childEnded(child *core) {
 // recordEnd is a function of its own because a Record is large, and the stack of a short-lived actor small.
 func (p *core) recordEnd() {
 	if t := p.failure; t != nil && len(t.hung) > 0 && t.cause == nil {
-		t.cause = &HungError{Paths: t.hung, Within: p.elapsed() - p.order.began}
+		t.cause = &HungError{Paths: t.hung, Within: p.clock() - p.order.began}
 	}
 	p.record(Record{Kind: RecordStop, Err: p.cause()})
 }
@@ -344,7 +330,7 @@ func (p *core) announceEnd() {
 		p.id.sys.rootEnded(p.cause())
 		return
 	}
-	p.parent.inbox.deliver(&signal{kind: signalEnded, payload: p})
+	p.parent.inbox.deliver(&signal{action: childExit{p}})
 	for w := p.watchers; w != nil; w = w.next {
 		w.target = p
 		w.tell(Ended{Path: p.id.path, Err: p.cause()})
@@ -367,7 +353,7 @@ func (p *core) setTimer(d *deadline, cause *Source, after time.Duration) Timer {
 }
 
 func (p *core) schedule(d *deadline, within time.Duration) {
-	p.ensureAgenda().push(d, p.elapsed()+within)
+	p.ensureAgenda().push(d, p.clock()+within)
 }
 
 // arm requests a wake-up for when the actor must check its clock: at its first deadline, or at the deadline of its stop.

@@ -30,11 +30,11 @@ type other struct {
 }
 
 func (o *other) deliver(sig *signal) {
-	if order, ok := sig.payload.(*stopOrder); ok {
-		o.stage.note("to", o.id.path+": stop by", order.by)
+	if stop, ok := sig.action.(stopRequest); ok {
+		o.stage.note("to", o.id.path+": stop by", stop.order.by)
 		return
 	}
-	o.stage.note("to", o.id.path+":", signalNames[sig.kind])
+	o.stage.note("to", o.id.path+":", sig.action.name())
 }
 
 func (s *stage) actor(name string) *core {

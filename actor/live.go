@@ -7,8 +7,9 @@ import (
 )
 
 type live struct {
-	start   time.Time
-	callers chan *caller // to reuse
+	start     time.Time
+	callers   chan *caller   // idle, for reuse
+	adoptions chan *adoption // idle, for reuse
 }
 
 // callersMax is the number of callers that wait to be reused, at most.
@@ -16,7 +17,11 @@ const callersMax = 64
 
 // Live returns an executor that runs each actor in a goroutine of its own, on the wall clock, with randomness seeded by
 // the operating system.
-func Live() Executor { return &live{start: time.Now(), callers: make(chan *caller, callersMax)} }
+func Live() Executor { return newLive() }
+
+func newLive() *live {
+	return &live{start: time.Now(), callers: make(chan *caller, callersMax), adoptions: make(chan *adoption, 1)}
+}
 
 func (l *live) elapsed() time.Duration { return time.Since(l.start) }
 func (l *live) now() time.Time         { return time.Now() }
@@ -72,27 +77,29 @@ func (l *live) awaitContext(ctx context.Context, c *caller) *signal {
 
 func (l *live) awaitEnd(done <-chan struct{}) { <-done }
 
-// adopt adds a child to the root. If the root is parked, it does so in the caller's goroutine, which saves two switches.
+// adopt has the root add a child, and waits for the result.
 func (l *live) adopt(root *loop, child *core) error {
+	var a *adoption
 	select {
-	case idle, parked := <-root.box.rest:
-		if parked {
-			err := idle.adopt(child)
-			if !idle.park() {
-				go idle.run()
-			}
-			return err
-		}
+	case a = <-l.adoptions:
+	default:
+		a = &adoption{done: make(chan error, 1)}
+		a.sig.action = a
+	}
+	a.child = child
+	root.deliver(&a.sig)
+	err := <-a.done
+	a.child = nil
+	select {
+	case l.adoptions <- a:
 	default:
 	}
-	done := make(chan error, 1)
-	root.deliver(&signal{kind: signalAdopt, payload: adoption{child: child, done: done}})
-	return <-done
+	return err
 }
 
 func (l *live) census(of inbox) *census {
 	counted := make(chan *census, 1)
-	of.deliver(&signal{kind: signalStats, payload: (chan<- *census)(counted)})
+	of.deliver(&signal{action: censusRequest(counted)})
 	timeout := time.NewTimer(time.Second)
 	defer timeout.Stop()
 	select {
@@ -111,7 +118,7 @@ type liveWaker struct {
 func (w *liveWaker) wake(to inbox, at time.Duration) {
 	d := at - w.live.elapsed()
 	if w.timer == nil {
-		w.timer = time.AfterFunc(d, func() { to.deliver(signalOfWake) })
+		w.timer = time.AfterFunc(d, func() { to.deliver(wakeSignal) })
 		return
 	}
 	w.timer.Reset(d)

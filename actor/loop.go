@@ -94,21 +94,21 @@ func (l *loop) incarnate() {
 func (l *loop) keep(p parcel) {
 	f := l.ensureFailure()
 	if len(f.kept) >= int(l.box.capacity) {
-		l.countRefused()
-		refuse(p, ErrFull)
+		l.countRejected()
+		reject(p, ErrFull)
 		return
 	}
 	f.kept = append(f.kept, p)
 }
 
-func (l *loop) refuseKept() {
+func (l *loop) rejectKept() {
 	if l.failure == nil {
 		return
 	}
 	kept := l.failure.kept
 	l.failure.kept = nil
 	for _, p := range kept {
-		l.refuseDead(p)
+		l.rejectDead(p)
 	}
 }
 
@@ -125,9 +125,9 @@ func (l *loop) handle(p parcel) {
 // settle runs after a burst of messages: it begins a stop that the actor asked for, and calls an [Idler].
 func (l *loop) settle() {
 	if l.stopAsked && l.phase == running {
-		l.stop(nil, l.waiting())
+		l.stop(nil, l.backlog())
 	}
-	if l.idles && l.phase.active() && l.waiting() == 0 {
+	if l.idles && l.phase.active() && l.backlog() == 0 {
 		if err := l.try(l.typed.incarnation().(Idler).Idle); err != nil {
 			l.fail(err)
 		}
@@ -149,7 +149,7 @@ func (l *loop) try(hook func()) (err error) {
 func (l *loop) panicked(value any, p parcel) {
 	err := l.recordPanic(value)
 	if l.isMessage(p.sig) {
-		refuse(p, err)
+		reject(p, err)
 	}
 	l.trail.end(l.elapsed(), "panic")
 	l.fail(err)
@@ -163,7 +163,7 @@ func (l *loop) recordPanic(value any) *PanicError {
 
 // dispatch handles one parcel, in any phase.
 func (l *loop) dispatch(p parcel) {
-	if p.sig != nil && p.sig.kind == signalTraced && l.trail != nil && l.takes() { // else it is stored or refused
+	if p.sig.tag() != nil && l.trail != nil && l.takes() { // else it is stored or refused
 		l.beginTraced(p)
 		l.dispatchBare(p)
 		l.trail.end(l.elapsed(), "")
@@ -176,85 +176,29 @@ func (l *loop) dispatchBare(p parcel) {
 	wasDraining := l.phase == draining
 	switch {
 	case !l.isMessage(p.sig):
-		l.obey(p.sig.bare())
+		sig := p.sig.bare()
+		l.release(sig)
+		sig.action.apply(l)
 	case l.takes():
 		l.typed.receive(p.message)
-	case l.phase == restarting || l.phase == renewing:
+	case l.phase.betweenIncarnations():
 		l.keep(p)
 	default:
-		l.refuseDead(p)
+		l.rejectDead(p)
 	}
 	if wasDraining && l.phase == draining {
-		l.drained(l.waiting())
+		l.drained(l.backlog())
 	}
 }
 
-// obey is on the stack while a short-lived actor ends. What has a large frame is in functions of its own, so that the
-// actor keeps its first, small stack.
-func (l *loop) obey(sig *signal) {
-	l.release(sig)
-	switch sig.kind {
-	case signalAsk, signalRefusal:
-		if l.phase.active() && !l.requests.conclude(l, sig.request, sig.payload) {
-			l.recordLate()
-		}
-	case signalWake:
-		l.agenda.armed = false
-		for l.phase.active() {
-			due := l.agenda.due(l.elapsed())
-			if due == nil {
-				break
-			}
-			due.owner.expire()
-		}
-		l.checkStop()
-		if l.phase <= ending {
-			l.arm()
-		}
-	case signalStop:
-		if l.phase == restarting || l.phase == renewing {
-			l.refuseKept()
-		}
-		order, _ := sig.payload.(*stopOrder)
-		l.stop(order, l.waiting())
-	case signalEnded:
-		l.childEnded(sig.payload.(*core))
-	case signalWaiting:
-		if child := sig.payload.(*core); l.family.has(child) {
-			child.waiting = true
-		}
-	case signalNotice:
-		w := sig.payload.(*watch)
-		if w.target != nil && w.target.parent == &l.core {
-			l.childEnded(w.target) // its own signal may still wait for room in the mailbox
-		}
-		if w.incarnation == l.restarts && l.phase.active() {
-			w.notify(w.ended)
-		}
-	case signalWorked:
-		l.worked(sig.payload.(*job))
-	case signalRound:
-		l.obeyRound(sig.payload.(*roundSignal))
-	case signalWatch:
-		w := sig.payload.(*watch)
-		w.next, l.watchers = l.watchers, w
-	case signalStats:
-		sig.payload.(chan<- *census) <- l.census()
-	case signalAdopt:
-		a := sig.payload.(adoption)
-		a.done <- l.adopt(a.child)
-	}
-}
-
-func (l *loop) recordLate() {
-	l.record(Record{Kind: RecordLate, Type: l.typeName(), Count: int(l.requests.late)})
-}
+// backlog returns the number of queued messages and signals, for a decision of the actor's runtime.
+func (l *loop) backlog() int { return l.waiting() }
 
 func (l *loop) askToStop() bool {
 	if l.hasEnded() {
 		return false
 	}
-	l.deliver(&signal{kind: signalStop})
+	l.deliver(&signal{action: stopRequest{}})
 	return true
 }
 
@@ -265,7 +209,7 @@ func (l *loop) finish() {
 			l.ensureFailure().cause = fmt.Errorf("while stopping: %w", err)
 		}
 	}
-	l.refuseKept()
+	l.rejectKept()
 	if l.agenda != nil {
 		l.agenda.waker.cancel()
 	}

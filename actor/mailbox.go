@@ -1,62 +1,38 @@
 package actor
 
-import "math/bits"
-
-type signalKind uint8
-
-const (
-	signalAsk     signalKind = iota // payload is a *request, on its way to the receiver or back with the answer
-	signalRefusal                   // payload is an error
-	signalStop                      // payload is nil or a *stopOrder
-	signalEnded                     // payload is the *core of a child that ended
-	signalWaiting                   // payload is the *core of a child whose stop only waits for its own children
-	signalNotice                    // payload is a *watch whose target ended
-	signalWatch                     // payload is a *watch to add
-	signalWake                      // a deadline of the actor is due
-	signalWorked                    // payload is the *job that a worker has done
-	signalRound                     // payload is a *roundSignal
-	signalStats                     // payload is a chan<- *census
-	signalAdopt                     // payload is an adoption
-	signalEnd                       // the actor has ended; see [mailbox]
-	signalTraced                    // payload is the *tag of a traced message
+import (
+	"math"
+	"math/bits"
 )
 
-type signal struct {
-	kind    signalKind
-	request *requestHead // of a request, or of its answer
-	payload any
-}
-
-// inbox accepts signals.
-type inbox interface {
-	// deliver sends a signal. It never blocks. Unlike a message, a signal is never refused: it waits outside a full
-	// mailbox.
-	deliver(*signal)
-}
-
-// identity is the part of an actor that never changes, and that every goroutine may read.
+// identity is the part of an actor that never changes. Any goroutine may read it.
 type identity struct {
 	sys  *System
 	path string
 }
 
-// mailbox is the part of an actor that its senders share, with the queue of its [Context]. Its fields never change; only
-// the content of its channels does. (Except on a [Simulator], which replaces a full queue by a larger one.)
+// mailbox is the part of an actor that its senders share, together with the queue in its [Context]. Its fields never
+// change; only the contents of its channels do. (A [Simulator], which has one goroutine, replaces a full queue by a
+// larger one.)
 //
-// The end of an actor must not lose a message silently, nor report a message as lost that was handled. So the owner
-// first closes rest, then fills the queue with marks (seal). From then on every send finds a full queue and looks at
-// rest. A message that enters the queue before the last mark is refused by the owner.
+// When an actor terminates, no message may be lost silently, and no handled message may be reported as lost. So the
+// owner first closes rest and then fills the queue with tombstones (see seal). From then on every send finds a full
+// queue, and only then checks rest. The owner rejects the messages that entered the queue before the last tombstone.
+//
+// The channels signals and rejections hold one empty token for each thing that they count, so their length is the exact
+// count. Tokens take no memory, and the capacity is never reached.
 type mailbox struct {
-	rest     chan *loop  // closed when the owner has stopped handling messages; see also [OnDemand] and park
-	counts   chan counts // holds one value, see count
-	sim      *simulated  // nil when live
-	capacity int32       // in messages
-	overflow Overflow
-	slow     bool // simulated or traced
-	onDemand bool
+	rest       chan *loop    // closed when the owner has terminated; also holds a parked [OnDemand] actor
+	signals    chan struct{} // a token for each signal that uses the reserve, from its delivery until it is taken
+	rejections chan struct{} // a token for each message that was rejected or dropped
+	sim        *simulated    // nil when live
+	capacity   int32         // in messages
+	overflow   Overflow
+	slow       bool // sends cannot take the fast path, because the actor is simulated, traced or recorded
+	onDemand   bool
 }
 
-// reserve is the room of a mailbox for signals of the runtime, which should not take the room of messages.
+// reserve is the number of extra slots in a queue. They are for signals, which should not displace messages.
 const reserve = 4
 
 func newMailbox(sys *System, o options) mailbox {
@@ -64,30 +40,30 @@ func newMailbox(sys *System, o options) mailbox {
 	if o.onDemand {
 		parked = 1
 	}
-	b := mailbox{
-		rest:     make(chan *loop, parked),
-		counts:   make(chan counts, 1),
-		capacity: int32(o.capacity),
-		overflow: o.overflow,
-		slow:     sys.tracing != nil,
-		onDemand: o.onDemand,
+	return mailbox{
+		rest:       make(chan *loop, parked),
+		signals:    make(chan struct{}, math.MaxInt),
+		rejections: make(chan struct{}, math.MaxInt),
+		capacity:   int32(o.capacity),
+		overflow:   o.overflow,
+		slow:       sys.tracing != nil,
+		onDemand:   o.onDemand,
 	}
-	b.counts <- counts{}
-	return b
 }
 
-// isMessage reports whether what comes with a signal is a message for the actor, and not a signal of the runtime.
+// isMessage reports whether the envelope with this signal holds a message for the actor.
 func (l *loop) isMessage(sig *signal) bool {
 	sig = sig.bare()
-	return sig == nil || sig.kind == signalAsk && !sig.request.isAnswerFor(l)
+	return sig == nil || sig.request != nil && !sig.request.isAnswerFor(l)
 }
 
+// waiting returns the number of messages and signals in the queue. Any goroutine may call it.
 func (l *loop) waiting() int {
 	waiting, _ := l.typed.size()
 	return waiting
 }
 
-// hasEnded reports whether the actor has ended. It wakes the actor if that is parked.
+// hasEnded reports whether the actor has terminated. If the actor is parked, hasEnded wakes it.
 func (l *loop) hasEnded() bool {
 	select {
 	case idle, parked := <-l.box.rest:
@@ -100,66 +76,67 @@ func (l *loop) hasEnded() bool {
 	}
 }
 
-// die marks the end of the actor and refuses the queued messages.
+// die marks the actor as terminated and rejects the queued messages.
 func (l *loop) die() {
 	close(l.box.rest)
-	for l.waiting() > 0 { // not until poll finds none: that takes a larger stack than a short-lived actor has
+	for l.waiting() > 0 { // Polling an empty queue would need a larger stack than a short-lived actor has.
 		if p, found := l.typed.poll(); found {
-			l.refuseDead(p)
+			l.rejectDead(p)
 		}
 	}
-	if _, room := l.typed.size(); l.box.sim == nil {
-		l.seal(room)
+	if _, slots := l.typed.size(); l.box.sim == nil {
+		l.seal(slots)
 	}
 }
 
-// endMark fills the queue of an actor that has ended.
-var endMark = &signal{kind: signalEnd}
-
-// seal puts marks into the queue of an actor that has ended. It refuses the messages that it finds in their place.
-func (l *loop) seal(marks int) {
-	for marks > 0 {
-		if l.typed.offer(parcel{sig: endMark}) {
-			marks--
+// seal puts n tombstones into the queue of a terminated actor, and rejects the messages that are in their way.
+func (l *loop) seal(n int) {
+	for n > 0 {
+		if l.typed.offer(parcel{sig: tombstoneSignal}) {
+			n--
 			continue
 		}
-		if p, found := l.typed.poll(); found && p.sig == endMark {
-			marks++
+		if p, found := l.typed.poll(); found && p.sig == tombstoneSignal {
+			n++
 		} else if found {
-			l.refuseDead(p)
+			l.rejectDead(p)
 		}
 	}
 }
 
-// send is [Context.send] for an actor that is simulated or traced, and for a full mailbox.
+// send is the slow path of [Context.send]: the mailbox is full, or box.slow is set.
 func (l *loop) send(p parcel, by *trail) Delivery {
 	p.sig = l.tagged(p.sig, by.source())
 	if l.box.sim != nil {
 		return l.sendSim(p)
 	}
-	delivery := l.sendLive(p)
+	return l.sendLive(p)
+}
+
+func (l *loop) sendLive(p parcel) Delivery {
+	delivery := Accepted
+	if !l.hasSpace() || !l.typed.offer(p) {
+		delivery = l.sendFull(p)
+	}
 	if l.box.onDemand && delivery == Accepted {
 		l.wake()
 	}
 	return delivery
 }
 
-func (l *loop) sendLive(p parcel) Delivery {
-	if l.waiting() >= int(l.box.capacity) && !l.hasRoom() || !l.typed.offer(p) {
-		return l.sendFull(p)
-	}
-	return Accepted
-}
-
-// hasRoom reports whether the queue has room for a message. Signals do not count. Senders that look at the same time
-// may find the same room, and then use the reserve.
-func (l *loop) hasRoom() bool {
-	signals := l.box.count(counts{}).signals
-	return l.waiting()-int(min(signals, reserve)) < int(l.box.capacity)
+// hasSpace reports whether the queue holds fewer messages than its capacity. Senders that check concurrently may all
+// find the same free slot, and then use the reserve.
+//
+// A signal has its token before it enters the queue, and loses it after it has left. Taking the larger of the counts
+// before and after the queue's length is read therefore covers a signal that enters or leaves in between.
+func (l *loop) hasSpace() bool {
+	before := len(l.box.signals)
+	waiting := l.waiting()
+	return waiting-min(max(before, len(l.box.signals)), reserve) < int(l.box.capacity)
 }
 
 func (l *loop) sendDead(p parcel) Delivery {
-	l.refuseDead(p)
+	l.rejectDead(p)
 	return Stopped
 }
 
@@ -170,10 +147,10 @@ func (l *loop) sendFull(p parcel) Delivery {
 	}
 	switch l.box.overflow {
 	case Wait:
-		return l.sendWait(p)
+		return l.sendWaitLive(p)
 	case DropOldest:
 		for l.dropOldest() {
-			if l.typed.offer(p) { // else another sender was faster: drop one more
+			if l.typed.offer(p) { // Otherwise another sender took the slot, and one more message must go.
 				return Accepted
 			}
 		}
@@ -181,11 +158,11 @@ func (l *loop) sendFull(p parcel) Delivery {
 			return l.sendDead(p)
 		}
 	}
-	return l.refuseFull(p)
+	return l.rejectFull(p)
 }
 
-func (l *loop) refuseFull(p parcel) Delivery {
-	l.countRefused()
+func (l *loop) rejectFull(p parcel) Delivery {
+	l.countRejected()
 	l.noteDrop(p, "the mailbox is full")
 	if l.box.overflow == Reject {
 		return Rejected
@@ -193,11 +170,16 @@ func (l *loop) refuseFull(p parcel) Delivery {
 	return Dropped
 }
 
-// sendWait waits for room.
+// sendWait is the slow path of [Context.sendWait].
 func (l *loop) sendWait(p parcel) Delivery {
 	if l.box.sim != nil {
 		return l.sendWaitSim(p)
 	}
+	return l.sendWaitLive(p)
+}
+
+// sendWaitLive blocks until the parcel is in the queue or the actor has terminated.
+func (l *loop) sendWaitLive(p parcel) Delivery {
 	for !l.typed.offer(p) && !l.typed.wait(p) {
 		if l.hasEnded() {
 			return l.sendDead(p)
@@ -209,35 +191,41 @@ func (l *loop) sendWait(p parcel) Delivery {
 	return Accepted
 }
 
-// dropOldest drops the oldest message, and reports whether there is room now. It never drops signals of the runtime, so
-// a queue that holds only signals stays full.
-func (l *loop) dropOldest() (room bool) {
+// dropOldest drops the oldest message and reports whether a slot became free. It never drops signals, so a queue that
+// holds only signals stays full.
+func (l *loop) dropOldest() (freed bool) {
 	var signals []*signal
-	_, most := l.typed.size()
-	for range most {
+	_, slots := l.typed.size()
+	for range slots {
 		p, found := l.take()
 		switch {
-		case !found: // the owner emptied the queue
-		case p.sig == endMark:
+		case !found: // The owner has emptied the queue.
+		case p.sig == tombstoneSignal:
 			l.seal(1)
 			return false
 		case !l.isMessage(p.sig):
-			signals = append(signals, p.sig.bare())
+			signals = append(signals, p.sig)
 			continue
 		default:
-			l.countRefused()
-			l.noteDrop(p, "the mailbox is full, and this was the oldest")
-			refuse(p, ErrFull)
+			l.evict(p)
 		}
-		room = true
+		freed = true
 		break
 	}
 	for _, s := range signals {
-		l.deliver(s)
+		l.enqueue(s)
 	}
-	return room
+	return freed
 }
 
+// evict discards a message that [DropOldest] has removed from the queue.
+func (l *loop) evict(p parcel) {
+	l.countRejected()
+	l.noteDrop(p, "the mailbox is full, and this was the oldest")
+	reject(p, ErrFull)
+}
+
+// take removes the first parcel from the queue without blocking.
 func (l *loop) take() (p parcel, found bool) {
 	if p, found = l.typed.poll(); !found {
 		return p, false
@@ -246,123 +234,77 @@ func (l *loop) take() (p parcel, found bool) {
 		if l.isMessage(p.sig) {
 			l.box.sim.messages--
 		}
-	} else if sig := p.sig.bare(); sig != nil {
+	} else if sig := p.sig.bare(); sig != nil && sig != tombstoneSignal {
 		l.release(sig)
 	}
 	return p, true
 }
 
-// reserves reports whether the signal uses the reserve. An answer uses the room of a message.
-func (s *signal) reserves() bool { return s.kind != signalAsk && s.kind != signalRefusal }
-
-// release ends the reservation of a signal that was taken out of the queue.
+// release removes the token of a signal that has left the queue.
 func (l *loop) release(sig *signal) {
-	if sig.reserves() && l.box.sim == nil {
-		l.box.count(counts{signals: -1})
+	if l.box.sim == nil && sig.usesReserve() {
+		<-l.box.signals // This never blocks: enqueue added the token before the signal.
 	}
 }
 
 func (l *loop) deliver(sig *signal) {
-	reserves := sig.reserves()
 	if l.box.slow {
 		sig = l.tagged(sig, sig.source())
 	}
+	l.enqueue(sig)
+}
+
+// enqueue puts a signal into the queue without blocking.
+func (l *loop) enqueue(sig *signal) {
 	p := parcel{sig: sig}
 	if l.box.sim != nil {
 		l.deliverSim(p)
 		return
 	}
-	if reserves {
-		l.box.count(counts{signals: 1})
+	if sig.bare().usesReserve() {
+		l.box.signals <- struct{}{}
 	}
 	switch {
 	case !l.typed.offer(p):
 		if l.hasEnded() {
-			l.refuseDead(p)
+			l.rejectDead(p)
 			return
 		}
-		go l.sendWait(p) // the number of signals is bounded
+		go l.sendWaitLive(p) // The number of signals in flight is bounded, and so is the number of these goroutines.
 	case l.box.onDemand:
 		l.wake()
 	}
 }
 
-func (l *loop) refuseDead(p parcel) {
+// rejectDead discards a parcel for an actor that is terminating or has terminated.
+func (l *loop) rejectDead(p parcel) {
 	if l.isMessage(p.sig) {
-		l.countRefused()
+		l.countRejected()
 		l.noteDrop(p, "the actor has ended")
-		refuse(p, ErrStopped)
-		return
-	}
-	sig := p.sig.bare()
-	switch payload := sig.payload.(type) {
-	case *watch:
-		if sig.kind == signalWatch {
-			payload.tell(Ended{Path: l.id.path, Err: ErrStopped})
-		}
-	case chan<- *census:
-		payload <- nil
-	case adoption:
-		payload.done <- ErrStopped
+		reject(p, ErrStopped)
+	} else if awaited, ok := p.sig.bare().action.(undeliverable); ok {
+		awaited.undelivered(l)
 	}
 }
 
-// refuse tells the sender that a message will never be handled, if the message allows it.
-func refuse(p parcel, cause error) {
-	if sig := p.sig.bare(); sig != nil && sig.kind == signalAsk {
+// reject tells the sender that a message will never be handled, if the message is a request or [Refusable].
+func reject(p parcel, cause error) {
+	if sig := p.sig.bare(); sig != nil && sig.request != nil {
 		sig.request.fail(cause)
 		return
 	}
 	if m, ok := p.message.(Refusable); ok {
-		defer func() { _ = recover() }() // a panic in Refuse must not affect other messages
+		defer func() { _ = recover() }() // A panic in Refuse must not affect other messages.
 		m.Refuse(cause)
 	}
 }
 
-// counts are what senders and the owner of a mailbox count together.
-type counts struct {
-	signals int32 // in the queue, or on their way into it
-	refused int32 // messages since the owner last took the count
-}
-
-// count adds to the counts and returns the sum. Nobody waits for another goroutine that has taken the counts: what both
-// put back adds up (docs/decisions/endings.md has the reason).
-func (b *mailbox) count(c counts) counts {
-	for {
-		others := b.takeCounts()
-		c.signals, c.refused = c.signals+others.signals, c.refused+others.refused
-		select {
-		case b.counts <- c:
-			return c
-		default:
-		}
-	}
-}
-
-// takeCounts takes the counts out of their channel, if possible. They are rarely missing, and then only for a moment.
-func (b *mailbox) takeCounts() (c counts) {
-	for range 100 {
-		select {
-		case c = <-b.counts:
-			return c
-		default:
-		}
-	}
-	return c
-}
-
-// takeRefused returns the number of messages that were refused since the last call.
-func (b *mailbox) takeRefused() int32 {
-	n := b.count(counts{}).refused
-	b.count(counts{refused: -n})
-	return n
-}
-
-// countRefused counts a refused message. Of the refusals since the owner last took the count, it records the 1st, 2nd,
-// 4th, 8th and so on, so that an overloaded mailbox does not flood the log.
-func (l *loop) countRefused() {
-	n := int(l.box.count(counts{refused: 1}).refused)
-	if bits.OnesCount(uint(n)) == 1 {
+// countRejected counts a rejected message. It records the 1st, 2nd, 4th, 8th rejection and so on, so that an overloaded
+// mailbox does not flood the log. When senders are rejected concurrently, such a record may be skipped or repeated; the
+// count itself is exact.
+func (l *loop) countRejected() {
+	l.box.rejections <- struct{}{}
+	if n := len(l.box.rejections); bits.OnesCount(uint(n)) == 1 {
 		kind := RecordRejected
 		if l.hasEnded() {
 			kind = RecordDeadLetter

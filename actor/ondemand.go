@@ -1,42 +1,37 @@
 package actor
 
-// An actor with the option [OnDemand] has a goroutine only while it has messages. Between, it is parked: its loop,
-// and with it the right to run the actor, waits in the channel rest of its mailbox for the sender of the next message.
+// An actor with the option [OnDemand] has a goroutine only while it has messages. In between it is parked: its loop, and
+// with it the right to run the actor, waits in its mailbox's channel rest for the sender of the next message.
 //
-// The owner parks the loop, then looks for messages again. A sender queues its message, then looks for a loop. So
-// either the owner finds the message, or the sender finds the loop. This relies on the order of operations on two
-// channels, which Go's runtime keeps (docs/decisions/endings.md).
+// The owner parks the loop and then checks for messages again. A sender queues its message and then checks for a parked
+// loop. So either the owner finds the message, or the sender finds the loop, provided that neither check is reordered
+// with the operation before it. Go's runtime provides that ordering, but Go's memory model does not promise it for
+// operations on two different channels (docs/decisions/endings.md). Only actors with OnDemand execute the code in this
+// file, and the runtime itself spawns none.
 
-// park parks the actor, which the caller must no longer use. It returns false if a message waits; then the actor still
-// belongs to the caller.
-func (l *loop) park() bool {
-	l.leave()
-	return l.waiting() == 0 || !l.takeBack()
-}
-
-// leave puts the actor where a sender finds it.
+// leave parks the actor where a sender will find it.
 func (l *loop) leave() {
 	l.box.rest <- l
 	select {
-	case <-never: // reads atomically, so that the caller looks for messages after this
+	case <-never: // The runtime performs an atomic load here, which orders the caller's next check after the send.
 	default:
 	}
 }
 
-// takeBack reports whether the actor still belongs to the caller. If not, a sender has started it.
+// takeBack reports whether the caller owns the parked actor again. If not, a sender has started it.
 func (l *loop) takeBack() bool {
 	select {
 	case _, parked := <-l.box.rest:
-		return parked // if not, it has even ended
+		return parked // Otherwise the actor has run and terminated in the meantime.
 	default:
 		return false
 	}
 }
 
-// never has no value.
+// never is a channel on which nothing is ever sent.
 var never = make(chan struct{})
 
-// wake starts a goroutine for a parked actor, after a message was queued.
+// wake starts a goroutine for a parked actor after a message has been queued.
 func (l *loop) wake() {
 	select {
 	case idle, parked := <-l.box.rest:

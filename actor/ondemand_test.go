@@ -2,10 +2,13 @@ package actor_test
 
 import (
 	"runtime"
+	"strconv"
+	"sync"
 	"testing"
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/testscale"
 )
 
 func TestActorOnDemandHasAGoroutineOnlyWhileItHasMessages(t *testing.T) {
@@ -33,6 +36,37 @@ func TestActorOnDemandHasAGoroutineOnlyWhileItHasMessages(t *testing.T) {
 	if err := sys.Stop(patience); err != nil {
 		t.Error(err)
 	}
+}
+
+// A lost wake-up leaves a message in the mailbox of a parked actor. Each round trip here races with the parking that
+// follows the previous one, and no later message would hide the loss.
+func TestOnDemandNeverLosesAWakeUp(t *testing.T) {
+	sys := actor.NewSystem("n1", actor.Live())
+	defer sys.Stop(patience)
+	rounds := int(testscale.Seeds(5_000, 50_000, 500_000))
+	var senders sync.WaitGroup
+	for i := range 4 {
+		handled := make(chan int, 1)
+		ref := actor.Spawn(sys, strconv.Itoa(i), func(*actor.Context[int]) actor.Actor[int] {
+			return actor.Func[int](func(_ *actor.Context[int], n int) { handled <- n })
+		}, actor.OnDemand())
+		senders.Go(func() {
+			timeout := time.NewTimer(patience)
+			for round := range rounds {
+				ref.Send(round)
+				for spins := round % 512; spins > 0 && len(handled) == 0; spins-- { // Vary the timing of the next send.
+				}
+				timeout.Reset(patience)
+				select {
+				case <-handled:
+				case <-timeout.C:
+					t.Errorf("message %d to actor %d was never handled", round, i)
+					return
+				}
+			}
+		})
+	}
+	senders.Wait()
 }
 
 type sumMessage struct {

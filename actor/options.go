@@ -64,7 +64,11 @@ func WhenFull(policy Overflow) Option {
 }
 
 // OnDemand gives a live actor a goroutine only while it has messages. An idle actor then needs about a third of the
-// memory, and a message to it takes longer, because it starts a goroutine. It has no effect on a [Simulator].
+// memory, and a message to it takes longer, because the sender starts a goroutine. It has no effect on a [Simulator].
+//
+// Unlike the rest of this package, OnDemand depends on more than Go's memory model: it assumes that the runtime does
+// not reorder a goroutine's operations on two different channels. If a Go release did, a message could wait in the
+// mailbox until the next one arrives. A stress test checks the assumption.
 func OnDemand() Option {
 	return func(o options) options { o.onDemand = true; return o }
 }

@@ -22,7 +22,7 @@ type renewal struct {
 	seen   int32 // the last such report that the parent has; belongs to the parent
 }
 
-// roundSignal is the payload of [signalRound]: the report of a child, or an order of the parent.
+// roundSignal is a report from a child to its parent, or an order from the parent to a child.
 type roundSignal struct {
 	child *core // that reports; nil for an order
 	round int32
@@ -49,7 +49,7 @@ func (r *renewal) pause(failures int) time.Duration {
 func (p *core) together() bool { return p.limits.renewal != nil && p.limits.renewal.together }
 
 func (p *core) deliverRound(s roundSignal) {
-	p.inbox.deliver(&signal{kind: signalRound, payload: &s})
+	p.inbox.deliver(&signal{action: &s})
 }
 
 // reportFailure tells the parent that the siblings must restart, too.
@@ -72,6 +72,9 @@ func (p *core) mayStart() bool {
 	}
 	return false
 }
+
+func (*roundSignal) name() string    { return "restart-together" }
+func (s *roundSignal) apply(l *loop) { l.obeyRound(s) }
 
 func (p *core) obeyRound(s *roundSignal) {
 	switch {

@@ -16,7 +16,7 @@ import (
 // sync or sync/atomic.
 func TestNoLocksOutsideTests(t *testing.T) {
 	eachImport(t, func(path, name string) {
-		if name == "sync" || strings.HasPrefix(name, "sync/") || name == "golang.org/x/sync" {
+		if strings.HasPrefix(name+"/", "sync/") || strings.HasPrefix(name+"/", "golang.org/x/sync/") {
 			t.Errorf("%s imports %s: state has one owner, reached through its mailbox", path, name)
 		}
 	})

@@ -230,7 +230,7 @@ type simWaker struct {
 func (s *simWaker) wake(to inbox, at time.Duration) {
 	s.cancel()
 	s.next = &wakeup{}
-	s.simulator.events.push(max(at, s.simulator.clock), event{run: func() { to.deliver(signalOfWake) }, wakeup: s.next})
+	s.simulator.events.push(max(at, s.simulator.clock), event{run: func() { to.deliver(wakeSignal) }, wakeup: s.next})
 }
 
 func (s *simWaker) cancel() {

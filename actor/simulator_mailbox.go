@@ -79,7 +79,7 @@ func (l *loop) sendSim(p parcel) Delivery {
 		case l.box.overflow == Wait: // a sink sends no messages, so its sender can step it
 			l.step()
 		case l.box.overflow != DropOldest || !l.dropOldest():
-			return l.refuseFull(p)
+			return l.rejectFull(p)
 		}
 	}
 }
@@ -95,16 +95,11 @@ func (l *loop) sendWaitSim(p parcel) Delivery {
 
 func (l *loop) deliverSim(p parcel) {
 	if l.hasEnded() {
-		l.refuseDead(p)
+		l.rejectDead(p)
 		return
 	}
 	l.put(p)
 	l.makeReady()
-}
-
-var signalNames = [...]string{
-	signalAsk: "answer", signalRefusal: "refusal", signalStop: "stop", signalEnded: "child-ended", signalWaiting: "child-waits", signalNotice: "ended",
-	signalWatch: "watch", signalWake: "wake", signalWorked: "worked", signalRound: "restart-together", signalStats: "stats", signalAdopt: "adopt",
 }
 
 func (l *loop) noteReceive(p parcel) {
@@ -117,7 +112,7 @@ func (l *loop) noteReceive(p parcel) {
 		}
 		w.observe(&l.id, RecordReceive, l.typeName(), text)
 	default:
-		w.observe(&l.id, RecordSignal, signalNames[p.sig.bare().kind], "")
+		w.observe(&l.id, RecordSignal, p.sig.bare().action.name(), "")
 	}
 }
 

@@ -22,18 +22,24 @@ type Stats struct {
 // between steps; it must not change the state.
 type Viewer interface{ View() string }
 
-// census is the answer of an actor to [signalStats].
+// censusRequest asks an actor for its census. The channel must have space for the reply.
+type censusRequest chan<- *census
+
+func (censusRequest) name() string        { return "stats" }
+func (r censusRequest) apply(l *loop)     { r <- l.census() }
+func (r censusRequest) undelivered(*loop) { r <- nil }
+
+// census holds an actor's counters and the inboxes of its children.
 type census struct {
 	stats    Stats
 	children []inbox
 }
 
 func (l *loop) census() *census {
-	l.rejected += l.box.takeRefused()
 	out := &census{stats: Stats{
 		Path:     l.id.path,
 		Received: l.received,
-		Rejected: int(l.rejected),
+		Rejected: len(l.box.rejections),
 		Restarts: int(l.restarts),
 		Deepest:  int(l.deepest),
 		Waiting:  l.waiting(),

@@ -56,7 +56,7 @@ func NewSystem(name string, on Executor, opts ...SystemOption) *System {
 	}
 	root := newContext(s, nil, "", func(*Context[struct{}]) Actor[struct{}] {
 		return Func[struct{}](func(*Context[struct{}], struct{}) {})
-	}, []Option{Restarts(0, 0), Capacity(rootCapacity), StopWithin(time.Hour), OnDemand()})
+	}, []Option{Restarts(0, 0), Capacity(rootCapacity), StopWithin(time.Hour)})
 	s.root = &root.loop
 	on.launch(s.root)
 	return s
@@ -121,7 +121,7 @@ func (s *System) Stop(within time.Duration) error {
 // ends at once and abandons the actors that are not idle.
 func (s *System) BeginStop(within time.Duration) {
 	order := stopWithin(s.exec.elapsed(), within)
-	s.root.deliver(&signal{kind: signalStop, payload: order})
+	s.root.deliver(&signal{action: stopRequest{order}})
 }
 
 // Spawn starts an actor under s and returns its [Ref], which accepts messages at once. The name must be unique under s.
@@ -179,6 +179,11 @@ func (l *loop) launch(parent *core) {
 
 // adoption asks the root to adopt an actor that was spawned on the [System].
 type adoption struct {
+	sig   signal
 	child *core
-	done  chan<- error
+	done  chan error // has space for the result
 }
+
+func (*adoption) name() string        { return "adopt" }
+func (a *adoption) apply(l *loop)     { a.done <- l.adopt(a.child) }
+func (a *adoption) undelivered(*loop) { a.done <- ErrStopped }

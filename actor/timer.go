@@ -43,8 +43,6 @@ type waker interface {
 	cancel()
 }
 
-var signalOfWake = &signal{kind: signalWake}
-
 // arm requests a wake-up of an actor. It leaves an earlier wake-up as it is: that one finds nothing due, and arms again.
 // So a stream of answered requests sets one timer, not one each.
 func (a *agenda) arm(to inbox, at time.Duration) {

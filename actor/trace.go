@@ -229,7 +229,7 @@ func (p *trail) source() Source {
 
 // tag travels with a traced message, in place of its signal.
 type tag struct {
-	sig      signal  // of kind signalTraced, the tag its payload
+	sig      signal  // its action is the tag
 	inner    *signal // the signal of the envelope; nil for a plain message
 	id       MessageID
 	source   Source  // ID is the cause
@@ -237,10 +237,23 @@ type tag struct {
 	sent     time.Duration
 }
 
-// bare returns the signal without the tag.
+// A tag is an action only so that it fits into a signal. The receiver removes it before it applies the signal inside.
+func (*tag) name() string { return "traced" }
+func (*tag) apply(*loop)  {}
+
+// tag returns the tag of a traced signal, or nil.
+func (s *signal) tag() *tag {
+	if s == nil {
+		return nil
+	}
+	t, _ := s.action.(*tag)
+	return t
+}
+
+// bare returns the signal without its tag.
 func (s *signal) bare() *signal {
-	if s != nil && s.kind == signalTraced {
-		return s.payload.(*tag).inner
+	if t := s.tag(); t != nil {
+		return t.inner
 	}
 	return s
 }
@@ -252,25 +265,29 @@ func (l *loop) tagged(sig *signal, from Source) *signal {
 		return sig
 	}
 	made := &tag{inner: sig, source: from, sent: sys.exec.elapsed()}
-	made.sig = signal{kind: signalTraced, payload: made}
+	made.sig.action = made
 	return &made.sig
 }
 
 // traceable reports whether the signal becomes a message for the actor.
 func (s *signal) traceable() bool {
-	return s.kind == signalAsk || s.kind == signalRefusal || s.kind == signalNotice || s.kind == signalWorked
+	switch s.action.(type) {
+	case watchNotice, *job:
+		return true
+	}
+	return s.outcomeOf() != nil
 }
 
 // source returns the origin of a traced signal, if known.
 func (s *signal) source() Source {
-	switch payload := s.payload.(type) {
-	case *watch:
-		return Source{From: payload.ended.Path}
+	switch action := s.action.(type) {
+	case watchNotice:
+		return Source{From: action.watch.ended.Path}
 	case *job:
-		return payload.cause
+		return action.cause
 	}
-	if s.request != nil {
-		return s.request.source()
+	if request := s.outcomeOf(); request != nil {
+		return request.source()
 	}
 	return Source{}
 }
@@ -289,16 +306,16 @@ func (l *loop) tagFrom(from interface{ origin() *Source }) *signal {
 		return nil
 	}
 	made := &tag{id: answered.ID, source: Source{Clock: answered.Clock, Skipped: answered.Skipped}, answered: answered, sent: sys.exec.elapsed()}
-	made.sig = signal{kind: signalTraced, payload: made}
+	made.sig.action = made
 	return &made.sig
 }
 
 // beginTraced records that the actor begins to handle a traced message, or a signal that becomes one.
 func (l *loop) beginTraced(p parcel) {
-	t, typ := p.sig.payload.(*tag), l.trail.static
+	t, typ := p.sig.tag(), l.trail.static
 	l.trail.number(t)
 	if t.inner != nil && !l.isMessage(p.sig) {
-		typ = signalNames[t.inner.kind]
+		typ = t.inner.action.name()
 	} else if l.trail.named && !t.source.Skipped {
 		typ = typeOf(p.message, l.trail.static)
 	}
@@ -324,10 +341,10 @@ func (l *loop) handleDue(m any, kind RecordKind, cause Source) {
 // noteDrop records a message that is never handled. Any goroutine may call it, so it uses a trail of its own.
 func (l *loop) noteDrop(p parcel, why string) {
 	t := l.id.sys.tracing
-	if t == nil || l.box.overflow == Wait || p.sig == nil || p.sig.kind != signalTraced {
+	if t == nil || l.box.overflow == Wait || p.sig.tag() == nil {
 		return
 	}
-	lost := p.sig.payload.(*tag)
+	lost := p.sig.tag()
 	known := lost.id.Of != "" || lost.source.ID.Of != ""
 	if lost.source.Skipped || !known && t.every > 1 {
 		return

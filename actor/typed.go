@@ -101,7 +101,7 @@ func (c *Context[M]) pump() (parked bool) {
 	}()
 	l, queue := &c.loop, c.queue
 	mayLose, slow := l.box.overflow == DropOldest, l.box.slow || l.box.onDemand
-	for l.phase <= ending {
+	for l.phase.receives() {
 		if !slow {
 			env = <-queue
 		} else if env, parked = next(c); parked {
@@ -113,12 +113,12 @@ func (c *Context[M]) pump() (parked bool) {
 			burst = 0 // a sender may drop the next
 		}
 		for {
-			if l.phase == running && (env.sig == nil || env.sig.kind == signalAsk && !env.sig.request.isAnswerFor(l)) {
+			if l.phase == running && (env.sig == nil || env.sig.request != nil && !env.sig.request.isAnswerFor(l)) {
 				c.handle(env.msg)
 			} else {
 				l.dispatch(pack(l, &env))
 			}
-			if burst == 0 || l.phase > ending {
+			if burst == 0 || !l.phase.receives() {
 				break
 			}
 			burst--

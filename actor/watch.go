@@ -1,37 +1,56 @@
 package actor
 
-// Ended is the end of an actor, as its watchers learn of it.
+// Ended tells a watcher that an actor has terminated.
 type Ended struct {
 	Path string
 	// Err is nil after an ordinary stop. Otherwise it is the failure that exhausted the restart budget, a [*HungError]
-	// if descendants did not end in time, or [ErrStopped] if the actor had ended before Watch was called.
+	// if descendants did not stop in time, or [ErrStopped] if the actor had terminated before Watch was called.
 	Err error
 }
 
-// watch connects one watcher with one target.
-type watch struct {
-	watcher     *core
-	notify      func(Ended) // sends the watcher its message
-	incarnation int32       // of the watcher
-	next        *watch      // in the target's list of watchers
-	ended       Ended
-	target      *core // nil if it had ended before
-	sig         signal
-}
-
-func (w *watch) tell(e Ended) {
-	w.ended = e
-	w.sig = signal{kind: signalNotice, payload: w}
-	w.watcher.inbox.deliver(&w.sig)
-}
-
-// Watch sends the actor a message when target ends: the one that wrap returns. If target has ended already, the message
-// comes at once. A restart of target is not an end. A restart of the watcher cancels its watches.
+// Watch sends the actor the message that wrap returns when target terminates. If target has terminated already, the
+// message is sent immediately. A restart of target sends nothing, and a restart of the watcher cancels its watches.
 func Watch[M, T any](c *Context[M], target Ref[T], wrap func(Ended) M) {
 	w := &watch{watcher: &c.loop.core, incarnation: c.loop.restarts, notify: func(e Ended) { c.handle(wrap(e)) }}
 	if target.to == nil {
 		w.tell(Ended{Err: ErrStopped})
 		return
 	}
-	target.to.loop.deliver(&signal{kind: signalWatch, payload: w})
+	target.to.loop.deliver(&signal{action: w})
+}
+
+// watch connects one watcher with one target. As an action, it adds itself to the target's list of watchers.
+type watch struct {
+	watcher     *core
+	notify      func(Ended) // passes the message to the watcher's handler
+	incarnation int32       // the watcher's incarnation when it called Watch
+	next        *watch      // the next entry in the target's list
+	ended       Ended
+	target      *core  // nil if the target had terminated before the watch arrived
+	sig         signal // carries the watchNotice
+}
+
+func (*watch) name() string          { return "watch" }
+func (w *watch) apply(l *loop)       { w.next, l.watchers = l.watchers, w }
+func (w *watch) undelivered(l *loop) { w.tell(Ended{Path: l.id.path, Err: ErrStopped}) }
+
+func (w *watch) tell(e Ended) {
+	w.ended = e
+	w.sig = signal{action: watchNotice{w}}
+	w.watcher.inbox.deliver(&w.sig)
+}
+
+// watchNotice tells a watcher that its target has terminated.
+type watchNotice struct{ watch *watch }
+
+func (watchNotice) name() string { return "ended" }
+
+func (n watchNotice) apply(l *loop) {
+	w := n.watch
+	if w.target != nil && w.target.parent == &l.core {
+		l.childEnded(w.target) // The child's own signal may still be waiting for space in the mailbox.
+	}
+	if w.incarnation == l.restarts && l.phase.active() {
+		w.notify(w.ended)
+	}
 }

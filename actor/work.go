@@ -106,7 +106,7 @@ func (w *workers) start(s Scope, most int) {
 				return
 			}
 			w.started++
-			w.idle = append(w.idle, Spawn(s, "work/"+strconv.Itoa(w.started), newWorker, Capacity(1), OnDemand()))
+			w.idle = append(w.idle, Spawn(s, "work/"+strconv.Itoa(w.started), newWorker, Capacity(1)))
 		}
 		last := len(w.idle) - 1
 		worker := w.idle[last]
@@ -128,11 +128,14 @@ func newWorker(c *Context[job]) Actor[job] {
 		}
 		j.task.run(j.ctx, c.Path())
 		j.worker = c.Self()
-		j.parent.inbox.deliver(&signal{kind: signalWorked, payload: &j})
+		j.parent.inbox.deliver(&signal{action: &j})
 	})
 }
 
-func (l *loop) worked(j *job) {
+func (*job) name() string { return "worked" }
+
+// apply passes the result of a finished job to the actor that started it.
+func (j *job) apply(l *loop) {
 	if j.incarnation != l.restarts || !l.phase.active() {
 		return
 	}

@@ -101,36 +101,3 @@ func benchmarkSend(b *testing.B, queue chan int, send func(int) bool) {
 		}
 	}
 }
-
-// What it costs a sender to tell the owner of a full mailbox that a message was refused, while the owner is busy: by
-// one number that senders add to, or by a goroutine that waits for room.
-
-func BenchmarkRefusalAddedToOneNumber(b *testing.B) {
-	tally := make(chan int, 1)
-	benchmarkRefusal(b, func() {
-		for n, left := 1, false; !left; {
-			select {
-			case tally <- n:
-				left = true
-			case others := <-tally:
-				n += others
-			}
-		}
-	}, func() int { return <-tally })
-}
-
-func BenchmarkRefusalByWaitingGoroutine(b *testing.B) {
-	queue := make(chan int)
-	benchmarkRefusal(b, func() { go func() { queue <- 1 }() }, func() int { return <-queue })
-}
-
-func benchmarkRefusal(b *testing.B, tell func(), listen func() int) {
-	for told := 0; told < b.N; told += burst {
-		for range burst {
-			tell()
-		}
-		for heard := 0; heard < burst; {
-			heard += listen()
-		}
-	}
-}

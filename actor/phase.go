@@ -1,0 +1,55 @@
+package actor
+
+// phase is the state of an actor's life cycle. These are all the transitions:
+//
+//	from        event                                                    to
+//	starting    the constructor is called                                running
+//	running     stop, with messages queued                               draining
+//	running     stop, with an empty queue                                ending
+//	running     a failure within the restart budget, or a sibling's      restarting
+//	running     a failure beyond the budget                              ending
+//	draining    the queue is handled, the deadline passes, or a failure  ending
+//	restarting  the children are gone, the backoff is over, and the
+//	            siblings of [OneForAll] are ready                        renewing
+//	restarting  stop                                                     ending
+//	renewing    the constructor is called                                running
+//	renewing    stop                                                     ending
+//	ending      the children are gone                                    finishing
+//	finishing   [Stopper.Stopped] has run                                ended
+//
+// An actor that is told to stop and has no messages, children or timers goes from running directly to finishing.
+// Children are gone when they have terminated, or were abandoned at the deadline of the stop.
+//
+// These invariants hold between any two messages:
+//
+//   - Handlers run only while running or draining. In all other phases the actor has no timers and no open requests.
+//   - Messages that arrive while restarting or renewing are kept for the next incarnation. From ending on they are
+//     rejected.
+//   - core.order is set while draining, restarting and ending.
+//   - An actor has no children while renewing, finishing or ended. It does not wait in the first two of these phases:
+//     loop.turn leaves them before the actor takes another message.
+type phase uint8
+
+const (
+	starting   phase = iota // the constructor has not been called yet
+	running                 // the actor handles messages
+	draining                // the actor handles the messages that were queued before its stop
+	restarting              // the incarnation has failed, and its children are stopping
+	ending                  // the actor is terminating, and its children are stopping
+	renewing                // the children of the failed incarnation are gone; the constructor runs next
+	finishing               // the children are gone; the actor terminates next
+	ended                   // the actor has terminated
+)
+
+// active reports whether the current incarnation handles messages.
+func (p phase) active() bool { return p == running || p == draining }
+
+// receives reports whether the actor takes messages and signals from its mailbox, which it does in all phases but the
+// last three. The message loop calls it for each message, so it is a single comparison.
+func (p phase) receives() bool { return p < renewing }
+
+// betweenIncarnations reports whether one incarnation has failed and the next one has not started.
+func (p phase) betweenIncarnations() bool { return p == restarting || p == renewing }
+
+// adopts reports whether the actor may still get new children.
+func (p phase) adopts() bool { return p.receives() && p != ending }

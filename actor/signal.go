@@ -1,0 +1,98 @@
+package actor
+
+// A signal is an instruction from the runtime to an actor, such as "stop" or "your timer is due". It travels through the
+// same channel as messages. A request is a message together with a signal, and its reply is that signal alone.
+type signal struct {
+	request *requestHead // non-nil only if the signal is a request or its reply
+	action  action
+}
+
+// action is what a signal makes its receiver do. Like a message, it carries its own handler.
+type action interface {
+	// apply runs in the receiver's goroutine, in any phase.
+	apply(*loop)
+	// name identifies the kind of signal in traces.
+	name() string
+}
+
+// undeliverable is implemented by actions whose sender waits for a result even if the receiver has terminated.
+type undeliverable interface {
+	undelivered(to *loop)
+}
+
+// inbox accepts signals.
+type inbox interface {
+	// deliver sends a signal and never blocks. Unlike a message, a signal is never rejected: if the mailbox is full, a
+	// goroutine waits with it until there is space.
+	deliver(*signal)
+}
+
+// outcomeOf returns the request whose reply or failure the signal carries, or nil for any other signal.
+func (s *signal) outcomeOf() *requestHead {
+	if failed, ok := s.action.(*requestFailure); ok {
+		return failed.request
+	}
+	return s.request
+}
+
+// usesReserve reports whether the signal occupies a mailbox's reserve. The outcome of a request counts as a message.
+func (s *signal) usesReserve() bool { return s.outcomeOf() == nil }
+
+// wakeUp tells an actor that one of its deadlines may be due.
+type wakeUp struct{}
+
+var wakeSignal = &signal{action: wakeUp{}}
+
+func (wakeUp) name() string { return "wake" }
+
+func (wakeUp) apply(l *loop) {
+	l.agenda.armed = false
+	for l.phase.active() {
+		due := l.agenda.due(l.clock())
+		if due == nil {
+			break
+		}
+		due.owner.expire()
+	}
+	l.checkStop()
+	if l.phase.receives() {
+		l.arm()
+	}
+}
+
+// stopRequest tells an actor to stop. The order is nil if the actor chooses its own deadline.
+type stopRequest struct{ order *stopOrder }
+
+func (stopRequest) name() string { return "stop" }
+
+func (r stopRequest) apply(l *loop) {
+	if l.phase.betweenIncarnations() {
+		l.rejectKept()
+	}
+	l.stop(r.order, l.backlog())
+}
+
+// childExit tells a parent that a child has terminated.
+type childExit struct{ child *core }
+
+func (childExit) name() string    { return "child-ended" }
+func (e childExit) apply(l *loop) { l.childEnded(e.child) }
+
+// childWaiting tells a parent that a stopping child is only waiting for its own children.
+type childWaiting struct{ child *core }
+
+func (childWaiting) name() string { return "child-waits" }
+
+func (w childWaiting) apply(l *loop) {
+	if l.family.has(w.child) {
+		w.child.waiting = true
+	}
+}
+
+// tombstone fills the queue of a terminated actor; see [mailbox]. No actor ever receives it.
+type tombstone struct{}
+
+var tombstoneSignal = &signal{action: tombstone{}}
+
+func (tombstone) name() string { return "tombstone" }
+func (tombstone) apply(*loop)  {}
