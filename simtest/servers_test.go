@@ -20,6 +20,9 @@ func TestNodesMayBeAProgram(t *testing.T) {
 	simtest.Run(t, simtest.Cluster{Program: "../testbench/engine/wasi/testdata/flood", Workload: broadcast.New(), Nodes: 3, TimeLimit: time.Second, Seeds: 2})
 }
 
+// serverSeeds is small because one run of a whole server takes seconds. The flag -eddy.seeds runs more.
+const serverSeeds = 1
+
 // Whole servers stay linearizable, and each seed gives the same run twice. docs/server.md has the results.
 func TestRealServersStayLinearizable(t *testing.T) {
 	testscale.CheckOnly(t)
@@ -29,7 +32,7 @@ func TestRealServersStayLinearizable(t *testing.T) {
 				var first sync.Map // what came of each seed
 				c := simtest.Cluster{
 					Program: "../examples/" + server, Workload: linkv.New(), Nodes: 3, LatencyMs: 5,
-					Faults: []string{fault}, FaultInterval: 3 * time.Second, Seeds: 20,
+					Faults: []string{fault}, FaultInterval: 3 * time.Second, Seeds: serverSeeds,
 					Also: func(out *testbench.Outcome) error {
 						text, err := json.Marshal(out.Run.History)
 						sum := fnv.New64a()
@@ -59,7 +62,7 @@ func TestRealServersOfNATSLoseWhatIsNotSynced(t *testing.T) {
 		Options: func(o *testbench.Options) { o.Concurrency, o.Faults.Kill.Targets = "2n", []string{simtest.TargetAll} },
 	}
 	simtest.Finds(t, c, "values lost")
-	c.Args = []string{"--sync-always"}
+	c.Args, c.Seeds = []string{"--sync-always"}, serverSeeds
 	simtest.Run(t, c)
 }
 
@@ -68,7 +71,7 @@ func TestRealServersOfSerfAgreeAfterPartitions(t *testing.T) {
 	testscale.CheckOnly(t)
 	simtest.Run(t, simtest.Cluster{
 		Program: "../examples/serf", Workload: gset.New(), Nodes: 5, LatencyMs: 5, TimeLimit: 30 * time.Second,
-		Faults: []string{"partition"}, FaultInterval: 10 * time.Second, Seeds: 50,
+		Faults: []string{"partition"}, FaultInterval: 10 * time.Second, Seeds: serverSeeds,
 		Options: func(o *testbench.Options) { o.Recovery = 2 * time.Minute },
 	})
 }

@@ -1,5 +1,5 @@
-// Package testscale says how many seeds a long test runs: a few with -short, by default as many as a developer will
-// wait for, and all of them in `task check`, which sets EDDY_CHECK=1.
+// Package testscale sets the size of long tests: small with -short, moderate by default, and complete when EDDY_CHECK=1
+// is set. Continuous integration sets that variable for every package, so it runs all the seeds that a test declares.
 package testscale
 
 import (
@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// CheckOnly skips a long test unless EDDY_CHECK=1 is set. A command of .ci/run must run the test.
+// CheckOnly skips a long test unless EDDY_CHECK=1 is set.
 func CheckOnly(t testing.TB) {
 	t.Helper()
 	if Seeds(0, 0, 1) == 0 {
@@ -15,8 +15,7 @@ func CheckOnly(t testing.TB) {
 	}
 }
 
-// Cases returns n of the cases, evenly spread, for go test, and all of them for task check. A command of .ci/run must run
-// the test.
+// Cases returns n of the cases, evenly spread, or all of them if EDDY_CHECK=1 is set.
 func Cases[C any](all []C, n int) (chosen []C) {
 	if Seeds(0, 0, 1) == 1 || n >= len(all) {
 		return all
@@ -27,7 +26,7 @@ func Cases[C any](all []C, n int) (chosen []C) {
 	return chosen
 }
 
-// Seeds returns the number of seeds for go test -short, for plain go test and for task check.
+// Seeds returns short for go test -short, check if EDDY_CHECK=1 is set, and usual otherwise.
 func Seeds(short, usual, check uint64) uint64 {
 	switch {
 	case testing.Short():
