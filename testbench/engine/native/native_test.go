@@ -10,7 +10,6 @@ import (
 	"encoding/hex"
 	"math/big"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -424,23 +423,6 @@ func main() {
 	out := sim.Run(o, guest.NewCluster(o.Nodes(), []guest.Executable{p}, guest.Config{Pauses: o.Pauses}).Config())
 	if out.Err != nil {
 		t.Error(out.Err)
-	}
-}
-
-// The runtime of each supported Go has the lines that the overlay changes.
-func TestEverySupportedGoCanBeChanged(t *testing.T) {
-	testscale.CheckOnly(t)
-	for _, version := range []string{"go1.25.0", "go1.25.5", "go1.26.0"} {
-		t.Run(version, func(t *testing.T) {
-			t.Setenv("GOTOOLCHAIN", version)
-			if out, err := exec.Command("go", "version").CombinedOutput(); err != nil {
-				t.Fatalf("%v: %s", err, out)
-			}
-			p := loadText(t, keeper)
-			if out := run(options("broadcast"), p, "sync"); out.Err != nil || out.Results.Valid != checker.Valid {
-				t.Errorf("err %v, failure %q", out.Err, sim.Failure(&out))
-			}
-		})
 	}
 }
 

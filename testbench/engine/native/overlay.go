@@ -34,7 +34,7 @@ var edits = []edit{
 	{"runtime/rand.go", "\tmp := getg().m\n\tc := &mp.chacha8\n", "\tmp := getg().m\n\tc := &hostDrawer().chacha8\n"},
 	{"runtime/rand.go", "func cheaprand() uint32 {\n\tmp := getg().m\n", "func cheaprand() uint32 {\n\tmp := hostDrawer()\n"},
 	{"runtime/lock_spinbit.go", "cheaprandn(" + everywhere, "hostThreadDraw("},
-	{"runtime/rand.go", "\tmp.cheaprand = rand()\n", "\tmp.cheaprand = rand()\n\thostBeginDraws(mp)\n"},
+	{"runtime/rand.go", "\tmp.CHEAPRAND = rand()\n", "\tmp.CHEAPRAND = rand()\n\thostBeginDraws(mp)\n"},
 	{"runtime/proc.go", "\tmp.nextp.set(pp)\n\tnotewakeup(&mp.park)\n\tstopm()\n", "\tmp.nextp.set(pp)\n\thostHandOff(mp)\n"},
 	{"runtime/proc.go", "\texithook.Run(code)\n", "\texithook.Run(code)\n\thostFlush()\n"},
 	{"syscall/syscall_unix.go", "func Read(fd int, p []byte) (n int, err error) {\n", "func Read(fd int, p []byte) (n int, err error) {\n\tif fd == 0 {\n\t\treturn hostRead(p), nil\n\t}\n"},
@@ -107,7 +107,11 @@ func changedLibrary(root, arch string) (library, error) {
 	if _, err := os.Stat(filepath.Join(root, "src/internal/runtime/syscall/linux")); err != nil {
 		calls = `linux "internal/runtime/syscall"` // up to Go 1.25
 	}
-	names := strings.NewReplacer("GOARCH", arch, "SWISS", swiss, `"internal/runtime/syscall/linux"`, calls)
+	cheaprand := "cheaprand" // the last random state that a new thread initialises
+	if text, _ := os.ReadFile(filepath.Join(root, "src/runtime/rand.go")); strings.Contains(string(text), "mp.cheaprand64") {
+		cheaprand = "cheaprand64" // since Go 1.27
+	}
+	names := strings.NewReplacer("_GOARCH", "_"+arch, "SWISS", swiss, "CHEAPRAND", cheaprand, `"internal/runtime/syscall/linux"`, calls)
 	for _, e := range slices.Concat(edits, netEdits) {
 		file := names.Replace(e.file)
 		if changed[file] == "" {
@@ -117,12 +121,12 @@ func changedLibrary(root, arch string) (library, error) {
 			}
 			changed[file] = string(text)
 		}
-		old, each := strings.CutSuffix(e.old, everywhere)
+		old, each := strings.CutSuffix(names.Replace(e.old), everywhere)
 		if count := strings.Count(changed[file], old); count == 0 || count > 1 && !each {
 			line, _, _ := strings.Cut(strings.TrimSpace(old), "\n")
 			return nil, fmt.Errorf("its %s has no line %q", file, line)
 		}
-		changed[file] = strings.ReplaceAll(changed[file], old, e.new)
+		changed[file] = strings.ReplaceAll(changed[file], old, names.Replace(e.new))
 	}
 	for file, own := range replaced {
 		text, err := ours.ReadFile(own)

@@ -13,7 +13,6 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
-	"strings"
 
 	"eddy/internal/gobuild"
 )
@@ -25,13 +24,17 @@ type Program struct {
 	places []string // where goroutines may pause; see points
 	race   bool     // it has the race detector
 	homes  homes
+	note   string
 }
 
 // Hash identifies the program: its sources, dependencies and toolchain.
 func (p *Program) Hash() string { return filepath.Base(p.file) }
 
+// ToolchainNote explains why the program was not built with the user's own Go. It is empty if it was.
+func (p *Program) ToolchainNote() string { return p.note }
+
 // ErrUnsupported says that Go programs cannot run natively in the simulator here. The error around it has the reason.
-// They can still run as WebAssembly.
+// Programs without sockets can still run as WebAssembly.
 var ErrUnsupported = errors.New("this machine cannot run Go programs natively in the simulator")
 
 // Build says how a program is built. The same seed gives the same run in each way.
@@ -51,7 +54,7 @@ func (b Build) Load(dir, cache string) (*Program, error) {
 	if _, err := exec.LookPath("go"); err != nil {
 		return nil, gobuild.NoGo(dir)
 	}
-	chosen, err := toolchainOf(dir)
+	chosen, err := chooseToolchain(dir)
 	if err != nil {
 		return nil, err
 	}
@@ -63,7 +66,7 @@ func (b Build) Load(dir, cache string) (*Program, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Program{name: filepath.Base(full), race: b.Race}
+	p := &Program{name: filepath.Base(full), race: b.Race, note: chosen.note}
 	target := gobuild.Target{
 		Name: "for the simulator", Go: filepath.Join(changed.root, "bin", "go"), Tags: []string{"faketime"}, Cache: filepath.Join(cache, "native"), Paths: b.Debug,
 		Env: []string{"CGO_ENABLED=0", "GOTOOLCHAIN=local", "GOROOT=" + changed.root, "GOOS=" + runtime.GOOS, "GOARCH=" + runtime.GOARCH},
@@ -95,20 +98,6 @@ func (b Build) Load(dir, cache string) (*Program, error) {
 	return p, err
 }
 
-// toolchain is the Go that builds a directory.
-type toolchain struct{ root, version string }
-
-func toolchainOf(dir string) (toolchain, error) {
-	command := exec.Command("go", "env", "GOROOT", "GOVERSION")
-	command.Dir = dir
-	out, err := command.Output()
-	if err != nil {
-		return toolchain{}, fmt.Errorf("%w: go env fails: %w", ErrUnsupported, err)
-	}
-	root, version, _ := strings.Cut(strings.TrimSpace(string(out)), "\n")
-	return toolchain{root, version}, nil
-}
-
 // changes are the changed standard library of a toolchain, on disk.
 type changes struct {
 	dir     string
@@ -117,11 +106,7 @@ type changes struct {
 }
 
 func (t toolchain) changes(cache string) (changes, error) {
-	changed, err := changedLibrary(t.root, runtime.GOARCH)
-	if err != nil {
-		return changes{}, fmt.Errorf("%w: %s: %w", ErrUnsupported, t.version, err)
-	}
-	c := changes{dir: filepath.Join(cache, "go", changed.hash(t.root))}
+	c := changes{dir: filepath.Join(cache, "go", t.library.hash(t.root))}
 	if err := os.MkdirAll(c.dir, 0o755); err != nil {
 		return c, fmt.Errorf("keep the changed standard library: %w", err)
 	}
@@ -129,7 +114,8 @@ func (t toolchain) changes(cache string) (changes, error) {
 	if err := os.Symlink(t.root, c.root); err != nil && !errors.Is(err, fs.ErrExist) {
 		return c, fmt.Errorf("keep the changed standard library: %w", err)
 	}
-	c.replace, err = changed.write(c.dir, c.root)
+	var err error
+	c.replace, err = t.library.write(c.dir, c.root)
 	return c, err
 }
 

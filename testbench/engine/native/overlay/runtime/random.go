@@ -19,14 +19,20 @@ func vgetrandom(p []byte, _ uint32) (ret int, supported bool) {
 
 // hostDraws has the states of all random numbers that are drawn with the processor. The runtime has one for each
 // thread, but which thread runs a goroutine may depend on the machine.
+//
+// cheaprandu64 (Go 1.27) keeps its state in each thread. It only selects profile samples, and it is called when threads
+// contend for a lock, which depends on the machine and must not change the shared state.
 var hostDraws m
+
+// hostDrawsReady reports whether hostDraws is seeded.
+var hostDrawsReady bool
 
 // hostDrawer returns the thread with the states for this thread.
 //
 //go:nosplit
 func hostDrawer() *m {
 	mp := getg().m
-	if mp.p == 0 || hostDraws.cheaprand == 0 {
+	if mp.p == 0 || !hostDrawsReady {
 		return mp
 	}
 	return &hostDraws
@@ -42,6 +48,7 @@ func hostThreadDraw(n uint32) uint32 { return uint32(cputicks()) % n }
 func hostBeginDraws(mp *m) {
 	if mp == &m0 {
 		hostDraws.chacha8, hostDraws.cheaprand = mp.chacha8, mp.cheaprand|1
+		hostDrawsReady = true
 	}
 }
 

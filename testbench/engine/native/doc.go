@@ -1,0 +1,43 @@
+// Package native runs unmodified Go programs as nodes of the simulator, on Linux.
+//
+// [Load] builds a program with `go build -overlay`, which replaces files of the standard library for that build only.
+// Each node is then a real process, but its clock, random numbers, goroutine order, standard streams, sockets and file
+// syncs belong to the simulator, so the same seed gives the same run.
+//
+// # The patches
+//
+// The overlay has two parts. The files in the directory overlay are added to the packages runtime and syscall and hold
+// the logic; all their names begin with "host". The edits in overlay.go and overlay_net.go are small text replacements
+// that call those files:
+//
+//   - Scheduling. The program has one P and no sysmon thread, and is never preempted by the wall clock. When no
+//     goroutine can run, the scheduler waits for the simulator (runtime/host.go).
+//   - Time and randomness. The clock is the virtual one. All generators, including those behind map iteration and
+//     select, are seeded by the simulator and shared by all threads (runtime/random.go).
+//   - Pauses. Channel operations, locks and map writes may pause a goroutine, to explore other interleavings
+//     (runtime/pauses.go). points.go inserts further pause points into the program's own statements.
+//   - Files. Writes and syncs are reported, so that a kill can discard unsynced data (runtime/disk.go, syscall/host.go).
+//   - Sockets. System calls on sockets and the network poller use the simulated network (runtime/net.go,
+//     runtime/socketcalls.go, syscall/net.go).
+//
+// # The protocol
+//
+// The simulator and the process take turns on two pipes. The simulator grants a step: the current time, new input and
+// network events. The process runs until all goroutines wait, sends records of its output and its system calls, and
+// finishes with the time of its next timer. process.go and runtime/host.go implement the two ends.
+//
+// # Supporting a new Go version
+//
+// A Go version that is not in supportedVersions (toolchain.go) is never patched, because edits that still apply do not
+// prove that the new runtime is deterministic. Programs are built with a supported toolchain instead. To add a version:
+//
+//  1. Add it to supportedVersions, and its first release to TestOverlayAppliesToEverySupportedGo. That test names each
+//     edit whose text no longer occurs. Adapt the edit; changedLibrary has placeholders for names that differ between
+//     versions.
+//  2. Compare runtime/rand.go, proc.go, time.go, lock_spinbit.go and netpoll*.go with the previous version. Look for new
+//     per-thread random state, background threads and reads of the real clock. Compare each file that the overlay
+//     replaces, too: a new declaration there must be added to ours.
+//  3. Run `GOTOOLCHAIN=go1.N.0 EDDY_CHECK=1 go test ./testbench/engine/native`. It runs every test program twice for
+//     each seed and compares the messages, and it checks the behaviour of sockets.
+//  4. Update fallbackToolchains and the versions in .ci/run.
+package native

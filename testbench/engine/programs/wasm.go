@@ -1,0 +1,85 @@
+package programs
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+
+	"eddy/testbench/engine/guest"
+	"eddy/testbench/engine/wasi"
+)
+
+// moduleRequest asks for a program as WebAssembly.
+type moduleRequest struct {
+	path  string
+	check func(code []byte) error // may reject the module before it is compiled; may be nil
+	reply chan<- moduleReply
+}
+
+type moduleReply struct {
+	program guest.Executable
+	err     error
+}
+
+// serveModules owns the WebAssembly host, which it creates for the first request. It loads one module at a time.
+func (b builder) serveModules() {
+	var host *wasi.Host
+	load := func(r moduleRequest) (_ guest.Executable, err error) {
+		if host == nil {
+			if host, err = wasi.NewHost(b.cache); err != nil {
+				return nil, err
+			}
+		}
+		code, err := host.Code(r.path)
+		if err == nil && r.check != nil {
+			err = r.check(code)
+		}
+		if err != nil {
+			return nil, err
+		}
+		return host.Compile(r.path, code)
+	}
+	for {
+		select {
+		case r := <-b.modules:
+			program, err := load(r)
+			r.reply <- moduleReply{program, err}
+		case <-b.closed:
+			return
+		}
+	}
+}
+
+// wasm loads a WebAssembly module, or builds one from a Go package.
+func (b builder) wasm(path string, check func(code []byte) error) (guest.Executable, error) {
+	reply := make(chan moduleReply, 1)
+	select {
+	case b.modules <- moduleRequest{path, check, reply}:
+		r := <-reply
+		return r.program, r.err
+	case <-b.closed:
+		return nil, errors.New("the loader is closed")
+	}
+}
+
+// wasmInstead builds a Go package as WebAssembly because it cannot run natively. It rejects a program that needs
+// sockets: every run would be invalid, through no fault of the program.
+func (b builder) wasmInstead(path string, reason error) (guest.Executable, error) {
+	program, err := b.wasm(path, func(code []byte) error {
+		if listens(code) {
+			return errors.New("it listens on sockets, which WebAssembly does not have; " +
+				"use Linux with a supported Go, or --wasm if the nodes do not need their sockets")
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w.\nIt cannot run as WebAssembly either: %w", path, reason, err)
+	}
+	b.say(fmt.Sprintf("%s runs as WebAssembly, which is slower: %v.", path, reason))
+	return program, nil
+}
+
+// listens reports whether a module built from Go can listen on a socket. Importing package net does not show that,
+// because many logging and flag packages import it. The linker keeps these functions, and their names, only if they
+// are reachable.
+func listens(code []byte) bool { return bytes.Contains(code, []byte("net.(*sysListener).listen")) }

@@ -1,0 +1,39 @@
+package programs
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"eddy/testbench/engine/native"
+)
+
+func TestOnlyProgramsWithoutSocketsFallBackToWebAssembly(t *testing.T) {
+	for statement, accepted := range map[string]bool{
+		`println(net.ParseIP("::1") == nil)`: true,
+		`net.Listen("tcp", ":80")`:           false,
+		`net.ListenUDP("udp", nil)`:          false,
+	} {
+		dir := t.TempDir()
+		for name, text := range map[string]string{
+			"go.mod":  "module node\n\ngo 1.25\n",
+			"main.go": "package main\n\nimport \"net\"\n\nfunc main() { " + statement + " }\n",
+		} {
+			if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		said := ""
+		b := builder{cache: t.TempDir(), say: func(text string) { said = text }, modules: make(chan moduleRequest), closed: make(chan struct{})}
+		go b.serveModules()
+		_, err := b.wasmInstead(dir, native.ErrUnsupported)
+		close(b.closed)
+		switch {
+		case accepted && (err != nil || !strings.Contains(said, "runs as WebAssembly")):
+			t.Errorf("%s: error %v, notice %q", statement, err, said)
+		case !accepted && (err == nil || !strings.Contains(err.Error(), "listens on sockets") || said != ""):
+			t.Errorf("%s: error %v, notice %q", statement, err, said)
+		}
+	}
+}
