@@ -1,5 +1,6 @@
 # Tasks for the `task` tool (https://taskfile.dev). If it is not installed: go tool -modfile=tools/go.mod task <name>.
-# The test tasks use Maelstrom if it is installed. Flags after -- go to the command.
+# The test tasks build ./eddy, use Maelstrom if it is installed, and record full actor traces.
+# Flags after -- go to the command, such as -- --trace off.
 version: "3"
 
 tasks:
@@ -43,49 +44,58 @@ tasks:
 
   test-echo:
     desc: Run challenge 1, echo
+    deps: [build]
     cmds:
-      - go run ./cmd/eddy test echo --challenge 1 {{.CLI_ARGS}}
+      - ./eddy test echo --challenge 1 --trace full {{.CLI_ARGS}}
 
   test-unique-ids:
     desc: Run challenge 2, unique ids
+    deps: [build]
     cmds:
-      - go run ./cmd/eddy test unique-ids --challenge 2 {{.CLI_ARGS}}
+      - ./eddy test unique-ids --challenge 2 --trace full {{.CLI_ARGS}}
 
   test-broadcast:
     desc: Run challenge 3d, broadcast with 25 nodes
+    deps: [build]
     cmds:
-      - go run ./cmd/eddy test broadcast --challenge 3d {{.CLI_ARGS}}
+      - ./eddy test broadcast --challenge 3d --trace full {{.CLI_ARGS}}
 
   test-counter:
     desc: Run challenge 4, a counter through partitions
+    deps: [build]
     cmds:
-      - go run ./cmd/eddy test g-counter --challenge 4 {{.CLI_ARGS}}
+      - ./eddy test g-counter --challenge 4 --trace full {{.CLI_ARGS}}
 
   test-kafka:
     desc: Run challenge 5c, replicated logs
+    deps: [build]
     cmds:
-      - go run ./cmd/eddy test kafka --challenge 5c {{.CLI_ARGS}}
+      - ./eddy test kafka --challenge 5c --trace full {{.CLI_ARGS}}
 
   test-lin-kv:
     desc: Run a linearizable key-value store through partitions
+    deps: [build]
     cmds:
-      - go run ./cmd/eddy test lin-kv --challenge lin-kv {{.CLI_ARGS}}
+      - ./eddy test lin-kv --challenge lin-kv --trace full {{.CLI_ARGS}}
 
   test-list-append:
     desc: Run strictly serializable transactions on lists through partitions
+    deps: [build]
     cmds:
-      - go run ./cmd/eddy test txn-list-append --challenge list-append {{.CLI_ARGS}}
+      - ./eddy test txn-list-append --challenge list-append --trace full {{.CLI_ARGS}}
 
   test-txn:
     desc: Run challenge 6c, transactions through partitions
+    deps: [build]
     cmds:
-      - go run ./cmd/eddy test txn-rw-register --challenge 6c {{.CLI_ARGS}}
+      - ./eddy test txn-rw-register --challenge 6c --trace full {{.CLI_ARGS}}
 
   bench:
     desc: Find the best configuration for a goal, and compare the others with bench/standing.csv
+    deps: [build]
     cmds:
-      - go run ./cmd/eddy bench broadcast --challenge 3d --goal 'messages-per-op, median < 300ms'
-      - go run ./cmd/eddy bench --replay bench/standing.csv --against bench/standing.csv {{.CLI_ARGS}}
+      - ./eddy bench broadcast --challenge 3d --goal 'messages-per-op, median < 300ms'
+      - ./eddy bench --replay bench/standing.csv --against bench/standing.csv {{.CLI_ARGS}}
 
   bench-go:
     desc: Run the Go benchmarks of the runtime and of gossip

@@ -73,6 +73,7 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	meta.Warnings = append(meta.Warnings, cmdline.Unused(c.program.Workloads, flags, o)...)
+	ownNodes := o.Bin == ""
 	nodes, err := c.place(flags, nodeArgs)
 	if err != nil {
 		return err
@@ -108,12 +109,14 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 		job.Interrupts, release = realtime.Interrupts()
 		outcome := chosen.Run(job)
 		release()
-		explainTest(&outcome, c.trace.Mode == node.TraceFull)
+		traced := c.trace.Mode == node.TraceFull || nodes.Trace.Mode == node.TraceFull
+		explainTest(&outcome, traced)
 		dir := outcome.Meta.Dir
 		if c.to.noStore {
 			outcome.Meta.Dir = ""
 			outcome.Meta.Commands = slices.DeleteFunc(outcome.Meta.Commands, func(command string) bool { return strings.Contains(command, c.to.store) })
 		}
+		outcome.Meta.Next = nextSteps(&outcome, c.to.store, traced, ownNodes)
 		return c.to.draw(c.program.Workloads, dir, c.to.finish(&outcome))
 	})
 }

@@ -27,6 +27,9 @@ type Meta struct {
 	Cause    string
 	Commands []string
 
+	// Next lists commands that inspect the files of the run.
+	Next []Step
+
 	// Check checks the history again, for charts of stored results; see [ChartSource]. It may be nil.
 	Check func(history.History) (checker.Results, error)
 
@@ -35,6 +38,12 @@ type Meta struct {
 
 	// NodeOf returns the node of a client process. It is nil if that is not known.
 	NodeOf func(process int) string
+}
+
+// Step is a command that a report suggests.
+type Step struct {
+	Purpose string // one or two words
+	Command string // for a shell
 }
 
 func (m Meta) flagLine() string { return strings.Join(m.Flags, " ") }

@@ -47,6 +47,9 @@ func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 	}
 	p.cause(meta)
 	p.files(meta.Dir)
+	for _, step := range meta.Next {
+		p.Row(step.Purpose, step.Command)
+	}
 	p.lastLine(r, meta)
 	return p.write(w)
 }

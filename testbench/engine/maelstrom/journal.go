@@ -29,13 +29,13 @@ type journalEvent struct {
 
 // recordMessages converts the journal files of a test into the records that the other engines write. The journal does
 // not mark lost messages. A message between nodes counts as lost if it was not received within the longest time that
-// any other message took.
-func recordMessages(to *stored.Recording, paths []string, h history.History, latency time.Duration) error {
+// any other message took. began is the start of the history on the journal's clock.
+func recordMessages(to *stored.Recording, paths []string, h history.History, latency time.Duration) (began time.Duration, err error) {
 	var j journal
-	if err := eachEvent(paths, j.survey); err != nil {
-		return err
+	if err := eachEvent(paths, j.survey); err != nil || len(paths) == 0 {
+		return 0, err
 	}
-	began := j.firstRequest - firstInvocation(h)
+	began = j.firstRequest - firstInvocation(h)
 	partitions := partitionsOf(h)
 	latency = max(latency, time.Millisecond)
 	var lost []journalEvent // not recorded as lost yet
@@ -50,7 +50,7 @@ func recordMessages(to *stored.Recording, paths []string, h history.History, lat
 			lost = lost[1:]
 		}
 	}
-	err := eachEvent(paths, func(e *journalEvent) error {
+	err = eachEvent(paths, func(e *journalEvent) error {
 		isLost := !e.received && j.isLost(e)
 		e.at -= began // negative during the setup
 		recordLosses(e.at)
@@ -65,7 +65,7 @@ func recordMessages(to *stored.Recording, paths []string, h history.History, lat
 		return nil
 	})
 	recordLosses(1<<63 - 1)
-	return err
+	return began, err
 }
 
 func firstInvocation(h history.History) time.Duration {

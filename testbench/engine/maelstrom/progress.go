@@ -2,6 +2,7 @@ package maelstrom
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -31,7 +32,7 @@ func Progress(to io.Writer, terminal bool) io.Writer {
 	if terminal {
 		p.interval = time.Second / 4
 	}
-	p.status.Phase = "starting Maelstrom"
+	p.status.Phase = phaseStarting
 	return p
 }
 
@@ -51,15 +52,24 @@ func (p *progress) Write(text []byte) (int, error) {
 var (
 	operation = lazy.Regexp(`jepsen\.util:? +-?\d+\t:(invoke|ok|fail|info)\t`)
 	entry     = lazy.Regexp(`^(?:[-0-9]+ [0-9:,]+\{GMT\}\t)?(INFO|WARN|ERROR)\b`)
-	asked     = lazy.Regexp(` stderr\W.*maelstrom\.process|maelstrom\.net\b`)
+	asked     = lazy.Regexp(` stderr\W.*maelstrom\.process|maelstrom\.net:? :(send|recv)\b`)
 )
 
+const (
+	phaseStarting = "starting Maelstrom"
+	phaseRecovery = "waiting for recovery"
+)
+
+// afterInvoke maps a phase to the one that begins with the next operation.
+var afterInvoke = map[string]string{phaseStarting: "running", phaseRecovery: "final operations"}
+
 func (p *progress) read(line string) {
+	line = strings.TrimSuffix(line, "\r")
 	phase := p.status.Phase
 	if op := operation().FindStringSubmatch(line); op != nil {
-		phase = "running"
 		switch op[1] {
 		case "invoke":
+			phase = cmp.Or(afterInvoke[phase], phase)
 			p.status.Invoked++
 		case "ok":
 			p.status.OK++
@@ -80,9 +90,10 @@ func (p *progress) read(line string) {
 		p.print(line)
 	}
 	switch {
-	case strings.Contains(line, "Waiting for recovery"):
-		phase = "waiting for recovery"
-	case strings.Contains(line, "Analyzing..."):
+	case level == nil: // Jepsen also prints the test's generator, which contains the texts below
+	case strings.HasSuffix(line, " Waiting for recovery..."):
+		phase = phaseRecovery
+	case strings.HasSuffix(line, " Analyzing..."):
 		phase = "checking"
 	}
 	if now := time.Now(); phase != p.status.Phase || now.Sub(p.shown) >= p.interval {

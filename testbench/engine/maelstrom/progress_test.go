@@ -28,3 +28,28 @@ func TestProgressCountsOperationsAndKeepsWarnings(t *testing.T) {
 		t.Errorf("calls are shown:\n%s", got)
 	}
 }
+
+func TestProgressShowsThePhasesInOrderAndNoRoutineLines(t *testing.T) {
+	var shown strings.Builder
+	fmt.Fprint(Progress(&shown, false), strings.ReplaceAll(`INFO [T] jepsen test runner - jepsen.core Running test:
+           {:gen {:type :log, :value "Waiting for recovery..."}})
+INFO [T] jepsen node n0 - maelstrom.net Starting Maelstrom network
+INFO [T] jepsen worker 0 - jepsen.util 0	:invoke	:broadcast	0
+INFO [T] jepsen worker 0 - maelstrom.net :send {:id 1}
+INFO [T] jepsen worker 21 - jepsen.generator.interpreter Waiting for recovery...
+INFO [T] jepsen worker 0 - jepsen.util 0	:ok	:broadcast	0
+INFO [T] jepsen worker 0 - jepsen.util 0	:invoke	:read	nil
+INFO [T] jepsen node n0 - maelstrom.net Shutting down Maelstrom network
+INFO [T] jepsen test runner - jepsen.core Analyzing...
+`, "[T]", "[2026-12-25 19:43:33,357]"))
+	lines := strings.Split(strings.TrimSpace(shown.String()), "\n")
+	want := []string{"starting Maelstrom", "running", ":send {:id 1}", "waiting for recovery", "final operations", "checking"}
+	if len(lines) != len(want) {
+		t.Fatalf("shown:\n%s", &shown)
+	}
+	for i, line := range lines {
+		if !strings.Contains(line, want[i]) {
+			t.Errorf("line %q, want %q", line, want[i])
+		}
+	}
+}

@@ -65,6 +65,10 @@ func run(out *testbench.Outcome, config Config) error {
 	if err := stored.PointLatest(config.Store, out.Meta.Dir); err != nil {
 		return err
 	}
+	// Jepsen points store/current at the running test, so that the logs can be watched, and read after a crash.
+	if err := errors.Join(linkLogs(out.Meta.Dir, "current"), testbench.Begin(out.Options, out.Meta)); err != nil {
+		return err
+	}
 	ended, err := execute(args, out.Options.Env, out.Meta.Dir, config)
 	if err != nil {
 		return err
@@ -143,7 +147,7 @@ func await(command *exec.Cmd, process *child.Process, interrupts <-chan os.Signa
 
 // read reads the results in Maelstrom's store into the outcome.
 func read(out *testbench.Outcome, e ending) error {
-	store := filepath.Join(out.Meta.Dir, "store", "latest")
+	store := resultsDir(out.Meta.Dir)
 	results, err := history.ReadResultsFile(filepath.Join(store, "results.edn"))
 	if errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("maelstrom ended with %s and left no results. Its last output (all of it is in %s):\n%s",
@@ -179,13 +183,21 @@ func read(out *testbench.Outcome, e ending) error {
 	return nil
 }
 
-// keep writes the files that every engine writes.
-func keep(out *testbench.Outcome) error {
-	logs := filepath.Join(out.Meta.Dir, stored.LogDir)
+// resultsDir returns the directory in which Maelstrom has stored its results, below the directory of a run.
+func resultsDir(dir string) string { return filepath.Join(dir, "store", "latest") }
+
+// linkLogs makes the log directory of a run a link to the logs of one test in Maelstrom's store.
+func linkLogs(dir, test string) error {
+	logs := filepath.Join(dir, stored.LogDir)
 	if err := os.Remove(logs); err != nil {
 		return err
 	}
-	if err := os.Symlink(filepath.Join("store", "latest", stored.LogDir), logs); err != nil {
+	return os.Symlink(filepath.Join("store", test, stored.LogDir), logs)
+}
+
+// keep writes the files that every engine writes.
+func keep(out *testbench.Outcome) error {
+	if err := linkLogs(out.Meta.Dir, "latest"); err != nil {
 		return err
 	}
 	recording, err := stored.NewRecording(out.Meta.Dir, out.Options.StoreBytesMax)
@@ -195,19 +207,35 @@ func keep(out *testbench.Outcome) error {
 	for _, op := range out.History {
 		recording.Op(op)
 	}
-	journal, err := filepath.Glob(filepath.Join(out.Meta.Dir, "store", "latest", "net-journal", "*.fressian"))
+	journal, err := filepath.Glob(filepath.Join(resultsDir(out.Meta.Dir), "net-journal", "*.fressian"))
 	if err != nil {
 		return err
 	}
-	err = recordMessages(recording, journal, out.History, time.Duration(out.Options.LatencyMs)*time.Millisecond)
+	began, err := recordMessages(recording, journal, out.History, time.Duration(out.Options.LatencyMs)*time.Millisecond)
 	err = errors.Join(err, recording.Close())
 	if len(journal) == 0 {
-		err = errors.Join(err, os.Remove(filepath.Join(out.Meta.Dir, stored.MessagesFile)))
+		err = errors.Join(err, linkMessages(out.Meta.Dir))
 	}
-	if warning := recording.Warning(); warning != "" {
-		out.Meta.Warnings = append(out.Meta.Warnings, warning)
+	out.Run.Started = started(out.Meta.Dir, began)
+	for _, warning := range []string{recording.Warning(), busyWarning(out)} {
+		if warning != "" {
+			out.Meta.Warnings = append(out.Meta.Warnings, warning)
+		}
 	}
 	return errors.Join(err, out.Save())
+}
+
+// linkMessages removes the empty message file of a run without a journal. If the program was `eddy maelstrom`, which
+// writes such a file instead of a journal, it links to that.
+func linkMessages(dir string) error {
+	path := filepath.Join(dir, stored.MessagesFile)
+	if err := os.Remove(path); err != nil {
+		return err
+	}
+	if _, err := os.Stat(filepath.Join(resultsDir(dir), stored.MessagesFile)); err != nil {
+		return nil
+	}
+	return os.Symlink(filepath.Join("store", "latest", stored.MessagesFile), path)
 }
 
 // Import writes the files that Eddy's commands read into a new directory, for a run in Maelstrom's own store. It leaves

@@ -1,0 +1,42 @@
+package cli
+
+import (
+	"path/filepath"
+	"strings"
+
+	"eddy/cli/cmdline"
+	"eddy/cli/program"
+	"eddy/testbench"
+	"eddy/testbench/stored"
+	"eddy/workload/report"
+)
+
+// nextSteps returns the commands that inspect a stored run of eddy test. For a run of Eddy's own nodes without a trace,
+// it says how to get one.
+func nextSteps(out *testbench.Outcome, store string, traced, ownNodes bool) []report.Step {
+	if out.Meta.Dir == "" || out.Err != nil {
+		return nil
+	}
+	latest := filepath.Join(store, "latest")
+	command := func(name string, flags ...string) string {
+		args := []string{name}
+		if store != stored.DefaultStore {
+			args = append(args, latest)
+		}
+		return program.Command(append(args, flags...))
+	}
+	if !traced {
+		steps := []report.Step{{Purpose: "messages", Command: command("trace")}}
+		hinted := len(out.Meta.Commands) > 0 && strings.Contains(out.Meta.Commands[0], "--trace")
+		if ownNodes && !hinted {
+			again := program.Command(cmdline.With(out.Meta.Flags, "--trace", "full"))
+			steps = append(steps, report.Step{Purpose: "record actors", Command: again})
+		}
+		return steps
+	}
+	log := filepath.Join(latest, stored.LogDir, out.Options.Nodes()[0]+".log")
+	return []report.Step{
+		{Purpose: "actors", Command: command("trace")},
+		{Purpose: "raw records", Command: "jq -Rr 'fromjson? | .actor // empty' " + cmdline.Shell([]string{log}) + " | sort | uniq -c"},
+	}
+}
