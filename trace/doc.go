@@ -1,13 +1,13 @@
-// Package trace reads the records of a run's nodes (docs/records.md lists their fields) and analyses them.
+// Package trace reads the logs of a run's nodes, and exports them. docs/records.md lists the fields of their lines.
 //
 //	run, err := trace.Open("store/latest")
-//	tally, err := run.Records(func(e *trace.Record) error { ... })      // of the nodes
-//	err = run.EachMessage(func(m *trace.Message) error { ... })         // of the network's journal
+//	tally, err := run.Records(func(e *trace.Record) error { ... })      // what the actors did
+//	err = run.EachMessage(func(m *trace.Message) error { ... })         // the network's journal
+//	actors, err := run.Metrics(0, 0)                                    // the sums of the per-second metrics
 //
-// The analyses are a summary ([Summarise]), the path of a value or a message ([Follow]), why a value is missing on a
-// node ([Explain]), the first difference between two runs ([Diff]), and OpenTelemetry spans ([WriteOTLP]).
+// [Watch] reads the logs of a run that is still in progress. [WriteOTLP] and [WritePerfetto] export a run. The analyses
+// are in the packages below testbench/explain.
 //
-// Logs may have gigabytes: they are streamed, and memory grows with the number of actors, links and values, not of
-// records. Only [Follow] of a message and [WriteOTLP] keep some tens of bytes for each message. Incomplete lines, lines
-// that are no records and nodes without a log are counted and skipped.
+// Logs may have gigabytes, so they are streamed. Only the exports keep some tens of bytes for each record. Incomplete
+// lines, lines that are not records, and nodes without a log are counted and skipped.
 package trace

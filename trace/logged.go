@@ -38,6 +38,7 @@ type Failure struct {
 	At    time.Duration `json:"at_ns"`
 	Node  string        `json:"node"`
 	Actor string        `json:"actor"`
+	Type  string        `json:"type,omitempty"`  // the type of the message that caused the panic
 	Text  string        `json:"text"`            // the error
 	Count int           `json:"count,omitempty"` // of panics of this actor with this error
 }
@@ -45,6 +46,9 @@ type Failure struct {
 // String is the panic as a sentence without its full stop.
 func (f *Failure) String() string {
 	text := fmt.Sprintf("%s at %s: %s", f.Node, report.Seconds(f.At), jsontext.Abbreviate([]byte(f.Text), loggedBytesMax))
+	if f.Type != "" {
+		text += ", while handling " + f.Type
+	}
 	if f.Count > 1 {
 		text += fmt.Sprintf(" (%d times)", f.Count)
 	}
@@ -59,12 +63,20 @@ const failuresMax = 100
 
 // Panics returns the panics of actors, the first one first. Equal ones of an actor are counted.
 func (r *Run) Panics() ([]Failure, error) {
+	return r.failures(r.EachLogLine)
+}
+
+// RecordedPanics is like [Run.Panics], but reads the records of the trace. A program without a node logs its panics in
+// no other way.
+func (r *Run) RecordedPanics() ([]Failure, error) { return r.failures(r.Merged) }
+
+func (r *Run) failures(read func(each func(e *Record) error) error) ([]Failure, error) {
 	var all []Failure
-	err := r.EachLogLine(func(e *Record) error {
+	err := read(func(e *Record) error {
 		if e.Kind != Panic {
 			return nil
 		}
-		f := Failure{At: e.At, Node: e.Node, Actor: e.Actor, Text: unescaped(e.Text), Count: 1}
+		f := Failure{At: e.At, Node: e.Node, Actor: e.Actor, Type: e.Type, Text: unescaped(e.Text), Count: 1}
 		i := slices.IndexFunc(all, func(o Failure) bool { return o.Node == f.Node && o.Actor == f.Actor && o.Text == f.Text })
 		switch {
 		case i >= 0:
@@ -83,7 +95,7 @@ func (e *Record) LogText() string {
 	text := e.Level + ": " + e.Kind
 	for field := jsontext.In(e.Raw); field.Next(); {
 		switch string(field.Name) {
-		case "level", "time", "event", "node", "actor", "cause", "stack":
+		case "level", "time", "event", "ts", "msg", "L", "T", "M", "node", "actor", "cause", "stack":
 		default:
 			text += fmt.Sprintf(" %s=%s", field.Name, field.Value)
 		}

@@ -14,6 +14,9 @@ import (
 type parser struct {
 	names  map[string]string
 	record Record
+
+	interval time.Duration // of the current line, if it has metrics
+	marked   bool          // the current line is a record although it has a level; see package zaplog
 }
 
 // namesMax bounds the names that are kept.
@@ -27,13 +30,14 @@ type lineKind uint8
 const (
 	lineForeign lineKind = iota // no JSON object with a time and an event
 	lineRecord
-	lineLog // of the ordinary log
+	lineLog // an ordinary log line
+	lineMetrics
 )
 
 // parse reads one line, without its line feed, into p.record.
 func (p *parser) parse(line []byte) lineKind {
 	e := &p.record
-	*e = Record{Raw: line}
+	*e, p.interval, p.marked = Record{Raw: line}, 0, false
 	i := jsontext.SkipSpace(line, 0)
 	end := len(bytes.TrimRight(line, " \t\r"))
 	if i >= len(line) || line[i] != '{' || line[end-1] != '}' {
@@ -63,11 +67,14 @@ func (p *parser) parse(line []byte) lineKind {
 	switch {
 	case i >= len(line) || line[i] != '}' || e.Time == 0 || e.Kind == "":
 		return lineForeign
-	case e.Level != "":
+	case e.Kind == "metrics" && p.interval > 0:
+		return lineMetrics
+	case e.Level != "" && !p.marked:
 		return lineLog
 	case e.Node == "" || e.Actor == "":
 		return lineForeign
 	}
+	e.Level = ""
 	if e.About == "" && (e.Kind == State || e.Kind == Retry) {
 		p.takeWords()
 	}
@@ -103,9 +110,23 @@ func (p *parser) take(key, value []byte) {
 	e := &p.record
 	switch string(key) {
 	case "time":
-		e.Time = integer(value)
+		if e.Time = integer(value); len(value) > 0 && value[0] == '"' || bytes.IndexByte(value, '.') >= 0 {
+			e.Time = timeOf(value)
+		}
 	case "event":
 		e.Kind = p.name(value)
+	case "ts", "T", "timestamp": // zap's usual keys
+		if e.Time == 0 {
+			e.Time = timeOf(value)
+		}
+	case "msg", "M", "message":
+		if e.Kind == "" {
+			e.Kind = p.name(value)
+		}
+	case "record":
+		p.marked = string(value) == "true"
+	case "interval_ns":
+		p.interval = time.Duration(integer(value))
 	case "node":
 		e.Node = p.name(value)
 	case "actor":
@@ -150,7 +171,7 @@ func (p *parser) take(key, value []byte) {
 		if e.Text == nil {
 			e.Text = inside(value)
 		}
-	case "level":
+	case "level", "L":
 		e.Level = p.name(value)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/actor"
 	"eddy/workload/history"
 )
 
@@ -55,28 +56,36 @@ const (
 // when the run began.
 func Open(paths ...string) (*Run, error) {
 	r := &Run{}
-	for _, path := range paths {
-		info, err := os.Stat(path)
-		switch {
-		case errors.Is(err, fs.ErrNotExist):
-			return nil, fmt.Errorf("open a trace: %s does not exist: expected the directory of a run, such as store/latest", path)
-		case err != nil:
-			return nil, fmt.Errorf("open a trace: %w", err)
-		case !info.IsDir():
-			r.Logs = append(r.Logs, path)
-		case len(paths) > 1:
-			return nil, fmt.Errorf("open a trace: %s is a directory: expected one run's directory, or files", path)
-		default:
-			if err := r.find(path); err != nil {
-				return nil, err
-			}
-		}
+	if err := r.locate(paths); err != nil {
+		return nil, err
 	}
 	if len(r.Logs) == 0 && r.Messages == "" && r.History == "" {
 		return nil, fmt.Errorf("open a trace: there are neither logs nor %s in %s: expected the directory of a run", MessagesFile, strings.Join(paths, " "))
 	}
 	slices.SortFunc(r.Logs, CompareNames)
 	return r, r.findStart()
+}
+
+// locate finds the files that the paths name.
+func (r *Run) locate(paths []string) error {
+	for _, path := range paths {
+		info, err := os.Stat(path)
+		switch {
+		case errors.Is(err, fs.ErrNotExist):
+			return fmt.Errorf("open a trace: %s does not exist: expected the directory of a run, such as store/latest", path)
+		case err != nil:
+			return fmt.Errorf("open a trace: %w", err)
+		case !info.IsDir():
+			r.Logs = append(r.Logs, path)
+		case len(paths) > 1:
+			return fmt.Errorf("open a trace: %s is a directory: expected one run's directory, or files", path)
+		default:
+			if err := r.find(path); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // Held is a run whose files are in memory, by their names in its directory. values are those of [Run].
@@ -216,6 +225,7 @@ func (r *Run) readLog(path string, p *parser, t *Tally, each func(*Record) error
 			return each(&p.record)
 		case kind == lineLog:
 			t.LogLines++
+		case kind == lineMetrics:
 		case !whole:
 			t.Cut++
 		case len(line) > 0:
@@ -249,6 +259,12 @@ func (r *Run) eachLine(path string, each func(line []byte, whole bool) error) er
 
 // Untraced reports whether no node recorded anything, so that all records come from the network's journal.
 func (r *Run) Untraced() bool { return r.untraced }
+
+// Virtual reports whether the run was made in the simulator, so that its seed determines every record.
+func (r *Run) Virtual() bool {
+	sinceEpoch := time.Unix(0, r.began).Sub(actor.NewSimulator(0).Now())
+	return r.simulated != 0 || r.held != nil || sinceEpoch >= 0 && sinceEpoch < 24*time.Hour
+}
 
 // Start is when the run began, in ns since 1970: what [Record.At] and the times of its history and messages count from.
 // Where no bench has written down what the network did, it is the time of the first record.

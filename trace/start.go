@@ -1,6 +1,7 @@
 package trace
 
 import (
+	"cmp"
 	"errors"
 	"math"
 
@@ -18,13 +19,13 @@ const (
 // run.json has it. Otherwise, both have the init of each node. A log has it later, by the start of the process, so the
 // least difference counts.
 func (r *Run) findStart() error {
-	inits, first, err := r.initTimes()
+	inits, first, firstMetrics, err := r.initTimes()
 	if err != nil {
 		return err
 	}
 	if first == math.MaxInt64 {
 		r.untraced = r.Messages != "" // there are no records
-		r.began = r.started
+		r.began = cmp.Or(r.started, firstMetrics)
 		return nil
 	}
 	if r.started != 0 {
@@ -53,8 +54,9 @@ func (r *Run) findStart() error {
 	return err
 }
 
-// initTimes reads the head of each log: when each node recorded its init, and the time of the first record.
-func (r *Run) initTimes() (inits map[string]int64, first int64, err error) {
+// initTimes reads the head of each log: when each node recorded its init, the time of the first record, and the
+// start of the first interval with metrics, or 0.
+func (r *Run) initTimes() (inits map[string]int64, first, firstMetrics int64, err error) {
 	inits, first = make(map[string]int64), math.MaxInt64
 	p := newParser()
 	for _, path := range r.Logs {
@@ -63,10 +65,13 @@ func (r *Run) initTimes() (inits map[string]int64, first int64, err error) {
 			if lines++; lines > startLinesMax {
 				return errStop
 			}
-			if p.parse(line) != lineRecord {
+			kind, e := p.parse(line), &p.record
+			if kind == lineMetrics && (firstMetrics == 0 || e.Time-int64(p.interval) < firstMetrics) {
+				firstMetrics = e.Time - int64(p.interval)
+			}
+			if kind != lineRecord {
 				return nil
 			}
-			e := &p.record
 			first = min(first, e.Time)
 			if _, known := inits[e.Node]; !known && e.Actor == Stdin && e.Type == "init" {
 				inits[e.Node] = e.Time
@@ -74,8 +79,8 @@ func (r *Run) initTimes() (inits map[string]int64, first int64, err error) {
 			return nil
 		})
 		if err != nil && !errors.Is(err, errStop) {
-			return nil, 0, err
+			return nil, 0, 0, err
 		}
 	}
-	return inits, first, nil
+	return inits, first, firstMetrics, nil
 }

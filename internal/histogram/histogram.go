@@ -37,15 +37,18 @@ func floorOf(bucket int) time.Duration {
 }
 
 // Add counts a duration. A negative one counts as 0.
-func (h *Histogram) Add(d time.Duration) {
+func (h *Histogram) Add(d time.Duration) { h.AddN(d, 1) }
+
+// AddN counts a duration n times.
+func (h *Histogram) AddN(d time.Duration, n int) {
 	d = max(d, 0)
 	b := bucketOf(d)
 	for b >= len(h.buckets) {
 		h.buckets = append(h.buckets, 0)
 	}
-	h.buckets[b]++
-	h.Count++
-	h.Sum += d
+	h.buckets[b] += uint32(n)
+	h.Count += int64(n)
+	h.Sum += d * time.Duration(n)
 	h.Max = max(h.Max, d)
 }
 

@@ -207,10 +207,13 @@ func (t *Tail) Write(text []byte) (int, error) {
 // Lines returns the last lines that are not blank, at most so many.
 func (t *Tail) Lines(most int) []string { return LastLines(t.text, most) }
 
-// LastLines returns the last lines of a text that are not blank, at most so many, without colours.
+// LastLines returns the last lines of a text without colours, at most the given number. It skips blank lines, and the
+// metrics that Eddy's nodes log every second.
 func LastLines(text []byte, most int) []string {
 	lines := strings.Split(colour().ReplaceAllString(strings.ToValidUTF8(string(text), "\uFFFD"), ""), "\n")
-	lines = slices.DeleteFunc(lines, func(l string) bool { return strings.TrimSpace(l) == "" })
+	lines = slices.DeleteFunc(lines, func(l string) bool {
+		return strings.TrimSpace(l) == "" || strings.Contains(l, `,"event":"metrics","node":`)
+	})
 	return lines[max(0, len(lines)-most):]
 }
 

@@ -1,0 +1,106 @@
+package trace
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"eddy/actor"
+)
+
+// MetricsLine is one line of a node's log with the metrics of its actors. Nodes write one per second under `eddy test`.
+type MetricsLine struct {
+	Node     string          `json:"node"`
+	At       time.Duration   `json:"-"` // the end of the interval, since the run began
+	Interval time.Duration   `json:"interval_ns"`
+	Actors   []actor.Metrics `json:"actors"`
+}
+
+// metricsKey occurs in every metrics line. Searching for it is much faster than parsing the other lines.
+var metricsKey = []byte(`"interval_ns"`)
+
+// EachMetricsLine calls each for the metrics lines of every log, file after file. each may keep the line.
+func (r *Run) EachMetricsLine(each func(m *MetricsLine) error) error {
+	p := newParser()
+	for _, path := range r.Logs {
+		err := r.eachLine(path, func(line []byte, _ bool) error {
+			if !bytes.Contains(line, metricsKey) || p.parse(line) != lineMetrics {
+				return nil
+			}
+			if m := p.metrics(path, r.began); m != nil {
+				return each(m)
+			}
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// metrics decodes the metrics line that the parser has just read from a log. It returns nil if the line is malformed.
+func (p *parser) metrics(log string, began int64) *MetricsLine {
+	m := &MetricsLine{At: time.Duration(p.record.Time - began)}
+	if json.Unmarshal(p.record.Raw, m) != nil || m.Interval <= 0 {
+		return nil
+	}
+	m.Node = cmp.Or(m.Node, strings.TrimSuffix(filepath.Base(log), ".log"))
+	return m
+}
+
+// ActorMetrics are the metrics of one actor of one node, summed over several intervals. Quantiles cannot be summed, so
+// WaitP50 and WaitP99 are those of the worst interval. Depth and Stuck are those of the last one.
+type ActorMetrics struct {
+	Node string        `json:"node"`
+	Span time.Duration `json:"span_ns"` // the sum of the intervals
+	actor.Metrics
+}
+
+// Add adds the metrics of a later interval.
+func (a *ActorMetrics) Add(m *actor.Metrics, interval time.Duration) {
+	a.Span += interval
+	a.Handled += m.Handled
+	a.Busy += m.Busy
+	a.Rejected += m.Rejected
+	a.Restarts += m.Restarts
+	a.Depth, a.Stuck = m.Depth, m.Stuck
+	a.Deepest = max(a.Deepest, m.Deepest)
+	a.WaitP50, a.WaitP99, a.WaitMax = max(a.WaitP50, m.WaitP50), max(a.WaitP99, m.WaitP99), max(a.WaitMax, m.WaitMax)
+}
+
+// BusyShare returns the fraction of the time in which the actor was handling messages, from 0 to 1.
+func (a *ActorMetrics) BusyShare() float64 { return min(float64(a.Busy)/float64(max(a.Span, 1)), 1) }
+
+// PerSecond returns the number of messages that the actor handled per second.
+func (a *ActorMetrics) PerSecond() float64 { return float64(a.Handled) / max(a.Span, 1).Seconds() }
+
+// Metrics sums the metrics lines whose interval ends after from and no later than to, for each actor of each node. A to
+// of 0 means the end of the run. The result is sorted by node and path, and is empty if the nodes logged no metrics.
+func (r *Run) Metrics(from, to time.Duration) ([]ActorMetrics, error) {
+	type key struct{ node, path string }
+	index := make(map[key]int)
+	var all []ActorMetrics
+	err := r.EachMetricsLine(func(line *MetricsLine) error {
+		if line.At <= from || to != 0 && line.At > to {
+			return nil
+		}
+		for _, m := range line.Actors {
+			i, known := index[key{line.Node, m.Path}]
+			if !known {
+				i, index[key{line.Node, m.Path}] = len(all), len(all)
+				all = append(all, ActorMetrics{Node: line.Node, Metrics: actor.Metrics{Path: m.Path}})
+			}
+			all[i].Add(&m, line.Interval)
+		}
+		return nil
+	})
+	slices.SortFunc(all, func(a, b ActorMetrics) int {
+		return cmp.Or(CompareNames(a.Node, b.Node), strings.Compare(a.Path, b.Path))
+	})
+	return all, err
+}

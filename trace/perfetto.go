@@ -1,0 +1,205 @@
+package trace
+
+import (
+	"bufio"
+	"cmp"
+	"io"
+	"slices"
+	"strconv"
+	"time"
+
+	"eddy/internal/jsontext"
+)
+
+// WritePerfetto writes a run in the JSON trace event format, which Perfetto and chrome://tracing read, and returns the
+// number of slices. A node is a process and an actor is a thread. Each handled message, and each message that enters or
+// leaves a node, is a slice with a flow arrow from its cause. Other records are instant events, and the depth of each
+// mailbox is a counter.
+//
+// Perfetto attaches an arrow to the slice that is open at the arrow's timestamp. In virtual time many messages are
+// handled at the same instant, so every slice lasts at least a microsecond and starts after its cause. The argument
+// at_ns holds the recorded time.
+func WritePerfetto(w io.Writer, r *Run, f Filter) (sliceCount int, err error) {
+	p := &perfetto{out: bufio.NewWriterSize(w, 64<<10), processes: make(map[string]int), trackOf: make(map[[2]string]int32)}
+	p.out.WriteString(`{"displayTimeUnit":"ns","traceEvents":[`)
+	selected := func(each func(e *Record)) error {
+		_, err := r.Records(func(e *Record) error {
+			if f.Lets(e) {
+				each(e)
+			}
+			return nil
+		})
+		return err
+	}
+	if err := selected(p.collect); err != nil {
+		return 0, err
+	}
+	p.layOut()
+	next := 0
+	if err := selected(func(e *Record) {
+		if next < len(p.events) { // a running node may have appended records since the first pass
+			p.write(e, next)
+			next++
+		}
+	}); err != nil {
+		return 0, err
+	}
+	p.out.WriteString("\n]}\n")
+	return p.sliceCount, p.out.Flush()
+}
+
+// sliceMin is the shortest duration of a slice.
+const sliceMin = time.Microsecond
+
+type perfetto struct {
+	out        *bufio.Writer
+	line       []byte
+	written    int
+	sliceCount int
+
+	processes map[string]int // process IDs by node
+	trackOf   map[[2]string]int32
+	tracks    []track
+	events    []placed      // one for each record, in the order of the logs
+	origin    time.Duration // subtracted from all times, because Perfetto drops events before 0
+}
+
+// track is the thread of one actor.
+type track struct {
+	process int
+	free    time.Duration // the end of the last slice, during the layout
+}
+
+// placed is the position of a record in the timeline.
+type placed struct {
+	start, took time.Duration
+	clock       uint64
+	id, cause   uint64 // hashes; 0 for none
+	track       int32
+	from        int32 // the index of the slice at which the arrow to this one starts; -1 for none
+	isSlice     bool
+}
+
+func (p *perfetto) collect(e *Record) {
+	hash := func(id []byte) uint64 {
+		if len(id) == 0 {
+			return 0
+		}
+		return hashOf(id)
+	}
+	event := placed{start: e.At, clock: e.Clock, id: hash(e.ID), cause: hash(e.Cause), track: p.track(e), from: -1}
+	if event.isSlice = e.Handled() || e.Crossing(); e.Handled() {
+		event.took = e.Took
+	}
+	p.events, p.origin = append(p.events, event), min(p.origin, e.At)
+}
+
+// track returns the index of the record's track. For a new one it writes the names of the thread and its process.
+func (p *perfetto) track(e *Record) int32 {
+	index, known := p.trackOf[[2]string{e.Node, e.Actor}]
+	if known {
+		return index
+	}
+	process, known := p.processes[e.Node]
+	if !known {
+		process = len(p.processes) + 1
+		p.processes[e.Node] = process
+	}
+	index = int32(len(p.tracks))
+	p.trackOf[[2]string{e.Node, e.Actor}], p.tracks = index, append(p.tracks, track{process: process, free: -1 << 62})
+	if !known {
+		p.end(arguments(p.begin("M", "process_name", index)).Text("name", e.Node), "}")
+	}
+	p.end(arguments(p.begin("M", "thread_name", index)).Text("name", e.Actor), "}")
+	return index
+}
+
+// layOut moves slices so that those of a track do not overlap, and each starts after the slice that caused it.
+func (p *perfetto) layOut() {
+	order := make([]int32, 0, len(p.events))
+	for i := range p.events {
+		if p.events[i].isSlice {
+			order = append(order, int32(i))
+		}
+	}
+	slices.SortStableFunc(order, func(a, b int32) int {
+		x, y := &p.events[a], &p.events[b]
+		return cmp.Or(cmp.Compare(x.start, y.start), cmp.Compare(x.clock, y.clock))
+	})
+	// A message between nodes has up to three slices with one ID: it is sent, read and handled.
+	latest := make(map[uint64]int32, len(order))
+	for _, i := range order {
+		e := &p.events[i]
+		from, known := latest[e.id]
+		if !known {
+			from, known = latest[e.cause]
+		}
+		if known {
+			e.from, e.start = from, max(e.start, p.events[from].start+sliceMin)
+		}
+		t := &p.tracks[e.track]
+		e.start, e.took = max(e.start, t.free), max(e.took, sliceMin)
+		t.free = e.start + e.took
+		if e.id != 0 {
+			latest[e.id] = i
+		}
+	}
+	p.sliceCount = len(order)
+}
+
+// write writes the events of the record with the given index.
+func (p *perfetto) write(e *Record, index int) {
+	event := &p.events[index]
+	if !event.isSlice {
+		name := cmp.Or(e.About, e.Kind)
+		o := p.timed(p.begin("i", name, event.track), "ts", event.start-p.origin).Text("s", "t").Text("cat", e.Kind)
+		p.end(arguments(o).Text("type", e.Type).Text("cause", string(e.Cause)).Text("text", e.Words()), "}")
+		return
+	}
+	start := event.start - p.origin
+	o := p.timed(p.timed(p.begin("X", cmp.Or(e.Type, e.Kind), event.track), "ts", start), "dur", event.took).Text("cat", e.Kind)
+	p.end(arguments(o).Text("id", string(e.ID)).Text("cause", string(e.Cause)).Text("from", cmp.Or(e.From, e.Src)).Text("dest", e.Dest).
+		Int("at_ns", int64(e.At)).Int("waited_ns", int64(e.Waited)).Int("took_ns", int64(e.Took)).Text("body", string(e.BodyText())), "}")
+	if event.from >= 0 {
+		// Both ends lie strictly inside their slices, so that the order of events with equal timestamps does not matter.
+		cause, id := &p.events[event.from], int64(index)+1
+		p.end(p.timed(p.begin("s", "cause", cause.track), "ts", cause.start-p.origin+sliceMin/2).Text("cat", "cause").Int("id", id), "")
+		p.end(p.timed(p.begin("f", "cause", event.track), "ts", start+sliceMin/4).Text("cat", "cause").Int("id", id).Text("bp", "e"), "")
+	}
+	if e.Handled() && e.Depth > 0 {
+		p.counter(e.Actor, event.track, start, e.Depth)
+		p.counter(e.Actor, event.track, start+event.took-1, e.Depth-1)
+	}
+}
+
+func (p *perfetto) counter(actor string, track int32, at time.Duration, depth int) {
+	o := arguments(p.timed(p.begin("C", actor+" mailbox", track), "ts", at))
+	p.end(strconv.AppendInt(o.Name("depth"), int64(depth), 10), "}")
+}
+
+// threadIDBase keeps thread IDs distinct from process IDs. Perfetto takes a thread with its process's ID for the main thread.
+const threadIDBase = 1_000_000
+
+// begin starts an event of the given phase.
+func (p *perfetto) begin(phase, name string, track int32) jsontext.Object {
+	return jsontext.Object(append(p.line[:0], '{')).Text("ph", phase).Text("name", name).
+		Int("pid", int64(p.tracks[track].process)).Int("tid", threadIDBase+int64(track))
+}
+
+// timed adds a time in microseconds, the unit of the format.
+func (p *perfetto) timed(o jsontext.Object, name string, d time.Duration) jsontext.Object {
+	return strconv.AppendFloat(o.Name(name), float64(d)/1e3, 'f', 3, 64)
+}
+
+// arguments opens the object with an event's arguments.
+func arguments(o jsontext.Object) jsontext.Object { return append(o.Name("args"), '{') }
+
+// end closes and writes an event. The buffered writer keeps the first error for Flush.
+func (p *perfetto) end(o jsontext.Object, closing string) {
+	if p.written++; p.written > 1 {
+		p.out.WriteByte(',')
+	}
+	p.line = append(append(o, closing...), '}')
+	p.out.WriteByte('\n')
+	p.out.Write(p.line)
+}

@@ -1,0 +1,156 @@
+package trace
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+)
+
+// Watcher reads the logs of a run while its nodes write them. It belongs to one goroutine.
+type Watcher struct {
+	paths   []string
+	dir     string           // the run's directory with links resolved; empty for logs that were named one by one
+	began   int64            // the start of the run in ns since 1970; 0 until it is known
+	offsets map[string]int64 // the number of bytes consumed of each log
+	changed time.Time        // the latest modification of a log
+	parser  *parser
+}
+
+// quietMax is how long the logs of a running cluster may stay unchanged. Nodes without metrics are silent during the 10 s
+// of recovery.
+const quietMax = 15 * time.Second
+
+// Watch returns a watcher for the directory of a run, or for log files. The logs need not exist yet. If the directory is
+// a link, such as store/latest, the watcher stays with the run to which it points now.
+func Watch(paths ...string) (*Watcher, error) {
+	w := &Watcher{paths: paths, offsets: make(map[string]int64), parser: newParser()}
+	r := &Run{}
+	if err := r.locate(paths); err != nil {
+		return nil, err
+	}
+	if w.dir = r.Dir; w.dir != "" {
+		info, err := os.Stat(filepath.Join(w.dir, RunFile))
+		if err == nil {
+			w.changed = info.ModTime()
+		} else if len(r.Logs) == 0 {
+			return nil, fmt.Errorf("open a trace: there are neither logs nor %s in %s: expected the directory of a run", RunFile, paths[0])
+		}
+	}
+	if slices.SortFunc(r.Logs, CompareNames); len(r.Logs) > 0 && r.started == 0 {
+		if err := r.findStart(); err != nil {
+			return nil, err
+		}
+	}
+	w.began = cmp.Or(r.started, r.began)
+	return w, nil
+}
+
+// Dir returns the directory of the run, or "" for logs that were named one by one.
+func (w *Watcher) Dir() string { return w.dir }
+
+// Replaced reports whether the watched path is a link that now points to another run.
+func (w *Watcher) Replaced() bool {
+	if w.dir == "" {
+		return false
+	}
+	r := &Run{}
+	return r.locate(w.paths) == nil && r.Dir != w.dir
+}
+
+// Finished reports whether the run has stored its results.
+func (w *Watcher) Finished() bool {
+	_, err := os.Stat(filepath.Join(w.dir, ResultsFile))
+	return w.dir != "" && err == nil
+}
+
+// Running reports whether more lines are to be expected: the run has no results, and its files changed recently. Call
+// [Watcher.Poll] first.
+func (w *Watcher) Running() bool { return !w.Finished() && time.Since(w.changed) < quietMax }
+
+// Poll reads the complete lines that were added since the last call, file after file. It calls record for each record
+// and each ordinary log line, which has a Level, and metrics for each metrics line.
+func (w *Watcher) Poll(record func(e *Record), metrics func(m *MetricsLine)) error {
+	logs := w.paths
+	if w.dir != "" {
+		logs, _ = filepath.Glob(filepath.Join(w.dir, LogDir, "*.log"))
+		slices.SortFunc(logs, CompareNames)
+	}
+	for _, path := range logs {
+		err := w.read(path, func(line []byte) {
+			kind, e := w.parser.parse(line), &w.parser.record
+			if kind == lineForeign {
+				return
+			}
+			if w.began == 0 {
+				w.began = e.Time - int64(w.parser.interval)
+			}
+			if e.At = time.Duration(e.Time - w.began); kind != lineMetrics {
+				record(e)
+			} else if m := w.parser.metrics(path, w.began); m != nil {
+				metrics(m)
+			}
+		})
+		if err != nil && !errors.Is(err, fs.ErrNotExist) { // Maelstrom moves its links at the end of a run
+			return fmt.Errorf("read a trace: %w", err)
+		}
+	}
+	return nil
+}
+
+// read calls each for the new complete lines of a log.
+func (w *Watcher) read(path string, each func(line []byte)) error {
+	file, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	info, err := file.Stat()
+	if err != nil {
+		return err
+	}
+	if info.ModTime().After(w.changed) {
+		w.changed = info.ModTime()
+	}
+	offset := w.offsets[path]
+	if info.Size() < offset { // the log was truncated or replaced
+		offset = 0
+	}
+	end, err := lastLineEnd(file, offset, info.Size())
+	if w.offsets[path] = end; err != nil || end == offset {
+		return err
+	}
+	for in := newLines(io.NewSectionReader(file, offset, end-offset), int(min(end-offset+16, readBytes))); ; {
+		line, _, err := in.next()
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		each(line)
+	}
+}
+
+// lastLineEnd returns the offset after the last line feed between from and to, or from if there is none.
+func lastLineEnd(file io.ReaderAt, from, to int64) (int64, error) {
+	var block [4096]byte
+	for to > from {
+		start := max(from, to-int64(len(block)))
+		n, err := file.ReadAt(block[:to-start], start)
+		if err != nil && !errors.Is(err, io.EOF) {
+			return from, err
+		}
+		if i := bytes.LastIndexByte(block[:n], '\n'); i >= 0 {
+			return start + int64(i) + 1, nil
+		}
+		to = start
+	}
+	return from, nil
+}
