@@ -90,7 +90,7 @@ func (wrap wrapper[M, A]) handle(l *loop, a Answer[A], timeout *Source) {
 	if timeout != nil {
 		handleDue(c, wrap(a), RecordTimeout, timeout)
 	} else {
-		c.handle(wrap(a))
+		handleDerived(c, wrap(a))
 	}
 }
 

@@ -374,6 +374,7 @@ type failure struct {
 	hung     []string        // descendants that did not end in time
 	kept     []parcel        // messages that arrived during a restart
 	cause    error           // why the actor ends
+	blamed   string          // the type of the message whose handler is panicking
 	resume   time.Duration   // when to restart, at the earliest; since the executor started
 
 	escalates bool // the end of the actor is a failure of the parent

@@ -36,6 +36,9 @@ func (l *loop) run() {
 			go l.run()
 		}
 	}()
+	if l.box.probe != nil {
+		l.box.probe.enter(l)
+	}
 	if l.phase == starting {
 		l.start()
 	}
@@ -147,6 +150,9 @@ func (l *loop) try(hook func()) (err error) {
 
 // panicked handles a panic of the handler over p.
 func (l *loop) panicked(value any, p parcel) {
+	if l.isMessage(p.sig) {
+		l.blame(p.message)
+	}
 	err := l.recordPanic(value)
 	if l.isMessage(p.sig) {
 		reject(p, err)
@@ -157,12 +163,15 @@ func (l *loop) panicked(value any, p parcel) {
 
 func (l *loop) recordPanic(value any) *PanicError {
 	err := newPanicError(l.id.path, value)
-	l.record(Record{Kind: RecordPanic, Err: err, Type: l.typeName()})
+	l.record(Record{Kind: RecordPanic, Err: err, Type: l.takeBlame()})
 	return err
 }
 
 // dispatch handles one parcel, in any phase.
 func (l *loop) dispatch(p parcel) {
+	if t := p.sig.tag(); t != nil && l.box.probe != nil {
+		l.box.probe.received(l, t)
+	}
 	if p.sig.tag() != nil && l.trail != nil && l.takes() { // else it is stored or refused
 		l.beginTraced(p)
 		l.dispatchBare(p)
@@ -214,6 +223,7 @@ func (l *loop) finish() {
 		l.agenda.waker.cancel()
 	}
 	l.phase = ended
+	l.box.probe.flush(l, true)
 	l.recordEnd()
 	l.die()
 	l.announceEnd()

@@ -26,6 +26,7 @@ type mailbox struct {
 	signals    chan struct{} // a token for each signal that uses the reserve, from its delivery until it is taken
 	rejections chan struct{} // a token for each message that was rejected or dropped
 	sim        *simulated    // nil when live
+	probe      *probe        // nil without metrics and profile labels
 	capacity   int32         // in messages
 	overflow   Overflow
 	slow       bool // sends cannot take the fast path, because the actor is simulated, traced or recorded

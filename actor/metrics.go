@@ -1,6 +1,12 @@
 package actor
 
-import "time"
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"eddy/internal/histogram"
+)
 
 // Metrics describe what one actor did during an interval; see [MeterTo].
 type Metrics struct {
@@ -19,4 +25,188 @@ type Metrics struct {
 	Rejected int64         `json:"rejected,omitempty"` // messages that were rejected or dropped
 	Restarts int64         `json:"restarts,omitempty"`
 	Stuck    time.Duration `json:"stuck_ns,omitempty"` // for at least this long, a handler has not returned
+}
+
+// Metering reports the [Metrics] of the actors of one or more live systems at regular intervals; see [WithMetering].
+//
+// Each actor counts for itself (see meter). Once per interval the Metering's goroutine asks all actors for their counts,
+// waits briefly, and reports what has arrived. An actor with a backlog sends its counts without being asked, because the
+// request is queued behind the backlog. An actor that does neither is stuck.
+type Metering struct {
+	samples chan sample
+	closing chan struct{}
+	closed  chan struct{}
+	every   time.Duration
+}
+
+// MeterTo starts a Metering that calls report once per interval, from one goroutine, with the metrics of all actors
+// sorted by path. If report is still running when the next call is due, that call covers both intervals.
+func MeterTo(every time.Duration, report func(interval time.Duration, actors []Metrics)) *Metering {
+	m := &Metering{
+		samples: make(chan sample, 256), closing: make(chan struct{}, 1), closed: make(chan struct{}),
+		every: max(every, time.Millisecond),
+	}
+	c := &collector{Metering: m, actors: make(map[*loop]*metered), totals: make(map[string]*total), since: time.Now()}
+	go c.run(report)
+	return m
+}
+
+// WithMetering measures the actors of a live system, unless m is nil. It has no effect on a [Simulator].
+func WithMetering(m *Metering) SystemOption {
+	return func(s *System) {
+		if _, isLive := s.exec.(*live); isLive && m != nil {
+			s.ensureProbing().metering = m
+		}
+	}
+}
+
+// Close reports the last, partial interval and stops the Metering. Call it after its systems have stopped.
+func (m *Metering) Close() {
+	select {
+	case m.closing <- struct{}{}:
+	default:
+	}
+	<-m.closed
+}
+
+// collector is the state of a Metering's goroutine.
+type collector struct {
+	*Metering
+	actors map[*loop]*metered
+	totals map[string]*total // the current interval, by path
+	since  time.Time         // the start of the current interval
+}
+
+// metered is the collector's entry for a running actor.
+type metered struct {
+	replies  chan *census // holds a value unless a request is outstanding
+	waiting  time.Time    // since when the collector has been waiting for a sign of life
+	depth    int
+	rejected int // the number of rejections that have been reported
+	restarts int32
+}
+
+// total accumulates the samples of one path.
+type total struct {
+	Metrics
+	waits histogram.Histogram
+}
+
+type intervalReport struct {
+	interval time.Duration
+	actors   []Metrics
+}
+
+// run never blocks for long, because actors wait for it when they send samples. Another goroutine calls report.
+func (c *collector) run(report func(time.Duration, []Metrics)) {
+	reports, idle := make(chan intervalReport), make(chan struct{}, 1)
+	idle <- struct{}{}
+	go func() {
+		defer close(c.closed)
+		for r := range reports {
+			report(r.interval, r.actors)
+			idle <- struct{}{}
+		}
+	}()
+	defer close(reports)
+	ticker := time.NewTicker(c.every)
+	defer ticker.Stop()
+	var replied <-chan time.Time
+	var asked time.Time
+	for {
+		select {
+		case s := <-c.samples:
+			c.add(s)
+		case <-ticker.C:
+			asked, replied = c.ask(), time.After(c.every/10)
+		case <-replied:
+			if len(idle) > 0 {
+				<-idle
+				reports <- c.finishInterval(asked)
+			}
+		case <-c.closing:
+			<-idle
+			reports <- c.finishInterval(time.Now())
+			return
+		}
+	}
+}
+
+// ask requests a sample from each actor that has answered the previous request, and returns the current time.
+func (c *collector) ask() time.Time {
+	now := time.Now()
+	for l, a := range c.actors {
+		a.depth = l.waiting()
+		select {
+		case <-a.replies:
+			a.waiting = now
+			l.deliver(&signal{action: censusRequest(a.replies)})
+		default:
+			a.depth = max(a.depth-1, 0) // the previous request is not a message
+		}
+	}
+	return now
+}
+
+func (c *collector) add(s sample) {
+	a := c.actors[s.from]
+	if a == nil {
+		a = &metered{replies: make(chan *census, 1)}
+		a.replies <- nil
+		c.actors[s.from] = a
+	}
+	t := c.total(s.from)
+	t.Handled += s.handled
+	t.Busy += s.busy
+	t.Deepest = max(t.Deepest, s.deepest)
+	t.Restarts += int64(s.restarts - a.restarts)
+	t.waits.Merge(&s.waits)
+	a.restarts, a.waiting = s.restarts, time.Now()
+	if s.last {
+		t.Rejected += a.newRejections(s.from)
+		delete(c.actors, s.from)
+	}
+}
+
+func (c *collector) total(l *loop) *total {
+	t := c.totals[l.id.path]
+	if t == nil {
+		t = &total{Metrics: Metrics{Path: l.id.path}}
+		c.totals[l.id.path] = t
+	}
+	return t
+}
+
+func (a *metered) newRejections(l *loop) int64 {
+	before := a.rejected
+	a.rejected = len(l.box.rejections)
+	return int64(a.rejected - before)
+}
+
+// finishInterval returns the metrics of the interval that ends at the given time, and starts the next one.
+func (c *collector) finishInterval(end time.Time) intervalReport {
+	for len(c.samples) > 0 {
+		c.add(<-c.samples)
+	}
+	for l, a := range c.actors {
+		t := c.total(l)
+		t.Depth += a.depth
+		t.Rejected += a.newRejections(l)
+		if silent := time.Since(a.waiting); len(a.replies) == 0 && silent > c.every {
+			t.Stuck = silent
+		}
+	}
+	r := intervalReport{interval: end.Sub(c.since), actors: make([]Metrics, 0, len(c.totals))}
+	for _, t := range c.totals {
+		if t.Handled == 0 {
+			t.Busy, t.Deepest = 0, 0 // the actor has only answered the collector
+		}
+		t.Deepest = max(t.Deepest, t.Depth)
+		t.WaitP50, t.WaitP99, t.WaitMax = t.waits.Quantile(0.5), t.waits.Quantile(0.99), t.waits.Max
+		r.actors = append(r.actors, t.Metrics)
+	}
+	slices.SortFunc(r.actors, func(a, b Metrics) int { return strings.Compare(a.Path, b.Path) })
+	clear(c.totals)
+	c.since = end
+	return r
 }

@@ -80,6 +80,9 @@ func (w *Simulator) Late(d time.Duration) { w.late = d }
 // mailbox, which may become full. With 0, the default, handling takes no time.
 func (w *Simulator) Busy(d time.Duration) { w.busy = d }
 
+// ServiceTime returns the time that was set with [Simulator.Busy].
+func (w *Simulator) ServiceTime() time.Duration { return w.busy }
+
 // overtaken reports whether the next event comes before the next message.
 func (w *Simulator) overtaken() bool {
 	if w.late == 0 || w.random.IntN(4) > 0 {

@@ -26,8 +26,12 @@ type Viewer interface{ View() string }
 type censusRequest chan<- *census
 
 func (censusRequest) name() string        { return "stats" }
-func (r censusRequest) apply(l *loop)     { r <- l.census() }
 func (r censusRequest) undelivered(*loop) { r <- nil }
+
+func (r censusRequest) apply(l *loop) {
+	l.box.probe.flush(l, false)
+	r <- l.census()
+}
 
 // census holds an actor's counters and the inboxes of its children.
 type census struct {

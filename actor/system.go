@@ -15,6 +15,7 @@ type System struct {
 	observer    Observer
 	reports     bool     // the observer is a report, which needs only failures
 	tracing     *Tracing // nil without a trace
+	probing     *probing // nil without metrics and profile labels
 	root        *loop
 	done        chan struct{}
 	err         error // read after done is closed
@@ -153,6 +154,9 @@ func (l *loop) init(c typed, sys *System, parent *core, name string, opts []Opti
 	l.typed, l.box = c, newMailbox(sys, o)
 	if sys.tracing != nil {
 		l.trail = newTrail(sys, path, c.messages())
+	}
+	if sys.probing != nil {
+		l.box.probe = newProbe(sys, path)
 	}
 	return sys.exec.roomAtFirst(o.capacity + reserve)
 }

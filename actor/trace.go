@@ -1,7 +1,9 @@
 package actor
 
 import (
+	"cmp"
 	"fmt"
+	"math"
 	"reflect"
 	"strconv"
 	"strings"
@@ -41,6 +43,14 @@ type Trail interface {
 	Flush()
 }
 
+// BodyTrail is a [Trail] that also records the contents of messages.
+type BodyTrail interface {
+	Trail
+	// Body receives a message before its handler runs, because the handler may modify it or pass it on. It must not keep
+	// the message. The message belongs to the next record that has an ID, or is a [RecordDrop].
+	Body(message any)
+}
+
 // Tracing records every message between the actors of a system; see [WithTracing]. It costs nothing in a system without
 // it.
 //
@@ -78,6 +88,7 @@ type MessageTyper interface{ MessageType() string }
 type trail struct {
 	tracing *Tracing
 	to      Trail
+	bodies  BodyTrail // the same as to, or nil
 	path    string
 	place   string // position in the tree, such as 2.1.
 	of      string // prefix of the ids of its messages
@@ -89,6 +100,7 @@ type trail struct {
 	clock uint64
 	tag   *tag // of the message that is being handled, or nil
 	now   Record
+	free  time.Duration // when the previous handler returned
 }
 
 // newTrail returns the trail of a new actor in a traced system, or nil for its root.
@@ -96,8 +108,10 @@ func newTrail(sys *System, path string, messages reflect.Type) *trail {
 	if path == "" {
 		return nil
 	}
+	to := sys.tracing.tracer.Trail(path)
+	bodies, _ := to.(BodyTrail)
 	return &trail{
-		tracing: sys.tracing, to: sys.tracing.tracer.Trail(path), path: path, static: shortName(messages),
+		tracing: sys.tracing, to: to, bodies: bodies, path: path, static: shortName(messages),
 		named: messages.Kind() == reflect.Interface || messages.Implements(reflect.TypeFor[MessageTyper]()),
 	}
 }
@@ -148,6 +162,24 @@ func (p *trail) begin(t *tag, kind RecordKind, typ string, depth int, now time.D
 	}
 }
 
+// backdate moves the start of the current record back by the service time of a [Simulator], which has passed before the
+// handler runs. queued is how long the message has been in the mailbox.
+func (l *loop) backdate(queued time.Duration) {
+	if l.box.sim == nil {
+		return
+	}
+	r := &l.trail.now
+	spent := min(l.box.sim.simulator.busy, queued, r.At-l.trail.free)
+	r.At, r.Waited = r.At-spent, max(r.Waited-spent, 0)
+}
+
+// describe passes the message that is about to be handled to a [BodyTrail].
+func (p *trail) describe(message any) {
+	if p.bodies != nil && p.tag != nil && !p.tag.source.Skipped {
+		p.bodies.Body(message)
+	}
+}
+
 // number assigns an id to a message, unless it has one or is not traced.
 func (p *trail) number(t *tag) {
 	if t.id.Of != "" || t.source.Skipped {
@@ -169,7 +201,7 @@ func (p *trail) end(now time.Duration, why string) {
 		p.now.Took, p.now.Text = now-p.now.At, why
 		p.to.Record(&p.now)
 	}
-	p.tag = nil
+	p.tag, p.free = nil, now
 }
 
 // note records an event other than a message, such as a restart or a [Fact].
@@ -320,6 +352,10 @@ func (l *loop) beginTraced(p parcel) {
 		typ = typeOf(p.message, l.trail.static)
 	}
 	l.trail.begin(t, RecordReceive, typ, l.waiting()+1, l.elapsed())
+	l.backdate(l.trail.now.Waited)
+	if l.isMessage(p.sig) {
+		l.trail.describe(p.message)
+	}
 	switch asked := l.trail.current(); { // the origin of an answer
 	case t.answered != nil:
 		*t.answered = asked
@@ -328,14 +364,13 @@ func (l *loop) beginTraced(p parcel) {
 	}
 }
 
-// handleDue handles the message of a timer, or of a request that timed out, and records that.
-func (l *loop) handleDue(m any, kind RecordKind, cause Source) {
+// beginDue records that the actor begins to handle the message of a timer, or of a request that timed out.
+func (l *loop) beginDue(m any, kind RecordKind, cause Source) {
 	cause.From, cause.Skipped = l.trail.path, !l.trail.draw()
 	t := &tag{source: cause, sent: l.elapsed()}
 	l.trail.number(t)
 	l.trail.begin(t, kind, typeOf(m, l.trail.static), l.waiting(), l.elapsed())
-	l.typed.receive(m)
-	l.trail.end(l.elapsed(), "")
+	l.backdate(math.MaxInt64)
 }
 
 // noteDrop records a message that is never handled. Any goroutine may call it, so it uses a trail of its own.
@@ -350,11 +385,30 @@ func (l *loop) noteDrop(p parcel, why string) {
 		return
 	}
 	to := t.tracer.Trail(l.id.path)
+	if bodies, ok := to.(BodyTrail); ok {
+		bodies.Body(p.message)
+	}
 	to.Record(&Record{
 		At: l.id.sys.exec.elapsed(), Kind: RecordDrop, Path: l.id.path, Type: typeOf(p.message, shortName(l.typed.messages())),
 		ID: lost.id, Cause: lost.source.ID, From: lost.source.From, Depth: l.waiting(), Clock: lost.source.Clock, Text: why,
 	})
 	to.Flush()
+}
+
+// blame names the message whose handler is panicking, for the record of the panic.
+func (l *loop) blame(message any) {
+	f := l.ensureFailure()
+	f.blamed = l.typeName()
+	defer func() { _ = recover() }() // the message may be so broken that its MessageType panics too
+	f.blamed = cmp.Or(typeOf(message, shortName(l.typed.messages())), f.blamed)
+}
+
+// takeBlame returns the type of the message that caused the current panic, or "" if no handler of a message did.
+func (l *loop) takeBlame() (typ string) {
+	if l.failure != nil {
+		typ, l.failure.blamed = l.failure.blamed, ""
+	}
+	return typ
 }
 
 // typeOf returns the name of a message: from [MessageTyper], or of its dynamic type.

@@ -46,6 +46,9 @@ type typed interface {
 // sender, or nil.
 func (c *Context[M]) send(m M, sig *signal, by *trail) Delivery {
 	box := &c.loop.box
+	if box.probe != nil {
+		sig = box.probe.stamp(&c.loop, sig, len(c.queue))
+	}
 	if !box.slow {
 		if len(c.queue) < int(box.capacity) {
 			select {
@@ -67,6 +70,9 @@ func (c *Context[M]) send(m M, sig *signal, by *trail) Delivery {
 // sendWait waits for room. It selects only if there is none, because that takes three times as long.
 func (c *Context[M]) sendWait(m M, sig *signal) Delivery {
 	box := &c.loop.box
+	if box.probe != nil {
+		sig = box.probe.stamp(&c.loop, sig, len(c.queue))
+	}
 	if box.slow {
 		return c.loop.sendWait(parcel{m, sig})
 	}
@@ -97,6 +103,9 @@ func (c *Context[M]) pump() (parked bool) {
 		if value := recover(); value != nil {
 			c.loop.panicked(value, pack(&c.loop, &env))
 			c.loop.settle()
+			if probe := c.loop.box.probe; probe != nil {
+				probe.end(&c.loop)
+			}
 		}
 	}()
 	l, queue := &c.loop, c.queue
@@ -109,6 +118,9 @@ func (c *Context[M]) pump() (parked bool) {
 		}
 		burst := len(queue)
 		l.deepest = max(l.deepest, int32(burst)+1)
+		if l.box.probe != nil {
+			burst = l.box.probe.begin(l, burst)
+		}
 		if mayLose {
 			burst = 0 // a sender may drop the next
 		}
@@ -127,6 +139,9 @@ func (c *Context[M]) pump() (parked bool) {
 		env = envelope[M]{} // an idle actor must not keep a message alive
 		if l.stopAsked || l.idles {
 			l.settle()
+		}
+		if l.box.probe != nil {
+			l.box.probe.end(l)
 		}
 	}
 	return false
@@ -156,13 +171,30 @@ func (c *Context[M]) handle(m M) {
 	c.actor.Receive(c, m)
 }
 
+// handleDerived handles a message that was not in the mailbox, but was made from a signal: a reply, a timer or the like.
+func handleDerived[M any](c *Context[M], m M) {
+	if c.loop.trail != nil {
+		c.loop.trail.describe(m)
+	}
+	returned := false
+	defer func() {
+		if !returned {
+			c.loop.blame(m)
+		}
+	}()
+	c.handle(m)
+	returned = true
+}
+
 // handleDue handles the message of a timer, or of a request that timed out.
 func handleDue[M any](c *Context[M], m M, kind RecordKind, cause *Source) {
 	if c.loop.trail == nil {
-		c.handle(m)
-	} else {
-		c.loop.handleDue(m, kind, *cause)
+		handleDerived(c, m)
+		return
 	}
+	c.loop.beginDue(m, kind, *cause)
+	handleDerived(c, m)
+	c.loop.trail.end(c.loop.elapsed(), "")
 }
 
 func pack[M any](l *loop, env *envelope[M]) parcel {

@@ -11,7 +11,7 @@ type Ended struct {
 // Watch sends the actor the message that wrap returns when target terminates. If target has terminated already, the
 // message is sent immediately. A restart of target sends nothing, and a restart of the watcher cancels its watches.
 func Watch[M, T any](c *Context[M], target Ref[T], wrap func(Ended) M) {
-	w := &watch{watcher: &c.loop.core, incarnation: c.loop.restarts, notify: func(e Ended) { c.handle(wrap(e)) }}
+	w := &watch{watcher: &c.loop.core, incarnation: c.loop.restarts, notify: func(e Ended) { handleDerived(c, wrap(e)) }}
 	if target.to == nil {
 		w.tell(Ended{Err: ErrStopped})
 		return

@@ -67,7 +67,7 @@ type task[M, A any] struct {
 	answer Answer[A]
 }
 
-func (t *task[M, A]) finish() { t.actor.handle(t.wrap(t.answer)) }
+func (t *task[M, A]) finish() { handleDerived(t.actor, t.wrap(t.answer)) }
 
 func (t *task[M, A]) run(ctx context.Context, path string) {
 	returned := false

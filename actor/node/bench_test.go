@@ -116,7 +116,7 @@ func (m *measured) report(b *testing.B, name string) {
 	b.ReportMetric(float64(m.allocated)/requests, name+"-B/request")
 }
 
-// BenchmarkEchoNodeTraced runs the same requests through this node with tracing off, of messages, in full, and in full
+// BenchmarkEchoNodeTraced runs the same requests through this node with tracing off, with only metrics, of messages, in full, and in full
 // for one request in a hundred, in turns. It reports requests a second of each and how many times as long as off each
 // takes. What is recorded is written, line by line, to a writer that counts.
 //
@@ -127,11 +127,13 @@ func BenchmarkEchoNodeTraced(b *testing.B) {
 		name    string
 		trace   node.TraceOptions
 		records int // at least, a request
+		metrics time.Duration
 	}{
-		{"off", node.TraceOptions{}, 0},
-		{"messages", node.TraceOptions{Mode: node.TraceMessages}, 2},
-		{"full", node.TraceOptions{Mode: node.TraceFull}, 3},
-		{"sampled", node.TraceOptions{Mode: node.TraceFull, Sample: 100}, 0},
+		{"off", node.TraceOptions{}, 0, 0},
+		{"metrics", node.TraceOptions{}, 0, time.Second},
+		{"messages", node.TraceOptions{Mode: node.TraceMessages}, 2, 0},
+		{"full", node.TraceOptions{Mode: node.TraceFull}, 3, 0},
+		{"sampled", node.TraceOptions{Mode: node.TraceFull, Sample: 100}, 0, 0},
 	}
 	all := make([]measured, len(modes))
 	for i, m := range modes {
@@ -139,7 +141,7 @@ func BenchmarkEchoNodeTraced(b *testing.B) {
 			var recorded lineCount
 			log, records, end := node.NewTracedLog(&recorded, zapcore.WarnLevel)
 			m.trace.To = records
-			err := node.Run(echoing, node.Options{In: in, Out: out, Log: log, Trace: m.trace})
+			err := node.Run(echoing, node.Options{In: in, Out: out, Log: log, Trace: m.trace, Metrics: m.metrics})
 			end()
 			if int(recorded) < m.records*benchRequests {
 				b.Errorf("%s: only %d records of %d requests: some were lost", m.name, recorded, benchRequests)

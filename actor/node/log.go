@@ -87,10 +87,7 @@ func NewTracedLog(w io.Writer, level zapcore.Level) (log *zap.Logger, records fu
 	sink := actor.Spawn(sys, "stderr", func(*actor.Context[logLines]) actor.Actor[logLines] {
 		return &logSink{to: w}
 	}, actor.Capacity(logCapacity), actor.WhenFull(actor.DropNewest))
-	config := zap.NewProductionEncoderConfig()
-	config.TimeKey, config.EncodeTime = "time", zapcore.EpochNanosTimeEncoder
-	config.MessageKey = "event"
-	log = zap.New(zapcore.NewCore(zapcore.NewJSONEncoder(config), logEdge{sink}, level))
+	log = newJSONLog(logEdge{sink}, level)
 	records = func(lines []byte) { sink.Send(logLines{text: lines}) }
 	return log, records, func() {
 		for _, s := range sys.Stats() {
@@ -100,6 +97,14 @@ func NewTracedLog(w io.Writer, level zapcore.Level) (log *zap.Logger, records fu
 		}
 		_ = sys.Stop(time.Second)
 	}
+}
+
+// newJSONLog returns a log with the keys that docs/records.md describes.
+func newJSONLog(to zapcore.WriteSyncer, level zapcore.Level) *zap.Logger {
+	config := zap.NewProductionEncoderConfig()
+	config.TimeKey, config.EncodeTime = "time", zapcore.EpochNanosTimeEncoder
+	config.MessageKey = "event"
+	return zap.New(zapcore.NewCore(zapcore.NewJSONEncoder(config), to, level))
 }
 
 // placedCore adds to each line where it was written.

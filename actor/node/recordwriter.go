@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/inspect"
 	"eddy/internal/jsontext"
 )
 
@@ -14,6 +15,7 @@ type recordWriter struct {
 	tracer *tracer
 	actor  []byte // the path, as JSON
 	buffer []byte
+	body   []byte // the rendering of the message that is being handled
 }
 
 // Trail returns the record writer of an actor.
@@ -23,12 +25,21 @@ func (t *tracer) recordWriter(path string) *recordWriter {
 	return &recordWriter{tracer: t, actor: jsontext.AppendString(nil, path)}
 }
 
+// Body implements [actor.BodyTrail].
+func (s *recordWriter) Body(message any) {
+	s.body = inspect.AppendBody(s.body[:0], message, s.tracer.BodyMax)
+}
+
 // Record appends one record of the actor.
 func (s *recordWriter) Record(r *actor.Record) {
 	o := withID(withID(s.begin(r.At, r.Kind).Text("type", r.Type), "id", r.ID), "cause", r.Cause)
-	s.end(o.Text("from", r.From).Int("depth", int64(r.Depth)).Int("waited_ns", int64(r.Waited)).Int("took_ns", int64(r.Took)).
+	o = o.Text("from", r.From).Int("depth", int64(r.Depth)).Int("waited_ns", int64(r.Waited)).Int("took_ns", int64(r.Took)).
 		Int("clock", int64(r.Clock)).Int("count", int64(r.Count)).Text("text", clip(r.Text)).
-		Text("about", r.About).Text("peer", r.Peer).Int("first", r.First).Int("last", r.Last).Text("value", clip(r.Value)))
+		Text("about", r.About).Text("peer", r.Peer).Int("first", r.First).Int("last", r.Last).Text("value", clip(r.Value))
+	if len(s.body) > 0 && (r.ID.Of != "" || r.Kind == actor.RecordDrop) {
+		o, s.body = append(o.Name("body"), s.body...), s.body[:0]
+	}
+	s.end(o)
 }
 
 // begin returns the buffer with the first fields of a record.

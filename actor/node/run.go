@@ -21,6 +21,7 @@ type Options struct {
 	Out      io.Writer     // default standard output
 	Log      *zap.Logger   // default: warnings and errors to standard error
 	Trace    TraceOptions  // which messages to record; the zero value uses [TraceVariable]
+	Metrics  time.Duration // how often to log the actors' metrics, to Trace.To or else standard error; 0 uses [MetricsVariable]
 	Disk     Disk          // for services that store data; may be nil
 	Reader   *Reader       // shared by the nodes of a Simulator; default: a new one
 
@@ -39,8 +40,11 @@ func Run(service Service, o Options) error {
 	live := actor.Live()
 	// The output is a system of its own that stops last, so that services can still reply while they stop.
 	tracer := newTracer(o.Trace)
-	sys, output := actor.NewSystem("node", live, recording, tracer.option()), actor.NewSystem("output", live, recording)
-	in := newIngress(sys, o.Log, spawnWriter(output, o.Out, tracer), service, o.Reader, tracer)
+	instruments := newInstruments(o)
+	defer instruments.close()
+	sys := actor.NewSystem("node", live, recording, tracer.option(), instruments.option())
+	output := actor.NewSystem("output", live, recording, instruments.option())
+	in := newIngress(sys, o.Log, spawnWriter(output, instruments.output(o.Out), tracer), instruments.service(service), o.Reader, tracer)
 	in.node.disk = o.Disk
 	read, stop := make(chan error, 1), make(chan struct{})
 	defer close(stop)

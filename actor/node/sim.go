@@ -45,6 +45,9 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 	log := o.Log.WithOptions(zap.WithClock(virtualClock{w}), zap.WrapCore(func(c zapcore.Core) zapcore.Core { return aliveCore{c, s} }))
 	recording := actor.WithObserver(recorder{log})
 	tracer := newTracer(s.unlessKilled(o.Trace))
+	if tracer != nil {
+		tracer.serviceTime = w.ServiceTime()
+	}
 	s.sys, s.output = actor.NewSystem(name, s.host, recording, tracer.option()), actor.NewSystem(name+"/output", s.host, recording)
 	sink := actor.Spawn(s.output, "stdout", func(*actor.Context[Line]) actor.Actor[Line] {
 		leaving := tracer.outlet()

@@ -92,11 +92,12 @@ func (o TraceOptions) On() bool { return o.Mode == TraceMessages || o.Mode == Tr
 // tracer records the messages of a node. Its first fields do not change after the first actor is spawned.
 type tracer struct {
 	TraceOptions
-	began   int64 // start of the executor, in ns since 1970
-	node    []byte
-	numbers string         // prefix of the ids of lines
-	peers   map[string]int // the nodes, which understand marks
-	tracing *actor.Tracing // of TraceFull
+	began       int64 // start of the executor, in ns since 1970
+	node        []byte
+	numbers     string         // prefix of the ids of lines
+	peers       map[string]int // the nodes, which understand marks
+	tracing     *actor.Tracing // nil unless the mode is TraceFull
+	serviceTime time.Duration  // the virtual time that the actor stdout spends on each line
 
 	// These belong to the reader of the input.
 	stdin    *recordWriter
@@ -284,7 +285,8 @@ func (o *outlet) leave(l *Line, elapsed func() time.Duration) {
 	s, now := o.records, elapsed()
 	r := withID(withID(s.begin(now, actor.RecordSend).Text("type", d.typ), "id", id), "cause", d.cause.ID).
 		Text("from", d.cause.From).Text("dest", l.Dest).Int("first", d.first).Int("last", d.last).
-		Int("waited_ns", int64(now-d.at)).Int("clock", int64(o.clock))
+		Int("waited_ns", int64(now-d.at)).Int("took_ns", int64(min(t.serviceTime, now-d.at))).
+		Int("clock", int64(o.clock))
 	s.end(s.withBody(r, bodyOf(l.Data)))
 	if _, peer := t.peers[l.Dest]; peer {
 		l.Data = mark(l.Data, id, o.clock)

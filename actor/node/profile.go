@@ -1,0 +1,69 @@
+package node
+
+import (
+	"bytes"
+	"fmt"
+	"net/url"
+	"os"
+	"path/filepath"
+	"runtime/pprof"
+	"time"
+
+	"go.uber.org/zap"
+)
+
+// ProfileVariable is the environment variable that names a directory for a node's CPU profiles. `eddy test --profile`
+// sets it.
+const ProfileVariable = "EDDY_PROFILE"
+
+// profiler writes CPU profiles of the process. A node is terminated with SIGKILL, and a profile is only readable once it
+// is complete. So the profiler writes a series of short profiles, which `go tool pprof` merges.
+type profiler struct{ stopping, stopped chan struct{} }
+
+// startProfiler starts a profiler if [ProfileVariable] is set, and otherwise returns nil.
+func startProfiler(node string, log *zap.Logger) *profiler {
+	dir := os.Getenv(ProfileVariable)
+	if dir == "" {
+		return nil
+	}
+	p := &profiler{stopping: make(chan struct{}), stopped: make(chan struct{})}
+	go func() {
+		defer close(p.stopped)
+		// The process ID separates the incarnations of a node.
+		if err := p.run(filepath.Join(dir, fmt.Sprintf("%s-%d", url.PathEscape(node), os.Getpid()))); err != nil {
+			log.Warn("cannot write a CPU profile", because(err))
+		}
+	}()
+	return p
+}
+
+func (p *profiler) run(prefix string) error {
+	began := time.Now()
+	for part, last := 1, false; !last; part++ {
+		var profile bytes.Buffer
+		if err := pprof.StartCPUProfile(&profile); err != nil {
+			return err
+		}
+		select {
+		case <-time.After(max(time.Since(began)/10, time.Second)): // a kill loses at most this part
+		case <-p.stopping:
+			last = true
+		}
+		pprof.StopCPUProfile()
+		path := fmt.Sprintf("%s-%03d.pprof", prefix, part)
+		if err := os.WriteFile(path+".new", profile.Bytes(), 0o644); err != nil {
+			return err
+		}
+		if err := os.Rename(path+".new", path); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (p *profiler) stop() {
+	if p != nil {
+		close(p.stopping)
+		<-p.stopped
+	}
+}

@@ -1,0 +1,129 @@
+// Package zaplog writes the trace and the metrics of an actor system to a zap logger. It is for programs that use package
+// actor without a node:
+//
+//	sys := actor.NewSystem("shop", actor.Live(), zaplog.Trace(logger))
+//
+// If the logger encodes JSON, `eddy trace FILE` and `eddy top FILE` read its output. The lines have the fields that
+// docs/records.md describes, with the name of the system as the node, and the level info.
+//
+// Each actor calls the logger from its own goroutine after a handler returns, so a slow destination slows the actors
+// down. [zapcore.BufferedWriteSyncer] helps with that. The logger's sampling does not apply, because a trace with gaps
+// would show wrong causes.
+//
+// The package may import package actor and zap. Package actor itself does not import zap.
+package zaplog
+
+import (
+	"encoding/json"
+	"time"
+
+	"go.uber.org/zap"
+	"go.uber.org/zap/zapcore"
+
+	"eddy/actor"
+	"eddy/internal/inspect"
+)
+
+// bodyMax is the number of bytes recorded of each message.
+const bodyMax = 256
+
+// Trace logs a record for every message, with its cause and its fields, and includes [Metrics].
+func Trace(log *zap.Logger) actor.SystemOption {
+	return func(s *actor.System) {
+		Metrics(log)(s)
+		tracing := actor.TraceTo(tracer{core: log.Core(), node: s.Name(), began: s.Began()}, 1)
+		tracing.Name(s.Name() + ":")
+		actor.WithTracing(tracing)(s)
+	}
+}
+
+// Metrics logs one line per second with the [actor.Metrics] of all actors, and gives their goroutines pprof labels. It has
+// no effect on a simulator.
+func Metrics(log *zap.Logger) actor.SystemOption {
+	return func(s *actor.System) {
+		switch s.Executor().(type) {
+		case *actor.Simulator, *actor.Host:
+			return
+		}
+		metering := actor.MeterTo(time.Second, func(interval time.Duration, actors []actor.Metrics) {
+			select {
+			case <-s.Done(): // the program may have closed the log
+			default:
+				now := time.Now()
+				write(log.Core(), now, "metrics", []zap.Field{
+					zap.Int64("time", now.UnixNano()), zap.String("event", "metrics"), zap.String("node", s.Name()),
+					zap.Int64("interval_ns", int64(interval)), zap.Reflect("actors", actors),
+				})
+			}
+		})
+		go func() {
+			<-s.Done()
+			metering.Close()
+		}()
+		actor.WithMetering(metering)(s)
+		actor.WithProfileLabels(s.Name)(s)
+	}
+}
+
+// write logs a line at level info, even if the core's sampler would drop it.
+func write(core zapcore.Core, at time.Time, message string, fields []zap.Field) {
+	entry := zapcore.Entry{Level: zapcore.InfoLevel, Time: at, Message: message}
+	if checked := core.Check(entry, nil); checked != nil {
+		checked.Write(fields...)
+	} else if core.Enabled(entry.Level) {
+		_ = core.Write(entry, fields) // like zap, the actors work without their log
+	}
+}
+
+type tracer struct {
+	core  zapcore.Core
+	node  string
+	began time.Time
+}
+
+func (t tracer) Trail(string) actor.Trail { return &trail{tracer: t} }
+
+// trail logs the records of one actor.
+type trail struct {
+	tracer
+	body []byte // of the message that is being handled
+}
+
+func (t *trail) Flush() {}
+
+// Body implements [actor.BodyTrail].
+func (t *trail) Body(message any) { t.body = inspect.AppendBody(nil, message, bodyMax) }
+
+func (t *trail) Record(r *actor.Record) {
+	at := t.began.Add(r.At)
+	// "record" distinguishes these lines from ordinary ones, which also have a level.
+	f := fields{
+		zap.Int64("time", at.UnixNano()), zap.String("event", string(r.Kind)), zap.Bool("record", true),
+		zap.String("node", t.node), zap.String("actor", r.Path),
+	}
+	f = f.text("type", r.Type).text("id", r.ID.String()).text("cause", r.Cause.String()).text("from", r.From).
+		number("depth", int64(r.Depth)).number("waited_ns", int64(r.Waited)).number("took_ns", int64(r.Took)).
+		number("clock", int64(r.Clock)).number("count", int64(r.Count)).text("text", r.Text).
+		text("about", r.About).text("peer", r.Peer).number("first", r.First).number("last", r.Last).text("value", r.Value)
+	if len(t.body) > 0 && (r.ID.Of != "" || r.Kind == actor.RecordDrop) {
+		f, t.body = append(f, zap.Reflect("body", json.RawMessage(t.body))), nil
+	}
+	write(t.core, at, string(r.Kind), f)
+}
+
+// fields is a list of log fields that leaves out empty values.
+type fields []zap.Field
+
+func (f fields) text(key, value string) fields {
+	if value == "" {
+		return f
+	}
+	return append(f, zap.String(key, value))
+}
+
+func (f fields) number(key string, value int64) fields {
+	if value == 0 {
+		return f
+	}
+	return append(f, zap.Int64(key, value))
+}
