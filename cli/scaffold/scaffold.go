@@ -25,6 +25,7 @@ import (
 
 	template "github.com/DataDog/datadog-agent/pkg/template/text"
 
+	"eddy/cli/cmdline"
 	"eddy/internal/lazy"
 )
 
@@ -85,6 +86,7 @@ type language struct {
 	Files     []File
 
 	Building, Build string
+	Vet             string // builds and runs the static checker
 	Run             string // calls the node by hand
 	HandNote        string // more about that
 	Test            string
@@ -172,6 +174,7 @@ type page struct {
 	Files                 []File
 	Messages              []json.RawMessage // to send by hand
 	GoVersion             string
+	BuildVet              string // the command that builds ./eddyvet
 }
 
 // File is one file of a project.
@@ -220,7 +223,7 @@ func newPage(p Project) (*page, error) {
 			return nil, err
 		}
 	}
-	for _, text := range []*string{&s.Build, &s.Run, &s.Test, &s.Seeds, &s.Maelstrom} {
+	for _, text := range []*string{&s.Build, &s.Vet, &s.Run, &s.Test, &s.Seeds, &s.Maelstrom} {
 		filled, err := s.fill(*text)
 		if err != nil {
 			return nil, err
@@ -238,6 +241,7 @@ const goOfReleases = "1.26.0"
 func (s *page) requireEddy() error {
 	if s.Version != "" {
 		s.GoVersion = goOfReleases
+		s.BuildVet = `GOBIN="$PWD" go install ` + s.Source.Module + "/cmd/eddyvet@" + s.Version
 		s.Files = slices.DeleteFunc(s.Files, func(f File) bool { return f.To == "go.work" })
 		return nil
 	}
@@ -250,6 +254,7 @@ func (s *page) requireEddy() error {
 		return fmt.Errorf("%s: there is no line with the version of Go", filepath.Join(s.Checkout, "go.mod"))
 	}
 	s.GoVersion = string(version[1])
+	s.BuildVet = "go build -C " + cmdline.Shell([]string{filepath.Join(s.Checkout, "cmd", "eddyvet")}) + ` -o "$PWD/eddyvet" .`
 	if strings.ContainsAny(s.Checkout, " \t'`,()[]{}") || strings.Contains(s.Checkout, "//") {
 		s.Checkout = strconv.Quote(s.Checkout) // as go.mod wants it
 	}

@@ -44,6 +44,7 @@ func (j job) hash(context.Context) (string, error) {
 	return fmt.Sprintf("%.4x", sha256.Sum256(data)), err
 }
 
+//eddyvet:ignore blocking the channel has room for the report of every job
 func (m hashed) handle(q *queue, c *actor.Context[message]) {
 	name := filepath.Base(m.path)
 	switch {

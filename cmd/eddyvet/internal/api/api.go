@@ -1,0 +1,139 @@
+// Package api describes Eddy's runtime to the analyzers, which do not look inside it.
+package api
+
+import (
+	"go/types"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/analysis"
+)
+
+// Import paths of the runtime.
+const (
+	Actor = "eddy/actor"
+	Node  = "eddy/actor/node"
+)
+
+// InRuntime reports whether the package is package actor or one below it.
+func InRuntime(pkg *types.Package) bool {
+	return pkg != nil && (pkg.Path() == Actor || strings.HasPrefix(pkg.Path(), Actor+"/"))
+}
+
+// Analyzed reports whether the analyzers follow calls into the package of the pass. They leave out the runtime, the
+// standard library, and dependencies that do not import the runtime. The locks and clocks inside a library, such as a
+// logger, are not mistakes of its callers.
+func Analyzed(pass *analysis.Pass) bool {
+	if InRuntime(pass.Pkg) {
+		return false
+	}
+	m := pass.Module
+	local := m != nil && m.Version == "" && m.Path != "" && m.Path != "std" && m.Path != "cmd"
+	return local || slices.ContainsFunc(pass.Pkg.Imports(), InRuntime)
+}
+
+// Name returns the name of a function as the tables of the analyzers spell it: "time.Sleep", "sync.Mutex.Lock".
+func Name(f *types.Func) string {
+	if f == nil || f.Pkg() == nil {
+		return ""
+	}
+	if receiver := f.Signature().Recv(); receiver != nil {
+		return TypeName(receiver.Type()) + "." + f.Name()
+	}
+	return f.Pkg().Path() + "." + f.Name()
+}
+
+// Short removes the directories of the import path from a name.
+func Short(name string) string {
+	name = strings.Replace(name, "/v2.", ".", 1)
+	return name[strings.LastIndex(name, "/")+1:]
+}
+
+// TypeName returns the import path and name of a named type or of a pointer to one, and "" for other types.
+func TypeName(t types.Type) string {
+	if pointer, ok := types.Unalias(t).(*types.Pointer); ok {
+		t = pointer.Elem()
+	}
+	if named, ok := types.Unalias(t).(*types.Named); ok && named.Obj().Pkg() != nil {
+		return named.Obj().Pkg().Path() + "." + named.Obj().Name()
+	}
+	return ""
+}
+
+// IsContext reports whether t is an actor's Context.
+func IsContext(t types.Type) bool { return TypeName(t) == Actor+".Context" }
+
+// ContextParam returns the parameter that is an actor's Context, or nil.
+func ContextParam(f *types.Signature) *types.Var {
+	for param := range f.Params().Variables() {
+		if IsContext(param.Type()) {
+			return param
+		}
+	}
+	return nil
+}
+
+// IsActor reports whether t, or a pointer to it, implements actor.Actor.
+func IsActor(t types.Type) bool {
+	if TypeName(t) == "" || types.IsInterface(t) {
+		return false
+	}
+	member, _, _ := types.LookupFieldOrMethod(t, true, nil, "Receive")
+	method, ok := member.(*types.Func)
+	return ok && ContextParam(method.Signature()) != nil
+}
+
+// IsService reports whether f is the signature of a node.Service.
+func IsService(f *types.Signature) bool {
+	return f.Params().Len() == 1 && TypeName(f.Params().At(0).Type()) == Node+".Node" &&
+		f.Results().Len() == 1 && f.Results().At(0).Type().String() == "error"
+}
+
+// The following tables give the index of an argument. The receiver of a method is argument 0.
+var (
+	// Sends are the functions that pass an argument to another actor without copying the memory that it refers to.
+	Sends = map[string]int{
+		Actor + ".Ref.Send": 1, Actor + ".Ref.SendBy": 2, Actor + ".Ref.SendWait": 1, Actor + ".Ref.SendFrom": 1,
+		Actor + ".Reply.Send": 1, Actor + ".SpawnTicker": 3,
+	}
+	// Builds are the functions that pass the result of a function argument to another actor.
+	Builds = map[string]int{
+		Actor + ".Ask": 3, Actor + ".AskBy": 3, Actor + ".AskFor": 3, Actor + ".Call": 2, Actor + ".CallContext": 2,
+		Spawn: 2,
+	}
+	// Starts are the functions that run a function argument in another goroutine.
+	Starts = map[string]int{
+		Actor + ".Do": 1, "time.AfterFunc": 1, "context.AfterFunc": 1, "sync.WaitGroup.Go": 1,
+		"golang.org/x/sync/errgroup.Group.Go": 1,
+	}
+)
+
+// Spawn is the name of the function that starts an actor.
+const Spawn = Actor + ".Spawn"
+
+// encodes are the functions that send a message to another node. They encode it before they return.
+var encodes = []string{
+	Node + ".Node.Send", Node + ".RPC", Node + ".Request.Reply", Node + ".Request.ReplyWith", Node + ".Request.Fail",
+	Node + ".Read", Node + ".ReadFresh", Node + ".Write", Node + ".CompareAndSet", Node + ".Timestamp",
+}
+
+// Emits reports whether the function produces a message of any kind, so that the order of its calls is observable.
+func Emits(name string) bool {
+	_, sends := Sends[name]
+	_, builds := Builds[name]
+	return sends || builds || slices.Contains(encodes, name) ||
+		name == Actor+".Reply.Fail" || name == Actor+".Context.After" || name == Actor+".Do"
+}
+
+// CallsBack reports whether a function that is not analyzed calls its function argument i in the caller's goroutine,
+// immediately or as a later step of the same actor.
+func CallsBack(f *types.Func, i int) bool {
+	if f == nil || f.Pkg() == nil {
+		return false
+	}
+	name := Name(f)
+	if work, starts := Starts[name]; starts && work == i || name == Spawn || name == Node+".Handle" {
+		return false
+	}
+	return InRuntime(f.Pkg()) || slices.Contains([]string{"slices", "maps", "sort", "strings", "bytes"}, f.Pkg().Path())
+}

@@ -1,0 +1,21 @@
+// Package capture reports goroutines that use the state or the Context of an actor.
+package capture
+
+import (
+	"golang.org/x/tools/go/analysis"
+
+	"eddy/cmd/eddyvet/internal/memory"
+)
+
+// Analyzer is the rule "capture".
+var Analyzer = &analysis.Analyzer{
+	Name: "capture",
+	Doc: `report goroutines that use an actor's state or Context
+
+A function that is started by a go statement, actor.Do or time.AfterFunc runs
+concurrently with the actor's handlers. The rule reports one that uses the
+Context, modifies the actor's state, or reads state that a handler modifies.
+It also reports a Context in a message.`,
+	Requires: memory.Requires,
+	Run:      memory.Report,
+}

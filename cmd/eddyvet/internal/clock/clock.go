@@ -1,0 +1,133 @@
+// Package clock reports handlers that use the wall clock or global randomness.
+package clock
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"strings"
+
+	"golang.org/x/tools/go/analysis"
+	"golang.org/x/tools/go/ast/astutil"
+	"golang.org/x/tools/go/ssa"
+	"golang.org/x/tools/go/types/typeutil"
+
+	"eddy/cmd/eddyvet/internal/api"
+	"eddy/cmd/eddyvet/internal/program"
+	"eddy/cmd/eddyvet/internal/reach"
+)
+
+// Analyzer is the rule "clock".
+var Analyzer = &analysis.Analyzer{
+	Name: "clock",
+	Doc: `report the wall clock and global randomness in actors
+
+A simulation is deterministic only if actors get time and randomness from their
+Context. The rule reports time.Now, the timers of packages time and context,
+and the global generators of math/rand and crypto/rand, in handlers,
+constructors and functions of type node.Service. With -fix, it replaces the
+calls that have an equivalent in a Context that is in scope.`,
+	Requires:  reach.Requires,
+	FactTypes: []analysis.Fact{new(nondeterministic)},
+	Run: reach.Rule{
+		Root: func(f *ssa.Function) bool { return program.IsHandler(f) || api.IsService(f.Signature) },
+		Call: call, Fix: fix,
+		Fact: func() (analysis.Fact, *reach.Operation) { f := new(nondeterministic); return f, &f.Operation },
+	}.Run,
+}
+
+// nondeterministic is the fact that a function uses the wall clock or global randomness.
+type nondeterministic struct{ reach.Operation }
+
+func (*nondeterministic) AFact() {}
+
+func call(f *types.Func, _ *ssa.CallCommon) *reach.Operation {
+	name := api.Name(f)
+	operation := func(problem, remedy string) *reach.Operation {
+		return &reach.Operation{Problem: api.Short(name) + " " + problem, Remedy: remedy}
+	}
+	switch name {
+	case "time.Now", "time.Since", "time.Until":
+		return operation("reads the wall clock", "use Context.Now or Context.Elapsed")
+	case "time.After", "time.AfterFunc", "time.NewTimer", "time.NewTicker", "time.Tick",
+		"context.WithTimeout", "context.WithDeadline":
+		return operation("follows the wall clock", "use Context.After or actor.SpawnTicker")
+	}
+	if isRandom(f, name) {
+		return operation("does not follow the seed of a simulation", "use Context.Rand")
+	}
+	return nil
+}
+
+func isRandom(f *types.Func, name string) bool {
+	if name == "" || f.Signature().Recv() != nil {
+		return false
+	}
+	switch f.Pkg().Path() {
+	case "math/rand", "math/rand/v2":
+		return !strings.HasPrefix(f.Name(), "New")
+	case "crypto/rand":
+		return true
+	case "hash/maphash":
+		return f.Name() == "MakeSeed"
+	case "github.com/google/uuid":
+		return f.Name() == "New" || f.Name() == "NewString" || f.Name() == "NewRandom" || f.Name() == "NewV7"
+	}
+	return false
+}
+
+// fix rewrites the call at pos to use the Context of the enclosing function.
+func fix(pass *analysis.Pass, pos token.Pos) []analysis.SuggestedFix {
+	for _, file := range pass.Files {
+		if pos < file.FileStart || pos > file.FileEnd {
+			continue
+		}
+		path, _ := astutil.PathEnclosingInterval(file, pos, pos+1)
+		call, ok := path[0].(*ast.CallExpr)
+		context := contextInScope(pass, path, pos)
+		if !ok || context == "" {
+			return nil
+		}
+		f := typeutil.StaticCallee(pass.TypesInfo, call)
+		var text string
+		switch name := api.Name(f); {
+		case name == "time.Now":
+			text = context + ".Now"
+		case name == "time.Since":
+			text = context + ".Now().Sub"
+		case strings.HasPrefix(name, "math/rand/v2.") && f.Name() != "N":
+			text = context + ".Rand()." + f.Name()
+		case name == "math/rand.Intn":
+			text = context + ".Rand().IntN"
+		case name == "math/rand.Float64" || name == "math/rand.Shuffle" || name == "math/rand.Perm":
+			text = context + ".Rand()." + f.Name()
+		default:
+			return nil
+		}
+		edit := analysis.TextEdit{Pos: call.Fun.Pos(), End: call.Fun.End(), NewText: []byte(text)}
+		return []analysis.SuggestedFix{{Message: "Use " + text, TextEdits: []analysis.TextEdit{edit}}}
+	}
+	return nil
+}
+
+// contextInScope returns the name of the Context parameter of the innermost function that has one, or "".
+func contextInScope(pass *analysis.Pass, path []ast.Node, pos token.Pos) string {
+	for _, n := range path {
+		var t types.Type
+		switch n := n.(type) {
+		case *ast.FuncLit:
+			t = pass.TypesInfo.TypeOf(n)
+		case *ast.FuncDecl:
+			t = pass.TypesInfo.TypeOf(n.Name)
+		default:
+			continue
+		}
+		if param := api.ContextParam(t.(*types.Signature)); param != nil {
+			if _, visible := pass.Pkg.Scope().Innermost(pos).LookupParent(param.Name(), pos); visible == param {
+				return param.Name()
+			}
+			return ""
+		}
+	}
+	return ""
+}

@@ -1,0 +1,264 @@
+package maporder
+
+import (
+	"cmp"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/types/typeutil"
+
+	"eddy/cmd/eddyvet/internal/api"
+	"eddy/cmd/eddyvet/internal/ignore"
+	"eddy/cmd/eddyvet/internal/program"
+)
+
+// source returns the taint of the iteration at pos.
+func (w *walker) source(pos token.Pos) taint {
+	if w.pass.ResultOf[ignore.Analyzer].(*ignore.Set).Covers(w.pass.Analyzer.Name, pos) {
+		return taint{}
+	}
+	return taint{origin: pos}
+}
+
+// place returns the zero place if e does not start at a variable.
+func (w *walker) place(e ast.Expr) place {
+	switch e := ast.Unparen(e).(type) {
+	case *ast.Ident:
+		v, _ := w.pass.TypesInfo.ObjectOf(e).(*types.Var)
+		return place{variable: v}
+	case *ast.SelectorExpr:
+		if field, ok := w.pass.TypesInfo.ObjectOf(e.Sel).(*types.Var); ok && field.IsField() {
+			return place{w.place(e.X).variable, field.Origin()}
+		}
+	case *ast.IndexExpr:
+		return w.place(e.X)
+	case *ast.SliceExpr:
+		return w.place(e.X)
+	case *ast.StarExpr:
+		return w.place(e.X)
+	case *ast.UnaryExpr:
+		return w.place(e.X)
+	case *ast.CallExpr:
+		if w.pass.TypesInfo.Types[e.Fun].IsType() || w.calleeName(e) == "sort.Reverse" {
+			return w.place(e.Args[0])
+		}
+	}
+	return place{}
+}
+
+// eval returns the taint of an expression, and interprets the calls in it.
+func (w *walker) eval(e ast.Expr) (t taint) {
+	switch e := ast.Unparen(e).(type) {
+	case *ast.Ident:
+		variable := w.place(e).variable
+		for p, part := range w.taints {
+			if p.variable == variable && variable != nil && part.origin >= t.origin {
+				t = part.union(t)
+			}
+		}
+	case *ast.SelectorExpr:
+		return w.field(e)
+	case *ast.CompositeLit:
+		for _, element := range e.Elts {
+			t = t.union(w.eval(element))
+		}
+	case *ast.KeyValueExpr:
+		return w.eval(e.Value)
+	case *ast.IndexExpr:
+		t = w.eval(e.X)
+		if isMap(w.pass.TypesInfo.TypeOf(e.X)) {
+			return t.union(w.eval(e.Index))
+		}
+		t.chosen = true
+	case *ast.SliceExpr:
+		if high := w.pass.TypesInfo.Types[e.High].Value; high != nil && high.String() == "0" {
+			return taint{}
+		}
+		return w.eval(e.X)
+	case *ast.StarExpr:
+		return w.eval(e.X)
+	case *ast.UnaryExpr:
+		return w.eval(e.X)
+	case *ast.BinaryExpr:
+		if t = w.eval(e.X).union(w.eval(e.Y)); !isString(w.pass.TypesInfo.TypeOf(e)) {
+			return taint{}
+		}
+	case *ast.FuncLit:
+		s := w.literal(e)
+		w.emits(s.Emits, e.Pos())
+		return taint{origin: s.origin, params: s.Returned}
+	case *ast.CallExpr:
+		return w.call(e)
+	}
+	return t
+}
+
+func (w *walker) field(e *ast.SelectorExpr) taint {
+	p := w.place(e)
+	if t, assigned := w.taints[p]; assigned || p.field == nil {
+		return t
+	}
+	if w.final && !w.sorted[p.field] && slices.Contains(w.params, p.variable) {
+		return w.fields[p.field]
+	}
+	if whole := w.taints[place{variable: p.variable}]; whole.chosen {
+		return whole
+	}
+	return taint{}
+}
+
+// literal interprets a function literal where it is written, and returns what a call of it does.
+func (w *walker) literal(e *ast.FuncLit) *summary {
+	outer, loop, s := w.summary, w.loop, &summary{}
+	w.summary, w.loop = s, nil
+	w.function(e.Type, e.Body)
+	w.summary, w.loop = outer, loop
+	outer.Sent = append(outer.Sent, s.Sent...)
+	return s
+}
+
+func (w *walker) callee(call *ast.CallExpr) *types.Func {
+	if f, ok := typeutil.Callee(w.pass.TypesInfo, call).(*types.Func); ok {
+		return f.Origin()
+	}
+	return nil
+}
+
+func (w *walker) calleeName(call *ast.CallExpr) string {
+	if builtin, ok := typeutil.Callee(w.pass.TypesInfo, call).(*types.Builtin); ok {
+		return builtin.Name()
+	}
+	return api.Name(w.callee(call))
+}
+
+func isSort(name string) bool {
+	return slices.Contains(strings.Fields(`slices.Sort slices.SortFunc slices.SortStableFunc sort.Sort sort.Stable
+		sort.Slice sort.SliceStable sort.Ints sort.Strings sort.Float64s`), name)
+}
+
+// preserves are the library functions whose result is in the order of their arguments.
+var preserves = strings.Fields(`slices.Collect slices.AppendSeq slices.Clone slices.Clip slices.Concat slices.Values
+	slices.All slices.Backward slices.Chunk slices.Compact slices.Delete slices.DeleteFunc slices.Insert strings.Join
+	bytes.Join fmt.Sprint fmt.Sprintf fmt.Sprintln fmt.Errorf encoding/json.Marshal strings.Builder.String
+	bytes.Buffer.String bytes.Buffer.Bytes ` + api.Node + ".Errorf")
+
+// appends are the library functions that add text to their first argument.
+var appends = strings.Fields(`strings.Builder.WriteString strings.Builder.Write bytes.Buffer.WriteString
+	bytes.Buffer.Write fmt.Fprint fmt.Fprintf fmt.Fprintln`)
+
+func (w *walker) call(call *ast.CallExpr) taint {
+	args := call.Args
+	method, _ := ast.Unparen(call.Fun).(*ast.SelectorExpr)
+	if w.pass.TypesInfo.Selections[method] != nil && w.callee(call) != nil {
+		args = slices.Concat([]ast.Expr{method.X}, args)
+	} else if literal, ok := call.Fun.(*ast.FuncLit); ok {
+		w.eval(literal)
+	}
+	taints := make([]taint, len(args))
+	var all taint
+	for i, arg := range args {
+		taints[i] = w.eval(arg)
+		all = all.union(taints[i])
+	}
+	switch name := w.calleeName(call); {
+	case name == "maps.Keys" || name == "maps.Values" || name == "maps.All":
+		return w.source(call.Pos())
+	case name == "append" || strings.HasPrefix(name, "strconv.Append") || strings.HasPrefix(name, "fmt.Append"):
+		return all.union(w.accumulated(args[0], args[1:]...))
+	case slices.Contains(appends, name):
+		if p := w.place(args[0]); p.variable != nil {
+			w.taints[p] = all.union(w.accumulated(args[0], args[1:]...))
+		}
+	case isSort(name):
+		w.sort(args[0], taints[0])
+	case w.pass.TypesInfo.Types[call.Fun].IsType() || slices.Contains(preserves, name),
+		strings.HasPrefix(name, "slices.Sorted") && all.chosen:
+		return all
+	case api.Emits(name):
+		w.sent(w.message(name, taints), call.Pos())
+		w.emits([]string{api.Short(name)}, call.Pos())
+	case strings.HasPrefix(name, "math/rand/v2.Rand."):
+		w.emits([]string{api.Short(name)}, call.Pos())
+	case w.locals[w.place(call.Fun).variable] != nil:
+		s := w.locals[w.place(call.Fun).variable]
+		w.emits(s.Emits, call.Pos())
+		return taint{origin: s.origin}
+	default:
+		return w.apply(call, args, taints)
+	}
+	return taint{}
+}
+
+// message returns the taint of the arguments that make up a message, which are all but the Context and the request.
+func (w *walker) message(name string, args []taint) (t taint) {
+	for i, arg := range args {
+		if i > 0 || strings.HasPrefix(name, api.Actor+".Ref.") {
+			t = t.union(arg)
+		}
+	}
+	return t
+}
+
+// apply interprets the call of a function by its summary.
+func (w *walker) apply(call *ast.CallExpr, args []ast.Expr, taints []taint) (result taint) {
+	s := w.summaryOf(w.callee(call))
+	if s == nil {
+		return taint{}
+	}
+	for i, t := range taints {
+		if slices.Contains(s.Sent, i) {
+			w.sent(t, call.Pos())
+		}
+		if slices.Contains(s.Returned, i) {
+			result = result.union(t)
+		}
+		if slices.Contains(s.Sorted, i) {
+			w.sort(args[i], t)
+		}
+	}
+	w.emits(s.Emits, call.Pos())
+	if s.Unordered {
+		result = result.union(w.source(cmp.Or(s.origin, call.Pos())))
+	}
+	return result
+}
+
+func (w *walker) sort(list ast.Expr, t taint) {
+	p := w.place(list)
+	if p.field != nil {
+		w.sorted[p.field] = true
+	}
+	w.summary.Sorted = append(w.summary.Sorted, t.params...)
+	if !t.chosen {
+		w.taints[p] = taint{}
+	}
+}
+
+// sent records that a value becomes part of the message that is sent at pos.
+func (w *walker) sent(t taint, pos token.Pos) {
+	w.summary.Sent = append(w.summary.Sent, t.params...)
+	if t.origin.IsValid() {
+		w.report(t.origin, []string{w.name}, "reaches the message at %s", program.Where(w.pass.Fset, pos))
+	}
+}
+
+// emits records a call at pos that sends a message or draws a random number, unless the chain is empty.
+func (w *walker) emits(chain []string, pos token.Pos) {
+	if len(chain) == 0 {
+		return
+	}
+	chain = slices.Concat([]string{w.name}, chain)
+	if w.summary.Emits == nil {
+		w.summary.Emits = chain
+	}
+	if w.loop == nil || w.loop.unique {
+		return
+	}
+	w.summary.Sent = append(w.summary.Sent, w.loop.params...)
+	if w.loop.origin.IsValid() {
+		w.report(w.loop.origin, chain, "decides the order of the calls at %s", program.Where(w.pass.Fset, pos))
+	}
+}

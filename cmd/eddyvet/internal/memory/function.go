@@ -1,0 +1,385 @@
+package memory
+
+import (
+	"cmp"
+	"fmt"
+	"go/token"
+	"go/types"
+	"maps"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+
+	"eddy/cmd/eddyvet/internal/api"
+	"eddy/cmd/eddyvet/internal/program"
+)
+
+// function interprets one function to compute its summary.
+type function struct {
+	*pkg
+	fn      *ssa.Function
+	summary *Summary
+	final   bool // this is the last pass over the blocks, which records accesses
+
+	values   map[ssa.Value]value
+	closures map[Path]*ssa.Function
+	sites    map[ssa.Instruction]int
+	released map[token.Pos]bool // checked sends whose memory is handed over on some way through the function
+
+	heap *heap           // at the current instruction
+	at   ssa.Instruction // the current instruction
+}
+
+// loopPasses is the number of passes over a function with loops. The analysis stops there and not at a fixed point,
+// so it can miss a reference that takes more iterations to arrive.
+const loopPasses = 3
+
+func (f *function) run() {
+	blocks, loops := reversePostorder(f.fn)
+	passes := 1
+	if loops {
+		passes = loopPasses
+	}
+	after := map[*ssa.BasicBlock]*heap{}
+	var exit *heap
+	for pass := 1; pass <= passes; pass++ {
+		f.final = pass == passes
+		for _, block := range blocks {
+			f.heap = nil
+			for _, before := range block.Preds {
+				if after[before] != nil {
+					f.heap = f.heap.join(after[before])
+				}
+			}
+			f.heap = cmp.Or(f.heap, newHeap())
+			for _, f.at = range block.Instrs {
+				f.step()
+			}
+			after[block] = f.heap
+			if _, returns := f.at.(*ssa.Return); returns && f.final {
+				exit = exit.join(f.heap)
+			}
+		}
+	}
+	if exit != nil {
+		f.summarize(exit)
+	}
+}
+
+func reversePostorder(f *ssa.Function) (blocks []*ssa.BasicBlock, loops bool) {
+	seen := map[*ssa.BasicBlock]bool{}
+	var visit func(*ssa.BasicBlock)
+	visit = func(block *ssa.BasicBlock) {
+		seen[block] = true
+		for _, next := range block.Succs {
+			loops = loops || next.Dominates(block)
+			if !seen[next] {
+				visit(next)
+			}
+		}
+		blocks = append(blocks, block)
+	}
+	visit(f.Blocks[0])
+	slices.Reverse(blocks)
+	return blocks, loops
+}
+
+// summarize adds the state of memory at the function's exit to its summary.
+func (f *function) summarize(exit *heap) {
+	s := f.summary
+	escaping := slices.Clone(s.Results)
+	for _, cell := range slices.Sorted(maps.Keys(exit.cells)) {
+		if cell.outer() {
+			escaping = append(escaping, exit.cells[cell]...)
+		}
+	}
+	roots := map[Path]bool{}
+	exit.reachable(escaping, func(p Path, _ string, _ bool) { root, _ := p.split(); roots[root] = true })
+	visible := func(p Path) bool { root, _ := p.split(); return p.outer() || roots[root] }
+	for cell, v := range exit.cells {
+		if visible(cell) {
+			s.Cells[cell] = v
+		}
+	}
+	collect := func(shares map[Path]Share) (list []Share) {
+		for _, p := range slices.Sorted(maps.Keys(shares)) {
+			if share := shares[p]; visible(p) && !f.released[share.pos] {
+				share.Path = p
+				list = append(list, share)
+			}
+		}
+		return list
+	}
+	s.Given, s.Kept = collect(exit.given), collect(exit.kept)
+}
+
+// eval returns the references in an SSA value.
+func (f *function) eval(v ssa.Value) value {
+	input := func(kind byte, index int) value {
+		return newHeap().load(pointerTo(inputRoot(kind, index)), v.Type())
+	}
+	switch v := v.(type) {
+	case *ssa.Parameter:
+		return input(param, slices.Index(f.fn.Params, v))
+	case *ssa.FreeVar:
+		return input(captured, slices.Index(f.fn.FreeVars, v))
+	case *ssa.Global:
+		return pointerTo(Path(string(global) + v.Pkg.Pkg.Name() + "." + v.Name()))
+	case *ssa.Const:
+		return zero(v.Type())
+	}
+	return f.values[v]
+}
+
+func zero(t types.Type) (v value) {
+	for _, steps := range references(t) {
+		v = append(v, ref{At: steps, To: Path(null)})
+	}
+	return v
+}
+
+// site returns the part of a root's name that identifies the current instruction.
+func (f *function) site() string {
+	if _, numbered := f.sites[f.at]; !numbered {
+		f.sites[f.at] = len(f.sites)
+	}
+	return fmt.Sprintf("%d.", f.sites[f.at])
+}
+
+// allocate returns a pointer to new memory.
+func (f *function) allocate(kind byte, suffix string) value {
+	f.heap.forget(f.site())
+	return pointerTo(Path(string(kind) + f.site() + suffix))
+}
+
+// step interprets the current instruction.
+func (f *function) step() {
+	switch i := f.at.(type) {
+	case *ssa.Store:
+		f.assign(f.eval(i.Addr), f.eval(i.Val), i.Val.Type())
+	case *ssa.MapUpdate:
+		f.assign(f.eval(i.Map).address(element), f.eval(i.Value), i.Value.Type())
+	case *ssa.Go:
+		f.start("the goroutine", i.Call.Value, i.Call.Args)
+	case *ssa.RunDefers:
+		for instruction := range program.Instructions(f.fn) {
+			if deferred, ok := instruction.(*ssa.Defer); ok && deferred.Block().Dominates(i.Block()) {
+				f.at = deferred
+				f.call(deferred)
+			}
+		}
+	case *ssa.Return:
+		for n, result := range i.Results {
+			if f.final {
+				f.summary.Results = f.summary.Results.union(f.eval(result).as(index(n)))
+			}
+		}
+	case ssa.Value:
+		f.values[i] = f.compute(i)
+	}
+}
+
+// index returns the step to a member of a tuple, or to a captured variable of a function value.
+func index(n int) string { return fmt.Sprintf("/%d", n) }
+
+// compute returns the result of an instruction.
+func (f *function) compute(v ssa.Value) value {
+	switch v := v.(type) {
+	case *ssa.Alloc:
+		return f.variable(elementType(v.Type()), v.Heap)
+	case *ssa.MakeMap, *ssa.MakeSlice:
+		return f.allocate(local, "")
+	case *ssa.MakeClosure:
+		closure := f.allocate(local, "")
+		f.closures[closure[0].To] = v.Fn.(*ssa.Function)
+		for n, binding := range v.Bindings {
+			f.heap.store(closure.address(index(n)), f.eval(binding), binding.Type())
+		}
+		return closure
+	case *ssa.MakeInterface:
+		if isReference(v.X.Type()) {
+			return f.eval(v.X)
+		}
+		box := f.variable(v.X.Type(), true)
+		f.heap.store(box, f.eval(v.X), v.X.Type())
+		return box
+	case *ssa.TypeAssert:
+		return withOK(f.assert(v), v.CommaOk)
+	case *ssa.ChangeType:
+		return f.eval(v.X)
+	case *ssa.ChangeInterface:
+		return f.eval(v.X)
+	case *ssa.Convert:
+		f.read(f.eval(v.X).address(element), true)
+		return f.unknown(v.Type())
+	case *ssa.Phi:
+		var all value
+		for _, edge := range v.Edges {
+			all = all.union(f.eval(edge))
+		}
+		return all
+	case *ssa.Extract:
+		return f.eval(v.Tuple).part(index(v.Index))
+	case *ssa.Call:
+		return f.call(v)
+	}
+	return f.selection(v)
+}
+
+// selection returns the result of an instruction that selects or loads a part of its operand.
+func (f *function) selection(v ssa.Value) value {
+	switch v := v.(type) {
+	case *ssa.FieldAddr:
+		if field := program.Field(v.X.Type(), v.Field); field != nil {
+			return f.eval(v.X).address("/" + field.Name())
+		}
+	case *ssa.Field:
+		if field := program.Field(v.X.Type(), v.Field); field != nil {
+			return f.eval(v.X).part("/" + field.Name())
+		}
+	case *ssa.IndexAddr:
+		return f.eval(v.X).address(element)
+	case *ssa.Index:
+		return f.eval(v.X).part(element)
+	case *ssa.Slice:
+		return f.slice(v)
+	case *ssa.UnOp:
+		if v.Op == token.MUL {
+			return f.load(f.eval(v.X), v.Type())
+		}
+	case *ssa.Lookup:
+		return withOK(f.load(f.eval(v.X).address(element), elementType(v.X.Type())), v.CommaOk)
+	case *ssa.Next:
+		over := v.Iter.(*ssa.Range).X
+		return f.load(f.eval(over).address(element), elementType(over.Type())).as(index(2))
+	}
+	return nil
+}
+
+func isReference(t types.Type) bool { return slices.Equal(references(t), []string{""}) }
+
+func withOK(v value, commaOK bool) value {
+	if commaOK {
+		return v.as(index(0))
+	}
+	return v
+}
+
+// variable returns a pointer to a new variable of type t.
+func (f *function) variable(t types.Type, escapes bool) value {
+	switch {
+	case isReference(t):
+		return f.allocate(local, "")
+	case escapes && api.IsActor(t):
+		return f.allocate(newActor, ":"+typeRoot(t))
+	}
+	return f.allocate(local, ":"+typeRoot(t))
+}
+
+// assert returns the result of a type assertion. It names a handler's message by its type.
+func (f *function) assert(v *ssa.TypeAssert) value {
+	box := f.eval(v.X)
+	if _, ok := v.X.(*ssa.Parameter); ok && isMessage(f.fn, v.X.Type()) && typeRoot(v.AssertedType) != "" {
+		box = pointerTo(Path(string(received) + ":" + typeRoot(v.AssertedType)))
+	}
+	if isReference(v.AssertedType) {
+		return box
+	}
+	return f.heap.load(box, v.AssertedType)
+}
+
+func (f *function) slice(v *ssa.Slice) value {
+	if made, ok := v.X.(*ssa.Alloc); ok && made.Comment == "makeslice" {
+		return f.eval(v.X)
+	}
+	low, constant := v.Low.(*ssa.Const)
+	high, call := v.High.(*ssa.Call)
+	whole := v.High == nil || call && high.Call.Value.Name() == "len"
+	sliced := f.eval(v.X).change(func(r ref) ref {
+		r.Truncated = v.Max == nil && (r.Truncated || !whole)
+		r.Advanced = r.Advanced || v.Low != nil && !(constant && low.Int64() == 0)
+		return r
+	})
+	return sliced.withoutNil()
+}
+
+// unknown returns a value of type t that shares no memory with any other.
+func (f *function) unknown(t types.Type) value {
+	fresh := f.allocate(local, "u")
+	results, ok := t.(*types.Tuple)
+	if !ok {
+		return f.heap.load(fresh, t)
+	}
+	var all value
+	for n := range results.Len() {
+		all = all.union(f.heap.load(fresh.address(index(n)), results.At(n).Type()).as(index(n)))
+	}
+	return all
+}
+
+func (f *function) load(address value, t types.Type) value {
+	f.read(address, true)
+	return f.heap.load(address, t)
+}
+
+func (f *function) read(address value, shallow bool) {
+	for _, r := range address {
+		if earlier, ok := f.summary.Reads[r.To]; f.final && r.To.outer() && (earlier || !ok) {
+			f.summary.Reads[r.To] = shallow
+		}
+	}
+}
+
+// assign interprets the assignment of v, of type t, to an address.
+func (f *function) assign(address, v value, t types.Type) {
+	f.write(address, f.here())
+	for _, r := range v {
+		// s.buffer = s.buffer[:0] has no purpose other than to overwrite the elements.
+		if r.Truncated && !r.Advanced && len(address) == 1 && r.To == address[0].To+deref {
+			f.write(pointerTo(r.To+element), f.here())
+		}
+	}
+	f.release(address)
+	f.heap.store(address, v, t)
+}
+
+// release notes the checked sends whose memory is handed over by an assignment to address.
+func (f *function) release(address value) {
+	for p, share := range f.heap.kept {
+		if share.Checked && p.outer() && slices.ContainsFunc(address, func(r ref) bool { return r.To.leadsTo(p) }) {
+			f.released[share.pos] = true
+		}
+	}
+}
+
+// here returns the current instruction as an access.
+func (f *function) here() Access {
+	return Access{Chain: []string{program.Label(f.fn)}, pos: f.at.Pos()}
+}
+
+// write records a write to one of the cells.
+func (f *function) write(cells value, at Access) {
+	// A target that is a clone on some ways through the function indicates copy-on-write.
+	copyOnWrite := len(cells) > 1 && slices.ContainsFunc(cells, func(r ref) bool { return r.To[0] == clone })
+	if !f.final || len(cells) == 0 || copyOnWrite {
+		return
+	}
+	var conflicts []Share
+	for _, cell := range cells {
+		at.Path = cell.To
+		if cell.To.outer() && !(cell.To[0] == global && f.ignore.Covers("globals", at.pos)) {
+			f.summary.addWrite(at)
+		}
+		for _, p := range slices.Sorted(maps.Keys(f.heap.given)) {
+			// Two elements of a container have the same name, but need not be the same memory.
+			if s := f.heap.given[p]; s.conflicts(cell.To) && !s.Checked && !strings.Contains(string(p), element+deref) {
+				conflicts = append(conflicts, s)
+				break
+			}
+		}
+	}
+	if len(conflicts) == len(cells) { // see [heap.allGiven]
+		f.conflict(f.fn, conflicts[0], "memory", at)
+	}
+}

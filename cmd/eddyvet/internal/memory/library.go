@@ -1,0 +1,140 @@
+package memory
+
+import (
+	"go/types"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+)
+
+// builtin interprets a call of a built-in function.
+func (f *function) builtin(name string, args []ssa.Value) value {
+	if len(args) == 0 {
+		return nil
+	}
+	first, t := f.eval(args[0]), elementType(args[0].Type())
+	_, isMap := args[0].Type().Underlying().(*types.Map)
+	switch name {
+	case "append":
+		added := f.load(f.eval(args[1]).address(element), t)
+		if capped, ok := args[0].(*ssa.Slice); ok && capped.Max != nil {
+			return f.clone(first, t, added)
+		}
+		grown := f.grow(first)
+		if t != nil && len(added) > 0 {
+			f.heap.store(grown.address(element), f.heap.load(first.address(element), t).union(added), t)
+		}
+		return grown
+	case "copy":
+		f.assign(first.address(element), f.load(f.eval(args[1]).address(element), t), t)
+	case "delete", "clear":
+		if t != nil {
+			f.assign(first.address(element), zero(t), t)
+		}
+	case "len":
+		if isMap {
+			f.read(first.address(element), true)
+		}
+	}
+	return nil
+}
+
+// grow returns the result of appending to a slice.
+func (f *function) grow(slice value) value {
+	f.appendTo(slice)
+	grown := slice.withoutNil().change(func(r ref) ref { r.Truncated = false; return r })
+	if len(grown) < len(slice) || len(grown) == 0 {
+		return grown.union(f.allocate(local, ""))
+	}
+	return grown
+}
+
+// appendTo records an append. It overwrites elements only if the slice was truncated, here or by a caller.
+func (f *function) appendTo(slice value) {
+	var overwritten value
+	for _, r := range slice {
+		if r.Truncated {
+			overwritten = append(overwritten, r)
+		} else if f.final && r.To[0] == param && !slices.Contains(f.summary.Appends, r.To) {
+			f.summary.Appends = append(f.summary.Appends, r.To)
+		}
+	}
+	f.write(overwritten.address(element), f.here())
+}
+
+// clone returns a new container with the elements, of type t, of another, and with more.
+func (f *function) clone(container value, t types.Type, more value) value {
+	elements := f.load(container.address(element), t).union(more)
+	fresh := f.allocate(clone, "")
+	f.heap.store(fresh.address(element), elements, t)
+	return fresh
+}
+
+// modifies holds the library functions that modify the memory of an argument in place, with its index.
+var modifies = map[string]int{
+	"encoding/json.Unmarshal": 1, "encoding/json.Decoder.Decode": 1, "io.ReadFull": 1, "crypto/rand.Read": 0,
+	"os.File.Read": 1, "os.File.ReadAt": 1,
+}
+
+func init() {
+	add := func(arg int, prefix, names string) {
+		for name := range strings.FieldsSeq(names) {
+			modifies[prefix+"."+name] = arg
+		}
+	}
+	add(0, "slices", "Sort SortFunc SortStableFunc Reverse Delete DeleteFunc Insert Replace Compact CompactFunc")
+	add(0, "sort", "Sort Stable Slice SliceStable Ints Strings Float64s")
+	add(0, "maps", "Insert DeleteFunc")
+	add(0, "container/heap", "Init Push Pop Fix Remove")
+	add(0, "container/list.List", "Init PushBack PushFront Remove MoveToBack MoveToFront InsertAfter InsertBefore")
+	add(0, "sync.Map", "Store Delete Swap LoadOrStore LoadAndDelete CompareAndSwap Clear")
+	add(0, "math/big.Int", "Add Sub Mul Set SetInt64 SetBit")
+	add(1, "encoding/binary.bigEndian", "PutUint16 PutUint32 PutUint64")
+	add(1, "encoding/binary.littleEndian", "PutUint16 PutUint32 PutUint64")
+}
+
+// library interprets a call of a function that has no summary. Unless it is listed here, the function is assumed to
+// read its arguments, and to return new memory.
+func (f *function) library(name string, args []ssa.Value, results types.Type) value {
+	for _, arg := range args {
+		f.heap.reachable(f.eval(arg), func(p Path, _ string, _ bool) { f.read(pointerTo(p), false) })
+	}
+	if len(args) == 0 {
+		return f.unknown(results)
+	}
+	first := f.eval(args[0])
+	prefix := func(prefixes ...string) bool {
+		return slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(name, p) })
+	}
+	if i, ok := modifies[name]; ok {
+		f.write(f.eval(args[i]).address(element), f.here())
+		if prefix("slices.") && isReference(results) {
+			return first
+		}
+	}
+	switch {
+	case prefix("slices.Clone", "maps.Clone", "bytes.Clone", "slices.Collect", "slices.Sorted"):
+		return f.clone(first, elementType(results), nil)
+	case prefix("maps.Values", "maps.Keys", "maps.All", "slices.Values", "slices.Grow"):
+		return first
+	case name == "slices.Clip":
+		return first.change(func(r ref) ref { r.Truncated = false; return r })
+	case name == "maps.Copy":
+		t := elementType(args[0].Type())
+		f.assign(first.address(element), f.load(f.eval(args[1]).address(element), t), t)
+	case prefix("strconv.Append", "fmt.Append", "slices.AppendSeq", "encoding/binary.Append"):
+		if isReference(results) {
+			return f.grow(first)
+		}
+	case name == "bytes.Buffer.Bytes":
+		return first.address("/bytes" + deref)
+	case prefix("bytes.Buffer.Reset", "bytes.Buffer.Truncate"):
+		f.write(first.address("/bytes"+deref+element), f.here())
+	case prefix("bytes.Buffer.Write", "strings.Builder.Write", "strings.Builder.Reset",
+		"math/rand.Rand.", "math/rand/v2.Rand."),
+		prefix("sync/atomic.") && !strings.Contains(name, ".Load"):
+		f.write(first.address(element), f.here())
+	}
+	return f.unknown(results)
+}

@@ -1,0 +1,162 @@
+// Package memory finds memory that an actor shares with other goroutines. The rules alias, capture and globals report
+// its findings.
+//
+// It interprets each function once, callees first, over the names of memory (see [Path]). The resulting [Summary]
+// says what the function reads, writes and gives away, and is a fact for other packages. A finding is memory that is
+// given away and then written by the same function, or that one handler gives away but keeps in the actor's state and
+// any handler writes. Memory that the sender keeps, or sends twice, must not be written by the receiver either.
+//
+// The analysis is not sound. It assumes that unknown functions, which include the methods of interfaces, modify
+// nothing and return new memory, and that two parameters never refer to the same memory.
+package memory
+
+import (
+	"encoding/json"
+	"fmt"
+	"go/token"
+	"reflect"
+	"slices"
+
+	"golang.org/x/tools/go/analysis"
+	"golang.org/x/tools/go/ssa"
+
+	"eddy/cmd/eddyvet/internal/ignore"
+	"eddy/cmd/eddyvet/internal/program"
+)
+
+// Analyzer reports nothing. Its result is the findings, for [Report].
+var Analyzer = &analysis.Analyzer{
+	Name:       "memory",
+	Doc:        "find memory that actors share",
+	Requires:   []*analysis.Analyzer{program.Analyzer, ignore.Analyzer},
+	Run:        run,
+	ResultType: reflect.TypeFor[[]analysis.Diagnostic](),
+	FactTypes:  []analysis.Fact{new(Summary)},
+}
+
+// Requires are the analyzers that [Report] needs.
+var Requires = []*analysis.Analyzer{Analyzer, ignore.Analyzer}
+
+// Report reports the findings of the rule that is named like the analyzer of the pass.
+func Report(pass *analysis.Pass) (any, error) {
+	for _, d := range pass.ResultOf[Analyzer].([]analysis.Diagnostic) {
+		if d.Category == pass.Analyzer.Name {
+			ignore.Report(pass, d)
+		}
+	}
+	return nil, nil
+}
+
+// Summary is the effect of a function on memory that its caller can see.
+type Summary struct {
+	Reads       map[Path]bool // true if the references in it are not followed
+	Writes      []Access
+	Appends     []Path         // slices that it appends to
+	Cells       map[Path]value // the references that it has stored when it returns
+	Results     value
+	Given, Kept []Share // see [heap]
+	UsesContext bool
+}
+
+// AFact implements [analysis.Fact].
+func (*Summary) AFact() {}
+
+// GobEncode encodes s as JSON, because facts need a deterministic encoding and gob does not sort maps.
+func (s *Summary) GobEncode() ([]byte, error) { return json.Marshal(s) }
+
+// GobDecode is the inverse of GobEncode.
+func (s *Summary) GobDecode(data []byte) error { return json.Unmarshal(data, s) }
+
+// addWrite keeps one write for each path, and all writes of package-level variables, each of which is reported.
+func (s *Summary) addWrite(w Access) {
+	same := func(a Access) bool { return a.Path == w.Path && (w.Path[0] != global || a.pos == w.pos) }
+	if !slices.ContainsFunc(s.Writes, same) {
+		s.Writes = append(s.Writes, w)
+	}
+}
+
+// pkg is the analysis of one package.
+type pkg struct {
+	pass      *analysis.Pass
+	program   *program.Program
+	ignore    *ignore.Set
+	summaries map[*ssa.Function]*Summary // nil while it is computed
+	called    map[*ssa.Function]bool     // the targets of static calls
+	inActor   map[*ssa.Function]bool     // the functions that handlers reach
+	sentTwice []Share
+	findings  []analysis.Diagnostic
+}
+
+func run(pass *analysis.Pass) (any, error) {
+	p := &pkg{
+		pass: pass, program: pass.ResultOf[program.Analyzer].(*program.Program),
+		ignore:    pass.ResultOf[ignore.Analyzer].(*ignore.Set),
+		summaries: map[*ssa.Function]*Summary{}, called: map[*ssa.Function]bool{}, inActor: map[*ssa.Function]bool{},
+	}
+	var handlers []*ssa.Function
+	for _, f := range p.program.Funcs {
+		if program.IsHandler(f) {
+			handlers = append(handlers, f)
+			p.enter(f)
+		}
+	}
+	for _, f := range p.program.Funcs {
+		if s, object := p.summaryOf(f), program.Object(f); s != nil && object != nil && object.Exported() {
+			pass.ExportObjectFact(object, p.exported(*s, program.IsHandler(f)))
+		}
+	}
+	p.checkGlobals(handlers)
+	p.checkState(handlers)
+	slices.SortStableFunc(p.findings, func(a, b analysis.Diagnostic) int { return int(a.Pos - b.Pos) })
+	return p.findings, nil
+}
+
+func (p *pkg) enter(f *ssa.Function) {
+	if !p.inActor[f] {
+		p.inActor[f] = true
+		for _, call := range p.program.Calls(f) {
+			p.enter(call.Callee)
+		}
+	}
+}
+
+// summaryOf returns nil for a function that is not analyzed, and for a recursive call.
+func (p *pkg) summaryOf(fn *ssa.Function) *Summary {
+	if s, started := p.summaries[fn]; started || fn == nil {
+		return s
+	}
+	p.summaries[fn] = nil
+	s := &Summary{Reads: map[Path]bool{}, Cells: map[Path]value{}}
+	if fn.Blocks != nil {
+		(&function{
+			pkg: p, fn: fn, summary: s, values: map[ssa.Value]value{}, closures: map[Path]*ssa.Function{},
+			sites: map[ssa.Instruction]int{}, released: map[token.Pos]bool{},
+		}).run()
+	} else if object := program.Object(fn); object == nil || !p.pass.ImportObjectFact(object, s) {
+		return nil
+	}
+	p.summaries[fn] = s
+	return s
+}
+
+// exported returns a summary for other packages, in which positions are text. The writes of a handler to package-level
+// variables have been reported in its own package.
+func (p *pkg) exported(s Summary, handler bool) *Summary {
+	export := func(a *Access) {
+		a.Chain = slices.Concat([]string{p.pass.Pkg.Name() + "." + a.Chain[0]}, a.Chain[1:])
+		a.Where, a.pos = p.where(*a), token.NoPos
+	}
+	s.Writes = slices.DeleteFunc(slices.Clone(s.Writes), func(w Access) bool { return handler && w.Path[0] == global })
+	s.Given, s.Kept = slices.Clone(s.Given), slices.Clone(s.Kept)
+	for i := range s.Writes {
+		export(&s.Writes[i])
+	}
+	for _, shares := range [][]Share{s.Given, s.Kept} {
+		for i := range shares {
+			export(&shares[i].Access)
+		}
+	}
+	return &s
+}
+
+func inputRoot(kind byte, index int) Path { return Path(fmt.Sprintf("%c%d", kind, index)) }

@@ -1,0 +1,95 @@
+package memory
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"golang.org/x/tools/go/analysis"
+	"golang.org/x/tools/go/ssa"
+
+	"eddy/cmd/eddyvet/internal/program"
+	"eddy/cmd/eddyvet/internal/reach"
+)
+
+const (
+	remedyOfMessage = "send a copy (slices.Clone, maps.Clone), or hand the memory over and stop using it"
+	remedyOfTask    = "give it copies of what it needs, and return its result as a message (actor.Do)"
+)
+
+// Rule returns the name of the rule that reports s.
+func (s Share) Rule() string {
+	if s.Task {
+		return "capture"
+	}
+	return "alias"
+}
+
+// report adds a finding, unless the rule has one at the same position.
+func (p *pkg) report(rule string, at Access, problem, remedy string) {
+	same := func(d analysis.Diagnostic) bool { return d.Pos == at.pos && d.Category == rule }
+	if !slices.ContainsFunc(p.findings, same) {
+		o := reach.Operation{Problem: problem, Remedy: remedy, Chain: at.Chain, Where: at.Where}
+		p.findings = append(p.findings, analysis.Diagnostic{Pos: at.pos, Category: rule, Message: o.Message()})
+	}
+}
+
+func (p *pkg) where(a Access) string { return cmp.Or(a.Where, program.Where(p.pass.Fset, a.pos)) }
+
+// conflict reports shared memory that is written.
+func (p *pkg) conflict(in *ssa.Function, s Share, memory string, write Access) {
+	modified := fmt.Sprintf("%s that is modified afterwards (%s)", memory, p.where(write))
+	if memory != "memory" {
+		modified = fmt.Sprintf("%s, which the actor modifies (%s)", memory, p.where(write))
+	}
+	if !s.Task {
+		p.report(s.Rule(), s.Access, s.By+" refers to "+modified, remedyOfMessage)
+	} else if p.inActor[in] {
+		p.report(s.Rule(), s.Access, s.By+" uses "+modified, remedyOfTask)
+	}
+}
+
+// contextLeaves reports a Context that another goroutine gets.
+func (p *pkg) contextLeaves(in *ssa.Function, s Share) {
+	if p.inActor[in] {
+		p.report("capture", s.Access, s.By+" takes the Context out of its actor",
+			"pass on Context.Self instead, and use the Context when a message arrives")
+	}
+}
+
+// checkGlobals reports the writes of handlers to package-level variables.
+func (p *pkg) checkGlobals(handlers []*ssa.Function) {
+	var writes []Access
+	seen := map[*ssa.Function]bool{}
+	type step struct {
+		f     *ssa.Function
+		chain []string
+	}
+	var queue []step
+	for _, f := range handlers {
+		queue, seen[f] = append(queue, step{f: f}), true
+	}
+	// Summaries include static calls. The search adds the calls through interfaces and stored functions.
+	for ; len(queue) > 0; queue = queue[1:] {
+		at := queue[0]
+		if s := p.summaries[at.f]; s != nil {
+			for _, w := range s.Writes {
+				if w.Path[0] == global && w.pos.IsValid() {
+					w.Chain = slices.Concat(at.chain, w.Chain)
+					writes = append(writes, w)
+				}
+			}
+		}
+		for _, call := range p.program.Calls(at.f) {
+			if !seen[call.Callee] && !p.ignore.Covers("globals", call.Site.Pos()) {
+				seen[call.Callee] = true
+				queue = append(queue, step{call.Callee, append(slices.Clip(at.chain), program.Label(at.f))})
+			}
+		}
+	}
+	for _, w := range writes {
+		name, _ := w.Path[1:].split()
+		p.report("globals", w, fmt.Sprintf("package-level variable %s is modified", string(name)),
+			"all actors share it, and in a simulation all nodes; move it into the state of one actor")
+	}
+}

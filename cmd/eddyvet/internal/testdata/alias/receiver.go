@@ -1,0 +1,55 @@
+package alias
+
+import (
+	"slices"
+
+	"eddy/actor"
+)
+
+type (
+	sortIt  struct{ list []int }
+	adopt   struct{ seen map[int]bool }
+	inspect struct{ list []int }
+)
+
+type receiver struct{ seen map[int]bool }
+
+func (r *receiver) Receive(c ctx, m any) {
+	switch m := m.(type) {
+	case sortIt:
+		slices.Sort(m.list)
+	case adopt:
+		r.seen = m.seen
+	case inspect:
+		r.seen[m.list[0]] = true
+	}
+}
+
+type sender struct{ log []int }
+
+func (s *sender) Receive(c ctx, m any) {
+	to := m.([]ref)
+	to[0].Send(sortIt{s.log}) // want `sender.log, which the sender keeps, and the receiver modifies it`
+	seen := map[int]bool{}
+	for _, each := range to {
+		each.Send(adopt{seen}) // want `memory that another actor has too, and the receiver modifies it`
+	}
+}
+
+func (s *sender) correct(c ctx, to []ref) {
+	for _, each := range to {
+		each.Send(inspect{s.log})
+		each.Send(sortIt{slices.Clone(s.log)})
+		each.Send(adopt{map[int]bool{}})
+	}
+}
+
+func spawnReceiver(sys *actor.System, name string, seen map[int]bool) {
+	actor.Spawn(sys, name, func(ctx) actor.Actor[any] { return &receiver{seen} }) // want `field seen of the new actor .* another actor has too`
+}
+
+func siblings(sys *actor.System) {
+	seen := map[int]bool{}
+	spawnReceiver(sys, "a", seen)
+	spawnReceiver(sys, "b", seen)
+}

@@ -1,0 +1,3 @@
+module example.org/testdata
+
+go 1.26.0

@@ -1,0 +1,9 @@
+package ignore
+
+import (
+	"time"
+
+	"eddy/actor"
+)
+
+func inTest(*actor.Context[any]) { time.Sleep(1) }

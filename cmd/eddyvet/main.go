@@ -1,0 +1,31 @@
+// Command eddyvet reports code that breaks the rules of actors: a handler never blocks, it sees time and randomness
+// only through its Context, and every piece of state has one owner.
+//
+//	go build -C cmd/eddyvet -o "$PWD/eddyvet" .
+//	go vet -vettool="$PWD/eddyvet" ./...
+//
+// "eddyvet help" lists the rules, and "eddyvet help RULE" explains one. This comment suppresses a report:
+//
+//	//eddyvet:ignore RULE reason
+//
+// It is a module of its own, so that programs which import Eddy do not depend on golang.org/x/tools.
+package main
+
+import (
+	"golang.org/x/tools/go/analysis"
+	"golang.org/x/tools/go/analysis/multichecker"
+
+	"eddy/cmd/eddyvet/internal/alias"
+	"eddy/cmd/eddyvet/internal/blocking"
+	"eddy/cmd/eddyvet/internal/capture"
+	"eddy/cmd/eddyvet/internal/clock"
+	"eddy/cmd/eddyvet/internal/globals"
+	"eddy/cmd/eddyvet/internal/ignore"
+	"eddy/cmd/eddyvet/internal/maporder"
+)
+
+var rules = []*analysis.Analyzer{
+	alias.Analyzer, blocking.Analyzer, capture.Analyzer, clock.Analyzer, globals.Analyzer, maporder.Analyzer,
+}
+
+func main() { multichecker.Main(append(rules, ignore.Analyzer)...) }

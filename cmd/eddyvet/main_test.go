@@ -1,0 +1,37 @@
+package main
+
+import (
+	"path/filepath"
+	"testing"
+
+	"golang.org/x/tools/go/analysis/analysistest"
+
+	"eddy/cmd/eddyvet/internal/blocking"
+	"eddy/cmd/eddyvet/internal/ignore"
+)
+
+// The test data is a module that imports the real runtime. It has a package for each rule, in which a comment marks
+// each line that must be reported.
+func testdata(t *testing.T) string {
+	dir, err := filepath.Abs("internal/testdata")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+func TestRulesReportMistakesAndNothingElse(t *testing.T) {
+	for _, rule := range rules {
+		t.Run(rule.Name, func(t *testing.T) {
+			analysistest.RunWithSuggestedFixes(t, testdata(t), rule, "./"+rule.Name)
+		})
+	}
+}
+
+func TestCommentsSuppressReports(t *testing.T) {
+	analysistest.Run(t, testdata(t), blocking.Analyzer, "./ignore")
+}
+
+func TestMalformedCommentsAreReported(t *testing.T) {
+	analysistest.Run(t, testdata(t), ignore.Analyzer, "./ignore/malformed")
+}
