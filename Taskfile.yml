@@ -31,10 +31,12 @@ tasks:
       - go test {{.CLI_ARGS}} ./...
 
   lint:
-    desc: Check formatting, and run go vet and staticcheck
+    desc: Check formatting, and run go vet, eddyvet and staticcheck
     cmds:
       - test -z "$(gofmt -l .)" || { gofmt -d .; exit 1; }
       - go vet ./...
+      - go build -C cmd/eddyvet -o ../../eddyvet .
+      - go vet -vettool=./eddyvet ./...
       - go tool -modfile=tools/go.mod staticcheck ./...
 
   check:
