@@ -79,7 +79,7 @@ func TestMutateTellsWhichFaultsNotice(t *testing.T) {
 
 func TestTheMomentOfNoReturnOfALostValueIsWhenItsLastCopyIsLost(t *testing.T) {
 	o := testbench.Defaults(eddy.Workloads)
-	o.Workload, o.NodeCount, o.Rate, o.TimeLimit, o.LatencyMs, o.Seed = "broadcast", 3, 2, 3*time.Second, 50, 5
+	o.Workload, o.NodeCount, o.Rate, o.TimeLimit, o.LatencyMs, o.Seed = "broadcast", 3, 2, 3*time.Second, 50, 1
 	o.Nemesis, o.NemesisInterval = []string{nemesis.FaultLoss}, time.Second
 	o.Faults.Loss.Rate = 0.5
 	store := t.TempDir()

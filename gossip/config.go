@@ -6,9 +6,10 @@ import (
 	"strings"
 	"time"
 
+	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
-	"eddy/gossip/paced"
+	"eddy/gossip/internal/star"
 	"eddy/internal/setting"
 )
 
@@ -96,7 +97,7 @@ func (c *Config) Settings() setting.List {
 		{Name: "interval", Field: &c.Interval, Help: "time between two batches to a neighbour", Default: setting.Rule(fmt.Sprintf("%v for batch, %v from %d nodes on; %v for paced", defaultInterval, largeInterval, starNodesMax+1, defaultWindow), func() time.Duration {
 			switch {
 			case isPaced():
-				return cmp.Or(paced.WindowMax(c.LatencyTarget), defaultWindow)
+				return cmp.Or(star.WindowMax(c.LatencyTarget), defaultWindow)
 			case batches():
 				return defaultInterval
 			}
@@ -130,6 +131,14 @@ func (c *Config) Settings() setting.List {
 		{Name: "overflow", Field: &c.Overflow, Default: node.Reject, Choices: setting.Names(node.Reject, node.DropNewest, node.DropOldest), Help: "what a full mailbox does with a message"},
 	}, journal.Settings(&c.Journal.Dir, &c.Journal.SyncLatency, "the set")...)
 }
+
+// mailboxOptions returns the options of the store and of its links.
+func (c *Config) mailboxOptions() []actor.Option {
+	return []actor.Option{actor.Capacity(c.Mailbox), c.Overflow.Option()}
+}
+
+// sendsToAll reports whether a node sends its clients' values directly to every other node.
+func (c *Config) sendsToAll() bool { return c.Dissemination == Origin || c.Dissemination == Detour }
 
 // filled returns c with its defaults filled in, or why it makes no sense.
 func (c Config) filled() (Config, error) {

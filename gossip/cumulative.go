@@ -1,156 +1,190 @@
 package gossip
 
 import (
-	"fmt"
 	"time"
 
-	"eddy/actor"
+	"eddy/gossip/internal/preview"
 	"eddy/internal/link"
 )
 
-// cumulative acknowledges by numbers, with package link. What is lost is sent again until it is acknowledged. A
-// neighbour that was restarted without its memory is sent everything again; one that was restarted on its disk, only
-// what it had not acknowledged.
+// cumulative is the sender for --ack cumulative. It numbers the values with package link, and retransmits them until
+// they are acknowledged. A peer that restarts without its memory is sent everything again; one that restarts on its
+// disk is sent only what it had not acknowledged.
 //
-// Values are learned as they arrive, not in order: a set has no order.
+// The store learns values as they arrive, even after a gap, because a set has no order.
 type cumulative struct {
-	config   *linkConfig
-	link     *link.Link
-	window   *link.Window[linkMessage]
-	queue    [][]byte // waits for the link's interval, or for room in link
-	pushed   int64    // number of the last value given to link, in its present epoch
-	returned int64    // values up to this number are returned to a neighbour that lost its memory
-	met      bool     // the neighbour's present incarnation was heard
-	disk     int64    // of the neighbour, 0 for none
-	count    int64    // values given to link so far, in all epochs
-	watched  int64    // count when watch was called
+	env      linkEnv
+	diskID   int64 // identifies this node's disk; 0 for none
+	endpoint *link.Endpoint[linkCommand, linkReport]
+	queue    [][]byte // values that wait for the end of the interval, or for capacity in endpoint
 
-	rhythm  rhythm        // of the neighbour's batches
-	every   time.Duration // while a batch is sent at the end of an interval
-	arrived time.Duration // when the neighbour's last values came, if it does not know how long they waited
+	pushed       int64 // number of the last value pushed to endpoint, in its current epoch
+	returnedUpTo int64 // values up to this number are being returned to a peer that lost its memory
+	total        int64 // number of values pushed in all epochs
+	watched      int64 // total at the last call of watch
+
+	met        bool  // a message from the peer has arrived
+	peerDiskID int64 // 0 if the peer has no disk, or it is unknown
+
+	rhythm  rhythm
+	arrived time.Duration // when the peer's last values arrived; 0 once it has been told how long they waited
 }
 
-// tries is more than usual: values after a gap are of use at once, so new ones are sent while others are repeated.
-const tries = 3
+// timerRetransmit fires when a retransmission or a delayed acknowledgement is due.
+type timerRetransmit struct{}
 
-// queueMax bounds what waits for acknowledgement. The rest stays in queue, which refers to the set.
-const queueMax = 1 << 16
+const (
+	// tries is higher than for other users of package link. Values after a gap are useful immediately, so it pays to
+	// keep sending new ones while others are retransmitted.
+	tries = 3
+	// unackedMax bounds the values that wait for an acknowledgement. Others stay in the queue, which refers to the set.
+	unackedMax = 1 << 16
+)
 
-func newCumulative(c *actor.Context[linkMessage], l *linkConfig) *cumulative {
-	a := &cumulative{config: l, disk: l.peerDisk, link: link.New(1+c.Rand().Int64N(link.IncarnationMax), link.Config{
-		Retry: l.Retry, RetryMax: l.RetryMax, Tries: tries, AckDelay: l.AckDelay, Bytes: l.BatchBytes, QueueMax: queueMax, Bug: l.Bug,
-	})}
-	a.window = link.NewWindow[linkMessage](0, timerAcks{})
-	a.window.Add(l.peer, a.link)
-	return a
-}
-
-// add keeps the slice where nothing else waits: it is the caller's no more.
-func (a *cumulative) add(values [][]byte, forgot bool) {
-	if len(a.queue) == 0 {
-		a.queue = values
-	} else {
-		a.queue = append(a.queue, values...)
-	}
-	if forgot {
-		a.returned = a.pushed + int64(len(a.queue))
-	}
-}
-
-func (a *cumulative) pending() bool { return len(a.queue) > 0 }
-
-func (a *cumulative) wait(now time.Duration) time.Duration { return a.rhythm.wait(now) }
-
-func (a *cumulative) sendPending(c *actor.Context[linkMessage], every time.Duration) {
-	n := min(len(a.queue), queueMax-a.link.Queued())
-	for _, value := range a.queue[:n] {
-		a.count++
-		a.link.Push(value, a.count)
-	}
-	if a.queue = a.queue[n:]; len(a.queue) == 0 {
-		a.queue = nil // frees the array
-	}
-	a.pushed += int64(n)
-	a.every = every
-	a.flush(c)
-	a.every = 0
-}
-
-func (a *cumulative) flush(c *actor.Context[linkMessage]) {
-	a.window.Flush(c, func(peer string, o link.Outgoing) {
-		first, last := o.Numbers()
-		o.Note = note(a.config.disk, 0 < first && first <= a.returned)
-		a.rhythm.sending(c.Elapsed(), last)
-		if a.every > 0 {
-			o.Every = a.every.Microseconds()
-			if a.arrived > 0 {
-				o.Waited = (c.Elapsed() - a.arrived).Microseconds()
-			}
-			a.arrived = 0
-		}
-		a.config.node.Send(peer, gossipType, o)
+func newCumulative(env linkEnv, c *linkConfig, incarnation int64) *cumulative {
+	l := link.New(incarnation, link.Config{
+		Retry: c.Retry, RetryMax: c.RetryMax, Tries: tries, AckDelay: c.AckDelay,
+		Bytes: c.BatchBytes, QueueMax: unackedMax, Bug: c.Bug,
 	})
-}
-
-func (a *cumulative) greet(c *actor.Context[linkMessage]) {
-	if !a.met {
-		a.link.Greet()
-		a.window.Soon(c)
+	return &cumulative{
+		env: env, diskID: c.diskID, peerDiskID: c.resume.DiskID,
+		endpoint: link.NewEndpoint[linkCommand](l, env, timerRetransmit{}, 0),
 	}
 }
 
-func (a *cumulative) receive(c *actor.Context[linkMessage], m received) (lost bool) {
-	heard := link.Receive(c, a.link, a.config.peer, &m.numbered)
-	if !heard.Present {
-		a.window.Arm(c)
+func (s *cumulative) enqueue(values [][]byte, returned bool) {
+	if len(s.queue) == 0 {
+		s.queue = values
+	} else {
+		s.queue = append(s.queue, values...)
+	}
+	if returned {
+		s.returnedUpTo = s.pushed + int64(len(s.queue))
+	}
+}
+
+func (s *cumulative) pending() bool        { return len(s.queue) > 0 }
+func (s *cumulative) slack() time.Duration { return s.rhythm.wait(s.env.Now()) }
+
+func (s *cumulative) flush(interval time.Duration) {
+	n := min(len(s.queue), unackedMax-s.endpoint.Queued())
+	for _, value := range s.queue[:n] {
+		s.total++
+		s.endpoint.Push(value, s.total)
+	}
+	if s.queue = s.queue[n:]; len(s.queue) == 0 {
+		s.queue = nil // frees the array
+	}
+	s.pushed += int64(n)
+	s.endpoint.Flush(func(o link.Outgoing) { s.send(o, interval) })
+}
+
+func (timerRetransmit) apply(l *relayLink) {
+	s := l.sender.(*cumulative)
+	s.endpoint.Expire(func(o link.Outgoing) { s.send(o, 0) })
+}
+
+// send sends a frame. At the end of an interval, it adds what the peer's rhythm needs.
+func (s *cumulative) send(o link.Outgoing, interval time.Duration) {
+	now := s.env.Now()
+	first, last := o.Numbers()
+	o.Note = note{diskID: s.diskID, returned: 0 < first && first <= s.returnedUpTo}.encode()
+	s.rhythm.observeSend(now, last)
+	if interval > 0 {
+		o.Every = interval.Microseconds()
+		if s.arrived > 0 {
+			o.Waited = (now - s.arrived).Microseconds()
+		}
+		s.arrived = 0
+	}
+	s.env.Send(gossipType, o)
+}
+
+func (s *cumulative) greet() {
+	if !s.met {
+		s.endpoint.Greet()
+		s.endpoint.Schedule()
+	}
+}
+
+// receive handles a frame from the peer, and reports whether the peer must be sent the whole log again.
+func (s *cumulative) receive(m *link.Frame) (lost bool) {
+	defer s.endpoint.Schedule()
+	r := s.endpoint.Receive(m)
+	if !r.Present {
 		return false
 	}
-	disk, _ := noted(m.numbered.Note)
-	if heard.Lost {
-		a.pushed, a.returned, a.rhythm = 0, 0, rhythm{}
+	if r.Lost {
+		s.pushed, s.returnedUpTo, s.rhythm = 0, 0, rhythm{}
 	}
-	if len(heard.Items) > 0 {
-		a.arrived = c.Elapsed()
+	if len(r.Items) > 0 {
+		s.arrived = s.env.Now()
 	}
-	if m := &m.numbered; m.Every > 0 && heard.Known {
-		a.rhythm.batch(c.Elapsed(), micros(m.Every), micros(m.Waited), m.Ack)
+	if m.Every > 0 && r.Known {
+		s.rhythm.observeBatch(s.env.Now(), fromMicros(m.Every), fromMicros(m.Waited), m.Ack)
 	}
+	diskID := decodeNote(m.Note).diskID
+	memory := s.peerMemory(r.Lost, diskID)
+	s.met, s.peerDiskID = true, diskID
+	switch memory {
+	case memoryOnDisk:
+		s.endpoint.Requeue()
+		s.pushed = int64(s.endpoint.Queued())
+	case memoryLost:
+		s.queue = nil
+	}
+	return memory == memoryLost
+}
+
+// peerMemory describes what has become of the values that a peer acknowledged.
+type peerMemory uint8
+
+const (
+	memoryIntact peerMemory = iota // the peer has not restarted, or nothing was assumed about it
+	memoryOnDisk                   // the peer has restarted on the same disk, and has lost only unacknowledged values
+	memoryLost                     // the peer has restarted without a disk, or on a different one
+)
+
+// peerMemory classifies the sender of a frame, given whether it replaces an earlier incarnation, and its disk.
+func (s *cumulative) peerMemory(restarted bool, diskID int64) peerMemory {
+	sameDisk := diskID != 0 && diskID == s.peerDiskID
+	// At the first contact, peerDiskID comes from this node's journal, and the link has skipped the values on that disk.
+	diskReplaced := !s.met && s.peerDiskID != 0 && !sameDisk
 	switch {
-	case !heard.Lost && (a.met || a.disk == 0 || a.disk == disk):
-	case disk != 0 && disk == a.disk:
-		a.link.Requeue()
-		a.pushed = int64(a.link.Queued())
-	default:
-		a.queue, lost = nil, true
+	case restarted && sameDisk:
+		return memoryOnDisk
+	case restarted || diskReplaced:
+		return memoryLost
 	}
-	a.met, a.disk = true, disk
-	a.window.Arm(c)
-	return lost
+	return memoryIntact
 }
 
-func (a *cumulative) watch() { a.watched = a.count }
+func (s *cumulative) watch() { s.watched = s.total }
 
-func (a *cumulative) acked() (disk int64, all bool) {
-	return a.disk, a.met && (a.link.Reached() >= a.watched || a.link.Queued() == 0)
+func (s *cumulative) watchedAcked() (diskID int64, acked bool) {
+	return s.peerDiskID, s.met && (s.endpoint.Reached() >= s.watched || s.endpoint.Queued() == 0)
 }
 
-func (a *cumulative) expire(c *actor.Context[linkMessage], _ int64) { a.flush(c) }
+func (s *cumulative) view() string {
+	return s.endpoint.Describe(len(s.queue)) + preview.Queued(append(s.endpoint.Unsent(), s.queue...))
+}
 
-// note is what a message says besides: the number of the sender's disk, and whether its values are returned to a
-// receiver that lost its memory.
-func note(disk int64, returned bool) int64 {
-	if returned {
-		return disk<<1 | 1
+// note is what gossip puts into [link.Frame.Note]. On the wire, bit 0 is returned and the higher bits are diskID.
+type note struct {
+	diskID   int64 // identifies the sender's disk; 0 for none
+	returned bool  // the frame's values are being returned to a receiver that lost its memory
+}
+
+// diskIDMax is the largest disk ID. It keeps notes exact in every JSON parser.
+const diskIDMax = link.IncarnationMax / 2
+
+func (n note) encode() int64 {
+	if n.returned {
+		return n.diskID<<1 | 1
 	}
-	return disk << 1
+	return n.diskID << 1
 }
 
-func noted(note int64) (disk int64, returned bool) { return note >> 1, note&1 != 0 }
+func decodeNote(n int64) note { return note{diskID: n >> 1, returned: n&1 != 0} }
 
-// diskMax bounds the numbers of disks, so that notes are exact in every JSON parser.
-const diskMax = link.IncarnationMax / 2
-
-func micros(n int64) time.Duration { return time.Duration(n) * time.Microsecond }
-
-// String returns what the neighbour has acknowledged and what is under way.
-func (a *cumulative) String() string { return fmt.Sprintf("%s %v", a.config.peer, a.link) }
+func fromMicros(us int64) time.Duration { return time.Duration(us) * time.Microsecond }

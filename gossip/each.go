@@ -1,90 +1,112 @@
 package gossip
 
 import (
+	"fmt"
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/link"
+	"eddy/gossip/internal/preview"
 )
 
-// each repeats every message with values until a message of its own acknowledges it: after Retry, then after twice
-// that, up to RetryMax. It survives loss, duplication, reordering and partitions, but not a neighbour that loses its
-// memory after it has acknowledged. With [AckNone], it sends everything once, and what the network loses is lost.
+// each is the sender for --ack each and none. It retransmits every message with values until the peer acknowledges that
+// message: first after Retry, then after twice as long, up to RetryMax. This survives loss, duplication, reordering and
+// partitions, but not a peer that loses its memory. With [AckNone] it sends each value only once.
 type each struct {
+	env     linkEnv
 	config  *linkConfig
 	queue   [][]byte
 	lastID  int64
 	unacked map[int64]*batch // by ID
 
-	watchedID int64 // lastID when watch was called
-	left      int   // so many of the messages up to there are not acknowledged
+	watchedID      int64 // lastID at the last call of watch
+	watchedUnacked int   // number of unacknowledged messages up to watchedID
 }
 
-// batch is a message that is not acknowledged.
+// batch is a message that has not been acknowledged.
 type batch struct {
 	values [][]byte
-	wait   time.Duration // until it is repeated
-	retry  actor.Timer
+	retry  time.Duration // delay of the next retransmission
 }
 
-func newEach(c *actor.Context[linkMessage], l *linkConfig) *each {
-	a := &each{config: l, unacked: make(map[int64]*batch)}
-	if l.Ack == AckEach { // IDs start at random, so that an acknowledgement to an earlier incarnation fits no batch of this one
-		a.lastID = c.Rand().Int64N(link.IncarnationMax)
-	}
-	return a
+// timerRetryBatch retransmits the batch with this ID.
+type timerRetryBatch struct{ id int64 }
+
+// retryJitter is the fraction by which timerRetryBatch varies.
+const retryJitter = 0.1
+
+// newEach numbers the messages from the incarnation on, so that an acknowledgement for an earlier incarnation matches
+// none of them.
+func newEach(env linkEnv, config *linkConfig, incarnation int64) *each {
+	return &each{env: env, config: config, lastID: incarnation, unacked: make(map[int64]*batch)}
 }
 
-func (a *each) add(values [][]byte, _ bool) { a.queue = append(a.queue, values...) }
-func (a *each) pending() bool               { return len(a.queue) > 0 }
+func (s *each) enqueue(values [][]byte, _ bool) { s.queue = append(s.queue, values...) }
+func (s *each) pending() bool                   { return len(s.queue) > 0 }
+func (s *each) slack() time.Duration            { return 0 }
+func (s *each) greet()                          {}
 
-func (a *each) sendPending(c *actor.Context[linkMessage], _ time.Duration) {
-	for len(a.queue) > 0 {
-		n := a.config.fitting(a.queue)
-		b := &batch{values: a.queue[:n:n], wait: a.config.Retry}
-		a.queue = a.queue[n:]
-		if a.config.Ack == AckNone {
-			a.config.send(outgoing{values: b.values})
+func (s *each) flush(time.Duration) {
+	for len(s.queue) > 0 {
+		n := s.batchLen()
+		b := &batch{values: s.queue[:n:n], retry: s.config.Retry}
+		s.queue = s.queue[n:]
+		if s.config.Ack == AckNone {
+			s.env.Send(gossipType, outgoing{values: b.values})
 			continue
 		}
-		a.lastID++
-		a.unacked[a.lastID] = b
-		a.sendBatch(c, a.lastID, b)
+		s.lastID++
+		s.unacked[s.lastID] = b
+		s.send(s.lastID, b)
 	}
 }
 
-func (a *each) sendBatch(c *actor.Context[linkMessage], id int64, b *batch) {
-	a.config.send(outgoing{id: id, values: b.values})
-	if a.config.Bug == SkipRetries {
-		return
-	}
-	b.retry = c.After(jitter(c, b.wait), timerAcks{id})
-	b.wait = min(2*b.wait, a.config.RetryMax)
-}
-
-func (*each) greet(*actor.Context[linkMessage]) {}
-func (*each) wait(time.Duration) time.Duration  { return 0 }
-
-func (a *each) receive(_ *actor.Context[linkMessage], m received) (lost bool) {
-	if m.body.ID != 0 {
-		a.config.send(outgoing{acked: m.body.ID})
-	}
-	if b := a.unacked[m.body.Acked]; b != nil {
-		b.retry.Cancel()
-		delete(a.unacked, m.body.Acked)
-		if m.body.Acked <= a.watchedID {
-			a.left--
+// batchLen returns how many of the queued values fit into one message. That is at least one.
+func (s *each) batchLen() int {
+	bytes := 0
+	for i, value := range s.queue {
+		if bytes += len(value) + 1; bytes > s.config.BatchBytes && i > 0 {
+			return i
 		}
 	}
-	return false
+	return len(s.queue)
 }
 
-func (a *each) watch()               { a.watchedID, a.left = a.lastID, len(a.unacked) }
-func (a *each) acked() (int64, bool) { return 0, a.left == 0 }
-
-func (a *each) expire(c *actor.Context[linkMessage], id int64) {
-	if b := a.unacked[id]; b != nil {
-		c.Trace(actor.RecordRetry, actor.Fact{About: actor.FactSent, Peer: a.config.peer, Last: id})
-		a.sendBatch(c, id, b)
+func (s *each) send(id int64, b *batch) {
+	s.env.Send(gossipType, outgoing{id: id, values: b.values})
+	if s.config.Bug == SkipRetries {
+		return
 	}
+	s.env.SetJitteredTimer(timerRetryBatch{id}, b.retry, retryJitter)
+	b.retry = min(2*b.retry, s.config.RetryMax)
+}
+
+// receive acknowledges the peer's message with the given ID, and handles its acknowledgement. Either may be 0.
+func (s *each) receive(id, acked int64) {
+	if id != 0 {
+		s.env.Send(gossipType, outgoing{acked: id})
+	}
+	if s.unacked[acked] != nil {
+		s.env.StopTimer(timerRetryBatch{acked})
+		delete(s.unacked, acked)
+		if acked <= s.watchedID {
+			s.watchedUnacked--
+		}
+	}
+}
+
+func (t timerRetryBatch) apply(l *relayLink) {
+	s := l.sender.(*each)
+	s.env.Trace(actor.RecordRetry, actor.Fact{About: actor.FactSent, Last: t.id})
+	s.send(t.id, s.unacked[t.id])
+}
+
+func (s *each) watch()                      { s.watchedID, s.watchedUnacked = s.lastID, len(s.unacked) }
+func (s *each) watchedAcked() (int64, bool) { return 0, s.watchedUnacked == 0 }
+
+func (s *each) view() string {
+	inFlight := 0
+	for _, b := range s.unacked {
+		inFlight += len(b.values)
+	}
+	return fmt.Sprintf("%d sent and unacknowledged, %d queued%s", inFlight, len(s.queue), preview.Queued(s.queue))
 }

@@ -1,250 +1,240 @@
 package gossip
 
 import (
-	"fmt"
 	"time"
 
-	"eddy/actor"
-	"eddy/actor/node"
 	"eddy/gossip/set"
 	"eddy/internal/link"
 )
 
+// linkCommand is an input of a relayLink.
+type linkCommand interface{ apply(*relayLink) }
+
+// The commands from the store. Each carries a snapshot of the store's log.
 type (
-	// linkMessage is what a gossipLink can be sent. Each message handles itself, in the link's goroutine.
-	linkMessage interface {
-		handle(*gossipLink, *actor.Context[linkMessage])
+	// offer announces new values.
+	offer struct{ log set.Log }
+	// batchDue ends a batch interval.
+	batchDue struct{ log set.Log }
+	// handshake makes the link announce this node, which may have lost its memory.
+	handshake struct{ log set.Log }
+	// assignRole changes how the link is used.
+	assignRole struct {
+		log  set.Log
+		role linkRole
 	}
-	// offer brings what the store has learned, and what else the link must know. The store repeats it if the link's
-	// mailbox was full.
-	offer struct {
-		log    set.Log
-		first  int  // position of the first value that is new to the link
-		forgot bool // the neighbour has lost its memory: send back its own values, too
-		role   linkRole
-		greet  bool // introduce this node, which may have lost its memory
+	// receivedFrame is a message from the peer with --ack cumulative, after the store has learned its values.
+	receivedFrame struct {
+		log   set.Log
+		frame link.Frame
 	}
-	// received is a message of the neighbour, after the store has learned its values.
-	received struct {
-		body     gossipBody // with each and without acknowledgement
-		numbered link.Frame // with cumulative
-	}
-	// tick ends an interval.
-	tick struct{}
-	// timerAcks sends again what is not acknowledged: see acks.expire.
-	timerAcks struct{ id int64 }
-	// timerBatch sends values just in time for the neighbour's next batches.
-	timerBatch struct{}
-	// timerResync makes another attempt to reach the store, whose mailbox was full.
-	timerResync struct{}
-	// linkRole is what the topology makes of this link.
-	linkRole struct {
-		near   bool          // it belongs to the topology
-		every  time.Duration // the interval between batches; 0 sends at once
-		across bool          // it connects two hubs
+	// receivedBatch is the same with --ack each or none; see [gossipBody].
+	receivedBatch struct {
+		log       set.Log
+		id, acked int64
 	}
 )
 
-// linkConfig is what a link is made of. It stays the same when the actor is restarted.
+// timerBatch sends the queued values just in time for the peer's next batch; see [rhythm].
+type timerBatch struct{}
+
+// linkReport is a message from a relayLink to the store.
+type linkReport struct {
+	restarted bool     // the link has lost its state, and needs its role and the log
+	position  position // otherwise, how much of the log the peer has; only reported with a journal
+}
+
+type linkEnv = link.Env[linkCommand, linkReport]
+
+// linkRole describes how the topology uses a link.
+type linkRole struct {
+	neighbour   bool          // the peer is adjacent in the topology
+	interval    time.Duration // time between batches; 0 sends values immediately
+	betweenHubs bool          // both nodes are hubs of clusters
+}
+
+// linkConfig is the configuration of a relayLink. It never changes.
 type linkConfig struct {
 	Config
-	node  *node.Node
-	store actor.Ref[message]
-	peer  string
-	index int32 // of the link, as in [set.Origin]
-	disk  int64 // of this node, 0 for none
-	// peerDisk is the disk of the neighbour that had what an earlier incarnation of this node sent.
-	peerDisk int64
+	index  int32    // identifies the link in [set.Origin]
+	diskID int64    // identifies this node's disk; 0 without --data
+	role   linkRole // the initial role
+	resume position // what the peer had according to the journal
 }
 
-// gossipLink is the actor that sends values to one neighbour. It alone knows what that neighbour has acknowledged (in
-// acks), and decides what to send, when, and when again.
-type gossipLink struct {
+// relayLink is the state machine of a link actor for all strategies except paced. It selects the values that go to its
+// peer and decides when to send them. Its sender tracks the acknowledgements and retransmits.
+type relayLink struct {
+	env    linkEnv
 	config *linkConfig
-	acks   acks
 	role   linkRole
-	// credit: nothing was sent in the last interval, so the next value goes at once.
-	credit bool
-	waits  bool // a timerBatch is set
+	sender sender
 
-	// With a journal, the link tells the store how far the neighbour has its log. It watches one position at a time:
-	// when all that was sent before is acknowledged, the neighbour has it.
-	offered   int  // of the store's log
-	watched   int  // the position
-	reported  int  // to the store
-	resyncing bool // the store was asked for everything, and has not offered it yet
+	selected  int  // values before this position have been queued, or skipped
+	resendAll bool // the peer may have lost its memory, so the next selection includes its own values
+
+	idle         bool // nothing was sent in the last interval, so the next value is sent immediately
+	batchPending bool // timerBatch is set
+
+	// With a journal, the link reports how much of the log the peer has. It watches one position at a time, and reports
+	// it when everything that was sent before has been acknowledged. Invariant: reported <= watched <= selected.
+	watched  int
+	reported int
 }
 
-// acks is one way of acknowledging: cumulative or each.
-type acks interface {
-	// add queues values to send; forgot, if the neighbour may have had them.
-	add(values [][]byte, forgot bool)
-	// pending reports whether there are values that were not sent yet.
+// sender implements one kind of acknowledgement: [cumulative] or [each].
+type sender interface {
+	// enqueue takes ownership of values. returned reports whether they may have come from the peer.
+	enqueue(values [][]byte, returned bool)
+	// pending reports whether any values are queued.
 	pending() bool
-	// sendPending sends them. every is the interval at whose end it is called, 0 if they are sent at once.
-	sendPending(c *actor.Context[linkMessage], every time.Duration)
-	// wait is how long values may wait without reaching other nodes later.
-	wait(now time.Duration) time.Duration
-	// greet introduces this node to the neighbour.
-	greet(*actor.Context[linkMessage])
-	// receive reports whether the neighbour needs everything again.
-	receive(*actor.Context[linkMessage], received) (lost bool)
-	// expire is called when a timerAcks is due.
-	expire(c *actor.Context[linkMessage], id int64)
-	// watch notes what has been sent up to now.
+	// flush sends the queued values. interval is the length of the batch interval that has just ended, or 0.
+	flush(interval time.Duration)
+	// slack returns how long values can wait without reaching other nodes any later.
+	slack() time.Duration
+	// greet announces this node to the peer.
+	greet()
+	// watch marks the values that have been sent so far.
 	watch()
-	// acked reports whether the neighbour has acknowledged what was sent before watch, and returns the number of its
-	// disk, 0 if unknown.
-	acked() (disk int64, all bool)
+	// watchedAcked reports whether the peer has acknowledged those values, and returns the ID of its disk if known.
+	watchedAcked() (diskID int64, acked bool)
+	view() string
 }
 
-func spawnLink(c *actor.Context[message], config *linkConfig, role linkRole) actor.Ref[linkMessage] {
-	return actor.Spawn(c, "link/"+config.peer, func(c *actor.Context[linkMessage]) actor.Actor[linkMessage] {
-		own := *config
-		own.node = config.node.For(c)
-		l := &gossipLink{config: &own, role: role, credit: true}
-		if config.Ack == AckCumulative {
-			l.acks = newCumulative(c, &own)
-		} else {
-			l.acks = newEach(c, &own)
-		}
-		if c.Restarts() > 0 {
-			l.resync(c) // the queue is lost
-		}
-		return l
-	}, actor.Capacity(config.Mailbox), config.Overflow.Option())
+// newRelayLink returns a link. The incarnation is a random number from 1 to [link.IncarnationMax].
+func newRelayLink(env linkEnv, config *linkConfig, incarnation int64, restarted bool) *relayLink {
+	l := &relayLink{env: env, config: config, role: config.role, selected: config.resume.UpTo, idle: true}
+	if config.Ack == AckCumulative {
+		l.sender = newCumulative(env, config, incarnation)
+	} else {
+		l.sender = newEach(env, config, incarnation)
+	}
+	if restarted {
+		l.startOver()
+		env.Report(linkReport{restarted: true})
+	}
+	return l
 }
 
-func (l *gossipLink) Receive(c *actor.Context[linkMessage], m linkMessage) {
-	m.handle(l, c)
-	if l.config.disk != 0 && !l.resyncing {
-		l.report(c)
+// Handle implements [link.Machine].
+func (l *relayLink) Handle(command linkCommand) {
+	command.apply(l)
+	if l.config.diskID != 0 {
+		l.reportPosition()
 	}
 }
 
-func (m offer) handle(l *gossipLink, c *actor.Context[linkMessage]) {
-	l.role, l.offered = m.role, m.log.Len()
-	l.resyncing = l.resyncing && !m.forgot
-	l.acks.add(l.selectFrom(m), m.forgot)
-	if m.greet && l.used() {
-		l.acks.greet(c)
+// View implements [link.Machine].
+func (l *relayLink) View() string { return l.sender.view() }
+
+func (m offer) apply(l *relayLink) {
+	l.selectFrom(m.log)
+	l.flushIfDue()
+}
+
+func (m batchDue) apply(l *relayLink) {
+	l.selectFrom(m.log)
+	if l.idle = !l.sender.pending(); !l.idle {
+		l.sender.flush(l.role.interval)
 	}
-	if !l.acks.pending() || l.role.every > 0 && !l.credit {
+}
+
+func (m handshake) apply(l *relayLink) {
+	if l.used() {
+		l.sender.greet()
+	}
+	offer(m).apply(l)
+}
+
+func (m assignRole) apply(l *relayLink) {
+	l.role = m.role
+	offer{m.log}.apply(l)
+}
+
+func (m receivedFrame) apply(l *relayLink) {
+	if lost := l.sender.(*cumulative).receive(&m.frame); lost {
+		l.startOver()
+	}
+	offer{m.log}.apply(l)
+}
+
+func (m receivedBatch) apply(l *relayLink) {
+	l.sender.(*each).receive(m.id, m.acked)
+	offer{m.log}.apply(l)
+}
+
+func (timerBatch) apply(l *relayLink) {
+	l.batchPending = false
+	if l.sender.pending() {
+		l.sender.flush(0)
+	}
+}
+
+// startOver makes the link send the whole log again.
+func (l *relayLink) startOver() { l.selected, l.watched, l.reported, l.resendAll = 0, 0, 0, true }
+
+// selectFrom queues the values that are new to the link and that the strategy sends to its peer.
+func (l *relayLink) selectFrom(log set.Log) {
+	var values [][]byte
+	for ; l.selected < log.Len(); l.selected++ {
+		if l.carries(log.Origin(l.selected)) || l.resendAll && l.used() {
+			if values == nil {
+				values = make([][]byte, 0, log.Len()-l.selected)
+			}
+			values = append(values, log.At(l.selected))
+		}
+	}
+	l.sender.enqueue(values, l.resendAll)
+	l.resendAll = false
+}
+
+// carries reports whether a value with the given origin goes over this link.
+func (l *relayLink) carries(from set.Origin) bool {
+	switch c := l.config; {
+	case from.Link == c.index:
+		return false // it came from the peer
+	case from.Link == set.FromClient:
+		return l.used()
+	case c.Dissemination == Origin || c.Dissemination == Batch && c.Topology == "mesh":
+		return false // the node where it started sends it to all others
+	case c.Dissemination == Batch && l.role.betweenHubs && from.Hub:
+		return false // the first hub that got it sends it to all other hubs
+	}
+	return l.role.neighbour
+}
+
+// used reports whether the strategy sends any values over this link.
+func (l *relayLink) used() bool { return l.role.neighbour || l.config.sendsToAll() }
+
+// flushIfDue sends the queued values, unless they should wait for the end of the interval or for timerBatch.
+func (l *relayLink) flushIfDue() {
+	if !l.sender.pending() || l.role.interval > 0 && !l.idle {
 		return
 	}
-	if l.role.every == 0 && l.config.Dissemination == Batch {
-		if wait := l.acks.wait(c.Elapsed()); wait > 0 {
-			if !l.waits {
-				l.waits = true
-				c.After(wait, timerBatch{})
+	if l.role.interval == 0 && l.config.Dissemination == Batch {
+		if slack := l.sender.slack(); slack > 0 {
+			if !l.batchPending {
+				l.batchPending = true
+				l.env.SetTimer(timerBatch{}, slack)
 			}
 			return
 		}
 	}
-	l.credit = false
-	l.acks.sendPending(c, 0)
+	l.idle = false
+	l.sender.flush(0)
 }
 
-func (timerBatch) handle(l *gossipLink, c *actor.Context[linkMessage]) {
-	l.waits = false
-	if l.acks.pending() {
-		l.acks.sendPending(c, 0)
-	}
-}
-
-func (m received) handle(l *gossipLink, c *actor.Context[linkMessage]) {
-	if l.acks.receive(c, m) {
-		l.resync(c)
-	}
-}
-
-func (tick) handle(l *gossipLink, c *actor.Context[linkMessage]) {
-	l.credit = !l.acks.pending()
-	if l.acks.pending() {
-		l.acks.sendPending(c, l.role.every)
-	}
-}
-
-func (m timerAcks) handle(l *gossipLink, c *actor.Context[linkMessage]) { l.acks.expire(c, m.id) }
-func (timerResync) handle(l *gossipLink, c *actor.Context[linkMessage]) { l.resync(c) }
-
-// report tells the store when the neighbour has what was sent up to the watched position, and watches the next one.
-func (l *gossipLink) report(c *actor.Context[linkMessage]) {
-	if l.watched == l.reported && l.offered > l.watched && !l.acks.pending() {
-		l.watched = l.offered
-		l.acks.watch()
+// reportPosition reports the watched position once the peer has everything before it, and watches the next one.
+func (l *relayLink) reportPosition() {
+	if l.watched == l.reported && l.selected > l.watched && !l.sender.pending() {
+		l.watched = l.selected
+		l.sender.watch()
 	}
 	if l.watched == l.reported {
 		return
 	}
-	if disk, all := l.acks.acked(); all && l.config.store.SendBy(c, advanced{l.config.index, position{disk, l.watched}}) == actor.Accepted {
+	if diskID, acked := l.sender.watchedAcked(); acked {
 		l.reported = l.watched
+		l.env.Report(linkReport{position: position{diskID, l.watched}})
 	}
-}
-
-// resync asks the store to offer everything again. It repeats the request until the store's mailbox takes it.
-func (l *gossipLink) resync(c *actor.Context[linkMessage]) {
-	l.resyncing, l.watched, l.reported = true, 0, 0
-	if l.config.store.SendBy(c, resync{l.config.index}) != actor.Accepted {
-		c.After(catchUpDelay, timerResync{})
-	}
-}
-
-// selectFrom picks, of what the store has learned, what goes over this link.
-func (l *gossipLink) selectFrom(o offer) [][]byte {
-	var out [][]byte
-	for i := o.first; i < o.log.Len(); i++ {
-		if l.carries(o.log.Origin(i)) || o.forgot && l.used() {
-			if out == nil {
-				out = make([][]byte, 0, o.log.Len()-i)
-			}
-			out = append(out, o.log.At(i))
-		}
-	}
-	return out
-}
-
-func (l *gossipLink) carries(from set.Origin) bool {
-	switch {
-	case from.Link == l.config.index:
-		return false // it came from the neighbour
-	case from.Link == set.FromClient:
-		return l.used()
-	case l.config.Dissemination == Origin || l.config.Dissemination == Batch && l.config.Topology == "mesh":
-		return false // its first node sends it to all others
-	case l.config.Dissemination == Batch && l.role.across && from.Hub:
-		return false // its first hub sends it to all others
-	}
-	return l.role.near
-}
-
-// used reports whether the strategy sends anything over this link.
-func (l *gossipLink) used() bool {
-	return l.role.near || l.config.Dissemination == Origin || l.config.Dissemination == Detour
-}
-
-func (l *linkConfig) send(o outgoing) { l.node.Send(l.peer, gossipType, o) }
-
-// fitting is how many of the queued values fit into one message: at least one.
-func (l *linkConfig) fitting(queue [][]byte) int {
-	bytes := 0
-	for i, value := range queue {
-		if bytes += len(value) + 1; bytes > l.BatchBytes && i > 0 {
-			return i
-		}
-	}
-	return len(queue)
-}
-
-// View shows what the neighbour has acknowledged.
-func (l *gossipLink) View() string {
-	if acks, ok := l.acks.(fmt.Stringer); ok {
-		return acks.String()
-	}
-	return ""
-}
-
-// jitter varies a wait by 10 %, so that nodes that lost something together do not repeat it together.
-func jitter(c *actor.Context[linkMessage], d time.Duration) time.Duration {
-	return time.Duration(float64(d) * (0.9 + 0.2*c.Rand().Float64()))
 }

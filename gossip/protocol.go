@@ -1,7 +1,6 @@
 package gossip
 
 import (
-	"eddy/actor/node"
 	"eddy/actor/node/wire"
 	"eddy/internal/jsontext"
 )
@@ -18,32 +17,6 @@ type addBody struct {
 
 type topologyBody struct {
 	Topology wire.Raw `json:"topology" wire:"required"` // of all nodes
-}
-
-// The messages of clients. Both the store and the pacedStore handle them.
-type (
-	broadcastRequest struct {
-		node.Request[broadcastBody, node.None]
-	}
-	addRequest struct {
-		node.Request[addBody, node.None]
-	}
-	readRequest struct {
-		node.Request[node.None, node.None]
-	}
-	// topologyNotice is a topology message whose content is not used, and so not decoded. It shows that the cluster has
-	// just been started.
-	topologyNotice struct {
-		node.Request[node.None, node.None]
-	}
-	// timerGreet: the node has heard nothing since init.
-	timerGreet struct{}
-)
-
-// addReply is the reply to a client that adds a value.
-type addReply interface {
-	Reply(node.None)
-	Fail(error)
 }
 
 // gossipBody is the message between nodes with --ack each and none. With each, ID numbers a message with values, and

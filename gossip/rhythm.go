@@ -37,7 +37,7 @@ const (
 )
 
 // sending notes a message with values up to a number.
-func (r *rhythm) sending(now time.Duration, last int64) {
+func (r *rhythm) observeSend(now time.Duration, last int64) {
 	if last > r.last {
 		r.last, r.sent = last, now
 	}
@@ -45,7 +45,7 @@ func (r *rhythm) sending(now time.Duration, last int64) {
 
 // batch handles a batch that the neighbour sent at the end of an interval. It has the values up to ack. The last of
 // them waited there for so long, or for 0 if an earlier batch has said so.
-func (r *rhythm) batch(now, every, waited time.Duration, ack int64) {
+func (r *rhythm) observeBatch(now, every, waited time.Duration, ack int64) {
 	if every != r.every {
 		r.every, r.came, r.latest = every, nil, nil
 	}

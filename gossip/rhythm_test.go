@@ -14,14 +14,14 @@ func margins(intervals int, latency func() time.Duration) (waited []time.Duratio
 	now := time.Second
 	for ends := ahead + now + every; len(waited) < intervals; ends += every {
 		now += r.wait(now)
-		r.sending(now, int64(len(waited)+1))
+		r.observeSend(now, int64(len(waited)+1))
 		arrived := now + ahead + latency()
 		for arrived > ends {
 			ends += every
 		}
 		waited = append(waited, ends-arrived)
 		now = ends - ahead + latency()
-		r.batch(now, every, max(ends-arrived, 1), r.last)
+		r.observeBatch(now, every, max(ends-arrived, 1), r.last)
 	}
 	return waited
 }
@@ -48,12 +48,12 @@ func TestValuesAreRarelyLateWhereLatenciesVary(t *testing.T) {
 
 func TestValuesGoAtOnceToANeighbourWithoutBatches(t *testing.T) {
 	var r rhythm
-	r.sending(0, 1)
+	r.observeSend(0, 1)
 	if r.wait(time.Second) != 0 {
 		t.Error("a value waits for batches that nobody has announced")
 	}
 	for range latestMin {
-		r.batch(time.Second, time.Second, 100*time.Millisecond, 1)
+		r.observeBatch(time.Second, time.Second, 100*time.Millisecond, 1)
 	}
 	if r.wait(1500*time.Millisecond) == 0 || r.wait(3*time.Second) != 0 {
 		t.Error("a value must wait for the next batch, but not once the neighbour is silent")

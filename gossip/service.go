@@ -3,7 +3,7 @@ package gossip
 import (
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/actor/node/journal"
+	"eddy/gossip/internal/star"
 	"eddy/internal/setting"
 )
 
@@ -30,43 +30,41 @@ func CheckGSet(config Config) error {
 	return config.Check()
 }
 
-// serve starts the actor that owns the set. field is that of the reply to a read.
-func serve(n *node.Node, config Config, service, field string) error {
+// serve spawns the store and routes all messages to it.
+func serve(n *node.Node, config Config, service, replyField string) error {
 	config, err := config.sized(len(n.IDs())).filled()
 	if err != nil {
 		return err
 	}
-	if config.Dissemination == Paced {
-		return servePaced(n, config, service, field)
-	}
-	j, records, err := openSaved[message](n, config, service)
+	saved, err := loadJournal(n, config, service)
 	if err != nil {
 		return err
 	}
-	to := spawn(n, config, service, j, func(c *actor.Context[message]) actor.Actor[message] {
-		return newStore(c, n.For(c), config, field, j, records)
-	})
-	if service == "broadcast" && config.Topology == "given" {
+	to := actor.Spawn(n, "gossip", func(c *actor.Context[message]) actor.Actor[message] {
+		if config.Dissemination == Paced {
+			return newStore(c, newPacedStar(c, n.For(c), config, saved), replyField)
+		}
+		return newStore(c, newRelay(c, n.For(c), config, saved), replyField)
+	}, append(config.mailboxOptions(), saved.journal.Restarts())...)
+
+	node.Route[readRequest](n, "read", to)
+	switch {
+	case service == "g-set":
+		node.Route[addRequest](n, "add", to)
+	case config.Topology == "given":
+		node.Route[broadcastRequest](n, "broadcast", to)
 		node.Route[topologyRequest](n, "topology", to)
-	} else if service == "broadcast" {
+	default:
+		node.Route[broadcastRequest](n, "broadcast", to)
 		node.Route[topologyNotice](n, "topology", to)
 	}
-	if config.Ack == AckCumulative {
-		node.Route[linkRequest](n, gossipType, to)
-	} else {
-		node.Route[gossipRequest](n, gossipType, to)
+	switch {
+	case config.Dissemination == Paced:
+		node.Route[starMessage](n, star.MessageType, to)
+	case config.Ack == AckCumulative:
+		node.Route[frameMessage](n, gossipType, to)
+	default:
+		node.Route[batchMessage](n, gossipType, to)
 	}
 	return nil
-}
-
-// spawn starts the actor that owns the set, and routes the messages of clients to it.
-func spawn[M any](n *node.Node, config Config, service string, j *journal.Journal[M], build actor.Constructor[M]) actor.Ref[M] {
-	to := actor.Spawn(n, "gossip", build, actor.Capacity(config.Mailbox), config.Overflow.Option(), j.Restarts())
-	node.Route[readRequest](n, "read", to)
-	if service == "g-set" {
-		node.Route[addRequest](n, "add", to)
-	} else {
-		node.Route[broadcastRequest](n, "broadcast", to)
-	}
-	return to
 }

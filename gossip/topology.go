@@ -110,7 +110,7 @@ func (t topology) cluster(i, n int, add func(int)) {
 	}
 }
 
-func (t topology) across(i, j int) bool {
+func (t topology) betweenHubs(i, j int) bool {
 	return t.kind == "clusters" && i%t.width == 0 && j%t.width == 0
 }
 

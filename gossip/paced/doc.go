@@ -1,20 +1,17 @@
-// Package paced is the protocol of gossip's strategy paced: the nodes form a star, and time their batches together, so
-// that a window costs each node one message up and one down, the fewest possible.
+// Package paced provides the protocol of gossip's strategy paced as a single state machine, for programs that want to
+// run it without actors. The nodes form a star and time their batches together, so that a window costs each node one
+// message up and one down, the fewest possible.
 //
-// A [Node] is a pure state machine. Messages, expired timers and the time go in, and a [Host] carries out what comes
-// out. It has no clock, no randomness and no I/O:
+// A [Node] is deterministic, and has no clock, no randomness and no I/O. Messages, expired timers and the time go in,
+// and a [Host] carries out the effects:
 //
 //	n := paced.New(config, 1, 3, incarnation)
 //	n.Greet(now, topology)           // before anything else
 //	n.Add(now, n.Own(value))         // a client's value
-//	n.Receive(now, 0, &body)         // a message of node 0
+//	n.Receive(now, 0, &body)         // a message from node 0
 //	n.Expire(now, timer)             // a timer that the host has set
 //	n.Perform(host)                  // after each of these
 //
-// To see the protocol at work, read the transcripts in testdata.
-//
-// Each node has a hub: the first node, in the order of nodes, that answers it, or itself. So hubs and their leaves form
-// a tree. What a node learns goes to all its neighbours there but the one it came from: to its hub in one batch a
-// window, timed by the pacer, and to its leaves at the close of each of its own windows. A hub that does not answer is
-// replaced without a vote (failover.go).
+// A Node is composed of the same state machines that package gossip runs as the actors gossip and gossip/link/PEER;
+// package eddy/gossip/internal/star describes them. The transcripts in testdata show the protocol at work.
 package paced

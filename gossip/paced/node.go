@@ -6,280 +6,200 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node/wire"
+	"eddy/gossip/internal/star"
 	"eddy/gossip/set"
 )
 
-// Node is the protocol of one node, as a pure state machine. Its parts are state machines of their own:
-//
-//   - history: the values that the node has
-//   - peers: for each other node, what it has acknowledged, and the messages that go there
-//   - pacer: when a leaf sends its batch
-//   - windows: when a hub sends its batches
-//   - failover: which node is the hub
-type Node struct {
-	config      Config
-	self        int
-	incarnation int64
-	lastSeq     int64 // of the values that clients gave to this incarnation
-	history     history
-	recalled    int     // so many items are from the journal: the peers may have lost them since
-	peers       []*peer // nil where there was nothing to do with one yet
-	greeted     bool
-	begins      bool // the cluster has just been started: no node has anything
-	pacer       pacer
-	batchTimed  bool // a batch to the hub waits for the pacer's time
-	windows     windows
-	failover    failover
+type (
+	// Body is the only message that the nodes send each other. It is decoded from JSON.
+	Body = star.Body
+	// Outgoing is a [Body] to send. Its method AppendFields encodes it.
+	Outgoing = star.Outgoing
+	// Part is a sequence of values in a node's history that came from one node, with their identities.
+	Part = star.Part
+)
 
-	now     time.Duration
-	effects []func(Host)
-}
-
-// Config has the timing and the limits of a node. All fields but LatencyTarget must be set.
+// Config holds the timing and the limits of a node. Window, AckDelay, Retry and BatchBytes must be set.
 type Config struct {
-	Window        time.Duration // between two batches of the hub
-	LatencyTarget time.Duration // the longest latency wanted: the hub chooses its windows, up to Window; 0 for none
+	Window        time.Duration // time between two batches of the hub
+	LatencyTarget time.Duration // if not 0, the hub shortens its windows to keep latencies below this
 	AckDelay      time.Duration // how long an acknowledgement waits for a message that can carry it
-	Retry         time.Duration // until unacknowledged values are sent again
-	BatchBytes    int           // most bytes of values in one message; a longer value has one of its own
+	Retry         time.Duration // time until unacknowledged values are retransmitted
+	BatchBytes    int           // maximum size of the values in one message; a longer value is sent alone
 	SkipRetries   bool          // a deliberate bug
 }
 
-// Host carries out what a node wants done.
+// Host carries out the effects of a [Node]. Nodes are identified by their index in the order of nodes.
 type Host interface {
 	Send(to int, m Outgoing)
-	// SetTimer replaces a timer that is equal to t. With vary, the host varies the time by 5 %, so that nodes that lost
-	// something together do not repeat it together.
+	// SetTimer replaces a pending timer that is equal to t. With vary, the host varies the delay by 5 %, so that nodes
+	// that lost messages at the same time do not all retransmit at the same time.
 	SetTimer(t Timer, after time.Duration, vary bool)
-	// Learned says that the node has a value that it did not have.
+	// Learned is called for each value that is new to the node.
 	Learned(value []byte)
-	// Report is a fact about a peer, for a trace.
+	// Report records a fact about a peer in a trace.
 	Report(kind actor.RecordKind, about string, peer int, first, last int64)
 }
 
-// New returns the node at a place among so many. The incarnation is a random number from 1 to [IncarnationMax].
+// Timer identifies a timer of a [Node]. The host passes it to [Node.Expire] when it is due.
+type Timer struct {
+	coordinator star.Timer   // set for a timer of the coordinator
+	link        star.Command // set for a timer of the link to peer
+	peer        int
+}
+
+// IncarnationMax is the largest incarnation. It keeps the numbers short, because every message carries two.
+const IncarnationMax = star.IncarnationMax
+
+// WindowMax returns the longest window for a latency target. It leaves a margin of one fifteenth.
+func WindowMax(target time.Duration) time.Duration { return star.WindowMax(target) }
+
+// Node is the protocol of one node, as a deterministic state machine.
+type Node struct {
+	coordinator *star.Coordinator
+	links       []*star.Link // by peer; nil until needed
+	now         time.Duration
+	timers      map[Timer]bool // the pending timers of links; a host cannot cancel one
+	internal    []func()       // commands and reports that wait for delivery
+	effects     []func(Host)
+}
+
+// New returns the node with index self in a cluster with the given number of nodes. The incarnation is a random number
+// from 1 to [IncarnationMax].
 func New(config Config, self, nodes int, incarnation int64) *Node {
-	return &Node{
-		config: config, self: self, incarnation: incarnation,
-		peers: make([]*peer, nodes), windows: newWindows(config),
-		failover: failover{self: self, window: config.Window},
-	}
+	n := &Node{links: make([]*star.Link, nodes), timers: make(map[Timer]bool)}
+	n.coordinator = star.NewCoordinator(coordinatorHost{n}, star.Config(config), self, nodes, incarnation)
+	return n
 }
 
-// IncarnationMax keeps the numbers short, since every message has two. A node has few incarnations.
-const IncarnationMax = 1 << 40
+// Values returns the node's set.
+func (n *Node) Values() *set.Set { return n.coordinator.Values() }
 
-// Values is the set of the node's values.
-func (n *Node) Values() *set.Set { return &n.history.values }
+// Len returns the length of the node's history. It exceeds the size of the set if two clients added the same value.
+func (n *Node) Len() int { return n.coordinator.Len() }
 
-// Recall enters what the journal of an earlier incarnation has. It is called before anything else.
-func (n *Node) Recall(p Part) {
-	n.history.learn(p)
-	n.recalled = len(n.history.items)
+// History returns the node's history from a position on, in parts of about bytesMax bytes.
+func (n *Node) History(first, bytesMax int) (parts []Part) {
+	return n.coordinator.History(first, bytesMax)
 }
 
-// Perform makes the host do, in order, everything that became due since the last call.
-func (n *Node) Perform(h Host) {
-	effects := n.effects
-	n.effects = nil
-	for _, do := range effects {
-		do(h)
-	}
-}
+// Recall restores a part of the history of an earlier incarnation. It must be called before any other method.
+func (n *Node) Recall(p Part) { n.coordinator.Recall(p) }
 
-func (n *Node) do(effect func(Host)) { n.effects = append(n.effects, effect) }
-
-func (n *Node) set(kind timerKind, peer int, after time.Duration) {
-	n.do(func(h Host) { h.SetTimer(Timer{kind, peer}, after, false) })
-}
-
-// Greet is called before anything else happens to the node, with topology if Maelstrom has just given one. Maelstrom
-// gives a topology to all nodes when the cluster starts, before any client comes, but none to a node that it restarts.
-// A restarted node exchanges versions with its peers. It does not do so at once, since in a new cluster they may not
-// have started yet.
+// Greet must be called before the node handles its first message; later calls do nothing. topology reports whether that
+// message is Maelstrom's topology, which shows that the whole cluster has just started. Otherwise the node may have
+// been restarted, and asks its peers which values they have.
 func (n *Node) Greet(now time.Duration, topology bool) {
-	if n.greeted {
-		return
-	}
-	n.now, n.greeted, n.begins = now, true, topology && len(n.history.items) == 0
-	first, last := 0, 0
-	if n.self == 0 {
-		first, last = 1, len(n.peers)-1
-	}
-	for place := first; place <= last; place++ {
-		if p := n.peer(place); !n.begins {
-			p.exchangeVersions()
-		}
-	}
+	n.step(now, func() { n.coordinator.Greet(topology) })
 }
 
-// Own gives a client's value its identity, for [Node.Add].
-func (n *Node) Own(v set.Value) Part {
-	n.lastSeq++
-	return Part{From: n.self, IDs: []int64{int64(n.self), n.incarnation, n.lastSeq, 1}, Values: []wire.Raw{v.Text}, own: &v}
-}
+// Own assigns an identity to a client's value, for [Node.Add].
+func (n *Node) Own(v set.Value) Part { return n.coordinator.Own(v) }
 
-// Disown takes back the identity of a value that was not saved, and those of all later ones.
-func (n *Node) Disown(p Part) { n.lastSeq = min(n.lastSeq, p.IDs[2]-1) }
+// Disown takes back the identity of a value that could not be saved, and the identities of all later values.
+func (n *Node) Disown(p Part) { n.coordinator.Disown(p) }
 
-// Add enters a client's value.
-func (n *Node) Add(now time.Duration, p Part) {
-	n.now = now
-	n.learn(p)
-	n.spread()
-}
+// Add adds a client's value.
+func (n *Node) Add(now time.Duration, p Part) { n.step(now, func() { n.coordinator.Add(p) }) }
 
-// learn enters values and reports whether any had an identity that was new.
-func (n *Node) learn(p Part) bool {
-	before := len(n.history.items)
-	for _, value := range n.history.learn(p) {
-		n.do(func(h Host) { h.Learned(value) })
-	}
-	return len(n.history.items) > before
-}
-
-// Receive handles a peer's message: first what it says of the peer, then its values, and only then does it acknowledge
-// them. It ignores a message that does not fit the cluster.
+// Receive handles a message from a peer. It ignores a message that does not fit the cluster.
 func (n *Node) Receive(now time.Duration, from int, b *Body) {
-	if from == n.self || !b.valid(len(n.peers)) {
-		return
-	}
-	n.now = now
-	p := n.peer(from)
-	current, restarted := p.heard(b.Incarnation, len(n.history.items))
-	if !current {
-		return
-	}
-	if restarted {
-		p.forget()
-	}
-	if p.moved(int(b.Hub), b.Moves) && n.leads(p) {
-		p.rewind()
-	}
-	if p.silent {
-		p.silent = false
-		p.stopWaiting()
-		p.rewind()
-	}
-	if b.WantsVersions != 0 {
-		p.sync(b.Versions)
-	}
-	if restarted && p.place == n.failover.hub {
-		n.pacer = pacer{} // the new hub process has another clock
-		p.sendOwnFirst()
-	}
-	n.keepTime(p, b)
-	fresh := n.learn(Part{From: from, IDs: b.IDs, Values: b.Values})
-	if fresh && n.leads(p) && n.windows.late(fromMicros(b.Closes)) {
-		n.set(timerForward, 0, n.windows.gather())
-	}
-	p.receive(b)
-	n.watchHub(p, b)
-	if b.Ping != 0 {
-		p.pong(b)
-	}
-	if b.Pong != 0 {
-		if hub, decided := n.failover.pong(n.now, from, fromMicros(b.Pong)); decided {
-			n.follow(hub)
-		}
-	}
-	if fresh || b.WantsVersions != 0 || restarted || p.pending(n.self, n.history.items) {
-		n.spread()
-	}
-	if !p.synced && !p.waiting && (from == n.failover.hub || n.leads(p)) {
-		p.exchangeVersions()
-	}
+	n.step(now, func() { n.coordinator.Receive(from, b) })
 }
 
 // Expire handles a timer.
 func (n *Node) Expire(now time.Duration, t Timer) {
+	n.step(now, func() {
+		if t.link == nil {
+			n.coordinator.Expire(t.coordinator)
+		} else if n.timers[t] {
+			delete(n.timers, t)
+			n.links[t.peer].Handle(t.link)
+		}
+	})
+}
+
+// step handles one input, and then everything that the machines send each other as a result.
+func (n *Node) step(now time.Duration, input func()) {
 	n.now = now
-	switch p := n.peers[t.peer]; t.kind {
-	case timerBatch:
-		n.batchTimed = false
-		n.sendToHubNow()
-	case timerWindow:
-		n.closeWindow()
-	case timerForward:
-		n.sendLate()
-	case timerAck:
-		if p.owesAck {
-			p.send(Outgoing{})
-		}
-	case timerGap:
-		p.reportGap()
-	case timerRetry:
-		p.retry()
-	case timerPong:
-		n.pongsDue()
-	case timerReturn:
-		n.lookForEarlierHub()
-	case timerAll:
-		if p.place == n.failover.hub && p.ownOnly {
-			p.sendAll()
-		}
+	input()
+	for i := 0; i < len(n.internal); i++ {
+		n.internal[i]()
 	}
+	n.internal = nil
 }
 
-// spread sends what is new to the leaves and to the hub, each at its time.
-func (n *Node) spread() {
-	n.wakeWindows()
-	n.sendToHub()
-}
-
-// peer is what the node knows of another one, by its place. When the cluster begins, a leaf and the first hub know that
-// the other one has nothing.
-func (n *Node) peer(place int) *peer {
-	if n.peers[place] == nil {
-		n.peers[place] = &peer{node: n, progress: newProgress(place, n.begins && (n.self == 0 || place == 0), n.recalled)}
-	}
-	return n.peers[place]
-}
-
-// sendToHub sends the hub what it lacks, at the pacer's time.
-func (n *Node) sendToHub() {
-	if n.failover.hub == n.self || n.batchTimed || !n.peer(n.failover.hub).pending(n.self, n.history.items) {
-		return
-	}
-	if wait := n.pacer.wait(n.now); wait > 0 {
-		n.batchTimed = true
-		n.set(timerBatch, 0, wait)
-		return
-	}
-	n.sendToHubNow()
-}
-
-// sendToHubNow sends nothing to a hub that may be gone: when it answers, it is sent everything.
-func (n *Node) sendToHubNow() {
-	if n.failover.hub != n.self && n.failover.state == hubTrusted {
-		n.peer(n.failover.hub).sendPending()
+// Perform makes the host carry out, in order, all effects since the last call.
+func (n *Node) Perform(h Host) {
+	effects := n.effects
+	n.effects = nil
+	for _, effect := range effects {
+		effect(h)
 	}
 }
-
-// keepTime handles what a message says of time. A leaf learns from it when the hub's windows close; a hub notes when
-// the leaf's message arrived.
-func (n *Node) keepTime(p *peer, b *Body) {
-	if p.place != n.failover.hub {
-		p.timing = timing{arrived: n.now, sentAt: b.SentAt, lead: fromMicros(b.Lead)}
-		return
-	}
-	if b.Window > 0 {
-		n.pacer.heardHub(n.now, fromMicros(b.SentAt), fromMicros(b.Closes), fromMicros(b.Window))
-	}
-	if b.ArrivedOf > 0 {
-		n.pacer.arrived(fromMicros(b.ArrivedOf), fromMicros(b.Arrived))
-	}
-}
-
-func fromMicros(us int64) time.Duration { return time.Duration(us) * time.Microsecond }
 
 // View describes the hub, and what each peer has acknowledged. ids are the names of the nodes.
 func (n *Node) View(ids []string) []string {
-	lines := []string{"hub: " + ids[n.failover.hub]}
-	for _, p := range n.peers {
-		if p != nil && p.incarnation != 0 {
-			lines = append(lines, fmt.Sprintf("%s has %d of %d", ids[p.place], p.acked, len(n.history.items)))
+	lines := []string{"hub: " + ids[n.coordinator.Hub()]}
+	for peer, l := range n.links {
+		if l == nil {
+			continue
+		}
+		if acked, heard := l.Acknowledged(); heard {
+			lines = append(lines, fmt.Sprintf("%s has %d of %d", ids[peer], acked, n.Len()))
 		}
 	}
 	return lines
+}
+
+func (n *Node) emit(effect func(Host)) { n.effects = append(n.effects, effect) }
+
+// coordinatorHost is the environment of a Node's coordinator.
+type coordinatorHost struct{ n *Node }
+
+func (c coordinatorHost) Now() time.Duration   { return c.n.now }
+func (c coordinatorHost) Learned(value []byte) { c.n.emit(func(h Host) { h.Learned(value) }) }
+
+func (c coordinatorHost) SetTimer(t star.Timer, after time.Duration) {
+	c.n.emit(func(h Host) { h.SetTimer(Timer{coordinator: t}, after, false) })
+}
+
+func (c coordinatorHost) Tell(peer int, command star.Command) {
+	n := c.n
+	if n.links[peer] == nil {
+		n.links[peer] = star.NewLink(linkEnv{n, peer}, n.coordinator.LinkConfig(peer))
+	}
+	n.internal = append(n.internal, func() { n.links[peer].Handle(command) })
+}
+
+// linkEnv is the environment of one of a Node's links.
+type linkEnv struct {
+	n    *Node
+	peer int
+}
+
+func (e linkEnv) Now() time.Duration { return e.n.now }
+
+func (e linkEnv) Send(_ string, body wire.Appender) {
+	e.n.emit(func(h Host) { h.Send(e.peer, body.(Outgoing)) })
+}
+
+func (e linkEnv) SetTimer(timer star.Command, after time.Duration) {
+	e.SetJitteredTimer(timer, after, 0)
+}
+
+func (e linkEnv) SetJitteredTimer(timer star.Command, after time.Duration, fraction float64) {
+	t := Timer{link: timer, peer: e.peer}
+	e.n.timers[t] = true
+	e.n.emit(func(h Host) { h.SetTimer(t, after, fraction != 0) })
+}
+
+func (e linkEnv) StopTimer(timer star.Command) { delete(e.n.timers, Timer{link: timer, peer: e.peer}) }
+
+func (e linkEnv) Report(r star.Report) {
+	e.n.internal = append(e.n.internal, func() { e.n.coordinator.Report(e.peer, r) })
+}
+
+func (e linkEnv) Trace(kind actor.RecordKind, f actor.Fact) {
+	e.n.emit(func(h Host) { h.Report(kind, f.About, e.peer, f.First, f.Last) })
 }

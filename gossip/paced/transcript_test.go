@@ -87,6 +87,8 @@ type (
 	}
 )
 
+func (t storyTimer) String() string { return fmt.Sprintf("%s %T %d", t.coordinator, t.link, t.peer) }
+
 func (s *story) do(t *testing.T, command string, args []string) {
 	t.Helper()
 	places := func() (out []int) {
@@ -165,7 +167,7 @@ func (s *story) run(until time.Duration) {
 			}
 		}
 		slices.SortFunc(due, func(a, b storyTimer) int {
-			return cmp.Or(cmp.Compare(s.timers[a], s.timers[b]), cmp.Compare(a.node, b.node), cmp.Compare(a.kind, b.kind), cmp.Compare(a.peer, b.peer))
+			return cmp.Or(cmp.Compare(s.timers[a], s.timers[b]), cmp.Compare(a.node, b.node), cmp.Compare(a.String(), b.String()))
 		})
 		switch arrives := len(s.flying) > 0 && s.flying[0].at <= until; {
 		case arrives && (len(due) == 0 || s.flying[0].at <= s.timers[due[0]]):
@@ -193,26 +195,25 @@ func (s *story) perform(n *Node) {
 }
 
 func (s *story) SetTimer(t Timer, after time.Duration, _ bool) {
-	s.timers[storyTimer{s.acting.self, t}] = s.now + after
+	s.timers[storyTimer{slices.Index(s.nodes, s.acting), t}] = s.now + after
 }
 
 func (s *story) Learned(value []byte) {
-	fmt.Fprintf(&s.told, "  %5d ms  n%d learns %s\n", s.now.Milliseconds(), s.acting.self, value)
+	fmt.Fprintf(&s.told, "  %5d ms  n%d learns %s\n", s.now.Milliseconds(), slices.Index(s.nodes, s.acting), value)
 }
 
 func (s *story) Report(actor.RecordKind, string, int, int64, int64) {}
 
 func (s *story) Send(to int, m Outgoing) {
-	from, lost := s.acting.self, ""
+	from, lost := slices.Index(s.nodes, s.acting), ""
 	if s.lose == [2]int{from, to} && from != to {
 		s.lose, lost = [2]int{}, "  (lost)"
 	} else if slices.Contains(s.cut, from) != slices.Contains(s.cut, to) {
 		lost = "  (cut off)"
 	}
-	body := m.Body
-	body.IDs = runsOf(m.items)
-	for _, it := range m.items {
-		body.Values = append(body.Values, it.raw)
+	var body Body
+	if err := wire.Unmarshal(append(m.AppendFields([]byte("{")), '}'), &body); err != nil {
+		panic(err)
 	}
 	fmt.Fprintf(&s.told, "  %5d ms  n%d -> n%d:%s%s\n", s.now.Milliseconds(), from, to, tell(&body), lost)
 	if lost == "" {

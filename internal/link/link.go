@@ -96,9 +96,19 @@ func (l *Link) Requeue() { l.queue, l.unacked = append(l.unacked, l.queue...), n
 // Queued returns the number of unacknowledged items.
 func (l *Link) Queued() int { return len(l.queue) }
 
-// String describes the state of the link, for people.
-func (l *Link) String() string {
-	return fmt.Sprintf("acknowledged up to %d, %d sent, %d queued; received up to %d", l.acked, l.sent-l.acked, int64(len(l.queue))-(l.sent-l.acked), l.upTo)
+// Describe returns the state of the link for people. waiting is the number of items that the caller has yet to push.
+func (l *Link) Describe(waiting int) string {
+	inFlight := int(l.sent - l.acked)
+	return fmt.Sprintf("acknowledged up to %d, %d sent, %d queued; received up to %d",
+		l.acked, inFlight, len(l.queue)-inFlight+waiting, l.upTo)
+}
+
+// Unsent returns the items that are queued but not in flight.
+func (l *Link) Unsent() (items [][]byte) {
+	for _, it := range l.queue[min(int(l.sent-l.acked), len(l.queue)):] {
+		items = append(items, it.data)
+	}
+	return items
 }
 
 // Reached returns the highest mark of the acknowledged items.

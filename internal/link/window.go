@@ -6,8 +6,8 @@ import (
 	"eddy/actor"
 )
 
-// Window lets all links of an actor send together, at most once per window. After a pause, new items are sent at once.
-// An idle Window has no timer.
+// Window drives the links of a service that keeps them all in one actor. They send together, at most once per window.
+// After a pause, new items are sent immediately. An idle Window has no timer.
 //
 // The Window sends the actor the message due when it is time to call [Window.Flush]. The actor calls [Window.Arm] after
 // each [Receive], and [Window.Soon] after each [Link.Push].
@@ -64,50 +64,29 @@ func (w *Window[M]) armBy(c *actor.Context[M], at time.Duration) {
 	w.timer = c.After(at-c.Elapsed(), w.due)
 }
 
-// Flush passes all messages that are due to send.
+// Flush calls send for each message that is due.
 func (w *Window[M]) Flush(c *actor.Context[M], send func(peer string, o Outgoing)) {
 	now := c.Elapsed()
 	w.at = 0
 	for _, p := range w.links {
-		l := p.link
-		acked, tries, again := l.acked, l.tries, false
-		for _, o := range l.Due(now) {
+		if p.link.flushTraced(now, peerTracer[M]{c, p.peer}, func(o Outgoing) { send(p.peer, o) }) {
 			w.began = now
-			again = again || o.again
-			if first, last := o.Numbers(); first > 0 {
-				c.Trace(o.kind(), actor.Fact{About: actor.FactSent, Peer: p.peer, First: first, Last: last})
-			}
-			send(p.peer, o)
 		}
-		if l.tries > tries && !again { // a deliberate bug skipped the items
-			c.Trace(actor.RecordRetry, actor.Fact{About: actor.FactSent, Peer: p.peer, First: l.sent + 1, Last: l.acked + int64(len(l.queue))})
-		}
-		traceAcked(c, l, p.peer, acked)
 	}
 	w.Arm(c)
 }
 
-// Receive calls [Link.Receive], and traces the changes.
+// Receive calls [Link.Receive] and traces what changed.
 func Receive[M any](c *actor.Context[M], l *Link, peer string, m *Frame) Received {
-	epoch, acked := l.epoch, l.acked
-	present, peerEpoch, upTo := l.peer.present, l.peerEpoch, l.upTo
-	h := l.Receive(c.Elapsed(), m)
-	if l.peer.present != present || l.peerEpoch != peerEpoch {
-		upTo = 0
-	}
-	if l.epoch != epoch || h.Lost {
-		acked = 0
-		c.Trace(actor.RecordState, actor.Fact{About: actor.FactForgot, Peer: peer})
-	}
-	if l.upTo > upTo {
-		c.Trace(actor.RecordState, actor.Fact{About: actor.FactHas, Peer: peer, Last: l.upTo})
-	}
-	traceAcked(c, l, peer, acked)
-	return h
+	return l.receiveTraced(c.Elapsed(), m, peerTracer[M]{c, peer})
 }
 
-func traceAcked[M any](c *actor.Context[M], l *Link, peer string, was int64) {
-	if l.acked > was {
-		c.Trace(actor.RecordState, actor.Fact{About: actor.FactAcked, Peer: peer, Last: l.acked})
-	}
+type peerTracer[M any] struct {
+	c    *actor.Context[M]
+	peer string
+}
+
+func (t peerTracer[M]) Trace(kind actor.RecordKind, fact actor.Fact) {
+	fact.Peer = t.peer
+	t.c.Trace(kind, fact)
 }

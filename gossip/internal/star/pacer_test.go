@@ -1,9 +1,12 @@
-package paced
+package star
 
 import (
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
+
+	"eddy/internal/transcript"
 )
 
 // arrivals runs a leaf that sends a batch in each window, and returns how long before the hub's close each arrives:
@@ -13,13 +16,13 @@ func arrivals(windows int, latency func() time.Duration) (before []time.Duration
 	var p pacer
 	now := time.Second
 	for closes := ahead + now + window; len(before) < windows; closes += window {
-		p.heardHub(now, now+ahead-latency(), closes, window)
+		p.observeHub(now, now+ahead-latency(), closes, window)
 		now += p.wait(now)
 		aim, arrived := p.aim(now), now+ahead+latency()
 		if aim != 0 {
 			before = append(before, aim-arrived)
 		}
-		p.arrived(now, arrived)
+		p.observeArrival(now, arrived)
 		now = max(now, closes-ahead) + latency()
 	}
 	return before
@@ -52,29 +55,22 @@ func TestALeafThatDoesNotKnowTheHubsRhythmSendsAtOnce(t *testing.T) {
 	if wait := p.wait(10 * time.Millisecond); wait != 0 {
 		t.Errorf("the first batch waits %v", wait)
 	}
-	p.heardHub(time.Second, 900*time.Millisecond, 1350*time.Millisecond, window)
-	p.arrived(700*time.Millisecond, 800*time.Millisecond)
+	p.observeHub(time.Second, 900*time.Millisecond, 1350*time.Millisecond, window)
+	p.observeArrival(700*time.Millisecond, 800*time.Millisecond)
 	if wait := p.wait(1100 * time.Millisecond); wait == 0 {
-		t.Error("a leaf that knows the hub's rhythm does not follow it")
+		t.Error("a leaf that synchronized the hub's rhythm does not follow it")
 	}
 	if wait := p.wait(10 * time.Second); wait != 0 {
 		t.Errorf("after a long silence the next batch waits %v", wait)
 	}
 }
 
-func TestALeafForgetsTheClockOfAHubThatWasRestarted(t *testing.T) {
-	n := New(storyConfig, 1, 2, 1)
-	n.Greet(0, true)
-	for i, clock := range []int64{9e6, 9e6, 0} { // in µs, by which the hub's clock is ahead
-		now, sent := time.Duration(i+1)*time.Second, int64(i+1)*1e6-1e5
-		n.Receive(now, 0, &Body{
-			Incarnation: 1 + clock, SentAt: sent + clock, Closes: sent + clock + 4e5, Window: 4e5, Arrived: sent + clock, ArrivedOf: sent - 1e5,
-		})
-		if lead := n.pacer.lead(); lead > 200*time.Millisecond {
-			t.Errorf("message %d: the lead is %v, want about 114ms", i+1, lead)
-		}
-	}
-	if len(n.pacer.ups) != 1 {
-		t.Errorf("%d batches are remembered, want the one to the new hub", len(n.pacer.ups))
+func TestLeafDiscardsClockOfRestartedHub(t *testing.T) {
+	l := NewLink(transcript.NewEnv[Command, Report](new(transcript.Script), nil), LinkConfig{Config: testConfig, self: 1})
+	l.pacer.observeHub(time.Second, 10*time.Second, 11*time.Second, time.Second) // the hub's clock is 9 s ahead
+	l.pacer.observeArrival(time.Second, 10*time.Second)
+	l.Handle(received{restarted: true, body: Body{Incarnation: 2, Arrived: 2e6, ArrivedOf: 1.9e6}})
+	if want := []time.Duration{100 * time.Millisecond}; !slices.Equal(l.pacer.ups, want) || len(l.pacer.downs) > 0 {
+		t.Errorf("the samples are %v and %v, want only %v from the new hub", l.pacer.ups, l.pacer.downs, want)
 	}
 }

@@ -1,4 +1,4 @@
-package paced
+package star
 
 import (
 	"eddy/actor/node/wire"
@@ -6,16 +6,16 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// Body is the one message that nodes of a paced star send each other. Any message may carry any of its parts.
-// Nodes are named by their place in the order of nodes, times are in µs.
+// Body is the only message that the nodes of a paced star send each other. Any message may carry any of its parts.
+// Nodes are identified by their index in the order of nodes, and times are in µs.
 type Body struct {
-	Incarnation int64 `json:"incarnation"` // of the sender
-	Hub         int64 `json:"hub"`         // the sender's
+	Incarnation int64 `json:"incarnation"` // the sender's incarnation
+	Hub         int64 `json:"hub"`         // the sender's hub
 	Moves       int64 `json:"move"`        // how often the sender has changed its hub
 
-	// Values are what the receiver lacked of the sender's history between the positions First and To. IDs identify
-	// them, in runs of four numbers: node, incarnation, number of the first value, count. Epoch counts how often the
-	// sender has begun its history from the start for this receiver.
+	// Values are the values between the positions First and To of the sender's history that the receiver is missing.
+	// IDs identifies them in runs of four numbers: node, incarnation, sequence number of the first value, and count.
+	// Epoch increases whenever the sender starts again from position 0 for this receiver.
 	Epoch  int64      `json:"epoch"`
 	First  int64      `json:"first"`
 	To     int64      `json:"to"`
@@ -28,33 +28,34 @@ type Body struct {
 	Ack            int64 `json:"ack"`
 	Gap            int64 `json:"gap"` // 1: something after a gap has arrived
 
-	Ping          int64   `json:"ask"`    // the sender's time: it wants a pong at once
-	Pong          int64   `json:"answer"` // the Ping that this answers
-	WantsVersions int64   `json:"meet"`   // 1: Versions is set, and the pong must bring the receiver's
+	Ping          int64   `json:"ask"`    // the sender's time; requests an immediate pong
+	Pong          int64   `json:"answer"` // the Ping that this message replies to
+	WantsVersions int64   `json:"meet"`   // 1: Versions is set, and a pong must include the receiver's vector
 	Versions      []int64 `json:"have"`   // the sender's version vector
-	HubSilent     int64   `json:"doubt"`  // 1: the sender's hub does not answer it
+	HubSilent     int64   `json:"doubt"`  // 1: the sender's hub is not replying
 
 	SentAt int64 `json:"at"` // by the sender's clock; between a leaf and its hub
-	// Closes is when a window of the hub closes, by the hub's clock. A hub says this of its next window, a leaf of the
-	// window for which it sends its batch.
+	// Closes is when a window of the hub closes, by the hub's clock. A hub reports its current window, and a leaf the
+	// window that its batch is meant for.
 	Closes int64 `json:"closes"`
-	// From a hub: the length of its windows, and when the receiver's message that was sent at ArrivedOf arrived.
+	// A hub reports the length of its windows, and the time (Arrived) at which it received the message that the leaf
+	// sent at ArrivedOf.
 	Window    int64 `json:"window"`
 	Arrived   int64 `json:"arrived"`
 	ArrivedOf int64 `json:"echo"`
-	// From a leaf: how long before the close it sends its batches.
+	// A leaf reports how long before the close it sends its batches.
 	Lead int64 `json:"lead"`
 }
 
-// valid reports whether the parts of a body fit together in a cluster of so many nodes.
+// valid reports whether the body is consistent, in a cluster with the given number of nodes.
 func (b *Body) valid(nodes int) bool {
 	return len(b.Versions)%3 == 0 && b.Hub >= 0 && b.Hub < int64(nodes) && b.First >= 0 && b.To >= b.First &&
 		validRuns(b.IDs, len(b.Values), nodes)
 }
 
-// Part is a part of a history: values that came from one node. IDs identify them, as in [Body].
+// Part is a sequence of values in a history that came from one node. IDs identifies them, as in [Body].
 type Part struct {
-	From   int // the node's place
+	From   int // index of the node
 	IDs    []int64
 	Values []wire.Raw
 
@@ -68,12 +69,12 @@ func (p Part) value(i int) (set.Value, error) {
 	return set.ValueOf(p.Values[i])
 }
 
-// Valid reports whether the identities are those of the values, in a cluster of so many nodes.
+// Valid reports whether IDs matches Values, in a cluster with the given number of nodes.
 func (p Part) Valid(nodes int) bool {
 	return p.From >= 0 && p.From < nodes && validRuns(p.IDs, len(p.Values), nodes)
 }
 
-// validRuns reports whether runs identify so many values, of nodes that exist.
+// validRuns reports whether runs identifies the given number of values, all from nodes that exist.
 func validRuns(runs []int64, values, nodes int) bool {
 	if len(runs)%4 != 0 {
 		return false
@@ -88,7 +89,7 @@ func validRuns(runs []int64, values, nodes int) bool {
 	return counted == int64(values)
 }
 
-// idsOf returns the identities that runs stand for.
+// idsOf expands runs into identities.
 func idsOf(runs []int64) (ids []valueID) {
 	for ; len(runs) > 0; runs = runs[4:] {
 		for i := range runs[3] {
@@ -113,19 +114,21 @@ func runsOf(items []item) (runs []int64) {
 // Outgoing is a [Body] to send. On the wire, empty fields are left out.
 type Outgoing struct {
 	Body
-	items []item // stand for IDs and Values
+	items []item // encoded in place of IDs and Values
 }
 
-// Numbers are the positions in the sender's history that the message covers, for a trace.
+// Numbers returns the positions in the sender's history that the message covers, for traces.
 func (m Outgoing) Numbers() (first, last int64) { return 0, m.To }
 
-// AppendFields writes the body's fields.
+// AppendFields implements [wire.Appender].
 func (m Outgoing) AppendFields(dst []byte) []byte {
 	return jsontext.Object(dst).
-		Int("incarnation", m.Incarnation).Int("hub", m.Hub).Int("move", m.Moves).Int("epoch", m.Epoch).Int("first", m.First).Int("to", m.To).
+		Int("incarnation", m.Incarnation).Int("hub", m.Hub).Int("move", m.Moves).
+		Int("epoch", m.Epoch).Int("first", m.First).Int("to", m.To).
 		Int("ack_incarnation", m.AckIncarnation).Int("ack_epoch", m.AckEpoch).Int("ack", m.Ack).Int("gap", m.Gap).
 		Int("ask", m.Ping).Int("answer", m.Pong).Int("meet", m.WantsVersions).Int("doubt", m.HubSilent).
-		Int("at", m.SentAt).Int("closes", m.Closes).Int("window", m.Window).Int("arrived", m.Arrived).Int("echo", m.ArrivedOf).Int("lead", m.Lead).
+		Int("at", m.SentAt).Int("closes", m.Closes).Int("window", m.Window).
+		Int("arrived", m.Arrived).Int("echo", m.ArrivedOf).Int("lead", m.Lead).
 		Ints("have", m.Versions).Ints("of", runsOf(m.items)).
 		List("values", len(m.items), func(dst []byte, i int) []byte { return append(dst, m.items[i].raw...) })
 }

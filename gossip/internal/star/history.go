@@ -1,4 +1,4 @@
-package paced
+package star
 
 import (
 	"slices"
@@ -6,23 +6,23 @@ import (
 	"eddy/gossip/set"
 )
 
-// history is the set of a node: its values in the order in which the node learned them. It grows at its
-// end only, so a position in it says what came before.
+// history holds the values of a node in the order in which it learned them. It is append-only, so a position identifies
+// everything before it, and links may read a prefix of items while the history grows.
 type history struct {
 	values   set.Set
 	versions versionVector
 	items    []item
 }
 
-// item is a value, its identity, and the place of the node that it came from.
+// item is a value, its identity, and the index of the node that it came from.
 type item struct {
 	valueID
 	raw  []byte
 	from int32
 }
 
-// learn enters values and returns those that are new to the set. Two clients may add the same value: then it has two
-// identities, and the second is not new.
+// learn appends values and returns those that are new to the set. If two clients add the same value, it has two
+// identities and appears twice in the history, but only once in the set.
 func (h *history) learn(p Part) (fresh [][]byte) {
 	for i, id := range idsOf(p.IDs) {
 		if h.versions.covers(id) {
@@ -30,7 +30,7 @@ func (h *history) learn(p Part) (fresh [][]byte) {
 		}
 		v, err := p.value(i)
 		if err != nil {
-			continue // no node sends what it could not learn itself
+			continue // cannot happen: the sender has parsed the value too
 		}
 		isNew := h.values.Learn(v, set.Origin{})
 		raw := h.values.Last()
@@ -45,9 +45,9 @@ func (h *history) learn(p Part) (fresh [][]byte) {
 	return fresh
 }
 
-// History returns the node's history from a position on, in parts of about so many bytes.
-func (n *Node) History(first, bytesMax int) (parts []Part) {
-	items := n.history.items
+// parts returns the history from a position on, in parts of about bytesMax bytes.
+func (h *history) parts(first, bytesMax int) (parts []Part) {
+	items := h.items
 	for end := first; first < len(items); first = end {
 		p := Part{From: int(items[first].from)}
 		for bytes := 0; end < len(items) && items[end].from == items[first].from && bytes < bytesMax; end++ {
@@ -59,6 +59,3 @@ func (n *Node) History(first, bytesMax int) (parts []Part) {
 	}
 	return parts
 }
-
-// Len is the length of the node's history. It can exceed that of its set: see learn.
-func (n *Node) Len() int { return len(n.history.items) }

@@ -1,0 +1,20 @@
+// Package star is the protocol of gossip's strategy paced. The nodes form a star and time their batches together, so
+// that a window costs each node one message up and one down, the fewest possible.
+//
+// Each node has a hub: the first node, in the order of nodes, that replies to it, or else the node itself. Hubs and
+// their leaves therefore form a tree. A node passes each new value to all its neighbours in that tree except the one it
+// came from: to its hub in one batch per window, timed by the pacer, and to its leaves when its own window closes. A
+// hub that stops replying is replaced without a vote (failover.go).
+//
+// The protocol consists of two deterministic state machines, which have no clock, no randomness and no I/O:
+//
+//   - A [Coordinator], one per node, owns the values, the choice of the hub and the windows.
+//   - A [Link], one per peer, owns that peer's acknowledgements, retransmissions and timing.
+//
+// Every message from a peer goes to the coordinator first, so that a link acknowledges only values that are in the set.
+// The coordinator sends a link [Command]s, each with a snapshot of the coordinator's state, and the link replies with
+// [Report]s. Both must be delivered exactly once and in order, but may be delayed.
+//
+// Package gossip runs each machine in an actor of its own. Package paced composes them into a single machine, and its
+// testdata shows whole clusters at work.
+package star

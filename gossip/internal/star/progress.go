@@ -1,0 +1,142 @@
+package star
+
+// progress tracks what one peer has of this node's history, and what this node has of the peer's.
+//
+// It differs from a Link of package link, which queues items for one peer in an order of its own. Here all links share
+// one history, and each skips what its peer got elsewhere. So a node that becomes a hub needs no queue for each leaf.
+//
+// The parts of the history that go to one peer follow each other without a gap, so one position acknowledges everything
+// before it. They omit the values that the peer has, according to its version vector or because they came from it.
+//
+// Invariants: acked <= sent <= scanned <= the length of the history, and upTo <= highest.
+type progress struct {
+	self, peer  int
+	incarnation int64 // the peer's incarnation; 0 before its first message
+
+	// Positions in this node's history.
+	synced   bool          // versions is valid: the peer has sent it, or is known to have nothing
+	versions versionVector // the peer's version vector
+	epoch    int64         // increases whenever the link starts again from position 0
+	acked    int           // the peer has acknowledged everything before this position
+	sent     int           // everything before this position has been sent
+	scanned  int           // nothing before this position remains to be sent
+	forgot   int           // before this position, the peer may have lost even the values that came from it
+	ownOnly  bool          // for now, only values that started on this node are sent
+	refilled int           // start of the last gap that was retransmitted; -1 for none
+
+	// Positions in the peer's history.
+	peerEpoch int64
+	upTo      int64 // everything before this position has arrived
+	highest   int64 // end of the furthest part that has arrived
+}
+
+func newProgress(c LinkConfig) progress {
+	return progress{self: c.self, peer: c.peer, synced: c.peerEmpty, forgot: c.recalled, epoch: 1, refilled: -1}
+}
+
+func (p *progress) startEpoch() {
+	p.epoch++
+	p.acked, p.sent, p.scanned, p.refilled = 0, 0, 0, -1
+}
+
+// rewind makes next continue from the last acknowledged position.
+func (p *progress) rewind() { p.sent, p.scanned = p.acked, p.acked }
+
+// forget discards what is known about a peer that has restarted.
+func (p *progress) forget(historyLen int) {
+	p.versions, p.synced, p.forgot = nil, false, historyLen
+	p.peerEpoch, p.upTo, p.highest = 0, 0, 0
+	p.startEpoch()
+}
+
+// sync records the peer's version vector.
+func (p *progress) sync(versions []int64) {
+	p.versions.merge(versions)
+	p.synced = true
+}
+
+// needs reports whether the item at a position of the history must be sent to the peer.
+func (p *progress) needs(position int, it *item) bool {
+	if int(it.from) == p.peer && position >= p.forgot || p.ownOnly && int(it.node) != p.self {
+		return false
+	}
+	return !p.versions.covers(it.valueID)
+}
+
+// missing returns the values between two positions that the peer needs.
+func (p *progress) missing(items []item, from, to int) (values [][]byte) {
+	for i := from; i < to; i++ {
+		if p.needs(i, &items[i]) {
+			values = append(values, items[i].raw)
+		}
+	}
+	return values
+}
+
+// pending reports whether anything remains to be sent.
+func (p *progress) pending(items []item) bool {
+	for p.scanned < len(items) && !p.needs(p.scanned, &items[p.scanned]) {
+		p.scanned++
+	}
+	return p.scanned < len(items)
+}
+
+// next returns a message with the next part of the history, of about bytesMax bytes.
+func (p *progress) next(items []item, bytesMax int) Outgoing {
+	m := Outgoing{Body: Body{Epoch: p.epoch, First: int64(p.sent)}}
+	bytes := 0
+	for ; p.sent < len(items); p.sent++ {
+		it := &items[p.sent]
+		if !p.needs(p.sent, it) {
+			continue
+		}
+		if bytes += len(it.raw) + 1; bytes > bytesMax && len(m.items) > 0 {
+			break
+		}
+		m.items = append(m.items, *it)
+	}
+	p.scanned, m.To = max(p.scanned, p.sent), int64(p.sent)
+	return m
+}
+
+// ack handles an acknowledgement and reports whether it covers more than the previous ones.
+func (p *progress) ack(b *Body, historyLen int) bool {
+	if b.AckEpoch != p.epoch || b.Ack <= int64(p.acked) || b.Ack > int64(historyLen) {
+		return false
+	}
+	p.acked = int(b.Ack)
+	p.sent = max(p.sent, p.acked) // the link may have rewound while the acknowledgement was in flight
+	p.scanned = max(p.scanned, p.sent)
+	return true
+}
+
+func (p *progress) unacked() bool { return p.acked < p.sent }
+
+// reportsGap reports whether the peer is waiting for what follows its last acknowledgement. It is true only once for
+// each gap, because the peer may have sent a second report before the retransmission arrived.
+func (p *progress) reportsGap(b *Body) bool {
+	if b.Gap == 0 || b.AckEpoch != p.epoch || int(b.Ack) != p.acked || p.refilled == p.acked {
+		return false
+	}
+	p.refilled = p.acked
+	return true
+}
+
+// receive records a part of the peer's history, and reports whether upTo has advanced.
+func (p *progress) receive(b *Body) bool {
+	before := p.upTo
+	if b.Epoch < p.peerEpoch {
+		return false
+	}
+	if b.Epoch > p.peerEpoch {
+		p.peerEpoch, p.upTo, p.highest = b.Epoch, 0, 0
+	}
+	if b.First <= p.upTo {
+		p.upTo = max(p.upTo, b.To)
+	}
+	p.highest = max(p.highest, b.To)
+	return p.upTo > before
+}
+
+// hasGap reports whether a part of the peer's history is missing.
+func (p *progress) hasGap() bool { return p.highest > p.upTo }

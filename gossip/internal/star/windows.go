@@ -1,0 +1,141 @@
+package star
+
+import (
+	"slices"
+	"time"
+)
+
+// windows decides when a hub sends its leaves their batches: all together, whenever a window closes.
+//
+// After a silence, the first value is sent immediately and opens the first window. The windows stop when there has been
+// nothing to send for a while.
+type windows struct {
+	length    time.Duration
+	target    time.Duration // the latency target; 0 for windows of a fixed length
+	max       time.Duration // upper bound of length
+	running   bool
+	dirty     bool          // there is something to send when the current window closes
+	quiet     int           // consecutive windows with nothing to send
+	closed    time.Duration // when the last window closed
+	released  int           // length of the history when the links were last told to send
+	gathering bool          // a batch just missed the last window, and timerForward is set
+}
+
+const (
+	// quietMax is the number of windows with nothing to send after which the windows stop.
+	quietMax = 8
+	// gatherMax is how long a late batch waits for other late batches before it is forwarded.
+	gatherMax = 15 * time.Millisecond
+)
+
+func newWindows(c Config) windows {
+	w := windows{length: c.Window, target: c.LatencyTarget, max: c.Window}
+	if w.target != 0 {
+		w.length = min(w.target/2, w.max) // until the leads are known
+	}
+	return w
+}
+
+func (w *windows) gatherTime() time.Duration { return min(gatherMax, w.length/8) }
+
+// start records that there is something to send. It reports whether the windows were stopped, in which case the caller
+// must close one now.
+func (w *windows) start() bool {
+	w.dirty = true
+	if w.running {
+		return false
+	}
+	w.running, w.quiet = true, 0
+	return true
+}
+
+// close closes a window and reports whether another one follows.
+func (w *windows) close(now time.Duration) bool {
+	w.quiet++
+	if w.dirty {
+		w.dirty, w.quiet = false, 0
+	}
+	w.running = w.quiet < quietMax
+	if w.running {
+		w.closed = now
+	}
+	return w.running
+}
+
+// WindowMax returns the longest window for a latency target. It leaves a margin of one fifteenth.
+func WindowMax(target time.Duration) time.Duration { return target * 14 / 15 }
+
+// adapt chooses the length of the next window from the leads of the leaves, given in ascending order. The latency of a
+// value is at most one window plus the lead of its leaf.
+//
+// The margin applies to the median lead. The longest lead may use it up, because it often results from a single slow
+// message, and a shorter window costs messages to all leaves. If latencies vary so much that the target is out of
+// reach, the window is a third of the target. A shorter one would not help, since the slowest messages alone take too
+// long.
+func (w *windows) adapt(leads []time.Duration) {
+	if len(leads) == 0 {
+		return
+	}
+	length := min(WindowMax(w.target)-leads[len(leads)/2], w.target-leads[len(leads)-1])
+	w.length = min(max(length, w.target/3), w.length+w.length/2, w.max)
+}
+
+// late reports whether a batch that was aimed at the given close is the first to have missed it. If so, the caller must
+// forward its values after gatherTime, together with any others that are late.
+func (w *windows) late(closes time.Duration) bool {
+	if w.gathering || !w.running || closes == 0 || closes > w.closed+w.length/4 {
+		return false
+	}
+	w.gathering = true
+	return true
+}
+
+// wakeWindows makes sure that a window will close, so that the leaves get what they are missing.
+func (c *Coordinator) wakeWindows() {
+	if slices.ContainsFunc(c.members, c.isLeaf) && c.windows.start() {
+		c.closeWindow()
+	}
+}
+
+// leafLeads returns the leads of the leaves in ascending order, or nil while fewer than half of them are known.
+func (c *Coordinator) leafLeads() (known []time.Duration) {
+	leaves := 0
+	for _, m := range c.members {
+		if !c.isLeaf(m) {
+			continue
+		}
+		leaves++
+		if m.lead != 0 {
+			known = append(known, m.lead)
+		}
+	}
+	if 2*len(known) < leaves {
+		return nil
+	}
+	slices.Sort(known)
+	return known
+}
+
+func (c *Coordinator) closeWindow() {
+	if c.windows.target != 0 {
+		c.windows.adapt(c.leafLeads())
+	}
+	if c.windows.close(c.host.Now()) {
+		c.host.SetTimer(TimerWindow, c.windows.length)
+	}
+	c.tellLeaves(func(s snapshot) Command { return windowClosed{s} })
+}
+
+func (c *Coordinator) forwardLateValues() {
+	c.windows.gathering = false
+	c.tellLeaves(func(s snapshot) Command { return forwardLate{s} })
+}
+
+func (c *Coordinator) tellLeaves(command func(snapshot) Command) {
+	c.windows.released = c.Len()
+	for _, m := range c.members {
+		if c.isLeaf(m) {
+			c.tell(m, command(c.snapshot(m)))
+		}
+	}
+}

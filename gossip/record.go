@@ -1,0 +1,88 @@
+package gossip
+
+import (
+	"encoding/json"
+	"fmt"
+
+	"eddy/actor/node"
+	"eddy/actor/node/journal"
+	"eddy/actor/node/wire"
+	"eddy/gossip/internal/star"
+	"eddy/internal/jsontext"
+)
+
+// record is a record of the journal. Usually it holds values that were learned together.
+type record struct {
+	Values []wire.Raw `json:"values"`
+	// At is the position of the first value in the log, plus one, if the values came from a peer. It is 0 for values
+	// from clients, because those enter the log only when the record is durable.
+	At int `json:"at,omitempty"`
+	// DiskID identifies the disk. It is chosen at random when the journal is created.
+	DiskID int64 `json:"disk,omitempty"`
+	// Positions records how much of the log each peer has.
+	Positions map[string]position `json:"has,omitempty"`
+
+	// From and IDs are used by the strategy paced; see [star.Part].
+	From int     `json:"from,omitempty"`
+	IDs  []int64 `json:"of,omitempty"`
+}
+
+// position records how many values of this node's log a peer has on its disk.
+type position struct {
+	DiskID int64 `json:"disk,omitempty"` // identifies the peer's disk; 0 if unknown
+	UpTo   int   `json:"up_to"`
+}
+
+// snapshotBytes bounds the size of the values in one record of a snapshot.
+const snapshotBytes = 1 << 20
+
+func recordOf(p star.Part) record { return record{From: p.From, IDs: p.IDs, Values: p.Values} }
+
+func (r record) part() star.Part { return star.Part{From: r.From, IDs: r.IDs, Values: r.Values} }
+
+// encode returns r as JSON. Unlike [json.Marshal], it keeps the spelling of the values.
+func (r record) encode() []byte {
+	out := jsontext.Object(`{"values":[`)
+	for i, v := range r.Values {
+		if i > 0 {
+			out = append(out, ',')
+		}
+		out = append(out, v...)
+	}
+	out = jsontext.Object(append(out, ']')).
+		Int("at", int64(r.At)).Int("disk", r.DiskID).Int("from", int64(r.From)).Ints("of", r.IDs)
+	if len(r.Positions) > 0 {
+		positions, err := json.Marshal(r.Positions)
+		if err != nil {
+			panic("gossip: " + err.Error()) // cannot happen with strings and numbers
+		}
+		out = append(out.Name("has"), positions...)
+	}
+	return append(out, '}')
+}
+
+// savedState is a node's journal, and the records that it held when the node started. Both are nil without --data.
+type savedState struct {
+	journal *journal.Journal[message]
+	records []record
+}
+
+func loadJournal(n *node.Node, config Config, service string) (s savedState, err error) {
+	o := config.Journal
+	o.Holds, o.Format = service, 1
+	if config.Dissemination == Paced {
+		o.Holds += " --strategy paced"
+	}
+	s.journal, err = journal.Load[message](n, o, func(_ journal.Position, text []byte) error {
+		var r record
+		if err := json.Unmarshal(text, &r); err != nil {
+			return fmt.Errorf("%.80s has no values: %w", text, err)
+		}
+		if nodes := len(n.IDs()); config.Dissemination == Paced && !r.part().Valid(nodes) {
+			return fmt.Errorf("it does not fit the %d nodes of the cluster: start it with the nodes that wrote it", nodes)
+		}
+		s.records = append(s.records, r)
+		return nil
+	})
+	return s, err
+}

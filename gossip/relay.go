@@ -1,0 +1,298 @@
+package gossip
+
+import (
+	"slices"
+	"time"
+
+	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
+
+	"eddy/actor"
+	"eddy/actor/node"
+	"eddy/actor/node/wire"
+	"eddy/gossip/set"
+	"eddy/internal/link"
+)
+
+// The messages of the relay strategies.
+type (
+	// topologyRequest is Maelstrom's topology message, with --topology given.
+	topologyRequest struct {
+		node.Request[topologyBody, node.None]
+	}
+	// batchMessage is a message from a peer with --ack each or none.
+	batchMessage struct {
+		node.Request[gossipBody, node.None]
+	}
+	// frameMessage is a message from a peer with --ack cumulative.
+	frameMessage struct {
+		node.Request[link.Frame, node.None]
+	}
+	// hubTick ends a batch interval of the links between hubs.
+	hubTick struct{}
+	// timerSavePositions writes the neighbours' positions to the journal.
+	timerSavePositions struct{}
+)
+
+func (topologyRequest) isMessage()    {}
+func (batchMessage) isMessage()       {}
+func (frameMessage) isMessage()       {}
+func (hubTick) isMessage()            {}
+func (timerSavePositions) isMessage() {}
+
+// relay implements the strategies with a fixed topology: flood, origin, detour and batch. It offers every new value to
+// its links, and each link decides whether and when to send it.
+//
+// Every command for a link carries a snapshot of the whole log, and the link remembers how much of it it has seen. So
+// an offer that a full mailbox drops is made up for by the next tick. Links that get no ticks are sent their offers
+// reliably.
+type relay struct {
+	c        *actor.Context[message]
+	node     *node.Node
+	config   Config
+	topology topology
+	set      set.Set
+	storage  *storage
+	greeted  bool
+
+	peers     []*peer
+	byID      map[string]*peer
+	interval  time.Duration // time between ticks; 0 for none
+	ticker    *link.Ticker[message]
+	hubTicker *link.Ticker[message] // for links between hubs, if their interval differs
+}
+
+// peer is a node that this one sends values to, or has received a message from.
+type peer struct {
+	id    string
+	index int32 // position in relay.peers, as in [set.Origin]
+	role  linkRole
+	link  *link.Handle[message, linkCommand, linkReport] // nil until needed
+}
+
+func newRelay(c *actor.Context[message], n *node.Node, config Config, saved savedState) *relay {
+	t, err := parseTopology(config.Topology)
+	if err != nil {
+		panic(err) // Config.Check rejects such a topology
+	}
+	r := &relay{
+		c: c, node: n, config: config, topology: t, byID: make(map[string]*peer),
+		ticker:    link.NewTicker[message](c, "ticker", tick{}),
+		hubTicker: link.NewTicker[message](c, "ticker/hubs", hubTick{}),
+	}
+	r.storage = openStorage(c, saved, &r.set)
+	self, _ := n.Place(n.ID())
+	var neighbours []string
+	for _, i := range t.neighbours(self, len(n.IDs())) {
+		neighbours = append(neighbours, n.IDs()[i])
+	}
+	r.connect(neighbours)
+	return r
+}
+
+func (r *relay) values() *set.Set { return &r.set }
+func (r *relay) view() string     { return r.set.String() }
+
+func (r *relay) greet(topology bool) {
+	if r.greeted {
+		return
+	}
+	r.greeted = true
+	if topology && r.set.Len() == 0 {
+		return
+	}
+	for _, p := range r.peers {
+		r.linkTo(p).Send(handshake{r.set.Log})
+	}
+}
+
+func (r *relay) add(v set.Value, done func(error)) {
+	if r.set.Knows(v) {
+		r.storage.saveReceived(r.set.Len(), done) // the value may not be durable yet
+		return
+	}
+	r.storage.saveFromClient(v.Text, func(err error) {
+		done(err)
+		if err == nil && r.set.Learn(v, set.Origin{Link: set.FromClient}) {
+			traceLearned(r.c, r.set.Last())
+			r.offerAll(nil)
+		}
+	})
+}
+
+func (r *relay) receive(m message) {
+	switch m := m.(type) {
+	case frameMessage:
+		r.receiveValues(m.From, m.Body.Items, decodeNote(m.Body.Note).returned, func(saved bool) linkCommand {
+			if !saved {
+				m.Body.Items = nil
+			}
+			return receivedFrame{r.set.Log, m.Body}
+		})
+	case batchMessage:
+		r.receiveValues(m.From, m.Body.Values, false, func(saved bool) linkCommand {
+			if !saved {
+				m.Body.ID = 0
+			}
+			return receivedBatch{r.set.Log, m.Body.ID, m.Body.Acked}
+		})
+	case topologyRequest:
+		r.applyTopology(m)
+	case tick:
+		r.endInterval(r.ticker, r.interval)
+	case hubTick:
+		r.endInterval(r.hubTicker, r.config.HubInterval)
+	case timerSavePositions:
+		r.storage.savePositions()
+	case pollLink:
+		// The request may come from a link of an earlier incarnation.
+		if m.index < len(r.peers) && r.peers[m.index].link != nil {
+			r.peers[m.index].link.Poll()
+		}
+	}
+}
+
+// receiveValues learns a peer's values, and then passes the message to the link, which acknowledges it. So only values
+// that are in the set and, with --data, on the disk are acknowledged. If the disk fails, the link gets the message
+// without the values, and the peer retransmits them. Clients and other nodes may see the values before they are on this
+// disk, because the node that received them from a client has them on its own.
+func (r *relay) receiveValues(from string, values []wire.Raw, returned bool, command func(saved bool) linkCommand) {
+	r.greet(false)
+	p := r.byID[from]
+	if p == nil {
+		if _, listed := r.node.Place(from); !listed {
+			return
+		}
+		p = r.addPeer(from)
+	}
+	origin := set.Origin{Link: p.index, Hub: p.role.betweenHubs}
+	if returned {
+		origin = set.Origin{Link: set.FromClient} // they may have started here, so they must go to all other nodes
+	}
+	before := r.set.Len()
+	for _, value := range values {
+		if v, err := set.ValueOf(value); err == nil && r.set.Learn(v, origin) {
+			traceLearned(r.c, r.set.Last())
+		}
+	}
+	r.storage.saveReceived(before, func(err error) { r.linkTo(p).Post(command(err == nil)) })
+	if r.set.Len() > before {
+		r.offerAll(p)
+	}
+}
+
+// offerAll offers the log to the links to all peers except one, which may be nil.
+func (r *relay) offerAll(except *peer) {
+	var command linkCommand = offer{r.set.Log}
+	for _, p := range r.peers {
+		switch {
+		case p == except:
+		case p.role.interval > 0:
+			r.linkTo(p).Post(command)
+		default:
+			r.linkTo(p).Send(command)
+		}
+	}
+}
+
+// endInterval passes a tick to the links that have this interval, and requests the next one.
+func (r *relay) endInterval(ticker *link.Ticker[message], interval time.Duration) {
+	if interval == 0 {
+		return // a new topology has made this node a leaf
+	}
+	ticker.Next(interval)
+	var command linkCommand = batchDue{r.set.Log}
+	for _, p := range r.peers {
+		if p.link != nil && p.role.interval == interval {
+			p.link.Post(command)
+		}
+	}
+}
+
+func (r *relay) applyTopology(m topologyRequest) {
+	r.greet(true)
+	neighbours, err := givenTo(r.node.ID(), m.Body.Topology)
+	if err != nil {
+		m.Fail(node.Errorf(maelstrom.MalformedRequest, "topology: %v", err))
+		return
+	}
+	r.connect(slices.DeleteFunc(neighbours, func(id string) bool {
+		_, listed := r.node.Place(id)
+		return !listed
+	}))
+	if r.set.Len() > 0 {
+		r.offerAll(nil)
+	}
+	m.Reply(node.None{})
+}
+
+// connect sets this node's neighbours. With origin and detour, all other nodes become peers too.
+func (r *relay) connect(neighbours []string) {
+	r.interval = r.config.Interval
+	if len(neighbours) == 1 {
+		r.interval = r.config.LeafInterval
+	}
+	ids := neighbours
+	if r.config.sendsToAll() {
+		ids = r.node.IDs()
+	}
+	for _, id := range ids {
+		if r.byID[id] == nil && id != r.node.ID() {
+			r.addPeer(id)
+		}
+	}
+	for _, p := range r.peers {
+		if p.role = r.role(p.id, neighbours); p.link != nil {
+			p.link.Send(assignRole{r.set.Log, p.role})
+		}
+		switch p.role.interval {
+		case 0:
+		case r.interval:
+			r.ticker.Next(r.interval)
+		default:
+			r.hubTicker.Next(r.config.HubInterval)
+		}
+	}
+}
+
+// role returns how the link to a peer is used, given this node's neighbours.
+func (r *relay) role(id string, neighbours []string) linkRole {
+	self, _ := r.node.Place(r.node.ID())
+	other, _ := r.node.Place(id)
+	role := linkRole{
+		neighbour: slices.Contains(neighbours, id), interval: r.interval, betweenHubs: r.topology.betweenHubs(self, other),
+	}
+	if role.betweenHubs && r.config.HubInterval > 0 && role.interval > 0 {
+		role.interval = r.config.HubInterval
+	}
+	return role
+}
+
+func (r *relay) addPeer(id string) *peer {
+	p := &peer{id: id, index: int32(len(r.peers))}
+	r.peers, r.byID[id] = append(r.peers, p), p
+	return p
+}
+
+// linkTo returns the link to a peer, and spawns it if necessary.
+func (r *relay) linkTo(p *peer) *link.Handle[message, linkCommand, linkReport] {
+	if p.link != nil {
+		return p.link
+	}
+	config := linkConfig{Config: r.config, index: p.index, diskID: r.storage.diskID, role: p.role}
+	config.resume = r.storage.position(p.id)
+	p.link = link.Spawn(r.c, link.Spec[message, linkCommand, linkReport]{
+		Node: r.node, Peer: p.id, Poll: pollLink{int(p.index)},
+		Options: append(r.config.mailboxOptions(), actor.Restarts(actor.DefaultRestarts, actor.DefaultRestartWindow)),
+		New: func(env linkEnv, start link.Start) link.Machine[linkCommand] {
+			return newRelayLink(env, &config, 1+start.Rand().Int64N(link.IncarnationMax), start.Restarted)
+		},
+		OnReport: func(report linkReport) {
+			if report.restarted {
+				p.link.Send(assignRole{r.set.Log, p.role})
+			} else {
+				r.storage.setPosition(p.id, report.position)
+			}
+		},
+	})
+	return p.link
+}

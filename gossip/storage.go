@@ -1,0 +1,153 @@
+package gossip
+
+import (
+	"maps"
+	"time"
+
+	"eddy/actor"
+	"eddy/actor/node/journal"
+	"eddy/actor/node/wire"
+	"eddy/gossip/set"
+)
+
+// storage keeps a relay's set in the journal, together with how much of it each peer has. Without --data it stores
+// nothing, and calls all callbacks immediately.
+//
+// A peer's position refers to the order of the log, so a restarted node must rebuild the log in the same order.
+type storage struct {
+	c       *actor.Context[message]
+	journal *journal.Journal[message] // nil without --data
+	set     *set.Set
+	diskID  int64      // identifies this node's disk; stored in the journal, and 0 without one
+	unsaved []wire.Raw // values from peers that could not be written; the next record includes them
+
+	positions   map[string]position // by peer; the journal has them, or will after timerSavePositions
+	savePending bool                // timerSavePositions is set
+	// frozen is set once a write has failed. The journal then has later values in a different order than the log, so
+	// positions must not advance until the next restart.
+	frozen bool
+}
+
+// positionsEvery is the minimum time between two records of the peers' positions.
+const positionsEvery = time.Second
+
+// openStorage adds the journal's values to an empty set, or starts a new journal.
+func openStorage(c *actor.Context[message], saved savedState, values *set.Set) *storage {
+	s := &storage{c: c, journal: saved.journal, set: values}
+	if s.journal == nil {
+		return s
+	}
+	s.positions = make(map[string]position)
+	for _, r := range saved.records {
+		s.diskID = max(s.diskID, r.DiskID)
+		maps.Copy(s.positions, r.Positions)
+	}
+	s.restore(saved.records)
+	for peer, p := range s.positions {
+		s.positions[peer] = position{p.DiskID, min(p.UpTo, values.Len())}
+	}
+	if s.diskID == 0 {
+		s.diskID = 1 + c.Rand().Int64N(diskIDMax)
+		// If this write fails, the next start treats the disk as a new one, which is safe.
+		s.journal.Append(c, record{DiskID: s.diskID}.encode(), func(error) {})
+	}
+	s.journal.SnapshotBy(s.snapshot)
+	return s
+}
+
+// restore rebuilds the log in its original order. Values from peers have their position in their record. Values from
+// clients fill the positions in between, in the order of their records.
+func (s *storage) restore(records []record) {
+	var fromClients []wire.Raw // not added yet
+	learn := func(values []wire.Raw) {
+		for _, value := range values {
+			v, _ := set.ValueOf(value) // it was valid when it was written
+			s.set.Learn(v, set.Origin{Link: set.FromClient})
+		}
+	}
+	for _, r := range records {
+		if r.At == 0 {
+			fromClients = append(fromClients, r.Values...)
+			continue
+		}
+		for len(fromClients) > 0 && s.set.Len() < r.At-1 {
+			learn(fromClients[:1])
+			fromClients = fromClients[1:]
+		}
+		learn(r.Values)
+	}
+	learn(fromClients)
+}
+
+func (s *storage) snapshot() [][]byte {
+	records := [][]byte{record{DiskID: s.diskID, Positions: s.positions}.encode()}
+	var r record
+	bytes := 0
+	for i := range s.set.Len() {
+		value := s.set.At(i)
+		r.Values = append(r.Values, value)
+		if bytes += len(value); bytes > snapshotBytes || i == s.set.Len()-1 {
+			records = append(records, r.encode())
+			r.Values, bytes = nil, 0
+		}
+	}
+	return records
+}
+
+// saveFromClient writes a value that is not in the set yet, and calls done when it is durable.
+func (s *storage) saveFromClient(value wire.Raw, done func(error)) {
+	s.journal.AppendBy(s.c, record{Values: []wire.Raw{value}}.encode, done)
+}
+
+// saveReceived writes the values of the log from a position on, which came from a peer. It calls done when they and all
+// earlier values are durable.
+func (s *storage) saveReceived(first int, done func(error)) {
+	if s.journal == nil {
+		done(nil)
+		return
+	}
+	r := record{Values: s.unsaved, At: first + 1}
+	s.unsaved = nil
+	for i := first; i < s.set.Len(); i++ {
+		r.Values = append(r.Values, s.set.At(i))
+	}
+	if len(r.Values) == 0 {
+		s.journal.After(done)
+		return
+	}
+	s.journal.Append(s.c, r.encode(), func(err error) {
+		if err != nil {
+			s.unsaved = append(s.unsaved, r.Values...)
+			s.freeze(first)
+		}
+		done(err)
+	})
+}
+
+// freeze limits all positions to the part of the log that the journal has in the right order.
+func (s *storage) freeze(upTo int) {
+	s.frozen = true
+	for peer, p := range s.positions {
+		s.positions[peer] = position{p.DiskID, min(p.UpTo, upTo)}
+	}
+}
+
+// position returns how much of the log a peer is known to have.
+func (s *storage) position(peer string) position { return s.positions[peer] }
+
+// setPosition records how much of the log a peer has. The journal gets all positions together, a little later.
+func (s *storage) setPosition(peer string, p position) {
+	if s.frozen {
+		return
+	}
+	s.positions[peer] = p
+	if !s.savePending {
+		s.savePending = true
+		s.c.After(positionsEvery, timerSavePositions{})
+	}
+}
+
+func (s *storage) savePositions() {
+	s.savePending = false
+	s.journal.Append(s.c, record{Positions: s.positions}.encode(), func(error) {})
+}

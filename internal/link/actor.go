@@ -1,0 +1,125 @@
+package link
+
+import (
+	"math/rand/v2"
+	"reflect"
+	"time"
+
+	"eddy/actor"
+	"eddy/actor/node"
+	"eddy/actor/node/wire"
+)
+
+// envelope is the message type of a link actor.
+type envelope[C, R any] struct {
+	kind    envelopeKind
+	command C
+	more    []C              // commands that follow command
+	reply   actor.Reply[[]R] // takes the reports; set for confirmed and collect
+}
+
+type envelopeKind uint8
+
+const (
+	posted    envelopeKind = iota // a command whose sender does not wait for a reply
+	confirmed                     // commands whose sender waits for a reply
+	collect                       // no command; the owner fetches the reports
+	expired                       // a timer of the machine
+	remind                        // the owner has not fetched the reports yet
+)
+
+// MessageType implements [actor.MessageTyper]. A trace shows an envelope under the name of its first command.
+func (e envelope[C, R]) MessageType() string {
+	switch e.kind {
+	case collect:
+		return "link.collectReports"
+	case remind:
+		return "link.timerRemindOwner"
+	}
+	return reflect.TypeOf(e.command).String()
+}
+
+// remindEvery is how often a link actor asks its owner to fetch reports. The owner's mailbox may drop the request.
+const remindEvery = 20 * time.Millisecond
+
+// linkActor runs a Machine and is its Env.
+type linkActor[C, R any] struct {
+	c       *actor.Context[envelope[C, R]]
+	node    *node.Node
+	peer    string
+	machine Machine[C]
+	now     time.Duration
+	timers  map[any]actor.Timer // pending timers, by their command
+
+	// Reports travel in the reply to a request from the owner, because a full mailbox never drops a reply.
+	reports   []R
+	wakeOwner func(sender actor.Scope) // asks the owner to send such a request
+	reminding bool                     // reminder is pending
+	reminder  actor.Timer
+}
+
+// Start holds the inputs of a machine's constructor that differ between incarnations of the link actor.
+type Start struct {
+	Rand      func() *rand.Rand // the actor's source of randomness; only valid during the constructor
+	Restarted bool              // an earlier machine panicked, and its state is lost
+}
+
+func (a *linkActor[C, R]) Receive(c *actor.Context[envelope[C, R]], e envelope[C, R]) {
+	a.now = c.Elapsed()
+	switch e.kind {
+	case remind:
+		a.reminding = false
+	case expired:
+		delete(a.timers, e.command)
+		a.machine.Handle(e.command)
+	case posted, confirmed:
+		a.machine.Handle(e.command)
+		for _, command := range e.more {
+			a.machine.Handle(command)
+		}
+	}
+	if e.kind == confirmed || e.kind == collect {
+		e.reply.Send(a.reports)
+		a.reports, a.reminding = nil, false
+		a.reminder.Cancel()
+	}
+	a.announceReports()
+}
+
+// announceReports asks the owner to fetch the waiting reports, and keeps asking until it does.
+func (a *linkActor[C, R]) announceReports() {
+	if len(a.reports) > 0 && !a.reminding {
+		a.wakeOwner(a.c)
+		a.reminding, a.reminder = true, a.c.After(remindEvery, envelope[C, R]{kind: remind})
+	}
+}
+
+// View implements [actor.Viewer].
+func (a *linkActor[C, R]) View() string { return a.peer + " " + a.machine.View() }
+
+func (a *linkActor[C, R]) Now() time.Duration { return a.now }
+
+func (a *linkActor[C, R]) Send(typ string, body wire.Appender) { a.node.Send(a.peer, typ, body) }
+
+func (a *linkActor[C, R]) SetTimer(timer C, after time.Duration) {
+	a.timers[timer].Cancel()
+	a.timers[timer] = a.c.After(after, envelope[C, R]{kind: expired, command: timer})
+}
+
+func (a *linkActor[C, R]) SetJitteredTimer(timer C, after time.Duration, fraction float64) {
+	a.SetTimer(timer, time.Duration(float64(after)*(1+fraction*(2*a.c.Rand().Float64()-1))))
+}
+
+func (a *linkActor[C, R]) StopTimer(timer C) {
+	a.timers[timer].Cancel()
+	delete(a.timers, timer)
+}
+
+func (a *linkActor[C, R]) Report(report R) { a.reports = append(a.reports, report) }
+
+func (a *linkActor[C, R]) Trace(kind actor.RecordKind, fact actor.Fact) {
+	if a.c.Traced() {
+		fact.Peer = a.peer
+		a.c.Trace(kind, fact)
+	}
+}

@@ -1,0 +1,102 @@
+package link
+
+import (
+	"time"
+
+	"eddy/actor"
+)
+
+// Endpoint runs a [Link] inside a [Machine]. It traces the link's progress, and keeps one timer for its retransmissions
+// and delayed acknowledgements.
+type Endpoint[C, R any] struct {
+	*Link
+	env   Env[C, R]
+	timer C
+	quiet time.Duration // how long after a message the timer may fire at the earliest
+
+	quietUntil time.Duration
+	timerSet   bool
+	timerAt    time.Duration
+}
+
+// NewEndpoint returns an Endpoint for l. When the machine receives timer, it must call [Endpoint.Expire]. The timer
+// never fires less than quiet after the previous message to the peer.
+func NewEndpoint[C, R any](l *Link, env Env[C, R], timer C, quiet time.Duration) *Endpoint[C, R] {
+	return &Endpoint[C, R]{Link: l, env: env, timer: timer, quiet: quiet}
+}
+
+// Receive handles a frame from the peer. The caller must then call Schedule or Flush.
+func (e *Endpoint[C, R]) Receive(m *Frame) Received { return e.receiveTraced(e.env.Now(), m, e.env) }
+
+// Flush calls send for each message that is due, and schedules the next ones.
+func (e *Endpoint[C, R]) Flush(send func(Outgoing)) {
+	if now := e.env.Now(); e.flushTraced(now, e.env, send) {
+		e.quietUntil = now + e.quiet
+	}
+	e.Schedule()
+}
+
+// Expire handles the timer.
+func (e *Endpoint[C, R]) Expire(send func(Outgoing)) {
+	e.timerSet = false
+	e.Flush(send)
+}
+
+// Schedule sets the timer for the next message that will be due, or stops it if there is none.
+func (e *Endpoint[C, R]) Schedule() {
+	now := e.env.Now()
+	at, wanted := e.Next(now)
+	at = max(at, e.quietUntil, now)
+	switch {
+	case wanted && (!e.timerSet || at != max(e.timerAt, now)):
+		e.timerAt = at
+		e.env.SetTimer(e.timer, at-now)
+	case !wanted && e.timerSet:
+		e.env.StopTimer(e.timer)
+	}
+	e.timerSet = wanted
+}
+
+// flushTraced calls send for each message that is due, and reports whether there was any.
+func (l *Link) flushTraced(now time.Duration, t Tracer, send func(Outgoing)) bool {
+	acked, tries, retransmitted := l.acked, l.tries, false
+	due := l.Due(now)
+	for _, o := range due {
+		retransmitted = retransmitted || o.again
+		if first, last := o.Numbers(); first > 0 {
+			t.Trace(o.kind(), actor.Fact{About: actor.FactSent, First: first, Last: last})
+		}
+		send(o)
+	}
+	if l.tries > tries && !retransmitted { // a deliberate bug skipped the items
+		last := l.acked + int64(len(l.queue))
+		t.Trace(actor.RecordRetry, actor.Fact{About: actor.FactSent, First: l.sent + 1, Last: last})
+	}
+	l.traceAcked(t, acked)
+	return len(due) > 0
+}
+
+// receiveTraced calls [Link.Receive] and traces what changed.
+func (l *Link) receiveTraced(now time.Duration, m *Frame, t Tracer) Received {
+	epoch, acked := l.epoch, l.acked
+	present, peerEpoch, upTo := l.peer.present, l.peerEpoch, l.upTo
+	r := l.Receive(now, m)
+	if l.peer.present != present || l.peerEpoch != peerEpoch {
+		upTo = 0
+	}
+	if l.epoch != epoch || r.Lost {
+		acked = 0
+		t.Trace(actor.RecordState, actor.Fact{About: actor.FactForgot})
+	}
+	if l.upTo > upTo {
+		t.Trace(actor.RecordState, actor.Fact{About: actor.FactHas, Last: l.upTo})
+	}
+	l.traceAcked(t, acked)
+	return r
+}
+
+func (l *Link) traceAcked(t Tracer, before int64) {
+	if l.acked > before {
+		t.Trace(actor.RecordState, actor.Fact{About: actor.FactAcked, Last: l.acked})
+	}
+}

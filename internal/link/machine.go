@@ -1,0 +1,42 @@
+package link
+
+import (
+	"time"
+
+	"eddy/actor"
+	"eddy/actor/node/wire"
+)
+
+// Machine is the protocol of a link actor: a deterministic state machine that handles commands of type C. It has no
+// clock and does no I/O. Everything it observes or causes goes through its [Env], so tests can drive it with a
+// transcript.
+type Machine[C any] interface {
+	// Handle processes a command from the link's owner, or one of the machine's own timers.
+	Handle(command C)
+	// View describes the machine's state for people; see [actor.Viewer].
+	View() string
+}
+
+// Env is the environment of a [Machine] that handles commands of type C and sends its owner reports of type R.
+type Env[C, R any] interface {
+	Tracer
+	// Now returns the time at which the current command arrived.
+	Now() time.Duration
+	// Send sends a message to the peer. The body is encoded before Send returns.
+	Send(typ string, body wire.Appender)
+	// SetTimer passes timer to the machine after a delay. It replaces a pending timer that is equal to this one, so
+	// timers must be comparable.
+	SetTimer(timer C, after time.Duration)
+	// SetJitteredTimer is like SetTimer, but varies the delay by up to the given fraction in either direction, so that
+	// nodes that lost messages at the same time do not all retransmit at the same time.
+	SetJitteredTimer(timer C, after time.Duration, fraction float64)
+	// StopTimer cancels a pending timer.
+	StopTimer(timer C)
+	// Report sends a report to the link's owner. Reports arrive exactly once and in order.
+	Report(report R)
+}
+
+// Tracer records facts about one link. It fills in [actor.Fact.Peer].
+type Tracer interface {
+	Trace(kind actor.RecordKind, fact actor.Fact)
+}
