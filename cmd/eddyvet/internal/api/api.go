@@ -51,13 +51,18 @@ func Short(name string) string {
 
 // TypeName returns the import path and name of a named type or of a pointer to one, and "" for other types.
 func TypeName(t types.Type) string {
+	if n := named(t); n != nil && n.Obj().Pkg() != nil {
+		return n.Obj().Pkg().Path() + "." + n.Obj().Name()
+	}
+	return ""
+}
+
+func named(t types.Type) *types.Named {
 	if pointer, ok := types.Unalias(t).(*types.Pointer); ok {
 		t = pointer.Elem()
 	}
-	if named, ok := types.Unalias(t).(*types.Named); ok && named.Obj().Pkg() != nil {
-		return named.Obj().Pkg().Path() + "." + named.Obj().Name()
-	}
-	return ""
+	n, _ := types.Unalias(t).(*types.Named)
+	return n
 }
 
 // IsContext reports whether t is an actor's Context.
@@ -74,14 +79,38 @@ func ContextParam(f *types.Signature) *types.Var {
 }
 
 // IsActor reports whether t, or a pointer to it, implements actor.Actor.
-func IsActor(t types.Type) bool {
+func IsActor(t types.Type) bool { return actorContext(t) != nil }
+
+// actorContext returns the Context parameter of the Receive method of t, or nil.
+func actorContext(t types.Type) *types.Var {
 	if TypeName(t) == "" || types.IsInterface(t) {
-		return false
+		return nil
 	}
 	member, _, _ := types.LookupFieldOrMethod(t, true, nil, "Receive")
-	method, ok := member.(*types.Func)
-	return ok && ContextParam(method.Signature()) != nil
+	if method, ok := member.(*types.Func); ok {
+		return ContextParam(method.Signature())
+	}
+	return nil
 }
+
+// Mailbox returns the type of the messages of the actor in which a function runs, or nil if its signature does not
+// show one. The function either takes a Context, or it is a method of a message that takes the actor's state.
+func Mailbox(f *types.Signature) types.Type {
+	if context := ContextParam(f); context != nil {
+		return messageType(context)
+	}
+	for param := range f.Params().Variables() {
+		if context := actorContext(param.Type()); context != nil && f.Recv() != nil {
+			methods, ok := messageType(context).Underlying().(*types.Interface)
+			if ok && methods.NumMethods() > 0 && types.Implements(f.Recv().Type(), methods) {
+				return messageType(context)
+			}
+		}
+	}
+	return nil
+}
+
+func messageType(context *types.Var) types.Type { return named(context.Type()).TypeArgs().At(0) }
 
 // IsService reports whether f is the signature of a node.Service.
 func IsService(f *types.Signature) bool {

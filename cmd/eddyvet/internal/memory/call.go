@@ -107,7 +107,10 @@ func (f *function) build(name string, builder ssa.Value) {
 func (f *function) send(message value, t types.Type, what string, checked bool) {
 	name, box := typeRoot(t), ""
 	if isReference(t) {
-		if name, box = "", deref; len(message) == 1 {
+		box = deref
+	}
+	if types.IsInterface(t) {
+		if name = ""; len(message) == 1 {
 			name = string(message[0].To.typed())
 		}
 	}
@@ -183,7 +186,8 @@ func (f *function) bind(callee ssa.Value, args []ssa.Value) *binding {
 	fn, _ := callee.(*ssa.Function)
 	closure := f.eval(callee)
 	if len(closure) == 1 && closure[0].At == "" {
-		fn = f.closures[closure[0].To]
+		_, name, _ := strings.Cut(string(closure[0].To), "#")
+		fn = f.closures[name]
 	}
 	fn = program.Origin(fn)
 	summary := f.summaryOf(fn)

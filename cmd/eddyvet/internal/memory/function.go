@@ -23,7 +23,6 @@ type function struct {
 	final   bool // this is the last pass over the blocks, which records accesses
 
 	values   map[ssa.Value]value
-	closures map[Path]*ssa.Function
 	sites    map[ssa.Instruction]int
 	released map[token.Pos]bool // checked sends whose memory is handed over on some way through the function
 
@@ -191,8 +190,9 @@ func (f *function) compute(v ssa.Value) value {
 	case *ssa.MakeMap, *ssa.MakeSlice:
 		return f.allocate(local, "")
 	case *ssa.MakeClosure:
-		closure := f.allocate(local, "")
-		f.closures[closure[0].To] = v.Fn.(*ssa.Function)
+		name := strings.ReplaceAll(v.Fn.String(), "/", ".")
+		f.closures[name] = v.Fn.(*ssa.Function)
+		closure := f.allocate(local, "#"+name)
 		for n, binding := range v.Bindings {
 			f.heap.store(closure.address(index(n)), f.eval(binding), binding.Type())
 		}

@@ -83,6 +83,7 @@ type pkg struct {
 	summaries map[*ssa.Function]*Summary // nil while it is computed
 	called    map[*ssa.Function]bool     // the targets of static calls
 	inActor   map[*ssa.Function]bool     // the functions that handlers reach
+	closures  map[string]*ssa.Function   // by the end of the root of their values
 	sentTwice []Share
 	findings  []analysis.Diagnostic
 }
@@ -92,6 +93,7 @@ func run(pass *analysis.Pass) (any, error) {
 		pass: pass, program: pass.ResultOf[program.Analyzer].(*program.Program),
 		ignore:    pass.ResultOf[ignore.Analyzer].(*ignore.Set),
 		summaries: map[*ssa.Function]*Summary{}, called: map[*ssa.Function]bool{}, inActor: map[*ssa.Function]bool{},
+		closures: map[string]*ssa.Function{},
 	}
 	var handlers []*ssa.Function
 	for _, f := range p.program.Funcs {
@@ -129,7 +131,7 @@ func (p *pkg) summaryOf(fn *ssa.Function) *Summary {
 	s := &Summary{Reads: map[Path]bool{}, Cells: map[Path]value{}}
 	if fn.Blocks != nil {
 		(&function{
-			pkg: p, fn: fn, summary: s, values: map[ssa.Value]value{}, closures: map[Path]*ssa.Function{},
+			pkg: p, fn: fn, summary: s, values: map[ssa.Value]value{},
 			sites: map[ssa.Instruction]int{}, released: map[token.Pos]bool{},
 		}).run()
 	} else if object := program.Object(fn); object == nil || !p.pass.ImportObjectFact(object, s) {

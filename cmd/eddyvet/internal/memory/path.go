@@ -21,7 +21,7 @@ const (
 	captured = 'f' // a variable that a function literal captures, followed by its index
 	global   = 'g' // followed by its name
 	received = 'm' // the message that a handler has got; followed by a colon and the type
-	local    = 'l' // allocated by an instruction; may end with a colon and the type
+	local    = 'l' // allocated by an instruction; may end with a colon and the type, or # and a function
 	clone    = 'c' // allocated by a call such as maps.Clone
 	newActor = 'a' // a new actor's state; ends with a colon and the type
 	null     = '0' // the target of nil
@@ -55,8 +55,14 @@ func (p Path) typed() Path {
 	return ""
 }
 
-// typeRoot returns the name of a type as a root, or "".
-func typeRoot(t types.Type) string { return api.Short(api.TypeName(t)) }
+// typeRoot returns the name of a type as a root, or "". Slices and maps count as named.
+func typeRoot(t types.Type) string {
+	switch t.(type) {
+	case *types.Slice, *types.Map:
+		return strings.NewReplacer("/", ".", "*", "^").Replace(t.String())
+	}
+	return api.Short(api.TypeName(t))
+}
 
 // below returns the steps from prefix to p.
 func (p Path) below(prefix Path) (steps string, ok bool) {

@@ -73,7 +73,18 @@ func (p *pkg) stateWrites(entries []*ssa.Function) (writes []Access) {
 
 // messageWrites returns the writes to the memory of messages: by their handlers, or after these have stored it.
 func (p *pkg) messageWrites(entries []*ssa.Function, stateWrites []Access) (writes []Access) {
+	receivers := map[string]int{}
 	for _, f := range entries {
+		if mailbox := api.Mailbox(f.Signature); mailbox != nil && api.TypeName(mailbox) == "" && !isConstructor(f) {
+			receivers[typeRoot(mailbox)]++
+		}
+	}
+	for _, f := range entries {
+		// If several actors take a plain slice or map of the same type, it is unknown which of them gets a message.
+		mailbox := api.Mailbox(f.Signature)
+		if mailbox == nil || typeRoot(mailbox) != "" && receivers[typeRoot(mailbox)] > 1 {
+			continue
+		}
 		s := p.summaries[f]
 		for _, w := range s.Writes {
 			if w.Path = messageName(f, w.Path); w.Path != "" {
@@ -160,12 +171,8 @@ func stateText(p Path) string {
 
 // isMessage reports whether a value of type t is a message for the actor of a handler.
 func isMessage(handler *ssa.Function, t types.Type) bool {
-	context := api.ContextParam(handler.Signature)
-	if context == nil || api.IsActor(t) {
-		return false
-	}
-	named, ok := types.Unalias(elementType(context.Type())).(*types.Named)
-	return ok && types.AssignableTo(t, named.TypeArgs().At(0))
+	mailbox := api.Mailbox(handler.Signature)
+	return mailbox != nil && !api.IsActor(t) && types.AssignableTo(t, mailbox)
 }
 
 func isConstructor(f *ssa.Function) bool {

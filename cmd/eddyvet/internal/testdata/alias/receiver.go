@@ -53,3 +53,29 @@ func siblings(sys *actor.System) {
 	spawnReceiver(sys, "a", seen)
 	spawnReceiver(sys, "b", seen)
 }
+
+func newReceiver(seen map[int]bool) actor.Constructor[any] {
+	return func(ctx) actor.Actor[any] { return &receiver{seen} }
+}
+
+func (w *wrong) spawns(c ctx) {
+	actor.Spawn(c, "child", newReceiver(w.seen)) // want `field seen of the new actor refers to wrong.seen`
+}
+
+func sorter(_ *actor.Context[[]int], list []int) { slices.Sort(list) }
+
+func (s *sender) sendsSlice(c ctx, to actor.Ref[[]int]) {
+	to.Send(s.log) // want `the receiver modifies it`
+}
+
+// The handlers of the bank take no Context.
+type (
+	bank    struct{ total *account }
+	order   interface{ handle(*bank) }
+	deposit struct{}
+	lookup  struct{ reply actor.Reply[*account] }
+)
+
+func (b *bank) Receive(_ *actor.Context[order], m order) { m.handle(b) }
+func (deposit) handle(b *bank)                           { b.total.balance++ }
+func (m lookup) handle(b *bank)                          { m.reply.Send(b.total) } // want `bank.total`
