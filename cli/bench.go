@@ -44,6 +44,8 @@ type benchCommand struct {
 	budget      time.Duration
 	replay      string
 	engine      string
+	mixed       bool // the programs of --bin run in one cluster
+	replaying   bool
 	remote      *workers.Sweep
 	reports     io.Writer
 
@@ -87,6 +89,7 @@ func (c *benchCommand) declare(flags *pflag.FlagSet) {
 	flags.Var(cmdline.Axes{To: &c.vary}, "vary", "compare these values of a strategy or test flag, or of one of --bin, or a range such as interval=50ms..1s; repeatable")
 	flags.Var(cmdline.Axes{To: &c.vary, OfTest: true}, "vary-test", "compare these values of a test flag; repeatable")
 	flags.Var(cmdline.Configurations{To: &c.vary}, "config", "compare this set of strategy flags; repeatable, '' means none")
+	flags.BoolVar(&c.mixed, "mixed", false, "run the programs of --bin together in one cluster, instead of comparing them")
 	flags.StringVar(&c.engine, "engine", "sim", "sim, or builtin (real processes, one run at a time)")
 	flags.IntVar(&c.seeds, "seeds", seedsPerPoint, "runs per combination")
 	flags.StringVar(&c.json, "json", "", "write the table to this `file`, with the columns of --csv as keys; - is standard output")
@@ -140,9 +143,12 @@ func (c *benchCommand) runReplay(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return fmt.Errorf("--replay: %w", err)
 	}
-	again := (&benchCommand{program: c.program}).cobra()
+	again := (&benchCommand{program: c.program, replaying: true}).cobra()
 	again.SilenceErrors, again.SilenceUsage = true, true
 	added := givenFlags(cmd.Flags(), func(name string) bool { return name != "replay" })
+	if ranMixed(stored) && !slices.Contains(stored.Command, "--mixed=true") {
+		added = append(added, "--mixed=true")
+	}
 	again.SetArgs(cmdline.With(stored.Command, added...))
 	return again.Execute()
 }
@@ -150,19 +156,22 @@ func (c *benchCommand) runReplay(cmd *cobra.Command, args []string) error {
 func (c *benchCommand) run(cmd *cobra.Command, args []string) error {
 	flags := cmd.Flags()
 	args, given := splitAtDash(cmd, args)
-	settings := c.settings(flags) // before a challenge adds its own
-	if err := c.settle(flags, args, given); err != nil {
-		return err
-	}
-	if err := c.place(flags, given); err != nil {
-		return err
-	}
 	var earlier sweep.Sweep
 	if c.against != "" {
 		var err error
 		if earlier, err = sweep.ReadFile(c.against); err != nil {
 			return fmt.Errorf("--against: %w", err)
 		}
+	}
+	if ranMixed(earlier) && !flags.Changed("mixed") && !c.replaying && len(programs.Paths(c.options.Bin)) > 1 {
+		_ = flags.Set("mixed", "true") // a valid value
+	}
+	settings := c.settings(flags) // before a challenge adds its own
+	if err := c.settle(flags, args, given); err != nil {
+		return err
+	}
+	if err := c.place(flags, given); err != nil {
+		return err
 	}
 	var err error
 	if c.reports, err = cmdline.PrepareOutputs(flags, "json", "csv", "html", "svg"); err != nil {
@@ -228,7 +237,12 @@ func (c *benchCommand) settle(flags *pflag.FlagSet, args, given []string) (err e
 			c.budget = budgetOfGoal
 		}
 	}
-	if programs := programs.Paths(c.options.Bin); len(programs) > 1 {
+	switch programs := programs.Paths(c.options.Bin); {
+	case c.mixed && len(programs) < 2:
+		return errors.New("--mixed needs several programs: name them with --bin A,B")
+	case c.mixed && c.engine == "builtin":
+		return errors.New("--mixed with --engine builtin: only the simulator runs different programs in one cluster")
+	case !c.mixed && len(programs) > 1:
 		c.vary = slices.Insert(c.vary, 0, sweep.Axis{Flag: "bin", Values: programs, OfTest: true})
 		c.options.Bin = programs[0]
 	}
@@ -315,6 +329,7 @@ func (c *benchCommand) make() (ended string, err error) {
 	runs.Interrupts, release = realtime.Interrupts()
 	defer release()
 	c.trial.Run = runs.Make
+	fmt.Fprint(c.reports, c.programsNote())
 	if c.goal == "" {
 		fmt.Fprintf(c.reports, "Running %s, %s of each configuration, from seed %d.\n\n", where, report.Plural(c.seeds, "run", "runs"), c.options.Seed)
 		c.trial.Compare(c.seeds, c.budget > 0)

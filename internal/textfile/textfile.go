@@ -1,5 +1,5 @@
-// Package textfile reads text files that an editor, a shell or a spreadsheet saved again: with a byte-order mark, in
-// UTF-16, or with the line ends of old Macs.
+// Package textfile opens the files that users name. It bounds their size, and reads text that an editor, a shell or a
+// spreadsheet has saved again: with a byte-order mark, in UTF-16, or with the line ends of old Macs.
 package textfile
 
 import (

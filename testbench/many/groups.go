@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"encoding/json"
 	"math"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
 
 	"eddy/internal/setting"
+	"eddy/internal/textfile"
 	"eddy/testbench/many/sweep"
 )
 
@@ -122,7 +122,7 @@ func (s Sweep) File(r *Result, why map[uint64]string) File {
 
 // ReadGroups returns the groups of failures in a [File] of a workload. They are not nil.
 func ReadGroups(path, workload string) ([]Group, error) {
-	text, err := os.ReadFile(path)
+	text, err := textfile.ReadFile(path, textfile.ReportBytesMax)
 	if err != nil {
 		return nil, err
 	}

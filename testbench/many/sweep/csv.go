@@ -5,10 +5,11 @@ import (
 	"cmp"
 	"encoding/csv"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"math"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -149,7 +150,11 @@ func (s Sweep) WriteSeeds(w io.Writer) error {
 
 // addSeeds reads what WriteSeeds writes. Rows for which the file has other runs stay as they are.
 func (s *Sweep) addSeeds(r io.Reader) error {
-	records, err := recordsOf(textfile.NewReader(r))
+	text, err := io.ReadAll(r)
+	if err != nil {
+		return err
+	}
+	records, err := recordsOf(string(text))
 	if err != nil || len(records) == 0 || len(records[0]) < len(s.Axes) {
 		return err
 	}
@@ -211,7 +216,7 @@ func cell(x float64, n, atLeast int) string {
 
 // ReadFile reads the file of a sweep, and that of its seeds if it lies beside it.
 func ReadFile(path string) (Sweep, error) {
-	file, err := os.Open(path)
+	file, err := textfile.Open(path, textfile.ReportBytesMax)
 	if err != nil {
 		return Sweep{}, fmt.Errorf("read a sweep: %w", err)
 	}
@@ -220,12 +225,15 @@ func ReadFile(path string) (Sweep, error) {
 	if err != nil {
 		return Sweep{}, fmt.Errorf("read a sweep from %s: %w", path, err)
 	}
-	seeds, err := os.Open(SeedsFile(path))
-	if err != nil {
+	seeds, err := textfile.Open(SeedsFile(path), textfile.ReportBytesMax)
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) {
 		return s, nil // the file was moved alone
 	}
-	defer seeds.Close()
-	if err := s.addSeeds(seeds); err != nil {
+	if err == nil {
+		defer seeds.Close()
+		err = s.addSeeds(seeds)
+	}
+	if err != nil {
 		return Sweep{}, fmt.Errorf("read the seeds of a sweep from %s: %w", SeedsFile(path), err)
 	}
 	return s, nil
@@ -234,15 +242,15 @@ func ReadFile(path string) (Sweep, error) {
 // Read reads what WriteCSV writes. An axis gets only the values that occur in some row.
 func Read(r io.Reader) (Sweep, error) {
 	var s Sweep
-	in := textfile.NewReader(r)
-	first, err := in.ReadString('\n')
-	if err != nil && err != io.EOF {
+	text, err := io.ReadAll(textfile.NewReader(textfile.Limit(r, textfile.ReportBytesMax)))
+	if err != nil {
 		return s, err
 	}
-	if s.Command, err = commandOf(first); err != nil {
+	first, rest, _ := strings.Cut(string(text), "\n")
+	if s.Command, err = commandOf(first, separatorOf(rest)); err != nil {
 		return s, err
 	}
-	records, err := recordsOf(in)
+	records, err := recordsOf(rest)
 	if err != nil {
 		return s, err
 	}
@@ -277,72 +285,6 @@ func Read(r io.Reader) (Sweep, error) {
 		s.Rows = append(s.Rows, row)
 	}
 	return s, nil
-}
-
-// commandOf returns the arguments in the first line. A spreadsheet adds commas for empty cells, or splits the line into
-// cells at the commas between the arguments.
-func commandOf(line string) (command []string, err error) {
-	line = strings.TrimRight(line, ",; \t\r\n")
-	if text, ours := strings.CutPrefix(line, commandPrefix); ours {
-		if json.Unmarshal([]byte(text), &command) == nil {
-			return command, nil
-		}
-	}
-	cells := csv.NewReader(strings.NewReader(line))
-	cells.LazyQuotes = true
-	command, err = cells.Read()
-	if err != nil || !strings.HasPrefix(command[0], commandPrefix) {
-		return nil, fmt.Errorf("the first line is not %q and arguments: expected a file that eddy bench --csv wrote", strings.TrimSpace(commandPrefix))
-	}
-	last := len(command) - 1
-	if whole := []byte(strings.TrimPrefix(command[0], commandPrefix)); last == 0 && json.Unmarshal(whole, &command) == nil {
-		return command, nil
-	}
-	head, opened := strings.CutPrefix(command[0], commandPrefix+"[")
-	tail, closed := strings.CutSuffix(command[last], "]")
-	if !opened || !closed || last == 0 || json.Unmarshal([]byte(head), &command[0]) != nil {
-		return nil, fmt.Errorf("another program has saved this file and changed the arguments in its first line: expected the file as eddy bench --csv wrote it")
-	}
-	command[last] = tail
-	return command, nil
-}
-
-// recordsOf returns the records after the first line, without the empty cells that a spreadsheet adds.
-func recordsOf(text io.Reader) (records [][]string, err error) {
-	in := csv.NewReader(text)
-	in.FieldsPerRecord, in.TrimLeadingSpace = -1, true // the number is checked below, for the cells that count
-	for {
-		record, err := in.Read()
-		for i := range record {
-			record[i] = strings.TrimSpace(record[i])
-			if isFormula(record[i]) {
-				record[i] = strings.TrimPrefix(record[i], "'")
-			}
-			if len(records) == 0 { // a spreadsheet may capitalise the names of columns
-				record[i] = strings.ToLower(record[i])
-			}
-		}
-		switch {
-		case err == io.EOF:
-			return records, nil
-		case err != nil:
-			return nil, err
-		case !slices.ContainsFunc(record, func(cell string) bool { return cell != "" }):
-			continue
-		case len(records) == 0 && len(record) == 1 && strings.Contains(record[0], about[0].column):
-			return nil, fmt.Errorf("another program has saved this file with semicolons or tabs between the columns: expected commas, as eddy bench --csv wrote them")
-		case len(records) == 0:
-			for len(record) > 0 && record[len(record)-1] == "" {
-				record = record[:len(record)-1]
-			}
-		case len(record) < len(records[0]):
-			line, _ := in.FieldPos(0)
-			return nil, fmt.Errorf("line %d has %d columns: expected %d", line+1, len(record), len(records[0]))
-		default:
-			record = record[:len(records[0])]
-		}
-		records = append(records, record)
-	}
 }
 
 func parseRow(values []string, cells map[string]string) (row Row, err error) {

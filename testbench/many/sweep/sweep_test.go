@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"bytes"
+	"encoding/csv"
 	"encoding/xml"
 	"errors"
 	"fmt"
@@ -108,6 +109,9 @@ func TestFileOfASweepIsTheSameHoweverItWasSaved(t *testing.T) {
 		"cells":             `"# eddy bench [""broadcast""",--vary,"interval=50ms,100ms",--seed=1],,,` + "\n" + rest,
 		"one cell":          `"# eddy bench [""broadcast"",""--vary"",""interval=50ms,100ms"",""--seed=1""]"` + "\n" + rest,
 		"capitals, blanks":  first + "\n" + strings.ToUpper(rest[:strings.Index(rest, "\n")]) + "\n  \n" + strings.Replace(rest[strings.Index(rest, "\n")+1:], ",", " , ", 1),
+		"semicolons":        resaved(t, rest, ';'),
+		"tabs":              resaved(t, rest, '\t'),
+		"decimal commas":    resaved(t, rest, ','),
 		"semicolons behind": strings.ReplaceAll(text.String(), "\n", ";;\n")[:len(first)+2] + "\n" + rest,
 	} {
 		again, err := Read(strings.NewReader(saved))
@@ -140,8 +144,6 @@ func TestForeignFilesAreRefusedInWords(t *testing.T) {
 		"# eddy bench [1]\n":          "arguments",
 		"# eddy bench [\"x\"]\na,b\n": "columns",
 		"# eddy bench [\"x\"]\n\"a\n": "quote",
-		"# eddy bench [\"x\"]\na;messages_per_op;b\n":   "semicolons",
-		"# eddy bench [\"x\"]\na\tmessages_per_op\tb\n": "tabs",
 	} {
 		if _, err := Read(strings.NewReader(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v", text, err)
@@ -360,4 +362,28 @@ func TestNoCellIsAFormula(t *testing.T) {
 			t.Errorf("%q: %+v %v", note, again.Rows, err)
 		}
 	}
+}
+
+// resaved returns the file of [example], whose lines after the first are given, as a spreadsheet saves it in a
+// country that writes decimal commas.
+func resaved(t *testing.T, text string, separator rune) string {
+	records, err := csv.NewReader(strings.NewReader(text)).ReadAll()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, record := range records {
+		for i, cell := range record {
+			if _, err := strconv.ParseFloat(cell, 64); err == nil {
+				record[i] = strings.Replace(cell, ".", ",", 1)
+			}
+		}
+	}
+	var saved strings.Builder
+	out := csv.NewWriter(&saved)
+	out.Comma = separator
+	first := []string{`# eddy bench ["broadcast"`, "--vary", "interval=50ms,100ms", "--seed=1]", ""}
+	if err := out.WriteAll(append([][]string{first}, records...)); err != nil {
+		t.Fatal(err)
+	}
+	return saved.String()
 }

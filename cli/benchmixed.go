@@ -1,0 +1,36 @@
+package cli
+
+import (
+	"slices"
+	"strings"
+
+	"eddy/testbench/engine/programs"
+	"eddy/testbench/many/sweep"
+)
+
+// ranMixed reports whether a stored benchmark ran several programs in one cluster. Releases before 3424da21 did that
+// without --mixed, so the evidence is that the command names several programs and the table has no column for them.
+func ranMixed(s sweep.Sweep) bool {
+	several := func(arg string) bool {
+		bin, ok := strings.CutPrefix(arg, "--bin=")
+		return ok && len(programs.Paths(bin)) > 1
+	}
+	own := s.Command
+	if dash := slices.Index(own, "--"); dash >= 0 {
+		own = own[:dash]
+	}
+	return slices.ContainsFunc(own, several) && !slices.ContainsFunc(s.Axes, isBinAxis)
+}
+
+func isBinAxis(a sweep.Axis) bool { return a.Flag == "bin" }
+
+// programsNote returns a line that says how the programs of --bin are used, if there are several.
+func (c *benchCommand) programsNote() string {
+	switch {
+	case c.mixed:
+		return "The programs run together in one cluster (--mixed).\n"
+	case slices.ContainsFunc(c.vary, isBinAxis):
+		return "Each program runs in a cluster of its own; --mixed runs them together.\n"
+	}
+	return ""
+}
