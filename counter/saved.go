@@ -18,7 +18,7 @@ type saved[M any] struct {
 	journal  *journal.Journal[M]
 	name     string // of the shard; empty where there was no record
 	durable  shard
-	underway shard // appended, not known to be durable
+	inFlight shard // appended, not known to be durable
 }
 
 // openSaved opens the journal of a node's service.
@@ -60,9 +60,9 @@ func (s *saved[M]) add(c *actor.Context[M], added shard, then func(error)) {
 		then(nil)
 		return
 	}
-	s.underway = s.underway.plus(added)
+	s.inFlight = s.inFlight.plus(added)
 	s.journal.Append(c, s.record(added), func(err error) {
-		s.underway = s.underway.minus(added)
+		s.inFlight = s.inFlight.minus(added)
 		if err == nil {
 			s.durable = s.durable.plus(added)
 		}

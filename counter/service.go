@@ -78,7 +78,7 @@ func admit(c Config, r add, sum *big.Int) bool {
 	return true
 }
 
-func show(r read, sum *big.Int) {
+func replySum(r read, sum *big.Int) {
 	if !fits(sum) {
 		r.Fail(node.Errorf(maelstrom.PreconditionFailed, "the sum is %d, beyond 64 bits", sum))
 		return

@@ -199,7 +199,7 @@ func (l *storeCounter) refuseHeld(err error) {
 }
 
 func (m add) handleStore(l *storeCounter, c *actor.Context[storeMessage]) {
-	if !admit(l.config, m, l.total(l.pending.plus(l.saved.underway))) {
+	if !admit(l.config, m, l.total(l.pending.plus(l.saved.inFlight))) {
 		return
 	}
 	switch {

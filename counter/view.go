@@ -100,7 +100,7 @@ func (v *view) answer(m read) {
 	if v.counter.config.Write == Behind {
 		shown = v.counter.pending
 	}
-	show(m, v.counter.total(shown))
+	replySum(m, v.counter.total(shown))
 }
 
 func (v *view) gather(c *actor.Context[storeMessage]) {

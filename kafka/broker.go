@@ -7,130 +7,146 @@ import (
 	"strings"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
+	"go.uber.org/zap"
 
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
+	"eddy/internal/jsontext"
 	"eddy/internal/link"
 )
 
-// broker is the actor that serves clients and peers. It hands requests and items to the strategy.
+// message is a message for the broker.
+type message interface{ isMessage() }
+
+type (
+	// tick ends a window.
+	tick struct{}
+	// pollLink asks the broker to poll the link to a peer; see [link.Spec].
+	pollLink struct{ peer int }
+)
+
+// The messages that the broker handles itself. Each strategy declares its own in addition.
+func (send) isMessage()         {}
+func (poll) isMessage()         {}
+func (commit) isMessage()       {}
+func (list) isMessage()         {}
+func (peerMessage) isMessage()  {}
+func (tick) isMessage()         {}
+func (pollLink) isMessage()     {}
+func (timerRequest) isMessage() {}
+
+// broker is the actor that owns a node's logs. It validates requests, exchanges items with the link actors, and leaves
+// everything else to its strategy.
 type broker struct {
 	node     *node.Node
 	peers    *peers
-	pending  *pendings
-	strategy strategy // one of the next two, the other is nil
-
-	stored      *stored
-	replication *replication
+	pending  *pendingRequests
+	strategy strategy
 }
 
-// message is a message for the broker. Each handles itself.
-type message interface {
-	handle(*broker, *actor.Context[message])
-}
-
-// strategy decides where logs are and which node assigns offsets. It owns the logs.
+// strategy decides where logs are stored and which node assigns offsets.
 type strategy interface {
 	send(c *actor.Context[message], m send)
 	poll(c *actor.Context[message], m poll)
 	commit(c *actor.Context[message], m commit)
 	list(c *actor.Context[message], m list)
 
-	// contact handles what a message of a peer's present incarnation says besides its items. It is called before
-	// receive, which handles one item.
-	contact(c *actor.Context[message], from *peer, h heard)
-	receive(c *actor.Context[message], from *peer, s *item)
-	// beforeFlush may push items that go after all others of the window. It returns the clock that goes with every
-	// message to a peer.
-	beforeFlush() (clock int64)
-	// view returns the keys, for traces.
+	// receive handles a frame from a peer, with the new items that it brought.
+	receive(c *actor.Context[message], from int, r linkReport, items []item)
+	// handle handles one of the strategy's own messages.
+	handle(c *actor.Context[message], m message)
+	// endWindow may push items that must follow all others of the window.
+	endWindow()
+	// clock returns the Lamport clock that every frame to a peer carries.
+	clock() int64
 	view() string
 }
 
-// heard is what a peer's message says besides its items.
-type heard struct {
-	clock int64 // the peer's Lamport clock
-	known bool  // the peer knew this node's incarnation
-	lost  bool  // items pushed before will not reach the peer
-}
-
 func newBroker(c *actor.Context[message], n *node.Node, config Config, d *disk, had *saved) actor.Actor[message] {
-	q := &pendings{lastID: 1 + c.Rand().Int64N(link.IncarnationMax), byID: make(map[int64]*pending)}
+	b := &broker{node: n, pending: newPendingRequests(c)}
 	incarnation := 1 + c.Rand().Int64N(link.IncarnationMax)
-	b := &broker{node: n, peers: newPeers(n, config, incarnation), pending: q}
-	f := &forwards{by: incarnationName(n.ID(), incarnation), last: make(map[string]int64), pending: q, peers: b.peers}
+	b.peers = newPeers(c, n, config, incarnation, func(from int, r linkReport) { b.deliver(c, from, r) })
+	f := newForwards(incarnationName(n.ID(), incarnation), b.pending, b.peers)
 	if config.Strategy == CAS || config.Strategy == Fallback {
-		b.stored = newStored(config, n, b.peers, q, f)
-		b.strategy = b.stored
+		b.strategy = newStored(config, n, b.peers, b.pending, f)
 	} else {
-		b.replication = newReplication(c, config, b.peers, d, had, f)
-		b.strategy = b.replication
+		b.strategy = newReplicated(c, n, config, b.peers, f, d, had)
 	}
 	return b
 }
 
-func (b *broker) Receive(c *actor.Context[message], m message) { m.handle(b, c) }
-
-func (m send) handle(b *broker, c *actor.Context[message]) {
-	m.Body.Msg = wire.Compact(m.Body.Msg) // logs, journals and peers keep it as it is now
-	b.strategy.send(c, m)
+func (b *broker) Receive(c *actor.Context[message], m message) {
+	switch m := m.(type) {
+	case send:
+		m.Body.Msg = wire.Compact(m.Body.Msg) // logs, journals and peers all keep this form
+		b.strategy.send(c, m)
+	case poll:
+		if err := m.Body.check(); err != nil {
+			m.Fail(err)
+			return
+		}
+		b.strategy.poll(c, m)
+	case commit:
+		if err := m.Body.check(); err != nil {
+			m.Fail(err)
+			return
+		}
+		b.strategy.commit(c, m)
+	case list:
+		b.strategy.list(c, m)
+	case peerMessage:
+		b.passToLink(m)
+	case tick:
+		b.peers.flush(func() int64 {
+			b.strategy.endWindow()
+			return b.strategy.clock()
+		})
+	case pollLink:
+		b.peers.linkTo(m.peer).Poll()
+	case timerRequest:
+		b.pending.expire(m.id)
+	default:
+		b.strategy.handle(c, m)
+	}
 }
 
-func (m list) handle(b *broker, c *actor.Context[message]) { b.strategy.list(c, m) }
-
-func (m poll) handle(b *broker, c *actor.Context[message]) {
-	if err := m.Body.check(); err != nil {
-		m.Fail(err)
+func (b *broker) passToLink(m peerMessage) {
+	from, known := b.peers.index[m.From]
+	if !known {
+		m.Fail(node.Errorf(maelstrom.NotSupported,
+			"a %s message is only accepted from other nodes of this cluster, and %s is not one", peerType, m.From))
 		return
 	}
-	b.strategy.poll(c, m)
+	b.peers.linkTo(from).Send(receivedFrame{m.Body, b.strategy.clock()})
 }
 
-func (m commit) handle(b *broker, c *actor.Context[message]) {
-	if err := m.Body.check(); err != nil {
-		m.Fail(err)
-		return
-	}
-	b.strategy.commit(c, m)
-}
-
-func (m fromPeer) handle(b *broker, c *actor.Context[message]) {
-	p := b.peers.byID[m.From]
-	if p == nil {
-		m.Fail(node.Errorf(maelstrom.NotSupported, "a %s message is for nodes, and %s is no other node of this cluster", peerType, m.From))
-		return
-	}
-	h := link.Receive(c, p.link, p.id, &m.Body)
-	if h.Present {
-		b.strategy.contact(c, p, heard{clock: m.Body.Note, known: h.Known, lost: h.Lost})
-	}
-	for _, raw := range h.Items {
-		var s item
-		if err := shapeOfItem.Unmarshal(raw, &s); err != nil {
-			b.node.Log().Error(unreadable(p.id, raw, err))
+// deliver decodes the items that a link has received, and passes them to the strategy.
+func (b *broker) deliver(c *actor.Context[message], from int, r linkReport) {
+	items := make([]item, 0, len(r.Items))
+	for _, text := range r.Items {
+		var it item
+		if err := shapeOfItem.Unmarshal(text, &it); err != nil {
+			b.node.Log().Error("ignoring an invalid item from a peer", zap.String("src", b.peers.all[from].id),
+				zap.String("item", jsontext.Abbreviate(text, 200)), zap.Error(err))
 			continue
 		}
-		b.strategy.receive(c, p, &s)
+		items = append(items, it)
 	}
-	b.peers.window.Arm(c)
-}
-
-func unreadable(from string, raw wire.Raw, err error) string {
-	return "an item of " + from + " cannot be read: " + err.Error() + ": " + string(raw[:min(len(raw), 200)])
+	b.strategy.receive(c, from, r, items)
 }
 
 // View implements [actor.Viewer].
-func (b *broker) View() string { return b.strategy.view() }
-
-func keysOf[L any](logs map[string]L) string {
-	return fmt.Sprintf("%d keys: %s", len(logs), strings.Join(slices.Sorted(maps.Keys(logs)), " "))
+func (b *broker) View() string {
+	view := b.strategy.view()
+	for _, p := range b.peers.all {
+		if n := len(p.next.items); n > 0 {
+			view += fmt.Sprintf("\nitems for %s that wait for the end of the window: %d", p.id, n)
+		}
+	}
+	return view
 }
 
-func (b *broker) flush(c *actor.Context[message]) {
-	clock := b.strategy.beforeFlush()
-	b.peers.window.Flush(c, func(to string, o link.Outgoing) {
-		o.Note = clock
-		b.node.Send(to, peerType, o)
-	})
+func describeKeys[L any](logs map[string]L) string {
+	return fmt.Sprintf("%d keys: %s", len(logs), strings.Join(slices.Sorted(maps.Keys(logs)), " "))
 }

@@ -3,6 +3,7 @@ package kafka
 import (
 	"time"
 
+	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
 	"eddy/internal/setting"
@@ -84,6 +85,11 @@ func (c *Config) Settings() setting.List {
 		{Name: "overflow", Field: &c.Overflow, Default: node.Reject, Choices: setting.Names(node.Reject, node.DropNewest, node.DropOldest), Help: "what a full mailbox does with a message"},
 		{Name: "retention", Field: &c.Retention, Default: setting.Words("all"), Help: "committed entries to keep per log; older ones are deleted"},
 	}, journal.Settings(&c.Journal.Dir, &c.Journal.SyncLatency, "entries and committed offsets")...)
+}
+
+// mailboxOptions returns the options of the broker and of its links.
+func (c *Config) mailboxOptions() []actor.Option {
+	return []actor.Option{actor.Capacity(c.Mailbox), c.Overflow.Option()}
 }
 
 // filled returns c with its defaults, or an error if c makes no sense.

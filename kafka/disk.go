@@ -23,7 +23,7 @@ type disk struct {
 	newest  map[fact]record           // an older record of the same fact is not needed
 	start   map[string]int64          // by key: entries below it are not needed
 	search  bool                      // there may be a segment to clean
-	moved   func(key string, e entry) // cleaning has moved an entry
+	logs    logs                      // the replica's logs, which hold the positions of entries
 }
 
 // fact is what a record says that is no entry.
@@ -41,6 +41,14 @@ type record struct {
 // entry is the entry that a record has.
 func (r record) entry(offset int64) entry { return entry{offset: offset, at: r.at, size: r.size} }
 
+// entryOr is like entry, but returns an entry that holds the value itself if there is no journal.
+func (r record) entryOr(offset int64, value []byte) entry {
+	if r.at == 0 {
+		return inMemory(offset, value)
+	}
+	return r.entry(offset)
+}
+
 // saved is what the journal had when the node started.
 type saved struct {
 	records  int
@@ -54,6 +62,7 @@ type saved struct {
 func openDisk(n *node.Node, config Config) (*disk, *saved, error) {
 	d := &disk{needed: make(map[uint32]int64), newest: make(map[fact]record), start: make(map[string]int64)}
 	s := &saved{logs: make(logs), offsets: newOffsets(config.Journal.Dir != ""), promises: make(map[string]int64), seen: make(forwarded)}
+	d.logs = s.logs
 	if config.Journal.Dir == "" {
 		return d, s, nil
 	}
@@ -77,15 +86,15 @@ func openDisk(n *node.Node, config Config) (*disk, *saved, error) {
 func (s *saved) add(d *disk, m *item, r record) {
 	switch m.Type {
 	case itemEntry:
-		if had := s.logs.of(m.Key).place(r.entry(m.Offset)); had.at != 0 {
+		if had := s.logs.of(m.Key).relocate(r.entry(m.Offset)); had.at != 0 {
 			d.free(had.at.Segment(), int64(had.size))
 		}
 		s.offsets.clock = max(s.offsets.clock, m.Offset)
-		s.offsets.entry(m.Key, m.Offset)
+		s.offsets.extend(m.Key, m.Offset)
 		s.seen.add(m)
 	case itemStart:
 		d.drop(m.Key, s.logs.of(m.Key).drop(m.Offset, 0))
-		s.offsets.entry(m.Key, m.Offset-1)
+		s.offsets.extend(m.Key, m.Offset-1)
 	case itemCommit:
 		s.offsets.committed[m.Key] = max(s.offsets.committed[m.Key], m.Offset)
 	case itemPromise:
@@ -167,7 +176,7 @@ func (d *disk) clean(c *actor.Context[message]) {
 			d.needed[from.Segment()] -= int64(r.size)
 			d.needed[to.Segment()] += int64(r.size)
 			if m.Type == itemEntry {
-				d.moved(m.Key, r.entry(m.Offset))
+				d.logs.of(m.Key).relocate(r.entry(m.Offset))
 			} else if f := m.fact(); d.newest[f].at == from {
 				d.newest[f] = r
 			}

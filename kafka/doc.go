@@ -51,7 +51,7 @@
 //	            the timer of the window, messages of peers
 //
 //	requests    clients that wait for lin-kv, the disk or a peer
-//	            pendings, a part of the broker
+//	            pendingRequests, a part of the broker
 //	            kafka
 //	            replies of lin-kv and peers, a timer for each request
 //

@@ -15,10 +15,15 @@ import (
 type forwards struct {
 	by      string           // this incarnation of the node
 	last    map[string]int64 // number by key
-	pending *pendings
+	pending *pendingRequests
 	peers   *peers
 }
 
+func newForwards(by string, pending *pendingRequests, p *peers) *forwards {
+	return &forwards{by: by, last: make(map[string]int64), pending: pending, peers: p}
+}
+
+// write is a client's message that is to be appended to a log.
 type write struct {
 	by    string // the incarnation of the node that received it from a client
 	seq   int64  // its number among those of by and its key
@@ -33,12 +38,22 @@ func (f *forwards) number(key string, value []byte) write {
 
 // send forwards a message. It calls then with the field "offset", or with an error that leaves open whether the message
 // was appended.
-func (f *forwards) send(c *actor.Context[message], to *peer, key string, w write, within time.Duration, then func(offset wire.Appender, err error)) {
+func (f *forwards) send(c *actor.Context[message], to int, key string, w write, within time.Duration, then func(offset wire.Appender, err error)) {
 	q := f.pending.offset(c, within, then)
-	f.peers.push(c, to, item{Type: itemAppend, ID: q.id, Key: key, Value: w.value, By: w.by, Seq: w.seq})
+	f.peers.push(to, item{Type: itemAppend, ID: q.id, Key: key, Value: w.value, By: w.by, Seq: w.seq}.encode(), 0)
 }
 
-func (f *forwards) answered(s *item) {
+// reply replies to a message that a peer has forwarded. After an error, the message may or may not have been appended.
+func (f *forwards) reply(to int, id, offset int64, err error) {
+	reply := item{Type: itemAppended, ID: id, Offset: offset}
+	if err != nil {
+		reply = item{Type: itemUnsure, ID: id}
+	}
+	f.peers.push(to, reply.encode(), 0)
+}
+
+// receiveReply handles the owner's reply to a forwarded message.
+func (f *forwards) receiveReply(s *item) {
 	q := f.pending.byID[s.ID]
 	switch {
 	case q == nil: // too late

@@ -7,55 +7,54 @@ import (
 	"eddy/actor"
 )
 
-// heldSends are the sends to be acknowledged by all nodes whose entries some node may not have yet, in order.
+// heldSends holds the replies to sends with --acks all until every node has the entry.
 type heldSends struct {
-	all   []heldSend
-	timed bool // a timerHeld is to come
+	sends    []heldSend // in the order of their marks and deadlines
+	timerSet bool
 }
 
 type heldSend struct {
-	request send
-	offset  int64
-	mark    int64 // that a peer's link reaches when the peer has the entry
-	due     time.Duration
+	request  send
+	offset   int64
+	mark     int64 // a link reaches this mark when its peer has the entry
+	deadline time.Duration
 }
 
-// timerHeld: the client of the first held send is about to give up.
-type timerHeld struct{}
+// timerHeldSend fires when the client of the oldest held send is about to time out.
+type timerHeldSend struct{}
 
-// handle answers the sends whose clients are about to give up with a timeout: the entry has its offset, but some node
-// may not have it.
-func (timerHeld) handle(b *broker, c *actor.Context[message]) {
-	h := &b.replication.held
-	for len(h.all) > 0 && h.all[0].due <= c.Elapsed() {
-		h.all[0].request.Fail(actor.ErrTimeout)
-		h.all = h.all[1:]
-	}
-	h.timed = false
-	h.watch(c)
-}
+func (timerHeldSend) isMessage() {}
 
 func (h *heldSends) add(c *actor.Context[message], m send, offset, mark int64) {
-	h.all = append(h.all, heldSend{m, offset, mark, c.Elapsed() + answerWithin})
-	h.watch(c)
+	h.sends = append(h.sends, heldSend{m, offset, mark, c.Elapsed() + requestTimeout})
+	h.setTimer(c)
 }
 
-// watch sets the timer for the first send.
-func (h *heldSends) watch(c *actor.Context[message]) {
-	if len(h.all) > 0 && !h.timed {
-		h.timed = true
-		c.After(h.all[0].due-c.Elapsed(), timerHeld{})
-	}
-}
-
-// acknowledged answers the sends whose entries every peer has acknowledged.
-func (h *heldSends) acknowledged(peers []*progress) {
+// release replies to the sends whose entries every peer has acknowledged.
+func (h *heldSends) release(peers []*peer) {
 	reached := int64(math.MaxInt64)
 	for _, p := range peers {
-		reached = min(reached, p.peer.link.Reached())
+		reached = min(reached, p.reached)
 	}
-	for len(h.all) > 0 && h.all[0].mark <= reached {
-		h.all[0].request.ReplyWith(offsetField(h.all[0].offset))
-		h.all = h.all[1:]
+	for len(h.sends) > 0 && h.sends[0].mark <= reached {
+		h.sends[0].request.ReplyWith(offsetField(h.sends[0].offset))
+		h.sends = h.sends[1:]
+	}
+}
+
+// expire fails the sends whose deadline has passed. Their entries have offsets, but some node may not have them.
+func (h *heldSends) expire(c *actor.Context[message]) {
+	for len(h.sends) > 0 && h.sends[0].deadline <= c.Elapsed() {
+		h.sends[0].request.Fail(actor.ErrTimeout)
+		h.sends = h.sends[1:]
+	}
+	h.timerSet = false
+	h.setTimer(c)
+}
+
+func (h *heldSends) setTimer(c *actor.Context[message]) {
+	if len(h.sends) > 0 && !h.timerSet {
+		h.timerSet = true
+		c.After(h.sends[0].deadline-c.Elapsed(), timerHeldSend{})
 	}
 }

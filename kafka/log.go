@@ -190,7 +190,7 @@ func (l *log) has(offset int64) (found bool) {
 
 // place puts an entry that is in the journal, in place of the one that the log has at its offset. It returns the one
 // that is not needed: the old one, or the new one if its offset was dropped.
-func (l *log) place(e entry) (had entry) {
+func (l *log) relocate(e entry) (had entry) {
 	if i, found := slices.BinarySearchFunc(l.loose, e.offset, byOffset); found {
 		l.loose = slices.Delete(l.loose, i, i+1)
 	} else if i := l.blockOf(e.offset); i >= 0 && e.offset <= l.blocks[i].last {

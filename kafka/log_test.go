@@ -44,14 +44,14 @@ func TestLogIsReadFromAnyOffsetWhateverTheOrderOfItsEntries(t *testing.T) {
 					t.Fatalf("seed %d: entry %d is new twice, or never", seed, offset)
 				}
 			case random.IntN(2) == 0:
-				l.place(at(offset))
+				l.relocate(at(offset))
 			default:
 				if !l.hold(e) || l.hold(e) {
 					t.Fatalf("seed %d: entry %d is new twice, or never", seed, offset)
 				}
 			}
 			if durable && i > 10 && random.IntN(3) == 0 {
-				l.place(at(offsets[i-random.IntN(10)]))
+				l.relocate(at(offsets[i-random.IntN(10)]))
 			}
 		}
 		start := int64(0)

@@ -26,12 +26,16 @@ func newOffsets(durable bool) *offsets {
 	return &offsets{durable: durable, end: make(map[string]int64), committed: make(map[string]int64)}
 }
 
-func (o *offsets) entry(key string, offset int64) {
+// observe advances the clock to an offset or a clock that a peer has sent.
+func (o *offsets) observe(offset int64) { o.clock = max(o.clock, offset) }
+
+// extend records that a log has an entry at an offset.
+func (o *offsets) extend(key string, offset int64) {
 	o.end[key] = max(o.end[key], offset+1)
 }
 
 // after returns the keys, sorted, whose logs have entries above an offset.
-func (o *offsets) after(offset int64) (keys []string) {
+func (o *offsets) keysAbove(offset int64) (keys []string) {
 	for _, key := range slices.Sorted(maps.Keys(o.end)) {
 		if o.end[key] > offset+1 {
 			keys = append(keys, key)

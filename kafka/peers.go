@@ -1,92 +1,137 @@
 package kafka
 
 import (
-	"hash/fnv"
+	"time"
 
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/link"
 )
 
-// peers owns the links to the other nodes, and knows which node owns a key.
+// peers is the broker's side of its link actors. It collects the items of the current window, and hands them to the
+// links when the ticker ends the window. A peer is identified by its index in all.
 type peers struct {
-	self   string
-	place  int64   // of this node among all, by id
-	all    []*peer // in the order of their ids
-	byID   map[string]*peer
-	window *link.Window[message]
-	owners map[string]*peer // by key, as found by owner
+	c           *actor.Context[message]
+	node        *node.Node
+	config      Config
+	incarnation int64
+	onReport    func(from int, r linkReport)
+	ticker      *link.Ticker[message]
+	flushing    bool // flush is running, so new items need no further tick
+
+	self  int     // index of this node among all nodes
+	all   []*peer // the other nodes, in the order of nodes
+	index map[string]int
 }
 
 type peer struct {
 	id   string
-	link *link.Link
+	link *link.Handle[message, linkCommand, linkReport] // nil until needed
+	next batch                                          // what the link gets at the end of the window
+
+	handedOver int64 // the number of items in all earlier batches
+
+	// As last reported by the link.
+	reached int64
+	settled int64
+	stalled bool
+	heard   time.Duration // when the last frame arrived
 }
 
-// timerFlush: the window may be over.
-type timerFlush struct{}
-
-func (timerFlush) handle(b *broker, c *actor.Context[message]) { b.flush(c) }
-
-const (
-	// queueMax bounds the items kept for a peer that does not answer. A peer that missed more gets what it lacks from the
-	// logs: transfer.go.
-	queueMax = 1 << 16
-	// batchBytes bounds the items of one message between nodes.
-	batchBytes = 64 << 10
-)
-
-func newPeers(n *node.Node, config Config, incarnation int64) *peers {
+func newPeers(
+	c *actor.Context[message], n *node.Node, config Config, incarnation int64, onReport func(int, linkReport),
+) *peers {
 	p := &peers{
-		self: n.ID(), byID: make(map[string]*peer), owners: make(map[string]*peer),
-		window: link.NewWindow[message](config.Window, timerFlush{}),
+		c: c, node: n, config: config, incarnation: incarnation, onReport: onReport,
+		ticker: link.NewTicker[message](c, "ticker", tick{}), index: make(map[string]int),
 	}
 	for i, id := range n.IDs() {
 		if id == n.ID() {
-			p.place = int64(i)
+			p.self = i
 			continue
 		}
-		to := &peer{id: id, link: link.New(incarnation, link.Config{
-			Retry: config.Retry, RetryMax: 2 * config.Retry, AckDelay: 2 * config.Window, Bytes: batchBytes, QueueMax: queueMax,
-		})}
-		p.all = append(p.all, to)
-		p.byID[id] = to
-		p.window.Add(id, to.link)
+		p.index[id], p.all = len(p.all), append(p.all, &peer{id: id})
 	}
 	return p
 }
 
-// push sends a peer an item when the window ends.
-func (p *peers) push(c *actor.Context[message], to *peer, s item) {
-	to.link.Push(s.encode(), 0)
-	p.window.Soon(c)
-}
-
-// owner returns the owner of a key, nil for this node: the node whose id and the key have the highest hash (rendezvous
-// hashing: Thaler and Ravishankar, 1996). All nodes agree without a message.
-func (p *peers) owner(key string) *peer {
-	best, found := p.owners[key]
-	if found {
-		return best
-	}
-	id, highest := p.self, weight(p.self, key)
+func (p *peers) ids() (ids []string) {
 	for _, q := range p.all {
-		if w := weight(q.id, key); w > highest || w == highest && q.id < id {
-			best, id, highest = q, q.id, w
-		}
+		ids = append(ids, q.id)
 	}
-	p.owners[key] = best
-	return best
+	return ids
 }
 
-func weight(id, key string) uint64 {
-	h := fnv.New64a()
-	_, _ = h.Write([]byte(id))
-	_, _ = h.Write([]byte{0})
-	_, _ = h.Write([]byte(key))
-	// The last byte hardly changes FNV's high bits; this mixes them (MurmurHash3's finalizer).
-	w := h.Sum64()
-	w = (w ^ w>>33) * 0xff51afd7ed558ccd
-	w = (w ^ w>>33) * 0xc4ceb9fe1a85ec53
-	return w ^ w>>33
+// push sends a peer an encoded item at the end of the window.
+func (p *peers) push(to int, data []byte, mark int64) {
+	b := &p.all[to].next
+	b.items = append(b.items, markedItem{data, mark})
+	p.flushSoon()
+}
+
+// greet announces this incarnation to a peer at the end of the window.
+func (p *peers) greet(to int) {
+	p.all[to].next.greet = true
+	p.flushSoon()
+}
+
+// flushSoon makes sure that the window will end. After a pause, it ends immediately.
+func (p *peers) flushSoon() {
+	if !p.flushing {
+		p.ticker.Soon(p.config.Window)
+	}
+}
+
+// flush ends the window. It first calls finish, which may push further items and returns the clock.
+func (p *peers) flush(finish func() (clock int64)) {
+	p.flushing = true
+	clock := finish()
+	p.flushing = false
+	for i, q := range p.all {
+		if len(q.next.items) == 0 && !q.next.greet {
+			continue
+		}
+		q.next.clock = clock
+		q.handedOver += int64(len(q.next.items))
+		p.linkTo(i).Send(q.next)
+		q.next = batch{losses: q.next.losses}
+	}
+}
+
+// backlog returns the number of items that a peer has not acknowledged.
+func (p *peers) backlog(to int) int {
+	q := p.all[to]
+	return int(q.handedOver-q.settled) + len(q.next.items)
+}
+
+// silent reports whether a peer has ignored a retransmission, and has sent nothing for longer than timeout.
+func (p *peers) silent(index int, timeout time.Duration) bool {
+	return p.all[index].stalled && p.c.Elapsed()-p.all[index].heard > timeout
+}
+
+// linkTo returns the link to a peer, and spawns it if necessary.
+func (p *peers) linkTo(index int) *link.Handle[message, linkCommand, linkReport] {
+	q := p.all[index]
+	if q.link != nil {
+		return q.link
+	}
+	incarnation, window, retry := p.incarnation, p.config.Window, p.config.Retry
+	q.link = link.Spawn(p.c, link.Spec[message, linkCommand, linkReport]{
+		Node: p.node, Peer: q.id, Poll: pollLink{index}, Options: p.config.mailboxOptions(),
+		New: func(env link.Env[linkCommand, linkReport], _ link.Start) link.Machine[linkCommand] {
+			return newPeerLink(env, incarnation, window, retry)
+		},
+		OnReport: func(r linkReport) {
+			q.reached, q.settled, q.stalled = r.reached, r.settled, r.stalled
+			if r.Lost {
+				q.next.items = nil
+				q.next.losses++
+			}
+			if r.Present {
+				q.heard = p.c.Elapsed()
+				p.onReport(index, r)
+			}
+		},
+	})
+	return q.link
 }

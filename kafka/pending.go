@@ -5,17 +5,18 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node/wire"
+	"eddy/internal/link"
 )
 
-// pendings owns the requests whose replies wait for lin-kv or another node.
-type pendings struct {
+// pendingRequests owns the requests whose replies wait for lin-kv or another node.
+type pendingRequests struct {
 	lastID int64 // begins at random, so that no reply to an earlier incarnation fits
 	byID   map[int64]*pending
 }
 
 // pending is a request that waits for the parts of its reply.
 type pending struct {
-	in     *pendings
+	in     *pendingRequests
 	id     int64
 	left   int
 	pairs  [][]keyed // by part
@@ -24,18 +25,23 @@ type pending struct {
 	answer func(pairs []keyed, err error) // nil after its call
 }
 
-// timerPending: a request has waited long enough.
-type timerPending struct{ id int64 }
+// timerRequest: a request has waited long enough.
+type timerRequest struct{ id int64 }
 
-func (m timerPending) handle(b *broker, _ *actor.Context[message]) {
-	if q := b.pending.byID[m.id]; q != nil {
+func newPendingRequests(c *actor.Context[message]) *pendingRequests {
+	return &pendingRequests{lastID: 1 + c.Rand().Int64N(link.IncarnationMax), byID: make(map[int64]*pending)}
+}
+
+// expire handles a timerRequest.
+func (p *pendingRequests) expire(id int64) {
+	if q := p.byID[id]; q != nil {
 		q.close(actor.ErrTimeout)
 	}
 }
 
 // gather waits for a number of parts and calls answer once: with all parts in their order or, after within, with those
 // that came and [actor.ErrTimeout].
-func (p *pendings) gather(c *actor.Context[message], parts int, within time.Duration, answer func([]keyed, error)) *pending {
+func (p *pendingRequests) gather(c *actor.Context[message], parts int, within time.Duration, answer func([]keyed, error)) *pending {
 	p.lastID++
 	q := &pending{in: p, id: p.lastID, left: parts, pairs: make([][]keyed, parts), answer: answer}
 	if parts == 0 {
@@ -43,12 +49,12 @@ func (p *pendings) gather(c *actor.Context[message], parts int, within time.Dura
 		return q
 	}
 	p.byID[q.id] = q
-	q.timer = c.After(within, timerPending{q.id})
+	q.timer = c.After(within, timerRequest{q.id})
 	return q
 }
 
 // offset waits for the offset of a message, and calls then with the field "offset" or an error.
-func (p *pendings) offset(c *actor.Context[message], within time.Duration, then func(offset wire.Appender, err error)) *pending {
+func (p *pendingRequests) offset(c *actor.Context[message], within time.Duration, then func(offset wire.Appender, err error)) *pending {
 	return p.gather(c, 1, within, func(pairs []keyed, err error) {
 		if err != nil {
 			then(nil, err)
@@ -96,8 +102,8 @@ func (q *pending) close(err error) {
 
 // How long a client's request may wait. A client gives up after 5 s, and a later reply would break the protocol.
 const (
-	answerWithin = 4500 * time.Millisecond
-	pollWithin   = time.Second // then a poll is answered with the parts that came
+	requestTimeout = 4500 * time.Millisecond
+	pollTimeout    = time.Second // then a poll is answered with the parts that came
 )
 
 // share gives each key of a poll an equal part of the poll's bounds.

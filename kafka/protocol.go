@@ -40,8 +40,8 @@ type (
 	}
 )
 
-// fromPeer is every message between nodes, with the type peerType.
-type fromPeer struct {
+// peerMessage is every message between nodes, with the type peerType.
+type peerMessage struct {
 	node.Request[link.Frame, node.None]
 }
 
@@ -57,7 +57,7 @@ func (b *offsetsBody) check() error {
 	return nil
 }
 
-func (m send) answer(offset wire.Appender, err error) {
+func (m send) reply(offset wire.Appender, err error) {
 	if err != nil {
 		m.Fail(err)
 		return
@@ -66,9 +66,9 @@ func (m send) answer(offset wire.Appender, err error) {
 }
 
 // answer replies to a poll with the parts that came.
-func (m poll) answer(pairs []keyed, _ error) { m.ReplyWith(keyedField{"msgs", pairs}) }
+func (m poll) reply(pairs []keyed, _ error) { m.ReplyWith(keyedField{"msgs", pairs}) }
 
-func (m commit) answer(err error) {
+func (m commit) reply(err error) {
 	if err != nil {
 		m.Fail(err)
 		return
@@ -76,7 +76,7 @@ func (m commit) answer(err error) {
 	m.Reply(node.None{})
 }
 
-func (m list) answer(pairs []keyed, err error) {
+func (m list) reply(pairs []keyed, err error) {
 	if err != nil {
 		m.Fail(err)
 		return

@@ -12,22 +12,22 @@ import (
 
 // replica is this node's copy of every log and every committed offset. It answers polls and lists.
 type replica struct {
-	config  Config
-	bound   func(key string) int64  // how far a poll may read a log: the rule of the assigner
-	outlive func(key string) []item // what must outlive the entries that a log drops; nil for nothing
-	logs    logs
-	offsets *offsets
-	disk    *disk
-	late    map[string]int // with retention: entries that came below the committed offset, since the last drop
+	config    Config
+	logs      logs
+	offsets   *offsets
+	disk      *disk
+	forwarded forwarded      // the numbers of forwarded messages, which must outlive their entries
+	late      map[string]int // with retention: entries that came below the committed offset, since the last drop
 
 	lastRead int64
 	reads    map[int64]reading
 }
 
 func newReplica(config Config, d *disk, had *saved) *replica {
-	r := &replica{config: config, logs: had.logs, offsets: had.offsets, disk: d, late: make(map[string]int), reads: make(map[int64]reading)}
-	d.moved = func(key string, e entry) { r.logs.of(key).place(e) }
-	return r
+	return &replica{
+		config: config, logs: had.logs, offsets: had.offsets, disk: d, forwarded: had.seen,
+		late: make(map[string]int), reads: make(map[int64]reading),
+	}
 }
 
 func (r *replica) insert(c *actor.Context[message], key string, e entry) {
@@ -36,8 +36,8 @@ func (r *replica) insert(c *actor.Context[message], key string, e entry) {
 	} else {
 		r.logs.of(key).put(e)
 	}
-	trace(c, "+entry", key, e.offset)
-	r.offsets.entry(key, e.offset)
+	traceOffset(c, "+entry", key, e.offset)
+	r.offsets.extend(key, e.offset)
 	keep := r.config.Retention
 	if committed, found := r.offsets.committed[key]; keep == 0 || !found || e.offset > committed {
 		return
@@ -55,17 +55,13 @@ func (r *replica) drop(c *actor.Context[message], key string, below int64, keep 
 		return
 	}
 	r.disk.drop(key, gone)
-	outlive := []item{{Type: itemStart, Key: key, Offset: gone.start}}
-	if r.outlive != nil {
-		outlive = append(outlive, r.outlive(key)...)
-	}
-	for _, m := range outlive {
+	for _, m := range append([]item{{Type: itemStart, Key: key, Offset: gone.start}}, r.forwarded.of(key)...) {
 		r.disk.save(c, m, func(record, error) {})
 	}
 }
 
 // poll answers a poll. A key that is left out is one without new entries, so a part that cannot be read does no harm.
-func (r *replica) poll(c *actor.Context[message], m poll) {
+func (r *replica) poll(c *actor.Context[message], m poll, bound func(key string) int64) {
 	offsets, within := m.Body.Offsets, r.config.share(len(m.Body.Offsets))
 	var keys []string
 	for _, key := range slices.Sorted(maps.Keys(offsets)) {
@@ -75,17 +71,17 @@ func (r *replica) poll(c *actor.Context[message], m poll) {
 	}
 	pages, left := make([]keyed, len(keys)), len(keys)
 	if left == 0 {
-		m.answer(nil, nil)
+		m.reply(nil, nil)
 	}
 	for i, key := range keys {
 		l := r.logs[key]
-		r.read(c, l, offsets[key], max(r.bound(key), l.shown), within, func(entries []entry, err error) {
+		r.read(c, l, offsets[key], max(bound(key), l.shown), within, func(entries []entry, err error) {
 			if err == nil && len(entries) > 0 {
 				l.shown = max(l.shown, entries[len(entries)-1].offset)
 				pages[i] = keyed{key, encodePage(entries)}
 			}
 			if left--; left == 0 {
-				m.answer(slices.DeleteFunc(pages, func(p keyed) bool { return p.value == nil }), nil)
+				m.reply(slices.DeleteFunc(pages, func(p keyed) bool { return p.value == nil }), nil)
 			}
 		})
 	}
@@ -127,8 +123,9 @@ type fetched struct {
 	err     error
 }
 
-func (m fetched) handle(b *broker, c *actor.Context[message]) {
-	r := b.replication.replica
+func (fetched) isMessage() {}
+
+func (r *replica) finishRead(c *actor.Context[message], m fetched) {
 	q := r.reads[m.id]
 	delete(r.reads, m.id)
 	if errors.Is(m.err, journal.ErrGone) { // an entry has moved meanwhile
@@ -190,8 +187,8 @@ func (r *replica) list(m list) {
 	m.ReplyWith(keyedField{"offsets", pairs})
 }
 
-// trace traces an offset of a key: that this node has an entry there, or that a client has committed it.
-func trace(c *actor.Context[message], about, key string, offset int64) {
+// traceOffset traces an offset of a key: that this node has an entry there, or that a client has committed it.
+func traceOffset(c *actor.Context[message], about, key string, offset int64) {
 	if c.Traced() {
 		c.Trace(actor.RecordState, actor.Fact{About: about, Value: key + " " + strconv.FormatInt(offset, 10)})
 	}

@@ -1,355 +1,213 @@
 package kafka
 
-import (
-	"slices"
-	"time"
+import "slices"
 
-	"eddy/actor"
-)
-
-// replication is the strategy in which every node keeps every log and every committed offset. It owns what this node
-// and each peer have of each other's entries. Once a window, a node sends the others the entries and commits of its own
-// clients. After them it sends a promise: every entry of this node at or below it was sent before.
+// replication is the state machine that decides which items go to which peer when every node keeps every log. It is
+// deterministic, and has no clock and no I/O. [replicated] connects it to the logs and the disk, and the link actors
+// deliver its items.
 //
-// A node that starts without a journal may have lost its memory. Before it assigns an offset, it asks the others for
-// their clocks, which are at or above every offset that they have received.
+// Once per window, a node sends its peers the entries that it has assigned offsets to, then the offsets that its clients
+// have committed, and then a promise. The invariant is that a promise of offset P follows, on the same link, every entry
+// of this node at or below P, and that this node never assigns such an offset afterwards. If a link loses items, the
+// peer gets no promises until a [transfer] has restored the invariant.
+//
+// A node that starts without a journal may have lost its memory, including its earlier promises. It is ready to assign
+// offsets only when it knows its peers' clocks, which are at or above every offset that they have received.
 type replication struct {
-	config   Config
-	replica  *replica
-	offsets  *offsets // of the replica
-	peers    *peers
+	links    peerLinks
+	offsets  *offsets
 	assigner assigner
-	eager    bool // polls wait for promises, so one is worth a message
-	others   []*progress
-	held     heldSends
+	eager    bool // polls wait for promises, so a promise is worth a message of its own
+	bug      Bug
+	progress []*progress // by peer
 
-	dirty     []string // keys whose committed offset is to be sent
+	restored bool // the journal had records
+	greeted  bool // the handshake has started
+	ready    bool // offsets may be assigned
+
+	assigned  int64    // the number of entries that this incarnation has published; the marks of items count these
+	published bool     // entries have been published in this window
+	dirty     []string // keys whose committed offset has grown in this window
 	isDirty   map[string]bool
-	given     int64 // entries that this node has assigned an offset
-	published bool  // entries go out with this window
-	reserving bool  // a reservation is on its way to the disk
-	restored  bool  // the journal had records
-
-	ready   bool     // offsets may be assigned
-	greeted bool     // the peers know of this incarnation, or will when the window ends
-	waiting []func() // requests that wait until ready
 }
 
-// assigner decides which node assigns offsets.
-type assigner interface {
-	send(c *actor.Context[message], m send)
-	// own reports whether this node assigned an offset.
-	own(key string, offset int64) bool
-	// bound is how far a poll may read a log.
-	bound(key string) int64
-	// receive handles an item that only this assigner sends.
-	receive(c *actor.Context[message], from *peer, s *item)
+// peerLinks is the environment of a replication. [peers] implements it.
+type peerLinks interface {
+	push(to int, item []byte, mark int64)
+	greet(to int)
+	flushSoon()
+	backlog(to int) int
 }
 
-// progress is how far a peer has this node's entries, and this node the peer's.
+// progress tracks which of this node's entries a peer has, and which of the peer's entries this node has.
 type progress struct {
-	peer     *peer
-	received int64     // the peer's last promise: every entry of the peer at or below it is here
-	current  bool      // the promise was made to this incarnation
-	unsaved  bool      // the disk refused an entry of the peer, so later promises are not saved
-	promised int64     // the last promise to the peer
-	met      bool      // the peer has sent its clock to this incarnation
-	began    int64     // the clock it sent first
-	transfer *transfer // nil if the peer has, or will be sent, every entry
-	pauses   int       // of transfers, so far
+	peer int
+
+	met        bool  // the peer has sent its clock to this incarnation
+	firstClock int64 // that clock
+	received   int64 // the peer's last promise: all its entries at or below this offset have arrived
+	caughtUp   bool  // the peer has made a promise to this incarnation
+
+	promised int64     // the last promise to the peer; 0 after a loss
+	transfer *transfer // nil if the peer has every entry, or will get it from its link
 }
 
-type (
-	// timerGreeted: the peers had enough time to send their clocks.
-	timerGreeted struct{}
-	// timerAlone: no message has come since the start, though all peers should run by now.
-	timerAlone struct{}
-)
-
-func (timerGreeted) handle(b *broker, _ *actor.Context[message]) { b.replication.start() }
-func (timerAlone) handle(b *broker, c *actor.Context[message])   { b.replication.greet(c) }
-
-const (
-	// greetFor is how long a node waits for the clocks of all others before it assigns an offset without them. It is
-	// less than a client's patience.
-	greetFor = 2 * time.Second
-	// aloneFor is how long a restarted node waits for a first message before it sends one: its peers may not run yet.
-	aloneFor = 5 * time.Second
-)
-
-func newReplication(c *actor.Context[message], config Config, p *peers, d *disk, had *saved, f *forwards) *replication {
-	r := newReplica(config, d, had)
-	l := &replication{
-		config: config, replica: r, offsets: r.offsets, peers: p, eager: config.Strategy == Leaderless, isDirty: make(map[string]bool),
-		ready: len(p.all) == 0 || config.Bug == EagerStart,
+func newReplication(config Config, links peerLinks, peers int, o *offsets, a assigner) *replication {
+	r := &replication{
+		links: links, offsets: o, assigner: a, eager: config.Strategy == Leaderless, bug: config.Bug,
+		ready: peers == 0 || config.Bug == EagerStart, isDirty: make(map[string]bool),
 	}
-	for _, to := range p.all {
-		l.others = append(l.others, &progress{peer: to})
+	for peer := range peers {
+		r.progress = append(r.progress, &progress{peer: peer})
 	}
-	switch config.Strategy {
-	case Local:
-		l.assigner = local{l}
-	case Owner:
-		l.assigner = &owner{config: config, peers: p, replica: r, replication: l, forwards: f, seen: had.seen}
-		r.outlive = had.seen.of
-	default:
-		l.assigner = &leaderless{config: config, replica: r, replication: l, place: p.place, stride: int64(len(p.all) + 1)}
-	}
-	r.bound = l.assigner.bound
-	l.resume(c, had)
-	return l
+	return r
 }
 
-func (l *replication) progressOf(p *peer) *progress {
-	return l.others[slices.IndexFunc(l.others, func(q *progress) bool { return q.peer == p })]
+// restore continues from a journal that holds these promises of the peers. The node does not know which entries it sent
+// before it was killed, so every peer needs a transfer.
+func (r *replication) restore(promises []int64) {
+	r.restored = true
+	r.ready = r.ready || r.offsets.reserved > 0 // the reservation covers every offset assigned before
+	for i, p := range r.progress {
+		p.received, p.transfer = promises[i], &transfer{asking: true}
+	}
 }
 
-// whenReady runs a request when offsets may be assigned.
-func (l *replication) whenReady(c *actor.Context[message], run func()) {
-	l.greet(c)
-	if l.ready {
-		run()
-		return
+// greet announces this incarnation to the peers, and reports whether this is the first call. It must not be called at
+// init, because the peers may not be running yet.
+func (r *replication) greet() (first bool) {
+	if r.greeted {
+		return false
 	}
-	l.waiting = append(l.waiting, run)
-}
-
-// greet makes this incarnation known to the peers, once. It is called when a message has come: before that, the peers
-// may not run yet.
-func (l *replication) greet(c *actor.Context[message]) {
-	l.reserve(c)
-	if l.greeted {
-		return
-	}
-	l.greeted = true
-	l.peers.window.Soon(c)
-	if l.ready {
-		return
-	}
-	for _, p := range l.others {
-		if !p.met {
-			p.peer.link.Greet()
+	r.greeted = true
+	for _, p := range r.progress {
+		if r.restored {
+			r.ask(p)
+		}
+		if !r.ready {
+			r.links.greet(p.peer)
 		}
 	}
-	c.After(greetFor, timerGreeted{})
+	return true
 }
 
-// start lets offsets be assigned from now on.
-func (l *replication) start() {
-	l.ready = true
-	waiting := l.waiting
-	l.waiting = nil
-	for _, run := range waiting {
-		run()
+// giveUpHandshake allows offsets to be assigned although some peers have not sent their clocks.
+func (r *replication) giveUpHandshake() { r.ready = true }
+
+// contact handles a frame from a peer, before its items. known and lost are as in [link.Received].
+func (r *replication) contact(from int, clock int64, known, lost bool) {
+	p := r.progress[from]
+	r.offsets.observe(clock)
+	if known && !p.met { // an older frame's clock may be below the offsets of this node's previous incarnation
+		p.met, p.firstClock = true, clock
+		r.ready = r.ready || !slices.ContainsFunc(r.progress, func(p *progress) bool { return !p.met })
 	}
+	if lost {
+		r.ask(p)
+	}
+	r.schedulePromises()
 }
 
-// publish sends an entry to every peer but one when the window ends. It is encoded once.
-func (l *replication) publish(c *actor.Context[message], except *peer, s item) {
-	if len(l.others) == 0 {
-		return
-	}
-	data := s.encode()
-	for _, p := range l.others {
-		if p.peer == except || except == nil && p.transfer != nil && p.transfer.takes(&s) {
-			continue
+// receive handles an item from a peer, after the logs have been updated.
+func (r *replication) receive(from int, it *item) {
+	p := r.progress[from]
+	switch it.Type {
+	case itemEntry:
+		r.offsets.observe(it.Offset)
+		if r.assigner.assignedHere(it.Key, it.Offset) {
+			r.republish(from, it)
 		}
-		p.peer.link.Push(data, l.mark(p))
+	case itemPromise:
+		r.offsets.observe(it.Offset)
+		p.received, p.caughtUp = max(p.received, it.Offset), true
+	case itemAsk:
+		r.push(p, item{Type: itemHas, Offset: p.received})
+		if p.transfer != nil && p.transfer.asking { // the peer may have discarded its reply together with its queue
+			r.push(p, item{Type: itemAsk})
+		}
+	case itemHas:
+		r.startTransfer(p, it.Offset)
 	}
-	l.published = true
-	l.peers.window.Soon(c)
 }
 
-// mark is how many entries of this node a peer has when it acknowledges an item pushed now. During a transfer it is 0,
-// since entries may follow that are older than the item.
-func (l *replication) mark(p *progress) int64 {
+// publish sends a new entry of this node to all peers. It returns the mark that a link reaches when its peer has it.
+func (r *replication) publish(key string, offset int64, value []byte) (mark int64) {
+	r.assigned++
+	if len(r.progress) == 0 {
+		return r.assigned
+	}
+	data := item{Type: itemEntry, Key: key, Offset: offset, Value: value}.encode()
+	for _, p := range r.progress {
+		if p.transfer == nil || !p.transfer.includes(key, offset) {
+			r.links.push(p.peer, data, r.mark(p))
+		}
+	}
+	r.published = true
+	r.links.flushSoon()
+	return r.assigned
+}
+
+// republish passes on an entry of an earlier incarnation of this node, which may not have sent it to all peers.
+func (r *replication) republish(from int, it *item) {
+	data := it.encode()
+	for _, p := range r.progress {
+		if p.peer != from {
+			r.links.push(p.peer, data, r.mark(p))
+		}
+	}
+	r.published = true
+	r.links.flushSoon()
+}
+
+// mark returns how many entries of this node a peer has once it acknowledges an item that is pushed now. During a
+// transfer that is 0, because older entries may follow the item.
+func (r *replication) mark(p *progress) int64 {
 	if p.transfer != nil {
 		return 0
 	}
-	return l.given
+	return r.assigned
 }
 
-func (l *replication) send(c *actor.Context[message], m send) { l.assigner.send(c, m) }
-
-func (l *replication) poll(c *actor.Context[message], m poll) {
-	l.greet(c)
-	l.replica.poll(c, m)
-}
-
-func (l *replication) list(c *actor.Context[message], m list) {
-	l.greet(c)
-	l.replica.list(m)
-}
-
-func (l *replication) commit(c *actor.Context[message], m commit) {
-	l.greet(c)
-	l.replica.commit(c, m.Body.Offsets, func(grown []string, err error) {
-		if err != nil {
-			m.Fail(err)
-			return
-		}
-		for _, key := range grown {
-			trace(c, "committed", key, l.offsets.committed[key])
-			l.markDirty(c, key)
-		}
-		m.answer(nil)
-	})
-}
-
-// markDirty makes sure that the peers get a key's committed offset when the window ends.
-func (l *replication) markDirty(c *actor.Context[message], key string) {
-	if len(l.others) > 0 && !l.isDirty[key] {
-		l.isDirty[key] = true
-		l.dirty = append(l.dirty, key)
-		l.peers.window.Soon(c)
+// committed sends the peers a key's committed offset at the end of the window.
+func (r *replication) committed(key string) {
+	if len(r.progress) > 0 && !r.isDirty[key] {
+		r.isDirty[key] = true
+		r.dirty = append(r.dirty, key)
+		r.links.flushSoon()
 	}
 }
 
-// receive handles an item of a peer. It publishes an entry of an earlier incarnation of this node, which may not have
-// sent it to all.
-func (l *replication) receive(c *actor.Context[message], from *peer, s *item) {
-	p := l.progressOf(from)
-	switch s.Type {
-	case itemEntry:
-		l.offsets.clock = max(l.offsets.clock, s.Offset)
-		l.savePeers(c, p, *s)
-		l.replica.insert(c, s.Key, inMemory(s.Offset, s.Value))
-	case itemCommit:
-		if l.replica.advance(c, s.Key, s.Offset) && l.config.Retention > 0 {
-			l.savePeers(c, p, *s) // it decides which entries the journal may drop
+// endWindow adds the committed offsets and the promises to the entries of the window.
+func (r *replication) endWindow() {
+	for _, key := range r.dirty {
+		data := item{Type: itemCommit, Key: key, Offset: r.offsets.committed[key]}.encode()
+		for _, p := range r.progress {
+			r.links.push(p.peer, data, r.mark(p))
 		}
-	case itemStart:
-		l.savePeers(c, p, *s)
-		l.replica.drop(c, s.Key, s.Offset, 0)
-	case itemPromise:
-		l.offsets.clock = max(l.offsets.clock, s.Offset)
-		p.received, p.current = max(p.received, s.Offset), true
-		if !p.unsaved {
-			l.savePeers(c, p, item{Type: itemPromise, By: from.id, Offset: s.Offset})
-		}
-	case itemAsk:
-		l.peers.push(c, from, item{Type: itemHas, Offset: p.received})
-		if p.transfer != nil && p.transfer.asked { // the peer may have dropped its reply with its queue
-			l.peers.push(c, from, item{Type: itemAsk})
-		}
-	case itemHas:
-		l.transferFrom(c, p, s.Offset)
-	default:
-		l.assigner.receive(c, from, s)
-		return
+		delete(r.isDirty, key)
 	}
-	l.reserve(c)
-	if s.Type == itemEntry && l.assigner.own(s.Key, s.Offset) {
-		l.publish(c, from, *s)
+	r.dirty = r.dirty[:0]
+	for _, p := range r.progress {
+		if r.owesPromise(p) {
+			p.promised = r.offsets.promise()
+			r.links.push(p.peer, item{Type: itemPromise, Offset: p.promised}.encode(), r.assigned)
+		}
+	}
+	r.published = false
+}
+
+// schedulePromises makes sure that the window will end if a promise is due. It must be called whenever
+// [offsets.promise] may have grown.
+func (r *replication) schedulePromises() {
+	if slices.ContainsFunc(r.progress, r.owesPromise) {
+		r.links.flushSoon()
 	}
 }
 
-// contact handles what a peer's message says besides its items.
-func (l *replication) contact(c *actor.Context[message], from *peer, h heard) {
-	l.greet(c)
-	p := l.progressOf(from)
-	l.offsets.clock = max(l.offsets.clock, h.clock)
-	if h.known && !p.met { // an older clock may be below offsets of this node's last incarnation
-		p.met, p.began = true, h.clock
-		if !l.ready && !slices.ContainsFunc(l.others, func(p *progress) bool { return !p.met }) {
-			l.start()
-		}
-	}
-	if h.lost {
-		p.ask()
-	}
-	l.promiseSoon(c)
-	l.held.acknowledged(l.others)
+func (r *replication) owesPromise(p *progress) bool {
+	return r.offsets.promise() > p.promised && (p.transfer == nil || r.bug == PromiseInTransfer) &&
+		(r.eager || r.published || p.promised == 0)
 }
 
-// beforeFlush adds to the entries of the window the committed offsets that grew, and the promise. It returns the clock.
-func (l *replication) beforeFlush() int64 {
-	for _, key := range l.dirty {
-		data := item{Type: itemCommit, Key: key, Offset: l.offsets.committed[key]}.encode()
-		for _, p := range l.others {
-			p.peer.link.Push(data, l.mark(p))
-		}
-		delete(l.isDirty, key)
-	}
-	l.dirty = l.dirty[:0]
-	for _, p := range l.others {
-		if l.owesPromise(p) {
-			p.promised = l.offsets.promise()
-			p.peer.link.Push(item{Type: itemPromise, Offset: p.promised}.encode(), l.given)
-		}
-	}
-	l.published = false
-	return l.offsets.clock
-}
-
-func (l *replication) owesPromise(p *progress) bool {
-	return l.offsets.promise() > p.promised && (p.transfer == nil || l.config.Bug == PromiseInTransfer) &&
-		(l.eager || l.published || p.promised == 0)
-}
-
-// promiseSoon makes sure of a message if a promise is due.
-func (l *replication) promiseSoon(c *actor.Context[message]) {
-	if slices.ContainsFunc(l.others, l.owesPromise) {
-		l.peers.window.Soon(c)
-	}
-}
-
-// save saves an entry that this node has assigned an offset, then calls then.
-func (l *replication) save(c *actor.Context[message], m item, then func(entry, error)) {
-	d := l.replica.disk
-	l.offsets.saving(m.Offset)
-	d.save(c, m, func(r record, err error) {
-		if err == nil || d.journal.Failed() == nil { // else a restart may find it, and it stays in the way of promises
-			l.offsets.saved(m.Offset)
-		}
-		e := inMemory(m.Offset, m.Value)
-		if r.at != 0 {
-			e = r.entry(m.Offset)
-		}
-		then(e, err)
-		l.promiseSoon(c)
-	})
-}
-
-// savePeers saves an item of a peer. Nothing waits for it, since the peer has it on its disk.
-func (l *replication) savePeers(c *actor.Context[message], p *progress, m item) {
-	l.replica.disk.save(c, m, func(r record, err error) {
-		p.unsaved = p.unsaved || err != nil
-		if err == nil && r.at != 0 && m.Type == itemEntry {
-			l.replica.logs.of(m.Key).place(r.entry(m.Offset))
-		}
-	})
-}
-
-func (l *replication) reserve(c *actor.Context[message]) {
-	upTo, due := l.offsets.reservation()
-	if !due || l.reserving {
-		return
-	}
-	l.reserving = true
-	l.replica.disk.save(c, item{Type: itemPromise, Offset: upTo}, func(_ record, err error) {
-		l.reserving = false
-		if err == nil {
-			l.offsets.reserved = max(l.offsets.reserved, upTo)
-			l.promiseSoon(c)
-		}
-	})
-}
-
-// resume continues with what the disk had. It asks the peers what they have, since this node does not know which of its
-// entries it sent before it was killed.
-func (l *replication) resume(c *actor.Context[message], had *saved) {
-	if had.records == 0 {
-		return
-	}
-	l.restored = true
-	l.offsets.reserved = had.promises[""]
-	l.ready = l.ready || l.offsets.reserved > 0 // no clock of a peer says more
-	for _, p := range l.others {
-		p.received = had.promises[p.peer.id]
-		p.ask()
-	}
-	c.After(aloneFor, timerAlone{})
-}
-
-func (l *replication) view() string { return keysOf(l.replica.logs) }
+// push sends an item that implies nothing about the entries that the peer has.
+func (r *replication) push(p *progress, it item) { r.links.push(p.peer, it.encode(), 0) }

@@ -22,12 +22,12 @@ func Service(config Config) node.Service {
 		}
 		to := actor.Spawn(n, "kafka", func(c *actor.Context[message]) actor.Actor[message] {
 			return newBroker(c, n.For(c), config, d, had)
-		}, actor.Capacity(config.Mailbox), config.Overflow.Option(), d.journal.Restarts())
+		}, append(config.mailboxOptions(), d.journal.Restarts())...)
 		node.Route[send](n, "send", to)
 		node.Route[poll](n, "poll", to)
 		node.Route[commit](n, "commit_offsets", to)
 		node.Route[list](n, "list_committed_offsets", to)
-		node.Route[fromPeer](n, peerType, to)
+		node.Route[peerMessage](n, peerType, to)
 		return nil
 	}
 }

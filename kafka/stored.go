@@ -19,7 +19,8 @@ type stored struct {
 	config   Config
 	node     *node.Node
 	peers    *peers
-	pending  *pendings
+	owners   *ownership
+	pending  *pendingRequests
 	forwards *forwards
 	logs     map[string]*storedLog
 }
@@ -29,8 +30,11 @@ func incarnationName(id string, incarnation int64) string {
 	return fmt.Sprintf("%s-%x", id, incarnation)
 }
 
-func newStored(config Config, n *node.Node, p *peers, q *pendings, f *forwards) *stored {
-	return &stored{config: config, node: n, peers: p, pending: q, forwards: f, logs: make(map[string]*storedLog)}
+func newStored(config Config, n *node.Node, p *peers, q *pendingRequests, f *forwards) *stored {
+	return &stored{
+		config: config, node: n, peers: p, owners: newOwnership(n.ID(), p.ids()), pending: q, forwards: f,
+		logs: make(map[string]*storedLog),
+	}
 }
 
 // log returns the log of a key. It makes the log on first use.
@@ -46,17 +50,17 @@ func (s *stored) log(key string) *storedLog {
 func (s *stored) send(c *actor.Context[message], m send) {
 	key := m.Body.Key
 	w := s.forwards.number(key, m.Body.Msg)
-	to := s.peers.owner(key)
-	if to == nil || s.config.Strategy != Fallback || to.link.Silent(c.Elapsed(), s.config.Patience) {
-		s.append(c, key, w, answerWithin, m.answer)
+	to := s.owners.owner(key)
+	if to == thisNode || s.config.Strategy != Fallback || s.peers.silent(to, s.config.Patience) {
+		s.append(c, key, w, requestTimeout, m.reply)
 		return
 	}
 	s.forwards.send(c, to, key, w, s.config.Patience, func(offset wire.Appender, err error) {
 		if err != nil {
-			s.append(c, key, w, answerWithin-s.config.Patience, m.answer)
+			s.append(c, key, w, requestTimeout-s.config.Patience, m.reply)
 			return
 		}
-		m.answer(offset, nil)
+		m.reply(offset, nil)
 	})
 }
 
@@ -69,7 +73,7 @@ func (s *stored) append(c *actor.Context[message], key string, w write, within t
 
 func (s *stored) poll(c *actor.Context[message], m poll) {
 	keys := slices.Sorted(maps.Keys(m.Body.Offsets))
-	q := s.pending.gather(c, len(keys), pollWithin, m.answer)
+	q := s.pending.gather(c, len(keys), pollTimeout, m.reply)
 	for i, key := range keys {
 		s.log(key).fetch(c, reader{m.Body.Offsets[key], s.config.share(len(keys)), func(page []byte) {
 			if page == nil {
@@ -83,7 +87,7 @@ func (s *stored) poll(c *actor.Context[message], m poll) {
 
 func (s *stored) commit(c *actor.Context[message], m commit) {
 	keys := slices.Sorted(maps.Keys(m.Body.Offsets))
-	q := s.pending.gather(c, len(keys), answerWithin, func(_ []keyed, err error) { m.answer(err) })
+	q := s.pending.gather(c, len(keys), requestTimeout, func(_ []keyed, err error) { m.reply(err) })
 	for i, key := range keys {
 		s.log(key).commit(c, m.Body.Offsets[key], q.part(i, key))
 	}
@@ -91,26 +95,33 @@ func (s *stored) commit(c *actor.Context[message], m commit) {
 
 func (s *stored) list(c *actor.Context[message], m list) {
 	keys := slices.Compact(slices.Sorted(slices.Values(m.Body.Keys)))
-	q := s.pending.gather(c, len(keys), answerWithin, m.answer)
+	q := s.pending.gather(c, len(keys), requestTimeout, m.reply)
 	for i, key := range keys {
 		s.log(key).list(c, q.part(i, key))
 	}
 }
 
-func (*stored) contact(*actor.Context[message], *peer, heard) {}
-func (*stored) beforeFlush() int64                            { return 0 }
-func (s *stored) view() string                                { return keysOf(s.logs) }
+func (*stored) endWindow()     {}
+func (*stored) clock() int64   { return 0 }
+func (s *stored) view() string { return describeKeys(s.logs) }
 
-func (s *stored) receive(c *actor.Context[message], from *peer, m *item) {
-	if m.Type != itemAppend {
-		s.forwards.answered(m)
-		return
+func (s *stored) handle(c *actor.Context[message], m message) {
+	switch m := m.(type) {
+	case storeReply:
+		s.log(m.key).conclude(c, m)
+	case timerStoreRetry:
+		s.log(m.key).conclude(c, storeReply{about: m.about})
 	}
-	s.log(m.Key).append(c, write{m.By, m.Seq, m.Value}, func(offset int64, err error) {
-		if err != nil {
-			s.peers.push(c, from, item{Type: itemUnsure, ID: m.ID})
-			return
+}
+
+func (s *stored) receive(c *actor.Context[message], from int, _ linkReport, items []item) {
+	for _, it := range items {
+		if it.Type != itemAppend {
+			s.forwards.receiveReply(&it)
+			continue
 		}
-		s.peers.push(c, from, item{Type: itemAppended, ID: m.ID, Offset: offset})
-	})
+		s.log(it.Key).append(c, write{it.By, it.Seq, it.Value}, func(offset int64, err error) {
+			s.forwards.reply(from, it.ID, offset, err)
+		})
+	}
 }

@@ -127,17 +127,14 @@ type storeReply struct {
 	err    error
 }
 
-// timerStore ends the pause after a failure.
-type timerStore struct {
+// timerStoreRetry ends the pause after a failure.
+type timerStoreRetry struct {
 	key   string
 	about concern
 }
 
-func (m storeReply) handle(b *broker, c *actor.Context[message]) { b.stored.log(m.key).conclude(c, m) }
-
-func (m timerStore) handle(b *broker, c *actor.Context[message]) {
-	b.stored.log(m.key).conclude(c, storeReply{about: m.about})
-}
+func (storeReply) isMessage()      {}
+func (timerStoreRetry) isMessage() {}
 
 func (l *storedLog) conclude(c *actor.Context[message], m storeReply) {
 	then := l.then[m.about]
@@ -170,7 +167,7 @@ func (l *storedLog) whenWritten(about concern, then onReply) func(error) message
 // pause keeps a failure from being followed by the next request at once.
 func (l *storedLog) pause(c *actor.Context[message], about concern) {
 	l.then[about] = func(*actor.Context[message], storeReply) {}
-	c.After(pauseAfterFailure, timerStore{l.key, about})
+	c.After(pauseAfterFailure, timerStoreRetry{l.key, about})
 }
 
 // advanceLog begins the next request for the log, if there is a reason for one.

@@ -2,127 +2,122 @@ package kafka
 
 import (
 	"maps"
-	"math"
 	"slices"
-
-	"eddy/actor"
 )
 
-// transfer sends a peer the entries that it lacks, key by key, as fast as the peer acknowledges them.
+// transfer sends a peer the entries that it is missing, key by key, as fast as the peer acknowledges them.
 //
-// It is due when the peer was restarted, when this node was restarted and does not know what it sent before, and when
-// the queue to the peer grew too long. First the node asks the peer which of its entries it has; the peer replies with
-// the last promise that it received. A peer without any has lost its memory and is sent every log, with the entries of
-// all nodes. Another is sent the entries of this node above the promise, and the committed offsets.
+// A transfer is needed when the peer has restarted, when this node has restarted and does not know what it sent before,
+// and when the queue to the peer has overflowed. First the node asks the peer which of its entries it has, and the peer
+// replies with the last promise that it received. A peer without any promise has lost its memory, and is sent every log
+// with the entries of all nodes. Any other peer is sent this node's entries above the promise. Both then get the
+// committed offsets.
 //
-// Until the transfer is over, the peer gets no promise, so its own polls show no gaps.
+// The peer gets no promise until the transfer is complete, so its polls skip no entries.
+//
+//	asking  -> sending   the peer has replied
+//	sending -> reading   nextPart has returned a part
+//	reading -> sending   sendPart has pushed the part, or the read has failed
+//	sending -> done      no keys are left
 type transfer struct {
-	asked bool     // the peer has not replied yet
-	has   int64    // what it replied
-	keys  []string // of logs that are not sent yet, sorted
-	from  int64    // next offset in the first of them
-	again int64    // lowest offset of a new entry that the read in progress may have missed; 0 for none
-	pause int      // number of the last one, see timerTransfer
+	asking  bool
+	reading bool
+	has     int64    // the peer's reply
+	keys    []string // the logs that remain to be sent, sorted
+	from    int64    // the next offset in the first of those logs
+	missed  int64    // the lowest offset of a new entry that the read in progress may have missed; 0 for none
 }
 
-// timerTransfer ends a pause of the transfer to a peer. Meanwhile another transfer may have begun.
-type timerTransfer struct {
-	peer  string
-	pause int
-}
-
-func (m timerTransfer) handle(b *broker, c *actor.Context[message]) {
-	p := b.replication.progressOf(b.peers.byID[m.peer])
-	if t := p.transfer; t != nil && t.pause == m.pause {
-		b.replication.transferMore(c, p, t)
-	}
+// part identifies the entries that a transfer needs next: those of a key from an offset on.
+type part struct {
+	transfer *transfer
+	key      string
+	from     int64
 }
 
 const (
-	transferBytes = 64 << 10 // read from a log at a time
-	transferAhead = 4096     // items that may wait for the peer's acknowledgement
+	transferBytes = 64 << 10 // size of a part
+	transferAhead = 4096     // the transfer pauses while more items than this are unacknowledged
 )
 
-// takes reports whether the transfer will send a new entry, which the log gets at once.
-func (t *transfer) takes(s *item) bool {
-	if t.asked {
+// includes reports whether the transfer will send an entry that has just been added to the log.
+func (t *transfer) includes(key string, offset int64) bool {
+	if t.asking {
 		return true
 	}
-	i, found := slices.BinarySearch(t.keys, s.Key)
-	if found && i == 0 && (t.again == 0 || s.Offset < t.again) {
-		t.again = s.Offset
+	i, found := slices.BinarySearch(t.keys, key)
+	if found && i == 0 && (t.missed == 0 || offset < t.missed) {
+		t.missed = offset
 	}
 	return found
 }
 
-func (p *progress) ask() {
-	p.promised, p.transfer = 0, &transfer{asked: true}
-	p.peer.link.Push(item{Type: itemAsk}.encode(), 0)
-}
-
-// transferFrom begins the transfer to a peer that has this node's entries up to an offset.
-func (l *replication) transferFrom(c *actor.Context[message], p *progress, has int64) {
-	if p.transfer == nil || !p.transfer.asked {
-		return
-	}
-	t := &transfer{has: has, from: has + 1, keys: l.offsets.after(has)}
-	p.transfer = t
-	l.transferMore(c, p, t)
-}
-
-// transferMore reads the next part of a log, or ends the transfer.
-func (l *replication) transferMore(c *actor.Context[message], p *progress, t *transfer) {
-	switch {
-	case p.transfer != t:
-		return // the peer was restarted
-	case len(t.keys) == 0:
-		p.transfer = nil
-		for _, key := range slices.Sorted(maps.Keys(l.offsets.committed)) {
-			p.peer.link.Push(item{Type: itemCommit, Key: key, Offset: l.offsets.committed[key]}.encode(), 0)
-		}
-		l.peers.window.Soon(c)
-		return
-	case p.peer.link.Queued() > transferAhead:
-		l.peers.window.Soon(c)
-		p.pauses++
-		t.pause = p.pauses
-		c.After(l.config.Window, timerTransfer{p.peer.id, t.pause})
-		return
-	}
-	from := l.replica.logs.of(t.keys[0])
-	l.replica.read(c, from, t.from, math.MaxInt64, budget{math.MaxInt, transferBytes}, func(entries []entry, _ error) {
-		l.transferPart(c, p, t, from.start, entries)
-	})
-}
-
-// transferPart sends a part of the first log.
-func (l *replication) transferPart(c *actor.Context[message], p *progress, t *transfer, start int64, entries []entry) {
-	if p.transfer != t {
-		return
-	}
-	key := t.keys[0]
-	if t.from == t.has+1 && start > t.from {
-		p.peer.link.Push(item{Type: itemStart, Key: key, Offset: start}.encode(), 0)
-	}
-	for _, e := range entries {
-		if t.has == 0 || l.assigner.own(key, e.offset) {
-			p.peer.link.Push(item{Type: itemEntry, Key: key, Offset: e.offset, Value: e.value}.encode(), 0)
-		}
-	}
-	t.advance(entries)
-	l.transferMore(c, p, t)
-}
-
-// advance goes on after a part of the first log that was sent: with what follows, with an entry that the part missed,
-// or with the next log.
-func (t *transfer) advance(part []entry) {
-	if len(part) > 0 {
-		t.from = part[len(part)-1].offset + 1
+// advance moves past a part that has been sent: to the following entries, back to an entry that the part missed, or to
+// the next log.
+func (t *transfer) advance(sent []entry) {
+	if len(sent) > 0 {
+		t.from = sent[len(sent)-1].offset + 1
 	}
 	switch {
-	case t.again > 0:
-		t.from, t.again = min(t.from, t.again), 0
-	case len(part) == 0:
+	case t.missed > 0:
+		t.from, t.missed = min(t.from, t.missed), 0
+	case len(sent) == 0:
 		t.keys, t.from = t.keys[1:], t.has+1
 	}
 }
+
+// ask starts a new transfer by asking the peer which entries it has.
+func (r *replication) ask(p *progress) {
+	p.promised, p.transfer = 0, &transfer{asking: true}
+	r.push(p, item{Type: itemAsk})
+}
+
+// startTransfer handles the reply that the peer has this node's entries up to an offset.
+func (r *replication) startTransfer(p *progress, has int64) {
+	if p.transfer != nil && p.transfer.asking {
+		p.transfer = &transfer{has: has, from: has + 1, keys: r.offsets.keysAbove(has)}
+	}
+}
+
+// nextPart returns the part that the caller must read and pass to sendPart, if the transfer to a peer can continue. It
+// must be called after every frame from the peer and after every sendPart.
+func (r *replication) nextPart(peer int) (next part, ok bool) {
+	p := r.progress[peer]
+	t := p.transfer
+	switch {
+	case t == nil || t.asking || t.reading:
+		return part{}, false
+	case len(t.keys) == 0:
+		p.transfer = nil
+		for _, key := range slices.Sorted(maps.Keys(r.offsets.committed)) {
+			r.push(p, item{Type: itemCommit, Key: key, Offset: r.offsets.committed[key]})
+		}
+		r.schedulePromises()
+		return part{}, false
+	case r.links.backlog(peer) > transferAhead:
+		return part{}, false
+	}
+	t.reading = true
+	return part{t, t.keys[0], t.from}, true
+}
+
+// sendPart sends the entries of a part. start is the offset at which their log starts.
+func (r *replication) sendPart(peer int, read part, start int64, entries []entry) {
+	p, t := r.progress[peer], read.transfer
+	if p.transfer != t {
+		return // a new transfer has replaced this one
+	}
+	if t.from == t.has+1 && start > t.from {
+		r.push(p, item{Type: itemStart, Key: read.key, Offset: start})
+	}
+	for _, e := range entries {
+		if t.has == 0 || r.assigner.assignedHere(read.key, e.offset) {
+			r.push(p, item{Type: itemEntry, Key: read.key, Offset: e.offset, Value: e.value})
+		}
+	}
+	t.reading = false
+	t.advance(entries)
+}
+
+// abandon gives up a part that could not be read. nextPart will return it again.
+func (p part) abandon() { p.transfer.reading = false }

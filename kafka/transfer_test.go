@@ -5,7 +5,7 @@ import "testing"
 // Another node may assign a lower offset than one that was sent already.
 func TestATransferGoesBackToAnEntryThatAPartMissed(t *testing.T) {
 	s := &transfer{keys: []string{"a", "b"}, from: 1}
-	if !s.takes(&item{Key: "a", Offset: 5}) || !s.takes(&item{Key: "a", Offset: 4}) || !s.takes(&item{Key: "b", Offset: 2}) || s.takes(&item{Key: "c", Offset: 1}) {
+	if !s.includes("a", 5) || !s.includes("a", 4) || !s.includes("b", 2) || s.includes("c", 1) {
 		t.Error("it takes the entries of other logs than those that it still sends")
 	}
 	s.advance([]entry{inMemory(3, nil), inMemory(6, nil)})

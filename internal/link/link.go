@@ -40,7 +40,6 @@ type Link struct {
 
 	hello   bool          // the peer must learn of this incarnation
 	helloAt time.Duration // when to tell it again
-	heard   time.Duration // time of the last message from the current incarnation
 
 	replies []Outgoing // challenges, and answers to them
 }
@@ -170,7 +169,6 @@ func (l *Link) Receive(now time.Duration, m *Frame) (h Received) {
 
 // receive handles a message from the current incarnation.
 func (l *Link) receive(now time.Duration, m *Frame, h *Received) {
-	l.heard = now
 	h.Present = true
 	if m.To == l.peer.own && m.Challenge == 0 {
 		l.hello, h.Known = false, true
@@ -375,7 +373,5 @@ func (l *Link) Next(now time.Duration) (at time.Duration, wanted bool) {
 	return at, wanted
 }
 
-// Silent reports whether items are unacknowledged and the peer has sent nothing for longer than patience.
-func (l *Link) Silent(now, patience time.Duration) bool {
-	return l.sent > l.acked && l.probing && now-l.heard > patience
-}
+// Stalled reports whether the peer has failed to acknowledge items although they were retransmitted Tries times.
+func (l *Link) Stalled() bool { return l.sent > l.acked && l.probing }

@@ -228,7 +228,7 @@ func TestASilentPeerCostsOneMessageARetry(t *testing.T) {
 	if messages > 101 {
 		t.Errorf("%d messages to a peer that was silent for 100 s", messages)
 	}
-	if !l.Silent(100*time.Second, time.Second) {
+	if !l.Stalled() {
 		t.Error("the peer does not count as silent")
 	}
 }

@@ -1,0 +1,68 @@
+package counter
+
+import (
+	"eddy/actor/node/wire"
+	"eddy/internal/jsontext"
+)
+
+// stateType is the type of the messages between nodes with the strategy CRDT.
+const stateType = "counter_state"
+
+// stateBody is such a message. It holds the shards that the receiver is not known to have. Each node numbers its
+// changes, so one number acknowledges all changes up to it.
+type stateBody struct {
+	From     int64    `json:"from" wire:"required"`
+	To       int64    `json:"to"`
+	UpTo     int64    `json:"upto"`
+	Ack      int64    `json:"ack"`
+	WantsAck bool     `json:"asks"`
+	Hello    bool     `json:"hello"`
+	State    wire.Raw `json:"state"` // an object with a shard for each owner
+}
+
+// stateHeader is a stateBody without its shards.
+type stateHeader struct {
+	From     int64 // the sender's incarnation
+	To       int64 // the receiver's incarnation; 0 if unknown
+	UpTo     int64 // with this message, the receiver has all of the sender's changes up to this one
+	Ack      int64 // the sender has all of the receiver's changes up to this one
+	WantsAck bool  // requests a reply at the end of the receiver's interval
+	Hello    bool  // requests an immediate reply
+}
+
+func (b *stateBody) header() stateHeader {
+	return stateHeader{From: b.From, To: b.To, UpTo: b.UpTo, Ack: b.Ack, WantsAck: b.WantsAck, Hello: b.Hello}
+}
+
+// addressedTo reports whether the message holds everything that this incarnation of the receiver is missing. A message
+// for an earlier incarnation omits the shards which that one had.
+func (h stateHeader) addressedTo(incarnation int64) bool { return h.To == incarnation || h.To == 0 }
+
+// outgoing is a stateBody to send.
+type outgoing struct {
+	stateHeader
+	shards []entry
+	ids    []string // all nodes, for the names of the shards
+}
+
+// AppendFields implements [wire.Appender]. It omits fields that are 0, false or empty.
+func (o outgoing) AppendFields(dst []byte) []byte {
+	dst = jsontext.Object(dst).Int("from", o.From).Int("to", o.To).Int("upto", o.UpTo).Int("ack", o.Ack)
+	if o.WantsAck {
+		dst = append(jsontext.Object(dst).Name("asks"), "true"...)
+	}
+	if o.Hello {
+		dst = append(jsontext.Object(dst).Name("hello"), "true"...)
+	}
+	if len(o.shards) == 0 {
+		return dst
+	}
+	dst = append(jsontext.Object(dst).Name("state"), '{')
+	for i, e := range o.shards {
+		if i > 0 {
+			dst = append(dst, ',')
+		}
+		dst = e.appendJSON(append(jsontext.AppendString(dst, e.name(o.ids)), ':'))
+	}
+	return append(dst, '}')
+}

@@ -1,0 +1,173 @@
+package counter
+
+import (
+	"fmt"
+	"math/big"
+	"slices"
+	"strings"
+
+	"eddy/internal/jsontext"
+)
+
+// replica is the state machine that owns a node's shards with the strategy CRDT. It merges the shards that neighbours
+// send, and gives the links snapshots to send from (Almeida, Shoker, Baquero: Delta state replicated data types, Journal
+// of Parallel and Distributed Computing 111, 2018). It knows nothing about acknowledgements, which belong to the links.
+//
+// A shard belongs to an incarnation of a node, not to the node, and a new incarnation starts from zero. If it continued
+// its predecessor's shard, the other nodes would ignore it, because they know a larger state of that shard. With --data
+// the shard survives kills, since a node never sends more of it than its journal has.
+type replica struct {
+	host        replicaHost
+	roster      roster
+	incarnation int64
+	own         owner // identifies this node's shard
+	joinAdds    bool  // the bug JoinAdds
+
+	shards     []entry // a shard never changes its position
+	positions  map[owner]int
+	lastChange int64    // changes are numbered in ascending order, with gaps
+	copied     []entry  // an immutable copy of shards; nil if it is out of date
+	sum        *big.Int // the sum of all shards; nil if it is out of date
+
+	neighbours []int        // indices of nodes, in ascending order
+	unheard    map[int]bool // neighbours that have not sent this incarnation their state yet
+}
+
+// replicaHost is the environment of a replica.
+type replicaHost interface {
+	// tell sends a command to the link to a neighbour.
+	tell(neighbour int, command linkCommand)
+}
+
+// roster lists the nodes of the cluster. [node.Node] implements it.
+type roster interface {
+	IDs() []string
+	Place(id string) (index int, ok bool)
+}
+
+// entry is a shard in a replica.
+type entry struct {
+	owner
+	shard
+	changed int64 // number of its last change
+}
+
+func newReplica(host replicaHost, nodes roster, config Config, own owner, incarnation int64) *replica {
+	r := &replica{
+		host: host, roster: nodes, incarnation: incarnation, own: own, joinAdds: config.Bug == JoinAdds,
+		positions: make(map[owner]int), unheard: make(map[int]bool),
+	}
+	for peer := range nodes.IDs() {
+		if peer != own.node && (config.Topology == Mesh || peer == hub || own.node == hub) {
+			r.neighbours, r.unheard[peer] = append(r.neighbours, peer), true
+		}
+	}
+	return r
+}
+
+// setOwn records the current state of this node's shard.
+func (r *replica) setOwn(state shard) { r.merge(r.own, state) }
+
+// greet announces this node to its neighbours, which reply with their shards.
+func (r *replica) greet() { r.tellAll(handshake{r.snapshot()}) }
+
+// tick ends an interval.
+func (r *replica) tick() { r.tellAll(batchDue{r.snapshot()}) }
+
+// caughtUp reports whether every neighbour has sent its state.
+func (r *replica) caughtUp() bool { return len(r.unheard) == 0 }
+
+// receive merges the shards in a message, and reports whether any has changed. It ignores messages from nodes that are
+// not neighbours. After an error, the shards before the invalid one have been merged.
+func (r *replica) receive(from string, m *stateBody) (changed bool, err error) {
+	neighbour, known := r.roster.Place(from)
+	if _, found := slices.BinarySearch(r.neighbours, neighbour); !known || !found {
+		return false, nil
+	}
+	if m.From <= 0 {
+		return false, fmt.Errorf("from is %d: expected an incarnation, which is above 0", m.From)
+	}
+	before := r.lastChange
+	command := received{header: m.header()}
+	for p := jsontext.In(m.State); p.Next(); {
+		o, known := parseOwner(jsontext.Unescape(p.Name), r.roster)
+		if !known {
+			return false, fmt.Errorf("%.80q is not the name of a shard: expected a node and its incarnation", p.Name)
+		}
+		var state shard
+		if err := state.UnmarshalJSON(p.Value); err != nil {
+			return false, err
+		}
+		if i, covers := r.merge(o, state); covers {
+			command.covered = append(command.covered, version{i, r.shards[i].changed})
+		}
+	}
+	changed = r.lastChange > before
+	r.lastChange++ // see received.state
+	if command.state.lastChange = r.lastChange; m.Hello {
+		command.state = r.snapshot()
+	}
+	if command.header.addressedTo(r.incarnation) {
+		delete(r.unheard, neighbour)
+	}
+	r.host.tell(neighbour, command)
+	return changed, nil
+}
+
+// merge joins a state into a shard. It returns the shard's position, and whether the state includes everything that was
+// known of the shard.
+func (r *replica) merge(o owner, state shard) (position int, covers bool) {
+	position, known := r.positions[o]
+	if !known {
+		position = len(r.shards)
+		r.positions[o], r.shards = position, append(r.shards, entry{owner: o})
+	}
+	e := &r.shards[position]
+	covers = state.covers(e.shard)
+	if e.covers(state) {
+		return position, covers
+	}
+	if r.joinAdds {
+		e.shard = e.plus(state)
+	} else {
+		e.shard = e.join(state)
+	}
+	r.lastChange++
+	e.changed, r.copied, r.sum = r.lastChange, nil, nil
+	return position, covers
+}
+
+func (r *replica) snapshot() snapshot {
+	if r.copied == nil {
+		r.copied = slices.Clone(r.shards)
+	}
+	return snapshot{r.copied, r.lastChange}
+}
+
+func (r *replica) tellAll(command linkCommand) {
+	for _, neighbour := range r.neighbours {
+		r.host.tell(neighbour, command)
+	}
+}
+
+// total returns the sum of all shards. The caller must not modify it.
+func (r *replica) total() *big.Int {
+	if r.sum == nil {
+		r.sum = new(big.Int)
+		for i := range r.shards {
+			r.shards[i].addTo(r.sum)
+		}
+	}
+	return r.sum
+}
+
+func (r *replica) view() string {
+	var lines []string
+	for _, e := range r.shards {
+		if !e.empty() {
+			lines = append(lines, fmt.Sprintf("shard of %s: %v", e.name(r.roster.IDs()), e.shard))
+		}
+	}
+	slices.Sort(lines)
+	return strings.Join(append([]string{"sum " + r.total().String()}, lines...), "\n")
+}

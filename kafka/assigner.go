@@ -1,0 +1,96 @@
+package kafka
+
+import "math"
+
+// assigner is the rule by which a replicated strategy assigns offsets. It does no I/O.
+type assigner interface {
+	// owner returns the peer that assigns the offset of a new message with this key, or thisNode.
+	owner(key string) int
+	// assign returns the offset for a new message.
+	assign(key string) int64
+	// assignedHere reports whether this node assigned an offset, possibly in an earlier incarnation.
+	assignedHere(key string, offset int64) bool
+	// pollBound returns the highest offset of a log that a poll may return, so that no reader skips an entry.
+	pollBound(key string, r *replication) int64
+}
+
+// localAssigner is the rule of a node that is alone. The offsets of a key have no gaps.
+type localAssigner struct{ offsets *offsets }
+
+func (localAssigner) owner(string) int                     { return thisNode }
+func (localAssigner) assignedHere(string, int64) bool      { return true }
+func (localAssigner) pollBound(string, *replication) int64 { return math.MaxInt64 }
+
+func (a localAssigner) assign(key string) int64 {
+	offset := a.offsets.end[key]
+	a.offsets.extend(key, offset)
+	return offset
+}
+
+// leaderlessAssigner lets every node assign offsets: node i of n uses those that are congruent to i modulo n and above
+// its Lamport clock. A send therefore needs no message.
+//
+// A node's promises are closed timestamps, as in CockroachDB's follower reads, with the offset as the clock. A poll reads
+// up to the smallest promise of all nodes. Below that, every entry of every node has arrived, so no reader skips one. A
+// promise covers all keys, so idle keys advance with the busy ones. Once every node has promised the highest offset
+// that exists, the cluster is silent.
+type leaderlessAssigner struct {
+	offsets        *offsets
+	self, nodes    int64
+	closedTooEarly bool // the bug ClosedTooEarly
+}
+
+func (leaderlessAssigner) owner(string) int { return thisNode }
+
+func (a leaderlessAssigner) assign(string) int64 {
+	next := a.offsets.clock + 1
+	a.offsets.clock = next + ((a.self-next)%a.nodes+a.nodes)%a.nodes
+	return a.offsets.clock
+}
+
+func (a leaderlessAssigner) assignedHere(_ string, offset int64) bool {
+	return offset%a.nodes == a.self
+}
+
+func (a leaderlessAssigner) pollBound(_ string, r *replication) int64 {
+	bound := a.offsets.promise()
+	if a.closedTooEarly {
+		return bound
+	}
+	for _, p := range r.progress {
+		bound = min(bound, p.received)
+	}
+	return bound
+}
+
+// ownerAssigner lets the owner of a key assign all its offsets. The other nodes forward their clients' messages, and
+// reply when the owner does. The owner sends every entry to every node in order, and the entry of a forwarded message
+// before its reply, so each node serves polls from its own memory.
+type ownerAssigner struct {
+	*ownership
+	offsets *offsets
+}
+
+func (a ownerAssigner) assign(string) int64 {
+	a.offsets.clock++
+	return a.offsets.clock
+}
+
+func (a ownerAssigner) assignedHere(key string, _ int64) bool { return a.owner(key) == thisNode }
+
+// pollBound allows all entries, because they arrive in order. The exception is the time after a restart, while peers
+// are transferring the entries that this node had before.
+func (a ownerAssigner) pollBound(key string, r *replication) int64 {
+	if owner := a.owner(key); owner != thisNode {
+		if p := r.progress[owner]; !p.caughtUp && (p.firstClock > 0 || r.restored) {
+			return p.received
+		}
+		return math.MaxInt64
+	}
+	for _, p := range r.progress {
+		if !p.caughtUp && p.firstClock > 0 && !r.restored {
+			return 0
+		}
+	}
+	return math.MaxInt64
+}
