@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/actor/node"
 	"eddy/gossip"
 	"eddy/internal/testruns"
 	"eddy/internal/testscale"
@@ -60,4 +61,26 @@ func everywhere(out *testbench.Outcome) error {
 		return fmt.Errorf("%d of %d values are known to be everywhere", s.StableCount, s.AttemptCount)
 	}
 	return nil
+}
+
+// Handlers take time here, so that mailboxes of one message overflow all the time.
+func TestOverflowingMailboxesLoseNoValues(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"batch", "batch, each", "flood", "detour, cumulative", "paced"} {
+		for _, overflow := range []node.Overflow{node.Reject, node.DropNewest, node.DropOldest} {
+			t.Run(name+", "+string(overflow), func(t *testing.T) {
+				t.Parallel()
+				c := acknowledged[name]
+				c.Mailbox, c.Overflow = 1, overflow
+				simtest.Run(t, simtest.Cluster{
+					Service: gossip.Broadcast(c), Workload: broadcast.New(), Faults: []string{"partition", "loss", "duplicate"},
+					Seeds: int(testscale.Seeds(2, 1, 15)),
+					Options: func(o *testbench.Options) {
+						testruns.Vary(o)
+						o.ServiceTime = 2 * time.Millisecond
+					},
+				})
+			})
+		}
+	}
 }

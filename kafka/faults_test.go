@@ -3,7 +3,10 @@ package kafka
 import (
 	"fmt"
 	"testing"
+	"time"
 
+	"eddy/actor/node"
+	"eddy/actor/node/journal"
 	"eddy/internal/testscale"
 	"eddy/simtest"
 	"eddy/testbench"
@@ -29,5 +32,25 @@ func TestNothingIsLostSkippedDoubledOrRefusedAmidFaults(t *testing.T) {
 				},
 			})
 		})
+	}
+}
+
+// Handlers take time here, so that mailboxes of one message overflow all the time. Nodes are killed too, so that links
+// report losses while batches are in flight.
+func TestOverflowingMailboxesLoseNoEntries(t *testing.T) {
+	for _, strategy := range []Strategy{Leaderless, Owner} {
+		for _, overflow := range []node.Overflow{node.Reject, node.DropNewest, node.DropOldest} {
+			t.Run(fmt.Sprint(strategy, ", ", overflow), func(t *testing.T) {
+				t.Parallel()
+				config := Config{Strategy: strategy, Mailbox: 1, Overflow: overflow, Journal: journal.Options{Dir: "simulated"}}
+				simtest.Run(t, simtest.Cluster{
+					Service: Service(config), Workload: workload.New(), Nodes: 3, Rate: 100,
+					Faults: []string{"partition", "loss", "kill"}, Seeds: int(testscale.Seeds(2, 1, 15)),
+					Options: func(o *testbench.Options) {
+						o.Concurrency, o.Operations.KeyCount, o.ServiceTime = "2n", 4, time.Millisecond
+					},
+				})
+			})
+		}
 	}
 }

@@ -1,0 +1,80 @@
+package counter
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/internal/transcript"
+)
+
+type testRoster []string
+
+func (r testRoster) IDs() []string { return r }
+
+func (r testRoster) Place(id string) (int, bool) { return slices.Index(r, id), slices.Contains(r, id) }
+
+type tellFunc func(neighbour int, command linkCommand)
+
+func (f tellFunc) tell(neighbour int, command linkCommand) { f(neighbour, command) }
+
+// playReplica returns the handler of these inputs for n0, the hub of the given nodes. Its incarnation is 1.
+//
+//	add 5               a client adds to the counter
+//	greet, tick         the handshake starts, or an interval ends
+//	receive n1 {...}    a message from n1
+//	view                shows the replica's view
+func playReplica(s *transcript.Script, nodes testRoster, tell tellFunc) func(transcript.Input) {
+	r := newReplica(tell, nodes, Config{}, owner{0, 1}, 1)
+	var own shard
+	return func(in transcript.Input) {
+		switch in.Verb {
+		case "add":
+			own = own.with(int64(in.Int(0)))
+			r.setOwn(own)
+		case "greet":
+			r.greet()
+		case "tick":
+			r.tick()
+		case "receive":
+			body := transcript.Decode[stateBody](in, in.Word(1))
+			if _, err := r.receive(in.Word(0), &body); err != nil {
+				s.Printf("error: %v", err)
+			}
+		case "view":
+			s.Printf("%s\ncaught up: %v", r.view(), r.caughtUp())
+		default:
+			in.Unknown()
+		}
+	}
+}
+
+func TestReplicaTranscripts(t *testing.T) {
+	transcript.Check(t, "testdata/replica*.txt", func(_ *testing.T, s *transcript.Script) func(transcript.Input) {
+		return playReplica(s, testRoster{"n0", "n1", "n2"}, func(neighbour int, command linkCommand) {
+			var state snapshot
+			text := strings.TrimPrefix(fmt.Sprintf("%T", command), "counter.")
+			switch c := command.(type) {
+			case handshake:
+				state = c.state
+			case batchDue:
+				state = c.state
+			case received:
+				state, text = c.state, fmt.Sprintf("%s, covering %+v", text, c.covered)
+			}
+			s.Printf("link n%d: %s (%d shards, change %d)", neighbour, text, len(state.shards), state.lastChange)
+		})
+	})
+}
+
+// A replica produces the link's commands, and the transcript shows what the link sends. The interval is one second.
+func TestLinkTranscripts(t *testing.T) {
+	transcript.Check(t, "testdata/link*.txt", func(_ *testing.T, s *transcript.Script) func(transcript.Input) {
+		nodes := testRoster{"n0", "n1"}
+		env := transcript.NewEnv[linkCommand, noReport](s, nil)
+		l := newCRDTLink(env, linkConfig{ids: nodes, incarnation: 1, interval: time.Second})
+		return playReplica(s, nodes, func(_ int, command linkCommand) { l.Handle(command) })
+	})
+}

@@ -1,0 +1,107 @@
+package star
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/actor/node/wire"
+	"eddy/gossip/set"
+	"eddy/internal/transcript"
+)
+
+var testConfig = Config{
+	Window: 400 * time.Millisecond, AckDelay: 1600 * time.Millisecond, Retry: 2100 * time.Millisecond, BatchBytes: 64 << 10,
+}
+
+// The test plays the coordinator of a new cluster whose hub is n0. This node's incarnation is 1.
+//
+//	start n0 n1     this node is n0, and the link's peer is n1
+//	add 7           a client has added a value; a link to the hub is offered it
+//	close           a window closes
+//	probe           the hub is suspected
+//	receive {...}   a message from the peer; restart {...} if it comes from a new incarnation
+//	view            shows the link's view
+func TestLinkTranscripts(t *testing.T) {
+	transcript.Check(t, "testdata/link-*.txt", func(_ *testing.T, s *transcript.Script) func(transcript.Input) {
+		var l *Link
+		node := snapshot{hubTrusted: true, pongTimeout: pongTimeoutMin}
+		return func(in transcript.Input) {
+			switch in.Verb {
+			case "start":
+				config := LinkConfig{Config: testConfig, self: in.Int(0), peer: in.Int(1), incarnation: 1, peerEmpty: true}
+				l = NewLink(transcript.NewEnv[Command, Report](s, func(c Command) { l.Handle(c) }), config)
+				node.isLeaf = config.self == 0
+			case "add":
+				self := int32(l.config.self)
+				id := valueID{incarnation{self, 1}, int64(len(node.items) + 1)}
+				if node.items = append(node.items, item{id, []byte(in.Rest), self}); !node.isLeaf {
+					l.Handle(offer{node})
+				}
+			case "close":
+				node.closes, node.window = s.Now()+testConfig.Window, testConfig.Window
+				l.Handle(windowClosed{node})
+			case "probe":
+				node.hubTrusted = false
+				l.Handle(probeHub{node})
+			case "receive", "restart":
+				body := transcript.Decode[Body](in, in.Rest)
+				l.Handle(received{snapshot: node, body: body, restarted: in.Verb == "restart", known: len(node.items)})
+			case "view":
+				s.Printf("%s", l.View())
+			default:
+				in.Unknown()
+			}
+		}
+	})
+}
+
+// The test plays the links of a node in a new cluster.
+//
+//	start n1 3          this node is n1 of 3
+//	add 7               a client adds a value
+//	receive n0 {...}    a message from n0
+//	overdue n0          the link to n0 reports that the hub is overdue
+func TestCoordinatorTranscripts(t *testing.T) {
+	transcript.Check(t, "testdata/coordinator-*.txt", func(t *testing.T, s *transcript.Script) func(transcript.Input) {
+		h := &scriptHost{Script: s}
+		return func(in transcript.Input) {
+			switch in.Verb {
+			case "start":
+				h.c = NewCoordinator(h, testConfig, in.Int(0), in.Int(1), 1)
+				h.c.Greet(true)
+			case "add":
+				v, err := set.ValueOf(wire.Raw(in.Rest))
+				if err != nil {
+					t.Fatal(err)
+				}
+				h.c.Add(h.c.Own(v))
+			case "receive":
+				body := transcript.Decode[Body](in, in.Word(1))
+				h.c.Receive(in.Int(0), &body)
+			case "overdue":
+				h.c.Report(in.Int(0), hubOverdue)
+			default:
+				in.Unknown()
+			}
+		}
+	})
+}
+
+type scriptHost struct {
+	*transcript.Script
+	c *Coordinator
+}
+
+func (h *scriptHost) Learned(value []byte) { h.Printf("learn %s", value) }
+
+func (h *scriptHost) SetTimer(t Timer, after time.Duration) {
+	h.After(t, after, func() { h.c.Expire(t) })
+}
+
+func (h *scriptHost) Tell(peer int, command Command) {
+	name := strings.TrimPrefix(fmt.Sprintf("%T", command), "star.")
+	s := command.(interface{ state() snapshot }).state()
+	h.Printf("link n%d: %s (history %d, hub n%d)", peer, name, len(s.items), s.hub)
+}
