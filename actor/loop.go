@@ -65,6 +65,18 @@ func (l *loop) turn() {
 	}
 }
 
+// perform takes one step: it starts the actor if it is new, and otherwise handles the parcel. The simulator, a recording
+// and a replay run actors in such steps.
+func (l *loop) perform(p parcel) {
+	if l.phase == starting {
+		l.start()
+	} else {
+		l.handle(p)
+	}
+	l.settle()
+	l.turn()
+}
+
 func (l *loop) start() {
 	l.record(Record{Kind: RecordSpawn})
 	l.incarnate()

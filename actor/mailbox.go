@@ -235,6 +235,9 @@ func (l *loop) take() (p parcel, found bool) {
 		if l.isMessage(p.sig) {
 			l.box.sim.messages--
 		}
+		if holder := l.box.sim.holder; holder != nil {
+			holder.Took()
+		}
 	} else if sig := p.sig.bare(); sig != nil && sig != tombstoneSignal {
 		l.release(sig)
 	}

@@ -30,6 +30,10 @@ type Simulator struct {
 	busy         time.Duration  // see Busy
 	incarnations map[string]int // systems started so far, by name
 	observer     Observer       // of all systems; nil for none
+	running      *loop          // the actor that is taking a step; nil between steps
+	rules        *rules         // nil without CheckRules
+	guard        *guard         // nil outside of Guard
+	steps        *stepLog       // nil without OnStep
 }
 
 // simulatorEpoch is the time of day at which every Simulator begins.
@@ -183,7 +187,10 @@ func (w *Simulator) seeds(of *identity, incarnation int) (uint64, uint64) {
 	return w.seed, h.Sum64()
 }
 
-func (w *Simulator) caller() *caller { return newCaller() }
+func (w *Simulator) caller() *caller {
+	w.checkBlocking("actor.Call", remedyForCall)
+	return newCaller()
+}
 
 func (w *Simulator) await(c *caller, within time.Duration) (got *signal) {
 	timedOut := false

@@ -4,14 +4,17 @@ import (
 	"fmt"
 	"io"
 	"strconv"
+
+	"eddy/internal/ownership"
 )
 
 // simulated is the part of a mailbox that only a Simulator needs. One goroutine uses the queue and never waits on it, so
 // the queue can start small and grow: with its full capacity it would take most of the memory of an idle node.
 type simulated struct {
 	simulator *Simulator
-	messages  int  // in the queue; the rest are signals
-	ready     bool // among the simulator's ready actors
+	messages  int              // in the queue; the rest are signals
+	ready     bool             // among the simulator's ready actors
+	holder    *ownership.Actor // nil until the rules are checked for this actor
 }
 
 // simulate puts a new actor into w; its start is its first step.
@@ -35,21 +38,50 @@ func (l *loop) advance() bool {
 }
 
 func (l *loop) step() {
-	defer l.trail.flush()
-	if l.phase == starting {
-		l.box.sim.simulator.observe(&l.id, RecordSpawn, "", "")
-		l.start()
+	w := l.box.sim.simulator
+	if w.rules != nil {
+		w.rules.memory.Before(l.holder())
+	}
+	s := stepInProgress{actor: l, at: w.clock, starts: l.phase == starting}
+	if s.starts {
+		w.observe(&l.id, RecordSpawn, "", "")
 	} else {
 		l.deepest = max(l.deepest, int32(l.waiting()))
-		p, found := l.take()
-		if !found {
+		var found bool
+		if s.parcel, found = l.take(); !found {
 			return
 		}
-		l.noteReceive(p)
-		l.handle(p)
+		l.noteReceive(s.parcel)
 	}
-	l.settle()
-	l.turn()
+	defer w.endStep(s, w.beginStep(s))
+	l.perform(s.parcel)
+	l.trail.flush()
+}
+
+// beginStep begins a step. It returns the actor whose handler has caused this step by waiting for it, or nil.
+func (w *Simulator) beginStep(s stepInProgress) (outer *loop) {
+	outer, w.running = w.running, s.actor
+	if w.guard != nil && outer == nil {
+		w.guard.current <- s
+	}
+	return outer
+}
+
+// endStep ends a step.
+func (w *Simulator) endStep(s stepInProgress, outer *loop) {
+	if w.guard != nil && outer == nil {
+		w.guard.leave()
+	}
+	w.running = outer
+	if w.rules != nil {
+		w.rules.memory.After(s.actor.holder())
+		if s.actor.phase == ended {
+			s.actor.holder().Terminated()
+		}
+	}
+	if w.steps != nil {
+		w.steps.noteStep(s.describe())
+	}
 }
 
 // put queues a parcel, and reports whether there was room. There always is for a signal.
@@ -62,6 +94,13 @@ func (l *loop) put(p parcel) bool {
 	}
 	if waiting, room := l.typed.size(); waiting == room {
 		l.typed.grow()
+	}
+	w := l.box.sim.simulator
+	if w.rules != nil {
+		w.checkSend(l, p)
+	}
+	if w.steps != nil && w.running != nil {
+		w.steps.noteSend(l, l.contents(p))
 	}
 	return l.typed.offer(p)
 }
@@ -87,6 +126,9 @@ func (l *loop) sendSim(p parcel) Delivery {
 // sendWaitSim makes room by stepping the receiver: back-pressure without virtual time. The caller is outside any
 // actor's step.
 func (l *loop) sendWaitSim(p parcel) Delivery {
+	if l.box.overflow != Wait {
+		l.box.sim.simulator.checkBlocking("SendWait", "Use SendBy, and retry later if the message is rejected")
+	}
 	for l.box.sim.messages >= int(l.box.capacity) && !l.hasEnded() {
 		l.step()
 	}

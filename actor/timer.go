@@ -25,8 +25,9 @@ type timer[M any] struct {
 	cause Source // in a trace: the message that was handled when the timer was set
 }
 
-func (t *timer[M]) expire() { handleDue(t.to, t.msg, RecordTick, &t.cause) }
-func (*timer[M]) abandon()  {}
+func (t *timer[M]) expire()      { handleDue(t.to, t.msg, RecordTick, &t.cause) }
+func (t *timer[M]) message() any { return t.msg }
+func (*timer[M]) abandon()       {}
 
 // agenda holds an actor's deadlines, and the one wake-up that serves all of them.
 type agenda struct {

@@ -117,6 +117,12 @@ func (w *workers) start(s Scope, most int) {
 	}
 }
 
+// isWorker reports whether the actor runs the work of [Do]. Any goroutine may call it.
+func (l *loop) isWorker() bool {
+	_, is := l.typed.(*Context[job])
+	return is
+}
+
 func newWorker(c *Context[job]) Actor[job] {
 	_, isLive := c.System().Executor().(*live)
 	return Func[job](func(c *Context[job], j job) {

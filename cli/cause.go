@@ -67,6 +67,9 @@ func (c *causeCommand) run(dir string) error {
 	if out.Err != nil {
 		return out.Err
 	}
+	if text := sim.Recheck(out.Run.Digest, s.Options, func() sim.Config { return s.Config(nil) }); text != "" {
+		return fmt.Errorf("%s is %s, so repeating it would explain another run: %s", dir, checker.NotDeterministic, text)
+	}
 	if err := program.CheckSame(dir, out.History); errors.Is(err, program.ErrOtherRun) {
 		return c.fromFiles(dir, s.Options, err)
 	} else if err != nil {

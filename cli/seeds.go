@@ -18,6 +18,7 @@ import (
 	"eddy/testbench/many"
 	"eddy/testbench/many/search"
 	"eddy/testbench/many/sweep"
+	"eddy/workload/checker"
 	"eddy/workload/report"
 )
 
@@ -93,6 +94,9 @@ func (c *simCommand) runSeeds(s sim.Simulation) error {
 	made, err := b.Make(shown.Context, func(made, failed int) {
 		shown.Show(progress.Bar(made, b.Count, fmt.Sprintf("seeds, %d failed", failed)))
 	})
+	if err == nil {
+		b.Recheck(shown.Context, &made)
+	}
 	shown.Clear()
 	if err != nil {
 		return err
@@ -102,7 +106,7 @@ func (c *simCommand) runSeeds(s sim.Simulation) error {
 	err = errors.Join(err, cmdline.WriteJSONFile(c.to.json, b.File(&made, why))) // before the shrinking, which may take minutes
 	if c.keepGoing && (len(failures) > 1 || before != nil) {
 		c.triage(b, &made, why, before, shown)
-	} else if len(failures) > 0 && !c.noShrink && !shown.Interrupted() {
+	} else if len(failures) > 0 && failures[0].Nondeterminism == "" && !c.noShrink && !shown.Interrupted() {
 		shrinkAndTell(c.to.out(), b.Planned(failures[0].Seed), failures[0].Failure, shown)
 	}
 	if made.Interrupted {
@@ -137,11 +141,18 @@ func (c *simCommand) report(b many.Sweep, r *many.Result) (why map[uint64]string
 	for i, f := range failures {
 		s := b.Planned(f.Seed)
 		s.Meta.Flags = nil
-		outcome := c.runForFiles(s)
-		if again := sim.Failure(&outcome); again != f.Failure {
-			outcome.Meta.Warnings = append(outcome.Meta.Warnings, fmt.Sprintf("This run ended with %q, and its first time with %q: a program depends on something that the simulator does not control.", cmp.Or(again, "valid"), f.Failure))
-		}
 		fmt.Fprintf(c.to.out(), "\nseed %d: %s\n", f.Seed, report.OneLine(f.Failure))
+		var outcome testbench.Outcome
+		if f.Nondeterminism == "" {
+			if outcome = c.runForFiles(s); sim.Differs(f.Digest, &outcome) {
+				f.Nondeterminism = sim.Nondeterminism(s.Options, func() sim.Config { return s.Config(nil) })
+			}
+		}
+		if f.Nondeterminism != "" {
+			failures[i], why[f.Seed] = f, checker.NotDeterministic
+			tellNondeterminism(c.to.out(), f.Nondeterminism, outcome.Meta.Dir)
+			continue
+		}
 		if i < reasonsMax {
 			explainRun(s, &outcome)
 			why[f.Seed] = many.Reason(outcome.Meta.Cause)
@@ -162,6 +173,14 @@ func (c *simCommand) report(b many.Sweep, r *many.Result) (why map[uint64]string
 	}
 	fmt.Fprintf(c.to.out(), "\n%s: %s\n", b.Base.Options.Workload, summaryOf(r, b.Count))
 	return why, nil
+}
+
+// tellNondeterminism reports a failure that cannot be reproduced. dir is the directory of its repetition, if any.
+func tellNondeterminism(to io.Writer, text, dir string) {
+	fmt.Fprintf(to, "  %s: %s\n  Eddy does not explain or shrink a run that it cannot reproduce.\n", checker.NotDeterministic, report.OneLine(text))
+	if dir != "" {
+		fmt.Fprintf(to, "  The files in %s are those of the second run.\n", dir)
+	}
 }
 
 func summaryOf(r *many.Result, planned int) string {
@@ -211,6 +230,11 @@ func shrinkAndTell(to io.Writer, s sim.Simulation, failure string, shown *progre
 		return
 	}
 	smallest, tries := shrink(s, failure, shown)
+	if text := many.Recheck(shown.Context, smallest, 0); text != "" {
+		fmt.Fprintln(to)
+		tellNondeterminism(to, text, "")
+		return
+	}
 	if smallest.Command() == s.Command() {
 		fmt.Fprintf(to, "\nFound no smaller run that fails in the same way; %d were tried.\n", tries)
 		return

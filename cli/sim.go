@@ -19,6 +19,7 @@ import (
 	"eddy/testbench/engine/programs"
 	"eddy/testbench/engine/realtime"
 	"eddy/testbench/engine/sim"
+	"eddy/testbench/explain/again"
 	"eddy/testbench/goroutines"
 	"eddy/testbench/many/search"
 	"eddy/workload/report"
@@ -74,6 +75,9 @@ func (c *simCommand) declare(flags *pflag.FlagSet) {
 func (c *simCommand) run(cmd *cobra.Command, args []string) error {
 	flags, o := cmd.Flags(), &c.options
 	meta := report.Meta{Flags: os.Args[1:]}
+	if !flags.Changed("strict-actors") {
+		o.StrictActors = o.Strict && o.Bin == "" // A challenge has not set --strict yet.
+	}
 	args, nodeArgs := splitAtDash(cmd, args)
 	nodeArgs, err := c.task.settle(flags, args, nodeArgs, o, &meta)
 	if err != nil {
@@ -173,6 +177,11 @@ func (c *simCommand) check(flags *pflag.FlagSet) error {
 // unused returns a sentence for each given flag that changes nothing in the run.
 func (c *simCommand) unused(flags *pflag.FlagSet) []string {
 	all := cmdline.Unused(c.program.Workloads, flags, &c.options)
+	if o := c.options; o.Race && o.Bin == "" {
+		all = append(all, fmt.Sprintf("--race does nothing without --bin, because the simulator runs this program's actors in one goroutine. "+
+			"To use the race detector, run in the directory of the program's source: %s sim %s --race --bin . -- serve %[2]s, "+
+			"followed by the flags of the service.", program.Name(), o.Workload))
+	}
 	for _, flag := range c.trace.Arguments(flags) {
 		switch {
 		case c.options.Bin != "":
@@ -228,6 +237,9 @@ func (c *simCommand) runOnce(s sim.Simulation) error {
 	}
 	if held, ok := s.Programs.(programs.Held); ok {
 		s.Programs = held.Programs // the explanation repeats the run
+	}
+	if s.Options.StrictActors && !s.Options.NoActorChecks && outcome.ExitStatus() == 0 {
+		again.Recheck(s, &outcome, end)
 	}
 	explainRun(s, &outcome)
 	shown.Clear()

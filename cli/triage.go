@@ -9,6 +9,7 @@ import (
 
 	"eddy/cli/progress"
 	"eddy/testbench/many"
+	"eddy/workload/checker"
 	"eddy/workload/report"
 )
 
@@ -64,7 +65,7 @@ func (c *simCommand) triage(b many.Sweep, r *many.Result, why map[uint64]string,
 	began := time.Now()
 	tellGroups(c.to.out(), many.Grouped(r.Failures, why), earlier, func(g many.Group) string {
 		s := b.Planned(g.Seeds[0])
-		if c.noShrink || shown.Interrupted() || time.Since(began) > many.ShrinkTimeMax {
+		if c.noShrink || why[g.Seeds[0]] == checker.NotDeterministic || shown.Interrupted() || time.Since(began) > many.ShrinkTimeMax {
 			return s.Command()
 		}
 		smallest, _ := shrink(s, g.Kind, shown)

@@ -24,17 +24,34 @@ import (
 func (c *Cluster) reportFailure(t testing.TB, r result) {
 	t.Helper()
 	o, began := c.options(r.seed), time.Now()
+	if r.digest == 0 { // The run did not reach its end, and the failure says why.
+		t.Errorf("seed %d: %s\n%s", r.seed, r.failure, replayCommand(t, o, o))
+		return
+	}
+	if text := sim.Recheck(r.digest, o, c.configs(o)); text != "" {
+		t.Errorf("seed %d: %s\n%s", r.seed, r.failure, irreproducible(text))
+		return
+	}
 	smaller, _ := sim.Shrink(o, shrinkTriesMax, func(o testbench.Options) bool {
-		if r.failure == sim.CouldNotRun || time.Since(began) > shrinkTimeMax {
+		if time.Since(began) > shrinkTimeMax {
 			return false
 		}
 		out, _ := c.run(o, "")
-		return c.outcome(&out) == r.failure
+		if c.outcome(&out) != r.failure {
+			return false
+		}
+		r.digest = out.Run.Digest
+		return true
 	})
-	t.Errorf("seed %d: %s\n%s\n%s", r.seed, r.failure, c.recordedReport(t, smaller), replayCommand(t, o, smaller))
+	t.Errorf("seed %d: %s\n%s\n%s", r.seed, r.failure, c.recordedReport(t, smaller, r.digest), replayCommand(t, o, smaller))
 }
 
-func (c *Cluster) recordedReport(t testing.TB, o testbench.Options) string {
+func irreproducible(text string) string {
+	return checker.NotDeterministic + ": " + text + "\nEddy does not explain or shrink a run that it cannot reproduce."
+}
+
+// recordedReport repeats the run with the given digest, stores its files, and returns its report.
+func (c *Cluster) recordedReport(t testing.TB, o testbench.Options, digest uint64) string {
 	dir := filepath.Join(os.TempDir(), "eddy-"+unsafeInPath().ReplaceAllString(t.Name(), "-")+"-"+strconv.FormatUint(o.Seed, 10))
 	if err := os.RemoveAll(dir); err != nil {
 		return err.Error()
@@ -42,6 +59,9 @@ func (c *Cluster) recordedReport(t testing.TB, o testbench.Options) string {
 	out, _ := c.run(o, dir)
 	if out.Err != nil {
 		return out.Err.Error()
+	}
+	if sim.Differs(digest, &out) {
+		return irreproducible(sim.Nondeterminism(o, c.configs(o)))
 	}
 	if out.Results.Valid == checker.Invalid {
 		explain.OfSimulated(func() (*trace.Run, error) { return trace.Open(dir) }, func(o testbench.Options, to testbench.Recorder) testbench.Outcome {
@@ -66,7 +86,7 @@ func (c *Cluster) replay(t testing.TB, seed uint64, smaller string) {
 		t.Fatalf("-eddy.smaller: %v", err)
 	}
 	out, _ := c.run(o, "")
-	text := c.recordedReport(t, o)
+	text := c.recordedReport(t, o, out.Run.Digest)
 	if failed := c.outcome(&out); failed != "" {
 		t.Errorf("seed %d: %s\n%s", seed, failed, text)
 		return

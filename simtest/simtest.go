@@ -48,6 +48,7 @@ import (
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/stored"
 	"eddy/workload"
+	"eddy/workload/checker"
 	"eddy/workload/report"
 )
 
@@ -83,6 +84,10 @@ type Cluster struct {
 	Options func(*testbench.Options)
 	// Also checks the runs that the workload finds valid. If it returns an error, the run fails. It may be nil.
 	Also func(*testbench.Outcome) error
+	// StrictActors fails the test if actors break their rules: if they share memory that is modified, block in a handler,
+	// leave a request unanswered, or are not deterministic (docs/actors.md). Without it these findings are only logged. A
+	// handler that never returns always fails the test.
+	StrictActors bool
 
 	programs programs.Programs // loaded
 }
@@ -143,7 +148,7 @@ func (c *Cluster) options(seed uint64) testbench.Options {
 	o := testbench.Defaults(workload.Workloads{c.Workload})
 	o.Seed = seed
 	o.NodeCount = cmp.Or(c.Nodes, defaultNodes)
-	o.Strict = true
+	o.Strict, o.StrictActors = true, c.StrictActors
 	o.Rate = cmp.Or(c.Rate, defaultRate)
 	o.TimeLimit = cmp.Or(c.TimeLimit, defaultTimeLimit)
 	o.LatencyMs, o.LatencyDist = cmp.Or(c.LatencyMs, defaultLatencyMs), "exponential"
@@ -201,42 +206,59 @@ func (c *Cluster) run(o testbench.Options, dir string) (testbench.Outcome, *Chec
 
 // recorded makes a run with files in dir or, if that is empty, with a recorder.
 func (c *Cluster) recorded(o testbench.Options, dir string, to testbench.Recorder) (testbench.Outcome, *Checks) {
+	if dir == "" {
+		config, k := c.config(o, nil)
+		config.Recorder = to
+		return sim.Run(o, config), k
+	}
+	logDir := filepath.Join(dir, stored.LogDir)
+	logs := sim.LogsIn(logDir, false, zapcore.InfoLevel)
+	defer logs.Close()
+	config, k := c.config(o, logs)
+	if err := os.MkdirAll(logDir, 0o755); err != nil {
+		return testbench.Outcome{Options: o, Err: err}, k
+	}
+	return sim.Record(dir, o, config, nil), k
+}
+
+// config returns the configuration and the checks of one run. If logs is not nil, the nodes write a full trace to it.
+func (c *Cluster) config(o testbench.Options, logs *sim.Logs) (sim.Config, *Checks) {
 	k := &Checks{Seed: o.Seed}
 	nodes := sim.Actors{Service: c.Service}
 	if c.Start != nil {
 		nodes.Service = c.Start(k)
 	}
 	k.reached = make([]bool, len(k.sometimes))
-	if dir != "" {
-		logs := filepath.Join(dir, stored.LogDir)
-		if err := os.MkdirAll(logs, 0o755); err != nil {
-			return testbench.Outcome{Options: o, Err: err}, k
-		}
-		nodes.Logs = sim.LogsIn(logs, false, zapcore.InfoLevel)
-		defer nodes.Logs.Close()
+	if logs != nil {
 		nodes.Trace = node.TraceOptions{Mode: node.TraceFull}
 	}
 	s := sim.Simulation{Options: o, Meta: report.Meta{NodeOf: o.NodeOf()}, Actors: nodes, NodeArgs: c.Args}
 	if c.programs != nil {
 		s.Programs = c.programs
 	}
-	config := s.Config(nodes.Logs)
+	config := s.Config(logs)
 	if len(k.always)+len(k.sometimes) > 0 {
 		config.Always = k.step
 	}
-	if dir == "" {
-		config.Recorder = to
-		return sim.Run(o, config), k
+	return config, k
+}
+
+// configs returns a function that makes a new configuration of a run each time it is called.
+func (c *Cluster) configs(o testbench.Options) func() sim.Config {
+	return func() sim.Config {
+		config, _ := c.config(o, nil)
+		return config
 	}
-	return sim.Record(dir, o, config, nil), k
 }
 
 // result is what a sweep keeps of a run.
 type result struct {
-	seed    uint64
-	failure string
-	vacuous bool
-	checks  *Checks
+	seed     uint64
+	failure  string
+	vacuous  bool
+	checks   *Checks
+	digest   uint64
+	findings []string
 }
 
 // Run runs all seeds. The first seed that fails fails the test. With -eddy.seed it runs only that seed.
@@ -258,6 +280,7 @@ func Run(t testing.TB, c Cluster) {
 		c.reportFailure(t, results[failed])
 		return
 	}
+	c.reportFindings(t, results)
 	vacuous, reached := 0, map[string]bool{}
 	for _, r := range results {
 		if r.vacuous {
@@ -276,6 +299,25 @@ func Run(t testing.TB, c Cluster) {
 		}
 	}
 	t.Logf("%d seeds: %d valid, %d vacuous", len(results), len(results)-vacuous, vacuous)
+}
+
+// reportFindings repeats the first seed to check that the service is deterministic, and logs the findings of the first
+// seed that has any.
+func (c *Cluster) reportFindings(t testing.TB, results []result) {
+	t.Helper()
+	if o := c.options(results[0].seed); !o.NoActorChecks {
+		switch text := sim.Recheck(results[0].digest, o, c.configs(o)); {
+		case text != "" && o.StrictActors:
+			t.Errorf("%s: %s", checker.NotDeterministic, text)
+		case text != "":
+			t.Logf("finding: %s: %s", checker.NotDeterministic, text)
+		}
+	}
+	if i := slices.IndexFunc(results, func(r result) bool { return len(r.findings) > 0 }); i >= 0 {
+		for _, finding := range results[i].findings {
+			t.Logf("finding in seed %d: %s. Set StrictActors to fail the test for this.", results[i].seed, finding)
+		}
+	}
 }
 
 // Finds fails the test unless a seed fails in the given way, named as in a report, such as "values lost". Use it with a
@@ -320,7 +362,7 @@ func (c *Cluster) sweep(seeds int) []result {
 	var all []result
 	work := func(i int) result {
 		out, k := c.run(c.options(firstSeed+uint64(i)), "")
-		return result{out.Options.Seed, c.outcome(&out), sim.Vacuous(&out), k}
+		return result{out.Options.Seed, c.outcome(&out), sim.Vacuous(&out), k, out.Run.Digest, out.Results.StrictFindings}
 	}
 	pool.Do(seeds, runtime.GOMAXPROCS(0), work, func(_ int, r result) bool {
 		all = append(all, r)

@@ -79,6 +79,11 @@ type Options struct {
 	KillsForget bool
 	// Strict also fails runs for what Maelstrom does not check; see [checker.Options].
 	Strict bool
+	// StrictActors also fails simulated runs in which actors break their rules; see [Run.Violations]. On the command line
+	// an explicit --strict sets it, but a challenge does not.
+	StrictActors bool
+	// NoActorChecks switches off the simulator's checks of the rules for actors.
+	NoActorChecks bool
 }
 
 // Defaults returns the options of a run without flags, of the first workload.
@@ -121,6 +126,8 @@ func (o *Options) Settings() setting.List {
 		{Name: "jitter", Field: &o.Jitter, Max: jitterMax, Help: "median `time` that processes add to the latency of a message between nodes, such as 800us (docs/fidelity.md)", Refusal: fmt.Sprintf("expected a time from 0 to %v, such as 1ms", jitterMax)},
 		{Name: "p-loss", Field: &o.Loss, Max: 1, Help: "`probability` that a message between nodes is lost, during the whole run", Refusal: "expected a probability from 0 to 1"},
 		{Name: "strict", Field: &o.Strict, Help: "also fail a run for violations that Maelstrom's checkers ignore (docs/fidelity.md); challenges do"},
+		{Name: "strict-actors", Field: &o.StrictActors, Help: "simulator: fail a run in which actors break their rules (docs/actors.md); an explicit {strict} implies it"},
+		{Name: "no-actor-checks", Field: &o.NoActorChecks, Help: "simulator: do not check the rules for actors, which saves some CPU time"},
 		{Name: "kills-forget", Field: &o.KillsForget, Help: "accept the loss of values that only killed nodes held: report them as forgotten, not lost"},
 		{Name: "kill-process", Field: &o.KillProcess, Help: "kills end only the process, as kill -9 does: files keep what was written, and peers see a reset (default: a power cut)"},
 		{Name: "store-max", Field: &o.StoreBytesMax, Default: storeBytesMaxDefault, Min: 0, Help: "limit for the recorded history with its messages, and for each node's stderr; 0 is unlimited", Refusal: "expected a size that is not negative; 0 for no bound"},

@@ -38,6 +38,20 @@ func (o *Outcome) ExitStatus() int {
 	return report.ExitStatus(o.Results)
 }
 
+// Note adds a breach of the rules for actors to the results: as a finding or, with [Options.StrictActors], as a problem
+// that makes the run invalid.
+func (o *Outcome) Note(p checker.Problem) {
+	r := &o.Results
+	if o.Options.StrictActors {
+		r.Problems, r.Valid = append(r.Problems, p), checker.Invalid
+		return
+	}
+	if p.Node != "" {
+		p.Kind += " on " + p.Node
+	}
+	r.StrictFindings = append(r.StrictFindings, p.Kind+": "+strings.TrimSuffix(p.Text, "."))
+}
+
 // ExitCouldNot is the exit status of a test that did not finish.
 const ExitCouldNot = 2
 
@@ -100,6 +114,9 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 				text += ". The failure may follow from it"
 			}
 			out.Results.StrictFindings = append(out.Results.StrictFindings, text)
+		}
+		for _, p := range run.Violations {
+			out.Note(p)
 		}
 		for _, warning := range []string{run.busy(out.Results, meta), near(out.Results, meta)} {
 			if warning != "" {

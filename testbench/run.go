@@ -43,6 +43,12 @@ type Run struct {
 	Pauses []goroutines.Pause
 	// Unanswered describes requests without a reply that no fault explains, in a clause.
 	Unanswered string
+	// Violations are the breaches of the rules for actors that the simulator has found. They are findings, unless
+	// [Options.StrictActors] is set.
+	Violations []checker.Problem
+	// Digest is a checksum of what a simulated run's nodes sent, and when. A deterministic program has the same digest
+	// each time for a seed. It is 0 for runs of processes, and for runs that did not reach their end.
+	Digest uint64
 	// Err is the reason why the run could not be made, such as a node that did not answer init.
 	Err error
 }
@@ -81,6 +87,10 @@ func (a *Actors) Add(node string, s actor.Stats) {
 		a.Deepest, a.Busiest = s.Deepest, node+" "+s.Path
 	}
 }
+
+// Overdue reports whether a request that a node received at the given time should have been answered by now: no fault
+// is active, and the clients' timeout has passed since both the request and the end of the last fault.
+func (c *Conductor) Overdue(received time.Duration) bool { return c.cluster.Silence.Overdue(received) }
 
 // Run returns the result of a run that has ended.
 func (c *Conductor) Run() Run {

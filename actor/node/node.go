@@ -40,6 +40,8 @@ type Node struct {
 	lists  int     // see [Simulated.ShareLists]
 	user   user    // set by For
 
+	observed *observed // nil unless the node is simulated
+
 	answerWithin time.Duration
 	initReply    *origin // while the service is built
 	initHeld     bool
@@ -130,15 +132,20 @@ func (n *Node) write(h wire.Header, fields any, from *actor.Source) actor.Delive
 	if h.Dest == "" {
 		panic("node: " + h.Type + " without a destination") // Maelstrom would stop reading this node
 	}
-	var elements []byte
-	if l, is := fields.(wire.Lister); is && n.lists > 0 && n.tracer == nil { // a trace has the whole line
+	var list, elements []byte
+	if l, is := fields.(wire.Lister); is && n.lists > 0 {
 		if name, long := l.List(); len(long) >= n.lists {
-			elements, fields = long, wire.Encoded(`"`+name+`":[]`)
+			if list = long; n.tracer == nil { // A trace needs the whole line.
+				elements, fields = long, wire.Encoded(`"`+name+`":[]`)
+			}
 		}
 	}
 	line, err := wire.AppendMessage(make([]byte, 0, lineHint), h, fields)
 	if err != nil {
 		panic("node: encode " + h.Type + " to " + h.Dest + ": " + err.Error())
+	}
+	if n.observed != nil {
+		n.observed.wrote(n.Elapsed(), line, list)
 	}
 	out := Line{Dest: h.Dest, Data: append(line, '\n'), List: elements}
 	if n.tracer != nil {

@@ -59,6 +59,7 @@ func (o *origin) answer(typ string, fields any) {
 	if !o.asks {
 		return
 	}
+	o.node.observed.replied(o.from, o.id)
 	if wire.IsClient(o.from) && o.node.Elapsed()-o.arrived > o.node.answerWithin {
 		o.node.log.Warn("reply dropped: the client has stopped waiting", zap.String("dest", clip(o.from)), zap.Int64("in_reply_to", o.id))
 		return
@@ -98,6 +99,7 @@ func Handle[Q, R, M any](n *Node, typ string, to actor.Ref[M], wrap func(Request
 			}
 		}
 		r.source = n.tracer.source()
+		n.observed.routed(&m, to.Path(), arrived)
 		to.SendFrom(wrap(r), r.source) // if the actor has ended, this refuses the request
 		return nil
 	}

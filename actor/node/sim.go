@@ -58,7 +58,7 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 		})
 	}, actor.Capacity(writerCapacity), actor.WhenFull(actor.Wait), actor.Restarts(0, 0))
 	s.in = newIngress(s.sys, log, sink, service, s.options.Reader, tracer)
-	s.in.node.disk = s.options.Disk
+	s.in.node.disk, s.in.node.observed = s.options.Disk, newObserved()
 	return s
 }
 

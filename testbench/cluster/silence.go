@@ -54,6 +54,12 @@ func (s *SilenceDetector) calm(since time.Duration) bool {
 	return !s.lossy && len(s.active) == 0 && s.calmSince <= since
 }
 
+// Overdue reports whether no fault is active, and the clients' timeout has passed since both the given time and the end
+// of the last fault.
+func (s *SilenceDetector) Overdue(since time.Duration) bool {
+	return len(s.active) == 0 && s.clock.Now()-max(since, s.calmSince) >= s.Timeout
+}
+
 // replied records that a node has sent a message to a client.
 func (s *SilenceDetector) replied(n *Node) {
 	n.unanswered = unanswered{}

@@ -31,6 +31,10 @@ type Verdict struct {
 	Interrupted bool             `json:"-"`
 	Elapsed     time.Duration    `json:"-"` // virtual time, unless processes ran
 
+	Digest uint64 `json:"digest,omitempty"` // see [testbench.Run]
+	// Nondeterminism describes how a repetition of the run differed from it; see [Sweep.Recheck].
+	Nondeterminism string `json:"-"`
+
 	seen   *search.Seen // nil unless a search learns
 	origin string       // see [sim.Origin]
 }
@@ -39,7 +43,7 @@ type Verdict struct {
 func Judge(seed uint64, out *testbench.Outcome) Verdict {
 	v := Verdict{
 		Seed: seed, Failure: sim.Failure(out), Vacuous: sim.Vacuous(out), Status: out.ExitStatus(), Figures: sweep.Measure(out), Types: out.Run.Types,
-		Interrupted: out.Interrupted, Elapsed: out.Run.Elapsed, origin: sim.Origin(out),
+		Interrupted: out.Interrupted, Elapsed: out.Run.Elapsed, Digest: out.Run.Digest, origin: sim.Origin(out),
 	}
 	if len(out.Results.StrictFindings) > 0 && v.Failure == "" {
 		v.Finding = out.Results.StrictFindings[0]
@@ -54,6 +58,24 @@ func Judge(seed uint64, out *testbench.Outcome) Verdict {
 		v.Trouble, _, _ = strings.Cut(setting.Flags(out.Err).Error(), "\n")
 	}
 	return v
+}
+
+// Recheck makes a run again, and describes the difference if it is not the one with the given digest. With a digest of
+// 0 it makes the run twice. It returns the empty string if the runs are equal, or if ctx is cancelled.
+func Recheck(ctx context.Context, s sim.Simulation, digest uint64) string {
+	config := func() sim.Config {
+		c := s.Config(nil)
+		c.Attend = func(run *testbench.Conductor) {
+			if ctx.Err() != nil {
+				run.Interrupt()
+			}
+		}
+		return c
+	}
+	if digest == 0 {
+		digest = sim.Run(s.Options, config()).Run.Digest
+	}
+	return sim.Recheck(digest, s.Options, config)
 }
 
 // Failed reports whether the run came to its end, is not vacuous, and failed.

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/many/search"
 	"eddy/testbench/many/sweep"
+	"eddy/workload/checker"
 )
 
 // Sweep is a simulation with consecutive seeds, until one fails.
@@ -73,6 +75,33 @@ func (s Sweep) Make(ctx context.Context, took func(made, failed int)) (r Result,
 	if first := slices.IndexFunc(r.All, Verdict.Failed); !s.KeepGoing && first >= 0 {
 		r.All = r.All[:first+1]
 	}
+	r.classify()
+	r.Interrupted = ctx.Err() != nil && len(r.All) < s.Count && (s.KeepGoing || len(r.Failures) == 0)
+	return r, err
+}
+
+// Recheck repeats the first run of a sweep in which no run has failed. If the repetition differs, the run gets a finding
+// or, with [testbench.Options.StrictActors], becomes a failure.
+func (s Sweep) Recheck(ctx context.Context, r *Result) {
+	i := slices.IndexFunc(r.All, func(v Verdict) bool { return v.Failure == "" })
+	if i < 0 || len(r.Failures) > 0 || r.Interrupted || s.Base.Options.NoActorChecks {
+		return
+	}
+	v := &r.All[i]
+	if v.Nondeterminism = Recheck(ctx, s.Planned(v.Seed), v.Digest); v.Nondeterminism == "" {
+		return
+	}
+	if s.Base.Options.StrictActors {
+		v.Failure, v.Status = checker.NotDeterministic, 1
+	} else {
+		v.Finding = checker.NotDeterministic + ": " + strings.TrimSuffix(v.Nondeterminism, ".")
+	}
+	r.classify()
+}
+
+// classify sorts the verdicts in All into the other lists.
+func (r *Result) classify() {
+	*r = Result{All: r.All, Interrupted: r.Interrupted}
 	for _, v := range r.All {
 		switch {
 		case v.Vacuous:
@@ -89,8 +118,6 @@ func (s Sweep) Make(ctx context.Context, took func(made, failed int)) (r Result,
 			}
 		}
 	}
-	r.Interrupted = ctx.Err() != nil && len(r.All) < s.Count && (s.KeepGoing || len(r.Failures) == 0)
-	return r, err
 }
 
 // Status returns the exit status of the worst failure. It is 1 if a run misses a target, or if all are vacuous.

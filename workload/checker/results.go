@@ -93,6 +93,22 @@ type Problem struct {
 // Exit is the kind of problem where a node ended by itself.
 const Exit = "exit"
 
+// Kinds of problems where a node's actors break their rules.
+const (
+	NotDeterministic  = "not deterministic"  // one seed gave two different runs
+	UnansweredRequest = "unanswered request" // an actor received a request and never replied
+	BlockedHandler    = "blocked handler"    // a live node has logged that a handler does not return
+)
+
+// BreaksActorRule reports whether the problem is about the rules for actors, rather than about Maelstrom's protocol.
+func (p Problem) BreaksActorRule() bool {
+	switch p.Kind {
+	case NotDeterministic, UnansweredRequest, BlockedHandler, "shared memory", "blocking call", "goroutine":
+		return true
+	}
+	return false
+}
+
 // Witness is a failure with the operations that prove it. Which fields are set depends on Kind.
 type Witness struct {
 	Kind       string          `json:"kind"` // a constant below, or the name of an anomaly

@@ -41,7 +41,9 @@ func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 		p.Paragraph(p.doubt(title), title, finding+"."+effect, "  ")
 	}
 	p.warnings(r, meta.Warnings, meta.NodeOf)
-	p.problems(r.Problems)
+	rules, protocol := splitProblems(r.Problems)
+	p.problems("Violations of the rules for actors", rules)
+	p.problems("Protocol violations", protocol)
 	if !meta.Interrupted {
 		p.witnesses(r, meta.NodeOf)
 	}
@@ -289,12 +291,24 @@ func (p *Page) warnings(r checker.Results, warnings []string, nodeOf func(int) s
 	}
 }
 
-func (p *Page) problems(problems []checker.Problem) {
+// splitProblems separates the problems that are about the rules for actors from the others.
+func splitProblems(all []checker.Problem) (rules, protocol []checker.Problem) {
+	for _, problem := range all {
+		if problem.BreaksActorRule() {
+			rules = append(rules, problem)
+		} else {
+			protocol = append(protocol, problem)
+		}
+	}
+	return rules, protocol
+}
+
+func (p *Page) problems(heading string, problems []checker.Problem) {
 	if len(problems) == 0 {
 		return
 	}
 	p.section()
-	p.Line("  " + p.strong("Protocol violations"))
+	p.Line("  " + p.strong(heading))
 	for _, problem := range problems {
 		title := strings.TrimSpace(problem.Node+" "+problem.Kind) + ": "
 		p.Paragraph(p.Bad(strings.TrimSuffix(title, ": "))+": ", title, problem.Text, "    ")

@@ -47,7 +47,11 @@ func Reasons(r checker.Results) string {
 	if r.Availability.Valid == checker.Invalid {
 		add(fmt.Sprintf("only %s of the operations succeeded, below the required availability", Percent(r.Availability.OKFraction)))
 	}
-	if n := len(r.Problems); n > 0 {
+	rules, protocol := splitProblems(r.Problems)
+	if n := len(rules); n > 0 {
+		add(Plural(n, "violation", "violations") + " of the rules for actors")
+	}
+	if n := len(protocol); n > 0 {
 		add(Plural(n, "protocol violation", "protocol violations"))
 	}
 	if len(all) == 0 {

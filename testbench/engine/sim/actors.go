@@ -37,7 +37,7 @@ func (a Actors) Config(meta report.Meta) Config {
 		}
 		return node.Simulate(w, id, a.Service, func(l node.Line) { out(bytes.TrimSuffix(l.Data, []byte("\n"))) }, options)
 	}
-	return Config{Meta: meta, Start: start, Disk: func(id string) Disk { return disks[id] }}
+	return Config{Meta: meta, Actors: true, Start: start, Disk: func(id string) Disk { return disks[id] }}
 }
 
 type actorDisk struct {

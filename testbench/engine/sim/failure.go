@@ -32,6 +32,8 @@ func Failure(o *testbench.Outcome) string {
 		return r.Problems[0].Kind + " is broken"
 	case r.Workload != nil && r.Workload.Verdict() == checker.Invalid:
 		return r.Workload.FailureKind()
+	case len(r.Problems) > 0 && r.Problems[0].BreaksActorRule():
+		return "an actor broke a rule: " + r.Problems[0].Kind
 	case len(r.Problems) > 0:
 		return "a node broke the protocol: " + r.Problems[0].Kind
 	case r.Stats.Valid == checker.Invalid:

@@ -3,6 +3,7 @@ package sim
 import (
 	"bytes"
 	"fmt"
+	"hash/crc32"
 	"time"
 
 	"eddy/actor/node"
@@ -19,6 +20,9 @@ type host struct {
 	process Process
 	ended   bool
 	ahead   time.Duration // of its clock, kept through restarts
+
+	disturbed bool   // the node has been killed or paused
+	written   uint64 // a checksum of the output, except that of a current process that computes its own
 }
 
 var (
@@ -29,9 +33,12 @@ var (
 )
 
 func (n *host) begin() {
-	n.ended = false
+	n.ended, n.written = false, n.digest()
 	n.process = n.run.config.Start(n.run.simulator, n.id, func(line []byte) {
 		n.run.printed += int64(len(line))
+		if !n.run.config.Actors {
+			n.written = fold(n.written, uint64(crc32.ChecksumIEEE(line)))
+		}
 		n.run.conductor.FromNode(n.id, line)
 	})
 	if p, ok := n.process.(sharing); ok && n.run.conductor.SharesLists() > 0 {
@@ -46,6 +53,14 @@ func (n *host) begin() {
 	if n.ahead != 0 {
 		n.process.SetClock(n.ahead)
 	}
+}
+
+// digest returns a checksum of what all incarnations of the node have written.
+func (n *host) digest() uint64 {
+	if p, ok := n.process.(*node.Simulated); ok && n.run.config.Actors {
+		return fold(n.written, p.Digest())
+	}
+	return n.written
 }
 
 // sharing is a process that can hand over the elements of its lists without copying them.
@@ -89,6 +104,7 @@ func (n *host) disk() Disk {
 
 // Kill ends the process, and reports unsynced writes.
 func (n *host) Kill() {
+	n.disturbed = true
 	disk := n.disk()
 	if d, knows := disk.(interface{ Unsynced() bool }); knows && n.run.config.Unsynced != nil && d.Unsynced() {
 		n.run.config.Unsynced(n.run.simulator.Elapsed(), n.id)
@@ -101,6 +117,7 @@ func (n *host) Kill() {
 
 // KillProcess ends the process. Its disk keeps what was written.
 func (n *host) KillProcess() {
+	n.disturbed = true
 	if process, knows := n.process.(interface{ KillProcess() }); knows {
 		process.KillProcess()
 	} else {
@@ -108,7 +125,11 @@ func (n *host) KillProcess() {
 	}
 }
 
-func (n *host) Pause()  { n.process.Pause() }
+func (n *host) Pause() {
+	n.disturbed = true
+	n.process.Pause()
+}
+
 func (n *host) Resume() { n.process.Resume() }
 
 func (n *host) Start(started func(error)) {

@@ -66,7 +66,10 @@ type Disk interface {
 
 // Config is what the engine needs beyond the options of the test.
 type Config struct {
-	Start     Start
+	Start Start
+	// Actors says that the nodes are made of actors in this process. The run then checks the rules for actors, and ends
+	// if a handler blocks.
+	Actors    bool
 	Disk      func(node string) Disk // nil if nodes have none
 	Meta      report.Meta
 	Recorder  testbench.Recorder     // records the run as it happens; may be nil
@@ -107,7 +110,8 @@ func conduct(options testbench.Options, config Config) (testbench.Run, error) {
 		return testbench.Run{}, err
 	}
 	defer s.Close()
-	for s.Step() {
+	if err := s.stepAll(); err != nil {
+		return testbench.Run{}, err
 	}
 	return s.Run()
 }

@@ -18,6 +18,7 @@ type Session struct {
 	nodes     []*host
 	conductor *testbench.Conductor
 	over      bool
+	unchecked bool // the rules for actors are not checked
 	skews     int
 	seed      uint64
 	turns     map[string]uint64 // by node, its steps in an ordered run
@@ -51,6 +52,9 @@ func Begin(options testbench.Options, config Config) (*Session, error) {
 	s := &Session{config: config, simulator: actor.NewSimulator(options.Seed), moment: -1, seed: options.Seed, turns: make(map[string]uint64)}
 	s.simulator.Late(options.Jitter)
 	s.simulator.Busy(options.ServiceTime)
+	if s.unchecked = options.NoActorChecks; config.Actors && !s.unchecked {
+		s.simulator.CheckRules()
+	}
 	if config.Simulator != nil {
 		config.Simulator(s.simulator)
 	}
@@ -209,8 +213,26 @@ func (s *Session) result() testbench.Run {
 			run.Actors.Add(n.id, a)
 		}
 	}
+	run.Violations = s.violations(&run)
+	if !run.Interrupted {
+		run.Digest = s.digest(&run)
+	}
 	return run
 }
+
+// digest returns a checksum of a run that is over. It is never 0.
+func (s *Session) digest(run *testbench.Run) uint64 {
+	sum := uint64(run.Net.All.Sends)
+	for i := range run.History {
+		sum = fold(sum, uint64(run.History[i].Time))
+	}
+	for _, n := range s.nodes {
+		sum = fold(sum, n.digest())
+	}
+	return sum | 1
+}
+
+func fold(sum, value uint64) uint64 { return (sum<<7 | sum>>57 ^ value + 1) * 0x9e3779b97f4a7c15 }
 
 // Close frees the resources of the nodes.
 func (s *Session) Close() {

@@ -10,13 +10,13 @@ import (
 
 	"eddy/actor/node"
 	"eddy/testbench"
-	"eddy/testbench/checker"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain"
 	"eddy/testbench/stored"
 	"eddy/trace"
+	"eddy/workload/checker"
 	"eddy/workload/report"
 )
 
@@ -32,11 +32,40 @@ func Run(s sim.Simulation, out *testbench.Outcome, follow Follow) {
 	if inLockstep(s, out) {
 		out.Meta.Warnings = append(out.Meta.Warnings, fmt.Sprintf("The nodes block each other only because all latencies are exactly equal, so that their retries meet every time. With --jitter %v, as between processes, the nodes of the same run answer every request.", LockstepJitter))
 	}
-	if !Failed(out) {
+	if !Failed(out) || onlyBreaksRules(out) {
 		return
 	}
 	findCause(s, out, follow)
 	Keep(out)
+}
+
+// onlyBreaksRules reports whether a run failed for nothing but the rules for actors, whose problems name their causes.
+func onlyBreaksRules(out *testbench.Outcome) bool {
+	r := &out.Results
+	return len(r.Problems) > 0 && r.Problems[0].BreaksActorRule() && (r.Workload == nil || r.Workload.Verdict() != checker.Invalid)
+}
+
+// Recheck repeats a run, and reports whether the repetition is the same. If not, it adds that to the run's results and
+// files. attend may be nil; see [sim.Config].
+func Recheck(s sim.Simulation, out *testbench.Outcome, attend func(*testbench.Conductor)) (same bool) {
+	text := sim.Recheck(out.Run.Digest, s.Options, func() sim.Config {
+		c := s.Config(nil)
+		c.Attend = attend
+		return c
+	})
+	if text != "" {
+		noteNondeterminism(out, text)
+	}
+	return text == ""
+}
+
+func noteNondeterminism(out *testbench.Outcome, text string) {
+	if Failed(out) {
+		text += " Eddy does not explain a failure that it cannot reproduce."
+	}
+	sim.NoteNondeterminism(out, text)
+	out.Meta.Commands = nil
+	storeResults(out)
 }
 
 // LockstepJitter is enough to end a lockstep.
@@ -59,11 +88,17 @@ func inLockstep(s sim.Simulation, out *testbench.Outcome) bool {
 // Keep stores the cause with the results of the run, so that eddy trace --html can show it later.
 func Keep(out *testbench.Outcome) {
 	out.Results.Cause = out.Meta.Cause
-	if out.Results.Cause == "" || out.Meta.Dir == "" {
+	if out.Results.Cause != "" {
+		storeResults(out)
+	}
+}
+
+func storeResults(out *testbench.Outcome) {
+	if out.Meta.Dir == "" {
 		return
 	}
 	if err := report.WriteJSON(filepath.Join(out.Meta.Dir, stored.ResultsFile), out.Results); err != nil {
-		out.Meta.Warnings = append(out.Meta.Warnings, "The cause of the failure could not be stored: "+err.Error()+".")
+		out.Meta.Warnings = append(out.Meta.Warnings, "The results could not be updated: "+err.Error()+".")
 	}
 }
 
@@ -71,7 +106,9 @@ func findCause(s sim.Simulation, out *testbench.Outcome, follow Follow) {
 	// Guests write no trace: their messages are all there is.
 	traced := (s.Programs != nil || s.Actors.Trace.Mode == node.TraceFull && s.Actors.Trace.Sample <= 1) && out.Meta.Dir != ""
 	if traced {
-		out.Meta.Commands = follow(out, because(s, out.Meta.Dir, out))
+		if s.Programs != nil || Recheck(s, out, nil) { // An explanation may repeat the run.
+			out.Meta.Commands = follow(out, because(s, out.Meta.Dir, out))
+		}
 		return
 	}
 	if s.Programs == nil {
@@ -89,12 +126,16 @@ func findCause(s sim.Simulation, out *testbench.Outcome, follow Follow) {
 
 // retraced repeats the run with a full trace and explains the failure from that.
 func retraced(s sim.Simulation, out *testbench.Outcome, follow Follow) error {
-	dir, err := Retrace(s, out.Meta.Dir)
+	dir, again, err := retrace(s, out.Meta.Dir)
 	if dir != "" {
 		defer os.RemoveAll(dir)
 	}
 	if err != nil {
 		return err
+	}
+	if sim.Differs(out.Run.Digest, &again) {
+		noteNondeterminism(out, sim.Nondeterminism(s.Options, func() sim.Config { return s.Config(nil) }))
+		return nil
 	}
 	commands := follow(out, because(s, dir, out))
 	if out.Meta.Dir == "" {
@@ -122,20 +163,24 @@ func because(s sim.Simulation, dir string, out *testbench.Outcome) (follow strin
 // Retrace repeats the run with a full trace and returns the directory of its files. It creates that directory in below,
 // or in the system's directory for temporary files if below is empty.
 func Retrace(s sim.Simulation, below string) (string, error) {
-	dir, err := os.MkdirTemp(below, "traced-")
-	if err != nil {
-		return "", err
+	dir, _, err := retrace(s, below)
+	return dir, err
+}
+
+func retrace(s sim.Simulation, below string) (dir string, again testbench.Outcome, err error) {
+	if dir, err = os.MkdirTemp(below, "traced-"); err != nil {
+		return "", again, err
 	}
 	logs := filepath.Join(dir, stored.LogDir)
 	if err := os.Mkdir(logs, 0o755); err != nil {
-		return dir, err
+		return dir, again, err
 	}
 	s.Actors.Trace = node.TraceOptions{Mode: node.TraceFull}
 	s.Options.LogStderr = false
 	config, written := s.Watched(nil, logs)
-	again := sim.Record(dir, s.Options, config, nil)
+	again = sim.Record(dir, s.Options, config, nil)
 	written.Close()
-	return dir, again.Err
+	return dir, again, again.Err
 }
 
 // Failed reports whether a run was judged and found invalid.

@@ -1,0 +1,78 @@
+package node
+
+import (
+	"cmp"
+	"fmt"
+	"hash/crc32"
+	"maps"
+	"slices"
+	"time"
+
+	"eddy/actor/node/wire"
+)
+
+// observed is what a simulated node notes about itself for the checks of the test bench.
+type observed struct {
+	digest uint64
+	open   map[requestKey]OpenRequest // the requests of clients to which no actor has replied
+	table  *crc32.Table
+}
+
+type requestKey struct {
+	client string
+	id     int64
+}
+
+func newObserved() *observed {
+	return &observed{open: make(map[requestKey]OpenRequest), table: crc32.MakeTable(crc32.Castagnoli)}
+}
+
+// OpenRequest is a client's request that a node has passed to an actor, and to which no actor has replied.
+type OpenRequest struct {
+	Client  string
+	MsgID   int64
+	Type    string
+	Actor   string        // the path of the actor that received it
+	Arrived time.Duration // in virtual time
+}
+
+// String returns the type and the id of the request, such as "broadcast c13/2".
+func (r OpenRequest) String() string { return fmt.Sprintf("%s %s/%d", r.Type, r.Client, r.MsgID) }
+
+// OpenRequests returns the requests of clients to which the node has not replied, oldest first. A reply that the node
+// dropped because it was too late for the client counts as a reply.
+func (s *Simulated) OpenRequests() []OpenRequest {
+	return slices.SortedFunc(maps.Values(s.in.node.observed.open), func(a, b OpenRequest) int {
+		return cmp.Or(cmp.Compare(a.Arrived, b.Arrived), cmp.Compare(a.Client, b.Client), cmp.Compare(a.MsgID, b.MsgID))
+	})
+}
+
+// Digest returns a checksum of the lines that the node has written so far, and of their times. It does not depend on
+// whether the node is traced.
+func (s *Simulated) Digest() uint64 { return s.in.node.observed.digest }
+
+func (o *observed) routed(m *wire.Message, actor string, arrived time.Duration) {
+	if o != nil && asks(*m) && wire.IsClient(m.Src) {
+		o.open[requestKey{m.Src, m.MsgID}] = OpenRequest{m.Src, m.MsgID, m.Type, actor, arrived}
+	}
+}
+
+func (o *observed) replied(client string, id int64) {
+	if o != nil {
+		delete(o.open, requestKey{client, id})
+	}
+}
+
+// listTail is how many bytes at the end of a long list go into the digest. Hashing whole lists would make the time of a
+// run grow with the square of its length.
+const listTail = 256
+
+// wrote adds a line to the digest. If the line ends with a long list, the caller passes the list's elements, and may
+// leave them out of the line.
+func (o *observed) wrote(at time.Duration, line, list []byte) {
+	if list != nil {
+		line = list[max(0, len(list)-listTail):]
+	}
+	sum := uint64(crc32.Checksum(line, o.table)) | uint64(len(list))<<32
+	o.digest = (o.digest<<7 | o.digest>>57 ^ sum + uint64(at)) * 0x9e3779b97f4a7c15
+}

@@ -1,0 +1,85 @@
+package sim
+
+import (
+	"fmt"
+	"hash/maphash"
+
+	"eddy/actor"
+	"eddy/testbench"
+	"eddy/workload/checker"
+)
+
+// Recheck makes a run again and compares it with an earlier one, whose [testbench.Run.Digest] is given. It returns the
+// description of [Nondeterminism] if they differ, and otherwise the empty string. The function config must return a new
+// configuration of the run each time.
+func Recheck(digest uint64, o testbench.Options, config func() Config) string {
+	if again := Run(o, config()); !Differs(digest, &again) {
+		return ""
+	}
+	return Nondeterminism(o, config)
+}
+
+// Differs reports whether a repeated run differs from the one with the given digest. Runs that did not reach their end
+// have no digest, and differ from none.
+func Differs(digest uint64, again *testbench.Outcome) bool {
+	return digest != 0 && again.Run.Digest != 0 && again.Run.Digest != digest
+}
+
+// Nondeterminism describes, in sentences, a run that is known to give different results with the same seed. For nodes
+// that are made of actors, it repeats the run a few times to find the first step that differs.
+func Nondeterminism(o testbench.Options, config func() Config) string {
+	text := fmt.Sprintf("seed %d gave two different runs.", o.Seed)
+	if !config().Actors {
+		return text + " A program depends on something that the simulator does not control, such as its process id, a file " +
+			"outside of its directory, or the result of a system call."
+	}
+	if step, found := firstDifference(o, config); found {
+		text += fmt.Sprintf(" They first differ at %.3f s, where actor %s of %s handles %s.", step.At.Seconds(), step.Path, step.System, step.Message)
+	}
+	return text + " The usual reasons are the iteration order of a map, time.Now instead of Context.Now, math/rand instead of " +
+		"Context.Rand, a goroutine, and a package-level variable."
+}
+
+// Limits on the search for the first difference.
+const (
+	repeatsToLocate = 4
+	stepsToLocate   = 4_000_000
+)
+
+func firstDifference(o testbench.Options, config func() Config) (first actor.Step, found bool) {
+	seed := maphash.MakeSeed()
+	var hashes []uint64
+	for repeat := 0; repeat <= repeatsToLocate && !found; repeat++ {
+		c, steps := config(), 0
+		c.Simulator = func(w *actor.Simulator) {
+			w.OnStep(func(step actor.Step) {
+				switch hash := maphash.Comparable(seed, step); {
+				case found || steps >= stepsToLocate:
+				case repeat == 0:
+					hashes = append(hashes, hash)
+				case steps >= len(hashes) || hash != hashes[steps]:
+					first, found = step, true
+				}
+				steps++
+			})
+		}
+		attend := c.Attend
+		c.Attend = func(run *testbench.Conductor) {
+			if found || steps >= stepsToLocate {
+				run.Interrupt()
+			} else if attend != nil {
+				attend(run)
+			}
+		}
+		if out := Run(o, c); out.Err != nil || out.Interrupted && !found && steps < stepsToLocate {
+			return actor.Step{}, false
+		}
+	}
+	return first, found
+}
+
+// NoteNondeterminism adds the description from [Nondeterminism] to the results of a run: as a finding or, with
+// [testbench.Options.StrictActors], as a problem that makes the run invalid.
+func NoteNondeterminism(out *testbench.Outcome, text string) {
+	out.Note(checker.Problem{Kind: checker.NotDeterministic, Text: text})
+}

@@ -1,0 +1,84 @@
+package sim
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"eddy/actor"
+	"eddy/actor/node"
+	"eddy/testbench"
+	"eddy/workload/checker"
+	"eddy/workload/report"
+)
+
+// violations returns the breaches of the actor rules in a run that is over.
+func (s *Session) violations(run *testbench.Run) (all []checker.Problem) {
+	for _, v := range s.simulator.Violations() {
+		all = append(all, checker.Problem{Node: v.System, Kind: v.Rule, Text: v.Text})
+	}
+	first, count := s.openRequests()
+	switch {
+	case count == 0 || run.Interrupted:
+	case run.Unanswered != "":
+		run.Unanswered += fmt.Sprintf("; actor %s of %s received %s and never replied", first.Actor, first.node, first)
+	default:
+		all = append(all, checker.Problem{Node: first.node, Kind: checker.UnansweredRequest, Text: fmt.Sprintf(
+			"actor %s received %s at %.3f s and never replied, although its node was neither killed nor paused and the faults have ended%s. "+
+				"Reply to every request, if only with Fail.", first.Actor, first, first.Arrived.Seconds(), others(count-1))})
+	}
+	return all
+}
+
+func others(n int) string {
+	if n == 0 {
+		return ""
+	}
+	return "; the same holds for " + report.Plural(n, "more request", "more requests")
+}
+
+type openRequest struct {
+	node.OpenRequest
+	node string
+}
+
+// openRequests returns the oldest of the requests that nodes should have answered by now, and their number. A node has
+// had its chance when a client's timeout has passed since both the request and the last fault.
+func (s *Session) openRequests() (first openRequest, count int) {
+	if !s.config.Actors || s.unchecked {
+		return first, 0
+	}
+	for _, n := range s.nodes {
+		process, ok := n.process.(*node.Simulated)
+		if !ok || n.disturbed || n.ended || process.Err() != nil {
+			continue
+		}
+		for _, r := range process.OpenRequests() {
+			if !s.conductor.Overdue(r.Arrived) {
+				break
+			}
+			if count++; count == 1 || r.Arrived < first.Arrived {
+				first = openRequest{r, n.id}
+			}
+		}
+	}
+	return first, count
+}
+
+// stepAll steps the session to its end. For nodes that are made of actors, it returns an error if a handler blocks.
+func (s *Session) stepAll() error {
+	steps := func() {
+		for s.Step() {
+		}
+	}
+	if !s.config.Actors {
+		steps()
+		return nil
+	}
+	var blocked *actor.BlockedError
+	if !errors.As(s.simulator.Guard(steps), &blocked) {
+		return nil
+	}
+	return fmt.Errorf("at %.3f s, %w.\nA handler must not block: use actor.Do for work that waits, and actor.Ask for a reply. The handler is in:\n  %s",
+		blocked.At.Seconds(), blocked, strings.ReplaceAll(blocked.Stack, "\n", "\n  "))
+}
