@@ -44,7 +44,9 @@ func CallContext[Q, A any](ctx context.Context, to Ref[Q], build func(Reply[A]) 
 
 // callWith sends a request whose outcome goes to c.
 func callWith[Q, A any](c *caller, to Ref[Q], build func(Reply[A]) Q) (*request[A], error) {
-	c.calls++
+	if c.calls++; c.calls%callsPerCheck == 1 && to.to.loop.box.sim == nil && to.to.loop.id.sys.watchdog > 0 {
+		to.to.loop.checkCall()
+	}
 	x := newRequest[A](nil)
 	x.head.home, x.head.gen = c, c.calls
 	switch to.to.send(build(Reply[A]{x}), &x.head.sig, nil) {

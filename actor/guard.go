@@ -11,7 +11,7 @@ import (
 	"eddy/internal/inspect"
 )
 
-// BlockedError is the result of [Simulator.Guard] when a handler has not returned.
+// BlockedError describes a handler that has not returned; see [Simulator.Guard] and [WithWatchdog].
 type BlockedError struct {
 	Step            // the step that has not finished
 	Contents string // the message as JSON, shortened; empty if it is not known

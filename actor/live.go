@@ -19,6 +19,12 @@ const callersMax = 64
 // the operating system.
 func Live() Executor { return newLive() }
 
+// isLive reports whether an executor gives actors their own goroutines and the wall clock.
+func isLive(e Executor) bool {
+	_, is := e.(*live)
+	return is
+}
+
 func newLive() *live {
 	return &live{start: time.Now(), callers: make(chan *caller, callersMax), adoptions: make(chan *adoption, 1)}
 }

@@ -54,7 +54,7 @@ func MeterTo(every time.Duration, report func(interval time.Duration, actors []M
 // WithMetering measures the actors of a live system, unless m is nil. It has no effect on a [Simulator].
 func WithMetering(m *Metering) SystemOption {
 	return func(s *System) {
-		if _, isLive := s.exec.(*live); isLive && m != nil {
+		if isLive(s.exec) && m != nil {
 			s.ensureProbing().metering = m
 		}
 	}

@@ -14,7 +14,7 @@ import (
 // named after the actor. Nodes always have this option. It has no effect on a [Simulator].
 func WithProfileLabels(node func() string) SystemOption {
 	return func(s *System) {
-		if _, isLive := s.exec.(*live); isLive {
+		if isLive(s.exec) {
 			s.ensureProbing().node = node
 		}
 	}

@@ -13,9 +13,10 @@ type System struct {
 	incarnation int // number of earlier systems of this name, on a Simulator
 	exec        Executor
 	observer    Observer
-	reports     bool     // the observer is a report, which needs only failures
-	tracing     *Tracing // nil without a trace
-	probing     *probing // nil without metrics and profile labels
+	reports     bool          // the observer is a report, which needs only failures
+	tracing     *Tracing      // nil without a trace
+	probing     *probing      // nil without metrics and profile labels
+	watchdog    time.Duration // the timeout of [WithWatchdog]; 0 without one
 	root        *loop
 	done        chan struct{}
 	err         error // read after done is closed
@@ -60,6 +61,9 @@ func NewSystem(name string, on Executor, opts ...SystemOption) *System {
 	}, []Option{Restarts(0, 0), Capacity(rootCapacity), StopWithin(time.Hour)})
 	s.root = &root.loop
 	on.launch(s.root)
+	if s.watchdog > 0 {
+		go s.watch()
+	}
 	return s
 }
 
@@ -84,7 +88,7 @@ func (s *System) owner() *core    { return nil }
 func (s *System) system() *System { return s }
 
 func (s *System) record(r Record) {
-	if s.observer == nil || s.reports && r.Kind != RecordPanic && r.Kind != RecordRestart && r.Kind != RecordEscalate {
+	if s.observer == nil || s.reports && !r.Kind.isFailure() {
 		return
 	}
 	observed := r // a pointer to r would allocate it without an observer too

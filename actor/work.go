@@ -124,9 +124,8 @@ func (l *loop) isWorker() bool {
 }
 
 func newWorker(c *Context[job]) Actor[job] {
-	_, isLive := c.System().Executor().(*live)
 	return Func[job](func(c *Context[job], j job) {
-		if j.takes > 0 && !isLive {
+		if j.takes > 0 && !isLive(c.System().exec) {
 			wait := j.takes
 			j.takes = 0
 			c.After(wait, j)

@@ -156,6 +156,9 @@ func (c *simCommand) report(b many.Sweep, r *many.Result) (why map[uint64]string
 		if i < reasonsMax {
 			explainRun(s, &outcome)
 			why[f.Seed] = many.Reason(outcome.Meta.Cause)
+			if failures[i].Nondeterminism = outcome.Run.Nondeterminism; outcome.Run.Nondeterminism != "" {
+				why[f.Seed] = checker.NotDeterministic
+			}
 		}
 		if i == 0 {
 			if err := (outputs{reports: c.to.reports}).finish(&outcome); err != nil && outcome.ExitStatus() == 0 {

@@ -110,7 +110,9 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 		outcome := chosen.Run(job)
 		release()
 		traced := c.trace.Mode == node.TraceFull || nodes.Trace.Mode == node.TraceFull
-		explainTest(&outcome, traced)
+		if !noteBlocked(&outcome) { // A blocked handler explains whatever follows from it.
+			explainTest(&outcome, traced)
+		}
 		dir := outcome.Meta.Dir
 		if c.to.noStore {
 			outcome.Meta.Dir = ""

@@ -22,6 +22,7 @@ func TestLinKVIsLinearizableThroughEveryFault(t *testing.T) {
 		t.Run(string(read), func(t *testing.T) {
 			t.Parallel()
 			simtest.Run(t, simtest.Cluster{
+				StrictActors: true,
 				Service: kv.Service(kv.Config{
 					Data: "simulated", DiskLatency: 2 * time.Millisecond, SnapshotEvery: 40, SnapshotBehind: 10, Read: read,
 				}),

@@ -19,7 +19,8 @@ func contended(nodes int) func(o *testbench.Options) {
 func TestLocksHaveOneHolderThroughEveryFault(t *testing.T) {
 	t.Parallel()
 	simtest.Run(t, simtest.Cluster{
-		Service: lock.Service(lock.Config{Raft: kv.Config{Data: "simulated"}}), Workload: workload.New(), Options: contended(5),
+		StrictActors: true,
+		Service:      lock.Service(lock.Config{Raft: kv.Config{Data: "simulated"}}), Workload: workload.New(), Options: contended(5),
 		Faults: []string{"partition", "loss", "duplicate", "reorder", "pause", "kill"},
 		Seeds:  int(testscale.Seeds(20, 6, 1000)),
 	})

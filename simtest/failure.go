@@ -29,7 +29,7 @@ func (c *Cluster) reportFailure(t testing.TB, r result) {
 		return
 	}
 	if text := sim.Recheck(r.digest, o, c.configs(o)); text != "" {
-		t.Errorf("seed %d: %s\n%s", r.seed, r.failure, irreproducible(text))
+		t.Errorf("seed %d: %s\n%s\n\n%s", r.seed, r.failure, irreproducible(text), reportOf(r.outcome))
 		return
 	}
 	smaller, _ := sim.Shrink(o, shrinkTriesMax, func(o testbench.Options) bool {
@@ -69,6 +69,10 @@ func (c *Cluster) recordedReport(t testing.TB, o testbench.Options, digest uint6
 			return again
 		}, &out)
 	}
+	return reportOf(&out)
+}
+
+func reportOf(out *testbench.Outcome) string {
 	var text strings.Builder
 	if err := report.Terminal(&text, out.Results, out.Meta); err != nil {
 		return err.Error()

@@ -259,6 +259,7 @@ type result struct {
 	checks   *Checks
 	digest   uint64
 	findings []string
+	outcome  *testbench.Outcome // only if the run has failed
 }
 
 // Run runs all seeds. The first seed that fails fails the test. With -eddy.seed it runs only that seed.
@@ -362,7 +363,11 @@ func (c *Cluster) sweep(seeds int) []result {
 	var all []result
 	work := func(i int) result {
 		out, k := c.run(c.options(firstSeed+uint64(i)), "")
-		return result{out.Options.Seed, c.outcome(&out), sim.Vacuous(&out), k, out.Run.Digest, out.Results.StrictFindings}
+		r := result{out.Options.Seed, c.outcome(&out), sim.Vacuous(&out), k, out.Run.Digest, out.Results.StrictFindings, nil}
+		if r.failure != "" && !r.vacuous {
+			r.outcome = &out
+		}
+		return r
 	}
 	pool.Do(seeds, runtime.GOMAXPROCS(0), work, func(_ int, r result) bool {
 		all = append(all, r)

@@ -49,6 +49,8 @@ type Run struct {
 	// Digest is a checksum of what a simulated run's nodes sent, and when. A deterministic program has the same digest
 	// each time for a seed. It is 0 for runs of processes, and for runs that did not reach their end.
 	Digest uint64
+	// Nondeterminism describes how a repetition of the run differed from it. It is empty if none did.
+	Nondeterminism string
 	// Err is the reason why the run could not be made, such as a node that did not answer init.
 	Err error
 }

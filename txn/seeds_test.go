@@ -18,7 +18,8 @@ import (
 func TestReplicatedTransactionsAreReadAtomicAndConverge(t *testing.T) {
 	t.Parallel()
 	simtest.Run(t, simtest.Cluster{
-		Service: txn.Service(txn.Config{Strategy: txn.Transactions}), Workload: rwregister.New(),
+		StrictActors: true,
+		Service:      txn.Service(txn.Config{Strategy: txn.Transactions}), Workload: rwregister.New(),
 		Faults: []string{"partition", "loss", "duplicate", "reorder", "pause"},
 		Seeds:  int(testscale.Seeds(20, 8, 100)),
 		Options: func(o *testbench.Options) {

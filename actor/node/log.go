@@ -150,7 +150,7 @@ func (r recorder) Record(e *actor.Record) {
 		level = zapcore.DebugLevel
 	case actor.RecordLate, actor.RecordRestart: // the panic before a restart is logged already
 		level = zapcore.InfoLevel
-	case actor.RecordPanic, actor.RecordEscalate, actor.RecordHung:
+	case actor.RecordPanic, actor.RecordEscalate, actor.RecordHung, actor.RecordBlocked:
 		level = zapcore.ErrorLevel
 	}
 	entry := r.log.Check(level, string(e.Kind))
@@ -169,6 +169,9 @@ func (r recorder) Record(e *actor.Record) {
 	}
 	if e.Kind == actor.RecordPanic {
 		fields = append(fields, stackOf(e.Err))
+	}
+	if blocked, is := e.Err.(*actor.BlockedError); is {
+		fields = append(fields, zap.String("state", blocked.State), zap.String("at", blocked.Position), zap.String("stack", blocked.Stack))
 	}
 	entry.Write(fields...)
 }

@@ -42,7 +42,7 @@ func Run(service Service, o Options) error {
 	tracer := newTracer(o.Trace)
 	instruments := newInstruments(o)
 	defer instruments.close()
-	sys := actor.NewSystem("node", live, recording, tracer.option(), instruments.option())
+	sys := actor.NewSystem("node", live, recording, tracer.option(), instruments.option(), actor.WithWatchdog(watchdogTimeout))
 	output := actor.NewSystem("output", live, recording, instruments.option())
 	in := newIngress(sys, o.Log, spawnWriter(output, instruments.output(o.Out), tracer), instruments.service(service), o.Reader, tracer)
 	in.node.disk = o.Disk
@@ -64,6 +64,9 @@ func Run(service Service, o Options) error {
 	}
 	return err
 }
+
+// watchdogTimeout is how long an actor may be unresponsive before the node logs its stack.
+const watchdogTimeout = 3 * time.Second
 
 func (o Options) filled() (Options, func()) {
 	closeLog := func() {}

@@ -7,7 +7,7 @@ import (
 )
 
 func cluster(ahead, seeds int) simtest.Cluster {
-	return simtest.Cluster{Service: tickets{ahead: ahead}.serve, Workload: newWorkload(), Faults: []string{"partition", "loss", "pause"}, Seeds: seeds}
+	return simtest.Cluster{Service: tickets{ahead: ahead}.serve, Workload: newWorkload(), Faults: []string{"partition", "loss", "pause"}, Seeds: seeds, StrictActors: true}
 }
 
 func TestNumbersGrow(t *testing.T) { simtest.Run(t, cluster(0, 100)) }

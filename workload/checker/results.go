@@ -85,6 +85,7 @@ type Problem struct {
 	Text     string   `json:"text"`             // a sentence without its subject, the node
 	Others   []string `json:"others,omitempty"` // nodes that did the same
 	Stderr   []string `json:"stderr,omitempty"` // last lines before the node exited
+	Stack    []string `json:"stack,omitempty"`  // the calls of a blocked handler, innermost first
 
 	First       time.Duration   `json:"first_ns,omitempty"`        // time of the first occurrence
 	OthersFirst []time.Duration `json:"others_first_ns,omitempty"` // the same for each of the others

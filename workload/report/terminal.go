@@ -20,6 +20,8 @@ import (
 func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 	p := newPage(w)
 	p.headline(r, meta)
+	rules, protocol := splitProblems(r.Problems)
+	p.problems("Violations of the rules for actors", rules)
 	p.figures(r, meta)
 	for _, answered := range meta.Errors {
 		label := padded("error replies", labelWidth)
@@ -41,8 +43,6 @@ func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 		p.Paragraph(p.doubt(title), title, finding+"."+effect, "  ")
 	}
 	p.warnings(r, meta.Warnings, meta.NodeOf)
-	rules, protocol := splitProblems(r.Problems)
-	p.problems("Violations of the rules for actors", rules)
 	p.problems("Protocol violations", protocol)
 	if !meta.Interrupted {
 		p.witnesses(r, meta.NodeOf)
@@ -317,6 +317,9 @@ func (p *Page) problems(heading string, problems []checker.Problem) {
 		}
 		if problem.Expected != "" {
 			p.Paragraph("expected  ", "expected  ", problem.Expected, "      ")
+		}
+		for _, line := range problem.Stack {
+			p.Line("      " + ClipRunes(OneLine(line), stderrRunesMax))
 		}
 		for i, line := range problem.Stderr {
 			if i == 0 {

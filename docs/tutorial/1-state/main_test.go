@@ -15,5 +15,5 @@ func TestTwoNodesLoseValues(t *testing.T) {
 }
 
 func TestOneNodeLosesNothing(t *testing.T) {
-	simtest.Run(t, simtest.Cluster{Service: serve, Workload: workload.New(), Nodes: 1, Seeds: 10})
+	simtest.Run(t, simtest.Cluster{Service: serve, Workload: workload.New(), Nodes: 1, Seeds: 10, StrictActors: true})
 }

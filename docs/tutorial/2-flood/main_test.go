@@ -10,7 +10,7 @@ import (
 )
 
 func TestFloodLosesNothingInANetworkThatDelivers(t *testing.T) {
-	simtest.Run(t, simtest.Cluster{Service: serve(1), Workload: workload.New(), Seeds: 20})
+	simtest.Run(t, simtest.Cluster{Service: serve(1), Workload: workload.New(), Seeds: 20, StrictActors: true})
 }
 
 func TestFloodLosesValuesInAPartition(t *testing.T) {

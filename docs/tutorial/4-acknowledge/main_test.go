@@ -10,5 +10,5 @@ import (
 )
 
 func TestNothingIsLost(t *testing.T) {
-	simtest.Run(t, simtest.Cluster{Service: serve, Workload: workload.New(), Faults: []string{"partition", "loss", "duplicate"}, Seeds: 20})
+	simtest.Run(t, simtest.Cluster{Service: serve, Workload: workload.New(), Faults: []string{"partition", "loss", "duplicate"}, Seeds: 20, StrictActors: true})
 }

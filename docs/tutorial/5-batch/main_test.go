@@ -12,6 +12,6 @@ import (
 
 func TestNothingIsLost(t *testing.T) {
 	for _, star := range []bool{false, true} {
-		simtest.Run(t, simtest.Cluster{Service: serve(100*time.Millisecond, star), Workload: workload.New(), Faults: []string{"partition", "loss", "duplicate"}, Seeds: 20})
+		simtest.Run(t, simtest.Cluster{Service: serve(100*time.Millisecond, star), Workload: workload.New(), Faults: []string{"partition", "loss", "duplicate"}, Seeds: 20, StrictActors: true})
 	}
 }

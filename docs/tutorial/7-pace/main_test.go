@@ -11,5 +11,5 @@ import (
 )
 
 func TestNothingIsLost(t *testing.T) {
-	simtest.Run(t, simtest.Cluster{Service: serve(400 * time.Millisecond), Workload: workload.New(), Faults: []string{"partition", "loss", "duplicate", "reorder"}, Seeds: 20})
+	simtest.Run(t, simtest.Cluster{Service: serve(400 * time.Millisecond), Workload: workload.New(), Faults: []string{"partition", "loss", "duplicate", "reorder"}, Seeds: 20, StrictActors: true})
 }

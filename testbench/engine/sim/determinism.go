@@ -81,5 +81,6 @@ func firstDifference(o testbench.Options, config func() Config) (first actor.Ste
 // NoteNondeterminism adds the description from [Nondeterminism] to the results of a run: as a finding or, with
 // [testbench.Options.StrictActors], as a problem that makes the run invalid.
 func NoteNondeterminism(out *testbench.Outcome, text string) {
+	out.Run.Nondeterminism = text
 	out.Note(checker.Problem{Kind: checker.NotDeterministic, Text: text})
 }

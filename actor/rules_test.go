@@ -1,0 +1,228 @@
+package actor_test
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/actor"
+)
+
+// shipment is a message with every kind of memory.
+type shipment struct {
+	counts map[string]int
+	list   []int
+	nested *struct{ n int }
+}
+
+// party is an actor that runs a script and keeps what the script stores in held.
+type party struct {
+	held   shipment
+	step   int
+	script func(p *party, c *actor.Context[shipment], m shipment)
+}
+
+func (p *party) Receive(c *actor.Context[shipment], m shipment) {
+	p.script(p, c, m)
+	p.step++
+}
+
+// exchange runs a sender for three steps, a second apart, and returns the violations.
+func exchange(t *testing.T, sender func(p *party, send func(shipment)), receiver func(p *party, m shipment)) []actor.Violation {
+	simulator := actor.NewSimulator(1)
+	simulator.CheckRules()
+	sys := actor.NewSystem("n1", simulator)
+	spawn := func(name string, script func(*party, *actor.Context[shipment], shipment)) actor.Ref[shipment] {
+		return actor.Spawn(sys, name, func(*actor.Context[shipment]) actor.Actor[shipment] { return &party{script: script} })
+	}
+	to := spawn("receiver", func(p *party, _ *actor.Context[shipment], m shipment) { receiver(p, m) })
+	from := spawn("sender", func(p *party, c *actor.Context[shipment], _ shipment) {
+		sender(p, func(m shipment) { to.SendBy(c, m) })
+	})
+	err := simulator.Guard(func() {
+		for range 3 {
+			from.Send(shipment{})
+			simulator.Run(time.Second)
+		}
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return simulator.Violations()
+}
+
+func keepShipment(p *party, m shipment) { p.held = m }
+
+func TestSharedMemoryIsReported(t *testing.T) {
+	for name, c := range map[string]struct {
+		sender   func(*party, func(shipment))
+		receiver func(*party, shipment)
+		want     string
+	}{
+		"the sender modifies a map later": {func(p *party, send func(shipment)) {
+			if p.step == 0 {
+				p.held.counts = map[string]int{"a": 0}
+				send(p.held)
+				return
+			}
+			p.held.counts["a"]++
+		}, keepShipment, "map actor_test.shipment.counts to receiver at @. Then sender modified the map while receiver still held it"},
+		"a buffer is reused": {func(_ *party, send func(shipment)) {
+			buffer := []int{1}
+			send(shipment{list: buffer})
+			buffer[0] = 2
+		}, func(*party, shipment) {}, "slice actor_test.shipment.list to receiver at @. Then sender modified the slice while the message was still in"},
+		"the receiver modifies a pointer's target": {func(p *party, send func(shipment)) {
+			p.held.nested = &struct{ n int }{}
+			send(p.held)
+		}, func(_ *party, m shipment) { m.nested.n++ }, "pointer actor_test.shipment.nested to receiver at @. Then receiver modified"},
+		"the receiver appends to a prefix": {func(p *party, send func(shipment)) {
+			p.held.list = []int{1, 2, 3}
+			send(shipment{list: p.held.list[:1]})
+		}, func(_ *party, m shipment) { _ = append(m.list, 9) }, "at @. Then receiver overwrote an element beyond the length"},
+	} {
+		found := exchange(t, c.sender, c.receiver)
+		if len(found) != 1 || !strings.Contains(found[0].Position, "rules_test.go:") ||
+			!strings.Contains(found[0].Text, strings.Replace(c.want, "@", found[0].Position, 1)) {
+			t.Errorf("%s: %v", name, found)
+		}
+	}
+}
+
+func TestCorrectSharingIsNotReported(t *testing.T) {
+	settings := map[string]int{"size": 3}
+	for name, c := range map[string]struct {
+		sender   func(*party, func(shipment))
+		receiver func(*party, shipment)
+	}{
+		"handing over": {func(_ *party, send func(shipment)) { send(shipment{counts: map[string]int{}}) },
+			func(p *party, m shipment) { m.counts["a"]++; p.held = m }},
+		"an append-only log": {func(p *party, send func(shipment)) {
+			p.held.list = append(slices.Grow(p.held.list, 8), p.step+1)
+			send(p.held)
+		}, keepShipment},
+		"settings": {func(p *party, send func(shipment)) { p.held.counts = settings; send(p.held) }, keepShipment},
+		"a copy": {func(p *party, send func(shipment)) {
+			p.held.counts = map[string]int{}
+			send(shipment{counts: maps.Clone(p.held.counts)})
+			p.held.counts["a"]++
+		}, keepShipment},
+	} {
+		if found := exchange(t, c.sender, c.receiver); len(found) > 0 {
+			t.Errorf("%s: %v", name, found)
+		}
+	}
+}
+
+func spawnFunc(sys *actor.System, name string, f func(*actor.Context[int], int)) actor.Ref[int] {
+	return actor.Spawn(sys, name, func(*actor.Context[int]) actor.Actor[int] { return actor.Func[int](f) })
+}
+
+func callSum(to actor.Ref[sumMessage]) (int, error) {
+	return actor.Call(to, patience, func(r actor.Reply[int]) sumMessage { return sumMessage{sum: r} })
+}
+
+func TestCallIsReportedInHandlersOnly(t *testing.T) {
+	simulator := actor.NewSimulator(1)
+	simulator.CheckRules()
+	sys := actor.NewSystem("n1", simulator)
+	sum := actor.Spawn(sys, "sum", newSum)
+	if _, err := callSum(sum); err != nil || len(simulator.Violations()) > 0 {
+		t.Fatal(err, simulator.Violations())
+	}
+	spawnFunc(sys, "caller", func(*actor.Context[int], int) { _, _ = callSum(sum) }).Send(1)
+	simulator.Run(time.Second)
+	if found := simulator.Violations(); len(found) != 1 || !strings.Contains(found[0].Text, "a handler of caller calls actor.Call at ") {
+		t.Error(found)
+	}
+}
+
+func TestGuardReturnsWhenAHandlerBlocks(t *testing.T) {
+	t.Parallel()
+	simulator, never := actor.NewSimulator(1), make(chan int)
+	spawnFunc(actor.NewSystem("n3", simulator), "set", func(*actor.Context[int], int) { <-never }).Send(7)
+	var blocked *actor.BlockedError
+	if err := simulator.Guard(func() { simulator.Run(time.Second) }); !errors.As(err, &blocked) {
+		t.Fatal(err)
+	}
+	if !strings.HasPrefix(blocked.Error(), "actor set of n3 has not returned from int 7 (chan receive at ") || !strings.Contains(blocked.Stack, "rules_test.go:") {
+		t.Error(blocked, blocked.Stack)
+	}
+}
+
+func TestGuardPassesPanicsOn(t *testing.T) {
+	defer func() {
+		if value := recover(); value != "outside any actor" {
+			t.Error(value)
+		}
+	}()
+	_ = actor.NewSimulator(1).Guard(func() { panic("outside any actor") })
+}
+
+// recordChannel is an observer that passes the watchdog's records on.
+type recordChannel chan actor.Record
+
+func (c recordChannel) Record(r *actor.Record) {
+	if strings.Contains(string(r.Kind), "block") {
+		c <- *r
+	}
+}
+
+func (c recordChannel) await(t *testing.T, kind actor.RecordKind, path string) actor.Record {
+	t.Helper()
+	for timeout := time.After(patience); ; {
+		select {
+		case r := <-c:
+			if r.Kind == kind && r.Path == path {
+				return r
+			}
+		case <-timeout:
+			t.Fatalf("no %s record of %s", kind, path)
+		}
+	}
+}
+
+func TestWatchdogReportsABlockedHandlerAndItsRecovery(t *testing.T) {
+	records, release, entered := make(recordChannel, 1000), make(chan int), make(chan int)
+	sys := actor.NewSystem("n1", actor.Live(), actor.WithObserver(records), actor.WithWatchdog(300*time.Millisecond))
+	defer sys.Stop(patience)
+	ref := spawnFunc(sys, "set", func(*actor.Context[int], int) { close(entered); <-release })
+	ref.Send(1)
+	<-entered
+	var blocked *actor.BlockedError
+	if r := records.await(t, actor.RecordBlocked, "set"); !errors.As(r.Err, &blocked) || !strings.Contains(blocked.Position, "rules_test.go:") {
+		t.Error(r.Err)
+	}
+	close(release)
+	records.await(t, actor.RecordUnblocked, "set")
+}
+
+func TestWatchdogReportsCallInAHandlerButNotInWork(t *testing.T) {
+	for _, inHandler := range []bool{true, false} {
+		records, done := make(recordChannel, 1000), make(chan int, 1)
+		sys := actor.NewSystem("n1", actor.Live(), actor.WithObserver(records), actor.WithWatchdog(time.Hour))
+		sum := actor.Spawn(sys, "sum", newSum)
+		spawnFunc(sys, "caller", func(c *actor.Context[int], m int) {
+			switch {
+			case m == 0:
+				done <- 0
+			case inHandler:
+				_, _ = callSum(sum)
+				done <- 0
+			default:
+				actor.Do(c, func(context.Context) (int, error) { return callSum(sum) }, func(actor.Answer[int]) int { return 0 })
+			}
+		}).Send(1)
+		<-done
+		if reported := len(records) > 0; reported != inHandler {
+			t.Errorf("in a handler: %v, reported: %v", inHandler, reported)
+		}
+		if err := sys.Stop(patience); err != nil {
+			t.Error(err)
+		}
+	}
+}

@@ -1,0 +1,115 @@
+package simtest
+
+import (
+	"strings"
+	"testing"
+
+	"eddy/actor"
+	"eddy/actor/node"
+	"eddy/gossip"
+	"eddy/testbench"
+	"eddy/workload/broadcast"
+)
+
+type (
+	element struct {
+		Message int `json:"message"`
+	}
+	elements struct {
+		Messages []int `json:"messages"`
+	}
+	setMessage interface{ Refuse(error) }
+	setAdd     struct {
+		node.Request[element, node.None]
+	}
+	setRead struct {
+		node.Request[node.None, elements]
+	}
+	setTopology struct {
+		node.Request[node.None, node.None]
+	}
+)
+
+// mistaken returns a cluster of one broadcast node. The function add decides whether it stores a value, and replies.
+func mistaken(add func(seen map[int]bool, value int) (store, reply bool)) Cluster {
+	service := func(n *node.Node) error {
+		to := actor.Spawn(n, "set", func(*actor.Context[setMessage]) actor.Actor[setMessage] {
+			seen, log := map[int]bool{}, []int{}
+			return actor.Func[setMessage](func(_ *actor.Context[setMessage], m setMessage) {
+				switch m := m.(type) {
+				case setTopology:
+					m.Reply(node.None{})
+				case setRead:
+					m.Reply(elements{log})
+				case setAdd:
+					store, reply := add(seen, m.Body.Message)
+					if seen[m.Body.Message] = true; store {
+						log = append(log, m.Body.Message)
+					}
+					if reply {
+						m.Reply(node.None{})
+					}
+				}
+			})
+		})
+		node.Route[setAdd](n, "broadcast", to)
+		node.Route[setRead](n, "read", to)
+		node.Route[setTopology](n, "topology", to)
+		return nil
+	}
+	return Cluster{Service: service, Workload: broadcast.New(), Nodes: 1, Seeds: 2}
+}
+
+func anyKeyIsEven(m map[int]bool) bool {
+	for key := range m {
+		return key%2 == 0
+	}
+	return true
+}
+
+func TestAFailureThatCannotBeReproducedIsNotExplained(t *testing.T) {
+	c := mistaken(func(seen map[int]bool, _ int) (bool, bool) { return anyKeyIsEven(seen), true })
+	r := record(t, func(tb testing.TB) { Run(tb, c) })
+	told := r.told.String()
+	if !r.failed || !strings.Contains(told, "values lost\nnot deterministic: seed 1 gave two different runs. They first differ at") ||
+		!strings.Contains(told, "actor set of n0") || strings.Contains(told, "VALID") || strings.Contains(told, "went wrong first") {
+		t.Error(told)
+	}
+}
+
+func TestFindingsFailATestOnlyWithStrictActors(t *testing.T) {
+	calls := 0 // shared by all runs, like a package-level variable
+	unanswered := mistaken(func(_ map[int]bool, value int) (bool, bool) { return true, value != 3 })
+	unanswered.Options = func(o *testbench.Options) { o.Loss = 0.01 } // Loss could explain a timeout, but not an open request.
+	changing := mistaken(func(map[int]bool, int) (bool, bool) { return true, true })
+	changing.Seeds, changing.Service, changing.Start = 1, nil, func(*Checks) node.Service {
+		calls++
+		shift := calls
+		return func(n *node.Node) error {
+			if shift%2 == 0 {
+				n.Send(n.ID(), "hello", nil)
+			}
+			return mistaken(func(map[int]bool, int) (bool, bool) { return true, true }).Service(n)
+		}
+	}
+	for want, c := range map[string]Cluster{"actor set received broadcast c": unanswered, "not deterministic: seed 1": changing} {
+		for _, c.StrictActors = range []bool{false, true} {
+			r := record(t, func(tb testing.TB) { Run(tb, c) })
+			if r.failed != c.StrictActors || !strings.Contains(r.told.String(), want) {
+				t.Errorf("StrictActors %v: failed %v, expected %q in\n%s", c.StrictActors, r.failed, want, &r.told)
+			}
+		}
+	}
+}
+
+func TestActorChecksDoNotChangeARun(t *testing.T) {
+	c := flooding(gossip.AckEach)
+	o := c.options(3)
+	checked, _ := c.run(o, "")
+	traced, _ := c.run(o, t.TempDir())
+	o.NoActorChecks = true
+	unchecked, _ := c.run(o, "")
+	if d := checked.Run.Digest; d == 0 || d != unchecked.Run.Digest || d != traced.Run.Digest {
+		t.Errorf("digests: %x with checks, %x without, %x with a trace (%v)", d, unchecked.Run.Digest, traced.Run.Digest, checked.Err)
+	}
+}
