@@ -180,6 +180,15 @@ func (p *trail) describe(message any) {
 	}
 }
 
+// derived completes the current record when its signal has become a message. The message's type is more specific than the
+// name of the signal, unless the mailbox has only one type.
+func (p *trail) derived(message any) {
+	if p.named && p.tag != nil && !p.tag.source.Skipped {
+		p.now.Type = typeOf(message, p.static)
+	}
+	p.describe(message)
+}
+
 // number assigns an id to a message, unless it has one or is not traced.
 func (p *trail) number(t *tag) {
 	if t.id.Of != "" || t.source.Skipped {

@@ -174,7 +174,7 @@ func (c *Context[M]) handle(m M) {
 // handleDerived handles a message that was not in the mailbox, but was made from a signal: a reply, a timer or the like.
 func handleDerived[M any](c *Context[M], m M) {
 	if c.loop.trail != nil {
-		c.loop.trail.describe(m)
+		c.loop.trail.derived(m)
 	}
 	returned := false
 	defer func() {

@@ -158,6 +158,7 @@ func (l commandLine) subcommands() []subcommand {
 		{runs, "play", (&playCommand{program: p}).cobra},
 		{runs, maelstromName, (&maelstromCommand{program: p}).cobra},
 		{results, "trace", (&traceCommand{program: p}).cobra},
+		{results, "top", (&topCommand{}).cobra},
 		{results, "cause", (&causeCommand{program: p}).cobra},
 		{results, "runs", (&runsCommand{program: p}).cobra},
 		{results, "check", (&checkCommand{program: p}).cobra},

@@ -7,6 +7,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"eddy/trace"
 )
@@ -41,7 +42,14 @@ func TestSpansAreSentToACollector(t *testing.T) {
 		t.Errorf("%d of %d spans, %v", got, sent, err)
 	}
 	for want, says := range map[string]func(w http.ResponseWriter){
-		"503 Service Unavailable: full": func(w http.ResponseWriter) { http.Error(w, "full", http.StatusServiceUnavailable) },
+		"gave up after attempt 7: 503 Service Unavailable: full": func(w http.ResponseWriter) {
+			w.Header().Set("Retry-After", "0")
+			http.Error(w, "full", http.StatusServiceUnavailable)
+		},
+		"gave up after attempt 1: 429 Too Many Requests: later": func(w http.ResponseWriter) {
+			w.Header().Set("Retry-After", "3600")
+			http.Error(w, "later", http.StatusTooManyRequests)
+		},
 		"3 spans were rejected: too old": func(w http.ResponseWriter) {
 			_, _ = io.WriteString(w, `{"partialSuccess":{"rejectedSpans":"3","errorMessage":"too old"}}`)
 		},
@@ -53,5 +61,39 @@ func TestSpansAreSentToACollector(t *testing.T) {
 	}
 	if _, err := sendSpans("http://", run, trace.Filter{}); err == nil || !strings.Contains(err.Error(), "such as http://localhost:4318") {
 		t.Error(err)
+	}
+}
+
+func TestCollectorRetriesAndRedirectsOnlyWhenTheSpansArrive(t *testing.T) {
+	for status, arrives := range map[int]bool{
+		429: true, 502: true, 503: true, 504: true, 307: true, 308: true,
+		400: false, 500: false, 301: false, 302: false, 303: false,
+	} {
+		var bodies []string
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			body, _ := io.ReadAll(r.Body)
+			if bodies = append(bodies, string(body)); len(bodies) == 1 {
+				w.Header().Set("Retry-After", "0")
+				w.Header().Set("Location", "/elsewhere")
+				w.WriteHeader(status)
+			}
+		}))
+		_, err := collector{server.URL, &http.Client{CheckRedirect: keepsSpans}}.Write([]byte("spans"))
+		server.Close()
+		if got := strings.Join(bodies, ","); arrives != (err == nil) || arrives && got != "spans,spans" || !arrives && got != "spans" {
+			t.Errorf("status %d: the server received %q, error %v", status, got, err)
+		}
+	}
+}
+
+func TestRetryDelayFollowsTheHeaderOrBacksOff(t *testing.T) {
+	if got := retryDelay("7", 1); got != 7*time.Second {
+		t.Errorf("seconds: %v", got)
+	}
+	if got := retryDelay("Wed, 21 Oct 2015 07:28:00 GMT", 1); got != 0 {
+		t.Errorf("a past date: %v", got)
+	}
+	if got := retryDelay("soon", 3); got < time.Second || got > 2*time.Second {
+		t.Errorf("the third backoff: %v", got)
 	}
 }

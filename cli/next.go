@@ -37,6 +37,8 @@ func nextSteps(out *testbench.Outcome, store string, traced, ownNodes bool) []re
 	log := filepath.Join(latest, stored.LogDir, out.Options.Nodes()[0]+".log")
 	return []report.Step{
 		{Purpose: "actors", Command: command("trace")},
+		{Purpose: "slow requests", Command: command("trace", "--slowest", "5")},
+		{Purpose: "load over time", Command: command("top")},
 		{Purpose: "raw records", Command: "jq -Rr 'fromjson? | .actor // empty' " + cmdline.Shell([]string{log}) + " | sort | uniq -c"},
 	}
 }

@@ -1,12 +1,14 @@
 package cli
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -14,6 +16,8 @@ import (
 	"eddy/cli/program"
 	"eddy/internal/suggest"
 	"eddy/testbench/stored"
+	"eddy/trace"
+	"eddy/workload/history"
 	"eddy/workload/report"
 )
 
@@ -141,12 +145,49 @@ func compareRuns(to io.Writer, a, b *stored.Entry) error {
 		table = append(table, []string{f.Name, f.Before, f.After, f.Percent})
 	}
 	flags := []string{"flags of " + a.Name + ": " + cmdline.Shell(a.Flags), "flags of " + b.Name + ": " + cmdline.Shell(b.Flags), ""}
-	for _, line := range append(flags, report.Aligned(table)...) {
+	lines := append(flags, report.Aligned(table)...)
+	if difference := faultsDiffer(a.Dir, b.Dir); difference != "" {
+		lines = append(lines, "", "warning: The runs had different faults, which may explain the changes: "+difference+".",
+			"With one seed, eddy sim --same-world gives two configurations the same faults.")
+	}
+	for _, line := range lines {
 		if _, err := fmt.Fprintln(to, line); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// faultTimeSlack is how much the times of equal faults may differ. Runs in real time never have equal times.
+const faultTimeSlack = 100 * time.Millisecond
+
+// faultsDiffer describes the first difference between the faults of two runs. It returns "" if there is none, or if a
+// history cannot be read.
+func faultsDiffer(dirA, dirB string) string {
+	var faults [2]history.History
+	for i, dir := range []string{dirA, dirB} {
+		run, err := trace.Open(dir)
+		if err != nil || run.History == "" {
+			return ""
+		}
+		if faults[i], err = run.Faults(); err != nil {
+			return ""
+		}
+	}
+	a, b, i := faults[0], faults[1], 0
+	for i < min(len(a), len(b)) && a[i].F == b[i].F && bytes.Equal(a[i].Value, b[i].Value) && (a[i].Time-b[i].Time).Abs() <= faultTimeSlack {
+		i++
+	}
+	describe := func(h history.History) string {
+		if i == len(h) {
+			return "no further fault"
+		}
+		return fmt.Sprintf("%s %s at %s", report.Clip(h[i].F), report.ClipRunes(string(h[i].Value), 50), report.Seconds(h[i].Time))
+	}
+	if i == len(a) && i == len(b) {
+		return ""
+	}
+	return "the first has " + describe(a) + ", the second " + describe(b)
 }
 
 func (c *runsCommand) prune() *cobra.Command {

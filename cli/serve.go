@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"strings"
+	"time"
 
 	"github.com/mattn/go-isatty"
 	"github.com/spf13/cobra"
@@ -47,8 +48,15 @@ func serveOne(s Service) *cobra.Command {
 	cmd := &cobra.Command{Use: s.Workload.Name, Short: s.Short, Long: s.Long, Args: cobra.NoArgs}
 	strategy := cmdline.DeclareStrategy(cmd.Flags(), s)
 	cluster := workers.DeclareCluster(cmd.Flags())
+	var metrics time.Duration
+	if cmd.Flags().Lookup("metrics") == nil { // a service may have its own flag of this name
+		declareMetrics(cmd.Flags(), &metrics, 0)
+	}
 	cmd.RunE = func(*cobra.Command, []string) error {
 		made, err := strategy.Build()
+		if err == nil {
+			err = checkMetrics(metrics)
+		}
 		if err != nil {
 			return err
 		}
@@ -58,7 +66,7 @@ func serveOne(s Service) *cobra.Command {
 			log.Warn(text)
 		}
 		made.Trace.To = records
-		options := node.Options{LineMax: made.LineMax, Log: log, Trace: made.Trace}
+		options := node.Options{LineMax: made.LineMax, Log: log, Trace: made.Trace, Metrics: metrics}
 		if cluster.Given(cmd.Flags()) {
 			ctx, release := progress.UntilInterrupt()
 			defer release()

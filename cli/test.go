@@ -23,14 +23,15 @@ import (
 )
 
 type testCommand struct {
-	program *program.Program
-	options testbench.Options
-	task    task
-	to      outputs
-	engine  string // --engine
-	times   int    // --test-count
-	trace   *cmdline.Trace
-	remote  *workers.Nodes
+	program     *program.Program
+	options     testbench.Options
+	task        task
+	to          outputs
+	engine      string // --engine
+	times       int    // --test-count
+	trace       *cmdline.Trace
+	remote      *workers.Nodes
+	instruments instruments
 }
 
 func (c *testCommand) cobra() *cobra.Command {
@@ -46,6 +47,7 @@ func (c *testCommand) cobra() *cobra.Command {
 	flags.StringVar(&c.engine, "engine", "", "maelstrom, builtin or nats (nodes on other machines); default: Maelstrom if it is installed")
 	c.remote = workers.DeclareNodes(flags, logToStderr)
 	c.trace = cmdline.DeclareTrace(flags)
+	c.instruments.declare(flags)
 	hide(flags, onlySimulated...)
 	return cmd
 }
@@ -73,6 +75,9 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	meta.Warnings = append(meta.Warnings, cmdline.Unused(c.program.Workloads, flags, o)...)
+	if err := c.instruments.settle(flags, c.engine, c.to.noStore, o); err != nil {
+		return err
+	}
 	ownNodes := o.Bin == ""
 	nodes, err := c.place(flags, nodeArgs)
 	if err != nil {
@@ -107,7 +112,10 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 		}
 		var release func()
 		job.Interrupts, release = realtime.Interrupts()
-		outcome := chosen.Run(job)
+		outcome := c.instruments.profiled(c.to.store, job.Options, func(o testbench.Options) testbench.Outcome {
+			job.Options = o
+			return chosen.Run(job)
+		})
 		release()
 		traced := c.trace.Mode == node.TraceFull || nodes.Trace.Mode == node.TraceFull
 		if !noteBlocked(&outcome) { // A blocked handler explains whatever follows from it.
@@ -118,7 +126,7 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 			outcome.Meta.Dir = ""
 			outcome.Meta.Commands = slices.DeleteFunc(outcome.Meta.Commands, func(command string) bool { return strings.Contains(command, c.to.store) })
 		}
-		outcome.Meta.Next = nextSteps(&outcome, c.to.store, traced, ownNodes)
+		outcome.Meta.Next = append(nextSteps(&outcome, c.to.store, traced, ownNodes), outcome.Meta.Next...)
 		return c.to.draw(c.program.Workloads, dir, c.to.finish(&outcome))
 	})
 }

@@ -19,6 +19,7 @@ import (
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/internal/jsontext"
+	"eddy/internal/slowest"
 	"eddy/internal/suggest"
 	"eddy/testbench/explain/overview"
 	"eddy/testbench/explain/timeline"
@@ -28,16 +29,19 @@ import (
 )
 
 type traceCommand struct {
-	program *program.Program
-	filter  trace.Filter
-	between string
-	follow  string
-	diff    bool
-	json    bool
-	otlp    string
-	html    string
-	store   string
-	list    int
+	program  *program.Program
+	filter   trace.Filter
+	between  string
+	follow   string
+	diff     bool
+	json     bool
+	otlp     string
+	html     string
+	store    string
+	list     int
+	slowest  int
+	tail     bool
+	perfetto string
 }
 
 func (c *traceCommand) cobra() *cobra.Command {
@@ -52,7 +56,13 @@ func (c *traceCommand) cobra() *cobra.Command {
 		if c.list < 0 {
 			return fmt.Errorf("--list %d: expected 0 or more", c.list)
 		}
-		files := []string{"html"}
+		if cmd.Flags().Changed("slowest") && (c.slowest < 1 || c.slowest > slowest.Max) {
+			return fmt.Errorf("--slowest %d: expected a number of requests from 1 to %d", c.slowest, slowest.Max)
+		}
+		if err := checkTraceModes(cmd.Flags()); err != nil {
+			return err
+		}
+		files := []string{"html", "perfetto"}
 		if !isCollector(c.otlp) {
 			files = append(files, "otlp")
 		}
@@ -65,6 +75,21 @@ func (c *traceCommand) cobra() *cobra.Command {
 	return cmd
 }
 
+// checkTraceModes rejects flags that ask for different outputs, of which one would be ignored.
+func checkTraceModes(flags *pflag.FlagSet) error {
+	for _, mode := range []string{"slowest", "tail", "perfetto"} {
+		for _, other := range []string{"slowest", "tail", "perfetto", "follow", "diff", "otlp", "html"} {
+			if mode != other && flags.Changed(mode) && flags.Changed(other) {
+				return fmt.Errorf("--%s and --%s cannot be combined: run the command once for each", mode, other)
+			}
+		}
+	}
+	if flags.Changed("slowest") && (flags.Changed("actor") || flags.Changed("event")) {
+		return errors.New("--slowest selects requests by --node, --type and --between, not by --actor or --event")
+	}
+	return nil
+}
+
 func (c *traceCommand) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&c.filter.Actor, "actor", "", "only records of actors with this path; * matches any part: gossip/link/*")
 	flags.StringVar(&c.filter.Node, "node", "", "only records of these nodes, such as n1,n2")
@@ -72,7 +97,10 @@ func (c *traceCommand) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&c.filter.Type, "type", "", "only records of messages of these types, such as gossip,read")
 	flags.StringVar(&c.between, "between", "", "only records of this part of the run: 3.2s..4s")
 	flags.StringVar(&c.follow, "follow", "", "follow a value, a message by its id, or a key")
-	flags.BoolVar(&c.diff, "diff", false, "show the first difference between two runs")
+	flags.IntVar(&c.slowest, "slowest", 0, "split the latencies of the `n` slowest client requests into their parts")
+	flags.BoolVar(&c.tail, "tail", false, "print records and log lines as the nodes write them, until the run ends")
+	flags.StringVar(&c.perfetto, "perfetto", "", "write a timeline of all actors to this `file`, for ui.perfetto.dev")
+	flags.BoolVar(&c.diff, "diff", false, "show how two runs differ")
 	flags.BoolVar(&c.json, "json", false, "print JSON")
 	flags.StringVar(&c.otlp, "otlp", "", "write OpenTelemetry spans to this file, or send them to a collector: http://localhost:4318")
 	flags.StringVar(&c.html, "html", "", "write a space-time diagram to this file, an HTML page; --between draws a part")
@@ -83,7 +111,7 @@ func (c *traceCommand) declare(flags *pflag.FlagSet) {
 const linesShown = 200
 
 func (c *traceCommand) run(to io.Writer, args []string) error {
-	if c.json && c.html == "" && c.otlp == "" {
+	if c.json && c.html == "" && c.otlp == "" && c.perfetto == "" {
 		to = jsontext.Visible(to)
 	}
 	if err := c.parseBetween(); err != nil {
@@ -102,6 +130,9 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 	if len(args) == 0 {
 		args = []string{filepath.Join(c.store, "latest")}
 	}
+	if c.tail {
+		return c.runTail(to, args)
+	}
 	shown.Show("reading " + strings.Join(args, ", "))
 	run, err := trace.Open(args...)
 	if err != nil {
@@ -112,6 +143,14 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 		return c.writeOTLP(to, run)
 	case c.html != "":
 		return c.writeHTML(to, run)
+	case c.perfetto != "":
+		return c.writePerfetto(to, run)
+	case c.slowest > 0:
+		requests, err := slowest.Find(run, c.slowest, c.filter)
+		if err != nil {
+			return err
+		}
+		return c.print(to, requests)
 	case c.follow != "":
 		return c.runFollow(to, run)
 	case !c.filter.Any():
@@ -177,6 +216,24 @@ func (c *traceCommand) runFilter(to io.Writer, run *trace.Run) error {
 	return timeline.List(to, run, c.filter, limit, c.json)
 }
 
+func (c *traceCommand) runTail(to io.Writer, paths []string) error {
+	logs, err := trace.Watch(paths...)
+	if err != nil {
+		return err
+	}
+	ctx, release := progress.UntilInterrupt()
+	defer release()
+	lines, err := timeline.Tail(ctx, to, logs, c.filter, c.json)
+	switch {
+	case err != nil || !logs.Finished():
+	case lines == 0:
+		fmt.Fprintln(os.Stderr, "The run has finished, and no line matches. Nodes record their actors with --trace full.")
+	default:
+		fmt.Fprintln(os.Stderr, "The run has finished.")
+	}
+	return err
+}
+
 func (c *traceCommand) runFollow(to io.Writer, run *trace.Run) error {
 	story, err := timeline.Follow(run, c.follow)
 	if err != nil {
@@ -203,8 +260,37 @@ func (c *traceCommand) runDiff(to io.Writer, args []string) error {
 	if err != nil {
 		return err
 	}
-	if err = c.print(to, parting); err == nil && !parting.Same {
+	same, result := parting.Same, interface{ WriteText(io.Writer) error }(parting)
+	if !same && !(runs[0].Virtual() && runs[1].Virtual()) {
+		comparison, err := overview.Compare(runs[0], runs[1])
+		if err != nil {
+			return err
+		}
+		same, result = comparison.Same, liveDifference{parting, comparison, comparison.Same}
+	}
+	if err = c.print(to, result); err == nil && !same {
 		return exitStatus(1)
+	}
+	return err
+}
+
+// liveDifference is the result of --diff for runs in real time. Its JSON also has the keys that it has for simulated runs.
+type liveDifference struct {
+	*timeline.Divergence
+	*overview.Comparison
+	Same bool `json:"same"`
+}
+
+func (d liveDifference) WriteText(w io.Writer) error { return d.Comparison.WriteText(w) }
+
+func (c *traceCommand) writePerfetto(to io.Writer, run *trace.Run) error {
+	count := 0
+	err := cmdline.WriteOutput(c.perfetto, func(w io.Writer) (err error) {
+		count, err = trace.WritePerfetto(w, run, c.filter)
+		return err
+	})
+	if err == nil {
+		_, err = fmt.Fprintf(to, "%d slices in %s\n", count, c.perfetto)
 	}
 	return err
 }

@@ -145,6 +145,15 @@ func (p *perfetto) layOut() {
 		}
 	}
 	p.sliceCount = len(order)
+	// An instant event comes after the ends of its handler's arrows, because Perfetto would attach them to it instead.
+	for i := range p.events {
+		if e := &p.events[i]; !e.isSlice {
+			if handler, known := latest[e.cause]; known && p.events[handler].track == e.track {
+				e.start = max(e.start, p.events[handler].start)
+			}
+			e.start += sliceMin * 3 / 4
+		}
+	}
 }
 
 // write writes the events of the record with the given index.

@@ -30,14 +30,15 @@ type Summary struct {
 	Types    []Traffic        `json:"types"` // of messages between nodes, the most first
 	Links    []Traffic        `json:"links"` // the busiest first
 
-	Slowest  []Spread        `json:"slowest"`         // values that took longest to reach the last node
-	Missing  []Spread        `json:"missing"`         // values that some node does not have
-	Missed   int             `json:"missed"`          // how many those are
-	Values   int             `json:"values"`          // how many values were followed
-	Unseen   int             `json:"unseen"`          // values beyond the bound, which were not
-	Cause    *timeline.Cause `json:"cause,omitempty"` // why the first of them is missing; not for logs beyond explainBytesMax
-	Retriers []Traffic       `json:"retriers"`        // the links with the most retries
-	Behind   []ActorSummary  `json:"behind"`          // the actors of single nodes for which messages waited longest
+	Slowest  []Spread        `json:"slowest"`           // values that took longest to reach the last node
+	Missing  []Spread        `json:"missing"`           // values that some node does not have
+	Missed   int             `json:"missed"`            // how many those are
+	Values   int             `json:"values"`            // how many values were followed
+	Unseen   int             `json:"unseen"`            // values beyond the bound, which were not
+	Cause    *timeline.Cause `json:"cause,omitempty"`   // why the first of them is missing; not for logs beyond explainBytesMax
+	Retriers []Traffic       `json:"retriers"`          // the links with the most retries
+	Behind   []ActorSummary  `json:"behind"`            // the actors of single nodes for which messages waited longest
+	Busiest  *ActorSummary   `json:"busiest,omitempty"` // the bottleneck, if there is one; nil if handlers took no time
 	Panics   []trace.Failure `json:"panics,omitempty"`
 	Crashes  []trace.Failure `json:"crashes,omitempty"` // of whole nodes, by the results of the run
 }
@@ -68,6 +69,11 @@ type ActorSummary struct {
 	TookP50 time.Duration `json:"took_p50_ns"`
 	TookP99 time.Duration `json:"took_p99_ns"`
 	TookMax time.Duration `json:"took_max_ns"`
+
+	// Busy is the share of the run that the actor spent in its handlers, and BusyPeak the share of its busiest second. For
+	// several actors they are the maxima.
+	Busy     float64 `json:"busy_share"`
+	BusyPeak float64 `json:"busy_peak_share"`
 
 	Deepest  int   `json:"deepest"`
 	Drops    int64 `json:"drops"`
@@ -111,6 +117,7 @@ type actorCount struct {
 	handled                            int64
 	waited, took                       histogram.Histogram
 	deepest                            int
+	busy                               busyTime
 	drops, restarts, retries, timeouts int64
 }
 
@@ -162,8 +169,15 @@ func Summarise(r *trace.Run) (*Summary, error) {
 			return nil, err
 		}
 	}
+	if err := c.useMetrics(r); err != nil {
+		return nil, err
+	}
 	c.conclude(s)
-	if s.Panics, err = r.Panics(); err != nil {
+	s.Panics, err = r.Panics()
+	if err == nil && len(s.Panics) == 0 && slices.ContainsFunc(s.Nodes, func(n NodeSummary) bool { return n.Deaths > 0 }) {
+		s.Panics, err = r.RecordedPanics()
+	}
+	if err != nil {
 		return nil, err
 	}
 	s.Crashes = r.Crashes()
@@ -230,6 +244,7 @@ func (c *counting) add(e *trace.Record) {
 		a.handled++
 		a.waited.Add(e.Waited)
 		a.took.Add(e.Took)
+		a.busy.add(e.At, e.Took)
 	}
 	switch e.Kind {
 	case trace.Send:
@@ -270,6 +285,8 @@ func (c *counting) addSent(e *trace.Record, n *NodeSummary, a *actorCount) {
 	n.Out++
 	a.handled++
 	a.waited.Add(e.Waited)
+	a.took.Add(e.Took)
+	a.busy.add(e.At, e.Took)
 	if !wire.IsClient(e.Dest) {
 		c.types[e.Type]++
 		c.link(e.Node, e.Dest).Messages++
@@ -326,14 +343,12 @@ func (c *counting) conclude(s *Summary) {
 
 // summariseActors adds up the actors of one path on all nodes, and picks the single ones that fell behind.
 func (c *counting) summariseActors(s *Summary) {
-	keys := slices.SortedFunc(maps.Keys(c.actors), func(a, b actorKey) int {
-		return cmp.Or(trace.CompareNames(a.node, b.node), cmp.Compare(a.path, b.path))
-	})
+	keys, span := slices.SortedFunc(maps.Keys(c.actors), compareKeys), s.To-s.From
 	groups := make(map[string]*actorCount)
 	members := make(map[string]int)
 	for _, key := range keys {
 		a := c.actors[key]
-		path := c.pattern(key.path)
+		path := patternOf(key.path, func(name string) bool { return c.nodes[name] != nil })
 		g := groups[path]
 		if g == nil {
 			g = &actorCount{}
@@ -341,12 +356,16 @@ func (c *counting) summariseActors(s *Summary) {
 		}
 		members[path]++
 		g.merge(a)
+		one := a.summary(key.node, key.path, 1, span)
 		if a.waited.Max > 0 || a.deepest > 1 {
-			s.Behind = append(s.Behind, a.summary(key.node, key.path, 1))
+			s.Behind = append(s.Behind, one)
+		}
+		if a.busy.total > 0 && (s.Busiest == nil || busier(&one, s.Busiest)) {
+			s.Busiest = &one
 		}
 	}
 	for _, path := range slices.Sorted(maps.Keys(groups)) {
-		s.Actors = append(s.Actors, groups[path].summary("", path, members[path]))
+		s.Actors = append(s.Actors, groups[path].summary("", path, members[path], span))
 	}
 	slices.SortStableFunc(s.Behind, func(a, b ActorSummary) int {
 		return cmp.Or(cmp.Compare(b.WaitMax, a.WaitMax), cmp.Compare(b.Deepest, a.Deepest))
@@ -354,11 +373,15 @@ func (c *counting) summariseActors(s *Summary) {
 	s.Behind = s.Behind[:min(len(s.Behind), standOut)]
 }
 
-// pattern replaces the names of nodes in a path by a *.
-func (c *counting) pattern(path string) string {
+func compareKeys(a, b actorKey) int {
+	return cmp.Or(trace.CompareNames(a.node, b.node), cmp.Compare(a.path, b.path))
+}
+
+// patternOf replaces the names of nodes in a path with *.
+func patternOf(path string, isNode func(name string) bool) string {
 	parts := strings.Split(path, "/")
 	for i, part := range parts {
-		if c.nodes[part] != nil {
+		if isNode(part) {
 			parts[i] = "*"
 		}
 	}
@@ -370,17 +393,20 @@ func (a *actorCount) merge(other *actorCount) {
 	a.waited.Merge(&other.waited)
 	a.took.Merge(&other.took)
 	a.deepest = max(a.deepest, other.deepest)
+	a.busy.total, a.busy.peak = max(a.busy.total, other.busy.total), max(a.busy.peak, other.busy.peak)
 	a.drops += other.drops
 	a.restarts += other.restarts
 	a.retries += other.retries
 	a.timeouts += other.timeouts
 }
 
-func (a *actorCount) summary(node, path string, actors int) ActorSummary {
+func (a *actorCount) summary(node, path string, actors int, span time.Duration) ActorSummary {
+	busy := min(float64(a.busy.total)/float64(max(span, 1)), 1)
 	return ActorSummary{
 		Node: node, Path: path, Actors: actors, Handled: a.handled,
 		WaitP50: a.waited.Quantile(0.5), WaitP99: a.waited.Quantile(0.99), WaitMax: a.waited.Max,
 		TookP50: a.took.Quantile(0.5), TookP99: a.took.Quantile(0.99), TookMax: a.took.Max,
+		Busy: busy, BusyPeak: max(a.busy.peak, busy),
 		Deepest: a.deepest, Drops: a.drops, Restarts: a.restarts, Retries: a.retries, Timeouts: a.timeouts,
 	}
 }

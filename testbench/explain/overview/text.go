@@ -26,7 +26,9 @@ func (s *Summary) WriteText(w io.Writer) error {
 		p.Line("The nodes recorded nothing: this is from the network's journal of messages.")
 	}
 	s.actorTable(p)
-	s.trafficTables(p)
+	if slices.ContainsFunc(s.Nodes, func(n NodeSummary) bool { return n.In+n.Out > 0 }) { // a program without a node has no network
+		s.trafficTables(p)
+	}
 	s.standsOut(p)
 	return p.Err()
 }
@@ -66,13 +68,17 @@ func (s *Summary) actorTable(p *timeline.Printer) {
 }
 
 func (s *Summary) actorRows(p *timeline.Printer) {
-	rows := [][]string{{"actor", "of", "handled", "wait p50", "p99", "took p50", "p99", "deepest", "drops", "restarts", "retries"}}
+	rows := [][]string{{"actor", "of", "handled", "busy", "wait p50", "p99", "took p50", "p99", "deepest", "drops", "restarts", "retries"}}
 	for _, a := range s.Actors {
-		rows = append(rows, []string{a.Path, fmt.Sprint(a.Actors), grouped(a.Handled), timeline.Short(a.WaitP50), timeline.Short(a.WaitP99),
+		rows = append(rows, []string{a.Path, fmt.Sprint(a.Actors), grouped(a.Handled), percent(a.Busy), timeline.Short(a.WaitP50), timeline.Short(a.WaitP99),
 			timeline.Short(a.TookP50), timeline.Short(a.TookP99), count(int64(a.Deepest)), count(a.Drops), count(a.Restarts), count(a.Retries)})
 	}
 	p.Table(rows)
 	p.Line("")
+	if slices.ContainsFunc(s.Nodes, func(n NodeSummary) bool { return n.Handled > 0 }) {
+		p.Line("%s", s.bottleneck())
+		p.Line("")
+	}
 }
 
 // nodesShown is the largest cluster in which each node has a line.

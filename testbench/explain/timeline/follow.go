@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -33,12 +34,16 @@ type Step struct {
 	Fate   string        `json:"fate,omitempty"`      // of a message that was sent and did not arrive
 	Clock  uint64        `json:"clock"`
 	Text   string        `json:"text,omitempty"`
+	Body   string        `json:"body,omitempty"` // the fields of a message between actors, as JSON
 }
 
 func stepOf(e *trace.Record) Step {
 	s := Step{
 		At: e.At, Node: e.Node, Actor: e.Actor, Event: e.Kind, Type: e.Type, ID: string(e.ID), Cause: string(e.Cause), From: e.From,
 		Depth: e.Depth, Waited: e.Waited, Took: e.Took, Clock: e.Clock, Text: e.Words(), Peer: e.Src,
+	}
+	if !e.Crossing() && isInternal(e) {
+		s.Body = string(e.BodyText())
 	}
 	if e.Actor == trace.Stdout {
 		s.Peer = e.Dest
@@ -48,6 +53,10 @@ func stepOf(e *trace.Record) Step {
 	}
 	return s
 }
+
+// isInternal reports whether the message of a record was made inside its node. The body of any other message is in the
+// record of stdin too.
+func isInternal(e *trace.Record) bool { return !bytes.Contains(e.ID, []byte("/")) }
 
 // Timeline is what happened to a message, a value or a key, in the order of time.
 type Timeline struct {
@@ -180,7 +189,7 @@ func (s *Timeline) order() {
 func followWord(r *trace.Run, of string) (*Timeline, error) {
 	s := &Timeline{Of: of}
 	err := r.Merged(func(e *trace.Record) error {
-		if mentions(e.Body, of) || mentions([]byte(e.Words()), of) {
+		if (e.Crossing() || isInternal(e)) && mentions(e.Body, of) || mentions([]byte(e.Words()), of) {
 			s.add(stepOf(e))
 		}
 		return nil

@@ -28,8 +28,7 @@ func List(w io.Writer, r *trace.Run, f trace.Filter, limit int, raw bool) error 
 			_, err := fmt.Fprintf(w, "%s\n", e.Line())
 			return err
 		}
-		step := stepOf(e)
-		p.Line("%s", step.String())
+		p.Line("%s", listed(e))
 		return p.Err()
 	})
 	if err == nil && !raw {
@@ -48,6 +47,19 @@ func List(w io.Writer, r *trace.Run, f trace.Filter, limit int, raw bool) error 
 		err = p.Err()
 	}
 	return err
+}
+
+// listed returns the line that shows a record with its body, or an ordinary log line.
+func listed(e *trace.Record) string {
+	step := stepOf(e)
+	step.Body = string(trace.WithoutMark(e.BodyText()))
+	if e.Level != "" {
+		step = Step{At: e.At, Node: e.Node, Actor: e.Actor, Event: Logged, Cause: step.Cause, Text: e.LogText()}
+	}
+	if e.Raw == nil { // the network's journal has whole bodies
+		step.Body = report.ClipRunes(step.Body, loggedBytesMax)
+	}
+	return step.String()
 }
 
 // unknown names what the filter asks for and the run does not have, and what there is; empty if there is all of it.

@@ -91,6 +91,9 @@ func (s *Step) String() string {
 	if s.Fate != "" {
 		fmt.Fprintf(&b, "  %s", strings.ToUpper(s.Fate))
 	}
+	if s.Body != "" {
+		fmt.Fprintf(&b, "  %s", s.Body)
+	}
 	return b.String()
 }
 

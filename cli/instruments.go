@@ -1,0 +1,94 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"eddy/actor/node"
+	"eddy/cli/cmdline"
+	"eddy/cli/workers"
+	"eddy/testbench"
+	"eddy/workload/report"
+)
+
+// instruments are the flags of eddy test that make nodes log metrics and write CPU profiles. Both reach the nodes through
+// the environment, which programs that are not built on Eddy ignore.
+type instruments struct {
+	metrics time.Duration
+	profile bool
+}
+
+// profileDir is the directory of a run that holds the CPU profiles.
+const profileDir = "profiles"
+
+func (in *instruments) declare(flags *pflag.FlagSet) {
+	declareMetrics(flags, &in.metrics, time.Second)
+	flags.BoolVar(&in.profile, "profile", false, "store CPU profiles of the nodes, with a pprof label for each actor")
+}
+
+// declareMetrics declares --metrics, which means one second if it has no value.
+func declareMetrics(flags *pflag.FlagSet, to *time.Duration, usual time.Duration) {
+	flags.DurationVar(to, "metrics", usual, "log the metrics of all actors for eddy top at this `interval`; 0 turns them off")
+	flags.Lookup("metrics").NoOptDefVal = "1s"
+}
+
+func checkMetrics(every time.Duration) error {
+	if every != 0 && every < 10*time.Millisecond {
+		return fmt.Errorf("--metrics=%v: expected at least 10ms, or 0 for none", every)
+	}
+	return nil
+}
+
+// settle checks the flags, and adds the variable for metrics to the options.
+func (in *instruments) settle(flags *pflag.FlagSet, engine string, noStore bool, o *testbench.Options) error {
+	remote := engine == workers.EngineNATS // workers accept no further variables
+	switch {
+	case remote && (in.profile || flags.Changed("metrics") && in.metrics != 0):
+		return errors.New("--profile and --metrics need nodes on this machine: leave out --engine nats")
+	case in.profile && noStore:
+		return errors.New("--profile stores files with the run: leave out --no-store")
+	case remote:
+		return nil
+	case o.LogStderr && !flags.Changed("metrics"): // they would flood the terminal
+		in.metrics = 0
+	}
+	o.Env = append(o.Env, node.MetricsVariable+"="+in.metrics.String())
+	return checkMetrics(in.metrics)
+}
+
+// profiled calls run with options that make the nodes write CPU profiles, if the flags ask for that, and moves the
+// profiles into the directory of the run. That directory does not exist before the engine starts.
+func (in *instruments) profiled(store string, o testbench.Options, run func(testbench.Options) testbench.Outcome) testbench.Outcome {
+	if !in.profile {
+		return run(o)
+	}
+	dir, err := os.MkdirTemp(store, ".profiles-")
+	if err == nil {
+		defer os.RemoveAll(dir)
+		dir, err = filepath.Abs(dir) // Maelstrom runs nodes in another directory
+	}
+	if err != nil {
+		return testbench.Outcome{Options: o, Err: fmt.Errorf("--profile: %w", err)}
+	}
+	o.Env = append(slices.Clone(o.Env), node.ProfileVariable+"="+dir)
+	out := run(o)
+	kept := filepath.Join(out.Meta.Dir, profileDir)
+	if files, _ := os.ReadDir(dir); len(files) == 0 || out.Meta.Dir == "" {
+		err = errors.New("the nodes wrote none; they must be built on Eddy and run for more than a second")
+	} else {
+		err = errors.Join(os.Chmod(dir, 0o755), os.Rename(dir, kept))
+	}
+	if err != nil {
+		out.Meta.Warnings = append(out.Meta.Warnings, "There are no CPU profiles: "+err.Error()+".")
+		return out
+	}
+	command := "go tool pprof -tags " + cmdline.Shell([]string{kept}) + "/*.pprof"
+	out.Meta.Next = append(out.Meta.Next, report.Step{Purpose: "CPU by actor", Command: command})
+	return out
+}

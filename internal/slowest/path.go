@@ -1,0 +1,192 @@
+package slowest
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"eddy/actor/node/wire"
+	"eddy/trace"
+)
+
+// walk goes backwards along the critical path of one request.
+type walk struct {
+	*events
+	request *Request
+	cursor  time.Duration // everything after this time has been assigned to a part
+	floor   time.Duration // the walk does not go below this time
+	visited map[*event]bool
+}
+
+// explain fills in the path and the parts of a request.
+func (all *events) explain(r *Request) {
+	r.Parts = make(map[Part]time.Duration)
+	for _, part := range parts {
+		r.Parts[part] = 0
+	}
+	w := &walk{events: all, request: r, cursor: r.At + r.Latency, floor: r.delivered, visited: make(map[*event]bool)}
+	w.take(Network, r.replied, r.Node+" to the client")
+	id := place{r.Node, r.ID}
+	if reply, read := cmp.Or(all.written[r.reply], all.written[r.ID]), all.read[id]; reply != nil && len(read) > 0 {
+		w.floor = max(w.floor, read[0].at)
+		w.take(Pipe, reply.at, r.Node+" stdout")
+		// Until its own handler returns, the request is not waiting for anything else.
+		first := all.byID[id]
+		if first != nil {
+			w.floor = max(w.floor, min(first.end(), reply.at-reply.waited))
+		}
+		w.follow(reply)
+		w.take(Unexplained, w.floor, "")
+		if w.floor = max(r.delivered, read[0].at); first != nil {
+			w.handled(first)
+			w.take(Handler, w.floor, r.Node+" stdin")
+		}
+		w.take(Unexplained, w.floor, "")
+		w.floor = r.delivered
+		w.take(Pipe, w.floor, r.Node+" stdin")
+	}
+	w.take(Unexplained, w.floor, "")
+	w.floor = r.At
+	w.take(Network, w.floor, "the client to "+r.Node)
+	slices.Reverse(r.Path)
+}
+
+// take assigns the time from the given moment up to the cursor to a part.
+func (w *walk) take(part Part, from time.Duration, where string) {
+	from = max(from, w.floor, w.request.At)
+	if took := w.cursor - from; took > 0 {
+		w.request.Parts[part] += took
+		w.request.Path = append(w.request.Path, Segment{Part: part, Where: where, At: from, Took: took})
+		w.cursor = from
+	}
+}
+
+// follow walks back from an event until it reaches the floor or the trace has no predecessor.
+func (w *walk) follow(e *event) {
+	for e != nil && w.cursor > w.floor && !w.visited[e] {
+		w.visited[e] = true
+		switch e.actor {
+		case trace.Stdout:
+			w.take(Handler, e.at-e.took, e.node+" stdout")
+			w.take(Mailbox, e.at-e.waited, e.node+" stdout")
+			e = w.sender(e)
+		case trace.Stdin:
+			e = w.arrived(e)
+		default:
+			w.handled(e)
+			e = w.before(e)
+		}
+	}
+}
+
+// handled takes the time of a handler and of its message's wait in the mailbox.
+func (w *walk) handled(e *event) {
+	where := e.node + " " + e.actor
+	w.take(Unexplained, e.end(), "")
+	w.take(onDisk(e, Handler), e.at, where+", "+e.typ)
+	w.take(onDisk(e, Mailbox), e.at-e.waited, where)
+}
+
+// onDisk returns Disk for the actors of a node's journal, which do nothing but wait for the disk, and part for others.
+func onDisk(e *event, part Part) Part {
+	if e.actor == "journal" || strings.HasPrefix(e.actor, "journal-") {
+		return Disk
+	}
+	return part
+}
+
+// before returns the event that led to a handler.
+func (w *walk) before(e *event) *event {
+	if e.kind != trace.Receive { // a timer or a timeout, which the cause has set
+		setter, set := w.byID[place{e.node, e.cause}], w.floor
+		if setter != nil {
+			set = setter.end()
+		}
+		w.take(onDisk(e, Timer), set, e.node+" "+e.actor+", "+e.typ)
+		return setter
+	}
+	var arrival *event
+	for _, read := range w.read[place{e.node, e.id}] {
+		if read.at <= e.at {
+			arrival = read
+		}
+	}
+	if arrival == nil {
+		return w.sender(e)
+	}
+	w.take(Handler, arrival.at, e.node+" stdin")
+	return arrival
+}
+
+// sender returns the handler that was running when a message was sent. That is usually its cause. But a reply has its
+// request as the cause even if a later handler, possibly of another actor, sends it.
+func (w *walk) sender(e *event) *event {
+	sent := e.at - e.waited
+	cause := w.byID[place{e.node, e.cause}]
+	if cause != nil && cause.at <= sent && sent <= cause.end() {
+		return cause
+	}
+	for _, actor := range []string{e.from, ""} {
+		if running := w.running(place{e.node, actor}, sent); running != nil {
+			return running
+		}
+	}
+	// An Idler sends after its last handler has returned.
+	handlers := w.handlers[place{e.node, e.from}]
+	if i := firstEndingAt(handlers, sent); i > 0 && e.from != "" && sent-handlers[i-1].end() < slack {
+		w.take(Handler, handlers[i-1].end(), e.node+" "+e.from)
+		return handlers[i-1]
+	}
+	return cause
+}
+
+// running returns a handler that was running at the given time. In virtual time there can be several at one instant. The
+// one with the lowest clock is the closest to the event that ended the wait.
+func (w *walk) running(of place, at time.Duration) *event {
+	const candidatesMax = 256
+	handlers := w.handlers[of]
+	handlers = handlers[firstEndingAt(handlers, at):]
+	for _, e := range handlers[:min(len(handlers), candidatesMax)] {
+		if e.at <= at && !w.visited[e] {
+			return e
+		}
+	}
+	return nil
+}
+
+func firstEndingAt(handlers []*event, at time.Duration) int {
+	i, _ := slices.BinarySearchFunc(handlers, at, func(e *event, t time.Duration) int { return cmp.Compare(e.end(), t) })
+	return i
+}
+
+// arrived takes the time in which a message travelled to a node, and returns the record of its departure.
+func (w *walk) arrived(e *event) *event {
+	route := e.peer + " to " + e.node + ", " + e.typ
+	var last *flight
+	for i, f := range w.flights[e.id] {
+		if last == nil || f.received <= e.at {
+			last = &w.flights[e.id][i]
+		}
+	}
+	if last != nil {
+		w.take(Pipe, last.received, e.node+" stdin")
+	}
+	if wire.IsClient(e.peer) { // the request was waiting for a request of another client
+		w.take(Unexplained, w.floor, "until "+e.id+" arrived")
+		return nil
+	}
+	departure := cmp.Or(w.written[e.id], w.asked[e.id])
+	switch {
+	case departure == nil && last != nil && last.sent > w.floor: // its sender's trace is incomplete
+		w.take(Network, last.sent, route)
+	case departure == nil: // it was sent before the request arrived
+		w.take(Network, w.floor, route)
+	case last != nil && !wire.IsService(e.peer):
+		w.take(Network, last.sent, route)
+		w.take(Pipe, departure.at, departure.node+" stdout")
+	default:
+		w.take(Network, departure.at, route)
+	}
+	return departure
+}

@@ -1,0 +1,130 @@
+// Package slowest finds the slowest client requests of a run, and splits the latency of each into its parts.
+//
+// The latency of a request lasts from the moment its client sent it until the client received the reply, according to the
+// network's journal. The parts come from the critical path: starting at the reply, the analysis goes back to the handler
+// that sent it, then to the message that this handler received, and so on, across nodes, until it reaches the time at
+// which the request arrived. Each moment belongs to exactly one part, so the parts add up to the latency.
+package slowest
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"time"
+
+	"eddy/actor/node/wire"
+	"eddy/internal/jsontext"
+	"eddy/trace"
+)
+
+// Part is a reason for which a request takes time.
+type Part string
+
+// The parts of a latency.
+const (
+	Network     Part = "network" // in flight between clients, nodes and services
+	Pipe        Part = "pipe"    // between the network and a node's process, in either direction
+	Mailbox     Part = "mailbox" // queued for an actor
+	Handler     Part = "handler"
+	Timer       Part = "timer" // waiting for a timer or a timeout
+	Disk        Part = "disk"  // in the actors of the journal
+	Unexplained Part = "unexplained"
+)
+
+var parts = []Part{Network, Pipe, Mailbox, Handler, Timer, Disk, Unexplained}
+
+// Report lists the slowest requests of a run.
+type Report struct {
+	Answered   int        `json:"answered"`
+	Unanswered int        `json:"unanswered"`
+	Traced     bool       `json:"traced"` // the nodes recorded what their actors did
+	Requests   []*Request `json:"requests"`
+}
+
+// Request is a client request with the parts of its latency.
+type Request struct {
+	ID      string                 `json:"id"` // for eddy trace --follow
+	Type    string                 `json:"type"`
+	Node    string                 `json:"node"`
+	At      time.Duration          `json:"at_ns"`
+	Latency time.Duration          `json:"latency_ns"`
+	Parts   map[Part]time.Duration `json:"parts_ns"`
+	Path    []Segment              `json:"path"` // in the order of time
+
+	reply     string        // the reply's name in the network's journal
+	delivered time.Duration // when the network passed the request to the node
+	replied   time.Duration // when the network took the reply from the node
+}
+
+// Segment is one step of a critical path.
+type Segment struct {
+	Part  Part          `json:"part"`
+	Where string        `json:"where"`
+	At    time.Duration `json:"at_ns"`
+	Took  time.Duration `json:"took_ns"`
+}
+
+// Max is the largest number of requests that can be analysed together.
+const Max = 1000
+
+// Find analyses the n slowest requests among those that the filter's Node, Type and time span select.
+func Find(r *trace.Run, n int, f trace.Filter) (*Report, error) {
+	if r.Messages == "" {
+		return nil, errors.New("the latencies of clients are in " + trace.MessagesFile + ": name the directory of a finished run")
+	}
+	report, err := findRequests(r, n, f)
+	if err != nil {
+		return nil, err
+	}
+	events, err := readEvents(r, report.Requests)
+	if err != nil {
+		return nil, err
+	}
+	report.Traced = len(events.byID) > 0
+	for _, request := range report.Requests {
+		events.explain(request)
+	}
+	return report, nil
+}
+
+// findRequests pairs the requests of clients with their replies, and keeps the n slowest.
+func findRequests(r *trace.Run, n int, f trace.Filter) (*Report, error) {
+	report := &Report{Requests: []*Request{}}
+	inFlight := make(map[int64]*Request) // requests and replies, by the network's number
+	open := make(map[string]*Request)    // by ID
+	trim := func() {
+		slices.SortStableFunc(report.Requests, func(a, b *Request) int { return cmp.Compare(b.Latency, a.Latency) })
+		report.Requests = report.Requests[:min(len(report.Requests), n)]
+	}
+	err := r.EachMessage(func(m *trace.Message) error {
+		switch request := inFlight[m.ID]; {
+		case m.Kind == trace.MessageSent && wire.IsClient(m.Src):
+			typ := string(jsontext.Field(m.Body, "type"))
+			typ = typ[min(len(typ), 1):max(len(typ)-1, min(len(typ), 1))]
+			if typ != "init" && typ != "topology" && f.Lets(&trace.Record{At: m.At, Node: m.Dest, Type: typ}) {
+				request = &Request{ID: m.Name(), Type: typ, Node: m.Dest, At: m.At}
+				inFlight[m.ID], open[request.ID] = request, request
+			}
+		case m.Kind == trace.MessageSent && wire.IsClient(m.Dest):
+			if request = open[m.Dest+"/"+string(jsontext.Field(m.Body, "in_reply_to"))]; request != nil && request.reply == "" {
+				request.reply, request.replied, inFlight[m.ID] = m.Name(), m.At, request
+			}
+		case request == nil:
+		case m.Kind == trace.MessageReceived && wire.IsClient(m.Dest):
+			request.Latency = m.At - request.At
+			delete(open, request.ID)
+			delete(inFlight, m.ID)
+			report.Answered++
+			if report.Requests = append(report.Requests, request); len(report.Requests) > 2*n+64 {
+				trim()
+			}
+		default:
+			request.delivered = m.At
+			delete(inFlight, m.ID)
+		}
+		return nil
+	})
+	trim()
+	report.Unanswered = len(open)
+	return report, err
+}

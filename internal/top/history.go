@@ -1,0 +1,193 @@
+// Package top shows the metrics of a cluster's actors as a table, for `eddy top`.
+//
+// A [History] collects the metrics from the logs of a run. A [View] selects, folds and sorts them into a [Table], which is
+// printed, or drawn by [Interact]. Everything belongs to one goroutine.
+package top
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"eddy/actor"
+	"eddy/internal/histogram"
+	"eddy/trace"
+)
+
+// History holds the metrics of one run. For a node that logs no metrics lines, such as a simulated one, it computes them
+// from the node's trace records.
+type History struct {
+	watcher *trace.Watcher
+	nodes   map[string]*nodeHistory
+	end     time.Duration // the end of the latest interval of any node
+}
+
+// linesMax is the number of intervals that are kept of each node. The totals cover all.
+const linesMax = 3600
+
+type nodeHistory struct {
+	lines  []*trace.MetricsLine // in the order of time
+	totals map[string]*trace.ActorMetrics
+	logged bool                         // the lines come from the log, not from records
+	open   map[int]map[string]*counting // without logged lines: the seconds that may still get records
+	next   int                          // the first second that has no line yet
+}
+
+// counting collects the records of one actor in one second.
+type counting struct {
+	actor.Metrics
+	waits histogram.Histogram
+}
+
+// Open starts to read the directory of a run, or log files.
+func Open(paths ...string) (*History, error) {
+	watcher, err := trace.Watch(paths...)
+	if err != nil {
+		return nil, err
+	}
+	h := &History{watcher: watcher, nodes: make(map[string]*nodeHistory)}
+	return h, h.Update()
+}
+
+// Running reports whether the run is still in progress.
+func (h *History) Running() bool { return h.watcher.Running() }
+
+// End returns the time of the latest metrics, or 0 if there are none.
+func (h *History) End() time.Duration { return h.end }
+
+// Update reads what the nodes have logged since the last call.
+func (h *History) Update() error {
+	err := h.watcher.Poll(h.addRecord, h.addLine)
+	if !h.Running() {
+		last := 0
+		for _, n := range h.nodes {
+			for second := range n.open {
+				last = max(last, second+1)
+			}
+		}
+		for name, n := range h.nodes {
+			h.closeSeconds(name, n, last)
+		}
+	}
+	return err
+}
+
+func (h *History) node(name string) *nodeHistory {
+	n := h.nodes[name]
+	if n == nil {
+		n = &nodeHistory{totals: make(map[string]*trace.ActorMetrics), open: make(map[int]map[string]*counting)}
+		h.nodes[name] = n
+	}
+	return n
+}
+
+func (h *History) addLine(line *trace.MetricsLine) {
+	n := h.node(line.Node)
+	if !n.logged {
+		*n = nodeHistory{logged: true, totals: make(map[string]*trace.ActorMetrics)}
+	}
+	h.keep(n, line)
+}
+
+func (h *History) keep(n *nodeHistory, line *trace.MetricsLine) {
+	if n.lines = append(n.lines, line); len(n.lines) > linesMax {
+		n.lines = n.lines[1:]
+	}
+	for _, m := range line.Actors {
+		total := n.totals[m.Path]
+		if total == nil {
+			total = &trace.ActorMetrics{Node: line.Node, Metrics: actor.Metrics{Path: m.Path}}
+			n.totals[m.Path] = total
+		}
+		total.Add(&m, line.Interval)
+	}
+	h.end = max(h.end, line.At)
+}
+
+func (h *History) addRecord(e *trace.Record) {
+	if e.Level != "" || e.Actor == trace.Stdin {
+		return
+	}
+	n := h.node(e.Node)
+	if n.logged {
+		return
+	}
+	second := max(int(e.At/time.Second), n.next)
+	h.closeSeconds(e.Node, n, second-1) // the records of different actors are slightly out of order
+	if n.open[second] == nil {
+		n.open[second] = make(map[string]*counting)
+	}
+	c := n.open[second][e.Actor]
+	if c == nil {
+		c = &counting{Metrics: actor.Metrics{Path: e.Actor}}
+		n.open[second][e.Actor] = c
+	}
+	switch {
+	case e.Handled() || e.Kind == trace.Send:
+		c.Handled++
+		c.Busy += e.Took
+		c.Depth, c.Deepest = max(e.Depth-1, 0), max(c.Deepest, e.Depth)
+		c.waits.Add(e.Waited)
+	case e.Kind == trace.Drop:
+		c.Rejected++
+	case e.Kind == trace.Restart:
+		c.Restarts++
+	}
+}
+
+// closeSeconds turns the records of the seconds before until into lines.
+func (h *History) closeSeconds(name string, n *nodeHistory, until int) {
+	for !n.logged && n.next < until {
+		seconds := 1
+		if len(n.open) == 0 { // one line covers a gap, however long it is
+			seconds = until - n.next
+		}
+		actors := n.open[n.next]
+		delete(n.open, n.next)
+		n.next += seconds
+		line := &trace.MetricsLine{Node: name, At: time.Duration(n.next) * time.Second, Interval: time.Duration(seconds) * time.Second}
+		for path := range n.totals {
+			if actors[path] == nil {
+				line.Actors = append(line.Actors, actor.Metrics{Path: path})
+			}
+		}
+		for _, c := range actors {
+			c.WaitP50, c.WaitP99, c.WaitMax = c.waits.Quantile(0.5), c.waits.Quantile(0.99), c.waits.Max
+			line.Actors = append(line.Actors, c.Metrics)
+		}
+		h.keep(n, line)
+	}
+}
+
+// lateMax is how much older than requested the latest line of a node may be. Nodes log at different phases of a second.
+const lateMax = 2500 * time.Millisecond
+
+// at returns the metrics of the interval that includes the given time, or of the whole run if that is [WholeRun]. silent
+// lists the nodes that logged nothing then, because they were killed or paused.
+func (h *History) at(when time.Duration) (actors []trace.ActorMetrics, silent []string) {
+	for _, name := range slices.SortedFunc(maps.Keys(h.nodes), trace.CompareNames) {
+		n := h.nodes[name]
+		if when == WholeRun {
+			var span time.Duration // an actor that was spawned late was idle before
+			for _, total := range n.totals {
+				span = max(span, total.Span)
+			}
+			for _, total := range n.totals {
+				actors = append(actors, *total)
+				actors[len(actors)-1].Span = span
+			}
+			continue
+		}
+		i, _ := slices.BinarySearchFunc(n.lines, when, func(l *trace.MetricsLine, t time.Duration) int { return int(min(max(l.At-t, -1), 1)) })
+		if i = min(i, len(n.lines)-1); i < 0 || n.lines[i].At < when-lateMax || n.lines[i].At-n.lines[i].Interval > when+time.Second {
+			silent = append(silent, name)
+			continue
+		}
+		for _, m := range n.lines[i].Actors {
+			one := trace.ActorMetrics{Node: name, Metrics: actor.Metrics{Path: m.Path}}
+			one.Add(&m, n.lines[i].Interval)
+			actors = append(actors, one)
+		}
+	}
+	return actors, silent
+}

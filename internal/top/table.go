@@ -1,0 +1,223 @@
+package top
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"math"
+	"path"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"eddy/testbench/explain/timeline"
+	"eddy/trace"
+	"eddy/workload/report"
+)
+
+// Special values of [View.At].
+const (
+	Now      time.Duration = math.MaxInt64 // the latest interval of a running cluster, and all of a finished run
+	WholeRun time.Duration = math.MinInt64
+)
+
+// Sorts are the values of [View.Sort].
+var Sorts = []string{"busy", "rate", "depth", "wait", "rejected", "restarts", "name"}
+
+// Folds are the values of [View.Fold]. "links" merges the actors of a node whose paths differ only in a node name or a
+// number, and "nodes" also merges the nodes.
+var Folds = []string{"links", "nodes", "none"}
+
+// View selects and arranges the rows of a table.
+type View struct {
+	At     time.Duration // a time in the run, Now or WholeRun
+	Sort   string
+	Fold   string
+	Nodes  string // a list with commas; empty for all
+	Filter string // a part of the actor's path, a pattern with *, or the name of a node; empty for all
+}
+
+// Row is one actor, or several that are folded. Counts and rates are sums; the other fields are maxima.
+type Row struct {
+	Node      string        `json:"node"`
+	Actor     string        `json:"actor"`
+	Actors    int           `json:"actors"`
+	PerSecond float64       `json:"messages_per_second"`
+	Busy      float64       `json:"busy_share"`
+	Depth     int           `json:"depth"`
+	Deepest   int           `json:"deepest"`
+	WaitP99   time.Duration `json:"wait_p99_ns"`
+	Rejected  int64         `json:"rejected"`
+	Restarts  int64         `json:"restarts"`
+	Stuck     time.Duration `json:"stuck_ns"`
+}
+
+// Table is the state of a cluster at one time, or over a whole run.
+type Table struct {
+	Run      string        `json:"run,omitempty"`
+	Running  bool          `json:"running"`
+	WholeRun bool          `json:"whole_run"`
+	At       time.Duration `json:"at_ns"`
+	Nodes    int           `json:"nodes"`
+	Silent   []string      `json:"silent,omitempty"` // nodes without metrics at this time
+	Rows     []Row         `json:"actors"`
+}
+
+// Table returns the table for a view. Stuck actors come first.
+func (h *History) Table(v View) *Table {
+	t := &Table{Run: h.watcher.Dir(), Running: h.Running(), At: min(v.At, h.end), Nodes: len(h.nodes), Rows: []Row{}}
+	when := t.At
+	if t.WholeRun = v.At == WholeRun || v.At == Now && !t.Running; t.WholeRun {
+		when, t.At = WholeRun, h.end
+	}
+	actors, silent := h.at(when)
+	t.Silent = silent
+	index := make(map[[2]string]int)
+	for i := range actors {
+		a := &actors[i]
+		if !v.selects(a) {
+			continue
+		}
+		key := [2]string{a.Node, a.Path}
+		if v.Fold != "none" {
+			key[1] = h.pattern(a.Path)
+		}
+		if v.Fold == "nodes" {
+			key[0] = "*"
+		}
+		if _, known := index[key]; !known {
+			index[key], t.Rows = len(t.Rows), append(t.Rows, Row{Node: key[0], Actor: key[1]})
+		}
+		t.Rows[index[key]].add(a)
+	}
+	slices.SortFunc(t.Rows, func(a, b Row) int {
+		return cmp.Or(cmp.Compare(b.Stuck, a.Stuck), cmp.Compare(b.key(v.Sort), a.key(v.Sort)), tieBreak(v.Sort, &a, &b),
+			trace.CompareNames(a.Node, b.Node), strings.Compare(a.Actor, b.Actor))
+	})
+	return t
+}
+
+// tieBreak puts the more active row first, unless the table is sorted by name.
+func tieBreak(sort string, a, b *Row) int {
+	if sort == "name" {
+		return 0
+	}
+	return cmp.Compare(b.PerSecond, a.PerSecond)
+}
+
+func (v *View) selects(a *trace.ActorMetrics) bool {
+	if v.Nodes != "" && !slices.Contains(strings.Split(v.Nodes, ","), a.Node) {
+		return false
+	}
+	matched, _ := path.Match(v.Filter, a.Path)
+	return matched || v.Filter == a.Node || strings.Contains(a.Path, v.Filter)
+}
+
+// pattern replaces the parts of a path that are node names or numbers with *.
+func (h *History) pattern(actor string) string {
+	parts := strings.Split(actor, "/")
+	for i, part := range parts[1:] {
+		digits := strings.TrimPrefix(part, "n")
+		if h.nodes[part] != nil || digits != "" && strings.Trim(digits, "0123456789") == "" {
+			parts[i+1] = "*"
+		}
+	}
+	return strings.Join(parts, "/")
+}
+
+func (r *Row) add(a *trace.ActorMetrics) {
+	r.Actors++
+	r.PerSecond += a.PerSecond()
+	r.Rejected += a.Rejected
+	r.Restarts += a.Restarts
+	r.Depth, r.Deepest = max(r.Depth, a.Depth), max(r.Deepest, a.Deepest)
+	r.Busy, r.WaitP99, r.Stuck = max(r.Busy, a.BusyShare()), max(r.WaitP99, a.WaitP99), max(r.Stuck, a.Stuck)
+	if a.Stuck > 0 { // the time in a handler is counted only when it returns
+		r.Busy = max(r.Busy, min(float64(a.Busy+a.Stuck)/float64(a.Span), 1))
+	}
+}
+
+func (r *Row) key(sort string) float64 {
+	switch sort {
+	case "busy":
+		return r.Busy
+	case "rate":
+		return r.PerSecond
+	case "depth":
+		return float64(r.Depth) + float64(r.Deepest)/float64(r.Deepest+1)
+	case "wait":
+		return float64(r.WaitP99)
+	case "rejected":
+		return float64(r.Rejected)
+	case "restarts":
+		return float64(r.Restarts)
+	}
+	return 0
+}
+
+// WriteText writes the table with at most limit rows, or with all if limit is 0.
+func (t *Table) WriteText(w io.Writer, limit int) error {
+	lines := t.lines()
+	if more := len(t.Rows) - limit; limit > 0 && more > 0 {
+		lines = append(lines[:1+limit], fmt.Sprintf("and %d more rows; --list 0 shows all", more))
+	}
+	if len(t.Rows) == 0 {
+		lines = []string{"No actor matches."}
+	}
+	_, err := io.WriteString(w, t.title()+"\n"+strings.Join(lines, "\n")+"\n")
+	return err
+}
+
+func (t *Table) title() string {
+	when := fmt.Sprintf("at %.0f s", t.At.Seconds())
+	if t.WholeRun {
+		when = fmt.Sprintf("over %.0f s, with the p99 of the worst second", t.At.Seconds())
+	}
+	if t.Running {
+		when += ", running"
+	}
+	title := report.Plural(t.Nodes, "node", "nodes") + " " + when
+	if len(t.Silent) > 0 {
+		title += "; no metrics from " + strings.Join(t.Silent[:min(len(t.Silent), 8)], ", ")
+	}
+	return report.OneLine(title)
+}
+
+// lines returns the heading and a line for each row.
+func (t *Table) lines() []string {
+	count := func(n int64) string {
+		if n == 0 {
+			return "-"
+		}
+		return report.Grouped(int(n))
+	}
+	cells := [][]string{{"node", "actor", "of", "msg/s", "busy", "depth", "max", "wait p99", "rejected", "restarts", "stuck"}}
+	for _, r := range t.Rows {
+		stuck, rate := "-", fmt.Sprintf("%.1f", r.PerSecond)
+		if r.Stuck > 0 {
+			stuck = fmt.Sprintf("%.0f s", r.Stuck.Seconds())
+		}
+		if r.PerSecond >= 1000 {
+			rate = report.Grouped(int(r.PerSecond))
+		}
+		cells = append(cells, []string{
+			report.ClipRunes(r.Node, 20), report.ClipRunes(r.Actor, 60), fmt.Sprint(r.Actors), rate, fmt.Sprintf("%.1f%%", 100*r.Busy),
+			count(int64(r.Depth)), count(int64(r.Deepest)), timeline.Short(r.WaitP99), count(r.Rejected), count(r.Restarts), stuck,
+		})
+	}
+	widths := make([]int, len(cells[0]))
+	for _, row := range cells {
+		for i, cell := range row {
+			widths[i] = max(widths[i], utf8.RuneCountInString(cell))
+		}
+	}
+	lines := make([]string, len(cells))
+	for n, row := range cells {
+		lines[n] = fmt.Sprintf("%-*s %-*s", widths[0], row[0], widths[1], row[1])
+		for i := 2; i < len(row); i++ {
+			lines[n] += fmt.Sprintf(" %*s", widths[i], row[i])
+		}
+	}
+	return lines
+}
