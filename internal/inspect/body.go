@@ -6,11 +6,11 @@ import "eddy/internal/jsontext"
 // the message has no visible fields. Long lists and strings are shortened. If the rendering is still too long, its
 // beginning is appended as a string, as for the bodies of network messages.
 func AppendBody(dst []byte, message any, limit int) []byte {
-	const closingBytes = 48 // for the marks of omitted parts and the closing brackets
 	start, limits := len(dst), Limits{Depth: 8, Elements: limit, Bytes: limit}
 	dst = Append(dst, message, limits)
-	if len(dst)-start > limit && limit > 2*closingBytes {
-		limits.Bytes -= closingBytes
+	// The marks of omitted parts and the closing brackets come on top of Limits.Bytes, so leave space for them.
+	for retries := 2; retries > 0 && len(dst)-start > limit && limits.Bytes > limit/2; retries-- {
+		limits.Bytes = max(limits.Bytes-2*(len(dst)-start-limit)-16, limit/2)
 		dst = Append(dst[:start], message, limits)
 	}
 	switch body := dst[start:]; {

@@ -100,6 +100,10 @@ func onDisk(e *event, part Part) Part {
 func (w *walk) before(e *event) *event {
 	if e.kind != trace.Receive { // a timer or a timeout, which the cause has set
 		setter, set := w.byID[place{e.node, e.cause}], w.floor
+		if setter != nil && w.fromOtherClient(setter) {
+			// Another request has started the timer of a batch that this one was already waiting for.
+			setter = w.lastArrivalBefore(setter)
+		}
 		if setter != nil {
 			set = setter.end()
 		}
@@ -117,6 +121,27 @@ func (w *walk) before(e *event) *event {
 	}
 	w.take(Handler, arrival.at, e.node+" stdin")
 	return arrival
+}
+
+// fromOtherClient reports whether a handler received a client's request other than the one that is being explained.
+func (w *walk) fromOtherClient(e *event) bool {
+	read := w.read[place{e.node, e.id}]
+	return len(read) > 0 && wire.IsClient(read[0].peer) && e.id != w.request.ID
+}
+
+// lastArrivalBefore returns the actor's last handler before e that received a message from another node or a service, or
+// nil if there is none after the floor.
+func (w *walk) lastArrivalBefore(e *event) *event {
+	handlers := w.handlers[place{e.node, e.actor}]
+	for _, earlier := range slices.Backward(handlers[:firstEndingAt(handlers, e.at+1)]) {
+		if earlier.end() <= w.floor {
+			break
+		}
+		if read := w.read[place{e.node, earlier.id}]; len(read) > 0 && !wire.IsClient(read[0].peer) {
+			return earlier
+		}
+	}
+	return nil
 }
 
 // sender returns the handler that was running when a message was sent. That is usually its cause. But a reply has its

@@ -1,15 +1,15 @@
 package slowest
 
 import (
-	"cmp"
+	"fmt"
 	"io"
-	"slices"
+	"time"
 
 	"eddy/testbench/explain/timeline"
 	"eddy/workload/report"
 )
 
-// WriteText writes a table of the requests, and the longest step of each.
+// WriteText writes a table of the requests, and the largest item of each.
 func (r *Report) WriteText(w io.Writer) error {
 	p := timeline.NewPrinter(w)
 	if len(r.Requests) == 0 {
@@ -21,11 +21,12 @@ func (r *Report) WriteText(w io.Writer) error {
 		p.Line("")
 	}
 	for _, request := range r.Requests {
-		if len(request.Path) == 0 {
-			continue
-		}
-		if s := slices.MaxFunc(request.Path, func(a, b Segment) int { return cmp.Compare(a.Took, b.Took) }); s.Where != "" {
-			p.Line("  %s: the longest step is %s, %s: %s", request.ID, timeline.Short(s.Took), s.Part, s.Where)
+		if s, steps := request.dominant(); s.Where != "" {
+			repeated := ""
+			if steps > 1 {
+				repeated = fmt.Sprintf(" (%d steps)", steps)
+			}
+			p.Line("  %s: the largest item is %s, %s: %s%s", request.ID, s.Part, timeline.Short(s.Took), s.Where, repeated)
 		}
 	}
 	if r.Unanswered > 0 {
@@ -55,4 +56,22 @@ func (r *Report) rows() [][]string {
 		rows = append(rows, row)
 	}
 	return rows
+}
+
+// dominant sums the segments of the path that have the same part and place, and returns the largest sum.
+func (r *Request) dominant() (largest Segment, steps int) {
+	type sum struct {
+		took  time.Duration
+		steps int
+	}
+	sums := make(map[Segment]sum)
+	for _, s := range r.Path {
+		key := Segment{Part: s.Part, Where: s.Where}
+		total := sum{sums[key].took + s.Took, sums[key].steps + 1}
+		if sums[key] = total; total.took > largest.Took {
+			largest, steps = key, total.steps
+			largest.Took = total.took
+		}
+	}
+	return largest, steps
 }
