@@ -15,6 +15,7 @@ type recordWriter struct {
 	tracer *tracer
 	actor  []byte // the path, as JSON
 	buffer []byte
+	bodies inspect.Bodies
 	body   []byte // the rendering of the message that is being handled
 }
 
@@ -27,7 +28,7 @@ func (t *tracer) recordWriter(path string) *recordWriter {
 
 // Body implements [actor.BodyTrail].
 func (s *recordWriter) Body(message any) {
-	s.body = inspect.AppendBody(s.body[:0], message, s.tracer.BodyMax)
+	s.body = s.bodies.Append(s.body[:0], message, s.tracer.BodyMax)
 }
 
 // Record appends one record of the actor.

@@ -86,13 +86,14 @@ func (t tracer) Trail(string) actor.Trail { return &trail{tracer: t} }
 // trail logs the records of one actor.
 type trail struct {
 	tracer
-	body []byte // of the message that is being handled
+	bodies inspect.Bodies
+	body   []byte // of the message that is being handled
 }
 
 func (t *trail) Flush() {}
 
 // Body implements [actor.BodyTrail].
-func (t *trail) Body(message any) { t.body = inspect.AppendBody(nil, message, bodyMax) }
+func (t *trail) Body(message any) { t.body = t.bodies.Append(nil, message, bodyMax) }
 
 func (t *trail) Record(r *actor.Record) {
 	at := t.began.Add(r.At)

@@ -29,7 +29,11 @@ type Limits struct {
 
 // Append appends the JSON rendering of value to dst. The result is always valid JSON.
 func Append(dst []byte, value any, limits Limits) []byte {
-	r := renderer{out: dst, limits: limits, end: len(dst) + limits.Bytes}
+	return shapes{}.append(dst, value, limits)
+}
+
+func (s shapes) append(dst []byte, value any, limits Limits) []byte {
+	r := renderer{out: dst, limits: limits, end: len(dst) + limits.Bytes, shapes: s}
 	r.value(reflect.ValueOf(value), 0)
 	return r.out
 }
@@ -37,6 +41,7 @@ func Append(dst []byte, value any, limits Limits) []byte {
 type renderer struct {
 	out    []byte
 	limits Limits
+	shapes shapes
 	end    int       // the length of out at which the renderer starts to leave things out
 	path   []address // the pointers that lead to the current value, to detect cycles
 }
@@ -60,7 +65,7 @@ func (r *renderer) text(s string) {
 
 func (r *renderer) value(v reflect.Value, depth int) {
 	switch kind := v.Kind(); {
-	case !v.IsValid() || omitted(v.Type()):
+	case !v.IsValid() || r.omits(v):
 		r.out = append(r.out, "null"...)
 	case v.Type() == reflect.TypeFor[time.Duration]():
 		r.text(time.Duration(v.Int()).String())
@@ -80,7 +85,7 @@ func (r *renderer) value(v reflect.Value, depth int) {
 		r.value(v.Elem(), depth)
 	case kind == reflect.Pointer:
 		r.pointer(v, depth)
-	case kind == reflect.Struct && r.special(v):
+	case kind == reflect.Struct && r.shapes.of(v.Type()).special && r.special(v):
 	case kind == reflect.Slice && v.Type().Elem().Kind() == reflect.Uint8 && r.bytes(v.Bytes()):
 	case depth >= r.limits.Depth:
 		r.text("…")
@@ -93,6 +98,15 @@ func (r *renderer) value(v reflect.Value, depth int) {
 	default:
 		r.list(v, depth)
 	}
+}
+
+// omits reports whether a value is left out.
+func (r *renderer) omits(v reflect.Value) bool {
+	switch v.Kind() {
+	case reflect.Struct, reflect.Pointer, reflect.Func, reflect.Chan, reflect.UnsafePointer:
+		return r.shapes.of(v.Type()).omitted
+	}
+	return false
 }
 
 func (r *renderer) float(f float64, bits int) {
@@ -175,15 +189,14 @@ func (r *renderer) separate() {
 
 // fields appends the fields of a struct. An embedded request is flattened, because it is all that most messages hold.
 func (r *renderer) fields(v reflect.Value, depth int) {
-	for i := range v.NumField() {
-		field, value := v.Type().Field(i), v.Field(i)
+	for _, field := range r.shapes.of(v.Type()).fields {
+		value := v.Field(field.index)
 		if value.Kind() == reflect.Interface && !value.IsNil() {
-			value = value.Elem()
+			if value = value.Elem(); r.omits(value) {
+				continue
+			}
 		}
-		if field.Name == "_" || field.Tag.Get("eddy") == "-" || omitted(value.Type()) {
-			continue
-		}
-		if field.Anonymous && v.NumField() == 1 && value.Kind() == reflect.Struct && strings.HasPrefix(field.Type.Name(), "Request[") {
+		if field.flat {
 			r.fields(value, depth)
 			continue
 		}
@@ -192,7 +205,7 @@ func (r *renderer) fields(v reflect.Value, depth int) {
 			r.out = append(r.out, `"…":"…"`...)
 			return
 		}
-		r.out = append(jsontext.AppendString(r.out, field.Name), ':')
+		r.out = append(r.out, field.key...)
 		r.value(value, depth+1)
 	}
 }
@@ -255,7 +268,7 @@ func (r *renderer) name(key reflect.Value, depth int) string {
 	if key.Kind() == reflect.String {
 		return key.String()
 	}
-	sub := renderer{limits: r.limits, end: keyBytes, path: slices.Clip(r.path)}
+	sub := renderer{limits: r.limits, shapes: r.shapes, end: keyBytes, path: slices.Clip(r.path)}
 	sub.value(key, depth)
 	var text string
 	if sub.out[0] == '"' && json.Unmarshal(sub.out, &text) == nil {

@@ -1,0 +1,237 @@
+package cli
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"go.uber.org/zap"
+	"go.uber.org/zap/zapcore"
+
+	"eddy/actor"
+	"eddy/actor/zaplog"
+	"eddy/internal/slowest"
+	"eddy/internal/top"
+	"eddy/testbench/explain/overview"
+	"eddy/trace"
+)
+
+// eddyOutput runs a command line in this process and returns its standard output.
+func eddyOutput(t *testing.T, line string, more ...string) string {
+	t.Helper()
+	return captured(t, &os.Stdout, append(strings.Fields(line), more...)...)
+}
+
+// tracedRun simulates a short run with a full trace and returns its directory.
+func tracedRun(t *testing.T, flags, strategy string) string {
+	t.Helper()
+	store := t.TempDir()
+	eddyOutput(t, "sim --node-count 3 --rate 50 --time-limit 3 --latency 10 --seed 1 --trace full --quiet "+flags+" --store "+store+" -- "+strategy)
+	return filepath.Join(store, "latest")
+}
+
+func decoded[T any](t *testing.T, text string) (result T) {
+	t.Helper()
+	if err := json.Unmarshal([]byte(text), &result); err != nil {
+		t.Fatalf("%v in %s", err, text)
+	}
+	return result
+}
+
+func TestSlowestRequestsAreExplainedByTheRightParts(t *testing.T) {
+	for _, c := range []struct {
+		flags, strategy string
+		parts           []slowest.Part
+	}{
+		{"g-counter", "--strategy seq-kv", []slowest.Part{slowest.Network}},
+		{"broadcast --service-time 5ms", "--data simulated", []slowest.Part{slowest.Mailbox, slowest.Handler, slowest.Disk}},
+		{"lin-kv --concurrency 2n", "--data simulated", []slowest.Part{slowest.Network, slowest.Timer, slowest.Disk}},
+		{"echo --nemesis pause --nemesis-interval 1", "", []slowest.Part{slowest.Pipe}},
+	} {
+		report := decoded[slowest.Report](t, eddyOutput(t, "trace --slowest 10 --json", tracedRun(t, c.flags, c.strategy)))
+		if len(report.Requests) != 10 {
+			t.Fatalf("%s: %d requests", c.flags, len(report.Requests))
+		}
+		total := make(map[slowest.Part]time.Duration)
+		for i, r := range report.Requests {
+			var sum time.Duration
+			for part, took := range r.Parts {
+				sum, total[part] = sum+took, total[part]+took
+			}
+			if sum != r.Latency || r.Parts[slowest.Unexplained] > r.Latency/10 || i > 0 && r.Latency > report.Requests[i-1].Latency {
+				t.Errorf("%s: %s took %v, with the parts %v", c.flags, r.ID, r.Latency, r.Parts)
+			}
+		}
+		for _, part := range c.parts {
+			if total[part] == 0 {
+				t.Errorf("%s: no time is assigned to %s: %v", c.flags, part, total)
+			}
+		}
+	}
+}
+
+func TestServiceTimeShowsAsBusyTimeAndNamesTheBottleneck(t *testing.T) {
+	run := tracedRun(t, "echo --node-count 1 --concurrency 10 --rate 200 --service-time 4ms", "")
+	summary := decoded[overview.Summary](t, eddyOutput(t, "trace --json", run))
+	if b := summary.Busiest; b == nil || b.TookMax != 4*time.Millisecond || b.BusyPeak < 0.6 || b.BusyPeak > 1 {
+		t.Fatalf("the busiest actor is %+v", b)
+	}
+	if text := eddyOutput(t, "trace", run); !strings.Contains(text, "The bottleneck is n0 ") {
+		t.Errorf("the summary:\n%s", text)
+	}
+	table := decoded[top.Table](t, eddyOutput(t, "top --json --at 2s --actor echo", run))
+	if len(table.Rows) != 1 || table.Rows[0].Busy < 0.6 || table.Rows[0].PerSecond < 150 {
+		t.Errorf("top shows %+v", table.Rows)
+	}
+}
+
+func TestPerfettoSlicesDoNotOverlapAndFlowsEndInsideThem(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "run.json")
+	eddyOutput(t, "trace --perfetto", file, tracedRun(t, "broadcast", ""))
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	type event struct {
+		Ph, Name     string
+		Pid, Tid, ID int
+		Ts, Dur      float64
+		Args         map[string]any
+	}
+	byPhase, tracks := make(map[string][]event), make(map[int][]event)
+	for _, e := range decoded[struct{ TraceEvents []event }](t, string(text)).TraceEvents {
+		if byPhase[e.Ph] = append(byPhase[e.Ph], e); e.Ph == "X" {
+			tracks[e.Tid] = append(tracks[e.Tid], e)
+		}
+	}
+	for _, track := range tracks {
+		slices.SortFunc(track, func(a, b event) int { return int(a.Ts*1000 - b.Ts*1000) })
+		for i := 1; i < len(track); i++ {
+			if track[i].Ts < track[i-1].Ts+track[i-1].Dur-0.0005 {
+				t.Fatalf("%+v overlaps %+v", track[i], track[i-1])
+			}
+		}
+	}
+	acrossNodes := 0
+	for i, start := range byPhase["s"] {
+		finish := byPhase["f"][i]
+		for _, end := range []event{start, finish} {
+			if !slices.ContainsFunc(tracks[end.Tid], func(s event) bool { return s.Ts < end.Ts && end.Ts < s.Ts+s.Dur }) {
+				t.Fatalf("%+v lies in no slice", end)
+			}
+		}
+		if finish.ID != start.ID || finish.Ts <= start.Ts {
+			t.Fatalf("a flow from %+v to %+v", start, finish)
+		}
+		if finish.Pid != start.Pid {
+			acrossNodes++
+		}
+	}
+	named := slices.ContainsFunc(byPhase["M"], func(e event) bool { return e.Name == "thread_name" && e.Args["name"] == "gossip" })
+	if acrossNodes == 0 || len(byPhase["C"]) == 0 || !named {
+		t.Errorf("%d flows across nodes, %d counter events, a track named gossip: %v", acrossNodes, len(byPhase["C"]), named)
+	}
+}
+
+func TestToolsReadTheZapLogOfAProgramWithoutANode(t *testing.T) {
+	type order struct{ Item string }
+	iso := zap.NewProductionEncoderConfig()
+	iso.TimeKey, iso.EncodeTime = "time", zapcore.ISO8601TimeEncoder
+	for name, config := range map[string]zapcore.EncoderConfig{
+		"production": zap.NewProductionEncoderConfig(), "development": zap.NewDevelopmentEncoderConfig(), "ISO 8601": iso,
+	} {
+		path := filepath.Join(t.TempDir(), "shop.log")
+		file, err := os.Create(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		core := zapcore.NewCore(zapcore.NewJSONEncoder(config), file, zap.InfoLevel)
+		log := zap.New(zapcore.NewSamplerWithOptions(core, time.Second, 100, 100)) // as zap.NewProduction does
+		log.Info("the shop opens")
+		simulator := actor.NewSimulator(1)
+		till := actor.Spawn(actor.NewSystem("shop", simulator, zaplog.Trace(log), actor.WithObserver(nil)), "till", func(*actor.Context[order]) actor.Actor[order] {
+			return actor.Func[order](func(_ *actor.Context[order], m order) {
+				if m.Item == "" {
+					panic("no item")
+				}
+			})
+		})
+		for range 300 {
+			till.SendWait(order{"\x1b[2Jtea</script>"})
+		}
+		till.SendWait(order{})
+		simulator.Run(time.Second)
+		file.Close()
+
+		s := decoded[overview.Summary](t, eddyOutput(t, "trace --json", path))
+		if len(s.Actors) != 1 || s.Actors[0].Handled != 301 || s.LogLines != 1 || s.Foreign != 0 || len(s.Panics) != 1 || s.Panics[0].Type != "cli.order" {
+			t.Errorf("%s: the summary is %+v", name, s)
+		}
+		if text := eddyOutput(t, "trace --event receive --list 1", path); !strings.Contains(text, `{"Item":"\u001b[2Jtea`) {
+			t.Errorf("%s: the list is %q", name, text)
+		}
+		if text := eddyOutput(t, "trace --html", filepath.Join(t.TempDir(), "shop.html"), path); !strings.Contains(text, " events") {
+			t.Errorf("%s: --html prints %q", name, text)
+		}
+		old := time.Now().Add(-time.Hour)
+		if err := os.Chtimes(path, old, old); err != nil {
+			t.Fatal(err)
+		}
+		if table := decoded[top.Table](t, eddyOutput(t, "top --json", path)); len(table.Rows) != 1 || table.Rows[0].Restarts != 1 {
+			t.Errorf("%s: top shows %+v", name, table)
+		}
+	}
+}
+
+func TestProcessesLogMetricsAndProfilesAndLiveRunsAreCompared(t *testing.T) {
+	run := inShell(t)
+	const test = "./my*/eddy test echo --engine builtin --node-count 1 --time-limit 3 --recovery 0s --rate 50 --quiet --trace full --profile --store "
+	dirs := []string{filepath.Join(t.TempDir(), "a"), filepath.Join(t.TempDir(), "b")}
+	output, _ := run(test + dirs[0] + " --seed 1 & " + test + dirs[1] + " --seed 2 --rate 10 >/dev/null; wait")
+	for _, want := range []string{"echo: valid", " --slowest 5", " top ", "jq -Rr", "go tool pprof -tags"} {
+		if !strings.Contains(output, want) {
+			t.Fatalf("no %q in the report:\n%s", want, output)
+		}
+	}
+	a, b := filepath.Join(dirs[0], "latest"), filepath.Join(dirs[1], "latest")
+	r, err := trace.Open(a)
+	if err != nil {
+		t.Fatal(err)
+	}
+	metrics, err := r.Metrics(0, 0)
+	if i := slices.IndexFunc(metrics, func(m trace.ActorMetrics) bool { return m.Path == "echo" }); err != nil || i < 0 || metrics[i].Handled == 0 || metrics[i].Busy == 0 {
+		t.Errorf("metrics %+v, %v", metrics, err)
+	}
+	if output, status := run("./my*/eddy trace --diff " + a + " " + b); status != 1 || !strings.Contains(output, "echo echo") || !strings.Contains(output, "Order") {
+		t.Errorf("--diff exits with %d:\n%s", status, output)
+	}
+	if output, status := run("./my*/eddy trace --tail --actor echo " + a); status != 0 || strings.Count(output, "Please echo") != 10 {
+		t.Errorf("--tail exits with %d:\n%s", status, output)
+	}
+}
+
+func TestComparingRunsWarnsAboutDifferentFaults(t *testing.T) {
+	const faults = "broadcast --nemesis partition --nemesis-interval 1"
+	first := tracedRun(t, faults, "")
+	for other, warns := range map[string]bool{tracedRun(t, faults, ""): false, tracedRun(t, faults+" --seed 2", ""): true} {
+		if text := eddyOutput(t, "runs compare", first, other); strings.Contains(text, "different faults") != warns {
+			t.Errorf("want a warning: %v, got\n%s", warns, text)
+		}
+	}
+}
+
+func TestTopWithoutMetricsSaysHowToGetThem(t *testing.T) {
+	history, err := top.Open(tracedRun(t, "echo --trace off", ""))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := (&topCommand{}).print(context.Background(), new(bytes.Buffer), history); err == nil || !strings.Contains(err.Error(), "--trace full") {
+		t.Errorf("error %v", err)
+	}
+}

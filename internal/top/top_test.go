@@ -1,0 +1,113 @@
+package top
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/internal/terminal"
+	"eddy/workload/report"
+)
+
+// runningCluster returns the directory of a run in progress, and a function that appends text to a node's log.
+func runningCluster(t *testing.T) (dir string, log func(node, text string)) {
+	dir = t.TempDir()
+	if err := os.Mkdir(filepath.Join(dir, "node-logs"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(dir, "run.json"), []byte(`{"started":"2026-01-01T00:00:00Z"}`), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	return dir, func(node, text string) {
+		file, err := os.OpenFile(filepath.Join(dir, "node-logs", node+".log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer file.Close()
+		if _, err := file.WriteString(text); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func metricsLine(node string, second int, actors string) string {
+	at := time.Date(2026, 1, 1, 0, 0, second, 0, time.UTC).UnixNano()
+	return fmt.Sprintf(`{"level":"info","time":%d,"event":"metrics","node":%q,"interval_ns":1000000000,"actors":[%s]}`+"\n", at, node, actors)
+}
+
+func rowsOf(t *Table) (rows []string) {
+	for _, r := range t.Rows {
+		rows = append(rows, fmt.Sprintf("%s %s x%d %.0f/s %.0f%%", r.Node, r.Actor, r.Actors, r.PerSecond, 100*r.Busy))
+	}
+	return rows
+}
+
+func TestTablesFollowAGrowingLog(t *testing.T) {
+	dir, log := runningCluster(t)
+	h, err := Open(dir)
+	if err != nil || !h.Running() || h.End() != 0 {
+		t.Fatalf("before the first log: %v", err)
+	}
+	check := func(v View, want string) {
+		t.Helper()
+		if err := h.Update(); err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(rowsOf(h.Table(v)), "; "); got != want {
+			t.Errorf("%+v:\n got %s\nwant %s", v, got, want)
+		}
+	}
+	now := View{At: Now, Sort: "busy", Fold: "links"}
+	log("n0", metricsLine("n0", 1, `{"actor":"gossip","handled":10,"busy_ns":100000000},`+
+		`{"actor":"gossip/link/n1","handled":20,"busy_ns":300000000},{"actor":"gossip/link/n2","handled":5,"busy_ns":200000000}`))
+	log("n1", "not JSON\n"+metricsLine("n1", 1, `{"actor":"gossip","handled":30}`))
+	second := metricsLine("n0", 5, `{"actor":"gossip","stuck_ns":2000000000},{"actor":"gossip/link/n1","handled":1}`)
+	log("n0", second[:40]) // an incomplete line is left for later
+	check(now, "n0 gossip/link/* x2 25/s 30%; n0 gossip x1 10/s 10%; n1 gossip x1 30/s 0%")
+	check(View{At: Now, Sort: "rate", Fold: "nodes"}, "* gossip x2 40/s 10%; * gossip/link/* x2 25/s 30%")
+	check(View{At: Now, Sort: "name", Fold: "none", Filter: "gossip/*/n2"}, "n0 gossip/link/n2 x1 5/s 20%")
+	log("n0", second[40:])
+	check(View{At: Now, Sort: "rate", Fold: "links"}, "n0 gossip x1 0/s 100%; n0 gossip/link/* x1 1/s 0%")
+	if title := h.Table(now).title(); !strings.Contains(title, "no metrics from n1") {
+		t.Errorf("title %q", title)
+	}
+	check(View{At: time.Second, Sort: "busy", Fold: "links", Nodes: "n1"}, "n1 gossip x1 30/s 0%")
+	if err := os.WriteFile(filepath.Join(dir, "results.json"), nil, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	check(View{At: Now, Fold: "links", Filter: "link"}, "n0 gossip/link/* x2 13/s 15%")
+}
+
+func TestKeysChangeTheScreenAndNamesStayText(t *testing.T) {
+	dir, log := runningCluster(t)
+	log("n0", metricsLine("n0", 1, `{"actor":"quick","handled":9},{"actor":"slow\u001b[2J\n","handled":1,"busy_ns":500000000}`))
+	h, err := Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	d := &display{view: View{At: Now, Sort: Sorts[0], Fold: Folds[0]}}
+	for _, c := range []struct{ keys, firstRow string }{
+		{"", `slow\x1b[2J\n`}, {"s", "quick"}, {"/sq\x7f\r", "slow"}, {string(terminal.KeyEscape), "quick"},
+	} {
+		for _, key := range c.keys {
+			if !d.press(key, h) {
+				t.Fatalf("%q closes the display", key)
+			}
+		}
+		if lines := d.lines(h, 10); len(lines) != 10 || !strings.Contains(lines[3].Text, c.firstRow) {
+			t.Errorf("after %q: %+v", c.keys, lines)
+		}
+	}
+	if d.press('q', h) {
+		t.Error("q does not close the display")
+	}
+}
+
+func TestCrashReportsDoNotQuoteMetrics(t *testing.T) {
+	if lines := report.LastLines([]byte("out of luck\n"+metricsLine("n0", 1, "")), 1); len(lines) != 1 || lines[0] != "out of luck" {
+		t.Errorf("the last lines are %q", lines)
+	}
+}
