@@ -310,6 +310,14 @@ func (l *loop) tagged(sig *signal, from Source) *signal {
 	return &made.sig
 }
 
+// ensureTag is tagged for a message from outside the actors, which has a tag already if it came through [Ref.SendFrom].
+func (l *loop) ensureTag(sig *signal) *signal {
+	if sig.tag() != nil {
+		return sig
+	}
+	return l.tagged(sig, Source{})
+}
+
 // traceable reports whether the signal becomes a message for the actor.
 func (s *signal) traceable() bool {
 	switch s.action.(type) {

@@ -74,7 +74,7 @@ func (c *Context[M]) sendWait(m M, sig *signal) Delivery {
 		sig = box.probe.stamp(&c.loop, sig, len(c.queue))
 	}
 	if box.slow {
-		return c.loop.sendWait(parcel{m, sig})
+		return c.loop.sendWait(parcel{m, c.loop.ensureTag(sig)})
 	}
 	select {
 	case c.queue <- envelope[M]{m, sig}:

@@ -52,7 +52,7 @@ func TestSlowestRequestsAreExplainedByTheRightParts(t *testing.T) {
 		{"g-counter", "--strategy seq-kv", []slowest.Part{slowest.Network}},
 		{"broadcast --service-time 5ms", "--data simulated", []slowest.Part{slowest.Mailbox, slowest.Handler, slowest.Disk}},
 		{"lin-kv --concurrency 2n", "--data simulated", []slowest.Part{slowest.Network, slowest.Timer, slowest.Disk}},
-		{"echo --nemesis pause --nemesis-interval 1", "", []slowest.Part{slowest.Pipe}},
+		{"echo --nemesis pause --pause-targets all --nemesis-interval 0.3", "", []slowest.Part{slowest.Pipe}},
 	} {
 		report := decoded[slowest.Report](t, eddyOutput(t, "trace --slowest 10 --json", tracedRun(t, c.flags, c.strategy)))
 		if len(report.Requests) != 10 {
