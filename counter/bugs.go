@@ -1,13 +1,13 @@
 package counter
 
-// Bug is a deliberate mistake that tests must find.
+// Bug is a deliberate bug that tests must find.
 type Bug string
 
 // The bugs.
 const (
-	JoinAdds       Bug = "join-adds"        // two states of a shard are added up, where the later one counts
-	TellsOnce      Bug = "tells-once"       // the same state is never sent to a neighbour again
-	HearsAll       Bug = "hears-all"        // what was sent to a neighbour counts as received
+	JoinAdds       Bug = "join-adds"        // two states of a shard are added, although only the later one counts
+	TellsOnce      Bug = "tells-once"       // a state is never retransmitted
+	HearsAll       Bug = "hears-all"        // a state that was sent counts as acknowledged
 	AckBeforeStore Bug = "ack-before-store" // an add is acknowledged before it is stored
-	RetryAddsAgain Bug = "retry-adds-again" // a compare and set whose reply was lost is applied twice
+	RetryAddsAgain Bug = "retry-adds-again" // a compare-and-set whose reply was lost is applied twice
 )

@@ -7,16 +7,16 @@ import (
 	"eddy/internal/setting"
 )
 
-// Strategy is where the shards are kept.
+// Strategy selects where the shards are kept.
 type Strategy string
 
 // The strategies.
 const (
 	CRDT  Strategy = "crdt"   // on every node, exchanged by gossip
-	Store Strategy = "seq-kv" // a key a node in Maelstrom's seq-kv
+	Store Strategy = "seq-kv" // in Maelstrom's seq-kv, one key per node
 )
 
-// Writing is when a shard is written to the store.
+// Writing selects when a shard is written to the store.
 type Writing string
 
 // The ways to write.
@@ -25,39 +25,40 @@ const (
 	Behind  Writing = "behind"  // at intervals
 )
 
-// Reading is where a read gathers the other nodes' shards.
+// Reading selects where a read gets the other nodes' shards.
 type Reading string
 
 // The ways to read.
 const (
 	FromStore  Reading = "store"
-	FromOwners Reading = "owners" // the nodes themselves
+	FromOwners Reading = "owners" // from the nodes themselves
 )
 
-// Config is a strategy. Zero fields stand for defaults, which [Config.Settings] has with the meaning and the limits of
-// each.
+// Config selects and tunes a strategy. Zero fields stand for defaults. [Config.Settings] lists the meaning, default and
+// limits of each field.
 type Config struct {
 	Strategy Strategy
 	Topology string
 	Write    Writing
 	Read     Reading
 	Interval time.Duration
-	// MaxAge 0 gathers for each read. With Behind only if AgeGiven is set, too.
+	// If MaxAge is 0, every read fetches the other nodes' shards. With Behind, that also requires AgeGiven; otherwise 0
+	// stands for the default.
 	MaxAge     time.Duration
 	AgeGiven   bool
-	Patience   time.Duration // of FromOwners, and of the first read of an incarnation with CRDT
+	Patience   time.Duration // timeout of FromOwners, and with CRDT of an incarnation's first read
 	Retry      time.Duration
 	WaitingMax int
-	// Journal is where a node keeps what was added through it and is in no store yet. Its Dir, SyncLatency and Bug are
-	// used. Not with Through, which acknowledges an add when the store has it.
+	// Journal configures where a node keeps the adds that it has accepted. Dir, SyncLatency and Bug are used. It cannot
+	// be combined with Through, which acknowledges an add only when the store has it.
 	Journal journal.Options
-	// Bug breaks the service on purpose, to test the tests.
+	// Bug deliberately breaks the service, to check that tests notice.
 	Bug Bug
 
-	signed bool // takes negative deltas: a pn-counter
+	signed bool // negative deltas are allowed, as in a pn-counter
 }
 
-// holds says whose records a journal has.
+// holds returns the name of the service and strategy, for the journal's header.
 func (c Config) holds() string {
 	name := "g-counter"
 	if c.signed {
@@ -75,58 +76,68 @@ const (
 	Mesh = "mesh"
 )
 
-const hub = 0 // the place of the hub of a star
+const hub = 0 // index of the hub of a star
 
-// Settings describes the fields. Defaults come after those that they depend on; docs/counters.md has the measurements.
+// Settings describes the fields. Each comes after those on which its default depends.
 func (c *Config) Settings() setting.List {
 	return append(setting.List{
 		{Name: "strategy", Field: &c.Strategy, Default: CRDT, Choices: setting.Names(CRDT, Store)},
 		{Name: "topology", Field: &c.Topology, Default: Star, Choices: []string{Star, Mesh}, Help: "crdt"},
 		{Name: "write", Field: &c.Write, Default: Through, Choices: setting.Names(Through, Behind), Help: "seq-kv"},
-		{Name: "read", Field: &c.Read, Default: FromStore, Choices: setting.Names(FromStore, FromOwners), Help: "seq-kv"},
-		{Name: "interval", Field: &c.Interval, Help: "time between messages to a neighbour, or between writes behind", Default: setting.Rule("1.5s for crdt, 1s for seq-kv", func() time.Duration {
-			if c.Strategy == Store {
-				return time.Second
-			}
-			return 1500 * time.Millisecond
-		})},
-		{Name: "max-age", Field: &c.MaxAge, Help: "seq-kv: how long gathered parts serve further reads (default 0, or {interval} with {write} behind)"},
-		{Name: "patience", Field: &c.Patience, Default: time.Second, Help: "how long a read waits for silent nodes, before it uses their last known parts"},
+		{Name: "read", Field: &c.Read, Default: FromStore,
+			Choices: setting.Names(FromStore, FromOwners),
+			Help:    "seq-kv"},
+		{Name: "interval", Field: &c.Interval,
+			Help: "time between messages to a neighbour, or between writes behind",
+			Default: setting.Rule("1.5s for crdt, 1s for seq-kv", func() time.Duration {
+				if c.Strategy == Store {
+					return time.Second
+				}
+				return 1500 * time.Millisecond
+			})},
+		{Name: "max-age", Field: &c.MaxAge,
+			Help: "seq-kv: how long gathered parts serve further reads (default 0, or {interval} with {write} behind)"},
+		{Name: "patience", Field: &c.Patience, Default: time.Second,
+			Help: "how long a read waits for silent nodes, before it uses their last known parts"},
 		{Name: "retry", Field: &c.Retry, Default: 500 * time.Millisecond, Help: "time until a request is repeated"},
-		{Name: "waiting-max", Field: &c.WaitingMax, Default: 4096, Help: "most requests that wait for seq-kv or other nodes"},
+		{Name: "waiting-max", Field: &c.WaitingMax, Default: 4096,
+			Help: "most requests that wait for seq-kv or other nodes"},
 	}, journal.Settings(&c.Journal.Dir, &c.Journal.SyncLatency, "what was added through a node")...)
 }
 
-// Check reports why c makes no sense.
+// Check returns an error if c is invalid.
 func (c Config) Check() error {
 	_, err := c.filled()
 	return err
 }
 
-// filled returns c with its defaults filled in, or why it makes no sense.
+// filled returns c with its defaults filled in, or an error if c is invalid.
 func (c Config) filled() (Config, error) {
-	err := c.Settings().Complete(c.checkSense)
+	err := c.Settings().Complete(c.checkCombination)
 	if c.Write == Behind && !c.AgeGiven && c.MaxAge == 0 {
 		c.MaxAge = c.Interval
 	}
 	return c, err
 }
 
-// checkSense refuses valid parts that make no sense together.
-func (c *Config) checkSense() error {
+// checkCombination rejects combinations of fields that are each valid on their own.
+func (c *Config) checkCombination() error {
 	switch {
 	case c.Strategy == CRDT && c.Write != "":
 		return setting.Errorf("{write} %s with {strategy} crdt: it writes to no store", c.Write)
 	case c.Strategy == CRDT && c.Read != "":
 		return setting.Errorf("{read} %s with {strategy} crdt: every node has all shards", c.Read)
 	case c.Strategy == CRDT && (c.MaxAge != 0 || c.AgeGiven):
-		return setting.Errorf("{max-age} %v with {strategy} crdt: what a read shows is as old as {interval} allows", c.MaxAge)
+		return setting.Errorf("{max-age} %v with {strategy} crdt: staleness is set by {interval}", c.MaxAge)
 	case c.Strategy == Store && c.Write != Behind && c.Journal.Dir != "":
-		return setting.Errorf("{data} %s with {write} through: an add is in seq-kv before it is acknowledged, and nothing is left to keep", c.Journal.Dir)
+		return setting.Errorf("{data} %s with {write} through: an add is in seq-kv before it is acknowledged, and "+
+			"nothing is left to keep",
+			c.Journal.Dir)
 	case c.Strategy == Store && c.Topology != "":
 		return setting.Errorf("{topology} %s with {strategy} seq-kv: only crdt has one", c.Topology)
 	case c.Strategy == Store && c.Write != Behind && c.Interval != 0:
-		return setting.Errorf("{interval} %v with {write} through: every add is written before it is acknowledged", c.Interval)
+		return setting.Errorf("{interval} %v with {write} through: every add is written before it is acknowledged",
+			c.Interval)
 	case c.Strategy == Store && c.Read != FromOwners && c.Patience != 0:
 		return setting.Errorf("{patience} %v with {read} store: no node is waited for", c.Patience)
 	}

@@ -10,7 +10,7 @@ import (
 	"eddy/actor/node/nodetest"
 )
 
-func TestEveryNodeShowsTheSumOfAll(t *testing.T) {
+func TestEveryNodeReturnsTheTotal(t *testing.T) {
 	inEach(t, func(l *lab) {
 		l.reads("0")
 		l.expect("add_ok", l.add("n0", 5), l.add("n1", -7), l.add("n2", 4), l.add("n1", 0), l.add("n1", 1))
@@ -19,7 +19,7 @@ func TestEveryNodeShowsTheSumOfAll(t *testing.T) {
 	})
 }
 
-// One id may look like the JSON of another.
+// An ID may look like the JSON encoding of another.
 func TestIDsThatNeedEscapesAreServed(t *testing.T) {
 	for name, config := range strategies {
 		t.Run(name, func(t *testing.T) {
@@ -33,7 +33,7 @@ func TestIDsThatNeedEscapesAreServed(t *testing.T) {
 	}
 }
 
-func TestIdleClusterIsSilentOnceItHasMet(t *testing.T) {
+func TestIdleClusterIsSilentAfterTheHandshake(t *testing.T) {
 	inEach(t, func(l *lab) {
 		l.Run(time.Minute)
 		met := l.Sent
@@ -68,7 +68,7 @@ func TestDeltaOfZeroIsAcknowledgedAndChangesNothing(t *testing.T) {
 	})
 }
 
-func TestSumsAreExactWhereADoubleIsNot(t *testing.T) {
+func TestSumsAreExactBeyondFloat64Precision(t *testing.T) {
 	inEach(t, func(l *lab) {
 		l.add("n0", 9007199254740992)
 		l.add("n1", 1)
@@ -77,7 +77,7 @@ func TestSumsAreExactWhereADoubleIsNot(t *testing.T) {
 	})
 }
 
-func TestAddBeyond64BitsIsRefusedAndNotAdded(t *testing.T) {
+func TestAddThatOverflows64BitsIsRejected(t *testing.T) {
 	inEach(t, func(l *lab) {
 		l.expect("add_ok", l.add("n0", "9223372036854775806"))
 		l.Run(10 * time.Second)
@@ -93,7 +93,7 @@ func TestAddBeyond64BitsIsRefusedAndNotAdded(t *testing.T) {
 	})
 }
 
-func TestLowestSumIsReachedAndNotPassed(t *testing.T) {
+func TestSumCanReachButNotPassMinInt64(t *testing.T) {
 	inEach(t, func(l *lab) {
 		l.expect("add_ok", l.add("n0", "-9223372036854775808"))
 		l.Run(10 * time.Second)
@@ -105,8 +105,8 @@ func TestLowestSumIsReachedAndNotPassed(t *testing.T) {
 	})
 }
 
-// Two nodes that do not know of each other's adds may pass the bound together: no read shows a wrong sum then.
-func TestSumBeyond64BitsIsNeverShownWrapped(t *testing.T) {
+// Concurrent adds on two nodes may overflow together. No read may return a wrong sum then.
+func TestReadNeverReturnsAWrappedSum(t *testing.T) {
 	inEach(t, func(l *lab) {
 		l.expect("add_ok", l.add("n0", "9223372036854775807"), l.add("n1", "9223372036854775807"))
 		l.Run(10 * time.Second)
@@ -127,7 +127,7 @@ func TestOnlyIntegersAreAdded(t *testing.T) {
 	})
 }
 
-func TestGCounterRefusesToShrink(t *testing.T) {
+func TestGCounterRejectsNegativeDeltas(t *testing.T) {
 	for name, config := range strategies {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t, GCounter(config), "n0", "n1")
@@ -139,7 +139,7 @@ func TestGCounterRefusesToShrink(t *testing.T) {
 	}
 }
 
-func TestNodeAloneAnswersAtOnce(t *testing.T) {
+func TestSingleNodeRepliesImmediately(t *testing.T) {
 	for name, config := range strategies {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t, PNCounter(config), "n7")
@@ -152,8 +152,8 @@ func TestNodeAloneAnswersAtOnce(t *testing.T) {
 	}
 }
 
-// Adds of a cut-off node are acknowledged, and counted everywhere once it is back.
-func TestPartitionCostsNoAdd(t *testing.T) {
+// A partitioned node acknowledges adds, and all nodes count them once the partition heals.
+func TestPartitionLosesNoAdds(t *testing.T) {
 	inEach(t, func(l *lab) {
 		l.reads("0")
 		l.Route = func(m *nodetest.Message) []time.Duration {
@@ -203,7 +203,7 @@ func TestShardsAreTwoCountersThatGrow(t *testing.T) {
 	}
 }
 
-func TestSenselessConfigsAreRefusedByTheirFlags(t *testing.T) {
+func TestInvalidConfigErrorNamesTheFlags(t *testing.T) {
 	for _, c := range []struct {
 		config Config
 		want   string

@@ -48,16 +48,17 @@ func startCRDT(n *node.Node, config Config) error {
 		return err
 	}
 	if _, known := parseOwner(s.name, n); !known && s.name != "" {
-		return fmt.Errorf("the journal of %s has shard %q: expected the name of a node and its incarnation", n.ID(), s.name)
+		return fmt.Errorf("the journal of %s has shard %q: expected the name of a node and its incarnation", n.ID(),
+			s.name)
 	}
-	to := spawn(n, s, func(c *actor.Context[crdtMessage], n *node.Node, s *saved[crdtMessage]) actor.Actor[crdtMessage] {
-		return newCRDTCounter(c, n, config, s)
-	})
+	to := spawn(n, config, s, newCRDTCounter)
 	node.Route[stateMessage](n, stateType, to)
 	return nil
 }
 
-func newCRDTCounter(c *actor.Context[crdtMessage], n *node.Node, config Config, s *saved[crdtMessage]) *crdtCounter {
+func newCRDTCounter(
+	c *actor.Context[crdtMessage], n *node.Node, config Config, s *saved[crdtMessage],
+) actor.Actor[crdtMessage] {
 	r := &crdtCounter{
 		c: c, config: config, node: n, saved: s,
 		links:  make(map[int]*link.Handle[crdtMessage, linkCommand, noReport]),

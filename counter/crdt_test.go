@@ -10,9 +10,9 @@ import (
 	"eddy/actor/node/nodetest"
 )
 
-// Of three nodes in a star, in each interval: two tell the hub, the hub tells two. Acknowledgements ride along, but for
-// the last.
-func TestIntervalCostsTwoMessagesANodeAtMost(t *testing.T) {
+// In a star of three nodes, each interval has two messages to the hub and two from it. These carry all acknowledgements
+// except the last.
+func TestIntervalCostsAtMostTwoMessagesPerNode(t *testing.T) {
 	l := newLab(t, GCounter(Config{Interval: time.Second}), "n0", "n1", "n2")
 	l.reads("0")
 	before, seconds := l.Sent, 60
@@ -29,9 +29,9 @@ func TestIntervalCostsTwoMessagesANodeAtMost(t *testing.T) {
 	l.reads("1800")
 }
 
-// Each incarnation has a shard of its own. If the node had one for all, what the new incarnation adds would hide behind
-// what others remember of the old one.
-func TestWhatANodeAddsAfterAKillIsCounted(t *testing.T) {
+// Each incarnation has its own shard. If they shared one, the other nodes' larger state of it would hide the new
+// incarnation's adds.
+func TestAddsAfterARestartAreCounted(t *testing.T) {
 	for _, id := range []string{"n0", "n1"} { // the hub, and another
 		l := newLab(t, PNCounter(Config{}), "n0", "n1", "n2")
 		l.expect("add_ok", l.add(id, 50), l.add("n2", 1))
@@ -43,9 +43,9 @@ func TestWhatANodeAddsAfterAKillIsCounted(t *testing.T) {
 	}
 }
 
-// n1 is killed while its message is under way. When that arrives, n0 must not take the sender for the present n1, which
-// does not have the add.
-func TestAddThatOutlivesItsNodeInALateMessageGetsBackToTheNode(t *testing.T) {
+// n1 is killed while its message is in flight. When that arrives, n0 must not mistake the sender for the current n1,
+// which does not have the add.
+func TestAddInALateMessageReachesTheRestartedNode(t *testing.T) {
 	l := newLab(t, PNCounter(Config{}), "n0", "n1")
 	l.expect("add_ok", l.add("n0", 1))
 	l.Run(10 * time.Second)
@@ -69,7 +69,7 @@ func TestAddThatOutlivesItsNodeInALateMessageGetsBackToTheNode(t *testing.T) {
 	l.reads("51")
 }
 
-// What was added to a shard, and what was subtracted, may each be more than 64 bits hold.
+// A shard's additions and its subtractions may each exceed 64 bits.
 func TestShardsBeyond64BitsAreExact(t *testing.T) {
 	l := newLab(t, PNCounter(Config{}), "n0", "n1", "n2")
 	for round := range 3 {
@@ -87,8 +87,8 @@ func TestShardsBeyond64BitsAreExact(t *testing.T) {
 	l.reads("9")
 }
 
-// A node that has just begun may have been killed: its first read waits for what the neighbours remember.
-func TestFirstReadOfAnIncarnationAsksTheNeighbours(t *testing.T) {
+// A node that has just started may have been killed, so its first read waits for the neighbours' state.
+func TestFirstReadWaitsForTheNeighbours(t *testing.T) {
 	l := newLab(t, PNCounter(Config{Topology: Mesh}), "n0", "n1", "n2")
 	l.expect("add_ok", l.add("n1", 50))
 	l.Run(10 * time.Second)
@@ -100,7 +100,7 @@ func TestFirstReadOfAnIncarnationAsksTheNeighbours(t *testing.T) {
 	}
 }
 
-func TestFirstReadOfAnIncarnationDoesNotWaitForever(t *testing.T) {
+func TestFirstReadStopsWaitingAfterTimeout(t *testing.T) {
 	l := newLab(t, PNCounter(Config{Patience: 300 * ms}), "n0", "n1", "n2")
 	l.Route = drop(func(*nodetest.Message) bool { return true })
 	n := l.read("n1")
@@ -114,7 +114,7 @@ func TestFirstReadOfAnIncarnationDoesNotWaitForever(t *testing.T) {
 	}
 }
 
-func TestStateOfAStrangerIsPassedOver(t *testing.T) {
+func TestInvalidStateAndStateFromNonNeighbourAreIgnored(t *testing.T) {
 	l := newLab(t, PNCounter(Config{}), "n0", "n1", "n2")
 	l.Nodes["n1"].Feed([]byte(`{"src":"n2","dest":"n1","body":{"type":"counter_state","from":1,"state":{"x":[5,0]}}}`))
 	l.Nodes["n1"].Feed([]byte(`{"src":"n0","dest":"n1","body":{"type":"counter_state","from":1,"state":{"n0-0000000000000001":[-5,0]}}}`))
@@ -122,7 +122,7 @@ func TestStateOfAStrangerIsPassedOver(t *testing.T) {
 	l.reads("0")
 }
 
-func TestMessageOfAnUnknownNodeIsPassedOver(t *testing.T) {
+func TestMessageFromUnknownNodeIsIgnored(t *testing.T) {
 	l := newLab(t, PNCounter(Config{}), "n0", "n1", "n2")
 	for _, src := range []string{"n9", "c5"} {
 		l.Nodes["n1"].Feed([]byte(`{"src":"` + src + `","dest":"n1","body":{"type":"counter_state","from":7,"state":{"n0-0000000000000001":[5,0]}}}`))
@@ -130,8 +130,8 @@ func TestMessageOfAnUnknownNodeIsPassedOver(t *testing.T) {
 	l.reads("0")
 }
 
-// Whoever sent it, a false acknowledgement in the name of n1 must not keep an add from n1 for ever.
-func TestAFalseMessageDoesNoLastingHarm(t *testing.T) {
+// A false acknowledgement that claims to come from n1 must not keep an add from reaching n1 forever.
+func TestFalseAcknowledgementDoesNoLastingHarm(t *testing.T) {
 	for _, from := range []int{0, -1, 7} {
 		for _, later := range []int{0, 1} {
 			l := newLab(t, PNCounter(Config{}), "n0", "n1", "n2")
@@ -156,7 +156,7 @@ func TestAFalseMessageDoesNoLastingHarm(t *testing.T) {
 	}
 }
 
-// A number of a million digits takes 10 s to read, and the node would pass it on.
+// Parsing a number with a million digits takes 10 s, and the node would pass it on.
 func TestAShardHasABoundedSize(t *testing.T) {
 	var s shard
 	if err := s.UnmarshalJSON([]byte("[" + strings.Repeat("9", 10000) + ",0]")); err == nil {

@@ -11,7 +11,7 @@ import (
 
 const ms = time.Millisecond
 
-// lab is a cluster with seq-kv, which always shows the present.
+// lab is a cluster with a seq-kv that never returns stale values.
 type lab struct {
 	*nodetest.Cluster
 	t *testing.T
@@ -25,7 +25,7 @@ func newLab(t *testing.T, service node.Service, ids ...string) *lab {
 	return l
 }
 
-// store is what seq-kv holds.
+// store returns the contents of seq-kv.
 func (l *lab) store() nodetest.Store { return l.Stores["seq-kv"] }
 
 func (l *lab) add(node string, delta any) int64 {
@@ -34,7 +34,7 @@ func (l *lab) add(node string, delta any) int64 {
 
 func (l *lab) read(node string) int64 { return l.Ask(node, `"type":"read"`) }
 
-// answer shows the reply to a request: an add's type, a read's value, an error's code.
+// answer describes the reply to a request: the type for an add, the value for a read, or the code of an error.
 func (l *lab) answer(n int64) string {
 	m := l.Reply(n)
 	switch {
@@ -48,7 +48,7 @@ func (l *lab) answer(n int64) string {
 	return m.Type()
 }
 
-// expect waits a while and holds requests to their answers.
+// expect lets time pass, and checks the replies to requests.
 func (l *lab) expect(want string, numbers ...int64) {
 	l.t.Helper()
 	l.Run(3 * time.Second)
@@ -59,7 +59,7 @@ func (l *lab) expect(want string, numbers ...int64) {
 	}
 }
 
-// reads holds every node to a sum.
+// reads checks that every node returns a sum.
 func (l *lab) reads(want string) {
 	l.t.Helper()
 	var all []int64
@@ -69,7 +69,7 @@ func (l *lab) reads(want string) {
 	l.expect(want, all...)
 }
 
-// every strategy, by the flags that it has.
+// strategies holds every strategy, named after its flags.
 var strategies = map[string]Config{
 	"crdt":           {},
 	"crdt mesh":      {Topology: Mesh},
@@ -79,7 +79,7 @@ var strategies = map[string]Config{
 	"behind owners":  {Strategy: Store, Write: Behind, Read: FromOwners},
 }
 
-// inEach runs a claim for every strategy, on three nodes.
+// inEach runs a test with every strategy, on three nodes.
 func inEach(t *testing.T, claim func(l *lab)) {
 	for name, config := range strategies {
 		t.Run(name, func(t *testing.T) { claim(newLab(t, PNCounter(config), "n0", "n1", "n2")) })

@@ -29,7 +29,7 @@ type (
 
 // snapshot is an immutable copy of a replica's shards.
 type snapshot struct {
-	shards     []entry
+	shards     []entry `eddy:"-"`
 	lastChange int64
 }
 
@@ -100,8 +100,8 @@ func (m handshake) apply(l *crdtLink) {
 	}
 }
 
-// apply sends a message if the neighbour is missing a new change or waits for a reply. Changes that were sent before are
-// retransmitted only after two intervals, because the neighbour acknowledges at the end of its own interval.
+// apply sends a message if the neighbour is missing a new change or waits for a reply. Changes that were sent before
+// are retransmitted only after two intervals, because the neighbour acknowledges at the end of its own interval.
 func (m batchDue) apply(l *crdtLink) {
 	overdue := l.env.Now()-l.sentAt > l.config.interval*3/2 && l.config.bug != TellsOnce
 	since := l.sent
@@ -165,7 +165,8 @@ func (l *crdtLink) send(s snapshot, hello bool) {
 	wantsAck := hello || len(shards) > 0 || !l.confirmed && !l.awaitingReply
 	l.env.Send(stateType, outgoing{
 		stateHeader{
-			From: l.config.incarnation, To: l.peer, UpTo: s.lastChange, Ack: l.receivedUpTo, WantsAck: wantsAck, Hello: hello,
+			From: l.config.incarnation, To: l.peer, UpTo: s.lastChange, Ack: l.receivedUpTo,
+			WantsAck: wantsAck, Hello: hello,
 		},
 		shards, l.config.ids,
 	})

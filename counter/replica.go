@@ -10,8 +10,9 @@ import (
 )
 
 // replica is the state machine that owns a node's shards with the strategy CRDT. It merges the shards that neighbours
-// send, and gives the links snapshots to send from (Almeida, Shoker, Baquero: Delta state replicated data types, Journal
-// of Parallel and Distributed Computing 111, 2018). It knows nothing about acknowledgements, which belong to the links.
+// send, and gives the links snapshots to send from (Almeida, Shoker, Baquero: Delta state replicated data types,
+// Journal of Parallel and Distributed Computing 111, 2018). It knows nothing about acknowledgements, which belong to
+// the links.
 //
 // A shard belongs to an incarnation of a node, not to the node, and a new incarnation starts from zero. If it continued
 // its predecessor's shard, the other nodes would ignore it, because they know a larger state of that shard. With --data

@@ -9,16 +9,16 @@ import (
 	"eddy/actor/node/journal"
 )
 
-// saved is what was added through this node, as its journal has it. Without --data there is no journal, and an add
-// counts as durable at once.
+// saved tracks what was added through this node, and keeps it in the journal. Without --data there is no journal, and
+// an add counts as durable immediately.
 //
-// A record names a shard and what was added to it. So the order of records does not matter, nor does a record that
-// could not be written.
+// A record holds the name of a shard and an amount that was added to it. The order of records therefore does not
+// matter, and neither does a record that could not be written.
 type saved[M any] struct {
 	journal  *journal.Journal[M]
-	name     string // of the shard; empty where there was no record
+	name     string // the shard's name; empty if the journal has no records
 	durable  shard
-	inFlight shard // appended, not known to be durable
+	inFlight shard // appended, but not yet durable
 }
 
 // openSaved opens the journal of a node's service.
@@ -47,13 +47,13 @@ func openSaved[M any](n *node.Node, config Config) (*saved[M], error) {
 func (s *saved[M]) record(added shard) []byte {
 	text, err := json.Marshal(map[string]shard{s.name: added})
 	if err != nil {
-		panic("counter: " + err.Error()) // cannot happen: integers
+		panic("counter: " + err.Error()) // cannot happen with integers
 	}
 	return text
 }
 
-// add saves what was added. It calls then in a handler of the counter, with nil once the add is durable, or with the
-// reason why it is not.
+// add saves an amount. It calls then in a handler of the counter, with nil once the amount is durable, or with an
+// error.
 func (s *saved[M]) add(c *actor.Context[M], added shard, then func(error)) {
 	if s.journal == nil {
 		s.durable = s.durable.plus(added)

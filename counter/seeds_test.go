@@ -14,10 +14,10 @@ import (
 	workload "eddy/workload/counter"
 )
 
-// sparing are the faults that leave a node its memory.
+// sparing lists the faults that preserve a node's memory.
 var sparing = []string{"partition", "loss", "duplicate", "reorder", "latency", "pause"}
 
-func TestCountersLoseNoAddToFaultsThatSpareMemory(t *testing.T) {
+func TestNetworkFaultsAndPausesLoseNoAdds(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]counter.Config{
 		"star":                   {},
@@ -45,8 +45,7 @@ func TestCountersLoseNoAddToFaultsThatSpareMemory(t *testing.T) {
 	}
 }
 
-// manyAdds keeps a run from passing in which there was hardly anything to lose. A seed may pause its nodes for most of
-// the time.
+// manyAdds fails a run that had hardly any adds to lose. A seed may pause its nodes for most of the time.
 func manyAdds(out *testbench.Outcome) error {
 	if n := out.Results.Stats.ByF["add"].OKCount; n < 5 {
 		return fmt.Errorf("only %d adds succeeded", n)
@@ -54,7 +53,7 @@ func manyAdds(out *testbench.Outcome) error {
 	return nil
 }
 
-func TestCountersWrittenThroughLoseNoAddToKills(t *testing.T) {
+func TestKillsLoseNoAddsWithWriteThrough(t *testing.T) {
 	t.Parallel()
 	for name, read := range map[string]counter.Reading{"store": counter.FromStore, "owners": counter.FromOwners} {
 		t.Run(name, func(t *testing.T) {

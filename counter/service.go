@@ -9,23 +9,23 @@ import (
 	"eddy/actor/node"
 )
 
-// The requests of clients: Maelstrom's doc/workloads.md, g-counter and pn-counter.
+// The bodies of client requests; see g-counter and pn-counter in Maelstrom's doc/workloads.md.
 
 type addBody struct {
 	Delta int64 `json:"delta" wire:"required"`
 }
 
-type readAnswer struct {
+type readReply struct {
 	Value int64 `json:"value"`
 }
 
-// Both strategies handle these. The other messages of an actor stand beside it, in crdt.go and store.go.
+// The messages that both strategies handle. Each declares its own in addition, in crdt.go and store.go.
 type (
 	add struct {
 		node.Request[addBody, node.None]
 	}
 	read struct {
-		node.Request[node.None, readAnswer]
+		node.Request[node.None, readReply]
 	}
 	tick struct{} // ends an interval
 )
@@ -50,13 +50,16 @@ func service(config Config, signed bool) node.Service {
 	}
 }
 
-// spawn starts the actor of a strategy, and routes the messages of clients to it.
-func spawn[M any](n *node.Node, s *saved[M], strategy func(*actor.Context[M], *node.Node, *saved[M]) actor.Actor[M]) actor.Ref[M] {
+// constructor returns the actor of a strategy.
+type constructor[M any] func(*actor.Context[M], *node.Node, Config, *saved[M]) actor.Actor[M]
+
+// spawn starts the actor of a strategy, and routes client requests to it.
+func spawn[M any](n *node.Node, config Config, s *saved[M], strategy constructor[M]) actor.Ref[M] {
 	to := actor.Spawn(n, "counter", func(c *actor.Context[M]) actor.Actor[M] {
 		if s.journal == nil {
-			s = &saved[M]{} // a restart begins with nothing
+			s = &saved[M]{} // a restarted actor starts from zero
 		}
-		return strategy(c, n.For(c), s)
+		return strategy(c, n.For(c), config, s)
 	}, actor.Capacity(mailbox), s.journal.Restarts())
 	node.Route[read](n, "read", to)
 	node.Route[add](n, "add", to)
@@ -65,23 +68,25 @@ func spawn[M any](n *node.Node, s *saved[M], strategy func(*actor.Context[M], *n
 
 const mailbox = 256
 
-// admit reports whether a delta may be added to a sum; if not, the request is answered.
+// admit reports whether a delta may be added to a sum. If not, it fails the request.
 func admit(c Config, r add, sum *big.Int) bool {
 	if r.Body.Delta < 0 && !c.signed {
-		r.Fail(node.Errorf(maelstrom.MalformedRequest, "delta is %d: a g-counter only grows, expected 0 or more", r.Body.Delta))
+		r.Fail(node.Errorf(maelstrom.MalformedRequest, "delta is %d: a g-counter only grows, expected 0 or more",
+			r.Body.Delta))
 		return false
 	}
-	if after := new(big.Int).Add(sum, big.NewInt(r.Body.Delta)); !fits(after) {
-		r.Fail(node.Errorf(maelstrom.PreconditionFailed, "adding %d to %d takes the sum to %d, beyond 64 bits: nothing was added", r.Body.Delta, sum, after))
+	if after := new(big.Int).Add(sum, big.NewInt(r.Body.Delta)); !fitsInt64(after) {
+		r.Fail(node.Errorf(maelstrom.PreconditionFailed, "adding %d to %d takes the sum to %d, beyond 64 bits: "+
+			"nothing was added", r.Body.Delta, sum, after))
 		return false
 	}
 	return true
 }
 
 func replySum(r read, sum *big.Int) {
-	if !fits(sum) {
+	if !fitsInt64(sum) {
 		r.Fail(node.Errorf(maelstrom.PreconditionFailed, "the sum is %d, beyond 64 bits", sum))
 		return
 	}
-	r.Reply(readAnswer{sum.Int64()})
+	r.Reply(readReply{sum.Int64()})
 }

@@ -10,10 +10,10 @@ import (
 	"strconv"
 )
 
-// shard is a part of a counter: the sum of all that was added to it, and of all that was subtracted. Both only grow,
-// which makes it a PN-counter of two G-counters (Shapiro, Preguiça, Baquero, Zawirski: A comprehensive study of
-// Convergent and Commutative Replicated Data Types, INRIA 7506, 2011, specifications 6 and 7). A shard never changes;
-// the zero shard is empty.
+// shard is a part of a counter: the total of its additions and the total of its subtractions. Both only grow, which
+// makes it a PN-counter made of two G-counters (Shapiro, Preguiça, Baquero, Zawirski: A comprehensive study of
+// Convergent and Commutative Replicated Data Types, INRIA 7506, 2011, specifications 6 and 7). A shard is immutable,
+// and the zero shard is empty.
 type shard struct{ up, down *big.Int }
 
 var zero = new(big.Int)
@@ -25,7 +25,7 @@ func orZero(n *big.Int) *big.Int {
 	return n
 }
 
-// with returns the shard with a delta of either sign.
+// with returns the shard after adding a delta, which may be negative.
 func (s shard) with(delta int64) shard {
 	d := big.NewInt(delta)
 	if delta < 0 {
@@ -53,7 +53,7 @@ func larger(a, b *big.Int) *big.Int {
 	return a
 }
 
-// covers reports whether s is the state t of the same shard, or a later one.
+// covers reports whether s is equal to or later than t, another state of the same shard.
 func (s shard) covers(t shard) bool {
 	return orZero(s.up).Cmp(orZero(t.up)) >= 0 && orZero(s.down).Cmp(orZero(t.down)) >= 0
 }
@@ -67,7 +67,7 @@ func (s shard) addTo(sum *big.Int) {
 	sum.Sub(sum, orZero(s.down))
 }
 
-// String is what the shard counts.
+// String returns the shard's value.
 func (s shard) String() string { return new(big.Int).Sub(orZero(s.up), orZero(s.down)).String() }
 
 // MarshalJSON writes [added, subtracted].
@@ -78,7 +78,8 @@ func (s shard) appendJSON(dst []byte) []byte {
 	return append(orZero(s.down).Append(dst, 10), ']')
 }
 
-// shardBytesMax has room for two sums of 2^64 adds of 64 bits. To read a number of a megabyte would take 10 s.
+// shardBytesMax is enough for two totals of 2^64 adds of 64 bits each. Without a limit, parsing a number of one
+// megabyte would take 10 s.
 const shardBytesMax = 100
 
 // UnmarshalJSON reads what MarshalJSON writes.
@@ -98,7 +99,7 @@ func (s *shard) UnmarshalJSON(data []byte) error {
 
 func parseSum(text []byte) (sum *big.Int, ok bool) {
 	text = bytes.TrimSpace(text)
-	if n, err := strconv.ParseUint(string(text), 10, 64); err == nil { // nearly all are that small
+	if n, err := strconv.ParseUint(string(text), 10, 64); err == nil { // the common case
 		return new(big.Int).SetUint64(n), true
 	}
 	sum, ok = new(big.Int).SetString(string(text), 10)
@@ -110,10 +111,10 @@ var (
 	sumMin = big.NewInt(math.MinInt64)
 )
 
-func fits(sum *big.Int) bool { return sum.Cmp(sumMin) >= 0 && sum.Cmp(sumMax) <= 0 }
+func fitsInt64(sum *big.Int) bool { return sum.Cmp(sumMin) >= 0 && sum.Cmp(sumMax) <= 0 }
 
-// owner names a shard: the node through which its sum was added, and the incarnation of that node that began the shard.
-// It is written as n1-00000000075bcd15.
+// owner identifies a shard by the node that accepts its adds, and the incarnation of that node that created it. It is
+// written as n1-00000000075bcd15.
 type owner struct {
 	node        int // index in the order of nodes
 	incarnation uint64
@@ -123,7 +124,7 @@ func (o owner) name(ids []string) string {
 	return ids[o.node] + "-" + hex.EncodeToString(binary.BigEndian.AppendUint64(nil, o.incarnation))
 }
 
-// parseOwner reads what name returns.
+// parseOwner parses the result of [owner.name].
 func parseOwner(name string, n roster) (owner, bool) {
 	dash := len(name) - 17
 	if dash < 1 || name[dash] != '-' {

@@ -12,54 +12,55 @@ import (
 )
 
 type (
-	// storeMessage is what a storeCounter can be sent. Each message handles itself, in the actor's goroutine.
+	// storeMessage is a message for a storeCounter.
 	storeMessage interface {
 		handleStore(*storeCounter, *actor.Context[storeMessage])
 	}
-	// storeRequest is a message that waits until the shard is known.
+	// storeRequest is a message that must wait until this node's shard has been loaded.
 	storeRequest interface {
 		storeMessage
 		actor.Refusable
 	}
-	// loaded is the reply of the store with this node's shard.
-	loaded actor.Answer[shard]
-	// written is the reply of the store to a compare and set.
+	// ownLoaded is the store's reply to a read of this node's shard.
+	ownLoaded actor.Answer[shard]
+	// written is the store's reply to a compare-and-set.
 	written struct{ err error }
-	// timerWrite repeats a compare and set.
-	timerWrite struct{}
-	// timerRead repeats the read after a compare and set that failed.
-	timerRead struct{}
+	// timerRetryWrite retries a compare-and-set.
+	timerRetryWrite struct{}
+	// timerRetryRead retries the read that follows a failed compare-and-set.
+	timerRetryRead struct{}
 )
 
-// storeCounter is the actor of a node that keeps its shard under a key of its own in seq-kv.
+// storeCounter is the actor of a node that keeps its shard in seq-kv, under a key that no other node writes.
 //
-// No other node writes that key. Each write is a compare and set from the value written last, so a write that the
-// network repeats or delivers late changes nothing. One write is under way at a time, and the same one until its
-// outcome is known, since a larger one beside it could be counted twice. What is added meanwhile goes with the next.
+// Each write is a compare-and-set from the last value written, so a write that the network duplicates or delays has no
+// effect. Only one write is in flight, and it is retried until its outcome is known, because a concurrent larger one
+// could be counted twice. Adds that arrive in the meantime go into the next write.
 //
-// seq-kv never shows a node the past of a key that only this node writes. A write of an earlier incarnation may still
-// be on its way when that incarnation is killed: then a compare and set fails, and the stored value is taken over.
+// seq-kv never shows a node an old value of a key that only this node writes. But a write from an earlier incarnation
+// may still be in flight when that incarnation is killed. Then a compare-and-set fails, and the node adopts the stored
+// value.
 type storeCounter struct {
 	config Config
 	node   *node.Node
-	saved  *saved[storeMessage] // Behind
+	saved  *saved[storeMessage] // used with Behind
 	kv     node.KV
 	key    string
 
-	known   bool  // stored has been read
-	loading bool  // it is being read
-	stored  shard // as last read or written
-	pending shard // added since then
-	target  shard // being written, while writing is true
-	sent    shard // the part of pending that is in target
-	writing bool
-	begunAt time.Duration // when the last write began
-	wrote   bool          // one has ended
+	loaded         bool  // stored has been read
+	loading        bool  // stored is being read
+	stored         shard // the shard as last read or written
+	pending        shard // added since then
+	target         shard // the value being written, if writing is true
+	sent           shard // the part of pending that is in target
+	writing        bool
+	writeStartedAt time.Duration // when the last write started
+	wrote          bool          // a write has completed
 
-	riding  []add          // Through: to be acknowledged when target is stored
-	waiting []add          // Through: to go with the next write
-	held    []storeRequest // requests that came before the shard was known
-	others  *view
+	inWrite []add          // with Through, adds to acknowledge when target is stored
+	waiting []add          // with Through, adds for the next write
+	held    []storeRequest // requests that arrived before the shard was loaded
+	others  *peerShards
 }
 
 func startStore(n *node.Node, config Config) error {
@@ -67,17 +68,17 @@ func startStore(n *node.Node, config Config) error {
 	if err != nil {
 		return err
 	}
-	to := spawn(n, s, func(c *actor.Context[storeMessage], n *node.Node, s *saved[storeMessage]) actor.Actor[storeMessage] {
-		return newStoreCounter(c, n, config, s)
-	})
+	to := spawn(n, config, s, newStoreCounter)
 	node.Route[shardRequest](n, shardType, to)
 	return nil
 }
 
-func newStoreCounter(c *actor.Context[storeMessage], n *node.Node, config Config, s *saved[storeMessage]) *storeCounter {
+func newStoreCounter(
+	c *actor.Context[storeMessage], n *node.Node, config Config, s *saved[storeMessage],
+) actor.Actor[storeMessage] {
 	l := &storeCounter{config: config, node: n, saved: s, kv: n.SeqKV(), key: keyOf(n.ID())}
 	s.name = l.key
-	l.others = newView(l)
+	l.others = newPeerShards(l)
 	if config.Write == Behind {
 		actor.SpawnTicker[storeMessage](c, "ticker", config.Interval, tick{}, c.Self())
 	}
@@ -86,15 +87,16 @@ func newStoreCounter(c *actor.Context[storeMessage], n *node.Node, config Config
 
 func keyOf(node string) string { return "eddy-counter-" + node }
 
-// storeWithin is how long a request to the store may take with all its retries: less than a client waits.
-const storeWithin = 4 * time.Second
+// storeTimeout bounds a request to the store, including its retries. It is shorter than a client's timeout.
+const storeTimeout = 4 * time.Second
 
 func (l *storeCounter) options() node.KVOptions {
-	return node.KVOptions{Within: storeWithin, Retry: node.Retry{First: l.config.Retry, Factor: 2, Max: 2 * l.config.Retry, Jitter: 0.2}}
+	return node.KVOptions{Within: storeTimeout, Retry: node.Retry{First: l.config.Retry, Factor: 2,
+		Max: 2 * l.config.Retry, Jitter: 0.2}}
 }
 
 func (l *storeCounter) Receive(c *actor.Context[storeMessage], m storeMessage) {
-	if request, is := m.(storeRequest); is && !l.known {
+	if request, is := m.(storeRequest); is && !l.loaded {
 		l.hold(c, request)
 		return
 	}
@@ -107,20 +109,20 @@ func (m shardRequest) handleStore(l *storeCounter, _ *actor.Context[storeMessage
 	m.Reply(shardBody{l.own()})
 }
 
-func (timerWrite) handleStore(l *storeCounter, c *actor.Context[storeMessage]) { l.send(c) }
+func (timerRetryWrite) handleStore(l *storeCounter, c *actor.Context[storeMessage]) { l.send(c) }
 
-func (timerRead) handleStore(l *storeCounter, c *actor.Context[storeMessage]) { l.read(c) }
+func (timerRetryRead) handleStore(l *storeCounter, c *actor.Context[storeMessage]) { l.read(c) }
 
 func (tick) handleStore(l *storeCounter, c *actor.Context[storeMessage]) {
-	if !l.known && !l.loading && !l.saved.durable.empty() {
+	if !l.loaded && !l.loading && !l.saved.durable.empty() {
 		l.loading = true
-		l.read(c) // an earlier incarnation may have left something to write
+		l.read(c) // an earlier incarnation may have outstanding something to write
 	}
 	l.write(c)
 }
 
-// hold keeps a request until the shard is known. The first request reads the store, since at the start of the node the
-// store may not be running yet.
+// hold keeps a request until this node's shard has been loaded. The first request starts the load, because the store
+// may not be running when the node starts.
 func (l *storeCounter) hold(c *actor.Context[storeMessage], m storeRequest) {
 	if len(l.held) >= l.config.WaitingMax {
 		m.Refuse(actor.ErrFull)
@@ -134,39 +136,40 @@ func (l *storeCounter) hold(c *actor.Context[storeMessage], m storeRequest) {
 }
 
 func (l *storeCounter) read(c *actor.Context[storeMessage]) {
-	node.Read(c, l.kv, l.key, l.options(), func(a actor.Answer[shard]) storeMessage { return loaded(a) })
+	node.Read(c, l.kv, l.key, l.options(), func(a actor.Answer[shard]) storeMessage { return ownLoaded(a) })
 }
 
-// handleStore merges what the store holds: at the start, or after a compare and set that found something else.
-func (a loaded) handleStore(l *storeCounter, c *actor.Context[storeMessage]) {
+// handleStore adopts the stored shard, at the start or after a compare-and-set has found an unexpected value.
+func (a ownLoaded) handleStore(l *storeCounter, c *actor.Context[storeMessage]) {
 	if node.HasCode(a.Err, maelstrom.KeyDoesNotExist) {
 		a.Value, a.Err = shard{}, nil
 	}
 	switch {
-	case !l.known:
-		l.begin(c, a)
+	case !l.loaded:
+		l.finishLoad(c, a)
 	case a.Err != nil:
-		c.After(l.config.Retry, timerRead{})
+		c.After(l.config.Retry, timerRetryRead{})
 	case a.Value.equals(l.target) && l.config.Bug != RetryAddsAgain:
 		l.commit(c)
-	default: // written by an earlier incarnation; what is pending comes on top
+	default: // an earlier incarnation wrote it; the pending adds go on top
 		if l.saved.journal != nil {
-			l.pending = l.saved.durable.minus(a.Value) // the journal has what that incarnation wrote, too
+			l.pending = l.saved.durable.minus(a.Value) // the journal includes that incarnation's adds
 		}
 		l.stored, l.writing = a.Value, false
-		l.waiting, l.riding = append(l.riding, l.waiting...), nil
+		l.waiting, l.inWrite = append(l.inWrite, l.waiting...), nil
 		l.write(c)
 	}
 }
 
-// begin handles the requests that have waited for the shard. If it cannot be read, the next request tries again.
-func (l *storeCounter) begin(c *actor.Context[storeMessage], a loaded) {
+// finishLoad handles the requests that have waited for the shard. If the load has failed, the next request retries it.
+func (l *storeCounter) finishLoad(c *actor.Context[storeMessage], a ownLoaded) {
 	if a.Err != nil {
-		l.refuseHeld(node.Errorf(maelstrom.TemporarilyUnavailable, "this node's shard cannot be read from seq-kv: %v", a.Err))
+		l.rejectHeld(node.Errorf(maelstrom.TemporarilyUnavailable,
+			"this node's shard cannot be read from seq-kv: %v", a.Err))
 		return
 	}
 	ready := func() {
-		l.known, l.stored = true, a.Value
+		l.loaded, l.stored = true, a.Value
 		if l.saved.journal != nil {
 			l.pending = l.saved.durable.minus(a.Value)
 		}
@@ -180,17 +183,17 @@ func (l *storeCounter) begin(c *actor.Context[storeMessage], a loaded) {
 		ready()
 		return
 	}
-	// The store knows more than the journal, which is younger.
+	// The store has adds from before the journal was created.
 	l.saved.add(c, l.saved.durable.join(a.Value).minus(l.saved.durable), func(err error) {
 		if err != nil {
-			l.refuseHeld(err)
+			l.rejectHeld(err)
 			return
 		}
 		ready()
 	})
 }
 
-func (l *storeCounter) refuseHeld(err error) {
+func (l *storeCounter) rejectHeld(err error) {
 	held := l.held
 	l.held, l.loading = nil, false
 	for _, m := range held {
@@ -216,7 +219,7 @@ func (m add) handleStore(l *storeCounter, c *actor.Context[storeMessage]) {
 			m.Reply(node.None{})
 		})
 		return
-	case len(l.waiting)+len(l.riding) >= l.config.WaitingMax:
+	case len(l.waiting)+len(l.inWrite) >= l.config.WaitingMax:
 		m.Fail(actor.ErrFull)
 		return
 	}
@@ -229,7 +232,8 @@ func (m add) handleStore(l *storeCounter, c *actor.Context[storeMessage]) {
 	l.write(c)
 }
 
-// own is this node's shard as others may see it: with Through what is stored, since the rest may yet be lost.
+// own returns this node's shard as other nodes may see it. With Through that is only the stored part, because the rest
+// may still be lost.
 func (l *storeCounter) own() shard {
 	if l.config.Write == Behind {
 		return l.stored.plus(l.pending)
@@ -237,7 +241,7 @@ func (l *storeCounter) own() shard {
 	return l.stored
 }
 
-// total is the sum of what is known, and of what is pending beside what is stored.
+// total returns the sum of the other nodes' shards, this node's stored shard, and pending.
 func (l *storeCounter) total(pending shard) *big.Int {
 	sum := l.others.sum()
 	l.stored.addTo(sum)
@@ -245,29 +249,30 @@ func (l *storeCounter) total(pending shard) *big.Int {
 	return sum
 }
 
-// present reports whether this node has begun to write within a time, so that what it reads from the store now is at
-// most that old.
-func (l *storeCounter) present(now, within time.Duration) bool {
-	return (l.writing || l.wrote) && now-l.begunAt <= within
+// wroteWithin reports whether this node has started a write within the given time. If so, what it reads from the store
+// now is at most that old.
+func (l *storeCounter) wroteWithin(now, within time.Duration) bool {
+	return (l.writing || l.wrote) && now-l.writeStartedAt <= within
 }
 
-// write begins to store what is pending, unless something is being stored, and reports whether it did.
+// write starts storing the pending adds unless a write is in flight, and reports whether it did.
 func (l *storeCounter) write(c *actor.Context[storeMessage]) bool {
-	if l.writing || !l.known || l.pending.empty() {
+	if l.writing || !l.loaded || l.pending.empty() {
 		return false
 	}
-	l.writing, l.begunAt, l.sent, l.target = true, c.Elapsed(), l.pending, l.stored.plus(l.pending)
-	l.riding, l.waiting = l.waiting, nil
+	l.writing, l.writeStartedAt, l.sent, l.target = true, c.Elapsed(), l.pending, l.stored.plus(l.pending)
+	l.inWrite, l.waiting = l.waiting, nil
 	l.send(c)
 	return true
 }
 
 func (l *storeCounter) send(c *actor.Context[storeMessage]) {
-	node.CompareAndSet(c, l.kv, l.key, l.stored, l.target, true, l.options(), func(err error) storeMessage { return written{err} })
+	node.CompareAndSet(c, l.kv, l.key, l.stored, l.target, true, l.options(),
+		func(err error) storeMessage { return written{err} })
 }
 
-// handleStore handles the outcome of a write. A compare and set that found something else may have found what its own
-// first try had set.
+// handleStore handles the outcome of a write. A compare-and-set that has failed may have found the value that its own
+// first attempt set.
 func (m written) handleStore(l *storeCounter, c *actor.Context[storeMessage]) {
 	switch {
 	case m.err == nil:
@@ -275,17 +280,17 @@ func (m written) handleStore(l *storeCounter, c *actor.Context[storeMessage]) {
 	case node.HasCode(m.err, maelstrom.PreconditionFailed):
 		l.read(c)
 	default:
-		c.After(l.config.Retry, timerWrite{})
+		c.After(l.config.Retry, timerRetryWrite{})
 	}
 }
 
 func (l *storeCounter) commit(c *actor.Context[storeMessage]) {
 	l.stored, l.pending, l.writing = l.target, l.pending.minus(l.sent), false
 	l.wrote = true
-	for _, m := range l.riding {
+	for _, m := range l.inWrite {
 		m.Reply(node.None{})
 	}
-	l.riding = nil
+	l.inWrite = nil
 	l.others.resume(c)
 	if l.config.Write == Through {
 		l.write(c)

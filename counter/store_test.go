@@ -22,7 +22,7 @@ func drop(lost func(m *nodetest.Message) bool) func(*nodetest.Message) []time.Du
 	}
 }
 
-func TestWrittenThroughIsAcknowledgedOnlyWhenStored(t *testing.T) {
+func TestWriteThroughAcknowledgesOnlyWhenStored(t *testing.T) {
 	l := stored(t, Config{})
 	l.Route = drop(func(m *nodetest.Message) bool { return m.Type() == "cas" })
 	n := l.add("n0", 5)
@@ -37,7 +37,7 @@ func TestWrittenThroughIsAcknowledgedOnlyWhenStored(t *testing.T) {
 	}
 }
 
-func TestAddsThatComeDuringAWriteGoTogetherWithTheNext(t *testing.T) {
+func TestAddsDuringAWriteAreBatchedIntoTheNext(t *testing.T) {
 	l := stored(t, Config{})
 	l.add("n0", 1)
 	l.Run(25 * ms) // the shard has been read, and is being written
@@ -53,8 +53,8 @@ func TestAddsThatComeDuringAWriteGoTogetherWithTheNext(t *testing.T) {
 	l.reads("101")
 }
 
-// The answer to a compare and set is lost, and its second try finds what the first has set.
-func TestWriteWhoseAnswerIsLostCountsOnce(t *testing.T) {
+// The reply to a compare-and-set is lost, and the retry finds the value that the first attempt set.
+func TestWriteWhoseReplyIsLostCountsOnce(t *testing.T) {
 	l := stored(t, Config{})
 	lost := 0
 	l.Route = drop(func(m *nodetest.Message) bool {
@@ -71,8 +71,8 @@ func TestWriteWhoseAnswerIsLostCountsOnce(t *testing.T) {
 	l.reads("7")
 }
 
-// A write that the network delivers again after a later one must not undo that one.
-func TestWriteThatComesAgainLateChangesNothing(t *testing.T) {
+// A duplicate of a write that arrives after a later write must not undo that one.
+func TestLateDuplicateWriteHasNoEffect(t *testing.T) {
 	l := stored(t, Config{})
 	l.Route = func(m *nodetest.Message) []time.Duration {
 		if m.Type() == "cas" {
@@ -92,7 +92,7 @@ func TestWriteThatComesAgainLateChangesNothing(t *testing.T) {
 	l.reads("5")
 }
 
-func TestKilledNodeGoesOnFromItsStoredShard(t *testing.T) {
+func TestRestartedNodeContinuesFromItsStoredShard(t *testing.T) {
 	for _, read := range []Reading{FromStore, FromOwners} {
 		l := stored(t, Config{Read: read})
 		l.expect("add_ok", l.add("n0", 5), l.add("n0", -2), l.add("n1", 10))
@@ -104,9 +104,9 @@ func TestKilledNodeGoesOnFromItsStoredShard(t *testing.T) {
 	}
 }
 
-// A write of the earlier incarnation is on its way while the next one reads its shard: it is not undone, and what the
-// next one adds comes on top.
-func TestWriteOfAnEarlierIncarnationThatArrivesLateIsTakenOver(t *testing.T) {
+// A write from the previous incarnation is in flight while the next one reads its shard. That write is not undone, and
+// the new incarnation's adds go on top.
+func TestLateWriteFromEarlierIncarnationIsAdopted(t *testing.T) {
 	l := stored(t, Config{})
 	l.expect("add_ok", l.add("n0", 1))
 	slow := true
@@ -130,7 +130,7 @@ func TestWriteOfAnEarlierIncarnationThatArrivesLateIsTakenOver(t *testing.T) {
 	l.reads("111")
 }
 
-func TestWrittenBehindIsAcknowledgedAtOnceAndStoredAtTheInterval(t *testing.T) {
+func TestWriteBehindAcknowledgesImmediatelyAndStoresPeriodically(t *testing.T) {
 	l := stored(t, Config{Write: Behind})
 	l.add("n0", 1)
 	l.Run(100 * ms) // the shard has been read
@@ -145,8 +145,8 @@ func TestWrittenBehindIsAcknowledgedAtOnceAndStoredAtTheInterval(t *testing.T) {
 	}
 }
 
-// A read written behind serves from what was gathered within its interval, and asks again after that.
-func TestReadsOfAnIntervalShareAGathering(t *testing.T) {
+// With write-behind, reads use the cached shards for one interval, and then fetch them again.
+func TestReadsInOneIntervalShareARound(t *testing.T) {
 	l := stored(t, Config{Write: Behind, Interval: time.Second})
 	l.read("n0")
 	l.Run(200 * ms)
@@ -163,15 +163,15 @@ func TestReadsOfAnIntervalShareAGathering(t *testing.T) {
 	l.reads("5")
 }
 
-// With nothing allowed to be old, a read that comes while another one gathers is not served by that.
-func TestReadGathersAfterItHasCome(t *testing.T) {
+// With a MaxAge of 0, a read that arrives during a round is not served by that round.
+func TestReadIsServedByARoundThatStartsAfterIt(t *testing.T) {
 	for _, read := range []Reading{FromStore, FromOwners} {
 		l := stored(t, Config{Read: read})
 		l.reads("0")
 		slow := ""
 		l.Route = func(m *nodetest.Message) []time.Duration {
 			if m.Dest == slow {
-				return []time.Duration{300 * ms} // what the first read gathers is old when it comes
+				return []time.Duration{300 * ms} // the first round's result is stale when it arrives
 			}
 			return nil
 		}
@@ -189,7 +189,7 @@ func TestReadGathersAfterItHasCome(t *testing.T) {
 	}
 }
 
-func TestSilentOwnerIsWaitedForOnceInAWhile(t *testing.T) {
+func TestSilentOwnerIsSkippedForAWhile(t *testing.T) {
 	l := stored(t, Config{Read: FromOwners})
 	l.reads("0")
 	l.Route = drop(func(m *nodetest.Message) bool { return m.Dest == "n2" && m.Src == "n0" })
@@ -210,8 +210,8 @@ func TestSilentOwnerIsWaitedForOnceInAWhile(t *testing.T) {
 	l.reads("7")
 }
 
-// Nothing is sent before a client comes: while a cluster is being started the store may not be there.
-func TestStoreIsNotAskedBeforeAClientComes(t *testing.T) {
+// Nothing is sent before the first client request, because the store may not be running while the cluster starts.
+func TestStoreIsNotContactedBeforeTheFirstRequest(t *testing.T) {
 	l := stored(t, Config{Write: Behind})
 	l.Run(time.Minute)
 	if l.Sent != 0 {
@@ -219,7 +219,7 @@ func TestStoreIsNotAskedBeforeAClientComes(t *testing.T) {
 	}
 }
 
-func TestMoreAddsThanMayWaitAreRefused(t *testing.T) {
+func TestAddsBeyondWaitingMaxAreRejected(t *testing.T) {
 	l := stored(t, Config{WaitingMax: 10})
 	l.expect("add_ok", l.add("n0", 1))
 	l.Route = drop(func(m *nodetest.Message) bool { return m.Type() == "cas" })
@@ -236,8 +236,8 @@ func TestMoreAddsThanMayWaitAreRefused(t *testing.T) {
 	l.reads("11")
 }
 
-// While the store is silent a request fails in the end, and the next one tries again.
-func TestShardThatCannotBeReadIsAskedForAgain(t *testing.T) {
+// While the store is silent, a request eventually fails, and the next one retries.
+func TestFailedShardReadIsRetried(t *testing.T) {
 	l := stored(t, Config{})
 	l.Route = drop(func(m *nodetest.Message) bool { return m.Dest == "seq-kv" })
 	n := l.add("n0", 1)

@@ -2,7 +2,7 @@ package gossip
 
 import "eddy/internal/link"
 
-// Bug is a deliberate mistake that tests must find: one of package link's.
+// Bug is a deliberate bug that tests must find.
 type Bug = link.Bug
 
 // The bugs.

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-func TestCombinationsThatMakeNoSenseAreRefusedByName(t *testing.T) {
+func TestInvalidConfigErrorNamesTheFlags(t *testing.T) {
 	for _, c := range []struct {
 		config Config
 		names  []string // what the error must name
@@ -50,7 +50,7 @@ func TestCombinationsThatMakeNoSenseAreRefusedByName(t *testing.T) {
 	}
 }
 
-func TestEveryStrategyHasDefaultsThatMakeSense(t *testing.T) {
+func TestEveryStrategyHasValidDefaults(t *testing.T) {
 	for _, dissemination := range []Dissemination{"", Flood, Origin, Detour, Batch, Paced} {
 		for _, ack := range []Ack{"", AckNone, AckEach, AckCumulative} {
 			if ack == AckNone && (dissemination == Batch || dissemination == "") || dissemination == Paced && ack != "" {
@@ -70,7 +70,7 @@ func TestEveryStrategyHasDefaultsThatMakeSense(t *testing.T) {
 	}
 }
 
-func TestAGSetRefusesTheTopologyThatItWillNotBeGiven(t *testing.T) {
+func TestGSetRejectsTopologyGiven(t *testing.T) {
 	if err := CheckGSet(Config{Topology: "given", Dissemination: Flood}); err == nil || !strings.Contains(err.Error(), "topology given") {
 		t.Errorf("topology given: %v", err)
 	}

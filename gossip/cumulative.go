@@ -148,7 +148,8 @@ const (
 // peerMemory classifies the sender of a frame, given whether it replaces an earlier incarnation, and its disk.
 func (s *cumulative) peerMemory(restarted bool, diskID int64) peerMemory {
 	sameDisk := diskID != 0 && diskID == s.peerDiskID
-	// At the first contact, peerDiskID comes from this node's journal, and the link has skipped the values on that disk.
+	// At the first contact, peerDiskID comes from this node's journal, and the link has skipped the values on that
+	// disk.
 	diskReplaced := !s.met && s.peerDiskID != 0 && !sameDisk
 	switch {
 	case restarted && sameDisk:

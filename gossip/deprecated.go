@@ -2,17 +2,17 @@ package gossip
 
 import "cmp"
 
-// Default is the strategy of a zero Config.
+// Default returns the strategy that a zero Config stands for.
 //
 // Deprecated: Use [Config]{}.
 func Default() Config { return Config{Dissemination: Batch} }
 
-// Fault is a deliberate mistake.
+// Fault is a deliberate bug.
 //
 // Deprecated: Use [Bug].
 type Fault = Bug
 
-// bug is the deliberate mistake that c asks for, by its new name or an old one.
+// bug returns the deliberate bug that c selects, through the current field or a deprecated one.
 func (c Config) bug() Bug {
 	if c.SkipRetries {
 		return SkipRetries

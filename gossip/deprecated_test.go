@@ -2,7 +2,7 @@ package gossip
 
 import "testing"
 
-func TestOldNamesOfABugStillWork(t *testing.T) {
+func TestDeprecatedBugFieldsStillWork(t *testing.T) {
 	for _, c := range []struct {
 		config Config
 		want   Bug

@@ -1,73 +1,79 @@
 // Package gossip implements the services broadcast and g-set: a set of values that only grows. Clients add values
 // through any node, and every node gets them.
 //
-// A strategy is a [Config]: how values spread, over which links, and how they are acknowledged. docs/broadcast.md says
-// what each strategy costs and survives.
+// [Broadcast] and [GSet] return the services. A [Config] selects the strategy: how values spread, over which links, and
+// how they are acknowledged. docs/broadcast.md describes what each strategy costs and which faults it survives.
 //
-// # Structure
+// # Actors
 //
-// Each node has a store and a link to each neighbour. With the strategy paced, it has only a pacedStore (paced.go),
-// which connects the protocol of package paced with clients, the network, timers and the journal.
+// With every strategy, a node has a store, a link for each peer that it exchanges messages with, and a ticker if it
+// sends batches. Links and tickers are spawned when they are first needed, so a leaf of a star has one link.
 //
-//	client -> store -> link/n7 -> n7
-//	n7 -> store (learns the values) -> link/n7 (acknowledges them)
-//	                                -> the other links (send them on)
+//	stdin -> gossip                  the set; serves clients
+//	          |- gossip/link/n7      what n7 has acknowledged; sends and retransmits -> stdout
+//	          |- gossip/link/n9
+//	          `- gossip/ticker       when a batch is due
+//
+// A message from a peer goes to the store first, which learns its values, and then to the link, which acknowledges
+// them. The store (store.go) leaves the exchange with peers to one of two parts: pacedStar (paced.go) for the strategy
+// paced, whose protocol is in internal/star, and relay (relay.go) for all others. The links are deterministic state
+// machines, and the transcripts in testdata show them at work. Package eddy/internal/link runs them as actors.
 //
 // # State
 //
-// For each piece of state: what it is, who owns it, under which path, and what wakes that actor.
+// Each entry names a piece of state, the type that holds it, the actor that owns it, and what wakes that actor.
 //
-//	set         the values, in the order in which the node learned them
-//	            store (store.go)
-//	            gossip
-//	            requests of clients, messages of neighbours, writes that the journal has done
+//	set        the values, in the order in which the node learned them
+//	           relay, or star.Coordinator
+//	           gossip
+//	           client requests, messages from peers, ticks, completed journal writes
 //
-//	acks        what a neighbour has acknowledged, and what it must be sent again
-//	            gossipLink (link.go), with one of the ways to acknowledge (cumulative.go, each.go)
-//	            gossip/link/n7
-//	            new values and the neighbour's messages, both from the store; ticks, timers
+//	hub        with paced: which node is the hub, which peers are leaves, and the length of the window
+//	           star.Coordinator
+//	           gossip
+//	           messages from peers, reports from links, ticks, timers
 //
-//	rhythm      when the neighbour sends its batches, so that a node with one neighbour can send just before (rhythm.go)
-//	            gossipLink
-//	            gossip/link/n7
-//	            the neighbour's batches
+//	acks       what a peer has acknowledged, and what must be retransmitted
+//	           relayLink (link.go) with cumulative or each, or star.Link
+//	           gossip/link/n7
+//	           new values, ticks and the peer's messages, all from the store; timers
 //
-//	interval    when the links send their batches
-//	            a ticker of package actor
-//	            gossip/ticker/1
-//	            time
+//	timing     when the peer sends its batches, so that a leaf can send just before
+//	           rhythm in relayLink, or the pacer in star.Link
+//	           gossip/link/n7
+//	           the peer's batches
 //
-//	journal     with --data: the values, and how many of them each neighbour has (saved.go)
-//	            package journal; the store
-//	            journal, gossip
-//	            new values, acknowledgements that a link reports
+//	schedule   when the current interval or window ends
+//	           link.Ticker
+//	           gossip/ticker, and gossip/ticker/hubs for the links between the hubs of clusters
+//	           the store's request for the next tick, a timer
 //
-//	star        with the strategy paced: all of the above, and which node is the hub
-//	            pacedStore
-//	            gossip
-//	            requests of clients, messages of peers, timers, writes that the journal has done
+//	journal    with --data: the values and, except with paced, how many of them each peer has
+//	           package journal; storage or pacedStar
+//	           journal; gossip
+//	           new values, positions that links report
 //
 // # Batch and paced
 //
-// With long intervals, batch and paced send the same messages once a leaf knows when its hub sends. Paced knows that
-// from the first batch, which says when the next one leaves. With batch, a leaf compares three batches, because their
-// times tell it whether latencies vary. Until then it sends each value at once. This is why batch needs 0.41 messages
-// per operation in challenge 3e with an interval of 1.8 s, and paced 0.33:
+// With long intervals, batch and paced send the same messages once a leaf knows when its hub sends. With paced, the
+// first batch tells it when the next one leaves. With batch, a leaf compares the times of three batches to find out
+// whether latencies vary, and until then it sends each value immediately. This is why batch needs 0.41 messages per
+// operation in challenge 3e with an interval of 1.8 s, and paced 0.33:
 //
 //	eddy bench broadcast --challenge 3e --vary strategy=batch,paced --vary interval=1800ms
 //
-// A leaf that compares only two batches saves 0.04. But where latencies vary, it takes them for steady too often, and
-// then its values miss a batch and arrive a whole interval later.
+// A leaf that compared only two batches would save 0.04. But it would too often mistake varying latencies for steady
+// ones, and then its values would miss a batch and arrive a whole interval later.
 //
-// # What it promises
+// # Guarantees
 //
-//   - A node acknowledges a value, to a client or to a neighbour, only when the value is in its
-//     set; with a journal (saved.go), when it is on its disk.
-//   - With acknowledgements every value reaches every node, through loss, duplication, reordering,
-//     pauses and partitions. A neighbour that lost its memory is sent everything again, by
-//     cumulative acknowledgement.
+//   - A node acknowledges a value, to a client or to a peer, only when the value is in its set. With a journal, the
+//     value is on its disk too, except that paced acknowledges a peer's values without waiting for the disk.
+//   - With acknowledgements, every value reaches every node despite loss, duplication, reordering, pauses and
+//     partitions, and with any capacity and overflow policy of the mailboxes. With cumulative acknowledgements, a peer
+//     that has lost its memory is sent everything again.
 //   - Without a journal, a kill loses the values that no other node has.
 //
-// Values are any JSON, compared by canonical form. A read copies the encoded set; adding a value costs the same at any
-// size of the set.
+// Values are any JSON, compared by canonical form. A read copies the encoded set. The cost of adding a value does not
+// depend on the size of the set.
 package gossip

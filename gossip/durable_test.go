@@ -11,9 +11,9 @@ import (
 	"eddy/internal/testscale"
 )
 
-// restarted spreads 300 values over five nodes in 30 s, kills some nodes and starts them again, on their disks or on
-// new ones. It returns how many values the nodes sent each other after that. One more value is on its way when the
-// nodes are killed.
+// restarted spreads 300 values over five nodes in 30 s, kills some nodes, and restarts them on their disks or on new
+// ones. It returns how many values the nodes sent each other after that. One more value is in flight when the nodes are
+// killed.
 func restarted(t *testing.T, config Config, killed []string, newDisk bool) (sent int) {
 	config.Journal = journal.Options{Dir: "simulated"}
 	c := nodetest.Empty(t, 1, Broadcast(config))
@@ -24,7 +24,7 @@ func restarted(t *testing.T, config Config, killed []string, newDisk bool) (sent
 		c.Run(100 * time.Millisecond)
 	}
 	if newDisk {
-		c.Run(10 * time.Second) // else what only the old disk had is lost
+		c.Run(10 * time.Second) // otherwise values that only the old disk had are lost
 	}
 	c.Must("n1", `"type":"broadcast","message":300`)
 	for _, id := range killed {
@@ -55,8 +55,8 @@ func restarted(t *testing.T, config Config, killed []string, newDisk bool) (sent
 	return sent
 }
 
-// Nodes with disks send each other after a restart the values of the last seconds, and not the whole set.
-func TestRestartedNodesResumeWhereTheyWere(t *testing.T) {
+// After a restart, nodes with disks send each other only the values of the last few seconds, not the whole set.
+func TestRestartedNodesSendOnlyRecentData(t *testing.T) {
 	all := []string{"n0", "n1", "n2", "n3", "n4"}
 	for _, config := range testscale.Cases([]Config{
 		{}, {Topology: "mesh"}, {Dissemination: Paced}, {Dissemination: Flood}, {Dissemination: Flood, Topology: "mesh", Ack: AckCumulative},
@@ -82,9 +82,9 @@ func TestRestartedNodesResumeWhereTheyWere(t *testing.T) {
 	}
 }
 
-// After a kill of all nodes one is back before the others. What it sends them until then is lost, and it sends that
-// again as soon as they answer.
-func TestNodesThatWereAllKilledLearnWithinASecond(t *testing.T) {
+// After all nodes are killed, one restarts before the others. Its messages to them are lost, and it retransmits as soon
+// as they reply.
+func TestClusterConvergesWithinASecondAfterAllNodesRestart(t *testing.T) {
 	for _, config := range []Config{{}, {Topology: "mesh"}, {Dissemination: Paced}, {Dissemination: Flood, Topology: "mesh", Ack: AckCumulative}} {
 		for _, first := range []string{"n0", "n4"} {
 			c := nodetest.Empty(t, 1, Broadcast(config))
@@ -116,8 +116,8 @@ func TestNodesThatWereAllKilledLearnWithinASecond(t *testing.T) {
 	}
 }
 
-// What a neighbour has is a position in the log. So a restarted node must have the log in the same order, though values
-// of clients and of neighbours enter it at different times.
+// A peer's progress is a position in the log. So a restarted node must rebuild the log in the same order, although
+// values from clients and from peers enter it at different times.
 func TestRestartedNodeHasItsValuesInTheSameOrder(t *testing.T) {
 	for seed := range testscale.Seeds(5, 5, 20) {
 		c := nodetest.Empty(t, seed, Broadcast(Config{
@@ -128,7 +128,7 @@ func TestRestartedNodeHasItsValuesInTheSameOrder(t *testing.T) {
 		c.StartAll()
 		rng := c.Simulator.Rand()
 		for range 4 {
-			for range 60 { // some values reach two nodes at once
+			for range 60 { // some values reach two nodes concurrently
 				c.Ask(c.IDs[rng.IntN(3)], fmt.Sprintf(`"type":"broadcast","message":%d`, rng.IntN(300)))
 				c.Run(time.Duration(rng.IntN(12)) * time.Millisecond)
 			}

@@ -6,15 +6,15 @@ import (
 	"time"
 )
 
-// lateBatch is what came of a leaf's batch that was on its way for longer.
+// lateBatch describes the effects of delaying one of a leaf's batches.
 type lateBatch struct {
 	came    time.Duration // when the hub got it
-	shown   time.Duration // when the last of its values showed on the last node
-	sent    int           // messages of the hub, up to some windows later
-	dropped int           // values that some node never showed
+	shown   time.Duration // when the last of its values became visible on the last node
+	sent    int           // the number of messages from the hub, until a few windows later
+	dropped int           // values that some node never returned
 }
 
-// delayOne runs a steady paced star in which one batch of n4 takes longer by this.
+// delayOne runs a steady paced star in which one batch from n4 is delayed by the given time.
 func delayOne(t *testing.T, longer time.Duration) lateBatch {
 	k := newStarCluster(t, 1, 7)
 	var out lateBatch
@@ -56,7 +56,7 @@ func delayOne(t *testing.T, longer time.Duration) lateBatch {
 }
 
 func TestALateBatchDoesNotWaitForAWindow(t *testing.T) {
-	const allowance, gather = 12 * time.Millisecond, 15 * time.Millisecond // of package paced
+	const allowance, gather = 12 * time.Millisecond, 15 * time.Millisecond // copied from package star
 	inTime := delayOne(t, 0)
 	for late := 5 * time.Millisecond; late < defaultWindow/2; late += 55 * time.Millisecond {
 		b := delayOne(t, allowance+late)

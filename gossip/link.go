@@ -13,24 +13,30 @@ type linkCommand interface{ apply(*relayLink) }
 // The commands from the store. Each carries a snapshot of the store's log.
 type (
 	// offer announces new values.
-	offer struct{ log set.Log }
+	offer struct {
+		log set.Log `eddy:"-"`
+	}
 	// batchDue ends a batch interval.
-	batchDue struct{ log set.Log }
+	batchDue struct {
+		log set.Log `eddy:"-"`
+	}
 	// handshake makes the link announce this node, which may have lost its memory.
-	handshake struct{ log set.Log }
+	handshake struct {
+		log set.Log `eddy:"-"`
+	}
 	// assignRole changes how the link is used.
 	assignRole struct {
-		log  set.Log
+		log  set.Log `eddy:"-"`
 		role linkRole
 	}
 	// receivedFrame is a message from the peer with --ack cumulative, after the store has learned its values.
 	receivedFrame struct {
-		log   set.Log
+		log   set.Log `eddy:"-"`
 		frame link.Frame
 	}
 	// receivedBatch is the same with --ack each or none; see [gossipBody].
 	receivedBatch struct {
-		log       set.Log
+		log       set.Log `eddy:"-"`
 		id, acked int64
 	}
 )

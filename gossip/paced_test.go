@@ -15,15 +15,15 @@ import (
 	"eddy/internal/testscale"
 )
 
-// starCluster is a paced star in a simulator of its own, with a network that takes hop for every message and can be
-// cut. Every node is read every few milliseconds, so that it is known when a value first showed where.
+// starCluster is a simulated paced star whose network has the latency hop and can be partitioned. Every node is read
+// periodically, to record when each value first became visible there.
 type starCluster struct {
 	simulator *actor.Simulator
 	config    Config
 	ids       []string
 	nodes     []*node.Simulated
-	cut       func(from, to int) bool                  // nil for a whole network
-	delay     func(m sentPaced) (longer time.Duration) // nil for hop for all
+	cut       func(from, to int) bool                  // nil for no partition
+	delay     func(m sentPaced) (longer time.Duration) // nil for no extra delay
 	sent      []sentPaced
 	shown     []map[int]time.Duration // by node and value
 	unread    bool                    // clients do not read
@@ -73,7 +73,7 @@ func newStarClusterOf(t *testing.T, seed uint64, n int, config Config) *starClus
 	return k
 }
 
-// ask has a client ask a node, now.
+// ask sends a client request to a node.
 func (k *starCluster) ask(to int, body string) {
 	k.msgID++
 	k.nodes[to].Feed(fmt.Appendf(nil, `{"src":"c1","dest":"%s","body":{%s,"msg_id":%d}}`, k.ids[to], body, k.msgID))
@@ -87,7 +87,7 @@ func (k *starCluster) keepReading(i int) {
 	k.simulator.At(k.simulator.Elapsed()+readEvery, func() { k.keepReading(i) })
 }
 
-// give has clients give the next values to these nodes in turn, one every so often.
+// give periodically adds a new value through each of the given nodes in turn.
 func (k *starCluster) give(from, until, every time.Duration, to ...int) {
 	for at, i := from, 0; at < until; at, i = at+every, i+1 {
 		g := givenValue{value: len(k.given), to: to[i%len(to)], at: at}
@@ -96,7 +96,7 @@ func (k *starCluster) give(from, until, every time.Duration, to ...int) {
 	}
 }
 
-// carry takes what a node says where it belongs.
+// carry records a node's output and delivers it.
 func (k *starCluster) carry(t *testing.T, from int, l node.Line) {
 	var m struct {
 		Body struct {
@@ -134,7 +134,7 @@ func (k *starCluster) carry(t *testing.T, from int, l node.Line) {
 	}
 }
 
-// divide cuts the nodes from first on from those before it, for that time.
+// divide partitions the nodes before first from the others, during the given time.
 func (k *starCluster) divide(first int, from, until time.Duration) {
 	k.simulator.At(from, func() { k.cut = func(a, b int) bool { return (a < first) != (b < first) } })
 	k.simulator.At(until, func() { k.cut = nil })
@@ -151,7 +151,7 @@ func (k *starCluster) sentSince(from time.Duration) int {
 	return n
 }
 
-// slowest is how long the values given in a time took, at most, to show on all of these nodes.
+// slowest returns the longest time that a value added during the given time took to become visible on all given nodes.
 func (k *starCluster) slowest(from, until time.Duration, on ...int) (longest time.Duration, missing int) {
 	for _, g := range k.given {
 		if g.at < from || g.at >= until || !slices.Contains(on, g.to) {
@@ -168,15 +168,15 @@ func (k *starCluster) slowest(from, until time.Duration, on ...int) (longest tim
 	return longest, missing
 }
 
-// failover is the longest that a value may take while its side of a partition finds its hub: a window until it is sent,
-// a doubt, the old hub is asked by the one that doubts and by the next hub, all are asked twice, the rest are called
-// and ask once, and the next hub's window ends.
+// failover returns the longest time that a value may take while its side of a partition chooses a hub. The value waits
+// for a window, and the hub becomes suspect. The sender and then the next hub ping the old hub, and all earlier nodes
+// twice. The other nodes are notified and ping once, and the new hub's window closes.
 func (k *starCluster) failover() time.Duration {
-	const suspectWindows, rounds, patience = 2, 2, 500 * time.Millisecond // of package paced
+	const suspectWindows, rounds, patience = 2, 2, 500 * time.Millisecond // copied from package star
 	return (1+suspectWindows+1)*k.config.Interval + (1+1+rounds+1)*patience + 5*hop + readEvery
 }
 
-func TestASideWithoutTheFirstHubWaitsForFailoverNotForThePartition(t *testing.T) {
+func TestSideWithoutHubFailsOverDuringAPartition(t *testing.T) {
 	side := []int{3, 4, 5, 6}
 	for _, lasts := range testscale.Cases([]time.Duration{15 * time.Second, 45 * time.Second}, 1) {
 		for _, givers := range [][]int{side, {5}, {3}, {6, 4}} {
@@ -204,9 +204,9 @@ func TestASideWithoutTheFirstHubWaitsForFailoverNotForThePartition(t *testing.T)
 	}
 }
 
-func TestAHubThatHearsNothingOfALeafIsLeft(t *testing.T) {
+func TestLeavesReplaceAHubThatCannotReceive(t *testing.T) {
 	k := newStarCluster(t, 1, 5)
-	k.simulator.At(5*time.Second, func() { k.cut = func(from, to int) bool { return to == 0 } }) // it still is heard
+	k.simulator.At(5*time.Second, func() { k.cut = func(from, to int) bool { return to == 0 } }) // it can still send
 	k.give(time.Second, 30*time.Second, 150*time.Millisecond, 1, 2, 3, 4)
 	k.simulator.Run(40 * time.Second)
 	if longest, missing := k.slowest(5*time.Second, 30*time.Second, 1, 2, 3, 4); missing > 0 || longest > k.failover() {
@@ -214,7 +214,7 @@ func TestAHubThatHearsNothingOfALeafIsLeft(t *testing.T) {
 	}
 }
 
-// twice lists what was sent to a node from a time on that had been sent to it.
+// twice lists the values that were sent to a node again, from a time on.
 func (k *starCluster) twice(from time.Duration) []string {
 	var out []string
 	seen := make(map[string]bool)
@@ -236,7 +236,7 @@ func TestNothingIsSentTwiceOnceTheClusterIsSteady(t *testing.T) {
 	k.give(0, 40*time.Second, 70*time.Millisecond, everyone...)
 	k.divide(3, 5*time.Second, 15*time.Second)
 	k.simulator.Run(50 * time.Second)
-	steady := 22 * time.Second // looked back, met, settled
+	steady := 22 * time.Second // all nodes have returned to the first hub by then
 	if before := k.twice(0); len(before) == 0 {
 		t.Error("the partition made nothing be sent twice: it was no test")
 	}
@@ -266,7 +266,7 @@ func TestNothingIsSentTwiceWithoutFaults(t *testing.T) {
 	}
 }
 
-func TestSidesThatMeetSendJustWhatLacks(t *testing.T) {
+func TestHealedPartitionSendsOnlyMissingValues(t *testing.T) {
 	k := newStarCluster(t, 1, 7)
 	k.give(0, time.Second, 100*time.Millisecond, 0, 1, 2, 3, 4, 5, 6)
 	k.divide(3, 5*time.Second, 25*time.Second)
@@ -275,7 +275,7 @@ func TestSidesThatMeetSendJustWhatLacks(t *testing.T) {
 	lacked, sent := 0, 0
 	for _, g := range k.given {
 		if g.at >= 8*time.Second {
-			if lacked += 3; g.to < 3 { // to each of the other side, which is 3 or 4 nodes
+			if lacked += 3; g.to < 3 { // once for each of the 3 or 4 nodes on the other side
 				lacked++
 			}
 		}

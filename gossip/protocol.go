@@ -5,7 +5,7 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// The requests of clients: Maelstrom's doc/workloads.md, broadcast and g-set.
+// The bodies of client requests; see broadcast and g-set in Maelstrom's doc/workloads.md.
 
 type broadcastBody struct {
 	Message wire.Raw `json:"message" wire:"required"`
@@ -16,11 +16,11 @@ type addBody struct {
 }
 
 type topologyBody struct {
-	Topology wire.Raw `json:"topology" wire:"required"` // of all nodes
+	Topology wire.Raw `json:"topology" wire:"required"` // the neighbours of every node
 }
 
-// gossipBody is the message between nodes with --ack each and none. With each, ID numbers a message with values, and
-// Acked acknowledges the message with that ID. With cumulative, nodes send a [link.Frame] instead.
+// gossipBody is the message between nodes with --ack each and none. With each, ID identifies a message with values, and
+// Acked acknowledges the message with that ID. With --ack cumulative, nodes send a [link.Frame] instead.
 type gossipBody struct {
 	Values []wire.Raw `json:"values"`
 	ID     int64      `json:"id"`
@@ -29,14 +29,14 @@ type gossipBody struct {
 
 const gossipType = "gossip"
 
-// outgoing is a gossipBody to send. Fields that are 0 are left out.
+// outgoing is a gossipBody to send. Fields that are 0 are omitted.
 type outgoing struct {
 	values [][]byte
 	id     int64
 	acked  int64
 }
 
-// AppendFields writes the body's fields.
+// AppendFields implements [wire.Appender].
 func (o outgoing) AppendFields(dst []byte) []byte {
 	return jsontext.Object(dst).Int("id", o.id).Int("acked", o.acked).
 		List("values", len(o.values), func(dst []byte, i int) []byte { return append(dst, o.values[i]...) })

@@ -259,7 +259,8 @@ func (r *relay) role(id string, neighbours []string) linkRole {
 	self, _ := r.node.Place(r.node.ID())
 	other, _ := r.node.Place(id)
 	role := linkRole{
-		neighbour: slices.Contains(neighbours, id), interval: r.interval, betweenHubs: r.topology.betweenHubs(self, other),
+		neighbour: slices.Contains(neighbours, id), interval: r.interval,
+		betweenHubs: r.topology.betweenHubs(self, other),
 	}
 	if role.betweenHubs && r.config.HubInterval > 0 && role.interval > 0 {
 		role.interval = r.config.HubInterval

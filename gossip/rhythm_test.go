@@ -27,14 +27,14 @@ func margins(intervals int, latency func() time.Duration) (waited []time.Duratio
 }
 
 func TestValuesArriveJustBeforeTheNeighboursBatch(t *testing.T) {
-	for i, waited := range margins(10, func() time.Duration { return 100 * time.Millisecond })[latestMin:] {
-		if waited != earliness {
-			t.Errorf("value %d waited for %v, want %v", i+latestMin, waited, earliness)
+	for i, waited := range margins(10, func() time.Duration { return 100 * time.Millisecond })[samplesMin:] {
+		if waited != safetyMargin {
+			t.Errorf("value %d waited for %v, want %v", i+samplesMin, waited, safetyMargin)
 		}
 	}
 }
 
-func TestValuesAreRarelyLateWhereLatenciesVary(t *testing.T) {
+func TestValuesAreRarelyLateWhenLatenciesVary(t *testing.T) {
 	random, late := rand.New(rand.NewPCG(1, 0)), 0
 	for _, waited := range margins(520, func() time.Duration { return time.Duration(80+random.IntN(40)) * time.Millisecond })[20:] {
 		if waited > 725*time.Millisecond { // it missed a batch
@@ -46,13 +46,13 @@ func TestValuesAreRarelyLateWhereLatenciesVary(t *testing.T) {
 	}
 }
 
-func TestValuesGoAtOnceToANeighbourWithoutBatches(t *testing.T) {
+func TestValuesAreSentImmediatelyToANeighbourWithoutBatches(t *testing.T) {
 	var r rhythm
 	r.observeSend(0, 1)
 	if r.wait(time.Second) != 0 {
 		t.Error("a value waits for batches that nobody has announced")
 	}
-	for range latestMin {
+	for range samplesMin {
 		r.observeBatch(time.Second, time.Second, 100*time.Millisecond, 1)
 	}
 	if r.wait(1500*time.Millisecond) == 0 || r.wait(3*time.Second) != 0 {

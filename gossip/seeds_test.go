@@ -16,7 +16,7 @@ import (
 	"eddy/workload/set"
 )
 
-// acknowledged are strategies that lose nothing to faults which spare memory.
+// acknowledged lists strategies that lose nothing to faults that preserve memory.
 var acknowledged = map[string]gossip.Config{
 	"flood":                      {Dissemination: gossip.Flood},
 	"flood, tree, cumulative":    {Dissemination: gossip.Flood, Topology: "tree:3", Ack: gossip.AckCumulative},
@@ -35,7 +35,7 @@ var acknowledged = map[string]gossip.Config{
 	"paced, short, small":        {Dissemination: gossip.Paced, Interval: 100 * time.Millisecond, BatchBytes: 8},
 }
 
-func TestAcknowledgedStrategiesLoseNothingToFaultsThatSpareMemory(t *testing.T) {
+func TestNetworkFaultsAndPausesLoseNoValues(t *testing.T) {
 	t.Parallel()
 	for name, c := range acknowledged {
 		t.Run(name, func(t *testing.T) {
@@ -46,7 +46,7 @@ func TestAcknowledgedStrategiesLoseNothingToFaultsThatSpareMemory(t *testing.T) 
 				Seeds:  int(testscale.Seeds(10, 2, 100)),
 			}
 			simtest.Run(t, cluster)
-			if c.Topology != "given" { // Maelstrom gives a g-set none
+			if c.Topology != "given" { // Maelstrom sends a g-set no topology
 				cluster.Service, cluster.Workload = gossip.GSet(c), gset.New()
 				simtest.Run(t, cluster)
 			}
@@ -54,8 +54,8 @@ func TestAcknowledgedStrategiesLoseNothingToFaultsThatSpareMemory(t *testing.T) 
 	}
 }
 
-// everywhere asks for every value on every node. How many values a run tries is decided by the seed's pauses: a client
-// of a paused node waits with its operation, and both of two nodes may be paused for most of the time.
+// everywhere requires every value on every node. The number of values depends on the seed's pauses: the client of a
+// paused node waits, and both of two nodes may be paused for most of the time.
 func everywhere(out *testbench.Outcome) error {
 	if s := out.Results.Workload.(*set.Results); s.StableCount != s.AttemptCount || s.AttemptCount < 10 {
 		return fmt.Errorf("%d of %d values are known to be everywhere", s.StableCount, s.AttemptCount)

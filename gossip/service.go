@@ -22,10 +22,11 @@ func GSet(config Config) node.Service {
 	}
 }
 
-// CheckGSet reports why config makes no sense for a g-set.
+// CheckGSet returns an error if config is invalid for a g-set.
 func CheckGSet(config Config) error {
 	if config.Topology == "given" {
-		return setting.Errorf("{topology} given: Maelstrom gives no topology to a g-set; choose another of %s", topologyNames)
+		return setting.Errorf("{topology} given: Maelstrom gives no topology to a g-set; choose another of %s",
+			topologyNames)
 	}
 	return config.Check()
 }

@@ -7,9 +7,8 @@ import (
 	"eddy/actor/node/nodetest"
 )
 
-// A second topology with as many links as the first took the name of the first one's ticker, which was still ending:
-// the store failed and lost the set.
-func TestATopologyGivenTwiceCostsNoValue(t *testing.T) {
+// A repeated topology must not make the store fail, for example by spawning a second ticker with the same name.
+func TestRepeatedTopologyLosesNoValues(t *testing.T) {
 	c := nodetest.New(t, 1, Broadcast(Config{Dissemination: Batch, Topology: "given"}), 3)
 	topology := `"type":"topology","topology":{"n0":["n1","n2"],"n1":["n0"],"n2":["n0"]}`
 	for _, request := range []string{topology, `"type":"broadcast","message":42`, topology, topology} {
@@ -23,7 +22,7 @@ func TestATopologyGivenTwiceCostsNoValue(t *testing.T) {
 }
 
 // A node that gets no topology may have been restarted.
-func TestANodeThatIsToldNothingIntroducesItself(t *testing.T) {
+func TestNodeWithoutTopologyStartsAHandshake(t *testing.T) {
 	for _, config := range []Config{{}, {Dissemination: Paced}} {
 		for _, topology := range []bool{false, true} {
 			c := nodetest.Empty(t, 1, Broadcast(config))

@@ -9,16 +9,16 @@ import (
 // The defaults of Batch depend on the size of the cluster:
 //
 //   - Up to starNodesMax nodes form a star, which takes the fewest messages and hops.
-//   - More nodes form clusters, as many as each has nodes: the root of n, rounded up. The interval
-//     is twice as long, and a fifth of that between hubs.
+//   - More nodes form about √n clusters of √n nodes each. The interval is twice as long, and between hubs it is a fifth
+//     of that.
 //
-// A star costs hardly less than clusters and saves a hop at any size. But its hub alone handles what n nodes send and
-// receive, and everything depends on it. In clusters no node has more than about twice the root of n neighbours. A
-// value goes at once from the hub where it began to the other hubs, as a rule, so it waits for one interval only: that
-// of the last hop.
+// At any size, a star needs slightly fewer messages than clusters, and saves a hop. But its hub alone handles the
+// traffic of all n nodes, and everything depends on it. With clusters, no node has more than about 2√n neighbours. A
+// value usually goes from its first hub to the other hubs immediately, so it waits only for the interval of the last
+// hop.
 //
-// The interval is longer because each node costs one message in each interval, whatever happens, and an acknowledgement
-// in every third. docs/broadcast.md has the measurements under "Large clusters".
+// The interval is longer because every node costs one message per interval, and an acknowledgement in every third. See
+// "Large clusters" in docs/broadcast.md.
 const (
 	starNodesMax  = 256
 	largeInterval = 2 * defaultInterval
@@ -36,5 +36,5 @@ func (c Config) sized(nodes int) Config {
 	return c
 }
 
-// clusterWidth is the number of nodes of a cluster, its hub included.
+// clusterWidth returns the number of nodes in a cluster, including its hub.
 func clusterWidth(nodes int) int { return int(math.Ceil(math.Sqrt(float64(nodes)))) }

@@ -62,9 +62,9 @@ type store struct {
 // strategy is the part of the store that exchanges values with other nodes, through the link actors that it spawns.
 type strategy interface {
 	values() *set.Set
-	// greet announces this node to its neighbours, because it may have restarted without its memory. Only the first call
-	// has an effect. topology reports whether the caller is handling a topology message. Maelstrom sends one to all nodes
-	// when the cluster starts, but none to a node that it restarts, so an empty node that gets one is new.
+	// greet announces this node to its neighbours, because it may have restarted without its memory. Only the first
+	// call has an effect. topology reports whether the caller is handling a topology message. Maelstrom sends one to
+	// all nodes when the cluster starts, but none to a node that it restarts, so an empty node that gets one is new.
 	greet(topology bool)
 	// add adds a client's value, and calls done when the value may be acknowledged: with --data, once it is durable.
 	add(v set.Value, done func(error))

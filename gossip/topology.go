@@ -11,11 +11,11 @@ import (
 	"eddy/internal/suggest"
 )
 
-// topology computes the neighbours of a node from the order of nodes. The kind "given" has none until Maelstrom sends
-// its topology message.
+// topology computes the neighbours of a node from the order of nodes. With the kind "given", a node has no neighbours
+// until Maelstrom sends its topology message.
 type topology struct {
 	kind  string
-	width int // children of a node in a tree, nodes of a cluster
+	width int // the number of children in a tree, or of nodes in a cluster
 }
 
 const topologyNames = "given, line, grid, tree:k, star, clusters:k, mesh"
@@ -35,12 +35,13 @@ func parseTopology(spec string) (topology, error) {
 		}
 		t.width = n
 	default:
-		return t, setting.Errorf("{topology} %s: there is no such%s", spec, suggest.Among(spec, strings.Split(topologyNames, ", ")))
+		return t, setting.Errorf("{topology} %s: there is no such%s", spec,
+			suggest.Among(spec, strings.Split(topologyNames, ", ")))
 	}
 	return t, nil
 }
 
-// neighbours of node i of n, in ascending order.
+// neighbours returns the neighbours of node i among n nodes, in ascending order.
 func (t topology) neighbours(i, n int) []int {
 	var near []int
 	add := func(j int) {
@@ -79,7 +80,7 @@ func (t topology) neighbours(i, n int) []int {
 	return near
 }
 
-// grid is as square as possible, like Maelstrom's own: its side is the root of n, rounded up.
+// grid lays out the nodes like Maelstrom's own grid, whose side is the square root of n, rounded up.
 func (topology) grid(i, n int, add func(int)) {
 	side := int(math.Ceil(math.Sqrt(float64(n))))
 	add(i - side)
@@ -92,7 +93,8 @@ func (topology) grid(i, n int, add func(int)) {
 	add(i + side)
 }
 
-// cluster groups each width nodes. The first of them is their hub. It is linked to them and to every other hub.
+// cluster forms groups of width nodes. The first node of a group is its hub, and is linked to the group and to every
+// other hub.
 func (t topology) cluster(i, n int, add func(int)) {
 	hub := i - i%t.width
 	if i != hub {
@@ -110,12 +112,13 @@ func (t topology) cluster(i, n int, add func(int)) {
 	}
 }
 
+// betweenHubs reports whether the nodes i and j are both hubs of clusters.
 func (t topology) betweenHubs(i, j int) bool {
 	return t.kind == "clusters" && i%t.width == 0 && j%t.width == 0
 }
 
-// givenTo reads one node's neighbours from Maelstrom's topology; a node that is not in it has none. It does not decode
-// the neighbours of the others, which a cluster of thousands has thousands of.
+// givenTo returns a node's neighbours in Maelstrom's topology. A node that is not listed has none. It does not decode
+// the other nodes' entries, which are large in a cluster of thousands.
 func givenTo(id string, topology wire.Raw) ([]string, error) {
 	entry, found, err := wire.Member(topology, id)
 	if err != nil || !found {

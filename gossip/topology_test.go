@@ -10,7 +10,7 @@ func TestNeighbours(t *testing.T) {
 	for _, c := range []struct {
 		spec string
 		n    int
-		want string // of each node in turn
+		want string // the neighbours of each node in turn
 	}{
 		{"line", 4, "[[1] [0 2] [1 3] [2]]"},
 		{"grid", 5, "[[1 3] [0 2 4] [1] [0 4] [1 3]]"},

@@ -30,10 +30,10 @@ func (a localAssigner) assign(key string) int64 {
 // leaderlessAssigner lets every node assign offsets: node i of n uses those that are congruent to i modulo n and above
 // its Lamport clock. A send therefore needs no message.
 //
-// A node's promises are closed timestamps, as in CockroachDB's follower reads, with the offset as the clock. A poll reads
-// up to the smallest promise of all nodes. Below that, every entry of every node has arrived, so no reader skips one. A
-// promise covers all keys, so idle keys advance with the busy ones. Once every node has promised the highest offset
-// that exists, the cluster is silent.
+// A node's promises are closed timestamps, as in CockroachDB's follower reads, with the offset as the clock. A poll
+// reads up to the smallest promise of all nodes. Below that, every entry of every node has arrived, so no reader skips
+// one. A promise covers all keys, so idle keys advance with the busy ones. Once every node has promised the highest
+// offset that exists, the cluster is silent.
 type leaderlessAssigner struct {
 	offsets        *offsets
 	self, nodes    int64

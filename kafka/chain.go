@@ -12,45 +12,45 @@ import (
 	"eddy/internal/spans"
 )
 
-// chain is what a node knows of one key's log in lin-kv.
+// chain is a node's cached copy of one key's log in lin-kv.
 //
-// The log is a chain of chunks, each under a key of its own. A chunk is a text of lines that only grows, by compare and
-// set of the whole text. A line is a batch: messages that clients sent to one incarnation of one node, at consecutive
-// offsets. The node numbers its messages, and a message whose number is in the log is not appended again, by any node.
-// That makes retries and rival writers harmless.
+// The log is a chain of chunks, each under its own key. A chunk is an append-only sequence of lines, and is extended by
+// a compare-and-set of its whole text. A line is a batch of messages that clients sent to one incarnation of one node,
+// at consecutive offsets. Each node numbers its messages, and no node appends a message whose number is already in the
+// log. That makes retries and competing writers harmless.
 //
-// A chunk that has reached its bound ends with an end line, written in the same compare and set, and never changes
-// again. The next batch begins the next chunk. So a node that knows the text of the last chunk knows the whole log.
+// A chunk that has reached its size limit gets an end line in the same compare-and-set, and never changes again. The
+// next batch starts the next chunk. So a node that has the current text of the last chunk knows the whole log.
 //
-// A chunk is a string in lin-kv, which keeps the values as they are, whatever JSON they are.
+// A chunk is stored as a string, so lin-kv preserves the spelling of the values.
 //
-// With retention, a separate key says with which chunk the log starts. The text of the chunks before it is replaced by
-// goneText, since lin-kv cannot delete a key. The start also has the numbers of the messages in dropped chunks, so that
-// a retry does not append them again.
+// With retention, a separate key records the chunk at which the log starts. Earlier chunks are replaced by goneText,
+// because lin-kv cannot delete a key. The start also holds the sequence numbers of the messages in dropped chunks, so
+// that a retry does not append them again.
 type chain struct {
-	log   log
-	next  int64           // the offset of the next message
-	chunk int64           // number of the last chunk known
-	text  string          // of it, as far as known
-	seen  []seen          // the numbers in the log, in the order of each incarnation's last append
-	ends  []end           // of chunks, in order: the last that may be dropped, and those after it
-	total int             // entries read
-	start start           // as last read or written
-	mine  map[int64]int64 // offsets of this incarnation's messages by number, until a request asks for them
+	log        log
+	next       int64           // the offset of the next message
+	chunk      int64           // number of the last known chunk
+	text       string          // that chunk's text, as far as it is known
+	seen       []seen          // the sequence numbers in the log, in the order of each incarnation's last append
+	ends       []end           // the ends of the last chunk that may be dropped and of all later ones
+	total      int             // the number of entries read
+	start      start           // the start as last read or written
+	ownOffsets map[int64]int64 // by sequence number, offsets of this incarnation's messages that the owner appended
 
 	committed int64 // the highest committed offset known, -1 for none
 }
 
-func newChain() *chain { return &chain{mine: make(map[int64]int64), committed: -1} }
+func newChain() *chain { return &chain{ownOffsets: make(map[int64]int64), committed: -1} }
 
-// seen are the numbers of one incarnation's messages that are in the log.
+// seen holds the sequence numbers of one incarnation's messages that are in the log.
 type seen struct {
 	By string    `json:"by"`
 	At spans.Set `json:"at"`
 }
 
-// seenMax bounds the incarnations whose numbers are remembered. A message that comes after those of so many later
-// incarnations may be appended twice.
+// seenMax bounds the incarnations whose sequence numbers are remembered. A message that arrives after messages from
+// that many later incarnations may be appended twice.
 const seenMax = 64
 
 func (k *chain) has(by string, seq int64) bool {
@@ -58,7 +58,7 @@ func (k *chain) has(by string, seq int64) bool {
 	return at >= 0 && k.seen[at].At.Has(seq)
 }
 
-func (k *chain) note(by string, from, to int64) {
+func (k *chain) markSeen(by string, from, to int64) {
 	at := slices.IndexFunc(k.seen, func(s seen) bool { return s.By == by })
 	noted := seen{By: by}
 	if at >= 0 {
@@ -71,22 +71,22 @@ func (k *chain) note(by string, from, to int64) {
 	k.seen = append(k.seen, noted)
 }
 
-// end is where a chunk ends.
+// end records where a chunk ends.
 type end struct {
-	chunk int64 // the next one
-	next  int64 // its first offset
-	total int   // entries before it
+	chunk int64 // number of the next chunk
+	next  int64 // the next chunk's first offset
+	total int   // the number of entries before the next chunk
 }
 
-// start is where a log starts in lin-kv. Without one it starts with chunk 0.
+// start records where a log starts in lin-kv. A log without one starts at chunk 0.
 type start struct {
 	Chunk   int64  `json:"chunk"`
 	Offset  int64  `json:"offset"`
 	Cleared int64  `json:"cleared"` // every chunk before this one is dropped
 	Seen    []seen `json:"seen"`
 
-	text string // in lin-kv, empty if there is none
-	mine bool   // this node wrote it, so it drops the chunks before it
+	text        string // its text in lin-kv; empty if there is none
+	writtenHere bool   // this node wrote it, so it drops the chunks before it
 }
 
 // goneText replaces the text of a dropped chunk.
@@ -103,30 +103,31 @@ func parseStart(text string) (s start, err error) {
 	return s, nil
 }
 
-// begin continues at the start of the log, after the dropped chunks.
+// begin continues from the start of the log, after the dropped chunks.
 func (k *chain) begin(s start) error {
 	if s.Chunk <= k.chunk {
-		return fmt.Errorf("chunk %d was dropped, but the log starts with chunk %d: another program writes to lin-kv", k.chunk, s.Chunk)
+		return fmt.Errorf("chunk %d was dropped, but the log starts with chunk %d: another program writes to lin-kv",
+			k.chunk, s.Chunk)
 	}
-	k.relearn(s)
+	k.setStart(s)
 	k.chunk, k.text, k.ends = s.Chunk, "", nil
 	k.log, k.next = log{start: s.Offset}, s.Offset
 	for _, had := range s.Seen {
 		for _, at := range had.At {
-			k.note(had.By, at.From, at.To)
+			k.markSeen(had.By, at.From, at.To)
 		}
 	}
 	return nil
 }
 
-func (k *chain) relearn(s start) {
+func (k *chain) setStart(s start) {
 	s.Cleared = max(s.Cleared, k.start.Cleared)
-	s.Seen = nil // they are in k's
+	s.Seen = nil // they are in k.seen
 	k.start = s
 }
 
-// trim drops committed entries, and keeps at least a number of entries. It returns the start that the log may have in
-// lin-kv, and whether that is later than the present one.
+// trim drops committed entries, but keeps at least keep entries. It returns where the log in lin-kv may start, and
+// whether that is later than its current start.
 func (k *chain) trim(keep int) (s start, later bool) {
 	k.log.drop(k.committed+1, keep)
 	n := len(k.ends) - 1
@@ -143,7 +144,7 @@ func (k *chain) trim(keep int) (s start, later bool) {
 	s = start{Chunk: k.ends[0].chunk, Offset: k.ends[0].next, Cleared: k.start.Cleared, Seen: k.seen}
 	text, err := json.Marshal(s)
 	if err != nil {
-		panic("kafka: " + err.Error()) // cannot happen: strings and numbers
+		panic("kafka: " + err.Error()) // cannot happen with strings and numbers
 	}
 	s.text, s.Seen = string(text), nil
 	return s, true
@@ -153,7 +154,7 @@ func (k *chain) trim(keep int) (s start, later bool) {
 type line struct {
 	End    int64      `json:"end"` // 1: the log continues in the next chunk
 	By     string     `json:"by"`
-	Seq    int64      `json:"seq"` // of the first value
+	Seq    int64      `json:"seq"` // sequence number of the first value
 	At     int64      `json:"at"`  // offset of the first value
 	Values []wire.Raw `json:"vals"`
 }
@@ -168,7 +169,8 @@ func startKey(key string) string { return "kafka/start/" + key }
 
 func committedKey(key string) string { return "kafka/committed/" + key }
 
-// extended returns the text of the present chunk with writes after it: as many as there is room for, and at least one.
+// extended returns the text of the current chunk with writes appended, and their number: as many as fit, and at least
+// one.
 func (k *chain) extended(writes []write, bytesMax int) (text string, n int) {
 	dst := []byte(k.text)
 	at := k.next
@@ -190,11 +192,12 @@ func (k *chain) extended(writes []write, bytesMax int) (text string, n int) {
 	return string(dst), n
 }
 
-// learn parses the text of the present chunk. It calls found for each new message, in order, and reports whether the
-// chunk is at its end.
+// learn parses the text of the current chunk. It calls found for each new message, in order, and reports whether the
+// chunk is complete.
 func (k *chain) learn(text string, found func(by string, seq, offset int64)) (ended bool, err error) {
 	if len(text) < len(k.text) || text[:len(k.text)] != k.text {
-		return false, fmt.Errorf("chunk %d no longer begins with the text that it had: another program writes to lin-kv", k.chunk)
+		return false, fmt.Errorf("chunk %d no longer begins with the text that it had: another program writes to "+
+			"lin-kv", k.chunk)
 	}
 	rest := []byte(text[len(k.text):])
 	for len(rest) > 0 {
@@ -209,7 +212,7 @@ func (k *chain) learn(text string, found func(by string, seq, offset int64)) (en
 			found(l.By, l.Seq+int64(i), l.At+int64(i))
 		}
 		if len(l.Values) > 0 {
-			k.note(l.By, l.Seq, l.Seq+int64(len(l.Values)))
+			k.markSeen(l.By, l.Seq, l.Seq+int64(len(l.Values)))
 		}
 		k.total += len(l.Values)
 		ended = l.End != 0

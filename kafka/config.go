@@ -9,14 +9,14 @@ import (
 	"eddy/internal/setting"
 )
 
-// Strategy says where logs are and which node assigns offsets.
+// Strategy selects where the logs are stored and which node assigns offsets.
 type Strategy string
 
 // The strategies.
 const (
 	// Local keeps every log in the memory of the cluster's only node.
 	Local Strategy = "local"
-	// CAS keeps every log in lin-kv. Each node appends by compare and set.
+	// CAS keeps every log in lin-kv. Each node appends by compare-and-set.
 	CAS Strategy = "cas"
 	// Owner keeps every log on every node. The owner of a key, found by rendezvous hashing, assigns its offsets; the
 	// others forward to it in batches.
@@ -28,7 +28,7 @@ const (
 	Leaderless Strategy = "leaderless"
 )
 
-// Acks says which nodes have an entry when its send is acknowledged.
+// Acks selects which nodes must have an entry before its send is acknowledged.
 type Acks string
 
 const (
@@ -38,8 +38,8 @@ const (
 	AcksAll Acks = "all"
 )
 
-// Config configures the service. Zero fields stand for defaults, which [Config.Settings] has with the meaning and the
-// limits of each.
+// Config selects and tunes a strategy. Zero fields stand for defaults. [Config.Settings] lists the meaning, default and
+// limits of each field.
 type Config struct {
 	Strategy Strategy
 	Acks     Acks
@@ -48,42 +48,56 @@ type Config struct {
 	Retry      time.Duration // should be longer than two windows and a round trip
 	Patience   time.Duration
 	Refresh    time.Duration
-	ChunkBytes int // a longer message gets a value of its own
+	ChunkBytes int // a longer message gets a chunk of its own
 
-	// PollCount and PollBytes are for all keys of a poll. Each gets an equal part, and at least one entry.
+	// PollCount and PollBytes bound a whole poll. Each key gets an equal share, and at least one entry.
 	PollCount int
 	PollBytes int
-	Idle      time.Duration // without effect
+	Idle      time.Duration // has no effect
 	Retention int
 	Journal   journal.Options // Dir, SyncLatency and Bug are used
 	Mailbox   int
-	Overflow  node.Overflow // of full mailboxes
-	Bug       Bug           // breaks the service on purpose, for tests of the tests
+	Overflow  node.Overflow // what a full mailbox does with a message
+	Bug       Bug           // deliberately breaks the service, to check that tests notice
 }
 
-// Settings describes the fields. Defaults come after those that they depend on.
+// Settings describes the fields. Each comes after those on which its default depends.
 func (c *Config) Settings() setting.List {
 	return append(setting.List{
-		{Name: "strategy", Field: &c.Strategy, Default: Leaderless, Choices: setting.Names(Leaderless, Owner, CAS, Fallback, Local)},
-		{Name: "acks", Field: &c.Acks, Default: AcksOne, Choices: setting.Names(AcksOne, AcksAll), Help: "leaderless: nodes that must have a send before it is acknowledged"},
-		{Name: "window", Field: &c.Window, Help: "owner, fallback, leaderless: least time between messages to a node", Default: setting.Rule("100ms; 5ms for owner, fallback and {acks} all", func() time.Duration {
-			if c.Strategy == Owner || c.Strategy == Fallback || c.Acks == AcksAll {
-				return 5 * time.Millisecond // a client waits for two windows
-			}
-			return 100 * time.Millisecond
-		})},
-		{Name: "retry", Field: &c.Retry, Help: "owner, fallback, leaderless: time until unacknowledged entries are sent again", Default: setting.Rule("600ms, at least 4 windows", func() time.Duration {
-			return max(600*time.Millisecond, 4*c.Window)
-		})},
-		{Name: "patience", Field: &c.Patience, Default: 500 * time.Millisecond, Help: "fallback: how long the owner may be silent before a node writes to lin-kv itself"},
-		{Name: "refresh", Field: &c.Refresh, Default: 200 * time.Millisecond, Help: "cas, fallback: maximum age of cached data for a poll"},
+		{Name: "strategy", Field: &c.Strategy, Default: Leaderless,
+			Choices: setting.Names(Leaderless, Owner, CAS, Fallback, Local)},
+		{Name: "acks", Field: &c.Acks, Default: AcksOne,
+			Choices: setting.Names(AcksOne, AcksAll),
+			Help:    "leaderless: nodes that must have a send before it is acknowledged"},
+		{Name: "window", Field: &c.Window,
+			Help: "owner, fallback, leaderless: minimum time between batches to a node",
+			Default: setting.Rule("100ms; 5ms for owner, fallback and {acks} all", func() time.Duration {
+				if c.Strategy == Owner || c.Strategy == Fallback || c.Acks == AcksAll {
+					return 5 * time.Millisecond // a client waits for two windows
+				}
+				return 100 * time.Millisecond
+			})},
+		{Name: "retry", Field: &c.Retry,
+			Help: "owner, fallback, leaderless: time until unacknowledged entries are sent again",
+			Default: setting.Rule("600ms, at least 4 windows", func() time.Duration {
+				return max(600*time.Millisecond, 4*c.Window)
+			})},
+		{Name: "patience", Field: &c.Patience, Default: 500 * time.Millisecond,
+			Help: "fallback: how long the owner may be silent before a node writes to lin-kv itself"},
+		{Name: "refresh", Field: &c.Refresh, Default: 200 * time.Millisecond,
+			Help: "cas, fallback: maximum age of cached data for a poll"},
 		{Name: "chunk-bytes", Field: &c.ChunkBytes, Default: 4 << 10, Help: "cas, fallback: largest value in lin-kv"},
 		{Name: "poll-count", Field: &c.PollCount, Default: 10_000, Help: "most entries in a reply to poll"},
 		{Name: "poll-bytes", Field: &c.PollBytes, Default: 1 << 20, Help: "most bytes in a reply to poll"},
-		{Name: "idle", Field: &c.Idle, Default: 30 * time.Second, Help: "without effect: unused logs cost nothing but their entries"},
-		{Name: "mailbox", Field: &c.Mailbox, Default: 256, Help: "messages that the broker's mailbox holds"},
-		{Name: "overflow", Field: &c.Overflow, Default: node.Reject, Choices: setting.Names(node.Reject, node.DropNewest, node.DropOldest), Help: "what a full mailbox does with a message"},
-		{Name: "retention", Field: &c.Retention, Default: setting.Words("all"), Help: "committed entries to keep per log; older ones are deleted"},
+		{Name: "idle", Field: &c.Idle, Default: 30 * time.Second,
+			Help: "without effect: unused logs cost nothing but their entries"},
+		{Name: "mailbox", Field: &c.Mailbox, Default: 256, Help: "messages that an actor's mailbox holds"},
+		{Name: "overflow", Field: &c.Overflow, Default: node.Reject,
+			Choices: setting.Names(node.Reject, node.DropNewest, node.DropOldest),
+			Help:    "what a full mailbox does with a message"},
+		{Name: "retention", Field: &c.Retention,
+			Default: setting.Words("all"),
+			Help:    "committed entries to keep per log; older ones are deleted"},
 	}, journal.Settings(&c.Journal.Dir, &c.Journal.SyncLatency, "entries and committed offsets")...)
 }
 
@@ -92,37 +106,42 @@ func (c *Config) mailboxOptions() []actor.Option {
 	return []actor.Option{actor.Capacity(c.Mailbox), c.Overflow.Option()}
 }
 
-// filled returns c with its defaults, or an error if c makes no sense.
+// filled returns c with its defaults filled in, or an error if c is invalid.
 func (c Config) filled() (Config, error) {
-	err := c.Settings().Complete(c.checkSense)
+	err := c.Settings().Complete(c.checkCombination)
 	return c, err
 }
 
-// Check returns an error if c makes no sense.
+// Check returns an error if c is invalid.
 func (c Config) Check() error {
 	_, err := c.filled()
 	return err
 }
 
-// checkSense refuses fields that are valid by themselves and make no sense together.
-func (c *Config) checkSense() error {
+// checkCombination rejects combinations of fields that are each valid on their own.
+func (c *Config) checkCombination() error {
 	stored := c.Strategy == CAS || c.Strategy == Fallback
-	talks := c.Strategy != Local && c.Strategy != CAS
+	usesLinks := c.Strategy != Local && c.Strategy != CAS
 	switch {
 	case c.Acks == AcksAll && c.Strategy != Leaderless:
-		return setting.Errorf("{acks} all with {strategy} %s: only leaderless keeps every entry on every node", c.Strategy)
+		return setting.Errorf("{acks} all with {strategy} %s: only leaderless keeps every entry on every node",
+			c.Strategy)
 	case c.Journal.Dir != "" && stored:
-		return setting.Errorf("{data} %s with {strategy} %s: its logs are in lin-kv, so a node has nothing to keep", c.Journal.Dir, c.Strategy)
-	case c.Window != 0 && !talks:
+		return setting.Errorf("{data} %s with {strategy} %s: its logs are in lin-kv, so a node has nothing to keep",
+			c.Journal.Dir, c.Strategy)
+	case c.Window != 0 && !usesLinks:
 		return setting.Errorf("{window} %v with {strategy} %s: its nodes send each other nothing", c.Window, c.Strategy)
-	case c.Retry != 0 && !talks:
+	case c.Retry != 0 && !usesLinks:
 		return setting.Errorf("{retry} %v with {strategy} %s: its nodes send each other nothing", c.Retry, c.Strategy)
 	case c.Patience != 0 && c.Strategy != Fallback:
-		return setting.Errorf("{patience} %v with {strategy} %s: only fallback does without the owner", c.Patience, c.Strategy)
+		return setting.Errorf("{patience} %v with {strategy} %s: only fallback does without the owner",
+			c.Patience, c.Strategy)
 	case c.Refresh != 0 && !stored:
-		return setting.Errorf("{refresh} %v with {strategy} %s: only cas and fallback read from lin-kv", c.Refresh, c.Strategy)
+		return setting.Errorf("{refresh} %v with {strategy} %s: only cas and fallback read from lin-kv",
+			c.Refresh, c.Strategy)
 	case c.ChunkBytes != 0 && !stored:
-		return setting.Errorf("{chunk-bytes} %d with {strategy} %s: only cas and fallback write to lin-kv", c.ChunkBytes, c.Strategy)
+		return setting.Errorf("{chunk-bytes} %d with {strategy} %s: only cas and fallback write to lin-kv",
+			c.ChunkBytes, c.Strategy)
 	}
 	return nil
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-func TestFlagsThatMakeNoSenseAreRefusedByName(t *testing.T) {
+func TestInvalidConfigErrorNamesTheFlags(t *testing.T) {
 	for _, c := range []struct {
 		config Config
 		reason string

@@ -7,7 +7,7 @@ func Strategies() []string {
 	return []string{string(Local), string(CAS), string(Owner), string(Fallback), string(Leaderless)}
 }
 
-// MissedInTransfer was a deliberate bug: a peer missed an entry that came while the end of its log was read.
+// MissedInTransfer was a deliberate bug that made a peer miss an entry which arrived while the end of its log was read.
 //
-// Deprecated: a node reads the end of a log at once, so there is no such moment any more.
+// Deprecated: It has no effect, because a node now reads the end of a log in one step.
 const MissedInTransfer Bug = "missed-in-transfer"

@@ -8,37 +8,37 @@ import (
 	"eddy/actor/node/journal"
 )
 
-// disk owns the node's journal, with --data, and knows which of its records are still needed. The records are items, as
-// nodes send them to each other: the entries of all nodes, the offsets that clients committed, and promises.
+// disk owns the node's journal, with --data, and tracks which of its records are still needed. The records are items in
+// the form that nodes send each other: the entries of all nodes, committed offsets, and promises.
 //
-// A node publishes, shows and acknowledges its own entry when the record is durable. Nothing waits for the records of
-// peers' entries, since the peers have them on their disks. A peer's promise follows the entries that it covers. After
-// a restart it says from where on the peer must send its entries again.
+// A node publishes, returns and acknowledges one of its own entries only when the record is durable. Nothing waits for
+// the records of a peer's entries, because the peer has them on its disk. A peer's promise is written after the entries
+// that it covers, so after a restart it tells from where the peer must send its entries again.
 //
-// A segment of the journal in which less than half is still needed is cleaned: the journal appends the needed records
-// again and deletes the segment, while the work continues.
+// When less than half of a segment is still needed, it is cleaned in the background: the journal appends the needed
+// records again and deletes the segment.
 type disk struct {
-	journal *journal.Journal[message] // nil: in memory only
-	needed  map[uint32]int64          // bytes by segment
-	newest  map[fact]record           // an older record of the same fact is not needed
-	start   map[string]int64          // by key: entries below it are not needed
-	search  bool                      // there may be a segment to clean
-	logs    logs                      // the replica's logs, which hold the positions of entries
+	journal  *journal.Journal[message] // nil without --data
+	needed   map[uint32]int64          // the bytes that are still needed, by segment
+	newest   map[subject]record        // the newest record about each subject
+	start    map[string]int64          // by key, the offset below which entries are not needed
+	mayClean bool                      // there may be a segment to clean
+	logs     logs                      // the replica's logs, which hold the positions of entries
 }
 
-// fact is what a record says that is no entry.
-type fact struct {
+// subject identifies what a record other than an entry is about. Only the newest record about a subject is needed.
+type subject struct {
 	typ, key, by string
 	seq          int64
 }
 
-// record is the place of a record in the journal.
+// record locates a record in the journal.
 type record struct {
 	at   journal.Position
 	size int
 }
 
-// entry is the entry that a record has.
+// entry returns an entry that refers to the record.
 func (r record) entry(offset int64) entry { return entry{offset: offset, at: r.at, size: r.size} }
 
 // entryOr is like entry, but returns an entry that holds the value itself if there is no journal.
@@ -49,19 +49,22 @@ func (r record) entryOr(offset int64, value []byte) entry {
 	return r.entry(offset)
 }
 
-// saved is what the journal had when the node started.
+// saved is the state that was restored from the journal when the node started.
 type saved struct {
 	records  int
 	logs     logs
 	offsets  *offsets
-	promises map[string]int64 // by node; of this node, the reservation
+	promises map[string]int64 // by peer; the key "" holds this node's reservation
 	seen     forwarded
 }
 
 // openDisk opens the journal of a node and reads it.
 func openDisk(n *node.Node, config Config) (*disk, *saved, error) {
-	d := &disk{needed: make(map[uint32]int64), newest: make(map[fact]record), start: make(map[string]int64)}
-	s := &saved{logs: make(logs), offsets: newOffsets(config.Journal.Dir != ""), promises: make(map[string]int64), seen: make(forwarded)}
+	d := &disk{needed: make(map[uint32]int64), newest: make(map[subject]record), start: make(map[string]int64)}
+	s := &saved{
+		logs: make(logs), offsets: newOffsets(config.Journal.Dir != ""),
+		promises: make(map[string]int64), seen: make(forwarded),
+	}
 	d.logs = s.logs
 	if config.Journal.Dir == "" {
 		return d, s, nil
@@ -75,7 +78,7 @@ func openDisk(n *node.Node, config Config) (*disk, *saved, error) {
 			return err
 		}
 		s.records++
-		d.note(&m, record{at, len(text)})
+		d.track(&m, record{at, len(text)})
 		s.add(d, &m, record{at, len(text)})
 		return nil
 	})
@@ -115,34 +118,34 @@ func (d *disk) save(c *actor.Context[message], m item, then func(r record, err e
 	d.journal.AppendAt(c, text, func(at journal.Position, err error) {
 		r := record{at, len(text)}
 		if err == nil {
-			d.note(&m, r)
+			d.track(&m, r)
 		}
 		then(r, err)
 	})
 }
 
-// note notes where a record is. It replaces an older one of the same fact.
-func (d *disk) note(m *item, r record) {
+// track records the position of a record, which may supersede an older one.
+func (d *disk) track(m *item, r record) {
 	d.needed[r.at.Segment()] += int64(r.size)
 	if m.Type == itemEntry {
 		return
 	}
-	f := m.fact()
+	f := m.subject()
 	if had := d.newest[f]; had.at != 0 {
 		d.free(had.at.Segment(), int64(had.size))
 	}
 	d.newest[f] = r
 }
 
-func (m *item) fact() fact {
-	f := fact{typ: m.Type, key: m.Key, by: m.By}
+func (m *item) subject() subject {
+	f := subject{typ: m.Type, key: m.Key, by: m.By}
 	if m.Type == itemForwarded {
 		f.seq = m.Seq
 	}
 	return f
 }
 
-// drop notes what a log has dropped.
+// drop records which entries a log has dropped.
 func (d *disk) drop(key string, gone dropped) {
 	d.start[key] = gone.start
 	for segment, size := range gone.freed {
@@ -150,15 +153,15 @@ func (d *disk) drop(key string, gone dropped) {
 	}
 }
 
-// free notes that records are not needed any more.
+// free records that some bytes of a segment are no longer needed.
 func (d *disk) free(segment uint32, size int64) {
 	d.needed[segment] -= size
-	d.search = true
+	d.mayClean = true
 }
 
-// clean begins to clean a segment if that gains something.
+// clean starts cleaning a segment, if that is worthwhile for any.
 func (d *disk) clean(c *actor.Context[message]) {
-	if !d.search {
+	if !d.mayClean {
 		return
 	}
 	for _, s := range d.journal.Sealed() {
@@ -170,26 +173,26 @@ func (d *disk) clean(c *actor.Context[message]) {
 			if m.Type == itemEntry {
 				return m.Offset >= d.start[m.Key]
 			}
-			return d.newest[m.fact()].at == at
+			return d.newest[m.subject()].at == at
 		}, func(from, to journal.Position, text []byte) {
 			m, r := mustRead(text), record{to, len(text)}
 			d.needed[from.Segment()] -= int64(r.size)
 			d.needed[to.Segment()] += int64(r.size)
 			if m.Type == itemEntry {
 				d.logs.of(m.Key).relocate(r.entry(m.Offset))
-			} else if f := m.fact(); d.newest[f].at == from {
+			} else if f := m.subject(); d.newest[f].at == from {
 				d.newest[f] = r
 			}
 		})
 		if begun {
-			d.needed[s.Segment] = math.MaxInt64 / 4 // not again before a restart, even if the disk is full
+			d.needed[s.Segment] = math.MaxInt64 / 4 // do not retry before a restart, even if the disk is full
 		}
 		return
 	}
-	d.search = false
+	d.mayClean = false
 }
 
-// mustRead reads a record that was read or written before.
+// mustRead decodes a record that has been read or written successfully before.
 func mustRead(text []byte) item {
 	m, err := withoutValue(text)
 	if err != nil {

@@ -1,75 +1,88 @@
-// Package kafka is the service of Maelstrom's workload kafka: append-only logs by key, whose messages have offsets that
-// only grow, with committed offsets.
+// Package kafka implements Maelstrom's workload kafka: an append-only log for each key, whose messages have increasing
+// offsets, and a committed offset for each log.
 //
-// # Structure
+// [Service] returns the service. A [Config] selects the strategy, which decides where the logs are stored and which
+// node assigns offsets. docs/kafka.md describes what each strategy costs and which faults it survives.
 //
-// Each node has one actor, the broker (path kafka). It serves clients and peers, and owns all logs of the node. A
-// [Config] selects a strategy, which decides where logs are and who assigns offsets:
+// # Actors
 //
-//	stored.go       lin-kv keeps the logs, with or without an owner for each key
-//	replication.go  every node keeps every log, and knows what the peers have. One of three assigns offsets:
-//	owner.go        the owner of the key
-//	leaderless.go   every node, offsets of its own
-//	local.go        the only node
+// Links and the ticker are spawned when they are first needed, so the strategies local and cas have neither.
 //
-// A strategy holds its parts as fields, and each part owns its state:
+//	stdin -> kafka                 the broker: the logs and their offsets; serves clients
+//	          |- kafka/link/n7     what n7 has acknowledged; sends and retransmits -> stdout
+//	          `- kafka/ticker      when a window ends
 //
-//	offsets.go      the clock, the end of each log, and what is committed
-//	replica.go      this node's copy of the logs
-//	transfer.go     what a peer is sent that missed entries
-//	held.go         sends that are answered when every node has them
-//	peers.go        links to the other nodes, and who owns a key
-//	forward.go      messages forwarded to the owners of their keys
+// The broker collects items for each peer, and hands them to the link when the window ends. A frame from a peer passes
+// through the broker to the link, which reports the new items back in order. The replication protocol and the links are
+// deterministic state machines, and the transcripts in testdata show them at work.
+//
+// # Files
+//
+//	broker.go       the actor, and the interface of a strategy
+//	peers.go        the broker's side of the links; link.go is the links' own side
 //	pending.go      requests whose replies wait for lin-kv or another node
+//	forward.go      messages that are forwarded to the owner of their key; ownership.go chooses the owner
+//
+//	replicated.go   the strategies leaderless, owner and local, in which every node keeps every log
+//	replication.go  which items go to which peer; transfer.go brings a peer up to date
+//	assigner.go     how each of these strategies assigns offsets
+//	offsets.go      the clock, the end of each log, and the committed offsets
+//	replica.go      this node's copy of the logs; log.go is one log
+//	held.go         sends that are acknowledged when every node has them
 //	disk.go         the journal, and which of its records are still needed
-//	log.go          the entries of one log, or their places in the journal
-//	storedlog.go    one log in lin-kv, and the requests that wait for it; trim.go drops its oldest chunks
-//	chain.go        the text of such a log
+//
+//	stored.go       the strategies cas and fallback, in which lin-kv keeps the logs
+//	storedlog.go    the requests for one such log; chain.go is its format, and trim.go drops its oldest chunks
 //
 // # State
 //
-// For each piece of state: what it is, who owns it, under which path, and what wakes that actor.
+// Each entry names a piece of state, the type that holds it, the actor that owns it, and what wakes that actor.
 //
-//	offsets     the clock, the end and the committed offset of each log
-//	            offsets, a part of the broker
-//	            kafka
-//	            requests of clients, messages of peers, writes that the journal has done
+//	logs       the entries of each key, the clock and the committed offsets (leaderless, owner, local)
+//	           replica, offsets
+//	           kafka
+//	           client requests, reports from links, completed journal reads and writes
 //
-//	logs        the entries of each key (strategies local, owner, leaderless)
-//	            replica, a part of the broker
-//	            kafka
-//	            requests of clients, messages of peers, values that the journal has read
+//	promises   what each peer has promised and been promised, and the transfer to it
+//	           replication
+//	           kafka
+//	           reports from links, ticks
 //
-//	chains      what this node knows of each key's log in lin-kv (cas, fallback)
-//	            storedLog, a part of the broker
-//	            kafka
-//	            requests of clients, messages of peers, replies of lin-kv
+//	chains     what this node knows of each key's log in lin-kv (cas, fallback)
+//	           storedLog
+//	           kafka
+//	           client requests, reports from links, replies from lin-kv
 //
-//	links       items that a peer has not acknowledged, and what it was promised
-//	            peers and replication, parts of the broker
-//	            kafka
-//	            the timer of the window, messages of peers
+//	acks       a peer's incarnation, and the items that it has not acknowledged
+//	           peerLink
+//	           kafka/link/n7
+//	           batches and the peer's frames, both from the broker; a timer
 //
-//	requests    clients that wait for lin-kv, the disk or a peer
-//	            pendingRequests, a part of the broker
-//	            kafka
-//	            replies of lin-kv and peers, a timer for each request
+//	schedule   when the last window ended
+//	           link.Ticker
+//	           kafka/ticker
+//	           the broker's request for a tick, a timer
 //
-//	journal     the records on the disk, with --data, and which are still needed
-//	            package journal; disk, a part of the broker
-//	            journal, kafka
-//	            records that the broker appends, and reads
+//	requests   clients that wait for lin-kv or a peer
+//	           pendingRequests, heldSends
+//	           kafka
+//	           replies from lin-kv, reports from links, timers
+//
+//	journal    with --data: the records on the disk, and which of them are still needed
+//	           package journal; disk
+//	           journal; kafka
+//	           appends and reads by the broker
 //
 // # Guarantees
 //
-// A message is appended only once, even if the network loses, repeats or reorders messages: links number the items
-// between nodes, and each message in lin-kv has a number from its node. An offset holds one message, the same on every
-// node. A poll shows a log's entries in order and skips none. Committed offsets never go back. A cluster without
-// clients is silent. Values are any JSON and keep their spelling, except for white space; keys are any string.
+// A message is appended only once, even if the network loses, duplicates or reorders messages: links number the items
+// between nodes, and each message in lin-kv has a sequence number from its node. An offset holds one message, which is
+// the same on every node. A poll returns a log's entries in order and skips none. Committed offsets never decrease. A
+// cluster without clients is silent. Values are any JSON and keep their spelling, except for white space. Keys are any
+// string.
 //
 // # Limits
 //
-// Offsets below 0 and requests without Maelstrom's fields get error 12. A request that cannot be answered before its
-// client gives up gets error 0, a timeout; it may have taken effect. docs/kafka.md says what each strategy costs and
-// survives.
+// Negative offsets and requests that are missing a field get error 12. A request that cannot be completed before its
+// client gives up gets error 0, a timeout, and may have taken effect.
 package kafka

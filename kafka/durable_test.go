@@ -40,8 +40,8 @@ func TestJournalHoldsTheEntriesAndTheLastCommitOfEachKey(t *testing.T) {
 	}
 }
 
-// Nodes with disks exchange after a restart what they missed, and not whole logs.
-func TestRestartedNodesResumeWhereTheyWere(t *testing.T) {
+// After a restart, nodes with disks exchange only what they missed, not whole logs.
+func TestRestartedNodesSendOnlyRecentData(t *testing.T) {
 	const sends, missed = 600, 20
 	for _, strategy := range []Strategy{Owner, Leaderless} {
 		for _, killed := range [][]string{{"n1"}, {"n0", "n1", "n2"}} {
@@ -64,7 +64,7 @@ func TestRestartedNodesResumeWhereTheyWere(t *testing.T) {
 				}
 				c.Run(10 * time.Second)
 			}
-			entries := 0 // that nodes send each other
+			entries := 0 // the total that the nodes send each other
 			c.OnMessage = func(m *nodetest.Message) { entries += strings.Count(string(m.Data), `{"t":"`+itemEntry+`"`) }
 			for _, id := range killed {
 				c.Start(id)
@@ -85,8 +85,8 @@ func TestRestartedNodesResumeWhereTheyWere(t *testing.T) {
 	}
 }
 
-// A node whose actors are late may get a message between reading the end of a log for a peer and hearing what it read.
-func TestEntriesThatComeWhileALogIsSentReachThePeer(t *testing.T) {
+// If its actors run late, a node may get a new entry while it is reading the end of a log for a peer.
+func TestEntriesAddedDuringATransferReachThePeer(t *testing.T) {
 	for _, strategy := range []Strategy{Owner, Leaderless} {
 		for seed := range testscale.Seeds(1, 1, 5) {
 			c := nodetest.Empty(t, seed, Service(Config{Strategy: strategy, Journal: journal.Options{Dir: "simulated"}}))

@@ -13,13 +13,13 @@ import (
 	workload "eddy/workload/kafka"
 )
 
-// A partition cuts nodes off from each other, not from clients or lin-kv. So strategies that need no other node refuse
-// no send.
-func TestNothingIsLostSkippedDoubledOrRefusedAmidFaults(t *testing.T) {
+// A partition cuts nodes off from each other, but not from clients or lin-kv. So strategies that need no other node
+// reject no send.
+func TestFaultsDoNotLoseSkipDuplicateOrRejectMessages(t *testing.T) {
 	for name, config := range configs() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			waits := config.Strategy == Owner || config.Acks == AcksAll || config.ChunkBytes != 0 // which makes rivals of all
+			waits := config.Strategy == Owner || config.Acks == AcksAll || config.ChunkBytes != 0 // small chunks cause heavy contention
 			simtest.Run(t, simtest.Cluster{
 				Service: Service(config), Workload: workload.New(), Nodes: 3, Rate: 100, Faults: []string{"partition", "loss", "duplicate", "reorder"},
 				Seeds:   int(testscale.Seeds(10, 2, 100)),

@@ -10,11 +10,11 @@ import (
 	"eddy/internal/spans"
 )
 
-// forwards owns the numbers of the messages that clients of this node sent, and forwards messages to the owners of
-// their keys. A number makes sure that a message is appended once, though it may be sent or tried several times.
+// forwards numbers the messages from this node's clients, and forwards them to the owners of their keys. The number
+// ensures that a message is appended only once, even if it is sent or attempted several times.
 type forwards struct {
-	by      string           // this incarnation of the node
-	last    map[string]int64 // number by key
+	by      string           // the name of this node's incarnation
+	last    map[string]int64 // the last sequence number, by key
 	pending *pendingRequests
 	peers   *peers
 }
@@ -26,20 +26,23 @@ func newForwards(by string, pending *pendingRequests, p *peers) *forwards {
 // write is a client's message that is to be appended to a log.
 type write struct {
 	by    string // the incarnation of the node that received it from a client
-	seq   int64  // its number among those of by and its key
+	seq   int64  // its sequence number for that incarnation and its key
 	value []byte
 }
 
-// number gives a client's message the next number of its key.
+// number assigns a client's message the next sequence number of its key.
 func (f *forwards) number(key string, value []byte) write {
 	f.last[key]++
 	return write{f.by, f.last[key], value}
 }
 
-// send forwards a message. It calls then with the field "offset", or with an error that leaves open whether the message
-// was appended.
-func (f *forwards) send(c *actor.Context[message], to int, key string, w write, within time.Duration, then func(offset wire.Appender, err error)) {
-	q := f.pending.offset(c, within, then)
+// send forwards a message. It calls then with the reply's field "offset", or with an error, in which case the message
+// may or may not have been appended.
+func (f *forwards) send(
+	c *actor.Context[message], to int, key string, w write, timeout time.Duration, then func(offset wire.Appender,
+		err error),
+) {
+	q := f.pending.offset(c, timeout, then)
 	f.peers.push(to, item{Type: itemAppend, ID: q.id, Key: key, Value: w.value, By: w.by, Seq: w.seq}.encode(), 0)
 }
 
@@ -56,19 +59,19 @@ func (f *forwards) reply(to int, id, offset int64, err error) {
 func (f *forwards) receiveReply(s *item) {
 	q := f.pending.byID[s.ID]
 	switch {
-	case q == nil: // too late
+	case q == nil: // the request has timed out
 	case s.Type == itemAppended:
-		q.arrive(0, []keyed{{s.Key, encodeInt(s.Offset)}}, nil)
+		q.deliver(0, []keyed{{s.Key, encodeInt(s.Offset)}}, nil)
 	default:
-		q.arrive(0, nil, actor.ErrTimeout)
+		q.deliver(0, nil, actor.ErrTimeout)
 	}
 }
 
-// forwarded are the numbers of forwarded messages that have an offset, by key and by the incarnation that forwarded
-// them.
+// forwarded holds the sequence numbers of the forwarded messages that have been appended, by key and by the incarnation
+// that forwarded them.
 type forwarded map[string]map[string]spans.Set
 
-// add notes the number of an entry, or the numbers of an itemForwarded. It reports whether they are new.
+// add records the sequence number of an entry, or the range of an itemForwarded. It reports whether that is new.
 func (f forwarded) add(s *item) bool {
 	if s.By == "" || s.Type == itemPromise {
 		return true
@@ -89,7 +92,7 @@ func (f forwarded) add(s *item) bool {
 	return true
 }
 
-// of returns the numbers of a key as records of a journal.
+// of returns the sequence numbers of a key as journal records.
 func (f forwarded) of(key string) (records []item) {
 	for _, by := range slices.Sorted(maps.Keys(f[key])) {
 		for _, s := range f[key][by] {

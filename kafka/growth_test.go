@@ -38,7 +38,7 @@ func startStored(b *testing.B, eddy, data string) *storedNode {
 	return n
 }
 
-// ask sends requests at once and waits for all replies.
+// ask sends all requests together and waits for all replies.
 func (n *storedNode) ask(b *testing.B, lines string, replies int) time.Duration {
 	b.Helper()
 	start := time.Now()
@@ -61,8 +61,8 @@ func (n *storedNode) stop(b *testing.B) {
 	}
 }
 
-// BenchmarkStored writes entries of 10 kB to a journal, 16 at a time. It reports the longest time for 16 of them, and the
-// time and the memory of a restart. With TMPDIR=/dev/shm the disk does not count.
+// BenchmarkStored writes entries of 10 kB to a journal, 16 at a time. It reports the longest time for 16 of them, and
+// the time and the memory of a restart. With TMPDIR=/dev/shm the disk does not count.
 //
 //	TMPDIR=/dev/shm go test -run '^$' -bench Stored -benchtime 1x ./kafka
 func BenchmarkStored(b *testing.B) {

@@ -7,7 +7,8 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// item is what a link carries between nodes, and a record of a journal. A request has a number, and its reply the same.
+// item is the unit that a link carries between nodes, and also a record of the journal. A request and its reply have
+// the same ID.
 type item struct {
 	Type   string   `json:"t" wire:"required"`
 	ID     int64    `json:"id"`
@@ -15,32 +16,32 @@ type item struct {
 	Offset int64    `json:"o"`
 	Value  wire.Raw `json:"v"`
 	By     string   `json:"by"`  // the incarnation of the node that received the message from a client
-	Seq    int64    `json:"seq"` // the message's number among those of By and Key
+	Seq    int64    `json:"seq"` // the message's sequence number for By and Key
 }
 
 // The types of items.
 const (
 	itemEntry   = "e" // Value is at Offset of Key
 	itemCommit  = "c" // Offset of Key is committed
-	itemStart   = "s" // the log of Key starts at Offset: what was below was committed, and dropped
+	itemStart   = "s" // the log of Key starts at Offset; earlier entries were committed and dropped
 	itemPromise = "p" // every entry of the sender at or below Offset was sent before
 
-	itemAsk = "ask" // which entries of the sender does the receiver have?
-	itemHas = "has" // those at or below Offset
+	itemAsk = "ask" // a request: which of the sender's entries does the receiver have?
+	itemHas = "has" // the reply: those at or below Offset
 
 	itemAppend   = "append"   // a request: append Value to Key
 	itemAppended = "appended" // the reply: it is at Offset
-	itemUnsure   = "unsure"   // the reply: it may have been appended or not
+	itemUnsure   = "unsure"   // the reply: it may or may not have been appended
 
-	// itemForwarded is only in journals: the messages of By from Seq to below Offset have entries that were dropped. An
-	// itemPromise there has the node that made it as By.
+	// itemForwarded occurs only in journals. It records that the messages from By with numbers from Seq to below Offset
+	// had entries that were dropped. In a journal, By of an itemPromise is the node that made the promise.
 	itemForwarded = "f"
 )
 
 var shapeOfItem = wire.MustShapeOf[item]()
 
-// withoutValue reads an item, but not its value. Only the value follows ,"v": in what encode returns, and a string has
-// no such text, since its quotes are escaped.
+// withoutValue decodes an item except for its value. In the output of encode, ,"v": occurs only before the value,
+// because quotes inside strings are escaped.
 func withoutValue(text []byte) (s item, err error) {
 	if i := bytes.Index(text, []byte(`,"v":`)); i >= 0 {
 		text = append(text[:i:i], '}')

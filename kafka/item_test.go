@@ -8,7 +8,7 @@ import (
 	"eddy/actor/node/wire"
 )
 
-func TestItemIsReadAsItWasWritten(t *testing.T) {
+func TestItemEncodingRoundTrips(t *testing.T) {
 	for _, s := range []item{
 		{Type: itemEntry, Key: "a\"b\n<é>,\"v\":", Offset: 1 << 60, Value: wire.Raw(`{ "x": [1, "  "] }`)},
 		{Type: itemAppend, ID: 7, Key: "", Value: wire.Raw(`null`), By: "n1-ff", Seq: 3},

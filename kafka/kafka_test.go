@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// configs are the configurations that must keep every promise.
+// configs returns the configurations that must meet every guarantee.
 func configs() map[string]Config {
 	return map[string]Config{
 		"owner":          {Strategy: Owner},
@@ -22,7 +22,7 @@ func configs() map[string]Config {
 	}
 }
 
-func TestEveryNodeShowsTheSameLog(t *testing.T) {
+func TestEveryNodeReturnsTheSameLog(t *testing.T) {
 	for name, config := range configs() {
 		n := newNetwork(t, 1, 3, config)
 		var want []string
@@ -45,7 +45,7 @@ func TestEveryNodeShowsTheSameLog(t *testing.T) {
 	}
 }
 
-// offsetIn is the offset of an entry as offset:value.
+// offsetIn returns the offset of an entry that is formatted as offset:value.
 func offsetIn(entry string) int {
 	text, _, _ := strings.Cut(entry, ":")
 	offset, _ := strconv.Atoi(text)
@@ -68,7 +68,7 @@ func TestAnIdleClusterIsSilent(t *testing.T) {
 	}
 }
 
-func TestCommittedOffsetsReachAllNodesAndNeverGoBack(t *testing.T) {
+func TestCommittedOffsetsReachAllNodesAndNeverDecrease(t *testing.T) {
 	configs := configs()
 	for name, config := range configs {
 		n := newNetwork(t, 1, 3, config)
@@ -122,7 +122,7 @@ func TestBadRequestsGetAReason(t *testing.T) {
 	}
 }
 
-func TestLocalRefusesToServeMoreThanOneNode(t *testing.T) {
+func TestLocalRejectsMoreThanOneNode(t *testing.T) {
 	n := newNetwork(t, 1, 2, Config{Strategy: Local})
 	if err := n.Nodes["n0"].Err(); err == nil || !strings.Contains(err.Error(), "2 nodes") {
 		t.Errorf("the node ended with %v", err)

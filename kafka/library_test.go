@@ -94,12 +94,12 @@ func BenchmarkSends(b *testing.B) {
 			b.ReportMetric(all/ours.Seconds(), "eddy-sends/s")
 			b.ReportMetric(all/theirs.Seconds(), "library-sends/s")
 			b.ReportMetric(theirs.Seconds()/ours.Seconds(), "times-as-fast")
-			b.ReportMetric(0, "ns/op") // of both together: means nothing
+			b.ReportMetric(0, "ns/op") // the time of both together is meaningless
 		})
 	}
 }
 
-// timed runs a node on the sends, through a pipe as a process has it.
+// timed runs a node on the sends, which it reads from a pipe as a process would.
 func timed(b *testing.B, run func(io.Reader, io.Writer) error) time.Duration {
 	b.Helper()
 	runtime.GC()
@@ -141,7 +141,7 @@ func BenchmarkMemory(b *testing.B) {
 			}
 			b.ReportMetric(largest/(1<<20), "MiB")
 			b.ReportMetric(largest/(pipedSends*valueBytes), "times-the-payload")
-			b.ReportMetric(0, "ns/op") // of the process: see BenchmarkSends
+			b.ReportMetric(0, "ns/op") // BenchmarkSends measures the time
 		})
 	}
 }
@@ -176,8 +176,8 @@ func residentMax(b *testing.B, node *exec.Cmd) float64 {
 	return resident
 }
 
-// residentNow returns the largest resident set of a running process so far, in bytes. (What wait says of a process counts
-// the one that it was forked from as well.)
+// residentNow returns the largest resident set of a running process so far, in bytes. The value that wait reports would
+// include the parent's memory from before the fork.
 func residentNow(b *testing.B, process *exec.Cmd) float64 {
 	b.Helper()
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", process.Process.Pid))

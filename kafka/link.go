@@ -44,8 +44,8 @@ type linkReport struct {
 }
 
 const (
-	// queueMax bounds the items that are kept for a peer that does not reply. A peer that misses more gets them from the
-	// logs; see transfer.go.
+	// queueMax bounds the items that are kept for a peer that does not reply. A peer that misses more gets them from
+	// the logs; see transfer.go.
 	queueMax = 1 << 16
 	// batchBytes bounds the size of the items in one message.
 	batchBytes = 64 << 10

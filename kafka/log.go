@@ -9,22 +9,22 @@ import (
 	"eddy/actor/node/journal"
 )
 
-// log holds the entries of one key by offset. They may come in any order.
+// log holds the entries of one key, ordered by offset. They may be added in any order.
 //
-// An entry has its value here or, with a journal, its position there. It costs a few bytes besides, in blocks without
-// pointers, so a million entries are some thousand objects for the garbage collector.
+// An entry holds its value or, with a journal, the position of its record. It needs only a few more bytes, in blocks
+// without pointers, so a million entries are a few thousand objects for the garbage collector.
 type log struct {
-	blocks []block // by offset
-	loose  []entry // by offset: they are on their way to the journal, and move to the blocks when they are there
-	start  int64   // everything below it was dropped
+	blocks []block // ordered by offset
+	loose  []entry // entries that are being written to the journal, ordered by offset
+	start  int64   // all entries below this offset have been dropped
 	count  int
-	shown  int64 // the highest offset that a poll has shown; what was shown stays in sight
+	shown  int64 // the highest offset that a poll has returned; later polls may always read this far
 }
 
-// block holds entries, each as the distance from origin, the size and a bit that tells where the value is, then the
-// value or the distance from base.
+// block holds encoded entries. Each consists of its offset relative to origin, its size with a bit that is set if the
+// value is in the journal, and then either the value or its position relative to base.
 type block struct {
-	first, last int64 // at or below the offset of the first entry, and above that of the last or at it
+	first, last int64 // bounds of the offsets of its entries, inclusive
 	origin      int64
 	base        journal.Position
 	count       int
@@ -33,15 +33,15 @@ type block struct {
 
 const (
 	blockBytesMin = 256
-	blockBytesMax = 8 << 10 // half an empty block is a small part of a long log
-	positionsMax  = 1 << 10 // of a block without values: finding an offset goes through a block
+	blockBytesMax = 8 << 10 // small enough that a half-empty block wastes little
+	positionsMax  = 1 << 10 // size of a block without values; small, because lookups scan a block
 	headBytesMax  = 3 * binary.MaxVarintLen64
 )
 
-// logs are the logs of a node by key.
+// logs holds the logs of a node, by key.
 type logs map[string]*log
 
-// of returns the log of a key. It makes the log on first use.
+// of returns the log of a key, and creates it if necessary.
 func (l logs) of(key string) *log {
 	one := l[key]
 	if one == nil {
@@ -54,8 +54,8 @@ func (l logs) of(key string) *log {
 type entry struct {
 	offset int64
 	value  []byte           // compact JSON; nil if it is in the journal
-	at     journal.Position // of its record in the journal; 0 if the value is here
-	size   int              // of the value or the record
+	at     journal.Position // position of its record in the journal; 0 if value is set
+	size   int              // size of the value or of the record
 }
 
 func inMemory(offset int64, value []byte) entry {
@@ -73,7 +73,7 @@ func (b *block) encode(dst []byte, e entry) []byte {
 	return append(binary.AppendUvarint(dst, uint64(len(e.value))<<1), e.value...)
 }
 
-// decode returns the entry at a byte, and where the next one begins. The value aliases the block.
+// decode returns the entry that starts at an index of data, and the index of the next one. The value aliases the block.
 func (b *block) decode(at int) (e entry, next int) {
 	distance, n := binary.Uvarint(b.data[at:])
 	at += n
@@ -90,7 +90,7 @@ func (b *block) decode(at int) (e entry, next int) {
 	return e, next
 }
 
-// find returns the byte of the first entry at or above an offset, and how many are before it.
+// find returns the index in data of the first entry at or above an offset, and the number of entries before it.
 func (b *block) find(offset int64) (at, before int) {
 	for at < len(b.data) {
 		e, next := b.decode(at)
@@ -150,7 +150,8 @@ func (l *log) put(e entry) bool {
 			size = min(2*cap(l.blocks[i].data), blockBytesMax)
 		}
 		i++
-		l.blocks = slices.Insert(l.blocks, i, block{first: e.offset, origin: e.offset, base: e.at, data: make([]byte, 0, max(size, headBytesMax+len(e.value)))})
+		data := make([]byte, 0, max(size, headBytesMax+len(e.value)))
+		l.blocks = slices.Insert(l.blocks, i, block{first: e.offset, origin: e.offset, base: e.at, data: data})
 	}
 	b := &l.blocks[i]
 	b.data = b.encode(b.data, e)
@@ -160,7 +161,7 @@ func (l *log) put(e entry) bool {
 	return true
 }
 
-// split moves the entries of a block from a byte on to a block of their own. The caller sets the last of the first.
+// split moves the entries of block i from index at on to a new block. The caller must update last in block i.
 func (l *log) split(i, at, before int) {
 	b := &l.blocks[i]
 	next := *b
@@ -170,7 +171,7 @@ func (l *log) split(i, at, before int) {
 	l.blocks = slices.Insert(l.blocks, i+1, next)
 }
 
-// hold adds an entry that is on its way to the journal. It reports false if the log has one at this offset.
+// hold adds an entry that is being written to the journal. It reports false if the log has one at this offset.
 func (l *log) hold(e entry) bool {
 	i, found := slices.BinarySearchFunc(l.loose, e.offset, byOffset)
 	if found || e.offset < l.start || l.has(e.offset) {
@@ -188,8 +189,8 @@ func (l *log) has(offset int64) (found bool) {
 	return found
 }
 
-// place puts an entry that is in the journal, in place of the one that the log has at its offset. It returns the one
-// that is not needed: the old one, or the new one if its offset was dropped.
+// relocate adds an entry that is in the journal, replacing any entry at its offset. It returns the entry that is no
+// longer needed: the replaced one, or the new one if its offset has been dropped.
 func (l *log) relocate(e entry) (had entry) {
 	if i, found := slices.BinarySearchFunc(l.loose, e.offset, byOffset); found {
 		l.loose = slices.Delete(l.loose, i, i+1)
@@ -243,18 +244,18 @@ func (l *log) scan(from int64, yield func(entry) bool) {
 	}
 }
 
-// budget bounds a part of a log, which has at least one entry.
+// budget limits the size of a read. A read returns at least one entry regardless.
 type budget struct{ count, bytes int }
 
 // read returns the entries from an offset up to a bound.
-func (l *log) read(from, bound int64, within budget) (entries []entry) {
+func (l *log) read(from, bound int64, limit budget) (entries []entry) {
 	var digits [20]byte
 	l.scan(from, func(e entry) bool {
-		if e.offset > bound || len(entries) > 0 && (len(entries) >= within.count || e.size > within.bytes) {
+		if e.offset > bound || len(entries) > 0 && (len(entries) >= limit.count || e.size > limit.bytes) {
 			return false
 		}
 		entries = append(entries, e)
-		within.bytes -= e.size + len(strconv.AppendInt(digits[:0], e.offset, 10)) + len("[,],")
+		limit.bytes -= e.size + len(strconv.AppendInt(digits[:0], e.offset, 10)) + len("[,],")
 		return true
 	})
 	return entries
@@ -273,11 +274,12 @@ func encodePage(entries []entry) (page []byte) {
 }
 
 type dropped struct {
-	start int64            // everything below it
+	start int64            // the new start of the log
 	freed map[uint32]int64 // bytes of the journal that are not needed any more, by segment
 }
 
-// drop drops the entries below an offset, but keeps some of the newest. It waits until it can drop as many as it keeps.
+// drop drops the entries below an offset, except for the newest keep entries. To amortize its cost, it does nothing
+// until the log has twice that many.
 func (l *log) drop(below int64, keep int) dropped {
 	left, freed := l.count+len(l.loose), make(map[uint32]int64)
 	if left < 2*keep {

@@ -11,8 +11,8 @@ import (
 	"eddy/actor/node/journal"
 )
 
-// In memory, with positions in a journal and while the journal writes, a log is what a sorted list would be.
-func TestLogIsReadFromAnyOffsetWhateverTheOrderOfItsEntries(t *testing.T) {
+// A log behaves like a sorted list, whether its entries are in memory, in a journal, or being written.
+func TestLogReadsFromAnyOffsetRegardlessOfInsertionOrder(t *testing.T) {
 	for seed := range uint64(60) {
 		random := rand.New(rand.NewPCG(seed, 1))
 		durable, shuffled := seed%2 == 1, seed%3 > 0
@@ -82,7 +82,7 @@ func TestLogIsReadFromAnyOffsetWhateverTheOrderOfItsEntries(t *testing.T) {
 	}
 }
 
-// at is an entry in a journal.
+// at returns an entry that is in a journal.
 func at(offset int64) entry {
 	return entry{offset: offset, at: journal.Position(offset/1000<<40 + offset*50 + 1), size: 50}
 }

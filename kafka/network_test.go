@@ -86,7 +86,7 @@ func (n *network) send(to, key, value string) int64 {
 	return s.Offset
 }
 
-// entries are what a poll shows of a key, as offset:value.
+// entries returns a key's entries in a poll reply, formatted as offset:value.
 func entries(s reply, key string) (out []string) {
 	for _, e := range s.Msgs[key] {
 		out = append(out, string(e[0])+":"+string(e[1]))

@@ -5,21 +5,21 @@ import (
 	"slices"
 )
 
-// offsets owns what this node knows of offsets: its clock, where each log ends, and what is committed. It is a state
-// machine without I/O.
+// offsets holds a node's clock, the end of each log, and the committed offsets. It does no I/O.
 //
-// The clock is a Lamport clock: the highest offset that the node has assigned or received, over all keys. So a node
-// sends its own entries in the order of their offsets, and a single number, a promise, says which of them a peer has.
+// The clock is a Lamport clock: the highest offset that the node has assigned or received, over all keys. A node
+// therefore sends its own entries in the order of their offsets, and a single number, a promise, tells which of them a
+// peer has.
 type offsets struct {
 	clock     int64
-	end       map[string]int64 // by key: above the offset of every entry
+	end       map[string]int64 // by key, one more than the highest offset
 	committed map[string]int64 // by key
 
-	// With a journal, the clock stays at or below a reservation. A restarted node continues there, so that it assigns no
-	// offset below a promise that it made before.
+	// With a journal, promises stay at or below a reservation that is on the disk. A restarted node continues from the
+	// reservation, so it never assigns an offset below one of its earlier promises.
 	durable  bool
 	reserved int64
-	unsynced []int64 // assigned, and on their way to the disk
+	unsynced []int64 // offsets of entries that are being written
 }
 
 func newOffsets(durable bool) *offsets {
@@ -34,7 +34,7 @@ func (o *offsets) extend(key string, offset int64) {
 	o.end[key] = max(o.end[key], offset+1)
 }
 
-// after returns the keys, sorted, whose logs have entries above an offset.
+// keysAbove returns the sorted keys whose logs have entries above an offset.
 func (o *offsets) keysAbove(offset int64) (keys []string) {
 	for _, key := range slices.Sorted(maps.Keys(o.end)) {
 		if o.end[key] > offset+1 {
@@ -44,21 +44,21 @@ func (o *offsets) keysAbove(offset int64) (keys []string) {
 	return keys
 }
 
-// grows reports whether a commit is above the last one.
+// grows reports whether an offset is above the committed one.
 func (o *offsets) grows(key string, offset int64) bool {
 	last, found := o.committed[key]
 	return !found || last < offset
 }
 
-// saving notes that the entry at an offset goes to the disk, and saved that it is there.
+// saving records that the entry at an offset is being written, and saved that the write is over.
 func (o *offsets) saving(offset int64) { o.unsynced = append(o.unsynced, offset) }
 
 func (o *offsets) saved(offset int64) {
 	o.unsynced = slices.DeleteFunc(o.unsynced, func(other int64) bool { return other == offset })
 }
 
-// promise is what this node can promise its peers: it has published its entries up to there, and assigns no offset at
-// or below it any more.
+// promise returns the highest offset that this node can promise: it has published its entries up to there, and will
+// assign no more offsets at or below it.
 func (o *offsets) promise() int64 {
 	upTo := o.clock
 	if len(o.unsynced) > 0 {
@@ -70,10 +70,10 @@ func (o *offsets) promise() int64 {
 	return upTo
 }
 
-// reserveAhead is how far a reservation is ahead of the clock, in offsets. A restart skips at most as many.
+// reserveAhead is how many offsets a reservation is ahead of the clock. A restart skips at most that many.
 const reserveAhead = 1 << 14
 
-// reservation returns the next reservation, if it is time to make one: the clock has come half way to the last.
+// reservation returns the next reservation, which is due when the clock is halfway to the current one.
 func (o *offsets) reservation() (upTo int64, due bool) {
 	return o.clock + reserveAhead, o.durable && o.clock+reserveAhead/2 >= o.reserved
 }

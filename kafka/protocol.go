@@ -13,7 +13,7 @@ import (
 	"eddy/internal/link"
 )
 
-// The requests of clients: Maelstrom's doc/workloads.md, kafka.
+// The client requests; see kafka in Maelstrom's doc/workloads.md.
 type (
 	send struct {
 		node.Request[sendBody, node.None]
@@ -40,18 +40,19 @@ type (
 	}
 )
 
-// peerMessage is every message between nodes, with the type peerType.
+// peerMessage is a message from another node. Its type is peerType.
 type peerMessage struct {
 	node.Request[link.Frame, node.None]
 }
 
 const peerType = "kafka"
 
-// check refuses negative offsets.
+// check rejects negative offsets.
 func (b *offsetsBody) check() error {
 	for _, key := range slices.Sorted(maps.Keys(b.Offsets)) {
 		if o := b.Offsets[key]; o < 0 {
-			return node.Errorf(maelstrom.MalformedRequest, "offsets: that of key %q is %d, expected an integer of at least 0", key, o)
+			return node.Errorf(maelstrom.MalformedRequest, "offsets: the offset of key %q is %d, expected an integer "+
+				"of at least 0", key, o)
 		}
 	}
 	return nil
@@ -65,7 +66,7 @@ func (m send) reply(offset wire.Appender, err error) {
 	m.ReplyWith(offset)
 }
 
-// answer replies to a poll with the parts that came.
+// reply replies to a poll with the parts that have arrived. Missing parts are not an error.
 func (m poll) reply(pairs []keyed, _ error) { m.ReplyWith(keyedField{"msgs", pairs}) }
 
 func (m commit) reply(err error) {
@@ -94,10 +95,10 @@ func (o offsetField) AppendFields(dst []byte) []byte {
 // keyed is a key and its part of a reply.
 type keyed struct {
 	key   string
-	value []byte // encoded
+	value []byte // as JSON
 }
 
-// keyedField is a field of a reply that holds an object by key.
+// keyedField is a field of a reply that holds an object with a member for each key.
 type keyedField struct {
 	name  string
 	pairs []keyed

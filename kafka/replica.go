@@ -10,14 +10,14 @@ import (
 	"eddy/actor/node/journal"
 )
 
-// replica is this node's copy of every log and every committed offset. It answers polls and lists.
+// replica is this node's copy of every log and every committed offset. It serves polls and lists.
 type replica struct {
 	config    Config
 	logs      logs
 	offsets   *offsets
 	disk      *disk
 	forwarded forwarded      // the numbers of forwarded messages, which must outlive their entries
-	late      map[string]int // with retention: entries that came below the committed offset, since the last drop
+	late      map[string]int // by key, the entries that arrived below the committed offset since the last drop
 
 	lastRead int64
 	reads    map[int64]reading
@@ -48,7 +48,8 @@ func (r *replica) insert(c *actor.Context[message], key string, e entry) {
 	}
 }
 
-// drop drops the entries of a log below an offset, but keeps some of the newest, and saves where the log starts now.
+// drop drops the entries of a log below an offset, except for the newest keep entries, and saves where the log now
+// starts.
 func (r *replica) drop(c *actor.Context[message], key string, below int64, keep int) {
 	gone := r.logs.of(key).drop(below, keep)
 	if gone.start <= r.disk.start[key] {
@@ -60,9 +61,10 @@ func (r *replica) drop(c *actor.Context[message], key string, below int64, keep 
 	}
 }
 
-// poll answers a poll. A key that is left out is one without new entries, so a part that cannot be read does no harm.
+// poll replies to a poll. bound returns the highest offset of a log that it may include. A log that cannot be read is
+// omitted, which to the client means only that it has no new entries.
 func (r *replica) poll(c *actor.Context[message], m poll, bound func(key string) int64) {
-	offsets, within := m.Body.Offsets, r.config.share(len(m.Body.Offsets))
+	offsets, limit := m.Body.Offsets, r.config.share(len(m.Body.Offsets))
 	var keys []string
 	for _, key := range slices.Sorted(maps.Keys(offsets)) {
 		if r.logs[key] != nil {
@@ -75,7 +77,7 @@ func (r *replica) poll(c *actor.Context[message], m poll, bound func(key string)
 	}
 	for i, key := range keys {
 		l := r.logs[key]
-		r.read(c, l, offsets[key], max(bound(key), l.shown), within, func(entries []entry, err error) {
+		r.read(c, l, offsets[key], max(bound(key), l.shown), limit, func(entries []entry, err error) {
 			if err == nil && len(entries) > 0 {
 				l.shown = max(l.shown, entries[len(entries)-1].offset)
 				pages[i] = keyed{key, encodePage(entries)}
@@ -87,10 +89,10 @@ func (r *replica) poll(c *actor.Context[message], m poll, bound func(key string)
 	}
 }
 
-// read calls then with the entries of a log from an offset up to a bound: at once, or when the journal has read their
-// values. The values alias the log.
-func (r *replica) read(c *actor.Context[message], l *log, from, bound int64, within budget, then func([]entry, error)) {
-	entries := l.read(from, bound, within)
+// read calls then with the entries of a log from an offset up to a bound, either immediately or when the journal has
+// read their values. The values alias the log.
+func (r *replica) read(c *actor.Context[message], l *log, from, bound int64, limit budget, then func([]entry, error)) {
+	entries := l.read(from, bound, limit)
 	var at []journal.Position
 	for _, e := range entries {
 		if e.at != 0 {
@@ -103,20 +105,23 @@ func (r *replica) read(c *actor.Context[message], l *log, from, bound int64, wit
 	}
 	r.lastRead++
 	id := r.lastRead
-	r.reads[id] = reading{l, from, bound, within, entries, then}
-	journal.Fetch(c, r.disk.journal.Records(), at, func(records [][]byte, err error) message { return fetched{id, records, err} })
+	r.reads[id] = reading{l, from, bound, limit, entries, then}
+	journal.Fetch(c, r.disk.journal.Records(), at, func(records [][]byte,
+		err error) message {
+		return fetched{id, records, err}
+	})
 }
 
-// reading is a part of a log whose values the journal is reading.
+// reading is a read that waits for values from the journal.
 type reading struct {
 	log         *log
 	from, bound int64
-	within      budget
+	limit       budget
 	entries     []entry
 	then        func([]entry, error)
 }
 
-// fetched brings the records of a reading.
+// fetched delivers the records for a reading.
 type fetched struct {
 	id      int64
 	records [][]byte
@@ -128,14 +133,14 @@ func (fetched) isMessage() {}
 func (r *replica) finishRead(c *actor.Context[message], m fetched) {
 	q := r.reads[m.id]
 	delete(r.reads, m.id)
-	if errors.Is(m.err, journal.ErrGone) { // an entry has moved meanwhile
-		r.read(c, q.log, q.from, q.bound, q.within, q.then)
+	if errors.Is(m.err, journal.ErrGone) { // cleaning has moved an entry in the meantime
+		r.read(c, q.log, q.from, q.bound, q.limit, q.then)
 		return
 	}
 	q.then(q.entries, fill(q.entries, m.records, m.err))
 }
 
-// fill gives the entries that are in the journal the values of their records.
+// fill sets the values of the entries that are in the journal from their records.
 func fill(entries []entry, records [][]byte, err error) error {
 	for i := range entries {
 		if err != nil || entries[i].at == 0 {
@@ -148,7 +153,8 @@ func fill(entries []entry, records [][]byte, err error) error {
 	return err
 }
 
-// commit commits those of the offsets that are new. When they are durable, it calls then with their keys, sorted.
+// commit commits the offsets that are higher than the current ones. When they are durable, it calls then with their
+// sorted keys.
 func (r *replica) commit(c *actor.Context[message], offsets map[string]int64, then func(grown []string, err error)) {
 	keys := slices.Sorted(maps.Keys(offsets))
 	for _, key := range keys {
@@ -165,9 +171,10 @@ func (r *replica) commit(c *actor.Context[message], offsets map[string]int64, th
 	})
 }
 
-// advance commits an offset and reports whether it is higher than the last.
+// advance commits an offset and reports whether it is higher than the previous one.
 func (r *replica) advance(c *actor.Context[message], key string, offset int64) bool {
-	if last, found := r.offsets.committed[key]; found && (last == offset || last > offset && r.config.Bug != CommitGoesBack) {
+	last, found := r.offsets.committed[key]
+	if found && (last == offset || last > offset && r.config.Bug != CommitGoesBack) {
 		return false
 	}
 	r.offsets.committed[key] = offset
@@ -187,7 +194,7 @@ func (r *replica) list(m list) {
 	m.ReplyWith(keyedField{"offsets", pairs})
 }
 
-// traceOffset traces an offset of a key: that this node has an entry there, or that a client has committed it.
+// traceOffset records in the trace that a key has a new entry or a new committed offset.
 func traceOffset(c *actor.Context[message], about, key string, offset int64) {
 	if c.Traced() {
 		c.Trace(actor.RecordState, actor.Fact{About: about, Value: key + " " + strconv.FormatInt(offset, 10)})

@@ -47,8 +47,8 @@ const (
 	// handshakeTimeout is how long a node waits for the clocks of all peers before it assigns offsets without them. It
 	// is shorter than a client's timeout.
 	handshakeTimeout = 2 * time.Second
-	// greetAfter is how long a restarted node waits for a first message before it sends one. Its peers may not be running
-	// yet.
+	// greetAfter is how long a restarted node waits for a first message before it sends one. Its peers may not be
+	// running yet.
 	greetAfter = 5 * time.Second
 )
 
@@ -268,7 +268,8 @@ func (r *replicated) transfer(c *actor.Context[message], peer int) {
 		return
 	}
 	l := r.replica.logs.of(next.key)
-	r.replica.read(c, l, next.from, math.MaxInt64, budget{math.MaxInt, transferBytes}, func(entries []entry, err error) {
+	limit := budget{math.MaxInt, transferBytes}
+	r.replica.read(c, l, next.from, math.MaxInt64, limit, func(entries []entry, err error) {
 		if err != nil {
 			r.node.Log().Warn("cannot read entries for a peer; retrying", zap.String("key", next.key), zap.Error(err))
 			next.abandon()

@@ -6,10 +6,10 @@ import "slices"
 // deterministic, and has no clock and no I/O. [replicated] connects it to the logs and the disk, and the link actors
 // deliver its items.
 //
-// Once per window, a node sends its peers the entries that it has assigned offsets to, then the offsets that its clients
-// have committed, and then a promise. The invariant is that a promise of offset P follows, on the same link, every entry
-// of this node at or below P, and that this node never assigns such an offset afterwards. If a link loses items, the
-// peer gets no promises until a [transfer] has restored the invariant.
+// Once per window, a node sends its peers the entries that it has assigned offsets to, then the offsets that its
+// clients have committed, and then a promise. The invariant is that a promise of offset P follows, on the same link,
+// every entry of this node at or below P, and that this node never assigns such an offset afterwards. If a link loses
+// items, the peer gets no promises until a [transfer] has restored the invariant.
 //
 // A node that starts without a journal may have lost its memory, including its earlier promises. It is ready to assign
 // offsets only when it knows its peers' clocks, which are at or above every offset that they have received.

@@ -8,7 +8,7 @@ import (
 )
 
 // No entry is lost when one node at a time loses its memory, and no offset is assigned twice.
-func TestRestartedNodeGetsAllEntriesAndRepeatsNoOffset(t *testing.T) {
+func TestRestartedNodeGetsAllEntriesAndReusesNoOffset(t *testing.T) {
 	for name, config := range configs() {
 		n := newNetwork(t, 3, 3, config)
 		offsets := map[int64]int{}
@@ -40,10 +40,10 @@ func TestRestartedNodeGetsAllEntriesAndRepeatsNoOffset(t *testing.T) {
 	}
 }
 
-// Polls show no gap while a restarted node is being sent the logs.
+// Polls skip no entries while the logs are being transferred to a restarted node.
 func TestPollsOfARestartedNodeSkipNothing(t *testing.T) {
 	for name, config := range configs() {
-		config.ChunkBytes = 0 // of small ones there would be more to read than a client waits
+		config.ChunkBytes = 0 // reading many small chunks would exceed a client's timeout
 		n := newNetwork(t, 5, 3, config)
 		for i := range 300 {
 			n.send(n.IDs[i%3], "a", fmt.Sprintf(`"%d-%01000d"`, i, 0))
@@ -68,7 +68,7 @@ func TestPollsOfARestartedNodeSkipNothing(t *testing.T) {
 }
 
 // With --acks all a send waits for every node, but not longer than its client.
-func TestAcksAllWaitsForAllNodesButNotForEver(t *testing.T) {
+func TestAcksAllWaitsForAllNodesUntilTimeout(t *testing.T) {
 	n := newNetwork(t, 1, 3, Config{Strategy: Leaderless, Acks: AcksAll})
 	n.send("n0", "a", "1")
 	cut := true

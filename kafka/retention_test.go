@@ -14,7 +14,7 @@ import (
 
 // A reader that keeps up misses nothing. Committed entries are dropped except for the newest, on every node and in
 // lin-kv, and a poll below the start shows the entries that are left.
-func TestRetentionDropsWhatIsCommittedAndKeepsTheNewest(t *testing.T) {
+func TestRetentionDropsCommittedEntriesAndKeepsTheNewest(t *testing.T) {
 	const sends, keep = 300, 20
 	for name, config := range configs() {
 		config.Retention = keep
@@ -100,7 +100,7 @@ func TestStartingNodeFindsTheStartOfATrimmedLog(t *testing.T) {
 }
 
 // Writers that also trim the log, some of them far behind, append each message once.
-func TestRivalsAppendOnceToALogThatIsTrimmed(t *testing.T) {
+func TestCompetingWritersAppendOnceToATrimmedLog(t *testing.T) {
 	random := rand.New(rand.NewPCG(4, 4))
 	store, begins := map[int64]string{}, ""
 	const bytesMax, keep, messages = 200, 10, 150
@@ -136,7 +136,7 @@ func TestRivalsAppendOnceToALogThatIsTrimmed(t *testing.T) {
 	for range 40_000 {
 		i := random.IntN(4)
 		if i == 3 && random.IntN(20) > 0 {
-			continue // it is seldom there
+			continue // it rarely runs
 		}
 		k := writers[i]
 		for len(queues[i]) > 0 && k.has(queues[i][0].by, queues[i][0].seq) {
@@ -152,7 +152,7 @@ func TestRivalsAppendOnceToALogThatIsTrimmed(t *testing.T) {
 			appended[string(w.value)]++
 		}
 		if random.IntN(2) == 0 {
-			catchUp(k) // else the reply was lost, and it will try the same again
+			catchUp(k) // otherwise the reply was lost, and it will retry
 		}
 		k.committed = max(k.committed, k.next-1-random.Int64N(20))
 		if s, later := k.trim(keep); later && begins == k.start.text {
@@ -160,13 +160,13 @@ func TestRivalsAppendOnceToALogThatIsTrimmed(t *testing.T) {
 			for chunk := range s.Chunk {
 				store[chunk] = goneText
 			}
-			k.relearn(s)
+			k.setStart(s)
 		} else if later {
 			s, err := parseStart(begins)
 			if err != nil {
 				t.Fatal(err)
 			}
-			k.relearn(s)
+			k.setStart(s)
 		}
 	}
 	for i := range queues {
@@ -242,7 +242,7 @@ func TestRetentionKeepsTheJournalShort(t *testing.T) {
 	}
 }
 
-func TestOtherProgramsTextIsNotTakenForALog(t *testing.T) {
+func TestForeignDataIsNotMistakenForALog(t *testing.T) {
 	for _, text := range []string{"x", "{}", `{"by":1}` + "\n", "\n", `{"by":"a","seq":1,"at":0,"vals":[1]}`} {
 		if _, err := newChain().learn(text, func(string, int64, int64) {}); err == nil && text != "{}\n" {
 			t.Errorf("%q was taken in", text)

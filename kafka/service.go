@@ -6,7 +6,7 @@ import (
 	"eddy/internal/setting"
 )
 
-// Service is the service of Maelstrom's workload kafka.
+// Service serves Maelstrom's workload kafka.
 func Service(config Config) node.Service {
 	return func(n *node.Node) error {
 		config, err := config.filled()
@@ -14,7 +14,8 @@ func Service(config Config) node.Service {
 			return err
 		}
 		if config.Strategy == Local && len(n.IDs()) > 1 {
-			return setting.Errorf("{strategy} local: there are %d nodes, and their logs would differ; it serves one", len(n.IDs()))
+			return setting.Errorf("{strategy} local: there are %d nodes, and their logs would differ; it serves one",
+				len(n.IDs()))
 		}
 		d, had, err := openDisk(n, config)
 		if err != nil {

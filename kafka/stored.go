@@ -11,10 +11,10 @@ import (
 	"eddy/actor/node/wire"
 )
 
-// stored is the strategy of logs in lin-kv. With cas each node appends by compare and set. With fallback a node
-// forwards a message to the key's owner, which has no rivals and can append the messages of many nodes with one compare
-// and set. If the owner does not reply in time, the node appends the message itself, under the same number: the second
-// to append it finds it in the log.
+// stored implements the strategies that keep the logs in lin-kv. With cas, each node appends by compare-and-set. With
+// fallback, a node forwards a message to the key's owner, which has no contention and can append the messages of many
+// nodes in one compare-and-set. If the owner does not reply in time, the node appends the message itself under the same
+// sequence number, and whichever comes second finds it in the log.
 type stored struct {
 	config   Config
 	node     *node.Node
@@ -37,7 +37,7 @@ func newStored(config Config, n *node.Node, p *peers, q *pendingRequests, f *for
 	}
 }
 
-// log returns the log of a key. It makes the log on first use.
+// log returns the log of a key, and creates it if necessary.
 func (s *stored) log(key string) *storedLog {
 	l := s.logs[key]
 	if l == nil {
@@ -64,10 +64,12 @@ func (s *stored) send(c *actor.Context[message], m send) {
 	})
 }
 
-// append appends a message. If lin-kv does not reply in time, then gets a timeout, and the message may still be
-// appended.
-func (s *stored) append(c *actor.Context[message], key string, w write, within time.Duration, then func(offset wire.Appender, err error)) {
-	q := s.pending.offset(c, within, then)
+// append appends a message. If lin-kv does not reply in time, it calls then with a timeout, and the message may still
+// be appended.
+func (s *stored) append(
+	c *actor.Context[message], key string, w write, timeout time.Duration, then func(offset wire.Appender, err error),
+) {
+	q := s.pending.offset(c, timeout, then)
 	s.log(key).append(c, w, q.part(0, key))
 }
 
@@ -77,10 +79,10 @@ func (s *stored) poll(c *actor.Context[message], m poll) {
 	for i, key := range keys {
 		s.log(key).fetch(c, reader{m.Body.Offsets[key], s.config.share(len(keys)), func(page []byte) {
 			if page == nil {
-				q.arrive(i, nil, nil)
+				q.deliver(i, nil, nil)
 				return
 			}
-			q.arrive(i, []keyed{{key, page}}, nil)
+			q.deliver(i, []keyed{{key, page}}, nil)
 		}})
 	}
 }

@@ -11,11 +11,11 @@ import (
 	"eddy/actor/node"
 )
 
-// reader waits for the entries from an offset on, as a poll shows them.
+// reader is a poll that waits for the entries from an offset on.
 type reader struct {
-	from   int64
-	within budget
-	reply  func(page []byte)
+	from  int64
+	limit budget
+	reply func(page []byte)
 }
 
 type offsetReply func(offset int64, err error)
@@ -27,55 +27,55 @@ type commitOffset struct {
 	reply  offsetReply
 }
 
-// storedLog is the log of one key in lin-kv. It has at most one request for the log in progress, one for
-// the committed offset, and one to drop chunks (trim.go). What comes meanwhile goes together in the next. After a
-// failure, even of a compare and set that may have taken place, it reads before it writes.
+// storedLog is the log of one key in lin-kv. For each [topic] it has at most one request in flight, and work that
+// arrives in the meantime is combined into the next one. After a failure it reads before it writes again, because a
+// failed compare-and-set may have taken effect.
 type storedLog struct {
 	config      Config
 	node        *node.Node
 	incarnation string
 	key         string
 	chain       *chain
-	then        [concerns]onReply // handles the reply to the request in progress; nil for none
+	inFlight    [topics]onReply // handles the reply to the request in flight; nil for none
 
-	current bool // the text is what lin-kv had when last asked
-	read    bool // lin-kv was asked at least once
+	current bool // the cached chunk is what lin-kv had at the last request
+	read    bool // lin-kv has been read at least once
 	readAt  time.Duration
 	readers []reader
 	writes  []write
-	replies []offsetReply // to the writes
+	replies []offsetReply // one for each write
 
 	commits []commitOffset
 	lists   []offsetReply
 
-	trimDue bool // this node has ended a chunk, so there may be some to drop
-	stale   bool // with retention: a chunk has ended since the committed offset was read
+	trimDue bool // this node has completed a chunk, so older ones may be dropped
+	stale   bool // with retention, a chunk has been completed since the committed offset was read
 }
 
-// storeOptions are those of every request to lin-kv. All tries of a compare and set are the same message, so a later
-// try may find what the first one set.
+// storeOptions apply to every request to lin-kv. All attempts of a compare-and-set are the same message, so a later
+// attempt may find the value that the first one set.
 var storeOptions = node.KVOptions{Within: 1500 * time.Millisecond, Retry: node.Retry{First: 500 * time.Millisecond}}
 
 const (
-	// writesMax is how many messages wait for lin-kv before more are refused.
+	// writesMax is the number of messages that may wait for lin-kv. Further ones are rejected.
 	writesMax = 10_000
-	// pauseAfterFailure keeps a service that refuses from being flooded.
+	// pauseAfterFailure prevents a failing lin-kv from being flooded.
 	pauseAfterFailure = 100 * time.Millisecond
-	// mineMax is for how many of its own messages a node remembers the offset that the owner assigned, until it asks
-	// for them itself.
-	mineMax = 4096
+	// ownOffsetsMax bounds [chain.ownOffsets].
+	ownOffsetsMax = 4096
 )
 
-// append appends a message, unless the log has it.
+// append appends a message, unless the log already has it.
 func (l *storedLog) append(c *actor.Context[message], w write, reply offsetReply) {
-	switch offset, known := l.chain.mine[w.seq]; {
+	switch offset, known := l.chain.ownOffsets[w.seq]; {
 	case l.chain.has(w.by, w.seq) && known && w.by == l.incarnation:
-		delete(l.chain.mine, w.seq)
+		delete(l.chain.ownOffsets, w.seq)
 		reply(offset, nil)
 	case l.chain.has(w.by, w.seq):
-		reply(0, actor.ErrTimeout) // it is there, but its offset was sent to a node that is gone
+		reply(0, actor.ErrTimeout) // it has been appended, but its offset is no longer known
 	case len(l.writes) >= writesMax:
-		reply(0, node.Errorf(maelstrom.TemporarilyUnavailable, "key %q: %d messages wait for lin-kv", l.key, len(l.writes)))
+		reply(0, node.Errorf(maelstrom.TemporarilyUnavailable, "key %q: %d messages wait for lin-kv", l.key,
+			len(l.writes)))
 	default:
 		l.writes, l.replies = append(l.writes, w), append(l.replies, reply)
 	}
@@ -85,7 +85,7 @@ func (l *storedLog) append(c *actor.Context[message], w write, reply offsetReply
 func (l *storedLog) fetch(c *actor.Context[message], r reader) {
 	l.readers = append(l.readers, r)
 	if l.read && l.current && c.Elapsed()-l.readAt < l.config.Refresh {
-		l.answerReaders()
+		l.replyToReaders()
 	}
 	l.advance(c)
 }
@@ -95,57 +95,57 @@ func (l *storedLog) commit(c *actor.Context[message], offset int64, reply offset
 	l.advance(c)
 }
 
-// list asks for the committed offset: -1 for none.
+// list requests the committed offset, which is -1 if there is none.
 func (l *storedLog) list(c *actor.Context[message], reply offsetReply) {
 	l.lists = append(l.lists, reply)
 	l.advance(c)
 }
 
-// advance begins the next requests to lin-kv.
+// advance starts the next requests to lin-kv.
 func (l *storedLog) advance(c *actor.Context[message]) {
 	l.advanceLog(c)
 	l.advanceCommitted(c)
 	l.advanceTrim(c)
 }
 
-// concern is what a storedLog asks lin-kv about. It has at most one request for each in progress.
-type concern uint8
+// topic is what a request to lin-kv is about.
+type topic uint8
 
 const (
-	ofLog     concern = iota // its chunks
-	ofCommits                // the committed offset
-	ofTrim                   // where the log starts, and chunks to drop
-	concerns
+	topicChunks    topic = iota // the log's chunks
+	topicCommitted              // the committed offset
+	topicTrim                   // where the log starts, and chunks to drop
+	topics
 )
 
 // storeReply is lin-kv's reply to a request.
 type storeReply struct {
-	key    string // of the log
-	about  concern
-	text   string // read from a chunk or a start
-	offset int64  // read: the committed offset, -1 for none
+	key    string // the log's key
+	about  topic
+	text   string // the chunk or start that was read
+	offset int64  // the committed offset that was read; -1 for none
 	err    error
 }
 
 // timerStoreRetry ends the pause after a failure.
 type timerStoreRetry struct {
 	key   string
-	about concern
+	about topic
 }
 
 func (storeReply) isMessage()      {}
 func (timerStoreRetry) isMessage() {}
 
 func (l *storedLog) conclude(c *actor.Context[message], m storeReply) {
-	then := l.then[m.about]
-	l.then[m.about] = nil
+	then := l.inFlight[m.about]
+	l.inFlight[m.about] = nil
 	then(c, m)
 	l.advance(c)
 }
 
-// readText reads a text of lin-kv, which is empty if the key does not exist.
-func (l *storedLog) readText(c *actor.Context[message], about concern, key string, then onReply) {
-	l.then[about] = then
+// readText reads a string from lin-kv. It is empty if the key does not exist.
+func (l *storedLog) readText(c *actor.Context[message], about topic, key string, then onReply) {
+	l.inFlight[about] = then
 	node.Read(c, l.node.LinKV(), key, storeOptions, func(a actor.Answer[string]) message {
 		return storeReply{key: l.key, about: about, text: a.Value, err: unlessMissing(a.Err)}
 	})
@@ -158,37 +158,38 @@ func unlessMissing(err error) error {
 	return err
 }
 
-// whenWritten returns what makes a message of the reply to a write or a compare and set.
-func (l *storedLog) whenWritten(about concern, then onReply) func(error) message {
-	l.then[about] = then
+// whenWritten registers then for the reply to a write or a compare-and-set, and returns the function that wraps that
+// reply in a message.
+func (l *storedLog) whenWritten(about topic, then onReply) func(error) message {
+	l.inFlight[about] = then
 	return func(err error) message { return storeReply{key: l.key, about: about, err: err} }
 }
 
-// pause keeps a failure from being followed by the next request at once.
-func (l *storedLog) pause(c *actor.Context[message], about concern) {
-	l.then[about] = func(*actor.Context[message], storeReply) {}
+// pause delays the next request after a failure.
+func (l *storedLog) pause(c *actor.Context[message], about topic) {
+	l.inFlight[about] = func(*actor.Context[message], storeReply) {}
 	c.After(pauseAfterFailure, timerStoreRetry{l.key, about})
 }
 
-// advanceLog begins the next request for the log, if there is a reason for one.
+// advanceLog starts the next request for the chunks, if one is needed.
 func (l *storedLog) advanceLog(c *actor.Context[message]) {
 	key := chunkKey(l.key, l.chain.chunk)
 	switch {
-	case l.then[ofLog] != nil:
+	case l.inFlight[topicChunks] != nil:
 	case len(l.readers) > 0, len(l.writes) > 0 && !l.current:
-		l.readText(c, ofLog, key, func(c *actor.Context[message], m storeReply) {
+		l.readText(c, topicChunks, key, func(c *actor.Context[message], m storeReply) {
 			if m.err != nil {
 				l.retry(c)
 				return
 			}
-			l.take(c, m.text)
+			l.learnChunk(c, m.text)
 		})
 	case len(l.writes) > 0:
 		text, _ := l.chain.extended(l.writes, l.config.ChunkBytes)
-		done := l.whenWritten(ofLog, func(c *actor.Context[message], m storeReply) {
+		done := l.whenWritten(topicChunks, func(c *actor.Context[message], m storeReply) {
 			if l.current = m.err == nil; l.current {
 				chunk := l.chain.chunk
-				l.take(c, text)
+				l.learnChunk(c, text)
 				l.trimDue = l.trimDue || l.chain.chunk > chunk && l.config.Retention > 0
 			}
 		})
@@ -200,21 +201,21 @@ func (l *storedLog) advanceLog(c *actor.Context[message]) {
 	}
 }
 
-// retry reads again after a pause. Polls are answered with what is known: they need not be of the last moment.
+// retry reads again after a pause. Polls get the cached entries, because they may be stale.
 func (l *storedLog) retry(c *actor.Context[message]) {
 	l.current = false
-	l.answerReaders()
-	l.pause(c, ofLog)
+	l.replyToReaders()
+	l.pause(c, topicChunks)
 }
 
-// fail logs why what lin-kv has makes no sense, and reads again after a pause.
+// fail logs that the data in lin-kv is invalid, and reads again after a pause.
 func (l *storedLog) fail(c *actor.Context[message], err error) {
 	l.node.Log().Error("key " + l.key + ": " + err.Error())
 	l.retry(c)
 }
 
-// take handles a chunk's text, which was read or written.
-func (l *storedLog) take(c *actor.Context[message], text string) {
+// learnChunk handles the text of a chunk that has been read or written.
+func (l *storedLog) learnChunk(c *actor.Context[message], text string) {
 	if text == goneText {
 		l.skipDropped(c)
 		return
@@ -227,21 +228,21 @@ func (l *storedLog) take(c *actor.Context[message], text string) {
 	l.current = !ended // only lin-kv knows what the next chunk holds
 	l.stale = l.stale || ended && l.config.Retention > 0
 	if l.current {
-		l.refuseDropped()
+		l.failDropped()
 		l.read, l.readAt = true, c.Elapsed()
-		l.answerReaders()
+		l.replyToReaders()
 		return
 	}
 	l.readers = slices.DeleteFunc(l.readers, func(f reader) bool {
-		enough := f.from < l.chain.next // many chunks may follow, so a part will do
+		enough := f.from < l.chain.next // many chunks may follow, so a partial reply is better than waiting
 		if enough {
-			f.answer(l.chain)
+			f.serve(l.chain)
 		}
 		return enough
 	})
 }
 
-// found answers the request that waits for a message that was found in the log.
+// found replies to the request, if any, that waits for a message which has appeared in the log.
 func (l *storedLog) found(by string, seq, offset int64) {
 	for i, w := range l.writes {
 		if w.by == by && w.seq == seq {
@@ -251,24 +252,24 @@ func (l *storedLog) found(by string, seq, offset int64) {
 		}
 	}
 	if by == l.incarnation {
-		l.chain.mine[seq] = offset
-		delete(l.chain.mine, seq-mineMax)
+		l.chain.ownOffsets[seq] = offset
+		delete(l.chain.ownOffsets, seq-ownOffsetsMax)
 	}
 }
 
-func (f reader) answer(k *chain) {
-	f.reply(encodePage(k.log.read(f.from, math.MaxInt64, f.within)))
+func (f reader) serve(k *chain) {
+	f.reply(encodePage(k.log.read(f.from, math.MaxInt64, f.limit)))
 }
 
-func (l *storedLog) answerReaders() {
+func (l *storedLog) replyToReaders() {
 	for _, f := range l.readers {
-		f.answer(l.chain)
+		f.serve(l.chain)
 	}
 	l.readers = nil
 }
 
-// advanceCommitted answers the commits that are done and begins the next request for the committed offset, if there is
-// a reason for one.
+// advanceCommitted replies to the commits that are complete, and starts the next request for the committed offset, if
+// one is needed.
 func (l *storedLog) advanceCommitted(c *actor.Context[message]) {
 	target := int64(math.MinInt64)
 	l.commits = slices.DeleteFunc(l.commits, func(m commitOffset) bool {
@@ -280,12 +281,13 @@ func (l *storedLog) advanceCommitted(c *actor.Context[message]) {
 		return false
 	})
 	switch {
-	case l.then[ofCommits] != nil:
-	case len(l.lists) > 0, l.stale && l.then[ofLog] == nil:
+	case l.inFlight[topicCommitted] != nil:
+	case len(l.lists) > 0, l.stale && l.inFlight[topicChunks] == nil:
 		l.readCommitted(c)
 	case len(l.commits) > 0:
-		node.CompareAndSet(c, l.node.LinKV(), committedKey(l.key), l.chain.committed, target, l.chain.committed < 0, storeOptions,
-			l.whenWritten(ofCommits, func(c *actor.Context[message], m storeReply) {
+		node.CompareAndSet(c, l.node.LinKV(), committedKey(l.key), l.chain.committed, target, l.chain.committed < 0,
+			storeOptions,
+			l.whenWritten(topicCommitted, func(c *actor.Context[message], m storeReply) {
 				if m.err != nil {
 					l.readCommitted(c)
 					return
@@ -296,23 +298,23 @@ func (l *storedLog) advanceCommitted(c *actor.Context[message]) {
 }
 
 func (l *storedLog) readCommitted(c *actor.Context[message]) {
-	l.then[ofCommits] = l.takeCommitted
+	l.inFlight[topicCommitted] = l.learnCommitted
 	node.Read(c, l.node.LinKV(), committedKey(l.key), storeOptions, func(a actor.Answer[int64]) message {
 		if a.Err != nil {
 			a.Value = -1
 		}
-		return storeReply{key: l.key, about: ofCommits, offset: a.Value, err: unlessMissing(a.Err)}
+		return storeReply{key: l.key, about: topicCommitted, offset: a.Value, err: unlessMissing(a.Err)}
 	})
 }
 
-func (l *storedLog) takeCommitted(c *actor.Context[message], m storeReply) {
+func (l *storedLog) learnCommitted(c *actor.Context[message], m storeReply) {
 	l.chain.committed = max(l.chain.committed, m.offset)
 	for _, reply := range l.lists {
 		reply(l.chain.committed, m.err)
 	}
 	l.lists = nil
 	if m.err != nil {
-		l.pause(c, ofCommits)
+		l.pause(c, topicCommitted)
 		return
 	}
 	l.stale = false

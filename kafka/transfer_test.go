@@ -3,7 +3,7 @@ package kafka
 import "testing"
 
 // Another node may assign a lower offset than one that was sent already.
-func TestATransferGoesBackToAnEntryThatAPartMissed(t *testing.T) {
+func TestTransferReturnsToAMissedEntry(t *testing.T) {
 	s := &transfer{keys: []string{"a", "b"}, from: 1}
 	if !s.includes("a", 5) || !s.includes("a", 4) || !s.includes("b", 2) || s.includes("c", 1) {
 		t.Error("it takes the entries of other logs than those that it still sends")

@@ -7,19 +7,19 @@ import (
 	"eddy/actor/node"
 )
 
-// With retention, the node that ends a chunk writes where the log starts, then drops the chunks before that. Other
-// nodes find a dropped chunk when they read it, and continue at the start.
+// With retention, the node that completes a chunk writes where the log now starts, and then drops the earlier chunks.
+// Other nodes notice a dropped chunk when they read it, and continue from the start.
 
-// advanceTrim begins the next request to drop chunks, if there is a reason for one.
+// advanceTrim starts the next request to drop chunks, if one is needed.
 func (l *storedLog) advanceTrim(c *actor.Context[message]) {
 	switch {
-	case l.then[ofTrim] != nil:
-	case l.chain.start.Cleared < l.chain.start.Chunk && l.chain.start.mine:
+	case l.inFlight[topicTrim] != nil:
+	case l.chain.start.Cleared < l.chain.start.Chunk && l.chain.start.writtenHere:
 		chunk := l.chain.start.Cleared
 		node.Write(c, l.node.LinKV(), chunkKey(l.key, chunk), goneText, storeOptions,
-			l.whenWritten(ofTrim, func(c *actor.Context[message], m storeReply) {
+			l.whenWritten(topicTrim, func(c *actor.Context[message], m storeReply) {
 				if m.err != nil {
-					l.pause(c, ofTrim)
+					l.pause(c, topicTrim)
 					return
 				}
 				l.chain.start.Cleared = max(l.chain.start.Cleared, chunk+1)
@@ -30,26 +30,27 @@ func (l *storedLog) advanceTrim(c *actor.Context[message]) {
 			l.trimDue = false
 			return
 		}
-		node.CompareAndSet(c, l.node.LinKV(), startKey(l.key), l.chain.start.text, next.text, l.chain.start.text == "", storeOptions,
-			l.whenWritten(ofTrim, func(c *actor.Context[message], m storeReply) {
+		node.CompareAndSet(c, l.node.LinKV(), startKey(l.key), l.chain.start.text, next.text,
+			l.chain.start.text == "", storeOptions,
+			l.whenWritten(topicTrim, func(c *actor.Context[message], m storeReply) {
 				if m.err != nil {
-					l.readStart(c) // another node may have written it, or this one without a reply
+					l.readStart(c) // another node may have written it, or the reply was lost
 					return
 				}
 				l.trimDue = false
 				if next.Chunk > l.chain.start.Chunk {
 					l.chain.start = next
-					l.chain.start.mine = true
+					l.chain.start.writtenHere = true
 				}
 			}))
 	}
 }
 
-// readStart reads where the log starts, to try again from there.
+// readStart reads where the log starts, so that the trim can be retried from there.
 func (l *storedLog) readStart(c *actor.Context[message]) {
-	l.readText(c, ofTrim, startKey(l.key), func(c *actor.Context[message], m storeReply) {
+	l.readText(c, topicTrim, startKey(l.key), func(c *actor.Context[message], m storeReply) {
 		if m.err != nil {
-			l.pause(c, ofTrim)
+			l.pause(c, topicTrim)
 			return
 		}
 		s, err := parseStart(m.text)
@@ -58,14 +59,14 @@ func (l *storedLog) readStart(c *actor.Context[message]) {
 			l.trimDue = false
 			return
 		}
-		l.chain.relearn(s)
+		l.chain.setStart(s)
 	})
 }
 
-// skipDropped continues at the start of the log, since the present chunk was dropped.
+// skipDropped continues from the start of the log, because the current chunk has been dropped.
 func (l *storedLog) skipDropped(c *actor.Context[message]) {
 	l.current = false
-	l.readText(c, ofLog, startKey(l.key), func(c *actor.Context[message], m storeReply) {
+	l.readText(c, topicChunks, startKey(l.key), func(c *actor.Context[message], m storeReply) {
 		if m.err != nil {
 			l.retry(c)
 			return
@@ -80,9 +81,8 @@ func (l *storedLog) skipDropped(c *actor.Context[message]) {
 	})
 }
 
-// refuseDropped answers the writes that are in chunks that were dropped before they were read here: their offsets are
-// not known.
-func (l *storedLog) refuseDropped() {
+// failDropped fails the writes whose chunks were dropped before this node read them, because their offsets are unknown.
+func (l *storedLog) failDropped() {
 	for i := 0; i < len(l.writes); {
 		if !l.chain.has(l.writes[i].by, l.writes[i].seq) {
 			i++

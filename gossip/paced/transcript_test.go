@@ -62,17 +62,17 @@ func TestTranscriptsOfThePacedStar(t *testing.T) {
 	}
 }
 
-// story is a cluster of pacedNodes without actors.
+// story is a cluster of Nodes without actors.
 type story struct {
 	told     strings.Builder
 	now      time.Duration
 	nodes    []*Node
 	restarts int64
 	timers   map[storyTimer]time.Duration
-	acting   *Node // whose effects are carried out
+	acting   *Node // the node whose effects are being carried out
 	flying   []storyMessage
 	cut      []int
-	lose     [2]int // from, to; the same for none
+	lose     [2]int // sender and receiver of the next message to lose; equal for none
 }
 
 type (
@@ -221,7 +221,7 @@ func (s *story) Send(to int, m Outgoing) {
 	}
 }
 
-// tell is a message in words.
+// tell describes a message in words.
 func tell(b *Body) (text string) {
 	say := func(is bool, format string, args ...any) {
 		if is {

@@ -1,5 +1,5 @@
-// Package set is a set of values that only grows, in the order in which a node learned them. Values are any JSON,
-// compared by canonical form. Adding one costs the same at any size of the set; reading all costs a copy of their bytes.
+// Package set provides a set of values that only grows, and keeps the order in which they were added. Values are any
+// JSON, compared by canonical form. Adding a value takes constant time, and reading all values copies their bytes.
 package set
 
 import (
@@ -12,80 +12,80 @@ import (
 
 // Set is a set of values. It belongs to one actor. The zero value is an empty set.
 //
-// A simulated cluster holds the whole set once for each node. So a value takes little more than its own bytes, and no
-// pointer, which the garbage collector would have to follow.
+// A simulated cluster holds the whole set once per node. A value therefore takes little more memory than its own bytes,
+// and needs no pointer that the garbage collector would have to follow.
 type Set struct {
 	Log
-	// index finds a value by its canonical form: a hash table with open addressing and linear probing, whose size is a
-	// power of two. A slot is 0, or holds the position of a value in the log, plus one, in the bits that the size
-	// needs, and bits of the value's hash in the rest.
+	// index finds a value by its canonical form. It is a hash table with open addressing and linear probing, whose size
+	// is a power of two. An empty slot is 0. Otherwise the low bits hold the value's position in the log plus one, and
+	// the remaining bits hold part of its hash.
 	index []uint32
 }
 
-// Log has the values of a set in the order in which they were learned. It grows at its end only, so a copy is a
-// snapshot that another goroutine may read.
+// Log holds the values of a set in the order in which they were learned. It is append-only, so a copy is a snapshot
+// that another goroutine may read.
 type Log struct {
-	encoded []byte // the values as they first arrived, without white space, with commas between
-	places  []place
+	encoded   []byte // the values as first received, without white space, separated by commas
+	locations []location
 }
 
-// place says where a value ends in the encoding (40 bits), by which link it came (23 bits), and whether it came from
-// one hub to another (1 bit).
-type place uint64
+// location packs where a value ends in the encoding (40 bits), which link it came from (23 bits), and whether it passed
+// from one hub to another (1 bit).
+type location uint64
 
-// Origin is where a value came from.
+// Origin records where a value came from.
 type Origin struct {
-	Link int32 // a number of the caller, up to 2^23-2, or [FromClient]
-	Hub  bool  // from one hub to another
+	Link int32 // a number chosen by the caller, up to 2^23-2, or [FromClient]
+	Hub  bool  // the value passed from one hub to another
 }
 
-// FromClient is the Link of values that clients gave.
+// FromClient is the Link of values that came from clients.
 const FromClient = -1
 
-func newPlace(end int, o Origin) place {
-	p := place(end)<<24 | place(o.Link+1)<<1
+func newLocation(end int, o Origin) location {
+	p := location(end)<<24 | location(o.Link+1)<<1
 	if o.Hub {
 		p |= 1
 	}
 	return p
 }
 
-func (p place) end() int       { return int(p >> 24) }
-func (p place) origin() Origin { return Origin{Link: int32(p>>1&(1<<23-1)) - 1, Hub: p&1 != 0} }
+func (p location) end() int       { return int(p >> 24) }
+func (p location) origin() Origin { return Origin{Link: int32(p>>1&(1<<23-1)) - 1, Hub: p&1 != 0} }
 
-// Len is the number of values.
-func (l *Log) Len() int { return len(l.places) }
+// Len returns the number of values.
+func (l *Log) Len() int { return len(l.locations) }
 
-// Origin is where the value at a position came from.
-func (l *Log) Origin(position int) Origin { return l.places[position].origin() }
+// Origin returns where the value at a position came from.
+func (l *Log) Origin(position int) Origin { return l.locations[position].origin() }
 
 // At returns the value at a position. Its bytes never change.
 func (l *Log) At(position int) []byte {
 	start := 0
 	if position > 0 {
-		start = l.places[position-1].end() + len(",")
+		start = l.locations[position-1].end() + len(",")
 	}
-	end := l.places[position].end()
+	end := l.locations[position].end()
 	return l.encoded[start:end:end]
 }
 
-// Last is the value learned last.
+// Last returns the most recently learned value.
 func (s *Set) Last() []byte { return s.At(s.Len() - 1) }
 
-// Value is a JSON value with its canonical form, by which a set compares: 1 and "1" differ, {"a":1,"b":2} and
-// {"b":2,"a":1} do not.
+// Value is a JSON value together with its canonical form, which a set uses for comparisons: 1 and "1" differ, but
+// {"a":1,"b":2} and {"b":2,"a":1} are equal.
 type Value struct {
 	Text      wire.Raw
 	canonical []byte
 }
 
-// ValueOf returns the value that a text has. The error says why it is no JSON.
+// ValueOf parses a value. It returns an error if the text is not valid JSON.
 func ValueOf(text wire.Raw) (Value, error) {
 	canonical, err := wire.Canonical(text)
 	return Value{text, canonical}, err
 }
 
-// Learn enters a value and reports whether it was new.
+// Learn adds a value and reports whether it was new.
 func (s *Set) Learn(v Value, from Origin) bool {
 	if 4*(s.Len()+1) > 3*len(s.index) {
 		s.growIndex()
@@ -98,11 +98,11 @@ func (s *Set) Learn(v Value, from Origin) bool {
 		s.encoded = append(s.encoded, ',')
 	}
 	text := v.Text
-	if !bytes.Equal(text, v.canonical) { // else it has no white space
+	if !bytes.Equal(text, v.canonical) { // otherwise it has no white space
 		text = wire.Compact(text)
 	}
-	s.encoded = append(s.encoded, text...) // a copy: the line that brought the value can be freed
-	s.places = append(s.places, newPlace(len(s.encoded), from))
+	s.encoded = append(s.encoded, text...) // copied, so that the input line can be freed
+	s.locations = append(s.locations, newLocation(len(s.encoded), from))
 	s.index[slot] = tag | uint32(s.Len())
 	return true
 }
@@ -118,10 +118,10 @@ func (s *Set) Knows(v Value) bool {
 
 var hashSeed = maphash.MakeSeed()
 
-// find returns the slot of a value by its canonical form, or the free slot where it belongs. The tag is what the slot
-// has of the value's hash.
+// find returns the slot of the value with a canonical form, or the free slot where it belongs. tag is the part of the
+// value's hash that the slot stores.
 func (s *Set) find(canonical []byte) (slot int, tag uint32, known bool) {
-	positions := uint32(len(s.index) - 1) // the bits of a position
+	positions := uint32(len(s.index) - 1) // mask of the bits that hold a position
 	hash := maphash.Bytes(hashSeed, canonical)
 	tag = uint32(hash>>32) &^ positions
 	for slot = int(uint32(hash) & positions); s.index[slot] != 0; slot = (slot + 1) & int(positions) {
@@ -151,7 +151,7 @@ type Reply struct {
 	encoded []byte
 }
 
-// Reply returns the reply that has the set in a field of that name.
+// Reply returns a reply that holds the set in the named field.
 func (s *Set) Reply(field string) Reply { return Reply{field, s.encoded} }
 
 // AppendFields appends "field":[...].
@@ -163,10 +163,10 @@ func (r Reply) AppendFields(dst []byte) []byte {
 // List implements [wire.Lister].
 func (r Reply) List() (field string, elements []byte) { return r.field, r.encoded }
 
-// viewed is how many values String shows.
+// viewed is the number of values that String lists.
 const viewed = 20
 
-// String returns the number of values and the latest of them.
+// String returns the number of values, and lists the most recent ones.
 func (s *Set) String() string {
 	n := s.Len()
 	if n == 0 {

@@ -62,7 +62,7 @@ func TestASnapshotDoesNotChange(t *testing.T) {
 	}
 }
 
-// filled with n values of up to seven digits.
+// filled returns a set with n values of up to seven digits.
 func filledValues(n int) *Set {
 	var v Set
 	for i := range n {
@@ -71,8 +71,8 @@ func filledValues(n int) *Set {
 	return &v
 }
 
-// The cost of a read against the size of the set: beside a copy of its bytes, and the encoding of every value that it
-// would cost without one at hand.
+// BenchmarkRead measures a read at several sizes of the set. It compares that with copying the bytes, and with encoding
+// every value.
 func BenchmarkRead(b *testing.B) {
 	for n := 100; n <= 1_000_000; n *= 10 {
 		v := filledValues(n)
@@ -105,7 +105,7 @@ func BenchmarkRead(b *testing.B) {
 	}
 }
 
-// The cost of a broadcast into a set that holds so many already.
+// BenchmarkBroadcast measures adding a value to sets of several sizes.
 func BenchmarkBroadcast(b *testing.B) {
 	for n := 100; n <= 1_000_000; n *= 10 {
 		b.Run(fmt.Sprintf("values=%d", n), func(b *testing.B) {
@@ -127,7 +127,7 @@ func BenchmarkBroadcast(b *testing.B) {
 	}
 }
 
-func TestLogKnowsWhereAValueCameFrom(t *testing.T) {
+func TestLogRecordsTheOriginOfEachValue(t *testing.T) {
 	var v Set
 	all := []Origin{{Link: FromClient}, {Link: 0}, {Link: 99_999, Hub: true}, {Link: 1<<23 - 2}}
 	for i, from := range all {

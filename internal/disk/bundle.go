@@ -9,6 +9,7 @@ import (
 	"io"
 	"io/fs"
 	"maps"
+	"runtime"
 	"slices"
 
 	"eddy/actor/node"
@@ -26,9 +27,7 @@ func Bundle(d node.Disk) (*File, error) {
 	if err := b.parse(all); err != nil {
 		return nil, fmt.Errorf("%s: %w", d.Name(), err)
 	}
-	dir := bundleDirectory{d.Name(), make(chan *bundle, 1)}
-	dir.owned <- b
-	return openFile(dir, "")
+	return openFile(bundleDirectory{d.Name(), startOwner(b)}, "")
 }
 
 type bundle struct {
@@ -109,16 +108,40 @@ func (b *bundle) place(name string) int {
 	return 0
 }
 
-// bundleDirectory is the directory of a bundle, for several actors: one at a time takes the bundle, and puts it back.
-type bundleDirectory struct {
-	name  string
-	owned chan *bundle
+// bundleOwner is the handle of the goroutine that owns a bundle, which the journal's actors use concurrently.
+type bundleOwner struct{ jobs chan<- func(*bundle) }
+
+// startOwner starts that goroutine. A directory is never closed, so the goroutine exits when its handle is unreachable.
+func startOwner(b *bundle) *bundleOwner {
+	jobs := make(chan func(*bundle))
+	go func() {
+		for job := range jobs {
+			job(b)
+		}
+	}()
+	owner := &bundleOwner{jobs}
+	runtime.AddCleanup(owner, func(jobs chan func(*bundle)) { close(jobs) }, jobs)
+	return owner
 }
 
-func (d bundleDirectory) with(do func(b *bundle) error) error {
-	b := <-d.owned
-	defer func() { d.owned <- b }()
-	return do(b)
+// bundleDirectory is the directory of a bundle.
+type bundleDirectory struct {
+	name  string
+	owner *bundleOwner
+}
+
+// with runs do in the bundle's goroutine, and waits for it. If the disk panics, with panics in the calling actor.
+func (d bundleDirectory) with(do func(b *bundle) error) (err error) {
+	done := make(chan any, 1)
+	d.owner.jobs <- func(b *bundle) {
+		defer func() { done <- recover() }()
+		err = do(b)
+	}
+	if panicked := <-done; panicked != nil {
+		panic(panicked)
+	}
+	runtime.KeepAlive(d.owner)
+	return err
 }
 
 func (d bundleDirectory) path(name string) string { return d.name + name }

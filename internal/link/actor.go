@@ -12,10 +12,10 @@ import (
 
 // envelope is the message type of a link actor.
 type envelope[C, R any] struct {
-	kind    envelopeKind
+	kind    envelopeKind `eddy:"-"`
 	command C
 	more    []C              // commands that follow command
-	reply   actor.Reply[[]R] // takes the reports; set for confirmed and collect
+	reply   actor.Reply[[]R] `eddy:"-"` // takes the reports; set for confirmed and collect
 }
 
 type envelopeKind uint8

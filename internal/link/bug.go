@@ -7,24 +7,24 @@ type Bug string
 
 // The bugs.
 const (
-	// SkipRetries never repeats an item.
+	// SkipRetries never retransmits an item.
 	SkipRetries Bug = "skip-retries"
-	// GivesUp repeats an item only once.
+	// GivesUp retransmits an item only once.
 	GivesUp Bug = "gives-up"
 	// TrustsTheNetwork treats sent items as acknowledged.
 	TrustsTheNetwork Bug = "trusts-the-network"
 	// AcksOverGaps acknowledges items after a gap, and so the gap too.
 	AcksOverGaps Bug = "acks-over-gaps"
-	// SkipsTheFirst starts one item too late when it repeats items.
+	// SkipsTheFirst starts a retransmission one item too late.
 	SkipsTheFirst Bug = "skips-the-first"
 )
 
-// retries reports whether the link repeats unacknowledged items.
+// retries reports whether the link retransmits unacknowledged items.
 func (l *Link) retries() bool {
 	return l.config.Bug != SkipRetries && (l.config.Bug != GivesUp || l.tries == 0)
 }
 
-// retry starts to repeat the unacknowledged items: all of them, or one message to a silent peer.
+// retry starts a retransmission of all unacknowledged items, or of one message if the peer is silent.
 func (l *Link) retry(now time.Duration) {
 	l.tries++
 	l.sent, l.probing, l.fill = l.acked, l.tries > l.config.Tries, 0

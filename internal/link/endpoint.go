@@ -62,7 +62,7 @@ func (l *Link) flushTraced(now time.Duration, t Tracer, send func(Outgoing)) boo
 	acked, tries, retransmitted := l.acked, l.tries, false
 	due := l.Due(now)
 	for _, o := range due {
-		retransmitted = retransmitted || o.again
+		retransmitted = retransmitted || o.retransmission
 		if first, last := o.Numbers(); first > 0 {
 			t.Trace(o.kind(), actor.Fact{About: actor.FactSent, First: first, Last: last})
 		}

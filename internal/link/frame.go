@@ -11,21 +11,22 @@ import (
 // Frame is a message between the two ends of a link. On the wire, fields with the value 0 are omitted.
 type Frame struct {
 	From  int64      `json:"from" wire:"required"`  // the sender's incarnation
-	Epoch int64      `json:"epoch" wire:"required"` // numbering to which First belongs
+	Epoch int64      `json:"epoch" wire:"required"` // the epoch to which First belongs
 	To    int64      `json:"to"`                    // incarnation of the receiver, or 0 if unknown
 	First int64      `json:"first"`                 // number of the first item
 	Items []wire.Raw `json:"values"`
 	Of    int64      `json:"of"`    // epoch of the receiver to which Ack belongs
 	Ack   int64      `json:"ack"`   // all items up to this number have arrived
 	Gap   int64      `json:"gap"`   // this item has arrived too, but not those between Ack and it
-	Hello int64      `json:"hello"` // 1 asks for a message in return
+	Hello int64      `json:"hello"` // 1 requests an immediate reply
 	// Challenge is a number that the receiver returns as Echo, if To is its incarnation.
 	Challenge int64 `json:"challenge"`
 	Echo      int64 `json:"echo"`
-	// Note is a number that the user of the link adds to every message.
+	// Note is a number that the user of the link adds to every frame. gossip encodes a disk ID and a flag in it, and
+	// kafka sends its Lamport clock.
 	Note int64 `json:"note"`
-	// Every and Waited are for users that send in intervals: the sender's interval, if one has ended, and how long the
-	// last item of the receiver has waited for its end. In µs.
+	// Every and Waited are for users that send at intervals, and are in µs. Every is the sender's interval, if one has
+	// just ended. Waited is how long the receiver's last item waited for that.
 	Every  int64 `json:"every"`
 	Waited int64 `json:"waited"`
 }
@@ -36,8 +37,8 @@ type Outgoing struct {
 
 	from, epoch, to, first, of, ack, gap, hello, challenge, echo int64
 
-	items []item
-	again bool // some items were sent before
+	items          []item
+	retransmission bool // some of the items have been sent before
 }
 
 // Numbers returns the numbers of the first and last item, or 0 without items.
@@ -49,7 +50,7 @@ func (o Outgoing) Numbers() (first, last int64) {
 }
 
 func (o *Outgoing) kind() actor.RecordKind {
-	if o.again {
+	if o.retransmission {
 		return actor.RecordRetry
 	}
 	return actor.RecordState
@@ -65,8 +66,10 @@ func (o *Outgoing) bytes() (n int) {
 // AppendFields appends the fields as JSON; see [Frame].
 func (o Outgoing) AppendFields(dst []byte) []byte {
 	dst = strconv.AppendInt(append(dst, `"from":`...), o.from, 10)
-	return jsontext.Object(dst).Int("epoch", o.epoch).Int("to", o.to).Int("first", o.first).Int("of", o.of).Int("ack", o.ack).
-		Int("gap", o.gap).Int("hello", o.hello).Int("challenge", o.challenge).Int("echo", o.echo).Int("note", o.Note).
+	return jsontext.Object(dst).Int("epoch", o.epoch).Int("to", o.to).
+		Int("first", o.first).Int("of", o.of).Int("ack", o.ack).
+		Int("gap", o.gap).Int("hello", o.hello).Int("challenge", o.challenge).
+		Int("echo", o.echo).Int("note", o.Note).
 		Int("every", o.Every).Int("waited", o.Waited).
 		List("values", len(o.items), func(dst []byte, i int) []byte { return append(dst, o.items[i].data...) })
 }

@@ -3,11 +3,11 @@ package link
 import "slices"
 
 const (
-	challengedMax = 4  // challenged incarnations at a time
-	keptMax       = 16 // messages to keep of each
+	challengedMax = 4  // the number of incarnations that may be challenged at a time
+	keptMax       = 16 // the number of messages that are kept from each
 )
 
-// challenged is an incarnation that has not answered its challenge yet.
+// challenged is an incarnation that has not echoed its challenge yet.
 type challenged struct {
 	incarnation int64
 	number      int64 // the challenge
@@ -22,21 +22,21 @@ type incarnations struct {
 	challenged []challenged
 }
 
-// standing is the status of the sender of a message.
-type standing uint8
+// senderStatus is the status of the sender of a message.
+type senderStatus uint8
 
 const (
-	unproven  standing = iota // unknown: challenge it
-	present                   // the current incarnation
-	first                     // the first incarnation of the peer
-	successor                 // it has answered its challenge, and replaces the current one
+	unproven  senderStatus = iota // unknown: challenge it
+	present                       // the current incarnation
+	first                         // the first incarnation of the peer
+	successor                     // it has echoed its challenge, and replaces the current one
 )
 
-// hear returns the status of a message's sender, and the kept messages of a successor.
+// classify returns the status of a message's sender, and the kept messages of a successor.
 //
-// When an incarnation answers its challenge, all other challenges become void. So the next successor must answer a
-// challenge that is younger than the current incarnation, and cannot be its predecessor.
-func (i *incarnations) hear(m *Frame) (standing, []Frame) {
+// When an incarnation echoes its challenge, all other challenges become void. So the next successor must echo a
+// challenge that is newer than the current incarnation, and cannot be its predecessor.
+func (i *incarnations) classify(m *Frame) (senderStatus, []Frame) {
 	switch {
 	case m.From == i.present:
 		return present, nil
@@ -53,7 +53,7 @@ func (i *incarnations) hear(m *Frame) (standing, []Frame) {
 	return successor, kept
 }
 
-// challenge returns the number that the sender of a message must return, and keeps the message until then.
+// challenge returns the number that the sender of a message must echo, and keeps the message until then.
 func (i *incarnations) challenge(m *Frame) int64 {
 	at := i.find(m.From)
 	if at < 0 {

@@ -10,38 +10,43 @@ import (
 )
 
 // Link is one node's end of the connection to a peer. It belongs to one goroutine.
+//
+// Items are numbered from 1 in each epoch. The queue holds the items from acked+1 on, and those up to sent are in
+// flight, so acked <= sent <= acked+len(queue). A retransmission sets sent back to acked. After more than Tries of
+// those in a row the link is probing, and has only one message in flight until an acknowledgement arrives.
 type Link struct {
 	config Config
 	peer   incarnations
 
-	peerEpoch int64
-	upTo      int64   // all items of the peer up to this number have arrived
-	early     []Frame // messages after a gap
-	waiting   int     // number of their items
-	gapTimed  bool
-	gapAt     time.Duration // if gapTimed: when to report the gap
+	// Receiving.
+	peerEpoch  int64
+	upTo       int64   // all items from the peer up to this number have arrived
+	early      []Frame // frames that follow a gap, in order
+	earlyItems int     // the number of items in early
+	gapPending bool    // a gap is to be reported at gapAt
+	gapAt      time.Duration
+	owesAck    bool // an acknowledgement is to be sent, alone at ackAt if no other message takes it
+	ackAt      time.Duration
 
-	epoch   int64         // current numbering of the items; a new one starts at 1
-	queue   []item        // unacknowledged items
-	unacked []item        // of the peer's previous incarnation, until the next message
-	acked   int64         // number of the last acknowledged item
-	sent    int64         // number of the last item that is on its way
-	told    int64         // highest number ever sent
-	retryAt time.Duration // when to repeat, if sent > acked
-	probing bool          // the peer is silent: send one message at a time
-	tries   int           // retries since the last acknowledgement
-	fill    int64         // the peer misses items up to this number
-	filled  int64         // start of the last repeated gap
-	reached int64         // highest acknowledged mark
-	dropped bool          // the queue was too long and is cleared; not reported yet
+	// Sending.
+	epoch       int64
+	queue       []item        // unacknowledged items
+	discarded   []item        // the queue for the peer's previous incarnation; kept until the next frame, for Requeue
+	acked       int64         // number of the last acknowledged item
+	sent        int64         // number of the last item in flight
+	highestSent int64         // highest number sent in this epoch
+	retryAt     time.Duration // when to retransmit, if sent > acked
+	probing     bool          // the peer is silent
+	tries       int           // retransmissions since the last acknowledgement
+	fill        int64         // the peer has reported a gap that ends at this number; 0 for none
+	filled      int64         // start of the last gap that was retransmitted; -1 for none
+	reached     int64         // highest acknowledged mark
+	overflowed  bool          // the queue grew too long and was cleared, and Receive has not reported that yet
 
-	owesAck bool
-	ackAt   time.Duration // when to send the acknowledgement alone
-
-	hello   bool          // the peer must learn of this incarnation
-	helloAt time.Duration // when to tell it again
-
-	replies []Outgoing // challenges, and answers to them
+	// The handshake.
+	hello   bool          // the peer does not know this incarnation yet
+	helloAt time.Duration // when to announce it again
+	replies []Outgoing    // challenges and their echoes, waiting to be sent
 }
 
 type item struct {
@@ -49,48 +54,49 @@ type item struct {
 	mark int64
 }
 
-// Config has the timing and the limits of a link. All fields except Tries, AckDelay and Bug must be positive.
+// Config holds the timing and the limits of a link. All fields except Tries, AckDelay and Bug must be positive.
 type Config struct {
-	Retry    time.Duration // time until items are repeated; must exceed AckDelay plus a round trip
+	Retry    time.Duration // time until items are retransmitted; must exceed AckDelay plus a round trip
 	RetryMax time.Duration // time between messages to a silent peer
-	Tries    int           // retries of all items before the peer counts as silent
+	Tries    int           // retransmissions of all items before the peer counts as silent
 	AckDelay time.Duration // how long an acknowledgement waits for a message to travel with
-	Bytes    int           // of items per message; a longer item gets its own message
-	QueueMax int           // unacknowledged items
+	Bytes    int           // maximum size of the items in a message; a longer item is sent alone
+	QueueMax int           // maximum number of unacknowledged items
 	Bug      Bug           // only for tests
 }
 
 const (
-	burstBytes = 1 << 20 // of messages per call of Due
-	repliesMax = 16      // answers to challenges per call of Due
+	burstBytes = 1 << 20 // maximum size of the messages from one call of Due
+	repliesMax = 16      // maximum number of challenges and echoes from one call of Due
 
-	// gapPatience is how long to wait for reordered messages before reporting a gap.
-	gapPatience = 100 * time.Millisecond
+	// gapTimeout is how long to wait for reordered messages before reporting a gap.
+	gapTimeout = 100 * time.Millisecond
 )
 
 // IncarnationMax is the largest incarnation, which every JSON parser reads exactly.
 const IncarnationMax = 1 << 52
 
-// New returns a link for an incarnation of this node, a random number from 1 to [IncarnationMax].
+// New returns a link. incarnation identifies this node's incarnation, and is a random number from 1 to
+// [IncarnationMax].
 func New(incarnation int64, config Config) *Link {
 	return &Link{config: config, peer: incarnations{own: incarnation}, epoch: 1, filled: -1}
 }
 
-// Push queues an encoded item for the peer. Marks are numbers of the caller that never decrease; see [Link.Reached].
+// Push queues an encoded item for the peer. The caller chooses the mark; see [Link.Reached].
 func (l *Link) Push(data []byte, mark int64) {
-	if !l.dropped && len(l.queue) >= l.config.QueueMax {
-		l.begin()
-		l.dropped = true
+	if !l.overflowed && len(l.queue) >= l.config.QueueMax {
+		l.startEpoch()
+		l.overflowed = true
 		l.hello = true // to notice when the peer is back
 	}
-	if !l.dropped {
+	if !l.overflowed {
 		l.queue = append(l.queue, item{data, mark})
 	}
 }
 
 // Requeue queues the items that the previous incarnation of the peer did not acknowledge. Call it when [Received].Lost
 // is true, but the peer still has the items that it acknowledged.
-func (l *Link) Requeue() { l.queue, l.unacked = append(l.unacked, l.queue...), nil }
+func (l *Link) Requeue() { l.queue, l.discarded = append(l.discarded, l.queue...), nil }
 
 // Queued returns the number of unacknowledged items.
 func (l *Link) Queued() int { return len(l.queue) }
@@ -113,15 +119,15 @@ func (l *Link) Unsent() (items [][]byte) {
 // Reached returns the highest mark of the acknowledged items.
 func (l *Link) Reached() int64 { return l.reached }
 
-// Greet tells the peer of this incarnation, and repeats it until the peer knows.
+// Greet announces this incarnation to the peer, repeatedly until the peer confirms it.
 func (l *Link) Greet() { l.hello = true }
 
-// Received is the result of a message.
+// Received is the result of handling a frame.
 type Received struct {
-	Items []wire.Raw // the new ones, in order
-	// Present reports whether the message came from the current incarnation of the peer. Ignore other messages.
+	Items []wire.Raw // the new items, in order
+	// Present reports whether the frame came from the peer's current incarnation. Callers must ignore other frames.
 	Present bool
-	// Known reports whether the sender also knew this incarnation, so that its message is not older.
+	// Known reports whether the sender knew this incarnation, which proves that the frame was sent after it started.
 	Known bool
 	// Lost reports whether earlier items will not reach the peer, because it has a new incarnation or the queue was
 	// cleared.
@@ -129,49 +135,50 @@ type Received struct {
 }
 
 // Receive handles a message from the peer.
-func (l *Link) Receive(now time.Duration, m *Frame) (h Received) {
-	l.unacked = nil
+func (l *Link) Receive(now time.Duration, m *Frame) (r Received) {
+	l.discarded = nil
 	if m.From == 0 {
-		return h
+		return r
 	}
-	standing, kept := l.peer.hear(m)
+	status, kept := l.peer.classify(m)
 	var challenge, echo int64
-	if standing == unproven {
+	if status == unproven {
 		challenge = l.peer.challenge(m)
 	}
 	if m.To == l.peer.own {
 		echo = m.Challenge
 	}
 	if (challenge != 0 || echo != 0) && len(l.replies) < repliesMax {
-		l.replies = append(l.replies, Outgoing{from: l.peer.own, epoch: l.epoch, to: m.From, challenge: challenge, echo: echo})
+		l.replies = append(l.replies, Outgoing{from: l.peer.own, epoch: l.epoch, to: m.From, challenge: challenge,
+			echo: echo})
 	}
-	if standing == unproven {
-		return h
+	if status == unproven {
+		return r
 	}
-	if standing == successor {
-		l.unacked = l.queue
-		l.begin()
-		l.dropped, h.Lost = false, true
-		l.oweAck(now, true) // tell it that its challenge is answered
+	if status == successor {
+		l.discarded = l.queue
+		l.startEpoch()
+		l.overflowed, r.Lost = false, true
+		l.oweAck(now, true) // confirm that its echo has arrived
 	}
-	if standing == first && m.Hello != 0 && m.To == 0 {
+	if status == first && m.Hello != 0 && m.To == 0 {
 		l.sent, l.probing, l.tries = l.acked, false, 0 // the peer has just started, so what was sent before is lost
 	}
-	if standing != present {
-		l.count(0)
+	if status != present {
+		l.startPeerEpoch(0)
 	}
 	for i := range kept {
-		l.receive(now, &kept[i], &h)
+		l.receive(now, &kept[i], &r)
 	}
-	l.receive(now, m, &h)
-	return h
+	l.receive(now, m, &r)
+	return r
 }
 
 // receive handles a message from the current incarnation.
-func (l *Link) receive(now time.Duration, m *Frame, h *Received) {
-	h.Present = true
+func (l *Link) receive(now time.Duration, m *Frame, r *Received) {
+	r.Present = true
 	if m.To == l.peer.own && m.Challenge == 0 {
-		l.hello, h.Known = false, true
+		l.hello, r.Known = false, true
 	}
 	if m.Hello != 0 {
 		l.oweAck(now, true)
@@ -183,60 +190,62 @@ func (l *Link) receive(now time.Duration, m *Frame, h *Received) {
 	case m.Epoch < l.peerEpoch:
 		return
 	case m.Epoch > l.peerEpoch:
-		l.count(m.Epoch)
+		l.startPeerEpoch(m.Epoch)
 	}
-	if m.To == l.peer.own && l.dropped {
-		l.dropped, h.Lost = false, true
+	if m.To == l.peer.own && l.overflowed {
+		l.overflowed, r.Lost = false, true
 	}
 	if m.To == l.peer.own && m.Of == l.epoch {
 		l.acknowledged(now, m.Ack)
-		if m.Ack == l.acked && m.Gap > l.acked+1 && m.Gap <= l.sent && l.filled != l.acked && !l.probing && l.retries() {
+		if m.Ack == l.acked && m.Gap > l.acked+1 && m.Gap <= l.sent && l.filled != l.acked && !l.probing &&
+			l.retries() {
 			l.fill = m.Gap - 1
 			l.tries++
 		}
 	}
 	if len(m.Items) > 0 {
 		l.oweAck(now, false)
-		h.Items = append(h.Items, l.take(m)...)
+		r.Items = append(r.Items, l.take(m)...)
 		if len(l.early) == 0 {
-			l.gapTimed = false
-		} else if !l.gapTimed {
-			l.gapTimed, l.gapAt = true, now+gapPatience
+			l.gapPending = false
+		} else if !l.gapPending {
+			l.gapPending, l.gapAt = true, now+gapTimeout
 		}
 	}
 }
 
-// count starts to count the items of a new epoch of the peer.
-func (l *Link) count(epoch int64) {
-	l.peerEpoch, l.upTo, l.early, l.waiting, l.gapTimed = epoch, 0, nil, 0, false
+// startPeerEpoch starts receiving the items of a new epoch of the peer.
+func (l *Link) startPeerEpoch(epoch int64) {
+	l.peerEpoch, l.upTo, l.early, l.earlyItems, l.gapPending = epoch, 0, nil, 0, false
 }
 
-// begin starts a new epoch with an empty queue.
-func (l *Link) begin() {
+// startEpoch starts a new epoch with an empty queue.
+func (l *Link) startEpoch() {
 	l.epoch++
-	l.queue, l.acked, l.sent, l.told, l.probing, l.tries, l.fill, l.filled = nil, 0, 0, 0, false, 0, 0, -1
+	l.queue, l.acked, l.sent, l.highestSent, l.probing, l.tries, l.fill, l.filled = nil, 0, 0, 0, false, 0, 0, -1
 }
 
-// take returns the new items of a message, and those that waited for them.
+// take returns the new items of a frame, followed by those of early frames that it makes contiguous.
 func (l *Link) take(m *Frame) (fresh []wire.Raw) {
 	if m.First > l.upTo+1 && l.config.Bug != AcksOverGaps {
-		at, there := slices.BinarySearchFunc(l.early, m.First, func(e Frame, first int64) int { return cmp.Compare(e.First, first) })
-		if !there && l.waiting+len(m.Items) <= l.config.QueueMax {
+		at, there := slices.BinarySearchFunc(l.early, m.First,
+			func(e Frame, first int64) int { return cmp.Compare(e.First, first) })
+		if !there && l.earlyItems+len(m.Items) <= l.config.QueueMax {
 			l.early = slices.Insert(l.early, at, *m)
-			l.waiting += len(m.Items)
+			l.earlyItems += len(m.Items)
 		}
 		return nil
 	}
-	fresh = l.through(fresh, m)
+	fresh = l.appendFresh(fresh, m)
 	for len(l.early) > 0 && l.early[0].First <= l.upTo+1 {
-		fresh = l.through(fresh, &l.early[0])
-		l.waiting -= len(l.early[0].Items)
+		fresh = l.appendFresh(fresh, &l.early[0])
+		l.earlyItems -= len(l.early[0].Items)
 		l.early = slices.Delete(l.early, 0, 1)
 	}
 	return fresh
 }
 
-func (l *Link) through(fresh []wire.Raw, m *Frame) []wire.Raw {
+func (l *Link) appendFresh(fresh []wire.Raw, m *Frame) []wire.Raw {
 	if last := m.First + int64(len(m.Items)) - 1; last > l.upTo {
 		fresh = append(fresh, m.Items[max(l.upTo+1-m.First, 0):]...)
 		l.upTo = last
@@ -244,12 +253,12 @@ func (l *Link) through(fresh []wire.Raw, m *Frame) []wire.Raw {
 	return fresh
 }
 
-// oweAck schedules an acknowledgement, after AckDelay or at once.
-func (l *Link) oweAck(now time.Duration, atOnce bool) {
+// oweAck schedules an acknowledgement, immediately or after AckDelay.
+func (l *Link) oweAck(now time.Duration, immediately bool) {
 	if !l.owesAck {
 		l.owesAck, l.ackAt = true, now+l.config.AckDelay
 	}
-	if atOnce {
+	if immediately {
 		l.ackAt = min(l.ackAt, now)
 	}
 }
@@ -287,7 +296,7 @@ func (l *Link) Due(now time.Duration) []Outgoing {
 	l.fill = 0
 	for l.pending() && bytes < burstBytes {
 		if l.sent == l.acked {
-			l.retryAt = now + l.patience()
+			l.retryAt = now + l.retryDelay()
 		}
 		o := l.outgoing(l.sent, l.acked+int64(len(l.queue)))
 		out = append(out, o)
@@ -297,7 +306,7 @@ func (l *Link) Due(now time.Duration) []Outgoing {
 	if l.config.Bug == TrustsTheNetwork {
 		l.acknowledged(now, l.sent)
 	}
-	gap := l.gapTimed && now >= l.gapAt // reported once, and again after further messages
+	gap := l.gapPending && now >= l.gapAt // reported once, and again after further messages
 	if len(out) == 0 && (l.owesAck && now >= l.ackAt || l.hello && now >= l.helloAt || gap) {
 		out = append(out, l.outgoing(0, 0))
 	}
@@ -306,27 +315,27 @@ func (l *Link) Due(now time.Duration) []Outgoing {
 		l.helloAt = now + l.config.Retry
 	}
 	if gap {
-		l.gapTimed, out[0].gap = false, l.early[0].First
+		l.gapPending, out[0].gap = false, l.early[0].First
 	}
 	out = append(out, l.replies...)
 	l.replies = nil
 	return out
 }
 
-// patience returns the time until unacknowledged items are repeated.
-func (l *Link) patience() time.Duration {
+// retryDelay returns the time until unacknowledged items are retransmitted.
+func (l *Link) retryDelay() time.Duration {
 	if l.probing {
 		return l.config.RetryMax
 	}
 	return l.config.Retry
 }
 
-// pending reports whether there are items to send. To a silent peer, only one message is on its way at a time.
+// pending reports whether there are items to send. While probing, only one message is in flight.
 func (l *Link) pending() bool {
 	return l.sent-l.acked < int64(len(l.queue)) && !(l.probing && l.sent > l.acked)
 }
 
-// outgoing returns a message with the items after number from, up to number to, as far as they fit.
+// outgoing returns a message with the items from number from+1 up to number to, or as many of them as fit.
 func (l *Link) outgoing(from, to int64) Outgoing {
 	o := Outgoing{from: l.peer.own, epoch: l.epoch, to: l.peer.present, of: l.peerEpoch, ack: l.upTo}
 	if l.hello || l.probing && from < to {
@@ -344,7 +353,7 @@ func (l *Link) outgoing(from, to int64) Outgoing {
 		}
 	}
 	_, last := o.Numbers()
-	o.again, l.told = o.first <= l.told, max(l.told, last)
+	o.retransmission, l.highestSent = o.first <= l.highestSent, max(l.highestSent, last)
 	return o
 }
 
@@ -358,7 +367,7 @@ func (l *Link) Next(now time.Duration) (at time.Duration, wanted bool) {
 	if l.pending() || l.fill > 0 || len(l.replies) > 0 {
 		soonest(now)
 	}
-	if l.gapTimed {
+	if l.gapPending {
 		soonest(l.gapAt)
 	}
 	if l.sent > l.acked && l.retries() {

@@ -18,7 +18,7 @@ func newLink(incarnation int64) *Link {
 	return New(incarnation, Config{Retry: 500 * ms, RetryMax: time.Second, AckDelay: 100 * ms, Bytes: 40, QueueMax: 2000})
 }
 
-// read is a message as the other side reads it.
+// read returns a message as the other side decodes it.
 func read(t *testing.T, o Outgoing) *Frame {
 	t.Helper()
 	var m Frame
@@ -28,7 +28,7 @@ func read(t *testing.T, o Outgoing) *Frame {
 	return &m
 }
 
-// side is a user of a link: it keeps all that it ever said, and after a loss says all of it again, in a new part.
+// side is a user of a link. It keeps all items that it has sent, and after a loss sends them all again as a new part.
 type side struct {
 	*Link
 	incarnation int64
@@ -37,7 +37,7 @@ type side struct {
 	heard       map[int64][]said // by incarnation of the peer
 }
 
-// said is an item: which of its part it is.
+// said identifies an item by its part and its number in that part.
 type said struct{ part, n int }
 
 func (s *side) say(n int) { s.Push(fmt.Appendf(nil, "[%d,%d,%d]", s.incarnation, s.part, n), int64(n)) }
@@ -62,8 +62,8 @@ func (s *side) hear(t *testing.T, now time.Duration, m *Frame) Received {
 	return h
 }
 
-// run has two sides talk for five seconds over a network that loses, repeats and reorders, cuts them off from each
-// other and kills them, and then until both are silent.
+// run lets two sides exchange items for five seconds, with loss, duplication, reordering, partitions and optionally
+// kills. It then continues until both are silent.
 func run(t *testing.T, seed uint64, kills bool) [2]*side {
 	t.Helper()
 	random := rand.New(rand.NewPCG(seed, 0))
@@ -96,7 +96,7 @@ func run(t *testing.T, seed uint64, kills bool) [2]*side {
 			}
 			for _, o := range sides[i].Due(now) {
 				m := read(t, o)
-				for range random.IntN(3) { // lost, or once, or twice
+				for range random.IntN(3) { // lost, delivered once, or duplicated
 					if now >= cut {
 						air = append(air, flying{1 - i, now + time.Duration(random.IntN(int(2*time.Second))), m})
 					}
@@ -126,7 +126,8 @@ func run(t *testing.T, seed uint64, kills bool) [2]*side {
 	return sides
 }
 
-// check is that of each incarnation everything came in order and once, part by part, and of the last one all.
+// check verifies that the items of each part arrived exactly once and in order, and that all items of the last
+// incarnation arrived.
 func check(t *testing.T, seed uint64, sides [2]*side) {
 	t.Helper()
 	for i, s := range sides {
@@ -159,16 +160,16 @@ func TestEverythingArrivesOnceAndInOrder(t *testing.T) {
 	}
 }
 
-// Messages are under way for up to 2 s and nodes live for about 1 s, so that messages of the dead overtake and are
-// overtaken.
-func TestEverythingArrivesThoughBothSidesAreKilledAgainAndAgain(t *testing.T) {
+// Messages take up to 2 s and nodes live for about 1 s, so messages from different incarnations overtake each other.
+func TestEverythingArrivesDespiteRepeatedKills(t *testing.T) {
 	for seed := range testscale.Seeds(20, 20, 200) {
 		check(t, seed, run(t, seed, true))
 	}
 }
 
-// A gap is told of after gapPatience, and what is missing is sent, once; nothing else is sent again before Retry.
-func TestAGapIsFilledWithJustWhatIsMissing(t *testing.T) {
+// A gap is reported after gapTimeout, and the missing items are retransmitted once. Nothing else is retransmitted
+// before Retry.
+func TestGapRetransmitsOnlyTheMissingItems(t *testing.T) {
 	a, b := newLink(1), newLink(5)
 	meet(t, 0, a, b)
 	a.Push([]byte(`0`), 0)
@@ -186,31 +187,31 @@ func TestAGapIsFilledWithJustWhatIsMissing(t *testing.T) {
 			heard += len(b.Receive(now, read(t, o)).Items)
 		}
 	}
-	if early := b.Due(now + gapPatience - 1); len(early) > 0 {
+	if early := b.Due(now + gapTimeout - 1); len(early) > 0 {
 		t.Errorf("sent at once, for a gap: %+v", early)
 	}
-	told := b.Due(now + gapPatience)
+	told := b.Due(now + gapTimeout)
 	if len(told) != 1 {
 		t.Fatalf("the gap is told of in %d messages", len(told))
 	}
-	a.Receive(now+gapPatience, read(t, told[0]))
-	a.Receive(now+gapPatience, read(t, told[0])) // repeated by the network
-	filled := a.Due(now + gapPatience)
-	if len(filled) != 2 || len(a.Due(now+gapPatience)) > 0 {
+	a.Receive(now+gapTimeout, read(t, told[0]))
+	a.Receive(now+gapTimeout, read(t, told[0])) // duplicated by the network
+	filled := a.Due(now + gapTimeout)
+	if len(filled) != 2 || len(a.Due(now+gapTimeout)) > 0 {
 		t.Fatalf("the gap of two messages is filled with %d", len(filled))
 	}
 	for _, o := range filled {
-		heard += len(b.Receive(now+gapPatience, read(t, o)).Items)
+		heard += len(b.Receive(now+gapTimeout, read(t, o)).Items)
 	}
 	if heard != 6 {
 		t.Errorf("%d items were heard, expected 6", heard)
 	}
-	if at, wanted := b.Next(now + gapPatience); !wanted || at != now+gapPatience+b.config.AckDelay {
+	if at, wanted := b.Next(now + gapTimeout); !wanted || at != now+gapTimeout+b.config.AckDelay {
 		t.Errorf("wants something at %v besides to acknowledge: %v", at, wanted)
 	}
 }
 
-func TestASilentPeerCostsOneMessageARetry(t *testing.T) {
+func TestSilentPeerCostsOneMessagePerRetry(t *testing.T) {
 	l := newLink(1)
 	const long = 10_000
 	for range 1000 {
@@ -233,7 +234,7 @@ func TestASilentPeerCostsOneMessageARetry(t *testing.T) {
 	}
 }
 
-// meet has two links know each other.
+// meet completes the handshake between two links.
 func meet(t *testing.T, now time.Duration, a, b *Link) {
 	t.Helper()
 	a.Greet()
@@ -252,9 +253,9 @@ func meet(t *testing.T, now time.Duration, a, b *Link) {
 	}
 }
 
-// The case that a memory of past incarnations cannot solve: the old incarnation was never heard of, and its one message
-// comes after those of its successor.
-func TestAMessageOfAnIncarnationNeverHeardOfDoesNotReplaceItsSuccessor(t *testing.T) {
+// Remembering past incarnations would not solve this case: the old incarnation is unknown, and its only message arrives
+// after those of its successor.
+func TestLateMessageFromUnknownIncarnationDoesNotReplaceItsSuccessor(t *testing.T) {
 	old := newLink(9)
 	old.Push([]byte(`"old"`), 0)
 	late := read(t, old.Due(0)[0])
@@ -264,7 +265,7 @@ func TestAMessageOfAnIncarnationNeverHeardOfDoesNotReplaceItsSuccessor(t *testin
 	if h := a.Receive(5*time.Second, late); h.Present || h.Lost || len(h.Items) != 0 {
 		t.Fatalf("a late message was taken for a successor's: %+v", h)
 	}
-	for _, o := range a.Due(5 * time.Second) { // the challenge reaches the incarnation that lives
+	for _, o := range a.Due(5 * time.Second) { // the challenge reaches the live incarnation
 		b.Receive(5*time.Second, read(t, o))
 	}
 	for _, o := range b.Due(6 * time.Second) {
@@ -276,7 +277,7 @@ func TestAMessageOfAnIncarnationNeverHeardOfDoesNotReplaceItsSuccessor(t *testin
 	}
 }
 
-func TestASuccessorIsHeardOnceItEchoesTheChallenge(t *testing.T) {
+func TestSuccessorIsAcceptedOnceItEchoesTheChallenge(t *testing.T) {
 	a, b := newLink(1), newLink(5)
 	meet(t, 0, a, b)
 	a.Push([]byte(`"for 5"`), 0)
@@ -308,7 +309,7 @@ func TestASuccessorIsHeardOnceItEchoesTheChallenge(t *testing.T) {
 	}
 }
 
-// A repeated echo, of a challenge that was met before, brings nobody back.
+// A duplicate of an old echo does not bring back its incarnation.
 func TestAnEchoCountsOnce(t *testing.T) {
 	a, b := newLink(1), newLink(5)
 	meet(t, 0, a, b)
@@ -332,7 +333,7 @@ func TestAnEchoCountsOnce(t *testing.T) {
 	}
 }
 
-func TestAQueueToADeadPeerIsBoundedAndWhatWasDroppedIsTold(t *testing.T) {
+func TestQueueToDeadPeerIsBoundedAndOverflowIsReported(t *testing.T) {
 	a, b := newLink(1), newLink(5)
 	meet(t, 0, a, b)
 	for n := range 10_000 {
@@ -360,7 +361,7 @@ func TestAQueueToADeadPeerIsBoundedAndWhatWasDroppedIsTold(t *testing.T) {
 	}
 }
 
-func TestWhatIsKeptOfUnprovenIncarnationsIsBounded(t *testing.T) {
+func TestStateForUnprovenIncarnationsIsBounded(t *testing.T) {
 	a, b := newLink(1), newLink(5)
 	meet(t, 0, a, b)
 	for n := range int64(1000) {

@@ -83,8 +83,8 @@ func (r nextDeadline) due(now, _ time.Duration, _ bool) time.Duration {
 
 // tickerMessage is a request for a tick or, without a rule, the ticker's own timer.
 type tickerMessage struct {
-	rule  tickRule
-	reply actor.Reply[struct{}]
+	rule  tickRule              `eddy:"-"`
+	reply actor.Reply[struct{}] `eddy:"-"`
 }
 
 // MessageType implements [actor.MessageTyper].

@@ -1,8 +1,9 @@
 // Package transcript tests state machines with transcripts. It is only for tests.
 //
-// A transcript is a text file. Lines that start with # are comments, unindented lines are inputs, and the indented lines
-// below an input are the effects that it had. The input "run 2s" lets time pass and fires the timers that are due; the
-// test defines all other inputs. After a deliberate change of behaviour, run the test with -rewrite and review the diff.
+// A transcript is a text file. Lines that start with # are comments, unindented lines are inputs, and the indented
+// lines below an input are the effects that it had. The input "run 2s" lets time pass and fires the timers that are
+// due; the test defines all other inputs. After a deliberate change of behaviour, run the test with -rewrite and review
+// the diff.
 package transcript
 
 import (

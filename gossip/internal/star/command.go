@@ -19,7 +19,7 @@ const (
 // link gets an instruction whenever hub, moves, hubTrusted or isLeaf changes in a way that concerns it. The other
 // fields may be out of date when a timer of the link fires, which only delays values until the next instruction.
 type snapshot struct {
-	items       []item // the history; a prefix of an append-only slice
+	items       []item `eddy:"-"` // the history; a prefix of an append-only slice
 	hub         int
 	moves       int64 // how often the hub has changed
 	hubTrusted  bool  // the hub is not suspected of having failed

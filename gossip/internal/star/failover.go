@@ -19,7 +19,7 @@ import (
 //	hubTrusted -> hubPinged   the hub is suspected, or is new
 //	hubPinged  -> hubTrusted  the hub replies
 //	hubPinged  -> hubSought   the pong is overdue
-//	hubSought  -> hubTrusted  the first node replies; or the pongs are overdue, and a node has replied or roundsMax is reached
+//	hubSought  -> hubTrusted  the first node replies, or the pongs are overdue and timeout decides
 type failover struct {
 	self int
 
@@ -53,8 +53,8 @@ const (
 	// A node looks for an earlier hub every returnWindows windows, but at most once per returnMin.
 	returnWindows = 4
 	returnMin     = 2 * time.Second
-	// headStart is how long the first node is pinged before another earlier one. If both are reachable, the first node's
-	// pong should arrive first, or this node would join one hub after the other and send its values to both.
+	// headStart is how long the first node is pinged before another earlier one. If both are reachable, the first
+	// node's pong should arrive first, or this node would join one hub after the other and send its values to both.
 	headStart = 20 * time.Millisecond
 	// roundsMax is how often a node pings all earlier nodes before it becomes its own hub.
 	roundsMax = 2

@@ -9,8 +9,8 @@ import (
 	"eddy/internal/transcript"
 )
 
-// arrivals runs a leaf that sends a batch in each window, and returns how long before the hub's close each arrives:
-// less than 0 for one that is late. The clock of the hub is 7 s ahead.
+// arrivals runs a leaf that sends a batch in each window, and returns how long before the hub's close each batch
+// arrives. That is negative for a late batch. The hub's clock is 7 s ahead.
 func arrivals(windows int, latency func() time.Duration) (before []time.Duration) {
 	const window, ahead = 450 * time.Millisecond, 7 * time.Second
 	var p pacer
@@ -49,7 +49,7 @@ func TestALeafAllowsForLatenciesThatVary(t *testing.T) {
 	}
 }
 
-func TestALeafThatDoesNotKnowTheHubsRhythmSendsAtOnce(t *testing.T) {
+func TestLeafSendsImmediatelyWithoutTheHubsSchedule(t *testing.T) {
 	const window = 450 * time.Millisecond
 	var p pacer
 	if wait := p.wait(10 * time.Millisecond); wait != 0 {

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestVersionsTellWhatCameWithoutAGap(t *testing.T) {
+func TestVersionListStopsAtTheFirstGap(t *testing.T) {
 	var v versionVector
 	a, b := incarnation{1, 77}, incarnation{0, 5}
 	for _, s := range []valueID{{a, 1}, {b, 1}, {a, 4}, {a, 2}, {b, 2}} {
@@ -29,7 +29,7 @@ func TestVersionsTellWhatCameWithoutAGap(t *testing.T) {
 	}
 }
 
-func TestVersionsThatWereToldOnlyGrow(t *testing.T) {
+func TestMergedVersionsOnlyGrow(t *testing.T) {
 	var v versionVector
 	a := incarnation{2, 9}
 	v.enter(a, 5, 5)
