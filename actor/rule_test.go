@@ -57,7 +57,7 @@ func TestImportsRunDownward(t *testing.T) {
 			t.Errorf("%s imports %s, which only remote may", path, name)
 		}
 		imported, own := strings.CutPrefix(name, "eddy/")
-		if !own || from < 0 {
+		if !own || from < 0 || pathpkg.Base(path) == "deprecated.go" { // old names forward to wherever they are now
 			return
 		}
 		to := layer(imported)

@@ -1,9 +1,11 @@
 package testbench
 
 import (
+	"io"
 	"time"
 
 	"eddy/testbench/cluster"
+	"eddy/testbench/cluster/action"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/delays"
 	"eddy/testbench/stored"
@@ -69,3 +71,93 @@ func NewRunDir(dir, workload string, start time.Time) (string, error) {
 //
 // Deprecated: use eddy/testbench/stored.
 func PointLatest(dir, run string) error { return stored.PointLatest(dir, run) }
+
+// These types have moved.
+//
+// Deprecated: Use eddy/testbench/cluster/action.
+type (
+	Action = action.Action
+)
+
+// These constants have moved.
+//
+// Deprecated: Use eddy/testbench/cluster/action.
+const (
+	DoAsk     = action.DoAsk
+	DoCut     = action.DoCut
+	DoDeafen  = action.DoDeafen
+	DoDelay   = action.DoDelay
+	DoDisk    = action.DoDisk
+	DoDrop    = action.DoDrop
+	DoEnd     = action.DoEnd
+	DoHeal    = action.DoHeal
+	DoKill    = action.DoKill
+	DoLate    = action.DoLate
+	DoLatency = action.DoLatency
+	DoLose    = action.DoLose
+	DoMend    = action.DoMend
+	DoPause   = action.DoPause
+	DoRate    = action.DoRate
+	DoRestart = action.DoRestart
+	DoResume  = action.DoResume
+	DoSkew    = action.DoSkew
+	DoTwice   = action.DoTwice
+)
+
+// FormatActions has moved.
+//
+// Deprecated: Use [action.Format].
+func FormatActions(actions []action.Action) string { return action.Format(actions) }
+
+// ParseActions has moved.
+//
+// Deprecated: Use [action.Parse].
+func ParseActions(text string) ([]action.Action, error) { return action.Parse(text) }
+
+// These constants have moved.
+//
+// Deprecated: Use eddy/testbench/cluster.
+const (
+	KindAlteredReply   = cluster.KindAlteredReply
+	KindSilence        = cluster.KindSilence
+	NodeDown           = cluster.NodeDown
+	NodePaused         = cluster.NodePaused
+	NodeRunning        = cluster.NodeRunning
+	NodeStarting       = cluster.NodeStarting
+	UnfinishedBytesMax = cluster.UnfinishedBytesMax
+)
+
+// These types have moved.
+//
+// Deprecated: Use eddy/testbench/stored.
+type (
+	Manifest = stored.Manifest
+)
+
+// These constants have moved.
+//
+// Deprecated: Use eddy/testbench/stored.
+const (
+	RunFile = stored.RunFile
+)
+
+// NewRecording has moved.
+//
+// Deprecated: Use [stored.NewRecording].
+func NewRecording(dir string, bytesMax int64) (*stored.Recording, error) {
+	return stored.NewRecording(dir, bytesMax)
+}
+
+// NewRecordingTo has moved.
+//
+// Deprecated: Use [stored.NewRecordingTo].
+func NewRecordingTo(create func(name string) (io.WriteCloser, error), bytesMax int64) (*stored.Recording, error) {
+	return stored.NewRecordingTo(create, bytesMax)
+}
+
+// ReadManifest has moved.
+//
+// Deprecated: Use [stored.ReadManifest].
+func ReadManifest(dir string) (made stored.Manifest, ok bool, err error) {
+	return stored.ReadManifest(dir)
+}

@@ -76,7 +76,9 @@ var decoration = regexp.MustCompile(`^- (\./|package eddy/)|\[[^]]*\]`)
 
 // promises reports whether the release promised the package of a name such as actor/node.(*Node).ID.
 func (r release) promises(name string) bool {
-	return slices.ContainsFunc(r.packages, func(p string) bool { return name == p || strings.HasPrefix(name, p+".") })
+	return slices.ContainsFunc(r.packages, func(p string) bool {
+		return p == "*" || name == p || strings.HasPrefix(name, p+".")
+	})
 }
 
 // exceptions reads gone.txt.

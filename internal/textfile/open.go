@@ -12,6 +12,8 @@ import (
 // Limits of the size of a file. docs/install.md lists them.
 const (
 	ReportBytesMax  = 256 << 20 // benchmarks, sweeps and the results of a run
+	JournalBytesMax = 4 << 30   // one file of a journal
+	HistoryBytesMax = 16 << 30  // a history, after decompression
 	ProgramBytesMax = 1 << 30   // programs that are loaded into memory
 )
 

@@ -7,7 +7,9 @@ import (
 	"io"
 	"time"
 
+	"eddy/testbench/chart/latency"
 	"eddy/workload/checker"
+	"eddy/workload/history"
 	"eddy/workload/report"
 )
 
@@ -76,3 +78,80 @@ func Clip(text string) string { return report.Clip(text) }
 //
 // Deprecated: use eddy/workload/report.
 func Terminal(w io.Writer, r checker.Results, meta Meta) error { return report.Terminal(w, r, meta) }
+
+// These types have moved.
+//
+// Deprecated: Use eddy/workload/report.
+type (
+	StatusLine = report.StatusLine
+	Tail       = report.Tail
+)
+
+// Aligned has moved.
+//
+// Deprecated: Use [report.Aligned].
+func Aligned(table [][]string) []string { return report.Aligned(table) }
+
+// ClipRunes has moved.
+//
+// Deprecated: Use [report.ClipRunes].
+func ClipRunes(text string, runesMax int) string { return report.ClipRunes(text, runesMax) }
+
+// CouldNotRun has moved.
+//
+// Deprecated: Use [report.CouldNotRun].
+func CouldNotRun(w io.Writer, reason error, meta report.Meta) error {
+	return report.CouldNotRun(w, reason, meta)
+}
+
+// ExitStatus has moved.
+//
+// Deprecated: Use [report.ExitStatus].
+func ExitStatus(r checker.Results) int { return report.ExitStatus(r) }
+
+// Figure has moved.
+//
+// Deprecated: Use [report.Figure].
+func Figure(x float64) string { return report.Figure(x) }
+
+// LastLines has moved.
+//
+// Deprecated: Use [report.LastLines].
+func LastLines(text []byte, most int) []string { return report.LastLines(text, most) }
+
+// MissedTargets has moved.
+//
+// Deprecated: Use [report.MissedTargets].
+func MissedTargets(r checker.Results, meta report.Meta) int { return report.MissedTargets(r, meta) }
+
+// Percent has moved.
+//
+// Deprecated: Use [report.Percent].
+func Percent(fraction float32) string { return report.Percent(fraction) }
+
+// Printable has moved.
+//
+// Deprecated: Use [report.Printable].
+func Printable(text string) string { return report.Printable(text) }
+
+// Reasons has moved.
+//
+// Deprecated: Use [report.Reasons].
+func Reasons(r checker.Results) string { return report.Reasons(r) }
+
+// Seconds has moved.
+//
+// Deprecated: Use [report.Seconds].
+func Seconds(d time.Duration, others ...time.Duration) string { return report.Seconds(d, others...) }
+
+// WriteJSON has moved.
+//
+// Deprecated: Use [report.WriteJSON].
+func WriteJSON(path string, r checker.Results) error { return report.WriteJSON(path, r) }
+
+// LatencySVG has moved.
+//
+// Deprecated: Use [latency.SVG].
+func LatencySVG(w io.Writer, h history.History, r checker.Results, meta report.Meta) error {
+	return latency.SVG(w, h, r, meta)
+}

@@ -8,27 +8,52 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
+	"os"
 )
 
 // Batch is the records that one sync covered.
 type Batch struct {
-	Offset  int // in the file
+	Offset  int // in its file
 	Records [][]byte
 }
 
 // Contents are the contents of a file.
 type Contents struct {
 	Header Header
-	// Segments are the numbers of the files that hold the records, if this one holds none: its name and .1, and so on.
+	// Segments are the numbers of the files that hold the records, if this one lists them: its name and .1, and so on.
 	Segments []uint32
 	Batches  []Batch
 	End      int // of the last batch
 	Torn     int // bytes after it, of a batch that a kill tore
 }
 
-// Read parses the bytes of a file. If the file is damaged, it returns the contents before the damage and an error that
-// names the file and the byte.
+// Read returns the contents of the file with this path and these bytes. If it is the file that lists the segments of a
+// journal, Read also reads the segments beside it, and Batches has the batches of all of them. If a file is damaged,
+// Read returns the contents before the damage and an error that names the file and the byte.
 func Read(file string, all []byte) (Contents, error) {
+	c, err := Parse(file, all)
+	if _, missing := os.Stat(file); err != nil || missing != nil {
+		return c, err // the bytes may come from a simulated disk
+	}
+	for _, number := range c.Segments {
+		path := fmt.Sprintf("%s.%d", file, number)
+		data, err := os.ReadFile(path)
+		if err != nil {
+			return c, err
+		}
+		if len(data) == 0 {
+			continue // the node was about to delete it
+		}
+		segment, err := Parse(path, data)
+		if c.Batches = append(c.Batches, segment.Batches...); err != nil {
+			return c, err
+		}
+	}
+	return c, nil
+}
+
+// Parse is like [Read], but it parses only the given bytes, and leaves the segments to the caller.
+func Parse(file string, all []byte) (Contents, error) {
 	l, begin, err := parseListing(file, all)
 	if err != nil {
 		return Contents{}, err

@@ -11,6 +11,7 @@ import (
 
 	"eddy/actor/node/journal"
 	"eddy/internal/disk"
+	"eddy/internal/textfile"
 	"eddy/workload/report"
 )
 
@@ -40,7 +41,7 @@ func Files(args []string) (files []string, err error) {
 // Print prints a journal, with its segments if it has some. It is not sound if its node would refuse it. With quiet, it
 // prints no records. record returns a function that prints those of a service.
 func Print(out io.Writer, file string, quiet bool, record func(service string) func([]byte) string) (sound bool, err error) {
-	all, err := os.ReadFile(file)
+	all, err := textfile.ReadBinary(file, textfile.JournalBytesMax)
 	if err != nil {
 		return false, err
 	}
@@ -48,7 +49,7 @@ func Print(out io.Writer, file string, quiet bool, record func(service string) f
 		fmt.Fprintf(out, "%s is empty: its node starts without data\n", file)
 		return true, nil
 	}
-	held, damage := journal.Read(file, all)
+	held, damage := journal.Parse(file, all)
 	records := 0
 	for _, b := range held.Batches {
 		records += len(b.Records)
