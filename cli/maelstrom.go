@@ -14,6 +14,7 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/program"
+	"eddy/internal/runsize"
 	"eddy/internal/setting"
 	"eddy/internal/suggest"
 	"eddy/testbench"
@@ -144,6 +145,11 @@ func (c *maelstromCommand) test(args []string) error {
 	if _, err := realtime.FindProgram(t.Options.Bin); err != nil {
 		return failMaelstrom(jepsenError, err)
 	}
+	large, err := runsize.Check(&t.Options, runsize.Processes)
+	if err != nil {
+		return failMaelstrom(jepsenBadArguments, err)
+	}
+	t.Warnings = append(t.Warnings, large...)
 	if err := jepsen.Current(stored.DefaultStore); err != nil {
 		t.Warnings = append(t.Warnings, "store/current could not be set: "+err.Error()+".")
 	}
@@ -170,6 +176,9 @@ func reportAsJepsen(outcome *testbench.Outcome) error {
 	}
 	explainTest(outcome, false)
 	if said := crashed(outcome.Results.Problems); said != "" && !outcome.Interrupted {
+		if err := jepsen.SaveHistory(outcome, said); err != nil {
+			outcome.Meta.Warnings = append(outcome.Meta.Warnings, "Not all files of Jepsen could be written: "+err.Error()+".")
+		}
 		if err := report.Terminal(os.Stderr, outcome.Results, outcome.Meta); err != nil {
 			return err
 		}

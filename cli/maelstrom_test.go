@@ -163,6 +163,29 @@ kill -9 $$
 	if _, err := os.Stat(filepath.Join(dir, "store", "latest", "results.edn")); err == nil {
 		t.Error("there is a results.edn")
 	}
+	for name, want := range map[string]string{"history.edn": ":f :echo", "history.txt": ":echo", "jepsen.log": "Node n0 crashed"} {
+		if text, err := os.ReadFile(filepath.Join(dir, "store", "latest", name)); !strings.Contains(string(text), want) {
+			t.Errorf("%s lacks %q: %v", name, want, err)
+		}
+	}
+}
+
+func TestStandInHasNoRecoveryAfterTransactionsUnlessAFlagAsks(t *testing.T) {
+	for line, recovers := range map[string]bool{
+		"txn-list-append": false, "txn-rw-register": false, "txn-rw-register --strict": true,
+		"txn-list-append --recovery 1s": true, "broadcast": true,
+	} {
+		test, err := cmdline.ParseMaelstromTest(eddy.Workloads, strings.Fields("--bin node -w "+line))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if w, _ := test.Options.Workloads.Named(test.Options.Workload); (w.Final != nil) != recovers {
+			t.Errorf("%s: has a final phase: %v", line, w.Final != nil)
+		}
+		if w, _ := eddy.Workloads.Named(test.Options.Workload); w.Final == nil {
+			t.Errorf("%s: the workload of other commands has lost its final phase", line)
+		}
+	}
 }
 
 // publicLines returns command lines of public projects after `maelstrom test`, with node for the path of the program.

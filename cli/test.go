@@ -15,6 +15,8 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/program"
 	"eddy/cli/workers"
+	"eddy/internal/runsize"
+	"eddy/internal/scratch"
 	"eddy/testbench"
 	"eddy/testbench/engine"
 	"eddy/testbench/engine/programs"
@@ -86,14 +88,20 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 	if err := o.Validate(); err != nil {
 		return err
 	}
+	large, err := runsize.Check(o, runsize.Processes)
+	if err != nil {
+		return err
+	}
+	meta.Warnings = append(meta.Warnings, large...)
 	if c.to.reports, err = cmdline.PrepareOutputs(flags, "json", "html"); err != nil {
 		return err
 	}
 	if c.to.noStore { // the engine writes files all the same
-		if c.to.store, err = os.MkdirTemp("", "eddy-test-"); err != nil {
+		var remove func()
+		if c.to.store, remove, err = scratch.New("test"); err != nil {
 			return err
 		}
-		defer os.RemoveAll(c.to.store)
+		defer remove()
 	}
 	if err := os.MkdirAll(filepath.Join(c.to.store, o.Workload), 0o755); err != nil {
 		return fmt.Errorf("--store %s: %w; choose another --store, or --no-store", c.to.store, err)

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"runtime"
 
+	"eddy/internal/gobuild"
 	"eddy/internal/setting"
 )
 
@@ -52,12 +53,12 @@ func builtServer(source, name string) (string, error) {
 		version.Write(text)
 	}
 	dir := filepath.Join(cache, "eddy", "nats", fmt.Sprintf("%x", version.Sum(nil)[:8]))
+	if err := gobuild.Use(dir); err != nil {
+		return "", err
+	}
 	path := filepath.Join(dir, name)
 	if isFile(path) {
 		return path, nil
-	}
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return "", err
 	}
 	fmt.Fprintln(os.Stderr, "building the NATS server, once: this can take half a minute")
 	fresh := fmt.Sprintf("%s.%d", path, os.Getpid())

@@ -2,11 +2,11 @@ package trace
 
 import (
 	"encoding/json"
-	"os"
 	"path/filepath"
 	"slices"
 
 	"eddy/internal/crash"
+	"eddy/internal/textfile"
 	"eddy/workload/checker"
 )
 
@@ -19,7 +19,7 @@ func (r *Run) Crashes() (all []Failure) {
 	var results struct {
 		Problems []checker.Problem `json:"problems"`
 	}
-	text, err := os.ReadFile(filepath.Join(r.Dir, ResultsFile))
+	text, err := textfile.ReadFile(filepath.Join(r.Dir, ResultsFile), textfile.ReportBytesMax)
 	if err != nil || json.Unmarshal(text, &results) != nil {
 		return nil
 	}

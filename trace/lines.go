@@ -13,7 +13,7 @@ import (
 // readBytes is the buffer of a file that is read alone.
 const readBytes = 256 << 10
 
-// lines reads a file line by line, however long they are.
+// lines reads a file line by line. Lines may be longer than its buffer.
 type lines struct {
 	in   *bufio.Reader
 	long []byte // a line that is longer than the buffer
@@ -30,6 +30,9 @@ func (l *lines) next() (line []byte, whole bool, err error) {
 	for {
 		part, err := l.in.ReadSlice('\n')
 		if errors.Is(err, bufio.ErrBufferFull) {
+			if len(l.long) > textfile.LineBytesMax {
+				return nil, false, fmt.Errorf("read a trace: a line is longer than %d MiB", textfile.LineBytesMax>>20)
+			}
 			l.long = append(l.long, part...)
 			continue
 		}

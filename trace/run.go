@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/textfile"
 	"eddy/workload/history"
 )
 
@@ -108,7 +109,7 @@ func Held(files map[string][]byte, values []string) (*Run, error) {
 // open opens a file of the run.
 func (r *Run) open(path string) (io.ReadCloser, error) {
 	if r.held == nil {
-		return os.Open(path)
+		return textfile.OpenBinary(path)
 	}
 	return io.NopCloser(bytes.NewReader(r.held[path])), nil
 }
@@ -135,7 +136,7 @@ func (r *Run) find(dir string) error {
 			return fmt.Errorf("open a trace: %w", err)
 		}
 	}
-	made, err := os.ReadFile(filepath.Join(r.Dir, RunFile))
+	made, err := textfile.ReadFile(filepath.Join(r.Dir, RunFile), textfile.ReportBytesMax)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}

@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"slices"
 	"time"
+
+	"eddy/internal/textfile"
 )
 
 // Watcher reads the logs of a run while its nodes write them. It belongs to one goroutine.
@@ -106,7 +108,7 @@ func (w *Watcher) Poll(record func(e *Record), metrics func(m *MetricsLine)) err
 
 // read calls each for the new complete lines of a log.
 func (w *Watcher) read(path string, each func(line []byte)) error {
-	file, err := os.Open(path)
+	file, err := textfile.OpenBinary(path)
 	if err != nil {
 		return err
 	}

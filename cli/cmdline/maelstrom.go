@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"math/big"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +12,7 @@ import (
 
 	"eddy/internal/lazy"
 	"eddy/internal/suggest"
+	"eddy/internal/textfile"
 	"eddy/testbench"
 	"eddy/testbench/stored"
 	"eddy/workload"
@@ -96,6 +96,7 @@ func ParseMaelstromTest(all workload.Workloads, args []string) (*MaelstromTest, 
 			return t, err
 		}
 	}
+	t.skipRecovery()
 	t.Warnings = append(t.unusedWithoutJVM(), Unused(all, flags, o)...)
 	if err := CheckDashes(args); err != nil {
 		t.Warnings = append(t.Warnings, err.Error()+". As in Maelstrom, it goes to the node.")
@@ -103,12 +104,27 @@ func ParseMaelstromTest(all workload.Workloads, args []string) (*MaelstromTest, 
 	return t, nil
 }
 
+// skipRecovery removes the final phase of the transaction workloads, which Maelstrom does not have, unless a flag of
+// Eddy asks for it. The messages that nodes send meanwhile would count as part of the run.
+func (t *MaelstromTest) skipRecovery() {
+	o := &t.Options
+	if o.Strict || t.Flags.Changed("recovery") || o.Workload != "txn-list-append" && o.Workload != "txn-rw-register" {
+		return
+	}
+	o.Workloads = slices.Clone(o.Workloads)
+	for i, w := range o.Workloads {
+		if w.Name == o.Workload {
+			o.Workloads[i].Final = nil
+		}
+	}
+}
+
 // nameNodes combines the flags that name nodes as Jepsen does. --node-count overrides all of them.
 func (t *MaelstromTest) nameNodes(each []string, file string) error {
 	o := &t.Options
 	var listed []string
 	if file != "" {
-		text, err := os.ReadFile(file)
+		text, err := textfile.ReadFile(file, textfile.ReportBytesMax)
 		if err != nil {
 			return fmt.Errorf("--nodes-file: %w", err)
 		}

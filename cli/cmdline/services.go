@@ -1,10 +1,16 @@
 package cmdline
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/pflag"
 
 	"eddy/cli/service"
+	"eddy/internal/runsize"
 	"eddy/internal/suggest"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
@@ -84,8 +90,27 @@ func (all Services) Simulation(program string, o testbench.Options, nodeArgs []s
 	if err != nil {
 		return sim.Simulation{}, err
 	}
-	meta.Warnings = slices.Concat(meta.Warnings, nodes.Warnings)
+	warnings, err := runsize.Check(&o, runsize.Simulator)
+	if err = cmp.Or(err, all.checkTimers(&o, nodeArgs)); err != nil {
+		return sim.Simulation{}, err
+	}
+	meta.Warnings = slices.Concat(meta.Warnings, nodes.Warnings, warnings)
 	return sim.Simulation{NodeArgs: nodeArgs, Meta: meta, Written: Written(program), Actors: nodes.Actors()}.With(o), nodes.CheckDisks(&o)
+}
+
+// checkTimers rejects the intervals among valid flags of the nodes that are too short to be simulated.
+func (all Services) checkTimers(o *testbench.Options, args []string) (err error) {
+	strategy, err := all.Strategy(o.Workload)
+	if err != nil {
+		return err
+	}
+	_ = strategy.Set.Parse(args) // they have been parsed before
+	strategy.Set.Visit(func(f *pflag.Flag) {
+		if period, invalid := time.ParseDuration(f.Value.String()); invalid == nil && strings.HasSuffix(f.Name, "interval") {
+			err = cmp.Or(err, runsize.CheckTimer(o, f.Name, period))
+		}
+	})
+	return err
 }
 
 // Written returns the Written of a [sim.Simulation] for eddy sim.

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/spf13/pflag"
 
@@ -121,9 +123,32 @@ func Shell(args []string) string {
 	words := make([]string, len(args))
 	for i, arg := range args {
 		words[i] = arg
-		if arg == "" || strings.ContainsFunc(arg, func(c rune) bool { return !plain(c) }) {
+		if strings.ContainsFunc(arg, unprintable) {
+			words[i] = escaped(arg)
+		} else if arg == "" || strings.ContainsFunc(arg, func(c rune) bool { return !plain(c) }) {
 			words[i] = "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
 		}
 	}
 	return strings.Join(words, " ")
+}
+
+// unprintable reports whether a report or a terminal would change the character.
+func unprintable(c rune) bool { return !unicode.IsPrint(c) || c == utf8.RuneError }
+
+// escaped quotes an argument as $'...', which bash, zsh and POSIX.1-2024 read, with octal escapes for its unprintable
+// bytes.
+func escaped(arg string) string {
+	text := []byte("$'")
+	for len(arg) > 0 {
+		c, size := utf8.DecodeRuneInString(arg)
+		if unprintable(c) || c == '\'' || c == '\\' {
+			for _, b := range []byte(arg[:size]) {
+				text = fmt.Appendf(text, `\%03o`, b)
+			}
+		} else {
+			text = append(text, arg[:size]...)
+		}
+		arg = arg[size:]
+	}
+	return string(append(text, '\''))
 }

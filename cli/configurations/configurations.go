@@ -14,6 +14,8 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/program"
+	"eddy/internal/runsize"
+	"eddy/internal/scratch"
 	"eddy/internal/setting"
 	"eddy/testbench"
 	"eddy/testbench/engine/realtime"
@@ -98,6 +100,9 @@ func (s *Set) runProcesses(c *Configuration) error {
 	if err := errors.Join(o.Validate(), cmdline.CheckProcesses(&o)); err != nil {
 		return err
 	}
+	if _, err := runsize.Check(&o, runsize.Processes); err != nil {
+		return err
+	}
 	var simulated sim.Simulation // the same run, to count what the actors handle
 	var err error
 	own := o.Bin == ""
@@ -111,11 +116,11 @@ func (s *Set) runProcesses(c *Configuration) error {
 	}
 	c.Run = func(seed uint64, interrupts <-chan os.Signal) testbench.Outcome {
 		o.Seed = seed
-		store, err := os.MkdirTemp("", "eddy-bench-")
+		store, remove, err := scratch.New("bench")
 		if err != nil {
 			return testbench.Outcome{Options: o, Err: err}
 		}
-		defer os.RemoveAll(store)
+		defer remove()
 		out := realtime.Run(o, realtime.Config{Store: store, Interrupts: interrupts})
 		if own && out.Err == nil && !out.Interrupted {
 			again := simulated.Seeded(seed).Run()

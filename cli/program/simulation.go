@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"eddy/cli/cmdline"
+	"eddy/internal/runsize"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/engine/native"
@@ -33,6 +34,11 @@ func (p *Program) SimulationWith(o testbench.Options, nodeArgs []string, meta re
 	if err := o.Validate(); err != nil {
 		return sim.Simulation{}, err
 	}
+	warnings, err := runsize.Check(&o, runsize.Simulator)
+	if err != nil {
+		return sim.Simulation{}, err
+	}
+	meta.Warnings = slices.Concat(meta.Warnings, warnings)
 	loaded, err := load(o.Bin, programs.Build{WASM: o.WASM, Build: native.Build{Race: o.Race}})
 	switch {
 	case err != nil:

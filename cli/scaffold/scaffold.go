@@ -22,8 +22,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	template "github.com/DataDog/datadog-agent/pkg/template/text"
+	"text/template"
 
 	"eddy/cli/cmdline"
 	"eddy/internal/lazy"

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
@@ -16,6 +15,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"eddy/internal/textfile"
 	"eddy/remote"
 	"eddy/testbench"
 	"eddy/testbench/engine"
@@ -124,7 +124,7 @@ func (r *Nodes) openBench() (bench *remote.Bench, work json.RawMessage, end func
 func (r *Nodes) upload(conn *remote.Conn) (json.RawMessage, error) {
 	node := r.node
 	if r.program != "" {
-		code, err := os.ReadFile(r.program)
+		code, err := textfile.ReadBinary(r.program, textfile.ProgramBytesMax)
 		if err != nil {
 			return nil, fmt.Errorf("--bin %w", err)
 		}

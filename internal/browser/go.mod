@@ -9,7 +9,6 @@ require (
 )
 
 require (
-	github.com/DataDog/datadog-agent/pkg/template v0.86.1 // indirect
 	github.com/go-json-experiment/json v0.0.0-20260820222146-c27c302e5fc3 // indirect
 	github.com/klauspost/compress v1.20.3 // indirect
 )

@@ -25,17 +25,25 @@ func TestProgramsOfEveryReleaseCompile(t *testing.T) {
 		before := filepath.Join(dir, r.commit)
 		run(t, r.source(t), apidiff, "-m", "-w", before, "eddy")
 		changes := map[string]string{}
-		for line := range strings.Lines(run(t, "../..", apidiff, "-m", "-incompatible", before, today)) {
-			if name, change, found := strings.Cut(strings.TrimSpace(line), ": "); found && !onlyMoved(change) {
-				changes[decoration.ReplaceAllString(name, "")] = change
+		moved := map[move][]string{} // the names of the types that are now aliases
+		for name, change := range incompatible(run(t, "../..", apidiff, "-m", "-incompatible", before, today)) {
+			if !onlyMoved(change) {
+				changes[name] = change
+			} else if m, typ, ok := moveOf(name, change); ok && r.promises(name) {
+				moved[m] = append(moved[m], typ)
 			}
 		}
-		for old, now := range moved {
-			run(t, r.source(t), apidiff, "-w", before, "eddy/"+old)
-			for line := range strings.Lines(run(t, "../..", apidiff, "-incompatible", before, "eddy/"+now)) {
-				name, change, found := strings.Cut(strings.TrimPrefix(strings.TrimSpace(line), "- "), ": ")
-				if found && !onlyMoved(change) && strings.Contains(name, ".") { // the old path has the top-level names that are not here
-					changes[old+"."+name] = change
+		// apidiff does not look into a type behind an alias, so its old package is compared with its new one.
+		for m, types := range moved {
+			run(t, r.source(t), apidiff, "-w", before, "eddy/"+m.from)
+			now := filepath.Join(dir, strings.ReplaceAll(m.to, "/", "."))
+			if _, err := os.Stat(now); err != nil {
+				run(t, "../..", apidiff, "-w", now, "eddy/"+m.to)
+			}
+			for name, change := range incompatible(run(t, "../..", apidiff, "-incompatible", "-allow-internal", before, now)) {
+				typ, _, member := strings.Cut(strings.NewReplacer("(*", "", ")", "").Replace(name), ".")
+				if member && slices.Contains(types, typ) && !onlyMoved(change) {
+					changes[m.from+"."+name] = change
 				}
 			}
 		}
@@ -54,25 +62,47 @@ func TestProgramsOfEveryReleaseCompile(t *testing.T) {
 	}
 }
 
-// moved are the packages whose types are now those of another one. The old path has aliases of them. They are compared
-// with the new one, because apidiff does not look into a type behind an alias.
-var moved = map[string]string{"testbench/checker": "workload/checker", "testbench/history": "workload/history"}
+// incompatible returns the changes in the output of apidiff, by name.
+func incompatible(output string) map[string]string {
+	changes := map[string]string{}
+	for line := range strings.Lines(output) {
+		if name, change, found := strings.Cut(strings.TrimSpace(line), ": "); found {
+			changes[decoration.ReplaceAllString(name, "")] = change
+		}
+	}
+	return changes
+}
 
-// places removes the packages of types that an alias made equal, and their former names.
-var places = strings.NewReplacer("eddy/workload/checker.", "", "eddy/testbench/checker.", "",
-	"eddy/workload/history.", "", "eddy/testbench/history.", "", "eddy/workload/report.", "", "eddy/testbench/report.", "",
-	"eddy/testbench/cluster/network.", "", "eddy/testbench/network.", "", "eddy/testbench/cluster/nemesis.", "", "eddy/testbench/nemesis.", "",
-	"eddy/testbench/cluster/service.", "", "eddy/testbench/service.", "", "eddy/testbench/sim.", "", "eddy/testbench/engine/sim.", "", "eddy/testbench/virtual.", "",
-	"eddy/testbench/delays.Collection", "Lateness", "eddy/testbench/delays.", "", "eddy/testbench/stored.", "", "eddy/testbench/cluster.Port", "Node", "eddy/actor.World", "eddy/actor.Simulator")
+// move is a pair of packages: types of the first are now aliases of types of the second.
+type move struct{ from, to string }
 
-// onlyMoved reports whether a type has only another package or name, and an alias in its old place.
+var movedType = regexp.MustCompile(`^changed from (\w+) to eddy/([\w/]+)\.(\w+)$`)
+
+// moveOf reports whether a change replaces a type by an alias of a type with the same name.
+func moveOf(name, change string) (m move, typ string, ok bool) {
+	parts := movedType.FindStringSubmatch(change)
+	from, typ, _ := strings.Cut(name, ".")
+	if parts == nil || parts[1] != typ || parts[3] != typ {
+		return move{}, "", false
+	}
+	return move{from, parts[2]}, typ, true
+}
+
+// renamed replaces the names of types by their former names, which are now aliases.
+var renamed = strings.NewReplacer("eddy/testbench/delays.Collection", "Lateness", "eddy/testbench/cluster.Port", "Node",
+	"eddy/actor.Simulator", "World", "eddy/testbench/cluster/network.Observer", "Journal")
+
+var qualifier = regexp.MustCompile(`\beddy/[\w/]+\.`)
+
+// onlyMoved reports whether the types in a declaration have only other packages or names.
 func onlyMoved(change string) bool {
-	from, to, changed := strings.Cut(strings.TrimPrefix(change, "changed from "), " to ")
-	return changed && places.Replace(from) == places.Replace(to)
+	bare := qualifier.ReplaceAllString(renamed.Replace(change), "")
+	from, to, changed := strings.Cut(strings.TrimPrefix(bare, "changed from "), " to ")
+	return changed && from == to
 }
 
 // decoration is what apidiff writes around a name or a package that is gone: a prefix and type parameters.
-var decoration = regexp.MustCompile(`^- (\./|package eddy/)|\[[^]]*\]`)
+var decoration = regexp.MustCompile(`^- (\./|package eddy/)?|\[[^]]*\]`)
 
 // promises reports whether the release promised the package of a name such as actor/node.(*Node).ID.
 func (r release) promises(name string) bool {

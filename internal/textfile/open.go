@@ -2,6 +2,7 @@ package textfile
 
 import (
 	"bufio"
+	"compress/gzip"
 	"errors"
 	"fmt"
 	"io"
@@ -14,6 +15,7 @@ const (
 	ReportBytesMax  = 256 << 20 // benchmarks, sweeps and the results of a run
 	JournalBytesMax = 4 << 30   // one file of a journal
 	HistoryBytesMax = 16 << 30  // a history, after decompression
+	LineBytesMax    = 512 << 20 // one line of a log or a trace, which may have any length
 	ProgramBytesMax = 1 << 30   // programs that are loaded into memory
 )
 
@@ -23,13 +25,32 @@ type File struct {
 	io.Closer
 }
 
-// Open opens a text file of at most limit bytes. The file may be a pipe, in which case a read fails at the limit.
+// Open opens a text file of at most limit bytes, which may be gzipped. If its size is not known in advance, as that of
+// a pipe, a read fails at the limit.
 func Open(path string, limit int64) (*File, error) {
 	file, src, err := openLimited(path, limit)
 	if err != nil {
 		return nil, err
 	}
-	return &File{NewReader(src), file}, nil
+	text, err := Unzip(src, limit)
+	if err != nil {
+		file.Close()
+		return nil, &fs.PathError{Op: "read", Path: path, Err: err}
+	}
+	return &File{text, file}, nil
+}
+
+// Unzip is like [NewReader] for a text of at most limit bytes that may be gzipped.
+func Unzip(src io.Reader, limit int64) (*bufio.Reader, error) {
+	raw := bufio.NewReaderSize(src, lookAheadBytes)
+	if magic, _ := raw.Peek(2); string(magic) != "\x1f\x8b" {
+		return NewReader(Limit(raw, limit)), nil
+	}
+	plain, err := gzip.NewReader(raw)
+	if err != nil {
+		return nil, fmt.Errorf("unzip: %w", err)
+	}
+	return NewReader(Limit(plain, limit)), nil
 }
 
 // ReadFile returns the text of a file of at most limit bytes.

@@ -7,13 +7,13 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
 	"text/tabwriter"
 
 	"eddy/internal/setting"
+	"eddy/internal/textfile"
 	"eddy/testbench/many/search"
 	"eddy/testbench/many/sweep"
 )
@@ -35,7 +35,7 @@ func WriteHunts(to io.Writer, hunts []Hunt) error {
 
 // ReadHunts reads the file that [WriteHunts] wrote.
 func ReadHunts(path string) ([]Hunt, error) {
-	file, err := os.Open(path)
+	file, err := textfile.Open(path, textfile.ReportBytesMax)
 	if err != nil {
 		return nil, err
 	}

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"eddy/internal/textfile"
 	"eddy/testbench/cluster"
 	"eddy/trace"
 )
@@ -58,7 +59,7 @@ func (m *Manifest) Write(dir string) error {
 
 // ReadManifest reads the manifest from the directory of a run. ok is false if there is none.
 func ReadManifest(dir string) (made Manifest, ok bool, err error) {
-	text, err := os.ReadFile(filepath.Join(dir, RunFile))
+	text, err := textfile.ReadFile(filepath.Join(dir, RunFile), textfile.ReportBytesMax)
 	if errors.Is(err, fs.ErrNotExist) {
 		return made, false, nil
 	}

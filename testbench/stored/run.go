@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/textfile"
 	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/history"
@@ -81,7 +82,7 @@ func (s *Store) read(dir string) (run Entry, results checker.Results, err error)
 	} else {
 		run.Flags = LoggedFlags(dir)
 	}
-	text, err := os.ReadFile(filepath.Join(dir, ResultsFile))
+	text, err := textfile.ReadFile(filepath.Join(dir, ResultsFile), textfile.ReportBytesMax)
 	if errors.Is(err, os.ErrNotExist) {
 		text, err = history.ReadResultsFile(filepath.Join(dir, jepsenResults))
 		run.Foreign = err == nil

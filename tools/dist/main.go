@@ -171,16 +171,18 @@ func fromThisSystem() (version string, completions []file, err error) {
 }
 
 // notInArchives are the files that neither programs nor readers need.
-var notInArchives = regexp.MustCompile(`^(\.|bench/|tools/|examples/|docs/refresh/)|_test\.go$|/testdata/`)
+var notInArchives = regexp.MustCompile(`^(\.|bench/|tools/|internal/otlpcheck/|docs/refresh/)|_test\.go$|/testdata/`)
 
-// committedFiles returns the documentation, and Eddy's source without tests in the directory source.
+// committedFiles returns the documentation, and Eddy's source without tests in the directory source. The examples are
+// in both: the documentation refers to them, and those in Go need the module around them.
 func committedFiles() (files []file, err error) {
 	listed, err := output(exec.Command("git", "ls-files"))
 	if err != nil {
 		return nil, err
 	}
 	for name := range strings.FieldsSeq(string(listed)) {
-		if notInArchives.MatchString(name) {
+		example := strings.HasPrefix(name, "examples/")
+		if !example && notInArchives.MatchString(name) {
 			continue
 		}
 		text, err := os.ReadFile(name)
@@ -188,10 +190,16 @@ func committedFiles() (files []file, err error) {
 			return nil, err
 		}
 		page := strings.HasPrefix(name, "docs/") || name == "README.md" || name == "CHANGELOG.md"
-		if !page {
-			name = "source/" + name
+		mode := os.FileMode(0o644)
+		if bytes.HasPrefix(text, []byte("#!")) {
+			mode = 0o755
 		}
-		files = append(files, file{name, text, 0o644})
+		if page || example {
+			files = append(files, file{name, text, mode})
+		}
+		if !page {
+			files = append(files, file{"source/" + name, text, mode})
+		}
 	}
 	return files, nil
 }

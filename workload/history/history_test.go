@@ -203,6 +203,13 @@ func TestErrorOfSeveralLinesIsOneError(t *testing.T) {
 	}
 }
 
+func TestIndentedLinesOfOperationsAreRead(t *testing.T) {
+	h, err := Read(strings.NewReader("    0\t:invoke\t:add\t1\n\t0\t:ok\t:add\t1\n"), "history.txt")
+	if err != nil || len(h) != 2 {
+		t.Errorf("%v\n%s", err, lines(h))
+	}
+}
+
 func TestCommentEndsWithItsLine(t *testing.T) {
 	const op = "{:type :invoke, :process 0, :f :read}"
 	for name, text := range map[string]string{"CR": "; a\r" + op + "\r", "CR and LF": "; a\r" + op + "\n", "CRLF": "; a\r\n" + op} {

@@ -14,7 +14,7 @@ import (
 
 // opLine matches an operation as Jepsen prints it, in history.txt or, after the logger's name, in a log. The groups are
 // logger, process, type, f, and value with error.
-var opLine = lazy.Regexp(`^(.*\bjepsen\.(?:util|print)\s*[-:]?\s+)?(\d+|:?nemesis)\s+:(invoke|ok|fail|info)\s+(\S+)\s*(.*)$`)
+var opLine = lazy.Regexp(`^[ \t]*(.*\bjepsen\.(?:util|print)\s*[-:]?\s+)?(\d+|:?nemesis)\s+:(invoke|ok|fail|info)\s+(\S+)\s*(.*)$`)
 
 // logStamp matches the time of a line of a log.
 var logStamp = lazy.Regexp(`\b(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d:\d\d)[,.](\d{3})`)
@@ -32,7 +32,7 @@ var heading = lazy.Regexp("^(?:\\s*(?:# |//|```).*\n)+")
 var fence = []byte("```")
 
 // brokenLine matches an operation whose process is none.
-var brokenLine = lazy.Regexp(`^\S+\s+:(invoke|ok|fail|info)\s`)
+var brokenLine = lazy.Regexp(`^\s*\S+\s+:(invoke|ok|fail|info)\s`)
 
 // hasOpLine reports whether a text has a line that opLine matches.
 func hasOpLine(text []byte) bool {

@@ -3,7 +3,6 @@ package history
 import (
 	"bufio"
 	"bytes"
-	"compress/gzip"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -33,7 +32,7 @@ func ReadFileSharing(path string) (h History, assumed []string, err error) {
 }
 
 func readFile(path string, share bool) (h History, assumed []string, err error) {
-	file, err := os.Open(path)
+	file, err := textfile.OpenBinary(path)
 	if err != nil {
 		return nil, nil, fmt.Errorf("read history: %w", err)
 	}
@@ -49,7 +48,7 @@ func Read(src io.Reader, name string) (History, error) {
 
 func read(src io.Reader, name string, share bool) (h History, assumed []string, err error) {
 	var format format
-	text, err := unzipped(src)
+	text, err := textfile.Unzip(src, textfile.HistoryBytesMax)
 	if err == nil {
 		text, err = pasted(text)
 	}
@@ -74,19 +73,6 @@ func read(src io.Reader, name string, share bool) (h History, assumed []string, 
 		}
 	}
 	return readLines(text, size, name, jsonLine, share)
-}
-
-// unzipped returns the text of src, which may be gzipped.
-func unzipped(src io.Reader) (*bufio.Reader, error) {
-	raw := bufio.NewReaderSize(src, 1<<16)
-	if magic, _ := raw.Peek(2); !bytes.Equal(magic, []byte{0x1f, 0x8b}) {
-		return textfile.NewReader(raw), nil
-	}
-	plain, err := gzip.NewReader(raw)
-	if err != nil {
-		return nil, fmt.Errorf("unzip: %w", err)
-	}
-	return textfile.NewReader(plain), nil
 }
 
 // pasted removes what surrounds a history in other texts: comments above it, Markdown's fences and line numbers.
@@ -233,7 +219,7 @@ func appendOp(h *History, form json.RawMessage, a *assumptions) error {
 // ReadResults converts Maelstrom's results.edn to JSON with the same keys: :valid? becomes "valid?", the quantile 0.5
 // "0.5", and :unknown "unknown".
 func ReadResults(src io.Reader, name string) (json.RawMessage, error) {
-	text, err := unzipped(src)
+	text, err := textfile.Unzip(src, textfile.ReportBytesMax)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
@@ -253,7 +239,7 @@ func ReadResults(src io.Reader, name string) (json.RawMessage, error) {
 
 // ReadResultsFile is ReadResults for a file.
 func ReadResultsFile(path string) (json.RawMessage, error) {
-	file, err := os.Open(path)
+	file, err := textfile.OpenBinary(path)
 	if err != nil {
 		return nil, fmt.Errorf("read results: %w", err)
 	}

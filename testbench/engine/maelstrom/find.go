@@ -8,6 +8,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+
+	"eddy/internal/textfile"
 )
 
 // Variable is the environment variable that holds the path of Maelstrom's program or of its directory.
@@ -31,7 +33,7 @@ func Find() (string, error) {
 // isEddy reports whether a program has the command of this module: a program in Go lists its modules, one a line.
 // Maelstrom's own program is a shell script. Package debug/buildinfo would add a second to the first build of eddy.
 func isEddy(program string) bool {
-	text, err := os.ReadFile(program)
+	text, err := textfile.ReadBinary(program, textfile.ProgramBytesMax)
 	return err == nil && (bytes.Contains(text, []byte("\nmod\teddy\t")) || bytes.Contains(text, []byte("\ndep\teddy\t")))
 }
 

@@ -107,7 +107,7 @@ type changes struct {
 
 func (t toolchain) changes(cache string) (changes, error) {
 	c := changes{dir: filepath.Join(cache, "go", t.library.hash(t.root))}
-	if err := os.MkdirAll(c.dir, 0o755); err != nil {
+	if err := gobuild.Use(c.dir); err != nil {
 		return c, fmt.Errorf("keep the changed standard library: %w", err)
 	}
 	c.root = filepath.Join(c.dir, "root")
@@ -127,12 +127,12 @@ func (c changes) with(files map[string][]byte) (list string, err error) {
 		_, _ = hash.Write(files[path])
 	}
 	dir := filepath.Join(c.dir, "programs", hex.EncodeToString(hash.Sum(nil)[:8]))
+	if err := gobuild.Use(dir); err != nil {
+		return "", fmt.Errorf("keep the changed program: %w", err)
+	}
 	list = filepath.Join(dir, "overlay.json")
 	if _, err := os.Stat(list); err == nil {
 		return list, nil
-	}
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return "", fmt.Errorf("keep the changed program: %w", err)
 	}
 	for i, path := range slices.Sorted(maps.Keys(files)) {
 		replace[path] = filepath.Join(dir, fmt.Sprintf("%d_%s", i, filepath.Base(path)))

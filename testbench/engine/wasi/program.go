@@ -15,6 +15,7 @@ import (
 	"github.com/tetratelabs/wazero/experimental"
 
 	"eddy/internal/gobuild"
+	"eddy/internal/textfile"
 )
 
 // Host compiles programs and runs them. It is safe for concurrent use.
@@ -88,7 +89,7 @@ func (h *Host) Code(path string) ([]byte, error) {
 			return nil, err
 		}
 	}
-	code, err := os.ReadFile(path)
+	code, err := textfile.ReadBinary(path, textfile.ProgramBytesMax)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}

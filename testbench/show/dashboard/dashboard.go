@@ -3,14 +3,13 @@ package dashboard
 import (
 	"embed"
 	"fmt"
+	"html/template"
 	"io"
 	"net/http"
 	"net/url"
 	"path"
 	"strings"
 	"time"
-
-	template "github.com/DataDog/datadog-agent/pkg/template/html"
 
 	"eddy/testbench/stored"
 	"eddy/workload/report"

@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
+	"eddy/internal/textfile"
 	"eddy/testbench/explain"
 	"eddy/testbench/show/picture"
 	"eddy/testbench/stored"
@@ -90,7 +90,7 @@ const futuresShade = "futures"
 // MarkFutures marks in the diagram of a run how many futures fail at each time, and from when on all do. It does
 // nothing if eddy cause has not examined the run.
 func MarkFutures(page *picture.Page, dir string, part Span) error {
-	text, err := os.ReadFile(filepath.Join(dir, explain.ExaminationFile))
+	text, err := textfile.ReadFile(filepath.Join(dir, explain.ExaminationFile), textfile.ReportBytesMax)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}

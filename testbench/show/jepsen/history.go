@@ -154,6 +154,23 @@ func (l *log) say(at time.Duration, text string) {
 }
 
 func writeLog(w io.Writer, out *testbench.Outcome, results []byte) error {
+	l, last := logRun(w, out)
+	for _, text := range []string{"Run complete, writing", "Analyzing...", "Analysis complete"} {
+		l.say(last, text)
+	}
+	l.say(last, string(results)+"\n\n\n"+LastLine(out.Results.Valid))
+	return l.err
+}
+
+// writeFailedLog writes the log of a run that has failed before it could be judged.
+func writeFailedLog(w io.Writer, out *testbench.Outcome, failure string) error {
+	l, last := logRun(w, out)
+	l.say(last, "Test crashed!\n"+failure)
+	return l.err
+}
+
+// logRun logs the command line and the operations, and returns the time of the last one.
+func logRun(w io.Writer, out *testbench.Outcome) (*log, time.Duration) {
 	l := &log{to: w, started: out.Run.Started}
 	l.say(0, "Command line:\nlein run "+strings.Join(out.Meta.Flags, " "))
 	workers, last := out.Options.Workers(), time.Duration(0)
@@ -168,9 +185,5 @@ func writeLog(w io.Writer, out *testbench.Outcome, results []byte) error {
 		l.end()
 		last = op.Time
 	}
-	for _, text := range []string{"Run complete, writing", "Analyzing...", "Analysis complete"} {
-		l.say(last, text)
-	}
-	l.say(last, string(results)+"\n\n\n"+LastLine(out.Results.Valid))
-	return l.err
+	return l, last
 }

@@ -47,28 +47,46 @@ func Save(out *testbench.Outcome) (results []byte, err error) {
 	if err != nil {
 		return results, err
 	}
-	files := []struct {
-		name  string
-		write func(io.Writer) error
-	}{
-		{"results.edn", func(w io.Writer) error { _, err := fmt.Fprintf(w, "%s\n", results); return err }},
+	return results, writeFiles(out.Meta.Dir, append(historyFiles(out),
+		file{"results.edn", func(w io.Writer) error { _, err := fmt.Fprintf(w, "%s\n", results); return err }},
+		file{"jepsen.log", func(w io.Writer) error { return writeLog(w, out, results) }},
+		file{"timeline.html", func(w io.Writer) error { return writeTimeline(w, out.Options.Workload, out.History) }},
+		file{"messages.svg", func(w io.Writer) error { return writeMessages(w, out.Meta.Dir) }},
+		file{"latency-raw.png", plots.latencies},
+		file{"latency-quantiles.png", plots.latencyQuantiles},
+		file{"rate.png", plots.rates},
+	))
+}
+
+// SaveHistory writes the files that Jepsen leaves if a run fails before it is judged: the history, and a log that ends
+// with the failure.
+func SaveHistory(out *testbench.Outcome, failure string) error {
+	log := file{"jepsen.log", func(w io.Writer) error { return writeFailedLog(w, out, failure) }}
+	return writeFiles(out.Meta.Dir, append(historyFiles(out), log))
+}
+
+type file struct {
+	name  string
+	write func(io.Writer) error
+}
+
+func historyFiles(out *testbench.Outcome) []file {
+	return []file{
 		{"history.edn", func(w io.Writer) error { return writeLines(w, out.History, appendOp) }},
 		{"history.txt", func(w io.Writer) error { return writeLines(w, out.History, appendPrinted) }},
-		{"jepsen.log", func(w io.Writer) error { return writeLog(w, out, results) }},
-		{"timeline.html", func(w io.Writer) error { return writeTimeline(w, out.Options.Workload, out.History) }},
-		{"messages.svg", func(w io.Writer) error { return writeMessages(w, out.Meta.Dir) }},
-		{"latency-raw.png", plots.latencies},
-		{"latency-quantiles.png", plots.latencyQuantiles},
-		{"rate.png", plots.rates},
 	}
+}
+
+// writeFiles writes the files concurrently, and makes their run the latest of its workload.
+func writeFiles(dir string, files []file) (err error) {
 	done := make(chan error, len(files))
 	for _, f := range files {
-		go func() { done <- writeFile(filepath.Join(out.Meta.Dir, f.name), f.write) }()
+		go func() { done <- writeFile(filepath.Join(dir, f.name), f.write) }()
 	}
 	for range files {
 		err = errors.Join(err, <-done)
 	}
-	return results, errors.Join(err, link(filepath.Base(out.Meta.Dir), filepath.Join(filepath.Dir(out.Meta.Dir), "latest")))
+	return errors.Join(err, link(filepath.Base(dir), filepath.Join(filepath.Dir(dir), "latest")))
 }
 
 func writeFile(path string, write func(io.Writer) error) error {

@@ -4,8 +4,7 @@ import (
 	_ "embed"
 	"fmt"
 	"io"
-
-	template "github.com/DataDog/datadog-agent/pkg/template/text"
+	"text/template"
 )
 
 var (

@@ -1,4 +1,6 @@
-package trace_test
+// Package otlpcheck tests the export of traces with OpenTelemetry's own reader. It is a module of its own, so that Eddy
+// does not depend on that library.
+package otlpcheck
 
 import (
 	"bytes"

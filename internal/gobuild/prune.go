@@ -1,0 +1,27 @@
+package gobuild
+
+import (
+	"os"
+	"path/filepath"
+	"time"
+)
+
+// unusedMax is how long a directory of generated sources stays in the cache after its last use.
+const unusedMax = 7 * 24 * time.Hour
+
+// Use creates a directory in a cache, or marks it as used. It removes the directories beside it that have not been
+// used for a week. Their age, and not their number, decides, because other processes may be building from them.
+func Use(dir string) error {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return err
+	}
+	now := time.Now()
+	_ = os.Chtimes(dir, now, now) // the cache may be read-only
+	entries, _ := os.ReadDir(filepath.Dir(dir))
+	for _, entry := range entries {
+		if info, err := entry.Info(); err == nil && entry.Name() != filepath.Base(dir) && now.Sub(info.ModTime()) > unusedMax {
+			_ = os.RemoveAll(filepath.Join(filepath.Dir(dir), entry.Name()))
+		}
+	}
+	return nil
+}
