@@ -127,7 +127,7 @@ func serveGroups(flags *pflag.FlagSet) []flagGroup {
 	workers.DeclareCluster(cluster)
 	cmdline.DeclareNode(node)
 	overNATS := cmdline.FlagNames(cluster)
-	strategy := cmdline.Without(flags, slices.Concat(overNATS, cmdline.FlagNames(node), []string{"help"}))
+	strategy := cmdline.Without(flags, slices.Concat(overNATS, cmdline.FlagNames(node), []string{"help", "metrics"}))
 	return []flagGroup{{"Strategy", cmdline.FlagNames(strategy)}, {"Cluster over NATS (docs/many-machines.md)", overNATS}}
 }
 
