@@ -76,11 +76,14 @@ func (p *probe) offerStamps(n int) {
 // current time. The tokens select the sample, and every 64th position of a long queue is added to it, because a burst
 // can use up the tokens.
 func (p *probe) stamp(l *loop, sig *signal, depth int) *signal {
-	if depth%stampsMax != stampsMax-1 && len(p.stamps) == 0 {
+	if !isStampedDepth(depth) && len(p.stamps) == 0 {
 		return sig
 	}
 	return p.stampSlow(l, sig, depth)
 }
+
+// isStampedDepth avoids the depths next to a power of two, at which the queue of a saturated actor stays.
+func isStampedDepth(depth int) bool { return uint(depth)%stampsMax == stampsMax*5/8 }
 
 func (p *probe) stampSlow(l *loop, sig *signal, depth int) *signal {
 	if p.stamps == nil || sig.tag() != nil {
@@ -89,7 +92,7 @@ func (p *probe) stampSlow(l *loop, sig *signal, depth int) *signal {
 	select {
 	case <-p.stamps:
 	default:
-		if depth%stampsMax != stampsMax-1 {
+		if !isStampedDepth(depth) {
 			return sig
 		}
 	}

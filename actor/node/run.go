@@ -49,7 +49,7 @@ func Run(service Service, o Options) error {
 	read, stop := make(chan error, 1), make(chan struct{})
 	defer close(stop)
 	go func() {
-		read <- recovered("stdin", func() error { return in.readAll(newLineReader(o.In, o.LineMax), stop) })
+		read <- recovered("stdin", func() error { return in.readAll(newLineReader(tracer.input(o.In), o.LineMax), stop) })
 	}()
 	var err error
 	select {

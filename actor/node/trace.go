@@ -3,6 +3,7 @@ package node
 import (
 	"bytes"
 	"fmt"
+	"io"
 	"os"
 	"strconv"
 	"strings"
@@ -100,11 +101,13 @@ type tracer struct {
 	serviceTime time.Duration  // the virtual time that the actor stdout spends on each line
 
 	// These belong to the reader of the input.
-	stdin    *recordWriter
-	clock    uint64
-	roots    int
-	origins  map[string]string // id prefixes of clients and services
-	arriving actor.Source      // of the message that is being routed
+	stdin     *recordWriter
+	clock     uint64
+	roots     int
+	batches   bool              // another read will follow and flush the records
+	sinceRead int               // records since the last read
+	origins   map[string]string // id prefixes of clients and services
+	arriving  actor.Source      // of the message that is being routed
 }
 
 // newTracer returns a tracer, or nil if the node records nothing.
@@ -174,7 +177,33 @@ func (t *tracer) arrives(m *wire.Message, at time.Duration) {
 	s := t.stdin
 	o := withID(s.begin(at, actor.RecordReceive).Text("type", m.Type), "id", t.arriving.ID).Text("src", m.Src).Int("clock", int64(t.clock))
 	s.end(s.withBody(o, m.Body))
-	s.Flush()
+	if t.sinceRead++; !t.batches || t.sinceRead <= unbatchedLines {
+		s.Flush()
+	}
+}
+
+// unbatchedLines is the number of lines from one read whose records are passed on immediately, so that they precede the
+// records of their handlers in the log. More lines in one read mean that the node is saturated, and batching saves time.
+const unbatchedLines = 8
+
+// input returns a reader that passes the batched records on before it waits for more input.
+func (t *tracer) input(from io.Reader) io.Reader {
+	if t == nil {
+		return from
+	}
+	return tracedInput{from, t}
+}
+
+type tracedInput struct {
+	from   io.Reader
+	tracer *tracer
+}
+
+func (in tracedInput) Read(p []byte) (int, error) {
+	in.tracer.stdin.Flush()
+	n, err := in.from.Read(p)
+	in.tracer.sinceRead, in.tracer.batches = 0, err == nil
+	return n, err
 }
 
 // foreign returns an id for a message of a client or a service, from its own fields.
