@@ -3,6 +3,10 @@
 package released
 
 import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
 	"maps"
 	"os"
 	"path/filepath"
@@ -24,17 +28,9 @@ func TestProgramsOfEveryReleaseCompile(t *testing.T) {
 	for _, r := range releases(t) {
 		before := filepath.Join(dir, r.commit)
 		run(t, r.source(t), apidiff, "-m", "-w", before, "eddy")
-		changes := map[string]string{}
-		moved := map[move][]string{} // the names of the types that are now aliases
-		for name, change := range incompatible(run(t, "../..", apidiff, "-m", "-incompatible", before, today)) {
-			if !onlyMoved(change) {
-				changes[name] = change
-			} else if m, typ, ok := moveOf(name, change); ok && r.promises(name) {
-				moved[m] = append(moved[m], typ)
-			}
-		}
+		changes := incompatible(run(t, "../..", apidiff, "-m", "-incompatible", before, today))
 		// apidiff does not look into a type behind an alias, so its old package is compared with its new one.
-		for m, types := range moved {
+		for m, names := range r.movedTypes(t) {
 			run(t, r.source(t), apidiff, "-w", before, "eddy/"+m.from)
 			now := filepath.Join(dir, strings.ReplaceAll(m.to, "/", "."))
 			if _, err := os.Stat(now); err != nil {
@@ -42,7 +38,7 @@ func TestProgramsOfEveryReleaseCompile(t *testing.T) {
 			}
 			for name, change := range incompatible(run(t, "../..", apidiff, "-incompatible", "-allow-internal", before, now)) {
 				typ, _, member := strings.Cut(strings.NewReplacer("(*", "", ")", "").Replace(name), ".")
-				if member && slices.Contains(types, typ) && !onlyMoved(change) {
+				if member && slices.Contains(names, typ) {
 					changes[m.from+"."+name] = change
 				}
 			}
@@ -62,11 +58,11 @@ func TestProgramsOfEveryReleaseCompile(t *testing.T) {
 	}
 }
 
-// incompatible returns the changes in the output of apidiff, by name.
+// incompatible returns the changes in the output of apidiff by name, except those that an alias makes up for.
 func incompatible(output string) map[string]string {
 	changes := map[string]string{}
 	for line := range strings.Lines(output) {
-		if name, change, found := strings.Cut(strings.TrimSpace(line), ": "); found {
+		if name, change, found := strings.Cut(strings.TrimSpace(line), ": "); found && !onlyMoved(change) {
 			changes[decoration.ReplaceAllString(name, "")] = change
 		}
 	}
@@ -76,16 +72,51 @@ func incompatible(output string) map[string]string {
 // move is a pair of packages: types of the first are now aliases of types of the second.
 type move struct{ from, to string }
 
-var movedType = regexp.MustCompile(`^changed from (\w+) to eddy/([\w/]+)\.(\w+)$`)
-
-// moveOf reports whether a change replaces a type by an alias of a type with the same name.
-func moveOf(name, change string) (m move, typ string, ok bool) {
-	parts := movedType.FindStringSubmatch(change)
-	from, typ, _ := strings.Cut(name, ".")
-	if parts == nil || parts[1] != typ || parts[3] != typ {
-		return move{}, "", false
+// movedTypes returns the names of the promised types that have become aliases since the release.
+func (r release) movedTypes(t *testing.T) map[move][]string {
+	moved := map[move][]string{}
+	files, err := filepath.Glob("../../*/deprecated.go")
+	for _, pattern := range []string{"../../*/*/deprecated.go", "../../*/*/*/deprecated.go"} {
+		more, _ := filepath.Glob(pattern)
+		files = append(files, more...)
 	}
-	return move{from, parts[2]}, typ, true
+	if err != nil || len(files) == 0 {
+		t.Fatalf("no file deprecated.go: %v", err)
+	}
+	for _, file := range files {
+		from := filepath.ToSlash(filepath.Dir(strings.TrimPrefix(file, "../../")))
+		if _, err := os.Stat(filepath.Join(r.source(t), from)); err != nil || !r.promises(from) {
+			continue
+		}
+		earlier := aliases(filepath.Join(r.source(t), from, "deprecated.go"))
+		for name, to := range aliases(file) {
+			if earlier[name] != to {
+				moved[move{from, to}] = append(moved[move{from, to}], name)
+			}
+		}
+	}
+	return moved
+}
+
+// aliases returns the packages of the types that a file declares as aliases under their own names.
+func aliases(path string) map[string]string {
+	file, err := parser.ParseFile(token.NewFileSet(), path, nil, 0)
+	if err != nil {
+		return nil // the package had no deprecated names yet
+	}
+	found := map[string]string{}
+	for n := range ast.Preorder(file) {
+		if spec, ok := n.(*ast.TypeSpec); ok && spec.Assign.IsValid() {
+			pkg, name, _ := strings.Cut(types.ExprString(spec.Type), ".")
+			for _, imported := range file.Imports {
+				to, own := strings.CutPrefix(strings.Trim(imported.Path.Value, `"`), "eddy/")
+				if own && name == spec.Name.Name && filepath.Base(to) == pkg {
+					found[name] = to
+				}
+			}
+		}
+	}
+	return found
 }
 
 // renamed replaces the names of types by their former names, which are now aliases.
