@@ -82,12 +82,12 @@ func WithRecorder(r Recorder) SystemOption {
 	if r == nil {
 		return WithObserver(nil)
 	}
-	return WithObserver(recorder{r})
+	return WithObserver(recorderObserver{r})
 }
 
-type recorder struct{ to Recorder }
+type recorderObserver struct{ to Recorder }
 
-func (o recorder) Record(r *Record) {
+func (o recorderObserver) Record(r *Record) {
 	o.to.Record(Event{At: r.At, System: r.System, Kind: r.Kind, Path: r.Path, Message: r.Type, Count: r.Count, Err: r.Err})
 }
 

@@ -21,8 +21,11 @@ func Live() Executor { return newLive() }
 
 // isLive reports whether an executor gives actors their own goroutines and the wall clock.
 func isLive(e Executor) bool {
-	_, is := e.(*live)
-	return is
+	switch e.(type) {
+	case *live, *recorder:
+		return true
+	}
+	return false
 }
 
 func newLive() *live {

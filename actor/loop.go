@@ -32,14 +32,16 @@ func (l *loop) run() {
 	returned := false
 	defer func() {
 		if !returned { // a handler called runtime.Goexit
-			l.fail(l.recordPanic("runtime.Goexit"))
+			l.failByGoexit()
 			go l.run()
 		}
 	}()
 	if l.box.probe != nil {
 		l.box.probe.enter(l)
 	}
-	if l.phase == starting {
+	if r := l.recorder(); r != nil && l.phase == starting {
+		r.startActor(l)
+	} else if l.phase == starting {
 		l.start()
 	}
 	for l.phase != ended {
@@ -49,8 +51,16 @@ func (l *loop) run() {
 		}
 		l.turn()
 	}
-	l.trail.flush()
+	l.endStep()
 	returned = true
+}
+
+// failByGoexit handles a handler's call of runtime.Goexit, as a failure.
+func (l *loop) failByGoexit() {
+	if r := l.recorder(); r != nil {
+		r.log.Abort("a handler of " + l.id.path + " called runtime.Goexit")
+	}
+	l.fail(l.recordPanic("runtime.Goexit"))
 }
 
 // turn starts the next incarnation of an actor whose children have ended, or finishes the actor. It runs at the bottom
@@ -212,11 +222,8 @@ func (l *loop) dispatchBare(p parcel) {
 	}
 }
 
-// backlog returns the number of queued messages and signals, for a decision of the actor's runtime.
-func (l *loop) backlog() int { return l.waiting() }
-
 func (l *loop) askToStop() bool {
-	if l.hasEnded() {
+	if !l.isStoppable() {
 		return false
 	}
 	l.deliver(&signal{action: stopRequest{}})

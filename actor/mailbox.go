@@ -26,6 +26,7 @@ type mailbox struct {
 	signals    chan struct{} // a token for each signal that uses the reserve, from its delivery until it is taken
 	rejections chan struct{} // a token for each message that was rejected or dropped
 	sim        *simulated    // nil when live
+	taped      *taped        // nil unless the actor is recorded or replayed
 	probe      *probe        // nil without metrics and profile labels
 	capacity   int32         // in messages
 	overflow   Overflow
@@ -47,7 +48,7 @@ func newMailbox(sys *System, o options) mailbox {
 		rejections: make(chan struct{}, math.MaxInt),
 		capacity:   int32(o.capacity),
 		overflow:   o.overflow,
-		slow:       sys.tracing != nil,
+		slow:       sys.tracing != nil || sys.tape != nil,
 		onDemand:   o.onDemand,
 	}
 }
@@ -110,6 +111,9 @@ func (l *loop) send(p parcel, by *trail) Delivery {
 	p.sig = l.tagged(p.sig, by.source())
 	if l.box.sim != nil {
 		return l.sendSim(p)
+	}
+	if l.box.taped != nil {
+		return l.id.sys.tape.send(l, p, false)
 	}
 	return l.sendLive(p)
 }
@@ -176,6 +180,9 @@ func (l *loop) sendWait(p parcel) Delivery {
 	if l.box.sim != nil {
 		return l.sendWaitSim(p)
 	}
+	if l.box.taped != nil {
+		return l.id.sys.tape.send(l, p, true)
+	}
 	return l.sendWaitLive(p)
 }
 
@@ -221,6 +228,9 @@ func (l *loop) dropOldest() (freed bool) {
 
 // evict discards a message that [DropOldest] has removed from the queue.
 func (l *loop) evict(p parcel) {
+	if l.discardStamped(p, true) {
+		return
+	}
 	l.countRejected()
 	l.noteDrop(p, "the mailbox is full, and this was the oldest")
 	reject(p, ErrFull)
@@ -246,14 +256,21 @@ func (l *loop) take() (p parcel, found bool) {
 
 // release removes the token of a signal that has left the queue.
 func (l *loop) release(sig *signal) {
-	if l.box.sim == nil && sig.usesReserve() {
-		<-l.box.signals // This never blocks: enqueue added the token before the signal.
+	if sig.usesReserve() {
+		select {
+		case <-l.box.signals: // A live actor always finds a token, because enqueue added it before the signal.
+		default:
+		}
 	}
 }
 
 func (l *loop) deliver(sig *signal) {
 	if l.box.slow {
 		sig = l.tagged(sig, sig.source())
+		if l.box.taped != nil {
+			l.id.sys.tape.deliver(l, sig)
+			return
+		}
 	}
 	l.enqueue(sig)
 }
@@ -282,6 +299,9 @@ func (l *loop) enqueue(sig *signal) {
 
 // rejectDead discards a parcel for an actor that is terminating or has terminated.
 func (l *loop) rejectDead(p parcel) {
+	if l.box.taped != nil && l.discardStamped(p, false) {
+		return
+	}
 	if l.isMessage(p.sig) {
 		l.countRejected()
 		l.noteDrop(p, "the actor has ended")

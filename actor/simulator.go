@@ -223,14 +223,7 @@ func (w *Simulator) awaitEnd(done <-chan struct{}) {
 
 func (w *Simulator) adopt(root *loop, child *core) error { return root.adopt(child) }
 
-func (w *Simulator) census(of inbox) *census {
-	l := of.(*loop)
-	out := l.census()
-	if shows, ok := l.typed.incarnation().(Viewer); ok {
-		out.stats.View = shows.View()
-	}
-	return out
-}
+func (w *Simulator) census(of inbox) *census { return of.(*loop).censusWithView() }
 
 type simWaker struct {
 	simulator *Simulator

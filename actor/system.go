@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"time"
+
+	"eddy/internal/recording"
 )
 
 // System is a named tree of actors, such as a node. Its root supervises the top-level actors. It ends the System when
@@ -12,6 +14,7 @@ type System struct {
 	name        string
 	incarnation int // number of earlier systems of this name, on a Simulator
 	exec        Executor
+	tape        tape // the executor, if it records or replays; otherwise nil
 	observer    Observer
 	reports     bool          // the observer is a report, which needs only failures
 	tracing     *Tracing      // nil without a trace
@@ -53,6 +56,7 @@ func WithObserver(o Observer) SystemOption {
 // NewSystem starts a system without actors.
 func NewSystem(name string, on Executor, opts ...SystemOption) *System {
 	s := &System{name: name, incarnation: on.enter(name), exec: on, observer: newReport(), reports: true, done: make(chan struct{})}
+	s.tape, _ = on.(tape)
 	for _, opt := range opts {
 		opt(s)
 	}
@@ -76,7 +80,12 @@ func (s *System) Name() string { return s.name }
 func (s *System) Executor() Executor { return s.exec }
 
 // Elapsed returns the time since the executor started. It is monotonic, and virtual on a [Simulator].
-func (s *System) Elapsed() time.Duration { return s.exec.elapsed() }
+func (s *System) Elapsed() time.Duration {
+	if s.tape != nil {
+		return s.tape.clock()
+	}
+	return s.exec.elapsed()
+}
 
 // Began returns the time of day at which the executor started.
 func (s *System) Began() time.Time { return s.exec.began() }
@@ -125,7 +134,7 @@ func (s *System) Stop(within time.Duration) error {
 // BeginStop does what [System.Stop] does, but does not wait: [System.Done] is closed at the end. With 0, the system
 // ends at once and abandons the actors that are not idle.
 func (s *System) BeginStop(within time.Duration) {
-	order := stopWithin(s.exec.elapsed(), within)
+	order := stopWithin(s.Elapsed(), within)
 	s.root.deliver(&signal{action: stopRequest{order}})
 }
 
@@ -158,6 +167,10 @@ func (l *loop) init(c typed, sys *System, parent *core, name string, opts []Opti
 	l.typed, l.box = c, newMailbox(sys, o)
 	if sys.tracing != nil {
 		l.trail = newTrail(sys, path, c.messages())
+	}
+	if sys.tape != nil {
+		l.box.taped = &taped{Actor: recording.Actor{Path: path}}
+		sys.tape.spawned(l)
 	}
 	if sys.probing != nil {
 		l.box.probe = newProbe(sys, path)

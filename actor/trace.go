@@ -284,15 +284,16 @@ func (*tag) apply(*loop)  {}
 
 // tag returns the tag of a traced signal, or nil.
 func (s *signal) tag() *tag {
-	if s == nil {
+	if s, _ = s.unstamped(); s == nil {
 		return nil
 	}
 	t, _ := s.action.(*tag)
 	return t
 }
 
-// bare returns the signal without its tag.
+// bare returns the signal without its stamp and its tag.
 func (s *signal) bare() *signal {
+	s, _ = s.unstamped()
 	if t := s.tag(); t != nil {
 		return t.inner
 	}
@@ -368,7 +369,7 @@ func (l *loop) beginTraced(p parcel) {
 	} else if l.trail.named && !t.source.Skipped {
 		typ = typeOf(p.message, l.trail.static)
 	}
-	l.trail.begin(t, RecordReceive, typ, l.waiting()+1, l.elapsed())
+	l.trail.begin(t, RecordReceive, typ, l.depth()+1, l.elapsed())
 	l.backdate(l.trail.now.Waited)
 	if l.isMessage(p.sig) {
 		l.trail.describe(p.message)
@@ -386,7 +387,7 @@ func (l *loop) beginDue(m any, kind RecordKind, cause Source) {
 	cause.From, cause.Skipped = l.trail.path, !l.trail.draw()
 	t := &tag{source: cause, sent: l.elapsed()}
 	l.trail.number(t)
-	l.trail.begin(t, kind, typeOf(m, l.trail.static), l.waiting(), l.elapsed())
+	l.trail.begin(t, kind, typeOf(m, l.trail.static), l.depth(), l.elapsed())
 	l.backdate(math.MaxInt64)
 }
 
@@ -407,7 +408,7 @@ func (l *loop) noteDrop(p parcel, why string) {
 	}
 	to.Record(&Record{
 		At: l.id.sys.exec.elapsed(), Kind: RecordDrop, Path: l.id.path, Type: typeOf(p.message, shortName(l.typed.messages())),
-		ID: lost.id, Cause: lost.source.ID, From: lost.source.From, Depth: l.waiting(), Clock: lost.source.Clock, Text: why,
+		ID: lost.id, Cause: lost.source.ID, From: lost.source.From, Depth: l.depth(), Clock: lost.source.Clock, Text: why,
 	})
 	to.Flush()
 }

@@ -85,7 +85,7 @@ func (c *Context[M]) sendWait(m M, sig *signal) Delivery {
 	default:
 	}
 	if box.onDemand {
-		return c.loop.sendWait(parcel{m, sig})
+		return c.loop.sendWaitLive(parcel{m, sig})
 	}
 	select {
 	case c.queue <- envelope[M]{m, sig}:
@@ -109,7 +109,9 @@ func (c *Context[M]) pump() (parked bool) {
 		}
 	}()
 	l, queue := &c.loop, c.queue
-	mayLose, slow := l.box.overflow == DropOldest, l.box.slow || l.box.onDemand
+	recorder, slow := l.recorder(), l.box.slow || l.box.onDemand
+	// A burst has a single message if a sender may drop the next one, or if each message is a step of a recording.
+	single := l.box.overflow == DropOldest || recorder != nil
 	for l.phase.receives() {
 		if !slow {
 			env = <-queue
@@ -121,8 +123,10 @@ func (c *Context[M]) pump() (parked bool) {
 		if l.box.probe != nil {
 			burst = l.box.probe.begin(l, burst)
 		}
-		if mayLose {
-			burst = 0 // a sender may drop the next
+		if single {
+			if burst = 0; recorder != nil {
+				env.sig = recorder.beginStep(l, env.sig)
+			}
 		}
 		for {
 			if l.phase == running && (env.sig == nil || env.sig.request != nil && !env.sig.request.isAnswerFor(l)) {
@@ -155,7 +159,7 @@ func next[M any](c *Context[M]) (env envelope[M], parked bool) {
 			return env, false
 		default:
 		}
-		c.loop.trail.flush()
+		c.loop.endStep()
 		if !c.loop.box.onDemand {
 			return <-c.queue, false
 		}

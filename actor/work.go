@@ -14,6 +14,10 @@ import (
 //
 // On a [Simulator], work runs at once unless [Takes] says how much virtual time it takes. It must not wait for other
 // actors there.
+//
+// A [Recording] stores the result, and a [Replay] does not repeat the work. The result must then be plain data: numbers,
+// strings, times, and structs, slices, maps and pointers made of them. An error keeps its text and what errors.Is finds
+// in it, but not its type. Any other result ends the recording, unless the work is [Pure].
 func Do[M, A any](c *Context[M], work func(context.Context) (A, error), wrap func(Answer[A]) M, opts ...WorkOption) {
 	l := &c.loop
 	j := job{task: &task[M, A]{actor: c, work: work, wrap: wrap}, parent: &l.core, incarnation: l.restarts, cause: l.trail.current()}
@@ -36,14 +40,21 @@ type WorkOption func(*job)
 // Takes sets the virtual time that the work takes on a [Simulator]. It has no effect on a live actor.
 func Takes(d time.Duration) WorkOption { return func(j *job) { j.takes = d } }
 
+// Pure declares that the work has no side effects, and that its result depends only on the values that it was given. A
+// [Recording] then does not store the result, and a [Replay] repeats the work.
+func Pure() WorkOption { return func(j *job) { j.pure = true } }
+
 type job struct {
 	task interface {
 		run(ctx context.Context, path string)
+		// result returns a pointer to the Answer that run stores.
+		result() any
 		// finish sends the actor its message.
 		finish()
 	}
 	ctx         context.Context
 	takes       time.Duration // virtual; 0 for now
+	pure        bool          // a replay repeats the work
 	parent      *core
 	incarnation int32 // of the parent
 	cause       Source
@@ -67,7 +78,8 @@ type task[M, A any] struct {
 	answer Answer[A]
 }
 
-func (t *task[M, A]) finish() { handleDerived(t.actor, t.wrap(t.answer)) }
+func (t *task[M, A]) result() any { return &t.answer }
+func (t *task[M, A]) finish()     { handleDerived(t.actor, t.wrap(t.answer)) }
 
 func (t *task[M, A]) run(ctx context.Context, path string) {
 	returned := false
@@ -125,13 +137,17 @@ func (l *loop) isWorker() bool {
 
 func newWorker(c *Context[job]) Actor[job] {
 	return Func[job](func(c *Context[job], j job) {
-		if j.takes > 0 && !isLive(c.System().exec) {
+		if j.takes > 0 && c.loop.box.sim != nil {
 			wait := j.takes
 			j.takes = 0
 			c.After(wait, j)
 			return
 		}
-		j.task.run(j.ctx, c.Path())
+		if tape := c.System().tape; tape != nil && !j.pure {
+			tape.external(j.task.result(), func() { j.task.run(j.ctx, c.Path()) })
+		} else {
+			j.task.run(j.ctx, c.Path())
+		}
 		j.worker = c.Self()
 		j.parent.inbox.deliver(&signal{action: &j})
 	})

@@ -18,6 +18,7 @@ import (
 	"eddy/cli/program"
 	"eddy/cli/service"
 	"eddy/cli/workers"
+	"eddy/internal/replay"
 	"eddy/internal/setting"
 	"eddy/internal/suggest"
 	"eddy/testbench"
@@ -74,6 +75,9 @@ type commandLine struct {
 }
 
 func (l commandLine) execute() error {
+	if os.Getenv(replay.Variable) != "" && servedBy(l.args) == "" { // The arguments come from a file.
+		return errors.New("the recording was not made by the command serve, and no other command can replay it")
+	}
 	if err := l.checkNode(); err != nil {
 		return err
 	}
@@ -159,6 +163,7 @@ func (l commandLine) subcommands() []subcommand {
 		{runs, maelstromName, (&maelstromCommand{program: p}).cobra},
 		{results, "trace", (&traceCommand{program: p}).cobra},
 		{results, "top", (&topCommand{}).cobra},
+		{results, "replay", (&replayCommand{}).cobra},
 		{results, "cause", (&causeCommand{program: p}).cobra},
 		{results, "runs", (&runsCommand{program: p}).cobra},
 		{results, "check", (&checkCommand{program: p}).cobra},

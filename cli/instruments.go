@@ -17,11 +17,12 @@ import (
 	"eddy/workload/report"
 )
 
-// instruments are the flags of eddy test that make nodes log metrics and write CPU profiles. Both reach the nodes through
+// instruments are the flags of eddy test that make nodes log metrics, write CPU profiles and record themselves. They reach the nodes through
 // the environment, which programs that are not built on Eddy ignore.
 type instruments struct {
-	metrics time.Duration
-	profile bool
+	metrics  time.Duration
+	profile  bool
+	noRecord bool
 }
 
 // profileDir is the directory of a run that holds the CPU profiles.
@@ -29,6 +30,7 @@ const profileDir = "profiles"
 
 func (in *instruments) declare(flags *pflag.FlagSet) {
 	declareMetrics(flags, &in.metrics, time.Second)
+	flags.BoolVar(&in.noRecord, "no-record", false, "do not record the nodes for eddy replay and eddy trace --state")
 	flags.BoolVar(&in.profile, "profile", false, "store CPU profiles of the nodes, with a pprof label for each actor")
 }
 
@@ -58,6 +60,7 @@ func (in *instruments) settle(flags *pflag.FlagSet, engine string, noStore bool,
 	case o.LogStderr && !flags.Changed("metrics"): // they would flood the terminal
 		in.metrics = 0
 	}
+	o.Record = !in.noRecord && !noStore
 	o.Env = append(o.Env, node.MetricsVariable+"="+in.metrics.String())
 	return checkMetrics(in.metrics)
 }

@@ -1,7 +1,9 @@
 package cli
 
 import (
+	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"eddy/cli/cmdline"
@@ -25,8 +27,12 @@ func nextSteps(out *testbench.Outcome, store string, traced, ownNodes bool) []re
 		}
 		return program.Command(append(args, flags...))
 	}
+	var replayed []report.Step
+	if _, err := os.Stat(filepath.Join(out.Meta.Dir, stored.RecordingDir)); err == nil {
+		replayed = []report.Step{{Purpose: "actor states", Command: command("trace", "--state", out.Options.Nodes()[0], "--at", "1s")}}
+	}
 	if !traced {
-		steps := []report.Step{{Purpose: "messages", Command: command("trace")}}
+		steps := append([]report.Step{{Purpose: "messages", Command: command("trace")}}, replayed...)
 		hinted := len(out.Meta.Commands) > 0 && strings.Contains(out.Meta.Commands[0], "--trace")
 		if ownNodes && !hinted {
 			again := program.Command(cmdline.With(out.Meta.Flags, "--trace", "full"))
@@ -35,10 +41,9 @@ func nextSteps(out *testbench.Outcome, store string, traced, ownNodes bool) []re
 		return steps
 	}
 	log := filepath.Join(latest, stored.LogDir, out.Options.Nodes()[0]+".log")
-	return []report.Step{
-		{Purpose: "actors", Command: command("trace")},
+	return slices.Concat([]report.Step{{Purpose: "actors", Command: command("trace")}}, replayed, []report.Step{
 		{Purpose: "slow requests", Command: command("trace", "--slowest", "5")},
 		{Purpose: "load over time", Command: command("top")},
 		{Purpose: "raw records", Command: "jq -Rr 'fromjson? | .actor // empty' " + cmdline.Shell([]string{log}) + " | sort | uniq -c"},
-	}
+	})
 }

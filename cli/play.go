@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -17,6 +18,7 @@ import (
 	"eddy/cli/lessons"
 	"eddy/cli/program"
 	"eddy/cli/scaffold"
+	"eddy/internal/inspect"
 	"eddy/testbench"
 	"eddy/testbench/cluster/action"
 	"eddy/testbench/engine/sim"
@@ -206,7 +208,24 @@ func (c *playCommand) openStored(flags *pflag.FlagSet, dir string) (opened, erro
 	if err != nil {
 		return opened{}, err
 	}
+	if _, err := openRecorded(dir); err == nil {
+		stored.Actors = func(node string, at time.Duration) ([]play.ActorView, error) { return playedActors(dir, node, at) }
+	}
 	return opened{start: stored.Start(), stored: stored}, nil
+}
+
+// playedActors returns the actors of a live run's node at some time. An actor without a view shows its fields.
+func playedActors(dir, node string, at time.Duration) (views []play.ActorView, err error) {
+	states, err := replayedStates(dir, stateQuestion{node: node, at: at})
+	for _, a := range states.Actors {
+		if a.View == "" {
+			for _, row := range inspect.Rows(a.Fields) {
+				a.View += row.Name + " " + row.Value + "\n"
+			}
+		}
+		views = append(views, play.ActorView{Name: a.Path, Mailbox: a.Queued, Handled: a.Handled, View: strings.TrimSpace(a.View)})
+	}
+	return views, err
 }
 
 func start(s sim.Simulation) play.Start {

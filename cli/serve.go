@@ -8,12 +8,14 @@ import (
 
 	"github.com/mattn/go-isatty"
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"eddy/actor/node"
 	"eddy/cli/cmdline"
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/cli/workers"
+	"eddy/internal/replay"
 )
 
 // serveCommand is `eddy serve`, with a subcommand for each service. If only names a service, the others are left out.
@@ -52,11 +54,19 @@ func serveOne(s Service) *cobra.Command {
 	if cmd.Flags().Lookup("metrics") == nil { // a service may have its own flag of this name
 		declareMetrics(cmd.Flags(), &metrics, 0)
 	}
+	record := declareRecord(cmd.Flags())
 	cmd.RunE = func(*cobra.Command, []string) error {
 		made, err := strategy.Build()
 		if err == nil {
 			err = checkMetrics(metrics)
 		}
+		if err != nil {
+			return err
+		}
+		if os.Getenv(replay.Variable) != "" { // The recording takes the place of the input, wherever that came from.
+			return node.Run(made.Service, node.Options{})
+		}
+		recorded, err := record()
 		if err != nil {
 			return err
 		}
@@ -66,7 +76,7 @@ func serveOne(s Service) *cobra.Command {
 			log.Warn(text)
 		}
 		made.Trace.To = records
-		options := node.Options{LineMax: made.LineMax, Log: log, Trace: made.Trace, Metrics: metrics}
+		options := node.Options{LineMax: made.LineMax, Log: log, Trace: made.Trace, Metrics: metrics, Record: recorded}
 		if cluster.Given(cmd.Flags()) {
 			ctx, release := progress.UntilInterrupt()
 			defer release()
@@ -81,4 +91,25 @@ func serveOne(s Service) *cobra.Command {
 		return nil
 	}
 	return cmd
+}
+
+// declareRecord declares --record and --record-max, unless the service has its own flags of these names. It returns a
+// function that checks their values.
+func declareRecord(flags *pflag.FlagSet) func() (node.RecordOptions, error) {
+	dir, mebibytes := "", int64(256)
+	if flags.Lookup("record") == nil && flags.Lookup("record-max") == nil {
+		flags.StringVar(&dir, "record", "", "record this node for eddy replay, in a new file in this `directory`")
+		flags.Int64Var(&mebibytes, "record-max", mebibytes, "size in `MiB` at which the recording ends; the node goes on")
+	}
+	return func() (node.RecordOptions, error) {
+		if mebibytes < 1 || mebibytes > 4096 {
+			return node.RecordOptions{}, fmt.Errorf("--record-max %d: expected a size from 1 to 4096 MiB", mebibytes)
+		}
+		if dir != "" {
+			if err := os.MkdirAll(dir, 0o755); err != nil {
+				return node.RecordOptions{}, fmt.Errorf("--record %s: %w; name a directory in which this process may write", dir, err)
+			}
+		}
+		return node.RecordOptions{Dir: dir, BytesMax: mebibytes << 20}, nil
+	}
 }

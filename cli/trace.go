@@ -42,6 +42,8 @@ type traceCommand struct {
 	slowest  int
 	tail     bool
 	perfetto string
+	state    string // the node of --state
+	at       string
 }
 
 func (c *traceCommand) cobra() *cobra.Command {
@@ -77,12 +79,18 @@ func (c *traceCommand) cobra() *cobra.Command {
 
 // checkTraceModes rejects flags that ask for different outputs, of which one would be ignored.
 func checkTraceModes(flags *pflag.FlagSet) error {
-	for _, mode := range []string{"slowest", "tail", "perfetto"} {
-		for _, other := range []string{"slowest", "tail", "perfetto", "follow", "diff", "otlp", "html"} {
+	for _, mode := range []string{"slowest", "tail", "perfetto", "state"} {
+		for _, other := range []string{"slowest", "tail", "perfetto", "follow", "diff", "otlp", "html", "state"} {
 			if mode != other && flags.Changed(mode) && flags.Changed(other) {
 				return fmt.Errorf("--%s and --%s cannot be combined: run the command once for each", mode, other)
 			}
 		}
+	}
+	if flags.Changed("at") && !flags.Changed("state") {
+		return errors.New("--at needs --state with a node, as in --state n0 --at 4.2s")
+	}
+	if flags.Changed("state") && slices.ContainsFunc([]string{"node", "event", "type", "between"}, flags.Changed) {
+		return errors.New("--state names its node, and selects only by --at and --actor")
 	}
 	if flags.Changed("slowest") && (flags.Changed("actor") || flags.Changed("event")) {
 		return errors.New("--slowest selects requests by --node, --type and --between, not by --actor or --event")
@@ -98,6 +106,8 @@ func (c *traceCommand) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&c.between, "between", "", "only records of this part of the run: 3.2s..4s")
 	flags.StringVar(&c.follow, "follow", "", "follow a value, a message by its id, or a key")
 	flags.IntVar(&c.slowest, "slowest", 0, "split the latencies of the `n` slowest client requests into their parts")
+	flags.StringVar(&c.state, "state", "", "print the states of this `node`'s actors, by replaying or simulating the run")
+	flags.StringVar(&c.at, "at", "", "with --state: a time, such as 4.2s, or the id of a message, to see what it changed (default: the end)")
 	flags.BoolVar(&c.tail, "tail", false, "print records and log lines as the nodes write them, until the run ends")
 	flags.StringVar(&c.perfetto, "perfetto", "", "write a timeline of all actors to this `file`, for ui.perfetto.dev")
 	flags.BoolVar(&c.diff, "diff", false, "show how two runs differ")
@@ -132,6 +142,12 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 	}
 	if c.tail {
 		return c.runTail(to, args)
+	}
+	if c.state != "" {
+		if len(args) > 1 {
+			return errors.New("--state takes the directory of one run")
+		}
+		return c.runState(to, args[0])
 	}
 	shown.Show("reading " + strings.Join(args, ", "))
 	run, err := trace.Open(args...)

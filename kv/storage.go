@@ -57,7 +57,7 @@ func (s *storage) open(n *node.Node, config Config) (found bool, err error) {
 		return [][]byte{everything(s.log)}
 	})
 	if n.Disk() == nil && !s.migrated {
-		err = checkDatabases(config.Data, n, found)
+		_, err = actor.External(n, func() (struct{}, error) { return struct{}{}, checkDatabases(config.Data, n, found) })
 	}
 	return found, err
 }

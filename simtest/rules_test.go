@@ -72,7 +72,7 @@ func TestAFailureThatCannotBeReproducedIsNotExplained(t *testing.T) {
 	r := record(t, func(tb testing.TB) { Run(tb, c) })
 	told := r.told.String()
 	if !r.failed || !strings.Contains(told, "values lost\nnot deterministic: seed 1 gave two different runs. They first differ at") ||
-		!strings.Contains(told, "actor set of n0") || strings.Contains(told, "VALID") || strings.Contains(told, "went wrong first") {
+		!strings.Contains(told, "actor set of n0") || strings.Contains(told, "\nVALID") || strings.Contains(told, "went wrong first") {
 		t.Error(told)
 	}
 }

@@ -82,6 +82,9 @@ type Options struct {
 	// StrictActors also fails simulated runs in which actors break their rules; see [Run.Violations]. On the command line
 	// an explicit --strict sets it, but a challenge does not.
 	StrictActors bool
+	// Record makes nodes that are built on package node record themselves for a replay. It applies to processes on this
+	// machine.
+	Record bool
 	// NoActorChecks switches off the simulator's checks of the rules for actors.
 	NoActorChecks bool
 }
@@ -130,7 +133,7 @@ func (o *Options) Settings() setting.List {
 		{Name: "no-actor-checks", Field: &o.NoActorChecks, Help: "simulator: do not check the rules for actors, which saves some CPU time"},
 		{Name: "kills-forget", Field: &o.KillsForget, Help: "accept the loss of values that only killed nodes held: report them as forgotten, not lost"},
 		{Name: "kill-process", Field: &o.KillProcess, Help: "kills end only the process, as kill -9 does: files keep what was written, and peers see a reset (default: a power cut)"},
-		{Name: "store-max", Field: &o.StoreBytesMax, Default: storeBytesMaxDefault, Min: 0, Help: "limit for the recorded history with its messages, and for each node's stderr; 0 is unlimited", Refusal: "expected a size that is not negative; 0 for no bound"},
+		{Name: "store-max", Field: &o.StoreBytesMax, Default: storeBytesMaxDefault, Min: 0, Help: "limit for the recorded history with its messages, and for each node's stderr and recording; 0 is unlimited", Refusal: "expected a size that is not negative; 0 for no bound"},
 		{Name: "service-time", Field: &o.ServiceTime, Help: "virtual time that an actor, or a program of --bin, takes to handle a message", Refusal: "expected a time that is not negative, such as 1ms"},
 		{Name: "wasm", Field: &o.WASM, Help: "with {bin}: build Go packages as WebAssembly, not for this machine (docs/sim.md)"},
 		{Name: "pauses", Field: &o.Pauses, Help: "with {bin}: `how` goroutines pause: often (default), rarely, priorities, never, or a list as a shrunk run has it (docs/sim.md)"},

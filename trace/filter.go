@@ -85,3 +85,6 @@ func matches(pattern, actor string) bool {
 	ok, err := path.Match(pattern, actor)
 	return ok && err == nil
 }
+
+// MatchesActor reports whether an actor's path matches a pattern of [Filter.Actor].
+func MatchesActor(pattern, path string) bool { return matches(pattern, path) }

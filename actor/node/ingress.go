@@ -20,6 +20,9 @@ type ingress struct {
 	ready    bool // init has been handled
 	waiting  queue
 	unrouted map[string]bool // logged types without a route
+
+	failure      error // why the last line has ended the node
+	endDelivered bool  // the request table knows that the input has ended
 }
 
 // unroutedMax is the number of unknown types to log.
@@ -32,7 +35,7 @@ func newIngress(sys *actor.System, log *zap.Logger, output output, service Servi
 		unrouted: make(map[string]bool),
 		node: &Node{
 			System: sys, log: log, output: output, rpc: requestsRef{}, routes: make(map[string]route), tracer: tracer,
-			answerWithin: clientTimeout - answerMargin,
+			now: sys.Elapsed, answerWithin: clientTimeout - answerMargin,
 		},
 	}
 }
@@ -54,7 +57,7 @@ func (in *ingress) take(m wire.Message) error {
 	case m.Type == "init" && !m.HasInReplyTo:
 		return in.initialise(m)
 	case in.ready:
-		in.dispatch(m, in.node.Elapsed())
+		in.dispatch(m, in.node.now())
 	default:
 		in.wait(m)
 	}

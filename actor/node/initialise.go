@@ -63,7 +63,7 @@ func (in *ingress) begin(m wire.Message, id string, nodes *roster) error {
 	in.node.id, in.node.nodes = id, nodes
 	if in.node.tracer != nil {
 		in.node.tracer.name(in.node)
-		in.node.tracer.arrives(&m, in.node.Elapsed())
+		in.node.tracer.arrives(&m, in.node.now())
 	}
 	in.node.rpc = requestsRef{spawnRPC(in.node)}
 	in.node.initReply = in.initReply(m)
@@ -99,7 +99,7 @@ func (in *ingress) acknowledge(m wire.Message) {
 }
 
 func (in *ingress) initReply(m wire.Message) *origin {
-	return &origin{node: in.node, from: m.Src, id: m.MsgID, asks: asks(m), arrived: in.node.Elapsed(), source: in.node.tracer.source()}
+	return &origin{node: in.node, from: m.Src, id: m.MsgID, asks: asks(m), arrived: in.node.now(), source: in.node.tracer.source()}
 }
 
 // queue holds the messages that arrived before init, in order.
@@ -125,7 +125,7 @@ const (
 func (in *ingress) wait(m wire.Message) {
 	q := &in.waiting
 	if len(q.messages) < waitingMax && (q.bytes == 0 || q.bytes+len(m.Body) <= waitingBytesMax) {
-		q.messages = append(q.messages, waiting{m, in.node.Elapsed()})
+		q.messages = append(q.messages, waiting{m, in.node.now()})
 		q.bytes += len(m.Body)
 		return
 	}

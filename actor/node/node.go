@@ -40,6 +40,9 @@ type Node struct {
 	lists  int     // see [Simulated.ShareLists]
 	user   user    // set by For
 
+	// now is Elapsed for readings that no actor sees, and that a recording therefore leaves out.
+	now      func() time.Duration
+	recorded bool      // the node is being recorded or replayed
 	observed *observed // nil unless the node is simulated
 
 	answerWithin time.Duration
@@ -74,7 +77,7 @@ func (n *Node) HoldInit() (reply func()) {
 	n.initHeld = true
 	return func() {
 		if o != nil {
-			o.arrived = n.Elapsed() // init may take longer than a request of a client
+			o.arrived = n.now() // init may take longer than a request of a client
 			o.answer("init_ok", nil)
 		}
 		o = nil
@@ -144,12 +147,12 @@ func (n *Node) write(h wire.Header, fields any, from *actor.Source) actor.Delive
 	if err != nil {
 		panic("node: encode " + h.Type + " to " + h.Dest + ": " + err.Error())
 	}
-	if n.observed != nil {
-		n.observed.wrote(n.Elapsed(), line, list)
+	if n.Output(line); n.observed != nil {
+		n.observed.wrote(n.now(), line, list)
 	}
 	out := Line{Dest: h.Dest, Data: append(line, '\n'), List: elements}
 	if n.tracer != nil {
-		out.departure = n.tracer.departs(h.Type, fields, from, n.Elapsed())
+		out.departure = n.tracer.departs(h.Type, fields, from, n.now())
 	}
 	return n.output.Send(out)
 }

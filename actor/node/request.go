@@ -60,11 +60,16 @@ func (o *origin) answer(typ string, fields any) {
 		return
 	}
 	o.node.observed.replied(o.from, o.id)
-	if wire.IsClient(o.from) && o.node.Elapsed()-o.arrived > o.node.answerWithin {
+	header := wire.Header{Src: o.node.id, Dest: o.from, Type: typ, InReplyTo: o.id, HasInReplyTo: true}
+	if wire.IsClient(o.from) && o.node.now()-o.arrived > o.node.answerWithin {
 		o.node.log.Warn("reply dropped: the client has stopped waiting", zap.String("dest", clip(o.from)), zap.Int64("in_reply_to", o.id))
+		if o.node.recorded { // A replay compares the line whether or not it was late.
+			line, _ := wire.AppendMessage(nil, header, fields)
+			o.node.Output(line)
+		}
 		return
 	}
-	o.node.write(wire.Header{Src: o.node.id, Dest: o.from, Type: typ, InReplyTo: o.id, HasInReplyTo: true}, fields, o.source)
+	o.node.write(header, fields, o.source)
 }
 
 // asks reports whether the sender of m waits for a reply: m has a msg_id and a source.

@@ -11,6 +11,7 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
+	"eddy/internal/replay"
 )
 
 // Options configure a node. The zero value is valid.
@@ -22,6 +23,7 @@ type Options struct {
 	Log      *zap.Logger   // default: warnings and errors to standard error
 	Trace    TraceOptions  // which messages to record; the zero value uses [TraceVariable]
 	Metrics  time.Duration // how often to log the actors' metrics, to Trace.To or else standard error; 0 uses [MetricsVariable]
+	Record   RecordOptions // where to record the node for a replay; the zero value uses [RecordVariable]
 	Disk     Disk          // for services that store data; may be nil
 	Reader   *Reader       // shared by the nodes of a Simulator; default: a new one
 
@@ -34,27 +36,34 @@ type Options struct {
 //
 // After an error, a read of the input may still be pending. Its result is dropped.
 func Run(service Service, o Options) error {
+	if request := os.Getenv(replay.Variable); request != "" {
+		return serveReplay(request, service)
+	}
+	if o.Record.Dir == "" {
+		o.Record = recordAskedFor()
+	}
 	o, closeLog := o.filled()
 	defer closeLog()
-	recording := actor.WithObserver(recorder{o.Log})
-	live := actor.Live()
-	// The output is a system of its own that stops last, so that services can still reply while they stop.
-	tracer := newTracer(o.Trace)
 	instruments := newInstruments(o)
 	defer instruments.close()
-	sys := actor.NewSystem("node", live, recording, tracer.option(), instruments.option(), actor.WithWatchdog(watchdogTimeout))
-	output := actor.NewSystem("output", live, recording, instruments.option())
-	in := newIngress(sys, o.Log, spawnWriter(output, instruments.output(o.Out), tracer), instruments.service(service), o.Reader, tracer)
-	in.node.disk = o.Disk
+	var in *ingress
+	var output *actor.System
+	input, endRecording := o.start(func(on actor.Executor) func([]byte) {
+		in, output = newLive(on, service, o, instruments)
+		return in.input
+	}, instruments.named, instruments.node)
+	defer endRecording()
+	sys := in.node.System
 	read, stop := make(chan error, 1), make(chan struct{})
 	defer close(stop)
 	go func() {
-		read <- recovered("stdin", func() error { return in.readAll(newLineReader(tracer.input(o.In), o.LineMax), stop) })
+		lines := newLineReader(in.node.tracer.input(o.In), o.LineMax)
+		read <- recovered("stdin", func() error { return in.readAll(lines, input, stop) })
 	}()
 	var err error
 	select {
 	case err = <-read:
-		in.node.finish(o.DrainFor)
+		in.finish(o.DrainFor, input)
 	case <-sys.Done():
 	case <-output.Done():
 	}
@@ -63,6 +72,22 @@ func Run(service Service, o Options) error {
 		o.Log.Error("the node failed", because(err), stackOf(err))
 	}
 	return err
+}
+
+// newLive creates the systems of a live node. The output is a system of its own that stops last, so that services can
+// still reply while they stop. It is never recorded.
+func newLive(on actor.Executor, service Service, o Options, instruments *instruments) (in *ingress, output *actor.System) {
+	observer, tracer := actor.WithObserver(recorder{o.Log}), newTracer(o.Trace)
+	sys := actor.NewSystem("node", on, observer, tracer.option(), instruments.option(), actor.WithWatchdog(watchdogTimeout))
+	output = actor.NewSystem("output", actor.Live(), observer, instruments.option())
+	began := sys.Began()
+	now := func() time.Duration { return time.Since(began) }
+	in = newIngress(sys, o.Log, spawnWriter(output, instruments.output(o.Out), tracer, now), instruments.service(service), o.Reader, tracer)
+	in.node.now, in.node.recorded, in.node.disk = now, o.Record.Dir != "", o.Disk
+	if in.node.recorded && o.Disk != nil {
+		in.node.disk = recordedDisk{sys, o.Disk.Name(), o.Disk}
+	}
+	return in, output
 }
 
 // watchdogTimeout is how long an actor may be unresponsive before the node logs its stack.
@@ -108,7 +133,7 @@ func (o Options) filled() (Options, func()) {
 }
 
 // readAll feeds all lines to the node, until the end of the input or of the node.
-func (in *ingress) readAll(r *lineReader, stop <-chan struct{}) error {
+func (in *ingress) readAll(r *lineReader, input func([]byte), stop <-chan struct{}) error {
 	for {
 		line, err := r.next()
 		select {
@@ -118,8 +143,8 @@ func (in *ingress) readAll(r *lineReader, stop <-chan struct{}) error {
 		}
 		switch {
 		case err == nil:
-			if err := in.feed(line); err != nil {
-				return err
+			if input(line); in.failure != nil {
+				return in.failure
 			}
 		case errors.Is(err, io.EOF):
 			if waiting := len(in.waiting.messages); waiting > 0 {
@@ -131,7 +156,7 @@ func (in *ingress) readAll(r *lineReader, stop <-chan struct{}) error {
 			if !errors.As(err, &long) {
 				return fmt.Errorf("node: read standard input: %w", err)
 			}
-			in.refuseLong(long)
+			input(long.encode())
 		}
 	}
 }
@@ -145,17 +170,19 @@ func (in *ingress) refuseLong(long *tooLong) {
 // finish waits until the actors have handled the last messages and everything that followed from them, before any actor
 // stops. It reads the counters of all actors until they no longer change, no mailbox holds a message, and no actor
 // waits for an answer. Replies from other nodes can no longer arrive.
-func (n *Node) finish(within time.Duration) {
-	pause, handled, told := 10*time.Microsecond, uint64(0), false
-	for until := n.Elapsed() + within; n.Elapsed() < until; {
-		told = told || n.rpc.endInput()
+func (in *ingress) finish(within time.Duration, input func([]byte)) {
+	n, pause, handled := in.node, 10*time.Microsecond, uint64(0)
+	for until := n.now() + within; n.now() < until; {
+		if !in.endDelivered {
+			input([]byte(inputEnded))
+		}
 		before, open := handled, 0
 		handled = 0
 		for _, s := range n.Stats() {
 			handled += s.Received
 			open += s.Waiting + s.Asking
 		}
-		if told && open == 0 && handled == before {
+		if in.endDelivered && open == 0 && handled == before {
 			return
 		}
 		time.Sleep(pause)

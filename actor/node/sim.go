@@ -191,6 +191,9 @@ func (s *Simulated) Err() error {
 // Stats are the counters of the node's actors.
 func (s *Simulated) Stats() []actor.Stats { return s.sys.Stats() }
 
+// States returns the states of the node's actors. It must be called between steps of the simulator.
+func (s *Simulated) States() []actor.State { return s.sys.States() }
+
 // virtualClock gives a log virtual time.
 type virtualClock struct{ simulator *actor.Simulator }
 

@@ -99,6 +99,8 @@ type tracer struct {
 	peers       map[string]int // the nodes, which understand marks
 	tracing     *actor.Tracing // nil unless the mode is TraceFull
 	serviceTime time.Duration  // the virtual time that the actor stdout spends on each line
+	id          string         // the id of the node
+	derived     *derivedIDs    // nil except in a replay
 
 	// These belong to the reader of the input.
 	stdin     *recordWriter
@@ -138,7 +140,7 @@ func (t *tracer) option() actor.SystemOption {
 func (t *tracer) name(n *Node) {
 	t.began = n.Began().UnixNano()
 	t.node = jsontext.AppendString(nil, n.id)
-	t.peers = n.nodes.place
+	t.id, t.peers = n.id, n.nodes.place
 	incarnation := ""
 	if _, simulated := n.Executor().(*actor.Host); !simulated {
 		incarnation = "." + strconv.FormatInt(n.Began().UnixMilli()/100%incarnationTags, 36)
@@ -160,6 +162,8 @@ func (t *tracer) arrives(m *wire.Message, at time.Duration) {
 	mark, marked := findMark(m)
 	_, peer := t.peers[m.Src]
 	switch {
+	case peer && t.derived != nil && (!marked || t.derived.always):
+		t.arriving = actor.Source{ID: t.derived.of(m.Src, t.id, m.Body)}
 	case marked:
 		t.arriving = mark
 	case peer:
@@ -311,13 +315,17 @@ func (o *outlet) leave(l *Line, elapsed func() time.Duration) {
 	o.last++
 	o.clock = max(o.clock, d.cause.Clock) + 1
 	id := actor.MessageID{Of: t.numbers, N: o.last}
+	_, peer := t.peers[l.Dest]
+	if peer && t.derived != nil {
+		id = t.derived.of(t.id, l.Dest, bodyOf(l.Data))
+	}
 	s, now := o.records, elapsed()
 	r := withID(withID(s.begin(now, actor.RecordSend).Text("type", d.typ), "id", id), "cause", d.cause.ID).
 		Text("from", d.cause.From).Text("dest", l.Dest).Int("first", d.first).Int("last", d.last).
 		Int("waited_ns", int64(now-d.at)).Int("took_ns", int64(min(t.serviceTime, now-d.at))).
 		Int("clock", int64(o.clock))
 	s.end(s.withBody(r, bodyOf(l.Data)))
-	if _, peer := t.peers[l.Dest]; peer {
+	if peer {
 		l.Data = mark(l.Data, id, o.clock)
 	}
 }

@@ -2,6 +2,7 @@ package node
 
 import (
 	"io"
+	"time"
 
 	"eddy/actor"
 )
@@ -11,7 +12,8 @@ import (
 type writer struct {
 	to      io.Writer
 	buffer  []byte
-	leaving *outlet // nil without a trace
+	leaving *outlet              // nil without a trace
+	now     func() time.Duration // the node's clock, for the trace
 }
 
 const (
@@ -19,15 +21,15 @@ const (
 	writerBytes    = 256 << 10 // write when this many bytes wait
 )
 
-func spawnWriter(s actor.Scope, to io.Writer, tracer *tracer) actor.Ref[Line] {
+func spawnWriter(s actor.Scope, to io.Writer, tracer *tracer, now func() time.Duration) actor.Ref[Line] {
 	return actor.Spawn(s, "stdout", func(*actor.Context[Line]) actor.Actor[Line] {
-		return &writer{to: to, leaving: tracer.outlet()}
+		return &writer{to: to, leaving: tracer.outlet(), now: now}
 	}, actor.Capacity(writerCapacity), actor.WhenFull(actor.Wait), actor.Restarts(0, 0))
 }
 
-func (w *writer) Receive(c *actor.Context[Line], line Line) {
+func (w *writer) Receive(_ *actor.Context[Line], line Line) {
 	if line.departure != nil {
-		w.leaving.leave(&line, c.Elapsed)
+		w.leaving.leave(&line, w.now)
 	}
 	w.buffer = append(w.buffer, line.Data...)
 	if len(w.buffer) >= writerBytes {

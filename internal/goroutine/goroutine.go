@@ -129,9 +129,11 @@ const WatchdogVariable = "EDDY_WATCHDOG"
 // Debugged reports whether a handler may stand still for a good reason: because a debugger is attached to the process,
 // which is detected on Linux only, or because [WatchdogVariable] says so.
 func Debugged() bool {
-	if os.Getenv(WatchdogVariable) == "off" {
-		return true
-	}
+	return os.Getenv(WatchdogVariable) == "off" || Traced()
+}
+
+// Traced reports whether a debugger is attached to the process. It is always false on systems other than Linux.
+func Traced() bool {
 	status, _ := os.ReadFile("/proc/self/status")
 	_, tracer, found := bytes.Cut(status, []byte("TracerPid:\t"))
 	return found && !bytes.HasPrefix(tracer, []byte("0\n"))

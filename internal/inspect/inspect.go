@@ -22,9 +22,10 @@ import (
 
 // Limits bound the rendering of a value. A string that begins with "…" marks each place where something was left out.
 type Limits struct {
-	Depth    int // levels of nested structs, lists and maps
-	Elements int // entries of one list or map
-	Bytes    int // approximate size of the whole output; the closing of open lists and objects comes on top
+	Depth    int  // levels of nested structs, lists and maps
+	Elements int  // entries of one list or map
+	Bytes    int  // approximate size of the whole output; the closing of open lists and objects comes on top
+	Once     bool // a struct to which several pointers lead is rendered only the first time
 }
 
 // Append appends the JSON rendering of value to dst. The result is always valid JSON.
@@ -42,8 +43,9 @@ type renderer struct {
 	out    []byte
 	limits Limits
 	shapes shapes
-	end    int       // the length of out at which the renderer starts to leave things out
-	path   []address // the pointers that lead to the current value, to detect cycles
+	end    int              // the length of out at which the renderer starts to leave things out
+	path   []address        // the pointers that lead to the current value, to detect cycles
+	seen   map[address]bool // with Limits.Once: the structs that have been rendered
 }
 
 type address struct {
@@ -122,6 +124,16 @@ func (r *renderer) pointer(v reflect.Value, depth int) {
 	if slices.Contains(r.path, here) {
 		r.text("… (cycle)")
 		return
+	}
+	if r.limits.Once && v.Elem().Kind() == reflect.Struct && v.Type().Elem().Size() > 0 && depth < r.limits.Depth {
+		if r.seen[here] {
+			r.text("… (shown above)")
+			return
+		}
+		if r.seen == nil {
+			r.seen = make(map[address]bool)
+		}
+		r.seen[here] = true
 	}
 	r.path = append(r.path, here)
 	r.value(v.Elem(), depth)

@@ -60,3 +60,6 @@ func PointLatest(store, dir string) error {
 	}
 	return nil
 }
+
+// RecordingDir is the directory of a live run in which nodes store their recordings for eddy replay.
+const RecordingDir = "recordings"

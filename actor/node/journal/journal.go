@@ -84,7 +84,7 @@ func load(n *node.Node, o Options, replay func(at Position, record []byte) error
 		table: table{limit: cmp.Or(o.SegmentBytes, SegmentBytesDefault)}, snapshotMin: cmp.Or(o.SnapshotBytes, snapshotBytesDefault),
 	}
 	number := 0
-	size, err := (&opening{volume: d, header: j.header, options: o, real: n.Disk() == nil, replay: func(at Position, record []byte) error {
+	size, err := (&opening{scope: n, volume: d, header: j.header, options: o, real: n.Disk() == nil, replay: func(at Position, record []byte) error {
 		number++
 		if err := replay(at, record); err != nil {
 			return fmt.Errorf("record %d of the journal of %s: %w", number, n.ID(), err)
@@ -103,7 +103,7 @@ func load(n *node.Node, o Options, replay func(at Position, record []byte) error
 func (o Options) volume(n *node.Node) (volume, error) {
 	first := n.Disk()
 	if first == nil {
-		return disk.Open(o.Dir, n.ID())
+		return disk.OpenFor(n, o.Dir, n.ID())
 	}
 	if d, many := first.(volume); many {
 		return d, nil

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"eddy/actor"
 	"eddy/internal/disk"
 )
 
@@ -31,6 +32,7 @@ func (h Header) segment(number uint32) []byte {
 func (l listing) line() []byte { return firstLine(versionList, l) }
 
 type opening struct {
+	scope   actor.Scope
 	volume  volume
 	header  Header
 	options Options
@@ -216,7 +218,7 @@ func (o *opening) tidy(list []uint32) error {
 
 // earlier writes what an earlier version stored to the active segment, and replays it.
 func (o *opening) earlier(active uint32, size int64) (int64, error) {
-	records, err := o.options.Earlier.read(o.options.Dir, o.header.Node)
+	records, err := actor.External(o.scope, func() ([][]byte, error) { return o.options.Earlier.read(o.options.Dir, o.header.Node) })
 	if err != nil || len(records) == 0 {
 		return size, err
 	}

@@ -69,7 +69,7 @@ func run(out *testbench.Outcome, config Config) error {
 	if err := errors.Join(linkLogs(out.Meta.Dir, "current"), testbench.Begin(out.Options, out.Meta)); err != nil {
 		return err
 	}
-	ended, err := execute(args, out.Options.Env, out.Meta.Dir, config)
+	ended, err := execute(args, out.Options.NodeEnv(out.Meta.Dir), out.Meta.Dir, config)
 	if err != nil {
 		return err
 	}

@@ -49,8 +49,8 @@ type process struct {
 // startLocal starts a program on this machine.
 func (e *engine) startLocal(bin string) (Process, error) {
 	command := exec.Command(bin, e.options.Args...) // in the current directory, so that relative paths among the arguments work
-	if len(e.options.Env) > 0 {
-		command.Env = append(os.Environ(), e.options.Env...)
+	if env := e.options.NodeEnv(e.dir); len(env) > 0 {
+		command.Env = append(os.Environ(), env...)
 	}
 	p, err := e.starter.StartPiped(command)
 	if err != nil {

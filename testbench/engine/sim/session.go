@@ -185,6 +185,14 @@ func (s *Session) Stats(node int) (all []actor.Stats, ok bool) {
 	return process.Stats(), true
 }
 
+// States returns the states of a node's actors. It returns nil for a program that is not made of actors.
+func (s *Session) States(node int) []actor.State {
+	if process, ok := s.nodes[node].process.(interface{ States() []actor.State }); ok {
+		return process.States()
+	}
+	return nil
+}
+
 // Run returns the measurements of a run that is over, or the reason why there are none.
 func (s *Session) Run() (testbench.Run, error) {
 	switch {

@@ -26,6 +26,9 @@ import (
 
 // Stored is a run that cannot be made again, such as one of processes. The page only shows what is in its files.
 type Stored struct {
+	// Actors returns the actors of a node at a time of the run. It is nil if the run has no recordings.
+	Actors func(node string, at time.Duration) ([]ActorView, error)
+
 	name string
 	dir  string
 	run  *recordedRun
@@ -186,6 +189,13 @@ func (s *Stored) look(node string, at int64) (any, error) {
 		if state.Node == i && state.At <= at {
 			view.State = state.State
 		}
+	}
+	if s.Actors != nil && view.State != cluster.NodeDown {
+		actors, err := s.Actors(node, time.Duration(at))
+		if err != nil {
+			actors = []ActorView{{Name: "no states", View: err.Error()}}
+		}
+		view.Actors, view.Program = append(view.Actors, actors...), false
 	}
 	file, err := os.Open(filepath.Join(s.dir, stored.LogDir, node+".log"))
 	if err != nil {

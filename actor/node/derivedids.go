@@ -1,0 +1,35 @@
+package node
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"hash/fnv"
+
+	"eddy/actor"
+)
+
+// derivedIDs identifies the messages between nodes in the trace of a replay. If the recorded run was not traced, its
+// messages carry no ids. The sender and the receiver then each derive the same id from the message's contents.
+type derivedIDs struct {
+	always bool              // derive an id even for a message that carries one
+	seen   map[uint64]uint64 // by hash, how often a message has occurred, which tells retransmissions apart
+}
+
+// derivedIDsMax keeps ids short enough to type.
+const derivedIDsMax = 1_000_000_000
+
+func (d *derivedIDs) of(src, dest string, body []byte) actor.MessageID {
+	// Maelstrom encodes each message anew, so only the decoded body is the same on both sides.
+	var fields map[string]any
+	decoder := json.NewDecoder(bytes.NewReader(body))
+	if decoder.UseNumber(); decoder.Decode(&fields) == nil {
+		delete(fields, "eddy")
+		body, _ = json.Marshal(fields)
+	}
+	h := fnv.New64a()
+	fmt.Fprintf(h, "%q %q %s", src, dest, body)
+	d.seen[h.Sum64()]++
+	fmt.Fprint(h, d.seen[h.Sum64()])
+	return actor.MessageID{Of: src + "/", N: int64(h.Sum64() % derivedIDsMax)}
+}

@@ -1,0 +1,158 @@
+package node
+
+import (
+	"encoding/binary"
+	"encoding/json"
+	"fmt"
+	"net/url"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strconv"
+	"strings"
+	"time"
+
+	"go.uber.org/zap"
+
+	"eddy/actor"
+	"eddy/internal/replay"
+)
+
+// RecordOptions configure the recording of a live node, from which `eddy replay` executes it again. docs/debug.md
+// describes that.
+type RecordOptions struct {
+	// Dir is the directory in which each start of the node creates a file. If it is empty, [RecordVariable] applies.
+	Dir string
+	// BytesMax is the size at which the recording ends. The default is 256 MiB.
+	BytesMax int64
+}
+
+// RecordVariable is the environment variable with the [RecordOptions] of a node whose program sets none: BytesMax, a
+// comma, and Dir. `eddy test` sets it.
+const RecordVariable = "EDDY_RECORD"
+
+// Variable returns the options as an assignment to [RecordVariable].
+func (o RecordOptions) Variable() string {
+	return fmt.Sprintf("%s=%d,%s", RecordVariable, o.BytesMax, o.Dir)
+}
+
+// recordAskedFor parses [RecordVariable]. It ignores a malformed value, which must not make a node fail.
+func recordAskedFor() RecordOptions {
+	size, dir, _ := strings.Cut(os.Getenv(RecordVariable), ",")
+	bytesMax, err := strconv.ParseInt(size, 10, 64)
+	if err != nil || runtime.GOARCH == "wasm" {
+		return RecordOptions{}
+	}
+	return RecordOptions{Dir: dir, BytesMax: bytesMax}
+}
+
+// recordingNote is what a replay needs to know about the options of the recorded node.
+type recordingNote struct {
+	Disk     bool   `json:"disk,omitempty"`
+	DiskName string `json:"disk_name,omitempty"`
+}
+
+// start runs a node's program, with a recording if the options ask for one. It returns the function that takes the
+// inputs, and the one that ends the recording. named is closed when id returns the node's id.
+func (o Options) start(program actor.Program, named <-chan struct{}, id func() string) (input func([]byte), end func()) {
+	if o.Record.Dir == "" {
+		return program(actor.Live()), func() {}
+	}
+	var note recordingNote
+	if o.Disk != nil {
+		note = recordingNote{Disk: true, DiskName: o.Disk.Name()}
+	}
+	text, _ := json.Marshal(note)
+	file := &recordingFile{dir: o.Record.Dir, began: time.Now(), named: named, id: id, closing: make(chan struct{})}
+	recording := actor.StartRecording(file, program, actor.RecordingOptions{
+		BytesMax: o.Record.BytesMax, Note: text,
+		Ended: func(reason error) { o.Log.Warn("the recording has ended", zap.Error(reason)) },
+	})
+	return recording.Input, func() {
+		close(file.closing)
+		_ = recording.Close() // Ended has logged the error.
+		if file.file != nil {
+			_ = file.file.Close()
+		}
+	}
+}
+
+// recordingFile creates the file of a recording when the node's id is known.
+type recordingFile struct {
+	dir     string
+	began   time.Time
+	named   <-chan struct{}
+	id      func() string
+	closing chan struct{}
+	file    *os.File
+}
+
+func (f *recordingFile) Write(p []byte) (n int, err error) {
+	if f.file == nil {
+		select {
+		case <-f.named:
+		case <-f.closing:
+		}
+		if f.id() == "" { // The node never got its init.
+			return len(p), nil
+		}
+		if err := os.MkdirAll(f.dir, 0o755); err != nil {
+			return 0, err
+		}
+		// Like a journal, a recording holds the clients' data, so only its owner may read it.
+		name := url.PathEscape(f.id()) + "-" + f.began.UTC().Format("20060102T150405.000000Z") + replay.Suffix
+		if f.file, err = os.OpenFile(filepath.Join(f.dir, name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600); err != nil {
+			return 0, err
+		}
+	}
+	return f.file.Write(p)
+}
+
+// A node's inputs are its lines, and these two events. They begin with a line feed, which no line contains.
+const (
+	inputEnded   = "\ne"
+	inputTooLong = "\nl" // followed by the line's length and the limit, in 8 bytes each, and the line's beginning
+)
+
+func (e *tooLong) encode() []byte {
+	data := binary.LittleEndian.AppendUint64([]byte(inputTooLong), uint64(e.bytes))
+	return append(binary.LittleEndian.AppendUint64(data, uint64(e.max)), e.begin[:min(len(e.begin), blockBytes)]...)
+}
+
+// input handles one input of a live or a replayed node.
+func (in *ingress) input(data []byte) {
+	const header = len(inputTooLong) + 16
+	switch {
+	case len(data) == 0 || data[0] != '\n':
+		in.failure = in.feed(data)
+	case string(data) == inputEnded:
+		in.endDelivered = in.node.rpc.endInput()
+	case len(data) >= header:
+		in.refuseLong(&tooLong{
+			bytes: int(binary.LittleEndian.Uint64(data[header-16:])), max: int(binary.LittleEndian.Uint64(data[header-8:])), begin: data[header:],
+		})
+	}
+}
+
+// recordedDisk passes the operations of a node's own [Disk] through [actor.External].
+type recordedDisk struct {
+	scope actor.Scope
+	name  string
+	disk  Disk // never called in a replay
+}
+
+func (d recordedDisk) do(f func() error) error {
+	_, err := actor.External(d.scope, func() (struct{}, error) { return struct{}{}, f() })
+	return err
+}
+
+func (d recordedDisk) Name() string { return d.name }
+func (d recordedDisk) Read() ([]byte, error) {
+	return actor.External(d.scope, func() ([]byte, error) { return d.disk.Read() })
+}
+func (d recordedDisk) Append(p []byte) error { return d.do(func() error { return d.disk.Append(p) }) }
+func (d recordedDisk) Sync() error           { return d.do(func() error { return d.disk.Sync() }) }
+func (d recordedDisk) Truncate(size int64) error {
+	return d.do(func() error { return d.disk.Truncate(size) })
+}
+func (d recordedDisk) Replace(p []byte) error { return d.do(func() error { return d.disk.Replace(p) }) }

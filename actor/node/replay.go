@@ -1,0 +1,249 @@
+package node
+
+import (
+	"bufio"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	"go.uber.org/zap"
+
+	"eddy/actor"
+	"eddy/internal/goroutine"
+	"eddy/internal/replay"
+)
+
+// serveReplay does what the request in the value of [replay.Variable] asks for, and writes the result.
+func serveReplay(value string, service Service) error {
+	var request replay.Request
+	if err := json.Unmarshal([]byte(value), &request); err != nil {
+		return fmt.Errorf("node: %s is malformed: %w", replay.Variable, err)
+	}
+	result, err := replayFor(request, service)
+	if err != nil {
+		result.Error, result.OtherBuild = err.Error(), errors.Is(err, actor.ErrOtherBuild)
+	}
+	text, err := json.Marshal(result)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(request.Result, text, 0o600)
+}
+
+func replayFor(request replay.Request, service Service) (replay.Result, error) {
+	switch {
+	case request.Message != "":
+		return replayAround(request, service)
+	case request.Trace != "":
+		return replayTraced(request, service)
+	}
+	r, err := newReplayed(request, service, TraceOptions{}, false)
+	if err != nil {
+		return replay.Result{}, err
+	}
+	if !request.Hold.IsZero() && r.runTo(request.Hold.Add(-1)) {
+		r.awaitDebugger()
+	}
+	for _, at := range request.StatesAt {
+		r.runTo(at)
+		r.result.States = append(r.result.States, r.states())
+	}
+	if len(request.StatesAt) == 0 {
+		r.run(func(actor.Step) bool { return true })
+	}
+	return r.result, r.err
+}
+
+func replayTraced(request replay.Request, service Service) (replay.Result, error) {
+	file, err := os.Create(request.Trace)
+	if err != nil {
+		return replay.Result{}, err
+	}
+	defer file.Close()
+	out := bufio.NewWriter(file)
+	r, err := newReplayed(request, service, TraceOptions{Mode: TraceFull, To: func(lines []byte) { _, _ = out.Write(lines) }}, true)
+	if err != nil {
+		return replay.Result{}, err
+	}
+	r.run(func(actor.Step) bool { return true })
+	return r.result, errors.Join(r.err, out.Flush())
+}
+
+// replayAround returns the states before and after the step that handles a message. A first replay finds that step in
+// the trace, and a second one stops before it.
+func replayAround(request replay.Request, service Service) (replay.Result, error) {
+	var step actor.Step
+	found := false
+	first, err := newReplayed(request, service, TraceOptions{Mode: TraceFull, To: func(lines []byte) {
+		if !found {
+			step.Path, step.Message, found = replay.Handler(lines, request.Message)
+		}
+	}}, false)
+	if err != nil {
+		return replay.Result{}, err
+	}
+	if first.run(func(actor.Step) bool { return !found }); !found {
+		return first.result, first.err
+	}
+	r, err := newReplayed(request, service, TraceOptions{}, false)
+	if err != nil {
+		return replay.Result{}, err
+	}
+	for _, steps := range []int{first.result.Steps - 1, first.result.Steps} {
+		r.run(func(actor.Step) bool { return r.result.Steps < steps })
+		r.result.States = append(r.result.States, r.states())
+	}
+	r.result.Step = &step
+	return r.result, r.err
+}
+
+// replayed is a node that is being replayed.
+type replayed struct {
+	replay *actor.Replay
+	sys    *actor.System // nil before the first step
+	result replay.Result
+	err    error
+	hung   bool // a step has not returned, and still owns the actors
+}
+
+// newReplayed opens a recording. If renumber is set, the trace ignores the ids that the recorded messages carry.
+func newReplayed(request replay.Request, service Service, trace TraceOptions, renumber bool) (*replayed, error) {
+	file, err := os.Open(request.File)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	r := &replayed{}
+	program := func(on actor.Executor) func([]byte) {
+		tracer := newTracer(trace)
+		if tracer != nil {
+			tracer.derived = &derivedIDs{always: renumber, seen: make(map[uint64]uint64)}
+		}
+		r.sys = actor.NewSystem("node", on, actor.WithObserver(nil), tracer.option())
+		in := newIngress(r.sys, zap.NewNop(), replayedOutput{tracer.outlet(), r.replay.Elapsed}, service, &Reader{}, tracer)
+		in.node.now, in.node.recorded = r.replay.Elapsed, true
+		var note recordingNote
+		if json.Unmarshal(r.replay.Note(), &note) == nil && note.Disk {
+			in.node.disk = recordedDisk{scope: r.sys, name: note.DiskName}
+		}
+		return in.input
+	}
+	if r.replay, err = actor.NewReplay(file, program, actor.ReplayOptions{OtherBuild: request.OtherBuild}); err != nil {
+		return nil, err
+	}
+	r.result.Began, r.result.Reached = r.replay.Began(), r.replay.Began()
+	return r, nil
+}
+
+// replayedOutput takes the place of standard output. The replay has compared each line already.
+type replayedOutput struct {
+	leaving *outlet
+	now     func() time.Duration
+}
+
+func (o replayedOutput) Send(line Line) actor.Delivery {
+	o.leaving.leave(&line, o.now)
+	o.leaving.flush()
+	return actor.Accepted
+}
+
+func (r *replayed) states() []actor.State {
+	if r.sys == nil || r.hung {
+		return nil
+	}
+	return r.sys.States()
+}
+
+func (r *replayed) runTo(at time.Time) (more bool) {
+	return r.run(func(next actor.Step) bool { return !r.result.Began.Add(next.At).After(at) })
+}
+
+// hungAfter is the number of seconds after which a replay gives up on a handler.
+const hungAfter = 5
+
+// run takes steps while take returns true, and reports whether there are more. A handler that blocked the recorded node
+// blocks the replay too, so the steps run in a goroutine of their own.
+func (r *replayed) run(take func(next actor.Step) bool) (more bool) {
+	if r.hung {
+		return false
+	}
+	type progress struct {
+		next   actor.Step
+		result replay.Result
+	}
+	current, done := make(chan progress, 1), make(chan bool, 1)
+	go func() {
+		done <- r.steps(func(next actor.Step) bool {
+			select {
+			case <-current:
+			default:
+			}
+			current <- progress{next, r.result}
+			return take(next)
+		})
+	}()
+	var last progress
+	for still := 0; still < hungAfter || goroutine.Debugged(); still++ {
+		select {
+		case more = <-done:
+			return more
+		case <-time.After(time.Second):
+		}
+		select {
+		case last = <-current:
+			still = 0
+		default:
+		}
+	}
+	*r = replayed{result: last.result, hung: true}
+	r.result.Reached = r.result.Began.Add(last.next.At)
+	r.result.Difference = fmt.Sprintf("actor %s does not return from %s", last.next.Path, last.next.Message)
+	return false
+}
+
+func (r *replayed) steps(take func(next actor.Step) bool) (more bool) {
+	for {
+		if next, ok := r.replay.Next(); ok && !take(next) {
+			return true
+		}
+		more = r.replay.Step()
+		r.result.Outputs, r.result.Reached = r.replay.Outputs(), r.result.Began.Add(r.replay.Elapsed())
+		if !more {
+			break
+		}
+		r.result.Steps++
+	}
+	var diverged *actor.DivergedError
+	switch err, ended := r.replay.Err(), r.replay.Ended(); {
+	case errors.As(err, &diverged):
+		r.result.Difference = diverged.Error()
+	case err != nil:
+		r.err = err
+	case ended != nil && !errors.Is(ended, io.ErrUnexpectedEOF): // It is normal for a node to be killed.
+		r.result.Finished, r.result.Ended = true, ended.Error()
+	default:
+		r.result.Finished = true
+	}
+	return false
+}
+
+// awaitDebugger waits until a debugger has attached to the process and lets it continue.
+func (r *replayed) awaitDebugger() {
+	next, _ := r.replay.Next()
+	what := "reads its next input"
+	if next.Path != "" {
+		what = "lets actor " + next.Path + " handle " + next.Message
+	}
+	fmt.Fprintf(os.Stderr, "The replay is held before it %s. In another terminal, in the directory of the program:\n\n  dlv attach %d\n\n"+
+		"Set a breakpoint, such as: break main.go:31. Then: continue.\n", what, os.Getpid())
+	for !goroutine.Traced() {
+		time.Sleep(20 * time.Millisecond)
+	}
+	// The debugger stops the threads one by one, and this one must not run ahead in the meantime.
+	for range 25 {
+		time.Sleep(20 * time.Millisecond)
+	}
+}

@@ -1,0 +1,262 @@
+package actor
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"time"
+
+	"eddy/internal/recording"
+)
+
+// Program is a program that can be recorded and replayed. It creates its systems and actors on the given executor, and
+// returns the function that turns each input from outside into messages. An input is any encoding that the program
+// chooses. The function may keep the bytes.
+type Program func(on Executor) (input func(data []byte))
+
+// RecordingOptions configure a [Recording]. The zero value is valid.
+type RecordingOptions struct {
+	// BytesMax is the size at which the recording ends. The default is 256 MiB.
+	BytesMax int64
+	// Ended is called with the reason if the recording ends early. The actors go on. It may be nil.
+	Ended func(reason error)
+	// Note is stored in the recording for [Replay.Note]. It must be JSON, or empty.
+	Note json.RawMessage
+}
+
+// Recording runs a [Program] live, with a goroutine for each actor, and writes down what [Replay] needs to execute it again:
+// the inputs, the order in which each actor handled its messages and timers, the readings of the clock, the seeds, the
+// results of sends, and the results of [Do] and [External]. It does not store the messages between actors.
+//
+// Actors never wait for the recording, and it reaches its writer within about 50 ms. It ends early, with a reason that a
+// replay shows, if the writer cannot keep up, if a result is not plain data, or if a message comes from a goroutine other
+// than an actor or [Recording.Input]. A stop from outside the actors ends it without an error.
+type Recording struct {
+	recorder *recorder
+	input    func([]byte)
+}
+
+// StartRecording starts a program and records it. The caller must close the Recording.
+func StartRecording(to io.Writer, program Program, o RecordingOptions) *Recording {
+	r := &recorder{live: newLive()}
+	mainFile := recording.MainFile()
+	header := func() recording.Header {
+		return recording.Header{Began: r.start, Program: recording.Self(mainFile), Note: o.Note}
+	}
+	r.log = recording.NewWriter(to, header, cmp.Or(o.BytesMax, recording.DefaultSize), o.Ended)
+	r.log.Begin(recording.Input, &recording.Ticket{}, 0, false)
+	defer r.log.End()
+	return &Recording{r, program(r)}
+}
+
+// Input records an input and passes it to the program, in the calling goroutine. Any goroutine other than an actor may
+// call it. The caller must not modify data afterwards.
+func (r *Recording) Input(data []byte) {
+	r.recorder.log.Begin(recording.Input, &recording.Ticket{Data: data}, r.recorder.elapsed(), false)
+	defer r.recorder.log.End()
+	r.input(data)
+}
+
+// Close ends the recording, and waits until it is written. It does not stop the actors. It returns the reason if the
+// recording has ended early.
+func (r *Recording) Close() error { return r.recorder.log.Close() }
+
+// recorder is the executor and the tape of a Recording.
+type recorder struct {
+	*live
+	log *recording.Writer
+}
+
+// stamp travels with a recorded message in the place of its signal, and identifies it.
+type stamp struct {
+	sig    signal  // its action is the stamp
+	inner  *signal // nil for a plain message without a trace
+	ticket recording.Ticket
+}
+
+// Like a tag, a stamp is removed before the signal inside it is applied.
+func (*stamp) name() string { return "recorded" }
+func (*stamp) apply(*loop)  {}
+
+// unstamped returns the signal without its stamp, and the stamp's ticket or nil.
+func (s *signal) unstamped() (*signal, *recording.Ticket) {
+	if s != nil {
+		if st, is := s.action.(*stamp); is {
+			return st.inner, &st.ticket
+		}
+	}
+	return s, nil
+}
+
+// stamp logs a send, and returns the signal to queue.
+func (r *recorder) stamp(to *loop, sig *signal, stops bool) *signal {
+	s := &stamp{inner: sig, ticket: recording.Ticket{To: &to.box.taped.Actor, Stops: stops}}
+	s.sig.action = s
+	r.log.LogTicket(recording.Send, &s.ticket)
+	return &s.sig
+}
+
+func (r *recorder) spawned(l *loop) {
+	t := l.box.taped
+	t.self.To, t.recorder = &t.Actor, r
+	r.log.LogTicket(recording.Spawn, &t.self)
+}
+
+func (r *recorder) send(to *loop, p parcel, wait bool) Delivery {
+	p.sig = r.stamp(to, p.sig, false)
+	if wait {
+		return r.sent(to.sendWaitLive(p))
+	}
+	return r.sent(to.sendLive(p))
+}
+
+// sent logs the result of the send that was stamped last.
+func (r *recorder) sent(delivery Delivery) Delivery {
+	if delivery != Accepted {
+		r.log.Log(recording.Delivery, int64(delivery))
+	}
+	return delivery
+}
+
+func (r *recorder) deliver(to *loop, sig *signal) {
+	if !sig.isSpontaneous() {
+		_, stops := sig.action.(stopRequest)
+		sig = r.stamp(to, sig, stops)
+	}
+	to.enqueue(sig)
+}
+
+// isSpontaneous reports whether no step is the cause of the signal: it comes from a timer, or only asks for statistics.
+func (s *signal) isSpontaneous() bool {
+	switch s.action.(type) {
+	case wakeUp, censusRequest, *ping:
+		return true
+	}
+	return false
+}
+
+func (r *recorder) clock() time.Duration {
+	now := r.elapsed()
+	r.log.Log(recording.Clock, int64(now))
+	return now
+}
+
+// now returns the time of day without a monotonic reading, which a replay could not reproduce.
+func (r *recorder) now() time.Time {
+	now := time.Now().Round(0)
+	r.log.Log(recording.WallClock, int64(now.Sub(r.start)))
+	return now
+}
+
+func (r *recorder) number(read func() int) int {
+	n := read()
+	r.log.Log(recording.Value, int64(n))
+	return n
+}
+
+func (r *recorder) external(result any, f func()) {
+	r.log.Outside(f)
+	data, err := recording.Encode(result)
+	if err != nil {
+		r.log.Abort(fmt.Sprintf("a result of actor.Do or actor.External cannot be recorded: %v; return plain data, or declare the work Pure", err))
+		return
+	}
+	r.log.LogTicket(recording.Data, &recording.Ticket{Data: data})
+}
+
+func (r *recorder) output(line []byte) { r.log.Log(recording.Output, int64(recording.Checksum(line))) }
+
+func (r *recorder) seeds(*identity, int) (uint64, uint64) {
+	var seeds [2]uint64
+	r.external(&seeds, func() { seeds = [2]uint64{rand.Uint64(), rand.Uint64()} })
+	return seeds[0], seeds[1]
+}
+
+// The results of an adoption in a recording.
+const (
+	adopted = iota
+	adopterStopped
+	nameRejected
+)
+
+func (r *recorder) adopt(root *loop, child *core) error {
+	err := r.live.adopt(root, child)
+	r.number(func() int { return adoptionResult(err) })
+	return err
+}
+
+func (r *recorder) await(c *caller, within time.Duration) *signal {
+	return r.awaited(r.live.await(c, within))
+}
+
+func (r *recorder) awaitContext(ctx context.Context, c *caller) *signal {
+	return r.awaited(r.live.awaitContext(ctx, c))
+}
+
+// awaited records whether a [Call] got an outcome.
+func (r *recorder) awaited(outcome *signal) *signal {
+	r.number(func() int { return map[bool]int{true: 1}[outcome != nil] })
+	return outcome
+}
+
+// startActor takes the first step of an actor.
+func (r *recorder) startActor(l *loop) {
+	r.log.Begin(recording.Receive, &l.box.taped.self, r.elapsed(), false)
+	l.perform(parcel{})
+}
+
+// beginStep logs that an actor has taken the envelope with this signal, and returns the signal without its stamp. The
+// step ends with the actor's next one, or with endStep.
+func (r *recorder) beginStep(l *loop, sig *signal) *signal {
+	sig, ticket := sig.unstamped()
+	switch {
+	case ticket != nil:
+		r.log.Begin(recording.Receive, ticket, r.elapsed(), false)
+	case sig == wakeSignal:
+		r.log.Begin(recording.Wake, &l.box.taped.self, r.elapsed(), false)
+	default:
+		r.log.Begin(recording.Poke, &l.box.taped.self, r.elapsed(), false)
+	}
+	return sig
+}
+
+// recorder returns the actor's recorder, or nil if it is not being recorded.
+func (l *loop) recorder() *recorder {
+	if l.box.taped == nil {
+		return nil
+	}
+	return l.box.taped.recorder
+}
+
+// endStep is called before an actor waits for messages, and when it has terminated.
+func (l *loop) endStep() {
+	if l.trail.flush(); l.recorder() != nil {
+		l.recorder().log.End()
+	}
+}
+
+// discardStamped discards a recorded parcel that its receiver will never take, and reports whether it was one. The
+// consequences, such as a reply from Refuse, are a step of their own: the goroutine that happens to find the parcel may
+// be in a step that began before the parcel was sent.
+func (l *loop) discardStamped(p parcel, evicted bool) bool {
+	var ticket *recording.Ticket
+	if p.sig, ticket = p.sig.unstamped(); ticket == nil {
+		return false
+	}
+	r := l.recorder()
+	r.log.Begin(recording.Reject, ticket, r.elapsed(), evicted)
+	defer r.log.End()
+	l.discard(p, evicted)
+	return true
+}
+
+func (l *loop) discard(p parcel, evicted bool) {
+	if evicted {
+		l.evict(p)
+	} else {
+		l.rejectDead(p)
+	}
+}

@@ -1,0 +1,404 @@
+package actor
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"eddy/internal/inspect"
+	"eddy/internal/recording"
+)
+
+// Replay executes a [Recording] again, one step at a time, in the calling goroutine and as fast as it can. It checks that
+// each step has the recorded effects: the same sends to the same actors, the same spawns, and the same [System.Output].
+// The work of [Do] and [External] is not repeated.
+type Replay struct{ player *player }
+
+// ReplayOptions configure a [Replay]. The zero value is valid.
+type ReplayOptions struct {
+	// OtherBuild allows a recording that a program with different sources has made. The replay then shows where the
+	// behaviour first differs.
+	OtherBuild bool
+}
+
+// ErrOtherBuild is wrapped by the error of [NewReplay] for a recording from a program with different sources.
+var ErrOtherBuild = errors.New("the recording may be from different sources")
+
+// NewReplay reads and verifies a recording. The program must be the one that was recorded; it starts in the first step.
+func NewReplay(from io.Reader, program Program, o ReplayOptions) (*Replay, error) {
+	reader, err := recording.NewReader(from)
+	if err != nil {
+		return nil, err
+	}
+	if err := recording.Self(recording.MainFile()).SameSources(reader.Header.Program); err != nil && !o.OtherBuild {
+		return nil, fmt.Errorf("%w: %w", ErrOtherBuild, err)
+	}
+	return &Replay{&player{reader: reader, program: program, inFlight: make(map[uint64]flight)}}, nil
+}
+
+// Step takes the next step. It returns false at the end of the recording, and after a step that differed; see
+// [Replay.Err].
+func (r *Replay) Step() bool { return r.player.step() }
+
+// Next describes the step that Step would take. The Path of a step that handles an input is empty. ok is false if there
+// is no step.
+func (r *Replay) Next() (step Step, ok bool) {
+	p := r.player
+	next, _ := p.reader.Peek()
+	if next == nil || p.err != nil {
+		return step, false
+	}
+	return p.resolve(next).describe(), true
+}
+
+// Err returns nil while the replay agrees with the recording. Otherwise it returns a [*DivergedError], or an error about a
+// damaged recording.
+func (r *Replay) Err() error { return r.player.err }
+
+// Ended returns why the recording ends, after Step has returned false: nil if it was closed, [io.ErrUnexpectedEOF] if it
+// was cut off, as by SIGKILL, and otherwise the reason that was given to [RecordingOptions.Ended].
+func (r *Replay) Ended() error {
+	switch reader := r.player.reader; {
+	case !reader.Closed:
+		return io.ErrUnexpectedEOF
+	case reader.Reason != "":
+		return errors.New(reader.Reason)
+	}
+	return nil
+}
+
+// Outputs returns the number of outputs that have been found identical so far.
+func (r *Replay) Outputs() int { return r.player.outputs }
+
+// Began returns the time of day at which the recording began.
+func (r *Replay) Began() time.Time { return r.player.began() }
+
+// Elapsed returns the recorded time of the current step, since the recording began.
+func (r *Replay) Elapsed() time.Duration { return r.player.at }
+
+// Note returns [RecordingOptions.Note].
+func (r *Replay) Note() json.RawMessage { return r.player.reader.Header.Note }
+
+// DivergedError describes the first step of a [Replay] whose effects differ from the recorded ones.
+type DivergedError struct {
+	Step            // its Path is empty if the step handles an input
+	Contents string // the message or the input, shortened; empty if there is none
+	Got      string // what the step did, such as "sends a message to gossip/link/n7"
+	Want     string // what it did when it was recorded
+}
+
+func (e *DivergedError) Error() string {
+	who := "actor " + e.Path + " handles " + strings.TrimSpace(e.Message+" "+e.Contents) + " and"
+	if e.Path == "" {
+		who = "the program handles " + strings.TrimSpace(e.Message+" "+e.Contents) + " and"
+	}
+	return fmt.Sprintf("%s %s, but in the recording it %s", who, e.Got, e.Want)
+}
+
+// player is the executor and the tape of a Replay. Its mailboxes stay empty: a message waits in inFlight until the
+// recording names it.
+type player struct {
+	reader   *recording.Reader
+	program  Program
+	input    func([]byte) // nil before the first step
+	actors   []*loop      // by number
+	inFlight map[uint64]flight
+
+	current *playing // nil between steps
+	at      time.Duration
+	wall    time.Duration
+	outputs int
+	err     error
+}
+
+// flight is a message that has been sent, or an actor that has not started.
+type flight struct {
+	to     *loop
+	parcel parcel
+	starts bool
+}
+
+// playing is a step of the recording with what it refers to. The step's lists hold what has not been consumed yet.
+type playing struct {
+	*recording.Step
+	flight // to is nil for an input, and for a message that the program has not sent
+}
+
+func (p *player) resolve(s *recording.Step) *playing {
+	step := &playing{Step: s}
+	switch {
+	case s.Op == recording.Receive || s.Op == recording.Reject:
+		step.flight = p.inFlight[s.Number]
+	case s.Op != recording.Input && s.Number < uint64(len(p.actors)):
+		step.to, step.parcel.sig = p.actors[s.Number], wakeSignal
+		if s.Op == recording.Poke {
+			step.parcel.sig = &signal{action: censusRequest(make(chan *census, 1))}
+		}
+	}
+	return step
+}
+
+func (s *playing) describe() Step {
+	if s.to == nil {
+		return Step{At: s.At, Message: "input"}
+	}
+	return stepInProgress{actor: s.to, parcel: s.parcel, at: s.At, starts: s.starts}.describe()
+}
+
+func (p *player) step() bool {
+	if p.err != nil {
+		return false
+	}
+	next, err := p.reader.Next()
+	if p.err = err; next == nil {
+		return false
+	}
+	s, outer := p.resolve(next), p.current // There is an outer step if it is waiting in Call.
+	p.current, p.at = s, max(p.at, s.At)
+	defer func() { p.current = outer }()
+	switch {
+	case s.Op == recording.Input && p.input == nil:
+		p.input = p.program(p)
+	case s.Op == recording.Input:
+		p.input(s.Input)
+	case s.to == nil:
+		p.err = errors.New("the recording names a message that has not been sent; a handler or an input may have sent it after waiting in Call")
+	default:
+		p.perform(s)
+	}
+	if len(s.Effects) > 0 {
+		p.diverge("does nothing more", p.describe(s.Effects[0]))
+	}
+	return p.err == nil
+}
+
+func (p *player) perform(s *playing) {
+	l := s.to
+	if s.Op == recording.Receive || s.Op == recording.Reject {
+		if delete(p.inFlight, s.Number); !s.starts {
+			l.box.taped.pending--
+		}
+	}
+	if s.Op == recording.Reject {
+		l.discard(s.parcel, s.Evicted)
+		return
+	}
+	if l.phase == ended || (l.phase == starting) != s.starts || s.Op == recording.Wake && l.agenda == nil {
+		p.diverge("is not in a state to handle it", "handles it")
+		return
+	}
+	l.perform(s.parcel)
+	l.trail.flush()
+}
+
+// expect consumes the current step's next effect, if that is the given operation with the given value. A negative value
+// matches any. Otherwise the replay has diverged, unless the recording ends during this step. got describes the attempt.
+func (p *player) expect(op recording.Op, value int64, got func() string) (e recording.Effect, ok bool) {
+	s := p.current
+	switch {
+	case s == nil || p.err != nil:
+	case len(s.Effects) > 0 && s.Effects[0].Op == op && (value < 0 || s.Effects[0].Value == uint64(value)):
+		e, s.Effects = s.Effects[0], s.Effects[1:]
+		return e, true
+	case len(s.Effects) > 0 && op == recording.Output && s.Effects[0].Op == op:
+		p.diverge(got(), "writes a different line")
+	case len(s.Effects) > 0:
+		p.diverge(got(), p.describe(s.Effects[0]))
+	case s.Complete:
+		p.diverge(got(), "does nothing more")
+	}
+	return e, false
+}
+
+func (p *player) describe(e recording.Effect) string {
+	switch {
+	case e.Op == recording.Send && e.Value < uint64(len(p.actors)) && p.actors[e.Value] != nil:
+		return sendsTo(p.actors[e.Value])
+	case e.Op == recording.Send:
+		return "sends a message to a new actor"
+	case e.Op == recording.Spawn:
+		return "spawns an actor that the replay does not"
+	case e.Op == recording.Output:
+		return "writes a line"
+	case e.Op == recording.Data:
+		return readsData
+	}
+	return readsState
+}
+
+const (
+	readsData  = "reads a random seed or the result of I/O"
+	readsState = "checks the state of a mailbox"
+)
+
+func sendsTo(l *loop) string {
+	if l.id.path == "" {
+		return "sends a signal to the root of the system"
+	}
+	return "sends a message to " + l.id.path
+}
+
+// contentsMax is about how many bytes of a message or a line an error quotes.
+const contentsMax = 200
+
+func quote(v any) string {
+	return string(inspect.Append(nil, v, inspect.Limits{Depth: 4, Elements: 8, Bytes: contentsMax}))
+}
+
+func (p *player) diverge(got, want string) {
+	if p.err != nil {
+		return
+	}
+	s := p.current
+	e := &DivergedError{Step: s.describe(), Got: got, Want: want}
+	if s.to != nil && !s.starts {
+		if message := s.to.contents(s.parcel); message != nil {
+			e.Contents = quote(message)
+		}
+	} else if len(s.Input) > 0 {
+		e.Contents = quote(s.Input)
+	}
+	p.err = e
+}
+
+func (p *player) spawned(l *loop) {
+	l.box.taped.number = 1 << 60 // matches no send, unless the spawn is in the recording
+	sum := recording.Checksum([]byte(l.id.path))
+	if e, ok := p.expect(recording.Spawn, int64(sum), func() string { return "spawns actor " + l.id.path }); ok {
+		p.inFlight[e.Number] = flight{to: l, starts: true}
+		p.spawnedAs(l, e.Actor)
+	}
+}
+
+// spawnedAs gives an actor its number. Steps are replayed one after the other, so actors may be spawned in another order
+// than they were numbered.
+func (p *player) spawnedAs(l *loop, number uint64) {
+	for uint64(len(p.actors)) <= number {
+		p.actors = append(p.actors, nil)
+	}
+	p.actors[number], l.box.taped.number = l, number
+}
+
+func (p *player) send(to *loop, parcel parcel, _ bool) Delivery {
+	e, ok := p.expect(recording.Send, int64(to.box.taped.number), func() string { return sendsTo(to) })
+	if !ok {
+		return Accepted
+	}
+	delivery := Accepted
+	if s := p.current; len(s.Effects) > 0 && s.Effects[0].Op == recording.Delivery {
+		delivery, s.Effects = Delivery(s.Effects[0].Value), s.Effects[1:]
+	}
+	if delivery == Rejected || delivery == Dropped {
+		to.rejectFull(parcel)
+		return delivery
+	}
+	p.inFlight[e.Number] = flight{to: to, parcel: parcel}
+	to.box.taped.pending++
+	return delivery
+}
+
+func (p *player) deliver(to *loop, sig *signal) {
+	if !sig.isSpontaneous() {
+		p.send(to, parcel{sig: sig}, false)
+	}
+}
+
+// clock returns the step's next reading of the clock. A step may read it more or less often than it did, since that is
+// not an effect.
+func (p *player) clock() time.Duration {
+	if s := p.current; s != nil && len(s.Clock) > 0 {
+		now := time.Duration(s.Clock[0])
+		s.Clock = s.Clock[1:]
+		return now
+	}
+	return p.at
+}
+
+func (p *player) now() time.Time {
+	if s := p.current; s != nil && len(s.Wall) > 0 {
+		p.wall, s.Wall = time.Duration(s.Wall[0])-p.at, s.Wall[1:]
+	}
+	return p.began().Add(p.at + p.wall)
+}
+
+func (p *player) number(func() int) int {
+	e, _ := p.expect(recording.Value, -1, func() string { return readsState })
+	return int(e.Value)
+}
+
+func (p *player) external(result any, _ func()) {
+	e, ok := p.expect(recording.Data, -1, func() string { return readsData })
+	if ok && recording.Decode(e.Data, result) != nil {
+		p.diverge("expects a result of another type", readsData)
+	}
+	if a, hasError := result.(interface{ setErr(error) }); hasError && (!ok || p.err != nil) {
+		a.setErr(errors.New("the recording has no result for this call"))
+	}
+}
+
+func (a *Answer[A]) setErr(err error) { a.Err = err }
+
+func (p *player) output(line []byte) {
+	if _, ok := p.expect(recording.Output, int64(recording.Checksum(line)), func() string { return "writes " + quote(line) }); ok {
+		p.outputs++
+	}
+}
+
+func (p *player) seeds(*identity, int) (uint64, uint64) {
+	var seeds [2]uint64
+	p.external(&seeds, nil)
+	return seeds[0], seeds[1]
+}
+
+// adopt sends the root the adoption, which it handles in its own recorded step, and returns the recorded result.
+func (p *player) adopt(root *loop, child *core) error {
+	a := &adoption{child: child, done: make(chan error, 1)}
+	a.sig.action = a
+	root.deliver(&a.sig)
+	switch p.number(nil) {
+	case adopterStopped:
+		return ErrStopped
+	case nameRejected:
+		return fmt.Errorf("actor: spawn %q: the name is taken or malformed", child.id.path)
+	}
+	return nil
+}
+
+func adoptionResult(err error) int {
+	switch {
+	case err == nil:
+		return adopted
+	case errors.Is(err, ErrStopped):
+		return adopterStopped
+	}
+	return nameRejected
+}
+
+// await takes the following steps until the outcome of a [Call] is there, if there was one.
+func (p *player) await(c *caller, _ time.Duration) (outcome *signal) {
+	if p.number(nil) == 0 {
+		return nil
+	}
+	for outcome = c.poll(); outcome == nil && p.step(); {
+		outcome = c.poll()
+	}
+	return outcome
+}
+
+func (p *player) awaitContext(_ context.Context, c *caller) *signal { return p.await(c, 0) }
+
+func (p *player) elapsed() time.Duration    { return p.at }
+func (p *player) began() time.Time          { return p.reader.Header.Began }
+func (p *player) enter(string) int          { return 0 }
+func (p *player) launch(*loop)              {}
+func (p *player) roomAtFirst(int) int       { return 0 }
+func (p *player) newWaker() waker           { return p }
+func (p *player) wake(inbox, time.Duration) {}
+func (p *player) cancel()                   {}
+func (p *player) caller() *caller           { return newCaller() }
+func (p *player) awaitEnd(<-chan struct{})  {}
+func (p *player) census(of inbox) *census   { return of.(*loop).censusWithView() }

@@ -1,0 +1,316 @@
+package actor_test
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"os"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"eddy/actor"
+	"eddy/internal/testscale"
+)
+
+// hop is a message that actors pass on at random until it has no hops left.
+type hop struct {
+	left  int
+	note  string
+	reply actor.Reply[int]
+	sys   *actor.System
+}
+
+func (h hop) Refuse(cause error) { h.sys.Output([]byte("refused " + cause.Error())) }
+
+// mesh is a program in which everything that can be nondeterministic affects the output: the order of messages, full
+// mailboxes, timeouts, the clock, random numbers, work, restarts and stops.
+type mesh struct {
+	seed    uint64
+	sys     *actor.System
+	works   atomic.Int64 // how often the work of Do has run
+	outputs atomic.Int64
+	special string // the reply to the input "special"
+}
+
+func (m *mesh) program(on actor.Executor) func([]byte) {
+	shape := rand.New(rand.NewPCG(m.seed, 1))
+	m.sys = actor.NewSystem("mesh", on, actor.WithObserver(nil))
+	refs, ready := make([]actor.Ref[hop], 5), make(chan struct{})
+	defer close(ready)
+	for i := range refs {
+		options := []actor.Option{actor.Capacity(1 + shape.IntN(4)), actor.WhenFull(actor.Overflow(shape.IntN(3))), actor.Restarts(1000, time.Second)}
+		if shape.IntN(3) == 0 {
+			options = append(options, actor.OnDemand())
+		}
+		refs[i] = actor.Spawn(m.sys, "a"+strconv.Itoa(i), func(*actor.Context[hop]) actor.Actor[hop] {
+			count := 0
+			return actor.Func[hop](func(c *actor.Context[hop], h hop) {
+				<-ready
+				count++
+				m.handle(c, h, refs, count)
+			})
+		}, options...)
+	}
+	return func(data []byte) {
+		if string(data) == "call" {
+			n, err := actor.Call(refs[0], 5*time.Millisecond, func(r actor.Reply[int]) hop { return hop{reply: r, sys: m.sys} })
+			m.sys.Output(fmt.Append(nil, n, err))
+			return
+		}
+		refs[len(data)%len(refs)].SendWait(hop{left: 12, note: string(data), sys: m.sys})
+	}
+}
+
+func (m *mesh) handle(c *actor.Context[hop], h hop, refs []actor.Ref[hop], count int) {
+	if h.note == "special" {
+		h.note = m.special
+	}
+	m.outputs.Add(1)
+	m.sys.Output(fmt.Append(nil, c.Path(), count, h.left, h.note, c.Elapsed(), m.sys.Elapsed(), c.Now().UnixNano()))
+	h.reply.Send(count)
+	if h.left == 0 {
+		return
+	}
+	next, to := hop{left: h.left - 1, sys: m.sys}, refs[c.Rand().IntN(len(refs))]
+	noted := func(a ...any) hop { next.note = fmt.Sprint(a...); return next }
+	switch c.Rand().IntN(12) {
+	case 0, 1, 2:
+		m.sys.Output([]byte(to.Send(next).String() + to.Send(hop{sys: m.sys}).String()))
+	case 3, 4:
+		m.sys.Output([]byte(to.SendBy(c, next).String()))
+	case 5, 6:
+		actor.Ask(c, to, time.Duration(c.Rand().IntN(200))*time.Microsecond, func(r actor.Reply[int]) hop { return hop{reply: r, sys: m.sys} },
+			func(a actor.Answer[int]) hop { return noted(a.Value, a.Err) })
+	case 7:
+		c.After(time.Duration(c.Rand().IntN(300))*time.Microsecond, next)
+	case 8:
+		actor.Do(c, func(context.Context) (map[string][]int64, error) {
+			_, err := os.Stat("no such file")
+			return map[string][]int64{"n": {m.works.Add(1), rand.Int64()}}, err
+		}, func(a actor.Answer[map[string][]int64]) hop {
+			return noted(a.Value, a.Err, errors.Is(a.Err, os.ErrNotExist))
+		})
+	case 9:
+		to.Send(next)
+		panic("on purpose")
+	default:
+		child := actor.Spawn(c, "child"+strconv.Itoa(count), func(*actor.Context[hop]) actor.Actor[hop] {
+			return actor.Func[hop](func(c *actor.Context[hop], h hop) { to.Send(h); c.Stop() })
+		})
+		actor.Watch(c, child, func(e actor.Ended) hop { return hop{note: fmt.Sprint(e), sys: m.sys} })
+		m.sys.Output(fmt.Append(nil, child.Send(next), child.Send(hop{sys: m.sys}), child.Stop(), child.Send(hop{sys: m.sys})))
+	}
+}
+
+// recordMesh feeds a mesh from three goroutines, and then gives it the last inputs.
+func recordMesh(t *testing.T, m *mesh, last ...string) []byte {
+	var file bytes.Buffer
+	recording := actor.StartRecording(&file, m.program, actor.RecordingOptions{})
+	var feeders sync.WaitGroup
+	for feeder := range 3 {
+		feeders.Go(func() {
+			for i := range 20 {
+				recording.Input(bytes.Repeat([]byte{'x'}, feeder+i))
+			}
+		})
+	}
+	feeders.Wait()
+	recording.Input([]byte("call"))
+	for _, input := range last {
+		settleMesh(m)
+		recording.Input([]byte(input))
+	}
+	settleMesh(m)
+	if err := errors.Join(recording.Close(), m.sys.Stop(patience)); err != nil {
+		t.Fatal(err)
+	}
+	return file.Bytes()
+}
+
+// settleMesh waits until each actor has handled what was in its mailbox, and has then been idle for a moment.
+func settleMesh(m *mesh) {
+	for before := int64(-1); before != m.outputs.Load(); m.sys.Stats() {
+		before = m.outputs.Load()
+		time.Sleep(2 * time.Millisecond)
+	}
+}
+
+func replayAll(file []byte, program actor.Program) (*actor.Replay, error) {
+	replay, err := actor.NewReplay(bytes.NewReader(file), program, actor.ReplayOptions{})
+	if err != nil {
+		return nil, err
+	}
+	for replay.Step() {
+	}
+	return replay, replay.Err()
+}
+
+func TestRandomLiveRunsReplayIdentically(t *testing.T) {
+	for seed := range testscale.Seeds(10, 30, 300) {
+		recorded, again := &mesh{seed: seed}, &mesh{seed: seed}
+		replay, err := replayAll(recordMesh(t, recorded), again.program)
+		if err != nil {
+			t.Fatalf("seed %d: %v", seed, err)
+		}
+		if replay.Ended() != nil || again.outputs.Load() < 20 || replay.Outputs() < int(again.outputs.Load())-10 || again.works.Load() > 0 {
+			t.Fatalf("seed %d: %d handlers, %d outputs compared, work repeated %d times, end: %v",
+				seed, again.outputs.Load(), replay.Outputs(), again.works.Load(), replay.Ended())
+		}
+	}
+}
+
+func TestAChangedBranchIsReportedAtItsMessage(t *testing.T) {
+	file := recordMesh(t, &mesh{seed: 1, special: "before"}, "special")
+	_, err := replayAll(file, (&mesh{seed: 1, special: "after"}).program)
+	var diverged *actor.DivergedError
+	if !errors.As(err, &diverged) || diverged.Path != "a2" || !strings.Contains(diverged.Contents, `"note":"special"`) ||
+		!strings.Contains(diverged.Got, "after") {
+		t.Error(err)
+	}
+}
+
+func TestAnyPrefixReplaysAndAnyDamageIsRejected(t *testing.T) {
+	file := recordMesh(t, &mesh{seed: 2})
+	header := bytes.Index(file, []byte(`"modules"`)) + 400
+	for size := header; size < len(file); size += len(file)/7 + 1 {
+		replay, err := replayAll(file[:size], (&mesh{seed: 2}).program)
+		if err != nil || !errors.Is(replay.Ended(), io.ErrUnexpectedEOF) {
+			t.Errorf("the first %d of %d bytes: %v", size, len(file), err)
+		}
+	}
+	for at := 0; at < len(file); at += 1 + at/8 {
+		damaged := bytes.Clone(file)
+		damaged[at] ^= 0x10
+		if _, err := actor.NewReplay(bytes.NewReader(damaged), nil, actor.ReplayOptions{}); err == nil {
+			t.Errorf("a flipped bit in byte %d of %d is not noticed", at, len(file))
+		}
+	}
+}
+
+// Closing a recording while the actors are busy cuts steps off in the middle, as a kill does.
+func TestARecordingThatEndsInsideStepsReplays(t *testing.T) {
+	for seed := range testscale.Seeds(5, 20, 100) {
+		var file bytes.Buffer
+		m := &mesh{seed: seed}
+		recording := actor.StartRecording(&file, m.program, actor.RecordingOptions{})
+		for i := range 30 {
+			recording.Input(make([]byte, i))
+		}
+		if err := errors.Join(recording.Close(), m.sys.Stop(patience)); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := replayAll(file.Bytes(), (&mesh{seed: seed}).program); err != nil {
+			t.Fatalf("seed %d: %v", seed, err)
+		}
+	}
+}
+
+func TestARecordingSaysWhyItEndsEarly(t *testing.T) {
+	makeChannel := func(context.Context) (chan int, error) { return make(chan int), nil }
+	for want, c := range map[string]struct {
+		bytesMax int64
+		input    string
+		outside  bool
+	}{
+		"a chan int is not plain data": {input: "impure"},
+		"sent a message to actor":      {input: "plain", outside: true},
+		"size limit":                   {input: strings.Repeat("x", 5000), bytesMax: 2000},
+		"":                             {input: "pure"},
+	} {
+		var ref actor.Ref[string]
+		var sys *actor.System
+		handled := make(chan struct{}, 4)
+		program := func(on actor.Executor) func([]byte) {
+			sys = actor.NewSystem("s", on)
+			ref = actor.Spawn(sys, "a", func(*actor.Context[string]) actor.Actor[string] {
+				return actor.Func[string](func(c *actor.Context[string], m string) {
+					switch done := func(actor.Answer[chan int]) string { return "done" }; m {
+					case "pure":
+						actor.Do(c, makeChannel, done, actor.Pure())
+					case "impure":
+						actor.Do(c, makeChannel, done)
+					default:
+						handled <- struct{}{}
+					}
+				})
+			})
+			return func(data []byte) { ref.Send(string(data)) }
+		}
+		var file bytes.Buffer
+		recording := actor.StartRecording(&file, program, actor.RecordingOptions{BytesMax: c.bytesMax})
+		recording.Input([]byte(c.input))
+		if <-handled; c.outside {
+			ref.Send("from the test")
+		}
+		closed := recording.Close()
+		_ = sys.Stop(patience)
+		replay, err := replayAll(file.Bytes(), program)
+		if err != nil || (closed == nil) != (want == "") || fmt.Sprint(closed) != fmt.Sprint(replay.Ended()) || !strings.Contains(fmt.Sprint(closed), want) {
+			t.Errorf("expected %q: Close returned %v, the replay %v", want, closed, err)
+		}
+	}
+}
+
+// stalled is a disk that accepts nothing until it is released.
+type stalled struct {
+	release chan struct{}
+	bytes.Buffer
+}
+
+func (s *stalled) Write(p []byte) (int, error) {
+	<-s.release
+	return s.Buffer.Write(p)
+}
+
+func TestActorsDoNotWaitForAStalledDisk(t *testing.T) {
+	program := func(actor.Executor) func([]byte) { return func([]byte) {} }
+	disk, input := &stalled{release: make(chan struct{})}, make([]byte, 256<<10)
+	recording := actor.StartRecording(disk, program, actor.RecordingOptions{})
+	for range 300 {
+		recording.Input(input)
+	}
+	time.AfterFunc(500*time.Millisecond, func() { close(disk.release) })
+	// On a busy machine the disk may recover before the recorder has fallen behind. Either way the file must be valid.
+	closed := recording.Close()
+	if replay, err := replayAll(disk.Bytes(), program); err != nil || fmt.Sprint(closed) != fmt.Sprint(replay.Ended()) ||
+		closed != nil && !strings.Contains(closed.Error(), "could not keep up") {
+		t.Error(closed, err)
+	}
+}
+
+// A program supplies the encoding of its inputs, here a number as text. The replay needs neither the goroutine that fed
+// them nor the random numbers of the first run.
+func ExampleStartRecording() {
+	var sys *actor.System
+	totals := make(chan int, 2)
+	program := func(on actor.Executor) func([]byte) {
+		sys = actor.NewSystem("dice", on)
+		roller := actor.Spawn(sys, "roller", func(*actor.Context[int]) actor.Actor[int] {
+			return actor.Func[int](func(c *actor.Context[int], sides int) { totals <- c.Rand().IntN(sides) })
+		})
+		return func(data []byte) {
+			sides, _ := strconv.Atoi(string(data))
+			roller.Send(sides)
+		}
+	}
+	var file bytes.Buffer
+	recording := actor.StartRecording(&file, program, actor.RecordingOptions{})
+	recording.Input([]byte("1000000"))
+	live := <-totals
+	fmt.Println(recording.Close(), sys.Stop(time.Second))
+
+	replay, _ := actor.NewReplay(&file, program, actor.ReplayOptions{})
+	for replay.Step() {
+	}
+	fmt.Println(replay.Err(), <-totals == live)
+	// Output:
+	// <nil> <nil>
+	// <nil> true
+}

@@ -1,0 +1,343 @@
+package cli
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"eddy/cli/cmdline"
+	"eddy/cli/program"
+	"eddy/internal/pool"
+	"eddy/internal/replay"
+	"eddy/internal/replay/runner"
+	"eddy/internal/suggest"
+	"eddy/testbench"
+	"eddy/testbench/engine/realtime"
+	"eddy/testbench/stored"
+	"eddy/trace"
+	"eddy/workload/report"
+)
+
+type replayCommand struct {
+	store      string
+	nodes      []string
+	bin        string
+	otherBuild bool
+	debug      string
+	trace      string
+	json       bool
+}
+
+func (c *replayCommand) cobra() *cobra.Command {
+	cmd := described("replay", &cobra.Command{Args: cobra.MaximumNArgs(1)})
+	flags := cmd.Flags()
+	flags.StringSliceVar(&c.nodes, "node", nil, "replay only these `nodes`, such as n1,n2")
+	flags.BoolVar(&c.otherBuild, "other-build", false, "accept a program whose sources have changed since the recording")
+	flags.StringVar(&c.bin, "bin", "", "the nodes' `program`, or its Go package (default: this program, or the recorded one)")
+	flags.StringVar(&c.debug, "debug", "", "hold a `node` at a time, such as n3@4.2s, for a debugger (docs/debug.md)")
+	flags.StringVar(&c.trace, "trace", "", "with `full`: write the full trace of the replay to the run's node logs")
+	flags.BoolVar(&c.json, "json", false, "print JSON")
+	flags.StringVar(&c.store, "store", stored.DefaultStore, "`directory` for the files of runs")
+	cmd.RunE = func(_ *cobra.Command, args []string) error {
+		return c.run(os.Stdout, cmp.Or(strings.Join(args, ""), filepath.Join(c.store, "latest")))
+	}
+	return cmd
+}
+
+// recordedRun is a live run with its recordings.
+type recordedRun struct {
+	path       string
+	recordings []runner.Recording
+	started    time.Time // the origin of the run's times
+}
+
+func openRecorded(path string) (*recordedRun, error) {
+	all, err := runner.Find(path)
+	if err != nil {
+		return nil, err
+	}
+	made, known, _ := stored.ReadManifest(path) // A directory of recordings has no manifest.
+	switch {
+	case len(all) == 0 && len(made.Again) > 0:
+		return nil, fmt.Errorf("%s was simulated, so it needs no recording; its seed reproduces it: %s", path, program.Command(made.Again))
+	case len(all) == 0:
+		return nil, fmt.Errorf("%s has no recordings. Nodes that are built on Eddy write them under eddy test on this machine, "+
+			"unless --no-record is given, and under eddy serve --record DIR", path)
+	}
+	r := &recordedRun{path: path, recordings: all, started: made.Started}
+	for _, rec := range all {
+		if (!known || made.Started.IsZero()) && rec.Err == nil && (r.started.IsZero() || rec.Header.Began.Before(r.started)) {
+			r.started = rec.Header.Began
+		}
+	}
+	return r, nil
+}
+
+// of returns the recordings of a node, oldest first.
+func (r *recordedRun) of(node string) (own []runner.Recording, err error) {
+	var names []string
+	for _, rec := range r.recordings {
+		if names = append(names, rec.Node); rec.Node == node {
+			own = append(own, rec)
+		}
+	}
+	if len(own) == 0 {
+		return nil, fmt.Errorf("%s has no recording of a node %q%s", r.path, node, suggest.Among(node, slices.Compact(names)))
+	}
+	return own, nil
+}
+
+// at returns the recording of the node's last incarnation that began before a time of the run, or of its first one.
+func (r *recordedRun) at(node string, at time.Duration) (found runner.Recording, err error) {
+	own, err := r.of(node)
+	for i, rec := range own {
+		if i == 0 || rec.Err != nil || !rec.Header.Began.After(r.started.Add(at)) {
+			found = rec
+		}
+	}
+	return found, err
+}
+
+// runner returns a runner for the recordings. bin may be empty.
+func (r *recordedRun) runner(bin string, otherBuild bool) (_ *runner.Runner, err error) {
+	if bin != "" {
+		if bin, err = realtime.FindProgram(bin); err != nil {
+			return nil, err
+		}
+	}
+	readable := max(0, slices.IndexFunc(r.recordings, func(rec runner.Recording) bool { return rec.Err == nil }))
+	return runner.New(r.recordings[readable], bin, otherBuild)
+}
+
+// nodeReplay is the result for one recording, as --json prints it.
+type nodeReplay struct {
+	Node        string        `json:"node"`
+	Incarnation int           `json:"incarnation"`
+	Identical   bool          `json:"identical"`
+	Steps       int           `json:"steps"`
+	Lines       int           `json:"lines"`
+	Reached     time.Duration `json:"reached_ns"` // the time of the last step, in the run
+	Difference  string        `json:"difference,omitempty"`
+	Ended       string        `json:"ended,omitempty"` // why the recording ended early
+	Error       string        `json:"error,omitempty"`
+}
+
+func (n nodeReplay) name() string {
+	if n.Incarnation > 1 {
+		return fmt.Sprintf("%s (incarnation %d)", report.OneLine(n.Node), n.Incarnation)
+	}
+	return report.OneLine(n.Node)
+}
+
+func (c *replayCommand) run(to io.Writer, path string) error {
+	run, err := openRecorded(path)
+	if err != nil {
+		return err
+	}
+	chosen, request, err := c.choose(run)
+	if err != nil {
+		return err
+	}
+	replayer, err := run.runner(c.bin, c.otherBuild)
+	if err != nil {
+		return err
+	}
+	traces := ""
+	if c.trace != "" {
+		if traces, err = os.MkdirTemp(path, ".replay-"); err != nil {
+			return fmt.Errorf("--trace full needs the directory of a run in which it can write: %w", err)
+		}
+		defer os.RemoveAll(traces)
+	}
+	results := make([]nodeReplay, len(chosen))
+	pool.Do(len(chosen), runtime.GOMAXPROCS(0), func(i int) nodeReplay {
+		rec, request := chosen[i], request
+		if traces != "" {
+			request.Trace, _ = filepath.Abs(filepath.Join(traces, filepath.Base(rec.File)))
+		}
+		r, err := replayer.Replay(rec, request)
+		if err != nil {
+			return nodeReplay{Node: rec.Node, Incarnation: rec.Incarnation, Error: err.Error()}
+		}
+		return nodeReplay{rec.Node, rec.Incarnation, r.Difference == "", r.Steps, r.Outputs, r.Reached.Sub(run.started), r.Difference, r.Ended, ""}
+	}, func(i int, r nodeReplay) bool {
+		results[i] = r
+		return true
+	})
+	status := replayStatus(results)
+	if c.json {
+		err = cmdline.WriteJSON(to, results)
+	} else {
+		writeReplays(to, results)
+	}
+	if traces != "" && status == 0 && err == nil {
+		if err = storeTraces(path, traces, chosen); err == nil && !c.json {
+			fmt.Fprintf(to, "The node logs now have a full trace: %s\n", program.Command([]string{"trace", path}))
+		}
+	}
+	return keepVerdict(statusError(status), err)
+}
+
+// choose returns the recordings that the flags select, and the request for each.
+func (c *replayCommand) choose(run *recordedRun) (chosen []runner.Recording, request replay.Request, err error) {
+	switch {
+	case c.trace != "" && c.trace != "full":
+		return nil, request, fmt.Errorf("--trace %s: expected full", c.trace)
+	case c.trace != "" && (len(c.nodes) > 0 || c.debug != "" || c.otherBuild):
+		return nil, request, errors.New("--trace full stores the trace of the whole run as it happened: leave out --node, --debug and --other-build")
+	case c.debug != "":
+		node, text, _ := strings.Cut(c.debug, "@")
+		at, err := time.ParseDuration(text)
+		if err != nil || at < 0 {
+			return nil, request, fmt.Errorf("--debug %s: expected a node and a time with its unit, such as %s@4.2s", c.debug, run.recordings[0].Node)
+		}
+		if runtime.GOOS != "linux" {
+			return nil, request, errors.New("--debug needs Linux, where the replay can tell that a debugger has attached")
+		}
+		rec, err := run.at(node, at)
+		return []runner.Recording{rec}, replay.Request{Hold: run.started.Add(at)}, err
+	case len(c.nodes) == 0:
+		return run.recordings, request, nil
+	}
+	for _, node := range slices.Compact(slices.SortedFunc(slices.Values(c.nodes), trace.CompareNames)) {
+		own, err := run.of(node)
+		if err != nil {
+			return nil, request, err
+		}
+		chosen = append(chosen, own...)
+	}
+	return chosen, request, nil
+}
+
+func replayStatus(results []nodeReplay) (status int) {
+	for _, r := range results {
+		if r.Error != "" {
+			return testbench.ExitCouldNot
+		} else if !r.Identical {
+			status = 1
+		}
+	}
+	return status
+}
+
+// replaysShown is how many differences, errors and early ends are printed of each.
+const replaysShown = 3
+
+func writeReplays(to io.Writer, results []nodeReplay) {
+	var differ, failed, short []string
+	steps, lines, nodes := 0, 0, map[string]bool{}
+	for _, r := range slices.SortedStableFunc(slices.Values(results), func(a, b nodeReplay) int { return cmp.Compare(a.Reached, b.Reached) }) {
+		steps, lines, nodes[r.Node] = steps+r.Steps, lines+r.Lines, true
+		switch {
+		case r.Error != "":
+			failed = append(failed, r.Error+".")
+		case !r.Identical:
+			differ = append(differ, fmt.Sprintf("%s differs at %.3f s: %s.", r.name(), r.Reached.Seconds(), r.Difference))
+		case r.Ended != "":
+			short = append(short, fmt.Sprintf("The recording of %s ends early, at %.3f s: %s.", r.name(), r.Reached.Seconds(), r.Ended))
+		}
+	}
+	for _, sentences := range [][]string{failed, differ, short} {
+		for _, text := range sentences[:min(len(sentences), replaysShown)] {
+			fmt.Fprintln(to, report.OneLine(text))
+		}
+		if more := len(sentences) - replaysShown; more > 0 {
+			fmt.Fprintf(to, "… and %d more like this; --json lists all.\n", more)
+		}
+	}
+	all := report.Plural(len(results), "recording", "recordings")
+	switch {
+	case len(failed) > 0:
+		fmt.Fprintf(to, "COULD NOT REPLAY %d of %s\n", len(failed), all)
+	case len(differ) > 0:
+		fmt.Fprintf(to, "DIFFERENT: %d of %s\n", len(differ), all)
+	default:
+		fmt.Fprintf(to, "IDENTICAL: %s of %s, with %s steps and %s lines of output\n", all, report.Plural(len(nodes), "node", "nodes"),
+			report.Grouped(steps), report.Grouped(lines))
+	}
+}
+
+// storeTraces puts the traces of a replay into the run's node logs, which keep their other lines. A log that had trace
+// records is kept as NODE.log.original, because only the original records have the times that handlers took.
+func storeTraces(dir, traces string, recordings []runner.Recording) error {
+	for i, rec := range recordings {
+		if rec.Incarnation > 1 {
+			continue
+		}
+		parts := []string{filepath.Join(traces, filepath.Base(rec.File))}
+		for _, later := range recordings[i+1:] {
+			if later.Node == rec.Node {
+				parts = append(parts, filepath.Join(traces, filepath.Base(later.File)))
+			}
+		}
+		if err := storeTrace(filepath.Join(dir, stored.LogDir, filepath.Base(rec.Node)+".log"), parts); err != nil {
+			return fmt.Errorf("the trace of %s cannot be stored: %w", rec.Node, err)
+		}
+	}
+	return nil
+}
+
+func storeTrace(log string, parts []string) error {
+	if err := os.MkdirAll(filepath.Dir(log), 0o755); err != nil {
+		return err
+	}
+	file, err := os.Create(log + ".new")
+	if err != nil {
+		return err
+	}
+	defer os.Remove(log + ".new")
+	out, hadRecords := bufio.NewWriter(file), false
+	for i, path := range append([]string{log}, parts...) {
+		err = errors.Join(err, eachLineOf(path, func(line []byte) {
+			var fields struct{ Event, Level string }
+			if i == 0 && json.Unmarshal(line, &fields) == nil && fields.Level == "" && slices.Contains(trace.Kinds(), fields.Event) {
+				hadRecords = true
+				return
+			}
+			_, _ = out.Write(append(bytes.TrimSuffix(line, []byte("\n")), '\n'))
+		}))
+	}
+	if err = errors.Join(err, out.Flush(), file.Close()); err != nil {
+		return err
+	}
+	if _, missing := os.Stat(log + ".original"); hadRecords && missing != nil {
+		if err := os.Rename(log, log+".original"); err != nil {
+			return err
+		}
+	}
+	return os.Rename(log+".new", log)
+}
+
+// eachLineOf calls f for each line of a file. A missing file has no lines.
+func eachLineOf(path string, f func(line []byte)) error {
+	file, err := os.Open(path)
+	if errors.Is(err, os.ErrNotExist) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	defer file.Close()
+	for in := bufio.NewReader(file); ; {
+		line, err := in.ReadBytes('\n')
+		if len(line) > 0 {
+			f(line)
+		}
+		if errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return err
+		}
+	}
+}

@@ -1,0 +1,278 @@
+package cli
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"go.uber.org/zap/zapcore"
+
+	"eddy/actor"
+	"eddy/actor/node"
+	"eddy/cli/cmdline"
+	"eddy/cli/program"
+	"eddy/internal/inspect"
+	"eddy/internal/replay"
+	"eddy/internal/suggest"
+	"eddy/testbench/engine/sim"
+	"eddy/testbench/stored"
+	"eddy/trace"
+	"eddy/workload/report"
+)
+
+// stateQuestion is what eddy trace --state asks for: the states of a node's actors at a time, or around a message.
+type stateQuestion struct {
+	node    string
+	at      time.Duration
+	message string // the id of a message; empty if at applies
+}
+
+// endOfRun is later than any step.
+const endOfRun = 1_000_000 * time.Hour
+
+// nodeStates is the answer, as --json prints it.
+type nodeStates struct {
+	Node    string        `json:"node"`
+	At      time.Duration `json:"at_ns"`
+	Message string        `json:"message,omitempty"`
+	Type    string        `json:"type,omitempty"`  // of the message
+	Handler string        `json:"actor,omitempty"` // that handled the message
+	Note    string        `json:"note,omitempty"`
+	Before  []actor.State `json:"before,omitempty"` // only around a message
+	Actors  []actor.State `json:"actors"`
+}
+
+// runState answers eddy trace --state.
+func (c *traceCommand) runState(to io.Writer, dir string) error {
+	q := stateQuestion{node: c.state, at: endOfRun}
+	if strings.ContainsAny(c.at, "/:") {
+		q.message, q.node = c.at, receiverOf(dir, c.state, c.at)
+	} else if c.at != "" && (cmdline.Seconds(&q.at).Set(c.at) != nil || q.at < 0) {
+		return fmt.Errorf("--at %s: expected a time of the run, such as 4.2s, or the id of a message, such as n4/17", c.at)
+	}
+	var states nodeStates
+	made, _, err := stored.ReadManifest(dir)
+	if len(made.Again) > 0 {
+		states, err = simulatedStates(c.program, dir, q)
+	} else if err == nil {
+		states, err = replayedStates(dir, q)
+	}
+	if err != nil {
+		return err
+	}
+	if err := states.keep(c.filter.Actor); err != nil {
+		return err
+	}
+	return c.print(to, &states)
+}
+
+// receiverOf returns the node to which the given one has sent a message, according to its log. For any other message it
+// returns the node itself.
+func receiverOf(dir, sender, id string) (receiver string) {
+	receiver = sender
+	_ = eachLineOf(filepath.Join(dir, stored.LogDir, filepath.Base(sender)+".log"), func(line []byte) {
+		var record struct{ Event, ID, Dest string }
+		if bytes.Contains(line, []byte(id)) && json.Unmarshal(line, &record) == nil && record.ID == id && record.Event == string(actor.RecordSend) {
+			receiver = record.Dest
+		}
+	})
+	return receiver
+}
+
+func errNotHandled(q stateQuestion) error {
+	return fmt.Errorf("--at %s: no actor of %s has handled a message with this id; eddy trace --node %[2]s lists the records of a traced run", q.message, q.node)
+}
+
+func replayedStates(dir string, q stateQuestion) (states nodeStates, err error) {
+	run, err := openRecorded(dir)
+	if err != nil {
+		return states, err
+	}
+	candidates, err := run.of(q.node)
+	if err != nil {
+		return states, err
+	}
+	request := replay.Request{Message: q.message}
+	if q.message == "" {
+		rec, _ := run.at(q.node, q.at)
+		candidates, request.StatesAt = append(candidates[:0], rec), []time.Time{run.started.Add(q.at)}
+	}
+	replayer, err := run.runner("", false)
+	if err != nil {
+		return states, err
+	}
+	for _, rec := range candidates {
+		r, err := replayer.Replay(rec, request)
+		reached := r.Reached.Sub(run.started)
+		switch {
+		case r.OtherBuild:
+			return states, fmt.Errorf("%s: %s. Make the run again with this build", rec.File, r.Error)
+		case err != nil:
+			return states, err
+		case r.Difference != "":
+			return states, fmt.Errorf("the replay of %s differs from its recording at %.3f s, so later states are not known: %s", q.node, reached.Seconds(), r.Difference)
+		case r.Step != nil:
+			return nodeStates{Node: q.node, At: reached, Message: q.message, Type: r.Step.Message, Handler: r.Step.Path, Before: r.States[0], Actors: r.States[1]}, nil
+		case q.message == "":
+			states = nodeStates{Node: q.node, At: q.at, Actors: r.States[0]}
+			if r.Finished {
+				states.At, states.Note = reached, "its recording ends here"
+			}
+			if r.Ended != "" {
+				states.Note += ", because " + r.Ended
+			}
+			return states, nil
+		}
+	}
+	return states, errNotHandled(q)
+}
+
+func simulatedStates(p *program.Program, dir string, q stateQuestion) (states nodeStates, err error) {
+	s, err := p.StoredSimulation(dir)
+	if err != nil {
+		return states, err
+	}
+	index := slices.Index(s.Options.Nodes(), q.node)
+	switch {
+	case s.Programs != nil:
+		return states, errors.New("--state needs nodes whose actors run in the simulator itself, not programs of --bin")
+	case index < 0:
+		return states, fmt.Errorf("%s has no node %q%s", dir, q.node, suggest.Among(q.node, s.Options.Nodes()))
+	}
+	states = nodeStates{Node: q.node, Message: q.message}
+	steps := 0
+	if q.message != "" {
+		if steps, err = stepsToMessage(s, &states); err != nil {
+			return states, err
+		} else if states.Handler == "" {
+			return states, errNotHandled(q)
+		}
+	}
+	session, err := sim.Begin(s.Options, s.Config(nil))
+	if err != nil {
+		return states, err
+	}
+	defer session.Close()
+	if q.message != "" {
+		for range steps - 1 {
+			session.Step()
+		}
+		states.Before = session.States(index)
+		session.Step()
+		states.At = session.Now()
+	} else if states.At = q.at; !session.To(q.at) {
+		states.At, states.Note = session.Now(), "the run ends here"
+	}
+	states.Actors = session.States(index)
+	// The states are those of the stored run only if the seed still gives that run.
+	for session.Step() {
+	}
+	run, err := session.Run()
+	if err == nil {
+		err = program.CheckSame(dir, run.History)
+	}
+	return states, err
+}
+
+// stepsToMessage returns the number of steps up to the one that handles states.Message, and fills in its handler.
+func stepsToMessage(s sim.Simulation, states *nodeStates) (steps int, err error) {
+	found := false
+	s.Actors.Trace = node.TraceOptions{Mode: node.TraceFull, BodyMax: 1}
+	session, err := sim.Begin(s.Options, s.Config(sim.LogsTo(func(id string, lines []byte) {
+		if id == states.Node && !found {
+			states.Handler, states.Type, found = replay.Handler(lines, states.Message)
+		}
+	}, zapcore.FatalLevel)))
+	if err != nil {
+		return 0, err
+	}
+	defer session.Close()
+	for !found && session.Step() {
+		steps++
+	}
+	return steps, nil
+}
+
+// keep drops the actors whose paths do not match a pattern. Around a message, the empty pattern selects its handler.
+func (s *nodeStates) keep(pattern string) error {
+	var paths []string
+	for _, a := range s.Actors {
+		paths = append(paths, a.Path)
+	}
+	other := func(a actor.State) bool {
+		if pattern == "" {
+			return s.Handler != "" && a.Path != s.Handler
+		}
+		return !trace.MatchesActor(pattern, a.Path)
+	}
+	s.Before, s.Actors = slices.DeleteFunc(s.Before, other), append([]actor.State{}, slices.DeleteFunc(s.Actors, other)...)
+	if pattern != "" && len(paths) > 0 && len(s.Actors) == 0 {
+		return fmt.Errorf("--actor %s matches none of the actors of %s at that moment: %s", pattern, s.Node, strings.Join(paths, ", "))
+	}
+	return nil
+}
+
+// WriteText prints each actor with its view and its fields. Around a message it prints only the fields that changed.
+func (s *nodeStates) WriteText(to io.Writer) error {
+	var text strings.Builder
+	line := func(format string, args ...any) { text.WriteString(report.OneLine(fmt.Sprintf(format, args...)) + "\n") }
+	switch {
+	case s.Message != "":
+		line("%s at %.3f s: %s handles %s %s", s.Node, s.At.Seconds(), s.Handler, s.Type, s.Message)
+	case s.Note != "":
+		line("%s at %.3f s (%s)", s.Node, s.At.Seconds(), s.Note)
+	default:
+		line("%s at %.3f s", s.Node, s.At.Seconds())
+	}
+	if len(s.Actors) == 0 {
+		line("It has no actors at that moment.")
+	}
+	for _, a := range s.Actors {
+		line("")
+		line("%s", a.Path)
+		after := stateRows(a)
+		if s.Message == "" {
+			writeRows(line, after)
+			continue
+		}
+		var before []inspect.Row
+		if i := slices.IndexFunc(s.Before, func(b actor.State) bool { return b.Path == a.Path }); i >= 0 {
+			before = stateRows(s.Before[i])
+		}
+		changes := inspect.Changes(before, after)
+		if writeRows(line, changes); len(changes) == 0 {
+			line("  nothing that is shown has changed")
+		}
+	}
+	_, err := io.WriteString(to, text.String())
+	return err
+}
+
+func stateRows(a actor.State) (rows []inspect.Row) {
+	for view := range strings.Lines(a.View) {
+		rows = append(rows, inspect.Row{Name: fmt.Sprintf("(view %d)", len(rows)+1), Value: strings.TrimSpace(view)})
+	}
+	if len(rows) == 1 {
+		rows[0].Name = "(view)"
+	}
+	return append(rows, inspect.Rows(a.Fields)...)
+}
+
+// nameWidthMax bounds the column of field names. A longer name pushes its own value to the right.
+const nameWidthMax = 32
+
+func writeRows(line func(string, ...any), rows []inspect.Row) {
+	width := 0
+	for _, r := range rows {
+		width = min(max(width, len(r.Name)), nameWidthMax)
+	}
+	for _, r := range rows {
+		line("  %-*s  %s", width, r.Name, r.Value)
+	}
+}

@@ -1,0 +1,184 @@
+// Package runner finds the recordings of a run, and replays each in a process of the program that made it.
+package runner
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"eddy/internal/recording"
+	"eddy/internal/replay"
+	"eddy/testbench/stored"
+	"eddy/trace"
+)
+
+// Recording is the recording of one incarnation of a node.
+type Recording struct {
+	Node        string
+	Incarnation int // 1 for the node's first recording
+	File        string
+	Header      recording.Header
+	Err         error // why the header cannot be read
+}
+
+// Find returns the recordings in the directory of a run, in a directory of recordings, or in one file. They are sorted by
+// node, and then by time.
+func Find(path string) (all []Recording, err error) {
+	info, err := os.Stat(path)
+	if err != nil {
+		return nil, fmt.Errorf("there is no run %s: eddy runs lists the stored runs", path)
+	}
+	files := []string{path}
+	if info.IsDir() {
+		files = append(filesIn(filepath.Join(path, stored.RecordingDir)), filesIn(path)...)
+	}
+	for _, file := range files {
+		r := Recording{File: file, Node: strings.TrimSuffix(filepath.Base(file), replay.Suffix)}
+		if dash := strings.LastIndexByte(r.Node, '-'); dash > 0 {
+			r.Node = r.Node[:dash]
+		}
+		if id, err := url.PathUnescape(r.Node); err == nil {
+			r.Node = id
+		}
+		r.Header, r.Err = readHeader(file)
+		all = append(all, r)
+	}
+	slices.SortFunc(all, func(a, b Recording) int {
+		return cmp.Or(trace.CompareNames(a.Node, b.Node), cmp.Compare(a.File, b.File))
+	})
+	for i := range all {
+		if all[i].Incarnation = 1; i > 0 && all[i-1].Node == all[i].Node {
+			all[i].Incarnation = all[i-1].Incarnation + 1
+		}
+	}
+	return all, nil
+}
+
+func filesIn(dir string) (files []string) {
+	entries, _ := os.ReadDir(dir)
+	for _, e := range entries {
+		// A node that is killed immediately after its init may leave an empty file.
+		if info, err := e.Info(); err == nil && strings.HasSuffix(e.Name(), replay.Suffix) && info.Size() > 0 {
+			files = append(files, filepath.Join(dir, e.Name()))
+		}
+	}
+	return files
+}
+
+func readHeader(path string) (recording.Header, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return recording.Header{}, err
+	}
+	defer file.Close()
+	return recording.ReadHeader(file)
+}
+
+// Runner replays recordings. Its methods may be called concurrently.
+type Runner struct {
+	OtherBuild bool
+	programs   []string // the executables to try, in order
+}
+
+// New returns a Runner for recordings that were made by the same program as r. It uses the executable bin if that is not
+// empty. Otherwise it tries the running program, if that has the same main package, and the recorded executable.
+func New(r Recording, bin string, otherBuild bool) (*Runner, error) {
+	if r.Err != nil {
+		return nil, fmt.Errorf("%s: %w", r.File, r.Err)
+	}
+	run, made, self := &Runner{OtherBuild: otherBuild}, r.Header.Program, recording.Self("")
+	if bin != "" {
+		run.programs = []string{bin}
+		return run, canReplay(bin)
+	}
+	if self.Package == made.Package {
+		if run.programs = []string{self.Path}; self.Build == made.Build {
+			return run, nil
+		}
+	}
+	switch err := canReplay(made.Path); {
+	case err == nil && made.Path != self.Path:
+		run.programs = append(run.programs, made.Path)
+	case len(run.programs) == 0:
+		return nil, fmt.Errorf("the program that made the recording cannot be used: %w. Name a build of it with --bin", err)
+	}
+	return run, nil
+}
+
+// canReplay rejects an executable that does not know [replay.Variable]. It would do what the recorded arguments say, which
+// may be anything if the recording comes from someone else.
+func canReplay(path string) error {
+	if info, err := os.Stat(path); err != nil {
+		return err
+	} else if !info.Mode().IsRegular() {
+		return fmt.Errorf("%s is not an executable file", path)
+	}
+	text, err := os.ReadFile(path)
+	if err == nil && !bytes.Contains(text, []byte(replay.Variable)) {
+		return fmt.Errorf("%s is not a node that is built on a version of Eddy with recordings", path)
+	}
+	return err
+}
+
+// Replay replays a recording. It fills in the request's File, Result and OtherBuild.
+func (run *Runner) Replay(r Recording, request replay.Request) (result replay.Result, err error) {
+	if r.Err != nil {
+		return result, fmt.Errorf("%s: %w", r.File, r.Err)
+	}
+	var first error
+	for _, program := range run.programs {
+		if result, err = run.replayIn(program, r, request); err == nil && result.Error == "" {
+			return result, nil
+		}
+		if err == nil {
+			err = errors.New(result.Error)
+		}
+		if result.OtherBuild {
+			err = fmt.Errorf("%w. With --other-build, the replay shows where this build behaves differently", err)
+		}
+		if first = cmp.Or(first, err); !result.OtherBuild {
+			break
+		}
+	}
+	return result, fmt.Errorf("%s: %w", r.File, first)
+}
+
+// stderrMax is how much of a failed program's standard error is quoted.
+const stderrMax = 2000
+
+func (run *Runner) replayIn(program string, r Recording, request replay.Request) (result replay.Result, err error) {
+	dir, err := os.MkdirTemp("", "eddy-replay-")
+	if err != nil {
+		return result, err
+	}
+	defer os.RemoveAll(dir)
+	request.Result, request.OtherBuild = filepath.Join(dir, "result.json"), run.OtherBuild
+	if request.File, err = filepath.Abs(r.File); err != nil {
+		return result, err
+	}
+	value, err := json.Marshal(request)
+	if err != nil {
+		return result, err
+	}
+	var stderr bytes.Buffer
+	command := exec.Command(program, r.Header.Program.Args...)
+	command.Env, command.Stderr = append(os.Environ(), replay.Variable+"="+string(value)), &stderr
+	if !request.Hold.IsZero() {
+		command.Stderr = os.Stderr
+	}
+	ended := command.Run()
+	text, err := os.ReadFile(request.Result)
+	if err != nil {
+		return result, fmt.Errorf("%s did not replay it (%v): %q", program, cmp.Or(ended, errors.New("it never called node.Run")),
+			stderr.Bytes()[:min(stderr.Len(), stderrMax)])
+	}
+	return result, json.Unmarshal(text, &result)
+}

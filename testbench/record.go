@@ -1,0 +1,25 @@
+package testbench
+
+import (
+	"path/filepath"
+	"slices"
+
+	"eddy/actor/node"
+	"eddy/testbench/stored"
+)
+
+// NodeEnv returns what is added to the environment of the nodes of a run whose files are in dir.
+func (o *Options) NodeEnv(dir string) []string {
+	dir, err := filepath.Abs(dir) // Maelstrom runs nodes in another directory.
+	if !o.Record || err != nil {
+		return o.Env
+	}
+	record := node.RecordOptions{Dir: filepath.Join(dir, stored.RecordingDir), BytesMax: o.StoreBytesMax}
+	if record.BytesMax == 0 {
+		record.BytesMax = recordingBytesMax
+	}
+	return append(slices.Clone(o.Env), record.Variable())
+}
+
+// recordingBytesMax is the size of the largest recording that can be replayed.
+const recordingBytesMax = 4 << 30
