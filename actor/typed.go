@@ -73,9 +73,19 @@ func (c *Context[M]) sendWait(m M, sig *signal) Delivery {
 	if box.probe != nil {
 		sig = box.probe.stamp(&c.loop, sig, len(c.queue))
 	}
-	if box.slow {
-		return c.loop.sendWait(parcel{m, c.loop.ensureTag(sig)})
+	if !box.slow {
+		return c.enqueueOrWait(m, sig)
 	}
+	sig = c.loop.ensureTag(sig)
+	if r := c.loop.recorder(); r != nil { // This is the path of a node's input, so it avoids the cost of a parcel.
+		return r.sent(c.enqueueOrWait(m, r.stamp(&c.loop, sig, false)))
+	}
+	return c.loop.sendWait(parcel{m, sig})
+}
+
+// enqueueOrWait blocks until the message is in the queue of a live actor, or the actor has terminated.
+func (c *Context[M]) enqueueOrWait(m M, sig *signal) Delivery {
+	box := &c.loop.box
 	select {
 	case c.queue <- envelope[M]{m, sig}:
 		if box.onDemand {

@@ -221,7 +221,9 @@ func (s *nodeStates) keep(pattern string) error {
 // WriteText prints each actor with its view and its fields. Around a message it prints only the fields that changed.
 func (s *nodeStates) WriteText(to io.Writer) error {
 	var text strings.Builder
-	line := func(format string, args ...any) { text.WriteString(report.OneLine(fmt.Sprintf(format, args...)) + "\n") }
+	line := func(format string, args ...any) {
+		text.WriteString(report.OneLine(fmt.Sprintf(format, args...)) + "\n")
+	}
 	switch {
 	case s.Message != "":
 		line("%s at %.3f s: %s handles %s %s", s.Node, s.At.Seconds(), s.Handler, s.Type, s.Message)

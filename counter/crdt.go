@@ -30,7 +30,7 @@ type (
 // ticker and the journal.
 type crdtCounter struct {
 	c       *actor.Context[crdtMessage]
-	config  Config
+	config  Config `eddy:"-"`
 	node    *node.Node
 	saved   *saved[crdtMessage]
 	replica *replica

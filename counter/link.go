@@ -63,7 +63,7 @@ type linkConfig struct {
 // earlier incarnation cannot do. Until then the link keeps sending hellos.
 type crdtLink struct {
 	env    link.Env[linkCommand, noReport]
-	config linkConfig
+	config linkConfig `eddy:"-"`
 
 	peer      int64 // the neighbour's incarnation; 0 before its first message
 	confirmed bool  // that incarnation knows this node's, and is not an earlier one

@@ -41,7 +41,7 @@ type (
 // may still be in flight when that incarnation is killed. Then a compare-and-set fails, and the node adopts the stored
 // value.
 type storeCounter struct {
-	config Config
+	config Config `eddy:"-"`
 	node   *node.Node
 	saved  *saved[storeMessage] // used with Behind
 	kv     node.KV

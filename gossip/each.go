@@ -13,7 +13,7 @@ import (
 // partitions, but not a peer that loses its memory. With [AckNone] it sends each value only once.
 type each struct {
 	env     linkEnv
-	config  *linkConfig
+	config  *linkConfig `eddy:"-"`
 	queue   [][]byte
 	lastID  int64
 	unacked map[int64]*batch // by ID

@@ -72,7 +72,7 @@ type linkConfig struct {
 // peer and decides when to send them. Its sender tracks the acknowledgements and retransmits.
 type relayLink struct {
 	env    linkEnv
-	config *linkConfig
+	config *linkConfig `eddy:"-"`
 	role   linkRole
 	sender sender
 

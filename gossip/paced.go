@@ -33,7 +33,7 @@ func (t starTimer) MessageType() string { return "star.timer" + string(t.Timer) 
 type pacedStar struct {
 	c           *actor.Context[message]
 	node        *node.Node
-	config      Config
+	config      Config `eddy:"-"`
 	coordinator *star.Coordinator
 	links       map[int]*link.Handle[message, star.Command, star.Report] // by index of the peer
 	ticker      *link.Ticker[message]

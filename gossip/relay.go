@@ -48,15 +48,15 @@ func (timerSavePositions) isMessage() {}
 type relay struct {
 	c        *actor.Context[message]
 	node     *node.Node
-	config   Config
+	config   Config `eddy:"-"`
 	topology topology
 	set      set.Set
 	storage  *storage
 	greeted  bool
 
 	peers     []*peer
-	byID      map[string]*peer
-	interval  time.Duration // time between ticks; 0 for none
+	byID      map[string]*peer `eddy:"-"`
+	interval  time.Duration    // time between ticks; 0 for none
 	ticker    *link.Ticker[message]
 	hubTicker *link.Ticker[message] // for links between hubs, if their interval differs
 }

@@ -13,7 +13,7 @@ import (
 type peers struct {
 	c           *actor.Context[message]
 	node        *node.Node
-	config      Config
+	config      Config `eddy:"-"`
 	incarnation int64
 	onReport    func(from int, r linkReport)
 	ticker      *link.Ticker[message]

@@ -12,7 +12,7 @@ import (
 
 // replica is this node's copy of every log and every committed offset. It serves polls and lists.
 type replica struct {
-	config    Config
+	config    Config `eddy:"-"`
 	logs      logs
 	offsets   *offsets
 	disk      *disk

@@ -13,7 +13,7 @@ import (
 // replicated implements the strategies in which every node keeps every log: leaderless, owner and local. It connects
 // the [replication] state machine to the clients, the logs and the disk.
 type replicated struct {
-	config      Config
+	config      Config `eddy:"-"`
 	node        *node.Node
 	peers       *peers
 	forwards    *forwards

@@ -16,7 +16,7 @@ import (
 // nodes in one compare-and-set. If the owner does not reply in time, the node appends the message itself under the same
 // sequence number, and whichever comes second finds it in the log.
 type stored struct {
-	config   Config
+	config   Config `eddy:"-"`
 	node     *node.Node
 	peers    *peers
 	owners   *ownership

@@ -31,7 +31,7 @@ type commitOffset struct {
 // arrives in the meantime is combined into the next one. After a failure it reads before it writes again, because a
 // failed compare-and-set may have taken effect.
 type storedLog struct {
-	config      Config
+	config      Config `eddy:"-"`
 	node        *node.Node
 	incarnation string
 	key         string

@@ -131,6 +131,7 @@ func BenchmarkEchoNodeTraced(b *testing.B) {
 	}{
 		{"off", node.TraceOptions{}, 0, 0},
 		{"metrics", node.TraceOptions{}, 0, time.Second},
+		{"recorded", node.TraceOptions{}, 0, 0},
 		{"messages", node.TraceOptions{Mode: node.TraceMessages}, 2, 0},
 		{"full", node.TraceOptions{Mode: node.TraceFull}, 3, 0},
 		{"sampled", node.TraceOptions{Mode: node.TraceFull, Sample: 100}, 0, 0},
@@ -141,7 +142,11 @@ func BenchmarkEchoNodeTraced(b *testing.B) {
 			var recorded lineCount
 			log, records, end := node.NewTracedLog(&recorded, zapcore.WarnLevel)
 			m.trace.To = records
-			err := node.Run(echoing, node.Options{In: in, Out: out, Log: log, Trace: m.trace, Metrics: m.metrics})
+			o := node.Options{In: in, Out: out, Log: log, Trace: m.trace, Metrics: m.metrics}
+			if m.name == "recorded" {
+				o.Record.Dir = b.TempDir()
+			}
+			err := node.Run(echoing, o)
 			end()
 			if int(recorded) < m.records*benchRequests {
 				b.Errorf("%s: only %d records of %d requests: some were lost", m.name, recorded, benchRequests)

@@ -1,0 +1,116 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"eddy/internal/testscale"
+)
+
+// liveRuns cover every service, with faults, with and without journals, and with mailboxes that overflow.
+var liveRuns = []string{
+	"broadcast --nemesis partition,kill,pause --rate 100 -- --strategy paced --data data",
+	"kafka --nemesis partition,kill --rate 200 --concurrency 4n --trace full -- --mailbox 1 --overflow drop-oldest --data data",
+	"lin-kv --nemesis partition,kill,pause --concurrency 2n -- --data data",
+	"broadcast --nemesis pause --rate 500 --concurrency 4n -- --strategy flood --mailbox 1",
+	"g-counter --nemesis partition -- --strategy seq-kv",
+	"pn-counter --nemesis partition,kill -- --data data",
+	"txn-rw-register --nemesis partition,kill",
+	"txn-list-append --nemesis pause",
+	"lock --nemesis kill --concurrency 2n -- --data data",
+	"unique-ids --nemesis kill",
+	"g-set --nemesis partition",
+	"echo --nemesis pause",
+}
+
+func TestLiveRunsReplayIdentically(t *testing.T) {
+	for _, flags := range testscale.Cases(liveRuns, 1) {
+		t.Run(flags, func(t *testing.T) {
+			t.Parallel()
+			run := inShell(t)
+			workload, rest, _ := strings.Cut(flags, " ")
+			// The verdict does not matter: a run that fails must replay too.
+			ran, _ := run(fmt.Sprintf("'my tools/eddy' test %s --engine builtin --node-count 3 --rate 50 --time-limit 2 --recovery 500ms "+
+				"--nemesis-interval 0.5 --latency 5 --quiet %s", workload, rest))
+			text, status := run("'my tools/eddy' replay --json")
+			if status != 0 {
+				t.Fatalf("status %d:\n%s\n%s", status, text, ran)
+			}
+			lines := 0
+			for _, r := range decoded[[]nodeReplay](t, text) {
+				if lines += r.Lines; !r.Identical || r.Ended != "" {
+					t.Errorf("%+v", r)
+				}
+			}
+			if lines == 0 {
+				t.Errorf("no output was compared:\n%s", text)
+			}
+		})
+	}
+}
+
+func TestAServedNodeIsReplayedAndInspected(t *testing.T) {
+	t.Parallel()
+	run, dir := inShell(t), t.TempDir()
+	expect := func(command string, status int, want string) string {
+		t.Helper()
+		text, got := run("'my tools/eddy' " + strings.ReplaceAll(command, "DIR", "'"+dir+"'"))
+		if got != status || !strings.Contains(text, want) {
+			t.Errorf("%s: status %d, expected %d and %q in\n%s", command, got, status, want, text)
+		}
+		return text
+	}
+	expect(`serve broadcast --record DIR --line-max 200 <<END
+{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]}}
+{"src":"c1","dest":"n0","body":{"type":"broadcast","msg_id":1,"message":4711}}
+not JSON
+{"src":"c1","dest":"n0","body":{"type":"broadcast","msg_id":2,"message":"`+strings.Repeat("x", 300)+`"}}
+{"src":"c1","dest":"n0","body":{"type":"broadcast","msg_id":3,"message":4712}}
+END`, 0, "broadcast_ok")
+	expect("replay DIR", 0, "IDENTICAL: 1 recording of 1 node")
+	expect("trace DIR --state n0 --actor gossip", 0, "4711,4712")
+	if text := expect("trace DIR --state n0 --at c1/1", 0, "gossip handles broadcast c1/1"); !strings.Contains(text, "4711") || strings.Contains(text, "4712") {
+		t.Errorf("expected only the first value in\n%s", text)
+	}
+	expect("trace DIR --state n0 --at c1/9", 2, "no actor of n0 has handled")
+	expect("trace DIR --state n0 --actor nothing", 2, "gossip")
+	expect("replay DIR --node n7", 2, `no recording of a node "n7"`)
+
+	files, _ := filepath.Glob(filepath.Join(dir, "*.recording"))
+	whole, err := os.ReadFile(files[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	whole[len(whole)-20] ^= 1
+	if err := os.WriteFile(files[0], whole, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	expect("replay DIR", 2, "the recording is damaged: the block at byte")
+}
+
+func TestStatesOfASimulatedRun(t *testing.T) {
+	dir := tracedRun(t, "broadcast", "--strategy batch")
+	early := decoded[nodeStates](t, eddyOutput(t, "trace --json --state n0 --at 0.5s", dir))
+	late := decoded[nodeStates](t, eddyOutput(t, "trace --json --state n0 --actor gossip", dir))
+	if len(early.Actors) < 3 || len(late.Actors) != 1 || early.Actors[0].Handled >= late.Actors[0].Handled {
+		t.Errorf("at 0.5 s: %+v\nat the end: %+v", early, late)
+	}
+	// The first message of n1 to another node is handled by the hub, n0.
+	var id string
+	if err := eachLineOf(filepath.Join(dir, "node-logs", "n1.log"), func(line []byte) {
+		if r := decoded[map[string]any](t, string(line)); id == "" && r["event"] == "send" && r["dest"] == "n0" && r["first"] != nil {
+			id = r["id"].(string)
+		}
+	}); err != nil {
+		t.Fatal(err)
+	}
+	around := decoded[nodeStates](t, eddyOutput(t, "trace --json --state n1 --at "+id, dir))
+	if around.Node != "n0" || around.Handler != "gossip" || len(around.Before) != 1 || around.Actors[0].Handled != around.Before[0].Handled+1 ||
+		slices.Equal(around.Actors[0].Fields, around.Before[0].Fields) {
+		t.Errorf("%s: %+v", id, around)
+	}
+}
