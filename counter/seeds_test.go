@@ -37,7 +37,8 @@ func TestNetworkFaultsAndPausesLoseNoAdds(t *testing.T) {
 					service, judged = counter.PNCounter(c), workload.PN()
 				}
 				simtest.Run(t, simtest.Cluster{
-					Service: service, Workload: judged, Faults: sparing, Options: testruns.Vary,
+					StrictActors: true,
+					Service:      service, Workload: judged, Faults: sparing, Options: testruns.Vary,
 					Seeds: int(testscale.Seeds(10, 4, 100)), Also: manyAdds,
 				})
 			}
@@ -60,8 +61,9 @@ func TestKillsLoseNoAddsWithWriteThrough(t *testing.T) {
 			t.Parallel()
 			var lost atomic.Int64
 			simtest.Run(t, simtest.Cluster{
-				Service:  counter.PNCounter(counter.Config{Strategy: counter.Store, Read: read}),
-				Workload: workload.PN(), Faults: append([]string{"kill"}, sparing...), Options: testruns.Vary,
+				StrictActors: true,
+				Service:      counter.PNCounter(counter.Config{Strategy: counter.Store, Read: read}),
+				Workload:     workload.PN(), Faults: append([]string{"kill"}, sparing...), Options: testruns.Vary,
 				Seeds: int(testscale.Seeds(10, 8, 100)),
 				Also: func(out *testbench.Outcome) error {
 					lost.Add(out.Run.Net.Harm.LostWithNode)

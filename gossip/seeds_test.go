@@ -41,7 +41,8 @@ func TestNetworkFaultsAndPausesLoseNoValues(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			cluster := simtest.Cluster{
-				Service: gossip.Broadcast(c), Workload: broadcast.New(), Options: testruns.Vary, Also: everywhere,
+				StrictActors: true,
+				Service:      gossip.Broadcast(c), Workload: broadcast.New(), Options: testruns.Vary, Also: everywhere,
 				Faults: []string{"partition", "loss", "duplicate", "reorder", "latency", "pause"},
 				Seeds:  int(testscale.Seeds(10, 2, 100)),
 			}
@@ -73,7 +74,8 @@ func TestOverflowingMailboxesLoseNoValues(t *testing.T) {
 				c := acknowledged[name]
 				c.Mailbox, c.Overflow = 1, overflow
 				simtest.Run(t, simtest.Cluster{
-					Service: gossip.Broadcast(c), Workload: broadcast.New(), Faults: []string{"partition", "loss", "duplicate"},
+					StrictActors: true,
+					Service:      gossip.Broadcast(c), Workload: broadcast.New(), Faults: []string{"partition", "loss", "duplicate"},
 					Seeds: int(testscale.Seeds(2, 1, 15)),
 					Options: func(o *testbench.Options) {
 						testruns.Vary(o)

@@ -21,7 +21,8 @@ func TestFaultsDoNotLoseSkipDuplicateOrRejectMessages(t *testing.T) {
 			t.Parallel()
 			waits := config.Strategy == Owner || config.Acks == AcksAll || config.ChunkBytes != 0 // small chunks cause heavy contention
 			simtest.Run(t, simtest.Cluster{
-				Service: Service(config), Workload: workload.New(), Nodes: 3, Rate: 100, Faults: []string{"partition", "loss", "duplicate", "reorder"},
+				StrictActors: true,
+				Service:      Service(config), Workload: workload.New(), Nodes: 3, Rate: 100, Faults: []string{"partition", "loss", "duplicate", "reorder"},
 				Seeds:   int(testscale.Seeds(10, 2, 100)),
 				Options: func(o *testbench.Options) { o.Concurrency, o.Operations.KeyCount = "2n", 4 },
 				Also: func(out *testbench.Outcome) error {
@@ -44,7 +45,8 @@ func TestOverflowingMailboxesLoseNoEntries(t *testing.T) {
 				t.Parallel()
 				config := Config{Strategy: strategy, Mailbox: 1, Overflow: overflow, Journal: journal.Options{Dir: "simulated"}}
 				simtest.Run(t, simtest.Cluster{
-					Service: Service(config), Workload: workload.New(), Nodes: 3, Rate: 100,
+					StrictActors: true,
+					Service:      Service(config), Workload: workload.New(), Nodes: 3, Rate: 100,
 					Faults: []string{"partition", "loss", "kill"}, Seeds: int(testscale.Seeds(2, 1, 15)),
 					Options: func(o *testbench.Options) {
 						o.Concurrency, o.Operations.KeyCount, o.ServiceTime = "2n", 4, time.Millisecond
