@@ -59,6 +59,22 @@ type linkRole struct {
 	betweenHubs bool          // both nodes are hubs of clusters
 }
 
+// used reports whether a strategy sends any values over the link.
+func (r linkRole) used(c *Config) bool { return r.neighbour || c.sendsToAll() }
+
+// carries reports whether a strategy sends a value over the link, provided that it did not come from the link's peer.
+func (r linkRole) carries(c *Config, from set.Origin) bool {
+	switch {
+	case from.Link == set.FromClient:
+		return r.used(c)
+	case c.Dissemination == Origin || c.Dissemination == Batch && c.Topology == "mesh":
+		return false // the node where it started sends it to all others
+	case r.betweenHubs && from.Hub && c.Dissemination == Batch:
+		return false // the first hub that got it sends it to all other hubs
+	}
+	return r.neighbour
+}
+
 // linkConfig is the configuration of a relayLink. It never changes.
 type linkConfig struct {
 	Config
@@ -146,7 +162,7 @@ func (m batchDue) apply(l *relayLink) {
 }
 
 func (m handshake) apply(l *relayLink) {
-	if l.used() {
+	if l.role.used(&l.config.Config) {
 		l.sender.greet()
 	}
 	offer(m).apply(l)
@@ -181,9 +197,11 @@ func (l *relayLink) startOver() { l.selected, l.watched, l.reported, l.resendAll
 
 // selectFrom queues the values that are new to the link and that the strategy sends to its peer.
 func (l *relayLink) selectFrom(log set.Log) {
+	c := &l.config.Config
 	var values [][]byte
 	for ; l.selected < log.Len(); l.selected++ {
-		if l.carries(log.Origin(l.selected)) || l.resendAll && l.used() {
+		from := log.Origin(l.selected)
+		if from.Link != l.config.index && l.role.carries(c, from) || l.resendAll && l.role.used(c) {
 			if values == nil {
 				values = make([][]byte, 0, log.Len()-l.selected)
 			}
@@ -193,24 +211,6 @@ func (l *relayLink) selectFrom(log set.Log) {
 	l.sender.enqueue(values, l.resendAll)
 	l.resendAll = false
 }
-
-// carries reports whether a value with the given origin goes over this link.
-func (l *relayLink) carries(from set.Origin) bool {
-	switch c := l.config; {
-	case from.Link == c.index:
-		return false // it came from the peer
-	case from.Link == set.FromClient:
-		return l.used()
-	case c.Dissemination == Origin || c.Dissemination == Batch && c.Topology == "mesh":
-		return false // the node where it started sends it to all others
-	case c.Dissemination == Batch && l.role.betweenHubs && from.Hub:
-		return false // the first hub that got it sends it to all other hubs
-	}
-	return l.role.neighbour
-}
-
-// used reports whether the strategy sends any values over this link.
-func (l *relayLink) used() bool { return l.role.neighbour || l.config.sendsToAll() }
 
 // flushIfDue sends the queued values, unless they should wait for the end of the interval or for timerBatch.
 func (l *relayLink) flushIfDue() {

@@ -39,8 +39,8 @@ func (frameMessage) isMessage()       {}
 func (hubTick) isMessage()            {}
 func (timerSavePositions) isMessage() {}
 
-// relay implements the strategies with a fixed topology: flood, origin, detour and batch. It offers every new value to
-// its links, and each link decides whether and when to send it.
+// relay implements the strategies with a fixed topology: flood, origin, detour and batch. It offers new values to its
+// links, and each link decides when to send them.
 //
 // Every command for a link carries a snapshot of the whole log, and the link remembers how much of it it has seen. So
 // an offer that a full mailbox drops is made up for by the next tick. Links that get no ticks are sent their offers
@@ -63,10 +63,11 @@ type relay struct {
 
 // peer is a node that this one sends values to, or has received a message from.
 type peer struct {
-	id    string
-	index int32 // position in relay.peers, as in [set.Origin]
-	role  linkRole
-	link  *link.Handle[message, linkCommand, linkReport] // nil until needed
+	id        string
+	index     int32 // position in relay.peers, as in [set.Origin]
+	role      linkRole
+	ticksOwed int                                            // the number of ticks that the link has yet to get
+	link      *link.Handle[message, linkCommand, linkReport] // nil until needed
 }
 
 func newRelay(c *actor.Context[message], n *node.Node, config Config, saved savedState) *relay {
@@ -101,7 +102,7 @@ func (r *relay) greet(topology bool) {
 		return
 	}
 	for _, p := range r.peers {
-		r.linkTo(p).Send(handshake{r.set.Log})
+		r.activate(p).Send(handshake{r.set.Log})
 	}
 }
 
@@ -114,7 +115,7 @@ func (r *relay) add(v set.Value, done func(error)) {
 		done(err)
 		if err == nil && r.set.Learn(v, set.Origin{Link: set.FromClient}) {
 			traceLearned(r.c, r.set.Last())
-			r.offerAll(nil)
+			r.offerAll(set.Origin{Link: set.FromClient})
 		}
 	})
 }
@@ -138,15 +139,15 @@ func (r *relay) receive(m message) {
 	case topologyRequest:
 		r.applyTopology(m)
 	case tick:
-		r.endInterval(r.ticker, r.interval)
+		r.endInterval(r.ticker)
 	case hubTick:
-		r.endInterval(r.hubTicker, r.config.HubInterval)
+		r.endInterval(r.hubTicker)
 	case timerSavePositions:
 		r.storage.savePositions()
 	case pollLink:
 		// The request may come from a link of an earlier incarnation.
 		if m.index < len(r.peers) && r.peers[m.index].link != nil {
-			r.peers[m.index].link.Poll()
+			r.activate(r.peers[m.index]).Poll()
 		}
 	}
 }
@@ -174,36 +175,54 @@ func (r *relay) receiveValues(from string, values []wire.Raw, returned bool, com
 			traceLearned(r.c, r.set.Last())
 		}
 	}
-	r.storage.saveReceived(before, func(err error) { r.linkTo(p).Post(command(err == nil)) })
+	r.storage.saveReceived(before, func(err error) { r.activate(p).Post(command(err == nil)) })
 	if r.set.Len() > before {
-		r.offerAll(p)
+		r.offerAll(origin)
 	}
 }
 
-// offerAll offers the log to the links to all peers except one, which may be nil.
-func (r *relay) offerAll(except *peer) {
+// offerAll offers new values with the given origin to the links that carry them. With a journal it offers them to the
+// other links too, so that those can report a position beyond them.
+func (r *relay) offerAll(origin set.Origin) {
 	var command linkCommand = offer{r.set.Log}
 	for _, p := range r.peers {
 		switch {
-		case p == except:
+		case p.index == origin.Link: // this link gets the log with the peer's message
+		case r.storage.diskID == 0 && !p.role.carries(&r.config, origin):
 		case p.role.interval > 0:
-			r.linkTo(p).Post(command)
+			r.activate(p).Post(command)
 		default:
-			r.linkTo(p).Send(command)
+			r.activate(p).Send(command)
 		}
 	}
 }
 
-// endInterval passes a tick to the links that have this interval, and requests the next one.
-func (r *relay) endInterval(ticker *link.Ticker[message], interval time.Duration) {
-	if interval == 0 {
-		return // a new topology has made this node a leaf
+// activate returns the link to a peer, and makes sure that it gets the next two ticks: one to send what is queued, and
+// one to notice that it is idle. Apart from ticks, every message to a link must go through activate.
+func (r *relay) activate(p *peer) *link.Handle[message, linkCommand, linkReport] {
+	if p.ticksOwed = 2; p.role.interval > 0 {
+		r.tickerOf(p).Next(p.role.interval)
 	}
-	ticker.Next(interval)
+	return r.linkTo(p)
+}
+
+func (r *relay) tickerOf(p *peer) *link.Ticker[message] {
+	if p.role.interval != r.interval {
+		return r.hubTicker
+	}
+	return r.ticker
+}
+
+// endInterval passes a tick to the active links of a ticker. The ticker pauses when there are none.
+func (r *relay) endInterval(ticker *link.Ticker[message]) {
 	var command linkCommand = batchDue{r.set.Log}
 	for _, p := range r.peers {
-		if p.link != nil && p.role.interval == interval {
-			p.link.Post(command)
+		if p.ticksOwed == 0 || p.role.interval == 0 || r.tickerOf(p) != ticker {
+			continue
+		}
+		p.link.Post(command)
+		if p.ticksOwed--; p.ticksOwed > 0 {
+			ticker.Next(p.role.interval)
 		}
 	}
 }
@@ -220,7 +239,7 @@ func (r *relay) applyTopology(m topologyRequest) {
 		return !listed
 	}))
 	if r.set.Len() > 0 {
-		r.offerAll(nil)
+		r.offerAll(set.Origin{Link: set.FromClient})
 	}
 	m.Reply(node.None{})
 }
@@ -242,14 +261,10 @@ func (r *relay) connect(neighbours []string) {
 	}
 	for _, p := range r.peers {
 		if p.role = r.role(p.id, neighbours); p.link != nil {
-			p.link.Send(assignRole{r.set.Log, p.role})
+			r.activate(p).Send(assignRole{r.set.Log, p.role})
 		}
-		switch p.role.interval {
-		case 0:
-		case r.interval:
-			r.ticker.Next(r.interval)
-		default:
-			r.hubTicker.Next(r.config.HubInterval)
+		if p.role.interval > 0 {
+			r.tickerOf(p).Next(p.role.interval) // starts the schedule, which later requests keep to
 		}
 	}
 }
@@ -289,7 +304,7 @@ func (r *relay) linkTo(p *peer) *link.Handle[message, linkCommand, linkReport] {
 		},
 		OnReport: func(report linkReport) {
 			if report.restarted {
-				p.link.Send(assignRole{r.set.Log, p.role})
+				r.activate(p).Send(assignRole{r.set.Log, p.role})
 			} else {
 				r.storage.setPosition(p.id, report.position)
 			}

@@ -1,6 +1,8 @@
 package gossip
 
 import (
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -39,6 +41,33 @@ func TestNodeWithoutTopologyStartsAHandshake(t *testing.T) {
 			if spoke := c.Sent > 0; spoke == topology {
 				t.Errorf("%s, topology %v: it introduced itself: %v", config.Dissemination, topology, spoke)
 			}
+		}
+	}
+}
+
+func TestStarHasLinksAndATickerThatRestWhenIdle(t *testing.T) {
+	for _, config := range []Config{{}, {Dissemination: Paced}} {
+		c := nodetest.Empty(t, 1, Broadcast(config))
+		var trace strings.Builder
+		c.Simulator.Trace(&trace)
+		c.IDs = []string{"n0", "n1", "n2"}
+		c.StartAll()
+		c.Must("n1", `"type":"broadcast","message":7`)
+		c.Run(time.Minute)
+		var spawned []string
+		for line := range strings.Lines(trace.String()) {
+			if f := strings.Fields(line); len(f) > 3 && f[3] == "spawn" && strings.HasPrefix(f[2], "gossip/") {
+				spawned = append(spawned, f[1]+" "+f[2])
+			}
+		}
+		slices.Sort(spawned)
+		want := []string{"n0 gossip/link/n1", "n0 gossip/link/n2", "n0 gossip/ticker", "n1 gossip/link/n0", "n2 gossip/link/n0"}
+		if !slices.Equal(spawned, want) {
+			t.Errorf("%q: the store's children are %q, want %q", config.Dissemination, spawned, want)
+		}
+		trace.Reset()
+		if c.Run(time.Minute); trace.Len() > 0 {
+			t.Errorf("%q: the actors of an idle cluster are active:\n%.500s", config.Dissemination, trace.String())
 		}
 	}
 }
