@@ -220,7 +220,7 @@ func playedActors(dir, node string, at time.Duration) (views []play.ActorView, e
 	for _, a := range states.Actors {
 		if a.View == "" {
 			for _, row := range inspect.Rows(a.Fields) {
-				a.View += row.Name + " " + row.Value + "\n"
+				a.View += strings.TrimPrefix(row.Parent+"."+row.Name, ".") + " " + row.Value + "\n"
 			}
 		}
 		views = append(views, play.ActorView{Name: a.Path, Mailbox: a.Queued, Handled: a.Handled, View: strings.TrimSpace(a.View)})

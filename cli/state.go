@@ -257,24 +257,30 @@ func (s *nodeStates) WriteText(to io.Writer) error {
 }
 
 func stateRows(a actor.State) (rows []inspect.Row) {
-	for view := range strings.Lines(a.View) {
-		rows = append(rows, inspect.Row{Name: fmt.Sprintf("(view %d)", len(rows)+1), Value: strings.TrimSpace(view)})
-	}
-	if len(rows) == 1 {
-		rows[0].Name = "(view)"
+	if a.View != "" {
+		rows = append(rows, inspect.Row{Name: "(view)", Value: strings.ReplaceAll(strings.TrimSpace(a.View), "\n", "; ")})
 	}
 	return append(rows, inspect.Rows(a.Fields)...)
 }
 
 // nameWidthMax bounds the column of field names. A longer name pushes its own value to the right.
-const nameWidthMax = 32
+const nameWidthMax = 24
 
+// writeRows prints fields. Consecutive fields of a nested struct are indented below its path.
 func writeRows(line func(string, ...any), rows []inspect.Row) {
-	width := 0
+	width, group := 0, ""
 	for _, r := range rows {
 		width = min(max(width, len(r.Name)), nameWidthMax)
 	}
 	for _, r := range rows {
-		line("  %-*s  %s", width, r.Name, r.Value)
+		if r.Parent == "" {
+			line("  %-*s  %s", width+2, r.Name, r.Value)
+		} else {
+			if r.Parent != group {
+				line("  %s", r.Parent)
+			}
+			line("    %-*s  %s", width, r.Name, r.Value)
+		}
+		group = r.Parent
 	}
 }

@@ -9,30 +9,31 @@ import (
 
 // Row is one field of a rendered value, for display as text.
 type Row struct {
-	Name  string // the path of the field, such as log.first
-	Value string // JSON
+	Parent string // the path of the struct that has the field, such as link.peer; empty for the value itself
+	Name   string
+	Value  string // JSON
 }
 
 // inlineBytes is the size up to which an object stays in one row.
 const inlineBytes = 60
 
 // Rows flattens the output of [Append] into a row for each field, in order. Small objects and maps of plain values stay in
-// one row.
-func Rows(rendered []byte) []Row { return appendRows(nil, "", rendered) }
+// one row, and pointers back to an enclosing struct are left out.
+func Rows(rendered []byte) []Row { return appendRows(nil, "", "", rendered) }
 
-func appendRows(rows []Row, name string, value []byte) []Row {
+func appendRows(rows []Row, parent, name string, value []byte) []Row {
 	members := membersOf(value)
 	nested := slices.ContainsFunc(members, func(m Row) bool { return strings.HasPrefix(m.Value, "{") || strings.HasPrefix(m.Value, "[") })
 	switch {
-	case name == "" && string(value) == "null":
+	case name == "" && string(value) == "null", string(value) == `"… (cycle)"`:
 		return rows
 	case name == "" && len(members) == 0:
-		return append(rows, Row{"(value)", string(value)})
+		return append(rows, Row{"", "(value)", string(value)})
 	case name != "" && (len(members) == 0 || len(value) <= inlineBytes || !nested && len(members) > 16):
-		return append(rows, Row{name, string(value)})
+		return append(rows, Row{parent, name, string(value)})
 	}
 	for _, m := range members {
-		rows = appendRows(rows, strings.TrimPrefix(name+"."+m.Name, "."), []byte(m.Value))
+		rows = appendRows(rows, strings.TrimPrefix(parent+"."+name, "."), m.Name, []byte(m.Value))
 	}
 	return rows
 }
@@ -49,7 +50,7 @@ func membersOf(value []byte) (members []Row) {
 		if err != nil || in.Decode(&member) != nil {
 			break
 		}
-		members = append(members, Row{name.(string), string(member)})
+		members = append(members, Row{"", name.(string), string(member)})
 	}
 	return members
 }
@@ -57,23 +58,25 @@ func membersOf(value []byte) (members []Row) {
 // Changes returns a row for each field whose value differs, in the form "before → after".
 func Changes(before, after []Row) (changed []Row) {
 	const absent = "(none)"
-	old := make(map[string]string)
+	old := make(map[[2]string]string)
 	for _, r := range before {
-		old[r.Name] = r.Value
+		old[r.key()] = r.Value
 	}
 	for _, r := range after {
-		was, existed := old[r.Name]
-		if delete(old, r.Name); !existed {
+		was, existed := old[r.key()]
+		if delete(old, r.key()); !existed {
 			was = absent
 		}
 		if was != r.Value {
-			changed = append(changed, Row{r.Name, was + " → " + r.Value})
+			changed = append(changed, Row{r.Parent, r.Name, was + " → " + r.Value})
 		}
 	}
 	for _, r := range before {
-		if _, gone := old[r.Name]; gone {
-			changed = append(changed, Row{r.Name, r.Value + " → " + absent})
+		if _, gone := old[r.key()]; gone {
+			changed = append(changed, Row{r.Parent, r.Name, r.Value + " → " + absent})
 		}
 	}
 	return changed
 }
+
+func (r Row) key() [2]string { return [2]string{r.Parent, r.Name} }

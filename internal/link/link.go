@@ -15,7 +15,7 @@ import (
 // flight, so acked <= sent <= acked+len(queue). A retransmission sets sent back to acked. After more than Tries of
 // those in a row the link is probing, and has only one message in flight until an acknowledgement arrives.
 type Link struct {
-	config Config
+	config Config `eddy:"-"`
 	peer   incarnations
 
 	// Receiving.
