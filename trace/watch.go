@@ -25,9 +25,12 @@ type Watcher struct {
 	parser  *parser
 }
 
-// quietMax is how long the logs of a running cluster may stay unchanged. Nodes without metrics are silent during the 10 s
-// of recovery.
-const quietMax = 15 * time.Second
+// The logs of a running cluster may stay unchanged for this long. In the directory of a run, the results usually mark the
+// end, and nodes without metrics are silent during the 10 s of recovery. For single logs, silence is the only sign.
+const (
+	runQuietMax = 15 * time.Second
+	logQuietMax = 3 * time.Second
+)
 
 // Watch returns a watcher for the directory of a run, or for log files. The logs need not exist yet. If the directory is
 // a link, such as store/latest, the watcher stays with the run to which it points now.
@@ -74,7 +77,12 @@ func (w *Watcher) Finished() bool {
 
 // Running reports whether more lines are to be expected: the run has no results, and its files changed recently. Call
 // [Watcher.Poll] first.
-func (w *Watcher) Running() bool { return !w.Finished() && time.Since(w.changed) < quietMax }
+func (w *Watcher) Running() bool {
+	if w.dir == "" {
+		return time.Since(w.changed) < logQuietMax
+	}
+	return !w.Finished() && time.Since(w.changed) < runQuietMax
+}
 
 // Poll reads the complete lines that were added since the last call, file after file. It calls record for each record
 // and each ordinary log line, which has a Level, and metrics for each metrics line.
