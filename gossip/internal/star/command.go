@@ -35,11 +35,11 @@ func (s snapshot) state() snapshot { return s }
 type (
 	// received is a message from the peer, after the coordinator has learned its values.
 	received struct {
-		snapshot
 		body      Body // without values
 		restarted bool // the message is the first from an incarnation that replaces another
 		known     int  // the length of the history before the message
 		joined    bool // the peer has just become a leaf of this node
+		snapshot       // last, so that a trace shows the body before it is cut
 	}
 	// handshake makes the link exchange version vectors with the peer.
 	handshake struct{ snapshot }
