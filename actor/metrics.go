@@ -29,9 +29,9 @@ type Metrics struct {
 
 // Metering reports the [Metrics] of the actors of one or more live systems at regular intervals; see [WithMetering].
 //
-// Each actor counts for itself (see meter). Once per interval the Metering's goroutine asks all actors for their counts,
-// waits briefly, and reports what has arrived. An actor with a backlog sends its counts without being asked, because the
-// request is queued behind the backlog. An actor that does neither is stuck.
+// Each actor counts for itself (see meter). Once per interval the Metering's goroutine asks all actors for their
+// counts, waits briefly, and reports what has arrived. An actor with a backlog sends its counts without being asked,
+// because the request is queued behind the backlog. An actor that does neither is stuck.
 type Metering struct {
 	samples chan sample
 	closing chan struct{}

@@ -31,7 +31,10 @@ func ExampleMeterTo() {
 }
 
 func ExampleWithMetering() {
-	metering := actor.MeterTo(time.Hour, func(_ time.Duration, actors []actor.Metrics) { fmt.Println(len(actors), "actors") })
+	metering := actor.MeterTo(time.Hour, func(_ time.Duration,
+		actors []actor.Metrics) {
+		fmt.Println(len(actors), "actors")
+	})
 	for _, name := range []string{"shop", "warehouse"} { // one report covers both systems
 		sys := actor.NewSystem(name, actor.Live(), actor.WithMetering(metering))
 		actor.Spawn(sys, name+"-door", func(*actor.Context[int]) actor.Actor[int] {
@@ -117,7 +120,9 @@ func TestMetricsShowAStuckActorAndItsRecovery(t *testing.T) {
 			await("slow", func(m actor.Metrics) bool { return m.Stuck > 0 && m.Depth == 3 && m.Rejected == 2 })
 			blocked := time.Since(sent)
 			close(release)
-			sum := await("slow", func(m actor.Metrics) bool { return m.Handled == 4 && m.Restarts == 1 && m.Stuck == 0 && m.Depth == 0 })
+			sum := await("slow", func(m actor.Metrics) bool {
+				return m.Handled == 4 && m.Restarts == 1 && m.Stuck == 0 && m.Depth == 0
+			})
 			if sum.Busy < blocked || sum.WaitMax < blocked || sum.Rejected != 2 {
 				t.Errorf("after being blocked for %v: %+v", blocked, sum)
 			}
@@ -139,7 +144,8 @@ func TestMetricsCountEveryMessageOfAFlood(t *testing.T) {
 	for i := range messages {
 		ref.SendWait(i)
 	}
-	if sum := await("sink", func(m actor.Metrics) bool { return m.Handled >= messages }); sum.Handled != messages || sum.WaitMax == 0 || len(wrong) > 0 {
+	if sum := await("sink", func(m actor.Metrics) bool { return m.Handled >= messages }); sum.Handled != messages ||
+		sum.WaitMax == 0 || len(wrong) > 0 {
 		t.Errorf("%+v, %d out of order", sum, len(wrong))
 	}
 }

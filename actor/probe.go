@@ -10,8 +10,8 @@ import (
 )
 
 // WithProfileLabels gives the goroutine of each actor the pprof labels "actor", its path, and "node", the result of
-// calling node when the actor is spawned. While Go's execution tracer runs, each handler also appears as a region that is
-// named after the actor. Nodes always have this option. It has no effect on a [Simulator].
+// calling node when the actor is spawned. While Go's execution tracer runs, each handler also appears as a region that
+// is named after the actor. Nodes always have this option. It has no effect on a [Simulator].
 func WithProfileLabels(node func() string) SystemOption {
 	return func(s *System) {
 		if isLive(s.exec) {
@@ -111,8 +111,8 @@ func (p *probe) enter(l *loop) {
 	}
 }
 
-// begin starts a step. backlog is the number of messages that are queued behind the first one, and begin returns how many
-// of them the step may include.
+// begin starts a step. backlog is the number of messages that are queued behind the first one, and begin returns how
+// many of them the step may include.
 func (p *probe) begin(l *loop, backlog int) int {
 	if m := p.meter; m != nil {
 		backlog = m.begin(backlog)
@@ -157,8 +157,8 @@ func (p *probe) flush(l *loop, last bool) {
 //
 // Reading the clock for every message would slow a saturated actor down by several percent. So the meter reads it once
 // per step, and times only a sample of the messages. Both adapt to the load through the stride: a step has at most that
-// many messages, and one in that many is timed. The stride is 1 at the start of each interval, and grows with the number
-// of messages.
+// many messages, and one in that many is timed. The stride is 1 at the start of each interval, and grows with the
+// number of messages.
 type meter struct {
 	to    *Metering
 	epoch time.Time

@@ -46,8 +46,8 @@ type Trail interface {
 // BodyTrail is a [Trail] that also records the contents of messages.
 type BodyTrail interface {
 	Trail
-	// Body receives a message before its handler runs, because the handler may modify it or pass it on. It must not keep
-	// the message. The message belongs to the next record that has an ID, or is a [RecordDrop].
+	// Body receives a message before its handler runs, because the handler may modify it or pass it on. It must not
+	// keep the message. The message belongs to the next record that has an ID, or is a [RecordDrop].
 	Body(message any)
 }
 
@@ -180,8 +180,8 @@ func (p *trail) describe(message any) {
 	}
 }
 
-// derived completes the current record when its signal has become a message. The message's type is more specific than the
-// name of the signal, unless the mailbox has only one type.
+// derived completes the current record when its signal has become a message. The message's type is more specific than
+// the name of the signal, unless the mailbox has only one type.
 func (p *trail) derived(message any) {
 	if p.named && p.tag != nil && !p.tag.source.Skipped {
 		p.now.Type = typeOf(message, p.static)

@@ -185,7 +185,8 @@ func (c *Context[M]) handle(m M) {
 	c.actor.Receive(c, m)
 }
 
-// handleDerived handles a message that was not in the mailbox, but was made from a signal: a reply, a timer or the like.
+// handleDerived handles a message that was not in the mailbox, but was made from a signal: a reply, a timer or the
+// like.
 func handleDerived[M any](c *Context[M], m M) {
 	if c.loop.trail != nil {
 		c.loop.trail.derived(m)

@@ -33,7 +33,8 @@ func sendSpans(address string, r *trace.Run, f trace.Filter) (spans int, err err
 	if strings.Trim(to.Path, "/") == "" {
 		to.Path = "/v1/traces"
 	}
-	spans, err = trace.WriteOTLPOfMany(collector{to.String(), &http.Client{Timeout: collectorTimeout, CheckRedirect: keepsSpans}}, r, f)
+	spans, err = trace.WriteOTLPOfMany(collector{to.String(),
+		&http.Client{Timeout: collectorTimeout, CheckRedirect: keepsSpans}}, r, f)
 	if err != nil {
 		return spans, fmt.Errorf("send spans to %s: %w", to.Redacted(), err)
 	}
@@ -52,7 +53,8 @@ const (
 )
 
 // retryable lists the statuses after which OTLP/HTTP asks a client to retry. It forbids a retry after any other.
-var retryable = []int{http.StatusTooManyRequests, http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout}
+var retryable = []int{http.StatusTooManyRequests, http.StatusBadGateway, http.StatusServiceUnavailable,
+	http.StatusGatewayTimeout}
 
 // keepsSpans follows only the redirects that repeat the POST with its body, 307 and 308. After the others the client
 // would send a GET without the spans, and its success would mean nothing.

@@ -50,11 +50,13 @@ func TestSlowestRequestsAreExplainedByTheRightParts(t *testing.T) {
 		parts           []slowest.Part
 	}{
 		{"g-counter", "--strategy seq-kv", []slowest.Part{slowest.Network}},
-		{"broadcast --service-time 5ms", "--data simulated", []slowest.Part{slowest.Mailbox, slowest.Handler, slowest.Disk}},
+		{"broadcast --service-time 5ms", "--data simulated",
+			[]slowest.Part{slowest.Mailbox, slowest.Handler, slowest.Disk}},
 		{"lin-kv --concurrency 2n", "--data simulated", []slowest.Part{slowest.Network, slowest.Timer, slowest.Disk}},
 		{"echo --nemesis pause --pause-targets all --nemesis-interval 0.3", "", []slowest.Part{slowest.Pipe}},
 	} {
-		report := decoded[slowest.Report](t, eddyOutput(t, "trace --slowest 10 --json", tracedRun(t, c.flags, c.strategy)))
+		report := decoded[slowest.Report](t,
+			eddyOutput(t, "trace --slowest 10 --json", tracedRun(t, c.flags, c.strategy)))
 		if len(report.Requests) != 10 {
 			t.Fatalf("%s: %d requests", c.flags, len(report.Requests))
 		}
@@ -64,7 +66,8 @@ func TestSlowestRequestsAreExplainedByTheRightParts(t *testing.T) {
 			for part, took := range r.Parts {
 				sum, total[part] = sum+took, total[part]+took
 			}
-			if sum != r.Latency || r.Parts[slowest.Unexplained] > r.Latency/10 || i > 0 && r.Latency > report.Requests[i-1].Latency {
+			if sum != r.Latency || r.Parts[slowest.Unexplained] > r.Latency/10 || i > 0 &&
+				r.Latency > report.Requests[i-1].Latency {
 				t.Errorf("%s: %s took %v, with the parts %v", c.flags, r.ID, r.Latency, r.Parts)
 			}
 		}
@@ -122,7 +125,8 @@ func TestPerfettoSlicesDoNotOverlapAndFlowsEndInsideThem(t *testing.T) {
 	for i, start := range byPhase["s"] {
 		finish := byPhase["f"][i]
 		for _, end := range []event{start, finish} {
-			if !slices.ContainsFunc(tracks[end.Tid], func(s event) bool { return s.Ts < end.Ts && end.Ts < s.Ts+s.Dur }) {
+			if !slices.ContainsFunc(tracks[end.Tid],
+				func(s event) bool { return s.Ts < end.Ts && end.Ts < s.Ts+s.Dur }) {
 				t.Fatalf("%+v lies in no slice", end)
 			}
 		}
@@ -133,9 +137,12 @@ func TestPerfettoSlicesDoNotOverlapAndFlowsEndInsideThem(t *testing.T) {
 			acrossNodes++
 		}
 	}
-	named := slices.ContainsFunc(byPhase["M"], func(e event) bool { return e.Name == "thread_name" && e.Args["name"] == "gossip" })
+	named := slices.ContainsFunc(byPhase["M"], func(e event) bool {
+		return e.Name == "thread_name" && e.Args["name"] == "gossip"
+	})
 	if acrossNodes == 0 || len(byPhase["C"]) == 0 || !named {
-		t.Errorf("%d flows across nodes, %d counter events, a track named gossip: %v", acrossNodes, len(byPhase["C"]), named)
+		t.Errorf("%d flows across nodes, %d counter events, a track named gossip: %v", acrossNodes, len(byPhase["C"]),
+			named)
 	}
 }
 
@@ -144,7 +151,8 @@ func TestToolsReadTheZapLogOfAProgramWithoutANode(t *testing.T) {
 	iso := zap.NewProductionEncoderConfig()
 	iso.TimeKey, iso.EncodeTime = "time", zapcore.ISO8601TimeEncoder
 	for name, config := range map[string]zapcore.EncoderConfig{
-		"production": zap.NewProductionEncoderConfig(), "development": zap.NewDevelopmentEncoderConfig(), "ISO 8601": iso,
+		"production": zap.NewProductionEncoderConfig(), "development": zap.NewDevelopmentEncoderConfig(),
+		"ISO 8601": iso,
 	} {
 		path := filepath.Join(t.TempDir(), "shop.log")
 		file, err := os.Create(path)
@@ -155,13 +163,14 @@ func TestToolsReadTheZapLogOfAProgramWithoutANode(t *testing.T) {
 		log := zap.New(zapcore.NewSamplerWithOptions(core, time.Second, 100, 100)) // as zap.NewProduction does
 		log.Info("the shop opens")
 		simulator := actor.NewSimulator(1)
-		till := actor.Spawn(actor.NewSystem("shop", simulator, zaplog.Trace(log), actor.WithObserver(nil)), "till", func(*actor.Context[order]) actor.Actor[order] {
-			return actor.Func[order](func(_ *actor.Context[order], m order) {
-				if m.Item == "" {
-					panic("no item")
-				}
+		till := actor.Spawn(actor.NewSystem("shop", simulator, zaplog.Trace(log), actor.WithObserver(nil)), "till",
+			func(*actor.Context[order]) actor.Actor[order] {
+				return actor.Func[order](func(_ *actor.Context[order], m order) {
+					if m.Item == "" {
+						panic("no item")
+					}
+				})
 			})
-		})
 		for range 300 {
 			till.SendWait(order{"\x1b[2Jtea</script>"})
 		}
@@ -170,20 +179,24 @@ func TestToolsReadTheZapLogOfAProgramWithoutANode(t *testing.T) {
 		file.Close()
 
 		s := decoded[overview.Summary](t, eddyOutput(t, "trace --json", path))
-		if len(s.Actors) != 1 || s.Actors[0].Handled != 301 || s.LogLines != 1 || s.Foreign != 0 || len(s.Panics) != 1 || s.Panics[0].Type != "cli.order" {
+		if len(s.Actors) != 1 || s.Actors[0].Handled != 301 || s.LogLines != 1 || s.Foreign != 0 ||
+			len(s.Panics) != 1 || s.Panics[0].Type != "cli.order" {
 			t.Errorf("%s: the summary is %+v", name, s)
 		}
-		if text := eddyOutput(t, "trace --event receive --list 1", path); !strings.Contains(text, `{"Item":"\u001b[2Jtea`) {
+		if text := eddyOutput(t, "trace --event receive --list 1", path); !strings.Contains(text,
+			`{"Item":"\u001b[2Jtea`) {
 			t.Errorf("%s: the list is %q", name, text)
 		}
-		if text := eddyOutput(t, "trace --html", filepath.Join(t.TempDir(), "shop.html"), path); !strings.Contains(text, " events") {
+		if text := eddyOutput(t, "trace --html", filepath.Join(t.TempDir(), "shop.html"), path); !strings.Contains(text,
+			" events") {
 			t.Errorf("%s: --html prints %q", name, text)
 		}
 		old := time.Now().Add(-time.Hour)
 		if err := os.Chtimes(path, old, old); err != nil {
 			t.Fatal(err)
 		}
-		if table := decoded[top.Table](t, eddyOutput(t, "top --json", path)); len(table.Rows) != 1 || table.Rows[0].Restarts != 1 {
+		if table := decoded[top.Table](t, eddyOutput(t, "top --json", path)); len(table.Rows) != 1 ||
+			table.Rows[0].Restarts != 1 {
 			t.Errorf("%s: top shows %+v", name, table)
 		}
 	}
@@ -205,13 +218,16 @@ func TestProcessesLogMetricsAndProfilesAndLiveRunsAreCompared(t *testing.T) {
 		t.Fatal(err)
 	}
 	metrics, err := r.Metrics(0, 0)
-	if i := slices.IndexFunc(metrics, func(m trace.ActorMetrics) bool { return m.Path == "echo" }); err != nil || i < 0 || metrics[i].Handled == 0 || metrics[i].Busy == 0 {
+	if i := slices.IndexFunc(metrics, func(m trace.ActorMetrics) bool { return m.Path == "echo" }); err != nil ||
+		i < 0 || metrics[i].Handled == 0 || metrics[i].Busy == 0 {
 		t.Errorf("metrics %+v, %v", metrics, err)
 	}
-	if output, status := run("./my*/eddy trace --diff " + a + " " + b); status != 1 || !strings.Contains(output, "echo echo") || !strings.Contains(output, "Order") {
+	if output, status := run("./my*/eddy trace --diff " + a + " " + b); status != 1 ||
+		!strings.Contains(output, "echo echo") || !strings.Contains(output, "Order") {
 		t.Errorf("--diff exits with %d:\n%s", status, output)
 	}
-	if output, status := run("./my*/eddy trace --tail --actor echo " + a); status != 0 || strings.Count(output, "Please echo") != 10 {
+	if output, status := run("./my*/eddy trace --tail --actor echo " + a); status != 0 ||
+		strings.Count(output, "Please echo") != 10 {
 		t.Errorf("--tail exits with %d:\n%s", status, output)
 	}
 }
@@ -219,7 +235,8 @@ func TestProcessesLogMetricsAndProfilesAndLiveRunsAreCompared(t *testing.T) {
 func TestComparingRunsWarnsAboutDifferentFaults(t *testing.T) {
 	const faults = "broadcast --nemesis partition --nemesis-interval 1"
 	first := tracedRun(t, faults, "")
-	for other, warns := range map[string]bool{tracedRun(t, faults, ""): false, tracedRun(t, faults+" --seed 2", ""): true} {
+	for other, warns := range map[string]bool{tracedRun(t, faults, ""): false,
+		tracedRun(t, faults+" --seed 2", ""): true} {
 		if text := eddyOutput(t, "runs compare", first, other); strings.Contains(text, "different faults") != warns {
 			t.Errorf("want a warning: %v, got\n%s", warns, text)
 		}
@@ -231,7 +248,8 @@ func TestTopWithoutMetricsSaysHowToGetThem(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := (&topCommand{}).print(context.Background(), new(bytes.Buffer), history); err == nil || !strings.Contains(err.Error(), "--trace full") {
+	if err := (&topCommand{}).print(context.Background(), new(bytes.Buffer), history); err == nil ||
+		!strings.Contains(err.Error(), "--trace full") {
 		t.Errorf("error %v", err)
 	}
 }

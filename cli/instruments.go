@@ -36,7 +36,8 @@ func (in *instruments) declare(flags *pflag.FlagSet) {
 
 // declareMetrics declares --metrics, which means one second if it has no value.
 func declareMetrics(flags *pflag.FlagSet, to *time.Duration, usual time.Duration) {
-	flags.DurationVar(to, "metrics", usual, "log the metrics of all actors for eddy top at this `interval`; 0 turns them off")
+	flags.DurationVar(to, "metrics", usual,
+		"log the metrics of all actors for eddy top at this `interval`; 0 turns them off")
 	flags.Lookup("metrics").NoOptDefVal = "1s"
 }
 
@@ -67,7 +68,8 @@ func (in *instruments) settle(flags *pflag.FlagSet, engine string, noStore bool,
 
 // profiled calls run with options that make the nodes write CPU profiles, if the flags ask for that, and moves the
 // profiles into the directory of the run. That directory does not exist before the engine starts.
-func (in *instruments) profiled(store string, o testbench.Options, run func(testbench.Options) testbench.Outcome) testbench.Outcome {
+func (in *instruments) profiled(store string, o testbench.Options,
+	run func(testbench.Options) testbench.Outcome) testbench.Outcome {
 	if !in.profile {
 		return run(o)
 	}

@@ -175,14 +175,16 @@ func faultsDiffer(dirA, dirB string) string {
 		}
 	}
 	a, b, i := faults[0], faults[1], 0
-	for i < min(len(a), len(b)) && a[i].F == b[i].F && bytes.Equal(a[i].Value, b[i].Value) && (a[i].Time-b[i].Time).Abs() <= faultTimeSlack {
+	for i < min(len(a), len(b)) && a[i].F == b[i].F && bytes.Equal(a[i].Value, b[i].Value) && (a[i].Time-b[i].Time).
+		Abs() <= faultTimeSlack {
 		i++
 	}
 	describe := func(h history.History) string {
 		if i == len(h) {
 			return "no further fault"
 		}
-		return fmt.Sprintf("%s %s at %s", report.Clip(h[i].F), report.ClipRunes(string(h[i].Value), 50), report.Seconds(h[i].Time))
+		return fmt.Sprintf("%s %s at %s", report.Clip(h[i].F), report.ClipRunes(string(h[i].Value), 50),
+			report.Seconds(h[i].Time))
 	}
 	if i == len(a) && i == len(b) {
 		return ""

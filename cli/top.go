@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -34,9 +33,12 @@ type topCommand struct {
 func (c *topCommand) cobra() *cobra.Command {
 	cmd := described("top", &cobra.Command{Args: cobra.ArbitraryArgs, RunE: c.run})
 	flags := cmd.Flags()
-	flags.StringVar(&c.view.Sort, "sort", top.Sorts[0], "`column` to sort by: busy, rate, depth, wait, rejected, restarts or name")
-	flags.StringVar(&c.view.Fold, "fold", top.Folds[0], "`rows` to merge: links (such as gossip/link/*), nodes (all nodes, too) or none")
-	flags.StringVar(&c.view.Filter, "actor", "", "only actors whose `path` contains this text, or matches this pattern with *")
+	flags.StringVar(&c.view.Sort, "sort", top.Sorts[0],
+		"`column` to sort by: busy, rate, depth, wait, rejected, restarts or name")
+	flags.StringVar(&c.view.Fold, "fold", top.Folds[0],
+		"`rows` to merge: links (such as gossip/link/*), nodes (all nodes, too) or none")
+	flags.StringVar(&c.view.Filter, "actor", "",
+		"only actors whose `path` contains this text, or matches this pattern with *")
 	flags.StringVar(&c.view.Nodes, "node", "", "only these `nodes`, such as n1,n2")
 	flags.Var(cmdline.Seconds(&c.at), "at", "show the second that ends at this `time` of the run, such as 12s")
 	flags.BoolVar(&c.once, "once", false, "print one table and exit")
@@ -85,12 +87,13 @@ func (c *topCommand) print(ctx context.Context, to io.Writer, history *top.Histo
 		running := history.Running()
 		switch end := history.End(); {
 		case end == 0 && !running:
-			return errors.New(top.NoMetrics)
+			return top.ErrNoMetrics
 		case end > printed || !running:
 			if printed > 0 && !c.json {
 				fmt.Fprintln(to)
 			}
-			if err := c.printTable(to, history.Table(c.view)); err != nil || !running || c.once || c.view.At != top.Now {
+			if err := c.printTable(to, history.Table(c.view)); err != nil || !running || c.once ||
+				c.view.At != top.Now {
 				return err
 			}
 			printed = end

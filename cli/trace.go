@@ -290,7 +290,8 @@ func (c *traceCommand) runDiff(to io.Writer, args []string) error {
 	return err
 }
 
-// liveDifference is the result of --diff for runs in real time. Its JSON also has the keys that it has for simulated runs.
+// liveDifference is the result of --diff for runs in real time. Its JSON also has the keys that it has for simulated
+// runs.
 type liveDifference struct {
 	*timeline.Divergence
 	*overview.Comparison

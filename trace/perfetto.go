@@ -20,7 +20,8 @@ import (
 // handled at the same instant, so every slice lasts at least a microsecond and starts after its cause. The argument
 // at_ns holds the recorded time.
 func WritePerfetto(w io.Writer, r *Run, f Filter) (sliceCount int, err error) {
-	p := &perfetto{out: bufio.NewWriterSize(w, 64<<10), processes: make(map[string]int), trackOf: make(map[[2]string]int32)}
+	p := &perfetto{out: bufio.NewWriterSize(w, 64<<10), processes: make(map[string]int),
+		trackOf: make(map[[2]string]int32)}
 	p.out.WriteString(`{"displayTimeUnit":"ns","traceEvents":[`)
 	selected := func(each func(e *Record)) error {
 		_, err := r.Records(func(e *Record) error {
@@ -166,14 +167,20 @@ func (p *perfetto) write(e *Record, index int) {
 		return
 	}
 	start := event.start - p.origin
-	o := p.timed(p.timed(p.begin("X", cmp.Or(e.Type, e.Kind), event.track), "ts", start), "dur", event.took).Text("cat", e.Kind)
-	p.end(arguments(o).Text("id", string(e.ID)).Text("cause", string(e.Cause)).Text("from", cmp.Or(e.From, e.Src)).Text("dest", e.Dest).
-		Int("at_ns", int64(e.At)).Int("waited_ns", int64(e.Waited)).Int("took_ns", int64(e.Took)).Text("body", string(e.BodyText())), "}")
+	o := p.timed(p.timed(p.begin("X", cmp.Or(e.Type, e.Kind), event.track), "ts", start), "dur", event.took).
+		Text("cat", e.Kind)
+	p.end(arguments(o).Text("id", string(e.ID)).Text("cause", string(e.Cause)).Text("from", cmp.Or(e.From, e.Src)).
+		Text("dest", e.Dest).
+		Int("at_ns", int64(e.At)).Int("waited_ns", int64(e.Waited)).Int("took_ns", int64(e.Took)).
+		Text("body", string(e.BodyText())), "}")
 	if event.from >= 0 {
-		// Both ends lie strictly inside their slices, so that the order of events with equal timestamps does not matter.
+		// Both ends lie strictly inside their slices, so that the order of events with equal timestamps does not
+		// matter.
 		cause, id := &p.events[event.from], int64(index)+1
-		p.end(p.timed(p.begin("s", "cause", cause.track), "ts", cause.start-p.origin+sliceMin/2).Text("cat", "cause").Int("id", id), "")
-		p.end(p.timed(p.begin("f", "cause", event.track), "ts", start+sliceMin/4).Text("cat", "cause").Int("id", id).Text("bp", "e"), "")
+		p.end(p.timed(p.begin("s", "cause", cause.track), "ts", cause.start-p.origin+sliceMin/2).Text("cat", "cause").
+			Int("id", id), "")
+		p.end(p.timed(p.begin("f", "cause", event.track), "ts", start+sliceMin/4).Text("cat", "cause").Int("id", id).
+			Text("bp", "e"), "")
 	}
 	if e.Handled() && e.Depth > 0 {
 		p.counter(e.Actor, event.track, start, e.Depth)
@@ -186,7 +193,8 @@ func (p *perfetto) counter(actor string, track int32, at time.Duration, depth in
 	p.end(strconv.AppendInt(o.Name("depth"), int64(depth), 10), "}")
 }
 
-// threadIDBase keeps thread IDs distinct from process IDs. Perfetto takes a thread with its process's ID for the main thread.
+// threadIDBase keeps thread IDs distinct from process IDs. Perfetto takes a thread with its process's ID for the main
+// thread.
 const threadIDBase = 1_000_000
 
 // begin starts an event of the given phase.

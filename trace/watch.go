@@ -25,15 +25,15 @@ type Watcher struct {
 	parser  *parser
 }
 
-// The logs of a running cluster may stay unchanged for this long. In the directory of a run, the results usually mark the
-// end, and nodes without metrics are silent during the 10 s of recovery. For single logs, silence is the only sign.
+// The logs of a running cluster may stay unchanged for this long. In the directory of a run, the results usually mark
+// the end, and nodes without metrics are silent during the 10 s of recovery. For single logs, silence is the only sign.
 const (
 	runQuietMax = 15 * time.Second
 	logQuietMax = 3 * time.Second
 )
 
-// Watch returns a watcher for the directory of a run, or for log files. The logs need not exist yet. If the directory is
-// a link, such as store/latest, the watcher stays with the run to which it points now.
+// Watch returns a watcher for the directory of a run, or for log files. The logs need not exist yet. If the directory
+// is a link, such as store/latest, the watcher stays with the run to which it points now.
 func Watch(paths ...string) (*Watcher, error) {
 	w := &Watcher{paths: paths, offsets: make(map[string]int64), parser: newParser()}
 	r := &Run{}
@@ -45,7 +45,8 @@ func Watch(paths ...string) (*Watcher, error) {
 		if err == nil {
 			w.changed = info.ModTime()
 		} else if len(r.Logs) == 0 {
-			return nil, fmt.Errorf("open a trace: there are neither logs nor %s in %s: expected the directory of a run", RunFile, paths[0])
+			return nil, fmt.Errorf("open a trace: there are neither logs nor %s in %s: expected the directory of a run",
+				RunFile, paths[0])
 		}
 	}
 	if slices.SortFunc(r.Logs, CompareNames); len(r.Logs) > 0 && r.started == 0 {

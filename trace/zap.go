@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// A program without a node writes its records through its own zap logger, and its ordinary log lines go to the same file.
-// This file reads the keys and time formats of zap's production and development configurations.
+// A program without a node writes its records through its own zap logger, and its ordinary log lines go to the same
+// file. This file reads the keys and time formats of zap's production and development configurations.
 
 // zapTimeLayouts are the layouts of zap's ISO8601TimeEncoder and of its RFC3339 encoders.
 var zapTimeLayouts = []string{"2006-01-02T15:04:05.000Z0700", time.RFC3339Nano}

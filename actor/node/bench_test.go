@@ -116,9 +116,9 @@ func (m *measured) report(b *testing.B, name string) {
 	b.ReportMetric(float64(m.allocated)/requests, name+"-B/request")
 }
 
-// BenchmarkEchoNodeTraced runs the same requests through this node with tracing off, with only metrics, of messages, in full, and in full
-// for one request in a hundred, in turns. It reports requests a second of each and how many times as long as off each
-// takes. What is recorded is written, line by line, to a writer that counts.
+// BenchmarkEchoNodeTraced runs the same requests through this node with tracing off, with only metrics, of messages, in
+// full, and in full for one request in a hundred, in turns. It reports requests a second of each and how many times as
+// long as off each takes. What is recorded is written, line by line, to a writer that counts.
 //
 //	go test -run '^$' -bench EchoNodeTraced -benchtime 5x ./actor/node
 func BenchmarkEchoNodeTraced(b *testing.B) {

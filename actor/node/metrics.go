@@ -13,8 +13,8 @@ import (
 	"eddy/actor"
 )
 
-// MetricsVariable is the environment variable with the value for [Options.Metrics], such as 1s, if the program sets none.
-// `eddy test` sets it.
+// MetricsVariable is the environment variable with the value for [Options.Metrics], such as 1s, if the program sets
+// none. `eddy test` sets it.
 const MetricsVariable = "EDDY_METRICS"
 
 // instruments are the metrics, the profile labels and the CPU profile of a live node.
@@ -43,7 +43,8 @@ func newInstruments(o Options) *instruments {
 	log := newJSONLog(zapcore.AddSync(to), zapcore.InfoLevel)
 	in.metering = actor.MeterTo(every, func(interval time.Duration, actors []actor.Metrics) {
 		if id := in.node(); id != "" {
-			log.Info("metrics", zap.String("node", id), zap.Int64("interval_ns", int64(interval)), zap.Reflect("actors", actors))
+			log.Info("metrics", zap.String("node", id), zap.Int64("interval_ns", int64(interval)),
+				zap.Reflect("actors", actors))
 		}
 	})
 	return in

@@ -16,8 +16,8 @@ import (
 // sets it.
 const ProfileVariable = "EDDY_PROFILE"
 
-// profiler writes CPU profiles of the process. A node is terminated with SIGKILL, and a profile is only readable once it
-// is complete. So the profiler writes a series of short profiles, which `go tool pprof` merges.
+// profiler writes CPU profiles of the process. A node is terminated with SIGKILL, and a profile is only readable once
+// it is complete. So the profiler writes a series of short profiles, which `go tool pprof` merges.
 type profiler struct{ stopping, stopped chan struct{} }
 
 // startProfiler starts a profiler if [ProfileVariable] is set, and otherwise returns nil.

@@ -34,9 +34,11 @@ func (s *recordWriter) Body(message any) {
 // Record appends one record of the actor.
 func (s *recordWriter) Record(r *actor.Record) {
 	o := withID(withID(s.begin(r.At, r.Kind).Text("type", r.Type), "id", r.ID), "cause", r.Cause)
-	o = o.Text("from", r.From).Int("depth", int64(r.Depth)).Int("waited_ns", int64(r.Waited)).Int("took_ns", int64(r.Took)).
+	o = o.Text("from", r.From).Int("depth", int64(r.Depth)).Int("waited_ns", int64(r.Waited)).
+		Int("took_ns", int64(r.Took)).
 		Int("clock", int64(r.Clock)).Int("count", int64(r.Count)).Text("text", clip(r.Text)).
-		Text("about", r.About).Text("peer", r.Peer).Int("first", r.First).Int("last", r.Last).Text("value", clip(r.Value))
+		Text("about", r.About).Text("peer", r.Peer).Int("first", r.First).Int("last", r.Last).
+		Text("value", clip(r.Value))
 	if len(s.body) > 0 && (r.ID.Of != "" || r.Kind == actor.RecordDrop) {
 		o, s.body = append(o.Name("body"), s.body...), s.body[:0]
 	}

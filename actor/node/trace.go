@@ -187,7 +187,8 @@ func (t *tracer) arrives(m *wire.Message, at time.Duration) {
 }
 
 // unbatchedLines is the number of lines from one read whose records are passed on immediately, so that they precede the
-// records of their handlers in the log. More lines in one read mean that the node is saturated, and batching saves time.
+// records of their handlers in the log. More lines in one read mean that the node is saturated, and batching saves
+// time.
 const unbatchedLines = 8
 
 // input returns a reader that passes the batched records on before it waits for more input.

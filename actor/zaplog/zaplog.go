@@ -1,5 +1,5 @@
-// Package zaplog writes the trace and the metrics of an actor system to a zap logger. It is for programs that use package
-// actor without a node:
+// Package zaplog writes the trace and the metrics of an actor system to a zap logger. It is for programs that use
+// package actor without a node:
 //
 //	sys := actor.NewSystem("shop", actor.Live(), zaplog.Trace(logger))
 //
@@ -37,8 +37,8 @@ func Trace(log *zap.Logger) actor.SystemOption {
 	}
 }
 
-// Metrics logs one line per second with the [actor.Metrics] of all actors, and gives their goroutines pprof labels. It has
-// no effect on a simulator.
+// Metrics logs one line per second with the [actor.Metrics] of all actors, and gives their goroutines pprof labels. It
+// has no effect on a simulator.
 func Metrics(log *zap.Logger) actor.SystemOption {
 	return func(s *actor.System) {
 		switch s.Executor().(type) {
@@ -105,7 +105,8 @@ func (t *trail) Record(r *actor.Record) {
 	f = f.text("type", r.Type).text("id", r.ID.String()).text("cause", r.Cause.String()).text("from", r.From).
 		number("depth", int64(r.Depth)).number("waited_ns", int64(r.Waited)).number("took_ns", int64(r.Took)).
 		number("clock", int64(r.Clock)).number("count", int64(r.Count)).text("text", r.Text).
-		text("about", r.About).text("peer", r.Peer).number("first", r.First).number("last", r.Last).text("value", r.Value)
+		text("about", r.About).text("peer", r.Peer).number("first", r.First).number("last", r.Last).
+		text("value", r.Value)
 	if len(t.body) > 0 && (r.ID.Of != "" || r.Kind == actor.RecordDrop) {
 		f, t.body = append(f, zap.Reflect("body", json.RawMessage(t.body))), nil
 	}

@@ -41,7 +41,8 @@ func (s shapes) of(t reflect.Type) *shape {
 		if field.Name == "_" || field.Tag.Get("eddy") == "-" || omitted(field.Type) {
 			continue
 		}
-		flat := field.Anonymous && t.NumField() == 1 && field.Type.Kind() == reflect.Struct && strings.HasPrefix(field.Type.Name(), "Request[")
+		flat := field.Anonymous && t.NumField() == 1 && field.Type.Kind() == reflect.Struct &&
+			strings.HasPrefix(field.Type.Name(), "Request[")
 		made.fields = append(made.fields, fieldShape{i, append(jsontext.AppendString(nil, field.Name), ':'), flat})
 	}
 	return made

@@ -58,7 +58,9 @@ func readEvents(r *trace.Run, requests []*Request) (*events, error) {
 		return nil, err
 	}
 	for _, handlers := range all.handlers {
-		slices.SortStableFunc(handlers, func(a, b *event) int { return cmp.Or(cmp.Compare(a.end(), b.end()), cmp.Compare(a.clock, b.clock)) })
+		slices.SortStableFunc(handlers, func(a, b *event) int {
+			return cmp.Or(cmp.Compare(a.end(), b.end()), cmp.Compare(a.clock, b.clock))
+		})
 	}
 	type departure struct {
 		name string
@@ -82,8 +84,9 @@ func readEvents(r *trace.Run, requests []*Request) (*events, error) {
 
 func (all *events) add(r *trace.Record) {
 	e := &event{
-		at: r.At, waited: r.Waited, took: r.Took, clock: r.Clock, kind: r.Kind, typ: r.Type, node: r.Node, actor: r.Actor,
-		id: string(r.ID), cause: string(r.Cause), from: r.From, peer: cmp.Or(r.Src, r.Dest),
+		at: r.At, waited: r.Waited, took: r.Took, clock: r.Clock, kind: r.Kind, typ: r.Type, node: r.Node,
+		actor: r.Actor,
+		id:    string(r.ID), cause: string(r.Cause), from: r.From, peer: cmp.Or(r.Src, r.Dest),
 	}
 	switch id := (place{e.node, e.id}); {
 	case e.actor == trace.Stdin:
@@ -124,6 +127,8 @@ func spansOf(requests []*Request) (merged spans) {
 }
 
 func (s spans) overlap(from, to time.Duration) bool {
-	i, _ := slices.BinarySearchFunc(s, from, func(span flight, t time.Duration) int { return cmp.Compare(span.received, t) })
+	i, _ := slices.BinarySearchFunc(s, from, func(span flight, t time.Duration) int {
+		return cmp.Compare(span.received, t)
+	})
 	return i < len(s) && s[i].sent <= to
 }

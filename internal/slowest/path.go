@@ -129,8 +129,8 @@ func (w *walk) fromOtherClient(e *event) bool {
 	return len(read) > 0 && wire.IsClient(read[0].peer) && e.id != w.request.ID
 }
 
-// lastArrivalBefore returns the actor's last handler before e that received a message from another node or a service, or
-// nil if there is none after the floor.
+// lastArrivalBefore returns the actor's last handler before e that received a message from another node or a service,
+// or nil if there is none after the floor.
 func (w *walk) lastArrivalBefore(e *event) *event {
 	handlers := w.handlers[place{e.node, e.actor}]
 	for _, earlier := range slices.Backward(handlers[:firstEndingAt(handlers, e.at+1)]) {
@@ -166,8 +166,8 @@ func (w *walk) sender(e *event) *event {
 	return cause
 }
 
-// running returns a handler that was running at the given time. In virtual time there can be several at one instant. The
-// one with the lowest clock is the closest to the event that ended the wait.
+// running returns a handler that was running at the given time. In virtual time there can be several at one instant.
+// The one with the lowest clock is the closest to the event that ended the wait.
 func (w *walk) running(of place, at time.Duration) *event {
 	const candidatesMax = 256
 	handlers := w.handlers[of]
@@ -181,7 +181,9 @@ func (w *walk) running(of place, at time.Duration) *event {
 }
 
 func firstEndingAt(handlers []*event, at time.Duration) int {
-	i, _ := slices.BinarySearchFunc(handlers, at, func(e *event, t time.Duration) int { return cmp.Compare(e.end(), t) })
+	i, _ := slices.BinarySearchFunc(handlers, at, func(e *event, t time.Duration) int {
+		return cmp.Compare(e.end(), t)
+	})
 	return i
 }
 

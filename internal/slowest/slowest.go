@@ -1,9 +1,9 @@
 // Package slowest finds the slowest client requests of a run, and splits the latency of each into its parts.
 //
-// The latency of a request lasts from the moment its client sent it until the client received the reply, according to the
-// network's journal. The parts come from the critical path: starting at the reply, the analysis goes back to the handler
-// that sent it, then to the message that this handler received, and so on, across nodes, until it reaches the time at
-// which the request arrived. Each moment belongs to exactly one part, so the parts add up to the latency.
+// The latency of a request lasts from the moment its client sent it until the client received the reply, according to
+// the network's journal. The parts come from the critical path: starting at the reply, the analysis goes back to the
+// handler that sent it, then to the message that this handler received, and so on, across nodes, until it reaches the
+// time at which the request arrived. Each moment belongs to exactly one part, so the parts add up to the latency.
 package slowest
 
 import (
@@ -106,7 +106,8 @@ func findRequests(r *trace.Run, n int, f trace.Filter) (*Report, error) {
 				inFlight[m.ID], open[request.ID] = request, request
 			}
 		case m.Kind == trace.MessageSent && wire.IsClient(m.Dest):
-			if request = open[m.Dest+"/"+string(jsontext.Field(m.Body, "in_reply_to"))]; request != nil && request.reply == "" {
+			if request = open[m.Dest+"/"+string(jsontext.Field(m.Body, "in_reply_to"))]; request != nil &&
+				request.reply == "" {
 				request.reply, request.replied, inFlight[m.ID] = m.Name(), m.At, request
 			}
 		case request == nil:

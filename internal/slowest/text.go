@@ -26,7 +26,8 @@ func (r *Report) WriteText(w io.Writer) error {
 			if steps > 1 {
 				repeated = fmt.Sprintf(" (%d steps)", steps)
 			}
-			p.Line("  %s: the largest item is %s, %s: %s%s", request.ID, s.Part, timeline.Short(s.Took), s.Where, repeated)
+			p.Line("  %s: the largest item is %s, %s: %s%s", request.ID, s.Part, timeline.Short(s.Took), s.Where,
+				repeated)
 		}
 	}
 	if r.Unanswered > 0 {

@@ -89,7 +89,8 @@ func (s *Screen) Draw(lines []Line) error {
 	return err
 }
 
-// readKeys decodes the input. A terminal sends an escape sequence in one piece, which distinguishes it from the Escape key.
+// readKeys decodes the input. A terminal sends an escape sequence in one piece, which distinguishes it from the Escape
+// key.
 func readKeys(from io.Reader, keys chan<- rune) {
 	defer close(keys)
 	for in := bufio.NewReader(from); ; {

@@ -1,7 +1,7 @@
 // Package top shows the metrics of a cluster's actors as a table, for `eddy top`.
 //
-// A [History] collects the metrics from the logs of a run. A [View] selects, folds and sorts them into a [Table], which is
-// printed, or drawn by [Interact]. Everything belongs to one goroutine.
+// A [History] collects the metrics from the logs of a run. A [View] selects, folds and sorts them into a [Table], which
+// is printed, or drawn by [Interact]. Everything belongs to one goroutine.
 package top
 
 import (
@@ -14,8 +14,8 @@ import (
 	"eddy/trace"
 )
 
-// History holds the metrics of one run. For a node that logs no metrics lines, such as a simulated one, it computes them
-// from the node's trace records.
+// History holds the metrics of one run. For a node that logs no metrics lines, such as a simulated one, it computes
+// them from the node's trace records.
 type History struct {
 	watcher *trace.Watcher
 	nodes   map[string]*nodeHistory
@@ -145,7 +145,8 @@ func (h *History) closeSeconds(name string, n *nodeHistory, until int) {
 		actors := n.open[n.next]
 		delete(n.open, n.next)
 		n.next += seconds
-		line := &trace.MetricsLine{Node: name, At: time.Duration(n.next) * time.Second, Interval: time.Duration(seconds) * time.Second}
+		line := &trace.MetricsLine{Node: name, At: time.Duration(n.next) * time.Second,
+			Interval: time.Duration(seconds) * time.Second}
 		for path := range n.totals {
 			if actors[path] == nil {
 				line.Actors = append(line.Actors, actor.Metrics{Path: path})
@@ -162,8 +163,8 @@ func (h *History) closeSeconds(name string, n *nodeHistory, until int) {
 // lateMax is how much older than requested the latest line of a node may be. Nodes log at different phases of a second.
 const lateMax = 2500 * time.Millisecond
 
-// at returns the metrics of the interval that includes the given time, or of the whole run if that is [WholeRun]. silent
-// lists the nodes that logged nothing then, because they were killed or paused.
+// at returns the metrics of the interval that includes the given time, or of the whole run if that is [WholeRun].
+// silent lists the nodes that logged nothing then, because they were killed or paused.
 func (h *History) at(when time.Duration) (actors []trace.ActorMetrics, silent []string) {
 	for _, name := range slices.SortedFunc(maps.Keys(h.nodes), trace.CompareNames) {
 		n := h.nodes[name]
@@ -178,8 +179,11 @@ func (h *History) at(when time.Duration) (actors []trace.ActorMetrics, silent []
 			}
 			continue
 		}
-		i, _ := slices.BinarySearchFunc(n.lines, when, func(l *trace.MetricsLine, t time.Duration) int { return int(min(max(l.At-t, -1), 1)) })
-		if i = min(i, len(n.lines)-1); i < 0 || n.lines[i].At < when-lateMax || n.lines[i].At-n.lines[i].Interval > when+time.Second {
+		i, _ := slices.BinarySearchFunc(n.lines, when, func(l *trace.MetricsLine, t time.Duration) int {
+			return int(min(max(l.At-t, -1), 1))
+		})
+		if i = min(i, len(n.lines)-1); i < 0 || n.lines[i].At < when-lateMax ||
+			n.lines[i].At-n.lines[i].Interval > when+time.Second {
 			silent = append(silent, name)
 			continue
 		}

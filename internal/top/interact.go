@@ -2,8 +2,10 @@ package top
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 	"unicode"
 
@@ -11,9 +13,9 @@ import (
 	"eddy/workload/report"
 )
 
-// NoMetrics explains an empty [History].
-const NoMetrics = "The nodes have logged no metrics and no trace. " +
-	"Nodes built on Eddy log metrics under eddy test, or with --metrics; a simulated run needs --trace full."
+// ErrNoMetrics explains an empty [History].
+var ErrNoMetrics = errors.New("the nodes have logged no metrics and no trace: " +
+	"Eddy's nodes log metrics under eddy test or with --metrics, and a simulated run needs --trace full")
 
 // pollEvery is shorter than the interval of the metrics, so that new lines and a new window size show without a lag.
 const pollEvery = 250 * time.Millisecond
@@ -146,7 +148,8 @@ func (d *display) lines(h *History, height int) []terminal.Line {
 	case h.end == 0 && t.Running:
 		lines = append(lines, terminal.Line{Text: "Waiting for the first metrics."})
 	case h.end == 0:
-		lines = append(lines, terminal.Line{Text: NoMetrics})
+		what, remedy, _ := strings.Cut(ErrNoMetrics.Error(), ": ")
+		lines = append(lines, terminal.Line{Text: what + ":"}, terminal.Line{Text: remedy})
 	}
 	for len(lines) < height-1 {
 		lines = append(lines, terminal.Line{})

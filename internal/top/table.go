@@ -92,7 +92,8 @@ func (h *History) Table(v View) *Table {
 		t.Rows[index[key]].add(a)
 	}
 	slices.SortFunc(t.Rows, func(a, b Row) int {
-		return cmp.Or(cmp.Compare(b.Stuck, a.Stuck), cmp.Compare(b.key(v.Sort), a.key(v.Sort)), tieBreak(v.Sort, &a, &b),
+		return cmp.Or(cmp.Compare(b.Stuck, a.Stuck), cmp.Compare(b.key(v.Sort), a.key(v.Sort)),
+			tieBreak(v.Sort, &a, &b),
 			trace.CompareNames(a.Node, b.Node), strings.Compare(a.Actor, b.Actor))
 	})
 	return t
@@ -192,7 +193,8 @@ func (t *Table) lines() []string {
 		}
 		return report.Grouped(int(n))
 	}
-	cells := [][]string{{"node", "actor", "of", "msg/s", "busy", "depth", "max", "wait p99", "rejected", "restarts", "stuck"}}
+	cells := [][]string{{"node", "actor", "of", "msg/s", "busy", "depth", "max", "wait p99", "rejected", "restarts",
+		"stuck"}}
 	for _, r := range t.Rows {
 		stuck, rate := "-", fmt.Sprintf("%.1f", r.PerSecond)
 		if r.Stuck > 0 {
@@ -202,8 +204,10 @@ func (t *Table) lines() []string {
 			rate = report.Grouped(int(r.PerSecond))
 		}
 		cells = append(cells, []string{
-			report.ClipRunes(r.Node, 20), report.ClipRunes(r.Actor, 60), fmt.Sprint(r.Actors), rate, fmt.Sprintf("%.1f%%", 100*r.Busy),
-			count(int64(r.Depth)), count(int64(r.Deepest)), timeline.Short(r.WaitP99), count(r.Rejected), count(r.Restarts), stuck,
+			report.ClipRunes(r.Node, 20), report.ClipRunes(r.Actor, 60), fmt.Sprint(r.Actors), rate,
+			fmt.Sprintf("%.1f%%", 100*r.Busy),
+			count(int64(r.Depth)), count(int64(r.Deepest)), timeline.Short(r.WaitP99), count(r.Rejected),
+			count(r.Restarts), stuck,
 		})
 	}
 	widths := make([]int, len(cells[0]))

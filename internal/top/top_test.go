@@ -18,11 +18,13 @@ func runningCluster(t *testing.T) (dir string, log func(node, text string)) {
 	if err := os.Mkdir(filepath.Join(dir, "node-logs"), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(filepath.Join(dir, "run.json"), []byte(`{"started":"2026-01-01T00:00:00Z"}`), 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, "run.json"), []byte(`{"started":"2026-01-01T00:00:00Z"}`),
+		0o644); err != nil {
 		t.Fatal(err)
 	}
 	return dir, func(node, text string) {
-		file, err := os.OpenFile(filepath.Join(dir, "node-logs", node+".log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+		file, err := os.OpenFile(filepath.Join(dir, "node-logs", node+".log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY,
+			0o644)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -107,7 +109,8 @@ func TestKeysChangeTheScreenAndNamesStayText(t *testing.T) {
 }
 
 func TestCrashReportsDoNotQuoteMetrics(t *testing.T) {
-	if lines := report.LastLines([]byte("out of luck\n"+metricsLine("n0", 1, "")), 1); len(lines) != 1 || lines[0] != "out of luck" {
+	if lines := report.LastLines([]byte("out of luck\n"+metricsLine("n0", 1, "")), 1); len(lines) != 1 ||
+		lines[0] != "out of luck" {
 		t.Errorf("the last lines are %q", lines)
 	}
 }

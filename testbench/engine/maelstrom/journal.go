@@ -30,7 +30,8 @@ type journalEvent struct {
 // recordMessages converts the journal files of a test into the records that the other engines write. The journal does
 // not mark lost messages. A message between nodes counts as lost if it was not received within the longest time that
 // any other message took. began is the start of the history on the journal's clock.
-func recordMessages(to *stored.Recording, paths []string, h history.History, latency time.Duration) (began time.Duration, err error) {
+func recordMessages(to *stored.Recording, paths []string, h history.History,
+	latency time.Duration) (began time.Duration, err error) {
 	var j journal
 	if err := eachEvent(paths, j.survey); err != nil || len(paths) == 0 {
 		return 0, err

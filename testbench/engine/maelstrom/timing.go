@@ -59,7 +59,8 @@ const lateP99Max = 50 * time.Millisecond
 // busyWarning returns a warning if Maelstrom delivered messages much later than the options ask for, or late enough to
 // explain a missed target.
 func busyWarning(out *testbench.Outcome) string {
-	if slices.Contains(out.Options.Nemesis, nemesis.FaultKill) || slices.Contains(out.Options.Nemesis, nemesis.FaultPause) {
+	if slices.Contains(out.Options.Nemesis, nemesis.FaultKill) ||
+		slices.Contains(out.Options.Nemesis, nemesis.FaultPause) {
 		return "" // messages wait for the node
 	}
 	late, err := lateDeliveries(out.Meta.Dir, &out.Options)

@@ -39,9 +39,11 @@ func TestLateDeliveriesCauseAWarning(t *testing.T) {
 		for id := range 20 {
 			sent := time.Duration(id) * time.Second
 			fmt.Fprintf(&lines, `{"time":%d,"type":"send","id":%d,"src":"n0","dest":"n1","body":{"type":"gossip"}}`+"\n", sent, id)
-			fmt.Fprintf(&lines, `{"time":%d,"type":"recv","id":%d,"src":"n0","dest":"n1"}`+"\n", sent+100*time.Millisecond+late, id)
+			fmt.Fprintf(&lines, `{"time":%d,"type":"recv","id":%d,"src":"n0","dest":"n1"}`+"\n",
+				sent+100*time.Millisecond+late, id)
 		}
-		if err := os.WriteFile(filepath.Join(out.Meta.Dir, stored.MessagesFile), []byte(lines.String()), 0o600); err != nil {
+		if err := os.WriteFile(filepath.Join(out.Meta.Dir, stored.MessagesFile), []byte(lines.String()),
+			0o600); err != nil {
 			t.Fatal(err)
 		}
 		if warning := busyWarning(&out); strings.Contains(warning, "too busy") != warns {

@@ -16,7 +16,8 @@
 //     select, are seeded by the simulator and shared by all threads (runtime/random.go).
 //   - Pauses. Channel operations, locks and map writes may pause a goroutine, to explore other interleavings
 //     (runtime/pauses.go). points.go inserts further pause points into the program's own statements.
-//   - Files. Writes and syncs are reported, so that a kill can discard unsynced data (runtime/disk.go, syscall/host.go).
+//   - Files. Writes and syncs are reported, so that a kill can discard unsynced data (runtime/disk.go,
+//     syscall/host.go).
 //   - Sockets. System calls on sockets and the network poller use the simulated network (runtime/net.go,
 //     runtime/socketcalls.go, syscall/net.go).
 //
@@ -34,8 +35,8 @@
 //  1. Add it to supportedVersions, and its first release to TestOverlayAppliesToEverySupportedGo. That test names each
 //     edit whose text no longer occurs. Adapt the edit; changedLibrary has placeholders for names that differ between
 //     versions.
-//  2. Compare runtime/rand.go, proc.go, time.go, lock_spinbit.go and netpoll*.go with the previous version. Look for new
-//     per-thread random state, background threads and reads of the real clock. Compare each file that the overlay
+//  2. Compare runtime/rand.go, proc.go, time.go, lock_spinbit.go and netpoll*.go with the previous version. Look for
+//     new per-thread random state, background threads and reads of the real clock. Compare each file that the overlay
 //     replaces, too: a new declaration there must be added to ours.
 //  3. Run `GOTOOLCHAIN=go1.N.0 EDDY_CHECK=1 go test ./testbench/engine/native`. It runs every test program twice for
 //     each seed and compares the messages, and it checks the behaviour of sockets.

@@ -45,7 +45,8 @@ func TestMistakesWithGoroutinesAreFound(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The search stops at the first failure. About one seed in seven finds the hardest of the mistakes that are not rare.
+	// The search stops at the first failure. About one seed in seven finds the hardest of the mistakes that are not
+	// rare.
 	seeds, tried := testscale.Seeds(50, 50, 100), ""
 	for _, m := range mistakes {
 		if seeds < 100 && (m.rare || m.workload == tried) { // a developer waits for one of each workload

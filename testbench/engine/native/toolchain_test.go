@@ -35,7 +35,8 @@ func TestOldestSupportedGoRunsANode(t *testing.T) {
 	testscale.CheckOnly(t)
 	t.Setenv("GOTOOLCHAIN", "go1.25.0")
 	p := loadText(t, keeper)
-	if out := run(options("broadcast"), p, "sync"); out.Err != nil || out.Results.Valid != checker.Valid || p.ToolchainNote() != "" {
+	if out := run(options("broadcast"), p, "sync"); out.Err != nil || out.Results.Valid != checker.Valid ||
+		p.ToolchainNote() != "" {
 		t.Errorf("error %v, verdict %v, note %q", out.Err, out.Results.Valid, p.ToolchainNote())
 	}
 }
@@ -63,7 +64,8 @@ func futureGo(t *testing.T, others string) {
 func TestUnknownGoFallsBackToASupportedToolchain(t *testing.T) {
 	futureGo(t, `GOTOOLCHAIN=$REAL_TOOLCHAIN exec "$real" "$@"`)
 	p := loadText(t, keeper)
-	if note := p.ToolchainNote(); !strings.Contains(note, "not go1.99.0") || !strings.Contains(note, "GOTOOLCHAIN="+fallbackToolchains[0]) {
+	if note := p.ToolchainNote(); !strings.Contains(note, "not go1.99.0") ||
+		!strings.Contains(note, "GOTOOLCHAIN="+fallbackToolchains[0]) {
 		t.Errorf("note %q", note)
 	}
 	if out := run(options("broadcast"), p, "sync"); out.Err != nil || out.Results.Valid != checker.Valid {
@@ -74,7 +76,8 @@ func TestUnknownGoFallsBackToASupportedToolchain(t *testing.T) {
 func TestUnknownGoWithoutAFallbackIsUnsupported(t *testing.T) {
 	futureGo(t, `echo "go: no network" >&2; exit 1`)
 	_, err := Load(t.TempDir(), t.TempDir())
-	if !errors.Is(err, ErrUnsupported) || !strings.Contains(err.Error(), "not go1.99.0") || !strings.Contains(err.Error(), "no network") {
+	if !errors.Is(err, ErrUnsupported) || !strings.Contains(err.Error(), "not go1.99.0") ||
+		!strings.Contains(err.Error(), "no network") {
 		t.Errorf("error %v", err)
 	}
 }

@@ -25,7 +25,8 @@ func TestOnlyProgramsWithoutSocketsFallBackToWebAssembly(t *testing.T) {
 			}
 		}
 		said := ""
-		b := builder{cache: t.TempDir(), say: func(text string) { said = text }, modules: make(chan moduleRequest), closed: make(chan struct{})}
+		b := builder{cache: t.TempDir(), say: func(text string) { said = text }, modules: make(chan moduleRequest),
+			closed: make(chan struct{})}
 		go b.serveModules()
 		_, err := b.wasmInstead(dir, native.ErrUnsupported)
 		close(b.closed)

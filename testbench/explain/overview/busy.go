@@ -27,8 +27,8 @@ func (b *busyTime) add(at, took time.Duration) {
 	b.peak = max(b.peak, min(b.within.Seconds(), 1))
 }
 
-// useMetrics replaces the busy times from the records with those of the nodes' metrics lines, if there are any. They also
-// cover the actor stdout, and the messages that a sampled trace leaves out.
+// useMetrics replaces the busy times from the records with those of the nodes' metrics lines, if there are any. They
+// also cover the actor stdout, and the messages that a sampled trace leaves out.
 func (c *counting) useMetrics(r *trace.Run) error {
 	replaced := make(map[*actorCount]bool)
 	return r.EachMetricsLine(func(line *trace.MetricsLine) error {
@@ -75,7 +75,8 @@ func (s *Summary) bottleneck() string {
 	if !isBottleneck(a) {
 		return fmt.Sprintf("No actor is a bottleneck: the busiest, %s %s, was %s.", a.Node, a.Path, busy)
 	}
-	return fmt.Sprintf("The bottleneck is %s %s: it was %s, and its messages waited %s at p99.", a.Node, a.Path, busy, timeline.Short(a.WaitP99))
+	return fmt.Sprintf("The bottleneck is %s %s: it was %s, and its messages waited %s at p99.", a.Node, a.Path, busy,
+		timeline.Short(a.WaitP99))
 }
 
 func percent(share float64) string { return fmt.Sprintf("%.1f %%", 100*share) }

@@ -24,7 +24,8 @@ type Comparison struct {
 	Order []OrderDifference `json:"order"` // the earliest difference first
 }
 
-// TypeComparison compares the messages of one type at the actors with one path. Each pair holds the values of both runs.
+// TypeComparison compares the messages of one type at the actors with one path. Each pair holds the values of both
+// runs.
 type TypeComparison struct {
 	Actor   string           `json:"actor"` // with * for the name of a node
 	Type    string           `json:"type"`
@@ -62,7 +63,8 @@ type comparing struct {
 
 // Compare compares two runs. It needs 12 bytes for each message.
 func Compare(a, b *trace.Run) (*Comparison, error) {
-	c := &comparing{actors: make(map[actorKey]*[2]sequence), nodes: make(map[string]bool), index: make(map[string]uint32)}
+	c := &comparing{actors: make(map[actorKey]*[2]sequence), nodes: make(map[string]bool),
+		index: make(map[string]uint32)}
 	for side, r := range []*trace.Run{a, b} {
 		if _, err := r.Records(func(e *trace.Record) error { c.add(side, e); return nil }); err != nil {
 			return nil, err
@@ -81,7 +83,9 @@ func Compare(a, b *trace.Run) (*Comparison, error) {
 		}
 	}
 	difference := func(t TypeComparison) float64 { return math.Abs(float64(t.Count[1] - t.Count[0])) }
-	slices.SortStableFunc(result.Types, func(a, b TypeComparison) int { return cmp.Compare(difference(b), difference(a)) })
+	slices.SortStableFunc(result.Types, func(a, b TypeComparison) int {
+		return cmp.Compare(difference(b), difference(a))
+	})
 	slices.SortStableFunc(result.Order, func(a, b OrderDifference) int { return cmp.Compare(a.at, b.at) })
 	result.Same = len(result.Order) == 0
 	return result, nil
@@ -103,7 +107,8 @@ func (c *comparing) add(side int, e *trace.Record) {
 	}
 	key := actorKey{e.Node, e.Actor}
 	if c.actors[key] == nil {
-		c.actors[key] = &[2]sequence{{waits: make(map[uint32]*histogram.Histogram)}, {waits: make(map[uint32]*histogram.Histogram)}}
+		c.actors[key] = &[2]sequence{{waits: make(map[uint32]*histogram.Histogram)},
+			{waits: make(map[uint32]*histogram.Histogram)}}
 	}
 	s := &c.actors[key][side]
 	s.types, s.times = append(s.types, index), append(s.times, e.At)
@@ -174,7 +179,8 @@ func (c *Comparison) WriteText(w io.Writer) error {
 		if t.Count[0] != t.Count[1] {
 			change = fmt.Sprintf("%+d", t.Count[1]-t.Count[0])
 		}
-		rows = append(rows, []string{t.Actor + " " + report.Clip(t.Type), grouped(t.Count[0]), grouped(t.Count[1]), change,
+		rows = append(rows, []string{t.Actor + " " + report.Clip(t.Type), grouped(t.Count[0]), grouped(t.Count[1]),
+			change,
 			timeline.Short(t.WaitP50[0]), timeline.Short(t.WaitP50[1]), timeline.Short(t.WaitP99[0]), timeline.Short(t.WaitP99[1])})
 	}
 	p.Table(rows)
@@ -188,8 +194,10 @@ func (c *Comparison) WriteText(w io.Writer) error {
 	}
 	p.Line("Order")
 	for _, d := range c.Order[:min(len(c.Order), typesShown)] {
-		p.Line("  %s: %d of %d differ, first %s %s after %s: A has %s, B has %s", d.Actor, d.Differing, d.Actors, d.Node, d.Path,
-			report.Plural(d.After, "message", "messages"), report.Clip(cmp.Or(d.Types[0], "nothing")), report.Clip(cmp.Or(d.Types[1], "nothing")))
+		p.Line("  %s: %d of %d differ, first %s %s after %s: A has %s, B has %s", d.Actor, d.Differing, d.Actors,
+			d.Node, d.Path,
+			report.Plural(d.After, "message",
+				"messages"), report.Clip(cmp.Or(d.Types[0], "nothing")), report.Clip(cmp.Or(d.Types[1], "nothing")))
 	}
 	return p.Err()
 }

@@ -70,8 +70,8 @@ type ActorSummary struct {
 	TookP99 time.Duration `json:"took_p99_ns"`
 	TookMax time.Duration `json:"took_max_ns"`
 
-	// Busy is the share of the run that the actor spent in its handlers, and BusyPeak the share of its busiest second. For
-	// several actors they are the maxima.
+	// Busy is the share of the run that the actor spent in its handlers, and BusyPeak the share of its busiest second.
+	// For several actors they are the maxima.
 	Busy     float64 `json:"busy_share"`
 	BusyPeak float64 `json:"busy_peak_share"`
 
@@ -174,7 +174,8 @@ func Summarise(r *trace.Run) (*Summary, error) {
 	}
 	c.conclude(s)
 	s.Panics, err = r.Panics()
-	if err == nil && len(s.Panics) == 0 && slices.ContainsFunc(s.Nodes, func(n NodeSummary) bool { return n.Deaths > 0 }) {
+	if err == nil && len(s.Panics) == 0 &&
+		slices.ContainsFunc(s.Nodes, func(n NodeSummary) bool { return n.Deaths > 0 }) {
 		s.Panics, err = r.RecordedPanics()
 	}
 	if err != nil {

@@ -68,9 +68,11 @@ func (s *Summary) actorTable(p *timeline.Printer) {
 }
 
 func (s *Summary) actorRows(p *timeline.Printer) {
-	rows := [][]string{{"actor", "of", "handled", "busy", "wait p50", "p99", "took p50", "p99", "deepest", "drops", "restarts", "retries"}}
+	rows := [][]string{{"actor", "of", "handled", "busy", "wait p50", "p99", "took p50", "p99", "deepest", "drops",
+		"restarts", "retries"}}
 	for _, a := range s.Actors {
-		rows = append(rows, []string{a.Path, fmt.Sprint(a.Actors), grouped(a.Handled), percent(a.Busy), timeline.Short(a.WaitP50), timeline.Short(a.WaitP99),
+		rows = append(rows, []string{a.Path, fmt.Sprint(a.Actors), grouped(a.Handled), percent(a.Busy),
+			timeline.Short(a.WaitP50), timeline.Short(a.WaitP99),
 			timeline.Short(a.TookP50), timeline.Short(a.TookP99), count(int64(a.Deepest)), count(a.Drops), count(a.Restarts), count(a.Retries)})
 	}
 	p.Table(rows)

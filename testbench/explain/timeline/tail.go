@@ -27,7 +27,9 @@ func Tail(ctx context.Context, w io.Writer, logs *trace.Watcher, f trace.Filter,
 	}
 	var batch []line
 	order := func() {
-		slices.SortStableFunc(batch, func(a, b line) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.clock, b.clock)) })
+		slices.SortStableFunc(batch, func(a, b line) int {
+			return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.clock, b.clock))
+		})
 	}
 	p, backlog := NewPrinter(w), true
 	keepLatest := func() {
