@@ -1,5 +1,8 @@
-// Package cli is the eddy command as a library: its subcommands, its flags and the text that users read. It combines
-// the services, whose protocols live in their own packages, with the test bench.
+// Package cli provides the eddy command as a library. Call [Main] with one or more [Service] values to build a program
+// that offers eddy's subcommands for those services. [Run] does the same without exiting.
+//
+// The package contains the subcommands, their flags and their help texts. It connects the services, whose protocols are
+// implemented in their own packages, to the test bench.
 package cli
 
 import (
@@ -25,15 +28,15 @@ import (
 	"eddy/workload/report"
 )
 
-// Service is a kind of node, with the workload that tests it.
+// Service describes a kind of node and the workload that tests it.
 type Service = service.Service
 
-// Main executes the command line of a program that offers these services, and exits with the status that [Run] returns.
-// Package builtin has Eddy's own services.
+// Main runs the command line of a program that offers the given services, and exits with the status that [Run] returns.
+// Eddy's own services are in package [eddy/cli/builtin].
 func Main(services ...Service) { os.Exit(Run(calledAs(os.Args[0], os.Args[1:]), services...)) }
 
-// Run executes one command line and returns the exit status: 0 for success and a valid run, 1 for an invalid one, 2 for
-// what could not run.
+// Run executes one command line and returns the exit status: 0 for success or a valid run, 1 for an invalid run, and 2
+// if the command could not run.
 func Run(args []string, services ...Service) int {
 	p, err := newProgram(services, servedBy(args))
 	if p != nil {

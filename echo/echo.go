@@ -1,5 +1,7 @@
-// Package echo answers every echo request with its own payload. It is the smallest service, so it shows what a node
-// itself costs. Its one actor, echo, has no state. A request wakes it.
+// Package echo provides [Service], which replies to every echo request with the request's payload.
+//
+// It is the smallest service, so it shows the overhead of a node itself. Its only actor, echo, has no state and handles
+// only client requests.
 package echo
 
 import (
@@ -14,7 +16,7 @@ type body struct {
 
 type request struct{ node.Request[body, body] }
 
-// Service is the echo service (Maelstrom's workload echo).
+// Service implements Maelstrom's echo workload.
 func Service(n *node.Node) error {
 	to := actor.Spawn(n, "echo", func(*actor.Context[request]) actor.Actor[request] {
 		return actor.Func[request](func(_ *actor.Context[request], r request) { r.Reply(r.Body) })

@@ -13,17 +13,17 @@ import (
 	"eddy/kv"
 )
 
-// Config is the configuration of the log that holds the locks.
+// Config configures the lock service. Raft configures the replicated log that holds the locks.
 type Config struct {
 	Raft kv.Config
-	// Bug makes the service wrong, to test the tests.
+	// Bug enables a deliberate bug, to verify that tests detect it.
 	Bug Bug
 }
 
-// Bug is a deliberate bug, to test that the tests find it.
+// Bug names a deliberate bug, which tests are expected to detect.
 type Bug string
 
-// The bugs.
+// The deliberate bugs.
 const (
 	ImpatientLease Bug = "impatient-lease" // a lease expires after half its time
 	StaleSighting  Bug = "stale-sighting"  // an expired lease is taken over although it was renewed or replaced
@@ -33,13 +33,13 @@ const (
 
 const (
 	ttlMsMax   = 3_600_000 // an hour
-	driftShare = 10        // other nodes wait a tenth longer than the holder, since clock rates differ
+	driftShare = 10        // nodes wait 1/driftShare longer than the holder, to allow for clock drift
 )
 
-// Check reports why the configuration makes no sense.
+// Check returns an error if the configuration is invalid.
 func (c Config) Check() error { return c.Settings().Complete(c.Raft.Check) }
 
-// Settings describes the fields of Raft.
+// Settings describes the fields of c.Raft as settings, from which flags are derived.
 func (c *Config) Settings() setting.List {
 	return c.Raft.Settings().WithDefault("client-timeout", 5*time.Second)
 }
@@ -49,7 +49,7 @@ func (c Config) filled() Config {
 	return c
 }
 
-// The requests of clients. The name of a lock is a string, a token is a positive integer.
+// Bodies of client requests and replies. A lock's name is a string, and a token is a positive integer.
 type (
 	acquireBody struct {
 		ID    int64  `json:"msg_id"`
@@ -66,7 +66,7 @@ type (
 	}
 )
 
-// message is what locks can be sent. Each message handles itself, in the actor's goroutine.
+// message is a message for the locks actor. Its handle method runs on the actor's goroutine.
 type (
 	message interface {
 		handle(*locks, *actor.Context[message])
@@ -82,14 +82,15 @@ type (
 		node.Request[tokenBody, node.None]
 	}
 
-	// done brings the outcome of a request's command, as text.
+	// done carries the encoded outcome of a request's command.
 	done struct {
 		request
 		lock string
 		text wire.Raw
 		err  error
 	}
-	// request is a client's. answer replies with an outcome, or returns why the client gets an error.
+	// request is a client request. Its answer method replies with a successful outcome, or returns the error to send to
+	// the client.
 	request interface {
 		answer(outcome) error
 		Fail(error)
@@ -100,7 +101,7 @@ type (
 	}
 )
 
-// Service is the lock service.
+// Service returns the lock service.
 func Service(config Config) node.Service {
 	return func(n *node.Node) error {
 		config := config.filled()
@@ -119,14 +120,14 @@ func Service(config Config) node.Service {
 	}
 }
 
-// locks is the actor that turns clients' requests into commands of the log.
+// locks is the actor that turns client requests into commands for the replicated log.
 type locks struct {
 	log    kv.Log
 	config Config
-	held   map[string]sighting // by lock: the lease that stood in the way of a request
+	held   map[string]sighting // for each lock, the lease that last blocked a request
 }
 
-// sighting is a lease, and when this node first saw it.
+// sighting records a lease and when this node first saw it.
 type sighting struct {
 	lease lease
 	since time.Duration
@@ -170,7 +171,7 @@ func (m tokenRequest) answer(o outcome) error {
 	return nil
 }
 
-// transactionOf names the client's request in a transaction, if the client waits for a reply.
+// transactionOf returns a transaction that identifies the client's request, if the client expects a reply.
 func transactionOf[Q, A any](r node.Request[Q, A], id int64) (t kv.Transaction) {
 	if r.WantsReply() {
 		t.Client, t.ID = r.From, id
@@ -178,7 +179,7 @@ func transactionOf[Q, A any](r node.Request[Q, A], id int64) (t kv.Transaction) 
 	return t
 }
 
-// execute puts the command of a request into the log.
+// execute submits the command for a request to the log.
 func (l *locks) execute(c *actor.Context[message], r request, t kv.Transaction, cmd command) {
 	t.Body = encode(cmd)
 	kv.Execute(c, l.log, t, l.config.Raft.ClientTimeout, func(text wire.Raw, err error) message { return done{r, cmd.Lock, text, err} })
@@ -196,7 +197,7 @@ func (m done) handle(l *locks, c *actor.Context[message]) {
 	}
 }
 
-// note remembers the lease that is in the way of others.
+// note records the lease under which a lock is held, or forgets it if the outcome names none.
 func (l *locks) note(c *actor.Context[message], lock string, o outcome) {
 	switch {
 	case o.Held == nil:
@@ -206,7 +207,7 @@ func (l *locks) note(c *actor.Context[message], lock string, o outcome) {
 	}
 }
 
-// expired is the lease of a lock if this node has seen it for longer than it lasts, or nil.
+// expired returns the lease on a lock if this node has seen it for longer than its time-to-live, or nil otherwise.
 func (l *locks) expired(c *actor.Context[message], lock string) *lease {
 	s, known := l.held[lock]
 	ttl := time.Duration(s.lease.TTLMs) * time.Millisecond
@@ -219,7 +220,7 @@ func (l *locks) expired(c *actor.Context[message], lock string) *lease {
 	return &s.lease
 }
 
-// String is who holds a lock, for errors.
+// String describes the holder of a lock, for use in error messages.
 func (l *lease) String() string {
 	if l == nil {
 		return "the lock is free"

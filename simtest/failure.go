@@ -19,12 +19,12 @@ import (
 	"eddy/workload/report"
 )
 
-// reportFailure shrinks a failing run, repeats the smaller one with files, and prints its report and the command that
-// repeats it.
+// reportFailure shrinks a failing run, runs the smaller one again while storing its files, and prints its report and
+// the command that reproduces it.
 func (c *Cluster) reportFailure(t testing.TB, r result) {
 	t.Helper()
 	o, began := c.options(r.seed), time.Now()
-	if r.digest == 0 { // The run did not reach its end, and the failure says why.
+	if r.digest == 0 { // The run did not finish, and the failure explains why.
 		t.Errorf("seed %d: %s\n%s", r.seed, r.failure, replayCommand(t, o, o))
 		return
 	}
@@ -50,7 +50,7 @@ func irreproducible(text string) string {
 	return checker.NotDeterministic + ": " + text + "\nEddy does not explain or shrink a run that it cannot reproduce."
 }
 
-// recordedReport repeats the run with the given digest, stores its files, and returns its report.
+// recordedReport reproduces the run with the given digest, stores its files, and returns its report.
 func (c *Cluster) recordedReport(t testing.TB, o testbench.Options, digest uint64) string {
 	dir := filepath.Join(os.TempDir(), "eddy-"+unsafeInPath().ReplaceAllString(t.Name(), "-")+"-"+strconv.FormatUint(o.Seed, 10))
 	if err := os.RemoveAll(dir); err != nil {
@@ -98,7 +98,7 @@ func (c *Cluster) replay(t testing.TB, seed uint64, smaller string) {
 	t.Logf("seed %d is valid\n%s", seed, text)
 }
 
-// replayCommand returns the command that repeats the smaller run.
+// replayCommand returns the command that reproduces the smaller run.
 func replayCommand(t testing.TB, o, smaller testbench.Options) string {
 	// go test -run takes one pattern for each part of a subtest's name.
 	parts := strings.Split(t.Name(), "/")

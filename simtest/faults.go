@@ -2,7 +2,8 @@ package simtest
 
 import "eddy/testbench/cluster/nemesis"
 
-// The faults for [Cluster.Faults]. Their options are in the field Faults of the options that [Cluster.Options] sets.
+// Faults that can be listed in [Cluster.Faults]. To configure them, set the Faults field of the options in
+// [Cluster.Options].
 const (
 	FaultPartition  = nemesis.FaultPartition
 	FaultLoss       = nemesis.FaultLoss
@@ -16,7 +17,7 @@ const (
 	FaultMembership = nemesis.FaultMembership
 )
 
-// The nodes that the faults kill, pause and membership choose.
+// Targets select the nodes that the kill, pause and membership faults affect.
 const (
 	TargetOne           = nemesis.TargetOne
 	TargetMinorityThird = nemesis.TargetMinorityThird
@@ -25,7 +26,7 @@ const (
 	TargetAll           = nemesis.TargetAll
 )
 
-// The shapes of a partition.
+// Shapes of a network partition.
 const (
 	One            = nemesis.One
 	MinorityThird  = nemesis.MinorityThird
@@ -34,7 +35,7 @@ const (
 	OneWay         = nemesis.OneWay
 )
 
-// What the fault disk does.
+// Kinds of failure that the disk fault injects.
 const (
 	DiskFull = nemesis.DiskFull
 	DiskSlow = nemesis.DiskSlow

@@ -8,10 +8,10 @@ import (
 	"eddy/testbench/engine/sim"
 )
 
-// Fuzz lets go test -fuzz choose the runs: the seed, and with each byte of the shape one property of the run. These are
-// the faults among those of the cluster, the number of nodes (1 to twice the cluster's), the rate (a quarter to four
-// times), the latency, and the time between faults. Invariants are checked; states of [Checks.Sometimes] are not
-// required.
+// Fuzz lets go test -fuzz choose the runs. The fuzzer supplies a seed and a byte slice in which each byte selects one
+// property of the run: a subset of the cluster's faults, the number of nodes (from 1 to twice c.Nodes), the rate (from
+// a quarter to four times c.Rate), the latency, and the time between faults. Invariants are checked, but the states
+// given to [Checks.Sometimes] need not be reached.
 func Fuzz(f *testing.F, c Cluster) {
 	f.Helper()
 	if err := c.check(); err != nil {

@@ -1,4 +1,6 @@
-// Package simtest runs simulated clusters in go test: a service, a workload, faults and many seeds.
+// Package simtest runs deterministic simulations of a cluster in go test. A [Cluster] names a service, a workload and
+// the faults to inject, and [Run] checks it with many seeds. [Finds] verifies that a deliberate bug is detected, and
+// [Fuzz] lets the fuzzer choose the runs.
 //
 //	func TestLocksHaveOneHolder(t *testing.T) {
 //		simtest.Run(t, simtest.Cluster{
@@ -9,16 +11,17 @@
 //		})
 //	}
 //
-// Seeds run on all cores, and the first failure ends the test. It is reduced to a smaller run that fails in the same
-// way. The test prints the report of that run, what went wrong first, and the command that repeats it:
+// Seeds run in parallel on all cores, and the first failure stops the test. The failing run is shrunk to a smaller one
+// that fails in the same way. The test prints the report of that run, the first thing that went wrong, and the command
+// that reproduces it:
 //
 //	go test -run '^TestLocksHaveOneHolder$' -eddy.seed=17 -eddy.smaller=nodes=3,time-limit=2s
 //
 // # Invariants
 //
-// Clients may notice a mistake long after it happened. To find it earlier, set Start instead of Service. Start is
-// called for each run. It defines invariants that must hold after every step of the simulator, and states that at least
-// one seed must reach. A run uses one goroutine, so the checks may read the state of the service:
+// Clients may observe a bug long after it happened. To catch it earlier, set Start instead of Service. Start is called
+// once for each run. It can define invariants that must hold after every step of the simulator, and states that at
+// least one seed must reach. A run uses a single goroutine, so these checks may read the service's state directly:
 //
 //	Start: func(k *simtest.Checks) node.Service {
 //		var ledger Ledger
@@ -58,41 +61,43 @@ var (
 	smallerFlag = flag.String("eddy.smaller", "", "with -eddy.seed: options of a smaller run, as printed after a failure")
 )
 
-// Cluster describes the runs. Fields that are zero have the default given beside them.
+// Cluster describes the simulated runs of a test. Fields with a zero value take their documented default.
 type Cluster struct {
-	// Service runs on every node. Start returns the service of one run, and may define invariants. Program is the
-	// directory of a Go program to run instead, with the arguments Args, such as "." (docs/server.md). Exactly one of
-	// the three is required.
+	// Exactly one of Service, Start and Program must be set. Service is the service that runs on every node. Start
+	// returns the service for one run, and may define invariants. Program is the directory of a Go program, such as
+	// ".", that runs on every node with the arguments Args (see docs/server.md).
 	Service node.Service
 	Start   func(*Checks) node.Service
 	Program string
 	Args    []string
-	// Workload generates the operations of the clients and checks the history.
+	// Workload generates the client operations and checks the history.
 	Workload workload.Workload
 
-	Nodes     int           // 5
-	Rate      float64       // operations per second; 20
-	TimeLimit time.Duration // how long clients start operations; 10 s
-	LatencyMs int64         // mean between nodes, exponentially distributed; 10
-	// Faults are the names that eddy sim --nemesis takes. FaultInterval is the mean time between two faults; 2 s.
+	Nodes     int           // number of nodes; default 5
+	Rate      float64       // operations per second; default 20
+	TimeLimit time.Duration // how long clients keep starting operations; default 10 s
+	LatencyMs int64         // mean of the exponentially distributed latency between nodes; default 10
+	// Faults lists the faults to inject, by the names that eddy sim --nemesis accepts. FaultInterval is the mean time
+	// between two faults; the default is 2 s.
 	Faults        []string
 	FaultInterval time.Duration
-	// Seeds is the number of runs, starting with seed 1; 100. With go test -short it is a tenth.
+	// Seeds is the number of runs, starting with seed 1; the default is 100. Under go test -short, a tenth of them run.
 	Seeds int
-	// Options changes other options of a run, such as the number of clients. It may be nil. Runs are checked as with
-	// --strict, see docs/fidelity.md.
+	// Options, if not nil, adjusts the other options of a run, such as the number of clients. By default, runs are
+	// checked as with --strict; see docs/fidelity.md.
 	Options func(*testbench.Options)
-	// Also checks the runs that the workload finds valid. If it returns an error, the run fails. It may be nil.
+	// Also, if not nil, is an additional check for runs that the workload finds valid. If it returns an error, the run
+	// fails.
 	Also func(*testbench.Outcome) error
 	// StrictActors fails the test if actors break their rules: if they share memory that is modified, block in a handler,
 	// leave a request unanswered, or are not deterministic (docs/actors.md). Without it these findings are only logged. A
 	// handler that never returns always fails the test.
 	StrictActors bool
 
-	programs programs.Programs // loaded
+	programs programs.Programs // Program, once it has been loaded
 }
 
-// Checks are the invariants of a run and the states that a seed must reach. See [Cluster.Start].
+// Checks holds the invariants of one run and the states that some seed must reach. It is passed to [Cluster.Start].
 type Checks struct {
 	Seed uint64
 
@@ -106,18 +111,18 @@ type named[T any] struct {
 	check func() T
 }
 
-// Always adds an invariant, which is checked after every step. An error ends the run as a failure.
+// Always adds an invariant, which is checked after every step. If check returns an error, the run stops and fails.
 func (k *Checks) Always(name string, check func() error) {
 	k.always = append(k.always, named[error]{name, check})
 }
 
-// Sometimes adds a state that at least one seed must reach. It is checked after every step. If no seed reaches the
-// state, the test fails, because it proved nothing about it.
+// Sometimes adds a state that at least one seed must reach. The function reached is called after every step. If no seed
+// reaches the state, the test fails, because it has not exercised that state.
 func (k *Checks) Sometimes(name string, reached func() bool) {
 	k.sometimes = append(k.sometimes, named[bool]{name, reached})
 }
 
-// step checks the invariants, and notes the states that are reached.
+// step checks the invariants and records which states have been reached.
 func (k *Checks) step() (invariant string, broken error) {
 	for _, c := range k.always {
 		if err := c.check(); err != nil {
@@ -199,12 +204,12 @@ func (c *Cluster) check() error {
 	return nil
 }
 
-// run makes one run. It writes files if dir is not empty.
+// run performs one run. It stores the run's files if dir is not empty.
 func (c *Cluster) run(o testbench.Options, dir string) (testbench.Outcome, *Checks) {
 	return c.recorded(o, dir, nil)
 }
 
-// recorded makes a run with files in dir or, if that is empty, with a recorder.
+// recorded performs a run and stores its files in dir. If dir is empty, it passes the run's events to the recorder.
 func (c *Cluster) recorded(o testbench.Options, dir string, to testbench.Recorder) (testbench.Outcome, *Checks) {
 	if dir == "" {
 		config, k := c.config(o, nil)
@@ -251,7 +256,7 @@ func (c *Cluster) configs(o testbench.Options) func() sim.Config {
 	}
 }
 
-// result is what a sweep keeps of a run.
+// result holds the parts of a run's outcome that a sweep keeps.
 type result struct {
 	seed     uint64
 	failure  string
@@ -262,7 +267,8 @@ type result struct {
 	outcome  *testbench.Outcome // only if the run has failed
 }
 
-// Run runs all seeds. The first seed that fails fails the test. With -eddy.seed it runs only that seed.
+// Run simulates the cluster once for each seed, and fails the test at the first seed that fails. If the flag -eddy.seed
+// is set, it runs only that seed.
 func Run(t testing.TB, c Cluster) {
 	t.Helper()
 	if err := c.check(); err != nil {
@@ -321,8 +327,8 @@ func (c *Cluster) reportFindings(t testing.TB, results []result) {
 	}
 }
 
-// Finds fails the test unless a seed fails in the given way, named as in a report, such as "values lost". Use it with a
-// deliberate bug, to show that the workload and the faults reveal it.
+// Finds fails the test unless some seed fails with the given kind of failure, spelled as in a report (for example,
+// "values lost"). Use it with a deliberate bug to show that the workload and the faults expose the bug.
 func Finds(t testing.TB, c Cluster, failure string) {
 	t.Helper()
 	if err := c.check(); err != nil {
@@ -377,7 +383,7 @@ func (c *Cluster) sweep(seeds int) []result {
 	return all
 }
 
-// outcome returns a short name of the failure, or nothing.
+// outcome returns a short name for the run's failure, or "" if the run passed.
 func (c *Cluster) outcome(out *testbench.Outcome) string {
 	if out.Err != nil {
 		return "could not run: " + out.Err.Error()

@@ -21,12 +21,12 @@ import (
 	"eddy/workload/checker"
 )
 
-// Options are the flags of a run. Names, meanings and defaults are Maelstrom's, if it has the flag. Start from
-// [Defaults].
+// Options configures a run. Most fields correspond to a flag. Where Maelstrom has the same flag, the name, meaning and
+// default are the same as in Maelstrom. Start from the value that [Defaults] returns.
 type Options struct {
-	Workloads         workload.Workloads // known workloads
+	Workloads         workload.Workloads // workloads that Workload may name
 	Workload          string
-	NodeCount         int      // 0: Maelstrom's default of n1 to n5; 5 gives n0 to n4
+	NodeCount         int      // 0 gives Maelstrom's default nodes, n1 to n5; 5 gives n0 to n4
 	NodeNames         []string // names of the nodes if NodeCount is 0
 	Concurrency       string   // number of workers; 2n means two per node
 	Rate              float64
@@ -38,46 +38,56 @@ type Options struct {
 	Topology          string
 	Availability      string // empty, "total", or the fraction of operations that must succeed
 	ConsistencyModels []string
-	Operations        workload.Options // shape of the operations, for some workloads
+	Operations        workload.Options // shapes the generated operations of some workloads
 
-	Bin        string   // program of a node
-	Args       []string // its arguments
-	Env        []string // added to its environment, each name=value
+	Bin        string   // program that runs a node
+	Args       []string // arguments for Bin
+	Env        []string // extra environment variables for Bin, each as name=value
 	LogStderr  bool
 	LogNetSend bool
 	LogNetRecv bool
 
-	// Maelstrom has no flags for the following.
+	// The remaining options have no equivalent in Maelstrom.
 
-	Seed               uint64        // of all random choices
-	Recovery           time.Duration // between the end of faults and the final reads
-	IdealDelivery      bool          // see package network
-	Jitter             time.Duration // median of what a process adds to the latency of a message; the simulator's actors are late by as much
-	ClientTimeout      time.Duration // of a request; the default leaves it to the workload
-	StoreBytesMax      int64         // approximate size of the recorded files from which messages.jsonl holds only a sample; 0: no limit
-	ServiceTime        time.Duration // virtual time that a step of a simulated program takes
-	WASM               bool          // build simulated Go programs as WebAssembly
-	Pauses             string        // when goroutines of simulated programs pause; see [goroutines.ParsePauses]
-	Race               bool          // build simulated Go programs with the race detector
-	Loss               float64       // probability that a message between nodes is lost, during the whole run
-	Faults             nemesis.Options
-	Actions            []action.Action // simulator only
-	IndependentStreams bool            // chance of each message, and of operations and faults, is its own; only in the simulator
+	Seed          uint64        // seeds all random choices
+	Recovery      time.Duration // time between the last fault and the final reads
+	IdealDelivery bool          // deliver each message when it is due; see package network
+	// Jitter is the median delay that a real process adds to the latency of a message. The simulator delays its actors
+	// by the same amount.
+	Jitter        time.Duration
+	ClientTimeout time.Duration // timeout for a request; the default lets the workload choose
+	// StoreBytesMax is the approximate size of the recorded files beyond which messages.jsonl holds only a sample of
+	// the messages. Zero means no limit.
+	StoreBytesMax int64
+	ServiceTime   time.Duration // virtual time that a step of a simulated program takes
+	WASM          bool          // build simulated Go programs as WebAssembly
+	Pauses        string        // when goroutines of simulated programs pause; see [goroutines.ParsePauses]
+	Race          bool          // build simulated Go programs with the race detector
+	Loss          float64       // probability that a message between nodes is lost, during the whole run
+	Faults        nemesis.Options
+	Actions       []action.Action // simulator only
+	// IndependentStreams gives each message, the operations and the faults their own streams of random numbers. It
+	// applies only to the simulator.
+	IndependentStreams bool
 	// SameWorld makes a seed give every configuration of the nodes the same operations, faults and latencies. It implies
 	// IndependentStreams.
 	SameWorld bool
-	Preempt   int      // number of times that a link is held up; simulator only
-	Branches  []Branch // by time; simulator only
-	// OperationCount makes the run an ordered one with so many operations after the first; Order has its choices.
+	Preempt   int      // number of times that a link is stalled; simulator only
+	Branches  []Branch // points at which the run is reseeded, sorted by time; simulator only
+	// OperationCount, if positive, makes the run an ordered run, in which each step is chosen instead of timed. It is
+	// the number of operations after the first one. Order holds the choices.
 	OperationCount int
 	Order          Order
-	KillProcess    bool // a kill ends the process, as kill -9, and not the power of its machine; simulator only
-	// ShareLists is the length in bytes from which a list that a client reads is kept as a [history.List], such as
-	// [history.ListBytesMin]. With 0 the history has all of them whole, and grows with the square of the operations.
+	// KillProcess makes a kill terminate only the process, like kill -9, instead of cutting the power of its machine.
+	// It applies only to the simulator.
+	KillProcess bool
+	// ShareLists is the size in bytes from which a list that a client reads is stored as a [history.List]; a typical
+	// value is [history.ListBytesMin]. If it is 0, the history stores every list in full and grows quadratically with
+	// the number of operations.
 	ShareLists int
 	// KillsForget counts values that only killed nodes had as forgotten, not lost; see [checker.Options].
 	KillsForget bool
-	// Strict also fails runs for what Maelstrom does not check; see [checker.Options].
+	// Strict also fails runs for violations that Maelstrom does not check; see [checker.Options].
 	Strict bool
 	// StrictActors also fails simulated runs in which actors break their rules; see [Run.Violations]. On the command line
 	// an explicit --strict sets it, but a challenge does not.
@@ -85,11 +95,11 @@ type Options struct {
 	// Record makes nodes that are built on package node record themselves for a replay. It applies to processes on this
 	// machine.
 	Record bool
-	// NoActorChecks switches off the simulator's checks of the rules for actors.
+	// NoActorChecks disables the simulator's checks of the rules for actors.
 	NoActorChecks bool
 }
 
-// Defaults returns the options of a run without flags, of the first workload.
+// Defaults returns the options of a run for which no flags are given. It selects the first of the workloads.
 func Defaults(workloads ...workload.Workloads) Options {
 	o := Options{Workloads: slices.Concat(workloads...), ClientTimeout: clientTimeoutDefault}
 	if len(o.Workloads) > 0 {
@@ -99,7 +109,8 @@ func Defaults(workloads ...workload.Workloads) Options {
 	return o
 }
 
-// Settings describes the options that are flags, also those of the faults. [Options.Validate] checks the rest.
+// Settings describes the options that are flags, including the options of the faults. [Options.Validate] also checks
+// the other options.
 func (o *Options) Settings() setting.List {
 	ops, usual := &o.Operations, workload.DefaultOptions()
 	all := setting.List{
@@ -157,7 +168,7 @@ func oneOf(names []string) string { return "expected one of " + strings.Join(nam
 // clientTimeoutDefault is the timeout of a request unless the workload has its own.
 const clientTimeoutDefault = 5 * time.Second
 
-// storeBytesMaxDefault holds about 1.5 million messages.
+// storeBytesMaxDefault is enough for about 1.5 million messages.
 const storeBytesMaxDefault int64 = 512 << 20
 
 // Limits that catch typing errors before they exhaust the machine.
@@ -182,10 +193,10 @@ func (o *Options) Workers() int {
 	return workers
 }
 
-// NodeOf returns a function that names the node of a client process. The options must be valid.
+// NodeOf returns a function that maps a client process to the name of its node. The options must be valid.
 func (o *Options) NodeOf() func(process int) string { return o.layout().NodeOf() }
 
-// Validate checks all options. The error names each wrong option, its value, and what is allowed.
+// Validate checks all options. The error names each invalid option, its value, and the allowed values.
 func (o *Options) Validate() error {
 	var faults []error
 	check := func(ok bool, name string, value any, allowed string, args ...any) {
@@ -237,7 +248,7 @@ func (o *Options) Validate() error {
 }
 
 var (
-	nodeNameForm = lazy.Regexp(`^[A-Za-z0-9][A-Za-z0-9._-]*$`) // they name files, too
+	nodeNameForm = lazy.Regexp(`^[A-Za-z0-9][A-Za-z0-9._-]*$`) // node names are also used in file names
 	onlyDigits   = lazy.Regexp(`^[0-9]+$`)
 )
 
@@ -265,8 +276,9 @@ func checkNodeNames(names []string) error {
 	return nil
 }
 
-// Ineffective returns the names of settings that have no effect: those of faults that the run does not have and, in an
-// ordered run, all that say how faults come about, since each fault there is a step that is chosen.
+// Ineffective returns the names of the settings that have no effect on this run. These are the settings of faults that
+// the run does not inject. In an ordered run they are all settings that control how faults arise, because each fault is
+// an explicitly chosen step.
 func (o *Options) Ineffective() (names []string) {
 	if o.Ordered() {
 		names = []string{"p-loss", "preempt"}

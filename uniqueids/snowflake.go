@@ -23,7 +23,7 @@ const (
 
 var epoch = time.Date(2025, 1, 1, 0, 0, 0, 0, time.UTC).UnixMilli()
 
-// snowflake makes ids. It remembers the millisecond and count of the last one.
+// snowflake generates IDs. It holds the millisecond and the sequence number of the last one.
 type snowflake struct {
 	place, incarnation int64
 	millis             int64
@@ -42,10 +42,10 @@ func (g *snowflake) next(now int64) int64 {
 	return ((g.millis<<placeBits|g.place)<<incarnationBits|g.incarnation)<<countBits | g.count
 }
 
-// reserve is how far a reservation is ahead of the ids, in milliseconds. A restart skips at most as much.
+// reserve is how far a reservation runs ahead of the IDs, in milliseconds. A restart skips at most this much time.
 const reserve = 2000
 
-// reservation is a record of the journal: no id reaches this time before a later record is durable.
+// reservation is a journal record. No ID may carry a time at or after Until before a later record is durable.
 type reservation struct {
 	Until int64 `json:"until"` // milliseconds since 2025
 }
@@ -53,7 +53,7 @@ type reservation struct {
 func (r reservation) record() []byte {
 	text, err := json.Marshal(r)
 	if err != nil {
-		panic("uniqueids: " + err.Error()) // cannot happen: a number
+		panic("uniqueids: " + err.Error()) // cannot happen: the record holds only a number
 	}
 	return text
 }
@@ -61,17 +61,17 @@ func (r reservation) record() []byte {
 type generator struct {
 	snowflake
 	journal  *journal.Journal[message]
-	until    int64 // the durable reservation: no id may reach it
+	until    int64 // the durable reservation; the times in issued IDs stay below it
 	reserved int64 // the last reservation, which may not be durable yet
 	waiting  []pending
 }
 
-// message is what a generator can be sent. Each message handles itself, in the actor's goroutine.
+// message is a message for the generator. Its handle method runs on the actor's goroutine.
 type message interface {
 	handle(*generator, *actor.Context[message])
 }
 
-// pending is an id that waits until its time is reserved.
+// pending is a generated ID whose reply waits until its time is reserved.
 type pending struct {
 	request
 	id, millis int64
@@ -122,7 +122,7 @@ func (m request) handle(g *generator, c *actor.Context[message]) {
 	g.serve(c)
 }
 
-// serve replies with the ids whose time is reserved, and makes the next reservation early enough.
+// serve replies with the IDs whose time is reserved, and starts the next reservation before the current one runs out.
 func (g *generator) serve(c *actor.Context[message]) {
 	for len(g.waiting) > 0 && g.waiting[0].millis < g.until {
 		g.waiting[0].Reply(reply{g.waiting[0].id})

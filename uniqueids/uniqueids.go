@@ -1,33 +1,36 @@
-// Package uniqueids generates ids that are unique across nodes and incarnations. Nodes send each other no messages, so
-// the service works in any partition.
+// Package uniqueids generates IDs that are unique across nodes and restarts. [Service] returns the service for a
+// [Config], which selects the [Strategy]. Nodes send each other no messages, so the service stays available in any
+// partition.
 //
-// Two strategies:
+// There are two strategies:
 //
-//   - counter: a string of the node's id, a random number of the incarnation (64 bits) and a count:
-//     n3-5f0c9a3e17b2d844-17.
-//   - snowflake: a positive integer of 63 bits that sorts by time: milliseconds since 2025 (41 bits, until
-//     2094), the node's place among the nodes (10), a random number of the incarnation (4) and a count (8).
-//     This is the layout of Twitter's Snowflake (2010), with 4 bits of its count for the incarnation.
+//   - [Counter] generates strings that consist of the node's ID, a random 64-bit number that identifies the
+//     incarnation, and a sequence number: n3-5f0c9a3e17b2d844-17.
+//   - [Snowflake] generates positive 63-bit integers that sort by time. They consist of the milliseconds since 2025 (41
+//     bits, enough until 2094), the node's index (10 bits), a random number that identifies the incarnation (4 bits)
+//     and a sequence number (8 bits). This is the layout of Twitter's Snowflake (2010), except that 4 bits of its
+//     sequence number identify the incarnation.
 //
-// The snowflakes of a node only grow. When the clock steps back, or the count of a millisecond is used up, the
-// generator stays at the last millisecond or moves to the next by itself. With a journal, this holds across kills, even
-// if the clock is wrong afterwards. The journal records an upper bound for the times in ids, and a restart continues
-// from there. Without a journal, after a restart with the clock set back, only 4 bits separate the ids of the two
-// incarnations. If that can happen often, use the counter.
+// The snowflake IDs of a node increase monotonically. If the clock steps back, the generator stays at the last
+// millisecond that it used, and if that millisecond's sequence numbers run out, it advances to the next one without
+// waiting for the clock. With a journal, IDs keep increasing across kills even if the clock is wrong afterwards: the
+// journal records an upper bound for the times in IDs, and a restarted node continues from that bound. Without a
+// journal, if a node restarts with its clock set back, only 4 random bits separate the IDs of the two incarnations. If
+// that can happen often, use the counter strategy.
 //
 // # State
 //
-// For each piece of state: what it is, who owns it, under which path, and what wakes that actor.
+// Each entry lists a piece of state, its owner, the owner's actor path, and the messages that wake that actor.
 //
-//	last id     from which the next one follows
+//	last ID     the value from which the next ID is derived
 //	            counter, or generator for snowflakes
 //	            ids
-//	            requests of clients
+//	            client requests
 //
-//	journal     with --data: the time that no snowflake may reach yet
+//	journal     with --data: the upper bound for the times in snowflake IDs
 //	            package journal; generator
 //	            journal, ids
-//	            snowflakes near that time, writes that the journal has done
+//	            IDs that approach the bound, completed journal writes
 package uniqueids
 
 import (
@@ -40,10 +43,10 @@ import (
 	"eddy/internal/setting"
 )
 
-// Strategy is how ids are made.
+// Strategy selects how IDs are generated.
 type Strategy string
 
-// The strategies.
+// The strategies, which the package comment describes.
 const (
 	Counter   Strategy = "counter"
 	Snowflake Strategy = "snowflake"
@@ -59,26 +62,26 @@ type request struct{ node.Request[node.None, reply] }
 type Config struct {
 	Strategy Strategy
 	Journal  journal.Options // only for Snowflake; Holds and Format are ignored
-	// Bug breaks the service on purpose, for tests of the tests.
+	// Bug enables a deliberate bug, to verify that tests detect it.
 	Bug Bug
 }
 
-// Bug is a deliberate bug, which tests must find.
+// Bug names a deliberate bug, which tests are expected to detect.
 type Bug string
 
-// The bugs.
+// The deliberate bugs.
 const (
-	ForgetsStarts Bug = "forgets-starts" // counter: every start counts from the beginning
-	NoPlace       Bug = "no-place"       // snowflake: ids lack the node
+	ForgetsStarts Bug = "forgets-starts" // counter: every incarnation generates the same sequence
+	NoPlace       Bug = "no-place"       // snowflake: IDs omit the node's index
 )
 
-// Settings describes the fields.
+// Settings describes the fields of c as settings, from which flags are derived.
 func (c *Config) Settings() setting.List {
 	return append(setting.List{{Name: "strategy", Field: &c.Strategy, Default: Counter, Choices: setting.Names(Counter, Snowflake)}},
 		journal.Settings(&c.Journal.Dir, &c.Journal.SyncLatency, "the time up to which snowflakes are reserved")...)
 }
 
-// Check returns an error if the configuration makes no sense.
+// Check returns an error if the configuration is invalid.
 func (c Config) Check() error {
 	return c.Settings().Complete(func() error {
 		if c.Strategy == Counter && c.Journal.Dir != "" {
@@ -88,7 +91,8 @@ func (c Config) Check() error {
 	})
 }
 
-// Service is the service of Maelstrom's workload unique-ids. A Strategy stands for a Config with nothing else set.
+// Service returns the service for Maelstrom's unique-ids workload. Passing a Strategy is the same as passing a Config
+// in which only the strategy is set.
 func Service[C Config | Strategy](c C) node.Service { return configOf(c).serve }
 
 func (c Config) serve(n *node.Node) error {
@@ -111,7 +115,7 @@ func (c Config) serve(n *node.Node) error {
 
 const mailbox = 256
 
-// counter is the actor that generates ids of the strategy counter.
+// counter is the actor that generates IDs under the counter strategy.
 type counter struct {
 	prefix string
 	count  int64
@@ -122,5 +126,5 @@ func (g *counter) Receive(_ *actor.Context[request], r request) {
 	r.Reply(reply{g.prefix + strconv.FormatInt(g.count, 10)})
 }
 
-// View is the state in words: see [actor.Viewer].
+// View describes the actor's state; see [actor.Viewer].
 func (g *counter) View() string { return fmt.Sprintf("%d ids generated", g.count) }

@@ -1,23 +1,24 @@
 package workload
 
-// Client performs the operations of one process, one at a time. It returns the requests to send, of which an operation
-// may have several or none, and interprets the replies. It holds the state of the process, which ends with it.
+// Client performs the operations of one client process, one at a time. It returns the requests to send and interprets
+// the replies; an operation may need any number of requests, including none. A Client holds the state of its process
+// and is discarded when the process terminates.
 type Client interface {
 	// Invoke starts an operation.
 	Invoke(inv Invocation) Step
 	// Answered handles the reply to the last request.
 	Answered(r Reply) Step
-	// TimedOut handles a missing reply.
+	// TimedOut is called when the last request received no reply in time.
 	TimedOut() Step
 }
 
-// Step is the next step of an operation: a request, or its completion.
+// Step is the next step of an operation: either a request to send, or the operation's completion.
 type Step struct {
-	Request func(msgID int64) []byte // returns the body of the request; nil completes the operation
-	Done    Completion               // if Request is nil
+	Request func(msgID int64) []byte // returns the request body; if nil, the operation is complete
+	Done    Completion               // the result of the operation, if Request is nil
 }
 
-// Ask returns the step for a request. body lacks the msg_id and the closing brace, such as {"type":"read".
+// Ask returns a step that sends a request. The body must omit the msg_id and the closing brace, as in {"type":"read".
 func Ask(body []byte) Step {
 	return Step{Request: func(msgID int64) []byte { return finishRequest(body, msgID) }}
 }

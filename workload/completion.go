@@ -10,20 +10,21 @@ import (
 	"eddy/workload/history"
 )
 
-// Completion is the end of an operation.
+// Completion is the result of an operation.
 type Completion struct {
 	Type  history.Type // OK, Fail or Info
 	Value json.RawMessage
-	List  history.List    // instead of Value; see [history.Op]
+	List  history.List    // replaces Value for long lists; see [history.Op]
 	Error json.RawMessage // nil if OK
 	Extra json.RawMessage // see [history.Op]
 	// Malformed is set if the outcome is unknown because of a malformed reply.
 	Malformed *MalformedError
-	// Remark describes an unusual reply that is accepted, as a clause about the node: "answered a ...".
+	// Remark describes a reply that is unusual but accepted. It is a clause whose subject is the node, such as
+	// "answered a ...".
 	Remark string
 }
 
-// Complete completes an operation with a reply.
+// Complete returns the completion of an operation that received the reply r.
 func (w *Workload) Complete(inv Invocation, r Reply) Completion {
 	c := w.Call(inv.F)
 	if r.Type == "error" {
@@ -51,12 +52,12 @@ func (w *Workload) Complete(inv Invocation, r Reply) Completion {
 	return done
 }
 
-// Malformed completes an operation with a malformed reply.
+// Malformed returns the completion of an operation that received a malformed reply. Its outcome is unknown.
 func Malformed(inv Invocation, err *MalformedError) Completion {
 	return Completion{Type: history.Info, Value: inv.Value, Error: indeterminate(err.Error()), Malformed: err}
 }
 
-// Failed completes an operation with an error reply.
+// Failed returns the completion of an operation that received an error reply.
 func (w *Workload) Failed(inv Invocation, c *Call, e RPCError) Completion {
 	done := Completion{Type: history.Info, Value: inv.Value}
 	if w.ErrorsIndeterminate {
@@ -75,7 +76,7 @@ func (w *Workload) Failed(inv Invocation, c *Call, e RPCError) Completion {
 	return done
 }
 
-// TimedOut completes an operation without a reply.
+// TimedOut returns the completion of an operation that received no reply in time.
 func (w *Workload) TimedOut(inv Invocation) Completion {
 	done := Completion{Type: history.Info, Value: inv.Value, Error: json.RawMessage(`"net-timeout"`)}
 	if w.ErrorsIndeterminate {
@@ -91,13 +92,13 @@ func indeterminate(why string) json.RawMessage {
 	return jsontext.AppendString(nil, "indeterminate: "+why)
 }
 
-// RPCError is a reply of type error.
+// RPCError is a reply of type "error".
 type RPCError struct {
 	Code json.RawMessage // nil if missing
 	Text json.RawMessage // nil if missing
 }
 
-// ParseError parses a reply of type error, whose fields are all optional.
+// ParseError parses a reply of type "error". All of its fields are optional.
 func ParseError(r Reply) RPCError {
 	var e RPCError
 	jsontext.EachField(r.body, func(name string, value []byte) {
@@ -117,7 +118,7 @@ func (e RPCError) Name() string {
 	return name
 }
 
-// Definite reports whether the operation did not and will not happen.
+// Definite reports whether the error guarantees that the operation did not and will not take effect.
 func (e RPCError) Definite() bool {
 	_, definite := e.meaning()
 	return definite
@@ -131,7 +132,7 @@ func (e RPCError) meaning() (name string, definite bool) {
 	return wire.ErrorCode(code)
 }
 
-// Error returns code, name and text.
+// Error returns the error's code, name and text.
 func (e RPCError) Error() string {
 	text := ""
 	if len(e.Text) > 0 {

@@ -1,8 +1,10 @@
-// Package workload defines a workload: what the clients of a run do, how they interpret replies, and how the history is
-// checked. The built-in workloads are those of Maelstrom, with its names and values.
+// Package workload defines workloads. A [Workload] specifies the operations that the clients of a run perform, how they
+// interpret replies, and how the history is checked. Most workloads need only a [Generator], one [Call] for each kind
+// of operation, and a [checker.Checker].
 //
-// Each workload is a folder with its generator, client, checker, results and challenges. Package builtin lists the
-// built-in ones. A workload in another module is a value of the same type:
+// Each built-in workload is a subpackage that contains its generator, client, checker, results and challenges, and
+// package [eddy/workload/builtin] lists them. Those that Maelstrom also has use the same names and values as Maelstrom.
+// Other modules define workloads in the same way:
 //
 //	w := workload.Workload{
 //		Name:         "ticket",
@@ -13,7 +15,7 @@
 //		},
 //	}
 //
-// A [Generator] creates operations. A [Client] turns an [Invocation] into requests, one [Step] at a time, and the
-// replies into a [Completion]. A [Script] creates the operations of a worker in the final phase. None of them does I/O
-// or reads a clock; package testbench runs them.
+// A [Generator] creates operations. A [Client] turns an [Invocation] into requests, one [Step] at a time, and turns the
+// replies into a [Completion]. A [Script] creates a worker's operations in the final phase. None of them performs I/O
+// or reads a clock; package [eddy/testbench] drives them.
 package workload

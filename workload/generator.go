@@ -6,63 +6,64 @@ import (
 	"time"
 )
 
-// Options are the flags that shape operations, as in Maelstrom.
+// Options holds the flags that shape the generated operations, as in Maelstrom.
 type Options struct {
 	KeyCount        int // keys in use at a time; 0 means the workload's default
-	MinTxnLength    int // fewest operations in a transaction; not in Maelstrom
-	MaxTxnLength    int // most operations in a transaction
-	MaxWritesPerKey int // writes to a key before a new one replaces it
+	MinTxnLength    int // minimum operations in a transaction; Maelstrom has no such flag
+	MaxTxnLength    int // maximum operations in a transaction
+	MaxWritesPerKey int // number of writes to a key before a new key replaces it
 }
 
-// DefaultOptions returns the options without flags.
+// DefaultOptions returns the options that apply when no flags are given.
 func DefaultOptions() Options { return Options{MinTxnLength: 1, MaxTxnLength: 4, MaxWritesPerKey: 16} }
 
-// Limits that catch typing errors before they exhaust the machine.
+// Upper limits for [Options], which catch typos before they exhaust the machine's memory.
 const (
 	KeyCountMax  = 100_000
 	TxnLengthMax = 10_000
 )
 
-// Setting is what a generator knows about the run.
+// Setting describes the run for which a generator is created.
 type Setting struct {
 	Options Options
 	Workers int
 	Nodes   int
-	Now     func() time.Duration // time of the run
+	Now     func() time.Duration // returns the time since the start of the run
 }
 
-// Generator returns the operations of the main phase. It never ends.
+// Generator produces an endless sequence of operations for the main phase of a run.
 type Generator interface {
 	Next(rng *rand.Rand) Invocation
 }
 
-// Assigner is a [Generator] that also chooses the worker of each operation. Assign replaces Next.
+// Assigner is a [Generator] that also chooses the worker for each operation. Assign is called instead of Next.
 type Assigner interface {
-	// Assign returns the next operation and a free worker for it. At least one is free.
+	// Assign returns the next operation and a free worker to perform it. It is called only if a worker is free.
 	Assign(pool Pool, rng *rand.Rand) (worker int, inv Invocation)
 }
 
-// Pool is the present state of the workers.
+// Pool gives access to the current state of the workers.
 type Pool interface {
-	// Free returns the free worker whose turn it is among the workers from up to, but without, to.
+	// Free returns the next free worker in the half-open range [from, to), and reports whether there is one.
 	Free(from, to int) (worker int, any bool)
 	// Process returns the process number of a worker.
 	Process(worker int) int
 }
 
-// Observer is a generator or script that depends on the completions of earlier operations.
+// Observer is implemented by generators and scripts that need to see the completions of earlier operations.
 type Observer interface {
 	Ended(inv Invocation, done Completion)
 }
 
-// Script returns the operations of a worker in the final phase. It may be an [Observer] of that worker.
+// Script produces one worker's operations in the final phase. If it implements [Observer], it sees the completions of
+// that worker's operations.
 type Script interface {
-	// Next returns the next operation and when it is due, or more = false at the end. It is called when the worker is
-	// free.
+	// Next returns the next operation and the time at which it is due. It returns more = false when the script is
+	// finished. Next is called whenever the worker is free.
 	Next(now time.Duration, rng *rand.Rand) (inv Invocation, due time.Duration, more bool)
 }
 
-// Once has every worker perform one operation in the final phase.
+// Once returns a value for [Workload.Final] that makes every worker perform inv once in the final phase.
 func Once(inv Invocation) func(Generator) Script {
 	return func(Generator) Script { return &single{inv: inv} }
 }
@@ -83,7 +84,7 @@ type mix struct {
 	next int
 }
 
-// Mix returns operations of random generators, with equal probability.
+// Mix returns a generator that draws each operation from one of the given generators, chosen uniformly at random.
 func Mix(rng *rand.Rand, of ...Generator) Generator {
 	return &mix{of: of, next: rng.IntN(len(of))}
 }
@@ -94,7 +95,7 @@ func (m *mix) Next(rng *rand.Rand) Invocation {
 	return inv
 }
 
-// Counting returns an operation with the values 0, 1, 2 and so on.
+// Counting is a generator that returns operations named F with the values 0, 1, 2 and so on.
 type Counting struct {
 	F    string
 	next int64
@@ -106,12 +107,12 @@ func (c *Counting) Next(*rand.Rand) Invocation {
 	return inv
 }
 
-// Repeating always returns the same operation.
+// Repeating is a generator that always returns the same operation.
 type Repeating Invocation
 
 func (r Repeating) Next(*rand.Rand) Invocation { return Invocation(r) }
 
-// Always uses the same stateless generator for every run.
+// Always returns a value for [Workload.NewGenerator] that uses g for every run. The generator must be stateless.
 func Always(g Generator) func(Setting, *rand.Rand) Generator {
 	return func(Setting, *rand.Rand) Generator { return g }
 }

@@ -6,18 +6,19 @@ import (
 	"math/rand/v2"
 )
 
-// KeyPool draws keys and values like Elle's generator (elle.txn/wr-txns). Each key in use is twice as likely as the one
-// before it. A key gets the values 1, 2, 3 and so on, and is replaced by a new key after the last one.
+// KeyPool draws keys and values like Elle's generator (elle.txn/wr-txns). Each active key is twice as likely to be
+// drawn as the one before it. The writes to a key have the values 1, 2, 3 and so on, and after its last write the key
+// is replaced by a new one.
 type KeyPool struct {
 	keys      []int
-	written   []int // values given to each
+	written   []int // number of values drawn for each key
 	writesMax int
 }
 
 // keyCountDefault is the default number of keys in use.
 const keyCountDefault = 10
 
-// NewKeyPool creates the pool of a run.
+// NewKeyPool returns a key pool for one run.
 func NewKeyPool(o Options) *KeyPool {
 	count := cmp.Or(o.KeyCount, keyCountDefault)
 	p := &KeyPool{keys: make([]int, count), written: make([]int, count), writesMax: o.MaxWritesPerKey}
@@ -27,7 +28,7 @@ func NewKeyPool(o Options) *KeyPool {
 	return p
 }
 
-// Draw returns a key to read or, with equal probability, a key to write and the value.
+// Draw returns, with equal probability, either a key to read, or a key to write and the value to write.
 func (p *KeyPool) Draw(rng *rand.Rand) (key, value int, write bool) {
 	for {
 		write = rng.IntN(2) == 1
@@ -43,8 +44,8 @@ func (p *KeyPool) Draw(rng *rand.Rand) (key, value int, write bool) {
 	}
 }
 
-// index draws the index of a key: the last one with a probability of about 1/2, and each other with half that of the
-// next.
+// index draws the index of a key. The last index has a probability of about 1/2, and every other index is half as
+// likely as the next.
 func (p *KeyPool) index(rng *rand.Rand) int {
 	for {
 		if back := bits.TrailingZeros64(rng.Uint64()); back < len(p.keys) {

@@ -11,10 +11,10 @@ import (
 	"eddy/workload/history"
 )
 
-// Kind is the type of a reply's field.
+// Kind describes the JSON type of a field in a reply.
 type Kind struct {
-	Form   string // as shown in a schema
-	Not    string // name for errors: "a list"
+	Form   string // placeholder that [Schema.String] shows for the value
+	Not    string // name of the type in error messages, such as "a list"
 	Admits func(value []byte) bool
 }
 
@@ -28,15 +28,15 @@ var (
 // IsList reports whether a value is a list or null.
 func IsList(value []byte) bool { return value[0] == '[' || string(value) == "null" }
 
-// Schema is the form of a reply: type, in_reply_to, at most one other field, and an optional msg_id. Like Maelstrom, it
-// allows nothing else.
+// Schema describes the fields of a reply: type, in_reply_to, an optional msg_id, and at most one other field. As in
+// Maelstrom, no further fields are allowed.
 type Schema struct {
 	Type  string
-	Field string // empty for none
+	Field string // name of the other field; empty if there is none
 	Kind  *Kind
 }
 
-// String describes the form for users.
+// String describes the schema for error messages.
 func (s Schema) String() string {
 	field := ""
 	if s.Field != "" {
@@ -45,23 +45,23 @@ func (s Schema) String() string {
 	return fmt.Sprintf(`{"type": %q%s, "in_reply_to": ...}, with an optional integer "msg_id" and nothing else`, s.Type, field)
 }
 
-// Reply is the body of a reply, with the parsed fields that all replies have.
+// Reply is the body of a reply, with the fields that are common to all replies already parsed.
 type Reply struct {
 	Type      string
 	InReplyTo int64
-	Answers   bool // whether it has an integer in_reply_to
-	// MsgID and Answered are msg_id and in_reply_to as they stand in the body; nil if there are none.
+	Answers   bool // whether the body has an integer in_reply_to
+	// MsgID and Answered are the raw values of msg_id and in_reply_to. Each is nil if the field is missing.
 	MsgID, Answered json.RawMessage
-	// Lacks says what the body lacks of what the node sent: the first elements of a long list. Only clients and recorders
-	// that know [history.Op.List] see such replies.
+	// Lacks describes the part of the node's message that is omitted from the body: the first elements of a long list.
+	// Only clients and recorders that support [history.Op.List] receive such shortened replies.
 	Lacks history.Shortened
 	body  []byte
 }
 
-// Body returns the whole reply, except for what Lacks says.
+// Body returns the JSON body of the reply, without the part that Lacks describes.
 func (r Reply) Body() []byte { return r.body }
 
-// Whole returns the reply with all that the node sent.
+// Whole returns the reply as the node sent it, with any omitted part restored.
 func (r Reply) Whole() Reply {
 	if r.Lacks.Bytes == 0 {
 		return r
@@ -87,22 +87,23 @@ func ParseReply(body []byte) Reply {
 	return r
 }
 
-// MalformedError says how a reply differs from its schema.
+// MalformedError describes how a reply differs from its schema.
 type MalformedError struct {
 	Body   []byte
 	Want   Schema
 	Faults []string
-	// Altered says that the form is right, but the reply repeats other operations than requested.
+	// Altered is set if the reply matches the schema, but echoes different operations from those in the request.
 	Altered bool
 }
 
-// Error returns the reply, the schema and the differences.
+// Error describes the reply, the schema and the differences between them.
 func (e *MalformedError) Error() string {
 	return fmt.Sprintf("malformed reply %s: expected %s; %s",
 		jsontext.Abbreviate(e.Body, 200), e.Want, strings.Join(e.Faults, "; "))
 }
 
-// Take checks a reply and returns the schema's field, if it has one. The error is a [*MalformedError].
+// Take checks a reply against the schema and returns the value of the schema's Field, if it has one. Any error is a
+// [*MalformedError].
 func (s Schema) Take(r Reply) (json.RawMessage, error) {
 	var field json.RawMessage
 	var faults, seen []string

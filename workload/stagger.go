@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// Stagger draws the time between two events with a given mean: uniformly from 0 to below twice the mean, like Jepsen's
-// generator of that name.
+// Stagger returns a random interval between two events, drawn uniformly from [0, 2*mean), like Jepsen's generator of
+// the same name.
 func Stagger(rng *rand.Rand, mean time.Duration) time.Duration {
 	if mean <= 0 {
 		return 0

@@ -8,13 +8,13 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// Neighbours are the suggested peers of a node.
+// Neighbours lists the peers that a topology suggests for a node.
 type Neighbours struct {
 	Node  string
 	Peers []string
 }
 
-// topologies are those of Maelstrom. Nodes are indices into the cluster.
+// topologies lists Maelstrom's topologies. Nodes are identified by their index in the cluster.
 var topologies = []struct {
 	name  string
 	peers func(i, n int) []int
@@ -37,7 +37,8 @@ func Topologies() []string {
 	return names
 }
 
-// Topology returns the neighbours of every node, in Maelstrom's order. As in Maelstrom, a line of one node is empty.
+// Topology returns the neighbours of every node in the named topology, in the same order as Maelstrom. As in Maelstrom,
+// the result is empty for a line with a single node.
 func Topology(name string, nodes []string) ([]Neighbours, error) {
 	for _, t := range topologies {
 		if t.name != name {
@@ -107,12 +108,12 @@ func within(n int, candidates ...int) []int {
 	return slices.DeleteFunc(candidates, func(i int) bool { return i < 0 || i >= n })
 }
 
-// InitRequest returns the body of init. Its reply is [InitReply].
+// InitRequest returns the body of an init request. The reply must match [InitReply].
 func InitRequest(node string, nodes []string, msgID int64) []byte {
 	return InitRequests(nodes)(node, msgID)
 }
 
-// InitRequests returns the bodies of init for many nodes, which share the list of nodes.
+// InitRequests is like [InitRequest] for many nodes. It encodes the list of nodes only once.
 func InitRequests(nodes []string) func(node string, msgID int64) []byte {
 	list := appendList([]byte(`,"node_ids":`), nodes)
 	return func(node string, msgID int64) []byte {
@@ -121,7 +122,7 @@ func InitRequests(nodes []string) func(node string, msgID int64) []byte {
 	}
 }
 
-// TopologyRequest returns the body of topology. Its reply is [TopologyReply].
+// TopologyRequest returns the body of a topology request. The reply must match [TopologyReply].
 func TopologyRequest(cluster []Neighbours, msgID int64) []byte {
 	body := []byte(`{"type":"topology","topology":{`)
 	for i, node := range cluster {
@@ -134,7 +135,8 @@ func TopologyRequest(cluster []Neighbours, msgID int64) []byte {
 	return finishRequest(append(body, '}'), msgID)
 }
 
-// InitReply and TopologyReply are the replies of the setup. Maelstrom checks only the type of an init_ok.
+// InitReply and TopologyReply are the schemas of the replies to the setup requests. Maelstrom checks only the type of
+// an init_ok.
 var (
 	InitReply     = Schema{Type: "init_ok"}
 	TopologyReply = Schema{Type: "topology_ok"}

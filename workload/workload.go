@@ -18,79 +18,84 @@ import (
 
 // Invocation is the start of an operation.
 type Invocation struct {
-	F     string          // such as "broadcast"
-	Value json.RawMessage // its argument; nil is null
+	F     string          // name of the operation, such as "broadcast"
+	Value json.RawMessage // argument of the operation; nil means null
 	Final bool            // marks an operation of the final phase in the history
 }
 
-// Workload describes a workload. The zero value of an optional field suits most workloads.
+// Workload defines the operations of a test and how they are checked. For most workloads, the optional fields can be
+// left at their zero values.
 type Workload struct {
 	Name string // such as "g-set"
-	// EddyOnly says that Maelstrom does not have this workload.
+	// EddyOnly is set if Maelstrom does not have this workload.
 	EddyOnly bool
 	// Checker checks the histories of the workload.
 	Checker checker.Checker
 	// Models lists the consistency models that a run can be checked for.
 	Models []string
-	// Values lists the message fields with values that every node should receive. Traces follow them.
+	// Values names the message fields that carry values which every node should receive. Traces track how these values
+	// spread.
 	Values []string
-	// Topology says that every node receives its neighbours before the main phase.
+	// Topology is set if every node is sent its neighbours before the main phase.
 	Topology bool
-	// AnyWorker assigns operations to random free workers. Otherwise they take turns.
+	// AnyWorker assigns each operation to a random free worker. By default, the workers take turns.
 	AnyWorker bool
-	// KeepsClients says that a worker keeps its client after an operation with an unknown outcome. Otherwise the client
-	// closes, and a late reply is a protocol violation.
+	// KeepsClients is set if a worker keeps its client after an operation with an unknown outcome. By default, the
+	// client is closed, and a late reply to it is a protocol violation.
 	KeepsClients bool
-	// GroupsOf returns the number of workers that work together in a cluster. The number of workers must be a multiple
-	// of it. Nil means that workers are independent.
+	// GroupsOf returns how many workers form a group in a cluster of the given size. The number of workers must be a
+	// multiple of the result. If GroupsOf is nil, the workers are independent.
 	GroupsOf func(nodes int) int
 	// Uses lists the flags of [Options], such as key-count, that NewGenerator uses. Commands reject the others.
 	Uses []string
-	// Timeout returns the client timeout for a mean latency between nodes. Nil means 5 s.
+	// Timeout returns the client timeout for a given mean latency between nodes. If it is nil, the timeout is 5 s.
 	Timeout func(latencyMs int64) time.Duration
-	// Final creates the script of each worker for the final phase, from the generator of the main phase. Nil means that
-	// there is no such phase.
+	// Final creates a worker's script for the final phase, given the generator of the main phase. If it is nil, there
+	// is no final phase.
 	Final func(g Generator) Script
-	// FinalLimit is how long operations of the final phase may start. 0 means no limit.
+	// FinalLimit limits how long the final phase keeps starting operations. Zero means no limit.
 	FinalLimit time.Duration
 
 	// NewGenerator creates the generator of a run.
 	NewGenerator func(s Setting, rng *rand.Rand) Generator
-	Calls        []Call // for each operation that sends a request
-	// NewClient creates the client of a process. Nil means that each operation is one call.
+	Calls        []Call // one entry for each kind of operation that sends a request
+	// NewClient creates the client for a process. If it is nil, each operation is a single request, as described by
+	// Calls.
 	NewClient func(w *Workload) Client
 	// Challenges are the official tests of the workload.
 	Challenges []Challenge
-	// ErrorsIndeterminate says that any error leaves the outcome unknown, even a definite one, as in Maelstrom's g-set
-	// client.
+	// ErrorsIndeterminate is set if every error, even a definite one, leaves the outcome unknown, as in Maelstrom's
+	// g-set client.
 	ErrorsIndeterminate bool
 }
 
-// Challenge is an official test with flags and targets, such as a Gossip Glomer (https://fly.io/dist-sys).
+// Challenge is an official test with fixed flags and performance targets, such as one of the Gossip Glomers challenges
+// (https://fly.io/dist-sys).
 type Challenge struct {
-	Number  string   // "3d"
-	Flags   []string // Maelstrom's, as name=value
+	Number  string   // such as "3d"
+	Flags   []string // Maelstrom flags, each as name=value
 	Targets []report.Target
-	// Lenient challenges have Maelstrom's verdict. The others are strict; see [checker.Options].
+	// Lenient is set if the challenge uses Maelstrom's verdict. Other challenges are checked strictly; see
+	// [checker.Options].
 	Lenient bool
 }
 
 // Call describes the request of an operation and its reply.
 type Call struct {
 	F        string
-	Argument string // field of the request for the value; empty for none
-	Example  string // a value, for those who write one by hand; empty if there is none to write
+	Argument string // name of the request field that carries the operation's value; empty if there is none
+	Example  string // sample value, shown to users who write requests by hand; empty if none is needed
 	Reply    Schema
-	Whole    bool // the value of the completion is the whole reply, not the field of the schema
-	// Alters compares a reply that repeats the request with the request, and describes the difference. Nil for other
-	// replies.
+	Whole    bool // use the whole reply as the completion's value, instead of the schema's field
+	// Alters is set for replies that echo the request. It compares the two and describes any difference, or returns "".
 	Alters func(argument, reply json.RawMessage) string
-	// Remarks describes what is unusual in a reply that Maelstrom accepts; see [Completion]. Nil for most.
+	// Remarks, if not nil, describes anything unusual in a reply that Maelstrom accepts; see [Completion].
 	Remarks    func(argument, reply json.RawMessage) string
-	Idempotent bool // it changes nothing, so errors and timeouts are definite failures
+	Idempotent bool // the operation changes no state, so errors and timeouts are definite failures
 }
 
-// Check checks the history of a run. The error for a history of another workload is a [*checker.ForeignError].
+// Check checks the history of a run. If the history belongs to another workload, the error is a
+// [*checker.ForeignError].
 func (w *Workload) Check(h history.History, options checker.Options) (checker.Results, error) {
 	return w.Checker.Results(w.Name, h, options)
 }
@@ -100,10 +105,10 @@ func (w *Workload) Decode(data json.RawMessage) (checker.Results, error) {
 	return w.Checker.Decode(w.Name, data)
 }
 
-// Workloads are the workloads that a command offers.
+// Workloads is the list of workloads that a command offers.
 type Workloads []Workload
 
-// Named returns the workload with a name. The error lists all names.
+// Named returns the workload with the given name. If there is none, the error lists the known names.
 func (l Workloads) Named(name string) (*Workload, error) {
 	for i := range l {
 		if l[i].Name == name {
@@ -113,7 +118,7 @@ func (l Workloads) Named(name string) (*Workload, error) {
 	return nil, fmt.Errorf("workload %q is unknown: expected one of %s", name, strings.Join(l.Names(), ", "))
 }
 
-// Names lists the names.
+// Names returns the names of the workloads.
 func (l Workloads) Names() []string {
 	var names []string
 	for i := range l {
@@ -135,8 +140,8 @@ func (l Workloads) Models() []string {
 // likelyMax bounds how many workloads an error suggests.
 const likelyMax = 3
 
-// Check checks the history of a run of a named workload. If it is the history of another workload, the error suggests
-// which.
+// Check checks a history with the named workload. If the history belongs to another workload, the error suggests which
+// one.
 func (l Workloads) Check(name string, h history.History, options checker.Options) (checker.Results, error) {
 	w, err := l.Named(name)
 	if err != nil {
@@ -173,14 +178,14 @@ func finishRequest(body []byte, msgID int64) []byte {
 	return append(strconv.AppendInt(body, msgID, 10), '}')
 }
 
-// requestType returns the type of the request: that of the reply without _ok.
+// requestType returns the type of a call's request, which is the type of its reply without the suffix _ok.
 func requestType(c *Call) string { return strings.TrimSuffix(c.Reply.Type, "_ok") }
 
-// Call returns the call of an operation, which must have one.
+// Call returns the entry of w.Calls for the operation f. It panics if there is none.
 func (w *Workload) Call(f string) *Call {
 	i := slices.IndexFunc(w.Calls, func(c Call) bool { return c.F == f })
 	if i < 0 {
-		panic(fmt.Sprintf("workload %s has no operation %q", w.Name, f)) // its generator makes no other
+		panic(fmt.Sprintf("workload %s has no operation %q", w.Name, f)) // a bug in the generator
 	}
 	return &w.Calls[i]
 }
@@ -221,12 +226,12 @@ func (w *Workload) Validate() error {
 	return nil
 }
 
-// isName reports whether a name can be an argument and a directory.
+// isName reports whether name is safe to use as a command-line argument and as a directory name.
 func isName(name string) bool {
 	return name[0] != '-' && strings.Trim(name, "abcdefghijklmnopqrstuvwxyz0123456789-") == ""
 }
 
-// CheckInvocation returns an error if an operation of the generator is invalid.
+// CheckInvocation returns an error if an operation that the generator produced is invalid.
 func (w *Workload) CheckInvocation(inv Invocation) error {
 	switch {
 	case !slices.Contains(w.Checker.Fs, inv.F):

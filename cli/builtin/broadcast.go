@@ -12,7 +12,7 @@ import (
 	"eddy/workload/gset"
 )
 
-// Broadcast gets every value to every node.
+// Broadcast returns the broadcast service, which delivers every value to every node.
 func Broadcast() service.Service {
 	return service.Service{
 		Workload: broadcast.New(), Short: "Gets every value to every node",
@@ -25,7 +25,7 @@ func Broadcast() service.Service {
 	}
 }
 
-// GSet is a set that only grows, the same on every node in the end.
+// GSet returns the g-set service, an eventually consistent grow-only set.
 func GSet() service.Service {
 	return service.Service{
 		Workload: gset.New(), Short: "A set that only grows, the same on every node in the end",

@@ -20,21 +20,22 @@ import (
 	"eddy/uniqueids"
 )
 
-// This file has the deliberate bugs of all services. They measure searches, so no search may know them. All bugs of a
-// service are hunted with the flags of its soak test. A bug adds flags only if it does no harm without them.
+// This file lists the deliberate bugs of all services. They are used to evaluate searches, so no search may depend on
+// them. All bugs of a service are hunted with the flags of its soak test. A bug adds flags only if it is harmless
+// without them.
 
-// bug returns a bug, with service flags under which it does harm.
+// bug describes a bug, together with service flags under which it has an effect.
 func bug[B ~string](name B, breaks, flags string) service.Bug {
 	return service.Bug{Name: string(name), Breaks: breaks, Flags: strings.Fields(flags)}
 }
 
-// under replaces flags of the run, for a bug that does no harm under the usual ones.
+// under overrides run flags for a bug that is harmless under the usual ones.
 func under(b service.Bug, run string) service.Bug {
 	b.Run = strings.Fields(run)
 	return b
 }
 
-// slow is a disk whose syncs a kill often hits.
+// slow selects a disk that is slow enough for kills to often interrupt a sync.
 const slow = "--data d --disk-latency 50ms"
 
 var gossipHunt = strings.Fields("--node-count 5 --rate 20 --time-limit 15 --latency 50 --latency-dist exponential --nemesis partition,loss,duplicate,reorder,pause,kill --nemesis-interval 3 --recovery 20s")

@@ -1,5 +1,6 @@
-// Package builtin has Eddy's own services, each with its workload, its flags, and the best flags for official
-// challenges.
+// Package builtin describes Eddy's own services to package [eddy/cli]. [Services] returns all of them, and functions
+// such as [Broadcast] and [Kafka] return one each. A description includes the service's workload, its flags, and the
+// best flags for the official challenges.
 package builtin
 
 import (
@@ -13,8 +14,8 @@ import (
 	workload "eddy/workload/echo"
 )
 
-// Services returns all services, in the order of eddy help. Workloads without a service follow: they test other
-// programs.
+// Services returns all built-in services, in the order in which eddy help lists them. They are followed by the
+// workloads that have no service and only test other programs.
 func Services() []service.Service {
 	all := []service.Service{
 		Echo(), UniqueIDs(), Broadcast(), GSet(), GCounter(), PNCounter(), Kafka(), TxnRWRegister(), LinKV(), TxnListAppend(), Lock(),
@@ -39,7 +40,7 @@ func help(page string) string {
 	return strings.TrimSpace(string(text))
 }
 
-// Echo returns the service echo.
+// Echo returns the echo service.
 func Echo() service.Service {
 	return service.Service{Workload: workload.New(), Short: "Replies with the value that it receives", Flags: service.Fixed(echo.Service)}
 }

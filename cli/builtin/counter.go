@@ -9,12 +9,12 @@ import (
 	workload "eddy/workload/counter"
 )
 
-// GCounter returns the service g-counter.
+// GCounter returns the g-counter service, a grow-only counter.
 func GCounter() service.Service {
 	return service.Service{Workload: workload.G(), Short: "A counter that only grows", Long: help("counter"), Flags: counterFlags(counter.GCounter), Bugs: counterBugs, Hunt: counterHunt, Search: counterSearch}
 }
 
-// PNCounter returns the service pn-counter.
+// PNCounter returns the pn-counter service, a counter that can be incremented and decremented.
 func PNCounter() service.Service {
 	return service.Service{Workload: workload.PN(), Short: "A counter that can also shrink", Long: help("counter"), Flags: counterFlags(counter.PNCounter), Bugs: counterBugs, Hunt: counterHunt, Search: counterSearch}
 }

@@ -2,7 +2,7 @@ package builtin
 
 import "github.com/spf13/pflag"
 
-// oldNames has today's names of the flags that had another one in an earlier release.
+// oldNames maps the names that flags had in earlier releases to their current names.
 var oldNames = map[string]pflag.NormalizedName{"fault": "bug", "shelf": "cache-chunks"}
 
 // currentName makes the old names of flags work.

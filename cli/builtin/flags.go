@@ -18,7 +18,8 @@ type configuration interface {
 	Check() error
 }
 
-// flagsOf returns the Flags of a service that a configuration describes. --bug sets the fields that bugged returns.
+// flagsOf returns the Flags function of a service with a configuration of type C. The flag --bug sets the fields that
+// bugged returns.
 func flagsOf[C any, P interface {
 	*C
 	configuration
@@ -43,7 +44,7 @@ func configFlags(flags *pflag.FlagSet, c configuration) (check func() error) {
 	return func() error {
 		wrong := []error{c.Check()}
 		for _, s := range all {
-			if s.Default != nil && flags.Changed(s.Name) && s.IsZero() { // Check takes it for the default
+			if s.Default != nil && flags.Changed(s.Name) && s.IsZero() { // c.Check treats zero as the default
 				wrong = append(wrong, s.Check())
 			}
 		}

@@ -6,7 +6,7 @@ import (
 	workload "eddy/workload/kafka"
 )
 
-// Kafka returns the service kafka.
+// Kafka returns the kafka service, a set of replicated logs.
 func Kafka() service.Service {
 	return service.Service{
 		Workload: workload.New(), Short: "Replicated logs with offsets", Long: help("kafka"), Flags: kafkaFlags,

@@ -8,7 +8,7 @@ import (
 	workload "eddy/workload/lock"
 )
 
-// LinKV returns the service lin-kv.
+// LinKV returns the lin-kv service, a linearizable key-value store.
 func LinKV() service.Service {
 	return service.Service{Workload: linkv.New(), Short: "A linearizable key-value store, on Raft", Long: help("lin-kv"), Flags: kvFlags, Record: kv.Describe, Bugs: kvBugs, Hunt: kvHunt, Search: raftSearch}
 }
@@ -17,7 +17,7 @@ var raftSearch = []string{"read=index,lease,log", "batch=1ms..100ms"}
 
 var kvFlags = flagsOf(kv.Service, kvBugs, func(c *kv.Config) []*string { return []*string{(*string)(&c.Bug)} })
 
-// Lock returns the service lock, for which Maelstrom has no workload.
+// Lock returns the lock service. Maelstrom has no workload for it.
 func Lock() service.Service {
 	return service.Service{Workload: workload.New(), Short: "Locks with leases and fencing tokens, on Raft", Long: help("lock"), Flags: lockFlags, Record: kv.Describe, Bugs: lockBugs, Hunt: lockHunt, Search: []string{"batch=1ms..100ms"}}
 }

@@ -8,7 +8,7 @@ import (
 	"eddy/workload/rwregister"
 )
 
-// TxnRWRegister returns the service txn-rw-register.
+// TxnRWRegister returns the txn-rw-register service, which runs totally available transactions on registers.
 func TxnRWRegister() service.Service {
 	return service.Service{
 		Workload: rwregister.New(), Short: "Transactions on registers, available in any partition",
@@ -18,7 +18,7 @@ func TxnRWRegister() service.Service {
 
 var txnFlags = flagsOf(txn.Service, txnBugs, func(c *txn.Config) []*string { return []*string{(*string)(&c.Bug), (*string)(&c.Journal.Bug)} })
 
-// TxnListAppend returns the service txn-list-append.
+// TxnListAppend returns the txn-list-append service, which runs strictly serializable transactions on lists.
 func TxnListAppend() service.Service {
 	return service.Service{
 		Workload: listappend.New(), Short: "Strictly serializable transactions on lists",

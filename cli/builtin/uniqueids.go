@@ -6,7 +6,7 @@ import (
 	workload "eddy/workload/uniqueids"
 )
 
-// UniqueIDs returns the service unique-ids.
+// UniqueIDs returns the unique-ids service.
 func UniqueIDs() service.Service {
 	return service.Service{Workload: workload.New(), Short: "Ids that are unique in the cluster", Long: help("unique-ids"), Flags: uniqueIDFlags, Bugs: uniqueIDBugs, Hunt: uniqueIDHunt, Search: []string{"strategy=counter,snowflake"}}
 }

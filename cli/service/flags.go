@@ -10,7 +10,7 @@ import (
 	"eddy/internal/setting"
 )
 
-// DeclareFlag declares a setting as a flag. Its default is what the field holds.
+// DeclareFlag declares a flag for a setting. The flag's default is the current value of the setting's field.
 func DeclareFlag(flags *pflag.FlagSet, s setting.Setting) {
 	switch field := s.Field.(type) {
 	case *int:
@@ -28,7 +28,8 @@ func DeclareFlag(flags *pflag.FlagSet, s setting.Setting) {
 		flag := flags.Lookup(s.Name)
 		flag.Value = names{flag.Value.(listValue)}
 	default:
-		text := reflect.ValueOf(field).Convert(reflect.TypeFor[*string]()).Interface().(*string) // of any type of strings
+		// the field may have any string type
+		text := reflect.ValueOf(field).Convert(reflect.TypeFor[*string]()).Interface().(*string)
 		flags.StringVar(text, s.Name, *text, s.Usage())
 	}
 }
@@ -38,7 +39,7 @@ type listValue interface {
 	pflag.SliceValue
 }
 
-// names is a list that accepts spaces around its commas, and a comma at the end.
+// names is a list flag that accepts spaces around its commas, and a trailing comma.
 type names struct{ listValue }
 
 func (n names) Set(text string) error {

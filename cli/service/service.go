@@ -1,5 +1,8 @@
-// Package service describes a service to the command: its workload and its flags. Package cli builds a command from
-// such descriptions. Package builtin has those of Eddy's own services.
+// Package service describes a service to the eddy command. A [Service] pairs a workload with the flags that configure a
+// node, and a [Build] function creates the node from the parsed flags. Use [Fixed] for a service without flags.
+//
+// Package [eddy/cli] builds a command from these descriptions, and package [eddy/cli/builtin] describes Eddy's own
+// services.
 package service
 
 import (
@@ -13,45 +16,47 @@ import (
 	"eddy/workload"
 )
 
-// Service is a kind of node, with the workload that tests it. The service has the name of the workload.
+// Service describes a kind of node and the workload that tests it. The service is named after the workload.
 type Service struct {
 	Workload workload.Workload
-	Short    string // one line for lists
-	Long     string // explains the strategies; may be empty
-	// Flags declares the flags of the service. It returns a function that builds the service from the parsed flags, or
-	// returns an error that names an invalid one. The defaults must be valid. Flags is nil if there is only a workload,
-	// to test other programs with --bin.
+	Short    string // one-line description, shown in lists of services
+	Long     string // help text that explains the strategies; may be empty
+	// Flags declares the service's flags and returns a function that builds the service once they are parsed. That
+	// function returns an error that names any invalid flag; the defaults must be valid. Flags is nil for a workload
+	// that has no service and only tests other programs, given with --bin.
 	Flags func(*pflag.FlagSet) Build
-	// Best has the best flags for a challenge, by its number, if they differ from the defaults.
+	// Best maps the number of a challenge to the best flags for it, where they differ from the defaults.
 	Best map[string]Strategy
-	// Search has the flags that eddy bench --goal varies if none are given, each as "flag=v1,v2" or "flag=low..high".
+	// Search lists the flags that eddy bench --goal varies if the user gives none. Each has the form "flag=v1,v2" or
+	// "flag=low..high".
 	Search []string
-	// Bugs are deliberate bugs. The hidden flag --bug switches one on. They measure searches (eddy hunt) and workloads
-	// (eddy mutate). Hunt has the flags of the runs that look for them, which are the same for all bugs.
+	// Bugs lists deliberate bugs, one of which the hidden flag --bug enables. They measure how well searches (eddy
+	// hunt) and workloads (eddy mutate) find bugs. Hunt holds the flags of the runs that look for them, which all bugs
+	// share.
 	Bugs []Bug
 	Hunt []string
-	// Record describes a record of the service's journal. Nil if the records are JSON.
+	// Record returns a readable description of a record in the service's journal. It is nil if the records are JSON.
 	Record func(record []byte) string
 }
 
-// Bug is a deliberate bug of a service.
+// Bug describes a deliberate bug in a service.
 type Bug struct {
 	Name   string
-	Breaks string   // what goes wrong, such as "a lease is held for too long"
-	Flags  []string // of the service: a configuration that has the bug
-	Run    []string // of the run, instead of Hunt, if the bug needs other faults
+	Breaks string   // description of the bug, such as "a lease is held for too long"
+	Flags  []string // service flags under which the bug has an effect
+	Run    []string // run flags that replace [Service.Hunt] if the bug needs other faults
 }
 
-// Build returns the service for the parsed flags. With the service it may return a [Warning].
+// Build returns the service that the parsed flags describe. It may return a [Warning] together with a usable service.
 type Build func() (node.Service, error)
 
-// Warning is the error that a [Build] returns with a service that works, although some flags change nothing. Unused
-// joins an error for each of them.
+// Warning is the error that a [Build] returns with a usable service when some of the given flags have no effect. Unused
+// joins one error for each such flag.
 type Warning struct{ Unused error }
 
 func (w Warning) Error() string { return w.Unused.Error() }
 
-// BuildWith calls a [Build], and returns the warnings as sentences.
+// BuildWith calls build. It converts a [Warning] into a list of sentences instead of returning it as an error.
 func BuildWith(build Build) (built node.Service, warnings []string, err error) {
 	built, err = build()
 	var warning Warning
@@ -64,14 +69,15 @@ func BuildWith(build Build) (built node.Service, warnings []string, err error) {
 	return built, warnings, err
 }
 
-// Strategy is a configuration of a service, as flags.
+// Strategy is a configuration of a service, expressed as flags.
 type Strategy struct {
 	Flags []string
-	// Processes has the flags for nodes that are processes, whose messages take longer and vary more. Nil means Flags.
+	// Processes holds the flags to use when the nodes are real processes, whose message latency is higher and more
+	// variable than in the simulator. If it is nil, Flags is used.
 	Processes []string
 }
 
-// Fixed returns the Flags of a service without flags.
+// Fixed returns a value for [Service.Flags] that declares no flags and always builds s.
 func Fixed(s node.Service) func(*pflag.FlagSet) Build {
 	return func(*pflag.FlagSet) Build {
 		return func() (node.Service, error) { return s, nil }

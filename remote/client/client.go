@@ -1,4 +1,5 @@
-// Package client sends requests to the nodes of a cluster over NATS (eddy serve --cluster), in Maelstrom's protocol:
+// Package client sends requests in Maelstrom's protocol to the nodes of a cluster that runs over NATS (eddy serve
+// --cluster). [New] returns a [Cluster], and [Cluster.Call] sends a request and waits for the reply:
 //
 //	demo := client.New(conn, "demo")
 //	var read struct{ Messages []int }
@@ -25,18 +26,20 @@ type Cluster struct {
 	name string
 }
 
-// New returns a client of the cluster with this name. The caller closes the connection.
+// New returns a client for the named cluster. The caller remains responsible for closing conn.
 func New(conn *nats.Conn, name string) Cluster { return Cluster{conn, name} }
 
-// Error is an error reply: a code and a text, as in Maelstrom's doc/protocol.md.
+// Error is an error reply from a node. It has a code and a text, as described in Maelstrom's doc/protocol.md.
 type Error = maelstrom.RPCError
 
-// ErrNoNode means that no node with this id is connected. It did not receive the request.
+// ErrNoNode is returned when no node with the given ID is connected. The request was not delivered.
 var ErrNoNode = errors.New("the node is not connected")
 
-// Call sends a request to a node and decodes the body of the reply into reply, unless that is nil. The body must encode
-// as a JSON object with a type; a msg_id is not needed. The error is an [*Error] if the node replied with one,
-// [ErrNoNode], or context.DeadlineExceeded, after which the request may have taken effect or not.
+// Call sends a request to a node and decodes the body of the reply into reply, unless reply is nil. The body must
+// encode as a JSON object with a "type" field; it does not need a msg_id.
+//
+// The error is an [*Error] if the node replied with an error. It wraps [ErrNoNode] if the node is not connected, and
+// [context.DeadlineExceeded] if the deadline passed, in which case the request may or may not have taken effect.
 func (c Cluster) Call(ctx context.Context, node string, body, reply any) error {
 	if name := c.name + node; strings.ContainsAny(name, ".*> \t\r\n") || c.name == "" || node == "" {
 		return fmt.Errorf("node %q of the cluster %q: expected names of letters, digits, - and _", node, c.name)

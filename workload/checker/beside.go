@@ -6,12 +6,12 @@ import (
 	"eddy/internal/panicsite"
 )
 
-// Beside calls f in a goroutine and returns a function that waits for its result. If f panics, so does that function,
-// so that a mistake in a check remains an error of the check.
+// Beside runs f concurrently and returns a function that waits for its result. If f panics, the returned function
+// panics too, so that a bug in a checker is reported as an error of the check instead of crashing the program.
 func Beside[T any](f func() T) (result func() T) {
 	type outcome struct {
 		value  T
-		broken string // why f panicked, and where
+		broken string // value and location of f's panic, if any
 	}
 	done := make(chan outcome, 1)
 	go func() {

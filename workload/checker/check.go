@@ -11,12 +11,12 @@ import (
 	"eddy/workload/history"
 )
 
-// Options holds additional requirements for a run, and what is known about it besides the history.
+// Options holds additional requirements for a run, and information about the run that is not in its history.
 type Options struct {
 	Availability      AvailabilityGoal
 	ConsistencyModels []string  // for transactions; other workloads ignore it
 	Net               *NetStats // nil if messages were not counted
-	Problems          []Problem // protocol violations; any makes the run invalid
+	Problems          []Problem // protocol violations, any of which makes the run invalid
 
 	// NodeOf returns the node of a client process. It is nil if that is not known.
 	NodeOf func(process int) string
@@ -25,41 +25,43 @@ type Options struct {
 	// such findings are reported separately; see [StrictReporter].
 	Strict bool
 
-	// Interrupted says that the run ended before its time. Its figures stand, but it has no verdict.
+	// Interrupted is set if the run was stopped early. Its metrics are computed, but it gets no verdict.
 	Interrupted bool
 
-	// SearchBytes and SearchTime bound the search for a linearization of a key; 0 is the default, 1 GiB, and no limit of
-	// time. Only lin-kv uses them.
+	// SearchBytes and SearchTime limit the search for a linearization of one key. If they are zero, the search may use
+	// 1 GiB and unlimited time. Only lin-kv uses them.
 	SearchBytes int
 	SearchTime  time.Duration
 
-	// KillsForget is set if nodes store nothing. A missing value then counts as forgotten, not lost, if every node that
-	// acknowledged or returned it was killed afterwards. Like NodeOf, it returns the node of a client process. Only
-	// broadcast and g-set use it.
+	// KillsForget is non-nil if the nodes have no durable storage. A missing value then counts as forgotten rather than
+	// lost if every node that acknowledged or returned it was killed afterwards. Like NodeOf, the function returns the
+	// node of a client process. Only broadcast and g-set use it.
 	KillsForget func(process int) string
 }
 
 // Checker checks the histories of a workload.
 type Checker struct {
-	Fs []string // the operations of its clients
-	// Admits recognises by its value an operation that a stored history calls otherwise; nil admits none.
+	Fs []string // names of the operations that clients perform
+	// Admits, if not nil, recognises an operation by its value when a stored history gives it a name that is not in Fs.
 	Admits func(value []byte) bool
 	Check  func(h history.History, pairs history.Pairing, options Options) (WorkloadResults, []Witness, error)
-	Empty  func() WorkloadResults // for decoding stored results; nil keeps them as JSON
-	// MayFail lists operations of Fs that need not succeed even once.
+	Empty  func() WorkloadResults // returns a value to decode stored results into; if nil, they stay raw JSON
+	// MayFail lists the operations in Fs that are allowed to never succeed.
 	MayFail []string
-	// NamesKeys says that operations work on keys, so a history may name them in a field of their own; see [history.Op].
+	// NamesKeys is set if operations act on keys, in which case a history may give the key in a separate field; see
+	// [history.Op].
 	NamesKeys bool
-	// OwnFinals says that Maelstrom has no final reads in this workload, so the statistics ignore them.
+	// OwnFinals is set if the final reads are Eddy's addition to Maelstrom's workload. The statistics then ignore them.
 	OwnFinals bool
-	// Lasting says that a history that is invalid stays so, however it continues.
+	// Lasting is set if an invalid history stays invalid no matter how it continues.
 	Lasting bool
-	// Lists says that Check knows [history.Op.List]. For other checkers, Value has the whole value of every operation.
+	// Lists is set if Check supports [history.Op.List]. Otherwise, Check receives a history in which Value holds the
+	// full value of every operation.
 	Lists bool
 }
 
-// Results checks the history of a run. It returns an error if the history contradicts itself or, a [*ForeignError],
-// belongs to another workload.
+// Results checks the history of a run. It returns an error if the history is inconsistent, and a [*ForeignError] if the
+// history belongs to another workload.
 func (c *Checker) Results(workload string, h history.History, options Options) (Results, error) {
 	if err := c.expectFs(workload, h); err != nil {
 		return Results{}, err
@@ -113,8 +115,8 @@ func (c *Checker) runCheck(workload string, h history.History, pairs history.Pai
 	return outcome, witnesses, err
 }
 
-// MarkVacuous marks a run that proves nothing, because its clients invoked no operation, or no final read was answered.
-// Such a run is never valid. Stored histories keep Maelstrom's verdict.
+// MarkVacuous marks the results as vacuous if the run proves nothing, because its clients invoked no operation or no
+// final read succeeded. A vacuous run is never valid. Stored histories keep Maelstrom's verdict.
 func (r *Results) MarkVacuous(h history.History) {
 	if r.Unjudged = vacuous(h); r.Unjudged != "" {
 		r.Valid = Merge(r.Valid, Unknown)
@@ -148,7 +150,8 @@ func vacuous(h history.History) string {
 // isRead lists the operations that read the state of the cluster.
 var isRead = map[string]bool{"read": true, "poll": true}
 
-// Decode parses stored results, Eddy's or those of Maelstrom that history.ReadResults returns, with their verdict.
+// Decode parses stored results, including their verdict. It accepts Eddy's results, and Maelstrom's results as returned
+// by [history.ReadResults].
 func (c *Checker) Decode(workload string, data json.RawMessage) (Results, error) {
 	r := Results{Workload: &Unparsed{}, MayFail: c.MayFail}
 	if c.Empty != nil {
@@ -177,13 +180,13 @@ func (c *Checker) expectFs(workload string, h history.History) error {
 	return nil
 }
 
-// ForeignError says that a history has an operation of another workload.
+// ForeignError reports that a history contains an operation of another workload.
 type ForeignError struct {
 	Workload string
-	Fs       []string // operations of the workload
+	Fs       []string // operations of the expected workload
 	F        string   // the foreign operation
-	Index    int      // of that operation
-	Likely   []string // workloads with that operation
+	Index    int      // index of the foreign operation in the history
+	Likely   []string // workloads that have the foreign operation
 }
 
 // Error names the operation and suggests other workloads.
@@ -213,7 +216,7 @@ func article(name string) string {
 	return "a " + name
 }
 
-// SplitFinals separates the operations after recovery from the others.
+// SplitFinals separates the operations of the final phase from the rest of the history.
 func SplitFinals(h history.History) (rest, finals history.History) {
 	first := slices.IndexFunc(h, func(op history.Op) bool { return op.Final })
 	if first < 0 {

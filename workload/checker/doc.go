@@ -1,12 +1,14 @@
-// Package checker has the parts of a checker that all workloads share.
+// Package checker provides the parts of history checking that all workloads share. A [Checker] checks a history and
+// returns [Results], which hold a [Verdict] and metrics under Maelstrom's JSON keys. A workload supplies the Check
+// function, which returns [WorkloadResults] and a [Witness] for each failure.
 //
-// A [Checker] checks a history and returns [Results]: a verdict and figures under Maelstrom's keys. The workload's own
-// part is a [WorkloadResults]. For the same history the results are those of the real Maelstrom: verdict, counts, lost
-// and duplicated values, latencies. Tests compare them with recorded runs. [Checker.Decode] parses stored results,
-// including Maelstrom's.
+// For a given history, the verdict, the counts, the lost and duplicated values and the latencies match the results of
+// the real Maelstrom. Tests compare them with recorded runs. [Checker.Decode] parses stored results, including
+// Maelstrom's.
 //
-// Results differ where Maelstrom's checkers fail: they cannot sort 1 and "1", or objects, and report unknown; this
-// package orders all JSON values. A history that does not fit the workload is an error, not a verdict.
+// Results differ where Maelstrom's checkers fail. Those checkers cannot sort objects, or mixed values such as 1 and
+// "1", and report an unknown verdict, whereas this package orders all JSON values. A history that does not match the
+// workload produces an error instead of a verdict.
 //
 // The package does no I/O. Message counts come from the caller.
 package checker

@@ -7,15 +7,15 @@ import (
 	"eddy/workload/history"
 )
 
-// Interner assigns numbers from 0 to distinct values, so that checkers can use slices instead of maps and parse each
-// value once. Values are equal if their canonical forms are.
+// Interner assigns consecutive IDs, starting at 0, to distinct JSON values, so that checkers can use slices instead of
+// maps and parse each value only once. Two values are equal if they have the same canonical form.
 type Interner struct {
-	dense  []int32 // id+1 of small integers, which most values are; 0 if unused
+	dense  []int32 // ID+1 for each small integer, the most common kind of value; 0 if not seen
 	others map[string]int32
-	Texts  []string // canonical form by id
+	Texts  []string // canonical form of each value, indexed by ID
 }
 
-// ID returns the number of a value.
+// ID returns the ID of a value, assigning a new one if necessary.
 func (t *Interner) ID(raw json.RawMessage) int32 {
 	n, small := smallIndex(raw)
 	if small && n < len(t.dense) && t.dense[n] > 0 {
@@ -44,10 +44,10 @@ func (t *Interner) ID(raw json.RawMessage) int32 {
 	return id
 }
 
-// denseMin is the least length up to which the table for small integers may grow.
+// denseMin is the length to which the table of small integers may always grow.
 const denseMin = 16
 
-// Value returns the canonical form of the value with number id.
+// Value returns the canonical form of the value with the given ID.
 func (t *Interner) Value(id int32) json.RawMessage { return json.RawMessage(t.Texts[id]) }
 
 // Sort sorts ids by value.

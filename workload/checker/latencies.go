@@ -9,11 +9,11 @@ import (
 	"eddy/workload/history"
 )
 
-// Latencies are the latencies of successful operations by F, without final reads.
+// Latencies maps each kind of operation (its F) to the latencies of its successful calls, excluding final reads.
 type Latencies map[string]Latency
 
-// Latency summarises the latencies of one kind of operation. PerSecond is its rate between the first and the last
-// invocation of the run.
+// Latency summarises the latencies of one kind of operation. PerSecond is the rate of these operations between the
+// first and the last invocation of the run.
 type Latency struct {
 	Count     int     `json:"count"`
 	PerSecond float64 `json:"per-second,omitempty"` // omitted for runs shorter than a second
@@ -23,7 +23,7 @@ type Latency struct {
 	MaxMs     float64 `json:"max-ms"`
 }
 
-// LatenciesOf computes the latencies of a history. It returns nil if the history contradicts itself.
+// LatenciesOf computes the latencies of a history. It returns nil if the history is inconsistent.
 func LatenciesOf(h history.History) Latencies {
 	pairs, err := h.Pair()
 	if err != nil {
@@ -54,8 +54,8 @@ func latenciesOf(h history.History, pairs history.Pairing) Latencies {
 	return all
 }
 
-// latencyOf summarises latencies, which must not be empty, of operations within a period. Quantiles are defined as in
-// [QuantilesOf].
+// latencyOf summarises a non-empty list of latencies that were measured over a period of the given length. Quantiles
+// are defined as in [QuantilesOf].
 func latencyOf(waits []time.Duration, within time.Duration) Latency {
 	slices.Sort(waits)
 	n := len(waits)
@@ -69,7 +69,7 @@ func latencyOf(waits []time.Duration, within time.Duration) Latency {
 	return l
 }
 
-// Combined summarises all kinds of operations: the greatest of each quantile, and the sum of counts and rates.
+// Combined summarises all kinds of operations. It takes the maximum of each quantile, and sums the counts and rates.
 func (l Latencies) Combined() (all Latency, any bool) {
 	for _, f := range slices.Sorted(maps.Keys(l)) { // a sum of floats depends on their order
 		each := l[f]

@@ -13,11 +13,12 @@ type Multiplicity struct {
 	Times int
 }
 
-// Multiplicities is sorted by value. In JSON it is an object: the key of a string is the string itself, that of any
-// other value its canonical form.
+// Multiplicities is a list that is sorted by value. It is encoded as a JSON object, in which the key for a string is
+// the string itself and the key for any other value is its canonical form.
 type Multiplicities []Multiplicity
 
-// MarshalJSON encodes the object. A string with the key of another value, such as "1" next to 1, keeps its quotes.
+// MarshalJSON encodes m as an object. A string whose key would collide with that of another value, such as "1" and 1,
+// keeps its quotes.
 func (m Multiplicities) MarshalJSON() ([]byte, error) {
 	taken := map[string]bool{}
 	for _, each := range m {
@@ -49,7 +50,8 @@ func (m Multiplicities) MarshalJSON() ([]byte, error) {
 	return append(out, '}'), nil
 }
 
-// UnmarshalJSON decodes the object. A key that is the canonical form of another kind of value stands for that value.
+// UnmarshalJSON decodes the encoding of MarshalJSON. A key that is the canonical form of a JSON value is decoded as
+// that value.
 func (m *Multiplicities) UnmarshalJSON(data []byte) error {
 	var counts map[string]int
 	if err := json.Unmarshal(data, &counts); err != nil {

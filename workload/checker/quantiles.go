@@ -4,8 +4,8 @@ import (
 	"slices"
 )
 
-// Quantiles are the quantiles 0, 0.5, 0.95, 0.99 and 1 in whole milliseconds. As in Jepsen, the quantile q of n sorted
-// values is number floor(n·q), counted from 0, or the last one, without interpolation.
+// Quantiles holds the quantiles 0, 0.5, 0.95, 0.99 and 1 in whole milliseconds. As in Jepsen, there is no
+// interpolation: quantile q of n sorted values is the value at index min(floor(n·q), n-1).
 type Quantiles struct {
 	MinMs    int64 `json:"0"`
 	MedianMs int64 `json:"0.5"`
@@ -14,7 +14,8 @@ type Quantiles struct {
 	MaxMs    int64 `json:"1"`
 }
 
-// QuantilesOf returns the quantiles of latencies in ms, which it sorts, or nil if there are none.
+// QuantilesOf returns the quantiles of a list of latencies in milliseconds, or nil if the list is empty. It sorts the
+// list in place.
 func QuantilesOf(latencies []int64) *Quantiles {
 	if len(latencies) == 0 {
 		return nil

@@ -8,8 +8,9 @@ import (
 	"eddy/workload/history"
 )
 
-// Results are the results of a run. Their JSON has the keys of Maelstrom's results, without those of plots. Eddy's own
-// keys are omitted if empty: latencies, problems, witnesses, unjudged, stricter-than-maelstrom, cause.
+// Results holds the verdict and the metrics of a run. Its JSON encoding has the keys of Maelstrom's results, except the
+// keys for plots. Eddy's own keys are omitted if empty: latencies, problems, witnesses, unjudged,
+// stricter-than-maelstrom and cause.
 type Results struct {
 	Valid        Verdict         `json:"valid?"`
 	Stats        Stats           `json:"stats"`
@@ -20,57 +21,61 @@ type Results struct {
 	Problems     []Problem       `json:"problems,omitempty"`
 	Witnesses    []Witness       `json:"witnesses,omitempty"`
 
-	// Unjudged says why the run proves nothing; see [Results.MarkVacuous].
+	// Unjudged explains why the run proves nothing; see [Results.MarkVacuous].
 	Unjudged string `json:"unjudged,omitempty"`
 
-	// Interrupted says that the run ended before its time, so that open operations look like failures.
+	// Interrupted is set if the run was stopped early, in which case pending operations look like failures.
 	Interrupted bool `json:"interrupted,omitempty"`
 
-	// StrictFindings are findings that Maelstrom does not check and that did not affect the verdict, a clause each.
+	// StrictFindings lists findings that Maelstrom does not check and that did not affect the verdict. Each is one
+	// clause.
 	StrictFindings []string `json:"stricter-than-maelstrom,omitempty"`
 
-	// Cause says what went wrong first, in a sentence, if that is known.
+	// Cause is a sentence that describes the first thing that went wrong, if it is known.
 	Cause string `json:"cause,omitempty"`
 
 	MayFail []string `json:"-"` // see [Checker]
 }
 
-// WorkloadResults are the results of the workload's checker. They may also implement the interfaces below and those of
-// package report.
+// WorkloadResults is the result of a workload's own checker. It may also implement optional interfaces such as
+// [StrictReporter] and [StableLatencies], and the interfaces of package [eddy/workload/report].
 type WorkloadResults interface {
 	Verdict() Verdict
-	// Summary describes a valid run: "9 values added, none lost".
+	// Summary describes a valid run, for example "9 values added, none lost".
 	Summary() string
-	// Reason says why a run is not valid.
+	// Reason explains why a run is not valid.
 	Reason() string
 	// FailureKind names the kind of failure in a few words. It is the same for runs that fail in the same way.
 	FailureKind() string
-	// WitnessTitle is the heading of the witnesses, and the number of failures, or 0 if they are not counted.
+	// WitnessTitle returns the heading for the list of witnesses, and the total number of failures, or 0 if they are
+	// not counted.
 	WitnessTitle() (heading string, failures int)
 }
 
 // StrictReporter is a [WorkloadResults] with findings that Maelstrom does not check.
 type StrictReporter interface {
-	// StrictFindings returns a clause for each. It is empty if they decided, with [Options.Strict].
+	// StrictFindings returns one clause for each finding. It returns none if [Options.Strict] is set, because the
+	// findings then determine the verdict.
 	StrictFindings() []string
 }
 
-// FailedValuer is a [WorkloadResults] that names the values its failures are about, such as lost ones.
+// FailedValuer is a [WorkloadResults] that can list the values involved in its failures, such as lost values.
 type FailedValuer interface{ FailedValues() []json.RawMessage }
 
 // StableLatencies is a [WorkloadResults] that measures how long values take to reach every node.
 type StableLatencies interface {
-	// StableLatency returns the quantiles, or nil without any value.
+	// StableLatency returns the quantiles of that time, or nil if no value was measured.
 	StableLatency() *Quantiles
-	// ExcessLatency returns the quantiles of the time beyond what partitions made inevitable, or nil without
-	// partitions.
+	// ExcessLatency returns the quantiles of the delay beyond the minimum that partitions forced, or nil if there were
+	// no partitions.
 	ExcessLatency() *Quantiles
 }
 
-// PictureSource is a [WorkloadResults] with its own pictures, such as of a history that is not linearizable.
+// PictureSource is a [WorkloadResults] that provides its own diagrams, for example of a history that is not
+// linearizable.
 type PictureSource interface{ Pictures() []Picture }
 
-// Picture is a picture to be stored under a name.
+// Picture is a diagram and the name under which it is stored.
 type Picture struct {
 	Name string
 	Draw func(io.Writer) error
@@ -80,18 +85,18 @@ type Picture struct {
 type Problem struct {
 	Node     string   `json:"node"`
 	Kind     string   `json:"kind"`           // a word or two, such as "malformed line"
-	Line     string   `json:"line,omitempty"` // what the node wrote
+	Line     string   `json:"line,omitempty"` // the offending line of output
 	Expected string   `json:"expected,omitempty"`
-	Text     string   `json:"text"`             // a sentence without its subject, the node
-	Others   []string `json:"others,omitempty"` // nodes that did the same
-	Stderr   []string `json:"stderr,omitempty"` // last lines before the node exited
+	Text     string   `json:"text"`             // description, as a sentence whose implied subject is the node
+	Others   []string `json:"others,omitempty"` // other nodes with the same problem
+	Stderr   []string `json:"stderr,omitempty"` // last lines on stderr before the node exited
 	Stack    []string `json:"stack,omitempty"`  // the calls of a blocked handler, innermost first
 
 	First       time.Duration   `json:"first_ns,omitempty"`        // time of the first occurrence
-	OthersFirst []time.Duration `json:"others_first_ns,omitempty"` // the same for each of the others
+	OthersFirst []time.Duration `json:"others_first_ns,omitempty"` // time of the first occurrence on each of Others
 }
 
-// Exit is the kind of problem where a node ended by itself.
+// Exit is the kind of [Problem] in which a node exited on its own.
 const Exit = "exit"
 
 // Kinds of problems where a node's actors break their rules.
@@ -110,23 +115,28 @@ func (p Problem) BreaksActorRule() bool {
 	return false
 }
 
-// Witness is a failure with the operations that prove it. Which fields are set depends on Kind.
+// Witness describes a failure and the operations that prove it. Which fields are set depends on Kind.
 type Witness struct {
-	Kind       string          `json:"kind"` // a constant below, or the name of an anomaly
-	Value      json.RawMessage `json:"value"`
-	Got        json.RawMessage `json:"got,omitempty"`         // WrongEcho: the reply
-	Invoked    *Event          `json:"invoked,omitempty"`     // Lost, WrongEcho: the operation's start
-	Known      *Event          `json:"known,omitempty"`       // Lost: the acknowledgement, or the first read with the value if that was earlier
-	LastSeen   *Event          `json:"last-seen,omitempty"`   // Lost: the last read with the value
-	LastMissed *Event          `json:"last-missed,omitempty"` // Lost: the last read without it
-	Events     []Event         `json:"events,omitempty"`      // Duplicated: the completions with the value; NotLinearizable: an order that explains all but the last; kafka: the evidence
-	Count      int             `json:"count,omitempty"`       // AddsOf: number of adds
-	Because    []string        `json:"because,omitempty"`     // transactions: why Events, called T1, T2 and so on, are an anomaly
-	Note       string          `json:"note,omitempty"`        // explanation
-	Missed     []Missed        `json:"-"`                     // transactions: writes that may explain it
+	Kind    string          `json:"kind"` // a constant such as [Lost], or the name of an anomaly
+	Value   json.RawMessage `json:"value"`
+	Got     json.RawMessage `json:"got,omitempty"`     // WrongEcho: the reply
+	Invoked *Event          `json:"invoked,omitempty"` // Lost, WrongEcho: the invocation
+	// Known is, for Lost, the acknowledgement, or the first read that returned the value if that came earlier.
+	Known      *Event `json:"known,omitempty"`
+	LastSeen   *Event `json:"last-seen,omitempty"`   // Lost: the last read with the value
+	LastMissed *Event `json:"last-missed,omitempty"` // Lost: the last read without it
+	// Events holds, for Duplicated, the completions that contain the value; for NotLinearizable, an order that is valid
+	// for all operations but the last; and for kafka, the operations that show the anomaly.
+	Events []Event `json:"events,omitempty"`
+	Count  int     `json:"count,omitempty"` // AddsOf: number of adds
+	// Because explains, for transactions, why Events form an anomaly. It calls them T1, T2 and so on.
+	Because []string `json:"because,omitempty"`
+	Note    string   `json:"note,omitempty"` // explanation
+	Missed  []Missed `json:"-"`              // transactions: writes that may explain it
 }
 
-// Missed is a write that an operation did not see, maybe because it had not reached its node.
+// Missed describes a write that an operation did not observe, possibly because the write had not reached the
+// operation's node.
 type Missed struct {
 	Key, Value json.RawMessage
 	Writer     *Event // nil if it is not known
@@ -138,8 +148,10 @@ const (
 	Lost       = "lost"
 	Duplicated = "duplicated"
 	WrongEcho  = "wrong-echo"
-	WrongSum   = "wrong-sum"    // the read Known returned Value, which is no possible sum
-	AddsOf     = "adds"         // Value is the sum of Count acknowledged adds of a process; Events are the first and the last
+	WrongSum   = "wrong-sum" // the read Known returned Value, which is not a possible sum
+	// AddsOf means that Value is the sum of Count acknowledged adds by one process. Events holds the first and the last
+	// of them.
+	AddsOf     = "adds"
 	AddInDoubt = "add-in-doubt" // the add of Value, completed at Known, has an unknown outcome
 
 	NotLinearizable = "not-linearizable" // Value is the key, Got the first impossible result
@@ -148,10 +160,10 @@ const (
 	Unreadable = "unreadable" // Count final reads failed, the last one at Known
 )
 
-// WitnessesMax bounds the number of witnesses, and of operations in each.
+// WitnessesMax limits the number of witnesses, and the number of operations in each witness.
 const WitnessesMax = 8
 
-// Event refers to an operation of the history, a read by its invocation.
+// Event refers to an operation in the history. A read is identified by its invocation.
 type Event struct {
 	Index   int           `json:"index"`
 	Process int           `json:"process"`
@@ -159,13 +171,14 @@ type Event struct {
 	F       string        `json:"f"`
 	Final   bool          `json:"final?,omitempty"`
 
-	// The following are set for NotLinearizable, Did also for kafka, and Did and Answered for transactions.
-	Did      string        `json:"did,omitempty"`      // the operation in words, such as "cas 3 to 1"
-	Answered time.Duration `json:"answered,omitempty"` // time of the completion; 0 if it was still open
+	// The remaining fields are set for NotLinearizable. Witnesses of kafka also set Did, and witnesses of transactions
+	// set Did and Answered.
+	Did      string        `json:"did,omitempty"`      // description of the operation, such as "cas 3 to 1"
+	Answered time.Duration `json:"answered,omitempty"` // time of the completion; 0 if it never completed
 	Then     string        `json:"then,omitempty"`     // value of the key afterwards
 }
 
-// EventOf refers to an operation.
+// EventOf returns an Event that refers to op.
 func EventOf(op history.Op) *Event {
 	return &Event{Index: op.Index, Process: op.Process, Time: op.Time, F: op.F, Final: op.Final}
 }
@@ -179,25 +192,25 @@ type Unparsed struct {
 // Verdict returns the stored verdict.
 func (u *Unparsed) Verdict() Verdict { return u.Valid }
 
-// Summary does not know more.
+// Summary returns a generic summary.
 func (u *Unparsed) Summary() string { return "no error found" }
 
-// Reason repeats the verdict.
+// Reason returns the [DefaultReason] for the stored verdict.
 func (u *Unparsed) Reason() string { return DefaultReason(u.Valid) }
 
-// FailureKind does not know more.
+// FailureKind returns a generic name for the failure.
 func (u *Unparsed) FailureKind() string { return "wrong results" }
 
-// WitnessTitle fits any failure.
+// WitnessTitle returns a generic heading.
 func (u *Unparsed) WitnessTitle() (string, int) { return "Failures", 0 }
 
-// DefaultReason is the reason for results that have none.
+// DefaultReason returns a generic reason, for results that have no more specific one.
 func DefaultReason(v Verdict) string { return "the workload's checker says " + v.String() }
 
-// MarshalJSON returns the results as they were.
+// MarshalJSON returns the stored JSON unchanged.
 func (u *Unparsed) MarshalJSON() ([]byte, error) { return u.JSON, nil }
 
-// UnmarshalJSON keeps the results as they are.
+// UnmarshalJSON stores a copy of data and parses only its verdict.
 func (u *Unparsed) UnmarshalJSON(data []byte) error {
 	var judged struct {
 		Valid Verdict `json:"valid?"`

@@ -14,7 +14,7 @@ type Stats struct {
 	ByF map[string]Counts `json:"by-f"`
 }
 
-// Counts counts completed operations. Valid says whether any succeeded.
+// Counts counts completed operations by outcome. Valid reports whether any of them succeeded.
 type Counts struct {
 	Valid     Verdict `json:"valid?"`
 	Count     int     `json:"count"`
@@ -35,8 +35,8 @@ func (c *Counts) add(t history.Type) {
 	}
 }
 
-// CheckStats counts the operations of a history. By Maelstrom's rule, at least one operation of each kind must succeed,
-// except for those of mayFail.
+// CheckStats counts the operations of a history. As in Maelstrom, at least one operation of each kind must succeed,
+// except for the kinds listed in mayFail.
 func CheckStats(h history.History, mayFail []string) Stats {
 	s := Stats{ByF: map[string]Counts{}}
 	for _, op := range h {
@@ -59,13 +59,13 @@ func CheckStats(h history.History, mayFail []string) Stats {
 	return s
 }
 
-// AvailabilityGoal is the share of operations that must succeed. The zero value requires nothing.
+// AvailabilityGoal specifies the fraction of operations that must succeed. The zero value requires nothing.
 type AvailabilityGoal struct {
-	Total   bool    // every one
-	AtLeast float64 // this fraction, from 0 to 1
+	Total   bool    // all operations must succeed
+	AtLeast float64 // minimum fraction that must succeed, from 0 to 1
 }
 
-// ParseAvailability parses Maelstrom's flag: total, a number from 0 to 1, or empty.
+// ParseAvailability parses the value of Maelstrom's --availability flag: "total", a number from 0 to 1, or "".
 func ParseAvailability(text string) (AvailabilityGoal, error) {
 	switch text {
 	case "":
@@ -80,8 +80,8 @@ func ParseAvailability(text string) (AvailabilityGoal, error) {
 	return AvailabilityGoal{AtLeast: fraction}, nil
 }
 
-// Availability is the share of invocations that succeeded, in single precision like Maelstrom's, so that the comparison
-// with a goal has the same result.
+// Availability is the fraction of invocations that succeeded. It uses single precision, as Maelstrom does, so that
+// comparing it with a goal gives the same result.
 type Availability struct {
 	Valid      Verdict `json:"valid?"`
 	OKFraction float32 `json:"ok-fraction"`
@@ -112,29 +112,30 @@ func checkAvailability(h history.History, goal AvailabilityGoal) Availability {
 // NetStats counts the messages of a run.
 type NetStats struct {
 	All     NetCounts // every message
-	Clients NetCounts // those to or from a client
-	Servers NetCounts // those between nodes, services included
-	Packets int       // with data, of the connections that nodes open themselves
+	Clients NetCounts // messages to or from a client
+	Servers NetCounts // messages between nodes, including Maelstrom's services
+	Packets int       // data packets on connections that the nodes opened themselves
 }
 
 // NetCounts counts messages. A lost message was sent but not received; a duplicated one was received twice.
 type NetCounts struct {
 	Sends    int
 	Receives int
-	Messages int // distinct
+	Messages int // number of distinct messages
 }
 
-// Net has the message counts of the results.
+// Net holds the message counts in [Results].
 type Net struct {
 	All     NetFigures `json:"all"`
 	Clients NetFigures `json:"clients"`
 	Servers NetFigures `json:"servers"`
-	Packets int        `json:"packets,omitempty"` // of the nodes' own connections; see [NetStats]
+	Packets int        `json:"packets,omitempty"` // data packets on the nodes' own connections; see [NetStats]
 	Valid   Verdict    `json:"valid?"`
 }
 
-// NetFigures is a row of Net. MsgsPerOp is the number of distinct messages per invoked operation, in single precision
-// like Maelstrom's. It is nil without operations, and for clients.
+// NetFigures holds the counts for one class of messages in [Net]. MsgsPerOp is the number of distinct messages per
+// invoked operation, in single precision as in Maelstrom. It is nil if there were no operations, and for client
+// messages.
 type NetFigures struct {
 	SendCount int      `json:"send-count"`
 	RecvCount int      `json:"recv-count"`

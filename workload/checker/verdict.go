@@ -4,7 +4,7 @@ import (
 	"fmt"
 )
 
-// Verdict says whether a history is valid.
+// Verdict states whether a history is valid.
 type Verdict uint8
 
 // The verdicts, by increasing precedence. NotJudged is the zero value.
@@ -41,7 +41,7 @@ func (v Verdict) MarshalJSON() ([]byte, error) {
 	return []byte("null"), nil
 }
 
-// UnmarshalJSON decodes the form of MarshalJSON.
+// UnmarshalJSON decodes the encoding of MarshalJSON.
 func (v *Verdict) UnmarshalJSON(data []byte) error {
 	switch string(data) {
 	case "true":
@@ -58,7 +58,7 @@ func (v *Verdict) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-// Merge combines the verdicts of parts: Invalid takes precedence over Unknown, and Unknown over Valid.
+// Merge combines several verdicts into one. Invalid takes precedence over Unknown, and Unknown over Valid.
 func Merge(parts ...Verdict) Verdict {
 	whole := Valid
 	for _, part := range parts {

@@ -8,22 +8,24 @@ import (
 	"eddy/workload/history"
 )
 
-// Meta is what a report says about a run besides its results.
+// Meta holds the information about a run that a report shows in addition to the results.
 type Meta struct {
 	Workload string
-	Engine   string   // "built-in bench", "Maelstrom"; empty for a stored history
-	Flags    []string // as given, such as "--node-count", "25"
-	Strategy []string // flags of the nodes that a challenge chose
-	Replay   []string // arguments of eddy sim that repeat a simulated run
+	Engine   string   // such as "built-in bench" or "Maelstrom"; empty for a stored history
+	Flags    []string // flags as the user gave them, such as "--node-count", "25"
+	Strategy []string // node flags that a challenge selected
+	Replay   []string // arguments for eddy sim that reproduce a simulated run
 	Dir      string   // directory of the run's files; empty if there are none
 	Targets  []Target
-	// ChangedFlags are flags that differ from those of the challenge. The targets then do not apply.
+	// ChangedFlags lists the flags that differ from the challenge's official flags. If there are any, the targets do
+	// not apply.
 	ChangedFlags  []string
-	Warnings      []string // sentences
-	Errors        []string // error replies to clients, by code
+	Warnings      []string // one sentence each
+	Errors        []string // summaries of the error replies to clients, one for each code
 	MessageFaults []string // such as "12 lost in partitions"
 
-	// Cause says what went wrong first, in a sentence, if that is known. Commands show more.
+	// Cause is a sentence that describes the first thing that went wrong, if it is known. Commands lists commands that
+	// show more detail.
 	Cause    string
 	Commands []string
 
@@ -33,7 +35,7 @@ type Meta struct {
 	// Check checks the history again, for charts of stored results; see [ChartSource]. It may be nil.
 	Check func(history.History) (checker.Results, error)
 
-	// Interrupted says that the run was interrupted. It has figures, but no verdict.
+	// Interrupted is set if the run was stopped early. Such a run has metrics, but no verdict.
 	Interrupted bool
 
 	// NodeOf returns the node of a client process. It is nil if that is not known.
@@ -42,27 +44,27 @@ type Meta struct {
 
 // Step is a command that a report suggests.
 type Step struct {
-	Purpose string // one or two words
-	Command string // for a shell
+	Purpose string // label of one or two words
+	Command string // shell command line
 }
 
 func (m Meta) flagLine() string { return strings.Join(m.Flags, " ") }
 
-// Target is an upper bound for a figure. A missed target does not make a run invalid.
+// Target is an upper bound for a metric. A missed target does not make a run invalid.
 type Target struct {
-	Name    string  // "server messages per op"
-	Below   float64 // the bound, exclusive
-	Unit    string  // "ms", or nothing
+	Name    string  // such as "server messages per op"
+	Below   float64 // exclusive upper bound
+	Unit    string  // "ms", for example; may be empty
 	Measure func(checker.Results) (figure float64, measured bool)
 }
 
-// Met reports whether the figure was measured and is below the bound.
+// Met reports whether the metric was measured and is below the bound.
 func (t Target) Met(r checker.Results) bool {
 	figure, measured := t.Measure(r)
 	return measured && figure < t.Below
 }
 
-// ServerMessagesPerOp is a target for the messages between nodes per operation.
+// ServerMessagesPerOp returns a target for the number of messages between nodes per operation.
 func ServerMessagesPerOp(below float64) Target {
 	return Target{Name: "server messages per op", Below: below, Measure: func(r checker.Results) (float64, bool) {
 		if r.Net == nil || r.Net.Servers.MsgsPerOp == nil {
@@ -72,12 +74,12 @@ func ServerMessagesPerOp(below float64) Target {
 	}}
 }
 
-// MedianStableLatency is a target for the median stable latency of broadcast and g-set.
+// MedianStableLatency returns a target for the median stable latency of broadcast and g-set.
 func MedianStableLatency(below time.Duration) Target {
 	return stableLatency("median stable latency", below, func(q checker.Quantiles) int64 { return q.MedianMs })
 }
 
-// MaxStableLatency is a target for the longest stable latency.
+// MaxStableLatency returns a target for the maximum stable latency.
 func MaxStableLatency(below time.Duration) Target {
 	return stableLatency("max stable latency", below, func(q checker.Quantiles) int64 { return q.MaxMs })
 }
@@ -100,8 +102,8 @@ func stableLatencies(r checker.Results) *checker.Quantiles {
 	return nil
 }
 
-// NotOK is a target for the share of operations that did not succeed, in parts per million. Operations that need not
-// succeed do not count, such as the crashes of kafka's clients.
+// NotOK returns a target for the fraction of operations that did not succeed, in parts per million. It ignores
+// operations that are allowed to fail, such as the client crashes in the kafka workload.
 func NotOK(belowPPM float64) Target {
 	return Target{Name: "share not ok", Below: belowPPM, Unit: "ppm", Measure: func(r checker.Results) (float64, bool) {
 		promised, unpromised := r.Stats.Counts, 0

@@ -15,8 +15,8 @@ import (
 	"eddy/workload/checker"
 )
 
-// Terminal writes the report of a run: the verdict, a table of figures, warnings, the evidence of a failure, the
-// directory of the run, and the verdict again as the last line. It returns an error only if writing to w fails.
+// Terminal writes the report of a run: the verdict, a table of metrics, warnings, the evidence for any failure, the
+// run's directory, and the verdict again as the last line. It returns an error only if writing to w fails.
 func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 	p := newPage(w)
 	p.headline(r, meta)
@@ -56,7 +56,7 @@ func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 	return p.write(w)
 }
 
-// CouldNotRun writes the report of a run without results: the reason, and the last line.
+// CouldNotRun writes the report of a run that produced no results, and gives the reason.
 func CouldNotRun(w io.Writer, reason error, meta Meta) error {
 	p := newPage(w)
 	for i, line := range strings.Split(reason.Error(), "\n") {
@@ -91,20 +91,20 @@ func (p *Page) write(w io.Writer) error {
 	return err
 }
 
-// Line writes one line, whatever the text has.
+// Line writes text as a single line. Newlines in the text are escaped.
 func (p *Page) Line(text string) {
 	p.text.WriteString(strings.ReplaceAll(strings.TrimRight(text, " "), "\n", `\n`))
 	p.text.WriteByte('\n')
 }
 
-// StatusLine shows how far a run is, below its other output.
+// StatusLine shows the progress of a run below its other output.
 type StatusLine struct {
 	To       io.Writer
-	Terminal bool // where the line is rewritten; elsewhere each status is a new one
+	Terminal bool // To is a terminal, so the line is redrawn; otherwise each status gets a new line
 	visible  bool
 }
 
-// Show shows a status, in place of the last one.
+// Show displays a status, replacing the previous one on a terminal.
 func (s *StatusLine) Show(status string) {
 	if !s.Terminal {
 		fmt.Fprintln(s.To, status)
@@ -130,7 +130,8 @@ func (p *Page) section() { p.text.WriteByte('\n') }
 
 const labelWidth = 17
 
-// Row writes a line of the table. The label is padded before it is coloured, since escape codes have no width.
+// Row writes one row of the table of metrics. The label is padded before it is coloured, because escape codes have no
+// width.
 func (p *Page) Row(label, text string) {
 	p.Line("  " + p.Faint(padded(label, labelWidth)) + " " + text)
 }
@@ -200,7 +201,7 @@ func (p *Page) figures(r checker.Results, meta Meta) {
 	}
 }
 
-// operations counts how operations ended: a line for each kind, if there are several, and one for all.
+// operations writes the outcomes of operations: one row for each kind if there are several, and one for the total.
 func (p *Page) operations(s checker.Stats) {
 	names := slices.Sorted(maps.Keys(s.ByF))
 	if len(names) > 1 {
@@ -359,7 +360,7 @@ func (p *Page) lastLine(r checker.Results, meta Meta) {
 	}
 }
 
-// missedTargets qualifies a valid verdict where targets were missed.
+// missedTargets qualifies a valid verdict if targets were missed.
 func missedTargets(r checker.Results, meta Meta) string {
 	missed := MissedTargets(r, meta)
 	if missed == 0 {
@@ -384,8 +385,8 @@ func Missed(r checker.Results, meta Meta) (missed []string) {
 // pageWidth is the width at which paragraphs wrap.
 const pageWidth = 96
 
-// Paragraph writes text in indented lines of at most pageWidth, after a title. bare is the title without colours; its
-// width counts.
+// Paragraph writes a title followed by text, indented and wrapped at 96 columns. The argument bare is the title without
+// colour codes, and is used to measure its width.
 func (p *Page) Paragraph(title, bare, text, indent string) {
 	line, width := indent+title, len(indent)+utf8.RuneCountInString(bare)
 	fresh := true
@@ -410,7 +411,7 @@ func (p *Page) paint(code, text string) string {
 	return "\x1b[" + code + "m" + text + "\x1b[0m"
 }
 
-// painted matches what paint adds to a text.
+// painted matches the escape codes that paint adds.
 var painted = lazy.Regexp(`\x1b\[(?:[012]|1;3[123])m`)
 
 // printable is [Printable] for a text with colours.
@@ -433,7 +434,7 @@ func (p *Page) doubt(text string) string  { return p.paint("1;33", text) }
 func (p *Page) strong(text string) string { return p.paint("1", text) }
 func (p *Page) Faint(text string) string  { return p.paint("2", text) }
 
-// cause writes what went wrong first, and the commands that show more.
+// cause writes the first thing that went wrong, and the commands that show more detail.
 func (p *Page) cause(meta Meta) {
 	if meta.Cause == "" && len(meta.Commands) == 0 {
 		return

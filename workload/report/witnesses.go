@@ -37,10 +37,10 @@ func witnessTitle(r checker.Results) string {
 // Locator describes where and when an operation happened. NodeOf may be nil.
 type Locator struct {
 	NodeOf   func(int) string
-	decimals int // of times; 0 is the usual number
+	decimals int // decimal places for times; 0 means the default
 }
 
-// decimalsOf returns how many decimals tell the times of each witness apart.
+// decimalsOf returns the number of decimal places needed to distinguish the times within each witness.
 func decimalsOf(witnesses []checker.Witness) (n int) {
 	for _, w := range witnesses {
 		var times []time.Duration
@@ -68,7 +68,7 @@ func (l Locator) Node(e *checker.Event) string {
 	return l.NodeOf(e.Process)
 }
 
-// Cell describes an operation in a table.
+// Cell formats an operation's time, node and index as a table cell. It returns "never" if e is nil.
 func (l Locator) Cell(e *checker.Event) string {
 	if e == nil {
 		return "never"
@@ -80,12 +80,12 @@ func (l Locator) Cell(e *checker.Event) string {
 	return cell
 }
 
-// Time returns time and index of an operation.
+// Time formats the time and index of an operation.
 func (l Locator) Time(e *checker.Event) string {
 	return fmt.Sprintf("%s [%d]", l.Seconds(e.Time), e.Index)
 }
 
-// Operation returns process, node, time and index of an operation.
+// Operation formats the process, node, time and index of an operation.
 func (l Locator) Operation(e *checker.Event) string {
 	if e == nil {
 		return "an unknown process"
@@ -97,10 +97,10 @@ func (l Locator) Operation(e *checker.Event) string {
 	return fmt.Sprintf("process %d%s at %s [%d]", e.Process, where, l.Seconds(e.Time), e.Index)
 }
 
-// Seconds formats a time of the run so that it differs from all others in the witnesses.
+// Seconds formats a time with enough decimal places to distinguish the times within each witness.
 func (l Locator) Seconds(d time.Duration) string { return inSeconds(d, l.decimals) }
 
-// Seconds formats a time of the run so that it differs from some others.
+// Seconds formats d in seconds, with enough decimal places to distinguish it from the other times.
 func Seconds(d time.Duration, others ...time.Duration) string {
 	return inSeconds(d, decimals(append(others, d)))
 }
@@ -112,7 +112,7 @@ func inSeconds(d time.Duration, decimals int) string {
 // Times have at least decimalsMin decimals. With decimalsMax they are exact.
 const decimalsMin, decimalsMax = 3, 9
 
-// decimals returns how many decimals tell times apart. It sorts them.
+// decimals returns the number of decimal places needed to distinguish the times. It sorts them in place.
 func decimals(times []time.Duration) int {
 	slices.Sort(times)
 	times = slices.Compact(times)
