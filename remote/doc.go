@@ -1,15 +1,16 @@
-// Package remote runs Eddy on more than one machine. It uses NATS with JetStream and is the only package that imports
-// it. The payloads are lines and JSON that this package does not interpret.
+// Package remote runs Eddy on more than one machine, using NATS with JetStream. Only this package and its subpackages
+// import NATS. Payloads are lines and JSON values, which this package does not interpret.
 //
 // # Sweeps
 //
-// A [Sweep] is a number of independent jobs. [Conn.RunSweep] divides it into ranges and owns them: the cores of all
-// connected workers ([Conn.Work]) ask it for one after the other, and bring the results. If a worker is silent for too
-// long, others get its ranges. The results of a range count once.
+// A [Sweep] is a set of independent jobs. [Conn.RunSweep] divides it into ranges and coordinates them: each core of
+// each connected worker ([Conn.Work]) requests one range at a time and returns its results. If a worker is silent for
+// too long, its ranges are reassigned. The results of each range are counted only once.
 //
-// The server keeps the results, so that an interrupted sweep can be resumed.
+// The server stores the results, so that an interrupted sweep can be resumed.
 //
-// A sweep carries the fingerprint of the program that started it ([Build]), and workers of another build refuse it.
+// A sweep carries the fingerprint of the program that started it ([Build]), and workers that run a different build
+// reject it.
 //
 // # Test benches
 //
@@ -18,8 +19,8 @@
 //
 // # Clusters
 //
-// [Conn.RunNode] connects a node to its cluster: its messages are NATS messages, its key-value services are a JetStream
-// bucket, and its clients are any NATS client (package client).
+// [Conn.RunNode] connects a node to its cluster. The node's messages are NATS messages, its key-value services are
+// backed by a JetStream bucket, and any NATS client can send it requests (see package [eddy/remote/client]).
 //
 // Subjects begin with "eddy.", streams with "EDDY_", buckets with "eddy_".
 package remote

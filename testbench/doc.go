@@ -1,10 +1,11 @@
-// Package testbench runs a test: it sends client requests to a cluster, injects faults, records the history and judges
-// it.
+// Package testbench runs a test: it sends client requests to a cluster, injects faults, records the history and checks
+// it. [Options] configures a run, a [Conductor] drives it, and [Judge] turns it into an [Outcome].
 //
-// A [Conductor] is one run, from the first init to the final reads. It owns the cluster (package cluster), the faults
-// (package nemesis) and the history. It is a state machine driven by callbacks of a [Clock], without goroutines, and sees
-// a node only as a [Node] that accepts lines. So the same code runs processes in real time (package realtime) and
-// simulated nodes in virtual time (package sim), where a seed fixes the history.
+// A [Conductor] drives one run, from the first init to the final reads. It owns the cluster (package cluster), the
+// faults (package nemesis) and the history. It is a state machine without goroutines, driven by the callbacks of a
+// [Clock], and sees each node only as a [Node] that accepts lines. The same code therefore runs processes in real time
+// (package realtime) and simulated nodes in virtual time (package sim), where the history is deterministic for a given
+// seed.
 //
 //	conductor, err := testbench.New(options, testbench.Environment{
 //		Clock: clock, Rand: rng, Nodes: nodes, Recorder: recording, Ended: stop,
@@ -16,31 +17,30 @@
 // A run has the phases of a Maelstrom test: init, topology, operations and faults until the time limit, the end of the
 // faults, recovery, final reads. Operations, errors, processes and the history follow Maelstrom's rules.
 //
-// The conductor moves through the phases (phases.go). Its parts own the rest of the state, each in a file:
+// The conductor advances through the phases (phases.go). Its parts, each in its own file, own the rest of the state:
 //
-//   - workers: what each worker's process does; threads, whose turn it is
+//   - workers: what each worker's process is doing; threads: which worker is next
 //   - entries: the history
-//   - manual: when the actions of package action happen
+//   - manual: the schedule of the actions from package action
 //   - ordered: the steps of an ordered run
-//   - traffic, rate: messages and operations a second
+//   - traffic, rate: messages and operations per second
 //
-// # Rooms
+// # Layers
 //
-// The rooms below stand on each other in this order. None imports one that comes later, and all may import packages
-// workload and trace, which know nothing of the test bench.
+// The packages of the test bench form layers, listed here from the bottom up. No layer imports a later one. All may
+// import packages workload and trace, which do not depend on the test bench.
 //
-//   - cluster: the nodes, the clients and what is found out about them; its network, services and faults are packages of
-//     their own
-//   - stored: a run on disk, the one place that names its files and their version
-//   - chart: SVG charts, and that of one run
-//   - goroutines: pauses and data races of programs in Go
-//   - delays: how late the test bench is
+//   - cluster: the nodes, the clients and the findings about them; the network, services and faults are subpackages
+//   - stored: runs on disk; the only package that defines their file names and format version
+//   - chart: SVG charts, including the chart of a single run
+//   - goroutines: pauses and data races in Go programs
+//   - delays: the test bench's own scheduling delays
 //   - testbench itself: one run, from its options to its verdict
-//   - engine: where the nodes live and how time passes
+//   - engine: where the nodes run and how time passes
 //   - explain: why a run failed
-//   - many: seeds, searches, comparisons
-//   - show: charts, pictures and pages
+//   - many: sweeps of seeds, searches and comparisons
+//   - show: charts, diagrams and web pages
 //
-// Protocol violations of nodes are reported and counted, but never end a run. If the test bench itself is too slow,
-// [Run] says so.
+// Protocol violations by nodes are reported and counted, but never stop a run. If the test bench itself is too slow,
+// [Run] reports that.
 package testbench

@@ -8,6 +8,6 @@
 // [Watch] reads the logs of a run that is still in progress. [WriteOTLP] and [WritePerfetto] export a run. The analyses
 // are in the packages below testbench/explain.
 //
-// Logs may have gigabytes, so they are streamed. Only the exports keep some tens of bytes for each record. Incomplete
-// lines, lines that are not records, and nodes without a log are counted and skipped.
+// Logs can be gigabytes long, so they are streamed. Only the exports keep state in memory, a few tens of bytes per
+// record. Incomplete lines, lines that are not records, and nodes without a log are counted and skipped.
 package trace

@@ -4,10 +4,10 @@
 //
 //	go test -run '^$' -bench . | go run eddy/bench/table -own eddy
 //
-// A cell has the time of one operation, its ratio to Eddy's own row, and the number of allocations. If the benchmark
-// reports the memory of a process, that replaces the allocations. If it reports the memory of an actor, the cell has
-// only that and its ratio. Of several repetitions, the table shows the least, because other programs on the machine can
-// only increase a figure.
+// Each cell shows the time per operation, its ratio to Eddy's row, and the number of allocations. If the benchmark
+// reports the memory of a process, that replaces the allocations. If it reports the memory of an actor, the cell shows
+// only that value and its ratio. If a benchmark was repeated, the table shows the minimum, because other programs on
+// the machine can only make a measurement worse.
 package main
 
 import (

@@ -1,7 +1,8 @@
-// Package configurations makes the runs of eddy bench: those of each configuration, which is a combination of the
-// values to compare, until the budget is used up or Ctrl-C ends them.
+// Package configurations executes the runs of eddy bench. A configuration is one combination of the values being
+// compared. The package runs each configuration until the budget is used up or the user presses Ctrl-C.
 //
-// It may import package program and what that stands on. What is compared, and how, is up to package sweep.
+// It may import package program and that package's dependencies. Package sweep decides which metrics are compared, and
+// how.
 package configurations
 
 import (

@@ -1,5 +1,5 @@
-// Package lessons has the lessons of eddy play. Each has a small cluster, a few sentences, and a task that the page
-// checks.
+// Package lessons contains the lessons of eddy play. Each lesson consists of a small cluster, a short explanation, and
+// a task that the page checks.
 package lessons
 
 import (

@@ -1,4 +1,4 @@
-// Package progress shows the progress of a command, and lets Ctrl-C end it.
+// Package progress shows the progress of a command and lets the user interrupt it with Ctrl-C.
 package progress
 
 import (

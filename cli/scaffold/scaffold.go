@@ -1,10 +1,10 @@
-// Package scaffold creates projects for eddy new: a node that builds, runs and passes a test, for every workload of
-// Maelstrom in several languages.
+// Package scaffold creates projects for eddy new. Each project is a node that builds, runs and passes a test. There are
+// templates for every Maelstrom workload in several languages.
 //
-// The folder templates has a folder for each language, with the code that all nodes share (the protocol), a file of
-// handlers for each workload, and in language.json the list of files and the commands of the README. The file
-// workloads.json and the folder about say what READMEs tell of the workloads. The syntax is that of text/template with
-// the delimiters « and », which none of the languages uses.
+// The templates directory has a subdirectory for each language. It contains the protocol code that all nodes share, a
+// file of handlers for each workload, and language.json, which lists the project's files and the commands for its
+// README. The file workloads.json and the directory about hold the descriptions of the workloads for the READMEs.
+// Templates use the syntax of text/template with the delimiters « and », which none of the languages uses.
 package scaffold
 
 import (

@@ -1,4 +1,4 @@
-// Command eddy is the command of package cli with the services that come with Eddy.
+// Command eddy runs, tests and inspects Maelstrom nodes. It combines package cli with Eddy's built-in services.
 package main
 
 import (

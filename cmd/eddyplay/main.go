@@ -1,7 +1,7 @@
 //go:build js && wasm
 
-// Command eddyplay is the simulator of an exported page of `eddy play`. It is built with GOOS=js GOARCH=wasm, and
-// answers the page's requests as the server does.
+// Command eddyplay is the simulator behind a page exported by `eddy play`. It is built with GOOS=js GOARCH=wasm, and
+// handles the page's requests in the same way as the server.
 package main
 
 import (

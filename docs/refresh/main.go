@@ -4,16 +4,16 @@
 //
 // It changes only two kinds of places:
 //
-//   - In a fenced block of the language console, each line that begins with "$ " is a command. Its output replaces
-//     everything up to the next command. Of a long output, a page shows the lines that a filter prints, and "…" for the
-//     others. Filters stand above the block, the first for its first command, where readers do not see them:
-//     <!-- show: grep VALID -->
+//   - In a fenced block with the language console, each line that begins with "$ " is a command. Its output replaces
+//     everything up to the next command. A filter can shorten long output: the page then shows the lines that the
+//     filter prints, and "…" in place of the others. Filters are written as HTML comments above the block, so that
+//     readers do not see them, in the same order as the commands: <!-- show: grep VALID -->
 //   - Between <!-- $ command --> and <!-- end -->, the command's standard output replaces all lines. This is for
 //     tables.
 //
-// Commands run one after the other with bash in the current directory, where they find eddy; those of one block share a
-// shell. The regular expressions --only and --skip select places by their commands. Blocks of other languages, such as
-// sh, never run.
+// Commands run sequentially under bash, in the current directory and with eddy on the path. The commands of one block
+// share a shell. The flags --only and --skip take regular expressions that select places by their commands. Blocks in
+// other languages, such as sh, are never run.
 //
 // With --check, the command writes nothing, and reports the first line that differs from the real output as an error.
 package main

@@ -1,5 +1,6 @@
-// Command gset is a complete Maelstrom node: a set that only grows. Twice a second, it sends its whole set to a random
-// node. So the network may lose messages, and nothing needs acknowledgements. examples/README.md says how to run it.
+// Command gset is a complete Maelstrom node that implements a grow-only set. Twice a second, it sends its whole set to
+// a random node, so it tolerates lost messages without needing acknowledgements. See examples/README.md for how to run
+// it.
 package main
 
 import (

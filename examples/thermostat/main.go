@@ -1,4 +1,5 @@
-// Command thermostat is a first actor: a thermostat that cools by a degree within an hour of virtual time.
+// Command thermostat is an introductory example of an actor: a thermostat that cools by one degree within an hour of
+// virtual time.
 package main
 
 import (

@@ -1,5 +1,5 @@
-// Command ticket is a program with its own service and workload, and with all of eddy's commands. docs/node.md
-// explains it.
+// Command ticket is an example of a program that has its own service and workload, and offers all of eddy's
+// subcommands. It is explained in docs/node.md.
 package main
 
 import (

@@ -1,4 +1,4 @@
-// Package cputime measures the processor time of a thread.
+// Package cputime measures the CPU time of a thread.
 package cputime
 
 import (

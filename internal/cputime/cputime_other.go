@@ -1,6 +1,6 @@
 //go:build !linux
 
-// Package cputime measures the processor time of a thread.
+// Package cputime measures the CPU time of a thread.
 package cputime
 
 import "time"

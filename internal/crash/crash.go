@@ -1,5 +1,5 @@
-// Package crash reads why a program ended from what it wrote to its standard error. It knows how the runtimes of Go, Rust,
-// Java, .NET, JavaScript, Ruby, Python, Elixir and C++ report an error that nobody caught.
+// Package crash determines why a program exited from its standard error output. It recognises how the runtimes of Go,
+// Rust, Java, .NET, JavaScript, Ruby, Python, Elixir and C++ report an uncaught error.
 package crash
 
 import (

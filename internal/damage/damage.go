@@ -1,5 +1,5 @@
-// Package damage lets the functions of a decoder end at the first thing that is wrong with a file, without a test after
-// each step: they panic with an [Errorf], and the function that calls them defers [Return].
+// Package damage lets a decoder stop at the first sign of a corrupt file without checking an error after every step.
+// The decoder's functions panic with an [Errorf], and their caller defers [Return].
 package damage
 
 import "fmt"

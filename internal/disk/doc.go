@@ -1,8 +1,8 @@
-// Package disk stores a node's data, which survives kills: [Open] uses a directory, [Simulated] the memory of the
-// simulator, and [Bundle] a disk of one's own. All give a [File], which implements [eddy/actor/node.Disk], and more files
-// beside it.
+// Package disk provides storage for a node's data that survives kills. [Open] uses a directory, [Simulated] uses the
+// simulator's memory, and [Bundle] uses a disk that the caller supplies. Each provides a [File], which implements
+// [eddy/actor/node.Disk] and gives access to further files next to it.
 //
-// A kill affects a [Simulated] like the worst kind of power failure. Either a prefix of the unsynced data survives, up
-// to a random byte, or the length survives with zeros in some sectors. The disk can also be full or slow, its sync can
-// fail, and a bit can flip.
+// A kill affects a [Simulated] disk like the worst kind of power failure. Either a prefix of the unsynced data
+// survives, cut at a random byte, or the full length survives with some sectors zeroed. The disk can also be full or
+// slow, fail a sync, or flip a bit.
 package disk

@@ -1,7 +1,7 @@
-// Package eventqueue has the queue of timed events that simulators and event loops run.
+// Package eventqueue implements the queue of timed events that drives simulators and event loops.
 //
-// Its types have functions and no methods: the compiler makes the methods of a generic type again in each package that
-// sees a struct with such a field.
+// It uses functions instead of methods to reduce build time: the compiler instantiates the methods of a generic type
+// again in every package that sees a struct with a field of that type.
 package eventqueue
 
 import (

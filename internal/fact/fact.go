@@ -1,4 +1,5 @@
-// Package fact reads what actors of earlier releases report of their state: a text, where package actor now has fields.
+// Package fact parses the state records that actors wrote in earlier releases. Those records are plain text, whereas
+// package actor now writes structured fields.
 package fact
 
 import (

@@ -1,5 +1,5 @@
-// Package gobuild builds the Go package main in a directory for a target of its own, such as the simulator, and keeps
-// what it built.
+// Package gobuild builds the Go main package in a directory for a special target, such as the simulator, and caches the
+// result.
 package gobuild
 
 import (

@@ -1,4 +1,4 @@
-// Package histogram counts durations.
+// Package histogram records the distribution of durations.
 package histogram
 
 import (

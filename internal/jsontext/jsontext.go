@@ -1,7 +1,8 @@
-// Package jsontext walks through JSON that is known to be valid, because json.Valid has accepted it or this program
-// wrote it. Routing a message, or reading a history of hundreds of megabytes, costs a fraction of decoding it.
+// Package jsontext scans JSON that is known to be valid, either because json.Valid accepted it or because this program
+// wrote it. Scanning is much cheaper than decoding, which matters when routing a message or reading a history of
+// hundreds of megabytes.
 //
-// Positions are indices of bytes. In invalid JSON they are meaningless, but stay within the text.
+// Positions are byte offsets. For invalid JSON they are meaningless, but stay within the bounds of the text.
 package jsontext
 
 // SkipSpace returns the position of the first byte from i on that is not white space.

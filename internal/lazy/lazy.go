@@ -1,5 +1,5 @@
-// Package lazy builds values of packages when they are first used, so that a command starts fast: a cluster starts it once
-// for each node.
+// Package lazy initialises package-level values on first use. This keeps the command's startup fast, which matters
+// because a cluster starts the command once for each node.
 package lazy
 
 import "regexp"

@@ -1,4 +1,5 @@
-// Package panicsite finds the line at which other code panicked, for an error message without the whole stack.
+// Package panicsite finds the source line of a panic, so that an error message can name it without printing the whole
+// stack.
 package panicsite
 
 import (

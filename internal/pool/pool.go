@@ -1,4 +1,4 @@
-// Package pool does independent jobs on several goroutines.
+// Package pool runs independent jobs concurrently on several goroutines.
 package pool
 
 // Do does jobs 0 to jobs-1 on a number of worker goroutines. It calls take with each result on the caller's

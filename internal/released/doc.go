@@ -1,5 +1,5 @@
-// Package released tests that what was released keeps working: programs compile, clusters of both versions agree, and
-// stored data opens. It has tests only.
+// Package released tests compatibility with earlier releases: programs still compile, clusters that mix both versions
+// work, and stored data can still be opened. It contains only tests.
 //
 // commits.txt lists the released commits. After a release, add its commit there.
 package released

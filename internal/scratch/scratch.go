@@ -1,4 +1,4 @@
-// Package scratch makes temporary directories that a later process removes if their own was killed.
+// Package scratch creates temporary directories. If the process that created one is killed, a later process removes it.
 package scratch
 
 import (

@@ -1,6 +1,6 @@
-// Package setting describes the settings of a configuration, which are fields in a program and flags of a command. A
-// [Setting] has a name, help, a default and limits. Errors name settings without dashes; the command adds the dashes
-// with [Flags].
+// Package setting describes the settings of a configuration, which appear as struct fields in a program and as flags on
+// the command line. A [Setting] has a name, a help text, a default and limits. Errors name settings without dashes, and
+// the command adds the dashes with [Flags].
 package setting
 
 import (

@@ -1,4 +1,4 @@
-// Package spans has sets of numbers that mostly follow each other.
+// Package spans implements sets of integers that consist mostly of consecutive runs.
 package spans
 
 import (

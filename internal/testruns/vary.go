@@ -1,4 +1,4 @@
-// Package testruns makes runs for the tests of several packages.
+// Package testruns creates runs that the tests of several packages share.
 package testruns
 
 import (

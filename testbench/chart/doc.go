@@ -1,7 +1,8 @@
-// Package chart has what the SVG charts of runs and sweeps share: the [Page] they are drawn on, [Scale] with its ticks,
-// and the palette ([Style]).
+// Package chart provides the parts that the SVG charts of runs and sweeps share: the [Page] that they are drawn on, a
+// [Scale] with its ticks, and the palette ([Style]).
 //
-// Charts need no scripts and no other files, and support light and dark mode. The library that draws the PNG files of
-// package jepsen cannot do that: its SVG images have fixed colours and no tooltips. Without it, those files would need
-// a rasterizer and fonts of our own, which is most of what it consists of. Both use the scales of this package.
+// Charts need no scripts or external files, and support light and dark mode. The library that draws the PNG files in
+// package jepsen cannot replace this package, because its SVG output has fixed colours and no tooltips. Nor can this
+// package replace the library: PNG output needs a rasterizer and fonts, which make up most of the library. Both kinds
+// of chart use the scales in this package.
 package chart

@@ -1,5 +1,5 @@
-// Package checker has the names of package eddy/workload/checker and those of its first release, for programs that
-// import the old path.
+// Package checker forwards to package eddy/workload/checker, and keeps the names from its first release, for programs
+// that import the old path.
 //
 // Deprecated: use eddy/workload/checker.
 package checker

@@ -1,14 +1,15 @@
-// Package cluster has the nodes of a run with their state, the clients, and what is found out about both.
+// Package cluster tracks the nodes and clients of a run, and the findings about them.
 //
-// A [Cluster] lives on the goroutine of its run. Each part owns its state:
+// A [Cluster] is used only on the goroutine of its run. Each of its parts owns some of the state:
 //
 //   - the nodes: whether each is up, paused or killed
-//   - Clients: the connections, with at most one open request each
-//   - Setup: init and topology, also after a restart
-//   - Inspector: checks what nodes print, and puts it on the network
-//   - Findings: mistakes of nodes; Silence: nodes that stopped answering; Unanswered: single requests without a reply
-//   - Ending: whether the run is over, and why it could not be made
+//   - Clients: the connections, each with at most one pending request
+//   - Setup: the init and topology requests, which are also sent after a restart
+//   - Inspector: validates the nodes' output and passes it to the network
+//   - Findings: errors made by nodes; Silence: nodes that stopped replying; Unanswered: individual requests that got no
+//     reply
+//   - Ending: whether the run is over, and the reason if it could not be completed
 //
-// The network, Maelstrom's services and the faults are the packages below, which know nothing of this one. It imports
-// packages workload and report, and no other room of the test bench.
+// The network, Maelstrom's services and the faults are in subpackages that do not depend on this package. This package
+// imports packages workload and report, and no other layer of the test bench.
 package cluster

@@ -1,4 +1,5 @@
-// Package delays measures how late the test bench is, which affects the figures of a run.
+// Package delays measures how far the test bench falls behind its schedule, because such delays distort the metrics of
+// a run.
 package delays
 
 import (

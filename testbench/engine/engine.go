@@ -1,8 +1,9 @@
-// Package engine lists the engines, which differ in where the nodes of a run live and in how time passes. The command
-// chooses one by name, and needs to know nothing else of it.
+// Package engine lists the engines, which differ in where the nodes of a run execute and in how time passes. The
+// command selects an engine by name and needs to know nothing else about it.
 //
-// The packages below are the engines themselves: realtime runs processes, maelstrom the real Maelstrom, and sim nodes in
-// virtual time, whose programs come from guest, native and wasi. They import the test bench; it does not import them.
+// The subpackages implement the engines. Package realtime runs processes, package maelstrom runs the real Maelstrom,
+// and package sim runs nodes in virtual time, using packages guest, native and wasi for external programs. The engines
+// import the test bench, which does not import them.
 package engine
 
 import (

@@ -1,17 +1,19 @@
-// Package explain says why a run failed, in a few sentences that begin with what went wrong first.
+// Package explain explains why a run failed, in a few sentences that begin with the first thing that went wrong.
 //
-//   - [Of] explains an invalid run from its results and files: a node that died, a message that lost a value, a write that
-//     lost another, or what a node was asked and replied.
-//   - [OfSimulated] also makes a run of a counter again, with marked adds, to find the one that a sum lacks or has twice.
-//   - [FindInevitable] and [Decisions] find the moment from which a run of the simulator could only fail, and the events
-//     before it.
+//   - [Of] explains an invalid run from its results and files. The cause may be a node that died, a dropped message
+//     that carried a value, a write that overwrote another, or a request to a node and its reply.
+//   - [OfSimulated] also reruns a counter workload with marked adds, to find the add that is missing from a sum or
+//     counted twice.
+//   - [FindInevitable] and [Decisions] find the moment after which a simulated run was bound to fail, and the events
+//     that led to it.
 //
-// The packages below read the records of a run, whatever its verdict, and know neither workloads nor the test bench:
+// The subpackages read the records of a run, whatever its verdict, and depend on neither specific workloads nor the
+// test bench:
 //
 //   - stores: what nodes read from and wrote to Maelstrom's key-value stores
-//   - timeline: what happened to a value or a message, in the order of time, and why a node does not have a value
-//   - overview: a run in figures, and what stands out
+//   - timeline: the history of a value or a message in chronological order, and why a node is missing a value
+//   - overview: the metrics of a run, and anything unusual about it
 //
-// Each imports only those above it. Package explain itself may import package testbench and the rooms before it, but
-// neither many nor show.
+// Each subpackage imports only those listed above it. Package explain itself may import package testbench and the
+// layers below it, but neither many nor show.
 package explain

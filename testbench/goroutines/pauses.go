@@ -1,5 +1,5 @@
-// Package goroutines has what a run knows of the goroutines of programs written in Go: when the simulator pauses them,
-// and the data races that the race detector found.
+// Package goroutines describes the goroutines of simulated Go programs: when the simulator pauses them, and which data
+// races the race detector found.
 package goroutines
 
 import (

@@ -1,4 +1,4 @@
-// Package history has the names that package eddy/workload/history had in earlier releases.
+// Package history forwards the names that earlier releases exported from this path to package eddy/workload/history.
 //
 // Deprecated: use eddy/workload/history.
 package history

@@ -1,17 +1,18 @@
-// Package many makes many simulated runs and says what they have in common. It prints nothing and knows no flags: its
-// functions return values, and a command prints them.
+// Package many executes many simulated runs and summarises their results. It prints nothing and defines no flags: its
+// functions return values, which a command prints.
 //
-// [Runs] is the one loop. It makes simulations on all cores, or wherever a [Pool] makes them, and returns a [Verdict]
-// on each. Everything else chooses what it makes:
+// [Runs] is the common loop. It runs simulations on all cores, or on a [Pool], and returns a [Verdict] for each. The
+// other entry points choose which runs it executes:
 //
-//   - [Sweep]: consecutive seeds, or what a strategy of package search plans from them
-//   - [Orders]: every order of messages within bounds
+//   - [Sweep]: consecutive seeds, or the runs that a strategy from package search plans from them
+//   - [Orders]: every ordering of messages, within bounds
 //   - [Hunts]: how soon each strategy finds each deliberate bug
 //   - [Mutations]: which faults reveal a deliberate bug
 //   - [Shrink]: smaller runs that fail in the same way
 //
-// [Grouped] groups the failures of a sweep by their reasons, and [File] is the sweep as --json writes it.
+// [Grouped] groups the failures of a sweep by their reasons, and [File] is the format in which --json writes a sweep.
 //
-// The package may import the simulator (engine/sim) and its own rooms: search, which plans runs, and sweep, which
-// compares figures. It never imports how nodes are chosen or started: a [sim.Simulation] brings its own.
+// The package may import the simulator (engine/sim) and its own subpackages: search, which plans runs, and sweep, which
+// compares metrics. It does not depend on how nodes are chosen or started, because each [sim.Simulation] supplies its
+// own nodes.
 package many

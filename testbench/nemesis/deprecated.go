@@ -1,4 +1,4 @@
-// Package nemesis has the names that tests of earlier releases use from it.
+// Package nemesis keeps the names that tests written against earlier releases import from this path.
 //
 // Deprecated: use eddy/simtest, which has the names of faults, targets and shapes.
 package nemesis

@@ -1,4 +1,4 @@
-// Package report has the names that workloads of earlier releases use from it.
+// Package report keeps the names that workloads written against earlier releases import from this path.
 //
 // Deprecated: use eddy/workload/report.
 package report

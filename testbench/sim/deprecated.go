@@ -1,4 +1,4 @@
-// Package sim has the names that tests of earlier releases use from it.
+// Package sim keeps the names that tests written against earlier releases import from this path.
 //
 // Deprecated: use eddy/testbench/engine/sim.
 package sim

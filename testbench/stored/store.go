@@ -1,7 +1,7 @@
-// Package stored reads the runs of a store: those of Eddy, and those that Maelstrom wrote.
+// Package stored reads the runs in a store directory, whether Eddy or Maelstrom wrote them.
 //
-// [Store.Names] lists the runs without opening their files. [Store.Run] reads one, and remembers it until its files
-// change, so a page of thousands of runs can be shown again and again.
+// [Store.Names] lists the runs without opening their files. [Store.Run] reads one run and caches it until its files
+// change, so that a page with thousands of runs is cheap to reload.
 package stored
 
 import (

@@ -1,4 +1,5 @@
-// Package virtual has the names that package eddy/testbench/engine/sim had in Eddy's first release.
+// Package virtual forwards the names that Eddy's first release exported from this path to package
+// eddy/testbench/engine/sim.
 //
 // Deprecated: use eddy/testbench/engine/sim.
 package virtual

@@ -1,4 +1,4 @@
-// Package tracetest makes the files of runs for tests.
+// Package tracetest creates the files of runs for use in tests.
 package tracetest
 
 import (

@@ -1,5 +1,5 @@
-// Command 2-flood is the second step of the tutorial: nodes send new values to all neighbours. In the third step, the
-// network loses messages, and nodes send several copies in the hope that one arrives.
+// Command 2-flood is the second step of the tutorial: nodes send new values to all neighbours. The third step uses the
+// same program on a lossy network, where nodes send several copies in the hope that one arrives.
 package main
 
 import (

@@ -1,4 +1,4 @@
-// Command 4-acknowledge is the fourth step of the tutorial: nodes repeat values without an acknowledgement.
+// Command 4-acknowledge is the fourth step of the tutorial: nodes retransmit values until they are acknowledged.
 package main
 
 import (

@@ -1,5 +1,5 @@
-// Command 5-batch is the fifth step of the tutorial: nodes send many values in one message. In the sixth step, they form
-// a star.
+// Command 5-batch is the fifth step of the tutorial: nodes send many values in one message. The sixth step uses the
+// same program with a star topology.
 package main
 
 import (

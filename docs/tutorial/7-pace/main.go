@@ -1,5 +1,6 @@
-// Command 7-pace is the last step of the tutorial: a node and the hub exchange one message each way per window.
-// Acknowledgements travel with other messages, and a node's message reaches the hub just before the hub sends its own.
+// Command 7-pace is the last step of the tutorial: a node and the hub exchange one message in each direction per
+// window. Acknowledgements are piggybacked on other messages, and a node's message reaches the hub just before the hub
+// sends its own.
 package main
 
 import (

@@ -1,6 +1,6 @@
-// Command picture draws the messages of a run as an SVG for the pages of the tutorial: a line for each node, time from
-// left to right, and an arrow for each message between nodes. The file is small, and the same for the same seed. To
-// explore a run, use `eddy trace --html` instead.
+// Command picture draws the messages of a run as an SVG diagram for the tutorial. It shows a line for each node, with
+// time running from left to right, and an arrow for each message between nodes. The file is small and is deterministic
+// for a given seed. To explore a run, use `eddy trace --html` instead.
 //
 //	go run ./docs/tutorial/picture -from 0.5s -to 1s -o run.svg
 package main

@@ -1,4 +1,4 @@
-// Package config is what eddy tells the program eddy-nats.
+// Package config defines the configuration that eddy passes to the eddy-nats program.
 package config
 
 // CannotListen begins what the program says if its address is taken or not one of this machine. The reason follows.

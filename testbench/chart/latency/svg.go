@@ -1,4 +1,5 @@
-// Package latency draws the operations of a run over time, as an SVG picture: the same results give the same bytes.
+// Package latency draws the operations of a run over time as an SVG chart. The output is deterministic: the same
+// results give the same bytes.
 package latency
 
 import (

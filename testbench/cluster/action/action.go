@@ -1,7 +1,8 @@
-// Package action has the manual faults and changes of a run: how they are written, what they do to a cluster, and their
-// words as causes of a failure. A new one is a value in the list of kinds.
+// Package action implements the faults and changes that a user schedules manually in a run. It defines their syntax,
+// their effect on a cluster, and how they are described as the cause of a failure. To add an action, add a value to the
+// list of kinds.
 //
-// The package may import cluster and its rooms.
+// The package may import package cluster and its subpackages.
 package action
 
 import (

@@ -1,22 +1,21 @@
-// Package network is the network between nodes, clients and services: latency, loss, partitions, delivery and a
-// journal, with the semantics of Maelstrom's network.
+// Package network models the network between nodes, clients and services with the semantics of Maelstrom's network. It
+// covers latency, loss, partitions and delivery, and keeps a journal of messages.
 //
-// It is a state machine without goroutines. It is not safe for concurrent use. It plans deliveries with its [Clock],
-// which may show real or virtual time. All randomness comes from the generator of the network, so the same calls at the
-// same times with the same seed give the same deliveries.
+// The network is a state machine without goroutines, and is not safe for concurrent use. It schedules deliveries on its
+// [Clock], which may run in real or virtual time. It is deterministic: all randomness comes from its own generator, so
+// the same calls at the same times with the same seed give the same deliveries.
 //
 // Rules:
 //
 //   - A message from or to a client (an id that starts with c) has no latency, and neither
 //     partitions nor loss affect it. For every other message, the network draws a latency in whole
 //     milliseconds when it is sent.
-//   - Messages from and to a service have latency, count, and are subject to [Faults]. Partitions
-//     do not affect them.
-//   - A receiver takes its messages in the order in which they are due. It takes one, waits until
-//     it is due, and receives nothing else meanwhile, so a client's request can wait behind a
-//     peer's message in flight. Maelstrom does the same; therefore measured latencies are up to a
-//     hop shorter than the time of dissemination. With [Config.IdealDelivery], each message arrives
-//     when it is due.
+//   - Messages from and to a service have latency, are counted, and are subject to [Faults]. Partitions do not affect
+//     them.
+//   - A receiver takes its messages in order of their due times. It takes one, waits until it is due, and receives
+//     nothing else in the meantime, so a client's request can be stuck behind a peer's message that is in flight.
+//     Maelstrom does the same, which is why measured latencies can be up to one hop shorter than the time that
+//     dissemination takes. With [Config.IdealDelivery], each message arrives when it is due.
 //   - The wait is rounded down to whole milliseconds, like the sleep of Maelstrom's receiving
 //     thread: a message may arrive up to a millisecond early.
 //   - A partition drops a message when the receiver takes it, not when it is sent or due. A lost

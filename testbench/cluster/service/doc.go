@@ -4,7 +4,7 @@
 //	s := service.New("seq-kv")
 //	reply, err := s.Handle("n1", []byte(`{"type":"read","key":"x","msg_id":7}`), rng)
 //
-// A [Service] is a state machine without clock, goroutine or network: it takes the body of a request and returns the
+// A [Service] is a state machine with no clock, goroutine or network: it takes the body of a request and returns the
 // body of the reply. Package network carries the messages. All randomness comes from the generator that the caller
 // passes with the request.
 //
@@ -14,11 +14,10 @@
 // Guarantees:
 //
 //   - lin-kv: every request uses the latest state.
-//   - seq-kv: a request that changes nothing (a read, a write of the present value, a failed
-//     compare-and-set) may use any of the last 32 states that is not older than the last one this
-//     client saw. A request that changes something uses the latest state, and the client sees that
-//     state from then on. A client that is more than 31 states behind may see the store go back, as
-//     under Maelstrom.
+//   - seq-kv: a request that changes nothing (a read, a write of the current value, a failed compare-and-set) may use
+//     any of the last 32 states that is not older than the last state this client saw. A request that changes something
+//     uses the latest state, and the client sees that state from then on. A client that is more than 31 states behind
+//     may see the store go back in time, as under Maelstrom.
 //   - lww-kv: there are two replicas. Each request goes to a random one, after a random replica was
 //     merged into a random one. An acknowledged write may lose to an earlier one.
 //     create_if_not_exists is ignored.

@@ -1,9 +1,9 @@
 // Package maelstrom is the engine that runs a test under the real Maelstrom, as a child process, and reads its results.
 //
 // [Find] locates Maelstrom and [Run] runs it. Run translates the options into Maelstrom's flags, forwards its output,
-// and converts results.edn and history.edn into a [testbench.Outcome]. Maelstrom runs in the directory of the run and
-// leaves its own store there. Run adds the files that every engine writes; it makes messages.jsonl from Maelstrom's
-// message journal, which is in the Fressian format.
+// and converts results.edn and history.edn into a [testbench.Outcome]. Maelstrom runs in the run's directory and leaves
+// its own store there. Run adds the files that every engine writes, and derives messages.jsonl from Maelstrom's message
+// journal, which is in the Fressian format.
 //
 // The verdict is Maelstrom's own. Run returns an error if an option asks for something that Maelstrom cannot do.
 package maelstrom

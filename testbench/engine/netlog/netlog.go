@@ -1,4 +1,4 @@
-// Package netlog shows the messages of a run while it is made.
+// Package netlog prints the messages of a run while it is in progress.
 package netlog
 
 import (

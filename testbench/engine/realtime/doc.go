@@ -6,9 +6,9 @@
 // the only one that blocks on it. A node that does not read its stdin delays only its own messages; a node that floods
 // stderr fills only its own log.
 //
-// No node outlives the run. At its end the engine kills the process group of each node with SIGKILL, as Maelstrom does.
-// On Linux the kernel also kills the nodes if the test bench itself dies. The first interrupt (Ctrl-C) stops the run
-// early and checks what was measured; the second ends the program at once.
+// No node outlives the run. At the end, the engine kills each node's process group with SIGKILL, as Maelstrom does. On
+// Linux the kernel also kills the nodes if the test bench itself dies. The first interrupt (Ctrl-C) stops the run early
+// and checks what was measured so far; the second terminates the program immediately.
 //
 // The engine measures its own delays, in starting operations and in delivering messages, so that a slow machine is not
 // mistaken for slow nodes.

@@ -1,5 +1,6 @@
-// Package sim is the engine that runs a test in one process and in virtual time. The conductor and the nodes share one
-// Simulator. The seed determines every latency, every operation and the order of actors.
+// Package sim is the engine that runs a test as a deterministic simulation, in one process and in virtual time. The
+// conductor and the nodes share one Simulator. The seed determines every latency, every operation and the order in
+// which actors run.
 //
 // The phases of a run are the same as in the other engines. The caller provides the nodes ([Start]). Nothing depends on
 // real time: the same options, seed and binary give the same history, byte for byte.

@@ -1,4 +1,4 @@
-// Package again finds out why a run of the simulator failed by making it once more, with a full trace.
+// Package again finds out why a simulated run failed by running it again with a full trace.
 package again
 
 import (

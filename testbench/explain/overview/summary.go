@@ -1,4 +1,5 @@
-// Package overview sums up a run: its actors, nodes, messages and links in figures, and what stands out.
+// Package overview summarises a run. It computes metrics for its actors, nodes, messages and links, and points out
+// anything unusual.
 package overview
 
 import (

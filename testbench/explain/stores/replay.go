@@ -1,8 +1,8 @@
-// Package stores replays what nodes asked of Maelstrom's key-value stores, and finds the replies and the writes that go
-// wrong: a reply from an old state, a write over another that its node had not read, and a sum that grew by more than was
-// added.
+// Package stores replays the requests that nodes sent to Maelstrom's key-value stores, and finds three kinds of
+// problem: a reply from a stale state, a write that overwrote a value its node had not read, and a sum that grew by
+// more than was added.
 //
-// It reads only the network's journal of a run. It imports packages trace and workload, and nothing of the test bench.
+// It reads only the run's network journal. It imports packages trace and workload, and no part of the test bench.
 package stores
 
 import (

@@ -1,6 +1,6 @@
-// Package timeline tells what happened in a run, in the order of time: to a value, a message or a key ([Follow]), in
-// the records that a filter lets through ([List]), and up to the first difference between two runs ([Diff]).
+// Package timeline lists the events of a run in chronological order. [Follow] tracks a value, a message or a key,
+// [List] shows the records that match a filter, and [Diff] shows two runs up to their first difference.
 //
-// [TraceValue] collects everything that the files of a run say of one value, and [Explain] finds from that why a node
-// does not have it.
+// [TraceValue] collects everything that the files of a run record about one value, and [Explain] uses the result to
+// find out why a node does not have the value.
 package timeline

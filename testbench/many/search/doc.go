@@ -1,10 +1,11 @@
 // Package search chooses the runs of a sweep, within the options that the caller gives, to find one that fails.
 //
-// A plan contains only the options of a run, so a command line can repeat any run that a strategy finds. Strategies do
-// not know the services: they see the options and, for coverage, the messages that nodes receive.
+// A plan consists only of the options of a run, so a command line can reproduce any run that a strategy finds.
+// Strategies know nothing about the services. They see only the options and, for coverage, the messages that nodes
+// receive.
 //
 //	random      consecutive seeds with the given options
-//	mixed       ten runs that are short or have few operations, then such runs and those of random in turn
+//	mixed       ten runs that are short or have few operations, then such runs alternating with random ones
 //	swarm       each seed draws the faults, their rates and durations, the cluster size and the time
 //	            (Groce, Zhang, Eide, Chen, Regehr: Swarm testing, ISSTA 2012)
 //	priorities  each seed delays some links for a while, so that other messages arrive first (after Burckhardt, Kothari,

@@ -1,7 +1,6 @@
-// Package sweep compares configurations: it makes runs for the points of a grid, with several seeds each, and compares
-// their figures.
+// Package sweep compares configurations. It runs each point of a parameter grid with several seeds, and compares the
+// resulting metrics.
 //
-// It takes the figures of a run ([Sample]), estimates means with confidence intervals ([Estimate]), and writes the
-// table, the CSV file and the chart of a sweep. It does not know how to make a run: the caller passes a function that
-// does.
+// It extracts the metrics of a run ([Sample]), estimates means with confidence intervals ([Estimate]), and writes the
+// table, the CSV file and the chart for a sweep. The caller passes the function that executes a run.
 package sweep

@@ -1,4 +1,4 @@
-// Package challenges shows which challenges are met, a row each.
+// Package challenges prints a table that shows which challenges are met, with one row for each challenge.
 package challenges
 
 import (

@@ -1,7 +1,7 @@
-// Package dashboard serves the pages on which users browse stored runs: a list that follows the runs under way, the
-// report, pictures, logs and files of a run, and two runs side by side.
+// Package dashboard serves the web pages on which users browse stored runs: a list that updates while runs are in
+// progress; the report, diagrams, logs and files of a run; and a side-by-side comparison of two runs.
 //
-// [New] returns the handler. It keeps no other host or page away: its caller does, in front of it. The pages are
-// written here and need no script, except for keeping up with the store. Texts of users are escaped by the template
-// engine; HTML and SVG files of a run are served into a sandbox, where they reach nothing.
+// [New] returns the handler. It does not reject requests from other hosts or origins; the caller must do that in front
+// of it. Pages are rendered on the server and use scripts only to follow changes in the store. The template engine
+// escapes users' text, and a run's HTML and SVG files are served in a sandbox from which they can access nothing else.
 package dashboard

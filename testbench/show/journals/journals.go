@@ -1,4 +1,4 @@
-// Package journals prints the journals of nodes, with what is damaged in them.
+// Package journals prints the journals of nodes and points out any corruption in them.
 package journals
 
 import (

@@ -1,5 +1,4 @@
-// Package local serves pages to browsers on this machine, and to nobody else: those of stored runs, and that of a run
-// to play with.
+// Package local serves the dashboard of stored runs and the page of eddy play, to browsers on this machine only.
 package local
 
 import (

@@ -5,8 +5,9 @@
 //	page.Hop(picture.Hop{Message: "n1/7", From: picture.Lane{Node: "n1"}, To: picture.Lane{Node: "n2"}, Sent: sent, Got: got})
 //	err := page.Write(file)
 //
-// The package knows nothing of records, actors or Maelstrom. The same calls make the same bytes.
+// The package does not depend on records, actors or Maelstrom. Its output is deterministic: the same calls produce the
+// same bytes.
 //
-// The page is written in TypeScript, in page/src. Its bundles, page.js and page.css, are committed, so that a build
-// needs Go only. `npm ci && npm run build` in page/ updates them.
+// The page is written in TypeScript, in page/src. Its bundles, page.js and page.css, are committed so that building
+// Eddy requires only Go. Run `npm ci && npm run build` in page/ to update them.
 package picture

@@ -1,9 +1,10 @@
-// Package play answers the requests of the page of eddy play: the film of a run, the state of a node at a moment, the
-// verdict if the operations ended then, the cause of a message.
+// Package play handles the requests from the page of eddy play. The page can request the timeline of a run, the state
+// of a node at a given moment, the verdict if operations had stopped at that moment, and the cause of a message.
 //
-// [Bench.Answer] takes a request in JSON and returns the answer in JSON. A request contains everything that its answer
-// depends on: the scene, the seed and the actions. What a Bench keeps between requests only saves time. So a server on
-// this machine and the same code in a browser give the same answers.
+// [Bench.Answer] takes a JSON request and returns a JSON reply. A request contains everything that the reply depends
+// on: the scene, the seed and the actions. The state that a Bench keeps between requests is only a cache, so a local
+// server and the same code in a browser give the same replies.
 //
-// The package knows no flags and no services: the caller sets [Bench.Make], which makes a run of a command line.
+// The package does not depend on flags or services. The caller sets [Bench.Make], which creates a run from a command
+// line.
 package play
