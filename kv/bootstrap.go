@@ -5,47 +5,49 @@ import (
 	"slices"
 )
 
-// bootstrap is how replicas without a disk agree on the initial members of their cluster, and how one that was killed
-// finds out that the cluster exists. It is a state machine: messages and retries in, messages out.
+// bootstrap lets replicas without a disk agree on the initial members of their cluster, and lets a replica that was
+// killed discover that the cluster already exists. It is a state machine whose inputs are messages and retries, and
+// whose outputs are messages.
 //
-// A node can't tell its first start from a restart after a kill. So it asks the others before it votes or acknowledges
-// anything. One node, the proposer (the first of the members), proposes the members by the raft ids of their
-// incarnations. This is Paxos for one value (Lamport, Paxos Made Simple) with quorums of different sizes (Howard,
-// Malkhi and Spiegelman, Flexible Paxos), since a member that was killed has lost its promises:
+// A node cannot tell its first start from a restart after a kill, so it consults the other nodes before it votes or
+// acknowledges anything. The first member acts as the proposer, and proposes the members by the raft IDs of their
+// current incarnations. This is single-decree Paxos (Lamport, Paxos Made Simple) with quorums of different sizes
+// (Howard, Malkhi and Spiegelman, Flexible Paxos), because a member that was killed has lost its promises:
 //
-//   - every member must promise. A member that promised a ballot takes no lower one, and its promise brings the proposal
-//     that it accepted last;
-//   - a majority must accept.
+//   - Every member must promise. A member that has promised a ballot accepts no lower one, and its promise includes the
+//     proposal that it accepted last.
+//   - A majority must accept.
 //
-// A proposer that was killed and starts again needs the promise of every other member. So it finds the decision as long
-// as one node that accepted or learned it was not killed. A proposal that an earlier incarnation of the proposer may
-// have decided is proposed again as it is, never replaced.
+// A proposer that restarts after a kill needs a promise from every other member, so it discovers the decision as long
+// as one node that accepted or learned it has survived. A proposal that an earlier incarnation of the proposer may have
+// decided is proposed again unchanged, never replaced.
 //
-// When every node that knew the decision was killed, nothing of the cluster is left, and a new, empty one begins.
+// If every node that knew the decision has been killed, nothing remains of the cluster, and a new, empty cluster
+// starts.
 type bootstrap struct {
-	self    uint64 // raft id; the caller sets it before the first step
-	members []int  // places; the first is the proposer's
+	self    uint64 // this replica's raft ID; the caller sets it before the first step
+	members []int  // node indexes of the members; the first is the proposer
 	nodes   int
 
 	promised ballot
 	accepted proposal
-	decided  []uint64 // raft ids of the initial members; nil until known
+	decided  []uint64 // raft IDs of the initial members; nil until known
 
-	// The proposer's.
+	// State that only the proposer uses.
 	ballot    ballot
-	promises  map[int]promise // by place
+	promises  map[int]promise // by node index
 	proposed  []uint64        // nil until every member has promised
-	earlier   []uint64        // members that an earlier incarnation may have decided on
-	acceptors map[int]bool    // by place
+	earlier   []uint64        // members that an earlier incarnation of the proposer may have decided on
+	acceptors map[int]bool    // members that accepted the proposal, by node index
 
-	retries, retriesMax int // since the last hello; between two
+	retries, retriesMax int // retries since the last hello, and how many to wait before the next
 	out                 []bootstrapMessage
 }
 
 // ballot orders proposals.
 type ballot struct {
 	Round    uint64 `json:"round,omitzero"`
-	Proposer uint64 `json:"proposer,omitzero"` // raft id
+	Proposer uint64 `json:"proposer,omitzero"` // raft ID of the proposer
 }
 
 func (b ballot) compare(o ballot) int {
@@ -57,29 +59,29 @@ type proposal struct {
 	Members []uint64 `json:"members,omitempty"`
 }
 
-// promise is who promised, and the proposal that it had accepted.
+// promise records the raft ID of a member that promised, and the proposal that it had accepted.
 type promise struct {
 	id       uint64
 	accepted proposal
 }
 
-// The kinds of bootstrapBody.
+// Values of bootstrapBody.Kind.
 const (
 	bootstrapHello    = "hello"    // an incarnation without a vote asks to join
-	bootstrapPrepare  = "prepare"  // the proposer asks for a promise
-	bootstrapPromise  = "promise"  // with the proposal accepted last
+	bootstrapPrepare  = "prepare"  // the proposer requests a promise
+	bootstrapPromise  = "promise"  // reply to prepare, with the last accepted proposal
 	bootstrapPropose  = "propose"  // the proposer proposes members
-	bootstrapAccepted = "accepted" // reply to a proposal
-	bootstrapRejected = "rejected" // a higher ballot was promised, or the receiver is not among the proposed
-	bootstrapDecided  = "decided"  // the decision
+	bootstrapAccepted = "accepted" // reply to propose
+	bootstrapRejected = "rejected" // a higher ballot was promised, or the proposal omits the replier
+	bootstrapDecided  = "decided"  // announces the decision
 )
 
 const bootstrapType = "raft_bootstrap"
 
 type bootstrapBody struct {
 	Kind     string   `json:"kind" wire:"required"`
-	ID       uint64   `json:"id" wire:"required"` // the sender's raft id
-	To       uint64   `json:"to,omitzero"`        // of a reply: the receiver's raft id
+	ID       uint64   `json:"id" wire:"required"` // the sender's raft ID
+	To       uint64   `json:"to,omitzero"`        // in replies, the receiver's raft ID
 	Ballot   ballot   `json:"ballot,omitzero"`
 	Members  []uint64 `json:"members,omitempty"`
 	Accepted proposal `json:"accepted,omitzero"`
@@ -94,7 +96,8 @@ func newBootstrap(members []int, nodes int) *bootstrap {
 	return &bootstrap{members: members, nodes: nodes, retriesMax: helloRetries}
 }
 
-// The retries between two hellos double up to a bound: a node that is not among the members may never become one.
+// The number of retries between two hellos doubles up to a limit, because a node that is not a member may never become
+// one.
 const (
 	helloRetries    = 2
 	helloRetriesMax = 32
@@ -102,7 +105,8 @@ const (
 
 func (b *bootstrap) isProposer() bool { return placeOf(b.self) == b.members[0] }
 
-// tick starts the bootstrap when the other nodes are up, and sends again what may be lost until the replica is a voter.
+// tick starts the bootstrap once the other nodes have had time to start. After that, it retransmits messages that may
+// have been lost, until the replica is a voter.
 func (b *bootstrap) tick(tick int, config Config, isVoter bool) {
 	switch {
 	case tick == config.Election:
@@ -119,7 +123,7 @@ func (b *bootstrap) start() {
 	}
 }
 
-// retry sends again what may be lost.
+// retry retransmits the messages that may have been lost.
 func (b *bootstrap) retry() {
 	switch {
 	case b.decided == nil && b.isProposer():
@@ -181,7 +185,7 @@ func (b *bootstrap) advance() {
 		accepted, alive = accepted+1, alive+1
 	}
 	if accepted < min(alive, len(b.proposed)/2+1) {
-		return // fewer than a majority may be alive of members that an earlier proposer chose
+		return // of the members that an earlier proposer chose, fewer than a majority may be alive
 	}
 	b.decided = b.proposed
 	for _, place := range b.members {
@@ -195,7 +199,7 @@ func (b *bootstrap) advance() {
 func (b *bootstrap) choose() {
 	var last proposal
 	for _, place := range b.members {
-		// What this incarnation proposed before it did not decide.
+		// Skip this incarnation's own earlier proposals, which it knows were not decided.
 		if a := b.promises[place].accepted; a.Ballot.Proposer != b.self && a.Ballot.compare(last.Ballot) > 0 {
 			last = a
 		}
@@ -215,7 +219,7 @@ func (b *bootstrap) choose() {
 
 func (b *bootstrap) step(place int, m bootstrapBody) {
 	if m.To != 0 && m.To != b.self {
-		return // for an earlier incarnation
+		return // addressed to an earlier incarnation
 	}
 	reply := func(body bootstrapBody) {
 		body.To = m.ID

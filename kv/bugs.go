@@ -9,39 +9,39 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// Bug is a deliberate bug, to test that the tests find it.
+// Bug names a deliberate bug, which tests are expected to detect.
 type Bug string
 
-// The bugs. Those that would be in the Raft library are made where it is called.
+// The deliberate bugs. Bugs that would belong in the Raft library are injected at its call sites.
 const (
-	// StaleLocalRead answers reads from the node's own copy without asking anybody.
+	// StaleLocalRead serves reads from the node's own copy without consulting any other node.
 	StaleLocalRead Bug = "stale-local-read"
-	// VoteTwice counts each vote twice: it forges a second one from the next member.
+	// VoteTwice counts each vote twice, by forging a second vote from the next member.
 	VoteTwice Bug = "vote-twice"
-	// NoTruncation keeps entries in the log that contradict the leader's.
+	// NoTruncation keeps log entries that conflict with the leader's.
 	NoTruncation Bug = "no-truncation"
-	// OlderTermByCounting has a leader commit entries of older terms once a majority has them.
+	// OlderTermByCounting makes a leader commit entries from older terms as soon as a majority has them.
 	OlderTermByCounting Bug = "older-term-by-counting"
-	// CASTwice applies a command each time it is in the log.
+	// CASTwice applies a command every time it appears in the log, without deduplication.
 	CASTwice Bug = "cas-twice"
-	// SnapshotWithoutLast makes snapshots that lack the last entry.
+	// SnapshotWithoutLast omits the last entry from snapshots.
 	SnapshotWithoutLast Bug = "snapshot-without-last"
-	// SnapshotWithoutSessions makes snapshots that lack the requests that were applied.
+	// SnapshotWithoutSessions omits the record of applied requests from snapshots.
 	SnapshotWithoutSessions Bug = "snapshot-without-sessions"
-	// LeaseTooLong has a leader trust its lease for three times as long as it holds.
+	// LeaseTooLong makes a leader trust its lease for three times as long as it is valid.
 	LeaseTooLong Bug = "lease-too-long"
-	// ReadsBeforeApplied answers reads when their read index is known but not applied yet.
+	// ReadsBeforeApplied serves reads as soon as their read index is known, before it has been applied.
 	ReadsBeforeApplied Bug = "reads-before-applied"
-	// UnconfirmedIndex has a leader give out its commit index without confirming that it still leads.
+	// UnconfirmedIndex makes a leader hand out its commit index without confirming that it is still the leader.
 	UnconfirmedIndex Bug = "unconfirmed-index"
 	// AnswersEarly acknowledges a write when it is proposed.
 	AnswersEarly Bug = "answers-early"
-	// AnswersForEarlierIncarnations answers a request when a proposal of an earlier incarnation with the same number is
-	// applied.
+	// AnswersForEarlierIncarnations replies to a request when an earlier incarnation's proposal with the same serial
+	// number is applied.
 	AnswersForEarlierIncarnations Bug = "answers-for-earlier-incarnations"
 )
 
-// forge makes the votes that VoteTwice counts besides one that came in.
+// forge returns the extra votes that VoteTwice counts in addition to the vote m.
 func (b Bug) forge(m *pb.Message, voters []uint64) []*pb.Message {
 	if b != VoteTwice || len(voters) == 0 || m.GetReject() || m.GetType() != pb.MsgVoteResp && m.GetType() != pb.MsgPreVoteResp {
 		return nil
@@ -62,7 +62,7 @@ func (b Bug) newLog() raftLog {
 	return newMemoryLog()
 }
 
-// untruncated is a log that only grows.
+// untruncated is a log that never discards conflicting entries.
 type untruncated struct{ *memoryLog }
 
 func (u untruncated) Append(entries []*pb.Entry) error {
@@ -76,8 +76,8 @@ func (u untruncated) Append(entries []*pb.Entry) error {
 	return u.memoryLog.Append(entries)
 }
 
-// hold delays the first entry of a leader's term, as a network may, to leave time for commitByCounting. By itself it
-// does no harm.
+// hold delays the first entry of a leader's term, as a network might, to give commitByCounting time to act. On its own
+// it is harmless.
 func (r *replica) hold(m *pb.Message) *pb.Message {
 	if r.config.Bug != OlderTermByCounting || m.GetType() != pb.MsgApp || r.ticks-r.leader.since > holdTicks {
 		return m
@@ -89,7 +89,7 @@ func (r *replica) hold(m *pb.Message) *pb.Message {
 
 const holdTicks = 40
 
-// commitByCounting applies what a majority has in its log, whatever its term.
+// commitByCounting applies entries from older terms as soon as a majority has them in its log.
 func (r *replica) commitByCounting() {
 	if r.config.Bug != OlderTermByCounting || r.leader == nil {
 		return

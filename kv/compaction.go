@@ -10,22 +10,22 @@ import (
 	"eddy/actor"
 )
 
-// compaction decides when a snapshot replaces the log before it. That is when the log since the last snapshot is as long
-// as the snapshot, in bytes. So a write costs the same however large the store is, and the log never takes much more
-// room than the store.
+// compaction decides when to take a snapshot and discard the log before it. A snapshot is due when the entries since
+// the last snapshot take as many bytes as that snapshot. The amortised cost of a write is then independent of the size
+// of the store, and the log never takes much more space than the store.
 type compaction struct {
 	config   Config
 	at       uint64 // index of the last snapshot
-	bytes    int    // of its data
-	since    int    // bytes of the entries applied after it
-	due      bool   // the configuration has changed: a new member takes no snapshot of a time when it was none
-	underWay bool   // the snapshotter makes one
+	bytes    int    // size of the last snapshot's data
+	since    int    // size of the entries applied since the last snapshot
+	due      bool   // the membership changed, and a new member rejects snapshots from before it joined
+	underWay bool   // the snapshotter is building a snapshot
 }
 
 const (
-	// entriesMin is how many entries lie between two snapshots at least, if the configuration doesn't say how many.
+	// entriesMin is the minimum number of entries between two snapshots, unless Config.SnapshotEvery is set.
 	entriesMin = 1000
-	// largeBytes is the length of a store and a log above which the snapshotter makes the snapshot.
+	// largeBytes is the combined size of store and log above which snapshots are built by the snapshotter.
 	largeBytes = 1 << 20
 )
 
@@ -44,7 +44,7 @@ func (s *compaction) isDue(applied uint64) bool {
 
 func (s *compaction) isLarge() bool { return s.bytes+s.since > largeBytes }
 
-// compact makes a snapshot if one is due, unless the store is large: see compactBeside.
+// compact takes a snapshot if one is due. Large stores are left to compactBeside.
 func (s *state) compact(log raftLog) {
 	if !s.compaction.isDue(s.applied) || s.compaction.isLarge() {
 		return
@@ -60,8 +60,8 @@ func (s *state) compact(log raftLog) {
 	s.replaceLog(log, s.applied, s.members.conf, data, s.compaction.since)
 }
 
-// replaceLog takes a snapshot up to an index, and drops the log before it. Entries of so many bytes are in the snapshot
-// and were not in the last one.
+// replaceLog installs a snapshot that covers the log up to index, and discards the log before it. The argument bytes is
+// the size of the entries that this snapshot covers and the previous one did not.
 func (s *state) replaceLog(log raftLog, index uint64, conf *pb.ConfState, data []byte, bytes int) {
 	must("make a snapshot", log.CreateSnapshot(index, conf, data))
 	s.compaction.at, s.compaction.bytes = index, len(data)
@@ -73,16 +73,16 @@ func (s *state) replaceLog(log raftLog, index uint64, conf *pb.ConfState, data [
 	}
 }
 
-// snapshotter is the actor that makes the snapshots of a large store, so that the replica does not stop for them. It
-// shares no state with the replica: it restores the last snapshot and applies the entries since then to it.
+// snapshotter is the actor that builds snapshots of a large store, so that the replica does not stall. It shares no
+// state with the replica: it restores the last snapshot and applies the later entries to it.
 type snapshotter struct {
 	config Config
 }
 
-// snapshotOrder is what a snapshotter can be sent.
+// snapshotOrder asks the snapshotter to build a snapshot.
 type snapshotOrder struct {
 	last    []byte      // data of the last snapshot
-	entries []*pb.Entry // applied since
+	entries []*pb.Entry // entries applied since the last snapshot
 	done    actor.Reply[[]byte]
 }
 
@@ -102,17 +102,18 @@ func (s snapshotter) snapshot(last []byte, entries []*pb.Entry) []byte {
 	return store.snapshot()
 }
 
-// snapshotPatience is how long a snapshot may take. A process may be paused for long meanwhile.
+// snapshotPatience is the timeout for building a snapshot. It is long because the process may be paused in the
+// meantime.
 const snapshotPatience = time.Hour
 
 type snapshotMade struct {
 	index uint64
 	conf  *pb.ConfState
-	bytes int // of the entries in it that were not in the last one
+	bytes int // size of the entries that are new in this snapshot
 	actor.Answer[[]byte]
 }
 
-// compactBeside has the snapshotter make a snapshot, if one of a large store is due.
+// compactBeside asks the snapshotter to build a snapshot concurrently, if one is due and the store is large.
 func (r *replica) compactBeside(c *actor.Context[message]) {
 	s := &r.state
 	if !s.compaction.isDue(s.applied) || !s.compaction.isLarge() {
@@ -141,7 +142,7 @@ func (m snapshotMade) handle(r *replica, _ *actor.Context[message]) {
 	s := &r.state
 	must("make a snapshot", m.Err)
 	s.compaction.underWay = false
-	if m.index > s.compaction.at { // else a leader has sent a later one meanwhile
+	if m.index > s.compaction.at { // otherwise a leader has sent a newer snapshot in the meantime
 		s.replaceLog(r.storage.log, m.index, m.conf, m.Value, m.bytes)
 	}
 }

@@ -8,51 +8,53 @@ import (
 	"eddy/internal/setting"
 )
 
-// Reads is how a node makes sure that a read is not out of date.
+// Reads selects how a node ensures that a read is not stale.
 type Reads string
 
-// The ways to read. All of them are linearizable; ReadLease only as long as its assumption holds.
+// The read modes. All of them are linearizable, but ReadLease only while its assumption about clocks holds.
 const (
-	// ReadIndex asks the leader for its commit index. The leader first confirms by a round of heartbeats that it still
-	// leads (Ongaro's thesis, 6.4). The node that the client asked answers when it has applied that much.
+	// ReadIndex asks the leader for its commit index. The leader first confirms with a round of heartbeats that it is
+	// still the leader (Ongaro's thesis, section 6.4). The node that received the read replies once it has applied the
+	// log up to that index.
 	ReadIndex Reads = "index"
-	// ReadLease spares the round of heartbeats while no other leader can have been elected. It assumes that the clocks
-	// of different machines run at rates that differ by less than a tenth. The time of day is not used, so setting it
-	// does no harm.
+	// ReadLease skips the round of heartbeats for as long as no other leader can have been elected. It assumes that the
+	// clock rates of different machines differ by less than 10%. It does not use the wall clock, so changing the time
+	// of day is harmless.
 	ReadLease Reads = "lease"
-	// ReadLog puts the read into the log.
+	// ReadLog sends reads through the log, like writes.
 	ReadLog Reads = "log"
 )
 
-// Config is the configuration of a node. Zero fields stand for defaults, which [Config.Settings] has with the meaning
-// and the limits of each.
+// Config configures a node. Fields with a zero value take their defaults. [Config.Settings] describes each field's
+// meaning, default and limits.
 type Config struct {
 	Read Reads
 
-	Latency   time.Duration // the tick: the unit of the three times below
+	Latency   time.Duration // length of a tick, the unit of Heartbeat, Election and Silence
 	Heartbeat int
 	Election  int
-	Silence   int // the election timeout begins after it
+	Silence   int // longest idle period of a leader; the election timeout starts after it
 
 	Batch          time.Duration
-	BatchBytes     int // a single log entry may exceed it
+	BatchBytes     int // maximum message size; a single log entry may exceed it
 	ClientTimeout  time.Duration
 	SnapshotEvery  int
 	SnapshotBehind int
 	Members        []string
 
-	Owner       string // the service that the records in Data belong to, such as "lock"; default lin-kv
+	Owner       string // service that owns the records in Data, such as "lock"; default "lin-kv"
 	Data        string
 	DiskLatency time.Duration
 
-	// Bug makes the service wrong, to test the tests.
+	// Bug enables a deliberate bug, to verify that tests detect it.
 	Bug Bug
 
-	stateMachine StateMachine // of a service of transactions
-	wholeMax     int          // longest message between nodes that travels in one part; tests shorten it
+	stateMachine StateMachine // executes transactions; nil for lin-kv
+	wholeMax     int          // largest message between nodes that is sent unsplit; tests reduce it
 }
 
-// Settings describes the fields. Defaults come after those that they depend on.
+// Settings describes the fields of c as settings, from which flags are derived. A setting whose default depends on
+// other settings is listed after them.
 func (c *Config) Settings() setting.List {
 	return append(setting.List{
 		{Name: "read", Field: &c.Read, Default: ReadIndex, Choices: setting.Names(ReadIndex, ReadLease, ReadLog)},
@@ -77,7 +79,7 @@ func (c Config) filled() Config {
 	return c
 }
 
-// Check reports which fields have values that make no sense.
+// Check returns an error that names any invalid fields.
 func (c Config) Check() error {
 	wrong := c.Settings().Check()
 	electionGiven := c.Election != 0
@@ -96,12 +98,12 @@ func (c Config) Check() error {
 }
 
 const (
-	// electionMax catches typing errors that would leave a cluster without a leader for hours.
+	// electionMax catches typos that would leave a cluster without a leader for hours.
 	electionMax = 100_000
-	// answerMargin is the part of a client's timeout that is left for the reply's way to it.
+	// answerMargin is the part of a client's timeout that is reserved for delivering the reply.
 	answerMargin = 150 * time.Millisecond
 )
 
-// quorumCheck is how many ticks pass between the library's checks that the leader hears from a majority: more than the
-// longest silence and the wait for a reply that follows it.
+// quorumCheck returns the number of ticks between the library's checks that the leader is in contact with a majority.
+// It exceeds the longest silence plus the wait for the reply that follows it.
 func (c Config) quorumCheck() int { return c.Election + 3*c.Silence }

@@ -20,9 +20,9 @@ import (
 // readDatabase returns the records of a database, oldest first.
 func readDatabase(path string) (records [][]byte, err error) {
 	if info, err := os.Stat(path); err == nil && info.Size() == 0 {
-		return nil, nil // the node was killed at its first start
+		return nil, nil // the node was killed during its first start
 	}
-	// bbolt trusts the pages that it maps into memory. Damage can make it panic or read outside the file.
+	// bbolt trusts the pages that it maps into memory, so corruption can make it panic or read outside the file.
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {
 		if value := recover(); value != nil {
@@ -59,10 +59,10 @@ func readDatabase(path string) (records [][]byte, err error) {
 	return records, errors.Join(err, db.Close())
 }
 
-// checkMetas checks the two pages that say where the data begins. If one is damaged, bbolt takes the other, which may lack
-// the last records.
+// checkMetas verifies the database's two meta pages. If one is corrupt, bbolt silently uses the other, which may be
+// missing the latest records.
 func checkMetas(path string) error {
-	const head, size, sum = 16, 64, 56 // bytes before the meta in its page, of the meta, and before its checksum
+	const head, size, sum = 16, 64, 56 // offset of the meta in its page, its size, and the offset of its checksum
 	file, err := os.Open(path)
 	if err != nil {
 		return err
@@ -83,5 +83,5 @@ func checkMetas(path string) error {
 	return nil
 }
 
-// lockPatience is how long to wait for a process that was just killed and may still have the database open.
+// lockPatience is the timeout for locking the database, which a process that was just killed may still have open.
 const lockPatience = time.Second

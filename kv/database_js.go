@@ -1,4 +1,4 @@
 package kv
 
-// readDatabase finds nothing: a page in a browser has no files, and bbolt does not compile for one.
+// readDatabase returns no records, because a browser has no files and bbolt does not compile for it.
 func readDatabase(string) ([][]byte, error) { return nil, nil }

@@ -1,74 +1,77 @@
-// Package kv is a key-value store replicated by Raft: the service of Maelstrom's workload lin-kv. With another
-// [StateMachine], the same log can replicate other data, such as transactions.
+// Package kv implements a linearizable key-value store replicated by Raft. [Service] returns the service for
+// Maelstrom's lin-kv workload, configured by a [Config].
+//
+// The same log can replicate other data. [Transactions] serves the transactions of a custom [StateMachine] to clients,
+// and [Replicate] and [Execute] let a service's own actors submit commands to one.
 //
 // # Structure
 //
-// Each node has one actor, the replica (replica.go). It drives go.etcd.io/raft, a state machine without goroutines,
-// clocks and I/O: the replica steps messages and ticks into it, and takes out what to save, what to send and what to
-// apply, in that order. The replica's parts are state machines of the same kind. Each owns its state:
+// Each node has one main actor, the replica (replica.go). It drives go.etcd.io/raft, which is a state machine without
+// goroutines, clocks or I/O. The replica feeds it messages and ticks, and then saves, sends and applies its output, in
+// that order. The replica's parts are state machines of the same kind, and each owns its state:
 //
-//	requests.go    requests that go through the log: proposed until applied, answered once
-//	reads.go       reads that don't: they wait for a read index, or use a lease
+//	requests.go    requests that go through the log: proposed until applied, and replied to once
+//	reads.go       reads that bypass the log: they wait for a read index, or use a lease
 //	store.go       the replicated state: keys, values, and the last requests of each client
-//	state.go       what the log has made of the store and the configuration
-//	compaction.go  when a snapshot replaces the log, and the actor that makes those of a large store
-//	membership.go  raft ids, the configuration, and which change of it comes next
+//	state.go       applies the log to the store and to the cluster configuration
+//	compaction.go  when to take a snapshot, and the actor that builds snapshots of a large store
+//	membership.go  raft IDs, the cluster configuration, and its next change
 //	bootstrap.go   agreement on the initial members if nodes have no disk
-//	election.go    when to campaign, and when to grant no vote
+//	election.go    when to campaign, and when to withhold votes
 //	leader.go      which follower needs a message now, and which can wait
-//	outbox.go      messages to peers until they are due
-//	parts.go       messages to peers that are too long for a line
-//	storage.go     the log in memory and on the disk
-//	migrate.go     the log of the first version, which had another file
+//	outbox.go      queues messages to peers until they are due
+//	parts.go       splits messages that exceed the line limit
+//	storage.go     the log in memory and on disk
+//	migrate.go     imports the first release's log, which was stored in a different file
 //
 // # State
 //
-// For each piece of state: what it is, who owns it, under which path, and what wakes that actor.
+// Each entry lists a piece of state, its owner, the owner's actor path, and the messages that wake that actor.
 //
 //	store       keys, values, and the last requests of each client
 //	            state, a part of the replica
 //	            replica
-//	            messages of peers and writes that the journal has done: both commit entries
+//	            peer messages and completed journal writes, both of which commit entries
 //
 //	log         entries, the last snapshot, the term and the vote
 //	            storage, a part of the replica
 //	            replica
-//	            requests of clients, messages of peers
+//	            client requests, peer messages
 //
-//	members     who votes, who learns, and who asks to join
+//	members     the voters, the learners, and the nodes that ask to join
 //	            membership, a part of the replica
 //	            replica
-//	            add_member, remove_member, messages of peers
+//	            add_member, remove_member, peer messages
 //
-//	waiting     requests of clients without a reply
+//	waiting     client requests that have no reply yet
 //	            requests and reads, parts of the replica
 //	            replica
-//	            requests of clients, committed entries, a tick each latency
+//	            client requests, committed entries, a tick every Config.Latency
 //
-//	timeouts    when to campaign, and what each follower is owed
+//	timeouts    when to campaign, and when each follower's next message is due
 //	            election and leader, parts of the replica
 //	            replica
-//	            a tick each latency, messages of peers
+//	            a tick every Config.Latency, peer messages
 //
-//	file        the log on the disk
+//	file        the log on disk
 //	            journal (package eddy/actor/node/journal)
 //	            journal
-//	            records of the replica
+//	            records from the replica
 //
 // # Guarantees
 //
-// Every key is linearizable, whichever node a client asks. Keys and values are any JSON, compared as values. A follower
-// forwards a request to the leader, and answers when it has applied the request itself. A request is applied at most
-// once, however often it is proposed. After error 11, 20 or 22, it did not happen and will not. After error 0, or
-// without a reply, it may have happened or may still happen.
+// Every key is linearizable, whichever node a client contacts. Keys and values may be any JSON, and are compared by
+// value. A follower forwards a request to the leader, and replies once it has applied the request itself. A request is
+// applied at most once, however often it is proposed. After error 11, 20 or 22, the request did not take effect and
+// never will. After error 0, or if there is no reply, it may have taken effect or may still do so.
 //
 // With a disk, a killed node restarts with everything that it acknowledged. Without one, it rejoins as a learner with a
-// new Raft id, and votes when it has caught up. If a majority loses its memory, the remaining nodes refuse requests for
-// good.
+// new Raft ID, and becomes a voter once it has caught up. If a majority loses its memory, the remaining nodes reject
+// requests permanently.
 //
 // # Limits
 //
-// Requests are refused when too many wait. A node does not start on a damaged journal. After a failed sync, a replica
-// stays silent until the node restarts. Only nodes that init named can become members. If most nodes have lost their
-// disks, a leader that learns of it ends with that reason.
+// Requests are rejected when too many are pending. A node does not start if its journal is corrupt. After a failed
+// sync, a replica stays silent until the node restarts. Only nodes listed in init can become members. If a majority has
+// lost its disks, a leader that detects this exits and reports the reason.
 package kv

@@ -6,30 +6,30 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 )
 
-// election decides when this replica campaigns, and when it grants no votes.
+// election decides when this replica campaigns, and when it withholds its vote.
 //
 // The timeout is random, between [Config.Election] and twice that (Raft paper, section 5.2). The raft library has such
-// a timer too, but seeds it by itself, so that runs of the simulator would differ. On followers the library therefore
-// gets no ticks, and this timer decides instead.
+// a timer too, but seeds it itself, which would make simulations nondeterministic. Followers therefore pass no ticks to
+// the library, and use this timer instead.
 type election struct {
 	rng        *rand.Rand
-	timeout    int  // ticks; the minimum
-	silence    int  // ticks beyond a heartbeat that the leader announced to send nothing for
+	timeout    int  // minimum timeout, in ticks
+	silence    int  // ticks beyond a heartbeat for which the leader announced that it may be silent
 	elapsed    int  // ticks since the last reset
-	campaignAt int  // value of elapsed
+	campaignAt int  // value of elapsed at which to campaign
 	attempts   int  // campaigns since the last reset
-	noVotes    int  // ticks left in which no vote is granted: see lease
-	yields     bool // another candidate goes first, so pre-votes for this replica are ignored
+	noVotes    int  // remaining ticks during which no vote is granted; see lease
+	yields     bool // another candidate has priority, so pre-votes for this replica are ignored
 }
 
-// reset restarts the timeout: the leader sent something, this replica granted a vote, or a term began. The timeout
-// begins after the silence that the leader announced.
+// reset restarts the timeout. It is called when the leader sends a message, when this replica grants a vote, and when a
+// term starts. The timeout starts after the silence that the leader announced.
 func (e *election) reset(silence int) {
 	e.silence, e.elapsed, e.attempts = silence, 0, 0
 	e.campaignAt = silence + e.timeout + e.rng.IntN(e.timeout)
 }
 
-// ignores reports whether the library must not get a message.
+// ignores reports whether a message must be withheld from the library.
 func (e *election) ignores(m *pb.Message) bool {
 	switch m.GetType() {
 	case pb.MsgVote, pb.MsgPreVote:
@@ -40,8 +40,8 @@ func (e *election) ignores(m *pb.Message) bool {
 	return false
 }
 
-// tick advances the clock of a follower or candidate and reports whether it is time to campaign. From the third attempt
-// on the timeout doubles: a node that is cut off can't win.
+// tick advances the clock of a follower or candidate, and reports whether it is time to campaign. From the third
+// attempt on, the timeout is doubled, because a partitioned node cannot win anyway.
 func (e *election) tick() (campaign bool) {
 	e.elapsed++
 	e.noVotes = max(e.noVotes-1, 0)
@@ -57,5 +57,5 @@ func (e *election) tick() (campaign bool) {
 	return true
 }
 
-// leaderLost reports whether the leader just became overdue. From then on others may get this replica's vote.
+// leaderLost reports whether the leader has just become overdue. From then on, this replica may vote for other nodes.
 func (e *election) leaderLost() bool { return e.elapsed == e.silence+e.timeout }

@@ -7,37 +7,37 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 )
 
-// leader is what a leader knows of its followers. It decides when the messages that wait for them go out, so that an
-// idle cluster costs little: entries and read index requests first go to as many followers as make a majority; the
-// others get them with the next message that is due.
+// leader holds a leader's state about its followers. It decides when their queued messages are sent, so that an idle
+// cluster is cheap. Entries and read index requests first go to just enough followers to form a majority; the others
+// receive them with their next scheduled message.
 type leader struct {
 	config    Config
 	since     int        // tick at which this replica became the leader
-	followers []follower // by place
+	followers []follower // by node index
 	snapshots []sentSnapshot
-	round     *round // nil while nothing waits for a majority
+	round     *round // nil while nothing is waiting for a majority
 	lease     lease
 }
 
-// follower is what a leader knows of the node at a place.
+// follower holds a leader's state about one other node.
 type follower struct {
 	silence   silence
-	heardAt   int  // tick of its last message
-	owesReply bool // to a message that asked for one
-	requested bool // it has just sent a proposal or a read index request, so a message to it is due soon anyway
+	heardAt   int  // tick at which its last message arrived
+	owesReply bool // it has not yet replied to a message that required a reply
+	requested bool // it just sent a proposal or a read index request, so it will get a message soon anyway
 }
 
 type sentSnapshot struct {
 	to     uint64
-	lostAt int // tick at which it counts as lost
+	lostAt int // tick at which the snapshot is considered lost
 }
 
-// round is one wait for replies of a majority.
+// round tracks one wait for replies from a majority.
 type round struct {
-	since     int   // tick at which it began, or at which a majority was last found to reply
-	followers []int // places of those whose messages go out at once
-	retryAt   int   // tick at which all followers are asked
-	backoff   int   // ticks until they are asked again
+	since     int   // tick at which the round started, or at which a majority was last known to reply
+	followers []int // indexes of the followers whose messages are sent immediately
+	retryAt   int   // tick at which to retry with all followers
+	backoff   int   // ticks between retries; doubles each time
 }
 
 func newLeader(config Config, nodes, tick int) *leader {
@@ -50,7 +50,7 @@ func newLeader(config Config, nodes, tick int) *leader {
 	return l
 }
 
-// holdsLease reports whether nobody else can lead. It is false without a leader.
+// holdsLease reports whether no other node can be the leader. It returns false if l is nil.
 func (l *leader) holdsLease(now time.Duration) bool {
 	return l != nil && (now < l.lease.until || l.config.Bug == UnconfirmedIndex)
 }
@@ -59,15 +59,16 @@ func (l *leader) received(place, tick int) {
 	l.followers[place].heardAt, l.followers[place].owesReply = tick, false
 }
 
-// send notes a message to a follower, and returns the header that goes with it.
+// send records that a message is sent to a follower, and returns the message's header.
 func (l *leader) send(place, tick int, wantsReply bool) raftBody {
 	f := &l.followers[place]
 	f.requested, f.owesReply = false, f.owesReply || wantsReply
 	return raftBody{Silence: f.silence.send(tick) - l.config.Heartbeat, ReplyNow: f.owesReply}
 }
 
-// expedite marks the messages that must not wait until they are due: those that a majority must reply to. waits says
-// that entries or reads wait for a majority, which quorum of the peers form together with the leader.
+// expedite marks for immediate sending the messages that need replies from a majority. The argument waits is true if
+// entries or reads are waiting for a majority, and quorum is the number of peers that form one together with the
+// leader.
 func (l *leader) expedite(tick int, waits bool, peers []int, quorum int, out *outbox) {
 	switch {
 	case !waits:
@@ -89,7 +90,8 @@ func (l *leader) expedite(tick int, waits bool, peers []int, quorum int, out *ou
 	}
 }
 
-// fastest picks the followers to ask first: those that reply, of these those that get a message soon anyway.
+// fastest picks the followers to contact first. It prefers followers that are responsive, and among them the ones that
+// will get a message soon anyway.
 func (l *leader) fastest(peers []int, quorum int) []int {
 	rank := func(place int) int {
 		f := &l.followers[place]
@@ -106,8 +108,8 @@ func (l *leader) fastest(peers []int, quorum int) []int {
 	return sorted[:quorum]
 }
 
-// lostQuorum reports whether the leader has waited for a majority for an election timeout and less than that replied.
-// The library checks this by itself, but only after the longest silence.
+// lostQuorum reports whether the leader has waited a whole election timeout without replies from a majority. The
+// library checks this too, but only after the longest possible silence.
 func (l *leader) lostQuorum(tick int, peers []int, quorum int) bool {
 	if l.round == nil || tick-l.round.since < l.config.Election {
 		return false
@@ -127,11 +129,11 @@ func (l *leader) snapshotSent(to uint64, tick, bytes int) {
 	l.snapshots = append(l.snapshots, sentSnapshot{to, tick + l.config.Election + bytes/snapshotBytesPerTick})
 }
 
-// snapshotBytesPerTick is what a follower receives and restores in a tick, at the least.
+// snapshotBytesPerTick is the minimum rate at which a follower is assumed to receive and restore a snapshot.
 const snapshotBytesPerTick = 64 << 10
 
-// lostSnapshots returns the replicas that should have replied to their snapshot by now. The library sends them nothing
-// else until it learns that the snapshot failed.
+// lostSnapshots returns the replicas that should have acknowledged their snapshot by now. The library sends them
+// nothing else until it is told that the snapshot failed.
 func (l *leader) lostSnapshots(tick int) (lost []uint64) {
 	l.snapshots = slices.DeleteFunc(l.snapshots, func(s sentSnapshot) bool {
 		late := tick >= s.lostAt
@@ -143,39 +145,41 @@ func (l *leader) lostSnapshots(tick int) (lost []uint64) {
 	return lost
 }
 
-// silence is how long a leader sends a follower nothing. The leader announces it with each message, and the follower's
-// election timeout begins when it is over. So a leader with little to send sends little and is not taken for dead, and
-// a leader in a busy cluster, which announces a few ticks, is replaced as fast as ever.
+// silence tracks how long a leader may send nothing to a follower. The leader announces this period in each message,
+// and the follower's election timeout starts when it has passed. An idle leader can therefore send few messages without
+// being presumed dead, while a busy leader announces only a few ticks and is replaced as quickly as usual if it fails.
 type silence struct {
-	least, most int // ticks
-	gap         int // between two messages, smoothed, in sixteenths of a tick
+	least, most int // bounds of the announced period, in ticks
+	gap         int // moving average of the time between messages, in sixteenths of a tick
 	sentAt      int // tick of the last message
-	announced   int // ticks from then to the next
+	announced   int // announced ticks from sentAt until the next message
 }
 
-// send notes a message, and returns the ticks to announce with it: three times the usual gap.
+// send records a message and returns the number of ticks to announce in it, which is three times the average gap,
+// within the bounds.
 func (s *silence) send(tick int) int {
 	s.gap += (16*(tick-s.sentAt) - s.gap) / 4
 	s.sentAt, s.announced = tick, min(max(3*s.gap/16, s.least), s.most)
 	return s.announced
 }
 
-// due is the tick of the next message.
+// due returns the tick by which the next message must be sent.
 func (s *silence) due() int { return s.sentAt + s.announced }
 
 // isShort reports whether messages are so frequent that delaying one saves nothing.
 func (s *silence) isShort() bool { return s.announced <= 2*s.least }
 
-// readIndexRequests are those of a leader's term that wait for a majority, with how often each came in.
+// readIndexRequests counts the read index requests of a leader's term that are waiting for a majority.
 //
-// Before a leader answers one, a majority must confirm by a heartbeat that it still leads. A follower that sends such a
-// request in the leader's term confirms that by the request itself: it can't have voted for a later leader before. So
-// its heartbeat need not be sent. The library takes a confirmation for all earlier requests too, some of which may be
-// later than the follower's, so this only holds while there are no others.
+// Before a leader replies to such a request, a majority must confirm through a heartbeat that it is still the leader. A
+// follower that sends a request in the leader's term confirms this implicitly, because it cannot have voted for a later
+// leader before sending it. The heartbeat to that follower can then be skipped. However, the library applies a
+// confirmation to all requests ahead in its queue, some of which may have been issued after the follower's, so the
+// shortcut is safe only while no other request is pending.
 type readIndexRequests struct {
 	term    uint64
-	pending map[string]int // by context
-	last    *pb.Message    // the last one, if its sender was in this term
+	pending map[string]int // number of times each request was received, by context
+	last    *pb.Message    // the latest request, if its sender was in this term
 }
 
 func (q *readIndexRequests) add(term uint64, context string) {
@@ -193,11 +197,11 @@ func (q *readIndexRequests) done(context string) {
 	}
 }
 
-// waits reports whether some of the term wait.
+// waits reports whether any request from the given term is pending.
 func (q *readIndexRequests) waits(term uint64) bool { return q.term == term && len(q.pending) > 0 }
 
-// implicitReply is the reply to a message that a request of its receiver stands for; nil if the message must be sent.
-// Only heartbeats have one.
+// implicitReply returns a synthetic reply to a heartbeat whose receiver has already confirmed the leader by sending a
+// request. It returns nil if the message must really be sent, which includes every message that is not a heartbeat.
 func (q *readIndexRequests) implicitReply(heartbeat *pb.Message) *pb.Message {
 	last := q.last
 	if heartbeat.GetType() != pb.MsgHeartbeat || last == nil || last.GetFrom() != heartbeat.GetTo() || q.term != heartbeat.GetTerm() || len(heartbeat.GetContext()) == 0 ||
@@ -208,5 +212,5 @@ func (q *readIndexRequests) implicitReply(heartbeat *pb.Message) *pb.Message {
 	return &pb.Message{Type: pb.MsgHeartbeatResp.Enum(), From: last.From, To: heartbeat.From, Term: heartbeat.Term, Context: heartbeat.Context}
 }
 
-// contextOf is the context of a read index request or reply.
+// contextOf returns the context of a read index request or reply.
 func contextOf(m *pb.Message) string { return string(m.GetEntries()[0].GetData()) }

@@ -7,41 +7,42 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// A raft id names a node by its place among the nodes, and an incarnation of it. With a disk the incarnation is always
-// 0. Without one each start draws a new number, because the node has forgotten its votes and its log. For Raft the old id
-// has then failed for good, and the new one is another replica.
+// A raft ID combines a node's index (its "place") with a number for its incarnation. With a disk, that number is always
+// 0. Without one, each start draws a new number, because the node has forgotten its votes and its log. From Raft's
+// point of view, the old ID has then failed permanently, and the new ID is a different replica.
 
 const placeBits = 20 // over a million nodes; 44 bits are left for the incarnation
 
 func raftID(place int, incarnation uint64) uint64 { return incarnation<<placeBits | uint64(place+1) }
 
-// placeOf is the place of the node that a raft id belongs to, from 0.
+// placeOf returns the zero-based index of the node that a raft ID belongs to.
 func placeOf(id uint64) int { return int(id&(1<<placeBits-1)) - 1 }
 
-// idsAt filters the ids that belong to the node at a place.
+// idsAt returns the IDs that belong to the node with the given index.
 func idsAt(ids []uint64, place int) []uint64 {
 	return slices.DeleteFunc(slices.Clone(ids), func(id uint64) bool { return placeOf(id) != place })
 }
 
-// membership is the configuration of the cluster as this replica knows it, and the incarnations that ask to join.
+// membership holds this replica's view of the cluster configuration, and the incarnations that have asked to join.
 type membership struct {
-	nodes      int // that init named; only those can be members
+	nodes      int // number of nodes listed in init; only they can be members
 	conf       *pb.ConfState
-	latest     map[int]uint64 // the latest known id of each node, by place
-	joining    map[int]uint64 // ids that ask to join, by place
-	proposedAt int            // tick of the leader's last proposal to admit one
+	latest     map[int]uint64 // latest known raft ID of each node, by node index
+	joining    map[int]uint64 // raft IDs that have asked to join, by node index
+	proposedAt int            // tick at which the leader last proposed to admit a node
 
-	// Raft doesn't tell a removed node that it was removed: the leader just stops sending to it. So members tell it
-	// when it sends them something. Until a leader sends to it again it refuses clients and doesn't campaign.
-	excluded bool        // this node is no member
-	notified map[int]int // tick at which a node that is no member was last told so, by place
+	// Raft does not tell a node that it was removed; the leader just stops sending to it. Members therefore notify a
+	// removed node when it sends them a message. It then rejects client requests and does not campaign until a leader
+	// contacts it again.
+	excluded bool        // this node is not a member
+	notified map[int]int // tick at which each non-member was last notified, by node index
 }
 
 func newMembership(nodes int) *membership {
 	return &membership{nodes: nodes, conf: &pb.ConfState{}, latest: map[int]uint64{}, joining: map[int]uint64{}, notified: map[int]int{}}
 }
 
-// set takes over a configuration that is in force.
+// set adopts a configuration that has taken effect.
 func (m *membership) set(conf *pb.ConfState) {
 	m.conf = proto.CloneOf(conf)
 	m.know(conf.GetVoters())
@@ -54,7 +55,7 @@ func (m *membership) know(ids []uint64) {
 	}
 }
 
-// join notes that an incarnation without a vote asks to join.
+// join records that an incarnation without a vote has asked to join.
 func (m *membership) join(id uint64) {
 	place := placeOf(id)
 	m.joining[place] = id
@@ -65,15 +66,15 @@ func (m *membership) join(id uint64) {
 
 func (m *membership) isVoter(id uint64) bool { return slices.Contains(m.conf.GetVoters(), id) }
 
-// isMember reports whether a replica has the log, with a vote or not.
+// isMember reports whether a replica receives the log, as either a voter or a learner.
 func (m *membership) isMember(id uint64) bool {
 	return m.isVoter(id) || slices.Contains(m.conf.GetLearners(), id) || slices.Contains(m.conf.GetVotersOutgoing(), id)
 }
 
-// isJoint reports whether a change is under way in which two majorities count.
+// isJoint reports whether the cluster is in joint consensus, during which decisions need two majorities.
 func (m *membership) isJoint() bool { return len(m.conf.GetVotersOutgoing()) > 0 }
 
-// peers are the places of the voters other than self.
+// peers returns the node indexes of the voters other than self.
 func (m *membership) peers(self uint64) []int {
 	var places []int
 	for _, id := range slices.Concat(m.conf.GetVoters(), m.conf.GetVotersOutgoing()) {
@@ -84,7 +85,8 @@ func (m *membership) peers(self uint64) []int {
 	return places
 }
 
-// quorum is how many peers make a majority together with the leader. In a joint configuration it is all of them.
+// quorum returns how many peers form a majority together with the leader. In a joint configuration it returns the
+// number of all peers.
 func (m *membership) quorum(peers []int) int {
 	if m.isJoint() {
 		return len(peers)
@@ -92,7 +94,8 @@ func (m *membership) quorum(peers []int) int {
 	return min(len(m.conf.GetVoters())/2, len(peers))
 }
 
-// mustNotify reports whether to tell the node at a place that it is no member, at most once in so many ticks.
+// mustNotify reports whether to tell a node that it is not a member. It returns true at most once per interval, which
+// is given in ticks.
 func (m *membership) mustNotify(place, tick, interval int) bool {
 	last, before := m.notified[place]
 	ids := slices.Concat(m.conf.GetVoters(), m.conf.GetVotersOutgoing(), m.conf.GetLearners())
@@ -103,7 +106,7 @@ func (m *membership) mustNotify(place, tick, interval int) bool {
 	return true
 }
 
-// change is the configuration change that adds the node at a place, or removes it.
+// change returns the configuration change that adds or removes the node with the given index.
 func (m *membership) change(place int, add bool) *pb.ConfChangeV2 {
 	ids := idsAt(slices.Concat(m.conf.GetVoters(), m.conf.GetLearners()), place)
 	if len(ids) == 0 {
@@ -119,8 +122,9 @@ func (m *membership) change(place int, add bool) *pb.ConfChangeV2 {
 	return confChange(pb.ConfChangeRemoveNode, ids[0], ids[1:])
 }
 
-// allows reports whether a voter is left after a change. Every replica decides this when it applies the change, so all
-// decide the same; the one that proposed it may not have known the latest configuration.
+// allows reports whether at least one voter remains after a change. Every replica evaluates this when it applies the
+// change, so all reach the same result. The proposer cannot decide it, because it may not know the latest
+// configuration.
 func (m *membership) allows(change *pb.ConfChangeV2) bool {
 	voters := slices.Clone(m.conf.GetVoters())
 	for _, c := range change.GetChanges() {
@@ -133,11 +137,11 @@ func (m *membership) allows(change *pb.ConfChangeV2) bool {
 	return len(voters) > 0
 }
 
-// admission is the next configuration change that replaces a killed incarnation by the one that runs now; nil if there
-// is nothing to change. A new incarnation first becomes a learner. When it has caught up it becomes a voter, and the
-// same change removes the earlier ones of its node (joint consensus: Raft paper, section 6).
+// admission returns the next configuration change needed to replace a killed incarnation with the running one, or nil
+// if there is none. A new incarnation first becomes a learner. Once it has caught up it becomes a voter, and the same
+// change removes the node's earlier incarnations (joint consensus; Raft paper, section 6).
 //
-// A node without any incarnation among the members is not admitted: that takes add_member.
+// A node that has no incarnation among the members is not admitted automatically; that requires add_member.
 func (m *membership) admission(caughtUp func(id uint64) bool) *pb.ConfChangeV2 {
 	if m.isJoint() {
 		return nil // one change at a time

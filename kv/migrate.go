@@ -9,19 +9,19 @@ import (
 	"eddy/actor/node"
 )
 
-// The first version of the service saved its log in <data>/<node>.db, a bbolt database, and had no journal. The records
-// have the same encoding. A node that finds a database and no journal begins its journal with the records.
+// The first release stored its log in <data>/<node>.db, a bbolt database, and had no journal. Both use the same record
+// encoding. A node that finds a database but no journal starts its journal with the database's records.
 
 const databaseSuffix = ".db"
 
-// migratedRecord follows the records of a database in the journal, for as long as there is one. It says that the journal
-// has all that the database has.
+// migratedRecord is a marker that follows the records imported from a database, and stays in the journal permanently.
+// It shows that the journal contains everything that the database does.
 var migratedRecord = []byte{}
 
 func isMigrated(record []byte) bool { return len(record) == 0 }
 
-// migrate returns what a journal begins with: the records of a database, or none if the node was killed before it saved
-// any.
+// migrate returns the initial records for a journal, read from a database. It returns none if the node was killed
+// before it saved any.
 func migrate(path string, config Config) ([][]byte, error) {
 	records, err := readDatabase(path)
 	if len(records) == 0 || err != nil {
@@ -45,13 +45,14 @@ func migrate(path string, config Config) ([][]byte, error) {
 	return append(records, migratedRecord), err
 }
 
-// The services that had databases.
+// The services that stored their data in databases.
 const (
 	ownerDefault        = "lin-kv"
 	ownerOfTransactions = "txn-list-append"
 )
 
-// kindOf finds out from the requests of clients whether a log is one of transactions. Only those return values.
+// kindOf infers from the client requests in a log whether it belongs to a transaction service. Among the results stored
+// in sessions, only those of transactions have values.
 func kindOf(log raftLog) (isOfTransactions, known bool) {
 	snapshot, err := log.Snapshot()
 	must("read the log in memory", err)
@@ -74,11 +75,11 @@ func kindOf(log raftLog) (isOfTransactions, known bool) {
 	return false, false
 }
 
-// checkDatabases looks at the databases in the directory of a node whose journal has none of their records.
+// checkDatabases inspects the databases in the directory of a node whose journal contains no migrated records.
 //
-// A journal can have begun without them: the release 291bd56 ignored databases. Then the node continues with the journal
-// and logs a warning. A node without a journal may have been renamed: it refuses to begin beside the database of a node
-// that is not in the cluster.
+// The journal may have been started without them, because release 291bd56 ignored databases. In that case the node
+// continues with the journal and logs a warning. A node without a journal may have been renamed, so it refuses to start
+// if the directory has the database of a node that is not in the cluster.
 func checkDatabases(dir string, n *node.Node, hasJournal bool) error {
 	databases, err := filepath.Glob(filepath.Join(dir, "*"+databaseSuffix))
 	if err != nil {

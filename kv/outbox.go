@@ -10,44 +10,46 @@ import (
 // raftType is the type of the messages between replicas.
 const raftType = "raft"
 
-// raftBody is a message between replicas: messages of the Raft library for one peer, in their order.
+// raftBody is the body of a message between replicas. It carries the Raft library's messages for one peer, in order.
 type raftBody struct {
 	Messages [][]byte `json:"m,omitempty"`
-	// Part is a part of a message that is too long for a line.
+	// Part is a fragment of a message that exceeds the line limit.
 	Part *part `json:"part,omitempty"`
-	// Silence is how many ticks beyond a heartbeat the leader may send nothing after this.
+	// Silence is the number of ticks beyond a heartbeat for which the leader may stay silent after this message.
 	Silence int `json:"silence,omitzero"`
-	// ReplyNow says that the leader waits for the reply. Otherwise it may travel with the next message.
+	// ReplyNow is set if the leader is waiting for the reply. Otherwise the reply may be piggybacked on the next
+	// message.
 	ReplyNow bool `json:"reply_now,omitzero"`
-	// Term is the sender's, with read index requests.
+	// Term is the sender's term. It is set only in messages that carry read index requests.
 	Term uint64 `json:"term,omitzero"`
-	// Migrated says that the leader's log began with that of a database: see migrate.go.
+	// Migrated is set if the leader's log was imported from a database; see migrate.go.
 	Migrated bool `json:"migrated,omitzero"`
-	// NotAMember tells the receiver that it is no member: see membership.
+	// NotAMember tells the receiver that it is not a member; see membership.
 	NotAMember bool `json:"not_a_member,omitzero"`
 }
 
-// outbox holds messages to peers until they are due. All that waits for a peer goes out together.
+// outbox holds messages to peers until they are due. All messages that are queued for a peer are sent together.
 type outbox struct {
-	bytesMax int // of one message; a single one of the library may exceed it
-	wholeMax int // of a single one, which else goes in parts of partSize
+	bytesMax int // maximum size of a batch; a single Raft message may exceed it
+	wholeMax int // Raft messages larger than this are split into parts of partSize bytes
 	partSize int
 	peers    []peerQueue
 }
 
-// peerQueue is the messages that wait for one peer.
+// peerQueue holds the messages that are queued for one peer.
 type peerQueue struct {
 	messages  []*pb.Message
-	due       int  // tick
-	expedited bool // they go out with the next flush, due or not
-	replyNow  bool // the sender waits for the replies
+	due       int  // tick at which the messages must be sent
+	expedited bool // send them with the next flush, even if they are not due
+	replyNow  bool // the sender is waiting for the replies
 }
 
 func newOutbox(peers, bytesMax int) outbox {
 	return outbox{bytesMax: bytesMax, wholeMax: wholeBytesMax, partSize: partBytes, peers: make([]peerQueue, peers)}
 }
 
-// add queues a message that is due by a tick. A heartbeat, or the reply to one, replaces the one before it.
+// add queues a message that must be sent by the given tick. A heartbeat or heartbeat reply replaces any queued message
+// of the same type.
 func (o *outbox) add(m *pb.Message, due int) {
 	place := placeOf(m.GetTo())
 	if place < 0 || place >= len(o.peers) {
@@ -63,7 +65,7 @@ func (o *outbox) add(m *pb.Message, due int) {
 	q.messages = append(q.messages, m)
 }
 
-// expedite sends what waits for a peer with the next flush.
+// expedite makes the next flush send the messages that are queued for a peer.
 func (o *outbox) expedite(place int, replyNow bool) {
 	if q := &o.peers[place]; len(q.messages) > 0 {
 		q.expedited, q.replyNow = true, q.replyNow || replyNow
@@ -81,20 +83,21 @@ func (q *peerQueue) isDue(tick int) bool {
 	return len(q.messages) > 0 && (q.expedited || q.due <= tick)
 }
 
-// needsQuorum reports whether a majority must reply to one of the messages: to entries, or to a heartbeat that confirms
-// a read index.
+// needsQuorum reports whether any queued message needs replies from a majority. That is the case for entries, and for
+// heartbeats that confirm a read index.
 func (q *peerQueue) needsQuorum() bool {
 	return slices.ContainsFunc(q.messages, func(m *pb.Message) bool {
 		return m.GetType() == pb.MsgApp && len(m.GetEntries()) > 0 || m.GetType() == pb.MsgHeartbeat && len(m.GetContext()) > 0
 	})
 }
 
-// appends reports whether one of the messages is part of the log, or asks where the peer's log ends.
+// appends reports whether any queued message carries part of the log, or probes where the peer's log ends.
 func (q *peerQueue) appends() bool {
 	return slices.ContainsFunc(q.messages, func(m *pb.Message) bool { return m.GetType() == pb.MsgApp || m.GetType() == pb.MsgSnap })
 }
 
-// flush sends what is due, in as few messages as the bound allows. header begins a message to the node at a place.
+// flush sends everything that is due, in as few messages as bytesMax allows. It calls header to create the header for
+// each peer.
 func (o *outbox) flush(tick int, header func(place int, q peerQueue) raftBody, send func(place int, body raftBody)) {
 	for place, q := range o.peers {
 		if !q.isDue(tick) {

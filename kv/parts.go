@@ -6,21 +6,21 @@ import (
 	"eddy/actor/node"
 )
 
-// A message of the Raft library that is too long for a line between nodes, such as a snapshot of a large store, travels
-// in parts. Other messages travel whole, so nodes that know no parts understand them.
+// A Raft message that exceeds the line limit between nodes, such as a snapshot of a large store, is split into parts.
+// All other messages are sent whole, so that nodes from releases without parts can understand them.
 
 const (
-	// wholeBytesMax is the longest message in one line, in which it takes a third more.
+	// wholeBytesMax is the largest message that fits in one line, where base64 makes it a third longer.
 	wholeBytesMax = node.LineMaxDefault/4*3 - 1<<20
 	partBytes     = 8 << 20
 )
 
-// part is a part of an encoded message. Its checksum and its length tell which message. A message that is sent again has
-// the same parts, so they complete what arrived before.
+// part is a fragment of an encoded message, which is identified by its checksum and size. A retransmitted message is
+// split in the same way, so its parts fill the gaps left by earlier attempts.
 type part struct {
 	Sum  uint32 `json:"sum"`  // CRC-32 of the message
-	Size int    `json:"size"` // of the message
-	At   int    `json:"at"`   // where the part begins
+	Size int    `json:"size"` // size of the whole message
+	At   int    `json:"at"`   // offset of this part in the message
 	Data []byte `json:"data"`
 }
 
@@ -33,15 +33,16 @@ func split(message []byte, size int) []part {
 	return parts
 }
 
-// assembly collects the parts of one message of a peer.
+// assembly reassembles one message from a peer out of its parts.
 type assembly struct {
 	sum     uint32
 	size    int
-	parts   map[int][]byte // by where they begin
-	missing int            // bytes
+	parts   map[int][]byte // by offset
+	missing int            // number of bytes still missing
 }
 
-// add adds a part, and returns the message when it is complete. A part of another message replaces what was collected.
+// add adds a part, and returns the message once it is complete. A part of a different message discards the parts
+// collected so far.
 func (a *assembly) add(p *part) []byte {
 	if len(p.Data) == 0 || p.Size < len(p.Data) {
 		return nil
@@ -63,7 +64,7 @@ func (a *assembly) add(p *part) []byte {
 	sum := a.sum
 	*a = assembly{}
 	if crc32.ChecksumIEEE(message) != sum {
-		return nil // the leader sends it again
+		return nil // the leader will retransmit it
 	}
 	return message
 }

@@ -10,13 +10,13 @@ import (
 	"eddy/actor/node/wire"
 )
 
-// message is what the replica can be sent. Each message handles itself, in the replica's goroutine.
+// message is a message for the replica. Its handle method runs on the replica's goroutine.
 type message interface {
 	handle(*replica, *actor.Context[message])
 }
 
-// The requests of clients: Maelstrom's doc/workloads.md, lin-kv, and txn of the transactional workloads. Keys and
-// values are any JSON.
+// Client requests, as specified in Maelstrom's doc/workloads.md for lin-kv and, for txn, the transactional workloads.
+// Keys and values may be any JSON.
 type (
 	readRequest struct {
 		node.Request[readBody, valueBody]
@@ -31,8 +31,8 @@ type (
 		node.Request[txnBody, txnReply]
 	}
 
-	// addMember adds a node to the members, and removeMember removes one. The reply comes when the change is in force.
-	// To add a member, or to remove a node that is none, succeeds and changes nothing.
+	// addMember adds a node to the members, and removeMember removes one. The reply is sent when the change has taken
+	// effect. Adding an existing member, or removing a node that is not one, succeeds and changes nothing.
 	addMember struct {
 		node.Request[memberBody, node.None]
 	}
@@ -98,7 +98,7 @@ type memberBody struct {
 	Node string `json:"node" wire:"required"`
 }
 
-// from names the client's request in a command, if the client waits for a reply.
+// from tags a command with the identity of the client's request, if the client expects a reply.
 func from[Q, A any](m node.Request[Q, A], id int64, cmd command) command {
 	if m.WantsReply() {
 		cmd.Client, cmd.ID = m.From, id
@@ -106,7 +106,7 @@ func from[Q, A any](m node.Request[Q, A], id int64, cmd command) command {
 	return cmd
 }
 
-// replyTo returns what replies to a request with a result. body makes the fields of a reply that is no error.
+// replyTo returns a function that replies to m with a result. It calls body to build a successful reply.
 func replyTo[Q, A any](m node.Request[Q, A], body func(value wire.Raw) A) func(result) {
 	return func(r result) {
 		if r.err {
@@ -121,7 +121,7 @@ func noFields(wire.Raw) node.None { return node.None{} }
 
 func (r result) error() error { return node.Errorf(r.Code, "%s", r.Text) }
 
-// refused is the result of a request that is not executed because of an error.
+// refused returns the result for a request that is rejected because of err.
 func refused(err error) result {
 	var e *node.Error
 	if errors.As(err, &e) {

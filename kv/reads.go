@@ -7,34 +7,34 @@ import (
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 )
 
-// reads are the client requests of this node that only read and don't go through the log. They wait for a read index:
-// how far the leader's log was committed after they came. A replica that has applied that much answers them. One read
-// index request serves all reads that wait.
+// reads holds this node's read-only client requests that bypass the log. Each waits for a read index, which is the
+// leader's commit index at some time after the read arrived. The replica replies once it has applied the log up to that
+// index. One read index request serves all reads that are queued.
 type reads struct {
 	incarnation uint64
-	number      uint64        // of the last read index request
-	queue       []pendingRead // without a read index request yet
+	number      uint64        // sequence number of the last read index request
+	queue       []pendingRead // reads for which no read index has been requested yet
 	batches     []*readBatch
 }
 
 type pendingRead struct {
 	command  command
 	answer   func(result)
-	deadline time.Duration // since the node's start
+	deadline time.Duration // relative to the node's start
 }
 
-// readBatch is reads that wait for one read index.
+// readBatch is a group of reads that wait for the same read index.
 type readBatch struct {
 	context     string
 	reads       []pendingRead
-	requestedAt int // tick
+	requestedAt int // tick of the read index request
 	term        uint64
 	confirmed   bool
-	index       uint64 // once confirmed
+	index       uint64 // the read index; valid once confirmed
 }
 
-// nextContext names the next read index request. The library gives it back with the reply. It holds the incarnation,
-// because a reply to an earlier one may still be on its way.
+// nextContext returns an identifier for the next read index request, which the library returns with the reply. It
+// includes the incarnation, because a reply to an earlier incarnation may still be in flight.
 func (q *reads) nextContext() string {
 	q.number++
 	return string(binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, q.incarnation), q.number))
@@ -48,7 +48,7 @@ func (q *reads) add(r pendingRead) {
 	q.queue = append(q.queue, r)
 }
 
-// batch takes all reads that wait for the next read index request.
+// batch moves all queued reads into a batch for the next read index request.
 func (q *reads) batch(tick int, term uint64) *readBatch {
 	b := &readBatch{context: q.nextContext(), reads: q.queue, requestedAt: tick, term: term}
 	q.queue = nil
@@ -56,7 +56,7 @@ func (q *reads) batch(tick int, term uint64) *readBatch {
 	return b
 }
 
-// confirm takes the reply to a read index request.
+// confirm records the reply to a read index request.
 func (q *reads) confirm(context string, index uint64) {
 	for _, b := range q.batches {
 		if b.context == context && !b.confirmed {
@@ -65,7 +65,7 @@ func (q *reads) confirm(context string, index uint64) {
 	}
 }
 
-// serve answers the reads whose index is applied.
+// serve replies to the reads whose read index has been applied.
 func (q *reads) serve(applied uint64, s *store) {
 	var left []*readBatch
 	for _, b := range q.batches {
@@ -80,8 +80,8 @@ func (q *reads) serve(applied uint64, s *store) {
 	q.batches = left
 }
 
-// tick fails reads whose time is over. It queues those again that have waited for too many ticks, or since another
-// term.
+// tick fails reads whose deadline has passed. It requeues unconfirmed batches that have waited for patience ticks, or
+// that were requested in another term.
 func (q *reads) tick(now time.Duration, tick, patience int, term uint64) {
 	var left []*readBatch
 	var again []pendingRead
@@ -97,7 +97,8 @@ func (q *reads) tick(now time.Duration, tick, patience int, term uint64) {
 	q.queue = inTime(append(again, q.queue...), now)
 }
 
-// inTime fails the reads whose time is over and returns the others. The failure is definite: a read changes nothing.
+// inTime fails the reads whose deadline has passed, and returns the others. The failure is definite, because a read
+// changes nothing.
 func inTime(all []pendingRead, now time.Duration) []pendingRead {
 	kept := all[:0]
 	for _, r := range all {
@@ -111,20 +112,21 @@ func inTime(all []pendingRead, now time.Duration) []pendingRead {
 	return kept
 }
 
-// lease is a leader's certainty that there is no other leader, without asking anybody.
+// lease is a period during which a leader knows, without contacting other nodes, that there is no other leader.
 //
-// Who replies to a heartbeat votes for nobody else for an election timeout (the library's check quorum sees to that),
-// which it counts in its own ticks. So when a majority has replied to heartbeats sent at a moment t of the leader's
-// clock, nobody else gets a majority before t plus that timeout, less one tick, since the first tick may come at once.
-// A tenth is left for clocks that run at different rates. A restarted replica doesn't know whom it replied to, so it
-// grants no vote for its first timeout.
+// A follower that replies to a heartbeat votes for no other node for one election timeout, measured in its own ticks;
+// the library's CheckQuorum option ensures this. So if a majority has replied to heartbeats sent at time t on the
+// leader's clock, no other node can win an election before t plus that timeout, minus one tick because the first tick
+// may come immediately. The lease is shortened by a further 10% to allow for clock drift. A restarted replica does not
+// remember whom it replied to, so it grants no votes during its first timeout.
 //
-// Only elapsed time counts: setting the time of day changes nothing, and a leader that was paused finds its lease over.
+// Only elapsed time is used. Changing the time of day has no effect, and a leader that was paused finds that its lease
+// has expired.
 type lease struct {
 	length  time.Duration
-	until   time.Duration // since the node's start
-	context string        // of the read index request that renews it
-	asked   time.Duration // when that was sent
+	until   time.Duration // expiry, relative to the node's start
+	context string        // identifies the read index request that renews the lease
+	asked   time.Duration // when that request was sent
 }
 
 func newLease(c Config) lease {
@@ -135,10 +137,10 @@ func newLease(c Config) lease {
 	return lease{length: length}
 }
 
-// renew notes a read index request whose heartbeats go out now.
+// renew records a read index request whose heartbeats are being sent now.
 func (l *lease) renew(context string, now time.Duration) { l.context, l.asked = context, now }
 
-// confirm notes that a majority has replied to the heartbeats of a request.
+// confirm extends the lease when a majority has replied to the heartbeats of the renewing request.
 func (l *lease) confirm(context string) {
 	if context == l.context {
 		l.until = l.asked + l.length

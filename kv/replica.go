@@ -17,7 +17,7 @@ import (
 	"eddy/actor/node"
 )
 
-// The messages of peers, timers and the disk. Those of clients are in protocol.go.
+// Messages from peers and timers. Client requests are in protocol.go.
 type (
 	raftMessage struct {
 		node.Request[raftBody, node.None]
@@ -27,19 +27,19 @@ type (
 	}
 
 	timerTick  struct{} // the unit of all timeouts
-	timerFlush struct{} // messages to peers may go out again
+	timerFlush struct{} // the batching interval has passed, so messages to peers may be sent again
 )
 
-// replica is the actor that owns a node's copy of the store and its part in Raft. It drives the library (a RawNode) and
-// the state machines of this package: it steps messages and ticks into them, and carries out what they want.
+// replica is the actor that owns a node's copy of the store and its Raft state. It drives the library's RawNode and the
+// state machines in this package: it feeds them messages and ticks, and carries out the actions that they request.
 type replica struct {
 	config Config
 	node   *node.Node
-	id     uint64 // raft id
-	ticks  int    // since the start
+	id     uint64 // raft ID
+	ticks  int    // ticks since the start
 
 	raft    *raft.RawNode
-	role    raft.StateType // role, leader and term are those of the last Ready
+	role    raft.StateType // role, lead and term come from the last Ready
 	lead    uint64
 	term    uint64
 	storage storage
@@ -50,29 +50,29 @@ type replica struct {
 
 	bootstrap    *bootstrap // nil with a disk
 	bootstrapped bool
-	replyToInit  func()      // the first call counts
-	members      *membership // that of state
+	replyToInit  func()      // only the first call has an effect
+	members      *membership // same as state.members
 	election     election
-	leader       *leader // nil unless this replica leads
+	leader       *leader // nil unless this replica is the leader
 	readIndex    readIndexRequests
 
 	requests *requests
 	reads    reads
 
 	outbox   outbox
-	partly   map[int]*assembly // messages that arrive in parts, by the sender's place
-	replyNow bool              // the leader waits for a reply
-	flushAt  time.Duration     // not before
-	flushing bool              // a timerFlush is on its way
+	partly   map[int]*assembly // partly received messages, by the sender's node index
+	replyNow bool              // the leader is waiting for a reply
+	flushAt  time.Duration     // earliest time of the next flush
+	flushing bool              // a timerFlush is pending
 }
 
-// Receive handles one message, then does what follows from it.
+// Receive handles one message, and then performs any work that results from it.
 func (r *replica) Receive(c *actor.Context[message], m message) {
 	m.handle(r, c)
 	r.follow(c)
 }
 
-// follow does what follows from a message, or from a write to the disk.
+// follow performs the work that results from a message or from a completed disk write.
 func (r *replica) follow(c *actor.Context[message]) {
 	r.handleReady(c)
 	r.flush(c)
@@ -80,7 +80,7 @@ func (r *replica) follow(c *actor.Context[message]) {
 
 func (timerFlush) handle(r *replica, _ *actor.Context[message]) { r.flushing = false }
 
-// submit has a command executed. One that only reads goes through the log only if the configuration says so.
+// submit queues a command for execution. A read-only command goes through the log only with ReadLog.
 func (r *replica) submit(c *actor.Context[message], cmd command, answer func(result)) {
 	deadline := r.deadline(c)
 	reads, err := cmd.check(r.config.stateMachine)
@@ -96,7 +96,7 @@ func (r *replica) submit(c *actor.Context[message], cmd command, answer func(res
 	case r.config.Bug == StaleLocalRead:
 		answer(r.state.store.perform(&cmd))
 	case r.config.Read == ReadLog:
-		cmd.Client, cmd.ID = "", 0 // no need to remember it
+		cmd.Client, cmd.ID = "", 0 // reads need no deduplication
 		r.requests.add(&request{command: cmd, answer: answer, deadline: deadline})
 	default:
 		r.reads.add(pendingRead{cmd, answer, deadline})
@@ -107,7 +107,7 @@ func (r *replica) deadline(c *actor.Context[message]) time.Duration {
 	return c.Elapsed() + r.config.ClientTimeout - answerMargin
 }
 
-// memberChange is a configuration change that a client asks for.
+// memberChange is a configuration change that a client requested.
 type memberChange struct {
 	place int
 	add   bool
@@ -126,7 +126,7 @@ func (r *replica) changeMembers(c *actor.Context[message], m node.Request[member
 	r.requests.add(&request{change: &memberChange{place, add}, answer: replyTo(m, noFields), deadline: r.deadline(c)})
 }
 
-// handle steps the messages of a peer into the library.
+// handle passes the messages from a peer to the library.
 func (m raftMessage) handle(r *replica, c *actor.Context[message]) {
 	place, known := r.node.Place(m.From)
 	if !known || r.bootstrap != nil && r.bootstrap.decided == nil {
@@ -159,7 +159,7 @@ func (m raftMessage) handle(r *replica, c *actor.Context[message]) {
 			continue
 		}
 		if message.GetTo() != r.id {
-			continue // for an earlier incarnation
+			continue // addressed to an earlier incarnation
 		}
 		r.step(c, message, m.Body)
 		for _, forged := range r.config.Bug.forge(message, r.members.conf.GetVoters()) {
@@ -168,7 +168,7 @@ func (m raftMessage) handle(r *replica, c *actor.Context[message]) {
 	}
 }
 
-// step steps one message into the library, unless this package decides otherwise.
+// step passes one message to the library, unless this package ignores it or replies to it directly.
 func (r *replica) step(c *actor.Context[message], m *pb.Message, in raftBody) {
 	if r.election.ignores(m) {
 		return
@@ -202,7 +202,7 @@ func (r *replica) step(c *actor.Context[message], m *pb.Message, in raftBody) {
 		}
 	}
 	if err := r.raft.Step(m); err != nil {
-		return // such as a proposal without a leader: its node proposes it again
+		return // for example, a proposal while there is no leader; its node will retry it
 	}
 	switch m.GetType() {
 	case pb.MsgApp, pb.MsgHeartbeat, pb.MsgSnap:
@@ -217,8 +217,8 @@ func (r *replica) step(c *actor.Context[message], m *pb.Message, in raftBody) {
 	}
 }
 
-// checkOrigin ends this replica if the log of the leader and its own have different beginnings: a database, and none.
-// Raft would replace one by the other.
+// checkOrigin stops this replica if its log and the leader's have different origins, one imported from a database and
+// the other not. Raft would otherwise overwrite one with the other.
 func (r *replica) checkOrigin(m *pb.Message, migrated bool) {
 	switch {
 	case r.storage.migrated == migrated || r.storage.journal == nil || m.GetTerm() < r.term:
@@ -229,7 +229,7 @@ func (r *replica) checkOrigin(m *pb.Message, migrated bool) {
 	}
 }
 
-// handle advances all clocks. The library's only runs on the leader: see election.
+// handle advances all timers. The library's own clock advances only on the leader; see election.
 func (timerTick) handle(r *replica, c *actor.Context[message]) {
 	r.ticks++
 	r.storage.retry(c)
@@ -242,7 +242,7 @@ func (timerTick) handle(r *replica, c *actor.Context[message]) {
 		case r.members.isVoter(r.id):
 			_ = r.raft.Campaign()
 		case r.bootstrap == nil && !r.members.isMember(r.id):
-			r.members.excluded = true // nobody says so to a node that sends nothing
+			r.members.excluded = true // members notify only nodes that send them messages
 		}
 	case r.election.leaderLost():
 		_ = r.raft.ForgetLeader()
@@ -266,7 +266,7 @@ func (r *replica) tickLeader(c *actor.Context[message]) {
 		}
 		peers := r.members.peers(r.id)
 		if !r.members.isJoint() && r.leader.lostQuorum(r.ticks, peers, r.members.quorum(peers)) {
-			// The library steps down at its second check: the first still counts replies from before.
+			// The library steps down only at its second check, because the first still counts earlier replies.
 			for range 2 * r.config.quorumCheck() {
 				if leads() {
 					r.raft.Tick()
@@ -283,12 +283,12 @@ func (r *replica) tickLeader(c *actor.Context[message]) {
 	if change := r.members.admission(r.caughtUp); change != nil {
 		r.members.proposedAt = r.ticks
 		if r.raft.ProposeConfChange(change) == nil {
-			clear(r.members.joining) // who still wants to join says so again
+			clear(r.members.joining) // nodes that still want to join will ask again
 		}
 	}
 }
 
-// handleReady carries out what the library wants done, until there is nothing left or the disk has to be waited for.
+// handleReady processes the library's Ready values until there are none left or it must wait for the disk.
 func (r *replica) handleReady(c *actor.Context[message]) {
 	for !r.storage.isBusy() && r.raft.HasReady() {
 		rd := r.raft.Ready()
@@ -309,7 +309,7 @@ func (r *replica) handleReady(c *actor.Context[message]) {
 	r.reads.serve(applied, r.state.store)
 }
 
-// observe follows the term, the role and the leader.
+// observe tracks changes of the term, the role and the leader.
 func (r *replica) observe(c *actor.Context[message], rd *raft.Ready) {
 	term, lead, led := r.term, r.lead, r.leader != nil
 	if rd.SoftState != nil {
@@ -324,7 +324,7 @@ func (r *replica) observe(c *actor.Context[message], rd *raft.Ready) {
 			r.outbox.clear()
 		}
 		for place := range r.outbox.peers {
-			r.outbox.expedite(place, false) // such as the news of its own removal
+			r.outbox.expedite(place, false) // for example, the commit of its own removal
 		}
 		r.leader, r.replyNow = nil, false
 		if leads {
@@ -342,7 +342,8 @@ func (r *replica) observe(c *actor.Context[message], rd *raft.Ready) {
 	}
 }
 
-// finish does what the library allows once a Ready is saved: send, apply, answer reads.
+// finish performs the steps that are allowed once a Ready is durable: it sends messages, applies entries and confirms
+// reads.
 func (r *replica) finish(rd *raft.Ready) {
 	if err := recordOf(rd).load(r.storage.log); err != nil {
 		panic("kv: " + err.Error())
@@ -380,18 +381,18 @@ func (r *replica) finish(rd *raft.Ready) {
 	r.state.compact(r.storage.log)
 }
 
-// apply applies a committed entry, and answers the requests of this node that are in it.
+// apply applies a committed entry, and replies to those of this node's requests that it contains.
 func (r *replica) apply(e *pb.Entry) {
 	commands, results := r.state.apply(e, r.raft.ApplyConfChange)
 	for i := range commands {
 		if place := placeOf(commands[i].Origin); r.leader != nil && e.GetType() == pb.EntryNormal && place >= 0 && place < len(r.outbox.peers) {
-			r.outbox.expedite(place, false) // its client waits until it has applied the entry, too
+			r.outbox.expedite(place, false) // the origin cannot reply to its client until it has applied the entry too
 		}
 		r.requests.applied(&commands[i], results[i])
 	}
 }
 
-// enqueue queues a message of the library for its receiver.
+// enqueue adds a message from the library to the outbox, and decides when it is due.
 func (r *replica) enqueue(m *pb.Message) {
 	due := r.ticks
 	switch m.GetType() {
@@ -400,7 +401,7 @@ func (r *replica) enqueue(m *pb.Message) {
 			r.election.reset(0)
 		}
 	case pb.MsgPreVoteResp:
-		// Two candidates at a time would split the votes, so the one with the higher place yields.
+		// Two concurrent candidates would split the vote, so the one with the higher node index yields.
 		if !m.GetReject() && r.role == raft.StatePreCandidate && placeOf(m.GetTo()) < placeOf(r.id) {
 			r.election.yields = true
 		}
@@ -412,7 +413,7 @@ func (r *replica) enqueue(m *pb.Message) {
 		}
 	case pb.MsgApp, pb.MsgHeartbeat:
 		if r.leader == nil {
-			return // it leads no more
+			return // no longer the leader
 		}
 		m = r.hold(m)
 		if place := placeOf(m.GetTo()); place < len(r.leader.followers) {
@@ -426,8 +427,8 @@ func (r *replica) enqueue(m *pb.Message) {
 	r.outbox.add(m, due)
 }
 
-// flush sends what is due to peers, and proposes and asks what waits for a leader. It does so at once after a silence,
-// but not more often than once in Config.Batch.
+// flush submits queued proposals and reads to the leader, and sends the messages that are due. It acts immediately
+// after an idle period, but at most once per Config.Batch.
 func (r *replica) flush(c *actor.Context[message]) {
 	r.expedite()
 	if !r.outbox.isDue(r.ticks) && (r.lead == raft.None || len(r.requests.queue)+len(r.reads.queue) == 0) {
@@ -451,7 +452,7 @@ func (r *replica) flush(c *actor.Context[message]) {
 	}
 }
 
-// expedite marks the messages of a leader that must not wait.
+// expedite marks those of a leader's messages that must be sent immediately.
 func (r *replica) expedite() {
 	if r.leader == nil {
 		return
@@ -469,7 +470,7 @@ func (r *replica) expedite() {
 	r.leader.expedite(r.ticks, waits, peers, r.members.quorum(peers), &r.outbox)
 }
 
-// header begins a message to the node at a place.
+// header returns the header for a message to the node with the given index.
 func (r *replica) header(place int, q peerQueue) raftBody {
 	if r.leader != nil {
 		body := r.leader.send(place, r.ticks, q.replyNow)
@@ -488,7 +489,7 @@ func (r *replica) header(place int, q peerQueue) raftBody {
 	return body
 }
 
-// propose puts the requests that wait into the log, many commands in one entry. Without a leader they go on waiting.
+// propose proposes the queued requests, batching many commands into one entry. If there is no leader, they stay queued.
 func (r *replica) propose() {
 	for r.lead != raft.None && len(r.requests.queue) > 0 {
 		taken := r.requests.take(r.config.BatchBytes)
@@ -515,7 +516,7 @@ func (r *replica) propose() {
 	}
 }
 
-// readFromLeader finds out the read index for all reads that wait.
+// readFromLeader obtains a read index for all queued reads.
 func (r *replica) readFromLeader(c *actor.Context[message]) {
 	if r.lead == raft.None || len(r.reads.queue) == 0 {
 		return
@@ -536,8 +537,8 @@ func (r *replica) requestReadIndex(context string) {
 	r.raft.ReadIndex([]byte(context))
 }
 
-// begin makes the beginning of the log from the raft ids of the initial members. A replica that is none of them has no
-// log until a leader sends to it.
+// begin initialises the log from the raft IDs of the initial members. A replica that is not among them has no log until
+// a leader sends it one.
 func (r *replica) begin(members []uint64) error {
 	r.members.know(members)
 	if !slices.Contains(members, r.id) {
@@ -576,8 +577,8 @@ const (
 	uncommittedBytesMax = 64 << 20
 )
 
-// start begins an incarnation. Without a disk it gets a raft id of its own, and has no log until the bootstrap has
-// found out who the initial members are.
+// start starts an incarnation. Without a disk, it gets a new raft ID, and has no log until the bootstrap has determined
+// the initial members.
 func (r *replica) start(c *actor.Context[message]) {
 	r.node = r.node.For(c)
 	incarnation := c.Rand().Uint64()
@@ -592,8 +593,8 @@ func (r *replica) start(c *actor.Context[message]) {
 	r.reads = reads{incarnation: incarnation}
 }
 
-// initDelayMax is how long the reply to init waits for the bootstrap. Clients come, and faults begin, only when every
-// node has replied to init. A node has 10 s for that.
+// initDelayMax limits how long the reply to init waits for the bootstrap. Clients and faults start only when every node
+// has replied to init, for which a node has 10 s.
 const initDelayMax = 3 * time.Second
 
 func (m bootstrapRequest) handle(r *replica, _ *actor.Context[message]) {
@@ -608,7 +609,7 @@ func (m bootstrapRequest) handle(r *replica, _ *actor.Context[message]) {
 	r.advanceBootstrap()
 }
 
-// advanceBootstrap sends what the bootstrap has to send, and starts Raft once the initial members are known.
+// advanceBootstrap sends the bootstrap's outgoing messages, and starts Raft once the initial members are known.
 func (r *replica) advanceBootstrap() {
 	for _, m := range r.bootstrap.out {
 		r.node.Send(r.node.IDs()[m.to], bootstrapType, m.body)
@@ -631,7 +632,7 @@ func (r *replica) advanceBootstrap() {
 	r.election.reset(0)
 }
 
-// caughtUp reports, on a leader, whether a learner has all of the log but what is on its way.
+// caughtUp reports whether a learner has the whole log, apart from entries in flight. It is called only on the leader.
 func (r *replica) caughtUp(id uint64) (caughtUp bool) {
 	r.raft.WithProgress(func(of uint64, _ raft.ProgressType, p tracker.Progress) {
 		if of == id {
@@ -641,7 +642,7 @@ func (r *replica) caughtUp(id uint64) (caughtUp bool) {
 	return caughtUp
 }
 
-// nameOf is the node of a raft id, for people.
+// nameOf returns the name of the node with the given raft ID, for display.
 func (r *replica) nameOf(id uint64) string {
 	if place := placeOf(id); place >= 0 && place < len(r.node.IDs()) {
 		return r.node.IDs()[place]

@@ -7,29 +7,29 @@ import (
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 )
 
-// requests are the client requests of this node that go through the log. They wait in the order in which they came. One
-// that the leader may have missed is proposed again: the store applies it once.
+// requests holds this node's client requests that go through the log, in order of arrival. A request that the leader
+// may have missed is proposed again, and the store applies it only once.
 type requests struct {
 	bug         Bug
-	origin      uint64 // this replica's raft id
+	origin      uint64 // this replica's raft ID
 	incarnation uint64
-	serial      uint64 // of the last request
+	serial      uint64 // serial number of the last request
 	bySerial    map[uint64]*request
 	order       []*request
-	queue       []*request // to be proposed
+	queue       []*request // requests that are waiting to be proposed
 }
 
-// request is a client request that waits for its command to be applied here.
+// request is a client request that is waiting for its command to be applied on this node.
 type request struct {
 	command  command
-	change   *memberChange // in place of the command
+	change   *memberChange // if not nil, proposed instead of the command
 	answer   func(result)
-	deadline time.Duration // since the node's start
+	deadline time.Duration // relative to the node's start
 	done     bool
 
 	queued     bool
-	proposed   bool // at least once, so it may be in the log
-	proposedAt int  // tick
+	proposed   bool // proposed at least once, so it may be in the log
+	proposedAt int  // tick of the last proposal
 	term       uint64
 }
 
@@ -40,7 +40,7 @@ func (r *request) finish(res result) {
 	}
 }
 
-// requestsMax bounds how many requests wait at a time, and how many reads.
+// requestsMax limits the number of pending requests, and separately the number of queued reads.
 const requestsMax = 10_000
 
 func newRequests(origin, incarnation uint64, bug Bug) *requests {
@@ -60,7 +60,7 @@ func (q *requests) add(r *request) {
 	q.queue = append(q.queue, r)
 }
 
-// applied answers the request that a command came from, if it is one of this incarnation.
+// applied replies to the request that a command came from, if this incarnation received that request.
 func (q *requests) applied(c *command, res result) {
 	if c.Origin != q.origin || c.Incarnation != q.incarnation && q.bug != AnswersForEarlierIncarnations {
 		return
@@ -71,8 +71,8 @@ func (q *requests) applied(c *command, res result) {
 	}
 }
 
-// tick fails requests whose time is over. It queues those again that were proposed too many ticks ago, or in another
-// term. The trouble of this replica, if it has any, is the reason.
+// tick fails requests whose deadline has passed, giving trouble as the reason if it is not empty. It requeues requests
+// that were proposed at least patience ticks ago, or in another term.
 func (q *requests) tick(now time.Duration, tick, patience int, term uint64, trouble string) {
 	for len(q.order) > 0 && (q.order[0].done || q.order[0].deadline <= now) {
 		r := q.order[0]
@@ -100,7 +100,7 @@ func because(what, trouble string) string {
 	return what + ": " + trouble
 }
 
-// take returns the requests for the next entry of the log: commands of up to so many bytes, or one configuration
+// take dequeues the requests for the next log entry: either commands that total up to bytesMax, or one configuration
 // change.
 func (q *requests) take(bytesMax int) []*request {
 	var taken []*request
@@ -121,10 +121,10 @@ func (q *requests) take(bytesMax int) []*request {
 	return taken
 }
 
-// commandBytes is about what a command takes besides its key and values.
+// commandBytes is the approximate size of a command without its key and values.
 const commandBytes = 100
 
-// proposed notes that a leader took requests.
+// proposed records that the requests were handed to a leader.
 func (q *requests) proposed(taken []*request, tick int, term uint64) {
 	for _, r := range taken {
 		r.proposed, r.proposedAt, r.term = true, tick, term
@@ -134,7 +134,7 @@ func (q *requests) proposed(taken []*request, tick int, term uint64) {
 	}
 }
 
-// putBack queues requests again that no leader took.
+// putBack requeues requests that could not be proposed.
 func (q *requests) putBack(taken []*request) {
 	for _, r := range taken {
 		r.queued = true

@@ -8,10 +8,11 @@ import (
 	"eddy/internal/setting"
 )
 
-// Service is the service of Maelstrom's workload lin-kv.
+// Service returns the service for Maelstrom's lin-kv workload.
 func Service(config Config) node.Service { return config.serve }
 
-// serve serves clients that send operations on keys or, with a StateMachine, transactions.
+// serve starts the replica and routes client requests to it: operations on keys or, if there is a StateMachine,
+// transactions.
 func (c Config) serve(n *node.Node) error {
 	to, err := replicate(n, c)
 	if err != nil {
@@ -27,7 +28,7 @@ func (c Config) serve(n *node.Node) error {
 	return nil
 }
 
-// mailboxCapacity is room for a burst of every client's and every peer's messages.
+// mailboxCapacity is large enough for a burst of messages from every client and peer.
 const mailboxCapacity = 1024
 
 // replicate starts a node's replica.
@@ -47,7 +48,7 @@ func replicate(n *node.Node, config Config) (actor.Ref[message], error) {
 	to := actor.Spawn(n, "replica", func(c *actor.Context[message]) actor.Actor[message] {
 		r.start(c)
 		return r
-	}, actor.Capacity(mailboxCapacity), actor.Restarts(0, 0)) // a restart would lose what is not saved
+	}, actor.Capacity(mailboxCapacity), actor.Restarts(0, 0)) // a restart would lose unsaved state
 	actor.SpawnTicker[message](n, "ticker", config.Latency, timerTick{}, to)
 	node.Route[raftMessage](n, raftType, to)
 	node.Route[bootstrapRequest](n, bootstrapType, to)
@@ -95,7 +96,7 @@ func newReplica(n *node.Node, config Config) (*replica, error) {
 	return r, r.startRaft()
 }
 
-// initialMembers are the places of the nodes that the cluster begins with, in order.
+// initialMembers returns the sorted node indexes of the cluster's initial members.
 func initialMembers(n *node.Node, config Config) ([]int, error) {
 	members := config.Members
 	if len(members) == 0 {

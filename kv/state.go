@@ -9,15 +9,15 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// state is what a replica has made of the log so far: the store and the configuration. Committed entries and snapshots
-// go in, the results of commands come out, and snapshots that replace the log.
+// state is the result of applying the log so far: the store and the cluster configuration. Its inputs are committed
+// entries and snapshots. Its outputs are the results of commands, and new snapshots that replace the log.
 type state struct {
 	config     Config
 	store      *store
 	members    *membership
 	applied    uint64 // index of the last entry applied
 	compaction compaction
-	previous   []byte // the store before the last entry, for a Bug
+	previous   []byte // snapshot of the store before the last entry; only for SnapshotWithoutLast
 }
 
 func (s *state) restore(snapshot *pb.Snapshot) error {
@@ -33,8 +33,8 @@ func (s *state) restore(snapshot *pb.Snapshot) error {
 	return nil
 }
 
-// apply applies a committed entry and returns its commands with their results. reconfigure puts a configuration change
-// into force.
+// apply applies a committed entry and returns its commands and their results. It calls reconfigure to make a
+// configuration change take effect.
 func (s *state) apply(e *pb.Entry, reconfigure func(pb.ConfChangeI) *pb.ConfState) ([]command, []result) {
 	if e.GetIndex() <= s.applied {
 		return nil, nil
@@ -62,7 +62,7 @@ func (s *state) applyConfChange(e *pb.Entry, reconfigure func(pb.ConfChangeI) *p
 	}
 	var cmd command
 	if json.Unmarshal(change.GetContext(), &cmd) != nil {
-		return nil, nil // no client asked for it
+		return nil, nil // the change did not come from a client
 	}
 	return []command{cmd}, []result{res}
 }

@@ -18,25 +18,26 @@ import (
 	"eddy/actor/node/journal"
 )
 
-// storage is what Raft must find again after a restart: the log, the last snapshot, the term and the vote. The library
-// reads them from memory. With a disk they are in the journal first.
+// storage holds the state that Raft needs after a restart: the log, the last snapshot, the term and the vote. The
+// library reads it from memory. With a disk, it is written to the journal first.
 type storage struct {
 	log     raftLog
 	journal *journal.Journal[message] // nil without a disk
 	first   [][]byte                  // records to save before the next one, such as the initial members
 
-	migrated bool // the log began with that of a database: see migrate.go
+	migrated bool // the log was imported from a database; see migrate.go
 
-	unsaved  *record // on its way to the disk; nil for none
+	unsaved  *record // the record being written; nil if there is none
 	then     func()
-	diskFull bool // the record is to be appended again
-	refused  bool // the disk took no record since the last that it refused
+	diskFull bool // the write of unsaved must be retried
+	refused  bool // the disk rejected the most recent write
 }
 
-// entryBytes is about what an entry takes in the journal, which is compacted about as often as the log.
+// entryBytes is the approximate size of an entry in the journal. It is used to compact the journal about as often as
+// the log.
 const entryBytes = 100
 
-// open reads what the node has on its disk, and reports whether that is anything.
+// open loads the node's journal, and reports whether it contained any records.
 func (s *storage) open(n *node.Node, config Config) (found bool, err error) {
 	s.journal, err = journal.Load[message](n, journal.Options{
 		Dir: config.Data, Holds: config.Owner, Format: 1,
@@ -62,7 +63,8 @@ func (s *storage) open(n *node.Node, config Config) (found bool, err error) {
 	return found, err
 }
 
-// found begins a log with the initial members, the same for each of them. The caller saves nothing else before it.
+// found initialises the log with the initial members, identically on each of them. The caller must not have saved
+// anything before.
 func (s *storage) found(conf *pb.ConfState) error {
 	first := &pb.SnapshotMetadata{Index: proto.Uint64(1), Term: proto.Uint64(1), ConfState: conf}
 	r := record{snapshot: &pb.Snapshot{Metadata: first}, hard: &pb.HardState{Term: proto.Uint64(1), Commit: proto.Uint64(1)}}
@@ -72,26 +74,26 @@ func (s *storage) found(conf *pb.ConfState) error {
 	return r.load(s.log)
 }
 
-// isBusy reports whether a record is on its way to the disk. Raft has to wait for it.
+// isBusy reports whether a record is being written, in which case Raft must wait.
 func (s *storage) isBusy() bool { return s.unsaved != nil }
 
 // save appends a record to the journal and calls then when it is durable.
 //
-// A full disk is tried again at each tick. A disk that failed ends this replica's part in the cluster: it must not
-// promise what it can't save, so it stays silent until the node is restarted.
+// If the disk is full, the write is retried at every tick. If the disk has failed, the replica stays silent until the
+// node is restarted, because it must not make promises that it cannot persist.
 func (s *storage) save(c *actor.Context[message], r record, then func()) {
 	s.unsaved, s.then = &r, then
 	s.tryToSave(c)
 }
 
-// retry appends the record again that a full disk has refused.
+// retry retries a write that failed because the disk was full.
 func (s *storage) retry(c *actor.Context[message]) {
 	if s.diskFull && s.journal.Failed() == nil {
 		s.tryToSave(c)
 	}
 }
 
-// trouble says why this replica can take no part in the cluster at present; empty if it can.
+// trouble explains why this replica currently cannot take part in the cluster. It returns "" if it can.
 func (s *storage) trouble() string {
 	switch {
 	case !s.refused:
@@ -113,10 +115,11 @@ func (s *storage) tryToSave(c *actor.Context[message]) {
 	}
 	r := *s.unsaved
 	if r.hard == nil {
-		// Raft's paper doesn't ask to save the commit index, but the library puts a configuration change into force
-		// when it is applied, not when it is in the log. A replica that restarts with a change in its log, and doesn't
-		// know that the one before it was committed, would count votes by the configuration of two changes ago, whose
-		// majorities need not overlap today's. So each record has the commit index.
+		// The Raft paper does not require the commit index to be saved, but the library makes a configuration change
+		// take effect when it is applied, not when it is appended. Suppose that a replica restarts with a change in its
+		// log, and does not know that the previous change was committed. It would count votes by the configuration from
+		// two changes ago, whose majorities need not overlap with the current ones. Every record therefore includes the
+		// commit index.
 		r.hard, _, _ = s.log.InitialState()
 	}
 	s.journal.Append(c, r.encode(), func(err error) {
@@ -129,7 +132,7 @@ func (s *storage) tryToSave(c *actor.Context[message]) {
 	})
 }
 
-// raftLog is the log in memory. The library reads it.
+// raftLog is the in-memory log that the library reads.
 type raftLog interface {
 	raft.Storage
 	Append([]*pb.Entry) error
@@ -139,7 +142,8 @@ type raftLog interface {
 	Compact(index uint64) error
 }
 
-// memoryLog is the library's storage, but for the data of the snapshot, which the library would copy at each use.
+// memoryLog wraps the library's MemoryStorage. It keeps the snapshot's data separately, because the library would copy
+// it on every use.
 type memoryLog struct {
 	*raft.MemoryStorage
 	data []byte
@@ -171,8 +175,8 @@ func (l *memoryLog) CreateSnapshot(index uint64, conf *pb.ConfState, data []byte
 	return err
 }
 
-// record is one record of the journal: what has changed since the one before. Entries replace all from the first one's
-// index on. A snapshot replaces everything.
+// record is one journal record, which holds the changes since the previous one. Its entries replace the log from the
+// index of the first entry onwards. A snapshot replaces the whole log.
 type record struct {
 	snapshot *pb.Snapshot
 	hard     *pb.HardState
@@ -190,7 +194,7 @@ func recordOf(rd *raft.Ready) record {
 	return r
 }
 
-// load takes the record into memory. An error says that it contradicts the records before it.
+// load applies the record to the in-memory log. It returns an error if the record contradicts earlier ones.
 func (r record) load(log raftLog) error {
 	if r.snapshot != nil {
 		if err := log.ApplySnapshot(r.snapshot); err != nil && !errors.Is(err, raft.ErrSnapOutOfDate) {
@@ -218,7 +222,7 @@ func (r record) load(log raftLog) error {
 	return nil
 }
 
-// load takes a record of the journal into memory.
+// load decodes a journal record and applies it to the in-memory log.
 func load(data []byte, log raftLog) error {
 	r, err := decodeRecord(data)
 	if err != nil {
@@ -227,7 +231,7 @@ func load(data []byte, log raftLog) error {
 	return r.load(log)
 }
 
-// everything is the whole log as one record, for a journal that begins again with it.
+// everything encodes the whole log as one record, which becomes the start of a compacted journal.
 func everything(log raftLog) []byte {
 	var r record
 	snapshot, err := log.Snapshot()
@@ -244,7 +248,7 @@ func everything(log raftLog) []byte {
 	return r.encode()
 }
 
-// hasCommands reports whether the log after the last snapshot has requests of clients, committed or not.
+// hasCommands reports whether the log after the last snapshot contains client requests, committed or not.
 func hasCommands(log raftLog) bool {
 	first, _ := log.FirstIndex()
 	last, err := log.LastIndex()
@@ -252,7 +256,7 @@ func hasCommands(log raftLog) bool {
 	return slices.ContainsFunc(entriesBetween(log, first-1, last), func(e *pb.Entry) bool { return e.GetType() == pb.EntryNormal && len(e.GetData()) > 0 })
 }
 
-// entriesBetween returns the entries after one index up to another.
+// entriesBetween returns the entries with indexes in the range (after, last].
 func entriesBetween(log raftLog, after, last uint64) []*pb.Entry {
 	if last <= after {
 		return nil
@@ -262,7 +266,8 @@ func entriesBetween(log raftLog, after, last uint64) []*pb.Entry {
 	return entries
 }
 
-// The parts of an encoded record: a byte that says which, the length as a varint, and the protocol buffer.
+// An encoded record is a sequence of parts. Each part consists of one of these type bytes, a varint length, and a
+// protocol buffer.
 const (
 	partSnapshot = 's'
 	partHard     = 'h'
@@ -319,7 +324,7 @@ func decodeRecord(data []byte) (record, error) {
 	return r, nil
 }
 
-// Describe shows a record of the journal in words.
+// Describe returns a readable description of a journal record.
 func Describe(data []byte) string {
 	r, err := decodeRecord(data)
 	if err != nil {

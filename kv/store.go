@@ -14,19 +14,19 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// store is the replicated state machine: what the keys hold, and the last results of each client. It changes by
-// commands only, so it is the same on all replicas that have applied the log up to the same index.
+// store is the replicated state machine. It holds the value of each key and the recent results of each client. Only
+// commands change it, so it is identical on all replicas that have applied the log up to the same index.
 type store struct {
 	values       map[string]wire.Raw // by the key's canonical form
 	sessions     map[string]*session // by client
 	stateMachine StateMachine        // executes transactions; not part of the state
 }
 
-// session is the last requests of a client with their results. A command can be in the log twice, because its node
-// didn't know that the first one got there. The session has it applied once.
+// session holds a client's recent requests and their results, to deduplicate commands. A command can appear in the log
+// twice if its node did not know that the first proposal had succeeded.
 type session struct {
 	last  []completed // in the order of application
-	floor int64       // the highest id that was dropped from last
+	floor int64       // the highest request ID that was evicted from last
 }
 
 type completed struct {
@@ -34,28 +34,29 @@ type completed struct {
 	Result result `json:"result"`
 }
 
-// sessionMax is how many requests of a client are remembered: more than it has under way, since each waits for its
-// reply.
+// sessionMax is the number of requests remembered for each client. It exceeds the number that a client has in flight,
+// because clients wait for each reply.
 const sessionMax = 16
 
-// command is one request in the log. Client and ID name it, since clients number their requests. Without a Client
-// nothing is remembered of it.
+// command is one request in the log. Client and ID identify it, because clients number their requests. A command
+// without a Client is not deduplicated.
 type command struct {
 	Client string   `json:"client,omitempty"`
 	ID     int64    `json:"id,omitempty"`
 	Op     op       `json:"op"`
-	Key    string   `json:"key"` // canonical form
+	Key    string   `json:"key"` // in canonical form
 	From   wire.Raw `json:"from,omitempty"`
 	To     wire.Raw `json:"to,omitempty"`
 	Create bool     `json:"create,omitempty"`
 
-	// Where the request waits: see requests.
+	// These fields identify the pending request on the node that proposed the command; see requests.
 	Origin      uint64 `json:"origin"`
 	Serial      uint64 `json:"serial"`
 	Incarnation uint64 `json:"incarnation"`
 }
 
-// check puts the key into its canonical form, and reports whether the command only reads. The error is for the client.
+// check converts the key to its canonical form, and reports whether the command is read-only. Any error is meant for
+// the client.
 func (c *command) check(m StateMachine) (reads bool, err error) {
 	if c.Op == opTxn {
 		return m.Check(c.To)
@@ -71,15 +72,15 @@ const (
 	opRead  op = "read"
 	opWrite op = "write"
 	opCAS   op = "cas"
-	opTxn   op = "txn" // To is the transaction: see StateMachine
+	opTxn   op = "txn" // To holds the transaction; see StateMachine
 )
 
-// result is what a command returns: an error of Maelstrom's protocol, or none.
+// result is the outcome of a command: a value, or an error in Maelstrom's protocol.
 type result struct {
 	Code  int      `json:"code,omitempty"`
 	Text  string   `json:"text,omitempty"`
 	Value wire.Raw `json:"value,omitempty"`
-	err   bool     // there is an error; code 0 is one too
+	err   bool     // the command failed; needed because 0 is a valid error code
 }
 
 func failed(code int, text string) result { return result{Code: code, Text: text, err: true} }
@@ -100,7 +101,7 @@ func (s *store) applyEntry(e *pb.Entry, bug Bug) ([]command, []result) {
 	return commands, results
 }
 
-// apply performs a command of the log, unless it was applied before, and returns its result.
+// apply executes a command from the log, unless it is a duplicate, and returns its result.
 func (s *store) apply(c *command, bug Bug) result {
 	if c.Op == opRead || c.Client == "" {
 		return s.perform(c)
@@ -161,8 +162,8 @@ func equal(a, b wire.Raw) bool {
 	return errX == nil && errY == nil && string(x) == string(y)
 }
 
-// A snapshot is a JSON object. Its values are the pairs of the store, its sessions are imageSessions, both in order, so
-// equal stores have equal snapshots.
+// A snapshot is a JSON object. Its field "values" lists the store's key-value pairs, and its field "sessions" lists
+// imageSessions. Both lists are sorted, so equal stores have equal snapshots.
 type imageSession struct {
 	Client string           `json:"client"`
 	Floor  int64            `json:"floor"`
@@ -207,7 +208,7 @@ func restoreStore(data []byte) (*store, error) {
 	if !wire.Valid(data) {
 		return nil, fmt.Errorf("a snapshot of %d bytes is no JSON", len(data))
 	}
-	data = bytes.Clone(data) // the values of the store are parts of it
+	data = bytes.Clone(data) // the store's values will alias this buffer
 	for part := jsontext.In(data); part.Next(); {
 		switch string(part.Name) {
 		case "values":
@@ -250,16 +251,16 @@ func (s *store) restoreSession(kept imageSession) {
 	s.sessions[kept.Client] = of
 }
 
-// encode writes JSON and leaves the spelling of values as it is.
+// encode encodes v as JSON without HTML escaping, so that values keep their original spelling.
 func encode(v any) []byte {
 	var text bytes.Buffer
 	e := json.NewEncoder(&text)
 	e.SetEscapeHTML(false)
-	must("encode", e.Encode(v)) // values were read as JSON
+	must("encode", e.Encode(v)) // cannot fail: the values were parsed as JSON
 	return bytes.TrimSuffix(text.Bytes(), []byte("\n"))
 }
 
-// decodeCommands reads the data of an entry. An entry without data is the one with which a leader begins its term.
+// decodeCommands decodes the data of an entry. The entry that a leader appends at the start of its term has no data.
 func decodeCommands(data []byte) ([]command, error) {
 	if len(data) == 0 {
 		return nil, nil

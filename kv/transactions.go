@@ -8,19 +8,19 @@ import (
 	"eddy/actor/node/wire"
 )
 
-// StateMachine executes transactions on the replicated store. Every replica executes the same ones, so the result must
-// depend on the arguments alone: a StateMachine has no state of its own.
+// StateMachine executes transactions on the replicated store. Every replica executes the same transactions, so a
+// StateMachine must be deterministic: its results may depend only on its arguments, and it has no state of its own.
 type StateMachine interface {
-	// Check reports whether a transaction only reads. The error goes to the client of one that can't be executed;
-	// Execute never sees it.
+	// Check validates a transaction and reports whether it is read-only. If it returns an error, the client receives
+	// that error and the transaction is never passed to Execute.
 	Check(txn wire.Raw) (reads bool, err error)
-	// Execute carries out a transaction on values, which are stored by the canonical form of their keys, and returns
-	// the transaction as the client gets it back. One that only reads must change nothing.
+	// Execute runs a transaction on values, which is indexed by the canonical form of each key, and returns the result
+	// for the client. A read-only transaction must not modify values.
 	Execute(values map[string]wire.Raw, txn wire.Raw) wire.Raw
 }
 
-// Transactions is a service of strictly serializable transactions: m executes what clients send in the field txn of
-// messages of type txn. Config.ClientTimeout is 5 s if it is 0.
+// Transactions returns a service for strictly serializable transactions. Clients send messages of type "txn", and m
+// executes their "txn" field. Config.ClientTimeout defaults to 5 s.
 func Transactions(config Config, m StateMachine) node.Service {
 	if config.ClientTimeout == 0 {
 		config.ClientTimeout = txnTimeout
@@ -31,12 +31,12 @@ func Transactions(config Config, m StateMachine) node.Service {
 
 const txnTimeout = 5 * time.Second
 
-// Log is a node's replica, for the other actors of the node. It is for services that are more than a store; those whose
-// clients send transactions are made by [Transactions].
+// Log is a handle through which a node's other actors use its replica; see [Execute]. It is for services that are more
+// than a store. If clients send transactions directly, use [Transactions] instead.
 type Log struct{ replica executor }
 
-// executor is the Ref of a replica. It is an interface because the packages with a Log would compile the methods of the
-// Ref again.
+// executor wraps the replica's Ref. It is an interface so that packages that use a Log do not compile the generic
+// methods of Ref again.
 type executor interface {
 	execute(t Transaction, within time.Duration, by actor.Asker[wire.Raw])
 }
@@ -47,30 +47,33 @@ func (r replicaRef) execute(t Transaction, within time.Duration, by actor.Asker[
 	actor.AskBy(by, r.to, within, func(reply actor.Reply[wire.Raw]) message { return execution{t, reply} })
 }
 
-// Replicate starts the node's replica. m executes the transactions. A service calls it once. The error is one of the
-// configuration, or of what is on the disk.
+// Replicate starts the node's replica, with m as the state machine that executes transactions. A service calls it once.
+// It returns an error if the configuration is invalid or the data on disk cannot be loaded.
 func Replicate(n *node.Node, config Config, m StateMachine) (Log, error) {
 	config.stateMachine = m
 	to, err := replicate(n, config)
 	return Log{replicaRef{to}}, err
 }
 
-// Transaction is what to execute, and for whom. Client and ID name a client's request, which is executed at most once.
-// Without a Client it may be executed more than once.
+// Transaction is a transaction to execute. Client and ID identify a client's request, which is executed at most once.
+// If Client is empty, the transaction may be executed more than once.
 type Transaction struct {
 	Client string
 	ID     int64
-	Body   wire.Raw // what [StateMachine.Execute] gets
+	Body   wire.Raw // passed to [StateMachine.Execute]
 }
 
-// Execute has a transaction executed and brings the result as a message. It sees all transactions that completed before
-// the call. After an error that is [node.Definite] it was not and will not be executed. After any other error,
-// [actor.ErrTimeout] included, it may have been.
+// Execute submits a transaction to the log. When it completes, or when the timeout within expires, the calling actor
+// receives the message that then builds from the result.
+//
+// The transaction observes all transactions that completed before the call. If [node.Definite] reports true for the
+// error, the transaction was not executed and never will be. After any other error, including [actor.ErrTimeout], it
+// may have been executed.
 func Execute[M any](c *actor.Context[M], l Log, t Transaction, within time.Duration, then func(wire.Raw, error) M) {
 	l.replica.execute(t, within, actor.ToMessage(c, func(a actor.Answer[wire.Raw]) M { return then(a.Value, a.Err) }))
 }
 
-// execution is a transaction of another actor of this node.
+// execution is a transaction submitted by another actor on this node.
 type execution struct {
 	Transaction
 	reply actor.Reply[wire.Raw]

@@ -8,16 +8,16 @@ import (
 	"eddy/actor/node/wire"
 )
 
-// table is the replicated state: which lock is held under which lease. It is a [kv.StateMachine], so its result depends
-// on its arguments alone.
+// table is the replicated state machine that records which lock is held under which lease. As a [kv.StateMachine], its
+// results depend only on its arguments.
 type table struct{ bug Bug }
 
 type command struct {
 	Op      operation `json:"op"`
 	Lock    string    `json:"lock"`
-	TTLMs   int64     `json:"ttl_ms,omitempty"` // of acquire
-	Expired *lease    `json:"over,omitempty"`   // of acquire: the lease that the node saw expire
-	Token   int64     `json:"token,omitempty"`  // of renew and release
+	TTLMs   int64     `json:"ttl_ms,omitempty"` // acquire only
+	Expired *lease    `json:"over,omitempty"`   // acquire only: the lease that the node saw expire
+	Token   int64     `json:"token,omitempty"`  // renew and release only
 }
 
 type operation string
@@ -28,27 +28,29 @@ const (
 	release operation = "release"
 )
 
-// lease is what the table has of a held lock. Each renewal makes another lease.
+// lease is the table's entry for a held lock. Each renewal produces a distinct lease.
 type lease struct {
 	Token    int64 `json:"token"`
 	Renewals int64 `json:"renewals"`
 	TTLMs    int64 `json:"ttl_ms"`
 }
 
-// outcome is the result of a command. If it is not done, Held is the lease in its way, or nil where the lock is free.
+// outcome is the result of a command. If Done is false, Held is the lease that blocked the command, or nil if the lock
+// is free.
 type outcome struct {
 	Done  bool   `json:"done"`
 	Token int64  `json:"token,omitempty"`
 	Held  *lease `json:"held,omitempty"`
 }
 
-// tokenKey is the key of the last token. No lock has that key: theirs are strings.
+// tokenKey is the key under which the last token is stored. It cannot collide with a lock, whose key is a quoted
+// string.
 const tokenKey = "0"
 
-// Check implements [kv.StateMachine]. The service makes only valid commands.
+// Check implements [kv.StateMachine]. It accepts everything, because the service creates only valid commands.
 func (table) Check(wire.Raw) (reads bool, err error) { return false, nil }
 
-// Execute implements [kv.StateMachine]: a command in, its outcome out.
+// Execute implements [kv.StateMachine]. It executes an encoded command and returns the encoded outcome.
 func (t table) Execute(values map[string]wire.Raw, text wire.Raw) wire.Raw {
 	var c command
 	decode(text, &c)
@@ -88,14 +90,14 @@ func (t table) execute(values map[string]wire.Raw, key string, held *lease, c *c
 
 func decode(text wire.Raw, into any) {
 	if err := json.Unmarshal(text, into); err != nil {
-		panic(fmt.Sprintf("lock: the log holds %.200s: %v", text, err)) // the service wrote it
+		panic(fmt.Sprintf("lock: the log holds %.200s: %v", text, err)) // cannot happen: the service encoded it
 	}
 }
 
 func encode(v any) wire.Raw {
 	text, err := json.Marshal(v)
 	if err != nil {
-		panic("lock: encode: " + err.Error()) // numbers and strings only
+		panic("lock: encode: " + err.Error()) // cannot happen: the values are numbers and strings
 	}
 	return text
 }

@@ -2,14 +2,14 @@ package txn
 
 import "eddy/internal/link"
 
-// Bug is a deliberate bug, to test that the tests find it.
+// Bug names a deliberate bug, which tests are expected to detect.
 type Bug string
 
-// The bugs.
+// The deliberate bugs.
 const (
-	SkipRetries    Bug = Bug(link.SkipRetries) // nothing is ever sent again
-	LastComeStays  Bug = "last-come-stays"     // the write that arrives last stays, whatever its stamp
-	TiesStay       Bug = "ties-stay"           // of two writes with the same time, the first to arrive stays
+	SkipRetries    Bug = Bug(link.SkipRetries) // nothing is ever retransmitted
+	LastComeStays  Bug = "last-come-stays"     // the write that arrives last wins, whatever its timestamp
+	TiesStay       Bug = "ties-stay"           // if two writes have the same time, the first to arrive wins
 	ForgetsTheRest Bug = "forgets-the-rest"    // only the first write of another node's transaction is applied
-	ClockStays     Bug = "clock-stays"         // the clock ignores the times of other nodes
+	ClockStays     Bug = "clock-stays"         // the Lamport clock ignores timestamps from other nodes
 )

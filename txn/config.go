@@ -9,29 +9,29 @@ import (
 	"eddy/internal/setting"
 )
 
-// Strategy is how nodes learn of each other's writes.
+// Strategy selects how writes are replicated between nodes.
 type Strategy string
 
-// The strategies: see the package comment.
+// The strategies, which the package comment describes.
 const (
 	Transactions Strategy = "transactions"
 	Writes       Strategy = "writes"
 	Local        Strategy = "local"
 )
 
-// Config is a strategy and its parameters. Zero fields stand for defaults, which [Config.Settings] has with the meaning
-// and the limits of each.
+// Config selects a strategy and its parameters. Fields with a zero value take their defaults. [Config.Settings]
+// describes each field's meaning, default and limits.
 type Config struct {
 	Strategy   Strategy
 	Interval   time.Duration
 	AckDelay   time.Duration
-	Retry      time.Duration // should exceed AckDelay and a round trip
-	BatchBytes int           // a single transaction, or all registers, may exceed it
+	Retry      time.Duration // retransmission timeout; should exceed AckDelay plus a round trip
+	BatchBytes int           // maximum batch size; a single transaction or a full state may exceed it
 	QueueMax   int
 	Mailbox    int
-	Overflow   node.Overflow   // of full mailboxes
-	Journal    journal.Options // Dir, SyncLatency and Bug are used
-	Bug        Bug             // makes the service wrong, to test the tests
+	Overflow   node.Overflow   // what a full mailbox does with a message
+	Journal    journal.Options // only Dir, SyncLatency and Bug are used
+	Bug        Bug             // enables a deliberate bug, to verify that tests detect it
 
 	// Deprecated: Set Bug to [SkipRetries].
 	SkipRetries bool
@@ -40,14 +40,15 @@ type Config struct {
 func (c Config) link() link.Config {
 	l := link.Config{Retry: c.Retry, RetryMax: c.Retry, AckDelay: c.AckDelay, Bytes: c.BatchBytes, QueueMax: c.QueueMax, Bug: link.Bug(c.Bug)}
 	if c.Strategy == Writes {
-		l.Bytes = 1 // each in a message of its own
+		l.Bytes = 1 // send each write in its own message
 	}
 	return l
 }
 
 const defaultInterval = 50 * time.Millisecond
 
-// Settings describes the fields. Defaults come after those that they depend on.
+// Settings describes the fields of c as settings, from which flags are derived. A setting whose default depends on
+// other settings is listed after them.
 func (c *Config) Settings() setting.List {
 	return append(setting.List{
 		{Name: "strategy", Field: &c.Strategy, Default: Transactions, Choices: setting.Names(Transactions, Writes, Local)},
@@ -65,11 +66,11 @@ func (c *Config) Settings() setting.List {
 	}, journal.Settings(&c.Journal.Dir, &c.Journal.SyncLatency, "the registers")...)
 }
 
-// filled returns c with its defaults filled in, or why it makes no sense.
+// filled returns c with its defaults filled in, and an error if it is invalid.
 func (c Config) filled() (Config, error) {
 	c.Bug = c.bug()
 	err := c.Settings().Complete(func() error {
-		for _, s := range c.Settings()[1:4] { // the times
+		for _, s := range c.Settings()[1:4] { // interval, ack-delay and retry
 			if c.Strategy == Local && !s.IsZero() {
 				return setting.Errorf("{"+s.Name+"} %v with {strategy} local: nothing is ever sent", *s.Field.(*time.Duration))
 			}
@@ -79,7 +80,7 @@ func (c Config) filled() (Config, error) {
 	return c, err
 }
 
-// Check reports why c makes no sense.
+// Check returns an error if the configuration is invalid.
 func (c Config) Check() error {
 	_, err := c.filled()
 	return err

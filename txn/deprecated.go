@@ -1,6 +1,6 @@
 package txn
 
-// bug is the deliberate mistake that c asks for, by its new name or an old one.
+// bug returns the deliberate bug that c selects, through either Bug or the deprecated SkipRetries.
 func (c Config) bug() Bug {
 	if c.SkipRetries {
 		return SkipRetries

@@ -6,22 +6,23 @@ import (
 	"eddy/actor/node/wire"
 )
 
-// execution is the outcome of a transaction. Its writes are not applied yet.
+// execution is the outcome of a transaction whose writes have not been applied yet.
 type execution struct {
 	answer answered
-	writes []written // in order
+	writes []written // in the order of the transaction
 }
 
 type written struct {
 	write
 	name string // the key's canonical form
-	last bool   // the transaction's last write of the key
+	last bool   // this is the transaction's last write to the key
 }
 
-// execute executes a transaction without changing the registers. Reads see its own writes. The error is for the client.
+// execute executes a transaction without changing the registers. Reads see the transaction's own writes. Any error is
+// meant for the client.
 func (r *registers) execute(txn []wire.Raw) (execution, error) {
 	x := execution{answer: answered{'['}}
-	own := map[string]int{} // by key: the last write
+	own := map[string]int{} // index of the last write to each key
 	for i, mop := range txn {
 		m, err := ParseMop(mop, "w")
 		if err != nil {

@@ -9,15 +9,16 @@ import (
 	"eddy/actor/node/wire"
 )
 
-// Mop is an operation of a transaction: it reads a key, or changes it (Maelstrom's doc/workloads.md).
+// Mop is a micro-operation, one step of a transaction that reads or changes a key. See Maelstrom's doc/workloads.md.
 type Mop struct {
-	F     string   // "r", or the one that changes
-	Key   wire.Raw // as the client spells it
+	F     string   // "r" for a read, or the name of the mutating operation, such as "w"
+	Key   wire.Raw // the key as the client wrote it
 	Name  string   // the key's canonical form
 	Value wire.Raw
 }
 
-// ParseMop parses an operation of a service that has the operations r and change. The error is for the client.
+// ParseMop parses a micro-operation for a service that supports "r" and the mutating operation named by change. Any
+// error is meant for the client.
 func ParseMop(mop wire.Raw, change string) (Mop, error) {
 	var m Mop
 	var parts []wire.Raw
@@ -42,10 +43,10 @@ func malformed(format string, args ...any) error {
 	return node.Errorf(maelstrom.MalformedRequest, "txn: %s", fmt.Sprintf(format, args...))
 }
 
-// Reads reports whether the operation changes nothing.
+// Reads reports whether the operation is a read.
 func (m *Mop) Reads() bool { return m.F == "r" }
 
-// AppendResult appends the operation as the client gets it back, with the value that it read or wrote.
+// AppendResult appends the completed operation to dst as JSON, with the value that it read or wrote.
 func (m *Mop) AppendResult(dst, value []byte) []byte {
 	dst = append(append(append(dst, `["`...), m.F...), `",`...)
 	return append(append(append(append(dst, m.Key...), ','), value...), ']')

@@ -5,30 +5,30 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// txnBody is a client's request: Maelstrom's doc/workloads.md, txn-rw-register.
+// txnBody is the body of a client request; see txn-rw-register in Maelstrom's doc/workloads.md.
 type txnBody struct {
 	Txn []wire.Raw `json:"txn" wire:"required"`
 }
 
 const replicateType = "replicate"
 
-// recordBody is an item of a link or a record of the journal. Its groups are applied together.
+// recordBody is an item sent over a link, or a record in the journal. Its groups are applied atomically.
 type recordBody struct {
 	Groups []groupBody `json:"groups"`
 
-	// Of an item.
+	// Fields of link items.
 	Kind int   `json:"kind"`
-	Next int64 `json:"next"` // all transactions of the sender before this time are here, or were sent earlier
+	Next int64 `json:"next"` // the sender's transactions before this time are in this item or in earlier ones
 
-	// Of a record.
-	Disk     int64   `json:"disk"`     // names the disk: a random number from when the journal was begun
-	Received []int64 `json:"received"` // place of a peer, its disk, and its last Next
+	// Fields of journal records.
+	Disk     int64   `json:"disk"`     // random disk ID, chosen when the journal was created
+	Received []int64 `json:"received"` // a peer's node index, its disk ID, and the last Next received from it
 }
 
-// Kinds of items, besides writes. Only with a journal.
+// Kinds of items other than writes. They are used only with a journal.
 const (
-	itemAsk = 1 + iota // asks which transactions of the sender the receiver has
-	itemHas            // replies: those before Next, or none
+	itemAsk = 1 + iota // asks which of the sender's transactions the receiver has
+	itemHas            // replies to itemAsk: all transactions before Next, or none if Next is 0
 )
 
 type groupBody struct {
@@ -41,7 +41,7 @@ type groupBody struct {
 
 var shapeOfRecord = wire.MustShapeOf[recordBody]()
 
-// record is a recordBody to encode. Fields that are 0 are omitted.
+// record is the form in which a recordBody is encoded. Zero fields are omitted.
 type record struct {
 	groups   []group
 	kind     int
@@ -63,7 +63,7 @@ func (r record) encode() []byte {
 	return append(out, '}')
 }
 
-// answered is the reply to a client, already encoded.
+// answered is an encoded reply to a client.
 type answered []byte
 
 // AppendFields writes the body's fields.

@@ -8,20 +8,20 @@ import (
 	"eddy/actor/node/wire"
 )
 
-// stamp orders all writes, the same way on all nodes: by Lamport time, then by node, by the node's incarnation, and by
-// the place within the transaction.
+// stamp is a timestamp that orders all writes identically on all nodes: by Lamport time, then by node, then by the
+// node's incarnation, and finally by position within the transaction.
 type stamp struct {
 	time        int64
-	node        int // place among the nodes
+	node        int // index of the node
 	incarnation int64
-	index       int64 // of single writes; 0 where transactions travel whole
+	index       int64 // position in the transaction; 0 if transactions are replicated whole
 }
 
 func (s stamp) compare(t stamp) int {
 	return cmp.Or(cmp.Compare(s.time, t.time), cmp.Compare(s.node, t.node), cmp.Compare(s.incarnation, t.incarnation), cmp.Compare(s.index, t.index))
 }
 
-// registers is the state of a node: for each key the value with the latest stamp.
+// registers is the state of a node. For each key, it holds the value with the latest stamp.
 type registers struct {
 	byKey map[string]*register // by the key's canonical form
 	bug   Bug
@@ -42,7 +42,8 @@ func (r *registers) read(name string) wire.Raw {
 	return wire.Raw("null")
 }
 
-// write stores a value unless the key has one with the same or a later stamp, and reports whether it did.
+// write stores a value unless the key already has one with the same or a later stamp. It reports whether it stored the
+// value.
 func (r *registers) write(name string, w write, at stamp) bool {
 	reg := r.byKey[name]
 	switch {
@@ -58,16 +59,16 @@ func (r *registers) write(name string, w write, at stamp) bool {
 	return true
 }
 
-// write is a key and its new value, spelled as the client did.
+// write is a key and its new value, both as the client wrote them.
 type write struct{ key, value wire.Raw }
 
-// group is writes with one stamp, which are applied together.
+// group is a set of writes that share a stamp and are applied atomically.
 type group struct {
 	stamp  stamp
 	writes []write
 }
 
-// groups returns the registers written at a time or later, grouped by stamp and in the order of the stamps.
+// groups returns the registers written at time from or later, grouped and sorted by stamp.
 func (r *registers) groups(from int64) []group {
 	all := make([]*register, 0, len(r.byKey))
 	for _, reg := range r.byKey {
@@ -89,7 +90,7 @@ func (r *registers) groups(from int64) []group {
 	return groups
 }
 
-// appendJSON encodes a group: {"t":12,"n":0,"l":77,"w":[key,value,key,value]}, with "i" the index where it is not 0.
+// appendJSON encodes a group as {"t":12,"n":0,"l":77,"w":[key,value,key,value]}. A non-zero index is added as "i".
 func (g *group) appendJSON(dst []byte) []byte {
 	dst = strconv.AppendInt(append(dst, `{"t":`...), g.stamp.time, 10)
 	if g.stamp.index != 0 {

@@ -5,36 +5,37 @@ import (
 	"eddy/internal/link"
 )
 
-// With a journal the store applies and answers a client's transaction, and sends it to peers, once its record is
-// durable. Writes of peers are saved too, but nothing waits for that: the peers have them on their disks.
+// With a journal, the store waits until a client transaction's record is durable before it applies the transaction,
+// replies, and sends it to peers. Writes from peers are saved too, but nothing waits for that, because the peers have
+// them on their own disks.
 //
-// The journal also says which transactions of each peer it has: all before a time of the peer's clock. When two nodes
-// meet after a restart, each asks the other how far it has its transactions. If the other one misses some, it is sent
-// the registers written since, by any node, in one item. So it applies no transaction in part.
+// The journal also records, for each peer, a time on that peer's clock before which it has all of the peer's
+// transactions. When two nodes reconnect after a restart, each asks the other for that time. A node that is behind is
+// sent all registers written since then, by any node, in a single item, so that it never applies part of a transaction.
 
-// resume is what a store with a journal knows of itself.
+// resume holds the state that a store with a journal needs to resume replication after a restart.
 type resume struct {
-	disk      int64 // names it, see recordBody
+	disk      int64 // this node's disk ID; see recordBody
 	published int64 // time of the last transaction that was sent to the peers
-	regained  bool  // peers gave back what an earlier disk had, and not all of them have it
+	regained  bool  // peers returned writes from an earlier disk, which other peers may be missing
 }
 
-// progress is what this node has of a peer's transactions.
+// progress records which of a peer's transactions this node has.
 type progress struct {
-	disk     int64 // of the peer
-	received int64 // all before this time; 0 for none
-	unsaved  bool  // the disk refused some, so that the journal has fewer until the next start
-	asked    bool  // the peer was asked what it has of this node's. It gets new transactions after its reply
+	disk     int64 // the peer's disk ID
+	received int64 // this node has all transactions before this time; 0 if it has none
+	unsaved  bool  // a journal write failed, so the journal lags behind until the next start
+	asked    bool  // the peer was asked for its progress, and gets no new transactions until it replies
 }
 
-// on notes the disk of the peer. What came from another one says nothing about it.
+// on records the peer's disk ID. If the ID has changed, the progress is reset, because it referred to the old disk.
 func (p *progress) on(disk int64) {
 	if p.disk != disk {
 		p.disk, p.received = disk, 0
 	}
 }
 
-// restore applies the records of the journal, or begins it.
+// restore applies the journal's records, or initialises an empty journal.
 func (s *store) restore(c *actor.Context[message], records []recordBody) {
 	for _, r := range records {
 		s.apply(r.Groups)
@@ -52,7 +53,8 @@ func (s *store) restore(c *actor.Context[message], records []recordBody) {
 	}
 	if s.resume.disk == 0 {
 		s.resume.disk = 1 + c.Rand().Int64N(link.IncarnationMax)
-		s.journal.Append(c, record{disk: s.resume.disk}.encode(), func(error) {}) // if it fails, the next start takes the disk for a new one
+		// on failure, the next start treats the disk as new
+		s.journal.Append(c, record{disk: s.resume.disk}.encode(), func(error) {})
 	}
 	if len(records) > 0 {
 		for _, p := range s.peers {
@@ -78,7 +80,8 @@ func (s *store) ask(p *peer) {
 	p.link.Push(record{kind: itemAsk}.encode(), 0)
 }
 
-// savePeers saves what an item of a peer changed, and how far its transactions are here. Then it replies to the item.
+// savePeers saves the changes that an item from a peer made, and this node's progress in that peer's transactions. It
+// then replies to the item.
 func (s *store) savePeers(c *actor.Context[message], p *peer, r *recordBody, news []group) {
 	entry := record{groups: news}
 	if r.Kind == 0 && r.Next > 0 {
@@ -92,7 +95,7 @@ func (s *store) savePeers(c *actor.Context[message], p *peer, r *recordBody, new
 	switch r.Kind {
 	case itemAsk:
 		p.link.Push(record{kind: itemHas, next: p.progress.received}.encode(), 0)
-		if p.progress.asked { // the peer may have dropped its reply with its queue
+		if p.progress.asked { // the peer may have dropped its reply along with its queue
 			p.link.Push(record{kind: itemAsk}.encode(), 0)
 		}
 		s.window.Soon(c)

@@ -8,7 +8,7 @@ import (
 	"eddy/actor/node/journal"
 )
 
-// Service is the service of Maelstrom's workload txn-rw-register.
+// Service returns the service for Maelstrom's txn-rw-register workload.
 func Service(config Config) node.Service {
 	return func(n *node.Node) error {
 		config, err := config.filled()

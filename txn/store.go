@@ -16,7 +16,7 @@ import (
 )
 
 type (
-	// message is what a store can be sent. Each message handles itself, in the store's goroutine.
+	// message is a message for the store. Its handle method runs on the store's goroutine.
 	message interface {
 		handle(*store, *actor.Context[message])
 	}
@@ -29,34 +29,34 @@ type (
 		node.Request[link.Frame, node.None]
 	}
 	timerWindow struct{} // messages to peers may be due
-	timerAlone  struct{} // no message has come since the start, though all peers should run by now
+	timerAlone  struct{} // no message has arrived since the start, although all peers should be running
 )
 
-// aloneFor is how long a restarted node waits for a first message before it sends its peers what it has.
+// aloneFor is how long a restarted node waits for a first message before it contacts its peers anyway.
 const aloneFor = 5 * time.Second
 
-// store is the actor that owns a node's registers and its links to the peers. It executes the transactions of clients,
-// sends their writes to the peers, and applies the writes of peers.
+// store is the actor that owns a node's registers and its links to peers. It executes client transactions, sends their
+// writes to the peers, and applies the writes that peers send.
 type store struct {
 	config      Config
 	node        *node.Node
-	place       int // of this node among all
+	place       int // index of this node
 	incarnation int64
-	clock       int64 // Lamport's: at least the time of every stamp seen
+	clock       int64 // Lamport clock; at least the time of every stamp seen
 	registers   registers
-	journal     *journal.Journal[message] // nil: in memory only
+	journal     *journal.Journal[message] // nil if the state is kept only in memory
 
 	peers   []*peer
 	window  *link.Window[message]
 	greeted bool
-	resume  resume // only with a journal
+	resume  resume // used only with a journal
 }
 
 type peer struct {
 	id       string
 	place    int
 	link     *link.Link
-	whole    bool // it must be sent all registers
+	whole    bool // the peer must be sent all registers
 	progress progress
 }
 
@@ -84,8 +84,9 @@ func (s *store) Receive(c *actor.Context[message], m message) { m.handle(s, c) }
 func (timerAlone) handle(s *store, c *actor.Context[message])  { s.greet(c) }
 func (timerWindow) handle(s *store, c *actor.Context[message]) { s.flush(c) }
 
-// greet greets the peers once after the start. If this node was killed, they send it what it has lost. It waits for the
-// first message, because a node must not write to nodes that are not up yet.
+// greet starts the handshake with every peer, once per incarnation. If this node was killed, the peers respond with the
+// writes that it has lost. It is not called until the first message arrives, because a node must not send to nodes that
+// are not up yet.
 func (s *store) greet(c *actor.Context[message]) {
 	if s.greeted {
 		return
@@ -127,8 +128,8 @@ func (r txn) handle(s *store, c *actor.Context[message]) {
 	})
 }
 
-// groupsOf returns a transaction's writes as peers get them: the last write of each key in one group, or every write in
-// a group of its own.
+// groupsOf returns a transaction's writes in the form that peers receive. Depending on the strategy, that is one group
+// with the last write to each key, or one group for each write.
 func (s *store) groupsOf(writes []written, at stamp) (groups []group) {
 	whole := group{stamp: at}
 	for i, w := range writes {
@@ -144,7 +145,7 @@ func (s *store) groupsOf(writes []written, at stamp) (groups []group) {
 	return groups
 }
 
-// stampOf is the stamp of a transaction's write, by its index there.
+// stampOf returns the stamp for the write at the given index of a transaction.
 func (s *store) stampOf(at stamp, index int) stamp {
 	if s.config.Strategy == Writes {
 		at.index = int64(index)
@@ -152,7 +153,7 @@ func (s *store) stampOf(at stamp, index int) stamp {
 	return at
 }
 
-// publish queues writes of this node for every peer.
+// publish queues this node's writes for every peer.
 func (s *store) publish(c *actor.Context[message], groups []group) {
 	for i, g := range groups {
 		item := record{groups: []group{g}}
@@ -170,7 +171,8 @@ func (s *store) publish(c *actor.Context[message], groups []group) {
 	s.window.Soon(c)
 }
 
-// handle applies the writes of a peer: whole transactions in the order of that peer, single writes as they come.
+// handle applies the writes from a peer. Whole transactions are applied in the peer's order, and individual writes as
+// they arrive.
 func (r replicate) handle(s *store, c *actor.Context[message]) {
 	s.greet(c)
 	at := slices.IndexFunc(s.peers, func(p *peer) bool { return p.id == r.From })
@@ -199,7 +201,7 @@ func (r replicate) handle(s *store, c *actor.Context[message]) {
 	s.window.Arm(c)
 }
 
-// receiveItem applies an item of a peer. An item that is not in order may come again.
+// receiveItem applies an item from a peer. An item that arrives out of order may be delivered again later.
 func (s *store) receiveItem(c *actor.Context[message], p *peer, item wire.Raw, inOrder bool) {
 	var r recordBody
 	if err := shapeOfRecord.Unmarshal(item, &r); err != nil {
@@ -228,13 +230,13 @@ func (s *store) sendWhole(c *actor.Context[message], p *peer) {
 	s.window.Soon(c)
 }
 
-// isLost reports whether an earlier incarnation of this node wrote a group that this one lacked. That incarnation may
-// have been killed before it sent the group to all peers.
+// isLost reports whether g, which is new to this node, was written by one of its earlier incarnations. That incarnation
+// may have been killed before it sent the group to all peers.
 func (s *store) isLost(g group) bool {
 	return g.stamp.node == s.place && g.stamp.incarnation != s.incarnation
 }
 
-// apply applies writes of another node or an earlier incarnation, and returns those that changed something.
+// apply applies writes from another node or an earlier incarnation, and returns the ones that changed a register.
 func (s *store) apply(groups []groupBody) (news []group) {
 	for i := range groups {
 		g := &groups[i]
@@ -259,7 +261,8 @@ func (s *store) apply(groups []groupBody) (news []group) {
 	return news
 }
 
-// flush sends every peer what is due. All registers go as one item, so that no transaction is applied in part.
+// flush sends the messages that are due to each peer. The full state is sent as one item, so that no transaction is
+// applied in part.
 func (s *store) flush(c *actor.Context[message]) {
 	var whole []byte
 	for _, p := range s.peers {
@@ -277,7 +280,7 @@ func (s *store) flush(c *actor.Context[message]) {
 	})
 }
 
-// since is an item with all registers written at a time or later.
+// since returns an item that contains all registers written at the given time or later.
 func (s *store) since(time int64) []byte {
 	r := record{groups: s.registers.groups(time)}
 	if s.journal != nil {

@@ -2,24 +2,24 @@ package serial
 
 import "eddy/actor/node/wire"
 
-// Bug is a deliberate bug, to test that the tests find it.
+// Bug names a deliberate bug, which tests are expected to detect.
 type Bug string
 
-// The bugs.
+// The deliberate bugs.
 const (
-	// StaleRead answers transactions that only read from the last tree that the node knew.
+	// StaleRead serves read-only transactions from the last state that the node saw.
 	StaleRead Bug = "stale-read"
-	// Interleaved delays all but the first append of a transaction until after the next one.
+	// Interleaved delays all but the first append of a transaction until after the next transaction.
 	Interleaved Bug = "interleaved"
 	// BlindRoot moves the root even if another node has moved it.
 	BlindRoot Bug = "blind-root"
 )
 
-// heldName is the key under which Interleaved keeps the delayed appends. They are part of the state, so that all
-// replicas have the same.
+// heldName is the key under which Interleaved keeps the delayed appends. They are part of the replicated state, so that
+// all replicas agree on them.
 const heldName = `{"held":true}`
 
-// interleave executes a transaction without its later appends, then those of the one before.
+// interleave executes the first append of a transaction, followed by the delayed appends of the previous transaction.
 func interleave(on lists, t transaction) wire.Raw {
 	if t.reads() {
 		return t.execute(on)

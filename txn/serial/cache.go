@@ -2,17 +2,16 @@ package serial
 
 import "slices"
 
-// cache is the chunks that a node keeps. Chunks never change, so a cached one is never out of date. The least recently
-// used ones are evicted.
+// cache is a node's LRU cache of chunks. Chunks are immutable, so a cached chunk is never stale.
 type cache struct {
 	chunks map[string]*cached
 	max    int
-	clock  uint64 // counts uses
+	clock  uint64 // logical clock that advances with every use
 }
 
 type cached struct {
 	chunk *chunk
-	used  uint64 // clock at the last use
+	used  uint64 // value of clock at the last use
 }
 
 func newCache(chunksMax int) *cache {
@@ -46,7 +45,8 @@ func (c *cache) put(id string, chunk *chunk) {
 	c.chunks[id] = &cached{chunk, c.clock}
 }
 
-// evict drops a quarter of the chunks when there are too many. The caller must not be using any of them.
+// evict drops the least recently used quarter of the chunks if the cache is over capacity. The caller must not be using
+// any chunk.
 func (c *cache) evict() {
 	if len(c.chunks) <= c.max {
 		return

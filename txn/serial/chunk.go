@@ -10,11 +10,12 @@ import (
 	"eddy/actor/node/wire"
 )
 
-// chunk is the tree nodes that one commit makes, children before their parents, so the root is last. lww-kv holds it
-// under one key: a commit takes one write however many keys it changes, and other nodes take one read to follow it.
+// chunk holds the tree nodes that one commit creates. Children precede their parents, so the root is last. A chunk is
+// stored under a single key in lww-kv, so a commit takes one write however many keys it changes, and other nodes need
+// one read to fetch it.
 type chunk struct {
-	// commits has, for each node, the id of its last chunk in the history that ends here. A node that got no reply to a
-	// compare-and-set finds out by it whether it has committed.
+	// commits maps each cluster node to the ID of its last chunk in the history that leads to this one. A node that got
+	// no reply to a compare-and-set uses it to find out whether it committed.
 	commits map[string]string
 	nodes   []*treeNode
 }
@@ -26,14 +27,15 @@ type chunkBody struct {
 	Nodes   []nodeBody        `json:"nodes"`
 }
 
-// nodeBody is a leaf, with keys and lists by turns and sorted by key, or a branch. A child is null if it is empty, an
-// index if it is in the same chunk, or else a chunk's id and an index.
+// nodeBody is the encoding of a tree node. A leaf has alternating keys and lists, sorted by key. A branch has children,
+// each of which is null if it is empty, an index if it is in the same chunk, and otherwise a pair of chunk ID and
+// index.
 type nodeBody struct {
 	Lists    []wire.Raw `json:"lists,omitempty"`
 	Children []wire.Raw `json:"children,omitempty"`
 }
 
-// newChunk collects the unsaved nodes of a tree, and returns the chunk as JSON too.
+// newChunk collects the unsaved nodes of a tree into a chunk, and also returns the chunk's JSON encoding.
 func newChunk(tree ref, commits map[string]string) (*chunk, wire.Raw) {
 	c := &chunk{commits: commits}
 	body := chunkBody{Commits: commits}
@@ -44,7 +46,7 @@ func newChunk(tree ref, commits map[string]string) (*chunk, wire.Raw) {
 			b.Lists = append(b.Lists, wire.Raw(key), n.lists[key])
 		}
 		for _, child := range n.children {
-			var to any // null
+			var to any // nil is encoded as null
 			switch {
 			case child.unsaved != nil:
 				to = add(child.unsaved)
@@ -61,7 +63,7 @@ func newChunk(tree ref, commits map[string]string) (*chunk, wire.Raw) {
 	return c, encode(body)
 }
 
-// saved has the nodes of a chunk refer to each other by its id, now that it is in lww-kv.
+// saved makes the nodes of a chunk refer to each other by the chunk's ID, once it is stored in lww-kv.
 func (c *chunk) saved(id string) {
 	index := map[*treeNode]int{}
 	for i, n := range c.nodes {
@@ -77,7 +79,7 @@ func (c *chunk) saved(id string) {
 func encode(value any) wire.Raw {
 	text, err := json.Marshal(value)
 	if err != nil {
-		panic("serial: encode a chunk: " + err.Error()) // its values were read as JSON
+		panic("serial: encode a chunk: " + err.Error()) // cannot happen: its values were parsed as JSON
 	}
 	return text
 }
@@ -106,7 +108,7 @@ func (b *nodeBody) parse(id string, index int) (*treeNode, error) {
 	if b.Children == nil {
 		n.lists = make(map[string]wire.Raw, len(b.Lists)/2)
 		for i := 0; i+1 < len(b.Lists); i += 2 {
-			key, err := wire.Canonical(b.Lists[i]) // the store may have changed the spelling
+			key, err := wire.Canonical(b.Lists[i]) // the store may have reformatted the key
 			if err != nil {
 				return nil, err
 			}

@@ -9,22 +9,22 @@ import (
 	"eddy/kv"
 )
 
-// Strategy is how transactions come into one order.
+// Strategy selects how transactions are put into a total order.
 type Strategy string
 
-// The strategies: see the package comment.
+// The strategies, which the package comment describes.
 const (
 	Raft   Strategy = "raft"
 	Chunks Strategy = "chunks"
 )
 
-// Config is a strategy and its parameters. Zero fields stand for defaults, which [Config.Settings] has with the meaning
-// and the limits of each.
+// Config selects a strategy and its parameters. Fields with a zero value take their defaults. [Config.Settings]
+// describes each field's meaning, default and limits.
 type Config struct {
 	Strategy Strategy
-	Raft     kv.Config // Latency and ClientTimeout count for both strategies
+	Raft     kv.Config // its Latency and ClientTimeout apply to both strategies
 
-	// For chunks:
+	// Parameters of the Chunks strategy.
 	Retry       time.Duration
 	Pause       time.Duration
 	ChunkBytes  int
@@ -34,29 +34,30 @@ type Config struct {
 	// Deprecated: use CacheChunks.
 	ShelfChunks int
 
-	// Bug makes the service wrong, to test the tests.
+	// Bug enables a deliberate bug, to verify that tests detect it.
 	Bug Bug
 }
 
-// Settings describes the fields. Defaults come after those that they depend on.
+// Settings describes the fields of c as settings, from which flags are derived. A setting whose default depends on
+// other settings is listed after them.
 func (c *Config) Settings() setting.List {
 	all := setting.List{{Name: "strategy", Field: &c.Strategy, Default: Raft, Choices: setting.Names(Raft, Chunks)}}
 	return append(append(all, c.Raft.Settings().WithDefault("client-timeout", 5*time.Second)...), c.chunkSettings()...)
 }
 
-// chunkSettings describes the fields that only Chunks has.
+// chunkSettings describes the fields that only the Chunks strategy uses.
 func (c *Config) chunkSettings() setting.List {
 	return setting.List{
 		{Name: "retry", Field: &c.Retry, Help: "chunks: time until a request without a reply is repeated", Default: setting.Rule("10 latencies", func() time.Duration {
-			return 10 * c.Raft.Latency // a round trip to a store with room for variation
+			return 10 * c.Raft.Latency // a round trip to a store, with a margin for variation
 		})},
 		{Name: "pause", Field: &c.Pause, Help: "chunks: pause between commits, times the number of other nodes that committed since the last", Default: setting.Rule("8 latencies", func() time.Duration {
-			// A node that had a conflict can commit first. It has to read the root and a chunk, write a chunk and move
-			// the root.
+			// Long enough for a node that had a conflict to commit first. It must read the root and a chunk, write a
+			// chunk, and move the root.
 			return 8 * c.Raft.Latency
 		})},
 		{Name: "chunk-bytes", Field: &c.ChunkBytes, Default: 4096, Help: "chunks: size at which a leaf of the tree is split"},
-		// A smaller cache would read the same chunks again and again.
+		// A cache below the minimum would thrash.
 		{Name: "cache-chunks", Field: &c.CacheChunks, Default: 4096, Min: 16, Help: "chunks: chunks to cache per node"},
 	}
 }
@@ -67,13 +68,13 @@ func (c Config) filled() Config {
 	return c
 }
 
-// Check reports which fields have values that make no sense.
+// Check returns an error that names any invalid fields.
 func (c Config) Check() error {
 	c.CacheChunks = cmp.Or(c.CacheChunks, c.ShelfChunks)
 	return c.Settings().Complete(func() error { return c.Raft.Check() })
 }
 
-// Unused reports which fields are set although only the other strategy uses them.
+// Unused returns an error that names the fields which are set but have no effect under the selected strategy.
 func (c Config) Unused() error {
 	others, owner := c.chunkSettings(), Chunks
 	if c.Strategy == Chunks {
@@ -89,12 +90,13 @@ func (c Config) Unused() error {
 }
 
 const (
-	// commitLatencies is what a commit takes, from reading the root to the reply to its compare-and-set.
+	// commitLatencies is the duration of a commit in units of latency, from reading the root to the reply to its
+	// compare-and-set.
 	commitLatencies = 12
-	// answerMargin is the part of a client's timeout that is left for the reply's way to it.
+	// answerMargin is the part of a client's timeout that is reserved for delivering the reply.
 	answerMargin = 150 * time.Millisecond
-	// patience is how long a request to a store is repeated before the round begins again.
+	// patience is how long a request to a store is retried before the round starts over.
 	patience = time.Second
-	// waitingMax bounds the requests that wait, batchMax those of one commit.
+	// waitingMax limits the number of waiting requests, and batchMax the number of requests in one commit.
 	waitingMax, batchMax = 10_000, 1000
 )

@@ -22,14 +22,14 @@ type (
 	}
 )
 
-// request is a client's transaction that waits for its answer.
+// request is a client transaction that is waiting for its reply.
 type request struct {
 	transaction
 	client     txnRequest
-	deadline   time.Duration // since the node's start
+	deadline   time.Duration // relative to the node's start
 	done       bool
-	fresh      bool // the current root was read after the request came, so it shows all that the transaction must see
-	conflicted bool // a commit with it has failed because another node committed first
+	fresh      bool // the current root was read after the request arrived, so it is not stale for the request
+	conflicted bool // a commit that included it failed because another node committed first
 }
 
 func (r *request) answer(txn wire.Raw) {
@@ -39,7 +39,7 @@ func (r *request) answer(txn wire.Raw) {
 	}
 }
 
-// expire fails a request whose time is over. If it is part of a commit under way, it may still happen.
+// expire fails a request whose deadline has passed. If it is part of a commit in flight, it may still take effect.
 func (r *request) expire(committing bool) {
 	if r.done {
 		return
@@ -55,10 +55,10 @@ func (r *request) expire(committing bool) {
 	}
 }
 
-// requests are in the order in which they came.
+// requests is a list of requests in order of arrival.
 type requests []*request
 
-// open returns those without an answer.
+// open returns the requests that have no reply yet.
 func (q requests) open() requests {
 	kept := q[:0:0]
 	for _, r := range q {

@@ -7,7 +7,7 @@ import (
 	"eddy/kv"
 )
 
-// Service is the service of Maelstrom's workload txn-list-append.
+// Service returns the service for Maelstrom's txn-list-append workload.
 func Service(config Config) node.Service {
 	if err := config.Check(); err != nil {
 		return func(*node.Node) error { return err }
@@ -30,7 +30,7 @@ func Service(config Config) node.Service {
 	}
 }
 
-// mailboxCapacity is room for a burst of every client's requests.
+// mailboxCapacity is large enough for a burst of requests from every client.
 const mailboxCapacity = 1024
 
 // stateMachine executes transactions on the store that package kv replicates: see [kv.StateMachine].
@@ -54,7 +54,7 @@ func (m stateMachine) Execute(values map[string]wire.Raw, txn wire.Raw) wire.Raw
 	return t.execute(replicated(values))
 }
 
-// replicated is the values of a replica as lists.
+// replicated adapts the values of a replica to the lists interface.
 type replicated map[string]wire.Raw
 
 func (r replicated) get(key string) wire.Raw       { return r[key] }

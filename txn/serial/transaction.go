@@ -10,10 +10,11 @@ import (
 	"eddy/txn"
 )
 
-// transaction is a client's operations, executed in their order (Maelstrom's doc/workloads.md, txn-list-append).
+// transaction is a client's list of operations, which are executed in order. See txn-list-append in Maelstrom's
+// doc/workloads.md.
 type transaction []txn.Mop
 
-// parse reads a transaction. The error is for the client.
+// parse parses a transaction. Any error is meant for the client.
 func parse(text wire.Raw) (transaction, error) {
 	var all []wire.Raw
 	if err := wire.Unmarshal(text, &all); err != nil {
@@ -29,18 +30,18 @@ func parse(text wire.Raw) (transaction, error) {
 	return t, nil
 }
 
-// reads reports whether a transaction changes nothing.
+// reads reports whether a transaction is read-only.
 func (t transaction) reads() bool {
 	return !slices.ContainsFunc(t, func(m txn.Mop) bool { return !m.Reads() })
 }
 
-// lists are what transactions work on: JSON lists by the canonical form of their keys.
+// lists is the state that transactions operate on: JSON lists, indexed by the canonical form of their keys.
 type lists interface {
-	get(key string) wire.Raw // nil if there is none
+	get(key string) wire.Raw // returns nil if the key has no list
 	put(key string, list wire.Raw)
 }
 
-// overlay is lists with changes that are not written through.
+// overlay buffers changes on top of other lists, without writing them through.
 type overlay struct {
 	below   func(key string) wire.Raw
 	changed map[string]wire.Raw
@@ -57,7 +58,7 @@ func (o overlay) get(key string) wire.Raw {
 
 func (o overlay) put(key string, list wire.Raw) { o.changed[key] = list }
 
-// execute executes the transaction and returns it as the client gets it back.
+// execute executes the transaction and returns the result for the client.
 func (t transaction) execute(on lists) wire.Raw {
 	answer := wire.Raw{'['}
 	for i, m := range t {
@@ -75,7 +76,7 @@ func (t transaction) execute(on lists) wire.Raw {
 	return append(answer, ']')
 }
 
-// extended returns a copy of a list with one element more. Earlier trees may still use the list.
+// extended returns a copy of a list with one element appended. It copies because earlier trees may still use the list.
 func extended(list, element wire.Raw) wire.Raw {
 	longer := make(wire.Raw, 0, len(list)+len(element)+2)
 	if len(list) <= len("[]") {

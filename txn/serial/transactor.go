@@ -15,17 +15,17 @@ import (
 )
 
 type (
-	// message is what the transactor can be sent. Each message handles itself, in the transactor's goroutine.
+	// message is a message for the transactor. Its handle method runs on the transactor's goroutine.
 	message interface {
 		handle(*transactor, *actor.Context[message])
 	}
 
-	// rootRead is lin-kv's reply about the root.
+	// rootRead is lin-kv's reply to a read of the root.
 	rootRead struct {
 		id  string
 		err error
 	}
-	// chunkRead is lww-kv's reply about a chunk.
+	// chunkRead is lww-kv's reply to a read of a chunk.
 	chunkRead struct {
 		id   string
 		text wire.Raw
@@ -37,25 +37,26 @@ type (
 	rootMoved struct{ err error }
 
 	timerBackoff  struct{} // the next commit may begin
-	timerDeadline struct{} // the time of some request may be over
+	timerDeadline struct{} // the deadline of a request may have passed
 )
 
-// step is what the transactor waits for.
+// step is the phase of the transactor's current round.
 type step int
 
 const (
-	idle          step = iota // for requests
-	readingRoot               // for the root
-	readingChunks             // for chunks that transactions need
-	writingChunk              // for the chunk of a commit
-	movingRoot                // for the compare-and-set of a commit
+	idle          step = iota // waiting for requests
+	readingRoot               // waiting for the root
+	readingChunks             // waiting for chunks that transactions need
+	writingChunk              // waiting for the write of a commit's chunk
+	movingRoot                // waiting for the compare-and-set of a commit
 )
 
-// transactor is the actor that executes the transactions of one node. It works in rounds, each for all requests that
-// wait: read the root, read the chunks that are not cached, execute, write the new nodes as one chunk, move the root to
-// it by compare-and-set. If another node has moved the root first, the next round tries again.
+// transactor is the actor that executes the transactions of one node. It works in rounds, each of which serves all
+// waiting requests. A round reads the root, reads the chunks that are not cached, executes the transactions, writes the
+// new tree nodes as one chunk, and moves the root to that chunk with a compare-and-set. If another node has moved the
+// root first, the next round retries.
 //
-// Transactions that only read are answered when a root is known that was read after they came. The others take effect
+// A read-only transaction gets its reply from a root that was read after it arrived. Other transactions take effect
 // when the root moves.
 type transactor struct {
 	config Config
@@ -64,19 +65,19 @@ type transactor struct {
 
 	waiting requests
 	step    step
-	root    string  // id of its chunk; empty for none
-	reads   int     // of chunks, under way
-	loaded  int     // how many of the waiting requests have their chunks cached
-	commit  *commit // nil for none
+	root    string  // ID of the root's chunk; empty if there is no tree yet
+	reads   int     // number of chunk reads in flight
+	loaded  int     // number of requests at the front of waiting whose chunks are cached
+	commit  *commit // the commit in flight, or nil
 
-	incarnation string // part of the ids of its chunks
-	chunks      uint64 // made in this incarnation
+	incarnation string // included in the IDs of this incarnation's chunks
+	chunks      uint64 // number of chunks created by this incarnation
 
-	deadlineTimer bool          // a timerDeadline is on its way
-	backoffUntil  time.Duration // no commit begins before
-	backoffTimer  bool          // a timerBackoff is on its way
+	deadlineTimer bool          // a timerDeadline is pending
+	backoffUntil  time.Duration // earliest start of the next commit
+	backoffTimer  bool          // a timerBackoff is pending
 
-	// The commits of all nodes (see chunk) as of this node's last commit, and as of the one before it.
+	// latest and previous are chunk.commits as of this node's last commit, and as of the commit before that.
 	latest, previous map[string]string
 }
 
@@ -97,10 +98,10 @@ func newTransactor(c *actor.Context[message], n *node.Node, config Config) actor
 	}
 }
 
-// incarnationShift leaves 40 bits, to tell the few incarnations of one node apart.
+// incarnationShift leaves 40 random bits, enough to distinguish the few incarnations of one node.
 const incarnationShift = 24
 
-// rootKey is the key of the root's id in lin-kv.
+// rootKey is the key in lin-kv that holds the ID of the root.
 const rootKey = "root"
 
 // Receive handles one message, then begins a round if there is work.
@@ -137,7 +138,7 @@ func (m txnRequest) handle(t *transactor, c *actor.Context[message]) {
 	t.waiting = append(t.waiting, r)
 }
 
-// begin begins a round if there is work. During a backoff only reads are work.
+// begin starts a round if there is work to do. During a backoff, only reads or an unresolved commit start one.
 func (t *transactor) begin(c *actor.Context[message]) {
 	reads := func(r *request) bool { return r.reads() }
 	switch backoff := t.backoffUntil - c.Elapsed(); {
@@ -155,7 +156,7 @@ func (t *transactor) begin(c *actor.Context[message]) {
 	}
 }
 
-// expire fails the requests whose time is over.
+// expire fails the requests whose deadline has passed.
 func (t *transactor) expire(now time.Duration) {
 	expire := func(of requests, committing bool) {
 		for _, r := range of {
@@ -167,7 +168,7 @@ func (t *transactor) expire(now time.Duration) {
 	expire(t.waiting, false)
 	for i, r := range t.waiting {
 		if r.done && i < t.loaded {
-			t.loaded = 0 // it counts from the front
+			t.loaded = 0 // loaded counts from the front of waiting, which is about to change
 		}
 	}
 	t.waiting = t.waiting.open()
@@ -176,7 +177,7 @@ func (t *transactor) expire(now time.Duration) {
 	}
 }
 
-// armDeadline sets a timer for the first deadline.
+// armDeadline sets a timer for the earliest deadline.
 func (t *transactor) armDeadline(c *actor.Context[message]) {
 	if t.deadlineTimer {
 		return
@@ -192,8 +193,8 @@ func (t *transactor) armDeadline(c *actor.Context[message]) {
 	}
 }
 
-// retries is how requests to the stores are repeated. That is safe: to write a chunk twice, or to move the root twice,
-// has the effect of doing it once.
+// retries returns the retry policy for requests to the stores. Retries are safe because writing a chunk and moving the
+// root are both idempotent.
 func (t *transactor) retries() node.KVOptions {
 	return node.KVOptions{Within: max(patience, 2*t.config.Retry), Retry: node.Retry{First: t.config.Retry, Factor: 2, Jitter: 0.2}}
 }
@@ -205,7 +206,7 @@ func (m rootRead) handle(t *transactor, c *actor.Context[message]) {
 	case node.HasCode(m.err, maelstrom.KeyDoesNotExist):
 		t.root = ""
 	default:
-		t.step = idle // the next round asks again, until the requests expire
+		t.step = idle // the next round retries, until the requests expire
 		if t.commit != nil && len(t.commit.requests.open()) == 0 {
 			t.commit = nil
 		}
@@ -215,8 +216,8 @@ func (m rootRead) handle(t *transactor, c *actor.Context[message]) {
 	t.load(c)
 }
 
-// load reads the chunks that are needed and not cached, then executes. Only a cached branch tells which chunk comes
-// next, so this can take a turn for each level of the tree.
+// load reads the required chunks that are not cached, and then executes the transactions. The next chunk on a path is
+// known only once its parent is cached, so this can take one round trip for each level of the tree.
 func (t *transactor) load(c *actor.Context[message]) {
 	if t.root != "" && t.cache.get(t.root) == nil {
 		t.readChunk(c, t.root)
@@ -243,7 +244,7 @@ func (t *transactor) load(c *actor.Context[message]) {
 	}
 }
 
-// tree is the tree of the current root, whose chunk is cached.
+// tree returns the tree at the current root, whose chunk must be cached.
 func (t *transactor) tree() ref {
 	if t.root == "" {
 		return ref{}
@@ -256,8 +257,8 @@ func (t *transactor) readChunk(c *actor.Context[message], id string) {
 	node.Read(c, t.node.LWWKV(), id, t.retries(), func(a actor.Answer[wire.Raw]) message { return chunkRead{id, a.Value, a.Err} })
 }
 
-// handle takes in a chunk. Every chunk of the tree was written before the root moved, so lww-kv has it, though it may
-// not show it on all of its copies yet.
+// handle caches a chunk, or retries the read. Every chunk of the tree was written before the root moved, so lww-kv has
+// it, although it may not be visible on all replicas yet.
 func (m chunkRead) handle(t *transactor, c *actor.Context[message]) {
 	t.reads--
 	if m.err != nil {
@@ -280,7 +281,7 @@ func (m chunkRead) handle(t *transactor, c *actor.Context[message]) {
 	}
 }
 
-// isCached reports whether all chunks are cached that a transaction needs.
+// isCached reports whether all chunks that a transaction needs are cached.
 func (t *transactor) isCached(r *request) bool {
 	if t.root != "" && t.cache.get(t.root) == nil {
 		return false
@@ -294,8 +295,8 @@ func (t *transactor) isCached(r *request) bool {
 	return true
 }
 
-// execute answers the transactions that only read. It begins a commit of the others, and of those that came meanwhile
-// and need no more chunks.
+// execute replies to the read-only transactions. It then starts a commit of the others, including any that arrived in
+// the meantime and need no further chunks.
 func (t *transactor) execute(c *actor.Context[message]) {
 	state := t.draft()
 	var rest, batch requests
@@ -320,7 +321,7 @@ func (t *transactor) execute(c *actor.Context[message]) {
 	t.writeChunk(c)
 }
 
-// newCommit executes transactions one after the other and makes a chunk of what they change.
+// newCommit executes transactions sequentially and builds a chunk from their changes.
 func (t *transactor) newCommit(state overlay, batch requests) *commit {
 	t.chunks++
 	id := fmt.Sprintf("%s-%s-%s", t.node.ID(), t.incarnation, strconv.FormatUint(t.chunks, 36))
@@ -368,8 +369,8 @@ func (t *transactor) moveRoot(c *actor.Context[message]) {
 	}
 }
 
-// handle answers the requests of the commit. After an error the root may have moved all the same: a repeated
-// compare-and-set fails on what the first one wrote. The next round finds out: see resolve.
+// handle replies to the requests of the commit. After an error, the root may have moved anyway, because a retried
+// compare-and-set fails on the value that the first attempt wrote. The next round finds out; see resolve.
 func (m rootMoved) handle(t *transactor, c *actor.Context[message]) {
 	t.step = idle
 	if m.err == nil {
@@ -378,9 +379,9 @@ func (m rootMoved) handle(t *transactor, c *actor.Context[message]) {
 	}
 }
 
-// resolve finds out from the current root, whose chunk is cached, what became of a commit without a clear reply. It
-// reports whether the round may continue. The root never returns to an earlier one. So once it is no longer the base of
-// the commit, either the commit is in its history, as this node's last, or it never will be.
+// resolve determines the outcome of a commit that got no definite reply, and reports whether the round may continue.
+// The current root's chunk must be cached. The root never returns to an earlier value. So once it differs from the base
+// of the commit, either the commit is in the root's history as this node's last one, or it never will be.
 func (t *transactor) resolve(c *actor.Context[message]) bool {
 	switch {
 	case t.root != "" && t.cache.get(t.root).commits[t.node.ID()] == t.commit.id:
@@ -396,7 +397,7 @@ func (t *transactor) resolve(c *actor.Context[message]) bool {
 	return true
 }
 
-// committed answers the transactions of the commit.
+// committed replies to the transactions of a successful commit.
 func (t *transactor) committed(c *actor.Context[message]) {
 	done := t.commit
 	t.commit, t.latest = nil, done.chunk.commits
@@ -411,8 +412,8 @@ func (t *transactor) committed(c *actor.Context[message]) {
 	}
 }
 
-// conflict queues the transactions of a commit again, before all others, because another node has committed first.
-// Those without time for another commit fail here, where it is certain that they did not happen.
+// conflict puts the transactions of a commit back at the front of the queue, because another node committed first.
+// Transactions that have no time left for another commit fail now, while it is certain that they did not take effect.
 func (t *transactor) conflict(c *actor.Context[message]) {
 	lost := t.commit
 	t.commit, t.loaded = nil, 0
@@ -421,7 +422,7 @@ func (t *transactor) conflict(c *actor.Context[message]) {
 	}
 	again := lost.requests.open()
 	for _, r := range again {
-		r.fresh, r.conflicted = true, true // they came before the root was read
+		r.fresh, r.conflicted = true, true // they arrived before the root was read
 		if r.deadline-c.Elapsed() < commitLatencies*t.config.Raft.Latency {
 			r.expire(false)
 		}
@@ -429,9 +430,9 @@ func (t *transactor) conflict(c *actor.Context[message]) {
 	t.waiting = append(again.open(), t.waiting...)
 }
 
-// backOff delays the next commit after one that succeeded, the longer the more nodes have committed since the one
-// before. This node knows the newest tree and need not read it. Without the delay it would be first again and again,
-// and never even notice the others. What comes during the delay is committed together.
+// backOff delays the next commit after a successful one, in proportion to the number of other nodes that have committed
+// since this node's previous commit. This node already has the newest tree, so without the delay it would win every
+// race and starve the others without noticing. Requests that arrive during the delay are committed together.
 func (t *transactor) backOff(c *actor.Context[message]) {
 	others := 0
 	for _, id := range t.node.IDs() {
@@ -445,7 +446,7 @@ func (t *transactor) backOff(c *actor.Context[message]) {
 	}
 }
 
-// draft is the lists of the current tree, to execute transactions on whose chunks are cached.
+// draft returns an overlay on the current tree. It can execute only transactions whose chunks are cached.
 func (t *transactor) draft() overlay {
 	root := t.tree()
 	return over(func(key string) wire.Raw {

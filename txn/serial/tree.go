@@ -8,33 +8,34 @@ import (
 	"eddy/actor/node/wire"
 )
 
-// The lists are in a hash trie: each level uses hashBits of the key's hash. A branch has fanOut children, a leaf the
-// lists of all keys that lead there. A leaf that grows too large becomes a branch. Nodes never change: a change copies
-// the nodes from the root to the leaf and shares all others (Driscoll, Sarnak, Sleator and Tarjan, "Making Data
-// Structures Persistent", 1989).
+// The lists are stored in a hash trie, in which each level consumes hashBits of the key's hash. A branch has fanOut
+// children, and a leaf holds the lists of all keys that lead to it. A leaf that grows too large becomes a branch. Nodes
+// are immutable: an update copies the path from the root to the leaf and shares all other nodes (Driscoll, Sarnak,
+// Sleator and Tarjan, "Making Data Structures Persistent", 1989).
 const (
 	hashBits   = 4
 	fanOut     = 1 << hashBits
-	levelsMax  = 64 / hashBits // at the last level leaves don't split
-	leafKeyMin = 2             // nor do those of fewer keys
+	levelsMax  = 64 / hashBits // leaves at the last level are never split
+	leafKeyMin = 2             // leaves with fewer keys are never split
 )
 
 // treeNode is a leaf or a branch.
 type treeNode struct {
-	lists    map[string]wire.Raw // of a leaf, by the key's canonical form
-	children []ref               // of a branch, fanOut of them
+	lists    map[string]wire.Raw // a leaf's lists, by the key's canonical form
+	children []ref               // a branch's fanOut children
 }
 
-// ref is where a node is: in which chunk, and at which index there. The zero ref is the empty tree.
+// ref locates a tree node by its chunk and its index in that chunk. The zero ref is the empty tree.
 type ref struct {
 	chunk   string
 	index   int
-	unsaved *treeNode // the node itself, while it is in no chunk
+	unsaved *treeNode // the node itself, until it is saved in a chunk
 }
 
 func (r ref) empty() bool { return r.chunk == "" && r.unsaved == nil }
 
-// hashOf is FNV-1a, mixed by Vigna's splitmix64 because the hashes of short keys differ in few bits.
+// hashOf returns the FNV-1a hash of a key, mixed with Vigna's splitmix64 because the hashes of short keys differ in
+// only a few bits.
 func hashOf(key string) uint64 {
 	h := fnv.New64a()
 	_, _ = h.Write([]byte(key)) // never fails
@@ -46,7 +47,7 @@ func hashOf(key string) uint64 {
 
 func childIndex(hash uint64, level int) int { return int(hash>>(level*hashBits)) & (fanOut - 1) }
 
-// find returns a key's list. If a chunk on the way is not cached, it returns the chunk's id instead.
+// find returns a key's list. If a chunk on the path is not cached, it returns that chunk's ID instead.
 func (r ref) find(key string, node func(ref) *treeNode) (list wire.Raw, missing string) {
 	hash := hashOf(key)
 	for level := 0; !r.empty(); level++ {
@@ -62,8 +63,8 @@ func (r ref) find(key string, node func(ref) *treeNode) (list wire.Raw, missing 
 	return nil, ""
 }
 
-// with returns the tree with some lists replaced. All chunks on the way to them must be cached. Leaves of more than
-// bytesMax are split.
+// with returns a copy of the tree in which some lists are replaced. All chunks on the paths to them must be cached.
+// Leaves larger than bytesMax are split.
 func (r ref) with(changed map[string]wire.Raw, level, bytesMax int, node func(ref) *treeNode) ref {
 	if len(changed) == 0 {
 		return r
