@@ -70,6 +70,7 @@ func TestAHubThatWasKilledIsToldWhatAnybodyHas(t *testing.T) {
 	for seed := range faultySeeds() {
 		o := faulty("broadcast", seed, "kill", "partition")
 		o.NodeCount, o.Concurrency, o.KillsForget = 16, "1n", true
+		o.Faults.Kill.Targets = []string{"minority"} // killing all nodes would leave no value to check
 		outcome := clusterRun(t, o, "--topology clusters:4")
 		set := outcome.Results.Workload.(*set.Results)
 		if outcome.Results.Valid != checker.Valid || set.StableCount < 50 {
