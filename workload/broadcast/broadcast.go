@@ -1,4 +1,4 @@
-// Package broadcast is the workload broadcast: every value reaches every node.
+// Package broadcast defines the broadcast workload, which checks that every value reaches every node. [New] returns it.
 package broadcast
 
 import (

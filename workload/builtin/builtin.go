@@ -1,4 +1,5 @@
-// Package builtin lists Eddy's workloads. Each has its own folder; a new one needs a folder and a line here.
+// Package builtin provides [Workloads], the list of Eddy's own workloads. Each workload has its own package, so adding
+// one takes a new package and a line here.
 package builtin
 
 import (
@@ -15,7 +16,7 @@ import (
 	"eddy/workload/uniqueids"
 )
 
-// Workloads returns all of them.
+// Workloads returns all built-in workloads.
 func Workloads() workload.Workloads {
 	return workload.Workloads{
 		broadcast.New(),

@@ -11,8 +11,8 @@ import (
 	"eddy/workload/history"
 )
 
-// Results say whether the final reads returned a possible sum: that of all acknowledged adds, and any of the adds with
-// an unknown outcome.
+// Results records whether the final reads returned a possible sum. A sum is possible if it includes all acknowledged
+// adds and any subset of the adds with an unknown outcome.
 type Results struct {
 	Valid      checker.Verdict   `json:"valid?"`
 	Errors     []history.Op      `json:"errors"`      // wrong final reads; null if there are none
@@ -25,8 +25,8 @@ type Results struct {
 	unmarked bool // there are reads, but none is final
 }
 
-// Verdict is Invalid if a final read returned another sum, and Unknown without final reads, which Maelstrom calls
-// valid.
+// Verdict returns Invalid if a final read returned an impossible sum. It returns Unknown if there are no final reads, a
+// case that Maelstrom calls valid.
 func (c *Results) Verdict() checker.Verdict { return c.Valid }
 
 // Expected formats the possible sums.
@@ -43,7 +43,7 @@ func (c *Results) Expected() string {
 	return strings.Join(all, ", ")
 }
 
-// Off returns how far a sum is from the nearest possible one.
+// Off returns the distance from sum to the nearest possible sum.
 func (c *Results) Off(sum *big.Int) *big.Int {
 	var least *big.Int
 	for _, r := range c.Acceptable {
@@ -119,14 +119,14 @@ func integerOf(op history.Op) (*big.Int, error) {
 
 // counterFold collects the adds of a history.
 type counterFold struct {
-	sum       *big.Int // of acknowledged adds
+	sum       *big.Int // sum of the acknowledged adds
 	doubtful  []*big.Int
 	unknown   []history.Op // the adds with an unknown outcome
 	byProcess map[int]*addsOf
 	processes []int // in order of their first add
 }
 
-// addsOf has the acknowledged adds of a process.
+// addsOf summarises the acknowledged adds of one process.
 type addsOf struct {
 	sum         *big.Int
 	count       int
@@ -175,7 +175,8 @@ func (f *counterFold) witnesses(wrong []history.Op) []checker.Witness {
 	return all
 }
 
-// difference compares a read with the acknowledged sum, and names a process whose adds are as large as the difference.
+// difference describes how a read differs from the acknowledged sum, and names any process whose adds account for the
+// difference.
 func (f *counterFold) difference(read history.Op) string {
 	n, _ := integerOf(read)
 	off := new(big.Int).Sub(n, f.sum)

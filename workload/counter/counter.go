@@ -1,4 +1,5 @@
-// Package counter has the workloads g-counter and pn-counter: clients add to a counter and read it.
+// Package counter defines the counter workloads, in which clients add to a counter and read it. [G] returns g-counter,
+// and [PN] returns pn-counter.
 package counter
 
 import (
@@ -9,7 +10,8 @@ import (
 	"eddy/workload/checker"
 )
 
-// PN returns pn-counter, with positive and negative deltas. As in Maelstrom, every error is an unknown outcome.
+// PN returns the pn-counter workload, which has positive and negative deltas. As in Maelstrom, every error counts as an
+// unknown outcome.
 func PN() workload.Workload {
 	return workload.Workload{
 		Name: "pn-counter",
@@ -30,8 +32,8 @@ func PN() workload.Workload {
 	}
 }
 
-// G returns g-counter: [PN] without negative deltas. As in Maelstrom these operations are left out, so one in three is
-// an add.
+// G returns the g-counter workload, which is [PN] without negative deltas. As in Maelstrom, those operations are
+// filtered out, so one operation in three is an add.
 func G() workload.Workload {
 	w := PN()
 	either := w.NewGenerator
@@ -41,14 +43,14 @@ func G() workload.Workload {
 	return w
 }
 
-// adding adds random numbers from -5 to 4.
+// adding generates adds of random numbers from -5 to 4.
 type adding struct{}
 
 func (adding) Next(rng *rand.Rand) workload.Invocation {
 	return workload.Invocation{F: "add", Value: strconv.AppendInt(nil, int64(rng.IntN(10))-5, 10)}
 }
 
-// growing leaves out negative deltas.
+// growing filters out negative deltas.
 type growing struct{ of workload.Generator }
 
 func (g growing) Next(rng *rand.Rand) workload.Invocation {

@@ -7,13 +7,14 @@ import (
 	"slices"
 )
 
-// sumSet is the set of possible sums, as ranges: unknown adds of small numbers make all sums in between possible.
+// sumSet is the set of possible sums. It is stored as ranges, because small adds with an unknown outcome make long runs
+// of consecutive sums possible.
 type sumSet []sumRange // ascending and not adjacent
 
 // sumRange is a range of integers, including its bounds.
 type sumRange struct{ low, high *big.Int }
 
-// sumRangesMax bounds the ranges. With n unknown adds there can be 2^n.
+// sumRangesMax limits the number of ranges, of which n adds with an unknown outcome can produce 2^n.
 const sumRangesMax = 1 << 16
 
 // sumsOf returns the possible sums if each of the doubtful adds may or may not have happened.

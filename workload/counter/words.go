@@ -7,12 +7,12 @@ import (
 	"eddy/workload/report"
 )
 
-// Summary counts the final reads.
+// Summary reports the number of final reads and the expected sums.
 func (c *Results) Summary() string {
 	return fmt.Sprintf("%s correct, expected %s", report.Plural(len(c.FinalReads), "final read", "final reads"), c.Expected())
 }
 
-// Reason counts the wrong final reads.
+// Reason reports how many final reads were wrong, or why there were none to check.
 func (c *Results) Reason() string {
 	switch {
 	case len(c.Errors) > 0:
@@ -25,10 +25,10 @@ func (c *Results) Reason() string {
 	return checker.DefaultReason(c.Valid)
 }
 
-// FailureKind is the same for all failures.
+// FailureKind returns the same name for all failures.
 func (c *Results) FailureKind() string { return "wrong sums" }
 
-// WitnessTitle does not count, since the witnesses include the adds.
+// WitnessTitle returns a heading but no count, because the witnesses also include the adds.
 func (c *Results) WitnessTitle() (string, int) { return "Wrong reads, and the adds of each process", 0 }
 
 // WriteWitnesses writes the wrong reads and the adds.

@@ -1,4 +1,4 @@
-// Package echo is the workload echo: a node replies with the value of the request.
+// Package echo defines the echo workload, in which a node must reply with the value that it was sent. [New] returns it.
 package echo
 
 import (
@@ -37,7 +37,7 @@ func New() workload.Workload {
 	}
 }
 
-// echoing sends one of 128 texts.
+// echoing generates requests that carry one of 128 strings.
 type echoing struct{}
 
 func (echoing) Next(rng *rand.Rand) workload.Invocation {
@@ -45,22 +45,22 @@ func (echoing) Next(rng *rand.Rand) workload.Invocation {
 	return workload.Invocation{F: "echo", Value: jsontext.AppendString(nil, text)}
 }
 
-// Results say whether every reply echoed its request.
+// Results records whether every reply echoed its request.
 type Results struct {
 	Valid  checker.Verdict `json:"valid?"`
 	Errors []Error         `json:"errors"`
 
-	// Refused counts the error replies among Errors. Maelstrom does not have it.
+	// Refused counts the error replies among Errors. Maelstrom's results do not have this field.
 	Refused int `json:"refused,omitempty"`
 
 	// Error is set if Maelstrom's checker failed.
 	Error json.RawMessage `json:"error,omitempty"`
 }
 
-// Error is a wrong reply in Maelstrom's form: "sent", the value, "but got back", the reply.
+// Error describes a wrong reply in Maelstrom's format: "sent", the value, "but got back", and the reply.
 type Error [4]json.RawMessage
 
-// Verdict is Invalid if a reply was wrong.
+// Verdict returns Invalid if any reply was wrong.
 func (e *Results) Verdict() checker.Verdict { return e.Valid }
 
 // check compares requests and replies. As in Maelstrom, a failed operation counts as a wrong reply, and one with an
@@ -105,7 +105,7 @@ func errorWords(e json.RawMessage) string {
 	return name + ", " + string(parts[1])
 }
 
-// echoOf returns the field echo of a reply's body, or nil.
+// echoOf returns the "echo" field of a reply's body, or nil.
 func echoOf(body json.RawMessage) (echo json.RawMessage) {
 	for field := jsontext.In(body); field.Next(); {
 		if string(field.Name) == "echo" {
@@ -115,10 +115,10 @@ func echoOf(body json.RawMessage) (echo json.RawMessage) {
 	return echo
 }
 
-// Summary is the same for all valid runs.
+// Summary returns the same text for all valid runs.
 func (e *Results) Summary() string { return "every reply echoed its request" }
 
-// Reason counts the wrong replies.
+// Reason reports the number of wrong replies and error replies.
 func (e *Results) Reason() string {
 	var parts []string
 	if e.Refused > 0 {
@@ -133,13 +133,13 @@ func (e *Results) Reason() string {
 	return checker.DefaultReason(e.Valid)
 }
 
-// FailureKind is the same for all failures.
+// FailureKind returns the same name for all failures.
 func (e *Results) FailureKind() string { return "replies that differ from their requests" }
 
-// WitnessTitle counts the wrong replies.
+// WitnessTitle returns a heading and the number of wrong replies.
 func (e *Results) WitnessTitle() (string, int) { return "Wrong replies", len(e.Errors) }
 
-// WriteWitnesses writes requests and replies.
+// WriteWitnesses writes each wrong reply with its request.
 func (e *Results) WriteWitnesses(p *report.Page, loc report.Locator, witnesses []checker.Witness) {
 	for _, w := range witnesses {
 		got := report.Clip(string(w.Got))

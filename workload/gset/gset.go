@@ -1,4 +1,4 @@
-// Package gset is the workload g-set: a grow-only set.
+// Package gset defines the g-set workload, which tests a grow-only set. [New] returns it.
 package gset
 
 import (

@@ -8,31 +8,31 @@ import (
 	"time"
 )
 
-// unplaced is the process of an operation without one, until place assigns it.
+// unplaced is the process number of an operation that has none, until place assigns one.
 const unplaced = -2
 
-// parts says which optional parts an operation has.
+// parts records which optional fields an operation has.
 type parts struct {
 	index, time, f, process bool
 	list                    continued
 }
 
-// assumptions fills in the missing parts of a history, and records what it assumed.
+// assumptions fills in the missing fields of a history, and records what it assumed.
 type assumptions struct {
-	count     int  // operations so far
-	last      int  // index of the last one
+	count     int  // number of operations so far
+	last      int  // index of the last operation
 	unindexed bool // no operation has an index
 	untimed   bool // no operation has a time
 	unsorted  bool // the operations are not in the order of their indices
-	unplaced  bool // no operation of a client has a process
+	unplaced  bool // no client operation has a process
 	clients   int
 	unnamed   int  // operations without an f
 	skipped   int  // lines of a log that are not operations
-	only      bool // there are completions only
-	shifted   bool // the times counted from long before the run
+	only      bool // the history has only completions
+	shifted   bool // the times did not count from the start of the run, and were shifted
 }
 
-// complete fills in the missing parts that do not depend on later operations.
+// complete fills in the missing fields that do not depend on later operations.
 func (a *assumptions) complete(op *Op, has parts) error {
 	if op.Process != Nemesis {
 		switch a.clients++; {
@@ -82,12 +82,12 @@ func (a *assumptions) sort(h History) error {
 	return nil
 }
 
-// startMax is how long after the start of its run a history may begin. Others have the time of day, or that since the
-// start of a machine.
+// startMax is the latest plausible time for the first operation. Later times are assumed to be wall-clock times, or to
+// count from the boot of a machine.
 const startMax = time.Hour
 
-// whole fills in the other missing parts after the last operation, and describes what it assumed in sentences. Errors
-// mention name.
+// whole fills in the remaining fields once all operations have been read, and returns sentences that describe what it
+// assumed. Errors are prefixed with name.
 func (a *assumptions) whole(h History, name string) (History, []string, error) {
 	if a.unsorted {
 		if err := a.sort(h); err != nil {
@@ -150,7 +150,7 @@ func (a *assumptions) sentences() []string {
 	return all
 }
 
-// place assigns a process to every client operation. only says that there are no invocations.
+// place assigns a process to every client operation. The argument only is true if the history has no invocations.
 func place(h History, only bool) error {
 	clients := 0
 	var open []int // positions of invocations
@@ -177,7 +177,7 @@ func place(h History, only bool) error {
 	return nil
 }
 
-// completedBy returns the one open invocation that a completion fits.
+// completedBy returns the unique open invocation that matches a completion.
 func completedBy(h History, completion int, open []int) (int, error) {
 	op := &h[completion]
 	var same, fits []int
@@ -200,7 +200,8 @@ func completedBy(h History, completion int, open []int) (int, error) {
 	return 0, fmt.Errorf("operation %d completes %s, and %d are open that it may be the end of: expected each operation to name its process", op.Index, op.F, max(len(fits), 2))
 }
 
-// fitting reports whether a completion's value can belong to an invocation's: known parts must be equal.
+// fitting reports whether a completion's value matches an invocation's. The parts that the invocation specifies must be
+// equal.
 func fitting(invoked, completed json.RawMessage) bool {
 	if len(invoked) == 0 || string(invoked) == "null" {
 		return true
@@ -220,10 +221,10 @@ func fitting(invoked, completed json.RawMessage) bool {
 	return true
 }
 
-// begun adds an invocation for every completion, right after the previous operation of its process or at the start.
-// Both have the index of the completion.
+// begun adds an invocation for every completion, immediately after the previous operation of its process or at the
+// start of the history. The invocation gets the same index as its completion.
 func begun(h History) History {
-	next := map[int][]int{} // by position of the operation before it, -1 for the start
+	next := map[int][]int{} // completions by the position of their predecessor, or -1 if they have none
 	last := map[int]int{}
 	for i, op := range h {
 		if op.Process == Nemesis {

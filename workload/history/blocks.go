@@ -10,9 +10,9 @@ import (
 	"slices"
 )
 
-// readLines reads a history with an operation on each line, of which toJSON returns the JSON. All processors parse
-// blocks of lines; the operations are put together in order. size is that of the file, or 0. share replaces long lists
-// that were read by a [List].
+// readLines reads a history that has one operation per line, using toJSON to convert each line. Blocks of lines are
+// parsed in parallel and assembled in order. The argument size is the file size, or 0 if it is unknown. If share is
+// true, long lists in read results are replaced by a [List].
 func readLines(src *bufio.Reader, size int64, name string, toJSON lineDecoder, share bool) (h History, assumed []string, err error) {
 	var a assumptions
 	var continued, long Lists
@@ -59,8 +59,8 @@ func readLines(src *bufio.Reader, size int64, name string, toJSON lineDecoder, s
 	return a.whole(h, name)
 }
 
-// expected returns how many operations may follow the first n, which took read bytes of a file: at least a quarter as
-// many, at most as many again, and in between as many as the rest of the file seems to have.
+// expected estimates how many operations follow the first n, which took the given number of bytes. It extrapolates from
+// the file size, but returns at least about n/4 and at most about n.
 func expected(n int, read, size int64) int {
 	rest := int(float64(size-read) / float64(read+1) * float64(n) * 1.02)
 	return 1024 + max(n/4, min(rest, n))
@@ -69,16 +69,16 @@ func expected(n int, read, size int64) int {
 // lineDecoder returns the JSON of the operation on a line.
 type lineDecoder func(line []byte) (json.RawMessage, error)
 
-// block is a part of a history that ends with a line. Lines may have any length; blank ones are skipped.
+// block is a part of a history that ends at a line boundary. Lines may have any length, and blank lines are skipped.
 type block struct {
 	text   []byte
 	last   bool  // no text follows
-	broken error // that ended the text early
+	broken error // the read error that cut the text short, if any
 
-	parsed chan struct{} // has a value after each parse
+	parsed chan struct{} // receives a value when a parse has finished
 	ops    []parsedOp
-	line   int   // the last one parsed, from 1
-	err    error // of that line
+	line   int   // number of the last line parsed, starting at 1
+	err    error // error in that line, if any
 	kept   keeper
 	names  names
 }
@@ -91,7 +91,8 @@ type parsedOp struct {
 
 const blockBytes = 1 << 18
 
-// fill reads the next lines. The first begins with start, and the one after them with the result.
+// fill reads the next lines into the block, beginning with the partial line start. It returns the partial line that
+// follows them.
 func (b *block) fill(src *bufio.Reader, start []byte) (rest []byte) {
 	b.text = append(b.text[:0], start...)
 	for {
@@ -100,7 +101,7 @@ func (b *block) fill(src *bufio.Reader, start []byte) (rest []byte) {
 		n, err := io.ReadFull(src, b.text[end:])
 		b.text = b.text[:end+n]
 		lines := end + 1 + bytes.LastIndexByte(b.text[end:], '\n')
-		if err == nil || err == io.EOF || err == io.ErrUnexpectedEOF { // of ReadFull or of src
+		if err == nil || err == io.EOF || err == io.ErrUnexpectedEOF { // the EOF may come from ReadFull or from src
 			_, err = src.Peek(1)
 		}
 		if b.last = err != nil; err == io.EOF {
@@ -119,7 +120,8 @@ func (b *block) parse(toJSON lineDecoder) {
 		var line []byte
 		line, rest, _ = bytes.Cut(rest, []byte{'\n'})
 		b.line++
-		if line = bytes.TrimRight(line, " \t\r,"); len(bytes.TrimSpace(line)) == 0 { // a comma comes from a list
+		// a trailing comma is left over from a JSON list
+		if line = bytes.TrimRight(line, " \t\r,"); len(bytes.TrimSpace(line)) == 0 {
 			continue
 		}
 		if named, err := checkFormat(line); named {
@@ -144,7 +146,7 @@ func (b *block) parse(toJSON lineDecoder) {
 	b.parsed <- struct{}{}
 }
 
-// keeper copies the parts of a line that an operation keeps, many into one allocation.
+// keeper copies the parts of a line that an operation retains, packing many of them into one allocation.
 type keeper struct{ free []byte }
 
 const keeperBytes = 1 << 16

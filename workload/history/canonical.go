@@ -10,12 +10,12 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// Canonical returns the canonical form of a JSON value. Two values are equal if and only if their forms are. The form
-// is JSON without white space, with sorted keys and the fewest escapes. Of a repeated key the last one counts. Integers
-// are exact at any size, and never equal a number with a point or an exponent; those are compared by their decimal
-// value, so 1e2 is 100.0 and not 100.
+// Canonical returns the canonical form of a JSON value. Two values are equal if and only if their canonical forms are.
+// The form is JSON without white space, with sorted keys and minimal escaping. If a key is repeated, its last value
+// wins. Integers are exact at any size, and never equal a number with a decimal point or an exponent. Such numbers are
+// compared by their decimal value, so 1e2 equals 100.0 but not 100.
 //
-// An empty text is null. Text that is not JSON is returned unchanged.
+// Empty input is treated as null. Input that is not JSON is returned unchanged.
 func Canonical(raw json.RawMessage) string {
 	if jsontext.IsPlainInteger(raw) {
 		return string(raw)
@@ -29,12 +29,12 @@ func Canonical(raw json.RawMessage) string {
 	return string(jsontext.AppendCanonical(make([]byte, 0, len(raw)), raw))
 }
 
-// valid is json.Valid, but several times faster for what package wire reads, which is stricter.
+// valid is equivalent to json.Valid, but several times faster for input that the stricter wire.Valid accepts.
 func valid(text []byte) bool { return wire.Valid(text) || json.Valid(text) }
 
-// Compare is a total order of values in canonical form: null, booleans, numbers, strings, arrays, objects. Within a
-// kind it is Clojure's order: false before true, numbers by value (an integer before the equal number with a point),
-// strings by UTF-16 code unit, arrays by length and then by element. Objects are ordered by their text.
+// Compare defines a total order on values in canonical form: null, booleans, numbers, strings, arrays, objects. Within
+// a kind it follows Clojure: false before true, numbers by value (an integer before an equal number with a decimal
+// point), strings by UTF-16 code unit, and arrays by length and then by element. Objects are ordered by their text.
 func Compare(a, b string) int {
 	if a == b {
 		return 0

@@ -16,17 +16,19 @@ import (
 // General EDN decoders reject integers over 64 bits without an N, ratios, ##Inf and the 0x… of #object, all of which
 // Jepsen prints, and read characters as numbers.
 //
-// Forms without a JSON equivalent become: keywords, symbols and characters, strings (without colon or backslash);
-// lists, arrays; sets, arrays in the order of Compare; ratios, and numbers that are not finite, strings; BigDecimals,
-// numbers with a point; tagged forms, the form. Keys that are not strings become their printed form: of keywords the
-// name, of others the canonical JSON.
+// Forms without a JSON equivalent are converted as follows:
+//   - Keywords, symbols and characters become strings, without the colon or backslash.
+//   - Lists become arrays, and sets become arrays sorted by Compare.
+//   - Ratios and non-finite numbers become strings, and BigDecimals become numbers with a decimal point.
+//   - A tagged form becomes the form without its tag.
+//   - A map key that is not a string becomes its name if it is a keyword, and its canonical JSON otherwise.
 type ednReader struct {
 	src   []byte
 	pos   int
 	depth int
 }
 
-// ednDepthMax bounds nesting; it is the bound of encoding/json too.
+// ednDepthMax limits nesting to the same depth as encoding/json.
 const ednDepthMax = 10_000
 
 // next appends the JSON of the next form to dst. more is false at the end of the text.
@@ -186,7 +188,7 @@ func (r *ednReader) set(dst []byte) ([]byte, error) {
 	return append(dst, ']'), nil
 }
 
-// mapForm reads a map. namespace is that of #:namespace{…}, put before each keyword that has none.
+// mapForm reads a map. For a namespaced map, #:namespace{…}, namespace is prefixed to each keyword that has none.
 func (r *ednReader) mapForm(dst []byte, namespace string) ([]byte, error) {
 	dst = append(dst, '{')
 	taken := map[string]byte{}
@@ -204,8 +206,8 @@ func (r *ednReader) mapForm(dst []byte, namespace string) ([]byte, error) {
 	})
 }
 
-// mapKey reads a key and returns its name in the object. Keys that differ in EDN only by kind, such as :a and "a", stay
-// apart: the later one is printed in full. taken has the kinds of the names before it.
+// mapKey reads a key and returns its name in the JSON object. Keys that differ in EDN only by kind, such as :a and "a",
+// stay distinct, because the later one is printed in full. The map taken holds the kinds of the earlier names.
 func (r *ednReader) mapKey(namespace string, taken map[string]byte) (string, error) {
 	start := r.pos
 	raw, err := r.form(nil)
@@ -237,7 +239,7 @@ func (r *ednReader) mapKey(namespace string, taken map[string]byte) (string, err
 	return name, nil
 }
 
-// dispatch reads what starts with #: a set, a tagged form, ##Inf, #"regex".
+// dispatch reads a form that starts with #: a set, a tagged form, ##Inf or #"regex".
 func (r *ednReader) dispatch(dst []byte) ([]byte, error) {
 	r.pos++
 	switch c := r.peek(0); {
@@ -264,7 +266,7 @@ func (r *ednReader) dispatch(dst []byte) ([]byte, error) {
 	return r.required(dst, "a form after the tag #"+tag)
 }
 
-// stringForm copies a string: EDN's escapes are JSON's, save for the octal one.
+// stringForm copies a string. EDN has the same escapes as JSON, apart from the octal one.
 func (r *ednReader) stringForm(dst []byte) ([]byte, error) {
 	start := r.pos
 	dst = append(dst, '"')
@@ -287,7 +289,7 @@ func (r *ednReader) stringForm(dst []byte) ([]byte, error) {
 			dst = append(dst, c)
 		}
 	}
-	r.pos = start // the place worth naming is where the string opened
+	r.pos = start // report the position at which the string was opened
 	return dst, fmt.Errorf("a string is never closed: expected a quote before the end of the text")
 }
 
@@ -302,7 +304,7 @@ func escapeSize(b []byte) int {
 	return 0
 }
 
-// regex reads #"…", in which a backslash is only a backslash.
+// regex reads #"…", in which backslashes are kept literally.
 func (r *ednReader) regex(dst []byte) ([]byte, error) {
 	start := r.pos
 	end := jsontext.SkipString(r.src, start)

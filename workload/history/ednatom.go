@@ -11,7 +11,8 @@ import (
 	"eddy/internal/lazy"
 )
 
-// The numbers of EDN, and of what Clojure prints beyond it: ratios, and the hexadecimal hash codes inside #object.
+// These patterns match EDN's numbers, and two more kinds that Clojure prints: ratios, and the hexadecimal hash codes
+// inside #object.
 var (
 	ednInteger = lazy.Regexp(`^[+-]?(0|[1-9][0-9]*)N?$`)
 	ednFloat   = lazy.Regexp(`^[+-]?(0|[1-9][0-9]*)(\.[0-9]*)?([eE][+-]?[0-9]+)?M?$`)
@@ -21,7 +22,7 @@ var (
 
 // appendAtom appends the JSON of a token without delimiters: nil, a boolean, a number, a keyword or a symbol.
 func appendAtom(dst, token []byte) ([]byte, error) {
-	if jsontext.IsPlainInteger(token) { // most of a history is these
+	if jsontext.IsPlainInteger(token) { // fast path for the most common token
 		return append(dst, token...), nil
 	}
 	switch text := string(token); {
@@ -69,8 +70,8 @@ func appendNumber(dst []byte, text string) ([]byte, error) {
 	return dst, fmt.Errorf("%s is not a number: expected one such as 1, 1N, 1.5, 1.5M or 1/2", excerpt([]byte(text)))
 }
 
-// jsonFloat writes a number with a point the way JSON wants it. The point stays even where nothing follows it, for it
-// is what tells 1.0 from 1.
+// jsonFloat converts a floating-point number to JSON syntax. It always keeps the decimal point, which distinguishes 1.0
+// from 1.
 func jsonFloat(text string) string {
 	mantissa, exponent := text, ""
 	if i := strings.IndexAny(text, "eE"); i >= 0 {

@@ -6,8 +6,8 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// EachElement calls f with each element of a JSON list, until f returns false. It returns false if raw is not a list.
-// null and an empty text count as an empty list.
+// EachElement calls f for each element of a JSON list, until f returns false. It returns false if raw is not a list.
+// Null and empty input are treated as an empty list.
 func EachElement(raw json.RawMessage, f func(element json.RawMessage) bool) bool {
 	i := jsontext.SkipSpace(raw, 0)
 	if i == len(raw) || raw[i] == 'n' {
@@ -29,7 +29,8 @@ func elements(canonical string) []string {
 	return all
 }
 
-// Mop returns the parts of a micro-operation of a transaction, such as ["r",key,value]. ok is false if it has others.
+// Mop splits a transaction's micro-operation, such as ["r",key,value], into its parts. It returns ok = false unless raw
+// is a list of exactly three elements.
 func Mop(raw json.RawMessage) (f, key, value json.RawMessage, ok bool) {
 	parts := jsontext.In(raw)
 	for _, part := range []*json.RawMessage{&f, &key, &value} {

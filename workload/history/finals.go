@@ -8,9 +8,10 @@ const waitingForRecovery = "Waiting for recovery"
 // setOps are the operations of workloads that end with a read by every worker.
 var setOps = []string{"add", "broadcast", "read"}
 
-// markFinals marks the final reads in a history of a format that does not mark them: at the end of a run, every worker
-// reads once. If there are fewer reads after the last write, some can belong to the main phase; partial accepts them.
-// It returns the number of marked reads, and false for workloads without final reads.
+// markFinals marks the final reads in a history whose format does not mark them, relying on the fact that every worker
+// reads once at the end of a run. If fewer reads follow the last write, some may belong to the main phase, and they are
+// marked only if partial is true. It returns the number of marked reads, and applies = false for workloads without
+// final reads.
 func (h History) markFinals(partial bool) (marked int, applies bool) {
 	written := false
 	for _, op := range h {
@@ -46,8 +47,8 @@ func (h History) markFinals(partial bool) (marked int, applies bool) {
 	return len(last), true
 }
 
-// workers returns the number of workers of a run. As in Jepsen, a worker begins as the process of its own number, and
-// after an operation with an unknown outcome continues as the process whose number is higher by that of all workers.
+// workers infers the number of workers in a run. As in Jepsen, worker i starts as process i, and after each operation
+// with an unknown outcome its process number increases by the number of workers.
 func (h History) workers() int {
 	processes, crashed := map[int]bool{}, map[int]bool{}
 	for _, op := range h {

@@ -10,23 +10,23 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// FormatVersion is the version of history.jsonl with a [List] in it. A line before the first of them says so, which
-// programs that know only version 1 refuse:
+// FormatVersion is the format version of a history.jsonl that contains a [List]. The version is announced before the
+// first List, by a line that programs which know only version 1 reject:
 //
 //	{"eddy:format":2,"type":"format 2: this file needs a newer eddy"}
 //
-// An operation with "eddy:list":3,"eddy:from":1500 continues list 3 after its first 1,500 elements with those of its
-// value. That is the list that it read, and list 3 from now on. Histories of other programs have no fields with these
-// names.
+// An operation with "eddy:list":3,"eddy:from":1500 read the first 1,500 elements of list 3, followed by the elements in
+// its value. The combined list becomes the new list 3. Histories from other programs have no fields with these names.
 const FormatVersion = 2
 
 // formatField begins the line that names the version.
 const formatField = `{"eddy:format":`
 
-// Encoder encodes a history as lines of history.jsonl, each [List] as what it adds to the last one of its source.
+// Encoder encodes a history as lines of history.jsonl. It encodes each [List] as the difference from the previous list
+// from the same source.
 type Encoder struct{ last []List }
 
-// Append appends the line of an operation, with its line feed.
+// Append appends the line for an operation to dst, including the newline.
 func (e *Encoder) Append(dst []byte, op Op) []byte {
 	if op.List.IsZero() {
 		return append(op.appendJSON(dst, nil), '\n')
@@ -44,10 +44,11 @@ func (e *Encoder) Append(dst []byte, op Op) []byte {
 	return append(op.appendJSON(dst, fmt.Appendf(nil, `,"eddy:list":%d,"eddy:from":%d`, number, shared)), '\n')
 }
 
-// Decoder decodes the lines of an [Encoder] one after the other.
+// Decoder decodes the lines that an [Encoder] wrote. It must be given them in order.
 type Decoder struct{ lists Lists }
 
-// Decode returns the operation of a line, with its whole value. any is false for a line that only names the version.
+// Decode returns the operation on a line, with its full value. It returns any = false for a line that only announces
+// the format version.
 func (d *Decoder) Decode(line []byte) (op Op, any bool, err error) {
 	if named, err := checkFormat(line); named {
 		return op, false, err
@@ -72,16 +73,16 @@ func checkFormat(line []byte) (named bool, err error) {
 	return true, err
 }
 
-// continued says which list the value of an operation continues, and after how many elements.
+// continued identifies the list that an operation's value continues, and how many of its elements are kept.
 type continued struct {
 	any          bool
 	number, from int
 }
 
-// listsMax bounds the numbers of lists in a file: more than there are nodes.
+// listsMax limits the list numbers in a file. It exceeds any realistic number of nodes.
 const listsMax = 1 << 20
 
-// resolve gives an operation the list that its value continues.
+// resolve replaces an operation's incremental value by the full list.
 func (s *Lists) resolve(op *Op, c continued) error {
 	if !c.any {
 		return nil
@@ -109,7 +110,8 @@ func (s *Lists) share(op *Op) {
 	s.Take(strconv.Itoa(op.Process), op)
 }
 
-// Take replaces the JSON list that is the value of an operation by a [List], if it begins like the last one of its source.
+// Take replaces an operation's value, which must be a JSON list, by a [List] if it shares a prefix with the previous
+// list from the same source.
 func (s *Lists) Take(source string, op *Op) {
 	short := s.Shorten(source, op.Value)
 	if op.List = s.Add(source, short.First, short.Text); !op.List.IsZero() {

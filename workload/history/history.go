@@ -5,15 +5,15 @@ import (
 	"slices"
 )
 
-// History is the operations of a run in order.
+// History is the sequence of operations in a run.
 type History []Op
 
-// HasLists reports whether an operation has a [List].
+// HasLists reports whether any operation has a [List].
 func (h History) HasLists() bool {
 	return slices.ContainsFunc(h, func(op Op) bool { return !op.List.IsZero() })
 }
 
-// Whole returns the history with the whole value of each operation in Value, and no [List].
+// Whole returns a history in which every [List] is expanded into its operation's Value.
 func (h History) Whole() History {
 	if !h.HasLists() {
 		return h
@@ -26,15 +26,16 @@ func (h History) Whole() History {
 	return whole
 }
 
-// Pairing connects invocations and completions by their positions in a history.
+// Pairing matches invocations and completions by their positions in a history.
 type Pairing struct {
 	partner []int32
 }
 
 const unpaired = -1
 
-// Pair connects invocations and completions. It returns an error if a process has two open operations, or completes an
-// operation that it did not invoke. Open invocations and operations of the nemesis have no partner.
+// Pair matches each invocation with its completion. It returns an error if a process has two open operations, or
+// completes an operation that it did not invoke. Invocations that never completed and nemesis operations have no
+// partner.
 func (h History) Pair() (Pairing, error) {
 	partner := make([]int32, len(h))
 	open := map[int]int32{}

@@ -8,8 +8,8 @@ import (
 	"io"
 )
 
-// jsonLine returns a line of history.jsonl if it is valid JSON. The error for another one, such as one truncated by a
-// crash, says what was expected.
+// jsonLine returns a line of history.jsonl if it is valid JSON. For any other line, such as one truncated by a crash,
+// it returns an error that describes what was expected.
 func jsonLine(line []byte) (json.RawMessage, error) {
 	if !valid(line) {
 		return nil, invalidLine(line)
@@ -17,11 +17,11 @@ func jsonLine(line []byte) (json.RawMessage, error) {
 	return line, nil
 }
 
-// TruncatedError is the error for a line that is not whole. As the last line of a file, it was being written when the
-// disk was full or the writer was killed.
+// TruncatedError reports an incomplete line. If it is the last line of a file, it was being written when the disk
+// filled up or the writer was killed.
 type TruncatedError struct {
-	End  string // of the line
-	Last bool   // no line follows
+	End  string // the last bytes of the line
+	Last bool   // this is the last line of the file
 }
 
 func (e *TruncatedError) Error() string {

@@ -12,15 +12,15 @@ import (
 	"eddy/internal/lazy"
 )
 
-// opLine matches an operation as Jepsen prints it, in history.txt or, after the logger's name, in a log. The groups are
-// logger, process, type, f, and value with error.
+// opLine matches an operation as Jepsen prints it, either in history.txt or after the logger's name in a log. The
+// groups are the logger, the process, the type, f, and the value followed by any error.
 var opLine = lazy.Regexp(`^[ \t]*(.*\bjepsen\.(?:util|print)\s*[-:]?\s+)?(\d+|:?nemesis)\s+:(invoke|ok|fail|info)\s+(\S+)\s*(.*)$`)
 
-// logStamp matches the time of a line of a log.
+// logStamp matches the timestamp of a log line.
 var logStamp = lazy.Regexp(`\b(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d:\d\d)[,.](\d{3})`)
 
-// lineNumber matches the number before a line, as cat -n, nl and grep -n print it. numbered matches a text whose first
-// line has one before an operation.
+// lineNumber matches a line number as printed by cat -n, nl and grep -n. numbered matches a text whose first line is a
+// numbered operation.
 var (
 	lineNumber = lazy.Regexp(`(?m)^[ \t]*\d+[\t:][ \t]*`)
 	numbered   = lazy.Regexp(`^\s*\d+[\t:][ \t]*([\[({#;]|\d+\s+:|:?nemesis\s|[A-Z]+\s.*\bjepsen\.)`)
@@ -31,7 +31,7 @@ var heading = lazy.Regexp("^(?:\\s*(?:# |//|```).*\n)+")
 
 var fence = []byte("```")
 
-// brokenLine matches an operation whose process is none.
+// brokenLine matches a line that looks like an operation but has an invalid process.
 var brokenLine = lazy.Regexp(`^\s*\S+\s+:(invoke|ok|fail|info)\s`)
 
 // hasOpLine reports whether a text has a line that opLine matches.
@@ -44,13 +44,13 @@ func hasOpLine(text []byte) bool {
 	return false
 }
 
-// trimmed returns a line without its end, and with plain spaces for those of web pages.
+// trimmed removes a line's terminator, and replaces the non-breaking spaces that web pages use with plain ones.
 func trimmed(line []byte) []byte {
 	return bytes.ReplaceAll(bytes.TrimRight(line, "\r\n"), []byte("\u00a0"), []byte(" "))
 }
 
-// readOpLines reads operations printed by Jepsen. In a log it skips other lines. Elsewhere the lines after an error
-// continue it.
+// readOpLines reads operations printed by Jepsen. In a log, it skips all other lines. In other files, the lines after
+// an error are a continuation of that error.
 func readOpLines(src *bufio.Reader, name string) (h History, assumed []string, err error) {
 	r := opLines{open: map[int]json.RawMessage{}}
 	for n := 1; ; n++ {
@@ -74,8 +74,8 @@ type opLines struct {
 	h       History
 	open    map[int]json.RawMessage // values of open invocations by process
 	log     bool
-	final   bool      // the log said that the recovery began
-	started time.Time // the first time in a log
+	final   bool      // the log has announced the start of the recovery
+	started time.Time // the first timestamp in a log
 	failure []byte    // the error of the last operation as printed, nil if it has none
 	longer  bool      // failure has more than one line
 }
@@ -125,7 +125,7 @@ func (r *opLines) add(line [][]byte) error {
 			r.started = at
 		}
 		op.Time, has.time = at.Sub(r.started), true
-		if len(r.h) > 0 { // threads may log in another order than they read the clock
+		if len(r.h) > 0 { // threads may log in a different order from the one in which they read the clock
 			op.Time = max(op.Time, r.h[len(r.h)-1].Time)
 		}
 	}
@@ -137,7 +137,7 @@ func (r *opLines) add(line [][]byte) error {
 	return nil
 }
 
-// endError converts an error of several lines when its last line has been read.
+// endError converts a multi-line error once its last line has been read.
 func (r *opLines) endError() {
 	if r.longer {
 		r.h[len(r.h)-1].Error = errorOf(bytes.TrimSpace(r.failure))

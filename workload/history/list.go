@@ -10,37 +10,39 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// List is a long JSON list that shares its beginning with other lists. A read of a set that only grows returns all its
-// elements, so the values of a run's reads grow with the square of its length. As a List, each takes what it adds to an
-// earlier one. The zero value is no list.
+// List is a long JSON list that shares a prefix with other lists. A read of a grow-only set returns all of its
+// elements, so the total size of the reads in a run is quadratic in the run's length. Stored as a List, each read takes
+// only the space for the elements that it adds to an earlier one. The zero value represents no list.
 type List struct {
-	of *Piece // the last of the list
-	n  int    // elements of the list, in all pieces
+	of *Piece // the list's last piece
+	n  int    // number of elements in the list, over all pieces
 }
 
-// Piece has elements that lists of the same source share. A list has the first elements of its last piece, and all that
-// precede them.
+// Piece holds elements that lists from the same source share. A list consists of a prefix of its last piece, and all
+// elements that precede that piece.
 type Piece struct {
 	source int
-	before List   // what precedes the piece
+	before List   // the elements that precede this piece
 	depth  int    // number of pieces before it
-	text   []byte // the elements as they stand in the lists, with commas between
+	text   []byte // the elements as the node sent them, separated by commas
 	ends   []uint32
 }
 
-// ListBytesMin is the length from which it is worth keeping a value as a [List]. Shorter ones cost little together.
+// ListBytesMin is the size from which it is worth storing a value as a [List]. Shorter values take little space in
+// total.
 const ListBytesMin = 16 << 10
 
-// listDepthMax bounds how many pieces a list has. Another piece starts where a list differs from the one before it.
+// listDepthMax limits the number of pieces in a list. A new piece starts wherever a list diverges from the previous
+// one.
 const listDepthMax = 100
 
 // Len returns the number of elements.
 func (l List) Len() int { return l.n }
 
-// IsZero reports whether there is no list.
+// IsZero reports whether l is the zero value, which represents no list.
 func (l List) IsZero() bool { return l.of == nil }
 
-// own returns the elements of l that are in its last piece, with commas between. There is at least one.
+// own returns the comma-separated elements of l that are in its last piece. There is at least one.
 func (l List) own() []byte { return l.of.text[:l.of.ends[l.n-l.of.before.n-1]] }
 
 // bytes returns the length of the elements with their commas.
@@ -75,10 +77,10 @@ func (l List) first(n int) List {
 	return l
 }
 
-// End returns the last piece of a list, which identifies it together with the length, and what precedes the piece.
+// End returns the last piece of l and the list that precedes that piece. The piece and the length together identify l.
 func (l List) End() (piece *Piece, before List) { return l.of, l.of.before }
 
-// Each calls f with the elements of the list's last piece from a position of the list on, which must be in that piece.
+// Each calls f for each element of l, starting at index from. That index must lie within the last piece.
 func (l List) Each(from int, f func(element json.RawMessage)) {
 	ends, start := l.of.ends[:l.n-l.of.before.n], uint32(0)
 	if from -= l.of.before.n; from > 0 {
@@ -90,8 +92,8 @@ func (l List) Each(from int, f func(element json.RawMessage)) {
 	}
 }
 
-// extended returns l with more elements, which have commas between. It shares the elements of l, and those that another
-// list has after them.
+// extended returns l followed by the comma-separated elements in more. The result shares storage with l, and with any
+// other list that continues l with the same elements.
 func (l List) extended(source int, more []byte) List {
 	if l.of != nil {
 		n, end := l.of.begins(l.n-l.of.before.n, len(l.of.ends), more)
@@ -126,7 +128,8 @@ func (l List) extended(source int, more []byte) List {
 	return List{p, p.before.n + len(p.ends)}
 }
 
-// begins returns how many elements of l begin a text of elements with commas between, and where the last of them ends.
+// begins returns how many elements of l form a prefix of text, which holds comma-separated elements, and the offset at
+// which that prefix ends.
 func (l List) begins(text []byte) (n, end int) {
 	if l.of == nil {
 		return 0, 0
@@ -144,7 +147,8 @@ func (l List) begins(text []byte) (n, end int) {
 	return n + own, end + length
 }
 
-// begins returns how many elements of the piece, from one up to another, begin a text, and where the last of them ends.
+// begins returns how many of the piece's elements in the range [from, to) form a prefix of text, and the offset at
+// which that prefix ends.
 func (p *Piece) begins(from, to int, text []byte) (n, end int) {
 	if from == to {
 		return 0, 0
@@ -155,7 +159,7 @@ func (p *Piece) begins(from, to int, text []byte) (n, end int) {
 	}
 	same := start + commonLength(p.text[start:p.ends[to-1]], text)
 	n = sort.Search(to-from, func(i int) bool { return int(p.ends[from+i]) > same })
-	if n > 0 { // the last one may continue in the text: 12 begins 123
+	if n > 0 { // the last element may match only partly: 12 is a prefix of 123
 		if next := int(p.ends[from+n-1]) - start; next < len(text) && text[next] != ',' && text[next] != ']' {
 			n--
 		}
@@ -166,24 +170,25 @@ func (p *Piece) begins(from, to int, text []byte) (n, end int) {
 	return n, int(p.ends[from+n-1]) - start
 }
 
-// Lists keeps the last list of each source, such as a node, to say what the next one adds.
+// Lists remembers the last list from each source, such as a node, so that the next one can be stored as a difference.
 type Lists struct {
-	BytesMin int            // of the lists that its owner gives it
-	numbers  map[string]int // of the sources
+	BytesMin int            // minimum size of the lists that the owner passes in
+	numbers  map[string]int // number of each source, by name
 	sources  []source       // by number
 }
 
-// source is where lists come from. Many sources never return two lists that begin alike, such as a node that keeps its
-// values in a hash map. So a list is taken apart only when another one begins like it.
+// source holds the last list from one source. Many sources never return two lists with a common prefix, for example a
+// node that keeps its values in a hash map. A list is therefore split into elements only once another list shares its
+// prefix.
 type source struct {
 	last   List
-	whole  []byte // the elements of the last list, instead of last
-	bytes  int    // of its elements
-	memory *byte  // where these begin, if they never change
+	whole  []byte // the unsplit elements of the last list, used instead of last
+	bytes  int    // size of the last list's elements
+	memory *byte  // address of those elements, if they are known to be immutable
 }
 
-// beginsLast returns how many elements of the last list begin a text, and where the last of them ends. It is none
-// unless they are half of that list.
+// beginsLast returns how many elements of the last list form a prefix of text, and the offset at which that prefix
+// ends. It returns zeros unless the prefix covers at least half of the last list.
 func (s *source) beginsLast(number int, text []byte) (n, end int) {
 	if s.whole != nil && 2*commonLength(s.whole, text) >= s.bytes {
 		s.last, s.whole = List{}.extended(number, s.whole), nil
@@ -194,19 +199,19 @@ func (s *source) beginsLast(number int, text []byte) (n, end int) {
 	return n, end
 }
 
-// Shortened is a text without the first elements of the first list in it.
+// Shortened is a text from whose first JSON list the leading elements have been removed.
 type Shortened struct {
 	Text  []byte
-	First List // the elements that are missing
-	Bytes int  // of them
-	at    int  // where the list begins in Text
+	First List // the removed elements
+	Bytes int  // size of the removed elements
+	at    int  // offset of the list in Text
 }
 
-// listWithin bounds how far from the beginning of a text its list begins.
+// listWithin limits how far into a text Shorten looks for the start of a list.
 const listWithin = 1 << 10
 
-// Shorten removes from a text the elements that begin both its first list and the last list of a source. The text need
-// not be JSON: it is JSON without them if and only if it is JSON with them.
+// Shorten removes from the first list in text the prefix that it shares with the source's last list. The text need not
+// be valid JSON; the result is valid if and only if the text is.
 func (s *Lists) Shorten(source string, text []byte) Shortened {
 	whole := Shortened{Text: text}
 	number, known := s.numbers[source]
@@ -231,8 +236,9 @@ func (s *Lists) Shorten(source string, text []byte) Shortened {
 	return Shortened{Text: append(bytes.Clone(text[:at+1]), list[end:]...), First: s.sources[number].last.first(n), Bytes: end, at: at}
 }
 
-// Insert is [Lists.Shorten] for a text that lacks all elements of its first list, which belong at a place in it. They
-// must never change, so those that were there before need not be compared.
+// Insert is like [Lists.Shorten], but takes the elements of the first list separately from text, in which they belong
+// at offset at. The elements must never be modified, so that a prefix that was passed before need not be compared
+// again.
 func (s *Lists) Insert(name string, text []byte, at int, elements []byte) Shortened {
 	number, known := s.numbers[name]
 	n, end := 0, 0
@@ -252,7 +258,7 @@ func (s *Lists) Insert(name string, text []byte, at int, elements []byte) Shorte
 	return Shortened{Text: slices.Concat(text[:at], elements[end:], text[at:]), First: first, Bytes: end, at: at - 1}
 }
 
-// Whole returns the text with the missing elements.
+// Whole returns the text with the removed elements restored.
 func (s Shortened) Whole() []byte {
 	if s.Bytes == 0 {
 		return s.Text
@@ -264,14 +270,14 @@ func (s Shortened) Whole() []byte {
 	return append(whole, s.Text[s.at+1:]...)
 }
 
-// Misses reports whether the missing elements are those of value, which is a part of the text.
+// Misses reports whether the removed elements belong to value, which must be a subslice of s.Text.
 func (s Shortened) Misses(value []byte) bool {
 	return s.Bytes > 0 && len(value) > 0 && &value[0] == &s.Text[s.at]
 }
 
-// Add returns the list that begins with the elements of first, which [Lists.Shorten] found, and continues with those of
-// value, a JSON list. It is the last one of its source from now on. Without first elements there is nothing to share,
-// and Add returns no list.
+// Add returns the list that consists of first, as found by [Lists.Shorten], followed by the elements of the JSON list
+// value. That list becomes the last list of the named source. If first is empty, there is nothing to share, and Add
+// returns the zero List.
 func (s *Lists) Add(name string, first List, value json.RawMessage) List {
 	number, known := s.numbers[name]
 	if !known {
@@ -295,7 +301,7 @@ func (s *Lists) Add(name string, first List, value json.RawMessage) List {
 	return last
 }
 
-// commonLength returns the length of the longest text that begins both a and b.
+// commonLength returns the length of the longest common prefix of a and b.
 func commonLength(a, b []byte) int {
 	const step = 4 << 10
 	n, i := min(len(a), len(b)), 0
@@ -308,7 +314,8 @@ func commonLength(a, b []byte) int {
 	return i
 }
 
-// difference returns the number of first elements that l shares with an earlier list, and the others, with commas between.
+// difference returns the number of leading elements that l shares with an earlier list, and the remaining elements,
+// separated by commas.
 func (l List) difference(earlier List) (shared int, more []byte) {
 	shared = l.shares(earlier)
 	if shared == l.n {
@@ -326,7 +333,7 @@ func (l List) difference(earlier List) (shared int, more []byte) {
 	return shared, more
 }
 
-// shares returns how many elements two lists have from the same piece of their source.
+// shares returns the length of the prefix that two lists store in the same pieces.
 func (l List) shares(other List) int {
 	for a := l; a.of != nil; a = a.of.before {
 		for b := other; b.of != nil; b = b.of.before {

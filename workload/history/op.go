@@ -14,14 +14,14 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// Nemesis is the process number of the nemesis, "nemesis" in files.
+// Nemesis is the process number of the nemesis, which injects faults. It is written as "nemesis" in files.
 const Nemesis = -1
 
 // Type is the type of an entry: an invocation or an outcome.
 type Type uint8
 
-// An operation is invoked, and then completes with OK (it happened), Fail (it did not) or Info (unknown). Entries of
-// the nemesis are always Info.
+// An operation is invoked, and then completes with OK (it took effect), Fail (it did not) or Info (its outcome is
+// unknown). Nemesis entries always have the type Info.
 const (
 	Invoke Type = iota + 1
 	OK
@@ -31,7 +31,7 @@ const (
 
 var typeNames = [...]string{Invoke: "invoke", OK: "ok", Fail: "fail", Info: "info"}
 
-// String returns the name in histories: invoke, ok, fail or info.
+// String returns the name used in histories: invoke, ok, fail or info.
 func (t Type) String() string {
 	if t < Invoke || t > Info {
 		return fmt.Sprintf("Type(%d)", uint8(t))
@@ -52,19 +52,19 @@ func parseType(name string) (Type, bool) {
 // Op is an entry of a history: an invocation, a completion, or an operation of the nemesis.
 type Op struct {
 	Index   int           // position in the run, strictly increasing
-	Time    time.Duration // since the start of the run
+	Time    time.Duration // time since the start of the run
 	Type    Type
-	Final   bool            // in the final phase
+	Final   bool            // the operation belongs to the final phase
 	Process int             // the client process, or Nemesis
 	F       string          // such as "broadcast", "read" or "start-partition"
-	Key     json.RawMessage // of a history that names it in a field of its own, nil in others
+	Key     json.RawMessage // set only in histories that give the key in a separate field
 	Value   json.RawMessage // argument or result, valid JSON; nil is null
-	List    List            // the result instead of Value, only in histories that were asked to share long lists
-	Error   json.RawMessage // of Fail and Info
-	Extra   json.RawMessage // what else the client learned; Maelstrom's histories lack it
+	List    List            // holds the result instead of Value, if long lists are shared
+	Error   json.RawMessage // the error of a Fail or Info completion
+	Extra   json.RawMessage // other data that the client received; absent from Maelstrom's histories
 }
 
-// Killed returns the nodes that an operation of the nemesis has killed, in no order.
+// Killed returns the nodes that a nemesis operation killed, in no particular order.
 func (o *Op) Killed() (nodes []string) {
 	if o.Process != Nemesis || o.F != "kill" {
 		return nil
@@ -81,7 +81,7 @@ func (o *Op) Killed() (nodes []string) {
 	return nodes
 }
 
-// Whole returns the argument or result, also that of a [List].
+// Whole returns the operation's value as JSON, expanding its [List] if it has one.
 func (o *Op) Whole() json.RawMessage {
 	if o.List.IsZero() {
 		return o.Value
@@ -97,7 +97,7 @@ func (o Op) AppendJSON(dst []byte) []byte {
 	return o.appendJSON(dst, nil)
 }
 
-// appendJSON appends the operation with fields that come after its value.
+// appendJSON appends the operation, inserting the given extra fields after its value.
 func (o *Op) appendJSON(dst, fields []byte) []byte {
 	dst = append(dst, `{"index":`...)
 	dst = strconv.AppendInt(dst, int64(o.Index), 10)
@@ -177,8 +177,8 @@ func (o *Op) unmarshal(data []byte) (has parts, err error) {
 // opFields are the fields that parseOp reads.
 var opFields = []string{"index", "time", "type", "process", "f", "key", "value", "error", "extra", "final?", "eddy:list", "eddy:from"}
 
-// parseOp parses an operation from a valid JSON object. Key, Value, Error and Extra alias the line. has says which
-// optional parts it has.
+// parseOp parses an operation from a valid JSON object, and reports in has which optional fields were present. Key,
+// Value, Error and Extra alias the line.
 func parseOp(line []byte, known names) (op Op, has parts, err error) {
 	op.Process = unplaced
 	var seen uint16 // fields, by position in opFields
@@ -207,7 +207,7 @@ func parseOp(line []byte, known names) (op Op, has parts, err error) {
 			if name, plain := plainString(raw); plain {
 				op.F = known.name(bytes.TrimPrefix(name, []byte(":"))) // a keyword, printed as a string
 			} else {
-				err = json.Unmarshal(raw, &op.F) // null is none
+				err = json.Unmarshal(raw, &op.F) // null leaves F empty
 			}
 		case "key":
 			op.Key = present(raw)
@@ -241,7 +241,7 @@ func parseOp(line []byte, known names) (op Op, has parts, err error) {
 	return op, has, nil
 }
 
-// names has a single copy of each name, by the name. A nil one keeps none.
+// names interns strings. A nil map interns nothing.
 type names map[string]string
 
 func (n names) name(text []byte) string {
@@ -273,7 +273,7 @@ func parseInt(key string, raw []byte) (int, error) {
 	if n, err := strconv.Atoi(number); err == nil {
 		return n, nil
 	}
-	x, err := strconv.ParseFloat(number, 64) // Java prints the whole number of a double as 1.5E3
+	x, err := strconv.ParseFloat(number, 64) // Java prints an integral double as 1.5E3
 	if err != nil || x != math.Trunc(x) || math.Abs(x) >= 1<<63 {
 		return 0, fmt.Errorf("%s is %s: expected a whole number", key, excerpt(raw))
 	}

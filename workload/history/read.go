@@ -12,21 +12,23 @@ import (
 	"eddy/internal/textfile"
 )
 
-// ReadFile reads a history in any of the forms that docs/fidelity.md lists, gzipped or not, which it recognises by
-// content. An error names the file, the line and what was expected. The operations before it are returned as well.
+// ReadFile reads a history in any of the formats that docs/fidelity.md lists, optionally gzipped. It recognises the
+// format by its content. An error names the file, the line and what was expected, and is returned together with the
+// operations read before it.
 func ReadFile(path string) (History, error) {
 	h, _, err := ReadFileAssuming(path)
 	return h, err
 }
 
-// ReadFileAssuming is ReadFile that also returns its assumptions, in sentences, about missing times, indices and
-// processes.
+// ReadFileAssuming is like [ReadFile], but also returns sentences that describe what it assumed about missing times,
+// indices and processes.
 func ReadFileAssuming(path string) (h History, assumed []string, err error) {
 	h, assumed, err = readFile(path, false)
 	return h.Whole(), assumed, err
 }
 
-// ReadFileSharing is ReadFileAssuming for a caller that knows [Op.List]: it takes much less memory for a long run.
+// ReadFileSharing is like [ReadFileAssuming], but stores long lists in [Op.List], which takes much less memory for a
+// long run.
 func ReadFileSharing(path string) (h History, assumed []string, err error) {
 	return readFile(path, true)
 }
@@ -40,7 +42,7 @@ func readFile(path string, share bool) (h History, assumed []string, err error) 
 	return read(file, path, share)
 }
 
-// Read is ReadFile for a reader. Errors mention name.
+// Read is like [ReadFile], but reads from src. The name is used in error messages.
 func Read(src io.Reader, name string) (History, error) {
 	h, _, err := read(src, name, false)
 	return h.Whole(), err
@@ -75,11 +77,12 @@ func read(src io.Reader, name string, share bool) (h History, assumed []string, 
 	return readLines(text, size, name, jsonLine, share)
 }
 
-// pasted removes what surrounds a history in other texts: comments above it, Markdown's fences and line numbers.
+// pasted removes the markup around a history that was copied from a document: comments above it, Markdown fences and
+// line numbers.
 func pasted(src *bufio.Reader) (*bufio.Reader, error) {
 	start, _ := src.Peek(1 << 10)
 	above := heading().Find(start)
-	_, _ = src.Discard(len(above)) // it was peeked at
+	_, _ = src.Discard(len(above)) // cannot fail after the Peek
 	fenced, withNumbers := bytes.Contains(above, fence), numbered().Match(start[len(above):])
 	if !fenced && !withNumbers {
 		return src, nil
@@ -98,7 +101,7 @@ type format int
 
 const (
 	formatJSONLines  format = iota
-	formatJSONValues        // an array of objects, or objects of several lines
+	formatJSONValues        // an array of objects, or objects that span several lines
 	formatEDN
 	formatOpLines // as Jepsen prints operations
 )
@@ -177,7 +180,7 @@ func readEDN(src io.Reader, name string, share bool) (h History, assumed []strin
 			r.pos++
 			continue
 		}
-		start := *r // its line is counted only for an error, since that scans the text
+		start := *r // its line number is computed only on error, because that scans the text
 		form, err := r.required(nil, "an operation or the end of the vector")
 		if err != nil && r.line() != start.line() {
 			err = fmt.Errorf("the operation that begins here is wrong in line %d: %w", r.line(), err)
@@ -191,7 +194,7 @@ func readEDN(src io.Reader, name string, share bool) (h History, assumed []strin
 	}
 }
 
-// ednLine converts a line with a whole map.
+// ednLine converts a line that holds one complete EDN map to JSON.
 func ednLine(line []byte) (json.RawMessage, error) {
 	form, _, err := ednToJSON(line)
 	if err == nil && form[0] != '{' {
@@ -200,7 +203,7 @@ func ednLine(line []byte) (json.RawMessage, error) {
 	return form, err
 }
 
-// appendOp appends the operation of a form.
+// appendOp parses a form as an operation and appends it to h.
 func appendOp(h *History, form json.RawMessage, a *assumptions) error {
 	if form[0] != '{' {
 		return fmt.Errorf("%s is not an operation: expected a map such as {:index 0, :time 0, :type :invoke, :process 0, :f :read, :value nil}", excerpt(form))
@@ -237,7 +240,7 @@ func ReadResults(src io.Reader, name string) (json.RawMessage, error) {
 	return results, nil
 }
 
-// ReadResultsFile is ReadResults for a file.
+// ReadResultsFile is like [ReadResults], but reads the named file.
 func ReadResultsFile(path string) (json.RawMessage, error) {
 	file, err := textfile.OpenBinary(path)
 	if err != nil {

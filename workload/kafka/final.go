@@ -11,11 +11,11 @@ import (
 	"eddy/workload/history"
 )
 
-// finalScript polls all keys from the beginning until it has seen all known messages. It first crashes the client, in
-// case its state is wrong, and assigns all keys to the next one.
+// finalScript polls all keys from the beginning until it has seen every known message. It first crashes the client, in
+// case the client's state is wrong, and assigns all keys to the new client.
 type finalScript struct {
 	keys     []string
-	awaited  map[string]int64 // highest offsets that were not polled yet
+	awaited  map[string]int64 // the highest offset of each key, until it has been polled
 	assigned bool
 	crashed  bool
 	pollDue  time.Duration
@@ -45,8 +45,8 @@ func (s *finalScript) Next(now time.Duration, rng *rand.Rand) (inv workload.Invo
 	return workload.Invocation{F: "poll", Value: json.RawMessage(`[["poll"]]`), Final: true}, due, true
 }
 
-// Ended removes what was polled. After a poll with an unknown outcome it assigns the keys again, since the new process
-// has none. Jepsen's script polls without keys instead.
+// Ended removes the keys that have been polled to their end. After a poll with an unknown outcome it assigns the keys
+// again, because the new process has none. Jepsen's script instead polls without keys.
 func (s *finalScript) Ended(inv workload.Invocation, done workload.Completion) {
 	switch {
 	case inv.F != "poll":

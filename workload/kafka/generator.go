@@ -15,8 +15,8 @@ import (
 	"eddy/workload/history"
 )
 
-// generator is that of Jepsen. Sends and polls are equally likely. Instead of 1 in 64 operations, a client is assigned
-// the operation's key, and in a third of these cases also all keys with messages that were not polled yet. Each client
+// generator follows Jepsen's generator. Sends and polls are equally likely. One operation in 64 is deferred in favour
+// of an assign of its key, and a third of these assigns also include all keys that have unpolled messages. Each client
 // crashes about twice a minute.
 type generator struct {
 	pool      *workload.KeyPool
@@ -29,7 +29,7 @@ type generator struct {
 	known  offsets         // highest known offset by key
 }
 
-// keyed is an operation with its key. A poll covers all keys of a client, whatever this one is.
+// keyed is an operation and its key. A poll covers all of the client's keys, regardless of this key.
 type keyed struct {
 	key string
 	inv workload.Invocation
@@ -39,7 +39,7 @@ type keyed struct {
 type seen struct{ sent, polled int64 }
 
 const (
-	crashInterval = 30 * time.Second // between crashes of the same worker, on average
+	crashInterval = 30 * time.Second // mean time between crashes of the same worker
 	assignOneIn   = 64
 	catchUpOneIn  = 3
 )
@@ -117,7 +117,8 @@ func (g *generator) reach(key string) seen {
 	return seen{-1, -1}
 }
 
-// follow updates a key, and forgets it once it is polled to its end: the next message has a higher offset.
+// follow updates a key's offsets. It forgets a key that has been polled to its end, which is safe because the next
+// message has a higher offset.
 func (g *generator) follow(key string, s seen) {
 	if s.polled < s.sent {
 		g.behind[key] = s

@@ -1,4 +1,5 @@
-// Package kafka is the workload kafka: replicated logs with committed offsets.
+// Package kafka defines the kafka workload, which tests replicated logs with committed offsets. [New] returns it, and
+// [Results] holds the outcome of its check.
 package kafka
 
 import (
@@ -23,12 +24,14 @@ func New() workload.Workload {
 		Checker: checker.Checker{
 			NamesKeys: true,
 			Fs:        []string{"assign", "crash", "poll", "send"},
-			// A crash is simulated by the client. Maelstrom's histories have debug-topic-partitions for debugging.
+			// The client only simulates a crash. Maelstrom's histories also contain debug-topic-partitions operations,
+			// which are for debugging.
 			MayFail: []string{"crash", "debug-topic-partitions"},
 			Check:   check,
 			Empty:   func() checker.WorkloadResults { return &Results{} },
 		},
-		// The last commit may win in a solution of these, so that a committed offset goes back.
+		// These challenges are lenient, because a solution may let the last commit win, so that a committed offset
+		// moves backwards.
 		Challenges: []workload.Challenge{
 			{Number: "5a", Flags: []string{"node-count=1", "concurrency=2n", "time-limit=20", "rate=1000"}, Lenient: true, Targets: []report.Target{report.NotOK(500)}},
 			{Number: "5b", Flags: []string{"node-count=2", "concurrency=2n", "time-limit=20", "rate=1000"}, Lenient: true, Targets: []report.Target{report.NotOK(500)}},
@@ -62,15 +65,15 @@ type client struct {
 	positions offsets // the offset to poll next
 
 	inv        workload.Invocation
-	committing bool            // a poll succeeded, and the commit of its offsets is open
-	polled     json.RawMessage // the messages of that poll
-	next       offsets         // the positions after it
+	committing bool            // a poll succeeded, and the commit of its offsets is in flight
+	polled     json.RawMessage // the messages that this poll returned
+	next       offsets         // the positions after this poll
 }
 
 func newClient(w *workload.Workload) workload.Client { return &client{workload: w} }
 
-// Invoke starts an operation. A crash completes at once with an unknown outcome, so that a new process takes over. An
-// assign of the final phase starts at the beginning and needs no request.
+// Invoke starts an operation. A crash completes immediately with an unknown outcome, so that a new process takes over.
+// An assign in the final phase starts at the beginning of each log and needs no request.
 func (c *client) Invoke(inv workload.Invocation) workload.Step {
 	c.inv, c.committing = inv, false
 	switch {
@@ -90,7 +93,7 @@ func (c *client) Invoke(inv workload.Invocation) workload.Step {
 	return workload.Ask(append(body, message...))
 }
 
-// Answered handles a reply. A poll with messages commits its offsets next.
+// Answered handles a reply. A poll that returned messages goes on to commit their offsets.
 func (c *client) Answered(r workload.Reply) workload.Step {
 	call := c.workload.Call(c.inv.F)
 	if r.Type == "error" {
@@ -118,10 +121,11 @@ func (c *client) Answered(r workload.Reply) workload.Step {
 	return workload.Step{Done: workload.Completion{Type: history.OK, Value: sendValue(key, sent)}}
 }
 
-// TimedOut completes the operation, whichever request had no reply.
+// TimedOut completes the operation, regardless of which of its requests timed out.
 func (c *client) TimedOut() workload.Step { return workload.Step{Done: c.workload.TimedOut(c.inv)} }
 
-// assign sets the client's keys. It keeps the positions of previous ones, and starts others at the committed offset or 0.
+// assign sets the client's keys. Keys that were already assigned keep their positions, and new keys start at their
+// committed offset or 0.
 func (c *client) assign(committed json.RawMessage) {
 	var stored, next offsets
 	jsontext.EachField(committed, func(key string, value []byte) { stored.set(key, parseOffset(value)) })
@@ -210,7 +214,7 @@ func parseOffset(text []byte) int64 {
 	return n
 }
 
-// isOffset reports whether a value is an integer of 64 bits and not the largest one.
+// isOffset reports whether a value is an int64 other than math.MaxInt64.
 func isOffset(value []byte) bool {
 	n, err := strconv.ParseInt(string(value), 10, 64)
 	return err == nil && n < math.MaxInt64

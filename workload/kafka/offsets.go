@@ -27,7 +27,7 @@ func (o *offsets) set(key string, offset int64) {
 	o.of[key] = offset
 }
 
-// raise sets an offset unless it has a higher one.
+// raise sets a key's offset unless the key already has a higher one.
 func (o *offsets) raise(key string, offset int64) {
 	if known, ok := o.of[key]; !ok || known < offset {
 		o.set(key, offset)

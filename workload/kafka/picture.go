@@ -7,7 +7,7 @@ import (
 	"eddy/workload/report"
 )
 
-// Chart shows the lag of each poll before the recovery. During a partition it rises.
+// Chart plots the lag of each poll before the recovery. The lag rises during a partition.
 func (k *Results) Chart() *report.Chart {
 	c := &report.Chart{Title: "realtime lag of each poll: how long a log had had messages that the process had not polled"}
 	for _, l := range k.Lags {

@@ -13,7 +13,7 @@ import (
 	"eddy/workload/kafka/analysis"
 )
 
-// Results are the results of a kafka run. As in Maelstrom's results, the JSON also has a field for each anomaly found.
+// Results holds the results of a kafka run. As in Maelstrom, the JSON encoding also has a field for each anomaly found.
 type Results struct {
 	Valid            checker.Verdict   `json:"valid?"`
 	WorstRealtimeLag Lag               `json:"worst-realtime-lag"`
@@ -24,10 +24,10 @@ type Results struct {
 	Anomalies map[string]Anomaly `json:"-"` // by type, without unseen
 	Unseen    *Unseen            `json:"unseen,omitempty"`
 
-	// Eddy's own: message counts, and the lags of polls before the recovery.
+	// Eddy's additions: message counts, and the lags of the polls before the recovery.
 	Messages     *Messages          `json:"messages,omitempty"`
 	RealtimeLags *checker.Quantiles `json:"realtime-lags,omitempty"`
-	// Lags has the lag of each poll, for pictures. Stored results do not have it.
+	// Lags holds the lag of each poll, for charts. It is not part of the stored results.
 	Lags []analysis.Lag `json:"-"`
 
 	// Error is set if Maelstrom's checker failed.
@@ -36,42 +36,42 @@ type Results struct {
 	strictFindings []string
 }
 
-// Verdict is Invalid if BadErrorTypes has an anomaly.
+// Verdict returns Invalid if BadErrorTypes is not empty.
 func (k *Results) Verdict() checker.Verdict { return k.Valid }
 
-// StrictFindings reports a committed offset that went back.
+// StrictFindings reports a committed offset that moved backwards, if there is one.
 func (k *Results) StrictFindings() []string { return k.strictFindings }
 
-// Lag is the poll with the largest lag; see [analysis.Lag]. Process and key are omitted without polls of any key.
+// Lag describes the poll with the largest lag; see [analysis.Lag]. Process and Key are omitted if no key was polled.
 type Lag struct {
 	TimeS   float64         `json:"time"` // when the poll began
 	Process *int            `json:"process,omitempty"`
 	Key     json.RawMessage `json:"key,omitempty"`
 	LagS    float64         `json:"lag"`
-	Final   bool            `json:"final?,omitempty"` // Eddy's own: a final poll
+	Final   bool            `json:"final?,omitempty"` // it was a final poll; Eddy's addition
 }
 
-// Anomaly has the number of cases of an anomaly, and the most telling ones.
+// Anomaly holds the number of cases of an anomaly, and the most informative of them.
 type Anomaly struct {
 	Count int               `json:"count"`
 	Errs  []json.RawMessage `json:"errs"`
 }
 
-// Unseen has the messages that were acknowledged but never polled, by key.
+// Unseen lists the messages that were acknowledged but never polled, by key.
 type Unseen struct {
-	TimeNs   int64                        `json:"time"` // of the last successful send or poll
+	TimeNs   int64                        `json:"time"` // time of the last successful send or poll
 	Unseen   map[string]int               `json:"unseen"`
-	Messages map[string][]json.RawMessage `json:"messages"` // the 32 lowest
+	Messages map[string][]json.RawMessage `json:"messages"` // the 32 smallest messages of each key
 }
 
 // Messages counts the messages of a run.
 type Messages struct {
 	Keys         int `json:"keys"`
 	Acknowledged int `json:"acknowledged"`
-	Polled       int `json:"polled"` // of the acknowledged
+	Polled       int `json:"polled"` // acknowledged messages that were polled
 }
 
-// allowedAnomalies do not make a run invalid, as in Maelstrom. Only stored results of Maelstrom can have them.
+// allowedAnomalies do not make a run invalid, as in Maelstrom. They occur only in results that Maelstrom stored.
 var allowedAnomalies = []string{"int-send-skip", "G0", "G0-process", "G0-realtime", "PL-1-cycle-exists", "strong-PL-1-cycle-exists"}
 
 func check(h history.History, pairs history.Pairing, options checker.Options) (checker.WorkloadResults, []checker.Witness, error) {
@@ -145,8 +145,8 @@ func unseenOf(found *analysis.Analysis) *Unseen {
 	return u
 }
 
-// telling selects the cases that Jepsen lists of an anomaly: the largest steps, or those with the fewest messages.
-// Unlike Jepsen it does not list all lost writes, since each case has its operations.
+// telling selects the same cases of an anomaly as Jepsen lists: the largest jumps, or the cases with the fewest
+// messages. Unlike Jepsen, it does not list all lost writes, because each case includes its operations.
 func telling(kind string, cases []analysis.Case) []analysis.Case {
 	const listMax, jumpsMax = 32, 8
 	cases = slices.Clone(cases)
@@ -165,7 +165,7 @@ func telling(kind string, cases []analysis.Case) []analysis.Case {
 	return cases[:min(listMax, len(cases))]
 }
 
-// MarshalJSON adds the anomalies as fields.
+// MarshalJSON encodes the results, adding a field for each anomaly.
 func (k *Results) MarshalJSON() ([]byte, error) {
 	type fields Results
 	text, err := json.Marshal((*fields)(k))
@@ -183,7 +183,8 @@ func (k *Results) MarshalJSON() ([]byte, error) {
 	return text, nil
 }
 
-// UnmarshalJSON decodes the form of MarshalJSON. A field with a count is an anomaly.
+// UnmarshalJSON decodes the encoding of MarshalJSON. It treats every field that has a count and a list of cases as an
+// anomaly.
 func (k *Results) UnmarshalJSON(data []byte) error {
 	type fields Results
 	if err := json.Unmarshal(data, (*fields)(k)); err != nil {

@@ -16,7 +16,8 @@ import (
 	"eddy/workload/report"
 )
 
-// jepsenCase is a case in the form of Jepsen's results. Operations have only the part that concerns the case.
+// jepsenCase is a case in the format of Jepsen's results. Its operations are trimmed to the part that is relevant to
+// the case.
 type jepsenCase struct {
 	Key          json.RawMessage   `json:"key"`
 	Offset       *int64            `json:"offset,omitempty"`
@@ -106,8 +107,8 @@ func witnessesOf(h history.History, kinds []string, found *analysis.Analysis) []
 	return all
 }
 
-// earliest returns the cases that were shown first, most of them at most. The later one of the two operations that are
-// wrong shows a case. A case without operations is last.
+// earliest returns up to most of the cases that became evident first. A case becomes evident at the later of its two
+// wrong operations. Cases without operations sort last.
 func earliest[T any](cases []T, most int, ops func(T) []int) []T {
 	shownBy := func(c T) int {
 		if wrong := ops(c); len(wrong) > 0 {
@@ -140,7 +141,7 @@ func unseenWitness(h history.History, u analysis.UnseenMessages) checker.Witness
 	return w
 }
 
-// showing returns an operation with a description of what concerns the case.
+// showing returns an event for op that describes the part relevant to the case.
 func showing(op history.Op, c analysis.Case) checker.Event {
 	e := checker.EventOf(op)
 	e.Did = c.Describe(op)

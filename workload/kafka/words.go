@@ -8,7 +8,7 @@ import (
 	"eddy/workload/report"
 )
 
-// WriteFigures counts acknowledged and polled messages, and shows the lag of polls.
+// WriteFigures writes the numbers of acknowledged and polled messages, and the lag of polls.
 func (k *Results) WriteFigures(p *report.Page) {
 	if m := k.Messages; m != nil {
 		p.Row("messages", fmt.Sprintf("%s acknowledged in %s: %s polled, %s never polled",
@@ -24,7 +24,7 @@ func (k *Results) WriteFigures(p *report.Page) {
 	}
 }
 
-// Summary counts the messages.
+// Summary reports the numbers of messages and keys.
 func (k *Results) Summary() string {
 	if k.Messages == nil {
 		return "no anomaly found"
@@ -32,7 +32,7 @@ func (k *Results) Summary() string {
 	return fmt.Sprintf("%s acknowledged in %s, all polled in order", report.Plural(k.Messages.Acknowledged, "message", "messages"), report.Plural(k.Messages.Keys, "key", "keys"))
 }
 
-// Reason counts the anomalies that make the run invalid.
+// Reason lists the anomalies that make the run invalid, with their counts.
 func (k *Results) Reason() string {
 	var all []string
 	for _, kind := range k.BadErrorTypes {
@@ -62,7 +62,7 @@ func casesOf(k *Results, kind string) int {
 // FailureKind names the anomalies.
 func (k *Results) FailureKind() string { return strings.Join(k.BadErrorTypes, ", ") }
 
-// WitnessTitle counts the cases of the anomalies that make the run invalid.
+// WitnessTitle returns a heading and the number of cases that make the run invalid.
 func (k *Results) WitnessTitle() (string, int) {
 	n := 0
 	for _, kind := range k.BadErrorTypes {

@@ -13,16 +13,17 @@ import (
 	"eddy/workload/report"
 )
 
-// Results say whether a key-value store is linearizable: whether each operation seems to take effect at one moment
-// between its invocation and its completion. Each key is checked by itself, which is equivalent (Herlihy and Wing,
-// "Linearizability: A Correctness Condition for Concurrent Objects", 1990).
+// Results records whether a key-value store is linearizable, that is, whether each operation appears to take effect at
+// a single moment between its invocation and its completion. Each key is checked separately, which is equivalent to
+// checking the whole store (Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects", 1990).
 type Results struct {
 	Valid    checker.Verdict      `json:"valid?"`
 	Results  map[string]KeyResult `json:"results"` // by the key's text
 	Failures []json.RawMessage    `json:"failures"`
 
-	// AnsweredFraction is the share of operations that succeeded or failed a precondition (errors 20 and 22). The ok
-	// fraction counts the latter as failures, although four in five compare-and-sets of random values must fail.
+	// AnsweredFraction is the fraction of operations that either succeeded or failed a precondition (errors 20 and 22).
+	// The ok fraction counts the latter as failures, although four in five compare-and-sets of random values are bound
+	// to fail.
 	AnsweredFraction *float32 `json:"answered-fraction,omitempty"`
 
 	pictures       []checker.Picture
@@ -33,22 +34,22 @@ type Results struct {
 // KeyResult is the result for a key.
 type KeyResult struct {
 	Linearizable Linearizable    `json:"linearizable"`
-	Timeline     Part            `json:"timeline"` // a picture in Maelstrom's results
+	Timeline     Part            `json:"timeline"` // stands for a diagram in Maelstrom's results
 	Valid        checker.Verdict `json:"valid?"`
 }
 
-// Part is a part of the results with only a verdict.
+// Part is a section of the results that has only a verdict.
 type Part struct {
 	Valid checker.Verdict `json:"valid?"`
 }
 
-// Linearizable is the verdict for a key and its reason.
+// Linearizable holds the verdict for a key and the reason for it.
 type Linearizable struct {
 	Valid      checker.Verdict `json:"valid?"`
 	PreviousOK *Completed      `json:"previous-ok,omitempty"` // the last completion before Op
 	Op         *Completed      `json:"op,omitempty"`          // the first completion that no linearization explains
 
-	// Details of Knossos' search, in results of Maelstrom.
+	// Details of Knossos's search; present only in Maelstrom's results.
 	Configs    json.RawMessage `json:"configs,omitempty"`
 	FinalPaths json.RawMessage `json:"final-paths,omitempty"`
 	LastOp     json.RawMessage `json:"last-op,omitempty"`
@@ -61,19 +62,20 @@ type Completed struct {
 	F       string          `json:"f"`
 	Value   json.RawMessage `json:"value"`
 	Index   int             `json:"index"`
-	Time    int64           `json:"time"` // ns
+	Time    int64           `json:"time"` // in nanoseconds
 }
 
-// Verdict is the worst verdict of all keys.
+// Verdict returns the worst verdict of any key.
 func (l *Results) Verdict() checker.Verdict { return l.Valid }
 
-// StrictFindings are keys that vanished.
+// StrictFindings reports keys that vanished after they had been written.
 func (l *Results) StrictFindings() []string { return l.strictFindings }
 
-// Pictures returns Porcupine's pictures of keys that are not linearizable, with the longest partial linearizations.
+// Pictures returns Porcupine's diagrams of the keys that are not linearizable, which show the longest partial
+// linearizations.
 func (l *Results) Pictures() []checker.Picture { return l.pictures }
 
-// picturesMax bounds the pictures.
+// picturesMax limits the number of diagrams.
 const picturesMax = 4
 
 func check(h history.History, pairs history.Pairing, options checker.Options) (checker.WorkloadResults, []checker.Witness, error) {
@@ -126,7 +128,7 @@ func check(h history.History, pairs history.Pairing, options checker.Options) (c
 	return result, witnesses, nil
 }
 
-// register has the operations on a key.
+// register holds the operations on one key.
 type register struct {
 	actions []action
 	missed  []action // operations that found no key
@@ -179,7 +181,7 @@ func registersOf(h history.History, pairs history.Pairing) (map[string]*register
 	return registers, keys, nil
 }
 
-// add adds an operation, with numbers for its values, unless it is a read with an unknown outcome.
+// add adds an operation and interns its values. It skips reads with an unknown outcome.
 func (r *register) add(d action) error {
 	switch {
 	case d.f == "read" && d.unknown:
@@ -201,13 +203,13 @@ func (r *register) add(d action) error {
 	return nil
 }
 
-// withNamedKeys moves the keys of a history that names them in a field of their own into the values. A completion may
-// omit the key.
+// withNamedKeys converts a history that gives keys in a separate field, by moving each key into the operation's value.
+// A completion may omit the key.
 func withNamedKeys(h history.History, pairs history.Pairing) (history.History, error) {
 	if !slices.ContainsFunc(h, func(op history.Op) bool { return op.Key != nil }) {
 		return h, nil
 	}
-	within := true // the values have the keys, too
+	within := true // whether the values already include the keys
 	named := slices.Clone(h)
 	for i, op := range h {
 		if op.Process == history.Nemesis {
@@ -234,8 +236,8 @@ func withNamedKeys(h history.History, pairs history.Pairing) (history.History, e
 	return named, nil
 }
 
-// underKeys adds the key null to a history of a single register, as Knossos has them. It recognises one by a read or
-// write whose value is not a pair.
+// underKeys adds the key null to a history of a single register, such as Knossos uses. It recognises such a history by
+// a read or write whose value is not a pair.
 func underKeys(h history.History) (keyed history.History, single bool) {
 	single = slices.ContainsFunc(h, func(op history.Op) bool {
 		_, pair := pairOf(op.Value)
@@ -299,8 +301,8 @@ func excerpt(raw json.RawMessage) string {
 	return string(raw)
 }
 
-// culprit returns the first operation whose completion no linearization explains, and the search over the operations
-// invoked by then.
+// culprit returns the first operation whose completion no linearization can explain, and the result of a search over
+// the operations invoked up to then.
 func (r *register) culprit() (action, *explanation) {
 	ends := slices.Clone(r.actions)
 	ends = slices.DeleteFunc(ends, func(d action) bool { return d.unknown })
@@ -336,7 +338,7 @@ func completedOf(d action) *Completed {
 		Index: d.answer.Index, Time: int64(d.answer.Time)}
 }
 
-// witness returns the last operations of a linearization of everything before the culprit, and the culprit.
+// witness returns the last operations of a linearization of everything before the culprit, followed by the culprit.
 func (r *register) witness(key string, culprit action) checker.Witness {
 	before := r.explain(pendingAt(r.actions, culprit.returned-1))
 	order := before.longest()
@@ -374,7 +376,7 @@ func pictureName(key string, number int) string {
 
 const noKey = `"key-does-not-exist"`
 
-// refusals are the errors of failed preconditions.
+// refusals are the errors that report a failed precondition.
 var refusals = map[string]bool{noKey: true, `"precondition-failed"`: true}
 
 // errorName returns the first element of an operation's error.
@@ -386,8 +388,8 @@ func errorName(op *history.Op) (name string) {
 	return name
 }
 
-// TooFew reports whether nodes refused operations for what a key held and for nothing else: of more operations, some
-// would have succeeded.
+// TooFew reports whether every unsuccessful operation failed only because of a precondition. In that case, some would
+// have succeeded if the run had had more operations.
 func (r *Results) TooFew() bool { return r.AnsweredFraction != nil && *r.AnsweredFraction == 1 }
 
 func answeredFraction(h history.History) *float32 {

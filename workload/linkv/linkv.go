@@ -1,4 +1,5 @@
-// Package linkv is the workload lin-kv: registers that are read, written, and compared and set.
+// Package linkv defines the lin-kv workload, which checks that reads, writes and compare-and-sets on registers are
+// linearizable. [New] returns it, and [Results] holds the outcome of its check.
 package linkv
 
 import (
@@ -15,9 +16,10 @@ import (
 	"eddy/workload/report"
 )
 
-// New returns the workload. Like Jepsen's linearizable-register test, it divides the workers into groups of two per
-// node. A group works on one key, with half of its workers only reading. After a number of processes it moves to the
-// next key, since more would make the history hard to check. The value of an operation is the key and the argument.
+// New returns the workload. Like Jepsen's linearizable-register test, it divides the workers into groups with two
+// workers per node. Each group works on one key, and half of its workers only read. A group moves on to a new key once
+// a certain number of processes have used the current one, because more would make the history hard to check. An
+// operation's value is a pair of key and argument.
 func New() workload.Workload {
 	return workload.Workload{
 		Name: "lin-kv",
@@ -28,7 +30,7 @@ func New() workload.Workload {
 			Lasting:   true,
 			Empty:     func() checker.WorkloadResults { return &Results{} },
 		},
-		// From Maelstrom's guide, not a Gossip Glomer.
+		// This challenge comes from Maelstrom's guide, not from Gossip Glomers.
 		Challenges: []workload.Challenge{
 			{Number: "lin-kv", Flags: []string{"node-count=5", "concurrency=4n", "time-limit=20", "rate=300", "nemesis=partition"}, Targets: []report.Target{report.ServerMessagesPerOp(4)}},
 		},
@@ -48,14 +50,14 @@ func New() workload.Workload {
 }
 
 const (
-	registerValues = 5  // values are below this
-	processesMax   = 20 // per key
+	registerValues = 5  // values range from 0 to registerValues-1
+	processesMax   = 20 // maximum number of processes that use one key
 )
 
-// registers is the generator.
+// registers generates the workload's operations.
 type registers struct {
 	size    int // workers per group
-	most    int // processes per key
+	most    int // maximum number of processes per key
 	groups  []registerGroup
 	nextKey int
 }
@@ -83,7 +85,7 @@ func (r *registers) newGroup() registerGroup {
 	return registerGroup{key: r.nextKey - 1, seen: map[int]bool{}}
 }
 
-// Next is never called, since Assign replaces it.
+// Next is never called, because Assign replaces it.
 func (r *registers) Next(*rand.Rand) workload.Invocation {
 	panic("workload: lin-kv assigns operations to workers")
 }
@@ -110,7 +112,8 @@ func (r *registers) Assign(pool workload.Pool, rng *rand.Rand) (worker int, inv 
 	return writer, workload.Invocation{F: "cas", Value: keyAnd(group.key, fmt.Sprintf("[%d,%d]", rng.IntN(registerValues), rng.IntN(registerValues)))}
 }
 
-// update records the processes of a group, and gives it the next key after too many.
+// update records the current processes of a group, and moves the group to a new key if too many have used the current
+// one.
 func (r *registers) update(g int, pool workload.Pool) *registerGroup {
 	group := &r.groups[g]
 	for range 2 {

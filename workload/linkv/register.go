@@ -14,16 +14,16 @@ import (
 	"eddy/workload/history"
 )
 
-// action is an operation on a register, between two positions of the history. With an unknown outcome it may take
+// action is an operation on a register that spans two positions in the history. If its outcome is unknown, it may take
 // effect at any time after its invocation, or never.
 type action struct {
 	op       *history.Op // its invocation
 	outcome  json.RawMessage
 	f        string
-	from, to int // numbers of values: a cas has both, others only to; 0 for a read of null
+	from, to int // IDs of values; only a cas has from, and to is 0 for a read of null
 	unknown  bool
-	called   int // position in the history
-	returned int // position, or endless
+	called   int // position of the invocation in the history
+	returned int // position of the completion, or endless
 	answer   *history.Op
 }
 
@@ -48,7 +48,7 @@ func pendingAt(all []action, position int) []action {
 	return some
 }
 
-// The state of a register is the number of its value, or absent before the first write.
+// The state of a register is the ID of its value, or absent before the first write.
 const absent = 0
 
 // step reports whether the operation can take effect in a state, and returns the next state. A compare-and-set with an
@@ -67,11 +67,11 @@ func (d *action) step(holds int) (ok bool, then int) {
 	return d.to == absent || d.to == holds, holds
 }
 
-// state is that of a register during a search.
+// state is the state of a register during a search.
 type state struct {
-	holds  int32 // the number of the value, or absent
-	left   int32 // operations with a known outcome that have not taken effect yet
-	unread bool  // an operation with an unknown outcome has set holds, and nothing has needed it yet
+	holds  int32 // ID of the current value, or absent
+	left   int32 // number of operations with a known outcome that have not taken effect yet
+	unread bool  // an operation with an unknown outcome set holds, and no operation has observed it yet
 }
 
 // startOf returns the state before any of the operations.
@@ -87,9 +87,9 @@ func startOf(actions []action) state {
 
 // after reports whether an operation can take effect next, and returns the state after it.
 //
-// An operation with an unknown outcome may take effect as late as we like, or never. So the search lets it take effect
-// only right before an operation that needs its value, or after all operations with a known outcome. Every history that
-// has a linearization has one of this form, and the search need not try each subset of the open writes.
+// An operation with an unknown outcome may take effect arbitrarily late, or never. The search therefore lets it take
+// effect only immediately before an operation that needs its value, or after all operations with a known outcome. Every
+// linearizable history has a linearization of this form, so the search need not try every subset of the open writes.
 func (s state) after(d *action) (ok bool, then state) {
 	ok, holds := d.step(int(s.holds))
 	then = state{holds: int32(holds), left: s.left}
@@ -105,13 +105,13 @@ func (s state) after(d *action) (ok bool, then state) {
 	return ok && (needs || !s.unread), then
 }
 
-// limits bound a search.
+// limits holds the resource limits of a search.
 type limits struct {
-	bytes int           // memory; it gives the same verdict on every machine
-	time  time.Duration // 0 for none
+	bytes int           // memory limit, which gives the same verdict on every machine
+	time  time.Duration // time limit; 0 for none
 }
 
-// searchBytesMax is the default bound of memory.
+// searchBytesMax is the default memory limit.
 const searchBytesMax = 1 << 30
 
 func limitsOf(o checker.Options) limits {
@@ -130,7 +130,8 @@ type explanation struct {
 	info    porcupine.LinearizationInfo
 }
 
-// explain searches until the search reaches a limit. Each of its steps stores a set of operations.
+// explain runs Porcupine's search until it finishes or reaches a limit. Each step of that search stores a set of
+// operations.
 func (r *register) explain(actions []action) *explanation {
 	e := &explanation{actions: actions, values: &r.values}
 	left := r.limits.bytes / (len(actions)/8 + 64)
@@ -180,7 +181,7 @@ func (e *explanation) operations() []porcupine.Operation {
 	return all
 }
 
-// longest returns the longest partial linearization, the first by operation if there are several.
+// longest returns the longest partial linearization. It breaks ties by comparing the operations' indexes.
 func (e *explanation) longest() []action {
 	var best []int
 	for _, partition := range e.info.PartialLinearizations() {
@@ -197,7 +198,7 @@ func (e *explanation) longest() []action {
 	return all
 }
 
-// draw writes Porcupine's picture of the search, an HTML page.
+// draw writes Porcupine's visualisation of the search as an HTML page.
 func (e *explanation) draw(to io.Writer) error {
 	return porcupine.Visualize(e.model(func(ok bool) bool { return ok }), e.info, to)
 }

@@ -6,32 +6,32 @@ import (
 	"eddy/workload/checker"
 )
 
-// search looks for an order in which the operations on a register can take effect: the algorithm of Wing and Gong
-// ("Testing and Verifying Concurrent Objects", 1993), which never continues twice from the same operations and state
-// (Lowe, "Testing for Linearizability", 2017). Sets of operations are compared by a hash of 128 bits, so that a step
-// costs the same in a history of any length.
+// search looks for an order in which the operations on a register can take effect. It uses the algorithm of Wing and
+// Gong ("Testing and Verifying Concurrent Objects", 1993), with memoisation so that it never explores the same set of
+// operations and state twice (Lowe, "Testing for Linearizability", 2017). Sets of operations are compared by a 128-bit
+// hash, so that the cost of a step does not depend on the length of the history.
 type search struct {
 	actions []action // in the order of their invocations
-	// The operations that have not taken effect yet, in two lists: those with a known outcome, and the others. Each list
-	// has its head behind the actions.
+	// next and previous link the operations that have not taken effect yet into two lists, one for known outcomes and
+	// one for unknown outcomes. The heads of the lists are stored after the actions.
 	next, previous []int32
-	left           hash // of the operations in the lists
+	left           hash // hash of the operations in the lists
 	seen           map[reached]struct{}
 }
 
 // hash identifies a set of operations.
 type hash [2]uint64
 
-// reached is what the rest of a search depends on.
+// reached is the memoisation key. It determines the rest of a search.
 type reached struct {
 	left  hash
 	state state
 }
 
-// reachedBytes is the memory of a reached state, with the map around it.
+// reachedBytes is the memory used by one entry in search.seen, including the map's overhead.
 const reachedBytes = 96
 
-// linearizable reports whether the operations have a linearization. It is unknown if the search reaches a limit.
+// linearizable reports whether the operations have a linearization. It returns Unknown if the search reaches a limit.
 func linearizable(l limits, actions []action) checker.Verdict {
 	type step struct {
 		taken int32
@@ -82,10 +82,11 @@ func newSearch(actions []action) *search {
 func (s *search) known() int32   { return int32(len(s.actions)) }
 func (s *search) unknown() int32 { return int32(len(s.actions)) + 1 }
 
-// choose returns the first operation behind another that can take effect next and leads to something new, and the state
-// after it. Operations with an unknown outcome come last, since most never need to take effect.
+// choose returns the first operation following after that can take effect next and leads to an unexplored state,
+// together with that state. Operations with an unknown outcome are tried last, because most of them never need to take
+// effect.
 func (s *search) choose(now state, after int32) (taken int32, then state, found bool) {
-	end := endless // an operation can be next if it was invoked before any that is left had completed
+	end := endless // an operation can be next only if it was invoked before any remaining one completed
 	behind := after == s.known()
 	for _, head := range []int32{s.known(), s.unknown()} {
 		behind = behind || after == head
@@ -110,8 +111,7 @@ func (s *search) choose(now state, after int32) (taken int32, then state, found 
 	return 0, now, false
 }
 
-// take removes an operation from its list, and restore returns it there. Operations must be restored in the opposite
-// order.
+// take removes an operation from its list, and restore puts it back. Operations must be restored in reverse order.
 func (s *search) take(i int32) {
 	s.next[s.previous[i]], s.previous[s.next[i]] = s.next[i], s.previous[i]
 	s.left = s.left.with(i)
@@ -122,7 +122,7 @@ func (s *search) restore(i int32) {
 	s.left = s.left.with(i)
 }
 
-// with adds an operation to the set, or removes it.
+// with toggles an operation's membership in the set.
 func (h hash) with(i int32) hash {
 	return hash{h[0] ^ mixed(2*uint64(i)+1), h[1] ^ mixed(2*uint64(i)+2)}
 }

@@ -8,9 +8,9 @@ import (
 	"eddy/workload/history"
 )
 
-// vanished returns the first operation that found no key, although there had been one, and the last operation before it
-// that shows this. Knossos ignores failed operations, so Maelstrom accepts a store that forgets everything. No request
-// removes a key.
+// vanished returns the first operation that found no key although the key had existed (missed), and the last earlier
+// operation that proves its existence (seen). No request removes a key, but Knossos ignores failed operations, so
+// Maelstrom accepts a store that forgets everything.
 func (r *register) vanished() (seen, missed *action) {
 	exists := endless
 	for i := range r.actions {

@@ -7,19 +7,19 @@ import (
 	"eddy/workload/report"
 )
 
-// WriteFigures shows the share of answered operations.
+// WriteFigures writes [Results.AnsweredFraction].
 func (l *Results) WriteFigures(p *report.Page) {
 	if l.AnsweredFraction != nil {
 		p.Row("answered", report.Percent(*l.AnsweredFraction)+", failed preconditions included")
 	}
 }
 
-// Summary counts the keys.
+// Summary reports the number of keys checked.
 func (l *Results) Summary() string {
 	return fmt.Sprintf("linearizable, %s", report.Plural(len(l.Results), "key", "keys"))
 }
 
-// Warnings says that a history names no keys.
+// Warnings returns a warning if the history has no keys and was checked as a single register.
 func (l *Results) Warnings(report.Locator) []string {
 	if !l.single {
 		return nil
@@ -27,16 +27,16 @@ func (l *Results) Warnings(report.Locator) []string {
 	return []string{"The operations name no keys, so they are checked as operations on a single register."}
 }
 
-// FailureKind is the same for all failures.
+// FailureKind returns the same name for all failures.
 func (l *Results) FailureKind() string { return "not linearizable" }
 
-// WitnessTitle counts the keys that are not linearizable.
+// WitnessTitle returns a heading and the number of keys that are not linearizable.
 func (l *Results) WitnessTitle() (string, int) {
 	return "Replies that no linearization explains", len(l.Failures)
 }
 
 // WriteWitnesses writes, for each key, the last operations of an order that explains the history up to the first
-// impossible reply, and that reply.
+// impossible reply, followed by that reply.
 func (l *Results) WriteWitnesses(p *report.Page, loc report.Locator, witnesses []checker.Witness) {
 	for _, w := range witnesses {
 		p.Line("    " + report.Clip("key "+string(w.Value)))
@@ -55,7 +55,7 @@ func (l *Results) WriteWitnesses(p *report.Page, loc report.Locator, witnesses [
 	}
 }
 
-// Reason counts the keys that are not linearizable, or undecided.
+// Reason reports how many keys are not linearizable, or could not be decided.
 func (l *Results) Reason() string {
 	count := map[checker.Verdict]int{}
 	for _, r := range l.Results {

@@ -14,7 +14,7 @@ import (
 	"eddy/workload/report"
 )
 
-// Results say whether each lock had at most one holder at a time.
+// Results records whether each lock had at most one holder at a time.
 type Results struct {
 	Valid        checker.Verdict `json:"valid?"`
 	GrantCount   int             `json:"grant-count"`   // successful acquires
@@ -22,16 +22,16 @@ type Results struct {
 	RenewCount   int             `json:"renew-count"`   // successful renews
 	ReleaseCount int             `json:"release-count"` // successful releases
 
-	// The anomalies.
-	OverlapCount int `json:"overlap-count"` // a lease that starts during another of the same lock
-	OrderCount   int `json:"order-count"`   // a token that is lower than one granted before its acquire was invoked
+	// Counts of anomalies.
+	OverlapCount int `json:"overlap-count"` // leases that started during another lease on the same lock
+	OrderCount   int `json:"order-count"`   // tokens lower than one granted before their acquire was invoked
 	RepeatCount  int `json:"repeat-count"`  // tokens granted more than once
-	StaleCount   int `json:"stale-count"`   // renews and releases that succeeded with a token after a later one was granted
+	StaleCount   int `json:"stale-count"`   // renews and releases that succeeded with a superseded token
 	// Stuck lists the locks that no client could acquire in the final phase.
 	Stuck []string `json:"stuck"`
 }
 
-// Verdict is Invalid if there is an anomaly.
+// Verdict returns Invalid if there is any anomaly.
 func (r *Results) Verdict() checker.Verdict { return r.Valid }
 
 // The kinds of witnesses.
@@ -57,7 +57,7 @@ type use struct {
 	invoked, done *history.Op
 }
 
-// lock is the operations on a lock.
+// lock holds the operations on one lock.
 type lock struct {
 	name   string
 	grants []*grant
@@ -66,7 +66,7 @@ type lock struct {
 	usable bool        // an acquire after recovery succeeded
 }
 
-// check checks the history of each lock, by the clients' times.
+// check checks the history of each lock, using the times that the clients recorded.
 func check(h history.History, pairs history.Pairing, _ checker.Options) (checker.WorkloadResults, []checker.Witness, error) {
 	c := collection{results: &Results{Stuck: []string{}}, locks: map[string]*lock{}}
 	for i := range h {
@@ -147,7 +147,8 @@ func (c *collection) leases(h history.History) {
 			by[held{l.name, g.token}] = g
 		}
 		for _, u := range l.uses {
-			if g := by[held{l.name, u.token}]; g != nil && u.done.F == fRenew { // a renew after the end proves that the lock was free until then
+			// a late renew proves that nobody else took the lock in the meantime
+			if g := by[held{l.name, u.token}]; g != nil && u.done.F == fRenew {
 				g.until = max(g.until, u.invoked.Time+leaseMs*time.Millisecond)
 			}
 		}
@@ -165,7 +166,8 @@ func (c *collection) leases(h history.History) {
 
 func byAnswer(a, b *grant) int { return cmp.Compare(a.done.Time, b.done.Time) }
 
-// highest returns a function that finds the grant with the highest token of those before a time, or nil.
+// highest returns a function that finds, among the grants completed before a given time, the one with the highest
+// token, or nil.
 func (l *lock) highest() func(before time.Duration) *grant {
 	answered := slices.SortedStableFunc(slices.Values(l.grants), byAnswer)
 	top := slices.Clone(answered)

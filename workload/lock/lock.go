@@ -1,4 +1,5 @@
-// Package lock is the workload lock: locks with leases and fencing tokens. Maelstrom has no such workload.
+// Package lock defines the lock workload, which tests locks with leases and fencing tokens. [New] returns it, and
+// [Results] holds the outcome of its check. Maelstrom has no such workload.
 //
 // Clients send three requests:
 //
@@ -10,8 +11,8 @@
 // precondition-failed. The lease lasts ttl_ms from the invocation of the acquire or the last renew. Tokens are positive
 // integers, and increase for each lock.
 //
-// All clients know all tokens, so a client may renew and release a lock that another has acquired. In the final phase
-// every worker acquires and releases each lock once, and at least one must succeed for each lock.
+// Tokens are shared between clients, so a client may renew or release a lock that another client acquired. In the final
+// phase every worker acquires and releases each lock once, and at least one worker must succeed for each lock.
 package lock
 
 import (
@@ -67,17 +68,17 @@ const (
 	finalLimit = 20 * time.Second
 )
 
-// value is the value of an operation. Token is 0 in an acquire that was not answered with one.
+// value is the value of an operation. In an acquire, Token is 0 unless the reply granted one.
 type value struct {
 	Lock  string `json:"lock"`
 	Token int64  `json:"token,omitempty"`
-	TTLMs int64  `json:"ttl_ms,omitempty"` // of acquire
+	TTLMs int64  `json:"ttl_ms,omitempty"` // acquire only
 }
 
 func (v value) text() json.RawMessage {
 	text, err := json.Marshal(v)
 	if err != nil {
-		panic("workload lock: cannot encode: " + err.Error()) // a string and two numbers
+		panic("workload lock: cannot encode: " + err.Error()) // cannot happen: a string and two numbers
 	}
 	return text
 }
@@ -87,11 +88,11 @@ func readValue(text json.RawMessage) (v value, err error) {
 	return v, err
 }
 
-// generator draws a lock and an operation that fits its known holder.
+// generator draws a lock, and an operation that suits what it knows about the lock's holder.
 type generator struct {
 	locks []string
-	held  []int64 // by lock: the token that is known to hold it; 0 for none
-	past  []int64 // by lock: the token that was replaced last; 0 for none
+	held  []int64 // for each lock, the token that is known to hold it, or 0
+	past  []int64 // for each lock, the most recently superseded token, or 0
 }
 
 func newGenerator(s workload.Setting) *generator {
@@ -103,7 +104,7 @@ func newGenerator(s workload.Setting) *generator {
 	return g
 }
 
-// One in pastShare operations uses a replaced token.
+// One in pastShare operations uses a superseded token.
 const pastShare = 10
 
 // Next usually acquires a free lock, and renews or releases a held one.
@@ -188,7 +189,7 @@ type client struct {
 func (c *client) Invoke(inv workload.Invocation) workload.Step {
 	v, err := readValue(inv.Value)
 	if err != nil {
-		panic("workload lock: " + err.Error()) // the generator made it
+		panic("workload lock: " + err.Error()) // cannot happen: the generator encoded it
 	}
 	c.inv, c.value = inv, v
 	body := append([]byte(`{"type":`), strconv.Quote(inv.F)...)

@@ -8,12 +8,12 @@ import (
 	"eddy/workload/report"
 )
 
-// Summary counts the grants.
+// Summary reports how often locks were acquired.
 func (r *Results) Summary() string {
 	return "locks acquired " + report.Plural(r.GrantCount, "time", "times") + ", one holder at a time"
 }
 
-// Reason counts the anomalies.
+// Reason lists the anomalies with their counts.
 func (r *Results) Reason() string {
 	var parts []string
 	for _, a := range []struct {
@@ -49,12 +49,12 @@ func (r *Results) FailureKind() string {
 	return "a lock that cannot be acquired"
 }
 
-// WitnessTitle counts the anomalies.
+// WitnessTitle returns a heading and the number of anomalies.
 func (r *Results) WitnessTitle() (string, int) {
 	return "Lock anomalies", r.OverlapCount + r.RepeatCount + r.OrderCount + r.StaleCount + len(r.Stuck)
 }
 
-// WriteFigures counts the replies.
+// WriteFigures writes how often locks were acquired, found held, renewed and released.
 func (r *Results) WriteFigures(p *report.Page) {
 	p.Row("locks", fmt.Sprintf("acquired %s, found held %s, renewed %s, released %s",
 		report.Plural(r.GrantCount, "time", "times"), report.Plural(r.HeldCount, "time", "times"),

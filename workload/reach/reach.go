@@ -1,12 +1,13 @@
-// Package reach computes the earliest time at which information from one node could have been on every node, from the
-// partitions that a history records. No strategy is faster.
+// Package reach computes the earliest time at which information from one node could have reached every node, given the
+// partitions that a history records. This is a lower bound for every strategy. [Of] reads the partitions, and
+// [Cuts.Everywhere] computes the bound.
 //
-// A partition counts from the completion of its start to the invocation of its end. Meanwhile messages use the links
-// that it leaves (Holme and Saramäki, Temporal Networks, section 3, on time-respecting paths). The bound ignores
-// latencies, lost messages, and killed and paused nodes, which could only make it later.
+// A partition lasts from the completion of the operation that starts it to the invocation of the operation that stops
+// it. In the meantime, messages use the remaining links (see Holme and Saramäki, Temporal Networks, section 3, on
+// time-respecting paths). The bound ignores latency, lost messages, and killed or paused nodes, all of which could only
+// add delay.
 //
-// A history whose nemesis does not list partitions pair by pair, because there are too many
-// nodes, has no bound.
+// There is no bound for a history that has too many nodes for its nemesis to list partitions pair by pair.
 package reach
 
 import (
@@ -24,14 +25,14 @@ const (
 	endsPartition   = "stop-partition"
 )
 
-// Cuts are the partitions of a history.
+// Cuts holds the partitions of a history.
 type Cuts struct {
 	nodes  map[string]int
-	epochs []epoch // in order; the first from the beginning on
+	epochs []epoch // in chronological order; the first starts at time 0
 	known  map[start]end
 }
 
-// epoch is a time during which the same links are cut.
+// epoch is a period during which the set of cut links does not change.
 type epoch struct {
 	from  time.Duration
 	hears [][]bool // by source and destination: whether messages arrive; nil without a partition
@@ -39,7 +40,7 @@ type epoch struct {
 
 type start struct{ node, epoch int }
 
-// end is the epoch in which every node is reached: the first one if no partition is in the way.
+// end is the epoch by which every node is reached. It is the starting epoch if no partition is in the way.
 type end struct {
 	epoch int
 	never bool
@@ -48,7 +49,7 @@ type end struct {
 // Of reads the partitions of a history. It returns nil if there are none, or if they are not listed pair by pair.
 func Of(h history.History) *Cuts {
 	c := &Cuts{nodes: map[string]int{}, epochs: []epoch{{}}, known: map[start]end{}}
-	var all []map[string][]string // of each epoch: the nodes whose messages a node does not get
+	var all []map[string][]string // for each epoch and node, the senders whose messages it does not receive
 	for _, op := range h {
 		if op.Process != history.Nemesis {
 			continue
@@ -92,8 +93,8 @@ func Of(h history.History) *Cuts {
 	return c
 }
 
-// links returns which nodes hear which, by source and destination, when each node in deaf gets no messages from some
-// others.
+// links returns a matrix, indexed by source and destination, of the links that deliver messages. The argument deaf
+// lists, for each node, the senders that it is cut off from.
 func (c *Cuts) links(deaf map[string][]string) [][]bool {
 	hears := make([][]bool, len(c.nodes))
 	for src := range hears {
@@ -107,8 +108,8 @@ func (c *Cuts) links(deaf map[string][]string) [][]bool {
 	return hears
 }
 
-// Everywhere returns the earliest time at which information that a node has at time from could have been on every node.
-// It returns false if the partitions never allow it, or do not name the node.
+// Everywhere returns the earliest time at which information that node has at time from could have reached every node.
+// It returns false if the partitions never allow that, or do not mention the node.
 func (c *Cuts) Everywhere(node string, from time.Duration) (time.Duration, bool) {
 	n, known := c.nodes[node]
 	if !known {
@@ -127,7 +128,7 @@ func (c *Cuts) Everywhere(node string, from time.Duration) (time.Duration, bool)
 	return max(from, c.epochs[till.epoch].from), !till.never
 }
 
-// spread follows information from a node through the epochs, beginning with one.
+// spread propagates information from a node through the epochs, starting with the epoch from.
 func (c *Cuts) spread(node, from int) end {
 	has, reached := make([]bool, len(c.nodes)), []int{node}
 	has[node] = true

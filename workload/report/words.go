@@ -17,7 +17,8 @@ import (
 	"eddy/workload/checker"
 )
 
-// Reasons explains the verdict: what a valid run achieved, or all that is wrong with another, the most serious first.
+// Reasons explains the verdict. For a valid run it returns a summary, and for any other run it lists everything that is
+// wrong, the most serious first.
 func Reasons(r checker.Results) string {
 	if r.Valid == checker.Valid {
 		if r.Workload == nil {
@@ -63,13 +64,13 @@ func Reasons(r checker.Results) string {
 	return strings.Join(all, "; ")
 }
 
-// onlyStatistics reports whether the only fault is that no operation of some kind succeeded.
+// onlyStatistics reports whether the only problem is that no operation of some kind succeeded.
 func onlyStatistics(r checker.Results) bool {
 	return r.Workload != nil && r.Workload.Verdict() == checker.Valid && r.Stats.Valid == checker.Invalid &&
 		r.Unjudged == "" && r.Availability.Valid != checker.Invalid && len(r.Problems) == 0 && r.Stats.OKCount > 0
 }
 
-// Plural formats a count: "1 key", "2,000 keys".
+// Plural formats a count with a singular or plural noun, such as "1 key" or "2,000 keys".
 func Plural(n int, one, many string) string {
 	if n == 1 {
 		return "1 " + one
@@ -77,7 +78,7 @@ func Plural(n int, one, many string) string {
 	return Grouped(n) + " " + many
 }
 
-// TypeOf names the type of a value that is a string or a number in JSON.
+// TypeOf returns "a string" or "a number" for a JSON value, which must be one of the two.
 func TypeOf(value []byte) string {
 	if value[0] == '"' {
 		return "a string"
@@ -98,7 +99,7 @@ func Grouped(n int) string {
 	return sign + digits
 }
 
-// Figure formats a measured number with three significant digits or so.
+// Figure formats a measurement with about three significant digits.
 func Figure(x float64) string {
 	switch {
 	case x == float64(int64(x)):
@@ -111,7 +112,7 @@ func Figure(x float64) string {
 	return strconv.FormatFloat(x, 'f', 2, 64)
 }
 
-// Brief rounds a duration to what matters to a reader.
+// Brief rounds a duration for display: to 10 µs if it is below 10 ms, and to 1 ms otherwise.
 func Brief(d time.Duration) time.Duration {
 	if d < 10*time.Millisecond {
 		return d.Round(10 * time.Microsecond)
@@ -119,7 +120,7 @@ func Brief(d time.Duration) time.Duration {
 	return d.Round(time.Millisecond)
 }
 
-// Percent formats a fraction. It never rounds up to 100 %.
+// Percent formats a fraction as a percentage. It never rounds up to 100%.
 func Percent(fraction float32) string {
 	p := math.Round(float64(fraction)*10_000) / 100
 	if fraction < 1 {
@@ -131,8 +132,8 @@ func Percent(fraction float32) string {
 // clipRunesMax bounds how much of a value is shown.
 const clipRunesMax = 60
 
-// Printable escapes the characters of a text that a terminal would obey: control characters, except line feeds and
-// tabs, and those that change the direction of writing.
+// Printable escapes the characters that a terminal would interpret: control characters other than newline and tab, and
+// bidirectional formatting characters.
 func Printable(text string) string {
 	obeyed := func(r rune) bool {
 		return r < 0x20 && r != '\n' && r != '\t' || r >= 0x7f && r < 0xa0 || r >= 0x202a && r <= 0x202e || r >= 0x2066 && r <= 0x2069
@@ -151,11 +152,11 @@ func Printable(text string) string {
 	return b.String()
 }
 
-// colour matches the sequences by which a program colours its text.
+// colour matches ANSI colour sequences.
 var colour = lazy.Regexp(`\x1b\[[0-9;:]*m`)
 
-// NodeLine is a line that a node printed: in its colours if the terminal has them, without them elsewhere. What else a
-// terminal would obey is escaped.
+// NodeLine prepares a line of a node's output for display. It keeps the line's colours if colours is true and removes
+// them otherwise. All other control sequences are escaped.
 func NodeLine(line string, colours bool) string {
 	if !strings.Contains(line, "\x1b[") {
 		return Printable(line)
@@ -179,13 +180,13 @@ func NodeLine(line string, colours bool) string {
 // Colours reports whether to use colours on a terminal (https://no-color.org).
 func Colours() bool { return os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb" }
 
-// OneLine is [Printable] for a text that must not begin a new line.
+// OneLine is like [Printable], but also escapes newlines.
 func OneLine(text string) string { return strings.ReplaceAll(Printable(text), "\n", `\n`) }
 
-// Clip shortens a value to a part of a line.
+// Clip makes text printable on one line, and truncates it to 60 runes followed by "...".
 func Clip(text string) string { return ClipRunes(text, clipRunesMax) }
 
-// ClipRunes is [Clip] with a given bound.
+// ClipRunes is like [Clip], but truncates to the given number of runes.
 func ClipRunes(text string, runesMax int) string {
 	text = strings.NewReplacer("\t", " ", "\n", `\n`).Replace(Printable(text))
 	if utf8.RuneCountInString(text) <= runesMax {
@@ -194,10 +195,10 @@ func ClipRunes(text string, runesMax int) string {
 	return string([]rune(text)[:runesMax]) + "..."
 }
 
-// Tail keeps the end of what a program prints, to show it in a report.
+// Tail is an [io.Writer] that keeps the end of a program's output, for use in a report.
 type Tail struct{ text []byte }
 
-// tailBytes holds the trace of a stack overflow in Java.
+// tailBytes is enough for the stack trace of a stack overflow in Java.
 const tailBytes = 128 << 10
 
 func (t *Tail) Write(text []byte) (int, error) {
@@ -208,7 +209,7 @@ func (t *Tail) Write(text []byte) (int, error) {
 	return len(text), nil
 }
 
-// Lines returns the last lines that are not blank, at most so many.
+// Lines returns up to most of the last lines written, as [LastLines] does.
 func (t *Tail) Lines(most int) []string { return LastLines(t.text, most) }
 
 // LastLines returns the last lines of a text without colours, at most the given number. It skips blank lines, and the
@@ -221,7 +222,8 @@ func LastLines(text []byte, most int) []string {
 	return lines[max(0, len(lines)-most):]
 }
 
-// ExitStatus is the exit status of a command: 0 for a valid run, 1 for an invalid or unknown one, 2 without results.
+// ExitStatus returns the exit status for a command: 0 for a valid run, 1 for an invalid or unknown one, and 2 if there
+// are no results.
 func ExitStatus(r checker.Results) int {
 	switch r.Valid {
 	case checker.Valid:
@@ -232,7 +234,7 @@ func ExitStatus(r checker.Results) int {
 	return 2
 }
 
-// WriteJSON writes the results to a file under Maelstrom's keys.
+// WriteJSON writes the results to a file as JSON, with Maelstrom's keys.
 func WriteJSON(path string, r checker.Results) error {
 	var text bytes.Buffer
 	encoder := json.NewEncoder(&text)

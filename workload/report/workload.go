@@ -6,9 +6,9 @@ import (
 	"eddy/workload/checker"
 )
 
-// Results of a workload may implement the following interfaces to extend the report.
+// A workload's results may implement the following interfaces to extend the report.
 
-// FigureWriter adds rows to the table of figures.
+// FigureWriter adds rows to the report's table of metrics.
 type FigureWriter interface{ WriteFigures(p *Page) }
 
 // WitnessWriter describes the witnesses of a failure. Without it, the report lists their values.
@@ -19,32 +19,32 @@ type WitnessWriter interface {
 // Warner returns warnings about findings that do not affect the verdict.
 type Warner interface{ Warnings(loc Locator) []string }
 
-// ChartSource adds a panel to the picture of a run. Stored results may lack the data, so that Chart returns nil. The
-// history is then checked again, if [Meta.Check] is set.
+// ChartSource adds a panel to the chart of a run. Stored results may not have the necessary data, in which case Chart
+// returns nil, and the history is checked again if [Meta.Check] is set.
 type ChartSource interface{ Chart() *Chart }
 
-// Chart is a panel with marks over the time of the run. Heights are in ms.
+// Chart is a panel that plots marks against the time of the run. The vertical axis is in milliseconds.
 type Chart struct {
 	Title  string
 	HighMs float64 // top of the axis, before rounding
 	Marks  []Mark
 	RuleMs float64 // height of a horizontal line, if Rule is set
-	Rule   string  // its label
+	Rule   string  // label of the horizontal line
 }
 
-// Mark is a mark of a [Chart].
+// Mark is one point in a [Chart].
 type Mark struct {
 	At   time.Duration
 	Ms   float64 // height of a Plain mark
 	Kind MarkKind
 }
 
-// MarkKind is the position and shape of a mark.
+// MarkKind determines the position and shape of a mark.
 type MarkKind int
 
 // Kinds of marks, in the order in which they are drawn.
 const (
-	Plain  MarkKind = iota // a dot at its height
+	Plain  MarkKind = iota // a dot at the height Ms
 	Absent                 // a diamond along the lower edge
 	Bad                    // a cross along the upper edge
 )

@@ -1,4 +1,4 @@
-// Package rwregister is the workload txn-rw-register: transactions that read and write keys.
+// Package rwregister defines the txn-rw-register workload, whose transactions read and write keys. [New] returns it.
 package rwregister
 
 import (
@@ -11,8 +11,8 @@ import (
 	"eddy/workload/txn/analysis"
 )
 
-// New returns the workload. Unlike in Maelstrom, which accepts nodes that never replicate a write, every worker reads
-// every key in the final phase.
+// New returns the workload. In the final phase, every worker reads every key. Maelstrom has no such phase, and so
+// accepts nodes that never replicate a write.
 func New() workload.Workload {
 	w := txn.New("txn-rw-register", "w", txn.Registers)
 	w.Final = txn.ReadEveryKey

@@ -1,4 +1,5 @@
-// Package set checks grow-only sets, for the workloads broadcast and g-set.
+// Package set checks grow-only sets for the broadcast and g-set workloads. [Checker] returns the checker, which
+// produces [Results].
 package set
 
 import (
@@ -9,12 +10,13 @@ import (
 	"eddy/workload/history"
 )
 
-// The analysis is that of Jepsen's checker set-full. For each value it needs three operations: the first whose
+// The analysis follows Jepsen's set-full checker. For each value it needs three operations: the first one whose
 // completion proves that the value exists (its add, or a read that returns it), the last read with the value, and the
-// last read without it. Reads are ordered by invocation, since a read that began before the acknowledgement may miss
-// the value.
+// last read without it. Reads are ordered by invocation, because a read that began before the acknowledgement may
+// legitimately miss the value.
 
-// Checker returns the checker for clients that add values by addF and read them.
+// Checker returns the checker for a workload whose clients add values with the operation addF, and read them with
+// "read".
 func Checker(addF string) checker.Checker {
 	return checker.Checker{
 		Fs: []string{addF, "read"},
@@ -41,8 +43,9 @@ func check(addF string, h history.History, pairs history.Pairing, o checker.Opti
 // none stands for a missing operation.
 const none = -1
 
-// setFold collects the operations of each value. Values and operations are numbers, and the fields are slices by value:
-// with a hundred thousand values and thousands of reads, each pair costs one sequential memory access.
+// setFold collects the operations for each value. Values and operations are represented by integers, and most fields
+// are slices indexed by value. With a hundred thousand values and thousands of reads, each pair of value and read then
+// costs one sequential memory access.
 type setFold struct {
 	values   checker.Interner
 	elements []int32 // added values, in order
@@ -52,10 +55,10 @@ type setFold struct {
 	present []int32 // invocation of the last read with it
 	absent  []int32 // invocation of the last read without it
 
-	reads     int32           // completed so far
+	reads     int32           // number of reads completed so far
 	seenIn    []int32         // number of the last completed read with the value
 	firstSeen []int32         // first completed read with the value
-	repeated  map[int32]int32 // most occurrences in a single read, if more than 1
+	repeated  map[int32]int32 // maximum occurrences in a single read, if more than 1
 	lists     lists           // the reads that share their elements
 }
 
@@ -70,7 +73,7 @@ func foldSet(addF string, h history.History, pairs history.Pairing) (*setFold, e
 		case op.F == addF:
 			err = f.completeAdd(int32(i), op)
 		case op.F == "read" && op.Type == history.OK:
-			invocation, _ := pairs.Of(i) // Pair refuses completions without one
+			invocation, _ := pairs.Of(i) // Pair rejects completions without an invocation
 			if !op.List.IsZero() {
 				f.lists.add(f, int32(invocation), int32(i), op.List)
 				continue

@@ -10,18 +10,18 @@ import (
 	"eddy/workload/report"
 )
 
-// Maelstrom asks only whether the last read shows a value. So a run is valid although some nodes never get the value,
-// if another node answers last. Final reads come after the recovery: nodes that differ then will not agree by
-// themselves.
+// Maelstrom checks only whether the last read returns a value. It can therefore accept a run in which some nodes never
+// receive the value, as long as another node replies last. Final reads happen after the recovery, so nodes that still
+// differ then will never converge.
 
 // Partial describes values that some final reads returned and others did not.
 type Partial struct {
 	Count  int               `json:"count"`
-	Some   []json.RawMessage `json:"some"`   // the first few
-	Misses *checker.Event    `json:"misses"` // a final read without the first of them
-	Node   string            `json:"node"`   // that answered it; empty if that is not known
-	Finals int               `json:"finals"` // final reads
-	strict bool              // it decides the verdict
+	Some   []json.RawMessage `json:"some"`   // the first few of these values
+	Misses *checker.Event    `json:"misses"` // a final read that did not return Some[0]
+	Node   string            `json:"node"`   // the node that served that read; empty if unknown
+	Finals int               `json:"finals"` // number of final reads
+	strict bool              // the finding determines the verdict
 }
 
 // partialShown bounds the length of Some.
@@ -90,7 +90,7 @@ func invocationOf(h history.History, pairs history.Pairing, completion int) *che
 	return checker.EventOf(h[completion])
 }
 
-// text is the finding as a clause.
+// text describes the finding in one clause.
 func (p *Partial) text() string {
 	who := p.Node
 	if who == "" {
@@ -100,7 +100,7 @@ func (p *Partial) text() string {
 		report.Plural(p.Count, "value is", "values are"), examples(p.Some), who, report.Clip(string(p.Some[0])))
 }
 
-// StrictFindings reports values that are not on every node, unless they decided the verdict.
+// StrictFindings reports values that are missing from some nodes, unless they already determined the verdict.
 func (s *Results) StrictFindings() []string {
 	if s.Partial == nil || s.Partial.strict {
 		return nil
@@ -108,7 +108,7 @@ func (s *Results) StrictFindings() []string {
 	return []string{s.Partial.text()}
 }
 
-// compareFinals adds what the final reads disagree about.
+// compareFinals records any disagreement between the final reads.
 func (s *Results) compareFinals(f *setFold, h history.History, pairs history.Pairing, o checker.Options) []checker.Witness {
 	if s.LostCount > 0 {
 		return nil // the run is invalid anyway

@@ -6,9 +6,10 @@ import (
 	"eddy/workload/reach"
 )
 
-// excess returns how much longer values took to become stable than the partitions made inevitable: the time from the
-// earliest moment at which they could have reached every node, if that was after they were known. This part depends on
-// the service and not on the random partitions. Values that could never reach every node are left out.
+// excess returns how much longer values took to become stable than the partitions made inevitable. It measures from the
+// earliest moment at which a value could have reached every node, or from when the value became known if that is later.
+// The result depends on the service rather than on the random partitions. Values that could never reach every node are
+// omitted.
 func (f *setFold) excess(h history.History, nodeOf func(process int) string, elements []Element) *checker.Quantiles {
 	if nodeOf == nil {
 		return nil

@@ -9,20 +9,20 @@ import (
 	"eddy/workload/history"
 )
 
-// A node that only appends to its list of values returns lists of which each begins the next. Together they say as much
-// as the last of them, with the length that each read returned. So a value is compared with a node's reads at once, and
-// the check of a long run takes time in proportion to its values and nodes, not to its values and reads.
+// If a node only appends to its list of values, each list that it returns is a prefix of the next. The last list and
+// the length of each read then describe all of its reads. A value can therefore be compared with all reads of a node in
+// one step, and checking a long run takes time proportional to values times nodes, rather than values times reads.
 
-// lists are the reads that returned a [history.List].
+// lists holds the reads that returned a [history.List].
 type lists struct {
-	ids  map[*history.Piece][]int32 // numbers of the elements of a piece
+	ids  map[*history.Piece][]int32 // value IDs of the elements in each piece
 	runs []*growth                  // in the order of their first reads
-	last map[*history.Piece]*growth // by the end of its lists
+	last map[*history.Piece]*growth // the latest growth whose lists end in each piece
 }
 
-// growth are reads, in the order of their completion, each of which returned the list of the one before, or more.
+// growth is a sequence of reads, in order of completion, in which each read's list is a prefix of the next one's.
 type growth struct {
-	list  history.List // of the last one
+	list  history.List // the list that the last read returned
 	reads []listRead
 }
 
@@ -42,7 +42,7 @@ func (l *lists) add(f *setFold, invocation, completion int32, list history.List)
 	g.list, g.reads = list, append(g.reads, listRead{int32(list.Len()), invocation, completion})
 }
 
-// intern numbers the elements of a list, in their order.
+// intern assigns IDs to the elements of a list, in order.
 func (l *lists) intern(f *setFold, list history.List) {
 	end, before := list.End()
 	ids, known := l.ids[end]
@@ -55,7 +55,7 @@ func (l *lists) intern(f *setFold, list history.List) {
 	}
 }
 
-// elements appends the numbers of a list's elements.
+// elements appends the IDs of a list's elements to dst.
 func (l *lists) elements(dst []int32, list history.List) []int32 {
 	end, before := list.End()
 	if before.Len() > 0 {
@@ -64,7 +64,7 @@ func (l *lists) elements(dst []int32, list history.List) []int32 {
 	return append(dst, l.ids[end][:list.Len()-before.Len()]...)
 }
 
-// followed reports whether a later read of the same node has all that a read returned.
+// followed reports whether a later read from the same node returned every element that this read did.
 func (l *lists) followed(completion int32, list history.List) bool {
 	if list.IsZero() {
 		return false
@@ -74,9 +74,9 @@ func (l *lists) followed(completion int32, list history.List) bool {
 	return completion < g.reads[len(g.reads)-1].completion && list.Len() <= g.list.Len()
 }
 
-// fold adds what the reads say of each value, as [setFold.completeRead] does for a single read.
+// fold records the effect of the reads on each value, as [setFold.completeRead] does for a single read.
 func (l *lists) fold(f *setFold) {
-	places := make([]int32, len(f.added)) // of the values in a list
+	places := make([]int32, len(f.added)) // position of each value in the current list
 	var ids []int32
 	for _, g := range l.runs {
 		for id := range places {
@@ -110,9 +110,9 @@ func (f *setFold) countRepeated(ids, places []int32) {
 
 func (g *growth) fold(f *setFold, places []int32) {
 	reads := g.reads
-	latest := make([]int32, len(reads)) // the read with the last invocation, of those up to each
+	latest := make([]int32, len(reads)) // latest[i] is the read with the latest invocation in reads[:i+1]
 	after := make([]int32, len(reads)+1)
-	after[len(reads)] = none // the last invocation of the reads from each on
+	after[len(reads)] = none // after[i] is the latest invocation in reads[i:]
 	for i := range reads {
 		latest[i] = int32(i)
 		if i > 0 && reads[latest[i-1]].invocation > reads[i].invocation {
@@ -142,7 +142,7 @@ func (g *growth) fold(f *setFold, places []int32) {
 	}
 }
 
-// lastOf returns the last invocation of the reads from one up to another.
+// lastOf returns the latest invocation among g.reads[from:to].
 func (g *growth) lastOf(from, to int, latest []int32) int32 {
 	if i := latest[to-1]; int(i) >= from {
 		return g.reads[i].invocation

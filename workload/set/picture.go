@@ -6,8 +6,8 @@ import (
 	"eddy/workload/report"
 )
 
-// Chart shows the stable latency of each value. During a partition this is a slope down to its end. Lost values are at
-// the upper edge, values never read or forgotten at the lower edge.
+// Chart plots the stable latency of each value. A partition appears as a slope that descends until the partition ends.
+// Lost values are drawn at the upper edge, and values that were never read or were forgotten at the lower edge.
 func (s *Results) Chart() *report.Chart {
 	if len(s.Elements) == 0 {
 		return nil

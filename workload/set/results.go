@@ -10,11 +10,11 @@ import (
 	"eddy/workload/history"
 )
 
-// Results are the results of a broadcast or g-set run.
+// Results holds the results of a broadcast or g-set run.
 //
-// A value is stable if the last reads return it, lost if it was known to exist but the last reads lack it, and
-// otherwise never read. A stable value is stale if a read lacked it after it was known. Lists are sorted by
-// history.Compare.
+// A value is stable if the last reads return it, lost if it was known to exist but is missing from the last reads, and
+// never read otherwise. A stable value is also stale if some read missed it after it was known. Lists are sorted by
+// [history.Compare].
 type Results struct {
 	Valid          checker.Verdict   `json:"valid?"` // Unknown if no value is lost or stable
 	AttemptCount   int               `json:"attempt-count"`
@@ -36,8 +36,8 @@ type Results struct {
 	// reach every node.
 	ExcessLatencies *checker.Quantiles `json:"excess-latencies,omitempty"`
 
-	// Maelstrom means to report here the values that a single read returns twice, but tests for fewer than one
-	// occurrence instead of more. So Duplicated is always empty, and Repeated has these values.
+	// Maelstrom intends Duplicated to hold the values that a single read returns twice, but it tests for fewer than one
+	// occurrence instead of more than one. Duplicated is therefore always empty, and Repeated holds those values.
 	DuplicatedCount int                    `json:"duplicated-count"`
 	Duplicated      checker.Multiplicities `json:"duplicated"`
 	Repeated        checker.Multiplicities `json:"repeated,omitempty"`
@@ -51,11 +51,11 @@ type Results struct {
 	// Error is set if Maelstrom's checker failed.
 	Error json.RawMessage `json:"error,omitempty"`
 
-	// Elements has every added value, for pictures. Stored results do not have it.
+	// Elements holds every added value, for charts. It is not part of the stored results.
 	Elements []Element `json:"-"`
 }
 
-// Verdict is Invalid if a value was lost.
+// Verdict returns Invalid if a value was lost.
 func (s *Results) Verdict() checker.Verdict { return s.Valid }
 
 // StaleElement is a stale value, with the operation that made it known and the last read without it.
@@ -68,7 +68,7 @@ type StaleElement struct {
 	LastAbsent      history.Op      `json:"last-absent"`
 }
 
-// Outcome is the outcome of a value.
+// Outcome classifies what became of an added value.
 type Outcome uint8
 
 // The outcomes; see [Results].
@@ -81,16 +81,16 @@ const (
 
 // Element is an added value.
 type Element struct {
-	Value     json.RawMessage // canonical
+	Value     json.RawMessage // in canonical form
 	Added     time.Duration   // time of the invocation
 	Outcome   Outcome
-	LatencyMs int64 // until it was stable or lost; 0 if never read
+	LatencyMs int64 // time until it became stable or was lost; 0 if it was never read
 
 	id int32
 }
 
-// element returns the outcome of a value. Latencies last from the time when it was known to just after the start of the
-// read that decides.
+// element determines the outcome of a value. Its latency runs from when it became known until just after the start of
+// the deciding read.
 func (f *setFold) element(h history.History, id int32) Element {
 	e := Element{Value: f.values.Value(id), Added: h[f.added[id]].Time, id: id}
 	known, present, absent := f.known[id], f.present[id], f.absent[id]
@@ -163,7 +163,7 @@ func (s *Results) judge() {
 	}
 }
 
-// worstStale returns the values with the longest latencies. Equal ones are in reverse order of their values.
+// worstStale returns the values with the longest latencies. Ties are in descending order of value.
 func (f *setFold) worstStale(h history.History, stale []Element) []StaleElement {
 	slices.SortStableFunc(stale, func(a, b Element) int { return int(a.LatencyMs - b.LatencyMs) })
 	slices.Reverse(stale)

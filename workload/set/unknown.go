@@ -15,7 +15,8 @@ type Unknown struct {
 	Count int               `json:"count"`
 	Some  []json.RawMessage `json:"some"` // the first few
 	First *checker.Event    `json:"first"`
-	// Altered is the added value if the first of Some is the same value with another type.
+	// Altered is set if Some[0] differs from an added value only in its type, such as "7" and 7. It holds the added
+	// value.
 	Altered json.RawMessage `json:"altered,omitempty"`
 }
 

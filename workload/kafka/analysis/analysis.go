@@ -6,8 +6,8 @@ import (
 	"eddy/workload/history"
 )
 
-// The anomalies. Names are Jepsen's, except for Unsent, where Jepsen's checker fails, and CommitWentBack, which it does
-// not look for.
+// Names of the anomalies. They are Jepsen's names, except for Unsent, on which Jepsen's checker fails, and
+// CommitWentBack, which Jepsen does not look for.
 const (
 	// CommitWentBack: a node lists a lower committed offset than it has listed or acknowledged since its start.
 	CommitWentBack = "commit-went-back"
@@ -38,38 +38,41 @@ const (
 	Unsent = "unsent"
 )
 
-// Case is a case of an anomaly. Which fields are set depends on the anomaly.
+// Case is one occurrence of an anomaly. Which fields are set depends on the anomaly.
 type Case struct {
 	Key     string
 	Value   json.RawMessage   // the message concerned
-	Values  []json.RawMessage // the messages at an offset, or two consecutive ones of polls or sends
-	Delta   int               // distance between these two in the log, without gaps
-	Skipped []json.RawMessage // the messages between these two
-	Offset  int64             // InconsistentOffsets
-	Offsets []int64           // Duplicate, sorted; CommitWentBack, from and to, -1 for none
-	Index   int               // of the offset or message in the log, from 0
+	Values  []json.RawMessage // the messages at one offset, or two that were polled or sent consecutively
+	Delta   int               // distance between those two messages in the log, ignoring gaps in the offsets
+	Skipped []json.RawMessage // the messages between those two
+	Offset  int64             // set for InconsistentOffsets
+	// Offsets holds the sorted offsets of a Duplicate. For CommitWentBack it holds the old and the new offset, with -1
+	// for none.
+	Offsets []int64
+	Index   int // zero-based position of the offset or message in the log
 	// MaxReadIndex is the index of the last polled message of the key.
 	MaxReadIndex int
-	// Ops are the positions in the history of the operations that prove the case: first the one or two that are wrong,
-	// then those that they contradict.
+	// Ops holds the positions in the history of the operations that prove the case: first the one or two that are
+	// wrong, then the ones that they contradict.
 	Ops []int
 }
 
-// UnseenMessages are the [Unseen] messages of a key.
+// UnseenMessages lists the [Unseen] messages of one key.
 type UnseenMessages struct {
 	Key      string
 	Messages []json.RawMessage // sorted
 	Ops      []int             // positions in the history of the first sends
 }
 
-// Lag is the lag of a poll: how long, at its invocation, the log of a key had had messages that its process had not
-// polled by its completion. It is the largest of all keys of the process.
+// Lag measures how far a poll is behind. For one key, it is the age, at the poll's invocation, of the oldest message
+// that the process still had not polled when the poll completed. The lag of the poll is the maximum over the keys of
+// its process.
 type Lag struct {
 	TimeNs  int64 // when the poll began
 	Process int
 	Key     string
 	LagNs   int64
-	Final   bool // of a final poll, which starts at the beginning of the logs
+	Final   bool // this is a final poll, which starts at the beginning of the logs
 }
 
 // Analysis is the result of [Analyze].
@@ -77,16 +80,16 @@ type Analysis struct {
 	Cases   map[string][]Case // by anomaly, without Unseen
 	Unseen  []UnseenMessages
 	EndNs   int64        // time of the last send or poll that succeeded
-	Lag     *Lag         // the largest; nil without polls of any key
-	Lags    []Lag        // of each poll of a process with keys
+	Lag     *Lag         // the largest lag; nil if no key was polled
+	Lags    []Lag        // the lag of each poll by a process that has keys
 	Unknown []history.Op // sends and polls with an unknown outcome
-	Sent    int          // acknowledged messages
-	Polled  int          // acknowledged messages that were polled
+	Sent    int          // number of acknowledged messages
+	Polled  int          // number of acknowledged messages that were polled
 	Keys    int
 }
 
-// Analyze finds the anomalies of a history. nodeOf returns the node of a process; without it, [CommitWentBack] is not
-// looked for. Analyze returns an error if an operation has a wrong form.
+// Analyze finds the anomalies in a history. The function nodeOf returns the node of a process; if it is nil,
+// [CommitWentBack] is not checked. Analyze returns an error if an operation is malformed.
 func Analyze(h history.History, pairs history.Pairing, nodeOf func(process int) string) (*Analysis, error) {
 	r := &reader{logs: map[string]*log{}, last: &log{}, known: map[uint32]answer{}}
 	if err := r.read(h, pairs); err != nil {
@@ -151,7 +154,7 @@ func (a *analyzer) gather() {
 			}
 		case "poll":
 			if o.repeated {
-				break // it tells nothing new
+				break // a repeated poll adds no information
 			}
 			for l, polled := range a.polled(o) {
 				if o.ended != history.Fail {

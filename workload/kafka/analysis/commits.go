@@ -46,8 +46,8 @@ type commit struct {
 	op     int32
 }
 
-// commits compares the committed offsets that a node lists with those that it had listed or acknowledged before. A
-// killed node may forget them, since some are known to its memory only.
+// commits compares the committed offsets that a node lists with the ones that it listed or acknowledged earlier. A
+// killed node is allowed to forget them, because some exist only in its memory.
 func (a *analyzer) commits(nodeOf func(process int) string) {
 	if nodeOf == nil || !slices.ContainsFunc(a.ops, func(o operation) bool { return o.listed }) {
 		return
@@ -56,7 +56,7 @@ func (a *analyzer) commits(nodeOf func(process int) string) {
 		node string
 		log  *log
 	}
-	commits := map[place][]commit{} // since the node's start, each higher than the one before
+	commits := map[place][]commit{} // increasing offsets since the node's last start
 	kills := killsOf(a.history)
 	for i := range a.ops {
 		o := &a.ops[i]
@@ -111,7 +111,7 @@ func killsOf(h history.History) map[string][]int {
 	return kills
 }
 
-// lastBefore returns the last of some positions that is before another one, or -1.
+// lastBefore returns the last of the sorted positions that is less than at, or -1.
 func lastBefore(positions []int, at int) int {
 	i, _ := slices.BinarySearch(positions, at)
 	if i == 0 {

@@ -10,14 +10,14 @@ import (
 	"eddy/workload/history"
 )
 
-// An excerpt of a poll has up to shownMax messages of the case, each with around neighbours on either side.
+// An excerpt of a poll shows up to shownMax of the case's messages, with around messages of context on each side.
 const (
 	around   = 1
 	shownMax = 8
 )
 
-// Excerpt returns the value of an operation. Of a poll it has only the messages of the case's key near those of the
-// case.
+// Excerpt returns the value of an operation. For a poll, it keeps only the messages of the case's key that are near the
+// case's own messages.
 func (c *Case) Excerpt(op history.Op) json.RawMessage {
 	pairs := c.pairs(op)
 	if pairs == nil {
@@ -33,7 +33,7 @@ func (c *Case) Excerpt(op history.Op) json.RawMessage {
 	return json.RawMessage(fmt.Sprintf(`[["poll",{%s:[%s]}]]`, key, strings.Join(text, ",")))
 }
 
-// Describe describes an operation as far as it concerns the case.
+// Describe describes the part of an operation that is relevant to the case.
 func (c *Case) Describe(op history.Op) string {
 	if op.F == "send" {
 		parts, n := elements(only(op.Value), "send")
@@ -94,7 +94,7 @@ func (c *Case) pairs(op history.Op) (shown []string) {
 	return shown
 }
 
-// wanted selects the pairs near the messages of the case, or the last ones if it has none of them.
+// wanted selects the pairs near the case's messages, or the last few pairs if the poll has none of those messages.
 func (c *Case) wanted(pairs [][]byte) []bool {
 	wanted := make([]bool, len(pairs))
 	asked := func(message []byte) bool {

@@ -8,7 +8,7 @@ import (
 // tail records how the highest known offset of a log grows over time.
 type tail struct{ steps []step }
 
-// step says that a message with the offset exists since a time.
+// step records the time from which a message with the offset is known to exist.
 type step struct {
 	offset int64
 	ns     int64
@@ -20,7 +20,7 @@ func (t *tail) reaches(offset, ns int64) {
 	}
 }
 
-// since returns the time since which the log has a message after an offset, or the far future.
+// since returns the time at which the log first had a message beyond offset, or math.MaxInt64 if it never had one.
 func (t *tail) since(offset int64) int64 {
 	i := sort.Search(len(t.steps), func(i int) bool { return t.steps[i].offset > offset })
 	if i == len(t.steps) {
@@ -38,7 +38,7 @@ func highest(messages []message) int64 {
 	return top
 }
 
-// measure computes the lag of a poll from the progress of its process after it.
+// measure computes the lag of a poll from the progress of its process after the poll.
 func (a *analyzer) measure(poll int32, keys []progress) {
 	if len(keys) == 0 {
 		return

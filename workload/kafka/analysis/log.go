@@ -9,38 +9,38 @@ import (
 	"eddy/workload/history"
 )
 
-// log is the log of a key: its messages and their offsets. Messages have numbers from 0.
+// log holds the messages of one key and their offsets. Messages are numbered from 0.
 type log struct {
 	key    string
-	number int32  // of the log
-	next   *log   // the one that an operation named after it last
-	facts  []fact // by the number of a message
+	number int32  // index of this log in analyzer.logs
+	next   *log   // the log that was last looked up after this one; speeds up lookups
+	facts  []fact // indexed by message number
 
 	messages checker.Interner
 
-	at    map[int64]int32 // index in slots by offset, until order
-	slots []slot          // sorted by offset after order
+	at    map[int64]int32 // index in slots for each offset; valid until order is called
+	slots []slot          // sorted by offset once order has been called
 
 	tail tail
 }
 
 const none = -1
 
-// fact holds the operations and the position of a message.
+// fact holds the operations that involve a message, and its position in the log.
 type fact struct {
 	sent   history.Type // the outcome of its send, or 0
 	writer int32        // its send, or none
-	reader int32        // the first successful poll with it, or none
-	index  int32        // in the log, or none
-	first  int32        // first and last slot with it, or none
+	reader int32        // the first successful poll that returned it, or none
+	index  int32        // its position in the log, or none
+	first  int32        // the first and last slots that hold it, or none
 	last   int32
 }
 
-// slot is an offset with its messages: one, unless offsets are inconsistent.
+// slot is an offset and its message. It has several messages only if offsets are inconsistent.
 type slot struct {
 	offset int64
 	value  int32
-	others []int32 // further ones
+	others []int32 // any further messages at this offset
 }
 
 func newLog(key string, number int32) *log {
@@ -64,11 +64,12 @@ func (l *log) list(ids []int32) []json.RawMessage {
 	return all
 }
 
-// place records that a message has an offset. Until order, the index of a message is that of its last place.
+// place records that a message has an offset. Until order is called, a message's index is the slot in which it was last
+// placed.
 func (l *log) place(offset int64, value int32) {
 	f := &l.facts[value]
 	if f.index != none && l.slots[f.index].offset == offset {
-		return // as most are, in the poll of another process
+		return // the common case: another process has already polled it
 	}
 	i, known := l.at[offset]
 	if !known {
@@ -82,7 +83,8 @@ func (l *log) place(offset int64, value int32) {
 	f.index = i
 }
 
-// order sorts the log once all messages are placed. Of several messages at an offset, the lowest one has the position.
+// order sorts the log once all messages are placed. If an offset has several messages, the smallest one gets the
+// position.
 func (l *log) order() {
 	slices.SortFunc(l.slots, func(a, b slot) int { return cmp.Compare(a.offset, b.offset) })
 	for v := range l.facts {

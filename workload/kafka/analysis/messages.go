@@ -6,7 +6,7 @@ import (
 	"eddy/workload/history"
 )
 
-// Anomalies of messages that do not depend on the order of polls.
+// This file finds the anomalies that do not depend on the order of polls.
 
 // offsets finds offsets with several messages, and messages at several offsets.
 func (a *analyzer) offsets(l *log) {
@@ -28,10 +28,11 @@ func (a *analyzer) offsets(l *log) {
 	}
 }
 
-// casesShownMax bounds how many cases have operations, since finding them takes a pass over the history.
+// casesShownMax limits the number of cases that list their operations, because finding those takes a pass over the
+// history.
 const casesShownMax = 32
 
-// showing returns, for each message, the first operation with it at an offset.
+// showing returns, for each message, the first operation that has it at the given offset.
 func (a *analyzer) showing(l *log, offset int64, values []int32) []int {
 	if len(a.found.Cases[InconsistentOffsets])+len(a.found.Cases[Duplicate]) >= casesShownMax {
 		return nil
@@ -48,8 +49,8 @@ func (a *analyzer) showing(l *log, offset int64, values []int32) []int {
 	return all
 }
 
-// lost finds lost writes. For a message with several offsets, the last one counts for what should have been polled, and
-// the first one for how far the log was polled.
+// lost finds lost writes. If a message has several offsets, its last offset determines whether it should have been
+// polled, and its first offset determines how far the log was polled.
 func (a *analyzer) lost(l *log) {
 	bound := int32(none)
 	for _, f := range l.facts {
@@ -81,7 +82,7 @@ func (a *analyzer) lost(l *log) {
 	}
 }
 
-// unsent finds polled messages that were never sent, or only later.
+// unsent finds polled messages that were never sent, or were sent only after the poll.
 func (a *analyzer) unsent(l *log) {
 	for v, f := range l.facts {
 		if f.reader == none {
@@ -108,7 +109,7 @@ func (a *analyzer) begin(op int32) int {
 	return at
 }
 
-// unseenOpsMax bounds the operations of [UnseenMessages].
+// unseenOpsMax limits the number of operations in an [UnseenMessages].
 const unseenOpsMax = 2
 
 // unseen finds acknowledged messages that were never polled, and counts the others.

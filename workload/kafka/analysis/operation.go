@@ -20,8 +20,8 @@ type operation struct {
 	listed bool // whether an assign listed committed offsets
 	f      string
 
-	messages []message // the message of a send; what a poll returned, key by key
-	repeated bool      // an earlier successful poll returned the same
+	messages []message // the message of a send, or the messages that a poll returned, grouped by key
+	repeated bool      // an earlier successful poll returned the same messages
 	lagging  *log      // the log with the largest lag after a poll, or nil
 	lagNs    int64
 	assigned []committed // the keys of an assign
@@ -61,15 +61,15 @@ func (a *analyzer) polled(o *operation) iter.Seq2[*log, []message] {
 type reader struct {
 	logs map[string]*log
 	all  []*log // in the order of their first operation
-	last *log   // the last one that an operation named
+	last *log   // the log that was looked up last
 	ops  []operation
-	poll []message // of the current poll
+	poll []message // messages of the poll being parsed
 
-	known map[uint32]answer // by the checksum of its text
+	known map[uint32]answer // parsed poll results, by the checksum of their text
 }
 
-// answer is what a successful poll returned. Its text is parsed once, since the final polls of all processes read the
-// same logs from the start.
+// answer caches the parsed result of a successful poll. The final polls of all processes read the same logs from the
+// start, so many results are identical.
 type answer struct {
 	text     []byte
 	messages []message

@@ -8,7 +8,7 @@ import (
 	"eddy/workload/history"
 )
 
-// comparison compares the operations of some processes with the previous ones of the same process.
+// comparison compares each operation in a group of processes with the earlier operations of the same process.
 type comparison struct {
 	a     *analyzer
 	cases []comparedCase // in the order of the operations
@@ -24,7 +24,8 @@ func (c *comparison) add(op int32, anomaly string, of Case) {
 	c.cases = append(c.cases, comparedCase{op, anomaly, of})
 }
 
-// jump adds a case of skipped messages, or of a step backwards. The last of the operations shows it.
+// jump adds a case in which messages were skipped, or in which a poll moved backwards. The last of ops is the operation
+// that reveals it.
 func (c *comparison) jump(skip, back string, l *log, last, next int32, ops ...int32) {
 	op := ops[len(ops)-1]
 	of := Case{Key: l.key, Values: l.list([]int32{last, next}), Delta: l.delta(last, next), Ops: c.a.at(ops...)}
@@ -47,22 +48,22 @@ func (a *analyzer) proof(l *log, value int32) []int {
 	return a.at(f.reader)
 }
 
-// process is what a client process has polled and sent.
+// process records what a client process has polled and sent.
 type process struct {
-	keys  []progress     // first those that are assigned, then others that it polled
-	of    map[*log]int   // indices of keys
+	keys  []progress     // the assigned keys, followed by any other keys that it polled
+	of    map[*log]int   // index in keys for each log
 	sends map[*log]int32 // its last send to each key
 }
 
 // progress is how far a process has polled a key.
 type progress struct {
 	log    *log
-	offset int64 // the highest, or -1
+	offset int64 // the highest offset polled, or -1
 	op     int32 // the last successful poll with the key, or none
-	last   int32 // its last message of the key, or none. As in Jepsen, any message may follow none.
+	last   int32 // the last message of the key in that poll, or none; as in Jepsen, anything may follow none
 }
 
-// processes compares each operation with the previous ones of its process, for several groups of processes at a time.
+// processes compares each operation with the earlier ones of its process. Groups of processes are checked concurrently.
 func (a *analyzer) processes() {
 	groups := make([]func() []comparedCase, runtime.GOMAXPROCS(0))
 	for i := range groups {
@@ -110,7 +111,7 @@ func (c *comparison) run(group, groups int) {
 	}
 }
 
-// key returns the progress with a key, which begins before its first message.
+// key returns the process's progress on a key. A new key starts before its first message.
 func (p *process) key(l *log) *progress {
 	i, known := p.of[l]
 	if !known {
@@ -121,7 +122,7 @@ func (p *process) key(l *log) *progress {
 	return &p.keys[i]
 }
 
-// assign keeps the progress with keys that stay assigned.
+// assign replaces the process's keys, keeping its progress on the ones that stay assigned.
 func (p *process) assign(keys []committed) {
 	next := process{of: make(map[*log]int, len(keys)), sends: map[*log]int32{}}
 	for _, c := range keys {
@@ -168,7 +169,7 @@ func (c *comparison) poll(p *process, op int32) {
 	}
 }
 
-// send compares the offset of a message with that of the last one.
+// send compares the offset of a sent message with the offset of the process's previous send to the key.
 func (c *comparison) send(p *process, op int32) {
 	a := c.a
 	o := &a.ops[op]
