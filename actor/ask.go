@@ -163,7 +163,7 @@ func (h *requestHead) fail(err error) {
 	h.home.deliver(&f.sig)
 }
 
-// requestFailure tells a requester that the runtime has failed its request.
+// requestFailure notifies a requester that the runtime has failed its request.
 type requestFailure struct {
 	sig     signal
 	request *requestHead

@@ -11,7 +11,7 @@ import (
 	"eddy/actor"
 )
 
-// outcomes collects what an asker is told, as text.
+// outcomes collects the outcomes of a requester's requests, as text.
 type outcomes struct{ told []string }
 
 func (o *outcomes) add(a actor.Answer[string]) {
@@ -22,7 +22,7 @@ func (o *outcomes) add(a actor.Answer[string]) {
 	}
 }
 
-// askIn spawns an asker that asks each of the targets once, within d.
+// askIn spawns an actor that sends one request to each target, with timeout d.
 func askIn(s actor.Scope, d time.Duration, what string, to ...actor.Ref[ask]) *outcomes {
 	o := &outcomes{}
 	actor.Spawn(s, fmt.Sprintf("asker-%s", what), func(c *actor.Context[actor.Answer[string]]) actor.Actor[actor.Answer[string]] {
@@ -35,7 +35,7 @@ func askIn(s actor.Scope, d time.Duration, what string, to ...actor.Ref[ask]) *o
 	return o
 }
 
-// sphinx keeps the Reply, and answers when told to.
+// sphinx keeps each Reply, and replies twice when it receives "answer".
 type sphinx struct{ kept []actor.Reply[string] }
 
 func (s *sphinx) Receive(_ *actor.Context[ask], m ask) {
@@ -59,7 +59,7 @@ func late(sys *actor.System, path string) uint64 {
 	return 0
 }
 
-func TestAnAnswerArrivesOnceAndLaterOnesAreCounted(t *testing.T) {
+func TestDuplicateReplyIsCountedAsLate(t *testing.T) {
 	w := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", w)
 	target := actor.Spawn(sys, "sphinx", func(*actor.Context[ask]) actor.Actor[ask] { return &sphinx{} })
@@ -75,7 +75,7 @@ func TestAnAnswerArrivesOnceAndLaterOnesAreCounted(t *testing.T) {
 	}
 }
 
-func TestATimeoutIsAMessageAndTheAnswerBehindItIsLate(t *testing.T) {
+func TestReplyAfterTimeoutIsCountedAsLate(t *testing.T) {
 	w := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", w)
 	target := actor.Spawn(sys, "sphinx", func(*actor.Context[ask]) actor.Actor[ask] { return &sphinx{} })
@@ -100,14 +100,14 @@ func TestATimeoutIsAMessageAndTheAnswerBehindItIsLate(t *testing.T) {
 	}
 }
 
-func TestAnAnswerFindsRoomInAFullMailbox(t *testing.T) {
+func TestReplyIsDeliveredToFullMailbox(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
 		target := actor.Spawn(sys, "target", func(*actor.Context[ask]) actor.Actor[ask] { return &parrot{} }, actor.Capacity(256))
 		done := make(chan int, 1)
 		actor.Spawn(sys, "asker", func(c *actor.Context[actor.Answer[string]]) actor.Actor[actor.Answer[string]] {
-			for range 100 { // a hundred answers for a mailbox of one
+			for range 100 { // a hundred replies for a mailbox with capacity 1
 				actor.Ask(c, target, patience, func(r actor.Reply[string]) ask { return ask{"x", r} },
 					func(a actor.Answer[string]) actor.Answer[string] { return a })
 			}
@@ -126,7 +126,7 @@ func TestAnAnswerFindsRoomInAFullMailbox(t *testing.T) {
 	})
 }
 
-func TestARequestCanBePassedOn(t *testing.T) {
+func TestRequestCanBeForwarded(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
@@ -140,7 +140,7 @@ func TestARequestCanBePassedOn(t *testing.T) {
 	})
 }
 
-func TestAskingOneself(t *testing.T) {
+func TestAskSelf(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
@@ -171,7 +171,7 @@ func TestAskingOneself(t *testing.T) {
 	})
 }
 
-func TestAnAskersNextIncarnationHearsNothing(t *testing.T) {
+func TestRestartDiscardsPendingReplies(t *testing.T) {
 	w := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", w)
 	target := actor.Spawn(sys, "sphinx", func(*actor.Context[ask]) actor.Actor[ask] { return &sphinx{} })
@@ -197,7 +197,7 @@ func TestAnAskersNextIncarnationHearsNothing(t *testing.T) {
 	}
 }
 
-func TestADroppedRequestIsAnswered(t *testing.T) {
+func TestDroppedRequestFailsWithErrFull(t *testing.T) {
 	w := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", w)
 	target := actor.Spawn(sys, "busy", func(*actor.Context[ask]) actor.Actor[ask] { return &parrot{} },
@@ -213,8 +213,8 @@ func TestADroppedRequestIsAnswered(t *testing.T) {
 	}
 }
 
-// A caller is reused, so refusals of earlier calls must not take the place of a later answer.
-func TestLateRefusalsDoNotDisplaceAnAnswer(t *testing.T) {
+// A caller is reused, so failures of earlier calls must not displace the reply to a later call.
+func TestLateFailuresDoNotDisplaceReply(t *testing.T) {
 	sys := actor.NewSystem("n1", actor.Live())
 	defer stop(t, sys)
 	var kept []actor.Reply[int]
@@ -240,7 +240,7 @@ func TestLateRefusalsDoNotDisplaceAnAnswer(t *testing.T) {
 	}
 }
 
-func TestCallEndsWithItsContext(t *testing.T) {
+func TestCallContextReturnsOnCancel(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
@@ -261,7 +261,7 @@ func TestCallEndsWithItsContext(t *testing.T) {
 		if answer, err := call("answer"); answer != "here" || err != nil {
 			t.Errorf("%q, %v", answer, err)
 		}
-		for range 2 { // while it waits, and before it begins
+		for range 2 { // The context is cancelled during the first call, and before the second.
 			if _, err := call("be silent"); !errors.Is(err, tired) {
 				t.Errorf("%v, want the cause of the context's end", err)
 			}

@@ -9,7 +9,7 @@ import (
 	"eddy/actor"
 )
 
-// Each benchmark has its raw counterpart beside it, with a channel of the same capacity: compare them within one run.
+// Each benchmark has a Raw counterpart that uses a plain channel of the same capacity. Compare them within one run.
 
 const benchCapacity = 256
 

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// Call is [Ask] for code outside actors, such as main or a test: it blocks until there is an answer. Handlers must not
-// call it. On a [Simulator] it runs the simulation until there is an answer.
+// Call is [Ask] for code outside actors, such as main or a test: it blocks until the reply arrives, the request fails
+// or the timeout expires. Handlers must not call it. On a [Simulator], Call runs the simulation while it waits.
 func Call[Q, A any](to Ref[Q], within time.Duration, build func(Reply[A]) Q) (answer A, err error) {
 	if to.to == nil {
 		return answer, ErrStopped
@@ -20,8 +20,8 @@ func Call[Q, A any](to Ref[Q], within time.Duration, build func(Reply[A]) Q) (an
 	return x.outcome(exec.await(c, within))
 }
 
-// CallContext is [Call] with a context in place of a time. If ctx ends before there is an answer, it returns the cause.
-// On a [Simulator], the context still follows the wall clock.
+// CallContext is like [Call], but takes a context instead of a timeout. If ctx is done before the reply arrives,
+// CallContext returns the context's cause. Even on a [Simulator], the context follows the wall clock.
 func CallContext[Q, A any](ctx context.Context, to Ref[Q], build func(Reply[A]) Q) (answer A, err error) {
 	if to.to == nil {
 		return answer, ErrStopped
@@ -58,7 +58,7 @@ func callWith[Q, A any](c *caller, to Ref[Q], build func(Reply[A]) Q) (*request[
 	return nil, ErrFull
 }
 
-// outcome returns the answer in a signal; nil means that none arrived in time.
+// outcome returns the reply or the failure that sig carries. A nil sig means that the call timed out.
 func (x *request[A]) outcome(sig *signal) (answer A, err error) {
 	if sig == nil {
 		return answer, ErrTimeout
@@ -69,14 +69,16 @@ func (x *request[A]) outcome(sig *signal) (answer A, err error) {
 	return x.answer.Value, x.answer.Err
 }
 
-// caller is the inbox of a goroutine that waits for one answer. Later calls reuse it, so outcomes of earlier calls may
-// still arrive, even several at once.
+// caller is the inbox of a goroutine that waits for one reply. Later calls reuse it, so the outcomes of earlier calls
+// may still arrive, even concurrently.
 type caller struct {
-	outcomes chan *signal // holds one
-	calls    uint32       // number of the current call, the gen of its request
-	timer    *time.Timer  // live
+	outcomes chan *signal // has capacity 1
+	calls    uint32       // number of the current call, which is also the gen of its request
+	timer    *time.Timer  // measures the timeout; nil in a simulation
+	// timeout is the signal that is delivered when a call times out, and timedOut is its request. timedOut.gen is the
+	// number of that call.
 	timeout  signal
-	timedOut requestHead // of timeout; its gen is that of the call
+	timedOut requestHead
 }
 
 func newCaller() *caller {
@@ -85,7 +87,8 @@ func newCaller() *caller {
 	return c
 }
 
-// deliver implements [inbox]. If the channel is full, deliver keeps the outcome of the latest call, and of that the first.
+// deliver implements [inbox]. If the channel is full, deliver keeps the outcome that belongs to the later call. Of two
+// outcomes of the same call, it keeps the one that arrived first.
 func (c *caller) deliver(sig *signal) {
 	for {
 		select {
@@ -118,7 +121,7 @@ func (c *caller) wait() *signal {
 	}
 }
 
-// poll is wait for a [Simulator]: it returns nil if there is no outcome yet.
+// poll is the non-blocking form of wait, for a [Simulator]. It returns nil if there is no outcome yet.
 func (c *caller) poll() *signal {
 	select {
 	case sig := <-c.outcomes:

@@ -8,12 +8,12 @@ import (
 // Actor handles the messages of one mailbox, one at a time, in one goroutine. Its state needs no lock, because nothing
 // else can reach it.
 type Actor[M any] interface {
-	// Receive handles one message. It must not block: not on a reply, a full mailbox or I/O. A panic ends this
-	// incarnation of the actor.
+	// Receive handles one message. It must not block, whether on a reply, a full mailbox or I/O. A panic terminates the
+	// current incarnation of the actor.
 	Receive(c *Context[M], m M)
 }
 
-// Func is an [Actor] made of a function.
+// Func adapts an ordinary function to the [Actor] interface.
 type Func[M any] func(c *Context[M], m M)
 
 // Receive calls f.
@@ -22,19 +22,19 @@ func (f Func[M]) Receive(c *Context[M], m M) { f(c, m) }
 // Idler is implemented by actors that do something whenever their mailbox becomes empty, such as a writer that flushes.
 type Idler interface{ Idle() }
 
-// Stopper is implemented by actors that do something at their end, after the last message and the end of their
-// children. Stopped is not called before a restart.
+// Stopper is implemented by actors that clean up when they terminate. Stopped is called after the actor has handled its
+// last message and its children have terminated. It is not called before a restart.
 type Stopper interface{ Stopped() }
 
-// Constructor returns a new incarnation of an actor, at its spawn and at each restart. It runs in the actor's
-// goroutine, and may spawn children, set timers and watch other actors.
+// Constructor returns a new incarnation of an actor. It is called when the actor is spawned and at each restart. It
+// runs in the actor's goroutine, and may spawn children, set timers and watch other actors.
 type Constructor[M any] func(c *Context[M]) Actor[M]
 
 // Context gives an actor access to time, randomness, timers and other actors. It belongs to the actor's goroutine and
 // must not leave it.
 type Context[M any] struct {
 	loop        loop
-	queue       chan envelope[M] // has room for the capacity of the mailbox and reserve signals
+	queue       chan envelope[M] // its capacity is the mailbox's capacity plus reserve
 	constructor Constructor[M]
 	actor       Actor[M]
 }
@@ -45,7 +45,7 @@ func (c *Context[M]) Self() Ref[M] { return Ref[M]{c} }
 // Path returns the path of the actor in its system, such as gossip/link/n7.
 func (c *Context[M]) Path() string { return c.loop.id.path }
 
-// System returns the system of the actor.
+// System returns the system that the actor belongs to.
 func (c *Context[M]) System() *System { return c.loop.id.sys }
 
 // Elapsed returns the time since the executor started. It is monotonic, and virtual on a [Simulator].
@@ -54,11 +54,12 @@ func (c *Context[M]) Elapsed() time.Duration { return c.loop.clock() }
 // Now returns the time of day, from the wall clock or from a [Simulator].
 func (c *Context[M]) Now() time.Time { return c.loop.id.sys.exec.now() }
 
-// Rand returns the actor's own PCG source. The operating system seeds it when live. On a [Simulator], its seed depends
-// on the simulator's seed, the name and incarnation of the system, and the path and incarnation of the actor.
+// Rand returns the actor's own PCG random number generator. In a live system, the operating system seeds it. On a
+// [Simulator] it is deterministic: its seed is derived from the simulator's seed, the name and incarnation of the
+// system, and the path and incarnation of the actor.
 func (c *Context[M]) Rand() *rand.Rand { return c.loop.rand() }
 
-// Restarts returns how often the actor was restarted: 0 in its first incarnation.
+// Restarts returns the number of times that the actor has been restarted. It is 0 in the first incarnation.
 func (c *Context[M]) Restarts() int { return int(c.loop.restarts) }
 
 // After sends m to the actor itself after d. A restart or a stop of the actor cancels its timers.
@@ -68,21 +69,23 @@ func (c *Context[M]) After(d time.Duration, m M) Timer {
 	return c.loop.setTimer(&t.due, &t.cause, d)
 }
 
-// Stop stops the actor, as [Ref.Stop] does: it still handles the queued messages.
+// Stop stops the actor, as [Ref.Stop] does. The actor still handles the messages that are already queued.
 func (c *Context[M]) Stop() { c.loop.stopAsked = true }
 
 // Source returns the origin of a message that the current handler sends out of the system.
 func (c *Context[M]) Source() Source { return c.loop.trail.source() }
 
-// Message returns the id of the message that the actor is handling, as in a trace, for log lines for example. It is the
-// zero MessageID if the message is not traced.
+// Message returns the trace ID of the message that the actor is handling, for use in log lines, for example. It returns
+// the zero MessageID if the message is not traced.
 func (c *Context[M]) Message() MessageID { return c.loop.trail.current().ID }
 
-// Traced reports whether the current message is traced. Handlers use it to avoid the work for a [Fact].
+// Traced reports whether the current message is traced. Handlers use it to avoid building a [Fact] that would be
+// discarded.
 func (c *Context[M]) Traced() bool { return c.loop.trail.on() }
 
-// Trace adds a fact to the trace: a change of the actor's state ([RecordState]), another attempt ([RecordRetry]) or a
-// missing reply ([RecordTimeout]). what is a [Fact] or a string. Trace does nothing if the current message is not traced.
+// Trace adds a fact to the trace: a change of the actor's state ([RecordState]), a retry ([RecordRetry]) or a missing
+// reply ([RecordTimeout]). The argument what is a [Fact] or a string. Trace does nothing if the current message is not
+// traced.
 func (c *Context[M]) Trace(kind RecordKind, what any) { c.loop.trace(kind, what) }
 
 func (c *Context[M]) owner() *core    { return &c.loop.core }

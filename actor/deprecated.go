@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// World is the executor in virtual time.
+// World is the executor that runs actors in virtual time.
 //
 // Deprecated: Use [Simulator].
 type World = Simulator
@@ -25,12 +25,12 @@ type Machine = Host
 // Deprecated: Use [Simulator.NewHost].
 func (w *Simulator) NewMachine() *Machine { return w.NewHost() }
 
-// Life returns the number of earlier systems of this name on the same [Simulator].
+// Life returns the number of earlier systems with the same name on the same [Simulator].
 //
 // Deprecated: Use [System.Incarnation].
 func (s *System) Life() int { return s.Incarnation() }
 
-// EventKind says what happened to an actor.
+// EventKind identifies what happened to an actor.
 //
 // Deprecated: Use [RecordKind].
 type EventKind = RecordKind
@@ -57,7 +57,7 @@ const (
 	EventState      = RecordState
 )
 
-// Event is what a [Recorder] receives.
+// Event describes something that happened to an actor. It is passed to a [Recorder].
 //
 // Deprecated: Use [Record].
 type Event struct {
@@ -75,7 +75,7 @@ type Event struct {
 // Deprecated: Use [Observer].
 type Recorder interface{ Record(Event) }
 
-// WithRecorder reports the life cycle of the system's actors, and refused messages, to r.
+// WithRecorder reports the life cycle events of the system's actors, and rejected messages, to r.
 //
 // Deprecated: Use [WithObserver].
 func WithRecorder(r Recorder) SystemOption {
@@ -91,7 +91,7 @@ func (o recorderObserver) Record(r *Record) {
 	o.to.Record(Event{At: r.At, System: r.System, Kind: r.Kind, Path: r.Path, Message: r.Type, Count: r.Count, Err: r.Err})
 }
 
-// NewTracing returns a Tracing. Its arguments are those of [TraceTo], which may follow an [Executor].
+// NewTracing returns a Tracing. It takes the same arguments as [TraceTo], optionally preceded by an [Executor].
 //
 // Deprecated: Use [TraceTo].
 func NewTracing(args ...any) *Tracing {
@@ -116,15 +116,16 @@ func NewTracing(args ...any) *Tracing {
 // Deprecated: Handlers no longer take turns. Call f.
 func (*Tracing) Hold(f func()) { f() }
 
-// Handling returns the zero Source, because a Tracing does not know which handler calls it. traced reports whether t
-// traces all messages.
+// Handling returns the zero Source, because a Tracing cannot identify the handler that calls it. The result traced
+// reports whether t traces all messages.
 //
 // Deprecated: Use [Context.Source] and [Context.Path].
 func (t *Tracing) Handling() (cause Source, path string, traced bool) {
 	return Source{}, "", t.every == 1
 }
 
-// origin returns a copy, which stores no answer. A Source without an ID means a message that is not traced.
+// origin returns a pointer to a copy of s, so the origin of the reply is not stored in s. A Source without an ID stands
+// for a message that is not traced.
 func (s Source) origin() *Source {
 	s.Skipped = s.Skipped || s.ID.Of == ""
 	return &s

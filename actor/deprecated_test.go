@@ -8,7 +8,7 @@ import (
 	"eddy/actor"
 )
 
-// eventLog is an observer of the first release.
+// eventLog implements the deprecated Recorder interface.
 type eventLog struct {
 	kinds map[actor.EventKind]actor.Event
 }
@@ -34,7 +34,7 @@ func TestRecorderReceivesEvents(t *testing.T) {
 	}
 }
 
-func TestTraceTakesWords(t *testing.T) {
+func TestTraceParsesFactsFromStrings(t *testing.T) {
 	for words, want := range map[string]actor.Record{
 		`+value {"a": 1}`:   {Fact: actor.Fact{About: actor.FactLearned, Value: `{"a": 1}`}},
 		"sent n7 29..31":    {Fact: actor.Fact{About: actor.FactSent, Peer: "n7", First: 29, Last: 31}},
@@ -77,7 +77,7 @@ func TestSendFromTakesASourceByValue(t *testing.T) {
 	}
 }
 
-func TestAFactCostsNothingWithoutATrace(t *testing.T) {
+func TestUntracedFactDoesNotAllocate(t *testing.T) {
 	simulator := actor.NewSimulator(1)
 	allocations := -1.0
 	actor.Spawn(actor.NewSystem("n1", simulator), "set", func(c *actor.Context[int]) actor.Actor[int] {

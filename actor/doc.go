@@ -1,15 +1,23 @@
-// Package actor runs actors. An actor owns a piece of state. It runs in one goroutine, and others reach it only by
-// sending it messages of its type.
+// Package actor is an actor runtime that is built on channels. An actor owns a piece of state and runs in one
+// goroutine. Other code reaches that state only by sending the actor messages of its message type.
 //
-// Senders hold a [Ref], the typed sending half of the actor's mailbox. The actor holds a [Context], through which it
-// sees time, randomness, timers and other actors. Because it sees nothing else, the same actor runs live ([Live]: a
-// goroutine per actor, on the wall clock) and simulated ([Simulator]: all actors of all nodes in one goroutine, in
-// virtual time). With the same seed, a simulation is the same, byte for byte.
+// Most programs need only these names:
+//
+//   - [NewSystem] creates a tree of actors, and [Spawn] starts an [Actor] in it.
+//   - [Ref] is the typed sending half of an actor's mailbox. [Ref.Send] sends a message.
+//   - [Ask] sends a request from a handler, and [Call] sends one from outside the actors. The receiver responds through
+//     a [Reply].
+//   - [Context] gives an actor time, randomness, timers and access to other actors.
+//   - [Live] and [NewSimulator] return the two executors.
+//
+// Because an actor sees the world only through its Context, the same code runs on both executors. [Live] gives each
+// actor a goroutine and uses the wall clock. A [Simulator] runs all actors of all nodes in one goroutine, in virtual
+// time. A simulation is deterministic: the same seed gives the same run, byte for byte.
 //
 // # A first actor
 //
-// An actor has messages, a state, and a constructor. Its messages know their handler, so a value that the actor cannot
-// handle does not compile.
+// An actor consists of messages, state and a constructor. Each message type has its handler as a method, so sending a
+// value that the actor cannot handle is a compile error.
 //
 //	type (
 //		// message is what a thermostat can be sent.
@@ -35,7 +43,8 @@
 //
 //	func newThermostat(*actor.Context[message]) actor.Actor[message] { return &thermostat{} }
 //
-// [Spawn] starts it and returns its Ref. Here an hour passes in virtual time. The actor is the same on [Live].
+// [Spawn] starts the actor and returns its Ref. In this example an hour passes in virtual time. The actor runs
+// unchanged on [Live].
 //
 //	simulator := actor.NewSimulator(1) // in virtual time; actor.Live() for goroutines and the wall clock
 //	sys := actor.NewSystem("house", simulator)
@@ -47,31 +56,50 @@
 //	after, err := actor.Call(ref, time.Second, ask)
 //	fmt.Println(before, after, err) // 21 20 <nil>
 //
-// A handler never waits. To get an answer from another actor, it calls [Ask]; the answer, the refusal or the timeout
-// arrives as a message. [Call] does the same for main and tests, and blocks. [Do] runs work that blocks, such as I/O,
-// beside the actor; its result arrives as a message, too. [SpawnTicker] sends a message periodically. An
-// actor supervises the actors that it spawns on its Context. [Func] turns a function into an actor. Each function has an
-// example.
+// A handler never blocks. To send a request to another actor, it calls [Ask]; the reply, the rejection or the timeout
+// arrives later as a message. [Do] runs blocking work, such as I/O, concurrently with the actor, and its result arrives
+// as a message too. [SpawnTicker] sends a message periodically. An actor supervises the actors that it spawns on its
+// Context. [Func] turns a function into an actor. Each of these has an example.
 //
 // # Guarantees
 //
-//   - A send never blocks a handler, and returns what happened to the message ([Delivery]).
+//   - A send never blocks a handler, and it returns what happened to the message ([Delivery]).
 //   - An actor handles the messages of one sender in the order in which they were sent.
-//   - No message is lost silently. If an actor does not handle a message, the message ([Refusable]), its sender ([Ask]) and
-//     the counters ([Stats]) learn of it.
-//   - Answers, timers and the ends of other actors ([Watch]) arrive as messages in the actor's own mailbox.
+//   - No message is lost silently. If an actor does not handle a message, that is reported to the message ([Refusable])
+//     or the requester ([Ask]), and counted ([Stats]).
+//   - Replies, timers and the termination of other actors ([Watch]) arrive as messages in the actor's own mailbox.
 //
 // # Failure
 //
-// A panic ends one incarnation of one actor. The actor restarts: its children end, its constructor runs again, and its
-// mailbox is kept. Siblings that depend on each other restart together ([OneForAll]). When the actor exhausts its
-// restart budget ([Restarts]), its parent fails, and so on up to the root, which ends the [System] with an error.
+// A panic terminates one incarnation of one actor. The actor then restarts: its children stop, its constructor runs
+// again, and the messages in its mailbox are kept. Siblings that depend on each other can restart together
+// ([OneForAll]). When an actor exhausts its restart budget ([Restarts]), its parent fails, and so on up to the root,
+// which terminates the [System] with an error.
 //
-// An actor that stops handles its queue, refuses new messages and stops its children. This has a deadline, after which
-// the stop returns the names of the actors that hang.
+// An actor that stops handles its queued messages, rejects new ones and stops its children. A stop has a deadline,
+// after which it returns the paths of the actors that are still busy.
 //
 // # Rules
 //
-// There is no mutex and no atomic in this project; a test enforces it. A handler must not wait. A Context must not
-// leave its actor.
+// A handler must not block. A Context must not leave its actor, and an actor must not modify memory that it shares with
+// another actor through a message. These checks find violations:
+//
+//   - [Simulator.CheckRules] reports shared memory and blocking calls in a simulation.
+//   - [Simulator.Guard] returns an error, with the stack, when a simulated handler does not return.
+//   - [WithWatchdog] reports live actors that have stopped responding.
+//
+// # Recording and replay
+//
+// A live run is not deterministic, but it can be reproduced. [StartRecording] runs a [Program] live and records its
+// inputs, the order of its messages, its clock readings and its random seeds. [NewReplay] executes the recording again,
+// one step at a time, and [System.States] returns the state of each actor between steps. I/O must go through [Do] or
+// [External] so that its results are recorded.
+//
+// # Channels only
+//
+// Outside its tests, this project imports neither sync nor sync/atomic; a test enforces that. Go implements channels
+// with locks and atomic operations, so this is a rule about how code is written and not a claim that it is lock-free.
+// In two places the runtime uses a channel where other code would use an atomic: a mailbox's counters are the lengths
+// of channels, and [OnDemand] relies on an ordering of channel operations that Go's runtime provides but Go's memory
+// model does not promise. See docs/decisions/endings.md.
 package actor

@@ -11,26 +11,27 @@ import (
 )
 
 var (
-	// ErrTimeout: no answer arrived before the deadline. The request may have been handled or not.
+	// ErrTimeout means that no reply arrived before the deadline. The request may or may not have been handled.
 	ErrTimeout = errors.New("actor: no answer before the deadline")
-	// ErrStopped: the actor ended before it handled the message.
+	// ErrStopped means that the actor terminated before it handled the message.
 	ErrStopped = errors.New("actor: the actor has ended")
-	// ErrAnswered: the request has an answer already.
+	// ErrAnswered means that the request already has a reply.
 	ErrAnswered = errors.New("actor: the request was answered already")
-	// ErrFull: the mailbox was full and refused the message.
+	// ErrFull means that the message was rejected because the mailbox was full.
 	ErrFull = errors.New("actor: the mailbox is full")
 )
 
-// PanicError is a panic of a handler. It causes a restart, and is the answer to the request that was being handled.
+// PanicError describes a panic in a handler. The panic causes a restart, and the request that was being handled fails
+// with this error.
 type PanicError struct {
-	Path  string // of the actor that panicked
-	Value any    // what panic was called with
-	Stack []byte // of the goroutine, at the panic
-	Place string // of the panic, as FILE:LINE; empty if unknown
+	Path  string // path of the actor that panicked
+	Value any    // the argument of panic
+	Stack []byte // the goroutine's stack at the time of the panic
+	Place string // source position of the panic, as FILE:LINE; empty if unknown
 }
 
-// newPanicError describes the panic that is being recovered from. It is for a deferred function, or one that such a
-// function calls.
+// newPanicError describes the panic that is being recovered. It must be called, directly or indirectly, by a deferred
+// function.
 func newPanicError(path string, value any) *PanicError {
 	return &PanicError{Path: path, Value: value, Stack: debug.Stack(), Place: strings.TrimPrefix(panicsite.Here(), " at ")}
 }
@@ -45,9 +46,9 @@ func (e *PanicError) Unwrap() error {
 
 // BudgetError is the failure of a supervisor whose child exhausted its restart budget.
 type BudgetError struct {
-	Path     string        // of the child
-	Restarts int           // allowed within Window
-	Window   time.Duration // of the budget
+	Path     string        // path of the child
+	Restarts int           // number of restarts allowed within Window
+	Window   time.Duration // the period that the budget applies to
 	Cause    error         // the last failure
 }
 
@@ -57,7 +58,7 @@ func (e *BudgetError) Error() string {
 
 func (e *BudgetError) Unwrap() error { return e.Cause }
 
-// HungError lists the actors that did not end before the deadline of a stop.
+// HungError lists the actors that did not terminate before the deadline of a stop.
 type HungError struct {
 	Paths  []string
 	Within time.Duration // how long the stop waited for them

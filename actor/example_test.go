@@ -10,7 +10,7 @@ import (
 	"eddy/actor"
 )
 
-// A counter that answers: its state is a local variable, its owner one goroutine.
+// This actor is a counter. Its state is a local variable, which only the actor's goroutine can reach.
 func Example() {
 	type message struct {
 		add   int
@@ -35,7 +35,7 @@ func Example() {
 	// <nil>
 }
 
-// The same actors in virtual time: an hour passes in no time at all.
+// A simulator runs actors in virtual time, so an hour passes almost immediately.
 func ExampleSimulator() {
 	simulator := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", simulator)
@@ -86,7 +86,7 @@ func Example_first() {
 	// Output: 21 20 <nil>
 }
 
-// Two works run at once, and the third waits.
+// Two jobs run concurrently, and the third waits for a free worker.
 func ExampleWorkers() {
 	simulator := actor.NewSimulator(1)
 	sys := actor.NewSystem("house", simulator)
@@ -106,7 +106,7 @@ func ExampleWorkers() {
 	// 2h0m0s attic
 }
 
-// Work that blocks runs beside the actor. In a simulator, it takes the virtual time that Takes says.
+// Blocking work runs concurrently with the actor. In a simulator, it takes the virtual time that is given to Takes.
 func ExampleDo() {
 	simulator := actor.NewSimulator(1)
 	sys := actor.NewSystem("house", simulator)
@@ -122,8 +122,7 @@ func ExampleDo() {
 	// Output: 20ms open testdata/no-such-file: no such file or directory
 }
 
-// Questions to other actors go out, and what becomes of them arrives as messages: an answer, a refusal, or that there
-// was none in time.
+// An actor sends requests to other actors. Each outcome arrives as a message: a reply, a rejection or a timeout.
 func ExampleAsk() {
 	type told struct {
 		who string
@@ -133,7 +132,7 @@ func ExampleAsk() {
 	sys := actor.NewSystem("house", simulator)
 	kitchen := actor.Spawn(sys, "kitchen", newThermostat)
 	attic := actor.Spawn(sys, "attic", func(*actor.Context[message]) actor.Actor[message] {
-		return actor.Func[message](func(*actor.Context[message], message) {}) // never answers
+		return actor.Func[message](func(*actor.Context[message], message) {}) // never replies
 	})
 	kitchen.Send(set{21})
 	actor.Spawn(sys, "asker", func(c *actor.Context[told]) actor.Actor[told] {
@@ -153,7 +152,7 @@ func ExampleAsk() {
 	// 1s attic 0 actor: no answer before the deadline
 }
 
-// A function that asks for actors of any type is compiled once.
+// A function that takes an Asker can send requests for an actor of any type, and is compiled only once.
 func ExampleAskBy() {
 	temperature := func(by actor.Asker[int], room actor.Ref[message]) {
 		actor.AskBy(by, room, time.Second, func(r actor.Reply[int]) message { return current{r} })
@@ -171,7 +170,7 @@ func ExampleAskBy() {
 	// 21 degrees
 }
 
-// The part of an actor that asks handles the answer itself.
+// With AskFor, the component that sends a request handles the reply itself, in a callback.
 func ExampleAskFor() {
 	simulator := actor.NewSimulator(1)
 	sys := actor.NewSystem("house", simulator)
@@ -188,7 +187,7 @@ func ExampleAskFor() {
 	// 21 <nil>
 }
 
-// Call is for the edges, such as main: it waits.
+// Call blocks until the reply arrives. It is for code outside actors, such as main.
 func ExampleCall() {
 	sys := actor.NewSystem("house", actor.Live())
 	ref := actor.Spawn(sys, "thermostat", newThermostat)
@@ -200,7 +199,7 @@ func ExampleCall() {
 	// <nil>
 }
 
-// CallContext waits until the context ends.
+// CallContext returns the context's cause if the context is done before the reply arrives.
 func ExampleCallContext() {
 	sys := actor.NewSystem("house", actor.Live())
 	ref := actor.Spawn(sys, "silent", func(*actor.Context[message]) actor.Actor[message] {
@@ -227,7 +226,7 @@ func ExampleWatch() {
 	// Output: thermostat ended: <nil>
 }
 
-// An actor spawns children on its Context; their paths begin with its own.
+// An actor spawns children on its Context. Their paths begin with the parent's path.
 func ExampleSpawn() {
 	simulator := actor.NewSimulator(1)
 	sys := actor.NewSystem("house", simulator)
@@ -246,7 +245,7 @@ func ExampleSpawn() {
 	// floor/hall
 }
 
-// A ticker sends one message to one actor or several, again and again. Its Ref changes the pace.
+// A ticker sends a message to one or more actors periodically. Sending it a Pace changes the period.
 func ExampleSpawnTicker() {
 	simulator := actor.NewSimulator(1)
 	sys := actor.NewSystem("house", simulator)
@@ -263,8 +262,8 @@ func ExampleSpawnTicker() {
 	// 12s tick
 }
 
-// The same actor on goroutines and the wall clock. Stop handles what is queued, ends all actors, and names those that
-// hang.
+// A live system runs actors in goroutines, on the wall clock. Stop lets the actors handle their queued messages,
+// terminates them, and returns an error that names any that hang.
 func ExampleLive() {
 	sys := actor.NewSystem("house", actor.Live())
 	actor.Spawn(sys, "thermostat", newThermostat).Send(set{21})
@@ -288,7 +287,7 @@ func ExampleNewSystem() {
 	// n2 hello
 }
 
-// The same seed gives the same run: what actors draw, and which of them goes next.
+// A simulation is deterministic: the seed determines the actors' random numbers and the order in which they run.
 func ExampleNewSimulator() {
 	draw := func(seed uint64) (drawn uint64) {
 		simulator := actor.NewSimulator(seed)
@@ -305,7 +304,7 @@ func ExampleNewSimulator() {
 	// Output: true false
 }
 
-// In a simulator that nothing steps no message is handled, so a mailbox of one is full with the first.
+// Nothing runs this simulator, so no message is handled, and the first message fills a mailbox with capacity 1.
 func ExampleCapacity() {
 	sys := actor.NewSystem("house", actor.NewSimulator(1))
 	ref := actor.Spawn(sys, "thermostat", newThermostat, actor.Capacity(1))
@@ -325,13 +324,13 @@ func ExampleWhenFull() {
 	// 21 <nil>
 }
 
-// fragile panics over each message, and prints how often it was restarted.
+// fragile panics on every message, and prints how often it has been restarted.
 func fragile(c *actor.Context[string]) actor.Actor[string] {
 	fmt.Println("restarts:", c.Restarts())
 	return actor.Func[string](func(_ *actor.Context[string], m string) { panic(m) })
 }
 
-// One restart in a minute; with the second panic the failure is the system's.
+// The budget allows one restart per minute, so the second panic terminates the system.
 func ExampleRestarts() {
 	simulator := actor.NewSimulator(1)
 	sys := actor.NewSystem("house", simulator)
@@ -346,7 +345,7 @@ func ExampleRestarts() {
 	// true
 }
 
-// The pause before a restart doubles with each failure.
+// The delay before a restart doubles with each failure.
 func ExampleBackoff() {
 	simulator := actor.NewSimulator(1)
 	sys := actor.NewSystem("house", simulator)
@@ -363,7 +362,7 @@ func ExampleBackoff() {
 	// starts at 3s
 }
 
-// The connection fails, and the reader, which depends on it, starts again with it.
+// When the connection fails, the reader, which depends on it, restarts too.
 func ExampleOneForAll() {
 	simulator := actor.NewSimulator(1)
 	sys := actor.NewSystem("house", simulator)
@@ -379,7 +378,7 @@ func ExampleOneForAll() {
 	// restarts: 1
 }
 
-// The failure of an actor that ends alone is not its parent's.
+// With EndsAlone, an actor's failure does not make its parent fail.
 func ExampleEndsAlone() {
 	simulator := actor.NewSimulator(1)
 	sys := actor.NewSystem("house", simulator)
@@ -391,7 +390,7 @@ func ExampleEndsAlone() {
 	// <nil>
 }
 
-// A thermostat that is rarely asked has no goroutine meanwhile.
+// A thermostat that rarely receives messages has no goroutine while it is idle.
 func ExampleOnDemand() {
 	sys := actor.NewSystem("house", actor.Live())
 	ref := actor.Spawn(sys, "thermostat", newThermostat, actor.OnDemand())
@@ -401,7 +400,7 @@ func ExampleOnDemand() {
 	// Output: 21 <nil>
 }
 
-// An actor that has much to finish gets a second for it.
+// StopWithin gives this actor one second to handle its queued messages when it stops.
 func ExampleStopWithin() {
 	sys := actor.NewSystem("house", actor.Live())
 	ref := actor.Spawn(sys, "thermostat", newThermostat, actor.StopWithin(time.Second))
@@ -411,7 +410,7 @@ func ExampleStopWithin() {
 	// Output: <nil>
 }
 
-// events prints what befalls actors; the system's own path is empty.
+// events prints the life cycle events of actors. It skips the system's root, whose path is empty.
 type events struct{}
 
 func (events) Record(e *actor.Record) {

@@ -2,9 +2,10 @@ package actor
 
 import "slices"
 
-// Scope is a place for new actors: a *Context, for children, or a *System, for top-level actors.
+// Scope determines where a new actor is spawned. It is a *Context for a child of that actor, or a *System for a
+// top-level actor.
 type Scope interface {
-	owner() *core // nil on a System
+	owner() *core // returns nil for a System
 	system() *System
 }
 
@@ -15,10 +16,10 @@ func (p *core) system() *System { return p.id.sys }
 type family struct {
 	children []*core
 	names    map[string]struct{}
-	workers  *workers // nil without calls of [Do]
-	round    int32    // of the children that restart together; see [renewal]
+	workers  *workers // nil until the actor calls [Do]
+	round    int32    // current restart round of the [OneForAll] children; see [renewal]
 	started  int32    // the last round whose new incarnations were ordered to start
-	traced   int      // number of children so far, which distinguishes their messages in a trace
+	traced   int      // number of traced children so far; makes their message IDs unique
 }
 
 func (p *core) ensureFamily() *family {
@@ -66,7 +67,8 @@ func (f *family) remove(child *core) bool {
 	return true
 }
 
-// giveUp removes the children that have not ended, and returns their paths: all, or only those that are busy.
+// giveUp abandons children that have not terminated: it removes them and returns their paths. Unless all is set, it
+// keeps the children that are only waiting for their own children.
 func (f *family) giveUp(all bool) (paths []string) {
 	for _, child := range slices.Clone(f.members()) {
 		if all || !child.waiting {

@@ -25,12 +25,12 @@ func (e *BlockedError) Error() string {
 		e.State, at(e.Position))
 }
 
-// Guard calls run, which steps the simulator, and watches the handlers in real time. If one of them is blocked for three
-// seconds, or computes for ten, Guard returns a [*BlockedError] without waiting for run. The simulator is then abandoned
-// and must not be used again. Otherwise Guard returns nil when run has returned.
+// Guard calls run, which steps the simulator, and watches the handlers in real time. If a handler is blocked for three
+// seconds, or computes for ten, Guard returns a [*BlockedError] without waiting for run. The simulator is then
+// abandoned and must not be used again. Otherwise Guard returns nil when run has returned.
 //
-// The function runs in a goroutine of its own. If it panics or calls runtime.Goexit, so does Guard. Guard gives up on no
-// handler while a debugger is attached on Linux, nor if the environment variable EDDY_WATCHDOG is "off".
+// The function runs in its own goroutine. If it panics or calls runtime.Goexit, so does Guard. Guard never times out
+// while a debugger is attached on Linux, or if the environment variable EDDY_WATCHDOG is "off".
 func (w *Simulator) Guard(run func()) error {
 	if w.guard != nil {
 		run()
@@ -82,13 +82,13 @@ type guard struct {
 	current   chan stepInProgress
 	returned  chan struct{}
 	abandoned chan struct{} // closed when the watcher has given up
-	key       goroutine.Key // of the simulator's goroutine
+	key       goroutine.Key // identifies the simulator's goroutine
 	rules     *rules        // nil unless the rules are checked
 }
 
 // The watcher counts pauses instead of reading the clock, so that a process that was suspended does not time out.
 const (
-	samplePause     = 10 * time.Millisecond // between two looks at the current step, at first
+	samplePause     = 10 * time.Millisecond // initial interval between samples of the current step
 	handlerPause    = 2 * time.Millisecond  // a handler that takes longer has its stack read
 	blockedPause    = 500 * time.Millisecond
 	pausesBlocked   = 6

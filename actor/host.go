@@ -2,21 +2,21 @@ package actor
 
 import "time"
 
-// Host is a simulated machine: an [Executor] inside a [Simulator], whose systems share a clock that may be wrong and a
-// processor that may be paused. Systems made on the Simulator itself have a host that never fails.
+// Host is a simulated machine: an [Executor] inside a [Simulator]. The systems on a host share a clock, which can be
+// skewed, and can be paused together. Systems that are created on the Simulator itself never have these faults.
 //
-// Like its Simulator it belongs to one goroutine. Its methods are called between the Simulator's steps: from an event
-// ([Simulator.At]), or by the caller of Step or Run.
+// Like its Simulator, a Host belongs to one goroutine. Its methods must be called between the Simulator's steps, either
+// from an event ([Simulator.At]) or by the caller of Step or Run.
 type Host struct {
 	executor
 	simulator *Simulator
-	ahead     time.Duration // of the simulator's time of day
+	ahead     time.Duration // offset of the host's time of day from the simulator's
 	paused    bool
-	held      []*loop  // actors whose turn came during the pause
-	calls     []func() // of Enter, during the pause
+	held      []*loop  // actors that became runnable during the pause
+	calls     []func() // functions that were passed to Enter during the pause
 }
 
-// executor keeps the Simulator's own methods from being methods of a Host.
+// executor is embedded instead of the Simulator, so that the Simulator's own methods are not promoted to Host.
 type executor = Executor
 
 // NewHost returns a running host with the Simulator's time of day.
@@ -26,8 +26,8 @@ func (w *Simulator) NewHost() *Host { return &Host{executor: w, simulator: w} }
 // only: Elapsed and timers use the monotonic clock.
 func (h *Host) SetClock(ahead time.Duration) { h.ahead = ahead }
 
-// Pause stops the host as SIGSTOP stops a process: until [Host.Resume] no actor on it handles a message and no timer
-// fires. Messages to its actors wait.
+// Pause suspends the host as SIGSTOP suspends a process. Until [Host.Resume] is called, none of its actors handles a
+// message and none of their timers fires. Messages to its actors are queued.
 func (h *Host) Pause() {
 	if !h.paused {
 		h.paused = true
@@ -35,8 +35,8 @@ func (h *Host) Pause() {
 	}
 }
 
-// Resume ends a pause. Actors get the messages that waited, in order of arrival, and the timers that were due. The
-// waiting calls of [Host.Enter] run now.
+// Resume ends a pause. Actors receive the queued messages in order of arrival, and the timers that became due. The
+// functions that were passed to [Host.Enter] during the pause run immediately.
 func (h *Host) Resume() {
 	if !h.paused {
 		return
@@ -54,8 +54,8 @@ func (h *Host) Resume() {
 // Paused reports whether the host is paused.
 func (h *Host) Paused() bool { return h.paused }
 
-// Enter runs f now or, during a pause, at its end. It is for input from outside, such as a line from the network. Calls
-// keep their order.
+// Enter calls f immediately or, if the host is paused, when it resumes. It is for input from outside, such as a line
+// from the network. The functions run in the order of the calls to Enter.
 func (h *Host) Enter(f func()) {
 	if h.paused {
 		h.calls = append(h.calls, f)
@@ -66,7 +66,7 @@ func (h *Host) Enter(f func()) {
 
 func (h *Host) now() time.Time { return h.executor.now().Add(h.ahead) }
 
-// holds sets an actor aside, if its host is paused, and reports whether it did.
+// holds reports whether the actor's host is paused. If so, it sets the actor aside until the host resumes.
 func (w *Simulator) holds(actor *loop) bool {
 	h, _ := actor.id.sys.exec.(*Host)
 	if h == nil || !h.paused {

@@ -11,7 +11,7 @@ import (
 
 const ms = time.Millisecond
 
-// diary is what an actor handled, each with the simulator's time.
+// diary records the messages that actors have handled, each with its virtual time.
 type diary struct{ entries []string }
 
 func (d *diary) on(exec actor.Executor, name string, timers ...time.Duration) actor.Ref[string] {
@@ -32,7 +32,7 @@ func (d *diary) expect(t *testing.T, want ...string) {
 	}
 }
 
-func TestPausedMachineHandlesNothingUntilItResumes(t *testing.T) {
+func TestPausedHostHandlesNothingUntilResumed(t *testing.T) {
 	w, d := actor.NewSimulator(1), &diary{}
 	m := w.NewHost()
 	paused, beside := d.on(m, "paused", 20*ms, 90*ms), d.on(w, "beside", 20*ms)
@@ -48,7 +48,7 @@ func TestPausedMachineHandlesNothingUntilItResumes(t *testing.T) {
 	d.expect(t, "70ms paused timer 20ms", "70ms paused first", "70ms paused second", "90ms paused timer 90ms")
 }
 
-func TestWhatEntersAPausedMachineWaitsInOrder(t *testing.T) {
+func TestPausedHostQueuesEnterCallsInOrder(t *testing.T) {
 	m := actor.NewSimulator(1).NewHost()
 	var entered []int
 	enter := func(n int) { m.Enter(func() { entered = append(entered, n) }) }
@@ -68,7 +68,7 @@ func TestWhatEntersAPausedMachineWaitsInOrder(t *testing.T) {
 	}
 }
 
-func TestWrongClockIsTheMachinesOwnAndShiftsTheTimeOfDayOnly(t *testing.T) {
+func TestSetClockShiftsOnlyTheHostsWallClock(t *testing.T) {
 	w := actor.NewSimulator(1)
 	m := w.NewHost()
 	var seen []string
@@ -86,8 +86,8 @@ func TestWrongClockIsTheMachinesOwnAndShiftsTheTimeOfDayOnly(t *testing.T) {
 	}
 }
 
-// A pause changes when things happen, and a seed still fixes all of it.
-func TestPausesReplayWithTheirSeed(t *testing.T) {
+// A pause changes the timing of a run, but the run is still deterministic.
+func TestPausesAreDeterministic(t *testing.T) {
 	run := func(seed uint64) []string {
 		w, d := actor.NewSimulator(seed), &diary{}
 		for i := range 4 {

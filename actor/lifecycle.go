@@ -8,15 +8,17 @@ import (
 	"time"
 )
 
-// The stop of a tree has one deadline for all levels. At the deadline, each actor gives up the children that are busy.
-// It keeps a child that only waits for its own children: that child has the same deadline, gives up the busy ones,
-// ends, and so passes their names up the tree. This may take the grace, the last tenth of the time for the stop. After
-// it, actors give up all remaining children.
+// stopOrder holds the deadline of a stop, which is the same for all levels of a tree of actors.
+//
+// At the deadline, each actor abandons its children that are still busy. It keeps a child that is only waiting for its
+// own children: that child has the same deadline, so it abandons the busy ones, terminates, and thereby passes their
+// paths up the tree. The grace period, which is the last tenth of the stop's timeout, allows time for this. After the
+// grace period, actors abandon all remaining children.
 
 type stopOrder struct {
-	began time.Duration // since the executor started
-	by    time.Duration // when to give up busy children, since the executor started
-	grace time.Duration // how much longer to wait for children that only wait for their own
+	began time.Duration // when the stop began, since the executor started
+	by    time.Duration // when to abandon busy children, since the executor started
+	grace time.Duration // how much longer to wait for children that are only waiting for their own children
 }
 
 func stopWithin(now, within time.Duration) *stopOrder {
@@ -24,45 +26,47 @@ func stopWithin(now, within time.Duration) *stopOrder {
 	return &stopOrder{began: now, by: now + within - grace, grace: grace}
 }
 
-// tighten applies another order if its deadline is earlier, and reports whether it is.
+// tighten shortens o's deadline and grace period to those of other, where they are shorter. It reports whether the
+// deadline changed.
 func (o *stopOrder) tighten(other stopOrder) bool {
 	tighter := other.by < o.by
 	o.by, o.grace = min(o.by, other.by), min(o.grace, other.grace)
 	return tighter
 }
 
-// core is the part of an actor that does not depend on its message type: its place in the tree, and how its
-// incarnations end. It is a state machine without messages: the loop tells it what happened and obeys its phase, and
-// orders to other actors leave through their inboxes.
+// core is the part of an actor that does not depend on its message type: its position in the tree and its life cycle.
+// It is a state machine that never sees messages; [phase] lists its transitions. The loop reports events to it and acts
+// on its phase. It sends signals to other actors through their inboxes.
 //
-// It belongs to the actor's goroutine, except id and inbox, which never change, and the fields that are the parent's.
+// A core belongs to the actor's goroutine. The exceptions are id and inbox, which never change, and the fields that are
+// marked as belonging to the parent.
 //
-// An idle actor should cost little more than its goroutine, so whatever most actors never need is behind a pointer.
+// An idle actor should cost little more than its goroutine, so state that most actors never need is behind pointers.
 type core struct {
 	id     identity
-	inbox  inbox // of this actor
+	inbox  inbox // the actor's own inbox
 	parent *core // nil for the root of a system
 	limits *budget
 
-	family   *family    // nil without children
-	failure  *failure   // nil without failures
-	watchers *watch     // the first of a list
-	trail    *trail     // nil without a trace
-	agenda   *agenda    // nil without deadlines
-	order    *stopOrder // of the stop or restart that began last
+	family   *family    // nil until the actor has children
+	failure  *failure   // nil until the actor or a descendant fails
+	watchers *watch     // head of a linked list
+	trail    *trail     // nil if the system is not traced
+	agenda   *agenda    // nil until the actor has a deadline
+	order    *stopOrder // deadline of the most recent stop or restart
 
 	restarts int32
-	queued   int32 // during a stop: messages to handle before the end
+	queued   int32 // while draining: number of messages and signals left to handle
 	slot     int32 // index in the parent's children; belongs to the parent
-	deepest  int32 // most messages in the mailbox at once
+	deepest  int32 // largest number of messages that the mailbox has held
 
 	phase     phase
 	stopAsked bool
 	idles     bool // the actor is an Idler
-	waiting   bool // its stop only waits for its children; belongs to the parent
+	waiting   bool // the actor is stopping and only waits for its children; belongs to the parent
 }
 
-// name returns the actor's name, unique among its siblings: its path without that of its parent.
+// name returns the actor's name, which is unique among its siblings. It is the actor's path without the parent's path.
 func (p *core) name() string {
 	if above := len(p.parent.id.path); above > 0 {
 		return p.id.path[above+1:]
@@ -115,7 +119,7 @@ func (p *core) adopt(child *core) error {
 	return nil
 }
 
-// cause returns why the actor ends, or nil for an ordinary stop.
+// cause returns the reason why the actor terminates, or nil for an ordinary stop.
 func (p *core) cause() error {
 	if p.failure == nil {
 		return nil
@@ -130,16 +134,17 @@ func (p *core) ensureFailure() *failure {
 	return p.failure
 }
 
-// takes reports whether the actor handles the messages that wait.
+// takes reports whether the actor still handles queued messages.
 func (p *core) takes() bool {
 	return p.phase == running || p.phase == draining && p.clock() < p.order.by
 }
 
-// stop begins to stop the actor, on the order of its parent, or because [Ref.Stop] or [Context.Stop] asked (order is
-// nil). The actor still handles the queued messages. A second order can only shorten the time.
+// stop begins to stop the actor. The order comes from the parent, or is nil if [Ref.Stop] or [Context.Stop] requested
+// the stop. The actor still handles the queued messages. A second order can only bring the deadline forward.
 func (p *core) stop(order *stopOrder, queued int) {
 	if p.phase == running && queued == 0 && p.family == nil && p.agenda == nil {
-		p.phase = finishing // nothing to wait for. The way below needs a larger stack than an idle actor has
+		// There is nothing to wait for. The general path below needs a larger stack than an idle actor has.
+		p.phase = finishing
 		return
 	}
 	own := stopWithin(p.clock(), p.limits.stopWithin)
@@ -170,14 +175,14 @@ func (p *core) stop(order *stopOrder, queued int) {
 	}
 }
 
-// drained counts an envelope that was handled during the stop. left is the number of those that wait.
+// drained counts an envelope that was handled while draining. left is the number of envelopes that are still queued.
 func (p *core) drained(left int) {
 	if p.queued--; p.queued <= 0 || left == 0 {
 		p.end(ending)
 	}
 }
 
-// fail ends this incarnation. The next one begins if the budget allows.
+// fail terminates the current incarnation. The actor restarts if its restart budget allows.
 func (p *core) fail(cause error) {
 	switch p.phase {
 	case finishing, ended:
@@ -207,7 +212,7 @@ func (p *core) fail(cause error) {
 	p.end(ending)
 }
 
-// restart ends this incarnation, after which the next begins. why is for people.
+// restart terminates the current incarnation so that the next one can begin. why is the text of the trace record.
 func (p *core) restart(cause error, why string) {
 	p.order = stopWithin(p.clock(), p.limits.stopWithin)
 	p.restarts++
@@ -215,7 +220,8 @@ func (p *core) restart(cause error, why string) {
 	p.end(restarting)
 }
 
-// end ends this incarnation and stops the children. After them comes the next phase: the end or the restart.
+// end terminates the current incarnation and stops its children. next is the phase in which the actor waits for them:
+// ending or restarting.
 func (p *core) end(next phase) {
 	p.phase = next
 	if p.agenda != nil {
@@ -226,8 +232,8 @@ func (p *core) end(next phase) {
 	p.awaitChildren()
 }
 
-// stopChildren orders every child to stop by the actor's own deadline. If that has passed, because the actor was busy,
-// the children get the grace.
+// stopChildren orders every child to stop by the actor's own deadline. If that has passed because the actor was busy,
+// the children get one grace period from now.
 func (p *core) stopChildren() {
 	if len(p.family.members()) == 0 {
 		return
@@ -241,7 +247,8 @@ func (p *core) stopChildren() {
 	}
 }
 
-// awaitChildren tells the parent that this stop only waits for children, if there are any.
+// awaitChildren starts to wait for the children to terminate. If the actor is terminating and has children, it notifies
+// the parent that it is only waiting for them.
 func (p *core) awaitChildren() {
 	if p.phase == ending && p.parent != nil && len(p.family.members()) > 0 {
 		p.parent.inbox.deliver(&signal{action: childWaiting{p}})
@@ -250,7 +257,8 @@ func (p *core) awaitChildren() {
 	p.checkStop()
 }
 
-// stopDeadline returns when to give up children, or the queued messages. ok is false if the actor waits for neither.
+// stopDeadline returns the time at which the actor stops waiting for its queue to drain, for its children, or for its
+// backoff. ok is false if it waits for none of these.
 func (p *core) stopDeadline() (at time.Duration, ok bool) {
 	switch {
 	case p.phase == draining:
@@ -268,7 +276,7 @@ func (p *core) stopDeadline() (at time.Duration, ok bool) {
 	return p.order.by, true
 }
 
-// checkStop moves to the next phase when all children have ended or were given up.
+// checkStop moves to the next phase when all children have terminated or have been abandoned.
 func (p *core) checkStop() {
 	if p.phase == draining && p.clock() >= p.order.by {
 		p.end(ending)
@@ -302,21 +310,23 @@ func (p *core) checkStop() {
 
 func (p *core) childEnded(child *core) {
 	if !p.family.remove(child) {
-		return // it was given up
+		return // The child was abandoned earlier.
 	}
 	t := child.failure
 	if t != nil && len(t.hung) > 0 {
 		own := p.ensureFailure()
 		own.hung = append(own.hung, t.hung...)
 	}
-	if t != nil && t.escalates && (p.phase.active() || p.phase == ending) { // if ending, it failed before it heard of the stop
+	// If the actor is ending, the child failed before it received the order to stop.
+	if t != nil && t.escalates && (p.phase.active() || p.phase == ending) {
 		p.fail(child.cause())
 	}
 	p.checkRound()
 	p.checkStop()
 }
 
-// recordEnd is a function of its own because a Record is large, and the stack of a short-lived actor small.
+// recordEnd records the actor's termination. It is a separate function because a Record is large, and the stack of a
+// short-lived actor is small.
 func (p *core) recordEnd() {
 	if t := p.failure; t != nil && len(t.hung) > 0 && t.cause == nil {
 		t.cause = &HungError{Paths: t.hung, Within: p.clock() - p.order.began}
@@ -324,7 +334,8 @@ func (p *core) recordEnd() {
 	p.record(Record{Kind: RecordStop, Err: p.cause()})
 }
 
-// announceEnd tells the parent first, so that the name is free when a watcher learns of the end.
+// announceEnd notifies the parent and the watchers that the actor has terminated. The parent comes first, so that the
+// actor's name is free by the time a watcher is notified.
 func (p *core) announceEnd() {
 	if p.parent == nil {
 		p.id.sys.rootEnded(p.cause())
@@ -356,7 +367,7 @@ func (p *core) schedule(d *deadline, within time.Duration) {
 	p.ensureAgenda().push(d, p.clock()+within)
 }
 
-// arm requests a wake-up for when the actor must check its clock: at its first deadline, or at the deadline of its stop.
+// arm requests a wake-up at the actor's earliest deadline, which may be the deadline of its stop.
 func (p *core) arm() {
 	var first *deadline
 	if p.agenda != nil {
@@ -369,15 +380,16 @@ func (p *core) arm() {
 	}
 }
 
+// failure holds the state that an actor needs only after it or a descendant has failed.
 type failure struct {
-	failures []time.Duration // within the budget's window, since the executor started
-	hung     []string        // descendants that did not end in time
+	failures []time.Duration // times of the failures within the budget's window, since the executor started
+	hung     []string        // paths of descendants that did not terminate in time
 	kept     []parcel        // messages that arrived during a restart
-	cause    error           // why the actor ends
+	cause    error           // why the actor terminates
 	blamed   string          // the type of the message whose handler is panicking
-	resume   time.Duration   // when to restart, at the earliest; since the executor started
+	resume   time.Duration   // earliest time of the restart, since the executor started
 
-	escalates bool // the end of the actor is a failure of the parent
+	escalates bool // the actor's termination makes its parent fail
 }
 
 // allowsRestart counts a failure at now, and reports whether the budget allows a restart.

@@ -8,9 +8,9 @@ import (
 	"time"
 )
 
-// stage runs a core without its loop. It is the clock, and it writes down what leaves the core, and its phase.
+// stage runs a core without its loop. It acts as the clock, and keeps a transcript of the core's outputs and phases.
 type stage struct {
-	Executor   // of which a core uses only what is below
+	Executor   // nil; a core calls only the methods that stage overrides
 	it         *core
 	clock      time.Duration
 	transcript strings.Builder
@@ -23,7 +23,7 @@ func (s *stage) cancel()                        {}
 func (s *stage) Record(r *Record)               { s.note("record", r.Kind, r.Path) }
 func (s *stage) note(what ...any)               { fmt.Fprint(&s.transcript, "    ", fmt.Sprintln(what...)) }
 
-// other is the parent or a child.
+// other stands in for the parent or a child.
 type other struct {
 	stage *stage
 	id    identity
@@ -42,7 +42,7 @@ func (s *stage) actor(name string) *core {
 	return &core{id: id, inbox: &other{s, id}, limits: &budget{restartsMax: DefaultRestarts, restartWindow: DefaultRestartWindow, stopWithin: DefaultStopWithin}, phase: running}
 }
 
-// newStage returns a stage with an actor that runs, and its children a and b.
+// newStage returns a stage with a running actor, and that actor's children a and b.
 func newStage() (s *stage, a, b *core) {
 	s = &stage{}
 	s.it, a, b = s.actor("it"), s.actor("a"), s.actor("b")
@@ -52,7 +52,7 @@ func newStage() (s *stage, a, b *core) {
 	return s, a, b
 }
 
-// at notes an event and the phase after it.
+// at runs an event at the given time, and notes the event and the resulting phase.
 func (s *stage) at(now time.Duration, event string, happen func()) {
 	s.clock = now
 	fmt.Fprintf(&s.transcript, "%v %s\n", now, event)
@@ -76,7 +76,7 @@ func (s *stage) expect(t *testing.T, want string) {
 	}
 }
 
-func TestAStopHandlesItsQueueThenWaitsForChildrenUntilItGivesThemUp(t *testing.T) {
+func TestStopDrainsQueueThenAbandonsHungChildren(t *testing.T) {
 	s, a, b := newStage()
 	order := stopWithin(0, time.Second)
 	s.at(0, "stop within 1s, a message waits", func() { s.it.stop(order, 1) })
@@ -108,7 +108,7 @@ func TestAStopHandlesItsQueueThenWaitsForChildrenUntilItGivesThemUp(t *testing.T
 `)
 }
 
-func TestAFailureRestartsWithinTheBudgetOnceTheChildrenHaveEnded(t *testing.T) {
+func TestRestartWaitsForChildrenAndRespectsBudget(t *testing.T) {
 	s, a, b := newStage()
 	s.it.limits.restartsMax = 1
 	s.at(0, "fail", func() { s.it.fail(errors.New("first")) })
@@ -133,7 +133,7 @@ func TestAFailureRestartsWithinTheBudgetOnceTheChildrenHaveEnded(t *testing.T) {
 `)
 }
 
-func TestAStopDuringARestartEndsTheActor(t *testing.T) {
+func TestStopDuringRestartTerminatesActor(t *testing.T) {
 	s, a, b := newStage()
 	order := stopWithin(0, time.Second)
 	s.at(0, "fail", func() { s.it.fail(errors.New("first")) })

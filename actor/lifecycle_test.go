@@ -12,7 +12,7 @@ import (
 	"eddy/internal/testscale"
 )
 
-// onBoth runs a claim on either executor: two executors, one behaviour.
+// onBoth runs a test live and in the simulator, which must behave the same.
 func onBoth(t *testing.T, claim func(t *testing.T, on actor.Executor)) {
 	t.Run("live", func(t *testing.T) { claim(t, actor.Live()) })
 	for _, seed := range []uint64{1, 2, 3} {
@@ -26,14 +26,14 @@ type ask struct {
 	reply actor.Reply[string]
 }
 
-// settle lets a simulator do what is to be done; live actors do it anyway.
+// settle runs a simulator for a second. It does nothing for live actors, which run by themselves.
 func settle(on actor.Executor) {
 	if w, simulated := on.(*actor.Simulator); simulated {
 		w.Run(time.Second)
 	}
 }
 
-const patience = 30 * time.Second // a busy machine may need it
+const patience = 30 * time.Second // generous, for a busy machine
 
 func say(t *testing.T, to actor.Ref[ask], what string) string {
 	t.Helper()
@@ -49,7 +49,7 @@ func sayErr(to actor.Ref[ask], what string) error {
 	return err
 }
 
-// parrot counts and answers, and does what it is told to.
+// parrot records the messages that it receives and replies to them. Some messages are commands.
 type parrot struct {
 	heard   []string
 	stopped chan<- string
@@ -101,7 +101,7 @@ func TestMessagesSentBeforeTheStartAreHandled(t *testing.T) {
 		defer stop(t, sys)
 		release := make(chan struct{})
 		if _, simulated := on.(*actor.Simulator); simulated {
-			close(release) // in a Simulator nothing starts until it is stepped
+			close(release) // A Simulator starts nothing until it is stepped.
 		}
 		ref := actor.Spawn(sys, "late", func(*actor.Context[ask]) actor.Actor[ask] {
 			<-release
@@ -123,7 +123,7 @@ func TestMessagesSentBeforeTheStartAreHandled(t *testing.T) {
 	})
 }
 
-// refusable tells when it is refused.
+// refusable is a message that reports its rejection on a channel.
 type refusable struct {
 	n       int
 	refused chan<- error
@@ -131,7 +131,7 @@ type refusable struct {
 
 func (r refusable) Refuse(cause error) { r.refused <- cause }
 
-func TestNoMessageDuringAStopIsLostInSilence(t *testing.T) {
+func TestStopLosesNoMessageSilently(t *testing.T) {
 	for round := range 200 {
 		sys := actor.NewSystem("n1", actor.Live())
 		const senders, each = 4, 50
@@ -158,8 +158,8 @@ func TestNoMessageDuringAStopIsLostInSilence(t *testing.T) {
 			turnedAway += <-answered
 		}
 		stop(t, sys)
-		// The order to stop may have waited outside the full mailbox: the goroutine that brings it in helps to empty
-		// the mailbox of an actor that has ended meanwhile, and may be at its last refusal when the stop has returned.
+		// If the mailbox was full, a goroutine delivers the stop signal. If the actor has terminated in the meantime,
+		// that goroutine helps to empty the mailbox, and may still be rejecting a message when the stop returns.
 		told := 0
 		for late := time.After(patience); handled+turnedAway+told < senders*each; told++ {
 			select {
@@ -174,7 +174,7 @@ func TestNoMessageDuringAStopIsLostInSilence(t *testing.T) {
 	}
 }
 
-func TestStopHandlesWhatIsQueuedAndRefusesTheRest(t *testing.T) {
+func TestStopHandlesQueuedMessagesAndRejectsLaterOnes(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		ended := make(chan string, 1)
@@ -207,7 +207,7 @@ func TestStopHandlesWhatIsQueuedAndRefusesTheRest(t *testing.T) {
 	})
 }
 
-func TestAskToADeadActorIsAnsweredAtOnce(t *testing.T) {
+func TestAskToTerminatedActorFailsImmediately(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
@@ -254,7 +254,7 @@ func TestPanicRestartsFromTheConstructorAndKeepsTheMailbox(t *testing.T) {
 	})
 }
 
-func TestExhaustedBudgetEndsABranchNotTheProcess(t *testing.T) {
+func TestExhaustedBudgetRestartsOnlyTheParent(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
@@ -289,7 +289,7 @@ func TestExhaustedBudgetEndsABranchNotTheProcess(t *testing.T) {
 	})
 }
 
-func TestExhaustedBudgetOfTheRootEndsTheSystem(t *testing.T) {
+func TestExhaustedTopLevelBudgetTerminatesSystem(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		ref := spawnParrot(sys, "top", actor.Restarts(1, time.Minute))
@@ -303,8 +303,8 @@ func TestExhaustedBudgetOfTheRootEndsTheSystem(t *testing.T) {
 	})
 }
 
-// The root may hear of the stop before it hears of the failure.
-func TestStopReturnsAFailureThatCameBeforeIt(t *testing.T) {
+// The root may receive the stop before it receives the failure.
+func TestStopReturnsEarlierFailure(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		for range 100 {
 			sys := actor.NewSystem("n1", on)
@@ -344,9 +344,9 @@ func TestStopIsDeliveredOnce(t *testing.T) {
 		})
 		say(t, parent, "hello")
 		ref := <-child
-		ref.Send(ask{what: "stop yourself"}) // the child ends itself,
-		parent.Stop()                        // its parent ends it,
-		ref.Stop()                           // and so does a stranger
+		ref.Send(ask{what: "stop yourself"}) // The child stops itself,
+		parent.Stop()                        // its parent stops it,
+		ref.Stop()                           // and so does the test.
 		ref.Stop()
 		stop(t, sys)
 		if len(ended) != 1 {
@@ -361,7 +361,7 @@ func TestStopIsDeliveredOnce(t *testing.T) {
 	})
 }
 
-func TestPanicWhileStoppingStillEnds(t *testing.T) {
+func TestPanicInStoppedStillTerminatesActor(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		watched := make(chan actor.Ended, 1)
@@ -387,7 +387,7 @@ func TestPanicWhileStoppingStillEnds(t *testing.T) {
 	})
 }
 
-func TestWatchOfAnEndedActorTellsAtOnce(t *testing.T) {
+func TestWatchOfTerminatedActorNotifiesImmediately(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
@@ -413,7 +413,7 @@ func TestWatchOfAnEndedActorTellsAtOnce(t *testing.T) {
 	})
 }
 
-func TestShutdownWithAHungChildIsBoundedAndNamesIt(t *testing.T) {
+func TestStopTimesOutAndNamesHungChild(t *testing.T) {
 	testscale.CheckOnly(t)
 	t.Parallel()
 	sys := actor.NewSystem("n1", actor.Live())
@@ -430,7 +430,7 @@ func TestShutdownWithAHungChildIsBoundedAndNamesIt(t *testing.T) {
 	})
 	say(t, parent, "hello")
 	<-hanging
-	err := sys.Stop(5 * time.Second) // its parent, which has nine tenths of that, still says who hangs
+	err := sys.Stop(5 * time.Second) // The parent has nine tenths of this time, and still reports the hung child.
 	var hung *actor.HungError
 	if !errors.As(err, &hung) || !slices.Equal(hung.Paths, []string{"parent/hung"}) {
 		t.Errorf("stop: %v", err)
@@ -454,12 +454,12 @@ func TestFailedConstructorCountsAgainstTheBudget(t *testing.T) {
 	})
 }
 
-func TestMessagesOfARestartAreKept(t *testing.T) {
+func TestMessagesSentDuringRestartAreKept(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
 		ref := actor.Spawn(sys, "p", func(c *actor.Context[ask]) actor.Actor[ask] {
-			spawnParrot(c, "child") // the restart waits for its end
+			spawnParrot(c, "child") // The restart waits for this child to terminate.
 			return &parrot{}
 		})
 		ref.Send(ask{what: "panic"})

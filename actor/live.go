@@ -6,13 +6,14 @@ import (
 	"time"
 )
 
+// live is the executor that [Live] returns.
 type live struct {
 	start     time.Time
-	callers   chan *caller   // idle, for reuse
-	adoptions chan *adoption // idle, for reuse
+	callers   chan *caller   // free list
+	adoptions chan *adoption // free list
 }
 
-// callersMax is the number of callers that wait to be reused, at most.
+// callersMax is the maximum number of idle callers that are kept for reuse.
 const callersMax = 64
 
 // Live returns an executor that runs each actor in a goroutine of its own, on the wall clock, with randomness seeded by
@@ -42,7 +43,7 @@ func (l *live) roomAtFirst(capacity int) int          { return capacity }
 func (l *live) enter(string) int                      { return 0 }
 func (l *live) seeds(*identity, int) (uint64, uint64) { return rand.Uint64(), rand.Uint64() }
 
-// caller returns a caller that an earlier call has left behind, or a new one.
+// caller returns an idle caller from an earlier call, or a new one.
 func (l *live) caller() *caller {
 	select {
 	case c := <-l.callers:
@@ -52,7 +53,7 @@ func (l *live) caller() *caller {
 	}
 }
 
-// leave lets later calls reuse c. After a timeout nobody may: its signal could still arrive.
+// leave makes c available to later calls. It must not be called after a timeout, whose signal could still arrive.
 func (l *live) leave(c *caller) {
 	select {
 	case l.callers <- c:
@@ -86,7 +87,7 @@ func (l *live) awaitContext(ctx context.Context, c *caller) *signal {
 
 func (l *live) awaitEnd(done <-chan struct{}) { <-done }
 
-// adopt has the root add a child, and waits for the result.
+// adopt asks the root to add a child, and waits for the result.
 func (l *live) adopt(root *loop, child *core) error {
 	var a *adoption
 	select {

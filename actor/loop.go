@@ -5,11 +5,11 @@ import (
 	"math/rand/v2"
 )
 
-// loop is an actor but for the type of its messages, which its [Context] knows. It passes what the mailbox has to the
-// current incarnation.
+// loop is the part of an actor's message loop that does not depend on the message type; the rest is in [Context]. It
+// passes the contents of the mailbox to the current incarnation.
 type loop struct {
 	core
-	typed typed // the Context
+	typed typed // the actor's Context
 	box   mailbox
 
 	requests requests
@@ -27,7 +27,7 @@ func (l *loop) rand() *rand.Rand {
 	return l.random
 }
 
-// run is the goroutine of a live actor. It returns when the actor has ended, or is parked.
+// run is the goroutine of a live actor. It returns when the actor has terminated or is parked.
 func (l *loop) run() {
 	returned := false
 	defer func() {
@@ -55,7 +55,7 @@ func (l *loop) run() {
 	returned = true
 }
 
-// failByGoexit handles a handler's call of runtime.Goexit, as a failure.
+// failByGoexit treats a handler's call of runtime.Goexit as a failure.
 func (l *loop) failByGoexit() {
 	if r := l.recorder(); r != nil {
 		r.log.Abort("a handler of " + l.id.path + " called runtime.Goexit")
@@ -63,9 +63,8 @@ func (l *loop) failByGoexit() {
 	l.fail(l.recordPanic("runtime.Goexit"))
 }
 
-// turn starts the next incarnation of an actor whose children have ended, or finishes the actor. It runs at the bottom
-// of the stack, so that repeated failures do not nest, and a short-lived actor needs no more than the first stack of
-// its goroutine.
+// turn starts the next incarnation, or finishes the actor, once its children have terminated. It runs at the bottom of
+// the stack, so that repeated failures do not nest, and a short-lived actor never grows its goroutine's initial stack.
 func (l *loop) turn() {
 	for l.phase == renewing {
 		l.incarnate()
@@ -111,7 +110,7 @@ func (l *loop) incarnate() {
 	kept := l.failure.kept
 	l.failure.hung, l.failure.kept = nil, nil
 	for _, p := range kept {
-		l.handle(p) // if the handler panics, those after it wait for the next restart
+		l.handle(p) // If the handler panics, the remaining messages are kept for the next incarnation.
 	}
 }
 
@@ -137,7 +136,7 @@ func (l *loop) rejectKept() {
 	}
 }
 
-// handle handles one parcel. A panic of the handler is a failure.
+// handle handles one parcel. A panic in the handler makes the actor fail.
 func (l *loop) handle(p parcel) {
 	defer func() {
 		if value := recover(); value != nil {
@@ -147,7 +146,8 @@ func (l *loop) handle(p parcel) {
 	l.dispatch(p)
 }
 
-// settle runs after a burst of messages: it begins a stop that the actor asked for, and calls an [Idler].
+// settle runs after a burst of messages. It begins a stop that the actor has requested, and calls Idle on an [Idler]
+// whose mailbox is empty.
 func (l *loop) settle() {
 	if l.stopAsked && l.phase == running {
 		l.stop(nil, l.backlog())
@@ -159,7 +159,7 @@ func (l *loop) settle() {
 	}
 }
 
-// try calls a hook of the actor, and returns its panic.
+// try calls one of the actor's hooks, and returns a panic in it as an error.
 func (l *loop) try(hook func()) (err error) {
 	defer func() {
 		if value := recover(); value != nil {
@@ -170,7 +170,7 @@ func (l *loop) try(hook func()) (err error) {
 	return nil
 }
 
-// panicked handles a panic of the handler over p.
+// panicked handles a panic that occurred while the actor was handling p.
 func (l *loop) panicked(value any, p parcel) {
 	if l.isMessage(p.sig) {
 		l.blame(p.message)
@@ -194,7 +194,7 @@ func (l *loop) dispatch(p parcel) {
 	if t := p.sig.tag(); t != nil && l.box.probe != nil {
 		l.box.probe.received(l, t)
 	}
-	if p.sig.tag() != nil && l.trail != nil && l.takes() { // else it is stored or refused
+	if p.sig.tag() != nil && l.trail != nil && l.takes() { // Otherwise it is kept or rejected.
 		l.beginTraced(p)
 		l.dispatchBare(p)
 		l.trail.end(l.elapsed(), "")
@@ -230,7 +230,7 @@ func (l *loop) askToStop() bool {
 	return true
 }
 
-// finish ends the actor, and tells its parent and watchers.
+// finish terminates the actor, and notifies its parent and watchers.
 func (l *loop) finish() {
 	if stopper, ok := l.typed.incarnation().(Stopper); ok {
 		if err := l.try(stopper.Stopped); err != nil && l.cause() == nil {

@@ -311,7 +311,7 @@ func (l *loop) rejectDead(p parcel) {
 	}
 }
 
-// reject tells the sender that a message will never be handled, if the message is a request or [Refusable].
+// reject notifies the sender that a message will never be handled, if the message is a request or [Refusable].
 func reject(p parcel, cause error) {
 	if sig := p.sig.bare(); sig != nil && sig.request != nil {
 		sig.request.fail(cause)

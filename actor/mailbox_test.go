@@ -9,7 +9,7 @@ import (
 	"eddy/actor"
 )
 
-// gated is an actor whose first message waits for a gate, so that its mailbox can be filled behind it.
+// gated is an actor that blocks on its first message until a gate opens, so that its mailbox can be filled.
 type gated struct {
 	entered chan struct{}
 	gate    chan struct{}
@@ -37,7 +37,7 @@ func (m numbered) Refuse(cause error) {
 	}
 }
 
-// fillGated sends 0 to hold the actor, then 1 to 5 into a mailbox of 3.
+// fillGated sends 0 to block the actor, and then sends 1 to 5 to its mailbox, which has capacity 3.
 func fillGated(t *testing.T, policy actor.Overflow, refused chan<- error) (deliveries string, ref actor.Ref[numbered], g *gated, sys *actor.System) {
 	t.Helper()
 	sys = actor.NewSystem("n1", actor.Live())
@@ -62,7 +62,7 @@ func rejectedBy(sys *actor.System, path string) int {
 	return -1
 }
 
-func TestAFullMailboxAnswersByItsPolicy(t *testing.T) {
+func TestFullMailboxAppliesOverflowPolicy(t *testing.T) {
 	for _, c := range []struct {
 		policy     actor.Overflow
 		deliveries string
@@ -92,7 +92,7 @@ func TestAFullMailboxAnswersByItsPolicy(t *testing.T) {
 	}
 }
 
-func TestASinkMakesItsSendersWait(t *testing.T) {
+func TestWaitPolicyBlocksSenders(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
@@ -118,7 +118,7 @@ func TestASinkMakesItsSendersWait(t *testing.T) {
 	})
 }
 
-func TestSendWaitFeelsBackPressure(t *testing.T) {
+func TestSendWaitBlocksOnFullMailbox(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		heard := 0
@@ -147,7 +147,7 @@ func TestStopReachesAnActorWhoseMailboxIsFull(t *testing.T) {
 	}
 }
 
-func TestStatsCountWhatHappened(t *testing.T) {
+func TestStatsCountMessagesAndRestarts(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
@@ -173,7 +173,7 @@ func TestStatsCountWhatHappened(t *testing.T) {
 	})
 }
 
-func TestANameIsTakenOnce(t *testing.T) {
+func TestSpawnPanicsOnDuplicateOrInvalidName(t *testing.T) {
 	sys := actor.NewSystem("n1", actor.NewSimulator(1))
 	spawnParrot(sys, "p")
 	for _, name := range []string{"p", "", "/p", "p/"} {
@@ -188,7 +188,7 @@ func TestANameIsTakenOnce(t *testing.T) {
 	}
 }
 
-func TestSpawningInAnEndedSystemGivesADeadRef(t *testing.T) {
+func TestSpawnInTerminatedSystemReturnsStoppedRef(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		stop(t, sys)
@@ -198,7 +198,7 @@ func TestSpawningInAnEndedSystemGivesADeadRef(t *testing.T) {
 	})
 }
 
-func TestATickerKeepsItsBeat(t *testing.T) {
+func TestTickerFollowsItsPace(t *testing.T) {
 	w := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", w)
 	var at []time.Duration

@@ -13,49 +13,50 @@ import (
 	"eddy/actor"
 )
 
-// The promises of docs/node.md, asserted over random programs: actors that tell, ask, set timers, watch, spawn, panic
-// and stop each other and themselves, live under the race detector and in the simulator. Every message and every
-// request has a number, under which the model keeps what was said of it and what became of it.
+// These tests check the guarantees in docs/node.md against random programs, both live (under the race detector) and in
+// the simulator. The actors send messages and requests, set timers, watch, spawn, panic, and stop each other and
+// themselves. Every message and request has a number, under which the model records the result of the send and what
+// actually happened to the message.
 
 const (
-	modelPlaces = 12 // actors that know each other
-	modelDepth  = 4  // messages that lead to each other
+	modelPlaces = 12 // number of actors that can address each other
+	modelDepth  = 4  // maximum length of a chain of messages
 )
 
-// model is one program and what is known of its run.
+// model is one random program and the record of its run.
 type model struct {
 	t      *testing.T
 	sys    *actor.System
 	places [modelPlaces]atomic.Pointer[actor.Ref[action]]
 	fates  []fate
-	asks   []atomic.Int32 // answers of a request
-	ends   []atomic.Int32 // ends that a watch was told
+	asks   []atomic.Int32 // number of outcomes for each request
+	ends   []atomic.Int32 // number of notifications for each watch
 	next   atomic.Int64   // number of the last message
 	asked  atomic.Int64   // number of the last request
 	looked atomic.Int64   // number of the last watch
-	names  atomic.Int64   // for spawns
+	names  atomic.Int64   // counter for the names of new actors
 }
 
-// fate is what became of a message.
+// fate records what happened to a message.
 type fate struct {
-	delivery         atomic.Int32 // one more than the Delivery; 0: the send has not returned
+	delivery         atomic.Int32 // the Delivery plus one; 0 until the send has returned
 	handled, refused atomic.Int32
 	panicked         atomic.Bool
 }
 
-// action is the message of the model's actors: what to do, and to whom.
+// action is the message type of the model's actors. It specifies an operation and its target.
 type action struct {
 	m      *model
-	number int64 // of the message; 0 for those of the actor to itself
+	number int64 // the message's number; 0 for a message from an actor to itself
 	what   string
 	to     int
 	depth  int
 	seed   uint64
 
 	reply       actor.Reply[int64]
-	ask         int64               // number of the request that it is, or answers
-	answer      actor.Answer[int64] // of an answer
-	incarnation int                 // of the actor that a timer, an answer or an end is for
+	ask         int64               // number of the request that this message is or replies to
+	answer      actor.Answer[int64] // the outcome, if this message is a reply
+	incarnation int                 // the incarnation that a timer, reply or watch notification is for
 }
 
 func (d action) Refuse(error) {
@@ -64,7 +65,7 @@ func (d action) Refuse(error) {
 	}
 }
 
-// member is an actor of the model. Its fields belong to it, as the race detector sees.
+// member is an actor of the model. The race detector checks that only the actor uses its fields.
 type member struct {
 	m           *model
 	incarnation int
@@ -177,8 +178,8 @@ func (m *model) place(i int) actor.Ref[action] {
 	return actor.Ref[action]{}
 }
 
-// spawn starts an actor whose options are drawn, and puts it in a place. Only a sink, which sends to nobody, makes its
-// senders wait.
+// spawn starts an actor with random options, and stores its Ref at the given index. Only a sink, which never sends,
+// gets the policy Wait.
 func (m *model) spawn(at actor.Scope, place int, r *rand.Rand) {
 	construct := newMember(m)
 	options := []actor.Option{
@@ -214,7 +215,7 @@ func (m *model) action(r *rand.Rand, depth int) action {
 	return action{m: m, what: modelActions[r.IntN(len(modelActions))], to: r.IntN(modelPlaces), depth: depth, seed: r.Uint64()}
 }
 
-// number gives a message its number; there is none when the run has had its number of messages.
+// number assigns a message its number. It returns false if the run has reached its limit of messages.
 func (m *model) number(d *action) bool {
 	if d.number = m.next.Add(1); d.number >= int64(len(m.fates)) {
 		d.number = 0
@@ -240,7 +241,7 @@ func (m *model) ask(c *actor.Context[action], to actor.Ref[action], depth int, r
 	if d.ask = m.asked.Add(1); d.ask >= int64(len(m.asks)) {
 		return
 	}
-	m.fates[d.number].delivery.Store(-1) // the asker is not told
+	m.fates[d.number].delivery.Store(-1) // Ask does not return a Delivery.
 	actor.Ask(c, to, time.Duration(1+r.IntN(4))*time.Millisecond,
 		func(reply actor.Reply[int64]) action { d.reply = reply; return d },
 		func(a actor.Answer[int64]) action {
@@ -248,7 +249,7 @@ func (m *model) ask(c *actor.Context[action], to actor.Ref[action], depth int, r
 		})
 }
 
-// answered holds an answer to the truth.
+// answered checks a request's outcome against what happened to the request.
 func (m *model) answered(d action) {
 	if n := m.asks[d.ask].Add(1); n > 1 {
 		m.t.Errorf("request %d has %d answers", d.ask, n)
@@ -264,15 +265,15 @@ func (m *model) answered(d action) {
 	}
 }
 
-// judge holds every message to what its sender was told. It runs when the system has stopped, so nothing changes any
-// more.
+// judge checks that what happened to each message agrees with the result of its send. It runs after the system has
+// stopped, when nothing changes any more.
 func (m *model) judge() (told, handled int) {
 	for number := int64(1); number < min(m.next.Load()+1, int64(len(m.fates))); number++ {
 		f := &m.fates[number]
 		h, r, delivery := f.handled.Load(), f.refused.Load(), f.delivery.Load()
 		handled += int(h)
 		told++
-		if f.panicked.Load() { // and the message is told so
+		if f.panicked.Load() { // A panic also rejects the message.
 			if delivery > 0 && r != 1 {
 				m.t.Errorf("message %d, over which an actor panicked, was refused %d times", number, r)
 			}
@@ -302,7 +303,7 @@ func newModel(t *testing.T, on actor.Executor, messages int, r *rand.Rand) *mode
 	return m
 }
 
-// modelMessages is the number of messages of all programs of an executor together.
+// modelMessages returns the total number of messages in all programs for one executor.
 func modelMessages() int {
 	switch {
 	case os.Getenv("EDDY_CHECK") != "":
@@ -315,7 +316,7 @@ func modelMessages() int {
 
 const messagesOfAProgram = 2000
 
-func TestRandomProgramsKeepEveryPromiseLive(t *testing.T) {
+func TestGuaranteesHoldForRandomProgramsLive(t *testing.T) {
 	before := runtime.NumGoroutine()
 	handled := 0
 	for program := range modelMessages() / messagesOfAProgram {
@@ -329,20 +330,20 @@ func TestRandomProgramsKeepEveryPromiseLive(t *testing.T) {
 				defer func() { done <- struct{}{} }()
 				for m.next.Load() < messagesOfAProgram {
 					place := mine.IntN(modelPlaces)
-					if mine.IntN(50) == 0 { // so that there is somebody left
+					if mine.IntN(50) == 0 { // Keep some actors alive.
 						m.spawn(m.sys, place, mine)
 					}
 					switch m.tell(m.place(place), m.action(mine, 0)) {
 					case actor.Accepted:
-					case actor.Stopped: // or the rest is sent to nobody
+					case actor.Stopped: // Otherwise the remaining messages have no receiver.
 						m.spawn(m.sys, place, mine)
-					default: // or the rest is refused before an actor gets a processor
+					default: // Otherwise the remaining messages are rejected before any actor gets to run.
 						runtime.Gosched()
 					}
 				}
 			}()
 		}
-		early := program%3 == 0 // stop while all is in full swing
+		early := program%3 == 0 // Stop while the senders are still busy.
 		if early {
 			time.Sleep(time.Duration(r.Int64N(int64(2 * time.Millisecond))))
 			if err := m.sys.Stop(time.Minute); err != nil {
@@ -374,7 +375,7 @@ func TestRandomProgramsKeepEveryPromiseLive(t *testing.T) {
 	}
 }
 
-func TestRandomProgramsKeepEveryPromiseSimulated(t *testing.T) {
+func TestGuaranteesHoldForRandomProgramsSimulated(t *testing.T) {
 	handled := 0
 	for program := range modelMessages() / messagesOfAProgram {
 		r := rand.New(rand.NewPCG(uint64(program), 4))
@@ -401,7 +402,7 @@ func TestRandomProgramsKeepEveryPromiseSimulated(t *testing.T) {
 		if err := m.sys.Stop(time.Minute); err != nil {
 			t.Errorf("program %d: stop: %v", program, err)
 		}
-		w.Run(time.Second) // senders find an end
+		w.Run(time.Second) // Let the senders finish.
 		_, h := m.judge()
 		handled += h
 		if t.Failed() {

@@ -21,15 +21,15 @@ type Program func(on Executor) (input func(data []byte))
 type RecordingOptions struct {
 	// BytesMax is the size at which the recording ends. The default is 256 MiB.
 	BytesMax int64
-	// Ended is called with the reason if the recording ends early. The actors go on. It may be nil.
+	// Ended, if not nil, is called with the reason if the recording ends early. The actors keep running.
 	Ended func(reason error)
 	// Note is stored in the recording for [Replay.Note]. It must be JSON, or empty.
 	Note json.RawMessage
 }
 
-// Recording runs a [Program] live, with a goroutine for each actor, and writes down what [Replay] needs to execute it again:
-// the inputs, the order in which each actor handled its messages and timers, the readings of the clock, the seeds, the
-// results of sends, and the results of [Do] and [External]. It does not store the messages between actors.
+// Recording runs a [Program] live, with a goroutine for each actor, and records what [Replay] needs to execute it
+// again: the inputs, the order in which each actor handled its messages and timers, the clock readings, the random
+// seeds, the results of sends, and the results of [Do] and [External]. It does not store the messages between actors.
 //
 // Actors never wait for the recording, and it reaches its writer within about 50 ms. It ends early, with a reason that a
 // replay shows, if the writer cannot keep up, if a result is not plain data, or if a message comes from a goroutine other
@@ -70,7 +70,7 @@ type recorder struct {
 	log *recording.Writer
 }
 
-// stamp travels with a recorded message in the place of its signal, and identifies it.
+// stamp identifies a recorded message. It travels with the message, and wraps the message's own signal.
 type stamp struct {
 	sig    signal  // its action is the stamp
 	inner  *signal // nil for a plain message without a trace
@@ -129,7 +129,8 @@ func (r *recorder) deliver(to *loop, sig *signal) {
 	to.enqueue(sig)
 }
 
-// isSpontaneous reports whether no step is the cause of the signal: it comes from a timer, or only asks for statistics.
+// isSpontaneous reports whether the signal has no step as its cause: it comes from a timer or the watchdog, or only
+// requests statistics.
 func (s *signal) isSpontaneous() bool {
 	switch s.action.(type) {
 	case wakeUp, censusRequest, *ping:

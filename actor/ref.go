@@ -4,16 +4,17 @@ package actor
 type Delivery uint8
 
 const (
-	// Accepted: the message is in the mailbox. The actor handles it, or refuses it if it ends first: a refusal is
-	// counted, and a [Refusable] message learns of it.
+	// Accepted means that the message is in the mailbox. The actor handles it, or rejects it if the actor terminates
+	// first. A rejection is counted, and is reported to a [Refusable] message.
 	Accepted Delivery = iota
-	// Rejected: the mailbox is full and its policy is [Reject]. Counted.
+	// Rejected means that the mailbox is full and its policy is [Reject]. The message is counted in [Stats].
 	Rejected
-	// Dropped: the mailbox is full and its policy is [DropNewest], or [DropOldest] while it holds nothing but signals
-	// of the runtime, such as the end of a child. Counted.
+	// Dropped means that the mailbox is full and its policy is [DropNewest]. It is also the result for [DropOldest] if
+	// the mailbox holds only signals from the runtime, such as the termination of a child. The message is counted in
+	// [Stats].
 	Dropped
-	// Stopped: the actor has ended, or the Ref is the zero Ref. The message is never handled, so the sender can send it
-	// elsewhere.
+	// Stopped means that the actor has terminated, or that the Ref is the zero Ref. The message will never be handled,
+	// so the sender can safely send it elsewhere.
 	Stopped
 )
 
@@ -32,24 +33,25 @@ func (d Delivery) String() string {
 	return "unknown"
 }
 
-// Overflow is the policy of a full mailbox.
+// Overflow is the policy that a mailbox applies to a new message when it is full.
 type Overflow uint8
 
 const (
-	// Reject refuses the new message: the sender gets [Rejected]. This is the default.
+	// Reject rejects the new message, and the sender gets [Rejected]. This is the default.
 	Reject Overflow = iota
 	// DropNewest drops the new message.
 	DropNewest
 	// DropOldest drops the oldest queued message and accepts the new one.
 	DropOldest
-	// Wait makes the sender wait for room. It is only for sinks, actors that send to no other: otherwise two actors
-	// could wait for each other.
+	// Wait blocks the sender until there is space. It is only for sinks, which are actors that never send to other
+	// actors. Otherwise two actors could deadlock.
 	Wait
 )
 
-// Refusable is implemented by messages that need to know if they are never handled: because the handler panicked
-// ([*PanicError]), the actor ended before ([ErrStopped]), or the full mailbox dropped them ([ErrFull]). Any goroutine
-// may call Refuse, at most once for each copy of the message.
+// Refusable is implemented by messages that must be notified when they are rejected, that is, when they will never be
+// handled. The cause is a [*PanicError] if the handler panicked, [ErrStopped] if the actor terminated first, or
+// [ErrFull] if a full mailbox dropped the message. Refuse may be called from any goroutine, and is called at most once
+// for each copy of the message.
 type Refusable interface{ Refuse(cause error) }
 
 // Ref is the sending half of an actor's mailbox, and the only way to reach the actor. It can be copied, and used from
@@ -67,7 +69,7 @@ func (r Ref[M]) Path() string {
 // IsZero reports whether r is the zero Ref.
 func (r Ref[M]) IsZero() bool { return r.to == nil }
 
-// Send puts m into the mailbox. It never blocks, except if the mailbox has the policy [Wait].
+// Send puts m into the mailbox. It never blocks, unless the mailbox has the policy [Wait].
 func (r Ref[M]) Send(m M) Delivery {
 	if r.to == nil {
 		return Stopped
@@ -75,8 +77,8 @@ func (r Ref[M]) Send(m M) Delivery {
 	return r.to.send(m, nil, nil)
 }
 
-// SendBy is [Ref.Send] for handlers. The sender's [Context] tells a trace which actor sent m, and while handling which
-// message.
+// SendBy is [Ref.Send] for handlers. The sender is the handler's [Context]; a trace uses it to record which actor sent
+// m, and which message that actor was handling.
 func (r Ref[M]) SendBy(sender Scope, m M) Delivery {
 	if r.to == nil {
 		return Stopped
@@ -84,7 +86,7 @@ func (r Ref[M]) SendBy(sender Scope, m M) Delivery {
 	return r.to.send(m, nil, trailOf(sender))
 }
 
-// SendWait puts m into the mailbox, and waits for room if it is full. It is for code outside actors that needs
+// SendWait puts m into the mailbox, and blocks while the mailbox is full. It is for code outside actors that needs
 // back-pressure, such as a goroutine that reads a pipe. Handlers must not call it.
 func (r Ref[M]) SendWait(m M) Delivery {
 	if r.to == nil {
@@ -93,9 +95,10 @@ func (r Ref[M]) SendWait(m M) Delivery {
 	return r.to.sendWait(m, nil)
 }
 
-// SendFrom is [Ref.SendWait] with an origin, for messages that enter a traced system from outside. from is a *Source, or
-// a [Source] that needs no answer. The message keeps the id of its origin. The actor that handles the message stores the
-// origin of its answer in the *Source. If from is nil or the system is not traced, SendFrom is SendWait.
+// SendFrom is [Ref.SendWait] for messages that enter a traced system from outside. The argument from is the message's
+// origin, a [Source] or a *Source, and the message takes its ID from it. With a *Source, the actor that handles the
+// message stores the origin of its reply there. If from is nil or the system is not traced, SendFrom is the same as
+// SendWait.
 func (r Ref[M]) SendFrom(m M, from interface{ origin() *Source }) Delivery {
 	if r.to == nil {
 		return Stopped
@@ -103,6 +106,7 @@ func (r Ref[M]) SendFrom(m M, from interface{ origin() *Source }) Delivery {
 	return r.to.sendWait(m, r.to.loop.tagFrom(from))
 }
 
-// Stop asks the actor to stop: to refuse new messages, handle the queued ones, stop its children, and end. It does not
-// wait; use [Watch] to learn of the end. It reports whether the actor was there to ask.
+// Stop asks the actor to stop: to reject new messages, handle the queued ones, stop its children, and terminate. It
+// does not wait; use [Watch] to be notified of the termination. It returns false if the actor has already terminated or
+// r is the zero Ref.
 func (r Ref[M]) Stop() bool { return r.to != nil && r.to.loop.askToStop() }

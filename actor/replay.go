@@ -20,7 +20,7 @@ type Replay struct{ player *player }
 
 // ReplayOptions configure a [Replay]. The zero value is valid.
 type ReplayOptions struct {
-	// OtherBuild allows a recording that a program with different sources has made. The replay then shows where the
+	// OtherBuild accepts a recording that was made by a program with different sources. The replay then shows where the
 	// behaviour first differs.
 	OtherBuild bool
 }
@@ -122,7 +122,8 @@ type flight struct {
 	starts bool
 }
 
-// playing is a step of the recording with what it refers to. The step's lists hold what has not been consumed yet.
+// playing is a step of the recording together with the actor and the parcel that it refers to. The step's lists hold
+// the entries that have not been consumed yet.
 type playing struct {
 	*recording.Step
 	flight // to is nil for an input, and for a message that the program has not sent
@@ -274,8 +275,8 @@ func (p *player) spawned(l *loop) {
 	}
 }
 
-// spawnedAs gives an actor its number. Steps are replayed one after the other, so actors may be spawned in another order
-// than they were numbered.
+// spawnedAs assigns an actor its number. Steps are replayed sequentially, so actors may be spawned in a different order
+// than they were numbered in.
 func (p *player) spawnedAs(l *loop, number uint64) {
 	for uint64(len(p.actors)) <= number {
 		p.actors = append(p.actors, nil)
@@ -307,8 +308,8 @@ func (p *player) deliver(to *loop, sig *signal) {
 	}
 }
 
-// clock returns the step's next reading of the clock. A step may read it more or less often than it did, since that is
-// not an effect.
+// clock returns the step's next clock reading. Reading the clock is not an effect, so a step may read it more or less
+// often than it did in the recording.
 func (p *player) clock() time.Duration {
 	if s := p.current; s != nil && len(s.Clock) > 0 {
 		now := time.Duration(s.Clock[0])
@@ -378,7 +379,7 @@ func adoptionResult(err error) int {
 	return nameRejected
 }
 
-// await takes the following steps until the outcome of a [Call] is there, if there was one.
+// await replays further steps until the outcome of a [Call] arrives. It returns nil if the recorded call timed out.
 func (p *player) await(c *caller, _ time.Duration) (outcome *signal) {
 	if p.number(nil) == 0 {
 		return nil

@@ -166,7 +166,7 @@ func TestRandomLiveRunsReplayIdentically(t *testing.T) {
 	}
 }
 
-func TestAChangedBranchIsReportedAtItsMessage(t *testing.T) {
+func TestReplayReportsFirstDivergingMessage(t *testing.T) {
 	file := recordMesh(t, &mesh{seed: 1, special: "before"}, "special")
 	_, err := replayAll(file, (&mesh{seed: 1, special: "after"}).program)
 	var diverged *actor.DivergedError
@@ -195,7 +195,7 @@ func TestAnyPrefixReplaysAndAnyDamageIsRejected(t *testing.T) {
 }
 
 // Closing a recording while the actors are busy cuts steps off in the middle, as a kill does.
-func TestARecordingThatEndsInsideStepsReplays(t *testing.T) {
+func TestRecordingClosedMidStepReplays(t *testing.T) {
 	for seed := range testscale.Seeds(5, 20, 100) {
 		var file bytes.Buffer
 		m := &mesh{seed: seed}
@@ -212,7 +212,7 @@ func TestARecordingThatEndsInsideStepsReplays(t *testing.T) {
 	}
 }
 
-func TestARecordingSaysWhyItEndsEarly(t *testing.T) {
+func TestRecordingReportsWhyItEndedEarly(t *testing.T) {
 	makeChannel := func(context.Context) (chan int, error) { return make(chan int), nil }
 	for want, c := range map[string]struct {
 		bytesMax int64

@@ -4,34 +4,34 @@ import "time"
 
 // Siblings with the option [OneForAll] restart in rounds, which their parent numbers:
 //
-//  1. A sibling fails, and reports it.
-//  2. The parent orders all to end their incarnations. Each reports when that is done: when its children have ended
-//     and its pause ([Backoff]) is over.
-//  3. When all are done, the parent orders them to start. So no new incarnation meets an old one.
+//  1. A sibling fails and reports that to the parent.
+//  2. The parent orders all siblings to terminate their incarnations. Each reports that it is done when its children
+//     have terminated and its [Backoff] has passed.
+//  3. When all are done, the parent orders them to start, so a new incarnation never runs together with an old one.
 //
-// Signals may overtake each other on their way into a full mailbox, so each carries the number of its round.
+// Signals may be reordered while they wait for space in a full mailbox, so each carries the number of its round.
 
-// renewal is how an actor restarts that has the option [Backoff] or [OneForAll].
+// renewal is the restart configuration and state of an actor that has the option [Backoff] or [OneForAll].
 type renewal struct {
-	first, most time.Duration // the pause after one failure, and the longest; 0 for none
-	together    bool          // OneForAll
+	first, most time.Duration // the backoff after the first failure, and its maximum; 0 for no backoff
+	together    bool          // the actor has the option OneForAll
 
-	failed bool  // and not yet ordered to end with its siblings
-	round  int32 // the last in which the actor took part
-	done   int32 // the last for which it reported that its incarnation has ended
-	seen   int32 // the last such report that the parent has; belongs to the parent
+	failed bool  // the actor has failed, and the parent has not started a round for that yet
+	round  int32 // the last round in which the actor took part
+	done   int32 // the last round for which the actor reported that it is done
+	seen   int32 // the last such round that the parent has received; belongs to the parent
 }
 
 // roundSignal is a report from a child to its parent, or an order from the parent to a child.
 type roundSignal struct {
-	child *core // that reports; nil for an order
+	child *core // the reporting child; nil in an order
 	round int32
-	done  bool   // the child, or in an order all siblings, have ended their incarnations
+	done  bool   // in a report, the child's incarnation has terminated; in an order, those of all siblings have
 	with  string // in an order: path of the actor that failed
-	cause error  // its failure
+	cause error  // the error with which that actor failed
 }
 
-// pause returns the pause after so many failures.
+// pause returns the backoff after the given number of failures.
 func (r *renewal) pause(failures int) time.Duration {
 	if r == nil {
 		return 0
@@ -52,7 +52,7 @@ func (p *core) deliverRound(s roundSignal) {
 	p.inbox.deliver(&signal{action: &s})
 }
 
-// reportFailure tells the parent that the siblings must restart, too.
+// reportFailure notifies the parent that the siblings must restart too.
 func (p *core) reportFailure(cause error) {
 	if p.together() {
 		p.limits.renewal.failed = true
@@ -60,8 +60,8 @@ func (p *core) reportFailure(cause error) {
 	}
 }
 
-// mayStart reports whether the next incarnation may start, as far as siblings are concerned. If it must wait for them,
-// mayStart reports to the parent that this actor is done.
+// mayStart reports whether the next incarnation may start without waiting for siblings. If it must wait, mayStart
+// reports to the parent that this actor is done.
 func (p *core) mayStart() bool {
 	if !p.together() {
 		return true
@@ -104,7 +104,7 @@ func (p *core) followRound(s *roundSignal) {
 		return
 	}
 	if s.round < p.family.round {
-		return // it failed before it heard of this round, in which it restarts anyway
+		return // The child failed before it received the order for this round, in which it restarts anyway.
 	}
 	p.family.round++
 	for _, child := range p.family.members() {
@@ -114,7 +114,8 @@ func (p *core) followRound(s *roundSignal) {
 	}
 }
 
-// checkRound starts the next incarnations when all children that restart together are done with the last.
+// checkRound orders the next incarnations to start once all children that restart together are done with the current
+// round.
 func (p *core) checkRound() {
 	if p.family == nil || p.family.started == p.family.round {
 		return

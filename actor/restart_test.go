@@ -9,7 +9,7 @@ import (
 	"eddy/actor"
 )
 
-func TestRestartsPauseLongerAfterEachFailure(t *testing.T) {
+func TestBackoffGrowsWithEachFailure(t *testing.T) {
 	simulator := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", simulator)
 	var began, heard []time.Duration
@@ -27,7 +27,7 @@ func TestRestartsPauseLongerAfterEachFailure(t *testing.T) {
 	}
 }
 
-func TestAStopDuringAPauseEndsTheActorAtOnce(t *testing.T) {
+func TestStopInterruptsBackoff(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		ref := spawnParrot(sys, "parrot", actor.Backoff(time.Hour, time.Hour))
@@ -36,7 +36,7 @@ func TestAStopDuringAPauseEndsTheActorAtOnce(t *testing.T) {
 	})
 }
 
-func TestOneForAllRestartsTheSiblingsThatHaveIt(t *testing.T) {
+func TestOneForAllRestartsOnlyParticipatingSiblings(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on, actor.WithObserver(nil))
 		connection, reader := spawnParrot(sys, "connection", actor.OneForAll()), spawnParrot(sys, "reader", actor.OneForAll())
@@ -63,14 +63,14 @@ func TestOneForAllRestartsTheSiblingsThatHaveIt(t *testing.T) {
 
 // ball is a message between players, which restart together.
 type ball struct {
-	incarnation int // of the sender
-	left        int // throws
+	incarnation int // the sender's incarnation
+	left        int // remaining throws
 	panics      bool
 }
 
-// TestNoIncarnationMeetsAnOlderOneOfASibling lets three siblings throw balls at each other while they fail, also at the
-// same time. Because they restart together, all are in the same incarnation.
-func TestNoIncarnationMeetsAnOlderOneOfASibling(t *testing.T) {
+// Three siblings throw balls at each other while they fail, sometimes simultaneously. Because they restart together,
+// they are always in the same incarnation.
+func TestOneForAllIncarnationsNeverOverlap(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on, actor.WithObserver(nil))
 		const players = 3
@@ -111,7 +111,7 @@ func TestNoIncarnationMeetsAnOlderOneOfASibling(t *testing.T) {
 			team[i%2].SendWait(ball{left: 3})
 		}
 		var restarts [players]int
-		for range 2 { // a player that failed answers after the restart of all, so the second time, no restart is left
+		for range 2 { // A failed player replies after all have restarted, so round two sees no restart.
 			for _, ref := range team {
 				ref.SendWait(ball{left: -1})
 			}

@@ -12,8 +12,8 @@ import (
 	"testing"
 )
 
-// TestNoLocksOutsideTests holds the whole project to the rule: state has one owner, so nothing but tests may import
-// sync or sync/atomic.
+// TestNoLocksOutsideTests enforces the rule that all state has a single owner: only tests may import sync or
+// sync/atomic.
 func TestNoLocksOutsideTests(t *testing.T) {
 	eachImport(t, func(path, name string) {
 		if strings.HasPrefix(name+"/", "sync/") || strings.HasPrefix(name+"/", "golang.org/x/sync/") {
@@ -22,7 +22,7 @@ func TestNoLocksOutsideTests(t *testing.T) {
 	})
 }
 
-// layers are the packages from the bottom up. Other packages are in the layer of the folder that contains them.
+// layers lists the packages from the bottom up. A package that is not listed is in the layer of its parent directory.
 var layers = []string{
 	"actor",
 	"actor/node",
@@ -38,7 +38,7 @@ var layers = []string{
 
 const services = "counter echo gossip kafka kv lock txn uniqueids"
 
-// layer returns the layer of a package, or -1 for those outside of the order, such as internal.
+// layer returns the layer of a package, or -1 if it is in none, like the packages in internal.
 func layer(path string) int {
 	for ; path != "."; path = pathpkg.Dir(path) {
 		if i := slices.IndexFunc(layers, func(l string) bool { return slices.Contains(strings.Fields(l), path) }); i >= 0 {
@@ -48,7 +48,7 @@ func layer(path string) int {
 	return -1
 }
 
-// TestImportsRunDownward holds the project to the order of docs/contributing.md.
+// TestImportsRunDownward enforces the layering that docs/contributing.md describes.
 func TestImportsRunDownward(t *testing.T) {
 	ofServices, cli := slices.Index(layers, services), slices.Index(layers, "cli")
 	eachImport(t, func(path, name string) {
@@ -57,7 +57,7 @@ func TestImportsRunDownward(t *testing.T) {
 			t.Errorf("%s imports %s, which only remote may", path, name)
 		}
 		imported, own := strings.CutPrefix(name, "eddy/")
-		if !own || from < 0 || pathpkg.Base(path) == "deprecated.go" { // old names forward to wherever they are now
+		if !own || from < 0 || pathpkg.Base(path) == "deprecated.go" { // Deprecated names may forward upward.
 			return
 		}
 		to := layer(imported)
@@ -70,7 +70,7 @@ func TestImportsRunDownward(t *testing.T) {
 	})
 }
 
-// eachImport calls do for each import of the project outside of tests.
+// eachImport calls do for each import in the project's non-test files.
 func eachImport(t *testing.T, do func(path, name string)) {
 	t.Helper()
 	files := 0

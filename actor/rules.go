@@ -54,7 +54,7 @@ func (w *Simulator) Violations() []Violation {
 type rules struct {
 	memory   *ownership.Checker
 	found    []Violation
-	reported chan Violation // what other goroutines have found
+	reported chan Violation // violations that other goroutines have found
 }
 
 // violationsMax bounds the violations that other goroutines can report between two calls of collect.

@@ -154,7 +154,7 @@ func TestGuardReturnsWhenAHandlerBlocks(t *testing.T) {
 	}
 }
 
-func TestGuardPassesPanicsOn(t *testing.T) {
+func TestGuardPropagatesPanics(t *testing.T) {
 	defer func() {
 		if value := recover(); value != "outside any actor" {
 			t.Error(value)

@@ -38,7 +38,7 @@ func (s *signal) outcomeOf() *requestHead {
 // usesReserve reports whether the signal occupies a mailbox's reserve. The outcome of a request counts as a message.
 func (s *signal) usesReserve() bool { return s.outcomeOf() == nil }
 
-// wakeUp tells an actor that one of its deadlines may be due.
+// wakeUp notifies an actor that one of its deadlines may be due.
 type wakeUp struct{}
 
 var wakeSignal = &signal{action: wakeUp{}}
@@ -72,13 +72,13 @@ func (r stopRequest) apply(l *loop) {
 	l.stop(r.order, l.backlog())
 }
 
-// childExit tells a parent that a child has terminated.
+// childExit notifies a parent that a child has terminated.
 type childExit struct{ child *core }
 
 func (childExit) name() string    { return "child-ended" }
 func (e childExit) apply(l *loop) { l.childEnded(e.child) }
 
-// childWaiting tells a parent that a stopping child is only waiting for its own children.
+// childWaiting notifies a parent that a stopping child is only waiting for its own children.
 type childWaiting struct{ child *core }
 
 func (childWaiting) name() string { return "child-waits" }

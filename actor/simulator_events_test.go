@@ -7,7 +7,7 @@ import (
 	"eddy/internal/eventqueue"
 )
 
-func TestCancelledEventsDoNotPileUp(t *testing.T) {
+func TestCancelledEventsDoNotAccumulate(t *testing.T) {
 	var e events
 	for i := range 10_000 {
 		w := &wakeup{}

@@ -13,8 +13,8 @@ import (
 
 func runtimeGoexit() { runtime.Goexit() }
 
-// token travels between the nodes of a small network; who has touched it, in which order, depends on every interleaving
-// and latency.
+// token travels between the nodes of a small network. Its trail of visited actors depends on every interleaving and
+// latency.
 type token struct {
 	from, to string
 	trail    string
@@ -22,7 +22,7 @@ type token struct {
 
 func (k token) String() string { return k.from + "->" + k.to + ":" + k.trail }
 
-// wire is a network with a latency drawn from the simulator.
+// network delivers tokens with random latencies from the simulator.
 type network struct {
 	simulator *actor.Simulator
 	nodes     map[string]actor.Ref[token]
@@ -34,8 +34,8 @@ func (n *network) send(k token) {
 	n.simulator.At(n.simulator.Elapsed()+delay, func() { n.nodes[k.to].Send(k) })
 }
 
-// router hands tokens to workers; workers race to the logger, which asks a clerk; a ticker interferes. All of them are
-// sensitive to interleaving.
+// startNode starts a node whose behaviour is sensitive to interleaving. A router hands tokens to workers, the workers
+// race to send them to a logger, the logger sends requests to a clerk, and a ticker adds further tokens.
 func startNode(n *network, name string, hops int) *actor.System {
 	sys := actor.NewSystem(name, n.simulator)
 	out := actor.Spawn(sys, "out", func(*actor.Context[token]) actor.Actor[token] {
@@ -97,7 +97,7 @@ func runTraced(seed uint64) []byte {
 	return trace.Bytes()
 }
 
-func TestSameSeedSameTraceByteForByte(t *testing.T) {
+func TestSimulationIsDeterministic(t *testing.T) {
 	seen := map[string]uint64{}
 	for seed := range testscale.Seeds(10, 10, 100) {
 		first, second := runTraced(seed), runTraced(seed)
@@ -133,7 +133,7 @@ func firstDifference(a, b []byte) string {
 	return fmt.Sprintf("%d and %d lines", len(as), len(bs))
 }
 
-func TestSeedsDecideWhoGoesFirst(t *testing.T) {
+func TestSeedsCoverAllSchedulingOrders(t *testing.T) {
 	orders := map[string]bool{}
 	for seed := range uint64(50) {
 		w := actor.NewSimulator(seed)
@@ -171,7 +171,7 @@ func TestVirtualTimeJumpsToTheNextEvent(t *testing.T) {
 	}
 }
 
-// An event comes between two messages of actors only where they may be late, and no later than that.
+// An event can overtake an actor's queued message only if Late is set, and only within that delay.
 func TestEventsOvertakeLateActors(t *testing.T) {
 	const late = time.Millisecond
 	run := func(late time.Duration) (overtaken int) {

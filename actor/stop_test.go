@@ -8,7 +8,7 @@ import (
 	"eddy/actor"
 )
 
-func TestStopWithinNothingIsBoundedAlsoAtTheBeginningOfTime(t *testing.T) {
+func TestStopWithZeroTimeoutReturnsAtTimeZero(t *testing.T) {
 	w := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", w)
 	actor.Spawn(sys, "busy", func(c *actor.Context[int]) actor.Actor[int] {
@@ -40,7 +40,7 @@ func TestBeginStopDoesNotWait(t *testing.T) {
 	}
 }
 
-func TestEachIncarnationOfANodeDrawsOtherNumbers(t *testing.T) {
+func TestEachIncarnationGetsDifferentRandomNumbers(t *testing.T) {
 	draw := func(w *actor.Simulator) uint64 {
 		var drawn uint64
 		sys := actor.NewSystem("n1", w)

@@ -6,9 +6,8 @@ import (
 	"eddy/internal/recording"
 )
 
-// tape is what a [Recording] and a [Replay] have in common. The runtime passes everything that is not deterministic
-// through it: the first writes the value down, and the second substitutes the value that was written down. A system
-// without either has no tape.
+// tape is the interface that a [Recording] and a [Replay] share. The runtime passes every nondeterministic value
+// through it: a Recording stores the value, and a Replay substitutes the stored one. Other systems have no tape.
 type tape interface {
 	// spawned registers a new actor.
 	spawned(l *loop)
@@ -51,8 +50,8 @@ func External[T any](s Scope, f func() (T, error)) (T, error) {
 	return a.Value, a.Err
 }
 
-// Output tells a [Recording] that the calling handler is writing a line out of the system, so that a [Replay] can check
-// that it writes the same. It does nothing on other executors.
+// Output reports to a [Recording] that the calling handler is writing a line out of the system, so that a [Replay] can
+// check that it writes the same line. It does nothing on other executors.
 func (s *System) Output(line []byte) {
 	if s.tape != nil {
 		s.tape.output(line)

@@ -2,16 +2,16 @@ package actor
 
 import "time"
 
-// Pace is a message to a ticker. It sets the period, from now on; 0 pauses the ticker.
+// Pace is the message that controls a ticker. It sets the period, starting now. A period of 0 pauses the ticker.
 type Pace struct {
 	Every time.Duration
 
 	tick bool // the message is the ticker's own timer
 }
 
-// SpawnTicker starts an actor that sends m to each of the Refs once per period, in their order. The first tick comes
-// after one period, the next ones at multiples of it. A late ticker skips ticks. A receiver whose mailbox is full
-// misses a tick.
+// SpawnTicker starts an actor that sends m to each of the given Refs, in order, once per period. The first tick comes
+// after one period, and the following ticks at multiples of it. A ticker that falls behind skips ticks. A receiver
+// whose mailbox is full misses a tick.
 func SpawnTicker[T any](s Scope, name string, every time.Duration, m T, to ...Ref[T]) Ref[Pace] {
 	return spawnTicker(s, name, every, func(ticker Scope) {
 		for _, to := range to {

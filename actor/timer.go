@@ -2,14 +2,14 @@ package actor
 
 import "time"
 
-// Timer is a message that an actor will receive from itself.
+// Timer is a handle to a message that an actor has scheduled for itself with [Context.After].
 type Timer struct {
 	due    *deadline
 	agenda *agenda
 }
 
-// Cancel prevents the delivery of the message, and reports whether it was still due. Only the actor that set the timer
-// may call it.
+// Cancel prevents the delivery of the message, and reports whether the timer was still pending. Only the actor that set
+// the timer may call it.
 func (t Timer) Cancel() bool {
 	if t.due == nil || t.due.index == 0 {
 		return false
@@ -22,14 +22,14 @@ type timer[M any] struct {
 	due   deadline
 	to    *Context[M]
 	msg   M
-	cause Source // in a trace: the message that was handled when the timer was set
+	cause Source // in a trace: the step that set the timer
 }
 
 func (t *timer[M]) expire()      { handleDue(t.to, t.msg, RecordTick, &t.cause) }
 func (t *timer[M]) message() any { return t.msg }
 func (*timer[M]) abandon()       {}
 
-// agenda holds an actor's deadlines, and the one wake-up that serves all of them.
+// agenda holds an actor's deadlines, and the single wake-up that serves all of them.
 type agenda struct {
 	deadlines
 	waker  waker
@@ -37,15 +37,15 @@ type agenda struct {
 	armed  bool
 }
 
-// waker sends one actor a wake-up: by a runtime timer when live, by an event in a [Simulator]. Each call replaces the
-// wake-up before.
+// waker sends wake-up signals to one actor, using a runtime timer in a live system and an event in a [Simulator]. Each
+// call of wake replaces the previous wake-up.
 type waker interface {
 	wake(to inbox, at time.Duration)
 	cancel()
 }
 
-// arm requests a wake-up of an actor. It leaves an earlier wake-up as it is: that one finds nothing due, and arms again.
-// So a stream of answered requests sets one timer, not one each.
+// arm requests a wake-up at the given time. If an earlier wake-up is already scheduled, arm keeps it; the actor then
+// finds nothing due and calls arm again. A stream of requests that are answered in time therefore shares one timer.
 func (a *agenda) arm(to inbox, at time.Duration) {
 	if !a.armed || a.wakeAt > at {
 		a.armed, a.wakeAt = true, at
@@ -53,24 +53,24 @@ func (a *agenda) arm(to inbox, at time.Duration) {
 	}
 }
 
-// deadline is when a request or a timer of an actor is due.
+// deadline is the time at which one of an actor's requests or timers is due.
 type deadline struct {
 	at    time.Duration // since the executor started
-	seq   uint64        // order of entry, for equal times
-	index int           // place in the heap plus one; 0 when not in it
+	seq   uint64        // insertion order, which breaks ties
+	index int           // position in the heap plus one; 0 if not in the heap
 	owner expirer
 }
 
 // expirer is the owner of a deadline: a timer or a pending request.
 type expirer interface {
-	// expire is called when the deadline is due and out of the heap.
+	// expire is called when the deadline is due, after it has been removed from the heap.
 	expire()
 	// abandon is called when the actor's incarnation ends before the deadline.
 	abandon()
 }
 
-// deadlines is a binary heap, ordered by time, then by order of entry. Entries know their index, so that an answered
-// request leaves the heap at once.
+// deadlines is a binary heap, ordered by time and then by insertion order. Entries store their index, so that a request
+// can be removed as soon as its reply arrives.
 type deadlines struct {
 	heap []*deadline
 	seq  uint64
@@ -91,7 +91,7 @@ func (d *deadlines) first() *deadline {
 	return d.heap[0]
 }
 
-// due removes and returns the earliest deadline if it has come, or nil.
+// due removes and returns the earliest deadline if it is due, and otherwise returns nil.
 func (d *deadlines) due(now time.Duration) *deadline {
 	first := d.first()
 	if first == nil || first.at > now {

@@ -12,8 +12,8 @@ import (
 	"eddy/actor"
 )
 
-// notebook is a tracer that keeps what it is told, by actor. Records go through a channel: in a live system they come
-// from many goroutines.
+// notebook is a tracer that keeps all records. They pass through a channel, because in a live system they come from
+// many goroutines.
 type notebook struct {
 	records chan actor.Record
 }
@@ -36,7 +36,7 @@ func (p *page) Flush() {
 	p.unsent = p.unsent[:0]
 }
 
-// all takes what was recorded so far.
+// all removes and returns the records so far.
 func (b *notebook) all() []actor.Record {
 	var all []actor.Record
 	for len(b.records) > 0 {
@@ -45,13 +45,13 @@ func (b *notebook) all() []actor.Record {
 	return all
 }
 
-// of are the records of one kind and actor.
+// of returns the records with the given kind and actor.
 func of(all []actor.Record, kind actor.RecordKind, path string) []actor.Record {
 	return slices.DeleteFunc(slices.Clone(all), func(r actor.Record) bool { return r.Kind != kind || r.Path != path })
 }
 
-// traced makes a system on either executor whose messages are traced, and a function that lets it come to rest and
-// returns what was recorded.
+// traced returns a traced system, live or simulated, and a function that lets it become idle, stops it and returns the
+// records.
 func traced(t *testing.T, live bool, every int) (*actor.System, func() []actor.Record) {
 	t.Helper()
 	book := newNotebook()
@@ -75,14 +75,14 @@ func traced(t *testing.T, live bool, every int) (*actor.System, func() []actor.R
 	}
 }
 
-// bothWays runs a test on either executor.
+// bothWays runs a test on both executors.
 func bothWays(t *testing.T, f func(t *testing.T, live bool)) {
 	for _, live := range []bool{false, true} {
 		t.Run(map[bool]string{false: "simulated", true: "live"}[live], func(t *testing.T) { f(t, live) })
 	}
 }
 
-// await waits until the actors of a live system have handled so many messages.
+// await waits until the actors of a live system have handled the given number of messages.
 func await(t *testing.T, sys *actor.System, live bool, messages uint64) {
 	t.Helper()
 	for deadline := time.Now().Add(patience); live; time.Sleep(time.Millisecond) {
@@ -113,7 +113,7 @@ func chain(sys *actor.System) actor.Ref[letter] {
 	return next
 }
 
-func TestTraceLeadsFromCauseToEffect(t *testing.T) {
+func TestTraceLinksMessagesToTheirCauses(t *testing.T) {
 	bothWays(t, func(t *testing.T, live bool) {
 		sys, end := traced(t, live, 1)
 		first := chain(sys)
@@ -152,7 +152,7 @@ func TestTraceLeadsFromCauseToEffect(t *testing.T) {
 	})
 }
 
-func TestTraceOfARequestItsAnswerAndATimeout(t *testing.T) {
+func TestTraceRecordsRequestReplyAndTimeout(t *testing.T) {
 	bothWays(t, func(t *testing.T, live bool) {
 		type answered = actor.Answer[string]
 		sys, end := traced(t, live, 1)
@@ -201,7 +201,7 @@ func TestTraceOfARequestItsAnswerAndATimeout(t *testing.T) {
 	})
 }
 
-func TestTraceOfTicksSaysWhatSetThem(t *testing.T) {
+func TestTraceLinksTimerToItsCause(t *testing.T) {
 	sys, end := traced(t, false, 1)
 	to := actor.Spawn(sys, "sleeper", func(*actor.Context[string]) actor.Actor[string] {
 		return actor.Func[string](func(c *actor.Context[string], m string) {
@@ -222,7 +222,7 @@ func TestTraceOfTicksSaysWhatSetThem(t *testing.T) {
 	}
 }
 
-func TestTraceSaysWhatWasDroppedAndWhatFailed(t *testing.T) {
+func TestTraceRecordsDropsAndPanics(t *testing.T) {
 	bothWays(t, func(t *testing.T, live bool) {
 		sys, end := traced(t, live, 1)
 		sent := make(chan struct{})
@@ -242,7 +242,7 @@ func TestTraceSaysWhatWasDroppedAndWhatFailed(t *testing.T) {
 				close(sent)
 			})
 		})
-		if live { // its mailbox has room for 13 once it has begun
+		if live { // Wait until the actor has started, so that its mailbox has space for 13.
 			full.Send(0)
 			await(t, sys, live, 1)
 		}
@@ -250,7 +250,7 @@ func TestTraceSaysWhatWasDroppedAndWhatFailed(t *testing.T) {
 		await(t, sys, live, 3)
 		all := end()
 		drops := of(all, actor.RecordDrop, "full")
-		if len(drops) != 2 && !(live && len(drops) == 1) { // live, the first may be taken before the next is sent
+		if len(drops) != 2 && !(live && len(drops) == 1) { // Live, 13 may be taken before 2 is sent.
 			t.Fatalf("drops: %+v", drops)
 		}
 		for _, d := range drops {
@@ -265,7 +265,7 @@ func TestTraceSaysWhatWasDroppedAndWhatFailed(t *testing.T) {
 	})
 }
 
-func TestTraceOfOneInTenHasWholeChains(t *testing.T) {
+func TestSampledTraceKeepsWholeChains(t *testing.T) {
 	bothWays(t, func(t *testing.T, live bool) {
 		sys, end := traced(t, live, 10)
 		first := chain(sys)
@@ -282,7 +282,7 @@ func TestTraceOfOneInTenHasWholeChains(t *testing.T) {
 	})
 }
 
-func TestTracingChangesNoSimulatedRun(t *testing.T) {
+func TestTracingDoesNotChangeSimulatedRun(t *testing.T) {
 	run := func(trace bool) string {
 		w := actor.NewSimulator(7)
 		var options []actor.SystemOption
@@ -311,13 +311,13 @@ func TestTracingChangesNoSimulatedRun(t *testing.T) {
 	}
 }
 
-func TestTracedHandlersOfANodeRunSideBySide(t *testing.T) {
+func TestTracedHandlersRunConcurrently(t *testing.T) {
 	sys, end := traced(t, true, 1)
 	met := make(chan bool)
 	for _, name := range []string{"one", "other"} {
 		actor.Spawn(sys, name, func(*actor.Context[int]) actor.Actor[int] {
 			return actor.Func[int](func(*actor.Context[int], int) {
-				select { // a handler waits for nobody but in this test
+				select { // Real handlers must not block like this.
 				case met <- true:
 				case <-met:
 				}
@@ -328,13 +328,13 @@ func TestTracedHandlersOfANodeRunSideBySide(t *testing.T) {
 	end()
 }
 
-func TestEveryMessageOfManyActorsHasARecordOfItsOwn(t *testing.T) {
+func TestTraceIDsAreUniqueAcrossActors(t *testing.T) {
 	sys, end := traced(t, true, 1)
 	var refs []actor.Ref[int]
 	ready := make(chan bool)
 	for i := range 8 {
 		refs = append(refs, actor.Spawn(sys, fmt.Sprint("worker/", i), func(*actor.Context[int]) actor.Actor[int] {
-			<-ready // for all of refs
+			<-ready // Wait until refs is complete.
 			return actor.Func[int](func(c *actor.Context[int], n int) {
 				for to := range refs {
 					if n > 0 {
@@ -361,7 +361,7 @@ func TestEveryMessageOfManyActorsHasARecordOfItsOwn(t *testing.T) {
 	}
 }
 
-func TestStopOfATracedSystemAnswersWhatIsLeft(t *testing.T) {
+func TestTracedSystemRecordsSpawnAndStop(t *testing.T) {
 	sys, end := traced(t, true, 1)
 	got := make(chan error, 1)
 	asker := actor.Spawn(sys, "asker", func(c *actor.Context[actor.Answer[string]]) actor.Actor[actor.Answer[string]] {
@@ -397,7 +397,7 @@ func TestStopOfATracedSystemAnswersWhatIsLeft(t *testing.T) {
 	}
 }
 
-// The message path of a system without a trace is as it was: a request costs its one allocation.
+// Tracing adds no allocations to a system that is not traced.
 func TestUntracedRequestCostsOneAllocation(t *testing.T) {
 	sys := actor.NewSystem("n1", actor.Live())
 	target := actor.Spawn(sys, "target", func(*actor.Context[request]) actor.Actor[request] {

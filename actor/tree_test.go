@@ -12,7 +12,7 @@ import (
 	"eddy/internal/testscale"
 )
 
-// column makes an actor with a child, which has a child, and so on; bottom makes the last one.
+// column returns the constructor of a chain of actors, each the child of the previous one. bottom constructs the last.
 func column(levels int, bottom actor.Constructor[int]) actor.Constructor[int] {
 	return func(c *actor.Context[int]) actor.Actor[int] {
 		if levels == 2 {
@@ -24,14 +24,14 @@ func column(levels int, bottom actor.Constructor[int]) actor.Constructor[int] {
 	}
 }
 
-// idle handles everything and does nothing.
+// idle ignores all messages.
 type idle struct{}
 
 func (idle) Receive(*actor.Context[int], int) {}
 
 func newIdle(*actor.Context[int]) actor.Actor[int] { return idle{} }
 
-func TestIdleTreeStopsWithoutAnErrorHoweverDeepOrWideItIs(t *testing.T) {
+func TestDeepAndWideIdleTreesStopCleanly(t *testing.T) {
 	for name, tree := range map[string]actor.Constructor[int]{
 		"1,000 levels": column(1000, newIdle),
 		"10,000 children": func(c *actor.Context[int]) actor.Actor[int] {
@@ -56,7 +56,7 @@ func TestIdleTreeStopsWithoutAnErrorHoweverDeepOrWideItIs(t *testing.T) {
 	}
 }
 
-func TestBusyActorDeepInATreeIsNamedAloneWithTheTimeWaited(t *testing.T) {
+func TestHungErrorNamesOnlyTheBusyDescendant(t *testing.T) {
 	t.Parallel()
 	sys := actor.NewSystem("n1", actor.Live())
 	hanging, release := make(chan struct{}), make(chan struct{})
@@ -108,7 +108,7 @@ func TestStoppedMeansNotHandled(t *testing.T) {
 	for policy, name := range map[actor.Overflow]string{actor.Reject: "reject", actor.DropNewest: "drop newest", actor.DropOldest: "drop oldest", actor.Wait: "wait"} {
 		t.Run(name, func(t *testing.T) {
 			for range rounds {
-				handled := make(map[int]bool) // the actor's, until the system has stopped
+				handled := make(map[int]bool) // belongs to the actor until the system has stopped
 				sys := actor.NewSystem("s", actor.Live())
 				a := actor.Spawn(sys, "a", func(*actor.Context[int]) actor.Actor[int] {
 					return actor.Func[int](func(_ *actor.Context[int], n int) { handled[n] = true })

@@ -1,6 +1,6 @@
 package actor
 
-// Ended tells a watcher that an actor has terminated.
+// Ended notifies a watcher that an actor has terminated.
 type Ended struct {
 	Path string
 	// Err is nil after an ordinary stop. Otherwise it is the failure that exhausted the restart budget, a [*HungError]
@@ -40,7 +40,7 @@ func (w *watch) tell(e Ended) {
 	w.watcher.inbox.deliver(&w.sig)
 }
 
-// watchNotice tells a watcher that its target has terminated.
+// watchNotice notifies a watcher that its target has terminated.
 type watchNotice struct{ watch *watch }
 
 func (watchNotice) name() string { return "ended" }

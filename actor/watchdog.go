@@ -29,11 +29,11 @@ func WithWatchdog(timeout time.Duration) SystemOption {
 // reading the clock, so that the actors of a process that was suspended do not look blocked when it resumes.
 const roundsPerTimeout = 3
 
-// ping asks an actor for a sign of life, and for its children. It has at most one reply in flight.
+// ping is a liveness probe. The actor replies with its children. At most one reply per ping is in flight.
 type ping struct {
 	sig      signal
 	children chan []*loop
-	missed   int // the rounds since it was sent; belongs to the watchdog
+	missed   int // number of rounds since the ping was sent; belongs to the watchdog
 	reported bool
 }
 
@@ -115,8 +115,8 @@ func (s *System) reportBlocked(l *loop, stacks []goroutine.Stack) (reported bool
 	return true
 }
 
-// callsPerCheck is how rarely a live [Call] checks whether a handler has made it. Reading the stack takes about as long
-// as the call itself.
+// callsPerCheck is the sampling interval at which a live [Call] checks whether a handler has made it. Reading the stack
+// takes about as long as the call itself.
 const callsPerCheck = 256
 
 // checkCall reports a [Call] to the given actor if a handler of a live actor is making it.

@@ -6,14 +6,15 @@ import (
 	"time"
 )
 
-// Do runs work beside the actor, where it may block, on I/O for example. Its result, error or panic ([*PanicError])
-// arrives as the message that wrap returns for it. work must not use the actor's state. Its context ends when the actor
-// restarts or stops, which waits for the work until its deadline and drops the result.
+// Do runs work concurrently with the actor, in a goroutine where it may block, on I/O for example. Its result, error or
+// panic ([*PanicError]) arrives as the message that wrap returns for it. The work must not use the actor's state. When
+// the actor restarts or stops, it cancels the work's context, waits for the work until the deadline of the stop, and
+// discards the result.
 //
-// An actor runs as many at once as its option [Workers] says. More wait, in order.
+// The option [Workers] limits how many calls run concurrently. Further calls are queued in order.
 //
-// On a [Simulator], work runs at once unless [Takes] says how much virtual time it takes. It must not wait for other
-// actors there.
+// On a [Simulator], work completes immediately unless [Takes] gives it a duration in virtual time. Simulated work must
+// not wait for other actors.
 //
 // A [Recording] stores the result, and a [Replay] does not repeat the work. The result must then be plain data: numbers,
 // strings, times, and structs, slices, maps and pointers made of them. An error keeps its text and what errors.Is finds
@@ -44,25 +45,26 @@ func Takes(d time.Duration) WorkOption { return func(j *job) { j.takes = d } }
 // [Recording] then does not store the result, and a [Replay] repeats the work.
 func Pure() WorkOption { return func(j *job) { j.pure = true } }
 
+// job is one call of [Do]. It is the message to a worker, and the signal that returns the result.
 type job struct {
 	task interface {
 		run(ctx context.Context, path string)
 		// result returns a pointer to the Answer that run stores.
 		result() any
-		// finish sends the actor its message.
+		// finish passes the result to the actor's handler.
 		finish()
 	}
 	ctx         context.Context
-	takes       time.Duration // virtual; 0 for now
+	takes       time.Duration // duration in virtual time; 0 completes immediately
 	pure        bool          // a replay repeats the work
 	parent      *core
-	incarnation int32 // of the parent
+	incarnation int32 // the parent's incarnation when it called Do
 	cause       Source
-	worker      worker // that did it
+	worker      worker // the worker that ran the job
 }
 
-// worker is the Ref of an actor that does jobs. Its type is an interface because of what an actor's own type costs: see
-// typed.go.
+// worker is the Ref of an actor that runs jobs. It is an interface in order to avoid the cost of instantiating Ref for
+// another message type; see typed.go.
 type worker interface {
 	SendBy(Scope, job) Delivery
 }
@@ -70,7 +72,7 @@ type worker interface {
 // MessageType implements [MessageTyper].
 func (job) MessageType() string { return "work" }
 
-// task is a job with its types.
+// task is the part of a job that depends on the types of the message and the result.
 type task[M, A any] struct {
 	actor  *Context[M]
 	work   func(context.Context) (A, error)
@@ -94,7 +96,7 @@ func (t *task[M, A]) run(ctx context.Context, path string) {
 	returned = true
 }
 
-// workers are the children of an incarnation that do its work.
+// workers is the pool of child actors that run the jobs of one incarnation.
 type workers struct {
 	ctx     context.Context
 	cancel  context.CancelFunc
@@ -110,7 +112,7 @@ func (f *family) endWork() {
 	}
 }
 
-// start gives waiting jobs to workers, until most are busy.
+// start hands queued jobs to workers, keeping no more than most workers busy.
 func (w *workers) start(s Scope, most int) {
 	for len(w.waiting) > 0 {
 		if len(w.idle) == 0 {

@@ -12,7 +12,7 @@ import (
 	"eddy/actor"
 )
 
-// clerk does jobs beside itself and keeps their outcomes.
+// clerk runs jobs with Do and collects their outcomes.
 type clerk struct {
 	outcomes []string
 	want     int
@@ -67,7 +67,7 @@ func TestWorkReturnsItsResultErrorOrPanic(t *testing.T) {
 	})
 }
 
-func TestOnlySoManyWorkAtOnce(t *testing.T) {
+func TestWorkersLimitsConcurrency(t *testing.T) {
 	simulator := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", simulator)
 	done := make(chan []string, 1)
@@ -83,7 +83,7 @@ func TestOnlySoManyWorkAtOnce(t *testing.T) {
 	}
 }
 
-func TestWorkEndsWithItsActor(t *testing.T) {
+func TestStopCancelsWork(t *testing.T) {
 	sys := actor.NewSystem("n1", actor.Live())
 	began, cancelled := make(chan struct{}), make(chan error, 1)
 	ref := actor.Spawn(sys, "clerk", func(*actor.Context[clerkMessage]) actor.Actor[clerkMessage] { return &clerk{} })

@@ -10,12 +10,12 @@ import (
 	"eddy/actor/node"
 )
 
-// soloist is a simulated node with nobody around it: what it says is kept.
+// soloist is a simulated node without peers. It records the node's output.
 type soloist struct {
 	*node.Simulated
 	simulator *actor.Simulator
 	said      []said
-	at        []time.Duration // when it was said
+	at        []time.Duration // virtual time of each output line
 }
 
 // begin starts a node that waits for its init.
@@ -32,7 +32,7 @@ func begin(w *actor.Simulator, name string, service node.Service, o node.Options
 	return s
 }
 
-// alone is a node n1 of n1, n2 and n3 that has had its init.
+// alone starts node n1 of the cluster n1, n2, n3, and feeds it its init.
 func alone(seed uint64, service node.Service, o node.Options) (*actor.Simulator, *soloist) {
 	w := actor.NewSimulator(seed)
 	n := begin(w, "n1", service, o)

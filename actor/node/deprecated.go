@@ -1,6 +1,6 @@
 package node
 
-// Roster is what the nodes of a simulator share to read their input.
+// Roster is the input decoder that simulated nodes share.
 //
 // Deprecated: Use [Reader].
 type Roster = Reader

@@ -13,7 +13,7 @@ import (
 // messages carry no ids. The sender and the receiver then each derive the same id from the message's contents.
 type derivedIDs struct {
 	always bool              // derive an id even for a message that carries one
-	seen   map[uint64]uint64 // by hash, how often a message has occurred, which tells retransmissions apart
+	seen   map[uint64]uint64 // number of occurrences of each message hash; distinguishes retransmissions
 }
 
 // derivedIDsMax keeps ids short enough to type.

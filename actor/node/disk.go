@@ -2,24 +2,25 @@ package node
 
 import "errors"
 
-// Disk is a file that survives the kill of a node. It belongs to one actor. Its methods block. Package
+// Disk is a file that survives when its node is killed. It belongs to one actor, and its methods block. Package
 // [eddy/actor/node/journal] stores records in it.
 type Disk interface {
 	// Name returns the name of the file for errors and logs.
 	Name() string
-	// Read returns the content.
+	// Read returns the entire contents of the file.
 	Read() ([]byte, error)
-	// Append appends bytes. Until Sync returns, a kill may lose any part of them. After [ErrDiskFull], part of them may
-	// be in the file.
+	// Append appends p to the file. Until Sync returns, a kill may lose any part of the appended bytes. If Append
+	// returns [ErrDiskFull], part of p may have been written.
 	Append(p []byte) error
-	// Sync makes the appended bytes durable. After an error, even on a full disk, their state is unknown, and stays unknown
-	// even if a later Sync succeeds.
+	// Sync makes the appended bytes durable. After any error, including a full disk, it is unknown whether they are on
+	// the disk, even if a later Sync succeeds.
 	Sync() error
 	// Truncate shortens the file to size bytes, and syncs.
 	Truncate(size int64) error
-	// Replace replaces the content atomically and durably. After [ErrDiskFull], the old content is still there.
+	// Replace replaces the contents atomically and durably. If it returns [ErrDiskFull], the old contents are
+	// unchanged.
 	Replace(p []byte) error
 }
 
-// ErrDiskFull is the only error of a [Disk] that may be temporary.
+// ErrDiskFull means that a [Disk] has no space left. It is the only error of a Disk that may be temporary.
 var ErrDiskFull = errors.New("the disk is full")

@@ -1,6 +1,15 @@
 // Package node runs Maelstrom nodes that consist of actors. It reads messages from standard input, decodes them with
 // package wire, and routes them by type to the mailboxes of a service's actors. One actor writes all output.
 //
+// Most services need only these names:
+//
+//   - A [Service] spawns the actors of a [Node] and declares its routes.
+//   - [Route] and [Handle] deliver messages of one type to an actor, each as a [Request] that the actor replies to.
+//   - [Node.Send] sends a message to another node, and [RPC] sends a request whose reply arrives as a message.
+//   - [Run] runs a service on standard input and output, and [Simulate] runs it in a deterministic simulation.
+//
+// A minimal node looks like this:
+//
 //	node.Run(func(n *node.Node) error {
 //		to := actor.Spawn(n, "echo", newEcho)
 //		node.Handle(n, "echo", to, func(r node.Request[body, body]) message { ... })
@@ -12,22 +21,24 @@
 //	stdin -> reader (may wait) -> the actor of its route -> stdout (a sink)
 //	                           -> rpc, the request table, if it is a reply
 //
-// The reader waits while the mailbox of the receiving actor is full, which passes back-pressure on to the pipe.
-// Messages of one sender reach an actor in the order in which they were read. Messages before init wait for it.
+// The reader blocks while the receiving actor's mailbox is full, which passes back-pressure on to the pipe. Messages
+// from one sender reach an actor in the order in which they were read. Messages that arrive before init are queued
+// until it has been handled.
 //
 // # Guarantees
 //
-//   - No input ends the node. It answers a malformed or too long line with error 12, an unknown type with error 10, and a
-//     request whose handler panics with error 13, if the sender wants a reply. It logs each in one line.
-//   - It never replies to a message without msg_id, nor to a client that has stopped waiting. After such a reply,
+//   - No input terminates the node. If the sender expects a reply, the node replies to a malformed or oversized line
+//     with error 12, to an unknown type with error 10, and to a request whose handler panics with error 13. It logs
+//     each of these in one line.
+//   - The node never replies to a message without a msg_id, or to a client that has timed out. After such a reply,
 //     Maelstrom would ignore this node.
 //   - It encodes each line once, keeps integers exact, and never writes partial lines.
-//   - When the input ends, it first handles and answers everything that it has read.
+//   - When the input ends, it handles and replies to everything that it has read before it exits.
 //
-// A node runs live, on standard input and output ([Run]), or simulated, with others in one process and in virtual time
-// ([Simulate]). The actors are the same.
+// A node runs either live, on standard input and output ([Run]), or simulated, together with other nodes in one process
+// and in virtual time ([Simulate]). Its actors are the same in both cases.
 //
-// The protocol is that of Maelstrom's doc/protocol.md and doc/services.md. The error type and the error codes come from
-// Maelstrom's Go library. The Node of that library takes a lock for each send and a goroutine for each message, so this
-// package replaces it.
+// The protocol is specified in Maelstrom's doc/protocol.md and doc/services.md. The error type and the error codes come
+// from Maelstrom's Go library. That library's Node takes a lock for each send and starts a goroutine for each message,
+// so this package replaces it.
 package node

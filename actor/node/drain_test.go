@@ -11,17 +11,17 @@ import (
 	"eddy/actor/node/wire"
 )
 
-// work is a request on its way through a chain of actors.
+// work is a request that is passing through a chain of actors.
 type work struct {
 	request echoRequest
 	reply   actor.Reply[wire.Raw]
 	answer  actor.Answer[wire.Raw]
 }
 
-// Refuse: the request is the first actor's to answer.
+// Refuse fails the client's request.
 func (w work) Refuse(cause error) { w.request.Fail(cause) }
 
-// chain is a service of so many actors that ask one another; the last one takes its time.
+// chain returns a service of length actors, each of which sends a request to the next. The last one delays its reply.
 func chain(length int, takes time.Duration) node.Service {
 	return func(n *node.Node) error {
 		var next actor.Ref[work]
@@ -77,7 +77,7 @@ func TestEndOfInputDrainsWhatWasRead(t *testing.T) {
 	}
 }
 
-func TestEndOfInputIsNotHeldUpByActorsThatNeverRest(t *testing.T) {
+func TestBusyActorDoesNotPreventExitAtEndOfInput(t *testing.T) {
 	t.Parallel()
 	got := run(t, func(n *node.Node) error {
 		actor.Spawn(n, "restless", func(c *actor.Context[int]) actor.Actor[int] {
@@ -85,7 +85,7 @@ func TestEndOfInputIsNotHeldUpByActorsThatNeverRest(t *testing.T) {
 		}).Send(1)
 		return parrot(n)
 	}, node.Options{DrainFor: 2 * time.Second}, initLine+"\n"+echo(2, `1`)+"\n")
-	wantEcho(t, got.out, "c1", 2, `1`) // and the test ends
+	wantEcho(t, got.out, "c1", 2, `1`) // Run has also returned.
 }
 
 func TestCallMadeAfterTheEndOfInputIsSentAndFails(t *testing.T) {
@@ -94,7 +94,7 @@ func TestCallMadeAfterTheEndOfInputIsSentAndFails(t *testing.T) {
 			return actor.Func[any](func(c *actor.Context[any], m any) {
 				switch m := m.(type) {
 				case noneRequest:
-					c.After(20*time.Millisecond, func() { // when the input is long at its end
+					c.After(20*time.Millisecond, func() { // By then the input has ended.
 						node.Write(c, n.SeqKV(), "k", 1, node.KVOptions{Within: time.Hour}, func(err error) any { return func() { m.Fail(err) } })
 					})
 					actor.Ask(c, c.Self(), time.Hour, func(r actor.Reply[int]) any { return r }, func(actor.Answer[int]) any { return nil })

@@ -11,8 +11,8 @@ import (
 	"eddy/actor/node/wire"
 )
 
-// Error is an error of Maelstrom's protocol, with a code and a text. Maelstrom's doc/protocol.md defines the codes.
-// Codes from 1000 are free for other uses.
+// Error is an error in Maelstrom's protocol, with a code and a text. Maelstrom's doc/protocol.md defines the codes.
+// Codes of 1000 and above are free for other uses.
 type Error = maelstrom.RPCError
 
 // Errorf returns an [Error] with a formatted text.
@@ -33,12 +33,13 @@ func HasCode(err error, code int) bool {
 	return errors.As(err, &coded) && coded.Code == code
 }
 
-// NotAMember is the error code 40, which Maelstrom's pull request 101 proposes: the node is not a member of the
-// cluster, and ignored the request.
+// NotAMember is the error code 40, which is proposed in Maelstrom's pull request 101. It means that the node is not a
+// member of the cluster and has ignored the request.
 const NotAMember = 40
 
-// errorFor returns the error for a client. A panic is always a crash (13), also if its value is an [Error], because the
-// request may have taken partial effect. A request that was certainly not handled is temporarily unavailable (11).
+// errorFor converts cause to the error that a client receives. A panic is always a crash (13), even if its value is an
+// [Error], because the request may have partly taken effect. A request that was certainly not handled is temporarily
+// unavailable (11).
 func errorFor(cause error) *Error {
 	var panicked *actor.PanicError
 	var coded *Error
@@ -64,7 +65,7 @@ type errorFields struct {
 // errorBody returns the fields of err. It shortens the text, which may quote megabytes of input.
 func errorBody(err *Error) errorFields { return errorFields{Code: err.Code, Text: clip(err.Text)} }
 
-// textMax is the longest text in an error or a log field, in bytes.
+// textMax is the maximum length of a text in an error or a log field, in bytes.
 const textMax = 500
 
 func clip(text string) string {

@@ -11,8 +11,8 @@ import (
 	"eddy/actor/node/wire"
 )
 
-// A service is a function that spawns actors and routes messages to them. Here Run is given its input and output; as a
-// program it has neither, and reads and writes the standard ones.
+// A service is a function that spawns actors and routes messages to them. This example gives Run its input and output.
+// A real program sets neither, and uses standard input and output.
 func ExampleRun() {
 	type body struct {
 		Echo wire.Raw `json:"echo" wire:"required"` // any JSON
@@ -38,7 +38,7 @@ func ExampleRun() {
 	// <nil>
 }
 
-// Two nodes in one Simulator: n1 pings n2 once a second, over a network of 100 ms.
+// Two nodes run in one Simulator. n1 pings n2 once a second, over a network with a latency of 100 ms.
 func ExampleSimulate() {
 	type (
 		pingRequest = node.Request[node.None, node.None]

@@ -15,9 +15,9 @@ import (
 	"eddy/actor/node"
 )
 
-// The tests of this file go with the facts about Maelstrom that a node must respect, in the order of the design's list.
+// The tests in this file check the constraints that Maelstrom places on a node.
 
-// slow answers each wait when it says.
+// slow is a service that replies to each wait request after the requested delay.
 func slow(n *node.Node) error {
 	type waitBody struct {
 		Ms int64 `json:"ms" wire:"required"`
@@ -41,7 +41,7 @@ func waitLine(src string, id, ms int) string {
 	return fmt.Sprintf(`{"src":%q,"dest":"n1","body":{"type":"wait","msg_id":%d,"ms":%d}}`, src, id, ms)
 }
 
-func TestClientIsNeverAnsweredAfterItsTimeout(t *testing.T) {
+func TestNoReplyAfterClientTimeout(t *testing.T) {
 	log, seen := logged(zapcore.WarnLevel)
 	w, n := alone(1, slow, node.Options{Log: log})
 	for id, ms := range []int{1: 4800, 2: 5000, 3: 5001, 4: 60_000} {
@@ -61,7 +61,7 @@ func TestClientIsNeverAnsweredAfterItsTimeout(t *testing.T) {
 	}
 }
 
-func TestOnlyClientsGiveUp(t *testing.T) {
+func TestReplyTimeoutAppliesOnlyToClients(t *testing.T) {
 	w, n := alone(1, slow, node.Options{})
 	for i, src := range []string{"n2", "lin-kv", "xc1", "C1"} {
 		n.Feed([]byte(waitLine(src, i, 60_000)))
@@ -72,7 +72,7 @@ func TestOnlyClientsGiveUp(t *testing.T) {
 	}
 }
 
-func TestAServiceSaysHowLongItsClientsWait(t *testing.T) {
+func TestAnswerWithinSetsClientTimeout(t *testing.T) {
 	w, n := alone(1, func(n *node.Node) error {
 		n.AnswerWithin(time.Second) // as for lin-kv
 		return slow(n)
@@ -85,7 +85,7 @@ func TestAServiceSaysHowLongItsClientsWait(t *testing.T) {
 	}
 }
 
-func TestPatienceOfAClientRunsWhileItsMessageWaitsForInit(t *testing.T) {
+func TestClientTimeoutIncludesWaitForInit(t *testing.T) {
 	w := actor.NewSimulator(1)
 	n := begin(w, "n1", slow, node.Options{})
 	n.Feed([]byte(waitLine("c1", 2, 1000)))
@@ -98,7 +98,7 @@ func TestPatienceOfAClientRunsWhileItsMessageWaitsForInit(t *testing.T) {
 	}
 }
 
-func TestErrorsAreWithheldFromAClientThatHasGivenUpToo(t *testing.T) {
+func TestNoErrorReplyAfterClientTimeout(t *testing.T) {
 	w, n := alone(1, func(n *node.Node) error {
 		to := actor.Spawn(n, "late", func(*actor.Context[any]) actor.Actor[any] {
 			return actor.Func[any](func(c *actor.Context[any], m any) {
@@ -120,7 +120,7 @@ func TestErrorsAreWithheldFromAClientThatHasGivenUpToo(t *testing.T) {
 	}
 }
 
-// pieces keeps what each Write was given.
+// pieces records the argument of each Write.
 type pieces struct{ writes [][]byte }
 
 func (p *pieces) Write(b []byte) (int, error) {
@@ -128,13 +128,13 @@ func (p *pieces) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-func TestNoLineIsWrittenInTwoPieces(t *testing.T) {
+func TestLinesAreNeverSplitAcrossWrites(t *testing.T) {
 	var input strings.Builder
 	input.WriteString(initLine + "\n")
 	for i := range 2000 {
 		input.WriteString(echo(i+2, `"`+strings.Repeat("x", i*i%5000)+`"`) + "\n")
 	}
-	input.WriteString(echo(5000, `"`+strings.Repeat("x", 3<<20)+`"`) + "\n") // more than is gathered for one write
+	input.WriteString(echo(5000, `"`+strings.Repeat("x", 3<<20)+`"`) + "\n") // larger than the output buffer
 	input.WriteString(echo(5001, `1`) + "\n")
 	out := &pieces{}
 	if err := node.Run(parrot, node.Options{In: strings.NewReader(input.String()), Out: out}); err != nil {
@@ -152,7 +152,7 @@ func TestNoLineIsWrittenInTwoPieces(t *testing.T) {
 	}
 }
 
-func TestInitIsAnsweredThoughNoPeerIsUp(t *testing.T) {
+func TestInitSucceedsWithoutPeers(t *testing.T) {
 	w := actor.NewSimulator(1)
 	n := begin(w, "n1", func(n *node.Node) error {
 		actor.Spawn(n, "eager", func(c *actor.Context[any]) actor.Actor[any] {
@@ -170,11 +170,12 @@ func TestInitIsAnsweredThoughNoPeerIsUp(t *testing.T) {
 	}
 }
 
-func TestLogIsWrittenAsItGoes(t *testing.T) {
+func TestLogIsWrittenBeforeClose(t *testing.T) {
 	from, to := io.Pipe()
 	log, end := node.NewLog(to, zapcore.WarnLevel)
 	log.Warn("here I am")
-	line := make([]byte, 4096) // returns only because the log does not wait for its end
+	// The read returns only if the log is written before it is closed.
+	line := make([]byte, 4096)
 	n, err := from.Read(line)
 	if err != nil || !strings.Contains(string(line[:n]), `"event":"here I am"`) {
 		t.Errorf("the log wrote %q (%v)", line[:n], err)
@@ -182,7 +183,7 @@ func TestLogIsWrittenAsItGoes(t *testing.T) {
 	end()
 }
 
-func TestLogThatIsNotReadHoldsUpNobodyAndCountsWhatItLost(t *testing.T) {
+func TestBlockedLogDropsAndCountsLines(t *testing.T) {
 	block, entered := make(chan struct{}), make(chan struct{}, 1)
 	var written bytes.Buffer
 	log, end := node.NewLog(writerFunc(func(p []byte) (int, error) {
@@ -212,7 +213,7 @@ type writerFunc func([]byte) (int, error)
 
 func (f writerFunc) Write(p []byte) (int, error) { return f(p) }
 
-func TestKilledNodeSaysNoMoreAndItsSuccessorKnowsNothing(t *testing.T) {
+func TestKillStopsOutputAndClearsState(t *testing.T) {
 	counting := func(n *node.Node) error {
 		to := actor.Spawn(n, "count", func(*actor.Context[numberRequest]) actor.Actor[numberRequest] {
 			sum := int64(0)
@@ -245,7 +246,7 @@ func TestKilledNodeSaysNoMoreAndItsSuccessorKnowsNothing(t *testing.T) {
 	}
 }
 
-func TestClientIsNotAnsweredByANodeThatWasPausedTooLong(t *testing.T) {
+func TestNoReplyToClientAfterLongPause(t *testing.T) {
 	w, n := alone(1, slow, node.Options{})
 	n.Feed([]byte(waitLine("c1", 2, 1000)))
 	n.Feed([]byte(waitLine("n2", 3, 1000)))
@@ -274,7 +275,7 @@ func TestValuesAreAnyJSON(t *testing.T) {
 	}
 }
 
-// anyJSON are values of every kind, compact.
+// anyJSON holds compact JSON values of every kind.
 var anyJSON = []string{
 	`null`, `true`, `false`, `0`, `-0`, `1.5`, `1e3`, `12345678901234567890`, `""`, `"\u0000"`, `"😀 \ud83d\ude00 \n \" \\"`, `"a\/b"`,
 	`[]`, `{}`, `[1,"1",[null,[]],{"a":{"":[]}}]`, `{"b":1,"a":2,"type":"x","msg_id":9}`, `"` + strings.Repeat("x", 1000) + `"`,

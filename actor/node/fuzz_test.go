@@ -16,8 +16,8 @@ import (
 	"eddy/actor/node/wire"
 )
 
-// everything is a service that does all that a service can: it echoes, reads a key, fresh or not, and calls whom it is
-// told to.
+// everything is a service that uses all features of a node. It echoes, reads a key with Read or ReadFresh, and calls
+// any destination that a request names.
 func everything(n *node.Node) error {
 	type callBody struct {
 		Dest string   `json:"dest"`
@@ -67,7 +67,7 @@ func everything(n *node.Node) error {
 	return nil
 }
 
-// nasty are lines that have hurt some node or other.
+// nasty holds lines that are known to break node implementations.
 var nasty = []string{
 	``, ` `, "\r", `{`, `}`, `[]`, `null`, `"`, `{}`, `{"src":"c1"}`, "\xff\xfe", "\x00", "\xef\xbb\xbf{}",
 	initLine, strings.Replace(initLine, `"n1","n2"`, `"n2","n1"`, 1), strings.Replace(initLine, `"node_id"`, `"node"`, 1),
@@ -84,19 +84,18 @@ var nasty = []string{
 
 const fuzzLineMax = 4096
 
-// asker is who waits for an answer to what.
+// asker identifies a request by its sender and msg_id.
 type asker struct {
 	src string
 	id  int64
 }
 
-// FuzzStdin feeds arbitrary bytes to a whole node. Whatever comes in: it ends in order, each line it writes is a
-// message, an answer goes to somebody who asked, who asked is answered, once, and no goroutine stays behind.
+// FuzzStdin feeds arbitrary bytes to a whole node. For any input, the node must exit cleanly, write only valid
+// messages, reply exactly once to each request and to nothing else, and leak no goroutines.
 //
 //	go test ./actor/node -run '^$' -fuzz FuzzStdin -fuzztime 1m -fuzzminimizetime 20x
 //
-// (Goroutines make coverage vary from run to run: without the last flag the fuzzer spends its time minimizing what it
-// found.)
+// Goroutines make coverage vary from run to run, so without the last flag the fuzzer spends its time minimizing inputs.
 func FuzzStdin(f *testing.F) {
 	f.Add([]byte(strings.Join(nasty, "\n")), false)
 	f.Add([]byte(strings.Join(nasty, "\n")), true)
@@ -119,8 +118,9 @@ func FuzzStdin(f *testing.F) {
 	})
 }
 
-// judge compares what a node wrote with what it had read: a request, or a line that is none but names somebody who
-// asked, has one answer. Before its init a node owes nobody, and of a line over 64 KiB it keeps no more than that.
+// judge compares a node's output with its input. Each request must have exactly one reply, and so must a malformed line
+// that names its sender and msg_id. Replies may be missing if there was no init, or if a line exceeds 64 KiB, of which
+// the node keeps only the beginning.
 func judge(t *testing.T, in, out []byte, owing bool) {
 	asked, answered := map[asker]int{}, map[asker]int{}
 	var d wire.Decoder

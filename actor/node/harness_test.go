@@ -26,7 +26,7 @@ type echoBody struct {
 	Echo wire.Raw `json:"echo" wire:"required"`
 }
 
-// numberBody holds an integer as the type that a service would count with.
+// numberBody holds an integer as an int64, as a counting service would.
 type numberBody struct {
 	N int64 `json:"n" wire:"required"`
 }
@@ -37,7 +37,7 @@ type (
 	noneRequest   = node.Request[node.None, node.None]
 )
 
-// parrot answers, and does what the type of the message says.
+// parrot is a service that echoes echo and number requests, and panics on a panic request.
 func parrot(n *node.Node) error {
 	to := actor.Spawn(n, "parrot", func(*actor.Context[any]) actor.Actor[any] {
 		return actor.Func[any](func(c *actor.Context[any], m any) {
@@ -64,7 +64,7 @@ type said struct {
 	Body map[string]json.RawMessage `json:"body"`
 }
 
-// read reads the lines that a node wrote; each must be a whole message.
+// read parses the lines that a node wrote. Each must be a complete message.
 func read(t testing.TB, out []byte) []said {
 	t.Helper()
 	var all []said
@@ -91,12 +91,12 @@ func (s said) String() string {
 	return s.Src + "->" + s.Dest + " " + string(body)
 }
 
-// text is a field of the body as it was written, "" where it is not there.
+// text returns the raw JSON of a body field, or "" if the field is missing.
 func (s said) text(field string) string { return string(s.Body[field]) }
 
 func (s said) typ() string { return strings.Trim(s.text("type"), `"`) }
 
-// fields are the names of the body's fields, sorted.
+// fields returns the sorted names of the body's fields.
 func (s said) fields() []string {
 	var names []string
 	for name := range s.Body {
@@ -106,7 +106,7 @@ func (s said) fields() []string {
 	return names
 }
 
-// answerTo is the answer to one request, nil if there is none; two are a fault.
+// answerTo returns the reply to a request, or nil if there is none. It fails the test if there are two.
 func answerTo(t testing.TB, all []said, src string, id int) *said {
 	t.Helper()
 	var found *said
@@ -121,7 +121,7 @@ func answerTo(t testing.TB, all []said, src string, id int) *said {
 	return found
 }
 
-// wantError fails unless the answer to a request is an error of that code.
+// wantError fails the test unless the reply to a request is an error with the given code.
 func wantError(t testing.TB, all []said, src string, id, code int) {
 	t.Helper()
 	a := answerTo(t, all, src, id)
@@ -130,7 +130,7 @@ func wantError(t testing.TB, all []said, src string, id, code int) {
 	}
 }
 
-// wantEcho fails unless an echo was answered with that value.
+// wantEcho fails the test unless the reply to an echo request holds the given value.
 func wantEcho(t testing.TB, all []said, src string, id int, value string) {
 	t.Helper()
 	a := answerTo(t, all, src, id)
@@ -139,14 +139,14 @@ func wantEcho(t testing.TB, all []said, src string, id int, value string) {
 	}
 }
 
-// request is a line of the client c1.
+// request returns the line for a request from client c1.
 func request(id int, typ, fields string) string {
 	return fmt.Sprintf(`{"src":"c1","dest":"n1","body":{"type":%q,"msg_id":%d%s}}`, typ, id, fields)
 }
 
 func echo(id int, value string) string { return request(id, "echo", `,"echo":`+value) }
 
-// noneLeft waits until there are no more goroutines than there were, and fails when some stay.
+// noneLeft waits until the number of goroutines has dropped to before, and fails the test if it does not.
 func noneLeft(t testing.TB, before int) {
 	t.Helper()
 	for range 3000 {
@@ -159,13 +159,13 @@ func noneLeft(t testing.TB, before int) {
 	t.Fatalf("%d goroutines, %d before:\n%s", runtime.NumGoroutine(), before, stacks[:runtime.Stack(stacks, true)])
 }
 
-// logged is a log to look at afterwards.
+// logged returns a logger whose entries the test can inspect.
 func logged(level zapcore.Level) (*zap.Logger, *observer.ObservedLogs) {
 	core, seen := observer.New(level)
 	return zap.New(core), seen
 }
 
-// outcome is what a run of a whole node left.
+// outcome is the result of running a whole node.
 type outcome struct {
 	out []said
 	raw []byte
@@ -173,7 +173,7 @@ type outcome struct {
 	log *observer.ObservedLogs
 }
 
-// run runs a whole node on an input given in full.
+// run runs a whole node on the given input.
 func run(t testing.TB, service node.Service, o node.Options, input string) outcome {
 	t.Helper()
 	var out bytes.Buffer
@@ -183,7 +183,7 @@ func run(t testing.TB, service node.Service, o node.Options, input string) outco
 	return outcome{read(t, out.Bytes()), out.Bytes(), err, seen}
 }
 
-// runLines runs the parrot on lines after an init, and fails unless the node lives to the end of them.
+// runLines runs the parrot on an init followed by lines, and fails the test if the node exits with an error.
 func runLines(t testing.TB, lines ...string) outcome {
 	t.Helper()
 	got := run(t, parrot, node.Options{}, initLine+"\n"+strings.Join(lines, "\n")+"\n")
@@ -193,7 +193,7 @@ func runLines(t testing.TB, lines ...string) outcome {
 	return got
 }
 
-// warnings are the lines of the log that the default level shows.
+// warnings returns the log lines that are visible at the default level.
 func (o outcome) warnings() []string {
 	var lines []string
 	for _, e := range o.log.All() {

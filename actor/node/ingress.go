@@ -12,20 +12,20 @@ import (
 )
 
 // ingress decodes lines of input and routes messages to actors. It belongs to the goroutine that reads standard input,
-// or to a Simulator. It may wait for room in a mailbox.
+// or to a Simulator. It may block while a mailbox is full.
 type ingress struct {
 	node     *Node
 	service  Service
 	reader   *Reader
 	ready    bool // init has been handled
 	waiting  queue
-	unrouted map[string]bool // logged types without a route
+	unrouted map[string]bool // message types without a route that have been logged
 
-	failure      error // why the last line has ended the node
-	endDelivered bool  // the request table knows that the input has ended
+	failure      error // set if the last line has terminated the node
+	endDelivered bool  // the request table has been notified that the input has ended
 }
 
-// unroutedMax is the number of unknown types to log.
+// unroutedMax is the maximum number of unknown message types that are logged.
 const unroutedMax = 64
 
 func newIngress(sys *actor.System, log *zap.Logger, output output, service Service, reader *Reader, tracer *tracer) *ingress {
@@ -35,13 +35,13 @@ func newIngress(sys *actor.System, log *zap.Logger, output output, service Servi
 		unrouted: make(map[string]bool),
 		node: &Node{
 			System: sys, log: log, output: output, rpc: requestsRef{}, routes: make(map[string]route), tracer: tracer,
-			now: sys.Elapsed, answerWithin: clientTimeout - answerMargin,
+			now: sys.Elapsed, replyTimeout: clientTimeout - replyMargin,
 		},
 	}
 }
 
-// feed handles one line, whose bytes must not change later. A malformed line has no effect on others. An error means
-// that the node must end.
+// feed handles one line, which the caller must not modify afterwards. A malformed line has no effect on other lines. An
+// error means that the node must exit.
 func (in *ingress) feed(line []byte) error {
 	m, err := in.reader.decoder.Decode(line)
 	if err != nil {
@@ -51,7 +51,7 @@ func (in *ingress) feed(line []byte) error {
 	return in.take(m)
 }
 
-// take handles a message; see feed.
+// take handles a decoded message. An error means that the node must exit.
 func (in *ingress) take(m wire.Message) error {
 	switch {
 	case m.Type == "init" && !m.HasInReplyTo:
@@ -74,19 +74,19 @@ func (in *ingress) dispatch(m wire.Message, arrived time.Duration) {
 	}
 	to, known := in.node.routes[m.Type]
 	if !known {
-		in.refuse(m, Errorf(maelstrom.NotSupported, "this node does not support messages of type %q", clip(m.Type)))
+		in.reject(m, Errorf(maelstrom.NotSupported, "this node does not support messages of type %q", clip(m.Type)))
 		in.logUnrouted(m)
 		return
 	}
-	if err := follow(to, m, arrived); err != nil {
+	if err := callRoute(to, m, arrived); err != nil {
 		in.node.log.Warn("refused a request", zap.String("src", clip(m.Src)), zap.String("type", m.Type), because(err), stackOf(err))
-		in.refuse(m, errorFor(err))
+		in.reject(m, errorFor(err))
 	}
 }
 
-// follow calls the route of a message. It returns a panic of the route as an error, so that it only affects this
-// message.
-func follow(to route, m wire.Message, arrived time.Duration) (err error) {
+// callRoute passes a message to its route. It returns a panic in the route as an error, so that the panic affects only
+// this message.
+func callRoute(to route, m wire.Message, arrived time.Duration) (err error) {
 	defer func() {
 		if value := recover(); value != nil {
 			err = &actor.PanicError{Path: "route " + m.Type, Value: value, Stack: debug.Stack()}
@@ -103,20 +103,20 @@ func (in *ingress) logUnrouted(m wire.Message) {
 	}
 }
 
-// refuseLine refuses a malformed or too long line. If the line names its sender, the sender gets an error.
+// refuseLine rejects a malformed or oversized line. If the line names its sender, the sender gets an error reply.
 func (in *ingress) refuseLine(m wire.Message, err error) {
 	in.node.log.Warn("refused a line", zap.String("src", clip(m.Src)), because(err))
-	in.refuse(m, Errorf(maelstrom.MalformedRequest, "%v", err))
+	in.reject(m, Errorf(maelstrom.MalformedRequest, "%v", err))
 }
 
-// refuse replies to a request with an error. It does nothing for replies, and for messages whose sender expects no
-// reply. Before init the node uses the id to which the message was sent.
-func (in *ingress) refuse(m wire.Message, err *Error) {
+// reject replies to a request with an error. It does nothing for replies, or for messages whose sender expects no
+// reply. Before init, the node uses the message's destination as its own ID.
+func (in *ingress) reject(m wire.Message, err *Error) {
 	self := in.node.id
 	if self == "" {
 		self = m.Dest
 	}
-	if !asks(m) || m.HasInReplyTo || self == "" {
+	if !wantsReply(m) || m.HasInReplyTo || self == "" {
 		return
 	}
 	in.node.write(wire.Header{Src: self, Dest: m.Src, Type: "error", InReplyTo: m.MsgID, HasInReplyTo: true}, errorBody(err), in.node.tracer.source())

@@ -35,30 +35,30 @@ func (in *ingress) readInit(m wire.Message) (id string, nodes *roster, err error
 	return body.NodeID, nodes, nil
 }
 
-// initialise handles an init. The first one builds the service, and the messages that waited follow. The node
-// acknowledges an identical second init, and refuses a different one.
+// initialise handles an init message. The first one starts the service and then dispatches the queued messages. The
+// node acknowledges an identical second init, and rejects a different one.
 func (in *ingress) initialise(m wire.Message) error {
 	id, nodes, err := in.readInit(m)
 	switch {
 	case err != nil:
-		in.refuseInit(m, err)
+		in.rejectInit(m, err)
 	case !in.ready:
 		return in.begin(m, id, nodes)
 	case id == in.node.id && slices.Equal(nodes.ids, in.node.nodes.ids):
 		in.node.log.Warn("received the same init again")
 		in.acknowledge(m)
 	default:
-		in.refuseInit(m, fmt.Errorf("this node is %s of %d already", in.node.id, len(in.node.nodes.ids)))
+		in.rejectInit(m, fmt.Errorf("this node is %s of %d already", in.node.id, len(in.node.nodes.ids)))
 	}
 	return nil
 }
 
-func (in *ingress) refuseInit(m wire.Message, err error) {
+func (in *ingress) rejectInit(m wire.Message, err error) {
 	in.node.log.Error("init refused", zap.String("src", clip(m.Src)), because(err))
-	in.refuse(m, Errorf(maelstrom.MalformedRequest, "init: %v", err))
+	in.reject(m, Errorf(maelstrom.MalformedRequest, "init: %v", err))
 }
 
-// begin handles the first init. If the service fails to start, the sender gets the error, and the node ends.
+// begin handles the first init. If the service fails to start, the sender gets the error and the node exits.
 func (in *ingress) begin(m wire.Message, id string, nodes *roster) error {
 	in.node.id, in.node.nodes = id, nodes
 	if in.node.tracer != nil {
@@ -69,7 +69,7 @@ func (in *ingress) begin(m wire.Message, id string, nodes *roster) error {
 	in.node.initReply = in.initReply(m)
 	if err := recovered("service", func() error { return in.service(in.node) }); err != nil {
 		err = fmt.Errorf("node %s cannot start its service: %w", id, err)
-		in.refuse(m, errorFor(err))
+		in.reject(m, errorFor(err))
 		return err
 	}
 	in.ready = true
@@ -83,8 +83,8 @@ func (in *ingress) begin(m wire.Message, id string, nodes *roster) error {
 	return nil
 }
 
-// recovered calls f and returns a panic as an error: a panic outside of actors would end the process before the log is
-// written.
+// recovered calls f and returns a panic as an error. An unrecovered panic outside the actors would terminate the
+// process before the log is written.
 func recovered(path string, f func() error) (err error) {
 	defer func() {
 		if value := recover(); value != nil {
@@ -95,21 +95,22 @@ func recovered(path string, f func() error) (err error) {
 }
 
 func (in *ingress) acknowledge(m wire.Message) {
-	in.initReply(m).answer("init_ok", nil)
+	in.initReply(m).reply("init_ok", nil)
 }
 
 func (in *ingress) initReply(m wire.Message) *origin {
-	return &origin{node: in.node, from: m.Src, id: m.MsgID, asks: asks(m), arrived: in.node.now(), source: in.node.tracer.source()}
+	return &origin{node: in.node, from: m.Src, id: m.MsgID, wantsReply: wantsReply(m), arrived: in.node.now(), source: in.node.tracer.source()}
 }
 
 // queue holds the messages that arrived before init, in order.
 type queue struct {
 	messages []waiting
-	bytes    int // of their bodies
-	refused  bool
+	bytes    int // total size of the messages' bodies
+	// rejected is set once an overflow of the queue has been logged.
+	rejected bool
 }
 
-// waiting is a message with the time when it was read, from which the client's timeout counts.
+// waiting is a queued message. The client's timeout is counted from the time at which it was read.
 type waiting struct {
 	message wire.Message
 	arrived time.Duration
@@ -118,10 +119,10 @@ type waiting struct {
 // Limits of the queue.
 const (
 	waitingMax      = 4096           // messages
-	waitingBytesMax = LineMaxDefault // of bodies
+	waitingBytesMax = LineMaxDefault // total size of the bodies
 )
 
-// wait queues a message until init, or refuses it if the queue is full.
+// wait queues a message until init, or rejects it if the queue is full.
 func (in *ingress) wait(m wire.Message) {
 	q := &in.waiting
 	if len(q.messages) < waitingMax && (q.bytes == 0 || q.bytes+len(m.Body) <= waitingBytesMax) {
@@ -129,9 +130,9 @@ func (in *ingress) wait(m wire.Message) {
 		q.bytes += len(m.Body)
 		return
 	}
-	if !q.refused {
-		q.refused = true
+	if !q.rejected {
+		q.rejected = true
 		in.node.log.Warn("refused messages: too many wait for init", zap.Int("waiting", len(q.messages)), zap.Int("bytes", q.bytes))
 	}
-	in.refuse(m, Errorf(maelstrom.TemporarilyUnavailable, "the node has received no init yet, and %d messages wait for it", len(q.messages)))
+	in.reject(m, Errorf(maelstrom.TemporarilyUnavailable, "the node has received no init yet, and %d messages wait for it", len(q.messages)))
 }

@@ -9,8 +9,8 @@ import (
 	"eddy/actor"
 )
 
-// KV is one of Maelstrom's key-value services. Keys and values are any JSON. Errors are those of [RPC]. An [*Error] has
-// code 20 if the key does not exist, and 22 if a compare-and-set found another value.
+// KV is a client for one of Maelstrom's key-value services. Keys and values may be any JSON. Operations return the same
+// errors as [RPC]. An [*Error] has code 20 if the key does not exist, and 22 if a compare-and-set found another value.
 type KV struct {
 	node    *Node
 	service string
@@ -19,17 +19,17 @@ type KV struct {
 // LinKV returns the linearizable key-value service.
 func (n *Node) LinKV() KV { return KV{n, maelstrom.LinKV} }
 
-// SeqKV returns the sequentially consistent service. It may answer a read from a past state, and a write or
-// compare-and-set that changes nothing too. See [ReadFresh].
+// SeqKV returns the sequentially consistent service. It may execute a read against a past state, and likewise a write
+// or compare-and-set that changes nothing. See [ReadFresh].
 func (n *Node) SeqKV() KV { return KV{n, maelstrom.SeqKV} }
 
 // LWWKV returns the last-writer-wins service. It has two replicas that may disagree.
 func (n *Node) LWWKV() KV { return KV{n, maelstrom.LWWKV} }
 
-// KVOptions configure a call to a service. A repeated compare-and-set may find the value that its first try set, and
-// fail with 22 although it took effect.
+// KVOptions configure a call to a service. A compare-and-set that is retried may find the value that its first attempt
+// stored, and fail with error 22 although it took effect.
 type KVOptions struct {
-	Within time.Duration // default WithinDefault
+	Within time.Duration // timeout; the default is WithinDefault
 	Retry  Retry
 }
 
@@ -66,14 +66,14 @@ func valueTo[M, V any](wrap func(actor.Answer[V]) M) func(actor.Answer[valueOf[V
 	return func(a actor.Answer[valueOf[V]]) M { return wrap(actor.Answer[V]{Value: a.Value.Value, Err: a.Err}) }
 }
 
-// ReadFresh reads the current value of a key, also from seq-kv, which may answer a plain [Read] from a past state. It
-// first writes a new, unique value to a key of this node, which makes seq-kv answer from its latest state (Maelstrom's
-// doc/services.md and src/maelstrom/service.clj). KVOptions.Within limits the time for both.
+// ReadFresh reads the current value of a key, even from seq-kv, where a plain [Read] may return a stale value. It first
+// writes a unique value to a key that belongs to this node, which makes seq-kv reply from its latest state (see
+// Maelstrom's doc/services.md and src/maelstrom/service.clj). KVOptions.Within is the timeout for both steps together.
 func ReadFresh[M, V any](c *actor.Context[M], kv KV, key any, o KVOptions, wrap func(actor.Answer[V]) M) {
 	request(c, kv.node, kv.call(o, freshWrite(c, kv), newStep("read", readFields{key})), valueTo(wrap))
 }
 
-// Freshen does what [ReadFresh] does before its read. Use it before several plain reads.
+// Freshen performs only the write that [ReadFresh] performs before its read. Use it before several plain reads.
 func Freshen[M any](c *actor.Context[M], kv KV, o KVOptions, wrap func(error) M) {
 	request(c, kv.node, kv.call(o, freshWrite(c, kv)), errorTo(wrap))
 }

@@ -11,8 +11,8 @@ import (
 	"eddy/actor/node"
 )
 
-// play runs one node, n1, in virtual time, hands it the bodies of a client's requests one after the other, and prints
-// its answers. Maelstrom's services are played by a map and a count.
+// play runs one node, n1, in virtual time. It sends the node a client's requests one at a time, given their bodies, and
+// prints the replies. A map and a counter stand in for Maelstrom's services.
 func play(service node.Service, requests ...string) {
 	simulator := actor.NewSimulator(1)
 	store, stamps := map[string]string{}, 0
@@ -65,7 +65,7 @@ func play(service node.Service, requests ...string) {
 	}
 }
 
-// What the actors below are sent: requests, and functions that go on when a service has answered.
+// The actors below receive requests, and continuations that run when a service has replied.
 type (
 	message any
 	then    func()
@@ -77,7 +77,7 @@ type numbered struct {
 	Number int64 `json:"number"`
 }
 
-// does is a service with one actor, which does one thing with each request of a type.
+// does returns a service with one actor, which calls do for each request of the given type.
 func does[Q, R any](typ string, do func(c *actor.Context[message], n *node.Node, r node.Request[Q, R])) node.Service {
 	return func(n *node.Node) error {
 		to := actor.Spawn(n, "actor", func(*actor.Context[message]) actor.Actor[message] {
@@ -95,7 +95,8 @@ func does[Q, R any](typ string, do func(c *actor.Context[message], n *node.Node,
 	}
 }
 
-// Fields of a request are decoded before it reaches the actor. A request that lacks one is answered by the node.
+// The fields of a request are decoded before it reaches the actor. If a required field is missing, the node replies
+// with an error.
 func ExampleHandle() {
 	type sum struct {
 		A int64 `json:"a" wire:"required"`
@@ -116,7 +117,7 @@ func ExampleHandle() {
 	// {"src":"n1","dest":"c1","body":{"type":"error","in_reply_to":2,"code":12,"text":"sum: field \"b\" is missing, expected an integer that fits 64 bits, written without a fraction or an exponent"}}
 }
 
-// A request to another node, or to a service: lww-kv here, which does not know the key.
+// RPC sends a request to another node or a service. Here the service is lww-kv, and the key does not exist.
 func ExampleRPC() {
 	play(does("forward", func(c *actor.Context[message], n *node.Node, r empty) {
 		call := node.Call{Dest: "lww-kv", Type: "read", Fields: map[string]string{"key": "x"}, Within: 500 * time.Millisecond}
@@ -136,7 +137,7 @@ func ExampleWrite() {
 	// Output: {"src":"n1","dest":"c1","body":{"type":"remember_ok","in_reply_to":1}}
 }
 
-// A key that is not there is an error of the protocol, with code 20.
+// Reading a key that does not exist fails with error code 20.
 func ExampleRead() {
 	play(does("recall", func(c *actor.Context[message], n *node.Node, r number) {
 		node.Read(c, n.LinKV(), "answer", node.KVOptions{}, func(a actor.Answer[int64]) message {
@@ -152,7 +153,7 @@ func ExampleRead() {
 	// Output: {"src":"n1","dest":"c1","body":{"type":"error","in_reply_to":1,"code":20,"text":"key does not exist"}}
 }
 
-// seq-kv may answer a Read from the past; ReadFresh writes first, which brings it up to the present.
+// A Read from seq-kv may be stale. ReadFresh writes first, which makes seq-kv reply from its latest state.
 func ExampleReadFresh() {
 	play(does("latest", func(c *actor.Context[message], n *node.Node, r number) {
 		node.Write(c, n.SeqKV(), "answer", 42, node.KVOptions{}, func(error) message {
@@ -176,7 +177,7 @@ func ExampleFreshen() {
 	// Output: {"src":"n1","dest":"c1","body":{"type":"refresh_ok","in_reply_to":1}}
 }
 
-// The first request creates the key, the second finds another value than it expects.
+// The first request creates the key, and the second finds a value that it does not expect.
 func ExampleCompareAndSet() {
 	play(does("lead", func(c *actor.Context[message], n *node.Node, r empty) {
 		node.CompareAndSet(c, n.LinKV(), "leader", "nobody", n.ID(), true, node.KVOptions{}, func(err error) message {
@@ -205,7 +206,7 @@ func ExampleTimestamp() {
 	// {"src":"n1","dest":"c1","body":{"type":"stamp_ok","in_reply_to":2,"number":2}}
 }
 
-// Errors of the protocol have a code. Codes from 1000 on are free.
+// Protocol errors have a code. Codes of 1000 and above are free for services to use.
 func ExampleErrorf() {
 	err := error(node.Errorf(1000, "no tickets on %s", "Monday"))
 	var of *node.Error
@@ -213,7 +214,7 @@ func ExampleErrorf() {
 	// Output: true 1000 no tickets on Monday
 }
 
-// A timeout leaves open what happened; precondition-failed does not.
+// After a timeout the operation may have taken effect. After precondition-failed it has not.
 func ExampleDefinite() {
 	const timeout, preconditionFailed = 0, 22
 	fmt.Println(node.Definite(timeout), node.Definite(preconditionFailed))

@@ -189,7 +189,7 @@ func TestErrorsOfTheServicesKeepTheirCodes(t *testing.T) {
 	}
 }
 
-func TestCreateIsRefusedWhereLWWWouldIgnoreIt(t *testing.T) {
+func TestLWWKVRejectsCreate(t *testing.T) {
 	s := newStore(t, 1, 1)
 	asked := s.requests()
 	if err := s.cas(t, (*node.Node).LWWKV, "k", 0, 1, true); code(err) != 10 {
@@ -200,7 +200,7 @@ func TestCreateIsRefusedWhereLWWWouldIgnoreIt(t *testing.T) {
 	}
 }
 
-func TestCreateIsAskedForOnlyWhereWanted(t *testing.T) {
+func TestCreateFieldIsSentOnlyWhenSet(t *testing.T) {
 	s := newStore(t, 1, 1)
 	asked := s.requests()
 	_ = s.cas(t, (*node.Node).LinKV, "k", 0, 1, false)
@@ -225,7 +225,7 @@ func staleness(t *testing.T, seed uint64, read func(s *store, p *probe) (string,
 	return stale
 }
 
-func TestReadFreshSeesThePresentWherePlainReadsDoNot(t *testing.T) {
+func TestReadFreshIsNeverStale(t *testing.T) {
 	plain := 0
 	for seed := range uint64(200) {
 		if staleness(t, seed, func(s *store, p *probe) (string, error) { return s.read(t, p, (*node.Node).SeqKV, "x") }) > 0 {
@@ -260,7 +260,7 @@ func TestReadFreshIsAWriteThenARead(t *testing.T) {
 	}
 }
 
-func TestReadFreshFailsWithItsWriteAndWithinItsTime(t *testing.T) {
+func TestReadFreshReportsWriteErrorAndTimeout(t *testing.T) {
 	p := newProbe(1, node.Options{})
 	fresh := func(name string) {
 		p.do(func(c *actor.Context[any]) {
@@ -281,7 +281,7 @@ func TestReadFreshFailsWithItsWriteAndWithinItsTime(t *testing.T) {
 	}
 }
 
-func TestRetriesCarryACallOverAPartition(t *testing.T) {
+func TestRetriedCallSurvivesPartition(t *testing.T) {
 	s := newStore(t, 1, 1)
 	s.Cut = func(_, dest string) bool { return dest == "lin-kv" && s.Simulator.Elapsed() < 3*time.Second }
 	_, err := s.each(t, func(c *actor.Context[any], n *node.Node, end func(any, error) any) {
@@ -292,7 +292,7 @@ func TestRetriesCarryACallOverAPartition(t *testing.T) {
 	}
 }
 
-func TestTimestampsRiseOverAllNodes(t *testing.T) {
+func TestTimestampsIncreaseAcrossNodes(t *testing.T) {
 	s := newStore(t, 1, 3)
 	last := int64(-1)
 	for i := range 60 {
@@ -308,7 +308,7 @@ func TestTimestampsRiseOverAllNodes(t *testing.T) {
 	}
 }
 
-// TestLWWReadsMayMissAnAcknowledgedWrite says what a reader must expect, and that the double is as bad as that.
+// TestLWWReadsMayMissAnAcknowledgedWrite shows what a reader must expect, and checks that the fake behaves that way.
 func TestLWWReadsMayMissAnAcknowledgedWrite(t *testing.T) {
 	missed, seen := 0, 0
 	for seed := range uint64(50) {
@@ -328,7 +328,7 @@ func TestLWWReadsMayMissAnAcknowledgedWrite(t *testing.T) {
 	}
 }
 
-func TestSilentServiceIsATimeout(t *testing.T) {
+func TestUnreachableServiceTimesOut(t *testing.T) {
 	s := newStore(t, 1, 1)
 	s.Cut = func(_, dest string) bool { return dest == "lin-kv" }
 	_, err := s.read(t, s.probes[0], (*node.Node).LinKV, "x")

@@ -13,16 +13,16 @@ import (
 	"eddy/actor/node"
 )
 
-// The tests of this file go with the faults of the Go library's Node, in the order of the design's table.
+// The tests in this file cover cases that the Node of Maelstrom's Go library handles incorrectly.
 
-func TestLineOver64KiBIsALine(t *testing.T) {
+func TestLineOver64KiBIsAccepted(t *testing.T) {
 	value := `"` + strings.Repeat("x", 64<<10) + `"`
 	got := runLines(t, fromNode(echo(2, value)), fromNode(echo(3, `1`)))
 	wantEcho(t, got.out, "n2", 2, value)
 	wantEcho(t, got.out, "n2", 3, `1`)
 }
 
-func TestLineOfTenMegabytesIsALine(t *testing.T) {
+func TestTenMegabyteLineIsAccepted(t *testing.T) {
 	value := `"` + strings.Repeat("é", 5<<20) + `"`
 	got := run(t, parrot, node.Options{DrainFor: time.Minute}, initLine+"\n"+fromNode(echo(2, value))+"\n"+fromNode(echo(3, `1`)))
 	if got.err != nil {
@@ -36,7 +36,7 @@ func TestLineOfTenMegabytesIsALine(t *testing.T) {
 // machine is.
 func fromNode(line string) string { return strings.Replace(line, `"c1"`, `"n2"`, 1) }
 
-func TestLineOverTheLimitAloneIsRefused(t *testing.T) {
+func TestOnlyTheOversizedLineIsRejected(t *testing.T) {
 	long := strings.Repeat("x", 300<<10)
 	for name, line := range map[string]string{
 		"by one byte": echo(2, `"`+strings.Repeat("x", 128<<10-len(echo(2, `""`))+1)+`"`),
@@ -62,15 +62,15 @@ func TestLineOverTheLimitAloneIsRefused(t *testing.T) {
 	}
 }
 
-func TestLineOfTheLimitIsALine(t *testing.T) {
+func TestLineAtTheLimitIsAccepted(t *testing.T) {
 	value := `"` + strings.Repeat("x", 128<<10-len(echo(2, `""`))) + `"`
 	got := run(t, parrot, node.Options{LineMax: 128 << 10}, initLine+"\n"+echo(2, value))
 	wantEcho(t, got.out, "c1", 2, value)
 }
 
-func TestLineOverTheLimitIsRefusedToNobodyWhoDidNotAskInItsBeginning(t *testing.T) {
+func TestOversizedLineWithoutKnownSenderGetsNoReply(t *testing.T) {
 	long := strings.Repeat("x", 300<<10)
-	// Of this one the first 64 KiB, which are kept, end after three digits of the id.
+	// The node keeps the first 64 KiB of this line, which end after three digits of the msg_id.
 	cut := `{"src":"c1","dest":"n1","body":{"type":"echo","echo":"","msg_id":`
 	cut = strings.Replace(cut, `"",`, `"`+strings.Repeat("x", 64<<10-3-len(cut))+`",`, 1) + `1234567,"more":"` + long + `"}}`
 	for name, line := range map[string]string{
@@ -88,7 +88,7 @@ func TestLineOverTheLimitIsRefusedToNobodyWhoDidNotAskInItsBeginning(t *testing.
 	}
 }
 
-func TestUnknownTypeIsAnsweredWithError10ToWhoAsked(t *testing.T) {
+func TestUnknownTypeGetsError10(t *testing.T) {
 	got := runLines(t, request(2, "txn", `,"txn":[]`), echo(3, `1`))
 	wantError(t, got.out, "c1", 2, 10)
 	wantEcho(t, got.out, "c1", 3, `1`)
@@ -97,7 +97,7 @@ func TestUnknownTypeIsAnsweredWithError10ToWhoAsked(t *testing.T) {
 	}
 }
 
-func TestUnknownTypeOfWhoDidNotAskIsMetWithSilence(t *testing.T) {
+func TestUnknownTypeWithoutMsgIDGetsNoReply(t *testing.T) {
 	got := runLines(t, `{"src":"n2","dest":"n1","body":{"type":"rumour"}}`, echo(3, `1`))
 	wantEcho(t, got.out, "c1", 3, `1`)
 	if len(got.out) != 2 {
@@ -105,7 +105,7 @@ func TestUnknownTypeOfWhoDidNotAskIsMetWithSilence(t *testing.T) {
 	}
 }
 
-func TestUnknownTypeIsLoggedOnceEach(t *testing.T) {
+func TestEachUnknownTypeIsLoggedOnce(t *testing.T) {
 	var lines []string
 	for i := range 300 {
 		lines = append(lines, request(2+i, fmt.Sprint("unknown", i%3), ""))
@@ -122,7 +122,7 @@ func TestUnknownTypeIsLoggedOnceEach(t *testing.T) {
 	}
 }
 
-func TestHugeUnknownTypeIsNeitherAnsweredNorLoggedWhole(t *testing.T) {
+func TestHugeUnknownTypeIsTruncatedInReplyAndLog(t *testing.T) {
 	got := runLines(t, request(2, strings.Repeat("x", 1<<20), ""))
 	wantError(t, got.out, "c1", 2, 10)
 	if len(got.raw) > 4096 || len(fmt.Sprint(got.warnings())) > 4096 {
@@ -130,7 +130,7 @@ func TestHugeUnknownTypeIsNeitherAnsweredNorLoggedWhole(t *testing.T) {
 	}
 }
 
-func TestRequestWithoutIDIsNotAnswered(t *testing.T) {
+func TestRequestWithoutMsgIDGetsNoReply(t *testing.T) {
 	got := runLines(t,
 		`{"src":"c1","dest":"n1","body":{"type":"echo","echo":1}}`,
 		`{"src":"c1","dest":"n1","body":{"type":"echo","msg_id":null,"echo":1}}`,
@@ -146,7 +146,7 @@ func TestRequestWithoutIDIsNotAnswered(t *testing.T) {
 	}
 }
 
-func TestIDZeroIsAnID(t *testing.T) {
+func TestMsgIDZeroIsValid(t *testing.T) {
 	wantEcho(t, runLines(t, echo(0, `1`)).out, "c1", 0, `1`)
 }
 
@@ -160,7 +160,7 @@ func TestIntegersOver2To53AreNotRounded(t *testing.T) {
 	}
 }
 
-func TestIntegerThatDoesNotFitIsRefusedNotRounded(t *testing.T) {
+func TestOutOfRangeIntegerIsRejected(t *testing.T) {
 	got := runLines(t, request(2, "number", `,"n":9223372036854775808`), request(3, "number", `,"n":1e3`))
 	wantError(t, got.out, "c1", 2, 12)
 	wantError(t, got.out, "c1", 3, 12)
@@ -175,7 +175,7 @@ func TestNumberOf400DigitsIsKept(t *testing.T) {
 	wantError(t, got.out, "c1", 4, 12)
 }
 
-func TestMsgIDComesBackExactly(t *testing.T) {
+func TestLargeMsgIDIsPreserved(t *testing.T) {
 	got := runLines(t, `{"src":"c1","dest":"n1","body":{"type":"echo","msg_id":9007199254740993,"echo":1}}`)
 	if len(got.out) != 2 || got.out[1].text("in_reply_to") != "9007199254740993" {
 		t.Errorf("the node said %v", got.out)
@@ -202,7 +202,7 @@ func TestMessagesOfOneSenderArriveInOrder(t *testing.T) {
 	}
 }
 
-func TestMessagesBeforeInitWait(t *testing.T) {
+func TestMessagesBeforeInitAreQueued(t *testing.T) {
 	got := run(t, parrot, node.Options{}, echo(7, `1`)+"\n"+echo(8, `2`)+"\n"+request(9, "txn", "")+"\n"+initLine+"\n"+echo(10, `3`)+"\n")
 	if len(got.out) != 5 || got.out[0].typ() != "init_ok" {
 		t.Fatalf("the node said %v", got.out)
@@ -230,7 +230,7 @@ func position(all []said, id int) int {
 	return -1
 }
 
-func TestFloodBeforeInitIsBoundedAndSaysSo(t *testing.T) {
+func TestQueueBeforeInitIsBoundedAndOverflowIsLogged(t *testing.T) {
 	var input strings.Builder
 	for i := range 5000 {
 		input.WriteString(echo(i, `1`) + "\n")
@@ -254,7 +254,7 @@ func TestFloodBeforeInitIsBoundedAndSaysSo(t *testing.T) {
 	}
 }
 
-func TestInitTwiceSayingTheSameIsAnsweredTwice(t *testing.T) {
+func TestIdenticalSecondInitIsAcknowledged(t *testing.T) {
 	got := runLines(t, strings.Replace(initLine, `"msg_id":1`, `"msg_id":2`, 1), echo(3, `1`))
 	if a := answerTo(t, got.out, "c0", 2); a == nil || a.typ() != "init_ok" {
 		t.Errorf("the second init was answered %v", a)
@@ -265,7 +265,7 @@ func TestInitTwiceSayingTheSameIsAnsweredTwice(t *testing.T) {
 	}
 }
 
-func TestInitTwiceSayingSomethingElseIsRefused(t *testing.T) {
+func TestDifferentSecondInitIsRejected(t *testing.T) {
 	got := runLines(t,
 		`{"src":"c0","dest":"n1","body":{"type":"init","msg_id":2,"node_id":"n2","node_ids":["n1","n2","n3"]}}`,
 		`{"src":"c0","dest":"n1","body":{"type":"init","msg_id":3,"node_id":"n1","node_ids":["n1"]}}`,
@@ -278,7 +278,7 @@ func TestInitTwiceSayingSomethingElseIsRefused(t *testing.T) {
 	}
 }
 
-func TestInitThatMakesNoSenseIsRefusedAndAGoodOneStillCounts(t *testing.T) {
+func TestInvalidInitIsRejectedAndValidInitStillWorks(t *testing.T) {
 	for _, fields := range []string{
 		``, `,"node_id":"n1"`, `,"node_ids":["n1"]`, `,"node_id":"","node_ids":[""]`, `,"node_id":7,"node_ids":[7]`,
 		`,"node_id":"n1","node_ids":[]`, `,"node_id":"n1","node_ids":["n2"]`, `,"node_id":"n1","node_ids":"n1"`,
@@ -299,9 +299,8 @@ func TestInitThatMakesNoSenseIsRefusedAndAGoodOneStillCounts(t *testing.T) {
 	}
 }
 
-// TestRunEndsThoughACallTimedOut: the library's Run waits for ever on the answer that came late, see also the tests of
-// rpc.
-func TestRunEndsThoughACallIsNotAnswered(t *testing.T) {
+// The library's Run waits forever for a reply that arrives late. See also rpc_test.go.
+func TestRunReturnsWithOutstandingCall(t *testing.T) {
 	got := run(t, proxy, node.Options{}, initLine+"\n"+
 		request(2, "get", `,"key":1`)+"\n"+
 		`{"src":"lin-kv","dest":"n1","body":{"type":"read_ok","in_reply_to":77,"value":1}}`+"\n")
@@ -342,7 +341,7 @@ func proxy(n *node.Node) error {
 	return nil
 }
 
-func TestMalformedJSONIsAnsweredWithError12WhereThereIsSomeoneToTell(t *testing.T) {
+func TestMalformedJSONGetsError12IfSenderIsKnown(t *testing.T) {
 	for _, c := range []struct {
 		line string
 		told bool
@@ -375,7 +374,7 @@ func TestMalformedJSONIsAnsweredWithError12WhereThereIsSomeoneToTell(t *testing.
 	}
 }
 
-func TestMalformedJSONBeforeInitIsAnsweredAsWhoWasCalled(t *testing.T) {
+func TestErrorBeforeInitUsesDestAsSource(t *testing.T) {
 	got := run(t, parrot, node.Options{}, `{"src":"c1","dest":"n7","body":{"type":"echo","msg_id":2,"echo":[1,2}}`+"\n")
 	wantError(t, got.out, "c1", 2, 12)
 	if got.out[0].Src != "n7" {

@@ -46,8 +46,8 @@ func greet(mode TraceMode, level zapcore.Level) (log, trace string) {
 	return lines.String(), records.String()
 }
 
-// A line of a service's log says who wrote it, and which message of the trace it belongs to.
-func TestLogLinesOfAnActorHaveTheirPlaceInTheTrace(t *testing.T) {
+// A line in a service's log names the actor that wrote it, and the traced message that it belongs to.
+func TestLogLinesNameActorAndTracedMessage(t *testing.T) {
 	for _, mode := range []TraceMode{TraceOff, TraceFull} {
 		log, trace := greet(mode, zapcore.WarnLevel)
 		cause := ""
@@ -73,14 +73,14 @@ func TestLogLinesDoNotChangeTheTrace(t *testing.T) {
 	}
 }
 
-// The test binary is also the process that ends itself.
-func TestLogIsWrittenBeforeAFatalLineEndsTheProcess(t *testing.T) {
+// The test runs its own binary as the process that exits.
+func TestLogIsFlushedBeforeFatalExit(t *testing.T) {
 	if os.Getenv("EDDY_TEST_FATAL") != "" {
 		log, _ := NewLog(os.Stderr, zapcore.WarnLevel)
 		log.Warn("before")
 		log.Fatal("the last line")
 	}
-	process := exec.Command(os.Args[0], "-test.run=^TestLogIsWrittenBeforeAFatalLineEndsTheProcess$")
+	process := exec.Command(os.Args[0], "-test.run=^TestLogIsFlushedBeforeFatalExit$")
 	process.Env = append(os.Environ(), "EDDY_TEST_FATAL=1")
 	output, err := process.CombinedOutput()
 	if lines := strings.Count(string(output), "\n"); err == nil || lines != 2 || !strings.Contains(string(output), "the last line") {

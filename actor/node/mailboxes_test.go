@@ -10,11 +10,11 @@ import (
 	"testing"
 )
 
-// services are the folders whose actors must have a type of message.
+// services lists the directories whose actors must have typed messages.
 var services = []string{"counter", "echo", "gossip", "kafka", "kv", "lock", "txn", "uniqueids", "examples", "docs/tutorial"}
 
-// TestNoMailboxOfAny holds the services to typed mailboxes: whoever holds a Ref cannot send its actor a value that it
-// does not handle.
+// TestNoMailboxOfAny checks that the services use typed mailboxes, so that the holder of a Ref cannot send a value that
+// the actor does not handle.
 func TestNoMailboxOfAny(t *testing.T) {
 	const root = "../.."
 	packages := map[string][]*ast.File{}
@@ -45,7 +45,8 @@ func TestNoMailboxOfAny(t *testing.T) {
 	}
 }
 
-// mailboxesOf returns the types M of every actor.Context[M] and actor.Ref[M] in a package, and whether any value is an M.
+// mailboxesOf returns the type M of every actor.Context[M] and actor.Ref[M] in a package, and whether M is an empty
+// interface.
 func mailboxesOf(files []*ast.File) map[string]bool {
 	declared := map[string]ast.Expr{}
 	for _, file := range files {

@@ -14,19 +14,18 @@ import (
 type Line struct {
 	Dest string
 	Data []byte
-	List []byte // elements of the list that ends Data, which lacks them; see [Simulated.ShareLists]
+	List []byte // elements omitted from the list at the end of Data; see [Simulated.ShareLists]
 
-	departure *departure // nil without a trace
+	departure *departure // nil if the node is not traced
 }
 
-// Service spawns the actors of a node and declares its routes. It runs when init has arrived, before any other message
-// is handled. An error is the reply to init, and ends the node.
+// Service spawns the actors of a node and declares its routes. It runs when init arrives, before any other message is
+// handled. If it returns an error, the node sends that as its reply to init and exits.
 type Service func(n *Node) error
 
 // Node is a Maelstrom node: a system of actors with its input and output. Services spawn their actors on it.
 //
-// The goroutine that reads the input owns the table of routes. Everything else never changes, so any actor may use a
-// Node.
+// The goroutine that reads the input owns the routing table. Everything else is immutable, so any actor may use a Node.
 type Node struct {
 	*actor.System
 	id     string
@@ -36,28 +35,30 @@ type Node struct {
 	output output
 	rpc    requests
 	routes map[string]route
-	tracer *tracer // nil without a trace
+	tracer *tracer // nil if the node is not traced
 	lists  int     // see [Simulated.ShareLists]
-	user   user    // set by For
+	user   user    // the actor that this copy belongs to; set by For
 
-	// now is Elapsed for readings that no actor sees, and that a recording therefore leaves out.
+	// now reads the same clock as Elapsed. It is for readings that no actor sees, which a recording therefore leaves
+	// out.
 	now      func() time.Duration
 	recorded bool      // the node is being recorded or replayed
 	observed *observed // nil unless the node is simulated
 
-	answerWithin time.Duration
-	initReply    *origin // while the service is built
+	replyTimeout time.Duration
+	initReply    *origin // the sender of init, for HoldInit; used only while the service starts
 	initHeld     bool
 }
 
-// output is a Ref to the actor that writes lines. It is an interface because every service would compile the methods of a
-// Ref in a Node again.
+// output is a Ref to the actor that writes lines. It is an interface because a Ref in Node would make every service
+// compile the Ref's methods again.
 type output interface{ Send(Line) actor.Delivery }
 
 // ID returns the node's id, such as n1.
 func (n *Node) ID() string { return n.id }
 
-// IDs returns the ids of all nodes, including this one, in the same order on each node. Callers must not change it.
+// IDs returns the IDs of all nodes, including this one, in the same order on each node. Callers must not modify the
+// slice.
 func (n *Node) IDs() []string { return n.nodes.ids }
 
 // Place returns the index of a node in IDs; ok is false if id is not a node.
@@ -70,36 +71,37 @@ func (n *Node) Place(id string) (place int, ok bool) {
 func (n *Node) Disk() Disk { return n.disk }
 
 // HoldInit delays the reply to init until the returned function is called. It is for services that cannot serve clients
-// before their nodes have met. Only a [Service] may call it. The returned function must be called well within the 10 s
-// that a node has for its reply; later calls do nothing.
+// until their nodes have contacted each other. Only a [Service] may call it. The returned function must be called well
+// before the 10 s timeout for init expires. Calling it again does nothing.
 func (n *Node) HoldInit() (reply func()) {
 	o := n.initReply
 	n.initHeld = true
 	return func() {
 		if o != nil {
-			o.arrived = n.now() // init may take longer than a request of a client
-			o.answer("init_ok", nil)
+			o.arrived = n.now() // Init has a longer timeout than a client's request.
+			o.reply("init_ok", nil)
 		}
 		o = nil
 	}
 }
 
-// Log returns the node's log. After [Node.For], its lines name the node, the actor and, in a full trace, the message that
-// the actor is handling, so that eddy trace shows them at their place.
+// Log returns the node's logger. On a Node returned by [Node.For], each line names the node, the actor and, in a full
+// trace, the message that the actor is handling, so that eddy trace can show the line next to that message.
 func (n *Node) Log() *zap.Logger { return n.log }
 
-// AnswerWithin sets how long clients wait for a reply. The default is 5 s. The node drops later replies, because
-// Maelstrom stops reading a node that writes to a closed client. Only a [Service] may call it.
+// AnswerWithin sets the clients' timeout, which is how long they wait for a reply. The default is 5 s. The node drops
+// later replies, because Maelstrom stops reading from a node that writes to a closed client. Only a [Service] may call
+// it.
 //
-// The time counts from when the node reads the request. The node cannot know how long the request was in the pipe
-// before, for example while the process was stopped.
-func (n *Node) AnswerWithin(client time.Duration) { n.answerWithin = client - answerMargin }
+// The timeout is counted from when the node reads the request. The node cannot measure how long the request spent in
+// the pipe before that, for example while the process was paused.
+func (n *Node) AnswerWithin(client time.Duration) { n.replyTimeout = client - replyMargin }
 
 const (
-	// clientTimeout is how long Maelstrom's clients wait, except those of lin-kv.
+	// clientTimeout is the timeout of Maelstrom's clients in all workloads except lin-kv.
 	clientTimeout = 5 * time.Second
-	// answerMargin is the time for a reply to reach its client.
-	answerMargin = 100 * time.Millisecond
+	// replyMargin is the time allowed for a reply to reach its client.
+	replyMargin = 100 * time.Millisecond
 )
 
 // Send sends a message to another node. It expects no reply and does not retry. See [wire.AppendMessage] for fields.
@@ -113,14 +115,14 @@ func (n *Node) Send(dest, typ string, fields any) actor.Delivery {
 	return n.write(wire.Header{Src: n.id, Dest: dest, Type: typ}, fields, from)
 }
 
-// For returns the node for use by one actor, in whose constructor it is called: a trace then knows the cause of the
-// messages that this actor sends, and its log lines say who wrote them.
+// For returns a copy of the node for use by one actor. Call it in the actor's constructor, with its Context. A trace
+// then records the cause of each message that the actor sends, and the actor's log lines name the actor.
 func (n *Node) For(c interface{ Source() actor.Source }) *Node {
 	own := *n
 	own.user = c
 	own.log = n.log.WithOptions(zap.WrapCore(func(core zapcore.Core) zapcore.Core {
 		if of, placed := core.(placedCore); placed {
-			core = of.Core // of the actor for which n is
+			core = of.Core // Unwrap the previous actor's logger.
 		}
 		return placedCore{core, &own}
 	}))
@@ -133,7 +135,7 @@ type user interface{ Source() actor.Source }
 // write sends a line. from is its origin for a trace, or nil.
 func (n *Node) write(h wire.Header, fields any, from *actor.Source) actor.Delivery {
 	if h.Dest == "" {
-		panic("node: " + h.Type + " without a destination") // Maelstrom would stop reading this node
+		panic("node: " + h.Type + " without a destination") // Maelstrom would stop reading from this node.
 	}
 	var list, elements []byte
 	if l, is := fields.(wire.Lister); is && n.lists > 0 {

@@ -11,10 +11,10 @@ import (
 	"eddy/actor/node/wire"
 )
 
-// observed is what a simulated node notes about itself for the checks of the test bench.
+// observed holds what a simulated node records about itself for the test bench's checks.
 type observed struct {
 	digest uint64
-	open   map[requestKey]OpenRequest // the requests of clients to which no actor has replied
+	open   map[requestKey]OpenRequest // client requests to which no actor has replied
 	table  *crc32.Table
 }
 
@@ -52,7 +52,7 @@ func (s *Simulated) OpenRequests() []OpenRequest {
 func (s *Simulated) Digest() uint64 { return s.in.node.observed.digest }
 
 func (o *observed) routed(m *wire.Message, actor string, arrived time.Duration) {
-	if o != nil && asks(*m) && wire.IsClient(m.Src) {
+	if o != nil && wantsReply(*m) && wire.IsClient(m.Src) {
 		o.open[requestKey{m.Src, m.MsgID}] = OpenRequest{m.Src, m.MsgID, m.Type, actor, arrived}
 	}
 }
@@ -63,8 +63,8 @@ func (o *observed) replied(client string, id int64) {
 	}
 }
 
-// listTail is how many bytes at the end of a long list go into the digest. Hashing whole lists would make the time of a
-// run grow with the square of its length.
+// listTail is the number of bytes at the end of a long list that go into the digest. Hashing whole lists would make the
+// cost of a run quadratic in its length.
 const listTail = 256
 
 // wrote adds a line to the digest. If the line ends with a long list, the caller passes the list's elements, and may

@@ -2,17 +2,17 @@ package node
 
 import "eddy/actor"
 
-// Overflow is a setting of a service: what a full mailbox does with a message.
+// Overflow is a service setting that selects what a full mailbox does with a new message.
 type Overflow string
 
-// The policies; see [actor.Overflow].
+// The overflow policies; see [actor.Overflow].
 const (
-	Reject     Overflow = "reject" // the sender tries again later
+	Reject     Overflow = "reject" // the sender retries later
 	DropNewest Overflow = "drop-newest"
 	DropOldest Overflow = "drop-oldest"
 )
 
-// Option returns the option of an actor with this policy.
+// Option returns the actor option that selects this policy.
 func (o Overflow) Option() actor.Option {
 	return actor.WhenFull(map[Overflow]actor.Overflow{DropNewest: actor.DropNewest, DropOldest: actor.DropOldest}[o])
 }

@@ -6,7 +6,7 @@ import (
 	"io"
 )
 
-// LineMaxDefault is the default for the longest line, in bytes without the line feed.
+// LineMaxDefault is the default maximum length of an input line, in bytes, excluding the line feed.
 const LineMaxDefault = 64 << 20
 
 // lineReader splits a stream into lines. It never reuses its blocks, so messages can alias their lines, and most lines
@@ -15,20 +15,21 @@ type lineReader struct {
 	from  io.Reader
 	block []byte // the current block
 	taken int    // bytes of block that were returned as lines
-	max   int    // longest line in bytes
+	max   int    // maximum length of a line, in bytes
 	err   error
 }
 
 const (
 	blockBytes = 64 << 10
-	readsMax   = 100 // reads without data or error before it gives up
+	readsMax   = 100 // consecutive reads without data or error before fill gives up
 )
 
 func newLineReader(from io.Reader, lineMax int) *lineReader {
 	return &lineReader{from: from, max: lineMax, block: make([]byte, 0, blockBytes)}
 }
 
-// tooLong is the error for a line over the limit. It keeps the beginning, which may name the sender.
+// tooLong is the error for a line that exceeds the limit. It keeps the beginning of the line, which may name the
+// sender.
 type tooLong struct {
 	begin []byte
 	bytes int
@@ -102,7 +103,7 @@ func (r *lineReader) skip(pending []byte) error {
 	fault := &tooLong{begin: bytes.Clone(pending[:min(len(pending), blockBytes)]), bytes: len(pending), max: r.max}
 	r.block, r.taken = make([]byte, 0, blockBytes), 0
 	for {
-		r.block = r.block[:0] // no line aliases it
+		r.block = r.block[:0] // No line aliases this block.
 		r.fill(nil)
 		i := bytes.IndexByte(r.block, '\n')
 		if i >= 0 {

@@ -46,14 +46,14 @@ func recordAskedFor() RecordOptions {
 	return RecordOptions{Dir: dir, BytesMax: bytesMax}
 }
 
-// recordingNote is what a replay needs to know about the options of the recorded node.
+// recordingNote holds the options of the recorded node that a replay needs.
 type recordingNote struct {
 	Disk     bool   `json:"disk,omitempty"`
 	DiskName string `json:"disk_name,omitempty"`
 }
 
-// start runs a node's program, with a recording if the options ask for one. It returns the function that takes the
-// inputs, and the one that ends the recording. named is closed when id returns the node's id.
+// start runs a node's program, and records it if the options request that. It returns a function that accepts the
+// inputs, and one that ends the recording. named is closed once id returns the node's ID.
 func (o Options) start(program actor.Program, named <-chan struct{}, id func() string) (input func([]byte), end func()) {
 	if o.Record.Dir == "" {
 		return program(actor.Live()), func() {}

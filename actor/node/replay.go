@@ -16,7 +16,7 @@ import (
 	"eddy/internal/replay"
 )
 
-// serveReplay does what the request in the value of [replay.Variable] asks for, and writes the result.
+// serveReplay executes the request that is encoded in value, the value of [replay.Variable], and writes the result.
 func serveReplay(value string, service Service) error {
 	var request replay.Request
 	if err := json.Unmarshal([]byte(value), &request); err != nil {
@@ -138,7 +138,7 @@ func newReplayed(request replay.Request, service Service, trace TraceOptions, re
 	return r, nil
 }
 
-// replayedOutput takes the place of standard output. The replay has compared each line already.
+// replayedOutput replaces standard output in a replay. The replay has already compared each line with the recording.
 type replayedOutput struct {
 	leaving *outlet
 	now     func() time.Duration

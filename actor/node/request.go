@@ -13,55 +13,55 @@ import (
 	"eddy/actor/node/wire"
 )
 
-// Request is a message from a client or another node. Its fields are decoded into a Q, and the reply is an R. Any actor
-// may reply, once, also later.
+// Request is a message from a client or another node. Its fields are decoded into a Q, and its reply is an R. A request
+// is replied to once. An actor may keep it and reply later, or pass it to another actor.
 type Request[Q, R any] struct {
 	From string // the node or client that sent it
 	Body Q
 	origin
 }
 
-// origin is what a reply needs of its request.
+// origin holds the parts of a request that are needed to reply to it.
 type origin struct {
-	node    *Node
-	from    string
-	typ     string // of the reply
-	id      int64
-	asks    bool // the sender waits for a reply
-	arrived time.Duration
-	source  *actor.Source // origin of a reply, for a trace; nil without one
+	node       *Node
+	from       string
+	typ        string // message type of the reply
+	id         int64
+	wantsReply bool // the sender waits for a reply
+	arrived    time.Duration
+	source     *actor.Source // origin of the reply in a trace; nil if the node is not traced
 }
 
 // WantsReply reports whether the sender waits for a reply. If it does not, Reply and Fail do nothing.
-func (r Request[Q, R]) WantsReply() bool { return r.asks }
+func (r Request[Q, R]) WantsReply() bool { return r.wantsReply }
 
-// Reply sends the fields of body. The type of the reply is that of the request followed by _ok.
-func (r Request[Q, R]) Reply(body R) { r.answer(r.typ, body) }
+// Reply sends a reply with the fields of body. The reply's type is the request's type followed by _ok.
+func (r Request[Q, R]) Reply(body R) { r.reply(r.typ, body) }
 
-// ReplyWith sends a reply whose fields are encoded already.
-func (r Request[Q, R]) ReplyWith(fields wire.Appender) { r.answer(r.typ, fields) }
+// ReplyWith sends a reply whose fields are already encoded.
+func (r Request[Q, R]) ReplyWith(fields wire.Appender) { r.reply(r.typ, fields) }
 
 // Fail replies with an error. An [*Error] keeps its code. [actor.ErrFull] and [actor.ErrStopped] become temporarily
-// unavailable (11), [actor.ErrTimeout] becomes timeout (0), and any other cause, such as a panic, crash (13).
+// unavailable (11), [actor.ErrTimeout] becomes timeout (0), and any other cause, such as a panic, becomes crash (13).
 func (r Request[Q, R]) Fail(cause error) { r.fail(errorFor(cause)) }
 
 // MessageType returns the type of the request, for traces.
 func (r Request[Q, R]) MessageType() string { return strings.TrimSuffix(r.typ, "_ok") }
 
-// Refuse implements [actor.Refusable]: it replies with an error if the actor never handles the request. If the actor
-// panics after it has replied, this is a second reply, which clients and nodes drop.
+// Refuse implements [actor.Refusable]: it replies with an error if the request is rejected. If the actor panics after
+// it has replied, this sends a second reply, which clients and nodes drop.
 func (r Request[Q, R]) Refuse(cause error) { r.Fail(cause) }
 
-func (o *origin) fail(err *Error) { o.answer("error", errorBody(err)) }
+func (o *origin) fail(err *Error) { o.reply("error", errorBody(err)) }
 
-// answer sends a reply, unless the sender does not wait for one, or a client has stopped waiting.
-func (o *origin) answer(typ string, fields any) {
-	if !o.asks {
+// reply sends a reply, unless the sender expects none or is a client that has timed out.
+func (o *origin) reply(typ string, fields any) {
+	if !o.wantsReply {
 		return
 	}
 	o.node.observed.replied(o.from, o.id)
 	header := wire.Header{Src: o.node.id, Dest: o.from, Type: typ, InReplyTo: o.id, HasInReplyTo: true}
-	if wire.IsClient(o.from) && o.node.now()-o.arrived > o.node.answerWithin {
+	if wire.IsClient(o.from) && o.node.now()-o.arrived > o.node.replyTimeout {
 		o.node.log.Warn("reply dropped: the client has stopped waiting", zap.String("dest", clip(o.from)), zap.Int64("in_reply_to", o.id))
 		if o.node.recorded { // A replay compares the line whether or not it was late.
 			line, _ := wire.AppendMessage(nil, header, fields)
@@ -72,8 +72,8 @@ func (o *origin) answer(typ string, fields any) {
 	o.node.write(header, fields, o.source)
 }
 
-// asks reports whether the sender of m waits for a reply: m has a msg_id and a source.
-func asks(m wire.Message) bool { return m.HasMsgID && m.Src != "" }
+// wantsReply reports whether the sender of m expects a reply, which is the case if m has a msg_id and a source.
+func wantsReply(m wire.Message) bool { return m.HasMsgID && m.Src != "" }
 
 // None is a body without fields, such as broadcast_ok.
 type None struct{}
@@ -81,13 +81,13 @@ type None struct{}
 type route func(m wire.Message, arrived time.Duration) error
 
 // Handle routes messages of type typ to an actor. It decodes their fields into a Q, and wrap turns the request into a
-// message for the actor. Requests whose fields do not fit get error 12 and never reach the actor. Messages of one
-// sender arrive in the order in which they were read.
+// message for the actor. Requests whose fields cannot be decoded get error 12 and never reach the actor. Messages from
+// one sender arrive in the order in which they were read.
 //
-// M must implement [actor.Refusable], as a Request and types that embed one do, so that the sender gets an error if the
-// actor panics or ends. If M is an interface, the values that wrap returns must implement it.
+// M must implement [actor.Refusable], as Request and types that embed it do, so that the sender gets an error if the
+// actor panics or terminates. If M is an interface, the values that wrap returns must implement Refusable.
 //
-// Only a [Service] may call Handle, once for each type. It panics if the type has a route already, or to is the zero
+// Only a [Service] may call Handle, once for each type. It panics if the type already has a route, or if to is the zero
 // Ref.
 func Handle[Q, R, M any](n *Node, typ string, to actor.Ref[M], wrap func(Request[Q, R]) M) {
 	shape, err := wire.ShapeOf[Q]()
@@ -96,7 +96,7 @@ func Handle[Q, R, M any](n *Node, typ string, to actor.Ref[M], wrap func(Request
 	_, nothing := any(*new(Q)).(None) // nothing to decode
 	n.routes[typ] = func(m wire.Message, arrived time.Duration) error {
 		r := Request[Q, R]{From: m.Src, origin: origin{
-			node: n, from: m.Src, typ: answer, id: m.MsgID, asks: asks(m), arrived: arrived,
+			node: n, from: m.Src, typ: answer, id: m.MsgID, wantsReply: wantsReply(m), arrived: arrived,
 		}}
 		if !nothing {
 			if err := shape.Unmarshal(m.Body, &r.Body); err != nil {
@@ -105,12 +105,13 @@ func Handle[Q, R, M any](n *Node, typ string, to actor.Ref[M], wrap func(Request
 		}
 		r.source = n.tracer.source()
 		n.observed.routed(&m, to.Path(), arrived)
-		to.SendFrom(wrap(r), r.source) // if the actor has ended, this refuses the request
+		to.SendFrom(wrap(r), r.source) // If the actor has terminated, this rejects the request.
 		return nil
 	}
 }
 
-// checkRoute panics if a message of type typ cannot go to an actor with such messages. shape is the error of its fields.
+// checkRoute panics if messages of type typ cannot be routed to an actor with the given message type. shape is the
+// error from [wire.ShapeOf] for their fields, and zero reports whether the actor's Ref is zero.
 func (n *Node) checkRoute(typ string, shape error, zero bool, message reflect.Type) {
 	_, taken := n.routes[typ]
 	switch {

@@ -17,7 +17,7 @@ import (
 	"eddy/actor/node"
 )
 
-func TestHalfALineThenEndIsAnsweredWithError12(t *testing.T) {
+func TestTruncatedLastLineGetsError12(t *testing.T) {
 	got := runLines(t, echo(2, `1`), strings.TrimSuffix(`{"src":"c1","dest":"n1","body":{"type":"echo","msg_id":3,"echo":"half a l`, "\n"))
 	wantEcho(t, got.out, "c1", 2, `1`)
 	wantError(t, got.out, "c1", 3, 12)
@@ -31,7 +31,7 @@ func TestLastLineNeedsNoLineFeed(t *testing.T) {
 	wantEcho(t, got.out, "c1", 2, `1`)
 }
 
-func TestLinesMayArriveInAnyPieces(t *testing.T) {
+func TestLinesMayBeSplitAcrossReads(t *testing.T) {
 	input := initLine + "\r\n" + echo(2, `"é"`) + "\n" + echo(3, `1`)
 	for name, from := range map[string]io.Reader{
 		"byte by byte":     iotest.OneByteReader(strings.NewReader(input)),
@@ -48,7 +48,7 @@ func TestLinesMayArriveInAnyPieces(t *testing.T) {
 	}
 }
 
-// hesitant reads nothing every other time.
+// hesitant returns no data from every second Read.
 type hesitant struct {
 	from  io.Reader
 	reads int
@@ -61,7 +61,7 @@ func (h *hesitant) Read(p []byte) (int, error) {
 	return h.from.Read(p[:1])
 }
 
-func TestLastLineIsHeldToTheLimitThoughItComesWithTheEnd(t *testing.T) {
+func TestLineLimitAppliesToDataReturnedWithEOF(t *testing.T) {
 	var out bytes.Buffer
 	log, _ := logged(zapcore.ErrorLevel)
 	long := initLine + "\n" + echo(2, `"`+strings.Repeat("x", 200)+`"`)
@@ -71,14 +71,14 @@ func TestLastLineIsHeldToTheLimitThoughItComesWithTheEnd(t *testing.T) {
 	wantError(t, read(t, out.Bytes()), "c1", 2, 12)
 }
 
-func TestAnswerThatCallsItselfInitIsNoInit(t *testing.T) {
+func TestReplyOfTypeInitDoesNotInitialise(t *testing.T) {
 	got := run(t, parrot, node.Options{}, strings.Replace(initLine, `"msg_id":1`, `"in_reply_to":1`, 1)+"\n"+echo(2, `1`)+"\n")
 	if len(got.out) != 0 {
 		t.Errorf("the node said %v", got.out)
 	}
 }
 
-func TestInputThatFailsEndsTheNodeWithItsErrorAfterWhatWasRead(t *testing.T) {
+func TestReadErrorIsReturnedAfterInputIsDrained(t *testing.T) {
 	var out bytes.Buffer
 	broken := errors.New("the pipe is broken")
 	from := io.MultiReader(strings.NewReader(initLine+"\n"+echo(2, `1`)+"\n"), iotest.ErrReader(broken))
@@ -89,30 +89,30 @@ func TestInputThatFailsEndsTheNodeWithItsErrorAfterWhatWasRead(t *testing.T) {
 	wantEcho(t, read(t, out.Bytes()), "c1", 2, `1`)
 }
 
-// mute is a reader that brings neither bytes nor an error.
+// mute is a reader that returns neither data nor an error.
 type mute struct{}
 
 func (mute) Read([]byte) (int, error) { return 0, nil }
 
-func TestInputThatNeverBringsAnythingIsAnError(t *testing.T) {
+func TestReaderWithoutProgressIsAnError(t *testing.T) {
 	log, _ := logged(zapcore.WarnLevel)
 	if err := node.Run(parrot, node.Options{In: mute{}, Out: io.Discard, Log: log}); !errors.Is(err, io.ErrNoProgress) {
 		t.Errorf("Run returned %v", err)
 	}
 }
 
-func TestInvalidUTF8IsAnsweredWithError12(t *testing.T) {
+func TestInvalidUTF8GetsError12(t *testing.T) {
 	got := runLines(t, echo(2, "\"\xff\xfe\""), echo(3, "\"\xc3\""), echo(4, `"\ud800"`), request(5, "\xff", ""), echo(6, `1`))
 	wantError(t, got.out, "c1", 2, 12)
 	wantError(t, got.out, "c1", 3, 12)
-	wantEcho(t, got.out, "c1", 4, `"\ud800"`) // kept as it is spelled: JSON's grammar allows it
+	wantEcho(t, got.out, "c1", 4, `"\ud800"`) // JSON's grammar allows this, so it is kept.
 	wantEcho(t, got.out, "c1", 6, `1`)
 	if w := got.warnings(); len(w) != 3 {
 		t.Errorf("logged %q, expected one line each", w)
 	}
 }
 
-func TestPanicInAHandlerIsAnsweredWithError13AndTheNodeGoesOn(t *testing.T) {
+func TestHandlerPanicGetsError13AndNodeContinues(t *testing.T) {
 	got := runLines(t, echo(2, `1`), request(3, "panic", ""), echo(4, `2`), request(5, "panic", ""), echo(6, `3`))
 	wantEcho(t, got.out, "c1", 2, `1`)
 	wantError(t, got.out, "c1", 3, 13)
@@ -125,7 +125,7 @@ func TestPanicInAHandlerIsAnsweredWithError13AndTheNodeGoesOn(t *testing.T) {
 	}
 }
 
-// picky decodes itself and panics at what it does not like.
+// picky has its own UnmarshalJSON, which panics on the string "panic".
 type picky struct{}
 
 func (*picky) UnmarshalJSON(b []byte) error {
@@ -135,7 +135,7 @@ func (*picky) UnmarshalJSON(b []byte) error {
 	return nil
 }
 
-func TestPanicOverWhatARequestBringsIsAnsweredWithError13(t *testing.T) {
+func TestPanicInRouteGetsError13(t *testing.T) {
 	type body struct {
 		V picky `json:"v"`
 	}
@@ -155,7 +155,7 @@ func TestPanicOverWhatARequestBringsIsAnsweredWithError13(t *testing.T) {
 	}
 }
 
-func TestPanicIsACrashWhateverItWasCalledWith(t *testing.T) {
+func TestAnyPanicValueGetsError13(t *testing.T) {
 	for _, value := range []any{
 		node.Errorf(20, "no such key"), actor.ErrStopped, actor.ErrFull, fmt.Errorf("wrapped: %w", actor.ErrTimeout), 7,
 	} {
@@ -195,8 +195,8 @@ func TestOnlyDefiniteErrorsAreDefinite(t *testing.T) {
 	}
 }
 
-func TestActorBeyondItsRestartBudgetEndsRunWithAnError(t *testing.T) {
-	in, feed := io.Pipe() // stays open: the node ends though there could be more
+func TestExhaustedRestartBudgetFailsRun(t *testing.T) {
+	in, feed := io.Pipe() // The node must exit although its input stays open.
 	var out bytes.Buffer
 	log, seen := logged(zapcore.WarnLevel)
 	go func() {
@@ -219,7 +219,7 @@ func TestActorBeyondItsRestartBudgetEndsRunWithAnError(t *testing.T) {
 	}
 }
 
-func TestServiceThatRefusesToStartRefusesTheInitAndEndsRun(t *testing.T) {
+func TestServiceErrorFailsInitAndRun(t *testing.T) {
 	unable := errors.New("no such topology: ring")
 	got := run(t, func(*node.Node) error { return unable }, node.Options{}, initLine+"\n"+echo(2, `1`)+"\n")
 	if !errors.Is(got.err, unable) || !strings.Contains(got.err.Error(), "n1") {
@@ -228,7 +228,7 @@ func TestServiceThatRefusesToStartRefusesTheInitAndEndsRun(t *testing.T) {
 	wantError(t, got.out, "c0", 1, 13)
 }
 
-func TestServiceThatPanicsRefusesTheInitAndEndsRun(t *testing.T) {
+func TestServicePanicFailsInitAndRun(t *testing.T) {
 	got := run(t, func(*node.Node) error { panic("a mistake") }, node.Options{}, initLine+"\n")
 	if got.err == nil || !strings.Contains(got.err.Error(), "a mistake") {
 		t.Errorf("Run returned %v", got.err)
@@ -239,7 +239,7 @@ func TestServiceThatPanicsRefusesTheInitAndEndsRun(t *testing.T) {
 	}
 }
 
-func TestRoutesThatMakeNoSenseAreRefused(t *testing.T) {
+func TestInvalidRoutesAreRejected(t *testing.T) {
 	spawn := func(n *node.Node) actor.Ref[noneRequest] {
 		return actor.Spawn(n, "a", func(*actor.Context[noneRequest]) actor.Actor[noneRequest] {
 			return actor.Func[noneRequest](func(*actor.Context[noneRequest], noneRequest) {})
@@ -276,7 +276,7 @@ func TestRoutesThatMakeNoSenseAreRefused(t *testing.T) {
 	}
 }
 
-// closing is an output that is closed after some writes.
+// closing is an output that fails after a number of writes.
 type closing struct{ left int }
 
 func (c *closing) Write(p []byte) (int, error) {
@@ -286,10 +286,10 @@ func (c *closing) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-func TestClosedOutputEndsTheNodeWithAnError(t *testing.T) {
+func TestClosedOutputFailsRun(t *testing.T) {
 	in, feed := io.Pipe()
 	fed := make(chan struct{})
-	go func() { // without end
+	go func() { // Write until the pipe is closed.
 		defer close(fed)
 		_, err := fmt.Fprintln(feed, initLine)
 		for i := 2; err == nil; i++ {
@@ -305,11 +305,11 @@ func TestClosedOutputEndsTheNodeWithAnError(t *testing.T) {
 	<-fed
 }
 
-func TestReaderLeftBehindThrowsAwayWhatItReadsAndEnds(t *testing.T) {
+func TestReaderDiscardsInputAndExitsAfterRunReturns(t *testing.T) {
 	goroutines := runtime.NumGoroutine()
 	in, feed := io.Pipe()
 	log, seen := logged(zapcore.DebugLevel)
-	// It ends by a message that comes after init, not within it, where the reader has something to write itself.
+	// The node fails on a message after init. During init, the reader would have a reply of its own to write.
 	go func() { _, _ = fmt.Fprintln(feed, initLine+"\n"+request(2, "die", "")) }()
 	err := node.Run(func(n *node.Node) error {
 		to := actor.Spawn(n, "doomed", func(*actor.Context[noneRequest]) actor.Actor[noneRequest] {
@@ -322,14 +322,14 @@ func TestReaderLeftBehindThrowsAwayWhatItReadsAndEnds(t *testing.T) {
 		t.Error("the node lives")
 	}
 	before := seen.Len()
-	_, _ = fmt.Fprintln(feed, "no JSON") // brings the reader back from the pipe
+	_, _ = fmt.Fprintln(feed, "no JSON") // This unblocks the reader.
 	noneLeft(t, goroutines)
 	if seen.Len() != before {
 		t.Errorf("after its end the node logged %v", seen.All()[before:])
 	}
 }
 
-func TestActorThatHangsAtTheEndIsNamed(t *testing.T) {
+func TestRunNamesActorThatHangsAtExit(t *testing.T) {
 	t.Parallel()
 	hang := make(chan struct{})
 	defer close(hang)

@@ -34,12 +34,12 @@ func readRoster(text wire.Raw) (*roster, error) {
 	return &roster{list.IDs, place}, nil
 }
 
-// Reader decodes input. The nodes of a Simulator can share one (see [Options]). All of them receive the same list of
-// nodes and the same topology, and the Reader keeps only one copy: ten thousand copies of ten thousand ids would fill
-// the memory. A Reader belongs to one goroutine. The zero value is ready to use.
+// Reader decodes input. The nodes of a Simulator can share one (see [Options]). They all receive the same list of nodes
+// and the same topology, and the Reader keeps only one copy, because ten thousand copies of ten thousand IDs would
+// exhaust memory. A Reader belongs to one goroutine. The zero value is ready to use.
 type Reader struct {
 	decoder wire.Decoder
-	text    wire.Raw // the last list of nodes
+	text    wire.Raw // JSON text of the most recent list of nodes
 	roster  *roster
 }
 

@@ -6,8 +6,8 @@ import (
 	"eddy/actor"
 )
 
-// Route routes messages of type typ to an actor whose messages know their handler. T is the message: a struct that
-// embeds the [Request] and nothing else.
+// Route routes messages of type typ to an actor whose message types have their handlers as methods. T is the message
+// type: a struct that embeds the [Request] and has no other fields.
 //
 //	type (
 //		message interface{ handle(*set, *actor.Context[message]) }
@@ -18,18 +18,19 @@ import (
 //
 //	node.Route[add](n, "add", to)
 //
-// Such a mailbox takes no foreign value, and no message without a handler: neither compiles. Only a T that is not one
-// of the actor's messages gets past the compiler. Route panics then, before the node has replied to init.
+// With this pattern, sending a value of another type, or a message without a handler, is a compile error. The one
+// mistake that the compiler does not catch is a T that is not one of the actor's messages. In that case Route panics,
+// before the node has replied to init.
 //
-// Otherwise Route does what [Handle] does, which also routes messages of any other shape.
+// In all other respects Route is like [Handle], which can also route messages of any other form.
 func Route[T ~struct{ Request[Q, R] }, Q, R, M any](n *Node, typ string, to actor.Ref[M]) {
 	wrap := func(r Request[Q, R]) M { return any(T(struct{ Request[Q, R] }{r})).(M) }
 	checkMessage(typ, to.Path, func() { wrap(Request[Q, R]{}) })
 	Handle(n, typ, to, wrap)
 }
 
-// checkMessage panics if wrap does, because the message is none of the actor's. The runtime's error names the missing
-// method, which package reflect does not.
+// checkMessage panics if wrap panics, which means that the message does not implement the actor's message type. It uses
+// a type assertion because the runtime's error names the missing method, and package reflect does not.
 func checkMessage(typ string, path func() string, wrap func()) {
 	defer func() {
 		if err := recover(); err != nil {

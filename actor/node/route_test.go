@@ -11,7 +11,7 @@ import (
 )
 
 type (
-	// tallyMessage is what a tally can be sent. Each message handles itself, in the tally's goroutine.
+	// tallyMessage is the message type of a tally. Each message has a handler, which runs in the tally's goroutine.
 	tallyMessage interface {
 		handle(*tally, *actor.Context[tallyMessage])
 	}
@@ -40,7 +40,7 @@ func (m show) handle(t *tally, _ *actor.Context[tallyMessage]) { m.Reply(total{t
 
 func newTally(*actor.Context[tallyMessage]) actor.Actor[tallyMessage] { return &tally{} }
 
-// The messages of an actor know their handler. So each route is one line, and a message without a handler does not
+// Each message type has its handler as a method, so a route is one line, and a message without a handler does not
 // compile.
 func ExampleRoute() {
 	service := func(n *node.Node) error {
@@ -67,7 +67,7 @@ func ExampleRoute() {
 // unhandled is a request that no actor handles.
 type unhandled struct{ node.Request[step, node.None] }
 
-func TestMessageOfAnotherActorRefusesTheInit(t *testing.T) {
+func TestRouteWithWrongMessageTypeFailsInit(t *testing.T) {
 	for want, route := range map[string]func(*node.Node){
 		"node: route x to tally: interface conversion: node_test.unhandled is not node_test.tallyMessage: missing method handle": func(n *node.Node) {
 			node.Route[unhandled](n, "x", actor.Spawn(n, "tally", newTally))

@@ -12,41 +12,41 @@ type Call struct {
 	Dest   string
 	Type   string
 	Fields any           // fields of the body, as for [wire.AppendMessage]
-	Within time.Duration // time until it fails; default WithinDefault
+	Within time.Duration // timeout; the default is WithinDefault
 	Retry  Retry
 }
 
-// WithinDefault is the default time for a call.
+// WithinDefault is the default timeout of a call.
 const WithinDefault = time.Second
 
-// Retry says how often to repeat a request without a reply. The zero Retry sends it once. Retry only requests that may
-// take effect twice, or that the receiver recognises by their msg_id, which stays the same.
+// Retry is the schedule for retransmitting a request that has no reply yet. The zero Retry sends the request once.
+// Retry only requests that are idempotent, or that the receiver deduplicates by msg_id, which is the same in every
+// attempt.
 type Retry struct {
-	First  time.Duration // wait before the second try; 0 means no second try
-	Factor float64       // factor between waits; values below 1 mean 2
-	Max    time.Duration // longest wait; 0 means unlimited
-	Jitter float64       // random variation of each wait, as a fraction of it, up to 1
+	First  time.Duration // delay before the first retry; 0 disables retries
+	Factor float64       // growth factor of the delay; values below 1 mean 2
+	Max    time.Duration // maximum delay; 0 means unlimited
+	Jitter float64       // random variation of each delay, as a fraction of it, up to 1
 }
 
-// DefaultRetry suits nodes about 100 ms apart.
+// DefaultRetry suits a latency of about 100 ms between nodes.
 var DefaultRetry = Retry{First: 500 * time.Millisecond, Factor: 2, Max: 4 * time.Second, Jitter: 0.2}
 
-// RPC sends a request to another node or a service. Its outcome arrives as the message that wrap returns. This is the
-// reply, decoded into an A, or an error:
+// RPC sends a request to another node or a service. The outcome arrives as the message that wrap returns for it. It is
+// either the reply, decoded into an A, or one of these errors:
 //
 //   - an [*Error] if the reply is an error, with any code including 0;
-//   - [actor.ErrTimeout] if no reply arrives in time, or the input of the node has ended;
-//   - a [*wire.FieldError] if the fields of the reply do not fit an A.
+//   - [actor.ErrTimeout] if no reply arrives in time, or the node's input has ended;
+//   - a [*wire.FieldError] if the reply's fields cannot be decoded into an A.
 //
-// Late replies, and replies from other nodes, are dropped and counted.
+// Late replies, and replies from any node other than the destination, are dropped and counted.
 //
-// RPC encodes the fields at once. It panics if that is impossible or the call has no destination.
+// RPC encodes the fields immediately. It panics if they cannot be encoded or the call has no destination.
 func RPC[M, A any](c *actor.Context[M], n *Node, call Call, wrap func(actor.Answer[A]) M) {
 	request(c, n, newPendingCall(call, newStep(call.Type, call.Fields)), wrap)
 }
 
-// request passes a call to the request table, which keeps its deadline. The deadline of the sender is a little later,
-// in case the table restarts.
+// request passes a call to the request table, which enforces its timeout.
 func request[M, A any](c *actor.Context[M], n *Node, x *pendingCall, wrap func(actor.Answer[A]) M) {
 	n.rpc.call(x, actor.ToMessage(c, func(raw actor.Answer[wire.Raw]) M {
 		answer := actor.Answer[A]{Err: raw.Err}
@@ -57,12 +57,14 @@ func request[M, A any](c *actor.Context[M], n *Node, x *pendingCall, wrap func(a
 	}))
 }
 
-const graceOfTable = time.Second
+// requestTableGrace is added to the caller's own timeout, which matters only if the request table restarts and loses
+// the call.
+const requestTableGrace = time.Second
 
-// pendingCall is a call without a reply. The caller creates it; then it belongs to the request table.
+// pendingCall is a call that is waiting for its reply. The caller creates it, and then the request table owns it.
 type pendingCall struct {
 	dest   string
-	steps  []step // those without a reply, the current one first
+	steps  []step // remaining steps, starting with the current one
 	within time.Duration
 	retry  Retry
 	answer interface { // an actor.Reply
@@ -70,7 +72,7 @@ type pendingCall struct {
 		Fail(error)
 	}
 
-	wait       time.Duration // before the last try, without jitter; 0 before the second
+	wait       time.Duration // the most recent retry delay, without jitter; 0 after a change of step
 	failsAt    time.Duration
 	retryTimer actor.Timer
 	deadline   actor.Timer
@@ -102,7 +104,7 @@ func newStep(typ string, fields any) step {
 	return step{typ, encoded}
 }
 
-// nextWait returns the time until the next try, without jitter, or 0 if there is none.
+// nextWait returns the delay before the next retry, without jitter, or 0 if there are no retries.
 func (x *pendingCall) nextWait() time.Duration {
 	bound := x.within // a longer wait has no effect
 	if x.retry.Max > 0 {
@@ -123,7 +125,7 @@ func (x *pendingCall) nextWait() time.Duration {
 	return x.wait
 }
 
-// jittered varies a wait by a random number from 0 to 1.
+// jittered applies the jitter to a delay. draw is a random number between 0 and 1.
 func (x *pendingCall) jittered(wait time.Duration, draw float64) time.Duration {
 	return time.Duration(float64(wait) * (1 + min(max(x.retry.Jitter, 0), 1)*(2*draw-1)))
 }

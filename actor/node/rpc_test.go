@@ -15,15 +15,15 @@ import (
 	"eddy/actor/node"
 )
 
-// probe is a service of one actor that does what a test tells it to.
+// probe is a service with one actor that runs the test's functions.
 type probe struct {
 	*soloist
 	node  *node.Node
 	ref   actor.Ref[any]
-	calls []outcomeOf // in the order in which they ended
+	calls []outcomeOf // in order of completion
 }
 
-// outcomeOf is how one call ended.
+// outcomeOf is the outcome of one call.
 type outcomeOf struct {
 	name  string
 	value string
@@ -47,7 +47,7 @@ func (p *probe) service(n *node.Node) error {
 	return nil
 }
 
-// newProbe is a node n1 alone in a simulator, after its init.
+// newProbe returns an initialised node n1 that is alone in a simulator.
 func newProbe(seed uint64, o node.Options) *probe {
 	p := &probe{}
 	w := actor.NewSimulator(seed)
@@ -58,13 +58,13 @@ func newProbe(seed uint64, o node.Options) *probe {
 	return p
 }
 
-// do has f done inside the actor.
+// do runs f inside the actor.
 func (p *probe) do(f func(*actor.Context[any])) {
 	p.ref.Send(f)
 	p.simulator.Run(0)
 }
 
-// call calls, and keeps how it ends under a name.
+// call sends a request and records its outcome under a name.
 func (p *probe) call(name string, call node.Call) {
 	p.do(func(c *actor.Context[any]) {
 		node.RPC(c, p.node, call, func(a actor.Answer[echoBody]) any {
@@ -73,13 +73,13 @@ func (p *probe) call(name string, call node.Call) {
 	})
 }
 
-// answer feeds an answer to the i-th line that the node said, from somebody.
+// answer feeds the node a reply to the i-th line that it wrote.
 func (p *probe) answer(i int, from, body string) {
 	p.Feed(fmt.Appendf(nil, `{"src":%q,"dest":"n1","body":{"in_reply_to":%s%s}}`, from, p.said[i].text("msg_id"), body))
 	p.simulator.Run(0)
 }
 
-// want fails unless the calls ended so, in this order.
+// want fails the test unless the calls had these outcomes, in this order.
 func (p *probe) want(t *testing.T, outcomes ...outcomeOf) {
 	t.Helper()
 	same := slices.EqualFunc(p.calls, outcomes, func(a, b outcomeOf) bool {
@@ -94,7 +94,7 @@ const ms = time.Millisecond
 
 var call = node.Call{Dest: "n2", Type: "echo", Fields: map[string]any{"echo": 7}, Within: 300 * ms}
 
-func TestCallIsSentOnceAndItsAnswerArrives(t *testing.T) {
+func TestCallIsSentOnceAndGetsItsReply(t *testing.T) {
 	p := newProbe(1, node.Options{})
 	p.call("a", call)
 	if len(p.said) != 1 || p.said[0].Dest != "n2" || !slices.Equal(p.said[0].fields(), []string{"echo", "msg_id", "type"}) || p.said[0].text("echo") != "7" {
@@ -109,7 +109,7 @@ func TestCallIsSentOnceAndItsAnswerArrives(t *testing.T) {
 	}
 }
 
-func TestEveryErrorCodeIsAnErrorZeroToo(t *testing.T) {
+func TestErrorReplyFailsCallEvenWithCodeZero(t *testing.T) {
 	for _, code := range []int{0, 1, 10, 11, 12, 13, 14, 20, 21, 22, 30, 1000, -1} {
 		p := newProbe(1, node.Options{})
 		p.call("a", call)
@@ -118,7 +118,7 @@ func TestEveryErrorCodeIsAnErrorZeroToo(t *testing.T) {
 	}
 }
 
-func TestErrorAnswerThatMakesNoSenseIsACrash(t *testing.T) {
+func TestMalformedErrorReplyBecomesError13(t *testing.T) {
 	for _, body := range []string{``, `,"text":"why"`, `,"code":"20"`, `,"code":null`, `,"code":1.5`, `,"code":20,"text":7`} {
 		p := newProbe(1, node.Options{})
 		p.call("a", call)
@@ -130,7 +130,7 @@ func TestErrorAnswerThatMakesNoSenseIsACrash(t *testing.T) {
 	}
 }
 
-func TestAnswerThatDoesNotFitIsAnError(t *testing.T) {
+func TestUndecodableReplyIsAnError(t *testing.T) {
 	p := newProbe(1, node.Options{})
 	p.call("a", call)
 	p.answer(0, "n2", `,"type":"echo_ok"`)
@@ -151,7 +151,7 @@ func TestCallFailsAtItsDeadline(t *testing.T) {
 		outcomeOf{"c", "", actor.ErrTimeout, node.WithinDefault})
 }
 
-func TestLateAnswersAreDroppedAndCounted(t *testing.T) {
+func TestLateRepliesAreDroppedAndCounted(t *testing.T) {
 	log, seen := logged(zapcore.InfoLevel)
 	p := newProbe(1, node.Options{Log: log})
 	p.call("a", call)
@@ -161,7 +161,7 @@ func TestLateAnswersAreDroppedAndCounted(t *testing.T) {
 	}
 	p.call("b", call)
 	p.answer(1, "n2", `,"type":"echo_ok","echo":2`)
-	p.answer(1, "n2", `,"type":"echo_ok","echo":3`) // a second one
+	p.answer(1, "n2", `,"type":"echo_ok","echo":3`) // a duplicate reply
 	p.want(t, outcomeOf{"a", "", actor.ErrTimeout, 300 * ms}, outcomeOf{"b", "2", nil, time.Second})
 	counts := ""
 	for _, e := range seen.All() {
@@ -172,7 +172,7 @@ func TestLateAnswersAreDroppedAndCounted(t *testing.T) {
 	}
 }
 
-func TestCallsThatTimeOutLeaveNothing(t *testing.T) {
+func TestTimedOutCallsLeakNothing(t *testing.T) {
 	p := newProbe(1, node.Options{})
 	patient := call
 	patient.Retry = node.DefaultRetry
@@ -193,7 +193,7 @@ func TestCallsThatTimeOutLeaveNothing(t *testing.T) {
 	}
 }
 
-func TestAnswerFromAnotherThanWasAskedIsIgnored(t *testing.T) {
+func TestReplyFromWrongNodeIsIgnored(t *testing.T) {
 	p := newProbe(1, node.Options{})
 	p.call("a", call)
 	p.answer(0, "n3", `,"type":"echo_ok","echo":"wrong"`)
@@ -203,7 +203,7 @@ func TestAnswerFromAnotherThanWasAskedIsIgnored(t *testing.T) {
 	p.want(t, outcomeOf{"a", `"right"`, nil, 0})
 }
 
-// tries are when the lines to n2 were said, in ms.
+// tries returns the times at which the node sent its lines to n2, in milliseconds.
 func (p *probe) tries() []int64 {
 	var all []int64
 	for _, at := range p.at {
@@ -212,7 +212,7 @@ func (p *probe) tries() []int64 {
 	return all
 }
 
-func TestRetriesBackOffUnderOneID(t *testing.T) {
+func TestRetriesBackOffAndKeepTheirMsgID(t *testing.T) {
 	for name, c := range map[string]struct {
 		retry node.Retry
 		tries []int64
@@ -241,7 +241,7 @@ func TestRetriesBackOffUnderOneID(t *testing.T) {
 	}
 }
 
-func TestRetriesEndWithTheAnswer(t *testing.T) {
+func TestRetriesStopAfterReply(t *testing.T) {
 	p := newProbe(1, node.Options{})
 	p.call("a", node.Call{Dest: "n2", Type: "echo", Within: time.Minute, Retry: node.Retry{First: 100 * ms}})
 	p.simulator.Run(350 * ms)
@@ -272,7 +272,7 @@ func TestJitterStaysWithinItsFraction(t *testing.T) {
 				t.Errorf("seed %d: a wait of %d ms, expected 800 to 1200", seed, wait)
 			}
 		}
-		wild := tries(seed, 50) // no fraction: counts as 1
+		wild := tries(seed, 50) // A jitter above 1 counts as 1.
 		for i := 1; i < len(wild); i++ {
 			if wait := wild[i] - wild[i-1]; wait > 2001 {
 				t.Errorf("seed %d: a wait of %d ms, expected at most 2000", seed, wait)
@@ -284,7 +284,7 @@ func TestJitterStaysWithinItsFraction(t *testing.T) {
 	}
 }
 
-func TestFieldsAreThoseOfTheCallWhateverBecomesOfThemLater(t *testing.T) {
+func TestRPCEncodesFieldsImmediately(t *testing.T) {
 	p := newProbe(1, node.Options{})
 	fields := map[string]any{"echo": 1}
 	p.do(func(c *actor.Context[any]) {
@@ -302,7 +302,7 @@ func TestFieldsAreThoseOfTheCallWhateverBecomesOfThemLater(t *testing.T) {
 	}
 }
 
-func TestCallThatMakesNoSenseHurtsOnlyItsCaller(t *testing.T) {
+func TestInvalidCallFailsOnlyItsCaller(t *testing.T) {
 	p := newProbe(1, node.Options{})
 	p.call("a", call)
 	for name, bad := range map[string]node.Call{
@@ -326,7 +326,7 @@ func TestCallThatMakesNoSenseHurtsOnlyItsCaller(t *testing.T) {
 	}
 }
 
-func TestKilledNodesIDsDoNotComeAgainThoughItsClockIsWrong(t *testing.T) {
+func TestMsgIDsAreNotReusedAfterKillWithClockSkew(t *testing.T) {
 	w := actor.NewSimulator(1)
 	used := map[string]bool{}
 	for _, ahead := range []time.Duration{0, 0, -10 * time.Second, -10 * time.Second, time.Hour} {

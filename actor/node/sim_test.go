@@ -16,8 +16,8 @@ import (
 	"eddy/testbench/cluster/service"
 )
 
-// counting is a service whose nodes count in lin-kv, each add a compare and set that is tried until it holds, and tell
-// their peers, with retries.
+// counting is a service whose nodes keep a sum in lin-kv. Each add retries a compare-and-set until it succeeds, and
+// then notifies the peers, with retransmissions.
 func counting(n *node.Node) error {
 	type addBody struct {
 		Delta int64 `json:"delta" wire:"required"`
@@ -44,7 +44,8 @@ func counting(n *node.Node) error {
 				node.CompareAndSet(c, n.LinKV(), "sum", m.from, m.from+m.request.Body.Delta, true, node.KVOptions{}, func(err error) any {
 					return func(c *actor.Context[any]) {
 						if code(err) == 22 {
-							c.After(time.Duration(c.Rand().IntN(1000))*time.Millisecond, m.request) // somebody was faster
+							// Another add won the race.
+							c.After(time.Duration(c.Rand().IntN(1000))*time.Millisecond, m.request)
 							return
 						}
 						if err != nil {
@@ -74,8 +75,8 @@ func counting(n *node.Node) error {
 	return nil
 }
 
-// countTogether has three nodes count over a network with latency, and returns every message with its time, and the
-// replies.
+// countTogether runs three counting nodes on a network with latency. It returns a log of all messages with their times,
+// and the replies.
 func countTogether(t testing.TB, seed uint64) (journal []byte, replies []*nodetest.Message) {
 	c := nodetest.Empty(t, seed, counting)
 	c.IDs = []string{"n1", "n2", "n3"}
@@ -94,7 +95,7 @@ func countTogether(t testing.TB, seed uint64) (journal []byte, replies []*nodete
 	return journal, replies
 }
 
-func TestSameSeedGivesAClusterTheSameOutputByteForByte(t *testing.T) {
+func TestSimulatedClusterIsDeterministic(t *testing.T) {
 	runs := map[string]uint64{}
 	for seed := range uint64(30) {
 		first, _ := countTogether(t, seed)
@@ -112,7 +113,7 @@ func TestSameSeedGivesAClusterTheSameOutputByteForByte(t *testing.T) {
 	}
 }
 
-func TestClusterCountsRightWhateverTheSeed(t *testing.T) {
+func TestClusterComputesCorrectSumForEverySeed(t *testing.T) {
 	for seed := range uint64(30) {
 		_, replies := countTogether(t, seed)
 		best, answers := int64(0), 0
@@ -148,7 +149,7 @@ func TestLinesArriveInTheOrderInWhichTheyWereFed(t *testing.T) {
 	}
 }
 
-func TestNodesMayBeWiredStraightTogether(t *testing.T) {
+func TestOutputMayFeedAnotherNodeDirectly(t *testing.T) {
 	w := actor.NewSimulator(1)
 	hops := 0
 	relay := func(n *node.Node) error {
@@ -177,7 +178,7 @@ func TestNodesMayBeWiredStraightTogether(t *testing.T) {
 	}
 }
 
-func TestSimulatedNodeKeepsToTheLimitOfALine(t *testing.T) {
+func TestSimulatedNodeEnforcesLineLimit(t *testing.T) {
 	line := echo(2, `"`+strings.Repeat("x", 1000)+`"`)
 	for _, ending := range []string{"", "\n"} {
 		for limit, code := range map[int]string{len(line): "", len(line) - 1: "12"} {
@@ -191,7 +192,7 @@ func TestSimulatedNodeKeepsToTheLimitOfALine(t *testing.T) {
 	}
 }
 
-func TestErrSaysWhyASimulatedNodeEnded(t *testing.T) {
+func TestErrReportsWhySimulatedNodeExited(t *testing.T) {
 	unable := errors.New("unable")
 	w, refuses := alone(1, func(*node.Node) error { return unable }, node.Options{})
 	w.Run(time.Minute)
@@ -253,7 +254,7 @@ func TestNodeMayBeKilledFromAnywhereAndTwice(t *testing.T) {
 	}
 }
 
-func TestLogOfASimulatedNodeTellsVirtualTime(t *testing.T) {
+func TestSimulatedNodeLogsVirtualTime(t *testing.T) {
 	log, seen := logged(zapcore.WarnLevel)
 	w, n := alone(1, parrot, node.Options{Log: log})
 	w.Run(time.Minute)
@@ -264,7 +265,7 @@ func TestLogOfASimulatedNodeTellsVirtualTime(t *testing.T) {
 	}
 }
 
-// parsedMessage is a message whose envelope is known, as a simulated network has it.
+// parsedMessage is a message whose envelope is already parsed, as in a simulated network.
 type parsedMessage struct{ body string }
 
 func (m parsedMessage) Parts() (src, dest string, body []byte) { return "c1", "n1", []byte(m.body) }
@@ -273,7 +274,7 @@ func (m parsedMessage) Line() []byte {
 	return fmt.Appendf(nil, `{"id":1,"src":"c1","dest":"n1","body":%s}`, m.body)
 }
 
-func TestAParsedMessageIsHandledLikeItsLine(t *testing.T) {
+func TestFeedMessageIsEquivalentToFeed(t *testing.T) {
 	run := func(feed func(*node.Simulated, parsedMessage)) string {
 		var out strings.Builder
 		w := actor.NewSimulator(1)

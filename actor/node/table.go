@@ -16,8 +16,8 @@ import (
 type rpcMessage struct {
 	kind   rpcKind
 	number int64        // msg_id; unused by rpcCall and rpcInputEnd
-	call   *pendingCall // of rpcCall
-	answer *rpcReply    // of rpcAnswer
+	call   *pendingCall // set for rpcCall
+	answer *rpcReply    // set for rpcAnswer
 }
 
 type rpcKind uint8
@@ -25,8 +25,8 @@ type rpcKind uint8
 const (
 	rpcCall     rpcKind = iota // begin a call
 	rpcAnswer                  // a reply arrived
-	rpcRetry                   // timer: repeat the request
-	rpcDeadline                // timer: the call has failed
+	rpcRetry                   // timer: retransmit the request
+	rpcDeadline                // timer: the call has timed out
 	rpcInputEnd                // no more replies can arrive
 )
 
@@ -35,7 +35,7 @@ type rpcReply struct {
 	body      wire.Raw
 }
 
-// requests is the request table, as others reach it.
+// requests is the interface through which the rest of the node uses the request table.
 type requests interface {
 	call(x *pendingCall, by actor.Asker[wire.Raw])
 	answered(number int64, r *rpcReply, source *actor.Source)
@@ -45,7 +45,7 @@ type requests interface {
 type requestsRef struct{ to actor.Ref[rpcMessage] }
 
 func (r requestsRef) call(x *pendingCall, by actor.Asker[wire.Raw]) {
-	actor.AskBy(by, r.to, x.within+graceOfTable, func(answer actor.Reply[wire.Raw]) rpcMessage {
+	actor.AskBy(by, r.to, x.within+requestTableGrace, func(answer actor.Reply[wire.Raw]) rpcMessage {
 		x.answer = answer
 		return rpcMessage{kind: rpcCall, call: x}
 	})
@@ -59,21 +59,21 @@ func (r requestsRef) endInput() (told bool) {
 	return r.to.Send(rpcMessage{kind: rpcInputEnd}) != actor.Rejected
 }
 
-// requestTable is the actor that owns this node's requests without a reply, their msg_ids and their deadlines.
+// requestTable is the actor that owns this node's outstanding requests, with their msg_ids and deadlines.
 type requestTable struct {
 	node       *Node
-	last       *int64 // last msg_id
+	last       *int64 // the last msg_id used; survives restarts of the actor
 	open       map[int64]*pendingCall
 	inputEnded bool
 	late       int
-	lateAt     int // next count to log
+	lateAt     int // the value of late at which to log next
 }
 
 const rpcCapacity = 1024
 
-// spawnRPC spawns the request table. A late reply must never match a request of a later incarnation. So msg_ids
-// continue after a restart of the actor, and start at the current time in microseconds, which makes them differ from
-// those of a node that was killed. The clock may be wrong, even before firstMsgIDAt.
+// spawnRPC spawns the request table. A late reply must never match a request of a later incarnation. Therefore msg_ids
+// continue across a restart of the actor, and they start at the current time in microseconds, so that they differ from
+// the msg_ids used before the node was killed. The clock may be skewed, even to a time before firstMsgIDAt.
 func spawnRPC(n *Node) actor.Ref[rpcMessage] {
 	var last int64
 	return actor.Spawn(n, "rpc", func(c *actor.Context[rpcMessage]) actor.Actor[rpcMessage] {
@@ -84,8 +84,8 @@ func spawnRPC(n *Node) actor.Ref[rpcMessage] {
 	}, actor.Capacity(rpcCapacity))
 }
 
-// firstMsgIDAt is the time at which msg_ids start at 1, and a Simulator's time begins. Msg_ids stay below 2^53, which
-// every JSON parser keeps exact, for centuries.
+// firstMsgIDAt is the time at which msg_ids start at 1. A Simulator's clock starts at the same time. For centuries,
+// msg_ids stay below 2^53, up to which every JSON parser represents integers exactly.
 var firstMsgIDAt = time.Date(2025, 1, 1, 0, 0, 0, 0, time.UTC)
 
 func (t *requestTable) Receive(c *actor.Context[rpcMessage], m rpcMessage) {
@@ -129,7 +129,7 @@ func (t *requestTable) enter(c *actor.Context[rpcMessage], x *pendingCall) int64
 	return number
 }
 
-// send sends the current step, and schedules the next try.
+// send sends the current step, and schedules its retransmission.
 func (t *requestTable) send(c *actor.Context[rpcMessage], number int64, x *pendingCall) {
 	from := c.Source()
 	t.node.write(wire.Header{Src: t.node.id, Dest: x.dest, Type: x.steps[0].typ, MsgID: number, HasMsgID: true}, x.steps[0].fields, &from)

@@ -9,9 +9,9 @@ import (
 	"eddy/actor/node/wire"
 )
 
-// TestRestartOfTheTableConfusesNoAnswers: the table panics with one call open. Its asker is not left waiting, an answer
-// to that call fits no later one, and the msg_ids go on.
-func TestRestartOfTheTableConfusesNoAnswers(t *testing.T) {
+// The table panics while one call is outstanding. That call must still time out, a late reply to it must not match a
+// later call, and the msg_ids must continue.
+func TestRequestTableRestartDoesNotMismatchReplies(t *testing.T) {
 	w := actor.NewSimulator(1)
 	var n *Node
 	var ended []string
@@ -34,7 +34,7 @@ func TestRestartOfTheTableConfusesNoAnswers(t *testing.T) {
 	}
 	asker.Send("first")
 	w.Run(0)
-	// A line feed inside fields cannot be written: the table panics over it.
+	// Fields with a line feed cannot be written, so the table panics.
 	n.rpc.(requestsRef).to.Send(rpcMessage{kind: rpcCall, call: &pendingCall{dest: "n2", within: time.Second, steps: []step{{"bad", wire.Encoded("\n")}}}})
 	w.Run(0)
 	asker.Send("second")

@@ -13,7 +13,7 @@ import (
 	"eddy/actor/node"
 )
 
-// noted is a record as a reader of the log sees it.
+// noted is a trace record as parsed from the log.
 type noted struct {
 	Time   int64           `json:"time"`
 	Event  string          `json:"event"`
@@ -34,7 +34,7 @@ type noted struct {
 	Count  int             `json:"count"`
 }
 
-// recordsOf reads records strictly: a field that the table in docs/traces.md has not is a fault.
+// recordsOf parses records strictly. A field that is not in the table in docs/traces.md fails the test.
 func recordsOf(t *testing.T, log []byte) []noted {
 	t.Helper()
 	var all []noted
@@ -50,12 +50,12 @@ func recordsOf(t *testing.T, log []byte) []noted {
 	return all
 }
 
-// where are the records of an actor's event.
+// where returns the records with the given event and actor.
 func where(all []noted, event, path string) []noted {
 	return slices.DeleteFunc(slices.Clone(all), func(r noted) bool { return r.Event != event || r.Actor != path })
 }
 
-// gathered takes records from any goroutine.
+// gathered collects records from any goroutine.
 type gathered chan []byte
 
 func (g gathered) options(mode node.TraceMode, sample int) node.TraceOptions {
@@ -85,7 +85,7 @@ func telling(n *node.Node) error {
 	return nil
 }
 
-func TestEveryRecordOfALiveNodeLeadsToARequest(t *testing.T) {
+func TestLiveTraceLinksOutputToRequests(t *testing.T) {
 	for _, mode := range []node.TraceMode{node.TraceMessages, node.TraceFull} {
 		t.Run(string(mode), func(t *testing.T) {
 			var in strings.Builder
@@ -131,7 +131,7 @@ func TestEveryRecordOfALiveNodeLeadsToARequest(t *testing.T) {
 	}
 }
 
-func TestTracedNodeSaysTheSameToClientsAndMarksWhatItSaysToNodes(t *testing.T) {
+func TestTracingMarksOnlyMessagesToPeers(t *testing.T) {
 	input := initLine + "\n" + request(2, "number", `,"n":1`) + "\n" + request(3, "number", `,"n":0`) + "\n"
 	plain := run(t, telling, node.Options{}, input)
 	log := make(gathered, 1000)
@@ -153,7 +153,7 @@ func TestTracedNodeSaysTheSameToClientsAndMarksWhatItSaysToNodes(t *testing.T) {
 	}
 }
 
-// overTwo has two simulated nodes, traced in full, tell each other numbers.
+// overTwo starts two fully traced simulated nodes that send each other numbers.
 func overTwo(seed uint64, sample int) (logs map[string][]byte, w *actor.Simulator, nodes map[string]*node.Simulated) {
 	w = actor.NewSimulator(seed)
 	nodes, logs = map[string]*node.Simulated{}, map[string][]byte{}
@@ -172,7 +172,7 @@ func start(w *actor.Simulator, nodes map[string]*node.Simulated, logs map[string
 	nodes[name].Feed(fmt.Appendf(nil, `{"src":"c0","dest":%q,"body":{"type":"init","msg_id":1,"node_id":%q,"node_ids":["n1","n2"]}}`, name, name))
 }
 
-func TestMarksLeadFromNodeToNode(t *testing.T) {
+func TestTraceIDsPropagateBetweenNodes(t *testing.T) {
 	logs, w, nodes := overTwo(1, 1)
 	nodes["n1"].Feed([]byte(request(2, "number", `,"n":1`)))
 	w.Run(time.Second)
@@ -222,7 +222,7 @@ func TestSampledTraceHasTheSameChainsOnEveryNode(t *testing.T) {
 	}
 }
 
-func TestKilledNodeRecordsNothingAndItsNextIncarnationHasOtherIDs(t *testing.T) {
+func TestKillStopsTraceAndRestartUsesNewIDs(t *testing.T) {
 	logs, w, nodes := overTwo(1, 1)
 	nodes["n1"].Feed([]byte(request(2, "number", `,"n":1`)))
 	w.Run(time.Second)
@@ -247,7 +247,7 @@ func TestKilledNodeRecordsNothingAndItsNextIncarnationHasOtherIDs(t *testing.T) 
 	}
 }
 
-func TestBodiesAreCutAtTheirBound(t *testing.T) {
+func TestTracedBodiesAreTruncatedToBodyMax(t *testing.T) {
 	log := make(gathered, 1000)
 	o := log.options(node.TraceMessages, 1)
 	o.BodyMax = 60

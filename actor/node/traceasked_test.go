@@ -2,7 +2,7 @@ package node
 
 import "testing"
 
-func TestTraceIsAskedForByTheEnvironment(t *testing.T) {
+func TestTraceOptionsFromEnvironment(t *testing.T) {
 	for _, c := range []struct {
 		value string
 		want  TraceOptions

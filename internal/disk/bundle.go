@@ -15,9 +15,10 @@ import (
 	"eddy/actor/node"
 )
 
-// Bundle returns the first file of a disk that has only one, such as a [node.Disk] in an object store. All files are in
-// it, and in memory: a line that lists them, and their bytes. What is appended to the last of them is appended to the
-// disk. Any other change replaces its content with the next sync.
+// Bundle stores several files on a disk that has only one, such as a [node.Disk] in an object store, and returns the
+// first of them. The disk holds a line that lists the files, followed by their contents, which are also kept in memory.
+// An append to the last file is passed on to the disk as an append. After any other change, the next sync replaces the
+// disk's contents.
 func Bundle(d node.Disk) (*File, error) {
 	all, err := d.Read()
 	if err != nil {
@@ -33,22 +34,22 @@ func Bundle(d node.Disk) (*File, error) {
 type bundle struct {
 	disk  node.Disk
 	files map[string]*bundled
-	last  *bundled // its bytes end the disk
-	begin int64    // of its bytes on the disk
-	stale bool     // the disk does not have all changes
+	last  *bundled // the file whose contents come last on the disk
+	begin int64    // offset of that file on the disk
+	stale bool     // some changes have not been written to the disk
 }
 
 type bundled struct{ bytes []byte }
 
-// bundleMagic begins the line that lists the files. Versions that know no bundles take it for a later kind of journal.
+// bundleMagic begins the line that lists the files. Versions without bundles treat it as a newer journal format.
 const bundleMagic = "eddy journal 3 "
 
 type bundleEntry struct {
 	Name  string `json:"name"`
-	Bytes int    `json:"bytes"` // the last file has all that follow
+	Bytes int    `json:"bytes"` // the last file also includes any bytes beyond this length
 }
 
-// parse reads the content of the disk. Without a list, it is the first file.
+// parse reads the contents of the disk. If they do not start with a list, they are the contents of the first file.
 func (b *bundle) parse(all []byte) error {
 	line, rest, found := bytes.Cut(all, []byte("\n"))
 	list, is := bytes.CutPrefix(line, []byte(bundleMagic))
@@ -80,7 +81,7 @@ func (b *bundle) sync() error {
 		return b.disk.Sync()
 	}
 	names := slices.Sorted(maps.Keys(b.files))
-	slices.SortStableFunc(names, func(x, y string) int { return cmp.Compare(b.place(x), b.place(y)) })
+	slices.SortStableFunc(names, func(x, y string) int { return cmp.Compare(b.sortKey(x), b.sortKey(y)) })
 	var entries []bundleEntry
 	var content []byte
 	for _, name := range names {
@@ -100,8 +101,8 @@ func (b *bundle) sync() error {
 	return nil
 }
 
-// place is 1 for the last file, and 0 for the others.
-func (b *bundle) place(name string) int {
+// sortKey returns 1 for the last file, and 0 for the others.
+func (b *bundle) sortKey(name string) int {
 	if b.files[name] == b.last {
 		return 1
 	}
@@ -224,7 +225,7 @@ func (f bundleFile) WriteAt(p []byte, at int64) (n int, err error) {
 	err = f.with(func(b *bundle) error {
 		if f.file == b.last && !b.stale && at == int64(len(f.file.bytes)) {
 			if err := b.disk.Append(p); err != nil {
-				return err // the caller cuts off the part that was written
+				return err // The caller truncates the partial write.
 			}
 		} else {
 			b.last, b.stale = f.file, true

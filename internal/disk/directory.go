@@ -8,11 +8,11 @@ import (
 	"path/filepath"
 )
 
-// Suffix is the end of the name of a node's first file, after the node's id.
+// Suffix follows the node's ID in the name of the node's first file.
 const Suffix = ".journal"
 
-// Open opens the disk of a node in a directory, and returns its first file. It creates what does not exist. If another
-// process has the disk open, Open fails.
+// Open opens a node's disk in a directory, and returns its first file. It creates the directory and the file if
+// necessary. Open fails if another process has the disk open.
 func Open(dir, id string) (*File, error) {
 	f, err := open(dir, id)
 	switch {
@@ -49,13 +49,14 @@ func open(dir, id string) (*File, error) {
 	return f, nil
 }
 
-// makeDirectory makes a directory with its parents, and makes them durable with sync: a new name is in its parent.
+// makeDirectory creates a directory and its parents. A directory's name is stored in its parent, so makeDirectory calls
+// sync for the parent of each directory that it creates.
 func makeDirectory(dir string, sync func(dir string) error) error {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return err
 	}
-	var parents []string // of each directory that does not exist
+	var parents []string // the parent of each directory that does not exist yet
 	for d := dir; ; d = filepath.Dir(d) {
 		if _, err := os.Stat(d); !errors.Is(err, os.ErrNotExist) {
 			break
@@ -91,7 +92,7 @@ func (d realDirectory) openAs(name string, flag int) (file, error) {
 		return nil, err
 	}
 	if info, err := f.Stat(); err == nil && info.Mode().Perm()&0o077 != 0 {
-		_ = f.Chmod(0o600) // it fails for a file of another user, which stays usable
+		_ = f.Chmod(0o600) // This fails for another user's file, which is still usable.
 	}
 	return realFile{f}, nil
 }
@@ -103,7 +104,7 @@ func (d realDirectory) link(from, to string) error {
 	if os.Link(d.path(from), d.path(to)) == nil {
 		return nil
 	}
-	source, err := os.Open(d.path(from)) // the file system has no links
+	source, err := os.Open(d.path(from)) // The file system has no hard links, so copy the file.
 	if err != nil {
 		return err
 	}

@@ -28,7 +28,7 @@ func content(t *testing.T, d node.Disk) string {
 	return string(all)
 }
 
-// kinds are a disk in a file, a simulated one and one of one's own, each with what opens it again.
+// kinds returns, for a real, a simulated and a bundled disk, a function that opens or reopens it.
 func kinds(t *testing.T) map[string]func() node.Disk {
 	dir, s, own := t.TempDir(), &Simulated{}, &ownDisk{}
 	var f *File
@@ -51,7 +51,7 @@ func kinds(t *testing.T) map[string]func() node.Disk {
 	}
 }
 
-func TestDiskHasWhatWasAppendedCutAndReplaced(t *testing.T) {
+func TestAppendTruncateAndReplacePersist(t *testing.T) {
 	for name, open := range kinds(t) {
 		t.Run(name, func(t *testing.T) {
 			d := open()
@@ -83,7 +83,7 @@ func TestDiskHasWhatWasAppendedCutAndReplaced(t *testing.T) {
 	}
 }
 
-// ownDisk is a disk that a user wrote.
+// ownDisk is a disk as a user might implement it.
 type ownDisk struct {
 	bytes    []byte
 	replaced int
@@ -129,7 +129,7 @@ func TestBundleOpensAnEarlierFileAndAppendsToTheLast(t *testing.T) {
 	}
 }
 
-func TestSecondProcessIsKeptFromAFile(t *testing.T) {
+func TestOpenDiskIsLocked(t *testing.T) {
 	dir := t.TempDir()
 	f, err := Open(dir, "n1")
 	must(t, err)
@@ -142,7 +142,7 @@ func TestSecondProcessIsKeptFromAFile(t *testing.T) {
 	must(t, other.Close())
 }
 
-func TestNewDirectoryIsDurableUpToTheFirstThatExisted(t *testing.T) {
+func TestMakeDirectorySyncsParentsOfNewDirectories(t *testing.T) {
 	top := t.TempDir()
 	var synced []string
 	sync := func(dir string) error {
@@ -160,7 +160,7 @@ func TestNewDirectoryIsDurableUpToTheFirstThatExisted(t *testing.T) {
 	}
 }
 
-func TestDirectoryThatIsAFileIsNamed(t *testing.T) {
+func TestOpenReportsPathThatIsNotADirectory(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "data")
 	must(t, os.WriteFile(file, nil, 0o644))
 	want := "the data directory " + file + " cannot be used: mkdir " + file + ": not a directory. Use one in which this process may write"
@@ -169,8 +169,8 @@ func TestDirectoryThatIsAFileIsNamed(t *testing.T) {
 	}
 }
 
-// A kill between any two steps of a replacement leaves the old file, whatever lies beside it.
-func TestRemainsOfAReplacementAreNoHindrance(t *testing.T) {
+// A kill in the middle of Replace leaves the old file intact, and may leave a temporary file behind.
+func TestReplaceOverwritesLeftoverTemporaryFile(t *testing.T) {
 	dir := t.TempDir()
 	must(t, os.WriteFile(filepath.Join(dir, "n1.journal.new"), []byte("half of"), 0o644))
 	f, err := Open(dir, "n1")
@@ -217,7 +217,7 @@ func TestKillLosesOnlyWhatWasNotSynced(t *testing.T) {
 	}
 }
 
-func TestWhatAFailedSyncHasGivenUpIsNotSavedByTheNext(t *testing.T) {
+func TestLaterSyncDoesNotRecoverFailedSync(t *testing.T) {
 	s := &Simulated{}
 	d := s.Open()
 	must(t, d.Append([]byte("kept")))
@@ -236,15 +236,15 @@ func TestWhatAFailedSyncHasGivenUpIsNotSavedByTheNext(t *testing.T) {
 	}
 }
 
-// powerFailure kills a disk until more than its process has ended.
+// powerFailure kills a disk repeatedly until one of the kills is a power failure.
 func powerFailure(s *Simulated) {
 	for seed := uint64(0); len(s.files[""].lost) > 0; seed++ {
 		s.Kill(rand.New(rand.NewPCG(seed, 1)))
 	}
 }
 
-// The operating system still has the bytes when only the process has ended, and counts them as written.
-func TestWhatAFailedSyncHasGivenUpIsThereUntilAPowerFailureUnlessItIsWrittenAgain(t *testing.T) {
+// If only the process has died, the operating system still has the bytes, and considers them written.
+func TestRenewMakesBytesOfFailedSyncDurable(t *testing.T) {
 	for _, again := range []bool{false, true} {
 		s := &Simulated{}
 		d := s.Open()
@@ -317,8 +317,8 @@ func (f *faultyFile) WriteAt(p []byte, at int64) (int, error) {
 
 func (f *faultyFile) Sync() error { return errors.Join(f.file.Sync(), f.dir.fails()) }
 
-// A full disk is an ordinary error only where the old bytes are known to be there.
-func TestReplacementThatFailsAtAnyStepLeavesTheOldBytesOrTheNew(t *testing.T) {
+// ErrDiskFull is returned only if the old bytes are known to be intact.
+func TestReplaceIsAtomicUnderFailureAtAnyStep(t *testing.T) {
 	outcomes := ""
 	for _, err := range []error{syscall.ENOSPC, syscall.EDQUOT, syscall.EIO} {
 		for step := 1; step <= 5; step++ {
@@ -376,7 +376,7 @@ func TestOnlyTheOwnerReadsTheFiles(t *testing.T) {
 	}
 }
 
-func TestFullDiskTakesAPartAndGivesItBack(t *testing.T) {
+func TestPartialWriteOnFullDiskCanBeTruncated(t *testing.T) {
 	s := &Simulated{}
 	d := s.Open()
 	must(t, d.Append([]byte("kept")))
@@ -399,7 +399,7 @@ func TestFullDiskTakesAPartAndGivesItBack(t *testing.T) {
 	}
 }
 
-func TestFlipChangesOneBitOfWhatIsSynced(t *testing.T) {
+func TestFlipChangesOneSyncedBit(t *testing.T) {
 	seen := map[int]bool{}
 	for seed := range uint64(200) {
 		rng := rand.New(rand.NewPCG(seed, 1))

@@ -9,18 +9,18 @@ import (
 	"eddy/actor/node"
 )
 
-// directory is where a disk has its files: a directory of the operating system, or a [Simulated] disk.
+// directory holds the files of a disk. It is a directory of the operating system, a [Simulated] disk or a bundle.
 type directory interface {
 	// open opens a file for reads and writes.
 	open(name string) (file, error)
-	// create is open for a file that need not exist, and empties it.
+	// create creates or truncates a file, and opens it.
 	create(name string) (file, error)
 	// link gives a file a second name. Where that is impossible, it makes a durable copy.
 	link(from, to string) error
 	rename(from, to string) error
 	remove(name string) error
 	names() ([]string, error)
-	// sync makes the names durable.
+	// sync makes the directory entries durable.
 	sync() error
 	// path returns a name for errors.
 	path(name string) string
@@ -35,13 +35,13 @@ type file interface {
 	Sync() error
 }
 
-// File is a file of a disk that belongs to one actor.
+// File is one file of a disk. It belongs to one actor.
 type File struct {
 	dir  directory
 	name string
 	file file
 	size int64
-	lock io.Closer // of the disk's first file
+	lock io.Closer // the disk's lock; set only in the first file
 }
 
 var _ node.Disk = (*File)(nil)
@@ -92,8 +92,8 @@ func (f *File) Append(p []byte) error {
 // Sync makes the file durable.
 func (f *File) Sync() error { return f.file.Sync() }
 
-// Renew writes the bytes from an offset on again, and syncs them. After a failed sync, the operating system may have
-// them in memory only, and count them as written: a later sync succeeds and writes nothing.
+// Renew rewrites the bytes from an offset to the end, and syncs them. After a failed sync, the operating system may
+// hold those bytes only in memory and yet consider them written, so that a later sync succeeds without writing them.
 func (f *File) Renew(from int64) error {
 	p := make([]byte, f.size-from)
 	if _, err := f.ReadAt(p, from); err != nil {
@@ -105,7 +105,7 @@ func (f *File) Renew(from int64) error {
 	return f.Sync()
 }
 
-// Truncate cuts the file and syncs it.
+// Truncate shortens the file to size bytes and syncs it.
 func (f *File) Truncate(size int64) error {
 	if err := f.file.Truncate(size); err != nil {
 		return err
@@ -114,10 +114,10 @@ func (f *File) Truncate(size int64) error {
 	return f.Sync()
 }
 
-// temporary ends the name of the file that replaces another.
+// temporary is the suffix of the temporary file that Replace writes.
 const temporary = ".new"
 
-// Replace writes a file beside the old one, syncs it and renames it.
+// Replace replaces the contents atomically: it writes a temporary file, syncs it and renames it.
 func (f *File) Replace(p []byte) error {
 	next, err := f.write(f.name+temporary, p)
 	if err == nil {
@@ -134,7 +134,8 @@ func (f *File) Replace(p []byte) error {
 	return errors.Join(f.dir.sync(), old.Close())
 }
 
-// syncBytes is how much of a new file is written between two syncs, so that other files need not wait long for theirs.
+// syncBytes is the number of bytes of a new file that are written between two syncs. It keeps the syncs of other files
+// from being delayed for long.
 const syncBytes = 4 << 20
 
 func (f *File) write(name string, p []byte) (file, error) {
@@ -150,7 +151,7 @@ func (f *File) write(name string, p []byte) (file, error) {
 	return next, err
 }
 
-// Create creates another file of the disk, durably, or replaces it. Its name has a suffix after that of f.
+// Create durably creates or replaces another file of the disk. The file's name is f's name followed by suffix.
 func (f *File) Create(suffix string, p []byte) error {
 	next, err := f.write(f.name+suffix, p)
 	if next != nil {
@@ -173,10 +174,10 @@ func (f *File) Link(suffix string) error {
 // Beside opens a file that was created by Create or Link.
 func (f *File) Beside(suffix string) (*File, error) { return openFile(f.dir, f.name+suffix) }
 
-// Remove removes the file that Beside opens. The name may be there again after a power failure.
+// Remove removes the file with the given suffix. The file may reappear after a power failure.
 func (f *File) Remove(suffix string) error { return f.dir.remove(f.name + suffix) }
 
-// Suffixes returns what Beside needs to open each of the other files, sorted.
+// Suffixes returns the suffixes of the disk's other files, sorted.
 func (f *File) Suffixes() ([]string, error) {
 	names, err := f.dir.names()
 	var suffixes []string
@@ -188,8 +189,8 @@ func (f *File) Suffixes() ([]string, error) {
 	return suffixes, err
 }
 
-// unwritten makes the error of a full disk [node.ErrDiskFull]. It is for operations whose failure leaves the old bytes
-// as they were. Others must not use it: after a failed sync, the state of the file is unknown.
+// unwritten converts a disk-full error to [node.ErrDiskFull]. It is only for operations whose failure leaves the old
+// bytes intact. Other operations must not use it: after a failed sync, the state of the file is unknown.
 func (f *File) unwritten(err error) error {
 	if full(err) {
 		return fmt.Errorf("%s: %w", f.Name(), node.ErrDiskFull)

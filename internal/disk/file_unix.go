@@ -10,15 +10,15 @@ import (
 	"time"
 )
 
-// lockPatience is how long to wait for the lock: a process that was just killed may still hold it.
-const lockPatience = time.Second
+// lockTimeout is how long to wait for the lock, which a process that was just killed may still hold.
+const lockTimeout = time.Second
 
 func lockFile(path string) (*os.File, error) {
 	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
 		return nil, err
 	}
-	for until := time.Now().Add(lockPatience); ; time.Sleep(10 * time.Millisecond) {
+	for until := time.Now().Add(lockTimeout); ; time.Sleep(10 * time.Millisecond) {
 		err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
 		switch {
 		case err == nil:

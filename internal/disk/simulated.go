@@ -12,44 +12,46 @@ import (
 	"time"
 )
 
-// Simulated is the disk of a simulated node, through all its incarnations. Its faults may be changed at any time.
+// Simulated is the disk of a simulated node. It persists across the node's incarnations. Its faults may be changed at
+// any time.
 type Simulated struct {
 	Faults Faults
 
 	files       map[string]*inode
-	durable     map[string]*inode // the names after a power failure
+	durable     map[string]*inode // the directory entries as of the last sync
 	incarnation int
 	opened      bool
-	failed      bool // a sync, in this incarnation
+	failed      bool // a sync has failed in this incarnation
 }
 
-// Faults are the present faults of a disk.
+// Faults holds the faults that a disk currently has.
 type Faults struct {
-	Full bool // the disk takes no more bytes
-	// Late makes a full disk take the bytes and fail the sync, as file systems do that allocate late.
+	Full bool // files cannot grow
+	// Late makes a full disk accept writes and fail the sync instead, like a file system with delayed allocation.
 	Late      bool
 	SyncFails bool
-	Slow      int // factor of its latency; 0 stands for 1
-	// Step makes one operation fail, with Err: 1 is the next write, sync, cut, rename or removal.
+	Slow      int // multiplier for the sync latency; 0 means 1
+	// Step, if positive, makes one operation fail with Err. 1 selects the next write, sync, truncation, link, rename or
+	// removal, 2 the one after it, and so on.
 	Step int
 	Err  error
 }
 
-// inode is the bytes of a file.
+// inode holds the contents of a file.
 type inode struct {
 	bytes  []byte
 	synced int
-	lost   []span // that a failed sync did not write, and that a later one takes for written
-	again  []span // written again since the last sync
+	lost   []span // ranges that a failed sync did not write, and that later syncs consider written
+	again  []span // ranges that were overwritten since the last sync
 }
 
 type span struct{ from, to int }
 
-// sector is the bytes that a disk writes whole or not at all.
+// sector is the number of bytes that a disk writes atomically.
 const sector = 512
 
-// Opened is the first file of a disk, for one incarnation of a node. After the incarnation's end its methods do
-// nothing.
+// Opened is the first file of a disk, as seen by one incarnation of a node. Once that incarnation has terminated, its
+// writes have no effect.
 type Opened struct {
 	*File
 	disk *Simulated
@@ -78,7 +80,7 @@ func (o *Opened) Latency(mean time.Duration, rng *rand.Rand) time.Duration {
 // Used reports whether a node has read the disk.
 func (s *Simulated) Used() bool { return s.opened }
 
-// Failed reports whether a sync has failed since the disk was opened: the node must restart to use it.
+// Failed reports whether a sync has failed since the disk was opened. If so, the node must restart to use the disk.
 func (s *Simulated) Failed() bool { return s.failed }
 
 // Unsynced reports whether there are bytes that are not synced.
@@ -91,7 +93,7 @@ func (s *Simulated) Unsynced() bool {
 	return false
 }
 
-// Size returns the bytes of all files.
+// Size returns the total length of all files.
 func (s *Simulated) Size() (bytes int) {
 	for _, f := range s.files {
 		bytes += len(f.bytes)
@@ -102,27 +104,29 @@ func (s *Simulated) Size() (bytes int) {
 // DiskBytes returns the length of all files of the disk.
 func (o *Opened) DiskBytes() int { return o.disk.Size() }
 
-// Kill ends the present incarnation. A random part of the bytes that were not synced is kept.
+// Kill terminates the current incarnation. A random part of the unsynced bytes survives.
 func (s *Simulated) Kill(rng *rand.Rand) {
 	s.incarnation++
 	if s.failed && rng.IntN(2) == 0 {
-		return // only the process dies: the operating system still has what the sync did not write
+		// Only the process dies. The operating system still caches the bytes that the sync failed to write.
+		return
 	}
 	if !maps.Equal(s.files, s.durable) && rng.IntN(2) == 0 {
 		s.files = maps.Clone(s.durable)
 	}
 	s.durable = maps.Clone(s.files)
 	for _, name := range slices.Sorted(maps.Keys(s.files)) {
-		s.files[name].lose(rng) // once if it has two names: then all is synced
+		s.files[name].lose(rng) // A second call for a linked file has no effect.
 	}
 }
 
-// lose is a power failure.
+// lose simulates a power failure.
 func (f *inode) lose(rng *rand.Rand) {
 	if unsynced := len(f.bytes) - f.synced; unsynced > 0 {
 		keep := f.synced + rng.IntN(unsynced+1)
 		if rng.IntN(4) == 0 {
-			clear(f.bytes[max(f.synced, keep-keep%sector):]) // the length was written before the sectors
+			// The length reached the disk before the sectors did.
+			clear(f.bytes[max(f.synced, keep-keep%sector):])
 		} else {
 			f.bytes = f.bytes[:keep]
 		}
@@ -154,7 +158,7 @@ func (s *Simulated) Flip(rng *rand.Rand) bool {
 	return true
 }
 
-// step counts an operation, and returns the error with which it fails.
+// step counts an operation for Faults.Step, and returns the error if this operation is to fail.
 func (s *Simulated) step() error {
 	if s.Faults.Step == 0 {
 		return nil
@@ -182,7 +186,7 @@ func (d simulatedDirectory) open(name string) (file, error) {
 	return simulatedFile{d, name, f}, nil
 }
 
-// change changes the names of the disk.
+// change applies a change to the directory entries.
 func (d simulatedDirectory) change(what, name string, do func(files map[string]*inode)) error {
 	if d.ended() {
 		return nil
@@ -254,7 +258,7 @@ func (f simulatedFile) ReadAt(p []byte, at int64) (int, error) {
 	return n, nil
 }
 
-// WriteAt writes bytes; on a full disk half of those that make the file longer.
+// WriteAt implements [io.WriterAt]. A write that fails, for example by growing a file on a full disk, writes half of p.
 func (f simulatedFile) WriteAt(p []byte, at int64) (int, error) {
 	if f.ended() {
 		return len(p), nil
@@ -275,7 +279,7 @@ func (f simulatedFile) WriteAt(p []byte, at int64) (int, error) {
 	return len(p), err
 }
 
-// Sync makes all bytes durable. If it fails, a later one does not write them either, as on Linux.
+// Sync makes all bytes durable. If it fails, a later Sync does not write those bytes either, as on Linux.
 func (f simulatedFile) Sync() error {
 	if f.ended() {
 		return nil
@@ -300,7 +304,7 @@ func (f simulatedFile) Sync() error {
 	return nil
 }
 
-// errIO is EIO of Linux.
+// errIO has the text of Linux's EIO.
 var errIO = errors.New("input/output error")
 
 func (f simulatedFile) Truncate(size int64) error {

@@ -7,8 +7,8 @@ import (
 	"eddy/actor/node"
 )
 
-// actors are the journal's own actors, which wait for the disk so that its owner need not. This is an interface because
-// each package with a [Journal] would compile the methods of their Refs again.
+// actors is the interface to the journal's own actors, which block on the disk so that the owner does not have to. It
+// is an interface because otherwise each package that uses a [Journal] would compile the methods of their Refs again.
 type actors interface {
 	write(owner actor.Scope, w write, then func(error))
 	change(owner actor.Scope, c change, then func(snapshotBytes int64, err error))
@@ -19,7 +19,7 @@ type actors interface {
 
 type refs struct {
 	writer actor.Ref[job]
-	keeper actor.Ref[keeping]
+	keeper actor.Ref[changeRequest]
 	reader actor.Ref[reading]
 }
 
@@ -29,7 +29,7 @@ func spawnActors(n *node.Node, o Options, d volume, h Header) refs {
 		writer: actor.Spawn(n, "journal", func(*actor.Context[job]) actor.Actor[job] {
 			return &writer{node: n, volume: d, users: users, latency: cmp.Or(o.SyncLatency, syncLatencyDefault), bug: o.Bug}
 		}, actor.Restarts(0, 0)),
-		keeper: actor.Spawn(n, "journal-segments", func(*actor.Context[keeping]) actor.Actor[keeping] {
+		keeper: actor.Spawn(n, "journal-segments", func(*actor.Context[changeRequest]) actor.Actor[changeRequest] {
 			return &keeper{node: n, volume: d, users: users, header: h}
 		}, actor.Restarts(0, 0)),
 		reader: actor.Spawn(n, "journal-records", func(*actor.Context[reading]) actor.Actor[reading] {
@@ -39,23 +39,23 @@ func spawnActors(n *node.Node, o Options, d volume, h Header) refs {
 }
 
 func (r refs) write(owner actor.Scope, w write, then func(error)) {
-	actor.AskFor(owner, r.writer, patience, func(done actor.Reply[struct{}]) job { return job{write: w, done: done} },
+	actor.AskFor(owner, r.writer, diskTimeout, func(done actor.Reply[struct{}]) job { return job{write: w, done: done} },
 		func(a actor.Answer[struct{}]) { then(a.Err) })
 }
 
 func (r refs) change(owner actor.Scope, c change, then func(int64, error)) {
-	actor.AskFor(owner, r.keeper, patience, func(done actor.Reply[int64]) keeping { return keeping{c, done} },
+	actor.AskFor(owner, r.keeper, diskTimeout, func(done actor.Reply[int64]) changeRequest { return changeRequest{c, done} },
 		func(a actor.Answer[int64]) { then(a.Value, a.Err) })
 }
 
 func (r refs) scan(owner actor.Scope, segment uint32) func(then func(piece, error)) {
 	s := &scan{segment: segment}
 	return func(then func(piece, error)) {
-		actor.AskFor(owner, r.reader, patience, func(done actor.Reply[piece]) reading { return scanning{s, done} },
+		actor.AskFor(owner, r.reader, diskTimeout, func(done actor.Reply[piece]) reading { return scanning{s, done} },
 			func(a actor.Answer[piece]) { then(a.Value, a.Err) })
 	}
 }
 
 func (r refs) fetch(by actor.Asker[[][]byte], at []Position) {
-	actor.AskBy(by, r.reader, patience, func(done actor.Reply[[][]byte]) reading { return fetching{at, done} })
+	actor.AskBy(by, r.reader, diskTimeout, func(done actor.Reply[[][]byte]) reading { return fetching{at, done} })
 }

@@ -119,7 +119,7 @@ func (a *archive) add(c *actor.Context[archiveMessage], i item, reply func(node.
 	})
 }
 
-// clean cleans the first segment that has few living records.
+// clean cleans the first segment that has few live records.
 func (a *archive) clean(c *actor.Context[archiveMessage]) {
 	if a.snaps {
 		return
@@ -134,7 +134,7 @@ func (a *archive) clean(c *actor.Context[archiveMessage]) {
 		}
 		said := false
 		a.Clean(c, s.Segment, func(at journal.Position, record []byte) bool {
-			if !said && a.below > 0 { // what outlives the segment
+			if !said && a.below > 0 { // The bound must outlive the segment.
 				said = true
 				summary, _ := json.Marshal(item{Below: a.below})
 				a.Append(c, summary, func(error) {})
@@ -162,7 +162,7 @@ func keys(m map[int]journal.Position) func(func(int) bool) {
 	}
 }
 
-// archives is a service with such an archive, which cleans segments, or takes snapshots.
+// archives returns a service with an archive that either cleans segments or takes snapshots.
 func archives(o journal.Options, snaps bool) node.Service {
 	o.Dir, o.Holds = cmp.Or(o.Dir, "simulated"), "lists"
 	return func(n *node.Node) error {
@@ -200,7 +200,7 @@ func newArchive(t *testing.T, seed uint64, o journal.Options, snaps bool) *lab {
 
 func (l *lab) forget(below int) { l.Call("n1", fmt.Sprintf(`"type":"forget","below":%d`, below)) }
 
-// lostFrom are the acknowledged numbers from a bound on that the archive does not have.
+// lostFrom returns the acknowledged numbers at or above a bound that are missing from the archive.
 func (l *lab) lostFrom(t *testing.T, below int) (acknowledged int, lost []int) {
 	t.Helper()
 	m := l.Call("n1", `"type":"read"`)
@@ -222,7 +222,7 @@ func (l *lab) lostFrom(t *testing.T, below int) (acknowledged int, lost []int) {
 	return acknowledged, lost
 }
 
-func TestSegmentsKeepWhatIsAcknowledgedThroughKillsAndStayShort(t *testing.T) {
+func TestCleanedJournalSurvivesKillsAndStaysSmall(t *testing.T) {
 	for seed := range testscale.Seeds(20, 20, 60) {
 		l := newArchive(t, seed, journal.Options{SegmentBytes: 300}, false)
 		rng := rand.New(rand.NewPCG(seed, 7))
@@ -255,7 +255,7 @@ func TestSegmentsKeepWhatIsAcknowledgedThroughKillsAndStayShort(t *testing.T) {
 	}
 }
 
-func TestSegmentsOnADiskThatFailsAtAnyStepLoseNothingAcknowledged(t *testing.T) {
+func TestCleaningSurvivesDiskFailureAtAnyStep(t *testing.T) {
 	failures := failAtEachStep(t, 60, 3, func(seed uint64) *lab { return newArchive(t, seed, journal.Options{SegmentBytes: 200}, false) }, func(l *lab) {
 		for range 12 {
 			l.add()
@@ -269,8 +269,8 @@ func TestSegmentsOnADiskThatFailsAtAnyStepLoseNothingAcknowledged(t *testing.T) 
 	}
 }
 
-// A snapshot stands for all segments before it. Records that are appended while it is written come after it.
-func TestSnapshotsOfSegmentsLoseNothingAcknowledgedOnADiskThatFailsAtAnyStep(t *testing.T) {
+// A snapshot replaces all earlier segments. Records that are appended while it is written come after it.
+func TestSnapshotsSurviveDiskFailureAtAnyStep(t *testing.T) {
 	snapshots := 0
 	failures := failAtEachStep(t, 50, 4, func(seed uint64) *lab { return newArchive(t, seed, journal.Options{SnapshotBytes: 400}, true) }, func(l *lab) {
 		for range 30 {
@@ -288,7 +288,7 @@ func TestSnapshotsOfSegmentsLoseNothingAcknowledgedOnADiskThatFailsAtAnyStep(t *
 	}
 }
 
-// The last release had the records of most services in one file.
+// Before segments, most services kept their records in one file.
 func TestJournalInOneFileBecomesTheFirstSegment(t *testing.T) {
 	dir := t.TempDir()
 	if _, err := inDirectory(t, journal.Options{Dir: dir}, `"type":"add","n":7`); err != nil {

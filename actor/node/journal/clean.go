@@ -7,7 +7,7 @@ import (
 	"eddy/actor"
 )
 
-// Sealed returns the segments that are never written again, oldest first.
+// Sealed returns the segments that will never be written again, oldest first.
 func (j *Journal[M]) Sealed() []Sealed {
 	if j == nil {
 		return nil
@@ -15,12 +15,15 @@ func (j *Journal[M]) Sealed() []Sealed {
 	return slices.Clone(j.bare.table.sealed)
 }
 
-// Clean drops a sealed segment, and first appends again what is still needed of it. It reads a piece at a time, beside
-// the work. alive says in a handler of the owner whether a record is needed, and may append other records, such as a
-// summary. moved gets the new position when the copy is durable. The records are valid during the calls only.
+// Clean deletes a sealed segment after it has copied the records that are still needed to the end of the journal. It
+// reads the segment in pieces, concurrently with other appends.
 //
-// Clean returns false if the segment is not sealed, or another one is being cleaned. If the disk is full, cleaning ends,
-// and the segment stays.
+// The function alive reports whether a record is still needed. It runs in the owner's goroutine and may append other
+// records, such as a summary. The function moved is called with the new position once the copy is durable. The record
+// is valid only during these calls.
+//
+// Clean returns false if the segment is not sealed, or another segment is being cleaned. If the disk is full, cleaning
+// stops and the segment is kept.
 func (j *Journal[M]) Clean(c *actor.Context[M], segment uint32, alive func(at Position, record []byte) bool, moved func(from, to Position, record []byte)) bool {
 	return j.untyped().clean(c, segment, alive, moved)
 }

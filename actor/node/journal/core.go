@@ -8,35 +8,35 @@ import (
 	"eddy/actor/node"
 )
 
-// core decides what is written when. It is a state machine: records and results of writes go in, one write at a time
-// comes out. The caller calls done once for each write that next returned.
+// core decides which records are written, and when. It is a state machine whose inputs are records and the results of
+// writes, and whose output is one write at a time. The caller must call done once for each write that next returned.
 type core struct {
-	name       string // the disk's
-	segment    uint32 // the file
-	size       int64  // of the file
-	waitingMax int    // more records are refused
+	name       string // name of the disk, for errors
+	segment    uint32 // the segment that is being appended to
+	size       int64  // durable length of that segment
+	waitingMax int    // maximum length of waiting; further records are rejected
 
-	waiting []entry // for the next write
-	writing []entry // in the write in progress
+	waiting []entry // records that are queued for a later write
+	writing []entry // records of the write in progress
 	busy    bool    // a write is in progress
-	end     int64   // of the file after it
-	failed  error   // a sync failed
+	end     int64   // length of the segment after the write in progress
+	failed  error   // the permanent error of a failed write or sync
 }
 
-// entry is a record and the function that waits for it.
+// entry is a record together with its completion callback.
 type entry struct {
 	record []byte
 	then   then
-	at     Position // when it is written
+	at     Position // set when the record's write begins
 }
 
-// then gets the position of a record, or an error.
+// then is a completion callback. It receives the position of a record, or an error.
 type then func(at Position, err error)
 
 type write struct {
 	data    []byte
-	segment uint32 // the file
-	size    int64  // of the file before
+	segment uint32 // the segment to append to
+	size    int64  // length of the segment before the write
 }
 
 func (s *core) add(record []byte, then then) {
@@ -50,12 +50,12 @@ func (s *core) add(record []byte, then then) {
 	}
 }
 
-// again adds a record that the journal has already. It may wait with any number of others.
+// again queues a copy of a record that is already in the journal. It is exempt from waitingMax.
 func (s *core) again(record []byte, then then) {
 	s.waiting = append(s.waiting, entry{record: record, then: then})
 }
 
-// after calls then when all records are durable, or with the error of the last one.
+// after calls then once all records added so far are durable, or with the error of the last one.
 func (s *core) after(then func(error)) {
 	last := s.waiting
 	if len(last) == 0 {
@@ -106,7 +106,7 @@ func (s *core) batch() (next, rest []entry) {
 	return s.waiting, nil
 }
 
-// done handles the result of the write, and calls what waits for its records.
+// done handles the result of the write in progress, and calls the callbacks of its records.
 func (s *core) done(err error) {
 	writing := s.writing
 	s.busy, s.writing = false, nil
@@ -115,7 +115,7 @@ func (s *core) done(err error) {
 		s.size = s.end
 		finish(writing, nil)
 	case errors.Is(err, node.ErrDiskFull):
-		// Records that wait may depend on those that were not written.
+		// Queued records may depend on the ones that were not written, so they fail too.
 		waiting := s.waiting
 		s.waiting = nil
 		finish(append(writing, waiting...), node.Errorf(maelstrom.TemporarilyUnavailable, "%v: nothing was written. Make room on it", err))

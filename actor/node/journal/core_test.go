@@ -9,7 +9,7 @@ import (
 	"eddy/actor/node"
 )
 
-// script drives a core and keeps what it does as text.
+// script drives a core and keeps a transcript of its outputs.
 type script struct {
 	*core
 	said []string
@@ -33,12 +33,12 @@ func (s *script) append(records ...string) {
 	}
 }
 
-// did ends the write under way.
+// did completes the write in progress.
 func (s *script) did(err error) { s.done(err) }
 
 func (s *script) say(what string) { s.said = append(s.said, what) }
 
-// write begins the next write, and says what is in it.
+// write starts the next write, and notes its contents.
 func (s *script) write() {
 	w, any := s.next()
 	if !any {
@@ -65,7 +65,7 @@ func (s *script) expect(t *testing.T, want ...string) {
 	s.said = nil
 }
 
-func TestWhatIsAppendedDuringAWriteGoesTogetherWithTheNext(t *testing.T) {
+func TestRecordsAppendedDuringWriteAreBatched(t *testing.T) {
 	s := newScript()
 	s.write()
 	s.append("a")
@@ -81,7 +81,7 @@ func TestWhatIsAppendedDuringAWriteGoesTogetherWithTheNext(t *testing.T) {
 	s.expect(t, "b durable", "c durable", "nothing to write")
 }
 
-func TestAfterWaitsForWhatWasAppendedBefore(t *testing.T) {
+func TestAfterWaitsForEarlierRecords(t *testing.T) {
 	s := newScript()
 	after := func() {
 		s.after(func(err error) { s.say(fmt.Sprint("after: ", err)) })
@@ -101,7 +101,7 @@ func TestAfterWaitsForWhatWasAppendedBefore(t *testing.T) {
 	s.expect(t, "b refused with 13", `after: RPCError(Crash, "input/output error: what was being written may be found after a restart, or not")`, "after: input/output error")
 }
 
-func TestFullDiskRefusesAllThatWaitsAndTheNextRecordIsTriedAgain(t *testing.T) {
+func TestFullDiskFailsQueuedRecordsButNotLaterOnes(t *testing.T) {
 	s := newScript()
 	s.append("a")
 	s.write()
@@ -115,7 +115,7 @@ func TestFullDiskRefusesAllThatWaitsAndTheNextRecordIsTriedAgain(t *testing.T) {
 	s.expect(t, "append c", "c durable")
 }
 
-func TestFailedSyncIsFinal(t *testing.T) {
+func TestFailedSyncIsPermanent(t *testing.T) {
 	s := newScript()
 	s.append("a")
 	s.write()
@@ -126,7 +126,7 @@ func TestFailedSyncIsFinal(t *testing.T) {
 	s.expect(t, "append a", "a refused with 13", "b refused with 11", "c refused with 11", "nothing to write")
 }
 
-func TestMoreThanMayWaitIsRefused(t *testing.T) {
+func TestRecordsBeyondQueueLimitAreRejected(t *testing.T) {
 	s := newScript()
 	s.append("a")
 	s.write()

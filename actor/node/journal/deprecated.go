@@ -7,7 +7,7 @@ import (
 	"eddy/actor/node"
 )
 
-// Written is a result of the disk, a message for [Journal.Written].
+// Written is the result of a disk operation. The owner passes it to [Journal.Written].
 //
 // Deprecated: use [Load], whose journal handles its results itself.
 type Written struct{ handle func() }
@@ -23,8 +23,8 @@ func Open[M any](n *node.Node, o Options, wrap func(Written) M) (j *Journal[M], 
 	return j, records, err
 }
 
-// Replay is [Load] for an owner that gets each result of the disk as a message, which wrap makes, and passes it to
-// [Journal.Written].
+// Replay is like [Load], but the owner receives the result of each disk operation as the message that wrap returns, and
+// must pass it to [Journal.Written].
 //
 // Deprecated: use [Load].
 func Replay[M any](n *node.Node, o Options, replay func(at Position, record []byte) error, wrap func(Written) M) (*Journal[M], error) {
@@ -35,7 +35,7 @@ func Replay[M any](n *node.Node, o Options, replay func(at Position, record []by
 	return j, err
 }
 
-// Written handles a result of the disk.
+// Written handles the result of a disk operation.
 //
 // Deprecated: use [Load].
 func (j *Journal[M]) Written(c *actor.Context[M], w Written) {
@@ -43,10 +43,10 @@ func (j *Journal[M]) Written(c *actor.Context[M], w Written) {
 	j.bare.begin(c)
 }
 
-// CompactBy sets the function that makes fewer records with the same meaning. The journal reads all its records in the
-// owner's handler.
+// CompactBy sets the function that reduces the records to fewer equivalent ones. To call it, the journal reads all its
+// records in the owner's handler.
 //
-// Deprecated: use [Journal.SnapshotBy] or [Journal.Clean], which work beside the appends.
+// Deprecated: use [Journal.SnapshotBy] or [Journal.Clean], which run concurrently with appends.
 func (j *Journal[M]) CompactBy(compact func(records [][]byte) [][]byte) {
 	j.untyped().compactBy(compact)
 }
@@ -71,7 +71,7 @@ func (j *journal) all() (records [][]byte) {
 	return records
 }
 
-// Segments is a journal whose appends say where a record is.
+// Segments is a journal whose Append reports the position of each record.
 //
 // Deprecated: use [Journal].
 type Segments[M any] struct{ *Journal[M] }

@@ -13,16 +13,16 @@ import (
 	"eddy/internal/disk"
 )
 
-// Earlier reads the data that an earlier version of a service stored in a file beside the journal. A journal without
-// records begins with that data. The file stays as it is.
+// Earlier imports the data that an earlier version of a service stored in a file in the journal's directory. A journal
+// that has no records yet begins with that data. The file is left unchanged.
 type Earlier struct {
-	Suffix string // of the file's name, after the node's id, such as ".db"
+	Suffix string // what follows the node's ID in the file's name, such as ".db"
 	// Read returns the data as records. It must not change the file.
 	Read func(path string) (records [][]byte, err error)
 }
 
-// read returns the records of a node's earlier data, or nil if there is none. A node must not start without data beside
-// a file that may hold some, so read refuses files that it does not know.
+// read returns the records of a node's earlier data, or nil if there is none. A node must not start empty while a file
+// in its directory may hold its data, so read returns an error for files that it does not recognise.
 func (e *Earlier) read(dir, id string) (records [][]byte, err error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
@@ -50,10 +50,11 @@ func (e *Earlier) read(dir, id string) (records [][]byte, err error) {
 	return records, nil
 }
 
-// headerMax is more than a segment has without records.
+// headerMax is an upper bound on the size of a segment without records.
 const headerMax = 1 << 10
 
-// foreign refuses a file that may hold data: anything but text, and text in a format of eddy.
+// foreign returns an error if a file may hold a node's data, which is the case if it is binary or is text in one of
+// Eddy's formats.
 func foreign(path string) error {
 	f, err := os.Open(path)
 	if err != nil {

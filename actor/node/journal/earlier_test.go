@@ -30,7 +30,7 @@ func inDirectory(t *testing.T, o journal.Options, requests ...string) (output st
 	return output, err
 }
 
-func TestDataOfAnEarlierVersionIsReadOnceAndKept(t *testing.T) {
+func TestEarlierDataIsImportedOnceAndKept(t *testing.T) {
 	dir, reads := t.TempDir(), 0
 	file := filepath.Join(dir, "n1.db")
 	if err := os.WriteFile(file, []byte("\x00old"), 0o644); err != nil {
@@ -54,7 +54,7 @@ func TestDataOfAnEarlierVersionIsReadOnceAndKept(t *testing.T) {
 	}
 }
 
-func TestNodeNeverStartsEmptyBesideDataThatItCannotRead(t *testing.T) {
+func TestUnreadableEarlierDataPreventsStart(t *testing.T) {
 	broken := &journal.Earlier{Suffix: ".db", Read: func(string) ([][]byte, error) { return nil, errors.New("it is of version 3") }}
 	for _, c := range []struct {
 		name, content string
@@ -73,7 +73,7 @@ func TestNodeNeverStartsEmptyBesideDataThatItCannotRead(t *testing.T) {
 		if err := os.WriteFile(file, []byte(c.content), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		for range 2 { // a start that was refused leaves nothing that changes the next
+		for range 2 { // A failed start must leave nothing behind that affects the next.
 			_, err := inDirectory(t, journal.Options{Dir: dir, Earlier: c.earlier})
 			if c.want == "" && err != nil || c.want != "" && (err == nil || !strings.Contains(err.Error(), strings.Replace(c.want, "DIR", dir, 1))) {
 				t.Errorf("beside %s: %v, want %s", c.name, err, c.want)

@@ -11,7 +11,7 @@ import (
 	"eddy/internal/disk"
 )
 
-// Records are the durable records of a [Journal], for [Fetch].
+// Records is a handle through which [Fetch] reads the durable records of a [Journal].
 type Records struct{ actors actors }
 
 // Records returns the journal's records, which any actor of the node may fetch.
@@ -22,10 +22,11 @@ func (j *Journal[M]) Records() Records {
 	return Records{j.bare.actors}
 }
 
-// ErrGone says that the segment of a record was dropped.
+// ErrGone means that the segment that held a record has been deleted.
 var ErrGone = errors.New("the segment of this record was dropped")
 
-// Fetch reads records at positions. The result arrives as the message that wrap returns. The read waits for no write.
+// Fetch reads the records at the given positions. The result arrives as the message that wrap returns. Reads do not
+// wait for writes.
 func Fetch[M any](c *actor.Context[M], from Records, at []Position, wrap func(records [][]byte, err error) M) {
 	from.fetch(actor.ToMessage(c, func(a actor.Answer[[][]byte]) M { return wrap(a.Value, a.Err) }), at)
 }
@@ -52,14 +53,14 @@ type (
 	}
 )
 
-// recordReader is the actor that reads records while others are written.
+// recordReader is the actor that reads records, concurrently with the writer.
 type recordReader struct {
 	volume volume
 	users  users
 	open   map[uint32]*disk.File
 }
 
-// openMax bounds the files that a recordReader has open.
+// openMax is the maximum number of files that a recordReader keeps open.
 const openMax = 64
 
 func (r *recordReader) Receive(_ *actor.Context[reading], m reading) { m.read(r) }
@@ -83,7 +84,7 @@ func (r *recordReader) file(segment uint32) (*disk.File, error) {
 
 func (r *recordReader) close() {
 	for _, f := range r.open {
-		_ = f.Close() // it was read only
+		_ = f.Close() // The file was only read.
 	}
 	r.open = make(map[uint32]*disk.File)
 }
@@ -100,7 +101,8 @@ func (f fetching) read(r *recordReader) {
 	f.done.Send(records)
 }
 
-// guessBytes is read at once, in the hope that the record is not longer.
+// guessBytes is the size of the first read for a record, whose length is not known yet. A longer record needs a second
+// read.
 const guessBytes = 4 << 10
 
 func (r *recordReader) record(at Position) ([]byte, error) {
@@ -115,7 +117,7 @@ func (r *recordReader) record(at Position) ([]byte, error) {
 	}
 	size, length := binary.Uvarint(begin[:n])
 	if n == 0 {
-		return nil, ErrGone // it was emptied before it is removed
+		return nil, ErrGone // A segment is truncated before it is removed.
 	}
 	if length <= 0 || size >= 1<<offsetBits {
 		return nil, fmt.Errorf("%s has no record at byte %d", f.Name(), at.offset())
@@ -129,16 +131,17 @@ func (r *recordReader) record(at Position) ([]byte, error) {
 	return record, err
 }
 
-// scan reads a segment from its beginning to its end. The owner of the journal and the recordReader hand it to each other.
+// scan is the state of a sequential read of a segment. Its ownership passes back and forth between the journal's owner
+// and the recordReader.
 type scan struct {
 	segment uint32
 	reader  *reader
 }
 
-// piece is some records of a segment.
+// piece is a run of consecutive records from a segment.
 type piece struct {
 	records []placedRecord
-	last    bool // the segment has no more
+	last    bool // this is the segment's last piece
 }
 
 type placedRecord struct {
@@ -146,7 +149,7 @@ type placedRecord struct {
 	record []byte
 }
 
-// pieceBytes bounds a piece, which has at least one record.
+// pieceBytes limits the size of a piece, except that a piece always holds at least one whole record.
 const pieceBytes = 256 << 10
 
 func (s scanning) read(r *recordReader) {
@@ -160,7 +163,8 @@ func (s scanning) read(r *recordReader) {
 
 func (s *scan) next(r *recordReader) (p piece, err error) {
 	if s.reader == nil {
-		f, err := r.volume.Beside(suffixOf(s.segment)) // of its own: it stays open from piece to piece
+		// The scan opens its own handle, which stays open from one piece to the next.
+		f, err := r.volume.Beside(suffixOf(s.segment))
 		if err != nil {
 			return p, err
 		}
@@ -172,7 +176,7 @@ func (s *scan) next(r *recordReader) (p piece, err error) {
 		at, record, err := s.reader.read()
 		if err != nil {
 			p.last = errors.Is(err, io.EOF)
-			return p, errors.Join(finished(err), s.reader.from.(io.Closer).Close())
+			return p, errors.Join(ignoreEOF(err), s.reader.from.(io.Closer).Close())
 		}
 		p.records = append(p.records, placedRecord{positionOf(s.segment, at), append([]byte(nil), record...)})
 		bytes += len(record) + 1
@@ -180,8 +184,8 @@ func (s *scan) next(r *recordReader) (p piece, err error) {
 	return p, nil
 }
 
-// Stopped leaves the disk.
+// Stopped releases the disk.
 func (r *recordReader) Stopped() {
 	r.close()
-	_ = r.users.leave() // the keeper logs why a disk cannot be closed
+	_ = r.users.leave() // The keeper logs errors from closing the disk.
 }

@@ -10,38 +10,41 @@ import (
 	"strings"
 )
 
-// A file is a header line and batches. A batch is what went to the disk with one sync:
+// A file consists of a header line followed by batches. A batch holds the records that were written with one sync:
 //
 //	1 byte   mark
 //	4 bytes  length of the body
 //	4 bytes  CRC-32C of the body
-//	4 bytes  CRC-32C of these nine bytes and the offset of the batch, 8 bytes
-//	body     the records, each behind its length, a uvarint; and a mark
+//	4 bytes  CRC-32C of the preceding nine bytes and of the batch's offset as 8 bytes
+//	body     the records, each preceded by its length as a uvarint, and then a mark
 //
-// Numbers are little-endian. A batch is written after the sync of the one before it, so only the last can be torn: the
-// file ends within it, or a sector of it was never written and reads as zeros. Anything else is damage. The head of a
-// batch has a checksum of its own, so that a flipped bit in the length does not look like a torn end. The marks are not
-// zero, and a single flipped bit does not make them zero, so a sector with only the first or last byte of a batch is
-// recognised. (A flipped bit in the last batch looks like a torn end if a record there has a sector of zeros.)
+// Numbers are little-endian. A batch is written only after the previous one has been synced, so only the last batch can
+// be torn: either the file ends inside it, or one of its sectors was never written and reads as zeros. Anything else is
+// corruption.
+//
+// The head of a batch has its own checksum, so that a flipped bit in the length is not mistaken for a torn write. The
+// marks are not zero, and no single flipped bit makes them zero, so a sector that holds only the first or the last byte
+// of a batch is not mistaken for an unwritten one. One ambiguity remains: a flipped bit in the last batch looks like a
+// torn write if a record in that batch fills a sector with zeros.
 
 // Header is the first line of a file.
 type Header struct {
 	Node string `json:"node"`
-	// Holds names the service of the records, and the strategy if strategies have different records.
+	// Holds names the service that the records belong to, and its strategy if strategies have different records.
 	Holds string `json:"holds"`
 	// Format is the version of the records, which the service defines.
 	Format int `json:"format"`
-	// Segment is the number of a file with records; 0 in a journal of the last release, which had one.
+	// Segment is the number of the segment. It is 0 in a journal from before segments, which was a single file.
 	Segment uint32 `json:"segment,omitempty"`
 }
 
 const (
 	magic       = "eddy journal "
-	version     = 1 // of a file with records
-	versionList = 2 // of a file that lists segments
+	version     = 1 // format version of a file that holds records
+	versionList = 2 // format version of the file that lists the segments
 	mark        = 0xa5
 	headBytes   = 13
-	sectorBytes = 512 // a disk writes a sector whole or not at all
+	sectorBytes = 512 // a disk writes a sector atomically
 )
 
 func (h Header) line() []byte { return firstLine(version, h) }
@@ -55,13 +58,14 @@ func firstLine(version int, header any) []byte {
 	return fmt.Appendf(line, " %08x\n", crc32.Checksum(line, crc32.MakeTable(crc32.Castagnoli)))
 }
 
-// listing is the only line of the first file of a journal in segments.
+// listing is the manifest of a segmented journal. It is the only line of the journal's first file.
 type listing struct {
 	Header
-	Segments []uint32 `json:"segments"` // the numbers of the files with records, ascending
+	Segments []uint32 `json:"segments"` // segment numbers, in ascending order
 }
 
-// parseListing reads the first line of a file and returns its length. A file with records lists no segments.
+// parseListing parses the first line of a file and also returns its length. For a file that holds records, Segments is
+// nil.
 func parseListing(file string, all []byte) (l listing, size int, err error) {
 	if !bytes.HasPrefix(all, []byte(magic)) {
 		return l, 0, fmt.Errorf("%s is not a journal of eddy: it does not begin with %q. Name another file or directory", file, magic)
@@ -88,7 +92,7 @@ func parseListing(file string, all []byte) (l listing, size int, err error) {
 	return l, end + 1, nil
 }
 
-// check refuses a file of another node, another service or another format.
+// check returns an error for a file that belongs to another node, service or format.
 func (h Header) check(file string, want Header) error {
 	switch {
 	case h.Node != want.Node:
@@ -105,7 +109,7 @@ func damaged(file string, at int64, what string) error {
 	return fmt.Errorf("%s is damaged at byte %d: %s. Restore the file as it was when the node ended, not an older copy. Removing it loses what only this node held, and is unsafe for lin-kv, lock and txn-list-append: the node would forget its votes", file, at, what)
 }
 
-// AppendBatch appends a batch to dst. The batch is at an offset in the file, which its checksum covers.
+// AppendBatch appends a batch of records to dst. at is the batch's offset in the file, which its checksum covers.
 func AppendBatch(dst []byte, at int64, records [][]byte) []byte {
 	begin := len(dst)
 	dst = append(dst, make([]byte, headBytes)...)
@@ -121,7 +125,7 @@ func AppendBatch(dst []byte, at int64, records [][]byte) []byte {
 	return dst
 }
 
-// lengthBytes is the bytes before a record that hold its length.
+// lengthBytes returns the size of the length prefix for a record of the given length.
 func lengthBytes(record int) int { return (bits.Len64(uint64(record)|1) + 6) / 7 }
 
 func headSum(head []byte, at int64) uint32 {

@@ -9,7 +9,7 @@ import (
 
 var wanted = Header{Node: "n1", Holds: "lists", Format: 2}
 
-// image is a file of some batches, and where each ends.
+// image returns the contents of a file with batches of the given sizes, and the end offset of each batch.
 func image(sizes ...int) (all []byte, ends []int) {
 	all = wanted.line()
 	ends = append(ends, len(all))
@@ -35,7 +35,7 @@ func read(all []byte) (batches []Batch, end int, err error) {
 	return readBatches("FILE", all, at, "")
 }
 
-func TestFileCutAtAnyByteHasTheWholeBatchesBeforeIt(t *testing.T) {
+func TestTruncatedFileKeepsCompleteBatches(t *testing.T) {
 	all, ends := image(10, 600, 0, 1100, 30)
 	for cut := ends[0]; cut <= len(all); cut++ {
 		batches, end, err := read(all[:cut])
@@ -51,7 +51,7 @@ func TestFileCutAtAnyByteHasTheWholeBatchesBeforeIt(t *testing.T) {
 	}
 }
 
-func TestEverySingleFlippedBitIsRefusedWithItsPlace(t *testing.T) {
+func TestEveryFlippedBitIsReportedWithItsOffset(t *testing.T) {
 	all, ends := image(10, 600, 0, 1100, 30)
 	for i := range all {
 		for bit := range 8 {
@@ -74,8 +74,8 @@ func TestEverySingleFlippedBitIsRefusedWithItsPlace(t *testing.T) {
 	}
 }
 
-// A file system makes a file longer and does not come to write some of the sectors.
-func TestLastBatchWithSectorsThatWereNeverWrittenIsCutOff(t *testing.T) {
+// A file system may extend a file and then fail to write some of the sectors.
+func TestLastBatchWithUnwrittenSectorsIsDiscarded(t *testing.T) {
 	for before := range 2 * sectorBytes {
 		whole, ends := image(before, 1300)
 		for sector := 0; sector < len(whole); sector += sectorBytes {
@@ -93,7 +93,7 @@ func TestLastBatchWithSectorsThatWereNeverWrittenIsCutOff(t *testing.T) {
 	}
 }
 
-func TestZerosInTheMiddleAreDamage(t *testing.T) {
+func TestZerosBeforeLastBatchAreCorruption(t *testing.T) {
 	whole, ends := image(20, 1500, 20)
 	for from := ends[0]; from < ends[2]; from += 7 {
 		all := bytes.Clone(whole)
@@ -104,7 +104,7 @@ func TestZerosInTheMiddleAreDamage(t *testing.T) {
 	}
 }
 
-func TestForeignDataIsRefusedWithASentence(t *testing.T) {
+func TestForeignDataIsRejectedWithClearError(t *testing.T) {
 	line := func(node, holds string, format int) []byte {
 		return Header{Node: node, Holds: holds, Format: format}.line()
 	}
@@ -126,7 +126,7 @@ func TestForeignDataIsRefusedWithASentence(t *testing.T) {
 	}
 }
 
-func FuzzReadingNeverPanicsAndKeepsWhatIsSound(f *testing.F) {
+func FuzzReadNeverPanics(f *testing.F) {
 	all, _ := image(10, 600, 0)
 	f.Add(all, 20, byte(1))
 	f.Fuzz(func(t *testing.T, all []byte, at int, change byte) {

@@ -10,29 +10,30 @@ import (
 	"eddy/internal/disk"
 )
 
-// Journal is the journal of an actor with messages of type M. It belongs to that actor. A nil Journal stores nothing,
-// and calls the functions that wait for the disk at once.
+// Journal is the journal of an actor whose messages have type M. It belongs to that actor. A nil Journal stores
+// nothing, and calls completion callbacks immediately.
 //
-// Its records are in files of a bounded length, which are called segments. They go to the newest. Memory and time of an
-// append do not depend on the length of the journal, and no append waits while old segments are cleaned or replaced. The
-// first file of the disk lists the segments: a node finds all of them, or refuses to start.
+// The records are stored in files of bounded length, called segments, and are appended to the newest one. The time and
+// memory for an append do not depend on the length of the journal, and no append waits while old segments are cleaned
+// or replaced. The first file of the disk lists the segments. If one of them is missing, the node does not start.
 type Journal[M any] struct{ bare *journal }
 
-// journal is a [Journal] that does not know the type of its owner's messages, and so is compiled once. It gets the owner
-// as a [actor.Scope].
+// journal is the part of a [Journal] that does not depend on the owner's message type, so that it is compiled only
+// once. Its methods take the owner as an [actor.Scope].
 type journal struct {
-	core    core // of the active segment
+	core    core // writes to the active segment
 	table   table
 	actors  actors
-	written func(owner actor.Scope)            // of OnWrite
-	deliver func(owner actor.Scope, do func()) // brings a result to the owner as a message: see Replay; nil for AskFor alone
+	written func(owner actor.Scope) // set by OnWrite
+	// deliver passes a result to the owner as a message. It is nil unless the journal was opened with Replay.
+	deliver func(owner actor.Scope, do func())
 
 	volume      volume
 	header      Header
 	cleaning    bool
-	state       func() [][]byte // for snapshots
+	state       func() [][]byte // returns the records of a snapshot; nil if there are no snapshots
 	snapshotMin int64
-	floor       int64 // the length after the last snapshot
+	floor       int64 // length of the journal after the last snapshot
 }
 
 // untyped returns nil for a nil Journal.
@@ -43,7 +44,8 @@ func (j *Journal[M]) untyped() *journal {
 	return j.bare
 }
 
-// Position is where a record is. Later records of a segment have higher positions. 0 is none.
+// Position identifies a record by its segment and offset. Later records in a segment have higher positions. No record
+// has position 0.
 type Position uint64
 
 const offsetBits = 40
@@ -57,12 +59,12 @@ func (p Position) Segment() uint32 { return uint32(p >> offsetBits) }
 
 func (p Position) offset() int64 { return int64(p & (1<<offsetBits - 1)) }
 
-// Load opens the journal of a node, and calls replay for each record, oldest first. The record is valid during the call
-// only. Without a directory Load returns nil.
+// Load opens a node's journal, and calls replay for each record, oldest first. The record is valid only during the
+// call. If o.Dir is empty, Load returns a nil Journal.
 //
-// A [node.Service] calls Load before it spawns the owner: Load waits for the disk, and the node has not replied to init
-// yet. The owner must not be restarted after a panic, since that would lose the state that is not in the records
-// replayed here.
+// A [node.Service] calls Load before it spawns the owner. Load blocks on the disk, which is acceptable there because
+// the node has not replied to init yet. The owner must not be restarted after a panic, since it would lose all state
+// that was added after Load; see [Journal.Restarts].
 func Load[M any](n *node.Node, o Options, replay func(at Position, record []byte) error) (*Journal[M], error) {
 	j, err := load(n, o, replay)
 	if j == nil {
@@ -99,7 +101,7 @@ func load(n *node.Node, o Options, replay func(at Position, record []byte) error
 	return j, nil
 }
 
-// volume returns the node's disk: files in Dir, unless the node has one.
+// volume returns the node's own disk if it has one, and otherwise opens the files in Dir.
 func (o Options) volume(n *node.Node) (volume, error) {
 	first := n.Disk()
 	if first == nil {
@@ -111,7 +113,7 @@ func (o Options) volume(n *node.Node) (volume, error) {
 	return disk.Bundle(first)
 }
 
-// Restarts is an option for the owner: without a journal it may be restarted after a panic.
+// Restarts returns the restart option for the owner. It allows restarts after a panic only if j is nil.
 func (j *Journal[M]) Restarts() actor.Option {
 	if j == nil {
 		return actor.Restarts(actor.DefaultRestarts, actor.DefaultRestartWindow)
@@ -119,13 +121,14 @@ func (j *Journal[M]) Restarts() actor.Option {
 	return actor.Restarts(0, 0)
 }
 
-// Append writes a record after those of earlier calls. It calls then in a handler of the owner: with nil when the
-// record is durable, or with an error for [node.Request.Fail]. The caller must not change the record any more.
+// Append writes a record after the records of earlier calls. It calls then in the owner's goroutine, with nil once the
+// record is durable, or with an error that is suitable for [node.Request.Fail]. The caller must not modify the record
+// afterwards.
 func (j *Journal[M]) Append(c *actor.Context[M], record []byte, then func(error)) {
 	j.untyped().append(c, record, func(_ Position, err error) { then(err) })
 }
 
-// AppendBy is [Journal.Append] for a record that is encoded only if there is a journal.
+// AppendBy is like [Journal.Append], but calls encode to get the record, and only if j is not nil.
 func (j *Journal[M]) AppendBy(c *actor.Context[M], encode func() []byte, then func(error)) {
 	if j == nil {
 		then(nil)
@@ -134,7 +137,7 @@ func (j *Journal[M]) AppendBy(c *actor.Context[M], encode func() []byte, then fu
 	j.Append(c, encode(), then)
 }
 
-// AppendAt is [Journal.Append] for an owner that keeps the positions of its records, to [Fetch] them.
+// AppendAt is like [Journal.Append], but also reports the record's position, for use with [Fetch].
 func (j *Journal[M]) AppendAt(c *actor.Context[M], record []byte, then func(at Position, err error)) {
 	j.untyped().append(c, record, then)
 }
@@ -148,8 +151,8 @@ func (j *journal) append(owner actor.Scope, record []byte, then func(at Position
 	j.begin(owner)
 }
 
-// After calls then when every record appended before is durable, or with the error of the last one. If no record waits,
-// it calls then at once.
+// After calls then once all records appended so far are durable, or with the error of the last one. If no record is
+// pending, it calls then immediately.
 func (j *Journal[M]) After(then func(error)) {
 	if j == nil {
 		then(nil)
@@ -158,7 +161,7 @@ func (j *Journal[M]) After(then func(error)) {
 	j.bare.core.after(then)
 }
 
-// Failed is the error that made the journal refuse all further records; nil if there was none.
+// Failed returns the error that made the journal reject all further records, or nil.
 func (j *Journal[M]) Failed() error {
 	if j == nil {
 		return nil
@@ -166,24 +169,24 @@ func (j *Journal[M]) Failed() error {
 	return j.bare.core.failed
 }
 
-// SnapshotBy sets the function that returns the owner's state: records that make the durable state, and no more. When
-// the journal has become twice as long as after the last snapshot, it calls state in the owner's handler, and writes the
-// records beside the work. They then replace all segments before.
+// SnapshotBy sets the function that returns a snapshot: records that reproduce exactly the owner's durable state.
+// Whenever the journal has grown to twice its length after the last snapshot, it calls state in the owner's goroutine
+// and writes the records in the background. They then replace all earlier segments.
 func (j *Journal[M]) SnapshotBy(state func() [][]byte) {
 	if j != nil {
 		j.bare.state = state
 	}
 }
 
-// OnWrite sets a function that the journal calls in a handler of the owner after each result of the disk, when the
-// functions of all records in it were called.
+// OnWrite sets a function that the journal calls in the owner's goroutine after each disk operation, once the callbacks
+// of all its records have run.
 func (j *Journal[M]) OnWrite(do func(c *actor.Context[M])) {
 	if j != nil {
 		j.bare.written = func(owner actor.Scope) { do(owner.(*actor.Context[M])) }
 	}
 }
 
-// handle handles a result of the disk.
+// handle runs result, which processes the result of a disk operation, and then starts the next operations.
 func (j *journal) handle(owner actor.Scope, result func()) {
 	if j.deliver != nil {
 		j.deliver(owner, result)
@@ -196,13 +199,13 @@ func (j *journal) handle(owner actor.Scope, result func()) {
 	}
 }
 
-// begin begins the next write and the next change of the segments, unless they are in progress.
+// begin starts the next write and the next change to the segments, unless one is already in progress.
 func (j *journal) begin(owner actor.Scope) {
 	if j.core.failed != nil {
 		return
 	}
 	due := j.state != nil && !j.table.busy && j.table.size(j.core.size) > max(j.snapshotMin, 2*j.floor)
-	if !j.core.busy && (due || j.core.size >= j.table.limit) && j.table.turn(j.core.size) {
+	if !j.core.busy && (due || j.core.size >= j.table.limit) && j.table.rotate(j.core.size) {
 		j.core.segment, j.core.size = j.table.active, int64(len(j.header.segment(j.table.active)))
 		if due {
 			j.change(owner, j.table.snapshot(j.state()))

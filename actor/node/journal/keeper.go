@@ -8,7 +8,7 @@ import (
 	"eddy/internal/disk"
 )
 
-// volume is a disk with more files beside its first.
+// volume is a disk that can hold further files next to its first one.
 type volume interface {
 	node.Disk
 	io.ReaderAt
@@ -21,10 +21,11 @@ type volume interface {
 	Suffixes() ([]string, error)
 }
 
-// users are the actors that use a disk. The last one to end closes it, and so unlocks it for another process.
+// users is a reference count of the actors that use a disk. The last one to terminate closes the disk, which unlocks it
+// for other processes.
 type users struct {
 	disk   volume
-	others chan struct{} // one for each user but the last
+	others chan struct{} // holds a token for each user except the last
 }
 
 func newUsers(d volume, count int) users {
@@ -44,8 +45,8 @@ func (u users) leave() error {
 	}
 }
 
-// keeping is a change for the keeper. Its answer is the length of the snapshot.
-type keeping struct {
+// changeRequest asks the keeper to apply a change. The reply is the length of the snapshot, if the change has one.
+type changeRequest struct {
 	change
 	done actor.Reply[int64]
 }
@@ -58,7 +59,7 @@ type keeper struct {
 	header Header
 }
 
-func (k *keeper) Receive(_ *actor.Context[keeping], j keeping) {
+func (k *keeper) Receive(_ *actor.Context[changeRequest], j changeRequest) {
 	size, err := k.change(j.change)
 	if err != nil {
 		k.node.Log().Error("the segments of the journal cannot be changed: " + err.Error())
@@ -84,7 +85,7 @@ func (k *keeper) change(c change) (size int64, err error) {
 			return 0, err
 		}
 	} else {
-		for _, n := range c.drop { // a full disk may have no room for the list
+		for _, n := range c.drop { // A full disk may have no space for the new list.
 			if err := empty(k.volume, n); err != nil {
 				return 0, err
 			}
@@ -94,12 +95,12 @@ func (k *keeper) change(c change) (size int64, err error) {
 		return 0, err
 	}
 	for _, n := range c.drop {
-		_ = k.volume.Remove(suffixOf(n)) // if it fails, the next start tries again
+		_ = k.volume.Remove(suffixOf(n)) // If this fails, the next start removes the file.
 	}
 	return size, nil
 }
 
-// empty removes the records of a segment, and its header: a listed segment without a header was dropped.
+// empty truncates a segment to length 0. A listed segment without a header counts as deleted.
 func empty(d volume, segment uint32) error {
 	f, err := d.Beside(suffixOf(segment))
 	if err != nil {
@@ -111,7 +112,7 @@ func empty(d volume, segment uint32) error {
 	return f.Close()
 }
 
-// pieces splits records into groups of about as many bytes.
+// pieces splits records into groups of about the given size in bytes.
 func pieces(records [][]byte, bytes int) (groups [][][]byte) {
 	begin, sum := 0, 0
 	for i, r := range records {
@@ -123,7 +124,7 @@ func pieces(records [][]byte, bytes int) (groups [][][]byte) {
 	return groups
 }
 
-// Stopped leaves the disk.
+// Stopped releases the disk.
 func (k *keeper) Stopped() {
 	if err := k.users.leave(); err != nil {
 		k.node.Log().Error("the journal cannot be closed: " + err.Error())

@@ -20,7 +20,7 @@ import (
 	"eddy/internal/testscale"
 )
 
-// list is a service that keeps the numbers that it is given, in their order.
+// list returns a service that stores the numbers that it receives, in order.
 func list(o journal.Options) node.Service {
 	o.Dir, o.Holds = cmp.Or(o.Dir, "simulated"), "lists"
 	type (
@@ -75,7 +75,7 @@ func list(o journal.Options) node.Service {
 	}
 }
 
-// lab is one node with such a list and a disk.
+// lab is one node with a disk that runs the list service.
 type lab struct {
 	*nodetest.Cluster
 	next int
@@ -109,7 +109,7 @@ func (l *lab) all() []int {
 	return body.All
 }
 
-// lost are the numbers whose add was acknowledged and that are not in the list.
+// lost returns the acknowledged numbers that are missing from the list.
 func (l *lab) lost() (acknowledged int, lost []int) {
 	all := l.all()
 	for id, n := range l.sent {
@@ -123,7 +123,7 @@ func (l *lab) lost() (acknowledged int, lost []int) {
 	return acknowledged, lost
 }
 
-// storm adds numbers and kills the node again and again.
+// storm repeatedly adds numbers and kills the node.
 func storm(t *testing.T, seed uint64, o journal.Options) (acknowledged int, lost []int) {
 	l := newLab(t, seed, o)
 	rng := rand.New(rand.NewPCG(seed, 7))
@@ -159,9 +159,9 @@ func TestAcknowledgedRecordsSurviveKillsAndFailedSyncs(t *testing.T) {
 	}
 }
 
-// failAtEachStep makes a disk fail at each of its steps in turn, several times in a run, with a restart after each. During
-// a failure use adds numbers, of which lost then reports those that are lost. It returns how many operations of the disks
-// have failed.
+// failAtEachStep makes a disk fail at each of its operations in turn, several times per run, with a restart after each
+// failure. The function use adds numbers while the failure is armed, and lost reports which of them are missing at the
+// end. failAtEachStep returns the number of disk operations that failed.
 func failAtEachStep(t *testing.T, steps, rounds int, open func(seed uint64) *lab, use func(*lab), lost func(*lab) (acknowledged int, lost []int), errs ...error) (failures int) {
 	t.Helper()
 	for _, err := range errs {
@@ -190,9 +190,9 @@ func failAtEachStep(t *testing.T, steps, rounds int, open func(seed uint64) *lab
 	return failures
 }
 
-// A sync that fails for lack of space leaves the file as unknown as any other: a node that went on with the offsets that
-// it knew would write a journal that it refuses at its next start.
-func TestDiskThatFailsAtAnyStepLosesNothingAcknowledged(t *testing.T) {
+// A sync that fails for lack of space leaves the file in an unknown state, like any other failed sync. A node that
+// continued with its old offsets would write a journal that it rejects at its next start.
+func TestAcknowledgedRecordsSurviveDiskFailureAtAnyStep(t *testing.T) {
 	failures := failAtEachStep(t, 40, 4, func(seed uint64) *lab { return newLab(t, seed, journal.Options{SnapshotBytes: 150}) }, func(l *lab) {
 		for range 8 {
 			l.add()
@@ -205,7 +205,7 @@ func TestDiskThatFailsAtAnyStepLosesNothingAcknowledged(t *testing.T) {
 	}
 }
 
-func TestDeliberateMistakesLoseRecords(t *testing.T) {
+func TestDeliberateBugsLoseRecords(t *testing.T) {
 	for _, bug := range []journal.Bug{journal.AckBeforeSync, journal.SkipLast, journal.IgnoreSyncError} {
 		found := false
 		for seed := uint64(0); seed < 300 && !found; seed++ {
@@ -218,8 +218,8 @@ func TestDeliberateMistakesLoseRecords(t *testing.T) {
 	}
 }
 
-// With its checksums a journal refuses to start on a disk that has lost a bit; without, it shows another list or none.
-func TestFlippedBitIsRefusedAndGoesUnnoticedWithoutChecksums(t *testing.T) {
+// With checksums, a journal with a flipped bit fails to load. Without them, it may load with wrong contents.
+func TestChecksumsAreNeededToDetectFlippedBit(t *testing.T) {
 	wrong := 0
 	for seed := range uint64(300) {
 		for _, bug := range []journal.Bug{"", journal.NoChecksum} {
@@ -247,7 +247,7 @@ func TestFlippedBitIsRefusedAndGoesUnnoticedWithoutChecksums(t *testing.T) {
 	}
 }
 
-func TestFullDiskRefusesAddsAndServesReads(t *testing.T) {
+func TestFullDiskRejectsAddsAndServesReads(t *testing.T) {
 	l := newLab(t, 1, journal.Options{})
 	first := l.add()
 	l.Run(time.Second)
@@ -275,7 +275,7 @@ func TestFullDiskRefusesAddsAndServesReads(t *testing.T) {
 	}
 }
 
-func TestFailedSyncIsFinalUntilARestart(t *testing.T) {
+func TestFailedSyncRejectsRecordsUntilRestart(t *testing.T) {
 	l := newLab(t, 1, journal.Options{})
 	l.Run(time.Second)
 	l.Disks["n1"].Faults.SyncFails = true
@@ -293,7 +293,7 @@ func TestFailedSyncIsFinalUntilARestart(t *testing.T) {
 	}
 }
 
-func TestOneSyncServesAllThatWait(t *testing.T) {
+func TestGroupCommitSharesSyncs(t *testing.T) {
 	l := newLab(t, 1, journal.Options{SyncLatency: 10 * time.Millisecond})
 	for range 1000 {
 		l.add()
@@ -318,7 +318,7 @@ func TestOneSyncServesAllThatWait(t *testing.T) {
 	}
 }
 
-func TestJournalStaysAsShortAsWhatItHolds(t *testing.T) {
+func TestSnapshotsBoundJournalSize(t *testing.T) {
 	l := newLab(t, 1, journal.Options{SnapshotBytes: 500})
 	longest := 0
 	for i := range 300 {
@@ -331,7 +331,7 @@ func TestJournalStaysAsShortAsWhatItHolds(t *testing.T) {
 	}
 }
 
-// CompactBy and OpenSegments are how programs for earlier releases use a journal.
+// Programs for earlier releases use CompactBy and OpenSegments.
 func TestCompactedJournalKeepsItsRecords(t *testing.T) {
 	type message any
 	service := func(n *node.Node) error {

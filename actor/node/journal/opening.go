@@ -11,10 +11,10 @@ import (
 	"eddy/internal/disk"
 )
 
-// suffixOf returns the end of the name of a segment's file, after that of the first file.
+// suffixOf returns the suffix that is added to the first file's name to form the name of a segment's file.
 func suffixOf(segment uint32) string { return "." + strconv.FormatUint(uint64(segment), 10) }
 
-// segmentOf returns the segment of a suffix, or 0 if it is of another file.
+// segmentOf is the inverse of suffixOf. It returns 0 if the suffix does not belong to a segment.
 func segmentOf(suffix string) uint32 {
 	n, err := strconv.ParseUint(strings.TrimPrefix(suffix, "."), 10, 32)
 	if err != nil || suffixOf(uint32(n)) != suffix {
@@ -31,16 +31,17 @@ func (h Header) segment(number uint32) []byte {
 
 func (l listing) line() []byte { return firstLine(versionList, l) }
 
+// opening holds the state of Load while it replays a journal.
 type opening struct {
 	scope   actor.Scope
 	volume  volume
 	header  Header
 	options Options
-	real    bool // in a directory, where earlier data may be
+	real    bool // the files are in a real directory, which may hold earlier data
 	replay  func(at Position, record []byte) error
 
-	any  bool         // there are records
-	held func() error // replays the last record, with the bug SkipLast
+	any  bool         // at least one record has been read
+	held func() error // replays the record that the bug SkipLast is holding back
 }
 
 // open replays all records and fills the table. It returns the length of the active segment.
@@ -64,7 +65,7 @@ func (o *opening) open(t *table) (size int64, err error) {
 		end = r.at
 		t.sealed = append(t.sealed, Sealed{n, r.at})
 		if r.size == 0 {
-			t.drop(n) // again: a kill came before the new list
+			t.drop(n) // A kill interrupted the deletion before the new list was written.
 		}
 	}
 	t.active, t.sealed = list[len(list)-1], t.sealed[:len(t.sealed)-1]
@@ -81,8 +82,8 @@ func (o *opening) open(t *table) (size int64, err error) {
 	return end, nil
 }
 
-// settle makes the newest records durable, and cuts off a torn end. The last batch may not be durable: the node was
-// killed before its sync, or the sync failed.
+// settle makes the newest records durable, and truncates a torn batch at the end. The last batch may not be durable
+// yet, because the node was killed before its sync or the sync failed.
 func (o *opening) settle(r *reader) error {
 	f, err := o.volume.Beside(r.suffix)
 	if err != nil {
@@ -109,14 +110,14 @@ func (o *opening) segment(n uint32) (*reader, error) {
 		var at int64
 		var record []byte
 		if at, record, err = r.read(); err == nil {
-			err = o.give(positionOf(n, at), record)
+			err = o.replayRecord(positionOf(n, at), record)
 		}
 	}
-	return r, finished(err)
+	return r, ignoreEOF(err)
 }
 
-// give replays a record; with the bug SkipLast, one record later.
-func (o *opening) give(at Position, record []byte) error {
+// replayRecord replays a record. With the bug SkipLast, it replays the previous record instead.
+func (o *opening) replayRecord(at Position, record []byte) error {
 	o.any = true
 	if o.options.Bug != SkipLast {
 		return o.replay(at, record)
@@ -130,8 +131,8 @@ func (o *opening) give(at Position, record []byte) error {
 	return before()
 }
 
-// readSegment returns a reader at the first batch of a segment. It checks the first line against a header, unless that
-// is zero.
+// readSegment returns a reader that is positioned at the first batch of a segment. Unless want is zero, it checks the
+// segment's header against want.
 func readSegment(f *disk.File, n uint32, want Header, bug Bug) (*reader, error) {
 	r := &reader{file: f.Name(), suffix: suffixOf(n), from: f, size: f.Size(), bug: bug}
 	if r.size == 0 {
@@ -153,8 +154,8 @@ func readSegment(f *disk.File, n uint32, want Header, bug Bug) (*reader, error) 
 	return r, err
 }
 
-// list returns the segments that the first file lists. It begins a journal, and turns one in a single file into the first
-// segment.
+// list returns the segments that the first file lists. It initialises a new journal, and migrates a single-file journal
+// by making that file the first segment.
 func (o *opening) list() (list []uint32, err error) {
 	size := o.volume.Size()
 	if size > 0 {
@@ -170,11 +171,11 @@ func (o *opening) list() (list []uint32, err error) {
 			return nil, err
 		}
 		if list = l.Segments; list != nil {
-			return list, o.tidy(list)
+			return list, o.removeUnlisted(list)
 		}
 	}
 	list = []uint32{1}
-	if err := o.tidy(nil); err != nil {
+	if err := o.removeUnlisted(nil); err != nil {
 		return nil, err
 	}
 	if size > 0 {
@@ -188,9 +189,10 @@ func (o *opening) list() (list []uint32, err error) {
 	return list, err
 }
 
-// tidy removes the files of segments that are not listed, which a kill left. A new segment gets records when it is listed,
-// so a later one with records says that the list is not the latest.
-func (o *opening) tidy(list []uint32) error {
+// removeUnlisted removes the unlisted segment files that a kill has left behind. A new segment receives records only
+// after it has been listed, so an unlisted newer segment with records means that the list is out of date, which is an
+// error.
+func (o *opening) removeUnlisted(list []uint32) error {
 	suffixes, err := o.volume.Suffixes()
 	if err != nil {
 		return err
@@ -205,7 +207,8 @@ func (o *opening) tidy(list []uint32) error {
 			return err
 		}
 		newer := len(list) == 0 || n > list[len(list)-1]
-		linked := len(list) == 0 && n == 1 && o.volume.Size() > 0 // a second name of the file that becomes the first segment
+		// An interrupted migration may have left a link to the single file.
+		linked := len(list) == 0 && n == 1 && o.volume.Size() > 0
 		if newer && !linked && f.Size() > int64(len(o.header.segment(n))) {
 			return errors.Join(fmt.Errorf("%s has records, and %s does not list it: restore all files of the node as they were when it ended, or move them to another directory", f.Name(), o.volume.Name()), f.Close())
 		}
@@ -216,7 +219,8 @@ func (o *opening) tidy(list []uint32) error {
 	return nil
 }
 
-// earlier writes what an earlier version stored to the active segment, and replays it.
+// earlier imports the data of an earlier version into the active segment, and replays it. It returns the segment's new
+// length.
 func (o *opening) earlier(active uint32, size int64) (int64, error) {
 	records, err := actor.External(o.scope, func() ([][]byte, error) { return o.options.Earlier.read(o.options.Dir, o.header.Node) })
 	if err != nil || len(records) == 0 {

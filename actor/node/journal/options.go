@@ -8,25 +8,26 @@ import (
 
 // Options configure a journal.
 type Options struct {
-	// Dir is the directory of the node's files. If it is empty, there is no journal. In the simulator each node has a
-	// disk of its own, and any other value will do.
+	// Dir is the directory for the node's files. If it is empty, there is no journal. In the simulator each node has
+	// its own disk, and any non-empty value enables the journal.
 	Dir string
-	// Holds and Format are those of the [Header].
+	// Holds and Format are stored in the [Header] and checked against it.
 	Holds  string
 	Format int
-	// Earlier reads what an earlier version stored, if the journal has no records.
+	// Earlier imports the data of an earlier version if the journal has no records. It may be nil.
 	Earlier *Earlier
-	// SyncLatency is the mean time of a sync on a simulated disk; default 1 ms.
+	// SyncLatency is the mean duration of a sync on a simulated disk. The default is 1 ms.
 	SyncLatency time.Duration
-	// SnapshotBytes is the least length of a journal that is replaced by a snapshot; default 1 MiB.
+	// SnapshotBytes is the length below which a journal is never replaced by a snapshot. The default is 1 MiB.
 	SnapshotBytes int64
-	// SegmentBytes is the length of a file; default SegmentBytesDefault.
+	// SegmentBytes is the length at which a segment is sealed. The default is SegmentBytesDefault.
 	SegmentBytes int64
-	// Bug breaks the journal on purpose, for tests of the tests.
+	// Bug breaks the journal deliberately, to check that tests detect it.
 	Bug Bug
 }
 
-// Settings describes the directory of a journal that has what, and the time of a sync.
+// Settings returns the command-line settings for a journal's directory and its simulated sync latency. what describes
+// the journal's contents in the help text.
 func Settings(dir *string, syncLatency *time.Duration, what string) setting.List {
 	return setting.List{
 		{Name: "data", Field: dir, Help: "`directory` for " + what + " (default: keep them in memory). In the simulator any value gives each node a disk"},
@@ -37,15 +38,15 @@ func Settings(dir *string, syncLatency *time.Duration, what string) setting.List
 // Bug is a deliberate bug, which tests must find.
 type Bug string
 
-// The bugs.
+// The deliberate bugs.
 const (
-	// AckBeforeSync: a record counts as durable when it is appended.
+	// AckBeforeSync reports a record as durable before it has been synced.
 	AckBeforeSync Bug = "ack-before-sync"
-	// SkipLast: a start skips the last record.
+	// SkipLast omits the last record when the journal is replayed.
 	SkipLast Bug = "skip-last"
-	// NoChecksum: checksums are not verified.
+	// NoChecksum skips the verification of checksums.
 	NoChecksum Bug = "no-checksum"
-	// IgnoreSyncError: a failed sync counts as a successful one.
+	// IgnoreSyncError treats a failed sync as a successful one.
 	IgnoreSyncError Bug = "ignore-sync-error"
 )
 
@@ -55,12 +56,13 @@ const SegmentBytesDefault = 64 << 20
 const (
 	snapshotBytesDefault = 1 << 20
 	syncLatencyDefault   = time.Millisecond
-	// batchBytes bounds the records of one write: whoever appends next waits for it.
+	// batchBytes limits the size of one write, because the next append has to wait for it.
 	batchBytes = 1 << 20
-	// readsMax is the number of reads that may wait.
+	// readsMax is the maximum number of queued reads.
 	readsMax = 1024
-	// waitingMax bounds the records that wait for the disk. More are refused with error 11.
+	// waitingMax is the maximum number of records that are queued for the disk. Further ones are rejected with error
+	// 11.
 	waitingMax = 16384
-	// patience is how long the disk may take. A process may be paused for long while it writes.
-	patience = time.Hour
+	// diskTimeout is the timeout of a disk operation. It is long because a process may be paused while it writes.
+	diskTimeout = time.Hour
 )

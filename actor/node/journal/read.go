@@ -11,29 +11,30 @@ import (
 	"os"
 )
 
-// Batch is the records that one sync covered.
+// Batch holds the records that were written with one sync.
 type Batch struct {
-	Offset  int // in its file
+	Offset  int // offset of the batch in its file
 	Records [][]byte
 }
 
-// Contents are the contents of a file.
+// Contents is the parsed contents of a journal file.
 type Contents struct {
 	Header Header
-	// Segments are the numbers of the files that hold the records, if this one lists them: its name and .1, and so on.
+	// Segments lists the segment numbers if this is a journal's first file. A segment's file has the same name followed
+	// by a dot and the number.
 	Segments []uint32
 	Batches  []Batch
-	End      int // of the last batch
-	Torn     int // bytes after it, of a batch that a kill tore
+	End      int // offset of the end of the last complete batch
+	Torn     int // number of bytes after End, which belong to a torn batch
 }
 
-// Read returns the contents of the file with this path and these bytes. If it is the file that lists the segments of a
-// journal, Read also reads the segments beside it, and Batches has the batches of all of them. If a file is damaged,
-// Read returns the contents before the damage and an error that names the file and the byte.
+// Read parses all, which is the contents of the named file. If that is the file that lists a journal's segments, Read
+// also reads the segments from the same directory, and Batches holds the batches of all of them. If a file is corrupt,
+// Read returns the contents up to that point and an error that names the file and the offset.
 func Read(file string, all []byte) (Contents, error) {
 	c, err := Parse(file, all)
 	if _, missing := os.Stat(file); err != nil || missing != nil {
-		return c, err // the bytes may come from a simulated disk
+		return c, err // The bytes may come from a simulated disk.
 	}
 	for _, number := range c.Segments {
 		path := fmt.Sprintf("%s.%d", file, number)
@@ -42,7 +43,7 @@ func Read(file string, all []byte) (Contents, error) {
 			return c, err
 		}
 		if len(data) == 0 {
-			continue // the node was about to delete it
+			continue // The node was about to delete this segment.
 		}
 		segment, err := Parse(path, data)
 		if c.Batches = append(c.Batches, segment.Batches...); err != nil {
@@ -62,14 +63,14 @@ func Parse(file string, all []byte) (Contents, error) {
 	return Contents{Header: l.Header, Segments: l.Segments, Batches: batches, End: end, Torn: len(all) - end}, err
 }
 
-// readBatches returns the batches from an offset on and the end of the last whole one. Bytes after that belong to a
-// torn batch.
+// readBatches returns the batches that start at offset at, and the end of the last complete one. Any bytes after that
+// belong to a torn batch.
 func readBatches(file string, all []byte, at int, bug Bug) (batches []Batch, end int, err error) {
 	r := &reader{file: file, size: int64(len(all)), at: int64(at), window: all, bug: bug}
 	for {
 		err := r.next()
 		if err != nil {
-			return batches, int(r.at), finished(err)
+			return batches, int(r.at), ignoreEOF(err)
 		}
 		b := Batch{Offset: int(r.last)}
 		for r.more() {
@@ -88,7 +89,7 @@ func readBatches(file string, all []byte, at int, bug Bug) (batches []Batch, end
 // is.
 type reader struct {
 	file   string
-	suffix string // of a segment
+	suffix string // the segment's file name suffix
 	from   io.ReaderAt
 	size   int64
 	begin  int64 // the end of the header
@@ -96,14 +97,14 @@ type reader struct {
 	bug    Bug
 
 	batches  int
-	last     int64  // where the last batch begins; 0 for none
-	record   int64  // where its next record begins
-	records  int    // that were read of it
-	window   []byte // a part of the file
+	last     int64  // offset of the last batch; 0 if there is none
+	record   int64  // offset of the next record in that batch
+	records  int    // number of records read from that batch
+	window   []byte // the buffered part of the file, which starts at windowAt
 	windowAt int64
 }
 
-// windowBytes is the least that a reader reads at once.
+// windowBytes is the minimum size of a reader's reads.
 const windowBytes = 1 << 20
 
 // bytes returns n bytes at an offset. They are valid until the next call.
@@ -121,8 +122,8 @@ func (r *reader) bytes(at, n int64) ([]byte, error) {
 	return r.window[at-r.windowAt:][:n], nil
 }
 
-// next verifies the next batch, whose records nextRecord returns. At the end it returns io.EOF: bytes after the last
-// batch belong to a torn one.
+// next verifies the next batch, whose records nextRecord then returns. It returns io.EOF at the end of the file, and
+// also if the remaining bytes are a torn batch.
 func (r *reader) next() error {
 	if r.size-r.at < headBytes {
 		return io.EOF
@@ -183,8 +184,8 @@ func (r *reader) read() (at int64, record []byte, err error) {
 // more reports whether the batch has another record, before the mark at its end.
 func (r *reader) more() bool { return r.batches > 0 && r.record < r.at-1 }
 
-// nextRecord returns the next record of the batch and its offset, where its length is. It is
-// valid until the next call.
+// nextRecord returns the next record of the batch and the offset of its length prefix. The record is valid until the
+// next call.
 func (r *reader) nextRecord() (at int64, record []byte, err error) {
 	at, end := r.record, r.at-1
 	r.records++
@@ -206,16 +207,16 @@ func (r *reader) damage(what string) error {
 	return damaged(r.file, r.at, fmt.Sprintf("batch %d: %s", r.batches+1, what))
 }
 
-// finished is the error of a reader that has read all batches: nil after an ordinary end.
-func finished(err error) error {
+// ignoreEOF returns nil if err is io.EOF, and otherwise err.
+func ignoreEOF(err error) error {
 	if errors.Is(err, io.EOF) {
 		return nil
 	}
 	return err
 }
 
-// torn reports whether a sector of the bytes at an offset was never written and reads as zeros: a file system may make a
-// file longer before it writes the data.
+// torn reports whether part, which starts at offset at, contains a sector that reads as zeros because it was never
+// written. A file system may extend a file before it writes the data.
 func torn(part []byte, at int64) bool {
 	for len(part) > 0 {
 		n := min(int64(len(part)), sectorAfter(at)-at)
@@ -229,12 +230,12 @@ func torn(part []byte, at int64) bool {
 
 func sectorAfter(at int64) int64 { return at - at%sectorBytes + sectorBytes }
 
-// tornHead is torn for a batch of unknown length: it looks at the sectors of the batch's head.
+// tornHead is like torn for a batch of unknown length. It examines only the sectors of the batch's head.
 func tornHead(rest []byte, at int64) bool {
 	return torn(rest[:min(int64(len(rest)), sectorAfter(at+headBytes-1)-at)], at)
 }
 
-// anyHead reports whether a batch begins anywhere in the bytes at an offset.
+// anyHead reports whether a valid batch head occurs anywhere in rest, which starts at offset at.
 func anyHead(rest []byte, at int64) bool {
 	for ; len(rest) >= headBytes; rest, at = rest[1:], at+1 {
 		if rest[0] == mark && binary.LittleEndian.Uint32(rest[9:]) == headSum(rest, at) {

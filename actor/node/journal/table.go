@@ -13,33 +13,34 @@ type Sealed struct {
 	Bytes   int64
 }
 
-// table decides which segments there are. It is a state machine: the length of the active segment and wishes go in, one
-// change at a time comes out. Records go to the active segment until the next one is ready, so nothing waits for a
-// change.
+// table tracks which segments exist. It is a state machine whose inputs are the length of the active segment and
+// requests to drop or snapshot segments, and whose output is one change at a time. Records are appended to the active
+// segment until the next one is ready, so no append waits for a change.
 //
-// Active segments have odd numbers. The even number before one is for a snapshot, which stands for all segments before.
+// Active segments have odd numbers. The even number before an active segment is reserved for a snapshot, which replaces
+// all earlier segments.
 type table struct {
 	limit  int64 // the length at which a segment is sealed
 	sealed []Sealed
 	active uint32
-	next   uint32 // the next active segment, once it is ready; else 0
+	next   uint32 // the next active segment once it is ready, and 0 until then
 
-	unwanted []uint32 // no longer sealed, to drop with the next change
+	unwanted []uint32 // segments removed from sealed, which the next change deletes
 	busy     bool     // a change is in progress
-	later    int64    // after a failure, the length of the active segment at which to try again
+	later    int64    // after a failure, the length of the active segment at which to retry
 }
 
-// change is a change of the files, in this order.
+// change describes an update of the segment files. Its parts are applied in the order of the fields.
 type change struct {
-	create   uint32   // a segment without records; 0 for none
-	snapshot uint32   // a segment with records; 0 for none
-	records  [][]byte // of the snapshot
-	list     []uint32 // all segments
+	create   uint32   // the empty segment to create; 0 for none
+	snapshot uint32   // the snapshot segment to create; 0 for none
+	records  [][]byte // contents of the snapshot
+	list     []uint32 // the new list of all segments
 	drop     []uint32
 }
 
-// change returns the next change, unless there is none or one is in progress. size is the length of the active segment,
-// and turns says that it is to be sealed soon, whatever its length.
+// change returns the next change, unless none is needed or one is in progress. size is the length of the active
+// segment. If turns is set, that segment is about to be sealed regardless of its length.
 func (t *table) change(size int64, turns bool) (change, bool) {
 	c := change{drop: t.unwanted}
 	if t.next == 0 && (turns || size >= t.limit/2) {
@@ -53,8 +54,8 @@ func (t *table) change(size int64, turns bool) (change, bool) {
 	return c, true
 }
 
-// snapshot returns the change that replaces all sealed segments by the records of a state. No change is in progress, and
-// the active segment has no records yet.
+// snapshot returns the change that replaces all sealed segments with the given records. It requires that no change is
+// in progress and that the active segment has no records yet.
 func (t *table) snapshot(records [][]byte) change {
 	t.busy = true
 	c := change{snapshot: t.active - 1, records: records, drop: t.unwanted}
@@ -86,7 +87,8 @@ func (t *table) changed(c change, bytes, size int64, err error) {
 	if err != nil {
 		t.later = size + t.limit/4
 		if !errors.Is(err, node.ErrDiskFull) {
-			t.later = 1 << 62 // nothing shows which segments the disk has: this list stays until a restart
+			// The list on the disk is now unknown, so make no more changes until the node restarts.
+			t.later = 1 << 62
 		}
 		for _, n := range c.drop {
 			if !t.isSealed(n) {
@@ -104,8 +106,8 @@ func (t *table) changed(c change, bytes, size int64, err error) {
 	}
 }
 
-// turn makes the next segment the active one, if it is ready.
-func (t *table) turn(size int64) bool {
+// rotate seals the active segment and makes the next one active. It returns false if the next one is not ready.
+func (t *table) rotate(size int64) bool {
 	if t.next == 0 {
 		return false
 	}
@@ -114,7 +116,7 @@ func (t *table) turn(size int64) bool {
 	return true
 }
 
-// drop drops a sealed segment with the next change.
+// drop schedules a sealed segment for deletion in the next change.
 func (t *table) drop(segment uint32) {
 	if t.isSealed(segment) {
 		t.sealed = slices.DeleteFunc(t.sealed, func(s Sealed) bool { return s.Segment == segment })

@@ -7,7 +7,7 @@ import (
 	"eddy/actor/node"
 )
 
-func TestTableMakesOneChangeAtATimeAndForgetsNone(t *testing.T) {
+func TestTableSerialisesAndRetriesChanges(t *testing.T) {
 	s := table{limit: 100, active: 1}
 	next := func(size int64, want string) (c change) {
 		t.Helper()
@@ -23,15 +23,15 @@ func TestTableMakesOneChangeAtATimeAndForgetsNone(t *testing.T) {
 	}
 	next(49, "nothing")
 	c := next(50, "create 3, drop [], list [1 3]")
-	next(99, "nothing") // one at a time
-	if s.turn(120) {
+	next(99, "nothing") // Only one change is in progress at a time.
+	if s.rotate(120) {
 		t.Error("turned to a segment that is not ready")
 	}
 	s.changed(c, 0, 120, fmt.Errorf("DISK: %w", node.ErrDiskFull))
-	next(130, "nothing") // not at once again
+	next(130, "nothing") // A failed change is not retried immediately.
 	c = next(145, "create 3, drop [], list [1 3]")
 	s.changed(c, 0, 145, nil)
-	if !s.turn(150) || s.active != 3 {
+	if !s.rotate(150) || s.active != 3 {
 		t.Errorf("the active segment is %d", s.active)
 	}
 	s.drop(1)
@@ -43,7 +43,7 @@ func TestTableMakesOneChangeAtATimeAndForgetsNone(t *testing.T) {
 	c = next(60, "create 5, drop [1], list [3 5]")
 	s.changed(c, 0, 60, nil)
 	next(60, "nothing")
-	s.turn(70)
+	s.rotate(70)
 	c = s.snapshot([][]byte{[]byte("state")})
 	if got := fmt.Sprint(c.snapshot, c.drop, c.list); got != "4 [3] [4 5]" {
 		t.Errorf("the snapshot, what it replaces, and the list: %s", got)

@@ -17,12 +17,12 @@ type job struct {
 	synced bool // set by the writer when the virtual time of the sync has passed
 }
 
-// writer is the actor that writes records, and the only one that waits for their sync. It gets one write at a time.
+// writer is the actor that writes and syncs records. It receives one write at a time.
 type writer struct {
 	node    *node.Node
 	volume  volume
 	segment uint32
-	file    *disk.File // the segment
+	file    *disk.File // the open file of that segment
 	users   users
 	latency time.Duration
 	bug     Bug
@@ -58,7 +58,7 @@ func (w *writer) Receive(c *actor.Context[job], j job) {
 
 func (w *writer) append(j job) error {
 	if j.segment != w.segment {
-		if err := w.turn(j.segment); err != nil {
+		if err := w.rotate(j.segment); err != nil {
 			return err
 		}
 	}
@@ -68,10 +68,10 @@ func (w *writer) append(j job) error {
 	return nil
 }
 
-func (w *writer) turn(segment uint32) error {
+func (w *writer) rotate(segment uint32) error {
 	f, err := w.volume.Beside(suffixOf(segment))
 	if err != nil {
-		return errors.New(err.Error()) // final, even if the disk is full
+		return errors.New(err.Error()) // Hide ErrDiskFull, because this error is permanent.
 	}
 	if w.file != nil {
 		err = w.file.Close()
@@ -80,7 +80,7 @@ func (w *writer) turn(segment uint32) error {
 	return err
 }
 
-// undo cuts off the part of a write that a full disk took. If that fails, the error is final.
+// undo truncates the partial write that a full disk has left. If that fails, the error is permanent.
 func (w *writer) undo(j job, err error) error {
 	if undone := w.file.Truncate(j.size); undone != nil {
 		return fmt.Errorf("%v; the part that was written cannot be cut off: %v", err, undone)
@@ -91,7 +91,7 @@ func (w *writer) undo(j job, err error) error {
 // Stopped closes the disk, so that the same process can open it again.
 func (w *writer) Stopped() {
 	if w.file != nil {
-		_ = w.file.Close() // everything that was acknowledged is synced
+		_ = w.file.Close() // Every acknowledged record has been synced.
 	}
 	if err := w.users.leave(); err != nil {
 		w.node.Log().Error("the journal cannot be closed: " + err.Error())

@@ -1,12 +1,13 @@
-// Package nodetest runs a cluster of simulated nodes whose network is controlled by a test. The test starts the nodes
-// of a service, sends client requests, decides which messages arrive, and checks replies and counts. Everything happens
-// in one goroutine and in virtual time, and is determined by a seed.
+// Package nodetest runs a cluster of simulated nodes whose network is controlled by a test. [New] starts a [Cluster] of
+// nodes that run one service, [Cluster.Call] sends a client request and waits for the reply, and the fields Cut and
+// Route decide which messages arrive. Everything runs in one goroutine and in virtual time, and is deterministic for a
+// given seed.
 //
 //	c := nodetest.New(t, 1, gossip.Broadcast(gossip.Config{}), 3)
 //	c.Cut = func(src, dest string) bool { return dest == "n2" }
 //	reply := c.Call("n0", `"type":"broadcast","message":7`)
 //
-// Use it in tests that lose one specific message. It has no workload and no checker; for those, use the test bench.
+// Use it for tests that drop one specific message. It has no workload and no checker; for those, use the test bench.
 package nodetest
 
 import (
@@ -24,39 +25,41 @@ import (
 	"eddy/testbench/cluster/service"
 )
 
-// HopUsual is the time that a message between nodes or to a store takes unless [Cluster.Latency] says otherwise.
+// HopUsual is the default latency of a message between nodes, or between a node and a store; see [Cluster.Latency].
 // Clients have no latency, as under Maelstrom.
 const HopUsual = 10 * time.Millisecond
 
 // callMax bounds the virtual time that [Cluster.Call] waits.
 const callMax = 6 * time.Second
 
-// Cluster is simulated nodes and what lies between them. The fields may be changed between two steps of the simulator.
+// Cluster is a set of simulated nodes and the network between them. Its fields may be changed between two steps of the
+// simulator.
 type Cluster struct {
 	Simulator *actor.Simulator
 	Service   node.Service
 	IDs       []string
 	Nodes     map[string]*node.Simulated
-	// Disks has a simulated disk for each node that has started. It outlives kills.
+	// Disks holds a simulated disk for each node that has started. A disk survives when its node is killed.
 	Disks map[string]*disk.Simulated
 
-	// Latency is how long a message takes; nil for [HopUsual].
+	// Latency returns the latency of a message. If it is nil, the latency is [HopUsual].
 	Latency func() time.Duration
-	// Cut says that a message from src to dest is lost; nil for a whole network. It is asked when the message is sent.
+	// Cut reports whether a message from src to dest is lost. It is called when the message is sent. If it is nil, no
+	// message is lost.
 	Cut func(src, dest string) bool
-	// Route returns the delay of each copy that arrives: none loses the message, two deliver it twice. Nil for the
-	// message, or a nil Route, leaves that to Cut and Latency.
+	// Route returns one delay for each copy of m that is to arrive: an empty slice drops the message, and two delays
+	// duplicate it. If Route is nil or returns nil, Cut and Latency apply.
 	Route func(m *Message) []time.Duration
-	// OnMessage sees every message that a node or a store sends, before its fate is decided; nil for nothing.
+	// OnMessage, if not nil, is called for every message that a node or a store sends, before Route and Cut.
 	OnMessage func(m *Message)
-	// OnReply sees every reply to a client, by the number of its request; nil for nothing.
+	// OnReply, if not nil, is called for every reply to a client, with the number of the request.
 	OnReply func(number int64, m *Message)
-	// Stores are key-value services by name, such as "lin-kv". Each shows the present to all.
+	// Stores holds key-value services by name, such as "lin-kv". Each of them is linearizable, whatever its name.
 	Stores map[string]Store
-	// Services are services by name that answer as Maelstrom's do: a read may show the past. Nil for none.
+	// Services holds services by name that behave like Maelstrom's, so a read may be stale. It may be nil.
 	Services map[string]service.Service
 
-	// Sent counts messages between nodes and with stores, lost ones included.
+	// Sent counts the messages between nodes, and between nodes and stores, including lost ones.
 	Sent int
 
 	t       testing.TB
@@ -64,20 +67,20 @@ type Cluster struct {
 	replies map[int64]*Message
 }
 
-// Store is what a key-value service holds: JSON by key.
+// Store is the contents of a key-value service. It maps keys to JSON values.
 type Store map[string]string
 
 // Message is one line of the protocol.
 type Message struct {
 	Src, Dest string
 	Body      map[string]json.RawMessage
-	Data      []byte // the line
+	Data      []byte // the encoded line
 }
 
-// Type is the body's type.
+// Type returns the type field of the body.
 func (m *Message) Type() string { return m.Text("type") }
 
-// Text is a field of the body, a string without its quotes; empty where there is no such field.
+// Text returns a field of the body as text, without quotes if it is a string. It returns "" if the field is missing.
 func (m *Message) Text(field string) string {
 	raw := m.Body[field]
 	var s string
@@ -87,21 +90,21 @@ func (m *Message) Text(field string) string {
 	return string(raw)
 }
 
-// Int is an integer field of the body, 0 where there is none.
+// Int returns an integer field of the body, or 0 if the field is missing.
 func (m *Message) Int(field string) int64 {
 	var n int64
 	_ = json.Unmarshal(m.Body[field], &n)
 	return n
 }
 
-// Decode reads the body into a struct.
+// Decode decodes the message's body into body.
 func (m *Message) Decode(body any) error {
 	return json.Unmarshal(m.Data, &struct {
 		Body any `json:"body"`
 	}{body})
 }
 
-// New starts nodes n0, n1, ... of one service, which know each other.
+// New starts a cluster of size nodes, named n0, n1 and so on, that run the given service.
 func New(t testing.TB, seed uint64, service node.Service, size int) *Cluster {
 	t.Helper()
 	c := Empty(t, seed, service)
@@ -112,8 +115,8 @@ func New(t testing.TB, seed uint64, service node.Service, size int) *Cluster {
 	return c
 }
 
-// Empty is a cluster without nodes, for a test that sets fields before the first node starts: IDs, then
-// [Cluster.StartAll].
+// Empty returns a cluster without nodes, for a test that must set fields before the first node starts. Set IDs, and
+// then call [Cluster.StartAll].
 func Empty(t testing.TB, seed uint64, service node.Service) *Cluster {
 	debug.SetGCPercent(400) // runs are short and produce much garbage
 	return &Cluster{
@@ -139,26 +142,26 @@ func (c *Cluster) Start(id string) {
 	c.Nodes[id].Feed(fmt.Appendf(nil, `{"src":"c0","dest":%q,"body":{"type":"init","msg_id":0,"node_id":%q,"node_ids":%s}}`, id, id, ids))
 }
 
-// Kill ends a node as SIGKILL does. Messages to it are lost until it starts again, and its disk loses what was not
-// synced.
+// Kill terminates a node as SIGKILL does. Messages to it are lost until it starts again, and its disk may lose data
+// that was not synced.
 func (c *Cluster) Kill(id string) {
 	c.Nodes[id].Kill()
 	c.Disks[id].Kill(c.Simulator.Rand())
 	delete(c.Nodes, id)
 }
 
-// Restart kills a node and starts its next incarnation at once.
+// Restart kills a node and immediately starts its next incarnation.
 func (c *Cluster) Restart(id string) {
 	c.Kill(id)
 	c.Start(id)
 }
 
-// Others are the nodes that live, but one.
+// Others returns the IDs of all running nodes except id.
 func (c *Cluster) Others(id string) []string {
 	return slices.DeleteFunc(slices.Clone(c.IDs), func(o string) bool { return o == id || c.Nodes[o] == nil })
 }
 
-// Run runs the simulator for a time.
+// Run runs the simulator for d of virtual time.
 func (c *Cluster) Run(d time.Duration) { c.Simulator.Run(d) }
 
 func (c *Cluster) carry(line []byte) {
@@ -218,7 +221,7 @@ func (c *Cluster) arrive(m *Message) {
 		c.serve(store, m)
 	} else if s := c.Services[m.Dest]; s != nil {
 		var request json.RawMessage
-		_ = m.Decode(&request) // it was decoded before
+		_ = m.Decode(&request) // The line has been decoded before, so this cannot fail.
 		reply, err := s.Handle(m.Src, request, c.Simulator.Rand())
 		if err != nil {
 			c.t.Errorf("%s: %v", m.Dest, err)
@@ -232,7 +235,7 @@ func (c *Cluster) arrive(m *Message) {
 	}
 }
 
-// serve is a store: it executes a request and sends the reply.
+// serve executes a request against a store and sends the reply.
 func (c *Cluster) serve(store Store, m *Message) {
 	key := m.Text("key")
 	held, there := store[key]
@@ -261,30 +264,31 @@ func (c *Cluster) answer(m *Message, body []byte) {
 	c.send(answer)
 }
 
-// Ask sends a client's request, whose body holds fields such as `"type":"read"`, and returns its number.
+// Ask sends a client request to node id and returns the request's number. fields are the JSON members of its body, such
+// as `"type":"read"`.
 func (c *Cluster) Ask(id, fields string) int64 {
 	c.lastID++
 	c.AskAs("c1", id, c.lastID, fields)
 	return c.lastID
 }
 
-// AskAs is Ask with a client and a message id of the test's choice. A killed node hears nothing.
+// AskAs is like Ask, but the test chooses the client and the msg_id. A request to a killed node is dropped.
 func (c *Cluster) AskAs(client, id string, msgID int64, fields string) {
 	if n := c.Nodes[id]; n != nil {
 		n.Feed(fmt.Appendf(nil, `{"src":%q,"dest":%q,"body":{%s,"msg_id":%d}}`, client, id, fields, msgID))
 	}
 }
 
-// Reply is the reply to a request by its number; nil if there is none yet.
+// Reply returns the reply to the request with the given number, or nil if there is none yet.
 func (c *Cluster) Reply(number int64) *Message { return c.replies[number] }
 
-// Replies counts the requests that have a reply.
+// Replies returns the number of requests that have a reply.
 func (c *Cluster) Replies() int { return len(c.replies) }
 
-// Call is [Cluster.Ask], then [Cluster.Await].
+// Call sends a request with [Cluster.Ask] and waits for the reply with [Cluster.Await].
 func (c *Cluster) Call(id, fields string) *Message { return c.Await(c.Ask(id, fields)) }
 
-// Await runs the simulator until a request has its reply, for at most six seconds. It returns nil if none came.
+// Await runs the simulator until a request has a reply, for at most six seconds. It returns nil if no reply arrives.
 func (c *Cluster) Await(number int64) *Message {
 	until := c.Simulator.Elapsed() + callMax
 	over := false
@@ -293,7 +297,7 @@ func (c *Cluster) Await(number int64) *Message {
 	return c.replies[number]
 }
 
-// Must is Call for a request that succeeds: anything but a reply of type ..._ok ends the test.
+// Must is like Call, but fails the test immediately unless the type of the reply ends in _ok.
 func (c *Cluster) Must(id, fields string) *Message {
 	c.t.Helper()
 	m := c.Call(id, fields)
@@ -306,7 +310,7 @@ func (c *Cluster) Must(id, fields string) *Message {
 	return m
 }
 
-// Healthy fails the test if a node has ended by itself or an actor of one had to be restarted.
+// Healthy fails the test if a node has exited with an error or any of its actors has restarted.
 func (c *Cluster) Healthy() {
 	c.t.Helper()
 	for _, id := range c.IDs {

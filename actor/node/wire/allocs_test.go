@@ -4,7 +4,7 @@ import "testing"
 
 func wantAllocs(t *testing.T, what string, want float64, f func()) {
 	t.Helper()
-	f() // names learnt, buffers grown
+	f() // Warm up the caches and buffers.
 	if got := testing.AllocsPerRun(100, f); got > want {
 		t.Errorf("%s allocates %v times, want at most %v", what, got, want)
 	}
@@ -59,7 +59,7 @@ func TestFastPathsDoNotAllocate(t *testing.T) {
 	})
 }
 
-func TestShapeAllocatesWhatTheStructKeeps(t *testing.T) {
+func TestShapeAllocatesOnlyForRetainedValues(t *testing.T) {
 	type set struct {
 		Delta int64 `json:"delta" wire:"required"`
 		Value Raw   `json:"value"`

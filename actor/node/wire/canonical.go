@@ -6,8 +6,8 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// Canonical returns the canonical form of a JSON value: two values are equal if and only if their forms are. See
-// AppendCanonical for what equal means. A plain integer or string is returned as it is, without a copy.
+// Canonical returns the canonical form of a JSON value. Two values are equal if and only if their canonical forms are;
+// [AppendCanonical] defines that equality. A plain integer or string is returned without being copied.
 func Canonical(value []byte) ([]byte, error) {
 	if isCanonicalScalar(value) {
 		return value, nil
@@ -18,15 +18,15 @@ func Canonical(value []byte) ([]byte, error) {
 // AppendCanonical appends the canonical form of a value to dst. The form is JSON without white space and with the
 // fewest escapes:
 //
-//   - The keys of an object are sorted. Of a repeated key the last one counts, as for Maelstrom's parser.
-//   - Half a surrogate pair, which is no character, equals only itself.
-//   - Integers are exact at any size, and -0 is 0.
-//   - An integer never equals a number with a point or an exponent, as in Clojure, where Maelstrom compares.
-//     Those are compared by their decimal value, so 1e2 is 100.0 and not 100.
+//   - The keys of an object are sorted. If a key is duplicated, the last value wins, as in Maelstrom's parser.
+//   - An unpaired surrogate, which is not a character, equals only itself.
+//   - Integers are exact at any size, and -0 equals 0.
+//   - An integer never equals a number with a decimal point or an exponent. This matches Clojure, in which Maelstrom
+//     compares values. Such numbers are compared by their decimal value, so 1e2 equals 100.0 but not 100.
 //
-// For text that is not JSON it returns dst unchanged and a *SyntaxError.
+// If value is not valid JSON, AppendCanonical returns dst unchanged and a *SyntaxError.
 func AppendCanonical(dst, value []byte) ([]byte, error) {
-	value, err := sound(value)
+	value, err := validate(value)
 	if err != nil {
 		return dst, err
 	}

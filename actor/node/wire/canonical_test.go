@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// equalValues are classes: values of one class are equal, values of two are not.
+// equalValues holds equivalence classes. Two values are equal if and only if they are in the same class.
 var equalValues = [][]string{
 	{`0`, `-0`, ` 0 `, "\t-0\n"},
 	{`0.0`, `-0.0`, `0e0`, `-0E+5`, `0.000`, `0e-7`, `0.0e10`},
@@ -111,7 +111,7 @@ func TestPlainValueIsItsOwnCanonicalForm(t *testing.T) {
 	}
 }
 
-func TestAppendCanonicalKeepsWhatIsThere(t *testing.T) {
+func TestAppendCanonicalPreservesDst(t *testing.T) {
 	got, err := AppendCanonical([]byte("before"), []byte(`{"b":1,"a":{"d":1,"c":2}}`))
 	if want := `before{"a":{"c":2,"d":1},"b":1}`; err != nil || string(got) != want {
 		t.Errorf("got %s, %v, want %s", got, err, want)
@@ -123,7 +123,7 @@ func TestAppendCanonicalKeepsWhatIsThere(t *testing.T) {
 	}
 }
 
-func TestUnsoundValueHasNoCanonicalForm(t *testing.T) {
+func TestCanonicalRejectsInvalidJSON(t *testing.T) {
 	for _, value := range []string{
 		``, ` `, `01`, `-`, `--1`, `+1`, `1.`, `1e`, `"a`, `"`, `"a"b`, `"\x"`, "\"\n\"", "\"\xff\"", `tru`, `[1,]`, `{"a"}`, `{"a":1,}`, `1 2`, `-01`, `00`,
 		strings.Repeat("[", MaxDepth+1) + strings.Repeat("]", MaxDepth+1),

@@ -6,18 +6,18 @@ import (
 
 import "bytes"
 
-// AppendCompact appends a JSON value without the white space between its parts, every other byte as it is. The error is
-// a *SyntaxError, and dst is then returned as it was.
+// AppendCompact appends a JSON value to dst with the white space between its tokens removed. All other bytes are kept.
+// If value is not valid JSON, AppendCompact returns dst unchanged and a *SyntaxError.
 func AppendCompact(dst, value []byte) ([]byte, error) {
-	value, err := sound(value)
+	value, err := validate(value)
 	if err != nil {
 		return dst, err
 	}
 	return appendWithoutSpace(dst, value), nil
 }
 
-// Compact returns a JSON value without the white space between its parts. One without any is not copied, and neither is
-// text that is no JSON.
+// Compact returns a JSON value with the white space between its tokens removed. If value has no such white space or is
+// not valid JSON, Compact returns it unchanged.
 func Compact(value []byte) []byte {
 	if hasSpace(value) {
 		if short, err := AppendCompact(nil, value); err == nil {
@@ -27,14 +27,15 @@ func Compact(value []byte) []byte {
 	return value
 }
 
-// Valid reports whether data is one JSON value that this package reads: UTF-8, nested up to [MaxDepth].
+// Valid reports whether data is a single JSON value that this package accepts: valid UTF-8, nested no deeper than
+// [MaxDepth].
 func Valid(data []byte) bool {
-	_, err := sound(data)
+	_, err := validate(data)
 	return err == nil
 }
 
-// sound checks that data is one JSON value and returns it without the white space around it.
-func sound(data []byte) ([]byte, error) {
+// validate checks that data is a single JSON value, and returns it without the surrounding white space.
+func validate(data []byte) ([]byte, error) {
 	start := jsontext.SkipSpace(data, 0)
 	end, f := skipValue(data, start, 0)
 	if at, f := atEnd(data, end, f); f != noFault {
@@ -43,7 +44,8 @@ func sound(data []byte) ([]byte, error) {
 	return data[start:end], nil
 }
 
-// appendCompact appends the value that starts at or after data[i], in as many arrays and objects as depth.
+// appendCompact compacts and appends the value that starts at or after data[i]. depth is the number of arrays and
+// objects that enclose it.
 func appendCompact(dst, data []byte, i, depth int) ([]byte, int, fault) {
 	i = jsontext.SkipSpace(data, i)
 	end, f := skipValue(data, i, depth)
@@ -53,7 +55,8 @@ func appendCompact(dst, data []byte, i, depth int) ([]byte, int, fault) {
 	return appendWithoutSpace(dst, data[i:end]), end, noFault
 }
 
-// appendWithoutSpace appends a value already checked. Most have no white space, and are one copy.
+// appendWithoutSpace compacts and appends a value that has already been validated. Most values have no white space and
+// need only one copy.
 func appendWithoutSpace(dst, value []byte) []byte {
 	if !hasSpace(value) {
 		return append(dst, value...)
@@ -74,7 +77,7 @@ func appendWithoutSpace(dst, value []byte) []byte {
 	return append(dst, value[start:]...)
 }
 
-// hasSpace reports whether there is a byte of white space anywhere, a string's own included.
+// hasSpace reports whether value contains any white space, even inside a string.
 func hasSpace(value []byte) bool {
 	return bytes.IndexByte(value, ' ') >= 0 || bytes.IndexByte(value, '\n') >= 0 ||
 		bytes.IndexByte(value, '\r') >= 0 || bytes.IndexByte(value, '\t') >= 0

@@ -8,29 +8,29 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// MaxNames is how many different ids and types a Decoder remembers. A node hears from its peers, a few dozen clients
-// and the services, with a handful of types; the bound is for an input that invents names.
+// MaxNames is the maximum number of distinct IDs and types that a Decoder caches. A node normally receives a handful of
+// types from its peers, a few dozen clients and the services. The limit guards against input with ever new names.
 const MaxNames = 4096
 
-// MaxNameBytes is the length of the longest id or type that a Decoder remembers.
+// MaxNameBytes is the length of the longest ID or type that a Decoder caches.
 const MaxNameBytes = 128
 
-// Decoder splits lines into messages. The zero value is ready. It belongs to one goroutine: it remembers the names it
-// has seen, so that a known name costs no memory.
+// Decoder parses lines into messages. The zero value is ready to use. A Decoder interns the names that it has seen, so
+// that a known name needs no allocation, and it must therefore be used by only one goroutine.
 type Decoder struct {
-	// Repeats says that the lines are those of many receivers, who are told the same: a long value of a body that was
-	// checked is not checked again if it comes again.
+	// Repeats indicates that the lines are addressed to many receivers and often carry the same values. If it is set, a
+	// long value in a body that is identical to the last one validated is not validated again.
 	Repeats bool
-	checked []byte // the last such value
+	checked []byte // the last long value that was validated
 
-	names map[string]string // by their spelling in the line, escapes and all
+	names map[string]string // interned names, keyed by their spelling in the line, including escapes
 
-	// The names of the line before, if they were spelled without escapes: most lines repeat one or two.
+	// The names in the previous line, if they had no escapes. Most lines repeat one or two of them.
 	src, dest, typ string
 }
 
-// envelope is where the parts of a line lie: each the raw JSON value, nil where the line has none. Of a key that comes
-// twice the last one counts, as for Maelstrom's own parser.
+// envelope holds the parts of a line as raw JSON values. A missing part is nil. If a key is duplicated, the last value
+// wins, as in Maelstrom's own parser.
 type envelope struct {
 	src, dest, body       []byte
 	typ, msgID, inReplyTo []byte
@@ -38,12 +38,12 @@ type envelope struct {
 	decoder *Decoder
 }
 
-// Decode reads one line, with or without the line feed that ends it, in a single pass that checks all of it, the unread
-// parts of the body too.
+// Decode parses one line, with or without its final line feed. It validates the whole line in a single pass, including
+// the parts of the body that it does not decode.
 //
-// The errors are *SyntaxError (the line is not one JSON object) and *FieldError (a part is missing or holds what it
-// must not). In both cases the Message holds what could be read, so that there may be somebody to tell: Src, Dest,
-// Type, the ids. Body is set only where the whole line is sound JSON.
+// The error is a *SyntaxError if the line is not a single JSON object, or a *FieldError if a part is missing or
+// invalid. In both cases the Message holds the fields that could be read (Src, Dest, Type, MsgID and InReplyTo), so
+// that the caller may be able to send an error reply. Body is set only if the whole line is valid JSON.
 func (d *Decoder) Decode(line []byte) (Message, error) {
 	e := envelope{decoder: d}
 	at, f := e.scan(line)
@@ -55,8 +55,8 @@ func (d *Decoder) Decode(line []byte) (Message, error) {
 	return m, err
 }
 
-// DecodeBody is Decode for a line whose envelope is known already: it reads and checks the body alone. Offsets in
-// errors count from the body's start.
+// DecodeBody is like Decode for a line whose envelope is already known. It parses and validates only the body. Offsets
+// in errors are relative to the start of the body.
 func (d *Decoder) DecodeBody(src, dest string, body []byte) (Message, error) {
 	e := envelope{decoder: d}
 	at, f := e.scanBody(body, 0)
@@ -89,8 +89,8 @@ func (e *envelope) scan(line []byte) (int, fault) {
 	return atEnd(line, i, f)
 }
 
-// scanBody finds the reserved fields of the body that starts at line[i]. Those of an earlier body are forgotten. A body
-// that is no object is skipped: message refuses it.
+// scanBody finds the reserved fields of the body that starts at line[i], and discards those of any earlier body in the
+// line. It skips a body that is not an object, which Decoder.message then rejects.
 func (e *envelope) scanBody(line []byte, i int) (int, fault) {
 	e.typ, e.msgID, e.inReplyTo = nil, nil, nil
 	if i >= len(line) || line[i] != '{' {
@@ -98,7 +98,7 @@ func (e *envelope) scanBody(line []byte, i int) (int, fault) {
 	}
 	return eachMember(line, i, func(key []byte, start int) (int, fault) {
 		end, f := e.decoder.skipField(line, start, 2)
-		// A number at the very end of a line that was cut off may have lost digits.
+		// A number at the very end of a truncated line may have lost digits.
 		if field := e.reserved(key); f == noFault && field != nil && end < len(line) {
 			*field = line[start:end]
 		}
@@ -106,11 +106,11 @@ func (e *envelope) scanBody(line []byte, i int) (int, fault) {
 	})
 }
 
-// checkedBytesMin is the length of the shortest value that is compared instead of checked.
+// checkedBytesMin is the minimum length of a value that is remembered for Repeats.
 const checkedBytesMin = 4 << 10
 
-// skipField reads the value of a body's field at line[i]. What begins with a whole array or object has it as its value:
-// so it is enough to compare with one that was found sound before.
+// skipField skips the value of a body's field, which starts at line[i]. Arrays and objects are self-delimiting, so if
+// the input starts with one that was validated before, a comparison is enough.
 func (d *Decoder) skipField(line []byte, i, depth int) (int, fault) {
 	if len(d.checked) > 0 && bytes.HasPrefix(line[i:], d.checked) {
 		return i + len(d.checked), noFault
@@ -122,7 +122,7 @@ func (d *Decoder) skipField(line []byte, i, depth int) (int, fault) {
 	return end, f
 }
 
-// part is the place for the value of a key of the envelope, nil for a key that means nothing here.
+// part returns the field that stores the value of an envelope key, or nil for an unknown key.
 func (e *envelope) part(key []byte) *[]byte {
 	switch string(key) {
 	case "src":
@@ -138,7 +138,7 @@ func (e *envelope) part(key []byte) *[]byte {
 	return nil
 }
 
-// reserved is the place for the value of a reserved key of the body, nil for every other key.
+// reserved returns the field that stores the value of a reserved body key, or nil for any other key.
 func (e *envelope) reserved(key []byte) *[]byte {
 	switch string(key) {
 	case "type":
@@ -154,23 +154,24 @@ func (e *envelope) reserved(key []byte) *[]byte {
 	return nil
 }
 
-// isReserved reports whether a key of a body, as it stands between its quotes, is one that the header writes.
+// isReserved reports whether a body key, given without its quotes, is one that [Header] provides.
 func isReserved(key []byte) bool {
 	var e envelope
 	return e.reserved(key) != nil
 }
 
-// unescapeKey resolves the escapes of a key; escaped is false, and nothing is built, where it has none.
+// unescapeKey resolves the escapes in a key. If there are none, it returns false without allocating.
 func unescapeKey(key []byte) (plainKey []byte, escaped bool) {
 	if bytes.IndexByte(key, '\\') < 0 {
 		return nil, false
 	}
 	plainKey = []byte(jsontext.Unescape(key))
-	// No key of ours has a backslash, which must not be resolved a second time.
+	// No known key contains a backslash, and one that remains must not be unescaped a second time.
 	return plainKey, bytes.IndexByte(plainKey, '\\') < 0
 }
 
-// message turns the parts into a Message; the error is the first fault in the order of the protocol's page.
+// message converts the parts to a Message. It returns the first error, in the order in which Maelstrom's protocol
+// documentation lists the fields.
 func (d *Decoder) message(e *envelope) (Message, error) {
 	var m Message
 	var src, dest *FieldError
@@ -186,7 +187,7 @@ func (d *Decoder) message(e *envelope) (Message, error) {
 	return m, body
 }
 
-// body turns the parts of the body into those of a Message.
+// body fills in the fields of m that come from the body.
 func (d *Decoder) body(m *Message, e *envelope) error {
 	var faults [4]*FieldError
 	if len(e.body) == 0 || e.body[0] != '{' {
@@ -205,7 +206,7 @@ func (d *Decoder) body(m *Message, e *envelope) error {
 	return nil
 }
 
-// name reads an id or a type: a string.
+// name decodes an ID or a type, which must be a string. last caches the previous result for this field.
 func (d *Decoder) name(field string, value []byte, last *string) (string, *FieldError) {
 	if len(value) < 2 || value[0] != '"' {
 		return "", fieldError(field, value, "a string")
@@ -219,7 +220,7 @@ func (d *Decoder) name(field string, value []byte, last *string) (string, *Field
 		if name = jsontext.Unescape(spelling); !utf8.ValidString(name) {
 			return "", fieldError(field, value, wholeString)
 		}
-		d.learn(string(spelling), name)
+		d.intern(string(spelling), name)
 	}
 	if name == string(spelling) {
 		*last = name
@@ -227,8 +228,8 @@ func (d *Decoder) name(field string, value []byte, last *string) (string, *Field
 	return name, nil
 }
 
-// learn remembers a name under its spelling. A full table is emptied: the names in use come back at once.
-func (d *Decoder) learn(spelling, name string) {
+// intern caches a name under its spelling. When the cache is full it is cleared; the names still in use soon return.
+func (d *Decoder) intern(spelling, name string) {
 	if len(spelling) > MaxNameBytes {
 		return
 	}
@@ -238,7 +239,7 @@ func (d *Decoder) learn(spelling, name string) {
 	d.names[spelling] = name
 }
 
-// integerField reads msg_id or in_reply_to. null is no id, as for Maelstrom.
+// integerField decodes msg_id or in_reply_to. As in Maelstrom, null means that the field is absent.
 func integerField(field string, value []byte) (n int64, present bool, _ *FieldError) {
 	if value == nil || string(value) == "null" {
 		return 0, false, nil
@@ -250,7 +251,7 @@ func integerField(field string, value []byte) (n int64, present bool, _ *FieldEr
 	return n, true, nil
 }
 
-// parseInteger reads a JSON number that is an integer within int64.
+// parseInteger parses a JSON number that is an integer in the range of int64.
 func parseInteger(value []byte) (int64, bool) {
 	digits, negative := value, false
 	if len(digits) > 0 && digits[0] == '-' {

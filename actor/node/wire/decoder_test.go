@@ -93,7 +93,7 @@ func TestWholeInt64RangeIsExact(t *testing.T) {
 	}
 }
 
-func TestMalformedMessageIsNamedAndTheRestIsRead(t *testing.T) {
+func TestInvalidFieldIsNamedAndOthersAreDecoded(t *testing.T) {
 	for _, c := range []struct{ line, want string }{
 		{`{}`, `field "src" is missing, expected a string`},
 		{`{"src":5,"dest":"b","body":{"type":"x"}}`, `field "src" is the number 5, expected a string`},
@@ -130,13 +130,13 @@ func TestMalformedMessageIsNamedAndTheRestIsRead(t *testing.T) {
 
 const wantID = "expected an integer that fits 64 bits, written without a fraction or an exponent"
 
-func TestErrorLeavesSomebodyToTell(t *testing.T) {
+func TestDecodeReturnsSenderDespiteError(t *testing.T) {
 	for _, line := range []string{
 		`{"src":"c1","dest":"n1","body":{"msg_id":7}}`,                    // no type
-		`{"src":"c1","dest":"n1","body":{"type":4,"msg_id":7}}`,           // a bad one
+		`{"src":"c1","dest":"n1","body":{"type":4,"msg_id":7}}`,           // an invalid type
 		`{"src":"c1","dest":"n1","body":{"type":"x","msg_id":7,"v":[1,`,   // half a line
-		`{"src":"c1","dest":"n1","body":{"msg_id":7,"v":"` + "\xff" + `"`, // no UTF-8
-		`{"src":"c1","dest":5,"body":{"type":"x","msg_id":7}}`,            // nobody in particular asked
+		`{"src":"c1","dest":"n1","body":{"msg_id":7,"v":"` + "\xff" + `"`, // invalid UTF-8
+		`{"src":"c1","dest":5,"body":{"type":"x","msg_id":7}}`,            // an invalid dest
 	} {
 		var d Decoder
 		m, err := d.Decode([]byte(line))
@@ -146,7 +146,7 @@ func TestErrorLeavesSomebodyToTell(t *testing.T) {
 	}
 }
 
-func TestUnsoundLineHasNoBody(t *testing.T) {
+func TestInvalidLineHasNoBody(t *testing.T) {
 	var d Decoder
 	m, err := d.Decode([]byte(`{"src":"a","dest":"b","body":{"type":"x"}} trailing`))
 	if err == nil || m.Body != nil || m.Type != "x" {
@@ -178,7 +178,7 @@ func TestNamesAreBounded(t *testing.T) {
 
 func TestSpellingsOfNamesAreNotConfused(t *testing.T) {
 	var d Decoder
-	// In the first line the name is a, backslash, b; in the second that is the spelling of a, backspace.
+	// In the first case the name is a, backslash, b. In the second, the same bytes are the spelling of a, backspace.
 	for _, c := range []struct{ spelling, want string }{
 		{`a\\b`, `a\b`}, {`a\b`, "a\b"}, {`a\\b`, `a\b`}, {`a`, "a"}, {`\u0061`, "a"}, {`a`, "a"},
 	} {

@@ -8,31 +8,38 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// Appender holds a body's fields already encoded, so that sending them costs a copy.
+// Appender is implemented by values that hold a body's fields in encoded form, so that sending them costs only a copy.
 type Appender interface {
-	// AppendFields appends the fields as members of a JSON object, without its braces and without a comma before the
-	// first or after the last: "messages":[1,2,3]. It may append nothing. What it appends is taken as sound JSON
-	// without a reserved field; only a raw line feed or carriage return, which would split the line for Maelstrom, is
-	// looked for and refused.
+	// AppendFields appends the fields as members of a JSON object, without braces and without a leading or trailing
+	// comma, as in "messages":[1,2,3]. It may append nothing. The output is trusted to be valid JSON without reserved
+	// fields. It is only checked for raw line feeds and carriage returns, which are rejected because Maelstrom would
+	// split the line there.
 	AppendFields(dst []byte) []byte
 }
 
-// Lister is an Appender with a single field, a list that only grows. The simulator takes its elements without a copy.
+// Lister is an Appender with a single field, which is an append-only list. The simulator uses its elements without
+// copying them.
 type Lister interface {
 	Appender
-	// List returns the field's name, and the elements with commas between, which never change.
+	// List returns the field's name and its comma-separated elements. The returned bytes must never change.
 	List() (field string, elements []byte)
 }
 
-// AppendMessage appends one message to dst as a single line without its line feed, and returns the longer slice.
+// AppendMessage appends one message to dst, as a single line without a line feed, and returns the extended slice.
 //
-// fields are the body's own fields, written after the header's: nil or a nil Raw for none, an Appender, a Raw that is
-// one JSON object, or a struct or map that encodes as one. A nil slice is encoded as [], a nil map as {}, a nil Raw
-// inside a struct as null. Objects are checked and lose their white space; all else stays as it is spelled. None may
-// bring a field that the header writes (type, msg_id, in_reply_to). The json tag's omitempty leaves out what is empty
-// in JSON (null, "", [], {}), as in encoding/json/v2; for 0 and false it is omitzero.
+// fields holds the body's own fields, which are written after those of the header. It is one of:
 //
-// On error dst is returned as it was, and the error is a sentence.
+//   - nil or a nil Raw, for no fields;
+//   - an [Appender];
+//   - a Raw that holds one JSON object;
+//   - a struct or a map that encodes as a JSON object.
+//
+// A nil slice is encoded as [], a nil map as {}, and a nil Raw inside a struct as null. Objects are validated and their
+// white space is removed; everything else keeps its spelling. The fields must not include type, msg_id or in_reply_to,
+// which the header provides. As in encoding/json/v2, the tag option omitempty omits values that are empty in JSON
+// (null, "", [] and {}); use omitzero to omit 0 and false.
+//
+// On error, AppendMessage returns dst unchanged.
 func AppendMessage(dst []byte, h Header, fields any) ([]byte, error) {
 	start := len(dst)
 	dst = appendHeader(dst, h)
@@ -43,7 +50,7 @@ func AppendMessage(dst []byte, h Header, fields any) ([]byte, error) {
 	return append(dst, '}', '}'), nil
 }
 
-// appendHeader appends the envelope and the reserved fields, both objects still open.
+// appendHeader appends the envelope and the reserved fields, and leaves both objects open.
 func appendHeader(dst []byte, h Header) []byte {
 	dst = append(dst, `{"src":`...)
 	dst = jsontext.AppendString(dst, h.Src)
@@ -97,7 +104,7 @@ func appendEncoded(dst []byte, fields Appender) ([]byte, error) {
 	return dst, nil
 }
 
-// appendObject appends the members of an object without its braces, compacted and checked.
+// appendObject validates and compacts an object, and appends its members without the braces.
 func appendObject(dst, object []byte) ([]byte, error) {
 	i := jsontext.SkipSpace(object, 0)
 	if i >= len(object) || object[i] != '{' {

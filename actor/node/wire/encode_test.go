@@ -11,12 +11,12 @@ var replyHeader = Header{Src: "n1", Dest: "c1", Type: "ok", InReplyTo: 3, HasInR
 
 const replyStart = `{"src":"n1","dest":"c1","body":{"type":"ok","in_reply_to":3`
 
-// appended is an Appender of ready bytes.
+// appended is an Appender that appends its own bytes.
 type appended string
 
 func (a appended) AppendFields(dst []byte) []byte { return append(dst, a...) }
 
-func TestMessageIsOneLineWithItsFieldsBehindTheHeader(t *testing.T) {
+func TestAppendMessageWritesFieldsAfterHeader(t *testing.T) {
 	type batch struct {
 		Messages []Raw          `json:"messages"`
 		Extra    map[string]int `json:"extra,omitempty"`
@@ -55,7 +55,7 @@ func TestMessageIsOneLineWithItsFieldsBehindTheHeader(t *testing.T) {
 	}
 }
 
-func TestHeaderIsWrittenAsItIs(t *testing.T) {
+func TestAppendMessageEncodesHeader(t *testing.T) {
 	for _, c := range []struct {
 		header Header
 		want   string
@@ -74,7 +74,7 @@ func TestHeaderIsWrittenAsItIs(t *testing.T) {
 	}
 }
 
-func TestUnsendableFieldsAreRefusedAndNothingIsAppended(t *testing.T) {
+func TestAppendMessageRejectsInvalidFieldsAndPreservesDst(t *testing.T) {
 	start := "message of type \"ok\" cannot be encoded: "
 	for _, c := range []struct {
 		fields any
@@ -100,7 +100,7 @@ func TestUnsendableFieldsAreRefusedAndNothingIsAppended(t *testing.T) {
 	}
 }
 
-func TestNestedFieldsHaveTheLimitOfALine(t *testing.T) {
+func TestAppendMessageEnforcesMaxDepth(t *testing.T) {
 	for depth := MaxDepth - 4; depth < MaxDepth+2; depth++ {
 		fields := Raw(`{"v":` + strings.Repeat("[", depth) + strings.Repeat("]", depth) + `}`)
 		line, err := AppendMessage(nil, replyHeader, fields)
@@ -113,7 +113,7 @@ func TestNestedFieldsHaveTheLimitOfALine(t *testing.T) {
 	}
 }
 
-func TestCompactLosesWhiteSpaceOnly(t *testing.T) {
+func TestCompactRemovesOnlyWhiteSpace(t *testing.T) {
 	got, err := AppendCompact([]byte("before"), []byte(" { \"a b\" : [ 1.50 , \"\\\" \\u0061 \\\\\" ] }\n"))
 	if want := `before{"a b":[1.50,"\" \u0061 \\"]}`; err != nil || string(got) != want {
 		t.Errorf("got %s, %v, want %s", got, err, want)

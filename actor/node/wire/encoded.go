@@ -2,11 +2,11 @@ package wire
 
 import "fmt"
 
-// Encoded holds a body's own fields, encoded once and checked: an Appender that any number of goroutines may send any
-// number of times.
+// Encoded holds a body's own fields, already encoded and validated. It is an [Appender] that may be sent any number of
+// times, from any number of goroutines.
 type Encoded []byte
 
-// Encode encodes fields as AppendMessage would. The result shares nothing with fields.
+// Encode encodes fields as [AppendMessage] would. The result shares no memory with fields.
 func Encode(fields any) (Encoded, error) {
 	encoded, err := appendFields(nil, fields)
 	if err != nil {

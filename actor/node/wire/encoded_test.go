@@ -15,7 +15,7 @@ type appended string
 
 func (a appended) AppendFields(dst []byte) []byte { return append(dst, a...) }
 
-func TestEncodedFieldsAreSentAsTheFieldsThemselves(t *testing.T) {
+func TestEncodedFieldsProduceTheSameMessage(t *testing.T) {
 	for _, fields := range []any{
 		nil, wire.Raw(nil), wire.Raw(`{}`), wire.Raw(`{"a":1}`), struct{}{}, appended(""), appended(`"a":1,"b":[2]`),
 		someFields{Key: "k", Value: wire.Raw(`{"n":12345678901234567890123}`)}, map[string]int{"b": 1, "a": 2},
@@ -49,7 +49,7 @@ func TestFieldsThatCannotBeSentCannotBeEncoded(t *testing.T) {
 	}
 }
 
-func TestNumberCutOffAtTheEndOfALineIsNoID(t *testing.T) {
+func TestTruncatedNumberIsNotUsedAsID(t *testing.T) {
 	for _, line := range []string{
 		`{"src":"c1","dest":"n1","body":{"type":"echo","msg_id":12`,
 		`{"src":"c1","dest":"n1","body":{"type":"echo","in_reply_to":12`,

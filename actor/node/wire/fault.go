@@ -6,7 +6,7 @@ import (
 	"unicode/utf8"
 )
 
-// fault is why the scanner stopped: what would have been right.
+// fault is the reason why the scanner stopped, phrased as what it expected.
 type fault string
 
 const (
@@ -34,20 +34,20 @@ const (
 	tooDeep            fault = "at most 1000 arrays and objects inside one another" // MaxDepth
 )
 
-// SyntaxError says where a line or a value stops being JSON, or where a line is not an object.
+// SyntaxError describes input that is not valid JSON, or a line that is not an object.
 type SyntaxError struct {
-	Offset   int64  // of the first byte that does not fit, from 0
-	Found    string // what stands there: "'}'", "the byte 0xff", "the end"
-	Expected string // what would have been right, as a phrase
-	Near     string // the place, a few dozen bytes of it, fit for a log line
+	Offset   int64  // offset of the first invalid byte, counted from 0
+	Found    string // description of the input at Offset, such as "'}'", "the byte 0xff" or "the end"
+	Expected string // description of the input that was expected
+	Near     string // a few dozen bytes around Offset, escaped for a log line
 }
 
-// Error is the fault as one sentence of one line.
+// Error returns a one-line description of the error.
 func (e *SyntaxError) Error() string {
 	return fmt.Sprintf("found %s at byte %d, expected %s, near `%s`", e.Found, e.Offset, e.Expected, e.Near)
 }
 
-// syntaxError puts the fault that the scanner met at data[at] into words.
+// syntaxError returns the error for a fault that the scanner found at data[at].
 func syntaxError(data []byte, at int, f fault) *SyntaxError {
 	return &SyntaxError{
 		Offset:   int64(at),
@@ -73,10 +73,10 @@ func describeByte(data []byte, at int) string {
 	}
 }
 
-// nearBytes is how much of the line is quoted on either side of a fault.
+// nearBytes is the number of bytes that an error quotes on either side of a fault.
 const nearBytes = 24
 
-// near quotes the surroundings of data[at] on one line: what cannot be printed is written as \xNN.
+// near quotes the bytes around data[at] on one line. Unprintable bytes are written as \xNN.
 func near(data []byte, at int) string {
 	from, to := max(at-nearBytes, 0), min(at+nearBytes, len(data))
 	for back := 0; from > 0 && back < utf8.UTFMax-1 && !utf8.RuneStart(data[from]); back++ {
@@ -103,14 +103,14 @@ func near(data []byte, at int) string {
 	return string(out)
 }
 
-// FieldError says that a field of a message or of a body is missing or holds what it must not.
+// FieldError describes a field of a message or a body that is missing or has an invalid value.
 type FieldError struct {
-	Field    string // the field's name, dotted where it lies deeper ("messages.3"); "" for the whole value
-	Found    string // what stands there, as a phrase; "" where the field is missing
-	Expected string // what would have been right, as a phrase
+	Field    string // the field's name, with dots for nested fields ("messages.3"); "" for the whole value
+	Found    string // description of the field's value; "" if the field is missing
+	Expected string // description of the value that was expected
 }
 
-// Error is the fault as one sentence.
+// Error returns a one-line description of the error.
 func (e *FieldError) Error() string {
 	if e.Field == "" {
 		return fmt.Sprintf("the value is %s, expected %s", e.Found, e.Expected)
@@ -121,7 +121,7 @@ func (e *FieldError) Error() string {
 	return fmt.Sprintf("field %q is %s, expected %s", e.Field, e.Found, e.Expected)
 }
 
-// describeValue names a JSON value for an error: its kind, and itself where it is short.
+// describeValue describes a JSON value for an error. It gives the kind and, for a scalar, the beginning of the value.
 func describeValue(value []byte) string {
 	kind := "a number"
 	switch value[0] {

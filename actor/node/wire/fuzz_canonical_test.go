@@ -10,12 +10,12 @@ import (
 	"testing"
 )
 
-// loneSurrogate finds escapes of the surrogates' range. encoding/json reads half a pair as U+FFFD, so that values with
-// any are left to the table tests.
+// loneSurrogate matches escapes in the surrogate range. encoding/json decodes an unpaired surrogate as U+FFFD, so
+// values with such escapes are left to the table tests.
 var loneSurrogate = regexp.MustCompile(`\\u[dD][89a-fA-F]`)
 
-// FuzzCanonical: the form is JSON, its own form, the same for another spelling of the value, and two values have one
-// form exactly if they are equal by a slower way of comparing.
+// FuzzCanonical checks that the canonical form is valid JSON, is its own canonical form, and does not depend on
+// spelling, and that two values have the same form exactly if a slower comparison finds them equal.
 func FuzzCanonical(f *testing.F) {
 	for n, value := range seedValues {
 		f.Add([]byte(value), []byte(seedValues[(n+1)%len(seedValues)]))
@@ -51,12 +51,12 @@ func FuzzCanonical(f *testing.F) {
 func checkForm(t *testing.T, value, form []byte, err error) {
 	if err != nil {
 		var syntax *SyntaxError
-		if soundForStandard(value) || !errors.As(err, &syntax) {
+		if validForStandard(value) || !errors.As(err, &syntax) {
 			t.Fatalf("Canonical(%s): %v", value, err)
 		}
 		return
 	}
-	if !soundForStandard(value) || !soundForStandard(form) {
+	if !validForStandard(value) || !validForStandard(form) {
 		t.Fatalf("Canonical(%q) = %q", value, form)
 	}
 	if again, err := Canonical(form); err != nil || !bytes.Equal(again, form) {
@@ -64,7 +64,7 @@ func checkForm(t *testing.T, value, form []byte, err error) {
 	}
 }
 
-// hugeExponent finds numbers that the slower way would write out.
+// hugeExponent matches numbers that are too large for the slower comparison, which expands them.
 var hugeExponent = regexp.MustCompile(`[eE][+-]?0*[1-9][0-9]{3}`)
 
 func standardValue(t *testing.T, value []byte) any {
@@ -77,7 +77,7 @@ func standardValue(t *testing.T, value []byte) any {
 	return v
 }
 
-// equalByMeaning compares what encoding/json made of two values.
+// equalByMeaning compares two values as decoded by encoding/json.
 func equalByMeaning(a, b any) bool {
 	switch a := a.(type) {
 	case stdjson.Number:

@@ -13,20 +13,20 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// seedValues are JSON values, sound and not, that have been trouble somewhere.
+// seedValues holds valid and invalid JSON values that are known to be tricky.
 var seedValues = []string{
 	`0`, `-0`, `1.0`, `1e400`, `-1.50E+3`, `12345678901234567890123`, `01`, `1.`, `"a"`, `"\u0061\/\n"`, `"é\ud83d\ude00"`,
 	`"\ud800"`, `"\udc00\ud800"`, "\"\xff\"", "\"\xed\xa0\x80\"", "\"a\nb\"", `[]`, `[1,2,1234567,12345678,0,00]`, `{}`,
 	`{"a":1,"b":{"c":[null,true,false]},"a":2}`, ` { "b" : 1 , "a" : [ ] } `, `{"type":"x","msg_id":1}`, `nul`, `[[[[]]]]`, `{"":{"":""}}`,
 }
 
-// sound is what encoding/json says of data, with what this package refuses beyond: bytes that are not UTF-8 and nesting
-// beyond the limit.
-func soundForStandard(data []byte) bool {
+// validForStandard reports whether encoding/json accepts data, and data also meets this package's further conditions:
+// valid UTF-8 and limited nesting.
+func validForStandard(data []byte) bool {
 	return stdjson.Valid(data) && utf8.Valid(data) && nesting(data) <= MaxDepth
 }
 
-// nesting is how deep valid JSON nests.
+// nesting returns the maximum nesting depth of valid JSON.
 func nesting(data []byte) int {
 	depth, deepest := 0, 0
 	tokens := stdjson.NewDecoder(bytes.NewReader(data))
@@ -45,7 +45,7 @@ func nesting(data []byte) int {
 	}
 }
 
-// FuzzDecode: a line is refused exactly if encoding/json refuses it, and what is read is what encoding/json reads.
+// FuzzDecode checks that Decode rejects exactly the lines that encoding/json rejects, and decodes the same values.
 func FuzzDecode(f *testing.F) {
 	for _, value := range seedValues {
 		f.Add([]byte(value))
@@ -58,34 +58,34 @@ func FuzzDecode(f *testing.F) {
 	f.Fuzz(func(t *testing.T, line []byte) {
 		m, err := d.Decode(line)
 		var syntax *SyntaxError
-		sound := soundForStandard(line) && bytes.TrimLeft(line, " \t\r\n")[0] == '{'
-		if refused := errors.As(err, &syntax); refused == sound {
-			t.Fatalf("Decode = %v, and sound is %v for encoding/json", err, sound)
+		valid := validForStandard(line) && bytes.TrimLeft(line, " \t\r\n")[0] == '{'
+		if refused := errors.As(err, &syntax); refused == valid {
+			t.Fatalf("Decode = %v, and sound is %v for encoding/json", err, valid)
 		}
-		if sound {
+		if valid {
 			compareWithStandard(t, line, m, err)
 		}
 	})
 }
 
-// compareWithStandard reads a sound line with encoding/json into maps, which keep the last of equal keys, and compares
-// part by part.
+// compareWithStandard decodes a valid line with encoding/json into maps, which keep the last value of a duplicate key,
+// and compares each part.
 func compareWithStandard(t *testing.T, line []byte, m Message, err error) {
 	parts, header := map[string]stdjson.RawMessage{}, map[string]stdjson.RawMessage{}
 	if stdjson.Unmarshal(line, &parts) != nil {
 		t.Fatal("encoding/json refuses what it calls valid")
 	}
 	isObject := stdjson.Unmarshal(parts["body"], &header) == nil && header != nil && string(parts["body"]) != "null"
-	sound := isObject
+	valid := isObject
 	for _, part := range []struct {
 		value stdjson.RawMessage
 		got   string
 	}{{parts["src"], m.Src}, {parts["dest"], m.Dest}, {header["type"], m.Type}} {
 		want, ok := standardString(part.value)
 		if strings.ContainsRune(want, utf8.RuneError) {
-			return // encoding/json cannot tell half a surrogate pair from U+FFFD
+			return // encoding/json cannot distinguish an unpaired surrogate from U+FFFD.
 		}
-		sound = sound && ok
+		valid = valid && ok
 		if want != part.got {
 			t.Errorf("got %q, want %q", part.got, want)
 		}
@@ -96,13 +96,13 @@ func compareWithStandard(t *testing.T, line []byte, m Message, err error) {
 		has   bool
 	}{{header["msg_id"], m.MsgID, m.HasMsgID}, {header["in_reply_to"], m.InReplyTo, m.HasInReplyTo}} {
 		want, has, ok := standardInteger(id.value)
-		sound = sound && ok
+		valid = valid && ok
 		if want != id.got || has != id.has {
 			t.Errorf("got %d %v, want %d %v", id.got, id.has, want, has)
 		}
 	}
-	if sound != (err == nil) {
-		t.Errorf("Decode = %v, and the parts are sound is %v", err, sound)
+	if valid != (err == nil) {
+		t.Errorf("Decode = %v, and the parts are sound is %v", err, valid)
 	}
 	if isObject && !bytes.Equal(m.Body, parts["body"]) {
 		t.Errorf("body is %s, want %s", m.Body, parts["body"])
@@ -127,7 +127,7 @@ func standardInteger(value stdjson.RawMessage) (n int64, has, ok bool) {
 	return n, true, true
 }
 
-// FuzzUnmarshal: a struct is filled as encoding/json/v2 fills it.
+// FuzzUnmarshal checks that a struct is filled as encoding/json/v2 fills it.
 func FuzzUnmarshal(f *testing.F) {
 	for _, value := range seedValues {
 		f.Add([]byte(value))
@@ -155,11 +155,12 @@ func FuzzUnmarshal(f *testing.F) {
 		var got, want target
 		gotErr := shape.Unmarshal(body, &got)
 		var syntax *SyntaxError
-		if sound := soundForStandard(body); sound == errors.As(gotErr, &syntax) {
-			t.Fatalf("Unmarshal = %v, and sound is %v for encoding/json", gotErr, sound)
+		if valid := validForStandard(body); valid == errors.As(gotErr, &syntax) {
+			t.Fatalf("Unmarshal = %v, and sound is %v for encoding/json", gotErr, valid)
 		}
 		if loneSurrogate.Match(body) || syntax != nil || string(bytes.TrimSpace(body)) == "null" {
-			return // the library refuses any string with half a pair, and takes null for an empty struct
+			// The library rejects unpaired surrogates, and decodes null as an empty struct.
+			return
 		}
 		wantErr := json.Unmarshal(body, &want, jsontext.AllowDuplicateNames(true))
 		if (gotErr == nil) != (wantErr == nil) {
@@ -171,8 +172,8 @@ func FuzzUnmarshal(f *testing.F) {
 	})
 }
 
-// FuzzAppendMessage: what is appended is one line that decodes to what went in; what is refused is no sound object, or
-// has a reserved field.
+// FuzzAppendMessage checks that the output is one line that decodes to the input, and that fields are rejected only if
+// they are not a valid object or include a reserved field.
 func FuzzAppendMessage(f *testing.F) {
 	for n, value := range seedValues {
 		f.Add("n1", "c1", "echo_ok", int64(n), int64(-n), []byte(value))
@@ -186,13 +187,13 @@ func FuzzAppendMessage(f *testing.F) {
 		h := Header{Src: src, Dest: dest, Type: typ, MsgID: msgID, HasMsgID: msgID%2 == 0, InReplyTo: inReplyTo, HasInReplyTo: inReplyTo%3 == 0}
 		line, err := AppendMessage(nil, h, Raw(fields))
 		object := map[string]stdjson.RawMessage{}
-		sound := soundForStandard(fields) && stdjson.Unmarshal(fields, &object) == nil && object != nil && nesting(fields) < MaxDepth
+		valid := validForStandard(fields) && stdjson.Unmarshal(fields, &object) == nil && object != nil && nesting(fields) < MaxDepth
 		if _, reserved := firstOf(object, "type", "msg_id", "in_reply_to"); err != nil {
-			if sound && !reserved {
+			if valid && !reserved {
 				t.Fatalf("AppendMessage refuses sound fields: %v", err)
 			}
 			return
-		} else if !sound || reserved {
+		} else if !valid || reserved {
 			t.Fatalf("AppendMessage accepts %s", fields)
 		}
 		if bytes.ContainsAny(line, "\n\r") {
@@ -210,7 +211,7 @@ func FuzzAppendMessage(f *testing.F) {
 	})
 }
 
-// inUTF8 is the header as it can be written: without the ids it has not, and with U+FFFD for bytes that are not UTF-8.
+// inUTF8 returns the header as it is encoded: with absent IDs set to zero, and with U+FFFD for invalid UTF-8.
 func (h Header) inUTF8() Header {
 	h.Src, h.Dest, h.Type = string([]rune(h.Src)), string([]rune(h.Dest)), string([]rune(h.Type))
 	if !h.HasMsgID {
@@ -231,7 +232,7 @@ func firstOf(object map[string]stdjson.RawMessage, names ...string) (string, boo
 	return "", false
 }
 
-// compareFields checks that each field is in the body with every byte but its white space.
+// compareFields checks that each field is in the body, unchanged except for white space.
 func compareFields(t *testing.T, body Raw, fields map[string]stdjson.RawMessage) {
 	got := map[string]stdjson.RawMessage{}
 	if err := stdjson.Unmarshal(body, &got); err != nil {

@@ -12,13 +12,13 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// This file is where the JSON library is met: encoding/json/v2 by its home before Go 1.27, whose build on Go 1.27 is an
-// alias for the standard library's.
+// This file contains all uses of the JSON library. It is encoding/json/v2 under its import path from before Go 1.27; on
+// Go 1.27 that package is an alias for the standard library's.
 
 var numberType = reflect.TypeFor[stdjson.Number]()
 
-// unmarshalOptions: of a key that comes twice the last one counts, an any receives a Raw, and a json.Number is a number
-// (the library before Go 1.27 takes it for a string).
+// unmarshalOptions make the last value of a duplicate key win, decode a field of type any as a Raw, and decode a
+// json.Number as a number. (Before Go 1.27, the library treats json.Number as a string.)
 var unmarshalOptions = json.JoinOptions(
 	jsontext.AllowDuplicateNames(true),
 	json.WithUnmarshalers(json.JoinUnmarshalers(
@@ -38,8 +38,8 @@ var unmarshalOptions = json.JoinOptions(
 	)),
 )
 
-// marshalOptions: a map becomes the same bytes every time, JSON that is there already keeps its spelling (white space
-// apart), and bytes of a Go string that are no UTF-8 become U+FFFD.
+// marshalOptions encode maps deterministically, keep the spelling of raw JSON except for white space, and replace
+// invalid UTF-8 in Go strings with U+FFFD.
 var marshalOptions = json.JoinOptions(
 	json.Deterministic(true),
 	jsontext.PreserveRawStrings(true),
@@ -49,8 +49,8 @@ var marshalOptions = json.JoinOptions(
 	})),
 )
 
-// byLibraryInto reads a value, already checked, into v. name is the field's, for the error.
-func byLibraryInto(name string, value []byte, v reflect.Value) error {
+// unmarshalWithLibrary decodes a value that has already been validated into v. name is the field's name, for errors.
+func unmarshalWithLibrary(name string, value []byte, v reflect.Value) error {
 	err := json.Unmarshal(value, v.Addr().Interface(), unmarshalOptions)
 	if err == nil {
 		return nil
@@ -61,13 +61,13 @@ func byLibraryInto(name string, value []byte, v reflect.Value) error {
 	}
 	var syntactic *jsontext.SyntacticError
 	if errors.As(err, &syntactic) {
-		// The value has been checked: all that the library refuses beyond is half a surrogate pair.
+		// The value has been validated, so the only syntax that the library can still reject is an unpaired surrogate.
 		return &FieldError{Field: dotted(name, syntactic.JSONPointer), Found: "a string with half a surrogate pair", Expected: wholeString}
 	}
 	return &FieldError{Field: name, Found: "a value refused with " + err.Error(), Expected: expectedFor(v.Type())}
 }
 
-// semanticError puts the library's error into this package's terms.
+// semanticError converts the library's error to a [FieldError].
 func semanticError(name string, value []byte, e *json.SemanticError, t reflect.Type) error {
 	if e.GoType != nil {
 		t = e.GoType
@@ -86,12 +86,12 @@ func semanticError(name string, value []byte, e *json.SemanticError, t reflect.T
 	return &FieldError{Field: dotted(name, e.JSONPointer), Found: found, Expected: expected}
 }
 
-// kindNames are the library's letters for the kinds of JSON values in words.
+// kindNames describes the library's kinds of JSON values.
 var kindNames = map[jsontext.Kind]string{
 	0: "a value of another kind", 'n': "null", 't': "true", 'f': "false", '"': "a string", '0': "a number", '{': "an object", '[': "an array",
 }
 
-// dotted is the name of a place inside a field.
+// dotted returns the dotted path of a position inside the named field.
 func dotted(name string, inside jsontext.Pointer) string {
 	for token := range inside.Tokens() {
 		name += "." + token
@@ -99,7 +99,7 @@ func dotted(name string, inside jsontext.Pointer) string {
 	return strings.TrimPrefix(name, ".")
 }
 
-// expectedFor names the JSON that a Go type takes.
+// expectedFor describes the JSON values that can be decoded into a Go type.
 func expectedFor(t reflect.Type) string {
 	switch t {
 	case rawType:
@@ -129,7 +129,7 @@ func expectedFor(t reflect.Type) string {
 	}
 }
 
-// decodesItself reports whether a type brings its own idea of its JSON, which only the library knows to ask for.
+// decodesItself reports whether a type has custom JSON decoding, which only the library supports.
 func decodesItself(t reflect.Type) bool {
 	p := reflect.PointerTo(t)
 	return t == numberType || p.Implements(reflect.TypeFor[json.Unmarshaler]()) ||
@@ -137,7 +137,7 @@ func decodesItself(t reflect.Type) bool {
 		p.Implements(reflect.TypeFor[encoding.TextUnmarshaler]())
 }
 
-// marshalFields encodes a struct or a map, compact.
+// marshalFields encodes a struct or a map as compact JSON.
 func marshalFields(fields any) ([]byte, error) {
 	encoded, err := json.Marshal(fields, marshalOptions)
 	if err != nil {

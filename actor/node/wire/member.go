@@ -6,17 +6,18 @@ import (
 
 import "bytes"
 
-// Member finds the value of one key of an object, as it stands; the other values are passed over without being decoded.
-// Of equal keys the last one counts. The errors are those of Unmarshal.
+// Member returns the raw value of one key of an object. It skips the other values without decoding them. If the key is
+// duplicated, the last value wins. Member returns the same errors as [Unmarshal].
 func Member(object Raw, key string) (value Raw, found bool, err error) {
 	return new(Decoder).Member(object, key)
 }
 
-// Member is the function of that name, which compares a long value with one that the Decoder has checked (see Repeats).
+// Member is like the function [Member], but does not validate a long value again that d has already validated; see
+// [Decoder.Repeats].
 func (d *Decoder) Member(object Raw, key string) (value Raw, found bool, err error) {
 	i := jsontext.SkipSpace(object, 0)
 	if i >= len(object) || object[i] != '{' {
-		whole, err := sound(object)
+		whole, err := validate(object)
 		if err == nil {
 			err = fieldError("", whole, "an object")
 		}
@@ -35,7 +36,7 @@ func (d *Decoder) Member(object Raw, key string) (value Raw, found bool, err err
 	return value, found, nil
 }
 
-// isKey reports whether a key, as it stands between its quotes, is the one.
+// isKey reports whether name, a JSON key without its quotes, equals key once it is unescaped.
 func isKey(name []byte, key string) bool {
 	if bytes.IndexByte(name, '\\') < 0 {
 		return string(name) == key

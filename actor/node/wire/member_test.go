@@ -2,7 +2,7 @@ package wire
 
 import "testing"
 
-func TestMemberFindsTheLastOfEqualKeysHoweverSpelled(t *testing.T) {
+func TestMemberReturnsLastDuplicateKey(t *testing.T) {
 	for _, c := range []struct {
 		object, want string
 		found        bool
@@ -20,7 +20,7 @@ func TestMemberFindsTheLastOfEqualKeysHoweverSpelled(t *testing.T) {
 	}
 }
 
-func TestMemberRefusesWhatIsNoObject(t *testing.T) {
+func TestMemberRejectsNonObjects(t *testing.T) {
 	for _, text := range []string{``, `[]`, `7`, `null`, `{"n2":1`, `{"n2":1}x`, `{"n2"}`, `{"n2":[}`} {
 		if value, found, err := Member(Raw(text), "n2"); err == nil || found || value != nil {
 			t.Errorf("Member(%s) = %s, %v, %v; want an error", text, value, found, err)

@@ -1,6 +1,6 @@
 package wire
 
-// errorCodes are the codes of Maelstrom's doc/protocol.md.
+// errorCodes lists the codes that Maelstrom's doc/protocol.md defines.
 var errorCodes = map[int]struct {
 	name     string
 	definite bool

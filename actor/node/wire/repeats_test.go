@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestARepeatedValueIsComparedAndWhatFollowsItChecked(t *testing.T) {
+func TestRepeatsStillValidatesRestOfLine(t *testing.T) {
 	list := `["` + strings.Repeat(`n1","`, checkedBytesMin) + `n2"]`
 	line := func(before, after string) []byte {
 		return []byte(`{"src":"c0","dest":"n1","body":{` + before + `"list":` + list + after + `}`)

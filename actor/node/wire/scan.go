@@ -8,13 +8,13 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// MaxDepth is how deep a line may nest, the envelope and the body counted. It is the limit of Jackson, the parser
-// inside Maelstrom: a line that nests deeper would end Maelstrom's reading of a node's output.
+// MaxDepth is the maximum nesting depth of a line, including the envelope and the body. It is the limit of Jackson,
+// Maelstrom's JSON parser. A line that nests deeper would make Maelstrom stop reading the node's output.
 const MaxDepth = 1000
 
-// The scanner is a set of functions over (data, position). Each returns the position after what it read and noFault, or
-// the position of the first byte that does not fit and the reason. Nothing is built until a fault reaches the caller,
-// so that a good line costs no memory at all.
+// The scanner is a set of functions that take the data and a position. Each returns either the position after the input
+// that it consumed and noFault, or the position of the first invalid byte and the reason. No error value is built until
+// a fault reaches the caller, so scanning a valid line does not allocate.
 
 // skipValue reads one JSON value that starts at or after data[i], white space before it included. depth is the number
 // of arrays and objects that surround it.
@@ -52,8 +52,8 @@ func skipObject(data []byte, i, depth int) (int, fault) {
 	return eachMember(data, i, func(_ []byte, start int) (int, fault) { return skipValue(data, start, depth+1) })
 }
 
-// eachMember reads the object whose brace is data[i]. It calls value with each key, as it stands between its quotes,
-// escapes and all, and with the start of its value. value returns the end of the value.
+// eachMember scans the object whose opening brace is data[i]. For each member it calls value with the key, without
+// quotes but still escaped, and with the start of the member's value. value returns the end of that value.
 func eachMember(data []byte, i int, value func(key []byte, start int) (end int, f fault)) (int, fault) {
 	i = jsontext.SkipSpace(data, i+1)
 	switch {
@@ -163,7 +163,7 @@ func skipSpecial(data []byte, i int) (int, fault) {
 	}
 }
 
-// plain marks the bytes that stand for themselves inside a string.
+// plain marks the bytes that need no special handling inside a string.
 var plain = func() (t [256]bool) {
 	for c := 0x20; c < utf8.RuneSelf; c++ {
 		t[c] = c != '"' && c != '\\'
@@ -171,8 +171,8 @@ var plain = func() (t [256]bool) {
 	return t
 }()
 
-// skipEscape reads the escape whose backslash is data[i]. A half of a surrogate pair without its other half is accepted
-// here: the grammar allows it.
+// skipEscape reads the escape whose backslash is data[i]. It accepts an unpaired surrogate, because the grammar allows
+// it.
 func skipEscape(data []byte, i int) (int, fault) {
 	i++
 	if i >= len(data) {
@@ -234,7 +234,7 @@ func skipDigits(data []byte, i int) int {
 	return i
 }
 
-// skipLiteral reads one of the three words of JSON.
+// skipLiteral reads true, false or null.
 func skipLiteral(data []byte, i int, word string, otherwise fault) (int, fault) {
 	if len(data)-i < len(word) || string(data[i:i+len(word)]) != word {
 		return i, otherwise
@@ -242,7 +242,7 @@ func skipLiteral(data []byte, i int, word string, otherwise fault) (int, fault) 
 	return i + len(word), noFault
 }
 
-// atEnd checks that nothing follows data[i]; a fault met before passes through.
+// atEnd checks that only white space remains from data[i] on. If f is already a fault, atEnd returns it.
 func atEnd(data []byte, i int, f fault) (int, fault) {
 	if f != noFault {
 		return i, f
@@ -255,7 +255,7 @@ func atEnd(data []byte, i int, f fault) (int, fault) {
 
 func isDigit(c byte) bool { return '0' <= c && c <= '9' }
 
-// hexValue is the value of a hexadecimal digit, or -1.
+// hexValue returns the value of a hexadecimal digit, or -1.
 func hexValue(c byte) int {
 	switch {
 	case '0' <= c && c <= '9':

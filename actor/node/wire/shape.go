@@ -8,24 +8,25 @@ import (
 	"strings"
 )
 
-// Shape is how the fields of a body go into a T, worked out once: make it where a route is declared, use it for every
-// message. It never changes, so that any number of goroutines may share it.
+// Shape is a precomputed plan for decoding the fields of a body into a T. Create it once, where a route is declared,
+// and use it for every message. It is immutable, so any number of goroutines may share it.
 //
-// T is a struct whose fields are named as for encoding/json (`json:"message"`); the spelling must match exactly. Three
-// things are this package's own:
+// T is a struct whose fields are named as for encoding/json (`json:"message"`), except that names are case-sensitive.
+// This package adds three rules:
 //
-//   - a field tagged `wire:"required"` must be there. Without the tag an absent field, and a null, leaves the
-//     zero value;
-//   - a required field may be null only where null is a value like any other: in a Raw, or in an any;
-//   - integers are exact or refused, never rounded. To keep that for values of any kind, an any receives a Raw.
+//   - A field with the tag `wire:"required"` must be present. Without the tag, a field that is absent or null gets the
+//     zero value.
+//   - A required field may be null only if its type can represent null as a value, that is, if it is a Raw or an any.
+//   - Integers are decoded exactly or rejected, never rounded. To guarantee that for values of any kind, a field of
+//     type any receives a Raw.
 //
-// Unknown fields are ignored. Of a field that comes twice the last one counts, though each must fit.
+// Unknown fields are ignored. If a field is duplicated, the last value wins, but all its values must be valid.
 type Shape[T any] struct {
 	shape shape
 }
 
-// shape is a Shape without its type. A type that is no plain struct has no fields here: the JSON library takes the
-// whole value.
+// shape is the part of a Shape that does not depend on T. If T is not a plain struct, shape has no fields, and the JSON
+// library decodes the whole value.
 type shape struct {
 	fields []field
 	plain  bool
@@ -39,7 +40,7 @@ type field struct {
 	required bool
 }
 
-// placement is how a value gets into a field.
+// placement selects how a value is decoded into a field.
 type placement uint8
 
 const (
@@ -52,13 +53,13 @@ const (
 	asUint
 )
 
-// ShapeOf works out the shape of T. The error names a field whose tags make no sense.
+// ShapeOf computes the Shape of T. It returns an error if a field has invalid tags.
 func ShapeOf[T any]() (Shape[T], error) {
 	s, err := shapeOf(reflect.TypeFor[T]())
 	return Shape[T]{s}, err
 }
 
-// MustShapeOf is ShapeOf for package variables: it panics where the tags make no sense.
+// MustShapeOf is like ShapeOf, but panics on error. It is for initialising package variables.
 func MustShapeOf[T any]() Shape[T] {
 	shape, err := ShapeOf[T]()
 	if err != nil {
@@ -67,16 +68,16 @@ func MustShapeOf[T any]() Shape[T] {
 	return shape
 }
 
-// Unmarshal decodes a body, or any JSON value, into what into points to. It forgets what into held before.
+// Unmarshal decodes a body, or any JSON value, into *into, which it first resets to the zero value.
 //
-// The errors are *FieldError, which names the field, what was found and what was expected, and *SyntaxError. After an
-// error into holds an undefined part of the body.
+// The error is a *SyntaxError, or a *FieldError that names the field, what was found and what was expected. After an
+// error, *into may be partly filled.
 func (s Shape[T]) Unmarshal(body []byte, into *T) error {
 	return s.shape.unmarshal(body, reflect.ValueOf(into).Elem())
 }
 
-// Unmarshal is Shape's for a type that is met once: it works out the shape at each call. into is a pointer that is not
-// nil.
+// Unmarshal is like [Shape.Unmarshal], but computes the shape on each call, so it suits types that are rarely decoded.
+// into must be a non-nil pointer.
 func Unmarshal(body []byte, into any) error {
 	v := reflect.ValueOf(into)
 	switch {
@@ -92,7 +93,7 @@ func Unmarshal(body []byte, into any) error {
 	return s.unmarshal(body, v.Elem())
 }
 
-// maxFields is how many fields a request struct may have: one bit each says which were there.
+// maxFields is the maximum number of fields in a plain struct. A 64-bit mask records which of them were present.
 const maxFields = 64
 
 func shapeOf(t reflect.Type) (shape, error) {
@@ -133,7 +134,7 @@ func shapeOf(t reflect.Type) (shape, error) {
 	}
 }
 
-// hasUnusualOption reports whether a json tag asks for more than this package does itself.
+// hasUnusualOption reports whether a json tag has an option that only the library implements.
 func hasUnusualOption(options string) bool {
 	return slices.ContainsFunc(strings.Split(options, ","), func(o string) bool {
 		return o != "" && o != "omitempty" && o != "omitzero"
@@ -158,7 +159,7 @@ var (
 	rawsType = reflect.TypeFor[[]Raw]()
 )
 
-// placementOf says how a value gets into a field of type t.
+// placementOf returns how a value is decoded into a field of type t.
 func placementOf(t reflect.Type) placement {
 	switch {
 	case t == rawType:

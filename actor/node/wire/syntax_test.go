@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// inBody is a line whose body has one field with the given value, which starts at byte valueAt.
+// inBody returns a line whose body has one field with the given value, which starts at byte valueAt.
 func inBody(value string) string { return beforeValue + value + `}}` }
 
 const (
@@ -15,7 +15,7 @@ const (
 	valueAt     = len(beforeValue)
 )
 
-func TestUnsoundLineIsRefusedWithASentence(t *testing.T) {
+func TestInvalidLineGetsSyntaxError(t *testing.T) {
 	const message = "a message, which is a JSON object and starts with '{'"
 	for _, c := range []struct {
 		line     string
@@ -38,11 +38,11 @@ func TestUnsoundLineIsRefusedWithASentence(t *testing.T) {
 		{`{} {}`, "'{'", 3, "nothing after the end of the value"},
 		{"{\"src\xff\":1}", "the byte 0xff", 5, "UTF-8 text"},
 	} {
-		checkRefused(t, c.line, c.found, c.at, c.expected)
+		checkRejected(t, c.line, c.found, c.at, c.expected)
 	}
 }
 
-func TestUnsoundValueIsRefusedWithASentence(t *testing.T) {
+func TestInvalidValueGetsSyntaxError(t *testing.T) {
 	const (
 		value  = "a JSON value"
 		escape = `one of " \ / b f n r t u after the backslash`
@@ -89,11 +89,11 @@ func TestUnsoundValueIsRefusedWithASentence(t *testing.T) {
 		{`1, }`, "'}'", 3, "a key in double quotes"},
 		{`1 // no`, "'/'", 2, "',' or '}' after a member of an object"},
 	} {
-		checkRefused(t, inBody(c.value), c.found, valueAt+c.at, c.expected)
+		checkRejected(t, inBody(c.value), c.found, valueAt+c.at, c.expected)
 	}
 }
 
-func checkRefused(t *testing.T, line, found string, at int, expected string) {
+func checkRejected(t *testing.T, line, found string, at int, expected string) {
 	t.Helper()
 	var d Decoder
 	_, err := d.Decode([]byte(line))
@@ -111,7 +111,7 @@ func checkRefused(t *testing.T, line, found string, at int, expected string) {
 	}
 }
 
-func TestSentenceQuotesThePlaceOnOneLine(t *testing.T) {
+func TestSyntaxErrorQuotesContextOnOneLine(t *testing.T) {
 	for _, c := range []struct{ line, near string }{
 		{`{"src":}`, `{"src":}`},
 		{inBody(`tru`), `...,"body":{"type":"x","v":tru}}`},
@@ -143,7 +143,7 @@ func TestNestingHasALimit(t *testing.T) {
 	}
 }
 
-func TestEveryCutOfALineIsRefused(t *testing.T) {
+func TestEveryPrefixOfALineIsRejected(t *testing.T) {
 	line := `{"id":1,"src":"a","dest":"b","body":{"type":"x","v":[1,-2.5e+3,"\u00e9\n","é",true,false,null,{"a":{}}]}}`
 	decode(t, line)
 	for n := range len(line) {

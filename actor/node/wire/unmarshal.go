@@ -17,12 +17,12 @@ func (s *shape) unmarshal(body []byte, v reflect.Value) error {
 		return s.unmarshalWhole(body, v)
 	}
 	var seen uint64
-	var unfit error // the first; it is only said of a body that is sound to its end
+	var fieldErr error // the first field error; reported only if the whole body is valid JSON
 	i, f := eachMember(body, i, func(key []byte, start int) (int, fault) {
 		end, f := skipValue(body, start, 1)
 		if n := s.find(key); f == noFault && n >= 0 {
-			if err := s.fields[n].place(body[start:end], v); err != nil && unfit == nil {
-				unfit = err
+			if err := s.fields[n].place(body[start:end], v); err != nil && fieldErr == nil {
+				fieldErr = err
 			}
 			seen |= 1 << n
 		}
@@ -31,25 +31,25 @@ func (s *shape) unmarshal(body []byte, v reflect.Value) error {
 	if i, f = atEnd(body, i, f); f != noFault {
 		return syntaxError(body, i, f)
 	}
-	if unfit != nil {
-		return unfit
+	if fieldErr != nil {
+		return fieldErr
 	}
 	return s.missing(seen)
 }
 
-// unmarshalWhole reads what is not an object with fields that this package knows.
+// unmarshalWhole handles a body that is not an object, or a type that is not a plain struct.
 func (s *shape) unmarshalWhole(body []byte, v reflect.Value) error {
-	value, err := sound(body)
+	value, err := validate(body)
 	if err != nil {
 		return err
 	}
 	if s.plain {
 		return fieldError("", value, "an object")
 	}
-	return byLibraryInto("", value, v)
+	return unmarshalWithLibrary("", value, v)
 }
 
-// find is the number of the field with that key, -1 if there is none.
+// find returns the index of the field with the given key, or -1.
 func (s *shape) find(key []byte) int {
 	for n := range s.fields {
 		if string(key) == s.fields[n].name {
@@ -62,7 +62,7 @@ func (s *shape) find(key []byte) int {
 	return -1
 }
 
-// missing is the error for the first required field without its bit in seen.
+// missing returns an error for the first required field whose bit is not set in seen.
 func (s *shape) missing(seen uint64) error {
 	for n := range s.fields {
 		if f := &s.fields[n]; f.required && seen&(1<<n) == 0 {
@@ -72,7 +72,7 @@ func (s *shape) missing(seen uint64) error {
 	return nil
 }
 
-// place puts a value, already checked, into its field of the struct.
+// place decodes a value that has already been validated into its field of the struct.
 func (f *field) place(value []byte, into reflect.Value) error {
 	v := into.Field(f.index)
 	if string(value) == "null" && f.as != asRaw && v.Kind() != reflect.Interface {
@@ -107,7 +107,7 @@ func (f *field) place(value []byte, into reflect.Value) error {
 		}
 	default:
 		v.SetZero()
-		return byLibraryInto(f.name, value, v)
+		return unmarshalWithLibrary(f.name, value, v)
 	}
 	return fieldError(f.name, value, f.expected)
 }
@@ -131,7 +131,8 @@ func (f *field) placeRaws(value []byte, v reflect.Value) error {
 	}
 	text := bytes.Clone(value)
 	raws := make([]Raw, 0, bytes.Count(text, []byte{','})+1)
-	for i := jsontext.SkipSpace(text, 1); text[i] != ']'; i = jsontext.SkipSpace(text, i) { // the array is sound: it was scanned before
+	// The array has already been validated.
+	for i := jsontext.SkipSpace(text, 1); text[i] != ']'; i = jsontext.SkipSpace(text, i) {
 		if text[i] == ',' {
 			i = jsontext.SkipSpace(text, i+1)
 		}
@@ -143,5 +144,5 @@ func (f *field) placeRaws(value []byte, v reflect.Value) error {
 	return nil
 }
 
-// wholeString is expected wherever a string has to become a Go string.
+// wholeString is the expectation in an error about an unpaired surrogate in a Go string.
 const wholeString = "a string without half a surrogate pair, which is no character"

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// request has a field of every way that a value can take.
+// request has a field for each way of decoding a value.
 type request struct {
 	Value  Raw                `json:"value" wire:"required"`
 	Values []Raw              `json:"values"`
@@ -51,7 +51,7 @@ func TestBodyFillsTheStruct(t *testing.T) {
 	_ = got.hidden
 }
 
-func TestWhatTheStructHeldBeforeIsForgotten(t *testing.T) {
+func TestUnmarshalResetsTheStruct(t *testing.T) {
 	got := request{Name: "old", Ints: []int64{1, 2}, Tree: map[string][]int32{"old": nil}}
 	if err := Unmarshal([]byte(`{"value":1,"ints":[3],"tree":{"new":[1]},"tree":{"newer":[]}}`), &got); err != nil {
 		t.Fatal(err)
@@ -62,7 +62,7 @@ func TestWhatTheStructHeldBeforeIsForgotten(t *testing.T) {
 	}
 }
 
-func TestValuesAreCopiesOfTheLine(t *testing.T) {
+func TestUnmarshalDoesNotAliasTheLine(t *testing.T) {
 	body := []byte(`{"value":"aaa","values":["bbb"],"name":"ccc"}`)
 	var got request
 	if err := Unmarshal(body, &got); err != nil {
@@ -77,7 +77,7 @@ func TestValuesAreCopiesOfTheLine(t *testing.T) {
 	got.Values[0] = append(got.Values[0], '!')
 }
 
-func TestLastOfEqualFieldsCounts(t *testing.T) {
+func TestLastDuplicateFieldWins(t *testing.T) {
 	var got request
 	if err := Unmarshal([]byte(`{"value":1,"value":2,"name":"a","n\u0061me":"b","values":[1,2],"values":[3]}`), &got); err != nil {
 		t.Fatal(err)
@@ -87,7 +87,7 @@ func TestLastOfEqualFieldsCounts(t *testing.T) {
 	}
 }
 
-func TestNullIsAnAbsentFieldAndAValueForRaw(t *testing.T) {
+func TestNullMeansAbsentExceptForRaw(t *testing.T) {
 	var got request
 	err := Unmarshal([]byte(`{"value":null,"values":null,"name":null,"live":null,"small":null,"ints":null,"next":null,"number":null,"tree":null}`), &got)
 	if err != nil || !reflect.DeepEqual(got, request{Value: Raw("null")}) {
@@ -99,7 +99,7 @@ func TestNullIsAnAbsentFieldAndAValueForRaw(t *testing.T) {
 	}
 }
 
-func TestUnfitFieldIsNamedWithWhatWasFoundAndExpected(t *testing.T) {
+func TestFieldErrorNamesFieldFoundAndExpected(t *testing.T) {
 	const i64 = "expected an integer that fits 64 bits, written without a fraction or an exponent"
 	const i8 = "expected an integer that fits 8 bits, written without a fraction or an exponent"
 	const u64 = "expected an integer from 0 that fits 64 bits, written without a fraction or an exponent"
@@ -157,7 +157,7 @@ func TestRequiredFieldMayNotBeNull(t *testing.T) {
 	}
 }
 
-func TestUnsoundBodyIsASyntaxError(t *testing.T) {
+func TestInvalidBodyIsASyntaxError(t *testing.T) {
 	for _, body := range []string{``, `{`, `{"value":1`, `{"value":01}`, `{"value":1} x`, `{"unknown":"` + "\xff" + `"}`, `[1,]`, `{"name":5,}`} {
 		var syntax *SyntaxError
 		if err := Unmarshal([]byte(body), new(request)); !errors.As(err, &syntax) {
@@ -166,7 +166,7 @@ func TestUnsoundBodyIsASyntaxError(t *testing.T) {
 	}
 }
 
-// embedding, itself and quoted are types that the library takes whole.
+// embedding, itself and quoted are types that only the library decodes.
 type (
 	inner     struct{ A int }
 	embedding struct {
@@ -184,7 +184,7 @@ func (s *itself) UnmarshalText(text []byte) error {
 	return nil
 }
 
-func TestOtherTypesAreTheLibrarysWork(t *testing.T) {
+func TestOtherTypesAreDecodedByTheLibrary(t *testing.T) {
 	for _, c := range []struct {
 		body       string
 		into, want any
@@ -215,7 +215,7 @@ func TestOtherTypesAreTheLibrarysWork(t *testing.T) {
 	}
 }
 
-func TestShapeThatMakesNoSenseIsRefused(t *testing.T) {
+func TestInvalidShapeIsRejected(t *testing.T) {
 	type typo struct {
 		A int `wire:"requird"`
 	}
