@@ -21,15 +21,15 @@ import (
 )
 
 const (
-	receivedMax    = 1 << 16 // messages that wait for a node; NATS drops more
-	inputMax       = 1024    // lines that wait for its standard input
+	receivedMax    = 1 << 16 // messages queued for a node; NATS drops any more
+	inputMax       = 1024    // lines queued for the node's standard input
 	inputBatch     = 64 << 10
-	requestsMax    = 1024 // requests that wait for the key-value services
+	requestsMax    = 1024 // requests queued for the key-value services
 	requestsAtOnce = 64
 )
 
-// RunNode connects a node to its cluster until the context is done, the node ends or the server closes the connection.
-// It finishes its open requests first.
+// RunNode connects a node to its cluster and runs until the context is done, the node exits or the server closes the
+// connection. The node finishes its pending requests before RunNode returns.
 func (c *Conn) RunNode(ctx context.Context, n Node) (NodeStats, error) {
 	if err := n.Validate(); err != nil {
 		return NodeStats{}, err
@@ -48,33 +48,33 @@ func (c *Conn) RunNode(ctx context.Context, n Node) (NodeStats, error) {
 		}
 		defer func() { _ = subscription.Unsubscribe() }()
 	}
-	_ = c.nc.FlushTimeout(requestTimeout) // clients call as soon as the node is ready; it fails if the server is gone
+	_ = c.nc.FlushTimeout(requestTimeout) // clients may call as soon as the node is ready; fails if the server is gone
 	ctx, cancel := c.whileOpen(ctx)
 	defer cancel()
 	err := b.run(ctx)
 	return b.stats, errors.Join(c.lost(), err)
 }
 
-// bridge carries messages between a node's standard streams and NATS. The goroutine of run owns it. It never waits for
-// the node to read, so the node can always write.
+// bridge relays messages between a node's standard streams and NATS. It is owned by the goroutine that calls run. It
+// never blocks waiting for the node to read, so the node can always write.
 type bridge struct {
 	conn *Conn
 	Node
 	received  chan *nats.Msg
-	waiting   [][]byte    // lines for the node; nothing is received while there are any
-	input     chan []byte // also takes the replies of the key-value services
+	waiting   [][]byte    // lines for the node; nothing more is received until they are delivered
+	input     chan []byte // lines for the node's input, including replies from the key-value services
 	printed   chan [][]byte
 	requests  chan wire.Message
-	stop      chan struct{} // closed to end the node's input
-	inputDone chan struct{} // closed when the input has ended
-	ended     chan error    // the result of the node
+	stop      chan struct{} // closed to shut down the node's input
+	inputDone chan struct{} // closed once the input has been shut down
+	ended     chan error    // receives the result of Node.Run
 
 	decoder wire.Decoder
 	clients clients
-	partial map[string]*partial // by the sender
-	number  int                 // of the last message to a node
-	setup   int                 // replies to the setup so far
-	started string              // see hello
+	partial map[string]*partial // partly received messages, by sender
+	number  int                 // sequence number of the last message sent to a node
+	setup   int                 // number of setup requests that have been replied to
+	started string              // see hello.Started
 	err     error               // why the node must stop
 	logged  map[string]bool
 	stats   NodeStats
@@ -113,7 +113,7 @@ func (b *bridge) run(ctx context.Context) error {
 			b.Log(text)
 		case now := <-second.C:
 			b.clients.expire(now)
-			b.claimID() // the first claim is lost if the servers of a cluster do not know the other node yet
+			b.claimID() // repeated, because a claim is lost if the NATS cluster does not know the other node yet
 		case <-done:
 			done = nil
 			close(b.stop)
@@ -132,16 +132,16 @@ func (b *bridge) run(ctx context.Context) error {
 	}
 }
 
-// lineWriter takes what the node prints.
+// lineWriter passes the node's output to the bridge.
 type lineWriter struct{ bridge *bridge }
 
-// Write takes whole lines, as package node writes them.
+// Write expects whole lines, which is how package node writes them.
 func (w lineWriter) Write(text []byte) (int, error) {
-	w.bridge.printed <- slices.Collect(bytes.Lines(bytes.Clone(text))) // run reads until the node has ended
+	w.bridge.printed <- slices.Collect(bytes.Lines(bytes.Clone(text))) // run keeps receiving until the node has exited
 	return len(text), nil
 }
 
-// feed writes lines to the node's standard input, in batches of what is waiting.
+// feed writes lines to the node's standard input, batching the lines that are queued.
 func (b *bridge) feed(in *io.PipeWriter) {
 	defer close(b.inputDone)
 	defer in.Close()
@@ -162,7 +162,7 @@ func (b *bridge) feed(in *io.PipeWriter) {
 			}
 		}
 		if _, err := in.Write(batch); err != nil {
-			return // the node has ended
+			return // the node has exited
 		}
 		batch = batch[:0]
 	}
@@ -173,7 +173,7 @@ func (b *bridge) deliver(src string, body []byte) {
 	b.waiting = append(b.waiting, network.Line(&network.Message{Src: src, Dest: b.ID, Body: body}))
 }
 
-// receive takes a message from NATS.
+// receive handles a message from NATS.
 func (b *bridge) receive(m *nats.Msg) {
 	sender, fromNode := strings.CutPrefix(m.Subject, nodeSubject(b.Cluster, b.ID)+".")
 	if fromNode && sender == helloSender {
@@ -200,7 +200,7 @@ func (b *bridge) receive(m *nats.Msg) {
 	}
 }
 
-// receivePart receives a long message again, as a whole, when its last part has arrived.
+// receivePart handles one part of a long message. When the last part arrives, it passes the whole message to receive.
 func (b *bridge) receivePart(m *nats.Msg, sender string) {
 	if b.partial[sender] == nil {
 		b.partial[sender] = &partial{}
@@ -214,7 +214,7 @@ func (b *bridge) receivePart(m *nats.Msg, sender string) {
 	}
 }
 
-// receiveRequest delivers a client's request under the id of a free client.
+// receiveRequest delivers a client's request under the ID of a free client slot.
 func (b *bridge) receiveRequest(m *nats.Msg, body []byte, header bodyHeader) {
 	if !isInbox(m.Reply) {
 		b.refuse(&nats.Msg{Subject: m.Subject}, 0, fmt.Sprintf("it wants its reply at %q: expected a subject below %s or _INBOX", m.Reply, inboxPrefix))
@@ -229,7 +229,8 @@ func (b *bridge) receiveRequest(m *nats.Msg, body []byte, header bodyHeader) {
 	b.deliver(c.id, withField(body, "msg_id", fmt.Appendf(nil, "%d", c.msgID)))
 }
 
-// isInbox tells the inboxes of NATS clients from subjects to which a node must not be made to write.
+// isInbox reports whether a subject is a NATS client's inbox. A node must not be tricked into publishing to any other
+// subject.
 func isInbox(subject string) bool {
 	return (strings.HasPrefix(subject, inboxPrefix+".") || strings.HasPrefix(subject, nats.InboxPrefix)) && !strings.ContainsAny(subject, "*> ")
 }
@@ -248,7 +249,7 @@ func (b *bridge) logOnce(key, text string) {
 	}
 }
 
-// send sends a line of the node to its destination.
+// send routes a line of the node's output to its destination.
 func (b *bridge) send(line []byte) {
 	m, err := b.decoder.Decode(line)
 	switch {
@@ -286,7 +287,7 @@ func (b *bridge) publish(subject string, body []byte) {
 }
 
 func (b *bridge) publishMsg(m *nats.Msg) {
-	if err := b.conn.nc.PublishMsg(m); err != nil { // the buffer for a disconnected server is full
+	if err := b.conn.nc.PublishMsg(m); err != nil { // the reconnect buffer is full
 		b.lose("away", fmt.Sprintf("Messages are lost while %s is away: %v.", b.conn.url, err))
 	}
 }

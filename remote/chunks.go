@@ -9,31 +9,31 @@ import (
 
 const chunkMax = 256 << 10 // bytes
 
-// chunkWriter sends a stream of bytes in numbered messages. It belongs to one goroutine.
+// chunkWriter sends a byte stream as numbered messages. It is not safe for concurrent use.
 type chunkWriter struct {
 	nc      *nats.Conn
 	subject string
 	number  uint64
 }
 
-// send sends a chunk. If NATS loses it, its number shows that when the next one arrives. So the writer sends an empty
-// chunk now and then, which has the number of the next.
+// send sends a chunk. If NATS loses it, the receiver notices the gap when the next chunk arrives. The writer therefore
+// periodically sends an empty chunk, which carries the next number without consuming it.
 func (w *chunkWriter) send(chunk []byte) {
 	payload := binary.BigEndian.AppendUint64(make([]byte, 0, len(chunk)+8), w.number)
 	if len(chunk) > 0 {
 		w.number++
 	}
-	_ = w.nc.Publish(w.subject, append(payload, chunk...)) // a chunk that cannot be sent is lost like others
+	_ = w.nc.Publish(w.subject, append(payload, chunk...)) // a failure is detected like any other lost chunk
 }
 
-// chunkReader passes on the chunks of a stream and notices missing ones.
+// chunkReader forwards the chunks of a stream and detects missing ones.
 type chunkReader struct {
 	to     io.Writer
 	number uint64
 	broken bool
 }
 
-// take reports false if a chunk before this one is missing, and from then on.
+// take forwards a chunk. It returns false if an earlier chunk is missing, and for every chunk after that.
 func (r *chunkReader) take(payload []byte) bool {
 	if r.broken || len(payload) < 8 || binary.BigEndian.Uint64(payload) != r.number {
 		r.broken = true

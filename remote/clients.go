@@ -11,27 +11,27 @@ import (
 )
 
 const (
-	clientsMax    = 4096 // open requests of clients
+	clientsMax    = 4096 // maximum number of pending client requests
 	clientTimeout = 10 * time.Second
 )
 
-// clients are what a node sees of the clients over NATS. A node of Maelstrom's protocol knows clients by ids, so each
-// request gets the id of a client that has no other open request.
+// clients maps requests from NATS clients to Maelstrom client IDs. A node identifies clients by ID, so each request is
+// given an ID that has no other pending request.
 type clients struct {
-	incarnation string // makes ids unique: a service may remember its clients
+	incarnation string // makes IDs unique across restarts, because a service may remember its clients
 	all         []*clientSlot
 }
 
-// clientSlot is a client with at most one open request.
+// clientSlot is a client ID with at most one pending request.
 type clientSlot struct {
 	id         string
 	msgID      int64
 	expires    time.Time
-	inbox      string   // where the reply goes; empty without an open request
+	inbox      string   // subject for the reply; empty if no request is pending
 	theirMsgID wire.Raw // nil if the request had none
 }
 
-// open returns a client for a request; nil if there are too many open ones.
+// open assigns a client slot to a request. It returns nil if too many requests are pending.
 func (c *clients) open(inbox string, msgID wire.Raw) *clientSlot {
 	i := slices.IndexFunc(c.all, func(cl *clientSlot) bool { return cl.inbox == "" })
 	if i < 0 {
@@ -55,7 +55,7 @@ func (c *clients) expire(now time.Time) {
 	}
 }
 
-// find returns the client of an open request; nil if there is none.
+// find returns the slot with the given ID if it has a pending request, and nil otherwise.
 func (c *clients) find(id string) *clientSlot {
 	text, own := strings.CutPrefix(id, c.prefix())
 	number, err := strconv.Atoi(text)
@@ -69,5 +69,5 @@ func (c *clients) prefix() string { return "c" + c.incarnation + "-" }
 
 func (c *clients) id(number int) string { return fmt.Sprint(c.prefix(), number) }
 
-// setup returns the id of the client that sends the setup.
+// setup returns the ID of the client that sends the setup requests.
 func (c *clients) setup() string { return c.id(0) }

@@ -16,41 +16,42 @@ import (
 	"eddy/testbench/cluster/service"
 )
 
-// Node is a node of a cluster whose messages travel over NATS. The node itself reads and writes the lines of
-// Maelstrom's protocol.
+// Node is a member of a cluster that communicates over NATS. The node itself reads and writes lines in Maelstrom's
+// protocol.
 type Node struct {
 	Cluster string
-	Service string   // the same on all nodes
+	Service string   // name of the service; must be the same on all nodes
 	ID      string   // one of Nodes
-	Nodes   []string // the ids of all nodes, in the same order on all of them
+	Nodes   []string // IDs of all nodes, in the same order on every node
 	// Setup holds the bodies of the first requests, beginning with init. Each is sent after the reply to the one
 	// before.
 	Setup [][]byte
-	// Run is the node. It returns at the end of its input.
+	// Run runs the node, and returns when its input is closed.
 	Run func(in io.Reader, out io.Writer) error
-	// Log receives sentences for the user. It is called on the goroutine of [Conn.RunNode].
+	// Log receives messages for the user. It is called on the goroutine of [Conn.RunNode].
 	Log func(string)
 }
 
 // NodeStats counts the messages of a node.
 type NodeStats struct {
-	Received, Sent int // of and to other nodes and clients
-	Requests       int // to the key-value services
-	Refused        int // invalid messages to the node
-	Lost           int // messages of the node that could not be sent
+	Received, Sent int // messages from and to other nodes and clients
+	Requests       int // requests to the key-value services
+	Refused        int // invalid incoming messages
+	Lost           int // outgoing messages that could not be sent
 }
 
-// The subjects of a cluster: clients write to eddy.CLUSTER.NODE, and nodes to eddy.CLUSTER.NODE.SENDER. The sender is
-// in the subject only, so that a server's permissions can confine each node to its own name.
+// nodeSubject returns a node's subject. Clients publish to eddy.CLUSTER.NODE, and nodes publish to
+// eddy.CLUSTER.NODE.SENDER. The sender appears only in the subject, so that a server's permissions can restrict each
+// node to its own name.
 func nodeSubject(cluster, id string) string { return "eddy." + cluster + "." + id }
 
-// helloSender stands in place of the sender in the subject of a [hello].
+// helloSender replaces the sender in the subject of a [hello].
 const helloSender = "?"
 
-// nameForm is the form of the names of clusters and nodes, which become parts of subjects.
+// nameForm matches valid names for clusters and nodes, which are used in subjects.
 var nameForm = lazy.Regexp(`^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$`)
 
-// reservedNames are those that Eddy's own subjects begin with.
+// reservedNames cannot name a cluster, because Eddy's own subjects use them.
 var reservedNames = []string{"work", "result", "notice", "inbox", "bench"}
 
 func checkCluster(name string) error {
@@ -63,7 +64,7 @@ func checkCluster(name string) error {
 	return nil
 }
 
-// Validate checks the names of a node.
+// Validate checks the cluster name and the node IDs.
 func (n *Node) Validate() error {
 	if err := checkCluster(n.Cluster); err != nil {
 		return err
@@ -89,8 +90,9 @@ func (n *Node) Validate() error {
 	return nil
 }
 
-// hello introduces a node to its cluster. With a reply subject it asks the receiver to introduce itself, too. Without
-// one it claims the node's id: if two nodes with the same id start at once, the one that started first keeps it.
+// hello introduces a node to its cluster. If it has a reply subject, it asks the receiver to introduce itself too.
+// Otherwise it claims the node's ID: if two nodes with the same ID start concurrently, the one that started first keeps
+// it.
 type hello struct {
 	ID      string   `json:"id"`
 	Service string   `json:"service"`
@@ -103,7 +105,7 @@ func (n *Node) hello(started string) []byte {
 	return text
 }
 
-// checkPeers asks the running nodes of the cluster whether this one fits.
+// checkPeers checks that this node is compatible with the cluster's running nodes.
 func (c *Conn) checkPeers(ctx context.Context, n *Node) error {
 	for _, id := range n.Nodes {
 		attempt, cancel := context.WithTimeout(ctx, c.waits.hello)
@@ -124,7 +126,7 @@ func (c *Conn) checkPeers(ctx context.Context, n *Node) error {
 	return nil
 }
 
-// handleHello replies to a peer, or defends the node's id.
+// handleHello replies to a peer's hello, or resolves a competing claim to this node's ID.
 func (b *bridge) handleHello(m *nats.Msg) {
 	var peer hello
 	if json.Unmarshal(m.Data, &peer) != nil || peer.Service != b.Service || !slices.Equal(peer.Nodes, b.Nodes) {

@@ -19,33 +19,33 @@ import (
 	"eddy/remote/client"
 )
 
-// Access says how to reach a NATS server, and with which credentials.
+// Access specifies the address of a NATS server and the credentials for it.
 type Access struct {
-	URL            string // of a server, or of several in a cluster, separated by commas
+	URL            string // URL of one server, or comma-separated URLs of a cluster
 	Token          string
 	User, Password string
-	Creds, NKey    string // files
-	CA, Cert, Key  string // files: the authority of the server's certificate, and the client's own certificate
-	Name           string // of the connection, for the administrator of the server
+	Creds, NKey    string // paths of a credentials file and an NKey seed file
+	CA, Cert, Key  string // paths of the server's CA certificate, and of the client's certificate and key
+	Name           string // connection name, shown to the server's administrator
 }
 
-// Conn is a connection to a NATS server. It reconnects by itself, unless the server rejects something that it sent. Then
-// its functions end with an error.
+// Conn is a connection to a NATS server. It reconnects automatically, unless the server rejects something that it sent.
+// In that case, its methods return an error.
 type Conn struct {
 	nc     *nats.Conn
 	js     jetstream.JetStream
 	url    string      // without secrets
-	events chan string // sentences about the connection, for the user
+	events chan string // status messages about the connection, for the user
 	closed chan struct{}
 	waits  waits
 }
 
-// waits are the times that tests shorten.
+// waits holds the timeouts that tests shorten.
 type waits struct {
-	firstWorker  time.Duration // for the first worker that runs nodes
-	otherWorkers time.Duration // for each further one
-	silence      time.Duration // then the other end of a process is dead
-	hello        time.Duration // for the hello of a running node
+	firstWorker  time.Duration // how long to wait for the first worker that runs nodes
+	otherWorkers time.Duration // how long to wait for each further worker
+	silence      time.Duration // how long the other side may be silent before it is presumed dead
+	hello        time.Duration // how long to wait for a running node's hello
 }
 
 var defaultWaits = waits{firstWorker: 3 * time.Second, otherWorkers: 500 * time.Millisecond, silence: 10 * time.Second, hello: time.Second}
@@ -55,13 +55,13 @@ const (
 	requestTimeout  = 5 * time.Second
 	reconnectFirst  = 100 * time.Millisecond
 	reconnectMax    = 5 * time.Second
-	reconnectSpread = 4 // a pause grows at random by up to a quarter
+	reconnectSpread = 4 // a delay is randomly lengthened by up to a quarter
 )
 
-// inboxPrefix puts the subjects of replies below Eddy's prefix.
+// inboxPrefix puts reply subjects under Eddy's prefix.
 const inboxPrefix = "eddy.inbox"
 
-// Connect connects to a server. The error names the remedy.
+// Connect connects to a NATS server. Its errors suggest a remedy.
 func Connect(a Access) (*Conn, error) {
 	if a.URL == "" {
 		return nil, errors.New("the URL of the NATS server is missing: use one such as nats://127.0.0.1:4222")
@@ -103,7 +103,7 @@ func Connect(a Access) (*Conn, error) {
 	return c, nil
 }
 
-// checkURL returns an error if one of the URLs, separated by commas, has another protocol than NATS.
+// checkURL returns an error if any of the comma-separated URLs has a scheme that NATS does not use.
 func checkURL(urls string) error {
 	for _, text := range strings.Split(WithoutSecrets(urls), ",") {
 		scheme, _, found := strings.Cut(strings.TrimSpace(text), "://")
@@ -122,7 +122,7 @@ func (c *Conn) Close() {
 	c.nc.Close()
 }
 
-// whileOpen returns a context that also ends when the connection is closed.
+// whileOpen returns a context that is also cancelled when the connection is closed.
 func (c *Conn) whileOpen(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
 	go func() {
@@ -135,7 +135,8 @@ func (c *Conn) whileOpen(ctx context.Context) (context.Context, context.CancelFu
 	return ctx, cancel
 }
 
-// lost returns why the server closed the connection; nil while it is open, and after Close.
+// lost returns the reason why the server closed the connection. It returns nil while the connection is open, and after
+// Close.
 func (c *Conn) lost() error {
 	if err := c.nc.LastError(); c.nc.IsClosed() && err != nil {
 		return fmt.Errorf("%s closed the connection: %w", c.url, err)
@@ -143,13 +144,13 @@ func (c *Conn) lost() error {
 	return nil
 }
 
-// Client returns a client of a cluster.
+// Client returns a client for the named cluster.
 func (c *Conn) Client(cluster string) client.Cluster { return client.New(c.nc, cluster) }
 
 // URL returns the URL of the server, without secrets.
 func (c *Conn) URL() string { return c.url }
 
-// report passes a sentence on, or drops it if too many are waiting.
+// report queues a status message for the user, or drops it if the queue is full.
 func (c *Conn) report(text string) {
 	select {
 	case c.events <- text:
@@ -157,7 +158,7 @@ func (c *Conn) report(text string) {
 	}
 }
 
-// reconnectDelay grows with each attempt. It is random, so that clients do not all return at once.
+// reconnectDelay implements exponential backoff, with jitter so that clients do not all reconnect simultaneously.
 func reconnectDelay(attempts int) time.Duration {
 	pause := min(reconnectMax, reconnectFirst<<min(attempts, 16))
 	return pause + rand.N(pause/reconnectSpread+1)
@@ -192,7 +193,7 @@ func (a Access) credentials() ([]nats.Option, error) {
 	return options, nil
 }
 
-// explain adds the remedy to an error of the NATS client.
+// explain adds a suggested remedy to an error from the NATS client.
 func (c *Conn) explain(err error) error {
 	var unknown x509.UnknownAuthorityError
 	var host x509.HostnameError
@@ -209,7 +210,7 @@ func (c *Conn) explain(err error) error {
 	case errors.Is(err, nats.ErrSecureConnRequired):
 		return setting.Errorf("%s requires TLS: use tls:// instead of nats://, and {nats-ca} if you run your own authority", c.url)
 	case strings.Contains(text, "certificate required"), strings.Contains(text, "bad certificate"),
-		strings.Contains(text, "closed by remote after TLS handshake"): // if the refusal arrives after the first write
+		strings.Contains(text, "closed by remote after TLS handshake"): // the rejection arrived after the first write
 		return setting.Errorf("%s requires a client certificate (%w): name one with {nats-cert} and {nats-key}", c.url, err)
 	case errors.Is(err, nats.ErrSecureConnWanted):
 		return setting.Errorf("%s does not speak TLS: remove {nats-ca}, {nats-cert} and tls://, or give the server a certificate", c.url)

@@ -15,24 +15,24 @@ import (
 	"eddy/internal/setting"
 )
 
-// SweepHandler receives what happens during a sweep. Its functions are called on the goroutine of [Conn.RunSweep].
+// SweepHandler receives the events of a sweep. Its functions are called on the goroutine of [Conn.RunSweep].
 type SweepHandler struct {
-	// Result receives the result of each job once; within a range in order. If it returns false, no job after this one
-	// is wanted. If it returns an error, the result is discarded and the range runs again.
+	// Result is called once for each job, in order within each range. If it returns false, no later job is needed. If
+	// it returns an error, the result is discarded and the range is run again.
 	Result func(job int, result json.RawMessage) (more bool, err error)
 	// Progress is called several times a second. If it returns false, the sweep stops with [ErrStopped].
 	Progress func(SweepStatus) (more bool)
-	// Log receives sentences for the user.
+	// Log receives messages for the user.
 	Log func(string)
-	// Started receives the id of the sweep, by which it can be resumed.
+	// Started receives the ID with which the sweep can be resumed.
 	Started func(id string)
 }
 
 // SweepStatus is the state of a sweep.
 type SweepStatus struct {
 	Done, Jobs     int
-	Workers, Cores int // that replied during the last second
-	Refused        int // invalid results
+	Workers, Cores int // workers that are currently responding, and their total number of cores
+	Refused        int // number of invalid results
 }
 
 // ErrStopped is returned by [Conn.RunSweep] if Progress stopped the sweep.
@@ -40,13 +40,13 @@ var ErrStopped = errors.New("stopped")
 
 const (
 	progressEvery = 100 * time.Millisecond
-	noWorkerAfter = 3 * time.Second  // then the user learns that no worker replies
-	openTimeout   = 30 * time.Second // to store the sweep, or to read it
-	turnsMax      = 1 << 13          // that wait; NATS drops more, and the cores repeat them
+	noWorkerAfter = 3 * time.Second  // time after which the user is told that no worker replies
+	openTimeout   = 30 * time.Second // timeout for storing or loading the sweep
+	turnsMax      = 1 << 13          // maximum number of queued turns; NATS drops any more, and the cores retry
 )
 
-// RunSweep has the workers run the jobs of a sweep. With the id of an earlier sweep, which must be the same in
-// everything else, it continues where that one stopped.
+// RunSweep runs the jobs of a sweep on the workers. If resume is the ID of an earlier sweep, which must otherwise be
+// identical to s, it continues where that sweep stopped.
 func (c *Conn) RunSweep(s Sweep, resume string, h SweepHandler) error {
 	r := &coordinator{conn: c, SweepHandler: h, id: resume, taken: map[int]int{}, ranges: newRanges(s), workers: map[string]*seenWorker{}, logged: map[string]bool{}}
 	if err := r.open(); err != nil {
@@ -57,23 +57,23 @@ func (c *Conn) RunSweep(s Sweep, resume string, h SweepHandler) error {
 	return err
 }
 
-// coordinator is a running sweep. It owns the ranges: the cores of the workers ask it for one after the other, and bring
-// the results.
+// coordinator runs a sweep and owns its ranges. Each core of a worker requests one range at a time, and returns its
+// results.
 type coordinator struct {
 	conn  *Conn
 	store *sweepStore
 	SweepHandler
 	ranges     *ranges
 	id         string
-	taken      map[int]int // results that were taken from ranges with an invalid one
-	inbox      string      // for the presences of workers
+	taken      map[int]int // number of results already accepted from each range that had an invalid one
+	inbox      string      // subject on which workers report their presence
 	workers    map[string]*seenWorker
-	logged     map[string]bool // workers whose refusal was logged; "" for the lack of any
+	logged     map[string]bool // workers whose refusal was logged; "" once the absence of workers was logged
 	status     SweepStatus
 	lastWorker time.Time
 }
 
-// seenWorker is a worker that takes part, and when it was last heard.
+// seenWorker is a participating worker, and the time of its last message.
 type seenWorker struct {
 	cores int
 	at    time.Time
@@ -102,7 +102,7 @@ func (r *coordinator) open() (err error) {
 	case errors.Is(err, nats.ErrMaxPayload):
 		return errors.New("the comparison has too many points for one message: split it")
 	case err != nil:
-		for len(r.conn.events) > 0 { // they may explain it
+		for len(r.conn.events) > 0 { // connection events may explain the error
 			r.Log(<-r.conn.events)
 		}
 		return r.conn.explain(err)
@@ -110,7 +110,7 @@ func (r *coordinator) open() (err error) {
 	return nil
 }
 
-// load reads the sweep to resume, checks that it is the same, and takes its results.
+// load reads the sweep to resume, checks that it matches, and replays its stored results.
 func (r *coordinator) load(ctx context.Context) error {
 	sweep := r.ranges.sweep
 	stored, err := r.store.read(ctx)
@@ -132,7 +132,7 @@ func (r *coordinator) load(ctx context.Context) error {
 	return nil
 }
 
-// run hands out ranges and takes their results until the sweep is complete.
+// run hands out ranges and collects their results until the sweep is complete.
 func (r *coordinator) run() error {
 	r.inbox = r.conn.nc.NewInbox()
 	presences, turns := make(chan *nats.Msg, 256), make(chan *nats.Msg, turnsMax)
@@ -168,13 +168,14 @@ func (r *coordinator) run() error {
 			}
 		}
 	}
-	if !r.Progress(r.status) { // Result may have learnt of the interrupt first
+	if !r.Progress(r.status) { // Result may have noticed the interrupt first
 		return ErrStopped
 	}
 	return nil
 }
 
-// serve replies to a core of a worker: with the sweep, or with the next range after the results of the last one.
+// serve replies to a worker's core. It sends either the sweep's description or, after accepting the results of the
+// previous range, the next range.
 func (r *coordinator) serve(m *nats.Msg) {
 	reply := any(r.ranges.sweep)
 	if len(m.Data) > 0 {
@@ -186,7 +187,7 @@ func (r *coordinator) serve(m *nats.Msg) {
 		reply = r.handle(t)
 	}
 	text, _ := json.Marshal(reply) // cannot fail
-	_ = m.Respond(text)            // the core repeats its request
+	_ = m.Respond(text)            // on failure, the core retries
 }
 
 func (r *coordinator) handle(t turn) task {
@@ -207,7 +208,7 @@ func (r *coordinator) handle(t turn) task {
 	return task{Range: -1}
 }
 
-// take passes the results of a range on. If one is invalid, the range runs again.
+// take passes the results of a range to the handler. If one of them is invalid, the range is run again.
 func (r *coordinator) take(from string, n int, results []json.RawMessage) (valid bool) {
 	var err error
 	first, end := r.ranges.sweep.jobsOf(n)
@@ -232,10 +233,11 @@ func (r *coordinator) take(from string, n int, results []json.RawMessage) (valid
 	return true
 }
 
-// notify announces the sweep and the last wanted job. Workers reply.
+// notify announces the sweep and the last job that is needed. Workers reply with their presence.
 func (r *coordinator) notify() {
 	text, _ := json.Marshal(notice{Build: r.ranges.sweep.Build, Programs: r.ranges.sweep.Programs, Bound: r.ranges.bound}) // cannot fail
-	_ = r.conn.nc.PublishRequest(noticeSubject(r.id), r.inbox, text)                                                       // repeated
+	// sent periodically, so a failure is harmless
+	_ = r.conn.nc.PublishRequest(noticeSubject(r.id), r.inbox, text)
 }
 
 // meet records a worker's reply. A refusal is logged once.
@@ -255,13 +257,13 @@ func (r *coordinator) meet(text []byte) {
 	}
 }
 
-// checkWorkers counts the workers, and takes back the ranges of those that are silent.
+// checkWorkers counts the workers, and reclaims the ranges of any that have gone silent.
 func (r *coordinator) checkWorkers() {
 	now := time.Now()
 	r.status.Workers, r.status.Cores = 0, 0
 	for id, w := range r.workers {
 		if !r.conn.nc.IsConnected() {
-			w.at = now // nobody can be heard
+			w.at = now // while disconnected, silence is not the worker's fault
 		}
 		if now.Sub(w.at) > r.conn.waits.silence {
 			r.ranges.died(id)
@@ -278,7 +280,8 @@ func (r *coordinator) checkWorkers() {
 	}
 }
 
-// close tells the workers that the sweep is over. The server keeps what is needed to resume it, unless it is complete.
+// close tells the workers that the sweep is over. Unless the sweep is complete, the server keeps the data needed to
+// resume it.
 func (r *coordinator) close(complete bool) {
 	r.ranges.bound = -1
 	r.notify()

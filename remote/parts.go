@@ -6,13 +6,13 @@ import (
 	"github.com/nats-io/nats.go"
 )
 
-// A message between nodes may be longer than the server accepts. Then it is sent in parts on the same subject. The header
-// Eddy-Part holds three numbers: of the message, of the part, and how many parts the message has. NATS keeps the order of
-// a sender's messages, but may lose some.
+// A message between nodes that exceeds the server's payload limit is sent in parts on the same subject. The header
+// Eddy-Part holds three numbers: the message's sequence number, the part's index, and the total number of parts. NATS
+// preserves the order of a sender's messages, but may lose some.
 const (
 	partHeader    = "Eddy-Part"
-	partHeaderMax = 128      // bytes; they count as payload
-	messageMax    = 64 << 20 // bytes of a message; a node reads no longer line
+	partHeaderMax = 128      // bytes reserved for the header, which counts as payload
+	messageMax    = 64 << 20 // maximum message size, equal to a node's line limit
 )
 
 // split returns the messages that carry a body from one node to another.
@@ -29,7 +29,7 @@ func split(subject string, body []byte, payloadMax, number int) []*nats.Msg {
 	return parts
 }
 
-// partial is a message of which the first parts have arrived.
+// partial is a message whose first parts have arrived.
 type partial struct {
 	number, next int
 	body         []byte

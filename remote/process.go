@@ -13,7 +13,7 @@ import (
 	"github.com/nats-io/nats.go"
 )
 
-// Process is a process on a worker, as the test bench sees it.
+// Process is the test bench's handle for a process that runs on a worker.
 type Process struct {
 	nc             *nats.Conn
 	token, worker  string
@@ -21,15 +21,15 @@ type Process struct {
 	stdout, stderr *io.PipeReader
 	out, err       *io.PipeWriter
 	subscriptions  []*nats.Subscription
-	signs          chan int64 // the peak memory so far, while the process runs
+	signs          chan int64 // heartbeats from the running process, each with its peak memory so far
 	ends           chan processState
-	released       chan struct{} // one message when the bench no longer needs it
+	released       chan struct{} // receives a value when the bench no longer needs the process
 	peaks          chan int64
-	done           chan struct{} // closed when the process ended; end can be read then
+	done           chan struct{} // closed when the process has exited, after which end can be read
 	end            processState
 }
 
-// newProcess subscribes to what the process will send. The caller starts run.
+// newProcess subscribes to the subjects on which the process will send. The caller must start run.
 func (c *Conn) newProcess(worker string) (*Process, error) {
 	p := &Process{nc: c.nc, token: rand.Text(), worker: worker, in: make(chan []byte), signs: make(chan int64, 1), ends: make(chan processState, 2),
 		released: make(chan struct{}, 1), peaks: make(chan int64), done: make(chan struct{})}
@@ -43,7 +43,7 @@ func (c *Conn) newProcess(worker string) (*Process, error) {
 
 func (p *Process) subject(what string) string { return benchRun + p.token + "." + what }
 
-// subscribe uses two subscriptions, so that signs of life do not wait behind output.
+// subscribe uses two subscriptions, so that heartbeats are not queued behind output.
 func (p *Process) subscribe() error {
 	out, err := chunkReader{to: p.out}, chunkReader{to: p.err}
 	for subject, handler := range map[string]nats.MsgHandler{
@@ -84,7 +84,7 @@ func (p *Process) subscribe() error {
 	return nil
 }
 
-// finish reports the end of the process. Only the first report counts.
+// finish reports that the process has exited. Only the first report has an effect.
 func (p *Process) finish(end processState) {
 	select {
 	case p.ends <- end:
@@ -92,7 +92,7 @@ func (p *Process) finish(end processState) {
 	}
 }
 
-// run sends the process its input, and tells the worker that it is still needed, until it ends.
+// run forwards input to the process and sends keepalives to the worker, until the process exits.
 func (p *Process) run(silence time.Duration) {
 	in := chunkWriter{nc: p.nc, subject: p.subject("in")}
 	sign, timeout := time.NewTicker(silence/signsPerSilence), time.NewTimer(silence)
@@ -148,7 +148,7 @@ func (p stdin) Write(text []byte) (int, error) {
 	return len(text), nil
 }
 
-// Close does nothing: the bench ends a process with a signal, not by closing its input.
+// Close does nothing, because the bench stops a process with a signal rather than by closing its input.
 func (p stdin) Close() error { return nil }
 
 // Stdout returns the standard output of the process.
@@ -157,12 +157,13 @@ func (p *Process) Stdout() io.ReadCloser { return p.stdout }
 // Stderr returns the standard error of the process.
 func (p *Process) Stderr() io.ReadCloser { return p.stderr }
 
-// Kill, Pause and Resume have the worker signal the process. They return at once.
+// Kill, Pause and Resume ask the worker to signal the process. They return immediately.
 func (p *Process) Kill()   { p.command("kill") }
 func (p *Process) Pause()  { p.command("pause") }
 func (p *Process) Resume() { p.command("resume") }
 
-// Wait waits until the process has ended. The error says why, if the process did not cause it.
+// Wait waits for the process to exit and returns its status. The error is non-nil if the process was lost for an
+// external reason, such as a silent worker.
 func (p *Process) Wait() (status string, lost error) {
 	<-p.done
 	if p.end.Lost != "" {
@@ -171,7 +172,7 @@ func (p *Process) Wait() (status string, lost error) {
 	return p.end.Status, lost
 }
 
-// CPU returns the processor time of a process that has ended.
+// CPU returns the CPU time that the process used, or 0 if it has not exited yet.
 func (p *Process) CPU() time.Duration {
 	select {
 	case <-p.done:
@@ -191,7 +192,7 @@ func (p *Process) PeakBytes() int64 {
 	}
 }
 
-// Release kills the process if it still runs.
+// Release kills the process if it is still running, and closes its output streams.
 func (p *Process) Release() {
 	select {
 	case p.released <- struct{}{}:

@@ -16,7 +16,7 @@ import (
 // it does not matter who uploaded a program.
 const (
 	programBucket = "eddy_programs"
-	// ProgramBytesMax is the size of the largest program that workers accept.
+	// ProgramBytesMax is the maximum size of a program that workers accept.
 	ProgramBytesMax = 64 << 20
 )
 
@@ -36,7 +36,7 @@ func (c *Conn) programs(ctx context.Context) (jetstream.ObjectStore, error) {
 	return store, err
 }
 
-// PutProgram uploads a program, unless the server has it, and returns its hash.
+// PutProgram uploads a program unless the server already has it, and returns its hash.
 func (c *Conn) PutProgram(ctx context.Context, program []byte) (hash string, err error) {
 	if len(program) > ProgramBytesMax {
 		return "", fmt.Errorf("the program has %d MiB; workers accept up to %d", len(program)>>20, ProgramBytesMax>>20)

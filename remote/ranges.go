@@ -1,22 +1,22 @@
 package remote
 
-// ranges are those of a running sweep: which are done, which are still wanted, and which core works on one. It is a
-// state machine.
+// ranges is a state machine that tracks the ranges of a running sweep: which are done, which are still needed, and
+// which core is working on each.
 type ranges struct {
 	sweep    Sweep
 	done     []bool
 	jobsDone int
 	first    int          // first range that is not done
 	next     int          // this range and the later ones were never given to a core
-	returned []int        // given to a core that did not finish them
-	bound    int          // last job that is wanted; -1 for none
+	returned []int        // ranges that were given to a core that did not finish them
+	bound    int          // last job that is needed; -1 for none
 	with     map[core]int // the range of each core that has one
-	deaths   map[int]int  // by range: the workers that died with it
+	deaths   map[int]int  // number of workers that died while holding each range
 }
 
-// core is a core of a worker.
+// core identifies one core of a worker.
 type core struct {
-	worker string // its id
+	worker string // the worker's ID
 	number int
 }
 
@@ -24,7 +24,7 @@ func newRanges(s Sweep) *ranges {
 	return &ranges{sweep: s, done: make([]bool, s.ranges()), bound: s.Jobs - 1, with: map[core]int{}, deaths: map[int]int{}}
 }
 
-// give gives a core the first range that is wanted and that no other core has.
+// give assigns to a core the next range that is still needed and that no other core holds.
 func (r *ranges) give(to core) (n int, any bool) {
 	for !any {
 		switch {
@@ -41,7 +41,7 @@ func (r *ranges) give(to core) (n int, any bool) {
 	return n, true
 }
 
-// free takes the range of a core back, if it has one. Unless it is done, another core gets it.
+// free reclaims a core's range, if it holds one. Unless the range is done, it will be given to another core.
 func (r *ranges) free(from core) {
 	if n, has := r.with[from]; has {
 		delete(r.with, from)
@@ -49,7 +49,7 @@ func (r *ranges) free(from core) {
 	}
 }
 
-// died takes the ranges of a worker back that died with them.
+// died reclaims the ranges of a worker that has died.
 func (r *ranges) died(worker string) {
 	for c, n := range r.with {
 		if c.worker == worker {

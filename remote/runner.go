@@ -22,21 +22,21 @@ import (
 type Runner struct {
 	Name, Build string
 	Cores       int
-	// Command returns the command for the work of a placement, or an error to refuse it. Files in dir last as long as
-	// the runner.
+	// Command returns the command that performs the given work, or an error to reject the work. Files in dir are kept
+	// for as long as the runner runs.
 	Command func(work json.RawMessage, dir string) (*exec.Cmd, error)
-	// Log receives sentences for the user. It is called on the goroutine of [Conn.RunProcesses].
+	// Log receives messages for the user. It is called on the goroutine of [Conn.RunProcesses].
 	Log func(string)
 }
 
-// RunnerStats counts what a runner did.
+// RunnerStats holds the counters of a [Runner].
 type RunnerStats struct {
 	Processes int
-	Refused   int // placements
+	Refused   int // rejected requests to start a process
 }
 
-// RunProcesses runs processes until the context is done, and kills those that still run then. Each starts in a
-// temporary directory of its run and its node.
+// RunProcesses runs processes for test benches until the context is done, and then kills any that are still running.
+// Each process starts in a temporary directory that belongs to its run and node.
 func (c *Conn) RunProcesses(ctx context.Context, config Runner) (RunnerStats, error) {
 	dir, err := os.MkdirTemp("", "eddy-nodes-")
 	if err != nil {
@@ -57,13 +57,13 @@ func (c *Conn) RunProcesses(ctx context.Context, config Runner) (RunnerStats, er
 	return r.stats, nil
 }
 
-// runner is a running [Runner]. One goroutine owns it, and one owns each process.
+// runner is a running [Runner]. One goroutine owns it, and each process is owned by another goroutine.
 type runner struct {
 	conn *Conn
 	Runner
 	dir, id  string
 	requests chan *nats.Msg
-	ended    chan struct{} // one message from each process that ended
+	ended    chan struct{} // receives one value for each process that exits
 	running  int
 	stats    RunnerStats
 	logged   map[string]bool
@@ -111,10 +111,11 @@ func (r *runner) reply(m *nats.Msg, refusal string) {
 		return
 	}
 	text, _ := json.Marshal(presence{ID: r.id, Name: r.Name, Build: r.Build, Cores: r.Cores, Refusal: refusal}) // cannot fail
-	_ = r.conn.nc.Publish(m.Reply, text)                                                                        // the bench has a timeout
+	// on failure, the bench times out
+	_ = r.conn.nc.Publish(m.Reply, text)
 }
 
-// place starts a process, or returns why it is refused.
+// place starts a process, or returns the reason for rejecting it.
 func (r *runner) place(ctx context.Context, m *nats.Msg) (refusal string) {
 	var p placement
 	switch err := json.Unmarshal(m.Data, &p); {
@@ -183,11 +184,11 @@ func (p *localProcess) start(command *exec.Cmd) (err error) {
 	return p.conn.nc.Flush()
 }
 
-// inputBytesMax is how much input may wait for a process that does not read. Beyond it NATS drops input, which ends the
-// process.
+// inputBytesMax limits the input that is queued for a process that does not read. Beyond that, NATS drops input, which
+// causes the process to be killed.
 const inputBytesMax = 256 << 20
 
-// enqueue passes a command to the owner. If many are waiting, one more makes no difference.
+// enqueue passes a command to the process's owner. It drops the command if many are already queued.
 func (p *localProcess) enqueue(command string) {
 	select {
 	case p.commands <- command:
@@ -195,7 +196,7 @@ func (p *localProcess) enqueue(command string) {
 	}
 }
 
-// run owns the process until it has ended.
+// run owns the process until it has exited.
 func (p *localProcess) run(ctx context.Context) {
 	exited, printed := make(chan struct{}), make(chan struct{}, 2)
 	var status string
@@ -228,12 +229,11 @@ func (p *localProcess) run(ctx context.Context) {
 	p.runner.ended <- struct{}{}
 }
 
-// outputTimeout is how long the output of a process may stay open after its end. A child may have inherited it. On a busy
-// machine the last output takes a while.
+// outputTimeout limits how long a process's output may stay open after it has exited, because a child may have
+// inherited the pipes. It must be long enough for the last output to arrive on a busy machine.
 const outputTimeout = 2 * time.Second
 
-// supervise follows the commands of the bench until the process has exited. It kills the process when the bench is
-// silent.
+// supervise executes the bench's commands until the process has exited. It kills the process if the bench goes silent.
 func (p *localProcess) supervise(ctx context.Context, exited <-chan struct{}) (end processState) {
 	sign, timeout := time.NewTicker(p.conn.waits.silence/signsPerSilence), time.NewTimer(p.conn.waits.silence)
 	defer sign.Stop()
@@ -273,7 +273,7 @@ func (p *localProcess) send(what string, s processState) {
 	_ = p.conn.nc.Publish(p.subject(what), text)
 }
 
-// close releases everything, and on Linux ends the process.
+// close releases all resources. On Linux, this also terminates the process.
 func (p *localProcess) close() {
 	for _, s := range p.subscriptions {
 		_ = s.Unsubscribe()

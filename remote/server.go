@@ -16,25 +16,28 @@ import (
 	"eddy/remote/eddy-nats/config"
 )
 
-// ServerOptions configures a NATS server of this program's own.
+// ServerOptions configures a NATS server that this program starts.
 type ServerOptions struct {
 	Listen string // host:port; port 0 picks a free one; the default is ListenDefault
-	Data   string // directory of the streams; empty for a temporary one
-	Access        // credentials of clients; Cert and Key are the server's own; with CA, clients need a certificate
+	Data   string // directory for JetStream's data; empty for a temporary one
+	// Access holds the credentials that clients must present. Cert and Key are the server's own, and if CA is set,
+	// clients need a certificate.
+	Access
 }
 
-// ListenDefault is the default address of this program's own server. Only this machine can reach it.
+// ListenDefault is the default address of a [Server]. It is reachable only from this machine.
 const ListenDefault = "127.0.0.1:4222"
 
-// Server is a NATS server with JetStream that belongs to this program, and ends with it.
+// Server is a NATS server with JetStream that this program started, and that exits when this program does.
 type Server struct {
 	address   string
 	scheme    string
 	stop      func()
-	temporary string // directory to delete
+	temporary string // directory to delete on Close
 }
 
-// StartServer starts a server. It must require credentials if other machines can reach it.
+// StartServer starts a server. It returns an error if the server would be reachable from other machines without
+// credentials.
 func StartServer(o ServerOptions) (*Server, error) {
 	if o.Listen == "" {
 		o.Listen = ListenDefault
@@ -79,7 +82,7 @@ func StartServer(o ServerOptions) (*Server, error) {
 	return s, nil
 }
 
-// start starts the program, which runs until its input is closed, and waits until it says its address.
+// start starts the server program, which runs until its input is closed, and waits for it to print its address.
 func (s *Server) start(program *exec.Cmd, c config.Server) error {
 	program.Stderr = os.Stderr
 	input, err := program.StdinPipe()

@@ -14,7 +14,7 @@ import (
 
 const serverName = "eddy-nats"
 
-// serverProgram returns the path of the NATS server. The archives of a release have it beside eddy. Elsewhere it is
+// serverProgram returns the path of the NATS server program. Release archives include it next to eddy. Otherwise it is
 // built once from Eddy's source, and kept in the user's cache directory.
 func serverProgram() (string, error) {
 	name := serverName
@@ -75,8 +75,8 @@ func isFile(path string) bool {
 	return err == nil && info.Mode().IsRegular()
 }
 
-// sourceDir returns the directory of Eddy's source: where this program was built, in an archive beside the program, or
-// around the working directory. It is empty if there is none.
+// sourceDir returns the directory of Eddy's source, or "" if there is none. It looks where this program was built, in a
+// release archive next to the program, and in the working directory and its parents.
 func sourceDir(program string) string {
 	_, file, _, _ := runtime.Caller(0)
 	candidates := []string{filepath.Dir(filepath.Dir(file)), filepath.Join(program, "source")}

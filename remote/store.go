@@ -16,19 +16,20 @@ import (
 	"eddy/testbench/cluster/service"
 )
 
-// The services lin-kv, seq-kv, lww-kv and lin-tso of all clusters share one bucket. Its keys are CLUSTER.SERVICE.KEY,
-// with KEY in base64 of its canonical JSON. NATS limits the length of subjects, so a long KEY is "=" and the hash of the
-// JSON, which is then in the header Eddy-Key. The revision of a key is the number of its last message in the bucket's stream.
+// The services lin-kv, seq-kv, lww-kv and lin-tso of all clusters share one bucket. Its keys have the form
+// CLUSTER.SERVICE.KEY, where KEY is the base64 encoding of the key's canonical JSON. NATS limits the length of
+// subjects, so for a long key, KEY is "=" followed by a hash of the JSON, and the JSON itself goes in the header
+// Eddy-Key. The revision of a key is the sequence number of its last message in the bucket's stream.
 //
-//   - A write is one message. It has happened once most replicas store it.
-//   - A compare-and-set reads, compares, and writes on condition that the revision is still the same. If it is not, it
-//     starts again.
-//   - A read asks the leader of the stream. With one replica the reply is current. In a cluster, a server may have lost its
-//     leadership without knowing it. So lin-kv and seq-kv write the value back, on condition of its revision: if that
-//     succeeds, the value was current. lww-kv does not, and may return an old value.
-//   - A timestamp is the number of a message.
+//   - A write is one message. It takes effect once a majority of the replicas has stored it.
+//   - A compare-and-set reads, compares, and then writes on condition that the revision has not changed. If it has, the
+//     operation starts over.
+//   - A read asks the leader of the stream. With one replica, the reply is current. In a cluster, a server may have
+//     lost its leadership without knowing it, so lin-kv and seq-kv write the value back conditionally on its revision.
+//     If that succeeds, the value was current. lww-kv skips this step, and may return a stale value.
+//   - A timestamp is the sequence number of a message.
 //
-// The outcome of a write without a reply is unknown. It is not repeated, because it could happen twice.
+// The outcome of a write that gets no reply is unknown. It is not retried, because it could take effect twice.
 const (
 	storeBucket  = "eddy_nodes"
 	storeStream  = "KV_" + storeBucket
@@ -48,7 +49,7 @@ type store struct {
 	replicas int
 }
 
-// serveStore replies to requests to the services, several at once, until the node's input ends.
+// serveStore serves requests to the key-value services concurrently, until the node's input is closed.
 func (b *bridge) serveStore(ctx context.Context) {
 	slots := make(chan struct{}, requestsAtOnce)
 	var opened *store
@@ -81,7 +82,7 @@ func (b *bridge) serveStore(ctx context.Context) {
 	}
 }
 
-// reply passes a line of a service to the node, unless it is nil or the node's input has ended.
+// reply passes a service's reply to the node, unless the line is nil or the node's input is closed.
 func (b *bridge) reply(line []byte) {
 	if line == nil {
 		return
@@ -112,7 +113,7 @@ func (c *Conn) openStore(ctx context.Context, cluster string) (*store, error) {
 	return &store{stream: stream, js: c.js, cluster: cluster, replicas: stream.CachedInfo().Config.Replicas}, nil
 }
 
-// stream opens a stream, or creates it. A stream of another version of Eddy is refused.
+// stream opens or creates a stream. It rejects a stream that belongs to another version of Eddy.
 func (c *Conn) stream(ctx context.Context, config jetstream.StreamConfig) (jetstream.Stream, error) {
 	s, err := c.js.Stream(ctx, config.Name)
 	if errors.Is(err, jetstream.ErrStreamNotFound) {
@@ -154,7 +155,7 @@ func (k *store) serve(ctx context.Context, m wire.Message) []byte {
 	return nil
 }
 
-// errUnchanged is part of errors after which nothing was written or will be.
+// errUnchanged is wrapped by errors that guarantee that nothing was or will be written.
 var errUnchanged = errors.New("nothing was written")
 
 // definite reports whether an error means that nothing was written or will be.
@@ -169,7 +170,7 @@ func definite(err error) bool {
 // perform performs a request to a key-value service and returns the body of the reply. Unless current is true, the
 // service creates no key in a compare-and-set, and may use an old value.
 func (k *store) perform(ctx context.Context, key storeKey, r *service.Request, current bool) (reply []byte, err error) {
-	if r.Kind == "write" { // it does not depend on the present value
+	if r.Kind == "write" { // a write does not depend on the current value
 		out := r.CarryOut(service.Value{}, false, current)
 		_, err := k.put(ctx, key, out.Value.Text, nil)
 		return out.Reply, err
@@ -198,15 +199,15 @@ func (k *store) subject(service, key string) string {
 	return storePrefix + k.cluster + "." + service + "." + key
 }
 
-// subjectMax is the length of the longest subject. A server accepts 4,096 bytes in the first line of a message, where the
-// subject of the reply and two sizes follow.
+// subjectMax is the maximum length of a subject. A server accepts 4,096 bytes in the first line of a message, which
+// also holds the reply subject and two sizes.
 const subjectMax = 4096 - 64
 
-// storeKey is where the bucket holds a key.
+// storeKey is the location of a key in the bucket.
 type storeKey struct {
 	subject string
-	long    string // the subject of a key that is too long for one
-	text    string // the JSON of such a key
+	long    string // the unhashed subject, if it exceeds subjectMax
+	text    string // the key's JSON, if its subject is hashed
 }
 
 func (k *store) key(service, canonical string) storeKey {
@@ -218,10 +219,12 @@ func (k *store) key(service, canonical string) storeKey {
 	return storeKey{subject: k.subject(service, "="+base64.RawURLEncoding.EncodeToString(hash[:])), long: subject, text: canonical}
 }
 
-// get returns the value of a key, nil if it does not exist, and its revision, 0 if it never existed.
+// get returns the value and the revision of a key. The value is nil if the key does not exist, and the revision is 0 if
+// it never existed.
 func (k *store) get(ctx context.Context, key storeKey) (value []byte, revision uint64, err error) {
 	m, err := k.stream.GetLastMsgForSubject(ctx, key.subject)
-	if errors.Is(err, jetstream.ErrMsgNotFound) && key.long != "" { // a server with a higher limit may have it from an earlier version
+	// an earlier version may have stored it unhashed, on a server with a higher limit
+	if errors.Is(err, jetstream.ErrMsgNotFound) && key.long != "" {
 		value, _, err = k.get(ctx, storeKey{subject: key.long})
 		return value, 0, err
 	}
@@ -238,7 +241,8 @@ func (k *store) get(ctx context.Context, key storeKey) (value []byte, revision u
 	return m.Data, m.Sequence, nil
 }
 
-// put writes a value, or deletes the key if the value is nil. With a revision, it fails if the key has another one.
+// put writes a value, or deletes the key if the value is nil. If revision is not nil, it fails unless the key has that
+// revision.
 func (k *store) put(ctx context.Context, key storeKey, value []byte, revision *uint64) (uint64, error) {
 	m := &nats.Msg{Subject: key.subject, Data: value, Header: nats.Header{}}
 	if key.text != "" {
@@ -284,6 +288,6 @@ func serviceLine(m wire.Message, reply []byte) []byte {
 }
 
 func errorLine(m wire.Message, code int, text string) []byte {
-	r, _ := service.Parse(m.Body) // only its msg_id counts
+	r, _ := service.Parse(m.Body) // only its msg_id is needed
 	return serviceLine(m, r.Fail(code, text))
 }

@@ -11,18 +11,18 @@ import (
 	"eddy/internal/lazy"
 )
 
-// Sweep is a number of jobs for workers, numbered from 0 to Jobs-1.
+// Sweep is a set of jobs for workers, numbered from 0 to Jobs-1.
 type Sweep struct {
 	Format int    `json:"format"`
 	Build  string `json:"build"` // fingerprint of the program that started it; see [Build]
-	// Programs says that the jobs run uploaded programs. Only workers that accept those get its ranges.
+	// Programs is set if the jobs run uploaded programs. Only workers that accept such programs take part.
 	Programs bool            `json:"programs,omitempty"`
 	Jobs     int             `json:"jobs"`
-	Batch    int             `json:"batch"` // jobs in a range
+	Batch    int             `json:"batch"` // number of jobs in a range
 	Work     json.RawMessage `json:"work"`  // describes the jobs; opaque to this package
 }
 
-// format is the version of what the server stores. Other versions are refused.
+// format is the version of the data stored on the server. Other versions are rejected.
 const format = 1
 
 // Limits of a sweep.
@@ -30,11 +30,11 @@ const (
 	JobsMax    = 100_000_000
 	rangesMax  = 1_000_000
 	batchMax   = 64
-	payloadMax = 8 << 20 // bytes of a message to the embedded server; NATS advises against more
+	payloadMax = 8 << 20 // payload limit of Eddy's own server; NATS advises against more
 )
 
-// NewSweep chooses the size of the ranges: small enough that all workers finish at about the same time, large enough
-// that the queue costs little.
+// NewSweep returns a sweep of the given number of jobs. It makes the ranges small enough that all workers finish at
+// about the same time, and large enough that coordination costs little.
 func NewSweep(build string, jobs int, work json.RawMessage) Sweep {
 	const rangesWanted = 400
 	batch := max(1, min(batchMax, jobs/rangesWanted), (jobs+rangesMax-1)/rangesMax)
@@ -54,7 +54,7 @@ func (s *Sweep) validate() error {
 	return nil
 }
 
-// ranges is the number of ranges.
+// ranges returns the number of ranges.
 func (s *Sweep) ranges() int { return (s.Jobs + s.Batch - 1) / s.Batch }
 
 // jobsOf returns the jobs of range n: first to end-1.
@@ -67,7 +67,7 @@ var (
 	idForm    = lazy.Regexp(`^[A-Za-z0-9]{8,32}$`)
 )
 
-// Build returns the fingerprint of the running program. A seed repeats a run only in the same binary.
+// Build returns the fingerprint of the running program. A seed reproduces a run only with the same binary.
 func Build() (string, error) {
 	path, err := os.Executable()
 	if err != nil {
@@ -85,18 +85,18 @@ func Build() (string, error) {
 	return hex.EncodeToString(sum.Sum(nil))[:16], nil
 }
 
-// The subjects of a sweep. At the second, the workers ask the program that started the sweep for ranges.
+// A sweep is announced on its notice subject. Workers request ranges from the coordinator on its turn subject.
 const noticeSubjects = "eddy.notice.*" // eddy.notice.SWEEP
 
 func noticeSubject(id string) string { return "eddy.notice." + id }
 
 func turnSubject(id string) string { return "eddy.bench.sweep." + id }
 
-// notice announces a sweep to the workers, repeatedly. They reply with a presence.
+// notice periodically announces a sweep to the workers, which reply with a presence.
 type notice struct {
 	Build    string `json:"build"`
 	Programs bool   `json:"programs,omitempty"`
-	Bound    int    `json:"bound"` // the last job that is wanted; -1 when the sweep is over
+	Bound    int    `json:"bound"` // the last job that is needed; -1 when the sweep is over
 }
 
 // presence describes a worker.
@@ -108,18 +108,18 @@ type presence struct {
 	Refusal string `json:"refusal,omitempty"` // why it does not take part
 }
 
-// turn is the request of a core for a range. It brings the results of the last one. An empty request asks for the
-// [Sweep].
+// turn is a core's request for a range. It carries the results of the core's previous range. An empty request asks for
+// the [Sweep] instead.
 type turn struct {
-	Worker  string            `json:"worker"` // its id
+	Worker  string            `json:"worker"` // the worker's ID
 	Core    int               `json:"core"`
-	Range   int               `json:"range"`            // that is done; -1 for none
-	Results []json.RawMessage `json:"results"`          // in the order of its jobs
-	Leaves  bool              `json:"leaves,omitempty"` // the core wants no other range
+	Range   int               `json:"range"`            // the completed range; -1 for none
+	Results []json.RawMessage `json:"results"`          // in job order
+	Leaves  bool              `json:"leaves,omitempty"` // the core wants no further range
 }
 
 // task is the reply to a turn.
 type task struct {
-	Range  int `json:"range"`            // -1 for none at present
-	Deaths int `json:"deaths,omitempty"` // the workers that died with this range
+	Range  int `json:"range"`            // -1 if no range is currently available
+	Deaths int `json:"deaths,omitempty"` // number of workers that died while holding this range
 }

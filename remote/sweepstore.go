@@ -14,8 +14,8 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// The bucket eddy_sweeps holds what an interrupted sweep needs to be resumed: the sweep under its id, and the results of a
-// range under ID.RANGE.
+// The bucket eddy_sweeps holds the data needed to resume an interrupted sweep. The sweep is stored under its ID, and
+// the results of each range under ID.RANGE.
 const sweepBucket = "eddy_sweeps"
 
 // retention is how long a sweep can be resumed.
@@ -29,15 +29,15 @@ type sweepStore struct {
 }
 
 const (
-	// notClustered is the server's error code for replicas that it has no other servers for.
+	// notClustered is the error code that a standalone server returns if replicas are requested.
 	notClustered jetstream.ErrorCode = 10074
-	// noPeers is the server's error code if too few servers of its cluster are there to hold the replicas. Servers that
-	// just started, or that are busy, count as absent for some seconds.
+	// noPeers is the error code that a server returns if its cluster has too few servers available to hold the
+	// replicas. Servers that have just started or are busy count as unavailable for a few seconds.
 	noPeers jetstream.ErrorCode = 10005
 )
 
 // openSweepStore opens the bucket. It is created if missing, with three replicas if the server is part of a cluster. A
-// cluster that has no leader yet does not reply, so the call is repeated until the context is done.
+// cluster that has no leader yet does not reply, so the call is retried until the context is done.
 func (c *Conn) openSweepStore(ctx context.Context, id string) (*sweepStore, error) {
 	config := jetstream.KeyValueConfig{Bucket: sweepBucket, TTL: retention, Replicas: 3}
 	for {
@@ -80,8 +80,8 @@ func (s *sweepStore) read(ctx context.Context) (sweep Sweep, err error) {
 	return sweep, sweep.validate()
 }
 
-// put stores the results of a range, without waiting for the server: if they are lost, the range runs again after an
-// interrupt.
+// put stores the results of a range without waiting for the server. If they are lost, a resumed sweep runs the range
+// again.
 func (s *sweepStore) put(n int, results []json.RawMessage) {
 	text, err := json.Marshal(results)
 	if err == nil {
@@ -130,8 +130,8 @@ func (s *sweepStore) close(ctx context.Context, complete bool) error {
 	return errors.Join(err, s.bucket.Purge(ctx, s.id))
 }
 
-// retry repeats a request until it succeeds, fails permanently, or the context is done. It outlasts a restart of the
-// server and the election of a new leader. An attempt is never cancelled, so that its outcome is known.
+// retry retries a request until it succeeds, fails permanently, or the context is done. This rides out a server restart
+// or a leader election. An attempt is never cancelled, so that its outcome is known.
 func retry(ctx context.Context, request func(context.Context) error) error {
 	for pause := reconnectFirst; ; pause = min(2*pause, reconnectMax) {
 		attempt, cancel := context.WithTimeout(context.WithoutCancel(ctx), requestTimeout)

@@ -15,20 +15,20 @@ import (
 	"eddy/internal/lazy"
 )
 
-// The nodes of a test run as processes on workers, and their pipes end at the test bench. Every message between two
-// nodes passes through the bench, which applies the faults, records the message and judges the run. So a run has one
-// clock, one order of events and one source of randomness, like a run on one machine.
+// The nodes of a test run as processes on workers, and their pipes are connected to the test bench. Every message
+// between two nodes passes through the bench, which applies the faults, records the message and checks the run. A
+// distributed run therefore has one clock, one order of events and one source of randomness, like a run on one machine.
 //
-//	eddy.bench.who            asks which workers are there; each replies with a presence
+//	eddy.bench.who            discovers workers; each replies with a presence
 //	eddy.bench.at.WORKER      starts a process: a placement, whose reply is a presence
 //	eddy.bench.over.RUN       ends a run: workers delete its directories
 //	eddy.bench.run.TOKEN.in   bytes for the standard input of a process
-//	eddy.bench.run.TOKEN.do   a command: kill, pause, resume, or stay, which the bench repeats
-//	eddy.bench.run.TOKEN.up   the worker repeats it while the process runs
-//	eddy.bench.run.TOKEN.from.out, from.err, from.end   what the process prints, and how it ended
+//	eddy.bench.run.TOKEN.do   a command: kill, pause, resume, or the bench's keepalive, stay
+//	eddy.bench.run.TOKEN.up   the worker's heartbeat while the process runs
+//	eddy.bench.run.TOKEN.from.out, from.err, from.end   the output of the process, and how it exited
 //
-// A token is a secret. Chunks of bytes are numbered: a message that NATS loses would look like a fault of the run.
-// Instead the process ends with an error.
+// A token is a secret. Chunks of bytes are numbered, because a message that NATS lost would otherwise look like a fault
+// in the run. When a chunk is missing, the process is stopped with an error instead.
 const (
 	benchWho  = "eddy.bench.who"
 	benchAt   = "eddy.bench.at."
@@ -38,7 +38,7 @@ const (
 	askEvery        = 50 * time.Millisecond
 	signsPerSilence = 10
 	placeTimeout    = 30 * time.Second // the worker may have to compile the program
-	processesMax    = 512              // of one worker
+	processesMax    = 512              // maximum number of processes on one worker
 )
 
 var tokenForm = lazy.Regexp(`^[A-Z2-7]{26}$`)
@@ -52,10 +52,10 @@ type placement struct {
 	Work  json.RawMessage `json:"work"` // describes the process; opaque to this package
 }
 
-// processState is how a process is doing, or how it ended.
+// processState is the status of a running process, or how it exited.
 type processState struct {
 	Status string        `json:"status"`
-	Lost   string        `json:"lost,omitempty"` // why it ended, if the process did not cause it
+	Lost   string        `json:"lost,omitempty"` // the external reason why the process was stopped, if any
 	CPU    time.Duration `json:"cpu_ns"`
 	Peak   int64         `json:"peak_bytes"`
 }
@@ -69,8 +69,8 @@ type Bench struct {
 	closed  chan struct{}
 }
 
-// OpenBench finds the workers of this build. Until the bench is closed, log receives news of the connection, also from
-// other goroutines.
+// OpenBench finds the workers that run the given build. Until the bench is closed, log receives status messages about
+// the connection, possibly on other goroutines.
 func (c *Conn) OpenBench(ctx context.Context, build string, log func(string)) (*Bench, error) {
 	b := &Bench{conn: c, build: build, run: rand.Text(), closed: make(chan struct{})}
 	if err := b.findWorkers(ctx, log); err != nil {
@@ -121,7 +121,7 @@ func (b *Bench) findWorkers(ctx context.Context, log func(string)) error {
 			b.workers = append(b.workers, p)
 			timeout.Reset(c.waits.otherWorkers)
 		case <-ask.C:
-			_ = c.nc.PublishRequest(benchWho, inbox, nil) // repeated
+			_ = c.nc.PublishRequest(benchWho, inbox, nil) // sent periodically, so a failure is harmless
 		case <-timeout.C:
 			return nil
 		case <-ctx.Done():
@@ -145,7 +145,8 @@ func (b *Bench) Close() {
 	close(b.closed)
 }
 
-// Start starts the process of a node. The workers take turns by number, so that a restarted node finds its files.
+// Start starts the process for a node. It chooses the worker by number, round robin, so that a restarted node runs on
+// the same worker and finds its files.
 func (b *Bench) Start(number int, node string, work json.RawMessage) (*Process, error) {
 	w := b.workers[number%len(b.workers)]
 	p, err := b.conn.newProcess(w.Name)

@@ -11,39 +11,41 @@ import (
 	"github.com/nats-io/nats.go"
 )
 
-// Worker runs jobs of sweeps that its own build started.
+// Worker runs the jobs of sweeps that were started by the same build.
 type Worker struct {
 	Name  string
 	Build string
 	Cores int
-	// Programs says that the worker accepts sweeps that run uploaded programs.
+	// Programs is set if the worker accepts sweeps that run uploaded programs.
 	Programs bool
-	// Prepare makes the jobs of a sweep. If it returns an error, the worker refuses the sweep.
+	// Prepare creates the jobs of a sweep. If it returns an error, the worker rejects the sweep.
 	Prepare func(work json.RawMessage) (Jobs, error)
-	// Log receives sentences for the user. It is called on the goroutine of [Conn.Work].
+	// Log receives messages for the user. It is called on the goroutine of [Conn.Work].
 	Log func(string)
 }
 
-// Jobs are the jobs of one sweep. Several goroutines use them at once.
+// Jobs runs the jobs of one sweep. It must be safe for concurrent use.
 type Jobs interface {
 	// Do runs a job and returns its result.
 	Do(job int) json.RawMessage
-	// GiveUp returns the result of a job whose range so many workers took and did not finish.
+	// GiveUp returns the result for a job that is abandoned because the given number of workers died while holding its
+	// range.
 	GiveUp(job, workers int) json.RawMessage
 }
 
-// WorkerStats counts what a worker did.
+// WorkerStats holds the counters of a [Worker].
 type WorkerStats struct {
 	Ranges, Jobs int
 	Refused      int // invalid messages
 }
 
 const (
-	deathsMax = 5                      // then a range is given up: it may kill its workers
-	idlePause = 100 * time.Millisecond // between two requests for a range while there is none
+	// a range is abandoned after this many deaths, because it may be killing its workers
+	deathsMax = 5
+	idlePause = 100 * time.Millisecond // delay between requests for a range while none is available
 )
 
-// Work takes ranges of sweeps until the context is done or the server closes the connection.
+// Work runs ranges of sweeps until the context is done or the server closes the connection.
 func (c *Conn) Work(ctx context.Context, config Worker) (WorkerStats, error) {
 	w := &worker{conn: c, Worker: config, id: rand.Text(), notices: make(chan *nats.Msg, 256), idle: make(chan struct{}, config.Cores),
 		finished: make(chan int), left: make(chan struct{}), sweeps: map[string]*knownSweep{}}
@@ -61,15 +63,16 @@ func (c *Conn) Work(ctx context.Context, config Worker) (WorkerStats, error) {
 	return w.stats, c.lost()
 }
 
-// worker is a running worker. The goroutine of run owns it; those of takeRanges send it messages.
+// worker is a running [Worker]. It is owned by the goroutine that calls run, to which the takeRanges goroutines send
+// messages.
 type worker struct {
 	conn *Conn
 	Worker
 	id       string
 	notices  chan *nats.Msg
-	idle     chan struct{} // one message for each idle core: several sweeps may run
-	finished chan int      // the jobs of a range whose results were sent
-	left     chan struct{} // one message from each takeRanges that has ended
+	idle     chan struct{} // one token for each idle core, shared by all running sweeps
+	finished chan int      // receives the number of jobs in each range whose results were sent
+	left     chan struct{} // receives one value from each takeRanges goroutine that exits
 	takers   int
 	sweeps   map[string]*knownSweep
 	stats    WorkerStats
@@ -78,7 +81,7 @@ type worker struct {
 // knownSweep is a running sweep.
 type knownSweep struct {
 	refusal error         // why the worker does not take part
-	heard   time.Time     // the last notice
+	heard   time.Time     // time of the last notice
 	over    chan struct{} // closed when the sweep is over
 }
 
@@ -101,7 +104,7 @@ func (w *worker) run(ctx context.Context) {
 		case now := <-check.C:
 			for id, k := range w.sweeps {
 				if !w.conn.nc.IsConnected() {
-					k.heard = now // nobody can be heard
+					k.heard = now // while disconnected, silence is not the coordinator's fault
 				}
 				if now.Sub(k.heard) > w.conn.waits.silence {
 					w.forget(id)
@@ -113,7 +116,7 @@ func (w *worker) run(ctx context.Context) {
 	}
 }
 
-// notice replies to the announcement of a sweep. It begins to work on a new one, and ends when the sweep is over.
+// notice replies to the announcement of a sweep. It starts work on a new sweep, and stops when the sweep is over.
 func (w *worker) notice(ctx context.Context, m *nats.Msg) {
 	id := m.Subject[len(noticeSubjects)-1:]
 	var got notice
@@ -143,7 +146,7 @@ func (w *worker) notice(ctx context.Context, m *nats.Msg) {
 	}
 }
 
-// join begins to work on a sweep, or refuses it. It returns nil if nobody says what the sweep is.
+// join starts work on a sweep, or rejects it. It returns nil if the coordinator does not send the sweep's description.
 func (w *worker) join(ctx context.Context, id string, n notice) *knownSweep {
 	k := &knownSweep{over: make(chan struct{})}
 	switch {
@@ -177,7 +180,7 @@ func (w *worker) join(ctx context.Context, id string, n notice) *knownSweep {
 	return k
 }
 
-// forget ends the work on a sweep.
+// forget stops work on a sweep.
 func (w *worker) forget(id string) {
 	if k := w.sweeps[id]; k != nil {
 		close(k.over)
@@ -185,7 +188,7 @@ func (w *worker) forget(id string) {
 	}
 }
 
-// takeRanges is a core: it runs one range of a sweep after the other, until the sweep is over or the worker stops.
+// takeRanges acts as one core. It runs one range of a sweep at a time, until the sweep is over or the worker stops.
 func (w *worker) takeRanges(ctx context.Context, id string, s *Sweep, jobs Jobs, number int, over <-chan struct{}) {
 	defer func() { w.left <- struct{}{} }()
 	for t := (turn{Worker: w.id, Core: number, Range: -1}); !t.Leaves; {

@@ -9,7 +9,7 @@ import (
 	"eddy/workload/report"
 )
 
-// Summary counts the values.
+// Summary reports how many values were added.
 func (s *Results) Summary() string {
 	text := fmt.Sprintf("%s added, none lost", report.Plural(s.AttemptCount, "value", "values"))
 	if s.ForgottenCount > 0 {
@@ -21,7 +21,7 @@ func (s *Results) Summary() string {
 // TooFew reports whether there is no verdict because no value was added.
 func (s *Results) TooFew() bool { return s.Valid == checker.Unknown && s.AttemptCount == 0 }
 
-// Reason counts the lost values, or says why the run proves nothing.
+// Reason reports how many values were lost, or why the run proves nothing.
 func (s *Results) Reason() string {
 	switch {
 	case s.LostCount > 0:
@@ -38,7 +38,7 @@ func (s *Results) Reason() string {
 	return checker.DefaultReason(s.Valid)
 }
 
-// FailureKind tells lost values from those that only some nodes have.
+// FailureKind distinguishes lost values from values that only some nodes have.
 func (s *Results) FailureKind() string {
 	if s.LostCount == 0 && s.Partial != nil {
 		return "values not on every node"
@@ -52,7 +52,7 @@ func (s *Results) StableLatency() *checker.Quantiles { return s.StableLatencies 
 // ExcessLatency returns the latencies beyond what partitions made inevitable.
 func (s *Results) ExcessLatency() *checker.Quantiles { return s.ExcessLatencies }
 
-// WitnessTitle counts the lost values, or those that only some nodes have.
+// WitnessTitle returns a heading and the number of values that were lost, or that only some nodes have.
 func (s *Results) WitnessTitle() (string, int) {
 	if s.LostCount == 0 && s.Partial != nil {
 		return "Values not on every node", s.Partial.Count
@@ -63,7 +63,7 @@ func (s *Results) WitnessTitle() (string, int) {
 // FailedValues returns the lost values.
 func (s *Results) FailedValues() []json.RawMessage { return s.Lost }
 
-// WriteFigures counts the values by outcome, and shows their latencies.
+// WriteFigures writes the number of values with each outcome, and their latencies.
 func (s *Results) WriteFigures(p *report.Page) {
 	p.Row("values", fmt.Sprintf("%s added: %s stable, %s lost, %s never read",
 		report.Grouped(s.AttemptCount), report.Grouped(s.StableCount), report.Grouped(s.LostCount), report.Grouped(s.NeverReadCount)))

@@ -10,29 +10,29 @@ import (
 	"eddy/workload/txn/analysis"
 )
 
-// Results are the anomalies of a history that the requested consistency models forbid. Package analysis defines them.
+// Results holds the anomalies in a history that the requested consistency models forbid. Package analysis defines them.
 type Results struct {
 	Valid        checker.Verdict `json:"valid?"`
 	AnomalyTypes []string        `json:"anomaly-types,omitzero"` // sorted
-	Anomalies    json.RawMessage `json:"anomalies,omitzero"`     // by type, the first witnessesMax of each
+	Anomalies    json.RawMessage `json:"anomalies,omitzero"`     // up to checker.WitnessesMax findings of each type
 
 	// Not lists the weakest consistency models that the anomalies violate, AlsoNot the stronger ones.
 	Not     []string `json:"not,omitempty"`
 	AlsoNot []string `json:"also-not,omitempty"`
-	asked   []string // models
+	asked   []string // the requested models
 
 	// Diverged lists keys with different values on different nodes in the final reads, sorted. Maelstrom does not check
 	// this.
-	Diverged      []Divergence `json:"diverged,omitempty"` // the first divergedMax
+	Diverged      []Divergence `json:"diverged,omitempty"` // at most checker.WitnessesMax keys
 	DivergedCount int          `json:"diverged-count,omitempty"`
-	// ConvergedKeys counts the other keys. It is nil without final reads.
+	// ConvergedKeys counts the keys on which all final reads agree. It is nil if there were no final reads.
 	ConvergedKeys *int `json:"converged-keys,omitempty"`
 
 	// Unreadable counts the final reads that failed.
 	Unreadable int `json:"unreadable,omitempty"`
 
-	// LostWrites counts keys with a final value that an acknowledged transaction had replaced. Maelstrom does not check
-	// this.
+	// LostWrites counts the keys whose final value is one that an acknowledged transaction had overwritten. Maelstrom
+	// does not check this.
 	LostWrites int `json:"lost-writes,omitempty"`
 
 	// unwritten describes a read of an unwritten value, if the models allow it.
@@ -40,11 +40,11 @@ type Results struct {
 	// strictFindings are findings that Maelstrom does not check.
 	strictFindings []string
 
-	// Error is set in results of Maelstrom whose checker failed.
+	// Error is set if Maelstrom's checker failed.
 	Error json.RawMessage `json:"error,omitempty"`
 }
 
-// Verdict is Invalid if there is a forbidden anomaly or, with strict, a key that did not converge.
+// Verdict returns Invalid if there is a forbidden anomaly or, in a strict check, a key that did not converge.
 func (t *Results) Verdict() checker.Verdict { return t.Valid }
 
 // Maelstrom's names for an incomplete check.
@@ -100,7 +100,7 @@ func Check(h history.History, data analysis.Data, options checker.Options) (*Res
 	if options.Strict {
 		witnesses = append(witnesses, anomalyWitnesses(found)...)
 	} else {
-		witnesses = append(anomalyWitnesses(found), witnesses...) // first what decides the verdict
+		witnesses = append(anomalyWitnesses(found), witnesses...) // list first the witnesses that determine the verdict
 	}
 	if after := t.afterRecovery(); len(after) > 0 {
 		t.strictFindings = append(t.strictFindings, after...)
@@ -114,7 +114,7 @@ func Check(h history.History, data analysis.Data, options checker.Options) (*Res
 	return t, witnesses, nil
 }
 
-// reasonOf returns the reason of the first finding of a kind, or nothing if there is none.
+// reasonOf returns the explanation of the first finding of a kind, or "" if there is none.
 func reasonOf(found *analysis.Analysis, kind string) string {
 	for _, f := range found.Findings {
 		if f.Kind == kind {

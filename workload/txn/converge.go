@@ -17,7 +17,7 @@ type Divergence struct {
 	Events []checker.Event   `json:"events"` // the first read of each value
 }
 
-// divergedMax bounds the listed keys.
+// divergedMax limits the number of diverged keys that are listed.
 const divergedMax = checker.WitnessesMax
 
 // converge compares the final reads of every key. A failed read does not count as convergence.
@@ -63,7 +63,7 @@ func (t *Results) converge(finals history.History) []checker.Witness {
 	return witnesses
 }
 
-// missed returns the last write that each of the first two reads shows and the other does not.
+// missed returns, for each of the first two reads, the last write that it returned and the other read did not.
 func (d *Divergence) missed() (all []checker.Missed) {
 	for i, value := range d.Values[:2] {
 		other := d.Values[1-i]
@@ -100,7 +100,7 @@ func show(shown map[string]*Divergence, key, value json.RawMessage, op history.O
 	}
 }
 
-// eachMop calls do for the operations of a transaction.
+// eachMop calls do for each operation of a transaction.
 func eachMop(txn json.RawMessage, do func(f, key, value json.RawMessage)) {
 	for mops := jsontext.In(txn); mops.Next(); {
 		if f, key, value, ok := history.Mop(mops.Value); ok {

@@ -9,11 +9,11 @@ import (
 	"eddy/workload/history"
 )
 
-// lostWrite is the kind of witness of a [Results.LostWrites].
+// lostWrite is the kind of witness for the keys that [Results.LostWrites] counts.
 const lostWrite = "lost-write"
 
-// lost finds keys whose final value is one that an acknowledged transaction had read and replaced: its write is lost.
-// Values are unique per key, so no later write can have restored the old one.
+// lost finds keys whose final value is one that an acknowledged transaction had read and overwritten, which means that
+// its write was lost. Values are unique per key, so no later write can have restored the old value.
 func (t *Results) lost(h, finals history.History) (witnesses []checker.Witness) {
 	type final struct {
 		value string
@@ -35,7 +35,7 @@ func (t *Results) lost(h, finals history.History) (witnesses []checker.Witness) 
 		if len(found) == 0 || op.Type != history.OK || op.Process == history.Nemesis {
 			continue
 		}
-		holds := map[string]string{} // by key, what the transaction has read or written last
+		holds := map[string]string{} // the value that the transaction last read or wrote, by key
 		eachMop(op.Value, func(f, key, value json.RawMessage) {
 			name, text := history.Canonical(key), history.Canonical(value)
 			before, known := holds[name]

@@ -1,4 +1,5 @@
-// Package txn has the common parts of the workloads of transactions. Package analysis finds the anomalies.
+// Package txn provides the parts that the transactional workloads share. [New] returns such a workload, and [Check]
+// checks its history and returns [Results]. Package [eddy/workload/txn/analysis] finds the anomalies.
 package txn
 
 import (
@@ -17,13 +18,14 @@ import (
 	"eddy/workload/txn/analysis"
 )
 
-// Kinds of transactions in replies.
+// Kinds that validate the "txn" field of a reply, for registers and for lists.
 var (
 	Registers = &workload.Kind{Form: `[["r", key, value], ["w", key, value], ...]`, Not: "a list of reads and writes", Admits: isRegisterTxn}
 	Lists     = &workload.Kind{Form: `[["r", key, [...]], ["append", key, element], ...]`, Not: "a list of reads of lists and appends", Admits: isListTxn}
 )
 
-// New returns a workload of transactions without its checker. write is the name of a write operation.
+// New returns a transactional workload, for which the caller must set Checker.Check. The argument write is the name of
+// the write operation, such as "w" or "append".
 func New(name, write string, kind *workload.Kind) workload.Workload {
 	return workload.Workload{
 		Name:         name,
@@ -31,7 +33,8 @@ func New(name, write string, kind *workload.Kind) workload.Workload {
 		Models:       analysis.Models(),
 		KeepsClients: true,
 		Uses:         []string{"key-count", "min-txn-length", "max-txn-length", "max-writes-per-key"},
-		Final:        func(workload.Generator) workload.Script { return &everyKey{} }, // reads none: like Maelstrom's, which only waits for the recovery
+		// reads nothing; as in Maelstrom, it only waits for the recovery
+		Final: func(workload.Generator) workload.Script { return &everyKey{} },
 		NewGenerator: func(s workload.Setting, _ *rand.Rand) workload.Generator {
 			return &generator{pool: workload.NewKeyPool(s.Options), write: write, least: s.Options.MinTxnLength, most: s.Options.MaxTxnLength}
 		},
@@ -44,9 +47,9 @@ func New(name, write string, kind *workload.Kind) workload.Workload {
 // generator draws transactions. All lengths between least and most are equally likely.
 type generator struct {
 	pool        *workload.KeyPool
-	write       string // name of a write
+	write       string // name of the write operation
 	least, most int
-	keys        int // keys below this were used
+	keys        int // all keys used so far are below this number
 }
 
 func (g *generator) Next(rng *rand.Rand) workload.Invocation {
@@ -73,7 +76,8 @@ func appendRead(value []byte, key int) []byte {
 	return append(strconv.AppendInt(value, int64(key), 10), `,null]`...)
 }
 
-// ReadEveryKey returns a script that reads every key that a generator of [New] has used.
+// ReadEveryKey returns a script that reads every key that the generator has used. The generator must come from a
+// workload created by [New].
 func ReadEveryKey(of workload.Generator) workload.Script {
 	return &everyKey{keys: of.(*generator).keys}
 }
@@ -81,7 +85,7 @@ func ReadEveryKey(of workload.Generator) workload.Script {
 // everyKey reads the keys below a number, readsMax per transaction.
 type everyKey struct{ next, keys int }
 
-// readsMax bounds the reads of a final transaction.
+// readsMax limits the number of reads in one final transaction.
 const readsMax = 500
 
 func (s *everyKey) Next(now time.Duration, _ *rand.Rand) (workload.Invocation, time.Duration, bool) {
@@ -101,8 +105,8 @@ func (s *everyKey) Next(now time.Duration, _ *rand.Rand) (workload.Invocation, t
 func isRegisterTxn(value []byte) bool { return isTxn(value, "w", func([]byte) bool { return true }) }
 func isListTxn(value []byte) bool     { return isTxn(value, "append", workload.IsList) }
 
-// alters describes where a reply does not repeat the requested operations, in any order. Values of reads are ignored,
-// and keys may be strings.
+// alters describes how a reply fails to echo the requested operations, which it may list in any order. The values of
+// reads are ignored, and keys may be returned as strings.
 func alters(asked, replied json.RawMessage) string {
 	want, got := operations(asked), operations(replied)
 	if len(want) != len(got) {
@@ -116,7 +120,8 @@ func alters(asked, replied json.RawMessage) string {
 	return ""
 }
 
-// reordered describes a reply that repeats the requested operations in another order. Elle judges the order of the reply.
+// reordered describes a reply that echoes the requested operations in a different order. Elle uses the order in the
+// reply.
 func reordered(asked, replied json.RawMessage) string {
 	want, got := operations(asked), operations(replied)
 	for i := range min(len(want), len(got)) {
@@ -135,7 +140,7 @@ func sorted(txn []mop) (all []string) {
 	return all
 }
 
-// repeated returns the part of an operation that a reply must repeat.
+// repeated returns the part of an operation that a reply must echo.
 func repeated(parts mop) [3]string {
 	all := [3]string{string(parts[0]), strings.Trim(history.Canonical(parts[1]), `"`)}
 	if string(parts[0]) != `"r"` {

@@ -9,7 +9,7 @@ import (
 	"eddy/workload/report"
 )
 
-// Summary names the checks.
+// Summary lists the checks that passed.
 func (t *Results) Summary() string {
 	text := "no anomaly that the consistency models forbid"
 	if t.ConvergedKeys != nil && t.DivergedCount+t.Unreadable == 0 {
@@ -48,7 +48,7 @@ func (t *Results) Reason() string {
 	return strings.Join(all, "; ")
 }
 
-// afterRecovery says what is wrong with the final reads.
+// afterRecovery describes any problems with the final reads.
 func (t *Results) afterRecovery() (all []string) {
 	switch {
 	case t.DivergedCount > 0:
@@ -62,7 +62,7 @@ func (t *Results) afterRecovery() (all []string) {
 	return all
 }
 
-// StrictFindings are anomalies that Elle does not report, and what is wrong with the final reads.
+// StrictFindings returns the anomalies that Elle does not report, and any problems with the final reads.
 func (t *Results) StrictFindings() []string { return t.strictFindings }
 
 // mopsRunesMax bounds how much of a transaction is shown.
@@ -79,10 +79,10 @@ func (t *Results) FailureKind() string {
 	return "nodes disagree after recovery"
 }
 
-// WitnessTitle does not count, since there is one witness of each kind.
+// WitnessTitle returns a heading but no count, because there is only one witness of each kind.
 func (t *Results) WitnessTitle() (string, int) { return "Anomalies, the shortest of each kind", 0 }
 
-// WriteWitnesses writes the transactions of each anomaly and the reasons.
+// WriteWitnesses writes the transactions and the explanation of each anomaly.
 func (t *Results) WriteWitnesses(p *report.Page, loc report.Locator, witnesses []checker.Witness) {
 	for _, w := range witnesses {
 		writeWitness(p, loc, w)

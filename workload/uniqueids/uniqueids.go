@@ -1,4 +1,5 @@
-// Package uniqueids is the workload unique-ids: nodes generate unique ids.
+// Package uniqueids defines the unique-ids workload, which checks that nodes never generate the same ID twice. [New]
+// returns it.
 package uniqueids
 
 import (
@@ -34,7 +35,7 @@ func New() workload.Workload {
 	}
 }
 
-// Results say whether all generated ids were unique.
+// Results records whether all generated IDs were unique.
 type Results struct {
 	Valid             checker.Verdict        `json:"valid?"`
 	AttemptedCount    int                    `json:"attempted-count"`
@@ -42,14 +43,14 @@ type Results struct {
 	DuplicatedCount   int                    `json:"duplicated-count"`
 	Duplicated        checker.Multiplicities `json:"duplicated"` // the DuplicatedMax most frequent ones
 
-	// Range has the lowest and the highest id by history.Compare, or null without ids.
+	// Range holds the lowest and the highest ID according to [history.Compare], or nulls if there are no IDs.
 	Range [2]json.RawMessage `json:"range"`
 
 	// Error is set if Maelstrom's checker failed.
 	Error json.RawMessage `json:"error,omitempty"`
 }
 
-// Verdict is Invalid if an id was generated twice.
+// Verdict returns Invalid if an ID was generated twice.
 func (u *Results) Verdict() checker.Verdict { return u.Valid }
 
 // DuplicatedMax is the number of duplicates that Jepsen lists.
@@ -58,7 +59,7 @@ const DuplicatedMax = 48
 func check(h history.History, _ history.Pairing, _ checker.Options) (checker.WorkloadResults, []checker.Witness, error) {
 	var ids checker.Interner
 	var times []int
-	var repeated []json.RawMessage // in the order in which they were given out again
+	var repeated []json.RawMessage // in the order in which they were first duplicated
 	u := &Results{}
 	for _, op := range h {
 		switch {
@@ -113,7 +114,7 @@ func rangeOf(texts []string) [2]json.RawMessage {
 	return [2]json.RawMessage{json.RawMessage(low), json.RawMessage(high)}
 }
 
-// duplicateWitnesses returns the operations with each of the ids.
+// duplicateWitnesses returns, for each repeated ID, the operations that returned it.
 func duplicateWitnesses(h history.History, repeated []json.RawMessage) []checker.Witness {
 	var all []checker.Witness
 	at := map[string]int{}
@@ -135,12 +136,12 @@ func duplicateWitnesses(h history.History, repeated []json.RawMessage) []checker
 	return all
 }
 
-// Summary counts the ids.
+// Summary reports how many IDs were generated.
 func (u *Results) Summary() string {
 	return fmt.Sprintf("%s generated, all unique", report.Plural(u.AcknowledgedCount, "id", "ids"))
 }
 
-// Reason counts the duplicates.
+// Reason reports the number of duplicate IDs.
 func (u *Results) Reason() string {
 	if u.DuplicatedCount > 0 {
 		return report.Plural(u.DuplicatedCount, "duplicate id", "duplicate ids")
@@ -148,13 +149,13 @@ func (u *Results) Reason() string {
 	return checker.DefaultReason(u.Valid)
 }
 
-// FailureKind is the same for all failures.
+// FailureKind returns the same name for all failures.
 func (u *Results) FailureKind() string { return "duplicate ids" }
 
-// WitnessTitle counts the duplicates.
+// WitnessTitle returns a heading and the number of duplicate IDs.
 func (u *Results) WitnessTitle() (string, int) { return "Duplicate ids", u.DuplicatedCount }
 
-// WriteFigures counts the ids and shows their range.
+// WriteFigures writes the number of IDs and their range.
 func (u *Results) WriteFigures(p *report.Page) {
 	p.Row("ids", fmt.Sprintf("%s requested, %s generated, %s duplicated",
 		report.Grouped(u.AttemptedCount), report.Grouped(u.AcknowledgedCount), report.Grouped(u.DuplicatedCount)))

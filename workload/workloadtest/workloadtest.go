@@ -1,5 +1,5 @@
-// Package workloadtest helps to test workloads. It builds histories from one line per operation, and has recorded runs
-// and verdicts of the real Maelstrom.
+// Package workloadtest provides helpers for testing workloads. [RunOf] builds a history from one line per operation,
+// and [Recordings] returns recorded runs and verdicts of the real Maelstrom.
 package workloadtest
 
 import (
@@ -15,8 +15,8 @@ import (
 	"eddy/workload/history"
 )
 
-// RunOf makes a history from lines of "ms process type f value", such as "120 0 ok read [1,2]". A value of - is none; a
-// trailing ! marks a final read.
+// RunOf builds a history from lines of the form "ms process type f value", such as "120 0 ok read [1,2]". The value "-"
+// stands for null, and a trailing "!" marks a final read.
 func RunOf(t *testing.T, lines ...string) history.History {
 	t.Helper()
 	var h history.History
@@ -54,7 +54,7 @@ func Texts(values []json.RawMessage) string {
 	return strings.Join(texts, " ")
 }
 
-// Recording is one run of the real Maelstrom: its history and what its checkers concluded from it.
+// Recording is one run of the real Maelstrom, with its history and the results of its checkers.
 type Recording struct {
 	Name     string // such as broadcast/lost
 	Workload string
@@ -63,13 +63,13 @@ type Recording struct {
 	Options  checker.Options
 }
 
-// Recordings reads all of them, from a folder beside this package's.
+// Recordings returns all recorded runs. It must be called from a package whose directory is next to this one.
 func Recordings(t *testing.T) []Recording {
 	t.Helper()
 	return RecordingsOf(t, "*")
 }
 
-// RecordingsOf reads those of a workload.
+// RecordingsOf is like [Recordings], but returns only the runs of one workload.
 func RecordingsOf(t *testing.T, workload string) []Recording {
 	t.Helper()
 	dirs, err := filepath.Glob("../workloadtest/testdata/recordings/" + workload + "/*")
@@ -103,7 +103,7 @@ func RecordingsOf(t *testing.T, workload string) []Recording {
 	return all
 }
 
-// Fields takes an object apart.
+// Fields decodes a JSON object into its fields.
 func Fields(t *testing.T, raw json.RawMessage) map[string]json.RawMessage {
 	t.Helper()
 	var m map[string]json.RawMessage

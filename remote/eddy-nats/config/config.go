@@ -1,7 +1,8 @@
 // Package config defines the configuration that eddy passes to the eddy-nats program.
 package config
 
-// CannotListen begins what the program says if its address is taken or not one of this machine. The reason follows.
+// CannotListen is the prefix of the program's output if its address is in use or does not belong to this machine. The
+// reason follows it.
 const CannotListen = "cannot listen: "
 
 // Server configures a NATS server. Eddy writes it as JSON to the program's standard input, where other users of the
@@ -10,13 +11,13 @@ type Server struct {
 	Host       string
 	Port       int // -1 picks a free one
 	PayloadMax int32
-	Data       string // directory of the streams
+	Data       string // directory for JetStream's data
 	Token      string
 	User       string
 	Password   string
 	Publish    []string // subjects to which the user may publish
-	Subscribe  []string // and those to which it may subscribe
-	Cert       string   // files in PEM
+	Subscribe  []string // subjects to which the user may subscribe
+	Cert       string   // Cert, Key and CA are paths of PEM files
 	Key        string
-	CA         string // clients need a certificate of this authority
+	CA         string // if set, clients need a certificate signed by this authority
 }

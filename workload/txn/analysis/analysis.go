@@ -10,26 +10,26 @@ import (
 
 // Analysis is the result of [Check].
 type Analysis struct {
-	// Findings are all anomalies, including those that the models allow: first those without a cycle, then cycles by
-	// severity and length.
+	// Findings lists all anomalies, including the ones that the models allow. Anomalies without a cycle come first,
+	// followed by cycles in order of severity and length.
 	Findings []Finding
 	// Forbidden lists the anomalies that the requested models forbid, sorted.
 	Forbidden []string
-	// StrictOnly are the further kinds that they forbid, but for which Elle does not look, or not in such a history.
-	// With strict they are in Forbidden.
+	// StrictOnly lists further forbidden anomalies that Elle does not look for, either at all or in this kind of
+	// history. In a strict check they are listed in Forbidden instead.
 	StrictOnly []string
 	// Undecided lists forbidden cycles for which the search reached its limit.
 	Undecided []string
-	// Unrelated says that no transaction depends on another, so the history proves nothing.
+	// Unrelated is set if no transaction depends on another, in which case the history proves nothing.
 	Unrelated bool
-	// Not lists the weakest models that the findings violate, AlsoNot the stronger ones that include them. Both are
-	// sorted.
+	// Not lists the weakest models that the findings violate, and AlsoNot lists the stronger models that include them.
+	// Both are sorted.
 	Not, AlsoNot []string
 }
 
-// Check looks for the anomalies of a history whose transactions work on the data, with as many dependencies as the
-// consistency models (see [ParseModels]) speak of. Strict holds it also against what Elle does not look for. The error
-// says why the history cannot be judged.
+// Check finds the anomalies in a history of transactions on the given kind of data. It considers only the kinds of
+// dependency that the consistency models require (see [ParseModels]). If strict is true, anomalies that Elle does not
+// look for also count. It returns an error if the history cannot be checked.
 func Check(h history.History, pairs history.Pairing, data Data, models []string, strict bool) (*Analysis, error) {
 	a := &analysis{reader: reader{data: data}, strict: strict}
 	var err error
@@ -91,8 +91,8 @@ func (a *analysis) link(e edge) {
 	}
 }
 
-// findCycles looks in every component of the dependencies for the worst cycles, and for those that are not implied by
-// worse ones found there. It returns the forms that it could not decide.
+// findCycles searches each component of the dependency graph for the most severe cycles, and for any other cycles that
+// those do not imply. It returns the forms of cycle that it could not decide.
 func (a *analysis) findCycles(edges edgeList) (undecided []string) {
 	components := edges.arcs(len(a.txns)).cyclic()
 	parts := edges.within(components, len(a.txns))
@@ -123,8 +123,8 @@ func (a *analysis) findCycles(edges edgeList) (undecided []string) {
 	return undecided
 }
 
-// ownReadIn returns a cycle of one transaction of a component: it read what it wrote itself later. Elle finds it only
-// where the transaction is in another cycle, too.
+// ownReadIn returns a self-loop on a transaction in the component that read a value which it wrote itself later. Elle
+// finds this only if the transaction is also part of another cycle.
 func (a *analysis) ownReadIn(component []int32) []edge {
 	for _, e := range a.own {
 		if i, in := slices.BinarySearch(component, e.from); in {

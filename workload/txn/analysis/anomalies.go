@@ -4,10 +4,10 @@ import (
 	"slices"
 )
 
-// alsoIs lists the more general anomalies that each anomaly also is. Sources: Adya's thesis; Adya, Liskov and O'Neil,
-// "Generalized Isolation Level Definitions"; Cerone, Bernardi and Gotsman, "A Framework for Transactional Consistency
-// Models with Atomic Visibility"; Bailis and others, "Highly Available Transactions"; and Elle. init adds the variants
-// for processes and real time.
+// alsoIs maps each anomaly to the more general anomalies of which it is a special case. The sources are Adya's thesis;
+// Adya, Liskov and O'Neil, "Generalized Isolation Level Definitions"; Cerone, Bernardi and Gotsman, "A Framework for
+// Transactional Consistency Models with Atomic Visibility"; Bailis and others, "Highly Available Transactions"; and
+// Elle. The init function adds the process and realtime variants.
 var alsoIs = map[string][]string{
 	"G0":                 {"G1c"},
 	"G1a":                {"G1"},
@@ -28,7 +28,7 @@ var alsoIs = map[string][]string{
 	"write-skew":         {"G2"},
 }
 
-// cycleAnomalies have variants for processes and real time.
+// cycleAnomalies lists the anomalies that have process and realtime variants.
 var cycleAnomalies = []string{"G0", "G1", "G1c", "G-single-item", "G-single", "G-nonadjacent-item", "G-nonadjacent", "G2-item", "G2"}
 
 const (
@@ -54,7 +54,7 @@ func init() {
 	}
 }
 
-// closure returns all names reachable from some names, including these.
+// closure returns all names reachable from the given names, including themselves.
 func closure(next func(string) []string, from ...string) map[string]bool {
 	reached := map[string]bool{}
 	from = slices.Clone(from)
@@ -74,8 +74,8 @@ func implied(anomalies ...string) map[string]bool {
 	return closure(func(name string) []string { return alsoIs[name] }, anomalies...)
 }
 
-// forbiddenBy returns a function that reports whether some of the models, or a model that they include, forbids an
-// anomaly.
+// forbiddenBy returns a function that reports whether an anomaly is forbidden by any of the models, or by a model that
+// they include.
 func forbiddenBy(names []string) func(anomaly string) bool {
 	direct := map[string]bool{}
 	for name := range closure(func(m string) []string { return models[m].includes }, names...) {
@@ -93,14 +93,14 @@ func forbiddenBy(names []string) func(anomaly string) bool {
 	}
 }
 
-// asksFor reports whether some of the models forbid cycles of a variant.
+// asksFor reports whether any of the models forbids cycles of the given variant.
 func asksFor(names []string, variant string) bool {
 	forbidden := forbiddenBy(names)
 	return slices.ContainsFunc(cycleAnomalies, func(name string) bool { return forbidden(name + variant) })
 }
 
-// asksForProcess reports whether one of the models needs the order of processes: it forbids cycles in it, and does not
-// speak of real time, which implies that order.
+// asksForProcess reports whether any of the models needs process order. A model needs it if it forbids process cycles
+// but does not constrain real time, which would imply process order.
 func asksForProcess(names []string) bool {
 	return slices.ContainsFunc(names, func(name string) bool {
 		one := []string{name}

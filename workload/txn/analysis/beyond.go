@@ -9,10 +9,10 @@ import (
 	"eddy/workload/history"
 )
 
-// beyondElle finds anomalies of registers that Elle misses, although no order of the versions explains the history.
-// Elle uses only the first read of a key in a transaction, ignores writes with an unknown outcome, and does not
-// conclude from the order of transactions in which order they wrote a key. A history that breaks the models anyway
-// needs no more. It returns the forms that it could not decide.
+// beyondElle finds register anomalies that Elle misses even though no version order explains the history. Elle uses
+// only the first read of a key in a transaction, ignores writes with an unknown outcome, and does not infer the order
+// of writes to a key from the order of their transactions. The search is skipped if the history already violates the
+// models. It returns the forms of cycle that it could not decide.
 func (a *analysis) beyondElle(edges edgeList, models []string) (undecided []string) {
 	forbidden := forbiddenBy(models)
 	if slices.ContainsFunc(a.findings, func(f Finding) bool { return forbidden(f.Kind) }) {
@@ -45,8 +45,8 @@ func (a *analysis) beyondElle(edges edgeList, models []string) (undecided []stri
 	return undecided
 }
 
-// unrepeatable finds transactions that read two versions of a key, none of them their own. In either order of the
-// versions, the transaction missed one write and saw the other.
+// unrepeatable finds transactions that read two versions of a key and wrote neither. Whichever version came first, the
+// transaction missed one write and saw the other.
 func (a *analysis) unrepeatable() {
 	reads := newMarks[*mop](len(a.names.Texts))
 	for t := range a.txns {
@@ -71,7 +71,7 @@ func (a *analysis) unrepeatable() {
 	}
 }
 
-// shownBy reports whether a version that a transaction read is the write of another one that may have happened.
+// shownBy reports whether a version that transaction t read was written by another transaction that may have committed.
 func (a *analysis) shownBy(t, version int32) bool {
 	writer := a.writes.by[version]
 	return writer != none && writer != t && a.txns[writer].happened()
@@ -109,7 +109,8 @@ func (a *analysis) furtherEdges(models []string) (more edgeList) {
 			})
 			later = later[from:]
 			if realtimeAsked {
-				// Writes that began after the read ended follow it anyway, and those after a complete write follow that one.
+				// Writes that began after the read ended already follow it, and a write that began after another had
+				// completed already follows that one.
 				end := reader.completed
 				for _, v := range later {
 					next := &a.txns[a.writes.by[v]]
@@ -133,7 +134,7 @@ func (a *analysis) furtherEdges(models []string) (more edgeList) {
 	return more
 }
 
-// writesInOrder returns the committed versions of each key by the start of their transactions.
+// writesInOrder returns the committed versions of each key, sorted by the start of their transactions.
 func (a *analysis) writesInOrder() [][]int32 {
 	all := make([][]int32, len(a.names.Texts))
 	for v, of := range a.versions {
@@ -149,8 +150,8 @@ func (a *analysis) writesInOrder() [][]int32 {
 	return all
 }
 
-// inOrder returns the name of a cycle, with the variant that its edges need: some follow only from an order of
-// transactions.
+// inOrder returns the name of a cycle, adding the process or realtime suffix if any of its edges was inferred from that
+// order.
 func inOrder(name string, cycle []edge) string {
 	plain := strings.TrimSuffix(strings.TrimSuffix(name, inRealtime), inProcess)
 	for _, e := range cycle {

@@ -1,10 +1,11 @@
 // Package analysis finds isolation anomalies in a history of transactions, and the consistency models that they
-// violate.
+// violate. [Check] returns an [Analysis], which has a [Finding] for each anomaly. [Models] lists the models that it
+// knows.
 //
-// Transactions read and write keys that hold registers (a write replaces the value, [Registers]) or lists (a write
-// appends an element, [Lists]). Every value is written at most once to a key, so a read tells whose write it saw. From
-// this follow dependencies between transactions, as defined by Adya ("Weak Consistency: A Generalized Theory and
-// Optimistic Implementations for Distributed Transactions", PhD thesis, MIT 1999):
+// Transactions read and write keys that hold either registers, where a write replaces the value ([Registers]), or
+// lists, where a write appends an element ([Lists]). Each value is written to a key at most once, so a read identifies
+// the write that it saw. This yields dependencies between transactions, as defined by Adya ("Weak Consistency: A
+// Generalized Theory and Optimistic Implementations for Distributed Transactions", PhD thesis, MIT 1999):
 //
 //	ww        T2 overwrote a value that T1 wrote
 //	wr        T2 read a value that T1 wrote
@@ -12,17 +13,17 @@
 //	process   the same process ran T1 before T2
 //	realtime  T1 completed before T2 was invoked
 //
-// A cycle of dependencies is an anomaly. Names and definitions are those of Elle (Kingsbury and Alvaro, "Elle:
-// Inferring Isolation Anomalies from Experimental Observations", VLDB 2020):
+// A cycle of dependencies is an anomaly. The names and definitions follow Elle (Kingsbury and Alvaro, "Elle: Inferring
+// Isolation Anomalies from Experimental Observations", VLDB 2020):
 //
 //	G0                  a cycle of ww dependencies (dirty write)
-//	G1c                 a cycle of ww and at least one wr dependencies (circular information flow)
+//	G1c                 a cycle of ww and wr dependencies, with at least one wr (circular information flow)
 //	G-single-item       a cycle with exactly one rw dependency (read skew)
 //	G-nonadjacent-item  a cycle with several rw dependencies, no two of them adjacent
 //	G2-item             a cycle with adjacent rw dependencies (write skew)
 //
-// The suffix -process or -realtime says that the cycle also needs such a dependency. Other anomalies concern a
-// transaction, a pair of transactions, or a key:
+// The suffix -process or -realtime means that the cycle also needs a dependency of that kind. Other anomalies concern a
+// single transaction, a pair of transactions, or a key:
 //
 //	internal            a read contradicts an earlier read or write of the same transaction
 //	future-read         a transaction reads a value that it writes only later
@@ -33,12 +34,12 @@
 //	lost-update         several transactions read the same version of a key and then write the key
 //	duplicate-elements  a list holds an element more often than it was appended
 //	incompatible-order  neither of two lists read from a key is a prefix of the other
-//	cyclic-versions     by the reads before the writes, the values of a key overwrite each other in a cycle
+//	cyclic-versions     the version order of a key, inferred from reads that precede writes, has a cycle
 //
 // [Check] returns the anomalies, the violated models, and the shortest cycle of each kind with an explanation. Names
-// and verdicts are those of Elle with Maelstrom's options. docs/fidelity.md lists the differences, and
-// testdata/elle.edn.gz has Elle's verdicts for a test. Searches are limited by steps and not by time, so a history
-// always has the same result. Without anomalies, the check takes about linear time.
+// and verdicts match Elle's with Maelstrom's options. The differences are listed in docs/fidelity.md, and
+// testdata/elle.edn.gz holds Elle's verdicts for a test. Searches are limited by steps rather than by time, so the
+// result is deterministic. If there are no anomalies, the check takes roughly linear time.
 //
 // Check returns an error for a history that cannot be analysed: a value written twice to a key, null written to a
 // register, or an operation that is not a transaction.

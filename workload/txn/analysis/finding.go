@@ -19,30 +19,30 @@ type Finding struct {
 	// Transactions are the transactions involved, called T1, T2 and so on. In a cycle each precedes the next, and the
 	// last precedes the first.
 	Transactions []Transaction
-	// Because explains the anomaly, for a cycle with a sentence for each dependency.
+	// Because explains the anomaly. For a cycle, it has one sentence for each dependency.
 	Because []string
 	// Missed is a write that one of the transactions should have seen, nil if there is none.
 	Missed *Missed
 
 	strictOnly bool    // Elle does not report it
-	ops        []int32 // the transactions' numbers
-	steps      []edge  // of a cycle
-	reason     string  // of all others
-	key        int32   // unless mop is set
+	ops        []int32 // indexes of the transactions
+	steps      []edge  // the edges, if the anomaly is a cycle
+	reason     string  // the explanation, if the anomaly is not a cycle
+	key        int32   // the key concerned, unless mop is set
 	mop        *mop
 	version    int32
 	list       []int32
 	expected   string // JSON
 	state      string // JSON
-	data       []byte // the whole as JSON
+	data       []byte // the JSON encoding of the whole finding
 }
 
-// Transaction is a transaction of a finding.
+// Transaction is a transaction involved in a finding.
 type Transaction struct {
-	Index   int // of its completion, or its invocation if it has none
+	Index   int // history index of its completion, or of its invocation if it never completed
 	Process int
 	Outcome history.Type
-	Began   time.Duration // since the start of the run
+	Began   time.Duration // Began and Ended are relative to the start of the run
 	Ended   time.Duration
 	Value   json.RawMessage // its operations
 }
@@ -50,13 +50,13 @@ type Transaction struct {
 // Missed is a write that another transaction did not see.
 type Missed struct {
 	Key, Value     json.RawMessage
-	Writer, Reader int // which of the finding's transactions
+	Writer, Reader int // indexes in [Finding.Transactions]
 }
 
-// partiesMax bounds the transactions of a finding.
+// partiesMax limits the number of transactions in a finding.
 const partiesMax = 16
 
-// cycleFinding makes a finding of the edges of a part of the graph whose vertices are those of a component.
+// cycleFinding builds a finding from a cycle whose vertices are indexes into component.
 func (a *analysis) cycleFinding(name string, cycle []edge, component []int32) Finding {
 	f := Finding{Kind: name, version: initial}
 	for _, e := range cycle {
@@ -96,7 +96,8 @@ func (a *analysis) complete(f *Finding) {
 	f.data = a.encode(f)
 }
 
-// missed returns the write that an rw edge of a cycle names. Of a lost update, it is the write that was answered first.
+// missed returns the write that an rw edge of a cycle refers to. For a lost update, it returns the write that completed
+// first.
 func (a *analysis) missed(f *Finding) *Missed {
 	for i := range f.steps {
 		if e, next := &f.steps[i], (i+1)%len(f.steps); e.kind == rw && max(i, next) < partiesMax {
@@ -149,10 +150,10 @@ func (a *analysis) because(f *Finding, i int) string {
 
 func (a *analysis) keyOf(e *edge) string { return a.names.Texts[a.versions[e.after].key] }
 
-// MarshalJSON encodes the finding in the form of Maelstrom's results.
+// MarshalJSON encodes the finding in the format of Maelstrom's results.
 func (f Finding) MarshalJSON() ([]byte, error) { return f.data, nil }
 
-// encode makes the finding's JSON.
+// encode returns the JSON encoding of a finding.
 func (a *analysis) encode(f *Finding) []byte {
 	o := object("{")
 	all := make([][]byte, 0, len(f.ops)+1)

@@ -30,8 +30,8 @@ func (k kind) String() string {
 	return "realtime"
 }
 
-// edge is a dependency of to on from. before and after are the versions that prove it; for wr, after is the version
-// read.
+// edge records that transaction to depends on transaction from. The versions before and after prove it; for wr, after
+// is the version that was read.
 type edge struct {
 	from, to      int32
 	before, after int32
@@ -39,13 +39,13 @@ type edge struct {
 	by            kind // the order of transactions that proves an rw dependency, 0 if reads and writes do
 }
 
-// graph holds vertices 0 to n-1 and their edges, those of vertex v at edges[start[v]:start[v+1]].
+// graph is a directed graph on the vertices 0 to n-1. The edges out of vertex v are edges[start[v]:start[v+1]].
 type graph struct {
 	start []int32
 	edges []edge
 }
 
-// newGraph keeps the order of each vertex' own edges.
+// newGraph builds a graph, preserving the order of each vertex's edges.
 func newGraph(n int, edges []edge) *graph {
 	g := &graph{}
 	g.start, g.edges = bySource(n, func(yield func(int32, edge) bool) {
@@ -58,8 +58,8 @@ func newGraph(n int, edges []edge) *graph {
 	return g
 }
 
-// bySource sorts edges by where they start, in linear time: those of node v are at sorted[start[v]:start[v+1]], in the
-// same order. It iterates twice.
+// bySource stably sorts edges by their source, in linear time. The edges out of node v are sorted[start[v]:start[v+1]].
+// It iterates over edges twice.
 func bySource[E any](n int, edges iter.Seq2[int32, E]) (start []int32, sorted []E) {
 	start = make([]int32, n+1)
 	for from := range edges {
@@ -81,8 +81,8 @@ func (g *graph) size() int { return len(g.start) - 1 }
 
 func (g *graph) out(v int32) []edge { return g.edges[g.start[v]:g.start[v+1]] }
 
-// walk defines which edges may follow each other. Its nodes are vertices, twice: 2v for v itself, 2v+1 for v reached by
-// an rw edge, where no rw edge may follow another; else 2v+1 is not used.
+// walk restricts which edges may follow each other. It has two nodes for each vertex v: 2v for v itself, and 2v+1 for v
+// reached by an rw edge. The second is used only if rw edges must not be adjacent.
 type walk struct {
 	*graph
 	allowed     kind
@@ -114,25 +114,25 @@ func (w walk) components() (of []int32) {
 	return of
 }
 
-// arcs is a graph without anything about its edges, which takes a fifth of the memory: from node v they lead to
+// arcs is a graph without edge labels, which takes a fifth of the memory. The successors of node v are
 // to[start[v]:start[v+1]].
 type arcs struct{ start, to []int32 }
 
-// arcsOf takes the edges of nodes 0 to n-1.
+// arcsOf builds the graph of the given edges on the nodes 0 to n-1.
 func arcsOf(n int, edges iter.Seq2[int32, int32]) arcs {
 	start, to := bySource(n, edges)
 	return arcs{start, to}
 }
 
-// components numbers the strongly connected components, each before all from which it can be reached: Tarjan's
-// algorithm ("Depth-first search and linear graph algorithms", 1972), with a stack of its own.
+// components numbers the strongly connected components in reverse topological order. It uses Tarjan's algorithm
+// ("Depth-first search and linear graph algorithms", 1972), with an explicit stack.
 func (a arcs) components() (of []int32, sizes []int32) {
 	n := len(a.start) - 1
 	of = slices.Repeat([]int32{none}, n)
-	index, low := make([]int32, n), make([]int32, n) // from 1; 0 is not met yet
+	index, low := make([]int32, n), make([]int32, n) // numbered from 1; 0 means not visited yet
 	type frame struct {
 		node int32
-		next int32 // edge to look at
+		next int32 // next edge to visit
 	}
 	var frames []frame
 	var open []int32
@@ -182,8 +182,8 @@ func (a arcs) components() (of []int32, sizes []int32) {
 	return of, sizes
 }
 
-// cyclic returns the components of more than one node, the nodes of each in order: outside of them there is no cycle.
-// They come in the order of their first nodes.
+// cyclic returns the components that have more than one node, outside of which there can be no cycle. The nodes of each
+// component are sorted, and the components are ordered by their first node.
 func (a arcs) cyclic() [][]int32 {
 	of, sizes := a.components()
 	at := slices.Repeat([]int32{none}, len(sizes))
@@ -201,7 +201,7 @@ func (a arcs) cyclic() [][]int32 {
 	return all
 }
 
-// edgeList is a long list of edges, in parts, so that it is never copied as it grows.
+// edgeList is a long list of edges. It is stored in chunks, so that it is never copied as it grows.
 type edgeList [][]edge
 
 func (l *edgeList) add(e edge) {
@@ -226,8 +226,8 @@ func (l edgeList) arcs(n int) arcs {
 	})
 }
 
-// within returns the graph of each of some disjoint sets of the vertices 0 to n-1, whose vertices are numbered in their
-// order from 0.
+// within returns the subgraph induced by each of the disjoint sets of the vertices 0 to n-1. The vertices of each
+// subgraph are renumbered from 0, in order.
 func (l edgeList) within(sets [][]int32, n int) []*graph {
 	if len(sets) == 0 {
 		return nil

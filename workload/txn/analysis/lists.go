@@ -27,14 +27,14 @@ func (a *analysis) lists() {
 	a.listEdges(order)
 }
 
-// listState is what a transaction knows of a list.
+// listState is a transaction's knowledge of a list, from its own reads and appends.
 type listState struct {
 	any   bool
 	list  []int32
 	own   bool // list was copied, so appending to it changes no read
-	whole bool // else only the end is known
-	empty bool // the last that was known was a read of an empty list that was not null
-	null  bool // the last that was known was a read of null
+	whole bool // the whole list is known; otherwise only its end is
+	empty bool // the last operation read an empty list that was not null
+	null  bool // the last operation read null
 }
 
 // listInternal finds internal anomalies: reads that contradict the transaction's earlier reads and appends. As in Elle,
@@ -68,7 +68,7 @@ func (a *analysis) listInternal(t int32, expected *marks[listState]) {
 	}
 }
 
-// shown is the list that a read showed.
+// shown returns the list that a read returned, as JSON.
 func (a *analysis) shown(m *mop) string {
 	if m.null {
 		return "null"
@@ -155,14 +155,14 @@ func (a *analysis) incompatibleOrders(reads [][]listRead) {
 	}
 }
 
-// listOrders is the order of the elements of each key, as far as it was seen.
+// listOrders holds the observed order of the elements of each key.
 type listOrders struct {
 	elements [][]int32 // by key
-	place    []int32   // by version: its index there, or none
+	place    []int32   // each version's index in elements, or none
 }
 
-// listOrders takes the longest list read of each key; of a key never read but appended to once, the order is that
-// append.
+// listOrders takes the order of each key from the longest list read. If a key was never read but has a single append,
+// its order is that append.
 func (a *analysis) listOrders(reads [][]listRead) *listOrders {
 	o := &listOrders{elements: make([][]int32, len(a.names.Texts)), place: slices.Repeat([]int32{none}, len(a.versions))}
 	appends := make([][]int32, len(a.names.Texts))
@@ -211,7 +211,8 @@ func (a *analysis) dirtyUpdates(orders *listOrders) {
 	}
 }
 
-// listEdges adds the dependencies. An element that was never read follows all that were.
+// listEdges adds the dependencies between list transactions. An element that was never read follows all elements that
+// were.
 func (a *analysis) listEdges(orders *listOrders) {
 	readers := make([][]int32, len(a.versions)) // by the last element they saw
 	untouched := make([][]int32, len(a.names.Texts))
@@ -251,7 +252,7 @@ func (a *analysis) listEdges(orders *listOrders) {
 	}
 }
 
-// before returns the element of a key that came right before another, initial if none is known to.
+// before returns the element of a key that immediately precedes v, or initial if none is known.
 func (o *listOrders) before(key, v int32) int32 {
 	elements := o.elements[key]
 	if place := o.place[v]; place != none {

@@ -1,7 +1,7 @@
 package analysis
 
-// marks holds a value for each number, of a key or a version, within one transaction. Starting the next transaction
-// forgets all values at no cost, so a transaction of a million operations slows no other down.
+// marks holds a value for each key or version number within one transaction. Starting the next transaction clears all
+// values in constant time, so a transaction with a million operations does not slow down the others.
 type marks[T any] struct {
 	round int32
 	slots []mark[T]
@@ -18,7 +18,7 @@ func newMarks[T any](numbers int) *marks[T] {
 
 func (m *marks[T]) next() { m.round++ }
 
-// of returns the place of a number's value. The value is zero at first.
+// of returns a pointer to the value for a number. The value starts out as zero.
 func (m *marks[T]) of(number int32) *T {
 	slot := &m.slots[number]
 	if slot.round != m.round {

@@ -7,14 +7,15 @@ import (
 	"strings"
 )
 
-// model is a consistency model: the models that it includes, and the anomalies that it forbids strictOnly theirs.
+// model is a consistency model. It lists the models that it includes, and the anomalies that it forbids in addition to
+// theirs.
 type model struct {
 	includes []string
 	forbids  []string
 }
 
-// models are those of https://jepsen.io/consistency, with what Elle has each forbid. Those without anomalies of their
-// own are here because others are defined by them.
+// models holds the models from https://jepsen.io/consistency, with the anomalies that Elle forbids under each. Models
+// without anomalies of their own are listed because others are defined in terms of them.
 var models = map[string]model{
 	"read-uncommitted": {nil, []string{"G0", "duplicate-elements", "cyclic-versions"}},
 	"read-committed":   {[]string{"read-uncommitted"}, []string{"G1"}},
@@ -65,7 +66,7 @@ var models = map[string]model{
 	"writes-follow-reads": {},
 }
 
-// otherNames of the models; Maelstrom writes strong-serializable where it reads strict-serializable.
+// otherNames maps aliases to model names. Maelstrom accepts strict-serializable, but reports it as strong-serializable.
 var otherNames = map[string]string{
 	"strict-serializable": "strong-serializable", "conflict-serializable": "serializable",
 	"PL-1": "read-uncommitted", "PL-2": "read-committed", "PL-CS": "cursor-stability", "PL-2L": "monotonic-view",
@@ -76,7 +77,7 @@ var otherNames = map[string]string{
 	"strong-PL-1": "strong-read-uncommitted", "strong-PL-2": "strong-read-committed",
 }
 
-// DefaultModel is what a history is held to when nothing else is asked for, as in Maelstrom.
+// DefaultModel is the model that is checked if none is requested, as in Maelstrom.
 const DefaultModel = "strict-serializable"
 
 // Models lists the names of the consistency models that [Check] knows, sorted.
@@ -86,7 +87,8 @@ func Models() []string {
 	return all
 }
 
-// ParseModels returns the models of those names, or the default if there are none. The error lists the names there are.
+// ParseModels validates model names and resolves aliases. If names is empty, it returns the default model. The error
+// for an unknown name lists the known names.
 func ParseModels(names []string) ([]string, error) {
 	if len(names) == 0 {
 		names = []string{DefaultModel}

@@ -6,25 +6,25 @@ import (
 	"eddy/workload/history"
 )
 
-// order has the dependencies that follow from when transactions ran.
+// order holds the dependencies that follow from when transactions ran.
 type order struct {
 	edges   edgeList
-	related bool // there are some
+	related bool // there is at least one such dependency
 }
 
-// realtimeOrder returns the realtime dependencies. Since all of them would be quadratic in number, it returns only
-// those that imply the others: from the latest transactions that completed before another began. They form a frontier
-// of about as many transactions as there are clients. When a transaction completes, those that had completed before it
-// began leave the frontier.
+// realtimeOrder returns the realtime dependencies. Their total number is quadratic, so it returns only the transitive
+// reduction: edges to each transaction from the latest transactions that completed before it began. These form a
+// frontier with about as many transactions as there are clients. When a transaction completes, the ones that had
+// completed before it began leave the frontier.
 func realtimeOrder(h history.History, txns []transaction) (o order) {
 	at := events(len(h), txns)
 	frontier := []int32{}
-	before := make([][]int32, len(txns))            // of each that is open: the frontier when it began
-	over := slices.Repeat([]int32{none}, len(txns)) // stamped with who supersedes
+	before := make([][]int32, len(txns))            // for each open transaction, the frontier when it began
+	over := slices.Repeat([]int32{none}, len(txns)) // for each transaction, the one that superseded it
 	for i := range h {
 		t := at[i]
 		if h[i].Type == history.Invoke && h[i].Process != history.Nemesis && len(frontier) > 0 {
-			o.related = true // as in Elle, were it to one that failed
+			o.related = true // as in Elle, even if this transaction later failed
 		}
 		if t == none {
 			continue

@@ -10,7 +10,7 @@ import (
 	"eddy/workload/history"
 )
 
-// Data is what the transactions of a history work on.
+// Data is the kind of data that the transactions of a history operate on.
 type Data uint8
 
 // The kinds of data.
@@ -19,7 +19,7 @@ const (
 	Lists                     // "append" adds to the end of a key's list
 )
 
-// writeName is how a history calls a write.
+// writeName returns the name of the write operation in histories.
 func (d Data) writeName() string {
 	if d == Lists {
 		return "append"
@@ -43,14 +43,14 @@ func (t *transaction) happened() bool { return t.outcome != history.Fail }
 // mop is one read or write of a transaction.
 type mop struct {
 	read  bool
-	known bool    // of a read: what it saw is known
-	null  bool    // a list was shown as null, not as empty
+	known bool    // for a read, whether its result is known
+	null  bool    // a read returned null rather than an empty list
 	key   int32   // see values
-	value int32   // what was written, or what a register showed; initial if nothing
-	list  []int32 // what a list showed
+	value int32   // the version written, or read from a register; initial if there is none
+	list  []int32 // the versions that a read of a list returned
 }
 
-// last is the version that a read saw: a list's is its last element.
+// last returns the version that a read saw. For a list, that is its last element.
 func (m *mop) last(d Data) int32 {
 	if d == Registers {
 		return m.value
@@ -64,15 +64,15 @@ func (m *mop) last(d Data) int32 {
 // initial is the version of a key before the first write.
 const initial = int32(-1)
 
-// values numbers keys, and what is written to them: a version is a value of one key. Equality is that of canonical
-// forms.
+// values assigns numbers to keys and to versions. A version is one value of one key. Equality is by canonical form.
 type values struct {
-	names    checker.Interner // of keys
-	texts    checker.Interner // of all values
+	names    checker.Interner // the keys
+	texts    checker.Interner // the values of all keys
 	versions []version
 
-	// The numbers of versions, which only reading needs: id+1 by key and text, 0 if there is none, and others where that
-	// would take much more space than a key has versions.
+	// dense and others map a key and a text to a version number, and are needed only while the history is read. dense
+	// holds the number plus 1, or 0 if there is none. others is used where dense would take much more space than the
+	// key has versions.
 	dense  [][]int32
 	others map[version]int32
 }
@@ -113,7 +113,7 @@ func (v *values) version(key int32, raw json.RawMessage) int32 {
 	return id
 }
 
-// text shows a version as JSON.
+// text returns a version's value as JSON.
 func (v *values) text(id int32) string {
 	if id == initial {
 		return "null"
@@ -121,18 +121,18 @@ func (v *values) text(id int32) string {
 	return v.texts.Texts[v.versions[id].text]
 }
 
-// reader makes transactions of operations.
+// reader parses the operations of a history into transactions.
 type reader struct {
 	data Data
 	values
 
-	txn   []mop   // of the current transaction
-	list  []int32 // of the current read
+	txn   []mop   // operations of the transaction being parsed
+	list  []int32 // elements of the read being parsed
 	kept  slab[mop]
 	lists slab[int32]
 }
 
-// slab copies short slices, many into one allocation.
+// slab copies short slices, packing many of them into one allocation.
 type slab[T any] struct{ free []T }
 
 const slabLength = 1 << 12
@@ -147,7 +147,7 @@ func (s *slab[T]) copy(part []T) []T {
 	return kept
 }
 
-// read returns the transactions of a history, in the order of their completions, those that never completed last.
+// read returns the transactions of a history in order of completion. Transactions that never completed come last.
 func (r *reader) read(h history.History, pairs history.Pairing) ([]transaction, error) {
 	r.others = map[version]int32{}
 	all := make([]transaction, 0, len(h)/2+1)
@@ -183,7 +183,7 @@ func (r *reader) read(h history.History, pairs history.Pairing) ([]transaction, 
 	return all, nil
 }
 
-// mops reads what a transaction did.
+// mops parses the operations of a transaction.
 func (r *reader) mops(t *transaction) error {
 	raw := t.op.Value
 	if len(raw) == 0 || raw[0] != '[' {
@@ -222,7 +222,7 @@ func (r *reader) mop(raw json.RawMessage, ok bool) (mop, error) {
 	}
 }
 
-// result handles what a read saw.
+// result parses the value that a read returned.
 func (r *reader) result(m *mop, raw json.RawMessage) error {
 	switch {
 	case string(raw) == "null" || !m.known:

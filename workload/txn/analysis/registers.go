@@ -26,7 +26,8 @@ func (a *analysis) registers() {
 	a.cyclicVersions(follows)
 	for v := range a.versions {
 		writer := a.writes.by[v]
-		// Even if a version was not committed or never written, it was read: what overwrote it comes after its readers.
+		// A version that was read has readers even if it was never committed or written, and its overwriter comes after
+		// them.
 		committed := writer != none && a.txns[writer].outcome == history.OK && !a.writes.intermediate[v]
 		for _, reader := range x.readers[v] {
 			if committed {
@@ -51,13 +52,14 @@ func (a *analysis) registers() {
 	}
 }
 
-// registerState is what a transaction last read or wrote.
+// registerState is the version of a key that a transaction last read or wrote.
 type registerState struct {
 	version int32
 	known   bool
 }
 
-// registerInternal finds internal anomalies: reads of another value than the transaction itself last read or wrote.
+// registerInternal finds internal anomalies: reads that return a different value from the one that the transaction
+// itself last read or wrote.
 func (a *analysis) registerInternal(t int32, expected *marks[registerState]) {
 	for i := range a.txns[t].mops {
 		m := &a.txns[t].mops[i]
@@ -74,8 +76,8 @@ func (a *analysis) registerInternal(t int32, expected *marks[registerState]) {
 	}
 }
 
-// ownReads finds transactions that read a value before they write it themselves. Elle has no name for it in registers;
-// it finds a cycle where there are other readers.
+// ownReads finds transactions that read a value before they write it themselves. Elle has no name for this in
+// registers, but finds a cycle if there are other readers.
 func (a *analysis) ownReads(x *externals) {
 	for v, readers := range x.readers {
 		for _, t := range readers {
@@ -90,11 +92,11 @@ func (a *analysis) ownReads(x *externals) {
 	}
 }
 
-// externals is what committed transactions show each other.
+// externals holds the external reads and writes of committed transactions.
 type externals struct {
-	readers   [][]int32 // of each version
-	untouched [][]int32 // of each key: transactions that read it as unwritten
-	written   [][]int32 // of each key: its versions
+	readers   [][]int32 // for each version, the transactions that read it
+	untouched [][]int32 // for each key, the transactions that read it as unwritten
+	written   [][]int32 // for each key, its versions
 	updates   [][2]int32
 }
 
@@ -142,7 +144,7 @@ func externalRead(mops []mop, key int32) *mop {
 	return &mops[i]
 }
 
-// follows returns, for each version, those that directly follow it.
+// follows returns, for each version, the versions that directly follow it.
 func (x *externals) follows(a *analysis) [][]int32 {
 	follows := make([][]int32, len(a.versions))
 	for _, update := range x.updates {
@@ -151,7 +153,7 @@ func (x *externals) follows(a *analysis) [][]int32 {
 	return follows
 }
 
-// cyclicVersions finds versions that precede each other, and ignores the order of their key from then on.
+// cyclicVersions finds cycles in the version order, and discards the order of the affected keys.
 func (a *analysis) cyclicVersions(follows [][]int32) {
 	cyclic := map[int32]bool{}
 	for _, component := range arcsOf(len(a.versions), func(yield func(from, to int32) bool) {

@@ -5,20 +5,20 @@ import "slices"
 // form defines a kind of cycle by its edges.
 type form struct {
 	name  string
-	deps  kind // any number of these
-	first kind // and one of these at least: the search begins with it
+	deps  kind // kinds of edge that may occur any number of times
+	first kind // kind of edge that must occur; the search starts with it
 	rws   rwRule
-	needs kind // and one of these at least: process or realtime, 0 for none
+	needs kind // another kind that must occur: process, realtime, or 0 for none
 }
 
-// rwRule says how many rw edges a cycle has.
+// rwRule specifies how many rw edges a cycle has.
 type rwRule uint8
 
 const (
 	noRW          rwRule = iota
 	oneRW                // exactly one
-	nonadjacentRW        // several, no two in a row
-	adjacentRW           // several, two of them in a row at least
+	nonadjacentRW        // several, no two of them adjacent
+	adjacentRW           // several, at least two of them adjacent
 )
 
 // forms lists the kinds of cycles, worst first, each before its variants.
@@ -43,38 +43,38 @@ var forms = func() []form {
 	return all
 }()
 
-// stepsMax bounds the edges that one search looks at, in one component. It is far above what a search needs that finds
-// something.
+// stepsMax limits the number of edges that one search examines in one component. It is far above the number that a
+// successful search needs.
 const stepsMax = 20_000_000
 
-// search looks for the shortest cycle of one form in one component. Of the orders of processes and of real time a graph
-// has only the edges from which the others follow, so several of them in a row count as the one that they imply.
+// search looks for the shortest cycle of one form in one component. The graph holds only the transitive reduction of
+// the process and realtime orders, so consecutive edges of such an order count as the single edge that they imply.
 type search struct {
 	*graph
 	form
 	walk  walk
 	deps  []int32 // components without rw, for forms with one rw; else nil
-	steps int     // edges looked at
+	steps int     // number of edges examined
 	best  []edge  // the shortest cycle so far
 
-	stamp    int32   // of the present way
-	seen     []int32 // by state: stamp of the way that reached it
-	by       []int32 // by state: the edge that reached it
-	previous []int32 // by state: the state before, or none
-	length   []int32 // by state: of the way that reached it
+	stamp    int32   // identifies the current breadth-first search
+	seen     []int32 // for each state, the stamp of the search that reached it
+	by       []int32 // for each state, the edge that reached it
+	previous []int32 // for each state, its predecessor, or none
+	length   []int32 // for each state, the length of the path that reached it
 }
 
-// A state of a search is a vertex, and what of the form is done by then.
+// A search state is a vertex plus these flags, which record the parts of the form that the path has satisfied.
 const (
 	hasNeeded   = 1 << iota // the edge that the form needs was taken
 	afterRW                 // the last edge was rw
-	severalRW               // two rw at least were taken
+	severalRW               // at least two rw edges were taken
 	afterNeeded             // the last edge was one that the form needs
 	stateCount  = 1 << iota
 )
 
-// find returns the edges of a shortest cycle of the form, nil if there is none. limited tells that the search ended
-// before it knew.
+// find returns the edges of a shortest cycle of the form, or nil if there is none. It returns limited = true if the
+// search reached its limit without a result.
 func (f form) find(g *graph) (cycle []edge, limited bool) {
 	allowed := f.deps
 	if f.rws != noRW {
@@ -107,7 +107,7 @@ func (f form) find(g *graph) (cycle []edge, limited bool) {
 	return s.best, limited && s.best == nil
 }
 
-// least is how short cycles of the form can be.
+// least returns the minimum length of a cycle of the form.
 func (f form) least() int {
 	if f.rws == nonadjacentRW {
 		return 4
@@ -121,7 +121,8 @@ func (s *search) leadsBack(from, to int32) bool {
 	return s.deps == nil || s.deps[2*from] >= s.deps[2*to]
 }
 
-// begin looks, breadth first, for a way from an edge back to where it starts that makes a shorter cycle than the best.
+// begin searches breadth first for a path from the end of an edge back to its start that forms a shorter cycle than the
+// best so far.
 func (s *search) begin(first int32) {
 	home := s.edges[first].from
 	flags := int32(0)
@@ -136,7 +137,7 @@ func (s *search) begin(first int32) {
 	s.reach(state, first, none, 1)
 	layer := []int32{state}
 	for length := 2; len(layer) > 0 && s.steps <= stepsMax && (s.best == nil || length <= len(s.best)); length++ {
-		// What makes no way longer comes first, or a way would not be the shortest.
+		// Follow the edges that add no length first, or the paths would not be the shortest.
 		for i := 0; i < len(layer); i++ {
 			var found bool
 			if layer, found = s.extend(layer, layer[i], home, length, true); found {
@@ -144,12 +145,12 @@ func (s *search) begin(first int32) {
 			}
 		}
 		if s.best != nil && length == len(s.best) {
-			return // what follows is no shorter
+			return // later cycles cannot be shorter
 		}
 		var next []int32
 		for _, state := range layer {
 			if s.length[state] != int32(length-1) {
-				continue // a shorter way was found since
+				continue // a shorter path has been found since
 			}
 			var found bool
 			if next, found = s.extend(next, state, home, length, false); found {
@@ -160,8 +161,8 @@ func (s *search) begin(first int32) {
 	}
 }
 
-// extend takes the edges that make a way longer, or those that do not, and adds the states that they reach. It reports
-// whether a cycle was found.
+// extend follows either the edges that add no length to a path (if free is true) or the other edges, and appends the
+// states that they reach. It reports whether a cycle was found.
 func (s *search) extend(to []int32, state, home int32, length int, free bool) (reached []int32, found bool) {
 	if free {
 		if state%stateCount&afterNeeded == 0 {
@@ -235,8 +236,8 @@ func (s *search) complete(flags int32) bool {
 	return s.rws != nonadjacentRW || flags&(afterRW|severalRW) == severalRW
 }
 
-// keep makes a way, which ends with an edge after a state, the best. A way that meets a vertex twice is no cycle but
-// several: each of them is another anomaly, found under its own name.
+// keep records the path that ends with the edge last out of state as the best cycle. A path that visits a vertex twice
+// is ignored, because it consists of several cycles, each of which is found under its own name.
 func (s *search) keep(state, last int32) {
 	way := []int32{last}
 	for ; state != none; state = s.previous[state] {

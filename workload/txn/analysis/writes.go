@@ -8,7 +8,7 @@ import (
 	"eddy/workload/history"
 )
 
-// writes has the writer of each version.
+// writes records the writer of each version.
 type writes struct {
 	by           []int32 // the transaction, or none
 	intermediate []bool  // the writer overwrote it itself
@@ -67,13 +67,13 @@ func (a *analysis) dirtyReads() {
 				default:
 					return true
 				}
-				return false // one finding a read
+				return false // report only one finding per read
 			})
 		}
 	}
 }
 
-// eachSeen calls do with every version that a read shows, until it returns false.
+// eachSeen calls do for every version that a read returned, until do returns false.
 func (a *analysis) eachSeen(m *mop, do func(version int32) bool) {
 	if a.data == Registers {
 		if m.value != initial {
@@ -88,15 +88,14 @@ func (a *analysis) eachSeen(m *mop, do func(version int32) bool) {
 	}
 }
 
-// seen is a key and a state of it.
+// seen is a key and the state in which a transaction read it.
 type seen struct {
 	key   int32
 	state string
 }
 
-// lostUpdates finds lost updates: of two transactions that read the same version of a key and then write the key, the
-// second does not see the write of the first. As in Elle, null and the empty list are different versions, unless strict
-// is set.
+// lostUpdates finds lost updates: if two transactions read the same version of a key and then write the key, the second
+// has missed the first one's write. As in Elle, null and the empty list are different versions, unless strict is set.
 func (a *analysis) lostUpdates() {
 	type firstRead struct {
 		read    *mop // the transaction's first read of the key
@@ -146,7 +145,7 @@ func (a *analysis) lostUpdate(s seen, all []int32, strictOnly bool) {
 		reason: fmt.Sprintf("all of these transactions read key %s = %s and then wrote the key, so at most one of them saw the current value", a.names.Texts[s.key], s.state)})
 }
 
-// state is what a read saw, as JSON.
+// state returns the result of a read as JSON.
 func (a *analysis) state(m *mop) string {
 	if a.data == Registers {
 		return a.text(m.value)
