@@ -227,7 +227,7 @@ func (c *Conductor) FromNodeSharing(id string, line, elements []byte) {
 }
 
 // Unfinished reports how many bytes a node has printed since its last line feed, and the first of them, up to
-// [UnfinishedBytesMax]. 0 means that the line is complete.
+// [cluster.UnfinishedBytesMax]. A count of 0 means that the line is complete.
 func (c *Conductor) Unfinished(id string, waiting int, start []byte) {
 	if n := c.reporting(id); n != nil {
 		c.cluster.Inspector.LineBegun(n, waiting, start)

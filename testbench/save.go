@@ -15,8 +15,8 @@ import (
 	"eddy/workload/report"
 )
 
-// Begin writes [RunFile] before the run, so that a run can be read that was killed or whose disk was full. It counts as
-// interrupted until [Outcome.Save] replaces the file.
+// Begin writes [stored.RunFile] before the run starts, so that the run can be read even if it is killed or fills the
+// disk. The run counts as interrupted until [Outcome.Save] replaces the file.
 func Begin(options Options, meta report.Meta) error {
 	o := Outcome{Options: options, Meta: meta, Interrupted: true, Run: Run{Started: time.Now()}}
 	return o.saveManifest()

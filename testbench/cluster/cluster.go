@@ -234,7 +234,7 @@ func ChangeEach(nodes []string, change func(node string) json.RawMessage) map[st
 	return states
 }
 
-// States that [Conductor.NodeState] returns.
+// States of a node, as returned by [eddy/testbench.Conductor.NodeState].
 const (
 	NodeRunning  = "running"
 	NodePaused   = "paused"

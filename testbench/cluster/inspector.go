@@ -336,7 +336,7 @@ func repeatedSetup(n *Node, line []byte, client string, body []byte) (Finding, b
 // unfinishedPatience is how long a message may lack its line feed before that is a finding.
 const unfinishedPatience = 2 * time.Second
 
-// UnfinishedBytesMax is how much of an unfinished line [Conductor.Unfinished] needs.
+// UnfinishedBytesMax is how much of an unfinished line [eddy/testbench.Conductor.Unfinished] needs.
 const UnfinishedBytesMax = 4096
 
 func (o *output) unfinishedText() string {

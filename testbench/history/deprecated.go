@@ -124,12 +124,12 @@ func (r *Reader) Next() (op Op, err error) {
 
 // Writer writes history.jsonl one operation at a time.
 //
-// Deprecated: write the lines of [Op.AppendJSON].
+// Deprecated: write the lines of [eddy/workload/history.Op.AppendJSON].
 type Writer struct{ to *bufio.Writer }
 
 // NewWriter returns a writer to dst. Flush must follow the last operation.
 //
-// Deprecated: write the lines of [Op.AppendJSON].
+// Deprecated: write the lines of [eddy/workload/history.Op.AppendJSON].
 func NewWriter(dst io.Writer) *Writer { return &Writer{bufio.NewWriterSize(dst, 1<<16)} }
 
 // Write writes an operation. Its Value and Error must be valid JSON.
