@@ -10,15 +10,6 @@ import (
 	"eddy/gossip/set"
 )
 
-type (
-	// Body is the only message that the nodes send each other. It is decoded from JSON.
-	Body = star.Body
-	// Outgoing is a [Body] to send. Its method AppendFields encodes it.
-	Outgoing = star.Outgoing
-	// Part is a sequence of values in a node's history that came from one node, with their identities.
-	Part = star.Part
-)
-
 // Config holds the timing and the limits of a node. Window, AckDelay, Retry and BatchBytes must be set.
 type Config struct {
 	Window        time.Duration // time between two batches of the hub
@@ -80,11 +71,14 @@ func (n *Node) Len() int { return n.coordinator.Len() }
 
 // History returns the node's history from a position on, in parts of about bytesMax bytes.
 func (n *Node) History(first, bytesMax int) (parts []Part) {
-	return n.coordinator.History(first, bytesMax)
+	for _, p := range n.coordinator.History(first, bytesMax) {
+		parts = append(parts, Part(p))
+	}
+	return parts
 }
 
 // Recall restores a part of the history of an earlier incarnation. It must be called before any other method.
-func (n *Node) Recall(p Part) { n.coordinator.Recall(p) }
+func (n *Node) Recall(p Part) { n.coordinator.Recall(star.Part(p)) }
 
 // Greet must be called before the node handles its first message; later calls do nothing. topology reports whether that
 // message is Maelstrom's topology, which shows that the whole cluster has just started. Otherwise the node may have
@@ -94,17 +88,19 @@ func (n *Node) Greet(now time.Duration, topology bool) {
 }
 
 // Own assigns an identity to a client's value, for [Node.Add].
-func (n *Node) Own(v set.Value) Part { return n.coordinator.Own(v) }
+func (n *Node) Own(v set.Value) Part { return Part(n.coordinator.Own(v)) }
 
 // Disown takes back the identity of a value that could not be saved, and the identities of all later values.
-func (n *Node) Disown(p Part) { n.coordinator.Disown(p) }
+func (n *Node) Disown(p Part) { n.coordinator.Disown(star.Part(p)) }
 
 // Add adds a client's value.
-func (n *Node) Add(now time.Duration, p Part) { n.step(now, func() { n.coordinator.Add(p) }) }
+func (n *Node) Add(now time.Duration, p Part) {
+	n.step(now, func() { n.coordinator.Add(star.Part(p)) })
+}
 
 // Receive handles a message from a peer. It ignores a message that does not fit the cluster.
 func (n *Node) Receive(now time.Duration, from int, b *Body) {
-	n.step(now, func() { n.coordinator.Receive(from, b) })
+	n.step(now, func() { n.coordinator.Receive(from, (*star.Body)(b)) })
 }
 
 // Expire handles a timer.
@@ -181,7 +177,8 @@ type linkEnv struct {
 func (e linkEnv) Now() time.Duration { return e.n.now }
 
 func (e linkEnv) Send(_ string, body wire.Appender) {
-	e.n.emit(func(h Host) { h.Send(e.peer, body.(Outgoing)) })
+	m := body.(star.Outgoing)
+	e.n.emit(func(h Host) { h.Send(e.peer, Outgoing{Body(m.Body), m}) })
 }
 
 func (e linkEnv) SetTimer(timer star.Command, after time.Duration) {
