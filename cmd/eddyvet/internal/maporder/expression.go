@@ -250,7 +250,7 @@ func (w *walker) emits(chain []string, pos token.Pos) {
 	if len(chain) == 0 {
 		return
 	}
-	chain = slices.Concat([]string{w.name}, chain)
+	chain = slices.Compact(slices.Concat([]string{w.name}, chain))
 	if w.summary.Emits == nil {
 		w.summary.Emits = chain
 	}
