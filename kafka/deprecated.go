@@ -7,7 +7,7 @@ func Strategies() []string {
 	return []string{string(Local), string(CAS), string(Owner), string(Fallback), string(Leaderless)}
 }
 
-// MissedInTransfer was a deliberate bug that made a peer miss an entry which arrived while the end of its log was read.
+// MissedInTransfer is a deliberate bug that makes a peer miss an entry which arrives while its log is being sent.
 //
-// Deprecated: It has no effect, because a node now reads the end of a log in one step.
+// Deprecated: Runs rarely reach that moment, so the bug is no measure of a search.
 const MissedInTransfer Bug = "missed-in-transfer"

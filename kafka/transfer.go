@@ -116,6 +116,9 @@ func (r *replication) sendPart(peer int, read part, start int64, entries []entry
 		}
 	}
 	t.reading = false
+	if r.bug == MissedInTransfer {
+		t.missed = 0
+	}
 	t.advance(entries)
 }
 

@@ -4,6 +4,7 @@ import (
 	"eddy/cli/service"
 	"eddy/kafka"
 	workload "eddy/workload/kafka"
+	"slices"
 )
 
 // Kafka returns the kafka service, a set of replicated logs.
@@ -15,4 +16,9 @@ func Kafka() service.Service {
 	}
 }
 
-var kafkaFlags = flagsOf(kafka.Service, kafkaBugs, func(c *kafka.Config) []*string { return []*string{(*string)(&c.Bug), (*string)(&c.Journal.Bug)} })
+// acceptedKafkaBugs also has a released value of --bug that eddy hunt no longer looks for.
+//
+//lint:ignore SA1019 released values of flags stay valid
+var acceptedKafkaBugs = append(slices.Clip(kafkaBugs), service.Bug{Name: string(kafka.MissedInTransfer)})
+
+var kafkaFlags = flagsOf(kafka.Service, acceptedKafkaBugs, func(c *kafka.Config) []*string { return []*string{(*string)(&c.Bug), (*string)(&c.Journal.Bug)} })
