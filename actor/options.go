@@ -6,9 +6,12 @@ import (
 )
 
 type options struct {
-	capacity int
-	overflow Overflow
-	onDemand bool
+	capacity    int
+	overflow    Overflow
+	onDemand    bool
+	timed       bool // serviceTime is set
+	serviceTime time.Duration
+	fixed       *fixedOptions // nil unless a setting is [Fixed]
 	budget
 }
 

@@ -23,6 +23,8 @@ const (
 	RecordDeadLetter RecordKind = "dead-letter" // a message to an actor that has ended
 	RecordLate       RecordKind = "late-answer" // an answer after its deadline, or a second one
 
+	RecordOverrideRejected RecordKind = "override-rejected" // [WithOverride] has tried to change a [Fixed] option
+
 	RecordBlocked      RecordKind = "blocked"       // an actor does not respond; see [WithWatchdog]
 	RecordUnblocked    RecordKind = "unblocked"     // it responds again
 	RecordBlockingCall RecordKind = "blocking-call" // a handler has used [Call]; the path is that of the receiver
@@ -47,7 +49,7 @@ var RecordKinds = []RecordKind{
 
 // isFailure reports whether a system without an observer writes records of this kind to standard error.
 func (k RecordKind) isFailure() bool {
-	return k == RecordPanic || k == RecordRestart || k == RecordEscalate || k == RecordBlocked || k == RecordBlockingCall
+	return k == RecordPanic || k == RecordRestart || k == RecordEscalate || k == RecordOverrideRejected || k == RecordBlocked || k == RecordBlockingCall
 }
 
 // Observer receives records about actors: of a system ([WithObserver]), of one actor and its messages ([Trail]), or of
@@ -112,7 +114,7 @@ func (o report) Record(r *Record) {
 		if errors.As(r.Err, &failure) {
 			line = fmt.Sprintf("actor %s panicked at %s: %v", who, failure.Place, failure.Value)
 		}
-	case RecordBlocked, RecordBlockingCall:
+	case RecordBlocked, RecordBlockingCall, RecordOverrideRejected:
 		line = r.Err.Error()
 	case RecordRestart:
 		line = fmt.Sprintf("actor %s restarts (%s)", who, r.Text)

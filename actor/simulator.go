@@ -129,12 +129,13 @@ func (w *Simulator) stepActor() {
 	if w.paused > 0 && w.holds(actor) {
 		return
 	}
-	if w.busy == 0 {
+	busy := actor.box.sim.busy()
+	if busy == 0 {
 		w.advance(actor)
 		return
 	}
 	actor.box.sim.ready = true // whatever arrives before it advances
-	w.At(w.clock+w.busy, func() {
+	w.At(w.clock+busy, func() {
 		if w.paused == 0 || !w.holds(actor) {
 			w.advance(actor)
 		}

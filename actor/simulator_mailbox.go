@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"strconv"
+	"time"
 
 	"eddy/internal/ownership"
 )
@@ -11,16 +12,29 @@ import (
 // simulated is the part of a mailbox that only a Simulator needs. One goroutine uses the queue and never waits on it, so
 // the queue can start small and grow: with its full capacity it would take most of the memory of an idle node.
 type simulated struct {
-	simulator *Simulator
-	messages  int              // in the queue; the rest are signals
-	ready     bool             // among the simulator's ready actors
-	holder    *ownership.Actor // nil until the rules are checked for this actor
+	serviceTime time.Duration // the virtual time for each message, if timed is set
+	timed       bool
+	simulator   *Simulator
+	messages    int              // in the queue; the rest are signals
+	ready       bool             // among the simulator's ready actors
+	holder      *ownership.Actor // nil until the rules are checked for this actor
 }
 
 // simulate puts a new actor into w; its start is its first step.
 func (l *loop) simulate(w *Simulator) {
-	l.box.sim, l.box.slow = &simulated{simulator: w}, true
+	if l.box.sim == nil {
+		l.box.sim = &simulated{}
+	}
+	l.box.sim.simulator, l.box.slow = w, true
 	l.makeReady()
+}
+
+// busy returns the virtual time that the actor takes for each message.
+func (s *simulated) busy() time.Duration {
+	if s.timed {
+		return s.serviceTime
+	}
+	return s.simulator.busy
 }
 
 func (l *loop) makeReady() {

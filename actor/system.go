@@ -20,6 +20,7 @@ type System struct {
 	tracing     *Tracing      // nil without a trace
 	probing     *probing      // nil without metrics and profile labels
 	watchdog    time.Duration // the timeout of [WithWatchdog]; 0 without one
+	overrides   []override
 	root        *loop
 	done        chan struct{}
 	err         error // read after done is closed
@@ -163,8 +164,14 @@ func (l *loop) init(c typed, sys *System, parent *core, name string, opts []Opti
 	for _, opt := range opts {
 		o = opt(o)
 	}
+	if len(sys.overrides) > 0 && path != "" {
+		o = sys.overridden(path, o)
+	}
 	l.id, l.inbox, l.parent, l.limits = identity{sys: sys, path: path}, l, parent, o.budget.shared()
 	l.typed, l.box = c, newMailbox(sys, o)
+	if o.timed && !isLive(sys.exec) && sys.tape == nil {
+		l.box.sim = &simulated{serviceTime: o.serviceTime, timed: true} // The simulator completes it.
+	}
 	if sys.tracing != nil {
 		l.trail = newTrail(sys, path, c.messages())
 	}

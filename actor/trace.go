@@ -169,7 +169,7 @@ func (l *loop) backdate(queued time.Duration) {
 		return
 	}
 	r := &l.trail.now
-	spent := min(l.box.sim.simulator.busy, queued, r.At-l.trail.free)
+	spent := min(l.box.sim.busy(), queued, r.At-l.trail.free)
 	r.At, r.Waited = r.At-spent, max(r.Waited-spent, 0)
 }
 

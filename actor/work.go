@@ -120,7 +120,7 @@ func (w *workers) start(s Scope, most int) {
 				return
 			}
 			w.started++
-			w.idle = append(w.idle, Spawn(s, "work/"+strconv.Itoa(w.started), newWorker, Capacity(1)))
+			w.idle = append(w.idle, Spawn(s, "work/"+strconv.Itoa(w.started), newWorker, Fixed(Capacity(1), "a worker gets one job at a time")))
 		}
 		last := len(w.idle) - 1
 		worker := w.idle[last]

@@ -38,6 +38,8 @@ type benchCommand struct {
 	csv         string
 	html        string
 	svg         string
+	benchstat   string
+	capacity    *configurations.Capacity // of the goal throughput, for which goal is empty
 	against     string
 	baseline    string
 	goal        string
@@ -86,7 +88,7 @@ func (c *benchCommand) cobra() *cobra.Command {
 }
 
 func (c *benchCommand) declare(flags *pflag.FlagSet) {
-	flags.Var(cmdline.Axes{To: &c.vary}, "vary", "compare these values of a strategy or test flag, or of one of --bin, or a range such as interval=50ms..1s; repeatable")
+	flags.Var(cmdline.Axes{To: &c.vary}, "vary", "compare these values of a strategy or test flag, of one of --bin, or of an actor's option ('gossip/link/*:mailbox=1,256'), or a range such as interval=50ms..1s; repeatable")
 	flags.Var(cmdline.Axes{To: &c.vary, OfTest: true}, "vary-test", "compare these values of a test flag; repeatable")
 	flags.Var(cmdline.Configurations{To: &c.vary}, "config", "compare this set of strategy flags; repeatable, '' means none")
 	flags.BoolVar(&c.mixed, "mixed", false, "run the programs of --bin together in one cluster, instead of comparing them")
@@ -96,8 +98,9 @@ func (c *benchCommand) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&c.csv, "csv", "", "write the figures to this `file`, and those of each seed to one beside it; --replay repeats the sweep")
 	flags.StringVar(&c.html, "html", "", "write a page with a chart and the table to this `file`")
 	flags.StringVar(&c.svg, "svg", "", "write the chart to this `file`")
+	flags.StringVar(&c.benchstat, "benchstat", "", "write each run to this `file` in Go's benchmark format, for benchstat")
 	flags.StringVar(&c.against, "against", "", "compare with an earlier sweep, the `file` that its --csv wrote")
-	flags.StringVar(&c.goal, "goal", "", "find the best configuration for a `goal`: a figure to minimise, and bounds for others, such as 'messages-per-op, median < 300ms'")
+	flags.StringVar(&c.goal, "goal", "", "find the best configuration for a `goal`: a figure to minimise, and bounds for others, such as 'messages-per-op, median < 300ms'; or find each one's capacity: 'throughput, p99 < 20ms'")
 	flags.Var(cmdline.Seconds(&c.budget), "budget", "make more runs than --seeds until all ranks are sure or this time is over (default 120 with --goal)")
 	flags.StringVar(&c.baseline, "baseline", "", "compare the rows with this `row`, such as interval=50ms (default: the first)")
 	flags.StringVar(&c.replay, "replay", "", "repeat an earlier sweep, the `file` that its --csv wrote")
@@ -128,7 +131,7 @@ func showFiles(args []string) error {
 }
 
 // addable are the flags that do not change which runs a sweep makes.
-var addable = append([]string{"json", "csv", "html", "svg", "against", "replay", "quiet"}, workers.SweepFlags...)
+var addable = append([]string{"json", "csv", "html", "svg", "benchstat", "against", "replay", "quiet"}, workers.SweepFlags...)
 
 // runReplay repeats a stored sweep: with the arguments from its file and the outputs of this command line.
 func (c *benchCommand) runReplay(cmd *cobra.Command, args []string) error {
@@ -174,7 +177,7 @@ func (c *benchCommand) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	var err error
-	if c.reports, err = cmdline.PrepareOutputs(flags, "json", "csv", "html", "svg"); err != nil {
+	if c.reports, err = cmdline.PrepareOutputs(flags, "json", "csv", "html", "svg", "benchstat"); err != nil {
 		return err
 	}
 	if err := c.grid(); err != nil {
@@ -206,7 +209,7 @@ func (c *benchCommand) run(cmd *cobra.Command, args []string) error {
 // sameFiles returns the arguments of a comparison that writes the same files as the given flags.
 func sameFiles(flags *pflag.FlagSet, comparison []string) []string {
 	files := givenFlags(flags, func(name string) bool {
-		return slices.Contains([]string{"against", "csv", "html", "json", "quiet", "svg"}, name)
+		return slices.Contains([]string{"against", "benchstat", "csv", "html", "json", "quiet", "svg"}, name)
 	})
 	return append([]string{"bench"}, cmdline.With(comparison, files...)...)
 }
@@ -225,6 +228,9 @@ func givenFlags(flags *pflag.FlagSet, keep func(name string) bool) (given []stri
 func (c *benchCommand) settle(flags *pflag.FlagSet, args, given []string) (err error) {
 	if !flags.Changed("seed") {
 		c.options.Seed = 1
+	}
+	if err := c.settleCapacity(flags); err != nil {
+		return err
 	}
 	if c.goal != "" {
 		if c.trial.Goal, err = sweep.ParseGoal(c.goal); err != nil {
@@ -251,8 +257,11 @@ func (c *benchCommand) settle(flags *pflag.FlagSet, args, given []string) (err e
 	if err != nil {
 		return err
 	}
-	c.all = configurations.Set{Program: c.program, NodeArgs: nodeArgs, Processes: c.task.processes}
-	if c.goal == "" && len(c.meta.ChangedFlags) == 0 {
+	c.all = configurations.Set{Program: c.program, NodeArgs: nodeArgs, Processes: c.task.processes, Capacity: c.capacity}
+	if c.capacity != nil {
+		c.trial.Goal = sweep.Goal{Objective: sweep.PerSecond}
+		c.loadDefaults(flags)
+	} else if c.goal == "" && len(c.meta.ChangedFlags) == 0 {
 		c.trial.Goal = sweep.TargetsOf(c.meta.Targets).Goal()
 	}
 	switch {
@@ -331,7 +340,11 @@ func (c *benchCommand) make() (ended string, err error) {
 	c.trial.Run = runs.Make
 	fmt.Fprint(c.reports, c.programsNote())
 	if c.goal == "" {
-		fmt.Fprintf(c.reports, "Running %s, %s of each configuration, from seed %d.\n\n", where, report.Plural(c.seeds, "run", "runs"), c.options.Seed)
+		each := report.Plural(c.seeds, "run", "runs")
+		if c.capacity != nil {
+			each = report.Plural(c.seeds, "search", "searches") + " for the capacity"
+		}
+		fmt.Fprintf(c.reports, "Running %s, %s of each configuration, from seed %d.\n\n", where, each, c.options.Seed)
 		c.trial.Compare(c.seeds, c.budget > 0)
 		return runs.Ended, runs.Err
 	}
@@ -391,6 +404,7 @@ func (c *benchCommand) tell(earlier sweep.Sweep) (status int, err error) {
 		cmdline.WriteOutput(c.json, made.WriteJSON),
 		cmdline.WriteOutput(c.csv, all.WriteCSV),
 		cmdline.WriteOutput(seeds, all.WriteSeeds),
+		cmdline.WriteOutput(c.benchstat, func(w io.Writer) error { return all.WriteBenchstat(w, c.options.Workload) }),
 		cmdline.WriteOutput(c.html, func(w io.Writer) error { return made.HTML(w, title, targets) }),
 		cmdline.WriteOutput(c.svg, func(w io.Writer) error { return made.SVG(w, title, targets) }),
 	)

@@ -9,6 +9,7 @@ import (
 	"runtime/debug"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -101,6 +102,7 @@ func (c *checkCommand) asChecked(flags *pflag.FlagSet, made *stored.Manifest) {
 	}
 	c.options.Interrupted = made.Interrupted
 	c.options.NodeOf = made.Layout().NodeOf()
+	c.options.Latency = time.Duration(made.LatencyMs) * time.Millisecond
 	if made.KillsForget {
 		c.options.KillsForget = c.options.NodeOf
 	}

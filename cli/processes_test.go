@@ -28,7 +28,7 @@ func TestMain(m *testing.M) {
 
 // eddyProgram returns the path of the command eddy. It is a link to the test binary: a build would take up to half a
 // minute.
-func eddyProgram(t *testing.T) string {
+func eddyProgram(t testing.TB) string {
 	t.Helper()
 	self, err := os.Executable()
 	if err != nil {

@@ -76,7 +76,7 @@ func serveOne(s Service) *cobra.Command {
 			log.Warn(text)
 		}
 		made.Trace.To = records
-		options := node.Options{LineMax: made.LineMax, Log: log, Trace: made.Trace, Metrics: metrics, Record: recorded}
+		options := node.Options{LineMax: made.LineMax, Log: log, Trace: made.Trace, Metrics: metrics, Record: recorded, Actors: made.Overrides}
 		if cluster.Given(cmd.Flags()) {
 			ctx, release := progress.UntilInterrupt()
 			defer release()

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -15,6 +16,8 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/program"
 	"eddy/cli/workers"
+	"eddy/internal/liveactors"
+	"eddy/internal/overrides"
 	"eddy/internal/runsize"
 	"eddy/internal/scratch"
 	"eddy/testbench"
@@ -85,7 +88,14 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	if err := o.Validate(); err != nil {
+	actorFlags := slices.Concat(nodes.Overrides, o.Overrides)
+	switch {
+	case len(o.Overrides) > 0 && c.engine == workers.EngineNATS:
+		return errors.New("--actor with --engine nats: give it to the nodes instead, after --")
+	case len(actorFlags) > 0 && c.instruments.metrics == 0 && c.engine != workers.EngineNATS:
+		o.Env = append(o.Env, node.MetricsVariable+"=1s") // The metrics tell which actors there are.
+	}
+	if err := errors.Join(o.Validate(), overrides.CheckLive(nodes.Overrides)); err != nil {
 		return err
 	}
 	large, err := runsize.Check(o, runsize.Processes)
@@ -126,6 +136,9 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 		})
 		release()
 		traced := c.trace.Mode == node.TraceFull || nodes.Trace.Mode == node.TraceFull
+		if len(actorFlags) > 0 && c.engine != workers.EngineNATS {
+			liveactors.Read(&outcome, actorFlags)
+		}
 		if !noteBlocked(&outcome) { // A blocked handler explains whatever follows from it.
 			explainTest(&outcome, traced)
 		}

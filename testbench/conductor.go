@@ -58,11 +58,12 @@ const initTimeout = 10 * time.Second
 
 // Conductor runs one test. All methods must be called on the goroutine that runs the callbacks of its clock.
 type Conductor struct {
-	clock    Clock
-	options  Options
-	workload *workload.Workload
-	random   randomSources
-	ended    func()
+	loadMeter loadMeter // used only with Options.OpenLoop
+	clock     Clock
+	options   Options
+	workload  *workload.Workload
+	random    randomSources
+	ended     func()
 
 	network *network.Network
 	cluster *cluster.Cluster

@@ -10,6 +10,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/internal/lazy"
+	"eddy/internal/overrides"
 	"eddy/internal/setting"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/action"
@@ -97,6 +98,11 @@ type Options struct {
 	Record bool
 	// NoActorChecks disables the simulator's checks of the rules for actors.
 	NoActorChecks bool
+	// Overrides change the options of the nodes' actors; see [eddy/actor/node.Options.Actors].
+	Overrides []string
+	// OpenLoop keeps the schedule of operations whatever the nodes do: those that find no free client start as soon as
+	// there is one. The run measures [Run.Load], and stores no history and no messages.
+	OpenLoop bool
 }
 
 // Defaults returns the options of a run for which no flags are given. It selects the first of the workloads.
@@ -140,6 +146,7 @@ func (o *Options) Settings() setting.List {
 		{Name: "jitter", Field: &o.Jitter, Max: jitterMax, Help: "median `time` that processes add to the latency of a message between nodes, such as 800us (docs/fidelity.md)", Refusal: fmt.Sprintf("expected a time from 0 to %v, such as 1ms", jitterMax)},
 		{Name: "p-loss", Field: &o.Loss, Max: 1, Help: "`probability` that a message between nodes is lost, during the whole run", Refusal: "expected a probability from 0 to 1"},
 		{Name: "strict", Field: &o.Strict, Help: "also fail a run for violations that Maelstrom's checkers ignore (docs/fidelity.md); challenges do"},
+		{Name: "actor", Field: &o.Overrides, Help: "change the options of the actors whose paths match, such as 'gossip/link/*:mailbox=16'; the keys are mailbox, overflow, on-demand and service-time; repeatable (docs/benchmarks.md)"},
 		{Name: "strict-actors", Field: &o.StrictActors, Help: "simulator: fail a run in which actors break their rules (docs/actors.md); an explicit {strict} implies it"},
 		{Name: "no-actor-checks", Field: &o.NoActorChecks, Help: "simulator: do not check the rules for actors, which saves some CPU time"},
 		{Name: "kills-forget", Field: &o.KillsForget, Help: "accept the loss of values that only killed nodes held: report them as forgotten, not lost"},
@@ -228,6 +235,9 @@ func (o *Options) Validate() error {
 		known := func(model string) bool { return slices.Contains(models, strings.TrimSpace(model)) }
 		check(!slices.ContainsFunc(o.ConsistencyModels, func(model string) bool { return !known(model) }), "consistency-models",
 			strings.Join(o.ConsistencyModels, ","), "with commas between, some of "+strings.Join(models, ", "))
+	}
+	if _, err := overrides.ParseAll(o.Overrides); err != nil {
+		faults = append(faults, err)
 	}
 	if _, err := goroutines.ParsePauses(o.Pauses); err != nil {
 		faults = append(faults, err)

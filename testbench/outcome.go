@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/cluster/network"
@@ -89,6 +90,7 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 		Problems:          run.Problems,
 		NodeOf:            options.NodeOf(),
 		Strict:            options.Strict,
+		Latency:           time.Duration(options.LatencyMs) * time.Millisecond,
 		Interrupted:       run.Interrupted,
 	}
 	if options.Strict {

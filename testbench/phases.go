@@ -122,18 +122,28 @@ func (c *Conductor) soonest(now time.Duration) (at time.Duration, start func(now
 // startOperation gives the next operation to a worker and schedules the one after it.
 func (c *Conductor) startOperation(now time.Duration) {
 	mean := time.Duration(float64(time.Second) / c.options.Rate)
-	c.main.next = c.rate.begun(now, c.main.next, mean) + workload.Stagger(c.random.operations, mean)
+	due := c.main.next
+	from := c.rate.begun(now, due, mean)
+	if c.options.OpenLoop && due >= 0 {
+		from = due
+	}
+	c.main.next = from + workload.Stagger(c.random.operations, mean)
 	thread, inv, err := c.workers.next()
 	if err != nil {
 		c.cluster.Ending.Fail(err)
 		return
+	}
+	if c.options.OpenLoop {
+		c.loadMeter.begun(thread, from)
 	}
 	c.workers.invoke(thread, inv)
 }
 
 // operationEnded starts what follows an operation of a worker.
 func (c *Conductor) operationEnded(w *worker, done workload.Completion) {
-	c.rate.freed(c.clock.Now(), c.threads.idle)
+	now := c.clock.Now()
+	c.rate.freed(now, c.threads.idle)
+	c.loadMeter.ended(w.thread, done, now, c.cluster.Silence.Timeout)
 	var source any = c.workers.generator
 	if c.phase == phaseFinal {
 		source = c.final.scripts[w.thread]

@@ -3,22 +3,28 @@ package testbench
 import (
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"eddy/actor/node"
+	"eddy/internal/overrides"
 	"eddy/testbench/stored"
 )
 
 // NodeEnv returns what is added to the environment of the nodes of a run whose files are in dir.
 func (o *Options) NodeEnv(dir string) []string {
+	env := slices.Clone(o.Env)
+	if len(o.Overrides) > 0 {
+		env = append(env, node.ActorsVariable+"="+strings.Join(o.Overrides, overrides.Separator))
+	}
 	dir, err := filepath.Abs(dir) // Maelstrom runs nodes in another directory.
 	if !o.Record || err != nil {
-		return o.Env
+		return env
 	}
 	record := node.RecordOptions{Dir: filepath.Join(dir, stored.RecordingDir), BytesMax: o.StoreBytesMax}
 	if record.BytesMax == 0 {
 		record.BytesMax = recordingBytesMax
 	}
-	return append(slices.Clone(o.Env), record.Variable())
+	return append(env, record.Variable())
 }
 
 // recordingBytesMax is the size of the largest recording that can be replayed.

@@ -43,6 +43,8 @@ type Run struct {
 	Pauses []goroutines.Pause
 	// Unanswered describes requests without a reply that no fault explains, in a clause.
 	Unanswered string
+	// Load is the throughput and the latency of a run with [Options.OpenLoop], and nil for others.
+	Load *Load
 	// Violations are the breaches of the rules for actors that the simulator has found. They are findings, unless
 	// [Options.StrictActors] is set.
 	Violations []checker.Problem
@@ -79,12 +81,21 @@ type Actors struct {
 	Refused int    // messages that were refused or dropped, because a mailbox was full
 	Deepest int    // most messages in a mailbox at once
 	Busiest string // the node and the actor of that mailbox
+	// Hottest is the path of the actor that spent the largest share of the time in its handlers, and BusyShare is that
+	// share, from 0 to 1. Only processes have them.
+	Hottest   string
+	BusyShare float64
+	// Rejecting is the path of the actor whose mailbox has rejected the most messages.
+	Rejecting string
+	rejected  int // by that actor
 }
 
 // Add adds an actor.
 func (a *Actors) Add(node string, s actor.Stats) {
 	a.Handled += s.Received
-	a.Refused += s.Rejected
+	if a.Refused += s.Rejected; s.Rejected > a.rejected {
+		a.Rejecting, a.rejected = s.Path, s.Rejected
+	}
 	if s.Deepest > a.Deepest {
 		a.Deepest, a.Busiest = s.Deepest, node+" "+s.Path
 	}
@@ -117,6 +128,7 @@ func (c *Conductor) Run() Run {
 		PerSecond:   c.rate.perSecond(),
 		Types:       c.traffic.types(),
 		Runaway:     c.traffic.finding(len(c.cluster.Nodes), c.rate.started, c.rate.stopped),
+		Load:        c.load(),
 		Err:         c.cluster.Ending.Err(),
 	}
 	if !c.interrupted {

@@ -27,6 +27,7 @@ func (o *Outcome) saveManifest() error {
 		Workload: o.Options.Workload, Engine: o.Meta.Engine, Flags: o.Meta.Flags, Again: o.Meta.Replay, Seed: o.Options.Seed,
 		Nodes: o.Options.NodeCount, NodeNames: o.Options.NodeNames, Concurrency: o.Options.Concurrency,
 		Availability: o.Options.Availability, ConsistencyModels: o.Options.ConsistencyModels, Strict: o.Options.Strict, KillsForget: o.Options.KillsForget,
+		LatencyMs:   o.Options.LatencyMs,
 		Interrupted: o.Interrupted, Started: o.Run.Started,
 	}
 	if o.History.HasLists() {

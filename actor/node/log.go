@@ -150,7 +150,7 @@ func (r recorder) Record(e *actor.Record) {
 		level = zapcore.DebugLevel
 	case actor.RecordLate, actor.RecordRestart: // the panic before a restart is logged already
 		level = zapcore.InfoLevel
-	case actor.RecordPanic, actor.RecordEscalate, actor.RecordHung, actor.RecordBlocked:
+	case actor.RecordPanic, actor.RecordEscalate, actor.RecordHung, actor.RecordBlocked, actor.RecordOverrideRejected:
 		level = zapcore.ErrorLevel
 	}
 	entry := r.log.Check(level, string(e.Kind))

@@ -48,8 +48,9 @@ func recordAskedFor() RecordOptions {
 
 // recordingNote holds the options of the recorded node that a replay needs.
 type recordingNote struct {
-	Disk     bool   `json:"disk,omitempty"`
-	DiskName string `json:"disk_name,omitempty"`
+	Disk     bool     `json:"disk,omitempty"`
+	DiskName string   `json:"disk_name,omitempty"`
+	Actors   []string `json:"actors,omitempty"`
 }
 
 // start runs a node's program, and records it if the options request that. It returns a function that accepts the
@@ -58,9 +59,9 @@ func (o Options) start(program actor.Program, named <-chan struct{}, id func() s
 	if o.Record.Dir == "" {
 		return program(actor.Live()), func() {}
 	}
-	var note recordingNote
+	note := recordingNote{Actors: o.Actors}
 	if o.Disk != nil {
-		note = recordingNote{Disk: true, DiskName: o.Disk.Name()}
+		note.Disk, note.DiskName = true, o.Disk.Name()
 	}
 	text, _ := json.Marshal(note)
 	file := &recordingFile{dir: o.Record.Dir, began: time.Now(), named: named, id: id, closing: make(chan struct{})}

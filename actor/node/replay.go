@@ -122,11 +122,12 @@ func newReplayed(request replay.Request, service Service, trace TraceOptions, re
 		if tracer != nil {
 			tracer.derived = &derivedIDs{always: renumber, seen: make(map[uint64]uint64)}
 		}
-		r.sys = actor.NewSystem("node", on, actor.WithObserver(nil), tracer.option())
+		var note recordingNote
+		_ = json.Unmarshal(r.replay.Note(), &note) // Without a note, all options have their defaults.
+		r.sys = actor.NewSystem("node", on, actor.WithObserver(nil), overridesOf(note.Actors, false), tracer.option())
 		in := newIngress(r.sys, zap.NewNop(), replayedOutput{tracer.outlet(), r.replay.Elapsed}, service, &Reader{}, tracer)
 		in.node.now, in.node.recorded = r.replay.Elapsed, true
-		var note recordingNote
-		if json.Unmarshal(r.replay.Note(), &note) == nil && note.Disk {
+		if note.Disk {
 			in.node.disk = recordedDisk{scope: r.sys, name: note.DiskName}
 		}
 		return in.input

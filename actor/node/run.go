@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"time"
 
 	"go.uber.org/zap"
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
+	"eddy/internal/overrides"
 	"eddy/internal/replay"
 )
 
@@ -26,6 +28,10 @@ type Options struct {
 	Record   RecordOptions // where to record the node for a replay; the zero value uses [RecordVariable]
 	Disk     Disk          // for services that store data; may be nil
 	Reader   *Reader       // shared by the nodes of a Simulator; default: a new one
+
+	// Actors override the options of the actors whose paths match a pattern. Each has the form of the flag --actor, such
+	// as "gossip/link/*:mailbox=16,overflow=drop-oldest"; see docs/benchmarks.md and [actor.WithOverride].
+	Actors []string
 
 	// Deprecated: Use Reader.
 	Roster *Roster
@@ -44,6 +50,11 @@ func Run(service Service, o Options) error {
 	}
 	o, closeLog := o.filled()
 	defer closeLog()
+	o.Actors = slices.Concat(o.Actors, actorsAskedFor())
+	if err := overrides.CheckLive(o.Actors); err != nil {
+		o.Log.Error("the node failed", because(err))
+		return err
+	}
 	instruments := newInstruments(o)
 	defer instruments.close()
 	var in *ingress
@@ -78,8 +89,8 @@ func Run(service Service, o Options) error {
 // still reply while they stop. It is never recorded.
 func newLive(on actor.Executor, service Service, o Options, instruments *instruments) (in *ingress, output *actor.System) {
 	observer, tracer := actor.WithObserver(recorder{o.Log}), newTracer(o.Trace)
-	sys := actor.NewSystem("node", on, observer, tracer.option(), instruments.option(), actor.WithWatchdog(watchdogTimeout))
-	output = actor.NewSystem("output", actor.Live(), observer, instruments.option())
+	sys := actor.NewSystem("node", on, observer, overridesOf(o.Actors, false), tracer.option(), instruments.option(), actor.WithWatchdog(watchdogTimeout))
+	output = actor.NewSystem("output", actor.Live(), observer, overridesOf(o.Actors, true), instruments.option())
 	began := sys.Began()
 	now := func() time.Duration { return time.Since(began) }
 	in = newIngress(sys, o.Log, spawnWriter(output, instruments.output(o.Out), tracer, now), instruments.service(service), o.Reader, tracer)

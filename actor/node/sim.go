@@ -8,6 +8,7 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
+	"eddy/internal/overrides"
 )
 
 // Simulated is a node in a Simulator. It parses, handles and writes messages with the code of [Run]; a Simulator
@@ -24,6 +25,7 @@ type Simulated struct {
 	out         func(Line)
 	lists       func(Line) // see ShareLists
 	options     Options
+	spawns      *spawnLog // nil without Options.Actors
 	failed      error
 	killed      bool
 }
@@ -44,11 +46,17 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 	s.options, _ = o.filled()
 	log := o.Log.WithOptions(zap.WithClock(virtualClock{w}), zap.WrapCore(func(c zapcore.Core) zapcore.Core { return aliveCore{c, s} }))
 	recording := actor.WithObserver(recorder{log})
+	if len(o.Actors) > 0 {
+		s.spawns = &spawnLog{Observer: recorder{log}, paths: make(map[string]bool)}
+		recording = actor.WithObserver(s.spawns)
+		_, s.failed = overrides.ParseAll(o.Actors)
+	}
 	tracer := newTracer(s.unlessKilled(o.Trace))
 	if tracer != nil {
 		tracer.serviceTime = w.ServiceTime()
 	}
-	s.sys, s.output = actor.NewSystem(name, s.host, recording, tracer.option()), actor.NewSystem(name+"/output", s.host, recording)
+	s.sys = actor.NewSystem(name, s.host, recording, tracer.option(), overridesOf(o.Actors, false))
+	s.output = actor.NewSystem(name+"/output", s.host, recording, overridesOf(o.Actors, true))
 	sink := actor.Spawn(s.output, "stdout", func(*actor.Context[Line]) actor.Actor[Line] {
 		leaving := tracer.outlet()
 		return actor.Func[Line](func(c *actor.Context[Line], l Line) {
@@ -56,7 +64,7 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 			leaving.flush()
 			s.write(l)
 		})
-	}, actor.Capacity(writerCapacity), actor.WhenFull(actor.Wait), actor.Restarts(0, 0))
+	}, outputOptions()...)
 	s.in = newIngress(s.sys, log, sink, service, s.options.Reader, tracer)
 	s.in.node.disk, s.in.node.observed = s.options.Disk, newObserved()
 	return s

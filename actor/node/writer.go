@@ -24,7 +24,7 @@ const (
 func spawnWriter(s actor.Scope, to io.Writer, tracer *tracer, now func() time.Duration) actor.Ref[Line] {
 	return actor.Spawn(s, "stdout", func(*actor.Context[Line]) actor.Actor[Line] {
 		return &writer{to: to, leaving: tracer.outlet(), now: now}
-	}, actor.Capacity(writerCapacity), actor.WhenFull(actor.Wait), actor.Restarts(0, 0))
+	}, outputOptions()...)
 }
 
 func (w *writer) Receive(_ *actor.Context[Line], line Line) {

@@ -31,7 +31,7 @@ func (a Axes) Set(text string) error {
 	if !found || flag == "" || values == "" {
 		return fmt.Errorf("%q: expected a flag and its values, such as interval=50ms,100ms", text)
 	}
-	added := sweep.Axis{Flag: flag, OfTest: a.OfTest}
+	added := sweep.Axis{Flag: flag, OfTest: a.OfTest || isOfActors(flag)}
 	if low, high, isRange := strings.Cut(values, ".."); isRange {
 		between, ok := sweep.Between(low, high)
 		if !ok {
@@ -49,6 +49,17 @@ func (a Axes) Set(text string) error {
 	return nil
 }
 
+// isOfActors reports whether the name of an axis is a pattern of actors with a setting, such as gossip/link/*:mailbox.
+func isOfActors(flag string) bool { return strings.Contains(flag, ":") }
+
+// TestFlag returns the flag of the test, and its value, that a value of an axis stands for.
+func TestFlag(a sweep.Axis, value string) (name, text string) {
+	if isOfActors(a.Flag) {
+		return "actor", a.Flag + "=" + value
+	}
+	return a.Flag, value
+}
+
 // AxisFlags returns the axis as command-line arguments.
 func AxisFlags(a sweep.Axis) []string {
 	if ofConfigurations(a) {
@@ -62,7 +73,7 @@ func AxisFlags(a sweep.Axis) []string {
 	switch {
 	case a.Flag == "bin":
 		return []string{"--bin", strings.Join(a.Values, ",")}
-	case a.OfTest:
+	case a.OfTest && !isOfActors(a.Flag):
 		flag = "--vary-test"
 	}
 	return []string{flag, a.Flag + "=" + strings.Join(a.Values, ",")}
@@ -106,7 +117,7 @@ func AxisArguments(a sweep.Axis, value string) []string {
 }
 
 // notVaried are flags of the test that make no sense on an axis.
-var notVaried = []string{"bin", "seed", "log-stderr", "log-net-send", "log-net-recv"}
+var notVaried = []string{"actor", "bin", "seed", "log-stderr", "log-net-send", "log-net-recv"}
 
 // PlaceAxes decides for each axis whether it is a flag of the strategy or of the test. If both have a flag of that
 // name, such as topology, --vary means the strategy's and --vary-test the test's.
@@ -124,7 +135,7 @@ func PlaceAxes(services Services, workloads workload.Workloads, of *testbench.Op
 	for _, a := range all {
 		ofTest := test.Lookup(a.Flag) != nil && !slices.Contains(notVaried, a.Flag)
 		switch {
-		case ofConfigurations(a), a.Flag == "bin" && a.OfTest && len(programs.Paths(of.Bin)) > 0:
+		case ofConfigurations(a), isOfActors(a.Flag), a.Flag == "bin" && a.OfTest && len(programs.Paths(of.Bin)) > 0:
 		case !a.OfTest && strategy.Set.Lookup(a.Flag) != nil:
 		case ofTest:
 			a.OfTest = true

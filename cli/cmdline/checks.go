@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/service"
+	"eddy/internal/overrides"
 	"eddy/testbench"
 	"eddy/workload"
 )
@@ -93,5 +94,5 @@ func CheckProcesses(o *testbench.Options) error {
 	case o.Ordered() || len(o.Order) > 0:
 		return errors.New("--operations and --order work in eddy sim only: the bench cannot choose the order of messages between processes")
 	}
-	return nil
+	return overrides.CheckLive(o.Overrides)
 }

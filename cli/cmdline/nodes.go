@@ -17,18 +17,19 @@ import (
 
 // Nodes is what the flags after -- say about the nodes of a cluster.
 type Nodes struct {
-	Service  node.Service
-	LogLevel zapcore.Level
-	LineMax  int
-	Trace    node.TraceOptions
-	Data     string   // directory of their journals; empty for none
-	Warnings []string // sentences on flags that change nothing
-	Members  []string // nodes that form the cluster at first; empty for all
+	Service   node.Service
+	LogLevel  zapcore.Level
+	LineMax   int
+	Trace     node.TraceOptions
+	Data      string   // directory of their journals; empty for none
+	Warnings  []string // sentences on flags that change nothing
+	Members   []string // nodes that form the cluster at first; empty for all
+	Overrides []string // see [node.Options.Actors]
 }
 
 // Actors returns the nodes for the simulator.
 func (n Nodes) Actors() sim.Actors {
-	return sim.Actors{Service: n.Service, LineMax: n.LineMax, LogLevel: n.LogLevel, Trace: n.Trace}
+	return sim.Actors{Service: n.Service, LineMax: n.LineMax, LogLevel: n.LogLevel, Trace: n.Trace, Overrides: n.Overrides}
 }
 
 // CheckDisks returns an error if the run has disk faults and the nodes have no disks.
@@ -60,12 +61,14 @@ type Strategy struct {
 	level   *string
 	lineMax *int
 	trace   *Trace
+	actors  *actorFlags
 }
 
 // DeclareStrategy declares the flags of a service, and those that every service has.
 func DeclareStrategy(flags *pflag.FlagSet, s service.Service) Strategy {
 	f := Strategy{name: s.Workload.Name, Set: flags, build: s.Flags(flags)}
 	f.level, f.lineMax, f.trace = DeclareNode(flags)
+	f.actors = declareActorFlags(flags)
 	return f
 }
 
@@ -90,6 +93,9 @@ func (f Strategy) Parse(args []string) (Nodes, error) {
 // Build builds the service from flags that are parsed.
 func (f Strategy) Build() (n Nodes, err error) {
 	if n.Service, n.Warnings, err = service.BuildWith(f.build); err != nil {
+		return n, err
+	}
+	if n.Overrides, err = f.actors.overrides(); err != nil {
 		return n, err
 	}
 	if n.Trace, err = f.trace.Options(); err != nil {

@@ -22,7 +22,7 @@ func Declare(flags *pflag.FlagSet, o *testbench.Options) {
 	own := map[string]pflag.Value{ // flags with a format of their own
 		"time-limit": Seconds(&o.TimeLimit), "nemesis-interval": Seconds(&o.NemesisInterval), "latency": Milliseconds(&o.LatencyMs),
 		"latency-dist": distribution(&o.LatencyDist), "store-max": mebibytes(&o.StoreBytesMax),
-		"actions": actions(&o.Actions), "branch": branches(&o.Branches), "order": order(&o.Order),
+		"actor": actorOverrides(&o.Overrides), "actions": actions(&o.Actions), "branch": branches(&o.Branches), "order": order(&o.Order),
 	}
 	for _, s := range o.Settings() {
 		if value := own[s.Name]; value != nil {

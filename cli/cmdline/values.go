@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"eddy/internal/overrides"
 	"eddy/testbench"
 	"eddy/testbench/cluster/action"
 	"eddy/testbench/cluster/network"
@@ -93,6 +94,13 @@ func order(to *testbench.Order) pflag.Value {
 }
 
 // branches is the flag --branch, which can be repeated.
+// actorOverrides is the value of --actor, which may be repeated.
+func actorOverrides(to *[]string) pflag.Value {
+	return value[[]string]{to, "pattern:key=value", func(text string) ([]string, error) {
+		return slices.Concat(*to, strings.Split(text, overrides.Separator)), nil
+	}, func(all []string) string { return strings.Join(all, overrides.Separator) }}
+}
+
 func branches(to *[]testbench.Branch) pflag.Value {
 	return value[[]testbench.Branch]{to, "time=seed", func(text string) ([]testbench.Branch, error) {
 		all := slices.Clone(*to)

@@ -10,17 +10,19 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/pflag"
 
+	"eddy/actor/node"
 	"eddy/cli/cmdline"
 	"eddy/cli/program"
+	"eddy/internal/liveactors"
 	"eddy/internal/runsize"
 	"eddy/internal/scratch"
 	"eddy/internal/setting"
 	"eddy/testbench"
 	"eddy/testbench/engine/realtime"
-	"eddy/testbench/engine/sim"
 	"eddy/testbench/many/sweep"
 	"eddy/workload/report"
 )
@@ -32,6 +34,7 @@ type Set struct {
 	NodeArgs  []string          // flags of the nodes, to which the axes add theirs
 	Processes bool              // the nodes are processes, not simulated
 	Axes      []sweep.Axis
+	Capacity  *Capacity // if it is not nil, each run is a search for the highest rate
 
 	known map[string]Configuration // by their values
 }
@@ -42,6 +45,8 @@ type Configuration struct {
 	NodeArgs []string
 	Wrong    string // why it cannot run
 	Run      func(seed uint64, interrupts <-chan os.Signal) testbench.Outcome
+
+	search *capacitySearch // nil without [Set.Capacity]
 }
 
 // At returns the configuration with these values of the axes.
@@ -78,7 +83,7 @@ func (s *Set) settled(values []string) (c Configuration, err error) {
 			c.NodeArgs = append(c.NodeArgs, cmdline.AxisArguments(a, values[i])...)
 			continue
 		}
-		if err := set.Set(a.Flag, values[i]); err != nil {
+		if err := set.Set(cmdline.TestFlag(a, values[i])); err != nil {
 			return c, cmdline.ExplainInvalid(err)
 		}
 	}
@@ -104,30 +109,35 @@ func (s *Set) runProcesses(c *Configuration) error {
 	if _, err := runsize.Check(&o, runsize.Processes); err != nil {
 		return err
 	}
-	var simulated sim.Simulation // the same run, to count what the actors handle
+	var nodes cmdline.Nodes
 	var err error
-	own := o.Bin == ""
-	if own {
-		if simulated, err = s.Program.NewSimulation(o, c.NodeArgs, report.Meta{}); err == nil {
-			_, err = s.Program.ServeItself(&o, c.NodeArgs)
-		}
+	if o.Bin == "" {
+		nodes, err = s.Program.ServeItself(&o, c.NodeArgs)
 	} else {
 		o.Args = c.NodeArgs
 		_, err = realtime.FindProgram(o.Bin)
 	}
-	c.Run = func(seed uint64, interrupts <-chan os.Signal) testbench.Outcome {
-		o.Seed = seed
+	o.Env = append(slices.Clone(o.Env), node.MetricsVariable+"="+metricsEvery.String())
+	run := func(o testbench.Options, interrupts <-chan os.Signal) testbench.Outcome {
 		store, remove, err := scratch.New("bench")
 		if err != nil {
 			return testbench.Outcome{Options: o, Err: err}
 		}
 		defer remove()
 		out := realtime.Run(o, realtime.Config{Store: store, Interrupts: interrupts})
-		if own && out.Err == nil && !out.Interrupted {
-			again := simulated.Seeded(seed).Run()
-			out.Run.Actors.Handled = again.Run.Actors.Handled
-		}
+		liveactors.Read(&out, slices.Concat(nodes.Overrides, o.Overrides))
 		return out
+	}
+	c.Run = func(seed uint64, interrupts <-chan os.Signal) testbench.Outcome {
+		o.Seed = seed
+		return run(o, interrupts)
+	}
+	if s.Capacity != nil {
+		c.search = &capacitySearch{goal: s.Capacity, options: o, run: run}
+		c.Run = c.search.find
 	}
 	return err
 }
+
+// metricsEvery is how often nodes log their metrics. They are killed at the end of a run, and lose the last interval.
+const metricsEvery = 250 * time.Millisecond

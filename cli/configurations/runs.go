@@ -2,8 +2,10 @@ package configurations
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"os"
+	"strings"
 	"time"
 
 	"eddy/cli/cmdline"
@@ -69,10 +71,14 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 		return false
 	}
 	jobs, done := len(rows)*count, 0
+	searches := make([]capacitySearch, jobs) // their states at the end of each job
 	failed := makes(jobs, func(job int) many.Verdict {
 		row, _ := work.Job(job)
 		seed := work.Seed(job)
 		out := all[row].Run(seed, r.Interrupts)
+		if search := all[row].search; search != nil {
+			searches[job] = *search
+		}
 		return many.Judge(seed, &out)
 	}, func(job int, v many.Verdict) bool {
 		if v.Interrupted {
@@ -80,7 +86,7 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 			return false
 		}
 		row, _ := work.Job(job)
-		r.take(rows[row], v)
+		r.take(rows[row], v, &searches[job])
 		done++
 		r.Shown.Show(progress.Bar(done, jobs, fmt.Sprintf("runs, comparing %s with %s each", report.Plural(len(rows), "configuration", "configurations"), report.Plural(first+count, "seed", "seeds"))))
 		return !r.stopped()
@@ -90,8 +96,13 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 	return !r.stopped()
 }
 
-func (r *Runs) take(row int, v many.Verdict) {
+func (r *Runs) take(row int, v many.Verdict, search *capacitySearch) {
 	run := sweep.Run{Seed: v.Seed, Figures: v.Figures, Failure: cmp.Or(v.Trouble, v.Failure), Finding: v.Finding, Busiest: v.Busiest, Types: v.Types}
+	run.Hottest, run.BusyShare = v.Hottest, v.BusyShare
+	run.Curve, run.Limit, run.GeneratorLimit = search.curve, search.limit, search.generator
+	if strings.HasPrefix(v.Trouble, "--actor") { // The same mistake would spoil every further run.
+		r.Err = cmp.Or(r.Err, errors.New(v.Trouble))
+	}
 	if r.Searches && !r.resolved && run.Failure == "" {
 		r.For.Goal, r.Err = r.For.Goal.On(run.Figures)
 		r.resolved = true

@@ -39,6 +39,9 @@ func (p *Program) SimulationWith(o testbench.Options, nodeArgs []string, meta re
 		return sim.Simulation{}, err
 	}
 	meta.Warnings = slices.Concat(meta.Warnings, warnings)
+	if len(o.Overrides) > 0 {
+		return sim.Simulation{}, errors.New("--actor with --bin: the simulator cannot reach the actors inside a program. Use the command sim of that program, or eddy test")
+	}
 	loaded, err := load(o.Bin, programs.Build{WASM: o.WASM, Build: native.Build{Race: o.Race}})
 	switch {
 	case err != nil:

@@ -14,7 +14,7 @@ import (
 // withExamples are the packages that services and workloads call, and the functions of each that need no example of
 // their own: the bench calls them, or another example shows them.
 var withExamples = map[string][]string{
-	"actor":       {"External", "NewReplay", "Pure", "WithWatchdog", "Takes", "ToMessage", "TraceTo", "WithTracing"},
+	"actor":       {"Fixed", "OwnGoroutine", "ServiceTime", "External", "NewReplay", "Pure", "WithWatchdog", "Takes", "ToMessage", "TraceTo", "WithTracing"},
 	"actor/node":  {"NewLog", "NewTracedLog"},
 	"cli":         nil,
 	"cli/service": {"BuildWith", "DeclareFlag"},

@@ -31,6 +31,9 @@ type Verdict struct {
 	Interrupted bool             `json:"-"`
 	Elapsed     time.Duration    `json:"-"` // virtual time, unless processes ran
 
+	Hottest   string  `json:"hottest,omitempty"` // see [testbench.Actors]
+	BusyShare float64 `json:"busy_share,omitempty"`
+
 	Digest uint64 `json:"digest,omitempty"` // see [testbench.Run]
 	// Nondeterminism describes how a repetition of the run differed from it; see [Sweep.Recheck].
 	Nondeterminism string `json:"-"`
@@ -51,6 +54,7 @@ func Judge(seed uint64, out *testbench.Outcome) Verdict {
 	if v.Failure == "" {
 		v.Missed = report.Missed(out.Results, out.Meta)
 	}
+	v.Hottest, v.BusyShare = out.Run.Actors.Hottest, out.Run.Actors.BusyShare
 	if out.Run.Actors.Refused > 0 {
 		v.Busiest = out.Run.Actors.Busiest
 	}

@@ -34,6 +34,7 @@ type Manifest struct {
 	ConsistencyModels []string  `json:"consistency-models,omitempty"`
 	Strict            bool      `json:"strict,omitempty"`
 	KillsForget       bool      `json:"kills-forget,omitempty"`
+	LatencyMs         int64     `json:"latency-ms,omitempty"`
 	Interrupted       bool      `json:"interrupted,omitempty"`
 	Values            []string  `json:"values,omitempty"` // see [workload.Workload]
 }

@@ -28,6 +28,10 @@ type Options struct {
 	// Interrupted is set if the run was stopped early. Its metrics are computed, but it gets no verdict.
 	Interrupted bool
 
+	// Latency is the mean time that a message between nodes takes, or 0 if that is not known. It affects only the excess
+	// latencies of sets.
+	Latency time.Duration
+
 	// SearchBytes and SearchTime limit the search for a linearization of one key. If they are zero, the search may use
 	// 1 GiB and unlimited time. Only lin-kv uses them.
 	SearchBytes int

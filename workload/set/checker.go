@@ -34,7 +34,7 @@ func check(addF string, h history.History, pairs history.Pairing, o checker.Opti
 		return nil, nil, err
 	}
 	result := fold.result(h)
-	result.ExcessLatencies = fold.excess(h, o.NodeOf, result.Elements)
+	result.ExcessLatencies = fold.excess(h, o.NodeOf, o.Latency, result.Elements)
 	fold.forgive(addF, h, o.KillsForget, result)
 	witnesses := result.compareFinals(fold, h, pairs, o)
 	return result, append(fold.witnesses(h, result.Elements), witnesses...), nil

@@ -1,6 +1,8 @@
 package set
 
 import (
+	"time"
+
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/reach"
@@ -10,7 +12,9 @@ import (
 // earliest moment at which a value could have reached every node, or from when the value became known if that is later.
 // The result depends on the service rather than on the random partitions. Values that could never reach every node are
 // omitted.
-func (f *setFold) excess(h history.History, nodeOf func(process int) string, elements []Element) *checker.Quantiles {
+func (f *setFold) excess(
+	h history.History, nodeOf func(process int) string, latency time.Duration, elements []Element,
+) *checker.Quantiles {
 	if nodeOf == nil {
 		return nil
 	}
@@ -24,9 +28,13 @@ func (f *setFold) excess(h history.History, nodeOf func(process int) string, ele
 			continue
 		}
 		add := h[f.added[e.id]]
-		earliest, could := cuts.Everywhere(nodeOf(add.Process), add.Time)
+		// A partition drops a message when it arrives, so the partitions that count are those of one latency later.
+		earliest, could := cuts.Everywhere(nodeOf(add.Process), add.Time+latency)
 		if !could {
 			continue
+		}
+		if earliest == add.Time+latency { // No partition was in the way.
+			earliest = add.Time
 		}
 		inevitable := max(0, earliest-h[f.known[e.id]].Time)
 		excesses = append(excesses, max(0, e.LatencyMs-inevitable.Milliseconds()))

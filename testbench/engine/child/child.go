@@ -78,6 +78,9 @@ func (p *Process) Stdin() io.WriteCloser { return p.stdin }
 func (p *Process) Stdout() io.ReadCloser { return p.stdout }
 func (p *Process) Stderr() io.ReadCloser { return p.stderr }
 
+// PID returns the ID of the process.
+func (p *Process) PID() int { return p.command.Process.Pid }
+
 // Wait waits until the process has ended, kills the processes that it left behind, and returns its status. The other
 // result is nil: it is for processes that can get lost.
 func (p *Process) Wait() (status string, lost error) {

@@ -128,6 +128,7 @@ type engine struct {
 	starter   child.Starter
 	starting  int // number of restarts in progress
 	watch     *watch
+	cpu       []cpuSample // only in an open-loop run
 }
 
 // run starts the nodes, conducts the run and kills the nodes. It returns an error if the run could not start.
@@ -144,6 +145,9 @@ func (e *engine) run(bin string) (testbench.Run, error) {
 		e.repeat(e.console.statusInterval(), func() { e.console.update(e.conductor.Status()) })
 	}
 	e.repeat(time.Second, e.recording.Flush)
+	if e.options.OpenLoop {
+		e.repeat(cpuSampleEvery, e.sampleCPU)
+	}
 	e.loop.run()
 	measured := e.conductor.Run()
 	measured.Started = e.loop.start
@@ -157,6 +161,10 @@ func (e *engine) run(bin string) (testbench.Run, error) {
 	measured.Delivery = late.Figures()
 	measured.Warnings = append(measured.Warnings, e.warnings(measured.Delivery)...)
 	measured.Warnings = append(measured.Warnings, e.cutLogs()...)
+	if l := measured.Load; l != nil { // The loop has little to do outside the main phase.
+		l.GeneratorBusy = min(1, float64(measured.Elapsed-e.loop.idle)/float64(e.options.TimeLimit))
+		l.GeneratorCPU, l.NodesCPU, l.OtherCPU = e.cpuShares()
+	}
 	measured.Races = goroutines.RacesIn(e.dir)
 	return measured, nil
 }
@@ -174,12 +182,16 @@ func (e *engine) prepare(bin string) error {
 	}
 	options := e.options
 	options.IndependentStreams = true // the timing of processes then changes no operation and no fault of a seed
+	recorder := testbench.Recorder(e.recording)
+	if options.OpenLoop { // Writing the files would take about as long as generating the load.
+		recorder = testbench.Discard{}
+	}
 	var err error
 	e.conductor, err = testbench.New(options, testbench.Environment{
 		Clock:    e.loop,
 		Rand:     rand.New(rand.NewPCG(e.options.Seed, 0)),
 		Nodes:    nodes,
-		Recorder: netlog.Wrap(e.recording, &e.options, e.console.tryLine),
+		Recorder: netlog.Wrap(recorder, &e.options, e.console.tryLine),
 		Ended:    e.loop.stop,
 
 		InitTimeout: initTimeout,

@@ -14,6 +14,7 @@ type loop struct {
 	due     eventqueue.Queue[func()]
 	calls   uint64
 	stopped bool
+	idle    time.Duration // the time spent waiting for something to do
 }
 
 // eventsMax is the number of events that may wait for the loop. Further senders block.
@@ -47,11 +48,18 @@ func (l *loop) run() {
 		if l.stopped {
 			return
 		}
-		timer.Reset(l.untilNext())
+		wait := l.untilNext()
+		if wait == 0 {
+			continue
+		}
+		timer.Reset(wait)
+		since := l.Now()
 		select {
 		case event := <-l.events:
+			l.idle += l.Now() - since
 			event()
 		case <-timer.C:
+			l.idle += l.Now() - since
 		}
 	}
 }

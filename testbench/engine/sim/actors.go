@@ -15,11 +15,12 @@ import (
 
 // Actors are nodes made of actors, with a simulated disk each.
 type Actors struct {
-	Service  node.Service
-	LineMax  int               // see [node.Options]
-	LogLevel zapcore.Level     // of [Simulation.Watched]
-	Trace    node.TraceOptions // what is recorded in Logs
-	Logs     *Logs             // nil for nowhere
+	Service   node.Service
+	LineMax   int               // see [node.Options]
+	LogLevel  zapcore.Level     // of [Simulation.Watched]
+	Trace     node.TraceOptions // what is recorded in Logs
+	Overrides []string          // see [node.Options.Actors]
+	Logs      *Logs             // nil for nowhere
 }
 
 // Config returns the configuration of one run. Each run needs its own.
@@ -30,14 +31,14 @@ func (a Actors) Config(meta report.Meta) Config {
 		if disks[id] == nil {
 			disks[id] = &actorDisk{rng: w.Rand()}
 		}
-		options := node.Options{Disk: disks[id].files.Open(), LineMax: a.LineMax, Reader: reader}
+		options := node.Options{Disk: disks[id].files.Open(), LineMax: a.LineMax, Reader: reader, Actors: a.Overrides}
 		if a.Logs != nil {
 			options.Log, options.Trace = a.Logs.logger(id), a.Trace
 			options.Trace.To = a.Logs.Records(id)
 		}
 		return node.Simulate(w, id, a.Service, func(l node.Line) { out(bytes.TrimSuffix(l.Data, []byte("\n"))) }, options)
 	}
-	return Config{Meta: meta, Actors: true, Start: start, Disk: func(id string) Disk { return disks[id] }}
+	return Config{Meta: meta, Actors: true, overrides: a.Overrides, Start: start, Disk: func(id string) Disk { return disks[id] }}
 }
 
 type actorDisk struct {

@@ -33,6 +33,7 @@ var (
 )
 
 func (n *host) begin() {
+	n.noteActors()
 	n.ended, n.written = false, n.digest()
 	n.process = n.run.config.Start(n.run.simulator, n.id, func(line []byte) {
 		n.run.printed += int64(len(line))
@@ -52,6 +53,14 @@ func (n *host) begin() {
 	}
 	if n.ahead != 0 {
 		n.process.SetClock(n.ahead)
+	}
+}
+
+// noteActors adds the actors of the node's current process to those that the run has had.
+func (n *host) noteActors() {
+	if p, ok := n.process.(*node.Simulated); ok {
+		paths, rejected := p.Overridden()
+		n.run.seen.Paths, n.run.seen.Rejected = append(n.run.seen.Paths, paths...), append(n.run.seen.Rejected, rejected...)
 	}
 }
 

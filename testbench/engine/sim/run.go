@@ -92,6 +92,8 @@ type Config struct {
 	// Attend is called every few thousand steps of the simulator, to show progress or to interrupt the run. It may be
 	// nil.
 	Attend func(*testbench.Conductor)
+
+	overrides []string // of the actors; each must match one by the end of the run
 }
 
 // Run makes a run and judges it. If it could not be made, the outcome's Err says why.

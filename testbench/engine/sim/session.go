@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/overrides"
 	"eddy/testbench"
 	"eddy/workload/checker"
 )
@@ -17,6 +18,7 @@ type Session struct {
 	simulator *actor.Simulator
 	nodes     []*host
 	conductor *testbench.Conductor
+	seen      overrides.Seen // filled only if the actors have overrides
 	over      bool
 	unchecked bool // the rules for actors are not checked
 	skews     int
@@ -220,6 +222,12 @@ func (s *Session) result() testbench.Run {
 		for _, a := range all {
 			run.Actors.Add(n.id, a)
 		}
+	}
+	if len(s.config.overrides) > 0 && run.Err == nil && !run.Interrupted {
+		for _, n := range s.nodes {
+			n.noteActors()
+		}
+		run.Err = s.seen.Check(s.config.overrides)
 	}
 	run.Violations = s.violations(&run)
 	if !run.Interrupted {

@@ -5,6 +5,7 @@ import (
 	"hash/fnv"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"eddy/testbench"
@@ -57,7 +58,7 @@ func (s Simulation) Command(more ...string) string {
 // Config returns the configuration of one run. Nodes log to logs, or nowhere if it is nil.
 func (s Simulation) Config(logs *Logs) Config {
 	if s.Programs == nil {
-		s.Actors.Logs = logs
+		s.Actors.Logs, s.Actors.Overrides = logs, slices.Concat(s.Actors.Overrides, s.Options.Overrides)
 		return s.Actors.Config(s.Meta)
 	}
 	var log func(id string, text []byte)

@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"bytes"
 	_ "embed"
 	"fmt"
 	"io"
@@ -28,6 +29,10 @@ const (
 // list below, the best first. The tooltip of a point has all its figures. The image needs no script or other file, and
 // supports light and dark mode.
 func (s Sweep) SVG(w io.Writer, title string, targets Targets) error {
+	if curves := new(bytes.Buffer); s.curves(curves) {
+		_, err := curves.WriteTo(w)
+		return err
+	}
 	d := s.drawing(targets)
 	d.page.Open(2*panelWidth, panelHeight+listLine*float64(len(d.order)+2), "Messages per op against latency", chart.Style(styleSheet))
 	median, most := s.latencies()

@@ -19,8 +19,8 @@ func change(before, now *Row, f Figure) contrast {
 	if x.N == 0 || y.N == 0 {
 		return contrast{}
 	}
-	old, u := f.log(x.Mean)
-	new, v := f.log(y.Mean)
+	old, u := f.log(before.typical(f))
+	new, v := f.log(now.typical(f))
 	c := contrast{n: min(x.N, y.N), mean: new - old}
 	if math.Abs(c.mean) <= negligible {
 		return contrast{n: c.n}
@@ -74,7 +74,7 @@ func (s Sweep) Against(earlier Sweep) string {
 	for n, f := range figures {
 		c := column{heading: about[f].heading + f.unit(), left: true}
 		for i, rows := range both {
-			c.cells = append(c.cells, changed(f, rows[0].Figures[f].Mean, rows[1].Figures[f].Mean, changes[f][i], limit))
+			c.cells = append(c.cells, changed(f, rows[0].typical(f), rows[1].typical(f), changes[f][i], limit))
 		}
 		if n > 0 && least(append(columns, c)) > tableWidth {
 			break
@@ -94,12 +94,12 @@ func (s Sweep) Against(earlier Sweep) string {
 // changed describes a change that is sure if its chance is within a limit.
 func changed(f Figure, before, now float64, c contrast, limit float64) string {
 	switch {
-	case c.n == 0:
+	case c.n == 0 || math.IsNaN(before) || math.IsNaN(now):
 		return "-"
 	case c.same():
-		return number(toDigits(now, 3)) + " same"
+		return number(now) + " same"
 	}
-	text := fmt.Sprintf("%s → %s ", number(toDigits(before, 3)), number(toDigits(now, 3)))
+	text := fmt.Sprintf("%s → %s ", number(before), number(now))
 	switch {
 	case c.chance() > limit:
 		return text + "unsure"

@@ -25,7 +25,8 @@ import (
 //	interval,messages_per_op,messages_per_op_ci95,median_ms,median_ms_ci95,max_ms,max_ms_ci95,runs,invalid,note
 //	50ms,2.31,0.04,122,1.2,301,4.1,5,0,
 //
-// A ci95 is half the width of the interval. Figures that were not measured are empty. A skipped point has 0 runs, and
+// A figure is the geometric mean of the valid runs, as in the table. A ci95 is half the width of the 95 % interval of
+// their mean. Figures that were not measured are empty. A skipped point has 0 runs, and
 // the reason as its note. The other figures follow the note: programs may read the columns above by their position, so
 // new ones come last, after format, the version of the format.
 
@@ -35,8 +36,9 @@ const intervalSuffix = "_ci95"
 
 // csvFormat is the version of the file, in the column format. Files without that column have version 1.
 const (
-	csvFormat    = 1
-	formatColumn = "format"
+	csvFormat     = 1
+	formatColumn  = "format"
+	hottestColumn = "busiest_actor"
 )
 
 // The columns of the runs follow the first figures.
@@ -55,7 +57,7 @@ func (s Sweep) header() (names []string) {
 		}
 		names = append(names, about[f].column, about[f].column+intervalSuffix)
 	}
-	return append(names, formatColumn)
+	return append(names, formatColumn, hottestColumn, "busy_share")
 }
 
 // record returns the cells of a row.
@@ -65,9 +67,10 @@ func (r *Row) record() []string {
 		if i == figuresBeforeRuns {
 			cells = append(cells, strconv.Itoa(r.Runs), strconv.Itoa(r.Failed), r.Failure+r.Skipped)
 		}
-		cells = append(cells, cell(r.Figures[f].Mean, r.Figures[f].N, 1), cell(r.Figures[f].Half, r.Figures[f].N, 2))
+		cells = append(cells, cell(r.typical(f), r.Figures[f].N, 1), cell(r.Figures[f].Half, r.Figures[f].N, 2))
 	}
-	return append(cells, strconv.Itoa(csvFormat))
+	hottest, share := r.hottest()
+	return append(cells, strconv.Itoa(csvFormat), hottest, cell(share, 1, 1))
 }
 
 // WriteCSV writes the file.
@@ -101,7 +104,7 @@ func (s Sweep) WriteJSON(w io.Writer) error {
 				name += "_2" // the test and the strategy have a flag of this name
 			}
 			value, _ := json.Marshal(text) // a string is never refused
-			if n >= len(s.Axes) && name != "note" {
+			if n >= len(s.Axes) && name != "note" && name != hottestColumn {
 				value = []byte(cmp.Or(text, "null"))
 			}
 			fields = append(fields, fmt.Sprintf("%q:%s", name, value))

@@ -109,6 +109,16 @@ type Run struct {
 	Finding string           // of a valid run: what Maelstrom does not check
 	Busiest string           // the node and the actor of the deepest mailbox
 	Types   map[string]int64 // how often each type of message is in a sample of those between nodes
+
+	// Hottest is the actor that was busy for the largest share of the run, and BusyShare is that share. Only processes
+	// have them.
+	Hottest   string
+	BusyShare float64
+
+	// A search for the capacity has these too. Its Figures are those of the run with the highest rate that kept the bounds.
+	Curve          []LoadPoint
+	Limit          string // what prevented a higher rate
+	GeneratorLimit bool   // that was the load generator, not the nodes
 }
 
 // Collect summarizes the runs of a point. Only valid runs count for the figures.
@@ -139,6 +149,20 @@ func (r Row) measured(f Figure) (values []float64) {
 		}
 	}
 	return values
+}
+
+// hottest returns the actor that was the busiest in most runs of the row, and its median share in those runs.
+func (r *Row) hottest() (path string, share float64) {
+	shares := make(map[string][]float64)
+	for _, run := range r.Seeds {
+		if run.Hottest == "" {
+			continue
+		}
+		if shares[run.Hottest] = append(shares[run.Hottest], run.BusyShare); len(shares[run.Hottest]) > len(shares[path]) {
+			path = run.Hottest
+		}
+	}
+	return path, Median(shares[path])
 }
 
 // perOp returns the messages between nodes per operation, by type. Replies count as their requests.

@@ -1,15 +1,21 @@
 package sweep
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
+
+	"eddy/workload/report"
 )
 
 // Headline says which configuration won, by how much and how sure that is. It is empty for a single row.
 func (s Sweep) Headline() string {
 	order := s.ranked()
+	if text := s.unranked(); text != "" {
+		return text
+	}
 	if len(order) < 2 {
 		return ""
 	}
@@ -21,6 +27,9 @@ func (s Sweep) Headline() string {
 	if s.equal(order) {
 		return s.explainEqual()
 	}
+	if text, tied := s.tie(order); tied {
+		return text
+	}
 	text := superlative(objective)
 	switch {
 	case s.Goal.beyond(best) > 0:
@@ -29,7 +38,7 @@ func (s Sweep) Headline() string {
 	case s.Goal.Bounds != nil:
 		text = fmt.Sprintf("Best for %s", s.Goal)
 	}
-	text += fmt.Sprintf(": %s, with %s%s", s.label(best), number(toDigits(best.typical(objective), 3)), objective.unit())
+	text += fmt.Sprintf(": %s, with %s%s", s.label(best), number(best.typical(objective)), objective.unit())
 	next := 1
 	for next < len(order) && standings[order[next]].First == 1 && standings[order[next]].Last == 1 {
 		next++
@@ -53,6 +62,53 @@ func (s Sweep) Headline() string {
 	return text
 }
 
+// differing returns the figures in which some two rows surely differ. The probability that any of them is listed by
+// chance is at most 5 %.
+func (s Sweep) differing() (all []Figure) {
+	rows, lowest := s.made(), make(map[Figure]float64)
+	var chances []float64
+	for _, f := range s.measured() {
+		lowest[f] = 1
+		for n, i := range rows {
+			for _, j := range rows[:n] {
+				if c := compared(&s.Rows[i], &s.Rows[j], f); c.n > 0 && !c.same() && !c.alike(chance) {
+					chances, lowest[f] = append(chances, c.chance()), min(lowest[f], c.chance())
+				}
+			}
+		}
+	}
+	limit, _ := holm(chances, chance)
+	return slices.DeleteFunc(s.measured(), func(f Figure) bool { return lowest[f] > limit })
+}
+
+// tie describes valid rows that cannot be told apart by the goal, and names the figures in which they do differ. It
+// applies to runs of processes, whose noise would otherwise pick a winner, and to equal simulated runs of which some reject
+// messages.
+func (s Sweep) tie(order []int) (text string, tied bool) {
+	objective, best := s.Goal.Objective, &s.Rows[order[0]]
+	differing, level := s.differing(), true
+	for _, i := range order {
+		if s.Rows[i].Failed > 0 || s.Goal.beyond(&s.Rows[i]) > 0 {
+			return "", false
+		}
+		level = level && compared(best, &s.Rows[i], objective).same()
+	}
+	if processes := s.has(CPUPerThousand); slices.Contains(differing, objective) || !processes && !(level && slices.Contains(differing, RefusedMessages)) {
+		return "", false
+	}
+	if len(differing) == 0 && !level {
+		return fmt.Sprintf("No difference found: %s cannot tell the configurations apart.", report.Plural(best.Runs, "seed", "seeds")), true
+	}
+	text = fmt.Sprintf("No difference found in %s.", objective)
+	for _, f := range differing {
+		byValue := func(i, j int) int { return cmp.Compare(s.Rows[i].typical(f), s.Rows[j].typical(f)) }
+		low, high := &s.Rows[slices.MinFunc(order, byValue)], &s.Rows[slices.MaxFunc(order, byValue)]
+		text += fmt.Sprintf(" %s: %s%s with %s, %s with %s.", strings.ToUpper(f.String()[:1])+f.String()[1:],
+			number(low.typical(f)), f.unit(), s.label(low), number(high.typical(f)), s.label(high))
+	}
+	return text, true
+}
+
 // behind says why the next row is worse than the best.
 func (s Sweep) behind(best, next *Row) string {
 	text := fmt.Sprintf("The next, %s, ", s.label(next))
@@ -74,7 +130,7 @@ func (s Sweep) behind(best, next *Row) string {
 
 func (s Sweep) misses(r *Row) string {
 	b := s.Goal.missed(r)
-	return fmt.Sprintf("misses %s with %s%s.", b, number(toDigits(r.typical(b.Figure), 3)), b.unit())
+	return fmt.Sprintf("misses %s with %s%s.", b, number(r.typical(b.Figure)), b.unit())
 }
 
 // apart names the type of message of which the next row sends more than the best, if that is most of their difference.
@@ -95,6 +151,9 @@ func apart(best, next *Row) string {
 // equal reports whether all rows measured the same with every seed.
 func (s Sweep) equal(order []int) bool {
 	for _, i := range order[1:] {
+		if s.Rows[i].Failed > 0 {
+			return false
+		}
 		for _, f := range s.measured() {
 			if c := compared(&s.Rows[order[0]], &s.Rows[i], f); c.n > 0 && !c.same() {
 				return false

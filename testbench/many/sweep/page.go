@@ -21,7 +21,11 @@ var htmlPage string
 func (s Sweep) HTML(w io.Writer, title string, targets Targets) error {
 	var charts, table bytes.Buffer
 	median, most := s.latencies()
+	curves := s.curves(&charts)
 	for _, latency := range []Figure{median, most} {
+		if curves {
+			break
+		}
 		d := s.drawing(targets)
 		d.page.Open(panelWidth, panelHeight, "Messages per op against "+latency.String(), chart.Style(styleSheet))
 		d.panel(0, latency)

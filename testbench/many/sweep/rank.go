@@ -67,6 +67,12 @@ func (s Sweep) Standings() (all []Standing, seeds int) {
 			all[i].Against[f] = compared(&s.Rows[s.Baseline], &s.Rows[i], f)
 		}
 	}
+	// A row that the table lists later cannot have a better worst rank than an earlier one.
+	worst := 0
+	for _, i := range s.ranked() {
+		worst = max(worst, all[i].Last)
+		all[i].Last = worst
+	}
 	return all, seeds
 }
 
@@ -92,7 +98,8 @@ func (s Sweep) ranked() []int {
 }
 
 // Compare orders rows by the goal: rows without invalid runs first, then those whose typical values keep the bounds,
-// then the lowest objective, then the fewest messages. Of rows that miss bounds, the closest comes first.
+// then the lowest objective, then the fewest rejected messages and the fewest messages.
+// Of rows that miss bounds, the closest comes first.
 func (g Goal) Compare(a, b *Row) int {
 	invalid := func(r *Row) float64 { return float64(r.Failed) / float64(max(r.Runs, 1)) }
 	value := func(r *Row) float64 {
@@ -106,7 +113,7 @@ func (g Goal) Compare(a, b *Row) int {
 		return x
 	}
 	return cmp.Or(cmp.Compare(invalid(a), invalid(b)), cmp.Compare(g.beyond(a), g.beyond(b)), cmp.Compare(value(a), value(b)),
-		cmp.Compare(a.typical(MessagesPerOp), b.typical(MessagesPerOp)))
+		cmp.Compare(a.typical(RefusedMessages), b.typical(RefusedMessages)), cmp.Compare(a.typical(MessagesPerOp), b.typical(MessagesPerOp)))
 }
 
 // evidence returns the contrast on which it depends that a row is worse than another, which [Goal.Compare] puts before

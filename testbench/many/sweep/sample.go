@@ -97,21 +97,27 @@ func Measure(o *testbench.Outcome) Sample {
 		settles, s[MedianMs], s[MaxMs] = true, float64(q.MedianMs), float64(q.MaxMs)
 	}
 	real := o.Run.Usage != testbench.Usage{}
-	if a := o.Run.Actors; a.Handled > 0 && real {
-		s[HandlerUs] = float64(o.Run.Usage.CPU.Microseconds()) / float64(a.Handled)
-	} else if a.Handled > 0 {
+	if a := o.Run.Actors; a.Handled > 0 {
 		s[DeepestMailbox], s[RefusedMessages] = float64(a.Deepest), float64(a.Refused)
+		if real {
+			s[HandlerUs] = float64(o.Run.Usage.CPU.Microseconds()) / float64(a.Handled)
+		}
 	}
 	requests, any := o.Results.Latencies.Combined()
 	if any && (real || !settles) {
 		s[RequestMedianMs], s[RequestP99Ms] = requests.MedianMs, requests.P99Ms
 	}
 	if any && real {
-		s[PerSecond] = requests.PerSecond
+		if s[PerSecond] = requests.PerSecond; requests.PerSecond == 0 { // The run was shorter than a second.
+			s[PerSecond] = o.Run.PerSecond
+		}
 		s[CPUPerThousand] = o.Run.Usage.CPU.Seconds() / float64(o.Results.Stats.Count) * 1000
 		if o.Run.Usage.PeakBytes > 0 {
 			s[PeakMiB] = float64(o.Run.Usage.PeakBytes) / (1 << 20)
 		}
+	}
+	if l := o.Run.Load; l != nil {
+		s[PerSecond], s[RequestMedianMs], s[RequestP99Ms] = l.PerSecond, l.Median.Seconds()*1000, l.P99.Seconds()*1000
 	}
 	return s
 }

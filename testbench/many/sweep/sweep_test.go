@@ -127,11 +127,11 @@ func TestNewerFileIsRefusedAndAnOlderOneIsRead(t *testing.T) {
 	if err := s.WriteCSV(&text); err != nil {
 		t.Fatal(err)
 	}
-	newer := strings.ReplaceAll(text.String(), ",1\n", ",2\n")
+	newer := strings.ReplaceAll(text.String(), ",1,,\n", ",2,,\n")
 	if _, err := Read(strings.NewReader(newer)); err == nil || !strings.Contains(err.Error(), `format "2"`) {
 		t.Errorf("a newer file: %v", err)
 	}
-	older := strings.ReplaceAll(strings.ReplaceAll(text.String(), ",format\n", "\n"), ",1\n", "\n")
+	older := strings.ReplaceAll(strings.ReplaceAll(text.String(), ",format,busiest_actor,busy_share\n", "\n"), ",1,,\n", "\n")
 	if again, err := Read(strings.NewReader(older)); err != nil || fileOf(t, again) != fileOf(t, s) {
 		t.Errorf("a file without a format: %v\n%s", err, again.Table())
 	}
@@ -153,7 +153,7 @@ func TestForeignFilesAreRefusedInWords(t *testing.T) {
 	if err := example().WriteCSV(&text); err != nil {
 		t.Fatal(err)
 	}
-	saved := strings.Replace(text.String(), ",105,", ",NaN,", 1)
+	saved := strings.Replace(text.String(), ","+cell(example().Rows[0].typical(MedianMs), 1, 1)+",", ",NaN,", 1)
 	if _, err := Read(strings.NewReader(saved)); saved == text.String() || err == nil || !strings.Contains(err.Error(), `"NaN": expected a number`) {
 		t.Errorf("a figure that is no number: %v", err)
 	}

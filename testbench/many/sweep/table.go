@@ -50,13 +50,26 @@ func (s Sweep) table(width int) table {
 		t.columns = append(t.columns, c)
 	}
 	several := len(t.order) > 1
-	if several && standings[t.order[0]].Last > 0 {
+	if several && standings[t.order[0]].Last > 0 && s.unranked() == "" {
 		add(column{heading: "rank", left: true}, func(i int) string { return standings[i].text(s.Goal.Bounds == nil) })
 	}
 	for a, axis := range s.Axes {
 		add(column{heading: axis.Flag, left: true, wraps: true}, func(i int) string { return s.Rows[i].Values[a] })
 	}
+	busiest := column{heading: "busiest", left: true}
+	for _, i := range t.order {
+		if path, share := s.Rows[i].hottest(); path != "" {
+			busiest.cells = append(busiest.cells, fmt.Sprintf("%s %.0f %%", path, 100*share))
+		}
+	}
+	if len(busiest.cells) == len(t.order) && len(t.order) > 0 {
+		width -= busiest.width() + 2
+	}
 	for n, f := range s.important() {
+		if n > 0 && several && !slices.Contains(s.Goal.figures(), f) && s.uniform(f) {
+			t.left = append(t.left, f.String())
+			continue
+		}
 		before := len(t.columns)
 		heading, kept := about[f].heading+f.unit(), func(int) string { return "" }
 		if b := slices.IndexFunc(s.Goal.Bounds, func(b Bound) bool { return b.Figure == f }); b >= 0 {
@@ -72,11 +85,12 @@ func (s Sweep) table(width int) table {
 			case e.N == 0:
 				return "-"
 			case !several:
+				e.Mean = s.Rows[i].typical(f)
 				return e.String() + kept(i)
 			}
-			return fmt.Sprintf("%s%-*s", number(toDigits(s.Rows[i].typical(f), 4)), widest, kept(i))
+			return fmt.Sprintf("%s%-*s", number(s.Rows[i].typical(f)), widest, kept(i))
 		})
-		if n == 0 && several {
+		if n == 0 && several && s.unranked() == "" {
 			add(column{heading: "ratio"}, func(i int) string {
 				if i == s.Baseline {
 					return "baseline"
@@ -88,7 +102,16 @@ func (s Sweep) table(width int) table {
 			t.columns, t.left = t.columns[:before], append(t.left, f.String())
 		}
 	}
+	if len(busiest.cells) == len(t.order) && len(t.order) > 0 {
+		t.columns = append(t.columns, busiest)
+	}
 	return t
+}
+
+// uniform reports whether the table would show the same value of a figure in every row.
+func (s Sweep) uniform(f Figure) bool {
+	rows := s.made()
+	return !slices.ContainsFunc(rows, func(i int) bool { return number(s.Rows[i].typical(f)) != number(s.Rows[rows[0]].typical(f)) })
 }
 
 // least returns the width of columns if those with flags wrap.
@@ -121,7 +144,15 @@ func (s Standing) text(starred bool) string {
 func (s Sweep) important() []Figure {
 	median, most := s.latencies()
 	var once []Figure
-	for _, f := range slices.Concat(s.Goal.figures(), []Figure{median, most}, s.measured()) {
+	first := s.Goal.figures()
+	if s.has(CPUPerThousand) { // Processes have more figures than fit, so those that differ come first.
+		first = slices.Concat(first, s.differing(), []Figure{RequestP99Ms, CPUPerThousand})
+	}
+	rest := []Figure{median, most}
+	if slices.ContainsFunc(s.Rows, func(r Row) bool { return r.refusing() != nil }) {
+		rest = append(rest, RefusedMessages)
+	}
+	for _, f := range slices.Concat(first, rest, s.measured()) {
 		if !slices.Contains(once, f) {
 			once = append(once, f)
 		}
@@ -191,6 +222,9 @@ func (r Row) mistakes() (parts []string) {
 // note returns the mistakes of a point and its full mailboxes, or nothing.
 func (r Row) note() string {
 	parts := r.mistakes()
+	if run := r.limiting(); run != nil {
+		return strings.Join(append(parts, "the limit is "+run.Limit), "; ")
+	}
 	if deepest := r.refusing(); deepest != nil {
 		parts = append(parts, fmt.Sprintf("full mailboxes refused %s messages with seed %d; the deepest was that of %s",
 			number(deepest.Figures[RefusedMessages]), deepest.Seed, deepest.Busiest))

@@ -1,0 +1,66 @@
+package node
+
+import (
+	"os"
+	"slices"
+	"strings"
+
+	"eddy/actor"
+	"eddy/internal/overrides"
+)
+
+// ActorsVariable is the environment variable with the [Options.Actors] of a live node, separated by semicolons. They
+// apply after those of the program. `eddy test --actor` sets it.
+const ActorsVariable = "EDDY_ACTORS"
+
+func actorsAskedFor() []string {
+	return strings.FieldsFunc(os.Getenv(ActorsVariable), func(c rune) bool { return string(c) == overrides.Separator })
+}
+
+// overridesOf returns the system option for [Options.Actors], which have been checked. The option for the system
+// of the writer leaves out the pattern **, which means the actors of the service.
+func overridesOf(texts []string, output bool) actor.SystemOption {
+	all, _ := overrides.ParseAll(texts)
+	return func(s *actor.System) {
+		for _, o := range all {
+			if !output || o.Pattern != overrides.Everything {
+				actor.WithOverride(o.Pattern, o.Options...)(s)
+			}
+		}
+	}
+}
+
+// outputOptions are the options of the actor that writes a node's output.
+func outputOptions() []actor.Option {
+	return []actor.Option{actor.Capacity(writerCapacity), actor.Fixed(actor.WhenFull(actor.Wait), overrides.OutputReason), actor.Restarts(0, 0)}
+}
+
+// spawnLog is an observer that notes what is needed to check the overrides of a simulated node.
+type spawnLog struct {
+	actor.Observer
+	paths    map[string]bool
+	rejected []string
+}
+
+func (l *spawnLog) Record(r *actor.Record) {
+	switch {
+	case r.Kind == actor.RecordSpawn && r.Path != "":
+		l.paths[r.Path] = true
+	case r.Kind == actor.RecordOverrideRejected && !slices.Contains(l.rejected, r.Err.Error()):
+		l.rejected = append(l.rejected, r.Err.Error())
+	}
+	l.Observer.Record(r)
+}
+
+// Overridden returns the paths of all actors that the node has had, and the reasons why any of [Options.Actors] were
+// rejected. Both are empty for a node without that option.
+func (s *Simulated) Overridden() (paths, rejected []string) {
+	if s.spawns == nil {
+		return nil, nil
+	}
+	for path := range s.spawns.paths {
+		paths = append(paths, path)
+	}
+	slices.Sort(paths)
+	return paths, s.spawns.rejected
+}

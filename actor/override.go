@@ -1,0 +1,96 @@
+package actor
+
+import (
+	"fmt"
+	"path"
+	"time"
+)
+
+// WithOverride applies options to the actors whose paths match a pattern, after the options that they were spawned with.
+// It lets a program or its user tune actors without changing the code that spawns them. The pattern has the syntax of
+// [path.Match], so gossip/link/* matches gossip/link/n7; the pattern ** matches every actor. Later overrides take
+// precedence.
+//
+// An override does not change an option that the actor has marked as [Fixed]. The system reports the attempt with a
+// record of the kind [RecordOverrideRejected].
+func WithOverride(pattern string, opts ...Option) SystemOption {
+	return func(s *System) { s.overrides = append(s.overrides, override{pattern, opts}) }
+}
+
+type override struct {
+	pattern string
+	options []Option
+}
+
+// Fixed applies an option that sets the capacity, the overflow policy or [OnDemand], and protects that setting from
+// [WithOverride]. The reason is shown to whoever tries to override it. The pattern ** skips fixed settings silently.
+func Fixed(option Option, reason string) Option {
+	// An option sets a field if it gives the field the same value in two different sets of options.
+	a, b := option(options{capacity: -1, overflow: Reject}), option(options{capacity: -2, overflow: Wait, onDemand: true})
+	return func(o options) options {
+		fixed := fixedOptions{}
+		if o = option(o); o.fixed != nil {
+			fixed = *o.fixed
+		}
+		if a.capacity == b.capacity {
+			fixed.capacity = reason
+		}
+		if a.overflow == b.overflow {
+			fixed.overflow = reason
+		}
+		if a.onDemand == b.onDemand {
+			fixed.onDemand = reason
+		}
+		o.fixed = &fixed
+		return o
+	}
+}
+
+// fixedOptions holds the reason for each setting that cannot be overridden.
+type fixedOptions struct{ capacity, overflow, onDemand string }
+
+// OwnGoroutine gives a live actor a goroutine for its whole life. This is the default, so it is only useful to override
+// [OnDemand].
+func OwnGoroutine() Option {
+	return func(o options) options { o.onDemand = false; return o }
+}
+
+// ServiceTime sets the virtual time that the actor takes for each message on a [Simulator], in place of
+// [Simulator.Busy]. It has no effect on a live actor.
+func ServiceTime(d time.Duration) Option {
+	return func(o options) options { o.serviceTime, o.timed = max(d, 0), true; return o }
+}
+
+// overridden returns an actor's options after the system's overrides.
+func (s *System) overridden(actor string, o options) options {
+	for _, override := range s.overrides {
+		all := override.pattern == "**"
+		if matches, _ := path.Match(override.pattern, actor); !matches && !all {
+			continue
+		}
+		own := o
+		for _, option := range override.options {
+			o = option(o)
+		}
+		if own.fixed == nil {
+			continue
+		}
+		reject := func(setting, reason string) {
+			if !all {
+				s.record(Record{Kind: RecordOverrideRejected, Path: actor, Err: fmt.Errorf("the %s of %s is fixed: %s", setting, actor, reason)})
+			}
+		}
+		restore(&o.capacity, own.capacity, "mailbox", own.fixed.capacity, reject)
+		restore(&o.overflow, own.overflow, "overflow policy", own.fixed.overflow, reject)
+		restore(&o.onDemand, own.onDemand, "option on-demand", own.fixed.onDemand, reject)
+	}
+	return o
+}
+
+// restore undoes the change of a setting that is fixed for the given reason.
+func restore[T comparable](setting *T, fixed T, name, reason string, reject func(name, reason string)) {
+	if reason != "" && *setting != fixed {
+		*setting = fixed
+		reject(name, reason)
+	}
+}

@@ -1,0 +1,45 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+
+	"eddy/testbench/many/sweep"
+)
+
+func TestActorOptionsAreVariedByPath(t *testing.T) {
+	s, text := swept(t, "broadcast", "--node-count", "5", "--rate", "200", "--time-limit", "2", "--seeds", "3",
+		"--actor", "gossip/link/*:service-time=5ms", "--vary", "gossip/link/*:mailbox=1,256", "--", "--strategy", "flood")
+	if small, large := s.Rows[0].Figures[sweep.RefusedMessages].Mean, s.Rows[1].Figures[sweep.RefusedMessages].Mean; small == 0 || large != 0 {
+		t.Errorf("mailboxes of 1 and 256 rejected %v and %v messages", small, large)
+	}
+	if headline := s.Headline(); strings.Contains(headline, ": gossip/link/*:mailbox=1,") {
+		t.Errorf("the configuration that rejects messages wins: %s\n%s", headline, text)
+	}
+}
+
+func TestAConfigurationThatLosesValuesDiffers(t *testing.T) {
+	text, _ := inShell(t)("'my tools/eddy' bench broadcast --node-count 3 --time-limit 3 --seeds 2 --nemesis loss --loss-rate 0.6 " +
+		"--vary ack=none,each --quiet -- --strategy flood")
+	if strings.Contains(text, "No difference") || !strings.Contains(text, "ack=each, with") {
+		t.Error(text)
+	}
+}
+
+func TestWrongActorOptionsAreRejected(t *testing.T) {
+	t.Parallel()
+	run := inShell(t)
+	for command, want := range map[string]string{
+		"sim broadcast --time-limit 1 --no-store --actor 'gosip:mailbox=1'":                               "matched no actor on any node. The actors are: gossip,",
+		"sim g-counter --time-limit 1 --no-store -- --actor 'x/*:on-demand'":                              "The actors are: counter,",
+		"test echo --engine builtin --node-count 1 --time-limit 1 --metrics=50ms --actor 'ech:mailbox=2'": "--actor ech:mailbox=2: ",
+		"sim echo --actor 'stdout:overflow=reject'":                                                       "the overflow policy of stdout is fixed",
+		"sim echo --actor 'echo:mailbox=0'":                                                               "from 1 to",
+		"test echo --actor 'echo:service-time=1ms'":                                                       "simulator only",
+		"bench echo --goal 'throughput, p99 < 20ms'":                                                      "needs --engine builtin",
+	} {
+		if text, status := run("'my tools/eddy' " + command); status != 2 || !strings.Contains(text, want) {
+			t.Errorf("%s: status %d, expected %q in\n%s", command, status, want, text)
+		}
+	}
+}

@@ -1,0 +1,50 @@
+package cmdline
+
+import (
+	"fmt"
+
+	"github.com/spf13/pflag"
+
+	"eddy/internal/overrides"
+)
+
+// actorFlags are the flags with which a user configures the actors of any service.
+type actorFlags struct {
+	mailbox  int
+	overflow string
+	given    []string
+}
+
+// declareActorFlags declares those of --actor, --mailbox and --overflow that the service has not declared itself.
+func declareActorFlags(flags *pflag.FlagSet) *actorFlags {
+	f := &actorFlags{}
+	if flags.Lookup("actor") == nil {
+		flags.Var(actorOverrides(&f.given), "actor",
+			"change the options of the actors whose paths match, such as 'gossip/link/*:mailbox=16'; repeatable (docs/benchmarks.md)")
+	}
+	if flags.Lookup("mailbox") == nil {
+		flags.IntVar(&f.mailbox, "mailbox", 0, "capacity of every actor's mailbox, in messages (default: each actor's own)")
+	}
+	if flags.Lookup("overflow") == nil {
+		flags.StringVar(&f.overflow, "overflow", "", "what every full mailbox does: reject, drop-newest or drop-oldest (default: each actor's own)")
+	}
+	return f
+}
+
+// overrides returns the flags as values of --actor.
+func (f *actorFlags) overrides() (all []string, err error) {
+	if f.mailbox < 0 || f.mailbox > overrides.MailboxMax {
+		return nil, fmt.Errorf("--mailbox %d: expected a number of messages from 1 to %d", f.mailbox, overrides.MailboxMax)
+	} else if f.mailbox > 0 {
+		all = append(all, fmt.Sprint(overrides.Everything, ":mailbox=", f.mailbox))
+	}
+	if f.overflow != "" {
+		all = append(all, overrides.Everything+":overflow="+f.overflow)
+		if _, err := overrides.ParseAll(all); err != nil {
+			return nil, fmt.Errorf("--overflow %s: expected reject, drop-newest or drop-oldest", f.overflow)
+		}
+	}
+	all = append(all, f.given...)
+	_, err = overrides.ParseAll(all)
+	return all, err
+}

@@ -1,0 +1,178 @@
+package configurations
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"os"
+	"strings"
+	"time"
+
+	"eddy/testbench"
+	"eddy/testbench/engine/sim"
+	"eddy/testbench/many/sweep"
+	"eddy/workload/checker"
+)
+
+// Capacity is the goal "throughput": the highest rate of operations at which a configuration keeps bounds on the latency
+// of requests. A bound of 0 does not apply.
+type Capacity struct {
+	Median, P99, Max time.Duration
+	// RecoveryMax is the longest time between the load and the final reads. A search begins with less, to save time, and
+	// repeats a run with more if it was invalid.
+	RecoveryMax time.Duration
+}
+
+// ParseCapacity parses a goal such as "throughput, p99 < 20ms". It returns nil for a goal of another kind.
+func ParseCapacity(goal string) (*Capacity, error) {
+	parts := strings.Split(goal, ",")
+	if strings.TrimSpace(parts[0]) != "throughput" {
+		return nil, nil
+	}
+	c := &Capacity{}
+	bounds := map[string]*time.Duration{"median": &c.Median, "p99": &c.P99, "max": &c.Max}
+	for _, part := range parts[1:] {
+		name, limit, _ := strings.Cut(part, "<")
+		to := bounds[strings.TrimPrefix(strings.TrimSpace(name), "request-")]
+		d, err := time.ParseDuration(strings.ReplaceAll(strings.TrimPrefix(limit, "="), " ", ""))
+		if to == nil || err != nil || d <= 0 {
+			return nil, fmt.Errorf("%s: the goal throughput takes bounds on the median, p99 or max of request latencies, such as p99 < 20ms", strings.TrimSpace(part))
+		}
+		*to = d
+	}
+	if *c == (Capacity{}) {
+		return nil, fmt.Errorf("%s: without a bound any rate would do; add one, as in 'throughput, p99 < 20ms'", goal)
+	}
+	return c, nil
+}
+
+func (c *Capacity) keptBy(l *testbench.Load) bool {
+	within := func(latency, bound time.Duration) bool { return bound == 0 || latency < bound }
+	return l != nil && within(l.Median, c.Median) && within(l.P99, c.P99) && within(l.Max, c.Max)
+}
+
+func (c *Capacity) tightest() time.Duration {
+	bound := time.Duration(math.MaxInt64)
+	for _, d := range []time.Duration{c.Median, c.P99, c.Max} {
+		if d > 0 {
+			bound = min(bound, d)
+		}
+	}
+	return bound
+}
+
+// Parameters of the search, in operations per second and in ratios of rates.
+const (
+	rateFirst     = 1000
+	rateMin       = 20
+	rateMax       = 1e6
+	stepFirst     = 3    // while nothing is known about a configuration
+	stepLater     = 1.3  // from the result of its previous search
+	resolution    = 1.16 // the search ends when a kept and a broken rate are this close
+	recoveryFirst = 200 * time.Millisecond
+	saturated     = 0.75 // the busy share from which on a goroutine counts as the limit
+	disturbed     = 0.25 // the share of the CPU time from which on other processes count as the limit
+)
+
+// capacitySearch finds the capacity of one configuration, once for each seed.
+type capacitySearch struct {
+	goal     *Capacity
+	options  testbench.Options
+	run      func(o testbench.Options, interrupts <-chan os.Signal) testbench.Outcome
+	recovery time.Duration
+	previous float64 // the result of the previous search; 0 before the first
+
+	curve     []sweep.LoadPoint // of the latest search
+	limit     string
+	generator bool // the limit is the load generator or the machine
+}
+
+// find raises the rate until a bound breaks, and then bisects. It returns the run with the highest rate that kept the
+// bounds, or the first run that was invalid.
+func (s *capacitySearch) find(seed uint64, interrupts <-chan os.Signal) testbench.Outcome {
+	rate, step := float64(rateFirst), float64(stepFirst)
+	if s.previous > 0 {
+		rate, step = s.previous, stepLater
+	}
+	// A random offset keeps the results of different searches off a common grid, on which equal configurations could
+	// differ by one step every time.
+	rate *= math.Pow(resolution, rand.Float64()-0.5)
+	var kept, broken testbench.Outcome
+	low, high := 0.0, math.Inf(1)
+	for s.curve = nil; high/low > resolution && low < rateMax && high > rateMin; {
+		rate = math.Round(min(max(rate, rateMin), rateMax))
+		out := s.probe(seed, rate, interrupts)
+		if out.Err != nil || out.Interrupted || isInvalid(&out) {
+			return out
+		}
+		if s.goal.keptBy(out.Run.Load) && sim.Failure(&out) == "" {
+			low, kept = rate, out
+		} else {
+			high, broken = rate, out
+		}
+		switch {
+		case low == 0:
+			rate /= step
+		case math.IsInf(high, 1):
+			rate *= step
+		default:
+			rate = math.Sqrt(low * high)
+		}
+		step = min(step*step, stepFirst)
+	}
+	if s.limit, s.generator = s.limitOf(&broken); low == 0 {
+		broken.Err = fmt.Errorf("the bound breaks even at %d operations per second: %s", rateMin, s.limit)
+		return broken
+	}
+	s.previous = low
+	return kept
+}
+
+// isInvalid reports whether a run has found a mistake. An overloaded cluster whose requests fail has made none.
+func isInvalid(out *testbench.Outcome) bool {
+	r := &out.Results
+	return r.Workload != nil && r.Workload.Verdict() == checker.Invalid || len(r.Problems) > 0
+}
+
+func (s *capacitySearch) probe(seed uint64, rate float64, interrupts <-chan os.Signal) testbench.Outcome {
+	o := s.options
+	o.Seed, o.Rate, o.OpenLoop = seed, rate, true
+	for s.recovery = max(s.recovery, recoveryFirst); ; s.recovery *= 4 {
+		o.Recovery = min(s.recovery, s.goal.RecoveryMax)
+		out := s.run(o, interrupts)
+		if out.Err == nil && !out.Interrupted && isInvalid(&out) && o.Recovery < s.goal.RecoveryMax {
+			continue
+		}
+		if l := out.Run.Load; l != nil {
+			s.curve = append(s.curve, sweep.LoadPoint{Offered: rate, PerSecond: l.PerSecond, Median: l.Median, P99: l.P99})
+		}
+		return out
+	}
+}
+
+// limitOf says what has limited a run that broke the bound.
+func (s *capacitySearch) limitOf(out *testbench.Outcome) (limit string, generator bool) {
+	a, l, late := out.Run.Actors, out.Run.Load, max(out.Run.Late.P99, out.Run.Delivery.P99)
+	switch {
+	case l == nil:
+		return "the load generator, which offers no higher rate", true
+	case a.Refused > 0 && l.Unserved > 0:
+		return fmt.Sprintf("full mailboxes, which rejected %d messages, above all that of %s", a.Refused, a.Rejecting), false
+	case a.BusyShare >= saturated || a.BusyShare >= 0.5 && a.BusyShare > l.GeneratorBusy:
+		return fmt.Sprintf("actor %s, which was busy %.0f %% of the time", a.Hottest, 100*a.BusyShare), false
+	case l.OtherCPU > disturbed:
+		return fmt.Sprintf("the machine, where other processes used %.0f %% of the CPU time", 100*l.OtherCPU), true
+	case l.GeneratorBusy >= saturated:
+		return fmt.Sprintf("the load generator, which was busy %.0f %% of the time", 100*l.GeneratorBusy), true
+	case l.GeneratorCPU+l.NodesCPU >= saturated && l.GeneratorCPU > l.NodesCPU:
+		return fmt.Sprintf("the load generator, which used %.0f %% of the machine's CPU time, and the nodes %.0f %%", 100*l.GeneratorCPU, 100*l.NodesCPU), true
+	case l.GeneratorCPU+l.NodesCPU >= saturated:
+		return fmt.Sprintf("the machine's CPU time, of which the nodes used %.0f %%; the busiest actor, %s, was busy %.0f %% of the time",
+			100*l.NodesCPU, a.Hottest, 100*a.BusyShare), false
+	case late > s.goal.tightest()/2:
+		return fmt.Sprintf("the load generator, which was up to %v late because the machine was busy", late.Round(time.Millisecond)), true
+	case a.Hottest == "":
+		return "not known, because the nodes log no metrics", false
+	}
+	return fmt.Sprintf("no single actor; the busiest, %s, was busy %.0f %% of the time", a.Hottest, 100*a.BusyShare), false
+}

@@ -1,0 +1,61 @@
+// Package liveactors completes the outcome of a run of processes with what the nodes logged about their actors.
+package liveactors
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"os"
+	"slices"
+
+	"eddy/actor"
+	"eddy/internal/overrides"
+	"eddy/testbench"
+	"eddy/trace"
+)
+
+// Read sets out.Run.Actors from the metrics in the node logs. If one of the values of --actor was rejected, or matched no
+// actor, it sets out.Err.
+func Read(out *testbench.Outcome, actorFlags []string) {
+	if out.Err != nil || out.Interrupted || out.Meta.Dir == "" {
+		return
+	}
+	var seen overrides.Seen
+	if run, err := trace.Open(out.Meta.Dir); err == nil {
+		all, _ := run.Metrics(0, 0) // A log that cannot be read has no metrics.
+		for _, m := range all {
+			if seen.Paths = append(seen.Paths, m.Path); m.Path != "stdout" { // As in the simulator.
+				out.Run.Actors.Add(m.Node, actor.Stats{Path: m.Path, Received: uint64(m.Handled), Rejected: int(m.Rejected), Deepest: m.Deepest})
+			}
+		}
+		// The share is that of the time in which clients sent requests.
+		if loaded, _ := run.Metrics(0, out.Options.TimeLimit); len(loaded) > 0 {
+			most := slices.MaxFunc(loaded, func(a, b trace.ActorMetrics) int { return cmp.Compare(a.BusyShare(), b.BusyShare()) })
+			out.Run.Actors.Hottest, out.Run.Actors.BusyShare = most.Path, most.BusyShare()
+		}
+		for _, log := range run.Logs {
+			if len(actorFlags) > 0 {
+				seen.Rejected = append(seen.Rejected, rejections(log)...)
+			}
+		}
+	}
+	out.Err = seen.Check(actorFlags)
+}
+
+// rejections returns the reasons for the rejected overrides at the beginning of a log, where the actors are spawned.
+func rejections(log string) (reasons []string) {
+	file, err := os.Open(log)
+	if err != nil {
+		return nil
+	}
+	defer file.Close()
+	head := make([]byte, 4<<20)
+	n, _ := file.ReadAt(head, 0)
+	for line := range bytes.Lines(head[:n]) {
+		var fields struct{ Event, Error string }
+		if kind := string(actor.RecordOverrideRejected); bytes.Contains(line, []byte(kind)) && json.Unmarshal(line, &fields) == nil && fields.Event == kind {
+			reasons = append(reasons, fields.Error)
+		}
+	}
+	return reasons
+}

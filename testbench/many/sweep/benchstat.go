@@ -1,0 +1,60 @@
+package sweep
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"math"
+	"strings"
+	"unicode"
+)
+
+// benchUnits are the units of the figures in Go's benchmark format, and the factors that convert the figures to them.
+var benchUnits = [figures]struct {
+	unit   string
+	factor float64
+}{
+	MessagesPerOp: {"msgs/op", 1}, MedianMs: {"stable-median-sec", 1e-3}, MaxMs: {"stable-max-sec", 1e-3},
+	RequestMedianMs: {"request-median-sec", 1e-3}, RequestP99Ms: {"request-p99-sec", 1e-3}, PerSecond: {"ops/s", 1},
+	CPUPerThousand: {"cpu-sec/op", 1e-3}, PeakMiB: {"peak-B", 1 << 20}, ExcessP95Ms: {"excess-p95-sec", 1e-3},
+	ExcessMedianMs: {"excess-median-sec", 1e-3}, ExcessMaxMs: {"excess-max-sec", 1e-3}, DeepestMailbox: {"deepest-mailbox", 1},
+	RefusedMessages: {"rejected-msgs", 1}, HandlerUs: {"cpu-sec/msg", 1e-6},
+}
+
+// WriteBenchstat writes each valid run as a line of Go's benchmark format, which benchstat reads. The name of a line has
+// the workload, and a key for each axis, so `benchstat -col /mailbox FILE` compares the values of that axis.
+func (s Sweep) WriteBenchstat(w io.Writer, workload string) error {
+	var text bytes.Buffer
+	fmt.Fprintln(&text, "Unit ops/s better=higher")
+	for _, i := range s.made() {
+		name := "Benchmark_" + benchName(workload)
+		for a, axis := range s.Axes {
+			name += "/" + benchName(axis.Flag) + "=" + benchName(s.Rows[i].Values[a])
+		}
+		for _, run := range s.Rows[i].Seeds {
+			if run.Failure != "" {
+				continue
+			}
+			fmt.Fprint(&text, name, " 1")
+			for f, value := range run.Figures {
+				if !math.IsNaN(value) {
+					fmt.Fprintf(&text, " %.6g %s", value*benchUnits[f].factor, benchUnits[f].unit)
+				}
+			}
+			fmt.Fprintln(&text)
+		}
+	}
+	_, err := text.WriteTo(w)
+	return err
+}
+
+// benchName replaces the characters that have a meaning in the name of a benchmark or in benchstat's flags. A hyphen
+// before a final number would be taken for the number of CPUs.
+func benchName(text string) string {
+	return strings.Map(func(c rune) rune {
+		if unicode.IsLetter(c) || unicode.IsDigit(c) || c == '.' {
+			return c
+		}
+		return '_'
+	}, text)
+}
