@@ -2,6 +2,7 @@ package testbench
 
 import (
 	"bytes"
+	"slices"
 	"time"
 
 	"eddy/internal/histogram"
@@ -49,6 +50,17 @@ func (m *loadMeter) ended(worker int, done workload.Completion, now, timeout tim
 		latency = max(latency, timeout)
 	}
 	m.latencies.Add(latency)
+}
+
+// reservedOpsMax bounds the entries of the history for which an open-loop run allocates memory in advance.
+const reservedOpsMax = 1 << 20
+
+// reserveHistory allocates the history of an open-loop run, and returns the time after that. Growing it under load would
+// pause the generator for milliseconds, which would count as latency.
+func (c *Conductor) reserveHistory() (now time.Duration) {
+	expected := 2.1 * c.options.Rate * c.options.TimeLimit.Seconds() // An operation has two entries.
+	c.entries.history = slices.Grow(c.entries.history, int(min(expected, reservedOpsMax)))
+	return c.clock.Now()
 }
 
 // load returns the measurements of a run that is over, or nil if it was not open-loop.

@@ -57,6 +57,10 @@ func (c *Conductor) startMain() {
 		c.main.faults = now + 1 // the first operation must not depend on the faults
 	}
 	c.main.healing = c.nemesis.Final()
+	if c.options.OpenLoop {
+		now = c.reserveHistory()
+		c.main.cutoff = now + c.options.TimeLimit
+	}
 	c.rate.start(now)
 	for _, a := range c.asked {
 		c.runAction(a)

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"os"
 	"slices"
+	"time"
 
 	"eddy/actor"
 	"eddy/internal/overrides"
@@ -29,7 +30,11 @@ func Read(out *testbench.Outcome, actorFlags []string) {
 			}
 		}
 		// The share is that of the time in which clients sent requests.
-		if loaded, _ := run.Metrics(0, out.Options.TimeLimit); len(loaded) > 0 {
+		var from time.Duration
+		if len(out.History) > 0 {
+			from = out.History[0].Time
+		}
+		if loaded, _ := run.Metrics(from, from+out.Options.TimeLimit); len(loaded) > 0 {
 			most := slices.MaxFunc(loaded, func(a, b trace.ActorMetrics) int { return cmp.Compare(a.BusyShare(), b.BusyShare()) })
 			out.Run.Actors.Hottest, out.Run.Actors.BusyShare = most.Path, most.BusyShare()
 		}
