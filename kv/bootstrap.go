@@ -185,7 +185,7 @@ func (b *bootstrap) advance() {
 		accepted, alive = accepted+1, alive+1
 	}
 	if accepted < min(alive, len(b.proposed)/2+1) {
-		return // of the members that an earlier proposer chose, fewer than a majority may be alive
+		return // the quorum shrinks if most of an earlier proposer's members are dead
 	}
 	b.decided = b.proposed
 	for _, place := range b.members {

@@ -10,7 +10,7 @@ import (
 	"eddy/internal/testscale"
 )
 
-// bootstraps are the state machines of a cluster, and the messages under way between them.
+// bootstraps holds the bootstrap state machines of a cluster, and the messages in flight between them.
 type bootstraps struct {
 	at    []*bootstrap
 	next  uint64 // incarnation
@@ -50,7 +50,7 @@ func (b *bootstraps) collect(place int) {
 	b.at[place].out = nil
 }
 
-// deliver takes the message at i out of the queue, or leaves a copy there.
+// deliver delivers the message at index i. If keep is true, a copy stays in the queue.
 func (b *bootstraps) deliver(i int, keep bool) {
 	m := b.queue[i]
 	if !keep {
@@ -95,7 +95,7 @@ func TestKilledNodeFindsTheClusterItDoesNotBelongTo(t *testing.T) {
 	}
 }
 
-// Loss, repetition, any order and kills of a minority of the nodes never make two clusters.
+// Message loss, duplication, reordering and kills of a minority of the nodes never produce two clusters.
 func TestAtMostOneClusterBegins(t *testing.T) {
 	clusters, seeds := 0, testscale.Seeds(300, 1000, 3000)
 	for seed := range seeds {
@@ -141,7 +141,7 @@ func TestNodeKilledWithoutADiskRejoinsAndCountsAgain(t *testing.T) {
 	for i := range 30 {
 		c.must("n1", write(fmt.Sprint(i), "1"))
 	}
-	// One node after the other, the leader among them: in the end no incarnation of the beginning is left.
+	// Kill each node in turn, including the leader, so that none of the initial incarnations is left.
 	for _, id := range c.IDs {
 		c.Kill(id)
 		c.Simulator.Run(time.Second)

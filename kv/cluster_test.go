@@ -15,15 +15,15 @@ import (
 	"eddy/actor/node/nodetest"
 )
 
-// cluster has replicas n1, n2 ... with simulated disks, and follows who leads.
+// cluster runs the replicas n1, n2 and so on with simulated disks, and tracks the leader.
 type cluster struct {
 	*nodetest.Cluster
 	t      *testing.T
 	config Config
-	cut    map[string]bool                       // links, as "n1 n2"; each direction is one
-	drop   func(from string, m *pb.Message) bool // loses messages of Raft; nil for none
-	leads  string                                // sent the last append or heartbeat
-	term   uint64                                // of that message
+	cut    map[string]bool                       // links that are cut, such as "n1 n2"; one entry per direction
+	drop   func(from string, m *pb.Message) bool // selects Raft messages to drop; may be nil
+	leads  string                                // sender of the last append or heartbeat
+	term   uint64                                // term of that message
 	asked  int64
 	answer func(id int64, s reply) // called for each reply to a client
 }
@@ -55,7 +55,7 @@ func newCluster(t *testing.T, seed uint64, size int, config Config) *cluster {
 	return c
 }
 
-// inspect finds out who leads, and loses the messages that drop selects.
+// inspect records the current leader, and drops the messages that c.drop selects.
 func (c *cluster) inspect(line *nodetest.Message) []time.Duration {
 	var body raftBody
 	if line.Decode(&body) != nil {
@@ -110,7 +110,7 @@ func (c *cluster) do(id, body string) reply {
 	return c.replyOf(c.Await(c.ask(id, body)))
 }
 
-// must is do for a request that must succeed.
+// must is like do, but fails the test unless the request succeeds.
 func (c *cluster) must(id, body string) reply {
 	c.t.Helper()
 	s := c.do(id, body)
@@ -181,7 +181,7 @@ func TestLostForwardIsRepeatedAndAppliedOnce(t *testing.T) {
 	c.must("n1", write("1", "1"))
 	follower := c.Others(c.leads)[0]
 	drops, until := 0, c.Simulator.Elapsed()+400*time.Millisecond
-	// The leader takes the proposal, but the follower does not hear of it until it has made it again.
+	// The leader accepts the proposal, but the follower does not learn that until it has proposed it again.
 	c.drop = func(from string, m *pb.Message) bool {
 		drop := from == c.leads && c.Simulator.Elapsed() < until && placeOf(m.GetTo()) == slices.Index(c.IDs, follower)
 		if drop {

@@ -57,7 +57,7 @@ func TestSnapshotBesideTheWorkIsThatOfTheStore(t *testing.T) {
 	}
 }
 
-// A follower that was away for long gets a snapshot of a store that is too large to be made at once.
+// A follower that was down for a long time gets a snapshot of a store that is large enough to need the snapshotter.
 func TestFollowerCatchesUpWithALargeStore(t *testing.T) {
 	c := newCluster(t, 1, 3, Config{Data: "simulated", SnapshotEvery: 50, SnapshotBehind: 1})
 	c.Run(time.Second)

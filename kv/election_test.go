@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// A follower whose leader announced 7 ticks of silence stops at nothing but the timeout: 10 to 20 ticks after that, and
-// from the third attempt on twice as many.
+// After the leader announces 7 ticks of silence, a follower campaigns 10 to 20 ticks later. From the third attempt on,
+// it waits twice as long.
 func TestFollowerCampaignsAfterTheAnnouncedSilenceAndATimeout(t *testing.T) {
 	for seed := range uint64(100) {
 		e := election{rng: rand.New(rand.NewPCG(seed, 0)), timeout: 10}

@@ -87,7 +87,7 @@ func TestIdleLeaderSendsLittle(t *testing.T) {
 	c.Simulator.Run(3 * time.Second)
 	before, leads := c.Sent, c.leads
 	c.Simulator.Run(10 * time.Second)
-	// A heartbeat to each of two in 300 ms, and an answer to every second or third.
+	// Expect a heartbeat to each of the two followers every 300 ms, and a reply to every second or third.
 	if n := c.Sent - before; n > 110 || c.leads != leads {
 		t.Errorf("%d messages in ten seconds in which nothing happens, led by %s after %s", n, c.leads, leads)
 	}

@@ -9,7 +9,7 @@ import (
 	"eddy/actor/node"
 )
 
-// A node that wrote to a peer that is not up yet would not be heard again by Maelstrom.
+// Maelstrom stops reading from a node that sends to a peer which is not up yet.
 func TestNodeWithoutADiskIsQuietFirstAndRepliesToInitInTime(t *testing.T) {
 	w := actor.NewSimulator(1)
 	config := Config{}.filled()

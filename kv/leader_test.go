@@ -89,7 +89,7 @@ func TestIdleLeaderAsksAMajorityFirstAndTheOthersWhenItDoesNotReply(t *testing.T
 	tick(10)
 	tick(14)
 	tick(15)
-	entry() // the library repeats what it has no reply to
+	entry() // the library retransmits unacknowledged entries
 	tick(16)
 	if got, want := fmt.Sprint(story), "[10:n4 10:n5 15:n2 15:n3 16:n2 16:n3 16:n4 16:n5]"; got != want {
 		t.Errorf("messages by tick:\n%s, want\n%s", got, want)

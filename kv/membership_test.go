@@ -86,7 +86,7 @@ func TestARemovedNodeRefusesAsNoMemberUntilItIsAddedAgain(t *testing.T) {
 	c := newCluster(t, 3, 5, Config{})
 	c.must("n1", write("1", "1"))
 	c.must("n1", `"type":"remove_member","node":"n5"`)
-	c.do("n5", write("1", "5")) // by which the others see that it does not know
+	c.do("n5", write("1", "5")) // this shows the others that n5 does not know of its removal
 	c.Simulator.Run(time.Second)
 	for _, request := range []string{read("1"), write("1", "2"), cas("1", "1", "2")} {
 		if got := c.do("n5", request); got.Code != 40 {

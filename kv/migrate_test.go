@@ -174,7 +174,7 @@ func TestNodeWithoutADatabaseGetsTheDataFromTheOthers(t *testing.T) {
 	c.expect("n1", read(`"new"`), `1`)
 }
 
-// Two clusters have taken n0 for theirs. No order of the entries keeps what both have acknowledged.
+// Two different clusters both include n0. No order of the entries preserves everything that both have acknowledged.
 func TestNodesWhoseDataContradictsEndWithTheReason(t *testing.T) {
 	c := newSavingCluster(t, Config{})
 	c.expect("n1", write(`"new"`, "1"), "write_ok")

@@ -25,10 +25,11 @@ func TestReadsCostWhatTheirModePromises(t *testing.T) {
 		at       func(string, *cluster) string
 		min, max int
 	}{
-		{"index at the leader", ReadIndex, leader, 4, 4},          // heartbeats to as many as make a majority, and their answers
-		{"index at a follower", ReadIndex, follower, 4, 4},        // a question, which counts as its heartbeat, and its answer; another heartbeat
+		{"index at the leader", ReadIndex, leader, 4, 4}, // heartbeats to a majority, and their replies
+		// a request, which replaces its heartbeat, and one heartbeat; each with a reply
+		{"index at a follower", ReadIndex, follower, 4, 4},
 		{"lease at the leader", ReadLease, leader, 0, 0},          // nothing
-		{"lease at a follower", ReadLease, follower, 2, 2},        // a question and its answer
+		{"lease at a follower", ReadLease, follower, 2, 2},        // a request and its reply
 		{"through the log, at the leader", ReadLog, leader, 4, 4}, // as a write
 	} {
 		if n := cost(c.mode, c.at); n < c.min || n > c.max {

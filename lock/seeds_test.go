@@ -11,7 +11,7 @@ import (
 	workload "eddy/workload/lock"
 )
 
-// contended makes a run with two clients a node.
+// contended configures a run with two clients per node.
 func contended(nodes int) func(o *testbench.Options) {
 	return func(o *testbench.Options) { o.NodeCount, o.Concurrency, o.Rate = nodes, "2n", 50 }
 }

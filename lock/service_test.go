@@ -14,7 +14,7 @@ func cluster(t *testing.T) *nodetest.Cluster {
 	return c
 }
 
-// call sends a request, and returns the reply in short: the token, ok, or the code of the error.
+// call sends a request and summarises the reply as the token, ok, or the error code.
 func call(t *testing.T, c *nodetest.Cluster, node, fields string) string {
 	t.Helper()
 	m := c.Call(node, fields)
@@ -43,12 +43,13 @@ func TestALockHasOneHolderAtATimeAndTokensGrow(t *testing.T) {
 		{"n2", `"type":"release","lock":"a","token":1`, 0, "release_ok"},
 		{"n2", `"type":"renew","lock":"a","token":1`, 0, "error 22"},
 		{"n1", `"type":"acquire","lock":"a","ttl_ms":1000`, 0, "token 3"},
-		// Nobody has asked for it meanwhile, so nobody knows that it has run out: the first to ask begins to count.
+		// No client has requested the lock in the meantime, so no node knows that the lease has expired. The first
+		// request starts the count.
 		{"n2", `"type":"acquire","lock":"a","ttl_ms":1000`, 5 * time.Second, "error 22"},
 		{"n2", `"type":"acquire","lock":"a","ttl_ms":1000`, time.Second, "error 22"},
 		{"n2", `"type":"acquire","lock":"a","ttl_ms":1000`, 200 * time.Millisecond, "token 4"},
 		{"n1", `"type":"renew","lock":"a","token":3`, 0, "error 22"},
-		// A renewal begins the lease again for those who count.
+		// A renewal restarts the count on the other nodes.
 		{"n1", `"type":"acquire","lock":"a","ttl_ms":1000`, 0, "error 22"},
 		{"n2", `"type":"renew","lock":"a","token":4`, 900 * time.Millisecond, "renew_ok"},
 		{"n1", `"type":"acquire","lock":"a","ttl_ms":1000`, 900 * time.Millisecond, "error 22"},

@@ -25,7 +25,7 @@ import (
 	"eddy/workload"
 )
 
-// member is a node of a test's cluster, and what became of it.
+// member is a node in a test's cluster, and its outcome.
 type member struct {
 	said   chan string
 	cancel context.CancelFunc
@@ -54,7 +54,7 @@ func join(t *testing.T, c *Conn, n Node) *member {
 	return m
 }
 
-// end ends a node and gives what it has stats.
+// end stops a node and returns its statistics.
 func (m *member) end() (NodeStats, error) {
 	m.cancel()
 	err := <-m.ended
@@ -62,7 +62,7 @@ func (m *member) end() (NodeStats, error) {
 	return m.stats, err
 }
 
-// hears waits for a sentence.
+// hears waits until the node logs a message that contains want.
 func (m *member) hears(t *testing.T, want string) {
 	t.Helper()
 	for deadline := time.After(patience); ; {
@@ -80,14 +80,14 @@ func (m *member) hears(t *testing.T, want string) {
 	}
 }
 
-// ofActors is a node of Eddy's own.
+// ofActors returns a Run function for a service built on package node.
 func ofActors(s node.Service) func(io.Reader, io.Writer) error {
 	return func(in io.Reader, out io.Writer) error {
 		return node.Run(s, node.Options{In: in, Out: out, Log: zap.NewNop()})
 	}
 }
 
-// cluster3 are three nodes of a service, each with a connection of its own, ready.
+// cluster3 starts three nodes of a service, each with its own connection, and waits until they are ready.
 func cluster3(t *testing.T, a Access, name string, s func() node.Service) []*member {
 	t.Helper()
 	ids := []string{"n1", "n2", "n3"}
@@ -103,7 +103,7 @@ func cluster3(t *testing.T, a Access, name string, s func() node.Service) []*mem
 	return all
 }
 
-// scripted is a node that is a function of its lines.
+// scripted returns a Run function that calls f for each line of input.
 func scripted(f func(line string, say func(string))) func(io.Reader, io.Writer) error {
 	return func(in io.Reader, out io.Writer) error {
 		lines := bufio.NewScanner(in)
@@ -119,7 +119,7 @@ func broadcast() node.Service {
 	return gossip.Broadcast(gossip.Config{Dissemination: gossip.Batch, Interval: 20 * time.Millisecond, Retry: 100 * time.Millisecond})
 }
 
-// eventually tries until something is so.
+// eventually polls until the condition holds, or fails the test.
 func eventually(t *testing.T, what string, is func() bool) {
 	t.Helper()
 	for until := time.Now().Add(patience); !is(); time.Sleep(10 * time.Millisecond) {
@@ -304,15 +304,16 @@ func TestHostileMessagesToANodeAreRefusedAndCounted(t *testing.T) {
 	victim := must(attacker.nc.SubscribeSync("eddy.demo.n2.*"))(t)
 	hostile := 0
 	for _, wrong := range []struct{ subject, reply, body string }{
-		{"eddy.demo.n1", "", `{"type":"read"}`},                                      // replies to nobody
-		{"eddy.demo.n1", "eddy.demo.n2.n1", `{"type":"read"}`},                       // has n1 write to n2 in its name
+		{"eddy.demo.n1", "", `{"type":"read"}`}, // replies to nobody
+		// would make n1 send to n2 under its own name
+		{"eddy.demo.n1", "eddy.demo.n2.n1", `{"type":"read"}`},
 		{"eddy.demo.n1", "payroll.pay", `{"type":"read"}`},                           // or anywhere else
-		{"eddy.demo.n1", "eddy.inbox.x", `{"type":"init","node_id":"n9"}`},           // tells it who it is
+		{"eddy.demo.n1", "eddy.inbox.x", `{"type":"init","node_id":"n9"}`},           // would change the node's ID
 		{"eddy.demo.n1", "eddy.inbox.x", `not JSON`},                                 //
 		{"eddy.demo.n1", "eddy.inbox.x", `[1]`},                                      //
 		{"eddy.demo.n1", "eddy.inbox.x", `{"type":7}`},                               //
 		{"eddy.demo.n1", "eddy.inbox.x", `{"type":"a"}},{"x":{}`},                    // breaks out of the line
-		{"eddy.demo.n1", "eddy.inbox.x", `{"type":"a"},"src":"n2","body":{}`},        // forges its source so
+		{"eddy.demo.n1", "eddy.inbox.x", `{"type":"a"},"src":"n2","body":{}`},        // would forge its source
 		{"eddy.demo.n1.n9", "", `{"type":"read"}`},                                   // no node of this cluster
 		{"eddy.demo.n1.lin-kv", "", `{"type":"read_ok","in_reply_to":1,"value":1}`},  // a service
 		{"eddy.demo.n1.c1", "", `{"type":"read"}`},                                   // a client
@@ -407,7 +408,7 @@ func TestANodeThatDoesNotFitItsClusterIsRefused(t *testing.T) {
 	}
 }
 
-// Two nodes that start in the same instant find no running one. One of them must give way.
+// Two nodes that start simultaneously both find no running node. One of them must give way.
 func TestOnlyOneOfTwoNodesWithTheSameIDStarts(t *testing.T) {
 	t.Parallel()
 	s := serve(t)
@@ -465,7 +466,7 @@ func TestNodeThatExitsOrPrintsNonsenseIsReported(t *testing.T) {
 	}
 }
 
-// counterOnStore keeps its parts in seq-kv.
+// counterOnStore returns a counter that keeps its state in seq-kv.
 func counterOnStore() node.Service {
 	return counter.GCounter(counter.Config{Strategy: counter.Store, Write: counter.Through, Retry: 200 * time.Millisecond})
 }

@@ -18,8 +18,8 @@ import (
 	"eddy/workload"
 )
 
-// BenchmarkEcho asks an echo node again and again: over NATS and over pipes, one request at a time (its time is the
-// latency) and 64 at once. Server, node and client share this machine's processors.
+// BenchmarkEcho sends requests to an echo node over NATS and over pipes, both sequentially, which measures latency, and
+// 64 at a time. The server, the node and the client share this machine's CPUs.
 func BenchmarkEcho(b *testing.B) {
 	for _, atOnce := range []int{1, 64} {
 		b.Run(fmt.Sprintf("over=nats/at-once=%d", atOnce), func(b *testing.B) { echoOverNATS(b, atOnce) })
@@ -150,7 +150,7 @@ func BenchmarkMessages(b *testing.B) {
 						}
 						_, _ = out.Write(text)
 						for range min(64, b.N-batch) {
-							<-arrived // no more are on their way than a window
+							<-arrived // limit the messages in flight to one window
 						}
 					}
 				}

@@ -14,7 +14,7 @@ import (
 	"eddy/internal/testscale"
 )
 
-// cluster starts three servers that know each other, and gives their URLs.
+// cluster starts a cluster of three servers and returns their URLs.
 func cluster(t testing.TB) (servers []*server.Server, urls []string) {
 	t.Helper()
 	var routes []*url.URL
@@ -40,7 +40,7 @@ func cluster(t testing.TB) (servers []*server.Server, urls []string) {
 	}
 }
 
-// secondHalf has the second half of the jobs wait for a channel.
+// secondHalf makes the second half of the jobs wait until a channel is closed.
 func secondHalf(t *testing.T, jobs int, closed <-chan struct{}) func(job int) {
 	return func(job int) {
 		if job >= jobs/2 {

@@ -25,7 +25,7 @@ func TestAProgramIsTakenByItsHashOnly(t *testing.T) {
 	if _, err := c.Program(t.Context(), hash); err == nil || !strings.Contains(err.Error(), "has another hash") {
 		t.Error(err)
 	}
-	// Who asks puts the right one there again.
+	// Uploading the program again repairs the stored copy.
 	must(c.PutProgram(t.Context(), program))(t)
 	if got := must(c.Program(t.Context(), hash))(t); !bytes.Equal(got, program) {
 		t.Errorf("%d bytes come back", len(got))

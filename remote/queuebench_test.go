@@ -11,14 +11,14 @@ import (
 	"time"
 )
 
-// idle are jobs that are done at once: what is left is the cost of the queue.
+// idle is a set of jobs that finish immediately, so that only the cost of coordination remains.
 type idle struct{}
 
 func (idle) Do(job int) json.RawMessage      { return json.RawMessage("1") }
 func (idle) GiveUp(int, int) json.RawMessage { return json.RawMessage("0") }
 
-// BenchmarkRanges has ranges of one job go from the asker through the queue to workers and back. Its figure is what the
-// asker and the server could do for workers elsewhere, less what these workers here take of the same processors.
+// BenchmarkRanges sends single-job ranges from the coordinator to workers and back. It measures the throughput that the
+// coordinator and the server could offer remote workers, reduced by the CPU time that the local workers take.
 func BenchmarkRanges(b *testing.B) {
 	for _, workers := range []int{1, 2, 4, 16} {
 		b.Run(fmt.Sprintf("workers=%d", workers), func(b *testing.B) {
@@ -68,10 +68,10 @@ func BenchmarkRanges(b *testing.B) {
 	}
 }
 
-// processorTime is what this process has used of processors: unlike the clock it does not tell of the machine's other
-// work.
+// processorTime returns the CPU time of this process, which unlike elapsed time does not depend on the machine's other
+// load.
 func processorTime() time.Duration {
 	var used syscall.Rusage
-	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &used) // it does not fail for oneself
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &used) // cannot fail for RUSAGE_SELF
 	return time.Duration(used.Utime.Nano() + used.Stime.Nano())
 }

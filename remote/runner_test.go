@@ -19,7 +19,8 @@ import (
 	"eddy/internal/testscale"
 )
 
-// hostOf starts a host whose work is a line of shell, which no host of Eddy's takes, and gives what ends it.
+// hostOf starts a runner whose work is a shell command, which Eddy's own runners never accept. It returns a function
+// that stops the runner.
 func hostOf(t *testing.T, c *Conn, name string) (end func() RunnerStats) {
 	t.Helper()
 	h := Runner{Name: name, Build: testBuild, Log: func(string) {}, Command: func(work json.RawMessage, _ string) (*exec.Cmd, error) {
@@ -181,10 +182,10 @@ func TestDeadWorkerIsNotReportedAsExitOfTheNode(t *testing.T) {
 	worker := connect(t, s)
 	end := hostOf(t, worker, "one")
 	c := connect(t, s)
-	c.waits.silence = 3 * time.Second // the worker gives a sign every second
+	c.waits.silence = 3 * time.Second // the worker sends a heartbeat every second
 	b := bench(t, c, 1)
 	p := run(t, b, 0, "sleep 1000")
-	worker.nc.Close() // it still runs, and nobody hears of it
+	worker.nc.Close() // the worker keeps running, but is unreachable
 	if _, lost := p.Wait(); lost == nil || !strings.Contains(lost.Error(), "worker one has been silent for 3s") {
 		t.Error(lost)
 	}
@@ -227,7 +228,7 @@ func TestLostBytesEndAProcess(t *testing.T) {
 	s := serve(t)
 	hostOf(t, connect(t, s), "one")
 	b := bench(t, connect(t, s), 1)
-	for _, chunk := range []string{"x", ""} { // an empty one says how many came before it
+	for _, chunk := range []string{"x", ""} { // an empty chunk reveals how many were sent before it
 		in := run(t, b, 0, "cat >/dev/null")
 		must(0, in.nc.Publish(in.subject("in"), []byte("\x00\x00\x00\x00\x00\x00\x00\x07"+chunk)))(t) // as if seven messages had gone
 		if _, lost := in.Wait(); lost == nil || !strings.Contains(lost.Error(), "NATS lost a part of its input") {
@@ -241,7 +242,7 @@ func TestLostBytesEndAProcess(t *testing.T) {
 	}
 }
 
-// What NATS loses with its server must not look like a fault of the node or of its network.
+// Bytes that NATS loses in a server restart must not look like a fault of the node or its network.
 func TestAServerThatRestartsLosesNoBytesUnnoticed(t *testing.T) {
 	t.Parallel()
 	address := lastingAddress()

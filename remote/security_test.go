@@ -23,7 +23,7 @@ import (
 	"github.com/nats-io/nkeys"
 )
 
-// refused checks that a connection, or what opens its streams, fails with a sentence.
+// refused checks that connecting, or opening the sweep store, fails with an error that contains want.
 func refused(t *testing.T, a Access, want string) {
 	t.Helper()
 	c, err := Connect(a)
@@ -52,7 +52,7 @@ func allowed(t *testing.T, a Access) {
 	eachOnce(t, got.taken, 20)
 }
 
-// foreign starts a server as others set one up, and returns its URL.
+// foreign starts a server that is configured independently of Eddy, and returns its URL.
 func foreign(t testing.TB, o server.Options) string { return foreignURL(t, startForeign(t, o)) }
 
 func startForeign(t testing.TB, o server.Options) *server.Server {

@@ -24,7 +24,7 @@ func storeOf(t *testing.T, c *Conn, cluster string) *store {
 	return must(c.openStore(t.Context(), cluster))(t)
 }
 
-// asks returns the body of a service's reply; empty for none.
+// asks sends a request to a service and returns the body of the reply, or "" if there is none.
 func (k *store) asks(ctx context.Context, service, body string) string {
 	var decoder wire.Decoder
 	m, err := decoder.Decode(fmt.Appendf(nil, `{"src":"n1","dest":%q,"body":%s}`, service, body))
@@ -38,7 +38,7 @@ func (k *store) asks(ctx context.Context, service, body string) string {
 	return string(line.Body)
 }
 
-// reply is what counts of a reply.
+// reply holds the fields of a reply that the tests compare.
 type reply struct {
 	Type  string
 	Code  int
@@ -58,7 +58,7 @@ func TestTheStoreAnswersAsTheTestBenchDoes(t *testing.T) {
 		`"` + strings.Repeat("long ", 1000) + `"`, `"` + strings.Repeat("long ", 1000) + `."`}
 	value := func() string { return values[rng.IntN(len(values))] }
 	for _, name := range []string{"lin-kv", "seq-kv", "lww-kv"} {
-		played := service.New("lin-kv") // the strictest: all of them may answer so
+		played := service.New("lin-kv") // the strictest model; its replies are valid for every service
 		for i := range 600 {
 			var body string
 			switch rng.IntN(4) {
@@ -142,14 +142,14 @@ func TestAStoreWithoutJetStreamSaysSo(t *testing.T) {
 	cluster3(t, Access{URL: url}, "demo", broadcast) // needs none
 }
 
-// register is a key of lin-kv: what may be asked of it in which order.
+// register is the Porcupine model of one key in lin-kv.
 var register = porcupine.Model{
 	Partition: nil,
 	Init:      func() any { return "" },
 	Step: func(state, input, output any) (bool, any) {
 		held, in, out := state.(string), input.(asksKey), output.(reply)
 		switch {
-		case out.Type == "": // nobody knows
+		case out.Type == "": // the outcome is unknown
 			if in.kind == "write" || in.kind == "cas" && held == in.from {
 				return true, in.to
 			}
@@ -231,7 +231,7 @@ func TestLinKVStaysLinearizableWhileItsLeaderIsKilled(t *testing.T) {
 	if known < requests {
 		t.Errorf("only %d of %d requests are answered with success", known, askers*requests)
 	}
-	for i := range all { // indefinite ones overlap with all that follow, for their client is another one then
+	for i := range all { // an indefinite operation overlaps with all later ones, so its client gets a new ID
 		if all[i].Return == int64(time.Hour) {
 			all[i].ClientId = 100 + i
 		}

@@ -19,7 +19,7 @@ import (
 
 func TestMain(m *testing.M) {
 	flag.Parse()
-	if err := flag.Set("test.parallel", "16"); err != nil { // most tests wait and hardly use the processor
+	if err := flag.Set("test.parallel", "16"); err != nil { // most tests wait and use little CPU time
 		panic(err)
 	}
 	if _, err := serverProgram(); err != nil { // builds it before tests ask for it together
@@ -49,9 +49,9 @@ func serve(t *testing.T) *Server {
 	return s
 }
 
-// lastingAddress returns an address for a server that restarts. Its port is below those that systems give to connections
-// and to port 0, so nobody takes it while the server is away. It is tried with a connection: a port on which a test
-// listens is held for a moment by each process that another test starts meanwhile.
+// lastingAddress returns an address for a server that restarts. Its port is below the ephemeral range, so nothing else
+// takes it while the server is down. It is probed by dialling rather than by listening, because any process that
+// another test forks in the meantime would briefly hold a listening port.
 func lastingAddress() string {
 	for {
 		address := fmt.Sprint("127.0.0.1:", 10_000+(os.Getpid()*8+int(lastingPorts.Add(1)))%6_000)
@@ -65,7 +65,7 @@ func lastingAddress() string {
 
 var lastingPorts atomic.Int32
 
-// patience is how long a test waits for what comes at once on an idle machine.
+// patience is the timeout for events that happen immediately on an idle machine.
 const patience = 30 * time.Second
 
 // receive receives from a channel, or ends the test if nothing comes.
@@ -96,10 +96,10 @@ func connect(t *testing.T, s *Server) *Conn {
 	return c
 }
 
-// counting are jobs whose results are their numbers.
+// counting is a set of jobs, each of which returns its own number.
 type counting struct {
 	done  []atomic.Int32 // how often each was done
-	delay time.Duration  // of each
+	delay time.Duration  // duration of each job
 	hold  func(job int)  // returns when a job may begin; may be nil
 }
 
@@ -116,7 +116,7 @@ func (c *counting) GiveUp(job, times int) json.RawMessage {
 	return json.RawMessage(fmt.Sprintf(`"given up after %d"`, times))
 }
 
-// work starts a worker, and gives what ends it and waits for that.
+// work starts a worker, and returns a function that stops it and waits for it to exit.
 func work(t *testing.T, c *Conn, name string, jobs Jobs, change func(*Worker)) (end func() WorkerStats) {
 	t.Helper()
 	w := Worker{Name: name, Build: testBuild, Cores: 2, Log: func(string) {},
@@ -146,7 +146,7 @@ func work(t *testing.T, c *Conn, name string, jobs Jobs, change func(*Worker)) (
 	return end
 }
 
-// asked is what an asker got.
+// asked records what the handler of a sweep received.
 type asked struct {
 	id    string
 	taken []int
@@ -154,7 +154,7 @@ type asked struct {
 	last  SweepStatus
 }
 
-// ask has jobs done, and checks that each result is that of its job.
+// ask runs a sweep, and checks that each result belongs to its job.
 func ask(t *testing.T, c *Conn, o Sweep, resume string, take func(job int) bool, attend func(SweepStatus) bool, heed ...func(string)) (asked, error) {
 	t.Helper()
 	var got asked
@@ -182,7 +182,7 @@ func ask(t *testing.T, c *Conn, o Sweep, resume string, take func(job int) bool,
 	return got, err
 }
 
-// eachOnce checks that every job of so many was taken once.
+// eachOnce checks that the result of every job was received exactly once.
 func eachOnce(t *testing.T, taken []int, jobs int) {
 	t.Helper()
 	sorted := slices.Sorted(slices.Values(taken))
@@ -357,7 +357,7 @@ func TestAWorkerOfAnotherBuildRefusesByName(t *testing.T) {
 	}
 }
 
-// visitors asks for a range again and again, each time as another worker, and then starts a real one.
+// visitors repeatedly requests a range, each time as a different worker, and then starts a real worker.
 func visitors(t *testing.T, s *Server, c *counting, leave bool, count int) (asked, error) {
 	asker, visitor := connect(t, s), connect(t, s)
 	if !leave {
@@ -403,7 +403,7 @@ func TestRangeThatKillsItsWorkersIsAbandoned(t *testing.T) {
 	}
 }
 
-// A range that workers return because they stop has killed nobody.
+// A range that stopping workers hand back does not count as having killed them.
 func TestReturnedRangeIsDoneByTheNextWorker(t *testing.T) {
 	t.Parallel()
 	c := &counting{done: make([]atomic.Int32, 1)}

@@ -17,7 +17,8 @@ var (
 	f *testing.F
 )
 
-// A thousand simulated clusters. The first failure is shrunk and printed with the command that repeats it.
+// This runs a thousand simulated clusters. The first failure is shrunk, and printed with the command that reproduces
+// it.
 func ExampleRun() {
 	simtest.Run(t, simtest.Cluster{
 		Service:  echo.Service,

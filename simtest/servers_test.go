@@ -29,7 +29,7 @@ func TestRealServersStayLinearizable(t *testing.T) {
 	for _, server := range []string{"etcd", "hashicorp-raft"} {
 		for _, fault := range []string{"partition", "kill", "process", "pause", "loss", "disk"} {
 			t.Run(server+"/"+fault, func(t *testing.T) {
-				var first sync.Map // what came of each seed
+				var first sync.Map // the outcome of each seed
 				c := simtest.Cluster{
 					Program: "../examples/" + server, Workload: linkv.New(), Nodes: 3, LatencyMs: 5,
 					Faults: []string{fault}, FaultInterval: 3 * time.Second, Seeds: serverSeeds,

@@ -14,7 +14,7 @@ import (
 	"eddy/workload/linkv"
 )
 
-// recorder is a test that goes on after it has failed, and keeps what it was told.
+// recorder is a testing.TB that records failures and messages instead of reporting them.
 type recorder struct {
 	testing.TB
 	told   strings.Builder

@@ -12,8 +12,8 @@ import (
 	"eddy/internal/testscale"
 )
 
-// storm writes a key each in transactions while all nodes are killed again and again and syncs fail now and then, and
-// counts the acknowledged writes that some node does not have in the end.
+// storm writes a different key in each transaction while all nodes are repeatedly killed and syncs occasionally fail.
+// It counts the acknowledged writes that some node is missing at the end.
 func storm(t *testing.T, seed uint64, config Config) (acknowledged, lost int) {
 	config.Journal.Dir, config.Journal.SnapshotBytes = "simulated", 2000
 	c := nodetest.Empty(t, seed, Service(config))
@@ -83,7 +83,7 @@ func TestTransactionsAreLostByAWrongJournal(t *testing.T) {
 	}
 }
 
-// Nodes with disks send each other after a restart the transactions of the last moments, and not all registers.
+// After a restart, nodes with disks exchange only their most recent transactions, not all registers.
 func TestRestartedNodesResumeWhereTheyWere(t *testing.T) {
 	const transactions, missed = 600, 20
 	for _, strategy := range []Strategy{Transactions, Writes} {
@@ -126,8 +126,8 @@ func TestRestartedNodesResumeWhereTheyWere(t *testing.T) {
 	}
 }
 
-// A clock may run ahead of what is on the disk: n1 has heard of later transactions of n0, and forgets them when it is
-// killed. What it writes then is earlier than what n0 has, and n0 must get it all the same.
+// A Lamport clock may run ahead of the disk. Here n1 sees later transactions from n0, and forgets them when it is
+// killed. Its next write then has an earlier time than n0's writes, but n0 must still receive it.
 func TestRestartedNodeWithAnOlderClockIsHeard(t *testing.T) {
 	c := nodetest.Empty(t, 1, Service(Config{Journal: journal.Options{Dir: "simulated"}}))
 	c.IDs = []string{"n0", "n1"}

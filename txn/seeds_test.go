@@ -13,8 +13,8 @@ import (
 	judged "eddy/workload/txn"
 )
 
-// Whole transactions, applied at once, are read atomic, with every client served; and when the faults are over all
-// nodes show the same.
+// Transactions that are applied atomically are read atomic and totally available, and all nodes converge once the
+// faults stop.
 func TestReplicatedTransactionsAreReadAtomicAndConverge(t *testing.T) {
 	t.Parallel()
 	simtest.Run(t, simtest.Cluster{

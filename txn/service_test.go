@@ -28,7 +28,7 @@ func TestKeysAndValuesAreAnyJSON(t *testing.T) {
 	c.Healthy()
 }
 
-// What is wrong with a transaction is found before any of it happens.
+// An invalid transaction is rejected before any part of it takes effect.
 func TestTransactionThatMakesNoSenseChangesNothing(t *testing.T) {
 	c := newCluster(t, Config{}, 1)
 	for _, wrong := range []struct{ txn, code, says string }{
@@ -59,8 +59,8 @@ func TestWritesReachEveryNode(t *testing.T) {
 	}
 }
 
-// Of two writes to a key that knew nothing of each other the same one stays everywhere; and one that has seen another
-// comes after it, whatever the clocks say.
+// Of two concurrent writes to a key, the same one wins on every node. A write that has seen another one wins over it,
+// regardless of the nodes' clocks.
 func TestLastWriteIsTheSameOnEveryNode(t *testing.T) {
 	c := newCluster(t, Config{}, 3)
 	for range 5 {
@@ -90,13 +90,14 @@ func TestIdleClusterIsSilent(t *testing.T) {
 	if c.Sent != before {
 		t.Errorf("%d messages in an idle minute", c.Sent-before)
 	}
-	// A greeting and an acknowledgement a pair of nodes, then one batch and one acknowledgement for each peer.
+	// Expect a handshake and an acknowledgement for each pair of nodes, then one batch and one acknowledgement for each
+	// peer.
 	if before > 12 {
 		t.Errorf("%d messages for one transaction on 3 nodes", before)
 	}
 }
 
-// A batch each way and interval carries everything, acknowledgements included.
+// One batch per direction and interval carries everything, including acknowledgements.
 func TestBatchesAreAsManyAsIntervalsWhateverTheRate(t *testing.T) {
 	c := newCluster(t, Config{}, 2)
 	c.ask("n0", `[["w",0,0]]`)
@@ -141,7 +142,7 @@ func TestWhatAPartitionHeldBackIsSentAgain(t *testing.T) {
 	}
 }
 
-// Acknowledgements can be lost while everything else comes: then the peer has more than what it is probed with.
+// If only acknowledgements are lost, the peer already has more than the sender probes it with.
 func TestLostAcknowledgementsDoNotStopALink(t *testing.T) {
 	for _, strategy := range []Strategy{Transactions, Writes} {
 		c := newCluster(t, Config{Strategy: strategy, BatchBytes: 1}, 2)
@@ -165,7 +166,7 @@ func TestLostAcknowledgementsDoNotStopALink(t *testing.T) {
 	}
 }
 
-// Messages that overtake each other are not taken for lost ones.
+// Reordered messages are not mistaken for lost ones.
 func TestReorderedMessagesCostLittle(t *testing.T) {
 	for _, strategy := range []Strategy{Transactions, Writes} {
 		c := newCluster(t, Config{Strategy: strategy}, 2)
@@ -187,7 +188,7 @@ func TestReorderedMessagesCostLittle(t *testing.T) {
 	}
 }
 
-// Nobody keeps more than so much for a node that is away: it is given all there is when it comes back.
+// The queue for an unreachable node is bounded. If it overflows, the node is sent the whole state when it returns.
 func TestLongAbsenceIsMadeGoodByTheWholeState(t *testing.T) {
 	c := newCluster(t, Config{QueueMax: 10}, 2)
 	c.ask("n1", `[["w",7,7]]`)
@@ -206,7 +207,7 @@ func TestLongAbsenceIsMadeGoodByTheWholeState(t *testing.T) {
 	c.Healthy()
 }
 
-// A node that was killed has nothing, and is given back what its peers have heard, though nobody writes any more.
+// A killed node recovers the writes that its peers had received, even if there are no new writes.
 func TestKilledNodeGetsBackWhatItsPeersKnow(t *testing.T) {
 	c := newCluster(t, Config{}, 3)
 	c.ask("n0", `[["w",1,1],["w",2,1]]`)
@@ -214,7 +215,8 @@ func TestKilledNodeGetsBackWhatItsPeersKnow(t *testing.T) {
 	c.Run(3 * time.Second)
 	c.Restart("n0")
 	c.Run(time.Millisecond)
-	c.expect("n0", `[["r",1,null]]`, `[["r",1,null]]`) // the first that comes: it has said nothing to anybody yet
+	// the first message since the restart, so no handshake has happened yet
+	c.expect("n0", `[["r",1,null]]`, `[["r",1,null]]`)
 	c.Run(3 * time.Second)
 	c.expect("n0", `[["r",1,null],["r",2,null]]`, `[["r",1,1],["r",2,2]]`)
 	c.ask("n0", `[["w",1,5]]`)
@@ -223,7 +225,7 @@ func TestKilledNodeGetsBackWhatItsPeersKnow(t *testing.T) {
 	c.Healthy()
 }
 
-// A transaction's writes are there together, also when the message before theirs was lost.
+// A transaction's writes become visible together, even if the preceding message was lost.
 func TestOthersSeeTransactionsWholeAndInOrder(t *testing.T) {
 	c := newCluster(t, Config{}, 2)
 	c.ask("n0", `[["w",0,0]]`)

@@ -9,7 +9,7 @@ import (
 	"eddy/actor/node/nodetest"
 )
 
-// generated returns the ids of a node that is killed between any two of them, with its clock set elsewhere each time.
+// generated returns the IDs from a node that is repeatedly killed, and restarts with a different clock each time.
 func generated(t *testing.T, seed uint64, o journal.Options) (ids []int64) {
 	o.Dir = "simulated"
 	l := nodetest.Empty(t, seed, Service(Config{Strategy: Snowflake, Journal: o}))

@@ -9,7 +9,7 @@ import (
 	"eddy/workload/history"
 )
 
-// The same operation again and again.
+// This workload always performs the same operation.
 func ExampleAlways() {
 	w := workload.Workload{
 		Name:         "ticket",
@@ -27,14 +27,14 @@ func unchecked(history.History, history.Pairing, checker.Options) (checker.Workl
 	return nil, nil, nil
 }
 
-// keys makes operations that carry something: a key, as JSON.
+// keys generates operations whose value is a key.
 type keys struct{}
 
 func (keys) Next(rng *rand.Rand) workload.Invocation {
 	return workload.Invocation{F: "acquire", Value: fmt.Appendf(nil, `"k%d"`, rng.IntN(3))}
 }
 
-// A request with a field, and a reply with a field of a kind of one's own.
+// This call has a field in its request, and a field of a custom kind in its reply.
 func ExampleCall() {
 	boolean := &workload.Kind{Form: "true or false", Not: "true or false", Admits: func(value []byte) bool {
 		return string(value) == "true" || string(value) == "false"
@@ -50,7 +50,7 @@ func ExampleCall() {
 	// true
 }
 
-// Two operations by turns: adds of 0, 1, 2 and so on, and reads.
+// This generator mixes reads with adds of 0, 1, 2 and so on.
 func ExampleMix() {
 	rng := rand.New(rand.NewPCG(1, 2))
 	g := workload.Mix(rng, &workload.Counting{F: "add"}, workload.Repeating{F: "read"})
@@ -71,7 +71,7 @@ func ExampleOnce() {
 	// Output: true
 }
 
-// A client of one's own makes requests of an operation, and understands the replies.
+// A custom client turns an operation into requests, and interprets the replies.
 func ExampleAsk() {
 	step := workload.Ask([]byte(`{"type":"take"`))
 	fmt.Printf("%s\n", step.Request(7))

@@ -101,6 +101,7 @@ type Counting struct {
 	next int64
 }
 
+// Next implements [Generator].
 func (c *Counting) Next(*rand.Rand) Invocation {
 	inv := Invocation{F: c.F, Value: strconv.AppendInt(nil, c.next, 10)}
 	c.next++
@@ -110,6 +111,7 @@ func (c *Counting) Next(*rand.Rand) Invocation {
 // Repeating is a generator that always returns the same operation.
 type Repeating Invocation
 
+// Next implements [Generator].
 func (r Repeating) Next(*rand.Rand) Invocation { return Invocation(r) }
 
 // Always returns a value for [Workload.NewGenerator] that uses g for every run. The generator must be stateless.

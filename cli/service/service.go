@@ -44,7 +44,7 @@ type Bug struct {
 	Name   string
 	Breaks string   // description of the bug, such as "a lease is held for too long"
 	Flags  []string // service flags under which the bug has an effect
-	Run    []string // run flags that replace [Service.Hunt] if the bug needs other faults
+	Run    []string // run flags that override [Service.Hunt] if the bug needs other faults
 }
 
 // Build returns the service that the parsed flags describe. It may return a [Warning] together with a usable service.
@@ -54,6 +54,7 @@ type Build func() (node.Service, error)
 // joins one error for each such flag.
 type Warning struct{ Unused error }
 
+// Error describes the flags that have no effect.
 func (w Warning) Error() string { return w.Unused.Error() }
 
 // BuildWith calls build. It converts a [Warning] into a list of sentences instead of returning it as an error.

@@ -8,7 +8,7 @@ import (
 	"eddy/actor/node/nodetest"
 )
 
-// cluster is some nodes with lin-kv and lww-kv, which hold one copy each.
+// cluster is a set of nodes with lin-kv and lww-kv, each of which has a single replica.
 type cluster struct {
 	*nodetest.Cluster
 	t    *testing.T
@@ -29,7 +29,7 @@ func newCluster(t *testing.T, config Config, nodes int) *cluster {
 	return c
 }
 
-// lose has messages to and from stores lost, by their type.
+// lose drops the messages to and from the stores whose type the function selects.
 func (c *cluster) lose(lost func(typ string) bool) {
 	c.Route = func(m *nodetest.Message) []time.Duration {
 		if (c.Stores[m.Dest] != nil || c.Stores[m.Src] != nil) && lost(m.Type()) {
@@ -39,7 +39,7 @@ func (c *cluster) lose(lost func(typ string) bool) {
 	}
 }
 
-// loseNothing heals the way to the stores.
+// loseNothing stops dropping messages to the stores.
 func (c *cluster) loseNothing() { c.Route = nil }
 
 // send has a node execute a transaction, and does not wait.

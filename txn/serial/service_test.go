@@ -36,7 +36,7 @@ func TestKeysAndElementsAreAnyJSON(t *testing.T) {
 	}
 }
 
-// What is wrong with a transaction is found before any of it happens.
+// An invalid transaction is rejected before any part of it takes effect.
 func TestTransactionThatMakesNoSenseChangesNothing(t *testing.T) {
 	for _, s := range strategies {
 		c := newCluster(t, Config{Strategy: s}, 1)
@@ -170,7 +170,7 @@ func TestTransactionThatAlwaysConflictsFailsDefinitely(t *testing.T) {
 	root, number := c.Stores["lin-kv"]["root"], 0
 	chunk := c.Stores["lww-kv"][strings.Trim(root, `"`)]
 	c.lose(func(typ string) bool {
-		if typ == "cas" { // somebody commits nothing, just before
+		if typ == "cas" { // another node makes an empty commit just before
 			number++
 			id := fmt.Sprint("other-", number)
 			c.Stores["lww-kv"][id], c.Stores["lin-kv"]["root"] = chunk, fmt.Sprintf("%q", id)

@@ -11,8 +11,8 @@ import (
 	"eddy/actor/node/wire"
 )
 
-// A tree that goes through JSON at every commit holds what a plain map holds, in the newest version and in every older
-// one.
+// A tree that is encoded and decoded at every commit holds the same data as a plain map, in its newest version and in
+// every older one.
 func TestTreeHoldsWhatAMapHolds(t *testing.T) {
 	for _, bytesMax := range []int{1, 60, 1 << 20} {
 		rng := rand.New(rand.NewPCG(1, 2))
@@ -47,7 +47,7 @@ func TestTreeHoldsWhatAMapHolds(t *testing.T) {
 	}
 }
 
-// What was committed is the same tree for who made it and for who reads it.
+// The node that commits a chunk and the nodes that read it see the same tree.
 func TestCommittedChunkIsWhatOthersRead(t *testing.T) {
 	changed := map[string]wire.Raw{}
 	for i := range 40 {
@@ -69,7 +69,7 @@ func TestCommittedChunkIsWhatOthersRead(t *testing.T) {
 	}
 }
 
-// A commit writes the way to what it changes, and no more.
+// A commit writes only the paths to the keys that it changes.
 func TestCommitToALargeTreeIsSmall(t *testing.T) {
 	all := map[string]wire.Raw{}
 	for i := range 10_000 {

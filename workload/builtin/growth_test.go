@@ -18,8 +18,8 @@ import (
 	"eddy/workload/history"
 )
 
-// BenchmarkCheck reports the processor time, the real time and the peak memory of `eddy check` for 100,000 and 1,000,000
-// operations of 20 clients.
+// BenchmarkCheck reports the CPU time, the elapsed time and the peak memory of `eddy check` for 100,000 and 1,000,000
+// operations by 20 clients.
 func BenchmarkCheck(b *testing.B) {
 	eddy := filepath.Join(b.TempDir(), "eddy")
 	if out, err := exec.Command("go", "build", "-o", eddy, "eddy/cmd/eddy").CombinedOutput(); err != nil {

@@ -37,7 +37,7 @@ func TestVerdictsAndFiguresAreMaelstroms(t *testing.T) {
 // ownKeys are the keys that only our results have.
 var ownKeys = map[string]bool{"repeated": true, "messages": true, "realtime-lags": true, "answered-fraction": true}
 
-// knossosKeys tell of the search that Maelstrom's checker made.
+// knossosKeys are the keys that describe the search in Maelstrom's checker.
 var knossosKeys = map[string]bool{"configs": true, "final-paths": true, "last-op": true}
 
 // compareTrees reports every key under which two trees differ.
@@ -47,7 +47,7 @@ func compareTrees(t *testing.T, path string, theirs, mine json.RawMessage) {
 		return // which cases are listed depends on how Clojure hashes keys: see TestCasesThatMaelstromListsAreFound
 	}
 	if path == "workload anomalies" && string(theirs) != "null" || path == "workload anomaly-types" && bytes.Contains(theirs, []byte("cycle-search-timeout")) {
-		return // which circles are shown is a matter of the search; their types are compared in package txn
+		return // the cycles shown depend on the search; package txn compares their types
 	}
 	if !bytes.HasPrefix(theirs, []byte("{")) || !bytes.HasPrefix(mine, []byte("{")) {
 		if canonicalFigure(path, theirs) != canonicalFigure(path, mine) {
@@ -81,8 +81,8 @@ func canonicalFigure(path string, raw json.RawMessage) string {
 	return history.Canonical(raw)
 }
 
-// The journal of messages is not recorded, so its counts are taken from Maelstrom's results; what is checked is what
-// becomes of them.
+// The message journal is not recorded, so the counts come from Maelstrom's results. The test checks the metrics derived
+// from them.
 func TestMessagesPerOperationAreMaelstroms(t *testing.T) {
 	for _, r := range workloadtest.Recordings(t) {
 		var theirs struct {
@@ -146,7 +146,7 @@ func TestMaelstromsResultsAreReadInOurForm(t *testing.T) {
 		if theirs.Net == nil || theirs.Net.Servers.MsgsPerOp == nil {
 			t.Errorf("%s: the network's figures were not read", r.Name)
 		}
-		// What was read and written again is still what Maelstrom said.
+		// Decoding and encoding must preserve Maelstrom's results.
 		again, err := json.Marshal(theirs.Workload)
 		if err != nil {
 			t.Fatal(err)

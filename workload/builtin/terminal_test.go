@@ -40,7 +40,7 @@ func golden(t *testing.T, name, text string) {
 	}
 }
 
-// recorded judges one of the recordings of the real Maelstrom.
+// recorded checks one of the recordings of the real Maelstrom.
 func recorded(t *testing.T, workload, name string, options checker.Options) (history.History, checker.Results) {
 	t.Helper()
 	dir := filepath.Join("../workloadtest/testdata/recordings", workload, name)
@@ -59,7 +59,7 @@ func recorded(t *testing.T, workload, name string, options checker.Options) (his
 	return h, r
 }
 
-// run judges a history given as lines of JSON, of which each lacks only its index.
+// run checks a history that is given as lines of JSON.
 func run(t *testing.T, workload string, options checker.Options, lines ...string) checker.Results {
 	t.Helper()
 	h, err := history.Read(strings.NewReader(strings.Join(lines, "\n")), "history")
@@ -197,8 +197,8 @@ func TestResultsAreWrittenWithMaelstromsKeys(t *testing.T) {
 	}
 }
 
-// An interrupted run ends with exit status 2: a verdict beside it would say something else, and lost values that were
-// only on their way would accuse a node.
+// An interrupted run exits with status 2. A verdict would contradict that status, and values that were still in flight
+// would wrongly be reported as lost.
 func TestReportOfAnInterruptedRunGivesNoVerdict(t *testing.T) {
 	for _, verdict := range []checker.Verdict{checker.Valid, checker.Unknown, checker.Invalid} {
 		var out strings.Builder

@@ -26,8 +26,8 @@ func TestTransactionIsOneUnderAnyName(t *testing.T) {
 	}
 }
 
-// Two nodes that each keep their writes to themselves are read-uncommitted, which is all that Maelstrom asks in
-// challenge 6a: that they never spoke to each other shows in what they answer after recovery only.
+// Two nodes that never replicate their writes satisfy read-uncommitted, which is all that Maelstrom requires in
+// challenge 6a. Only the reads after recovery reveal that they never communicated.
 func TestNodesThatNeverTalkAreInvalid(t *testing.T) {
 	lines := []string{
 		`0 0 invoke txn [["w",1,1],["r",2,null]]`, `1 0 ok txn [["w",1,1],["r",2,null]]`,
@@ -50,7 +50,7 @@ func TestNodesThatNeverTalkAreInvalid(t *testing.T) {
 	}
 }
 
-// A write that was acknowledged is lost if the key has the value again that the transaction had read.
+// An acknowledged write is lost if the key ends up with the value that its transaction had read.
 func TestReplacedValueAfterRecoveryIsALostWrite(t *testing.T) {
 	lines := compactLines([]string{
 		`0 0 invoke txn [["w",1,1]]`, `1 0 ok txn [["w",1,1]]`,
@@ -67,7 +67,7 @@ func TestReplacedValueAfterRecoveryIsALostWrite(t *testing.T) {
 	}
 }
 
-// Without strict the verdict is Maelstrom's, and the report tells what it passes over.
+// Without strict, the verdict is Maelstrom's, and the report lists the findings that Maelstrom ignores.
 func TestWhatMaelstromPassesOverIsToldAndDecidesOnlyStrictly(t *testing.T) {
 	diverged := compactLines([]string{
 		`0 0 invoke txn [["w",1,1],["r",2,null]]`, `1 0 ok txn [["w",1,1],["r",2,null]]`,
@@ -113,7 +113,7 @@ func TestNodesThatAgreeAfterRecoveryAreValid(t *testing.T) {
 	}
 }
 
-// What nobody could read did not converge, but it is no operation of the run.
+// A key that could not be read has not converged, but the failed read does not count as an operation of the run.
 func TestNodeThatDoesNotAnswerAfterRecoveryIsInvalid(t *testing.T) {
 	r, w := transactionsOf(t, "txn-rw-register", compactLines([]string{
 		`0 0 invoke txn [["w",1,1],["r",2,null]]`, `1 0 ok txn [["w",1,1],["r",2,null]]`,
@@ -149,7 +149,7 @@ func TestAnomaliesAreWrittenUnderMaelstromsNames(t *testing.T) {
 	}
 }
 
-// compactLines puts lines in the order of their times, as a history is.
+// compactLines sorts lines by time, as in a history.
 func compactLines(lines []string) []string {
 	var starts, ends []string
 	var all []string
@@ -171,8 +171,8 @@ func compactLines(lines []string) []string {
 	return all
 }
 
-// Real time orders a transaction before all that begin after it: that others lie between two of them makes the proof no
-// longer.
+// Real time orders a transaction before all that begin after it, so the transactions in between do not lengthen the
+// witness.
 func TestWitnessInRealTimeIsTheShortest(t *testing.T) {
 	h := compactLines([]string{
 		`0 0 invoke txn [["append",1,1]]`, `1 0 ok txn [["append",1,1]]`,

@@ -53,7 +53,8 @@ func TestTransactionsAreOneToFourOperationsHalfOfThemReads(t *testing.T) {
 	}
 }
 
-// A key's values are 1, 2, 3 and so on, so that no two writes to it are alike; after so many it gives way to another.
+// A key's values are 1, 2, 3 and so on, so no two writes to it are equal. After MaxWritesPerKey writes, a new key
+// replaces it.
 func TestWritesAreUniqueToTheirKey(t *testing.T) {
 	o := workload.DefaultOptions()
 	o.KeyCount, o.MinTxnLength, o.MaxTxnLength, o.MaxWritesPerKey = 3, 2, 2, 5

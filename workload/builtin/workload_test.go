@@ -23,7 +23,7 @@ func named(t *testing.T, name string) *workload.Workload {
 	return w
 }
 
-// decode reads results of a workload, which may be one that nobody knows.
+// decode decodes the results of a workload, which need not be a known one.
 func decode(name string, text json.RawMessage) (checker.Results, error) {
 	w, err := Workloads().Named(name)
 	if err != nil {
@@ -32,7 +32,7 @@ func decode(name string, text json.RawMessage) (checker.Results, error) {
 	return w.Decode(text)
 }
 
-// checked judges a history of lines.
+// checked checks a history that is given as lines.
 func checked(t *testing.T, name string, o checker.Options, lines ...string) checker.Results {
 	t.Helper()
 	r, err := Workloads().Check(name, workloadtest.RunOf(t, lines...), o)
@@ -79,7 +79,7 @@ func TestRightRepliesEndOperationsOK(t *testing.T) {
 	}
 }
 
-// Maelstrom's g-set client lets every error through to Jepsen, which then knows nothing.
+// Maelstrom's g-set client passes every error on to Jepsen, which treats the outcome as unknown.
 func TestGSetTakesEveryErrorForAnUnknownOutcome(t *testing.T) {
 	w := named(t, "g-set")
 	for _, f := range []string{"add", "read"} {

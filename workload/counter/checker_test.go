@@ -96,7 +96,7 @@ func TestFinalReadsMustShowASumOfWhatWasAdded(t *testing.T) {
 	}
 }
 
-// Every subset of the adds in doubt is added up, one by one.
+// The test compares the result with the sums of all subsets of the adds with an unknown outcome.
 func TestAcceptableSumsAreThoseOfAllSubsets(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	for range 200 {

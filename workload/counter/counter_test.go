@@ -16,7 +16,7 @@ func named(name string) workload.Workload {
 	return PN()
 }
 
-// tally is how often each delta was asked to be added, and how many reads there were.
+// tally generates n operations, and counts the adds of each delta and the reads.
 func tally(t *testing.T, name string, n int) (deltas map[int]int, reads int) {
 	t.Helper()
 	w, rng := named(name), rand.New(rand.NewPCG(3, 3))

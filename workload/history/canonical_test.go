@@ -106,8 +106,8 @@ func TestElementsAreHandedOutInOrder(t *testing.T) {
 	}
 }
 
-// FuzzCanonical checks that no value loses its canonical form by being put in it, and that writing a value in other
-// words does not change the form.
+// FuzzCanonical checks that Canonical is idempotent, and that equivalent spellings of a value have the same canonical
+// form.
 func FuzzCanonical(f *testing.F) {
 	for _, seed := range []string{`1`, `[1.0,{"a":"\ud800"}]`, `-0.000e-5`, `{"b":null,"a":[]}`, `"\u0000"`, `1e400`} {
 		f.Add(seed)

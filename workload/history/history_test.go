@@ -57,7 +57,7 @@ func TestWhatIsWrittenIsReadBack(t *testing.T) {
 	}
 }
 
-// written is the history as history.jsonl has it.
+// written encodes a history in the format of history.jsonl.
 func written(h History) string {
 	var text []byte
 	for _, op := range h {
@@ -159,7 +159,7 @@ func TestFormatIsKnownByContent(t *testing.T) {
 	}
 }
 
-// lines are the operations of a history, each as history.jsonl has it.
+// lines encodes the operations of a history as lines of history.jsonl.
 func lines(h History) string {
 	var all []byte
 	for _, op := range h {

@@ -24,6 +24,7 @@ type TruncatedError struct {
 	Last bool   // this is the last line of the file
 }
 
+// Error quotes the end of the truncated line.
 func (e *TruncatedError) Error() string {
 	return fmt.Sprintf("the line is truncated, it ends in %s : expected one whole operation, {...}", e.End)
 }

@@ -155,7 +155,7 @@ func timeOfLine(logger []byte) (at time.Time, ok bool) {
 }
 
 // opOfLine converts the groups of a line. If an operation did not succeed, a keyword as its value is the error, and the
-// value is that of the invocation. failure is the error as printed after the value.
+// value comes from the invocation. failure is the error as printed after the value.
 func opOfLine(line [][]byte, open map[int]json.RawMessage) (op Op, has parts, failure []byte, err error) {
 	has = parts{process: true, f: true}
 	op.Type, _ = parseType(string(line[3]))

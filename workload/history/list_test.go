@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// TestListsKeepTheirText writes and reads reads that share their elements: of nodes that append to a list, sort it, forget
-// values, or return them in any order, in the notation of several languages.
+// TestListsKeepTheirText encodes and decodes reads that share their elements. The nodes append to a list, sort it,
+// forget values or return them in any order, and format JSON as several languages do.
 func TestListsKeepTheirText(t *testing.T) {
 	for seed := range uint64(20) {
 		random := rand.New(rand.NewPCG(seed, 2))

@@ -13,7 +13,7 @@ import (
 	"eddy/workload/history"
 )
 
-// conversation has a client perform an operation and checks what it asks for; the replies are given in turn.
+// conversation makes a client perform an operation, checks its requests, and feeds it the replies in order.
 func conversation(t *testing.T, c workload.Client, inv workload.Invocation, asked []string, replies []string) workload.Completion {
 	t.Helper()
 	step := c.Invoke(inv)
@@ -60,9 +60,9 @@ func TestPollGoesOnFromWhereItWasAndCommits(t *testing.T) {
 	if done.Type != history.OK || string(done.Value) != `[["poll",{"b":[[4,"x"],[9,"y"]],"a":[]}]]` {
 		t.Errorf("%v %s", done.Type, done.Value)
 	}
-	// Nothing to commit where nothing was shown.
+	// An empty poll commits nothing.
 	conversation(t, c, opOf("poll", `[["poll"]]`), []string{`{"type":"poll","offsets":{"a":0,"b":10},"msg_id":7}`}, []string{`{"type":"poll_ok","msgs":{},"in_reply_to":7}`})
-	// A key that the client has keeps its position, whatever is committed; another starts where that is.
+	// A key that is already assigned keeps its position. A new key starts at its committed offset.
 	conversation(t, c, opOf("assign", `["b","c"]`),
 		[]string{`{"type":"list_committed_offsets","keys":["b","c"],"msg_id":7}`}, []string{`{"type":"list_committed_offsets_ok","offsets":{"b":2,"c":3},"in_reply_to":7}`})
 	conversation(t, c, opOf("poll", `[["poll"]]`), []string{`{"type":"poll","offsets":{"b":10,"c":3},"msg_id":7}`}, []string{`{"type":"poll_ok","msgs":{},"in_reply_to":7}`})
@@ -88,7 +88,7 @@ func TestNewClientHasNoKeys(t *testing.T) {
 	conversation(t, kafkaClientOf(t), opOf("poll", `[["poll"]]`), []string{`{"type":"poll","offsets":{},"msg_id":7}`}, []string{`{"type":"poll_ok","msgs":{},"in_reply_to":7}`})
 }
 
-// What is not known to have failed is unknown, but an assign changes nothing.
+// A request that did not definitely fail has an unknown outcome, except for an assign, which changes nothing.
 func TestOutcomesOfUnansweredAndRefusedRequests(t *testing.T) {
 	for _, c := range []struct {
 		f, value         string
@@ -110,7 +110,7 @@ func TestOutcomesOfUnansweredAndRefusedRequests(t *testing.T) {
 	}
 }
 
-// Jepsen's client throws what a poll showed away where its offsets could not be committed.
+// Jepsen's client discards the messages of a poll whose offsets could not be committed.
 func TestPollWhoseCommitIsNotAnsweredShowsNothing(t *testing.T) {
 	c := kafkaClientOf(t)
 	c.Invoke(opOf("poll", `[["poll"]]`))
@@ -144,7 +144,7 @@ func TestMalformedRepliesToKafkasRequests(t *testing.T) {
 	}
 }
 
-// setting is that of a run of four workers whose clock stands at a place that a test moves.
+// setting describes a run with four workers, whose clock the test controls.
 func setting(now *time.Duration) workload.Setting {
 	return workload.Setting{Options: workload.DefaultOptions(), Workers: 4, Now: func() time.Duration { return *now }}
 }
@@ -199,8 +199,8 @@ func TestKeysInUseAreEachTwiceAsLikelyAsTheOneBefore(t *testing.T) {
 	}
 }
 
-// With one key in use, that key is what every assign is about; what was sent and not polled comes with it one time in
-// three.
+// With one key in use, every assign includes that key. One assign in three also includes the keys with unpolled
+// messages.
 func TestAssignsCatchUpWithWhatNobodyPolled(t *testing.T) {
 	rng := rand.New(rand.NewPCG(8, 8))
 	var now time.Duration
@@ -293,8 +293,7 @@ func TestRunWithoutMessagesHasNoFinalPolls(t *testing.T) {
 	}
 }
 
-// A commit that is refused makes the poll fail, whose messages the history then does not show: the next one polls them
-// again.
+// A rejected commit fails the poll, so its messages are not in the history, and the next poll fetches them again.
 func TestPollWhoseCommitIsRefusedIsMadeAgainFromTheSamePlace(t *testing.T) {
 	c := kafkaClientOf(t)
 	c.Invoke(workload.Invocation{F: "assign", Value: json.RawMessage(`["a"]`)})

@@ -15,8 +15,7 @@ import (
 	"eddy/workload/workloadtest"
 )
 
-// TestCasesThatMaelstromListsAreFound holds the analysis to each single case of a recording, whichever of them
-// Maelstrom chose to list.
+// TestCasesThatMaelstromListsAreFound checks that the analysis finds every case that Maelstrom listed in a recording.
 func TestCasesThatMaelstromListsAreFound(t *testing.T) {
 	listed := 0
 	for _, r := range workloadtest.RecordingsOf(t, "kafka") {
@@ -101,7 +100,8 @@ func kafkaOf(t *testing.T, parts ...[]string) (*Results, checker.Results) {
 	return r.Workload.(*Results), r
 }
 
-// expectKafka checks which anomalies were found, all of them bad, and returns the first listed case of the first.
+// expectKafka checks that exactly the given anomalies were found and that all make the run invalid. It returns the
+// first listed case of the first anomaly.
 func expectKafka(t *testing.T, k *Results, anomalies ...string) map[string]json.RawMessage {
 	t.Helper()
 	if !slices.Equal(k.ErrorTypes, anomalies) || !slices.Equal(k.BadErrorTypes, anomalies) || k.Valid != checker.VerdictOf(len(anomalies) == 0) {
@@ -113,7 +113,7 @@ func expectKafka(t *testing.T, k *Results, anomalies ...string) map[string]json.
 	return workloadtest.Fields(t, k.Anomalies[anomalies[0]].Errs[0])
 }
 
-// proved checks that some witness of a kind tells a story and points at these operations.
+// proved checks that some witness of the given kind has this description and refers to these operations.
 func proved(t *testing.T, r checker.Results, kind, story string, ops ...int) {
 	t.Helper()
 	for _, w := range r.Witnesses {
@@ -177,7 +177,7 @@ func TestInconsistentOffsetsNameBothMessages(t *testing.T) {
 
 func TestDuplicateNamesAllOffsets(t *testing.T) {
 	k, r := kafkaOf(t, ack(0, 0, "a", 0, 1), ack(2, 0, "a", 1, 2), polls(4, 1, "a", "[0,1],[1,2],[5,1]"))
-	// Its last place is what counts for the order, so that going from 1 to 2 goes back.
+	// The message's last offset determines the order, so moving from 1 to 2 is a step backwards.
 	e := expectKafka(t, k, "duplicate", "int-nonmonotonic-poll", "nonmonotonic-send")
 	if string(e["offsets"]) != "[0,5]" || string(e["count"]) != "2" {
 		t.Errorf("%s", e)
@@ -227,7 +227,8 @@ func TestNextPollThatGoesBackIsNonmonotonic(t *testing.T) {
 	proved(t, r, "nonmonotonic-poll", "key a: a process polled 3, then 2, which is 1 position earlier in the log", 7, 9)
 }
 
-// A client that assigns a key anew, or loses it in between, starts where the nodes say; one that keeps it goes on.
+// A client that drops a key and is assigned it again restarts at the committed offset. A client that keeps the key
+// continues from its position.
 func TestAssignForgetsOtherKeysAndKeepsItsOwn(t *testing.T) {
 	again := func(keys string) []string {
 		return slices.Concat(polls(10, 1, "a", "[0,1],[1,2],[2,3]"), assigns(12, 1, keys), polls(14, 1, "a", "[0,1]"))
@@ -287,8 +288,7 @@ func TestMessageThatNobodySentToTheKeyIsUnsent(t *testing.T) {
 	proved(t, r, "unsent", "key b: message 1 was polled, but no client sent it to this key", 5)
 }
 
-// The second poll begins at 20 ms; by 3 ms it was known that there is more than the first message, which is all that
-// the process has polled.
+// The second poll begins at 20 ms. The process has polled only the first message, and the next one was known at 3 ms.
 func TestWorstRealtimeLagIsSinceTheNextMessageWasKnown(t *testing.T) {
 	k, _ := kafkaOf(t, three(), assigns(6, 1, `"a"`), polls(10, 1, "a", "[0,1]"), polls(20, 1, "a", ""), polls(30, 1, "a", "[1,2],[2,3]"))
 	if lag := k.WorstRealtimeLag; lag.LagS != 0.017 || lag.TimeS != 0.020 || *lag.Process != 1 || string(lag.Key) != `"a"` {

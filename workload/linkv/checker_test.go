@@ -97,7 +97,7 @@ func TestOperationsThatProveItAreNamed(t *testing.T) {
 	}
 }
 
-// Fifty writes of one value under way and a read of another: every subset of the writes would have to be tried.
+// With fifty concurrent writes of one value and a read of another, every subset of the writes would have to be tried.
 func TestSearchThatGrowsBeyondItsBoundIsUnknown(t *testing.T) {
 	var h history.History
 	add := func(typ history.Type, process int, f, value string) {

@@ -11,8 +11,8 @@ import (
 	"eddy/workload/history"
 )
 
-// everybody is a pool in which all workers but some are free, and each is the process of its own number, or one later
-// for each time it has crashed.
+// everybody is a pool in which all workers are free unless they are marked busy. Each worker starts as the process with
+// its own number, and gets a new process after each crash.
 type everybody struct {
 	workers int
 	busy    map[int]bool

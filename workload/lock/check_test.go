@@ -8,7 +8,7 @@ import (
 	"eddy/workload/workloadtest"
 )
 
-// judge judges lines of "ms process type f lock token", with a token of 0 for none.
+// judge checks a history given as lines of "ms process type f lock token", where a token of 0 means none.
 func judge(t *testing.T, lines ...string) (*Results, checker.Results) {
 	t.Helper()
 	for i, line := range lines {

@@ -9,7 +9,8 @@ import (
 	"eddy/workload/reach"
 )
 
-// acts are those of the nemesis, a second apart: what is not empty is what a partition does, the others end it.
+// acts returns nemesis operations one second apart. A non-empty value starts that partition, and an empty value stops
+// it.
 func acts(values ...string) history.History {
 	var h history.History
 	for i, value := range values {
@@ -25,10 +26,10 @@ func acts(values ...string) history.History {
 const (
 	whole = ""
 	asked = `"one"`
-	// n0 alone, of three; and n2.
+	// Partitions that isolate n0, and n2, in a cluster of three.
 	without0 = `["isolated",{"n0":["n1","n2"],"n1":["n0"],"n2":["n0"]}]`
 	without2 = `["isolated",{"n2":["n0","n1"],"n0":["n2"],"n1":["n2"]}]`
-	deaf0    = `["isolated",{"n0":["n1","n2"],"n1":[],"n2":[]}]`                   // and is heard
+	deaf0    = `["isolated",{"n0":["n1","n2"],"n1":[],"n2":[]}]`                   // n0 can still send
 	chain    = `["isolated",{"n0":["n2"],"n1":[],"n2":["n0"]}]`                    // n0 to n1 to n2
 	away     = `["isolated",{"n0":["n1","n2"],"n1":["n0","n2"],"n2":["n0","n1"]}]` // each alone
 )

@@ -428,11 +428,15 @@ func (p *Page) printable(text string) string {
 	return b.String() + Printable(text[at:])
 }
 
-func (p *Page) good(text string) string   { return p.paint("1;32", text) }
+func (p *Page) good(text string) string { return p.paint("1;32", text) }
+
+// Bad returns text in bold red if the page uses colours.
 func (p *Page) Bad(text string) string    { return p.paint("1;31", text) }
 func (p *Page) doubt(text string) string  { return p.paint("1;33", text) }
 func (p *Page) strong(text string) string { return p.paint("1", text) }
-func (p *Page) Faint(text string) string  { return p.paint("2", text) }
+
+// Faint returns text dimmed if the page uses colours.
+func (p *Page) Faint(text string) string { return p.paint("2", text) }
 
 // cause writes the first thing that went wrong, and the commands that show more detail.
 func (p *Page) cause(meta Meta) {

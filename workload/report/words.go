@@ -201,6 +201,7 @@ type Tail struct{ text []byte }
 // tailBytes is enough for the stack trace of a stack overflow in Java.
 const tailBytes = 128 << 10
 
+// Write appends text, and may discard all but the last 128 KiB. It never fails.
 func (t *Tail) Write(text []byte) (int, error) {
 	t.text = append(t.text, text...)
 	if len(t.text) > 2*tailBytes {

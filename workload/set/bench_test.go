@@ -10,7 +10,7 @@ import (
 	"eddy/workload/history"
 )
 
-// BenchmarkSetFull judges a broadcast run of 100,000 values with 2,000 reads spread over it, 600 MB of values read:
+// BenchmarkSetFull checks a broadcast run with 100,000 values and 2,000 reads, which return 600 MB in total:
 //
 //	go test ./workload/set -run none -bench SetFull -benchtime 1x
 func BenchmarkSetFull(b *testing.B) {

@@ -30,14 +30,15 @@ func setOf(t *testing.T, lines ...string) *Results {
 	return checked(t, checker.Options{}, lines...).Workload.(*Results)
 }
 
-// Each case is a run of a set, and what must be said of it: the verdict, and the values lost, stale and never read.
+// Each case is a run of a set with its expected results: the verdict, and the values that are lost, stale or never
+// read.
 func TestFateOfValues(t *testing.T) {
 	cases := []struct {
 		name                   string
 		lines                  []string
 		valid                  checker.Verdict
 		lost, stale, neverRead string
-		stableMs               int64 // of the slowest value
+		stableMs               int64 // stable latency of the slowest value
 	}{
 		{
 			name:  "nothing happened",

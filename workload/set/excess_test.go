@@ -10,7 +10,7 @@ func TestExcessCountsFromWhenTheCutsLetAValueBeEverywhere(t *testing.T) {
 	lines := []string{
 		`0 nemesis info start-partition ["isolated",{"n0":["n1"],"n1":["n0"]}]`,
 		"10 0 invoke add 1", "20 0 ok add 1",
-		"50 1 invoke read -", "60 1 ok read []", // which no strategy could have done better
+		"50 1 invoke read -", "60 1 ok read []", // no strategy could have done better
 		`100 nemesis info stop-partition -`,
 		"130 1 invoke read -", "140 1 ok read []", // 30 ms after it could have been there
 		"200 1 invoke read -", "210 1 ok read [1]",

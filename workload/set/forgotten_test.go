@@ -8,7 +8,7 @@ import (
 	"eddy/workload/workloadtest"
 )
 
-// nodesOfThree is three nodes with a process each.
+// nodesOfThree assigns processes to three nodes, round robin.
 func nodesOfThree(process int) string { return fmt.Sprint("n", process%3) }
 
 func TestValuesAreForgottenOnlyWithEveryNodeThatHadThem(t *testing.T) {

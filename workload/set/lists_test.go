@@ -12,8 +12,8 @@ import (
 	"eddy/workload/history"
 )
 
-// TestSharedListsChangeNoResult holds the check of reads that share their elements to that of the same reads with whole
-// values, on random runs. Nodes add values, forget some, return some twice, and answer late.
+// TestSharedListsChangeNoResult checks on random runs that reads with shared elements give the same results as the same
+// reads with full values. The nodes add values, forget some, return some twice, and reply late.
 func TestSharedListsChangeNoResult(t *testing.T) {
 	shared, lost := 0, 0
 	for seed := range uint64(200) {

@@ -12,8 +12,8 @@ import (
 	"eddy/workload/history"
 )
 
-// TestAnalysisAgreesWithTheDefinition holds the checker, which looks at each read once, to the definition of a value's
-// fate, looked up value by value, on random runs full of concurrent, failing and contradicting operations.
+// TestAnalysisAgreesWithTheDefinition compares the single-pass checker with a naive implementation that determines each
+// value's outcome separately, on random runs with many concurrent, failing and contradictory operations.
 func TestAnalysisAgreesWithTheDefinition(t *testing.T) {
 	for seed := range uint64(500) {
 		h := randomRun(rand.New(rand.NewPCG(seed, 0)))

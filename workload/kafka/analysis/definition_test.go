@@ -10,8 +10,8 @@ import (
 	"eddy/workload/history"
 )
 
-// TestAnalysisAgreesWithTheDefinitions holds the analysis, which numbers keys and messages and looks at each operation
-// a few times, to the definitions of the anomalies, looked up naively, on random runs full of wrong offsets and polls.
+// TestAnalysisAgreesWithTheDefinitions compares the optimised analysis with a naive implementation of the anomalies'
+// definitions, on random runs with many wrong offsets and polls.
 func TestAnalysisAgreesWithTheDefinitions(t *testing.T) {
 	met := map[string]bool{}
 	for seed := range uint64(400) {
@@ -146,7 +146,7 @@ func (d *definitions) key(key string, ops []plain) {
 			polled[pair[1]] = true
 		}
 	}
-	// The dense log, and each message's place in it.
+	// Build the log without gaps, and find each message's position in it.
 	var offsets []int
 	for offset := range at {
 		offsets = append(offsets, offset)

@@ -11,9 +11,9 @@ import (
 	"eddy/workload/history"
 )
 
-// TestCountsAreJepsens holds the analysis to what jepsen.tests.kafka itself, of Jepsen 0.3.7, counts in 175 random runs
-// of any length, in which nobody polls what was not sent: there, and where a key was only polled empty, its checker
-// fails.
+// TestCountsAreJepsens compares the analysis with the counts from jepsen.tests.kafka in Jepsen 0.3.7, for 175 random
+// runs of varying length. No run polls a message that was not sent, because Jepsen's checker fails on that, and on keys
+// whose polls were all empty.
 func TestCountsAreJepsens(t *testing.T) {
 	file, err := os.Open("testdata/jepsen.edn.gz")
 	if err != nil {
@@ -63,7 +63,7 @@ func TestCountsAreJepsens(t *testing.T) {
 		for kind, n := range c.Errors {
 			met[kind]++
 			switch {
-			case kind == "strong-PL-2-cycle-exists": // says of G1c-realtime once more that it is there
+			case kind == "strong-PL-2-cycle-exists": // only repeats that there is a G1c-realtime
 				if ours[FutureRead] == 0 {
 					t.Errorf("run %d: %s, and no %s", runs, kind, FutureRead)
 				}
@@ -94,6 +94,6 @@ func TestCountsAreJepsens(t *testing.T) {
 	}
 }
 
-// ofOrder are the anomalies that go by the order of a key's messages. Of several messages at one offset Jepsen takes
-// any for it.
+// ofOrder holds the anomalies that depend on the order of a key's messages. If an offset has several messages, Jepsen
+// picks an arbitrary one for that order.
 var ofOrder = map[string]bool{InternalNonmonotonicPoll: true, InternalPollSkip: true, NonmonotonicPoll: true, NonmonotonicSend: true, PollSkip: true}

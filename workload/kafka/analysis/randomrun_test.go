@@ -19,7 +19,7 @@ func randomRun(r *rand.Rand) history.History {
 	sent := map[string]int{}
 	process := []int{0, 1, 2}
 	open := map[int]history.Op{}
-	slips := r.IntN(4) * 4 // in a hundred
+	slips := r.IntN(4) * 4 // percentage
 	slip := func() bool { return r.IntN(100) < slips }
 	for range 90 {
 		worker := r.IntN(3)

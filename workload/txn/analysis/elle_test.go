@@ -12,8 +12,8 @@ import (
 	"eddy/workload/history"
 )
 
-// elleCase is a small random history and what Elle 0.2.2, the one in Maelstrom, says of it by each consistency model,
-// with Maelstrom's options: whether it is valid, the anomalies, the weakest models that they rule out.
+// elleCase is a small random history with the results of Elle 0.2.2, the version in Maelstrom, under Maelstrom's
+// options. For each consistency model it has the verdict, the anomalies, and the weakest models that they rule out.
 type elleCase struct {
 	Data     string
 	History  json.RawMessage
@@ -80,13 +80,13 @@ func (c *elleCase) check(t *testing.T, h history.History, pairs history.Pairing,
 	return a
 }
 
-// The verdict is Elle's for each of the models, and so is everything but the names of cycles: of several in one
-// component Elle names one that its search came upon, or only says that there is one; here the worst is named.
+// The results match Elle's for every model, except for the names of cycles. If a component has several, Elle names
+// whichever its search found, or only reports that one exists, whereas this package names the worst.
 func TestVerdictsAreElles(t *testing.T) {
 	verdicts, names, met := 0, 0, map[string]int{}
 	for i, c := range elleCases(t) {
 		h, pairs := c.read(t)
-		// Of lists that contradict each other Elle takes one of the longest, whichever, for the order of the key.
+		// If lists contradict each other, Elle takes the order of the key from an arbitrary one of the longest.
 		contradictory := strings.Contains(string(c.Verdicts["strict-serializable"][1]), "incompatible-order")
 		for model, theirs := range c.Verdicts {
 			if contradictory && model == "read-uncommitted" {
@@ -145,21 +145,21 @@ func TestVerdictsAreElles(t *testing.T) {
 	}
 }
 
-// withoutCircles leaves out the names of cycles, and what else goes by the order of lists that contradict each other.
+// withoutCircles removes the names of cycles, and any other anomalies that depend on the order of contradictory lists.
 func withoutCircles(kinds []string, contradictory bool) []string {
 	return slices.DeleteFunc(slices.Clone(kinds), func(kind string) bool {
 		return contradictory && kind == "dirty-update" || strings.HasSuffix(kind, "-cycle-exists") || slices.ContainsFunc(forms, func(f form) bool { return f.name == kind })
 	})
 }
 
-// What Elle sees otherwise than one might think, and what is found strictOnly it with strict.
+// These cases cover surprising behaviour of Elle, and the additional anomalies that a strict check finds.
 func TestWhatElleTakesForKnowledge(t *testing.T) {
 	for _, c := range []struct {
 		name  string
 		data  Data
 		lines []string
-		elle  string // by serializable
-		more  string // with strict
+		elle  string // Elle's anomalies under serializable
+		more  string // additional anomalies in a strict check
 	}{
 		{"a list after null", Lists, []string{`0 1 ok 0 [["append",1,1]]`, `0 9 ok 1 [["r",1,null],["r",1,[1]]]`}, "G-single-item", "internal"},
 		{"null after an empty list", Lists, []string{`0 1 ok 0 [["append",1,1]]`, `0 9 ok 1 [["r",1,[]],["r",1,null]]`}, "internal", ""},
@@ -193,8 +193,8 @@ func TestWhatElleTakesForKnowledge(t *testing.T) {
 	}
 }
 
-// One transaction that reads and writes a register is something to judge, as it is for Elle; two that have nothing in
-// common are not.
+// As in Elle, a single transaction that reads and writes a register counts as a dependency, but unrelated operations do
+// not.
 func TestRegistersThatOneTransactionHasToDoWithAreJudged(t *testing.T) {
 	for line, unrelated := range map[string]bool{`0 1 ok 0 [["r",1,null],["w",1,1]]`: false, `0 1 ok 0 [["r",1,1],["w",1,1],["w",1,2]]`: false, `0 1 ok 0 [["r",1,null],["w",2,1]]`: true} {
 		if a := analyse(t, runOf(t, line), Registers, "serializable"); a.Unrelated != unrelated {

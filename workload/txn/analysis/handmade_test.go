@@ -14,8 +14,8 @@ import (
 	"eddy/workload/history"
 )
 
-// runOf makes a history of lines such as "10 30 ok 0 [["r",1,2]]": when a transaction began and ended in ms, how, by
-// which process, and what it did. An end of - leaves it open.
+// runOf builds a history from lines such as "10 30 ok 0 [["r",1,2]]". The fields are the start and end times in ms, the
+// outcome, the process and the operations. An end of "-" leaves the transaction open.
 func runOf(t *testing.T, lines ...string) history.History {
 	t.Helper()
 	var h history.History
@@ -238,8 +238,8 @@ func TestTwoModelsFindWhatEachOfThemFinds(t *testing.T) {
 	}
 }
 
-// Transactions that take effect one after the other, each at some moment of its own, break no model: not with values of
-// writes whose outcome is unknown, nor with keys that are read twice.
+// Transactions that take effect one at a time violate no model, even if some writes have an unknown outcome or some
+// keys are read twice.
 func TestStrictlySerializableHistoriesHaveNoAnomaly(t *testing.T) {
 	for seed := range uint64(400) {
 		rng := rand.New(rand.NewPCG(seed, 1))

@@ -12,8 +12,8 @@ import (
 	"eddy/workload/history"
 )
 
-// largeHistory is a history of transactions on some nodes that each execute one after the other, in full or knowing
-// nothing of each other: with one node it is strictly serializable.
+// largeHistory returns a history in which each node executes its transactions serially and replicates nothing. With one
+// node, it is strictly serializable.
 func largeHistory(data Data, transactions, workers, nodes int) history.History {
 	rng := rand.New(rand.NewPCG(5, 5))
 	states := make([]map[int][]int, nodes)

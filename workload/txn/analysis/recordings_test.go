@@ -82,8 +82,9 @@ func TestAnomaliesAreThoseElleFound(t *testing.T) {
 	}
 }
 
-// Elle gave up on the one component of this history after a second, and named the cycle it had at hand. All that it
-// named is found, by name or as something worse; and the models ruled out are the same.
+// Elle timed out after a second on the only component of this history, and reported the cycle that it had found so far.
+// Every anomaly that it reported is found too, under the same name or as a worse one, and the same models are ruled
+// out.
 func TestWhereElleGaveUpNothingItFoundIsMissing(t *testing.T) {
 	theirs, ours := judgeRecording(t, "txn-list-append/invalid", Lists, true)
 	found := implied(ours.Forbidden...)

@@ -22,8 +22,7 @@ func randomGraph(rng *rand.Rand) *graph {
 	return newGraph(n, edges)
 }
 
-// closed adds the realtime edges that follow from others: what ended before something that ended before a third ended
-// before that.
+// closed adds the transitive closure of the realtime edges.
 func closed(g *graph) *graph {
 	n := int32(g.size())
 	before := make([][]bool, n)
@@ -106,8 +105,8 @@ func nameOf(way []edge) string {
 	return name
 }
 
-// The search must find what enumeration finds where every realtime edge is there, unless worse cycles are there that
-// say the same; and what it finds must be a cycle of that form.
+// The search must find every cycle that enumeration finds in the transitive closure, unless a worse cycle implies it.
+// Every cycle that it finds must have the requested form.
 func TestSearchFindsShortestCircles(t *testing.T) {
 	rng := rand.New(rand.NewPCG(7, 7))
 	found := map[string]int{}
@@ -157,7 +156,7 @@ func checkCircle(t *testing.T, f form, cycle []edge) {
 	}
 }
 
-// Components are the vertices that reach each other, numbered against the edges.
+// Components are sets of mutually reachable vertices, numbered in reverse topological order.
 func TestComponentsAreMutualReach(t *testing.T) {
 	rng := rand.New(rand.NewPCG(8, 8))
 	for range 2000 {
