@@ -93,10 +93,16 @@ tasks:
       - ./eddy test txn-rw-register --challenge 6c --trace full {{.CLI_ARGS}}
 
   bench:
-    desc: Find the best configuration for a goal, and compare the others with bench/standing.csv
+    desc: Compare protocol settings in the simulator, and actor settings on processes
     deps: [build]
     cmds:
-      - ./eddy bench broadcast --challenge 3d --goal 'messages-per-op, median < 300ms'
+      - ./eddy bench broadcast --challenge 3d --vary strategy=paced,batch --vary interval=120ms,250ms,480ms --seeds 8 {{.CLI_ARGS}}
+      - ./eddy bench kafka --engine builtin --node-count 3 --goal 'throughput, p99 < 20ms' --vary 'kafka:mailbox=1,16,256' {{.CLI_ARGS}}
+
+  bench-standing:
+    desc: Compare all strategies of challenge 3d with bench/standing.csv
+    deps: [build]
+    cmds:
       - ./eddy bench --replay bench/standing.csv --against bench/standing.csv {{.CLI_ARGS}}
 
   bench-go:
