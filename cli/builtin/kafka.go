@@ -17,8 +17,6 @@ func Kafka() service.Service {
 }
 
 // acceptedKafkaBugs also has a released value of --bug that eddy hunt no longer looks for.
-//
-//lint:ignore SA1019 released values of flags stay valid
 var acceptedKafkaBugs = append(slices.Clip(kafkaBugs), service.Bug{Name: string(kafka.MissedInTransfer)})
 
 var kafkaFlags = flagsOf(kafka.Service, acceptedKafkaBugs, func(c *kafka.Config) []*string { return []*string{(*string)(&c.Bug), (*string)(&c.Journal.Bug)} })

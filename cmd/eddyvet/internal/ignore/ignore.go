@@ -23,7 +23,7 @@ suppresses the reports of one rule, or of several separated by commas. At the en
 of a line it covers that line; on a line of its own, the next line; in the doc
 comment of a function, the function. The reason is required.
 
-Test files are not checked, unless they contain an Example function.`,
+Test files are not checked, unless they contain examples and no tests.`,
 	Run:        run,
 	ResultType: reflect.TypeFor[*Set](),
 }
@@ -59,7 +59,7 @@ func run(pass *analysis.Pass) (any, error) {
 	set := &Set{}
 	for _, file := range pass.Files {
 		lines := pass.Fset.File(file.FileStart)
-		if strings.HasSuffix(lines.Name(), "_test.go") && !slices.ContainsFunc(file.Decls, isExample) {
+		if strings.HasSuffix(lines.Name(), "_test.go") && (declares(file, "Test") || !declares(file, "Example")) {
 			set.spans = append(set.spans, span{file.FileStart, file.FileEnd, rules})
 		}
 		for _, group := range file.Comments {
@@ -74,9 +74,12 @@ func run(pass *analysis.Pass) (any, error) {
 	return set, nil
 }
 
-func isExample(d ast.Decl) bool {
-	f, ok := d.(*ast.FuncDecl)
-	return ok && strings.HasPrefix(f.Name.Name, "Example")
+// declares reports whether a file has a function whose name starts with prefix.
+func declares(file *ast.File, prefix string) bool {
+	return slices.ContainsFunc(file.Decls, func(d ast.Decl) bool {
+		f, ok := d.(*ast.FuncDecl)
+		return ok && strings.HasPrefix(f.Name.Name, prefix)
+	})
 }
 
 // parse returns the rules that a comment suppresses.
