@@ -44,7 +44,7 @@ func (c *checkCommand) cobra() *cobra.Command {
 	flags := cmd.Flags()
 	flags.StringVar(&c.availability, "availability", "", "`fraction` of operations that must succeed, such as 0.99, or total")
 	flags.StringSliceVar(&c.options.ConsistencyModels, "consistency-models", nil, "transactions: `models` to check, comma-separated")
-	flags.BoolVar(&c.options.Strict, "strict", false, "also fail for violations that Maelstrom's checkers ignore (docs/fidelity.md)")
+	flags.BoolVar(&c.options.Strict, "strict", false, "also fail for violations that Maelstrom's checkers ignore (docs/verdicts.md)")
 	flags.IntVar(&c.searchMiB, "search-memory", 1024, "lin-kv: `MiB` for the search for a linearization of a key, before its verdict is unknown")
 	flags.DurationVar(&c.options.SearchTime, "search-time", 0, "lin-kv: `time` for that search; 0 is no limit")
 	flags.StringVar(&c.json, "json", "", "write the results to this `file` too; - is standard output")

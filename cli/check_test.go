@@ -61,9 +61,9 @@ func TestCheckFindsTheHistoryAndTheWorkloadOfADirectory(t *testing.T) {
 	}
 }
 
-// The table of docs/fidelity.md is the list of what is read: each command gives the verdict beside it.
+// The table of docs/verdicts.md is the list of what is read: each command gives the verdict beside it.
 func TestEveryFormOfThePageIsReadAndJudged(t *testing.T) {
-	page, err := os.ReadFile("../docs/fidelity.md")
+	page, err := os.ReadFile("../docs/verdicts.md")
 	if err != nil {
 		t.Fatal(err)
 	}

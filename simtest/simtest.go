@@ -84,7 +84,7 @@ type Cluster struct {
 	// Seeds is the number of runs, starting with seed 1; the default is 100. Under go test -short, a tenth of them run.
 	Seeds int
 	// Options, if not nil, adjusts the other options of a run, such as the number of clients. By default, runs are
-	// checked as with --strict; see docs/fidelity.md.
+	// checked as with --strict; see docs/verdicts.md.
 	Options func(*testbench.Options)
 	// Also, if not nil, is an additional check for runs that the workload finds valid. If it returns an error, the run
 	// fails.

@@ -1,4 +1,4 @@
-// Package trace reads the logs of a run's nodes, and exports them. docs/records.md lists the fields of their lines.
+// Package trace reads the logs of a run's nodes, and exports them. docs/log-formats.md lists the fields of their lines.
 //
 //	run, err := trace.Open("store/latest")
 //	tally, err := run.Records(func(e *trace.Record) error { ... })      // what the actors did

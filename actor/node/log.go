@@ -99,7 +99,7 @@ func NewTracedLog(w io.Writer, level zapcore.Level) (log *zap.Logger, records fu
 	}
 }
 
-// newJSONLog returns a log with the keys that docs/records.md describes.
+// newJSONLog returns a log with the keys that docs/log-formats.md describes.
 func newJSONLog(to zapcore.WriteSyncer, level zapcore.Level) *zap.Logger {
 	config := zap.NewProductionEncoderConfig()
 	config.TimeKey, config.EncodeTime = "time", zapcore.EpochNanosTimeEncoder

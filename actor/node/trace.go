@@ -27,7 +27,7 @@ const (
 	TraceFull TraceMode = "full"
 )
 
-// TraceOptions configure the trace of a node. docs/records.md describes the records.
+// TraceOptions configure the trace of a node. docs/log-formats.md describes the records.
 type TraceOptions struct {
 	Mode    TraceMode // default TraceOff
 	BodyMax int       // bytes of each body to record; default TraceBodyMaxDefault

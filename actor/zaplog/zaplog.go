@@ -4,7 +4,7 @@
 //	sys := actor.NewSystem("shop", actor.Live(), zaplog.Trace(logger))
 //
 // If the logger encodes JSON, `eddy trace FILE` and `eddy top FILE` read its output. The lines have the fields that
-// docs/records.md describes, with the name of the system as the node, and the level info.
+// docs/log-formats.md describes, with the name of the system as the node, and the level info.
 //
 // Each actor calls the logger from its own goroutine after a handler returns, so a slow destination slows the actors
 // down. [zapcore.BufferedWriteSyncer] helps with that. The logger's sampling does not apply, because a trace with gaps

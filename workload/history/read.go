@@ -12,7 +12,7 @@ import (
 	"eddy/internal/textfile"
 )
 
-// ReadFile reads a history in any of the formats that docs/fidelity.md lists, optionally gzipped. It recognises the
+// ReadFile reads a history in any of the formats that docs/verdicts.md lists, optionally gzipped. It recognises the
 // format by its content. An error names the file, the line and what was expected, and is returned together with the
 // operations read before it.
 func ReadFile(path string) (History, error) {
@@ -134,7 +134,7 @@ func formatOf(src *bufio.Reader) (format, error) {
 		return formatOpLines, nil
 	}
 	return 0, fmt.Errorf("the file starts with %q: expected operations, one per line, "+
-		"as JSON ({\"index\":0,...}) or as Maelstrom's EDN ({:index 0, ...}); docs/fidelity.md lists what else is read", excerpt(firstLine(text)))
+		"as JSON ({\"index\":0,...}) or as Maelstrom's EDN ({:index 0, ...}); docs/verdicts.md lists what else is read", excerpt(firstLine(text)))
 }
 
 // blanks are the characters between forms.

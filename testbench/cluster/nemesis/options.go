@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Options holds the options of all faults. docs/bench.md says what each fault does.
+// Options holds the options of all faults. docs/testing.md says what each fault does.
 //
 // A new fault is a type of options with a method fault, a field here and a line in [Options.All].
 type Options struct {

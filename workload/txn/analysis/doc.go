@@ -37,7 +37,7 @@
 //	cyclic-versions     the version order of a key, inferred from reads that precede writes, has a cycle
 //
 // [Check] returns the anomalies, the violated models, and the shortest cycle of each kind with an explanation. Names
-// and verdicts match Elle's with Maelstrom's options. The differences are listed in docs/fidelity.md, and
+// and verdicts match Elle's with Maelstrom's options. The differences are listed in docs/verdicts.md, and
 // testdata/elle.edn.gz holds Elle's verdicts for a test. Searches are limited by steps rather than by time, so the
 // result is deterministic. If there are no anomalies, the check takes roughly linear time.
 //
