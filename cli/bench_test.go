@@ -70,7 +70,7 @@ func TestReplayedSweepIsTheSame(t *testing.T) {
 }
 
 func TestComparisonsOfTheManualHaveValidConfigurations(t *testing.T) {
-	page, err := os.ReadFile("../docs/testing.md")
+	page, err := os.ReadFile("../docs/benchmarks.md")
 	if err != nil {
 		t.Fatal(err)
 	}
