@@ -64,10 +64,12 @@ func TestFailureOfAProgramIsShrunk(t *testing.T) {
 }
 
 func TestProgramThatIsNoneIsRefusedWithTheFlag(t *testing.T) {
-	o := guestOptions()
-	o.Bin = floodNode + ",guests_test.go"
-	if _, err := eddy.NewSimulation(o, nil, report.Meta{}); err == nil || !strings.HasPrefix(err.Error(), "--bin guests_test.go: this is no WebAssembly module") {
-		t.Errorf("error %v", err)
+	for file, want := range map[string]string{"../go.mod": "this is no WebAssembly module", "guests_test.go": "this is a source file"} {
+		o := guestOptions()
+		o.Bin = floodNode + "," + file
+		if _, err := eddy.NewSimulation(o, nil, report.Meta{}); err == nil || !strings.HasPrefix(err.Error(), "--bin "+file+": "+want) {
+			t.Errorf("%s: error %v, want %q", file, err, want)
+		}
 	}
 }
 
@@ -138,5 +140,40 @@ func TestARunThatDiffersFromItsFirstTimeIsNamed(t *testing.T) {
 		if got := strings.Contains(strings.Join(out.Meta.Warnings, "\n"), "This run differs from "+store); got != differs {
 			t.Errorf("a node with the argument %q: named is %v, want %v; err %v, warnings %q", argument, got, differs, out.Err, out.Meta.Warnings)
 		}
+	}
+}
+
+func TestCompileErrorNamesTheUsersFileAndColumn(t *testing.T) {
+	o := guestOptions()
+	o.Bin = writeNode(t)
+	source := "package main\n\nfunc main() {\n\tprintln(missing)\n}\n"
+	if err := os.WriteFile(filepath.Join(o.Bin, "main.go"), []byte(source), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	_, err := eddy.NewSimulation(o, nil, report.Meta{})
+	if want := "./main.go:4:10: undefined: missing"; err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("error %v, want %q", err, want)
+	}
+}
+
+// The node divides by the time that its code has taken, so it fails only without pauses.
+func TestSingleSeedUsesTheDefaultPauses(t *testing.T) {
+	bin := writeNode(t)
+	main := filepath.Join(bin, "main.go")
+	source, err := os.ReadFile(main)
+	if err != nil {
+		t.Fatal(err)
+	}
+	timed := strings.NewReplacer(`"os")`, `"os"; "time")`,
+		"directory, _ :=", `if t := time.Now(); m.Body["echo"] != nil { println(1 / int(time.Since(t))) }; directory, _ :=`).Replace(string(source))
+	if err := os.WriteFile(main, []byte(timed), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	line := "sim echo --node-count 1 --time-limit 1 --seed 1 --no-store --quiet --bin"
+	if text := eddyOutput(t, line, bin, "--pauses", "never"); !strings.Contains(text, "INVALID") {
+		t.Fatalf("without pauses the node must fail, but the report is:\n%s", text)
+	}
+	if text := eddyOutput(t, line, bin); !strings.Contains(text, "VALID") || strings.Contains(text, "INVALID") {
+		t.Errorf("with the default pauses the run must be valid, but the report is:\n%s", text)
 	}
 }

@@ -20,7 +20,6 @@ import (
 	"eddy/testbench/engine/realtime"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain/again"
-	"eddy/testbench/goroutines"
 	"eddy/testbench/many/search"
 	"eddy/workload/report"
 )
@@ -38,7 +37,6 @@ type simCommand struct {
 	noShrink  bool
 	against   string
 	debug     string // a node and a time
-	isOld     bool   // the command may be one that a version without pauses has printed
 	trace     *cmdline.Trace
 	remote    *workers.Sweep
 }
@@ -100,7 +98,6 @@ func (c *simCommand) run(cmd *cobra.Command, args []string) error {
 	if c.to.reports, err = cmdline.PrepareOutputs(flags, "json", "html"); err != nil {
 		return err
 	}
-	c.isOld = c.seeds == 0 && flags.Changed("seed") && !flags.Changed("pauses") && !o.Race && c.debug == "" && o.Bin != ""
 	if !flags.Changed("seed") {
 		o.Seed = engine.DrawSeed()
 	}
@@ -220,9 +217,6 @@ func (c *simCommand) runOnce(s sim.Simulation) error {
 	defer release()
 	shown := progress.New(c.to.quiet)
 	end := interruptible(interrupts)
-	if c.isOld {
-		s = asBefore(s, end)
-	}
 	attend := func(c *testbench.Conductor) {
 		if shown.Due() {
 			shown.Show(c.Status().String())
@@ -244,19 +238,4 @@ func (c *simCommand) runOnce(s sim.Simulation) error {
 	explainRun(s, &outcome)
 	shown.Clear()
 	return c.to.draw(c.program.Workloads, outcome.Meta.Dir, c.to.finish(&outcome))
-}
-
-// asBefore returns the run without pauses if that is invalid. Versions without pauses printed commands that name a seed
-// and no pauses; they still repeat their failures.
-func asBefore(s sim.Simulation, attend func(*testbench.Conductor)) sim.Simulation {
-	o := s.Options
-	o.Pauses = goroutines.PausesNever
-	before := s.With(o)
-	c := before.Config(nil)
-	c.Attend = attend
-	out := sim.Run(o, c)
-	if failure := sim.Failure(&out); failure != "" && failure != sim.CouldNotRun {
-		return before
-	}
-	return s
 }

@@ -13,6 +13,15 @@ import (
 // Reason returns the line that says why a program ended, with the place in its source. Without a report of a runtime it is
 // the last line that names an error, or else the last line. Lines are without blank ones; without any it is empty.
 func Reason(stderr []string) string {
+	if reason := Error(stderr); reason != "" || len(stderr) == 0 {
+		return reason
+	}
+	return strings.TrimSpace(stderr[len(stderr)-1])
+}
+
+// Error is like [Reason], but returns "" if no line reports an error. The last line of such output may be an ordinary
+// log line, which must not be presented as the cause.
+func Error(stderr []string) string {
 	if at := begin(stderr); at >= 0 {
 		return reported(stderr, at)
 	}
@@ -21,10 +30,7 @@ func Reason(stderr []string) string {
 			return strings.TrimSpace(line)
 		}
 	}
-	if len(stderr) == 0 {
-		return ""
-	}
-	return strings.TrimSpace(stderr[len(stderr)-1])
+	return ""
 }
 
 // Excerpt returns at most so many lines that a report should show: the last ones or, if the line that says why the program

@@ -27,8 +27,8 @@ type Target struct {
 	Paths bool     // keep the paths of the sources, for a debugger
 	Cache string   // the directory of what was built
 	Hints []Hint   // for errors that only this target has
-	// Change returns flags that depend on the packages, which it gets as go list -deps -json describes them. It may be
-	// nil.
+	// Change returns flags that depend on the packages, which it gets as go list -deps -json describes them. After a
+	// compile error it is called again without packages. It may be nil.
 	Change func(packages []byte) (flags []string, err error)
 }
 
@@ -63,6 +63,7 @@ func (t Target) Build(dir string) (program string, err error) {
 	if dir, err = t.find(dir); err != nil {
 		return "", err
 	}
+	unchanged := t
 	if t.Change != nil {
 		packages, err := t.run(dir, "list", append(slices.Clone(t.Flags), "-deps", "-json=Dir,GoFiles,Standard,Module", "."))
 		if err != nil {
@@ -74,9 +75,9 @@ func (t Target) Build(dir string) (program string, err error) {
 		}
 		t.Flags = append(t.Flags, more...)
 	}
-	parts, err := t.run(dir, "list", append(slices.Clone(t.Flags), "-export", "-deps", "-f", "{{.ImportPath}} {{.BuildID}}", "."))
+	parts, err := t.compile(dir)
 	if err != nil {
-		return "", t.Failure(dir, err)
+		return "", t.Failure(dir, cmp.Or(unchanged.originalError(dir), err))
 	}
 	program = filepath.Join(t.Cache, fmt.Sprintf("%x", sha256.Sum256(fmt.Append(parts, users)))) // flags of the linker are in no build id
 	now := time.Now()
@@ -100,6 +101,31 @@ func (t Target) Build(dir string) (program string, err error) {
 	}
 	t.tidy()
 	return program, nil
+}
+
+// compile compiles the package and its dependencies without linking them, and returns their build IDs.
+func (t Target) compile(dir string) ([]byte, error) {
+	return t.run(dir, "list", append(slices.Clone(t.Flags), "-export", "-deps", "-f", "{{.ImportPath}} {{.BuildID}}", "."))
+}
+
+// originalError returns the compiler's error for the user's own files, if [Target.Change] replaces them with copies.
+// The error for a copy would name another file and column.
+func (t Target) originalError(dir string) error {
+	if t.Change == nil {
+		return nil
+	}
+	more, err := t.Change(nil)
+	if err != nil {
+		return nil
+	}
+	t.Flags = slices.Concat(t.Flags, more)
+	_, err = t.compile(dir)
+	return err
+}
+
+// SourceFile returns the error for a Go source file that was named instead of a program or a package.
+func SourceFile(path string) error {
+	return fmt.Errorf("%s: this is a source file: name its directory, %s (it must hold only one program)", path, filepath.Dir(path))
 }
 
 // userFlags returns the flags that the user has set for all builds: GOFLAGS, in the environment or by go env -w. Its

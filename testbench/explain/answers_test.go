@@ -88,6 +88,15 @@ func TestNodeThatEndedIsTheCauseWithWhatItWrote(t *testing.T) {
 	}
 }
 
+func TestOrdinaryLogLineIsNotTheCauseOfAnExit(t *testing.T) {
+	exit := checker.Problem{Node: "n0", Kind: "exit", Text: "exited (at 1.000 s).", First: time.Second, Stderr: []string{"listening"}}
+	out := outcomeOf(t, checker.Results{Problems: []checker.Problem{exit}}, nil)
+	Of(out.Meta.Dir, out)
+	if want := `n0 exited at 1.000 s, and the last line of its log was "listening".`; out.Meta.Cause != want {
+		t.Errorf("cause %q, want %q", out.Meta.Cause, want)
+	}
+}
+
 // n0 acknowledges 19 and dies of 20; n1 is read last.
 func TestAValueThatWasOnlyInTheMemoryOfADeadNodeIsLostByItsCrash(t *testing.T) {
 	known, missed := checker.Event{Process: 0, Time: 2 * time.Millisecond, F: "broadcast"}, checker.Event{Process: 1, Time: 90 * time.Millisecond, F: "read"}

@@ -42,6 +42,8 @@ func describeCrash(p *checker.Problem) string {
 	switch text, panicked := strings.CutPrefix(reason, "panic: "); {
 	case panicked:
 		return fmt.Sprintf("%s panicked (%s) at %s.", p.Node, text, at)
+	case reason != "" && crash.Error(p.Stderr) == "":
+		return fmt.Sprintf("%s exited at %s, and the last line of its log was %q.", p.Node, at, reason)
 	case reason != "":
 		return fmt.Sprintf("%s died at %s of this: %s.", p.Node, at, strings.TrimSuffix(reason, "."))
 	}

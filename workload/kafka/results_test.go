@@ -192,7 +192,7 @@ func TestPollThatGoesBackWithinItselfIsInternallyNonmonotonic(t *testing.T) {
 		t.Errorf("%s", e)
 	}
 	proved(t, r, "int-nonmonotonic-poll", "key a: one poll returned 2, then 1, which is 1 position earlier in the log", 7)
-	proved(t, r, "int-poll-skip", "key a: one poll returned 1, then 3, and skipped 2", 7, 3)
+	proved(t, r, "int-poll-skip", "key a: one poll returned message 1, then 3, and skipped 2", 7, 3)
 }
 
 func TestPollThatRepeatsAMessageIsInternallyNonmonotonic(t *testing.T) {
@@ -208,7 +208,7 @@ func TestPollThatPassesOverAMessageSkipsInternally(t *testing.T) {
 	if e := expectKafka(t, k, "int-poll-skip"); string(e["skipped"]) != "[2]" || string(e["delta"]) != "2" {
 		t.Errorf("%s", e)
 	}
-	proved(t, r, "int-poll-skip", "key a: one poll returned 1, then 3, and skipped 2", 7, 3)
+	proved(t, r, "int-poll-skip", "key a: one poll returned message 1, then 3, and skipped 2", 7, 3)
 }
 
 func TestNextPollThatPassesOverAMessageSkips(t *testing.T) {
@@ -216,7 +216,7 @@ func TestNextPollThatPassesOverAMessageSkips(t *testing.T) {
 	if e := expectKafka(t, k, "poll-skip"); string(e["skipped"]) != "[2]" {
 		t.Errorf("%s", e)
 	}
-	proved(t, r, "poll-skip", "key a: a process polled up to 1, then continued at 3 and skipped 2", 7, 9, 3)
+	proved(t, r, "poll-skip", "key a: a process polled up to message 1, then continued at 3 and skipped 2", 7, 9, 3)
 }
 
 func TestNextPollThatGoesBackIsNonmonotonic(t *testing.T) {

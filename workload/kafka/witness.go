@@ -174,9 +174,9 @@ func describe(kind string, c analysis.Case) string {
 	case analysis.InconsistentOffsets:
 		return key + fmt.Sprintf("offset %d holds different messages: %s", c.Offset, listed(c.Values))
 	case analysis.InternalPollSkip:
-		return key + fmt.Sprintf("one poll returned %s, then %s, and skipped %s", last, next, listed(c.Skipped))
+		return key + fmt.Sprintf("one poll returned message %s, then %s, and skipped %s", last, next, listed(c.Skipped))
 	case analysis.PollSkip:
-		return key + fmt.Sprintf("a process polled up to %s, then continued at %s and skipped %s", last, next, listed(c.Skipped))
+		return key + fmt.Sprintf("a process polled up to message %s, then continued at %s and skipped %s", last, next, listed(c.Skipped))
 	case analysis.LostWrite:
 		return key + fmt.Sprintf("message %s was acknowledged and never polled, but later messages of the key were", value)
 	}

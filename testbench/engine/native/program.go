@@ -82,7 +82,7 @@ func (b Build) Load(dir, cache string) (*Program, error) {
 			p.places = points.places
 			list, err := changed.with(points.changed)
 			flags := []string{"-overlay", list}
-			if b.Debug {
+			if b.Debug && points.module != "" {
 				flags = append(flags, "-gcflags="+points.module+"/...=-N -l")
 			}
 			return flags, err

@@ -108,7 +108,7 @@ func FindProgram(bin string) (string, error) {
 	case info.IsDir():
 		return build(bin)
 	case filepath.Ext(bin) == ".go":
-		return "", setting.Errorf("{bin} %s: this is a source file: name its directory, %s", bin, filepath.Dir(bin))
+		return "", setting.Errorf("{bin} %w", gobuild.SourceFile(bin))
 	case runtime.GOOS != "windows" && info.Mode()&0o111 == 0:
 		if interpreter := interpreters[filepath.Ext(bin)]; interpreter != "" {
 			return "", setting.Errorf("{bin} %s: the file is not executable: run it with {bin} %s -- %s", bin, interpreter, bin)
