@@ -88,7 +88,7 @@ func (c *benchCommand) cobra() *cobra.Command {
 }
 
 func (c *benchCommand) declare(flags *pflag.FlagSet) {
-	flags.Var(cmdline.Axes{To: &c.vary}, "vary", "compare these values of a strategy or test flag, of one of --bin, or of an actor's option ('gossip/link/*:mailbox=1,256'), or a range such as interval=50ms..1s; repeatable")
+	flags.Var(cmdline.Axes{To: &c.vary}, "vary", "compare these values of a flag or an actor's option ('gossip/link/*:mailbox=1,256'), or a range (interval=50ms..1s); repeatable")
 	flags.Var(cmdline.Axes{To: &c.vary, OfTest: true}, "vary-test", "compare these values of a test flag; repeatable")
 	flags.Var(cmdline.Configurations{To: &c.vary}, "config", "compare this set of strategy flags; repeatable, '' means none")
 	flags.BoolVar(&c.mixed, "mixed", false, "run the programs of --bin together in one cluster, instead of comparing them")
@@ -100,7 +100,7 @@ func (c *benchCommand) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&c.svg, "svg", "", "write the chart to this `file`")
 	flags.StringVar(&c.benchstat, "benchstat", "", "write each run to this `file` in Go's benchmark format, for benchstat")
 	flags.StringVar(&c.against, "against", "", "compare with an earlier sweep, the `file` that its --csv wrote")
-	flags.StringVar(&c.goal, "goal", "", "find the best configuration for a `goal`: a figure to minimise, and bounds for others, such as 'messages-per-op, median < 300ms'; or find each one's capacity: 'throughput, p99 < 20ms'")
+	flags.StringVar(&c.goal, "goal", "", "find the best configuration for a `goal`: a metric to minimise, and bounds for others, such as 'messages-per-op, median < 300ms'; or find each one's capacity: 'throughput, p99 < 20ms'")
 	flags.Var(cmdline.Seconds(&c.budget), "budget", "make more runs than --seeds until all ranks are sure or this time is over (default 120 with --goal)")
 	flags.StringVar(&c.baseline, "baseline", "", "compare the rows with this `row`, such as interval=50ms (default: the first)")
 	flags.StringVar(&c.replay, "replay", "", "repeat an earlier sweep, the `file` that its --csv wrote")
