@@ -22,5 +22,22 @@
 // [Conn.RunNode] connects a node to its cluster. The node's messages are NATS messages, its key-value services are
 // backed by a JetStream bucket, and any NATS client can send it requests (see package [eddy/remote/client]).
 //
-// Subjects begin with "eddy.", streams with "EDDY_", buckets with "eddy_".
+// # Subjects and permissions
+//
+// Subjects begin with "eddy.", streams with "EDDY_", and buckets with "eddy_":
+//
+//	eddy.CLUSTER.NODE            client requests to a node
+//	eddy.CLUSTER.NODE.SENDER     messages between nodes
+//	eddy.inbox.>                 replies
+//	eddy.bench.>, eddy.notice.*  tests and sweeps
+//
+// On your own server, a user with full access needs these subjects:
+//
+//	eddy.>  $JS.>  $KV.eddy_sweeps.>  $KV.eddy_nodes.>  $O.eddy_programs.>
+//
+// To restrict node n1 of the cluster demo to its own name, give its user only these permissions:
+//
+//	publish                  eddy.demo.*.n1  eddy.demo.*.?  eddy.inbox.>
+//	subscribe                eddy.demo.n1  eddy.demo.n1.*  eddy.inbox.>
+//	for a key-value service  $JS.API.>  $KV.eddy_nodes.demo.>
 package remote

@@ -143,7 +143,7 @@ func (o *Options) Settings() setting.List {
 		{Name: "seed", Field: &o.Seed, Help: "seed of all random choices (default: random)"},
 		{Name: "recovery", Field: &o.Recovery, Default: 10 * time.Second, Min: 0, Help: "time between the last fault and the final reads", Refusal: "expected a time that is not negative, such as 10s"},
 		{Name: "ideal-delivery", Field: &o.IdealDelivery, Help: "deliver each message when it is due, even if an earlier one to the same node is not"},
-		{Name: "jitter", Field: &o.Jitter, Max: jitterMax, Help: "median `time` that processes add to the latency of a message between nodes, such as 800us (docs/verdicts.md)", Refusal: fmt.Sprintf("expected a time from 0 to %v, such as 1ms", jitterMax)},
+		{Name: "jitter", Field: &o.Jitter, Max: jitterMax, Help: "median `time` that processes add to the latency of a message between nodes, such as 800us (docs/sim.md)", Refusal: fmt.Sprintf("expected a time from 0 to %v, such as 1ms", jitterMax)},
 		{Name: "p-loss", Field: &o.Loss, Max: 1, Help: "`probability` that a message between nodes is lost, during the whole run", Refusal: "expected a probability from 0 to 1"},
 		{Name: "strict", Field: &o.Strict, Help: "also fail a run for violations that Maelstrom's checkers ignore (docs/verdicts.md); challenges do"},
 		{Name: "actor", Field: &o.Overrides, Help: "change the options of the actors whose paths match, such as 'gossip/link/*:mailbox=16'; the keys are mailbox, overflow, on-demand and service-time; repeatable (docs/benchmarks.md)"},
@@ -156,12 +156,12 @@ func (o *Options) Settings() setting.List {
 		{Name: "wasm", Field: &o.WASM, Help: "with {bin}: build Go packages as WebAssembly, not for this machine (docs/sim.md)"},
 		{Name: "pauses", Field: &o.Pauses, Help: "with {bin}: `how` goroutines pause: often (default), rarely, priorities, never, or a list as a shrunk run has it (docs/sim.md)"},
 		{Name: "race", Field: &o.Race, Help: "with {bin}: build Go packages with the race detector, and report data races"},
-		{Name: "actions", Field: &o.Actions, Help: "faults and requests at given times, such as '1.5s cut n1 n2; 4s heal' (docs/traces.md)"},
+		{Name: "actions", Field: &o.Actions, Help: "faults and requests at given times, such as '1.5s cut n1 n2; 4s heal' (see eddy sim --help)"},
 		{Name: "apart", Field: &o.IndependentStreams, Help: "draw the random choices of each message, operation and fault separately, so that removing one leaves the others as they are"},
 		{Name: "same-world", Field: &o.SameWorld, Help: "with one seed, give every configuration the same operations, faults and latencies, as eddy bench does"},
 		{Name: "preempt", Field: &o.Preempt, Max: preemptionsMax, Help: "`number` of times that the messages of a node are held up", Refusal: fmt.Sprintf("expected an integer from 0 to %d", preemptionsMax)},
 		{Name: "branch", Field: &o.Branches, Help: "reseed all random choices at a time, such as 1.5s=7; repeatable"},
-		{Name: "operations", Field: &o.OperationCount, Help: "make an ordered run with `n` operations: each step is chosen, not timed (docs/sim.md)", Refusal: "expected a positive integer"},
+		{Name: "operations", Field: &o.OperationCount, Help: "make an ordered run with `n` operations: each step is chosen, not timed (see eddy sim --help)", Refusal: "expected a positive integer"},
 		{Name: "order", Field: &o.Order, Help: "with {operations}: the choices of the run, as a search prints them"},
 	}
 	for _, f := range o.Faults.All() {

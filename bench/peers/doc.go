@@ -13,5 +13,5 @@
 // failures in behaviour_test.go, the nodes in echo_test.go. Every message is the same pointer, so no peer pays for
 // putting a value behind an interface.
 //
-// docs/performance.md has the figures.
+// README.md and docs/performance.md have the results.
 package peers

@@ -5,6 +5,11 @@
 // file of handlers for each workload, and language.json, which lists the project's files and the commands for its
 // README. The file workloads.json and the directory about hold the descriptions of the workloads for the READMEs.
 // Templates use the syntax of text/template with the delimiters « and », which none of the languages uses.
+//
+// The following command generates all projects and runs every command in their READMEs. Add -run README/rust/kafka to
+// select one project.
+//
+//	EDDY_CHECK=1 go test ./cli/scaffold
 package scaffold
 
 import (

@@ -1,5 +1,9 @@
 // Package builtin provides [Workloads], the list of Eddy's own workloads. Each workload has its own package, so adding
 // one takes a new package and a line here.
+//
+// That package's New function returns a [workload.Workload] with the generator, the client, the challenges and the
+// checker. Package [eddy/workload/checker] explains how results add report sections and diagrams. To add a service for
+// the workload, write a function in cli/builtin and list it in that package's Services.
 package builtin
 
 import (

@@ -17,4 +17,13 @@
 //
 // Package gossip runs each machine in an actor of its own. Package paced composes them into a single machine, and its
 // testdata shows whole clusters at work.
+//
+// # Timing and failover
+//
+// Nodes share no clock, so each batch from the hub states, in the hub's time, when the window ends and when the leaf's
+// last batch arrived. From this, a leaf learns when to send its next batch. If a batch is late anyway, the hub forwards
+// its values in an extra message after 15 ms.
+//
+// If a batch stays unacknowledged for two windows plus 500 ms, the node pings its hub and all earlier nodes. A pong
+// proves that messages pass in both directions, so failover also works in one-way partitions.
 package star

@@ -8,4 +8,10 @@
 //
 // Injectors reach the nodes and the network only through [Cluster], so they do not depend on where nodes run. The
 // package has no goroutines and no clock: the caller passes the time and asks what is due.
+//
+// # Adding a fault
+//
+// Add a file with the options and a [Fault], and list both in options.go. A message fault changes network.Faults, and a
+// node fault calls a method on the engine's nodes. Give the fault a colour in theme.css and theme.ts in
+// testbench/show/picture/page/src.
 package nemesis

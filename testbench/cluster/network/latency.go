@@ -44,7 +44,7 @@ func (l Latency) draw(rng *rand.Rand) time.Duration {
 }
 
 // jitterSigma is the shape of the jitter, a log-normal distribution: one message in 100 has 20 times the median or
-// more, as between processes on a busy machine (docs/verdicts.md).
+// more, as between processes on a busy machine (docs/sim.md).
 const jitterSigma = 1.3
 
 // drawJitter returns a jitter. Without jitter it draws no random number.

@@ -10,4 +10,12 @@
 //
 // The order of the cases is deterministic for a given history. The running time is linear in the number of polled
 // messages, plus the time to sort the offsets. Package kafka decides which anomalies make a run invalid.
+//
+// # Details compared with Jepsen
+//
+//   - For G1c-realtime, Jepsen counts one cycle per component and adds strong-PL-2-cycle-exists. Analyze counts every
+//     message that was polled before its send.
+//   - If several messages have the same offset (inconsistent-offsets), Jepsen uses any of them for the key's order, and
+//     Analyze uses the lowest. Counts that depend on the order, such as poll-skip, differ accordingly.
+//   - Eddy's results.json lists only the first few cases of every anomaly. Jepsen shortens only some of these lists.
 package analysis

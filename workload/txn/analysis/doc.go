@@ -43,4 +43,17 @@
 //
 // Check returns an error for a history that cannot be analysed: a value written twice to a key, null written to a
 // register, or an operation that is not a transaction.
+//
+// # Details compared with Elle
+//
+//   - If a strongly connected component has several cycles, Elle reports any one of them, or only "-cycle-exists".
+//     Check reports the shortest cycle of the most severe kind.
+//   - After an incompatible-order, Elle takes a key's order from any of the longest lists, and Check takes it from the
+//     last of them in the history. The derived cycles and dirty updates differ. So may the verdict for
+//     read-uncommitted, which does not forbid the anomaly itself.
+//   - After cyclic-versions, Elle ignores the read-before-write order of all registers. Check ignores it only for the
+//     affected key.
+//   - In both, reading null after an empty list in one transaction is an internal anomaly, but the reverse is not.
+//   - In both, lost-update uses the first read of a key before a write, even if the transaction had already written
+//     that key.
 package analysis
