@@ -180,7 +180,7 @@ func (l *loop) conclude(head *requestHead, failure error) {
 	case t == nil || !t.open || head.gen != t.gen:
 		l.recordLate()
 	default:
-		l.agenda.remove(&t.due)
+		l.timers.remove(&t.due)
 		t.close(failure, nil)
 	}
 }

@@ -108,7 +108,7 @@ func TestReplyIsDeliveredToFullMailbox(t *testing.T) {
 		done := make(chan int, 1)
 		actor.Spawn(sys, "asker", func(c *actor.Context[actor.Answer[string]]) actor.Actor[actor.Answer[string]] {
 			for range 100 { // a hundred replies for a mailbox with capacity 1
-				actor.Ask(c, target, patience, func(r actor.Reply[string]) ask { return ask{"x", r} },
+				actor.Ask(c, target, testTimeout, func(r actor.Reply[string]) ask { return ask{"x", r} },
 					func(a actor.Answer[string]) actor.Answer[string] { return a })
 			}
 			got := 0
@@ -154,7 +154,7 @@ func TestAskSelf(t *testing.T) {
 			return actor.Func[message](func(c *actor.Context[message], m message) {
 				switch m.kind {
 				case "begin":
-					actor.Ask(c, c.Self(), patience, func(r actor.Reply[int]) message { return message{kind: "question", question: r} },
+					actor.Ask(c, c.Self(), testTimeout, func(r actor.Reply[int]) message { return message{kind: "question", question: r} },
 						func(a actor.Answer[int]) message { return message{kind: "answer", answer: a} })
 				case "question":
 					m.question.Send(42)
@@ -234,7 +234,7 @@ func TestLateFailuresDoNotDisplaceReply(t *testing.T) {
 	})
 	same := func(r actor.Reply[int]) actor.Reply[int] { return r }
 	for i := range 1000 {
-		if n, err := actor.Call(ref, patience, same); n != min(i, 8) || err != nil {
+		if n, err := actor.Call(ref, testTimeout, same); n != min(i, 8) || err != nil {
 			t.Fatalf("call %d: %d, %v", i, n, err)
 		}
 	}

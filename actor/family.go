@@ -36,7 +36,7 @@ func (f *family) members() []*core {
 	return f.children
 }
 
-func (f *family) knows(name string) bool {
+func (f *family) hasName(name string) bool {
 	if f == nil {
 		return false
 	}
@@ -67,9 +67,9 @@ func (f *family) remove(child *core) bool {
 	return true
 }
 
-// giveUp abandons children that have not terminated: it removes them and returns their paths. Unless all is set, it
+// abandon removes the children that have not terminated, and returns their paths. Unless all is set, it
 // keeps the children that are only waiting for their own children.
-func (f *family) giveUp(all bool) (paths []string) {
+func (f *family) abandon(all bool) (paths []string) {
 	for _, child := range slices.Clone(f.members()) {
 		if all || !child.waiting {
 			f.remove(child)

@@ -48,12 +48,12 @@ type core struct {
 	parent *core // nil for the root of a system
 	limits *budget
 
-	family   *family    // nil until the actor has children
-	failure  *failure   // nil until the actor or a descendant fails
-	watchers *watch     // head of a linked list
-	trail    *trail     // nil if the system is not traced
-	agenda   *agenda    // nil until the actor has a deadline
-	order    *stopOrder // deadline of the most recent stop or restart
+	family   *family     // nil until the actor has children
+	failure  *failure    // nil until the actor or a descendant fails
+	watchers *watch      // head of a linked list
+	trail    *trail      // nil if the system is not traced
+	timers   *timerQueue // nil until the actor has a deadline
+	order    *stopOrder  // deadline of the most recent stop or restart
 
 	restarts int32
 	queued   int32 // while draining: number of messages and signals left to handle
@@ -100,7 +100,7 @@ func (p *core) adopt(child *core) error {
 	switch {
 	case name == "" || strings.Trim(name, "/") != name:
 		return fmt.Errorf("actor: spawn under %q: invalid name %q: it must not be empty, nor begin or end with a slash", p.id.path, name)
-	case p.family.knows(name):
+	case p.family.hasName(name):
 		return fmt.Errorf("actor: spawn %q: an actor of this name exists", strings.TrimPrefix(p.id.path+"/"+name, "/"))
 	case !p.phase.adopts():
 		return fmt.Errorf("actor: spawn %q under %q: %w", name, p.id.path, ErrStopped)
@@ -134,15 +134,15 @@ func (p *core) ensureFailure() *failure {
 	return p.failure
 }
 
-// takes reports whether the actor still handles queued messages.
-func (p *core) takes() bool {
+// handlesMessages reports whether the actor still handles queued messages.
+func (p *core) handlesMessages() bool {
 	return p.phase == running || p.phase == draining && p.clock() < p.order.by
 }
 
 // stop begins to stop the actor. The order comes from the parent, or is nil if [Ref.Stop] or [Context.Stop] requested
 // the stop. The actor still handles the queued messages. A second order can only bring the deadline forward.
 func (p *core) stop(order *stopOrder, queued int) {
-	if p.phase == running && queued == 0 && p.family == nil && p.agenda == nil {
+	if p.phase == running && queued == 0 && p.family == nil && p.timers == nil {
 		// There is nothing to wait for. The general path below needs a larger stack than an idle actor has.
 		p.phase = finishing
 		return
@@ -224,10 +224,10 @@ func (p *core) restart(cause error, why string) {
 // ending or restarting.
 func (p *core) end(next phase) {
 	p.phase = next
-	if p.agenda != nil {
-		p.agenda.clear()
+	if p.timers != nil {
+		p.timers.clear()
 	}
-	p.family.endWork()
+	p.family.cancelWork()
 	p.stopChildren()
 	p.awaitChildren()
 }
@@ -286,7 +286,7 @@ func (p *core) checkStop() {
 		return
 	}
 	if now := p.clock(); now >= p.order.by {
-		for _, path := range p.family.giveUp(now >= p.order.by+p.order.grace) {
+		for _, path := range p.family.abandon(now >= p.order.by+p.order.grace) {
 			t := p.ensureFailure()
 			t.hung = append(t.hung, path)
 			p.id.sys.record(Record{Kind: RecordHung, Path: path})
@@ -348,11 +348,11 @@ func (p *core) announceEnd() {
 	}
 }
 
-func (p *core) ensureAgenda() *agenda {
-	if p.agenda == nil {
-		p.agenda = &agenda{waker: p.id.sys.exec.newWaker()}
+func (p *core) ensureTimers() *timerQueue {
+	if p.timers == nil {
+		p.timers = &timerQueue{waker: p.id.sys.exec.newWaker()}
 	}
-	return p.agenda
+	return p.timers
 }
 
 // setTimer schedules a deadline that can be cancelled, and stores its cause for a trace.
@@ -360,23 +360,23 @@ func (p *core) setTimer(d *deadline, cause *Source, after time.Duration) Timer {
 	*cause = p.trail.current()
 	p.schedule(d, max(after, 0))
 	p.arm()
-	return Timer{due: d, agenda: p.agenda}
+	return Timer{due: d, timers: p.timers}
 }
 
 func (p *core) schedule(d *deadline, within time.Duration) {
-	p.ensureAgenda().push(d, p.clock()+within)
+	p.ensureTimers().push(d, p.clock()+within)
 }
 
 // arm requests a wake-up at the actor's earliest deadline, which may be the deadline of its stop.
 func (p *core) arm() {
 	var first *deadline
-	if p.agenda != nil {
-		first = p.agenda.first()
+	if p.timers != nil {
+		first = p.timers.first()
 	}
 	if by, waits := p.stopDeadline(); waits && (first == nil || by < first.at) {
-		p.ensureAgenda().arm(p.inbox, by)
+		p.ensureTimers().arm(p.inbox, by)
 	} else if first != nil {
-		p.agenda.arm(p.inbox, first.at)
+		p.timers.arm(p.inbox, first.at)
 	}
 }
 

@@ -64,7 +64,7 @@ func (s *stage) at(now time.Duration, event string, happen func()) {
 }
 
 func (s *stage) wakes() {
-	s.it.agenda.armed = false
+	s.it.timers.armed = false
 	s.it.checkStop()
 	s.it.arm()
 }

@@ -33,11 +33,11 @@ func settle(on actor.Executor) {
 	}
 }
 
-const patience = 30 * time.Second // generous, for a busy machine
+const testTimeout = 30 * time.Second // generous, for a busy machine
 
 func say(t *testing.T, to actor.Ref[ask], what string) string {
 	t.Helper()
-	answer, err := actor.Call(to, patience, func(r actor.Reply[string]) ask { return ask{what, r} })
+	answer, err := actor.Call(to, testTimeout, func(r actor.Reply[string]) ask { return ask{what, r} })
 	if err != nil {
 		t.Fatalf("%s to %s: %v", what, to.Path(), err)
 	}
@@ -45,7 +45,7 @@ func say(t *testing.T, to actor.Ref[ask], what string) string {
 }
 
 func sayErr(to actor.Ref[ask], what string) error {
-	_, err := actor.Call(to, patience, func(r actor.Reply[string]) ask { return ask{what, r} })
+	_, err := actor.Call(to, testTimeout, func(r actor.Reply[string]) ask { return ask{what, r} })
 	return err
 }
 
@@ -90,7 +90,7 @@ func spawnParrot(s actor.Scope, name string, opts ...actor.Option) actor.Ref[ask
 
 func stop(t *testing.T, sys *actor.System) {
 	t.Helper()
-	if err := sys.Stop(patience); err != nil {
+	if err := sys.Stop(testTimeout); err != nil {
 		t.Errorf("stop: %v", err)
 	}
 }
@@ -161,7 +161,7 @@ func TestStopLosesNoMessageSilently(t *testing.T) {
 		// If the mailbox was full, a goroutine delivers the stop signal. If the actor has terminated in the meantime,
 		// that goroutine helps to empty the mailbox, and may still be rejecting a message when the stop returns.
 		told := 0
-		for late := time.After(patience); handled+turnedAway+told < senders*each; told++ {
+		for late := time.After(testTimeout); handled+turnedAway+told < senders*each; told++ {
 			select {
 			case <-refused:
 			case <-late:
@@ -295,7 +295,7 @@ func TestExhaustedTopLevelBudgetTerminatesSystem(t *testing.T) {
 		ref := spawnParrot(sys, "top", actor.Restarts(1, time.Minute))
 		_ = sayErr(ref, "panic")
 		_ = sayErr(ref, "panic")
-		err := sys.Stop(patience)
+		err := sys.Stop(testTimeout)
 		var budget *actor.BudgetError
 		if !errors.As(err, &budget) || budget.Path != "top" {
 			t.Errorf("the system ended with %v", err)
@@ -311,7 +311,7 @@ func TestStopReturnsEarlierFailure(t *testing.T) {
 			ref := spawnParrot(sys, "top", actor.Restarts(1, time.Minute))
 			ref.Send(ask{what: "panic"})
 			ref.Send(ask{what: "panic"})
-			err := sys.Stop(patience)
+			err := sys.Stop(testTimeout)
 			if budget := (*actor.BudgetError)(nil); !errors.As(err, &budget) {
 				t.Fatalf("the system ended with %v", err)
 			}

@@ -32,7 +32,7 @@ func (l *loop) run() {
 	returned := false
 	defer func() {
 		if !returned { // a handler called runtime.Goexit
-			l.failByGoexit()
+			l.failOnGoexit()
 			go l.run()
 		}
 	}()
@@ -55,8 +55,8 @@ func (l *loop) run() {
 	returned = true
 }
 
-// failByGoexit treats a handler's call of runtime.Goexit as a failure.
-func (l *loop) failByGoexit() {
+// failOnGoexit treats a handler's call of runtime.Goexit as a failure.
+func (l *loop) failOnGoexit() {
 	if r := l.recorder(); r != nil {
 		r.log.Abort("a handler of " + l.id.path + " called runtime.Goexit")
 	}
@@ -194,7 +194,7 @@ func (l *loop) dispatch(p parcel) {
 	if t := p.sig.tag(); t != nil && l.box.probe != nil {
 		l.box.probe.received(l, t)
 	}
-	if p.sig.tag() != nil && l.trail != nil && l.takes() { // Otherwise it is kept or rejected.
+	if p.sig.tag() != nil && l.trail != nil && l.handlesMessages() { // Otherwise it is kept or rejected.
 		l.beginTraced(p)
 		l.dispatchBare(p)
 		l.trail.end(l.elapsed(), "")
@@ -210,7 +210,7 @@ func (l *loop) dispatchBare(p parcel) {
 		sig := p.sig.bare()
 		l.release(sig)
 		sig.action.apply(l)
-	case l.takes():
+	case l.handlesMessages():
 		l.typed.receive(p.message)
 	case l.phase.betweenIncarnations():
 		l.keep(p)
@@ -238,8 +238,8 @@ func (l *loop) finish() {
 		}
 	}
 	l.rejectKept()
-	if l.agenda != nil {
-		l.agenda.waker.cancel()
+	if l.timers != nil {
+		l.timers.waker.cancel()
 	}
 	l.phase = ended
 	l.box.probe.flush(l, true)

@@ -24,14 +24,14 @@ type Metrics struct {
 
 	Rejected int64         `json:"rejected,omitempty"` // messages that were rejected or dropped
 	Restarts int64         `json:"restarts,omitempty"`
-	Stuck    time.Duration `json:"stuck_ns,omitempty"` // for at least this long, a handler has not returned
+	Stuck    time.Duration `json:"stuck_ns,omitempty"` // a handler has been running for at least this long
 }
 
 // Metering reports the [Metrics] of the actors of one or more live systems at regular intervals; see [WithMetering].
 //
-// Each actor counts for itself (see meter). Once per interval the Metering's goroutine asks all actors for their
-// counts, waits briefly, and reports what has arrived. An actor with a backlog sends its counts without being asked,
-// because the request is queued behind the backlog. An actor that does neither is stuck.
+// Each actor keeps its own counts. Once per interval the Metering's goroutine requests the counts of all actors, waits
+// briefly, and reports those that have arrived. An actor with a backlog sends its counts unprompted, because the
+// request is queued behind the backlog. An actor that does neither is reported as stuck.
 type Metering struct {
 	samples chan sample
 	closing chan struct{}
@@ -80,7 +80,7 @@ type collector struct {
 // metered is the collector's entry for a running actor.
 type metered struct {
 	replies  chan *census // holds a value unless a request is outstanding
-	waiting  time.Time    // since when the collector has been waiting for a sign of life
+	waiting  time.Time    // when the collector began to wait for the actor's response
 	depth    int
 	rejected int // the number of rejections that have been reported
 	restarts int32

@@ -19,7 +19,7 @@ func TestActorOnDemandHasAGoroutineOnlyWhileItHasMessages(t *testing.T) {
 	for i := range n {
 		refs = append(refs, actor.Spawn(sys, string(rune('a'+i%26))+"/"+time.Duration(i).String(), newSum, actor.OnDemand()))
 	}
-	for until := time.Now().Add(patience); runtime.NumGoroutine() > before+n/10; time.Sleep(time.Millisecond) {
+	for until := time.Now().Add(testTimeout); runtime.NumGoroutine() > before+n/10; time.Sleep(time.Millisecond) {
 		if time.Now().After(until) {
 			t.Fatalf("%d goroutines for %d idle actors", runtime.NumGoroutine()-before, n)
 		}
@@ -27,13 +27,13 @@ func TestActorOnDemandHasAGoroutineOnlyWhileItHasMessages(t *testing.T) {
 	for round := 1; round <= 3; round++ {
 		for _, ref := range refs {
 			ref.Send(sumMessage{add: 1})
-			sum, err := actor.Call(ref, patience, func(r actor.Reply[int]) sumMessage { return sumMessage{sum: r} })
+			sum, err := actor.Call(ref, testTimeout, func(r actor.Reply[int]) sumMessage { return sumMessage{sum: r} })
 			if err != nil || sum != round {
 				t.Fatalf("sum %d, %v; want %d", sum, err, round)
 			}
 		}
 	}
-	if err := sys.Stop(patience); err != nil {
+	if err := sys.Stop(testTimeout); err != nil {
 		t.Error(err)
 	}
 }
@@ -42,7 +42,7 @@ func TestActorOnDemandHasAGoroutineOnlyWhileItHasMessages(t *testing.T) {
 // follows the previous one, and no later message would hide the loss.
 func TestOnDemandNeverLosesAWakeUp(t *testing.T) {
 	sys := actor.NewSystem("n1", actor.Live())
-	defer sys.Stop(patience)
+	defer sys.Stop(testTimeout)
 	rounds := int(testscale.Seeds(5_000, 50_000, 500_000))
 	var senders sync.WaitGroup
 	for i := range 4 {
@@ -51,12 +51,12 @@ func TestOnDemandNeverLosesAWakeUp(t *testing.T) {
 			return actor.Func[int](func(_ *actor.Context[int], n int) { handled <- n })
 		}, actor.OnDemand())
 		senders.Go(func() {
-			timeout := time.NewTimer(patience)
+			timeout := time.NewTimer(testTimeout)
 			for round := range rounds {
 				ref.Send(round)
 				for spins := round % 512; spins > 0 && len(handled) == 0; spins-- { // Vary the timing of the next send.
 				}
-				timeout.Reset(patience)
+				timeout.Reset(testTimeout)
 				select {
 				case <-handled:
 				case <-timeout.C:

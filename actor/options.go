@@ -15,7 +15,7 @@ type options struct {
 	budget
 }
 
-// budget limits the restarts, the stop and the workers of an actor.
+// budget holds an actor's limits for restarts, stops and workers.
 type budget struct {
 	restartWindow time.Duration
 	stopWithin    time.Duration
@@ -29,7 +29,7 @@ type exhaustion uint8
 
 const (
 	escalate exhaustion = iota // the parent fails too
-	endAlone                   // only the actor ends
+	endAlone                   // only the actor terminates
 )
 
 // Defaults for the options of an actor.
@@ -77,36 +77,38 @@ func OnDemand() Option {
 }
 
 // Restarts sets the restart budget. An actor that panics restarts: its constructor runs again, and its mailbox is kept.
-// After more than limit restarts within the window, the failure escalates: the actor ends and its parent fails, up to
-// the root, which stops the system. With Restarts(0, 0) the first panic escalates.
+// After more than limit restarts within the window, the failure escalates: the actor terminates and its parent fails,
+// and so on up to the root, which stops the system. With Restarts(0, 0) the first panic escalates.
 func Restarts(limit int, within time.Duration) Option {
 	return func(o options) options { o.restartsMax, o.restartWindow = int32(limit), within; return o }
 }
 
-// Backoff makes the actor pause before a restart: for first after one failure, twice as long after each further failure
-// within the window of [Restarts], and for most at most. Meanwhile its mailbox keeps messages, as in every restart.
+// Backoff delays the actor's restarts. The delay is first after one failure, and doubles with each further failure
+// within the window of [Restarts], up to a maximum of most. As in every restart, messages that arrive in the meantime
+// are kept.
 func Backoff(first, most time.Duration) Option {
 	return func(o options) options { r := o.ensureRenewal(); r.first, r.most = first, most; return o }
 }
 
-// OneForAll makes the actor restart together with its siblings that have this option, too: if one of them panics, all
-// end their incarnations, and then all start again. Their Refs stay valid, and their mailboxes are kept. It is for actors
-// that depend on each other's state, such as a connection and the reader of its answers. A restart counts only against
-// the budget of the actor that failed. It waits for siblings that are busy, so none must hang. An actor that ends for
-// good restarts no other.
+// OneForAll makes the actor restart together with all its siblings that also have this option. If one of them panics,
+// they all terminate their incarnations, and then they all start again. Their Refs stay valid, and their mailboxes are
+// kept. It is for actors that depend on each other's state, such as a connection and the reader of its replies.
+//
+// A restart counts only against the budget of the actor that failed. It waits for siblings that are busy, so none of
+// them may hang. An actor that terminates permanently does not restart the others.
 func OneForAll() Option {
 	return func(o options) options { o.ensureRenewal().together = true; return o }
 }
 
-// usual is the budget of most actors, which share it.
-var usual = defaults().budget
+// defaultBudget is shared by all actors that use the defaults.
+var defaultBudget = defaults().budget
 
-// shared returns where an actor keeps its budget.
+// shared returns a pointer to a budget equal to b. It allocates only if b differs from the default.
 func (b budget) shared() *budget {
-	if b == usual {
-		return &usual
+	if b == defaultBudget {
+		return &defaultBudget
 	}
-	own := b // so that only this case allocates
+	own := b // Copy b here, so that it escapes only in this case.
 	return &own
 }
 
@@ -117,19 +119,19 @@ func (o *options) ensureRenewal() *renewal {
 	return o.renewal
 }
 
-// EndsAlone makes an exhausted restart budget end only this actor. Its parent does not fail; use [Watch] to learn of
-// the end.
+// EndsAlone makes an exhausted restart budget terminate only this actor. Its parent does not fail; use [Watch] to be
+// notified.
 func EndsAlone() Option {
 	return func(o options) options { o.onExhausted = endAlone; return o }
 }
 
-// Workers sets how many calls of [Do] the actor runs at once, at least 1.
+// Workers sets the maximum number of calls of [Do] that the actor runs concurrently, at least 1.
 func Workers(most int) Option {
 	return func(o options) options { o.workersMax = uint16(min(max(most, 1), math.MaxUint16)); return o }
 }
 
-// StopWithin limits the time that the actor has to stop: to handle its queue and stop its children. The deadline of a
-// parent that stops applies too.
+// StopWithin sets the timeout for the actor's stop, in which it must handle its queued messages and stop its children.
+// If the parent is stopping, the parent's deadline applies too.
 func StopWithin(d time.Duration) Option {
 	return func(o options) options { o.stopWithin = d; return o }
 }

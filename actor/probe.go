@@ -169,7 +169,7 @@ type meter struct {
 	flushed    time.Duration // the time of the last sample
 	counted    uint64        // the value of loop.received up to which handled has been counted
 	timed      uint64        // the value of loop.received at the last timed message
-	inInterval int           // messages since the collector last asked
+	inInterval int           // messages since the collector's last request
 	unstamped  int           // messages since the last stamp token was offered
 }
 

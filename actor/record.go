@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// RecordKind says what happened to an actor.
+// RecordKind identifies what happened to an actor.
 type RecordKind string
 
 // The kinds of records in logs and traces.
@@ -19,15 +19,15 @@ const (
 	RecordPanic      RecordKind = "panic"
 	RecordEscalate   RecordKind = "escalate"
 	RecordHung       RecordKind = "hung"
-	RecordRejected   RecordKind = "rejected"    // a full mailbox refused a message
-	RecordDeadLetter RecordKind = "dead-letter" // a message to an actor that has ended
-	RecordLate       RecordKind = "late-answer" // an answer after its deadline, or a second one
+	RecordRejected   RecordKind = "rejected"    // a full mailbox rejected a message
+	RecordDeadLetter RecordKind = "dead-letter" // a message was sent to a terminated actor
+	RecordLate       RecordKind = "late-answer" // a reply arrived after its deadline, or was a duplicate
 
 	RecordOverrideRejected RecordKind = "override-rejected" // [WithOverride] has tried to change a [Fixed] option
 
 	RecordBlocked      RecordKind = "blocked"       // an actor does not respond; see [WithWatchdog]
-	RecordUnblocked    RecordKind = "unblocked"     // it responds again
-	RecordBlockingCall RecordKind = "blocking-call" // a handler has used [Call]; the path is that of the receiver
+	RecordUnblocked    RecordKind = "unblocked"     // the actor responds again
+	RecordBlockingCall RecordKind = "blocking-call" // a handler has used [Call]; Path is the receiver
 
 	// These occur only in traces.
 
@@ -37,7 +37,7 @@ const (
 	RecordSend    RecordKind = "send"    // a message left the system
 	RecordDrop    RecordKind = "drop"    // a message will never be handled
 	RecordTimeout RecordKind = "timeout" // a reply did not arrive in time
-	RecordRetry   RecordKind = "retry"   // the actor tries something again
+	RecordRetry   RecordKind = "retry"   // the actor retries something
 	RecordState   RecordKind = "state"   // the actor's state changed
 )
 
@@ -52,8 +52,8 @@ func (k RecordKind) isFailure() bool {
 	return k == RecordPanic || k == RecordRestart || k == RecordEscalate || k == RecordOverrideRejected || k == RecordBlocked || k == RecordBlockingCall
 }
 
-// Observer receives records about actors: of a system ([WithObserver]), of one actor and its messages ([Trail]), or of
-// a whole [Simulator].
+// Observer receives records about actors. It may observe a system ([WithObserver]), one actor and its messages
+// ([Trail]), or a whole [Simulator].
 type Observer interface {
 	// Record receives one record, which it must not keep.
 	Record(r *Record)
@@ -61,43 +61,44 @@ type Observer interface {
 
 // Record is one line of a trace: something that happened to an actor. Fields that do not apply are empty.
 type Record struct {
-	At     time.Duration // start, since the executor started
-	System string        // only for [WithObserver]
+	At     time.Duration // start time, since the executor started
+	System string        // name of the system; set only for [WithObserver]
 	Kind   RecordKind
-	Path   string    // of the actor
-	Type   string    // of the message
-	ID     MessageID // of the message
-	Cause  MessageID // the message during whose handling this one was sent, or this event happened
+	Path   string    // path of the actor
+	Type   string    // type of the message
+	ID     MessageID // ID of the message
+	Cause  MessageID // the message whose handler sent this message or caused this event
 	From   string    // path of the sender, if known
-	Depth  int       // messages in the mailbox, including this one
+	Depth  int       // number of messages in the mailbox, including this one
+	// Waited is the time that the message spent in the mailbox, and Took is the time that its handler ran.
 	Waited time.Duration
 	Took   time.Duration
 	Clock  uint64 // Lamport clock
 	Count  int    // number of such events so far
-	Text   string // why it happened
-	Err    error  // the same as an error
+	Text   string // the reason for the event
+	Err    error  // the reason as an error
 	Fact
 }
 
-// Fact is what an actor reports of its state. Fields that do not apply are empty.
+// Fact is a statement that an actor adds to a trace about its state. Fields that do not apply are empty.
 type Fact struct {
 	About string // one of the constants below, which eddy trace understands, or any other word
 	Peer  string // the other node
-	First int64  // first of a range of numbers
-	Last  int64  // last of the range, or a single number
+	First int64  // first number of a range
+	Last  int64  // last number of the range, or a single number
 	Value string // as JSON or text
 }
 
-// Facts that eddy trace understands. The numbers are those of the items that a link sends.
+// These are the facts that eddy trace understands. First and Last are sequence numbers of the items that a link sends.
 const (
 	FactLearned = "learned" // the node has a new value
-	FactSent    = "sent"    // the link sent these items to the peer; with [RecordRetry], again
+	FactSent    = "sent"    // the link sent these items to the peer; with [RecordRetry], it retransmitted them
 	FactAcked   = "acked"   // the peer acknowledged all items up to Last
-	FactHas     = "has"     // all items of the peer up to Last have arrived
-	FactForgot  = "forgot"  // the peer lost its state: numbers start again
+	FactHas     = "has"     // all of the peer's items up to Last have arrived
+	FactForgot  = "forgot"  // the peer lost its state, and the numbering restarts
 )
 
-// report writes failures to standard error. It is the observer of a [System] without another one.
+// report writes failures to standard error. It is the default observer of a [System].
 type report struct{ to io.Writer }
 
 func newReport() Observer { return report{os.Stderr} }

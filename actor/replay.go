@@ -188,7 +188,7 @@ func (p *player) perform(s *playing) {
 		l.discard(s.parcel, s.Evicted)
 		return
 	}
-	if l.phase == ended || (l.phase == starting) != s.starts || s.Op == recording.Wake && l.agenda == nil {
+	if l.phase == ended || (l.phase == starting) != s.starts || s.Op == recording.Wake && l.timers == nil {
 		p.diverge("is not in a state to handle it", "handles it")
 		return
 	}
@@ -396,7 +396,7 @@ func (p *player) elapsed() time.Duration    { return p.at }
 func (p *player) began() time.Time          { return p.reader.Header.Began }
 func (p *player) enter(string) int          { return 0 }
 func (p *player) launch(*loop)              {}
-func (p *player) roomAtFirst(int) int       { return 0 }
+func (p *player) initialCapacity(int) int   { return 0 }
 func (p *player) newWaker() waker           { return p }
 func (p *player) wake(inbox, time.Duration) {}
 func (p *player) cancel()                   {}

@@ -128,7 +128,7 @@ func recordMesh(t *testing.T, m *mesh, last ...string) []byte {
 		recording.Input([]byte(input))
 	}
 	settleMesh(m)
-	if err := errors.Join(recording.Close(), m.sys.Stop(patience)); err != nil {
+	if err := errors.Join(recording.Close(), m.sys.Stop(testTimeout)); err != nil {
 		t.Fatal(err)
 	}
 	return file.Bytes()
@@ -203,7 +203,7 @@ func TestRecordingClosedMidStepReplays(t *testing.T) {
 		for i := range 30 {
 			recording.Input(make([]byte, i))
 		}
-		if err := errors.Join(recording.Close(), m.sys.Stop(patience)); err != nil {
+		if err := errors.Join(recording.Close(), m.sys.Stop(testTimeout)); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := replayAll(file.Bytes(), (&mesh{seed: seed}).program); err != nil {
@@ -250,7 +250,7 @@ func TestRecordingReportsWhyItEndedEarly(t *testing.T) {
 			ref.Send("from the test")
 		}
 		closed := recording.Close()
-		_ = sys.Stop(patience)
+		_ = sys.Stop(testTimeout)
 		replay, err := replayAll(file.Bytes(), program)
 		if err != nil || (closed == nil) != (want == "") || fmt.Sprint(closed) != fmt.Sprint(replay.Ended()) || !strings.Contains(fmt.Sprint(closed), want) {
 			t.Errorf("expected %q: Close returned %v, the replay %v", want, closed, err)

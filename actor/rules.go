@@ -92,8 +92,8 @@ func (l *loop) holder() *ownership.Actor {
 // holdings returns everything that the actor can use in later steps.
 func (l *loop) holdings() any {
 	all := []any{l.typed.incarnation()}
-	if l.agenda != nil {
-		for _, d := range l.agenda.heap {
+	if l.timers != nil {
+		for _, d := range l.timers.heap {
 			if t, isTimer := d.owner.(interface{ message() any }); isTimer {
 				all = append(all, t.message())
 			}

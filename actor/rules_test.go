@@ -123,7 +123,7 @@ func spawnFunc(sys *actor.System, name string, f func(*actor.Context[int], int))
 }
 
 func callSum(to actor.Ref[sumMessage]) (int, error) {
-	return actor.Call(to, patience, func(r actor.Reply[int]) sumMessage { return sumMessage{sum: r} })
+	return actor.Call(to, testTimeout, func(r actor.Reply[int]) sumMessage { return sumMessage{sum: r} })
 }
 
 func TestCallIsReportedInHandlersOnly(t *testing.T) {
@@ -174,7 +174,7 @@ func (c recordChannel) Record(r *actor.Record) {
 
 func (c recordChannel) await(t *testing.T, kind actor.RecordKind, path string) actor.Record {
 	t.Helper()
-	for timeout := time.After(patience); ; {
+	for timeout := time.After(testTimeout); ; {
 		select {
 		case r := <-c:
 			if r.Kind == kind && r.Path == path {
@@ -189,7 +189,7 @@ func (c recordChannel) await(t *testing.T, kind actor.RecordKind, path string) a
 func TestWatchdogReportsABlockedHandlerAndItsRecovery(t *testing.T) {
 	records, release, entered := make(recordChannel, 1000), make(chan int), make(chan int)
 	sys := actor.NewSystem("n1", actor.Live(), actor.WithObserver(records), actor.WithWatchdog(300*time.Millisecond))
-	defer sys.Stop(patience)
+	defer sys.Stop(testTimeout)
 	ref := spawnFunc(sys, "set", func(*actor.Context[int], int) { close(entered); <-release })
 	ref.Send(1)
 	<-entered
@@ -221,7 +221,7 @@ func TestWatchdogReportsCallInAHandlerButNotInWork(t *testing.T) {
 		if reported := len(records) > 0; reported != inHandler {
 			t.Errorf("in a handler: %v, reported: %v", inHandler, reported)
 		}
-		if err := sys.Stop(patience); err != nil {
+		if err := sys.Stop(testTimeout); err != nil {
 			t.Error(err)
 		}
 	}

@@ -46,9 +46,9 @@ var wakeSignal = &signal{action: wakeUp{}}
 func (wakeUp) name() string { return "wake" }
 
 func (wakeUp) apply(l *loop) {
-	l.agenda.armed = false
+	l.timers.armed = false
 	for l.phase.active() {
-		due := l.agenda.due(l.clock())
+		due := l.timers.due(l.clock())
 		if due == nil {
 			break
 		}

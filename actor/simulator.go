@@ -11,16 +11,16 @@ import (
 	"eddy/internal/eventqueue"
 )
 
-// Simulator is the executor in virtual time. One goroutine, the caller of Step or Run, steps every actor of every
-// system in it. The seed decides which actor with a waiting message goes next. Handling a message takes no virtual
-// time; when no message waits, time jumps to the next event. So a seed gives the same run each time, and another seed
-// another interleaving.
+// Simulator is the executor that runs actors in virtual time. One goroutine, the caller of Step or Run, steps every
+// actor of every system in it. The seed determines which of the actors with queued messages runs next. Handling a
+// message takes no virtual time, and when no message is queued, time jumps to the next event. A simulation is therefore
+// deterministic: the same seed gives the same run, and a different seed gives a different interleaving.
 //
 // A Simulator and everything in it belong to one goroutine.
 type Simulator struct {
 	seed         uint64
 	random       *rand.Rand
-	source       *rand.PCG // of random
+	source       *rand.PCG // the generator behind random
 	epoch        time.Time
 	clock        time.Duration
 	events       events
@@ -29,7 +29,7 @@ type Simulator struct {
 	late         time.Duration  // see Late
 	busy         time.Duration  // see Busy
 	incarnations map[string]int // systems started so far, by name
-	observer     Observer       // of all systems; nil for none
+	observer     Observer       // receives the records of all systems; may be nil
 	running      *loop          // the actor that is taking a step; nil between steps
 	rules        *rules         // nil without CheckRules
 	guard        *guard         // nil outside of Guard
@@ -51,43 +51,44 @@ func NewSimulator(seed uint64) *Simulator {
 	}
 }
 
-// Trace writes a line for each record to to: the virtual time in ns, the system, the actor's path, the kind of record,
-// the message's type, and its text if it is a fmt.Stringer. A nil writer ends the trace.
+// Trace writes one line per record to the writer: the virtual time in nanoseconds, the system, the actor's path, the
+// kind of record, the message's type, and the message's text if it is a fmt.Stringer. A nil writer turns the trace off.
 func (w *Simulator) Trace(to io.Writer) {
 	if w.observer = nil; to != nil {
 		w.observer = &lines{to: to}
 	}
 }
 
-// Elapsed is the virtual time since the simulator began.
+// Elapsed returns the virtual time since the simulator started.
 func (w *Simulator) Elapsed() time.Duration { return w.clock }
 
-// Now is the virtual time of day.
+// Now returns the virtual time of day.
 func (w *Simulator) Now() time.Time { return w.now() }
 
-// Rand is the simulator's own source. Values drawn from it, such as latencies, replay with the seed.
+// Rand returns the simulator's own random number generator. Values drawn from it, such as latencies, are determined by
+// the seed.
 func (w *Simulator) Rand() *rand.Rand { return w.random }
 
-// Reseed restarts the simulator's own source from another seed. The sources of actors do not change.
+// Reseed reseeds the simulator's own random number generator. The generators of actors are not affected.
 func (w *Simulator) Reseed(seed uint64) { w.source.Seed(seed, simulatorStream) }
 
-// At runs f at virtual time t, or now if t has passed, outside any actor. Events of one time run in the order of the
-// calls of At.
+// At schedules f to run outside any actor at virtual time t, or at the current time if t has passed. Events with the
+// same time run in the order in which they were scheduled.
 func (w *Simulator) At(t time.Duration, f func()) { w.events.push(max(t, w.clock), event{run: f}) }
 
-// Late lets events of up to d ahead come while actors have messages that wait, as on a machine with more to do than
-// processors. So a timer or a message from outside may come between two messages that actors of one node send each
-// other. With 0, the default, it never does.
+// Late models scheduling delay, as on an overloaded machine: an event that is up to d in the future may run while
+// actors still have queued messages. A timer or a message from outside can then arrive between two messages that the
+// actors of one node send each other. With 0, the default, this never happens.
 func (w *Simulator) Late(d time.Duration) { w.late = d }
 
-// Busy makes an actor take d for each message, before the handler has any effect. Meanwhile others wait in the actor's
-// mailbox, which may become full. With 0, the default, handling takes no time.
+// Busy sets the service time: each actor spends d of virtual time on a message before its handler has any effect.
+// Meanwhile other messages queue in its mailbox, which may fill up. With 0, the default, handling takes no time.
 func (w *Simulator) Busy(d time.Duration) { w.busy = d }
 
 // ServiceTime returns the time that was set with [Simulator.Busy].
 func (w *Simulator) ServiceTime() time.Duration { return w.busy }
 
-// overtaken reports whether the next event comes before the next message.
+// overtaken decides at random whether the next event runs before the next message; see Late.
 func (w *Simulator) overtaken() bool {
 	if w.late == 0 || w.random.IntN(4) > 0 {
 		return false
@@ -96,7 +97,7 @@ func (w *Simulator) overtaken() bool {
 	return found && at <= w.clock+w.late
 }
 
-// Next is the time of the next step; ok is false if there is none.
+// Next returns the virtual time of the next step. ok is false if there is none.
 func (w *Simulator) Next() (at time.Duration, ok bool) {
 	if len(w.ready) > 0 {
 		return w.clock, true
@@ -134,7 +135,7 @@ func (w *Simulator) stepActor() {
 		w.advance(actor)
 		return
 	}
-	actor.box.sim.ready = true // whatever arrives before it advances
+	actor.box.sim.ready = true // Messages that arrive in the meantime must not schedule it again.
 	w.At(w.clock+busy, func() {
 		if w.paused == 0 || !w.holds(actor) {
 			w.advance(actor)
@@ -173,10 +174,11 @@ func (w *Simulator) began() time.Time       { return w.epoch }
 func (w *Simulator) launch(a *loop)         { a.simulate(w) }
 func (w *Simulator) newWaker() waker        { return &simWaker{simulator: w} }
 
-// roomAtFirst is the first capacity of a mailbox. Most actors never have more than a few messages waiting.
-func (w *Simulator) roomAtFirst(capacity int) int { return min(capacity, 2) }
+// initialCapacity keeps a simulated queue small at first, because most actors never have more than a few queued
+// messages.
+func (w *Simulator) initialCapacity(capacity int) int { return min(capacity, 2) }
 
-// enter counts the incarnations of a system, so that a restarted node draws other random numbers than before.
+// enter counts the incarnations of a system, so that a restarted node gets different random numbers than before.
 func (w *Simulator) enter(name string) int {
 	w.incarnations[name]++
 	return w.incarnations[name] - 1
@@ -243,10 +245,10 @@ func (s *simWaker) cancel() {
 	}
 }
 
-// event is a call at a virtual time, unless it is cancelled before.
+// event is a function call that is scheduled for a virtual time.
 type event struct {
 	run    func()
-	wakeup *wakeup // may cancel the event; nil if nothing can
+	wakeup *wakeup // nil if the event cannot be cancelled
 }
 
 // wakeup lets the owner of an event cancel it.
@@ -256,7 +258,7 @@ type wakeup struct{ cancelled bool }
 type events struct {
 	queue     eventqueue.Queue[event]
 	pushed    uint64
-	cancelled int // since the last removal; some may be gone by themselves
+	cancelled int // cancellations since the last purge; some of those events may have left the queue
 }
 
 func (e *events) push(at time.Duration, ev event) {
@@ -275,8 +277,8 @@ func (e *events) next() (at time.Duration, ok bool) {
 	return e.queue[0].At, true
 }
 
-// cancel cancels an event. A cancelled event stays in the queue until its time, which may be an hour away. So all of
-// them are removed when they may be half of the queue.
+// cancel marks an event as cancelled. It would stay in the queue until its time, which may be an hour away, so cancel
+// purges all cancelled events once they may make up half of the queue.
 func (e *events) cancel(w *wakeup) {
 	w.cancelled = true
 	e.cancelled++

@@ -9,18 +9,18 @@ import (
 	"eddy/internal/ownership"
 )
 
-// simulated is the part of a mailbox that only a Simulator needs. One goroutine uses the queue and never waits on it, so
-// the queue can start small and grow: with its full capacity it would take most of the memory of an idle node.
+// simulated is the part of a mailbox that only a Simulator needs. A single goroutine uses the queue and never blocks on
+// it, so the queue can start small and grow. At full capacity, queues would take most of an idle node's memory.
 type simulated struct {
 	serviceTime time.Duration // the virtual time for each message, if timed is set
 	timed       bool
 	simulator   *Simulator
-	messages    int              // in the queue; the rest are signals
-	ready       bool             // among the simulator's ready actors
+	messages    int              // number of messages in the queue, not counting signals
+	ready       bool             // the actor is scheduled to take a step
 	holder      *ownership.Actor // nil until the rules are checked for this actor
 }
 
-// simulate puts a new actor into w; its start is its first step.
+// simulate adds a new actor to w. The actor's first step runs its constructor.
 func (l *loop) simulate(w *Simulator) {
 	if l.box.sim == nil {
 		l.box.sim = &simulated{}
@@ -44,7 +44,7 @@ func (l *loop) makeReady() {
 	}
 }
 
-// advance does one thing: it starts the actor, or handles one parcel. It reports whether there is more to do.
+// advance takes one step: it starts the actor, or handles one parcel. It reports whether there is more to do.
 func (l *loop) advance() bool {
 	l.step()
 	l.box.sim.ready = l.waiting() > 0 && l.phase != ended
@@ -72,7 +72,8 @@ func (l *loop) step() {
 	l.trail.flush()
 }
 
-// beginStep begins a step. It returns the actor whose handler has caused this step by waiting for it, or nil.
+// beginStep marks an actor as running. If the step is nested inside a handler that is waiting for it, beginStep returns
+// that handler's actor, and otherwise nil.
 func (w *Simulator) beginStep(s stepInProgress) (outer *loop) {
 	outer, w.running = w.running, s.actor
 	if w.guard != nil && outer == nil {
@@ -81,7 +82,7 @@ func (w *Simulator) beginStep(s stepInProgress) (outer *loop) {
 	return outer
 }
 
-// endStep ends a step.
+// endStep is the counterpart of beginStep, and runs the checks that follow a step.
 func (w *Simulator) endStep(s stepInProgress, outer *loop) {
 	if w.guard != nil && outer == nil {
 		w.guard.leave()
@@ -98,7 +99,7 @@ func (w *Simulator) endStep(s stepInProgress, outer *loop) {
 	}
 }
 
-// put queues a parcel, and reports whether there was room. There always is for a signal.
+// put queues a parcel, and reports whether there was space. There is always space for a signal.
 func (l *loop) put(p parcel) bool {
 	if l.isMessage(p.sig) {
 		if l.box.sim.messages >= int(l.box.capacity) {
@@ -106,7 +107,7 @@ func (l *loop) put(p parcel) bool {
 		}
 		l.box.sim.messages++
 	}
-	if waiting, room := l.typed.size(); waiting == room {
+	if waiting, capacity := l.typed.size(); waiting == capacity {
 		l.typed.grow()
 	}
 	w := l.box.sim.simulator
@@ -129,7 +130,7 @@ func (l *loop) sendSim(p parcel) Delivery {
 			return Accepted
 		}
 		switch {
-		case l.box.overflow == Wait: // a sink sends no messages, so its sender can step it
+		case l.box.overflow == Wait: // A sink sends no messages, so its sender can step it.
 			l.step()
 		case l.box.overflow != DropOldest || !l.dropOldest():
 			return l.rejectFull(p)
@@ -137,8 +138,8 @@ func (l *loop) sendSim(p parcel) Delivery {
 	}
 }
 
-// sendWaitSim makes room by stepping the receiver: back-pressure without virtual time. The caller is outside any
-// actor's step.
+// sendWaitSim makes space by stepping the receiver, which models back-pressure without advancing virtual time. The
+// caller should be outside any actor's step.
 func (l *loop) sendWaitSim(p parcel) Delivery {
 	if l.box.overflow != Wait {
 		l.box.sim.simulator.checkBlocking("SendWait", "Use SendBy, and retry later if the message is rejected")
@@ -192,5 +193,5 @@ func (l *lines) Record(r *Record) {
 		line = append(append(line, ' '), r.Text...)
 	}
 	l.line = append(line, '\n')
-	_, _ = l.to.Write(l.line) // an error of the trace does not stop the simulator
+	_, _ = l.to.Write(l.line) // A write error must not stop the simulator.
 }

@@ -5,21 +5,21 @@ import (
 	"slices"
 )
 
-// Stats are the counters of one actor since its spawn.
+// Stats holds the counters of one actor since it was spawned.
 type Stats struct {
 	Path     string
 	Received uint64 // messages handled
-	Rejected int    // messages that were refused or dropped
+	Rejected int    // messages that were rejected or dropped
 	Restarts int
-	Deepest  int    // most messages in the mailbox at once
-	Waiting  int    // messages in the mailbox now
-	Late     uint64 // answers after the deadline, and second answers
-	Asking   int    // own requests without an answer yet
-	View     string // its state as text, on a Simulator; see [Viewer]
+	Deepest  int    // largest number of messages that the mailbox has held
+	Waiting  int    // messages that are in the mailbox now
+	Late     uint64 // replies that arrived after their deadline, and duplicate replies
+	Asking   int    // the actor's requests that are still waiting for a reply
+	View     string // the actor's state as text, on a Simulator; see [Viewer]
 }
 
-// Viewer is implemented by actors that can describe their state in a few lines, for people. A [Simulator] calls View
-// between steps; it must not change the state.
+// Viewer is implemented by actors that can describe their state in a few human-readable lines. A [Simulator] calls View
+// between steps. View must not modify the state.
 type Viewer interface{ View() string }
 
 // censusRequest asks an actor for its census. The channel must have space for the reply.
@@ -56,8 +56,8 @@ func (l *loop) census() *census {
 	return out
 }
 
-// Stats returns the counters of all actors, sorted by path. It leaves out actors that do not answer within a second.
-// Handlers must not call it, because it waits.
+// Stats returns the counters of all actors, sorted by path. It omits actors that do not respond within a second. It
+// blocks, so handlers must not call it.
 func (s *System) Stats() []Stats {
 	var all []Stats
 	ask := []inbox{s.root}

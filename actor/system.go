@@ -8,25 +8,26 @@ import (
 	"eddy/internal/recording"
 )
 
-// System is a named tree of actors, such as a node. Its root supervises the top-level actors. It ends the System when
-// one of them exhausts its restart budget.
+// System is a named tree of actors, such as a node. Its root supervises the top-level actors, and terminates the System
+// when one of them exhausts its restart budget.
 type System struct {
 	name        string
-	incarnation int // number of earlier systems of this name, on a Simulator
+	incarnation int // number of earlier systems with this name on the Simulator
 	exec        Executor
 	tape        tape // the executor, if it records or replays; otherwise nil
 	observer    Observer
 	reports     bool          // the observer is a report, which needs only failures
-	tracing     *Tracing      // nil without a trace
+	tracing     *Tracing      // nil if the system is not traced
 	probing     *probing      // nil without metrics and profile labels
 	watchdog    time.Duration // the timeout of [WithWatchdog]; 0 without one
 	overrides   []override
 	root        *loop
 	done        chan struct{}
-	err         error // read after done is closed
+	err         error // valid once done is closed
 }
 
-// Executor runs actors: [Live] in a goroutine each, or a [Simulator] one step at a time, in virtual time.
+// Executor runs actors. [Live] runs each actor in its own goroutine. A [Simulator] runs them one step at a time, in
+// virtual time.
 type Executor interface {
 	elapsed() time.Duration
 	now() time.Time
@@ -34,22 +35,23 @@ type Executor interface {
 	enter(name string) (incarnation int)
 	seeds(of *identity, incarnation int) (uint64, uint64)
 	launch(*loop)
-	roomAtFirst(capacity int) int // of a mailbox's queue
+	initialCapacity(capacity int) int
 	newWaker() waker
 	caller() *caller
-	await(c *caller, within time.Duration) *signal // nil after a timeout
+	await(c *caller, within time.Duration) *signal // returns nil after a timeout
 	awaitContext(ctx context.Context, c *caller) *signal
 	awaitEnd(done <-chan struct{})
-	census(inbox) *census // nil if the actor has ended or does not answer
+	census(inbox) *census // returns nil if the actor has terminated or does not respond
 	adopt(root *loop, child *core) error
 }
 
 // SystemOption configures a [System].
 type SystemOption func(*System)
 
-// WithObserver reports the life cycle of the system's actors, and refused messages, to o. It reports nothing for
-// messages that are handled. In a live system, many goroutines call Record, which must not block for long. Without this
-// option, a system reports panics, restarts and ends by failure on standard error; a nil Observer silences it.
+// WithObserver reports the life cycle events of the system's actors, and rejected messages, to o. It does not report
+// messages that are handled. In a live system Record is called from many goroutines, and must not block for long.
+// Without this option, a system reports panics, restarts and escalations on standard error; a nil Observer silences
+// that.
 func WithObserver(o Observer) SystemOption {
 	return func(s *System) { s.observer, s.reports = o, false }
 }
@@ -91,7 +93,8 @@ func (s *System) Elapsed() time.Duration {
 // Began returns the time of day at which the executor started.
 func (s *System) Began() time.Time { return s.exec.began() }
 
-// Incarnation returns the number of earlier systems of this name on the same [Simulator]; 0 when live.
+// Incarnation returns the number of earlier systems with the same name on the same [Simulator]. It is 0 for a live
+// system.
 func (s *System) Incarnation() int { return s.incarnation }
 
 func (s *System) owner() *core    { return nil }
@@ -101,7 +104,7 @@ func (s *System) record(r Record) {
 	if s.observer == nil || s.reports && !r.Kind.isFailure() {
 		return
 	}
-	observed := r // a pointer to r would allocate it without an observer too
+	observed := r // Copy r, so that it escapes only if there is an observer.
 	observed.At, observed.System = s.exec.elapsed(), s.name
 	s.observer.Record(&observed)
 }
@@ -111,10 +114,11 @@ func (s *System) rootEnded(cause error) {
 	close(s.done)
 }
 
-// Done returns a channel that is closed when every actor has ended or was given up.
+// Done returns a channel that is closed when every actor has terminated or has been abandoned.
 func (s *System) Done() <-chan struct{} { return s.done }
 
-// Err returns why the system ended: nil before the end, and after an ordinary stop.
+// Err returns the failure that terminated the system. It returns nil while the system is running, and after an ordinary
+// stop.
 func (s *System) Err() error {
 	select {
 	case <-s.done:
@@ -124,24 +128,24 @@ func (s *System) Err() error {
 	}
 }
 
-// Stop stops all actors and waits for their end. If some are still busy after within, it returns a [*HungError] with
-// their names. If the system failed before, it returns the failure.
+// Stop stops all actors and waits for them to terminate. If some are still busy when the timeout expires, it returns a
+// [*HungError] with their paths. If the system has already failed, it returns that failure.
 func (s *System) Stop(within time.Duration) error {
 	s.BeginStop(within)
 	s.exec.awaitEnd(s.done)
 	return s.err
 }
 
-// BeginStop does what [System.Stop] does, but does not wait: [System.Done] is closed at the end. With 0, the system
-// ends at once and abandons the actors that are not idle.
+// BeginStop is like [System.Stop], but does not wait; use [System.Done] for that. With a timeout of 0, the system
+// terminates immediately and abandons the actors that are not idle.
 func (s *System) BeginStop(within time.Duration) {
 	order := stopWithin(s.Elapsed(), within)
 	s.root.deliver(&signal{action: stopRequest{order}})
 }
 
-// Spawn starts an actor under s and returns its [Ref], which accepts messages at once. The name must be unique under s.
-// It may contain a slash to group children, as in link/n7. Spawn panics if the name is taken or malformed. If s is
-// ending, the actor does not start, and sends to the Ref return [Stopped].
+// Spawn starts an actor under s and returns its [Ref], which accepts messages immediately. The name must be unique
+// under s. It may contain a slash to group children, as in link/n7. Spawn panics if the name is taken or malformed. If
+// s is terminating, the actor does not start, and sends to the Ref return [Stopped].
 func Spawn[M any](s Scope, name string, construct Constructor[M], opts ...Option) Ref[M] {
 	c := newContext(s.system(), s.owner(), name, construct, opts)
 	c.loop.launch(s.owner())
@@ -154,8 +158,8 @@ func newContext[M any](sys *System, parent *core, name string, construct Constru
 	return c
 }
 
-// init makes an actor that has not started yet, and returns the room that its queue needs at first.
-func (l *loop) init(c typed, sys *System, parent *core, name string, opts []Option) (room int) {
+// init initialises an actor that has not started yet, and returns the initial capacity of its queue.
+func (l *loop) init(c typed, sys *System, parent *core, name string, opts []Option) (capacity int) {
 	path := name
 	if parent != nil && parent.id.path != "" {
 		path = parent.id.path + "/" + name
@@ -182,10 +186,10 @@ func (l *loop) init(c typed, sys *System, parent *core, name string, opts []Opti
 	if sys.probing != nil {
 		l.box.probe = newProbe(sys, path)
 	}
-	return sys.exec.roomAtFirst(o.capacity + reserve)
+	return sys.exec.initialCapacity(o.capacity + reserve)
 }
 
-// launch starts the actor under its parent, nil for the root of the system.
+// launch starts the actor under its parent. A nil parent means the root of the system.
 func (l *loop) launch(parent *core) {
 	sys := l.id.sys
 	var err error

@@ -5,7 +5,7 @@ import "time"
 // Timer is a handle to a message that an actor has scheduled for itself with [Context.After].
 type Timer struct {
 	due    *deadline
-	agenda *agenda
+	timers *timerQueue
 }
 
 // Cancel prevents the delivery of the message, and reports whether the timer was still pending. Only the actor that set
@@ -14,7 +14,7 @@ func (t Timer) Cancel() bool {
 	if t.due == nil || t.due.index == 0 {
 		return false
 	}
-	t.agenda.remove(t.due)
+	t.timers.remove(t.due)
 	return true
 }
 
@@ -29,8 +29,8 @@ func (t *timer[M]) expire()      { handleDue(t.to, t.msg, RecordTick, &t.cause) 
 func (t *timer[M]) message() any { return t.msg }
 func (*timer[M]) abandon()       {}
 
-// agenda holds an actor's deadlines, and the single wake-up that serves all of them.
-type agenda struct {
+// timerQueue holds an actor's deadlines, and the single wake-up that serves all of them.
+type timerQueue struct {
 	deadlines
 	waker  waker
 	wakeAt time.Duration
@@ -46,7 +46,7 @@ type waker interface {
 
 // arm requests a wake-up at the given time. If an earlier wake-up is already scheduled, arm keeps it; the actor then
 // finds nothing due and calls arm again. A stream of requests that are answered in time therefore shares one timer.
-func (a *agenda) arm(to inbox, at time.Duration) {
+func (a *timerQueue) arm(to inbox, at time.Duration) {
 	if !a.armed || a.wakeAt > at {
 		a.armed, a.wakeAt = true, at
 		a.waker.wake(to, at)

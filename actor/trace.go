@@ -12,7 +12,8 @@ import (
 	"eddy/internal/fact"
 )
 
-// MessageID identifies a message in a trace: the actor that numbered it, and the number. The zero MessageID means none.
+// MessageID identifies a message in a trace. Of is a prefix that identifies who numbered the message, and N is the
+// number. The zero MessageID means no message.
 type MessageID struct {
 	Of string
 	N  int64
@@ -31,8 +32,8 @@ func (id MessageID) String() string { return string(id.AppendText(nil)) }
 
 // Tracer receives the records of a [Tracing].
 type Tracer interface {
-	// Trail returns a receiver for records of one actor. Only one goroutine uses it: that of the actor, or that of a
-	// sender whose message the actor never handles.
+	// Trail returns a receiver for the records of one actor. Each Trail is used by only one goroutine: either the
+	// actor's, or that of a sender whose message is dropped.
 	Trail(path string) Trail
 }
 
@@ -51,20 +52,21 @@ type BodyTrail interface {
 	Body(message any)
 }
 
-// Tracing records every message between the actors of a system; see [WithTracing]. It costs nothing in a system without
-// it.
+// Tracing records every message between the actors of a system; see [WithTracing]. A system without it pays nothing for
+// tracing.
 //
-// Each actor numbers the messages that it handles. A message carries the number of its cause, the message that its
-// sender was handling. The cause is known for messages sent by [Ref.SendBy], [Ask], a timer or a [Reply], but not by
-// [Ref.Send], because a goroutine does not know which actor it runs.
+// Each actor numbers the messages that it handles. A message carries the ID of its cause, which is the message that its
+// sender was handling. The cause is known for messages that come from [Ref.SendBy], [Ask], a timer or a [Reply]. It is
+// unknown for [Ref.Send], which cannot determine the calling actor.
 type Tracing struct {
 	tracer Tracer
-	every  int // trace one in so many messages without a cause
+	every  int // sampling interval for messages without a cause
 	of     string
 }
 
-// TraceTo returns a Tracing. Of the messages without a traced cause, such as ticks, each actor traces one in every,
-// with everything that it causes; 1 traces all.
+// TraceTo returns a Tracing that sends its records to a Tracer. every is the sampling interval: each actor traces one
+// in every messages that have no traced cause, such as ticks, together with everything that the message causes. 1
+// traces all messages.
 func TraceTo(to Tracer, every int) *Tracing { return &Tracing{tracer: to, every: max(every, 1)} }
 
 // Name sets the prefix of all message ids, such as "n1:". Call it before any message is sent.
@@ -73,12 +75,12 @@ func (t *Tracing) Name(of string) { t.of = of }
 // WithTracing traces the system, unless t is nil.
 func WithTracing(t *Tracing) SystemOption { return func(s *System) { s.tracing = t } }
 
-// Source is the origin of a message. The zero Source is unknown.
+// Source is the origin of a message in a trace. The zero Source is an unknown origin.
 type Source struct {
-	ID      MessageID // of the cause; for [Ref.SendFrom], of the message itself
-	Clock   uint64    // the sender's
+	ID      MessageID // the ID of the cause; for [Ref.SendFrom], the ID of the message itself
+	Clock   uint64    // the sender's Lamport clock
 	From    string    // path of the sender
-	Skipped bool      // do not trace the message, nor what it causes
+	Skipped bool      // neither the message nor anything that it causes is traced
 }
 
 // MessageTyper is implemented by messages whose name in a trace differs from their Go type.
@@ -88,17 +90,17 @@ type MessageTyper interface{ MessageType() string }
 type trail struct {
 	tracing *Tracing
 	to      Trail
-	bodies  BodyTrail // the same as to, or nil
+	bodies  BodyTrail // to, if it is a BodyTrail; otherwise nil
 	path    string
 	place   string // position in the tree, such as 2.1.
-	of      string // prefix of the ids of its messages
-	last    int64  // last number of a message
+	of      string // prefix of the IDs that this actor assigns
+	last    int64  // the last number assigned
 	roots   int    // number of messages without a cause
 	static  string
 	named   bool // messages may implement MessageTyper
 
 	clock uint64
-	tag   *tag // of the message that is being handled, or nil
+	tag   *tag // the tag of the message that is being handled, or nil
 	now   Record
 	free  time.Duration // when the previous handler returned
 }
@@ -152,7 +154,8 @@ func (p *trail) next() MessageID {
 	return MessageID{p.of, p.last}
 }
 
-// begin records that the actor starts to handle a message. The message causes everything until end.
+// begin records that the actor starts to handle a message. That message is the cause of everything the actor does until
+// end is called.
 func (p *trail) begin(t *tag, kind RecordKind, typ string, depth int, now time.Duration) {
 	p.clock = max(p.clock, t.source.Clock) + 1
 	p.tag = t
@@ -201,7 +204,7 @@ func (p *trail) number(t *tag) {
 	t.id = p.next()
 }
 
-// end records that the message is handled, or why handling it failed. A second call does nothing.
+// end records that the message has been handled, or why handling it failed. A second call does nothing.
 func (p *trail) end(now time.Duration, why string) {
 	if p == nil || p.tag == nil {
 		return
@@ -225,7 +228,7 @@ func (p *trail) note(r Record) {
 	p.to.Record(&r)
 }
 
-// current returns the message that is being handled, as the cause of others.
+// current returns the message that is being handled, as the Source for the messages that it causes.
 func (p *trail) current() Source {
 	switch {
 	case p == nil:
@@ -268,13 +271,13 @@ func (p *trail) source() Source {
 	return p.current()
 }
 
-// tag travels with a traced message, in place of its signal.
+// tag travels with a traced message, and wraps the message's own signal.
 type tag struct {
 	sig      signal  // its action is the tag
 	inner    *signal // the signal of the envelope; nil for a plain message
 	id       MessageID
 	source   Source  // ID is the cause
-	answered *Source // set by the receiver of a message from [Ref.SendFrom]: the origin of its answer
+	answered *Source // for [Ref.SendFrom]: where the receiver stores the origin of its reply
 	sent     time.Duration
 }
 
@@ -300,7 +303,7 @@ func (s *signal) bare() *signal {
 	return s
 }
 
-// tagged adds a tag to a signal if the system is traced. A nil signal is that of a plain message.
+// tagged adds a tag to a signal if the system is traced. sig is nil for a plain message.
 func (l *loop) tagged(sig *signal, from Source) *signal {
 	sys := l.id.sys
 	if sys.tracing == nil || sig != nil && !sig.traceable() {
@@ -342,7 +345,7 @@ func (s *signal) source() Source {
 	return Source{}
 }
 
-// tagFrom returns the tag of a message from outside, as a signal, or nil: see [Ref.SendFrom].
+// tagFrom returns the signal that carries the tag of a message from [Ref.SendFrom], or nil if there is no tag.
 func (l *loop) tagFrom(from interface{ origin() *Source }) *signal {
 	sys := l.id.sys
 	if sys.tracing == nil {
@@ -374,7 +377,7 @@ func (l *loop) beginTraced(p parcel) {
 	if l.isMessage(p.sig) {
 		l.trail.describe(p.message)
 	}
-	switch asked := l.trail.current(); { // the origin of an answer
+	switch asked := l.trail.current(); { // This step is the origin of the reply.
 	case t.answered != nil:
 		*t.answered = asked
 	case t.inner != nil && l.isMessage(p.sig):
@@ -391,7 +394,7 @@ func (l *loop) beginDue(m any, kind RecordKind, cause Source) {
 	l.backdate(math.MaxInt64)
 }
 
-// noteDrop records a message that is never handled. Any goroutine may call it, so it uses a trail of its own.
+// noteDrop records a message that will never be handled. Any goroutine may call it, so it uses a separate Trail.
 func (l *loop) noteDrop(p parcel, why string) {
 	t := l.id.sys.tracing
 	if t == nil || l.box.overflow == Wait || p.sig.tag() == nil {
@@ -413,15 +416,16 @@ func (l *loop) noteDrop(p parcel, why string) {
 	to.Flush()
 }
 
-// blame names the message whose handler is panicking, for the record of the panic.
+// blame stores the type of the message whose handler is panicking, for the record of the panic.
 func (l *loop) blame(message any) {
 	f := l.ensureFailure()
 	f.blamed = l.typeName()
-	defer func() { _ = recover() }() // the message may be so broken that its MessageType panics too
+	defer func() { _ = recover() }() // The message's MessageType method may panic too.
 	f.blamed = cmp.Or(typeOf(message, shortName(l.typed.messages())), f.blamed)
 }
 
-// takeBlame returns the type of the message that caused the current panic, or "" if no handler of a message did.
+// takeBlame returns the type of the message that caused the current panic, or "" if the panic was not in a message
+// handler.
 func (l *loop) takeBlame() (typ string) {
 	if l.failure != nil {
 		typ, l.failure.blamed = l.failure.blamed, ""
@@ -429,7 +433,7 @@ func (l *loop) takeBlame() (typ string) {
 	return typ
 }
 
-// typeOf returns the name of a message: from [MessageTyper], or of its dynamic type.
+// typeOf returns the name of a message: the result of [MessageTyper], or else the name of its type.
 func typeOf(m any, static string) string {
 	switch named := m.(type) {
 	case MessageTyper:

@@ -68,7 +68,7 @@ func traced(t *testing.T, live bool, every int) (*actor.System, func() []actor.R
 	sys := actor.NewSystem("n1", on, actor.WithTracing(tracing))
 	return sys, func() []actor.Record {
 		rest()
-		if err := sys.Stop(patience); err != nil {
+		if err := sys.Stop(testTimeout); err != nil {
 			t.Error(err)
 		}
 		return book.all()
@@ -85,7 +85,7 @@ func bothWays(t *testing.T, f func(t *testing.T, live bool)) {
 // await waits until the actors of a live system have handled the given number of messages.
 func await(t *testing.T, sys *actor.System, live bool, messages uint64) {
 	t.Helper()
-	for deadline := time.Now().Add(patience); live; time.Sleep(time.Millisecond) {
+	for deadline := time.Now().Add(testTimeout); live; time.Sleep(time.Millisecond) {
 		handled := uint64(0)
 		for _, s := range sys.Stats() {
 			handled += s.Received
@@ -385,7 +385,7 @@ func TestTracedSystemRecordsSpawnAndStop(t *testing.T) {
 		if err != nil {
 			t.Error(err)
 		}
-	case <-time.After(patience):
+	case <-time.After(testTimeout):
 		t.Error("the end of a child is not heard of")
 	}
 	all := end()

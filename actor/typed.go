@@ -2,48 +2,48 @@ package actor
 
 import "reflect"
 
-// A [Context] is a whole actor, in one allocation. The compiler makes a copy of its code for each type of messages, so
-// only what must not put a message behind an interface is here: the way of a message into the mailbox and to the
-// handler. Everything else is in loop, which is compiled once. The compiler also makes each method a second time, for
-// the tables of the type, so what needs no method is a function.
+// A [Context] is a whole actor, in one allocation. The compiler instantiates its code for each message type, so this
+// file holds only the code that must not box a message in an interface: the path from the sender through the mailbox to
+// the handler. Everything else is in loop, which is compiled once. The compiler also emits each method a second time,
+// for the type's method table, so code that need not be a method is a function.
 //
-// A struct with a field of type Ref[M], or of another generic type with methods, has each package that sees the struct
-// compile them for M again. So structs that many packages see have an interface there.
+// If a struct has a field of type Ref[M], or of another generic type with methods, every package that uses the struct
+// compiles those methods for M again. Widely used structs therefore hold an interface instead.
 
-// envelope is an entry in a mailbox: a message, or a signal of the runtime. Both travel in one channel, because a
-// receive from one channel costs a third of a select over three.
+// envelope is an entry in a mailbox: a message, or a signal from the runtime. Both travel in one channel, because a
+// receive from one channel costs a third as much as a select over three.
 type envelope[M any] struct {
 	msg M
 	sig *signal // nil for a plain message
 }
 
-// parcel is an envelope for code that does not know the type of the messages.
+// parcel is an untyped envelope, for code that does not depend on the message type.
 type parcel struct {
-	message any // nil for a signal of the runtime
+	message any // nil for a signal from the runtime
 	sig     *signal
 }
 
-// typed is what a loop needs of its [Context].
+// typed is the interface through which a loop uses its [Context].
 type typed interface {
-	// construct makes a new incarnation, and returns nil if the constructor does.
+	// construct creates a new incarnation. It returns nil if the constructor does.
 	construct() any
-	// incarnation returns the present one.
+	// incarnation returns the current incarnation.
 	incarnation() any
 	messages() reflect.Type
 	receive(message any)
 	pump() (parked bool)
 
-	// These are the operations of the queue. poll and offer do not wait. wait does, until the parcel is in the queue or
-	// rest has a value.
-	size() (waiting, room int)
+	// These are the operations on the queue. poll and offer never block. wait blocks until the parcel is in the queue
+	// or a receive from box.rest succeeds.
+	size() (waiting, capacity int)
 	poll() (p parcel, found bool)
 	offer(parcel) bool
 	wait(parcel) (sent bool)
 	grow()
 }
 
-// send tries to queue the message, and does more only if that fails. sig is that of a request. by is the trail of the
-// sender, or nil.
+// send is the fast path of a send. It tries to queue the message, and takes the slow path only if that fails. sig is
+// the signal of a request, or nil. by is the sender's trail, or nil.
 func (c *Context[M]) send(m M, sig *signal, by *trail) Delivery {
 	box := &c.loop.box
 	if box.probe != nil {
@@ -67,7 +67,8 @@ func (c *Context[M]) send(m M, sig *signal, by *trail) Delivery {
 	return c.loop.send(parcel{m, sig}, by)
 }
 
-// sendWait waits for room. It selects only if there is none, because that takes three times as long.
+// sendWait blocks until the mailbox has space. It uses a blocking select only if the mailbox is full, because that
+// takes three times as long as a plain send.
 func (c *Context[M]) sendWait(m M, sig *signal) Delivery {
 	box := &c.loop.box
 	if box.probe != nil {
@@ -105,8 +106,9 @@ func (c *Context[M]) enqueueOrWait(m M, sig *signal) Delivery {
 	}
 }
 
-// pump is the message loop of a live actor. It returns after a panic, at the end, or when the actor is parked: then the
-// actor belongs to another goroutine. It handles all queued messages before it does anything else.
+// pump is the message loop of a live actor. It handles queued messages in bursts, and does other work only between
+// bursts. It returns after a panic, when the actor stops receiving, or when the actor is parked, in which case another
+// goroutine may already own it.
 func (c *Context[M]) pump() (parked bool) {
 	var env envelope[M]
 	defer func() {
@@ -220,7 +222,7 @@ func pack[M any](l *loop, env *envelope[M]) parcel {
 }
 
 func unpack[M any](p parcel) envelope[M] {
-	m, _ := p.message.(M) // a signal has none, and a message may be nil
+	m, _ := p.message.(M) // A signal has no message, and a message may be nil.
 	return envelope[M]{m, p.sig}
 }
 
@@ -237,7 +239,7 @@ func (c *Context[M]) receive(message any) {
 	c.handle(m)
 }
 
-func (c *Context[M]) size() (waiting, room int) { return len(c.queue), cap(c.queue) }
+func (c *Context[M]) size() (waiting, capacity int) { return len(c.queue), cap(c.queue) }
 
 func (c *Context[M]) poll() (p parcel, found bool) {
 	select {
@@ -269,7 +271,7 @@ func (c *Context[M]) wait(p parcel) (sent bool) {
 	}
 }
 
-// grow replaces the queue by one of twice the size. Only a [Simulator] does that: see simulated.
+// grow replaces the queue with one of twice the capacity. Only a [Simulator] calls it; see [simulated].
 func (c *Context[M]) grow() {
 	larger := make(chan envelope[M], 2*cap(c.queue))
 	for range len(c.queue) {

@@ -105,7 +105,7 @@ type workers struct {
 	waiting []job
 }
 
-func (f *family) endWork() {
+func (f *family) cancelWork() {
 	if f != nil && f.workers != nil {
 		f.workers.cancel()
 		f.workers = nil

@@ -19,7 +19,7 @@ import (
 
 const benchRequests = 200_000
 
-// echoInput is what Maelstrom's echo workload sends, from ten clients.
+// echoInput returns the input that Maelstrom's echo workload sends from ten clients.
 func echoInput() []byte {
 	var in bytes.Buffer
 	fmt.Fprintln(&in, `{"id":0,"src":"c0","dest":"n1","body":{"type":"init","node_id":"n1","node_ids":["n1"],"msg_id":1}}`)
@@ -29,7 +29,7 @@ func echoInput() []byte {
 	return in.Bytes()
 }
 
-// lineCount counts what is written and keeps nothing.
+// lineCount counts the lines that are written to it, and discards them.
 type lineCount int
 
 func (n *lineCount) Write(p []byte) (int, error) {
@@ -46,7 +46,7 @@ func echoing(n *node.Node) error {
 	return nil
 }
 
-// runLibrary is the echo of the Go library's own demo, on the library's Node.
+// runLibrary runs an echo service on the Node of Maelstrom's Go library, as that library's demo does.
 func runLibrary(in io.Reader, out io.Writer) error {
 	n := maelstrom.NewNode()
 	n.Stdin, n.Stdout = in, out
@@ -61,9 +61,9 @@ func runLibrary(in io.Reader, out io.Writer) error {
 	return n.Run()
 }
 
-// BenchmarkEchoNode runs 200,000 echo requests, in memory, through this node and through the Go library's with its
-// logging off, in turns. It reports requests a second and bytes allocated for a request of each, and how many times as
-// fast this node is.
+// BenchmarkEchoNode runs 200,000 echo requests in memory, alternately through this node and through the Go library's
+// node with its logging off. For each it reports requests per second and bytes allocated per request. It also reports
+// the speedup of this node.
 //
 //	go test -run '^$' -bench EchoNode -benchtime 5x ./actor/node
 func BenchmarkEchoNode(b *testing.B) {
@@ -81,10 +81,10 @@ func BenchmarkEchoNode(b *testing.B) {
 	ours.report(b, "eddy")
 	theirs.report(b, "library")
 	b.ReportMetric(theirs.took.Seconds()/ours.took.Seconds(), "times-as-fast")
-	b.ReportMetric(0, "ns/op") // of both together: means nothing
+	b.ReportMetric(0, "ns/op") // The total for both is meaningless.
 }
 
-// measured is one of the two, with what its turns took.
+// measured is one node configuration together with its accumulated measurements.
 type measured struct {
 	run       func(io.Reader, io.Writer) error
 	turns     int
@@ -116,9 +116,10 @@ func (m *measured) report(b *testing.B, name string) {
 	b.ReportMetric(float64(m.allocated)/requests, name+"-B/request")
 }
 
-// BenchmarkEchoNodeTraced runs the same requests through this node with tracing off, with only metrics, of messages, in
-// full, and in full for one request in a hundred, in turns. It reports requests a second of each and how many times as
-// long as off each takes. What is recorded is written, line by line, to a writer that counts.
+// BenchmarkEchoNodeTraced runs the same requests through this node in several modes, in turn: untraced, with metrics
+// only, with a recording, with a message trace, with a full trace, and with a full trace of one request in a hundred.
+// For each mode it reports requests per second and the slowdown relative to the untraced node. Records are written to a
+// writer that only counts lines.
 //
 //	go test -run '^$' -bench EchoNodeTraced -benchtime 5x ./actor/node
 func BenchmarkEchoNodeTraced(b *testing.B) {
@@ -126,7 +127,7 @@ func BenchmarkEchoNodeTraced(b *testing.B) {
 	modes := []struct {
 		name    string
 		trace   node.TraceOptions
-		records int // at least, a request
+		records int // minimum number of records per request
 		metrics time.Duration
 	}{
 		{"off", node.TraceOptions{}, 0, 0},
@@ -163,5 +164,5 @@ func BenchmarkEchoNodeTraced(b *testing.B) {
 		all[i].report(b, m.name)
 		b.ReportMetric(all[i].took.Seconds()/all[0].took.Seconds(), m.name+"-times-off")
 	}
-	b.ReportMetric(0, "ns/op") // of all together: means nothing
+	b.ReportMetric(0, "ns/op") // The total for all modes is meaningless.
 }

@@ -45,7 +45,7 @@ func newIngress(sys *actor.System, log *zap.Logger, output output, service Servi
 func (in *ingress) feed(line []byte) error {
 	m, err := in.reader.decoder.Decode(line)
 	if err != nil {
-		in.refuseLine(m, err)
+		in.rejectLine(m, err)
 		return nil
 	}
 	return in.take(m)
@@ -79,7 +79,7 @@ func (in *ingress) dispatch(m wire.Message, arrived time.Duration) {
 		return
 	}
 	if err := callRoute(to, m, arrived); err != nil {
-		in.node.log.Warn("refused a request", zap.String("src", clip(m.Src)), zap.String("type", m.Type), because(err), stackOf(err))
+		in.node.log.Warn("refused a request", zap.String("src", clip(m.Src)), zap.String("type", m.Type), errorField(err), stackOf(err))
 		in.reject(m, errorFor(err))
 	}
 }
@@ -103,9 +103,9 @@ func (in *ingress) logUnrouted(m wire.Message) {
 	}
 }
 
-// refuseLine rejects a malformed or oversized line. If the line names its sender, the sender gets an error reply.
-func (in *ingress) refuseLine(m wire.Message, err error) {
-	in.node.log.Warn("refused a line", zap.String("src", clip(m.Src)), because(err))
+// rejectLine rejects a malformed or oversized line. If the line names its sender, the sender gets an error reply.
+func (in *ingress) rejectLine(m wire.Message, err error) {
+	in.node.log.Warn("refused a line", zap.String("src", clip(m.Src)), errorField(err))
 	in.reject(m, Errorf(maelstrom.MalformedRequest, "%v", err))
 }
 

@@ -54,7 +54,7 @@ func (in *ingress) initialise(m wire.Message) error {
 }
 
 func (in *ingress) rejectInit(m wire.Message, err error) {
-	in.node.log.Error("init refused", zap.String("src", clip(m.Src)), because(err))
+	in.node.log.Error("init refused", zap.String("src", clip(m.Src)), errorField(err))
 	in.reject(m, Errorf(maelstrom.MalformedRequest, "init: %v", err))
 }
 

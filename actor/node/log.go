@@ -12,16 +12,16 @@ import (
 	"eddy/actor"
 )
 
-// An actor writes the log, so that no handler waits for standard error. It has a system of its own, which ends last and
-// can log every failure.
+// An actor writes the log, so that no handler blocks on standard error. That actor has its own system, which stops last
+// and can therefore log every failure.
 
-// logSink is the actor that writes the log. It writes all waiting lines at once.
+// logSink is the actor that writes the log. It combines all queued lines into one write.
 type logSink struct {
 	to     io.Writer
 	buffer []byte
 }
 
-// logLines are lines for the sink, or a question that it answers when it has written all earlier ones.
+// logLines holds lines for the sink, or a request to which the sink replies once it has written all earlier lines.
 type logLines struct {
 	text    []byte
 	written actor.Reply[struct{}]
@@ -52,8 +52,8 @@ func (s *logSink) flush() {
 	}
 }
 
-// logEdge passes lines from zap to the sink. If the mailbox of the sink is full, it drops the newest lines, so that no
-// actor waits. The last line of the log says how many.
+// logEdge passes lines from zap to the sink. If the sink's mailbox is full, the newest lines are dropped, so that no
+// actor blocks. The last line of the log reports how many were dropped.
 type logEdge struct{ to actor.Ref[logLines] }
 
 func (e logEdge) Write(p []byte) (int, error) {
@@ -61,27 +61,29 @@ func (e logEdge) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// Sync waits until everything is written. zap calls it when a line of level panic or fatal may end the process.
+// Sync waits until everything has been written. zap calls it before a line of level panic or fatal terminates the
+// process.
 func (e logEdge) Sync() error {
-	for until := time.Now().Add(syncPatience); ; time.Sleep(time.Millisecond) {
-		_, err := actor.Call(e.to, syncPatience, func(written actor.Reply[struct{}]) logLines { return logLines{written: written} })
+	for until := time.Now().Add(syncTimeout); ; time.Sleep(time.Millisecond) {
+		_, err := actor.Call(e.to, syncTimeout, func(written actor.Reply[struct{}]) logLines { return logLines{written: written} })
 		if !errors.Is(err, actor.ErrFull) || time.Now().After(until) {
 			return err
 		}
 	}
 }
 
-// syncPatience is how long to wait for standard error.
-const syncPatience = time.Second
+// syncTimeout is how long Sync waits for standard error.
+const syncTimeout = time.Second
 
-// NewLog returns a log that writes JSON lines to w, and a function that ends it. Call that function when everything
-// that logs has ended. If lines were lost, the last line says how many.
+// NewLog returns a logger that writes JSON lines to w, and a function that flushes and closes it. Call that function
+// after the last use of the logger. If lines were dropped, the last line reports how many.
 func NewLog(w io.Writer, level zapcore.Level) (*zap.Logger, func()) {
 	log, _, end := NewTracedLog(w, level)
 	return log, end
 }
 
-// NewTracedLog is [NewLog] with a function for [TraceOptions.To], which writes records to the same output.
+// NewTracedLog is like [NewLog], but also returns a function for [TraceOptions.To] that writes records to the same
+// output.
 func NewTracedLog(w io.Writer, level zapcore.Level) (log *zap.Logger, records func(lines []byte), end func()) {
 	sys := actor.NewSystem("log", actor.Live())
 	sink := actor.Spawn(sys, "stderr", func(*actor.Context[logLines]) actor.Actor[logLines] {
@@ -107,24 +109,24 @@ func newJSONLog(to zapcore.WriteSyncer, level zapcore.Level) *zap.Logger {
 	return zap.New(zapcore.NewCore(zapcore.NewJSONEncoder(config), to, level))
 }
 
-// placedCore adds to each line where it was written.
-type placedCore struct {
+// actorCore adds the node, the actor and the current message to each log line.
+type actorCore struct {
 	zapcore.Core
 	node *Node
 }
 
-func (c placedCore) With(fields []zapcore.Field) zapcore.Core {
-	return placedCore{c.Core.With(fields), c.node}
+func (c actorCore) With(fields []zapcore.Field) zapcore.Core {
+	return actorCore{c.Core.With(fields), c.node}
 }
 
-func (c placedCore) Check(e zapcore.Entry, to *zapcore.CheckedEntry) *zapcore.CheckedEntry {
+func (c actorCore) Check(e zapcore.Entry, to *zapcore.CheckedEntry) *zapcore.CheckedEntry {
 	if c.Enabled(e.Level) {
 		return to.AddCore(e, c)
 	}
 	return to
 }
 
-func (c placedCore) Write(e zapcore.Entry, fields []zapcore.Field) error {
+func (c actorCore) Write(e zapcore.Entry, fields []zapcore.Field) error {
 	place := []zapcore.Field{zap.String("node", c.node.id)}
 	if at, known := c.node.user.(interface {
 		Path() string
@@ -148,7 +150,7 @@ func (r recorder) Record(e *actor.Record) {
 	switch e.Kind {
 	case actor.RecordSpawn, actor.RecordStop:
 		level = zapcore.DebugLevel
-	case actor.RecordLate, actor.RecordRestart: // the panic before a restart is logged already
+	case actor.RecordLate, actor.RecordRestart: // The panic before a restart has already been logged.
 		level = zapcore.InfoLevel
 	case actor.RecordPanic, actor.RecordEscalate, actor.RecordHung, actor.RecordBlocked, actor.RecordOverrideRejected:
 		level = zapcore.ErrorLevel
@@ -177,7 +179,7 @@ func (r recorder) Record(e *actor.Record) {
 }
 
 // because returns an error as a log field, shortened.
-func because(err error) zap.Field { return zap.String("error", clip(err.Error())) }
+func errorField(err error) zap.Field { return zap.String("error", clip(err.Error())) }
 
 // stackOf returns the stack of a panic as a log field, or an empty field for other errors.
 func stackOf(err error) zap.Field {

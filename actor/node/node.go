@@ -121,10 +121,10 @@ func (n *Node) For(c interface{ Source() actor.Source }) *Node {
 	own := *n
 	own.user = c
 	own.log = n.log.WithOptions(zap.WrapCore(func(core zapcore.Core) zapcore.Core {
-		if of, placed := core.(placedCore); placed {
+		if of, placed := core.(actorCore); placed {
 			core = of.Core // Unwrap the previous actor's logger.
 		}
-		return placedCore{core, &own}
+		return actorCore{core, &own}
 	}))
 	return &own
 }

@@ -13,7 +13,7 @@ import (
 // apply after those of the program. `eddy test --actor` sets it.
 const ActorsVariable = "EDDY_ACTORS"
 
-func actorsAskedFor() []string {
+func actorsFromEnv() []string {
 	return strings.FieldsFunc(os.Getenv(ActorsVariable), func(c rune) bool { return string(c) == overrides.Separator })
 }
 
@@ -52,8 +52,8 @@ func (l *spawnLog) Record(r *actor.Record) {
 	l.Observer.Record(r)
 }
 
-// Overridden returns the paths of all actors that the node has had, and the reasons why any of [Options.Actors] were
-// rejected. Both are empty for a node without that option.
+// Overridden returns the paths of all actors that the node has spawned so far, and the reasons why any of
+// [Options.Actors] were rejected. Both are empty for a node without that option.
 func (s *Simulated) Overridden() (paths, rejected []string) {
 	if s.spawns == nil {
 		return nil, nil

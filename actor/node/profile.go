@@ -31,7 +31,7 @@ func startProfiler(node string, log *zap.Logger) *profiler {
 		defer close(p.stopped)
 		// The process ID separates the incarnations of a node.
 		if err := p.run(filepath.Join(dir, fmt.Sprintf("%s-%d", url.PathEscape(node), os.Getpid()))); err != nil {
-			log.Warn("cannot write a CPU profile", because(err))
+			log.Warn("cannot write a CPU profile", errorField(err))
 		}
 	}()
 	return p

@@ -36,8 +36,8 @@ func (o RecordOptions) Variable() string {
 	return fmt.Sprintf("%s=%d,%s", RecordVariable, o.BytesMax, o.Dir)
 }
 
-// recordAskedFor parses [RecordVariable]. It ignores a malformed value, which must not make a node fail.
-func recordAskedFor() RecordOptions {
+// recordOptionsFromEnv parses [RecordVariable]. It ignores a malformed value, which must not make a node fail.
+func recordOptionsFromEnv() RecordOptions {
 	size, dir, _ := strings.Cut(os.Getenv(RecordVariable), ",")
 	bytesMax, err := strconv.ParseInt(size, 10, 64)
 	if err != nil || runtime.GOARCH == "wasm" {
@@ -129,7 +129,7 @@ func (in *ingress) input(data []byte) {
 	case string(data) == inputEnded:
 		in.endDelivered = in.node.rpc.endInput()
 	case len(data) >= header:
-		in.refuseLong(&tooLong{
+		in.rejectLong(&tooLong{
 			bytes: int(binary.LittleEndian.Uint64(data[header-16:])), max: int(binary.LittleEndian.Uint64(data[header-8:])), begin: data[header:],
 		})
 	}

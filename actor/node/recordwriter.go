@@ -10,7 +10,7 @@ import (
 )
 
 // recordWriter encodes the records of one goroutine as JSON lines, and passes them on in batches.
-// docs/decisions/traces.md says why it does not use a JSON library.
+// docs/decisions/traces.md explains why it does not use a JSON library.
 type recordWriter struct {
 	tracer *tracer
 	actor  []byte // the path, as JSON
@@ -87,7 +87,7 @@ func withID(o jsontext.Object, name string, id actor.MessageID) jsontext.Object 
 	return append(id.AppendText(append(o.Name(name), '"')), '"')
 }
 
-// withBody adds a body. It cuts a long one, and writes that as a string.
+// withBody adds a body. A long body is truncated and written as a string.
 func (s *recordWriter) withBody(o jsontext.Object, body []byte) jsontext.Object {
 	if len(body) <= s.tracer.BodyMax {
 		return append(o.Name("body"), body...)

@@ -18,8 +18,8 @@ import (
 
 // Options configure a node. The zero value is valid.
 type Options struct {
-	LineMax  int           // longest line in bytes; default LineMaxDefault
-	DrainFor time.Duration // limit for each step of the shutdown: finish, stop, write; default 5 s
+	LineMax  int           // maximum length of an input line, in bytes; default LineMaxDefault
+	DrainFor time.Duration // timeout for each phase of the shutdown (drain, stop, flush); default 5 s
 	In       io.Reader     // default standard input
 	Out      io.Writer     // default standard output
 	Log      *zap.Logger   // default: warnings and errors to standard error
@@ -38,7 +38,8 @@ type Options struct {
 }
 
 // Run runs a node until the end of its input, and returns when it has handled all messages. It returns an error if the
-// service refuses to start, an actor exhausts its restart budget, an actor hangs at the end, or the output is closed.
+// service fails to start, an actor exhausts its restart budget, an actor hangs during the shutdown, or the output is
+// closed.
 //
 // After an error, a read of the input may still be pending. Its result is dropped.
 func Run(service Service, o Options) error {
@@ -46,13 +47,13 @@ func Run(service Service, o Options) error {
 		return serveReplay(request, service)
 	}
 	if o.Record.Dir == "" {
-		o.Record = recordAskedFor()
+		o.Record = recordOptionsFromEnv()
 	}
 	o, closeLog := o.filled()
 	defer closeLog()
-	o.Actors = slices.Concat(o.Actors, actorsAskedFor())
+	o.Actors = slices.Concat(o.Actors, actorsFromEnv())
 	if err := overrides.CheckLive(o.Actors); err != nil {
-		o.Log.Error("the node failed", because(err))
+		o.Log.Error("the node failed", errorField(err))
 		return err
 	}
 	instruments := newInstruments(o)
@@ -80,12 +81,12 @@ func Run(service Service, o Options) error {
 	}
 	err = errors.Join(err, sys.Stop(o.DrainFor), output.Stop(o.DrainFor))
 	if err != nil {
-		o.Log.Error("the node failed", because(err), stackOf(err))
+		o.Log.Error("the node failed", errorField(err), stackOf(err))
 	}
 	return err
 }
 
-// newLive creates the systems of a live node. The output is a system of its own that stops last, so that services can
+// newLive creates the systems of a live node. The output is a separate system that stops last, so that services can
 // still reply while they stop. It is never recorded.
 func newLive(on actor.Executor, service Service, o Options, instruments *instruments) (in *ingress, output *actor.System) {
 	observer, tracer := actor.WithObserver(recorder{o.Log}), newTracer(o.Trace)
@@ -108,7 +109,7 @@ func (o Options) filled() (Options, func()) {
 	closeLog := func() {}
 	asked := TraceOptions{}
 	if o.Trace.Mode == "" && o.Trace.To == nil {
-		asked = traceAskedFor()
+		asked = traceOptionsFromEnv()
 	}
 	switch {
 	case asked.On():
@@ -143,7 +144,7 @@ func (o Options) filled() (Options, func()) {
 	return o, closeLog
 }
 
-// readAll feeds all lines to the node, until the end of the input or of the node.
+// readAll feeds lines to the node until the input ends or the node exits.
 func (in *ingress) readAll(r *lineReader, input func([]byte), stop <-chan struct{}) error {
 	for {
 		line, err := r.next()
@@ -172,15 +173,16 @@ func (in *ingress) readAll(r *lineReader, input func([]byte), stop <-chan struct
 	}
 }
 
-// refuseLong refuses a line over the limit. If the beginning of the line names its sender, the sender gets an error.
-func (in *ingress) refuseLong(long *tooLong) {
+// rejectLong rejects a line that exceeds the limit. If the beginning of the line names its sender, the sender gets an
+// error reply.
+func (in *ingress) rejectLong(long *tooLong) {
 	m, _ := in.reader.decoder.Decode(long.begin)
-	in.refuseLine(m, long)
+	in.rejectLine(m, long)
 }
 
-// finish waits until the actors have handled the last messages and everything that followed from them, before any actor
-// stops. It reads the counters of all actors until they no longer change, no mailbox holds a message, and no actor
-// waits for an answer. Replies from other nodes can no longer arrive.
+// finish drains the node before any actor stops: it waits until the actors have handled the last messages and
+// everything that those caused. It polls the counters of all actors until they no longer change, no mailbox holds a
+// message, and no request is outstanding. Replies from other nodes can no longer arrive at this point.
 func (in *ingress) finish(within time.Duration, input func([]byte)) {
 	n, pause, handled := in.node, 10*time.Microsecond, uint64(0)
 	for until := n.now() + within; n.now() < until; {

@@ -11,12 +11,12 @@ import (
 	"eddy/internal/overrides"
 )
 
-// Simulated is a node in a Simulator. It parses, handles and writes messages with the code of [Run]; a Simulator
-// replaces the goroutines and pipes.
+// Simulated is a node in a Simulator. It parses, handles and writes messages with the same code as [Run], but the
+// Simulator replaces the goroutines and pipes.
 //
-// A Simulator may hold any number of nodes. The caller carries their lines, and uses [actor.Simulator.At] and
-// [actor.Simulator.Rand] for latency and loss. Then the Simulator's seed fixes the run, byte for byte. A Simulated
-// belongs to the Simulator's goroutine.
+// A Simulator may hold any number of nodes. The caller delivers their lines, and uses [actor.Simulator.At] and
+// [actor.Simulator.Rand] to model latency and loss. The run is then deterministic: the Simulator's seed determines it,
+// byte for byte. A Simulated belongs to the Simulator's goroutine.
 type Simulated struct {
 	simulator   *actor.Simulator
 	host        *actor.Host
@@ -30,14 +30,15 @@ type Simulated struct {
 	killed      bool
 }
 
-// Simulate starts a node in w that waits for its init. The name is the system's, for traces and for the seeds of its
-// actors; it is usually the id that init will bring.
+// Simulate starts a node in w. The node waits for its init. name is the name of its system, which appears in traces and
+// seeds its actors; it is usually the ID that init will assign.
 //
-// Each line of output is handed to out, with its line feed, one at a time and in the order in which the node wrote
-// them. out is called inside a step of the simulator: it may call [actor.Simulator.At] and Feed, and keep the line, but
-// must not run the simulator.
+// The node passes each line of output to out, with its line feed, one at a time and in order. out is called inside a
+// step of the simulator. It may call [actor.Simulator.At] and Feed, and may keep the line, but it must not run the
+// simulator.
 //
-// Of the Options In and Out do not count. Without a Log nothing is logged; with one its time is the Simulator's.
+// Options.In and Options.Out are ignored. If Options.Log is nil, nothing is logged; otherwise the log uses virtual
+// time.
 func Simulate(w *actor.Simulator, name string, service Service, out func(Line), o Options) *Simulated {
 	s := &Simulated{simulator: w, host: w.NewHost(), out: out}
 	if o.Log == nil {
@@ -70,7 +71,7 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 	return s
 }
 
-// unlessKilled has a killed node record nothing.
+// unlessKilled returns trace options that discard all records once the node has been killed.
 func (s *Simulated) unlessKilled(o TraceOptions) TraceOptions {
 	if to := o.To; to != nil {
 		o.To = func(lines []byte) {
@@ -82,24 +83,24 @@ func (s *Simulated) unlessKilled(o TraceOptions) TraceOptions {
 	return o
 }
 
-// Feed gives the node a line of standard input, with or without its line feed. The node reads it in an event of the
-// simulator at the present virtual time, so Feed may be called from anywhere in the simulator's goroutine. Lines keep
-// their order. The node keeps line, which must not change any more. A node that has ended ignores it, and a paused one
-// reads it when it resumes.
+// Feed passes the node a line of input, with or without its line feed. The node reads it in an event at the current
+// virtual time, so Feed may be called from anywhere in the simulator's goroutine. Lines are read in the order in which
+// they were fed. The node keeps line, so the caller must not modify it afterwards. A node that has exited ignores the
+// line, and a paused node reads it when it resumes.
 func (s *Simulated) Feed(line []byte) {
 	s.simulator.At(s.simulator.Elapsed(), func() { s.host.Enter(func() { s.read(line) }) })
 }
 
-// Parsed is a line whose envelope its sender still has.
+// Parsed is a line whose envelope is already parsed.
 type Parsed interface {
-	// Parts are the parts of the envelope. The body is a JSON object that never changes.
+	// Parts returns the parts of the envelope. The body is a JSON object, and must never change.
 	Parts() (src, dest string, body []byte)
-	// Line is the whole line, without its line feed.
+	// Line returns the whole line, without its line feed.
 	Line() []byte
 }
 
-// FeedMessage is [Simulated.Feed] without a copy of the body and without parsing the envelope again. The node does
-// exactly what it does with the line.
+// FeedMessage is like [Simulated.Feed], but avoids copying the body and parsing the envelope again. The node behaves
+// exactly as if it had been fed the line.
 func (s *Simulated) FeedMessage(p Parsed) {
 	s.simulator.At(s.simulator.Elapsed(), func() { s.host.Enter(func() { s.readParsed(p) }) })
 }
@@ -109,13 +110,14 @@ func (s *Simulated) read(line []byte) {
 	switch {
 	case s.ended():
 	case len(line) > s.options.LineMax:
-		s.in.refuseLong(&tooLong{begin: line, bytes: len(line), max: s.options.LineMax})
+		s.in.rejectLong(&tooLong{begin: line, bytes: len(line), max: s.options.LineMax})
 	default:
 		s.fail(s.in.feed(line))
 	}
 }
 
-// Bounds on what the envelope adds to a line: its own bytes, and those of a character of a name.
+// These constants bound the size of a line, given its body: the bytes of the envelope without the names, and the bytes
+// that one byte of a name can take when it is escaped.
 const (
 	envelopeBytesMax = 64
 	escapedBytesMax  = 6
@@ -128,7 +130,7 @@ func (s *Simulated) readParsed(p Parsed) {
 	src, dest, body := p.Parts()
 	m, err := s.in.reader.decoder.DecodeBody(src, dest, body)
 	if err != nil || len(body)+escapedBytesMax*(len(src)+len(dest))+envelopeBytesMax > s.options.LineMax {
-		s.read(p.Line()) // errors quote the line
+		s.read(p.Line()) // Errors must quote the whole line.
 		return
 	}
 	s.fail(s.in.take(m))
@@ -138,7 +140,7 @@ func (s *Simulated) ended() bool { return s.killed || s.Err() != nil }
 
 func (s *Simulated) fail(err error) {
 	if err != nil {
-		s.in.node.log.Error("the node failed", because(err), stackOf(err))
+		s.in.node.log.Error("the node failed", errorField(err), stackOf(err))
 		s.failed = err
 		s.sys.BeginStop(s.options.DrainFor)
 	}
@@ -154,15 +156,16 @@ func (s *Simulated) write(l Line) {
 	}
 }
 
-// ShareLists sends the lines with a [wire.Lister] of at least so many bytes to another function. Their Data lacks the
-// elements of the list. It must be called before the node gets its init.
+// ShareLists avoids copying long lists. A line whose fields are a [wire.Lister] of at least bytesMin bytes is passed to
+// this out function instead of the usual one. Its Data omits the list's elements, which are in its List. ShareLists
+// must be called before the node receives its init.
 func (s *Simulated) ShareLists(bytesMin int, out func(Line)) {
 	s.in.node.lists, s.lists = bytesMin, out
 }
 
-// Kill ends the node as SIGKILL ends a process: it reads, writes and logs nothing more, and its state is gone. Another
-// node of the same name may start at once; its actors draw other random numbers. Killing a node that has ended changes
-// nothing. Kill may be called wherever Feed may.
+// Kill terminates the node as SIGKILL terminates a process: it reads, writes and logs nothing more, and its state is
+// lost. Another node with the same name may start immediately; its actors get different random numbers. Killing a node
+// that has already exited has no effect. Kill may be called wherever Feed may.
 func (s *Simulated) Kill() {
 	if s.killed {
 		return
@@ -170,22 +173,23 @@ func (s *Simulated) Kill() {
 	s.failed, s.killed = s.Err(), true
 	s.sys.BeginStop(0)
 	s.output.BeginStop(0)
-	s.host.Resume() // SIGKILL ends stopped processes, too
+	s.host.Resume() // SIGKILL also terminates a paused process.
 }
 
-// Pause stops the node as SIGSTOP stops a process: messages and timers wait for [Simulated.Resume]. It may be called
-// wherever Feed may, except inside a step of the node itself.
+// Pause suspends the node as SIGSTOP suspends a process: messages and timers wait for [Simulated.Resume]. It may be
+// called wherever Feed may, except inside a step of the node itself.
 func (s *Simulated) Pause() { s.host.Pause() }
 
 // Resume ends a pause.
 func (s *Simulated) Resume() { s.host.Resume() }
 
-// SetClock sets the node's time of day ahead of the Simulator's, or behind it for a negative value. Timers, and what
-// its actors see as Elapsed, do not change.
+// SetClock sets the node's time of day ahead of the Simulator's, or behind it for a negative value. Timers and Elapsed
+// are not affected.
 func (s *Simulated) SetClock(ahead time.Duration) { s.host.SetClock(ahead) }
 
-// Err is why the node ended by itself, what [Run] would have returned: its service refused to start, or an actor failed
-// beyond its restart budget. It is nil while the node runs, and stays what it was when the node is killed.
+// Err returns the error with which the node exited, as [Run] would have returned it: its service failed to start, or an
+// actor exhausted its restart budget. It returns nil while the node is running. Killing the node does not change the
+// result.
 func (s *Simulated) Err() error {
 	if s.failed != nil || s.killed {
 		return s.failed
@@ -196,23 +200,23 @@ func (s *Simulated) Err() error {
 	return s.output.Err()
 }
 
-// Stats are the counters of the node's actors.
+// Stats returns the counters of the node's actors.
 func (s *Simulated) Stats() []actor.Stats { return s.sys.Stats() }
 
 // States returns the states of the node's actors. It must be called between steps of the simulator.
 func (s *Simulated) States() []actor.State { return s.sys.States() }
 
-// virtualClock gives a log virtual time.
+// virtualClock makes a logger use virtual time.
 type virtualClock struct{ simulator *actor.Simulator }
 
 func (c virtualClock) Now() time.Time { return c.simulator.Now() }
 
-// NewTicker would bring real time into the Simulator. Only zap's buffered writer calls it.
+// NewTicker panics, because a ticker would bring real time into the Simulator. Only zap's buffered writer calls it.
 func (virtualClock) NewTicker(time.Duration) *time.Ticker {
 	panic("node: a log in a Simulator cannot be written by a ticker")
 }
 
-// aliveCore keeps a killed node from logging the end of its actors.
+// aliveCore keeps a killed node from logging the termination of its actors.
 type aliveCore struct {
 	zapcore.Core
 	node *Simulated

@@ -15,7 +15,7 @@ import (
 	"eddy/internal/setting"
 )
 
-// TraceMode says which messages a node records.
+// TraceMode selects which messages a node records.
 type TraceMode string
 
 const (
@@ -31,9 +31,9 @@ const (
 type TraceOptions struct {
 	Mode    TraceMode // default TraceOff
 	BodyMax int       // bytes of each body to record; default TraceBodyMaxDefault
-	Sample  int       // record one in so many requests and ticks, with everything they cause; default 1
-	// To receives records: one or more JSON lines, each with its line feed. Many goroutines call it. It may keep the
-	// bytes.
+	Sample  int       // record one in Sample requests and ticks, with everything they cause; default 1
+	// To receives the records as one or more JSON lines, each with its line feed. It is called from many goroutines,
+	// and may keep the bytes.
 	To func(lines []byte)
 }
 
@@ -49,8 +49,8 @@ func (o TraceOptions) Variable() string {
 	return fmt.Sprintf("%s=%s,%d,%d", TraceVariable, o.Mode, o.BodyMax, o.Sample)
 }
 
-// traceAskedFor parses [TraceVariable]. It ignores a malformed value, which must not make a node fail.
-func traceAskedFor() TraceOptions {
+// traceOptionsFromEnv parses [TraceVariable]. It ignores a malformed value, which must not make a node fail.
+func traceOptionsFromEnv() TraceOptions {
 	var o TraceOptions
 	words := strings.Split(os.Getenv(TraceVariable), ",")
 	o.Mode = TraceMode(words[0])
@@ -69,7 +69,7 @@ func traceAskedFor() TraceOptions {
 	return o
 }
 
-// Settings describes the options.
+// Settings returns the command-line settings for the options.
 func (o *TraceOptions) Settings() setting.List {
 	return setting.List{
 		{Name: "trace", Field: &o.Mode, Default: TraceOff, Help: "what nodes record for eddy trace: off, messages (between nodes) or full (between actors too)"},
@@ -90,13 +90,13 @@ func (o TraceOptions) Check() error {
 // On reports whether the node records messages.
 func (o TraceOptions) On() bool { return o.Mode == TraceMessages || o.Mode == TraceFull }
 
-// tracer records the messages of a node. Its first fields do not change after the first actor is spawned.
+// tracer records the messages of a node. The first group of fields does not change after the first actor is spawned.
 type tracer struct {
 	TraceOptions
-	began       int64 // start of the executor, in ns since 1970
+	began       int64 // start time of the executor, in nanoseconds since 1970
 	node        []byte
-	numbers     string         // prefix of the ids of lines
-	peers       map[string]int // the nodes, which understand marks
+	numbers     string         // prefix of the IDs of output lines
+	peers       map[string]int // the cluster's nodes, which are the only receivers that understand marks
 	tracing     *actor.Tracing // nil unless the mode is TraceFull
 	serviceTime time.Duration  // the virtual time that the actor stdout spends on each line
 	id          string         // the id of the node
@@ -109,7 +109,7 @@ type tracer struct {
 	batches   bool              // another read will follow and flush the records
 	sinceRead int               // records since the last read
 	origins   map[string]string // id prefixes of clients and services
-	arriving  actor.Source      // of the message that is being routed
+	arriving  actor.Source      // origin of the message that is being routed
 }
 
 // newTracer returns a tracer, or nil if the node records nothing.
@@ -153,8 +153,8 @@ func (t *tracer) name(n *Node) {
 	}
 }
 
-// incarnationTags is the number of tags that distinguish the incarnations of a live node: four digits of base 36, which
-// count tenths of a second and repeat after two days.
+// incarnationTags is the number of tags that distinguish the incarnations of a live node. A tag is four base-36 digits
+// that count tenths of a second, so tags repeat after two days.
 const incarnationTags = 36 * 36 * 36 * 36
 
 // arrives records a message from the input, and sets its origin for the receiving actor.
@@ -167,7 +167,7 @@ func (t *tracer) arrives(m *wire.Message, at time.Duration) {
 	case marked:
 		t.arriving = mark
 	case peer:
-		t.arriving = actor.Source{Skipped: true} // its sender did not trace it
+		t.arriving = actor.Source{Skipped: true} // The sender did not trace it.
 		return
 	default:
 		t.arriving = actor.Source{Skipped: true}
@@ -211,7 +211,7 @@ func (in tracedInput) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// foreign returns an id for a message of a client or a service, from its own fields.
+// foreign derives an ID for a message from a client or a service from the message's own fields.
 func (t *tracer) foreign(m *wire.Message) actor.MessageID {
 	of, known := t.origins[m.Src]
 	if !known {
@@ -225,13 +225,13 @@ func (t *tracer) foreign(m *wire.Message) actor.MessageID {
 	case m.HasMsgID:
 		return actor.MessageID{Of: of, N: m.MsgID}
 	case m.HasInReplyTo:
-		return actor.MessageID{Of: of + m.Dest + "-", N: m.InReplyTo} // of a service, which answers once
+		return actor.MessageID{Of: of + m.Dest + "-", N: m.InReplyTo} // A service replies only once.
 	}
 	return actor.MessageID{Of: of + "?", N: int64(t.roots)}
 }
 
-// A traced message between nodes has a mark: a field in the body with its id and the clock of its sender, such as
-// "eddy":"n1/17@93".
+// A traced message between nodes carries a mark, which is a body field with the message's ID and its sender's Lamport
+// clock, such as "eddy":"n1/17@93".
 const markField = `"eddy":"`
 
 func findMark(m *wire.Message) (actor.Source, bool) {
@@ -266,16 +266,16 @@ func (t *tracer) source() *actor.Source {
 // the items are not consecutive; both are 0 if there are none.
 type Numbered interface{ Numbers() (first, last int64) }
 
-// departure is the origin of a line of output.
+// departure holds what a trace records about a line of output.
 type departure struct {
 	typ   string
-	first int64 // numbers, of a [Numbered]
+	first int64 // first and last come from [Numbered]
 	last  int64
 	cause actor.Source
 	at    time.Duration
 }
 
-// departs returns the origin of a line.
+// departs returns the departure of a line.
 func (t *tracer) departs(typ string, fields any, from *actor.Source, at time.Duration) *departure {
 	d := &departure{typ: typ, at: at}
 	if n, numbered := fields.(Numbered); numbered {
@@ -337,7 +337,7 @@ func (o *outlet) flush() {
 	}
 }
 
-// lineEnd ends each line of output: body, envelope, line feed.
+// lineEnd is the suffix of every output line. It closes the body and the envelope.
 const lineEnd = "}}\n"
 
 func mark(line []byte, id actor.MessageID, clock uint64) []byte {

@@ -7,8 +7,8 @@ import (
 	"eddy/actor"
 )
 
-// writer is the actor that writes lines to standard output. It writes all waiting lines at once, and never part of a
-// line. It sends no messages, so its senders may wait for it.
+// writer is the actor that writes lines to standard output. It combines all queued lines into one write, and never
+// writes part of a line. It sends no messages, so its senders can safely block on it.
 type writer struct {
 	to      io.Writer
 	buffer  []byte
@@ -18,7 +18,7 @@ type writer struct {
 
 const (
 	writerCapacity = 1024
-	writerBytes    = 256 << 10 // write when this many bytes wait
+	writerBytes    = 256 << 10 // flush when the buffer reaches this size
 )
 
 func spawnWriter(s actor.Scope, to io.Writer, tracer *tracer, now func() time.Duration) actor.Ref[Line] {
@@ -43,7 +43,7 @@ func (w *writer) Idle() { w.flush() }
 // Stopped writes the last lines.
 func (w *writer) Stopped() { w.flush() }
 
-// flush writes the waiting lines. It panics, and so ends the node, if the output is closed.
+// flush writes the buffered lines. If the output is closed, it panics, which terminates the node.
 func (w *writer) flush() {
 	w.leaving.flush()
 	if len(w.buffer) == 0 {

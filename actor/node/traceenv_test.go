@@ -16,7 +16,7 @@ func TestTraceOptionsFromEnvironment(t *testing.T) {
 		{"full,-1", TraceOptions{}},
 	} {
 		t.Setenv(TraceVariable, c.value)
-		if got := traceAskedFor(); got.Mode != c.want.Mode || got.BodyMax != c.want.BodyMax || got.Sample != c.want.Sample {
+		if got := traceOptionsFromEnv(); got.Mode != c.want.Mode || got.BodyMax != c.want.BodyMax || got.Sample != c.want.Sample {
 			t.Errorf("%q asks for %+v, want %+v", c.value, got, c.want)
 		}
 		if o := (Options{}); c.want.On() {
