@@ -14,7 +14,12 @@ import (
 // An override does not change an option that the actor has marked as [Fixed]. The system reports the attempt with a
 // record of the kind [RecordOverrideRejected].
 func WithOverride(pattern string, opts ...Option) SystemOption {
-	return func(s *System) { s.overrides = append(s.overrides, override{pattern, opts}) }
+	return func(s *System) {
+		if s.overrides == nil {
+			s.overrides = new([]override)
+		}
+		*s.overrides = append(*s.overrides, override{pattern, opts})
+	}
 }
 
 type override struct {
@@ -63,7 +68,7 @@ func ServiceTime(d time.Duration) Option {
 
 // overridden returns an actor's options after the system's overrides.
 func (s *System) overridden(actor string, o options) options {
-	for _, override := range s.overrides {
+	for _, override := range *s.overrides {
 		all := override.pattern == "**"
 		if matches, _ := path.Match(override.pattern, actor); !matches && !all {
 			continue

@@ -20,7 +20,7 @@ type System struct {
 	tracing     *Tracing      // nil if the system is not traced
 	probing     *probing      // nil without metrics and profile labels
 	watchdog    time.Duration // the timeout of [WithWatchdog]; 0 without one
-	overrides   []override
+	overrides   *[]override // nil without any; a pointer, so that System stays comparable
 	root        *loop
 	done        chan struct{}
 	err         error // valid once done is closed
@@ -168,7 +168,7 @@ func (l *loop) init(c typed, sys *System, parent *core, name string, opts []Opti
 	for _, opt := range opts {
 		o = opt(o)
 	}
-	if len(sys.overrides) > 0 && path != "" {
+	if sys.overrides != nil && path != "" {
 		o = sys.overridden(path, o)
 	}
 	l.id, l.inbox, l.parent, l.limits = identity{sys: sys, path: path}, l, parent, o.budget.shared()

@@ -209,14 +209,17 @@ func (c *playCommand) openStored(flags *pflag.FlagSet, dir string) (opened, erro
 		return opened{}, err
 	}
 	if _, err := openRecorded(dir); err == nil {
-		stored.Actors = func(node string, at time.Duration) ([]play.ActorView, error) { return playedActors(dir, node, at) }
+		stored.Recordings = recordingsIn(dir)
 	}
 	return opened{start: stored.Start(), stored: stored}, nil
 }
 
-// playedActors returns the actors of a live run's node at some time. An actor without a view shows its fields.
-func playedActors(dir, node string, at time.Duration) (views []play.ActorView, err error) {
-	states, err := replayedStates(dir, stateQuestion{node: node, at: at})
+// recordingsIn is the directory of a live run that has recordings.
+type recordingsIn string
+
+// Actors returns the actors of a live run's node at some time. An actor without a view shows its fields.
+func (dir recordingsIn) Actors(node string, at time.Duration) (views []play.ActorView, err error) {
+	states, err := replayedStates(string(dir), stateQuestion{node: node, at: at})
 	for _, a := range states.Actors {
 		if a.View == "" {
 			for _, row := range inspect.Rows(a.Fields) {

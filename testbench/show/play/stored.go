@@ -26,12 +26,17 @@ import (
 
 // Stored is a run that cannot be made again, such as one of processes. The page only shows what is in its files.
 type Stored struct {
-	// Actors returns the actors of a node at a time of the run. It is nil if the run has no recordings.
-	Actors func(node string, at time.Duration) ([]ActorView, error)
+	Recordings Recordings // nil if the run has none
 
 	name string
 	dir  string
 	run  *recordedRun
+}
+
+// Recordings provides the states of a live run's actors.
+type Recordings interface {
+	// Actors returns the actors of a node at a time of the run.
+	Actors(node string, at time.Duration) ([]ActorView, error)
 }
 
 // OpenStored reads the files of a run. The page's address calls it name. A run without messages.jsonl shows its
@@ -190,8 +195,8 @@ func (s *Stored) look(node string, at int64) (any, error) {
 			view.State = state.State
 		}
 	}
-	if s.Actors != nil && view.State != cluster.NodeDown {
-		actors, err := s.Actors(node, time.Duration(at))
+	if s.Recordings != nil && view.State != cluster.NodeDown {
+		actors, err := s.Recordings.Actors(node, time.Duration(at))
 		if err != nil {
 			actors = []ActorView{{Name: "no states", View: err.Error()}}
 		}
