@@ -41,10 +41,11 @@ const (
 	RecordState   RecordKind = "state"   // the actor's state changed
 )
 
-// RecordKinds lists all kinds.
+// RecordKinds lists the kinds that can appear in a log.
 var RecordKinds = []RecordKind{
 	RecordReceive, RecordSend, RecordTick, RecordTimeout, RecordRetry, RecordDrop, RecordState,
 	RecordSpawn, RecordRestart, RecordStop, RecordPanic, RecordEscalate, RecordHung, RecordRejected, RecordDeadLetter, RecordLate,
+	RecordBlocked, RecordUnblocked, RecordBlockingCall, RecordOverrideRejected,
 }
 
 // isFailure reports whether a system without an observer writes records of this kind to standard error.

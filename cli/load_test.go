@@ -6,6 +6,7 @@ import (
 
 	"eddy/testbench"
 	"eddy/testbench/engine/realtime"
+	"eddy/workload/history"
 )
 
 // One client sends to a node that can handle 100 requests per second. A closed loop would slow down and measure 10 ms.
@@ -20,6 +21,24 @@ func TestOpenLoopLatencyIncludesTheWaitForAFreeClient(t *testing.T) {
 		if l := simulated(t, o, "").Run().Run.Load; l == nil || l.P99 < c.least*9/10 || l.P99 > c.most || l.PerSecond > 101 {
 			t.Errorf("at %v requests per second: %+v", c.rate, l)
 		}
+	}
+}
+
+// Kafka's first sends wait until the node has heard from its peers.
+func TestOpenLoopLatencyLeavesOutTheWarmUp(t *testing.T) {
+	o := testbench.Defaults(eddy.Workloads)
+	o.Workload, o.NodeCount, o.Concurrency, o.Rate, o.TimeLimit, o.OpenLoop = "kafka", 3, "30", 500, time.Second, true
+	out := simulated(t, o, "").Run()
+	invoked, slowest := map[int]time.Duration{}, time.Duration(0)
+	for _, op := range out.History {
+		if op.Type == history.Invoke {
+			invoked[op.Process] = op.Time
+		} else if op.Type == history.OK && op.F == "send" {
+			slowest = max(slowest, op.Time-invoked[op.Process])
+		}
+	}
+	if l := out.Run.Load; slowest < 20*time.Millisecond || l.Max > 10*time.Millisecond || l.PerSecond < 450 {
+		t.Errorf("the slowest send took %v, and the load is %+v", slowest, l)
 	}
 }
 

@@ -12,7 +12,8 @@ import (
 
 // Load is what a run with [Options.OpenLoop] has measured. A latency counts from the time at which the operation was due,
 // not from when a client was free to send it. Otherwise a node that stalls would hide the stall, because its clients
-// would send nothing meanwhile (coordinated omission).
+// would send nothing meanwhile (coordinated omission). The latencies leave out the operations that were served in the
+// warm-up, which is the first fifth of the time limit, and at most 200 ms. Nodes may still be finding their peers then.
 type Load struct {
 	PerSecond        float64 // operations that were served, per second
 	Median, P99, Max time.Duration
@@ -31,9 +32,16 @@ type loadMeter struct {
 	due       []time.Duration // by worker, when its open operation was due; negative if it has none of the main phase
 	latencies histogram.Histogram
 	unserved  int64
+	warm      time.Duration // the end of the warm-up; 0 before the first operation
+	early     int64         // the number of served operations that were due in the warm-up
 }
 
-func (m *loadMeter) begun(worker int, due time.Duration) {
+const warmUpMax = 200 * time.Millisecond
+
+func (m *loadMeter) begun(worker int, due, timeLimit time.Duration) {
+	if m.warm == 0 {
+		m.warm = due + min(timeLimit/5, warmUpMax)
+	}
 	for len(m.due) <= worker {
 		m.due = append(m.due, -1)
 	}
@@ -44,12 +52,17 @@ func (m *loadMeter) ended(worker int, done workload.Completion, now, timeout tim
 	if worker >= len(m.due) || m.due[worker] < 0 {
 		return
 	}
-	latency := now - m.due[worker]
-	if m.due[worker] = -1; done.Type == history.Info || done.Type == history.Fail && bytes.Contains(done.Error, []byte("temporarily-unavailable")) {
+	due := m.due[worker]
+	m.due[worker] = -1
+	switch { // An unknown outcome without an error is a client that crashes on purpose, as kafka's do.
+	case done.Type == history.Info && done.Error != nil || done.Type == history.Fail && bytes.Contains(done.Error, []byte("temporarily-unavailable")):
 		m.unserved++
-		latency = max(latency, timeout)
+		m.latencies.Add(max(now-due, timeout))
+	case due < m.warm:
+		m.early++
+	default:
+		m.latencies.Add(now - due)
 	}
-	m.latencies.Add(latency)
 }
 
 // reservedOpsMax bounds the entries of the history for which an open-loop run allocates memory in advance.
@@ -69,7 +82,7 @@ func (c *Conductor) load() *Load {
 	if !c.options.OpenLoop || c.rate.stopped <= c.rate.started {
 		return nil
 	}
-	served := m.latencies.Count - m.unserved
+	served := m.latencies.Count - m.unserved + m.early
 	// The operations that were due before the cutoff and were never started have waited at least until then.
 	if behind := c.main.cutoff - c.main.next; behind > 0 && c.main.next >= 0 {
 		const parts = 16

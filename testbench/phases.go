@@ -138,7 +138,7 @@ func (c *Conductor) startOperation(now time.Duration) {
 		return
 	}
 	if c.options.OpenLoop {
-		c.loadMeter.begun(thread, from)
+		c.loadMeter.begun(thread, from, c.options.TimeLimit)
 	}
 	c.workers.invoke(thread, inv)
 }

@@ -51,6 +51,12 @@ func (c *Capacity) keptBy(l *testbench.Load) bool {
 	return l != nil && within(l.Median, c.Median) && within(l.P99, c.P99) && within(l.Max, c.Max)
 }
 
+// brokenByTail reports whether a run has broken a bound although it has served all requests, and most of them in time.
+func (c *Capacity) brokenByTail(out *testbench.Outcome) bool {
+	l := out.Run.Load
+	return out.Err == nil && !out.Interrupted && !isInvalid(out) && l != nil && !c.keptBy(l) && l.Unserved == 0 && l.Median < c.tightest()
+}
+
 func (c *Capacity) tightest() time.Duration {
 	bound := time.Duration(math.MaxInt64)
 	for _, d := range []time.Duration{c.Median, c.P99, c.Max} {
@@ -102,6 +108,10 @@ func (s *capacitySearch) find(seed uint64, interrupts <-chan os.Signal) testbenc
 	for s.curve = nil; high/low > resolution && low < rateMax && high > rateMin; {
 		rate = math.Round(min(max(rate, rateMin), rateMax))
 		out := s.probe(seed, rate, interrupts)
+		if s.goal.brokenByTail(&out) { // One pause of the machine can do that, so it must happen twice.
+			s.curve = s.curve[:len(s.curve)-1]
+			out = s.probe(seed, rate, interrupts)
+		}
 		if out.Err != nil || out.Interrupted || isInvalid(&out) {
 			return out
 		}

@@ -48,6 +48,21 @@ func TestASearchFindsTheCapacityAndItsLimit(t *testing.T) {
 	}
 }
 
+func TestASearchIgnoresSinglePausesOfTheMachine(t *testing.T) {
+	s := searchOf(50_000, func(*testbench.Outcome) {})
+	run, runs := s.run, 0
+	s.run = func(o testbench.Options, interrupts <-chan os.Signal) testbench.Outcome {
+		out := run(o, interrupts)
+		if runs++; runs%3 == 0 {
+			out.Run.Load.P99 = time.Second
+		}
+		return out
+	}
+	if got := s.find(1, nil).Run.Load.PerSecond; got < 50_000/resolution {
+		t.Errorf("found a capacity of %v, want about 50000", got)
+	}
+}
+
 func TestASearchEndsAtAnInvalidRunThatHadTimeToRecover(t *testing.T) {
 	s := searchOf(5000, func(o *testbench.Outcome) { o.Results.Problems = []checker.Problem{{Kind: "exit"}} })
 	if out := s.find(1, nil); !isInvalid(&out) || out.Options.Recovery != s.goal.RecoveryMax {

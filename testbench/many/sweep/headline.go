@@ -91,6 +91,9 @@ func (s Sweep) tie(order []int) (text string, tied bool) {
 		if s.Rows[i].Failed > 0 || s.Goal.beyond(&s.Rows[i]) > 0 {
 			return "", false
 		}
+		if a, b := best.typical(objective), s.Rows[i].typical(objective); max(a, b) > 2*min(a, b) {
+			return "", false // Too few seeds may leave this uncertain, but it is not a tie.
+		}
 		level = level && compared(best, &s.Rows[i], objective).same()
 	}
 	if processes := s.has(CPUPerThousand); slices.Contains(differing, objective) || !processes && !(level && slices.Contains(differing, RefusedMessages)) {
