@@ -97,7 +97,7 @@ tasks:
     deps: [build]
     cmds:
       - ./eddy bench broadcast --challenge 3d --vary strategy=paced,batch --vary interval=120ms,250ms,480ms --seeds 8 {{.CLI_ARGS}}
-      - ./eddy bench kafka --engine builtin --node-count 3 --goal 'throughput, p99 < 20ms' --vary 'kafka:mailbox=1,16,256' {{.CLI_ARGS}}
+      - ./eddy bench broadcast --engine builtin --node-count 3 --concurrency 30 --rate 4000 --time-limit 1 --recovery 1s --vary 'gossip/link/*:mailbox=1,16,256' {{.CLI_ARGS}} -- --strategy flood
 
   bench-standing:
     desc: Compare all strategies of challenge 3d with bench/standing.csv
