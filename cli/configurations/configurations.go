@@ -124,7 +124,9 @@ func (s *Set) runProcesses(c *Configuration) error {
 			return testbench.Outcome{Options: o, Err: err}
 		}
 		defer remove()
-		out := realtime.Run(o, realtime.Config{Store: store, Interrupts: interrupts})
+		out := notingInterrupts(interrupts, func(interrupts <-chan os.Signal) testbench.Outcome {
+			return realtime.Run(o, realtime.Config{Store: store, Interrupts: interrupts})
+		})
 		liveactors.Read(&out, slices.Concat(nodes.Overrides, o.Overrides))
 		return out
 	}
