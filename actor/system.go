@@ -20,7 +20,7 @@ type System struct {
 	tracing     *Tracing      // nil if the system is not traced
 	probing     *probing      // nil without metrics and profile labels
 	watchdog    time.Duration // the timeout of [WithWatchdog]; 0 without one
-	overrides   *[]override // nil without any; a pointer, so that System stays comparable
+	overrides   *[]override   // nil without any; a pointer, so that System stays comparable
 	root        *loop
 	done        chan struct{}
 	err         error // valid once done is closed
