@@ -218,15 +218,15 @@ func (s *Stored) look(node string, at int64) (any, error) {
 	return view, nil
 }
 
-// logLine reads a line of a log; isLog is false for a record of a trace. The moment of a line is -1 where it is not
-// known.
+// logLine reads a line of a log; isLog is false for a record of a trace, and for metrics. The time of a line is -1
+// if it is not known.
 func (s *Stored) logLine(text []byte) (line LogLine, isLog bool) {
 	var fields map[string]any
 	if json.Unmarshal(text, &fields) != nil {
 		return LogLine{At: -1, Text: string(text)}, true
 	}
 	level, _ := fields["level"].(string)
-	if level == "" {
+	if level == "" || fields["event"] == "metrics" {
 		return line, false
 	}
 	line = LogLine{At: -1, Level: level, Text: logText(fields)}
