@@ -120,7 +120,7 @@ func TestWrongArgumentsOfMaelstromSayWhatIsWrong(t *testing.T) {
 		status int
 		want   string
 	}{
-		{"", 254, "demo, doc, serve, test, and those of eddy"},
+		{"", 254, "The commands are analyze, demo, doc,"},
 		{"tset", 254, `there is no command "tset"; did you mean test?`},
 		{"test -w echo", 254, "--bin is missing"},
 		{"test -w ehco --bin ./node", 254, "did you mean echo?"},
