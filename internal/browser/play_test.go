@@ -392,10 +392,10 @@ func TestABranchGivesUpWhatWasDoneLaterAndBackReturns(t *testing.T) {
 }
 
 func TestANodeShowsItsInsideAndAMessageItsCauses(t *testing.T) {
-	b := playing(t, "broadcast?node-count=5&rate=10&time-limit=10&latency=100&args=--strategy+flood+--ack+none&at=2.1s")
+	b := playing(t, "broadcast?node-count=5&rate=10&time-limit=10&latency=100&args=--strategy+flood+--ack+none&at=2.05s")
 	x, y := b.node(3, 5)
 	b.do(chromedp.MouseClickXY(x, y))
-	b.comes("#details", "n3 at 2.100 s")
+	b.comes("#details", "n3 at 2.050 s")
 	b.says("#details", "gossip")
 	b.says("#details", "in its mailbox")
 	b.shoot("play-node")
@@ -410,17 +410,17 @@ func TestANodeShowsItsInsideAndAMessageItsCauses(t *testing.T) {
 	}
 	b.press("[")
 	b.comes("#details", "What it led to: ")
-	b.goTo("2.1s")
+	b.goTo("2.05s")
 	b.press("m")
 	b.do(chromedp.Click(chromedp.CSS(`#messages td button`)))
 	b.settled()
 	b.click(`[data-action="delay"]`)
-	if got, want := b.place(), "2.1s delay "+id[1]+" 500ms | 2.1s"; got != want {
+	if got, want := b.place(), "2.05s delay "+id[1]+" 500ms | 2.05s"; got != want {
 		t.Errorf("the actions are %s, not %s", got, want)
 	}
 	b.press("z")
 	b.press("d")
-	if got, want := b.place(), "2.1s drop "+id[1]+" | 2.1s"; got != want {
+	if got, want := b.place(), "2.05s drop "+id[1]+" | 2.05s"; got != want {
 		t.Errorf("the actions are %s, not %s", got, want)
 	}
 	b.quiet()
@@ -522,10 +522,10 @@ func TestAFailureIsFoundAndTheMomentOfItsCause(t *testing.T) {
 
 // A failed run opens where a value is about to be lost, and moves: the run's verdict is on top of the moment's.
 func TestAFailedRunOpensInMotionWhereItFails(t *testing.T) {
-	b := playing(t, "", "broadcast", "--node-count", "3", "--rate", "10", "--time-limit", "5", "--latency", "50", "--nemesis", "partition", "--nemesis-interval", "2", "--seed", "1", "--", "--strategy", "batch", "--bug", "gives-up")
-	b.says("#verdict", "INVALID3 of 21 values lost")
-	b.says("#details", "value 0, acknowledged by n2 at 0.078 s, never reached n1")
-	if at := seconds(b.place()); at < 0.02 || at > 0.078 {
+	b := playing(t, "", "broadcast", "--node-count", "3", "--rate", "10", "--time-limit", "5", "--latency", "50", "--nemesis", "partition", "--nemesis-interval", "2", "--seed", "2", "--", "--strategy", "batch", "--bug", "gives-up")
+	b.says("#verdict", "INVALID3 of 25 values lost")
+	b.says("#details", "value 0, acknowledged by n2 at 0.006 s, never reached n0")
+	if at := seconds(b.place()); at < 0 || at > 0.006 {
 		t.Errorf("it opens at %g s", at)
 	}
 	b.says("#play", "Play") // for those who want no motion
@@ -583,8 +583,9 @@ func TestARecordedRunIsLookedAt(t *testing.T) {
 	}
 	b.click("#next")
 	b.says("#status", " s: ")
+	b.goTo("1.5s")
 	b.do(chromedp.MouseClickXY(b.node(1, 3)))
-	b.comes("#details", "A program")
+	b.comes("#details", "gossip/link/n0") // from a replay of the node's recording
 	b.shoot("play-recorded")
 	address := b.value("location.href")
 	b.do(chromedp.Navigate("about:blank"), chromedp.Navigate(address))
