@@ -39,7 +39,7 @@ type benchCommand struct {
 	html        string
 	svg         string
 	benchstat   string
-	capacity    *configurations.Capacity // of the goal throughput, for which goal is empty
+	capacity    *configurations.Capacity // the bounds of a throughput goal; goal is empty if this is set
 	against     string
 	baseline    string
 	goal        string

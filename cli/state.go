@@ -41,7 +41,7 @@ type nodeStates struct {
 	Node    string        `json:"node"`
 	At      time.Duration `json:"at_ns"`
 	Message string        `json:"message,omitempty"`
-	Type    string        `json:"type,omitempty"`  // of the message
+	Type    string        `json:"type,omitempty"`  // the type of the message
 	Handler string        `json:"actor,omitempty"` // that handled the message
 	Note    string        `json:"note,omitempty"`
 	Before  []actor.State `json:"before,omitempty"` // only around a message

@@ -15,7 +15,7 @@ type parser struct {
 	names  map[string]string
 	record Record
 
-	interval time.Duration // of the current line, if it has metrics
+	interval time.Duration // the interval that the current line covers, if it has metrics
 	marked   bool          // the current line is a record although it has a level; see package zaplog
 }
 

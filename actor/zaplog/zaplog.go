@@ -87,7 +87,7 @@ func (t tracer) Trail(string) actor.Trail { return &trail{tracer: t} }
 type trail struct {
 	tracer
 	bodies inspect.Bodies
-	body   []byte // of the message that is being handled
+	body   []byte // the encoded fields of the message that is being handled
 }
 
 func (t *trail) Flush() {}

@@ -88,7 +88,7 @@ type capacitySearch struct {
 	recovery time.Duration
 	previous float64 // the result of the previous search; 0 before the first
 
-	curve     []sweep.LoadPoint // of the latest search
+	curve     []sweep.LoadPoint // the rates and latencies that the latest search has measured
 	limit     string
 	generator bool // the limit is the load generator or the machine
 }

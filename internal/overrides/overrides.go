@@ -128,7 +128,7 @@ func CheckLive(texts []string) error {
 
 // Seen is what the nodes of a run have reported about their actors.
 type Seen struct {
-	Paths    []string // of all actors that were spawned, with duplicates
+	Paths    []string // the paths of all actors that were spawned, with duplicates
 	Rejected []string // the reasons why overrides were rejected
 }
 

@@ -60,7 +60,7 @@ func (s *send) queued() bool { return s.number >= s.receiver.taken }
 // lease is one actor's interest in a loan.
 type lease struct {
 	*loan
-	hash    uint64 // of the region, when this actor last looked at it
+	hash    uint64 // the region's hash when it was last checked for this actor
 	dropped bool   // this actor no longer holds the memory
 	age     int    // the steps that the actor has taken since the message was delivered
 	current bool   // the hash was compared after the actor's previous step

@@ -16,7 +16,7 @@ import (
 
 // Program identifies the program that made a recording.
 type Program struct {
-	Path    string    `json:"path"` // of the executable
+	Path    string    `json:"path"` // the path of the executable
 	Args    []string  `json:"args,omitempty"`
 	Package string    `json:"package,omitempty"`  // the import path of its main package
 	Build   string    `json:"build"`              // a hash that differs between any two different executables

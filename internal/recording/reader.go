@@ -15,7 +15,7 @@ import (
 type Step struct {
 	Op      Op // Receive, Wake, Poke, Reject or Input
 	At      time.Duration
-	Number  uint64 // of the message for Receive and Reject, of the actor for Wake and Poke
+	Number  uint64 // the message's number for Receive and Reject, the actor's for Wake and Poke
 	Evicted bool   // for Reject: the message was dropped from a full mailbox
 	Input   []byte
 	Effects []Effect // in order, without the clock

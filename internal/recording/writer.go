@@ -151,7 +151,7 @@ func (w *Writer) Abort(reason string) {
 // encoder turns events into operations. It belongs to one goroutine.
 type encoder struct {
 	threads map[goroutine.Key]*thread // the goroutines that are in a step
-	key     goroutine.Key             // of the last event, whose thread is cached
+	key     goroutine.Key             // the goroutine of the last event, whose thread is cached
 	thread  *thread
 	spare   []*thread
 
@@ -171,7 +171,7 @@ type encoder struct {
 type thread struct {
 	open      []uint64 // its steps, innermost last
 	suspended int      // the length of open when it was suspended; 0 if it is not
-	depth     int      // of nested suspensions
+	depth     int      // the number of nested suspensions
 }
 
 func (e *encoder) run(w *Writer) {

@@ -19,7 +19,7 @@ import (
 
 // The least memory that the parts of a run need, in bytes.
 const (
-	operationBytes = 700 // of a client or of the nemesis: its two entries in the history, and the checker's data
+	operationBytes = 700 // a client's or the nemesis's operation: two history entries and the checker's data
 	clientBytes    = 300
 	actorsBytes    = 20 << 10  // a simulated node of actors
 	processBytes   = 256 << 10 // a node that is a program

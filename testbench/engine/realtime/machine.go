@@ -11,9 +11,9 @@ import (
 
 // cpuSample holds CPU times in the kernel's ticks. They are zero on systems without /proc.
 type cpuSample struct {
-	all, idle int64 // of the machine
-	bench     int64 // of this process
-	nodes     int64 // of the nodes' processes
+	all, idle int64 // the total and idle CPU time of the machine
+	bench     int64 // the CPU time of this process
+	nodes     int64 // the CPU time of the nodes' processes
 }
 
 // cpuSampleEvery is the time between two samples of an open-loop run.

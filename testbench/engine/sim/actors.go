@@ -17,7 +17,7 @@ import (
 type Actors struct {
 	Service   node.Service
 	LineMax   int               // see [node.Options]
-	LogLevel  zapcore.Level     // of [Simulation.Watched]
+	LogLevel  zapcore.Level     // the log level for [Simulation.Watched]
 	Trace     node.TraceOptions // what is recorded in Logs
 	Overrides []string          // see [node.Options.Actors]
 	Logs      *Logs             // nil for nowhere

@@ -93,7 +93,7 @@ type Config struct {
 	// nil.
 	Attend func(*testbench.Conductor)
 
-	overrides []string // of the actors; each must match one by the end of the run
+	overrides []string // the values of --actor; each must match an actor by the end of the run
 }
 
 // Run makes a run and judges it. If it could not be made, the outcome's Err says why.

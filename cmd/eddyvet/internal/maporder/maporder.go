@@ -39,7 +39,7 @@ type summary struct {
 	Returned  []int    // the parameters whose order reaches a result
 	Sorted    []int    // the parameters that it sorts in place
 
-	origin token.Pos // of the order of the result, in this package
+	origin token.Pos // the place in this package that determines the result's order
 }
 
 func (*summary) AFact() {}

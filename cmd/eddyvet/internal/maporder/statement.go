@@ -32,7 +32,7 @@ type walker struct {
 	summary *summary
 	params  []*types.Var
 	taints  map[place]taint
-	locals  map[*types.Var]*summary // of function literals in variables
+	locals  map[*types.Var]*summary // summaries of the function literals that variables hold
 	results []*types.Var            // named results
 	loop    *loop                   // the innermost enclosing loop whose order is tainted
 }

@@ -111,7 +111,7 @@ func (s search) from(roots []*ssa.Function, found func(token.Pos, Operation) boo
 	type step struct {
 		f     *ssa.Function
 		chain []string
-		site  token.Pos // of the call of f; it stands in for positions in wrappers, which have no source
+		site  token.Pos // the position of the call to f; it is used for wrappers, which have no source
 	}
 	var queue []step
 	seen := map[*ssa.Function]bool{}
