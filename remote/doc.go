@@ -21,6 +21,10 @@
 //
 // [Conn.RunNode] connects a node to its cluster. The node's messages are NATS messages, its key-value services are
 // backed by a JetStream bucket, and any NATS client can send it requests (see package [eddy/remote/client]).
+// The services use the bucket eddy_nodes. Both lin-kv and seq-kv are linearizable, even with a cluster of three
+// servers. In lww-kv, the last write wins, and with three servers a read may return an old value while the leader
+// changes. Each timestamp from lin-tso is greater than all earlier ones. Requests that get no reply are not retried.
+// While the server is unreachable, the services reply with error 11, which means that the request had no effect.
 //
 // # Subjects and permissions
 //

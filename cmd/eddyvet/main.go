@@ -4,7 +4,9 @@
 //	go build -C cmd/eddyvet -o "$PWD/eddyvet" .
 //	go vet -vettool="$PWD/eddyvet" ./...
 //
-// "eddyvet help" lists the rules, and "eddyvet help RULE" explains one. This comment suppresses a report:
+// "eddyvet help" lists the rules, and "eddyvet help RULE" explains one. "eddyvet -clock -fix ./..." replaces uses of
+// time.Now and math/rand. The comment below suppresses a report on its own line, on the next line, or in the function
+// that it documents:
 //
 //	//eddyvet:ignore RULE reason
 //

@@ -2,7 +2,8 @@
 // starts.
 //
 // The estimates are lower bounds: a run that is rejected would certainly fail, and one that is accepted may still need
-// more. The sizes of an operation and a node are the peak memory of eddy sim echo at GOGC=25, rounded down.
+// more. They assume 700 bytes per operation or fault, 300 bytes per client, and 20 KiB per node, or 256 KiB if the node
+// is a program. The sizes of an operation and a node are the peak memory of eddy sim echo at GOGC=25, rounded down.
 package runsize
 
 import (

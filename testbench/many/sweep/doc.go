@@ -3,4 +3,11 @@
 //
 // It extracts the metrics of a run ([Sample]), estimates means with confidence intervals ([Estimate]), and writes the
 // table, the CSV file and the chart for a sweep. The caller passes the function that executes a run.
+//
+// # Ranks
+//
+// Ranks come from paired t tests on the logarithms of a metric, with Holm's correction, so at most one table in twenty
+// contains a wrong rank. If the seeds vary by 3 %, five seeds detect a difference of 10 % in nine cases out of ten.
+// Rows that are within 1 % of each other, or equal for every seed, share a rank. After a single seed, only rows that
+// are far apart get separate ranks.
 package sweep
