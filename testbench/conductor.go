@@ -106,6 +106,7 @@ func New(options Options, env Environment) (*Conductor, error) {
 		Loss:          options.Loss,
 		IdealDelivery: options.IdealDelivery,
 		Preemptions:   options.preemptions(),
+		Spared:        options.Spared,
 		OnFate:        env.OnFate,
 	}, env.Clock, env.Rand, counted{env.Recorder, &c.traffic})
 	c.connectParts(env)

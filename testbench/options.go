@@ -75,6 +75,9 @@ type Options struct {
 	SameWorld bool
 	Preempt   int      // number of times that a link is stalled; simulator only
 	Branches  []Branch // points at which the run is reseeded, sorted by time; simulator only
+	// Spared, if not nil, reports whether message losses, partitions and kills are suspended at a time. Up to the first
+	// such time, the run is the same as without it. Explanations use it to test whether a fault caused a failure.
+	Spared func(at time.Duration) bool
 	// OperationCount, if positive, makes the run an ordered run, in which each step is chosen instead of timed. It is
 	// the number of operations after the first one. Order holds the choices.
 	OperationCount int

@@ -133,7 +133,7 @@ func (c *Cluster) Add(name string, p Port) {
 // Kill kills a node unless it is down already. Messages to it are lost, including those in flight.
 func (c *Cluster) Kill(id string) (state json.RawMessage) {
 	n := c.ByID[id]
-	if n.State == NodeKilled {
+	if n.State == NodeKilled || c.Network.Spares() {
 		return nil
 	}
 	n.State, n.Ready, n.Paused = NodeKilled, false, false

@@ -32,6 +32,7 @@ func (n *Network) travel(m *Message, to *endpoint) Fate {
 	usual := n.config.Latency.draw(n.rng)
 	f := n.drawFate(m, usual)
 	n.addOrdered(&f, m)
+	f.Lost = f.Lost && !n.Spares()
 	m.Due += usual + f.Late + n.config.Latency.drawJitter(n.rng)
 	if n.config.OnFate != nil && !f.None() {
 		n.config.OnFate(now, m, int(which), f)

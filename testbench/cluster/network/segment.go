@@ -34,7 +34,7 @@ func (n *Network) Carry(src, dest string, shown []byte, after time.Duration, arr
 		return m.Due
 	}
 	deliver := func() {
-		if n.IsCut(dest, src) {
+		if n.IsCut(dest, src) && !n.Spares() {
 			lose(trace.LostInPartition)
 			return
 		}
