@@ -54,7 +54,7 @@ func ExampleChecks() {
 // A service with a deliberate bug. The test fails if no seed reveals it.
 func ExampleFinds() {
 	broken := func(n *node.Node) error { return errors.New("does not start") }
-	simtest.Finds(t, simtest.Cluster{Service: broken, Workload: workload.New()}, "a node broke the protocol: exit")
+	simtest.Finds(t, simtest.Cluster{Service: broken, Workload: workload.New()}, "a node exited")
 }
 
 // go test -fuzz chooses the seed, the faults, the number of nodes and the rate.

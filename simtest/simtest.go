@@ -334,6 +334,9 @@ func Finds(t testing.TB, c Cluster, failure string) {
 	if err := c.check(); err != nil {
 		t.Fatal(err)
 	}
+	if failure == "a node broke the protocol: exit" { // Earlier releases spelled it this way.
+		failure = "a node exited"
+	}
 	others := map[string]int{}
 	for seed := uint64(firstSeed); seed < firstSeed+uint64(cmp.Or(c.Seeds, defaultSeeds)); seed++ {
 		out, _ := c.run(c.options(seed), "")

@@ -34,6 +34,10 @@ func Failure(o *testbench.Outcome) string {
 		return r.Workload.FailureKind()
 	case len(r.Problems) > 0 && r.Problems[0].BreaksActorRule():
 		return "an actor broke a rule: " + r.Problems[0].Kind
+	case len(r.Problems) > 0 && r.Problems[0].Kind == checker.Exit:
+		return "a node exited"
+	case len(r.Problems) > 0 && r.Problems[0].Kind == "no progress":
+		return "a node made no progress"
 	case len(r.Problems) > 0:
 		return "a node broke the protocol: " + r.Problems[0].Kind
 	case r.Stats.Valid == checker.Invalid:
