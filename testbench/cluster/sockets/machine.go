@@ -3,6 +3,7 @@ package sockets
 import (
 	"encoding/binary"
 	"maps"
+	"math/rand/v2"
 	"slices"
 )
 
@@ -33,13 +34,13 @@ const (
 	eventRoom
 )
 
-// eventHeadBytes are the socket, the event and the size of its content.
+// eventHeadBytes is the size of an event's header: the socket's id, the kind of event and the size of its content.
 const eventHeadBytes = 9
 
-// Numbers of Linux's errors.
+// Error numbers of Linux.
 const (
-	errNotFound    = 2
 	errPipe        = 32
+	errAddress     = 99  // cannot assign requested address
 	errNetwork     = 101 // network is unreachable
 	errReset       = 104
 	errTimedOut    = 110
@@ -47,19 +48,20 @@ const (
 	errUnreachable = 113 // no route to host
 )
 
-// Machine is the kernel of a node, as its program's sockets see it.
+// Machine is the network stack of a node's kernel.
 type Machine struct {
 	network *Network
 	index   int
 	name    string
-	off     bool
+	off     bool // the power was cut
+	source  rand.PCG
+	random  *rand.Rand // draws from source
 
-	sockets     map[uint32]*socket // of the present program
-	order       []*socket          // those that listen or receive datagrams, as they began
+	sockets     map[uint32]*socket // the sockets of the running program, by id
+	bound       []*socket          // listeners and datagram sockets, oldest first
 	connections map[pair]*connection
-	waiting     map[uint32]*connection // that the program may accept
-	lastWaiting uint32
-	unnamed     uint16 // Unix sockets that have connected
+	unaccepted  map[uint32]*connection // connections that the program may accept, by ticket
+	lastTicket  uint32
 
 	events []byte
 	wake   func()
@@ -69,27 +71,31 @@ type Machine struct {
 type socket struct {
 	id         uint32
 	local      Address
-	both       bool        // an IPv6 socket that takes IPv4, too
-	connection *connection // nil for others
+	dualStack  bool        // an IPv6 socket that also receives IPv4
+	connection *connection // nil for listeners and datagram sockets
 	options    options
 
 	listens bool
 	backlog int
 	pending int // connections that the program has not accepted
 
-	remote Address // of a datagram socket that is connected
-	unread int     // bytes of datagrams
+	datagram bool
+	remote   Address // the peer of a connected datagram socket
+	charged  int     // bytes of the receive buffer that datagrams occupy
 }
 
-// Begin begins the program of the machine, which has no socket yet. wake is called when there are events for it.
+// Seed sets the seed from which the machine draws the boundaries of TCP segments.
+func (m *Machine) Seed(seed uint64) { m.source.Seed(seed, uint64(m.index)) }
+
+// Begin prepares the machine for a new program, which has no sockets yet. wake is called when there are events for it.
 func (m *Machine) Begin(wake func()) {
-	m.sockets, m.order, m.wake = make(map[uint32]*socket), nil, wake
+	m.sockets, m.bound, m.wake = make(map[uint32]*socket), nil, wake
 	ip4, ip6 := IP(m.index).As16(), IP6(m.index).As16()
 	m.events = nil
 	m.post(0, eventHost, ip4[:], ip6[:], []byte(m.network.hosts()))
 }
 
-// End closes the sockets of a program that has ended, as the kernel does.
+// End closes the sockets of a program that has exited, as the kernel does.
 func (m *Machine) End() {
 	m.events, m.wake = nil, func() {}
 	for _, id := range slices.Sorted(maps.Keys(m.sockets)) {
@@ -110,17 +116,19 @@ func (m *Machine) post(id uint32, event byte, parts ...[]byte) {
 	}
 }
 
+func uint32Bytes(n uint32) []byte { return binary.LittleEndian.AppendUint32(nil, n) }
+
 // Any reports whether there are events for the program.
 func (m *Machine) Any() bool { return len(m.events) > 0 }
 
-// Take returns the events, and forgets them. They are valid until the next event.
+// Take removes and returns the pending events. The bytes are valid until the next event is posted.
 func (m *Machine) Take() []byte {
 	all := m.events
 	m.events = m.events[:0]
 	return all
 }
 
-// Do carries out an operation of the program.
+// Do executes an operation of the program.
 func (m *Machine) Do(b []byte) {
 	op, id, b := b[0], binary.LittleEndian.Uint32(b[1:]), b[5:]
 	s := m.sockets[id]
@@ -130,23 +138,26 @@ func (m *Machine) Do(b []byte) {
 	}
 	switch op {
 	case opListen:
-		s.both, s.backlog = b[0] != 0, int(binary.LittleEndian.Uint16(b[1:]))
+		s.dualStack, s.backlog = b[0] != 0, int(binary.LittleEndian.Uint16(b[1:]))
 		s.local, _ = parseAddress(b[3:])
 		if !s.listens {
 			s.listens = true
-			m.order = append(m.order, s)
+			m.bound = append(m.bound, s)
 		}
 	case opBind:
-		s.both = b[0] != 0
+		s.datagram, s.dualStack = true, b[0] != 0
 		s.local, _ = parseAddress(b[1:])
-		m.order = append(m.order, s)
+		m.bound = append(m.bound, s)
 	case opConnect:
 		local, rest := parseAddress(b)
 		remote, _ := parseAddress(rest)
-		if slices.Contains(m.order, s) {
-			s.remote = remote
-		} else {
+		switch {
+		case !s.datagram:
 			m.connect(s, local, remote)
+		case remote.Addr().IsUnspecified():
+			s.remote = Address{}
+		default:
+			s.remote = remote
 		}
 	case opAccept:
 		m.accept(s, binary.LittleEndian.Uint32(b))
@@ -155,37 +166,38 @@ func (m *Machine) Do(b []byte) {
 	case opShut:
 		s.connection.finish()
 	case opFull:
-		s.connection.full = true
-		s.connection.tellRoom()
+		s.connection.blocked = true
+		s.connection.reportRoom()
 	case opRead:
-		n := int(binary.LittleEndian.Uint32(b))
-		if s.connection == nil {
-			s.unread -= n
+		if n := int(binary.LittleEndian.Uint32(b)); s.datagram {
+			s.charged -= datagramCharge(n)
 		} else {
 			s.connection.read(n)
 		}
 	case opSendTo:
-		to, data := parseAddress(b)
-		m.sendDatagram(s, to, slices.Clone(data))
+		from, rest := parseAddress(b)
+		to, data := parseAddress(rest)
+		m.sendDatagram(s, from, to, slices.Clone(data))
 	case opOption:
 		s.options.set(b[0], b[1], int32(binary.LittleEndian.Uint32(b[2:])))
-		if s.connection != nil {
-			s.connection.options = s.options
-			s.connection.keepAlive()
+		if c := s.connection; c != nil && c.options != s.options {
+			c.options = s.options
+			c.restartKeepAlive()
 		}
 	case opClose:
 		m.close(s, b[0] != 0)
 	}
 }
 
-// close closes a socket of the program. reset says that its connection ends without a goodbye.
+// close closes a socket of the program. If reset is true, its connection is aborted.
 func (m *Machine) close(s *socket, reset bool) {
 	delete(m.sockets, s.id)
 	m.forget(s.id)
-	m.order = slices.DeleteFunc(m.order, func(o *socket) bool { return o == s })
+	m.bound = slices.DeleteFunc(m.bound, func(o *socket) bool { return o == s })
 	if s.listens {
-		for _, id := range slices.Sorted(maps.Keys(m.waiting)) {
-			if c := m.waiting[id]; c.listener == s {
+		for _, ticket := range slices.Sorted(maps.Keys(m.unaccepted)) {
+			if c := m.unaccepted[ticket]; c.listener == s {
+				delete(m.unaccepted, ticket)
 				c.reset()
 			}
 		}
@@ -195,7 +207,7 @@ func (m *Machine) close(s *socket, reset bool) {
 	}
 }
 
-// forget removes the events of a socket. The program may give its number to another.
+// forget removes the pending events of a socket, because the program may reuse its id.
 func (m *Machine) forget(id uint32) {
 	for rest := m.events; len(rest) > 0; {
 		size := eventHeadBytes + int(binary.LittleEndian.Uint32(rest[5:]))
@@ -209,15 +221,27 @@ func (m *Machine) forget(id uint32) {
 	}
 }
 
-// receiver returns the socket that receives what is sent to an address: the one with that address before one with any.
-func (m *Machine) receiver(to Address, listens bool, from Address) (found *socket) {
-	for _, s := range m.order {
-		if s.listens != listens || !s.local.takes(to, s.both) || s.remote != (Address{}) && s.remote != from {
+// receiver returns the listener or the datagram socket that receives a packet, or nil. A socket that is bound to the
+// exact address takes precedence. Among sockets that share a port, it chooses by the sender's port.
+func (m *Machine) receiver(to Address, listens bool, from Address) *socket {
+	var candidates [4]*socket
+	found, exact := candidates[:0], false
+	for _, s := range m.bound {
+		if s.listens != listens || !s.local.matches(to, s.dualStack) || s.remote.IsValid() && s.remote != from {
 			continue
 		}
-		if found == nil || found.local.Addr().IsUnspecified() && !s.local.Addr().IsUnspecified() || found.listens && s.pending < found.pending {
-			found = s
+		if s.remote.IsValid() {
+			return s
+		}
+		if specific := !s.local.Addr().IsUnspecified(); specific && !exact {
+			found, exact = append(found[:0], s), true
+		} else if specific == exact {
+			found = append(found, s)
 		}
 	}
-	return found
+	if len(found) == 0 {
+		return nil
+	}
+	const golden = 0x9e3779b1 // spreads consecutive ports
+	return found[uint32(from.Port())*golden>>16%uint32(len(found))]
 }

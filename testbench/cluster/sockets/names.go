@@ -10,14 +10,14 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 )
 
-// names finds out what one side of a connection says: HTTP requests and responses, calls of gRPC, and messages of Raft.
-// It looks only where a write of the program begins, so that it takes no part of a body for a message.
+// names recognises HTTP requests and responses, gRPC calls and Raft messages in one direction of a connection. It looks
+// only at the start of each write, before that is split into segments, so it never mistakes a body for a message.
 type names struct {
 	http2 *http2
-	etcd  bool // after its response, a member of etcd sends messages of Raft
+	etcd  bool // the HTTP response came from etcd, so Raft messages follow it
 }
 
-// of returns what a write says, each name once.
+// of returns the distinct names of the messages in a write.
 func (n *names) of(b []byte) []string {
 	const preface, settings = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", "\x04\x00\x00\x00\x00\x00"
 	rest, client := bytes.CutPrefix(b, []byte(preface))
@@ -29,7 +29,7 @@ func (n *names) of(b []byte) []string {
 	}
 	name := http1(b)
 	switch {
-	case name == "POST /raft": // etcd's way until its other connections are open
+	case name == "POST /raft": // etcd uses this until its streams are open
 		_, body, _ := bytes.Cut(b, []byte("\r\n\r\n"))
 		name = cmp.Or(raftMessage(body), name)
 	case name != "":
@@ -73,8 +73,8 @@ func http1(b []byte) string {
 	return ""
 }
 
-// etcdMessage names a message of etcd's package rafthttp. It is in a chunk of HTTP/1, as its size in eight bytes and a
-// protocol buffer, for appends behind a byte that says how they are written.
+// etcdMessage names a message of etcd's package rafthttp. An HTTP/1 chunk holds its size in eight bytes, and then a
+// protocol buffer. On the stream of appends, a byte that identifies the encoding comes first.
 func etcdMessage(b []byte) string {
 	size, b, _ := bytes.Cut(b, []byte("\r\n"))
 	n, err := strconv.ParseUint(string(size), 16, 31)
@@ -100,10 +100,10 @@ func raftMessage(b []byte) string {
 	return raftpb.MessageType(b[1]).String()
 }
 
-// hashicorpMessage names a message of hashicorp/raft: a byte that says which, or an error, and a map in MessagePack.
+// hashicorpMessage names a message of hashicorp/raft: its kind or an error string, followed by a MessagePack map.
 func hashicorpMessage(b []byte) string {
 	kinds := []string{"AppendEntries", "RequestVote", "InstallSnapshot", "TimeoutNow", "RequestPreVote"}
-	const noError = 0xa0 // an empty text
+	const noError = 0xa0 // the empty string
 	switch {
 	case len(b) < 2 || !bytes.HasPrefix(b[2:], []byte("\xa4Addr")):
 		return ""
@@ -118,14 +118,14 @@ func hashicorpMessage(b []byte) string {
 // http2 reads the headers that one side of a connection sends.
 type http2 struct {
 	headers *headers
-	frames  []byte // the last one is not complete
-	block   []byte // of headers, from one frame or several
+	frames  []byte // the start of an incomplete frame
+	block   []byte // the header block, which may span several frames
 	found   []string
 }
 
 func newHTTP2() *http2 { return &http2{headers: newHeaders()} }
 
-// fields names what a complete block of headers says.
+// fields adds the names from a complete header block.
 func (h *http2) fields() {
 	method := ""
 	h.headers.decode(h.block, func(name, value string) {
@@ -149,7 +149,7 @@ func (h *http2) add(name string) {
 	}
 }
 
-// names returns what the frames say that b completes.
+// names returns the names from the frames that b completes.
 func (h *http2) names(b []byte) []string {
 	const (
 		headBytes                    = 9

@@ -2,6 +2,7 @@ package sockets
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"net/netip"
 	"slices"
 	"strings"
@@ -17,8 +18,8 @@ type Clock interface {
 
 // Links carry packets between nodes.
 type Links interface {
-	// Carry sends a packet, which arrives no earlier than after, and calls arrive for each copy that arrives. It returns
-	// when the first one would. shown describes the packet for records of the run; nil leaves it out of them.
+	// Carry sends a packet, which arrives no earlier than after, and calls arrive for each copy that arrives. It
+	// returns the arrival time of the first copy. shown describes the packet in the run's records; nil omits it.
 	Carry(src, dest string, shown []byte, after time.Duration, arrive func()) time.Duration
 }
 
@@ -35,8 +36,8 @@ func New(names []string, clock Clock) *Network {
 	return &Network{names: names, clock: clock, machines: make([]*Machine, len(names))}
 }
 
-// loopbackLatency is what a packet within a machine takes, and at least what one between machines does. So a program
-// that talks to itself without end does not stop the time.
+// loopbackLatency is the latency within a machine, and the minimum between machines. Without it, a program that talks
+// to itself forever would stop the virtual clock.
 const loopbackLatency = 50 * time.Microsecond
 
 // hostNamesMax bounds /etc/hosts, which the program reads from a pipe.
@@ -64,7 +65,7 @@ func (n *Network) node(ip netip.Addr) int {
 	return -1
 }
 
-// hosts returns the file /etc/hosts.
+// hosts returns the content of /etc/hosts.
 func (n *Network) hosts() string {
 	var text strings.Builder
 	text.WriteString("127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n")
@@ -82,12 +83,15 @@ func (n *Network) hosts() string {
 func (n *Network) Machine(name string) *Machine {
 	i := slices.Index(n.names, name)
 	if n.machines[i] == nil {
-		n.machines[i] = &Machine{network: n, index: i, name: name, connections: make(map[pair]*connection), waiting: make(map[uint32]*connection)}
+		m := &Machine{network: n, index: i, name: name}
+		m.connections, m.unaccepted = make(map[pair]*connection), make(map[uint32]*connection)
+		m.random = rand.New(&m.source)
+		n.machines[i] = m
 	}
 	return n.machines[i]
 }
 
-// CutPower ends a machine at once: the others hear nothing more from it.
+// CutPower stops a machine immediately. Its peers receive no further packets from it.
 func (n *Network) CutPower(name string) {
 	i := slices.Index(n.names, name)
 	if m := n.machines[i]; m != nil {
@@ -96,12 +100,17 @@ func (n *Network) CutPower(name string) {
 	}
 }
 
-// send carries a packet from a machine to an address, and returns when it arrives. arrive gets the machine, unless that
-// has no power.
-func (m *Machine) send(to netip.Addr, shown func() []byte, after time.Duration, arrive func(to *Machine)) time.Duration {
+// isLocal reports whether an address belongs to the machine.
+func (m *Machine) isLocal(ip netip.Addr) bool {
+	return ip.IsLoopback() || m.network.node(ip) == m.index
+}
+
+// send carries a packet to an address, and returns the time of its arrival, which is not before after. arrive is called
+// with the receiving machine, unless one of the two has lost power.
+func (m *Machine) send(to netip.Addr, shown func() []byte, after time.Duration, arrive func(*Machine)) time.Duration {
 	n := m.network
 	dest := n.node(to)
-	if !to.IsValid() || to.IsLoopback() || dest == m.index {
+	if m.isLocal(to) {
 		at := max(n.clock.Elapsed()+loopbackLatency, after)
 		n.clock.At(at, func() {
 			if !m.off {

@@ -2,71 +2,82 @@ package sockets
 
 import "time"
 
-// options are the socket options that change what travels.
+// options holds the socket options that affect packets.
 type options struct {
-	keepsAlive     bool
-	idle, interval time.Duration
-	probesMax      int
-	userTimeout    time.Duration
+	sendBuffer    int
+	receiveBuffer int // 0 unless the program has set it
+	userTimeout   time.Duration
+
+	keepAlive                   bool
+	keepAliveIdle, keepAliveGap time.Duration
+	keepAliveProbes             int
 }
 
-// defaultOptions are Linux's.
-var defaultOptions = options{idle: 2 * time.Hour, interval: 75 * time.Second, probesMax: 9}
+// defaultOptions are the defaults of Linux. The send buffer is hostTCPSendBuffer in the overlay of package native.
+var defaultOptions = options{
+	sendBuffer: 4 << 20, keepAliveIdle: 2 * time.Hour, keepAliveGap: 75 * time.Second, keepAliveProbes: 9,
+}
 
-// set takes an option as setsockopt(2) does. It ignores others.
+// set applies an option of setsockopt(2), if it is one that affects packets.
 func (o *options) set(level, name byte, value int32) {
 	const (
-		socketLevel, tcpLevel            = 1, 6
-		keepAlive                        = 9
-		keepIdle, keepInterval, keepMany = 4, 5, 6
-		userTimeout                      = 18
+		socketLevel, tcpLevel                          = 1, 6
+		sendBuffer, receiveBuffer, keepAlive           = 7, 8, 9
+		keepIdle, keepInterval, keepCount, userTimeout = 4, 5, 6, 18
 	)
-	seconds := time.Duration(value) * time.Second
+	seconds := time.Duration(max(value, 1)) * time.Second
 	switch {
+	case level == socketLevel && name == sendBuffer:
+		o.sendBuffer = int(value)
+	case level == socketLevel && name == receiveBuffer:
+		o.receiveBuffer = int(value)
 	case level == socketLevel && name == keepAlive:
-		o.keepsAlive = value != 0
+		o.keepAlive = value != 0
 	case level == tcpLevel && name == keepIdle:
-		o.idle = seconds
+		o.keepAliveIdle = seconds
 	case level == tcpLevel && name == keepInterval:
-		o.interval = seconds
-	case level == tcpLevel && name == keepMany:
-		o.probesMax = int(value)
+		o.keepAliveGap = seconds
+	case level == tcpLevel && name == keepCount:
+		o.keepAliveProbes = int(value)
 	case level == tcpLevel && name == userTimeout:
-		o.userTimeout = time.Duration(value) * time.Millisecond
+		o.userTimeout = time.Duration(max(value, 0)) * time.Millisecond
 	}
 }
 
-// keepAlive probes a silent connection, until the other side answers or the probes run out.
-func (c *connection) keepAlive() {
-	if !c.options.keepsAlive || c.state != open {
-		return
+// restartKeepAlive replaces the keep-alive timer, after the connection has opened or its options have changed.
+func (c *connection) restartKeepAlive() {
+	c.keepAliveTimer++
+	if c.options.keepAlive && c.state == open {
+		c.scheduleKeepAlive(c.keepAliveTimer)
 	}
-	c.watch++
-	c.look(c.watch)
 }
 
-func (c *connection) look(watch int) {
-	clock := c.machine.network.clock
-	wait := c.options.idle
+// scheduleKeepAlive probes a silent connection until the peer responds or the probes run out.
+func (c *connection) scheduleKeepAlive(timer int) {
+	wait := c.options.keepAliveIdle
 	if c.probes > 0 {
-		wait = c.options.interval
+		wait = c.options.keepAliveGap
 	}
-	due := max(c.heard, c.probed) + wait
-	clock.At(due, func() {
-		if watch != c.watch || c.state != open || c.machine.off {
+	c.machine.network.clock.At(max(c.lastReceived, c.lastProbe)+wait, func() {
+		if timer != c.keepAliveTimer || c.state != open || c.machine.off {
 			return
 		}
-		if clock.Elapsed() >= max(c.heard, c.probed)+wait && len(c.out) == 0 {
-			limit := c.options.userTimeout
-			if c.probes >= c.options.probesMax && limit == 0 || limit > 0 && c.probes > 0 && clock.Elapsed()-c.heard >= limit {
-				c.fail(errTimedOut)
-				return
-			}
-			c.probes, c.probed = c.probes+1, clock.Elapsed()
-			c.transmit(packet{probe: true})
-		} else if len(c.out) > 0 {
-			c.probed = clock.Elapsed()
+		switch now, limit := c.now(), c.options.userTimeout; {
+		case len(c.out) > 0: // the retransmission timer is in charge
+			c.lastProbe = now
+		case now < max(c.lastReceived, c.lastProbe)+wait: // a packet has arrived meanwhile
+		case limit == 0 && c.probes >= c.options.keepAliveProbes, limit > 0 && c.probes > 0 && now-c.lastReceived >= limit:
+			c.fail(errTimedOut)
+			return
+		default:
+			c.probe()
 		}
-		c.look(watch)
+		c.scheduleKeepAlive(timer)
 	})
+}
+
+// probe sends a packet that the peer must acknowledge.
+func (c *connection) probe() {
+	c.probes, c.lastProbe = c.probes+1, c.now()
+	c.transmit(packet{probe: true})
 }

@@ -7,23 +7,23 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// describe returns what records of the run show of a packet. Its type is the protocol, the port that listens, and what the
-// packet says, as far as that is known:
+// describe returns the body with which a packet appears in the run's records. Its type consists of the protocol, the
+// listening port, and the names of the messages that were recognised in the packet:
 //
 //	{"type":"tcp 2380 MsgApp","bytes":1234}
-func describe(protocol string, port uint16, says []string, size int) []byte {
+func describe(protocol string, port uint16, names []string, size int) []byte {
 	kind := protocol
 	if port != 0 {
 		kind += " " + strconv.Itoa(int(port))
 	}
-	if len(says) > 0 {
-		kind += " " + strings.Join(says, "+")
+	if len(names) > 0 {
+		kind += " " + strings.Join(names, "+")
 	}
 	b := jsontext.AppendString([]byte(`{"type":`), kind)
 	return append(strconv.AppendInt(append(b, `,"bytes":`...), int64(size), 10), '}')
 }
 
-// IsPacket reports whether the type of a message in records of a run is that of a packet, such as "tcp 2380".
+// IsPacket reports whether a message type in the records of a run denotes a packet, such as "tcp 2380".
 func IsPacket(messageType string) bool {
 	protocol, port, ok := strings.Cut(messageType, " ")
 	return ok && port != "" && (protocol == "tcp" || protocol == "udp")

@@ -1,24 +1,26 @@
 package sockets
 
-// datagramBuffer is what a socket keeps for the program, as Linux's net.core.rmem_default. More is lost.
-const datagramBuffer = 212992
+import "cmp"
 
-// sendDatagram sends a datagram. It is lost if nobody receives it; a sender that is connected hears of that.
-func (m *Machine) sendDatagram(s *socket, to Address, data []byte) {
-	from := s.local
-	if from.Path == "" && from.Addr().IsUnspecified() {
-		from = m.sourceFor(to, from.Port())
-	}
-	connected := s.remote != (Address{})
+// defaultDatagramBuffer is Linux's net.core.rmem_default. Datagrams that do not fit into the buffer are dropped.
+const defaultDatagramBuffer = 212992
+
+// datagramCharge returns how much of the receive buffer a datagram occupies. Linux counts its bookkeeping too, so the
+// default buffer holds only 256 small datagrams.
+func datagramCharge(size int) int {
+	const overhead, alignment = 768, 64
+	return overhead + max(1, (size+alignment-1)/alignment)*alignment
+}
+
+// sendDatagram sends a datagram. If no socket receives it, a connected sender gets ECONNREFUSED.
+func (m *Machine) sendDatagram(s *socket, from, to Address, data []byte) {
+	connected := s.remote == to
 	shown := func() []byte { return describe("udp", to.Port(), nil, len(data)) }
 	m.send(to.Addr(), shown, 0, func(there *Machine) {
-		r := there.receiver(to, false, from)
-		switch {
-		case r != nil && r.unread+len(data) <= datagramBuffer:
-			r.unread += len(data)
-			there.post(r.id, eventDatagram, from.append(nil), data)
-			there.wake()
-		case r == nil && connected:
+		switch r := there.receiver(to, false, from); {
+		case r != nil:
+			r.receiveDatagram(there, from, to, data)
+		case connected:
 			there.send(from.Addr(), nil, 0, func(*Machine) {
 				if m.sockets[s.id] == s {
 					m.post(s.id, eventFailed, []byte{errRefused})
@@ -27,4 +29,15 @@ func (m *Machine) sendDatagram(s *socket, to Address, data []byte) {
 			})
 		}
 	})
+}
+
+// receiveDatagram queues a datagram for the program, if it fits. An empty buffer accepts a datagram of any size.
+func (s *socket) receiveDatagram(m *Machine, from, to Address, data []byte) {
+	charge := datagramCharge(len(data))
+	if s.charged > 0 && s.charged+charge > cmp.Or(s.options.receiveBuffer, defaultDatagramBuffer) {
+		return
+	}
+	s.charged += charge
+	m.post(s.id, eventDatagram, to.append(from.append(nil)), data)
+	m.wake()
 }

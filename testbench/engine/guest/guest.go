@@ -344,6 +344,7 @@ func (c *Cluster) Start(w *actor.Simulator, id string, out func(line []byte)) si
 		c.network = sockets.New(c.ids, w)
 	}
 	g.Sockets = c.network.Machine(id)
+	g.Sockets.Seed(binary.LittleEndian.Uint64(seed[8:]))
 	g.Sockets.Begin(g.arm)
 	c.guests[id] = g
 	g.program = g.home.Start(g, seed)

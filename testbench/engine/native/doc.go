@@ -18,8 +18,9 @@
 //     (runtime/pauses.go). points.go inserts further pause points into the program's own statements.
 //   - Files. Writes and syncs are reported, so that a kill can discard unsynced data (runtime/disk.go,
 //     syscall/host.go).
-//   - Sockets. System calls on sockets and the network poller use the simulated network (runtime/net.go,
-//     runtime/socketcalls.go, syscall/net.go).
+//   - System calls. Those on sockets, and those that read the clock, wait or signal the own process, are executed by
+//     the runtime (syscall/calls.go, runtime/calls.go). TCP and UDP use the simulated network (runtime/net.go). A
+//     feature that is not simulated fails through hostUnsupported, which names it in the report.
 //
 // # The protocol
 //

@@ -83,11 +83,8 @@ var replaced = map[string]string{
 	"runtime/time_fake.go":        "overlay/runtime/host.go",
 	"runtime/vgetrandom_linux.go": "overlay/runtime/random.go",
 	"runtime/host_pauses.go":      "overlay/runtime/pauses.go",
-	"runtime/time_nofake.go":      "overlay/runtime/net.go",
-	"runtime/host_socketcalls.go": "overlay/runtime/socketcalls.go",
 	"runtime/host_disk.go":        "overlay/runtime/disk.go",
 	"syscall/time_fake.go":        "overlay/syscall/host.go",
-	"syscall/time_nofake.go":      "overlay/syscall/net.go",
 }
 
 //go:embed overlay
@@ -128,7 +125,9 @@ func changedLibrary(root, arch string) (library, error) {
 		}
 		changed[file] = strings.ReplaceAll(changed[file], old, names.Replace(e.new))
 	}
-	for file, own := range replaced {
+	files := maps.Clone(replaced)
+	maps.Copy(files, netFiles)
+	for file, own := range files {
 		text, err := ours.ReadFile(own)
 		if err != nil {
 			return nil, err

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -284,8 +285,7 @@ func (p *process) take() (waits guest.Wait, idle bool) {
 		case recordNet:
 			p.node.Sockets.Do(content)
 		case recordWarn:
-			what, name, _ := strings.Cut(string(content), " ")
-			p.node.WarnOnce("native", what, fmt.Sprintf(refusals[what], name))
+			p.warn(string(content))
 		case recordSynced:
 			p.home.sync(binary.LittleEndian.Uint64(content), int64(binary.LittleEndian.Uint64(content[8:])))
 		case recordOld:
@@ -308,9 +308,22 @@ func (p *process) take() (waits guest.Wait, idle bool) {
 	return waits, idle
 }
 
+// warn adds a warning to the report. The record consists of a key of refusals and a name, or of the word "unsupported",
+// an error number and the feature that failed with it. Each key and each feature is reported once.
+func (p *process) warn(record string) {
+	what, name, _ := strings.Cut(record, " ")
+	if what != "unsupported" {
+		p.node.WarnOnce("native", what, fmt.Sprintf(refusals[what], name))
+		return
+	}
+	number, feature, _ := strings.Cut(name, " ")
+	errno, _ := strconv.Atoi(number)
+	p.node.WarnOnce("native", feature, fmt.Sprintf("used %s, which the simulator does not support, so the call failed with %q",
+		feature, syscall.Errno(errno)))
+}
+
 // refusals say what a program did and should not do in the simulator, with the name of the file.
 var refusals = map[string]string{
-	"file":  "wrote to a file outside of its directory (%s), which other nodes and later runs see, too: use a relative path, $HOME or $TMPDIR",
-	"epoll": "waited for a socket by a system call of its own (%s), which failed with \"operation not permitted\": the simulator runs servers on package net, not on event loops such as gnet's",
-	"exec":  "started another program (%s), which the simulator cannot control, so this failed with \"permission denied\"",
+	"file": "wrote to a file outside of its directory (%s), which other nodes and later runs see, too: use a relative path, $HOME or $TMPDIR",
+	"exec": "started another program (%s), which the simulator cannot control, so this failed with \"permission denied\"",
 }

@@ -14,12 +14,12 @@ import (
 	"eddy/testbench/engine/sim"
 )
 
-// port is one that Linux chooses.
+// port matches an ephemeral port.
 var port = regexp.MustCompile(`:(3[3-9]|[45]\d)\d{3}\b`)
 
 var loadSockets = sync.OnceValues(func() (*Program, error) { return Load("testdata/sockets", cacheDir()) })
 
-// use runs the program with sockets, and returns what it wrote to its standard error.
+// use runs one case of testdata/sockets, and returns the program's standard error.
 func use(t *testing.T, what, actions string) string {
 	t.Helper()
 	p, err := loadSockets()
@@ -46,7 +46,7 @@ func use(t *testing.T, what, actions string) string {
 	return strings.TrimSpace(said.String())
 }
 
-func TestSocketsBehaveAsLinuxHasThem(t *testing.T) {
+func TestSocketsBetweenNodes(t *testing.T) {
 	for _, c := range []struct{ what, actions, want string }{
 		{"echo", "", "hello"},
 		{"half-close", "", "hello to you from 10.0.0.2:80"},
@@ -58,7 +58,14 @@ func TestSocketsBehaveAsLinuxHasThem(t *testing.T) {
 		{"no answer", "0s cut n0 n1", "dial tcp 10.0.0.2:80: connect: connection timed out 2m7s"},
 		{"reset", "", ", read tcp 10.0.0.1:PORT->10.0.0.2:80: read: connection reset by peer"},
 		{"deadline", "", "true"},
-		{"full buffers", "", "10 MiB, true"},
+		{"full buffers", "", "4 MiB, true"},
+		{"split writes", "", "2000 bytes: split true, whole true; 500 bytes: split false, whole true"},
+		{"joined writes", "", "consecutive: joined true, separate true; 1 ms apart: joined true, separate true"},
+		{"much", "200ms cut n0 n1; 500ms heal", "10"},
+		{"user timeout, no answer", "1s cut n0 n1", "20.2s true"},
+		{"garbage", "", "100 MiB received, heap below 32 MiB: true"},
+		{"multicast", "", "setsockopt: protocol not available, sendto: network is unreachable"},
+		{"unix forever", "", "time passes"},
 		{"much", "", "10"},
 		{"file", "", "700000"},
 		{"buffers", "", "one two three"},
@@ -80,7 +87,7 @@ func TestSocketsBehaveAsLinuxHasThem(t *testing.T) {
 	} {
 		t.Run(c.what, func(t *testing.T) {
 			if said := port.ReplaceAllString(use(t, c.what, c.actions), ":PORT"); said != c.want {
-				t.Errorf("the program says %q, want %q", said, c.want)
+				t.Errorf("the program printed %q, want %q", said, c.want)
 			}
 		})
 	}

@@ -1,123 +1,15 @@
 //go:build faketime
 
-// This file takes the place of time_nofake.go in package syscall of a simulated program. It hands the system calls on
-// sockets to the runtime's net.go, also those that package golang.org/x/sys/unix makes. So the real network is out of
-// reach.
+// This file replaces time_nofake.go in package syscall of a simulated program. It gives the program the host name, the
+// network configuration and the interfaces of its simulated host.
 
 package syscall
 
-import (
-	"internal/bytealg"
-	"unsafe"
-)
-
-// The runtime's names for the calls; see its net.go.
-const (
-	hostCallSocket = 1 + iota
-	hostCallBind
-	hostCallListen
-	hostCallConnect
-	hostCallAccept
-	hostCallSockName
-	hostCallPeerName
-	hostCallRead
-	hostCallWrite
-	hostCallReadv
-	hostCallWritev
-	hostCallRecvFrom
-	hostCallSendTo
-	hostCallRecvMsg
-	hostCallSendMsg
-	hostCallRecvMmsg
-	hostCallSendMmsg
-	hostCallShutdown
-	hostCallSetOption
-	hostCallGetOption
-	hostCallClose
-	hostCallControl
-	hostCallIoctl
-	hostCallPoll
-	hostCallRefused
-)
-
-// hostSendmmsg is the number of sendmmsg, which this package lacks on amd64: 307 there, 269 on arm64.
-const hostSendmmsg = SYS_RECVMMSG + 8 + SYS_READ/63*18
-
-func hostIsSocket(fd uintptr) bool
-
-func hostSocketCall(op, trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno)
-
-// hostSocketOp returns the runtime's name for a system call on a socket, 0 for any other.
-//
-//go:nosplit
-//go:norace
-func hostSocketOp(trap, a1, a3 uintptr) (op uintptr) {
-	switch trap {
-	case SYS_SOCKET:
-		return hostCallSocket
-	case SYS_READ:
-		op = hostCallRead
-	case SYS_WRITE:
-		op = hostCallWrite
-	case SYS_CLOSE:
-		op = hostCallClose
-	case SYS_BIND:
-		op = hostCallBind
-	case SYS_LISTEN:
-		op = hostCallListen
-	case SYS_CONNECT:
-		op = hostCallConnect
-	case SYS_ACCEPT, SYS_ACCEPT4:
-		op = hostCallAccept
-	case SYS_GETSOCKNAME:
-		op = hostCallSockName
-	case SYS_GETPEERNAME:
-		op = hostCallPeerName
-	case SYS_READV:
-		op = hostCallReadv
-	case SYS_WRITEV:
-		op = hostCallWritev
-	case SYS_RECVFROM:
-		op = hostCallRecvFrom
-	case SYS_SENDTO:
-		op = hostCallSendTo
-	case SYS_RECVMSG:
-		op = hostCallRecvMsg
-	case SYS_SENDMSG:
-		op = hostCallSendMsg
-	case SYS_RECVMMSG:
-		op = hostCallRecvMmsg
-	case hostSendmmsg:
-		op = hostCallSendMmsg
-	case SYS_SHUTDOWN:
-		op = hostCallShutdown
-	case SYS_SETSOCKOPT:
-		op = hostCallSetOption
-	case SYS_GETSOCKOPT:
-		op = hostCallGetOption
-	case SYS_FCNTL, SYS_DUP, SYS_DUP3:
-		op = hostCallControl
-	case SYS_IOCTL:
-		op = hostCallIoctl
-	case SYS_EPOLL_CTL:
-		a1, op = a3, hostCallPoll
-	case SYS_SENDFILE:
-		op = hostCallRefused // package net copies then, as it does for some files
-	case SYS_SPLICE:
-		if hostIsSocket(a3) {
-			a1 = a3
-		}
-		op = hostCallRefused
-	}
-	if op == 0 || !hostIsSocket(a1) {
-		return 0
-	}
-	return op
-}
+import "internal/bytealg"
 
 func hostHosts() (text []byte, ip4, ip6 [16]byte)
 
-// hostName is the name under which other nodes find this one. The kernel's is that of the machine.
+// hostName returns the name under which other nodes find this one.
 func hostName() string {
 	text, ip4, _ := hostHosts()
 	line := []byte("\n")
@@ -139,7 +31,7 @@ func hostName() string {
 	return name[:bytealg.IndexByteString(name, '\n')]
 }
 
-// hostFile returns the content of a file that the simulator has in place of this machine's.
+// hostFile returns the content of a configuration file that the simulator replaces.
 func hostFile(path string) (text []byte, ok bool) {
 	switch path {
 	case "/etc/hosts":
@@ -149,24 +41,26 @@ func hostFile(path string) (text []byte, ok bool) {
 		return []byte(hostName() + "\n"), true
 	case "/etc/nsswitch.conf":
 		return []byte("hosts: files\n"), true
+	case "/proc/sys/net/core/somaxconn":
+		return []byte("4096\n"), true
 	case "/etc/resolv.conf":
 		return nil, true
 	}
 	return nil, false
 }
 
-// hostOpenText returns the descriptor of a file in memory.
+// hostOpenText returns a descriptor from which text can be read.
 func hostOpenText(text []byte) (fd int, err error) {
 	var pair [2]int
 	if err := Pipe2(pair[:], O_CLOEXEC); err != nil {
 		return -1, err
 	}
-	_, err = Write(pair[1], text) // at most 1 MiB: see hostNamesMax of package sockets
+	_, err = Write(pair[1], text) // fits into the pipe: see hostNamesMax of package sockets
 	Close(pair[1])
 	return pair[0], err
 }
 
-// hostRoutes answers as the kernel does over netlink, for net.Interfaces: this host has lo and eth0.
+// hostRoutes returns the kernel's netlink reply for net.Interfaces. The host has the interfaces lo and eth0.
 func hostRoutes(proto int) []byte {
 	_, ip4, ip6 := hostHosts()
 	var all []byte
@@ -200,5 +94,3 @@ func hostRoutes(proto int) []byte {
 	add(NLMSG_DONE, []byte{0, 0, 0, 0}, nil)
 	return all
 }
-
-var _ unsafe.Pointer // for go:linkname

@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"runtime"
 	"strings"
 	"syscall"
 	"time"
@@ -85,6 +86,79 @@ var all = map[string]use{
 		n, err := c.Write(make([]byte, 100<<20))
 		return fmt.Sprint(n>>20, " MiB, ", errors.Is(err, os.ErrDeadlineExceeded))
 	}, serve(func(*net.TCPConn) { select {} })},
+	"split writes": {func() any {
+		c := dial()
+		reads := func(size int) string {
+			seen, b := make(map[bool]bool), make([]byte, size)
+			for range 70 {
+				must(c.Write([]byte{byte(size / 100)}))
+				n := must(c.Read(b))
+				seen[n < size] = true
+				must(io.ReadFull(c, b[n:]))
+			}
+			return fmt.Sprintf("%d bytes: split %v, whole %v", size, seen[true], seen[false])
+		}
+		return reads(2000) + "; " + reads(500)
+	}, serve(func(c *net.TCPConn) {
+		for b := make([]byte, 1); failure(c.Read(b)) == nil; {
+			c.Write(make([]byte, 100*int(b[0])))
+		}
+	})},
+	"joined writes": {func() any {
+		c := dial()
+		reads := func(milliseconds byte) string {
+			seen, b := make(map[int]bool), make([]byte, 2)
+			for range 70 {
+				must(c.Write([]byte{milliseconds}))
+				n := must(c.Read(b))
+				seen[n] = true
+				must(io.ReadFull(c, b[n:]))
+			}
+			return fmt.Sprintf("joined %v, separate %v", seen[2], seen[1])
+		}
+		return "consecutive: " + reads(0) + "; 1 ms apart: " + reads(1)
+	}, serve(func(c *net.TCPConn) {
+		for b := make([]byte, 1); failure(c.Read(b)) == nil; {
+			c.Write(b)
+			time.Sleep(time.Duration(b[0]) * time.Millisecond)
+			c.Write(b)
+		}
+	})},
+	"user timeout, no answer": {func() any {
+		const userTimeout = 18
+		c := dial()
+		must(c.SyscallConn()).Control(func(fd uintptr) { syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, userTimeout, 20_000) })
+		time.Sleep(2 * time.Second)
+		began := time.Now()
+		fmt.Fprint(c, "hello")
+		_, err := c.Read(make([]byte, 1))
+		return fmt.Sprint(time.Since(began).Round(100*time.Millisecond), " ", errors.Is(err, syscall.ETIMEDOUT))
+	}, serve(echo)},
+	"garbage": {func() any {
+		n := must(io.Copy(io.Discard, dial()))
+		var memory runtime.MemStats
+		runtime.ReadMemStats(&memory)
+		return fmt.Sprint(n>>20, " MiB received, heap below 32 MiB: ", memory.HeapAlloc < 32<<20)
+	}, serve(func(c *net.TCPConn) {
+		io.Copy(c, io.LimitReader(zeros{}, 100<<20))
+		c.Close()
+	})},
+	"multicast": {func() any {
+		group := &net.UDPAddr{IP: net.IPv4(239, 0, 0, 1), Port: 9}
+		_, joining := net.ListenMulticastUDP("udp4", nil, group)
+		_, sending := must(net.ListenPacket("udp4", ":0")).WriteTo([]byte("hello"), group)
+		return fmt.Sprint(errors.Unwrap(joining), ", ", errors.Unwrap(sending))
+	}, nil},
+	"unix forever": {func() any {
+		l := must(net.Listen("unix", "socket"))
+		a, b := must(net.Dial("unix", "socket")), must(l.Accept())
+		defer a.Close()
+		go io.Copy(a, a)
+		go io.Copy(b, b)
+		fmt.Fprint(a, "ping")
+		time.Sleep(10 * time.Millisecond)
+		return "time passes"
+	}, nil},
 	"much": {func() any {
 		c := dial()
 		go func() { io.Copy(c, io.LimitReader(zeros{}, 10<<20)); c.CloseWrite() }()

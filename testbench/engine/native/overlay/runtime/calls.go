@@ -1,0 +1,283 @@
+//go:build faketime
+
+// This file executes the system calls that package syscall's calls.go intercepts: those on sockets, and those that read
+// the clock, wait or send a signal.
+//
+// A call is a series of attempts. An attempt never blocks, and runs on the system stack, because the arguments may
+// point into the caller's stack, which must not move meanwhile. If the call has to block, its goroutine parks until a
+// socket changes or a deadline passes, and then makes another attempt.
+
+package runtime
+
+import (
+	"internal/goarch"
+	"internal/runtime/syscall/linux"
+	"unsafe"
+)
+
+// The intercepted calls. Package syscall's calls.go has the same list.
+const (
+	hostCallSocket = 1 + iota
+	hostCallSocketPair
+	hostCallDuplicate
+	hostCallPoll
+	hostCallPpoll
+	hostCallSelect
+	hostCallPselect
+	hostCallClock
+	hostCallTimeOfDay
+	hostCallSleep
+	hostCallClockSleep
+	hostCallKill
+	hostCallTgkill
+	hostCallEpoll
+	hostCallSplice
+	hostCallKernelTimer
+	hostCallRing
+
+	// The first argument of the remaining calls is a socket.
+	hostCallBind
+	hostCallListen
+	hostCallConnect
+	hostCallAccept
+	hostCallAccept4
+	hostCallSockName
+	hostCallPeerName
+	hostCallRead
+	hostCallWrite
+	hostCallReadv
+	hostCallWritev
+	hostCallRecvFrom
+	hostCallSendTo
+	hostCallRecvMsg
+	hostCallSendMsg
+	hostCallRecvMmsg
+	hostCallSendMmsg
+	hostCallShutdown
+	hostCallSetOption
+	hostCallGetOption
+	hostCallClose
+	hostCallFcntl
+	hostCallIoctl
+)
+
+// Numbers of system calls on amd64 and arm64.
+const (
+	hostSysSocket  = 41*goarch.IsAmd64 + 198*goarch.IsArm64
+	hostSysClose   = 3*goarch.IsAmd64 + 57*goarch.IsArm64
+	hostSysPpoll   = 271*goarch.IsAmd64 + 73*goarch.IsArm64
+	hostSysFstatat = 262*goarch.IsAmd64 + 79*goarch.IsArm64
+	hostSysGetuid  = 102*goarch.IsAmd64 + 174*goarch.IsArm64
+	hostSysGetgid  = 104*goarch.IsAmd64 + 176*goarch.IsArm64
+)
+
+// Error numbers that package runtime does not define.
+const (
+	hostEPERM, hostENOENT, hostEBADF                  = 1, 2, 9
+	hostEINVAL, hostENOTTY, hostEPIPE, hostENOSYS     = 22, 25, 32, 38
+	hostEDESTADDRREQ, hostEMSGSIZE, hostEPROTOTYPE    = 89, 90, 91
+	hostENOPROTOOPT, hostEPROTONOSUPPORT, hostENOTSUP = 92, 93, 95
+	hostEAFNOSUPPORT, hostEADDRINUSE                  = 97, 98
+	hostEADDRNOTAVAIL, hostENETUNREACH                = 99, 101
+	hostECONNRESET, hostEISCONN, hostENOTCONN         = 104, 106, 107
+	hostECONNREFUSED, hostEALREADY, hostEINPROGRESS   = 111, 114, 115
+)
+
+// hostCall is a system call in progress. It lives on the caller's stack.
+type hostCall struct {
+	op, trap uintptr
+	a        [6]uintptr
+	stack    stack // where the caller's stack was when a was last valid
+	result   int   // a negative result is an error number
+
+	retried  bool        // this is not the first attempt
+	done     int         // bytes that earlier attempts transferred
+	deadline int64       // when the call stops blocking; 0 for never
+	socket   *hostSocket // the socket that the first argument referred to when the call began
+	waiter   *hostWaiter // set by an attempt after which the call blocks
+}
+
+//go:linkname syscall_hostCall syscall.hostCall
+//go:nosplit
+func syscall_hostCall(op, trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2, errno uintptr) {
+	var c hostCall
+	c.op, c.trap, c.stack = op, trap, getg().stack
+	c.a[0], c.a[1], c.a[2], c.a[3], c.a[4], c.a[5] = a1, a2, a3, a4, a5, a6
+	c.run()
+	if c.result < 0 {
+		return ^uintptr(0), 0, uintptr(-c.result)
+	}
+	return uintptr(c.result), 0, 0
+}
+
+//go:noinline
+func (c *hostCall) run() {
+	if c.op == hostCallClock || c.op == hostCallTimeOfDay {
+		hostLook()
+	}
+	for {
+		systemstack(func() {
+			c.followStack()
+			hostTakeEvents()
+			c.result = c.attempt()
+			hostRunWoken()
+		})
+		if c.waiter == nil {
+			break
+		}
+		c.waiter.park()
+		c.waiter, c.retried = nil, true
+	}
+	// Received data is allocated on the system stack, where no garbage collection can start.
+	if t := (gcTrigger{kind: gcTriggerHeap}); t.test() {
+		gcStart(t)
+	}
+}
+
+// followStack corrects the arguments that point into the caller's stack, if that has moved. The runtime does not adjust
+// them, because they are integers. No size or flag is as large as the address of a stack.
+func (c *hostCall) followStack() {
+	old, now := c.stack, getg().m.curg.stack
+	for i, a := range c.a {
+		if old.lo <= a && a < old.hi {
+			c.a[i] = a - old.hi + now.hi
+		}
+	}
+	c.stack = now
+}
+
+func (c *hostCall) attempt() int {
+	a := &c.a
+	switch c.op {
+	case hostCallSocket:
+		return hostMakeSocket(a[0], a[1], a[2])
+	case hostCallSocketPair:
+		return hostMakeSocketPair(a[0], a[1], (*[2]int32)(unsafe.Pointer(a[3])))
+	case hostCallDuplicate:
+		return hostDuplicate(c.trap, a[0], a[1], a[2])
+	case hostCallPoll, hostCallPpoll:
+		return c.poll()
+	case hostCallSelect, hostCallPselect:
+		return c.selectReady()
+	case hostCallClock:
+		return hostGetTime(a[0], a[1], 1)
+	case hostCallTimeOfDay:
+		return hostGetTime(hostClockRealtime, a[0], 1e3)
+	case hostCallSleep:
+		return c.sleep(hostClockMonotonic, 0, a[0])
+	case hostCallClockSleep:
+		return c.sleep(a[0], a[1], a[2])
+	case hostCallKill:
+		return hostSignalSelf(a[1])
+	case hostCallTgkill:
+		return hostSignalSelf(a[2])
+	case hostCallEpoll: // Linux returns the same error for regular files
+		return hostUnsupported("epoll on a socket (an event loop such as gnet's, instead of package net)", hostEPERM)
+	case hostCallSplice:
+		return hostUnsupported("sendfile or splice on a socket (instead of io.Copy)", hostEINVAL)
+	case hostCallKernelTimer:
+		return hostUnsupported("a kernel timer (instead of package time)", hostENOSYS)
+	case hostCallRing:
+		return hostUnsupported("io_uring", hostENOSYS)
+	}
+	if !c.retried {
+		c.socket = hostSocketOf(a[0])
+	}
+	if c.socket == nil || c.socket != hostSocketOf(a[0]) { // another goroutine closed the descriptor
+		return -hostEBADF
+	}
+	return c.socket.call(c)
+}
+
+// hostKernel makes a real system call, and returns its result or the negated error number.
+func hostKernel(trap, a1, a2, a3, a4 uintptr) int {
+	r, _, errno := linux.Syscall6(trap, a1, a2, a3, a4, 0, 0)
+	if errno != 0 {
+		return -int(errno)
+	}
+	return int(r)
+}
+
+// hostUnsupported is how every call that is not simulated fails. It names the feature in the report of the run, and
+// returns the negated error number.
+func hostUnsupported(feature string, errno int) int {
+	text := "unsupported " + hostDecimal(uintptr(errno)) + " " + feature
+	hostSend(hostRecordWarn, noescape(unsafe.Pointer(unsafe.StringData(text))), int32(len(text)))
+	return -errno
+}
+
+func hostDecimal(n uintptr) string {
+	var digits [20]byte
+	return string(itoa(digits[:], uint64(n)))
+}
+
+// Blocking.
+
+// hostWaiter is a goroutine that is blocked in a call. It is used for one wait only.
+type hostWaiter struct {
+	g     guintptr // set once the goroutine has parked
+	woken bool
+	until int64 // when it wakes by itself; 0 for never
+	timer timer
+}
+
+// setTimeout limits how long the call blocks, counted from its first attempt.
+func (c *hostCall) setTimeout(nanoseconds int64) {
+	if !c.retried {
+		c.deadline = faketime + min(nanoseconds, maxWhen-faketime)
+	}
+}
+
+// block makes the call wait after this attempt, at most until its deadline. It returns false if that has passed.
+func (c *hostCall) block() bool {
+	if c.deadline != 0 && faketime >= c.deadline {
+		return false
+	}
+	if c.waiter == nil {
+		c.waiter = new(hostWaiter)
+		c.waiter.until = c.deadline
+	}
+	return true
+}
+
+// park blocks the goroutine until wake is called. It returns immediately if that has already happened.
+func (w *hostWaiter) park() {
+	if w.until != 0 {
+		w.timer.init(hostWaiterExpired, w)
+		w.timer.reset(w.until, 0)
+	}
+	netpollAdjustWaiters(1) // so that the wait is not taken for a deadlock
+	gopark(hostWaiterCommit, unsafe.Pointer(w), waitReasonIOWait, traceBlockNet, 1)
+	netpollAdjustWaiters(-1)
+	if w.until != 0 {
+		w.timer.stop()
+	}
+}
+
+func hostWaiterCommit(gp *g, waiter unsafe.Pointer) bool {
+	w := (*hostWaiter)(waiter)
+	w.g.set(gp)
+	return !w.woken
+}
+
+func hostWaiterExpired(waiter any, _ uintptr, _ int64) {
+	waiter.(*hostWaiter).wake()
+	hostRunWoken()
+}
+
+func (w *hostWaiter) wake() {
+	if !w.woken && w.g != 0 {
+		hostWoken.push(w.g.ptr())
+	}
+	w.woken = true
+}
+
+// hostWoken collects the goroutines that an attempt, a timer or a batch of events wakes.
+var hostWoken gList
+
+// hostRunWoken makes the goroutines of hostWoken runnable.
+func hostRunWoken() {
+	if !hostWoken.empty() {
+		injectglist(&hostWoken)
+	}
+}
