@@ -12,11 +12,11 @@ import (
 
 var (
 	// ErrTimeout means that no reply arrived before the deadline. The request may or may not have been handled.
-	ErrTimeout = errors.New("actor: no answer before the deadline")
+	ErrTimeout = errors.New("actor: no reply before the deadline")
 	// ErrStopped means that the actor terminated before it handled the message.
-	ErrStopped = errors.New("actor: the actor has ended")
+	ErrStopped = errors.New("actor: the actor has stopped")
 	// ErrAnswered means that the request already has a reply.
-	ErrAnswered = errors.New("actor: the request was answered already")
+	ErrAnswered = errors.New("actor: the request already has a reply")
 	// ErrFull means that the message was rejected because the mailbox was full.
 	ErrFull = errors.New("actor: the mailbox is full")
 )
@@ -65,5 +65,5 @@ type HungError struct {
 }
 
 func (e *HungError) Error() string {
-	return fmt.Sprintf("actor: still busy %v after the order to stop: %s", e.Within, strings.Join(e.Paths, ", "))
+	return fmt.Sprintf("actor: still busy %v after being asked to stop: %s", e.Within, strings.Join(e.Paths, ", "))
 }

@@ -149,7 +149,7 @@ func ExampleAsk() {
 	simulator.Run(time.Minute)
 	// Output:
 	// 0s kitchen 21 <nil>
-	// 1s attic 0 actor: no answer before the deadline
+	// 1s attic 0 actor: no reply before the deadline
 }
 
 // A function that takes an Asker can send requests for an actor of any type, and is compiled only once.

@@ -99,9 +99,9 @@ func (p *core) adopt(child *core) error {
 	name := child.name()
 	switch {
 	case name == "" || strings.Trim(name, "/") != name:
-		return fmt.Errorf("actor: spawn under %q: invalid name %q: it must not be empty, nor begin or end with a slash", p.id.path, name)
+		return fmt.Errorf("actor: spawn under %q: invalid name %q: a name must not be empty, or begin or end with a slash", p.id.path, name)
 	case p.family.hasName(name):
-		return fmt.Errorf("actor: spawn %q: an actor of this name exists", strings.TrimPrefix(p.id.path+"/"+name, "/"))
+		return fmt.Errorf("actor: spawn %q: an actor with this name already exists", strings.TrimPrefix(p.id.path+"/"+name, "/"))
 	case !p.phase.adopts():
 		return fmt.Errorf("actor: spawn %q under %q: %w", name, p.id.path, ErrStopped)
 	}

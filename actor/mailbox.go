@@ -232,7 +232,7 @@ func (l *loop) evict(p parcel) {
 		return
 	}
 	l.countRejected()
-	l.noteDrop(p, "the mailbox is full, and this was the oldest")
+	l.noteDrop(p, "the mailbox is full, and this was the oldest message")
 	reject(p, ErrFull)
 }
 
@@ -304,7 +304,7 @@ func (l *loop) rejectDead(p parcel) {
 	}
 	if l.isMessage(p.sig) {
 		l.countRejected()
-		l.noteDrop(p, "the actor has ended")
+		l.noteDrop(p, "the actor has stopped")
 		reject(p, ErrStopped)
 	} else if awaited, ok := p.sig.bare().action.(undeliverable); ok {
 		awaited.undelivered(l)

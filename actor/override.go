@@ -87,7 +87,7 @@ func (s *System) overridden(actor string, o options) options {
 		}
 		restore(&o.capacity, own.capacity, "mailbox", own.fixed.capacity, reject)
 		restore(&o.overflow, own.overflow, "overflow policy", own.fixed.overflow, reject)
-		restore(&o.onDemand, own.onDemand, "option on-demand", own.fixed.onDemand, reject)
+		restore(&o.onDemand, own.onDemand, "on-demand option", own.fixed.onDemand, reject)
 	}
 	return o
 }

@@ -121,9 +121,9 @@ func (o report) Record(r *Record) {
 	case RecordRestart:
 		line = fmt.Sprintf("actor %s restarts (%s)", who, r.Text)
 	case RecordEscalate:
-		line = fmt.Sprintf("actor %s ends: %v", who, r.Err)
+		line = fmt.Sprintf("actor %s stops: %v", who, r.Err)
 		if r.Path == "" {
-			line = fmt.Sprintf("system %s ends, with all its actors", who)
+			line = fmt.Sprintf("system %s stops, with all its actors", who)
 		}
 	default:
 		return

@@ -22,8 +22,8 @@ func TestFailuresAreReportedWithoutAnObserver(t *testing.T) {
 		"actor shop/orders panicked at LINE: no stock",
 		"actor shop/orders restarts (1 of 1 within 1m0s)",
 		"actor shop/orders panicked at LINE: no stock",
-		"actor shop/orders ends: actor orders failed more than 1 times in 1m0s: actor orders panicked: no stock",
-		"system shop ends, with all its actors",
+		"actor shop/orders stops: actor orders failed more than 1 times in 1m0s: actor orders panicked: no stock",
+		"system shop stops, with all its actors",
 	}
 	if got != strings.Join(want, "\n")+"\n" {
 		t.Errorf("got\n%s\nwant\n%s", got, strings.Join(want, "\n"))

@@ -35,7 +35,7 @@ func TestWrongActorOptionsAreRejected(t *testing.T) {
 		"test echo --engine builtin --node-count 1 --time-limit 1 --metrics=50ms --actor 'ech:mailbox=2'": "--actor ech:mailbox=2: ",
 		"sim echo --actor 'stdout:overflow=reject'":                                                       "the overflow policy of stdout is fixed",
 		"sim echo --actor 'echo:mailbox=0'":                                                               "from 1 to",
-		"test echo --actor 'echo:service-time=1ms'":                                                       "simulator only",
+		"test echo --actor 'echo:service-time=1ms'":                                                       "only in the simulator",
 		"bench echo --goal 'throughput, p99 < 20ms'":                                                      "needs --engine builtin",
 	} {
 		if text, status := run("'my tools/eddy' " + command); status != 2 || !strings.Contains(text, want) {

@@ -81,7 +81,7 @@ func (c *benchCommand) cobra() *cobra.Command {
 	c.options.SameWorld = true
 	flags.Lookup("same-world").DefValue = "true"
 	flags.Lookup("seed").Usage = "first seed (default 1)"
-	flags.Lookup("bin").Usage = "compare these `programs`, comma-separated: built for WASI, or directories of Go packages (default: eddy's own nodes); with --engine builtin: any that runs a node"
+	flags.Lookup("bin").Usage = "comma-separated `programs` to compare: Go package directories or WASI modules, or any executables with --engine builtin (default: eddy's own nodes)"
 	c.declare(flags)
 	c.remote = workers.DeclareSweep(c.program, flags)
 	return cmd
@@ -94,17 +94,17 @@ func (c *benchCommand) declare(flags *pflag.FlagSet) {
 	flags.BoolVar(&c.mixed, "mixed", false, "run the programs of --bin together in one cluster, instead of comparing them")
 	flags.StringVar(&c.engine, "engine", "sim", "sim, or builtin (real processes, one run at a time)")
 	flags.IntVar(&c.seeds, "seeds", seedsPerPoint, "runs per combination")
-	flags.StringVar(&c.json, "json", "", "write the table to this `file`, with the columns of --csv as keys; - is standard output")
-	flags.StringVar(&c.csv, "csv", "", "write the figures to this `file`, and those of each seed to one beside it; --replay repeats the sweep")
+	flags.StringVar(&c.json, "json", "", "write the table to this `file`, with the columns of --csv as keys; use - for standard output")
+	flags.StringVar(&c.csv, "csv", "", "write the metrics to this `file`, and each seed's metrics to a second file; --replay can rerun the sweep from it")
 	flags.StringVar(&c.html, "html", "", "write a page with a chart and the table to this `file`")
 	flags.StringVar(&c.svg, "svg", "", "write the chart to this `file`")
 	flags.StringVar(&c.benchstat, "benchstat", "", "write each run to this `file` in Go's benchmark format, for benchstat")
-	flags.StringVar(&c.against, "against", "", "compare with an earlier sweep, the `file` that its --csv wrote")
+	flags.StringVar(&c.against, "against", "", "compare with the earlier sweep in this `file`, written by --csv")
 	flags.StringVar(&c.goal, "goal", "", "find the best configuration for a `goal`: a metric to minimise, and bounds for others, such as 'messages-per-op, median < 300ms'; or find each one's capacity: 'throughput, p99 < 20ms'")
-	flags.Var(cmdline.Seconds(&c.budget), "budget", "make more runs than --seeds until all ranks are sure or this time is over (default 120 with --goal)")
+	flags.Var(cmdline.Seconds(&c.budget), "budget", "run additional seeds until all ranks are certain or this time has passed (default 120 with --goal)")
 	flags.StringVar(&c.baseline, "baseline", "", "compare the rows with this `row`, such as interval=50ms (default: the first)")
-	flags.StringVar(&c.replay, "replay", "", "repeat an earlier sweep, the `file` that its --csv wrote")
-	flags.BoolVar(&c.quiet, "quiet", false, "show no progress")
+	flags.StringVar(&c.replay, "replay", "", "rerun the earlier sweep in this `file`, written by --csv")
+	flags.BoolVar(&c.quiet, "quiet", false, "do not show progress")
 }
 
 // showFiles prints a stored sweep, or compares two.
@@ -124,7 +124,7 @@ func showFiles(args []string) error {
 	case 2:
 		text = all[1].Against(all[0])
 	default:
-		return fmt.Errorf("%s: expected one file that --csv wrote, or two to compare, the earlier one first", strings.Join(args, " and "))
+		return fmt.Errorf("%s: expected one file written by --csv, or two files to compare, with the earlier one first", strings.Join(args, " and "))
 	}
 	_, err := fmt.Fprint(os.Stdout, text)
 	return err
@@ -137,10 +137,10 @@ var addable = append([]string{"json", "csv", "html", "svg", "benchstat", "agains
 func (c *benchCommand) runReplay(cmd *cobra.Command, args []string) error {
 	if foreign := givenFlags(cmd.Flags(), func(name string) bool { return !slices.Contains(addable, name) }); len(foreign) > 0 {
 		flag, _, _ := strings.Cut(foreign[0], "=")
-		return fmt.Errorf("%s with --replay: the file sets what to run; only these flags can be added: %s", flag, strings.Join(addable, ", "))
+		return fmt.Errorf("%s cannot be used with --replay, because the file determines what to run; only these flags are allowed: %s", flag, strings.Join(addable, ", "))
 	}
 	if len(args) > 0 {
-		return fmt.Errorf("%s with --replay: the file sets what to run; leave it out", args[0])
+		return fmt.Errorf("%s cannot be used with --replay, because the file determines what to run", args[0])
 	}
 	stored, err := sweep.ReadFile(c.replay)
 	if err != nil {
@@ -192,7 +192,7 @@ func (c *benchCommand) run(cmd *cobra.Command, args []string) error {
 	switch {
 	case c.goal != "":
 		if ended != "" {
-			fmt.Fprintf(c.reports, "\nEnded early: %s.\n", ended)
+			fmt.Fprintf(c.reports, "\nStopped early: %s.\n", ended)
 		}
 		c.tellBest()
 	case ended != "" && (ended == configurations.Interrupted || c.trial.Seeds() < c.seeds):
@@ -247,7 +247,7 @@ func (c *benchCommand) settle(flags *pflag.FlagSet, args, given []string) (err e
 	case c.mixed && len(programs) < 2:
 		return errors.New("--mixed needs several programs: name them with --bin A,B")
 	case c.mixed && c.engine == "builtin":
-		return errors.New("--mixed with --engine builtin: only the simulator runs different programs in one cluster")
+		return errors.New("--mixed cannot be used with --engine builtin: only the simulator runs different programs in one cluster")
 	case !c.mixed && len(programs) > 1:
 		c.vary = slices.Insert(c.vary, 0, sweep.Axis{Flag: "bin", Values: programs, OfTest: true})
 		c.options.Bin = programs[0]
@@ -270,9 +270,9 @@ func (c *benchCommand) settle(flags *pflag.FlagSet, args, given []string) (err e
 	case c.seeds < 1:
 		return fmt.Errorf("--seeds %d: expected at least 1", c.seeds)
 	case c.remote.Enabled() && c.engine != "sim":
-		return fmt.Errorf("--on with --engine %s: workers run the simulator only", c.engine)
+		return fmt.Errorf("--on cannot be used with --engine %s: workers run only the simulator", c.engine)
 	case c.goal != "" && c.remote.Resumes():
-		return errors.New("--resume with --goal: a search consists of several sweeps, which cannot be resumed; start it again without --resume")
+		return errors.New("--resume cannot be used with --goal: a search cannot be resumed; start it again without --resume")
 	}
 	return c.remote.Check(flags)
 }
@@ -311,7 +311,7 @@ func (c *benchCommand) grid() (err error) {
 				axis.Values = []string{value}
 				_, ofChallenge := c.program.Services.Parse(c.options.Workload, cmdline.AxisArguments(axis, value))
 				if len(c.meta.Strategy) > 0 && !axis.OfTest && ofChallenge == nil {
-					wrong += fmt.Sprintf(". Challenge %s chose the strategy: name others with --vary strategy=…, or one with -- --strategy …", c.task.challenge)
+					wrong += fmt.Sprintf(". Challenge %s sets the strategy: compare others with --vary strategy=…, or select one with -- --strategy …", c.task.challenge)
 				}
 				given := cmdline.Shell(cmdline.AxisFlags(axis)) + ": "
 				return errors.New(given + strings.TrimPrefix(wrong, given))
@@ -342,7 +342,7 @@ func (c *benchCommand) make() (ended string, err error) {
 	if c.goal == "" {
 		each := report.Plural(c.seeds, "run", "runs")
 		if c.capacity != nil {
-			each = report.Plural(c.seeds, "search", "searches") + " for the capacity"
+			each = report.Plural(c.seeds, "capacity search", "capacity searches")
 		}
 		fmt.Fprintf(c.reports, "Running %s, %s of each configuration, from seed %d.\n\n", where, each, c.options.Seed)
 		c.trial.Compare(c.seeds, c.budget > 0)
@@ -422,7 +422,7 @@ func (c *benchCommand) varySearched(given []string) error {
 		}
 	}
 	if err == nil && len(c.vary) == 0 {
-		err = errors.New("--goal without a choice: name the flags to search, such as --vary interval=50ms..1s")
+		err = errors.New("--goal has nothing to search: specify the flags to vary, such as --vary interval=50ms..1s")
 	}
 	return err
 }
@@ -438,7 +438,7 @@ func (c *benchCommand) affordable() error {
 	if c.engine != "builtin" || c.budget == 0 || all <= c.budget {
 		return nil
 	}
-	return fmt.Errorf("--goal with --engine builtin: a run of each of the %d configurations takes %v, and the budget is %v: name fewer values with --vary, shorten the runs with --time-limit, or set --budget %.0f or more",
+	return fmt.Errorf("--goal with --engine builtin: running each of the %d configurations once takes %v, but the budget is %v: pass fewer values to --vary, shorten the runs with --time-limit, or set --budget %.0f or more",
 		runs, all, c.budget, 4*all.Seconds())
 }
 

@@ -275,7 +275,7 @@ func TestASearchWithoutFlagsVariesWhatTheServiceRecommends(t *testing.T) {
 	if status != 0 || !strings.Contains(text, "strategy=batch interval=") {
 		t.Errorf("exit status %d\n%s", status, text)
 	}
-	if text, status := run("'my tools/eddy' bench echo --goal request-median"); status != 2 || !strings.Contains(text, "name the flags to search, such as --vary interval=50ms..1s") {
+	if text, status := run("'my tools/eddy' bench echo --goal request-median"); status != 2 || !strings.Contains(text, "specify the flags to vary, such as --vary interval=50ms..1s") {
 		t.Errorf("exit status %d\n%s", status, text)
 	}
 }

@@ -30,11 +30,11 @@ func (c *benchCommand) settleCapacity(flags *pflag.FlagSet) (err error) {
 	case c.capacity == nil:
 		return nil
 	case c.engine != "builtin":
-		return errors.New("--goal throughput needs --engine builtin: only the handlers of real processes take time")
+		return errors.New("--goal throughput needs --engine builtin: handlers take time only in real processes")
 	case flags.Changed("rate") || slices.ContainsFunc(c.vary, func(a sweep.Axis) bool { return a.Flag == "rate" }):
-		return errors.New("--goal throughput chooses the rate itself: leave out --rate")
+		return errors.New("--goal throughput chooses the rate itself: remove --rate")
 	case c.task.challenge != "":
-		return errors.New("--goal throughput with --challenge: a challenge fixes the rate; name the workload instead")
+		return errors.New("--goal throughput cannot be used with --challenge, which fixes the rate: specify a workload instead")
 	}
 	if c.goal, c.capacity.RecoveryMax = "", c.options.Recovery; !flags.Changed("seeds") {
 		c.seeds = seedsOfCapacity

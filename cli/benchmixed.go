@@ -30,7 +30,7 @@ func (c *benchCommand) programsNote() string {
 	case c.mixed:
 		return "The programs run together in one cluster (--mixed).\n"
 	case slices.ContainsFunc(c.vary, isBinAxis):
-		return "Each program runs in a cluster of its own; --mixed runs them together.\n"
+		return "Each program runs in a separate cluster; --mixed runs them together.\n"
 	}
 	return ""
 }

@@ -27,7 +27,7 @@ func TestBenchRunsProgramsTogetherWithMixedOrAnOldFile(t *testing.T) {
 		}
 	}
 	const together = "The programs run together"
-	expect("Each program runs in a cluster of its own", bench...)
+	expect("Each program runs in a separate cluster", bench...)
 	expect(together, append(bench, "--mixed", "--csv", file)...)
 
 	text, err := os.ReadFile(file)

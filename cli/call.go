@@ -44,7 +44,7 @@ func callCommand() *cobra.Command {
 			fmt.Fprintf(os.Stderr, "%s replied with error %d: %s\n", args[1], coded.Code, report.Printable(coded.Text))
 			return exitStatus(1)
 		case errors.Is(err, client.ErrNoNode):
-			return fmt.Errorf("node %s of the cluster %s is not connected to %s: start it with eddy serve SERVICE --cluster %s --id %s", args[1], args[0], conn.URL(), args[0], args[1])
+			return fmt.Errorf("node %s of cluster %s is not connected to %s: start it with eddy serve SERVICE --cluster %s --id %s", args[1], args[0], conn.URL(), args[0], args[1])
 		case errors.Is(err, context.DeadlineExceeded):
 			return fmt.Errorf("%s did not reply within %v: the request may have taken effect", args[1], within)
 		case err != nil:

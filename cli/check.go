@@ -45,9 +45,9 @@ func (c *checkCommand) cobra() *cobra.Command {
 	flags.StringVar(&c.availability, "availability", "", "`fraction` of operations that must succeed, such as 0.99, or total")
 	flags.StringSliceVar(&c.options.ConsistencyModels, "consistency-models", nil, "transactions: `models` to check, comma-separated")
 	flags.BoolVar(&c.options.Strict, "strict", false, "also fail for violations that Maelstrom's checkers ignore (docs/verdicts.md)")
-	flags.IntVar(&c.searchMiB, "search-memory", 1024, "lin-kv: `MiB` for the search for a linearization of a key, before its verdict is unknown")
-	flags.DurationVar(&c.options.SearchTime, "search-time", 0, "lin-kv: `time` for that search; 0 is no limit")
-	flags.StringVar(&c.json, "json", "", "write the results to this `file` too; - is standard output")
+	flags.IntVar(&c.searchMiB, "search-memory", 1024, "lin-kv: memory limit in `MiB` for checking one key; beyond it, the verdict is unknown")
+	flags.DurationVar(&c.options.SearchTime, "search-time", 0, "lin-kv: `time` limit for checking one key; 0 means no limit")
+	flags.StringVar(&c.json, "json", "", "also write the results to this `file`; use - for standard output")
 	return cmd
 }
 
@@ -61,7 +61,7 @@ func (c *checkCommand) run(flags *pflag.FlagSet, args []string) error {
 		return err
 	}
 	if c.searchMiB < 1 || c.searchMiB > searchMiBMax {
-		return fmt.Errorf("--search-memory is %d: expected MiB from 1 to %d", c.searchMiB, searchMiBMax)
+		return fmt.Errorf("--search-memory is %d: expected a size from 1 to %d MiB", c.searchMiB, searchMiBMax)
 	}
 	if c.options.SearchTime < 0 {
 		return fmt.Errorf("--search-time is %v: expected a time such as 1m, or 0 for no limit", c.options.SearchTime)
@@ -121,7 +121,7 @@ func (c *checkCommand) toCheck(args []string) (workload, path string, err error)
 	case err != nil:
 		return "", "", fmt.Errorf("there is no run or history %s: eddy runs lists the stored runs", path)
 	case !info.IsDir() && len(args) == 1:
-		return "", "", fmt.Errorf("check %s: name the workload before the history, one of %s", path, strings.Join(c.program.Workloads.Names(), ", "))
+		return "", "", fmt.Errorf("check %s: specify the workload before the history, one of %s", path, strings.Join(c.program.Workloads.Names(), ", "))
 	case !info.IsDir():
 		return args[0], path, nil
 	}
@@ -138,11 +138,11 @@ func (c *checkCommand) toCheck(args []string) (workload, path string, err error)
 	if len(args) == 2 {
 		workload = args[0]
 	} else if runs, _ := filepath.Glob(filepath.Join(dir, "latest")); len(runs) > 0 {
-		return "", "", fmt.Errorf("check %s: this is a store of runs: name one of them, such as %s", path, filepath.Join(path, "latest"))
+		return "", "", fmt.Errorf("check %s: this is a store of runs: specify one of them, such as %s", path, filepath.Join(path, "latest"))
 	} else if runs, _ := filepath.Glob(filepath.Join(dir, "*", "history.*")); len(runs) > 0 {
-		return "", "", fmt.Errorf("check %s: this is a directory of runs: name one of them, such as %s", path, filepath.Join(path, filepath.Base(filepath.Dir(runs[len(runs)-1]))))
+		return "", "", fmt.Errorf("check %s: this is a directory of runs: specify one of them, such as %s", path, filepath.Join(path, filepath.Base(filepath.Dir(runs[len(runs)-1]))))
 	} else if !slices.Contains(c.program.Workloads.Names(), workload) {
-		return "", "", fmt.Errorf("check %s: its parent directory %q is not the name of a workload: name the workload first", path, workload)
+		return "", "", fmt.Errorf("check %s: its parent directory %q is not the name of a workload: specify the workload first", path, workload)
 	}
 	for _, name := range []string{"history.jsonl", "history.edn", "history.edn.gz", "history.jsonl.gz", "history.txt"} {
 		if _, err := os.Stat(filepath.Join(dir, name)); err == nil {
@@ -190,7 +190,7 @@ func (c *checkCommand) checkHistory(workload, path string, options checker.Optio
 	h, assumed, err := history.ReadFileSharing(path)
 	if cut := (*history.TruncatedError)(nil); errors.As(err, &cut) && cut.Last && len(h) > 0 {
 		// A full disk or a kill ended the file. What comes before is sound, but more may have happened.
-		assumed, err = append(assumed, "The last line of the history is truncated, so the run counts as interrupted there."), nil
+		assumed, err = append(assumed, "The last line of the history is truncated, so the run is treated as interrupted at that point."), nil
 		options.Interrupted = true
 	}
 	if err != nil {

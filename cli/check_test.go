@@ -41,9 +41,9 @@ func TestCheckFindsTheHistoryAndTheWorkloadOfADirectory(t *testing.T) {
 		{[]string{"broadcast", run}, "broadcast", file, ""},
 		{[]string{"echo", file}, "echo", file, ""},
 		{nil, "", "", "expected a workload and a history, such as broadcast history.edn, or the directory of a run"},
-		{[]string{file}, "", "", "name the workload before the history"},
-		{[]string{filepath.Dir(run)}, "", "", "this is a directory of runs: name one of them, such as " + run},
-		{[]string{filepath.Dir(latest)}, "", "", "this is a store of runs: name one of them, such as " + latest},
+		{[]string{file}, "", "", "specify the workload before the history"},
+		{[]string{filepath.Dir(run)}, "", "", "this is a directory of runs: specify one of them, such as " + run},
+		{[]string{filepath.Dir(latest)}, "", "", "this is a store of runs: specify one of them, such as " + latest},
 		{[]string{t.TempDir()}, "", "", "is not the name of a workload"},
 		{[]string{"nowhere"}, "", "", "there is no run or history nowhere"},
 	} {
@@ -115,7 +115,7 @@ func TestBinaryHistoriesAreRefusedWithTheRemedy(t *testing.T) {
 	if _, _, err := (&checkCommand{program: eddy}).toCheck([]string{dir}); err == nil || !strings.Contains(err.Error(), "Jepsen's binary format, which eddy cannot read: expected history.edn or history.txt") {
 		t.Errorf("the directory: %v", err)
 	}
-	if _, _, err := (&checkCommand{program: eddy}).checkHistory("echo", dir+"/test.jepsen", checker.Options{}, ""); err == nil || !strings.Contains(err.Error(), "Jepsen's own binary form") {
+	if _, _, err := (&checkCommand{program: eddy}).checkHistory("echo", dir+"/test.jepsen", checker.Options{}, ""); err == nil || !strings.Contains(err.Error(), "Jepsen's binary format") {
 		t.Errorf("the file: %v", err)
 	}
 }

@@ -79,7 +79,7 @@ type commandLine struct {
 
 func (l commandLine) execute() error {
 	if os.Getenv(replay.Variable) != "" && servedBy(l.args) == "" { // The arguments come from a file.
-		return errors.New("the recording was not made by the command serve, and no other command can replay it")
+		return errors.New("the recording was not made by the serve command, so it cannot be replayed")
 	}
 	if err := l.checkNode(); err != nil {
 		return err

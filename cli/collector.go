@@ -81,7 +81,7 @@ func (c collector) Write(line []byte) (int, error) {
 		case reply.StatusCode/100 == 2:
 			return len(line), rejectedSpans(body)
 		case reply.StatusCode/100 == 3:
-			return 0, fmt.Errorf("%s: the server redirects to %q, where the spans would not arrive: name the collector itself",
+			return 0, fmt.Errorf("%s: the server redirects to %q, which would not receive the spans: use the collector's own address",
 				reply.Status, reply.Header.Get("Location"))
 		}
 		err = fmt.Errorf("%s: %s", reply.Status, strings.TrimSpace(string(body)))

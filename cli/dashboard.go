@@ -33,8 +33,8 @@ type runsServer struct {
 }
 
 func (c *runsServer) declare(flags *pflag.FlagSet) {
-	flags.IntVarP(&c.port, "port", "p", 8080, "`port` of the page; 0 is any free port")
-	flags.StringVarP(&c.host, "host", "b", "127.0.0.1", "`address` to listen on; the page is for this machine only, whatever the address")
+	flags.IntVarP(&c.port, "port", "p", 8080, "`port` to serve the page on; 0 picks a free port")
+	flags.StringVarP(&c.host, "host", "b", "127.0.0.1", "`address` to listen on; only local browsers can open the page, regardless of the address")
 }
 
 func (c *runsServer) run() error {
@@ -107,13 +107,13 @@ func serveRuns(p *program.Program, args []string) error {
 	c := runsServer{program: p, first: program.Name() + " test -w echo --bin NODE"}
 	flags := cmdline.NewFlagSet("serve")
 	c.declare(flags)
-	flags.StringVar(&c.store, "store", stored.DefaultStore, "`directory` for the files of runs")
-	help := flags.BoolP("help", "h", false, "print this text")
+	flags.StringVar(&c.store, "store", stored.DefaultStore, "`directory` in which runs are stored")
+	help := flags.BoolP("help", "h", false, "print this help")
 	if err := flags.Parse(args); err != nil {
 		return failMaelstrom(jepsenBadArguments, cmdline.ExplainUnknown(err, flags))
 	}
 	if flags.NArg() > 0 {
-		return failMaelstrom(jepsenBadArguments, fmt.Errorf("serve takes no argument %s", flags.Arg(0)))
+		return failMaelstrom(jepsenBadArguments, fmt.Errorf("unexpected argument %s: serve takes no arguments", flags.Arg(0)))
 	}
 	if *help {
 		fmt.Println("Serve shows the stored runs in the browser.\n\n" + flags.FlagUsages())

@@ -29,10 +29,10 @@ const (
 // setScope gives flags that were not set the values of a small scope.
 func (c *simCommand) setScope(flags *pflag.FlagSet, o *testbench.Options) error {
 	if c.keepGoing || c.remote.Enabled() {
-		return errors.New("--search exhaustive with --keep-going or --on: it stops at the first failure and runs here; leave them out")
+		return errors.New("--search exhaustive cannot be used with --keep-going or --on: it runs locally and stops at the first failure")
 	}
 	if c.to.json != "" || c.to.html != "" {
-		return errors.New("--search exhaustive with --json or --html: it has no results to write; add these flags to the command that it prints for a run that fails")
+		return errors.New("--search exhaustive cannot be used with --json or --html: add these flags to the command that it prints for a failing run")
 	}
 	if !flags.Changed("node-count") && !flags.Changed("nodes") {
 		o.NodeCount = scopeNodes
@@ -70,8 +70,8 @@ func (c *simCommand) exhaust(s sim.Simulation) error {
 			report.Plural(tried.Differ, "order that differs", "orders that differ"), report.Plural(tried.Runs, "run", "runs"))
 		return nil
 	case orders.TooMany(tried.Estimate):
-		return fmt.Errorf("about %.1g runs are within these bounds, and --seeds %d are made at most; %d that were drawn are valid. "+
-			"Fewer --operations, --node-count or --max-faults, or a shorter --time-limit, make a smaller scope", tried.Estimate, c.seeds, many.Probes)
+		return fmt.Errorf("these bounds allow about %.1g runs, but --seeds limits the search to %d; %d randomly chosen runs are valid. "+
+			"To narrow the search, reduce --operations, --node-count, --max-faults or --time-limit", tried.Estimate, c.seeds, many.Probes)
 	}
 	fmt.Fprintf(c.to.out(), "\n%s: no failure in %d runs, of about %.1g within these bounds\n", o.Workload, tried.Runs, max(tried.Estimate, float64(tried.Runs)))
 	return exitStatus(testbench.ExitCouldNot)

@@ -34,12 +34,12 @@ func TestZeroIsNoCountWhereAFlagGivesIt(t *testing.T) {
 
 func TestFlagsThatDoNothingAreWarnedOf(t *testing.T) {
 	for _, c := range []struct{ workload, flag, value, want string }{
-		{"broadcast", "loss-rate", "0.1", "--loss-rate does nothing without --nemesis loss."},
-		{"broadcast", "key-count", "5", "--key-count does nothing for the workload broadcast; it is for kafka, txn-rw-register, txn-list-append."},
+		{"broadcast", "loss-rate", "0.1", "--loss-rate has no effect without --nemesis loss."},
+		{"broadcast", "key-count", "5", "--key-count has no effect on the workload broadcast; it applies to kafka, txn-rw-register, txn-list-append."},
 		{"kafka", "key-count", "5", ""},
-		{"kafka", "max-txn-length", "5", "--max-txn-length does nothing for the workload kafka; it is for txn-rw-register, txn-list-append."},
-		{"echo", "topology", "line", "--topology does nothing for the workload echo; it is for broadcast."},
-		{"lin-kv", "consistency-models", "read-committed", "--consistency-models does nothing for the workload lin-kv; it is for txn-rw-register, txn-list-append."},
+		{"kafka", "max-txn-length", "5", "--max-txn-length has no effect on the workload kafka; it applies to txn-rw-register, txn-list-append."},
+		{"echo", "topology", "line", "--topology has no effect on the workload echo; it applies to broadcast."},
+		{"lin-kv", "consistency-models", "read-committed", "--consistency-models has no effect on the workload lin-kv; it applies to txn-rw-register, txn-list-append."},
 	} {
 		o := testbench.Defaults(eddy.Workloads)
 		o.Workload = c.workload
@@ -131,8 +131,8 @@ func TestMembersAreNodesOfTheRun(t *testing.T) {
 
 func TestOrderedRunsWarnOfWhatOnlyTimedFaultsHeed(t *testing.T) {
 	for _, c := range []struct{ flags, want string }{
-		{"--operations 5 --nemesis kill --kill-targets one", "--kill-targets does nothing in an ordered run"},
-		{"--operations 5 --p-loss 0.1", "--p-loss does nothing in an ordered run"},
+		{"--operations 5 --nemesis kill --kill-targets one", "--kill-targets has no effect with --operations or --search exhaustive"},
+		{"--operations 5 --p-loss 0.1", "--p-loss has no effect with --operations or --search exhaustive"},
 		{"--operations 5 --nemesis kill --rate 50 --latency 10", ""},
 		{"--nemesis kill --kill-targets one", ""},
 	} {
@@ -151,11 +151,11 @@ func TestOrderedRunsWarnOfWhatOnlyTimedFaultsHeed(t *testing.T) {
 
 func TestAComparisonWarnsOfOptionsOfFaultsThatNoPointHas(t *testing.T) {
 	for _, c := range []struct{ args, want string }{
-		{"--loss-rate 0.5", "--loss-rate does nothing without --nemesis loss"},
-		{"--vary loss-rate=0.1,0.5", "--loss-rate does nothing without --nemesis loss"},
+		{"--loss-rate 0.5", "--loss-rate has no effect without --nemesis loss"},
+		{"--vary loss-rate=0.1,0.5", "--loss-rate has no effect without --nemesis loss"},
 		{"--vary loss-rate=0.1,0.5 --nemesis loss", ""},
 		{"--vary nemesis=loss,kill --loss-rate 0.5", ""},
-		{"--nemesis loss --vary operations=3,5 --loss-rate 0.5", "--loss-rate does nothing in an ordered run"},
+		{"--nemesis loss --vary operations=3,5 --loss-rate 0.5", "--loss-rate has no effect with --operations or --search exhaustive"},
 	} {
 		own := benchCommand{program: eddy, options: testbench.Defaults(eddy.Workloads)}
 		o := &own.options

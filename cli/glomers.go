@@ -41,7 +41,7 @@ func (c *glomersCommand) cobra() *cobra.Command {
 			args, c.args = splitAtDash(cmd, args)
 			switch {
 			case len(args) > 0:
-				return fmt.Errorf("unexpected argument %s: --only chooses challenges, and arguments for a program come after --", args[0])
+				return fmt.Errorf("unexpected argument %s: select challenges with --only, and put a program's arguments after --", args[0])
 			case len(c.args) > 0 && len(c.bins) == 0:
 				return errors.New("arguments after -- need --bin: eddy chooses the flags of its own nodes")
 			}
@@ -56,14 +56,14 @@ func (c *glomersCommand) cobra() *cobra.Command {
 		},
 	})
 	flags := cmd.Flags()
-	flags.StringArrayVar(&c.bins, "bin", nil, "`program` to test instead of eddy's own nodes, or workload='program arguments'; repeatable. The simulator takes programs built for WASI or directories of Go packages")
+	flags.StringArrayVar(&c.bins, "bin", nil, "`program` to test instead of eddy's own nodes, or workload='program arguments'; repeatable. The simulator accepts Go package directories and WASI modules")
 	flags.StringVar(&c.engine, "engine", "sim", "sim, builtin or maelstrom")
 	flags.StringSliceVar(&c.only, "only", nil, "`challenges` to run, comma-separated: "+strings.Join(c.program.ChallengeNumbers(), ", "))
-	flags.StringVar(&c.to.json, "json", "", "write the results to this `file` too")
-	flags.StringVar(&c.to.store, "store", stored.DefaultStore, "`directory` for the files of runs; the simulator writes none")
+	flags.StringVar(&c.to.json, "json", "", "also write the results to this `file`")
+	flags.StringVar(&c.to.store, "store", stored.DefaultStore, "`directory` in which runs are stored; simulated runs are not stored")
 	flags.Uint64Var(&c.seed, "seed", 1, "seed, for the simulator and the built-in engine")
-	flags.BoolVar(&c.to.quiet, "quiet", false, "show no progress")
-	flags.BoolVar(&c.log, "log", false, "print the output of Maelstrom, which is also in the maelstrom.log of each run")
+	flags.BoolVar(&c.to.quiet, "quiet", false, "do not show progress")
+	flags.BoolVar(&c.log, "log", false, "print Maelstrom's output, which is also saved in each run's maelstrom.log")
 	return cmd
 }
 
@@ -119,14 +119,14 @@ func (c *glomersCommand) placeBins() error {
 		case workload != "" && !slices.Contains(c.program.Workloads.Names(), workload):
 			return fmt.Errorf("--bin %s: there is no workload %q%s", given, workload, suggest.Among(workload, c.program.Workloads.Names()))
 		case c.programs[workload] != nil:
-			return fmt.Errorf("--bin %s: this workload has a program already", given)
+			return fmt.Errorf("--bin %s: this workload already has a program", given)
 		case workload == "":
 			words = append(words, c.args...)
 		}
 		c.programs[workload] = words
 	}
 	if len(c.args) > 0 && c.programs[""] == nil {
-		return errors.New("arguments after -- go to a program for all workloads: put those of a single workload into --bin, as in --bin kafka='python3 k.py'")
+		return errors.New("arguments after -- apply only to a program that serves all workloads: put a single workload's arguments into --bin, as in --bin kafka='python3 k.py'")
 	}
 	return nil
 }
@@ -160,9 +160,9 @@ func (c *glomersCommand) chosen() (chosen []program.Challenge, err error) {
 	case len(chosen) > 0:
 		return chosen, nil
 	case len(c.only) > 0:
-		return nil, fmt.Errorf("--only %s: --bin names no program for it", strings.Join(c.only, ","))
+		return nil, fmt.Errorf("--only %s: --bin specifies no program for this challenge", strings.Join(c.only, ","))
 	}
-	return nil, errors.New("no challenge uses the workload that --bin names")
+	return nil, errors.New("no challenge uses the workload given in --bin")
 }
 
 func (c *glomersCommand) optionsOf(of program.Challenge) (testbench.Options, error) {

@@ -64,7 +64,7 @@ func TestFailureOfAProgramIsShrunk(t *testing.T) {
 }
 
 func TestProgramThatIsNoneIsRefusedWithTheFlag(t *testing.T) {
-	for file, want := range map[string]string{"../go.mod": "this is no WebAssembly module", "guests_test.go": "this is a source file"} {
+	for file, want := range map[string]string{"../go.mod": "this is not a WebAssembly module", "guests_test.go": "this is a source file"} {
 		o := guestOptions()
 		o.Bin = floodNode + "," + file
 		if _, err := eddy.NewSimulation(o, nil, report.Meta{}); err == nil || !strings.HasPrefix(err.Error(), "--bin "+file+": "+want) {

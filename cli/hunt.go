@@ -39,14 +39,14 @@ func (c *huntCommand) cobra() *cobra.Command {
 	})
 	flags := cmd.Flags()
 	flags.StringSliceVar(&c.searches, "search", search.Names(), "search `strategies`, comma-separated")
-	flags.StringSliceVar(&c.bugs, "bug", nil, "only these `bugs`, comma-separated")
+	flags.StringSliceVar(&c.bugs, "bug", nil, "comma-separated `bugs` to test (default: all)")
 	flags.IntVar(&c.repetitions, "repetitions", 20, "hunts per bug and strategy")
-	flags.DurationVar(&c.limit, "cpu-limit", 3*time.Second, "end a hunt after this much CPU time")
-	flags.IntVar(&c.seeds, "seeds", 0, "end a hunt after `n` runs; 0 means no limit")
+	flags.DurationVar(&c.limit, "cpu-limit", 3*time.Second, "stop a hunt after this much CPU time")
+	flags.IntVar(&c.seeds, "seeds", 0, "stop a hunt after `n` runs; 0 means no limit")
 	flags.Uint64Var(&c.seed, "seed", 1, "first seed of the first hunt")
 	flags.StringVar(&c.csv, "csv", "", "write the hunts to this `file`")
-	flags.StringVar(&c.read, "read", "", "print the table of a `file` that --csv wrote, without any runs")
-	flags.BoolVar(&c.quiet, "quiet", false, "show no progress")
+	flags.StringVar(&c.read, "read", "", "print the results in a `file` written by --csv, without running anything")
+	flags.BoolVar(&c.quiet, "quiet", false, "do not show progress")
 	return cmd
 }
 
@@ -59,7 +59,7 @@ func (c *huntCommand) check(flags *pflag.FlagSet) error {
 	case c.limit <= 0:
 		return fmt.Errorf("--cpu-limit %v: expected a positive time, such as 3s", c.limit)
 	case c.read != "" && flags.Changed("csv"):
-		return errors.New("--read with --csv: --read makes no runs that could be written; leave one of them out")
+		return errors.New("--read cannot be used with --csv: it runs nothing, so there are no results to write")
 	}
 	for _, name := range c.searches {
 		if _, err := search.New(name, testbench.Options{}); err != nil {

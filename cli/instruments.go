@@ -53,9 +53,9 @@ func (in *instruments) settle(flags *pflag.FlagSet, engine string, noStore bool,
 	remote := engine == workers.EngineNATS // workers accept no further variables
 	switch {
 	case remote && (in.profile || flags.Changed("metrics") && in.metrics != 0):
-		return errors.New("--profile and --metrics need nodes on this machine: leave out --engine nats")
+		return errors.New("--profile and --metrics need nodes on this machine: remove --engine nats")
 	case in.profile && noStore:
-		return errors.New("--profile stores files with the run: leave out --no-store")
+		return errors.New("--profile stores files with the run: remove --no-store")
 	case remote:
 		return nil
 	case o.LogStderr && !flags.Changed("metrics"): // they would flood the terminal

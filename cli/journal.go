@@ -20,7 +20,7 @@ func (c *journalCommand) cobra() *cobra.Command {
 	cmd := described("journal", &cobra.Command{
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return errors.New("name a journal or the directory of --data, as in: eddy journal data")
+				return errors.New("specify a journal or a --data directory, as in: eddy journal data")
 			}
 			return nil
 		},

@@ -72,7 +72,7 @@ func TestJournalsArePrintedAndVerified(t *testing.T) {
 		}
 	}
 	write(all[:182])
-	if got, sound := printed(t, file, true); !sound || !strings.HasSuffix(got, ": 1 record in 1 batch, 141 bytes\n41 bytes behind the last batch are of one that a kill tore: the next start cuts them off\n") {
+	if got, sound := printed(t, file, true); !sound || !strings.HasSuffix(got, ": 1 record in 1 batch, 141 bytes\n41 bytes after the last batch belong to a torn write: the next start truncates them\n") {
 		t.Errorf("a torn end: sound %v:\n%s", sound, got)
 	}
 	flipped := bytes.Clone(all)
@@ -97,7 +97,7 @@ func TestJournalsArePrintedAndVerified(t *testing.T) {
 	if err := os.WriteFile(other, all, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if got, sound := printed(t, other, true); sound || !strings.HasSuffix(got, "n7 would refuse this file, which holds the data of n1\n") {
+	if got, sound := printed(t, other, true); sound || !strings.HasSuffix(got, "n7 would reject this file, which holds the data of n1\n") {
 		t.Errorf("the file of another node: sound %v:\n%s", sound, got)
 	}
 	if got := serveLines(t, counter.PNCounter(counter.Config{Journal: journal.Options{Dir: dir}})); !strings.Contains(got, "holds the data of g-counter --strategy crdt, and this is pn-counter --strategy crdt") {
@@ -118,7 +118,7 @@ func TestJournalOfRaftIsPrintedInWords(t *testing.T) {
 }
 
 func TestJournalOfNothingSaysWhatIsMissing(t *testing.T) {
-	if _, err := journals.Files([]string{t.TempDir()}); err == nil || !strings.Contains(err.Error(), "has no file *.journal. Name the directory of --data") {
+	if _, err := journals.Files([]string{t.TempDir()}); err == nil || !strings.Contains(err.Error(), "has no *.journal file. Specify a --data directory") {
 		t.Errorf("%v", err)
 	}
 	if _, err := journals.Files([]string{"nowhere"}); err == nil {
@@ -132,7 +132,7 @@ func TestDataOfAnEarlierRunIsRefused(t *testing.T) {
 		t.Error(err)
 	}
 	serveLines(t, kv.Service(kv.Config{Data: dir}))
-	if err := program.CheckUnused(dir); err == nil || !strings.Contains(err.Error(), "has the journals of an earlier run") {
+	if err := program.CheckUnused(dir); err == nil || !strings.Contains(err.Error(), "contains journals from an earlier run") {
 		t.Errorf("%v", err)
 	}
 }

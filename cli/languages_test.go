@@ -40,7 +40,7 @@ var wrongNodes = []struct {
 	{"rust", "", checker.Valid, "none lost"},
 	{"rust", "twice", checker.Valid, "a second time; the client used the first reply"},
 	{"rust", "crash", checker.Invalid, "no room for value 20"},
-	{"rust", "no-newline", anyVerdict, "a second message stands on the same line and is lost; each message ends with a line feed"},
+	{"rust", "no-newline", anyVerdict, "a second message is on the same line and is lost; each message must end with a newline"},
 }
 
 // anyVerdict is for a node whose messages get lost at random: whether one of them matters depends on the run.

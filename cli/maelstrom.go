@@ -77,9 +77,9 @@ func (c *maelstromCommand) run(cmd *cobra.Command, args []string) error {
 	case name == "analyze":
 		return c.analyze(args[1:])
 	case name == "doc":
-		return failMaelstrom(jepsenBadArguments, errors.New("doc writes the workload pages of Maelstrom's own documentation: read them at https://github.com/jepsen-io/maelstrom/tree/main/doc"))
+		return failMaelstrom(jepsenBadArguments, errors.New("doc is not supported: read Maelstrom's workload documentation at https://github.com/jepsen-io/maelstrom/tree/main/doc"))
 	case name == "demo":
-		return failMaelstrom(jepsenBadArguments, errors.New("demo runs the example programs of Maelstrom's repository: eddy glomers runs those of Eddy"))
+		return failMaelstrom(jepsenBadArguments, errors.New("demo is not supported, because it runs Maelstrom's example programs: use eddy glomers to run Eddy's services"))
 	}
 	return failMaelstrom(jepsenBadArguments, fmt.Errorf("there is no command %q%s", args[0], suggest.Among(args[0], maelstromCommands)))
 }
@@ -97,8 +97,8 @@ func (c *maelstromCommand) isEddys(args []string) bool {
 // analyze is `maelstrom analyze`: it checks a stored run again, as eddy check does.
 func (c *maelstromCommand) analyze(args []string) error {
 	flags := cmdline.NewFlagSet("analyze")
-	run := flags.StringP("test", "t", "-1", "`run` to check again: its number in the store, from 0 or backwards from -1, or its directory")
-	help := flags.BoolP("help", "h", false, "print this text")
+	run := flags.StringP("test", "t", "-1", "`run` to check again: its directory, or its index in the store (0 is the first, -1 the latest)")
+	help := flags.BoolP("help", "h", false, "print this help")
 	err := flags.Parse(args)
 	if *help {
 		fmt.Println("Usage: " + maelstromName + " analyze [flags]\n\nChecks a stored run again, with the options of the run. The exit status is that of eddy check." + flagHelp(flags))
@@ -177,7 +177,7 @@ func reportAsJepsen(outcome *testbench.Outcome) error {
 	explainTest(outcome, false)
 	if said := crashed(outcome.Results.Problems); said != "" && !outcome.Interrupted {
 		if err := jepsen.SaveHistory(outcome, said); err != nil {
-			outcome.Meta.Warnings = append(outcome.Meta.Warnings, "Not all files of Jepsen could be written: "+err.Error()+".")
+			outcome.Meta.Warnings = append(outcome.Meta.Warnings, "Some Jepsen files could not be written: "+err.Error()+".")
 		}
 		if err := report.Terminal(os.Stderr, outcome.Results, outcome.Meta); err != nil {
 			return err
@@ -186,7 +186,7 @@ func reportAsJepsen(outcome *testbench.Outcome) error {
 	}
 	results, err := jepsen.Save(outcome)
 	if err != nil {
-		outcome.Meta.Warnings = append(outcome.Meta.Warnings, "Not all files of Jepsen could be written: "+err.Error()+".")
+		outcome.Meta.Warnings = append(outcome.Meta.Warnings, "Some Jepsen files could not be written: "+err.Error()+".")
 	}
 	fmt.Printf("%s\n\n", results)
 	if err := report.Terminal(os.Stderr, outcome.Results, outcome.Meta); err != nil {
@@ -225,7 +225,7 @@ func usageOfTest(t *cmdline.MaelstromTest) string {
 	t.HideJVM()
 	hide(t.Flags, onlySimulated...)
 	t.Flags.Lookup("bin").Usage = "`program` that runs a node"
-	return fmt.Sprintf(`Usage: %s test --bin PROGRAM [flags] [arguments of the program]
+	return fmt.Sprintf(`Usage: %s test --bin PROGRAM [flags] [program arguments]
 
 Exit status: %d valid, %d invalid, %d unknown, %d wrong arguments, %d the test could not run.`,
 		maelstromName, jepsenValid, jepsenInvalid, jepsenUnknown, jepsenBadArguments, jepsenError) + flagHelp(t.Flags)

@@ -99,10 +99,10 @@ func TestArgumentsOfMaelstromsTest(t *testing.T) {
 			return o.NemesisInterval == 2500*time.Millisecond && o.Rate == 100 && o.Availability == "0.5" && o.TimeLimit == 20*time.Second
 		}},
 		{"--bin ./node –-nemesis partition", func(t *test) bool {
-			return slices.Equal(t.Options.Args, []string{"–-nemesis", "partition"}) && strings.Contains(t.Warnings[0], "write --nemesis. As in Maelstrom, it goes to the node.")
+			return slices.Equal(t.Options.Args, []string{"–-nemesis", "partition"}) && strings.Contains(t.Warnings[0], "write --nemesis. As in Maelstrom, it is passed to the node.")
 		}},
 		{"--bin ./node --no-ssh --username me --logging-json", func(t *test) bool {
-			return slices.Equal(t.Warnings, []string{"--username, --no-ssh, --logging-json has no effect: there is no SSH, no database and no JVM."})
+			return slices.Equal(t.Warnings, []string{"--username, --no-ssh, --logging-json has no effect: Eddy does not use SSH, a database or a JVM."})
 		}},
 	} {
 		parsed, err := cmdline.ParseMaelstromTest(eddy.Workloads, strings.Fields(line.args))

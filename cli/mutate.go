@@ -28,8 +28,8 @@ func (c *mutateCommand) cobra() *cobra.Command {
 	})
 	cmd.Flags().IntVar(&c.seeds, "seeds", 10, "runs per bug and fault")
 	cmd.Flags().Uint64Var(&c.seed, "seed", 1, "first seed")
-	cmd.Flags().StringSliceVar(&c.bugs, "bug", nil, "only these `bugs`, comma-separated")
-	cmd.Flags().BoolVar(&c.quiet, "quiet", false, "show no progress")
+	cmd.Flags().StringSliceVar(&c.bugs, "bug", nil, "comma-separated `bugs` to test (default: all)")
+	cmd.Flags().BoolVar(&c.quiet, "quiet", false, "do not show progress")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		if c.seeds < 1 {
 			return fmt.Errorf("--seeds %d: expected at least 1", c.seeds)

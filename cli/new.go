@@ -30,7 +30,7 @@ func (c *newCommand) cobra() *cobra.Command {
 		Args: func(_ *cobra.Command, args []string) error {
 			switch {
 			case len(args) == 0 || args[0] == "":
-				return errors.New("no directory: name the one to create, as in eddy new mynode")
+				return errors.New("missing directory: specify the directory to create, as in eddy new mynode")
 			case len(args) > 1:
 				return fmt.Errorf("expected one directory, not %s", strings.Join(args, " and "))
 			}
@@ -63,8 +63,8 @@ func (c *newCommand) cobra() *cobra.Command {
 	})
 	cmd.Flags().StringVar(&c.lang, "lang", "go", "language: "+strings.Join(scaffold.Languages(), ", "))
 	cmd.Flags().StringVarP(&c.workload, "workload", "w", "broadcast", "workload: "+strings.Join(scaffold.Workloads(), ", "))
-	cmd.Flags().StringVar(&c.checkout, "eddy", "", "for go: `directory` of Eddy's source (default: that of this program)")
-	cmd.Flags().BoolVar(&c.server, "server", false, "a Go server with sockets of its own, for lin-kv (docs/server.md)")
+	cmd.Flags().StringVar(&c.checkout, "eddy", "", "with --lang go: Eddy's source `directory` (default: the one that this program was built from)")
+	cmd.Flags().BoolVar(&c.server, "server", false, "generate a lin-kv server in Go that uses its own sockets (docs/server.md)")
 	for name, known := range map[string][]string{"lang": scaffold.Languages(), "workload": scaffold.Workloads()} {
 		_ = cmd.RegisterFlagCompletionFunc(name, func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 			return known, cobra.ShellCompDirectiveNoFileComp
@@ -76,7 +76,7 @@ func (c *newCommand) cobra() *cobra.Command {
 // serverOnly sets the language and the workload of --server, and refuses others.
 func (c *newCommand) serverOnly(given func(flag string) bool) error {
 	if given("lang") && c.lang != "go" || given("workload") && c.workload != "lin-kv" {
-		return errors.New("--server goes with --lang go and --workload lin-kv only: leave the others out")
+		return errors.New("--server supports only --lang go and --workload lin-kv: remove the other values")
 	}
 	c.lang, c.workload = scaffold.Server, "lin-kv"
 	return nil
@@ -94,7 +94,7 @@ func newProject(dir, lang, workload, checkout string) (scaffold.Project, error) 
 		return scaffold.Project{}, err
 	}
 	if lang == "go" && source.Version == "" && source.Checkout == "" {
-		return scaffold.Project{}, errors.New("cannot find Eddy's source: name its directory with --eddy DIR, or keep the directory source of the archive beside this program. The other languages need no source: --lang go-library, for example")
+		return scaffold.Project{}, errors.New("cannot find Eddy's source: specify it with --eddy DIR, or keep the archive's source directory next to this program. Other templates, such as --lang go-library, do not need it")
 	}
 	return scaffold.Project{Dir: dir, Lang: lang, Workload: workload, Eddy: source}, nil
 }

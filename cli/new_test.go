@@ -16,7 +16,7 @@ func TestNewSaysWhatIsWrong(t *testing.T) {
 		{"x", "python", "kafak", "", "--workload kafak: no template for this workload; did you mean kafka? The choices are " + strings.Join(scaffold.Workloads(), ", ")},
 		{"x", "python", "lock", "", "--workload lock: no template for this workload"},
 		{"x", "go", "echo", "/no/such", "--eddy: stat /no/such: no such file or directory"},
-		{"x", "go", "echo", "scaffold", "--eddy scaffold: its go.mod is not that of the module eddy"},
+		{"x", "go", "echo", "scaffold", "--eddy scaffold: its go.mod does not declare the module eddy"},
 	} {
 		if _, err := newProject(c.dir, c.lang, c.workload, c.checkout); err == nil || !strings.HasPrefix(err.Error(), c.want) {
 			t.Errorf("%+v:\n%v", c, err)
@@ -27,8 +27,8 @@ func TestNewSaysWhatIsWrong(t *testing.T) {
 		args []string
 		want string
 	}{
-		{nil, "no directory: name the one to create, as in eddy new mynode"},
-		{[]string{""}, "no directory: name the one to create, as in eddy new mynode"},
+		{nil, "missing directory: specify the directory to create, as in eddy new mynode"},
+		{[]string{""}, "missing directory: specify the directory to create, as in eddy new mynode"},
 		{[]string{"a", "b"}, "expected one directory, not a and b"},
 	} {
 		if err := cmd.Args(cmd, c.args); err == nil || err.Error() != c.want {

@@ -30,11 +30,11 @@ type outputs struct {
 }
 
 func (to *outputs) declare(flags *pflag.FlagSet) {
-	flags.StringVar(&to.json, "json", "", "write the results to this `file` too; - is standard output")
-	flags.StringVar(&to.store, "store", stored.DefaultStore, "`directory` for the files of runs")
-	flags.BoolVar(&to.noStore, "no-store", false, "keep no files")
-	flags.StringVar(&to.html, "html", "", "write a space-time diagram to this `file` too")
-	flags.BoolVar(&to.quiet, "quiet", false, "show no progress")
+	flags.StringVar(&to.json, "json", "", "also write the results to this `file`; use - for standard output")
+	flags.StringVar(&to.store, "store", stored.DefaultStore, "`directory` in which runs are stored")
+	flags.BoolVar(&to.noStore, "no-store", false, "do not store the run")
+	flags.StringVar(&to.html, "html", "", "also write a space-time diagram to this `file`")
+	flags.BoolVar(&to.quiet, "quiet", false, "do not show progress")
 }
 
 // finish reports an outcome and returns its exit status as an error.

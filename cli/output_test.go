@@ -33,7 +33,7 @@ func TestOutputsAreTriedAndLeftAsTheyAre(t *testing.T) {
 		t.Errorf("a file was left: %v", err)
 	}
 	flags.String("same", dir+"/./there", "")
-	if err := cmdline.TryOutputs(flags, "there", "same"); err == nil || !strings.HasSuffix(err.Error(), ": --there writes there, too; name another file") {
+	if err := cmdline.TryOutputs(flags, "there", "same"); err == nil || !strings.HasSuffix(err.Error(), ": --there writes to the same file; choose another one") {
 		t.Errorf("two outputs in a file: %v", err)
 	}
 	if err := cmdline.TryOutputs(flags, "wrong"); err == nil || !strings.HasPrefix(err.Error(), "--wrong: cannot write the output: open ") {
@@ -69,7 +69,7 @@ func TestGlomersTakesAProgramForEachWorkload(t *testing.T) {
 			t.Errorf("--bin %s: %v", c.bin, err)
 		}
 	}
-	if err := (&glomersCommand{program: eddy, bins: []string{"kafka=./k"}, args: []string{"-v"}}).placeBins(); err == nil || !strings.Contains(err.Error(), "put those of a single workload into --bin") {
+	if err := (&glomersCommand{program: eddy, bins: []string{"kafka=./k"}, args: []string{"-v"}}).placeBins(); err == nil || !strings.Contains(err.Error(), "put a single workload's arguments into --bin") {
 		t.Errorf("error %v", err)
 	}
 }

@@ -47,8 +47,8 @@ func (c *playCommand) cobra() *cobra.Command {
 	flags.Lookup("bin").Usage = simulatedBin
 	flags.Lookup("rate").DefValue = "10"
 	flags.Lookup("time-limit").DefValue = "20"
-	flags.IntVar(&c.port, "port", 0, "port of the page (default: any free port)")
-	flags.StringVar(&c.export, "export", "", "write the page to this `directory` instead, for any file server; needs Go and Eddy's source")
+	flags.IntVar(&c.port, "port", 0, "port to serve the page on (default: any free port)")
+	flags.StringVar(&c.export, "export", "", "write a static site to this `directory` instead of serving the page; needs Go and Eddy's source")
 	return cmd
 }
 
@@ -91,7 +91,7 @@ func (c *playCommand) played(arguments []string, bin string) (sim.Simulation, er
 		return sim.Simulation{}, err
 	}
 	if o.Bin != "" && o.Bin != bin {
-		return sim.Simulation{}, fmt.Errorf("--bin %s is not the program of this eddy play: start eddy play again with it", o.Bin)
+		return sim.Simulation{}, fmt.Errorf("--bin %s is not the program that eddy play was started with: restart eddy play with this program", o.Bin)
 	}
 	return c.program.NewSimulation(o, nodeArgs, report.Meta{})
 }
@@ -172,14 +172,14 @@ func (c *playCommand) openStored(flags *pflag.FlagSet, dir string) (opened, erro
 		}
 	})
 	if given != "" {
-		return opened{}, fmt.Errorf("--%s with %s: a stored run keeps its own flags; leave this one out", given, dir)
+		return opened{}, fmt.Errorf("--%s cannot be used with %s: a stored run keeps its own flags", given, dir)
 	}
 	made, ok, err := stored.ReadManifest(dir)
 	switch {
 	case err != nil:
 		return opened{}, err
 	case !ok:
-		return opened{}, fmt.Errorf("%s is not the directory of a run, or of an older version: name a workload, or the directory of a run", dir)
+		return opened{}, fmt.Errorf("%s is not a run directory, or was written by an older version: specify a workload or a run directory", dir)
 	case len(made.Again) > 0:
 		s, err := c.program.StoredSimulation(dir)
 		if err != nil {
@@ -196,7 +196,7 @@ func (c *playCommand) openStored(flags *pflag.FlagSet, dir string) (opened, erro
 		if !errors.Is(err, program.ErrOtherRun) {
 			return opened{}, err
 		}
-		warn([]string{dir + " cannot be made again, so the page shows its files: " + err.Error() + "."})
+		warn([]string{dir + " cannot be reproduced, so the page shows its stored files: " + err.Error() + "."})
 	}
 	results, err := stored.Results(dir, c.program.Workloads)
 	if err != nil {
@@ -238,21 +238,21 @@ func start(s sim.Simulation) play.Start {
 
 func (c *playCommand) exportPage(open opened) error {
 	if !offersNew(c.program) {
-		return errors.New("--export works with eddy's own services only: run it with eddy itself")
+		return errors.New("--export supports only eddy's own services: run it with eddy itself")
 	}
 	if open.stored != nil {
-		return errors.New("--export: this run of processes cannot be made again in a page; name a run of eddy sim")
+		return errors.New("--export: a run of real processes cannot be reproduced in the browser; specify a run of eddy sim")
 	}
 	start := open.start
 	if open.bin != "" {
-		return errors.New("--export with --bin: an exported page runs no programs; leave out one of them")
+		return errors.New("--export cannot be used with --bin: an exported page cannot run programs")
 	}
 	source, err := scaffold.FindSource("")
 	if err != nil {
 		return err
 	}
 	if source.Checkout == "" {
-		return errors.New("--export compiles the simulator, and Eddy's source is not where this program was built: clone it, and run go run ./cmd/eddy play --export there")
+		return errors.New("--export needs Eddy's source, which is no longer where this program was built: clone it, and run go run ./cmd/eddy play --export there")
 	}
 	return local.Export(c.export, source.Checkout, start)
 }

@@ -296,15 +296,15 @@ func TestWhatCannotBeAnsweredIsASentenceWithTheRemedy(t *testing.T) {
 		{`{"do":"film"`, "reload the page"},
 		{`{"do":"film","nodes":3}`, "reload the page"},
 		{`{"do":"dance"}`, `there is no request "dance"`},
-		{`{"do":"film","scene":{"version":"0","workload":"broadcast"}}`, `this address is of version "0", and the page of version`},
+		{`{"do":"film","scene":{"version":"0","workload":"broadcast"}}`, `this address comes from version "0", but the page is version`},
 		{`{"do":"film","scene":{"version":"1","workload":"brodcast"}}`, "did you mean broadcast?"},
 		{`{"do":"film","scene":{"version":"1","workload":"broadcast","flags":{"node-cuont":"3"}}}`, "did you mean --node-count?"},
 		{`{"do":"film","scene":{"version":"1","workload":"broadcast","flags":{"node-count":"100000"}}}`, "choose a --node-count up to"},
-		{`{"do":"film","scene":{"version":"1","workload":"broadcast","flags":{"seed":"3"}}}`, "its own place"},
-		{`{"do":"film","scene":{"version":"1","workload":"broadcast","flags":{"bin":"/bin/true"}}}`, "is not the program of this eddy play"},
+		{`{"do":"film","scene":{"version":"1","workload":"broadcast","flags":{"seed":"3"}}}`, "a separate field"},
+		{`{"do":"film","scene":{"version":"1","workload":"broadcast","flags":{"bin":"/bin/true"}}}`, "is not the program that eddy play was started with"},
 		{`{"do":"film","scene":{"version":"1","workload":"broadcast"},"actions":"2s cut n0"}`, "expected TIME cut NODES NODES"},
 		{`{"do":"film","scene":{"version":"1","workload":"broadcast","args":["--strategy","shout"]}}`, "shout"},
-		{`{"do":"look","scene":{"version":"1","workload":"echo"},"node":"n1"}`, "set at"},
+		{`{"do":"look","scene":{"version":"1","workload":"echo"},"node":"n1"}`, "set the field at"},
 		{`{"do":"look","scene":{"version":"1","workload":"echo"},"at":5,"node":"n17"}`, `there is no node "n17"`},
 		{`{"do":"message","scene":{"version":"1","workload":"echo"},"id":-5}`, "no message -5"},
 		{`{"do":"cause","scene":{"version":"1","workload":"echo"}}`, "this run does not fail"},
@@ -417,7 +417,7 @@ func TestAStoredRunIsOpenedWithItsFlags(t *testing.T) {
 	if _, err := (&playCommand{program: eddy}).open(cmdline.NewFlagSet("play"), []string{gone}, nil); err == nil || err.Error() != "there is no run "+gone+": eddy runs lists the stored runs" {
 		t.Errorf("a run that is gone: %v", err)
 	}
-	if _, err := (&playCommand{program: eddy}).openStored(cmdline.NewFlagSet("play"), filepath.Join(store, "gone")); err == nil || !strings.Contains(err.Error(), "is not the directory of a run") {
+	if _, err := (&playCommand{program: eddy}).openStored(cmdline.NewFlagSet("play"), filepath.Join(store, "gone")); err == nil || !strings.Contains(err.Error(), "is not a run directory") {
 		t.Errorf("a store that is gone: %v", err)
 	}
 }

@@ -59,7 +59,7 @@ func TestCommandsOfAReportRunAsPrinted(t *testing.T) {
 		t.Errorf("eddy runs has no flags:\n%s", runs)
 	}
 	report, _ = run(`'my tools/eddy' sim lin-kv --seed 1 --no-store` + flags)
-	if again, status := run(commandIn(t, report, "sim lin-kv")); status != 1 || !strings.Contains(again, "no leader has answered") {
+	if again, status := run(commandIn(t, report, "sim lin-kv")); status != 1 || !strings.Contains(again, "no leader has replied") {
 		t.Errorf("exit status %d:\n%s", status, again)
 	}
 }

@@ -35,13 +35,13 @@ func TestServicesThatNoCommandCanBeMadeOfAreRefusedByName(t *testing.T) {
 		want   string
 	}{
 		{"no name", func(s *Service) { s.Workload.Name = "" }, "a workload has no Name"},
-		{"no checker", func(s *Service) { s.Workload.Checker.Check = nil }, `workload "echo" lacks a checker: give it Checker.Check`},
+		{"no checker", func(s *Service) { s.Workload.Checker.Check = nil }, `workload "echo" lacks a checker: set Checker.Check`},
 		{"no generator", func(s *Service) { s.Workload.NewGenerator = nil }, `workload "echo" lacks a generator`},
 		{"no calls", func(s *Service) { s.Workload.Calls = nil }, `workload "echo" lacks calls`},
-		{"a name that is no word", func(s *Service) { s.Workload.Name = "my echo" }, `workload "my echo": a Name is lower-case letters, digits and hyphens`},
-		{"a call less", func(s *Service) { s.Workload.Checker.Fs = []string{"echo", "shout"} }, `workload "echo" has an operation "shout" in Checker.Fs that is none of its Calls`},
-		{"no type of reply", func(s *Service) { s.Workload.Calls[0].Reply = workload.Schema{} }, `workload "echo": the call for "echo" does not say of which type the reply is: give it Reply.Type, such as "echo_ok"`},
-		{"no kind of field", func(s *Service) { s.Workload.Calls[0].Reply.Kind = nil }, `the reply's field "echo" holds: give it Reply.Kind`},
+		{"a name that is no word", func(s *Service) { s.Workload.Name = "my echo" }, `workload "my echo": Name must consist of lower-case letters, digits and hyphens`},
+		{"a call less", func(s *Service) { s.Workload.Checker.Fs = []string{"echo", "shout"} }, `workload "echo" has an operation "shout" in Checker.Fs that is missing from Calls`},
+		{"no type of reply", func(s *Service) { s.Workload.Calls[0].Reply = workload.Schema{} }, `workload "echo": the call for "echo" has no reply type: set Reply.Type, such as "echo_ok"`},
+		{"no kind of field", func(s *Service) { s.Workload.Calls[0].Reply.Kind = nil }, `the kind of the reply field "echo": set Reply.Kind`},
 		{"a flag twice", func(s *Service) { s.Flags = twice }, "service echo cannot declare its flags: echo flag redefined: size"},
 		{"nil for a service", func(s *Service) { s.Flags = service.Fixed(nil) }, "service echo: the function that Flags returns builds a nil service"},
 		{"bad defaults", func(s *Service) { s.Flags = refusing }, "service echo does not accept its own defaults: --size 0: must be above 0"},

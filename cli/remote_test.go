@@ -97,19 +97,19 @@ func TestWorkerRunsOnlyItsOwnSimulator(t *testing.T) {
 		t.Fatal(err)
 	}
 	for wrong, text := range map[string]json.RawMessage{
-		"is not the JSON of a sweep": json.RawMessage(`{"runs": [`),
-		"has no runs":                work(nil, 1),
-		"has no runs ":               work([][]string{good}, 0),
-		"no workload":                work([][]string{{}}, 1),
-		"expected one of":            work([][]string{{"rm -rf /"}}, 1),
-		"runs only its own services": work([][]string{append([]string{"broadcast"}, "--bin", "/bin/sh")}, 1),
-		"unknown flag":               work([][]string{append([]string{"broadcast"}, "--exec", "sh")}, 1),
-		"means":                      work([][]string{append([]string{"broadcast"}, "--node-count=3")}, 1),
-		"strategy flags of":          work([][]string{append([]string{"broadcast"}, "--", "--evil", "x")}, 1),
-		"expected an integer":        work([][]string{append([]string{"broadcast"}, "--node-count", "1000000000")}, 1),
-		"cannot unmarshal":           json.RawMessage(`{"runs": "sh", "seeds": 1}`),
-		"is not the JSON of":         json.RawMessage(``),
-		"there is no service \"":     work([][]string{{"broadcast", "--latency", "1"}, {"no-such"}}, 1),
+		"sweep description is not valid JSON": json.RawMessage(`{"runs": [`),
+		"has no runs":                         work(nil, 1),
+		"has no runs ":                        work([][]string{good}, 0),
+		"no workload":                         work([][]string{{}}, 1),
+		"expected one of":                     work([][]string{{"rm -rf /"}}, 1),
+		"runs only its own services":          work([][]string{append([]string{"broadcast"}, "--bin", "/bin/sh")}, 1),
+		"unknown flag":                        work([][]string{append([]string{"broadcast"}, "--exec", "sh")}, 1),
+		"means":                               work([][]string{append([]string{"broadcast"}, "--node-count=3")}, 1),
+		"strategy flags of":                   work([][]string{append([]string{"broadcast"}, "--", "--evil", "x")}, 1),
+		"expected an integer":                 work([][]string{append([]string{"broadcast"}, "--node-count", "1000000000")}, 1),
+		"cannot unmarshal":                    json.RawMessage(`{"runs": "sh", "seeds": 1}`),
+		"description is not valid JSON":       json.RawMessage(``),
+		"there is no service \"":              work([][]string{{"broadcast", "--latency", "1"}, {"no-such"}}, 1),
 	} {
 		_, err := preparing.Jobs(text)
 		if err == nil || !strings.Contains(err.Error(), strings.TrimSpace(wrong)) && !strings.Contains(err.Error(), "expected one of") {
@@ -169,19 +169,19 @@ func TestWrongFlagsOfRemoteSweepsAreExplained(t *testing.T) {
 	for line, want := range map[string]string{
 		"sim broadcast --on nats://127.0.0.1:1 --seed 1":                            "--on without --seeds",
 		"sim broadcast --seeds 2 --nats-token x":                                    "needs --on",
-		"sim broadcast --seeds 2 --on embedded --resume abcdefgh":                   "only sweeps on a server that keeps running",
+		"sim broadcast --seeds 2 --on embedded --resume abcdefgh":                   "use a server that keeps running",
 		"sim broadcast --seeds 2 --on nats://127.0.0.1:1 --bin x.wasm":              "no such file",
-		"sim broadcast --seeds 2 --on nats://127.0.0.1:1":                           "no NATS server answers at nats://127.0.0.1:1",
-		"bench broadcast --on nats://127.0.0.1:1 --engine builtin":                  "workers run the simulator only",
-		"worker --nats nats://127.0.0.1:1":                                          "no NATS server answers at nats://127.0.0.1:1",
+		"sim broadcast --seeds 2 --on nats://127.0.0.1:1":                           "cannot reach a NATS server at nats://127.0.0.1:1",
+		"bench broadcast --on nats://127.0.0.1:1 --engine builtin":                  "workers run only the simulator",
+		"worker --nats nats://127.0.0.1:1":                                          "cannot reach a NATS server at nats://127.0.0.1:1",
 		"worker --nats nats://127.0.0.1:1 --listen 127.0.0.1:2":                     "configure the embedded server",
 		"worker --listen 0.0.0.0:0":                                                 "without credentials",
 		"worker --nats http://127.0.0.1:1":                                          "not the URL of a NATS server",
 		"worker --cores 0":                                                          "at least 1",
 		"worker --nats nats://127.0.0.1:1 --nats-creds /nowhere":                    "credentials file cannot be read",
-		"worker --nats nats://127.0.0.1:1 --nats-ca /nowhere":                       "authority cannot be read",
-		"worker --nats nats://eddy:secret@127.0.0.1:1":                              "no NATS server answers at nats://127.0.0.1:1",
-		"worker --nats nats://127.0.0.1:1 --nats-cert /nowhere --nats-key /nowhere": "both of its files",
+		"worker --nats nats://127.0.0.1:1 --nats-ca /nowhere":                       "CA certificate cannot be read",
+		"worker --nats nats://eddy:secret@127.0.0.1:1":                              "cannot reach a NATS server at nats://127.0.0.1:1",
+		"worker --nats nats://127.0.0.1:1 --nats-cert /nowhere --nats-key /nowhere": "both the certificate and its key",
 	} {
 		if got := captured(t, &os.Stderr, strings.Fields(line)...); !strings.Contains(got, want) || strings.Contains(got, "secret") {
 			t.Errorf("%s\nsays %swant %s", line, got, want)
@@ -195,19 +195,19 @@ func TestWrongFlagsOfNodesOverNATSAreExplained(t *testing.T) {
 		"test echo --engine builtin --nats-token x":                                            "--nats-token needs --engine nats",
 		"test echo --engine nats --on nats://127.0.0.1:1 --bin /bin/sh":                        "such as --bin sh",
 		"worker --allow-bin /nowhere":                                                          "expected a directory of programs",
-		"serve echo --id n1":                                                                   "--cluster is missing",
+		"serve echo --id n1":                                                                   "--cluster is required",
 		"serve echo --cluster demo":                                                            "--nodes is missing",
 		"serve echo --cluster work --id n1 --nodes n1":                                         "choose another",
 		"serve echo --cluster demo --id n2 --nodes n1":                                         "is not one of the nodes n1",
-		"serve echo --cluster demo --id c1 --nodes c1":                                         "ids that begin with c belong to clients",
-		"serve echo --cluster demo --id n1 --nodes n1 --nats nats://127.0.0.1:1":               "no NATS server answers",
+		"serve echo --cluster demo --id c1 --nodes c1":                                         "IDs that begin with c are reserved for clients",
+		"serve echo --cluster demo --id n1 --nodes n1 --nats nats://127.0.0.1:1":               "cannot reach a NATS server",
 		"serve echo --cluster demo --id n1 --nodes n1 --nats nats://127.0.0.1:1 --nats-data x": "configure the embedded server",
 		"serve echo --cluster demo --id n1 --nodes n1 --listen 0.0.0.0:0":                      "without credentials",
-		"serve echo --nats nats://127.0.0.1:1":                                                 "--cluster is missing",
+		"serve echo --nats nats://127.0.0.1:1":                                                 "--cluster is required",
 		`call demo n1`:                                                                         "expected a cluster, a node and a body",
 		`call demo n1 {"type"`:                                                                 "the body is not JSON",
-		`call demo n1 {"type":"read"} --nats nats://127.0.0.1:1`:                               "no NATS server answers",
-		`call demo n.1 {"type":"read"} --nats nats://127.0.0.1:1`:                              "no NATS server answers",
+		`call demo n1 {"type":"read"} --nats nats://127.0.0.1:1`:                               "cannot reach a NATS server",
+		`call demo n.1 {"type":"read"} --nats nats://127.0.0.1:1`:                              "cannot reach a NATS server",
 	} {
 		if got := captured(t, &os.Stderr, strings.Fields(line)...); !strings.Contains(got, want) {
 			t.Errorf("%s\nsays %swant %s", line, got, want)
@@ -288,20 +288,20 @@ func TestWorkerStartsOnlyItsOwnServicesAndAllowedPrograms(t *testing.T) {
 		t.Errorf("%v, %v", command, err)
 	}
 	for want, work := range map[string]string{
-		"is not the JSON of a node":       `sh -c evil`,
-		"there is no service":             `{"workload":"sh -c evil"}`,
-		"strategy flags of broadcast":     `{"workload":"broadcast","args":["--evil"]}`,
-		"strategy flags of broadcast ":    `{"workload":"broadcast","args":["--cluster","demo"]}`,
-		"is not a flag":                   `{"workload":"broadcast","args":["sh"]}`,
-		"expected a relative path":        `{"workload":"broadcast","args":["--data","/etc"]}`,
-		"expected a relative path, insid": `{"workload":"broadcast","args":["--data","../../x"]}`,
-		"only EDDY_TRACE is allowed":      `{"workload":"broadcast","env":["LD_PRELOAD=/tmp/evil.so"]}`,
+		"node description is not valid JSON": `sh -c evil`,
+		"there is no service":                `{"workload":"sh -c evil"}`,
+		"strategy flags of broadcast":        `{"workload":"broadcast","args":["--evil"]}`,
+		"strategy flags of broadcast ":       `{"workload":"broadcast","args":["--cluster","demo"]}`,
+		"is not a flag":                      `{"workload":"broadcast","args":["sh"]}`,
+		"expected a relative path":           `{"workload":"broadcast","args":["--data","/etc"]}`,
+		"expected a relative path, insid":    `{"workload":"broadcast","args":["--data","../../x"]}`,
+		"only EDDY_TRACE is allowed":         `{"workload":"broadcast","env":["LD_PRELOAD=/tmp/evil.so"]}`,
 	} {
 		if _, err := bare.Command(json.RawMessage(work), ""); err == nil || !strings.Contains(err.Error(), strings.TrimSpace(want)) {
 			t.Errorf("%s: %v", work, err)
 		}
 	}
-	if _, err := bare.Command(json.RawMessage(`{"bin":"node.wasm","program":"x"}`), dir); err == nil || !strings.Contains(err.Error(), "only runs with --allow-wasm") {
+	if _, err := bare.Command(json.RawMessage(`{"bin":"node.wasm","program":"x"}`), dir); err == nil || !strings.Contains(err.Error(), "runs only with --allow-wasm") {
 		t.Error(err)
 	}
 	uploads := workers.Commands{Program: eddy, AllowWASM: true, Fetch: func(string) ([]byte, error) { return []byte("#!/bin/sh\n"), nil }}
@@ -396,7 +396,7 @@ func TestNodesOnWorkersGetTheVerdictsOfLocalProcesses(t *testing.T) {
 		{"broadcast --node-count 3 --rate 20 --time-limit 2 --recovery 1s --p-loss 0.5 -- --strategy flood --ack none", "--engine builtin", "broadcast: invalid", 1},
 		{"echo --node-count 2 --time-limit 1 --recovery 0s --bin eddy -- serve echo", elsewhere, "echo: valid", 0},
 		{"echo --node-count 2 --time-limit 1 --recovery 0s --bin nothing", elsewhere, "is not in the --allow-bin directory", 2},
-		{"echo --node-count 2 --time-limit 1 --recovery 0s --bin " + bin, elsewhere, "give the name there, such as --bin eddy", 2},
+		{"echo --node-count 2 --time-limit 1 --recovery 0s --bin " + bin, elsewhere, "specify the file name in that directory, such as --bin eddy", 2},
 		{"echo --node-count 2 --time-limit 1 --recovery 0s --bin " + bin + " -- serve echo", "--engine nats", "nodes on this machine", 0},
 		{"broadcast --node-count 2 --rate 20 --time-limit 2 --recovery 5s --bin " + uploaded, elsewhere, "broadcast: valid", 0},
 	}

@@ -46,10 +46,10 @@ func (c *replayCommand) cobra() *cobra.Command {
 	flags.StringSliceVar(&c.nodes, "node", nil, "replay only these `nodes`, such as n1,n2")
 	flags.BoolVar(&c.otherBuild, "other-build", false, "accept a program whose sources have changed since the recording")
 	flags.StringVar(&c.bin, "bin", "", "the nodes' `program`, or its Go package (default: this program, or the recorded one)")
-	flags.StringVar(&c.debug, "debug", "", "hold a `node` at a time, such as n3@4.2s, for a debugger (docs/debug.md)")
+	flags.StringVar(&c.debug, "debug", "", "pause a `node` for a debugger at a given time, such as n3@4.2s (docs/debug.md)")
 	flags.StringVar(&c.trace, "trace", "", "with `full`: write the full trace of the replay to the run's node logs")
 	flags.BoolVar(&c.json, "json", false, "print JSON")
-	flags.StringVar(&c.store, "store", stored.DefaultStore, "`directory` for the files of runs")
+	flags.StringVar(&c.store, "store", stored.DefaultStore, "`directory` in which runs are stored")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		return c.run(os.Stdout, cmp.Or(strings.Join(args, ""), filepath.Join(c.store, "latest")))
 	}
@@ -73,8 +73,8 @@ func openRecorded(path string) (*recordedRun, error) {
 	case len(all) == 0 && len(made.Again) > 0:
 		return nil, fmt.Errorf("%s was simulated, so it needs no recording; its seed reproduces it: %s", path, program.Command(made.Again))
 	case len(all) == 0:
-		return nil, fmt.Errorf("%s has no recordings. Nodes that are built on Eddy write them under eddy test on this machine, "+
-			"unless --no-record is given, and under eddy serve --record DIR", path)
+		return nil, fmt.Errorf("%s has no recordings. Nodes that are built on Eddy are recorded in local runs of eddy test, "+
+			"unless --no-record is given, and by eddy serve --record DIR", path)
 	}
 	r := &recordedRun{path: path, recordings: all, started: made.Started}
 	for _, rec := range all {
@@ -94,7 +94,7 @@ func (r *recordedRun) of(node string) (own []runner.Recording, err error) {
 		}
 	}
 	if len(own) == 0 {
-		return nil, fmt.Errorf("%s has no recording of a node %q%s", r.path, node, suggest.Among(node, slices.Compact(names)))
+		return nil, fmt.Errorf("%s has no recording of node %q%s", r.path, node, suggest.Among(node, slices.Compact(names)))
 	}
 	return own, nil
 }
@@ -157,7 +157,7 @@ func (c *replayCommand) run(to io.Writer, path string) error {
 	traces := ""
 	if c.trace != "" {
 		if traces, err = os.MkdirTemp(path, ".replay-"); err != nil {
-			return fmt.Errorf("--trace full needs the directory of a run in which it can write: %w", err)
+			return fmt.Errorf("--trace full needs a writable run directory: %w", err)
 		}
 		defer os.RemoveAll(traces)
 	}
@@ -196,7 +196,7 @@ func (c *replayCommand) choose(run *recordedRun) (chosen []runner.Recording, req
 	case c.trace != "" && c.trace != "full":
 		return nil, request, fmt.Errorf("--trace %s: expected full", c.trace)
 	case c.trace != "" && (len(c.nodes) > 0 || c.debug != "" || c.otherBuild):
-		return nil, request, errors.New("--trace full stores the trace of the whole run as it happened: leave out --node, --debug and --other-build")
+		return nil, request, errors.New("--trace full traces the whole original run, so it cannot be used with --node, --debug or --other-build")
 	case c.debug != "":
 		node, text, _ := strings.Cut(c.debug, "@")
 		at, err := time.ParseDuration(text)
@@ -204,7 +204,7 @@ func (c *replayCommand) choose(run *recordedRun) (chosen []runner.Recording, req
 			return nil, request, fmt.Errorf("--debug %s: expected a node and a time with its unit, such as %s@4.2s", c.debug, run.recordings[0].Node)
 		}
 		if runtime.GOOS != "linux" {
-			return nil, request, errors.New("--debug needs Linux, where the replay can tell that a debugger has attached")
+			return nil, request, errors.New("--debug needs Linux, because other systems do not report when a debugger has attached")
 		}
 		rec, err := run.at(node, at)
 		return []runner.Recording{rec}, replay.Request{Hold: run.started.Add(at)}, err

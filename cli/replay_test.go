@@ -78,7 +78,7 @@ END`, 0, "broadcast_ok")
 	}
 	expect("trace DIR --state n0 --at c1/9", 2, "no actor of n0 has handled")
 	expect("trace DIR --state n0 --actor nothing", 2, "gossip")
-	expect("replay DIR --node n7", 2, `no recording of a node "n7"`)
+	expect("replay DIR --node n7", 2, `no recording of node "n7"`)
 
 	files, _ := filepath.Glob(filepath.Join(dir, "*.recording"))
 	whole, err := os.ReadFile(files[0])

@@ -35,14 +35,14 @@ func (c *runsCommand) cobra() *cobra.Command {
 			if len(args) == 0 {
 				return nil
 			}
-			return fmt.Errorf("runs %s: unknown command%s, or name no command to list all runs", args[0], suggest.Among(args[0], []string{"compare", "prune"}))
+			return fmt.Errorf("runs %s: unknown command%s, or omit the command to list all runs", args[0], suggest.Among(args[0], []string{"compare", "prune"}))
 		},
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := cmdline.TryOutputs(cmd.Flags(), "json"); err != nil {
 				return err
 			}
 			if given := cmd.Flags(); !c.web && (given.Changed("port") || given.Changed("host")) {
-				return errors.New("--port and --host belong to --web, which is missing")
+				return errors.New("--port and --host require --web")
 			}
 			if c.web {
 				c.server.program, c.server.store, c.server.first = c.program, c.store, program.Name()+" test "+c.program.Workloads.Names()[0]
@@ -58,8 +58,8 @@ func (c *runsCommand) cobra() *cobra.Command {
 			return listRuns(os.Stdout, c.store, all)
 		},
 	})
-	cmd.PersistentFlags().StringVar(&c.store, "store", stored.DefaultStore, "`directory` for the files of runs")
-	cmd.Flags().StringVar(&c.json, "json", "", "write the list to this `file`; - is standard output")
+	cmd.PersistentFlags().StringVar(&c.store, "store", stored.DefaultStore, "`directory` in which runs are stored")
+	cmd.Flags().StringVar(&c.json, "json", "", "write the list to this `file`; use - for standard output")
 	cmd.Flags().BoolVar(&c.web, "web", false, "show the runs in the browser")
 	c.server.declare(cmd.Flags())
 	cmd.AddCommand(c.compare(), c.prune())
@@ -71,7 +71,7 @@ func (c *runsCommand) stored() ([]stored.Entry, error) {
 	store := stored.New(c.store, c.program.Workloads)
 	names, err := store.Names()
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("there is no store %s: --store names the directory of stored runs", c.store)
+		return nil, fmt.Errorf("there is no store %s: use --store to specify the directory of stored runs", c.store)
 	}
 	if err != nil {
 		return nil, err
@@ -99,7 +99,7 @@ func listRuns(to io.Writer, store string, all []stored.Entry) error {
 	for i := range all {
 		r, flags := &all[i], cmdline.Shell(all[i].Flags)
 		if flags == "" && r.Engine == "" && !r.Foreign {
-			flags = stored.RunFile + " is missing: the flags are not known"
+			flags = stored.RunFile + " is missing: the flags are unknown"
 		}
 		table = append(table, []string{
 			r.Name, r.Verdict, r.Figure(stored.Operations), r.Figure(stored.MessagesPerOp), r.Figure(stored.StableMedianMs), r.Figure(stored.StableMaxMs),
@@ -136,7 +136,7 @@ func (c *runsCommand) named(name string) (stored.Entry, error) {
 			return stored.New(c.store, c.program.Workloads).At(real), nil
 		}
 	}
-	return stored.Entry{}, fmt.Errorf("%s: no such run, neither as a directory nor in the store %s; eddy runs lists them", name, c.store)
+	return stored.Entry{}, fmt.Errorf("%s: no such directory, and no such run in the store %s; eddy runs lists the stored runs", name, c.store)
 }
 
 func compareRuns(to io.Writer, a, b *stored.Entry) error {
@@ -199,7 +199,7 @@ func (c *runsCommand) prune() *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if !cmd.Flags().Changed("keep") {
-				return errors.New("--keep is missing: it says how many of the latest runs to keep, such as --keep 20")
+				return errors.New("--keep is missing: specify how many recent runs to keep, such as --keep 20")
 			}
 			if keep < 0 {
 				return fmt.Errorf("--keep %d: expected 0 or more", keep)

@@ -105,7 +105,7 @@ func TestCommandsThatLackTheirSubjectSayWhatItIs(t *testing.T) {
 	}{
 		{[]string{"runs", "compare", "latest"}, "expected two runs, found 1"},
 		{[]string{"trace", "--follow", ""}, `--follow "": expected a value`},
-		{[]string{"bench", "--engine", "builtin"}, "no workload: name one of echo, "},
+		{[]string{"bench", "--engine", "builtin"}, "missing workload: specify one of echo, "},
 	} {
 		root := commandLine{program: eddy}.rootCommand()
 		root.SetArgs(c.args)

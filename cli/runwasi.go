@@ -15,7 +15,7 @@ func runWASICommand() *cobra.Command {
 		Use: program.RunWASIName + " <file> [arguments]", Short: "Run a program built for WASI on stdin and stdout", Hidden: true, DisableFlagParsing: true,
 		RunE: func(_ *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return errors.New("name the file of a program built for WASI")
+				return errors.New("specify the path of a WASI module")
 			}
 			host, err := program.NewWASIHost()
 			if err != nil {

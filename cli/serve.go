@@ -31,7 +31,7 @@ func (c *serveCommand) cobra() *cobra.Command {
 		FParseErrWhitelist: cobra.FParseErrWhitelist{UnknownFlags: true},
 		RunE: func(_ *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return fmt.Errorf("no service: name one of %s", strings.Join(c.program.Services.Names(), ", "))
+				return fmt.Errorf("missing service: specify one of %s", strings.Join(c.program.Services.Names(), ", "))
 			}
 			_, err := c.program.Services.Named(args[0])
 			return err
@@ -83,7 +83,7 @@ func serveOne(s Service) *cobra.Command {
 			return cluster.Serve(ctx, cmd.Flags(), s, made.Service, options)
 		}
 		if isatty.IsTerminal(os.Stdin.Fd()) {
-			fmt.Fprintf(os.Stderr, "This node reads messages from stdin, one JSON object a line, the first of type init. %s test %s runs a cluster.\n", program.Name(), s.Workload.Name)
+			fmt.Fprintf(os.Stderr, "This node reads messages from stdin, one JSON object per line, starting with init. To run a cluster, use %s test %s.\n", program.Name(), s.Workload.Name)
 		}
 		if err := node.Run(made.Service, options); err != nil {
 			return exitStatus(1) // the node has logged why
@@ -99,7 +99,7 @@ func declareRecord(flags *pflag.FlagSet) func() (node.RecordOptions, error) {
 	dir, mebibytes := "", int64(256)
 	if flags.Lookup("record") == nil && flags.Lookup("record-max") == nil {
 		flags.StringVar(&dir, "record", "", "record this node for eddy replay, in a new file in this `directory`")
-		flags.Int64Var(&mebibytes, "record-max", mebibytes, "size in `MiB` at which the recording ends; the node goes on")
+		flags.Int64Var(&mebibytes, "record-max", mebibytes, "size limit of the recording in `MiB`; the node keeps running when it is reached")
 	}
 	return func() (node.RecordOptions, error) {
 		if mebibytes < 1 || mebibytes > 4096 {
@@ -107,7 +107,7 @@ func declareRecord(flags *pflag.FlagSet) func() (node.RecordOptions, error) {
 		}
 		if dir != "" {
 			if err := os.MkdirAll(dir, 0o755); err != nil {
-				return node.RecordOptions{}, fmt.Errorf("--record %s: %w; name a directory in which this process may write", dir, err)
+				return node.RecordOptions{}, fmt.Errorf("--record %s: %w; specify a writable directory", dir, err)
 			}
 		}
 		return node.RecordOptions{Dir: dir, BytesMax: mebibytes << 20}, nil

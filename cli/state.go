@@ -54,7 +54,7 @@ func (c *traceCommand) runState(to io.Writer, dir string) error {
 	if strings.ContainsAny(c.at, "/:") {
 		q.message, q.node = c.at, receiverOf(dir, c.state, c.at)
 	} else if c.at != "" && (cmdline.Seconds(&q.at).Set(c.at) != nil || q.at < 0) {
-		return fmt.Errorf("--at %s: expected a time of the run, such as 4.2s, or the id of a message, such as n4/17", c.at)
+		return fmt.Errorf("--at %s: expected a time, such as 4.2s, or a message ID, such as n4/17", c.at)
 	}
 	var states nodeStates
 	made, _, err := stored.ReadManifest(dir)
@@ -86,7 +86,7 @@ func receiverOf(dir, sender, id string) (receiver string) {
 }
 
 func errNotHandled(q stateQuestion) error {
-	return fmt.Errorf("--at %s: no actor of %s has handled a message with this id; eddy trace --node %[2]s lists the records of a traced run", q.message, q.node)
+	return fmt.Errorf("--at %s: no actor of %s has handled a message with this ID; eddy trace --node %[2]s lists the records of a traced run", q.message, q.node)
 }
 
 func replayedStates(dir string, q stateQuestion) (states nodeStates, err error) {
@@ -112,11 +112,11 @@ func replayedStates(dir string, q stateQuestion) (states nodeStates, err error) 
 		reached := r.Reached.Sub(run.started)
 		switch {
 		case r.OtherBuild:
-			return states, fmt.Errorf("%s: %s. Make the run again with this build", rec.File, r.Error)
+			return states, fmt.Errorf("%s: %s. Repeat the run with this build", rec.File, r.Error)
 		case err != nil:
 			return states, err
 		case r.Difference != "":
-			return states, fmt.Errorf("the replay of %s differs from its recording at %.3f s, so later states are not known: %s", q.node, reached.Seconds(), r.Difference)
+			return states, fmt.Errorf("the replay of %s differs from its recording at %.3f s, so later states are unknown: %s", q.node, reached.Seconds(), r.Difference)
 		case r.Step != nil:
 			return nodeStates{Node: q.node, At: reached, Message: q.message, Type: r.Step.Message, Handler: r.Step.Path, Before: r.States[0], Actors: r.States[1]}, nil
 		case q.message == "":
@@ -141,7 +141,7 @@ func simulatedStates(p *program.Program, dir string, q stateQuestion) (states no
 	index := slices.Index(s.Options.Nodes(), q.node)
 	switch {
 	case s.Programs != nil:
-		return states, errors.New("--state needs nodes whose actors run in the simulator itself, not programs of --bin")
+		return states, errors.New("--state cannot inspect programs that were simulated with --bin, because their actors do not run in the simulator itself")
 	case index < 0:
 		return states, fmt.Errorf("%s has no node %q%s", dir, q.node, suggest.Among(q.node, s.Options.Nodes()))
 	}
@@ -249,7 +249,7 @@ func (s *nodeStates) WriteText(to io.Writer) error {
 		}
 		changes := inspect.Changes(before, after)
 		if writeRows(line, changes); len(changes) == 0 {
-			line("  nothing that is shown has changed")
+			line("  no visible field has changed")
 		}
 	}
 	_, err := io.WriteString(to, text.String())

@@ -29,8 +29,8 @@ func (t *task) declare(p *program.Program, cmd *cobra.Command, o *testbench.Opti
 	flags := cmd.Flags()
 	t.program, *o = p, testbench.Defaults(p.Workloads)
 	cmdline.Declare(flags, o)
-	flags.StringVarP(&t.workload, "workload", "w", "", "`workload`, if the first argument does not name it")
-	flags.StringVar(&t.challenge, "challenge", "", "use the flags and targets of a `challenge`, of Gossip Glomers or (lin-kv, list-append) Eddy: "+strings.Join(t.program.ChallengeNumbers(), ", "))
+	flags.StringVarP(&t.workload, "workload", "w", "", "`workload` to run, as an alternative to the first argument")
+	flags.StringVar(&t.challenge, "challenge", "", "use the flags and targets of a `challenge` (lin-kv and list-append are Eddy's, the rest are Gossip Glomers): "+strings.Join(t.program.ChallengeNumbers(), ", "))
 	_ = cmd.RegisterFlagCompletionFunc("challenge", func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 		return t.program.ChallengeNumbers(), cobra.ShellCompDirectiveNoFileComp
 	})
@@ -44,7 +44,7 @@ func (t *task) settle(flags *pflag.FlagSet, args, nodeArgs []string, o *testbenc
 	}
 	if len(args) == 1 {
 		if t.workload != "" && t.workload != args[0] {
-			return nil, fmt.Errorf("two workloads: %s and --workload %s; name one", args[0], t.workload)
+			return nil, fmt.Errorf("two workloads: %s and --workload %s; specify only one", args[0], t.workload)
 		}
 		t.workload = args[0]
 	}
@@ -71,7 +71,7 @@ func (t *task) settle(flags *pflag.FlagSet, args, nodeArgs []string, o *testbenc
 		t.workload = p.Workloads[0].Name
 	}
 	if t.workload == "" {
-		return nil, fmt.Errorf("no workload: name one of %s, or use --challenge", strings.Join(p.Workloads.Names(), ", "))
+		return nil, fmt.Errorf("missing workload: specify one of %s, or use --challenge", strings.Join(p.Workloads.Names(), ", "))
 	}
 	if names := p.Workloads.Names(); !slices.Contains(names, t.workload) {
 		if slices.Contains(p.ChallengeNumbers(), t.workload) {
@@ -85,7 +85,7 @@ func (t *task) settle(flags *pflag.FlagSet, args, nodeArgs []string, o *testbenc
 	}
 	cmdline.FitConcurrency(flags, o)
 	if o.Bin == "" && flags.Changed("topology") && t.ignoresTopology(nodeArgs) {
-		meta.Warnings = append(meta.Warnings, "--topology "+o.Topology+" has no effect: with this strategy the nodes choose their neighbours themselves. For the one of the test, add -- --topology given.")
+		meta.Warnings = append(meta.Warnings, "--topology "+o.Topology+" has no effect: with this strategy, the nodes choose their own neighbours. To use the test's topology, add -- --topology given.")
 	}
 	meta.Warnings = append(meta.Warnings, cmdline.Growing(o)...)
 	return nodeArgs, cmdline.CheckValues(flags, o)
@@ -110,7 +110,7 @@ func (t *task) combine(c program.Challenge, given []string) ([]string, error) {
 	all := c.StrategyOn(t.processes, given...)
 	if _, err := t.program.Services.Parse(c.Workload, all); err != nil {
 		if _, alone := t.program.Services.Parse(c.Workload, given); alone == nil {
-			err = fmt.Errorf("%w. Challenge %s chose the strategy: choose another one with --strategy", err, c.Number)
+			err = fmt.Errorf("%w. Challenge %s sets the strategy: override it with --strategy", err, c.Number)
 		}
 		return nil, err
 	}

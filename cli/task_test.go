@@ -61,8 +61,8 @@ func TestAChallengeUnderMaelstromTakesItsStrategyForMaelstrom(t *testing.T) {
 
 func TestAFlagThatDoesNotFitTheStrategyOfAChallengeNamesTheChallenge(t *testing.T) {
 	for given, want := range map[string]string{
-		"--topology tree:2": "--strategy paced with --topology tree:2: pacing is between the leaves and the hub of a star. " +
-			"Challenge 3d chose the strategy: choose another one with --strategy",
+		"--topology tree:2": "--strategy paced cannot be used with --topology tree:2: pacing needs a star. " +
+			"Challenge 3d sets the strategy: override it with --strategy",
 		"--ack non": "--ack non: unknown value; did you mean none? The choices are none, each, cumulative",
 	} {
 		cmd := (&testCommand{program: eddy}).cobra()

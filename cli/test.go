@@ -48,7 +48,7 @@ func (c *testCommand) cobra() *cobra.Command {
 	c.task.declare(c.program, cmd, &c.options)
 	c.task.processes = true
 	c.to.declare(flags)
-	flags.IntVar(&c.times, "test-count", 1, "number of runs; the first that fails is the last")
+	flags.IntVar(&c.times, "test-count", 1, "number of runs; stops at the first failure")
 	flags.StringVar(&c.engine, "engine", "", "maelstrom, builtin or nats (nodes on other machines); default: Maelstrom if it is installed")
 	c.remote = workers.DeclareNodes(flags, logToStderr)
 	c.trace = cmdline.DeclareTrace(flags)
@@ -91,7 +91,7 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 	actorFlags := slices.Concat(nodes.Overrides, o.Overrides)
 	switch {
 	case len(o.Overrides) > 0 && c.engine == workers.EngineNATS:
-		return errors.New("--actor with --engine nats: give it to the nodes instead, after --")
+		return errors.New("--actor cannot be used with --engine nats: pass it to the nodes instead, after --")
 	case len(actorFlags) > 0 && c.instruments.metrics == 0 && c.engine != workers.EngineNATS:
 		o.Env = append(o.Env, node.MetricsVariable+"=1s") // The metrics tell which actors there are.
 	}

@@ -38,13 +38,13 @@ func (c *topCommand) cobra() *cobra.Command {
 	flags.StringVar(&c.view.Fold, "fold", top.Folds[0],
 		"`rows` to merge: links (such as gossip/link/*), nodes (all nodes, too) or none")
 	flags.StringVar(&c.view.Filter, "actor", "",
-		"only actors whose `path` contains this text, or matches this pattern with *")
-	flags.StringVar(&c.view.Nodes, "node", "", "only these `nodes`, such as n1,n2")
+		"show only actors whose `path` contains this text, or matches this pattern with *")
+	flags.StringVar(&c.view.Nodes, "node", "", "show only these `nodes`, such as n1,n2")
 	flags.Var(cmdline.Seconds(&c.at), "at", "show the second that ends at this `time` of the run, such as 12s")
 	flags.BoolVar(&c.once, "once", false, "print one table and exit")
 	flags.BoolVar(&c.json, "json", false, "print each table as one line of JSON")
-	flags.IntVar(&c.list, "list", 30, "number of `rows` of a printed table; 0 is all")
-	flags.StringVar(&c.store, "store", stored.DefaultStore, "`directory` for the files of runs")
+	flags.IntVar(&c.list, "list", 30, "maximum number of `rows` in a printed table; 0 means no limit")
+	flags.StringVar(&c.store, "store", stored.DefaultStore, "`directory` in which runs are stored")
 	return cmd
 }
 

@@ -53,7 +53,7 @@ func (c *traceCommand) cobra() *cobra.Command {
 	c.declare(cmd.Flags())
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if cmd.Flags().Changed("follow") && c.follow == "" {
-			return errors.New("--follow \"\": expected a value, such as 412, a message's id, such as n4/17, or a key")
+			return errors.New("--follow \"\": expected a value, such as 412, a message ID, such as n4/17, or a key")
 		}
 		if c.list < 0 {
 			return fmt.Errorf("--list %d: expected 0 or more", c.list)
@@ -90,7 +90,7 @@ func checkTraceModes(flags *pflag.FlagSet) error {
 		return errors.New("--at needs --state with a node, as in --state n0 --at 4.2s")
 	}
 	if flags.Changed("state") && slices.ContainsFunc([]string{"node", "event", "type", "between"}, flags.Changed) {
-		return errors.New("--state names its node, and selects only by --at and --actor")
+		return errors.New("--state already specifies the node, and accepts only the filters --at and --actor")
 	}
 	if flags.Changed("slowest") && (flags.Changed("actor") || flags.Changed("event")) {
 		return errors.New("--slowest selects requests by --node, --type and --between, not by --actor or --event")
@@ -99,23 +99,23 @@ func checkTraceModes(flags *pflag.FlagSet) error {
 }
 
 func (c *traceCommand) declare(flags *pflag.FlagSet) {
-	flags.StringVar(&c.filter.Actor, "actor", "", "only records of actors with this path; * matches any part: gossip/link/*")
-	flags.StringVar(&c.filter.Node, "node", "", "only records of these nodes, such as n1,n2")
-	flags.StringVar(&c.filter.Event, "event", "", "only records of these events, such as retry,drop")
-	flags.StringVar(&c.filter.Type, "type", "", "only records of messages of these types, such as gossip,read")
-	flags.StringVar(&c.between, "between", "", "only records of this part of the run: 3.2s..4s")
-	flags.StringVar(&c.follow, "follow", "", "follow a value, a message by its id, or a key")
-	flags.IntVar(&c.slowest, "slowest", 0, "split the latencies of the `n` slowest client requests into their parts")
+	flags.StringVar(&c.filter.Actor, "actor", "", "show only actors whose path matches this pattern, such as gossip/link/*")
+	flags.StringVar(&c.filter.Node, "node", "", "show only these nodes, such as n1,n2")
+	flags.StringVar(&c.filter.Event, "event", "", "show only these events, such as retry,drop")
+	flags.StringVar(&c.filter.Type, "type", "", "show only messages of these types, such as gossip,read")
+	flags.StringVar(&c.between, "between", "", "show only this part of the run, such as 3.2s..4s")
+	flags.StringVar(&c.follow, "follow", "", "follow a value, a message ID or a key through the run")
+	flags.IntVar(&c.slowest, "slowest", 0, "break down the latency of the `n` slowest client requests")
 	flags.StringVar(&c.state, "state", "", "print the states of this `node`'s actors, by replaying or simulating the run")
-	flags.StringVar(&c.at, "at", "", "with --state: a time, such as 4.2s, or the id of a message, to see what it changed (default: the end)")
+	flags.StringVar(&c.at, "at", "", "with --state: a time, such as 4.2s, or a message ID, to see what that message changed (default: the end of the run)")
 	flags.BoolVar(&c.tail, "tail", false, "print records and log lines as the nodes write them, until the run ends")
 	flags.StringVar(&c.perfetto, "perfetto", "", "write a timeline of all actors to this `file`, for ui.perfetto.dev")
 	flags.BoolVar(&c.diff, "diff", false, "show how two runs differ")
 	flags.BoolVar(&c.json, "json", false, "print JSON")
 	flags.StringVar(&c.otlp, "otlp", "", "write OpenTelemetry spans to this file, or send them to a collector: http://localhost:4318")
-	flags.StringVar(&c.html, "html", "", "write a space-time diagram to this file, an HTML page; --between draws a part")
-	flags.StringVar(&c.store, "store", stored.DefaultStore, "directory for the files of runs")
-	flags.IntVar(&c.list, "list", linesShown, "with a filter: the number of records to show; 0 is all")
+	flags.StringVar(&c.html, "html", "", "write a space-time diagram to this HTML file; --between limits it to part of the run")
+	flags.StringVar(&c.store, "store", stored.DefaultStore, "directory in which runs are stored")
+	flags.IntVar(&c.list, "list", linesShown, "with a filter: the maximum number of records to show; 0 means no limit")
 }
 
 const linesShown = 200
@@ -205,7 +205,7 @@ func (c *traceCommand) parseBetween() error {
 		return nil
 	}
 	from, until, found := strings.Cut(c.between, "..")
-	wrong := fmt.Errorf("--between %s: expected two times of the run, such as 3.2s..4s", c.between)
+	wrong := fmt.Errorf("--between %s: expected a start and an end time, such as 3.2s..4s", c.between)
 	if !found {
 		return wrong
 	}

@@ -51,7 +51,7 @@ func TestReasonsDoNotDependOnTheLengthOfMessages(t *testing.T) {
 
 func TestAFileOfAnEarlierSweepIsThatOfTheWorkload(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "sweep.json")
-	for text, want := range map[string]string{"{}": "did not write this file", `{"workload":"kafka"}`: "its workload is kafka, this sweep's is broadcast"} {
+	for text, want := range map[string]string{"{}": "this file was not written by", `{"workload":"kafka"}`: "its workload is kafka, but this sweep runs broadcast"} {
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -139,7 +139,7 @@ func TestOnlyASimulatedRunHasOtherFutures(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, stored.RunFile), []byte(`{"workload":"echo","engine":"built-in bench","nodes":1,"concurrency":"1n"}`), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if err := (&causeCommand{program: eddy, to: outputs{quiet: true}}).run(dir); err == nil || !strings.Contains(err.Error(), "made on built-in bench") {
+	if err := (&causeCommand{program: eddy, to: outputs{quiet: true}}).run(dir); err == nil || !strings.Contains(err.Error(), "ran on built-in bench") {
 		t.Errorf("%v", err)
 	}
 }

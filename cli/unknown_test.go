@@ -24,7 +24,7 @@ func TestNamesThatAreNearlyRightAreCorrected(t *testing.T) {
 		{"sim broadcast -- --log-level foo", "there is no such level"},
 		{"runs prune --keep -1", "--keep -1: expected 0 or more"},
 		{"runs diff a b", "runs diff: unknown command; choose one of compare, prune"},
-		{"sim broadcast --search exhaustive --json x", "--search exhaustive with --json or --html: "},
+		{"sim broadcast --search exhaustive --json x", "--search exhaustive cannot be used with --json or --html: "},
 		{"trace --list -1", "--list -1: expected 0 or more"},
 		{"test broadcast --engine builtin --store /dev/null/x", "--store /dev/null/x: "},
 		{"test broadcast --strategy flood", "--strategy is a flag of the nodes, not of test: put it after --, as in eddy test broadcast -- --strategy"},
@@ -41,10 +41,10 @@ func TestValuesThatMakeNoSenseAreToldWithoutTheParsersWords(t *testing.T) {
 	for _, c := range []struct{ flag, want string }{
 		{"--rate=abc", "--rate abc: expected a number, such as 0.5"},
 		{"--node-count=x", "--node-count x: expected a whole number, such as 5"},
-		{"--seed=-1", "--seed -1: expected a whole number that is not negative, such as 5"},
-		{"--recovery=5", "--recovery 5: expected a time with its unit, such as 5s or 200ms"},
+		{"--seed=-1", "--seed -1: expected a non-negative whole number, such as 5"},
+		{"--recovery=5", "--recovery 5: expected a duration with a unit, such as 5s or 200ms"},
 		{"--strict=maybe", "--strict maybe: expected true or false"},
-		{"--latency=x", `--latency: "x" is no latency: write a whole number of milliseconds, such as 100`},
+		{"--latency=x", `--latency: "x" is not a valid latency: expected a whole number of milliseconds, such as 100`},
 	} {
 		root := commandLine{program: eddy}.rootCommand()
 		root.SetArgs([]string{"sim", "echo", c.flag})

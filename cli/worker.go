@@ -31,10 +31,10 @@ func (c *workerCommand) cobra() *cobra.Command {
 		Args: cobra.NoArgs,
 	})
 	flags := cmd.Flags()
-	flags.IntVar(&c.cores, "cores", runtime.GOMAXPROCS(0), "simulations at the same time")
+	flags.IntVar(&c.cores, "cores", runtime.GOMAXPROCS(0), "number of simulations to run in parallel")
 	flags.StringVar(&c.name, "name", "", "name of this worker in reports (default: host and process id)")
 	flags.StringVar(&c.allowBin, "allow-bin", "", "directory of programs that tests may run here")
-	flags.BoolVar(&c.allowWASM, "allow-wasm", true, "run uploaded programs built for WASI, which have no access to this machine")
+	flags.BoolVar(&c.allowWASM, "allow-wasm", true, "run uploaded WASI modules, in a sandbox")
 	c.nats.Declare(flags, "data")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if info, err := os.Stat(c.allowBin); c.allowBin != "" && (err != nil || !info.IsDir()) {
@@ -85,7 +85,7 @@ func (c *workerCommand) run(flags *pflag.FlagSet) error {
 	if err = errors.Join(err, <-ended); err != nil {
 		return err
 	}
-	fmt.Fprintf(os.Stdout, "Worker %s stopped: %s in %s, %s of tests, %s refused.\n", c.name, report.Plural(sweeps.Jobs, "run", "runs"),
+	fmt.Fprintf(os.Stdout, "Worker %s stopped: %s in %s, %s of tests, %s rejected.\n", c.name, report.Plural(sweeps.Jobs, "run", "runs"),
 		report.Plural(sweeps.Ranges, "range", "ranges"), report.Plural(tests.Processes, "node", "nodes"), report.Plural(sweeps.Refused+tests.Refused, "message", "messages"))
 	return nil
 }

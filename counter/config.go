@@ -88,7 +88,7 @@ func (c *Config) Settings() setting.List {
 			Choices: setting.Names(FromStore, FromOwners),
 			Help:    "seq-kv"},
 		{Name: "interval", Field: &c.Interval,
-			Help: "time between messages to a neighbour, or between writes behind",
+			Help: "interval between messages to a neighbour, or between writes with {write} behind",
 			Default: setting.Rule("1.5s for crdt, 1s for seq-kv", func() time.Duration {
 				if c.Strategy == Store {
 					return time.Second
@@ -96,13 +96,13 @@ func (c *Config) Settings() setting.List {
 				return 1500 * time.Millisecond
 			})},
 		{Name: "max-age", Field: &c.MaxAge,
-			Help: "seq-kv: how long gathered parts serve further reads (default 0, or {interval} with {write} behind)"},
+			Help: "seq-kv: how long reads may use cached shards (default 0, or {interval} with {write} behind)"},
 		{Name: "patience", Field: &c.Patience, Default: time.Second,
-			Help: "how long a read waits for silent nodes, before it uses their last known parts"},
-		{Name: "retry", Field: &c.Retry, Default: 500 * time.Millisecond, Help: "time until a request is repeated"},
+			Help: "how long a read waits for unresponsive nodes before it uses their last known shards"},
+		{Name: "retry", Field: &c.Retry, Default: 500 * time.Millisecond, Help: "timeout before a request is retried"},
 		{Name: "waiting-max", Field: &c.WaitingMax, Default: 4096,
-			Help: "most requests that wait for seq-kv or other nodes"},
-	}, journal.Settings(&c.Journal.Dir, &c.Journal.SyncLatency, "what was added through a node")...)
+			Help: "maximum number of requests waiting for seq-kv or other nodes"},
+	}, journal.Settings(&c.Journal.Dir, &c.Journal.SyncLatency, "each node's adds")...)
 }
 
 // Check returns an error if c is invalid.
@@ -124,22 +124,22 @@ func (c Config) filled() (Config, error) {
 func (c *Config) checkCombination() error {
 	switch {
 	case c.Strategy == CRDT && c.Write != "":
-		return setting.Errorf("{write} %s with {strategy} crdt: it writes to no store", c.Write)
+		return setting.Errorf("{write} %s cannot be used with {strategy} crdt, which does not use a store", c.Write)
 	case c.Strategy == CRDT && c.Read != "":
-		return setting.Errorf("{read} %s with {strategy} crdt: every node has all shards", c.Read)
+		return setting.Errorf("{read} %s cannot be used with {strategy} crdt: every node has all shards", c.Read)
 	case c.Strategy == CRDT && (c.MaxAge != 0 || c.AgeGiven):
-		return setting.Errorf("{max-age} %v with {strategy} crdt: staleness is set by {interval}", c.MaxAge)
+		return setting.Errorf("{max-age} %v cannot be used with {strategy} crdt: staleness is set by {interval}", c.MaxAge)
 	case c.Strategy == Store && c.Write != Behind && c.Journal.Dir != "":
-		return setting.Errorf("{data} %s with {write} through: an add is in seq-kv before it is acknowledged, and "+
-			"nothing is left to keep",
+		return setting.Errorf("{data} %s cannot be used with {write} through: an add is stored in seq-kv before it is acknowledged, so "+
+			"the node has nothing to persist",
 			c.Journal.Dir)
 	case c.Strategy == Store && c.Topology != "":
-		return setting.Errorf("{topology} %s with {strategy} seq-kv: only crdt has one", c.Topology)
+		return setting.Errorf("{topology} %s cannot be used with {strategy} seq-kv: only crdt has a topology", c.Topology)
 	case c.Strategy == Store && c.Write != Behind && c.Interval != 0:
-		return setting.Errorf("{interval} %v with {write} through: every add is written before it is acknowledged",
+		return setting.Errorf("{interval} %v cannot be used with {write} through: every add is written before it is acknowledged",
 			c.Interval)
 	case c.Strategy == Store && c.Read != FromOwners && c.Patience != 0:
-		return setting.Errorf("{patience} %v with {read} store: no node is waited for", c.Patience)
+		return setting.Errorf("{patience} %v cannot be used with {read} store: reads do not wait for other nodes", c.Patience)
 	}
 	return nil
 }

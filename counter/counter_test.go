@@ -210,12 +210,12 @@ func TestInvalidConfigErrorNamesTheFlags(t *testing.T) {
 	}{
 		{Config{Strategy: "raft"}, "strategy raft: unknown value; choose one of crdt, seq-kv"},
 		{Config{Topology: "line"}, "topology line: unknown value; choose one of star, mesh"},
-		{Config{Write: Through}, "write through with strategy crdt"},
-		{Config{Read: FromOwners}, "read owners with strategy crdt"},
-		{Config{MaxAge: time.Second}, "max-age 1s with strategy crdt"},
-		{Config{Strategy: Store, Topology: Star}, "topology star with strategy seq-kv"},
-		{Config{Strategy: Store, Interval: time.Second}, "interval 1s with write through"},
-		{Config{Strategy: Store, Patience: time.Second}, "patience 1s with read store"},
+		{Config{Write: Through}, "write through cannot be used with strategy crdt"},
+		{Config{Read: FromOwners}, "read owners cannot be used with strategy crdt"},
+		{Config{MaxAge: time.Second}, "max-age 1s cannot be used with strategy crdt"},
+		{Config{Strategy: Store, Topology: Star}, "topology star cannot be used with strategy seq-kv"},
+		{Config{Strategy: Store, Interval: time.Second}, "interval 1s cannot be used with write through"},
+		{Config{Strategy: Store, Patience: time.Second}, "patience 1s cannot be used with read store"},
 		{Config{Interval: -1}, "interval -1ns: expected a time above 0"},
 		{Config{WaitingMax: -1}, "waiting-max -1: expected a whole number above 0"},
 	} {

@@ -86,7 +86,7 @@ func (r *replica) receive(from string, m *stateBody) (changed bool, err error) {
 		return false, nil
 	}
 	if m.From <= 0 {
-		return false, fmt.Errorf("from is %d: expected an incarnation, which is above 0", m.From)
+		return false, fmt.Errorf("from is %d: expected a positive incarnation number", m.From)
 	}
 	before := r.lastChange
 	command := received{header: m.header()}

@@ -30,11 +30,11 @@ func openSaved[M any](n *node.Node, config Config) (*saved[M], error) {
 	s.journal, err = journal.Load[M](n, o, func(_ journal.Position, text []byte) error {
 		var record map[string]shard
 		if err := json.Unmarshal(text, &record); err != nil || len(record) != 1 {
-			return fmt.Errorf("%.80s is not one shard with its name", text)
+			return fmt.Errorf("%.80s is not a single named shard", text)
 		}
 		for name, added := range record {
 			if s.name != "" && name != s.name {
-				return fmt.Errorf("it is of shard %q, and those before are of %q", name, s.name)
+				return fmt.Errorf("it belongs to shard %q, but earlier records belong to %q", name, s.name)
 			}
 			s.name, s.durable = name, s.durable.plus(added)
 		}

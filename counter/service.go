@@ -76,7 +76,7 @@ func admit(c Config, r add, sum *big.Int) bool {
 		return false
 	}
 	if after := new(big.Int).Add(sum, big.NewInt(r.Body.Delta)); !fitsInt64(after) {
-		r.Fail(node.Errorf(maelstrom.PreconditionFailed, "adding %d to %d takes the sum to %d, beyond 64 bits: "+
+		r.Fail(node.Errorf(maelstrom.PreconditionFailed, "adding %d to %d takes the sum to %d, which overflows 64 bits: "+
 			"nothing was added", r.Body.Delta, sum, after))
 		return false
 	}
@@ -85,7 +85,7 @@ func admit(c Config, r add, sum *big.Int) bool {
 
 func replySum(r read, sum *big.Int) {
 	if !fitsInt64(sum) {
-		r.Fail(node.Errorf(maelstrom.PreconditionFailed, "the sum is %d, beyond 64 bits", sum))
+		r.Fail(node.Errorf(maelstrom.PreconditionFailed, "the sum is %d, which overflows 64 bits", sum))
 		return
 	}
 	r.Reply(readReply{sum.Int64()})

@@ -91,7 +91,7 @@ func (s *shard) UnmarshalJSON(data []byte) error {
 	up, isSum := parseSum(bytes.TrimPrefix(first, []byte{'['}))
 	down, areSums := parseSum(bytes.TrimSuffix(second, []byte{']'}))
 	if !isSum || !areSums {
-		return fmt.Errorf("the shard is %.80s: expected two integers of at least 0, [added, subtracted]", data)
+		return fmt.Errorf("the shard is %.80s: expected two non-negative integers, [added, subtracted]", data)
 	}
 	*s = shard{up, down}
 	return nil

@@ -58,7 +58,7 @@ type Config struct {
 	RetryMax      time.Duration
 	BatchBytes    int
 	Mailbox       int
-	Overflow      node.Overflow   // what a full mailbox does with a message
+	Overflow      node.Overflow   // overflow policy of a full mailbox
 	Journal       journal.Options // Dir, SyncLatency and Bug are used
 	// Bug deliberately breaks the strategy, to check that tests notice. SkipRetries works with AckEach and
 	// AckCumulative, the other bugs only with AckCumulative.
@@ -86,16 +86,16 @@ var defaultTopology = map[Dissemination]string{
 func (c *Config) Settings() setting.List {
 	isPaced := func() bool { return c.Dissemination == Paced }
 	batches := func() bool { return c.Dissemination == Batch || isPaced() }
-	topologyRule := fmt.Sprintf("star for batch and paced; for batch from %d nodes on clusters:k, "+
-		"k the root of their number; grid for flood, mesh for origin, line for detour", starNodesMax+1)
-	intervalRule := fmt.Sprintf("%v for batch, %v from %d nodes on; %v for paced",
+	topologyRule := fmt.Sprintf("star for batch and paced; for batch with %d or more nodes, clusters:k, "+
+		"where k is the square root of the node count; grid for flood, mesh for origin, line for detour", starNodesMax+1)
+	intervalRule := fmt.Sprintf("%v for batch, or %v with %d or more nodes; %v for paced",
 		defaultInterval, largeInterval, starNodesMax+1, defaultWindow)
 	return append(setting.List{
 		{Name: "strategy", Field: &c.Dissemination, Default: Batch,
 			Choices: setting.Names(Flood, Origin, Detour, Batch, Paced)},
 		{Name: "ack", Field: &c.Ack,
 			Choices: setting.Names(AckNone, AckEach, AckCumulative),
-			Default: setting.Rule("cumulative for batch and paced, else each", func() Ack {
+			Default: setting.Rule("cumulative for batch and paced, otherwise each", func() Ack {
 				if batches() {
 					return AckCumulative
 				}
@@ -106,9 +106,9 @@ func (c *Config) Settings() setting.List {
 			Default: setting.Rule(topologyRule, func() string { return defaultTopology[c.Dissemination] })},
 		{Name: "latency-target", Field: &c.LatencyTarget,
 			Default: setting.Words("none"),
-			Help:    "paced: longest stable latency wanted; the hub then chooses its interval, up to {interval}"},
+			Help:    "paced: target for the maximum stable latency; the hub then chooses its interval, up to {interval}"},
 		{Name: "interval", Field: &c.Interval,
-			Help: "time between two batches to a neighbour",
+			Help: "interval between batches to a neighbour",
 			Default: setting.Rule(intervalRule, func() time.Duration {
 				switch {
 				case isPaced():
@@ -119,12 +119,12 @@ func (c *Config) Settings() setting.List {
 				return 0
 			})},
 		{Name: "leaf-interval", Field: &c.LeafInterval,
-			Help: "batch: {interval} of a node with one neighbour; 0: at once"},
+			Help: "batch: {interval} for a node with only one neighbour; 0 sends immediately"},
 		{Name: "hub-interval", Field: &c.HubInterval,
-			Help:    "batch: time between two batches of a hub to another, with clusters:k",
+			Help:    "batch: interval between batches from one hub to another, with clusters:k",
 			Default: setting.Words(fmt.Sprintf("{interval}; %v where clusters are the default", hubInterval))},
 		{Name: "ack-delay", Field: &c.AckDelay,
-			Help: "cumulative: how long an acknowledgement waits for a message that can carry it",
+			Help: "cumulative: how long an acknowledgement waits to be piggybacked on another message",
 			Default: setting.Rule("3 intervals; for paced 4, at most 2s or a window and a quarter",
 				func() time.Duration {
 					switch {
@@ -136,7 +136,7 @@ func (c *Config) Settings() setting.List {
 					return 0
 				})},
 		{Name: "retry", Field: &c.Retry,
-			Help: "time until unacknowledged values are sent again",
+			Help: "timeout before unacknowledged values are retransmitted",
 			Default: setting.Rule("1s, plus {ack-delay}; for paced an interval, at least 500ms, plus {ack-delay}",
 				func() time.Duration {
 					if isPaced() {
@@ -145,19 +145,19 @@ func (c *Config) Settings() setting.List {
 					return c.AckDelay + retryAfterAck
 				})},
 		{Name: "retry-max", Field: &c.RetryMax,
-			Help: "bound on the doubling of {retry}",
-			Default: setting.Rule("{retry} for cumulative, else twice that", func() time.Duration {
+			Help: "upper limit for the exponential backoff of {retry}",
+			Default: setting.Rule("{retry} for cumulative, otherwise twice that", func() time.Duration {
 				if c.Ack == AckCumulative {
 					return c.Retry // it already includes AckDelay, and a silent peer costs only one message
 				}
 				return 2 * c.Retry
 			})},
 		{Name: "batch-bytes", Field: &c.BatchBytes, Default: 64 << 10,
-			Help: "most bytes of values in one message; a longer value has one of its own"},
-		{Name: "mailbox", Field: &c.Mailbox, Default: 256, Help: "messages that an actor's mailbox holds"},
+			Help: "maximum bytes of values per message; a longer value is sent alone"},
+		{Name: "mailbox", Field: &c.Mailbox, Default: 256, Help: "capacity of each actor's mailbox, in messages"},
 		{Name: "overflow", Field: &c.Overflow, Default: node.Reject,
 			Choices: setting.Names(node.Reject, node.DropNewest, node.DropOldest),
-			Help:    "what a full mailbox does with a message"},
+			Help:    "overflow policy of a full mailbox"},
 	}, journal.Settings(&c.Journal.Dir, &c.Journal.SyncLatency, "the set")...)
 }
 
@@ -193,46 +193,46 @@ func (c *Config) checkCombination() error {
 	case c.RetryMax != 0 && c.Retry > c.RetryMax:
 		return setting.Errorf("{retry} %v is longer than {retry-max} %v", c.Retry, c.RetryMax)
 	case c.Dissemination == Origin && c.Topology != "" && c.Topology != "mesh":
-		return setting.Errorf("{strategy} origin with {topology} %s: the origin sends to every node itself, only "+
-			"mesh fits",
+		return setting.Errorf("{strategy} origin cannot be used with {topology} %s: the origin sends directly to every node, so it "+
+			"needs mesh",
 			c.Topology)
 	case c.Dissemination == Paced && c.Topology != "" && c.Topology != "star":
-		return setting.Errorf("{strategy} paced with {topology} %s: pacing is between the leaves and the hub of a star",
+		return setting.Errorf("{strategy} paced cannot be used with {topology} %s: pacing needs a star",
 			c.Topology)
 	case c.Dissemination == Paced && c.Ack != "" && c.Ack != AckCumulative:
-		return setting.Errorf("{strategy} paced with {ack} %s: its acknowledgements ride on its batches, only "+
-			"cumulative fits",
+		return setting.Errorf("{strategy} paced cannot be used with {ack} %s: it piggybacks acknowledgements on batches, so it "+
+			"needs cumulative",
 			c.Ack)
 	case c.Dissemination == Paced && c.LeafInterval != 0:
-		return setting.Errorf("{leaf-interval} %v with {strategy} paced: a leaf's batches follow the hub's {interval}",
+		return setting.Errorf("{leaf-interval} %v cannot be used with {strategy} paced: a leaf's batches follow the hub's {interval}",
 			c.LeafInterval)
 	case c.Dissemination == Detour && c.Topology == "mesh":
 		return setting.Errorf(
-			"{strategy} detour with {topology} mesh: every node would send every value to every other; choose a " +
+			"{strategy} detour cannot be used with {topology} mesh: every node would send every value to every other; choose a " +
 				"sparser topology")
 	case c.Ack == AckNone && c.Journal.Dir != "":
-		return setting.Errorf("{data} %s with {ack} none: what the network loses is lost anyway; choose {ack} each "+
+		return setting.Errorf("{data} %s cannot be used with {ack} none: the network could still lose values; choose {ack} each "+
 			"or cumulative",
 			c.Journal.Dir)
 	case c.Dissemination == Batch && c.Ack == AckNone:
 		return setting.Errorf(
-			"{strategy} batch with {ack} none: a batch repeats what is not acknowledged; choose {ack} each or " +
+			"{strategy} batch cannot be used with {ack} none: batches retransmit unacknowledged values; choose {ack} each or " +
 				"cumulative")
 	case c.Dissemination != Batch && c.Dissemination != Paced && c.Interval != 0:
-		return setting.Errorf("{interval} %v with {strategy} %s: only batch and paced have an interval",
+		return setting.Errorf("{interval} %v cannot be used with {strategy} %s: only batch and paced have an interval",
 			c.Interval, c.Dissemination)
 	case c.Dissemination != Paced && c.LatencyTarget != 0:
-		return setting.Errorf("{latency-target} %v with {strategy} %s: only paced chooses its interval",
+		return setting.Errorf("{latency-target} %v cannot be used with {strategy} %s: only paced chooses its interval",
 			c.LatencyTarget, c.Dissemination)
 	case c.Dissemination != Batch && c.LeafInterval != 0:
-		return setting.Errorf("{leaf-interval} %v with {strategy} %s: only batch has an interval",
+		return setting.Errorf("{leaf-interval} %v cannot be used with {strategy} %s: only batch has an interval",
 			c.LeafInterval, c.Dissemination)
 	case c.HubInterval != 0 && (c.Dissemination != Batch || !strings.HasPrefix(c.Topology, "clusters:")):
-		return setting.Errorf("{hub-interval} %v with {strategy} %s: only batch with {topology} clusters:k has "+
+		return setting.Errorf("{hub-interval} %v cannot be used with {strategy} %s: only batch with {topology} clusters:k has "+
 			"batches from hub to hub",
 			c.HubInterval, c.Dissemination)
 	case c.Ack == AckNone && (c.Retry != 0 || c.RetryMax != 0):
-		return setting.Errorf("{retry} with {ack} none: without acknowledgement nothing is sent again")
+		return setting.Errorf("{retry} cannot be used with {ack} none: without acknowledgements, nothing is retransmitted")
 	case c.AckDelay != 0 && (c.Ack == AckNone || c.Ack == AckEach || c.Ack == "" && c.Dissemination != Batch &&
 		c.Dissemination != Paced):
 		return setting.Errorf("{ack-delay} %v: only {ack} cumulative delays its acknowledgements", c.AckDelay)

@@ -79,7 +79,7 @@ func loadJournal(n *node.Node, config Config, service string) (s savedState, err
 			return fmt.Errorf("%.80s has no values: %w", text, err)
 		}
 		if nodes := len(n.IDs()); config.Dissemination == Paced && !r.part().Valid(nodes) {
-			return fmt.Errorf("it does not fit the %d nodes of the cluster: start it with the nodes that wrote it",
+			return fmt.Errorf("it does not match the cluster's %d nodes: start the cluster with the same nodes as before",
 				nodes)
 		}
 		s.records = append(s.records, r)

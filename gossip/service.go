@@ -25,7 +25,7 @@ func GSet(config Config) node.Service {
 // CheckGSet returns an error if config is invalid for a g-set.
 func CheckGSet(config Config) error {
 	if config.Topology == "given" {
-		return setting.Errorf("{topology} given: Maelstrom gives no topology to a g-set; choose another of %s",
+		return setting.Errorf("{topology} given: Maelstrom sends no topology to a g-set; choose another one from %s",
 			topologyNames)
 	}
 	return config.Check()

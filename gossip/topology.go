@@ -35,7 +35,7 @@ func parseTopology(spec string) (topology, error) {
 		}
 		t.width = n
 	default:
-		return t, setting.Errorf("{topology} %s: there is no such%s", spec,
+		return t, setting.Errorf("{topology} %s: unknown topology%s", spec,
 			suggest.Among(spec, strings.Split(topologyNames, ", ")))
 	}
 	return t, nil

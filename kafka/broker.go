@@ -141,7 +141,7 @@ func (b *broker) View() string {
 	view := b.strategy.view()
 	for _, p := range b.peers.all {
 		if n := len(p.next.items); n > 0 {
-			view += fmt.Sprintf("\nitems for %s that wait for the end of the window: %d", p.id, n)
+			view += fmt.Sprintf("\nitems for %s waiting for the end of the window: %d", p.id, n)
 		}
 	}
 	return view

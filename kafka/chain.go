@@ -196,7 +196,7 @@ func (k *chain) extended(writes []write, bytesMax int) (text string, n int) {
 // chunk is complete.
 func (k *chain) learn(text string, found func(by string, seq, offset int64)) (ended bool, err error) {
 	if len(text) < len(k.text) || text[:len(k.text)] != k.text {
-		return false, fmt.Errorf("chunk %d no longer begins with the text that it had: another program writes to "+
+		return false, fmt.Errorf("chunk %d no longer begins with its earlier content: another program writes to "+
 			"lin-kv", k.chunk)
 	}
 	rest := []byte(text[len(k.text):])

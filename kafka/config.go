@@ -57,7 +57,7 @@ type Config struct {
 	Retention int
 	Journal   journal.Options // Dir, SyncLatency and Bug are used
 	Mailbox   int
-	Overflow  node.Overflow // what a full mailbox does with a message
+	Overflow  node.Overflow // overflow policy of a full mailbox
 	Bug       Bug           // deliberately breaks the service, to check that tests notice
 }
 
@@ -68,7 +68,7 @@ func (c *Config) Settings() setting.List {
 			Choices: setting.Names(Leaderless, Owner, CAS, Fallback, Local)},
 		{Name: "acks", Field: &c.Acks, Default: AcksOne,
 			Choices: setting.Names(AcksOne, AcksAll),
-			Help:    "leaderless: nodes that must have a send before it is acknowledged"},
+			Help:    "leaderless: which nodes must have a message before its send is acknowledged"},
 		{Name: "window", Field: &c.Window,
 			Help: "owner, fallback, leaderless: minimum time between batches to a node",
 			Default: setting.Rule("100ms; 5ms for owner, fallback and {acks} all", func() time.Duration {
@@ -78,23 +78,23 @@ func (c *Config) Settings() setting.List {
 				return 100 * time.Millisecond
 			})},
 		{Name: "retry", Field: &c.Retry,
-			Help: "owner, fallback, leaderless: time until unacknowledged entries are sent again",
+			Help: "owner, fallback, leaderless: timeout before unacknowledged entries are retransmitted",
 			Default: setting.Rule("600ms, at least 4 windows", func() time.Duration {
 				return max(600*time.Millisecond, 4*c.Window)
 			})},
 		{Name: "patience", Field: &c.Patience, Default: 500 * time.Millisecond,
-			Help: "fallback: how long the owner may be silent before a node writes to lin-kv itself"},
+			Help: "fallback: how long a node waits for the owner before it writes to lin-kv itself"},
 		{Name: "refresh", Field: &c.Refresh, Default: 200 * time.Millisecond,
 			Help: "cas, fallback: maximum age of cached data for a poll"},
-		{Name: "chunk-bytes", Field: &c.ChunkBytes, Default: 4 << 10, Help: "cas, fallback: largest value in lin-kv"},
-		{Name: "poll-count", Field: &c.PollCount, Default: 10_000, Help: "most entries in a reply to poll"},
-		{Name: "poll-bytes", Field: &c.PollBytes, Default: 1 << 20, Help: "most bytes in a reply to poll"},
+		{Name: "chunk-bytes", Field: &c.ChunkBytes, Default: 4 << 10, Help: "cas, fallback: maximum size of a value in lin-kv"},
+		{Name: "poll-count", Field: &c.PollCount, Default: 10_000, Help: "maximum number of entries in a poll reply"},
+		{Name: "poll-bytes", Field: &c.PollBytes, Default: 1 << 20, Help: "maximum number of bytes in a poll reply"},
 		{Name: "idle", Field: &c.Idle, Default: 30 * time.Second,
-			Help: "without effect: unused logs cost nothing but their entries"},
-		{Name: "mailbox", Field: &c.Mailbox, Default: 256, Help: "messages that an actor's mailbox holds"},
+			Help: "has no effect, because idle logs use memory only for their entries"},
+		{Name: "mailbox", Field: &c.Mailbox, Default: 256, Help: "capacity of each actor's mailbox, in messages"},
 		{Name: "overflow", Field: &c.Overflow, Default: node.Reject,
 			Choices: setting.Names(node.Reject, node.DropNewest, node.DropOldest),
-			Help:    "what a full mailbox does with a message"},
+			Help:    "overflow policy of a full mailbox"},
 		{Name: "retention", Field: &c.Retention,
 			Default: setting.Words("all"),
 			Help:    "committed entries to keep per log; older ones are deleted"},
@@ -124,23 +124,23 @@ func (c *Config) checkCombination() error {
 	usesLinks := c.Strategy != Local && c.Strategy != CAS
 	switch {
 	case c.Acks == AcksAll && c.Strategy != Leaderless:
-		return setting.Errorf("{acks} all with {strategy} %s: only leaderless keeps every entry on every node",
+		return setting.Errorf("{acks} all cannot be used with {strategy} %s: only leaderless keeps every entry on every node",
 			c.Strategy)
 	case c.Journal.Dir != "" && stored:
-		return setting.Errorf("{data} %s with {strategy} %s: its logs are in lin-kv, so a node has nothing to keep",
+		return setting.Errorf("{data} %s cannot be used with {strategy} %s: its logs are in lin-kv, so a node has nothing to persist",
 			c.Journal.Dir, c.Strategy)
 	case c.Window != 0 && !usesLinks:
-		return setting.Errorf("{window} %v with {strategy} %s: its nodes send each other nothing", c.Window, c.Strategy)
+		return setting.Errorf("{window} %v cannot be used with {strategy} %s: its nodes exchange no messages", c.Window, c.Strategy)
 	case c.Retry != 0 && !usesLinks:
-		return setting.Errorf("{retry} %v with {strategy} %s: its nodes send each other nothing", c.Retry, c.Strategy)
+		return setting.Errorf("{retry} %v cannot be used with {strategy} %s: its nodes exchange no messages", c.Retry, c.Strategy)
 	case c.Patience != 0 && c.Strategy != Fallback:
-		return setting.Errorf("{patience} %v with {strategy} %s: only fallback does without the owner",
+		return setting.Errorf("{patience} %v cannot be used with {strategy} %s: only fallback bypasses the owner",
 			c.Patience, c.Strategy)
 	case c.Refresh != 0 && !stored:
-		return setting.Errorf("{refresh} %v with {strategy} %s: only cas and fallback read from lin-kv",
+		return setting.Errorf("{refresh} %v cannot be used with {strategy} %s: only cas and fallback read from lin-kv",
 			c.Refresh, c.Strategy)
 	case c.ChunkBytes != 0 && !stored:
-		return setting.Errorf("{chunk-bytes} %d with {strategy} %s: only cas and fallback write to lin-kv",
+		return setting.Errorf("{chunk-bytes} %d cannot be used with {strategy} %s: only cas and fallback write to lin-kv",
 			c.ChunkBytes, c.Strategy)
 	}
 	return nil

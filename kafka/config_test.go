@@ -13,12 +13,12 @@ func TestInvalidConfigErrorNamesTheFlags(t *testing.T) {
 	}{
 		{Config{Strategy: "raft"}, "strategy raft: unknown value; choose one of leaderless, owner, cas, fallback, local"},
 		{Config{Acks: "2"}, "acks 2: unknown value"},
-		{Config{Strategy: Owner, Acks: AcksAll}, "acks all with strategy owner"},
-		{Config{Strategy: CAS, Window: time.Second}, "window 1s with strategy cas"},
-		{Config{Strategy: Local, Retry: time.Second}, "retry 1s with strategy local"},
-		{Config{Strategy: CAS, Patience: time.Second}, "patience 1s with strategy cas"},
-		{Config{Strategy: Owner, Refresh: time.Second}, "refresh 1s with strategy owner"},
-		{Config{ChunkBytes: 100}, "chunk-bytes 100 with strategy leaderless"},
+		{Config{Strategy: Owner, Acks: AcksAll}, "acks all cannot be used with strategy owner"},
+		{Config{Strategy: CAS, Window: time.Second}, "window 1s cannot be used with strategy cas"},
+		{Config{Strategy: Local, Retry: time.Second}, "retry 1s cannot be used with strategy local"},
+		{Config{Strategy: CAS, Patience: time.Second}, "patience 1s cannot be used with strategy cas"},
+		{Config{Strategy: Owner, Refresh: time.Second}, "refresh 1s cannot be used with strategy owner"},
+		{Config{ChunkBytes: 100}, "chunk-bytes 100 cannot be used with strategy leaderless"},
 		{Config{Idle: -time.Second}, "idle -1s: expected a time above 0; the default is 30s"},
 		{Config{PollCount: -1}, "poll-count -1: expected a whole number above 0; the default is 10000"},
 	} {

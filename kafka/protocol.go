@@ -51,8 +51,8 @@ const peerType = "kafka"
 func (b *offsetsBody) check() error {
 	for _, key := range slices.Sorted(maps.Keys(b.Offsets)) {
 		if o := b.Offsets[key]; o < 0 {
-			return node.Errorf(maelstrom.MalformedRequest, "offsets: the offset of key %q is %d, expected an integer "+
-				"of at least 0", key, o)
+			return node.Errorf(maelstrom.MalformedRequest, "offsets: the offset of key %q is %d, expected a "+
+				"non-negative integer", key, o)
 		}
 	}
 	return nil

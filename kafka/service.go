@@ -14,7 +14,7 @@ func Service(config Config) node.Service {
 			return err
 		}
 		if config.Strategy == Local && len(n.IDs()) > 1 {
-			return setting.Errorf("{strategy} local: there are %d nodes, and their logs would differ; it serves one",
+			return setting.Errorf("{strategy} local: there are %d nodes, whose logs would diverge; this strategy supports only one",
 				len(n.IDs()))
 		}
 		d, had, err := openDisk(n, config)

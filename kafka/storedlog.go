@@ -74,7 +74,7 @@ func (l *storedLog) append(c *actor.Context[message], w write, reply offsetReply
 	case l.chain.has(w.by, w.seq):
 		reply(0, actor.ErrTimeout) // it has been appended, but its offset is no longer known
 	case len(l.writes) >= writesMax:
-		reply(0, node.Errorf(maelstrom.TemporarilyUnavailable, "key %q: %d messages wait for lin-kv", l.key,
+		reply(0, node.Errorf(maelstrom.TemporarilyUnavailable, "key %q: %d messages are already waiting for lin-kv", l.key,
 			len(l.writes)))
 	default:
 		l.writes, l.replies = append(l.writes, w), append(l.replies, reply)

@@ -50,7 +50,7 @@ type Config struct {
 	Bug Bug
 
 	stateMachine StateMachine // executes transactions; nil for lin-kv
-	wholeMax     int          // largest message between nodes that is sent unsplit; tests reduce it
+	wholeMax     int          // maximum size of a message between nodes that is sent unsplit; tests reduce it
 }
 
 // Settings describes the fields of c as settings, from which flags are derived. A setting whose default depends on
@@ -58,18 +58,18 @@ type Config struct {
 func (c *Config) Settings() setting.List {
 	return append(setting.List{
 		{Name: "read", Field: &c.Read, Default: ReadIndex, Choices: setting.Names(ReadIndex, ReadLease, ReadLog)},
-		{Name: "latency", Field: &c.Latency, Default: 10 * time.Millisecond, Help: "usual latency between nodes"},
-		{Name: "heartbeat", Field: &c.Heartbeat, Default: 5, Help: "time between the leader's heartbeats, in latencies"},
-		{Name: "election", Field: &c.Election, Default: 20, Max: electionMax, Help: "election timeout of the first node, in latencies; that of the last node is twice as long"},
-		{Name: "silence", Field: &c.Silence, Max: electionMax, Help: "longest silence of the leader in an idle cluster, in latencies", Default: setting.Rule("one and a half times {election}", func() int {
+		{Name: "latency", Field: &c.Latency, Default: 10 * time.Millisecond, Help: "typical latency between nodes"},
+		{Name: "heartbeat", Field: &c.Heartbeat, Default: 5, Help: "interval between the leader's heartbeats, as a multiple of {latency}"},
+		{Name: "election", Field: &c.Election, Default: 20, Max: electionMax, Help: "election timeout of the first node, as a multiple of {latency}; the last node waits twice as long"},
+		{Name: "silence", Field: &c.Silence, Max: electionMax, Help: "maximum interval between heartbeats in an idle cluster, as a multiple of {latency}", Default: setting.Rule("one and a half times {election}", func() int {
 			return max(c.Election*3/2, c.Heartbeat)
 		})},
 		{Name: "batch", Field: &c.Batch, Default: 10 * time.Millisecond, Help: "minimum time between messages to the same node"},
-		{Name: "batch-bytes", Field: &c.BatchBytes, Default: 1 << 20, Help: "largest message between nodes"},
+		{Name: "batch-bytes", Field: &c.BatchBytes, Default: 1 << 20, Help: "maximum size of a message between nodes"},
 		{Name: "client-timeout", Field: &c.ClientTimeout, Default: time.Second, Min: answerMargin + time.Millisecond, Help: "how long clients wait for a reply"},
-		{Name: "snapshot-every", Field: &c.SnapshotEvery, Default: setting.Words("when they take as much room as the last snapshot"), Help: "applied entries between snapshots"},
-		{Name: "snapshot-behind", Field: &c.SnapshotBehind, Default: 100, Help: "entries to keep before a snapshot, for slow followers"},
-		{Name: "members", Field: &c.Members, Default: setting.Words("all"), Help: "`nodes` that form the cluster at first, comma-separated"},
+		{Name: "snapshot-every", Field: &c.SnapshotEvery, Default: setting.Words("when the log is as large as the last snapshot"), Help: "number of applied entries between snapshots"},
+		{Name: "snapshot-behind", Field: &c.SnapshotBehind, Default: 100, Help: "number of entries to keep from before a snapshot, for slow followers"},
+		{Name: "members", Field: &c.Members, Default: setting.Words("all"), Help: "comma-separated `nodes` that are the cluster's initial members"},
 	}, journal.Settings(&c.Data, &c.DiskLatency, "the log and snapshots")...)
 }
 
@@ -92,7 +92,7 @@ func (c Config) Check() error {
 	case c.Election < 2*c.Heartbeat:
 		return setting.Errorf("{election} %d: expected at least %d, twice {heartbeat}", c.Election, 2*c.Heartbeat)
 	case c.Silence < c.Heartbeat:
-		return setting.Errorf("{silence} %d: expected at least a heartbeat, which is %d", c.Silence, c.Heartbeat)
+		return setting.Errorf("{silence} %d: expected at least {heartbeat}, which is %d", c.Silence, c.Heartbeat)
 	}
 	return nil
 }

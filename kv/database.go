@@ -35,14 +35,14 @@ func readDatabase(path string) (records [][]byte, err error) {
 	db, err := bbolt.Open(path, 0, &bbolt.Options{ReadOnly: true, Timeout: lockPatience})
 	switch {
 	case errors.Is(err, bolterrors.ErrTimeout):
-		return nil, errors.New("another process has it open: end that process first")
+		return nil, errors.New("another process has it open: stop that process first")
 	case err != nil:
-		return nil, fmt.Errorf("it is damaged, or no database of bbolt: %w", err)
+		return nil, fmt.Errorf("it is damaged, or is not a bbolt database: %w", err)
 	}
 	err = db.View(func(tx *bbolt.Tx) error {
 		bucket := tx.Bucket([]byte("records"))
 		if bucket == nil {
-			return errors.New("it is a database of another program")
+			return errors.New("it is another program's database")
 		}
 		return bucket.ForEach(func(number, sealed []byte) error {
 			want := uint64(len(records) + 1)

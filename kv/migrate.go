@@ -36,11 +36,11 @@ func migrate(path string, config Config) ([][]byte, error) {
 	isOfTransactions, known := kindOf(log)
 	switch {
 	case config.Owner != ownerDefault && config.Owner != ownerOfTransactions:
-		err = fmt.Errorf("it has the data of %s or %s, and this is %s: use another directory", ownerDefault, ownerOfTransactions, config.Owner)
+		err = fmt.Errorf("it contains the data of %s or %s, but this is %s: use another directory", ownerDefault, ownerOfTransactions, config.Owner)
 	case known && isOfTransactions && config.stateMachine == nil:
-		err = fmt.Errorf("it has the data of %s, and this is %s: start that, or use another directory", ownerOfTransactions, config.Owner)
+		err = fmt.Errorf("it contains the data of %s, but this is %s: start that one, or use another directory", ownerOfTransactions, config.Owner)
 	case known && !isOfTransactions && config.stateMachine != nil:
-		err = fmt.Errorf("it has the data of %s, and this is %s: start that, or use another directory", ownerDefault, config.Owner)
+		err = fmt.Errorf("it contains the data of %s, but this is %s: start that one, or use another directory", ownerDefault, config.Owner)
 	}
 	return append(records, migratedRecord), err
 }
@@ -94,9 +94,9 @@ func checkDatabases(dir string, n *node.Node, hasJournal bool) error {
 		switch {
 		case err != nil || len(records) == 0:
 		case hasJournal:
-			n.Log().Warn(fmt.Sprintf("%s has data of an earlier eddy that the journal of %s does not have: the journal began without it. To return to that data, stop all nodes, move their journals to another directory, and start again", path, of))
+			n.Log().Warn(fmt.Sprintf("%s contains data from an earlier eddy that was never imported into the journal of %s. To return to that data, stop all nodes, move their journals to another directory, and start again", path, of))
 		default:
-			return fmt.Errorf("%s has the data of node %s, which is not in this cluster, and %s has none: name the node %s, or use another directory", path, of, n.ID(), of)
+			return fmt.Errorf("%s contains the data of node %s, which is not in this cluster, and no data for %s: rename this node to %s, or use another directory", path, of, n.ID(), of)
 		}
 	}
 	return nil

@@ -160,7 +160,7 @@ func TestClusterContinuesWithTheDatabasesOfTheFirstRelease(t *testing.T) {
 			t.Errorf("the database of %s has changed: %v", id, err)
 		}
 	}
-	if got := fmt.Sprint(c.logged.All()); strings.Contains(got, "began without it") {
+	if got := fmt.Sprint(c.logged.All()); strings.Contains(got, "and the other did not") {
 		t.Errorf("a journal that began with a database counts as one without it: %s", got)
 	}
 }
@@ -216,9 +216,9 @@ func TestNodeThatWouldBeginWithoutDataItCannotReadRefuses(t *testing.T) {
 	}{
 		"damaged":          {"n0.db", linKV[:9000], "", "n0.db"},
 		"another program":  {"n0.db", []byte("SQLite format 3\x00 and so on"), "", "n0.db"},
-		"another service":  {"n0.db", lists, "", "it has the data of txn-list-append, and this is lin-kv"},
-		"a later service":  {"n0.db", linKV, "lock", "it has the data of lin-kv or txn-list-append, and this is lock"},
-		"another node":     {"a.db", linKV, "", "a.db has the data of node a, which is not in this cluster, and n0 has none"},
+		"another service":  {"n0.db", lists, "", "it contains the data of txn-list-append, but this is lin-kv"},
+		"a later service":  {"n0.db", linKV, "lock", "it contains the data of lin-kv or txn-list-append, but this is lock"},
+		"another node":     {"a.db", linKV, "", "a.db contains the data of node a, which is not in this cluster, and no data for n0"},
 		"a node beside it": {"n1.db", linKV, "", ""},
 		"an empty file":    {"n0.db", nil, "", ""},
 	} {
@@ -242,7 +242,7 @@ func TestJournalThatBeganBesideADatabaseIsKeptWithAWarning(t *testing.T) {
 	}
 	c.restart()
 	c.expect("n0", read(`"k1"`), `"new"`)
-	if got := fmt.Sprint(c.logged.All()); !strings.Contains(got, "n0.db has data of an earlier eddy that the journal of n0 does not have") {
+	if got := fmt.Sprint(c.logged.All()); !strings.Contains(got, "n0.db contains data from an earlier eddy that was never imported into the journal of n0") {
 		t.Errorf("it logged %s", got)
 	}
 }

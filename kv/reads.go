@@ -105,7 +105,7 @@ func inTime(all []pendingRead, now time.Duration) []pendingRead {
 		if r.deadline > now {
 			kept = append(kept, r)
 		} else {
-			r.answer(failed(maelstrom.TemporarilyUnavailable, "no leader has answered"))
+			r.answer(failed(maelstrom.TemporarilyUnavailable, "no leader has replied"))
 		}
 	}
 	clear(all[len(kept):])

@@ -90,7 +90,7 @@ func (r *replica) submit(c *actor.Context[message], cmd command, answer func(res
 	case r.storage.refused:
 		answer(failed(maelstrom.TemporarilyUnavailable, r.storage.trouble()))
 	case r.members.excluded:
-		answer(failed(node.NotAMember, r.node.ID()+" is no member of the cluster: ask another node"))
+		answer(failed(node.NotAMember, r.node.ID()+" is not a member of the cluster: try another node"))
 	case !reads:
 		r.requests.add(&request{command: cmd, answer: answer, deadline: deadline})
 	case r.config.Bug == StaleLocalRead:
@@ -116,11 +116,11 @@ type memberChange struct {
 func (r *replica) changeMembers(c *actor.Context[message], m node.Request[memberBody, node.None], add bool) {
 	place, known := r.node.Place(m.Body.Node)
 	if !known {
-		m.Fail(node.Errorf(maelstrom.MalformedRequest, "node %q is unknown: expected one of the %d that init named", m.Body.Node, len(r.node.IDs())))
+		m.Fail(node.Errorf(maelstrom.MalformedRequest, "node %q is unknown: expected one of the %d nodes listed in init", m.Body.Node, len(r.node.IDs())))
 		return
 	}
 	if _, heard := r.members.latest[place]; add && r.bootstrap != nil && !heard {
-		m.Fail(node.Errorf(maelstrom.TemporarilyUnavailable, "%s has not been heard of since this node started", m.Body.Node))
+		m.Fail(node.Errorf(maelstrom.TemporarilyUnavailable, "this node has received no message from %s since it started", m.Body.Node))
 		return
 	}
 	r.requests.add(&request{change: &memberChange{place, add}, answer: replyTo(m, noFields), deadline: r.deadline(c)})
@@ -155,7 +155,7 @@ func (m raftMessage) handle(r *replica, c *actor.Context[message]) {
 	for _, encoded := range messages {
 		message := &pb.Message{}
 		if err := proto.Unmarshal(encoded, message); err != nil || placeOf(message.GetFrom()) != place || placeOf(message.GetTo()) != placeOf(r.id) {
-			r.node.Log().Warn(fmt.Sprintf("dropped a message of %s that is not from its replica to this one", m.From))
+			r.node.Log().Warn(fmt.Sprintf("dropped a Raft message from %s that has the wrong sender or receiver ID", m.From))
 			continue
 		}
 		if message.GetTo() != r.id {
@@ -198,7 +198,7 @@ func (r *replica) step(c *actor.Context[message], m *pb.Message, in raftBody) {
 	}
 	if leads && m.GetType() == pb.MsgAppResp && !m.GetReject() && m.GetTerm() == status.GetTerm() {
 		if last, err := r.storage.log.LastIndex(); err == nil && m.GetIndex() > last {
-			panic(fmt.Sprintf("kv: %s has committed entries up to %d, and the leader has none after %d: most nodes have lost their data. Stop all nodes, and restore what --data had", r.nameOf(m.GetFrom()), m.GetIndex(), last))
+			panic(fmt.Sprintf("kv: %s has committed entries up to %d, but the leader has none after %d: most nodes have lost their data. Stop all nodes, and restore their --data directories", r.nameOf(m.GetFrom()), m.GetIndex(), last))
 		}
 	}
 	if err := r.raft.Step(m); err != nil {
@@ -225,7 +225,7 @@ func (r *replica) checkOrigin(m *pb.Message, migrated bool) {
 	case migrated && r.state.store.isEmpty() && !hasCommands(r.storage.log):
 		r.storage.migrated, r.storage.first = true, append(r.storage.first, migratedRecord)
 	default:
-		panic(fmt.Sprintf("kv: the data of %s and of %s are not from the same cluster: one has that of an earlier eddy (%s), the other began without it. Stop all nodes, and keep the data of one of the two", r.nameOf(m.GetFrom()), r.node.ID(), databaseSuffix))
+		panic(fmt.Sprintf("kv: the data of %s and of %s are not from the same cluster: one node imported data from an earlier eddy (%s), and the other did not. Stop all nodes, and keep the data of one of the two", r.nameOf(m.GetFrom()), r.node.ID(), databaseSuffix))
 	}
 }
 
@@ -364,7 +364,7 @@ func (r *replica) finish(rd *raft.Ready) {
 		r.apply(e)
 	}
 	if learns && r.members.isVoter(r.id) {
-		r.node.Log().Info(fmt.Sprintf("%s has caught up and votes", r.node.ID()))
+		r.node.Log().Info(fmt.Sprintf("%s has caught up and is now a voter", r.node.ID()))
 	}
 	for _, s := range rd.ReadStates {
 		context := string(s.RequestCtx)
@@ -624,7 +624,7 @@ func (r *replica) advanceBootstrap() {
 	}
 	r.bootstrapped = true
 	if !slices.Contains(members, r.id) && len(idsAt(members, placeOf(r.id))) > 0 {
-		r.node.Log().Warn(fmt.Sprintf("%s was killed and has no disk, so its votes, its log and its store are gone. It joins the cluster as a new learner and votes when it has caught up", r.node.ID()))
+		r.node.Log().Warn(fmt.Sprintf("%s was killed and has no disk, so its votes, its log and its store are gone. It joins the cluster as a new learner and becomes a voter when it has caught up", r.node.ID()))
 	}
 	r.replyToInit()
 	must("begin the log", r.begin(members))

@@ -142,4 +142,6 @@ func (q *requests) putBack(taken []*request) {
 	q.queue = append(taken, q.queue...)
 }
 
-func tooMany() result { return failed(maelstrom.TemporarilyUnavailable, "too many requests wait") }
+func tooMany() result {
+	return failed(maelstrom.TemporarilyUnavailable, "too many requests are waiting")
+}

@@ -99,9 +99,9 @@ func (s *storage) trouble() string {
 	case !s.refused:
 		return ""
 	case s.journal.Failed() != nil:
-		return "the disk of this node failed: restart the node"
+		return "this node's disk failed: restart the node"
 	}
-	return "the disk of this node is full: make room on it"
+	return "this node's disk is full: free some space"
 }
 
 func (s *storage) tryToSave(c *actor.Context[message]) {
@@ -299,7 +299,7 @@ func decodeRecord(data []byte) (record, error) {
 		kind := data[0]
 		size, n := binary.Uvarint(data[1:])
 		if n <= 0 || size > uint64(len(data)-1-n) {
-			return r, errors.New("the length of a part is wrong")
+			return r, errors.New("a part of the record has an invalid length")
 		}
 		part := data[1+n : 1+n+int(size)]
 		data = data[1+n+int(size):]

@@ -118,7 +118,7 @@ func (s *store) apply(c *command, bug Bug) result {
 			}
 		}
 		if c.ID <= of.floor {
-			return failed(maelstrom.Crash, fmt.Sprintf("request %d of %s is too old to know whether it took place", c.ID, c.Client))
+			return failed(maelstrom.Crash, fmt.Sprintf("request %d of %s is too old to determine whether it took effect", c.ID, c.Client))
 		}
 	}
 	r := s.perform(c)
@@ -206,7 +206,7 @@ func restoreStore(data []byte) (*store, error) {
 		return s, nil
 	}
 	if !wire.Valid(data) {
-		return nil, fmt.Errorf("a snapshot of %d bytes is no JSON", len(data))
+		return nil, fmt.Errorf("a snapshot of %d bytes is not valid JSON", len(data))
 	}
 	data = bytes.Clone(data) // the store's values will alias this buffer
 	for part := jsontext.In(data); part.Next(); {
@@ -267,7 +267,7 @@ func decodeCommands(data []byte) ([]command, error) {
 	}
 	var commands []command
 	if err := json.Unmarshal(data, &commands); err != nil {
-		return nil, fmt.Errorf("an entry of %d bytes holds no commands: %w", len(data), err)
+		return nil, fmt.Errorf("an entry of %d bytes does not contain valid commands: %w", len(data), err)
 	}
 	return commands, nil
 }

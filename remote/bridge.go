@@ -120,7 +120,7 @@ func (b *bridge) run(ctx context.Context) error {
 		case err := <-b.ended:
 			if done != nil {
 				close(b.stop)
-				err = errors.Join(err, fmt.Errorf("node %s has ended", b.ID))
+				err = errors.Join(err, fmt.Errorf("node %s has exited", b.ID))
 			}
 			<-b.inputDone
 			return errors.Join(b.err, err)
@@ -217,7 +217,7 @@ func (b *bridge) receivePart(m *nats.Msg, sender string) {
 // receiveRequest delivers a client's request under the ID of a free client slot.
 func (b *bridge) receiveRequest(m *nats.Msg, body []byte, header bodyHeader) {
 	if !isInbox(m.Reply) {
-		b.refuse(&nats.Msg{Subject: m.Subject}, 0, fmt.Sprintf("it wants its reply at %q: expected a subject below %s or _INBOX", m.Reply, inboxPrefix))
+		b.refuse(&nats.Msg{Subject: m.Subject}, 0, fmt.Sprintf("its reply subject is %q: expected a subject below %s or _INBOX", m.Reply, inboxPrefix))
 		return
 	}
 	c := b.clients.open(m.Reply, header.MsgID)
@@ -238,7 +238,7 @@ func isInbox(subject string) bool {
 // refuse counts an invalid message and replies with an error.
 func (b *bridge) refuse(m *nats.Msg, code int, why string) {
 	b.stats.Refused++
-	b.logOnce("refused", fmt.Sprintf("A message to %s is refused: %s. Further ones are only counted.", m.Subject, why))
+	b.logOnce("refused", fmt.Sprintf("Rejected a message to %s: %s. Further ones are counted but not logged.", m.Subject, why))
 	b.replyError(m.Reply, nil, code, why)
 }
 
@@ -266,13 +266,13 @@ func (b *bridge) send(line []byte) {
 	case wire.IsClient(m.Dest):
 		b.sendReply(m)
 	default:
-		b.lose("dest", fmt.Sprintf("A message to %q is lost: it is not a node, client or service.", m.Dest))
+		b.lose("dest", fmt.Sprintf("Dropped a message to %q, which is not a node, client or service.", m.Dest))
 	}
 }
 
 func (b *bridge) sendToNode(m wire.Message) {
 	if len(m.Body) > messageMax {
-		b.lose("long", fmt.Sprintf("A message of %d bytes to %s is lost: nodes accept %d.", len(m.Body), m.Dest, messageMax))
+		b.lose("long", fmt.Sprintf("Dropped a message of %d bytes to %s: nodes accept at most %d.", len(m.Body), m.Dest, messageMax))
 		return
 	}
 	b.stats.Sent++
@@ -288,14 +288,14 @@ func (b *bridge) publish(subject string, body []byte) {
 
 func (b *bridge) publishMsg(m *nats.Msg) {
 	if err := b.conn.nc.PublishMsg(m); err != nil { // the reconnect buffer is full
-		b.lose("away", fmt.Sprintf("Messages are lost while %s is away: %v.", b.conn.url, err))
+		b.lose("away", fmt.Sprintf("Messages are dropped while %s is unreachable: %v.", b.conn.url, err))
 	}
 }
 
 // lose counts a message that cannot be sent.
 func (b *bridge) lose(key, why string) {
 	b.stats.Lost++
-	b.logOnce(key, why+" Further ones are only counted.")
+	b.logOnce(key, why+" Further ones are counted but not logged.")
 }
 
 // requestService queues a request to a key-value service, or rejects it if too many are waiting.
@@ -313,7 +313,7 @@ func (b *bridge) requestService(m wire.Message) {
 // continueSetup sends the next request of the setup.
 func (b *bridge) continueSetup(m wire.Message) {
 	if m.Type == "error" {
-		b.Log(fmt.Sprintf("Node %s replied to request %d of its setup with %s.", b.ID, b.setup+1, m.Body))
+		b.Log(fmt.Sprintf("Node %s replied to setup request %d with %s.", b.ID, b.setup+1, m.Body))
 		return
 	}
 	if b.setup++; b.setup < len(b.Setup) {
@@ -333,7 +333,7 @@ func (b *bridge) sendReply(m wire.Message) {
 	body := withField(m.Body, "in_reply_to", c.theirMsgID)
 	if len(body) > int(b.conn.nc.MaxPayload()) {
 		text := fmt.Sprintf("the reply has %d bytes, but the NATS server accepts %d (its max_payload)", len(body), b.conn.nc.MaxPayload())
-		b.lose("reply", "A client gets an error: "+text+".")
+		b.lose("reply", "Sent an error to a client: "+text+".")
 		b.replyError(c.inbox, c.theirMsgID, maelstrom.Crash, text)
 		return
 	}

@@ -57,9 +57,9 @@ var reservedNames = []string{"work", "result", "notice", "inbox", "bench"}
 func checkCluster(name string) error {
 	switch {
 	case !nameForm().MatchString(name):
-		return fmt.Errorf("%q cannot be the name of a cluster: expected up to 64 letters, digits, - and _", name)
+		return fmt.Errorf("%q is not a valid cluster name: expected up to 64 letters, digits, - and _", name)
 	case slices.Contains(reservedNames, name):
-		return fmt.Errorf("%q cannot be the name of a cluster, because Eddy uses it for its own subjects: choose another", name)
+		return fmt.Errorf("%q is not a valid cluster name, because Eddy uses it for its own subjects: choose another", name)
 	}
 	return nil
 }
@@ -72,20 +72,20 @@ func (n *Node) Validate() error {
 	for i, id := range n.Nodes {
 		switch {
 		case !nameForm().MatchString(id):
-			return fmt.Errorf("%q cannot be the id of a node: expected up to 64 letters, digits, - and _", id)
+			return fmt.Errorf("%q is not a valid node ID: expected up to 64 letters, digits, - and _", id)
 		case wire.IsClient(id):
-			return fmt.Errorf("%q cannot be the id of a node: ids that begin with c belong to clients", id)
+			return fmt.Errorf("%q is not a valid node ID: IDs that begin with c are reserved for clients", id)
 		case service.Is(id):
-			return fmt.Errorf("%q cannot be the id of a node: it belongs to a service", id)
+			return fmt.Errorf("%q is not a valid node ID: it is the name of a service", id)
 		case slices.Contains(n.Nodes[:i], id):
 			return fmt.Errorf("the nodes %s contain %s twice", strings.Join(n.Nodes, ","), id)
 		}
 	}
 	if len(n.Nodes) == 0 {
-		return fmt.Errorf("the nodes of the cluster are missing: list all of them, including this one, in the same order everywhere")
+		return fmt.Errorf("the list of nodes is missing: list all of them, including this one, in the same order on every node")
 	}
 	if !slices.Contains(n.Nodes, n.ID) {
-		return fmt.Errorf("node %q is not one of the nodes %s: list all of them, including this one, in the same order everywhere", n.ID, strings.Join(n.Nodes, ","))
+		return fmt.Errorf("node %q is not one of the nodes %s: list all of them, including this one, in the same order on every node", n.ID, strings.Join(n.Nodes, ","))
 	}
 	return nil
 }
@@ -115,11 +115,11 @@ func (c *Conn) checkPeers(ctx context.Context, n *Node) error {
 		switch {
 		case err != nil || json.Unmarshal(m.Data, &peer) != nil: // it is not running
 		case id == n.ID:
-			return fmt.Errorf("node %s of the cluster %s is running already: choose another id, or stop that node", id, n.Cluster)
+			return fmt.Errorf("node %s of the cluster %s is already running: choose another ID, or stop that node", id, n.Cluster)
 		case peer.Service != n.Service:
-			return setting.Errorf("node %s of the cluster %s serves %s, this one serves %s: choose another {cluster}", id, n.Cluster, peer.Service, n.Service)
+			return setting.Errorf("node %s of the cluster %s serves %s, but this node serves %s: choose another {cluster}", id, n.Cluster, peer.Service, n.Service)
 		case !slices.Equal(peer.Nodes, n.Nodes):
-			return setting.Errorf("node %s of the cluster %s has the nodes %s, this one has %s: use the same {nodes} everywhere",
+			return setting.Errorf("node %s of the cluster %s lists the nodes %s, but this node lists %s: use the same {nodes} on every node",
 				id, n.Cluster, strings.Join(peer.Nodes, ","), strings.Join(n.Nodes, ","))
 		}
 	}
@@ -130,14 +130,14 @@ func (c *Conn) checkPeers(ctx context.Context, n *Node) error {
 func (b *bridge) handleHello(m *nats.Msg) {
 	var peer hello
 	if json.Unmarshal(m.Data, &peer) != nil || peer.Service != b.Service || !slices.Equal(peer.Nodes, b.Nodes) {
-		b.refuse(&nats.Msg{Subject: m.Subject}, 0, "its sender has another service or other nodes")
+		b.refuse(&nats.Msg{Subject: m.Subject}, 0, "its sender runs a different service or lists different nodes")
 	}
 	switch {
 	case m.Reply != "":
 		b.publish(m.Reply, b.hello(""))
 	case peer.ID != b.ID || peer.Started == b.started || peer.Started == "":
 	case peer.Started < b.started:
-		b.err = fmt.Errorf("another node %s of the cluster %s started at the same time: choose another id, or stop that node", b.ID, b.Cluster)
+		b.err = fmt.Errorf("another node %s of the cluster %s started at the same time: choose another ID, or stop that node", b.ID, b.Cluster)
 	default:
 		b.claimID()
 	}

@@ -386,17 +386,17 @@ func TestANodeThatDoesNotFitItsClusterIsRefused(t *testing.T) {
 		return c.checkPeers(t.Context(), &Node{Cluster: "demo", ID: "n1", Nodes: []string{"n1"}}) != nil
 	})
 	for want, n := range map[string]Node{
-		"n1 of the cluster demo is running already":                              {Cluster: "demo", ID: "n1", Nodes: []string{"n1", "n2"}},
-		"n1 of the cluster demo serves broadcast, this one serves kafka":         {Cluster: "demo", Service: "kafka", ID: "n2", Nodes: []string{"n1", "n2"}},
-		"has the nodes n1,n2, this one has n1,n2,n3":                             {Cluster: "demo", Service: "broadcast", ID: "n3", Nodes: []string{"n1", "n2", "n3"}},
-		"is not one of the nodes n1,n2":                                          {Cluster: "demo", ID: "n3", Nodes: []string{"n1", "n2"}},
-		`the nodes of the cluster are missing`:                                   {Cluster: "demo", ID: "n3"},
-		"the nodes n1,n1 contain n1 twice":                                       {Cluster: "demo", ID: "n1", Nodes: []string{"n1", "n1"}},
-		`"c1" cannot be the id of a node: ids that begin with c`:                 {Cluster: "demo", ID: "c1", Nodes: []string{"c1"}},
-		`"lin-kv" cannot be the id of a node: it belongs to a service`:           {Cluster: "demo", ID: "lin-kv", Nodes: []string{"lin-kv"}},
-		`"n.1" cannot be the id of a node: expected up to 64 letters`:            {Cluster: "demo", ID: "n.1", Nodes: []string{"n.1"}},
-		`"work" cannot be the name of a cluster, because Eddy uses it`:           {Cluster: "work", ID: "n1", Nodes: []string{"n1"}},
-		`"demo.*" cannot be the name of a cluster: expected up to 64 letters, d`: {Cluster: "demo.*", ID: "n1", Nodes: []string{"n1"}},
+		"n1 of the cluster demo is already running":                           {Cluster: "demo", ID: "n1", Nodes: []string{"n1", "n2"}},
+		"n1 of the cluster demo serves broadcast, but this node serves kafka": {Cluster: "demo", Service: "kafka", ID: "n2", Nodes: []string{"n1", "n2"}},
+		"lists the nodes n1,n2, but this node lists n1,n2,n3":                 {Cluster: "demo", Service: "broadcast", ID: "n3", Nodes: []string{"n1", "n2", "n3"}},
+		"is not one of the nodes n1,n2":                                       {Cluster: "demo", ID: "n3", Nodes: []string{"n1", "n2"}},
+		`the list of nodes is missing`:                                        {Cluster: "demo", ID: "n3"},
+		"the nodes n1,n1 contain n1 twice":                                    {Cluster: "demo", ID: "n1", Nodes: []string{"n1", "n1"}},
+		`"c1" is not a valid node ID: IDs that begin with c`:                  {Cluster: "demo", ID: "c1", Nodes: []string{"c1"}},
+		`"lin-kv" is not a valid node ID: it is the name of a service`:        {Cluster: "demo", ID: "lin-kv", Nodes: []string{"lin-kv"}},
+		`"n.1" is not a valid node ID: expected up to 64 letters`:             {Cluster: "demo", ID: "n.1", Nodes: []string{"n.1"}},
+		`"work" is not a valid cluster name, because Eddy uses it`:            {Cluster: "work", ID: "n1", Nodes: []string{"n1"}},
+		`"demo.*" is not a valid cluster name: expected up to 64 letters, d`:  {Cluster: "demo.*", ID: "n1", Nodes: []string{"n1"}},
 	} {
 		n.Run, n.Log = run, func(string) {}
 		if _, err := c.RunNode(t.Context(), n); err == nil || !strings.Contains(err.Error(), want) {
@@ -428,7 +428,7 @@ func TestOnlyOneOfTwoNodesWithTheSameIDStarts(t *testing.T) {
 	case <-time.After(patience):
 		t.Fatal("both run")
 	}
-	if err == nil || !strings.Contains(err.Error(), "another node n1 of the cluster demo started at the same time") && !strings.Contains(err.Error(), "is running already") {
+	if err == nil || !strings.Contains(err.Error(), "another node n1 of the cluster demo started at the same time") && !strings.Contains(err.Error(), "is already running") {
 		t.Error(err)
 	}
 	if _, err := survivor.end(); err != nil {
@@ -449,7 +449,7 @@ func TestNodeThatExitsOrPrintsNonsenseIsReported(t *testing.T) {
 		}})
 	err := receive(t, m.ended)
 	m.ended <- err
-	if err == nil || !strings.Contains(err.Error(), "broken") || !strings.Contains(err.Error(), "node n1 has ended") {
+	if err == nil || !strings.Contains(err.Error(), "broken") || !strings.Contains(err.Error(), "node n1 has exited") {
 		t.Error(err)
 	}
 	if m.stats.Lost != 3 {

@@ -75,7 +75,7 @@ func Connect(a Access) (*Conn, error) {
 		nats.CustomReconnectDelay(reconnectDelay), nats.IgnoreAuthErrorAbort(),
 		nats.DisconnectErrHandler(func(_ *nats.Conn, err error) {
 			if err != nil { // nil if Close was called
-				c.report(fmt.Sprintf("The connection to %s is lost (%v); reconnecting.", c.url, err))
+				c.report(fmt.Sprintf("Lost the connection to %s (%v); reconnecting.", c.url, err))
 			}
 		}),
 		nats.ClosedHandler(func(*nats.Conn) { close(c.closed) }),
@@ -85,7 +85,7 @@ func Connect(a Access) (*Conn, error) {
 			case errors.Is(err, nats.ErrPermissionViolation):
 				c.report(fmt.Sprintf("%s forbids a subject that Eddy needs (%v): allow this user eddy.>, $JS.>, $KV.eddy_sweeps.>, $KV.eddy_nodes.> and $O.eddy_programs.>.", c.url, err))
 			case errors.Is(err, nats.ErrSlowConsumer):
-				c.report("Messages are lost: they arrive faster than they are processed.")
+				c.report("Messages are being dropped, because they arrive faster than they are processed.")
 			}
 		}),
 	}
@@ -200,24 +200,24 @@ func (c *Conn) explain(err error) error {
 	text := err.Error()
 	switch {
 	case strings.Contains(text, "rootCA file"), strings.Contains(text, "root certificate"):
-		return fmt.Errorf("the certificate of the authority cannot be read: %w; expected that of the authority that signed the server's certificate, in PEM", err)
+		return fmt.Errorf("the CA certificate cannot be read: %w; expected the PEM certificate of the authority that signed the server's certificate", err)
 	case strings.Contains(text, "loading client certificate"):
-		return fmt.Errorf("the certificate cannot be used: %w; both of its files are needed, in PEM", err)
+		return fmt.Errorf("the certificate cannot be used: %w; both the certificate and its key must be PEM files", err)
 	case errors.As(err, &unknown), strings.Contains(text, "certificate signed by unknown authority"):
-		return setting.Errorf("the certificate of %s was signed by an unknown authority: name the authority's file with {nats-ca}", c.url)
+		return setting.Errorf("the certificate of %s was signed by an unknown authority: specify the CA certificate with {nats-ca}", c.url)
 	case errors.As(err, &host):
 		return fmt.Errorf("the certificate of %s is for another host: %w; use that host's name in the URL", c.url, err)
 	case errors.Is(err, nats.ErrSecureConnRequired):
 		return setting.Errorf("%s requires TLS: use tls:// instead of nats://, and {nats-ca} if you run your own authority", c.url)
 	case strings.Contains(text, "certificate required"), strings.Contains(text, "bad certificate"),
 		strings.Contains(text, "closed by remote after TLS handshake"): // the rejection arrived after the first write
-		return setting.Errorf("%s requires a client certificate (%w): name one with {nats-cert} and {nats-key}", c.url, err)
+		return setting.Errorf("%s requires a client certificate (%w): specify one with {nats-cert} and {nats-key}", c.url, err)
 	case errors.Is(err, nats.ErrSecureConnWanted):
-		return setting.Errorf("%s does not speak TLS: remove {nats-ca}, {nats-cert} and tls://, or give the server a certificate", c.url)
+		return setting.Errorf("%s does not support TLS: remove {nats-ca}, {nats-cert} and tls://, or give the server a certificate", c.url)
 	case errors.Is(err, nats.ErrAuthorization), errors.Is(err, nats.ErrAuthExpired), strings.Contains(strings.ToLower(text), "authorization violation"):
 		return setting.Errorf("%s rejects these credentials: check the password, token or file ({nats-user} and {nats-password}, {nats-token}, {nats-creds}, or EDDY_NATS_PASSWORD and EDDY_NATS_TOKEN)", c.url)
 	case errors.Is(err, nats.ErrNoServers), errors.Is(err, nats.ErrTimeout), strings.Contains(text, "connection refused"), strings.Contains(text, "no such host"):
-		return fmt.Errorf("no NATS server answers at %s (%w): start one with nats-server -js, or with eddy worker, which starts one", c.url, err)
+		return fmt.Errorf("cannot reach a NATS server at %s (%w): start one with nats-server -js or eddy worker", c.url, err)
 	case errors.Is(err, jetstream.ErrJetStreamNotEnabled), errors.Is(err, jetstream.ErrJetStreamNotEnabledForAccount), errors.Is(err, nats.ErrNoResponders):
 		return fmt.Errorf("the NATS server at %s has JetStream disabled: start it with nats-server -js, or enable JetStream for this account", c.url)
 	}

@@ -88,7 +88,7 @@ func (r *coordinator) open() (err error) {
 	case !resumes:
 		r.id = strings.ToLower(rand.Text()[:12])
 	case !idForm().MatchString(r.id):
-		return setting.Errorf("{resume} %s: this is not the id of a sweep; an interrupted sweep prints its id", r.id)
+		return setting.Errorf("{resume} %s: this is not a sweep ID; an interrupted sweep prints its ID", r.id)
 	}
 	if r.store, err = r.conn.openSweepStore(ctx, r.id); err != nil {
 		return err
@@ -116,14 +116,14 @@ func (r *coordinator) load(ctx context.Context) error {
 	stored, err := r.store.read(ctx)
 	switch {
 	case errors.Is(err, jetstream.ErrKeyNotFound):
-		return setting.Errorf("{resume} %s: %s does not know it: it has finished, or is older than %d days", r.id, r.conn.url, int(retention.Hours()/24))
+		return setting.Errorf("{resume} %s: %s has no such sweep: it has finished, or is older than %d days", r.id, r.conn.url, int(retention.Hours()/24))
 	case err != nil:
 		return setting.Errorf("{resume} %s: the sweep cannot be read: %w", r.id, err)
 	case stored.Build != sweep.Build:
 		return setting.Errorf("{resume} %s: another build of Eddy (%s, this is %s) started it, and its runs may differ: resume it with that build, or start again",
 			r.id, stored.Build, sweep.Build)
 	case stored.Jobs != sweep.Jobs || string(stored.Work) != string(sweep.Work):
-		return setting.Errorf("{resume} %s: it was started with other flags: use the same, including {seed} and {seeds}: %s", r.id, stored.Work)
+		return setting.Errorf("{resume} %s: it was started with different flags: use the same ones, including {seed} and {seeds}: %s", r.id, stored.Work)
 	}
 	r.ranges = newRanges(stored)
 	if err := r.store.results(ctx, func(n int, results []json.RawMessage) { r.take("the server", n, results) }); err != nil {
@@ -225,7 +225,7 @@ func (r *coordinator) take(from string, n int, results []json.RawMessage) (valid
 	}
 	if err != nil {
 		r.status.Refused++
-		r.Log(fmt.Sprintf("The result of jobs %d to %d from %s is invalid (%v): they run again.", first, end-1, from, err))
+		r.Log(fmt.Sprintf("The result of jobs %d to %d from %s is invalid (%v): they will run again.", first, end-1, from, err))
 		return false
 	}
 	r.ranges.add(n)
@@ -253,7 +253,7 @@ func (r *coordinator) meet(text []byte) {
 	}
 	if !r.logged[p.Name] {
 		r.logged[p.Name] = true
-		r.Log(fmt.Sprintf("Worker %s does not take part: %s.", p.Name, p.Refusal))
+		r.Log(fmt.Sprintf("Worker %s is excluded: %s.", p.Name, p.Refusal))
 	}
 }
 
@@ -276,7 +276,7 @@ func (r *coordinator) checkWorkers() {
 	}
 	if now.Sub(r.lastWorker) > noWorkerAfter && !r.logged[""] && r.conn.nc.IsConnected() {
 		r.logged[""] = true
-		r.Log(fmt.Sprintf("No worker of this build replies: start one with eddy worker --nats %s.", r.conn.url))
+		r.Log(fmt.Sprintf("No worker with this build has replied: start one with eddy worker --nats %s.", r.conn.url))
 	}
 }
 
@@ -288,6 +288,6 @@ func (r *coordinator) close(complete bool) {
 	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
 	if err := r.store.close(ctx, complete); err != nil {
-		r.Log(fmt.Sprintf("%s could not be cleaned up (%v): it deletes what is left of %s after %d days.", r.conn.url, err, r.id, int(retention.Hours()/24)))
+		r.Log(fmt.Sprintf("%s could not be cleaned up (%v): it will delete the remains of %s after %d days.", r.conn.url, err, r.id, int(retention.Hours()/24)))
 	}
 }

@@ -46,7 +46,7 @@ func (p *partial) add(m *nats.Msg) (body []byte, err error) {
 	}
 	if number != p.number || i != p.next || len(p.body)+len(m.Data) > messageMax {
 		*p = partial{next: -1}
-		return nil, fmt.Errorf("NATS lost a part of it, or it has more than %d MiB", messageMax>>20)
+		return nil, fmt.Errorf("NATS lost part of it, or it is larger than %d MiB", messageMax>>20)
 	}
 	p.next++
 	p.body = append(p.body, m.Data...)

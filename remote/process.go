@@ -61,7 +61,7 @@ func (p *Process) subscribe() error {
 				}
 			}
 			if !ok {
-				p.finish(processState{Lost: "NATS lost a part of its output"})
+				p.finish(processState{Lost: "NATS lost part of its output"})
 			}
 		},
 		p.subject("up"): func(m *nats.Msg) {

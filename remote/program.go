@@ -83,7 +83,7 @@ func (c *Conn) Program(ctx context.Context, hash string) ([]byte, error) {
 		return nil, c.explain(err)
 	}
 	if sum := sha256.Sum256(program); hex.EncodeToString(sum[:]) != hash {
-		return nil, fmt.Errorf("the server's copy of the program %.12s has another hash", hash)
+		return nil, fmt.Errorf("the server's copy of the program %.12s has a different hash", hash)
 	}
 	return program, nil
 }

@@ -22,7 +22,7 @@ func TestAProgramIsTakenByItsHashOnly(t *testing.T) {
 	}
 	store := must(c.programs(t.Context()))(t)
 	must(store.PutBytes(t.Context(), hash, []byte("another")))(t)
-	if _, err := c.Program(t.Context(), hash); err == nil || !strings.Contains(err.Error(), "has another hash") {
+	if _, err := c.Program(t.Context(), hash); err == nil || !strings.Contains(err.Error(), "has a different hash") {
 		t.Error(err)
 	}
 	// Uploading the program again repairs the stored copy.

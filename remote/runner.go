@@ -99,7 +99,7 @@ func (r *runner) handle(ctx context.Context, m *nats.Msg) {
 			r.stats.Refused++
 			if !r.logged[refusal] && len(r.logged) < 100 {
 				r.logged[refusal] = true
-				r.Log("A node of a test is refused: " + refusal + ".")
+				r.Log("Rejected a test node: " + refusal + ".")
 			}
 		}
 		r.reply(m, refusal)
@@ -122,11 +122,11 @@ func (r *runner) place(ctx context.Context, m *nats.Msg) (refusal string) {
 	case err != nil:
 		return fmt.Sprintf("the placement is not JSON: %v", err)
 	case p.Build != r.Build:
-		return fmt.Sprintf("this worker is another build of Eddy (%s, the test bench is %.16s): use the same binary on all machines", r.Build, p.Build)
+		return fmt.Sprintf("this worker runs a different build of Eddy (%s, the test bench is %.16s): use the same binary on all machines", r.Build, p.Build)
 	case !tokenForm().MatchString(p.Token) || !tokenForm().MatchString(p.Run) || !nameForm().MatchString(p.Node):
 		return "the placement has no valid run, node and token"
 	case r.running == processesMax:
-		return fmt.Sprintf("%d processes run here already", processesMax)
+		return fmt.Sprintf("%d processes are already running here", processesMax)
 	}
 	command, err := r.Command(p.Work, r.dir)
 	if err != nil {
@@ -251,7 +251,7 @@ func (p *localProcess) supervise(ctx context.Context, exited <-chan struct{}) (e
 			case "resume":
 				p.process.Resume()
 			case "lost":
-				end.Lost = "NATS lost a part of its input"
+				end.Lost = "NATS lost part of its input"
 				p.process.Kill()
 			}
 		case <-sign.C:

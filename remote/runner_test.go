@@ -231,12 +231,12 @@ func TestLostBytesEndAProcess(t *testing.T) {
 	for _, chunk := range []string{"x", ""} { // an empty chunk reveals how many were sent before it
 		in := run(t, b, 0, "cat >/dev/null")
 		must(0, in.nc.Publish(in.subject("in"), []byte("\x00\x00\x00\x00\x00\x00\x00\x07"+chunk)))(t) // as if seven messages had gone
-		if _, lost := in.Wait(); lost == nil || !strings.Contains(lost.Error(), "NATS lost a part of its input") {
+		if _, lost := in.Wait(); lost == nil || !strings.Contains(lost.Error(), "NATS lost part of its input") {
 			t.Error(lost)
 		}
 		out := run(t, b, 0, "sleep 1000")
 		must(0, out.nc.Publish(out.subject("from.out"), []byte("\x00\x00\x00\x00\x00\x00\x00\x01"+chunk)))(t)
-		if _, lost := out.Wait(); lost == nil || !strings.Contains(lost.Error(), "NATS lost a part of its output") {
+		if _, lost := out.Wait(); lost == nil || !strings.Contains(lost.Error(), "NATS lost part of its output") {
 			t.Error(lost)
 		}
 	}

@@ -151,11 +151,11 @@ func TestTLSOnBothSides(t *testing.T) {
 	if !strings.HasPrefix(s.URL(), "tls://") {
 		t.Error(s.URL())
 	}
-	refused(t, Access{URL: s.URL()}, "name the authority's file with nats-ca")
-	refused(t, Access{URL: s.URL(), CA: otherCA}, "name the authority's file with nats-ca")
-	refused(t, Access{URL: s.URL(), CA: ca}, "name one with nats-cert")
+	refused(t, Access{URL: s.URL()}, "specify the CA certificate with nats-ca")
+	refused(t, Access{URL: s.URL(), CA: otherCA}, "specify the CA certificate with nats-ca")
+	refused(t, Access{URL: s.URL(), CA: ca}, "specify one with nats-cert")
 	allowed(t, Access{URL: s.URL(), CA: ca, Cert: cert, Key: key})
-	refused(t, Access{URL: serve(t).URL(), CA: ca}, "does not speak TLS")
+	refused(t, Access{URL: serve(t).URL(), CA: ca}, "does not support TLS")
 }
 
 func TestNKeyIsRequired(t *testing.T) {
@@ -203,7 +203,7 @@ func TestCredentialsFileIsRequired(t *testing.T) {
 func TestErrorsNameTheRemedy(t *testing.T) {
 	t.Parallel()
 	refused(t, Access{}, "URL of the NATS server is missing")
-	refused(t, Access{URL: "nats://127.0.0.1:1"}, "start one with nats-server -js, or with eddy worker")
+	refused(t, Access{URL: "nats://127.0.0.1:1"}, "start one with nats-server -js or eddy worker")
 	refused(t, Access{URL: foreign(t, server.Options{})}, "has JetStream disabled: start it with nats-server -js")
 	refused(t, Access{URL: "nats://127.0.0.1:1", NKey: "/nowhere"}, "expected the seed of a user")
 	s := serve(t)

@@ -110,7 +110,7 @@ func (s *Server) start(program *exec.Cmd, c config.Server) error {
 	rest, _ := io.ReadAll(output)
 	s.stop()
 	if said == "" {
-		return fmt.Errorf("%s said nothing: %w", program.Path, errors.Join(failed, err))
+		return fmt.Errorf("%s printed no output: %w", program.Path, errors.Join(failed, err))
 	}
 	return errors.New(strings.TrimSpace(said + string(rest)))
 }

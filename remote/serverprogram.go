@@ -33,7 +33,7 @@ func serverProgram() (string, error) {
 	}
 	source := sourceDir(filepath.Dir(self))
 	if source == "" {
-		return "", setting.Errorf("the NATS server is a program of its own, %s, which must be beside %s: build it in Eddy's source with go build -o %s ./remote/%s; or name a server that runs with {nats}",
+		return "", setting.Errorf("the NATS server is a separate program, %s, which must be next to %s: build it in Eddy's source with go build -o %s ./remote/%s, or specify a running server with {nats}",
 			name, self, filepath.Dir(self), serverName)
 	}
 	return builtServer(source, name)
@@ -60,12 +60,12 @@ func builtServer(source, name string) (string, error) {
 	if isFile(path) {
 		return path, nil
 	}
-	fmt.Fprintln(os.Stderr, "building the NATS server, once: this can take half a minute")
+	fmt.Fprintln(os.Stderr, "building the NATS server for the first time; this can take half a minute")
 	fresh := fmt.Sprintf("%s.%d", path, os.Getpid())
 	build := exec.Command("go", "build", "-o", fresh, "./remote/"+serverName)
 	build.Dir = source
 	if said, err := build.CombinedOutput(); err != nil {
-		return "", setting.Errorf("the NATS server cannot be built in %s: %w; name one that runs with {nats}\n%s", source, err, said)
+		return "", setting.Errorf("the NATS server cannot be built in %s: %w; specify a running server with {nats}\n%s", source, err, said)
 	}
 	return path, os.Rename(fresh, path)
 }

@@ -61,7 +61,7 @@ func (b *bridge) serveStore(ctx context.Context) {
 			return
 		}
 		if !b.conn.nc.IsConnected() {
-			b.reply(errorLine(m, maelstrom.TemporarilyUnavailable, b.conn.url+" is away"))
+			b.reply(errorLine(m, maelstrom.TemporarilyUnavailable, b.conn.url+" is unreachable"))
 			continue
 		}
 		if opened == nil {
@@ -136,7 +136,7 @@ func (k *store) serve(ctx context.Context, m wire.Message) []byte {
 		r, err = service.Parse(m.Body, "ts")
 	}
 	if err != nil {
-		return errorLine(m, maelstrom.NotSupported, fmt.Sprintf("%s has no such request: %v", m.Dest, err))
+		return errorLine(m, maelstrom.NotSupported, fmt.Sprintf("%s does not support this request: %v", m.Dest, err))
 	}
 	var reply []byte
 	if r.Kind == "ts" {

@@ -326,7 +326,7 @@ func TestInterruptedSweepIsResumed(t *testing.T) {
 			t.Errorf("job %d was done again, though its result was kept", job)
 		}
 	}
-	if _, err := ask(t, connect(t, s), o, got.id, nil, nil); err == nil || !strings.Contains(err.Error(), "does not know it") {
+	if _, err := ask(t, connect(t, s), o, got.id, nil, nil); err == nil || !strings.Contains(err.Error(), "has no such sweep") {
 		t.Errorf("an order that is over is resumed: %v", err)
 	}
 }
@@ -339,7 +339,7 @@ func TestAWorkerOfAnotherBuildRefusesByName(t *testing.T) {
 	other := &counting{done: make([]atomic.Int32, jobs)}
 	work(t, connect(t, s), "stranger", other, func(w *Worker) { w.Build = "fedcba9876543210" })
 	refused := false
-	want := "Worker stranger does not take part: the worker is build fedcba9876543210, the sweep was started by build 0123456789abcdef"
+	want := "Worker stranger is excluded: the worker runs build fedcba9876543210, but the sweep was started by build 0123456789abcdef"
 	got, err := ask(t, connect(t, s), NewSweep(testBuild, jobs, nil), "", nil, nil, func(text string) {
 		if !refused && strings.Contains(text, want) {
 			refused = true
@@ -423,7 +423,7 @@ func TestOnlyWorkersThatAcceptProgramsGetTheirSweeps(t *testing.T) {
 	o.Programs = true
 	started := false
 	got, err := ask(t, connect(t, s), o, "", nil, nil, func(text string) {
-		if strings.Contains(text, "careful does not take part: it does not run uploaded programs") && !started {
+		if strings.Contains(text, "careful is excluded: it does not run uploaded programs") && !started {
 			started = true
 			work(t, connect(t, s), "open", open, func(w *Worker) { w.Programs = true })
 		}

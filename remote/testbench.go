@@ -77,7 +77,7 @@ func (c *Conn) OpenBench(ctx context.Context, build string, log func(string)) (*
 		return nil, err
 	}
 	if len(b.workers) == 0 {
-		return nil, fmt.Errorf("no worker of this build replies: start one with eddy worker --nats %s", c.url)
+		return nil, fmt.Errorf("no worker with this build has replied: start one with eddy worker --nats %s", c.url)
 	}
 	go func() {
 		for {
@@ -115,7 +115,7 @@ func (b *Bench) findWorkers(ctx context.Context, log func(string)) error {
 			}
 			seen[p.ID] = true
 			if p.Build != b.build {
-				log(fmt.Sprintf("Worker %s does not take part: it is another build of Eddy (%s, this is %s): use the same binary on all machines.", p.Name, p.Build, b.build))
+				log(fmt.Sprintf("Worker %s is excluded: it runs a different build of Eddy (%s, this is %s): use the same binary on all machines.", p.Name, p.Build, b.build))
 				continue
 			}
 			b.workers = append(b.workers, p)
@@ -162,13 +162,13 @@ func (b *Bench) Start(number int, node string, work json.RawMessage) (*Process, 
 	var reply presence
 	switch {
 	case errors.Is(err, nats.ErrNoResponders):
-		err = fmt.Errorf("worker %s is gone", w.Name)
+		err = fmt.Errorf("worker %s has disconnected", w.Name)
 	case err != nil:
 		err = fmt.Errorf("worker %s does not reply: %w", w.Name, err)
 	case json.Unmarshal(m.Data, &reply) != nil:
-		err = fmt.Errorf("the reply of worker %s is not JSON", w.Name)
+		err = fmt.Errorf("the reply from worker %s is not JSON", w.Name)
 	case reply.Refusal != "":
-		err = fmt.Errorf("worker %s refuses: %s", w.Name, reply.Refusal)
+		err = fmt.Errorf("worker %s rejected the request: %s", w.Name, reply.Refusal)
 	}
 	if err != nil {
 		p.Release()

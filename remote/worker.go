@@ -151,7 +151,7 @@ func (w *worker) join(ctx context.Context, id string, n notice) *knownSweep {
 	k := &knownSweep{over: make(chan struct{})}
 	switch {
 	case n.Build != w.Build:
-		k.refusal = fmt.Errorf("the worker is build %s, the sweep was started by build %s: run the same program on all machines", w.Build, n.Build)
+		k.refusal = fmt.Errorf("the worker runs build %s, but the sweep was started by build %s: run the same program on all machines", w.Build, n.Build)
 	case n.Programs && !w.Programs:
 		k.refusal = errors.New("it does not run uploaded programs: start it with --allow-wasm")
 	default:
@@ -176,7 +176,7 @@ func (w *worker) join(ctx context.Context, id string, n notice) *knownSweep {
 			return k
 		}
 	}
-	w.Log(fmt.Sprintf("Sweep %s is refused: %v.", id, k.refusal))
+	w.Log(fmt.Sprintf("Rejected sweep %s: %v.", id, k.refusal))
 	return k
 }
 

@@ -177,7 +177,7 @@ func (c *Cluster) check() error {
 	}
 	switch {
 	case nodes != 1:
-		return fmt.Errorf("simtest: the Cluster needs one of Service, Start and Program, and has %d", nodes)
+		return fmt.Errorf("simtest: the Cluster must set exactly one of Service, Start and Program, but sets %d", nodes)
 	case c.Seeds < 0:
 		return fmt.Errorf("simtest: Seeds is %d: expected at least 1", c.Seeds)
 	}

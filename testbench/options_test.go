@@ -60,8 +60,8 @@ func TestWrongOptionsAreNamedWithValueAndWhatIsAllowed(t *testing.T) {
 	}{
 		{func(o *Options) { o.Workload = "paxos" }, "workload paxos: expected one of " + strings.Join(builtin.Workloads().Names(), ", ")},
 		{func(o *Options) { o.NodeCount = -1 }, "node-count -1: expected an integer from 1 to 100000"},
-		{func(o *Options) { o.NodeNames = []string{"5"} }, "nodes 5: expected names with commas between, such as n1,n2,n3: a number of nodes is node-count 5"},
-		{func(o *Options) { o.NodeNames = []string{"n1", "c2"} }, "nodes n1,c2: expected names with commas between, such as n1,n2,n3: c2 would be a client"},
+		{func(o *Options) { o.NodeNames = []string{"5"} }, "nodes 5: expected comma-separated names, such as n1,n2,n3: a number of nodes is node-count 5"},
+		{func(o *Options) { o.NodeNames = []string{"n1", "c2"} }, "nodes n1,c2: expected comma-separated names, such as n1,n2,n3: c2 would be a client"},
 		{func(o *Options) { o.NodeNames = []string{"n1", "lin-kv"} }, "lin-kv is a service"},
 		{func(o *Options) { o.NodeNames = []string{"n1", "n1"} }, "n1 appears twice"},
 		{func(o *Options) { o.NodeNames = []string{"n1", "../x"} }, `"../x" is not a valid name; use letters, digits, dots and dashes`},

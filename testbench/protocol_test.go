@@ -36,14 +36,14 @@ func TestLineAgainstTheProtocolIsAProblemAndDeafensTheNode(t *testing.T) {
 		name, line, text, expected string
 	}{
 		{"text for people", `received a read`, `not JSON: invalid character 'r'`, `stderr`},
-		{"empty line", ``, `the line is empty`, `one JSON object a line`},
-		{"half a line", `{"src":"n1","dest":`, `unexpected end`, `one JSON object a line`},
+		{"empty line", ``, `the line is empty`, `one JSON object per line`},
+		{"half a line", `{"src":"n1","dest":`, `unexpected end`, `one JSON object per line`},
 		{"list", `[1,2]`, `not an object`, `{"src"`},
 		{"no dest", `{"src":"n1","body":{}}`, `"dest" is missing`, `"dest": "n2"`},
 		{"no body", `{"src":"n1","dest":"n0"}`, `"body" is missing`, `"body"`},
 		{"body as text", `{"src":"n1","dest":"n0","body":"hi"}`, `"body" is "hi" where an object belongs`, `"body": {...}`},
 		{"field too many", `{"src":"n1","dest":"n0","body":{},"time":1}`, `"time" is not a field of a message`, `nothing else`},
-		{"numeric dest", `{"src":"n1","dest":0,"body":{}}`, `"dest" is 0 where a string belongs`, `"dest"`},
+		{"numeric dest", `{"src":"n1","dest":0,"body":{}}`, `"dest" is 0 instead of a string`, `"dest"`},
 		{"client that never was", `{"src":"n1","dest":"c999","body":{}}`, `client "c999", which does not exist`, `the request's "src" as its "dest"`},
 		{"client of the setup", `{"src":"n1","dest":"c1","body":{}}`, `client c1, which had already closed (clients wait 5s for a reply)`, `before the client's timeout`},
 		{"node that never was", `{"src":"n1","dest":"n7","body":{}}`, `sent a message to "n7", which does not exist`, `(n0 to n2)`},
@@ -149,8 +149,8 @@ func TestLateAnswerToALivingClientIsPassedOver(t *testing.T) {
 
 func TestMalformedReplyMakesTheOutcomeUnknownAndIsExplained(t *testing.T) {
 	cases := []struct{ fields, fault string }{
-		{`"type":"read_ok","messages":[],"count":0`, `"count" does not belong`},
-		{`"type":"read_ok","message":[]`, `"message" does not belong; "messages" is missing`},
+		{`"type":"read_ok","messages":[],"count":0`, `"count" is not an allowed field`},
+		{`"type":"read_ok","message":[]`, `"message" is not an allowed field; "messages" is missing`},
 		{`"type":"read_ok","messages":{}`, `"messages" is {}, not a list`},
 		{`"type":"read","messages":[]`, `"type" is "read"`},
 		{`"type":"read_ok","messages":[],"msg_id":"7"`, `"msg_id" is "7", not an integer`},

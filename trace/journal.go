@@ -67,7 +67,7 @@ func (r *Run) EachMessage(each func(m *Message) error) error {
 		j.free <- b
 	}
 	if j.failed == nil && !j.found && j.foreign != "" {
-		return fmt.Errorf("%s has no message. Its first line is %q: expected lines as eddy wrote them, such as %s", r.Messages, j.foreign, `{"time":0,"type":"send","id":0,"src":"c0","dest":"n0","body":{}}`)
+		return fmt.Errorf("%s contains no messages. Its first line is %q: expected lines in eddy's format, such as %s", r.Messages, j.foreign, `{"time":0,"type":"send","id":0,"src":"c0","dest":"n0","body":{}}`)
 	}
 	return j.failed
 }

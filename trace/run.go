@@ -61,7 +61,7 @@ func Open(paths ...string) (*Run, error) {
 		return nil, err
 	}
 	if len(r.Logs) == 0 && r.Messages == "" && r.History == "" {
-		return nil, fmt.Errorf("open a trace: there are neither logs nor %s in %s: expected the directory of a run", MessagesFile, strings.Join(paths, " "))
+		return nil, fmt.Errorf("open a trace: found neither logs nor %s in %s: expected the directory of a run", MessagesFile, strings.Join(paths, " "))
 	}
 	slices.SortFunc(r.Logs, CompareNames)
 	return r, r.findStart()
@@ -153,7 +153,7 @@ func (r *Run) find(dir string) error {
 		return fmt.Errorf("open a trace: read %s: %w", RunFile, err)
 	}
 	if says.Version > FormatVersion {
-		return fmt.Errorf("open a trace: %s has version %d of its format, and this program reads up to %d: use a newer one", RunFile, says.Version, FormatVersion)
+		return fmt.Errorf("open a trace: %s has format version %d, but this program reads only up to %d: use a newer eddy", RunFile, says.Version, FormatVersion)
 	}
 	r.Values = says.Values
 	if info, err := os.Stat(filepath.Join(r.Dir, RunFile)); err == nil && says.Engine == simulator {

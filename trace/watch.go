@@ -45,7 +45,7 @@ func Watch(paths ...string) (*Watcher, error) {
 		if err == nil {
 			w.changed = info.ModTime()
 		} else if len(r.Logs) == 0 {
-			return nil, fmt.Errorf("open a trace: there are neither logs nor %s in %s: expected the directory of a run",
+			return nil, fmt.Errorf("open a trace: found neither logs nor %s in %s: expected the directory of a run",
 				RunFile, paths[0])
 		}
 	}

@@ -29,7 +29,7 @@ type Config struct {
 	BatchBytes int           // maximum batch size; a single transaction or a full state may exceed it
 	QueueMax   int
 	Mailbox    int
-	Overflow   node.Overflow   // what a full mailbox does with a message
+	Overflow   node.Overflow   // overflow policy of a full mailbox
 	Journal    journal.Options // only Dir, SyncLatency and Bug are used
 	Bug        Bug             // enables a deliberate bug, to verify that tests detect it
 
@@ -52,17 +52,17 @@ const defaultInterval = 50 * time.Millisecond
 func (c *Config) Settings() setting.List {
 	return append(setting.List{
 		{Name: "strategy", Field: &c.Strategy, Default: Transactions, Choices: setting.Names(Transactions, Writes, Local)},
-		{Name: "interval", Field: &c.Interval, Default: defaultInterval, Help: "time between messages to a node"},
-		{Name: "ack-delay", Field: &c.AckDelay, Help: "how long an acknowledgement waits for a message to travel with", Default: setting.Rule("4 intervals", func() time.Duration {
+		{Name: "interval", Field: &c.Interval, Default: defaultInterval, Help: "interval between messages to a node"},
+		{Name: "ack-delay", Field: &c.AckDelay, Help: "how long an acknowledgement waits to be piggybacked on another message", Default: setting.Rule("4 intervals", func() time.Duration {
 			return 4 * c.Interval
 		})},
-		{Name: "retry", Field: &c.Retry, Help: "time until unacknowledged writes are sent again", Default: setting.Rule("1s plus {ack-delay}", func() time.Duration {
+		{Name: "retry", Field: &c.Retry, Help: "timeout before unacknowledged writes are retransmitted", Default: setting.Rule("1s plus {ack-delay}", func() time.Duration {
 			return time.Second + c.AckDelay
 		})},
-		{Name: "batch-bytes", Field: &c.BatchBytes, Default: 64 << 10, Help: "most bytes of writes in one message"},
-		{Name: "queue-max", Field: &c.QueueMax, Default: 1 << 16, Help: "transactions to queue for a silent node; if it misses more, it gets the whole state"},
-		{Name: "mailbox", Field: &c.Mailbox, Default: 256, Help: "messages that an actor's mailbox holds"},
-		{Name: "overflow", Field: &c.Overflow, Default: node.Reject, Choices: setting.Names(node.Reject, node.DropNewest, node.DropOldest), Help: "what a full mailbox does with a message"},
+		{Name: "batch-bytes", Field: &c.BatchBytes, Default: 64 << 10, Help: "maximum bytes of writes per message"},
+		{Name: "queue-max", Field: &c.QueueMax, Default: 1 << 16, Help: "number of transactions to queue for an unresponsive node; if it misses more, it receives the whole state"},
+		{Name: "mailbox", Field: &c.Mailbox, Default: 256, Help: "capacity of each actor's mailbox, in messages"},
+		{Name: "overflow", Field: &c.Overflow, Default: node.Reject, Choices: setting.Names(node.Reject, node.DropNewest, node.DropOldest), Help: "overflow policy of a full mailbox"},
 	}, journal.Settings(&c.Journal.Dir, &c.Journal.SyncLatency, "the registers")...)
 }
 
@@ -72,7 +72,7 @@ func (c Config) filled() (Config, error) {
 	err := c.Settings().Complete(func() error {
 		for _, s := range c.Settings()[1:4] { // interval, ack-delay and retry
 			if c.Strategy == Local && !s.IsZero() {
-				return setting.Errorf("{"+s.Name+"} %v with {strategy} local: nothing is ever sent", *s.Field.(*time.Duration))
+				return setting.Errorf("{"+s.Name+"} %v cannot be used with {strategy} local, which sends no messages", *s.Field.(*time.Duration))
 			}
 		}
 		return nil

@@ -23,13 +23,13 @@ func ParseMop(mop wire.Raw, change string) (Mop, error) {
 	var m Mop
 	var parts []wire.Raw
 	if err := wire.Unmarshal(mop, &parts); err != nil || len(parts) != 3 {
-		return m, malformed(`%.80s is no operation: expected ["r",key,null] or [%q,key,value]`, mop, change)
+		return m, malformed(`%.80s is not an operation: expected ["r",key,null] or [%q,key,value]`, mop, change)
 	}
 	if err := wire.Unmarshal(parts[0], &m.F); err != nil {
-		return m, malformed(`%.80s is no operation: expected "r" or %q at its start`, mop, change)
+		return m, malformed(`%.80s is not an operation: expected "r" or %q at its start`, mop, change)
 	}
 	if m.F != "r" && m.F != change {
-		return m, node.Errorf(maelstrom.NotSupported, "txn: %q is no operation of this service: expected r or %s", m.F, change)
+		return m, node.Errorf(maelstrom.NotSupported, "txn: %q is not an operation of this service: expected r or %s", m.F, change)
 	}
 	name, err := wire.Canonical(parts[1])
 	if err != nil {

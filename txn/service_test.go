@@ -32,7 +32,7 @@ func TestKeysAndValuesAreAnyJSON(t *testing.T) {
 func TestTransactionThatMakesNoSenseChangesNothing(t *testing.T) {
 	c := newCluster(t, Config{}, 1)
 	for _, wrong := range []struct{ txn, code, says string }{
-		{`[["w",1,2],["append",1,3]]`, `"code":10`, "no operation of this service"},
+		{`[["w",1,2],["append",1,3]]`, `"code":10`, "not an operation of this service"},
 		{`[["w",1,2],["r",1]]`, `"code":12`, "expected [\\\"r\\\",key,null] or [\\\"w\\\",key,value]"},
 		{`[["w",1,2],7]`, `"code":12`, "is no operation"},
 		{`[["w",1,2],[7,1,2]]`, `"code":12`, "expected \\\"r\\\" or \\\"w\\\" at its start"},
@@ -258,7 +258,7 @@ func TestStrategyThatMakesNoSenseIsRefused(t *testing.T) {
 	}{
 		{Config{Strategy: "raft"}, "strategy raft: unknown value"},
 		{Config{Interval: -1}, "interval -1ns"},
-		{Config{Strategy: Local, Interval: time.Second}, "interval 1s with strategy local"},
+		{Config{Strategy: Local, Interval: time.Second}, "interval 1s cannot be used with strategy local"},
 		{Config{QueueMax: -1}, "queue-max -1"},
 	} {
 		if err := c.config.Check(); err == nil || !strings.Contains(err.Error(), c.want) {

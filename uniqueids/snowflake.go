@@ -80,7 +80,7 @@ type pending struct {
 func serveSnowflakes(n *node.Node, config Config) error {
 	place := slices.Index(n.IDs(), n.ID())
 	if place >= nodesMax {
-		return setting.Errorf("{strategy} snowflake: %s is node %d, an id has room for %d", n.ID(), place+1, nodesMax)
+		return setting.Errorf("{strategy} snowflake: %s is node %d, but an ID supports only %d nodes", n.ID(), place+1, nodesMax)
 	}
 	if config.Bug == NoPlace {
 		place = 0
@@ -91,7 +91,7 @@ func serveSnowflakes(n *node.Node, config Config) error {
 	j, err := journal.Load[message](n, o, func(_ journal.Position, text []byte) error {
 		var r reservation
 		if err := json.Unmarshal(text, &r); err != nil || r.Until <= 0 {
-			return fmt.Errorf("%.80s is no reserved time", text)
+			return fmt.Errorf("%.80s is not a valid time reservation", text)
 		}
 		until = max(until, r.Until)
 		return nil

@@ -85,7 +85,7 @@ func (c *Config) Settings() setting.List {
 func (c Config) Check() error {
 	return c.Settings().Complete(func() error {
 		if c.Strategy == Counter && c.Journal.Dir != "" {
-			return setting.Errorf("{data} %s with {strategy} counter: each start draws a new random number, so there is nothing to keep", c.Journal.Dir)
+			return setting.Errorf("{data} %s cannot be used with {strategy} counter: it picks a new random number at each start, so it has nothing to persist", c.Journal.Dir)
 		}
 		return nil
 	})

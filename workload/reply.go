@@ -124,7 +124,7 @@ func (s Schema) Take(r Reply) (json.RawMessage, error) {
 				faults = append(faults, fmt.Sprintf("%q is %s, not an integer", name, jsontext.Abbreviate(value, 40)))
 			}
 		default:
-			faults = append(faults, fmt.Sprintf("%q does not belong", name))
+			faults = append(faults, fmt.Sprintf("%q is not an allowed field", name))
 		}
 	})
 	for _, name := range []string{"type", s.Field, "in_reply_to"} {

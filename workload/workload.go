@@ -192,35 +192,35 @@ func (w *Workload) Call(f string) *Call {
 
 // Validate returns an error if the workload is incomplete.
 func (w *Workload) Validate() error {
-	lacks := func(what string) error { return fmt.Errorf("workload %q lacks %s", w.Name, what) }
+	lacks := func(what string) error { return fmt.Errorf("workload %q is missing %s", w.Name, what) }
 	switch {
 	case w.Name == "":
 		return errors.New("a workload has no Name")
 	case len(w.Checker.Fs) == 0:
-		return lacks("operations: name in Checker.Fs what its clients do")
+		return lacks("operations: list its clients' operations in Checker.Fs")
 	case w.Checker.Check == nil:
-		return lacks("a checker: give it Checker.Check")
+		return lacks("a checker: set Checker.Check")
 	case w.NewGenerator == nil:
-		return lacks("a generator: give it NewGenerator")
+		return lacks("a generator: set NewGenerator")
 	case w.NewClient == nil && len(w.Calls) == 0:
-		return lacks("calls: say in Calls how each operation is done over the network, or give it NewClient")
+		return lacks("calls: describe each operation's request and reply in Calls, or set NewClient")
 	}
 	if !isName(w.Name) {
-		return fmt.Errorf("workload %q: a Name is lower-case letters, digits and hyphens, such as rate-limiter: it names commands and directories", w.Name)
+		return fmt.Errorf("workload %q: Name must consist of lower-case letters, digits and hyphens, such as rate-limiter, because it is used in commands and directory names", w.Name)
 	}
 	for _, c := range w.Calls {
 		switch {
 		case !slices.Contains(w.Checker.Fs, c.F):
-			return fmt.Errorf("workload %q has a call for %q, which Checker.Fs does not name", w.Name, c.F)
+			return fmt.Errorf("workload %q has a call for %q, which is not in Checker.Fs", w.Name, c.F)
 		case c.Reply.Type == "":
-			return fmt.Errorf("workload %q: the call for %q does not say of which type the reply is: give it Reply.Type, such as %q", w.Name, c.F, c.F+"_ok")
+			return fmt.Errorf("workload %q: the call for %q has no reply type: set Reply.Type, such as %q", w.Name, c.F, c.F+"_ok")
 		case c.Reply.Field != "" && c.Reply.Kind == nil:
-			return fmt.Errorf("workload %q: the call for %q does not say what the reply's field %q holds: give it Reply.Kind, such as workload.Any", w.Name, c.F, c.Reply.Field)
+			return fmt.Errorf("workload %q: the call for %q does not specify the kind of the reply field %q: set Reply.Kind, such as workload.Any", w.Name, c.F, c.Reply.Field)
 		}
 	}
 	for _, f := range w.Checker.Fs {
 		if w.NewClient == nil && !slices.ContainsFunc(w.Calls, func(c Call) bool { return c.F == f }) {
-			return fmt.Errorf("workload %q has an operation %q in Checker.Fs that is none of its Calls", w.Name, f)
+			return fmt.Errorf("workload %q has an operation %q in Checker.Fs that is missing from Calls", w.Name, f)
 		}
 	}
 	return nil
@@ -235,9 +235,9 @@ func isName(name string) bool {
 func (w *Workload) CheckInvocation(inv Invocation) error {
 	switch {
 	case !slices.Contains(w.Checker.Fs, inv.F):
-		return fmt.Errorf("the generator of workload %s made an operation %q, which is none of Checker.Fs: %s", w.Name, inv.F, strings.Join(w.Checker.Fs, ", "))
+		return fmt.Errorf("the generator of workload %s produced the operation %q, which is not in Checker.Fs: %s", w.Name, inv.F, strings.Join(w.Checker.Fs, ", "))
 	case inv.Value != nil && !json.Valid(inv.Value):
-		return fmt.Errorf("the generator of workload %s made an operation %q whose Value is not JSON: %s", w.Name, inv.F, jsontext.Abbreviate(inv.Value, 40))
+		return fmt.Errorf("the generator of workload %s produced an operation %q whose Value is not JSON: %s", w.Name, inv.F, jsontext.Abbreviate(inv.Value, 40))
 	}
 	return nil
 }

@@ -27,7 +27,7 @@ func (in *ingress) readInit(m wire.Message) (id string, nodes *roster, err error
 		return "", nil, err
 	}
 	if body.NodeID == "" {
-		return "", nil, fmt.Errorf("an id is empty")
+		return "", nil, fmt.Errorf("a node ID is empty")
 	}
 	if _, listed := nodes.place[body.NodeID]; !listed {
 		return "", nil, fmt.Errorf("node_ids does not contain the node_id %q", clip(body.NodeID))
@@ -48,7 +48,7 @@ func (in *ingress) initialise(m wire.Message) error {
 		in.node.log.Warn("received the same init again")
 		in.acknowledge(m)
 	default:
-		in.rejectInit(m, fmt.Errorf("this node is %s of %d already", in.node.id, len(in.node.nodes.ids)))
+		in.rejectInit(m, fmt.Errorf("this node is already initialised as %s of %d nodes", in.node.id, len(in.node.nodes.ids)))
 	}
 	return nil
 }
@@ -134,5 +134,5 @@ func (in *ingress) wait(m wire.Message) {
 		q.rejected = true
 		in.node.log.Warn("refused messages: too many wait for init", zap.Int("waiting", len(q.messages)), zap.Int("bytes", q.bytes))
 	}
-	in.reject(m, Errorf(maelstrom.TemporarilyUnavailable, "the node has received no init yet, and %d messages wait for it", len(q.messages)))
+	in.reject(m, Errorf(maelstrom.TemporarilyUnavailable, "the node has not received init yet, and %d messages are already waiting for it", len(q.messages)))
 }

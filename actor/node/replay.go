@@ -238,8 +238,8 @@ func (r *replayed) awaitDebugger() {
 	if next.Path != "" {
 		what = "lets actor " + next.Path + " handle " + next.Message
 	}
-	fmt.Fprintf(os.Stderr, "The replay is held before it %s. In another terminal, in the directory of the program:\n\n  dlv attach %d\n\n"+
-		"Set a breakpoint, such as: break main.go:31. Then: continue.\n", what, os.Getpid())
+	fmt.Fprintf(os.Stderr, "The replay is paused before it %s. Run this in another terminal, in the program's directory:\n\n  dlv attach %d\n\n"+
+		"Set a breakpoint (break main.go:31) and enter continue.\n", what, os.Getpid())
 	for !goroutine.Traced() {
 		time.Sleep(20 * time.Millisecond)
 	}

@@ -118,10 +118,10 @@ func (n *Node) checkRoute(typ string, shape error, zero bool, message reflect.Ty
 	case shape != nil:
 		panic(fmt.Sprintf("node: route %s: %v", typ, shape))
 	case taken || typ == "init":
-		panic("node: route " + typ + ": this type has a route already")
+		panic("node: route " + typ + ": this type already has a route")
 	case zero:
 		panic("node: route " + typ + ": the Ref is zero")
 	case message.Kind() != reflect.Interface && !message.Implements(reflect.TypeFor[actor.Refusable]()):
-		panic(fmt.Sprintf("node: route %s: %v has no method Refuse, so its sender would get no reply after a panic", typ, message))
+		panic(fmt.Sprintf("node: route %s: %v has no Refuse method, so its sender would get no reply after a panic", typ, message))
 	}
 }

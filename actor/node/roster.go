@@ -24,12 +24,12 @@ func readRoster(text wire.Raw) (*roster, error) {
 	place := make(map[string]int, len(list.IDs))
 	for i, id := range list.IDs {
 		if _, twice := place[id]; twice {
-			return nil, fmt.Errorf("node_ids contains an id twice")
+			return nil, fmt.Errorf("node_ids contains a duplicate ID")
 		}
 		place[id] = i
 	}
 	if _, empty := place[""]; empty {
-		return nil, fmt.Errorf("an id is empty")
+		return nil, fmt.Errorf("a node ID is empty")
 	}
 	return &roster{list.IDs, place}, nil
 }

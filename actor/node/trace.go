@@ -72,7 +72,7 @@ func traceOptionsFromEnv() TraceOptions {
 // Settings returns the command-line settings for the options.
 func (o *TraceOptions) Settings() setting.List {
 	return setting.List{
-		{Name: "trace", Field: &o.Mode, Default: TraceOff, Help: "what nodes record for eddy trace: off, messages (between nodes) or full (between actors too)"},
+		{Name: "trace", Field: &o.Mode, Default: TraceOff, Help: "trace level for eddy trace: off, messages (between nodes) or full (also between actors)"},
 		{Name: "trace-body", Field: &o.BodyMax, Default: TraceBodyMaxDefault, Help: "`bytes` of each message body to record", Refusal: "must be at least 1"},
 		{Name: "trace-sample", Field: &o.Sample, Default: 1, Help: "record one in `n` requests and ticks, with everything they cause", Refusal: "must be at least 1"},
 	}

@@ -36,7 +36,7 @@ func (r *eddy) spawn(capacity int, handle func(*message)) address {
 type eddyActor func(*message)
 
 func (handle eddyActor) Receive(_ *actor.Context[*message], m *message) {
-	if m != nil { // stop sends nil to see whether the actor has ended
+	if m != nil { // stop sends nil to see whether the actor has stopped
 		handle(m)
 	}
 }

@@ -15,7 +15,7 @@ import (
 // Broadcast returns the broadcast service, which delivers every value to every node.
 func Broadcast() service.Service {
 	return service.Service{
-		Workload: broadcast.New(), Short: "Gets every value to every node",
+		Workload: broadcast.New(), Short: "Delivers every value to every node",
 		Long: help("broadcast"), Flags: gossipFlags(gossip.Broadcast, gossip.Config.Check),
 		Bugs: gossipBugs, Hunt: gossipHunt, Search: gossipSearch,
 		Best: map[string]service.Strategy{
@@ -28,7 +28,7 @@ func Broadcast() service.Service {
 // GSet returns the g-set service, an eventually consistent grow-only set.
 func GSet() service.Service {
 	return service.Service{
-		Workload: gset.New(), Short: "A set that only grows, the same on every node in the end",
+		Workload: gset.New(), Short: "An eventually consistent grow-only set",
 		Long: help("broadcast"), Flags: gossipFlags(gossip.GSet, gossip.CheckGSet),
 		Bugs: gossipBugs, Hunt: gossipHunt, Search: gossipSearch,
 	}

@@ -39,7 +39,7 @@ func configFlags(flags *pflag.FlagSet, c configuration) (check func() error) {
 	for _, s := range all {
 		service.DeclareFlag(flags, s)
 	}
-	flags.VisitAll(func(f *pflag.Flag) { f.Hidden = f.Hidden || strings.HasPrefix(f.Usage, "without effect") })
+	flags.VisitAll(func(f *pflag.Flag) { f.Hidden = f.Hidden || strings.HasPrefix(f.Usage, "has no effect") })
 	flags.SetNormalizeFunc(currentName)
 	return func() error {
 		wrong := []error{c.Check()}

@@ -11,7 +11,7 @@ import (
 // TxnRWRegister returns the txn-rw-register service, which runs totally available transactions on registers.
 func TxnRWRegister() service.Service {
 	return service.Service{
-		Workload: rwregister.New(), Short: "Transactions on registers, available in any partition",
+		Workload: rwregister.New(), Short: "Transactions on registers, available during partitions",
 		Long: help("txn-rw-register"), Flags: txnFlags, Bugs: txnBugs, Hunt: txnHunt, Search: []string{"strategy=transactions,writes", "interval=10ms..1s"},
 	}
 }

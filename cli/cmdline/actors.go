@@ -26,7 +26,7 @@ func declareActorFlags(flags *pflag.FlagSet) *actorFlags {
 		flags.IntVar(&f.mailbox, "mailbox", 0, "capacity of every actor's mailbox, in messages (default: each actor's own)")
 	}
 	if flags.Lookup("overflow") == nil {
-		flags.StringVar(&f.overflow, "overflow", "", "what every full mailbox does: reject, drop-newest or drop-oldest (default: each actor's own)")
+		flags.StringVar(&f.overflow, "overflow", "", "overflow policy of every mailbox: reject, drop-newest or drop-oldest (default: each actor's own)")
 	}
 	return f
 }

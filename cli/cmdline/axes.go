@@ -35,7 +35,7 @@ func (a Axes) Set(text string) error {
 	if low, high, isRange := strings.Cut(values, ".."); isRange {
 		between, ok := sweep.Between(low, high)
 		if !ok {
-			return fmt.Errorf("%q: expected two positive numbers or times around the dots, such as interval=50ms..1s", text)
+			return fmt.Errorf("%q: expected a range of two positive numbers or durations, such as interval=50ms..1s", text)
 		}
 		values = strings.Join(between, ",")
 	}
@@ -147,14 +147,14 @@ func PlaceAxes(services Services, workloads workload.Workloads, of *testbench.Op
 			return nil, fmt.Errorf("--vary-test %s: this is not a test flag that can vary%s", a.Flag, hint)
 		case of.Bin != "" && !slices.Contains(notVaried, a.Flag): // a flag of the program
 			if near := suggest.Misspelt(a.Flag, FlagNames(Without(test, notVaried))); near != "" {
-				return nil, fmt.Errorf("--vary %s: did you mean the test flag %s? A flag --%s of %s itself is given as --config '--%s %s'", a.Flag, near, a.Flag, of.Bin, a.Flag, a.Values[0])
+				return nil, fmt.Errorf("--vary %s: did you mean the test flag %s? To set the strategy flag --%s of %s, use --config '--%s %s'", a.Flag, near, a.Flag, of.Bin, a.Flag, a.Values[0])
 			}
 		default:
 			return nil, fmt.Errorf("--vary %s: this is neither a strategy flag of %s nor a test flag that can vary; the strategy flags are %s",
 				a.Flag, of.Workload, strings.Join(FlagNames(strategy.Set), ", "))
 		}
 		if slices.ContainsFunc(placed, func(b sweep.Axis) bool { return b.Flag == a.Flag && b.OfTest == a.OfTest }) {
-			return nil, fmt.Errorf("--vary %s appears twice: give all its values at once", a.Flag)
+			return nil, fmt.Errorf("--vary %s appears twice: list all its values in one flag", a.Flag)
 		}
 		placed = append(placed, a)
 	}

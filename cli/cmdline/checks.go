@@ -86,13 +86,13 @@ func CheckDashes(args []string) error {
 func CheckProcesses(o *testbench.Options) error {
 	switch {
 	case o.ServiceTime != 0:
-		return errors.New("--service-time works in eddy sim only: real processes take the time they take")
+		return errors.New("--service-time works only in eddy sim: it cannot change how long real handlers take")
 	case len(o.Actions) > 0:
-		return errors.New("--actions works in eddy sim only: a run of processes does not repeat the moments that they name")
+		return errors.New("--actions works only in eddy sim: the timing of real processes is not reproducible")
 	case o.Preempt != 0 || o.IndependentStreams || len(o.Branches) > 0:
-		return errors.New("--preempt, --apart and --branch work in eddy sim only: the bench cannot choose the order of messages between processes")
+		return errors.New("--preempt, --apart and --branch work only in eddy sim: the test bench cannot control the order of messages between processes")
 	case o.Ordered() || len(o.Order) > 0:
-		return errors.New("--operations and --order work in eddy sim only: the bench cannot choose the order of messages between processes")
+		return errors.New("--operations and --order work only in eddy sim: the test bench cannot control the order of messages between processes")
 	}
 	return overrides.CheckLive(o.Overrides)
 }

@@ -25,11 +25,11 @@ func ParseHold(text string, o *testbench.Options) (h guest.Hold, err error) {
 	case !slices.Contains(o.Nodes(), node):
 		return h, fmt.Errorf("--debug %s: there is no such node; choose from %s", text, strings.Join(o.Nodes(), ", "))
 	case o.Bin == "" || o.WASM:
-		return h, fmt.Errorf("--debug %s: a debugger attaches to programs of --bin, without --wasm", text)
+		return h, fmt.Errorf("--debug %s: debugging requires --bin, and does not work with --wasm", text)
 	}
 	h.Say = func(command string) {
-		fmt.Fprintf(os.Stderr, "%s is held at %.3f s, and the cluster with it. In another terminal, in the directory of the program:\n\n  %s\n\n"+
-			"Set a breakpoint, such as: break main.go:31. Then: continue. The run ends after: exit, without killing the process.\n", h.Node, h.At.Seconds(), command)
+		fmt.Fprintf(os.Stderr, "%s and the rest of the cluster are paused at %.3f s. Run this in another terminal, in the program's directory:\n\n  %s\n\n"+
+			"Set a breakpoint (break main.go:31) and enter continue. To finish the run, enter exit and do not kill the process.\n", h.Node, h.At.Seconds(), command)
 	}
 	return h, nil
 }

@@ -20,9 +20,9 @@ func CheckValues(flags *pflag.FlagSet, o *testbench.Options) error {
 	case flags.Changed("node-count") && o.NodeCount == 0:
 		return fmt.Errorf("--node-count 0: expected an integer from 1 to %d", testbench.NodesMax)
 	case flags.Changed("nodes") && flags.Changed("node-count"):
-		return fmt.Errorf("--nodes %s with --node-count %d: give the names of nodes or their number; a challenge gives the number", strings.Join(o.NodeNames, ","), o.NodeCount)
+		return fmt.Errorf("--nodes %s cannot be used with --node-count %d: specify either the names or the count (a challenge sets the count)", strings.Join(o.NodeNames, ","), o.NodeCount)
 	case flags.Changed("nodes") && len(o.NodeNames) == 0:
-		return fmt.Errorf(`--nodes "": expected names with commas between, such as n1,n2,n3`)
+		return fmt.Errorf(`--nodes "": expected comma-separated names, such as n1,n2,n3`)
 	case flags.Changed("test-count") && count < 1:
 		return fmt.Errorf("--test-count %d: expected an integer of at least 1", count)
 	case flags.Changed("key-count") && o.Operations.KeyCount == 0:
@@ -64,9 +64,9 @@ func Growing(o *testbench.Options) []string {
 	}
 	the := "The"
 	if w.Checker.Lists {
-		the = "If the nodes return their values in another order each time, as from a hash map, the"
+		the = "If the nodes return their values in a different order each time, as a hash map does, the"
 	}
-	return []string{fmt.Sprintf("%s history of this run needs about %.0f GiB of memory, and as much of the disk: each of its reads returns all values. With half of the --rate or --time-limit it needs a quarter.",
+	return []string{fmt.Sprintf("%s history of this run needs about %.0f GiB of memory and as much disk space, because each read returns all values. Halving --rate or --time-limit reduces this to a quarter.",
 		the, math.Ceil(size/(1<<30)))}
 }
 
@@ -97,9 +97,9 @@ func unusedByWorkload(all workload.Workloads, flags *pflag.FlagSet, w *workload.
 				users = append(users, all[i].Name)
 			}
 		}
-		text := fmt.Sprintf("--%s does nothing for the workload %s", f.Name, w.Name)
+		text := fmt.Sprintf("--%s has no effect on the workload %s", f.Name, w.Name)
 		if len(users) > 0 {
-			text += "; it is for " + strings.Join(users, ", ")
+			text += "; it applies to " + strings.Join(users, ", ")
 		}
 		unused = append(unused, text+".")
 	})
@@ -113,7 +113,7 @@ func UnusedOfFaults(o *testbench.Options, asked []string, given func(flag string
 	if o.Ordered() {
 		for _, name := range ineffective {
 			if given(name) {
-				unused = append(unused, fmt.Sprintf("--%s does nothing in an ordered run (--operations, --search exhaustive). Faults there are steps, which --nemesis allows: %s.",
+				unused = append(unused, fmt.Sprintf("--%s has no effect with --operations or --search exhaustive. In such runs, faults are single steps that --nemesis enables: %s.",
 					name, strings.Join(testbench.OrderedFaults(), ", ")))
 			}
 		}
@@ -121,7 +121,7 @@ func UnusedOfFaults(o *testbench.Options, asked []string, given func(flag string
 	for _, f := range o.Faults.All() {
 		for _, s := range f.Settings {
 			if given(s.Name) && !slices.Contains(asked, f.Name) && !(o.Ordered() && slices.Contains(ineffective, s.Name)) {
-				unused = append(unused, fmt.Sprintf("--%s does nothing without --nemesis %s.", s.Name, f.Name))
+				unused = append(unused, fmt.Sprintf("--%s has no effect without --nemesis %s.", s.Name, f.Name))
 			}
 		}
 	}

@@ -48,10 +48,10 @@ func ParseMaelstromTest(all workload.Workloads, args []string) (*MaelstromTest, 
 		o.Workload = defaultMaelstromWorkload
 	}
 	flags.StringVarP(&o.Workload, "workload", "w", o.Workload, "`workload` to run: "+strings.Join(all.Names(), ", "))
-	flags.IntVar(&t.Count, "test-count", 1, "number of runs; the first that fails is the last")
-	flags.BoolVarP(&t.Help, "help", "h", false, "print this text")
+	flags.IntVar(&t.Count, "test-count", 1, "number of runs; stops at the first failure")
+	flags.BoolVarP(&t.Help, "help", "h", false, "print this help")
 	each := flags.StringArrayP("node", "n", nil, "`name` of a node; repeatable")
-	file := flags.String("nodes-file", "", "`file` with a name of a node on each line")
+	file := flags.String("nodes-file", "", "`file` with one node name per line")
 	for _, f := range withoutJVM {
 		if f.bool {
 			flags.Bool(f.name, false, "")
@@ -76,11 +76,11 @@ func ParseMaelstromTest(all workload.Workloads, args []string) (*MaelstromTest, 
 	case err != nil:
 		var unknown *pflag.NotExistError
 		if err = ExplainUnknown(err, flags); errors.As(err, &unknown) && !strings.HasSuffix(err.Error(), "?") {
-			err = fmt.Errorf("%w; flags of the node come after --", err)
+			err = fmt.Errorf("%w; put the node's flags after --", err)
 		}
 		return t, err
 	case o.Bin == "":
-		return t, errors.New("--bin is missing: it names the program of a node, such as --bin ./node")
+		return t, errors.New("--bin is missing: specify the node's program, such as --bin ./node")
 	case !slices.Contains(all.Names(), o.Workload):
 		return t, fmt.Errorf("-w %s: there is no such workload%s", o.Workload, suggest.Among(o.Workload, all.Names()))
 	}
@@ -99,7 +99,7 @@ func ParseMaelstromTest(all workload.Workloads, args []string) (*MaelstromTest, 
 	t.skipRecovery()
 	t.Warnings = append(t.unusedWithoutJVM(), Unused(all, flags, o)...)
 	if err := CheckDashes(args); err != nil {
-		t.Warnings = append(t.Warnings, err.Error()+". As in Maelstrom, it goes to the node.")
+		t.Warnings = append(t.Warnings, err.Error()+". As in Maelstrom, it is passed to the node.")
 	}
 	return t, nil
 }
@@ -156,7 +156,7 @@ func (t *MaelstromTest) unusedWithoutJVM() []string {
 	if len(given) == 0 {
 		return nil
 	}
-	return []string{strings.Join(given, ", ") + " has no effect: there is no SSH, no database and no JVM."}
+	return []string{strings.Join(given, ", ") + " has no effect: Eddy does not use SSH, a database or a JVM."}
 }
 
 // lastList is a flag with a list that replaces that of an earlier one, as in Maelstrom.

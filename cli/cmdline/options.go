@@ -111,7 +111,7 @@ func ParseGiven(all workload.Workloads, args []string) (o testbench.Options, nod
 
 func parse(all workload.Workloads, args []string) (o testbench.Options, nodeArgs []string, flags *pflag.FlagSet, err error) {
 	if len(args) == 0 {
-		return o, nil, nil, errors.New("the arguments name no workload")
+		return o, nil, nil, errors.New("the arguments do not specify a workload")
 	}
 	o = testbench.Defaults(all)
 	flags = NewFlagSet("sim")

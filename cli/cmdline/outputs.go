@@ -24,7 +24,7 @@ func TryOutputs(flags *pflag.FlagSet, names ...string) error {
 			continue
 		}
 		if other := flagOf[filepath.Clean(path)]; other != "" {
-			return fmt.Errorf("--%s %s: --%s writes there, too; name another file", name, path, other)
+			return fmt.Errorf("--%s %s: --%s writes to the same file; choose another one", name, path, other)
 		}
 		flagOf[filepath.Clean(path)] = name
 		if path == ToStdout {

@@ -57,7 +57,7 @@ func (all Services) Named(name string) (service.Service, error) {
 func (all Services) Strategy(workload string) (Strategy, error) {
 	s, err := all.Named(workload)
 	if err != nil {
-		return Strategy{}, fmt.Errorf("%w; --bin names a program instead", err)
+		return Strategy{}, fmt.Errorf("%w; to run your own program, use --bin", err)
 	}
 	return DeclareStrategy(NewFlagSet("serve "+workload), s), nil
 }

@@ -34,10 +34,10 @@ func ExplainUnknown(err error, flags *pflag.FlagSet) error {
 var expected = map[string]string{
 	"int":      "a whole number, such as 5",
 	"int64":    "a whole number, such as 5",
-	"uint64":   "a whole number that is not negative, such as 5",
+	"uint64":   "a non-negative whole number, such as 5",
 	"float64":  "a number, such as 0.5",
 	"bool":     "true or false",
-	"duration": "a time with its unit, such as 5s or 200ms",
+	"duration": "a duration with a unit, such as 5s or 200ms",
 }
 
 // ExplainInvalid turns the error of an invalid value into one that says what the flag expects.

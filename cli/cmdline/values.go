@@ -44,13 +44,13 @@ const secondsEnd = 1e9
 func Seconds(to *time.Duration) pflag.Value {
 	return value[time.Duration]{to, "seconds", func(text string) (time.Duration, error) {
 		if n, err := strconv.ParseFloat(text, 64); err == nil && n >= secondsEnd {
-			return 0, fmt.Errorf("%s seconds are too many: expected fewer than %d", text, int(secondsEnd))
+			return 0, fmt.Errorf("%s seconds is too long: expected less than %d", text, int(secondsEnd))
 		} else if err == nil && n >= 0 {
 			return time.Duration(math.Round(n * float64(time.Second))), nil
 		}
 		d, err := time.ParseDuration(text)
 		if err != nil || d < 0 {
-			return 0, fmt.Errorf("%q is no time: write a number of seconds, such as 20", text)
+			return 0, fmt.Errorf("%q is not a valid duration: expected a number of seconds, such as 20", text)
 		}
 		return d, nil
 	}, func(d time.Duration) string { return strconv.FormatFloat(d.Seconds(), 'g', -1, 64) }}
@@ -64,7 +64,7 @@ func Milliseconds(to *int64) pflag.Value {
 		}
 		d, err := time.ParseDuration(text)
 		if err != nil || d%time.Millisecond != 0 {
-			return 0, fmt.Errorf("%q is no latency: write a whole number of milliseconds, such as 100", text)
+			return 0, fmt.Errorf("%q is not a valid latency: expected a whole number of milliseconds, such as 100", text)
 		}
 		return d.Milliseconds(), nil
 	}, func(ms int64) string { return strconv.FormatInt(ms, 10) }}
@@ -74,7 +74,7 @@ func mebibytes(to *int64) pflag.Value {
 	return value[int64]{to, "MiB", func(text string) (int64, error) {
 		n, err := strconv.ParseInt(text, 10, 64)
 		if err != nil || n < 0 || n > 1<<40 {
-			return 0, fmt.Errorf("%q is no size: write a whole number of MiB, such as 512, or 0 for no bound", text)
+			return 0, fmt.Errorf("%q is not a valid size: expected a whole number of MiB, such as 512, or 0 for no limit", text)
 		}
 		return n << 20, nil
 	}, func(bytes int64) string { return strconv.FormatInt(bytes>>20, 10) }}

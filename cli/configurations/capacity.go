@@ -36,12 +36,12 @@ func ParseCapacity(goal string) (*Capacity, error) {
 		to := bounds[strings.TrimPrefix(strings.TrimSpace(name), "request-")]
 		d, err := time.ParseDuration(strings.ReplaceAll(strings.TrimPrefix(limit, "="), " ", ""))
 		if to == nil || err != nil || d <= 0 {
-			return nil, fmt.Errorf("%s: the goal throughput takes bounds on the median, p99 or max of request latencies, such as p99 < 20ms", strings.TrimSpace(part))
+			return nil, fmt.Errorf("%s: the throughput goal accepts bounds on the median, p99 or max request latency, such as p99 < 20ms", strings.TrimSpace(part))
 		}
 		*to = d
 	}
 	if *c == (Capacity{}) {
-		return nil, fmt.Errorf("%s: without a bound any rate would do; add one, as in 'throughput, p99 < 20ms'", goal)
+		return nil, fmt.Errorf("%s: the throughput goal needs a latency bound, as in 'throughput, p99 < 20ms'", goal)
 	}
 	return c, nil
 }
@@ -131,7 +131,7 @@ func (s *capacitySearch) find(seed uint64, interrupts <-chan os.Signal) testbenc
 		step = min(step*step, stepFirst)
 	}
 	if s.limit, s.generator = s.limitOf(&broken); low == 0 {
-		broken.Err = fmt.Errorf("the bound breaks even at %d operations per second: %s", rateMin, s.limit)
+		broken.Err = fmt.Errorf("the bound is exceeded even at %d operations per second: %s", rateMin, s.limit)
 		return broken
 	}
 	s.previous = low
@@ -165,9 +165,9 @@ func (s *capacitySearch) limitOf(out *testbench.Outcome) (limit string, generato
 	a, l, late := out.Run.Actors, out.Run.Load, max(out.Run.Late.P99, out.Run.Delivery.P99)
 	switch {
 	case l == nil:
-		return "the load generator, which offers no higher rate", true
+		return "the load generator, which cannot generate a higher rate", true
 	case a.Refused > 0 && l.Unserved > 0:
-		return fmt.Sprintf("full mailboxes, which rejected %d messages, above all that of %s", a.Refused, a.Rejecting), false
+		return fmt.Sprintf("full mailboxes, which rejected %d messages, most often at %s", a.Refused, a.Rejecting), false
 	case a.BusyShare >= saturated || a.BusyShare >= 0.5 && a.BusyShare > l.GeneratorBusy:
 		return fmt.Sprintf("actor %s, which was busy %.0f %% of the time", a.Hottest, 100*a.BusyShare), false
 	case l.OtherCPU > disturbed:
@@ -182,7 +182,7 @@ func (s *capacitySearch) limitOf(out *testbench.Outcome) (limit string, generato
 	case late > s.goal.tightest()/2:
 		return fmt.Sprintf("the load generator, which was up to %v late because the machine was busy", late.Round(time.Millisecond)), true
 	case a.Hottest == "":
-		return "not known, because the nodes log no metrics", false
+		return "unknown, because the nodes log no metrics", false
 	}
 	return fmt.Sprintf("no single actor; the busiest, %s, was busy %.0f %% of the time", a.Hottest, 100*a.BusyShare), false
 }

@@ -45,7 +45,7 @@ func lostValue() play.Lesson {
 	return lesson("lost-value", scene("broadcast", "5", "5", "100", "10", "--strategy", "flood", "--ack", "none", "--topology", "line"), 1, func(p *play.Played) (bool, string) {
 		switch {
 		case p.Count(action.DoCut) == 0:
-			return false, "Cut a link while values travel."
+			return false, "Cut a link while values are in flight."
 		case p.Count(action.DoCut) > 1 || p.Count(action.DoKill, action.DoDrop, action.DoLose, action.DoDeafen) > 0:
 			return false, "Use a single cut, and nothing else that loses messages."
 		case p.Verdict.Valid != "false" || len(p.Verdict.Lost) == 0:
@@ -144,7 +144,7 @@ func staleLeader() play.Lesson {
 		case !two:
 			return false, "There is never more than one leader yet: pause it until the others have elected another."
 		case p.Verdict.Valid != "true":
-			return false, "There were two leaders, but the verdict is not valid: resume or heal what you paused or cut, so that the cluster answers again."
+			return false, "There were two leaders, but the verdict is not valid: resume or heal what you paused or cut, so that the cluster replies again."
 		}
 		return true, ""
 	})
@@ -158,7 +158,7 @@ func blindWrite() play.Lesson {
 		case p.Count(action.DoDrop) > 1 || p.Count(action.DoCut, action.DoKill, action.DoLose, action.DoTwice) > 0:
 			return false, "Drop one message, and break nothing else."
 		case p.Verdict.Valid != "false":
-			return false, "The sum is right: that message was not missed. Drop the reply to a cas."
+			return false, "The sum is correct, so losing that message did no harm. Drop the reply to a cas."
 		}
 		return true, ""
 	})
@@ -172,7 +172,7 @@ func lostWrite() play.Lesson {
 		case p.Count(action.DoAsk) < 2:
 			return false, "Ask two nodes to send to the same key."
 		case p.Verdict.Valid != "false":
-			return false, "Each write is there: ask the second node before the first has its answer."
+			return false, "No write was lost: send the second request before the first node gets its reply."
 		}
 		return true, ""
 	})

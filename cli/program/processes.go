@@ -19,7 +19,7 @@ func (p *Program) ServeItself(o *testbench.Options, flags []string) (nodes cmdli
 	}
 	self, err := os.Executable()
 	if err != nil {
-		return nodes, fmt.Errorf("find the program of the nodes: %w", err)
+		return nodes, fmt.Errorf("find the node program: %w", err)
 	}
 	o.Bin, o.Args = self, append([]string{"serve", o.Workload}, flags...)
 	if nodes.Data != "" { // Maelstrom runs nodes in another directory
@@ -40,7 +40,7 @@ func CheckUnused(data string) error {
 	if err != nil || len(found) == 0 {
 		return err
 	}
-	return fmt.Errorf("--data %s has the journals of an earlier run, and a test must begin without data. Name a new directory", data)
+	return fmt.Errorf("--data %s contains journals from an earlier run, but a test must start without data. Use a new directory", data)
 }
 
 // RunWASIName is the name of the hidden command that runs a program built for WASI as a node in real time.
@@ -58,7 +58,7 @@ func WASICommand(path string, args []string) (bin string, all []string, err erro
 	}
 	self, err := os.Executable()
 	if err != nil {
-		return "", nil, fmt.Errorf("find the program of the nodes: %w", err)
+		return "", nil, fmt.Errorf("find the node program: %w", err)
 	}
 	if path, err = filepath.Abs(path); err != nil {
 		return "", nil, err

@@ -40,14 +40,14 @@ func (p *Program) SimulationWith(o testbench.Options, nodeArgs []string, meta re
 	}
 	meta.Warnings = slices.Concat(meta.Warnings, warnings)
 	if len(o.Overrides) > 0 {
-		return sim.Simulation{}, errors.New("--actor with --bin: the simulator cannot reach the actors inside a program. Use the command sim of that program, or eddy test")
+		return sim.Simulation{}, errors.New("--actor cannot be used with --bin: the simulator cannot reach the actors inside a program. Use that program's own sim command, or eddy test")
 	}
 	loaded, err := load(o.Bin, programs.Build{WASM: o.WASM, Build: native.Build{Race: o.Race}})
 	switch {
 	case err != nil:
 		return sim.Simulation{}, fmt.Errorf("--bin %w", err)
 	case loaded.HaveWASM() && slices.Contains(o.Nemesis, nemesis.FaultDisk):
-		return sim.Simulation{}, fmt.Errorf("--nemesis %s with a WebAssembly program: its disk cannot fail; name the directory of a Go package, without --wasm", nemesis.FaultDisk)
+		return sim.Simulation{}, fmt.Errorf("--nemesis %s does not support WebAssembly programs; specify the directory of a Go package, without --wasm", nemesis.FaultDisk)
 	}
 	return sim.Simulation{NodeArgs: nodeArgs, Meta: meta, Written: cmdline.Written(Name()), Programs: loaded}.With(o), nil
 }
@@ -59,13 +59,13 @@ func (p *Program) StoredSimulation(dir string) (sim.Simulation, error) {
 	case err != nil:
 		return sim.Simulation{}, err
 	case !ok:
-		return sim.Simulation{}, fmt.Errorf("%s is not a run, or an older version made it: name the directory of a failed run of eddy sim", dir)
+		return sim.Simulation{}, fmt.Errorf("%s is not a run, or was written by an older version: specify the directory of a failed run of eddy sim", dir)
 	case len(made.Again) == 0:
-		return sim.Simulation{}, fmt.Errorf("%s was made on %s: eddy cause can repeat runs of eddy sim only", dir, cmp.Or(made.Engine, "another engine"))
+		return sim.Simulation{}, fmt.Errorf("%s ran on %s: eddy cause can reproduce only runs of eddy sim", dir, cmp.Or(made.Engine, "another engine"))
 	}
 	o, nodeArgs, err := cmdline.Parse(p.Workloads, made.Again)
 	if err != nil {
-		return sim.Simulation{}, fmt.Errorf("%s was made by %s, which this version cannot repeat: %w", dir, cmdline.Shell(made.Again), err)
+		return sim.Simulation{}, fmt.Errorf("%s was produced by %s, and this version cannot reproduce it: %w", dir, cmdline.Shell(made.Again), err)
 	}
 	if _, err := os.Stat(filepath.Join(dir, sim.RepeatFile)); err != nil && o.Bin != "" {
 		o.WASM = true // every program was one when this run was made
@@ -74,7 +74,7 @@ func (p *Program) StoredSimulation(dir string) (sim.Simulation, error) {
 }
 
 // ErrOtherRun says that a stored run cannot be made again.
-var ErrOtherRun = errors.New("the simulator of this version makes another run of this seed")
+var ErrOtherRun = errors.New("this version of the simulator gives a different run for the same seed")
 
 // CheckSame returns [ErrOtherRun] unless the operations and faults of a simulated run are those of a stored one.
 func CheckSame(dir string, made history.History) error {

@@ -147,20 +147,20 @@ func Write(p Project) (Writing, error) {
 // makeEmpty makes a directory, unless there is one that is empty or has only .git.
 func makeEmpty(dir string) error {
 	if dir == "" {
-		return errors.New("the name of the directory is empty")
+		return errors.New("the directory name is empty")
 	}
 	entries, err := os.ReadDir(dir)
 	switch info, statErr := os.Stat(dir); {
 	case errors.Is(err, fs.ErrNotExist):
 		return os.MkdirAll(dir, 0o755)
 	case statErr == nil && !info.IsDir():
-		return fmt.Errorf("%s is a file: name a directory that is not there yet", dir)
+		return fmt.Errorf("%s is a file: specify a directory that does not exist yet", dir)
 	case err != nil:
 		return err
 	}
 	entries = slices.DeleteFunc(entries, func(e fs.DirEntry) bool { return e.Name() == ".git" })
 	if len(entries) > 0 {
-		return fmt.Errorf("%s is not empty (it holds %s): name a directory that is not there yet", dir, entries[0].Name())
+		return fmt.Errorf("%s is not empty (it contains %s): specify a directory that does not exist yet", dir, entries[0].Name())
 	}
 	return nil
 }
@@ -255,7 +255,7 @@ func (s *page) requireEddy() error {
 	}
 	version := regexp.MustCompile(`(?m)^go (\S+)$`).FindSubmatch(mod)
 	if version == nil {
-		return fmt.Errorf("%s: there is no line with the version of Go", filepath.Join(s.Checkout, "go.mod"))
+		return fmt.Errorf("%s: the go directive is missing", filepath.Join(s.Checkout, "go.mod"))
 	}
 	s.GoVersion = string(version[1])
 	s.BuildVet = "go build -C " + cmdline.Shell([]string{filepath.Join(s.Checkout, "cmd", "eddyvet")}) + ` -o "$PWD/eddyvet" .`

@@ -66,9 +66,9 @@ func TestDirectoriesThatHoldSomethingAreLeftAlone(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range []struct{ dir, want string }{
-		{"", "the name of the directory is empty"},
-		{full, full + " is not empty (it holds notes.txt): name a directory that is not there yet"},
-		{file, file + " is a file: name a directory that is not there yet"},
+		{"", "the directory name is empty"},
+		{full, full + " is not empty (it contains notes.txt): specify a directory that does not exist yet"},
+		{file, file + " is a file: specify a directory that does not exist yet"},
 		{repository, ""},
 		{filepath.Join(t.TempDir(), "some", "where"), ""},
 	} {

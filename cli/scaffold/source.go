@@ -28,7 +28,7 @@ func FindSource(given string) (Source, error) {
 			return s, fmt.Errorf("--eddy: %w", err)
 		}
 		if !holdsModule(dir, s.Module) {
-			return s, fmt.Errorf("--eddy %s: its go.mod is not that of the module %s", given, s.Module)
+			return s, fmt.Errorf("--eddy %s: its go.mod does not declare the module %s", given, s.Module)
 		}
 		s.Checkout = dir
 	case released(s.Module) != "":

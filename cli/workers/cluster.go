@@ -32,8 +32,8 @@ func DeclareCluster(flags *pflag.FlagSet) *Cluster {
 	c := &Cluster{}
 	own := cmdline.NewFlagSet("cluster")
 	own.StringVar(&c.name, "cluster", "", "join this cluster over NATS, instead of using stdin and stdout")
-	own.StringVar(&c.id, "id", "", "with --cluster: the id of this node")
-	own.StringSliceVar(&c.nodes, "nodes", nil, "with --cluster: the ids of all nodes, in the same order everywhere")
+	own.StringVar(&c.id, "id", "", "with --cluster: this node's ID")
+	own.StringSliceVar(&c.nodes, "nodes", nil, "with --cluster: the IDs of all nodes, in the same order on every node")
 	c.nats.Declare(own, "nats-data")
 	own.VisitAll(func(f *pflag.Flag) { c.names = append(c.names, f.Name) })
 	flags.AddFlagSet(own)
@@ -48,10 +48,10 @@ func (c *Cluster) Given(flags *pflag.FlagSet) bool {
 // Serve runs a node of the cluster until ctx ends.
 func (c *Cluster) Serve(ctx context.Context, flags *pflag.FlagSet, s service.Service, built node.Service, options node.Options) error {
 	if c.name == "" {
-		return errors.New("--cluster is missing: a node over NATS needs it, as in --cluster demo --id n1 --nodes n1,n2,n3")
+		return errors.New("--cluster is required to run a node over NATS, as in --cluster demo --id n1 --nodes n1,n2,n3")
 	}
 	if len(c.nodes) == 0 {
-		return errors.New("--nodes is missing: list all nodes of the cluster, in the same order everywhere, as in --nodes n1,n2,n3")
+		return errors.New("--nodes is missing: list all nodes of the cluster, in the same order on every node, as in --nodes n1,n2,n3")
 	}
 	n := remote.Node{
 		Cluster: c.name, Service: s.Workload.Name, ID: c.id, Nodes: c.nodes, Log: func(text string) { fmt.Fprintln(os.Stderr, text) },
@@ -76,7 +76,7 @@ func (c *Cluster) Serve(ctx context.Context, flags *pflag.FlagSet, s service.Ser
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(os.Stderr, "Node %s stopped: %s received, %d sent, %d refused, %d lost, %s to services.\n", c.id,
+	fmt.Fprintf(os.Stderr, "Node %s stopped: %s received, %d sent, %d rejected, %d lost, %s to services.\n", c.id,
 		report.Plural(stats.Received, "message", "messages"), stats.Sent, stats.Refused, stats.Lost, report.Plural(stats.Requests, "request", "requests"))
 	return nil
 }

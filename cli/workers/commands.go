@@ -26,7 +26,7 @@ type Commands struct {
 func (n *Commands) Command(work json.RawMessage, dir string) (*exec.Cmd, error) {
 	var node nodeWork
 	if err := json.Unmarshal(work, &node); err != nil {
-		return nil, fmt.Errorf("its work is not the JSON of a node: %w", err)
+		return nil, fmt.Errorf("its node description is not valid JSON: %w", err)
 	}
 	for _, variable := range node.Env {
 		if !strings.HasPrefix(variable, "EDDY_TRACE=") {
@@ -55,7 +55,7 @@ func (n *Commands) service(node nodeWork) (*exec.Cmd, error) {
 	}
 	self, err := os.Executable()
 	if err != nil {
-		return nil, fmt.Errorf("find the program of the nodes: %w", err)
+		return nil, fmt.Errorf("find the node program: %w", err)
 	}
 	node.Args = append([]string{"serve", node.Workload}, node.Args...)
 	return nodeCommand(self, node), nil
@@ -65,16 +65,16 @@ func (n *Commands) service(node nodeWork) (*exec.Cmd, error) {
 func (n *Commands) allowed(node nodeWork) (*exec.Cmd, error) {
 	switch {
 	case n.AllowBin == "":
-		return nil, fmt.Errorf("it asks for the program %q, but this worker only runs its own services and programs built for WASI; --allow-bin DIR allows others", node.Bin)
+		return nil, fmt.Errorf("it requests the program %q, but this worker runs only its own services and WASI modules; --allow-bin DIR allows others", node.Bin)
 	case node.Bin != filepath.Base(node.Bin) || !filepath.IsLocal(node.Bin):
-		return nil, fmt.Errorf("it asks for the program %q: expected a name in the --allow-bin directory", node.Bin)
+		return nil, fmt.Errorf("it requests the program %q: expected a name in the --allow-bin directory", node.Bin)
 	}
 	path := filepath.Join(n.AllowBin, node.Bin)
 	switch info, err := os.Lstat(path); {
 	case err != nil:
-		return nil, fmt.Errorf("it asks for the program %q, which is not in the --allow-bin directory", node.Bin)
+		return nil, fmt.Errorf("it requests the program %q, which is not in the --allow-bin directory", node.Bin)
 	case !info.Mode().IsRegular() || info.Mode()&0o111 == 0:
-		return nil, fmt.Errorf("it asks for %q in the --allow-bin directory, which is not an executable file", node.Bin)
+		return nil, fmt.Errorf("it requests %q in the --allow-bin directory, which is not an executable file", node.Bin)
 	}
 	path, err := filepath.Abs(path)
 	if err != nil {
@@ -87,7 +87,7 @@ func (n *Commands) allowed(node nodeWork) (*exec.Cmd, error) {
 // machine.
 func (n *Commands) uploaded(node nodeWork, dir string) (*exec.Cmd, error) {
 	if !n.AllowWASM {
-		return nil, errors.New("it asks for an uploaded program, which this worker only runs with --allow-wasm")
+		return nil, errors.New("it requests an uploaded program, which this worker runs only with --allow-wasm")
 	}
 	path := n.downloaded[node.Program]
 	if path == "" { // other nodes may run the file, so it is written once

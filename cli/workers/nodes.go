@@ -48,7 +48,7 @@ type nodeWork struct {
 // DeclareNodes declares the flags of a test whose nodes run on workers. Their reports go to log.
 func DeclareNodes(flags *pflag.FlagSet, log func(string)) *Nodes {
 	r := &Nodes{access: DeclareAccess(flags), log: log}
-	flags.StringVar(&r.on, "on", "", "with --engine nats: run the nodes on the workers of the NATS server at this URL (default: embedded, a server and a worker in this program)")
+	flags.StringVar(&r.on, "on", "", "with --engine nats: run the nodes on the workers of the NATS server at this URL (default: embedded, which starts a server and a worker in this process)")
 	return r
 }
 
@@ -78,7 +78,7 @@ func (r *Nodes) Settle(bin string, args []string, o *testbench.Options) error {
 	case programs.IsWASM(bin):
 		r.node, r.program = nodeWork{Bin: filepath.Base(bin), Args: args}, bin
 	case bin != filepath.Base(bin):
-		return fmt.Errorf("--bin %s: workers run programs from their own --allow-bin directory: give the name there, such as --bin %s", bin, filepath.Base(bin))
+		return fmt.Errorf("--bin %s: workers run programs from their own --allow-bin directory: specify the file name in that directory, such as --bin %s", bin, filepath.Base(bin))
 	default:
 		r.node = nodeWork{Bin: bin, Args: args, Env: o.Env}
 	}

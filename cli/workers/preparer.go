@@ -50,7 +50,7 @@ type Preparer struct {
 func (p *Preparer) Jobs(text json.RawMessage) (remote.Jobs, error) {
 	var work Work
 	if err := json.Unmarshal(text, &work); err != nil {
-		return nil, fmt.Errorf("its work is not the JSON of a sweep: %w", err)
+		return nil, fmt.Errorf("its sweep description is not valid JSON: %w", err)
 	}
 	if work.Seeds < 1 || len(work.Runs) < 1 {
 		return nil, errors.New("it has no runs")
@@ -60,7 +60,7 @@ func (p *Preparer) Jobs(text json.RawMessage) (remote.Jobs, error) {
 	for _, args := range work.Runs {
 		s, err := p.simulation(args, &work, loaded)
 		if err != nil {
-			return nil, fmt.Errorf("its flags are wrong: %w", setting.Flags(err))
+			return nil, fmt.Errorf("its flags are invalid: %w", setting.Flags(err))
 		}
 		s.Options.Seed = work.First
 		plans, err := search.New(work.Search, s.Options)

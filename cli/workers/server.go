@@ -25,12 +25,12 @@ const (
 // DeclareAccess declares the flags that give access to a NATS server.
 func DeclareAccess(flags *pflag.FlagSet) *remote.Access {
 	a := &remote.Access{}
-	flags.StringVar(&a.Token, "nats-token", "", "token for the NATS server; safer in $"+tokenVariable)
-	flags.StringVar(&a.User, "nats-user", "", "user of the NATS server")
-	flags.StringVar(&a.Password, "nats-password", "", "password of the user; safer in $"+passwordVariable)
+	flags.StringVar(&a.Token, "nats-token", "", "token for the NATS server; it is safer to set $"+tokenVariable)
+	flags.StringVar(&a.User, "nats-user", "", "user name for the NATS server")
+	flags.StringVar(&a.Password, "nats-password", "", "password for the NATS server; it is safer to set $"+passwordVariable)
 	flags.StringVar(&a.Creds, "nats-creds", "", "credentials file for the NATS server, as written by nsc")
-	flags.StringVar(&a.NKey, "nats-nkey", "", "file with the seed of an nkey")
-	flags.StringVar(&a.CA, "nats-ca", "", "certificate file of the authority that signed the NATS server's certificate")
+	flags.StringVar(&a.NKey, "nats-nkey", "", "file that contains an nkey seed")
+	flags.StringVar(&a.CA, "nats-ca", "", "CA certificate file for verifying the NATS server")
 	flags.StringVar(&a.Cert, "nats-cert", "", "certificate file of this client, or of the embedded server")
 	flags.StringVar(&a.Key, "nats-key", "", "key file for --nats-cert")
 	return a

@@ -34,8 +34,8 @@ var SweepFlags = append([]string{"on", "resume"}, AccessFlags...)
 // DeclareSweep declares the flags of a sweep on workers.
 func DeclareSweep(p *program.Program, flags *pflag.FlagSet) *Sweep {
 	r := &Sweep{program: p, access: DeclareAccess(flags)}
-	flags.StringVar(&r.on, "on", "", "run on the workers of the NATS server at this URL; embedded starts a server and a worker in this program")
-	flags.StringVar(&r.resume, "resume", "", "with --on: resume the interrupted sweep with this id")
+	flags.StringVar(&r.on, "on", "", "run on the workers of the NATS server at this URL; embedded starts a server and a worker in this process")
+	flags.StringVar(&r.resume, "resume", "", "with --on: resume the interrupted sweep with this ID")
 	return r
 }
 
@@ -69,7 +69,7 @@ func (r *Sweep) Check(flags *pflag.FlagSet) error {
 			}
 		}
 	case r.on == Embedded && r.resume != "":
-		return errors.New("--resume with --on embedded: an embedded server deletes its data when it ends; only sweeps on a server that keeps running can be resumed")
+		return errors.New("--resume cannot be used with --on embedded: an embedded server deletes its data when it exits, so use a server that keeps running")
 	}
 	return nil
 }

@@ -29,7 +29,7 @@ func simulation(arguments []string) (sim.Simulation, error) {
 		return sim.Simulation{}, err
 	}
 	if o.Bin != "" {
-		return sim.Simulation{}, errors.New("--bin: an exported page runs no programs; use eddy play on your machine")
+		return sim.Simulation{}, errors.New("--bin: an exported page cannot run programs; use eddy play on your machine")
 	}
 	return services.Simulation("eddy", o, nodeArgs, report.Meta{})
 }

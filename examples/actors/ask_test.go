@@ -52,7 +52,7 @@ func Example_ask() {
 	}).Send(begin{})
 	simulator.Run(time.Minute)
 	// Output:
-	// 0s gone 0 actor: the actor has ended
+	// 0s gone 0 actor: the actor has stopped
 	// 0s counter 42 <nil>
-	// 1s silent 0 actor: no answer before the deadline
+	// 1s silent 0 actor: no reply before the deadline
 }

@@ -54,6 +54,6 @@ func main() {
 // What a client may answer, besides a value: an error with one of Maelstrom's codes.
 var (
 	errMissing   = maelstrom.NewRPCError(maelstrom.KeyDoesNotExist, "there is no such key")
-	errOther     = maelstrom.NewRPCError(maelstrom.PreconditionFailed, "the key has another value")
+	errOther     = maelstrom.NewRPCError(maelstrom.PreconditionFailed, "the key has a different value")
 	errUnchanged = maelstrom.NewRPCError(maelstrom.TemporarilyUnavailable, "nothing has changed")
 )

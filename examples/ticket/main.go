@@ -15,14 +15,14 @@ import (
 func main() {
 	cli.Main(service.Service{
 		Workload: newWorkload(),
-		Short:    "Gives out numbers that only grow",
+		Short:    "Issues increasing numbers",
 		Flags:    flags,
 	})
 }
 
 // flags declares what eddy serve has after the name of the service.
 func flags(set *pflag.FlagSet) service.Build {
-	ahead := set.Int("ahead", 0, "numbers that a node reserves before anyone asks for them; above 0 they do not grow in the order of time")
+	ahead := set.Int("ahead", 0, "how many numbers a node reserves in advance; above 0, numbers are not issued in increasing order")
 	return func() (node.Service, error) {
 		if *ahead < 0 {
 			return nil, errors.New("--ahead is negative: it must be 0 or above")

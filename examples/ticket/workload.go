@@ -38,11 +38,11 @@ type results struct {
 func (r *results) Verdict() checker.Verdict { return r.Valid }
 
 func (r *results) Summary() string {
-	return report.Plural(r.Given, "number", "numbers") + " given out, each higher than those before"
+	return report.Plural(r.Given, "number", "numbers") + " issued, in increasing order"
 }
 
 func (r *results) Reason() string {
-	return fmt.Sprintf("of %s %d came twice and %d were not above earlier ones", report.Plural(r.Given, "number", "numbers"), r.Repeated, r.Late)
+	return fmt.Sprintf("of %s, %d were duplicates and %d were not higher than earlier ones", report.Plural(r.Given, "number", "numbers"), r.Repeated, r.Late)
 }
 
 func (r *results) FailureKind() string {
@@ -96,9 +96,9 @@ func check(h history.History, pairs history.Pairing, _ checker.Options) (checker
 			earlier = seen[before[i]]
 		}
 		if (again || below) && len(witnesses) < checker.WitnessesMax {
-			note := "it had been given out before"
+			note := "it had already been issued"
 			if !again {
-				note = fmt.Sprintf("%d had been given out before it was asked for", before[i])
+				note = fmt.Sprintf("%d had been issued before this request began", before[i])
 			}
 			witnesses = append(witnesses, checker.Witness{Kind: r.FailureKind(), Value: op.Value, Events: []checker.Event{earlier, *checker.EventOf(op)}, Note: note})
 		}

@@ -555,7 +555,7 @@ func TestALessonKnowsWhenItsTaskIsDone(t *testing.T) {
 	}
 	b.do(chromedp.Click(chromedp.CSS("#lesson li button")))
 	b.comes("#lesson", "Make the cluster lose a value with one cut.")
-	b.comes("#task", "Cut a link while values travel.")
+	b.comes("#task", "Cut a link while values are in flight.")
 	b.goTo("2s")
 	x1, y1 := b.node(1, 5)
 	x2, y2 := b.node(2, 5)

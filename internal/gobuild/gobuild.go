@@ -85,11 +85,11 @@ func (t Target) Build(dir string) (program string, err error) {
 		return program, nil
 	}
 	if err := os.MkdirAll(t.Cache, 0o755); err != nil {
-		return "", fmt.Errorf("%s: keep what is built: %w", dir, err)
+		return "", fmt.Errorf("%s: cache the built program: %w", dir, err)
 	}
 	made, err := os.MkdirTemp(t.Cache, "new-")
 	if err != nil {
-		return "", fmt.Errorf("%s: keep what is built: %w", dir, err)
+		return "", fmt.Errorf("%s: cache the built program: %w", dir, err)
 	}
 	defer os.RemoveAll(made)
 	fresh := filepath.Join(made, "node")
@@ -97,7 +97,7 @@ func (t Target) Build(dir string) (program string, err error) {
 		return "", t.Failure(dir, err)
 	}
 	if err := os.Rename(fresh, program); err != nil {
-		return "", fmt.Errorf("%s: keep what is built: %w", dir, err)
+		return "", fmt.Errorf("%s: cache the built program: %w", dir, err)
 	}
 	t.tidy()
 	return program, nil
@@ -125,7 +125,7 @@ func (t Target) originalError(dir string) error {
 
 // SourceFile returns the error for a Go source file that was named instead of a program or a package.
 func SourceFile(path string) error {
-	return fmt.Errorf("%s: this is a source file: name its directory, %s (it must hold only one program)", path, filepath.Dir(path))
+	return fmt.Errorf("%s: this is a source file: specify its directory, %s (which must contain only one program)", path, filepath.Dir(path))
 }
 
 // userFlags returns the flags that the user has set for all builds: GOFLAGS, in the environment or by go env -w. Its
@@ -159,7 +159,7 @@ func tagsIn(flags []string) (tags []string) {
 
 // NoGo says that there is no go command to build a directory with.
 func NoGo(dir string) error {
-	return fmt.Errorf("%s: to build a Go package the simulator needs the Go toolchain, and there is no go on the PATH: install it (https://go.dev/dl), or build the node elsewhere with GOOS=wasip1 GOARCH=wasm and name the module", dir)
+	return fmt.Errorf("%s: the simulator needs the Go toolchain to build a Go package, but go is not on the PATH: install it (https://go.dev/dl), or build the node elsewhere with GOOS=wasip1 GOARCH=wasm and specify the .wasm file", dir)
 }
 
 // keptMax is how many programs stay in the cache.
@@ -216,11 +216,11 @@ func (t Target) find(dir string) (string, error) {
 	case len(mains) == 1:
 		return mains[0], nil
 	case len(mains) > 1:
-		return "", fmt.Errorf("%s: this directory has several programs: name the directory of one, such as %s", dir, strings.Join(mains[:min(len(mains), namedMax)], ", "))
+		return "", fmt.Errorf("%s: this directory has several programs: specify the directory of one of them, such as %s", dir, strings.Join(mains[:min(len(mains), namedMax)], ", "))
 	case name != nil:
-		return "", fmt.Errorf("%s: this is the Go package %s, a library: expected the directory of a package main", dir, bytes.TrimSpace(name))
+		return "", fmt.Errorf("%s: this is the Go package %s, a library: expected the directory of a main package", dir, bytes.TrimSpace(name))
 	}
-	return "", fmt.Errorf("%s: this directory holds no Go package: expected the directory of a Go package main, or a program built for WASI; a node in another language, such as one in Python, runs with eddy test --bin", dir)
+	return "", fmt.Errorf("%s: this directory contains no Go package: expected the directory of a main package, or a program built for WASI; for a node in another language, such as Python, use eddy test --bin", dir)
 }
 
 // mainsBelow returns the directories of the packages main below a directory.
@@ -245,8 +245,8 @@ func (t Target) mainsBelow(dir string) (mains []string) {
 var hints = []Hint{
 	{`missing go\.sum entry|updates to go\.(mod|sum) needed|no required module provides`, "run go mod tidy in the module"},
 	{`go\.mod file not found|cannot find main module`, "make the directory a module: go mod init node, then go mod tidy"},
-	{`requires go >= `, "the module asks for a newer Go than this one: install that"},
-	{`dial tcp|proxyconnect|i/o timeout|no such host`, "a dependency could not be fetched: fetch it with go mod download where there is a network, or vendor it"},
+	{`requires go >= `, "the module requires a newer version of Go: install it"},
+	{`dial tcp|proxyconnect|i/o timeout|no such host`, "a dependency could not be fetched: run go mod download with network access, or vendor it"},
 }
 
 // ErrExcluded says that the package has no file for the target.
@@ -275,8 +275,8 @@ func (t Target) failure(dir string, complaint error) error {
 	text = strings.ReplaceAll("\n"+text, "\n", "\n  ")
 	for _, hint := range slices.Concat(hints, t.Hints) {
 		if regexp.MustCompile(hint.Complaint).MatchString(text) {
-			return fmt.Errorf("%s: this Go package does not build %s: %s. Go says:%s", dir, t.Name, hint.Remedy, text)
+			return fmt.Errorf("%s: this Go package does not build %s: %s. Output of go build:%s", dir, t.Name, hint.Remedy, text)
 		}
 	}
-	return fmt.Errorf("%s: this Go package does not build %s. Go says:%s", dir, t.Name, text)
+	return fmt.Errorf("%s: this Go package does not build %s. Output of go build:%s", dir, t.Name, text)
 }

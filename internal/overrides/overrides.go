@@ -55,7 +55,7 @@ func parse(text string) (Override, error) {
 	}
 	o := Override{Text: text, Pattern: strings.TrimSpace(text[:colon])}
 	if _, err := path.Match(o.Pattern, ""); err != nil {
-		return o, errors.New("the pattern is malformed; * stands for any part of a name, and ** for every actor")
+		return o, errors.New("the pattern is malformed; * matches any part of a name, and ** matches every actor")
 	}
 	for setting := range strings.SplitSeq(text[colon+1:], ",") {
 		key, value, _ := strings.Cut(strings.TrimSpace(setting), "=")
@@ -66,7 +66,7 @@ func parse(text string) (Override, error) {
 		o.Keys, o.Options = append(o.Keys, key), append(o.Options, option)
 	}
 	if o.Matches("stdout") && slices.Contains(o.Keys, "overflow") {
-		return o, errors.New("the overflow policy of stdout is fixed: " + OutputReason + "; the pattern ** leaves it out")
+		return o, errors.New("the overflow policy of stdout is fixed: " + OutputReason + "; the pattern ** excludes it")
 	}
 	return o, nil
 }
@@ -120,7 +120,7 @@ func CheckLive(texts []string) error {
 	all, err := ParseAll(texts)
 	for _, o := range all {
 		if slices.Contains(o.Keys, "service-time") {
-			return fmt.Errorf("--actor %s: service-time works in the simulator only, since real handlers take the time they take", o.Text)
+			return fmt.Errorf("--actor %s: service-time works only in the simulator; it cannot change how long real handlers take", o.Text)
 		}
 	}
 	return err
@@ -146,7 +146,7 @@ func (s Seen) Check(texts []string) error {
 			continue
 		}
 		if len(s.Paths) == 0 {
-			return fmt.Errorf("--actor %s: no node has reported any actor; the nodes must be built on package actor/node, and run for a second", o.Text)
+			return fmt.Errorf("--actor %s: no node has reported any actor; the nodes must be built on package actor/node, and run for at least a second", o.Text)
 		}
 		paths := slices.Compact(slices.Sorted(slices.Values(s.Paths)))
 		if len(paths) > pathsShown {

@@ -112,13 +112,13 @@ func (p Program) SameSources(recorded Program) error {
 	case p.Build == recorded.Build:
 		return nil
 	case p.Package != recorded.Package:
-		return fmt.Errorf("it was made by a build of %s, and this is %s", recorded.Package, p.Package)
+		return fmt.Errorf("it was made by a build of %s, but this is %s", recorded.Package, p.Package)
 	case p.Modules != recorded.Modules:
 		return fmt.Errorf("it was made by a build with another Go version, other build tags or other dependencies")
 	case p.Commit != "" && p.Commit == recorded.Commit:
 		return nil
 	case p.Source == "" || p.Source != recorded.Source:
-		return fmt.Errorf("it was made by another build of %s, whose sources cannot be compared with this one's", p.Package)
+		return fmt.Errorf("it was made by another build of %s, whose sources cannot be compared with this build's", p.Package)
 	}
 	since := slices.MinFunc([]time.Time{p.Built, recorded.Built}, time.Time.Compare)
 	for _, dir := range append([]string{"."}, p.Local...) {

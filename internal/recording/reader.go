@@ -74,7 +74,7 @@ func NewReader(from io.Reader) (*Reader, error) {
 		}
 		offset += blockHeadBytes + len(r.stream) - before
 	}
-	return nil, fmt.Errorf("the recording is larger than %d GiB, which is the most that can be replayed", sizeMax>>30)
+	return nil, fmt.Errorf("the recording is larger than %d GiB, which is the limit for a replay", sizeMax>>30)
 }
 
 // ReadHeader reads only the header of a recording.
@@ -94,7 +94,7 @@ func readHeader(in *bufio.Reader) (h Header, size int, err error) {
 	case !isRecording || err != nil:
 		return h, 0, errors.New("this is not a recording: it does not begin with the line \"" + magic + version + "\"")
 	case found != version:
-		return h, 0, fmt.Errorf("the recording has format %.20q, and this program reads format %s: use the program that wrote it", found, version)
+		return h, 0, fmt.Errorf("the recording has format %.20q, but this program reads format %s: use the program that wrote it", found, version)
 	}
 	text, err := readBlock(in, nil, len(line))
 	if errors.Is(err, io.EOF) {

@@ -21,7 +21,7 @@ var systemLimits = lazy.Of(func() (limits []memory) {
 	var space syscall.Rlimit
 	if syscall.Getrlimit(syscall.RLIMIT_AS, &space) == nil {
 		pages, _ := firstNumber("/proc/self/statm")
-		limits = append(limits, memory{float64(space.Cur) - pages*float64(os.Getpagesize()), "what ulimit -v leaves"})
+		limits = append(limits, memory{float64(space.Cur) - pages*float64(os.Getpagesize()), "the memory available under ulimit -v"})
 	}
 	groups, _ := os.ReadFile("/proc/self/cgroup")
 	_, group, _ := strings.Cut(strings.TrimSpace(string(groups)), "0::")

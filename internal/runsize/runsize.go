@@ -92,7 +92,7 @@ func parts(o *testbench.Options, engine Engine) []part {
 	}
 	all := []part{
 		{nodes * nodeBytes, fmt.Sprintf("{node-count} %.0f is a large cluster", nodes)},
-		{clients * clientBytes, fmt.Sprintf("{concurrency} makes %.0f clients", clients)},
+		{clients * clientBytes, fmt.Sprintf("{concurrency} creates %.0f clients", clients)},
 	}
 	if o.Ordered() || len(o.Actions) > 0 { // these may end before the time limit
 		return all
@@ -107,7 +107,7 @@ func parts(o *testbench.Options, engine Engine) []part {
 	}
 	all = append(all, part{
 		rate * seconds * operationBytes,
-		fmt.Sprintf("{rate} %.10g and {time-limit} %.10g make %.3g operations", o.Rate, seconds, rate*seconds),
+		fmt.Sprintf("{rate} %.10g and {time-limit} %.10g produce %.3g operations", o.Rate, seconds, rate*seconds),
 	})
 	var faults float64
 	for _, f := range o.Faults.All() {
@@ -124,7 +124,7 @@ func parts(o *testbench.Options, engine Engine) []part {
 	}
 	return append(all, part{
 		faults * operationBytes,
-		fmt.Sprintf("{nemesis-interval} %v and {time-limit} %.10g make %.3g faults", o.NemesisInterval, seconds, faults),
+		fmt.Sprintf("{nemesis-interval} %v and {time-limit} %.10g produce %.3g faults", o.NemesisInterval, seconds, faults),
 	})
 }
 
@@ -135,7 +135,7 @@ func CheckTimer(o *testbench.Options, flag string, period time.Duration) error {
 		return nil
 	}
 	if ticks := float64(len(o.Nodes())) * (o.TimeLimit + o.Recovery).Seconds() / period.Seconds(); ticks > TicksMax {
-		return setting.Errorf("{"+flag+"} %v and {time-limit} %.10g make %.3g timer events, and the limit is %.3g: "+
+		return setting.Errorf("{"+flag+"} %v and {time-limit} %.10g produce %.3g timer events, but the limit is %.3g: "+
 			"choose a longer interval or a shorter run", period, o.TimeLimit.Seconds(), ticks, float64(TicksMax))
 	}
 	return nil

@@ -24,7 +24,7 @@ func TestRunsThatCannotFitAreRejectedWithTheirFlags(t *testing.T) {
 		{"60,000 nodes", Simulator, func(o *testbench.Options) { o.NodeCount = 60_000 }, "warning: --node-count 60000"},
 		{"100,000 nodes", Simulator, func(o *testbench.Options) { o.NodeCount = 100_000 }, "--node-count 100000"},
 		{"10,000 processes", Processes, func(o *testbench.Options) { o.NodeCount = 10_000 }, "--node-count 10000"},
-		{"many operations", Simulator, saturate, "--rate 1000000 and --time-limit 60 make 6e+07 operations"},
+		{"many operations", Simulator, saturate, "--rate 1000000 and --time-limit 60 produce 6e+07 operations"},
 		{"saturated processes", Processes, saturate, ""},
 		{"clients that wait", Simulator, func(o *testbench.Options) { o.Rate, o.LatencyMs = 1e6, 10 }, "warning: --rate"},
 		{"no faults", Simulator, func(o *testbench.Options) { o.NemesisInterval = 1 }, ""},

@@ -70,7 +70,7 @@ const Max = 1000
 // Find analyses the n slowest requests among those that the filter's Node, Type and time span select.
 func Find(r *trace.Run, n int, f trace.Filter) (*Report, error) {
 	if r.Messages == "" {
-		return nil, errors.New("the latencies of clients are in " + trace.MessagesFile + ": name the directory of a finished run")
+		return nil, errors.New("client latencies are read from " + trace.MessagesFile + ": specify the directory of a finished run")
 	}
 	report, err := findRequests(r, n, f)
 	if err != nil {

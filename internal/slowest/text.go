@@ -13,7 +13,7 @@ import (
 func (r *Report) WriteText(w io.Writer) error {
 	p := timeline.NewPrinter(w)
 	if len(r.Requests) == 0 {
-		p.Line("No request of a client matches and has a reply.")
+		p.Line("No matching client request received a reply.")
 	} else {
 		p.Line("The %d slowest of %s requests", len(r.Requests), report.Grouped(r.Answered))
 		p.Line("")
@@ -26,7 +26,7 @@ func (r *Report) WriteText(w io.Writer) error {
 			if steps > 1 {
 				repeated = fmt.Sprintf(" (%d steps)", steps)
 			}
-			p.Line("  %s: the largest item is %s, %s: %s%s", request.ID, s.Part, timeline.Short(s.Took), s.Where,
+			p.Line("  %s: the largest part is %s, %s: %s%s", request.ID, s.Part, timeline.Short(s.Took), s.Where,
 				repeated)
 		}
 	}
@@ -34,7 +34,7 @@ func (r *Report) WriteText(w io.Writer) error {
 		p.Line("%s had no reply.", report.Plural(r.Unanswered, "request", "requests"))
 	}
 	if !r.Traced && len(r.Requests) > 0 {
-		p.Line("The nodes did not record their actors. Run with --trace full to explain the time inside them.")
+		p.Line("The nodes did not record their actors. Run with --trace full to break down the time spent inside the nodes.")
 	}
 	return p.Err()
 }

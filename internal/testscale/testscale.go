@@ -11,7 +11,7 @@ import (
 func CheckOnly(t testing.TB) {
 	t.Helper()
 	if Seeds(0, 0, 1) == 0 {
-		t.Skip("takes long; EDDY_CHECK=1 runs it")
+		t.Skip("slow test; set EDDY_CHECK=1 to run it")
 	}
 }
 

@@ -62,7 +62,7 @@ func (c Cluster) Call(ctx context.Context, node string, body, reply any) error {
 		Error
 	}
 	if err := json.Unmarshal(m.Data, &kind); err != nil {
-		return fmt.Errorf("the reply of %s is not JSON: %w", node, err)
+		return fmt.Errorf("the reply from %s is not JSON: %w", node, err)
 	}
 	if kind.Type == "error" {
 		return &kind.Error
@@ -71,7 +71,7 @@ func (c Cluster) Call(ctx context.Context, node string, body, reply any) error {
 		return nil
 	}
 	if err := json.Unmarshal(m.Data, reply); err != nil {
-		return fmt.Errorf("the reply of %s does not fit: %w", node, err)
+		return fmt.Errorf("cannot decode the reply from %s: %w", node, err)
 	}
 	return nil
 }

@@ -95,7 +95,7 @@ func Pick(name string, all ...Engine) (Engine, error) {
 func ForWorkload(w *workload.Workload, name string, all ...Engine) (Engine, error) {
 	switch {
 	case w.EddyOnly && name == NameMaelstrom:
-		return Engine{}, fmt.Errorf("--engine maelstrom: Maelstrom has no workload %s; leave --engine out for the built-in bench", w.Name)
+		return Engine{}, fmt.Errorf("--engine maelstrom: Maelstrom has no workload %s; remove --engine to use the built-in bench", w.Name)
 	case w.EddyOnly && name == "":
 		return Pick(NameBuiltin, all...)
 	case name != "":

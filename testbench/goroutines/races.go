@@ -65,7 +65,7 @@ func race(text string) string {
 		places, verbs = append(places, ownFrame(strings.Split(frames, "\n"))), append(verbs, verb)
 	}
 	if len(places) < 2 {
-		return "a data race that the log describes"
+		return "a data race, which is described in the log"
 	}
 	first, second := 0, 1 // the detector reports a pair in each order
 	if verbs[1] > verbs[0] || verbs[1] == verbs[0] && places[1] < places[0] {
@@ -94,7 +94,7 @@ func ownFrame(lines []string) string {
 	if len(lines) > 1 {
 		return place(0)
 	}
-	return "a function without a name"
+	return "an unnamed function"
 }
 
 // DataRace is the kind of a problem.

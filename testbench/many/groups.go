@@ -128,10 +128,10 @@ func ReadGroups(path, workload string) ([]Group, error) {
 	}
 	var file File
 	if err := json.Unmarshal(text, &file); err != nil || file.Workload == "" {
-		return nil, setting.Errorf("%s: eddy sim {seeds} {json} did not write this file", path)
+		return nil, setting.Errorf("%s: this file was not written by eddy sim {seeds} {json}", path)
 	}
 	if file.Workload != workload {
-		return nil, setting.Errorf("%s: its workload is %s, this sweep's is %s", path, file.Workload, workload)
+		return nil, setting.Errorf("%s: its workload is %s, but this sweep runs %s", path, file.Workload, workload)
 	}
 	groups, why := []Group{}, map[uint64]string{}
 	var failures []Verdict

@@ -42,7 +42,7 @@ func ReadHunts(path string) ([]Hunt, error) {
 	defer file.Close()
 	rows, err := csv.NewReader(file).ReadAll()
 	if err != nil || len(rows) == 0 || !slices.Equal(rows[0], huntColumns) {
-		return nil, setting.Errorf("%s: eddy hunt {csv} did not write this file", path)
+		return nil, setting.Errorf("%s: this file was not written by eddy hunt {csv}", path)
 	}
 	var hunts []Hunt
 	for i, row := range rows[1:] {

@@ -101,8 +101,8 @@ func (m Mutations) Tell(to io.Writer, faults []string, rows []Noticed) {
 		}
 	}
 	_ = w.Flush()
-	fmt.Fprintf(to, "\nFailed runs, of %d with each fault.\n", m.Seeds)
+	fmt.Fprintf(to, "\nThe table counts failed runs, out of %d for each fault.\n", m.Seeds)
 	if len(unnoticed) > 0 {
-		fmt.Fprintf(to, "No run found: %s\n", strings.Join(unnoticed, ", "))
+		fmt.Fprintf(to, "Not detected by any run: %s\n", strings.Join(unnoticed, ", "))
 	}
 }

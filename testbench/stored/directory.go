@@ -46,7 +46,7 @@ func PointLatest(store, dir string) error {
 	}
 	link := filepath.Join(store, "latest")
 	if info, err := os.Lstat(link); err == nil && info.Mode()&fs.ModeSymlink == 0 {
-		return setting.Errorf("%s should be a link to the latest run, but is a file or directory, perhaps of a copied store: rename it, or choose another {store}", link)
+		return setting.Errorf("%s should be a link to the latest run, but is a file or directory, perhaps because the store was copied: rename it, or choose another {store}", link)
 	}
 	fresh := fmt.Sprintf("%s.%d", link, os.Getpid())
 	if err := os.Remove(fresh); err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -68,7 +68,7 @@ func ReadManifest(dir string) (made Manifest, ok bool, err error) {
 		err = json.Unmarshal(text, &made)
 	}
 	if err == nil && made.Version > trace.FormatVersion {
-		err = fmt.Errorf("the file has version %d of the format, and this program reads up to %d: use a newer one", made.Version, trace.FormatVersion)
+		err = fmt.Errorf("the file has format version %d, but this program reads only up to %d: use a newer eddy", made.Version, trace.FormatVersion)
 	}
 	if err == nil && (made.Nodes < 0 || made.Nodes > cluster.NodesMax) {
 		err = fmt.Errorf("nodes is %d", made.Nodes)

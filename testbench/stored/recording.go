@@ -191,7 +191,7 @@ func (r *Recording) Warning() string {
 	if r.sample.from == 0 {
 		return ""
 	}
-	return fmt.Sprintf("The recorded history and messages reached %d MiB at %.3f s. %s holds only a sample of the later messages, without %d of them, so explanations of a failure may be wrong. --store-max sets the limit.",
+	return fmt.Sprintf("The recorded history and messages reached %d MiB at %.3f s. %s contains only a sample of the later messages and omits %d of them, so explanations of a failure may be wrong. --store-max sets the limit.",
 		r.sample.bytesMax>>20, r.sample.from.Seconds(), MessagesFile, r.sample.omitted)
 }
 

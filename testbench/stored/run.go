@@ -91,7 +91,7 @@ func (s *Store) read(dir string) (run Entry, results checker.Results, err error)
 		return run, results, err
 	}
 	if len(bytes.TrimSpace(text)) == 0 {
-		return run, results, errors.New(ResultsFile + " is empty: eddy check judges the history again")
+		return run, results, errors.New(ResultsFile + " is empty: run eddy check to check the history again")
 	}
 	if w, unknown := s.workloads.Named(run.Workload); unknown == nil {
 		results, err = w.Decode(text)

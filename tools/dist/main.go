@@ -41,7 +41,7 @@ var paths bool
 func main() {
 	log.SetFlags(0)
 	log.SetPrefix("dist: ")
-	flag.BoolVar(&paths, "paths", false, "keep the paths of this machine: not for a release")
+	flag.BoolVar(&paths, "paths", false, "keep this machine's paths in the binaries; do not use for a release")
 	flag.Parse()
 	if flag.NArg() > 0 {
 		systems = flag.Args()
@@ -63,7 +63,7 @@ func release() error {
 	if err != nil {
 		return err
 	}
-	log.Printf("building for this system, which has the version and the completions")
+	log.Printf("building for this system, to get the version and the shell completions")
 	version, completions, err := fromThisSystem()
 	if err != nil {
 		return err

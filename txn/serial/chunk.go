@@ -136,14 +136,14 @@ func parseChild(id string, parent int, child wire.Raw) (ref, error) {
 	index := 0
 	if child[0] != '[' {
 		if err := json.Unmarshal(child, &index); err != nil || index < 0 || index >= parent {
-			return ref{}, fmt.Errorf("child %.80s is no index before its parent's", child)
+			return ref{}, fmt.Errorf("child %.80s is not an index lower than its parent's", child)
 		}
 		return ref{chunk: id, index: index}, nil
 	}
 	var other string
 	to := []any{&other, &index}
 	if err := json.Unmarshal(child, &to); err != nil || len(to) != 2 || other == "" || index < 0 {
-		return ref{}, errors.New("a child is no chunk id with an index")
+		return ref{}, errors.New("a child is not a chunk ID with an index")
 	}
 	return ref{chunk: other, index: index}, nil
 }

@@ -48,17 +48,17 @@ func (c *Config) Settings() setting.List {
 // chunkSettings describes the fields that only the Chunks strategy uses.
 func (c *Config) chunkSettings() setting.List {
 	return setting.List{
-		{Name: "retry", Field: &c.Retry, Help: "chunks: time until a request without a reply is repeated", Default: setting.Rule("10 latencies", func() time.Duration {
+		{Name: "retry", Field: &c.Retry, Help: "chunks: timeout before a request is retried", Default: setting.Rule("10 latencies", func() time.Duration {
 			return 10 * c.Raft.Latency // a round trip to a store, with a margin for variation
 		})},
-		{Name: "pause", Field: &c.Pause, Help: "chunks: pause between commits, times the number of other nodes that committed since the last", Default: setting.Rule("8 latencies", func() time.Duration {
+		{Name: "pause", Field: &c.Pause, Help: "chunks: pause between commits, multiplied by the number of other nodes that have committed in the meantime", Default: setting.Rule("8 latencies", func() time.Duration {
 			// Long enough for a node that had a conflict to commit first. It must read the root and a chunk, write a
 			// chunk, and move the root.
 			return 8 * c.Raft.Latency
 		})},
 		{Name: "chunk-bytes", Field: &c.ChunkBytes, Default: 4096, Help: "chunks: size at which a leaf of the tree is split"},
 		// A cache below the minimum would thrash.
-		{Name: "cache-chunks", Field: &c.CacheChunks, Default: 4096, Min: 16, Help: "chunks: chunks to cache per node"},
+		{Name: "cache-chunks", Field: &c.CacheChunks, Default: 4096, Min: 16, Help: "chunks: number of chunks to cache per node"},
 	}
 }
 
@@ -83,7 +83,7 @@ func (c Config) Unused() error {
 	var unused []error
 	for _, s := range others {
 		if shared := s.Name == "latency" || s.Name == "client-timeout"; !shared && !s.IsZero() {
-			unused = append(unused, setting.Errorf("{"+s.Name+"} has no effect: only {strategy} %s has it", owner))
+			unused = append(unused, setting.Errorf("{"+s.Name+"} has no effect: it applies only to {strategy} %s", owner))
 		}
 	}
 	return errors.Join(unused...)

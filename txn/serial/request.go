@@ -49,9 +49,9 @@ func (r *request) expire(committing bool) {
 	case committing:
 		r.client.Fail(node.Errorf(maelstrom.Timeout, "executed, but not known to be committed"))
 	case r.conflicted:
-		r.client.Fail(node.Errorf(maelstrom.TxnConflict, "other nodes committed first, again and again"))
+		r.client.Fail(node.Errorf(maelstrom.TxnConflict, "other nodes repeatedly committed first"))
 	default:
-		r.client.Fail(node.Errorf(maelstrom.TemporarilyUnavailable, "the stores have not answered in time"))
+		r.client.Fail(node.Errorf(maelstrom.TemporarilyUnavailable, "the stores did not reply in time"))
 	}
 }
 

@@ -41,7 +41,7 @@ func TestTransactionThatMakesNoSenseChangesNothing(t *testing.T) {
 	for _, s := range strategies {
 		c := newCluster(t, Config{Strategy: s}, 1)
 		for _, wrong := range []struct{ txn, code, says string }{
-			{`[["append",1,2],["w",1,3]]`, `"code":10`, "no operation of this service"},
+			{`[["append",1,2],["w",1,3]]`, `"code":10`, "not an operation of this service"},
 			{`[["append",1,2],["r",1]]`, `"code":12`, "expected [\\\"r\\\",key,null] or [\\\"append\\\",key,value]"},
 			{`[["append",1,2],7]`, `"code":12`, "is no operation"},
 			{`[["append",1,2],[7,1,2]]`, `"code":12`, "expected \\\"r\\\" or \\\"append\\\" at its start"},
@@ -242,9 +242,9 @@ func TestSettingsOfTheOtherStrategyAreAcceptedAndNamed(t *testing.T) {
 		want   string
 	}{
 		{Config{}, "<nil>"},
-		{Config{CacheChunks: 100}, "cache-chunks has no effect: only strategy chunks has it"},
+		{Config{CacheChunks: 100}, "cache-chunks has no effect: it applies only to strategy chunks"},
 		{Config{Strategy: Chunks, CacheChunks: 100, Raft: kv.Config{Latency: time.Second}}, "<nil>"},
-		{Config{Strategy: Chunks, Raft: kv.Config{Read: kv.ReadLease, Data: "d"}}, "read has no effect: only strategy raft has it\ndata has no effect: only strategy raft has it"},
+		{Config{Strategy: Chunks, Raft: kv.Config{Read: kv.ReadLease, Data: "d"}}, "read has no effect: it applies only to strategy raft\ndata has no effect: it applies only to strategy raft"},
 	} {
 		if err := c.config.Check(); err != nil {
 			t.Errorf("%+v: %v", c.config, err)

@@ -18,7 +18,7 @@ type transaction []txn.Mop
 func parse(text wire.Raw) (transaction, error) {
 	var all []wire.Raw
 	if err := wire.Unmarshal(text, &all); err != nil {
-		return nil, node.Errorf(maelstrom.MalformedRequest, "txn: %.80s is no list of operations", text)
+		return nil, node.Errorf(maelstrom.MalformedRequest, "txn: %.80s is not a list of operations", text)
 	}
 	t := make(transaction, len(all))
 	for i, one := range all {

@@ -268,7 +268,7 @@ func (m chunkRead) handle(t *transactor, c *actor.Context[message]) {
 	} else {
 		read, err := parseChunk(m.id, m.text)
 		if err != nil {
-			panic("serial: lww-kv holds what is no chunk: " + err.Error())
+			panic("serial: lww-kv contains an invalid chunk: " + err.Error())
 		}
 		t.cache.put(m.id, read)
 	}

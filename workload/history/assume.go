@@ -121,7 +121,7 @@ func (a *assumptions) sentences() []string {
 	if a.count == 0 {
 		return all
 	}
-	const inOrder = "they are assumed to be 1 ms apart in the order of the file, so latencies mean nothing."
+	const inOrder = "they are assumed to be 1 ms apart in the order of the file, so latencies are meaningless."
 	switch {
 	case a.unindexed && a.untimed:
 		all = append(all, "The operations have no indices and no times: they are numbered from 0, and "+inOrder)
@@ -131,7 +131,7 @@ func (a *assumptions) sentences() []string {
 		all = append(all, "The operations have no times: "+inOrder)
 	}
 	if a.shifted {
-		all = append(all, "The times do not count from the start of the run: they are changed to count from the first operation.")
+		all = append(all, "The times do not count from the start of the run: they are shifted to count from the first operation.")
 	}
 	if a.unsorted {
 		all = append(all, "The operations are not in the order of their indices: they are sorted by index.")
@@ -140,9 +140,9 @@ func (a *assumptions) sentences() []string {
 		all = append(all, fmt.Sprintf("%d operations without f are assumed to be txn, because their values are lists of reads and writes.", a.unnamed))
 	}
 	if a.unplaced && !a.only {
-		all = append(all, "The operations have no processes: each invocation is assumed to have its own, and each completion to end the one open operation that it fits.")
+		all = append(all, "The operations have no processes: each invocation is assumed to have its own process, and each completion is matched to the only open operation that it fits.")
 	} else if a.unplaced {
-		all = append(all, "The operations have no processes: each is assumed to have its own.")
+		all = append(all, "The operations have no processes: each is assumed to have its own process.")
 	}
 	if a.only {
 		all = append(all, "The history has completions only: each operation is assumed to have started right after the previous one of its process, so real-time order proves nothing.")
@@ -191,13 +191,13 @@ func completedBy(h History, completion int, open []int) (int, error) {
 	}
 	switch {
 	case len(same) == 0:
-		return 0, fmt.Errorf("operation %d completes %s, and none is open: expected an invocation before, or completions only", op.Index, op.F)
+		return 0, fmt.Errorf("operation %d completes %s, but no such operation is open: expected an earlier invocation, or completions only", op.Index, op.F)
 	case len(same) == 1:
 		return same[0], nil
 	case len(fits) == 1:
 		return fits[0], nil
 	}
-	return 0, fmt.Errorf("operation %d completes %s, and %d are open that it may be the end of: expected each operation to name its process", op.Index, op.F, max(len(fits), 2))
+	return 0, fmt.Errorf("operation %d completes %s, but it matches %d open operations: expected each operation to name its process", op.Index, op.F, max(len(fits), 2))
 }
 
 // fitting reports whether a completion's value matches an invocation's. The parts that the invocation specifies must be

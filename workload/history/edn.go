@@ -108,7 +108,7 @@ func (r *ednReader) form(dst []byte) ([]byte, error) {
 	case '#':
 		return r.dispatch(dst)
 	case ')', ']', '}':
-		return dst, fmt.Errorf("a %q closes nothing: expected a form", c)
+		return dst, fmt.Errorf("unmatched %q: expected a form", c)
 	}
 	return appendAtom(dst, r.token())
 }
@@ -254,7 +254,7 @@ func (r *ednReader) dispatch(dst []byte) ([]byte, error) {
 		r.pos++
 		return jsontext.Requote(dst, string(r.token())), nil
 	case c == 0 || isDelimiter(c):
-		return dst, fmt.Errorf("a # stands alone: expected a tag, a set or ##Inf")
+		return dst, fmt.Errorf("unexpected lone #: expected a tag, a set or ##Inf")
 	}
 	tag := string(r.token())
 	if err := r.skipBlank(); err != nil {
@@ -279,7 +279,7 @@ func (r *ednReader) stringForm(dst []byte) ([]byte, error) {
 			escaped := r.src[r.pos:min(r.pos+6, len(r.src))]
 			size := escapeSize(escaped)
 			if size == 0 {
-				return dst, fmt.Errorf("a string holds %s: expected one of \\t \\r \\n \\b \\f \\\" \\\\ \\u0000", excerpt(escaped))
+				return dst, fmt.Errorf("a string contains %s: expected one of \\t \\r \\n \\b \\f \\\" \\\\ \\u0000", excerpt(escaped))
 			}
 			dst = append(dst, escaped[:size]...)
 			r.pos += size - 1

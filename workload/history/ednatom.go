@@ -32,7 +32,7 @@ func appendAtom(dst, token []byte) ([]byte, error) {
 		return append(dst, token...), nil
 	case token[0] == ':':
 		if len(token) == 1 {
-			return dst, fmt.Errorf("a colon stands alone: expected a keyword")
+			return dst, fmt.Errorf("unexpected lone colon: expected a keyword")
 		}
 		return jsontext.Requote(dst, text[1:]), nil
 	case startsNumber(token):

@@ -68,7 +68,7 @@ func checkFormat(line []byte) (named bool, err error) {
 	}
 	version, err := strconv.Atoi(string(jsontext.Field(line, "eddy:format")))
 	if err == nil && version > FormatVersion {
-		err = fmt.Errorf("the history has version %d of its format, and this program reads up to %d: use a newer one", version, FormatVersion)
+		err = fmt.Errorf("the history has format version %d, but this program reads only up to %d: use a newer eddy", version, FormatVersion)
 	}
 	return true, err
 }
@@ -95,7 +95,7 @@ func (s *Lists) resolve(op *Op, c continued) error {
 	}
 	last := s.sources[c.number].last
 	if c.from < 0 || c.from > last.n {
-		return fmt.Errorf("the value continues list %d after element %d, and the list has %d: is a part of the file missing?", c.number, c.from, last.n)
+		return fmt.Errorf("the value continues list %d after element %d, but the list has %d: is part of the file missing?", c.number, c.from, last.n)
 	}
 	op.List = last.first(c.from).extended(c.number, op.Value[1:len(op.Value)-1])
 	s.sources[c.number].last, op.Value = op.List, nil

@@ -52,7 +52,7 @@ func (h History) Pair() (Pairing, error) {
 		case op.Type == Invoke:
 			open[op.Process] = int32(i)
 		case !busy:
-			return Pairing{}, fmt.Errorf("operation %d: process %d completes %s without having invoked it: expected an invocation before",
+			return Pairing{}, fmt.Errorf("operation %d: process %d completes %s without having invoked it: expected an earlier invocation",
 				op.Index, op.Process, op.F)
 		default:
 			partner[i], partner[invoked] = invoked, int32(i)

@@ -256,7 +256,7 @@ func (n names) name(text []byte) string {
 }
 
 var (
-	errNoF       = errors.New("the operation has no f: expected what was done, such as broadcast or read")
+	errNoF       = errors.New("the operation has no f: expected the operation's name, such as broadcast or read")
 	errNoProcess = errors.New("the operation has no process: expected a client's number or nemesis")
 )
 
@@ -310,7 +310,7 @@ func parseProcess(raw []byte) (int, error) {
 	if n, err := parseInt("process", raw); err == nil && n >= 0 {
 		return n, nil
 	}
-	return 0, fmt.Errorf("process is %s: expected a client's number from 0 up, or nemesis", excerpt(raw))
+	return 0, fmt.Errorf("process is %s: expected a non-negative client number, or nemesis", excerpt(raw))
 }
 
 // excerptBytesMax bounds how much input an error quotes.

@@ -119,7 +119,7 @@ func formatOf(src *bufio.Reader) (format, error) {
 	case len(text) == 0:
 		return formatJSONLines, nil
 	case bytes.HasPrefix(text, []byte("JEPSEN")):
-		return 0, fmt.Errorf("this is Jepsen's own binary form of a test: expected the history.edn or history.txt that Jepsen writes beside it")
+		return 0, fmt.Errorf("this file is in Jepsen's binary format: expected the history.edn or history.txt that Jepsen writes next to it")
 	case text[0] == '[' && isJSONObject(inside):
 		return formatJSONValues, nil
 	case text[0] == ';' || text[0] == '#' || text[0] == '[' || text[0] == '(':
@@ -134,7 +134,7 @@ func formatOf(src *bufio.Reader) (format, error) {
 		return formatOpLines, nil
 	}
 	return 0, fmt.Errorf("the file starts with %q: expected operations, one per line, "+
-		"as JSON ({\"index\":0,...}) or as Maelstrom's EDN ({:index 0, ...}); docs/verdicts.md lists what else is read", excerpt(firstLine(text)))
+		"as JSON ({\"index\":0,...}) or as Maelstrom's EDN ({:index 0, ...}); docs/verdicts.md lists the other formats", excerpt(firstLine(text)))
 }
 
 // blanks are the characters between forms.
@@ -183,7 +183,7 @@ func readEDN(src io.Reader, name string, share bool) (h History, assumed []strin
 		start := *r // its line number is computed only on error, because that scans the text
 		form, err := r.required(nil, "an operation or the end of the vector")
 		if err != nil && r.line() != start.line() {
-			err = fmt.Errorf("the operation that begins here is wrong in line %d: %w", r.line(), err)
+			err = fmt.Errorf("the operation that begins here has an error in line %d: %w", r.line(), err)
 		}
 		if err == nil {
 			err = appendOp(&h, form, &a)

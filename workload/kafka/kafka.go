@@ -52,9 +52,9 @@ func New() workload.Workload {
 
 // Kinds of fields in replies.
 var (
-	offsetKind   = &workload.Kind{Form: "an integer", Not: "an integer of 64 bits", Admits: isOffset}
-	offsetsKind  = &workload.Kind{Form: "{key: offset, ...}", Not: "an object of integers of 64 bits", Admits: isOffsets}
-	messagesKind = &workload.Kind{Form: "{key: [[offset, message], ...], ...}", Not: "an object of lists of pairs of an integer of 64 bits and a message", Admits: isMessages}
+	offsetKind   = &workload.Kind{Form: "an integer", Not: "a 64-bit integer", Admits: isOffset}
+	offsetsKind  = &workload.Kind{Form: "{key: offset, ...}", Not: "an object of 64-bit integers", Admits: isOffsets}
+	messagesKind = &workload.Kind{Form: "{key: [[offset, message], ...], ...}", Not: "an object of lists of [offset, message] pairs with 64-bit offsets", Admits: isMessages}
 )
 
 var commitReply = workload.Schema{Type: "commit_offsets_ok"}

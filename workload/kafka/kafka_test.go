@@ -125,15 +125,15 @@ func TestPollWhoseCommitIsNotAnsweredShowsNothing(t *testing.T) {
 func TestMalformedRepliesToKafkasRequests(t *testing.T) {
 	for _, c := range []struct{ f, value, reply, fault string }{
 		{"send", `[["send","a",1]]`, `{"type":"send_ok","in_reply_to":1}`, `"offset" is missing`},
-		{"send", `[["send","a",1]]`, `{"type":"send_ok","offset":"0","in_reply_to":1}`, `"offset" is "0", not an integer of 64 bits`},
-		{"send", `[["send","a",1]]`, `{"type":"send_ok","offset":9223372036854775807,"in_reply_to":1}`, `not an integer of 64 bits`},
-		{"poll", `[["poll"]]`, `{"type":"poll_ok","msgs":[],"in_reply_to":1}`, `"msgs" is [], not an object of lists of pairs`},
-		{"poll", `[["poll"]]`, `{"type":"poll_ok","msgs":{"a":7},"in_reply_to":1}`, `not an object of lists of pairs`},
-		{"poll", `[["poll"]]`, `{"type":"poll_ok","msgs":{"a":[[0,1],[1]]},"in_reply_to":1}`, `not an object of lists of pairs`},
-		{"poll", `[["poll"]]`, `{"type":"poll_ok","msgs":{"a":[[0,1],2]},"in_reply_to":1}`, `not an object of lists of pairs`},
-		{"poll", `[["poll"]]`, `{"type":"poll_ok","msgs":{"a":[["x",1]]},"in_reply_to":1}`, `not an object of lists of pairs`},
-		{"assign", `["a"]`, `{"type":"list_committed_offsets_ok","offsets":{"a":1.5},"in_reply_to":1}`, `not an object of integers`},
-		{"assign", `["a"]`, `{"type":"list_committed_offsets_ok","offsets":{"a":null},"in_reply_to":1}`, `not an object of integers`},
+		{"send", `[["send","a",1]]`, `{"type":"send_ok","offset":"0","in_reply_to":1}`, `"offset" is "0", not a 64-bit integer`},
+		{"send", `[["send","a",1]]`, `{"type":"send_ok","offset":9223372036854775807,"in_reply_to":1}`, `not a 64-bit integer`},
+		{"poll", `[["poll"]]`, `{"type":"poll_ok","msgs":[],"in_reply_to":1}`, `"msgs" is [], not an object of lists of [offset, message] pairs`},
+		{"poll", `[["poll"]]`, `{"type":"poll_ok","msgs":{"a":7},"in_reply_to":1}`, `not an object of lists of [offset, message] pairs`},
+		{"poll", `[["poll"]]`, `{"type":"poll_ok","msgs":{"a":[[0,1],[1]]},"in_reply_to":1}`, `not an object of lists of [offset, message] pairs`},
+		{"poll", `[["poll"]]`, `{"type":"poll_ok","msgs":{"a":[[0,1],2]},"in_reply_to":1}`, `not an object of lists of [offset, message] pairs`},
+		{"poll", `[["poll"]]`, `{"type":"poll_ok","msgs":{"a":[["x",1]]},"in_reply_to":1}`, `not an object of lists of [offset, message] pairs`},
+		{"assign", `["a"]`, `{"type":"list_committed_offsets_ok","offsets":{"a":1.5},"in_reply_to":1}`, `not an object of 64-bit integers`},
+		{"assign", `["a"]`, `{"type":"list_committed_offsets_ok","offsets":{"a":null},"in_reply_to":1}`, `not an object of 64-bit integers`},
 	} {
 		client := kafkaClientOf(t)
 		client.Invoke(opOf(c.f, c.value))

@@ -9,7 +9,7 @@ import (
 
 // Chart plots the lag of each poll before the recovery. The lag rises during a partition.
 func (k *Results) Chart() *report.Chart {
-	c := &report.Chart{Title: "realtime lag of each poll: how long a log had had messages that the process had not polled"}
+	c := &report.Chart{Title: "realtime lag of each poll: the age of the oldest message that the process had not yet polled"}
 	for _, l := range k.Lags {
 		if l.Final {
 			continue

@@ -344,9 +344,9 @@ func TestOperationsThatAreNoSendsAndPollsAreRefused(t *testing.T) {
 		`0 0 ok send [["send","a",1]]`:           "once it is acknowledged",
 		`0 0 ok send [["send","a"]]`:             "expected [[\"send\", key, message]]",
 		`0 0 ok send [["send","a",["x",1]]]`:     "once it is acknowledged",
-		`0 0 ok poll [["poll"]]`:                 "once it is answered",
-		`0 0 ok poll [["poll",{"a":[[0]]}]]`:     "once it is answered",
-		`0 0 ok poll [["poll",{"a":[["x",1]]}]]`: "once it is answered",
+		`0 0 ok poll [["poll"]]`:                 "and in the reply",
+		`0 0 ok poll [["poll",{"a":[[0]]}]]`:     "and in the reply",
+		`0 0 ok poll [["poll",{"a":[["x",1]]}]]`: "and in the reply",
 		`0 0 ok poll [["send","a",1]]`:           "expected [[\"poll\"]]",
 		`0 0 ok assign 7`:                        "expected a list of keys",
 	} {

@@ -96,7 +96,7 @@ func (p *Partial) text() string {
 	if who == "" {
 		who = fmt.Sprintf("process %d", p.Misses.Process)
 	}
-	return fmt.Sprintf("%s not on every node after the recovery: %s; %s lacks %s",
+	return fmt.Sprintf("%s not on every node after recovery: %s; %s is missing %s",
 		report.Plural(p.Count, "value is", "values are"), examples(p.Some), who, report.Clip(string(p.Some[0])))
 }
 

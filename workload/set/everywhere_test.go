@@ -19,7 +19,7 @@ func TestValuesThatSomeFinalReadsMissAreAFinding(t *testing.T) {
 	}
 	options := checker.Options{NodeOf: func(process int) string { return []string{"n0", "n1"}[process] }}
 	r, err := judge("add", h, options)
-	const want = "1 value is not on every node after the recovery: 2; n1 lacks 2"
+	const want = "1 value is not on every node after recovery: 2; n1 is missing 2"
 	if err != nil || r.Valid != checker.Valid || len(r.StrictFindings) != 1 || r.StrictFindings[0] != want {
 		t.Errorf("%v, %q, %v", r.Valid, r.StrictFindings, err)
 	}

@@ -7,12 +7,12 @@ func TestReplyMustRepeatTheWritesThatWereAskedFor(t *testing.T) {
 	for _, c := range []struct{ replied, want string }{
 		{`[["r",1,7],["w",9,4]]`, ""},
 		{`[ ["r", "1", null], ["w", "9", 4] ]`, ""},
-		{`[["r",1,7],["w",9,5]]`, "operation 2 of the request is [\"w\", 9, 4], of the reply [\"w\", 9, 5]"},
-		{`[["r",2,7],["w",9,4]]`, "operation 1 of the request is [\"r\", 1, null], of the reply [\"r\", 2, 7]"},
+		{`[["r",1,7],["w",9,5]]`, "operation 2 is [\"w\", 9, 4] in the request, but [\"w\", 9, 5] in the reply"},
+		{`[["r",2,7],["w",9,4]]`, "operation 1 is [\"r\", 1, null] in the request, but [\"r\", 2, 7] in the reply"},
 		{`[["w",9,4],["r",1,7]]`, ""},
-		{`[["w",9,4],["r",2,7]]`, "operation 1 of the request is [\"r\", 1, null], of the reply [\"w\", 9, 4]"},
-		{`[["r",1,7]]`, "the request has 2 operations, the reply 1"},
-		{`[]`, "the request has 2 operations, the reply 0"},
+		{`[["w",9,4],["r",2,7]]`, "operation 1 is [\"r\", 1, null] in the request, but [\"w\", 9, 4] in the reply"},
+		{`[["r",1,7]]`, "the request has 2 operations, but the reply has 1"},
+		{`[]`, "the request has 2 operations, but the reply has 0"},
 	} {
 		if got := alters([]byte(asked), []byte(c.replied)); got != c.want {
 			t.Errorf("%s: %q, want %q", c.replied, got, c.want)
@@ -23,7 +23,7 @@ func TestReplyMustRepeatTheWritesThatWereAskedFor(t *testing.T) {
 // A node may answer the reads of a transaction first.
 func TestReplyInAnotherOrderIsAcceptedWithARemark(t *testing.T) {
 	const asked = `[["w",9,4],["r",1,null]]`
-	const want = `answered a transaction with its operations in another order: operation 1 of the request is ["w", 9, 4], of the reply ["r", 1, 7]`
+	const want = `replied to a transaction with its operations in a different order: operation 1 is ["w", 9, 4] in the request, but ["r", 1, 7] in the reply`
 	if got := reordered([]byte(asked), []byte(`[["r",1,7],["w",9,4]]`)); got != want {
 		t.Error(got)
 	}

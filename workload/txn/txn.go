@@ -110,11 +110,11 @@ func isListTxn(value []byte) bool     { return isTxn(value, "append", workload.I
 func alters(asked, replied json.RawMessage) string {
 	want, got := operations(asked), operations(replied)
 	if len(want) != len(got) {
-		return fmt.Sprintf("the request has %d operations, the reply %d", len(want), len(got))
+		return fmt.Sprintf("the request has %d operations, but the reply has %d", len(want), len(got))
 	}
 	for i := range want {
 		if w, g := want[i], got[i]; repeated(w) != repeated(g) && !slices.Equal(sorted(want), sorted(got)) {
-			return fmt.Sprintf("operation %d of the request is %s, of the reply %s", i+1, written(w), written(g))
+			return fmt.Sprintf("operation %d is %s in the request, but %s in the reply", i+1, written(w), written(g))
 		}
 	}
 	return ""
@@ -126,7 +126,7 @@ func reordered(asked, replied json.RawMessage) string {
 	want, got := operations(asked), operations(replied)
 	for i := range min(len(want), len(got)) {
 		if repeated(want[i]) != repeated(got[i]) {
-			return fmt.Sprintf("answered a transaction with its operations in another order: operation %d of the request is %s, of the reply %s", i+1, written(want[i]), written(got[i]))
+			return fmt.Sprintf("replied to a transaction with its operations in a different order: operation %d is %s in the request, but %s in the reply", i+1, written(want[i]), written(got[i]))
 		}
 	}
 	return ""

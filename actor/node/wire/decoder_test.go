@@ -99,7 +99,7 @@ func TestInvalidFieldIsNamedAndOthersAreDecoded(t *testing.T) {
 		{`{"src":5,"dest":"b","body":{"type":"x"}}`, `field "src" is the number 5, expected a string`},
 		{`{"src":null,"dest":"b","body":{"type":"x"}}`, `field "src" is null, expected a string`},
 		{`{"src":"\ud800","dest":"b","body":{"type":"x"}}`,
-			`field "src" is the string "\ud800", expected a string without half a surrogate pair, which is no character`},
+			`field "src" is the string "\ud800", expected a string without unpaired surrogates`},
 		{`{"src":"a","body":{"type":"x"}}`, `field "dest" is missing, expected a string`},
 		{`{"src":"a","dest":["b"],"body":{"type":"x"}}`, `field "dest" is an array, expected a string`},
 		{`{"src":"a","dest":"b"}`, `field "body" is missing, expected an object`},
@@ -128,7 +128,7 @@ func TestInvalidFieldIsNamedAndOthersAreDecoded(t *testing.T) {
 	}
 }
 
-const wantID = "expected an integer that fits 64 bits, written without a fraction or an exponent"
+const wantID = "expected a 64-bit integer without a fraction or an exponent"
 
 func TestDecodeReturnsSenderDespiteError(t *testing.T) {
 	for _, line := range []string{

@@ -120,7 +120,7 @@ func appendObject(dst, object []byte) ([]byte, error) {
 		return end, f
 	})
 	if reserved != nil {
-		return dst, fmt.Errorf("the fields have %q, which the header writes, expected other names", reserved)
+		return dst, fmt.Errorf("the fields include %q, which is reserved for the header", reserved)
 	}
 	if i, f = atEnd(object, i, f); f != noFault {
 		return dst, syntaxError(object, i, f)

@@ -80,14 +80,14 @@ func TestAppendMessageRejectsInvalidFieldsAndPreservesDst(t *testing.T) {
 		fields any
 		want   string
 	}{
-		{Raw(`{"a":1,"type":"x"}`), start + `the fields have "type", which the header writes, expected other names`},
-		{Raw(`{"msg\u005fid":1}`), start + `the fields have "msg\\u005fid", which the header writes, expected other names`},
-		{map[string]int{"in_reply_to": 1}, start + `the fields have "in_reply_to", which the header writes, expected other names`},
+		{Raw(`{"a":1,"type":"x"}`), start + `the fields include "type", which is reserved for the header`},
+		{Raw(`{"msg\u005fid":1}`), start + `the fields include "msg\\u005fid", which is reserved for the header`},
+		{map[string]int{"in_reply_to": 1}, start + `the fields include "in_reply_to", which is reserved for the header`},
 		{Raw(`[1]`), start + "found '[' at byte 0, expected a JSON object, which starts with '{', near `[1]`"},
 		{Raw(``), start + "found the end at byte 0, expected a JSON object, which starts with '{', near ``"},
 		{Raw(`{"a":1`), start + "found the end at byte 6, expected ',' or '}' after a member of an object, near `{\"a\":1`"},
 		{Raw(`{"a":1}{}`), start + "found '{' at byte 7, expected nothing after the end of the value, near `{\"a\":1}{}`"},
-		{Raw("{\"a\":\"\n\"}"), start + "found the character U+000A at byte 6, expected it to be escaped: a string holds no control character (a line feed is written \\n), near `{\"a\":\"\\x0a\"}`"},
+		{Raw("{\"a\":\"\n\"}"), start + "found the character U+000A at byte 6, expected it to be escaped: a string cannot contain control characters (a line feed is written \\n), near `{\"a\":\"\\x0a\"}`"},
 		{5, start + "found '5' at byte 0, expected a JSON object, which starts with '{', near `5`"},
 		{(*struct{})(nil), start + "found 'n' at byte 0, expected a JSON object, which starts with '{', near `null`"},
 		{appended("\"a\":[1,\n2]"), start + "the fields of wire.appended have the character U+000A near `...,\"in_reply_to\":3,\"a\":[1,\\x0a2]`, expected a single line"},

@@ -29,9 +29,9 @@ const (
 	wantEnd            fault = "nothing after the end of the value"
 	wantObject         fault = "a JSON object, which starts with '{'"
 	digitAfterZero     fault = "no digit after a leading 0"
-	controlInString    fault = `it to be escaped: a string holds no control character (a line feed is written \n)`
+	controlInString    fault = `it to be escaped: a string cannot contain control characters (a line feed is written \n)`
 	notUTF8            fault = "UTF-8 text"
-	tooDeep            fault = "at most 1000 arrays and objects inside one another" // MaxDepth
+	tooDeep            fault = "at most 1000 levels of nested arrays and objects" // MaxDepth
 )
 
 // SyntaxError describes input that is not valid JSON, or a line that is not an object.

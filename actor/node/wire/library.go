@@ -62,9 +62,9 @@ func unmarshalWithLibrary(name string, value []byte, v reflect.Value) error {
 	var syntactic *jsontext.SyntacticError
 	if errors.As(err, &syntactic) {
 		// The value has been validated, so the only syntax that the library can still reject is an unpaired surrogate.
-		return &FieldError{Field: dotted(name, syntactic.JSONPointer), Found: "a string with half a surrogate pair", Expected: wholeString}
+		return &FieldError{Field: dotted(name, syntactic.JSONPointer), Found: "a string with an unpaired surrogate", Expected: wholeString}
 	}
-	return &FieldError{Field: name, Found: "a value refused with " + err.Error(), Expected: expectedFor(v.Type())}
+	return &FieldError{Field: name, Found: "a value rejected with " + err.Error(), Expected: expectedFor(v.Type())}
 }
 
 // semanticError converts the library's error to a [FieldError].
@@ -113,9 +113,9 @@ func expectedFor(t reflect.Type) string {
 	case reflect.String:
 		return "a string"
 	case reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64:
-		return fmt.Sprintf("an integer that fits %d bits, written without a fraction or an exponent", t.Bits())
+		return fmt.Sprintf("an integer that fits in %d bits, without a fraction or an exponent", t.Bits())
 	case reflect.Uint, reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64:
-		return fmt.Sprintf("an integer from 0 that fits %d bits, written without a fraction or an exponent", t.Bits())
+		return fmt.Sprintf("a non-negative integer that fits in %d bits, without a fraction or an exponent", t.Bits())
 	case reflect.Float32, reflect.Float64:
 		return "a number"
 	case reflect.Slice, reflect.Array:

@@ -82,9 +82,9 @@ func Unmarshal(body []byte, into any) error {
 	v := reflect.ValueOf(into)
 	switch {
 	case v.Kind() != reflect.Pointer:
-		return fmt.Errorf("a body is decoded into a pointer, not into %T", into)
+		return fmt.Errorf("a body must be decoded into a pointer, not into %T", into)
 	case v.IsNil():
-		return errors.New("a body is decoded into a pointer that is not nil")
+		return errors.New("a body cannot be decoded into a nil pointer")
 	}
 	s, err := shapeOf(v.Type().Elem())
 	if err != nil {
@@ -128,7 +128,7 @@ func shapeOf(t reflect.Type) (shape, error) {
 	case s.plain && len(s.fields) <= maxFields:
 		return s, nil
 	case tagged:
-		return shape{}, fmt.Errorf("%s has required fields beside embedded ones, beside options of the json tag other than omitempty and omitzero, or more than %d fields, and cannot be decoded", t, maxFields)
+		return shape{}, fmt.Errorf("cannot decode %s: a struct with required fields must not have embedded fields, json options other than omitempty and omitzero, or more than %d fields", t, maxFields)
 	default:
 		return shape{}, nil
 	}

@@ -79,7 +79,7 @@ func TestInvalidValueGetsSyntaxError(t *testing.T) {
 		{`"\U0041"`, "'U'", 2, escape},
 		{`"\u12g4"`, "'g'", 5, hex},
 		{`"\u12"`, `'"'`, 5, hex},
-		{"\"a\tb\"", "the character U+0009", 2, `it to be escaped: a string holds no control character (a line feed is written \n)`},
+		{"\"a\tb\"", "the character U+0009", 2, `it to be escaped: a string cannot contain control characters (a line feed is written \n)`},
 		{"\"\xff\"", "the byte 0xff", 1, "UTF-8 text"},
 		{"\"\xc3\"", "the byte 0xc3", 1, "UTF-8 text"},
 		{"\"\xc0\x80\"", "the byte 0xc0", 1, "UTF-8 text"},
@@ -137,7 +137,7 @@ func TestNestingHasALimit(t *testing.T) {
 	} {
 		var d Decoder
 		_, err := d.Decode([]byte(line))
-		if err == nil || !strings.Contains(err.Error(), "expected at most 1000 arrays and objects inside one another") {
+		if err == nil || !strings.Contains(err.Error(), "expected at most 1000 levels of nested arrays and objects") {
 			t.Errorf("got %v", err)
 		}
 	}

@@ -145,4 +145,4 @@ func (f *field) placeRaws(value []byte, v reflect.Value) error {
 }
 
 // wholeString is the expectation in an error about an unpaired surrogate in a Go string.
-const wholeString = "a string without half a surrogate pair, which is no character"
+const wholeString = "a string without unpaired surrogates"

@@ -100,15 +100,15 @@ func TestNullMeansAbsentExceptForRaw(t *testing.T) {
 }
 
 func TestFieldErrorNamesFieldFoundAndExpected(t *testing.T) {
-	const i64 = "expected an integer that fits 64 bits, written without a fraction or an exponent"
-	const i8 = "expected an integer that fits 8 bits, written without a fraction or an exponent"
-	const u64 = "expected an integer from 0 that fits 64 bits, written without a fraction or an exponent"
+	const i64 = "expected a 64-bit integer without a fraction or an exponent"
+	const i8 = "expected an integer that fits in 8 bits, without a fraction or an exponent"
+	const u64 = "expected a non-negative integer that fits in 64 bits, without a fraction or an exponent"
 	for _, c := range []struct{ body, want string }{
 		{`{}`, `field "value" is missing, expected a JSON value`},
 		{`[]`, `the value is an array, expected an object`},
 		{`null`, `the value is null, expected an object`},
 		{`{"name":5}`, `field "name" is the number 5, expected a string`},
-		{`{"name":"\udc00"}`, `field "name" is the string "\udc00", expected a string without half a surrogate pair, which is no character`},
+		{`{"name":"\udc00"}`, `field "name" is the string "\udc00", expected a string without unpaired surrogates`},
 		{`{"live":"true"}`, `field "live" is the string "true", expected true or false`},
 		{`{"small":128}`, `field "small" is the number 128, ` + i8},
 		{`{"big":1.0}`, `field "big" is the number 1.0, ` + i64},
@@ -121,8 +121,8 @@ func TestFieldErrorNamesFieldFoundAndExpected(t *testing.T) {
 		{`{"ints":7}`, `field "ints" is the number 7, expected an array`},
 		{`{"ints":[1,"2"]}`, `field "ints.1" is a string, ` + i64},
 		{`{"ints":[1,2.0]}`, `field "ints.1" is the number 2.0, ` + i64},
-		{`{"tree":{"n1":[1,[]]}}`, `field "tree.n1.1" is an array, expected an integer that fits 32 bits, written without a fraction or an exponent`},
-		{`{"tree":{"\ud800":[]}}`, `field "tree" is a string with half a surrogate pair, expected a string without half a surrogate pair, which is no character`},
+		{`{"tree":{"n1":[1,[]]}}`, `field "tree.n1.1" is an array, expected an integer that fits in 32 bits, without a fraction or an exponent`},
+		{`{"tree":{"\ud800":[]}}`, `field "tree" is a string with an unpaired surrogate, expected a string without unpaired surrogates`},
 		{`{"rate":"fast"}`, `field "rate" is the string "fast", expected a number`},
 		{`{"next":1.5}`, `field "next" is the number 1.5, ` + i64},
 		{`{"number":"5"}`, `field "number" is the string "5", expected a number`},
@@ -142,10 +142,10 @@ func TestRequiredFieldMayNotBeNull(t *testing.T) {
 		Node  *int  `json:"node" wire:"required"`
 	}
 	for body, want := range map[string]string{
-		`{"node":1}`:              `field "delta" is missing, expected an integer that fits 64 bits, written without a fraction or an exponent`,
-		`{"delta":null,"node":1}`: `field "delta" is null, expected an integer that fits 64 bits, written without a fraction or an exponent`,
-		`{"delta":1,"node":null}`: `field "node" is null, expected an integer that fits 64 bits, written without a fraction or an exponent`,
-		`{"delta":1}`:             `field "node" is missing, expected an integer that fits 64 bits, written without a fraction or an exponent`,
+		`{"node":1}`:              `field "delta" is missing, expected a 64-bit integer without a fraction or an exponent`,
+		`{"delta":null,"node":1}`: `field "delta" is null, expected a 64-bit integer without a fraction or an exponent`,
+		`{"delta":1,"node":null}`: `field "node" is null, expected a 64-bit integer without a fraction or an exponent`,
+		`{"delta":1}`:             `field "node" is missing, expected a 64-bit integer without a fraction or an exponent`,
 	} {
 		if err := Unmarshal([]byte(body), new(add)); err == nil || err.Error() != want {
 			t.Errorf("Unmarshal(%s):\n got %v\nwant %s", body, err, want)
@@ -237,10 +237,10 @@ func TestInvalidShapeIsRejected(t *testing.T) {
 		{new(typo), `field A of wire.typo has the tag wire:"requird", expected wire:"required" or none`},
 		{new(never), `field A of wire.never is required but never decoded, expected an exported field with a name`},
 		{new(private), `field a of wire.private is required but never decoded, expected an exported field with a name`},
-		{new(both), `wire.both has required fields beside embedded ones, beside options of the json tag other than omitempty and omitzero, or more than 64 fields, and cannot be decoded`},
-		{typo{}, `a body is decoded into a pointer, not into wire.typo`},
-		{(*typo)(nil), `a body is decoded into a pointer that is not nil`},
-		{nil, `a body is decoded into a pointer, not into <nil>`},
+		{new(both), `cannot decode wire.both: a struct with required fields must not have embedded fields, json options other than omitempty and omitzero, or more than 64 fields`},
+		{typo{}, `a body must be decoded into a pointer, not into wire.typo`},
+		{(*typo)(nil), `a body cannot be decoded into a nil pointer`},
+		{nil, `a body must be decoded into a pointer, not into <nil>`},
 	} {
 		if err := Unmarshal([]byte(`{}`), c.into); err == nil || err.Error() != c.want {
 			t.Errorf("\n got %v\nwant %s", err, c.want)

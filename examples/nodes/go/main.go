@@ -96,7 +96,7 @@ func (s *server) take(reply string) maelstrom.HandlerFunc {
 }
 
 func main() {
-	wrong := flag.String("wrong", "", "forget, nobody or invented: what to do wrong")
+	wrong := flag.String("wrong", "", "deliberate mistake to make: forget, nobody or invented")
 	flag.Parse()
 	s := &server{node: maelstrom.NewNode(), wrong: *wrong, do: make(chan func())}
 	go s.own()

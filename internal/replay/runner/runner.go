@@ -108,7 +108,7 @@ func New(r Recording, bin string, otherBuild bool) (*Runner, error) {
 	case err == nil && made.Path != self.Path:
 		run.programs = append(run.programs, made.Path)
 	case len(run.programs) == 0:
-		return nil, fmt.Errorf("the program that made the recording cannot be used: %w. Name a build of it with --bin", err)
+		return nil, fmt.Errorf("the program that made the recording cannot be used: %w. Specify a build of it with --bin", err)
 	}
 	return run, nil
 }
@@ -123,7 +123,7 @@ func canReplay(path string) error {
 	}
 	text, err := os.ReadFile(path)
 	if err == nil && !bytes.Contains(text, []byte(replay.Variable)) {
-		return fmt.Errorf("%s is not a node that is built on a version of Eddy with recordings", path)
+		return fmt.Errorf("%s is not built on a version of Eddy that supports recordings", path)
 	}
 	return err
 }

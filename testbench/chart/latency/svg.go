@@ -134,7 +134,7 @@ func (d *drawing) x(t time.Duration) float64 {
 }
 
 func (d *drawing) open() {
-	d.page.Open(pagePx, d.lastPanel().bottom()+footPx, "Operations of a run over time and how long they took", style())
+	d.page.Open(pagePx, d.lastPanel().bottom()+footPx, "Latency of a run's operations over time", style())
 }
 
 func (d *drawing) header(r checker.Results, meta report.Meta) {
@@ -194,7 +194,7 @@ func (d *drawing) legend() {
 	for _, each := range []struct {
 		outcome history.Type
 		words   string
-	}{{history.OK, "ok"}, {history.Fail, "failed"}, {history.Info, "unknown, or no answer"}} {
+	}{{history.OK, "ok"}, {history.Fail, "failed"}, {history.Info, "unknown, or no reply"}} {
 		d.page.Print("<g class=\"plain\">")
 		d.mark(each.outcome, x+5, y-labelShiftPx)
 		d.page.Print("</g>\n")
@@ -202,7 +202,7 @@ func (d *drawing) legend() {
 		x += 15 + textPx(each.words) + 22
 	}
 	if len(d.points) > dotsMax {
-		d.page.Text("small end", leftPx+plotPx, y, "a darker mark stands for several")
+		d.page.Text("small end", leftPx+plotPx, y, "darker marks are several operations")
 	}
 }
 

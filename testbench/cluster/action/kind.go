@@ -305,7 +305,7 @@ var (
 		},
 		parse: func(a *Action, word string) (err error) {
 			if a.Message, err = strconv.ParseInt(word, 10, 64); err != nil || a.Message < 1 || a.Message > 1e6 {
-				return fmt.Errorf("%q is not the number of a future message, such as 2 for the second", word)
+				return fmt.Errorf("%q is not the index of a future message, such as 2 for the second one", word)
 			}
 			return nil
 		},

@@ -153,7 +153,7 @@ func requirePorts[T any](c Cluster, fault string) error {
 func durationSetting(fault string, value *time.Duration) setting.Setting {
 	return setting.Setting{
 		Name: fault + "-duration", Field: value, Help: "duration of each " + fault + " fault (default: set by {nemesis-interval})",
-		Refusal: "expected a time, such as 3s, or 0 to leave it to {nemesis-interval}",
+		Refusal: "expected a duration, such as 3s, or 0 to use {nemesis-interval}",
 	}
 }
 
@@ -167,7 +167,7 @@ func namesSetting(name, help string, value *[]string, names []string) setting.Se
 
 func targetsSetting(fault string, value *[]string) setting.Setting {
 	return namesSetting(fault+"-targets",
-		"node sets for {nemesis} "+fault+": some of "+strings.Join(Targets(), ", ")+" (default: all of these)", value, Targets())
+		"which nodes {nemesis} "+fault+" affects: any of "+strings.Join(Targets(), ", ")+" (default: all of these)", value, Targets())
 }
 
 func one[T any](rng *rand.Rand, of []T) T { return of[rng.IntN(len(of))] }

@@ -53,7 +53,7 @@ func (o *PartitionOptions) fault() Fault {
 		Name: FaultPartition, Duration: &o.Duration,
 		Colours: [2]string{"#bf8700", "#e3b341"},
 		Settings: setting.List{
-			namesSetting("partition-shapes", "shapes for {nemesis} partition: some of "+strings.Join(AllShapes(), ", ")+" (default: all but one-way)", &o.Shapes, AllShapes()),
+			namesSetting("partition-shapes", "shapes for {nemesis} partition: any of "+strings.Join(AllShapes(), ", ")+" (default: all but one-way)", &o.Shapes, AllShapes()),
 		},
 		New: func(c Cluster) (Injector, error) {
 			return newPartition(c.Nodes(), c.Network(), c.Rand(), o.Shapes...), nil

@@ -120,7 +120,7 @@ func execute(args, env []string, dir string, config Config) (ending, error) {
 	e.interrupted, err = await(command, process, config.Interrupts)
 	process.Kill() // nodes that it left running
 	if command.ProcessState == nil {
-		return e, fmt.Errorf("maelstrom cannot be waited for: %w", err)
+		return e, fmt.Errorf("wait for maelstrom: %w", err)
 	}
 	e.code, e.status, e.lastLines = command.ProcessState.ExitCode(), command.ProcessState.String(), strings.Join(last.Lines(outputLines), "\n")
 	return e, nil
@@ -150,7 +150,7 @@ func read(out *testbench.Outcome, e ending) error {
 	store := resultsDir(out.Meta.Dir)
 	results, err := history.ReadResultsFile(filepath.Join(store, "results.edn"))
 	if errors.Is(err, os.ErrNotExist) {
-		return fmt.Errorf("maelstrom ended with %s and left no results. Its last output (all of it is in %s):\n%s",
+		return fmt.Errorf("maelstrom exited with %s and left no results. Its last output (the full log is %s):\n%s",
 			e.status, filepath.Join(out.Meta.Dir, OutputFile), e.lastLines)
 	}
 	if err != nil {
@@ -178,7 +178,7 @@ func read(out *testbench.Outcome, e ending) error {
 		out.Results.StrictFindings = append(out.Results.StrictFindings, "data race: "+race)
 	}
 	if err := keep(out); err != nil {
-		out.Meta.Warnings = append(out.Meta.Warnings, "Not all files of the run could be written: "+err.Error()+".")
+		out.Meta.Warnings = append(out.Meta.Warnings, "Some of the run's files could not be written: "+err.Error()+".")
 	}
 	return nil
 }

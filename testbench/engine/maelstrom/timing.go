@@ -68,7 +68,7 @@ func busyWarning(out *testbench.Outcome) string {
 		return ""
 	}
 	return fmt.Sprintf("Maelstrom delivered messages late (%v): the machine is too slow or too busy for this cluster, "+
-		"and measured latencies may be too high by as much. Run the test again when the machine is idle.", late)
+		"and measured latencies may be too high by the same amount. Run the test again when the machine is idle.", late)
 }
 
 // lateDeliveries measures how much longer than their latency the messages of a run were in flight. Messages of clients

@@ -49,7 +49,7 @@ func Load(dir, cache string) (*Program, error) { return Build{}.Load(dir, cache)
 // Load is [Load] for a build of this kind.
 func (b Build) Load(dir, cache string) (*Program, error) {
 	if runtime.GOOS != "linux" {
-		return nil, fmt.Errorf("%w: this works on Linux only", ErrUnsupported)
+		return nil, fmt.Errorf("%w: this works only on Linux", ErrUnsupported)
 	}
 	if _, err := exec.LookPath("go"); err != nil {
 		return nil, gobuild.NoGo(dir)
@@ -108,11 +108,11 @@ type changes struct {
 func (t toolchain) changes(cache string) (changes, error) {
 	c := changes{dir: filepath.Join(cache, "go", t.library.hash(t.root))}
 	if err := gobuild.Use(c.dir); err != nil {
-		return c, fmt.Errorf("keep the changed standard library: %w", err)
+		return c, fmt.Errorf("cache the patched standard library: %w", err)
 	}
 	c.root = filepath.Join(c.dir, "root")
 	if err := os.Symlink(t.root, c.root); err != nil && !errors.Is(err, fs.ErrExist) {
-		return c, fmt.Errorf("keep the changed standard library: %w", err)
+		return c, fmt.Errorf("cache the patched standard library: %w", err)
 	}
 	var err error
 	c.replace, err = t.library.write(c.dir, c.root)
@@ -128,7 +128,7 @@ func (c changes) with(files map[string][]byte) (list string, err error) {
 	}
 	dir := filepath.Join(c.dir, "programs", hex.EncodeToString(hash.Sum(nil)[:8]))
 	if err := gobuild.Use(dir); err != nil {
-		return "", fmt.Errorf("keep the changed program: %w", err)
+		return "", fmt.Errorf("cache the instrumented program: %w", err)
 	}
 	list = filepath.Join(dir, "overlay.json")
 	if _, err := os.Stat(list); err == nil {

@@ -31,7 +31,7 @@ type toolchain struct {
 func chooseToolchain(dir string) (toolchain, error) {
 	own, err := goEnv(dir, nil)
 	if err != nil {
-		return toolchain{}, fmt.Errorf("%w: go env fails: %w", ErrUnsupported, err)
+		return toolchain{}, fmt.Errorf("%w: go env failed: %w", ErrUnsupported, err)
 	}
 	t, reason := patched(own.GOROOT, own.GOVERSION)
 	if reason == nil {
@@ -48,7 +48,7 @@ func chooseToolchain(dir string) (toolchain, error) {
 			return t, nil
 		}
 		if failure == nil {
-			failure = fmt.Errorf("GOTOOLCHAIN=%s fails: %w", name, err)
+			failure = fmt.Errorf("GOTOOLCHAIN=%s failed: %w", name, err)
 		}
 	}
 	return toolchain{}, fmt.Errorf("%w: %w, and %w", ErrUnsupported, reason, failure)

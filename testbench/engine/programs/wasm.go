@@ -67,7 +67,7 @@ func (b builder) wasm(path string, check func(code []byte) error) (guest.Executa
 func (b builder) wasmInstead(path string, reason error) (guest.Executable, error) {
 	program, err := b.wasm(path, func(code []byte) error {
 		if listens(code) {
-			return errors.New("it listens on sockets, which WebAssembly does not have; " +
+			return errors.New("it listens on sockets, which WebAssembly does not support; " +
 				"use Linux with a supported Go, or --wasm if the nodes do not need their sockets")
 		}
 		return nil

@@ -106,9 +106,9 @@ func run(options testbench.Options, config Config, meta report.Meta) (testbench.
 func checkFaults(options testbench.Options, remote bool) error {
 	switch {
 	case slices.Contains(options.Nemesis, nemesis.FaultSkew):
-		return setting.Errorf("{nemesis} %s: the nodes of the built-in bench are processes, which share the clock of this machine; eddy sim gives each a clock of its own", nemesis.FaultSkew)
+		return setting.Errorf("{nemesis} %s: the nodes of the built-in bench are processes, which share this machine's clock; use eddy sim, which gives each node its own clock", nemesis.FaultSkew)
 	case slices.Contains(options.Nemesis, nemesis.FaultDisk):
-		return setting.Errorf("{nemesis} %s: the nodes of the built-in bench have the disks of this machine; eddy sim gives each a disk of its own", nemesis.FaultDisk)
+		return setting.Errorf("{nemesis} %s: the nodes of the built-in bench use this machine's real disks; use eddy sim, which gives each node a simulated disk", nemesis.FaultDisk)
 	case slices.Contains(options.Nemesis, nemesis.FaultPause) && !child.CanPause && !remote:
 		return setting.Errorf("{nemesis} %s: processes cannot be paused on this operating system", nemesis.FaultPause)
 	}
@@ -322,7 +322,7 @@ func (e *engine) join(p *process, deadline <-chan time.Time, late *delays.Collec
 func (e *engine) warnings(delivery delays.Figures) []string {
 	var warnings []string
 	if delivery.Excessive() {
-		warnings = append(warnings, fmt.Sprintf("The test bench delivered messages late (%v): the machine is too slow or too busy for this cluster, and measured latencies may be too high by as much.", delivery))
+		warnings = append(warnings, fmt.Sprintf("The test bench delivered messages late (%v): the machine is too slow or too busy for this cluster, and measured latencies may be too high by the same amount.", delivery))
 	}
 	if e.console.dropped > 0 {
 		warnings = append(warnings, fmt.Sprintf("%d lines of --log-net-send and --log-net-recv are not shown, because the output was too slow. All messages are in %s.", e.console.dropped, stored.MessagesFile))

@@ -98,7 +98,7 @@ func FindProgram(bin string) (string, error) {
 		if found, lookErr := exec.LookPath(bin); lookErr == nil {
 			return filepath.Abs(found)
 		}
-		return "", setting.Errorf("{bin} %s: there is no such file here, nor a program of that name on the PATH", bin)
+		return "", setting.Errorf("{bin} %s: no such file in the current directory or on the PATH", bin)
 	}
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -113,7 +113,7 @@ func FindProgram(bin string) (string, error) {
 		if interpreter := interpreters[filepath.Ext(bin)]; interpreter != "" {
 			return "", setting.Errorf("{bin} %s: the file is not executable: run it with {bin} %s -- %s", bin, interpreter, bin)
 		}
-		return "", setting.Errorf("{bin} %s: the file is not executable: expected one that is (chmod +x %s)", bin, bin)
+		return "", setting.Errorf("{bin} %s: the file is not executable: run chmod +x %s", bin, bin)
 	}
 	return filepath.Abs(bin)
 }

@@ -189,7 +189,7 @@ func TestProblemsOfNodesAreExplained(t *testing.T) {
 func TestExtraFieldInAReplyIsAWarning(t *testing.T) {
 	t.Parallel()
 	out := measure(t, quick("extra-field"))
-	if len(out.Results.Problems) != 0 || out.Results.Stats.InfoCount == 0 || !strings.Contains(strings.Join(out.Meta.Warnings, "\n"), `"count" does not belong`) {
+	if len(out.Results.Problems) != 0 || out.Results.Stats.InfoCount == 0 || !strings.Contains(strings.Join(out.Meta.Warnings, "\n"), `"count" is not an allowed field`) {
 		t.Errorf("%d unknown, warnings %q, problems %+v", out.Results.Stats.InfoCount, out.Meta.Warnings, out.Results.Problems)
 	}
 }
@@ -253,11 +253,11 @@ func TestProgramThatCannotRunIsExplained(t *testing.T) {
 	cases := []struct{ name, bin, want string }{
 		{"no program", "", "bin: expected the path of a program"},
 		{"no such file", dir + "/nothing", "/nothing: there is no such file"},
-		{"no such command", "no-such-program-anywhere", "nor a program of that name on the PATH"},
+		{"no such command", "no-such-program-anywhere", "in the current directory or on the PATH"},
 		{"directory", t.TempDir(), "this is a directory: expected a program that runs a node, or a Go package"},
-		{"source", file("node.txt.go", "", 0o644), "node.txt.go: this is a source file: name its directory, " + dir},
+		{"source", file("node.txt.go", "", 0o644), "node.txt.go: this is a source file: specify its directory, " + dir},
 		{"script", file("node.py", "", 0o644), "is not executable: run it with bin python3 -- " + dir + "/node.py"},
-		{"not executable", file("plain", "#!/bin/sh\n", 0o644), "is not executable: expected one that is (chmod +x"},
+		{"not executable", file("plain", "#!/bin/sh\n", 0o644), "is not executable: run chmod +x"},
 		{"wrong format", file("noise", "\x01\x02\x03\x04", 0o755), "is not a program for this machine"},
 		{"no interpreter", file("script", "#!/no/such/interpreter\n", 0o755), "the interpreter named in its first line (#!)"},
 	}

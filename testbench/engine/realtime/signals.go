@@ -22,7 +22,7 @@ func Interrupts() (signals <-chan os.Signal, release func()) {
 		signal.Notify(raw, syscall.SIGHUP)
 	}
 	go forward(raw, c, over, sameSignal, func() {
-		fmt.Fprintln(os.Stderr, "\nInterrupted during a step that does not end: a generator, a handler or a checker does not return. "+
+		fmt.Fprintln(os.Stderr, "\nInterrupted while a generator, a handler or a checker was stuck. "+
 			"To see where, send SIGQUIT (Ctrl-\\) instead of the second Ctrl-C.")
 		os.Exit(testbench.ExitCouldNot)
 	})

@@ -30,7 +30,7 @@ func Differs(digest uint64, again *testbench.Outcome) bool {
 func Nondeterminism(o testbench.Options, config func() Config) string {
 	text := fmt.Sprintf("seed %d gave two different runs.", o.Seed)
 	if !config().Actors {
-		return text + " A program depends on something that the simulator does not control, such as its process id, a file " +
+		return text + " A program depends on something that the simulator does not control, such as its process ID, a file " +
 			"outside of its directory, or the result of a system call."
 	}
 	if step, found := firstDifference(o, config); found {

@@ -51,7 +51,7 @@ func compare(dir, commandAndPrograms string, sent hash.Hash64, whole bool) (warn
 	if whole {
 		now.Messages = fmt.Sprintf("%x", sent.Sum64())
 		if before := now.before(filepath.Dir(dir)); before != "" {
-			warning = fmt.Sprintf("This run differs from %s, which has the same seed and programs: a program depends on something that the simulator does not control, such as its process id, a file outside of its directory, or the result of a system call.", before)
+			warning = fmt.Sprintf("This run differs from %s, which has the same seed and programs: a program depends on something that the simulator does not control, such as its process ID, a file outside of its directory, or the result of a system call.", before)
 		}
 	}
 	if text, err := json.Marshal(now); err == nil {

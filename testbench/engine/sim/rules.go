@@ -25,7 +25,7 @@ func (s *Session) violations(run *testbench.Run) (all []checker.Problem) {
 	default:
 		all = append(all, checker.Problem{Node: first.node, Kind: checker.UnansweredRequest, Text: fmt.Sprintf(
 			"actor %s received %s at %.3f s and never replied, although its node was neither killed nor paused and the faults have ended%s. "+
-				"Reply to every request, if only with Fail.", first.Actor, first, first.Arrived.Seconds(), others(count-1))})
+				"Reply to every request, even if only with Fail.", first.Actor, first, first.Arrived.Seconds(), others(count-1))})
 	}
 	return all
 }

@@ -206,7 +206,7 @@ func (s *Session) Run() (testbench.Run, error) {
 	case s.over:
 		return s.result(), nil
 	case s.steps-s.since > momentStepsMax:
-		return testbench.Run{}, fmt.Errorf("virtual time does not advance beyond %v: the nodes took %d steps at that moment, as two nodes do that answer each other's every message at once", s.moment, s.steps-s.since)
+		return testbench.Run{}, fmt.Errorf("virtual time does not advance beyond %v: the nodes took %d steps at that moment, which can happen if two nodes keep replying to each other without latency", s.moment, s.steps-s.since)
 	}
 	return testbench.Run{}, errors.New("the simulation ran out of events before the run was over")
 }

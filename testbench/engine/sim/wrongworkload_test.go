@@ -43,9 +43,9 @@ func TestAWorkloadThatIsWrongIsNamed(t *testing.T) {
 		"a checker without results":     {judge(func() (checker.WorkloadResults, error) { return nil, nil }), "the checker of workload ticket returned neither results nor an error"},
 		"a generator that panics":       {generate(func() workload.Invocation { panic("no more") }), "the generator of workload ticket panicked: no more at "},
 		"no generator":                  {func(w *workload.Workload) { w.NewGenerator = workload.Always(nil) }, "NewGenerator of workload ticket returned nil"},
-		"an operation that there isn't": {generate(func() workload.Invocation { return workload.Invocation{F: "tke"} }), `the generator of workload ticket made an operation "tke", which is none of Checker.Fs: take`},
+		"an operation that there isn't": {generate(func() workload.Invocation { return workload.Invocation{F: "tke"} }), `the generator of workload ticket produced the operation "tke", which is not in Checker.Fs: take`},
 		"a value that is not JSON": {generate(func() workload.Invocation { return workload.Invocation{F: "take", Value: json.RawMessage("k1")} }),
-			`the generator of workload ticket made an operation "take" whose Value is not JSON: k1`},
+			`the generator of workload ticket produced an operation "take" whose Value is not JSON: k1`},
 	} {
 		w := ticket()
 		c.change(&w)
@@ -73,7 +73,7 @@ func TestARouteThatIsThereTwiceIsNamed(t *testing.T) {
 	o := testbench.Defaults(workload.Workloads{ticket()})
 	o.Workload, o.NodeCount, o.TimeLimit = "ticket", 2, time.Second
 	out := sim.Run(o, sim.Actors{Service: twice}.Config(report.Meta{}))
-	want := `"node n0 cannot start its service: actor service panicked: node: route take: this type has a route already"`
+	want := `"node n0 cannot start its service: actor service panicked: node: route take: this type already has a route"`
 	if out.Err == nil || !strings.Contains(out.Err.Error(), want) || !strings.Contains(out.Err.Error(), "n1 did the same") {
 		t.Errorf("%v; want %s, and that n1 did the same", out.Err, want)
 	}

@@ -104,7 +104,7 @@ func instantiate(ctx context.Context, r wazero.Runtime) error {
 				g.yields = 0
 			}
 			if f.do == nil {
-				g.node.WarnOnce("wasi", f.name, fmt.Sprintf("called WASI's %s, which the simulator does not have; it was answered with ENOSYS, there and wherever else it was called", f.name))
+				g.node.WarnOnce("wasi", f.name, fmt.Sprintf("called WASI's %s, which the simulator does not implement; every such call failed with ENOSYS", f.name))
 				stack[0] = uint64(errNoSystem)
 				return
 			}
@@ -174,7 +174,7 @@ func (c call) buffers() [][]byte {
 const yieldsMax = 100_000
 
 // errSignals ends a program that waits for signals.
-var errSignals = errors.New("a wait for signals (os/signal), which keeps a Go program built for WASI from reading its input: leave --wasm out, or keep signal.Notify in a file that is not built for wasip1 (//go:build !wasip1)")
+var errSignals = errors.New("a wait for signals (os/signal), which keeps a Go program built for WASI from reading its input: remove --wasm, or keep signal.Notify in a file that is not built for wasip1 (//go:build !wasip1)")
 
 func (c call) yield() {
 	if c.instance.yields++; c.instance.yields > yieldsMax {

@@ -35,17 +35,17 @@ func TestInvalidModulesAreRefusedWithARemedy(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, c := range map[string]struct{ file, want string }{
-		"text":              {"hello", "no WebAssembly module: build the node for WASI (Go: GOOS=wasip1"},
+		"text":              {"hello", "not a WebAssembly module: build the node for WASI (Go: GOOS=wasip1"},
 		"empty":             {"", "the file is empty: build"},
 		"python":            {"#!/usr/bin/env python3\n", "a script (/usr/bin/env python3), which cannot be built for WASI"},
-		"executable":        {"\x7fELF\x02", "a program for a machine, not for WASI"},
+		"executable":        {"\x7fELF\x02", "a native executable, not a WASI program"},
 		"component":         {"\x00asm\x0d\x00\x01\x00", "a WebAssembly component (WASI preview 2 or later)"},
-		"cut":               {module("_start", "", "")[:30], "a damaged WebAssembly module: it ends in the middle"},
-		"library":           {module("run", "", ""), "has no function _start"},
+		"cut":               {module("_start", "", "")[:30], "a damaged WebAssembly module: it is truncated"},
+		"library":           {module("run", "", ""), "has no _start function"},
 		"foreign import":    {module("_start", "env", "emscripten_sleep"), "imports env.emscripten_sleep, a function of another host"},
 		"browser":           {module("_start", "gojs", "runtime.wasmExit"), "a Go program for browsers (GOOS=js)"},
 		"unstable":          {module("_start", "wasi_unstable", "fd_write"), "the WASI of 2019"},
-		"unknown function":  {module("_start", moduleName, "thread_spawn"), "no function of WASI preview 1"},
+		"unknown function":  {module("_start", moduleName, "thread_spawn"), "not a WASI preview 1 function"},
 		"another signature": {module("_start", moduleName, "fd_sync"), ""}, // found at the start of a node
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -79,7 +79,7 @@ func TestDirectoryThatDoesNotBuildIsRefusedWithItsRemedy(t *testing.T) {
 		files map[string]string
 		want  string
 	}{
-		"no Go":        {map[string]string{"node.py": "print()"}, "a node in another language, such as one in Python, runs with eddy test --bin"},
+		"no Go":        {map[string]string{"node.py": "print()"}, "for a node in another language, such as Python, use eddy test --bin"},
 		"library":      {map[string]string{"go.mod": "module node\n", "a.go": "package node\n"}, "this is the Go package node, a library"},
 		"below":        {map[string]string{"go.mod": "module node\n", "cmd/n/a.go": "package main\nfunc main() {}\n", "cmd/m/a.go": "package main\nfunc main() {}\n"}, "several programs"},
 		"syntax error": {map[string]string{"go.mod": "module node\n", "a.go": "package main\nfunc main() { x }\n"}, "undefined: x"},
@@ -119,7 +119,7 @@ func TestMissingToolchainIsNamed(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Setenv("PATH", t.TempDir())
-	if _, err := h.Load("testdata/echo"); err == nil || !strings.Contains(err.Error(), "there is no go on the PATH") {
+	if _, err := h.Load("testdata/echo"); err == nil || !strings.Contains(err.Error(), "go is not on the PATH") {
 		t.Errorf("error %v", err)
 	}
 }

@@ -47,7 +47,7 @@ type reader struct {
 
 func (r *reader) skip(n uint64) {
 	if n > uint64(len(r.data)-r.at) {
-		panic(damage.Errorf("it ends in the middle"))
+		panic(damage.Errorf("it is truncated"))
 	}
 	r.at += int(n)
 }
@@ -128,7 +128,7 @@ func (r *reader) immediates(op byte) {
 		r.vector(r.uleb())
 	case op <= 0x01, op == 0x05, op == opEnd, op == 0x0f, op == 0x1a, op == 0x1b, op >= 0x45 && op <= 0xc4, op == 0xd1:
 	default:
-		panic(damage.Errorf("instruction 0x%02x is not one of WebAssembly 2.0", op))
+		panic(damage.Errorf("instruction 0x%02x is not part of WebAssembly 2.0", op))
 	}
 }
 
@@ -140,7 +140,7 @@ func (r *reader) miscellaneous(op uint64) {
 	case op <= 17:
 		r.uleb()
 	default:
-		panic(damage.Errorf("instruction 0xfc %d is not one of WebAssembly 2.0", op))
+		panic(damage.Errorf("instruction 0xfc %d is not part of WebAssembly 2.0", op))
 	}
 }
 
@@ -229,7 +229,7 @@ func (s sections) importedGlobals() (globals uint64) {
 			r.skip(2)
 			globals++
 		default:
-			panic(damage.Errorf("import of kind %d is not one of WebAssembly 2.0", kind))
+			panic(damage.Errorf("import of kind %d is not part of WebAssembly 2.0", kind))
 		}
 	}
 	return globals

@@ -39,7 +39,7 @@ func NewHost(cacheDir string) (*Host, error) {
 	}
 	h := &Host{runtime: wazero.NewRuntimeWithConfig(ctx, config), target: target(filepath.Join(cacheDir, "wasi"))}
 	if err := instantiate(ctx, h.runtime); err != nil {
-		return nil, fmt.Errorf("make the host of WASI programs: %w", err)
+		return nil, fmt.Errorf("create the WASI host: %w", err)
 	}
 	return h, nil
 }
@@ -51,7 +51,7 @@ func target(cache string) gobuild.Target {
 		Hints: []gobuild.Hint{
 			{Complaint: `sirupsen/logrus`, Remedy: "logrus older than 1.9.3 does not build for WASI: run go get github.com/sirupsen/logrus@v1.9.3 in the module"},
 			{Complaint: `unsupported GOOS/GOARCH pair`, Remedy: "this Go is older than 1.21, the first that builds for WASI: install a newer one"},
-			{Complaint: `undefined: (syscall|unix)\.|undefined: os\.|build constraints exclude all Go files|golang.org/x/sys`, Remedy: "WASI has no signals, processes or sockets: keep what needs them in files that are not built for wasip1 (//go:build !wasip1)"},
+			{Complaint: `undefined: (syscall|unix)\.|undefined: os\.|build constraints exclude all Go files|golang.org/x/sys`, Remedy: "WASI has no signals, processes or sockets: move the code that needs them to files that are not built for wasip1 (//go:build !wasip1)"},
 		},
 	}
 }
@@ -118,7 +118,7 @@ func (h *Host) Compile(path string, code []byte) (*Program, error) {
 }
 
 // howToBuild is the remedy for a file that is not a WASI module.
-const howToBuild = "build the node for WASI (Go: GOOS=wasip1 GOARCH=wasm go build -o node.wasm; Rust: --target wasm32-wasip1; C: clang --target=wasm32-wasi), or name the directory of its Go package"
+const howToBuild = "build the node for WASI (Go: GOOS=wasip1 GOARCH=wasm go build -o node.wasm; Rust: --target wasm32-wasip1; C: clang --target=wasm32-wasi), or specify the directory of its Go package"
 
 var (
 	wasmMagic     = []byte("\x00asm")
@@ -130,18 +130,18 @@ func checkMagic(code []byte) error {
 	switch {
 	case bytes.HasPrefix(code, wasmMagic) && len(code) >= 8:
 		if !bytes.Equal(code[4:8], moduleVersion) {
-			return errors.New("this is a WebAssembly component (WASI preview 2 or later): expected a module of preview 1; build it with the target wasm32-wasip1")
+			return errors.New("this is a WebAssembly component (WASI preview 2 or later): expected a preview 1 module; build it with the target wasm32-wasip1")
 		}
 		return nil
 	case bytes.HasPrefix(code, []byte("#!")):
 		interpreter, _, _ := strings.Cut(string(code[2:]), "\n")
 		return fmt.Errorf("this is a script (%s), which cannot be built for WASI: the simulator runs programs built for WASI; use eddy test --bin for this one", strings.TrimSpace(interpreter))
 	case bytes.HasPrefix(code, []byte("\x7fELF")), bytes.HasPrefix(code, []byte("MZ")), bytes.HasPrefix(code, []byte("\xcf\xfa\xed\xfe")):
-		return fmt.Errorf("this is a program for a machine, not for WASI: %s; or run it as it is with eddy test --bin", howToBuild)
+		return fmt.Errorf("this is a native executable, not a WASI program: %s; or run it unchanged with eddy test --bin", howToBuild)
 	case len(code) == 0:
 		return fmt.Errorf("the file is empty: %s", howToBuild)
 	}
-	return fmt.Errorf("this is no WebAssembly module: %s; a node that cannot be built for WASI, such as one in Python, runs with eddy test --bin", howToBuild)
+	return fmt.Errorf("this is not a WebAssembly module: %s; for a node that cannot be built for WASI, such as one in Python, use eddy test --bin", howToBuild)
 }
 
 // checkModule returns an error if a module is not a program for WASI preview 1.
@@ -155,23 +155,23 @@ func checkModule(module wazero.CompiledModule) error {
 		switch {
 		case from == moduleName && known[name]:
 		case from == moduleName:
-			return fmt.Errorf("the module imports %s.%s, which is no function of WASI preview 1; build it with the target wasm32-wasip1", from, name)
+			return fmt.Errorf("the module imports %s.%s, which is not a WASI preview 1 function; build it with the target wasm32-wasip1", from, name)
 		case from == "gojs" || from == "go":
 			return errors.New("this is a Go program for browsers (GOOS=js): build it with GOOS=wasip1 GOARCH=wasm")
 		case from == "wasi_unstable":
 			return errors.New("the module was built for the WASI of 2019 (wasi_unstable): build it with a newer compiler, for preview 1 (wasm32-wasip1)")
 		default:
-			return fmt.Errorf("the module imports %s.%s, a function of another host: the simulator has WASI preview 1 (%s) and nothing else; build the node for it, with the target wasm32-wasip1", from, name, moduleName)
+			return fmt.Errorf("the module imports %s.%s, a function of another host: the simulator supports only WASI preview 1 (%s); build the node with the target wasm32-wasip1", from, name, moduleName)
 		}
 	}
 	if len(module.ImportedMemories()) > 0 {
 		return errors.New("the module imports its memory from another host: build it with the target wasm32-wasip1, without threads")
 	}
 	if module.ExportedFunctions()["_start"] == nil {
-		return errors.New("the module has no function _start, so it is a library and no program: build one with a main (Go: package main, without -buildmode=c-shared)")
+		return errors.New("the module has no _start function, so it is a library, not a program: build it with a main function (Go: package main, without -buildmode=c-shared)")
 	}
 	if len(module.ExportedMemories()) == 0 {
-		return errors.New("the module exports no memory, so the functions of WASI cannot reach it: build it with the target wasm32-wasip1")
+		return errors.New("the module exports no memory, which WASI requires: build it with the target wasm32-wasip1")
 	}
 	return nil
 }

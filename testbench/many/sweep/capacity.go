@@ -41,7 +41,7 @@ func (s Sweep) unranked() string {
 	if len(limited) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("Not ranked: the load generator or a busy machine, not the nodes, was the limit for %s. There the throughput is only a lower bound.",
+	return fmt.Sprintf("Not ranked: the load generator or a busy machine, not the nodes, was the limit for %s. In those cases, the throughput is only a lower bound.",
 		strings.Join(limited, " and "))
 }
 

@@ -86,7 +86,7 @@ func (s Sweep) Against(earlier Sweep) string {
 		text = aligned(columns) + notes
 	}
 	if alone > 0 {
-		text += fmt.Sprintf("  configurations that the earlier sweep lacks: %d\n", alone)
+		text += fmt.Sprintf("  configurations missing from the earlier sweep: %d\n", alone)
 	}
 	return text
 }

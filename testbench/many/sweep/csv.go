@@ -263,7 +263,7 @@ func Read(r io.Reader) (Sweep, error) {
 	header := records[0]
 	axes := slices.Index(header, about[0].column)
 	if axes < 0 || slices.ContainsFunc(runColumns, func(name string) bool { return !slices.Contains(header[axes:], name) }) {
-		return s, fmt.Errorf("the columns are not those of a sweep: expected the flags that vary, then %s", about[0].column)
+		return s, fmt.Errorf("the columns do not match a sweep: expected the varied flags, then %s", about[0].column)
 	}
 	for _, flag := range header[:axes] {
 		s.Axes = append(s.Axes, Axis{Flag: flag})
@@ -274,7 +274,7 @@ func Read(r io.Reader) (Sweep, error) {
 			cells[name] = record[axes+at]
 		}
 		if version, err := strconv.Atoi(cmp.Or(cells[formatColumn], "1")); err != nil || version < 1 || version > csvFormat {
-			return s, fmt.Errorf("the file has format %.20q, and this eddy reads up to format %d: read it with a newer eddy", cells[formatColumn], csvFormat)
+			return s, fmt.Errorf("the file has format %.20q, but this eddy reads only up to format %d: use a newer eddy", cells[formatColumn], csvFormat)
 		}
 		row, err := parseRow(record[:axes], cells)
 		if err != nil {

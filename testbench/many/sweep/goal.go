@@ -69,7 +69,7 @@ func ParseGoal(text string) (g Goal, err error) {
 		if at < 0 {
 			f, err := figureNamed(part)
 			if err == nil && g.Objective >= 0 {
-				err = fmt.Errorf("%s and %s: only one figure can be the lowest; give the other a bound, such as %s < 300", about[g.Objective].short, part, part)
+				err = fmt.Errorf("%s and %s: only one metric can be minimised; give the other a bound, such as %s < 300", about[g.Objective].short, part, part)
 			}
 			if err != nil {
 				return g, err
@@ -90,7 +90,7 @@ func ParseGoal(text string) (g Goal, err error) {
 	case len(g.Bounds) > 0:
 		g.Objective = g.Bounds[0].Figure
 	default:
-		return g, fmt.Errorf("%q names no figure: expected one to minimise, such as messages-per-op, then bounds, such as median < 300ms", text)
+		return g, fmt.Errorf("%q names no metric: expected one to minimise, such as messages-per-op, followed by bounds, such as median < 300ms", text)
 	}
 	return g, nil
 }
@@ -117,7 +117,7 @@ func parseBound(text string, at int) (b Bound, always bool, err error) {
 	case "<=", ">=", "≤", "≥", "=<", "=>":
 		b.Equal = true
 	default:
-		return b, false, fmt.Errorf("%s: expected < or > between a figure and its bound", text)
+		return b, false, fmt.Errorf("%s: expected < or > between a metric and its bound", text)
 	}
 	b.Above = strings.ContainsAny(operator, ">≥")
 	if b.Limit, err = b.parseValue(value); err != nil {
@@ -138,7 +138,7 @@ func (f Figure) parseValue(text string) (float64, error) {
 		}
 		expected = "expected a time, such as 300ms"
 	}
-	return 0, fmt.Errorf("%q is no value of %s: %s", text, about[f].short, expected)
+	return 0, fmt.Errorf("%q is not a valid value for %s: %s", text, about[f].short, expected)
 }
 
 func figureNamed(text string) (Figure, error) {
@@ -154,7 +154,7 @@ func figureNamed(text string) (Figure, error) {
 	if near := suggest.Nearest(name, shortNames(Figures())); near != "" {
 		hint = "; did you mean " + near + "?"
 	}
-	return 0, fmt.Errorf("%s is no figure: expected one of %s%s", text, strings.Join(shortNames(Figures()), ", "), hint)
+	return 0, fmt.Errorf("%s is not a metric: expected one of %s%s", text, strings.Join(shortNames(Figures()), ", "), hint)
 }
 
 func shortNames(all []Figure) (names []string) {

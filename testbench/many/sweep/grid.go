@@ -212,7 +212,7 @@ func (s Sweep) Find(text string) (int, error) {
 			return i, nil
 		}
 	}
-	return 0, fmt.Errorf("%s is no row: expected flags of one, such as %s", text, s.label(&s.Rows[0]))
+	return 0, fmt.Errorf("%s matches no row: expected a row's flags, such as %s", text, s.label(&s.Rows[0]))
 }
 
 // made returns the indices of the rows that have runs.

@@ -34,7 +34,7 @@ func (s Sweep) Headline() string {
 	switch {
 	case s.Goal.beyond(best) > 0:
 		_, bounds, _ := strings.Cut(s.Goal.String(), ", ")
-		text = fmt.Sprintf("No configuration keeps %s. The closest", bounds)
+		text = fmt.Sprintf("No configuration meets %s. The closest", bounds)
 	case s.Goal.Bounds != nil:
 		text = fmt.Sprintf("Best for %s", s.Goal)
 	}
@@ -44,7 +44,7 @@ func (s Sweep) Headline() string {
 		next++
 	}
 	if next > 1 {
-		text += fmt.Sprintf(", level with %d more", next-1)
+		text += fmt.Sprintf(", tied with %d more", next-1)
 	}
 	text += "."
 	if s.Goal.beyond(best) > 0 {
@@ -54,10 +54,10 @@ func (s Sweep) Headline() string {
 		text += " " + s.behind(best, &s.Rows[order[next]])
 	}
 	if standings[order[0]].Last > 1 || best.Runs == 1 {
-		text += fmt.Sprintf(" With %s that is not sure.", map[bool]string{true: "one seed", false: fmt.Sprintf("%d seeds", best.Runs)}[best.Runs == 1])
+		text += fmt.Sprintf(" With %s, this is not certain.", map[bool]string{true: "one seed", false: fmt.Sprintf("%d seeds", best.Runs)}[best.Runs == 1])
 	}
 	if seeds > 0 {
-		text += fmt.Sprintf(" About %d seeds would decide all ranks (--seeds, or --budget for as many as fit).", seeds)
+		text += fmt.Sprintf(" About %d seeds would decide all ranks (set --seeds, or a time limit with --budget).", seeds)
 	}
 	return text
 }
@@ -102,11 +102,11 @@ func (s Sweep) tie(order []int) (text string, tied bool) {
 	if len(differing) == 0 && !level {
 		return fmt.Sprintf("No difference found: %s cannot tell the configurations apart.", report.Plural(best.Runs, "seed", "seeds")), true
 	}
-	text = fmt.Sprintf("No difference found in %s.", objective)
+	text = fmt.Sprintf("No difference found in %s.", objective.label())
 	for _, f := range differing {
 		byValue := func(i, j int) int { return cmp.Compare(s.Rows[i].typical(f), s.Rows[j].typical(f)) }
 		low, high := &s.Rows[slices.MinFunc(order, byValue)], &s.Rows[slices.MaxFunc(order, byValue)]
-		text += fmt.Sprintf(" %s: %s%s with %s, %s with %s.", strings.ToUpper(f.String()[:1])+f.String()[1:],
+		text += fmt.Sprintf(" %s: %s%s with %s, %s with %s.", strings.ToUpper(f.label()[:1])+f.label()[1:],
 			number(low.typical(f)), f.unit(), s.label(low), number(high.typical(f)), s.label(high))
 	}
 	return text, true
@@ -114,7 +114,7 @@ func (s Sweep) tie(order []int) (text string, tied bool) {
 
 // behind says why the next row is worse than the best.
 func (s Sweep) behind(best, next *Row) string {
-	text := fmt.Sprintf("The next, %s, ", s.label(next))
+	text := fmt.Sprintf("The runner-up, %s, ", s.label(next))
 	if next.Failed > 0 {
 		return text + "has invalid runs."
 	}
@@ -124,11 +124,11 @@ func (s Sweep) behind(best, next *Row) string {
 	c := compared(best, next, s.Goal.Objective)
 	switch {
 	case c.same():
-		return text + fmt.Sprintf("has the same %s.", s.Goal.Objective)
+		return text + fmt.Sprintf("has the same %s.", s.Goal.Objective.label())
 	case c.alike(chance):
-		return text + fmt.Sprintf("has the same %s, within 1 %%.", s.Goal.Objective)
+		return text + fmt.Sprintf("has the same %s, within 1 %%.", s.Goal.Objective.label())
 	}
-	return text + fmt.Sprintf("has %s times its %s.", c, s.Goal.Objective) + apart(best, next)
+	return text + fmt.Sprintf("has %s times the winner's %s.", c, s.Goal.Objective.label()) + apart(best, next)
 }
 
 func (s Sweep) misses(r *Row) string {
@@ -148,7 +148,8 @@ func apart(best, next *Row) string {
 	if difference := more[kind] - less[kind]; kind == "" || whole < next.typical(MessagesPerOp)/10 || difference < whole/2 {
 		return ""
 	}
-	return fmt.Sprintf(" It sends %s messages of type %s per op, replies included, and the best sends %s.", number(toDigits(more[kind], 2)), kind, number(toDigits(less[kind], 2)))
+	return fmt.Sprintf(" Most of the difference is in %s messages: %s per op, including replies, against the winner's %s.",
+		kind, number(toDigits(more[kind], 2)), number(toDigits(less[kind], 2)))
 }
 
 // equal reports whether all rows measured the same with every seed.
@@ -168,20 +169,20 @@ func (s Sweep) equal(order []int) bool {
 
 func (s Sweep) explainEqual() string {
 	const load = "--service-time"
-	text := "No difference: with every seed, all configurations have the same figures."
+	text := "No difference: with every seed, all configurations have the same metrics."
 	loaded := slices.ContainsFunc(s.Command, func(arg string) bool { return strings.Contains(arg, load[2:]) })
 	if r := &s.Rows[s.made()[0]]; r.Figures[DeepestMailbox].N > 0 && r.typical(RefusedMessages) == 0 && !loaded {
-		text += " If they matter only under load: mailboxes never fill in virtual time; add " + load + " 2ms."
+		text += " Mailboxes never fill in virtual time; to compare the configurations under load, add " + load + " 2ms."
 	}
 	return text
 }
 
 func superlative(f Figure) string {
 	if about[f].rises {
-		return "Most " + about[f].name
+		return "Most " + f.label()
 	}
 	if f == MessagesPerOp {
-		return "Fewest " + about[f].name
+		return "Fewest " + f.label()
 	}
-	return "Lowest " + about[f].name
+	return "Lowest " + f.label()
 }

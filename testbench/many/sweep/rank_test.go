@@ -113,7 +113,7 @@ func TestRanksFollowEffects(t *testing.T) {
 
 func TestEqualIsEqual(t *testing.T) {
 	s := worlds(random(), 5, 0, 1, 1, 1)
-	if got := ranks(s); got != "[1 1 1]" || !strings.HasPrefix(s.Table(), "No difference: with every seed, all configurations have the same figures.") {
+	if got := ranks(s); got != "[1 1 1]" || !strings.HasPrefix(s.Table(), "No difference: with every seed, all configurations have the same metrics.") {
 		t.Errorf("the ranks are %s\n%s", got, s.Table())
 	}
 	for i := range s.Rows {
@@ -122,7 +122,7 @@ func TestEqualIsEqual(t *testing.T) {
 		}
 		s.Rows[i] = Collect(s.Rows[i].Values, s.Rows[i].Seeds)
 	}
-	if got := s.Headline(); !strings.HasSuffix(got, " mailboxes never fill in virtual time; add --service-time 2ms.") {
+	if got := s.Headline(); !strings.HasSuffix(got, " Mailboxes never fill in virtual time; to compare the configurations under load, add --service-time 2ms.") {
 		t.Error(got)
 	}
 }
@@ -134,7 +134,8 @@ func TestTheNextRowSaysWhichMessagesItSendsMore(t *testing.T) {
 			s.Rows[i].Seeds[n].Types = types
 		}
 	}
-	if text := s.Headline(); !strings.Contains(text, " messages of type gossip per op, replies included, and the best sends 0.8") {
+	if text := s.Headline(); !strings.Contains(text, "Most of the difference is in gossip messages: ") ||
+		!strings.Contains(text, " per op, including replies, against the winner's 0.8") {
 		t.Error(text)
 	}
 	s.Rows[1] = s.Rows[0]
@@ -176,7 +177,7 @@ func TestAGoalPrefersWhatKeepsItsBounds(t *testing.T) {
 		t.Error(text)
 	}
 	s.Goal.Bounds[0].Limit = 10
-	want := "No configuration keeps median < 10ms. The closest: interval=4ms, with 1"
+	want := "No configuration meets median < 10ms. The closest: interval=4ms, with 1"
 	if text := s.Headline(); !strings.HasPrefix(text, want) || !strings.Contains(text, " It misses median < 10ms with 4") {
 		t.Error(text)
 	}
@@ -186,7 +187,7 @@ func TestOfConfigurationsWithTheSameObjectiveTheOneWithFewerMessagesIsNamed(t *t
 	s := Sweep{Goal: Goal{Objective: MedianMs}, Axes: []Axis{{Flag: "interval"}}, Rows: []Row{
 		sampled([]string{"1s"}, figured(2, 0, 9)), sampled([]string{"2s"}, figured(0, 0, 9)),
 	}}
-	if text := s.Headline(); !strings.HasPrefix(text, "Lowest median latency: interval=2s, with 0 ms, level with 1 more.") {
+	if text := s.Headline(); !strings.HasPrefix(text, "Lowest median latency: interval=2s, with 0 ms, tied with 1 more.") {
 		t.Error(text)
 	}
 	if got := s.Rows[1].typical(MessagesPerOp); got != 0 {
@@ -227,13 +228,13 @@ func TestGoalsAreReadAsPeopleWriteThem(t *testing.T) {
 		}
 	}
 	for text, want := range map[string]string{
-		"":                           "names no figure",
-		"messages-per-op, median":    "only one figure",
+		"":                           "names no metric",
+		"messages-per-op, median":    "only one metric",
 		"messages-per-op, lost < 5":  "only lost = 0",
 		"median < abc":               "expected a time, such as 300ms",
 		"median = 300ms":             "expected < or >",
 		"mesages-per-op":             "did you mean messages-per-op?",
-		"messages-per-op, speed < 3": "speed is no figure: expected one of messages-per-op, median, max",
+		"messages-per-op, speed < 3": "speed is not a metric: expected one of messages-per-op, median, max",
 	} {
 		if _, err := ParseGoal(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v", text, err)

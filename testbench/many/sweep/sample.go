@@ -34,13 +34,13 @@ const (
 )
 
 var about = [figures]struct {
-	name    string // in texts, and in the JSON of sweeps
-	short   string // in goals
-	heading string // of its column in a table
-	column  string // of the file
+	name    string // key in the JSON of sweeps; also the default label
+	short   string // name in goals
+	heading string // column heading in tables
+	column  string // column name in CSV files
 	unit    string
-	step    float64 // below which differences do not matter, or that of the rounding
-	rises   bool    // more is better
+	step    float64 // smallest difference that matters, or the rounding step
+	rises   bool    // whether higher values are better
 }{
 	MessagesPerOp:   {name: "messages per op", short: "messages-per-op", heading: "msgs/op", column: "messages_per_op", step: 1e-4},
 	MedianMs:        {name: "median latency", short: "median", heading: "median", column: "median_ms", step: 1, unit: "ms"},
@@ -54,7 +54,7 @@ var about = [figures]struct {
 	ExcessMedianMs:  {name: "median excess", short: "excess-median", heading: "excess median", column: "excess_median_ms", step: 1, unit: "ms"},
 	ExcessMaxMs:     {name: "max excess", short: "excess-max", heading: "excess max", column: "excess_max_ms", step: 1, unit: "ms"},
 	DeepestMailbox:  {name: "deepest mailbox", short: "deepest-mailbox", heading: "mailbox", column: "deepest_mailbox", step: 1},
-	RefusedMessages: {name: "refused messages", short: "refused", heading: "refused", column: "refused_messages", step: 1},
+	RefusedMessages: {name: "refused messages", short: "refused", heading: "rejected", column: "refused_messages", step: 1},
 	HandlerUs:       {name: "handler time", short: "handler-time", heading: "handler", column: "handler_us", step: 0.01, unit: "µs"},
 }
 
@@ -69,6 +69,21 @@ func Figures() []Figure {
 
 // String returns the name of the figure.
 func (f Figure) String() string { return about[f].name }
+
+// label returns the name of the metric in reports. It differs from String where the JSON key is hard to read.
+func (f Figure) label() string {
+	switch f {
+	case RequestMedianMs:
+		return "median request latency"
+	case RequestP99Ms:
+		return "p99 request latency"
+	case PerSecond:
+		return "ops per second"
+	case RefusedMessages:
+		return "rejected messages"
+	}
+	return about[f].name
+}
 
 // Sample holds the figures of one run. Those that it did not measure are NaN.
 type Sample [figures]float64
@@ -136,7 +151,7 @@ func Ranges(samples []Sample) string {
 			continue
 		}
 		e := estimated(values)
-		fmt.Fprintf(&text, "  %-16s least %s   mean %s   most %s%s\n", f,
+		fmt.Fprintf(&text, "  %-22s min %s   mean %s   max %s%s\n", f.label(),
 			number(slices.Min(values)), number(e.Mean), number(slices.Max(values)), f.unit())
 	}
 	return text.String()
@@ -168,7 +183,7 @@ func (s *Sample) UnmarshalJSON(text []byte) error {
 		return err
 	}
 	if len(values) != len(s) {
-		return fmt.Errorf("a run has %d figures: expected %d", len(values), len(s))
+		return fmt.Errorf("a run has %d metrics: expected %d", len(values), len(s))
 	}
 	for f, value := range values {
 		s[f] = math.NaN()

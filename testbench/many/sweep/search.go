@@ -72,7 +72,7 @@ func (t *Trial) take(seeds int) (goOn bool) {
 }
 
 // notRun is why a row was skipped that has no run.
-const notRun = "the time was over before its first run"
+const notRun = "the budget ran out before its first run"
 
 // Find searches for the best row of the goal. It makes one run of every row, and then tries values between neighbours
 // until no better row can lie between them, if the figures between two neighbours lie between theirs. Only then do the
@@ -280,11 +280,11 @@ func (t *Trial) Scope() string {
 	tried := len(t.made())
 	text := fmt.Sprintf("Tried %d configurations", tried)
 	if worse := tried - len(t.field); worse > 0 {
-		text += fmt.Sprintf(", and gave up %d of them as worse", worse)
+		text += fmt.Sprintf(", and discarded %d of them as worse", worse)
 	}
 	text += "."
 	if left := len(slices.DeleteFunc(slices.Clone(t.Rows), func(r Row) bool { return r.Skipped != notRun })); left > 0 {
-		text += fmt.Sprintf(" The time was over before %d more had a run.", left)
+		text += fmt.Sprintf(" The budget ran out before %d more could run.", left)
 	}
 	best := t.best()
 	i := slices.IndexFunc(t.Rows, func(r Row) bool { return slices.Equal(r.Values, best.Values) })

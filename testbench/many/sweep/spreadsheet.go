@@ -55,7 +55,7 @@ func commandOf(line string, separator rune) (command []string, err error) {
 	cells.Comma, cells.LazyQuotes = separator, true
 	command, err = cells.Read()
 	if err != nil || !strings.HasPrefix(command[0], commandPrefix) {
-		return nil, fmt.Errorf("the first line is not %q and arguments: expected a file that eddy bench --csv wrote", strings.TrimSpace(commandPrefix))
+		return nil, fmt.Errorf("the first line is not %q followed by arguments: expected a file written by eddy bench --csv", strings.TrimSpace(commandPrefix))
 	}
 	last := len(command) - 1
 	if whole := []byte(strings.TrimPrefix(command[0], commandPrefix)); last == 0 && json.Unmarshal(whole, &command) == nil {

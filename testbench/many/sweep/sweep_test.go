@@ -204,7 +204,7 @@ func TestComparisonFindsPointsByTheirFlags(t *testing.T) {
 	now.Rows[0] = sampled([]string{"100ms"}, figured(1, 150, 300), figured(1.1, 151, 310), figured(1.2, 155, 290))
 	now.Rows = append(now.Rows, sampled([]string{"9s"}, figured(1, 1, 1)))
 	text := now.Against(earlier)
-	for _, want := range []string{"2.10 → 1.10 better", "same", "1 of 2 invalid: values lost (seed 2)", "configurations that the earlier sweep lacks: 1"} {
+	for _, want := range []string{"2.10 → 1.10 better", "same", "1 of 2 invalid: values lost (seed 2)", "configurations missing from the earlier sweep: 1"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no %q in\n%s", want, text)
 		}

@@ -12,7 +12,7 @@ func (s Sweep) Table() string {
 	t := s.table(tableWidth)
 	text := aligned(t.columns)
 	if len(t.left) > 0 {
-		text += wrapped("Also measured, see --csv or --html: "+strings.Join(t.left, ", ")+".", "")
+		text += wrapped("Also measured (see --csv or --html): "+strings.Join(t.left, ", ")+".", "")
 	}
 	if headline := s.Headline(); headline != "" {
 		text = wrapped(headline, "") + "\n" + text
@@ -67,7 +67,7 @@ func (s Sweep) table(width int) table {
 	}
 	for n, f := range s.important() {
 		if n > 0 && several && !slices.Contains(s.Goal.figures(), f) && s.uniform(f) {
-			t.left = append(t.left, f.String())
+			t.left = append(t.left, f.label())
 			continue
 		}
 		before := len(t.columns)
@@ -99,7 +99,7 @@ func (s Sweep) table(width int) table {
 			})
 		}
 		if n > 0 && least(t.columns) > width {
-			t.columns, t.left = t.columns[:before], append(t.left, f.String())
+			t.columns, t.left = t.columns[:before], append(t.left, f.label())
 		}
 	}
 	if len(busiest.cells) == len(t.order) && len(t.order) > 0 {
@@ -226,7 +226,7 @@ func (r Row) note() string {
 		return strings.Join(append(parts, "the limit is "+run.Limit), "; ")
 	}
 	if deepest := r.refusing(); deepest != nil {
-		parts = append(parts, fmt.Sprintf("full mailboxes refused %s messages with seed %d; the deepest was that of %s",
+		parts = append(parts, fmt.Sprintf("full mailboxes rejected %s messages with seed %d; %s had the deepest mailbox",
 			number(deepest.Figures[RefusedMessages]), deepest.Seed, deepest.Busiest))
 	}
 	return strings.Join(parts, "; ")

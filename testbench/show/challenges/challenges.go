@@ -117,6 +117,6 @@ func Summary(rows []Row, all int) string {
 	if len(wanting) == 0 {
 		return fmt.Sprintf("glomers: %d of %d challenges valid and within their targets", len(rows), len(rows))
 	}
-	return fmt.Sprintf("glomers: %d of %d challenges valid and within their targets, not challenge %s",
+	return fmt.Sprintf("glomers: %d of %d challenges valid and within their targets; failed: %s",
 		len(rows)-len(wanting), len(rows), strings.Join(wanting, ", "))
 }

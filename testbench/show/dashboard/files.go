@@ -108,7 +108,7 @@ func (d *dashboard) file(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if err != nil || !info.Mode().IsRegular() {
-		d.fail(w, http.StatusNotFound, fmt.Errorf("%s is no file", name))
+		d.fail(w, http.StatusNotFound, fmt.Errorf("%s is not a file", name))
 		return
 	}
 	switch path.Ext(name) {

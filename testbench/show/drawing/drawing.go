@@ -58,7 +58,7 @@ func (d *drawing) message(m *trace.Message) error {
 		name := m.Name()
 		d.sent[m.ID] = picture.Hop{
 			Message: name, From: outer(m.Src, trace.Stdout), To: outer(m.Dest, trace.Stdin), Sent: m.At,
-			Lost: true, Why: "still under way when the run ended",
+			Lost: true, Why: "still in flight when the run ended",
 		}
 		if d.part.holds(m.At) {
 			d.page.Message(picture.Message{ID: name, Body: body(m.Body, m.Dest)})

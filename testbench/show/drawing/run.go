@@ -27,7 +27,7 @@ func Of(run *trace.Run, part Span, workloads workload.Workloads) (*picture.Page,
 		return nil, err
 	}
 	if page.Events() == 0 {
-		return nil, errors.New("there is nothing to draw: make the run with --trace messages or full")
+		return nil, errors.New("there is nothing to draw: repeat the run with --trace messages or full")
 	}
 	page.Title, page.Verdict = VerdictOf(run, workloads)
 	if run.Dir != "" {

@@ -84,7 +84,7 @@ func writeMessages(w io.Writer, dir string) error {
 		d.draw(a)
 	}
 	if errors.Is(err, errEnough) {
-		d.page.Text("middle", diagramPx/2, d.y(rows)+rowPx, "The run goes on. eddy trace shows all messages.")
+		d.page.Text("middle", diagramPx/2, d.y(rows)+rowPx, "The run continues. eddy trace shows all messages.")
 	}
 	_, err = d.page.WriteTo(w)
 	return err

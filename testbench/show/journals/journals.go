@@ -20,7 +20,7 @@ func Files(args []string) (files []string, err error) {
 	for _, arg := range args {
 		info, err := os.Stat(arg)
 		if err != nil {
-			return nil, fmt.Errorf("%w. Name a journal or the directory of --data", err)
+			return nil, fmt.Errorf("%w. Specify a journal or a --data directory", err)
 		}
 		if !info.IsDir() {
 			files = append(files, arg)
@@ -31,7 +31,7 @@ func Files(args []string) (files []string, err error) {
 			return nil, err
 		}
 		if len(found) == 0 {
-			return nil, fmt.Errorf("%s has no file *%s. Name the directory of --data", arg, disk.Suffix)
+			return nil, fmt.Errorf("%s has no *%s file. Specify a --data directory", arg, disk.Suffix)
 		}
 		files = append(files, found...)
 	}
@@ -71,10 +71,10 @@ func Print(out io.Writer, file string, quiet bool, record func(service string) f
 		fmt.Fprintln(out, report.Printable(damage.Error()))
 		return false, nil
 	case held.Torn > 0:
-		fmt.Fprintf(out, "%d bytes behind the last batch are of one that a kill tore: the next start cuts them off\n", held.Torn)
+		fmt.Fprintf(out, "%d bytes after the last batch belong to a torn write: the next start truncates them\n", held.Torn)
 	}
 	if owner, _, _ := strings.Cut(filepath.Base(file), disk.Suffix); owner != held.Header.Node {
-		fmt.Fprintf(out, "%s would refuse this file, which holds the data of %s\n", owner, held.Header.Node)
+		fmt.Fprintf(out, "%s would reject this file, which holds the data of %s\n", owner, held.Header.Node)
 		return false, nil
 	}
 	sound = true

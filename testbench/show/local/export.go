@@ -17,7 +17,7 @@ import (
 // checkout.
 func Export(dir, checkout string, start play.Start) error {
 	if _, err := exec.LookPath("go"); err != nil {
-		return setting.Errorf("{export} compiles the simulator with Go, and there is no go on the PATH: install Go 1.26 or later")
+		return setting.Errorf("{export} needs Go to compile the simulator, but go is not on the PATH: install Go 1.26 or later")
 	}
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return setting.Errorf("{export}: %w", err)

@@ -58,9 +58,9 @@ func (p *Page) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case name == "ask" && r.Method == http.MethodPost:
 		p.answer(w, r)
 	case name == "ask":
-		http.Error(w, "requests are sent with POST", http.StatusMethodNotAllowed)
+		http.Error(w, "requests must use POST", http.StatusMethodNotAllowed)
 	case r.Method != http.MethodGet && r.Method != http.MethodHead:
-		http.Error(w, "the page is fetched with GET", http.StatusMethodNotAllowed)
+		http.Error(w, "the page must be fetched with GET", http.StatusMethodNotAllowed)
 	default:
 		name = cmp.Or(name, "page.html")
 		text, ok := play.PageFile(name)
@@ -89,6 +89,6 @@ func (p *Page) answer(w http.ResponseWriter, r *http.Request) {
 		_, _ = w.Write(bench.Answer(request))
 	case <-r.Context().Done():
 	case <-time.After(askPatience):
-		http.Error(w, "eddy is busy with earlier requests: wait, or start it again", http.StatusServiceUnavailable)
+		http.Error(w, "eddy is busy with earlier requests: wait, or restart it", http.StatusServiceUnavailable)
 	}
 }

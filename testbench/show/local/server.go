@@ -28,7 +28,7 @@ func Listen(port int) (net.Listener, error) {
 	l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
 	switch {
 	case errors.Is(err, syscall.EADDRINUSE):
-		return nil, fmt.Errorf("port %d is in use by another program: choose another --port; 0 is any free port", port)
+		return nil, fmt.Errorf("port %d is in use by another program: choose another --port, or 0 for any free port", port)
 	case err != nil:
 		return nil, fmt.Errorf("--port %d: %w; choose another, from 1024 to 65535, or 0 for any free port", port, err)
 	}
@@ -100,11 +100,11 @@ func (s *Server) refuses(r *http.Request) string {
 	site := r.Header.Get("Sec-Fetch-Site")
 	switch {
 	case !slices.Contains(s.hosts, r.Host):
-		return "this page is for this machine only: open the address that eddy printed"
+		return "this page is served only to this machine: open the address that eddy printed"
 	case origin != "" && origin != "http://"+r.Host, site != "" && site != "same-origin" && site != "none":
 		return "the request comes from another page: open the address that eddy printed"
 	case s.token != "" && subtle.ConstantTimeCompare([]byte(token), []byte(s.token)) != 1:
-		return "the token in the address is missing, or belongs to an eddy that has ended: open the address that eddy printed"
+		return "the token in the address is missing, or belongs to an eddy that has exited: open the address that eddy printed"
 	}
 	return ""
 }

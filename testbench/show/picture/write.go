@@ -23,7 +23,7 @@ func (p *Page) Write(w io.Writer) error {
 	for _, packed := range p.parts {
 		each := <-packed
 		if each.failed != nil {
-			return fmt.Errorf("write the picture: %w", each.failed)
+			return fmt.Errorf("write the diagram: %w", each.failed)
 		}
 		parts = append(parts, each)
 	}
@@ -36,7 +36,7 @@ func (p *Page) Write(w io.Writer) error {
 		}{template.HTMLEscapeString(p.Title), style, script, part{data: data}, parts})
 	}
 	if err != nil {
-		return fmt.Errorf("write the picture: %w", err)
+		return fmt.Errorf("write the diagram: %w", err)
 	}
 	return nil
 }

@@ -66,10 +66,10 @@ func (b *Bench) answer(text []byte) (any, error) {
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()
 	if err := d.Decode(&r); err != nil {
-		return nil, fmt.Errorf("the request is not valid (%w): reload the page, which may be of another version", err)
+		return nil, fmt.Errorf("the request is not valid (%w): reload the page, which may come from a different version", err)
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return nil, errors.New("the request is followed by something else: send one JSON object")
+		return nil, errors.New("there is extra data after the request: send one JSON object")
 	}
 	if r.Do == DoHello {
 		return Hello{Version: Version, Workloads: b.Workloads, Start: b.Start, Lessons: b.lessonInfos(), Local: b.Local}, nil
@@ -78,10 +78,10 @@ func (b *Bench) answer(text []byte) (any, error) {
 		DoFilm: (*Bench).film, DoVerdict: (*Bench).verdict, DoLook: (*Bench).look, DoMessage: (*Bench).message, DoSeek: (*Bench).seek, DoCause: (*Bench).cause,
 	}[r.Do]
 	if !known {
-		return nil, fmt.Errorf("there is no request %q: reload the page, which may be of another version", r.Do)
+		return nil, fmt.Errorf("there is no request %q: reload the page, which may come from a different version", r.Do)
 	}
 	if r.Scene.Version != Version {
-		return nil, fmt.Errorf("this address is of version %s, and the page of version %s: choose the run again here, or open the address with the eddy that made it", quoted(r.Scene.Version), Version)
+		return nil, fmt.Errorf("this address comes from version %s, but the page is version %s: choose the run again here, or open the address with the eddy that made it", quoted(r.Scene.Version), Version)
 	}
 	if r.Scene.Run != "" {
 		return b.stored(&r)
@@ -114,7 +114,7 @@ func (r *Request) arguments() []string {
 func (b *Bench) simulation(r *Request) (sim.Simulation, error) {
 	for _, name := range []string{"seed", "actions"} {
 		if _, given := r.Scene.Flags[name]; given {
-			return sim.Simulation{}, fmt.Errorf("--%s is among the scene's flags: it has its own place in the address", name)
+			return sim.Simulation{}, fmt.Errorf("--%s cannot be one of the scene's flags: the address has a separate field for it", name)
 		}
 	}
 	return b.Make(r.arguments())

@@ -34,7 +34,7 @@ func (b *Bench) message(r *Request) (any, error) {
 func (r *recordedRun) message(id int64) (any, error) {
 	i, found := slices.BinarySearchFunc(r.film.Messages, id, func(m MessageRow, id int64) int { return int(m[colID] - id) })
 	if !found {
-		return nil, fmt.Errorf("this run has no message %d: choose one in the picture", id)
+		return nil, fmt.Errorf("this run has no message %d: choose one in the diagram", id)
 	}
 	m := r.film.Messages[i]
 	view := MessageView{

@@ -108,7 +108,7 @@ func logText(fields map[string]any) string {
 
 func (b *Bench) look(r *Request) (any, error) {
 	if r.At == nil || *r.At < 0 {
-		return nil, fmt.Errorf("the request needs a moment: set at, in ns since the start of the run")
+		return nil, fmt.Errorf("the request needs a time: set the field at, in ns since the start of the run")
 	}
 	at := time.Duration(*r.At)
 	m, err := b.pausedAt(r, at)

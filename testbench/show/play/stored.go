@@ -55,7 +55,7 @@ func OpenStored(name, dir string, o testbench.Options, results checker.Results) 
 	c := newRecorder(run)
 	run.film.Idle = []string{}
 	if files.Messages == "" {
-		run.film.Idle = append(run.film.Idle, "This run has no messages.jsonl: its operations, faults and logs are shown, and no messages.")
+		run.film.Idle = append(run.film.Idle, "This run has no messages.jsonl: only its operations, faults and logs are shown.")
 	}
 	var end time.Duration
 	err = files.EachMessage(func(m *trace.Message) error {
@@ -159,13 +159,13 @@ func (c *recorder) healLinks(at time.Duration) {
 	clear(c.cut)
 }
 
-var errOnlyShown = errors.New("this run cannot be made again, changed or searched, because its nodes were processes or another version simulated it: make a run with eddy sim for that")
+var errOnlyShown = errors.New("this run cannot be reproduced, changed or searched, because it used real processes or a different version of the simulator: create a run with eddy sim")
 
 // stored answers a request about the stored run that was opened.
 func (b *Bench) stored(r *Request) (any, error) {
 	switch s := b.Stored; {
 	case s == nil || r.Scene.Run != s.name:
-		return nil, fmt.Errorf("the run %q is not the one that this eddy play shows: start eddy play again with it", r.Scene.Run)
+		return nil, fmt.Errorf("the run %q is not the one that this eddy play shows: restart eddy play with that run", r.Scene.Run)
 	case r.Actions != "":
 		return nil, errOnlyShown
 	case r.Do == DoFilm:

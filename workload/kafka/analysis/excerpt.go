@@ -53,7 +53,7 @@ func (c *Case) Describe(op history.Op) string {
 		return fmt.Sprintf("sent %s, offset %s", message, offset)
 	}
 	if op.F == "assign" && op.Extra != nil {
-		return "was told the committed offsets " + string(op.Extra)
+		return "received the committed offsets " + string(op.Extra)
 	}
 	pairs := c.pairs(op)
 	if pairs == nil {

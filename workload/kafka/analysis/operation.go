@@ -145,7 +145,7 @@ func (r *reader) send(o *operation, op history.Op) string {
 	return ""
 }
 
-const pollForm = `expected [["poll"]], and once it is answered [["poll", {key: [[offset, message], ...], ...}]]`
+const pollForm = `expected [["poll"]], and in the reply [["poll", {key: [[offset, message], ...], ...}]]`
 
 func (r *reader) readPoll(o *operation, op history.Op) string {
 	parts, n := elements(only(op.Value), "poll")

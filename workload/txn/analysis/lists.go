@@ -203,7 +203,7 @@ func (a *analysis) dirtyUpdates(orders *listOrders) {
 			case history.OK:
 				if aborted != none {
 					a.find(Finding{Kind: "dirty-update", ops: []int32{aborted, writer}, key: int32(key), version: v,
-						reason: fmt.Sprintf("T2 appended %s to key %s behind an append of T1, although T1 failed", a.text(v), a.names.Texts[key])})
+						reason: fmt.Sprintf("T2 appended %s to key %s after an append by T1, although T1 failed", a.text(v), a.names.Texts[key])})
 				}
 				aborted = none
 			}

@@ -30,7 +30,7 @@ func (a *analysis) readWrites() error {
 				continue
 			}
 			if other := a.writes.by[m.value]; other != none {
-				return fmt.Errorf("the history writes %s to key %s twice (operations %d and %d): expected unique values for each key, which tell whose write a read saw",
+				return fmt.Errorf("the history writes %s to key %s twice (operations %d and %d): expected unique values for each key, so that each read identifies one write",
 					a.text(m.value), a.names.Texts[m.key], a.txns[other].op.Index, a.txns[t].op.Index)
 			}
 			a.writes.by[m.value] = int32(t)

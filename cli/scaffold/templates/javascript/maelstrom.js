@@ -13,7 +13,7 @@ export const KEY_DOES_NOT_EXIST = 20;
 export const PRECONDITION_FAILED = 22;
 export const TXN_CONFLICT = 30;
 
-// RPCError is an error of the protocol, with a code and a text.
+// RPCError is a protocol error, with a code and a text.
 export class RPCError extends Error {
   constructor(code, text) {
     super(text);
@@ -27,7 +27,7 @@ export class Node {
   peers = [];
   handlers = new Map();
   starters = [];
-  waiting = new Map(); // by msg_id: what takes the reply
+  waiting = new Map(); // by msg_id: the callback for the reply
   lastId = 0;
 
   // on sets the handler for a type of message. The handler receives the body, and returns the
@@ -94,7 +94,7 @@ export class Node {
       return {};
     }
     const handler = this.handlers.get(body.type);
-    if (!handler) throw new RPCError(NOT_SUPPORTED, `this node knows no message of type ${body.type}`);
+    if (!handler) throw new RPCError(NOT_SUPPORTED, `this node does not support messages of type ${body.type}`);
     return handler(body);
   }
 }

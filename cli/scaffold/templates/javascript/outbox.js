@@ -1,11 +1,11 @@
 // Items that are sent to all other nodes until they acknowledge them.
 
-// Outbox has the items that other nodes have not acknowledged. A request contains all items for a
+// Outbox holds the items that other nodes have not acknowledged. A request contains all items for a
 // node, and the next one waits for the reply. An item may arrive twice, so the handler must accept
 // duplicates.
 export class Outbox {
   missing = new Map(); // by peer
-  asked = new Set(); // peers that have not answered yet
+  asked = new Set(); // peers that have not replied yet
 
   constructor(node, type, milliseconds = 100) {
     this.node = node;

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // A node for txn-list-append. All lists are one value in Maelstrom's service lin-kv. A transaction
-// reads this value and replaces it, unless another transaction was faster.
+// reads this value and replaces it, unless another transaction commits first.
 import { KEY_DOES_NOT_EXIST, Node, PRECONDITION_FAILED, RPCError, TXN_CONFLICT } from "./maelstrom.js";
 
 const node = new Node();
@@ -13,7 +13,7 @@ node.on("txn", async ({ txn }) => {
     const writes = txn.some(([f]) => f === "append");
     if (!writes || (await replace(before, after))) return { txn: results };
   }
-  throw new RPCError(TXN_CONFLICT, "other transactions were faster for 3 s");
+  throw new RPCError(TXN_CONFLICT, "other transactions kept committing first for 3 s");
 });
 
 function perform(txn, lists) {

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// A node for txn-rw-register. It executes a transaction at once, and sends the writes to all other
+// A node for txn-rw-register. It executes a transaction immediately, and sends the writes to all other
 // nodes until they acknowledge them. The write with the latest timestamp wins on every node.
 import { Node } from "./maelstrom.js";
 import { Outbox } from "./outbox.js";
@@ -7,7 +7,7 @@ import { Outbox } from "./outbox.js";
 const node = new Node();
 const outbox = new Outbox(node, "replicate");
 const registers = new Map(); // by key: { stamp, value }
-let clock = 0; // Lamport's: later than every stamp that was seen
+let clock = 0; // Lamport clock: later than every stamp seen so far
 
 const later = ([clockA, nodeA], [clockB, nodeB]) => clockA > clockB || (clockA === clockB && nodeA > nodeB);
 

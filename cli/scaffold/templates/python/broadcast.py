@@ -7,7 +7,7 @@ from outbox import Outbox
 
 node = Node()
 outbox = Outbox(node, "replicate")
-values = {}  # a dict for its order: the oldest value first
+values = {}  # a dict keeps insertion order, oldest value first
 
 
 @node.on("topology")

@@ -5,7 +5,7 @@ nodes. If the network loses a message, the next one replaces it."""
 from maelstrom import Node
 
 node = Node()
-elements = {}  # a dict for its order: the oldest element first
+elements = {}  # a dict keeps insertion order, oldest element first
 
 
 @node.on("add")

@@ -17,7 +17,7 @@ KEY_DOES_NOT_EXIST, PRECONDITION_FAILED, TXN_CONFLICT = 20, 22, 30
 
 
 class RPCError(Exception):
-    """An error of the protocol, with a code and a text."""
+    """A protocol error, with a code and a text."""
 
     def __init__(self, code, text):
         super().__init__(text)
@@ -98,7 +98,7 @@ class Node:
             reply = self.waiting.get(message["body"].get("in_reply_to"))
             if reply is not None:
                 reply.done() or reply.set_result(message["body"])
-            elif "in_reply_to" not in message["body"]:  # else it is a late reply
+            elif "in_reply_to" not in message["body"]:  # otherwise, the reply is late
                 task = asyncio.create_task(self.handle(message["src"], message["body"]))
                 requests.add(task)
                 task.add_done_callback(requests.discard)
@@ -127,7 +127,7 @@ class Node:
             return {}
         handler = self.handlers.get(body["type"])
         if handler is None:
-            raise RPCError(NOT_SUPPORTED, f"this node knows no message of type {body['type']}")
+            raise RPCError(NOT_SUPPORTED, f"this node does not support messages of type {body['type']}")
         return await handler(body)
 
     def ended(self, task):

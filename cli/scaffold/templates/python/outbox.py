@@ -32,4 +32,4 @@ class Outbox:
                 await self.node.rpc(peer, {"type": self.kind, "items": batch})
                 del self.missing[peer][: len(batch)]
             except RPCError:
-                pass  # the same again, and what has come since
+                pass  # resend these items along with any new ones

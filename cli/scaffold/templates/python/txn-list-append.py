@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A node for txn-list-append. All lists are one value in Maelstrom's
 service lin-kv. A transaction reads this value and replaces it, unless
-another transaction was faster."""
+another transaction commits first."""
 
 import time
 
@@ -18,7 +18,7 @@ async def txn(body):
         after, results = perform(body["txn"], before)
         if after == before or await replace(before, after):
             return {"txn": results}
-    raise RPCError(TXN_CONFLICT, "other transactions were faster for 3 s")
+    raise RPCError(TXN_CONFLICT, "other transactions kept committing first for 3 s")
 
 
 def perform(operations, lists):

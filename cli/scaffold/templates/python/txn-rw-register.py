@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A node for txn-rw-register. It executes a transaction at once, and sends
+"""A node for txn-rw-register. It executes a transaction immediately, and sends
 the writes to all other nodes until they acknowledge them. The write with
 the latest timestamp wins on every node."""
 
@@ -9,7 +9,7 @@ from outbox import Outbox
 node = Node()
 outbox = Outbox(node, "replicate")
 registers = {}  # by key: (stamp, value)
-clock = 0  # Lamport's: later than every stamp that was seen
+clock = 0  # Lamport clock: later than every stamp seen so far
 
 
 @node.on("txn")

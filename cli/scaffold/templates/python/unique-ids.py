@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A node for unique-ids. An id consists of the name of the node, a random
+"""A node for unique-ids. An ID consists of the name of the node, a random
 number per start, and a count."""
 
 import itertools
@@ -8,7 +8,7 @@ import secrets
 from maelstrom import Node
 
 node = Node()
-start = secrets.token_hex(8)  # a node that was killed does not repeat itself
+start = secrets.token_hex(8)  # keeps IDs unique after a restart
 counts = itertools.count()
 
 

@@ -11,7 +11,7 @@ mod platform {
     use std::sync::mpsc::{self, Receiver};
     use std::time::Duration;
 
-    /// A thread reads, so that the node can stop waiting.
+    /// A separate thread reads the input, so that the node can wait with a timeout.
     pub struct Lines(Receiver<String>);
 
     impl Lines {
@@ -33,7 +33,7 @@ mod platform {
     }
 }
 
-/// WebAssembly has no threads, but its system interface can wait for input and for a time at once.
+/// WebAssembly has no threads, but its system interface can wait for input with a timeout.
 #[cfg(target_os = "wasi")]
 mod platform {
     use super::NoLine;
@@ -44,7 +44,7 @@ mod platform {
 
     pub struct Lines {
         input: File,
-        read: Vec<u8>, // and not yet returned
+        read: Vec<u8>, // input that was read but not yet returned
     }
 
     impl Lines {

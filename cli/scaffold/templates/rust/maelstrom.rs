@@ -3,7 +3,7 @@
 //! A service handles one request at a time, in one thread, so it needs no locks. It must not wait:
 //! the replies to its own requests arrive in closures.
 
-#![allow(dead_code)] // no node needs all of it
+#![allow(dead_code)] // no single node uses the whole API
 
 use crate::input::{Lines, NoLine};
 use serde_json::{json, Value};
@@ -25,7 +25,7 @@ pub const TXN_CONFLICT: i64 = 30;
 /// Period of Service::tick.
 const TICK: Duration = Duration::from_millis(100);
 
-/// An error of the protocol.
+/// A protocol error.
 #[derive(Clone, Debug)]
 pub struct Error {
     pub code: i64,
@@ -81,7 +81,7 @@ impl Request {
     pub fn unknown(&self) -> Answer {
         Err(Error::new(
             NOT_SUPPORTED,
-            format!("this node knows no message of type {}", self.kind),
+            format!("this node does not support messages of type {}", self.kind),
         ))
     }
 }
@@ -93,7 +93,7 @@ pub struct Node<S> {
     pub id: String,
     pub ids: Vec<String>,
     last_id: u64,
-    waiting: BTreeMap<u64, (Instant, Error, Then<S>)>, // until when, or else the error
+    waiting: BTreeMap<u64, (Instant, Error, Then<S>)>, // the deadline, or else the error
 }
 
 impl<S: Service> Node<S> {

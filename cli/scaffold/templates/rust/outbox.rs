@@ -11,7 +11,7 @@ use std::time::Duration;
 #[derive(Default)]
 pub struct Outbox {
     missing: BTreeMap<String, Vec<Value>>,
-    asked: BTreeSet<String>, // peers that have not answered yet
+    asked: BTreeSet<String>, // peers that have not replied yet
 }
 
 impl Outbox {
@@ -43,7 +43,7 @@ impl Outbox {
                     outbox.asked.remove(&to);
                     if reply.is_ok() {
                         outbox.missing.entry(to).or_default().drain(..count);
-                    } // else the same is sent again, and what has come since
+                    } // otherwise, they are sent again with any new items
                 },
             );
         }

@@ -1,5 +1,5 @@
 //! A node for txn-list-append. All lists are one value in Maelstrom's service lin-kv. A transaction
-//! reads this value and replaces it, unless another transaction was faster.
+//! reads this value and replaces it, unless another transaction commits first.
 
 mod input;
 mod maelstrom;
@@ -28,7 +28,7 @@ impl Service for Store {
     }
 }
 
-/// Tries to commit a transaction. If another transaction was faster, it starts again.
+/// Tries to commit a transaction. If another transaction commits first, it retries.
 fn attempt(node: &mut Node<Store>, request: Request, deadline: Instant) {
     let read = json!({"type": "read", "key": "lists"});
     node.rpc("lin-kv", read, WITHIN, move |_, node, reply| {
@@ -46,7 +46,7 @@ fn attempt(node: &mut Node<Store>, request: Request, deadline: Instant) {
             Ok(_) => node.answer(&request, Ok(Some(json!({ "txn": results })))),
             Err(e) if e.code != PRECONDITION_FAILED => node.answer(&request, Err(e)),
             Err(_) if Instant::now() < deadline => attempt(node, request, deadline),
-            Err(_) => node.answer(&request, Err(Error::new(TXN_CONFLICT, format!("other transactions were faster for {TRY_FOR:?}")))),
+            Err(_) => node.answer(&request, Err(Error::new(TXN_CONFLICT, format!("other transactions kept committing first for {TRY_FOR:?}")))),
         });
     });
 }

@@ -1,4 +1,4 @@
-//! A node for txn-rw-register. It executes a transaction at once, and sends the writes to all other
+//! A node for txn-rw-register. It executes a transaction immediately, and sends the writes to all other
 //! nodes until they acknowledge them. The write with the latest timestamp wins on every node.
 
 mod input;
@@ -16,7 +16,7 @@ type Stamp = (i64, String);
 #[derive(Default)]
 struct Store {
     registers: BTreeMap<String, (Stamp, Value)>, // by key, as JSON
-    clock: i64,                                  // later than every stamp that was seen
+    clock: i64,                                  // later than every stamp seen so far
     outbox: Outbox,
 }
 

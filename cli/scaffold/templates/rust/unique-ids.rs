@@ -1,4 +1,4 @@
-//! A node for unique-ids. An id consists of the name of the node, the time of its start, and a
+//! A node for unique-ids. An ID consists of the name of the node, the time of its start, and a
 //! count.
 
 mod input;
@@ -9,7 +9,7 @@ use serde_json::json;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 struct Ids {
-    start: u128, // in nanoseconds: a node that was killed does not repeat itself
+    start: u128, // in nanoseconds: keeps IDs unique after a restart
     count: u64,
 }
 

@@ -18,10 +18,10 @@ import (
 // Analyzer is the rule "blocking".
 var Analyzer = &analysis.Analyzer{
 	Name: "blocking",
-	Doc: `report handlers and constructors that wait
+	Doc: `report handlers and constructors that block
 
-While a handler waits, its actor handles no other message, and a simulation
-stands still. The rule reports sleeps, channel operations outside a select with
+While a handler blocks, its actor handles no other message, and a simulation
+cannot advance. The rule reports sleeps, channel operations outside a select with
 a default case, locks, actor.Call, Ref.SendWait, and file and network I/O.
 Use Context.After, actor.Ask or actor.Do, whose results arrive as messages.`,
 	Requires:  reach.Requires,

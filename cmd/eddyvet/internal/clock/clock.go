@@ -51,10 +51,10 @@ func call(f *types.Func, _ *ssa.CallCommon) *reach.Operation {
 		return operation("reads the wall clock", "use Context.Now or Context.Elapsed")
 	case "time.After", "time.AfterFunc", "time.NewTimer", "time.NewTicker", "time.Tick",
 		"context.WithTimeout", "context.WithDeadline":
-		return operation("follows the wall clock", "use Context.After or actor.SpawnTicker")
+		return operation("uses the wall clock", "use Context.After or actor.SpawnTicker")
 	}
 	if isRandom(f, name) {
-		return operation("does not follow the seed of a simulation", "use Context.Rand")
+		return operation("ignores the simulation's seed", "use Context.Rand")
 	}
 	return nil
 }

@@ -90,6 +90,6 @@ func (p *pkg) checkGlobals(handlers []*ssa.Function) {
 	for _, w := range writes {
 		name, _ := w.Path[1:].split()
 		p.report("globals", w, fmt.Sprintf("package-level variable %s is modified", string(name)),
-			"all actors share it, and in a simulation all nodes; move it into the state of one actor")
+			"all actors share it, as do all nodes in a simulation; move it into the state of one actor")
 	}
 }

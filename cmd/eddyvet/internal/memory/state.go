@@ -46,7 +46,7 @@ func (p *pkg) checkState(handlers []*ssa.Function) {
 		}
 	}
 	for _, s := range p.sentTwice {
-		checkReceiver(s, "memory that another actor has too")
+		checkReceiver(s, "memory that is shared with another actor")
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 type state struct{ now func() time.Time }
 
 func serve(*node.Node) error {
-	_ = rand.Int() // want `rand.Int does not follow the seed of a simulation, in serve`
+	_ = rand.Int() // want `rand.Int ignores the simulation's seed, in serve`
 	_ = state{now: time.Now}
 	return nil
 }
@@ -23,7 +23,7 @@ func (s *state) Receive(c *actor.Context[any], m any) {
 	_ = rand.IntN(3)               // want `rand.IntN .* use Context.Rand`
 	_ = s.now()                    // want `time.Now`
 	_ = helper.Stamp()             // want `in state.Receive -> helper.Stamp at helper.go`
-	time.AfterFunc(1, func() {})   // want `time.AfterFunc follows the wall clock`
+	time.AfterFunc(1, func() {})   // want `time.AfterFunc uses the wall clock`
 	if c := 1; rand.IntN(c) == 0 { // want `rand.IntN`
 		return
 	}
