@@ -206,7 +206,7 @@ func TestReplayTakesNoOtherFlags(t *testing.T) {
 	cmd := (&benchCommand{program: eddy}).cobra()
 	cmd.SilenceErrors, cmd.SilenceUsage = true, true
 	cmd.SetArgs([]string{"--replay", "x.csv", "--rate", "5"})
-	if err := cmd.Execute(); err == nil || !strings.Contains(err.Error(), "--rate with --replay") {
+	if err := cmd.Execute(); err == nil || !strings.Contains(err.Error(), "--rate cannot be used with --replay") {
 		t.Errorf("the error is %v", err)
 	}
 }

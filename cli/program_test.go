@@ -35,9 +35,9 @@ func TestServicesThatNoCommandCanBeMadeOfAreRefusedByName(t *testing.T) {
 		want   string
 	}{
 		{"no name", func(s *Service) { s.Workload.Name = "" }, "a workload has no Name"},
-		{"no checker", func(s *Service) { s.Workload.Checker.Check = nil }, `workload "echo" lacks a checker: set Checker.Check`},
-		{"no generator", func(s *Service) { s.Workload.NewGenerator = nil }, `workload "echo" lacks a generator`},
-		{"no calls", func(s *Service) { s.Workload.Calls = nil }, `workload "echo" lacks calls`},
+		{"no checker", func(s *Service) { s.Workload.Checker.Check = nil }, `workload "echo" is missing a checker: set Checker.Check`},
+		{"no generator", func(s *Service) { s.Workload.NewGenerator = nil }, `workload "echo" is missing a generator`},
+		{"no calls", func(s *Service) { s.Workload.Calls = nil }, `workload "echo" is missing calls`},
 		{"a name that is no word", func(s *Service) { s.Workload.Name = "my echo" }, `workload "my echo": Name must consist of lower-case letters, digits and hyphens`},
 		{"a call less", func(s *Service) { s.Workload.Checker.Fs = []string{"echo", "shout"} }, `workload "echo" has an operation "shout" in Checker.Fs that is missing from Calls`},
 		{"no type of reply", func(s *Service) { s.Workload.Calls[0].Reply = workload.Schema{} }, `workload "echo": the call for "echo" has no reply type: set Reply.Type, such as "echo_ok"`},

@@ -100,7 +100,7 @@ func TestWorkerRunsOnlyItsOwnSimulator(t *testing.T) {
 		"sweep description is not valid JSON": json.RawMessage(`{"runs": [`),
 		"has no runs":                         work(nil, 1),
 		"has no runs ":                        work([][]string{good}, 0),
-		"no workload":                         work([][]string{{}}, 1),
+		"do not specify a workload":           work([][]string{{}}, 1),
 		"expected one of":                     work([][]string{{"rm -rf /"}}, 1),
 		"runs only its own services":          work([][]string{append([]string{"broadcast"}, "--bin", "/bin/sh")}, 1),
 		"unknown flag":                        work([][]string{append([]string{"broadcast"}, "--exec", "sh")}, 1),

@@ -459,7 +459,7 @@ func TestNodeThatExitsOrPrintsNonsenseIsReported(t *testing.T) {
 	for len(m.said) > 0 {
 		said += <-m.said + "\n"
 	}
-	for _, want := range []string{"printed an invalid message", `the source "n7"`, `to "nowhere" is lost`} {
+	for _, want := range []string{"printed an invalid message", `the source "n7"`, `Dropped a message to "nowhere"`} {
 		if !strings.Contains(said, want) {
 			t.Errorf("%s is not said: %s", want, said)
 		}
@@ -516,7 +516,7 @@ func TestNothingAcknowledgedIsLostWhileTheServerRestarts(t *testing.T) {
 		}
 		cancel()
 	}
-	values[0].hears(t, "is lost")
+	values[0].hears(t, "Lost the connection")
 	values[0].hears(t, "Reconnected")
 	if len(acknowledged) < 40 || added < 40 {
 		t.Fatalf("%d values and %d adds are acknowledged", len(acknowledged), added)

@@ -114,7 +114,7 @@ func TestAServerRestartsAndNoResultIsLost(t *testing.T) {
 	}
 	eachOnce(t, got.taken, jobs)
 	told := strings.Join(got.said, "\n")
-	if !strings.Contains(told, "is lost") || !strings.Contains(told, "Reconnected") {
+	if !strings.Contains(told, "Lost the connection") || !strings.Contains(told, "Reconnected") {
 		t.Errorf("the log is %q", told)
 	}
 }

@@ -285,7 +285,7 @@ func TestAServerThatRestartsLosesNoBytesUnnoticed(t *testing.T) {
 			t.Errorf("%d of %d lines come back, and nothing is told", next, lines)
 		}
 	}
-	for _, want := range []string{"is lost", "Reconnected"} {
+	for _, want := range []string{"Lost the connection", "Reconnected"} {
 		if text := receive(t, said); !strings.Contains(text, want) {
 			t.Errorf("it is said that %q, not that %q", text, want)
 		}
@@ -302,7 +302,7 @@ func TestHostilePlacementsAreRefusedAndCounted(t *testing.T) {
 	good := placement{Build: testBuild, Run: b.run, Node: "n1", Token: strings.Repeat("A", 26), Work: json.RawMessage(`"true"`)}
 	hostile := 0
 	for want, change := range map[string]func(*placement){
-		"another build of Eddy":              func(p *placement) { p.Build = "fedcba9876543210" },
+		"a different build of Eddy":          func(p *placement) { p.Build = "fedcba9876543210" },
 		"has no valid run, node and token":   func(p *placement) { p.Run = "../../etc" },
 		"has no valid run, node and token ":  func(p *placement) { p.Node = "../n1" },
 		"has no valid run, node and token  ": func(p *placement) { p.Token = "*" },

@@ -313,7 +313,7 @@ func TestInterruptedSweepIsResumed(t *testing.T) {
 	}
 	work(t, connect(t, s), "two", c, nil)
 	other := NewSweep(testBuild, jobs, json.RawMessage(`{"a":2}`))
-	if _, err := ask(t, connect(t, s), other, got.id, nil, nil); err == nil || !strings.Contains(err.Error(), "other flags") {
+	if _, err := ask(t, connect(t, s), other, got.id, nil, nil); err == nil || !strings.Contains(err.Error(), "different flags") {
 		t.Errorf("another order is resumed: %v", err)
 	}
 	again, err := ask(t, connect(t, s), o, got.id, nil, nil)

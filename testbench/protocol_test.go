@@ -41,7 +41,7 @@ func TestLineAgainstTheProtocolIsAProblemAndDeafensTheNode(t *testing.T) {
 		{"list", `[1,2]`, `not an object`, `{"src"`},
 		{"no dest", `{"src":"n1","body":{}}`, `"dest" is missing`, `"dest": "n2"`},
 		{"no body", `{"src":"n1","dest":"n0"}`, `"body" is missing`, `"body"`},
-		{"body as text", `{"src":"n1","dest":"n0","body":"hi"}`, `"body" is "hi" where an object belongs`, `"body": {...}`},
+		{"body as text", `{"src":"n1","dest":"n0","body":"hi"}`, `"body" is "hi" instead of an object`, `"body": {...}`},
 		{"field too many", `{"src":"n1","dest":"n0","body":{},"time":1}`, `"time" is not a field of a message`, `nothing else`},
 		{"numeric dest", `{"src":"n1","dest":0,"body":{}}`, `"dest" is 0 instead of a string`, `"dest"`},
 		{"client that never was", `{"src":"n1","dest":"c999","body":{}}`, `client "c999", which does not exist`, `the request's "src" as its "dest"`},

@@ -10,15 +10,15 @@ import (
 
 // Filter selects records. All fields that are set must match.
 type Filter struct {
-	Actor    string // path of actors, with * for any part: gossip/link/*
-	Node     string // or several with commas between
-	Event    string // or several
-	Type     string // of the message, words of it, or several: "tcp 2380" and MsgVote match "tcp 2380 MsgVote"
+	Actor    string // pattern for the actor's path, in which * matches any part, such as gossip/link/*
+	Node     string // comma-separated node names
+	Event    string // comma-separated event names
+	Type     string // comma-separated message types or parts of them: "tcp 2380" and MsgVote match "tcp 2380 MsgVote"
 	From, To time.Duration
-	Between  bool // From and To count
+	Between  bool // whether to filter by From and To
 }
 
-// Kinds are the kinds of records.
+// Kinds lists the valid values of [Record.Kind].
 func Kinds() []string {
 	var kinds []string
 	for _, kind := range actor.RecordKinds {
@@ -27,7 +27,7 @@ func Kinds() []string {
 	return kinds
 }
 
-// Lets reports whether a record matches.
+// Lets reports whether a record matches the filter.
 func (f *Filter) Lets(e *Record) bool {
 	switch {
 	case f.Between && (e.At < f.From || e.At > f.To):
@@ -44,7 +44,7 @@ func (f *Filter) Lets(e *Record) bool {
 	return true
 }
 
-// LetsAny reports whether the path of any of these actors matches.
+// LetsAny reports whether any of these actor paths matches the filter.
 func (f *Filter) LetsAny(actors map[string]bool) bool {
 	for actor := range actors {
 		if f.Actor == "" || matches(f.Actor, actor) {

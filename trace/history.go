@@ -8,7 +8,7 @@ import (
 	"eddy/workload/history"
 )
 
-// Ops is the history of the run; nil if there is none.
+// Ops returns the run's history, or nil if it has none.
 func (r *Run) Ops() (history.History, error) {
 	if r.History == "" {
 		return nil, nil
@@ -16,7 +16,8 @@ func (r *Run) Ops() (history.History, error) {
 	return history.ReadFile(r.History)
 }
 
-// OpsSharing is [Run.Ops] for a caller that knows [history.Op.List]: it takes much less memory for a long run.
+// OpsSharing is like [Run.Ops], but returns long reads in [history.Op.List], which takes much less memory for a long
+// run.
 func (r *Run) OpsSharing() (history.History, error) {
 	if r.History == "" {
 		return nil, nil
@@ -25,7 +26,7 @@ func (r *Run) OpsSharing() (history.History, error) {
 	return h, err
 }
 
-// Faults are the operations of the nemesis.
+// Faults returns the operations of the nemesis.
 func (r *Run) Faults() (history.History, error) {
 	if r.History == "" {
 		return nil, nil

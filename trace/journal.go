@@ -13,10 +13,10 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// MessageKind is what the network did with a message.
+// MessageKind is the type of an event in the network's journal.
 type MessageKind uint8
 
-// What happens to a message.
+// These are the events in the life of a message.
 const (
 	MessageSent MessageKind = iota
 	MessageReceived
@@ -26,15 +26,16 @@ const (
 
 var messageKinds = map[string]MessageKind{"send": MessageSent, "recv": MessageReceived, "lost": MessageLost, "sampled": messagesSampled}
 
-// Message is one line of the network's journal. Body is valid until the function that was given the message returns.
+// Message is one line of the network's journal. Body is valid only until the callback that received the message
+// returns.
 type Message struct {
-	At   time.Duration // since the run began
+	At   time.Duration // time since the start of the run
 	Kind MessageKind
-	ID   int64 // the network's number
+	ID   int64 // sequence number assigned by the network
 	Src  string
 	Dest string
-	Body []byte // of what was sent; nil otherwise
-	Why  string // a loss: partition, loss or killed
+	Body []byte // the message's body in a send event, and otherwise nil
+	Why  string // the reason for a loss: partition, loss or killed
 
 	untraced bool   // nodes recorded nothing: the name uses the network's number
 	name     string // that Name has returned
@@ -180,7 +181,7 @@ func (p *parser) fields(m *Message, line []byte) (n int, ok bool) {
 // mark begins the field that tracing adds to the body of a message between nodes.
 var mark = []byte(`"eddy":"`)
 
-// WithoutMark is a body without the field that tracing added.
+// WithoutMark returns the body without the field that tracing added to it.
 func WithoutMark(body []byte) []byte {
 	at := bytes.LastIndex(body, mark)
 	if at < 0 {
@@ -193,13 +194,13 @@ func WithoutMark(body []byte) []byte {
 	return slices.Concat(bytes.TrimSuffix(body[:at], []byte{','}), body[end:])
 }
 
-// Named reports whether the message has a name by which records know it.
+// Named reports whether the message has an ID that trace records can refer to.
 func (m *Message) Named() bool { return m.untraced || bytes.Contains(m.Body, mark) }
 
-// Name is the id of a message in the nodes' records: of a traced message between nodes such as n1/17, of a client's
-// request such as c5/12. A message from a node to a client or a service has no id in its body: its name is made from
-// the body, such as n1>c5-12 for the reply to c5's request 12, and [Record.Name] makes the same. If the nodes recorded
-// nothing, the name has the network's number, such as n1:88.
+// Name returns the message's ID in the nodes' records, such as n1/17 for a traced message between nodes, or c5/12 for a
+// client request. A message from a node to a client or a service carries no ID, so Name derives one from its body, such
+// as n1>c5-12 for the reply to c5's request 12; [Record.Name] derives the same one. If the nodes recorded nothing, the
+// ID contains the network's sequence number, as in n1:88.
 func (m *Message) Name() string {
 	switch {
 	case m.name != "":
@@ -211,7 +212,8 @@ func (m *Message) Name() string {
 	return m.name
 }
 
-// Name is the name that [Message.Name] gives the recorded message; empty if the record is not at the node's edge.
+// Name returns the same ID as [Message.Name] for the recorded message. It returns "" unless the record is from stdin or
+// stdout.
 func (e *Record) Name() string {
 	if e.untraced {
 		return string(e.ID)

@@ -86,8 +86,8 @@ func (r *Run) recordsOfJournal(message func(m *Message) error, each func(e *Reco
 	return t, err
 }
 
-// LearnedByMessages calls learned for each value that a message first brought to a node, for nodes that do not record what
-// they learn. Unless message is nil, it gets each line of the journal before that.
+// LearnedByMessages calls learned whenever a message first delivers a value to a node. It is for nodes that do not
+// record what they learn. If message is not nil, it is called first, for each line of the journal.
 func (r *Run) LearnedByMessages(message func(m *Message) error, learned func(e *Record) error) error {
 	_, err := r.recordsOfJournal(message, func(e *Record) error {
 		if e.Kind != State {
@@ -228,7 +228,8 @@ func eachScalar(text []byte, top bool, f func(value []byte)) {
 	}
 }
 
-// Line returns the record as a line of JSON. One that was made from the journal is written as a node would.
+// Line returns the record as a line of JSON. A record that was derived from the journal is encoded as if a node had
+// written it.
 func (e *Record) Line() []byte {
 	if !e.untraced {
 		return e.Raw
@@ -254,7 +255,8 @@ func (e *Record) Line() []byte {
 	return text
 }
 
-// IsProtocolField reports whether a field of a body belongs to Maelstrom's protocol and has no values of clients.
+// IsProtocolField reports whether a field of a body belongs to Maelstrom's protocol and therefore holds no client
+// values.
 func IsProtocolField(name []byte) bool {
 	switch string(name) {
 	case "type", "msg_id", "in_reply_to", "topology":

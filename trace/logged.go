@@ -13,7 +13,7 @@ import (
 )
 
 // EachLogLine calls each for the ordinary lines of every log, which services and the runtime write with or without a
-// trace. Kind is what happened, Text the error, if there is one.
+// trace. In these records, Kind holds the log message, and Text holds the error, if any.
 func (r *Run) EachLogLine(each func(e *Record) error) error {
 	p := newParser()
 	for _, path := range r.Logs {
@@ -33,17 +33,17 @@ func (r *Run) EachLogLine(each func(e *Record) error) error {
 	return nil
 }
 
-// Failure is the panic of an actor, as the log of its node has it.
+// Failure describes an actor's panic, as recorded in its node's log.
 type Failure struct {
 	At    time.Duration `json:"at_ns"`
 	Node  string        `json:"node"`
 	Actor string        `json:"actor"`
 	Type  string        `json:"type,omitempty"`  // the type of the message that caused the panic
 	Text  string        `json:"text"`            // the error
-	Count int           `json:"count,omitempty"` // of panics of this actor with this error
+	Count int           `json:"count,omitempty"` // how often this actor panicked with this error
 }
 
-// String is the panic as a sentence without its full stop.
+// String describes the panic in a sentence without a full stop.
 func (f *Failure) String() string {
 	text := fmt.Sprintf("%s at %s: %s", f.Node, report.Seconds(f.At), jsontext.Abbreviate([]byte(f.Text), loggedBytesMax))
 	if f.Type != "" {
@@ -61,13 +61,13 @@ const loggedBytesMax = 300
 // failuresMax bounds the different panics that are kept.
 const failuresMax = 100
 
-// Panics returns the panics of actors, the first one first. Equal ones of an actor are counted.
+// Panics returns the actors' panics in chronological order. Identical panics of one actor are merged and counted.
 func (r *Run) Panics() ([]Failure, error) {
 	return r.failures(r.EachLogLine)
 }
 
-// RecordedPanics is like [Run.Panics], but reads the records of the trace. A program without a node logs its panics in
-// no other way.
+// RecordedPanics is like [Run.Panics], but reads the records of the trace. A program without a node reports its panics
+// only there.
 func (r *Run) RecordedPanics() ([]Failure, error) { return r.failures(r.Merged) }
 
 func (r *Run) failures(read func(each func(e *Record) error) error) ([]Failure, error) {

@@ -13,8 +13,8 @@ import (
 // mergeBytes is the size of the buffers of all logs together.
 const mergeBytes = 32 << 20
 
-// Merged calls each for the records of all logs in the order of time, those of one time in the order of their Lamport
-// clocks, as far as the order within each log allows. It reads all logs side by side.
+// Merged calls each for the records of all logs, merged by time and then by Lamport clock. It preserves the order
+// within each log, and reads all logs concurrently.
 func (r *Run) Merged(each func(e *Record) error) error {
 	if r.untraced {
 		_, err := r.recordsOfJournal(nil, each)
@@ -66,7 +66,7 @@ func (r *Run) Merged(each func(e *Record) error) error {
 	return nil
 }
 
-// Together calls message for every line of the network's journal and record for every record, all in the order of time.
+// Together calls message for every line of the network's journal and record for every record, merged by time.
 func (r *Run) Together(message func(m *Message) error, record func(e *Record) error) error {
 	if r.untraced {
 		_, err := r.recordsOfJournal(message, record)

@@ -10,17 +10,16 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// WriteOTLP writes a run as OpenTelemetry spans in OTLP JSON, and returns their number. A span is a message that an
-// actor handled, a message between nodes, or, without a length, a record of state. A client's request or a tick and
-// everything that it causes is one trace; a node is a service.
-//
-// Each line has many spans, but less than a MiB: the file receiver of the OpenTelemetry collector cuts longer lines.
+// WriteOTLP writes a run as OpenTelemetry spans in OTLP JSON, and returns their number. There is a span for each
+// message that an actor handled and each message between nodes, and a span of zero length for each state record. A
+// client request or a tick forms one trace with everything that it causes, and each node is a service. Lines are kept
+// below 1 MiB, because the file receiver of the OpenTelemetry collector truncates longer ones.
 func WriteOTLP(w io.Writer, r *Run, f Filter) (spans int, err error) {
 	return writeOTLP(w, r, f, 0xedd1edd1edd1edd1, 0)
 }
 
-// WriteOTLPOfMany is [WriteOTLP] for a collector, which has many runs: the traces of two have different ids, and those of a
-// run in virtual time are at the time when it was made, where one looks for them.
+// WriteOTLPOfMany is like [WriteOTLP], but for a collector that receives many runs. It gives each run distinct trace
+// IDs, and shifts a simulated run to the real time at which it ran, so that its traces appear among the recent ones.
 func WriteOTLPOfMany(w io.Writer, r *Run, f Filter) (spans int, err error) {
 	later := int64(0)
 	if r.simulated != 0 {

@@ -10,12 +10,13 @@ import (
 	"eddy/actor"
 )
 
-// Record is one record of a node's log. Its byte slices are valid until the function that was given the record returns.
+// Record is one record of a node's log. Its byte slices are valid only until the callback that received the record
+// returns.
 type Record struct {
-	Time int64         // as written: ns since 1970
-	At   time.Duration // since the run began, as far as that is known; see [Run.Start]
+	Time int64         // timestamp in the log, in ns since 1970
+	At   time.Duration // time since the start of the run; see [Run.Start]
 
-	Kind  string // the field event
+	Kind  string // the record's "event" field
 	Node  string
 	Actor string
 	Type  string
@@ -25,14 +26,14 @@ type Record struct {
 
 	ID    []byte
 	Cause []byte
-	Body  []byte // as written: an object, or a string with the beginning of a longer one
-	Text  []byte // why it happened: what stands between the quotes of the JSON string, with its escapes
+	Body  []byte // raw JSON: an object, or a string that holds the start of a truncated one
+	Text  []byte // the reason for the event, as a JSON string without its quotes and still escaped
 
-	About string // the kind of a record of state: see [actor.Fact]
+	About string // the kind of state change; see [actor.Fact]
 	Peer  string
-	First int64 // of the numbered values concerned; at stdout, of those in a message
+	First int64 // first sequence number in the range that the record refers to
 	Last  int64
-	Value []byte // as Text
+	Value []byte // the value that the record refers to, escaped like Text
 
 	Depth  int
 	Count  int
@@ -40,7 +41,7 @@ type Record struct {
 	Took   time.Duration
 	Clock  uint64
 
-	Level string // of an ordinary line of the log, which has no more than Time, Kind, Node, Actor
+	Level string // set for an ordinary log line, which otherwise has only Time, Kind, Node and Actor
 	Raw   []byte // the whole line
 
 	untraced bool // made from the network's journal, not by a node
@@ -61,13 +62,13 @@ const (
 	Escalate = string(actor.RecordEscalate)
 )
 
-// The actors at a node's edge.
+// These pseudo-actors stand for a node's input and output.
 const (
 	Stdin  = "stdin"
 	Stdout = "stdout"
 )
 
-// BodyText is the JSON of the body, or the beginning of it if it was too long to record.
+// BodyText returns the body as JSON, or only its beginning if it was too long to record.
 func (e *Record) BodyText() []byte {
 	if len(e.Body) == 0 || e.Body[0] != '"' {
 		return e.Body
@@ -79,7 +80,7 @@ func (e *Record) BodyText() []byte {
 	return []byte(text)
 }
 
-// Words describes a record of state for people.
+// Words returns a human-readable description of a state record.
 func (e *Record) Words() string {
 	switch e.About {
 	case "":
@@ -119,7 +120,7 @@ func unescaped(inside []byte) string {
 	return text
 }
 
-// Learned is the value that a record says its node has learned, as JSON.
+// Learned returns the value that the node learned according to this record, as JSON.
 func (e *Record) Learned() (value string, learned bool) {
 	if e.About != actor.FactLearned {
 		return "", false
@@ -127,10 +128,10 @@ func (e *Record) Learned() (value string, learned bool) {
 	return unescaped(e.Value), true
 }
 
-// Handled reports whether the record is of an actor that handled a message: such have Waited and Took.
+// Handled reports whether the record describes an actor handling a message. Only such records have Waited and Took.
 func (e *Record) Handled() bool {
 	return e.Actor != Stdin && (e.Kind == Receive || e.Kind == Tick || e.Kind == Timeout && len(e.ID) > 0)
 }
 
-// Crossing reports whether the record is of a message that entered or left the node.
+// Crossing reports whether the record describes a message that entered or left the node.
 func (e *Record) Crossing() bool { return e.Actor == Stdin || e.Actor == Stdout }

@@ -5,13 +5,13 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// Relation is the cause of one message, as hashes of their ids.
+// Relation links a message to its cause. Both are identified by the hashes of their IDs.
 type Relation struct {
 	ID, Cause uint64
 	Tick      bool // the cause is a tick
 }
 
-// Relations returns the causes of all messages. That of a service's reply is the request.
+// Relations returns the causes of all messages. The cause of a service's reply is the request.
 func (r *Run) Relations(hash func(id []byte) uint64) (all []Relation, err error) {
 	asked := make(map[string]uint64) // requests to services, by node, service and msg_id
 	_, err = r.Records(func(e *Record) error {

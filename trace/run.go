@@ -19,15 +19,16 @@ import (
 	"eddy/workload/history"
 )
 
-// Run is the files of one run.
+// Run gives access to the files of one run.
 type Run struct {
-	Dir      string   // empty for logs that were named one by one
-	Logs     []string // of nodes, sorted
-	Messages string   // the network's journal; empty if there is none
-	History  string   // what clients did; empty if there is none
-	Values   []string // the fields of messages that have values of clients; empty if that is not known
+	Dir      string   // the run's directory; empty if it was opened from individual log files
+	Logs     []string // paths of the node logs, sorted
+	Messages string   // path of the network's journal; empty if there is none
+	History  string   // path of the history; empty if there is none
+	Values   []string // message fields that carry client values; empty if unknown
 
-	// Sampled is from when on the journal has only some of the messages, since it had grown too large; 0 for never.
+	// Sampled is the time from which the journal holds only a sample of the messages, because it grew too large. It is
+	// 0 if the journal is complete.
 	Sampled time.Duration
 
 	began     int64
@@ -37,8 +38,8 @@ type Run struct {
 	held      map[string][]byte // the files of a run in memory
 }
 
-// FormatVersion is the version of the files of a run, which run.json names. Files without one have version 1, like those
-// without the lists of [history.FormatVersion].
+// FormatVersion is the format version of a run's files, which is stored in run.json. Runs that state no version have
+// version 1, as do runs without incremental reads; see [history.FormatVersion].
 const FormatVersion = history.FormatVersion
 
 // simulator is the engine in virtual time, as run.json has it.
@@ -53,8 +54,7 @@ const (
 	ResultsFile  = "results.json"
 )
 
-// Open finds the files of a run in its directory, or takes the logs that are named. It reads enough of them to know
-// when the run began.
+// Open opens a run directory, or a list of log files. It reads just enough to determine when the run began.
 func Open(paths ...string) (*Run, error) {
 	r := &Run{}
 	if err := r.locate(paths); err != nil {
@@ -89,7 +89,7 @@ func (r *Run) locate(paths []string) error {
 	return nil
 }
 
-// Held is a run whose files are in memory, by their names in its directory. values are those of [Run].
+// Held returns a run whose files are in memory, keyed by their names in a run directory. values sets [Run.Values].
 func Held(files map[string][]byte, values []string) (*Run, error) {
 	r := &Run{Values: values, held: files}
 	for name := range files {
@@ -165,7 +165,7 @@ func (r *Run) find(dir string) error {
 	return nil
 }
 
-// CompareNames orders n2 before n10.
+// CompareNames compares node names in natural order, so that n2 precedes n10.
 func CompareNames(a, b string) int {
 	if len(a) != len(b) {
 		return len(a) - len(b)
@@ -186,8 +186,8 @@ type Tally struct {
 // errStop ends a reading early. The caller does not see it.
 var errStop = errors.New("stop")
 
-// Records calls each for every record of every log, file after file, in the order in which each was written. An error
-// of each ends the reading and is returned.
+// Records calls each for every record of every log, file after file, in the order in which each was written. If each
+// returns an error, Records stops and returns it.
 func (r *Run) Records(each func(e *Record) error) (Tally, error) {
 	if r.untraced {
 		return r.recordsOfJournal(nil, each)
@@ -267,6 +267,6 @@ func (r *Run) Virtual() bool {
 	return r.simulated != 0 || r.held != nil || sinceEpoch >= 0 && sinceEpoch < 24*time.Hour
 }
 
-// Start is when the run began, in ns since 1970: what [Record.At] and the times of its history and messages count from.
-// Where no bench has written down what the network did, it is the time of the first record.
+// Start returns the start of the run, in ns since 1970. [Record.At] and the times in the history and the journal are
+// relative to it. If the run has no network journal, it is the time of the first record.
 func (r *Run) Start() int64 { return r.began }

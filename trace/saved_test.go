@@ -38,7 +38,7 @@ func TestAJournalThatAnEditorSavedIsTheSame(t *testing.T) {
 			t.Errorf("%s: %v, %v", name, kinds, err)
 		}
 	}
-	if _, err := read("[" + strings.ReplaceAll(journal, "\n", ",") + "]"); err == nil || !strings.Contains(err.Error(), "has no message") {
+	if _, err := read("[" + strings.ReplaceAll(journal, "\n", ",") + "]"); err == nil || !strings.Contains(err.Error(), "contains no messages") {
 		t.Errorf("a list: %v", err)
 	}
 }

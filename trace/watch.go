@@ -18,7 +18,7 @@ import (
 // Watcher reads the logs of a run while its nodes write them. It belongs to one goroutine.
 type Watcher struct {
 	paths   []string
-	dir     string           // the run's directory with links resolved; empty for logs that were named one by one
+	dir     string           // the run's directory with links resolved; empty if individual log files are watched
 	began   int64            // the start of the run in ns since 1970; 0 until it is known
 	offsets map[string]int64 // the number of bytes consumed of each log
 	changed time.Time        // the latest modification of a log
@@ -58,7 +58,7 @@ func Watch(paths ...string) (*Watcher, error) {
 	return w, nil
 }
 
-// Dir returns the directory of the run, or "" for logs that were named one by one.
+// Dir returns the directory of the run, or "" if individual log files are watched.
 func (w *Watcher) Dir() string { return w.dir }
 
 // Replaced reports whether the watched path is a link that now points to another run.

@@ -34,7 +34,7 @@ func TestTransactionThatMakesNoSenseChangesNothing(t *testing.T) {
 	for _, wrong := range []struct{ txn, code, says string }{
 		{`[["w",1,2],["append",1,3]]`, `"code":10`, "not an operation of this service"},
 		{`[["w",1,2],["r",1]]`, `"code":12`, "expected [\\\"r\\\",key,null] or [\\\"w\\\",key,value]"},
-		{`[["w",1,2],7]`, `"code":12`, "is no operation"},
+		{`[["w",1,2],7]`, `"code":12`, "is not an operation"},
 		{`[["w",1,2],[7,1,2]]`, `"code":12`, "expected \\\"r\\\" or \\\"w\\\" at its start"},
 		{`5`, `"code":12`, "txn"},
 	} {

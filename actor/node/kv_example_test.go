@@ -114,7 +114,7 @@ func ExampleHandle() {
 	play(service, `{"type":"sum","msg_id":1,"a":40,"b":2}`, `{"type":"sum","msg_id":2,"a":40}`)
 	// Output:
 	// {"src":"n1","dest":"c1","body":{"type":"sum_ok","in_reply_to":1,"number":42}}
-	// {"src":"n1","dest":"c1","body":{"type":"error","in_reply_to":2,"code":12,"text":"sum: field \"b\" is missing, expected a 64-bit integer without a fraction or an exponent"}}
+	// {"src":"n1","dest":"c1","body":{"type":"error","in_reply_to":2,"code":12,"text":"sum: field \"b\" is missing, expected an integer that fits in 64 bits, without a fraction or an exponent"}}
 }
 
 // RPC sends a request to another node or a service. Here the service is lww-kv, and the key does not exist.

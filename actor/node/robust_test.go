@@ -257,7 +257,7 @@ func TestInvalidRoutesAreRejected(t *testing.T) {
 			})
 			node.Handle(n, "x", to, func(r noneRequest) message { return message{r} })
 		},
-		"cannot be decoded": func(n *node.Node) {
+		"cannot decode node_test.body": func(n *node.Node) {
 			type body struct {
 				Embedded struct{} `json:",inline"`
 				Field    int      `json:"field" wire:"required"`

@@ -12,12 +12,12 @@ import (
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 )
 
-// callTime is how long a call may take. Clients of lin-kv wait for a second.
+// callTime is the timeout for a call. Clients of lin-kv time out after one second.
 const callTime = 800 * time.Millisecond
 
 func main() {
 	n := maelstrom.NewNode()
-	os.Stdout = os.Stderr // only messages may go to standard output, and servers print lines of their own
+	os.Stdout = os.Stderr // stdout is reserved for messages, but servers may print to it
 	var kv *client
 	n.Handle("init", func(maelstrom.Message) (err error) {
 		kv, err = start(n.ID(), n.NodeIDs())
@@ -41,7 +41,7 @@ func main() {
 				err = kv.swap(ctx, string(r.Key), r.From, r.To)
 			}
 			if err != nil {
-				return err // one without a code says that the outcome is unknown
+				return err // an error without a code means that the outcome is unknown
 			}
 			return n.Reply(m, reply)
 		})
@@ -51,7 +51,7 @@ func main() {
 	}
 }
 
-// What a client may answer, besides a value: an error with one of Maelstrom's codes.
+// These are the errors that a client may return. Each has one of Maelstrom's codes.
 var (
 	errMissing   = maelstrom.NewRPCError(maelstrom.KeyDoesNotExist, "there is no such key")
 	errOther     = maelstrom.NewRPCError(maelstrom.PreconditionFailed, "the key has a different value")

@@ -43,7 +43,7 @@ func TestTransactionThatMakesNoSenseChangesNothing(t *testing.T) {
 		for _, wrong := range []struct{ txn, code, says string }{
 			{`[["append",1,2],["w",1,3]]`, `"code":10`, "not an operation of this service"},
 			{`[["append",1,2],["r",1]]`, `"code":12`, "expected [\\\"r\\\",key,null] or [\\\"append\\\",key,value]"},
-			{`[["append",1,2],7]`, `"code":12`, "is no operation"},
+			{`[["append",1,2],7]`, `"code":12`, "is not an operation"},
 			{`[["append",1,2],[7,1,2]]`, `"code":12`, "expected \\\"r\\\" or \\\"append\\\" at its start"},
 			{`5`, `"code":12`, "txn"},
 		} {

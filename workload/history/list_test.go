@@ -112,7 +112,7 @@ func TestALaterFormatIsRefusedByName(t *testing.T) {
 		`{"eddy:format":2,"type":"x"}` + "\n" + fmt.Sprintf(op, 0):                                   "",
 		`{"index":0,"time":0,"type":"ok","process":0,"f":"read","value":[3],"list":"a","from":"n1"}`: "", // another program's
 		`{"eddy:format":9,"type":"x"}` + "\n" + fmt.Sprintf(op, 0):                                   "version 9",
-		fmt.Sprintf(op, 5): "a part of the file missing",
+		fmt.Sprintf(op, 5): "is part of the file missing",
 	} {
 		_, err := Read(strings.NewReader(text), "file")
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {

@@ -246,7 +246,7 @@ func integerField(field string, value []byte) (n int64, present bool, _ *FieldEr
 	}
 	n, ok := parseInteger(value)
 	if !ok {
-		return 0, false, fieldError(field, value, "a 64-bit integer without a fraction or an exponent")
+		return 0, false, fieldError(field, value, "an integer that fits in 64 bits, without a fraction or an exponent")
 	}
 	return n, true, nil
 }

@@ -128,7 +128,7 @@ func TestInvalidFieldIsNamedAndOthersAreDecoded(t *testing.T) {
 	}
 }
 
-const wantID = "expected a 64-bit integer without a fraction or an exponent"
+const wantID = "expected an integer that fits in 64 bits, without a fraction or an exponent"
 
 func TestDecodeReturnsSenderDespiteError(t *testing.T) {
 	for _, line := range []string{

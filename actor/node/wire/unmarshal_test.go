@@ -100,7 +100,7 @@ func TestNullMeansAbsentExceptForRaw(t *testing.T) {
 }
 
 func TestFieldErrorNamesFieldFoundAndExpected(t *testing.T) {
-	const i64 = "expected a 64-bit integer without a fraction or an exponent"
+	const i64 = "expected an integer that fits in 64 bits, without a fraction or an exponent"
 	const i8 = "expected an integer that fits in 8 bits, without a fraction or an exponent"
 	const u64 = "expected a non-negative integer that fits in 64 bits, without a fraction or an exponent"
 	for _, c := range []struct{ body, want string }{
@@ -142,10 +142,10 @@ func TestRequiredFieldMayNotBeNull(t *testing.T) {
 		Node  *int  `json:"node" wire:"required"`
 	}
 	for body, want := range map[string]string{
-		`{"node":1}`:              `field "delta" is missing, expected a 64-bit integer without a fraction or an exponent`,
-		`{"delta":null,"node":1}`: `field "delta" is null, expected a 64-bit integer without a fraction or an exponent`,
-		`{"delta":1,"node":null}`: `field "node" is null, expected a 64-bit integer without a fraction or an exponent`,
-		`{"delta":1}`:             `field "node" is missing, expected a 64-bit integer without a fraction or an exponent`,
+		`{"node":1}`:              `field "delta" is missing, expected an integer that fits in 64 bits, without a fraction or an exponent`,
+		`{"delta":null,"node":1}`: `field "delta" is null, expected an integer that fits in 64 bits, without a fraction or an exponent`,
+		`{"delta":1,"node":null}`: `field "node" is null, expected an integer that fits in 64 bits, without a fraction or an exponent`,
+		`{"delta":1}`:             `field "node" is missing, expected an integer that fits in 64 bits, without a fraction or an exponent`,
 	} {
 		if err := Unmarshal([]byte(body), new(add)); err == nil || err.Error() != want {
 			t.Errorf("Unmarshal(%s):\n got %v\nwant %s", body, err, want)

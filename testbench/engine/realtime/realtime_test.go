@@ -285,7 +285,7 @@ func TestAGoPackageIsBuilt(t *testing.T) {
 	write(`panic("built")`)
 	wantError(t, o, "panic: built")
 	write(`undefined()`)
-	wantError(t, o, "this Go package does not build for this machine. Go says:")
+	wantError(t, o, "this Go package does not build for this machine. Output of go build:")
 }
 
 func TestNodeThatDoesNotCompleteTheSetupIsExplained(t *testing.T) {
