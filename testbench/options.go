@@ -222,7 +222,7 @@ func (o *Options) Validate() error {
 		}
 	}
 	err = checkNodeNames(o.NodeNames)
-	check(err == nil, "nodes", strings.Join(o.NodeNames, ","), "names with commas between, such as n1,n2,n3: %w", err)
+	check(err == nil, "nodes", strings.Join(o.NodeNames, ","), "comma-separated names, such as n1,n2,n3: %w", err)
 	if o.NodeCount >= 0 && o.NodeCount <= NodesMax {
 		if workers, err := o.layout().Workers(); err != nil {
 			faults = append(faults, err)
