@@ -62,7 +62,7 @@ type core struct {
 
 	phase     phase
 	stopAsked bool
-	idles     bool // the actor is an Idler
+	isIdler   bool // the actor is an Idler
 	waiting   bool // the actor is stopping and only waits for its children; belongs to the parent
 }
 

@@ -103,7 +103,7 @@ func (l *loop) incarnate() {
 	if actor == nil {
 		panic("the constructor returned no actor")
 	}
-	_, l.idles = actor.(Idler)
+	_, l.isIdler = actor.(Idler)
 	if l.failure == nil {
 		return
 	}
@@ -152,7 +152,7 @@ func (l *loop) settle() {
 	if l.stopAsked && l.phase == running {
 		l.stop(nil, l.backlog())
 	}
-	if l.idles && l.phase.active() && l.backlog() == 0 {
+	if l.isIdler && l.phase.active() && l.backlog() == 0 {
 		if err := l.try(l.typed.incarnation().(Idler).Idle); err != nil {
 			l.fail(err)
 		}

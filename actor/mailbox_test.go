@@ -198,7 +198,7 @@ func TestSpawnInTerminatedSystemReturnsStoppedRef(t *testing.T) {
 	})
 }
 
-func TestTickerFollowsItsPace(t *testing.T) {
+func TestTickerIntervalCanChange(t *testing.T) {
 	w := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", w)
 	var at []time.Duration

@@ -18,8 +18,8 @@ func (l *loop) leave() {
 	}
 }
 
-// takeBack reports whether the caller owns the parked actor again. If not, a sender has started it.
-func (l *loop) takeBack() bool {
+// reclaim reports whether the caller owns the parked actor again. If not, a sender has started it.
+func (l *loop) reclaim() bool {
 	select {
 	case _, parked := <-l.box.rest:
 		return parked // Otherwise the actor has run and terminated in the meantime.

@@ -48,8 +48,8 @@ func layer(path string) int {
 	return -1
 }
 
-// TestImportsRunDownward enforces the layering that docs/contributing.md describes.
-func TestImportsRunDownward(t *testing.T) {
+// TestPackagesImportOnlyLowerLayers enforces the layering that docs/contributing.md describes.
+func TestPackagesImportOnlyLowerLayers(t *testing.T) {
 	ofServices, cli := slices.Index(layers, services), slices.Index(layers, "cli")
 	eachImport(t, func(path, name string) {
 		from := layer(pathpkg.Dir(path))

@@ -153,7 +153,7 @@ func (c *Context[M]) pump() (parked bool) {
 			env = <-queue
 		}
 		env = envelope[M]{} // an idle actor must not keep a message alive
-		if l.stopAsked || l.idles {
+		if l.stopAsked || l.isIdler {
 			l.settle()
 		}
 		if l.box.probe != nil {
@@ -176,7 +176,7 @@ func next[M any](c *Context[M]) (env envelope[M], parked bool) {
 			return <-c.queue, false
 		}
 		c.loop.leave()
-		if len(c.queue) == 0 || !c.loop.takeBack() {
+		if len(c.queue) == 0 || !c.loop.reclaim() {
 			return env, true
 		}
 	}

@@ -3,7 +3,7 @@ package counter
 // Bug is a deliberate bug that tests must find.
 type Bug string
 
-// The bugs.
+// These are the deliberate bugs.
 const (
 	JoinAdds       Bug = "join-adds"        // two states of a shard are added, although only the later one counts
 	TellsOnce      Bug = "tells-once"       // a state is never retransmitted

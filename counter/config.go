@@ -10,7 +10,7 @@ import (
 // Strategy selects where the shards are kept.
 type Strategy string
 
-// The strategies.
+// These are the available strategies.
 const (
 	CRDT  Strategy = "crdt"   // on every node, exchanged by gossip
 	Store Strategy = "seq-kv" // in Maelstrom's seq-kv, one key per node
@@ -34,8 +34,8 @@ const (
 	FromOwners Reading = "owners" // from the nodes themselves
 )
 
-// Config selects and tunes a strategy. Zero fields stand for defaults. [Config.Settings] lists the meaning, default and
-// limits of each field.
+// Config selects and tunes a strategy. Fields with the zero value take their defaults. [Config.Settings] lists the
+// meaning, default and limits of each field.
 type Config struct {
 	Strategy Strategy
 	Topology string

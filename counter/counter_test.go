@@ -175,7 +175,7 @@ func TestPartitionLosesNoAdds(t *testing.T) {
 	})
 }
 
-func TestShardsAreTwoCountersThatGrow(t *testing.T) {
+func TestShardIsAPairOfGrowOnlyCounters(t *testing.T) {
 	a := shard{}.with(5).with(-3)
 	b := a.with(-4)
 	if !b.covers(a) || a.covers(b) || !a.join(b).equals(b) || !b.join(a).equals(b) || !b.minus(a).equals(shard{}.with(-4)) || !a.plus(b.minus(a)).equals(b) {

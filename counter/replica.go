@@ -31,7 +31,7 @@ type replica struct {
 	sum        *big.Int // the sum of all shards; nil if it is out of date
 
 	neighbours []int        // indices of nodes, in ascending order
-	unheard    map[int]bool // neighbours that have not sent this incarnation their state yet
+	awaited    map[int]bool // neighbours that have not sent this incarnation their state yet
 }
 
 // replicaHost is the environment of a replica.
@@ -56,11 +56,11 @@ type entry struct {
 func newReplica(host replicaHost, nodes roster, config Config, own owner, incarnation int64) *replica {
 	r := &replica{
 		host: host, roster: nodes, incarnation: incarnation, own: own, joinAdds: config.Bug == JoinAdds,
-		positions: make(map[owner]int), unheard: make(map[int]bool),
+		positions: make(map[owner]int), awaited: make(map[int]bool),
 	}
 	for peer := range nodes.IDs() {
 		if peer != own.node && (config.Topology == Mesh || peer == hub || own.node == hub) {
-			r.neighbours, r.unheard[peer] = append(r.neighbours, peer), true
+			r.neighbours, r.awaited[peer] = append(r.neighbours, peer), true
 		}
 	}
 	return r
@@ -76,7 +76,7 @@ func (r *replica) greet() { r.tellAll(handshake{r.snapshot()}) }
 func (r *replica) tick() { r.tellAll(batchDue{r.snapshot()}) }
 
 // caughtUp reports whether every neighbour has sent its state.
-func (r *replica) caughtUp() bool { return len(r.unheard) == 0 }
+func (r *replica) caughtUp() bool { return len(r.awaited) == 0 }
 
 // receive merges the shards in a message, and reports whether any has changed. It ignores messages from nodes that are
 // not neighbours. After an error, the shards before the invalid one have been merged.
@@ -109,7 +109,7 @@ func (r *replica) receive(from string, m *stateBody) (changed bool, err error) {
 		command.state = r.snapshot()
 	}
 	if command.header.addressedTo(r.incarnation) {
-		delete(r.unheard, neighbour)
+		delete(r.awaited, neighbour)
 	}
 	r.host.tell(neighbour, command)
 	return changed, nil

@@ -116,7 +116,7 @@ func (timerRetryRead) handleStore(l *storeCounter, c *actor.Context[storeMessage
 func (tick) handleStore(l *storeCounter, c *actor.Context[storeMessage]) {
 	if !l.loaded && !l.loading && !l.saved.durable.empty() {
 		l.loading = true
-		l.read(c) // an earlier incarnation may have outstanding something to write
+		l.read(c) // an earlier incarnation may have left adds to write
 	}
 	l.write(c)
 }

@@ -5,7 +5,7 @@ import "eddy/internal/link"
 // Bug is a deliberate bug that tests must find.
 type Bug = link.Bug
 
-// The bugs.
+// These are the deliberate bugs.
 const (
 	SkipRetries      = link.SkipRetries
 	GivesUp          = link.GivesUp

@@ -42,8 +42,8 @@ const (
 	AckCumulative Ack = "cumulative"
 )
 
-// Config selects and tunes a strategy. Zero fields stand for defaults. [Config.Settings] lists the meaning, default and
-// limits of each field.
+// Config selects and tunes a strategy. Fields with the zero value take their defaults. [Config.Settings] lists the
+// meaning, default and limits of each field.
 type Config struct {
 	Dissemination Dissemination
 	Topology      string

@@ -23,7 +23,7 @@ type cumulative struct {
 	total        int64 // number of values pushed in all epochs
 	watched      int64 // total at the last call of watch
 
-	met        bool  // a message from the peer has arrived
+	contacted  bool  // a message from the peer has arrived
 	peerDiskID int64 // 0 if the peer has no disk, or it is unknown
 
 	rhythm  rhythm
@@ -101,7 +101,7 @@ func (s *cumulative) send(o link.Outgoing, interval time.Duration) {
 }
 
 func (s *cumulative) greet() {
-	if !s.met {
+	if !s.contacted {
 		s.endpoint.Greet()
 		s.endpoint.Schedule()
 	}
@@ -125,7 +125,7 @@ func (s *cumulative) receive(m *link.Frame) (lost bool) {
 	}
 	diskID := decodeNote(m.Note).diskID
 	memory := s.peerMemory(r.Lost, diskID)
-	s.met, s.peerDiskID = true, diskID
+	s.contacted, s.peerDiskID = true, diskID
 	switch memory {
 	case memoryOnDisk:
 		s.endpoint.Requeue()
@@ -150,7 +150,7 @@ func (s *cumulative) peerMemory(restarted bool, diskID int64) peerMemory {
 	sameDisk := diskID != 0 && diskID == s.peerDiskID
 	// At the first contact, peerDiskID comes from this node's journal, and the link has skipped the values on that
 	// disk.
-	diskReplaced := !s.met && s.peerDiskID != 0 && !sameDisk
+	diskReplaced := !s.contacted && s.peerDiskID != 0 && !sameDisk
 	switch {
 	case restarted && sameDisk:
 		return memoryOnDisk
@@ -163,7 +163,7 @@ func (s *cumulative) peerMemory(restarted bool, diskID int64) peerMemory {
 func (s *cumulative) watch() { s.watched = s.total }
 
 func (s *cumulative) watchedAcked() (diskID int64, acked bool) {
-	return s.peerDiskID, s.met && (s.endpoint.Reached() >= s.watched || s.endpoint.Queued() == 0)
+	return s.peerDiskID, s.contacted && (s.endpoint.Reached() >= s.watched || s.endpoint.Queued() == 0)
 }
 
 func (s *cumulative) view() string {

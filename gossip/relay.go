@@ -42,8 +42,8 @@ func (timerSavePositions) isMessage() {}
 // relay implements the strategies with a fixed topology: flood, origin, detour and batch. It offers new values to its
 // links, and each link decides when to send them.
 //
-// Every command for a link carries a snapshot of the whole log, and the link remembers how much of it it has seen. So
-// an offer that a full mailbox drops is made up for by the next tick. Links that get no ticks are sent their offers
+// Every command for a link carries a snapshot of the whole log, and the link remembers how much of it it has seen. If a
+// full mailbox drops an offer, the next tick therefore replaces it. Links that get no ticks are sent their offers
 // reliably.
 type relay struct {
 	c        *actor.Context[message]
@@ -264,7 +264,7 @@ func (r *relay) connect(neighbours []string) {
 			r.activate(p).Send(assignRole{r.set.Log, p.role})
 		}
 		if p.role.interval > 0 {
-			r.tickerOf(p).Next(p.role.interval) // starts the schedule, which later requests keep to
+			r.tickerOf(p).Next(p.role.interval) // starts the schedule that later requests follow
 		}
 	}
 }

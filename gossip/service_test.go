@@ -45,7 +45,7 @@ func TestNodeWithoutTopologyStartsAHandshake(t *testing.T) {
 	}
 }
 
-func TestStarHasLinksAndATickerThatRestWhenIdle(t *testing.T) {
+func TestIdleStarHasNoLinkOrTickerActivity(t *testing.T) {
 	for _, config := range []Config{{}, {Dissemination: Paced}} {
 		c := nodetest.Empty(t, 1, Broadcast(config))
 		var trace strings.Builder

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestNeighbours(t *testing.T) {
+func TestTopologiesHaveTheExpectedNeighbours(t *testing.T) {
 	for _, c := range []struct {
 		spec string
 		n    int

@@ -3,7 +3,7 @@ package kafka
 // Bug is a deliberate bug, which tests must find.
 type Bug string
 
-// The bugs.
+// These are the deliberate bugs.
 const (
 	CommitGoesBack    Bug = "commit-goes-back"    // a committed offset is replaced by a lower one
 	ClosedTooEarly    Bug = "closed-too-early"    // polls ignore the other nodes' promises

@@ -12,7 +12,7 @@ import (
 // Strategy selects where the logs are stored and which node assigns offsets.
 type Strategy string
 
-// The strategies.
+// These are the available strategies.
 const (
 	// Local keeps every log in the memory of the cluster's only node.
 	Local Strategy = "local"
@@ -38,8 +38,8 @@ const (
 	AcksAll Acks = "all"
 )
 
-// Config selects and tunes a strategy. Zero fields stand for defaults. [Config.Settings] lists the meaning, default and
-// limits of each field.
+// Config selects and tunes a strategy. Fields with the zero value take their defaults. [Config.Settings] lists the
+// meaning, default and limits of each field.
 type Config struct {
 	Strategy Strategy
 	Acks     Acks

@@ -9,5 +9,5 @@ func Strategies() []string {
 
 // MissedInTransfer is a deliberate bug that makes a peer miss an entry which arrives while its log is being sent.
 //
-// Deprecated: Runs rarely reach that moment, so the bug is no measure of a search.
+// Deprecated: Runs rarely reach that moment, so the bug is not useful for evaluating a search.
 const MissedInTransfer Bug = "missed-in-transfer"

@@ -13,7 +13,7 @@ import (
 //
 // A node publishes, returns and acknowledges one of its own entries only when the record is durable. Nothing waits for
 // the records of a peer's entries, because the peer has them on its disk. A peer's promise is written after the entries
-// that it covers, so after a restart it tells from where the peer must send its entries again.
+// that it covers, so after a restart it determines the offset from which the peer must resend its entries.
 //
 // When less than half of a segment is still needed, it is cleaned in the background: the journal appends the needed
 // records again and deletes the segment.

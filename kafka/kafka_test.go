@@ -85,7 +85,7 @@ func TestCommittedOffsetsReachAllNodesAndNeverDecrease(t *testing.T) {
 	}
 }
 
-func TestBadRequestsGetAReason(t *testing.T) {
+func TestInvalidRequestErrorsStateTheReason(t *testing.T) {
 	configs := configs()
 	configs["local"] = Config{Strategy: Local}
 	for name, config := range configs {

@@ -14,11 +14,11 @@ import (
 // An entry holds its value or, with a journal, the position of its record. It needs only a few more bytes, in blocks
 // without pointers, so a million entries are a few thousand objects for the garbage collector.
 type log struct {
-	blocks []block // ordered by offset
-	loose  []entry // entries that are being written to the journal, ordered by offset
-	start  int64   // all entries below this offset have been dropped
-	count  int
-	shown  int64 // the highest offset that a poll has returned; later polls may always read this far
+	blocks  []block // ordered by offset
+	unsaved []entry // entries that are being written to the journal, ordered by offset
+	start   int64   // all entries below this offset have been dropped
+	count   int
+	shown   int64 // the highest offset that a poll has returned; later polls may always read this far
 }
 
 // block holds encoded entries. Each consists of its offset relative to origin, its size with a bit that is set if the
@@ -173,11 +173,11 @@ func (l *log) split(i, at, before int) {
 
 // hold adds an entry that is being written to the journal. It reports false if the log has one at this offset.
 func (l *log) hold(e entry) bool {
-	i, found := slices.BinarySearchFunc(l.loose, e.offset, byOffset)
+	i, found := slices.BinarySearchFunc(l.unsaved, e.offset, byOffset)
 	if found || e.offset < l.start || l.has(e.offset) {
 		return false
 	}
-	l.loose = slices.Insert(l.loose, i, e)
+	l.unsaved = slices.Insert(l.unsaved, i, e)
 	return true
 }
 
@@ -192,8 +192,8 @@ func (l *log) has(offset int64) (found bool) {
 // relocate adds an entry that is in the journal, replacing any entry at its offset. It returns the entry that is no
 // longer needed: the replaced one, or the new one if its offset has been dropped.
 func (l *log) relocate(e entry) (had entry) {
-	if i, found := slices.BinarySearchFunc(l.loose, e.offset, byOffset); found {
-		l.loose = slices.Delete(l.loose, i, i+1)
+	if i, found := slices.BinarySearchFunc(l.unsaved, e.offset, byOffset); found {
+		l.unsaved = slices.Delete(l.unsaved, i, i+1)
 	} else if i := l.blockOf(e.offset); i >= 0 && e.offset <= l.blocks[i].last {
 		b := &l.blocks[i]
 		if at, _ := b.find(e.offset); at < len(b.data) {
@@ -217,8 +217,8 @@ func (l *log) relocate(e entry) (had entry) {
 // scan calls yield with the entries from an offset on until yield returns false. The values alias the log.
 func (l *log) scan(from int64, yield func(entry) bool) {
 	from = max(from, l.start)
-	i, _ := slices.BinarySearchFunc(l.loose, from, byOffset)
-	loose := l.loose[i:]
+	i, _ := slices.BinarySearchFunc(l.unsaved, from, byOffset)
+	unsaved := l.unsaved[i:]
 	for i := max(l.blockOf(from), 0); i < len(l.blocks); i++ {
 		for at := 0; at < len(l.blocks[i].data); {
 			var e entry
@@ -226,18 +226,18 @@ func (l *log) scan(from int64, yield func(entry) bool) {
 			if e.offset < from {
 				continue
 			}
-			for len(loose) > 0 && loose[0].offset < e.offset {
-				if !yield(loose[0]) {
+			for len(unsaved) > 0 && unsaved[0].offset < e.offset {
+				if !yield(unsaved[0]) {
 					return
 				}
-				loose = loose[1:]
+				unsaved = unsaved[1:]
 			}
 			if !yield(e) {
 				return
 			}
 		}
 	}
-	for _, e := range loose {
+	for _, e := range unsaved {
 		if !yield(e) {
 			return
 		}
@@ -281,7 +281,7 @@ type dropped struct {
 // drop drops the entries below an offset, except for the newest keep entries. To amortize its cost, it does nothing
 // until the log has twice that many.
 func (l *log) drop(below int64, keep int) dropped {
-	left, freed := l.count+len(l.loose), make(map[uint32]int64)
+	left, freed := l.count+len(l.unsaved), make(map[uint32]int64)
 	if left < 2*keep {
 		return dropped{l.start, nil}
 	}
@@ -299,8 +299,8 @@ func (l *log) drop(below int64, keep int) dropped {
 	if keep == 0 {
 		l.start = max(l.start, below)
 	}
-	i, _ := slices.BinarySearchFunc(l.loose, l.start, byOffset)
-	l.loose = slices.Delete(l.loose, 0, i)
+	i, _ := slices.BinarySearchFunc(l.unsaved, l.start, byOffset)
+	l.unsaved = slices.Delete(l.unsaved, 0, i)
 	n := 0
 	for n < len(l.blocks) && l.blocks[n].last < l.start {
 		l.count -= l.blocks[n].count

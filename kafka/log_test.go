@@ -76,8 +76,8 @@ func TestLogReadsFromAnyOffsetRegardlessOfInsertionOrder(t *testing.T) {
 				t.Fatalf("seed %d: from %d to %d: entry %d is missing", seed, from, bound, want[i])
 			}
 		}
-		if l.count+len(l.loose) != len(want) {
-			t.Errorf("seed %d: a count of %d for %d entries", seed, l.count+len(l.loose), len(want))
+		if l.count+len(l.unsaved) != len(want) {
+			t.Errorf("seed %d: a count of %d for %d entries", seed, l.count+len(l.unsaved), len(want))
 		}
 	}
 }

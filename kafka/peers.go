@@ -32,10 +32,10 @@ type peer struct {
 	handedOver int64 // the number of items in all earlier batches
 
 	// As last reported by the link.
-	reached int64
-	settled int64
-	stalled bool
-	heard   time.Duration // when the last frame arrived
+	reached     int64
+	settled     int64
+	stalled     bool
+	lastFrameAt time.Duration // when the last frame arrived
 }
 
 func newPeers(
@@ -106,7 +106,7 @@ func (p *peers) backlog(to int) int {
 
 // silent reports whether a peer has ignored a retransmission, and has sent nothing for longer than timeout.
 func (p *peers) silent(index int, timeout time.Duration) bool {
-	return p.all[index].stalled && p.c.Elapsed()-p.all[index].heard > timeout
+	return p.all[index].stalled && p.c.Elapsed()-p.all[index].lastFrameAt > timeout
 }
 
 // linkTo returns the link to a peer, and spawns it if necessary.
@@ -128,7 +128,7 @@ func (p *peers) linkTo(index int) *link.Handle[message, linkCommand, linkReport]
 				q.next.losses++
 			}
 			if r.Present {
-				q.heard = p.c.Elapsed()
+				q.lastFrameAt = p.c.Elapsed()
 				p.onReport(index, r)
 			}
 		},

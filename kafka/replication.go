@@ -43,8 +43,8 @@ type peerLinks interface {
 type progress struct {
 	peer int
 
-	met        bool  // the peer has sent its clock to this incarnation
-	firstClock int64 // that clock
+	clockKnown bool  // the peer has sent its clock to this incarnation
+	firstClock int64 // the clock that the peer sent
 	received   int64 // the peer's last promise: all its entries at or below this offset have arrived
 	caughtUp   bool  // the peer has made a promise to this incarnation
 
@@ -98,9 +98,9 @@ func (r *replication) giveUpHandshake() { r.ready = true }
 func (r *replication) contact(from int, clock int64, known, lost bool) {
 	p := r.progress[from]
 	r.offsets.observe(clock)
-	if known && !p.met { // an older frame's clock may be below the offsets of this node's previous incarnation
-		p.met, p.firstClock = true, clock
-		r.ready = r.ready || !slices.ContainsFunc(r.progress, func(p *progress) bool { return !p.met })
+	if known && !p.clockKnown { // an older frame's clock may be below the offsets of this node's previous incarnation
+		p.clockKnown, p.firstClock = true, clock
+		r.ready = r.ready || !slices.ContainsFunc(r.progress, func(p *progress) bool { return !p.clockKnown })
 	}
 	if lost {
 		r.ask(p)

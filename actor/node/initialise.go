@@ -29,7 +29,7 @@ func (in *ingress) readInit(m wire.Message) (id string, nodes *roster, err error
 	if body.NodeID == "" {
 		return "", nil, fmt.Errorf("a node ID is empty")
 	}
-	if _, listed := nodes.place[body.NodeID]; !listed {
+	if _, listed := nodes.positions[body.NodeID]; !listed {
 		return "", nil, fmt.Errorf("node_ids does not contain the node_id %q", clip(body.NodeID))
 	}
 	return body.NodeID, nodes, nil

@@ -153,7 +153,7 @@ func TestKeysMayBeGoValues(t *testing.T) {
 	}
 }
 
-func TestReadOfAnotherTypeIsAnError(t *testing.T) {
+func TestReadIntoWrongTypeIsAnError(t *testing.T) {
 	s := newStore(t, 1, 1)
 	_ = s.write(t, s.probes[0], (*node.Node).LinKV, "k", "text")
 	_, err := s.each(t, func(c *actor.Context[any], n *node.Node, end func(any, error) any) {

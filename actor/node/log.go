@@ -127,17 +127,17 @@ func (c actorCore) Check(e zapcore.Entry, to *zapcore.CheckedEntry) *zapcore.Che
 }
 
 func (c actorCore) Write(e zapcore.Entry, fields []zapcore.Field) error {
-	place := []zapcore.Field{zap.String("node", c.node.id)}
+	origin := []zapcore.Field{zap.String("node", c.node.id)}
 	if at, known := c.node.user.(interface {
 		Path() string
 		Message() actor.MessageID
 	}); known {
-		place = append(place, zap.String("actor", at.Path()))
+		origin = append(origin, zap.String("actor", at.Path()))
 		if id := at.Message(); id.Of != "" {
-			place = append(place, zap.Stringer("cause", id))
+			origin = append(origin, zap.Stringer("cause", id))
 		}
 	}
-	return c.Core.Write(e, append(place, fields...))
+	return c.Core.Write(e, append(origin, fields...))
 }
 
 // defaultLog is the default for [Options.Log].

@@ -13,9 +13,9 @@ import (
 // services lists the directories whose actors must have typed messages.
 var services = []string{"counter", "echo", "gossip", "kafka", "kv", "lock", "txn", "uniqueids", "examples", "docs/tutorial"}
 
-// TestNoMailboxOfAny checks that the services use typed mailboxes, so that the holder of a Ref cannot send a value that
+// TestServicesUseTypedMailboxes checks that the services use typed mailboxes, so that the holder of a Ref cannot send a value that
 // the actor does not handle.
-func TestNoMailboxOfAny(t *testing.T) {
+func TestServicesUseTypedMailboxes(t *testing.T) {
 	const root = "../.."
 	packages := map[string][]*ast.File{}
 	for _, service := range services {

@@ -63,7 +63,7 @@ func (n *Node) IDs() []string { return n.nodes.ids }
 
 // Place returns the index of a node in IDs; ok is false if id is not a node.
 func (n *Node) Place(id string) (place int, ok bool) {
-	place, ok = n.nodes.place[id]
+	place, ok = n.nodes.positions[id]
 	return place, ok
 }
 

@@ -10,8 +10,8 @@ import (
 
 // roster is the list of nodes in a cluster, from init. It never changes.
 type roster struct {
-	ids   []string
-	place map[string]int // index in ids
+	ids       []string
+	positions map[string]int // index in ids
 }
 
 func readRoster(text wire.Raw) (*roster, error) {
@@ -21,17 +21,17 @@ func readRoster(text wire.Raw) (*roster, error) {
 	if err := wire.Unmarshal(slices.Concat([]byte(`{"node_ids":`), text, []byte{'}'}), &list); err != nil {
 		return nil, err
 	}
-	place := make(map[string]int, len(list.IDs))
+	positions := make(map[string]int, len(list.IDs))
 	for i, id := range list.IDs {
-		if _, twice := place[id]; twice {
+		if _, twice := positions[id]; twice {
 			return nil, fmt.Errorf("node_ids contains a duplicate ID")
 		}
-		place[id] = i
+		positions[id] = i
 	}
-	if _, empty := place[""]; empty {
+	if _, empty := positions[""]; empty {
 		return nil, fmt.Errorf("a node ID is empty")
 	}
-	return &roster{list.IDs, place}, nil
+	return &roster{list.IDs, positions}, nil
 }
 
 // Reader decodes input. The nodes of a Simulator can share one (see [Options]). They all receive the same list of nodes

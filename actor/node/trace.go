@@ -140,7 +140,7 @@ func (t *tracer) option() actor.SystemOption {
 func (t *tracer) name(n *Node) {
 	t.began = n.Began().UnixNano()
 	t.node = jsontext.AppendString(nil, n.id)
-	t.id, t.peers = n.id, n.nodes.place
+	t.id, t.peers = n.id, n.nodes.positions
 	incarnation := ""
 	if _, simulated := n.Executor().(*actor.Host); !simulated {
 		incarnation = "." + strconv.FormatInt(n.Began().UnixMilli()/100%incarnationTags, 36)

@@ -5,7 +5,7 @@ import "time"
 // Bug is a deliberate bug, which simulator seeds must reveal and a trace must name.
 type Bug string
 
-// The bugs.
+// These are the deliberate bugs.
 const (
 	// SkipRetries never retransmits an item.
 	SkipRetries Bug = "skip-retries"

@@ -59,7 +59,7 @@ type Config struct {
 	Retry    time.Duration // time until items are retransmitted; must exceed AckDelay plus a round trip
 	RetryMax time.Duration // time between messages to a silent peer
 	Tries    int           // retransmissions of all items before the peer counts as silent
-	AckDelay time.Duration // how long an acknowledgement waits for a message to travel with
+	AckDelay time.Duration // how long an acknowledgement waits to be piggybacked on another message
 	Bytes    int           // maximum size of the items in a message; a longer item is sent alone
 	QueueMax int           // maximum number of unacknowledged items
 	Bug      Bug           // only for tests
@@ -101,7 +101,8 @@ func (l *Link) Requeue() { l.queue, l.discarded = append(l.discarded, l.queue...
 // Queued returns the number of unacknowledged items.
 func (l *Link) Queued() int { return len(l.queue) }
 
-// Describe returns the state of the link for people. waiting is the number of items that the caller has yet to push.
+// Describe returns a human-readable description of the link's state. waiting is the number of items that the caller has
+// yet to push.
 func (l *Link) Describe(waiting int) string {
 	inFlight := int(l.sent - l.acked)
 	return fmt.Sprintf("acknowledged up to %d, %d sent, %d queued; received up to %d",

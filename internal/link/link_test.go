@@ -310,7 +310,7 @@ func TestSuccessorIsAcceptedOnceItEchoesTheChallenge(t *testing.T) {
 }
 
 // A duplicate of an old echo does not bring back its incarnation.
-func TestAnEchoCountsOnce(t *testing.T) {
+func TestDuplicateChallengeEchoIsIgnored(t *testing.T) {
 	a, b := newLink(1), newLink(5)
 	meet(t, 0, a, b)
 	c, d := newLink(3), newLink(4)

@@ -13,7 +13,7 @@ import (
 type Machine[C any] interface {
 	// Handle processes a command from the link's owner, or one of the machine's own timers.
 	Handle(command C)
-	// View describes the machine's state for people; see [actor.Viewer].
+	// View returns a human-readable summary of the machine's state; see [actor.Viewer].
 	View() string
 }
 

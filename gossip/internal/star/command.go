@@ -62,7 +62,7 @@ type (
 	probeHub struct{ snapshot }
 	// resumeHub tells the link that the suspected hub has replied.
 	resumeHub struct{ snapshot }
-	// seekHub makes the link ping its peer with the news that this node's hub is silent.
+	// seekHub makes the link ping its peer and report that this node's hub is silent.
 	seekHub struct{ snapshot }
 	// inviteLeaf is like seekHub, but only if the link has not completed a handshake with the peer.
 	inviteLeaf struct{ snapshot }
@@ -77,7 +77,7 @@ type (
 type (
 	timerBatch   struct{} // the batch for the hub is due
 	timerRetry   struct{} // an acknowledgement or the reply to a handshake is overdue
-	timerAck     struct{} // an acknowledgement has found no message to travel with
+	timerAck     struct{} // an acknowledgement could not be piggybacked in time
 	timerGap     struct{} // a gap has been open too long to be caused by reordering
 	timerSendAll struct{} // the new hub has had time to get the other nodes' values from them
 )

@@ -66,7 +66,7 @@ type Coordinator struct {
 type member struct {
 	index       int
 	incarnation int64   // 0 before the first message
-	past        []int64 // earlier incarnations, whose messages are ignored
+	retired     []int64 // earlier incarnations, whose messages are ignored
 	hub         int
 	moves       int64         // how often its hub has changed
 	lead        time.Duration // see [pacer.lead]; 0 if unknown
@@ -192,7 +192,7 @@ func (c *Coordinator) Receive(from int, b *Body) {
 	c.watchHub(m, b)
 	if b.Pong != 0 {
 		if hub, decided := c.failover.pong(c.host.Now(), from, fromMicros(b.Pong)); decided {
-			c.failover.heard = c.host.Now() // the pong came from the new hub
+			c.failover.lastHeardAt = c.host.Now() // the pong came from the new hub
 			c.follow(hub)
 		}
 	}
@@ -268,13 +268,13 @@ func (c *Coordinator) snapshot(to *member) snapshot {
 // and whether it replaces an earlier one.
 func (m *member) observe(incarnation int64) (current, restarted bool) {
 	switch {
-	case incarnation == 0 || slices.Contains(m.past, incarnation):
+	case incarnation == 0 || slices.Contains(m.retired, incarnation):
 		return false, false
 	case incarnation == m.incarnation:
 		return true, false
 	}
 	if restarted = m.incarnation != 0; restarted {
-		m.past = append(m.past, m.incarnation)
+		m.retired = append(m.retired, m.incarnation)
 	}
 	m.incarnation, m.hub, m.moves, m.lead = incarnation, 0, 0, 0
 	return true, restarted

@@ -23,16 +23,16 @@ import (
 type failover struct {
 	self int
 
-	hub       int   // index in the order of nodes
-	moves     int64 // how often hub has changed
-	state     hubState
-	since     time.Duration // when the first pings of this state were sent
-	best      int           // the earliest node that has replied, or else self
-	rounds    int           // how often all earlier nodes have been pinged
-	heard     time.Duration // when the last message from the hub arrived
-	roundTrip time.Duration // measured by the last ping
-	looking   bool          // timerReturn is set
-	turn      int           // the node between the first one and the hub that was pinged last
+	hub           int   // index in the order of nodes
+	moves         int64 // how often hub has changed
+	state         hubState
+	since         time.Duration // when the first pings of this state were sent
+	best          int           // the earliest node that has replied, or else self
+	rounds        int           // how often all earlier nodes have been pinged
+	lastHeardAt   time.Duration // when the last message from the hub arrived
+	roundTrip     time.Duration // measured by the last ping
+	returnPending bool          // timerReturn is set
+	turn          int           // the node between the first one and the hub that was pinged last
 }
 
 type hubState uint8
@@ -165,8 +165,8 @@ func (c *Coordinator) follow(hub int) {
 		m := c.member(before)
 		c.tell(m, leaveHub{c.snapshot(m)})
 	}
-	if hub != 0 && !f.looking {
-		f.looking = true
+	if hub != 0 && !f.returnPending {
+		f.returnPending = true
 		c.host.SetTimer(timerReturn, c.config.returnInterval())
 	}
 	c.wakeWindows()
@@ -175,7 +175,7 @@ func (c *Coordinator) follow(hub int) {
 // lookForEarlierHub pings the first node, and after headStart one of the others that precede the hub.
 func (c *Coordinator) lookForEarlierHub() {
 	f := &c.failover
-	if f.looking = f.hub != 0; !f.looking {
+	if f.returnPending = f.hub != 0; !f.returnPending {
 		return
 	}
 	c.host.SetTimer(timerReturn, c.config.returnInterval())
@@ -184,7 +184,7 @@ func (c *Coordinator) lookForEarlierHub() {
 		c.host.SetTimer(timerSecondChoice, headStart)
 	}
 	if f.hub != c.self {
-		if c.host.Now()-f.heard > c.config.returnInterval() {
+		if c.host.Now()-f.lastHeardAt > c.config.returnInterval() {
 			c.suspectHub()
 		}
 		return
@@ -206,14 +206,14 @@ func (c *Coordinator) pingSecondChoice() {
 func (c *Coordinator) watchHub(m *member, b *Body) {
 	f := &c.failover
 	if m.index == f.hub {
-		f.heard = c.host.Now()
+		f.lastHeardAt = c.host.Now()
 		if m.hub < m.index { // the hub is a leaf itself, and its own hub may be reachable from here
 			c.pingEarlier(m.hub, c.config.returnInterval())
 		}
 		return
 	}
 	c.pingEarlier(m.index, f.pongTimeout())
-	if c.host.Now()-f.heard <= suspectWindows*c.config.Window {
+	if c.host.Now()-f.lastHeardAt <= suspectWindows*c.config.Window {
 		return
 	}
 	claimsHub := m.hub == m.index && m.index != 0 && m.index < c.self

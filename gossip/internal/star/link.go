@@ -82,7 +82,7 @@ func (l *Link) Handle(command Command) {
 
 // Acknowledged returns the position in the history up to which the peer has acknowledged everything, and whether the
 // peer has sent any message.
-func (l *Link) Acknowledged() (position int, heard bool) {
+func (l *Link) Acknowledged() (position int, lastHeardAt bool) {
 	return l.progress.acked, l.progress.incarnation != 0
 }
 

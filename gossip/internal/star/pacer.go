@@ -11,23 +11,23 @@ import (
 // The nodes share no clock. The hub reports, by its own clock, when its window closes and when the leaf's last batch
 // arrived. From that the leaf computes how long before the close it must send.
 type pacer struct {
-	window time.Duration // length of the hub's windows
-	closes time.Duration // when one of them closes, by the hub's clock
-	heard  time.Duration // when the last message from the hub arrived
+	window      time.Duration // length of the hub's windows
+	closes      time.Duration // when one of them closes, by the hub's clock
+	lastHeardAt time.Duration // when the last message from the hub arrived
 
 	// Recent delays to and from the hub: the receiver's clock on arrival minus the sender's clock on sending. They
 	// include the unknown offset between the two clocks.
-	ups, downs []time.Duration
+	upDelays, downDelays []time.Duration
 }
 
 const (
-	// The pacer estimates the variation of latencies from at least upsMin and at most upsMax samples.
-	upsMin = 2
-	upsMax = 16
-	// Samples before the last upsSteady are discarded if they varied upsCalmer times as much as those, because that
+	// The pacer estimates the variation of latencies from at least samplesMin and at most samplesMax samples.
+	samplesMin = 2
+	samplesMax = 16
+	// Samples before the last recentSamples are discarded if they varied outlierFactor times as much as those, because that
 	// indicates a fault or a single slow message that is over.
-	upsSteady = 5
-	upsCalmer = 8
+	recentSamples = 5
+	outlierFactor = 8
 	// allowanceMin is the smallest safety margin before the close.
 	allowanceMin = 12 * time.Millisecond
 	// staleWindows is the number of windows without a message from the hub after which its schedule counts as unknown.
@@ -36,21 +36,21 @@ const (
 
 // observeHub records a message from the hub: when it was sent, when the hub's window closes, and how long it is.
 func (p *pacer) observeHub(now, sent, closes, window time.Duration) {
-	p.downs = appendRecent(p.downs, now-sent)
-	p.heard, p.closes, p.window = now, closes, window
+	p.downDelays = appendRecent(p.downDelays, now-sent)
+	p.lastHeardAt, p.closes, p.window = now, closes, window
 }
 
 // observeArrival records when a message was sent, by this node's clock, and when it arrived, by the hub's.
 func (p *pacer) observeArrival(sent, arrived time.Duration) {
-	p.ups = appendRecent(p.ups, arrived-sent)
+	p.upDelays = appendRecent(p.upDelays, arrived-sent)
 }
 
 func appendRecent(recent []time.Duration, d time.Duration) []time.Duration {
-	if len(recent) == upsMax {
+	if len(recent) == samplesMax {
 		recent = slices.Delete(recent, 0, 1)
 	}
 	recent = append(recent, d)
-	if last := recent[max(0, len(recent)-upsSteady):]; spread(last)*upsCalmer < spread(recent) {
+	if last := recent[max(0, len(recent)-recentSamples):]; spread(last)*outlierFactor < spread(recent) {
 		recent = slices.Clone(last)
 	}
 	return recent
@@ -61,7 +61,7 @@ func spread(recent []time.Duration) time.Duration { return slices.Max(recent) - 
 // allowance returns how long before the close a batch should arrive if it is as fast as the fastest recent one. This
 // leaves a little more time than the slowest recent one needed.
 func (p *pacer) allowance() time.Duration {
-	return spread(p.ups)*5/4 + allowanceMin
+	return spread(p.upDelays)*5/4 + allowanceMin
 }
 
 // wait returns the time until the next batch should be sent, which is less than a window. It returns 0 while the hub's
@@ -79,17 +79,17 @@ func (p *pacer) aim(now time.Duration) time.Duration {
 	if !p.synchronized(now) {
 		return 0
 	}
-	return now + slices.Min(p.ups) + p.allowance() + p.untilClose(now)
+	return now + slices.Min(p.upDelays) + p.allowance() + p.untilClose(now)
 }
 
 func (p *pacer) synchronized(now time.Duration) bool {
-	return len(p.ups) > 0 && len(p.downs) > 0 && now-p.heard <= staleWindows*p.window
+	return len(p.upDelays) > 0 && len(p.downDelays) > 0 && now-p.lastHeardAt <= staleWindows*p.window
 }
 
 // untilClose returns the time from the planned arrival of a batch sent now to the nearest close. The result is at most
 // half a window, and negative if that close comes first.
 func (p *pacer) untilClose(now time.Duration) time.Duration {
-	d := (p.closes - now - slices.Min(p.ups) - p.allowance()) % p.window
+	d := (p.closes - now - slices.Min(p.upDelays) - p.allowance()) % p.window
 	switch {
 	case d > p.window/2:
 		d -= p.window
@@ -103,8 +103,8 @@ func (p *pacer) untilClose(now time.Duration) time.Duration {
 // unknown. It assumes that the fastest messages take equally long in both directions, and adds a sixth of the allowance
 // for batches that are late nevertheless.
 func (p *pacer) lead() time.Duration {
-	if len(p.ups) < upsMin || len(p.downs) == 0 {
+	if len(p.upDelays) < samplesMin || len(p.downDelays) == 0 {
 		return 0
 	}
-	return (slices.Min(p.ups)+slices.Min(p.downs))/2 + p.allowance()*7/6
+	return (slices.Min(p.upDelays)+slices.Min(p.downDelays))/2 + p.allowance()*7/6
 }

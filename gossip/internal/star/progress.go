@@ -14,15 +14,15 @@ type progress struct {
 	incarnation int64 // the peer's incarnation; 0 before its first message
 
 	// Positions in this node's history.
-	synced   bool          // versions is valid: the peer has sent it, or is known to have nothing
-	versions versionVector // the peer's version vector
-	epoch    int64         // increases whenever the link starts again from position 0
-	acked    int           // the peer has acknowledged everything before this position
-	sent     int           // everything before this position has been sent
-	scanned  int           // nothing before this position remains to be sent
-	forgot   int           // before this position, the peer may have lost even the values that came from it
-	ownOnly  bool          // for now, only values that started on this node are sent
-	refilled int           // start of the last gap that was retransmitted; -1 for none
+	synced        bool          // versions is valid: the peer has sent it, or is known to have nothing
+	versions      versionVector // the peer's version vector
+	epoch         int64         // increases whenever the link starts again from position 0
+	acked         int           // the peer has acknowledged everything before this position
+	sent          int           // everything before this position has been sent
+	scanned       int           // nothing before this position remains to be sent
+	lostBefore    int           // before this position, the peer may have lost even the values that came from it
+	ownOnly       bool          // for now, only values that started on this node are sent
+	lastGapResent int           // start of the last gap that was retransmitted; -1 for none
 
 	// Positions in the peer's history.
 	peerEpoch int64
@@ -31,12 +31,12 @@ type progress struct {
 }
 
 func newProgress(c LinkConfig) progress {
-	return progress{self: c.self, peer: c.peer, synced: c.peerEmpty, forgot: c.recalled, epoch: 1, refilled: -1}
+	return progress{self: c.self, peer: c.peer, synced: c.peerEmpty, lostBefore: c.recalled, epoch: 1, lastGapResent: -1}
 }
 
 func (p *progress) startEpoch() {
 	p.epoch++
-	p.acked, p.sent, p.scanned, p.refilled = 0, 0, 0, -1
+	p.acked, p.sent, p.scanned, p.lastGapResent = 0, 0, 0, -1
 }
 
 // rewind makes next continue from the last acknowledged position.
@@ -44,7 +44,7 @@ func (p *progress) rewind() { p.sent, p.scanned = p.acked, p.acked }
 
 // forget discards what is known about a peer that has restarted.
 func (p *progress) forget(historyLen int) {
-	p.versions, p.synced, p.forgot = nil, false, historyLen
+	p.versions, p.synced, p.lostBefore = nil, false, historyLen
 	p.peerEpoch, p.upTo, p.highest = 0, 0, 0
 	p.startEpoch()
 }
@@ -57,7 +57,7 @@ func (p *progress) sync(versions []int64) {
 
 // needs reports whether the item at a position of the history must be sent to the peer.
 func (p *progress) needs(position int, it *item) bool {
-	if int(it.from) == p.peer && position >= p.forgot || p.ownOnly && int(it.node) != p.self {
+	if int(it.from) == p.peer && position >= p.lostBefore || p.ownOnly && int(it.node) != p.self {
 		return false
 	}
 	return !p.versions.covers(it.valueID)
@@ -115,10 +115,10 @@ func (p *progress) unacked() bool { return p.acked < p.sent }
 // reportsGap reports whether the peer is waiting for what follows its last acknowledgement. It is true only once for
 // each gap, because the peer may have sent a second report before the retransmission arrived.
 func (p *progress) reportsGap(b *Body) bool {
-	if b.Gap == 0 || b.AckEpoch != p.epoch || int(b.Ack) != p.acked || p.refilled == p.acked {
+	if b.Gap == 0 || b.AckEpoch != p.epoch || int(b.Ack) != p.acked || p.lastGapResent == p.acked {
 		return false
 	}
-	p.refilled = p.acked
+	p.lastGapResent = p.acked
 	return true
 }
 
