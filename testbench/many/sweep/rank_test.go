@@ -139,7 +139,7 @@ func TestTheNextRowSaysWhichMessagesItSendsMore(t *testing.T) {
 		t.Error(text)
 	}
 	s.Rows[1] = s.Rows[0]
-	if text := s.Headline(); strings.Contains(text, "of type") {
+	if text := s.Headline(); strings.Contains(text, "Most of the difference") {
 		t.Error(text)
 	}
 }
