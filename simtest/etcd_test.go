@@ -43,8 +43,9 @@ func TestOldEtcdLacksAnEntryAfterAKill(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	// The member saves during the pause only if it has uncommitted writes, which is so in about four seeds of ten.
 	simtest.Finds(t, simtest.Cluster{
-		Program: dir, Workload: gset.New(), Nodes: 3, Rate: 100, LatencyMs: 5, Seeds: 1,
+		Program: dir, Workload: gset.New(), Nodes: 3, Rate: 100, LatencyMs: 5, Seeds: 20,
 		Options: func(o *testbench.Options) {
 			o.Concurrency, o.KillProcess, o.Actions = "4n", true, actions
 			o.Pauses = "n1 " + server + "/etcdserver/server.go:2164#150 3s"
