@@ -66,7 +66,8 @@ func (c *connection) scheduleKeepAlive(timer int) {
 		case len(c.out) > 0: // the retransmission timer is in charge
 			c.lastProbe = now
 		case now < max(c.lastReceived, c.lastProbe)+wait: // a packet has arrived meanwhile
-		case limit == 0 && c.probes >= c.options.keepAliveProbes, limit > 0 && c.probes > 0 && now-c.lastReceived >= limit:
+		case limit == 0 && c.probes >= c.options.keepAliveProbes,
+			limit > 0 && c.probes > 0 && now-c.lastReceived >= limit:
 			c.fail(errTimedOut)
 			return
 		default:

@@ -46,7 +46,8 @@ func (c *connection) read(n int) {
 // receiveSegment delivers a segment, and the early ones that follow it. If it comes after a gap, it is kept for later.
 func (c *connection) receiveSegment(s segment) {
 	if s.at > c.expected {
-		i, known := slices.BinarySearchFunc(c.early, s.at, func(e segment, at uint64) int { return cmp.Compare(e.at, at) })
+		byPosition := func(e segment, at uint64) int { return cmp.Compare(e.at, at) }
+		i, known := slices.BinarySearchFunc(c.early, s.at, byPosition)
 		if !known {
 			c.early = slices.Insert(c.early, i, s)
 		}

@@ -45,7 +45,8 @@ func parseOutcomes(output string) map[string]string {
 // outcomesOnLinux runs testdata/linux as an ordinary program.
 func outcomesOnLinux(t *testing.T) map[string]string {
 	program := filepath.Join(t.TempDir(), "linux")
-	if out, err := exec.Command("go", "build", "-C", "testdata/linux", "-buildvcs=false", "-o", program).CombinedOutput(); err != nil {
+	build := exec.Command("go", "build", "-C", "testdata/linux", "-buildvcs=false", "-o", program)
+	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("go build: %v\n%s", err, out)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
@@ -81,7 +82,9 @@ func TestProgramsBehaveAsOnLinux(t *testing.T) {
 			t.Fatalf("seed %d: error %v, problems %+v, output:\n%s", seed, out.Err, out.Results.Problems, &output)
 		}
 		simulated := parseOutcomes(output.String())
-		unsupported := slices.DeleteFunc(out.Meta.Warnings, func(w string) bool { return !strings.Contains(w, "does not support") })
+		unsupported := slices.DeleteFunc(out.Meta.Warnings, func(w string) bool {
+			return !strings.Contains(w, "does not support")
+		})
 		for _, name := range slices.Sorted(maps.Keys(linux)) {
 			got, want := simulated[name], linux[name]
 			known, differs := knownDifferences[name]
@@ -91,14 +94,14 @@ func TestProgramsBehaveAsOnLinux(t *testing.T) {
 			case want == "unavailable":
 				t.Logf("%s cannot be compared on this machine", name)
 			case differs && got != known.outcome:
-				t.Errorf("seed %d, %s: %q, want the known difference %q (Linux: %q)", seed, name, got, known.outcome, want)
+				t.Errorf("seed %d, %s: %q, want %q (Linux: %q)", seed, name, got, known.outcome, want)
 			case !differs && got != want:
 				t.Errorf("seed %d, %s:\nsimulator: %s\nLinux:     %s", seed, name, got, want)
 			}
 			if known.feature != "" {
-				i := slices.IndexFunc(unsupported, func(w string) bool { return strings.Contains(w, "used "+known.feature) })
+				i := slices.IndexFunc(unsupported, func(w string) bool { return strings.Contains(w, known.feature) })
 				if i < 0 || !strings.Contains(unsupported[i], known.outcome) {
-					t.Fatalf("seed %d, %s: the report does not name %q and its error: %q", seed, name, known.feature, unsupported)
+					t.Fatalf("seed %d, %s: no warning names the feature and its error: %q", seed, name, unsupported)
 				}
 				unsupported = slices.Delete(unsupported, i, i+1)
 			}

@@ -318,8 +318,8 @@ func (p *process) warn(record string) {
 	}
 	number, feature, _ := strings.Cut(name, " ")
 	errno, _ := strconv.Atoi(number)
-	p.node.WarnOnce("native", feature, fmt.Sprintf("used %s, which the simulator does not support, so the call failed with %q",
-		feature, syscall.Errno(errno)))
+	const format = "used %s, which the simulator does not support, so the call failed with %q"
+	p.node.WarnOnce("native", feature, fmt.Sprintf(format, feature, syscall.Errno(errno)))
 }
 
 // refusals say what a program did and should not do in the simulator, with the name of the file.

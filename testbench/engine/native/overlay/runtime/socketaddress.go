@@ -39,7 +39,7 @@ func (n *hostAddress) isGroup() bool {
 // isFile reports whether n is the name of a Unix socket in the file system.
 func (n *hostAddress) isFile() bool { return n.path != "" && n.path[0] != 0 }
 
-// load reads a sockaddr that the program passes to a socket of the given family. It returns 0 or a negated error number.
+// load reads a sockaddr for a socket of the given family. It returns 0 or a negated error number.
 func (n *hostAddress) load(family, at, size uintptr) int {
 	const unixSize = 110
 	if at == 0 || size < 2 {

@@ -74,7 +74,8 @@ func hostIdentify(path string) (id hostFileID, failed int) {
 	var name [112]byte
 	var stat [18]uint64
 	copy(name[:], path)
-	failed = hostKernel(hostSysFstatat, workingDirectory, uintptr(unsafe.Pointer(&name)), uintptr(unsafe.Pointer(&stat)), 0)
+	failed = hostKernel(hostSysFstatat, workingDirectory,
+		uintptr(unsafe.Pointer(&name)), uintptr(unsafe.Pointer(&stat)), 0)
 	return hostFileID(stat[:2]), failed
 }
 

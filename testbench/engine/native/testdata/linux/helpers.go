@@ -141,7 +141,8 @@ func poll(socket any, events int16, timeout time.Duration) int16 {
 	}{fd: int32(descriptor(socket)), events: events}
 	limit := syscall.NsecToTimespec(int64(timeout))
 	check(uninterrupted(func() error {
-		return errnoOf(syscall.Syscall6(syscall.SYS_PPOLL, uintptr(unsafe.Pointer(&p)), 1, uintptr(unsafe.Pointer(&limit)), 0, 0, 0))
+		return errnoOf(syscall.Syscall6(syscall.SYS_PPOLL,
+			uintptr(unsafe.Pointer(&p)), 1, uintptr(unsafe.Pointer(&limit)), 0, 0, 0))
 	}))
 	return p.revents
 }

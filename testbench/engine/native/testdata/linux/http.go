@@ -16,10 +16,13 @@ import (
 func init() {
 	for _, protocol := range []string{"http1", "http2"} {
 		serve := func(handler http.HandlerFunc) *httptest.Server {
-			s := httptest.NewUnstartedServer(handler)
+			routes := http.NewServeMux()
+			routes.Handle("/{$}", handler)
+			s := httptest.NewUnstartedServer(routes)
 			s.Config.ErrorLog = log.New(io.Discard, "", 0)
 			if s.EnableHTTP2 = protocol == "http2"; s.EnableHTTP2 {
 				s.StartTLS()
+				connect(s)
 			} else {
 				s.Start()
 			}
@@ -27,6 +30,17 @@ func init() {
 		}
 		for name, run := range httpCases {
 			cases[protocol+"/"+name] = func() []any { return run(serve) }
+		}
+	}
+}
+
+// connect opens the connection that the client's later requests reuse. On a busy machine, that may take several tries,
+// because an HTTP/2 server waits only two seconds for the client's settings.
+func connect(s *httptest.Server) {
+	for {
+		if r, err := s.Client().Head(s.URL + "/missing"); err == nil {
+			r.Body.Close()
+			return
 		}
 	}
 }

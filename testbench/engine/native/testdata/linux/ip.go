@@ -129,7 +129,9 @@ var ipCases = map[string]func() []any{
 	},
 	"tcp/shared-port-spreads": func() []any {
 		sharing := net.ListenConfig{Control: func(_, _ string, c syscall.RawConn) error {
-			return c.Control(func(fd uintptr) { check(syscall.SetsockoptInt(int(fd), syscall.SOL_SOCKET, soReusePort, 1)) })
+			return c.Control(func(fd uintptr) {
+				check(syscall.SetsockoptInt(int(fd), syscall.SOL_SOCKET, soReusePort, 1))
+			})
 		}}
 		address := "127.0.0.1:0"
 		var listeners [2]net.Listener

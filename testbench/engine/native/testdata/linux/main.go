@@ -3,7 +3,7 @@
 // init.
 //
 // A case uses only sockets that it opens itself, on loopback or in the working directory. Its outcome must not depend
-// on timing, on sysctl values or on the user: it waits for events instead of sleeping, and prints no sizes or durations.
+// on timing, on sysctl values or on the user: it waits for events instead of sleeping, and prints no durations.
 package main
 
 import (

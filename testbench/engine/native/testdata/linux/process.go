@@ -131,7 +131,8 @@ var processCases = map[string]func() []any{
 		return []any{errnoOf(syscall.Syscall(syscall.SYS_TIMERFD_CREATE, clockMonotonic, 0, 0))}
 	},
 	"differs/epoll": func() []any {
-		return []any{syscall.EpollCtl(must(syscall.EpollCreate1(0)), syscall.EPOLL_CTL_ADD, rawSocket(), new(syscall.EpollEvent))}
+		epoll := must(syscall.EpollCreate1(0))
+		return []any{syscall.EpollCtl(epoll, syscall.EPOLL_CTL_ADD, rawSocket(), new(syscall.EpollEvent))}
 	},
 	"differs/urgent-data": func() []any {
 		a, _ := pair("tcp")

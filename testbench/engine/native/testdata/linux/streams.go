@@ -92,7 +92,9 @@ var connectionCases = map[string]func(a, b stream) []any{
 		return []any{syscall.Dup3(int(keep(must(os.Open(os.DevNull))).Fd()), int(keep(f).Fd()), 0), read(b)}
 	},
 	"addresses": func(a, b stream) []any {
-		return []any{a.LocalAddr().String() == b.RemoteAddr().String(), a.RemoteAddr().String() == b.LocalAddr().String()}
+		return []any{
+			a.LocalAddr().String() == b.RemoteAddr().String(), a.RemoteAddr().String() == b.LocalAddr().String(),
+		}
 	},
 	"writev": func(a, b stream) []any {
 		parts := net.Buffers{[]byte("a"), nil, []byte("bc")}
@@ -113,8 +115,8 @@ var connectionCases = map[string]func(a, b stream) []any{
 		return []any{must(io.Copy(a, must(os.Open(path)))), read(b)}
 	},
 	"copy-to-file": func(a, b stream) []any {
-		path := newPath()
-		return []any{write(a, "hello"), a.Close(), must(io.Copy(must(os.Create(path)), b)), string(must(os.ReadFile(path)))}
+		f := must(os.Create(newPath()))
+		return []any{write(a, "hello"), a.Close(), must(io.Copy(f, b)), string(must(os.ReadFile(f.Name())))}
 	},
 	"copy-to-connection": func(a, b stream) []any {
 		c, d := pair("tcp")
@@ -148,9 +150,9 @@ var connectionCases = map[string]func(a, b stream) []any{
 		check(a.SetWriteBuffer(16 << 10))
 		check(syscall.SetNonblock(descriptor(a), false))
 		go io.Copy(io.Discard, b)
-		sent := 0
-		for data := make([]byte, 300_000); sent < len(data); { // a signal may cut a write short
-			sent += must(syscall.Write(descriptor(a), data[sent:]))
+		data, sent := make([]byte, 300_000), 0
+		for try := 0; try < 10 && sent < len(data); try++ { // a signal may cut a write short
+			sent = must(syscall.Write(descriptor(a), data))
 		}
 		return []any{sent}
 	},

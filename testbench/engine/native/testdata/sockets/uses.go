@@ -127,7 +127,9 @@ var all = map[string]use{
 	"user timeout, no answer": {func() any {
 		const userTimeout = 18
 		c := dial()
-		must(c.SyscallConn()).Control(func(fd uintptr) { syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, userTimeout, 20_000) })
+		must(c.SyscallConn()).Control(func(fd uintptr) {
+			syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, userTimeout, 20_000)
+		})
 		time.Sleep(2 * time.Second)
 		began := time.Now()
 		fmt.Fprint(c, "hello")
