@@ -154,6 +154,7 @@ func (c *maelstromCommand) test(args []string) error {
 		t.Warnings = append(t.Warnings, "store/current could not be set: "+err.Error()+".")
 	}
 	warn(t.Warnings)
+	t.Options.NoProgressCheck = true
 	meta := report.Meta{Flags: os.Args[1:], Warnings: t.Warnings, NodeOf: t.Options.NodeOf()}
 	return repeated(os.Stdout, t.Count, func(int) error {
 		job := outputs{store: stored.DefaultStore}.job(t.Options, meta)

@@ -12,9 +12,12 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/progress"
 	"eddy/cli/workers"
+	"eddy/internal/lazy"
 	"eddy/testbench"
+	"eddy/testbench/engine/programs"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain/again"
+	"eddy/testbench/goroutines"
 	"eddy/testbench/many"
 	"eddy/testbench/many/search"
 	"eddy/testbench/many/sweep"
@@ -67,6 +70,40 @@ func tellMissed(to io.Writer, r *many.Result) {
 	for _, target := range slices.Sorted(maps.Keys(times)) {
 		fmt.Fprintf(to, "  missed target    %s: by %d of %d seeds, first by seed %d\n", target, times[target], len(r.All), first[target])
 	}
+}
+
+// tellUntested prints what at least half of the runs of a sweep did not test, in the words of the first such run.
+func tellUntested(to io.Writer, r *many.Result) {
+	var firsts []string
+	counts := make(map[string]int)
+	kindOf := func(text string) string { return numbers().ReplaceAllString(text, "") }
+	for _, v := range r.All {
+		for _, text := range v.Untested {
+			if counts[kindOf(text)]++; counts[kindOf(text)] == 1 {
+				firsts = append(firsts, text)
+			}
+		}
+	}
+	for _, text := range firsts {
+		if n := counts[kindOf(text)]; 2*n >= len(r.All) {
+			fmt.Fprintf(to, "  %-15s in %d of %d seeds: %s\n", "not tested", min(n, len(r.All)), len(r.All), report.OneLine(text))
+		}
+	}
+}
+
+// numbers matches counts and durations, and lists in parentheses, all of which differ between seeds.
+var numbers = lazy.Regexp(`[0-9][0-9.,]*[mµn]?s?|\(.*?\)`)
+
+// tellDependencies points out that a sweep is unlikely to find races in the dependencies of a Go program.
+func tellDependencies(to io.Writer, s sim.Simulation) {
+	loaded, _ := s.Programs.(programs.Programs)
+	modules := loaded.Dependencies()
+	if len(modules) == 0 || s.Options.Pauses == goroutines.PausesNever {
+		return
+	}
+	const most = 3
+	fmt.Fprintf(to, "  %-15s Goroutines in dependencies pause only at locks and channels. To pause them at every statement, add\n  %-15s --pause-modules %s\n",
+		"not tested", "", strings.Join(modules[:min(len(modules), most)], ","))
 }
 
 func (c *simCommand) runSeeds(s sim.Simulation) error {
@@ -135,6 +172,8 @@ func (c *simCommand) report(b many.Sweep, r *many.Result) (why map[uint64]string
 		tellVacuous(c.to.out(), r, c.search)
 		tellRuns(c.to.out(), "finding", r.Found)
 		tellMissed(c.to.out(), r)
+		tellUntested(c.to.out(), r)
+		tellDependencies(c.to.out(), b.Base)
 		_, err := fmt.Fprintf(c.to.out(), "\n%s: %s\n", b.Base.Options.Workload, summaryOf(r, b.Count))
 		return why, err
 	}

@@ -82,6 +82,10 @@ func (t *task) settle(flags *pflag.FlagSet, args, nodeArgs []string, o *testbenc
 	o.Workload, meta.Workload = t.workload, t.workload
 	if o.Bin != "" && !o.WASM && !t.processes && !flags.Changed("pauses") {
 		o.Pauses = goroutines.PausesOften
+		if len(meta.ChangedFlags) == 0 && slices.ContainsFunc(meta.Targets, func(t report.Target) bool { return t.Unit == "ms" }) {
+			o.Pauses = goroutines.PausesRarely
+			meta.Warnings = append(meta.Warnings, "Challenge "+t.challenge+" has latency targets, so it runs with --pauses rarely. To look for races between goroutines, add --pauses often.")
+		}
 	}
 	cmdline.FitConcurrency(flags, o)
 	if o.Bin == "" && flags.Changed("topology") && t.ignoresTopology(nodeArgs) {

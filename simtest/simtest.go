@@ -39,6 +39,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -47,6 +48,7 @@ import (
 	"eddy/actor/node"
 	"eddy/internal/pool"
 	"eddy/testbench"
+	"eddy/testbench/engine/native"
 	"eddy/testbench/engine/programs"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/stored"
@@ -198,7 +200,7 @@ func (c *Cluster) check() error {
 	}
 	loader := programs.NewLoader(filepath.Join(cache, "eddy"), func(text string) { fmt.Fprintln(os.Stderr, text) })
 	defer loader.Close()
-	if c.programs, err = loader.Load(c.Program, programs.Build{}); err != nil {
+	if c.programs, err = loader.Load(c.Program, programs.Build{Build: native.Build{PauseModules: strings.Join(o.PauseModules, ",")}}); err != nil {
 		return fmt.Errorf("simtest: Program: %w", err)
 	}
 	return nil

@@ -49,6 +49,9 @@ type Environment struct {
 	InitTimeout time.Duration
 	// JepsenPace starts operations at the pace of Jepsen, which is a little slower than the rate.
 	JepsenPace bool
+	// ProgressLimit is how long the nodes may take to serve requests again after the faults have ended, unless
+	// [Options.Recovery] is longer. If it is 0, progress is not checked.
+	ProgressLimit time.Duration
 	// OnFate observes what happens to messages in transit; see [network.Config]. It may be nil.
 	OnFate func(at time.Duration, m *network.Message, which int, f network.Fate)
 }
@@ -80,6 +83,8 @@ type Conductor struct {
 	main        mainPhase
 	final       finalPhase
 	rate        rateMeter
+	progress    progress
+	measured    *Run // the metrics, if they were taken before an epilogue; see [progress]
 	silent      bool // the run ended because no node replied any more
 	interrupted bool
 }
@@ -136,9 +141,13 @@ func (c *Conductor) connectParts(env Environment) {
 	})
 	c.traffic.moment.endless = c.cluster.Ending.Fail
 	c.entries = entries{clock: clock, silence: &c.cluster.Silence, traffic: &c.traffic, recorder: env.Recorder, history: make(history.History, 0, expectedEntries(options))}
+	c.progress = progress{clock: clock, cluster: c.cluster, streams: make(map[streamKey]*requestStream), served: make(map[string]time.Duration)}
+	if env.ProgressLimit > 0 && !options.NoProgressCheck && !options.OpenLoop && !options.Ordered() && options.Loss == 0 {
+		c.progress.limit = max(env.ProgressLimit, options.Recovery)
+	}
 	c.workers = workers{
 		clock: clock, options: options, workload: c.workload, cluster: c.cluster, threads: c.threads, entries: &c.entries,
-		random: c.random.operations, ended: c.operationEnded, silent: c.endSilent,
+		random: c.random.operations, ended: c.operationEnded, silent: c.endSilent, progress: &c.progress,
 	}
 	if _, knows := env.Recorder.(listRecorder); knows && options.ShareLists > 0 && c.workload.Checker.Lists && c.workload.NewClient == nil {
 		c.workers.lists = &history.Lists{BytesMin: options.ShareLists}

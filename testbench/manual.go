@@ -32,6 +32,17 @@ func (c *Conductor) runAction(a action.Action) {
 	}
 }
 
+// lastAction returns the time of the last action that is due before the time limit, or -1 if there is none.
+func (c *Conductor) lastAction() time.Duration {
+	last := time.Duration(-1)
+	for _, a := range c.options.Actions {
+		if a.At < c.main.cutoff {
+			last = max(last, a.At)
+		}
+	}
+	return last
+}
+
 // requestOperation has a client of the node invoke an operation, as soon as one is free.
 func (c *Conductor) requestOperation(a action.Action) {
 	if c.phase != phaseMain || c.clock.Now() >= c.main.cutoff {

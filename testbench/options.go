@@ -103,6 +103,13 @@ type Options struct {
 	NoActorChecks bool
 	// Overrides change the options of the nodes' actors; see [eddy/actor/node.Options.Actors].
 	Overrides []string
+	// PauseModules lists the dependencies of a simulated Go program in which goroutines may pause at every statement.
+	PauseModules []string
+	// SkipOperations lists operations of the workload that clients do not perform, such as "cas".
+	SkipOperations []string
+	// NoProgressCheck ends a run when its operations are complete, as Maelstrom does, even if requests are still failing.
+	// Otherwise the test bench ends the faults and repeats such requests; see [Run.Stall].
+	NoProgressCheck bool
 	// OpenLoop keeps the schedule of operations whatever the nodes do: those that find no free client start as soon as
 	// there is one. The run measures [Run.Load], and stores no history and no messages.
 	OpenLoop bool
@@ -139,6 +146,7 @@ func (o *Options) Settings() setting.List {
 		{Name: "min-txn-length", Field: &ops.MinTxnLength, Default: usual.MinTxnLength, Max: max(1, ops.MaxTxnLength), Help: "transactions: fewest operations in one", Refusal: "expected an integer from 1 to {max-txn-length}"},
 		{Name: "max-txn-length", Field: &ops.MaxTxnLength, Default: usual.MaxTxnLength, Max: workload.TxnLengthMax, Help: "transactions: most operations in one", Refusal: fmt.Sprintf("expected an integer from 1 to %d", workload.TxnLengthMax)},
 		{Name: "max-writes-per-key", Field: &ops.MaxWritesPerKey, Default: usual.MaxWritesPerKey, Help: "transactions and kafka: writes to a key before a new key replaces it", Refusal: "expected a positive integer"},
+		{Name: "skip-operations", Field: &o.SkipOperations, Help: "`operations` that the nodes do not support, such as cas, comma-separated"},
 		{Name: "bin", Field: &o.Bin, Help: "`program` that runs a node (default: eddy serve <workload>)"},
 		{Name: "log-stderr", Field: &o.LogStderr, Help: "print what nodes write to stderr"},
 		{Name: "log-net-send", Field: &o.LogNetSend, Help: "print each message when it is sent"},
@@ -158,6 +166,7 @@ func (o *Options) Settings() setting.List {
 		{Name: "service-time", Field: &o.ServiceTime, Help: "virtual time that an actor, or a program of --bin, takes to handle a message", Refusal: "expected a time that is not negative, such as 1ms"},
 		{Name: "wasm", Field: &o.WASM, Help: "with {bin}: build Go packages as WebAssembly, not for this machine (docs/sim.md)"},
 		{Name: "pauses", Field: &o.Pauses, Help: "with {bin}: `how` goroutines pause: often (default), rarely, priorities, never, or a list as a shrunk run has it (docs/sim.md)"},
+		{Name: "pause-modules", Field: &o.PauseModules, Help: "with {bin}: Go `modules` in which goroutines pause at every statement, comma-separated; other dependencies pause only at locks and channels"},
 		{Name: "race", Field: &o.Race, Help: "with {bin}: build Go packages with the race detector, and report data races"},
 		{Name: "actions", Field: &o.Actions, Help: "faults and requests at given times, such as '1.5s cut n1 n2; 4s heal' (see eddy sim --help)"},
 		{Name: "apart", Field: &o.IndependentStreams, Help: "draw the random choices of each message, operation and fault separately, so that removing one leaves the others as they are"},
@@ -253,6 +262,11 @@ func (o *Options) Validate() error {
 	for _, f := range o.Faults.All() {
 		check(o.LatencyMs > 0 || o.Ordered() || !f.NeedsLatency || !o.hasFault(f.Name), "latency", o.LatencyMs,
 			"a latency above 0, because {nemesis} "+f.Name+" multiplies it")
+	}
+	if skipped := strings.Join(o.SkipOperations, ","); w != nil && skipped != "" {
+		check(len(without(o.SkipOperations, w.Checker.Fs)) == 0 && len(without(w.Checker.Fs, o.SkipOperations)) > 0, "skip-operations", skipped,
+			"some but not all of the operations of %s: %s", o.Workload, strings.Join(w.Checker.Fs, ", "))
+		check(!o.Ordered(), "skip-operations", skipped, "no skipped operations in an ordered run")
 	}
 	if w != nil && len(faults) == 0 {
 		faults = append(faults, action.Check(o.Actions, o.Nodes(), w.Checker.Fs))

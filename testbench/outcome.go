@@ -1,7 +1,6 @@
 package testbench
 
 import (
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -26,6 +25,9 @@ type Outcome struct {
 	Run         Run  // zero under Maelstrom
 	// Meta is what a report needs besides the results.
 	Meta report.Meta
+	// Untested has a sentence for each thing that the options ask for but that the run did not test. The warnings in Meta
+	// include these sentences.
+	Untested []string
 	// Err is the reason why the run could not be made or judged. Results are empty then.
 	Err error
 }
@@ -67,13 +69,13 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 	if n := killsOf(run.History); n > 0 && (run.Net.Packets > 0 || options.KillProcess) {
 		meta.MessageFaults = append(meta.MessageFaults, killed(n, options.KillProcess))
 	}
-	if kept := membersKept(run.History); kept != "" {
-		meta.Warnings = append(meta.Warnings, kept)
-	}
+	notTested := untested(&options, &run)
+	meta.Warnings = append(meta.Warnings, notTested...)
 	meta.Errors = run.Errors
 	meta.Interrupted = run.Interrupted
 	out := Outcome{
 		Options: options, History: run.History, Interrupted: run.Interrupted, Run: run, Meta: meta, Err: run.Err,
+		Untested: slices.Concat(notTested, run.Ineffective),
 	}
 	if out.Err != nil {
 		return out
@@ -120,7 +122,7 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 		for _, p := range run.Violations {
 			out.Note(p)
 		}
-		for _, warning := range []string{run.busy(out.Results, meta), near(out.Results, meta)} {
+		for _, warning := range []string{run.busy(out.Results, meta), near(out.Results, meta), pausesCost(&options, &run, out.Results, meta)} {
 			if warning != "" {
 				out.Meta.Warnings = append(out.Meta.Warnings, warning)
 			}
@@ -130,31 +132,6 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 		out.Meta.Warnings = append(out.Meta.Warnings, silent)
 	}
 	return out
-}
-
-// membersKept warns that the nodes do not support membership changes: without the warning the service would seem to
-// have survived the fault.
-func membersKept(h history.History) string {
-	tried := 0
-	for _, op := range h {
-		if op.Process != history.Nemesis {
-			continue
-		}
-		var states map[string]string // of the completion only
-		if fault, _, begins := nemesis.Begins(op.F); !begins || fault != nemesis.FaultMembership || json.Unmarshal(op.Value, &states) != nil {
-			continue
-		}
-		tried++
-		for _, state := range states {
-			if state != nemesis.NotSupported {
-				return ""
-			}
-		}
-	}
-	if tried == 0 {
-		return ""
-	}
-	return "Nodes answered every remove_member with error 10 (not-supported) and stayed members, so the run does not test --nemesis membership."
 }
 
 // partitionsOf counts the partitions of a history by their completions.

@@ -19,13 +19,14 @@ const (
 	phaseHeal
 	phaseRecovery
 	phaseFinal
+	phaseProbe
 	phaseOver
 )
 
 // String names the phase for the status line.
 func (p phase) String() string {
 	return [...]string{"starting", "starting nodes", "sending the topology", "running", "ending faults",
-		"waiting for recovery", "final reads", "finished"}[p]
+		"waiting for recovery", "final reads", "checking progress", "finished"}[p]
 }
 
 // mainPhase is the state of the phase with the workload's operations and the faults.
@@ -79,7 +80,7 @@ func (c *Conductor) step() {
 			return
 		case phaseFinal:
 			if c.final.open == 0 && c.threads.allFree() {
-				c.end()
+				c.finish()
 			}
 			return
 		default:
@@ -135,6 +136,9 @@ func (c *Conductor) startOperation(now time.Duration) {
 	thread, inv, err := c.workers.next()
 	if err != nil {
 		c.cluster.Ending.Fail(err)
+		return
+	}
+	if c.workers.skips(inv) {
 		return
 	}
 	if c.options.OpenLoop {
@@ -198,13 +202,17 @@ func (c *Conductor) leaveMain(now time.Duration) (more bool) {
 		c.wakeAt(c.main.cutoff) // without operations the run still lasts until the time limit
 		return false
 	}
+	if last := c.lastAction(); now <= last {
+		c.wakeAt(last + 1) // At a low rate, actions may follow the last operation.
+		return false
+	}
 	if !c.threads.allFree() {
 		return false
 	}
 	c.rate.stop(now)
 	if c.workload.Final == nil {
 		c.traffic.noRecovery = true
-		c.end()
+		c.finish()
 		return false
 	}
 	c.phase = phaseHeal
@@ -222,6 +230,9 @@ func (c *Conductor) stepHeal() {
 		op := c.main.healing[0]
 		c.main.healing = c.main.healing[1:]
 		c.injectFault(op)
+	case c.Probing():
+		c.phase = phaseProbe
+		c.progress.probe(c.end)
 	default:
 		c.phase = phaseRecovery
 		c.traffic.quietFrom = c.clock.Now()

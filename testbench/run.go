@@ -2,6 +2,7 @@ package testbench
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"eddy/actor"
@@ -43,6 +44,8 @@ type Run struct {
 	Pauses []goroutines.Pause
 	// Unanswered describes requests without a reply that no fault explains, in a clause.
 	Unanswered string
+	// Stall describes the nodes that did not serve requests again after the faults had ended.
+	Stall Stall
 	// Load is the throughput and the latency of a run with [Options.OpenLoop], and nil for others.
 	Load *Load
 	// Violations are the breaches of the rules for actors that the simulator has found. They are findings, unless
@@ -55,6 +58,8 @@ type Run struct {
 	Nondeterminism string
 	// Err is the reason why the run could not be made, such as a node that did not answer init.
 	Err error
+
+	blockedByKills time.Duration // for how long all clients were waiting for killed nodes
 }
 
 // beyond returns what Maelstrom does not check, as problems without a node.
@@ -65,6 +70,9 @@ func (r *Run) beyond() (all []checker.Problem) {
 	}
 	if r.Unanswered != "" {
 		all = append(all, checker.Problem{Kind: "no reply", Text: r.Unanswered + "."})
+	}
+	if r.Stall.Text != "" {
+		all = append(all, checker.Problem{Kind: checker.NoProgress, Text: r.Stall.Text + ".", Stack: r.Stall.Stack})
 	}
 	return all
 }
@@ -105,6 +113,25 @@ func (a *Actors) Add(node string, s actor.Stats) {
 // is active, and the clients' timeout has passed since both the request and the end of the last fault.
 func (c *Conductor) Overdue(received time.Duration) bool { return c.cluster.Silence.Overdue(received) }
 
+// measure returns the metrics of a run whose operations are complete.
+func (c *Conductor) measure() Run {
+	if c.measured != nil {
+		return *c.measured
+	}
+	return Run{
+		Net:       c.network.Stats(),
+		Errors:    c.cluster.Inspector.Errors.Rows(),
+		Late:      c.rate.late.Figures(),
+		Held:      c.rate.held.Figures(),
+		PerSecond: c.rate.perSecond(),
+		Types:     c.traffic.types(),
+		Runaway:   c.traffic.finding(len(c.cluster.Nodes), c.rate.started, c.rate.stopped),
+		Load:      c.load(),
+
+		blockedByKills: c.workers.blocked,
+	}
+}
+
 // Run returns the result of a run that has ended.
 func (c *Conductor) Run() Run {
 	silent := make(map[*cluster.Node]bool)
@@ -115,24 +142,16 @@ func (c *Conductor) Run() Run {
 			c.cluster.Findings.Add(n, f)
 		}
 	}
-	run := Run{
-		History:     c.entries.history,
-		Net:         c.network.Stats(),
-		Problems:    c.cluster.Findings.Problems(false),
-		Tolerated:   c.cluster.Findings.Problems(true),
-		Errors:      c.cluster.Inspector.Errors.Rows(),
-		Interrupted: c.interrupted,
-		Elapsed:     c.clock.Now(),
-		Late:        c.rate.late.Figures(),
-		Held:        c.rate.held.Figures(),
-		PerSecond:   c.rate.perSecond(),
-		Types:       c.traffic.types(),
-		Runaway:     c.traffic.finding(len(c.cluster.Nodes), c.rate.started, c.rate.stopped),
-		Load:        c.load(),
-		Err:         c.cluster.Ending.Err(),
+	run := c.measure()
+	run.History, run.Interrupted, run.Elapsed, run.Err = c.entries.history, c.interrupted, c.clock.Now(), c.cluster.Ending.Err()
+	run.Problems, run.Tolerated = c.cluster.Findings.Problems(false), c.cluster.Findings.Problems(true)
+	for i, p := range run.Problems {
+		if p.Kind == cluster.KindSilence {
+			run.Problems[i].Text = strings.TrimSpace(p.Text + " " + c.cluster.UnansweredBetweenNodes(silent))
+		}
 	}
 	if !c.interrupted {
-		run.Unanswered = c.cluster.Unanswered.Finding(silent)
+		run.Unanswered, run.Stall = c.cluster.Unanswered.Finding(silent), c.progress.stall()
 	}
 	if c.interrupted {
 		run.Warnings = append(run.Warnings, fmt.Sprintf("The run was interrupted after %v with operations still open, so values may look lost.", report.Brief(run.Elapsed)))

@@ -1,8 +1,10 @@
 package testbench
 
 import (
+	"bytes"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"time"
 
@@ -34,12 +36,17 @@ type workers struct {
 	cluster   *cluster.Cluster
 	threads   *threads
 	entries   *entries
+	progress  *progress
 	generator workload.Generator // nil before the main phase
 	random    *rand.Rand         // for the generator
 	all       []worker
 	ended     func(w *worker, done workload.Completion) // called after an operation, when its worker is free
 	silent    func() (over bool)                        // called when no node replies any more; it may end the run
 	lists     *history.Lists                            // of long reads; nil if the history has whole values
+
+	// blocked is the time for which every worker was waiting for a reply from a killed node, up to lastEvent.
+	blocked   time.Duration
+	lastEvent time.Duration // when a request was last sent or completed
 }
 
 // Free and Process show the workers to a [workload.Assigner].
@@ -56,9 +63,31 @@ func (ws *workers) begin() (err error) {
 	return nil
 }
 
-// next returns the generator's next operation and the free worker that performs it. There must be one.
+// skipsMax bounds the operations that are drawn in search of one that is not skipped. The free workers may have no
+// other operations, as the readers of lin-kv do.
+const skipsMax = 20
+
+// skips reports whether an operation is one of [Options.SkipOperations].
+func (ws *workers) skips(inv workload.Invocation) bool {
+	return slices.Contains(ws.options.SkipOperations, inv.F)
+}
+
+// next returns the generator's next operation and the free worker that performs it. There must be a free worker. The
+// operation is a skipped one only if the generator offers no other.
 func (ws *workers) next() (thread int, inv workload.Invocation, err error) {
 	defer ws.recoverGenerator(&err)
+	for range skipsMax {
+		if thread, inv, err = ws.draw(); err != nil || !ws.skips(inv) {
+			break
+		}
+		if o, observes := ws.generator.(workload.Observer); observes {
+			o.Ended(inv, workload.Completion{Type: history.Fail, Value: inv.Value})
+		}
+	}
+	return thread, inv, err
+}
+
+func (ws *workers) draw() (thread int, inv workload.Invocation, err error) {
 	if assigner, assigns := ws.generator.(workload.Assigner); assigns {
 		thread, inv = assigner.Assign(ws, ws.random)
 		return thread, inv, ws.workload.CheckInvocation(inv)
@@ -114,9 +143,17 @@ func (ws *workers) follow(w *worker, step workload.Step) {
 		ws.complete(w, step.Done)
 		return
 	}
+	sent := ws.clock.Now()
+	ws.lastEvent = sent
 	w.client.Request(w.node, step.Request, ws.cluster.Silence.Timeout, func(r workload.Reply, answered bool) {
-		if answered {
+		ws.progress.observe(w.node, w.invocation.F, step.Request, sent, r, answered)
+		ws.measureBlocking(w.client)
+		switch {
+		case answered:
 			ws.follow(w, ws.answered(w, r))
+			return
+		case w.client.WasReset():
+			ws.follow(w, asReset(w.logic.TimedOut()))
 			return
 		}
 		ws.cluster.Unanswered.TimedOut(ws.cluster.ByID[w.node], w.client, w.invocation.F)
@@ -124,6 +161,23 @@ func (ws *workers) follow(w *worker, step workload.Step) {
 			ws.follow(w, w.logic.TimedOut())
 		}
 	})
+}
+
+// measureBlocking is called when a client's request has ended. If that client and all others were waiting for killed
+// nodes, nothing has happened since the previous event.
+func (ws *workers) measureBlocking(cl *cluster.Client) {
+	now := ws.clock.Now()
+	if cl.NodeWasKilled() && ws.cluster.Clients.WaitingForKilled() >= len(ws.all)-1 {
+		ws.blocked += now - ws.lastEvent
+	}
+	ws.lastEvent = now
+}
+
+// asReset corrects the error of an operation that a client treats as a timeout, but that ended with a connection reset.
+func asReset(step workload.Step) workload.Step {
+	step.Done.Error = bytes.Replace(step.Done.Error, []byte("net-timeout"), []byte("connection-reset"), 1)
+	step.Done.Error = bytes.Replace(step.Done.Error, []byte("no reply within the client's timeout"), []byte("connection reset"), 1)
+	return step
 }
 
 // answered gives the client of a worker a reply. A long list that it read becomes a [history.List].

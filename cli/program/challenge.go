@@ -70,7 +70,7 @@ func (c Challenge) Apply(flags *pflag.FlagSet) error {
 }
 
 // neutral lists the flags that do not change the task of a challenge.
-var neutral = []string{"seed", "pauses", "race", "actor", "strict", "strict-actors", "no-actor-checks", "bin", "log-stderr", "log-net-send", "log-net-recv", "store-max"}
+var neutral = []string{"seed", "pauses", "pause-modules", "race", "actor", "strict", "strict-actors", "no-actor-checks", "bin", "log-stderr", "log-net-send", "log-net-recv", "store-max"}
 
 // ApplyTo is [Challenge.Apply]. It returns the given flags that deviate from the official ones.
 func (c Challenge) ApplyTo(flags *pflag.FlagSet, workloads workload.Workloads) (unofficial []string, err error) {

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"eddy/cli/cmdline"
 	"eddy/internal/runsize"
@@ -42,7 +43,7 @@ func (p *Program) SimulationWith(o testbench.Options, nodeArgs []string, meta re
 	if len(o.Overrides) > 0 {
 		return sim.Simulation{}, errors.New("--actor cannot be used with --bin: the simulator cannot reach the actors inside a program. Use that program's own sim command, or eddy test")
 	}
-	loaded, err := load(o.Bin, programs.Build{WASM: o.WASM, Build: native.Build{Race: o.Race}})
+	loaded, err := load(o.Bin, programs.Build{WASM: o.WASM, Build: native.Build{Race: o.Race, PauseModules: strings.Join(o.PauseModules, ",")}})
 	switch {
 	case err != nil:
 		return sim.Simulation{}, fmt.Errorf("--bin %w", err)

@@ -32,14 +32,19 @@ type Stack struct {
 const dumpBytesMax = 64 << 20
 
 // All returns the stacks of all goroutines. It stops the world while it collects them.
-func All() (all []Stack) {
+func All() []Stack {
 	dump := make([]byte, 64<<10)
 	n := runtime.Stack(dump, true)
 	for n == len(dump) && len(dump) < dumpBytesMax {
 		dump = make([]byte, 4*len(dump))
 		n = runtime.Stack(dump, true)
 	}
-	for text := range strings.SplitSeq(string(dump[:n]), "\n\n") {
+	return Parse(string(dump[:n]))
+}
+
+// Parse splits a dump of goroutines, as the runtime prints it, into their stacks.
+func Parse(dump string) (all []Stack) {
+	for text := range strings.SplitSeq(strings.TrimSpace(dump), "\n\n") {
 		header, _, _ := strings.Cut(text, "\n")
 		number, _, _ := strings.Cut(strings.TrimPrefix(header, "goroutine "), " ")
 		_, state, _ := strings.Cut(header, "[")

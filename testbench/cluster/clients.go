@@ -17,7 +17,28 @@ type clients struct {
 	opened  int
 	finals  int // clients before this one were opened before the final reads; 0 until those begin
 	open    map[string]*Client
+	nodes   map[string]*Node
+	resets  bool // a kill resets the connections to the node, instead of leaving its clients to time out
+
+	doomed int // number of clients that are waiting for a reply from a killed node
 }
+
+// killed notes that the requests to a node will get no reply.
+func (all *clients) killed(node string) {
+	var waiting []*Client
+	for _, cl := range all.open {
+		if cl.waiting && cl.node == node {
+			waiting = append(waiting, cl)
+		}
+	}
+	slices.SortFunc(waiting, func(a, b *Client) int { return strings.Compare(a.id, b.id) })
+	for _, cl := range waiting {
+		cl.doom()
+	}
+}
+
+// WaitingForKilled returns the number of clients that are waiting for a reply from a killed node.
+func (all *clients) WaitingForKilled() int { return all.doomed }
 
 // StartFinal begins the final reads. Each client that is opened from now on makes some.
 func (all *clients) StartFinal() { all.finals = all.opened }
@@ -68,6 +89,31 @@ type Client struct {
 	deadline time.Duration
 	timer    bool // a call of expire is scheduled
 	done     func(r workload.Reply, answered bool)
+
+	doomed bool // the node was killed before it replied to the last request
+}
+
+// NodeWasKilled reports whether the last request went to a node that was down, or that was killed before it replied.
+func (cl *Client) NodeWasKilled() bool { return cl.doomed }
+
+// WasReset reports whether the last request ended because the node's process was killed or was not running.
+func (cl *Client) WasReset() bool { return cl.doomed && cl.of.resets }
+
+// doom notes that the current request will get no reply. If kills reset connections, the request ends after the other
+// events of this instant, among which may be a reply that the node has already sent.
+func (cl *Client) doom() {
+	if cl.doomed {
+		return
+	}
+	cl.doomed = true
+	cl.of.doomed++
+	if id := cl.lastID; cl.of.resets {
+		cl.of.clock.At(cl.of.clock.Now(), func() {
+			if cl.waiting && cl.lastID == id {
+				cl.finish(workload.Reply{}, false)
+			}
+		})
+	}
 }
 
 // Close disconnects the client. A reply that comes later is a message to an unknown client.
@@ -82,7 +128,10 @@ func (cl *Client) Request(node string, body func(msgID int64) []byte, timeout ti
 	cl.lastID++
 	cl.open = append(cl.open, cl.lastID)
 	cl.node = node
-	cl.waiting, cl.done = true, done
+	cl.waiting, cl.done, cl.doomed = true, done, false
+	if n := cl.of.nodes[node]; n != nil && n.State != NodeUp && cl.id != n.admitted {
+		cl.doom()
+	}
 	cl.deadline = cl.of.clock.Now() + timeout
 	if err := cl.of.network.Send(cl.id, node, body(cl.lastID)); err != nil {
 		panic("testbench: " + err.Error()) // nodes stay in the network for the whole run
@@ -121,6 +170,9 @@ func (cl *Client) expire() {
 
 func (cl *Client) finish(r workload.Reply, answered bool) {
 	cl.waiting = false
+	if cl.doomed {
+		cl.of.doomed--
+	}
 	cl.of.network.Listen(cl.id, false)
 	done := cl.done
 	cl.done = nil

@@ -56,7 +56,7 @@ type Config struct {
 
 func New(o Config) *Cluster {
 	c := &Cluster{clock: o.Clock, Network: o.Network, killProcess: o.KillProcess, ByID: make(map[string]*Node)}
-	c.Clients = clients{network: o.Network, clock: o.Clock, open: make(map[string]*Client)}
+	c.Clients = clients{network: o.Network, clock: o.Clock, open: make(map[string]*Client), nodes: c.ByID, resets: o.KillProcess}
 	c.Setup = setup{cluster: c, names: o.Names, topology: o.Topology, timeout: o.SetupTimeout, initTimeout: o.InitTimeout}
 	c.Inspector = inspector{cluster: c, lateReplies: o.LateReplies}
 	c.Findings = findings{clock: o.Clock}
@@ -80,11 +80,13 @@ type Node struct {
 
 	asksTopology               bool          // it has not answered topology yet
 	initClient, topologyClient string        // the clients that send these requests
+	admitted                   string        // the client that sends init after a restart
 	initReply                  []byte        // body
 	initAt                     time.Duration // when the run's first init was sent
 
 	output     output
 	unanswered unanswered
+	awaited    []peerRequest // its requests to other nodes that have had no reply, oldest first
 }
 
 // nodeState says whether the nemesis has killed a node.
@@ -119,6 +121,7 @@ var (
 	stateMended  = json.RawMessage(`"mended"`)
 )
 
+// Add adds a node to the cluster and to its network.
 func (c *Cluster) Add(name string, p Port) {
 	n := &Node{ID: name, Port: p}
 	c.Nodes = append(c.Nodes, n)
@@ -138,6 +141,8 @@ func (c *Cluster) Kill(id string) (state json.RawMessage) {
 	}
 	n.State, n.Ready, n.Paused = NodeKilled, false, false
 	n.kills++
+	n.awaited = nil
+	c.Clients.killed(id)
 	c.Changes++
 	c.Network.Down(id)
 	if process, simulated := n.Port.(nemesis.ProcessKillable); simulated && c.killProcess {
@@ -152,6 +157,7 @@ func (c *Cluster) Kill(id string) (state json.RawMessage) {
 func (c *Cluster) restarted(n *Node, client string) {
 	n.State, n.exited, n.output.ignoring = nodeStarting, false, false
 	c.Changes++
+	n.admitted = client
 	c.Network.Admit(n.ID, client)
 }
 

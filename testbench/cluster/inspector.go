@@ -76,6 +76,9 @@ func (i *inspector) Line(n *Node, line []byte) {
 	}
 }
 
+// AllowLateReplies stops treating a reply after a client's timeout as a protocol violation.
+func (i *inspector) AllowLateReplies() { i.lateReplies = true }
+
 // mayBeLate says why a reply after the timeout of a client is no mistake. It is empty if it is one.
 func (i *inspector) mayBeLate(client string) string {
 	switch {
@@ -122,7 +125,9 @@ func (i *inspector) LineSharing(n *Node, line, elements []byte) {
 func (i *inspector) pass(n *Node, m network.Parsed, lacks history.Shortened, line []byte) error {
 	toClient, starts := wire.IsClient(m.Dest), n.State == NodeUp && !n.Ready
 	if !toClient && !starts { // most messages: nothing else of them matters
-		i.checkID(n, line, m.Body, jsontext.Field(m.Body, "msg_id"))
+		msgID := jsontext.Field(m.Body, "msg_id")
+		i.checkID(n, line, m.Body, msgID)
+		i.cluster.trackPeerRequest(n, m, msgID)
 		return i.cluster.Network.Send(m.Src, m.Dest, m.Body)
 	}
 	r := workload.ParseReply(m.Body)

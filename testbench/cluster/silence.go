@@ -49,8 +49,8 @@ func (s *SilenceDetector) FaultChanged(f string, now time.Duration) {
 	}
 }
 
-// calm reports whether no fault has been active since a time.
-func (s *SilenceDetector) calm(since time.Duration) bool {
+// Calm reports whether no fault has been active since a time.
+func (s *SilenceDetector) Calm(since time.Duration) bool {
 	return !s.lossy && len(s.active) == 0 && s.calmSince <= since
 }
 
@@ -78,9 +78,9 @@ func (s *SilenceDetector) TimedOut(n *Node) (all bool) {
 	}
 	n.unanswered.requests++
 	n.unanswered.last = now
-	n.unanswered.calm = s.calm(sent)
+	n.unanswered.calm = s.Calm(sent)
 	patience := max(silenceMin, 2*s.Timeout)
-	return s.calm(now-patience) && now-s.lastReply >= patience
+	return s.Calm(now-patience) && now-s.lastReply >= patience
 }
 
 // Mute reports whether a node can never reply again: it has exited, or its output is ignored.

@@ -30,7 +30,7 @@ type unansweredRequest struct {
 func (u *unansweredRequests) TimedOut(n *Node, cl *Client, f string) {
 	s := u.silence
 	sent := s.clock.Now() - s.Timeout
-	calm := s.calm(sent-s.Timeout) || s.calmSince == 0 && s.calm(sent)
+	calm := s.Calm(sent-s.Timeout) || s.calmSince == 0 && s.Calm(sent)
 	if !calm || n.State != NodeUp || n.Paused || n.exited || n.output.ignoring {
 		return
 	}

@@ -19,11 +19,12 @@ import (
 // Verdict is what is kept of a run. Its JSON travels between machines of the same build.
 type Verdict struct {
 	Seed        uint64           `json:"seed"`
-	Failure     string           `json:"failure,omitempty"` // empty for a valid run
-	Trouble     string           `json:"trouble,omitempty"` // why the run could not be made
-	Vacuous     bool             `json:"vacuous,omitempty"` // too few requests succeeded for a verdict
-	Finding     string           `json:"finding,omitempty"` // of a valid run: what Maelstrom does not check
-	Missed      []string         `json:"missed,omitempty"`  // of a valid run: targets of the challenge
+	Failure     string           `json:"failure,omitempty"`  // empty for a valid run
+	Trouble     string           `json:"trouble,omitempty"`  // why the run could not be made
+	Vacuous     bool             `json:"vacuous,omitempty"`  // too few requests succeeded for a verdict
+	Finding     string           `json:"finding,omitempty"`  // of a valid run: what Maelstrom does not check
+	Missed      []string         `json:"missed,omitempty"`   // of a valid run: targets of the challenge
+	Untested    []string         `json:"untested,omitempty"` // see [testbench.Outcome]
 	Status      int              `json:"status,omitempty"`
 	Busiest     string           `json:"busiest,omitempty"` // of a run in which mailboxes were full: see [sweep.Run]
 	Figures     sweep.Sample     `json:"figures"`
@@ -46,7 +47,7 @@ type Verdict struct {
 func Judge(seed uint64, out *testbench.Outcome) Verdict {
 	v := Verdict{
 		Seed: seed, Failure: sim.Failure(out), Vacuous: sim.Vacuous(out), Status: out.ExitStatus(), Figures: sweep.Measure(out), Types: out.Run.Types,
-		Interrupted: out.Interrupted, Elapsed: out.Run.Elapsed, Digest: out.Run.Digest, origin: sim.Origin(out),
+		Interrupted: out.Interrupted, Elapsed: out.Run.Elapsed, Digest: out.Run.Digest, Untested: out.Untested, origin: sim.Origin(out),
 	}
 	if len(out.Results.StrictFindings) > 0 && v.Failure == "" {
 		v.Finding = out.Results.StrictFindings[0]

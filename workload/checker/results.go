@@ -90,7 +90,7 @@ type Problem struct {
 	Text     string   `json:"text"`             // description, as a sentence whose implied subject is the node
 	Others   []string `json:"others,omitempty"` // other nodes with the same problem
 	Stderr   []string `json:"stderr,omitempty"` // last lines on stderr before the node exited
-	Stack    []string `json:"stack,omitempty"`  // the calls of a blocked handler, innermost first
+	Stack    []string `json:"stack,omitempty"`  // the calls of a blocked handler, or where goroutines wait
 
 	First       time.Duration   `json:"first_ns,omitempty"`        // time of the first occurrence
 	OthersFirst []time.Duration `json:"others_first_ns,omitempty"` // time of the first occurrence on each of Others
@@ -98,6 +98,9 @@ type Problem struct {
 
 // Exit is the kind of [Problem] in which a node exited on its own.
 const Exit = "exit"
+
+// NoProgress is the kind of [Problem] in which requests kept failing after all faults had ended.
+const NoProgress = "no progress"
 
 // Kinds of problems where a node's actors break their rules.
 const (

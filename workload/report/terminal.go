@@ -20,7 +20,7 @@ import (
 func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 	p := newPage(w)
 	p.headline(r, meta)
-	rules, protocol := splitProblems(r.Problems)
+	rules, failures, protocol := splitProblems(r.Problems)
 	p.problems("Violations of the rules for actors", rules)
 	p.figures(r, meta)
 	for _, answered := range meta.Errors {
@@ -43,6 +43,7 @@ func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 		p.Paragraph(p.doubt(title), title, finding+"."+effect, "  ")
 	}
 	p.warnings(r, meta.Warnings, meta.NodeOf)
+	p.problems("Failures of nodes", failures)
 	p.problems("Protocol violations", protocol)
 	if !meta.Interrupted {
 		p.witnesses(r, meta.NodeOf)
@@ -292,16 +293,20 @@ func (p *Page) warnings(r checker.Results, warnings []string, nodeOf func(int) s
 	}
 }
 
-// splitProblems separates the problems that are about the rules for actors from the others.
-func splitProblems(all []checker.Problem) (rules, protocol []checker.Problem) {
+// splitProblems separates violations of the rules for actors, nodes that exited or made no progress, and violations of
+// Maelstrom's protocol.
+func splitProblems(all []checker.Problem) (rules, failures, protocol []checker.Problem) {
 	for _, problem := range all {
-		if problem.BreaksActorRule() {
+		switch {
+		case problem.BreaksActorRule():
 			rules = append(rules, problem)
-		} else {
+		case problem.Kind == checker.Exit || problem.Kind == checker.NoProgress:
+			failures = append(failures, problem)
+		default:
 			protocol = append(protocol, problem)
 		}
 	}
-	return rules, protocol
+	return rules, failures, protocol
 }
 
 func (p *Page) problems(heading string, problems []checker.Problem) {

@@ -48,7 +48,20 @@ func Reasons(r checker.Results) string {
 	if r.Availability.Valid == checker.Invalid {
 		add(fmt.Sprintf("only %s of the operations succeeded, below the required availability", Percent(r.Availability.OKFraction)))
 	}
-	rules, protocol := splitProblems(r.Problems)
+	rules, failures, protocol := splitProblems(r.Problems)
+	exited := make(map[string]bool)
+	for _, p := range failures {
+		if p.Kind == checker.NoProgress {
+			add("requests kept failing although no fault was active")
+			continue
+		}
+		for _, node := range append([]string{p.Node}, p.Others...) {
+			exited[node] = true
+		}
+	}
+	if len(exited) > 0 {
+		add(Plural(len(exited), "node", "nodes") + " exited")
+	}
 	if n := len(rules); n > 0 {
 		add(Plural(n, "violation", "violations") + " of the rules for actors")
 	}

@@ -41,7 +41,8 @@ func membershipFault(o *NodeOptions) Fault {
 	}
 }
 
-// membership asks one random member after another for each change, until one reports that it is in force.
+// membership requests each change from a random member. If that one rejects it, all other nodes are asked in turn,
+// because only the leader may be able to make the change.
 type membership struct {
 	cluster Cluster
 	rng     *rand.Rand
@@ -115,7 +116,9 @@ func (m *membership) change(request, node string, attempts int, done func(result
 	if len(members) == 0 {
 		members = m.nodes
 	}
-	m.cluster.Request(members[m.rng.IntN(len(members))], request, node, func(reply string) {
+	first := members[m.rng.IntN(len(members))]
+	others := slices.DeleteFunc(slices.Clone(m.nodes), func(n string) bool { return n == first })
+	m.ask(append([]string{first}, others...), request, node, func(reply string) {
 		switch {
 		case reply == request+"_ok" && request == addMember:
 			m.removed = slices.DeleteFunc(m.removed, func(n string) bool { return n == node })
@@ -127,5 +130,17 @@ func (m *membership) change(request, node string, attempts int, done func(result
 		default:
 			m.change(request, node, attempts-1, done)
 		}
+	})
+}
+
+// ask sends a request to one node after another for as long as they reject it, and calls done with the last reply. It
+// stops if a node does not reply, because that request may still take effect.
+func (m *membership) ask(nodes []string, request, about string, done func(reply string)) {
+	m.cluster.Request(nodes[0], request, about, func(reply string) {
+		if len(nodes) == 1 || reply == request+"_ok" || reply == NotSupported || reply == NoReply {
+			done(reply)
+			return
+		}
+		m.ask(nodes[1:], request, about, done)
 	})
 }

@@ -9,6 +9,7 @@ import (
 
 	"eddy/actor"
 	"eddy/testbench"
+	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/cluster/sockets"
 	"eddy/testbench/engine/sim"
@@ -355,6 +356,12 @@ func (c *Cluster) Start(w *actor.Simulator, id string, out func(line []byte)) si
 // findings adds what the nodes say about themselves to a run.
 func (c *Cluster) findings(run *testbench.Run) {
 	run.Pauses = c.pauses
+	for i, p := range run.Problems {
+		if p.Kind == cluster.KindSilence {
+			run.Problems[i].Stack = c.waiting(append([]string{p.Node}, p.Others...))
+		}
+	}
+	run.Stall.Stack = c.waiting(run.Stall.Silent)
 	for _, id := range c.ids {
 		if home := c.homes[id]; home != nil {
 			for _, race := range goroutines.Races(home.Races()) {
@@ -364,6 +371,21 @@ func (c *Cluster) findings(run *testbench.Run) {
 			}
 		}
 	}
+}
+
+// waitingNodesMax bounds the nodes whose goroutines a report describes.
+const waitingNodesMax = 3
+
+// waiting describes where the goroutines of nodes wait at the end of a run, if their programs can report it.
+func (c *Cluster) waiting(ids []string) (lines []string) {
+	for _, id := range ids[:min(len(ids), waitingNodesMax)] {
+		if p, can := c.guests[id].program.(interface{ Waiting() []string }); can && !c.guests[id].killed {
+			for _, line := range p.Waiting() {
+				lines = append(lines, id+": "+line)
+			}
+		}
+	}
+	return lines
 }
 
 // hold plans the stop for a debugger.

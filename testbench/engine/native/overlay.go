@@ -70,6 +70,8 @@ var edits = []edit{
 	{"internal/runtime/maps/runtime_fast32SWISS.go", mapIsWritten + everywhere, mapIsWritten + "\thostMeets()\n"},
 	{"internal/runtime/maps/runtime_fast64SWISS.go", mapIsWritten + everywhere, mapIsWritten + "\thostMeets()\n"},
 	{"internal/runtime/maps/runtime_faststrSWISS.go", mapIsWritten + everywhere, mapIsWritten + "\thostMeets()\n"},
+	// A goroutine that polls lets time pass.
+	{"runtime/proc.go", "func Gosched() {\n", "func Gosched() {\n\tif hostPolls(sys.GetCallerPC()) {\n\t\treturn\n\t}\n"},
 	// The race detector does not change the order of goroutines.
 	{"runtime/proc.go", "const randomizeScheduler = raceenabled", "const randomizeScheduler = false"},
 	{"sync/pool.go", "if runtime_randn(4) == 0 {", "if false && runtime_randn(4) == 0 {"},

@@ -30,46 +30,49 @@ const placesMax = 1 << 20
 type points struct {
 	places  []string          // "main.go:31"; the index is the place's number in the program
 	changed map[string][]byte // files, by path
-	module  string            // of package main
+	module  string            // path of the module that contains package main
 }
 
 // own is a package as go list describes it.
 type own struct {
-	Dir      string
-	GoFiles  []string
-	Standard bool
-	Module   *struct {
-		Path    string
-		Dir     string
-		Main    bool
-		Replace *struct{ Version string }
-	}
+	Dir        string
+	GoFiles    []string
+	Standard   bool
+	Module     *module
+	ImportPath string
 }
 
 // pointsIn reads the output of go list -deps -json.
-func pointsIn(list []byte) (points, error) {
+func pointsIn(list []byte, deps *dependencies) (points, error) {
+	var main *module
 	p := points{places: []string{""}, changed: make(map[string][]byte)} // place 0 is before main
 	for in := json.NewDecoder(bytes.NewReader(list)); ; {
 		var pkg own
 		if err := in.Decode(&pkg); errors.Is(err, io.EOF) {
-			return p, nil
+			if main == nil {
+				return p, nil
+			}
+			return p, deps.redirect(main, p.changed)
 		} else if err != nil {
 			return p, fmt.Errorf("read the output of go list: %w", err)
 		}
 		m := pkg.Module
-		if pkg.Standard || m == nil || !m.Main && (m.Replace == nil || m.Replace.Version != "") {
-			continue // go does not replace files of modules that it has downloaded
+		if pkg.Standard || m == nil || !m.isLocal() && !deps.use(m) {
+			continue
 		}
-		p.module = m.Path // package main comes last
+		main, p.module = m, m.Path // Package main comes last.
 		for _, name := range pkg.GoFiles {
 			path := filepath.Join(pkg.Dir, name)
 			shown, err := filepath.Rel(m.Dir, path)
 			if err != nil || !m.Main {
-				shown = filepath.Join(m.Path, shown)
+				shown = filepath.Join(pkg.ImportPath, name)
 			}
 			text, err := os.ReadFile(path)
 			if err != nil {
 				return p, fmt.Errorf("read the program: %w", err)
+			}
+			if !m.isLocal() {
+				path = deps.pathOf(m, path)
 			}
 			if with := p.insert(filepath.ToSlash(shown), text); with != nil {
 				p.changed[path] = with

@@ -128,7 +128,7 @@ func (p *process) Continue() (waits guest.Wait, alive bool) {
 	if p.failure != nil {
 		return guest.Wait{}, false
 	}
-	if err := p.resume(); err != nil {
+	if err := p.resumeAt(clockOrigin + p.node.Simulator.Elapsed()); err != nil {
 		return guest.Wait{}, p.ended()
 	}
 	for {
@@ -147,8 +147,7 @@ func (p *process) Continue() (waits guest.Wait, alive bool) {
 	}
 }
 
-func (p *process) resume() error {
-	now := clockOrigin + p.node.Simulator.Elapsed()
+func (p *process) resumeAt(now time.Duration) error {
 	b := append(p.grant[:0], p.begin...)
 	p.begin = nil
 	b = binary.LittleEndian.AppendUint64(b, uint64(now))

@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
+	"strings"
 
 	"eddy/internal/gobuild"
 )
@@ -25,6 +26,9 @@ type Program struct {
 	race   bool     // it has the race detector
 	homes  homes
 	note   string
+
+	module       string   // path of the module that contains package main
+	dependencies []string // see [Program.Dependencies]
 }
 
 // Hash identifies the program: its sources, dependencies and toolchain.
@@ -41,6 +45,9 @@ var ErrUnsupported = errors.New("this machine cannot run Go programs natively in
 type Build struct {
 	Race  bool // with the race detector
 	Debug bool // without optimisations, for a debugger
+	// PauseModules lists downloaded modules, separated by commas, in which goroutines may pause at every statement, as
+	// they do in the program's own code. In other modules they pause only at locks and channels.
+	PauseModules string
 }
 
 // Load builds the Go package main in a directory. cache is the directory of what was built before.
@@ -75,11 +82,13 @@ func (b Build) Load(dir, cache string) (*Program, error) {
 			{Complaint: `build constraints exclude all Go files|undefined: C\.`, Remedy: "the simulator runs programs without cgo: build it with CGO_ENABLED=0, or use --race, which allows cgo"},
 		},
 		Change: func(packages []byte) ([]string, error) {
-			points, err := pointsIn(packages)
+			deps := dependencies{links: filepath.Join(changed.dir, "modules"), linked: make(map[string]*module)}
+			deps.selected = slices.Compact(slices.Sorted(strings.FieldsFuncSeq(b.PauseModules, func(r rune) bool { return r == ',' || r == ' ' })))
+			points, err := pointsIn(packages, &deps)
 			if err != nil {
 				return nil, err
 			}
-			p.places = points.places
+			p.places, p.module, p.dependencies = points.places, points.module, slices.Sorted(slices.Values(deps.others))
 			list, err := changed.with(points.changed)
 			flags := []string{"-overlay", list}
 			if b.Debug && points.module != "" {

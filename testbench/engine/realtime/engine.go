@@ -194,8 +194,9 @@ func (e *engine) prepare(bin string) error {
 		Recorder: netlog.Wrap(recorder, &e.options, e.console.tryLine),
 		Ended:    e.loop.stop,
 
-		InitTimeout: initTimeout,
-		JepsenPace:  true,
+		InitTimeout:   initTimeout,
+		JepsenPace:    true,
+		ProgressLimit: progressLimit,
 	})
 	return err
 }
@@ -245,6 +246,9 @@ func (e *engine) connect(p *process) {
 	}()
 	go e.await(p, copied)
 }
+
+// progressLimit is how long nodes may take to recover from faults, unless --recovery is longer.
+const progressLimit = 10 * time.Second
 
 // exitGrace limits the wait for the remaining output of a process that has ended. The pipe may stay open, because a
 // child of the process can have inherited it. On a busy machine the last output takes a while.

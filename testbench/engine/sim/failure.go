@@ -36,7 +36,7 @@ func Failure(o *testbench.Outcome) string {
 		return "an actor broke a rule: " + r.Problems[0].Kind
 	case len(r.Problems) > 0 && r.Problems[0].Kind == checker.Exit:
 		return "a node exited"
-	case len(r.Problems) > 0 && r.Problems[0].Kind == "no progress":
+	case len(r.Problems) > 0 && r.Problems[0].Kind == checker.NoProgress:
 		return "a node made no progress"
 	case len(r.Problems) > 0:
 		return "a node broke the protocol: " + r.Problems[0].Kind

@@ -36,6 +36,10 @@ type Session struct {
 // invariantKind is the prefix of the kind of problem that Always finds.
 const invariantKind = "invariant "
 
+// progressLimit is how long nodes may take to recover from faults. It is generous, because virtual time is cheap and TCP
+// retransmits ever more rarely during a long partition.
+const progressLimit = time.Minute
+
 // attendEvery is the number of steps between calls of Attend: some milliseconds of real time.
 const attendEvery = 4096
 
@@ -68,7 +72,7 @@ func Begin(options testbench.Options, config Config) (*Session, error) {
 	var err error
 	s.conductor, err = testbench.New(options, testbench.Environment{
 		Clock: clock{s.simulator}, Rand: s.simulator.Rand(), Nodes: ports, Recorder: config.Recorder,
-		Ended: func() { s.over = true }, OnFate: config.OnFate,
+		Ended: func() { s.over = true }, OnFate: config.OnFate, ProgressLimit: progressLimit,
 	})
 	if err != nil {
 		return nil, err
@@ -139,7 +143,7 @@ func (s *Session) continues() bool {
 	if most := s.config.PrintedMax; most > 0 && s.printed > most && !s.over {
 		s.conductor.Interrupt()
 	}
-	if s.config.Always != nil {
+	if s.config.Always != nil && !s.conductor.Probing() { // Probes repeat requests, which an invariant may not expect.
 		s.invariant, s.broken = s.config.Always()
 	}
 	return !s.over && s.broken == nil && s.steps-s.since <= momentStepsMax

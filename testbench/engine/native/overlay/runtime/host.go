@@ -173,6 +173,10 @@ func hostSeed(seed *[32]byte) {
 func hostResume() {
 	grant := &hostGrant
 	hostReceive(unsafe.Pointer(grant), unsafe.Sizeof(*grant))
+	if grant.now < 0 { // The run is over, and the simulator wants to know where the goroutines wait.
+		tracebackothers(getg())
+		exit(0)
+	}
 	faketime, hostAhead = max(faketime, grant.now), grant.ahead
 	if size := uintptr(grant.size); size > 0 {
 		hostMakeRoom(size)

@@ -37,6 +37,10 @@ const (
 
 	hostNewVisits = 4
 	hostNewWeight = 8
+
+	// After this many pauses at one place, further pauses there become ever less likely. Each pause costs a step of the
+	// simulator, and a place in a loop would otherwise get thousands of them.
+	hostUsualPauses = 32
 )
 
 // hostProcessors is what runtime.NumCPU returns, on every machine. GOMAXPROCS is 1.
@@ -49,7 +53,8 @@ var (
 	hostSpinAt int64                  // hostPassed at which a goroutine spins
 	hostRandom uint64                 // of the pauses alone
 	hostUntil  int64                  // end of the last pause
-	hostStreak uint8                  // pauses in a row without other waits: a long loop pauses ever less
+	hostStreak uint8                  // pauses drawn since the program was last idle; each doubles the gap to the next
+	hostPaused [2 * hostPlaces]uint16 // number of pauses so far, by place
 	hostVisits [2 * hostPlaces]uint32 // of statements, then of the syncs in them
 	hostListed uintptr                // array of hostPause, by place and visit
 )
@@ -88,14 +93,18 @@ func hostPlanPause() {
 	case h.listed > 0:
 		hostPlan = 0 // each point is looked up
 	case h.gap > 0:
-		hostPlan = hostPassed + hostDraw(2*h.gap)<<min(hostStreak, 20)
+		hostPlan = hostPassed + hostDraw(2*h.gap)<<(max(hostStreak, 1)-1)
 	}
 	hostNext = min(hostPlan, hostSpinAt)
 }
 
-// hostRested is called when all goroutines wait: none of them spins.
+// hostRested is called at the start of each step. All goroutines were waiting, so none of them spins.
 func hostRested() {
-	hostSpinAt = hostPassed + hostSpinWeight
+	hostSpinAt, hostYields = hostPassed+hostSpinWeight, 0
+	if hostStreak > 0 && faketime > hostUntil+2*hostAheadMax {
+		hostStreak = 0
+		hostPlanPause()
+	}
 	hostNext = min(hostPlan, hostSpinAt)
 }
 
@@ -152,13 +161,19 @@ func maps_hostMeets() { hostMeets(hostMapWeight) }
 
 // hostMayWait reports whether a goroutine can give up its turn here. While a garbage collection begins, the first sleep
 // of a goroutine would allocate its timer, and that would wait for this very beginning.
-func hostMayWait(gp *g) bool {
-	return gp == gp.m.curg && gp.m.locks == 0 && gp.m.mallocing == 0 && gp.m.preemptoff == "" && mainStarted && work.startSema != 0
+func hostMayWait(gp *g) bool { return hostMayYield(gp) && work.startSema != 0 }
+
+// hostMayYield reports whether a goroutine can be rescheduled here.
+func hostMayYield(gp *g) bool {
+	return gp == gp.m.curg && gp.m.locks == 0 && gp.m.mallocing == 0 && gp.m.preemptoff == "" && mainStarted
 }
 
 // hostConsider has a goroutine pause, if it is time for it.
 func hostConsider(gp *g) {
 	if !hostMayWait(gp) {
+		if hostPassed >= hostSpinAt && hostMayYield(gp) {
+			mcall(gosched_m) // A spinning goroutine must let the garbage collection finish starting.
+		}
 		return
 	}
 	h, place := &hostPauses, gp.hostPlace
@@ -177,23 +192,55 @@ func hostConsider(gp *g) {
 		gp.hostLow = false
 		pause.time = hostDraw(h.long)
 	case hostPassed >= hostPlan:
-		most := h.short
-		for most < h.long/2 && hostDraw(2) == 1 {
-			most *= 2
-		}
-		pause.time = hostDraw(most)
+		pause.time = hostDrawPause(place)
+		hostStreak = min(hostStreak+1, 20)
+		hostUntil = faketime + pause.time
+		hostPlanPause()
 	}
 	if pause.time == 0 {
 		return
 	}
-	if hostStreak++; faketime > hostUntil+1000 {
-		hostStreak = 0
-	}
-	hostUntil = faketime + pause.time
-	hostPlanPause()
 	hostSend(hostRecordPaused, unsafe.Pointer(&pause), int32(unsafe.Sizeof(pause)))
 	timeSleep(pause.time)
 	gp.hostPlace = place
+}
+
+// hostDrawPause returns the length of a random pause at a place, or 0 if the pause is skipped.
+func hostDrawPause(place uint32) int64 {
+	earlier := &hostPaused[place%(2*hostPlaces)]
+	if hostDraw(uint32(*earlier)) > hostUsualPauses {
+		return 0
+	}
+	*earlier = min(*earlier, 1<<15) + 1
+	most := hostPauses.short
+	if hostVisits[place%(2*hostPlaces)] == 1 {
+		most *= 8 // The code may never run again, so the pause should last until the next message arrives.
+	}
+	for most < hostPauses.long/2 && hostDraw(2) == 1 {
+		most *= 2
+	}
+	return hostDraw(most)
+}
+
+// A goroutine that polls with [Gosched] never blocks, so virtual time could never advance. After hostYieldsMax calls in
+// one step, each caller sleeps for hostPollTime instead.
+const (
+	hostYieldsMax = 256
+	hostPollTime  = 1e6
+)
+
+var hostYields int // calls of Gosched in this step
+
+// hostPolls is called by Gosched with its return address, and reports whether the goroutine has slept. The runtime's own
+// calls never sleep, so the restrictions on write barriers that some of them have do not apply.
+//
+//go:yeswritebarrierrec
+func hostPolls(caller uintptr) bool {
+	if hostYields++; hostYields <= hostYieldsMax || !hostMayWait(getg()) || funcpkgpath(findfunc(caller)) == "runtime" {
+		return false
+	}
+	timeSleep(hostPollTime)
+	return true
 }
 
 // hostFind returns the time of a listed pause, 0 if it is not in the list.

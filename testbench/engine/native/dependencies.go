@@ -1,0 +1,107 @@
+package native
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// module is a module as go list describes it.
+type module struct {
+	Path     string
+	Version  string
+	Dir      string // empty if the module is vendored
+	GoMod    string
+	Main     bool
+	Indirect bool
+	Replace  *struct{ Version string }
+}
+
+// isLocal reports whether the module's source is in one of the user's directories, as opposed to being downloaded.
+func (m *module) isLocal() bool { return m.Main || m.Replace != nil && m.Replace.Version == "" }
+
+// maelstromLibrary is the module that nearly every node uses. It is not worth suggesting for pauses.
+const maelstromLibrary = "github.com/jepsen-io/maelstrom/demo/go"
+
+// dependencies selects the downloaded modules that get pause points.
+//
+// The go command does not let an overlay replace files in the module cache. A selected module is therefore reached
+// through a symbolic link outside the cache, and the overlay adds a replace directive for it to the program's go.mod.
+// None of the user's files change.
+type dependencies struct {
+	selected []string // module paths
+	links    string   // directory for the links
+
+	linked map[string]*module // selected modules that the program uses, by path
+	others []string           // direct dependencies that are not selected
+}
+
+// use records that the program uses a package of a downloaded module, and reports whether the module is selected.
+func (d *dependencies) use(m *module) bool {
+	if slices.Contains(d.selected, m.Path) {
+		d.linked[m.Path] = m
+		return true
+	}
+	if !m.Indirect && m.Path != maelstromLibrary && !slices.Contains(d.others, m.Path) {
+		d.others = append(d.others, m.Path)
+	}
+	return false
+}
+
+func (d *dependencies) link(m *module) string {
+	return filepath.Join(d.links, strings.ReplaceAll(m.Path, "/", "_")+"@"+m.Version)
+}
+
+// pathOf returns the path under which the build sees a file of a selected module.
+func (d *dependencies) pathOf(m *module, file string) string {
+	if m.Dir == "" {
+		return file
+	}
+	return d.link(m) + strings.TrimPrefix(file, m.Dir)
+}
+
+// redirect creates the links, and adds the go.mod files that refer to them to the changed files.
+func (d *dependencies) redirect(main *module, changed map[string][]byte) error {
+	var directives []byte
+	for _, path := range d.selected {
+		m := d.linked[path]
+		if m == nil {
+			return fmt.Errorf("cannot pause goroutines in %s: the program uses no downloaded module with this path; "+
+				"go list -m all lists its modules, and those in local directories always pause", path)
+		}
+		if m.Dir == "" {
+			continue
+		}
+		link := d.link(m)
+		err := os.MkdirAll(d.links, 0o755)
+		if target, _ := os.Readlink(link); err == nil && target != m.Dir {
+			_ = os.Remove(link) // The module cache has moved, or the module is now replaced by a fork.
+			err = os.Symlink(m.Dir, link)
+		}
+		if err != nil && !errors.Is(err, fs.ErrExist) {
+			return fmt.Errorf("link to the module %s: %w", path, err)
+		}
+		// Old modules have no go.mod in their directory, but the go command has generated one.
+		if changed[filepath.Join(link, "go.mod")], err = os.ReadFile(m.GoMod); err != nil {
+			return fmt.Errorf("read the module %s: %w", path, err)
+		}
+		directives = fmt.Appendf(directives, "\nreplace %s %s => %q\n", m.Path, m.Version, link)
+	}
+	if len(directives) == 0 {
+		return nil
+	}
+	text, err := os.ReadFile(main.GoMod)
+	if err != nil {
+		return fmt.Errorf("read the program: %w", err)
+	}
+	changed[main.GoMod] = append(text, directives...)
+	return nil
+}
+
+// Dependencies returns the modules that the program requires directly and in which goroutines pause only at locks and
+// channels; see [Build.PauseModules].
+func (p *Program) Dependencies() []string { return slices.Clone(p.dependencies) }

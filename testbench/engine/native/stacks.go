@@ -1,0 +1,115 @@
+//go:build linux
+
+package native
+
+import (
+	"cmp"
+	"encoding/binary"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"eddy/internal/goroutine"
+	"eddy/workload/report"
+)
+
+// Waiting describes where the goroutines of the program wait, with one line for each place. It terminates the program,
+// and appends the full stacks to its log.
+func (p *process) Waiting() []string {
+	if p.failure != nil {
+		return nil
+	}
+	dump := p.dumpStacks()
+	if dump == "" {
+		return nil
+	}
+	p.node.Complain([]byte("\nThe node has stopped replying. These are its goroutines at the end of the run:\n" + dump))
+	return waitingPlaces(goroutine.Parse(dump), p.home.program.module)
+}
+
+// dumpStacks returns the stacks of all goroutines. A negative time makes the program print them and exit.
+func (p *process) dumpStacks() string {
+	if p.resumeAt(-1) != nil {
+		return ""
+	}
+	for p.receive() {
+	}
+	var dump strings.Builder
+	for b := p.buffer; len(b) >= recordHeadBytes; {
+		end := min(len(b), recordHeadBytes+int(binary.LittleEndian.Uint32(b[1:])))
+		if b[0] == recordStderr {
+			dump.Write(b[recordHeadBytes:end])
+		}
+		b = b[end:]
+	}
+	return dump.String()
+}
+
+// waitingPlacesMax bounds the lines that describe one node.
+const waitingPlacesMax = 6
+
+// waitingPlace is a line of source code at which goroutines wait.
+type waitingPlace struct {
+	position string // FILE:LINE
+	call     string // the function that the line has called; empty if the state says enough
+	state    string // such as "chan send" or "sync.Mutex.Lock"
+	own      bool   // the line is in the program's own module
+}
+
+// rank orders places by how likely they are to explain a deadlock: locks first, and the program's own code before its
+// dependencies.
+func (w waitingPlace) rank() (rank int) {
+	if !strings.Contains(w.state, "Mutex") {
+		rank += 2
+	}
+	if !w.own {
+		rank++
+	}
+	return rank
+}
+
+// waitingPlaces groups goroutines by the place at which they wait.
+func waitingPlaces(stacks []goroutine.Stack, module string) (lines []string) {
+	counts := make(map[waitingPlace]int)
+	var places []waitingPlace
+	for _, stack := range stacks {
+		if place, found := placeOf(stack, module); found {
+			if counts[place]++; counts[place] == 1 {
+				places = append(places, place)
+			}
+		}
+	}
+	slices.SortStableFunc(places, func(a, b waitingPlace) int {
+		return cmp.Or(cmp.Compare(a.rank(), b.rank()), cmp.Compare(counts[b], counts[a]))
+	})
+	for _, place := range places[:min(len(places), waitingPlacesMax)] {
+		line := fmt.Sprintf("%s at %s", report.Plural(counts[place], "goroutine waits", "goroutines wait"), place.position)
+		if place.call != "" {
+			line += " in " + place.call
+		}
+		lines = append(lines, line+" ["+place.state+"]")
+	}
+	if more := len(places) - waitingPlacesMax; more > 0 {
+		lines = append(lines, "goroutines wait at "+report.Plural(more, "other place", "other places")+"; the node's log has all stacks")
+	}
+	return lines
+}
+
+// placeOf returns the innermost call in the program's own module or, if there is none, in a dependency. It ignores
+// goroutines that wait for input, as those of a healthy node do.
+func placeOf(stack goroutine.Stack, module string) (place waitingPlace, found bool) {
+	frames := stack.Frames()
+	i := slices.IndexFunc(frames, func(f goroutine.Frame) bool { return strings.HasPrefix(f.Position, module+"/") })
+	if place.own = i >= 0; !place.own {
+		i = slices.IndexFunc(frames, func(f goroutine.Frame) bool { return strings.Contains(f.Position, "@v") })
+	}
+	if i < 0 || stack.State == "IO wait" {
+		return place, false
+	}
+	place.position, place.state = strings.TrimPrefix(frames[i].Position, module+"/"), stack.State
+	if i > 0 && !strings.HasPrefix(stack.State, "sync.") { // Otherwise the state names the call.
+		_, place.call, _ = strings.Cut(path.Base(frames[i-1].Function), ".")
+	}
+	return place, true
+}

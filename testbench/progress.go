@@ -1,0 +1,205 @@
+package testbench
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"eddy/internal/jsontext"
+	"eddy/testbench/cluster"
+	"eddy/workload"
+	"eddy/workload/report"
+)
+
+// progress checks that every node serves requests again once the faults have ended.
+//
+// During the run it only watches the replies. If requests of some kind are still failing on a node at the end, the run
+// gets an epilogue: the faults end, and new clients repeat the request that failed last until the node serves it or the
+// time for recovery is over. These probes are not operations of the history, and the metrics of the run exclude them.
+type progress struct {
+	clock   Clock
+	cluster *cluster.Cluster
+	limit   time.Duration // how long probes are repeated; 0 disables the check
+
+	streams map[streamKey]*requestStream
+	order   []*requestStream         // in the order of their first request
+	served  map[string]time.Duration // when each node last served a request
+
+	stalled []*requestStream // streams whose probes have not been served yet
+	since   time.Duration    // when the first probes were sent
+}
+
+type streamKey struct{ node, f string }
+
+// requestStream is the state of the requests of one kind to one node.
+type requestStream struct {
+	streamKey
+	served time.Duration // when the node last served one; 0 if it never has
+
+	// The remaining fields describe the requests that have failed since then.
+	failed       time.Duration            // when the last one failed
+	calmFailures int                      // how many failed although no fault was active
+	request      func(msgID int64) []byte // the last one; nil if none has failed
+	failure      workload.RPCError        // the last error; its code is nil after a timeout
+}
+
+// calmFailuresMin is how many requests of one kind must fail in a row without a fault before they are probed on a node
+// that serves other requests.
+const calmFailuresMin = 3
+
+// Error codes that do not show a lack of progress. Codes from 1000 on are defined by the application.
+var (
+	servedErrors  = []string{"key-does-not-exist", "key-already-exists", "precondition-failed", "unknown"}
+	ignoredErrors = []string{"not-supported", "malformed-request"}
+)
+
+// observe records the result of a request that was sent at the given time.
+func (p *progress) observe(node, f string, request func(int64) []byte, sent time.Duration, r workload.Reply, answered bool) {
+	if p.limit == 0 {
+		return
+	}
+	s := p.streams[streamKey{node, f}]
+	if s == nil {
+		s = &requestStream{streamKey: streamKey{node, f}}
+		p.streams[s.streamKey], p.order = s, append(p.order, s)
+	}
+	now := max(p.clock.Now(), 1)
+	failure, served := failureOf(r, answered)
+	switch {
+	case served:
+		*s, p.served[node] = requestStream{streamKey: s.streamKey, served: now}, now
+	case !slices.Contains(ignoredErrors, failure.Name()):
+		s.failed, s.request, s.failure = now, request, failure
+		if p.cluster.Silence.Calm(sent) {
+			s.calmFailures++
+		}
+	}
+}
+
+// failureOf reports whether a node has served a request, and returns the error that it replied with.
+func failureOf(r workload.Reply, answered bool) (failure workload.RPCError, served bool) {
+	if !answered || r.Type != "error" {
+		return failure, answered
+	}
+	failure = workload.ParseError(r)
+	return failure, slices.Contains(servedErrors, failure.Name())
+}
+
+// begin starts the epilogue and returns true if any requests are still failing. Requests of a kind that no node has ever
+// served are left out, because the statistics of the run already report them.
+func (p *progress) begin() bool {
+	everServed := make(map[string]bool)
+	for _, s := range p.order {
+		everServed[s.f] = everServed[s.f] || s.served > 0
+	}
+	for _, s := range p.order {
+		if s.request != nil && everServed[s.f] && (p.served[s.node] < s.failed || s.calmFailures >= calmFailuresMin) {
+			p.stalled = append(p.stalled, s)
+		}
+	}
+	return len(p.stalled) > 0
+}
+
+// The time between two probes doubles from probeGapMin to probeGapMax.
+const (
+	probeGapMin = 100 * time.Millisecond
+	probeGapMax = 2 * time.Second
+)
+
+// probe repeats the failed requests, and calls done when all have been served or the limit has passed.
+func (p *progress) probe(done func()) {
+	p.since = p.clock.Now()
+	var round func(gap time.Duration)
+	round = func(gap time.Duration) {
+		if p.cluster.Ending.Over {
+			return
+		}
+		for _, s := range p.stalled {
+			p.send(s, done)
+		}
+		if next := p.clock.Now() + gap; next < p.since+p.limit {
+			p.clock.At(next, func() { round(min(2*gap, probeGapMax)) })
+		}
+	}
+	round(probeGapMin)
+	p.clock.At(p.since+p.limit, done)
+}
+
+// send sends one probe. Its client stays open, so that a late reply is not a protocol violation.
+func (p *progress) send(s *requestStream, done func()) {
+	p.cluster.Clients.Add().Request(s.node, s.request, p.cluster.Silence.Timeout, func(r workload.Reply, answered bool) {
+		failure, served := failureOf(r, answered)
+		if s.failure = failure; !served || p.cluster.Ending.Over {
+			return
+		}
+		if p.stalled = slices.DeleteFunc(p.stalled, func(other *requestStream) bool { return other == s }); len(p.stalled) == 0 {
+			done()
+		}
+	})
+}
+
+// Stall describes nodes that did not serve requests again after the faults had ended.
+type Stall struct {
+	Text   string   // a description without a final full stop; empty if all nodes made progress
+	Silent []string // the nodes that did not even reply with an error
+	Stack  []string // where their goroutines wait, if the engine knows
+}
+
+// stall returns the result of the check. Nodes that have exited or are down have other findings.
+func (p *progress) stall() (stall Stall) {
+	stalled := slices.DeleteFunc(slices.Clone(p.stalled), func(s *requestStream) bool {
+		n := p.cluster.ByID[s.node]
+		return n.Mute() || n.State != cluster.NodeUp
+	})
+	if len(stalled) == 0 || p.since == 0 || p.clock.Now() < p.since+p.limit {
+		return stall
+	}
+	var nodes []string
+	for _, s := range stalled {
+		if !slices.Contains(nodes, s.node) {
+			nodes = append(nodes, s.node)
+		}
+		if s.failure.Code == nil && !slices.Contains(stall.Silent, s.node) {
+			stall.Silent = append(stall.Silent, s.node)
+		}
+	}
+	first := slices.MinFunc(stalled, func(a, b *requestStream) int { return cmp.Compare(a.served, b.served) })
+	what, last := jsontext.Abbreviate([]byte(first.f), 40)+" request", first.served
+	if !slices.ContainsFunc(p.order, func(s *requestStream) bool { return s.node == first.node && !slices.Contains(stalled, s) }) {
+		what, last = "request", p.served[first.node]
+	}
+	stall.Text = fmt.Sprintf("no %s succeeded on %s", what, first.node)
+	if last > 0 {
+		stall.Text += fmt.Sprintf(" after %.3f s", last.Seconds())
+	}
+	result := "no reply"
+	if first.failure.Code != nil {
+		result = first.failure.Error()
+	}
+	stall.Text += fmt.Sprintf(". From %.3f s on, with no fault active, a client repeated the last failed %s for %v, and finally got %s",
+		p.since.Seconds(), jsontext.Abbreviate([]byte(first.f), 40), report.Brief(p.limit), result)
+	if others := slices.DeleteFunc(nodes, func(node string) bool { return node == first.node }); len(others) > 0 {
+		slices.Sort(others)
+		stall.Text += ". Requests also kept failing on " + firstFew(others)
+	}
+	return stall
+}
+
+// finish ends a run whose operations are complete, after an epilogue if requests are still failing; see [progress]. A
+// run that is already invalid because of a node gets no epilogue.
+func (c *Conductor) finish() {
+	silent := func(n *cluster.Node) bool { _, found := c.cluster.Silence.Finding(n, false); return found }
+	if !c.progress.begin() || len(c.cluster.Findings.Problems(false)) > 0 || c.cluster.Any(silent) {
+		c.end()
+		return
+	}
+	measured := c.measure()
+	c.measured, c.phase = &measured, phaseHeal
+	c.cluster.Inspector.AllowLateReplies()
+	c.step()
+}
+
+// Probing reports whether the operations of the run are complete, and the test bench is only repeating failed requests
+// to see whether the nodes recover.
+func (c *Conductor) Probing() bool { return c.measured != nil }

@@ -1,0 +1,93 @@
+package testbench
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"eddy/testbench/cluster/nemesis"
+	"eddy/workload/checker"
+	"eddy/workload/history"
+	"eddy/workload/report"
+)
+
+// untested returns a sentence for each thing that the options ask for but that the run did not test. Without these
+// warnings, the nodes would seem to have passed such a test.
+func untested(o *Options, run *Run) []string {
+	all := []string{membersKept(run.History), blockedByKills(o, run), unsupported(run.History)}
+	if len(o.SkipOperations) > 0 {
+		all = append(all, "The run does not test "+strings.Join(o.SkipOperations, " and ")+", because of --skip-operations.")
+	}
+	return slices.DeleteFunc(all, func(text string) bool { return text == "" })
+}
+
+// membersKept warns if no node was ever removed from the cluster, although the nemesis has tried.
+func membersKept(h history.History) string {
+	replies, tried := make(map[string]bool), 0
+	for _, op := range h {
+		if op.Process != history.Nemesis {
+			continue
+		}
+		var states map[string]string // Only the completion has them.
+		if fault, _, begins := nemesis.Begins(op.F); !begins || fault != nemesis.FaultMembership || json.Unmarshal(op.Value, &states) != nil {
+			continue
+		}
+		for _, state := range states {
+			replies[state] = true
+			tried++
+		}
+	}
+	switch {
+	case tried == 0 || replies["removed"]:
+		return ""
+	case len(replies) == 1 && replies[nemesis.NotSupported]:
+		return "Nodes answered every remove_member with error 10 (not-supported) and stayed members, so the run does not test --nemesis membership."
+	}
+	return fmt.Sprintf("No node confirmed a remove_member (0 of %d; replies: %s), so the run may not test --nemesis membership.",
+		tried, strings.Join(slices.Sorted(maps.Keys(replies)), ", "))
+}
+
+// blockedShareMax is the share of the time limit for which kills may block all clients without a warning.
+const blockedShareMax = 0.25
+
+// blockedByKills warns if all clients spent much of the run waiting for replies from nodes that had been killed.
+func blockedByKills(o *Options, run *Run) string {
+	blocked := min(run.blockedByKills, o.TimeLimit)
+	if blocked.Seconds() <= blockedShareMax*o.TimeLimit.Seconds() {
+		return ""
+	}
+	return fmt.Sprintf("For %v of %v every client was waiting for the timeout of a request to a killed node, so no operation could start. "+
+		"Raise --concurrency, or use --kill-process in the simulator, which fails such requests immediately.", report.Brief(blocked), o.TimeLimit)
+}
+
+// unsupported suggests --skip-operations for operations that always failed with error 10.
+func unsupported(h history.History) string {
+	supported := make(map[string]bool)
+	for i := range h {
+		if op := &h[i]; op.Process != history.Nemesis && op.Type != history.Invoke && !supported[op.F] {
+			supported[op.F] = !strings.Contains(string(op.Error), nemesis.NotSupported)
+		}
+	}
+	names := slices.DeleteFunc(slices.Sorted(maps.Keys(supported)), func(f string) bool { return supported[f] })
+	if len(names) == 0 || len(names) == len(supported) {
+		return ""
+	}
+	return fmt.Sprintf("Nodes answered every %s with error 10 (not-supported), which Maelstrom counts as a failure. To test the other operations, add --skip-operations %s.",
+		strings.Join(names, " and "), strings.Join(names, ","))
+}
+
+// pausesCost warns that a run with pauses of goroutines has missed a latency target, because the pauses may be the
+// reason.
+func pausesCost(o *Options, run *Run, results checker.Results, meta report.Meta) string {
+	missed := func(t report.Target) bool {
+		_, measured := t.Measure(results)
+		return t.Unit == "ms" && measured && !t.Met(results)
+	}
+	if len(run.Pauses) == 0 || len(meta.ChangedFlags) > 0 || !slices.ContainsFunc(meta.Targets, missed) {
+		return ""
+	}
+	return fmt.Sprintf("The latencies include %s of goroutines (--pauses %s). To measure the protocol alone, add --pauses never.",
+		report.Plural(len(run.Pauses), "pause", "pauses"), report.Clip(o.Pauses))
+}
