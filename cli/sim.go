@@ -1,11 +1,13 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -124,6 +126,7 @@ func (c *simCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	warn(made.Meta.Warnings)
 	sim.CollectLess(o)
+	defer exitSoonAfterInterrupt()()
 	if c.search == search.AllOrders {
 		return c.exhaust(made)
 	}
@@ -194,6 +197,26 @@ func (c *simCommand) unused(flags *pflag.FlagSet) []string {
 func (c *simCommand) ofSweeps(flags *pflag.FlagSet) string {
 	given := slices.DeleteFunc([]string{"keep-going", "no-shrink", "on"}, func(name string) bool { return !flags.Changed(name) })
 	return "--" + given[0]
+}
+
+// interruptGrace is how long eddy sim may take to write its report after an interrupt.
+const interruptGrace = 1500 * time.Millisecond
+
+// exitSoonAfterInterrupt terminates the process if it is still running interruptGrace after an interrupt. A simulation
+// notices an interrupt only between steps, and neither a long step nor a checker can be cancelled. The nodes are killed
+// together with their parent.
+func exitSoonAfterInterrupt() (release func()) {
+	interrupted, stop := progress.UntilInterrupt()
+	finished := make(chan struct{})
+	context.AfterFunc(interrupted, func() {
+		select {
+		case <-finished:
+		case <-time.After(interruptGrace):
+			fmt.Fprintln(os.Stderr, "\nInterrupted. The run did not stop in time for a report, so its files may be incomplete.")
+			os.Exit(testbench.ExitCouldNot)
+		}
+	})
+	return func() { close(finished); stop() }
 }
 
 // interruptible returns a function that ends a run when a signal arrives, and each later one.

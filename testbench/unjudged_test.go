@@ -94,7 +94,7 @@ func TestNodesThatDoNotKnowMembershipAreTold(t *testing.T) {
 	for _, c := range []struct {
 		fate string
 		told bool
-	}{{"not-supported", true}, {"removed", false}, {"timeout", false}} {
+	}{{"not-supported", true}, {"removed", false}, {"timeout", true}, {"temporarily-unavailable", true}} {
 		h := history.History{
 			{Process: history.Nemesis, Type: history.Info, F: "remove-members", Value: json.RawMessage(`"one"`)},
 			{Process: history.Nemesis, Type: history.Info, F: "remove-members", Value: json.RawMessage(`{"n1":"` + c.fate + `"}`)},

@@ -179,7 +179,7 @@ func simulateWith(t *testing.T, o Options, on func(n *fakeNode, src string, b bo
 	}
 	c, err := New(o, Environment{
 		Clock: clock, Rand: rand.New(rand.NewPCG(o.Seed, 0)), Nodes: ports, Recorder: recorder,
-		Ended: func() { over = true },
+		Ended: func() { over = true }, ProgressLimit: time.Minute,
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -72,7 +72,7 @@ func (c *Checker) Results(workload string, h history.History, options Options) (
 	}
 	pairs, err := h.Pair()
 	if err != nil {
-		return Results{}, fmt.Errorf("the history contradicts itself: %w", err)
+		return Results{}, fmt.Errorf("the history contradicts itself: %w", oneLine(err))
 	}
 	r := c.figures(h, pairs, options)
 	outcome, witnesses, err := c.runCheck(workload, h, pairs, options)
@@ -116,8 +116,22 @@ func (c *Checker) runCheck(workload string, h history.History, pairs history.Pai
 	if err == nil && outcome == nil {
 		err = fmt.Errorf("the checker of workload %s returned neither results nor an error", workload)
 	}
-	return outcome, witnesses, err
+	return outcome, witnesses, oneLine(err)
 }
+
+// oneLine escapes the line breaks in an error that may quote a history, so that the history's text cannot start a line
+// of the report.
+func oneLine(err error) error {
+	if err == nil || !strings.Contains(err.Error(), "\n") {
+		return err
+	}
+	return escapedError{err}
+}
+
+type escapedError struct{ error }
+
+func (e escapedError) Error() string { return strings.ReplaceAll(e.error.Error(), "\n", `\n`) }
+func (e escapedError) Unwrap() error { return e.error }
 
 // MarkVacuous marks the results as vacuous if the run proves nothing, because its clients invoked no operation or no
 // final read succeeded. A vacuous run is never valid. Stored histories keep Maelstrom's verdict.
@@ -200,7 +214,7 @@ func (e *ForeignError) Error() string {
 		question = " is this " + article(either(e.Likely)) + " history?"
 	}
 	return fmt.Sprintf("history holds f `%s` (operation %d):%s expected %s history, in which clients only %s",
-		e.F, e.Index, question, article(e.Workload), strings.Join(e.Fs, " and "))
+		strings.ReplaceAll(e.F, "\n", `\n`), e.Index, question, article(e.Workload), strings.Join(e.Fs, " and "))
 }
 
 // either formats names as "a, b or c".

@@ -39,7 +39,9 @@ func (l *Results) WitnessTitle() (string, int) {
 // impossible reply, followed by that reply.
 func (l *Results) WriteWitnesses(p *report.Page, loc report.Locator, witnesses []checker.Witness) {
 	for _, w := range witnesses {
-		p.Line("    " + report.Clip("key "+string(w.Value)))
+		if !l.single {
+			p.Line("    " + report.Clip("key "+string(w.Value)))
+		}
 		var rows [][]string
 		for i, e := range w.Events {
 			completed, value := "-", report.Clip(e.Then)

@@ -102,6 +102,9 @@ type collection struct {
 }
 
 func (c *collection) take(invoke, end *history.Op) error {
+	if len(end.Value) == 0 {
+		return fmt.Errorf(`%s has no value: expected one such as {"lock":"a","token":1,"ttl_ms":1000}`, end.F)
+	}
 	v, err := readValue(end.Value)
 	if err != nil || v.Lock == "" {
 		return fmt.Errorf("the value of %s is %.200s: expected a lock, and a token where there is one", end.F, end.Value)

@@ -1,0 +1,144 @@
+//go:build linux
+
+package native
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/testbench"
+	"eddy/testbench/engine/guest"
+	"eddy/testbench/engine/sim"
+	"eddy/testbench/goroutines"
+	"eddy/workload/checker"
+)
+
+// waiter is an echo node whose argument selects how it waits.
+const waiter = `package main
+
+import ("bufio"; "encoding/json"; "fmt"; "os"; "runtime"; "sync"; "time")
+
+type message struct { Src, Dest string; Body map[string]any }
+
+var lock, output sync.Mutex
+
+func reply(m message) {
+	body, _ := json.Marshal(map[string]any{"type": m.Body["type"].(string) + "_ok", "in_reply_to": m.Body["msg_id"], "echo": m.Body["echo"]})
+	output.Lock()
+	defer output.Unlock()
+	fmt.Printf("{\"src\":%q,\"dest\":%q,\"body\":%s}\n", m.Dest, m.Src, body)
+}
+
+func deadlock(m message, forever bool) {
+	lock.Lock() // line 17
+	if forever {
+		<-make(chan int) // line 19
+	}
+	lock.Unlock()
+	reply(m)
+}
+
+func poll(work chan message) {
+	for {
+		select {
+		case m := <-work:
+			reply(m)
+		default:
+			runtime.Gosched()
+		}
+	}
+}
+
+func main() {
+	work := make(chan message, 100)
+	if os.Args[1] == "poll" {
+		go poll(work)
+		go poll(work)
+	}
+	for i, in := 0, bufio.NewScanner(os.Stdin); in.Scan(); i++ {
+		var m message
+		json.Unmarshal(in.Bytes(), &m)
+		switch os.Args[1] {
+		case "poll":
+			work <- m
+		case "deadlock":
+			go deadlock(m, i == 5)
+		case "loop":
+			for range 2000 {
+				time.Now()
+			}
+			reply(m)
+		}
+	}
+}
+`
+
+func runWithPauses(o testbench.Options, p *Program, how string, args ...string) testbench.Outcome {
+	o.Pauses = how
+	return sim.Run(o, guest.NewCluster(o.Nodes(), []guest.Executable{p}, guest.Config{Args: args, Pauses: how}).Config())
+}
+
+func TestWaitingGoroutines(t *testing.T) {
+	p, err := Load(write(t, map[string]string{"go.mod": "module waiter\n\ngo 1.25\n", "main.go": waiter}), cacheDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Run("polling with Gosched lets time pass", func(t *testing.T) {
+		for _, how := range []string{goroutines.PausesNever, goroutines.PausesOften} {
+			if out := runWithPauses(options("echo"), p, how, "poll"); out.Err != nil || out.Results.Valid != checker.Valid {
+				t.Errorf("pauses %s: %v, %+v", how, out.Err, out.Results.Problems)
+			}
+		}
+	})
+	t.Run("a deadlock is reported with its source lines", func(t *testing.T) {
+		o := options("echo")
+		o.TimeLimit = 30 * time.Second
+		problems := run(o, p, "deadlock").Results.Problems
+		want := []string{"n0: 1 goroutine waits at main.go:17 [sync.Mutex.Lock]", "n0: 1 goroutine waits at main.go:19 [chan receive]"}
+		if len(problems) != 1 || !slices.Equal(problems[0].Stack, want) {
+			t.Errorf("problems %+v, want one with %q", problems, want)
+		}
+	})
+	t.Run("a long loop pauses only a few times", func(t *testing.T) {
+		o := options("echo")
+		o.TimeLimit = 20 * time.Second
+		out := runWithPauses(o, p, goroutines.PausesOften, "loop")
+		if pauses, requests := len(out.Run.Pauses), out.Results.Stats.OKCount; pauses == 0 || pauses > 3*requests {
+			t.Errorf("%d pauses in %d requests", pauses, requests)
+		}
+	})
+}
+
+func TestPauseModulesAddsPausesToADependency(t *testing.T) {
+	const dependency = "github.com/mattn/go-isatty"
+	files := map[string]string{"main.go": strings.NewReplacer(`"time")`, `"`+dependency+`")`, "time.Now()", "isatty.IsCygwinTerminal(0)").Replace(waiter)}
+	for _, name := range []string{"go.mod", "go.sum"} { // Eddy's own dependencies are already downloaded.
+		text, err := os.ReadFile(filepath.Join("../../..", name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		files[name] = string(text)
+	}
+	dir := write(t, files)
+	for _, modules := range []string{"", dependency} {
+		p, err := Build{PauseModules: modules}.Load(dir, cacheDir())
+		if err != nil {
+			t.Fatal(err)
+		}
+		pauses := runWithPauses(options("echo"), p, goroutines.PausesOften, "loop").Run.Pauses
+		inside := slices.ContainsFunc(pauses, func(p goroutines.Pause) bool { return strings.HasPrefix(p.Place, dependency+"/") })
+		if suggested := slices.Contains(p.Dependencies(), dependency); inside != (modules != "") || suggested == inside {
+			t.Errorf("PauseModules %q: pauses in the dependency: %v; Dependencies: %q", modules, inside, p.Dependencies())
+		}
+	}
+	if text, _ := os.ReadFile(filepath.Join(dir, "go.mod")); string(text) != files["go.mod"] {
+		t.Error("the program's go.mod has changed")
+	}
+	if _, err := (Build{PauseModules: "example.org/none"}).Load(dir, cacheDir()); err == nil || !strings.Contains(err.Error(), "uses no downloaded module") {
+		t.Errorf("with an unknown module: %v", err)
+	}
+}
