@@ -41,6 +41,15 @@ func (c *Conductor) addFaults() error {
 
 func (c *Conductor) injectFault(op nemesis.Op) {
 	c.threads.acquire(c.threads.nemesis())
+	if c.options.Independent() { // The times of faults must not depend on what the nodes do.
+		c.applyFault(op)
+		return
+	}
+	c.nemesis.Aim(op, c.clock.Now, func() { c.applyFault(op) })
+}
+
+// applyFault performs an operation of the nemesis, and then releases its thread.
+func (c *Conductor) applyFault(op nemesis.Op) {
 	c.entries.recordNemesis(op.F, op.Value)
 	c.clock.At(c.clock.Now(), func() {
 		if c.phase == phaseOver {

@@ -85,6 +85,8 @@ type Options struct {
 	// KillProcess makes a kill terminate only the process, like kill -9, instead of cutting the power of its machine.
 	// It applies only to the simulator.
 	KillProcess bool
+	// CrashModel selects what survives a power cut in the simulator: "strict", which is the default, or "ext4".
+	CrashModel string
 	// ShareLists is the size in bytes from which a list that a client reads is stored as a [history.List]; a typical
 	// value is [history.ListBytesMin]. If it is 0, the history stores every list in full and grows quadratically with
 	// the number of operations.
@@ -162,6 +164,7 @@ func (o *Options) Settings() setting.List {
 		{Name: "no-actor-checks", Field: &o.NoActorChecks, Help: "simulator: do not check the rules for actors, which saves some CPU time"},
 		{Name: "kills-forget", Field: &o.KillsForget, Help: "accept the loss of values that only killed nodes held: report them as forgotten, not lost"},
 		{Name: "kill-process", Field: &o.KillProcess, Help: "kills end only the process, as kill -9 does: files keep what was written, and peers see a reset (default: a power cut)"},
+		o.crashModelSetting(),
 		{Name: "store-max", Field: &o.StoreBytesMax, Default: storeBytesMaxDefault, Min: 0, Help: "limit for the recorded history with its messages, and for each node's stderr and recording; 0 is unlimited", Refusal: "expected a size that is not negative; 0 for no bound"},
 		{Name: "service-time", Field: &o.ServiceTime, Help: "virtual time that an actor, or a program of --bin, takes to handle a message", Refusal: "expected a time that is not negative, such as 1ms"},
 		{Name: "wasm", Field: &o.WASM, Help: "with {bin}: build Go packages as WebAssembly, not for this machine (docs/sim.md)"},
@@ -230,6 +233,7 @@ func (o *Options) Validate() error {
 			faults = append(faults, err)
 		}
 	}
+	check(o.knowsCrashModel(), "crash-model", o.CrashModel, "strict or ext4")
 	err = checkNodeNames(o.NodeNames)
 	check(err == nil, "nodes", strings.Join(o.NodeNames, ","), "comma-separated names, such as n1,n2,n3: %w", err)
 	if o.NodeCount >= 0 && o.NodeCount <= NodesMax {

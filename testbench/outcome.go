@@ -66,7 +66,7 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 	if n := partitionsOf(run.History); n > 0 && run.Net.All.Sends > 0 && run.Net.Harm.LostInPartition == 0 {
 		meta.MessageFaults = append(meta.MessageFaults, "no message lost in "+report.Plural(n, "partition", "partitions")+", so the run does not test partitions")
 	}
-	if n := killsOf(run.History); n > 0 && (run.Net.Packets > 0 || options.KillProcess) {
+	if n := killsOf(run.History); n > 0 && len(run.PowerCuts) == 0 && (run.Net.Packets > 0 || options.KillProcess) {
 		meta.MessageFaults = append(meta.MessageFaults, killed(n, options.KillProcess))
 	}
 	notTested := untested(&options, &run)
@@ -128,6 +128,7 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 			}
 		}
 	}
+	out.Meta.PowerCuts = describePowerCuts(run.PowerCuts, options.CrashModel, out.ExitStatus() != 0)
 	if silent := silentFinally(run.History, options.NodeOf()); silent != "" {
 		out.Meta.Warnings = append(out.Meta.Warnings, silent)
 	}

@@ -42,6 +42,8 @@ type Run struct {
 	Races []string
 	// Pauses are those of the goroutines of simulated programs, in order.
 	Pauses []goroutines.Pause
+	// PowerCuts are the kills of simulated nodes that have files, in order.
+	PowerCuts []PowerCut
 	// Unanswered describes requests without a reply that no fault explains, in a clause.
 	Unanswered string
 	// Stall describes the nodes that did not serve requests again after the faults had ended.

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"eddy/actor/node"
+	"eddy/internal/crashmodel"
 )
 
 func must(t *testing.T, err error) {
@@ -183,63 +184,37 @@ func TestReplaceOverwritesLeftoverTemporaryFile(t *testing.T) {
 	}
 }
 
-func TestKillLosesOnlyWhatWasNotSynced(t *testing.T) {
-	first, second := bytes.Repeat([]byte("1234567"), 200), bytes.Repeat([]byte("abcdefghi"), 200)
-	lengths, zeros := map[int]bool{}, 0
-	for seed := range uint64(500) {
-		s := &Simulated{}
-		d := s.Open()
-		must(t, d.Append(first))
-		must(t, d.Sync())
-		must(t, d.Append(second))
-		s.Kill(rand.New(rand.NewPCG(seed, 1)))
-		must(t, d.Append([]byte("of a dead node")))
-		must(t, d.Replace([]byte("of a dead node")))
-		must(t, d.Truncate(0))
-		got, rest := []byte(content(t, s.Open())), []byte(nil)
-		if !bytes.HasPrefix(got, first) {
-			t.Fatalf("seed %d: what was synced is gone", seed)
-		}
-		rest = got[len(first):]
-		for i := range rest {
-			if rest[i] == 0 && len(rest) == len(second) && len(bytes.Trim(rest[i:], "\x00")) == 0 {
-				zeros++
-				break
-			}
-			if rest[i] != second[i] {
-				t.Fatalf("seed %d: byte %d of what was not synced is %q", seed, i, rest[i])
-			}
-		}
-		lengths[len(rest)] = true
-	}
-	if len(lengths) < 200 || zeros < 50 {
-		t.Errorf("%d different lengths, %d times zeros", len(lengths), zeros)
-	}
-}
-
-func TestLaterSyncDoesNotRecoverFailedSync(t *testing.T) {
+func TestKilledIncarnationCannotWrite(t *testing.T) {
 	s := &Simulated{}
 	d := s.Open()
 	must(t, d.Append([]byte("kept")))
 	must(t, d.Sync())
-	s.Faults.SyncFails = true
-	must(t, d.Append([]byte("lost")))
-	if d.Sync() == nil {
-		t.Fatal("the sync succeeds")
-	}
-	s.Faults.SyncFails = false
-	must(t, d.Append([]byte("kept")))
-	must(t, d.Sync())
-	powerFailure(s)
-	if got := content(t, s.Open()); got != "kept\x00\x00\x00\x00kept" {
+	s.Kill(rand.New(rand.NewPCG(1, 1)))
+	must(t, d.Append([]byte("of a dead node")))
+	must(t, d.Replace([]byte("of a dead node")))
+	must(t, d.Truncate(0))
+	if got := content(t, s.Open()); got != "kept" {
 		t.Errorf("%q", got)
 	}
 }
 
-// powerFailure kills a disk repeatedly until one of the kills is a power failure.
-func powerFailure(s *Simulated) {
-	for seed := uint64(0); len(s.files[""].lost) > 0; seed++ {
-		s.Kill(rand.New(rand.NewPCG(seed, 1)))
+func TestLaterSyncDoesNotRecoverFailedSync(t *testing.T) {
+	kept, lost := bytes.Repeat([]byte("k"), crashmodel.SectorBytes), bytes.Repeat([]byte("l"), crashmodel.SectorBytes)
+	s := &Simulated{}
+	d := s.Open()
+	must(t, d.Append(kept))
+	must(t, d.Sync())
+	s.Faults.SyncFails = true
+	must(t, d.Append(lost))
+	if d.Sync() == nil {
+		t.Fatal("the sync succeeds")
+	}
+	s.Faults.SyncFails = false
+	must(t, d.Append(kept))
+	must(t, d.Sync())
+	s.Files().PowerCut(rand.New(rand.NewPCG(1, 1)))
+	if got := content(t, s.Open()); got != string(slices.Concat(kept, make([]byte, len(lost)), kept)) {
+		t.Errorf("%q", got)
 	}
 }
 

@@ -2,7 +2,6 @@
 // simulator's memory, and [Bundle] uses a disk that the caller supplies. Each provides a [File], which implements
 // [eddy/actor/node.Disk] and gives access to further files next to it.
 //
-// A kill affects a [Simulated] disk like the worst kind of power failure. Either a prefix of the unsynced data
-// survives, cut at a random byte, or the full length survives with some sectors zeroed. The disk can also be full or
-// slow, fail a sync, or flip a bit.
+// A kill is a power cut for a [Simulated] disk, and package crashmodel decides what survives it. The disk can also be
+// full or slow, fail a sync, or flip a bit.
 package disk

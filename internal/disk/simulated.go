@@ -5,20 +5,22 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"maps"
+	"math"
 	"math/rand/v2"
-	"slices"
+	"strings"
 	"syscall"
 	"time"
+
+	"eddy/internal/crashmodel"
 )
 
 // Simulated is the disk of a simulated node. It persists across the node's incarnations. Its faults may be changed at
 // any time.
 type Simulated struct {
 	Faults Faults
+	Node   string // the ID of the node, with which the names of the files begin
 
-	files       map[string]*inode
-	durable     map[string]*inode // the directory entries as of the last sync
+	files       *crashmodel.Disk
 	incarnation int
 	opened      bool
 	failed      bool // a sync has failed in this incarnation
@@ -37,19 +39,6 @@ type Faults struct {
 	Err  error
 }
 
-// inode holds the contents of a file.
-type inode struct {
-	bytes  []byte
-	synced int
-	lost   []span // ranges that a failed sync did not write, and that later syncs consider written
-	again  []span // ranges that were overwritten since the last sync
-}
-
-type span struct{ from, to int }
-
-// sector is the number of bytes that a disk writes atomically.
-const sector = 512
-
 // Opened is the first file of a disk, as seen by one incarnation of a node. Once that incarnation has terminated, its
 // writes have no effect.
 type Opened struct {
@@ -61,20 +50,32 @@ type Opened struct {
 func (s *Simulated) Open() *Opened {
 	s.incarnation++
 	s.Faults.SyncFails, s.Faults.Late, s.failed = false, false, false
-	if s.files == nil {
-		s.files = map[string]*inode{"": {}}
-		s.durable = maps.Clone(s.files)
-	}
-	dir, first := simulatedDirectory{s, s.incarnation}, s.files[""]
-	return &Opened{&File{dir: dir, file: simulatedFile{dir, "", first}, size: int64(len(first.bytes))}, s}
+	dir := simulatedDirectory{s, s.incarnation}
+	first := dir.lookup("")
+	return &Opened{&File{dir: dir, file: simulatedFile{dir, "", first}, size: first.Size()}, s}
 }
 
-// Latency returns a random time for a sync, with a given mean.
+// Files returns the files of the disk. A new disk has an empty first file.
+func (s *Simulated) Files() *crashmodel.Disk {
+	if s.files == nil {
+		s.files = crashmodel.New()
+		s.files.Root().Link(s.fileName(""), s.files.NewFile(0o600))
+		s.files.Root().Sync()
+	}
+	return s.files
+}
+
+// fileName returns the name that a file would have in a real directory.
+func (s *Simulated) fileName(suffix string) string { return s.Node + Suffix + suffix }
+
+// Latency announces a sync, and returns a random time for it with a given mean.
 func (o *Opened) Latency(mean time.Duration, rng *rand.Rand) time.Duration {
 	if mean <= 0 {
 		return 0
 	}
-	return time.Duration(rng.Int64N(int64(2*mean))) * time.Duration(max(o.disk.Faults.Slow, 1))
+	takes := time.Duration(rng.Int64N(int64(2*mean))) * time.Duration(max(o.disk.Faults.Slow, 1))
+	o.disk.files.BeginSync(takes)
+	return takes
 }
 
 // Used reports whether a node has read the disk.
@@ -85,8 +86,8 @@ func (s *Simulated) Failed() bool { return s.failed }
 
 // Unsynced reports whether there are bytes that are not synced.
 func (s *Simulated) Unsynced() bool {
-	for _, f := range s.files {
-		if len(f.bytes) > f.synced {
+	for _, f := range s.Files().All() {
+		if f.Size() > f.SyncedSize() {
 			return true
 		}
 	}
@@ -95,8 +96,8 @@ func (s *Simulated) Unsynced() bool {
 
 // Size returns the total length of all files.
 func (s *Simulated) Size() (bytes int) {
-	for _, f := range s.files {
-		bytes += len(f.bytes)
+	for _, f := range s.Files().All() {
+		bytes += int(f.Size())
 	}
 	return bytes
 }
@@ -104,56 +105,33 @@ func (s *Simulated) Size() (bytes int) {
 // DiskBytes returns the length of all files of the disk.
 func (o *Opened) DiskBytes() int { return o.disk.Size() }
 
-// Kill terminates the current incarnation. A random part of the unsynced bytes survives.
+// Kill terminates the current incarnation. A random part of the unsynced changes survives.
 func (s *Simulated) Kill(rng *rand.Rand) {
 	s.incarnation++
 	if s.failed && rng.IntN(2) == 0 {
 		// Only the process dies. The operating system still caches the bytes that the sync failed to write.
+		s.files.Lost = nil
 		return
 	}
-	if !maps.Equal(s.files, s.durable) && rng.IntN(2) == 0 {
-		s.files = maps.Clone(s.durable)
-	}
-	s.durable = maps.Clone(s.files)
-	for _, name := range slices.Sorted(maps.Keys(s.files)) {
-		s.files[name].lose(rng) // A second call for a linked file has no effect.
-	}
-}
-
-// lose simulates a power failure.
-func (f *inode) lose(rng *rand.Rand) {
-	if unsynced := len(f.bytes) - f.synced; unsynced > 0 {
-		keep := f.synced + rng.IntN(unsynced+1)
-		if rng.IntN(4) == 0 {
-			// The length reached the disk before the sectors did.
-			clear(f.bytes[max(f.synced, keep-keep%sector):])
-		} else {
-			f.bytes = f.bytes[:keep]
-		}
-	}
-	for _, l := range f.lost {
-		clear(f.bytes[min(l.from, len(f.bytes)):min(l.to, len(f.bytes))])
-	}
-	f.lost, f.synced = nil, len(f.bytes)
+	s.Files().PowerCut(rng)
 }
 
 // Flip flips a random bit of the synced bytes. It reports false if there are none.
 func (s *Simulated) Flip(rng *rand.Rand) bool {
-	synced := 0
-	for _, f := range s.files {
-		synced += f.synced
+	var synced int64
+	for _, f := range s.Files().All() {
+		synced += f.SyncedSize()
 	}
 	if synced == 0 {
 		return false
 	}
-	at := rng.IntN(synced)
-	for _, name := range slices.Sorted(maps.Keys(s.files)) {
-		f := s.files[name]
-		if at < f.synced {
-			f.bytes[at] ^= 1 << rng.IntN(8)
+	at := rng.Int64N(synced)
+	for _, f := range s.files.All() {
+		if at < f.SyncedSize() {
+			f.Flip(at, rng.IntN(8))
 			break
 		}
-		at -= f.synced
+		at -= f.SyncedSize()
 	}
 	return true
 }
@@ -178,8 +156,14 @@ func (d simulatedDirectory) ended() bool { return d.incarnation != d.disk.incarn
 
 func (d simulatedDirectory) path(name string) string { return "the simulated disk" + name }
 
+func (d simulatedDirectory) root() *crashmodel.File { return d.disk.Files().Root() }
+
+func (d simulatedDirectory) lookup(name string) *crashmodel.File {
+	return d.root().Lookup(d.disk.fileName(name))
+}
+
 func (d simulatedDirectory) open(name string) (file, error) {
-	f := d.disk.files[name]
+	f := d.lookup(name)
 	if f == nil {
 		return nil, d.fault("open", name, fs.ErrNotExist)
 	}
@@ -187,42 +171,43 @@ func (d simulatedDirectory) open(name string) (file, error) {
 }
 
 // change applies a change to the directory entries.
-func (d simulatedDirectory) change(what, name string, do func(files map[string]*inode)) error {
+func (d simulatedDirectory) change(what, name string, do func()) error {
 	if d.ended() {
 		return nil
 	}
 	if err := d.disk.step(); err != nil {
 		return d.fault(what, name, err)
 	}
-	do(d.disk.files)
+	do()
 	return nil
 }
 
 func (d simulatedDirectory) link(from, to string) error {
-	return d.change("link", from, func(files map[string]*inode) { files[to] = files[from] })
+	return d.change("link", from, func() { d.root().Link(d.disk.fileName(to), d.lookup(from)) })
 }
 
 func (d simulatedDirectory) rename(from, to string) error {
-	return d.change("rename", from, func(files map[string]*inode) {
-		files[to] = files[from]
-		delete(files, from)
-	})
+	return d.change("rename", from, func() { d.root().Rename(d.disk.fileName(from), d.root(), d.disk.fileName(to)) })
 }
 
 func (d simulatedDirectory) remove(name string) error {
-	return d.change("remove", name, func(files map[string]*inode) { delete(files, name) })
+	return d.change("remove", name, func() { d.root().Remove(d.disk.fileName(name)) })
 }
 
 func (d simulatedDirectory) create(name string) (file, error) {
-	f := &inode{}
+	f := d.disk.files.NewFile(0o600)
 	if !d.ended() {
-		d.disk.files[name] = f
+		d.root().Link(d.disk.fileName(name), f)
 	}
 	return simulatedFile{d, name, f}, nil
 }
 
 func (d simulatedDirectory) names() ([]string, error) {
-	return slices.Sorted(maps.Keys(d.disk.files)), nil
+	names := d.root().Names()
+	for i := range names {
+		names[i] = strings.TrimPrefix(names[i], d.disk.fileName(""))
+	}
+	return names, nil
 }
 
 func (d simulatedDirectory) sync() error {
@@ -233,7 +218,7 @@ func (d simulatedDirectory) sync() error {
 		d.disk.failed = true
 		return d.fault("sync", "", err)
 	}
-	d.disk.durable = maps.Clone(d.disk.files)
+	d.root().Sync()
 	return nil
 }
 
@@ -244,18 +229,14 @@ func (d simulatedDirectory) fault(what, name string, err error) error {
 type simulatedFile struct {
 	simulatedDirectory
 	name  string
-	inode *inode
+	inode *crashmodel.File
 }
 
-func (f simulatedFile) Size() (int64, error) { return int64(len(f.inode.bytes)), nil }
+func (f simulatedFile) Size() (int64, error) { return f.inode.Size(), nil }
 
 func (f simulatedFile) ReadAt(p []byte, at int64) (int, error) {
 	f.disk.opened = true
-	n := copy(p, f.inode.bytes[min(at, int64(len(f.inode.bytes))):])
-	if n < len(p) {
-		return n, io.EOF
-	}
-	return n, nil
+	return f.inode.ReadAt(p, at)
 }
 
 // WriteAt implements [io.WriterAt]. A write that fails, for example by growing a file on a full disk, writes half of p.
@@ -265,7 +246,7 @@ func (f simulatedFile) WriteAt(p []byte, at int64) (int, error) {
 	}
 	c := f.inode
 	err := f.disk.step()
-	grows := int(at)+len(p) > len(c.bytes)
+	grows := at+int64(len(p)) > c.Size()
 	if err == nil && f.disk.Faults.Full && !f.disk.Faults.Late && grows {
 		err = syscall.ENOSPC
 	}
@@ -273,9 +254,7 @@ func (f simulatedFile) WriteAt(p []byte, at int64) (int, error) {
 		p = p[:len(p)/2]
 		err = f.fault("write", f.name, err)
 	}
-	over := copy(c.bytes[at:], p)
-	c.again = append(c.again, span{int(at), int(at) + over})
-	c.bytes = append(c.bytes, p[over:]...)
+	c.Write(p, at)
 	return len(p), err
 }
 
@@ -289,18 +268,15 @@ func (f simulatedFile) Sync() error {
 	case err != nil:
 	case f.disk.Faults.SyncFails:
 		err = errIO
-	case f.disk.Faults.Full && f.disk.Faults.Late && len(c.bytes) > c.synced:
+	case f.disk.Faults.Full && f.disk.Faults.Late && c.Size() > c.SyncedSize():
 		err = syscall.ENOSPC
 	}
 	if err != nil {
-		c.lost, c.again = append(c.lost, span{c.synced, len(c.bytes)}), nil
+		c.FailSync(crashmodel.Span{To: math.MaxInt64})
 		f.disk.failed = true
 		return f.fault("sync", f.name, err)
 	}
-	c.lost = slices.DeleteFunc(c.lost, func(l span) bool {
-		return slices.ContainsFunc(c.again, func(a span) bool { return a.from <= l.from && l.to <= a.to })
-	})
-	c.synced, c.again = len(c.bytes), nil
+	c.Sync()
 	return nil
 }
 
@@ -313,14 +289,13 @@ func (f simulatedFile) Truncate(size int64) error {
 		return nil
 	}
 	err := f.disk.step()
-	if err == nil && (size < 0 || size > int64(len(c.bytes))) {
+	if err == nil && (size < 0 || size > c.Size()) {
 		err = io.ErrUnexpectedEOF
 	}
 	if err != nil {
 		return f.fault("truncate", f.name, err)
 	}
-	c.bytes = c.bytes[:size]
-	c.synced = min(c.synced, len(c.bytes))
+	c.Truncate(size)
 	return nil
 }
 

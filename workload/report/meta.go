@@ -24,6 +24,11 @@ type Meta struct {
 	Errors        []string // summaries of the error replies to clients, one for each code
 	MessageFaults []string // such as "12 lost in partitions"
 
+	// PowerCuts holds a summary of the power cuts, followed by lines that list what they lost. Disks is the directory
+	// in which the files of the nodes were stored, if they were.
+	PowerCuts []string
+	Disks     string
+
 	// Cause is a sentence that describes the first thing that went wrong, if it is known. Commands lists commands that
 	// show more detail.
 	Cause    string

@@ -31,6 +31,13 @@ func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 		label := padded("message faults", labelWidth)
 		p.Paragraph(p.Faint(label)+" ", label+" ", strings.Join(meta.MessageFaults, ", "), "  ")
 	}
+	for i, line := range meta.PowerCuts {
+		label := padded("", labelWidth)
+		if i == 0 {
+			label = padded("power cuts", labelWidth)
+		}
+		p.Paragraph(p.Faint(label)+" ", label+" ", line, "  ")
+	}
 	if !meta.Interrupted {
 		p.targets(r, meta)
 	}
@@ -50,6 +57,9 @@ func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 	}
 	p.cause(meta)
 	p.files(meta.Dir)
+	if meta.Disks != "" {
+		p.Row("disks", meta.Disks)
+	}
 	for _, step := range meta.Next {
 		p.Row(step.Purpose, step.Command)
 	}

@@ -35,6 +35,8 @@ type toggle struct {
 	// begin and end perform the operations. They call done once, now or later, with the value of the completion.
 	begin func(value json.RawMessage, done func(json.RawMessage))
 	end   func(done func(json.RawMessage))
+	// aim, if not nil, calls inject at the best moment to begin the fault with a value.
+	aim func(value json.RawMessage, inject func())
 }
 
 func (t *toggle) Next() Op {

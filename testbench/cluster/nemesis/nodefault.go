@@ -39,20 +39,34 @@ func newNodeFault(c Cluster, begins, ends string, targets []string, inject func(
 	if len(targets) == 0 {
 		targets = Targets()
 	}
-	return &toggle{
+	var aimed []string // the nodes that aim has picked for the next beginning, or nil
+	t := &toggle{
 		begins: begins, ends: Op{F: ends, Value: quote(TargetAll)},
 		draw: func() json.RawMessage { return quote(one(c.Rand(), targets)) },
 		begin: func(target json.RawMessage, done func(json.RawMessage)) {
 			states := make(map[string]json.RawMessage)
-			for _, node := range pick(c.Rand(), c.Nodes(), unquote(target)) {
+			if aimed == nil {
+				aimed = pick(c.Rand(), c.Nodes(), unquote(target))
+			}
+			for _, node := range aimed {
 				states[node] = inject(node)
 			}
+			aimed = nil
 			done(stateObject(c.Nodes(), states))
 		},
 		end: func(done func(json.RawMessage)) {
 			repair(func(states map[string]json.RawMessage) { done(stateObject(c.Nodes(), states)) })
 		},
 	}
+	if begins == FaultKill {
+		t.aim = func(target json.RawMessage, inject func()) {
+			if len(syncingPorts(c, c.Nodes())) > 0 {
+				aimed = append([]string{}, pick(c.Rand(), c.Nodes(), unquote(target))...)
+			}
+			aimAtSync(c, aimed, inject)
+		}
+	}
+	return t
 }
 
 // pick draws the nodes of a target, in the order of the cluster.

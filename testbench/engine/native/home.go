@@ -3,105 +3,65 @@
 package native
 
 import (
-	"io/fs"
-	"maps"
+	"encoding/binary"
+	"fmt"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"slices"
-	"syscall"
-	"time"
 
-	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/engine/guest"
+	"eddy/testbench/engine/internal/drive"
 )
 
-// home is the directory of a node, which outlives kills. It is the program's working directory, $HOME and, below it,
-// $TMPDIR.
+// home is the directory of a node, which outlives kills. It is the program's working directory and its $HOME, and it
+// contains $TMPDIR.
 type home struct {
+	*drive.Drive
 	program *Program
 	args    []string
 	dir     string
-	failure error                       // why there is no directory
-	synced  map[uint64]int64            // bytes of each file that the program has synced, by inode
-	old     map[uint64]map[int64][]byte // pages that the program has replaced since, by inode and position
-
-	// Faults of the disk, as the runtime's host.go takes them.
-	syncs time.Duration // the time of a sync; below 0, it fails
-	full  uint32        // 1 if the disk is
-}
-
-// sync notes that a file is safe up to a length.
-func (h *home) sync(inode uint64, length int64) {
-	h.synced[inode] = length
-	delete(h.old, inode)
-}
-
-// keep keeps what the program is about to replace.
-func (h *home) keep(inode uint64, at int64, bytes []byte) {
-	if h.old[inode] == nil {
-		h.old[inode] = make(map[int64][]byte)
-	}
-	if h.old[inode][at] == nil {
-		h.old[inode][at] = slices.Clone(bytes)
-	}
+	mirror  *mirror
+	failure error // why the directory cannot be used
 }
 
 // Home implements [guest.Executable].
 func (p *Program) Home(args []string) guest.Home {
-	h := &home{program: p, args: args, synced: make(map[uint64]int64), old: make(map[uint64]map[int64][]byte)}
+	h := &home{Drive: drive.New(), program: p, args: args}
 	if h.dir, h.failure = p.homes.add(); h.failure == nil {
 		h.failure = os.Mkdir(filepath.Join(h.dir, "tmp"), 0o700)
 	}
+	h.mirror = newMirror(h.Drive, h.dir)
 	return h
 }
 
-// Killed cuts each file at a byte between what was synced and what was written. Of what replaced synced pages, it takes
-// some.
-func (h *home) Killed(rng *rand.Rand) {
-	h.eachFile(func(path string, info *syscall.Stat_t) {
-		bringBack(path, info.Size, h.old[info.Ino], rng)
-		safe := min(h.synced[info.Ino], info.Size)
-		if info.Size > safe {
-			safe += rng.Int64N(info.Size - safe + 1)
-			_ = os.Truncate(path, safe)
-		}
-		h.synced[info.Ino] = safe
-	})
-	clear(h.old)
-}
-
-// bringBack writes some pages to a file of some size.
-func bringBack(path string, size int64, pages map[int64][]byte, rng *rand.Rand) {
-	if len(pages) == 0 {
-		return
-	}
-	file, err := os.OpenFile(path, os.O_WRONLY, 0)
-	if err != nil {
-		return
-	}
-	defer file.Close()
-	for _, at := range slices.Sorted(maps.Keys(pages)) {
-		if old := pages[at]; at < size && rng.IntN(2) == 0 {
-			_, _ = file.WriteAt(old[:min(int64(len(old)), size-at)], at)
-		}
+// begin prepares the disk for a new process.
+func (h *home) begin(seed [32]byte) {
+	h.Seed(seed)
+	h.mirror.endProcess()
+	if h.failure == nil && h.mirror.err != nil {
+		h.failure = fmt.Errorf("no start: the simulator cannot update the node's files: %w", h.mirror.err)
 	}
 }
 
-// eachFile calls do for the files of the node, in the order of their names.
-func (h *home) eachFile(do func(path string, info *syscall.Stat_t)) {
-	_ = filepath.WalkDir(h.dir, func(path string, entry fs.DirEntry, err error) error {
-		if err != nil || !entry.Type().IsRegular() {
-			return nil
-		}
-		if info, err := entry.Info(); err == nil {
-			do(path, info.Sys().(*syscall.Stat_t))
-		}
-		return nil
-	})
+// appendDiskState appends the fields sync and full of the runtime's hostGrant.
+func (h *home) appendDiskState(b []byte) []byte {
+	takes, full := h.SyncTime(), uint32(0)
+	// A failed sync discards data, which must not be data that a successful sync in progress is writing.
+	if h.mirror.syncing == 0 && h.SyncFails() {
+		takes = -takes
+	}
+	if h.Full() {
+		full = 1
+	}
+	return binary.LittleEndian.AppendUint32(binary.LittleEndian.AppendUint64(b, uint64(takes)), full)
 }
 
+// Killed cuts the power of the disk. The process must have exited.
+func (h *home) Killed(rng *rand.Rand) { h.mirror.powerCut(rng) }
+
+// Remove removes the real files. The copy in memory remains.
 func (h *home) Remove() {
+	h.mirror.endProcess()
 	_ = os.RemoveAll(h.dir)
 	_ = os.Remove(h.dir + racesSuffix)
 	_ = os.Remove(filepath.Dir(h.dir)) // if it was the last
@@ -119,28 +79,4 @@ func (h *home) Races() (log []byte) {
 		_ = os.Remove(file)
 	}
 	return log
-}
-
-// syncTime is what a sync takes on a slow disk, divided by the factor of its slowness. Other syncs take no time.
-const syncTime = time.Millisecond
-
-// BreakDisk implements [nemesis.DiskFaulty]. Flipped bits are not simulated.
-func (h *home) BreakDisk(harm string, slowdown int) bool {
-	switch harm {
-	case nemesis.DiskFull:
-		h.full = 1
-	case nemesis.DiskSlow:
-		h.syncs = time.Duration(slowdown) * syncTime
-	case nemesis.DiskSync:
-		h.syncs = -1
-	default:
-		return false
-	}
-	return true
-}
-
-func (h *home) RepairDisk() (restart bool) {
-	restart = h.syncs < 0
-	h.syncs, h.full = 0, 0
-	return restart
 }

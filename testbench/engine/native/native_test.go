@@ -64,6 +64,7 @@ import ("bufio"; "encoding/json"; "fmt"; "os"; "strings")
 func main() {
 	file, err := os.OpenFile("values", os.O_APPEND|os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil { panic(err) }
+	if dir, err := os.Open("."); err != nil || dir.Sync() != nil { panic("the directory cannot be synced") }
 	values := []int{}
 	for in := bufio.NewScanner(file); in.Scan(); {
 		var v int
@@ -141,7 +142,7 @@ func TestKillsTakeOnlyUnsyncedChangesWithinAFile(t *testing.T) {
 	const size = 1 << 12
 	if info, _ := file.Stat(); info.Size() == 0 {
 		file.WriteString(strings.Repeat("\n", size))
-		if os.Args[1] != "map" { file.Sync() }
+		file.Sync()
 		file.Seek(0, 0)
 	}
 	mapped, err := []byte(nil), error(nil)
@@ -158,7 +159,7 @@ func TestKillsTakeOnlyUnsyncedChangesWithinAFile(t *testing.T) {
 			}
 			if os.Args[1] == "call" { syscall.Syscall6(syscall.SYS_FDATASYNC, file.Fd(), 0, 0, 0, 0, 0) }`,
 	).Replace(keeper))
-	for how, keeps := range map[string]bool{"write": false, "sync": true, "call": true, "map": true} {
+	for how, keeps := range map[string]bool{"write": false, "sync": true, "call": true, "map": false} {
 		lost := 0
 		for seed := range uint64(8) {
 			o := options("broadcast")
@@ -187,6 +188,8 @@ func TestKillsTakeWhatReplacedASyncedFile(t *testing.T) {
 		file.Sync()
 		file.Close()
 		`+replace+`file, _ = os.OpenFile("values", os.O_APPEND|os.O_CREATE|os.O_TRUNC|os.O_RDWR, 0o600)
+		dir, _ := os.Open(".")
+		dir.Sync()
 	}
 `, 1))
 			lost := 0

@@ -37,14 +37,15 @@ var edits = []edit{
 	{"runtime/rand.go", "\tmp.CHEAPRAND = rand()\n", "\tmp.CHEAPRAND = rand()\n\thostBeginDraws(mp)\n"},
 	{"runtime/proc.go", "\tmp.nextp.set(pp)\n\tnotewakeup(&mp.park)\n\tstopm()\n", "\tmp.nextp.set(pp)\n\thostHandOff(mp)\n"},
 	{"runtime/proc.go", "\texithook.Run(code)\n", "\texithook.Run(code)\n\thostFlush()\n"},
+	{"runtime/runtime.go", "func syscall_Exit(code int) {\n", "func syscall_Exit(code int) {\n\thostFlush()\n"},
 	{"syscall/syscall_unix.go", "func Read(fd int, p []byte) (n int, err error) {\n", "func Read(fd int, p []byte) (n int, err error) {\n\tif fd == 0 {\n\t\treturn hostRead(p), nil\n\t}\n"},
 	{"syscall/syscall_linux.go", "\treturn openat(_AT_FDCWD, path, mode|O_LARGEFILE, perm)\n", "\treturn hostOpen(path, mode, func(mode int) (int, error) { return openat(_AT_FDCWD, path, mode|O_LARGEFILE, perm) })\n"},
 	{"syscall/exec_unix.go", "func forkExec(argv0 string, argv []string, attr *ProcAttr) (pid int, err error) {\n", "func forkExec(argv0 string, argv []string, attr *ProcAttr) (pid int, err error) {\n\tif hostReports(\"exec\", argv0) {\n\t\treturn 0, EACCES\n\t}\n"},
 	{"syscall/zsyscall_linux_GOARCH.go", "func write(fd int, p []byte) (n int, err error) {", "func write(fd int, p []byte) (int, error) {\n\treturn hostWrite(fd, p, func() (int, error) { return writeNow(fd, p) })\n}\n\nfunc writeNow(fd int, p []byte) (n int, err error) {"},
 	{"syscall/zsyscall_linux_GOARCH.go", "func pwrite(fd int, p []byte, offset int64) (n int, err error) {", "func pwrite(fd int, p []byte, offset int64) (int, error) {\n\treturn hostWrite(fd, p, func() (int, error) { return pwriteNow(fd, p, offset) })\n}\n\nfunc pwriteNow(fd int, p []byte, offset int64) (n int, err error) {"},
 	{"syscall/zsyscall_linux_GOARCH.go", "func read(fd int, p []byte) (n int, err error) {\n", "func read(fd int, p []byte) (n int, err error) {\n\thostAwait(fd, pollIn)\n"},
-	{"syscall/syscall_linux.go", "func Syscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {\n", "func Syscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {\n\tif done, r1, r2, err := hostFileCall(trap, a1, a2, a3, 0, 0); done {\n\t\treturn r1, r2, err\n\t}\n"},
-	{"syscall/syscall_linux.go", "func Syscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {\n", "func Syscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {\n\tif done, r1, r2, err := hostFileCall(trap, a1, a2, a3, a4, a5); done {\n\t\treturn r1, r2, err\n\t}\n"},
+	{"syscall/syscall_linux.go", "func Syscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {\n", "func Syscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {\n\tif done, r, err := hostFileCall(trap, a1, a2, a3, 0, 0, 0); done {\n\t\treturn r, 0, err\n\t}\n"},
+	{"syscall/syscall_linux.go", "func Syscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {\n", "func Syscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {\n\tif done, r, err := hostFileCall(trap, a1, a2, a3, a4, a5, a6); done {\n\t\treturn r, 0, err\n\t}\n"},
 	// A process has the same id in each run.
 	{"syscall/zsyscall_linux_GOARCH.go", "func Getpid() (pid int) {\n", "func Getpid() (pid int) {\n\treturn hostPid()\n}\n\nfunc kernelPid() (pid int) {\n"},
 	{"syscall/zsyscall_linux_GOARCH.go", "func Getppid() (ppid int) {\n", "func Getppid() (ppid int) {\n\treturn hostParent\n}\n\nfunc kernelParent() (ppid int) {\n"},
@@ -86,6 +87,7 @@ var replaced = map[string]string{
 	"runtime/vgetrandom_linux.go": "overlay/runtime/random.go",
 	"runtime/host_pauses.go":      "overlay/runtime/pauses.go",
 	"runtime/host_disk.go":        "overlay/runtime/disk.go",
+	"syscall/host_disk.go":        "overlay/syscall/disk.go",
 	"syscall/time_fake.go":        "overlay/syscall/host.go",
 }
 

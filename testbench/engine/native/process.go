@@ -23,14 +23,14 @@ const clockOrigin = time.Second
 
 // Kinds of records that a program sends; see overlay/runtime/host.go.
 const (
-	recordStdout = 1
-	recordStderr = 2
-	recordIdle   = 3
-	recordWarn   = 4
-	recordSynced = 5
-	recordNet    = 6
-	recordOld    = 7
-	recordPaused = 10
+	recordStdout   = 1
+	recordStderr   = 2
+	recordIdle     = 3
+	recordWarn     = 4
+	recordFile     = 5
+	recordNet      = 6
+	recordFileData = 7
+	recordPaused   = 10
 
 	recordHeadBytes = 5
 
@@ -61,6 +61,7 @@ func environment(dir string) []string {
 
 // Start implements [guest.Home]. The program waits for its seed.
 func (h *home) Start(node *guest.Guest, seed [32]byte) guest.Program {
+	h.begin(seed)
 	p := &process{node: node, home: h, begin: append(seed[:], h.program.pauses(node)...), in: -1, out: -1, failure: h.failure}
 	if p.failure == nil {
 		p.failure = p.spawn()
@@ -139,6 +140,7 @@ func (p *process) Continue() (waits guest.Wait, alive bool) {
 			return guest.Wait{}, false
 		}
 		if idle {
+			p.home.mirror.endStep()
 			return waits, true
 		}
 		if !p.receive() {
@@ -152,8 +154,7 @@ func (p *process) resumeAt(now time.Duration) error {
 	p.begin = nil
 	b = binary.LittleEndian.AppendUint64(b, uint64(now))
 	b = binary.LittleEndian.AppendUint64(b, uint64(p.node.Now().UnixNano()-int64(now)))
-	b = binary.LittleEndian.AppendUint64(b, uint64(p.home.syncs))
-	b = binary.LittleEndian.AppendUint32(b, p.home.full)
+	b = p.home.appendDiskState(b)
 	head := len(b)
 	b = append(b, make([]byte, 12)...)
 	for p.node.Input.There() {
@@ -196,6 +197,7 @@ func (p *process) receive() bool {
 		if err == nil && ready == 0 {
 			if p.failure = long.look(p.pid); p.failure != nil {
 				p.failure = fmt.Errorf("%w%s", p.failure, p.node.Input.Handling())
+				p.home.mirror.incomplete = true
 				p.Close()
 				return false
 			}
@@ -261,6 +263,7 @@ func (p *process) ended() bool {
 	p.failure = fmt.Errorf("exit status %d", status.ExitStatus())
 	if status.Signaled() {
 		p.failure = fmt.Errorf("killed by signal %v", status.Signal())
+		p.home.mirror.incomplete = true
 	}
 	p.Close()
 	return false
@@ -285,10 +288,10 @@ func (p *process) take() (waits guest.Wait, idle bool) {
 			p.node.Sockets.Do(content)
 		case recordWarn:
 			p.warn(string(content))
-		case recordSynced:
-			p.home.sync(binary.LittleEndian.Uint64(content), int64(binary.LittleEndian.Uint64(content[8:])))
-		case recordOld:
-			p.home.keep(binary.LittleEndian.Uint64(content), int64(binary.LittleEndian.Uint64(content[8:])), content[16:])
+		case recordFile:
+			p.home.mirror.next = parseChange(content)
+		case recordFileData:
+			p.home.mirror.apply(content)
 		case recordPaused:
 			place, visit := binary.LittleEndian.Uint32(content), binary.LittleEndian.Uint32(content[4:])
 			p.node.Paused(p.home.program.place(place), int(visit), time.Duration(binary.LittleEndian.Uint64(content[8:])))

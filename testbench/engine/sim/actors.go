@@ -8,6 +8,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/crashmodel"
 	"eddy/internal/disk"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/workload/report"
@@ -29,7 +30,7 @@ func (a Actors) Config(meta report.Meta) Config {
 	disks := make(map[string]*actorDisk)
 	start := func(w *actor.Simulator, id string, out func([]byte)) Process {
 		if disks[id] == nil {
-			disks[id] = &actorDisk{rng: w.Rand()}
+			disks[id] = &actorDisk{files: disk.Simulated{Node: id}, rng: w.Rand()}
 		}
 		options := node.Options{Disk: disks[id].files.Open(), LineMax: a.LineMax, Reader: reader, Actors: a.Overrides}
 		if a.Logs != nil {
@@ -38,7 +39,13 @@ func (a Actors) Config(meta report.Meta) Config {
 		}
 		return node.Simulate(w, id, a.Service, func(l node.Line) { out(bytes.TrimSuffix(l.Data, []byte("\n"))) }, options)
 	}
-	return Config{Meta: meta, Actors: true, overrides: a.Overrides, Start: start, Disk: func(id string) Disk { return disks[id] }}
+	diskOf := func(id string) Disk {
+		if disks[id] == nil {
+			return nil
+		}
+		return disks[id]
+	}
+	return Config{Meta: meta, Actors: true, overrides: a.Overrides, Start: start, Disk: diskOf}
 }
 
 type actorDisk struct {
@@ -46,8 +53,9 @@ type actorDisk struct {
 	rng   *rand.Rand
 }
 
-func (d *actorDisk) Killed(rng *rand.Rand) { d.files.Kill(rng) }
-func (d *actorDisk) Unsynced() bool        { return d.files.Unsynced() }
+func (d *actorDisk) Killed(rng *rand.Rand)   { d.files.Kill(rng) }
+func (d *actorDisk) Files() *crashmodel.Disk { return d.files.Files() }
+func (d *actorDisk) Unsynced() bool          { return d.files.Unsynced() }
 
 // BreakDisk makes the disk fail, and reports whether the node uses one.
 func (d *actorDisk) BreakDisk(harm string, slowdown int) bool {

@@ -121,6 +121,7 @@ func (n *host) Kill() {
 	n.process.Kill()
 	if disk != nil {
 		disk.Killed(n.run.simulator.Rand())
+		n.notePowerCut()
 	}
 }
 

@@ -156,6 +156,7 @@ func Record(dir string, options testbench.Options, config Config, wrap func(test
 		config.Recorder = wrap(recording)
 	}
 	out := Run(options, config)
+	keepDisks(&out, &config)
 	out.Keep(recording)
 	return out
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/crashmodel"
 	"eddy/internal/overrides"
 	"eddy/testbench"
 	"eddy/workload/checker"
@@ -22,6 +23,7 @@ type Session struct {
 	over      bool
 	unchecked bool // the rules for actors are not checked
 	skews     int
+	powerCuts []testbench.PowerCut
 	seed      uint64
 	turns     map[string]uint64 // by node, its steps in an ordered run
 
@@ -79,6 +81,9 @@ func Begin(options testbench.Options, config Config) (*Session, error) {
 	}
 	for _, n := range s.nodes {
 		n.begin()
+		if files := n.files(); files != nil {
+			files.Model = crashmodel.Model(options.CrashModel)
+		}
 	}
 	for _, b := range options.Branches {
 		s.simulator.At(b.At, func() {
@@ -218,6 +223,7 @@ func (s *Session) Run() (testbench.Run, error) {
 func (s *Session) result() testbench.Run {
 	run := s.conductor.Run()
 	run.Started = s.simulator.Now().Add(-s.simulator.Elapsed())
+	run.PowerCuts = s.powerCuts
 	if s.config.Nodes != nil {
 		s.config.Nodes(&run)
 	}

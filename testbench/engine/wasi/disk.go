@@ -1,22 +1,24 @@
 package wasi
 
 import (
-	"maps"
+	"io/fs"
 	"math/rand/v2"
 	"slices"
 	"strings"
 	"time"
+
+	"eddy/internal/crashmodel"
+	"eddy/testbench/engine/internal/drive"
 )
 
 // disk is the file system of one node. It is in memory, starts empty and outlives the node's incarnations.
-//
-// A kill has the worst effect that a machine crash can have on a journalling file system: created, renamed and removed
-// names survive, but unsynced data is cut off at a byte that the seed chooses.
 type disk struct {
+	*drive.Drive
 	root  *file
-	inode uint64
-	bytes int // in all files
+	bytes int64 // total length of all files
 }
+
+type file = crashmodel.File
 
 // Limits of a disk.
 const (
@@ -25,110 +27,66 @@ const (
 )
 
 func newDisk() *disk {
-	d := &disk{}
-	d.root = d.make(true, 0)
-	d.root.parent = d.root
-	return d
+	d := drive.New()
+	return &disk{Drive: d, root: d.Files().Root()}
 }
 
-type file struct {
-	inode    uint64
-	parent   *file            // of a directory
-	names    map[string]*file // of a directory; nil for a file
-	data     []byte
-	durable  []byte // what a kill leaves for certain
-	clean    int    // length of the prefix that data and durable share
-	modified time.Duration
+// isBelow reports whether the directory dir is other or inside of it.
+func isBelow(dir, other *file) bool {
+	return dir == other || dir != dir.Parent() && isBelow(dir.Parent(), other)
 }
 
-func (f *file) isDir() bool { return f.names != nil }
-
-// list returns the sorted names in a directory: the order of a map must not reach the guest.
-func (f *file) list() []string { return slices.Sorted(maps.Keys(f.names)) }
-
-// isBelow reports whether a directory is another or inside of it.
-func (f *file) isBelow(other *file) bool {
-	return f == other || f != f.parent && f.parent.isBelow(other)
-}
-
-func (d *disk) make(dir bool, now time.Duration) *file {
-	d.inode++
-	f := &file{inode: d.inode, modified: now}
-	if dir {
-		f.names = make(map[string]*file)
-	}
-	return f
-}
-
-// create makes a file or a directory where there is none.
-func (d *disk) create(at place, dir bool, now time.Duration) *file {
-	if len(at.in.names) >= diskNamesMax {
+// create creates a file or a directory under a name that does not exist.
+func (d *disk) create(at place, mode fs.FileMode, now time.Duration) *file {
+	if at.in.Len() >= diskNamesMax {
 		panic(errNoSpace)
 	}
-	f := d.make(dir, now)
-	d.link(at.in, at.name, f, now)
+	f := d.Files().NewFile(mode)
+	at.in.Link(at.name, f)
+	f.Modified, at.in.Modified = now, now
 	return f
 }
 
-// write writes data at an offset. It fills a gap before the offset with zeros.
-func (d *disk) write(f *file, at int64, data []byte, now time.Duration) {
+// write writes data at an offset, and returns the number of bytes written, which is smaller if the disk is full.
+func (d *disk) write(f *file, at int64, data []byte, now time.Duration) int {
 	if at < 0 || at > diskBytesMax {
 		panic(errNoSpace)
 	}
-	if end := at + int64(len(data)); end > int64(len(f.data)) {
-		d.resize(f, end, now)
+	if d.Full() {
+		data = data[:crashmodel.Accepted(at, len(data))]
 	}
-	copy(f.data[at:], data)
-	f.clean, f.modified = min(f.clean, int(at)), now
+	if len(data) > 0 {
+		d.reserve(f, max(f.Size(), at+int64(len(data))))
+		f.Write(data, at)
+		f.Modified = now
+	}
+	return len(data)
 }
 
 func (d *disk) resize(f *file, size int64, now time.Duration) {
-	if size < 0 || size > diskBytesMax || d.bytes+int(size)-len(f.data) > diskBytesMax {
+	d.reserve(f, size)
+	f.Truncate(size)
+	f.Modified = now
+}
+
+// reserve accounts for a new size of a file.
+func (d *disk) reserve(f *file, size int64) {
+	if size < 0 || size > diskBytesMax || d.bytes+size-f.Size() > diskBytesMax {
 		panic(errNoSpace)
 	}
-	d.bytes += int(size) - len(f.data)
-	was := len(f.data)
-	if int(size) > was {
-		f.data = slices.Grow(f.data, int(size)-was)[:size]
-		clear(f.data[was:])
-	} else {
-		f.data = f.data[:size]
-	}
-	f.clean, f.modified = min(f.clean, was, int(size)), now
+	d.bytes += size - f.Size()
 }
 
-// sync makes the content of a file durable.
-func (f *file) sync() {
-	f.durable = append(f.durable[:f.clean], f.data[f.clean:]...)
-	f.clean = len(f.data)
-}
-
-// kill drops unsynced data, or a part of it. It visits files in the order of their paths, because each draws from rng.
-func (d *disk) kill(rng *rand.Rand) {
+// Killed cuts the power of the disk.
+func (d *disk) Killed(rng *rand.Rand) {
+	d.Files().PowerCut(rng)
 	d.bytes = 0
-	d.root.kill(d, rng)
+	for _, f := range d.Files().All() {
+		d.bytes += f.Size()
+	}
 }
 
-func (f *file) kill(d *disk, rng *rand.Rand) {
-	if f.isDir() {
-		for _, name := range f.list() {
-			f.names[name].kill(d, rng)
-		}
-		return
-	}
-	if dirty := len(f.data) - f.clean; dirty > 0 || len(f.durable) != f.clean {
-		torn := f.clean + rng.IntN(dirty+1)
-		kept := slices.Clone(f.data[:torn])
-		if torn < len(f.durable) {
-			kept = append(kept, f.durable[torn:]...)
-		}
-		f.data = kept
-		f.sync()
-	}
-	d.bytes += len(f.data)
-}
-
-// place is what a path leads to: a file, nil if there is none, its directory and its name there.
+// place is the result of resolving a path: the file, or nil if there is none, its directory, and its name there.
 type place struct {
 	file, in *file
 	name     string
@@ -146,42 +104,38 @@ func (d *disk) find(dir *file, path string) place {
 	}
 	last := len(parts) - 1
 	for _, part := range parts[:last] {
-		if at = at.step(part); at == nil {
+		if at = lookup(at, part); at == nil {
 			panic(errNoEntry)
 		}
 	}
 	if len(parts[last]) > 255 {
 		panic(errNameTooLong)
 	}
-	return place{at.step(parts[last]), at, parts[last]}
+	return place{lookup(at, parts[last]), at, parts[last]}
 }
 
-// step returns what has a name in a directory, nil if nothing has.
-func (f *file) step(name string) *file {
+// lookup returns the entry of a directory that has a name, or nil.
+func lookup(dir *file, name string) *file {
 	switch {
-	case !f.isDir():
+	case !dir.IsDir():
 		panic(errNotDir)
 	case name == "..":
-		return f.parent
+		return dir.Parent()
 	}
-	return f.names[name]
+	return dir.Lookup(name)
 }
 
-// link gives a file a name, and replaces the file that had it.
-func (d *disk) link(in *file, name string, f *file, now time.Duration) {
-	if was := in.names[name]; was != nil && was != f {
-		d.forget(was)
-	}
-	in.names[name], in.modified = f, now
-	if f.isDir() {
-		f.parent = in
-	}
+func (d *disk) remove(at place, now time.Duration) {
+	d.bytes -= at.file.Size()
+	at.in.Remove(at.name)
+	at.in.Modified = now
 }
 
-func (d *disk) unlink(in *file, name string, now time.Duration) {
-	d.forget(in.names[name])
-	delete(in.names, name)
-	in.modified = now
+// rename moves a file, and replaces any file that has the new name.
+func (d *disk) rename(from, to place, now time.Duration) {
+	if to.file != nil {
+		d.bytes -= to.file.Size()
+	}
+	from.in.Rename(from.name, to.in, to.name)
+	from.in.Modified, to.in.Modified = now, now
 }
-
-func (d *disk) forget(f *file) { d.bytes -= len(f.data) }

@@ -2,8 +2,10 @@ package wasi
 
 import (
 	"encoding/binary"
+	"io/fs"
 	"math"
 
+	"eddy/internal/crashmodel"
 	"eddy/testbench/engine/guest"
 )
 
@@ -13,12 +15,25 @@ func (c call) fdClose() {
 }
 
 func (c call) fdSync() {
-	switch f := c.files.get(c.arg(0)); {
-	case f.file == nil:
+	f := c.files.get(c.arg(0))
+	if f.file == nil {
 		panic(errInvalid)
-	case !f.file.isDir(): // names are always durable
-		f.file.sync()
 	}
+	c.sync(f.file, crashmodel.Span{To: math.MaxInt64})
+}
+
+// sync blocks the guest for the duration of a sync, and then makes a range of a file durable.
+func (c call) sync(f *file, s crashmodel.Span) {
+	disk, takes := c.files.disk, c.files.disk.SyncTime()
+	disk.Files().BeginSync(takes)
+	for due := c.now() + takes; c.now() < due; {
+		c.instance.await(guest.Wait{Timed: true, Due: due})
+	}
+	if !f.IsDir() && disk.SyncFails() {
+		disk.FailSync(f, s)
+		panic(errIO)
+	}
+	f.SyncRange(s)
 }
 
 func (c call) fdStat() {
@@ -35,7 +50,7 @@ func (f *openFile) kind() byte {
 	switch {
 	case f.file == nil:
 		return typeCharacter
-	case f.file.isDir():
+	case f.file.IsDir():
 		return typeDirectory
 	}
 	return typeRegular
@@ -50,10 +65,10 @@ func (c call) putFileStat(at uint32, f *openFile) {
 	b[16] = f.kind()
 	binary.LittleEndian.PutUint64(b[24:], 1)
 	if f.file != nil {
-		binary.LittleEndian.PutUint64(b[8:], f.file.inode)
-		binary.LittleEndian.PutUint64(b[32:], uint64(len(f.file.data)))
+		binary.LittleEndian.PutUint64(b[8:], f.file.ID())
+		binary.LittleEndian.PutUint64(b[32:], uint64(f.file.Size()))
 		// File times are in the simulator's time: the node's clock may be skewed.
-		modified := uint64(c.instance.node.Simulator.Now().Add(f.file.modified - c.now()).UnixNano())
+		modified := uint64(c.instance.node.Simulator.Now().Add(f.file.Modified - c.now()).UnixNano())
 		for _, offset := range []int{40, 48, 56} {
 			binary.LittleEndian.PutUint64(b[offset:], modified)
 		}
@@ -71,7 +86,7 @@ func (c call) fdRead() {
 	case f.file == nil:
 		c.readStandard(f)
 		return
-	case f.file.isDir():
+	case f.file.IsDir():
 		panic(errIsDir)
 	}
 	n := c.readAt(f.file, f.at)
@@ -100,10 +115,10 @@ func (c call) readStandard(f *openFile) {
 func (c call) readAt(f *file, at int64) uint32 {
 	n := 0
 	for _, b := range c.buffers() {
-		if at < 0 || at >= int64(len(f.data)) {
+		if at < 0 || at >= f.Size() {
 			break
 		}
-		m := copy(b, f.data[at:])
+		m, _ := f.ReadAt(b, at) // The error only says that the file has ended.
 		n, at = n+m, at+int64(m)
 	}
 	return uint32(n)
@@ -119,10 +134,10 @@ func (c call) fdWrite() {
 	case f.file == nil:
 		c.writeStandard()
 		return
-	case f.file.isDir():
+	case f.file.IsDir():
 		panic(errIsDir)
 	case f.flags&flagAppend != 0:
-		f.at = int64(len(f.file.data))
+		f.at = f.file.Size()
 	}
 	n := c.writeAt(f, f.at)
 	f.at += int64(n)
@@ -147,11 +162,17 @@ func (c call) writeStandard() {
 
 func (c call) writeAt(f *openFile, at int64) (n uint32) {
 	for _, b := range c.buffers() {
-		c.files.disk.write(f.file, at+int64(n), b, c.now())
-		n += uint32(len(b))
+		written := c.files.disk.write(f.file, at+int64(n), b, c.now())
+		if n += uint32(written); written == len(b) {
+			continue
+		}
+		if n == 0 {
+			panic(errNoSpace)
+		}
+		break
 	}
 	if f.flags&(flagSync|flagDataSync) != 0 {
-		f.file.sync()
+		c.sync(f.file, crashmodel.Span{From: at, To: at + int64(n)})
 	}
 	return n
 }
@@ -172,7 +193,7 @@ func (c call) fdSeek() {
 	case fromCurrent:
 		at += f.at
 	case fromEnd:
-		at += int64(len(f.file.data))
+		at += f.file.Size()
 	default:
 		panic(errInvalid)
 	}
@@ -191,7 +212,7 @@ func (c call) fdReadDir() {
 	f := c.files.dir(c.arg(0))
 	cookie := c.args[3]
 	if cookie == 0 {
-		f.listed = append([]string{".", ".."}, f.file.list()...)
+		f.listed = append([]string{".", ".."}, f.file.Names()...)
 	}
 	var out []byte
 	for i := cookie; i < uint64(len(f.listed)) && uint64(len(out)) < uint64(c.arg(2)); i++ {
@@ -200,15 +221,15 @@ func (c call) fdReadDir() {
 		switch name {
 		case ".":
 		case "..":
-			entry = f.file.parent
+			entry = f.file.Parent()
 		default:
-			if entry = f.file.names[name]; entry == nil {
+			if entry = f.file.Lookup(name); entry == nil {
 				continue // removed since the listing began
 			}
 		}
 		var head [24]byte
 		binary.LittleEndian.PutUint64(head[:], i+1)
-		binary.LittleEndian.PutUint64(head[8:], entry.inode)
+		binary.LittleEndian.PutUint64(head[8:], entry.ID())
 		binary.LittleEndian.PutUint32(head[16:], uint32(len(name)))
 		head[20] = (&openFile{file: entry}).kind()
 		out = append(append(out, head[:]...), name...)
@@ -271,12 +292,12 @@ func (c call) pathOpen() {
 	case p.file == nil && how&openCreate == 0:
 		panic(errNoEntry)
 	case p.file == nil:
-		p.file = c.files.disk.create(p, false, c.now())
+		p.file = c.files.disk.create(p, 0o600, c.now())
 	case how&openExclusive != 0 && how&openCreate != 0:
 		panic(errExists)
-	case how&openDirectory != 0 && !p.file.isDir():
+	case how&openDirectory != 0 && !p.file.IsDir():
 		panic(errNotDir)
-	case how&openTruncate != 0 && !p.file.isDir():
+	case how&openTruncate != 0 && !p.file.IsDir():
 		c.files.disk.resize(p.file, 0, c.now())
 	}
 	c.put32(c.arg(8), c.files.add(&openFile{file: p.file, flags: uint16(c.arg(7))}))
@@ -289,7 +310,7 @@ func (c call) pathCreateDirectory() {
 	if p.file != nil {
 		panic(errExists)
 	}
-	c.files.disk.create(p, true, c.now())
+	c.files.disk.create(p, fs.ModeDir|0o700, c.now())
 }
 
 func (c call) pathRemoveDirectory() { c.remove(true) }
@@ -299,16 +320,16 @@ func (c call) pathUnlink() { c.remove(false) }
 // remove removes an empty directory or a file.
 func (c call) remove(directory bool) {
 	switch p := c.existing(0, 1); {
-	case p.file == c.files.disk.root || p.name == "..":
+	case p.file == c.files.disk.root || p.name == ".." || p.name == ".":
 		panic(errNotPermit)
-	case directory && !p.file.isDir():
+	case directory && !p.file.IsDir():
 		panic(errNotDir)
-	case !directory && p.file.isDir():
+	case !directory && p.file.IsDir():
 		panic(errIsDir)
-	case directory && len(p.file.names) > 0:
+	case directory && p.file.Len() > 0:
 		panic(errNotEmpty)
 	default:
-		c.files.disk.unlink(p.in, p.name, c.now())
+		c.files.disk.remove(p, c.now())
 	}
 }
 
@@ -318,20 +339,18 @@ func (c call) pathRename() {
 	switch {
 	case moved == nil:
 		panic(errNoEntry)
-	case moved == c.files.disk.root || from.name == ".." || to.name == ".." || to.name == ".":
+	case moved == c.files.disk.root || from.name == ".." || from.name == "." || to.name == ".." || to.name == ".":
 		panic(errNotPermit)
 	case was == moved:
 		return
-	case was != nil && was.isDir() && !moved.isDir():
+	case was != nil && was.IsDir() && !moved.IsDir():
 		panic(errIsDir)
-	case was != nil && !was.isDir() && moved.isDir():
+	case was != nil && !was.IsDir() && moved.IsDir():
 		panic(errNotDir)
-	case was != nil && was.isDir() && len(was.names) > 0:
+	case was != nil && was.IsDir() && was.Len() > 0:
 		panic(errNotEmpty)
-	case moved.isDir() && to.in.isBelow(moved):
+	case moved.IsDir() && isBelow(to.in, moved):
 		panic(errInvalid)
 	}
-	delete(from.in.names, from.name)
-	from.in.modified = c.now()
-	c.files.disk.link(to.in, to.name, moved, c.now())
+	c.files.disk.rename(from, to, c.now())
 }

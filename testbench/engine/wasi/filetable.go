@@ -11,6 +11,7 @@ const (
 	errExists      errno = 20
 	errFault       errno = 21
 	errInvalid     errno = 28
+	errIO          errno = 29
 	errIsDir       errno = 31
 	errNameTooLong errno = 37
 	errNoEntry     errno = 44

@@ -37,13 +37,14 @@ type instance struct {
 type home struct {
 	program *Program
 	args    []string
-	disk    *disk
+	*disk
 }
 
 // Home implements [guest.Executable].
 func (p *Program) Home(args []string) guest.Home { return &home{p, args, newDisk()} }
 
 func (h *home) Start(node *guest.Guest, seed [32]byte) guest.Program {
+	h.Seed(seed)
 	node.Sockets.Take() // its addresses: these programs open no sockets
 	g := &instance{node: node, args: h.args, program: h.program, random: rand.NewChaCha8(seed), files: newFileTable(h.disk, h.program.nonblock)}
 	g.next, g.stop = iter.Pull(func(yield func(guest.Wait) bool) {
@@ -52,9 +53,6 @@ func (h *home) Start(node *guest.Guest, seed [32]byte) guest.Program {
 	})
 	return g
 }
-
-// Killed loses the unsynced data of the disk, or a part of it.
-func (h *home) Killed(rng *rand.Rand) { h.disk.kill(rng) }
 
 func (h *home) Remove()       {}
 func (h *home) Races() []byte { return nil }

@@ -2,7 +2,6 @@ package wasi
 
 import (
 	"errors"
-	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"strings"
@@ -133,46 +132,5 @@ func TestClusterMayMixPrograms(t *testing.T) {
 	}
 	if !strings.HasPrefix(out.Err.Error(), "node n1 exited") {
 		t.Errorf("error %v, want one of n1", out.Err)
-	}
-}
-
-func TestTornFileKeepsWhatWasSynced(t *testing.T) {
-	torn := map[int]bool{}
-	for seed := range uint64(64) {
-		d := newDisk()
-		f := d.make(false, 0)
-		d.link(d.root, "log", f, 0)
-		d.write(f, 0, []byte("synced"), 0)
-		f.sync()
-		d.write(f, 6, []byte("dirty"), time.Second)
-		d.kill(rand.New(rand.NewPCG(seed, 0)))
-		if got := string(f.data); !strings.HasPrefix("synceddirty", got) || len(got) < len("synced") {
-			t.Fatalf("seed %d: %q is there", seed, got)
-		}
-		torn[len(f.data)] = true
-		before := string(f.data)
-		d.kill(rand.New(rand.NewPCG(seed+1, 0)))
-		if got := string(f.data); got != before {
-			t.Fatalf("seed %d: a second kill changed %q to %q", seed, before, got)
-		}
-	}
-	if len(torn) < 4 {
-		t.Errorf("files were cut at %d places only", len(torn))
-	}
-}
-
-func TestOverwrittenBytesAreTheOldOrTheNewOnes(t *testing.T) {
-	for seed := range uint64(32) {
-		d := newDisk()
-		f := d.make(false, 0)
-		d.link(d.root, "page", f, 0)
-		d.write(f, 0, []byte("aaaaaa"), 0)
-		f.sync()
-		d.write(f, 0, []byte("bbb"), 0)
-		d.kill(rand.New(rand.NewPCG(seed, 0)))
-		got := string(f.data)
-		if strings.Trim(got, "ab") != "" || len(got) != 6 || strings.Contains(got, "ab") {
-			t.Fatalf("seed %d: %q is there", seed, got)
-		}
 	}
 }

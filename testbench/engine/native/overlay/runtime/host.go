@@ -22,7 +22,6 @@ const (
 	hostRecordStderr = 2
 	hostRecordIdle   = 3 // eight bytes: the time of the next timer, 0 for none; one byte: see hostWaitReads
 	hostRecordWarn   = 4 // what the program tried and cannot have
-	hostRecordSynced = 5 // eight bytes: the inode of a file; eight bytes: its synced size
 )
 
 const hostRecordHead = 5
@@ -36,8 +35,8 @@ var (
 // hostGrant is what the simulator sends before each step. Input follows it.
 var hostGrant struct {
 	now, ahead int64
-	sync       int64  // the time that a sync of a file takes; below 0, it fails
-	full       uint32 // 1 if the disk is
+	sync       int64  // the time that a sync takes; negated if syncs that begin in this step fail
+	full       uint32 // 1 if the disk is full
 	size       uint32 // of the input
 	net        uint32 // bytes of network events
 	_          uint32
@@ -282,17 +281,6 @@ func syscall_hostSend(kind byte, p unsafe.Pointer, n int) {
 		p, n = add(p, 1<<30), n-1<<30
 	}
 	hostSend(kind, p, int32(n))
-}
-
-// syscall_hostSyncFails takes the time of a sync, and reports whether it fails.
-//
-//go:linkname syscall_hostSyncFails syscall.hostSyncFails
-func syscall_hostSyncFails() bool {
-	hostSyncs()
-	if hostGrant.sync > 0 {
-		timeSleep(hostGrant.sync)
-	}
-	return hostGrant.sync < 0
 }
 
 // A goroutine that passes points is seen to spin by their number, which does not depend on the machine. The simulator's

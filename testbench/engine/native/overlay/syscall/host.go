@@ -1,7 +1,7 @@
 //go:build faketime
 
-// This file takes the place of time_fake.go in package syscall of a simulated program. The runtime's host.go has the
-// other side of these functions.
+// This file replaces time_fake.go in package syscall of a simulated program. The functions without a body are
+// implemented in the runtime's host.go.
 
 package syscall
 
@@ -9,23 +9,19 @@ import "unsafe"
 
 const faketime = true // Write calls faketimeWrite for descriptors 1 and 2
 
-// Kinds of records; see the runtime's host.go.
-const (
-	hostRecordWarn   = 4
-	hostRecordSynced = 5
-)
+// hostRecordWarn is a kind of record; see the runtime's host.go.
+const hostRecordWarn = 4
 
 func hostRead(p []byte) int
 
+//go:noescape
 func hostSend(kind byte, p unsafe.Pointer, n int)
-
-func hostSyncFails() bool
 
 func hostPause(time int64)
 
 func hostPid() int
 
-// hostParent is the process id of the parent, which is not of this world.
+// hostParent is the process id of the parent. No real process has this id.
 const hostParent = 1 << 22
 
 // hostKnown returns the kernel's process id if a system call is given the program's own.
@@ -52,7 +48,7 @@ func faketimeWrite(fd int, p []byte) int {
 	return len(p)
 }
 
-// hostReports tells the simulator what the program did with a file, and no simulated program should. It returns true.
+// hostReports reports to the simulator that the program did something unsupported with a file. It returns true.
 func hostReports(what, name string) bool {
 	what += " " + name
 	hostSend(hostRecordWarn, unsafe.Pointer(unsafe.StringData(what)), len(what))
@@ -76,12 +72,7 @@ func hostWrite(fd int, p []byte, do func() (int, error)) (n int, err error) {
 	}
 	switch s.Mode & S_IFMT {
 	case S_IFREG:
-		if n, err = do(); n > 0 {
-			if flags, _ := fcntl(fd, F_GETFL, 0); flags&O_DSYNC != 0 {
-				hostSynced(fd)
-			}
-		}
-		return n, err
+		return do()
 	case S_IFIFO:
 		if stream := hostStream(&s); stream != 0 {
 			return faketimeWrite(stream, p), nil
@@ -113,8 +104,8 @@ const (
 	pollOut = 4
 )
 
-// The time between two tries of a system call that would block. A thread that blocked would keep all other goroutines
-// from running.
+// hostRetry is the time in nanoseconds between two attempts of a system call that would block. A blocked thread would
+// keep all other goroutines from running.
 const hostRetry = 100e3
 
 // hostAwait waits until a blocking descriptor is ready.
@@ -136,27 +127,22 @@ func hostAwait(fd int, events int16) {
 	}
 }
 
-// hostOpen opens a file. Nothing of an empty one is safe yet, although its inode may be that of a file which was synced.
+// hostOpen opens a file. do makes the system call.
 func hostOpen(path string, mode int, do func(mode int) (int, error)) (fd int, err error) {
 	if hostIsUsage(path) {
 		return -1, ENOENT
 	}
-	fd, err = hostOpenPipe(path, mode, do)
-	var s Stat_t
-	if err == nil && mode&(O_CREAT|O_TRUNC) != 0 && Fstat(fd, &s) == nil && s.Size == 0 {
-		hostSynced(fd)
-	}
-	return fd, err
+	return hostOpenPipe(path, mode, do)
 }
 
-// hostIsUsage reports whether a file is /proc/PID/stat, which has the memory and processor time that a process uses. They
-// differ in each run. Servers send them to each other, and go on where there is no such file.
+// hostIsUsage reports whether a file is /proc/PID/stat, which shows the memory and CPU time that a process uses. These
+// differ in each run. Servers send them to each other, and continue if the file does not exist.
 func hostIsUsage(path string) bool {
 	const dir, name = "/proc/", "/stat"
 	return len(path) > len(dir)+len(name) && path[:len(dir)] == dir && path[len(path)-len(name):] == name
 }
 
-// hostOpenPipe opens a file. A named pipe has no other end yet, perhaps: that may be another goroutine's.
+// hostOpenPipe opens a file without blocking if it is a named pipe, whose other end another goroutine may open later.
 func hostOpenPipe(path string, mode int, do func(mode int) (int, error)) (fd int, err error) {
 	var s Stat_t
 	if mode&O_NONBLOCK != 0 || Stat(path, &s) != nil || s.Mode&S_IFMT != S_IFIFO || hostStream(&s) != 0 {
@@ -172,78 +158,4 @@ func hostOpenPipe(path string, mode int, do func(mode int) (int, error)) (fd int
 		err = SetNonblock(fd, false)
 	}
 	return fd, err
-}
-
-// hostFileCalls are the numbers that the runtime's disk.go needs.
-var hostFileCalls = [...]uintptr{SYS_FSTAT, SYS_LSEEK, SYS_FCNTL, SYS_PREAD64, SYS_OPENAT, SYS_CLOSE, unsafe.Offsetof(Stat_t{}.Mode)}
-
-func hostWrites(calls *[len(hostFileCalls)]uintptr, fd, at, size uintptr) Errno
-
-// hostFileCall is called before each system call of [Syscall] and [Syscall6], also of those that other packages make.
-// It makes those that must not block, and those that a disk may fail.
-//
-//go:nosplit
-func hostFileCall(trap, a1, a2, a3, a4, a5 uintptr) (done bool, r1, r2 uintptr, err Errno) {
-	switch trap {
-	case SYS_WRITE:
-		err = hostWrites(&hostFileCalls, a1, ^uintptr(0), a3)
-	case SYS_PWRITE64:
-		err = hostWrites(&hostFileCalls, a1, a4, a3)
-	case SYS_FSYNC, SYS_FDATASYNC, SYS_MSYNC:
-		r1, err = hostSync(trap, a1, a2, a3)
-		return true, r1, 0, err
-	case SYS_FLOCK:
-		if a2&LOCK_NB == 0 {
-			return true, 0, 0, hostLock(a1, a2)
-		}
-	case SYS_MMAP:
-		if a3&PROT_WRITE != 0 && a4&MAP_SHARED != 0 && a4&MAP_ANON == 0 {
-			hostMaps(int(a5))
-		}
-	}
-	if err != 0 {
-		return true, ^uintptr(0), 0, err
-	}
-	return false, 0, 0, 0
-}
-
-func hostLock(fd, how uintptr) Errno {
-	for {
-		if _, _, err := RawSyscall(SYS_FLOCK, fd, how|LOCK_NB, 0); err != EWOULDBLOCK {
-			return err
-		}
-		hostPause(hostRetry)
-	}
-}
-
-func hostSync(trap, a1, a2, a3 uintptr) (r1 uintptr, err Errno) {
-	if hostSyncFails() {
-		return ^uintptr(0), EIO
-	}
-	if r1, _, err = RawSyscall(trap, a1, a2, a3); err == 0 && trap != SYS_MSYNC {
-		hostSynced(int(a1))
-	}
-	return r1, err
-}
-
-// hostSynced reports how much of a file is safe.
-func hostSynced(fd int) {
-	var s Stat_t
-	if Fstat(fd, &s) == nil {
-		hostSafe(s.Ino, uint64(s.Size))
-	}
-}
-
-// hostMaps reports a file that the program writes through its memory. Nobody sees these writes, so a power cut spares
-// them.
-func hostMaps(fd int) {
-	var s Stat_t
-	if Fstat(fd, &s) == nil {
-		hostSafe(s.Ino, 1<<62)
-	}
-}
-
-func hostSafe(inode, size uint64) {
-	synced := [2]uint64{inode, size}
-	hostSend(hostRecordSynced, unsafe.Pointer(&synced), int(unsafe.Sizeof(synced)))
 }

@@ -38,6 +38,7 @@ func (s *store) restore() error {
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
+	text, _, _ = bytes.Cut(text, []byte{0}) // A power cut may leave zeros in the place of unsynced data.
 	whole := text[:bytes.LastIndexByte(text, '\n')+1]
 	for _, line := range strings.Fields(string(whole)) {
 		value, err := strconv.Atoi(line)
@@ -55,7 +56,15 @@ func (s *store) restore() error {
 	if err := s.file.Sync(); err != nil {
 		return err
 	}
-	return os.Rename(path+".new", path)
+	if err := os.Rename(path+".new", path); err != nil {
+		return err
+	}
+	dir, err := os.Open("/")
+	if err != nil {
+		return err
+	}
+	defer dir.Close()
+	return dir.Sync()
 }
 
 // keep writes a value to the file, where there is one.

@@ -1,0 +1,137 @@
+package crashmodel
+
+import (
+	"maps"
+	"math/rand/v2"
+	"slices"
+)
+
+// fate is the pattern in which the unsynced changes of a file, or those of all names, survive. Drawing a pattern first
+// makes the extreme outcomes likely however many changes there are.
+type fate int
+
+const (
+	keepAll fate = iota
+	keepNone
+	keepPrefix
+	keepSome // one change is lost, and each of the others survives independently
+)
+
+func drawFate(rng *rand.Rand) fate {
+	fates := [...]fate{keepAll, keepNone, keepNone, keepPrefix, keepPrefix, keepPrefix, keepSome, keepSome, keepSome}
+	return fates[rng.IntN(len(fates))]
+}
+
+// survivors returns a function that reports whether the i-th of n changes survives.
+func (f fate) survivors(rng *rand.Rand, n int) func(i int) bool {
+	prefix, victim := rng.IntN(n+1), rng.IntN(max(n, 1))
+	return func(i int) bool {
+		return f == keepAll || f == keepPrefix && i < prefix || f == keepSome && i != victim && rng.IntN(2) == 0
+	}
+}
+
+// PowerCut discards a random part of the changes that are not durable, as the disk's model allows, and stores the
+// losses in d.Lost. The rest becomes durable. It draws no random numbers if everything is durable.
+func (d *Disk) PowerCut(rng *rand.Rand) {
+	d.Lost = d.cutNames(rng)
+	for at, f := range d.All() {
+		if !f.Unsynced() {
+			continue
+		}
+		loss := Loss{Path: at, File: f, SizeBefore: f.size}
+		loss.Reverted = f.cut(rng)
+		if loss.SizeAfter = f.size; loss.SizeAfter != loss.SizeBefore || len(loss.Reverted) > 0 {
+			d.Lost = append(d.Lost, loss)
+		}
+	}
+}
+
+func (d *Disk) cutNames(rng *rand.Rand) (lost []Loss) {
+	d.pending = slices.DeleteFunc(d.pending, func(c *change) bool { return c.durable })
+	if len(d.pending) == 0 {
+		return nil
+	}
+	fate := drawFate(rng)
+	if fate == keepSome && d.Model == Ext4 {
+		fate = keepPrefix
+	}
+	survives := fate.survivors(rng, len(d.pending))
+	var undone []*change
+	for i, c := range d.pending {
+		if survives(i) && !slices.ContainsFunc(c.needs, func(earlier *change) bool { return !earlier.durable }) {
+			c.commit()
+			continue
+		}
+		undone, lost = append(undone, c), append(lost, c.loss())
+	}
+	for _, c := range slices.Backward(undone) {
+		for _, e := range c.edits {
+			e.in.set(e.name, e.before)
+		}
+		c.flushes = nil
+	}
+	d.commitAll()
+	return lost
+}
+
+// cut applies a power cut to the contents of a file, and returns the ranges that it has reverted.
+func (f *File) cut(rng *rand.Rand) (reverted []Span) {
+	fate := drawFate(rng)
+	lost, size := maps.Clone(f.abandoned), f.syncedSize
+	if fate == keepNone {
+		lost = merged(lost, f.dirty)
+	} else {
+		f.syncTruncation()
+		size = f.drawSize(rng, fate)
+		lost = merged(lost, f.drawSectors(rng, fate, size))
+	}
+	reverted = f.revert(lost, size)
+	f.dirty, f.abandoned = nil, nil
+	f.Truncate(size)
+	f.syncedSize, f.shortest, f.extensions, f.dirty = size, size, nil, nil
+	return reverted
+}
+
+func merged(a, b map[int64]*sector) map[int64]*sector {
+	if a == nil {
+		return b
+	}
+	maps.Copy(a, b)
+	return a
+}
+
+// drawSize returns a length between the durable one and the current one.
+func (f *File) drawSize(rng *rand.Rand, fate fate) int64 {
+	switch {
+	case fate == keepAll, fate == keepSome && rng.IntN(4) > 0:
+		return f.size
+	case rng.IntN(4) == 0:
+		return f.syncedSize
+	}
+	size := f.syncedSize + rng.Int64N(f.size-f.syncedSize+1)
+	for _, s := range f.extensions {
+		if s.From < size && size < min(s.To, f.size) {
+			return s.From
+		}
+	}
+	return size
+}
+
+// drawSectors returns the durable contents of the dirty sectors that do not survive if the file keeps the given size.
+func (f *File) drawSectors(rng *rand.Rand, fate fate, size int64) map[int64]*sector {
+	indexes := slices.Sorted(maps.Keys(f.dirty))
+	if size > f.syncedSize && (fate != keepSome || f.disk.Model == Ext4) {
+		// The appended data reached the disk before the length did.
+		indexes = slices.DeleteFunc(indexes, Span{f.syncedSize, f.size}.overlaps)
+	}
+	if rng.IntN(2) == 0 { // A disk need not write sectors in ascending order.
+		slices.Reverse(indexes)
+	}
+	lost, survives := make(map[int64]*sector), fate.survivors(rng, len(indexes))
+	for n, i := range indexes {
+		if !survives(n) {
+			lost[i] = f.dirty[i]
+		}
+	}
+	return lost
+}

@@ -1,0 +1,203 @@
+//go:build linux
+
+package native
+
+import (
+	"cmp"
+	"errors"
+	"io"
+	"io/fs"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"syscall"
+
+	"golang.org/x/sys/unix"
+
+	"eddy/internal/crashmodel"
+)
+
+// This file copies between a node's real directory and its mirror in memory, while the program does not run.
+
+func (m *mirror) fail(err error) { m.err = cmp.Or(m.err, err) }
+
+// load replaces the disk in memory with the real files, all of which it regards as durable.
+func (m *mirror) load() {
+	disk := m.drive.Files()
+	for _, name := range disk.Root().Names() {
+		disk.Root().Remove(name)
+	}
+	m.files = make(map[fileID]*crashmodel.File)
+	m.loadDirectory(disk.Root(), m.dir)
+	disk.Sync()
+	m.identify()
+}
+
+func (m *mirror) loadDirectory(dir *crashmodel.File, path string) {
+	entries, _ := os.ReadDir(path) // What cannot be read stays as it is.
+	for _, entry := range entries {
+		info, err := entry.Info()
+		if err != nil || info.Mode().Type()&^(fs.ModeDir|fs.ModeSymlink) != 0 {
+			continue
+		}
+		if linked := m.files[idOf(info)]; linked != nil {
+			dir.Link(entry.Name(), linked)
+			continue
+		}
+		f, at := m.drive.Files().NewFile(info.Mode()), filepath.Join(path, entry.Name())
+		dir.Link(entry.Name(), f)
+		m.files[idOf(info)] = f
+		if target, err := os.Readlink(at); err == nil {
+			f.Write([]byte(target), 0)
+		} else if f.IsDir() {
+			m.loadDirectory(f, at)
+		} else {
+			m.read(f)
+		}
+	}
+}
+
+func idOf(info fs.FileInfo) fileID {
+	s := info.Sys().(*syscall.Stat_t)
+	return fileID{uint64(s.Dev), s.Ino}
+}
+
+// identify finds the real file of each file in memory.
+func (m *mirror) identify() {
+	clear(m.files)
+	bind := func(path string, f *crashmodel.File) {
+		if info, err := os.Lstat(filepath.Join(m.dir, path)); err == nil {
+			m.files[idOf(info)] = f
+		}
+	}
+	bind("", m.drive.Files().Root())
+	for path, f := range m.drive.Files().All() {
+		bind(path, f)
+	}
+}
+
+// open opens the real file of f, whatever its permissions are. It returns nil if the file has no name any more.
+func (m *mirror) open(f *crashmodel.File) *os.File {
+	path, named := f.Path()
+	if !named {
+		return nil
+	}
+	path = filepath.Join(m.dir, path)
+	info, err := os.Lstat(path)
+	if err != nil || !info.Mode().IsRegular() { // The program has changed the name without a report.
+		return nil
+	}
+	if mode := info.Mode(); mode&0o600 != 0o600 && os.Chmod(path, mode|0o600) == nil {
+		defer func() { m.fail(os.Chmod(path, mode)) }()
+	}
+	file, err := os.OpenFile(path, os.O_RDWR, 0)
+	m.fail(err)
+	return file
+}
+
+// readBytes is the size of the reads from a real file.
+const readBytes = 64 << 10
+
+// read updates a file in memory from the real file. It skips the ranges that are holes in both.
+func (m *mirror) read(f *crashmodel.File) {
+	file := m.open(f)
+	if file == nil {
+		return
+	}
+	defer file.Close()
+	size, err := file.Seek(0, io.SeekEnd)
+	if err != nil {
+		m.fail(err)
+		return
+	}
+	f.Truncate(size)
+	spans := slices.Concat(f.Written(), dataSpans(file, size))
+	slices.SortFunc(spans, func(a, b crashmodel.Span) int { return cmp.Compare(a.From, b.From) })
+	buffer, at := make([]byte, min(size, readBytes)), int64(0)
+	for _, s := range spans {
+		for at = max(at, s.From&^(crashmodel.SectorBytes-1)); at < s.To; at += readBytes {
+			n, err := file.ReadAt(buffer, at)
+			if !errors.Is(err, io.EOF) {
+				m.fail(err)
+			}
+			f.Update(buffer[:n], at)
+		}
+	}
+}
+
+// dataSpans returns the ranges of a real file that are not holes.
+func dataSpans(file *os.File, size int64) (all []crashmodel.Span) {
+	for at := int64(0); at < size; {
+		from, err := file.Seek(at, unix.SEEK_DATA)
+		if errors.Is(err, syscall.ENXIO) {
+			break
+		}
+		to, holeErr := file.Seek(from, unix.SEEK_HOLE)
+		if err != nil || holeErr != nil { // The file system does not report holes.
+			from, to = at, size
+		}
+		all, at = append(all, crashmodel.Span{From: from, To: to}), to
+	}
+	return all
+}
+
+// write updates the length of a real file, and its contents in some ranges.
+func (m *mirror) write(f *crashmodel.File, spans []crashmodel.Span) {
+	if file := m.open(f); file != nil {
+		m.fail(errors.Join(f.CopyTo(file, spans), file.Close()))
+	}
+}
+
+// powerCut cuts the power of the disk in memory, and then makes the real files equal to what has survived.
+func (m *mirror) powerCut(rng *rand.Rand) {
+	m.endProcess()
+	disk := m.drive.Files()
+	before := maps.Collect(disk.All())
+	disk.PowerCut(rng)
+	if slices.ContainsFunc(disk.Lost, func(l crashmodel.Loss) bool { return l.Undone != "" }) {
+		m.restoreNames(before)
+	}
+	for _, loss := range disk.Lost {
+		if loss.File != nil {
+			m.write(loss.File, loss.Reverted)
+		}
+	}
+	m.identify()
+}
+
+// restoreNames changes the real tree, which has the files in before, into the tree in memory.
+func (m *mirror) restoreNames(before map[string]*crashmodel.File) {
+	after := maps.Collect(m.drive.Files().All())
+	paths := slices.Sorted(maps.Keys(before))
+	for _, path := range paths {
+		if info, err := os.Lstat(filepath.Join(m.dir, path)); err == nil {
+			before[path].Mode = info.Mode() // Changes of permissions are not reported.
+		}
+	}
+	intact := make(map[string]bool)               // paths that already lead to the right file
+	existing := make(map[*crashmodel.File]string) // a real path for each file that has one
+	for _, path := range paths {
+		switch parent := filepath.Dir(path); {
+		case parent != "." && !intact[parent]: // removed with its directory
+		case after[path] == before[path]:
+			intact[path], existing[after[path]] = true, filepath.Join(m.dir, path)
+		default:
+			m.fail(os.RemoveAll(filepath.Join(m.dir, path)))
+		}
+	}
+	for path, f := range m.drive.Files().All() {
+		if intact[path] {
+			continue
+		}
+		path = filepath.Join(m.dir, path)
+		m.fail(os.RemoveAll(path)) // An ignored file may have taken the name.
+		if other, linked := existing[f]; linked {
+			m.fail(os.Link(other, path))
+		} else {
+			m.fail(f.Save(path))
+			existing[f] = path
+		}
+	}
+}

@@ -1,0 +1,105 @@
+package sim
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"eddy/internal/crashmodel"
+	"eddy/testbench"
+)
+
+// modelled is a [Disk] that follows a crash model. All of Eddy's own disks do.
+type modelled interface{ Files() *crashmodel.Disk }
+
+// filesOf returns the files of a node, or nil if its disk is not modelled.
+func (c *Config) filesOf(node string) *crashmodel.Disk {
+	if c.Disk == nil {
+		return nil
+	}
+	if d, ok := c.Disk(node).(modelled); ok {
+		return d.Files()
+	}
+	return nil
+}
+
+func (n *host) files() *crashmodel.Disk { return n.run.config.filesOf(n.id) }
+
+// Syncs reports whether the node has ever synced a file.
+func (n *host) Syncs() bool { return n.files() != nil && n.files().Syncs() }
+
+// DuringSync calls do once: in the middle of the node's next sync but skip, or after the timeout.
+func (n *host) DuringSync(skip int, timeout time.Duration, do func()) {
+	files, simulator, waiting := n.files(), n.run.simulator, true
+	stop := func() { waiting, files.OnSync = false, nil }
+	files.OnSync = func(takes time.Duration) {
+		if skip--; skip < 0 {
+			stop()
+			simulator.At(simulator.Elapsed()+min(takes/2, timeout), do)
+		}
+	}
+	simulator.At(simulator.Elapsed()+timeout, func() {
+		if waiting {
+			stop()
+			do()
+		}
+	})
+}
+
+// notePowerCut records what the node's files have just lost.
+func (n *host) notePowerCut() {
+	files := n.files()
+	if files == nil || len(files.Lost) == 0 && !files.Used() {
+		return
+	}
+	cut := testbench.PowerCut{Node: n.id, At: n.run.simulator.Elapsed()}
+	for _, loss := range files.Lost {
+		cut.Lost = append(cut.Lost, loss.String())
+	}
+	n.run.powerCuts = append(n.run.powerCuts, cut)
+}
+
+// Names in the directory of a stored run that has failed.
+const (
+	disksDir      = "disks"          // holds a directory for each node
+	powerCutsFile = "power-cuts.txt" // lists all losses
+)
+
+// keepDisks stores the nodes' files as they were at the end of a failed run, and what each power cut has lost.
+func keepDisks(out *testbench.Outcome, config *Config) {
+	if out.ExitStatus() == 0 || out.Interrupted {
+		return
+	}
+	warn := func(err error) {
+		if err != nil {
+			out.Meta.Warnings = append(out.Meta.Warnings, fmt.Sprintf("Not all files of the nodes were stored: %v.", err))
+		}
+	}
+	var lines strings.Builder
+	for _, cut := range out.Run.PowerCuts {
+		for _, loss := range cut.Lost {
+			fmt.Fprintf(&lines, "%.6f s %s %s\n", cut.At.Seconds(), cut.Node, loss)
+		}
+	}
+	if lines.Len() > 0 {
+		warn(os.WriteFile(filepath.Join(out.Meta.Dir, powerCutsFile), []byte(lines.String()), 0o644))
+	}
+	var bytes int64
+	for _, node := range out.Options.Nodes() {
+		files := config.filesOf(node)
+		if files == nil || !files.Used() {
+			continue
+		}
+		for _, f := range files.All() {
+			bytes += f.Allocated()
+		}
+		if limit := out.Options.StoreBytesMax; limit > 0 && bytes > limit {
+			warn(fmt.Errorf("with those of %s, they exceed --store-max", node))
+			return
+		}
+		warn(files.Save(filepath.Join(out.Meta.Dir, disksDir, node)))
+		out.Meta.Disks = filepath.Join(out.Meta.Dir, disksDir)
+	}
+}

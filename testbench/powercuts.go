@@ -1,0 +1,64 @@
+package testbench
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"eddy/internal/crashmodel"
+	"eddy/internal/setting"
+	"eddy/workload/report"
+)
+
+// PowerCut is a kill of a simulated node that has files.
+type PowerCut struct {
+	Node string
+	At   time.Duration
+	Lost []string // a clause for each file that lost data, and for each change of a name that was undone
+}
+
+// Limits on the losses that a report lists. A stored run has all of them in a file.
+const (
+	cutsShown   = 5
+	lossesShown = 3
+)
+
+// describePowerCuts returns a line that counts the power cuts and names the crash model. For a failed run, further
+// lines list the last losses.
+func describePowerCuts(cuts []PowerCut, model string, failed bool) []string {
+	if len(cuts) == 0 {
+		return nil
+	}
+	harmful := slices.DeleteFunc(slices.Clone(cuts), func(c PowerCut) bool { return len(c.Lost) == 0 })
+	lines := []string{fmt.Sprintf("%d, of which %d lost unsynced changes (--crash-model %s)",
+		len(cuts), len(harmful), cmp.Or(model, string(crashmodel.Strict)))}
+	if !failed {
+		return lines
+	}
+	if earlier := len(harmful) - cutsShown; earlier > 0 {
+		lines[0] += fmt.Sprintf("; the last %d:", cutsShown)
+		harmful = harmful[earlier:]
+	}
+	for _, c := range harmful {
+		text := strings.Join(c.Lost[:min(len(c.Lost), lossesShown)], "; ")
+		if more := len(c.Lost) - lossesShown; more > 0 {
+			text += "; " + report.Plural(more, "more loss", "more losses")
+		}
+		lines = append(lines, fmt.Sprintf("%.3f s %s %s", c.At.Seconds(), c.Node, text))
+	}
+	return lines
+}
+
+func (o *Options) crashModelSetting() setting.Setting {
+	return setting.Setting{
+		Name: "crash-model", Field: &o.CrashModel,
+		Help: "`model` of what survives a power cut: strict (default), or the milder ext4 (docs/sim.md)",
+	}
+}
+
+// knowsCrashModel reports whether o.CrashModel is valid.
+func (o *Options) knowsCrashModel() bool {
+	return slices.Contains([]crashmodel.Model{"", crashmodel.Strict, crashmodel.Ext4}, crashmodel.Model(o.CrashModel))
+}
