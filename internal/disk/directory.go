@@ -39,13 +39,18 @@ func open(dir, id string) (*File, error) {
 	if errors.Is(err, os.ErrNotExist) {
 		var created file
 		if created, err = files.create(id + Suffix); err == nil {
-			f, err = &File{dir: files, name: id + Suffix, file: created}, files.sync()
+			f = &File{dir: files, name: id + Suffix, file: created}
 		}
 	}
 	if err != nil {
 		return nil, errors.Join(err, lock.Close())
 	}
 	f.lock = lock
+	// The previous process may have been killed between a rename and the sync of the directory. This one will rely on
+	// the names that it finds, so a power cut must not undo them.
+	if err := files.sync(); err != nil {
+		return nil, errors.Join(err, f.Close())
+	}
 	return f, nil
 }
 

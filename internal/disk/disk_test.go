@@ -398,3 +398,19 @@ func TestFlipChangesOneSyncedBit(t *testing.T) {
 		t.Errorf("bytes that were hit: %v", seen)
 	}
 }
+
+func TestOpenMakesAnInterruptedReplacementDurable(t *testing.T) {
+	for seed := range uint64(20) {
+		s := &Simulated{}
+		d := s.Open()
+		s.Faults = Faults{Step: 4, Err: syscall.EIO} // the sync of the directory
+		if d.Replace([]byte("new")) == nil {
+			t.Fatal("the replacement succeeds")
+		}
+		found := content(t, s.Open())
+		s.Kill(rand.New(rand.NewPCG(seed, 1)))
+		if got := content(t, s.Open()); got != found {
+			t.Fatalf("seed %d: a restarted process found %q, and a power cut changed it to %q", seed, found, got)
+		}
+	}
+}

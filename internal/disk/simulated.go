@@ -51,6 +51,7 @@ func (s *Simulated) Open() *Opened {
 	s.incarnation++
 	s.Faults.SyncFails, s.Faults.Late, s.failed = false, false, false
 	dir := simulatedDirectory{s, s.incarnation}
+	dir.root().Sync() // as the function Open does
 	first := dir.lookup("")
 	return &Opened{&File{dir: dir, file: simulatedFile{dir, "", first}, size: first.Size()}, s}
 }
