@@ -13,8 +13,8 @@ import (
 	"eddy/actor"
 )
 
-// These tests check the guarantees in docs/node.md against random programs, both live (under the race detector) and in
-// the simulator. The actors send messages and requests, set timers, watch, spawn, panic, and stop each other and
+// These tests check the guarantees in docs/actors.md against random programs, both live (under the race detector) and
+// in the simulator. The actors send messages and requests, set timers, watch, spawn, panic, and stop each other and
 // themselves. Every message and request has a number, under which the model records the result of the send and what
 // actually happened to the message.
 

@@ -19,7 +19,7 @@ func TestInvalidConfigErrorNamesTheFlags(t *testing.T) {
 		{Config{Topology: "clusters:x"}, []string{"clusters:k"}},
 		{Config{HubInterval: time.Second}, []string{"hub-interval 1s", "clusters:k"}},
 		{Config{Topology: "clusters:3", HubInterval: -1}, []string{"hub-interval", "above 0"}},
-		{Config{Topology: "star:3"}, []string{"star takes no number"}},
+		{Config{Topology: "star:3"}, []string{"star does not take a number"}},
 		{Config{Dissemination: Origin, Topology: "star"}, []string{"origin", "star", "mesh"}},
 		{Config{Dissemination: Paced, Topology: "tree:2"}, []string{"paced", "tree:2", "star"}},
 		{Config{Dissemination: Paced, Ack: AckEach}, []string{"paced", "each", "cumulative"}},

@@ -26,7 +26,7 @@ func parseTopology(spec string) (topology, error) {
 	switch kind {
 	case "given", "line", "grid", "star", "mesh":
 		if wide {
-			return t, setting.Errorf("{topology} %s: %s takes no number", spec, kind)
+			return t, setting.Errorf("{topology} %s: %s does not take a number", spec, kind)
 		}
 	case "tree", "clusters":
 		n, err := strconv.Atoi(width)

@@ -120,7 +120,7 @@ func (r *coordinator) load(ctx context.Context) error {
 	case err != nil:
 		return setting.Errorf("{resume} %s: the sweep cannot be read: %w", r.id, err)
 	case stored.Build != sweep.Build:
-		return setting.Errorf("{resume} %s: another build of Eddy (%s, this is %s) started it, and its runs may differ: resume it with that build, or start again",
+		return setting.Errorf("{resume} %s: it was started by a different build of Eddy (%s, this is %s), whose runs may differ: resume it with that build, or start again",
 			r.id, stored.Build, sweep.Build)
 	case stored.Jobs != sweep.Jobs || string(stored.Work) != string(sweep.Work):
 		return setting.Errorf("{resume} %s: it was started with different flags: use the same ones, including {seed} and {seeds}: %s", r.id, stored.Work)

@@ -124,7 +124,7 @@ func (r *runner) place(ctx context.Context, m *nats.Msg) (refusal string) {
 	case p.Build != r.Build:
 		return fmt.Sprintf("this worker runs a different build of Eddy (%s, the test bench is %.16s): use the same binary on all machines", r.Build, p.Build)
 	case !tokenForm().MatchString(p.Token) || !tokenForm().MatchString(p.Run) || !nameForm().MatchString(p.Node):
-		return "the placement has no valid run, node and token"
+		return "the placement request has an invalid run, node or token"
 	case r.running == processesMax:
 		return fmt.Sprintf("%d processes are already running here", processesMax)
 	}

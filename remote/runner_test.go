@@ -302,12 +302,12 @@ func TestHostilePlacementsAreRefusedAndCounted(t *testing.T) {
 	good := placement{Build: testBuild, Run: b.run, Node: "n1", Token: strings.Repeat("A", 26), Work: json.RawMessage(`"true"`)}
 	hostile := 0
 	for want, change := range map[string]func(*placement){
-		"a different build of Eddy":          func(p *placement) { p.Build = "fedcba9876543210" },
-		"has no valid run, node and token":   func(p *placement) { p.Run = "../../etc" },
-		"has no valid run, node and token ":  func(p *placement) { p.Node = "../n1" },
-		"has no valid run, node and token  ": func(p *placement) { p.Token = "*" },
-		"cannot unmarshal":                   func(p *placement) { p.Work = json.RawMessage(`{"bin":"/bin/sh"}`) },
-		"the placement is not JSON":          nil,
+		"a different build of Eddy":           func(p *placement) { p.Build = "fedcba9876543210" },
+		"has an invalid run, node or token":   func(p *placement) { p.Run = "../../etc" },
+		"has an invalid run, node or token ":  func(p *placement) { p.Node = "../n1" },
+		"has an invalid run, node or token  ": func(p *placement) { p.Token = "*" },
+		"cannot unmarshal":                    func(p *placement) { p.Work = json.RawMessage(`{"bin":"/bin/sh"}`) },
+		"the placement is not JSON":           nil,
 	} {
 		text := []byte("not JSON")
 		if change != nil {

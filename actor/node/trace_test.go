@@ -34,7 +34,7 @@ type noted struct {
 	Count  int             `json:"count"`
 }
 
-// recordsOf parses records strictly. A field that is not in the table in docs/traces.md fails the test.
+// recordsOf parses records strictly. A field that is not in the table in docs/log-formats.md fails the test.
 func recordsOf(t *testing.T, log []byte) []noted {
 	t.Helper()
 	var all []noted

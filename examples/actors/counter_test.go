@@ -1,4 +1,4 @@
-// Package actors_test has short programs that show the runtime. docs/node.md names them, and go test runs them.
+// Package actors_test has short programs that show the runtime. docs/actors.md names them, and go test runs them.
 package actors_test
 
 import (

@@ -144,7 +144,7 @@ func (f Figure) parseValue(text string) (float64, error) {
 func figureNamed(text string) (Figure, error) {
 	name := strings.ToLower(strings.NewReplacer(" ", "-", "_", "-").Replace(text))
 	for f, a := range about {
-		for _, known := range []string{a.short, a.name, a.column, a.heading} {
+		for _, known := range []string{a.short, a.name, Figure(f).label(), a.column, a.heading} {
 			if name == strings.ToLower(strings.NewReplacer(" ", "-", "_", "-").Replace(known)) {
 				return Figure(f), nil
 			}

@@ -211,12 +211,13 @@ func TestATableFitsATerminal(t *testing.T) {
 
 func TestGoalsAreReadAsPeopleWriteThem(t *testing.T) {
 	for text, want := range map[string]string{
-		"messages-per-op, median < 300ms, lost = 0": "messages-per-op, median < 300ms",
-		"Messages per op,median_ms<0.3s":            "messages-per-op, median < 300ms",
-		"median < 300, messages_per_op":             "messages-per-op, median < 300ms",
-		"median <= 300ms":                           "median, median <= 300ms",
-		"ops-per-second, peak memory < 64 MiB":      "ops-per-second, peak-memory < 64MiB",
-		"ops a second, p99 request ≤ 1.5 s":         "ops-per-second, request-p99 <= 1500ms",
+		"messages-per-op, median < 300ms, lost = 0":   "messages-per-op, median < 300ms",
+		"Messages per op,median_ms<0.3s":              "messages-per-op, median < 300ms",
+		"median < 300, messages_per_op":               "messages-per-op, median < 300ms",
+		"median <= 300ms":                             "median, median <= 300ms",
+		"ops-per-second, peak memory < 64 MiB":        "ops-per-second, peak-memory < 64MiB",
+		"ops a second, p99 request ≤ 1.5 s":           "ops-per-second, request-p99 <= 1500ms",
+		"ops per second, p99 request latency ≤ 1.5 s": "ops-per-second, request-p99 <= 1500ms",
 	} {
 		g, err := ParseGoal(text)
 		if err != nil || g.String() != want {
