@@ -32,7 +32,7 @@ func (s *sender) Receive(c ctx, m any) {
 	to[0].Send(sortIt{s.log}) // want `sender.log, which the sender keeps, and the receiver modifies it`
 	seen := map[int]bool{}
 	for _, each := range to {
-		each.Send(adopt{seen}) // want `memory that another actor has too, and the receiver modifies it`
+		each.Send(adopt{seen}) // want `memory that is shared with another actor, and the receiver modifies it`
 	}
 }
 
@@ -45,7 +45,7 @@ func (s *sender) correct(c ctx, to []ref) {
 }
 
 func spawnReceiver(sys *actor.System, name string, seen map[int]bool) {
-	actor.Spawn(sys, name, func(ctx) actor.Actor[any] { return &receiver{seen} }) // want `field seen of the new actor .* another actor has too`
+	actor.Spawn(sys, name, func(ctx) actor.Actor[any] { return &receiver{seen} }) // want `field seen of the new actor .* shared with another actor`
 }
 
 func siblings(sys *actor.System) {
