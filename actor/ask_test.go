@@ -35,10 +35,10 @@ func askIn(s actor.Scope, d time.Duration, what string, to ...actor.Ref[ask]) *o
 	return o
 }
 
-// sphinx keeps each Reply, and replies twice when it receives "answer".
-type sphinx struct{ kept []actor.Reply[string] }
+// lateReplier keeps each Reply, and replies twice when it receives "answer".
+type lateReplier struct{ kept []actor.Reply[string] }
 
-func (s *sphinx) Receive(_ *actor.Context[ask], m ask) {
+func (s *lateReplier) Receive(_ *actor.Context[ask], m ask) {
 	if m.what != "answer" {
 		s.kept = append(s.kept, m.reply)
 		return
@@ -62,7 +62,7 @@ func late(sys *actor.System, path string) uint64 {
 func TestDuplicateReplyIsCountedAsLate(t *testing.T) {
 	w := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", w)
-	target := actor.Spawn(sys, "sphinx", func(*actor.Context[ask]) actor.Actor[ask] { return &sphinx{} })
+	target := actor.Spawn(sys, "sphinx", func(*actor.Context[ask]) actor.Actor[ask] { return &lateReplier{} })
 	o := askIn(sys, time.Minute, "early", target)
 	w.Run(time.Second)
 	say(t, target, "answer")
@@ -78,7 +78,7 @@ func TestDuplicateReplyIsCountedAsLate(t *testing.T) {
 func TestReplyAfterTimeoutIsCountedAsLate(t *testing.T) {
 	w := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", w)
-	target := actor.Spawn(sys, "sphinx", func(*actor.Context[ask]) actor.Actor[ask] { return &sphinx{} })
+	target := actor.Spawn(sys, "sphinx", func(*actor.Context[ask]) actor.Actor[ask] { return &lateReplier{} })
 	o := askIn(sys, time.Second, "q", target, target)
 	w.Run(999 * time.Millisecond)
 	if len(o.told) != 0 {
@@ -104,7 +104,7 @@ func TestReplyIsDeliveredToFullMailbox(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
-		target := actor.Spawn(sys, "target", func(*actor.Context[ask]) actor.Actor[ask] { return &parrot{} }, actor.Capacity(256))
+		target := actor.Spawn(sys, "target", func(*actor.Context[ask]) actor.Actor[ask] { return &echoActor{} }, actor.Capacity(256))
 		done := make(chan int, 1)
 		actor.Spawn(sys, "asker", func(c *actor.Context[actor.Answer[string]]) actor.Actor[actor.Answer[string]] {
 			for range 100 { // a hundred replies for a mailbox with capacity 1
@@ -130,7 +130,7 @@ func TestRequestCanBeForwarded(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
-		back := spawnParrot(sys, "back")
+		back := spawnEchoActor(sys, "back")
 		front := actor.Spawn(sys, "front", func(*actor.Context[ask]) actor.Actor[ask] {
 			return actor.Func[ask](func(_ *actor.Context[ask], m ask) { back.Send(m) })
 		})
@@ -174,7 +174,7 @@ func TestAskSelf(t *testing.T) {
 func TestRestartDiscardsPendingReplies(t *testing.T) {
 	w := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", w)
-	target := actor.Spawn(sys, "sphinx", func(*actor.Context[ask]) actor.Actor[ask] { return &sphinx{} })
+	target := actor.Spawn(sys, "sphinx", func(*actor.Context[ask]) actor.Actor[ask] { return &lateReplier{} })
 	heard := 0
 	ref := actor.Spawn(sys, "asker", func(c *actor.Context[string]) actor.Actor[string] {
 		if c.Restarts() == 0 {
@@ -200,7 +200,7 @@ func TestRestartDiscardsPendingReplies(t *testing.T) {
 func TestDroppedRequestFailsWithErrFull(t *testing.T) {
 	w := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", w)
-	target := actor.Spawn(sys, "busy", func(*actor.Context[ask]) actor.Actor[ask] { return &parrot{} },
+	target := actor.Spawn(sys, "busy", func(*actor.Context[ask]) actor.Actor[ask] { return &echoActor{} },
 		actor.Capacity(1), actor.WhenFull(actor.DropOldest))
 	o := askIn(sys, time.Minute, "q", target, target, target)
 	w.Run(time.Second)

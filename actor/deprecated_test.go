@@ -45,7 +45,7 @@ func TestTraceParsesFactsFromStrings(t *testing.T) {
 		"has no leader":     {Text: "has no leader"},
 		"sum 42":            {Text: "sum 42"},
 	} {
-		book := newNotebook()
+		book := newTraceLog()
 		world := actor.NewWorld(1)
 		sys := actor.NewSystem("n1", world, actor.WithTracing(actor.NewTracing(world, book, 1)))
 		to := actor.Spawn(sys, "set", func(*actor.Context[int]) actor.Actor[int] {
@@ -62,7 +62,7 @@ func TestTraceParsesFactsFromStrings(t *testing.T) {
 
 // In the first release, the zero Source meant a message that is not traced.
 func TestSendFromTakesASourceByValue(t *testing.T) {
-	book := newNotebook()
+	book := newTraceLog()
 	simulator := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", simulator, actor.WithTracing(actor.NewTracing(book, 1)))
 	to := actor.Spawn(sys, "set", func(*actor.Context[int]) actor.Actor[int] {

@@ -11,10 +11,10 @@ import (
 
 const ms = time.Millisecond
 
-// diary records the messages that actors have handled, each with its virtual time.
-type diary struct{ entries []string }
+// messageLog records the messages that actors have handled, each with its virtual time.
+type messageLog struct{ entries []string }
 
-func (d *diary) on(exec actor.Executor, name string, timers ...time.Duration) actor.Ref[string] {
+func (d *messageLog) on(exec actor.Executor, name string, timers ...time.Duration) actor.Ref[string] {
 	return actor.Spawn(actor.NewSystem(name, exec), "diary", func(c *actor.Context[string]) actor.Actor[string] {
 		for _, after := range timers {
 			c.After(after, fmt.Sprint("timer ", after))
@@ -25,7 +25,7 @@ func (d *diary) on(exec actor.Executor, name string, timers ...time.Duration) ac
 	})
 }
 
-func (d *diary) expect(t *testing.T, want ...string) {
+func (d *messageLog) expect(t *testing.T, want ...string) {
 	t.Helper()
 	if !slices.Equal(d.entries, want) {
 		t.Errorf("handled %q, want %q", d.entries, want)
@@ -33,7 +33,7 @@ func (d *diary) expect(t *testing.T, want ...string) {
 }
 
 func TestPausedHostHandlesNothingUntilResumed(t *testing.T) {
-	w, d := actor.NewSimulator(1), &diary{}
+	w, d := actor.NewSimulator(1), &messageLog{}
 	m := w.NewHost()
 	paused, beside := d.on(m, "paused", 20*ms, 90*ms), d.on(w, "beside", 20*ms)
 	w.Run(10 * ms)
@@ -89,7 +89,7 @@ func TestSetClockShiftsOnlyTheHostsWallClock(t *testing.T) {
 // A pause changes the timing of a run, but the run is still deterministic.
 func TestPausesAreDeterministic(t *testing.T) {
 	run := func(seed uint64) []string {
-		w, d := actor.NewSimulator(seed), &diary{}
+		w, d := actor.NewSimulator(seed), &messageLog{}
 		for i := range 4 {
 			m := w.NewHost()
 			ref := d.on(m, fmt.Sprint("n", i), 7*ms, 31*ms)

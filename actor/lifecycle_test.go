@@ -49,14 +49,14 @@ func sayErr(to actor.Ref[ask], what string) error {
 	return err
 }
 
-// parrot records the messages that it receives and replies to them. Some messages are commands.
-type parrot struct {
+// echoActor records the messages that it receives and replies to them. Some messages are commands.
+type echoActor struct {
 	heard   []string
 	stopped chan<- string
 	onStop  func()
 }
 
-func (p *parrot) Receive(c *actor.Context[ask], m ask) {
+func (p *echoActor) Receive(c *actor.Context[ask], m ask) {
 	switch m.what {
 	case "panic":
 		panic("told to")
@@ -75,7 +75,7 @@ func (p *parrot) Receive(c *actor.Context[ask], m ask) {
 	m.reply.Send("heard " + m.what)
 }
 
-func (p *parrot) Stopped() {
+func (p *echoActor) Stopped() {
 	if p.onStop != nil {
 		p.onStop()
 	}
@@ -84,8 +84,8 @@ func (p *parrot) Stopped() {
 	}
 }
 
-func spawnParrot(s actor.Scope, name string, opts ...actor.Option) actor.Ref[ask] {
-	return actor.Spawn(s, name, func(*actor.Context[ask]) actor.Actor[ask] { return &parrot{} }, opts...)
+func spawnEchoActor(s actor.Scope, name string, opts ...actor.Option) actor.Ref[ask] {
+	return actor.Spawn(s, name, func(*actor.Context[ask]) actor.Actor[ask] { return &echoActor{} }, opts...)
 }
 
 func stop(t *testing.T, sys *actor.System) {
@@ -105,7 +105,7 @@ func TestMessagesSentBeforeTheStartAreHandled(t *testing.T) {
 		}
 		ref := actor.Spawn(sys, "late", func(*actor.Context[ask]) actor.Actor[ask] {
 			<-release
-			return &parrot{}
+			return &echoActor{}
 		})
 		for i := range 10 {
 			if d := ref.Send(ask{what: fmt.Sprint(i)}); d != actor.Accepted {
@@ -184,7 +184,7 @@ func TestStopHandlesQueuedMessagesAndRejectsLaterOnes(t *testing.T) {
 		}
 		ref := actor.Spawn(sys, "p", func(*actor.Context[ask]) actor.Actor[ask] {
 			<-gate
-			return &parrot{stopped: ended}
+			return &echoActor{stopped: ended}
 		})
 		ref.Send(ask{what: "a"})
 		ref.Send(ask{what: "b"})
@@ -211,11 +211,11 @@ func TestAskToTerminatedActorFailsImmediately(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
-		dead := spawnParrot(sys, "dead")
+		dead := spawnEchoActor(sys, "dead")
 		dead.Stop()
-		say(t, spawnParrot(sys, "other"), "hello")
+		say(t, spawnEchoActor(sys, "other"), "hello")
 		for dead.Send(ask{what: "?"}) != actor.Stopped {
-			say(t, spawnParrot(sys, fmt.Sprint("again", time.Now().UnixNano())), "wait")
+			say(t, spawnEchoActor(sys, fmt.Sprint("again", time.Now().UnixNano())), "wait")
 		}
 		got := make(chan error, 2)
 		actor.Spawn(sys, "asker", func(c *actor.Context[error]) actor.Actor[error] {
@@ -225,7 +225,7 @@ func TestAskToTerminatedActorFailsImmediately(t *testing.T) {
 			}
 			return actor.Func[error](func(_ *actor.Context[error], err error) { got <- err })
 		})
-		say(t, spawnParrot(sys, "time-passes"), "x")
+		say(t, spawnEchoActor(sys, "time-passes"), "x")
 		for range 2 {
 			settle(on)
 			if err := <-got; !errors.Is(err, actor.ErrStopped) {
@@ -239,7 +239,7 @@ func TestPanicRestartsFromTheConstructorAndKeepsTheMailbox(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
-		ref := spawnParrot(sys, "p")
+		ref := spawnEchoActor(sys, "p")
 		say(t, ref, "one")
 		var panicked *actor.PanicError
 		if err := sayErr(ref, "panic"); !errors.As(err, &panicked) || panicked.Path != "p" || panicked.Value != "told to" {
@@ -260,10 +260,10 @@ func TestExhaustedBudgetRestartsOnlyTheParent(t *testing.T) {
 		defer stop(t, sys)
 		children := make(chan actor.Ref[ask], 10)
 		branch := actor.Spawn(sys, "branch", func(c *actor.Context[ask]) actor.Actor[ask] {
-			children <- spawnParrot(c, "leaf", actor.Restarts(2, time.Minute))
-			return &parrot{}
+			children <- spawnEchoActor(c, "leaf", actor.Restarts(2, time.Minute))
+			return &echoActor{}
 		})
-		other := spawnParrot(sys, "other")
+		other := spawnEchoActor(sys, "other")
 		say(t, branch, "before")
 		leaf := <-children
 		for range 3 {
@@ -292,7 +292,7 @@ func TestExhaustedBudgetRestartsOnlyTheParent(t *testing.T) {
 func TestExhaustedTopLevelBudgetTerminatesSystem(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
-		ref := spawnParrot(sys, "top", actor.Restarts(1, time.Minute))
+		ref := spawnEchoActor(sys, "top", actor.Restarts(1, time.Minute))
 		_ = sayErr(ref, "panic")
 		_ = sayErr(ref, "panic")
 		err := sys.Stop(testTimeout)
@@ -308,7 +308,7 @@ func TestStopReturnsEarlierFailure(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		for range 100 {
 			sys := actor.NewSystem("n1", on)
-			ref := spawnParrot(sys, "top", actor.Restarts(1, time.Minute))
+			ref := spawnEchoActor(sys, "top", actor.Restarts(1, time.Minute))
 			ref.Send(ask{what: "panic"})
 			ref.Send(ask{what: "panic"})
 			err := sys.Stop(testTimeout)
@@ -323,7 +323,7 @@ func TestBudgetIsCountedWithinItsWindow(t *testing.T) {
 	w := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", w)
 	defer stop(t, sys)
-	ref := spawnParrot(sys, "p", actor.Restarts(1, 10*time.Second))
+	ref := spawnEchoActor(sys, "p", actor.Restarts(1, 10*time.Second))
 	for range 5 {
 		_ = sayErr(ref, "panic")
 		w.Run(11 * time.Second)
@@ -339,8 +339,8 @@ func TestStopIsDeliveredOnce(t *testing.T) {
 		ended := make(chan string, 10)
 		child := make(chan actor.Ref[ask], 1)
 		parent := actor.Spawn(sys, "parent", func(c *actor.Context[ask]) actor.Actor[ask] {
-			child <- actor.Spawn(c, "child", func(*actor.Context[ask]) actor.Actor[ask] { return &parrot{stopped: ended} })
-			return &parrot{}
+			child <- actor.Spawn(c, "child", func(*actor.Context[ask]) actor.Actor[ask] { return &echoActor{stopped: ended} })
+			return &echoActor{}
 		})
 		say(t, parent, "hello")
 		ref := <-child
@@ -366,7 +366,7 @@ func TestPanicInStoppedStillTerminatesActor(t *testing.T) {
 		sys := actor.NewSystem("n1", on)
 		watched := make(chan actor.Ended, 1)
 		ref := actor.Spawn(sys, "p", func(*actor.Context[ask]) actor.Actor[ask] {
-			return &parrot{onStop: func() { panic("last words") }}
+			return &echoActor{onStop: func() { panic("last words") }}
 		})
 		watching := make(chan struct{})
 		actor.Spawn(sys, "watcher", func(c *actor.Context[actor.Ended]) actor.Actor[actor.Ended] {
@@ -392,7 +392,7 @@ func TestWatchOfTerminatedActorNotifiesImmediately(t *testing.T) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
 		ended := make(chan actor.Ended, 3)
-		first := spawnParrot(sys, "first")
+		first := spawnEchoActor(sys, "first")
 		spawn := func(name string) {
 			actor.Spawn(sys, name, func(c *actor.Context[actor.Ended]) actor.Actor[actor.Ended] {
 				actor.Watch(c, first, func(e actor.Ended) actor.Ended { return e })
@@ -421,12 +421,12 @@ func TestStopTimesOutAndNamesHungChild(t *testing.T) {
 	defer close(release)
 	hanging := make(chan struct{})
 	parent := actor.Spawn(sys, "parent", func(c *actor.Context[ask]) actor.Actor[ask] {
-		actor.Spawn(c, "fine", func(*actor.Context[ask]) actor.Actor[ask] { return &parrot{} })
+		actor.Spawn(c, "fine", func(*actor.Context[ask]) actor.Actor[ask] { return &echoActor{} })
 		hung := actor.Spawn(c, "hung", func(*actor.Context[int]) actor.Actor[int] {
 			return actor.Func[int](func(*actor.Context[int], int) { close(hanging); <-release })
 		})
 		hung.Send(1)
-		return &parrot{}
+		return &echoActor{}
 	})
 	say(t, parent, "hello")
 	<-hanging
@@ -445,7 +445,7 @@ func TestFailedConstructorCountsAgainstTheBudget(t *testing.T) {
 			tries++
 			panic("no luck")
 		}, actor.Restarts(3, time.Minute), actor.EndsAlone())
-		other := spawnParrot(sys, "other")
+		other := spawnEchoActor(sys, "other")
 		say(t, other, "hello")
 		stop(t, sys)
 		if tries != 4 {
@@ -459,8 +459,8 @@ func TestMessagesSentDuringRestartAreKept(t *testing.T) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
 		ref := actor.Spawn(sys, "p", func(c *actor.Context[ask]) actor.Actor[ask] {
-			spawnParrot(c, "child") // The restart waits for this child to terminate.
-			return &parrot{}
+			spawnEchoActor(c, "child") // The restart waits for this child to terminate.
+			return &echoActor{}
 		})
 		ref.Send(ask{what: "panic"})
 		for i := range 20 {

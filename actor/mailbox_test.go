@@ -152,8 +152,8 @@ func TestStatsCountMessagesAndRestarts(t *testing.T) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
 		parent := actor.Spawn(sys, "parent", func(c *actor.Context[ask]) actor.Actor[ask] {
-			spawnParrot(c, "link/n7")
-			return &parrot{}
+			spawnEchoActor(c, "link/n7")
+			return &echoActor{}
 		})
 		for range 3 {
 			say(t, parent, "hello")
@@ -175,7 +175,7 @@ func TestStatsCountMessagesAndRestarts(t *testing.T) {
 
 func TestSpawnPanicsOnDuplicateOrInvalidName(t *testing.T) {
 	sys := actor.NewSystem("n1", actor.NewSimulator(1))
-	spawnParrot(sys, "p")
+	spawnEchoActor(sys, "p")
 	for _, name := range []string{"p", "", "/p", "p/"} {
 		func() {
 			defer func() {
@@ -183,7 +183,7 @@ func TestSpawnPanicsOnDuplicateOrInvalidName(t *testing.T) {
 					t.Errorf("a second actor, or one without a name, was spawned as %q", name)
 				}
 			}()
-			spawnParrot(sys, name)
+			spawnEchoActor(sys, name)
 		}()
 	}
 }
@@ -192,7 +192,7 @@ func TestSpawnInTerminatedSystemReturnsStoppedRef(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		stop(t, sys)
-		if d := spawnParrot(sys, "late").Send(ask{what: "hello"}); d != actor.Stopped {
+		if d := spawnEchoActor(sys, "late").Send(ask{what: "hello"}); d != actor.Stopped {
 			t.Errorf("a message to it is %v", d)
 		}
 	})

@@ -265,9 +265,9 @@ func (m *model) answered(d action) {
 	}
 }
 
-// judge checks that what happened to each message agrees with the result of its send. It runs after the system has
+// check checks that what happened to each message agrees with the result of its send. It runs after the system has
 // stopped, when nothing changes any more.
-func (m *model) judge() (told, handled int) {
+func (m *model) check() (told, handled int) {
 	for number := int64(1); number < min(m.next.Load()+1, int64(len(m.fates))); number++ {
 		f := &m.fates[number]
 		h, r, delivery := f.handled.Load(), f.refused.Load(), f.delivery.Load()
@@ -358,7 +358,7 @@ func TestGuaranteesHoldForRandomProgramsLive(t *testing.T) {
 				t.Errorf("program %d: stop: %v", program, err)
 			}
 		}
-		_, h := m.judge()
+		_, h := m.check()
 		handled += h
 		if t.Failed() {
 			t.Fatalf("in program %d", program)
@@ -403,7 +403,7 @@ func TestGuaranteesHoldForRandomProgramsSimulated(t *testing.T) {
 			t.Errorf("program %d: stop: %v", program, err)
 		}
 		w.Run(time.Second) // Let the senders finish.
-		_, h := m.judge()
+		_, h := m.check()
 		handled += h
 		if t.Failed() {
 			t.Fatalf("in program %d", program)

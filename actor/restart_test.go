@@ -30,7 +30,7 @@ func TestBackoffGrowsWithEachFailure(t *testing.T) {
 func TestStopInterruptsBackoff(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
-		ref := spawnParrot(sys, "parrot", actor.Backoff(time.Hour, time.Hour))
+		ref := spawnEchoActor(sys, "parrot", actor.Backoff(time.Hour, time.Hour))
 		_ = sayErr(ref, "panic")
 		stop(t, sys)
 	})
@@ -39,8 +39,8 @@ func TestStopInterruptsBackoff(t *testing.T) {
 func TestOneForAllRestartsOnlyParticipatingSiblings(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on, actor.WithObserver(nil))
-		connection, reader := spawnParrot(sys, "connection", actor.OneForAll()), spawnParrot(sys, "reader", actor.OneForAll())
-		log := spawnParrot(sys, "log")
+		connection, reader := spawnEchoActor(sys, "connection", actor.OneForAll()), spawnEchoActor(sys, "reader", actor.OneForAll())
+		log := spawnEchoActor(sys, "log")
 		for _, ref := range []actor.Ref[ask]{connection, reader, log} {
 			say(t, ref, "before")
 		}

@@ -19,28 +19,28 @@ type shipment struct {
 	nested *struct{ n int }
 }
 
-// party is an actor that runs a script and keeps what the script stores in held.
-type party struct {
+// scriptedActor is an actor that runs a script and keeps what the script stores in held.
+type scriptedActor struct {
 	held   shipment
 	step   int
-	script func(p *party, c *actor.Context[shipment], m shipment)
+	script func(p *scriptedActor, c *actor.Context[shipment], m shipment)
 }
 
-func (p *party) Receive(c *actor.Context[shipment], m shipment) {
+func (p *scriptedActor) Receive(c *actor.Context[shipment], m shipment) {
 	p.script(p, c, m)
 	p.step++
 }
 
 // exchange runs a sender for three steps, a second apart, and returns the violations.
-func exchange(t *testing.T, sender func(p *party, send func(shipment)), receiver func(p *party, m shipment)) []actor.Violation {
+func exchange(t *testing.T, sender func(p *scriptedActor, send func(shipment)), receiver func(p *scriptedActor, m shipment)) []actor.Violation {
 	simulator := actor.NewSimulator(1)
 	simulator.CheckRules()
 	sys := actor.NewSystem("n1", simulator)
-	spawn := func(name string, script func(*party, *actor.Context[shipment], shipment)) actor.Ref[shipment] {
-		return actor.Spawn(sys, name, func(*actor.Context[shipment]) actor.Actor[shipment] { return &party{script: script} })
+	spawn := func(name string, script func(*scriptedActor, *actor.Context[shipment], shipment)) actor.Ref[shipment] {
+		return actor.Spawn(sys, name, func(*actor.Context[shipment]) actor.Actor[shipment] { return &scriptedActor{script: script} })
 	}
-	to := spawn("receiver", func(p *party, _ *actor.Context[shipment], m shipment) { receiver(p, m) })
-	from := spawn("sender", func(p *party, c *actor.Context[shipment], _ shipment) {
+	to := spawn("receiver", func(p *scriptedActor, _ *actor.Context[shipment], m shipment) { receiver(p, m) })
+	from := spawn("sender", func(p *scriptedActor, c *actor.Context[shipment], _ shipment) {
 		sender(p, func(m shipment) { to.SendBy(c, m) })
 	})
 	err := simulator.Guard(func() {
@@ -55,15 +55,15 @@ func exchange(t *testing.T, sender func(p *party, send func(shipment)), receiver
 	return simulator.Violations()
 }
 
-func keepShipment(p *party, m shipment) { p.held = m }
+func keepShipment(p *scriptedActor, m shipment) { p.held = m }
 
 func TestSharedMemoryIsReported(t *testing.T) {
 	for name, c := range map[string]struct {
-		sender   func(*party, func(shipment))
-		receiver func(*party, shipment)
+		sender   func(*scriptedActor, func(shipment))
+		receiver func(*scriptedActor, shipment)
 		want     string
 	}{
-		"the sender modifies a map later": {func(p *party, send func(shipment)) {
+		"the sender modifies a map later": {func(p *scriptedActor, send func(shipment)) {
 			if p.step == 0 {
 				p.held.counts = map[string]int{"a": 0}
 				send(p.held)
@@ -71,19 +71,19 @@ func TestSharedMemoryIsReported(t *testing.T) {
 			}
 			p.held.counts["a"]++
 		}, keepShipment, "map actor_test.shipment.counts to receiver at @. Then sender modified the map while receiver still held it"},
-		"a buffer is reused": {func(_ *party, send func(shipment)) {
+		"a buffer is reused": {func(_ *scriptedActor, send func(shipment)) {
 			buffer := []int{1}
 			send(shipment{list: buffer})
 			buffer[0] = 2
-		}, func(*party, shipment) {}, "slice actor_test.shipment.list to receiver at @. Then sender modified the slice while the message was still in"},
-		"the receiver modifies a pointer's target": {func(p *party, send func(shipment)) {
+		}, func(*scriptedActor, shipment) {}, "slice actor_test.shipment.list to receiver at @. Then sender modified the slice while the message was still in"},
+		"the receiver modifies a pointer's target": {func(p *scriptedActor, send func(shipment)) {
 			p.held.nested = &struct{ n int }{}
 			send(p.held)
-		}, func(_ *party, m shipment) { m.nested.n++ }, "pointer actor_test.shipment.nested to receiver at @. Then receiver modified"},
-		"the receiver appends to a prefix": {func(p *party, send func(shipment)) {
+		}, func(_ *scriptedActor, m shipment) { m.nested.n++ }, "pointer actor_test.shipment.nested to receiver at @. Then receiver modified"},
+		"the receiver appends to a prefix": {func(p *scriptedActor, send func(shipment)) {
 			p.held.list = []int{1, 2, 3}
 			send(shipment{list: p.held.list[:1]})
-		}, func(_ *party, m shipment) { _ = append(m.list, 9) }, "at @. Then receiver overwrote an element beyond the length"},
+		}, func(_ *scriptedActor, m shipment) { _ = append(m.list, 9) }, "at @. Then receiver overwrote an element beyond the length"},
 	} {
 		found := exchange(t, c.sender, c.receiver)
 		if len(found) != 1 || !strings.Contains(found[0].Position, "rules_test.go:") ||
@@ -96,17 +96,17 @@ func TestSharedMemoryIsReported(t *testing.T) {
 func TestCorrectSharingIsNotReported(t *testing.T) {
 	settings := map[string]int{"size": 3}
 	for name, c := range map[string]struct {
-		sender   func(*party, func(shipment))
-		receiver func(*party, shipment)
+		sender   func(*scriptedActor, func(shipment))
+		receiver func(*scriptedActor, shipment)
 	}{
-		"handing over": {func(_ *party, send func(shipment)) { send(shipment{counts: map[string]int{}}) },
-			func(p *party, m shipment) { m.counts["a"]++; p.held = m }},
-		"an append-only log": {func(p *party, send func(shipment)) {
+		"handing over": {func(_ *scriptedActor, send func(shipment)) { send(shipment{counts: map[string]int{}}) },
+			func(p *scriptedActor, m shipment) { m.counts["a"]++; p.held = m }},
+		"an append-only log": {func(p *scriptedActor, send func(shipment)) {
 			p.held.list = append(slices.Grow(p.held.list, 8), p.step+1)
 			send(p.held)
 		}, keepShipment},
-		"settings": {func(p *party, send func(shipment)) { p.held.counts = settings; send(p.held) }, keepShipment},
-		"a copy": {func(p *party, send func(shipment)) {
+		"settings": {func(p *scriptedActor, send func(shipment)) { p.held.counts = settings; send(p.held) }, keepShipment},
+		"a copy": {func(p *scriptedActor, send func(shipment)) {
 			p.held.counts = map[string]int{}
 			send(shipment{counts: maps.Clone(p.held.counts)})
 			p.held.counts["a"]++

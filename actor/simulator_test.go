@@ -35,13 +35,13 @@ func (n *network) send(k token) {
 }
 
 // startNode starts a node whose behaviour is sensitive to interleaving. A router hands tokens to workers, the workers
-// race to send them to a logger, the logger sends requests to a clerk, and a ticker adds further tokens.
+// race to send them to a logger, the logger sends requests to a jobRunner, and a ticker adds further tokens.
 func startNode(n *network, name string, hops int) *actor.System {
 	sys := actor.NewSystem(name, n.simulator)
 	out := actor.Spawn(sys, "out", func(*actor.Context[token]) actor.Actor[token] {
 		return actor.Func[token](func(_ *actor.Context[token], k token) { n.send(k) })
 	}, actor.WhenFull(actor.Wait), actor.Capacity(2))
-	clerk := actor.Spawn(sys, "clerk", func(*actor.Context[ask]) actor.Actor[ask] { return &parrot{} }, actor.Capacity(3))
+	jobRunner := actor.Spawn(sys, "clerk", func(*actor.Context[ask]) actor.Actor[ask] { return &echoActor{} }, actor.Capacity(3))
 	type stamped struct {
 		k token
 		a string
@@ -51,7 +51,7 @@ func startNode(n *network, name string, hops int) *actor.System {
 		return actor.Func[stamped](func(c *actor.Context[stamped], m stamped) {
 			seen++
 			if m.a == "" {
-				actor.Ask(c, clerk, 20*time.Millisecond, func(r actor.Reply[string]) ask { return ask{m.k.trail, r} },
+				actor.Ask(c, jobRunner, 20*time.Millisecond, func(r actor.Reply[string]) ask { return ask{m.k.trail, r} },
 					func(a actor.Answer[string]) stamped { return stamped{m.k, fmt.Sprint("a", a.Err)} })
 				return
 			}

@@ -12,20 +12,20 @@ import (
 	"eddy/actor"
 )
 
-// notebook is a tracer that keeps all records. They pass through a channel, because in a live system they come from
+// traceLog is a tracer that keeps all records. They pass through a channel, because in a live system they come from
 // many goroutines.
-type notebook struct {
+type traceLog struct {
 	records chan actor.Record
 }
 
 type page struct {
-	book   *notebook
+	book   *traceLog
 	unsent []actor.Record
 }
 
-func newNotebook() *notebook { return &notebook{records: make(chan actor.Record, 1<<16)} }
+func newTraceLog() *traceLog { return &traceLog{records: make(chan actor.Record, 1<<16)} }
 
-func (b *notebook) Trail(string) actor.Trail { return &page{book: b} }
+func (b *traceLog) Trail(string) actor.Trail { return &page{book: b} }
 
 func (p *page) Record(r *actor.Record) { p.unsent = append(p.unsent, *r) }
 
@@ -37,7 +37,7 @@ func (p *page) Flush() {
 }
 
 // all removes and returns the records so far.
-func (b *notebook) all() []actor.Record {
+func (b *traceLog) all() []actor.Record {
 	var all []actor.Record
 	for len(b.records) > 0 {
 		all = append(all, <-b.records)
@@ -54,7 +54,7 @@ func of(all []actor.Record, kind actor.RecordKind, path string) []actor.Record {
 // records.
 func traced(t *testing.T, live bool, every int) (*actor.System, func() []actor.Record) {
 	t.Helper()
-	book := newNotebook()
+	book := newTraceLog()
 	var on actor.Executor
 	rest := func() { time.Sleep(time.Millisecond) }
 	if live {
@@ -99,15 +99,15 @@ func await(t *testing.T, sys *actor.System, live bool, messages uint64) {
 	}
 }
 
-type letter struct{ hops int }
+type hopMessage struct{ hops int }
 
-// chain spawns actors a, b and c that pass a letter on.
-func chain(sys *actor.System) actor.Ref[letter] {
-	var next actor.Ref[letter]
+// chain spawns actors a, b and c that pass a hopMessage on.
+func chain(sys *actor.System) actor.Ref[hopMessage] {
+	var next actor.Ref[hopMessage]
 	for _, name := range []string{"c", "b", "a"} {
 		to := next
-		next = actor.Spawn(sys, name, func(*actor.Context[letter]) actor.Actor[letter] {
-			return actor.Func[letter](func(c *actor.Context[letter], l letter) { to.SendBy(c, letter{l.hops + 1}) })
+		next = actor.Spawn(sys, name, func(*actor.Context[hopMessage]) actor.Actor[hopMessage] {
+			return actor.Func[hopMessage](func(c *actor.Context[hopMessage], l hopMessage) { to.SendBy(c, hopMessage{l.hops + 1}) })
 		}, actor.Capacity(256))
 	}
 	return next
@@ -118,9 +118,9 @@ func TestTraceLinksMessagesToTheirCauses(t *testing.T) {
 		sys, end := traced(t, live, 1)
 		first := chain(sys)
 		for i := range 100 {
-			first.SendFrom(letter{}, &actor.Source{ID: actor.MessageID{Of: "c1/", N: int64(i)}, Clock: uint64(i)})
+			first.SendFrom(hopMessage{}, &actor.Source{ID: actor.MessageID{Of: "c1/", N: int64(i)}, Clock: uint64(i)})
 		}
-		first.Send(letter{})
+		first.Send(hopMessage{})
 		await(t, sys, live, 3*101)
 		all := end()
 		byID := make(map[string]actor.Record)
@@ -159,7 +159,7 @@ func TestTraceRecordsRequestReplyAndTimeout(t *testing.T) {
 		deaf := actor.Spawn(sys, "deaf", func(*actor.Context[ask]) actor.Actor[ask] {
 			return actor.Func[ask](func(*actor.Context[ask], ask) {})
 		})
-		clerk := actor.Spawn(sys, "clerk", func(*actor.Context[ask]) actor.Actor[ask] {
+		jobRunner := actor.Spawn(sys, "clerk", func(*actor.Context[ask]) actor.Actor[ask] {
 			return actor.Func[ask](func(_ *actor.Context[ask], a ask) { a.reply.Send("so") })
 		})
 		got := make(chan error, 2)
@@ -169,7 +169,7 @@ func TestTraceRecordsRequestReplyAndTimeout(t *testing.T) {
 					put := func(to actor.Ref[ask], within time.Duration) {
 						actor.Ask(c, to, within, func(r actor.Reply[string]) ask { return ask{"what", r} }, func(a answered) answered { return a })
 					}
-					put(clerk, time.Minute)
+					put(jobRunner, time.Minute)
 					put(deaf, 2*time.Millisecond)
 					return
 				}
@@ -270,7 +270,7 @@ func TestSampledTraceKeepsWholeChains(t *testing.T) {
 		sys, end := traced(t, live, 10)
 		first := chain(sys)
 		for range 60 {
-			first.Send(letter{})
+			first.Send(hopMessage{})
 		}
 		await(t, sys, live, 3*60)
 		all := end()
@@ -287,7 +287,7 @@ func TestTracingDoesNotChangeSimulatedRun(t *testing.T) {
 		w := actor.NewSimulator(7)
 		var options []actor.SystemOption
 		if trace {
-			options = append(options, actor.WithTracing(actor.TraceTo(newNotebook(), 1)))
+			options = append(options, actor.WithTracing(actor.TraceTo(newTraceLog(), 1)))
 		}
 		sys := actor.NewSystem("n1", w, options...)
 		var order []string

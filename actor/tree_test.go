@@ -12,13 +12,13 @@ import (
 	"eddy/internal/testscale"
 )
 
-// column returns the constructor of a chain of actors, each the child of the previous one. bottom constructs the last.
-func column(levels int, bottom actor.Constructor[int]) actor.Constructor[int] {
+// actorChain returns the constructor of a chain of actors, each the child of the previous one. bottom constructs the last.
+func actorChain(levels int, bottom actor.Constructor[int]) actor.Constructor[int] {
 	return func(c *actor.Context[int]) actor.Actor[int] {
 		if levels == 2 {
 			actor.Spawn(c, "c", bottom)
 		} else {
-			actor.Spawn(c, "c", column(levels-1, bottom))
+			actor.Spawn(c, "c", actorChain(levels-1, bottom))
 		}
 		return idle{}
 	}
@@ -33,7 +33,7 @@ func newIdle(*actor.Context[int]) actor.Actor[int] { return idle{} }
 
 func TestDeepAndWideIdleTreesStopCleanly(t *testing.T) {
 	for name, tree := range map[string]actor.Constructor[int]{
-		"1,000 levels": column(1000, newIdle),
+		"1,000 levels": actorChain(1000, newIdle),
 		"10,000 children": func(c *actor.Context[int]) actor.Actor[int] {
 			for i := range 10_000 {
 				actor.Spawn(c, fmt.Sprint("c", i), newIdle)
@@ -62,7 +62,7 @@ func TestHungErrorNamesOnlyTheBusyDescendant(t *testing.T) {
 	hanging, release := make(chan struct{}), make(chan struct{})
 	defer close(release)
 	levels := 200
-	actor.Spawn(sys, "c", column(levels, func(c *actor.Context[int]) actor.Actor[int] {
+	actor.Spawn(sys, "c", actorChain(levels, func(c *actor.Context[int]) actor.Actor[int] {
 		c.Self().Send(1)
 		return actor.Func[int](func(*actor.Context[int], int) { close(hanging); <-release })
 	}))
@@ -86,7 +86,7 @@ func TestHungErrorNamesOnlyTheBusyDescendant(t *testing.T) {
 func TestShorterSecondStopReachesTheWholeTree(t *testing.T) {
 	w := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", w)
-	actor.Spawn(sys, "c", column(5, func(c *actor.Context[int]) actor.Actor[int] {
+	actor.Spawn(sys, "c", actorChain(5, func(c *actor.Context[int]) actor.Actor[int] {
 		c.Self().Send(1)
 		return actor.Func[int](func(c *actor.Context[int], _ int) { // never idle
 			c.After(time.Millisecond, 1)

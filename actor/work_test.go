@@ -12,15 +12,15 @@ import (
 	"eddy/actor"
 )
 
-// clerk runs jobs with Do and collects their outcomes.
-type clerk struct {
+// jobRunner runs jobs with Do and collects their outcomes.
+type jobRunner struct {
 	outcomes []string
 	want     int
 	done     chan<- []string
 }
 
-type clerkMessage interface {
-	handle(*clerk, *actor.Context[clerkMessage])
+type jobRunnerMessage interface {
+	handle(*jobRunner, *actor.Context[jobRunnerMessage])
 }
 
 type (
@@ -30,13 +30,13 @@ type (
 	outcome struct{ actor.Answer[int] }
 )
 
-func (k *clerk) Receive(c *actor.Context[clerkMessage], m clerkMessage) { m.handle(k, c) }
+func (k *jobRunner) Receive(c *actor.Context[jobRunnerMessage], m jobRunnerMessage) { m.handle(k, c) }
 
-func (m assign) handle(_ *clerk, c *actor.Context[clerkMessage]) {
-	actor.Do(c, m.work, func(a actor.Answer[int]) clerkMessage { return outcome{a} }, actor.Takes(100*time.Millisecond))
+func (m assign) handle(_ *jobRunner, c *actor.Context[jobRunnerMessage]) {
+	actor.Do(c, m.work, func(a actor.Answer[int]) jobRunnerMessage { return outcome{a} }, actor.Takes(100*time.Millisecond))
 }
 
-func (m outcome) handle(k *clerk, c *actor.Context[clerkMessage]) {
+func (m outcome) handle(k *jobRunner, c *actor.Context[jobRunnerMessage]) {
 	text := fmt.Sprint(m.Value)
 	if m.Err != nil {
 		text = m.Err.Error()
@@ -51,8 +51,8 @@ func TestWorkReturnsItsResultErrorOrPanic(t *testing.T) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
 		done := make(chan []string, 1)
-		ref := actor.Spawn(sys, "clerk", func(*actor.Context[clerkMessage]) actor.Actor[clerkMessage] {
-			return &clerk{want: 3, done: done}
+		ref := actor.Spawn(sys, "clerk", func(*actor.Context[jobRunnerMessage]) actor.Actor[jobRunnerMessage] {
+			return &jobRunner{want: 3, done: done}
 		})
 		ref.Send(assign{func(context.Context) (int, error) { return 42, nil }})
 		ref.Send(assign{func(context.Context) (int, error) { return 0, errors.New("no such file") }})
@@ -71,8 +71,8 @@ func TestWorkersLimitsConcurrency(t *testing.T) {
 	simulator := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", simulator)
 	done := make(chan []string, 1)
-	ref := actor.Spawn(sys, "clerk", func(*actor.Context[clerkMessage]) actor.Actor[clerkMessage] {
-		return &clerk{want: 6, done: done}
+	ref := actor.Spawn(sys, "clerk", func(*actor.Context[jobRunnerMessage]) actor.Actor[jobRunnerMessage] {
+		return &jobRunner{want: 6, done: done}
 	}, actor.Workers(2))
 	for range 6 {
 		ref.Send(assign{func(context.Context) (int, error) { return int(simulator.Elapsed() / time.Millisecond), nil }})
@@ -86,7 +86,7 @@ func TestWorkersLimitsConcurrency(t *testing.T) {
 func TestStopCancelsWork(t *testing.T) {
 	sys := actor.NewSystem("n1", actor.Live())
 	began, cancelled := make(chan struct{}), make(chan error, 1)
-	ref := actor.Spawn(sys, "clerk", func(*actor.Context[clerkMessage]) actor.Actor[clerkMessage] { return &clerk{} })
+	ref := actor.Spawn(sys, "clerk", func(*actor.Context[jobRunnerMessage]) actor.Actor[jobRunnerMessage] { return &jobRunner{} })
 	ref.Send(assign{func(ctx context.Context) (int, error) {
 		close(began)
 		<-ctx.Done()

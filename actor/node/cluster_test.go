@@ -10,8 +10,8 @@ import (
 	"eddy/actor/node"
 )
 
-// soloist is a simulated node without peers. It records the node's output.
-type soloist struct {
+// singleNode is a simulated node without peers. It records the node's output.
+type singleNode struct {
 	*node.Simulated
 	simulator *actor.Simulator
 	said      []said
@@ -19,8 +19,8 @@ type soloist struct {
 }
 
 // begin starts a node that waits for its init.
-func begin(w *actor.Simulator, name string, service node.Service, o node.Options) *soloist {
-	s := &soloist{simulator: w}
+func begin(w *actor.Simulator, name string, service node.Service, o node.Options) *singleNode {
+	s := &singleNode{simulator: w}
 	s.Simulated = node.Simulate(w, name, service, func(l node.Line) {
 		var m said
 		if err := json.Unmarshal(l.Data, &m); err != nil || m.Dest != l.Dest || !bytes.HasSuffix(l.Data, []byte("\n")) {
@@ -33,7 +33,7 @@ func begin(w *actor.Simulator, name string, service node.Service, o node.Options
 }
 
 // alone starts node n1 of the cluster n1, n2, n3, and feeds it its init.
-func alone(seed uint64, service node.Service, o node.Options) (*actor.Simulator, *soloist) {
+func alone(seed uint64, service node.Service, o node.Options) (*actor.Simulator, *singleNode) {
 	w := actor.NewSimulator(seed)
 	n := begin(w, "n1", service, o)
 	n.Feed([]byte(initLine))

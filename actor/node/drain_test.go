@@ -53,7 +53,7 @@ func chain(length int, takes time.Duration) node.Service {
 
 func TestEndOfInputDrainsWhatWasRead(t *testing.T) {
 	for name, service := range map[string]node.Service{
-		"one actor":                 parrot,
+		"one actor":                 echoService,
 		"a chain of two":            chain(2, 0),
 		"a chain of seven":          chain(7, 0),
 		"a chain that takes a time": chain(3, 20*time.Millisecond),
@@ -83,7 +83,7 @@ func TestBusyActorDoesNotPreventExitAtEndOfInput(t *testing.T) {
 		actor.Spawn(n, "restless", func(c *actor.Context[int]) actor.Actor[int] {
 			return actor.Func[int](func(c *actor.Context[int], _ int) { c.Self().Send(1) })
 		}).Send(1)
-		return parrot(n)
+		return echoService(n)
 	}, node.Options{DrainFor: 2 * time.Second}, initLine+"\n"+echo(2, `1`)+"\n")
 	wantEcho(t, got.out, "c1", 2, `1`) // Run has also returned.
 }

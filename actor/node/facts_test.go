@@ -137,7 +137,7 @@ func TestLinesAreNeverSplitAcrossWrites(t *testing.T) {
 	input.WriteString(echo(5000, `"`+strings.Repeat("x", 3<<20)+`"`) + "\n") // larger than the output buffer
 	input.WriteString(echo(5001, `1`) + "\n")
 	out := &pieces{}
-	if err := node.Run(parrot, node.Options{In: strings.NewReader(input.String()), Out: out}); err != nil {
+	if err := node.Run(echoService, node.Options{In: strings.NewReader(input.String()), Out: out}); err != nil {
 		t.Fatal(err)
 	}
 	lines := 0

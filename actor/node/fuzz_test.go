@@ -67,8 +67,8 @@ func everything(n *node.Node) error {
 	return nil
 }
 
-// nasty holds lines that are known to break node implementations.
-var nasty = []string{
+// malformedLines holds lines that are known to break node implementations.
+var malformedLines = []string{
 	``, ` `, "\r", `{`, `}`, `[]`, `null`, `"`, `{}`, `{"src":"c1"}`, "\xff\xfe", "\x00", "\xef\xbb\xbf{}",
 	initLine, strings.Replace(initLine, `"n1","n2"`, `"n2","n1"`, 1), strings.Replace(initLine, `"node_id"`, `"node"`, 1),
 	strings.Replace(initLine, `"c0"`, `""`, 1), echo(2, `1`), echo(2, `1`), echo(2, `tru`), echo(-1, `1`), echo(0, `{"a":[{"b":null}]}`), echo(9223372036854775807, `1e400`), echo(3, `1`+strings.Repeat("0", 400)),
@@ -97,9 +97,9 @@ type asker struct {
 //
 // Goroutines make coverage vary from run to run, so without the last flag the fuzzer spends its time minimizing inputs.
 func FuzzStdin(f *testing.F) {
-	f.Add([]byte(strings.Join(nasty, "\n")), false)
-	f.Add([]byte(strings.Join(nasty, "\n")), true)
-	for _, line := range nasty {
+	f.Add([]byte(strings.Join(malformedLines, "\n")), false)
+	f.Add([]byte(strings.Join(malformedLines, "\n")), true)
+	for _, line := range malformedLines {
 		f.Add([]byte(line), true)
 	}
 	core := zapcore.NewCore(zapcore.NewJSONEncoder(zap.NewProductionEncoderConfig()), zapcore.AddSync(io.Discard), zapcore.DebugLevel)

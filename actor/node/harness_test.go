@@ -37,8 +37,8 @@ type (
 	noneRequest   = node.Request[node.None, node.None]
 )
 
-// parrot is a service that echoes echo and number requests, and panics on a panic request.
-func parrot(n *node.Node) error {
+// echoService is a service that echoes echo and number requests, and panics on a panic request.
+func echoService(n *node.Node) error {
 	to := actor.Spawn(n, "parrot", func(*actor.Context[any]) actor.Actor[any] {
 		return actor.Func[any](func(c *actor.Context[any], m any) {
 			switch r := m.(type) {
@@ -183,10 +183,10 @@ func run(t testing.TB, service node.Service, o node.Options, input string) outco
 	return outcome{read(t, out.Bytes()), out.Bytes(), err, seen}
 }
 
-// runLines runs the parrot on an init followed by lines, and fails the test if the node exits with an error.
+// runLines runs the echoService on an init followed by lines, and fails the test if the node exits with an error.
 func runLines(t testing.TB, lines ...string) outcome {
 	t.Helper()
-	got := run(t, parrot, node.Options{}, initLine+"\n"+strings.Join(lines, "\n")+"\n")
+	got := run(t, echoService, node.Options{}, initLine+"\n"+strings.Join(lines, "\n")+"\n")
 	if got.err != nil {
 		t.Fatalf("the node ended with %v", got.err)
 	}

@@ -31,7 +31,7 @@ func newStore(t testing.TB, seed uint64, nodes int) *store {
 		s.Services[name] = service.New(name)
 	}
 	for i := range nodes {
-		p := &probe{soloist: &soloist{simulator: s.Simulator}}
+		p := &probe{singleNode: &singleNode{simulator: s.Simulator}}
 		s.probes = append(s.probes, p)
 		s.IDs = append(s.IDs, fmt.Sprint("n", i+1))
 		s.Service = p.service

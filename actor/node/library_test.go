@@ -24,7 +24,7 @@ func TestLineOver64KiBIsAccepted(t *testing.T) {
 
 func TestTenMegabyteLineIsAccepted(t *testing.T) {
 	value := `"` + strings.Repeat("é", 5<<20) + `"`
-	got := run(t, parrot, node.Options{DrainFor: time.Minute}, initLine+"\n"+fromNode(echo(2, value))+"\n"+fromNode(echo(3, `1`)))
+	got := run(t, echoService, node.Options{DrainFor: time.Minute}, initLine+"\n"+fromNode(echo(2, value))+"\n"+fromNode(echo(3, `1`)))
 	if got.err != nil {
 		t.Fatalf("the node ended with %v", got.err)
 	}
@@ -42,7 +42,7 @@ func TestOnlyTheOversizedLineIsRejected(t *testing.T) {
 		"by one byte": echo(2, `"`+strings.Repeat("x", 128<<10-len(echo(2, `""`))+1)+`"`),
 		"by much":     echo(2, `"`+long+`"`),
 	} {
-		got := run(t, parrot, node.Options{LineMax: 128 << 10}, initLine+"\n"+line+"\n"+echo(3, `1`)+"\n"+line)
+		got := run(t, echoService, node.Options{LineMax: 128 << 10}, initLine+"\n"+line+"\n"+echo(3, `1`)+"\n"+line)
 		if got.err != nil {
 			t.Fatalf("%s: the node ended with %v", name, got.err)
 		}
@@ -64,7 +64,7 @@ func TestOnlyTheOversizedLineIsRejected(t *testing.T) {
 
 func TestLineAtTheLimitIsAccepted(t *testing.T) {
 	value := `"` + strings.Repeat("x", 128<<10-len(echo(2, `""`))) + `"`
-	got := run(t, parrot, node.Options{LineMax: 128 << 10}, initLine+"\n"+echo(2, value))
+	got := run(t, echoService, node.Options{LineMax: 128 << 10}, initLine+"\n"+echo(2, value))
 	wantEcho(t, got.out, "c1", 2, value)
 }
 
@@ -81,7 +81,7 @@ func TestOversizedLineWithoutKnownSenderGetsNoReply(t *testing.T) {
 		"id cut in two": cut,
 		"not an object": long,
 	} {
-		got := run(t, parrot, node.Options{LineMax: 128 << 10}, initLine+"\n"+line+"\n")
+		got := run(t, echoService, node.Options{LineMax: 128 << 10}, initLine+"\n"+line+"\n")
 		if got.err != nil || len(got.out) != 1 {
 			t.Errorf("%s: the node said %v and ended with %v", name, got.out, got.err)
 		}
@@ -189,7 +189,7 @@ func TestMessagesOfOneSenderArriveInOrder(t *testing.T) {
 	for i := range senders * each {
 		fmt.Fprintf(&input, `{"src":"c%d","dest":"n1","body":{"type":"number","msg_id":%d,"n":%d}}`+"\n", i%senders, i+2, i/senders)
 	}
-	got := run(t, parrot, node.Options{}, input.String())
+	got := run(t, echoService, node.Options{}, input.String())
 	next := map[string]int{}
 	for _, s := range got.out[1:] {
 		if s.text("n") != fmt.Sprint(next[s.Dest]) {
@@ -203,7 +203,7 @@ func TestMessagesOfOneSenderArriveInOrder(t *testing.T) {
 }
 
 func TestMessagesBeforeInitAreQueued(t *testing.T) {
-	got := run(t, parrot, node.Options{}, echo(7, `1`)+"\n"+echo(8, `2`)+"\n"+request(9, "txn", "")+"\n"+initLine+"\n"+echo(10, `3`)+"\n")
+	got := run(t, echoService, node.Options{}, echo(7, `1`)+"\n"+echo(8, `2`)+"\n"+request(9, "txn", "")+"\n"+initLine+"\n"+echo(10, `3`)+"\n")
 	if len(got.out) != 5 || got.out[0].typ() != "init_ok" {
 		t.Fatalf("the node said %v", got.out)
 	}
@@ -236,7 +236,7 @@ func TestQueueBeforeInitIsBoundedAndOverflowIsLogged(t *testing.T) {
 		input.WriteString(echo(i, `1`) + "\n")
 	}
 	input.WriteString(strings.Replace(initLine, `"msg_id":1`, `"msg_id":9999`, 1) + "\n")
-	got := run(t, parrot, node.Options{}, input.String())
+	got := run(t, echoService, node.Options{}, input.String())
 	echoed, refused := 0, 0
 	for _, s := range got.out {
 		switch {
@@ -286,7 +286,7 @@ func TestInvalidInitIsRejectedAndValidInitStillWorks(t *testing.T) {
 		`,"node_id":"n1","node_ids":["n1",null]`, `,"node_id":"n1","node_ids":{"n1":1}`,
 	} {
 		bad := `{"src":"c0","dest":"n1","body":{"type":"init","msg_id":5` + fields + `}}`
-		got := run(t, parrot, node.Options{}, bad+"\n"+initLine+"\n"+echo(2, `1`)+"\n"+strings.Replace(bad, `"msg_id":5`, `"msg_id":6`, 1)+"\n")
+		got := run(t, echoService, node.Options{}, bad+"\n"+initLine+"\n"+echo(2, `1`)+"\n"+strings.Replace(bad, `"msg_id":5`, `"msg_id":6`, 1)+"\n")
 		if got.err != nil {
 			t.Fatalf("init with %q ended the node: %v", fields, got.err)
 		}
@@ -375,7 +375,7 @@ func TestMalformedJSONGetsError12IfSenderIsKnown(t *testing.T) {
 }
 
 func TestErrorBeforeInitUsesDestAsSource(t *testing.T) {
-	got := run(t, parrot, node.Options{}, `{"src":"c1","dest":"n7","body":{"type":"echo","msg_id":2,"echo":[1,2}}`+"\n")
+	got := run(t, echoService, node.Options{}, `{"src":"c1","dest":"n7","body":{"type":"echo","msg_id":2,"echo":[1,2}}`+"\n")
 	wantError(t, got.out, "c1", 2, 12)
 	if got.out[0].Src != "n7" {
 		t.Errorf("the answer came from %s", got.out[0].Src)
@@ -390,7 +390,7 @@ func TestNothingIsLoggedOnTheMessagePath(t *testing.T) {
 		for i := range requests {
 			input.WriteString(echo(i+2, `1`) + "\n")
 		}
-		if err := node.Run(parrot, node.Options{In: strings.NewReader(input.String()), Out: io.Discard, Log: log}); err != nil {
+		if err := node.Run(echoService, node.Options{In: strings.NewReader(input.String()), Out: io.Discard, Log: log}); err != nil {
 			t.Fatal(err)
 		}
 		if shown := seen.FilterLevelExact(zapcore.WarnLevel).Len() + seen.FilterLevelExact(zapcore.ErrorLevel).Len(); shown > 0 {

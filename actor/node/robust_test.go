@@ -27,7 +27,7 @@ func TestTruncatedLastLineGetsError12(t *testing.T) {
 }
 
 func TestLastLineNeedsNoLineFeed(t *testing.T) {
-	got := run(t, parrot, node.Options{}, initLine+"\n"+echo(2, `1`))
+	got := run(t, echoService, node.Options{}, initLine+"\n"+echo(2, `1`))
 	wantEcho(t, got.out, "c1", 2, `1`)
 }
 
@@ -37,10 +37,10 @@ func TestLinesMayBeSplitAcrossReads(t *testing.T) {
 		"byte by byte":     iotest.OneByteReader(strings.NewReader(input)),
 		"halves":           iotest.HalfReader(strings.NewReader(input)),
 		"end with data":    iotest.DataErrReader(strings.NewReader(input)),
-		"nothing at times": &hesitant{from: strings.NewReader(input)},
+		"nothing at times": &stutteringReader{from: strings.NewReader(input)},
 	} {
 		var out bytes.Buffer
-		if err := node.Run(parrot, node.Options{In: from, Out: &out}); err != nil {
+		if err := node.Run(echoService, node.Options{In: from, Out: &out}); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
 		wantEcho(t, read(t, out.Bytes()), "c1", 2, `"é"`)
@@ -48,13 +48,13 @@ func TestLinesMayBeSplitAcrossReads(t *testing.T) {
 	}
 }
 
-// hesitant returns no data from every second Read.
-type hesitant struct {
+// stutteringReader returns no data from every second Read.
+type stutteringReader struct {
 	from  io.Reader
 	reads int
 }
 
-func (h *hesitant) Read(p []byte) (int, error) {
+func (h *stutteringReader) Read(p []byte) (int, error) {
 	if h.reads++; h.reads%2 == 0 {
 		return 0, nil
 	}
@@ -65,14 +65,14 @@ func TestLineLimitAppliesToDataReturnedWithEOF(t *testing.T) {
 	var out bytes.Buffer
 	log, _ := logged(zapcore.ErrorLevel)
 	long := initLine + "\n" + echo(2, `"`+strings.Repeat("x", 200)+`"`)
-	if err := node.Run(parrot, node.Options{In: iotest.DataErrReader(strings.NewReader(long)), Out: &out, LineMax: 150, Log: log}); err != nil {
+	if err := node.Run(echoService, node.Options{In: iotest.DataErrReader(strings.NewReader(long)), Out: &out, LineMax: 150, Log: log}); err != nil {
 		t.Fatal(err)
 	}
 	wantError(t, read(t, out.Bytes()), "c1", 2, 12)
 }
 
 func TestReplyOfTypeInitDoesNotInitialise(t *testing.T) {
-	got := run(t, parrot, node.Options{}, strings.Replace(initLine, `"msg_id":1`, `"in_reply_to":1`, 1)+"\n"+echo(2, `1`)+"\n")
+	got := run(t, echoService, node.Options{}, strings.Replace(initLine, `"msg_id":1`, `"in_reply_to":1`, 1)+"\n"+echo(2, `1`)+"\n")
 	if len(got.out) != 0 {
 		t.Errorf("the node said %v", got.out)
 	}
@@ -83,20 +83,20 @@ func TestReadErrorIsReturnedAfterInputIsDrained(t *testing.T) {
 	broken := errors.New("the pipe is broken")
 	from := io.MultiReader(strings.NewReader(initLine+"\n"+echo(2, `1`)+"\n"), iotest.ErrReader(broken))
 	log, _ := logged(zapcore.WarnLevel)
-	if err := node.Run(parrot, node.Options{In: from, Out: &out, Log: log}); !errors.Is(err, broken) {
+	if err := node.Run(echoService, node.Options{In: from, Out: &out, Log: log}); !errors.Is(err, broken) {
 		t.Errorf("Run returned %v", err)
 	}
 	wantEcho(t, read(t, out.Bytes()), "c1", 2, `1`)
 }
 
-// mute is a reader that returns neither data nor an error.
-type mute struct{}
+// stalledReader is a reader that returns neither data nor an error.
+type stalledReader struct{}
 
-func (mute) Read([]byte) (int, error) { return 0, nil }
+func (stalledReader) Read([]byte) (int, error) { return 0, nil }
 
 func TestReaderWithoutProgressIsAnError(t *testing.T) {
 	log, _ := logged(zapcore.WarnLevel)
-	if err := node.Run(parrot, node.Options{In: mute{}, Out: io.Discard, Log: log}); !errors.Is(err, io.ErrNoProgress) {
+	if err := node.Run(echoService, node.Options{In: stalledReader{}, Out: io.Discard, Log: log}); !errors.Is(err, io.ErrNoProgress) {
 		t.Errorf("Run returned %v", err)
 	}
 }
@@ -125,10 +125,10 @@ func TestHandlerPanicGetsError13AndNodeContinues(t *testing.T) {
 	}
 }
 
-// picky has its own UnmarshalJSON, which panics on the string "panic".
-type picky struct{}
+// panickyField has its own UnmarshalJSON, which panics on the string "panic".
+type panickyField struct{}
 
-func (*picky) UnmarshalJSON(b []byte) error {
+func (*panickyField) UnmarshalJSON(b []byte) error {
 	if string(b) == `"panic"` {
 		panic("not that")
 	}
@@ -137,15 +137,15 @@ func (*picky) UnmarshalJSON(b []byte) error {
 
 func TestPanicInRouteGetsError13(t *testing.T) {
 	type body struct {
-		V picky `json:"v"`
+		V panickyField `json:"v"`
 	}
-	type pickyRequest = node.Request[body, node.None]
+	type panickyRequest = node.Request[body, node.None]
 	got := run(t, func(n *node.Node) error {
 		to := actor.Spawn(n, "picky", func(*actor.Context[any]) actor.Actor[any] {
-			return actor.Func[any](func(_ *actor.Context[any], m any) { m.(pickyRequest).Reply(node.None{}) })
+			return actor.Func[any](func(_ *actor.Context[any], m any) { m.(panickyRequest).Reply(node.None{}) })
 		})
-		node.Handle(n, "decode", to, func(r pickyRequest) any { return r })
-		node.Handle(n, "wrap", to, func(r pickyRequest) any { panic("no wrapping") })
+		node.Handle(n, "decode", to, func(r panickyRequest) any { return r })
+		node.Handle(n, "wrap", to, func(r panickyRequest) any { panic("no wrapping") })
 		return nil
 	}, node.Options{}, initLine+"\n"+request(2, "decode", `,"v":"panic"`)+"\n"+request(3, "wrap", "")+"\n"+request(4, "decode", `,"v":1`)+"\n")
 	wantError(t, got.out, "c1", 2, 13)
@@ -205,7 +205,7 @@ func TestExhaustedRestartBudgetFailsRun(t *testing.T) {
 			_, _ = fmt.Fprintln(feed, request(2+i, "panic", ""))
 		}
 	}()
-	err := node.Run(parrot, node.Options{In: in, Out: &out, Log: log})
+	err := node.Run(echoService, node.Options{In: in, Out: &out, Log: log})
 	_ = feed.Close()
 	var budget *actor.BudgetError
 	if !errors.As(err, &budget) || budget.Path != "parrot" || !strings.Contains(err.Error(), "told to") {
@@ -297,7 +297,7 @@ func TestClosedOutputFailsRun(t *testing.T) {
 		}
 	}()
 	log, _ := logged(zapcore.WarnLevel)
-	err := node.Run(parrot, node.Options{In: in, Out: &closing{left: 3}, Log: log})
+	err := node.Run(echoService, node.Options{In: in, Out: &closing{left: 3}, Log: log})
 	if !errors.Is(err, io.ErrClosedPipe) {
 		t.Errorf("Run returned %v", err)
 	}

@@ -17,7 +17,7 @@ import (
 
 // probe is a service with one actor that runs the test's functions.
 type probe struct {
-	*soloist
+	*singleNode
 	node  *node.Node
 	ref   actor.Ref[any]
 	calls []outcomeOf // in order of completion
@@ -51,7 +51,7 @@ func (p *probe) service(n *node.Node) error {
 func newProbe(seed uint64, o node.Options) *probe {
 	p := &probe{}
 	w := actor.NewSimulator(seed)
-	p.soloist = begin(w, "n1", p.service, o)
+	p.singleNode = begin(w, "n1", p.service, o)
 	p.Feed([]byte(initLine))
 	w.Run(0)
 	p.said, p.at = nil, nil
@@ -331,7 +331,7 @@ func TestMsgIDsAreNotReusedAfterKillWithClockSkew(t *testing.T) {
 	used := map[string]bool{}
 	for _, ahead := range []time.Duration{0, 0, -10 * time.Second, -10 * time.Second, time.Hour} {
 		p := &probe{}
-		p.soloist = begin(w, "n1", p.service, node.Options{})
+		p.singleNode = begin(w, "n1", p.service, node.Options{})
 		p.SetClock(ahead)
 		p.Feed([]byte(initLine))
 		w.Run(10 * ms)

@@ -130,7 +130,7 @@ func TestClusterComputesCorrectSumForEverySeed(t *testing.T) {
 }
 
 func TestLinesArriveInTheOrderInWhichTheyWereFed(t *testing.T) {
-	w, n := alone(1, parrot, node.Options{})
+	w, n := alone(1, echoService, node.Options{})
 	const lines = 5000 // more than any mailbox holds
 	for i := range lines {
 		n.Feed([]byte(request(i, "number", fmt.Sprintf(`,"n":%d`, i))))
@@ -182,7 +182,7 @@ func TestSimulatedNodeEnforcesLineLimit(t *testing.T) {
 	line := echo(2, `"`+strings.Repeat("x", 1000)+`"`)
 	for _, ending := range []string{"", "\n"} {
 		for limit, code := range map[int]string{len(line): "", len(line) - 1: "12"} {
-			w, n := alone(1, parrot, node.Options{LineMax: limit})
+			w, n := alone(1, echoService, node.Options{LineMax: limit})
 			n.Feed([]byte(line + ending))
 			w.Run(0)
 			if a := answerTo(t, n.said, "c1", 2); a == nil || a.text("code") != code {
@@ -206,7 +206,7 @@ func TestErrReportsWhySimulatedNodeExited(t *testing.T) {
 		t.Errorf("after its end the node said %v", refuses.said)
 	}
 
-	w, fails := alone(1, parrot, node.Options{})
+	w, fails := alone(1, echoService, node.Options{})
 	for i := range 10 {
 		fails.Feed([]byte(request(2+i, "panic", "")))
 		w.Run(ms)
@@ -256,7 +256,7 @@ func TestNodeMayBeKilledFromAnywhereAndTwice(t *testing.T) {
 
 func TestSimulatedNodeLogsVirtualTime(t *testing.T) {
 	log, seen := logged(zapcore.WarnLevel)
-	w, n := alone(1, parrot, node.Options{Log: log})
+	w, n := alone(1, echoService, node.Options{Log: log})
 	w.Run(time.Minute)
 	n.Feed([]byte("no JSON"))
 	w.Run(time.Minute)
@@ -278,7 +278,7 @@ func TestFeedMessageIsEquivalentToFeed(t *testing.T) {
 	run := func(feed func(*node.Simulated, parsedMessage)) string {
 		var out strings.Builder
 		w := actor.NewSimulator(1)
-		n := node.Simulate(w, "n1", parrot, func(l node.Line) { out.Write(l.Data) }, node.Options{LineMax: 1000})
+		n := node.Simulate(w, "n1", echoService, func(l node.Line) { out.Write(l.Data) }, node.Options{LineMax: 1000})
 		for _, body := range []string{
 			`{"type":"echo","msg_id":1,"echo":"before init"}`,
 			`{"type":"init","msg_id":2,"node_id":"n1","node_ids":["n1"]}`,

@@ -13,8 +13,8 @@ import (
 	"eddy/actor/node"
 )
 
-// noted is a trace record as parsed from the log.
-type noted struct {
+// parsedRecord is a trace record as parsed from the log.
+type parsedRecord struct {
 	Time   int64           `json:"time"`
 	Event  string          `json:"event"`
 	Node   string          `json:"node"`
@@ -35,11 +35,11 @@ type noted struct {
 }
 
 // recordsOf parses records strictly. A field that is not in the table in docs/log-formats.md fails the test.
-func recordsOf(t *testing.T, log []byte) []noted {
+func recordsOf(t *testing.T, log []byte) []parsedRecord {
 	t.Helper()
-	var all []noted
+	var all []parsedRecord
 	for line := range bytes.Lines(log) {
-		var r noted
+		var r parsedRecord
 		in := json.NewDecoder(bytes.NewReader(line))
 		in.DisallowUnknownFields()
 		if err := in.Decode(&r); err != nil {
@@ -51,8 +51,8 @@ func recordsOf(t *testing.T, log []byte) []noted {
 }
 
 // where returns the records with the given event and actor.
-func where(all []noted, event, path string) []noted {
-	return slices.DeleteFunc(slices.Clone(all), func(r noted) bool { return r.Event != event || r.Actor != path })
+func where(all []parsedRecord, event, path string) []parsedRecord {
+	return slices.DeleteFunc(slices.Clone(all), func(r parsedRecord) bool { return r.Event != event || r.Actor != path })
 }
 
 // gathered collects records from any goroutine.
@@ -70,8 +70,8 @@ func (g gathered) all() []byte {
 	return all
 }
 
-// telling passes numbers on from node to node.
-func telling(n *node.Node) error {
+// relayService passes numbers on from node to node.
+func relayService(n *node.Node) error {
 	to := actor.Spawn(n, "teller", func(c *actor.Context[numberRequest]) actor.Actor[numberRequest] {
 		n := n.For(c)
 		return actor.Func[numberRequest](func(c *actor.Context[numberRequest], r numberRequest) {
@@ -95,7 +95,7 @@ func TestLiveTraceLinksOutputToRequests(t *testing.T) {
 				fmt.Fprintln(&in, request(2+i, "number", `,"n":1`))
 			}
 			log := make(gathered, 1<<20)
-			got := run(t, telling, node.Options{Trace: log.options(mode, 1)}, in.String())
+			got := run(t, relayService, node.Options{Trace: log.options(mode, 1)}, in.String())
 			if got.err != nil {
 				t.Fatal(got.err)
 			}
@@ -104,7 +104,7 @@ func TestLiveTraceLinksOutputToRequests(t *testing.T) {
 			if len(read) != requests+1 || len(sent) != 2*requests+1 {
 				t.Fatalf("%d lines read and %d written have records", len(read), len(sent))
 			}
-			known := map[string]noted{}
+			known := map[string]parsedRecord{}
 			for _, r := range read {
 				known[r.ID] = r
 			}
@@ -133,9 +133,9 @@ func TestLiveTraceLinksOutputToRequests(t *testing.T) {
 
 func TestTracingMarksOnlyMessagesToPeers(t *testing.T) {
 	input := initLine + "\n" + request(2, "number", `,"n":1`) + "\n" + request(3, "number", `,"n":0`) + "\n"
-	plain := run(t, telling, node.Options{}, input)
+	plain := run(t, relayService, node.Options{}, input)
 	log := make(gathered, 1000)
-	marked := run(t, telling, node.Options{Trace: log.options(node.TraceFull, 1)}, input)
+	marked := run(t, relayService, node.Options{Trace: log.options(node.TraceFull, 1)}, input)
 	if len(plain.out) != len(marked.out) || len(plain.out) != 4 {
 		t.Fatalf("%d lines without a trace, %d with one", len(plain.out), len(marked.out))
 	}
@@ -164,7 +164,7 @@ func overTwo(seed uint64, sample int) (logs map[string][]byte, w *actor.Simulato
 }
 
 func start(w *actor.Simulator, nodes map[string]*node.Simulated, logs map[string][]byte, name string, sample int) {
-	nodes[name] = node.Simulate(w, name, telling, func(l node.Line) {
+	nodes[name] = node.Simulate(w, name, relayService, func(l node.Line) {
 		if to := nodes[l.Dest]; to != nil {
 			w.At(w.Elapsed()+10*time.Millisecond, func() { to.Feed(l.Data) })
 		}
@@ -177,7 +177,7 @@ func TestTraceIDsPropagateBetweenNodes(t *testing.T) {
 	nodes["n1"].Feed([]byte(request(2, "number", `,"n":1`)))
 	w.Run(time.Second)
 	one, two := recordsOf(t, logs["n1"]), recordsOf(t, logs["n2"])
-	var told noted
+	var told parsedRecord
 	for _, s := range where(one, "send", "stdout") {
 		if s.Dest == "n2" {
 			told = s
@@ -252,7 +252,7 @@ func TestTracedBodiesAreTruncatedToBodyMax(t *testing.T) {
 	o := log.options(node.TraceMessages, 1)
 	o.BodyMax = 60
 	long := strings.Repeat("ä", 200)
-	got := run(t, parrot, node.Options{Trace: o}, initLine+"\n"+echo(2, `"`+long+`"`)+"\n"+echo(3, `"ö"`)+"\n")
+	got := run(t, echoService, node.Options{Trace: o}, initLine+"\n"+echo(2, `"`+long+`"`)+"\n"+echo(3, `"ö"`)+"\n")
 	if got.err != nil {
 		t.Fatal(got.err)
 	}
@@ -273,7 +273,7 @@ func TestTracedBodiesAreTruncatedToBodyMax(t *testing.T) {
 func TestUntracedNodeRecordsNothing(t *testing.T) {
 	for _, mode := range []node.TraceMode{"", node.TraceOff} {
 		log := make(gathered, 1000)
-		run(t, parrot, node.Options{Trace: log.options(mode, 1)}, initLine+"\n"+echo(2, `1`)+"\n")
+		run(t, echoService, node.Options{Trace: log.options(mode, 1)}, initLine+"\n"+echo(2, `1`)+"\n")
 		if all := log.all(); len(all) > 0 {
 			t.Errorf("--trace %q recorded %s", mode, all)
 		}
