@@ -221,7 +221,7 @@ func (c *simCommand) report(b many.Sweep, r *many.Result) (why map[uint64]string
 func tellNondeterminism(to io.Writer, text, dir string) {
 	fmt.Fprintf(to, "  %s: %s\n  Eddy does not explain or shrink a run that it cannot reproduce.\n", checker.NotDeterministic, report.OneLine(text))
 	if dir != "" {
-		fmt.Fprintf(to, "  The files in %s are those of the second run.\n", dir)
+		fmt.Fprintf(to, "  The files in %s come from the second run.\n", dir)
 	}
 }
 
@@ -241,7 +241,7 @@ func summaryOf(r *many.Result, planned int) string {
 	case r.Interrupted:
 		return fmt.Sprintf("interrupted after %d of %d seeds: %d failed, %d valid%s", made, planned, failed, len(r.Valid), vacuous) + beyond
 	case failed > 0 && made < planned:
-		return fmt.Sprintf("%s, %d failed of %s until the first failure; --keep-going makes all %d%s", outcomeOf(r), failed, report.Plural(made, "seed", "seeds"), planned, vacuous) + beyond
+		return fmt.Sprintf("%s, %d failed of %s until the first failure; --keep-going runs all %d%s", outcomeOf(r), failed, report.Plural(made, "seed", "seeds"), planned, vacuous) + beyond
 	case failed > 0:
 		return fmt.Sprintf("%s, %d failed of all %d seeds%s", outcomeOf(r), failed, planned, vacuous) + beyond
 	case vacuous != "":

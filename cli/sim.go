@@ -51,23 +51,23 @@ func (c *simCommand) cobra() *cobra.Command {
 	flags := cmd.Flags()
 	c.task.declare(c.program, cmd, &c.options)
 	c.to.declare(flags)
-	flags.IntVar(&c.times, "test-count", 1, "number of runs; the first that fails is the last")
+	flags.IntVar(&c.times, "test-count", 1, "number of runs; stops at the first failure")
 	c.declare(flags)
 	c.remote = workers.DeclareSweep(c.program, flags)
 	return cmd
 }
 
 // simulatedBin is the help of --bin where the simulator runs the nodes.
-const simulatedBin = "`programs` built for WASI, or directories of Go packages, comma-separated (default: eddy's own nodes)"
+const simulatedBin = "comma-separated `programs` to run: Go package directories or WASI modules (default: eddy's own nodes)"
 
 func (c *simCommand) declare(flags *pflag.FlagSet) {
-	flags.IntVar(&c.seeds, "seeds", 0, "make `n` runs with consecutive seeds, from --seed on; only failed runs leave files")
+	flags.IntVar(&c.seeds, "seeds", 0, "run `n` consecutive seeds, starting at --seed; only failed runs are stored")
 	flags.StringVar(&c.search, "search", search.Random, "`strategy` that chooses the runs: "+strings.Join(search.Names(), ", ")+" or exhaustive (docs/sim.md)")
-	flags.IntVar(&c.faultsMax, "max-faults", scopeFaults, "with --search exhaustive: most faults in a run, of the kinds that --nemesis names")
+	flags.IntVar(&c.faultsMax, "max-faults", scopeFaults, "with --search exhaustive: maximum number of faults per run, of the kinds in --nemesis")
 	flags.BoolVar(&c.keepGoing, "keep-going", false, "continue after a failed run, and group the failures")
-	flags.StringVar(&c.against, "against", "", "with --keep-going: compare the failures with an earlier sweep, the `file` that its --json wrote")
+	flags.StringVar(&c.against, "against", "", "with --keep-going: compare the failures with the earlier sweep in this `file`, written by --json")
 	flags.BoolVar(&c.noShrink, "no-shrink", false, "do not shrink a failed run")
-	flags.StringVar(&c.debug, "debug", "", "hold the program of a `node` at a time, such as n1@0.9s, for a debugger (docs/debug.md)")
+	flags.StringVar(&c.debug, "debug", "", "pause a `node` for a debugger at a given time, such as n1@0.9s (docs/debug.md)")
 	c.trace = cmdline.DeclareTrace(flags)
 	flags.Lookup("bin").Usage = simulatedBin
 }
@@ -142,7 +142,7 @@ func (c *simCommand) repeat(flags *pflag.FlagSet) error {
 		return nil
 	}
 	if flags.Changed("seeds") || c.keepGoing {
-		return fmt.Errorf("--test-count %d with --seeds or --keep-going: --test-count is Maelstrom's name for --seeds %d; use one of them", c.times, c.times)
+		return fmt.Errorf("--test-count %d cannot be used with --seeds or --keep-going: --test-count is Maelstrom's name for --seeds %d; use one of them", c.times, c.times)
 	}
 	c.seeds = c.times
 	return nil
@@ -153,15 +153,15 @@ func (c *simCommand) check(flags *pflag.FlagSet) error {
 	case flags.Changed("seeds") && c.seeds < 1:
 		return fmt.Errorf("--seeds %d: expected at least 1", c.seeds)
 	case c.to.html != "" && (c.seeds > 0 || c.to.noStore):
-		return errors.New("--html with --seeds or --no-store: a picture needs the files of one run; repeat one seed with --seed and --html")
+		return errors.New("--html cannot be used with --seeds or --no-store: a diagram needs the files of one run; rerun one seed with --seed and --html")
 	case c.search != search.AllOrders && !slices.Contains(search.Names(), c.search):
 		return fmt.Errorf("--search %s: expected one of %s, %s", c.search, strings.Join(search.Names(), ", "), search.AllOrders)
 	case c.debug != "" && (c.seeds > 0 || c.search == search.AllOrders):
-		return fmt.Errorf("--debug %s with many runs: name the run by its --seed", c.debug)
+		return fmt.Errorf("--debug %s needs a single run: select it with --seed", c.debug)
 	case c.seeds == 0 && flags.Changed("search") && c.search != search.AllOrders:
 		return fmt.Errorf("--search %s without --seeds: a search needs many runs; add --seeds 100", c.search)
 	case c.remote.Enabled() && c.search == search.Coverage:
-		return fmt.Errorf("--search %s with --on: it learns from messages, which workers do not send back; use another strategy", c.search)
+		return fmt.Errorf("--search %s cannot be used with --on: it learns from messages, which workers do not send back; use another strategy", c.search)
 	case flags.Changed("max-faults") && c.search != search.AllOrders:
 		return fmt.Errorf("--max-faults %d without --search exhaustive: in other runs --nemesis-interval sets how many faults there are", c.faultsMax)
 	case c.faultsMax < 0:
@@ -178,16 +178,16 @@ func (c *simCommand) check(flags *pflag.FlagSet) error {
 func (c *simCommand) unused(flags *pflag.FlagSet) []string {
 	all := cmdline.Unused(c.program.Workloads, flags, &c.options)
 	if o := c.options; o.Race && o.Bin == "" {
-		all = append(all, fmt.Sprintf("--race does nothing without --bin, because the simulator runs this program's actors in one goroutine. "+
+		all = append(all, fmt.Sprintf("--race has no effect without --bin, because the simulator runs this program's actors in one goroutine. "+
 			"To use the race detector, run in the directory of the program's source: %s sim %s --race --bin . -- serve %[2]s, "+
 			"followed by the flags of the service.", program.Name(), o.Workload))
 	}
 	for _, flag := range c.trace.Arguments(flags) {
 		switch {
 		case c.options.Bin != "":
-			all = append(all, flag+" does nothing with --bin: only eddy's own nodes record more than messages.")
+			all = append(all, flag+" has no effect with --bin: only eddy's own nodes record more than messages.")
 		case c.to.noStore:
-			all = append(all, flag+" does nothing with --no-store: a trace needs files.")
+			all = append(all, flag+" has no effect with --no-store: a trace needs files.")
 		}
 	}
 	return all

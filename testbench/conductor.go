@@ -14,10 +14,10 @@ import (
 	"eddy/workload/history"
 )
 
-// Clock is the time of a run and schedules callbacks.
+// Clock provides the time of a run, and schedules callbacks.
 type Clock = network.Clock
 
-// Node is the engine's handle of a node.
+// Node is the engine's handle for a node.
 type Node = cluster.Port
 
 // Recorder records a run while it happens.
@@ -41,11 +41,11 @@ func (Discard) Lost(time.Duration, *network.Message, string) {}
 // Environment is what an engine provides for a run.
 type Environment struct {
 	Clock    Clock
-	Rand     *rand.Rand // for all random choices of the run
+	Rand     *rand.Rand // source of all random choices in the run
 	Nodes    []Node     // in the order of Options.Nodes
-	Recorder Recorder   // nil: only the history is kept
+	Recorder Recorder   // if nil, only the history is kept
 	Ended    func()     // called once, when the run is over and [Conductor.Run] may be called
-	// InitTimeout is how long a node may take to answer init; the default is 10 s.
+	// InitTimeout is how long a node may take to reply to init; the default is 10 s.
 	InitTimeout time.Duration
 	// JepsenPace starts operations at the pace of Jepsen, which is a little slower than the rate.
 	JepsenPace bool
@@ -173,7 +173,7 @@ func expectedEntries(o *Options) int {
 	return int(min(limit, 2*(operations+float64(o.Workers()))))
 }
 
-// Start starts the run. All nodes must accept lines.
+// Start starts the run. All nodes must be ready to receive input.
 func (c *Conductor) Start() {
 	c.phase = phaseInit
 	c.cluster.Setup.SendInit(func() {
@@ -185,7 +185,7 @@ func (c *Conductor) Start() {
 	}
 }
 
-// Interrupt ends the run now. Open operations stay open.
+// Interrupt stops the run immediately. Open operations stay open.
 func (c *Conductor) Interrupt() {
 	c.interrupted = true
 	c.end()
@@ -221,7 +221,8 @@ func (c *Conductor) FromNode(id string, line []byte) {
 	}
 }
 
-// SharesLists returns the length from which the run shares lists, or 0; see [Options.ShareLists].
+// SharesLists returns the minimum size of the lists that the run shares, or 0 if it shares none; see
+// [Options.ShareLists].
 func (c *Conductor) SharesLists() int {
 	if c.workers.lists == nil {
 		return 0
@@ -229,8 +230,8 @@ func (c *Conductor) SharesLists() int {
 	return c.workers.lists.BytesMin
 }
 
-// FromNodeSharing is [Conductor.FromNode] for a line without the elements of the list that ends its body. They must never
-// change. The run must share lists.
+// FromNodeSharing is like [Conductor.FromNode] for a line whose body ends with a list, whose elements are passed
+// separately. The caller must never modify them. It may be called only if the run shares lists.
 func (c *Conductor) FromNodeSharing(id string, line, elements []byte) {
 	if n := c.reporting(id); n != nil {
 		c.cluster.Inspector.LineSharing(n, line, elements)
@@ -268,34 +269,36 @@ func (c *Conductor) Exited(id, status string, lastStderr []string) {
 	}
 }
 
-// Carry carries a packet of the nodes' own connections; see [network.Network.Carry].
+// Carry transmits a packet on one of the nodes' own connections; see [network.Network.Carry].
 func (c *Conductor) Carry(src, dest string, shown []byte, after time.Duration, arrive func()) time.Duration {
 	return c.network.Carry(src, dest, shown, after, arrive)
 }
 
-// Lost reports that a node is gone through no fault of its own, such as with its machine. It ends the run.
+// Lost reports that a node has become unavailable for an external reason, such as the loss of its machine. This stops
+// the run.
 func (c *Conductor) Lost(id string, err error) {
 	if !c.cluster.Ending.Over {
 		c.cluster.Ending.Fail(fmt.Errorf("node %s was lost: %w", id, err))
 	}
 }
 
-// Warn reports a finding of the engine about a node: a clause such as "does not read its stdin", and what is expected.
+// Warn records a problem that the engine has noticed in a node. It takes a clause such as "does not read its stdin",
+// and a description of the expected behaviour.
 func (c *Conductor) Warn(id, kind, what, expected string) {
 	if n := c.reporting(id); n != nil {
 		c.cluster.Findings.Add(n, cluster.Finding{Kind: kind, What: what, Expected: expected, Warning: true})
 	}
 }
 
-// NodeState returns the present state of a node, by index.
+// NodeState returns the current state of the node with the given index.
 func (c *Conductor) NodeState(node int) string { return c.cluster.Nodes[node].Text() }
 
-// IsCut reports whether a partition cuts the link from one node to another at present.
+// IsCut reports whether a partition cuts the link from one node to another.
 func (c *Conductor) IsCut(from, to int) bool {
 	return c.network.IsCut(c.cluster.Nodes[to].ID, c.cluster.Nodes[from].ID)
 }
 
-// Changes counts the changes of what [Conductor.NodeState] and [Conductor.IsCut] return.
+// Changes returns a counter that increases whenever the result of [Conductor.NodeState] or [Conductor.IsCut] changes.
 func (c *Conductor) Changes() int { return c.cluster.Changes + c.network.Changes() }
 
 // Status is the progress of a run.
@@ -303,7 +306,7 @@ type Status struct {
 	Phase                        string
 	Elapsed                      time.Duration
 	Invoked, OK, Failed, Unknown int
-	Cuts                         int // links that a partition cuts, each direction counted
+	Cuts                         int // number of cut links, counting each direction separately
 	Down, Paused                 int // nodes
 	Problems                     int
 }

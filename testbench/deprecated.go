@@ -35,7 +35,7 @@ const (
 	InitTimeout  = initTimeout
 )
 
-// Lateness and its summary say how late the test bench is.
+// Lateness and its summary measure how late the test bench is.
 //
 // Deprecated: use eddy/testbench/delays.
 type (
@@ -43,7 +43,7 @@ type (
 	Figures  = delays.Figures
 )
 
-// What a run leaves on disk.
+// These names describe the files of a run.
 //
 // Deprecated: use eddy/testbench/stored.
 const (

@@ -48,5 +48,5 @@ func (t *moment) sent(at time.Duration, m *network.Message) {
 		return
 	}
 	t.ended = true
-	t.endless(fmt.Errorf("%s for ever: %d messages at %.3f s. Messages take no time here, so none passes; use a latency of 1ms, or have the nodes answer less", who, momentMax, at.Seconds()))
+	t.endless(fmt.Errorf("%s for ever: %d messages at %.3f s. Without latency, virtual time cannot advance; use a latency of 1ms, or make the nodes send fewer replies", who, momentMax, at.Seconds()))
 }

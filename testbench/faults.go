@@ -14,7 +14,7 @@ import (
 	"eddy/workload"
 )
 
-// Engines implement these ports of package nemesis to support its faults.
+// Engines implement these interfaces from package nemesis to support its faults.
 type (
 	Killable   = nemesis.Killable
 	Pausable   = nemesis.Pausable

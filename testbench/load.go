@@ -10,10 +10,11 @@ import (
 	"eddy/workload/history"
 )
 
-// Load is what a run with [Options.OpenLoop] has measured. A latency counts from the time at which the operation was due,
-// not from when a client was free to send it. Otherwise a node that stalls would hide the stall, because its clients
-// would send nothing meanwhile (coordinated omission). The latencies leave out the operations that were served in the
-// warm-up, which is the first fifth of the time limit, and at most 200 ms. Nodes may still be finding their peers then.
+// Load holds the measurements of a run with [Options.OpenLoop]. Latency is measured from the time at which the
+// operation was due, not from when a client was free to send it. Otherwise a node that stalls would hide the stall,
+// because its clients would send nothing meanwhile (coordinated omission). The latencies exclude the operations that
+// were served in the warm-up, which is the first fifth of the time limit, and at most 200 ms. Nodes may still be
+// finding their peers then.
 type Load struct {
 	PerSecond        float64 // operations that were served, per second
 	Median, P99, Max time.Duration
@@ -22,8 +23,8 @@ type Load struct {
 	Unserved int64
 	// GeneratorBusy is the share of the time in which the test bench's event loop was working, from 0 to 1.
 	GeneratorBusy float64
-	// The shares of the machine's CPU time that the test bench, the nodes and other processes have used. They are measured
-	// on Linux only.
+	// These are the shares of the machine's CPU time that the test bench, the nodes and other processes have used. They
+	// are measured on Linux only.
 	GeneratorCPU, NodesCPU, OtherCPU float64
 }
 

@@ -21,10 +21,11 @@ import (
 // One operation completes before the choices start, so that a cluster has a leader. The choices end at the time limit;
 // after that, messages arrive in the order in which they were sent.
 
-// Order is the choices of an ordered run: at each point the index of the choice that is made, 0 once the list is over.
+// Order lists the choices of an ordered run. Each element is the index of the choice to make at one step. Beyond the
+// end of the list, the index is 0.
 type Order []int
 
-// String is the order as a flag has it: 0.2.1.
+// String formats the order as a flag value, such as 0.2.1.
 func (o Order) String() string {
 	texts := make([]string, len(o))
 	for i, index := range o {
@@ -33,7 +34,7 @@ func (o Order) String() string {
 	return strings.Join(texts, ".")
 }
 
-// Trimmed is the same order without the zeros at its end.
+// Trimmed returns the order without its trailing zeros.
 func (o Order) Trimmed() Order {
 	for len(o) > 0 && o[len(o)-1] == 0 {
 		o = o[:len(o)-1]
@@ -41,46 +42,47 @@ func (o Order) Trimmed() Order {
 	return o
 }
 
-// ParseOrder parses the form of [Order.String].
+// ParseOrder parses the result of [Order.String].
 func ParseOrder(text string) (Order, error) {
 	var o Order
 	for _, field := range strings.Split(text, ".") {
 		index, err := strconv.Atoi(field)
 		if err != nil || index < 0 {
-			return nil, fmt.Errorf("%q is no order: write numbers with dots between, such as 0.2.1", text)
+			return nil, fmt.Errorf("%q is not a valid order: expected numbers separated by dots, such as 0.2.1", text)
 		}
 		o = append(o, index)
 	}
 	return o, nil
 }
 
-// Step is what a [Choice] does.
+// Step is the kind of a [Choice].
 type Step int
 
-// The steps. Losing and copying come first in the order of [Choice.Compare]: see package search.
+// These are the kinds of steps. [Choice.Compare] sorts losses and duplications first; see package search.
 const (
 	StepLose Step = iota
 	StepCopy
 	StepDeliver
-	StepBegin // the next operation
-	StepRest  // until something happens by itself, while no message is on its way
-	StepWait  // the same while messages are on their way
-	StepKill  // and restart
+	StepBegin // starts the next operation
+	StepRest  // waits for the next timer while no message is in flight
+	StepWait  // waits for the next timer while messages are in flight
+	StepKill  // kills a node and restarts it
 )
 
 // Choice is a possible next step.
 type Choice struct {
 	Step   Step
-	Src    string // of a message
-	Dest   string // of a message; the node of an operation or a kill
-	Number int    // of the message among those of its link, from 1; of the operation
-	Copy   int    // of the message: 0 for the original
+	Src    string // sender of the message
+	Dest   string // receiver of the message, or the node of an operation or a kill
+	Number int    // position of the message on its link, starting at 1, or the operation's number
+	Copy   int    // which duplicate of the message this is; 0 for the original
 	What   string // the type of the message, or the operation
 
 	// Touches has a bit for each node or service whose state the step reads or changes, and one for the history. Two
 	// steps that touch nothing in common lead to the same state in either order.
 	Touches uint64
-	// At is how many steps the run has made, and Since how many it had made when this one became possible.
+	// At is the number of steps that the run has taken. Since is the number that it had taken when this step became
+	// possible.
 	At, Since int
 
 	message int64
@@ -162,7 +164,7 @@ type offer struct {
 // Ordered reports whether the run is ordered.
 func (o *Options) Ordered() bool { return o.OperationCount > 0 }
 
-// OrderedFaults are those that an ordered run has.
+// OrderedFaults returns the faults that an ordered run supports.
 func OrderedFaults() []string {
 	return []string{nemesis.FaultLoss, nemesis.FaultDuplicate, nemesis.FaultKill, nemesis.FaultLatency}
 }

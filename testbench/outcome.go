@@ -16,24 +16,24 @@ import (
 	"eddy/workload/report"
 )
 
-// Outcome is a judged run.
+// Outcome is a run together with the results of checking it.
 type Outcome struct {
 	Options     Options
 	Results     checker.Results
 	History     history.History
-	Interrupted bool // ended before its time
+	Interrupted bool // the run was stopped early
 	Run         Run  // zero under Maelstrom
-	// Meta is what a report needs besides the results.
+	// Meta holds the other information that a report needs.
 	Meta report.Meta
 	// Untested has a sentence for each thing that the options ask for but that the run did not test. The warnings in Meta
 	// include these sentences.
 	Untested []string
-	// Err is the reason why the run could not be made or judged. Results are empty then.
+	// Err is the reason why the run could not be executed or checked. In that case, Results is empty.
 	Err error
 }
 
-// ExitStatus is 0 for a valid run, 1 for an invalid or unknown one, and 2 for one that could not be made, was
-// interrupted, or cannot be judged.
+// ExitStatus returns 0 for a valid run, 1 for an invalid or unknown one, and 2 for one that could not be executed, was
+// interrupted, or cannot be checked.
 func (o *Outcome) ExitStatus() int {
 	if o.Err != nil || o.Interrupted {
 		return ExitCouldNot
@@ -41,8 +41,8 @@ func (o *Outcome) ExitStatus() int {
 	return report.ExitStatus(o.Results)
 }
 
-// Note adds a breach of the rules for actors to the results: as a finding or, with [Options.StrictActors], as a problem
-// that makes the run invalid.
+// Note adds a violation of the rules for actors to the results: as a finding or, with [Options.StrictActors], as a
+// problem that makes the run invalid.
 func (o *Outcome) Note(p checker.Problem) {
 	r := &o.Results
 	if o.Options.StrictActors {
@@ -103,7 +103,7 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 	}
 	out.Results, err = options.Workloads.Check(options.Workload, run.History, checks)
 	if err != nil {
-		out.Err = fmt.Errorf("the run cannot be judged: %w", err)
+		out.Err = fmt.Errorf("the run cannot be checked: %w", err)
 	}
 	if out.Err == nil {
 		for _, p := range run.beyond() {
@@ -215,7 +215,7 @@ func killed(n int, process bool) string {
 	if process {
 		return report.Plural(n, "process", "processes") + " killed, whose files kept what was written"
 	}
-	return report.Plural(n, "power cut", "power cuts") + ", after which files lack what was not synced"
+	return report.Plural(n, "power cut", "power cuts") + ", which lost unsynced writes"
 }
 
 func messageFaults(h network.Harm) []string {

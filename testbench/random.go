@@ -26,7 +26,7 @@ const (
 	streamNetwork
 )
 
-// Independent reports whether the run has several random sources.
+// Independent reports whether the run uses independent streams of random numbers.
 func (o *Options) Independent() bool { return o.IndependentStreams || o.SameWorld }
 
 func newRandomSources(o *Options, engine *rand.Rand) randomSources {
@@ -68,10 +68,10 @@ type Branch struct {
 	Seed uint64
 }
 
-// String formats the branch as a flag: 1.5s=7.
+// String formats the branch as a flag value, such as 1.5s=7.
 func (b Branch) String() string { return fmt.Sprintf("%v=%d", b.At, b.Seed) }
 
-// ParseBranch parses the form of String.
+// ParseBranch parses the result of [Branch.String].
 func ParseBranch(text string) (Branch, error) {
 	at, seed, both := strings.Cut(text, "=")
 	d, err := time.ParseDuration(at)

@@ -74,7 +74,7 @@ const heldShareMax = 0.05
 func (m *rateMeter) warnings(o *Options) []string {
 	var warnings []string
 	if late := m.late.Figures(); late.Excessive() {
-		warnings = append(warnings, fmt.Sprintf("The test bench started operations late (%v): the machine is too slow or too busy for --rate %v with this cluster, and measured latencies may be too high by as much.",
+		warnings = append(warnings, fmt.Sprintf("The test bench started operations late (%v): the machine is too slow or too busy for --rate %v with this cluster, and measured latencies may be too high by the same amount.",
 			late, o.Rate))
 	}
 	if run := m.stopped - m.started; run > 0 && m.held.Figures().Sum > time.Duration(heldShareMax*float64(run)) {
@@ -94,7 +94,7 @@ func (r *Run) busy(results checker.Results, meta report.Meta) string {
 	for _, t := range meta.Targets {
 		latency, measured := t.Measure(results)
 		if over := latency - t.Below; measured && t.Unit == "ms" && over >= 0 && over < float64(late.Milliseconds()) {
-			return fmt.Sprintf("The %s is %.0f ms above its target, and the test bench was up to %v late: the machine was too busy for this figure. Run the test again when it is idle.",
+			return fmt.Sprintf("The %s is %.0f ms above its target, and the test bench was up to %v late: the machine was too busy to measure this reliably. Run the test again when it is idle.",
 				t.Name, over, report.Brief(late))
 		}
 	}

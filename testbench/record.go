@@ -10,7 +10,7 @@ import (
 	"eddy/testbench/stored"
 )
 
-// NodeEnv returns what is added to the environment of the nodes of a run whose files are in dir.
+// NodeEnv returns the extra environment variables for the nodes of a run that is stored in dir.
 func (o *Options) NodeEnv(dir string) []string {
 	env := slices.Clone(o.Env)
 	if len(o.Overrides) > 0 {

@@ -15,32 +15,33 @@ import (
 	"eddy/workload/report"
 )
 
-// Run is the result of a run before it is judged.
+// Run is the raw result of a run, before its history is checked.
 type Run struct {
 	History     history.History
 	Net         network.Stats
 	Problems    []checker.Problem // protocol violations; any makes the run invalid
-	Tolerated   []checker.Problem // those that Maelstrom tolerates
+	Tolerated   []checker.Problem // protocol violations that Maelstrom tolerates
 	Errors      []string          // error replies to clients, by code
-	Ineffective []string          // a sentence for each action without effect, also in Warnings
+	Ineffective []string          // describes each action that had no effect; also included in Warnings
 	Warnings    []string          // for example, that the test bench was too slow
-	Interrupted bool              // ended before its time
-	Started     time.Time         // in the time of the nodes' logs; zero if that is not known
+	Interrupted bool              // the run was stopped early
+	Started     time.Time         // start of the run by the clock of the nodes' logs; zero if unknown
 	Elapsed     time.Duration
 	Late        delays.Figures   // delays of operations although a worker was free
 	Held        delays.Figures   // delays of operations because no worker was free
 	Delivery    delays.Figures   // delays of messages to nodes, in real time
 	PerSecond   float64          // operations per second in the main phase
-	Usage       Usage            // of the node processes
-	Types       map[string]int64 // types of a sample of the messages between nodes
-	Actors      Actors           // of nodes made of actors, in the simulator
-	// Convergence is how long values took from the first node to the last, if the results do not tell it; else nil.
+	Usage       Usage            // resources that the node processes used
+	Types       map[string]int64 // counts by type for a sample of the messages between nodes
+	Actors      Actors           // statistics of the nodes' actors
+	// Convergence measures how long values took to spread from the first node to the last. It is nil if the results
+	// already report this.
 	Convergence *checker.Quantiles
-	// Runaway describes a cluster that never stops sending, in a clause. It is empty for others.
+	// Runaway is a clause that describes a cluster which never stops sending. It is empty otherwise.
 	Runaway string
 	// Races are the data races that Go's race detector found in the nodes; see [goroutines.Races].
 	Races []string
-	// Pauses are those of the goroutines of simulated programs, in order.
+	// Pauses lists the goroutine pauses in simulated programs, in order.
 	Pauses []goroutines.Pause
 	// PowerCuts are the kills of simulated nodes that have files, in order.
 	PowerCuts []PowerCut
@@ -48,9 +49,9 @@ type Run struct {
 	Unanswered string
 	// Stall describes the nodes that did not serve requests again after the faults had ended.
 	Stall Stall
-	// Load is the throughput and the latency of a run with [Options.OpenLoop], and nil for others.
+	// Load holds the throughput and latency of a run with [Options.OpenLoop]. It is nil for other runs.
 	Load *Load
-	// Violations are the breaches of the rules for actors that the simulator has found. They are findings, unless
+	// Violations lists the violations of the rules for actors that the simulator found. They are findings, unless
 	// [Options.StrictActors] is set.
 	Violations []checker.Problem
 	// Digest is a checksum of what a simulated run's nodes sent, and when. A deterministic program has the same digest
@@ -58,7 +59,7 @@ type Run struct {
 	Digest uint64
 	// Nondeterminism describes how a repetition of the run differed from it. It is empty if none did.
 	Nondeterminism string
-	// Err is the reason why the run could not be made, such as a node that did not answer init.
+	// Err is the reason why the run could not be executed, such as a node that did not reply to init.
 	Err error
 
 	blockedByKills time.Duration // for how long all clients were waiting for killed nodes
@@ -79,20 +80,21 @@ func (r *Run) beyond() (all []checker.Problem) {
 	return all
 }
 
-// Usage is what the node processes have used. It is zero if that was not measured.
+// Usage holds the resources that the node processes used. It is zero if they were not measured.
 type Usage struct {
-	CPU       time.Duration // of all processes
-	PeakBytes int64         // largest memory of a process
+	CPU       time.Duration // total CPU time of all processes
+	PeakBytes int64         // highest peak memory of any process
 }
 
-// Actors is what the actors of all nodes have done, in their last incarnations. It is zero for other nodes.
+// Actors summarises the statistics of all nodes' actors, for their last incarnations. It is zero for nodes without
+// actors.
 type Actors struct {
-	Handled uint64 // messages
-	Refused int    // messages that were refused or dropped, because a mailbox was full
-	Deepest int    // most messages in a mailbox at once
-	Busiest string // the node and the actor of that mailbox
+	Handled uint64 // number of messages handled
+	Refused int    // messages that were rejected or dropped because a mailbox was full
+	Deepest int    // maximum depth of any mailbox
+	Busiest string // the node and actor that own that mailbox
 	// Hottest is the path of the actor that spent the largest share of the time in its handlers, and BusyShare is that
-	// share, from 0 to 1. Only processes have them.
+	// share, from 0 to 1. They are measured only for real processes.
 	Hottest   string
 	BusyShare float64
 	// Rejecting is the path of the actor whose mailbox has rejected the most messages.
@@ -100,7 +102,7 @@ type Actors struct {
 	rejected  int // by that actor
 }
 
-// Add adds an actor.
+// Add adds one actor's statistics.
 func (a *Actors) Add(node string, s actor.Stats) {
 	a.Handled += s.Received
 	if a.Refused += s.Rejected; s.Rejected > a.rejected {
@@ -176,7 +178,7 @@ func (c *Conductor) Run() Run {
 			workers, len(c.cluster.Nodes), c.cluster.Nodes[workers].ID))
 	}
 	if w := c.workload; w.GroupsOf != nil && w.GroupsOf(len(c.cluster.Nodes)) == 2 {
-		run.Warnings = append(run.Warnings, "With one node, each key has one client that reads and one that writes, as in Maelstrom. So two writes to a key never meet.")
+		run.Warnings = append(run.Warnings, "With one node, each key has one client that reads and one that writes, as in Maelstrom. Writes to a key are therefore never concurrent.")
 	}
 	if ignored := c.cluster.IgnoredText(); ignored != "" {
 		run.Warnings = append(run.Warnings, ignored)

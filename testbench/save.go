@@ -39,18 +39,18 @@ func (o *Outcome) saveManifest() error {
 	return m.Write(o.Meta.Dir)
 }
 
-// Keep completes the files of a run that has been judged. What cannot be written, on a full disk for example, is a
-// warning: the verdict stands.
+// Keep writes the remaining files of a checked run. A write error, such as a full disk, becomes a warning and does not
+// change the verdict.
 func (o *Outcome) Keep(recording *stored.Recording) {
 	if warning := recording.Warning(); warning != "" {
 		o.Meta.Warnings = append(o.Meta.Warnings, warning)
 	}
 	if err := errors.Join(recording.Close(), o.Save()); err != nil {
-		o.Meta.Warnings = append(o.Meta.Warnings, "Not all files of the run could be written: "+strings.ReplaceAll(err.Error(), "\n", "; ")+".")
+		o.Meta.Warnings = append(o.Meta.Warnings, "Some of the run's files could not be written: "+strings.ReplaceAll(err.Error(), "\n", "; ")+".")
 	}
 }
 
-// Save writes run.json, results.json, latency.svg and the checker's pictures to the directory of the run. It writes
+// Save writes run.json, results.json, latency.svg and the checker's diagrams to the directory of the run. It writes
 // nothing without results.
 func (o *Outcome) Save() error {
 	if o.Err != nil {

@@ -23,7 +23,7 @@ type Transcript struct {
 	messages []action.Action
 }
 
-// OnFate records what happens to a message; see [Environment].
+// OnFate records the delivery outcome of a message; see [Environment].
 func (t *Transcript) OnFate(at time.Duration, m *network.Message, which int, f network.Fate) {
 	note := func(do string, d time.Duration) {
 		t.messages = append(t.messages, action.Action{At: at, Do: do, Nodes: []string{m.Src}, Others: []string{m.Dest}, Message: int64(which), For: d})
@@ -73,7 +73,7 @@ func (o Options) WithActions(groups [][]action.Action) Options {
 	return o
 }
 
-// FaultsOfMessages returns the faults that appear only in what happens to messages.
+// FaultsOfMessages returns the faults that affect only the delivery of individual messages.
 func FaultsOfMessages(faults []string) (some []string) {
 	o := nemesis.Defaults()
 	for _, f := range o.Named(faults) {

@@ -16,7 +16,7 @@ func GCounter() service.Service {
 
 // PNCounter returns the pn-counter service, a counter that can be incremented and decremented.
 func PNCounter() service.Service {
-	return service.Service{Workload: workload.PN(), Short: "A counter that can also shrink", Long: help("counter"), Flags: counterFlags(counter.PNCounter), Bugs: counterBugs, Hunt: counterHunt, Search: counterSearch}
+	return service.Service{Workload: workload.PN(), Short: "A counter that can increase and decrease", Long: help("counter"), Flags: counterFlags(counter.PNCounter), Bugs: counterBugs, Hunt: counterHunt, Search: counterSearch}
 }
 
 var counterSearch = []string{"strategy=crdt,seq-kv", "topology=star,mesh", "interval=100ms..2s"}

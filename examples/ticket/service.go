@@ -119,7 +119,7 @@ func (s *counter) take(c *actor.Context[message], highest int64) {
 // giveUp fails the requests whose clients may not wait much longer.
 func (s *counter) giveUp(now time.Duration) {
 	for len(s.waiting) > 0 && s.waiting[0].until < now {
-		s.waiting[0].Fail(node.Errorf(unavailable, "other nodes were faster for %v", giveUpAfter))
+		s.waiting[0].Fail(node.Errorf(unavailable, "other nodes kept winning the compare-and-set for %v", giveUpAfter))
 		s.waiting = s.waiting[1:]
 	}
 }

@@ -195,7 +195,7 @@ func (r *register) add(d action) error {
 	default:
 		pair, ok := pairOf(d.outcome)
 		if !ok {
-			return fmt.Errorf("operation %d: the value of a cas holds %s: expected two values, what is expected and what to set", d.op.Index, excerpt(d.outcome))
+			return fmt.Errorf("operation %d: the value of a cas holds %s: expected two values, the old one and the new one", d.op.Index, excerpt(d.outcome))
 		}
 		d.from, d.to = r.number(pair[0]), r.number(pair[1])
 	}

@@ -205,7 +205,7 @@ func (c *client) Answered(r workload.Reply) workload.Step {
 	if done.Type == history.OK && c.inv.F == fAcquire {
 		v := c.value
 		if err := json.Unmarshal(done.Value, &v.Token); err != nil || v.Token <= 0 {
-			done.Type, done.Error = history.Info, jsontext.AppendString(nil, "the token is "+string(done.Value)+": expected a positive integer of 64 bits")
+			done.Type, done.Error = history.Info, jsontext.AppendString(nil, "the token is "+string(done.Value)+": expected a positive 64-bit integer")
 		}
 		done.Value = v.text()
 	}
