@@ -136,7 +136,7 @@ func TestTraceLinksMessagesToTheirCauses(t *testing.T) {
 		fromClient := 0
 		for _, r := range handled {
 			b, a := byID[r.Cause.String()], byID[byID[r.Cause.String()].Cause.String()]
-			if r.From != "b" || b.Path != "b" || b.From != "a" || a.Path != "a" || a.From != "" || r.Type != "actor_test.letter" {
+			if r.From != "b" || b.Path != "b" || b.From != "a" || a.Path != "a" || a.From != "" || r.Type != "actor_test.hopMessage" {
 				t.Fatalf("%+v came of %+v, which came of %+v", r, b, a)
 			}
 			if !(a.Clock < b.Clock && b.Clock < r.Clock) || r.Depth < 1 || r.Waited < 0 {
