@@ -1,0 +1,207 @@
+package planted
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"time"
+
+	"eddy/workload/report"
+)
+
+// addName returns a unique name. Up to the # it identifies an add as a report does: by the node that acknowledged it,
+// and the time.
+func addName(n *node) string {
+	n.lastID++
+	return fmt.Sprint(n.id, " ", report.Seconds(n.now()), "#", n.lastID)
+}
+
+// counter configures a counter whose nodes send each add to all peers. With the zero value the node is correct.
+type counter struct {
+	once     bool // mistake: no retransmission
+	repeat   bool // mistake: a retransmitted add is counted again
+	forget   bool // mistake: every third add is acknowledged and dropped
+	volatile bool // mistake: a kill loses the state
+}
+
+type counterState struct {
+	sum     int64
+	adds    int
+	counted map[string]int
+	pending map[[2]string]int64 // by peer and add
+}
+
+func (c counter) program(n *node) func(*message) {
+	s := &counterState{counted: map[string]int{}, pending: map[[2]string]int64{}}
+	if c.volatile {
+		n.disks[n.id] = s // only for noteUncounted
+		n.onKill = func() {
+			for add := range s.counted {
+				n.note(killed, "", add)
+			}
+		}
+	} else {
+		s = durable(n, s)
+	}
+	send := func(peer, add string) {
+		delta := s.pending[[2]string{peer, add}]
+		if c.once {
+			delete(s.pending, [2]string{peer, add})
+			n.sending = []entry{n.entry(lostMessage, peer, add)}
+		}
+		n.call(peer, object{"type": "apply", "add": add, "delta": delta}, func(*message) { delete(s.pending, [2]string{peer, add}) })
+	}
+	n.every(300*time.Millisecond, func() {
+		for _, to := range slices.SortedFunc(maps.Keys(s.pending), func(a, b [2]string) int { return slices.Compare(a[:], b[:]) }) {
+			send(to[0], to[1])
+		}
+	})
+	count := func(add string, delta int64) {
+		s.sum += delta
+		if s.counted[add]++; s.counted[add] > 1 {
+			n.ledger = append(n.ledger, entry{cause: repeated, node: n.id, victim: n.id, subject: add, change: delta})
+		}
+	}
+	return func(m *message) {
+		switch m.Type {
+		case "read":
+			n.reply(m, object{"value": s.sum})
+			return
+		case "apply":
+			if c.repeat || s.counted[m.Add] == 0 {
+				count(m.Add, m.Delta)
+			}
+		case "add":
+			add := addName(n)
+			n.atEnd = append(n.atEnd, func() { noteUncounted(n.world, add, m.Delta) })
+			if s.adds++; c.forget && s.adds%3 == 0 {
+				n.note(discarded, "", add)
+				break
+			}
+			count(add, m.Delta)
+			for _, peer := range n.peers() {
+				s.pending[[2]string{peer, add}] = m.Delta
+				send(peer, add)
+			}
+		}
+		n.reply(m, object{})
+	}
+}
+
+func noteUncounted(w *world, add string, delta int64) {
+	for _, id := range w.nodes {
+		if s, _ := w.disks[id].(*counterState); s == nil || s.counted[add] == 0 {
+			w.ledger = append(w.ledger, entry{cause: uncounted, victim: id, subject: add, change: -delta})
+		}
+	}
+}
+
+// storedCounter is a counter in lin-kv that is updated without compare-and-set.
+func storedCounter(n *node) func(*message) {
+	return func(m *message) {
+		n.read("sum", func(old *message) {
+			if m.Type == "read" {
+				n.reply(m, object{"value": decode[int64](old.Value)})
+				return
+			}
+			n.add("sum", old, m)
+		})
+	}
+}
+
+// add writes the sum of an old value and a client's add, and acknowledges the add.
+func (n *node) add(key string, old, request *message) {
+	parts, part := old.Parts, addName(n)
+	if request.Delta != 0 {
+		parts = with(parts, part)
+	}
+	n.write(key, decode[int64](old.Value)+request.Delta, parts, func() {
+		missing := entry{cause: uncounted, subject: addName(n), change: -request.Delta}
+		n.atEnd = append(n.atEnd, func() {
+			if !slices.Contains(n.store.parts[strconv.Quote(key)], part) {
+				n.ledger = append(n.ledger, missing)
+			}
+		})
+		n.reply(request, object{})
+	})
+}
+
+// copyingCounter has a key for each node. Nodes tell each other their totals, and the receiver writes the total to the
+// sender's key. Most of these writes change nothing, but one that comes late loses an add.
+func copyingCounter(n *node) func(*message) {
+	n.every(100*time.Millisecond, func() {
+		n.read(n.id, func(mine *message) {
+			for _, peer := range n.peers() {
+				if mine.Type == "read_ok" {
+					n.send(peer, object{"type": "total", "value": mine.Value, "parts": mine.Parts})
+				}
+			}
+		})
+	})
+	var sum func(m *message, keys []string, total int64)
+	sum = func(m *message, keys []string, total int64) {
+		if len(keys) == 0 {
+			n.reply(m, object{"value": total})
+			return
+		}
+		n.read(keys[0], func(part *message) { sum(m, keys[1:], total+decode[int64](part.Value)) })
+	}
+	return func(m *message) {
+		switch m.Type {
+		case "total":
+			n.write(m.src, m.Value, m.Parts, func() {})
+		case "read":
+			sum(m, n.nodes, 0)
+		case "add":
+			n.read(n.id, func(old *message) { n.add(n.id, old, m) })
+		}
+	}
+}
+
+// casCounter returns a counter that is updated with compare-and-set. If it does not retry, it loses adds. If it
+// retries, it is wrong only in that it trusts the reads of seq-kv.
+func casCounter(store string, retry bool) program {
+	return func(n *node) func(*message) {
+		var handle func(m *message)
+		handle = func(m *message) {
+			n.call(store, object{"type": "read", "key": "sum"}, func(old *message) {
+				sum := decode[int64](old.Value)
+				if m.Type == "read" {
+					if store == "seq-kv" {
+						n.note(stale, "", "")
+					}
+					n.reply(m, object{"value": sum})
+					return
+				}
+				cas := object{"type": "cas", "key": "sum", "from": sum, "to": sum + m.Delta, "create_if_not_exists": true}
+				n.call(store, cas, func(reply *message) {
+					if reply.Type == "error" && retry {
+						handle(m)
+						return
+					}
+					if reply.Type == "error" {
+						n.ledger = append(n.ledger, entry{cause: rejected, node: n.id, change: -m.Delta})
+					}
+					n.reply(m, object{})
+				})
+			})
+		}
+		return handle
+	}
+}
+
+// racyCounter is a counter in seq-kv that has two mistakes: it updates the sum without compare-and-set, and it trusts
+// its reads.
+func racyCounter(n *node) func(*message) {
+	return func(m *message) {
+		n.call("seq-kv", object{"type": "read", "key": "sum"}, func(old *message) {
+			sum := decode[int64](old.Value)
+			if m.Type == "read" {
+				n.reply(m, object{"value": sum})
+				return
+			}
+			n.call("seq-kv", object{"type": "write", "key": "sum", "value": sum + m.Delta}, func(*message) { n.reply(m, object{}) })
+		})
+	}
+}

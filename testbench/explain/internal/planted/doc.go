@@ -1,0 +1,10 @@
+// Package planted tests explanations as a property, and contains only tests.
+//
+// Small in-process nodes for every workload have planted mistakes and run under injected faults, some of which are
+// harmless. The nodes write what really went wrong to a ledger. The test reads each explanation as a user would, from
+// its text alone, and compares it with the ledger. It shares no code with package claim, whose check it tests.
+//
+// This command prints the number of true, silent and false explanations for each mistake:
+//
+//	go test -v -run TestNoExplanationIsFalse ./testbench/explain/internal/planted
+package planted

@@ -1,0 +1,307 @@
+package planted
+
+import (
+	"flag"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/internal/testscale"
+	"eddy/testbench"
+	"eddy/testbench/explain"
+	"eddy/testbench/stored"
+	"eddy/trace"
+	"eddy/workload/builtin"
+	"eddy/workload/checker"
+)
+
+// scenario is a node with a mistake, and the faults under which it runs.
+type scenario struct {
+	workload, name string
+	program        program
+	faults         string // separated by commas
+	nodes          int    // 3 if zero
+	// explained is the least percentage of failures that must get a true explanation, with a seed and from files alone.
+	explained [2]int
+}
+
+var scenarios = []scenario{
+	{"broadcast", "no retransmission", set{once: true}.program, "partition", 0, [2]int{100, 100}},
+	{"broadcast", "no retransmission on a line", set{once: true, line: true}.program, "loss", 4, [2]int{100, 100}},
+	{"broadcast", "no retransmission, harmless kills", set{once: true}.program, "loss,kill", 0, [2]int{75, 75}},
+	{"broadcast", "no retransmission, encoded values", set{once: true, opaque: true}.program, "partition", 0, [2]int{}},
+	{"broadcast", "state in memory", set{volatile: true}.program, "kill", 0, [2]int{100, 100}},
+	{"broadcast", "state in memory, partitions", set{volatile: true, batch: true}.program, "kill,partition", 0, [2]int{100, 100}},
+	{"broadcast", "values not sent", set{withhold: true}.program, "loss", 0, [2]int{100, 100}},
+	{"broadcast", "values not sent, harmless kills", set{withhold: true}.program, "kill", 0, [2]int{50, 50}},
+	{"broadcast", "values not sent, harmless crash", set{withhold: true, crash: 3 * time.Second}.program, "", 0, [2]int{75, 75}},
+	{"broadcast", "values not kept", set{discard: true}.program, "loss", 0, [2]int{100, 100}},
+	{"broadcast", "no timer", set{noTimer: true}.program, "", 0, [2]int{100, 100}},
+	{"broadcast", "no timer, no latency", set{noTimer: true}.program, "no latency", 0, [2]int{100, 100}},
+	{"broadcast", "debug line on stdout", set{batch: true, garbage: 2 * time.Second}.program, "", 0, [2]int{100, 100}},
+	{"broadcast", "crash", set{batch: true, crash: 2 * time.Second}.program, "", 0, [2]int{100, 100}},
+	{"g-set", "no retransmission", set{once: true, batch: true}.program, "loss", 0, [2]int{100, 100}},
+	{"g-set", "all state on n0, encoded values", centralSet, "kill", 0, [2]int{75, 0}},
+	{"g-set", "read, then write", storedSet, "", 0, [2]int{100, 100}},
+	{"g-counter", "read, then write", storedCounter, "", 0, [2]int{100, 100}},
+	{"g-counter", "copies of totals", copyingCounter, "", 2, [2]int{100, 100}},
+	{"g-counter", "no retry of a cas", casCounter("lin-kv", false), "", 0, [2]int{100, 100}},
+	{"g-counter", "stale reads", casCounter("seq-kv", true), "", 0, [2]int{100, 100}},
+	{"g-counter", "no retransmission", counter{once: true}.program, "partition", 0, [2]int{100, 75}},
+	{"g-counter", "adds dropped and counted twice", counter{forget: true, repeat: true}.program, "loss", 0, [2]int{75, 0}},
+	{"g-counter", "state in memory", counter{volatile: true}.program, "kill", 0, [2]int{100, 0}},
+	{"pn-counter", "read, then write", storedCounter, "", 0, [2]int{100, 100}},
+	{"pn-counter", "adds counted twice", counter{repeat: true}.program, "loss", 0, [2]int{100, 0}},
+	{"pn-counter", "adds dropped, harmless kills", counter{forget: true}.program, "kill", 0, [2]int{75, 0}},
+	{"echo", "text of the previous request", staleEcho, "", 1, [2]int{100, 100}},
+	{"unique-ids", "counter in memory", volatileIDs, "kill", 0, [2]int{100, 100}},
+	{"unique-ids", "ranges overlap, harmless kills", collidingIDs, "kill", 0, [2]int{}},
+	{"lin-kv", "cas in two steps", twoStepCAS, "", 0, [2]int{50, 50}},
+	{"lin-kv", "asynchronous replication", asyncRegisters, "partition", 0, [2]int{25, 25}},
+	{"lin-kv", "failed writes take effect", lyingRegisters, "", 1, [2]int{50, 50}},
+	{"kafka", "read, then write", kafka{racy: true}.program, "", 0, [2]int{75, 75}},
+	{"kafka", "polls skip, harmless lost updates", kafka{skip: true}.program, "", 0, [2]int{75, 75}},
+	{"txn-rw-register", "asynchronous replication", asyncTransactions, "partition", 0, [2]int{50, 50}},
+	{"txn-list-append", "read, then write", racyLists, "", 0, [2]int{50, 50}},
+	{"lock", "each node grants locks", localLocks, "", 0, [2]int{100, 100}},
+	{"lock", "locks in memory", localLocks, "kill", 1, [2]int{}},
+}
+
+func (s *scenario) options(seed uint64) testbench.Options {
+	o := testbench.Defaults(builtin.Workloads())
+	o.Workload, o.Seed, o.NodeCount, o.Rate, o.LatencyMs = s.workload, seed, 3, 20, 20
+	o.TimeLimit, o.Recovery, o.NemesisInterval = 4*time.Second, 2*time.Second, time.Second
+	if s.nodes > 0 {
+		o.NodeCount = s.nodes
+	}
+	for fault := range strings.SplitSeq(s.faults, ",") {
+		switch fault {
+		case "loss":
+			o.Loss = 0.1
+		case "no latency":
+			o.LatencyMs = 0
+		case "kill":
+			o.Nemesis, o.ClientTimeout = append(o.Nemesis, fault), 500*time.Millisecond
+		case "partition":
+			o.Nemesis = append(o.Nemesis, fault)
+		}
+	}
+	switch s.workload {
+	case "lin-kv":
+		o.Concurrency, o.Rate = "2n", 60
+	case "kafka":
+		o.Concurrency, o.Rate, o.Operations.KeyCount = "2n", 60, 2
+	case "txn-rw-register":
+		o.ConsistencyModels = []string{"serializable"}
+	}
+	return o
+}
+
+// explanations makes a run, and returns its explanation with a seed and from its files alone. failed is false if the
+// workload's checker found nothing.
+func (s *scenario) explanations(t *testing.T, o testbench.Options) (texts [2]string, truth truth, failed bool) {
+	t.Helper()
+	files := make(stored.Memory)
+	recording, err := stored.NewRecordingTo(files.Create, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	out, w := s.program.run(o, recording)
+	if err := recording.Close(); err != nil || out.Err != nil {
+		t.Fatal(err, out.Err)
+	}
+	if out.Results.Workload.Verdict() != checker.Invalid {
+		return texts, truth, false
+	}
+	workload, err := o.Workloads.Named(o.Workload)
+	if err != nil {
+		t.Fatal(err)
+	}
+	open := func() (*trace.Run, error) { return trace.Held(files.Texts(), workload.Values) }
+	again := func(o testbench.Options, to testbench.Recorder) testbench.Outcome {
+		out, _ := s.program.run(o, to)
+		return out
+	}
+	seeded, unseeded := out, out
+	explain.OfSimulated(open, again, &seeded)
+	explain.OfRun(open, &unseeded)
+	return [2]string{seeded.Meta.Cause, unseeded.Meta.Cause}, truthOf(&out, w), true
+}
+
+// tally counts explanations.
+type tally struct{ right, silent, wrong int }
+
+func (c tally) String() string { return fmt.Sprintf("%4d %6d %5d", c.right, c.silent, c.wrong) }
+
+func TestNoExplanationIsFalse(t *testing.T) {
+	runs := int(testscale.Seeds(2, 8, 20)) // failed runs for each scenario
+	var totals [2]tally
+	table := fmt.Sprintf("\n%-54s %-20s %s\n%54s %-20s %[5]s\n", "", "with a seed", "from files", "", "true silent false")
+	covered := map[string]bool{}
+	for _, s := range scenarios {
+		covered[s.workload] = true
+		t.Run(s.workload+"/"+s.name, func(t *testing.T) {
+			counts := s.count(t, runs)
+			table += fmt.Sprintf("%-16s %-37s %-20v %v\n", s.workload, s.name, counts[0], counts[1])
+			for i, c := range counts {
+				totals[i] = tally{totals[i].right + c.right, totals[i].silent + c.silent, totals[i].wrong + c.wrong}
+				if c.right < s.explained[i]*runs/100 && !testing.Short() {
+					t.Errorf("%d of %d failures are explained, want at least %d%%", c.right, runs, s.explained[i])
+				}
+			}
+		})
+	}
+	t.Logf("%s%-54s %-20v %v", table, "total", totals[0], totals[1])
+	for _, name := range builtin.Workloads().Names() {
+		if !covered[name] {
+			t.Errorf("workload %s has no scenario", name)
+		}
+	}
+}
+
+// count judges the explanations of the first runs that fail.
+func (s *scenario) count(t *testing.T, runs int) (counts [2]tally) {
+	for seed, found := uint64(1), 0; found < runs; seed++ {
+		if seed > uint64(20*runs) {
+			t.Fatalf("only %d of %d seeds fail", found, seed)
+		}
+		texts, truth, failed := s.explanations(t, s.options(seed))
+		if !failed {
+			continue
+		}
+		found++
+		for i, text := range texts {
+			statements := read(text)
+			switch wrong := slices.IndexFunc(statements, func(st statement) bool { return !truth.confirms(st) }); {
+			case wrong >= 0:
+				counts[i].wrong++
+				t.Errorf("seed %d, %s: %+v is false in\n%s", seed, modes[i], statements[wrong], text)
+			case !inOrder(text):
+				counts[i].wrong++
+				t.Errorf("seed %d, %s: the order of events is false in\n%s", seed, modes[i], text)
+			case len(statements) > 0:
+				counts[i].right++
+			case admitsIgnorance(text):
+				counts[i].silent++
+			default:
+				t.Errorf("seed %d, %s: the test cannot read\n%s", seed, modes[i], text)
+			}
+			if *show {
+				t.Logf("seed %d, %s, %d statements: %s", seed, modes[i], len(statements), text)
+			}
+		}
+	}
+	return counts
+}
+
+var (
+	modes = [2]string{"with a seed", "from files"}
+	show  = flag.Bool("show", false, "log every explanation")
+)
+
+// truth is what really happened in a failed run.
+type truth struct {
+	ledger []entry
+	value  string // the lost value or the key that the report is about, if any
+	reader string // the node whose sum is wrong, if any
+	excess int64  // sign of the error in that sum
+}
+
+var keyPattern = regexp.MustCompile(`key (?P<key>\d+)`)
+
+func truthOf(out *testbench.Outcome, w *world) truth {
+	t := truth{ledger: w.ledger}
+	if lost := out.Results.FirstLost(); lost != nil {
+		t.value = string(lost.Value)
+	} else if first := out.Results.Witnesses[0]; first.Kind == checker.WrongSum {
+		t.reader, t.excess = out.Meta.NodeOf(first.Known.Process), -1
+		if strings.Contains(first.Note, " more than ") {
+			t.excess = 1
+		}
+	} else if first.Kind == checker.NotLinearizable {
+		t.value = string(first.Value)
+	} else {
+		t.value = group(keyPattern, first.Note+strings.Join(first.Because, " "), "key")
+	}
+	return t
+}
+
+// statement is a cause that an explanation names. Fields that the text does not give are empty.
+type statement struct {
+	cause                 cause
+	node, victim, subject string
+	at                    string // in seconds
+}
+
+// confirms reports whether the ledger has the cause, and whether the cause changes a sum in the right direction.
+func (t *truth) confirms(s statement) bool {
+	agree := func(a, b string) bool { return a == "" || b == "" || a == b }
+	return slices.ContainsFunc(t.ledger, func(e entry) bool {
+		e.subject, _, _ = strings.Cut(e.subject, "#")
+		return e.cause == s.cause && agree(e.node, s.node) && agree(e.victim, s.victim) &&
+			agree(e.subject, s.subject) && agree(e.subject, t.value) && agree(e.victim, t.reader) &&
+			e.change*t.excess >= 0 && (s.at == "" || (seconds(s.at)-e.at).Abs() <= time.Millisecond/2)
+	})
+}
+
+func seconds(text string) time.Duration {
+	s, err := strconv.ParseFloat(text, 64)
+	if err != nil {
+		panic(err)
+	}
+	return time.Duration(s * float64(time.Second))
+}
+
+// reading recognises one kind of statement. The groups of its pattern are named after the fields of a statement.
+type reading struct {
+	cause   cause
+	pattern string
+}
+
+// read returns the statements of an explanation.
+func read(text string) (all []statement) {
+	for i, r := range readings {
+		match := patterns[i].FindStringSubmatch(text)
+		if match == nil {
+			continue
+		}
+		s := statement{cause: r.cause, victim: group(victimPattern, text, "victim")}
+		s.node, s.at = group(patterns[i], text, "node"), group(patterns[i], text, "at")
+		if victim := group(patterns[i], text, "victim"); victim != "" {
+			s.victim = victim
+		}
+		if acker := group(addPattern, text, "acker"); acker != "" {
+			s.subject = acker + " " + group(addPattern, text, "acked")
+		}
+		all = append(all, s)
+	}
+	return all
+}
+
+var patterns = func() (all []*regexp.Regexp) {
+	short := strings.NewReplacer("NODE", `(?P<node>n\d)`, "VICTIM", `(?P<victim>n\d)`, "AT", `(?P<at>\d+\.\d+) s`, "TIME", `\d+\.\d+ s`)
+	for _, r := range readings {
+		all = append(all, regexp.MustCompile(short.Replace(r.pattern)))
+	}
+	return all
+}()
+
+func group(pattern *regexp.Regexp, text, name string) string {
+	match, i := pattern.FindStringSubmatch(text), pattern.SubexpIndex(name)
+	if match == nil || i < 0 {
+		return ""
+	}
+	return match[i]
+}
+
+var afterThat = regexp.MustCompile(`(\d+\.\d+) s\D*After that, .*?(\d+\.\d+) s`)
+
+// inOrder reports whether what follows "After that" is not earlier than what precedes it.
+func inOrder(text string) bool {
+	times := afterThat.FindStringSubmatch(text)
+	return times == nil || seconds(times[1]) <= seconds(times[2])
+}
