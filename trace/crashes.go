@@ -2,6 +2,7 @@ package trace
 
 import (
 	"encoding/json"
+	"fmt"
 	"path/filepath"
 	"slices"
 
@@ -25,12 +26,23 @@ func (r *Run) Crashes() (all []Failure) {
 	}
 	for _, p := range results.Problems {
 		if p.Kind == checker.Exit {
-			all = append(all, Failure{At: p.First, Node: p.Node, Text: crash.Reason(p.Stderr)})
+			all = append(all, Failure{At: p.First, Node: p.Node, Text: exitText(p.Stderr)})
 			for i, at := range p.OthersFirst {
-				all = append(all, Failure{At: at, Node: p.Others[i], Text: crash.Reason(p.Stderr)})
+				all = append(all, Failure{At: at, Node: p.Others[i], Text: exitText(p.Stderr)})
 			}
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Failure) int { return int(a.At - b.At) })
 	return all
+}
+
+// exitText returns the error with which a node exited. It does not present an ordinary log line as that error.
+func exitText(stderr []string) string {
+	if reason := crash.Error(stderr); reason != "" {
+		return reason
+	}
+	if len(stderr) == 0 {
+		return "exited"
+	}
+	return fmt.Sprintf("exited; the last line of its log was %q", crash.Reason(stderr))
 }

@@ -13,9 +13,9 @@ func LossWords(why string) string {
 	case LostInPartition:
 		return "lost in a partition"
 	case LostOnTheWay:
-		return "lost on the way"
+		return "dropped by the network"
 	case LostWithNode:
-		return "lost with its receiver, which was killed"
+		return "lost because the receiver was down"
 	case "":
 		return "lost"
 	}

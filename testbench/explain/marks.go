@@ -79,22 +79,9 @@ func (m *marking) fit(until int) bool {
 // history. It returns false if the nodes did something else than before until the read at an index. After that, it may
 // miss some.
 func (m *marking) run(until int, marks map[int]int64, to testbench.Recorder) (map[int]int64, bool) {
-	o := m.out.Options
-	o.Workloads = slices.Clone(o.Workloads)
-	at := slices.IndexFunc(o.Workloads, func(w workload.Workload) bool { return w.Name == o.Workload })
-	if at < 0 {
+	o, ok := m.options(marks)
+	if !ok {
 		return nil, false
-	}
-	plain, nth := o.Workloads[at], 0
-	o.Workloads[at].NewClient = func(*workload.Workload) workload.Client {
-		return markingClient{plain.Client(), func(inv workload.Invocation) workload.Invocation {
-			if inv.F == "add" {
-				value, _ := strconv.ParseInt(string(inv.Value), 10, 64)
-				inv.Value = strconv.AppendInt(nil, value<<m.shift+marks[nth], 10)
-				nth++
-			}
-			return inv
-		}}
 	}
 	before, found := m.out.History, make(map[int]int64)
 	for i, op := range m.again(o, to).History {
@@ -114,6 +101,28 @@ func (m *marking) run(until int, marks map[int]int64, to testbench.Recorder) (ma
 	return found, len(found) > 0
 }
 
+// options returns the options of the run with marks for some adds.
+func (m *marking) options(marks map[int]int64) (testbench.Options, bool) {
+	o := m.out.Options
+	o.Workloads = slices.Clone(o.Workloads)
+	at := slices.IndexFunc(o.Workloads, func(w workload.Workload) bool { return w.Name == o.Workload })
+	if at < 0 {
+		return o, false
+	}
+	plain, nth := o.Workloads[at], 0
+	o.Workloads[at].NewClient = func(*workload.Workload) workload.Client {
+		return markingClient{plain.Client(), func(inv workload.Invocation) workload.Invocation {
+			if inv.F == "add" {
+				value, _ := strconv.ParseInt(string(inv.Value), 10, 64)
+				inv.Value = strconv.AppendInt(nil, value<<m.shift+marks[nth], 10)
+				nth++
+			}
+			return inv
+		}}
+	}
+	return o, true
+}
+
 // markingClient is a client that changes what is invoked.
 type markingClient struct {
 	workload.Client
@@ -124,58 +133,18 @@ func (c markingClient) Invoke(inv workload.Invocation) workload.Step {
 	return c.Client.Invoke(c.marked(inv))
 }
 
-// wrongRead finds the read to explain: the first that has more adds than were invoked before, or the first final one
-// that has too many or too few. least is how many adds are missing at least; it is negative if there are too many.
-func (m *marking) wrongRead(final int) (read int, least int64, found bool) {
-	if read, found = m.impossibleRead(final); found {
-		return read, -1, true
-	}
-	if !m.fit(final) {
-		return 0, 0, false
-	}
-	marks := make(map[int]int64)
-	for _, a := range m.adds {
-		marks[a.nth] = 1
-	}
-	counts, same := m.run(final, marks, testbench.Discard{})
-	if !same {
-		return 0, 0, false
-	}
-	for i := range final + 1 {
-		if count, isRead := counts[i]; isRead && count > int64(m.before(i)) {
-			return i, int64(m.before(i)) - count, true
-		}
-	}
-	least = int64(len(m.adds)) - counts[final]
-	return final, least, least != 0
-}
-
-// impossibleRead finds the first read that no choice of the adds before it explains.
-func (m *marking) impossibleRead(final int) (read int, found bool) {
-	var lowest, highest int64
-	for i, op := range m.out.History[:final+1] {
-		value, err := strconv.ParseInt(string(op.Value), 10, 64)
-		switch {
-		case err != nil:
-		case op.F == "add" && op.Type == history.Invoke:
-			lowest, highest = lowest+min(value, 0), highest+max(value, 0)
-		case op.F == "read" && op.Type == history.OK && (value < lowest || value > highest):
-			return i, true
-		}
-	}
-	return 0, false
-}
-
 // before counts the adds that were invoked before an index of the history.
 func (m *marking) before(index int) int {
 	n, _ := slices.BinarySearchFunc(m.adds, index, func(a add, at int) int { return a.invoked - at })
 	return n
 }
 
-// search finds an add that a read has not once: the first one, unless others make up for it. It marks parts of the
+// search finds one of the adds that a read includes too often, or not at all: the first one, unless others make up for it. It marks parts of the
 // adds with digits of one number, and continues in the first part with a wrong count.
-func (m *marking) search(read int, tooMany bool) (add, bool) {
-	adds := m.adds[:m.before(read)]
+func (m *marking) search(read int, adds []add, tooMany bool) (add, bool) {
+	if len(adds) == 0 {
+		return add{}, false
+	}
 	for len(adds) > 1 {
 		width := bits.Len(uint(len(adds))) + 2 // of a digit: it holds several times as many adds as there are
 		parts := min(len(adds), max(2, (m.shift-1)/width))
@@ -193,7 +162,7 @@ func (m *marking) search(read int, tooMany bool) (add, bool) {
 		for part := range slices.Chunk(adds, size) {
 			count := rest & (1<<width - 1)
 			rest >>= width
-			if count > int64(len(part)) || count < int64(len(part)) && !tooMany {
+			if tooMany && count > int64(len(part)) || !tooMany && count < int64(len(part)) {
 				adds, found = part, true
 				break
 			}

@@ -2,196 +2,141 @@ package explain
 
 import (
 	"fmt"
+	"math/big"
 	"slices"
 	"strings"
 	"time"
 
-	"eddy/actor/node/wire"
 	"eddy/testbench"
+	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
-	"eddy/workload/checker"
+	"eddy/workload/history"
 	"eddy/workload/report"
 )
 
 // miscountedMessagesMax limits the runs that are made several times to find an add.
 const miscountedMessagesMax = 30_000
 
-// miscounted explains a wrong sum by an add that it lacks, or has more than once, in a few sentences. It is empty if
-// the run cannot be made again, or no add explains the sum.
-func miscounted(out *testbench.Outcome, again Again) string {
-	w := firstWitness(out.Results)
-	if again == nil || w == nil || w.Kind != checker.WrongSum || w.Known == nil || out.Meta.NodeOf == nil {
-		return ""
+// miscounted proposes an add that a wrong sum lacks, or includes more than once. It considers only adds that change the
+// sum in the direction of its error, and needs a run that can be repeated.
+func (d *diagnosis) miscounted() (all []claim.Claim) {
+	w, sum := d.witness, d.Symptom.Sum
+	if net := d.out.Results.Net; d.again == nil || w.Known == nil || d.NodeOf == nil || net != nil && (net.All.MsgCount > miscountedMessagesMax || net.Packets > 0) {
+		return nil
 	}
-	if net := out.Results.Net; net != nil && (net.All.MsgCount > miscountedMessagesMax || net.Packets > 0) {
-		return ""
+	read, excess := w.Known.Index, sum.Got.Cmp(sum.Acknowledged)
+	m, ok := markingOf(d.out, d.again)
+	if !ok || !m.fit(read) {
+		return nil
 	}
-	m, ok := markingOf(out, again)
-	if !ok {
-		return ""
-	}
-	read, missing, found := m.wrongRead(w.Known.Index)
-	if !found || !m.fit(read) {
-		return ""
-	}
-	wrong, found := m.search(read, missing < 0)
-	if !found {
-		return ""
-	}
-	seen, counts, same := m.follow(read, wrong)
-	if !same {
-		return ""
-	}
-	story := miscount{seen: seen, add: wrong, acker: out.Meta.NodeOf(out.History[wrong.acked].Process), reader: out.Meta.NodeOf(out.History[read].Process)}
-	switch times := counts[read] / m.mark(); {
-	case counts[read]%m.mark() != 0 || times < 0 || times == 1:
-		return "" // several wrong adds hid each other
-	case times == 0:
-		return story.missing(missing)
-	}
-	return story.repeated()
-}
-
-// miscount tells the story of an add that a read does not have once.
-type miscount struct {
-	seen          *sightings
-	add           add
-	acker, reader string
-}
-
-// missing explains why the reader does not have the add, of at least so many that it lacks.
-func (c *miscount) missing(least int64) string {
-	acked := c.seen.marking.out.History[c.add.acked].Time
-	var without []string
-	for _, s := range c.seen.shown {
-		if s.final && s.times == 0 {
-			without = append(without, s.node)
-		}
-	}
-	if len(without) == 0 {
-		without = []string{c.reader}
-	}
-	slices.SortFunc(without, trace.CompareNames)
-	without = slices.Compact(without)
-	where := "the sum of " + strings.Join(without, ", ")
-	if len(without) > 1 && len(without) == len(c.seen.marking.out.Options.Nodes()) {
-		where = "every node's sum"
-	}
-	text := fmt.Sprintf("An add of %d, which %s acknowledged at %s, is missing from %s", c.add.value, c.acker, report.Seconds(acked), where)
-	switch {
-	case least == 2:
-		text += ", as is at least one more"
-	case least > 2:
-		text += fmt.Sprintf(", as are at least %d more", least-1)
-	}
-	node := c.reader
-	if slices.Contains(without, c.acker) {
-		node = c.acker
-	}
-	return text + ". " + c.whyMissing(node)
-}
-
-// whyMissing explains why a final read of a node lacks the add.
-func (c *miscount) whyMissing(node string) string {
-	var reads []sighting
-	for _, s := range c.seen.shown {
-		if s.node == node && s.read {
-			reads = append(reads, s)
-		}
-	}
-	had := func(s sighting) bool { return s.times > 0 }
-	last := len(reads) - 1 // that lacks it
-	for last > 0 && had(reads[last]) {
-		last--
-	}
-	if i := slices.IndexFunc(reads[last:], had); i >= 0 {
-		return fmt.Sprintf("A read of %s has it at %s, but not yet at %s.", node, report.Seconds(reads[last+i].at, reads[last].at), report.Seconds(reads[last].at, reads[last+i].at))
-	}
-	for i := last; i > 0; i-- {
-		if !had(reads[i-1]) {
+	for _, tooMany := range []bool{excess > 0, excess < 0} { // positive adds first
+		adds := slices.DeleteFunc(slices.Clone(m.adds[:m.before(read)]), func(a add) bool { return (a.value > 0 == tooMany) != (excess > 0) })
+		wrong, found := m.search(read, adds, tooMany)
+		if !found {
 			continue
 		}
-		with, without := reads[i-1].at, reads[i].at
-		why := c.between(node, with, without)
-		if why == "" {
-			why = c.lastGossip(node, with, without)
+		seen, counts, same := m.follow(read, wrong)
+		if !same || counts[read]%m.mark() != 0 {
+			continue
 		}
-		return fmt.Sprintf("%s had it until %s, and no longer at %s.%s", node, report.Seconds(with, without), report.Seconds(without, with), why)
-	}
-	arrival := delivery{at: c.seen.marking.out.History[c.add.acked].Time}
-	if node != c.acker {
-		i := slices.IndexFunc(c.seen.received, func(d delivery) bool { return d.dest == node && d.carries })
-		if i < 0 {
-			return c.whyNotReceived(node)
-		}
-		arrival = c.seen.received[i]
-	}
-	for _, op := range c.seen.marking.out.History {
-		if op.Time >= arrival.at && slices.Contains(op.Killed(), node) {
-			return fmt.Sprintf("%s had it from %s on, and was killed at %s.", node, report.Seconds(arrival.at, op.Time), report.Seconds(op.Time, arrival.at))
+		story := miscount{diagnosis: d, seen: seen, counts: counts, add: wrong, acker: d.NodeOf(d.History[wrong.acked].Process), node: d.NodeOf(w.Known.Process)}
+		switch times := counts[read] / m.mark(); {
+		case times == 0:
+			return d.leadingToSymptom(story.missing())
+		case times > 1:
+			return d.leadingToSymptom(story.repeated(times))
 		}
 	}
-	if node == c.acker {
-		return fmt.Sprintf("No read of %s ever had it.", node)
-	}
-	return fmt.Sprintf("%s received it in %s at %s, and no read of %s ever had it.", node, words(arrival), report.Seconds(arrival.at), node)
+	return nil
 }
 
-// whyNotReceived explains why no message brought the add to a node.
-func (c *miscount) whyNotReceived(node string) string {
-	if !slices.ContainsFunc(c.seen.sent, func(d delivery) bool { return d.dest == node }) {
-		return fmt.Sprintf("No node ever sent %s a message.", node)
+// miscount is an add that a read does not include exactly once.
+type miscount struct {
+	*diagnosis
+	seen        *sightings
+	counts      map[int]int64 // the marks in each read, by its index in the history
+	add         add
+	acker, node string // the nodes that acknowledged the add and that answered the read
+}
+
+// missing claims that the node lacks the add, with the reason if one passes the check.
+func (c *miscount) missing() claim.Claim {
+	acked := c.History[c.add.acked].Time
+	found := claim.Claim{Mechanism: claim.Miscounted, Events: []claim.Event{c.answered(c.acker, acked)}, Effect: claim.OnSum(big.NewInt(-c.add.value))}
+	found.Text = fmt.Sprintf("an add of %d, which %s acknowledged at %s, is missing from the sum of %s", c.add.value, c.acker, report.Seconds(acked), c.node)
+	if why := c.whyMissing(); why != nil {
+		found.Mechanism, found.Text = why.Mechanism, found.Text+": "+why.Text
 	}
+	return found
+}
+
+// whyMissing treats the add as a lost value of the run with its mark, and checks the claims against that run.
+func (c *miscount) whyMissing() *claim.Claim {
 	run, err := trace.Held(c.seen.files.Texts(), nil)
 	if err != nil {
-		return ""
+		return nil
 	}
 	v, err := timeline.TraceValue(run, has)
 	if err != nil {
-		return ""
+		return nil
 	}
-	cause, err := timeline.Explain(run, v, node)
-	switch {
-	case err != nil || cause.Kind == timeline.NeverLearned:
-		return ""
-	case cause.Kind == timeline.NotSent && cause.Dest == node:
-		return fmt.Sprintf("No node ever sent it to %s.", node)
+	m := c.seen.marking
+	k := &claim.Checker{Recording: &claim.Recording{Run: run, History: c.History, NodeOf: c.NodeOf, Stops: c.Stops}, Symptom: claim.Symptom{At: c.Symptom.At}}
+	k.Reads = func(node string) []claim.Read {
+		return slices.DeleteFunc(k.Recording.Reads(node, func(i int) bool { return c.counts[i] != 0 }), func(r claim.Read) bool { return r.Ended > c.Symptom.At })
 	}
-	return fmt.Sprintf("It never reached %s: %s.", node, cause.Text)
+	if c.Rerun != nil {
+		k.Rerun = &claim.Rerun{Budget: c.Rerun.Budget, Persists: func(from, until time.Duration) (persists, ok bool) {
+			o, _ := m.options(map[int]int64{c.add.nth: m.mark()})
+			second := claim.Recording{History: c.again(spared(o, from, until), testbench.Discard{}).History, NodeOf: c.NodeOf}
+			reads := second.Reads(c.node, func(i int) bool { return m.times(second.History[i].Value) > 0 })
+			added := slices.ContainsFunc(second.History, func(op history.Op) bool { return op.F == "add" && op.Type == history.OK && m.times(op.Value) > 0 })
+			return len(reads) > 0 && !reads[len(reads)-1].Has && (added || from > c.History[c.add.acked].Time), len(reads) > 0
+		}}
+	}
+	if c.seen.usesStore { // The add may travel through the store, where it cannot be followed.
+		return nil
+	}
+	why := k.First(slices.Values(c.claimsOf(v, k, c.node)))
+	if why != nil && why.Mechanism == claim.NotKept && why.Omission != nil && why.Omission.Peer == "" {
+		why.Text += c.between(c.node, why.Omission.From, why.Omission.Until)
+	}
+	return why
 }
 
-// repeated explains why a node has the add several times: the first one that showed it so.
-func (c *miscount) repeated() string {
+// repeated claims that the node counted the add several times, and names the messages that brought it.
+func (c *miscount) repeated(times int64) claim.Claim {
+	acked, often := c.History[c.add.acked].Time, "twice"
+	if times > 2 {
+		often = fmt.Sprintf("%d times", times)
+	}
+	found := claim.Claim{Mechanism: claim.Miscounted, Events: []claim.Event{c.answered(c.acker, acked)}, Effect: claim.OnSum(big.NewInt((times - 1) * c.add.value))}
+	found.Text = fmt.Sprintf("%s counted an add of %d %s. %s had acknowledged it at %s", c.node, c.add.value, often, c.acker, report.Seconds(acked))
 	first := slices.IndexFunc(c.seen.shown, func(s sighting) bool { return s.times > 1 })
-	wrong := c.seen.shown[first]
-	acked := c.seen.marking.out.History[c.add.acked].Time
-	often := "twice"
-	if wrong.times > 2 {
-		often = fmt.Sprintf("%d times", wrong.times)
+	if first >= 0 && c.seen.shown[first].node != c.node && !c.seen.shown[first].read {
+		wrong := c.seen.shown[first]
+		found.Text += fmt.Sprintf(". A message of %s already included it more than once at %s", wrong.node, report.Seconds(wrong.at))
+		return found
 	}
-	text := fmt.Sprintf("%s counted an add of %d, which %s acknowledged at %s, %s.", wrong.node, c.add.value, c.acker, report.Seconds(acked), often)
-	var arrivals []delivery
-	for _, d := range c.seen.received[:wrong.after] {
-		if d.dest == wrong.node && d.carries && wire.IsNode(d.src) {
-			arrivals = append(arrivals, d)
-		}
+	until := c.Symptom.At
+	if own := slices.IndexFunc(c.seen.shown, func(s sighting) bool { return s.times > 1 && s.node == c.node }); own >= 0 {
+		until = c.seen.shown[own].at
 	}
-	if wrong.node == c.acker && len(arrivals) > 0 && arrivals[0].src != c.acker {
-		last := arrivals[len(arrivals)-1]
-		return text + fmt.Sprintf(" It had it from a client, and received it again in %s at %s.", words(last), report.Seconds(last.at))
-	}
+	arrivals := slices.DeleteFunc(slices.Clone(c.seen.received), func(d delivery) bool { return d.dest != c.node || !d.carries || d.at > until })
 	if len(arrivals) > 1 {
-		first, last := arrivals[0], arrivals[len(arrivals)-1]
-		return text + fmt.Sprintf(" It received it in %s at %s, and again in %s at %s%s.", words(first), report.Seconds(first.at, last.at), words(last), report.Seconds(last.at, first.at), c.lostReply(first))
+		a, b := arrivals[0], arrivals[len(arrivals)-1]
+		found.Text += fmt.Sprintf(". %s received it in %s at %s, and again in %s at %s%s",
+			c.node, words(a), report.Seconds(a.at, b.at), words(b), report.Seconds(b.at, a.at), c.lostReply(a))
+		found.Events = []claim.Event{{Kind: claim.Delivered, At: a.at, Src: a.src, Dest: a.dest}, {Kind: claim.Delivered, At: b.at, Src: b.src, Dest: b.dest}}
 	}
-	return text
+	return found
 }
 
 // lostReply says that the reply to a message was lost, as a clause.
 func (c *miscount) lostReply(d delivery) string {
 	if d.request != "" && slices.ContainsFunc(c.seen.lost, func(r delivery) bool { return r.src == d.dest && r.dest == d.src && r.answeredTo == d.request }) {
-		return ", since its reply to the first was lost"
+		return "; its reply to the first message was lost"
 	}
 	return ""
 }
@@ -199,13 +144,8 @@ func (c *miscount) lostReply(d delivery) string {
 // betweenShown is how many messages are named that may have changed a sum.
 const betweenShown = 4
 
-// between names what happened to a node between two times, in a sentence: it was killed, or received a few messages.
+// between names the messages that a node received between two times, if they are few.
 func (c *miscount) between(node string, from, to time.Duration) string {
-	for _, op := range c.seen.marking.out.History {
-		if op.Time >= from && op.Time <= to && slices.Contains(op.Killed(), node) {
-			return fmt.Sprintf(" It was killed at %s.", report.Seconds(op.Time))
-		}
-	}
 	var all []string
 	for _, d := range c.seen.received {
 		if d.dest == node && d.at >= from && d.at <= to && d.typ != "read" {
@@ -215,31 +155,5 @@ func (c *miscount) between(node string, from, to time.Duration) string {
 	if len(all) == 0 || len(all) > betweenShown {
 		return ""
 	}
-	return " In between it received " + strings.Join(all, ", ") + "."
-}
-
-// lastGossip narrows the time in which a node lost an add, by messages that it sends again and again with all it has.
-func (c *miscount) lastGossip(node string, from, to time.Duration) string {
-	const sentMin = 3 // one after the other with the add
-	row := make(map[string]int)
-	for i, d := range c.seen.sent {
-		switch {
-		case d.src != node:
-		case d.carries:
-			row[d.typ]++
-		case d.at < from || row[d.typ] < sentMin:
-			row[d.typ] = 0
-		case d.at > to:
-			return ""
-		default:
-			last := from
-			for _, before := range c.seen.sent[:i] {
-				if before.src == node && before.typ == d.typ {
-					last = max(last, before.at)
-				}
-			}
-			return fmt.Sprintf(" Its %s had it until %s, and no longer at %s.%s", d.typ, report.Seconds(last, d.at), report.Seconds(d.at, last), c.between(node, last, d.at))
-		}
-	}
-	return ""
+	return ". In between, it received " + strings.Join(all, ", ")
 }

@@ -11,17 +11,26 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/jsontext"
 	"eddy/testbench"
+	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
 	"eddy/workload/kafka/analysis"
 	"eddy/workload/report"
 )
 
+// skippedEntry proposes the poll that left out a message of kafka's logs.
+func (d *diagnosis) skippedEntry() []claim.Claim {
+	if d.Run == nil {
+		return nil
+	}
+	return d.leadingToSymptom(skippedBy(d.Run, d.out)...)
+}
+
 // skippedBy names the poll that left out a message of kafka's logs, as a clause. It is empty if the first witness is no such
 // message, or if no reply to a poll has later messages without it.
-func skippedBy(run *trace.Run, out *testbench.Outcome) string {
+func skippedBy(run *trace.Run, out *testbench.Outcome) []claim.Claim {
 	w := firstWitness(out.Results)
 	if w == nil || w.Kind != analysis.LostWrite && w.Kind != analysis.Unseen && w.Kind != analysis.PollSkip && w.Kind != analysis.InternalPollSkip {
-		return ""
+		return nil
 	}
 	var key, message, node string
 	var offset int
@@ -32,14 +41,14 @@ func skippedBy(run *trace.Run, out *testbench.Outcome) string {
 		}
 	}
 	if !sent {
-		return ""
+		return nil
 	}
 	type poll struct {
 		from int
 		at   time.Duration
 	}
 	polls := make(map[string]poll) // that should return the message, by client and msg_id
-	text := ""
+	text, replied := "", time.Duration(0)
 	err := run.EachMessage(func(m *trace.Message) error {
 		if text != "" || m.Kind != trace.MessageSent {
 			return nil
@@ -77,25 +86,30 @@ func skippedBy(run *trace.Run, out *testbench.Outcome) string {
 			if len(offsets) > shownMax {
 				shown += " …"
 			}
-			node = m.Src
-			text = fmt.Sprintf("%s was asked for key %s from offset %d on at %s, and returned the offsets %s, without %d", m.Src, key, asked.from, report.Seconds(asked.at), shown, offset)
+			node, replied = m.Src, m.At
+			text = fmt.Sprintf("%s was polled for key %s from offset %d at %s, and returned the offsets %s, but not %d", m.Src, key, asked.from, report.Seconds(asked.at), shown, offset)
 		}
 		return nil
 	})
 	if err != nil || text == "" {
-		return ""
+		return nil
 	}
-	return text + lostEntry(run, node, key, offset, message)
+	skip := claim.Claim{Mechanism: claim.WrongReply, Text: text, Events: []claim.Event{{Kind: claim.Sent, At: replied, Src: node}}}
+	if because, loss := lostEntry(run, node, key, offset, message); because != "" {
+		lost := claim.Claim{Mechanism: claim.LostMessage, Text: text + because, Events: []claim.Event{loss, skip.Events[0]}, Fault: &loss}
+		return []claim.Claim{lost, skip}
+	}
+	return []claim.Claim{skip}
 }
 
-// lostEntry says that the only message that brought an entry to a node was lost, as a clause. It is empty if there were
-// others, or none that has the entry alone.
-func lostEntry(run *trace.Run, node, key string, offset int, message string) string {
+// lostEntry describes the loss of the only message that carried an entry to a node. The text is empty if there were
+// other such messages, or none.
+func lostEntry(run *trace.Run, node, key string, offset int, message string) (text string, loss claim.Event) {
 	var only *trace.Message
 	tries, why := 0, ""
 	err := run.EachMessage(func(m *trace.Message) error {
 		if m.Kind == trace.MessageLost && only != nil && m.ID == only.ID {
-			why = m.Why
+			why, loss = m.Why, claim.Event{Kind: claim.Lost, At: m.At, Src: m.Src, Dest: m.Dest}
 		}
 		if m.Kind != trace.MessageSent || m.Dest != node || !wire.IsNode(m.Src) {
 			return nil
@@ -111,9 +125,9 @@ func lostEntry(run *trace.Run, node, key string, offset int, message string) str
 		return nil
 	})
 	if err != nil || tries != 1 || why == "" {
-		return ""
+		return "", loss
 	}
-	return fmt.Sprintf(", since the only message that brought it, %s from %s at %s, was %s", only.Name(), only.Src, report.Seconds(only.At), trace.LossWords(why))
+	return fmt.Sprintf(". The only message with that entry, %s from %s at %s, was %s", only.Name(), only.Src, report.Seconds(only.At), trace.LossWords(why)), loss
 }
 
 // sentTo returns the key, the offset and the message of an acknowledged send: [["send","9",[0,1]]].

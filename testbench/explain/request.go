@@ -32,7 +32,7 @@ type request struct {
 const bodyBytesMax = 160
 
 func (x *request) String() string {
-	text := fmt.Sprintf("%s was asked %s at %s", x.node, x.body, report.Seconds(x.sent, x.replied))
+	text := fmt.Sprintf("%s was sent %s at %s", x.node, x.body, report.Seconds(x.sent, x.replied))
 	if x.lost != "" {
 		return text + ", but the request was " + trace.LossWords(x.lost) + "."
 	}
@@ -41,10 +41,10 @@ func (x *request) String() string {
 	}
 	text += fmt.Sprintf(" and replied %s at %s", x.reply, report.Seconds(x.replied, x.sent))
 	if x.alone {
-		text += ", from its own memory"
+		text += ", without contacting another node"
 	}
 	if x.id != "" {
-		return text + fmt.Sprintf(", which answers nothing: in_reply_to is not the integer %s.", x.id)
+		return text + fmt.Sprintf(". The client ignored that reply, because in_reply_to is not the integer %s.", x.id)
 	}
 	return text + "."
 }

@@ -10,6 +10,7 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/jsontext"
 	"eddy/testbench"
+	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
 	"eddy/workload"
 	"eddy/workload/checker"
@@ -36,30 +37,38 @@ type ownAdd struct {
 
 // sharing compares the shares in the messages of a run with the adds of its clients.
 type sharing struct {
-	run    *trace.Run
-	out    *testbench.Outcome
-	adds   []ownAdd
-	byNode map[string][]ownAdd
-	shares []share
-	sentTo map[string]bool // nodes that another sent a message
+	run       *trace.Run
+	out       *testbench.Outcome
+	adds      []ownAdd
+	byNode    map[string][]ownAdd
+	shares    []share
+	usesStore bool
+	sentTo    map[string]bool // nodes that another sent a message
 }
 
-// wrongShare explains a wrong sum by what nodes say of each other's adds, in a sentence or two. It is empty if they say
-// nothing, or nothing wrong.
-func wrongShare(run *trace.Run, out *testbench.Outcome) string {
+// wrongShares proposes the messages in which nodes tell each other wrong totals, or lose or repeat adds.
+func (d *diagnosis) wrongShares() []claim.Claim {
+	if d.Run == nil {
+		return nil
+	}
+	return d.leadingToSymptom(wrongShares(d.Run, d.out)...)
+}
+
+func wrongShares(run *trace.Run, out *testbench.Outcome) []claim.Claim {
 	w := firstWitness(out.Results)
 	if w == nil || w.Kind != checker.WrongSum || w.Known == nil || out.Meta.NodeOf == nil || run.Sampled > 0 {
-		return ""
+		return nil
 	}
 	s := sharing{run: run, out: out, byNode: make(map[string][]ownAdd), sentTo: make(map[string]bool)}
 	if s.readAdds() != nil || s.readShares() != nil {
-		return ""
+		return nil
 	}
-	if reader := out.Meta.NodeOf(w.Known.Process); !s.sentTo[reader] && len(s.sentTo) > 0 {
-		return fmt.Sprintf("No node ever sent %s a message.", reader)
+	if reader := out.Meta.NodeOf(w.Known.Process); !s.sentTo[reader] && len(s.sentTo) > 0 && !s.usesStore {
+		text := fmt.Sprintf("no node ever sent %s a message", reader)
+		return []claim.Claim{{Mechanism: claim.Isolation, Text: text, Omission: &claim.Action{Until: claim.Forever}}}
 	}
 	if len(s.shares) >= sharesMax || len(s.shares)*len(s.adds)/(len(s.byNode)+1) > comparisonsMax {
-		return ""
+		return nil
 	}
 	if len(s.shares) == 0 {
 		return s.toldAdds(out.Meta.NodeOf(w.Known.Process))
@@ -70,7 +79,7 @@ func wrongShare(run *trace.Run, out *testbench.Outcome) string {
 			fields = append(fields, x.field)
 		}
 	}
-	var wrong []mistake
+	var wrong []claim.Claim
 	for _, field := range fields {
 		if counts, known := s.meaning(field); known {
 			for _, node := range out.Options.Nodes() {
@@ -79,10 +88,8 @@ func wrongShare(run *trace.Run, out *testbench.Outcome) string {
 			wrong = append(wrong, s.tooMuch(field, counts)...)
 		}
 	}
-	if len(wrong) == 0 {
-		return ""
-	}
-	return slices.MinFunc(wrong, func(a, b mistake) int { return cmp.Compare(a.at, b.at) }).text // others may follow from it
+	slices.SortStableFunc(wrong, func(a, b claim.Claim) int { return cmp.Compare(a.Began(), b.Began()) })
+	return wrong
 }
 
 // Longer runs are not explained by shares: it would take too long to compare each with the adds before it.
@@ -91,10 +98,13 @@ const (
 	comparisonsMax = 1 << 27
 )
 
-// mistake is a message that says something wrong.
-type mistake struct {
-	at   time.Duration
-	text string
+// claim returns a claim that the share is too high or too low, by the sign of excess.
+func (x *share) claim(text string, excess int64, counts counting) claim.Claim {
+	sign := cmp.Compare(excess, 0)
+	if counts(-1) > 0 { // The field counts decrements.
+		sign = -sign
+	}
+	return claim.Claim{Mechanism: claim.Miscounted, Text: text, Events: []claim.Event{{Kind: claim.Sent, At: x.at, Src: x.by}}, Effect: claim.Effect{Sign: sign}}
 }
 
 func (s *sharing) readAdds() error {
@@ -121,6 +131,7 @@ func (s *sharing) readAdds() error {
 
 func (s *sharing) readShares() error {
 	return s.run.EachMessage(func(m *trace.Message) error {
+		s.usesStore = s.usesStore || wire.IsService(m.Dest)
 		if m.Kind == trace.MessageSent && wire.IsNode(m.Src) && wire.IsNode(m.Dest) && m.Src != m.Dest {
 			s.sentTo[m.Dest] = true
 			s.find(m.Body, share{at: m.At, by: m.Src, typ: workload.ParseReply(m.Body).Type, msg: m.Name()})
@@ -207,7 +218,7 @@ func (s *sharing) right(x share, counts counting) bool {
 }
 
 // wrongOwn explains why the last share that a node tells of itself is wrong: by the first one that is, and stays so.
-func (s *sharing) wrongOwn(field, node string, counts counting) []mistake {
+func (s *sharing) wrongOwn(field, node string, counts counting) []claim.Claim {
 	var wrong *share
 	lastRight := time.Duration(0)
 	for i := range s.shares {
@@ -224,11 +235,13 @@ func (s *sharing) wrongOwn(field, node string, counts counting) []mistake {
 		return nil
 	}
 	sum, _, _ := s.added(node, wrong.at, counts)
-	text := fmt.Sprintf("%s miscounts its own adds from %s on: its %s (%s) says %d, not %d.", node, report.Seconds(wrong.at), wrong.typ, wrong.msg, wrong.value, sum)
-	for _, op := range s.out.History {
-		if op.Time > lastRight && op.Time <= wrong.at && slices.Contains(op.Killed(), node) {
-			return []mistake{{wrong.at, text + fmt.Sprintf(" It was killed at %s.", report.Seconds(op.Time))}}
-		}
+	text := fmt.Sprintf("%s miscounted its own adds from %s on: its %s (message %s) had the total %d instead of %d",
+		node, report.Seconds(wrong.at), wrong.typ, wrong.msg, wrong.value, sum)
+	var all []claim.Claim
+	if kills := (&claim.Recording{History: s.out.History}).Kills(node, lastRight+1, wrong.at); len(kills) > 0 {
+		c := wrong.claim(fmt.Sprintf("%s. %s had been killed at %s", text, node, report.Seconds(kills[0].At)), wrong.value-sum, counts)
+		c.Mechanism, c.Fault, c.Events = claim.Kill, &kills[0], []claim.Event{kills[0], c.Events[0]}
+		all = append(all, c)
 	}
 	var equal []ownAdd // to the difference
 	for _, a := range s.byNode[node] {
@@ -237,20 +250,21 @@ func (s *sharing) wrongOwn(field, node string, counts counting) []mistake {
 		}
 	}
 	if len(equal) == 1 {
-		text += fmt.Sprintf(" The difference is as large as the add of %d that it acknowledged at %s.", equal[0].value, report.Seconds(equal[0].acked))
+		text += fmt.Sprintf(". The difference equals the add of %d that it acknowledged at %s", equal[0].value, report.Seconds(equal[0].acked))
 	}
-	return []mistake{{wrong.at, text}}
+	return append(all, wrong.claim(text, wrong.value-sum, counts))
 }
 
 // tooMuch names the first message that says more of another node than that had added.
-func (s *sharing) tooMuch(field string, counts counting) []mistake {
+func (s *sharing) tooMuch(field string, counts counting) []claim.Claim {
 	for _, x := range s.shares {
 		if x.field != field {
 			continue
 		}
 		if _, _, most := s.added(x.of, x.at, func(v int64) int64 { return max(counts(v), 0) }); x.value > most {
-			return []mistake{{x.at, fmt.Sprintf("%s says in its %s of %s (%s) that %s has added %d, though that had added no more than %d by then.",
-				x.by, x.typ, report.Seconds(x.at), x.msg, x.of, x.value, most)}}
+			text := fmt.Sprintf("%s reported in its %s at %s (message %s) that %s had added %d, although %[5]s had added at most %[7]d",
+				x.by, x.typ, report.Seconds(x.at), x.msg, x.of, x.value, most)
+			return []claim.Claim{x.claim(text, 1, counts)}
 		}
 	}
 	return nil

@@ -34,7 +34,7 @@ func shownInOtherForm(w *checker.Witness, h history.History, nodeOf func(int) st
 		if form == value || !contains(each, value) || wasAdded(h, form) {
 			continue
 		}
-		return fmt.Sprintf("%s, is shown by %s as %s, which is not what was added, by a read at %s.",
+		return fmt.Sprintf("%s, was returned by %s in another form, as %s, in a read at %s.",
 			knownValue(w, nodeOf), nodeOf(read.Process), jsontext.Abbreviate(each, bodyBytesMax), report.Seconds(read.Time))
 	}
 	return ""

@@ -28,7 +28,7 @@ func (m *marking) follow(read int, a add) (*sightings, map[int]int64, bool) {
 	}
 	for i, op := range m.out.History {
 		if count, isRead := counts[i]; isRead {
-			s.shown = append(s.shown, sighting{op.Time, m.out.Meta.NodeOf(op.Process), count / m.mark(), 0, true, op.Final})
+			s.shown = append(s.shown, sighting{op.Time, m.out.Meta.NodeOf(op.Process), count / m.mark(), true})
 		}
 	}
 	slices.SortStableFunc(s.shown, func(a, b sighting) int { return cmp.Compare(a.at, b.at) })
@@ -38,13 +38,13 @@ func (m *marking) follow(read int, a add) (*sightings, map[int]int64, bool) {
 // sightings are what a run with one marked add tells of it.
 type sightings struct {
 	testbench.Recorder
-	marking  *marking
-	files    stored.Memory
-	shown    []sighting     // by time
-	sent     []delivery     // between nodes
-	received []delivery     // of all nodes
-	carriers map[int64]bool // messages to nodes that have the add, by the network's number
-	lost     []delivery     // replies
+	marking   *marking
+	files     stored.Memory
+	shown     []sighting     // by time
+	usesStore bool           // a node sent a request to a store
+	received  []delivery     // of all nodes
+	carriers  map[int64]bool // messages to nodes that have the add, by the network's number
+	lost      []delivery     // replies
 }
 
 // sighting is a time at which a node showed how often it has the add.
@@ -52,9 +52,7 @@ type sighting struct {
 	at    time.Duration
 	node  string
 	times int64
-	after int  // messages had been received, if a message showed it
 	read  bool // else a message showed it
-	final bool
 }
 
 // delivery is a message that a node received, or that was lost.
@@ -81,15 +79,13 @@ func (s *sightings) Sent(at time.Duration, m *network.Message) {
 			s.carriers[m.ID] = true
 		}
 		if wire.IsNode(m.Src) {
-			s.shown = append(s.shown, sighting{at: at, node: m.Src, times: times, after: len(s.received)})
+			s.shown = append(s.shown, sighting{at: at, node: m.Src, times: times})
 		}
 		changed := *m
 		changed.Body, changed.Reply = append([]byte(`{"has":`+has+","), m.Body[1:]...), nil
 		m = &changed
 	}
-	if wire.IsNode(m.Src) && wire.IsNode(m.Dest) {
-		s.sent = append(s.sent, s.delivery(at, m))
-	}
+	s.usesStore = s.usesStore || wire.IsService(m.Dest)
 	s.Recorder.Sent(at, m)
 }
 
@@ -110,7 +106,7 @@ func (s *sightings) Lost(at time.Duration, m *network.Message, why string) {
 // words names a message: gossip from n1 (n1:17).
 func words(d delivery) string {
 	if wire.IsNode(d.src) {
-		return fmt.Sprintf("%s from %s (%s:%d)", d.typ, d.src, d.src, d.id)
+		return fmt.Sprintf("%s from %s (message %s:%d)", d.typ, d.src, d.src, d.id)
 	}
 	return d.typ + " from " + d.src
 }

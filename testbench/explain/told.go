@@ -2,11 +2,13 @@ package explain
 
 import (
 	"fmt"
+	"math/big"
 	"slices"
 	"strconv"
 
 	"eddy/actor/node/wire"
 	"eddy/internal/jsontext"
+	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
 	"eddy/workload/history"
 	"eddy/workload/report"
@@ -16,6 +18,7 @@ import (
 type told struct {
 	count       int
 	lost        []string // in words
+	firstLoss   claim.Event
 	lostSum     int64
 	repeated    []string // that came again after their reply was lost
 	repeatedSum int64
@@ -30,13 +33,13 @@ type telling struct {
 
 // toldAdds explains a wrong sum by the messages that told nodes of others' adds: those that were lost, or those that
 // came twice. It is empty if these are not exactly what is wrong with the final reads of all nodes.
-func (s *sharing) toldAdds(reader string) string {
+func (s *sharing) toldAdds(reader string) []claim.Claim {
 	nodes := make(map[string]*told)
 	for _, node := range s.out.Options.Nodes() {
 		nodes[node] = &told{}
 	}
 	if nodes[reader] == nil || s.readTellings(nodes) != nil {
-		return ""
+		return nil
 	}
 	var sum int64
 	for _, a := range s.adds {
@@ -54,25 +57,29 @@ func (s *sharing) toldAdds(reader string) string {
 		if value, err := strconv.ParseInt(string(op.Value), 10, 64); op.Final && op.Type == history.OK && err == nil {
 			t := nodes[s.out.Meta.NodeOf(op.Process)]
 			if t == nil {
-				return "" // the options of the run name other nodes
+				return nil // the options of the run name other nodes
 			}
 			lost = lost && sum-value == t.lostSum && int64(t.count) == t.adds // none was sent again
 			repeated = repeated && value-sum == t.repeatedSum
 		}
 	}
 	switch t := nodes[reader]; {
-	case lost && len(t.lost) == 1:
-		return fmt.Sprintf("A message to %s was lost, and not sent again: %s.", reader, t.lost[0])
-	case lost && len(t.lost) > 1:
-		return fmt.Sprintf("%d messages to %s were lost, and not sent again, the first %s.", len(t.lost), reader, t.lost[0])
-	case repeated && len(t.repeated) > 0:
-		text := fmt.Sprintf("%s counted %s.", reader, t.repeated[0])
-		if more := len(t.repeated) - 1; more > 0 {
-			text += fmt.Sprintf(" So it did with %d more.", more)
+	case lost && len(t.lost) > 0:
+		text := fmt.Sprintf("a message to %s was lost and never retransmitted: %s", reader, t.lost[0])
+		if len(t.lost) > 1 {
+			text = fmt.Sprintf("%d messages to %s were lost and never retransmitted. The first was %s", len(t.lost), reader, t.lost[0])
 		}
-		return text
+		return []claim.Claim{{
+			Mechanism: claim.LostMessage, Text: text, Events: []claim.Event{t.firstLoss}, Fault: &t.firstLoss, Effect: claim.OnSum(big.NewInt(-t.lostSum)),
+		}}
+	case repeated && len(t.repeated) > 0:
+		text := fmt.Sprintf("%s counted %s", reader, t.repeated[0])
+		if more := len(t.repeated) - 1; more > 0 {
+			text += ". The same happened to " + report.Plural(more, "other add", "other adds")
+		}
+		return []claim.Claim{{Mechanism: claim.Miscounted, Text: text, Effect: claim.OnSum(big.NewInt(t.repeatedSum))}}
 	}
-	return ""
+	return nil
 }
 
 func (s *sharing) readTellings(nodes map[string]*told) error {
@@ -97,6 +104,9 @@ func (s *sharing) readTellings(nodes map[string]*told) error {
 				arrived[m.Src+" "+m.Dest+string(jsontext.Field(m.Body, "msg_id"))] = t
 			}
 		case m.Kind == trace.MessageLost && t.value != 0:
+			if len(of.lost) == 0 {
+				of.firstLoss = claim.Event{Kind: claim.Lost, At: m.At, Src: m.Src, Dest: m.Dest}
+			}
 			of.lostSum += t.value
 			of.lost = append(of.lost, fmt.Sprintf("%s, with an add of %d, at %s", t.name, t.value, report.Seconds(m.At)))
 		case m.Kind == trace.MessageLost:
@@ -106,7 +116,7 @@ func (s *sharing) readTellings(nodes map[string]*told) error {
 		case t.value != 0:
 			if first := unanswered[m.Dest+t.content]; first != "" {
 				of.repeatedSum += t.value
-				of.repeated = append(of.repeated, fmt.Sprintf("an add of %d twice: its reply to %s was lost, and %s brought it again", t.value, first, t.name))
+				of.repeated = append(of.repeated, fmt.Sprintf("an add of %d twice: its reply to %s was lost, and it was retransmitted in %s", t.value, first, t.name))
 				delete(unanswered, m.Dest+t.content)
 			}
 		}

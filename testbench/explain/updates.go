@@ -1,16 +1,16 @@
 package explain
 
 import (
+	"cmp"
 	"encoding/json"
-	"math"
 	"math/big"
 	"slices"
 	"strings"
-	"time"
 
-	"eddy/testbench"
+	"eddy/internal/jsontext"
+	"eddy/testbench/explain/internal/claim"
+	"eddy/testbench/explain/internal/payload"
 	"eddy/testbench/explain/stores"
-	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 )
@@ -18,102 +18,102 @@ import (
 // summed is a workload's results that know how far a sum is from the nearest possible one.
 type summed interface{ Off(sum *big.Int) *big.Int }
 
-// wrongWrite names the write to a store, before a time, that makes the answer wrong, as a clause: one that lost another's
-// update, or that added more than was asked for. It is empty if there is none.
-func wrongWrite(run *trace.Run, out *testbench.Outcome, until time.Duration) string {
-	w := firstWitness(out.Results)
-	if w == nil || w.Kind == checker.Unreadable {
-		return ""
-	}
-	if w.Kind == checker.NotLinearizable {
-		return blindSwap(run, out, w, until)
-	}
-	if w.Kind == checker.WrongSum && strings.Contains(w.Note, " more than ") {
-		text, _ := stores.Excess(run)
-		return text
-	}
-	if out.Options.Workload == "txn-list-append" && len(w.Because) > 0 {
-		if dropped := droppedAppend(run, keyOf(w)); dropped != "" {
-			return dropped
-		}
-	}
-	lost, err := stores.LostUpdates(run, until)
-	if len(w.Because) > 0 && !strings.Contains(w.Kind, "lost-update") { // so do those of transactions, unless the node adds to the value
-		lost = slices.DeleteFunc(lost, func(a *stores.Access) bool { return !strings.ContainsAny(a.Value[:1], "[{") })
-	}
-	if err == nil && len(lost) == 0 && w.Kind == checker.WrongSum {
-		text, _ := stores.Dropped(run)
-		return text
-	}
-	if err != nil || len(lost) == 0 {
-		return ""
-	}
-	if about := keyOf(w); about != "" {
-		for _, a := range lost {
-			if hasToken(a.Key, about) {
-				return a.LostText()
-			}
-		}
-		if hasDigit(lost[0].Key) { // there is a key in the store for each of the workload's
-			return ""
-		}
-	}
-	return lost[0].LostText()
+// storeReply returns the reply of a store to an access, as an event.
+func storeReply(a *stores.Access) claim.Event {
+	return claim.Event{Kind: claim.Sent, At: a.At, Src: a.Store, Dest: a.Node}
 }
 
-// droppedAppend names the first write to a store that drops an element of a list, as a clause. Clients only append.
-func droppedAppend(run *trace.Run, key string) (text string) {
-	err := stores.Replay(run, func(a *stores.Access) {
-		if text == "" && hasToken(a.Key, key) {
-			text = a.DropsText()
+// storedSum proposes the accesses to a store that changed a sum wrongly.
+func (d *diagnosis) storedSum() []claim.Claim {
+	if d.Run == nil {
+		return nil
+	}
+	claims, err := stores.SumClaims(d.Run)
+	if err != nil {
+		d.warn(err)
+	}
+	return d.leadingToSymptom(claims...)
+}
+
+// lostUpdates proposes the writes to a store that replaced a value which their node had not read, for workloads with
+// keys. Writes that dropped an element of a list come first.
+func (d *diagnosis) lostUpdates() []claim.Claim {
+	w, key := d.witness, keyOf(d.witness)
+	if d.Run == nil || w.Kind == checker.Unreadable {
+		return nil
+	}
+	var drops, others []claim.Claim
+	err := stores.Replay(d.Run, func(a *stores.Access) {
+		if a.At > d.Symptom.At || !a.Wrote || a.Type != "write" || a.Held == nil || key != "" && hasDigit(a.Key) && !hasToken(a.Key, key) {
+			return
+		}
+		c := claim.Claim{Mechanism: claim.LostUpdate, Events: []claim.Event{storeReply(a)}}
+		if a.LosesUpdate() {
+			c.Text = a.LostText()
+		} else if d.out.Options.Workload == "txn-list-append" { // Its clients only append.
+			c.Text = a.DropsText()
+		}
+		if c.Text == "" {
+			return
+		}
+		if dropped := droppedBy(a, key); len(dropped) > 0 && w.Kind != checker.NotLinearizable {
+			drop := c
+			drop.Effect.Dropped = dropped
+			drops = append(drops, drop)
+		}
+		if d.mayLoseUpdate(a) {
+			c.Effect.During = []claim.Event{storeReply(a), {At: a.Held.Since, Dest: a.Held.Node}}
+			others = append(others, c)
 		}
 	})
 	if err != nil {
-		return ""
+		d.warn(err)
 	}
-	return text
+	slices.Reverse(others)
+	return d.leadingToSymptom(append(drops, others...)...)
 }
 
-// blindSwap names the last write by which a node carried out a compare-and-set though the key had changed since it
-// compared, as a clause. Other writes of lin-kv may replace what their node has not read: clients say what to write.
-func blindSwap(run *trace.Run, out *testbench.Outcome, w *checker.Witness, until time.Duration) string {
-	lost, err := stores.LostUpdates(run, until)
-	pairs, unpaired := out.History.Pair()
-	if err != nil || unpaired != nil || out.Meta.NodeOf == nil {
-		return ""
+// droppedBy returns the elements that a write removed from a list. If the value is an object with a field for the
+// workload's key, only that field counts.
+func droppedBy(a *stores.Access, key string) []string {
+	before, after := []byte(a.Held.Value), []byte(a.Value)
+	if !payload.IsContainer(before) {
+		return nil
 	}
-	about := keyOf(w)
-	for _, a := range slices.Backward(lost) {
-		swaps, others := 0, 0
-		for i, op := range out.History {
-			if op.Type != history.Invoke || op.Time > a.At || out.Meta.NodeOf(op.Process) != a.Node || !writes(&op, string(w.Value), a.Value) {
-				continue
-			}
-			if end, ended := pairs.Of(i); ended && out.History[end].Time < a.At {
-				continue
-			}
-			if op.F == "cas" {
-				swaps++
-			} else {
-				others++
-			}
-		}
-		if hasToken(a.Key, about) && swaps > 0 && others == 0 {
-			return a.LostText()
-		}
+	if before[0] == '{' && key != "" && !hasToken(a.Key, key) {
+		before, after = jsontext.Field(before, key), jsontext.Field(after, key)
 	}
-	return ""
+	kept := make(map[string]bool)
+	for _, element := range payload.Scalars(after) {
+		kept[element] = true
+	}
+	return slices.DeleteFunc(payload.Scalars(before), func(element string) bool { return kept[element] })
 }
 
-// overwritten names the write that removed a value from a set in a store, as a clause; empty if there is none.
-func overwritten(run *trace.Run, value json.RawMessage) string {
-	lost, _ := stores.LostUpdates(run, math.MaxInt64)
-	for _, a := range lost {
-		if of := history.Canonical(value); contains(json.RawMessage(a.Held.Value), of) && !contains(json.RawMessage(a.Value), of) {
-			return a.LostText()
+// mayLoseUpdate reports whether a write had to be based on the current value. The writes of registers may replace any
+// value, unless they carry out a compare-and-set.
+func (d *diagnosis) mayLoseUpdate(a *stores.Access) bool {
+	w := d.witness
+	if w.Kind != checker.NotLinearizable {
+		return len(w.Because) == 0 || strings.Contains(w.Kind, "lost-update") || len(droppedBy(a, keyOf(w))) > 0
+	}
+	pairs, err := d.History.Pair()
+	if err != nil || d.NodeOf == nil {
+		return false
+	}
+	swaps := false
+	for i, op := range d.History {
+		if op.Type != history.Invoke || op.Process < 0 || op.Time > a.At || d.NodeOf(op.Process) != a.Node {
+			continue
+		}
+		if end, ended := pairs.Of(i); ended && d.History[end].Time < a.At || !writes(&op, string(w.Value), a.Value) {
+			continue
+		}
+		if swaps = op.F == "cas"; !swaps {
+			return false
 		}
 	}
-	return ""
+	return swaps
 }
 
 // keyOf is the key that a witness is about; empty for workloads without keys.
@@ -145,57 +145,25 @@ func hasToken(text, key string) bool {
 
 func lastByte(text string) string { return text[max(0, len(text)-1):] }
 
-// staleCause names the old state of a store that a node read while it handled a request, as a clause. It is empty if the
-// latest state would not have made the reply right.
-func staleCause(out *testbench.Outcome, stale []*stores.Access, x *request) string {
-	var during []*stores.Access
-	for _, a := range stale {
-		if a.Node == x.node && a.At >= x.sent && (x.reply == "" || a.At <= x.replied) {
-			during = append(during, a)
+// staleSum proposes the stale values that a node read from a store while it computed a sum, if the latest values would
+// have made the sum right.
+func (d *diagnosis) staleSum() (all []claim.Claim) {
+	for _, x := range d.requests {
+		total := new(big.Int)
+		for _, a := range d.staleDuring(&x) {
+			read, _ := integer(json.RawMessage(cmp.Or(a.Value, "0")))
+			latest, _ := integer(json.RawMessage(a.Held.Value))
+			if read == nil || latest == nil {
+				return nil
+			}
+			effect := claim.OnSum(read.Sub(read, latest))
+			effect.Total = total.Add(total, effect.Change)
+			all = append(all, claim.Claim{Mechanism: claim.StaleRead, Text: a.StaleText(), Events: []claim.Event{storeReply(a)}, Effect: effect})
 		}
 	}
-	if len(during) == 0 {
-		return ""
-	}
-	sums, _ := out.Results.Workload.(summed)
-	w := firstWitness(out.Results)
-	if sums == nil || w == nil || w.Kind != checker.WrongSum {
-		if first := during[0]; first.Value == "" || strings.Contains(x.reply, first.Value) {
-			return first.StaleText()
-		}
-		return ""
-	}
-	got, ok := integer(w.Value)
-	if !ok {
-		return ""
-	}
-	right := func(sum *big.Int) bool { off := sums.Off(sum); return off != nil && off.Sign() == 0 }
-	fresh := new(big.Int).Set(got) // with the latest value of each key
-	for _, a := range during {
-		old, _ := integer(json.RawMessage(a.Value))
-		now, whole := integer(json.RawMessage(a.Held.Value))
-		if !whole {
-			return ""
-		}
-		if old == nil {
-			old = new(big.Int)
-		}
-		missing := new(big.Int).Sub(now, old)
-		if right(new(big.Int).Add(got, missing)) { // the other reads were for other requests
-			return a.StaleText()
-		}
-		fresh.Add(fresh, missing)
-	}
-	if !right(fresh) {
-		return ""
-	}
-	return during[0].StaleText()
-}
-
-// staleSum reports whether the sum that a node replied is wrong only because a store answered with an old state.
-func staleSum(out *testbench.Outcome, stale []*stores.Access, requests []request) bool {
-	w := firstWitness(out.Results)
-	return w != nil && w.Kind == checker.WrongSum && slices.ContainsFunc(requests, func(x request) bool { return staleCause(out, stale, &x) != "" })
+	// The node may have made the other reads for other requests.
+	all = slices.DeleteFunc(all, func(c claim.Claim) bool { return d.Symptom.Sum.Fit(c.Effect) != claim.Exactly })
+	return d.leadingToSymptom(all...)
 }
 
 func integer(value json.RawMessage) (*big.Int, bool) {

@@ -3,10 +3,12 @@ package explain
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"eddy/testbench"
+	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 	"eddy/workload/checker"
@@ -45,35 +47,39 @@ func whereFrom(out *testbench.Outcome, w *checker.Witness) string {
 	case old != nil && (failed == nil || len(out.Options.Nodes()) > 1):
 		return fmt.Sprintf(" %s is an old value, which %s had written at %s.", w.Got, by.Node(checker.EventOf(*old)), report.Seconds(old.Time))
 	case failed != nil:
-		return fmt.Sprintf(" %s is the value of a %s that %s had answered with an error at %s: it took effect nonetheless.", w.Got, failed.F, by.Node(checker.EventOf(*failed)), report.Seconds(failed.Time))
+		return fmt.Sprintf(" %s is the value of a %s that %s had answered with an error at %s, but that took effect anyway.", w.Got, failed.F, by.Node(checker.EventOf(*failed)), report.Seconds(failed.Time))
 	}
 	return ""
 }
 
-// lateWrite tells when a write came to the node whose read of lin-kv misses it, as a sentence. It is empty if no
-// message between nodes brought it.
-func lateWrite(run *trace.Run, w *checker.Witness, nodeOf func(int) string) string {
-	if w.Kind != checker.NotLinearizable || len(w.Events) < 2 || nodeOf == nil {
-		return ""
+// lateWrite proposes that the write which a read of lin-kv missed reached the reader's node too late, or was lost.
+func (d *diagnosis) lateWrite() claim.Claim {
+	w := d.witness
+	if len(w.Events) < 2 || d.NodeOf == nil || d.Run == nil {
+		return claim.Claim{}
 	}
 	write, read := w.Events[len(w.Events)-2], w.Events[len(w.Events)-1]
-	reader := nodeOf(read.Process)
-	v, err := timeline.TraceWrite(run, string(w.Value), write.Then)
-	if err != nil || read.F != "read" || write.F == "read" {
-		return ""
+	reader := d.NodeOf(read.Process)
+	v, err := timeline.TraceWrite(d.Run, string(w.Value), write.Then)
+	i := -1
+	if err == nil && read.F == "read" && write.F != "read" {
+		i = slices.IndexFunc(v.Transfers, func(t timeline.Transfer) bool { return t.Dest == reader && t.Sent >= write.Time })
 	}
-	for _, t := range v.Transfers {
-		switch {
-		case t.Dest != reader || t.Sent < write.Time:
-		case t.Delivered:
-			return fmt.Sprintf(" The %s reached %s at %s.", write.Did, reader, report.Seconds(t.Received, read.Time, read.Answered))
-		case !t.Delivered && t.Lost != "":
-			return fmt.Sprintf(" The message that brought the %s to %s was %s.", write.Did, reader, trace.LossWords(t.Lost))
-		default:
-			return ""
-		}
+	if i < 0 {
+		return claim.Claim{}
 	}
-	return ""
+	t := v.Transfers[i]
+	sent := claim.Event{Kind: claim.Sent, At: t.Sent, Src: t.Src, Dest: reader}
+	switch {
+	case t.Delivered && t.Received >= read.Time:
+		text := fmt.Sprintf(" The %s reached %s only at %s.", write.Did, reader, report.Seconds(t.Received, read.Time, read.Answered))
+		return claim.Claim{Mechanism: claim.Late, Text: text, Events: []claim.Event{sent, {Kind: claim.Delivered, At: t.Received, Dest: reader}}}
+	case !t.Delivered && t.Lost != "":
+		loss := claim.Event{Kind: claim.Lost, At: t.LostAt, Src: t.Src, Dest: reader}
+		text := fmt.Sprintf(" The message with the %s to %s was %s.", write.Did, reader, trace.LossWords(t.Lost))
+		return claim.Claim{Mechanism: claim.LostMessage, Text: text, Events: []claim.Event{sent, loss}, Fault: &loss}
+	}
+	return claim.Claim{}
 }
 
 // writes reports whether an operation sets a key to a value: write [key, value] or cas [key, [from, to]].
@@ -89,9 +95,16 @@ func writes(op *history.Op, key, value string) bool {
 	return history.Canonical(parts[1]) == value
 }
 
-// keptWrites explains final reads that differ though both nodes received both writes, in a sentence. It is empty for others.
-func keptWrites(run *trace.Run, w *checker.Witness, nodeOf func(int) string) string {
-	if w == nil || nodeOf == nil || w.Kind != checker.Diverged || len(w.Missed) != 2 {
+// keptWrites proposes, for final reads that differ, that both nodes received both writes and kept different ones.
+func (d *diagnosis) keptWrites() []claim.Claim {
+	if text := keptWritesText(d.Run, d.witness, d.NodeOf); text != "" {
+		return d.leadingToSymptom(claim.Claim{Mechanism: claim.NotKept, Text: text, Holder: true})
+	}
+	return nil
+}
+
+func keptWritesText(run *trace.Run, w *checker.Witness, nodeOf func(int) string) string {
+	if run == nil || nodeOf == nil || w.Kind != checker.Diverged || len(w.Missed) != 2 {
 		return ""
 	}
 	type arrival struct {
@@ -109,7 +122,7 @@ func keptWrites(run *trace.Run, w *checker.Witness, nodeOf func(int) string) str
 				return ""
 			}
 			learned, known := v.LearnedBy(node)
-			if !known {
+			if !known || learned.At > w.Missed[1-i].Reader.Time && w.Missed[1-i].Reader.Time > 0 {
 				return ""
 			}
 			came = append(came, arrival{m.Value, learned.At})
@@ -118,11 +131,11 @@ func keptWrites(run *trace.Run, w *checker.Witness, nodeOf func(int) string) str
 			came[0], came[1] = came[1], came[0]
 		}
 		lastKept = lastKept && string(came[1].value) == string(kept.Value)
-		all = append(all, fmt.Sprintf("%s received the write of %s to key %s at %s and that of %s at %s, and kept %s",
+		all = append(all, fmt.Sprintf("%s received the write of %s to key %s at %s and the write of %s at %s, and kept %s",
 			node, came[0].value, kept.Key, report.Seconds(came[0].at, came[1].at), came[1].value, report.Seconds(came[1].at, came[0].at), kept.Value))
 	}
 	if lastKept {
-		return strings.Join(all, "; ") + ": each the one that came last."
+		return strings.Join(all, "; ") + ". Each node kept the write that arrived last"
 	}
-	return strings.Join(all, "; ") + "."
+	return strings.Join(all, "; ")
 }

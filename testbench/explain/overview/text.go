@@ -126,7 +126,7 @@ func (s *Summary) standsOut(p *timeline.Printer) {
 		p.Line("  %s", f.String())
 	}
 	if s.Cause != nil {
-		p.Line("  value %s never reached %s: %s", report.Clip(s.Cause.Value), s.Cause.Node, s.Cause.Text)
+		p.Line("  value %s is missing on %s: %s", report.Clip(s.Cause.Value), s.Cause.Node, s.Cause.Text)
 	}
 	for _, j := range s.Missing {
 		if s.Cause != nil && s.Cause.Value == j.Value && len(j.Without) == 1 {

@@ -9,6 +9,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/internal/jsontext"
+	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
 	"eddy/workload/report"
 )
@@ -19,6 +20,8 @@ type add struct {
 	delta    *big.Int
 	at       time.Duration
 	answered bool
+	until    time.Duration // when it was answered
+	written  bool          // a write was attributed to it
 }
 
 func addsOf(r *trace.Run) (all []*add, err error) {
@@ -34,7 +37,7 @@ func addsOf(r *trace.Run) (all []*add, err error) {
 		case wire.IsClient(m.Dest):
 			if a := open[m.Dest+"/"+string(jsontext.Field(m.Body, "in_reply_to"))]; a != nil {
 				typ, _ := jsontext.Text(jsontext.Field(m.Body, "type"))
-				a.answered = typ == "add_ok"
+				a.answered, a.until = typ == "add_ok", m.At
 			}
 		}
 		return nil
@@ -62,16 +65,17 @@ func (a *Access) change() (from, by *big.Int, ok bool) {
 
 // Excess names the first write by which the sum of all keys of a store exceeds what clients had asked to add, as a clause.
 // It is empty if there is none.
-func Excess(r *trace.Run) (string, error) {
+func Excess(r *trace.Run) (string, error) { return firstText(excess(r)) }
+
+func excess(r *trace.Run) (all []claim.Claim, err error) {
 	adds, err := addsOf(r)
 	if err != nil || len(adds) == 0 {
-		return "", err
+		return nil, err
 	}
-	text := ""
 	asked, sums := new(big.Int), make(map[string]*big.Int)
 	err = Replay(r, func(a *Access) {
 		before, change, whole := a.change()
-		if text != "" || !a.Wrote || !whole {
+		if len(all) > 0 || !a.Wrote || !whole {
 			return
 		}
 		for ; len(adds) > 0 && adds[0].at <= a.At; adds = adds[1:] {
@@ -83,20 +87,24 @@ func Excess(r *trace.Run) (string, error) {
 			sums[a.Store] = new(big.Int)
 		}
 		if sum := sums[a.Store]; sum.Add(sum, change).Cmp(asked) > 0 {
-			text = fmt.Sprintf("%s changed key %s of %s from %s to %s at %s, though clients had asked to add only %s in all by then",
+			text := fmt.Sprintf("%s changed key %s of %s from %s to %s at %s, although clients had added only %s in total by then",
 				a.Node, clip(a.Key), a.Store, before, a.Value, report.Seconds(a.At), asked)
+			all = append(all, claim.Claim{Mechanism: claim.Miscounted, Text: text, Events: []claim.Event{a.event()}, Effect: claim.Effect{Sign: 1}})
 		}
 	})
-	return text, err
+	return all, err
 }
 
 // Dropped names the first add that a node answered but never wrote to its store, which had refused its cas, as a clause. It is
 // empty if there is none, and if nodes write other sums than those that they are asked to add.
-func Dropped(r *trace.Run) (string, error) {
+func Dropped(r *trace.Run) (string, error) { return firstText(dropped(r)) }
+
+func dropped(r *trace.Run) ([]claim.Claim, error) {
 	adds, err := addsOf(r)
 	if err != nil || len(adds) == 0 {
-		return "", err
+		return nil, err
 	}
+	inOrder := adds
 	refused := make(map[*add]*Access)
 	open := make(map[string][]*add) // by node
 	err = Replay(r, func(a *Access) {
@@ -123,20 +131,18 @@ func Dropped(r *trace.Run) (string, error) {
 			open[a.Node] = nil // several at once
 		}
 	})
-	var first *add
-	for _, all := range open {
-		for _, a := range all {
-			if a.answered && refused[a] != nil && (first == nil || a.at < first.at) {
-				first = a
-			}
+	var claims []claim.Claim
+	for _, a := range inOrder {
+		if cas := refused[a]; cas != nil && a.answered && slices.Contains(open[a.node], a) {
+			claims = append(claims, claim.Claim{
+				Mechanism: claim.RejectedCAS, Effect: claim.OnSum(new(big.Int).Neg(a.delta)),
+				Events: []claim.Event{{Kind: claim.Sent, At: a.at, Dest: a.node}, cas.event()},
+				Text: fmt.Sprintf("%s acknowledged the add of %s that a client sent at %s, but never stored it: %s rejected its cas of key %s from %s to %s at %s",
+					a.node, a.delta, report.Seconds(a.at, cas.At), cas.Store, clip(cas.Key), cas.from, cas.Value, report.Seconds(cas.At, a.at)),
+			})
 		}
 	}
-	if first == nil {
-		return "", err
-	}
-	cas := refused[first]
-	return fmt.Sprintf("%s answered the add of %s that it was asked for at %s, but never wrote it: %s refused its cas of key %s from %s to %s at %s",
-		first.node, first.delta, report.Seconds(first.at, cas.At), cas.Store, clip(cas.Key), cas.from, cas.Value, report.Seconds(cas.At, first.at)), err
+	return withTotal(claims), err
 }
 
 func integer(text string) (*big.Int, bool) {

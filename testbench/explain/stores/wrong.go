@@ -44,12 +44,8 @@ func (a *Access) Stale() bool {
 
 // StaleText is a stale reply as a clause.
 func (a *Access) StaleText() string {
-	kind := "a sequential"
-	if a.Store == "lww-kv" {
-		kind = "an eventually consistent"
-	}
-	return fmt.Sprintf("%s read %s from %s at %s, which held %s since %s; %s store may answer with an old state",
-		a.Node, clip(a.Value), a.Store, report.Seconds(a.At), clip(a.Held.Value), report.Seconds(a.Held.Since), kind)
+	return fmt.Sprintf("%s read %s from %s at %s, although the key had held %s since %s; %[3]s may return stale values",
+		a.Node, clip(a.Value), a.Store, report.Seconds(a.At), clip(a.Held.Value), report.Seconds(a.Held.Since))
 }
 
 // StaleReplies returns the replies from an old state.
@@ -74,7 +70,10 @@ func (a *Access) LosesUpdate() bool {
 
 // LostText names the write that a write lost, as a clause.
 func (a *Access) LostText() string {
-	return fmt.Sprintf("%s, which it had not read (key %s of %s at %s; it had last seen %s)", a.over(), clip(a.Key), a.Store, report.Seconds(a.At), clip(a.Knew.Value))
+	if a.Knew.Value == "" {
+		return a.over() + ", after it had found the key empty"
+	}
+	return a.over() + ", after it had last seen " + clip(a.Knew.Value)
 }
 
 func (a *Access) over() string {
@@ -82,7 +81,8 @@ func (a *Access) over() string {
 	if a.Held.Node == a.Node {
 		whose = "its own"
 	}
-	return fmt.Sprintf("%s wrote %s over %s %s", a.Node, clip(a.Value), whose, clip(a.Held.Value))
+	return fmt.Sprintf("%s overwrote %s %s with %s in key %s of %s at %s",
+		a.Node, whose, clip(a.Held.Value), clip(a.Value), clip(a.Key), a.Store, report.Seconds(a.At))
 }
 
 // DropsText names a write without an element of the list that it replaces, as a clause. It is empty for others.
@@ -96,7 +96,7 @@ func (a *Access) DropsText() string {
 	}
 	for part := jsontext.In([]byte(a.Held.Value)); part.Next() && len(kept) > 0; {
 		if !slices.Contains(kept, string(part.Value)) {
-			return fmt.Sprintf("%s, without %s (key %s of %s at %s)", a.over(), clip(string(part.Value)), clip(a.Key), a.Store, report.Seconds(a.At))
+			return a.over() + ", which dropped " + clip(string(part.Value))
 		}
 	}
 	return ""

@@ -11,8 +11,10 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/stores"
 	"eddy/trace"
+	"eddy/workload/history"
 	"eddy/workload/report"
 )
 
@@ -139,22 +141,36 @@ func (d *ValueTrace) timeline(r *trace.Run) (*Timeline, error) {
 		return nil, err
 	}
 	s.order()
-	crashes := r.Crashes()
-	without := d.Without()
+	recording := claim.Open(r)
+	without := slices.Concat(d.Without(), d.reachedLate(recording))
 	s.Has = s.Nodes - len(without)
 	for _, node := range without[:min(len(without), missingShown)] {
-		c, err := Explain(r, d, node)
+		c, err := d.explain(recording, node)
 		if err != nil {
 			return nil, err
-		}
-		i := slices.IndexFunc(crashes, func(f trace.Failure) bool { return f.Node == c.Src })
-		if i >= 0 && (c.Kind == NotKept || c.Kind == NotSent) {
-			c.Kind, c.Text = LostInCrash, fmt.Sprintf("%s had it, and died at %s of this: %s", c.Src, report.Seconds(crashes[i].At), crashes[i].Text)
 		}
 		s.Missing = append(s.Missing, c)
 	}
 	s.Held, err = d.holds(r)
 	return s, err
+}
+
+// reachedLate returns the nodes that received the value only after their final read had begun.
+func (d *ValueTrace) reachedLate(r *claim.Recording) (nodes []string) {
+	began := make(map[string]time.Duration)
+	for i := range r.History {
+		if op := &r.History[i]; op.Final && op.Type == history.Invoke && op.F == "read" && op.Process >= 0 && r.NodeOf != nil {
+			began[r.NodeOf(op.Process)] = op.Time
+		}
+	}
+	for _, node := range d.Nodes {
+		arrival, _ := d.LearnedBy(node)
+		at, read := began[node]
+		if read && d.has(node) && arrival.At >= at && !slices.ContainsFunc(d.replies, func(a Arrival) bool { return a.Node == node }) {
+			nodes = append(nodes, node)
+		}
+	}
+	return nodes
 }
 
 // missingShown is for how many nodes the cause of a missing value is explained.
@@ -303,7 +319,7 @@ func (s *Timeline) addStale(r *trace.Run) error {
 	}
 	return stores.Replay(r, func(a *stores.Access) {
 		if step := replies[a.Reply]; step != nil && a.Stale() {
-			step.Text = fmt.Sprintf("%s of an old state: held %s since %s", step.Text, report.Clip(a.Held.Value), report.Seconds(a.Held.Since))
+			step.Text = fmt.Sprintf("%s (stale; %s since %s)", step.Text, report.Clip(a.Held.Value), report.Seconds(a.Held.Since))
 		}
 	})
 }

@@ -34,12 +34,7 @@ const (
 func (v *ValueTrace) holds(r *trace.Run) ([]Hold, error) {
 	var all []Hold
 	for _, node := range v.Nodes {
-		var first *Transfer
-		for i := range v.Transfers {
-			if t := &v.Transfers[i]; t.Dest == node && t.Delivered && (first == nil || t.Received < first.Received) {
-				first = t
-			}
-		}
+		first := v.firstDelivery(node)
 		if first == nil {
 			continue
 		}
@@ -89,13 +84,10 @@ func nameCallers(r *trace.Run, all []Hold) error {
 
 // String is the hold as a line.
 func (h *Hold) String() string {
-	text := fmt.Sprintf("%s held it for %s, until it sent it to %s at %s", strings.TrimSpace(h.Node+" "+h.Actor), Short(h.Until-h.From), h.To, report.Seconds(h.Until))
+	text := fmt.Sprintf("%s held it for %s before sending it to %s at %s",
+		strings.TrimSpace(h.Node+" "+h.Actor), Short(h.Until-h.From), h.To, report.Seconds(h.Until))
 	if h.Lost > 0 {
-		why := "messages were lost"
-		if h.Why == trace.LostInPartition {
-			why = "the link was cut"
-		}
-		text += fmt.Sprintf(": %s (%s %s)", why, report.Plural(h.Lost, "message", "messages"), trace.LossWords(h.Why))
+		text += fmt.Sprintf("; meanwhile, %s %s", report.Plural(h.Lost, "message was", "messages were"), trace.LossWords(h.Why))
 	}
 	return text
 }

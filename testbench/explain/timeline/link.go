@@ -7,13 +7,14 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
 	"eddy/workload/report"
 )
 
 // link is what is known of a link whose sender has a value that its receiver does not have.
 type link struct {
-	value     *ValueTrace
+	*absence
 	src, dest string
 	transfers []Transfer
 	retries   []numbers     // that src sent again
@@ -32,8 +33,8 @@ type numbers struct {
 // linkRecordsMax bounds what is kept of a link.
 const linkRecordsMax = 1 << 18
 
-func readLink(r *trace.Run, v *ValueTrace, src, dest string) (*link, error) {
-	l := &link{value: v, src: src, dest: dest}
+func readLink(r *trace.Run, v *absence, src, dest string) (*link, error) {
+	l := &link{absence: v, src: src, dest: dest}
 	for _, t := range v.Transfers {
 		if t.Src == src && t.Dest == dest {
 			l.transfers = append(l.transfers, t)
@@ -93,111 +94,167 @@ func (l *link) addFailure(e *trace.Record) {
 	l.failures = append(l.failures, fmt.Sprintf("%s %s: %s %s at %s", e.Node, e.Actor, e.Kind, e.Words(), report.Seconds(e.At)))
 }
 
-// explain says why the receiver does not have the value.
-func (l *link) explain() Cause {
-	c := l.cause()
-	switch c.Kind {
-	case NotSent, Ignored:
-		if len(l.failures) > 0 {
+// claims proposes the reasons why the receiver does not have the value.
+func (l *link) claims() []claim.Claim {
+	had, _ := l.LearnedBy(l.src)
+	var all []claim.Claim
+	switch delivered := slices.IndexFunc(l.transfers, func(t Transfer) bool { return t.Delivered }); {
+	case delivered >= 0:
+		all = []claim.Claim{l.ignored(&l.transfers[delivered])}
+	case l.tooLate(had) && l.src != l.origin:
+		return []claim.Claim{l.late(l.src)}
+	case len(l.transfers) == 0:
+		all = l.neverSent(had)
+	case l.transfers[len(l.transfers)-1].Lost == "":
+		all = []claim.Claim{l.inFlight(had)}
+	default:
+		all = l.lost()
+	}
+	for i := range all {
+		c := &all[i]
+		c.Src, c.Dest = l.src, l.dest
+		if len(l.failures) > 0 && (c.Mechanism == claim.NotSent || c.Mechanism == claim.NotKept) {
 			c.Text += " (" + strings.Join(l.failures, "; ") + ")"
 		}
+		if l.dest != l.node && strings.Contains(c.Text, " "+l.dest) {
+			c.Text = fmt.Sprintf("it had to pass through %s. %s", l.dest, c.Text)
+		}
 	}
-	if from := l.value.sampledFrom; from > 0 && (c.Kind == NotSent || c.Kind == NotKept || c.Kind == NotRepeated) {
-		c.Text += fmt.Sprintf(" (as far as is recorded: from %s on only some messages are)", report.Seconds(from))
+	return all
+}
+
+func (l *link) inFlight(had Arrival) claim.Claim {
+	last := &l.transfers[len(l.transfers)-1]
+	text := l.delayText(had, last) + ". The message was still in flight when the run ended"
+	if len(l.reads) > 0 && last.Sent >= l.readBegan {
+		text = fmt.Sprintf("%s, and the last read of %s began at %s", l.delayText(had, last), l.node, report.Seconds(l.readBegan, last.Sent))
 	}
+	return claim.Claim{
+		Mechanism: claim.Late, Detail: string(InFlight), Text: text,
+		Events: []claim.Event{l.eventOf(had), {Kind: claim.Sent, At: last.Sent, Src: l.src, Dest: l.dest}},
+	}
+}
+
+// interruptions proposes the stop and the kill of the sender as reasons why it did not take an action. before holds the
+// earlier events, and text describes them.
+func (l *link) interruptions(a *claim.Action, before []claim.Event, text, action string) (all []claim.Claim) {
+	if stop := l.checker.StopOf(l.src, a.From, l.readBegan); stop != nil {
+		c := claim.Claim{Mechanism: claim.NodeStopped, Detail: string(LostInCrash), Prevented: a}
+		c.Text = fmt.Sprintf("%s. %s, before it had %s", text, stop.Text, action)
+		if !stop.Exited {
+			c.Detail, c.Text = string(outputIgnored), text+". "+stop.Text
+		}
+		c.Events = append(slices.Clone(before), stop.Event())
+		if stop.At < a.From {
+			c.Events, c.Text, c.Prevented = []claim.Event{stop.Event()}, stop.Text, &claim.Action{Node: l.src, Peer: l.dest, Origin: l.origin, From: a.From}
+		}
+		all = append(all, c)
+	}
+	if kills := l.checker.Kills(l.src, a.From, l.readBegan); len(kills) > 0 {
+		all = append(all, claim.Claim{
+			Mechanism: claim.Kill, Detail: string(LostInKill), Prevented: a, Fault: &kills[0], Events: append(slices.Clone(before), kills[0]),
+			Text: fmt.Sprintf("%s. %s was killed at %s, before it had %s", text, l.src, report.Seconds(kills[0].At), action),
+		})
+	}
+	return all
+}
+
+func (l *link) neverSent(had Arrival) []claim.Claim {
+	send := &claim.Action{Node: l.src, Peer: l.dest, Origin: l.origin, From: had.At, Until: claim.Forever}
+	events, received := []claim.Event{l.eventOf(had)}, fmt.Sprintf("%s received it at %s", l.src, report.Seconds(had.At))
+	c := claim.Claim{Mechanism: claim.NotSent, Detail: string(NotSent), Events: events, Omission: send}
+	c.Text = fmt.Sprintf("%s, but never sent it to %s", received, l.dest)
+	switch {
+	case l.src == l.origin && l.awaitsReply():
+		c.Detail, c.Text = string(unanswered), c.Text+", and never replied to the client"
+	case !l.hasStates && l.neverShown(l.src) && l.readLater(had):
+		c.Mechanism, c.Detail = claim.NotKept, string(NotKept)
+		c.Text = received + ", but did not keep it: it is in none of its later messages or reads"
+	}
+	return append(l.interruptions(send, events, received, "sent it to "+l.dest), c)
+}
+
+// readLater reports whether a node answered a read that began after it had received the value.
+func (l *link) readLater(had Arrival) bool {
+	return l.checker.Reads != nil &&
+		slices.ContainsFunc(l.checker.Reads(had.Node), func(r claim.Read) bool { return r.Began >= had.At+claim.Slack })
+}
+
+// ignored explains a transfer that arrived, although the receiver did not learn the value.
+func (l *link) ignored(t *Transfer) claim.Claim {
+	c := claim.Claim{Mechanism: claim.NotKept, Events: []claim.Event{{Kind: claim.Delivered, At: t.Received, Src: l.src, Dest: l.dest}}}
+	arrived := fmt.Sprintf("%s received it from %s at %s%s", l.dest, l.src, report.Seconds(t.Received), t.label())
+	if t.As != "" {
+		c.Detail = string(Altered)
+		c.Text = fmt.Sprintf("%s as %s, which is %s, although the client had sent %s",
+			arrived, t.As, report.TypeOf([]byte(t.As)), report.TypeOf([]byte(l.Value)))
+		return c
+	}
+	c.Detail, c.Text = string(Ignored), arrived+", but ignored it"
+	c.Omission = &claim.Action{Node: l.dest, From: t.Received, Until: t.Received + claim.Slack}
 	return c
 }
 
-func (l *link) cause() Cause {
-	if len(l.transfers) == 0 {
-		return l.neverSent()
+// label returns the ID of the message in parentheses, if it has one.
+func (t *Transfer) label() string {
+	if t.Name == "" {
+		return ""
 	}
-	if i := slices.IndexFunc(l.transfers, func(t Transfer) bool { return t.Delivered }); i >= 0 {
-		return l.ignored(&l.transfers[i])
-	}
+	return " (message " + t.Name + ")"
+}
+
+// lost explains a link on which every message with the value was lost.
+func (l *link) lost() []claim.Claim {
 	first, last := l.transfers[0], l.transfers[len(l.transfers)-1]
-	if last.Lost == "" {
-		return Cause{Kind: InFlight, At: last.Sent, Text: fmt.Sprintf("link %s -> %s sent it at %s, which was still under way when the run ended", l.src, l.dest, report.Seconds(last.Sent))}
+	loss := claim.Event{Kind: claim.Lost, At: last.LostAt, Src: l.src, Dest: l.dest}
+	sent := claim.Event{Kind: claim.Sent, At: first.Sent, Src: l.src, Dest: l.dest}
+	text := fmt.Sprintf("%s sent it to %s at %s%s, but the message was %s", l.src, l.dest, report.Seconds(first.Sent), first.label(), trace.LossWords(first.Lost))
+	if retries := len(l.transfers) - 1; retries == 1 {
+		text += fmt.Sprintf(". Its retransmission at %s was lost too", report.Seconds(last.Sent))
+	} else if retries > 1 {
+		text += fmt.Sprintf(". Its %d retransmissions up to %s were lost too", retries, report.Seconds(last.Sent))
 	}
-	sent := fmt.Sprintf("link %s -> %s sent it %s", l.src, l.dest, l.attempts())
-	if c, found := l.numberSkipped(first, sent); found {
-		return c
+	retransmit := &claim.Action{Node: l.src, Peer: l.dest, Origin: l.origin, Retransmit: true, From: last.Sent, Until: claim.Forever}
+	c := claim.Claim{Mechanism: claim.LostMessage, Events: []claim.Event{sent, loss}, Fault: &loss, Omission: retransmit}
+	if kills := l.checker.Kills(l.dest, 0, last.LostAt); last.Lost == trace.LostWithNode && len(kills) > 0 {
+		c.Fault = &kills[len(kills)-1]
 	}
-	if retries := len(l.transfers) - 1; retries > 0 {
-		return Cause{Kind: GaveUp, At: last.LostAt, Text: fmt.Sprintf("%s, and gave up after %s at %s", sent, report.Plural(retries, "retry", "retries"), report.Seconds(last.Sent))}
+	kind, why := l.whyNotRetransmitted(first, last)
+	c.Detail, c.Text = string(kind), text+". "+why
+	if kind != NotRepeated && kind != GaveUp { // The nodes' own records show the mistake.
+		c.Omission = nil
+		return []claim.Claim{c}
 	}
-	if retry := l.lastRetryBefore(last); retry != nil {
-		return Cause{Kind: GaveUp, At: retry.at, Text: fmt.Sprintf("%s, and never again: the link had given up by then, its last retry, from number %d on, was at %s", sent, retry.first, report.Seconds(retry.at))}
-	}
-	return Cause{Kind: NotRepeated, At: first.LostAt, Text: sent + ", and never again"}
+	return append(l.interruptions(retransmit, []claim.Event{sent}, text, "retransmitted it"), c)
 }
 
-func (l *link) neverSent() Cause {
-	learned, _ := l.value.LearnedBy(l.src)
-	if l.value.anyField && l.value.neverShown(l.src) {
-		return Cause{Kind: NotKept, At: learned.At, Text: fmt.Sprintf("%s received it from a client at %s, and from then on neither sent it to a node nor showed it to a client: it did not keep it", l.src, report.Seconds(learned.At))}
-	}
-	return Cause{Kind: NotSent, At: learned.At, Text: fmt.Sprintf("%s has it since %s, and link %s -> %s never sent it", l.src, report.Seconds(learned.At), l.src, l.dest)}
-}
-
-// ignored says of a transfer that arrived why the receiver does not have the value.
-func (l *link) ignored(t *Transfer) Cause {
-	name := t.Name
-	if name == "" {
-		name = "a message of " + report.Seconds(t.Sent)
-	}
-	arrived := fmt.Sprintf("%s brought it to %s at %s", name, l.dest, report.Seconds(t.Received))
-	if t.As != "" {
-		return Cause{Kind: Altered, At: t.Received, Text: fmt.Sprintf("%s as %s, which is %s, where the client gave %s", arrived, t.As, report.TypeOf([]byte(t.As)), report.TypeOf([]byte(l.value.Value)))}
-	}
-	effect := "which ignored it"
-	if l.value.anyField { // all that is known of a node is what it sent
-		effect = "which from then on neither showed it to a client nor sent it to a node"
-	}
-	return Cause{Kind: Ignored, At: t.Received, Text: arrived + ", " + effect}
-}
-
-// attemptsShown is how many attempts to send a value are described.
-const attemptsShown = 3
-
-func (l *link) attempts() string {
-	var parts []string
-	for _, t := range l.transfers[:min(len(l.transfers), attemptsShown)] {
-		attempt := "at " + report.Seconds(t.Sent)
-		if t.Name != "" {
-			attempt = "in " + t.Name + " " + attempt
-		}
-		parts = append(parts, attempt+", "+trace.LossWords(t.Lost))
-	}
-	if more := len(l.transfers) - attemptsShown; more > 0 {
-		parts = append(parts, fmt.Sprintf("and %d more times, in vain", more))
-	}
-	return strings.Join(parts, "; ")
-}
-
-// numberSkipped finds the mistake in a link's numbers by which a lost value was not sent again: it was acknowledged
-// though it had not arrived, or a retry began at a later number.
-func (l *link) numberSkipped(lost Transfer, sent string) (c Cause, found bool) {
-	if lost.Number == 0 {
-		return c, false
-	}
-	covers := func(n numbers) bool { return n.last >= lost.Number && n.at >= lost.Sent }
-	if i := slices.IndexFunc(l.received, covers); i >= 0 { // before what src assumes, which follows from it
+// whyNotRetransmitted finds the mistake by which a lost value was not retransmitted, using the sequence numbers that the
+// two nodes recorded, if any.
+func (l *link) whyNotRetransmitted(first, last Transfer) (Kind, string) {
+	covers := func(n numbers) bool { return first.Number != 0 && n.last >= first.Number && n.at >= first.Sent }
+	skips := func(n numbers) bool { return first.Number != 0 && n.at > first.Sent && n.first > first.Number }
+	number := fmt.Sprintf("Its sequence number was %d, and", first.Number)
+	if i := slices.IndexFunc(l.received, covers); i >= 0 { // This comes first, because the sender's belief follows from it.
 		n := l.received[i]
-		return Cause{Kind: WronglyAcked, At: n.at, Text: fmt.Sprintf("%s; but %s acknowledged everything up to number %d at %s, this one, number %d, included, though it had not arrived",
-			sent, l.dest, n.last, report.Seconds(n.at), lost.Number)}, true
+		return WronglyAcked, fmt.Sprintf("%s %s acknowledged everything up to number %d at %s without having received it",
+			number, l.dest, n.last, report.Seconds(n.at))
 	}
 	if i := slices.IndexFunc(l.acked, covers); i >= 0 {
 		n := l.acked[i]
-		return Cause{Kind: AssumedAcked, At: n.at, Text: fmt.Sprintf("%s; but %s took everything up to number %d for acknowledged at %s, this one, number %d, included, while %s had %s",
-			sent, l.src, n.last, report.Seconds(n.at), lost.Number, l.dest, l.receivedBy(n.at))}, true
+		return AssumedAcked, fmt.Sprintf("%s %s treated everything up to number %d as acknowledged at %s, when %s had received %s",
+			number, l.src, n.last, report.Seconds(n.at), l.dest, l.receivedBy(n.at))
 	}
-	if i := slices.IndexFunc(l.retries, func(n numbers) bool { return n.at > lost.Sent && n.first > lost.Number }); i >= 0 {
+	if i := slices.IndexFunc(l.retries, skips); i >= 0 {
 		n := l.retries[i]
-		return Cause{Kind: SkippedByRetry, At: n.at, Text: fmt.Sprintf("%s; when the link sent again at %s it began at number %d and left this one, number %d, out",
-			sent, report.Seconds(n.at), n.first, lost.Number)}, true
+		return SkippedByRetry, fmt.Sprintf("%s the retransmission at %s began at number %d", number, report.Seconds(n.at), n.first)
 	}
-	return c, false
+	if len(l.transfers) > 1 {
+		return GaveUp, fmt.Sprintf("Then %s gave up", l.src)
+	}
+	if retry := l.lastRetryBefore(last); retry != nil {
+		return GaveUp, fmt.Sprintf("%s had already stopped retransmitting at %s", l.src, report.Seconds(retry.at))
+	}
+	return NotRepeated, l.src + " never retransmitted it"
 }
 
 // lastRetryBefore is the link's last retry, if it came before a loss and was never acknowledged.
@@ -221,7 +278,7 @@ func (l *link) receivedBy(at time.Duration) string {
 		}
 	}
 	if last == 0 {
-		return "nothing yet"
+		return "nothing"
 	}
-	return fmt.Sprintf("no more than up to %d", last)
+	return fmt.Sprintf("only those up to number %d", last)
 }

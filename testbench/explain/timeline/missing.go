@@ -3,9 +3,11 @@ package timeline
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"slices"
 	"time"
 
+	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
 	"eddy/workload/report"
 )
@@ -28,6 +30,11 @@ const (
 	LostInKill     Kind = "forgotten with a killed node's memory"
 	LostInCrash    Kind = "gone with the node that died"
 	NeverLearned   Kind = "never learned by any node"
+
+	late          Kind = "arrived after the last read"
+	unanswered    Kind = "request never answered"
+	outputIgnored Kind = "output ignored after a protocol violation"
+	undetermined  Kind = "unknown"
 )
 
 // Cause is why a value is missing on a node.
@@ -41,96 +48,221 @@ type Cause struct {
 	Text  string        `json:"text"`  // for people
 }
 
-// Explain finds out why a value is missing on a node.
+// Explain finds out why a value is missing on a node. If no cause passes the check against the run's files, the result
+// has the kind "unknown".
 func Explain(r *trace.Run, v *ValueTrace, node string) (Cause, error) {
-	lost := Cause{Value: v.Value, Node: node, Kind: LostInKill}
-	learned, had := v.LearnedBy(node)
-	if had && !v.has(node) {
-		lost.At = v.lastStart(node)
-		lost.Text = fmt.Sprintf("%s had it from %s on, was killed, restarted at %s without its memory, and did not receive it again", node, report.Seconds(learned.At), report.Seconds(lost.At))
-	}
-	c, found, err := v.explainLink(r, node)
-	switch {
-	case err != nil:
-		return c, err
-	case found && lost.Text != "":
-		c.Text = lost.Text + ": " + c.Text
-		return c, nil
-	case found:
-		return c, nil
-	case lost.Text != "":
-		return lost, nil
-	}
-	if i := slices.IndexFunc(v.Learned, func(a Arrival) bool { return !v.has(a.Node) }); i >= 0 {
-		only := v.Learned[i].Node
-		lost.At = v.lastStart(only)
-		lost.Text = fmt.Sprintf("only %s had it, and was killed before it had passed it on; it restarted at %s without its memory", only, report.Seconds(lost.At))
-		return lost, nil
-	}
-	return Cause{Value: v.Value, Node: node, Kind: NeverLearned, Text: "no node recorded that it had learned it"}, nil
+	return v.explain(claim.Open(r), node)
 }
 
-// lastStart is when the last incarnation of a node began.
-func (v *ValueTrace) lastStart(node string) time.Duration {
-	all := v.starts[node]
-	return all[len(all)-1]
+func (v *ValueTrace) explain(r *claim.Recording, node string) (Cause, error) {
+	k := claim.Checker{Recording: r, Symptom: claim.Symptom{At: claim.Forever}}
+	k.Reads = func(node string) []claim.Read { return r.SetReads(node, v.Value) }
+	if len(v.Learned) == 0 {
+		return Cause{Value: v.Value, Node: node, Kind: NeverLearned, Text: "no node recorded that it had learned it"}, nil
+	}
+	for c, err := range v.Claims(&k, node) {
+		if err != nil {
+			return Cause{}, err
+		}
+		if k.Check(&c) == nil {
+			at := c.Events[len(c.Events)-1].At
+			return Cause{Value: v.Value, Node: node, Kind: Kind(c.Detail), Src: c.Src, Dest: c.Dest, At: at, Text: c.Text}, nil
+		}
+	}
+	return Cause{Value: v.Value, Node: node, Kind: undetermined, Text: "the recording does not show why"}, nil
 }
 
-// explainLink finds the link at which the value stopped on its way to a node.
-func (v *ValueTrace) explainLink(r *trace.Run, node string) (Cause, bool, error) {
-	src, dest, found := v.brokenLink(node)
-	if !found {
-		return Cause{}, false, nil
-	}
-	l, err := readLink(r, v, src, dest)
-	if err != nil {
-		return Cause{}, false, err
-	}
-	c := l.explain()
-	c.Value, c.Node, c.Src, c.Dest = v.Value, node, src, dest
-	if dest != node && c.Kind != NotKept {
-		c.Text = fmt.Sprintf("it did not get past %s: %s", dest, c.Text)
-	}
-	return c, true, nil
-}
-
-// brokenLink is the link from a node that has the value to one that does not, nearest to the node that misses it. Of
-// several, it is the one that first tried to transfer it.
-func (v *ValueTrace) brokenLink(node string) (src, dest string, found bool) {
-	type link struct {
-		src, dest string
-		tried     time.Duration
-	}
-	visited, queue := map[string]bool{node: true}, []string{node}
-	for len(queue) > 0 {
-		var links []link
-		var next []string
-		for _, to := range queue {
-			for _, from := range v.Nodes {
-				switch {
-				case !v.links[from][to]:
-				case v.has(from):
-					links = append(links, link{from, to, v.firstTransfer(from, to)})
-				case !visited[from]:
-					visited[from] = true
-					next = append(next, from)
+// Claims proposes the reasons why a node is missing the value, the most likely one first. It is for package explain,
+// which checks them; other callers use [Explain].
+func (v *ValueTrace) Claims(k *claim.Checker, node string) iter.Seq2[claim.Claim, error] {
+	return func(yield func(claim.Claim, error) bool) {
+		if len(v.Learned) == 0 {
+			return
+		}
+		m := absence{ValueTrace: v, checker: k, node: node, origin: v.Learned[0].Node, readBegan: claim.Forever}
+		if k.Reads != nil {
+			m.reads = k.Reads(node)
+		}
+		if len(m.reads) > 0 {
+			m.readBegan = m.reads[len(m.reads)-1].Began
+		}
+		propose := func(claims []claim.Claim) bool {
+			for _, c := range claims {
+				if c.Holder = true; !yield(c, nil) {
+					return false
 				}
 			}
+			return true
 		}
-		if len(links) > 0 {
-			first := slices.MinFunc(links, func(a, b link) int { return cmp.Compare(a.tried, b.tried) })
-			return first.src, first.dest, true
+		if arrival, had := v.LearnedBy(node); had {
+			propose(m.afterArrival(arrival))
+			return
 		}
-		queue = next
+		for _, ends := range m.brokenLinks() {
+			l, err := readLink(k.Run, &m, ends.src, ends.dest)
+			if err != nil {
+				yield(claim.Claim{}, err)
+				return
+			}
+			if !propose(l.claims()) {
+				return
+			}
+		}
 	}
-	return "", "", false
 }
 
-// firstTransfer is when a link first sent the value; the end of time if it never did.
-func (v *ValueTrace) firstTransfer(src, dest string) time.Duration {
-	i := slices.IndexFunc(v.Transfers, func(t Transfer) bool { return t.Src == src && t.Dest == dest })
-	if i < 0 {
-		return 1<<63 - 1
+// absence is a value that is missing on a node.
+type absence struct {
+	*ValueTrace
+	checker   *claim.Checker
+	node      string
+	origin    string        // the first node that had the value
+	reads     []claim.Read  // the node's reads
+	readBegan time.Duration // when the last of them began
+}
+
+// killsMax limits the number of kills of one node that are suspected.
+const killsMax = 3
+
+// afterArrival explains why a node is missing a value that it had received.
+func (m *absence) afterArrival(arrival Arrival) (all []claim.Claim) {
+	if m.tooLate(arrival) && m.node != m.origin {
+		return []claim.Claim{m.late(m.node)}
 	}
-	return v.Transfers[i].Sent
+	since, received := arrival.At, m.eventOf(arrival)
+	shown := -1 // the index of the last read that had the value
+	for i, r := range m.reads {
+		if r.Has {
+			shown, since = i, max(since, r.Ended)
+		}
+	}
+	kills := m.checker.Kills(m.node, since, m.readBegan)
+	for _, kill := range kills[:min(len(kills), killsMax)] {
+		all = append(all, claim.Claim{
+			Mechanism: claim.Kill, Detail: string(LostInKill), Events: []claim.Event{received, kill}, Fault: &kill, Forgot: m.node,
+			Text: fmt.Sprintf("%s received it at %s, but lost it when it was killed at %s",
+				m.node, report.Seconds(arrival.At, kill.At), report.Seconds(kill.At, arrival.At)),
+		})
+	}
+	next := slices.IndexFunc(m.reads[shown+1:], func(r claim.Read) bool { return r.Began >= since+claim.Slack })
+	if next < 0 {
+		return all
+	}
+	without := m.reads[shown+1+next]
+	text := fmt.Sprintf("%s received it at %s, but did not include it in any later read", m.node, report.Seconds(arrival.At))
+	if shown >= 0 {
+		text = fmt.Sprintf("%s returned it in a read at %s, but no longer at %s", m.node, report.Seconds(since), report.Seconds(without.Ended))
+	}
+	return append(all, claim.Claim{
+		Mechanism: claim.NotKept, Detail: string(Ignored), Text: text,
+		Events:   []claim.Event{received, {Kind: claim.Operation, At: without.Ended, Src: m.node}},
+		Omission: &claim.Action{Node: m.node, From: since, Until: without.Ended},
+	})
+}
+
+// tooLate reports whether a value arrived somewhere too late for the last read of the node that is missing it.
+func (m *absence) tooLate(a Arrival) bool {
+	return len(m.reads) > 0 && a.At > m.readBegan-claim.Slack && !slices.ContainsFunc(m.reads, func(r claim.Read) bool { return r.Has })
+}
+
+// eventOf returns the message that brought the value to a node. If the node's log or reply is the only evidence, it
+// returns the client's request instead.
+func (m *absence) eventOf(a Arrival) claim.Event {
+	if t := m.firstDelivery(a.Node); t != nil && a.Node != m.origin {
+		return claim.Event{Kind: claim.Delivered, At: t.Received, Src: t.Src, Dest: t.Dest}
+	}
+	if len(m.Requests) > 0 {
+		a = m.Requests[0]
+	}
+	return claim.Event{Kind: claim.Delivered, At: a.At, Dest: a.Node}
+}
+
+// late names the longest delay on the path by which the value reached a node too late.
+func (m *absence) late(node string) claim.Claim {
+	arrival, _ := m.LearnedBy(node)
+	c := claim.Claim{Mechanism: claim.Late, Detail: string(late)}
+	longest := time.Duration(-1)
+	for at, hops := node, 0; at != m.origin && hops < len(m.Nodes); hops++ {
+		t := m.firstDelivery(at)
+		if t == nil {
+			break
+		}
+		had, _ := m.LearnedBy(t.Src)
+		if delay := t.Received - had.At; delay > longest {
+			longest, c.Src, c.Dest, c.Text = delay, t.Src, t.Dest, m.delayText(had, t)
+			c.Events = []claim.Event{m.eventOf(had), {Kind: claim.Sent, At: t.Sent, Src: t.Src, Dest: t.Dest}}
+		}
+		at = t.Src
+	}
+	if longest < 0 { // No message shows how the value arrived.
+		c.Text, c.Events = "the recording does not show where it was delayed", []claim.Event{m.eventOf(arrival)}
+	}
+	c.Text += fmt.Sprintf(". It reached %s at %s, and the last read of %s began at %s",
+		node, report.Seconds(arrival.At, m.readBegan), m.node, report.Seconds(m.readBegan, arrival.At))
+	return c
+}
+
+// delayText describes the time between the arrival of a value at a node and a message that passed it on.
+func (m *absence) delayText(had Arrival, t *Transfer) string {
+	lost := 0
+	for _, earlier := range m.Transfers {
+		if earlier.Src == t.Src && earlier.Dest == t.Dest && earlier.Sent < t.Sent && earlier.Lost != "" {
+			lost++
+		}
+	}
+	switch {
+	case t.Delivered && t.Received-t.Sent > t.Sent-had.At:
+		return fmt.Sprintf("%s sent it to %s at %s, but the message was in flight for %s",
+			t.Src, t.Dest, report.Seconds(t.Sent), Short(t.Received-t.Sent))
+	case lost > 0:
+		return fmt.Sprintf("%s retransmitted it to %s at %s, after the loss of %s",
+			t.Src, t.Dest, report.Seconds(t.Sent), report.Plural(lost, "message", "messages"))
+	}
+	return fmt.Sprintf("%s held it for %s before sending it to %s at %s", t.Src, Short(t.Sent-had.At), t.Dest, report.Seconds(t.Sent))
+}
+
+// linkEnds is a link from a node that had the value to one that never did.
+type linkEnds struct{ src, dest string }
+
+// linksMax limits the number of links that are suspected.
+const linksMax = 8
+
+// brokenLinks returns the links on which the value may have stopped. Those that tried to transfer it come first. Then
+// the links nearest to the node that is missing it come first, and then those whose sender had it first.
+func (m *absence) brokenLinks() (all []linkEnds) {
+	depth, tried := map[string]int{m.node: 0}, make(map[linkEnds]time.Duration)
+	for _, t := range slices.Backward(m.Transfers) {
+		tried[linkEnds{t.Src, t.Dest}] = t.Sent
+	}
+	had := make(map[string]time.Duration)
+	for _, a := range slices.Backward(m.Learned) {
+		had[a.Node] = a.At
+	}
+	for queue := []string{m.node}; len(queue) > 0; queue = queue[1:] {
+		for _, src := range m.Nodes {
+			_, holds := had[src]
+			switch _, visited := depth[src]; {
+			case !m.links[src][queue[0]]:
+			case holds:
+				all = append(all, linkEnds{src, queue[0]})
+			case !visited:
+				depth[src], queue = depth[queue[0]]+1, append(queue, src)
+			}
+		}
+	}
+	if direct := (linkEnds{m.origin, m.node}); len(m.links[m.origin]) == 0 && len(m.links) > 0 {
+		all = append(all, direct) // The origin stopped before it had sent anything.
+	}
+	first := func(l linkEnds) (untried int, at time.Duration) {
+		if at, known := tried[l]; known {
+			return 0, at
+		}
+		return 1, had[l.src]
+	}
+	slices.SortStableFunc(all, func(a, b linkEnds) int {
+		untriedA, atA := first(a)
+		untriedB, atB := first(b)
+		return cmp.Or(untriedA-untriedB, depth[a.dest]-depth[b.dest], cmp.Compare(atA, atB))
+	})
+	return all[:min(len(all), linksMax)]
 }

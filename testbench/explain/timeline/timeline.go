@@ -3,6 +3,7 @@ package timeline
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"eddy/internal/jsontext"
@@ -34,17 +35,21 @@ func (s *Timeline) WriteText(w io.Writer) error {
 	}
 	if s.Nodes > 0 {
 		p.Line("")
-		p.Line("value %s is on %d of %d nodes", report.Clip(s.Of), s.Has, s.Nodes)
+		inTime := ""
+		if slices.ContainsFunc(s.Missing, func(c Cause) bool { return c.Kind == late }) {
+			inTime = " in time for their last read"
+		}
+		p.Line("value %s is on %d of %d nodes%s", report.Clip(s.Of), s.Has, s.Nodes, inTime)
 	}
 	for i := 0; i < len(s.Missing); {
 		nodes, text := []string{s.Missing[i].Node}, s.Missing[i].Text
 		for i++; i < len(s.Missing) && s.Missing[i].Text == text; i++ {
 			nodes = append(nodes, s.Missing[i].Node)
 		}
-		p.Line("  never on %s: %s", strings.Join(nodes, ", "), text)
+		p.Line("  missing on %s: %s", strings.Join(nodes, ", "), text)
 	}
 	if more := s.Nodes - s.Has - len(s.Missing); more > 0 && s.Nodes > 0 {
-		p.Line("  nor on %s", report.Plural(more, "other node", "other nodes"))
+		p.Line("  also missing on %s", report.Plural(more, "other node", "other nodes"))
 	}
 	return p.Err()
 }

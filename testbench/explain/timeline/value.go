@@ -47,15 +47,15 @@ type ValueTrace struct {
 	Transfers []Transfer
 	Nodes     []string // of the run, in order
 
-	key         string                     // of a write, as JSON: only messages that have it next to the value count
-	replies     []Arrival                  // to clients that contained the value
-	links       map[string]map[string]bool // by sender and receiver
-	starts      map[string][]time.Duration // of each incarnation, by node
-	hasStates   bool                       // nodes recorded what they learned: what they did not record did not happen
-	fields      []string                   // of messages that contain values; empty if that is not known
-	anyField    bool                       // the value is looked for in any field: a program names them as it likes
-	changed     string                     // the value with another type, which is looked for too
-	sampledFrom time.Duration              // from when on only some messages are recorded; 0: all are
+	key       string                     // of a write, as JSON: only messages that have it next to the value count
+	replies   []Arrival                  // to clients that contained the value
+	links     map[string]map[string]bool // by sender and receiver
+	starts    map[string][]time.Duration // of each incarnation, by node
+	hasStates bool                       // nodes recorded what they learned: what they did not record did not happen
+	fields    []string                   // of messages that contain values; empty if that is not known
+	anyField  bool                       // the value is looked for in any field: a program names them as it likes
+	changed   string                     // the value with another type, which is looked for too
+	open      map[string]bool            // requests with the value that have no reply, by client and msg_id
 }
 
 // TraceValue reads what there is about a value.
@@ -63,7 +63,7 @@ func TraceValue(r *trace.Run, value string) (*ValueTrace, error) { return TraceW
 
 // TraceWrite reads what there is about a write of a value to a key, both as JSON. Without a key it is [TraceValue].
 func TraceWrite(r *trace.Run, key, value string) (*ValueTrace, error) {
-	v := &ValueTrace{Value: value, key: key, fields: r.Values, links: make(map[string]map[string]bool), starts: make(map[string][]time.Duration)}
+	v := &ValueTrace{Value: value, key: key, fields: r.Values, open: make(map[string]bool), links: make(map[string]map[string]bool), starts: make(map[string][]time.Duration)}
 	if err := v.readJournal(r); err != nil {
 		return nil, err
 	}
@@ -80,7 +80,6 @@ func TraceWrite(r *trace.Run, key, value string) (*ValueTrace, error) {
 			}
 		}
 	}
-	v.sampledFrom = r.Sampled
 	sortArrivals(v.Requests)
 	sortArrivals(v.Learned)
 	slices.SortFunc(v.Nodes, trace.CompareNames)
@@ -153,6 +152,7 @@ func (v *ValueTrace) readJournal(r *trace.Run) error {
 			switch {
 			case !found:
 			case wire.IsClient(m.Src):
+				v.open[m.Src+"/"+string(jsontext.Field(m.Body, "msg_id"))] = true
 				requests[m.ID] = Arrival{Node: m.Dest, Cause: m.Name()}
 			default:
 				transfers[m.ID] = len(v.Transfers)
@@ -181,6 +181,9 @@ func (v *ValueTrace) readJournal(r *trace.Run) error {
 }
 
 func (v *ValueTrace) addReply(m *trace.Message) {
+	if len(v.open) > 0 {
+		delete(v.open, m.Dest+"/"+string(jsontext.Field(m.Body, "in_reply_to")))
+	}
 	_, found := findAnywhere(m.Body, []byte(v.Value))
 	if found && v.key != "" {
 		_, found = v.find(m.Body)
@@ -339,6 +342,19 @@ func (v *ValueTrace) LearnedBy(node string) (Arrival, bool) {
 	}
 	return v.Learned[i], true
 }
+
+// firstDelivery returns the first message of another node that brought the value to a node, or nil.
+func (v *ValueTrace) firstDelivery(node string) (first *Transfer) {
+	for i := range v.Transfers {
+		if t := &v.Transfers[i]; t.Dest == node && t.Delivered && (first == nil || t.Received < first.Received) {
+			first = t
+		}
+	}
+	return first
+}
+
+// awaitsReply reports whether a client's request with the value was never answered.
+func (v *ValueTrace) awaitsReply() bool { return len(v.open) > 0 }
 
 // neverShown reports whether a node received the value from a client, and no message of the node ever contained it.
 func (v *ValueTrace) neverShown(node string) bool {

@@ -1,41 +1,45 @@
 package planted
 
-import "regexp"
+import (
+	"regexp"
+	"strings"
+)
 
 // readings lists the sentences that name a cause.
 var readings = []reading{
-	{lostMessage, `link NODE -> n\d sent it .*(never again|gave up)`},
-	{lostMessage, `messages? to VICTIM (was|were) lost, and not sent again`},
-	{lostMessage, `The message that brought the .* to VICTIM was lost`},
-	{killed, `NODE had it from TIME on, (and )?was killed`},
-	{killed, `only NODE had it, and was killed`},
-	{killed, `(In between, NODE|It) was killed at`},
-	{crashed, `NODE panicked .*(only in its memory|before it had sent|before it could repeat|did not get past it)`},
-	{violation, `NODE printed a line to stdout .* So `},
-	{withheld, `never reached n\d: (it did not get past n\d: )?n\d has it since TIME, and link NODE -> n\d never sent it`},
-	{withheld, `No node ever sent it to`},
-	{discarded, `NODE received it from a client at .* it did not keep it`},
-	{discarded, `brought it to NODE at TIME, which (ignored it|from then on neither)`},
-	{discarded, `, and no read of NODE ever had it`},
+	{lostMessage, `NODE sent it to n\d at TIME.* but the message was .*(never retransmitted it|gave up)`},
+	{lostMessage, `messages? to VICTIM (was|were) lost and never retransmitted`},
+	{lostMessage, `The message with the .* to VICTIM was (lost|dropped)`},
+	{killed, `NODE received it at TIME, but lost it when it was killed`},
+	{killed, `NODE (was|had been) killed at`},
+	{killed, `The kill of (n\d(, | and ))*?(?P<node>n0).* causes this`},
+	{killed, `The kill of (?P<node>n[1-9]).* causes this`},
+	{crashed, `NODE panicked at [^)]*\), before it had`},
+	{violation, `NODE violated the protocol`},
+	{withheld, `NODE received it at TIME, but never sent it`},
+	{discarded, `NODE received it at TIME, but did not (keep|include) it`},
+	{discarded, `NODE returned it in a read at TIME, but no longer`},
+	{discarded, `NODE received it from .* but ignored it`},
 	{discarded, `reached NODE at TIME, which ignored it`},
-	{late, `link NODE -> n\d sent it at TIME, which was still under way|too late for the transaction|The .* reached n\d at|is an old value`},
-	{overwritten, `NODE wrote .* over .* of lin-kv at AT`},
-	{rejected, `NODE answered the add of .* but never wrote it`},
+	{late, `NODE held it for .* before sending it`},
+	{late, `too late for the transaction|The .* reached n\d only at|is an old value|the message was in flight`},
+	{overwritten, `NODE overwrote .* of lin-kv at AT`},
+	{rejected, `NODE acknowledged the add of .* but never stored it`},
 	{stale, `NODE read .* from seq-kv at`},
 	{repeated, `NODE counted an add of`},
-	{uncounted, `An add of .* is missing from (the sum of|every)`},
-	{isolated, `never sent each other a message|No node ever sent n\d a message`},
+	{uncounted, `n add of .* is missing from the sum of VICTIM`},
+	{isolated, `never sent each other a message|node ever sent n\d a message`},
 	{mixedUp, `That is the text of another request`},
-	{aborted, `it took effect nonetheless`},
-	{skipped, `NODE was asked for key .* without \d+`},
-	{"no node learned it", `no node recorded that it had learned it`},
-	{"excess", `though clients had asked to add only`},
+	{aborted, `that took effect anyway`},
+	{skipped, `NODE was polled for key .* but not \d+`},
 }
 
 var (
-	victimPattern = regexp.MustCompile(`never reached (?P<victim>n\d)`)
-	addPattern    = regexp.MustCompile(`n add of -?\d+, which (?P<acker>n\d) acknowledged at (?P<acked>\d+\.\d{3} s)`)
+	victimPattern = regexp.MustCompile(`(never reached|is missing on|did not reach) (?P<victim>n\d)`)
+	addPattern    = regexp.MustCompile(`add of -?\d+(, which| .*?\.) (?P<acker>n\d) (had )?acknowledged (it )?at (?P<acked>\d+\.\d{3} s)`)
 )
 
 // admitsIgnorance reports whether an explanation gives only facts.
-func admitsIgnorance(text string) bool { return !regexp.MustCompile(`\. So `).MatchString(text) }
+func admitsIgnorance(text string) bool {
+	return strings.Contains(text, "Eddy could not determine the cause.")
+}

@@ -1,0 +1,196 @@
+package explain
+
+import (
+	"encoding/json"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"eddy/internal/jsontext"
+	"eddy/testbench"
+	"eddy/testbench/explain/internal/claim"
+	"eddy/workload/checker"
+	"eddy/workload/history"
+	"eddy/workload/report"
+)
+
+func firstWitness(r checker.Results) *checker.Witness {
+	if w := r.FirstLost(); w != nil {
+		return w
+	}
+	if len(r.Witnesses) > 0 {
+		return &r.Witnesses[0]
+	}
+	return nil
+}
+
+// shownAt returns when a failure showed: at the last operation that proves it, or at the end of the run.
+func shownAt(out *testbench.Outcome) time.Duration {
+	w := firstWitness(out.Results)
+	if w == nil {
+		return math.MaxInt64
+	}
+	events := decisiveEvents(w)
+	if w.LastMissed != nil {
+		events = []checker.Event{*w.LastMissed}
+	}
+	if len(events) == 0 {
+		return math.MaxInt64
+	}
+	shown := time.Duration(0)
+	for _, e := range events {
+		shown = max(shown, e.Time, e.Answered)
+	}
+	return shown
+}
+
+// describeProblem returns a sentence about a protocol violation.
+func describeProblem(p *checker.Problem) string {
+	if p.Kind == checker.Exit {
+		return claim.Stops([]checker.Problem{{Node: p.Node, Kind: p.Kind, First: p.First, Stderr: p.Stderr}})[0].Text + "."
+	}
+	return strings.TrimSpace(p.Node + " " + p.Text)
+}
+
+// knownValue begins a sentence about a lost value with how it is known that the cluster had it.
+func knownValue(w *checker.Witness, nodeOf func(int) string) string {
+	done, where := "acknowledged", ""
+	if w.Known.F == "read" {
+		done = "read"
+	}
+	if nodeOf != nil {
+		where = " by " + nodeOf(w.Known.Process)
+	}
+	return fmt.Sprintf("the value %s, %s%s at %s", w.Value, done, where, report.Seconds(w.Known.Time))
+}
+
+// describeFailure returns a sentence about a failure other than a lost value, and the indices in the history of the
+// operations that show it.
+func describeFailure(out *testbench.Outcome) (text string, ops []int) {
+	r := out.Results
+	w := firstWitness(r)
+	if w != nil && w.Kind == checker.Unreadable {
+		if r.Stats.Valid == checker.Invalid {
+			return firstUnsuccessful(out) // every operation of this kind failed, not only the final reads
+		}
+		text := report.Plural(w.Count, "read", "reads") + " after recovery failed."
+		if w.Known != nil {
+			ops = []int{w.Known.Index}
+		}
+		return text, ops
+	}
+	if w != nil {
+		for _, e := range decisiveEvents(w) {
+			ops = append(ops, e.Index)
+		}
+		switch {
+		case w.Kind == checker.WrongEcho && w.Note != "":
+			return fmt.Sprintf("%s was not echoed: %s.", w.Value, strings.TrimSuffix(w.Note, ".")), ops[:1]
+		case w.Kind == checker.WrongEcho && w.Invoked != nil:
+			return fmt.Sprintf("%s, sent at %.3f s, was answered with %s.", w.Value, w.Invoked.Time.Seconds(), w.Got), ops[:1]
+		case w.Kind == checker.WrongSum && w.Known != nil:
+			return fmt.Sprintf("%s returned %s at %s, %s.", report.Locator{NodeOf: out.Meta.NodeOf}.Node(w.Known), w.Value, report.Seconds(w.Known.Time), w.Note), ops
+		case w.Kind == checker.NotLinearizable && len(w.Events) > 0:
+			return describeNotLinearizable(w, out.Meta.NodeOf), ops
+		case w.Kind == checker.Diverged:
+			return fmt.Sprintf("the final reads of key %s differ.", w.Value), ops
+		case strings.HasPrefix(w.Note, "key "), strings.HasPrefix(w.Note, "lock "): // the note contains the value
+			return strings.TrimSuffix(w.Note, ".") + ".", ops
+		case w.Note != "":
+			return fmt.Sprintf("%s: %s.", w.Value, strings.TrimSuffix(w.Note, ".")), ops
+		case w.Kind == checker.Duplicated && len(w.Events) > 1:
+			first, second, by := &w.Events[0], &w.Events[1], report.Locator{NodeOf: out.Meta.NodeOf}
+			return fmt.Sprintf("%s returned id %s at %s, and %s returned it again at %s.", by.Node(first), w.Value, report.Seconds(first.Time, second.Time), by.Node(second), report.Seconds(second.Time, first.Time)),
+				[]int{first.Index, second.Index}
+		case len(w.Because) > 0:
+			return strings.Join(w.Because, "; ") + ".", ops
+		}
+		return strings.TrimSpace(fmt.Sprintf("%s %s", w.Kind, w.Value)) + ".", ops
+	}
+	if len(r.Problems) > 0 {
+		return describeProblem(&r.Problems[0]), nil
+	}
+	return firstUnsuccessful(out)
+}
+
+// whoseEcho names the last request before a wrong echo whose text that has, in a sentence. It is empty if there is
+// none.
+func whoseEcho(out *testbench.Outcome, w *checker.Witness) string {
+	echo := string(jsontext.Field(w.Got, "echo"))
+	pairs, err := out.History.Pair()
+	if err != nil || echo == "" || w.Invoked.Index >= len(out.History) {
+		return ""
+	}
+	end, answered := pairs.Of(w.Invoked.Index)
+	if !answered {
+		return ""
+	}
+	for _, op := range slices.Backward(out.History[:end]) {
+		if op.Type == history.Invoke && op.Index != w.Invoked.Index && string(op.Value) == echo {
+			return fmt.Sprintf(" That is the text of another request, sent at %s.", report.Seconds(op.Time, w.Invoked.Time))
+		}
+	}
+	return ""
+}
+
+// describeNotLinearizable names the operation that fits into no order, and what the key held before it.
+func describeNotLinearizable(w *checker.Witness, nodeOf func(int) string) string {
+	culprit := w.Events[len(w.Events)-1]
+	by := report.Locator{NodeOf: nodeOf}.Node(&culprit)
+	text := fmt.Sprintf("the operation \"%s\" on key %s, which %s answered at %s, is not linearizable", culprit.Did, w.Value, by, report.Seconds(culprit.Answered))
+	if len(w.Events) > 1 {
+		before := w.Events[len(w.Events)-2]
+		if before.Then != "" {
+			text += fmt.Sprintf(": after \"%s\" on %s at %s, the key held %s", before.Did, report.Locator{NodeOf: nodeOf}.Node(&before), report.Seconds(before.Time), before.Then)
+		}
+	}
+	return text + "."
+}
+
+// firstUnsuccessful describes the first operation that did not succeed: its node, its time and its outcome. If no
+// operation of some kind succeeded, it takes the first of that kind.
+func firstUnsuccessful(out *testbench.Outcome) (text string, ops []int) {
+	stuck := func(f string) bool {
+		return out.Results.Stats.ByF[f].Valid == checker.Invalid && !slices.Contains(out.Results.MayFail, f)
+	}
+	anyStuck := out.Results.Stats.Valid == checker.Invalid
+	pairs, err := out.History.Pair()
+	if err != nil {
+		return "", nil
+	}
+	for i, op := range out.History {
+		if op.Process == history.Nemesis || op.Type != history.Invoke || anyStuck && !stuck(op.F) {
+			continue
+		}
+		end, ended := pairs.Of(i)
+		if ended && out.History[end].Type == history.OK {
+			continue
+		}
+		where := ""
+		if out.Meta.NodeOf != nil {
+			where = " to " + out.Meta.NodeOf(op.Process)
+		}
+		text := fmt.Sprintf("the first %s that did not succeed was sent%s at ", op.F, where)
+		if !ended {
+			return text + report.Seconds(op.Time) + " and had no reply before the end of the run.", []int{i}
+		}
+		reply := out.History[end]
+		outcome := "with an error"
+		if reply.Type == history.Info {
+			outcome = "with an unknown outcome"
+		}
+		return fmt.Sprintf("%s%s and ended at %s %s: %s.", text, report.Seconds(op.Time, reply.Time), report.Seconds(reply.Time, op.Time), outcome, errorText(reply.Error)), []int{i}
+	}
+	return "", nil
+}
+
+// errorText returns the error of an operation, without quotes if it is a string.
+func errorText(raw json.RawMessage) string {
+	var text string
+	if json.Unmarshal(raw, &text) == nil {
+		return text
+	}
+	return history.Canonical(raw)
+}

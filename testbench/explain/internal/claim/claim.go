@@ -1,0 +1,121 @@
+// Package claim represents an explanation as a claim about a run, and checks it.
+//
+// The packages of explain propose a [Claim] for each cause that they suspect, the most specific one first. None of them
+// prints a cause itself. [Checker.Check] is the final check for all of them, and it requires that:
+//
+//   - the events of the claim are in the recording, in the stated order, and begin before the symptom;
+//   - the effect of the claim accounts for the symptom, in direction and size;
+//   - a node is blamed for an omission only if the recording would have shown the action, and no kill, crash or protocol
+//     violation prevented it;
+//   - the symptom disappears in a second run without the blamed fault, if the run can be repeated.
+//
+// If no claim passes, the report states the facts and names no cause.
+package claim
+
+import (
+	"math"
+	"math/big"
+	"time"
+)
+
+// Forever is a time after the end of every run.
+const Forever = time.Duration(math.MaxInt64)
+
+// Mechanism is a class of causes. Shrinking preserves it.
+type Mechanism string
+
+// The mechanisms.
+const (
+	LostMessage Mechanism = "lost message"
+	Kill        Mechanism = "kill"
+	NodeStopped Mechanism = "node stopped" // see [Stop]
+	NotSent     Mechanism = "not sent"
+	NotKept     Mechanism = "not kept"
+	Late        Mechanism = "late"
+	Isolation   Mechanism = "isolation"
+	LostUpdate  Mechanism = "lost update"
+	RejectedCAS Mechanism = "rejected cas"
+	StaleRead   Mechanism = "stale read"
+	Miscounted  Mechanism = "miscounted"
+	WrongReply  Mechanism = "wrong reply"
+)
+
+// Claim is a proposed explanation of a symptom.
+type Claim struct {
+	Mechanism Mechanism
+	Text      string
+	Events    []Event // in the order in which they are claimed to have happened
+	Effect    Effect
+
+	// Fault is the injected fault that is blamed, if any: a kill or a lost message.
+	Fault *Event
+	// Unproven is set if nothing in the recording connects Fault with the symptom. Only a second run can then confirm
+	// the claim.
+	Unproven bool
+
+	// Holder is set if the claim depends on which nodes held a value. That is known only if messages show the values.
+	Holder bool
+	// Omission is the action that a node is blamed for not taking, if any.
+	Omission *Action
+	// Prevented is the action that a node could not take because of the last of Events, if any.
+	Prevented *Action
+	// Forgot is the node that lost the value in the kill Fault, if any.
+	Forgot string
+
+	// Detail is the kind of a lost value's cause in package timeline, and Src and Dest are the link that failed.
+	Detail, Src, Dest string
+}
+
+// Action is something that a node should have done with a value in a period: keep it, send it, or retransmit it.
+type Action struct {
+	Node        string // empty for all nodes
+	Peer        string // the node to send the value to; empty if the action is to keep it
+	Retransmit  bool
+	Origin      string // the node that received the value from a client
+	From, Until time.Duration
+}
+
+// EventKind is the kind of an [Event].
+type EventKind uint8
+
+// The kinds of events. The first three are about a message from Src to Dest. The others are about the node Src.
+const (
+	Sent EventKind = iota
+	Delivered
+	Lost
+	Killed
+	Stopped
+	Operation // an entry of the history
+)
+
+// Event is something that the recording must contain. An empty Src or Dest matches every endpoint.
+type Event struct {
+	Kind      EventKind
+	At        time.Duration
+	Src, Dest string
+}
+
+// Effect describes how a cause produces the symptom. It is zero for a claim that was derived from the symptom's own
+// value or operations, unless the symptom is a wrong sum.
+type Effect struct {
+	// Sign is the direction in which the cause changes a sum. Change is the amount, or nil if it is unknown. Total
+	// includes the other events of the same kind, and is nil if it is unknown.
+	Sign          int
+	Change, Total *big.Int
+
+	// Dropped lists the elements that a write removed from a list. The symptom must involve one of them.
+	Dropped []string
+	// During lists the writes of the claim. One of them must be part of an operation that shows the symptom.
+	During []Event
+}
+
+// OnSum returns the effect of a cause that changes a sum by a known amount.
+func OnSum(change *big.Int) Effect { return Effect{Sign: change.Sign(), Change: change} }
+
+// Began returns the time of the claim's first event, or [Forever] if it has none.
+func (c *Claim) Began() time.Duration {
+	if len(c.Events) == 0 {
+		return Forever
+	}
+	return c.Events[0].At
+}

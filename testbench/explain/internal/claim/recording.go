@@ -1,0 +1,171 @@
+package claim
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"eddy/internal/crash"
+	"eddy/internal/textfile"
+	"eddy/testbench/cluster"
+	"eddy/testbench/explain/internal/payload"
+	"eddy/trace"
+	"eddy/workload/checker"
+	"eddy/workload/history"
+	"eddy/workload/report"
+)
+
+// Recording is everything that is known about a run without repeating it.
+type Recording struct {
+	Run     *trace.Run // nil if the run has no files
+	History history.History
+	NodeOf  func(process int) string // nil if it is unknown
+	Stops   []Stop
+
+	traffic *traffic // read on first use
+}
+
+// Open reads the recording of a stored run. It omits the parts whose files are missing or damaged.
+func Open(run *trace.Run) *Recording {
+	r := &Recording{Run: run}
+	r.History, _ = run.OpsSharing()
+	var results struct{ Problems []checker.Problem }
+	if readJSON(run, trace.ResultsFile, &results) {
+		r.Stops = Stops(results.Problems)
+	}
+	var manifest struct {
+		Nodes       int
+		Names       []string `json:"node-names"`
+		Concurrency string
+	}
+	if readJSON(run, trace.RunFile, &manifest) && manifest.Nodes >= 0 && manifest.Nodes <= cluster.NodesMax {
+		layout := cluster.Layout{Count: manifest.Nodes, Names: manifest.Names, Concurrency: manifest.Concurrency}
+		if _, err := layout.Workers(); err == nil {
+			r.NodeOf = layout.NodeOf()
+		}
+	}
+	return r
+}
+
+func readJSON(run *trace.Run, name string, into any) bool {
+	if run.Dir == "" {
+		return false
+	}
+	text, err := textfile.ReadFile(filepath.Join(run.Dir, name), textfile.ReportBytesMax)
+	return err == nil && json.Unmarshal(text, into) == nil
+}
+
+// Stop is the moment from which a node's output is missing from the recording, because the node exited or because the
+// test bench ignores its output after a protocol violation. A restart ends it.
+type Stop struct {
+	Node   string
+	At     time.Duration
+	Exited bool
+	Text   string // a sentence without its full stop
+}
+
+// muting lists the kinds of problems after which the test bench reads no more output of the node.
+var muting = []string{"malformed line", "unknown address", "closed stdout", "second reply"}
+
+// Stops returns the stops among the problems of a run, in chronological order.
+func Stops(problems []checker.Problem) (all []Stop) {
+	for _, p := range problems {
+		if p.Kind != checker.Exit && !slices.Contains(muting, p.Kind) {
+			continue
+		}
+		all = append(all, stopOf(&p, p.Node, p.First))
+		for i, at := range p.OthersFirst { // Runs that earlier releases stored have none.
+			all = append(all, stopOf(&p, p.Others[i], at))
+		}
+	}
+	slices.SortStableFunc(all, func(a, b Stop) int { return cmp.Compare(a.At, b.At) })
+	return all
+}
+
+func stopOf(p *checker.Problem, node string, at time.Duration) Stop {
+	s, when := Stop{Node: node, At: at, Exited: p.Kind == checker.Exit}, report.Seconds(at)
+	reason := crash.Error(p.Stderr)
+	switch text, panicked := strings.CutPrefix(reason, "panic: "); {
+	case !s.Exited:
+		s.Text = fmt.Sprintf("%s violated the protocol at %s (%s), and its output was ignored from then on",
+			node, when, p.Kind)
+	case panicked:
+		s.Text = fmt.Sprintf("%s panicked at %s (%s)", node, when, text)
+	case reason != "":
+		s.Text = fmt.Sprintf("%s crashed at %s (%s)", node, when, strings.TrimSuffix(reason, "."))
+	case len(p.Stderr) > 0: // The line may have nothing to do with the exit.
+		s.Text = fmt.Sprintf("%s exited at %s (the last line of its log was %q)", node, when, crash.Reason(p.Stderr))
+	default:
+		s.Text = fmt.Sprintf("%s exited at %s", node, when)
+	}
+	return s
+}
+
+// Event returns the stop as an event.
+func (s *Stop) Event() Event { return Event{Kind: Stopped, At: s.At, Src: s.Node} }
+
+// StopOf returns the first stop of a node that is in effect during a part of a period, or nil. An empty node matches
+// all nodes.
+func (r *Recording) StopOf(node string, from, until time.Duration) *Stop {
+	for i := range r.Stops {
+		s := &r.Stops[i]
+		if matches(node, s.Node) && s.At <= until && len(r.Kills(s.Node, s.At, from)) == 0 {
+			return s
+		}
+	}
+	return nil
+}
+
+// Kills returns the kills of a node in a period, including its ends. An empty node matches all nodes.
+func (r *Recording) Kills(node string, from, until time.Duration) (all []Event) {
+	for i := range r.History {
+		op := &r.History[i]
+		if op.Time < from || op.Time > until {
+			continue
+		}
+		killed := op.Killed()
+		slices.SortFunc(killed, trace.CompareNames)
+		for _, name := range killed {
+			if matches(node, name) {
+				all = append(all, Event{Kind: Killed, At: op.Time, Src: name})
+			}
+		}
+	}
+	return all
+}
+
+func matches(pattern, name string) bool { return pattern == "" || pattern == name }
+
+// Read is a successful read of a node, and whether its result included the value in question.
+type Read struct {
+	Began, Ended time.Duration
+	Has          bool
+}
+
+// Reads returns the successful reads of a node, in the order of their completion. has examines the completion at an
+// index of the history.
+func (r *Recording) Reads(node string, has func(index int) bool) (all []Read) {
+	pairs, err := r.History.Pair()
+	if err != nil || r.NodeOf == nil {
+		return nil
+	}
+	for i := range r.History {
+		op := &r.History[i]
+		if op.Type != history.OK || op.F != "read" || op.Process < 0 || r.NodeOf(op.Process) != node {
+			continue
+		}
+		if begin, paired := pairs.Of(i); paired {
+			all = append(all, Read{Began: r.History[begin].Time, Ended: op.Time, Has: has(i)})
+		}
+	}
+	return all
+}
+
+// SetReads is [Recording.Reads] for an element of a set.
+func (r *Recording) SetReads(node, value string) []Read {
+	return r.Reads(node, func(i int) bool { return payload.Lists(r.History[i].Whole(), []byte(value)) })
+}

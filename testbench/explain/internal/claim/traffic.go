@@ -1,0 +1,149 @@
+package claim
+
+import (
+	"bytes"
+	"slices"
+	"time"
+
+	"eddy/actor/node/wire"
+	"eddy/internal/jsontext"
+	"eddy/testbench/cluster/sockets"
+	"eddy/testbench/explain/internal/payload"
+	"eddy/trace"
+)
+
+// traffic describes how the nodes usually pass values on. It is the control group for claims about a single value: a
+// node can be blamed for not sending a value only if the recording shows how the others were sent.
+type traffic struct {
+	sockets  bool
+	lastLoss time.Duration       // when the last message was lost
+	values   map[string]*control // the first values that clients added
+}
+
+// control is what happened to one value.
+type control struct {
+	origin string
+	added  time.Duration
+	spread bool                     // a node other than origin returned it to a client
+	sent   map[link][]time.Duration // the first transmissions on each link
+}
+
+type link struct{ src, dest string }
+
+// Limits that keep the size of a traffic independent of the length of the run.
+const (
+	controlsMax      = 500
+	transmissionsMax = 3
+)
+
+func (r *Recording) usualTraffic() (*traffic, error) {
+	if r.traffic != nil {
+		return r.traffic, nil
+	}
+	t := &traffic{values: make(map[string]*control)}
+	if r.Run != nil {
+		if err := r.Run.EachMessage(func(m *trace.Message) error { t.add(m, r.Run.Values); return nil }); err != nil {
+			return nil, err
+		}
+	}
+	r.traffic = t
+	return t, nil
+}
+
+// add adds a message. fields names the fields in which clients send values.
+func (t *traffic) add(m *trace.Message, fields []string) {
+	if m.Kind == trace.MessageLost {
+		t.lastLoss = m.At
+	}
+	if m.Kind != trace.MessageSent || wire.IsService(m.Src) || wire.IsService(m.Dest) {
+		return
+	}
+	if wire.IsClient(m.Src) {
+		for _, field := range fields {
+			value := string(jsontext.Field(m.Body, field))
+			if value != "" && t.values[value] == nil && len(t.values) < controlsMax {
+				t.values[value] = &control{origin: m.Dest, added: m.At, sent: make(map[link][]time.Duration)}
+			}
+		}
+		return
+	}
+	if typ, _ := jsontext.Text(jsontext.Field(m.Body, "type")); sockets.IsPacket(typ) {
+		t.sockets = true
+		return
+	}
+	if len(t.values) == 0 {
+		return
+	}
+	on, toClient := link{m.Src, m.Dest}, wire.IsClient(m.Dest)
+	payload.EachScalar(m.Body, func(value []byte) {
+		c := t.values[string(value)]
+		if c == nil {
+			c = t.values[string(bytes.Trim(value, `"`))] // a number as a string, or as the name of a field
+		}
+		switch {
+		case c == nil:
+		case toClient:
+			c.spread = c.spread || m.Src != c.origin
+		case len(c.sent[on]) < transmissionsMax && !slices.Contains(c.sent[on], m.At):
+			c.sent[on] = append(c.sent[on], m.At)
+		}
+	})
+}
+
+// opaque reports whether values travel in a form that the recording does not show: over the nodes' own sockets, through
+// a store, or in an encoding such as a bitmap.
+func (t *traffic) opaque() bool {
+	spread, seen := 0, 0
+	for _, c := range t.values {
+		if c.spread {
+			spread++
+			seen += min(1, len(c.sent))
+		}
+	}
+	return t.sockets || 2*seen < spread
+}
+
+// routine reports whether the action is part of the node's usual work. It is not if other values of the same origin
+// reach the peer, but never from this node.
+func (t *traffic) routine(a *Action) bool {
+	others := false
+	for _, c := range t.values {
+		if c.origin != a.Origin {
+			continue
+		}
+		for on := range c.sent {
+			if on == (link{a.Node, a.Peer}) {
+				return true
+			}
+			others = others || on.dest == a.Peer
+		}
+	}
+	return !others
+}
+
+// samplesMin is the number of values that it takes to tell how soon a node usually sends one.
+const samplesMin = 3
+
+// due returns the time by which a node that behaves as usual would have sent the value. It returns [Forever] if that is
+// unknown, and a time before the action's period if the action is a retransmission and nodes never retransmit.
+func (t *traffic) due(a *Action) time.Duration {
+	var delays []time.Duration
+	for _, c := range t.values {
+		for on, times := range c.sent {
+			switch {
+			case a.Retransmit && len(times) > 1:
+				delays = append(delays, times[len(times)-1]-times[len(times)-2])
+			case !a.Retransmit && (on.src == a.Node || on.src == c.origin):
+				delays = append(delays, times[0]-c.added)
+			}
+		}
+	}
+	switch {
+	case a.Retransmit && len(delays) == 0 && len(t.values) > 0:
+		return a.From - 1
+	case len(delays) < samplesMin:
+		return Forever
+	}
+	slices.Sort(delays)
+	return a.From + 2*delays[len(delays)*9/10] + Slack // The longest delays may include a restart.
+}

@@ -1,0 +1,59 @@
+// Package payload finds the values of clients in JSON texts whose structure is unknown.
+package payload
+
+import (
+	"bytes"
+
+	"eddy/internal/jsontext"
+	"eddy/trace"
+)
+
+// EachScalar calls f for each number, string and literal in the body of a message, at any depth, and for the names of
+// nested fields. It skips the fields of Maelstrom's protocol.
+func EachScalar(body []byte, f func(value []byte)) {
+	for field := jsontext.In(body); field.Next(); {
+		if !trace.IsProtocolField(field.Name) {
+			walk(field.Value, true, f)
+		}
+	}
+}
+
+// Scalars returns the numbers, strings and literals in a JSON value, at any depth.
+func Scalars(value []byte) (all []string) {
+	walk(value, false, func(scalar []byte) { all = append(all, string(scalar)) })
+	return all
+}
+
+func walk(value []byte, names bool, f func([]byte)) {
+	if len(value) == 0 {
+		return
+	}
+	if !IsContainer(value) {
+		f(value)
+		return
+	}
+	for part := jsontext.In(value); part.Next(); {
+		if names && part.Name != nil {
+			f(part.Name)
+		}
+		walk(part.Value, names, f)
+	}
+}
+
+// IsContainer reports whether a JSON value is a list or an object.
+func IsContainer[T string | []byte](value T) bool {
+	return len(value) > 0 && (value[0] == '[' || value[0] == '{')
+}
+
+// Lists reports whether a list has a value as an element.
+func Lists(list, value []byte) bool {
+	if !bytes.Contains(list, value) {
+		return false
+	}
+	for item := jsontext.In(list); item.Next(); {
+		if bytes.Equal(item.Value, value) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,119 @@
+package explain
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"eddy/testbench/explain/internal/claim"
+	"eddy/testbench/explain/stores"
+	"eddy/testbench/explain/timeline"
+	"eddy/workload/checker"
+	"eddy/workload/history"
+	"eddy/workload/report"
+)
+
+// isolation proposes that the nodes never communicated, for workloads whose nodes must share state.
+func (d *diagnosis) isolation() []claim.Claim {
+	r, nodes, kind := &d.out.Results, d.out.Options.Nodes(), d.witness.Kind
+	if len(nodes) < 2 || r.Net == nil || r.Net.Servers.MsgCount > 0 || r.Net.Packets > 0 || len(r.Problems) > 0 ||
+		r.Workload == nil || r.Workload.Verdict() != checker.Invalid || kind == checker.WrongEcho || kind == checker.Duplicated {
+		return nil
+	}
+	return []claim.Claim{{
+		Mechanism: claim.Isolation, Omission: &claim.Action{Until: claim.Forever},
+		Text: fmt.Sprintf("the %d nodes never sent each other a message, so each knew only what its own clients did.", len(nodes)),
+	}}
+}
+
+// reader returns the node whose read missed the lost value last, or "" if that is unknown.
+func (d *diagnosis) reader() string {
+	if d.witness.LastMissed == nil || d.NodeOf == nil {
+		return ""
+	}
+	return d.NodeOf(d.witness.LastMissed.Process)
+}
+
+func (d *diagnosis) onReader() string {
+	if d.reader() == "" {
+		return ""
+	}
+	return fmt.Sprintf(" from a read of %s at %s", d.reader(), report.Seconds(d.witness.LastMissed.Time))
+}
+
+// overwrittenValue proposes the last write that removed the lost value from a set in a store.
+func (d *diagnosis) overwrittenValue() []claim.Claim {
+	if d.Run == nil {
+		return nil
+	}
+	lost, _ := stores.LostUpdates(d.Run, d.Symptom.At)
+	value := history.Canonical(d.witness.Value)
+	for _, a := range slices.Backward(lost) {
+		if contains(json.RawMessage(a.Held.Value), value) && !contains(json.RawMessage(a.Value), value) {
+			text := fmt.Sprintf("%s. So %s, was lost.", a.LostText(), knownValue(d.witness, d.NodeOf))
+			return []claim.Claim{{Mechanism: claim.LostUpdate, Text: text, Events: []claim.Event{storeReply(a)}}}
+		}
+	}
+	return nil
+}
+
+// lostValue proposes what happened to the lost value on its way to the node that is missing it.
+func (d *diagnosis) lostValue() (all []claim.Claim) {
+	if d.Run == nil {
+		return nil
+	}
+	v, err := timeline.TraceValue(d.Run, string(d.witness.Value))
+	if err != nil {
+		d.warn(err)
+		return nil
+	}
+	node := d.reader()
+	if without := v.Without(); node == "" && len(without) > 0 {
+		node = without[0]
+	}
+	_, received := v.LearnedBy(node)
+	otherForm := len(d.otherForm()) > 0
+	for _, c := range d.claimsOf(v, d.Checker, node) {
+		if otherForm && c.Detail != string(timeline.Altered) {
+			continue
+		}
+		outcome := "never reached " + node
+		if c.Mechanism == claim.Late {
+			outcome = "did not reach " + node + " in time"
+		} else if received {
+			outcome = "is missing on " + node
+		}
+		c.Text = fmt.Sprintf("%s, %s: %s.", knownValue(d.witness, d.NodeOf), outcome, c.Text)
+		all = append(all, c)
+	}
+	return all
+}
+
+// claimsOf collects the reasons why a node may be missing a value.
+func (d *diagnosis) claimsOf(v *timeline.ValueTrace, k *claim.Checker, node string) (all []claim.Claim) {
+	for c, err := range v.Claims(k, node) {
+		if err != nil {
+			d.warn(err)
+			break
+		}
+		all = append(all, c)
+	}
+	return all
+}
+
+// otherForm proposes that a read returned the lost value in another form.
+func (d *diagnosis) otherForm() []claim.Claim {
+	if text := shownInOtherForm(d.witness, d.History, d.NodeOf); text != "" {
+		return []claim.Claim{{Mechanism: claim.WrongReply, Text: text}}
+	}
+	return nil
+}
+
+// listed joins names as in a sentence: n0, n1 and n2.
+func listed(names []string) string {
+	if last := len(names) - 1; last > 0 {
+		return strings.Join(names[:last], ", ") + " and " + names[last]
+	}
+	return strings.Join(names, "")
+}

@@ -1,0 +1,69 @@
+package explain
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"eddy/testbench/cluster/network"
+	"eddy/testbench/explain/internal/claim"
+)
+
+// incident is something that went wrong before the failure showed, whether or not it caused the failure.
+type incident struct {
+	at   time.Duration
+	text string
+}
+
+// withPrelude adds the incidents that an explanation does not mention: before it if they happened first, and after it
+// otherwise.
+func (d *diagnosis) withPrelude(cause *claim.Claim, text string) string {
+	began := d.Symptom.At
+	if w := d.witness; w != nil {
+		for _, e := range decisiveEvents(w) {
+			began = min(began, e.Time)
+		}
+	} else if len(d.requests) > 0 {
+		began = d.requests[0].sent
+	} else if problems := d.out.Results.Problems; len(problems) > 0 {
+		began = problems[0].First
+	}
+	if cause != nil {
+		began = min(began, cause.Began())
+	}
+	var before, after string
+	for _, i := range d.incidents() {
+		switch {
+		case i.at > d.Symptom.At || strings.Contains(text, i.text):
+		case i.at <= began:
+			before += i.text + ". "
+		default:
+			after += " In addition, " + i.text + "."
+		}
+	}
+	if before != "" && text != "" {
+		before += "After that, "
+	}
+	return strings.TrimSpace(before + text + after)
+}
+
+// incidents returns the first exit of a node, the first message that was lost because it shared its line with another,
+// and the first panic of an actor.
+func (d *diagnosis) incidents() (all []incident) {
+	if i := slices.IndexFunc(d.Stops, func(s claim.Stop) bool { return s.Exited }); i >= 0 {
+		all = append(all, incident{d.Stops[i].At, d.Stops[i].Text})
+	}
+	for _, p := range d.out.Run.Tolerated {
+		if strings.Contains(p.Text, network.SecondMessage) {
+			all = append(all, incident{p.First, strings.TrimSuffix(describeProblem(&p), ".")})
+			break
+		}
+	}
+	if d.Run != nil {
+		if panics, err := d.Run.Panics(); err == nil && len(panics) > 0 {
+			all = append(all, incident{panics[0].At, strings.TrimSuffix(panics[0].String(), ".")})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b incident) int { return int(a.at - b.at) })
+	return all
+}

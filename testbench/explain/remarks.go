@@ -1,0 +1,133 @@
+package explain
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"eddy/testbench/cluster"
+	"eddy/testbench/explain/internal/claim"
+	"eddy/testbench/explain/stores"
+	"eddy/testbench/explain/timeline"
+	"eddy/workload/checker"
+	"eddy/workload/report"
+)
+
+// remarks proposes the causes that the operations of the witness suggest by themselves.
+func (d *diagnosis) remarks() (all []claim.Claim) {
+	w := d.witness
+	remark := func(c claim.Claim) {
+		if c.Text != "" {
+			c.Text = d.facts(c.Text)
+			all = append(all, c)
+		}
+	}
+	switch {
+	case w.Kind == checker.WrongEcho && w.Invoked != nil:
+		remark(claim.Claim{Mechanism: claim.WrongReply, Text: whoseEcho(d.out, w)})
+	case w.Kind == checker.Duplicated && len(w.Events) > 1:
+		remark(d.killedBetween(w.Events[0], w.Events[1]))
+	case w.Kind == checker.NotLinearizable && len(w.Events) > 0:
+		source := whereFrom(d.out, w)
+		if late := d.lateWrite(); late.Text != "" {
+			late.Text = source + late.Text
+			remark(late)
+		}
+		if n := len(w.Events); n > 1 {
+			if kill := d.killedBetween(w.Events[n-2], w.Events[n-1]); kill.Text != "" {
+				kill.Text = source + kill.Text
+				remark(kill)
+			}
+		}
+		remark(d.staleReply())
+		remark(claim.Claim{Mechanism: claim.WrongReply, Text: source})
+	}
+	remark(d.staleReply())
+	return all
+}
+
+// killedBetween proposes the last kill of a node between two of its operations.
+func (d *diagnosis) killedBetween(before, after checker.Event) claim.Claim {
+	if d.NodeOf == nil || d.NodeOf(before.Process) != d.NodeOf(after.Process) {
+		return claim.Claim{}
+	}
+	node := d.NodeOf(after.Process)
+	kills := d.Kills(node, before.Time, max(after.Time, after.Answered))
+	if len(kills) == 0 {
+		return claim.Claim{}
+	}
+	kill := kills[len(kills)-1]
+	return claim.Claim{
+		Mechanism: claim.Kill, Events: []claim.Event{d.answered(node, before.Time), kill}, Fault: &kills[0],
+		Text: fmt.Sprintf(" In between, %s was killed at %s.", node, report.Seconds(kill.At)),
+	}
+}
+
+// staleReply proposes a stale value of a store that a node passed on to its client.
+func (d *diagnosis) staleReply() claim.Claim {
+	for _, x := range d.requests {
+		if during := d.staleDuring(&x); len(during) > 0 && (during[0].Value == "" || strings.Contains(x.reply, during[0].Value)) {
+			return claim.Claim{Mechanism: claim.StaleRead, Events: []claim.Event{storeReply(during[0])}, Text: " " + during[0].StaleText() + "."}
+		}
+	}
+	return claim.Claim{}
+}
+
+// staleDuring returns the stale values that a node read from a store while it handled a request.
+func (d *diagnosis) staleDuring(x *request) []*stores.Access {
+	stale, _ := stores.StaleReplies(d.Run)
+	return slices.DeleteFunc(stale, func(a *stores.Access) bool {
+		return a.Node != x.node || a.At < x.sent || x.reply != "" && a.At > x.replied
+	})
+}
+
+// alteredReply proposes a reply that repeated the requested operations with changes.
+func (d *diagnosis) alteredReply() []claim.Claim {
+	for i := range d.out.Results.Problems {
+		if p := &d.out.Results.Problems[i]; p.Kind == cluster.KindAlteredReply && p.First <= d.Symptom.At {
+			return d.leadingToSymptom(claim.Claim{Mechanism: claim.WrongReply, Text: strings.TrimSuffix(describeProblem(p), ".")})
+		}
+	}
+	return nil
+}
+
+// missedWrites proposes the writes of the witness that reached the node of their reader too late or never.
+func (d *diagnosis) missedWrites() (all []claim.Claim) {
+	if d.Run == nil || d.NodeOf == nil {
+		return nil
+	}
+	for _, m := range d.witness.Missed {
+		reader := d.NodeOf(m.Reader.Process)
+		v, err := timeline.TraceWrite(d.Run, string(m.Key), string(m.Value))
+		if err != nil || len(v.Transfers) == 0 || m.Writer != nil && d.NodeOf(m.Writer.Process) == reader {
+			continue // The nodes may exchange writes in a form that Eddy does not recognise.
+		}
+		write := fmt.Sprintf("the write of %s to key %s", m.Value, m.Key)
+		if m.Writer != nil {
+			write += fmt.Sprintf(", which %s acknowledged at %s,", d.NodeOf(m.Writer.Process), report.Seconds(m.Writer.Answered))
+		}
+		arrived, received := v.LearnedBy(reader)
+		reached := fmt.Sprintf("%s reached %s at %s", write, reader, report.Seconds(arrived.At, m.Reader.Time))
+		switch {
+		case slices.Contains(v.Without(), reader):
+			outcome := map[bool]string{false: "never reached", true: "is missing on"}[received]
+			for _, c := range d.claimsOf(v, d.Checker, reader) {
+				c.Text = fmt.Sprintf("%s %s %s: %s", write, outcome, reader, c.Text)
+				all = append(all, c)
+			}
+		case m.Writer != nil && arrived.At > m.Reader.Time:
+			all = append(all, claim.Claim{
+				Mechanism: claim.Late, Holder: true,
+				Events: []claim.Event{d.answered(reader, m.Reader.Time), {Kind: claim.Delivered, At: arrived.At, Dest: reader}},
+				Text:   fmt.Sprintf("%s, too late for the transaction that %s began at %s", reached, reader, report.Seconds(m.Reader.Time, arrived.At)),
+			})
+		case m.Reader.Did == "null" && arrived.At+claim.Slack <= m.Reader.Time: // a final read
+			all = append(all, claim.Claim{
+				Mechanism: claim.NotKept, Holder: true, Text: reached + ", which ignored it",
+				Events:   []claim.Event{{Kind: claim.Delivered, At: arrived.At, Dest: reader}},
+				Omission: &claim.Action{Node: reader, From: arrived.At, Until: m.Reader.Time},
+			})
+		}
+	}
+	return d.leadingToSymptom(all...)
+}

@@ -1,0 +1,147 @@
+package stores
+
+import (
+	"errors"
+	"fmt"
+	"math/big"
+	"slices"
+
+	"eddy/testbench/explain/internal/claim"
+	"eddy/trace"
+	"eddy/workload/report"
+)
+
+// SumClaims proposes the accesses to a store that may have made a sum wrong. It is for package explain, which checks
+// them.
+func SumClaims(r *trace.Run) ([]claim.Claim, error) {
+	lost, err1 := lostAdds(r)
+	rejected, err2 := dropped(r)
+	tooMuch, err3 := excess(r)
+	return slices.Concat(lost, rejected, tooMuch), errors.Join(err1, err2, err3)
+}
+
+func firstText(claims []claim.Claim, err error) (string, error) {
+	if len(claims) == 0 {
+		return "", err
+	}
+	return claims[0].Text, err
+}
+
+// event returns the store's reply as an event.
+func (a *Access) event() claim.Event {
+	return claim.Event{Kind: claim.Sent, At: a.At, Src: a.Store, Dest: a.Node}
+}
+
+// withTotal adds the combined effect of all claims to each of them.
+func withTotal(claims []claim.Claim) []claim.Claim {
+	total := new(big.Int)
+	for i := range claims {
+		total.Add(total, claims[i].Effect.Change)
+		claims[i].Effect.Total = total
+		if len(claims) > 1 {
+			claims[i].Text += ". The same happened " + report.Plural(len(claims)-1, "other time", "other times")
+		}
+	}
+	return claims
+}
+
+// write is a write of a number, and the earlier write from whose value the node computed it.
+type write struct {
+	*Access
+	value, replaced *big.Int
+	base            *write // nil for a missing key
+}
+
+// lostAdds returns the writes that lost adds for good. It follows the ancestry of each key's final value backwards. A
+// write in that ancestry lost the difference between the value that it replaced and the value that it was based on.
+// Other writes are harmless, however stale they were.
+func lostAdds(r *trace.Run) ([]claim.Claim, error) {
+	adds, err := addsOf(r)
+	if err != nil || len(adds) == 0 {
+		return nil, err
+	}
+	writes, pending := make(map[key][]*write), make(map[string][]*add)
+	var keys []key
+	var others []claim.Claim // for values that are not numbers, whose effect is unknown
+	err = Replay(r, func(a *Access) {
+		for ; len(adds) > 0 && adds[0].at <= a.At; adds = adds[1:] {
+			recent := pending[adds[0].node]
+			pending[adds[0].node] = append(recent[max(0, len(recent)-versionsMax):], adds[0])
+		}
+		value, isNumber := integer(a.Value)
+		if !isNumber && len(others) == 0 && a.LosesUpdate() && a.Value != a.Held.Value {
+			others = append(others, claim.Claim{Mechanism: claim.LostUpdate, Text: a.LostText(), Events: []claim.Event{a.event()}, Effect: claim.Effect{Sign: -1}})
+		}
+		if !a.Wrote || !isNumber {
+			return
+		}
+		at, w := key{a.Store, a.Key}, &write{Access: a, value: value, replaced: new(big.Int)}
+		if earlier := writes[at]; len(earlier) == 0 {
+			keys = append(keys, at)
+		} else {
+			w.replaced = earlier[len(earlier)-1].value
+		}
+		w.base = w.findBase(writes[at], pending[a.Node])
+		writes[at] = append(writes[at], w)
+	})
+	var claims []claim.Claim
+	for _, at := range keys {
+		for w := writes[at][len(writes[at])-1]; w != nil; w = w.base {
+			if change := new(big.Int).Sub(w.base.number(), w.replaced); change.Sign() != 0 && w.Held != nil {
+				claims = append(claims, claim.Claim{
+					Mechanism: claim.LostUpdate, Events: []claim.Event{w.event()}, Effect: claim.OnSum(change),
+					Text: fmt.Sprintf("%s. That write was based on the outdated value %s, so it lost adds of %s",
+						w.over(), w.base.number(), new(big.Int).Neg(change)),
+				})
+			}
+		}
+	}
+	slices.SortStableFunc(claims, func(a, b claim.Claim) int { return int(a.Began() - b.Began()) })
+	return append(withTotal(claims), others...), err
+}
+
+func (w *write) number() *big.Int {
+	if w == nil {
+		return new(big.Int)
+	}
+	return w.value
+}
+
+// findBase returns the earlier write on which w is based. adds holds the recent adds of its node.
+func (w *write) findBase(earlier []*write, adds []*add) *write {
+	recent := append([]*write{nil}, earlier[max(0, len(earlier)-versionsMax):]...)
+	slices.Reverse(recent)
+	withValue := func(text string) int {
+		return slices.IndexFunc(recent, func(e *write) bool { return e == nil && text == "" || e != nil && e.Value == text })
+	}
+	known := 0
+	if w.Type == "write" && w.Knew != nil {
+		known = max(0, withValue(w.Knew.Value))
+	}
+	// forAdd reports whether the write adds to base what a waiting client asked for.
+	forAdd := func(base *write) bool {
+		delta := new(big.Int).Sub(w.value, base.number())
+		i := slices.IndexFunc(adds, func(a *add) bool {
+			return !a.written && a.delta.Cmp(delta) == 0 && (!a.answered || a.until >= w.At)
+		})
+		if i >= 0 {
+			adds[i].written = true
+		}
+		return i >= 0
+	}
+	if forAdd(recent[known]) || w.Type == "cas" {
+		return recent[known]
+	}
+	if copied := withValue(w.Value); copied >= 0 {
+		if w.Store == "seq-kv" && copied == known { // seq-kv may apply a write that changes nothing to a past state.
+			return recent[0]
+		}
+		return recent[copied]
+	}
+	for _, base := range recent[known:] { // Another request may have read the key since.
+		if forAdd(base) {
+			return base
+		}
+	}
+	return recent[known]
+}
