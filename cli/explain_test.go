@@ -108,7 +108,7 @@ func TestFailedRunEndsByNamingWhatWentWrongFirst(t *testing.T) {
 	if w == nil {
 		t.Fatal("nothing is lost")
 	}
-	for _, part := range []string{fmt.Sprintf("value %s, acknowledged by n", w.Value), "never reached n", "link n", "and never again."} {
+	for _, part := range []string{fmt.Sprintf("The value %s, acknowledged by n", w.Value), "never reached n", "sent it to n", "never retransmitted it."} {
 		if !strings.Contains(out.Meta.Cause, part) {
 			t.Errorf("no %q in %q", part, out.Meta.Cause)
 		}

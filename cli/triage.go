@@ -1,13 +1,14 @@
 package cli
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
-	"time"
 
 	"eddy/cli/progress"
+	"eddy/testbench"
 	"eddy/testbench/many"
 	"eddy/workload/checker"
 	"eddy/workload/report"
@@ -62,13 +63,17 @@ func tellGroups(to io.Writer, groups, earlier []many.Group, shrunk func(many.Gro
 
 // triage prints the failures of a --keep-going sweep by group, each with the command of a shrunk run.
 func (c *simCommand) triage(b many.Sweep, r *many.Result, why map[uint64]string, earlier []many.Group, shown *progress.Line) {
-	began := time.Now()
+	ctx, cancel := context.WithTimeout(shown.Context, many.ShrinkTimeMax) // for all groups together
+	defer cancel()
 	tellGroups(c.to.out(), many.Grouped(r.Failures, why), earlier, func(g many.Group) string {
 		s := b.Planned(g.Seeds[0])
-		if c.noShrink || why[g.Seeds[0]] == checker.NotDeterministic || shown.Interrupted() || time.Since(began) > many.ShrinkTimeMax {
+		if c.noShrink || why[g.Seeds[0]] == checker.NotDeterministic || ctx.Err() != nil {
 			return s.Command()
 		}
-		smallest, _ := shrink(s, g.Kind, shown)
+		smallest, _ := many.Shrink(ctx, s, g.Kind, func(tries int, _ *testbench.Options) {
+			shown.Show(fmt.Sprintf("shrinking seed %d: %d runs tried", g.Seeds[0], tries))
+		})
+		shown.Clear()
 		return smallest.Command()
 	})
 	if len(r.Failures) > reasonsMax {

@@ -32,18 +32,25 @@ func (c *Cluster) reportFailure(t testing.TB, r result) {
 		t.Errorf("seed %d: %s\n%s\n\n%s", r.seed, r.failure, irreproducible(text), reportOf(r.outcome))
 		return
 	}
+	same := explain.SameCause(o, c.again)
 	smaller, _ := sim.Shrink(o, shrinkTriesMax, func(o testbench.Options) bool {
-		if time.Since(began) > shrinkTimeMax {
-			return false
+		var digest uint64
+		fails := time.Since(began) <= shrinkTimeMax && same(o, func(out *testbench.Outcome) bool {
+			digest = out.Run.Digest
+			return c.outcome(out) == r.failure
+		})
+		if fails {
+			r.digest = digest
 		}
-		out, _ := c.run(o, "")
-		if c.outcome(&out) != r.failure {
-			return false
-		}
-		r.digest = out.Run.Digest
-		return true
+		return fails
 	})
 	t.Errorf("seed %d: %s\n%s\n%s", r.seed, r.failure, c.recordedReport(t, smaller, r.digest), replayCommand(t, o, smaller))
+}
+
+// again is an [explain.Again].
+func (c *Cluster) again(o testbench.Options, to testbench.Recorder) testbench.Outcome {
+	out, _ := c.recorded(o, "", to)
+	return out
 }
 
 func irreproducible(text string) string {
@@ -64,10 +71,7 @@ func (c *Cluster) recordedReport(t testing.TB, o testbench.Options, digest uint6
 		return irreproducible(sim.Nondeterminism(o, c.configs(o)))
 	}
 	if out.Results.Valid == checker.Invalid {
-		explain.OfSimulated(func() (*trace.Run, error) { return trace.Open(dir) }, func(o testbench.Options, to testbench.Recorder) testbench.Outcome {
-			again, _ := c.recorded(o, "", to)
-			return again
-		}, &out)
+		explain.OfSimulated(func() (*trace.Run, error) { return trace.Open(dir) }, c.again, &out)
 	}
 	return reportOf(&out)
 }

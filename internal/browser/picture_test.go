@@ -370,7 +370,7 @@ func TestALostValueOfARealRunIsFollowed(t *testing.T) {
 			t.Errorf("the verdict is %q", got)
 		}
 		value := run(b, chromedp.Evaluate[string](`document.querySelector("#cause button").textContent`))
-		if got := b.text("#cause"); !strings.HasPrefix(got, "What went wrong first: value "+value+", acknowledged by n") {
+		if got := b.text("#cause"); !strings.HasPrefix(got, "What went wrong first: The value "+value+", acknowledged by n") {
 			t.Errorf("the cause is %q", got)
 		}
 		b.do(chromedp.Click(chromedp.CSS(fmt.Sprintf(`#gutter button[data-value=%q]`, value))))

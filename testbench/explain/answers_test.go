@@ -53,7 +53,7 @@ func TestWrongAnswerIsToldWithRequestAndReply(t *testing.T) {
 	r := checker.Results{Witnesses: []checker.Witness{{Kind: checker.WrongEcho, Value: json.RawMessage(`"a"`), Got: json.RawMessage(`"b"`), Invoked: invoked}}}
 	out := outcomeOf(t, r, h, messages...)
 	follow := Of(out.Meta.Dir, out)
-	want := `"a", sent at 0.001 s, was answered with "b". n0 was asked {"type":"echo","echo":"a","msg_id":1} at 0.001 s and replied {"type":"echo_ok","echo":"b","in_reply_to":1} at 0.002 s.`
+	want := `"a", sent at 0.001 s, was answered with "b". n0 was sent {"type":"echo","echo":"a","msg_id":1} at 0.001 s and replied {"type":"echo_ok","echo":"b","in_reply_to":1} at 0.002 s. Eddy could not determine the cause.`
 	if out.Meta.Cause != want || follow != "c2/1" {
 		t.Errorf("follow %q, cause\n%s\nwant\n%s", follow, out.Meta.Cause, want)
 	}
@@ -65,7 +65,7 @@ func TestReplyWithAnIDThatIsNoIntegerIsTheCause(t *testing.T) {
 		r := checker.Results{Stats: checker.CheckStats(h, nil)}
 		out := outcomeOf(t, r, h, messages...)
 		Of(out.Meta.Dir, out)
-		if !strings.HasSuffix(out.Meta.Cause, "at 0.002 s, which answers nothing: in_reply_to is not the integer 1.") {
+		if !strings.HasSuffix(out.Meta.Cause, "at 0.002 s. The client ignored that reply, because in_reply_to is not the integer 1.") {
 			t.Errorf("in_reply_to %s: %s", id, out.Meta.Cause)
 		}
 	}
@@ -75,7 +75,7 @@ func TestReplyWithAnIDThatIsNoIntegerIsTheCause(t *testing.T) {
 		t.Errorf("a reply to another request: %s", out.Meta.Cause)
 	}
 	out = outcomeOf(t, checker.Results{Stats: checker.CheckStats(h, nil)}, h, messages[0], `1 lost 0 c2 n0 "killed"`)
-	if Of(out.Meta.Dir, out); !strings.HasSuffix(out.Meta.Cause, ", but the request was lost with its receiver, which was killed.") {
+	if Of(out.Meta.Dir, out); !strings.HasSuffix(out.Meta.Cause, ", but the request was lost because the receiver was down.") {
 		t.Errorf("a request to a killed node: %s", out.Meta.Cause)
 	}
 }
@@ -83,7 +83,7 @@ func TestReplyWithAnIDThatIsNoIntegerIsTheCause(t *testing.T) {
 func TestNodeThatEndedIsTheCauseWithWhatItWrote(t *testing.T) {
 	out := outcomeOf(t, checker.Results{Problems: []checker.Problem{{Node: "n0", Kind: "exit", Text: "exited (at 1.000 s).", First: time.Second, Stderr: []string{"Traceback", "  File \"/x.py\", line 3, in f", "KeyError: 'a'"}}}}, nil)
 	Of(out.Meta.Dir, out)
-	if out.Meta.Cause != "n0 died at 1.000 s of this: KeyError: 'a', at x.py:3." {
+	if out.Meta.Cause != "n0 crashed at 1.000 s (KeyError: 'a', at x.py:3)." {
 		t.Error(out.Meta.Cause)
 	}
 }
@@ -92,7 +92,7 @@ func TestOrdinaryLogLineIsNotTheCauseOfAnExit(t *testing.T) {
 	exit := checker.Problem{Node: "n0", Kind: "exit", Text: "exited (at 1.000 s).", First: time.Second, Stderr: []string{"listening"}}
 	out := outcomeOf(t, checker.Results{Problems: []checker.Problem{exit}}, nil)
 	Of(out.Meta.Dir, out)
-	if want := `n0 exited at 1.000 s, and the last line of its log was "listening".`; out.Meta.Cause != want {
+	if want := `n0 exited at 1.000 s (the last line of its log was "listening").`; out.Meta.Cause != want {
 		t.Errorf("cause %q, want %q", out.Meta.Cause, want)
 	}
 }
@@ -108,8 +108,9 @@ func TestAValueThatWasOnlyInTheMemoryOfADeadNodeIsLostByItsCrash(t *testing.T) {
 		`0 send 0 c0 n0 {"type":"init","msg_id":1}`, `0 recv 0 c0 n0`, `0 send 1 c1 n1 {"type":"init","msg_id":1}`, `0 recv 1 c1 n1`, `0 send 2 n1 c1 {"type":"init_ok","in_reply_to":1}`,
 		`1 send 3 c2 n0 {"type":"broadcast","message":19,"msg_id":1}`, `1 recv 3 c2 n0`, `2 send 4 n0 c2 {"type":"broadcast_ok","in_reply_to":1}`,
 		`3 send 5 n0 n1 {"type":"gossip","messages":[18]}`, `4 recv 5 n0 n1`)
+	out.Meta.NodeOf = func(process int) string { return []string{"n0", "n1"}[process] }
 	Of(out.Meta.Dir, out)
-	if want := "n0 panicked (boom, at main.go:81) at 0.005 s, and value 19, acknowledged by n0 at 0.002 s, was only in its memory."; out.Meta.Cause != want {
+	if want := "The value 19, acknowledged by n0 at 0.002 s, never reached n1: n0 received it at 0.001 s. n0 panicked at 0.005 s (boom, at main.go:81), before it had sent it to n1."; out.Meta.Cause != want {
 		t.Errorf("%s\nwant\n%s", out.Meta.Cause, want)
 	}
 }
@@ -124,8 +125,9 @@ func TestOfSeveralCrashesTheOneThatLostTheValueIsNamed(t *testing.T) {
 	}
 	out := outcomeOf(t, r, nil, `1 send 3 c2 n0 {"type":"broadcast","message":19,"msg_id":1}`, `1 recv 3 c2 n0`, `2 send 4 n0 c2 {"type":"broadcast_ok","in_reply_to":1}`,
 		`3 send 5 n2 n1 {"type":"gossip","messages":[18]}`, `4 recv 5 n2 n1`)
+	out.Meta.NodeOf = func(process int) string { return []string{"n0", "n2"}[process] }
 	Of(out.Meta.Dir, out)
-	if want := "n0 panicked (boom, at main.go:81) at 0.005 s, and value 19, acknowledged by n0 at 0.002 s, was only in its memory."; out.Meta.Cause != want {
+	if want := "n1 panicked at 0.001 s (boom, at main.go:81). After that, the value 19, acknowledged by n0 at 0.002 s, never reached n2: n0 received it at 0.001 s. n0 panicked at 0.005 s (boom, at main.go:81), before it had sent it to n2."; out.Meta.Cause != want {
 		t.Errorf("%s\nwant\n%s", out.Meta.Cause, want)
 	}
 }
@@ -141,7 +143,7 @@ func TestThePollThatLeftOutAMessageIsNamed(t *testing.T) {
 		`3 send 2 c3 n0 {"type":"poll","offsets":{"9":1},"msg_id":1}`, `4 send 3 n0 c3 {"type":"poll_ok","msgs":{"9":[[1,5]]},"in_reply_to":1}`,
 		`5 send 4 c3 n0 {"type":"poll","offsets":{"9":2},"msg_id":2}`, `6 send 5 n0 c3 {"type":"poll_ok","msgs":{"9":[[3,8],[4,9]]},"in_reply_to":2}`)
 	Of(out.Meta.Dir, out)
-	if want := "n0 was asked for key 9 from offset 2 on at 0.005 s, and returned the offsets 3, 4, without 2. So key 9: message 7 was never polled."; out.Meta.Cause != want {
+	if want := "n0 was polled for key 9 from offset 2 at 0.005 s, and returned the offsets 3, 4, but not 2. So key 9: message 7 was never polled."; out.Meta.Cause != want {
 		t.Errorf("%s\nwant\n%s", out.Meta.Cause, want)
 	}
 }
@@ -156,7 +158,7 @@ func TestNodesThatKeepWritesInAnotherOrderAreTheCause(t *testing.T) {
 		`3 send 2 n0 n1 {"type":"put","key":9,"value":5}`, `3 send 3 n1 n0 {"type":"put","key":9,"value":6}`, `4 recv 2 n0 n1`, `5 recv 3 n1 n0`)
 	out.Meta.NodeOf = func(process int) string { return []string{"n0", "n1"}[process] }
 	Of(out.Meta.Dir, out)
-	if want := "n0 received the write of 5 to key 9 at 0.001 s and that of 6 at 0.005 s, and kept 6; n1 received the write of 6 to key 9 at 0.002 s and that of 5 at 0.004 s, and kept 5: each the one that came last. So key 9"; !strings.HasPrefix(out.Meta.Cause, want) {
+	if want := "n0 received the write of 5 to key 9 at 0.001 s and the write of 6 at 0.005 s, and kept 6; n1 received the write of 6 to key 9 at 0.002 s and the write of 5 at 0.004 s, and kept 5. Each node kept the write that arrived last. So the final reads of key 9"; !strings.HasPrefix(out.Meta.Cause, want) {
 		t.Errorf("%s\nwant\n%s", out.Meta.Cause, want)
 	}
 }
@@ -174,12 +176,12 @@ func TestAReadOfAFailedWriteNamesThatWrite(t *testing.T) {
 	w := checker.Witness{Kind: checker.NotLinearizable, Value: json.RawMessage(`7`), Got: json.RawMessage(`3`), Events: []checker.Event{*read}}
 	out := outcomeOf(t, checker.Results{Witnesses: []checker.Witness{w}}, h)
 	Of(out.Meta.Dir, out)
-	want := "key 7: read 3 by n0, answered at 0.003 s, fits into no order. 3 is the value of a write that n0 had answered with an error at 0.001 s: it took effect nonetheless."
+	want := `The operation "read 3" on key 7, which n0 answered at 0.003 s, is not linearizable. 3 is the value of a write that n0 had answered with an error at 0.001 s, but that took effect anyway.`
 	if !strings.HasPrefix(out.Meta.Cause, want) {
 		t.Error(out.Meta.Cause)
 	}
 	h[1].Type = history.Info
-	if Of(out.Meta.Dir, out); strings.Contains(out.Meta.Cause, "nonetheless") {
+	if Of(out.Meta.Dir, out); strings.Contains(out.Meta.Cause, "anyway") {
 		t.Error(out.Meta.Cause)
 	}
 }
@@ -194,7 +196,7 @@ func TestAValueThatAnotherWriteRemovedFromASetIsLostByThat(t *testing.T) {
 		`4 send 4 n0 seq-kv {"type":"write","key":"x","value":[4],"msg_id":2}`, `5 send 5 seq-kv n0 {"type":"write_ok","in_reply_to":2}`,
 		`6 send 6 n1 seq-kv {"type":"write","key":"x","value":[5],"msg_id":2}`, `7 send 7 seq-kv n1 {"type":"write_ok","in_reply_to":2}`)
 	Of(out.Meta.Dir, out)
-	if want := `n1 wrote [5] over n0's [4], which it had not read (key "x" of seq-kv at 0.007 s; it had last seen []). So value 4, acknowledged by n0 at 0.006 s, was lost.`; out.Meta.Cause != want {
+	if want := `n1 overwrote n0's [4] with [5] in key "x" of seq-kv at 0.007 s, after it had last seen []. So the value 4, acknowledged by n0 at 0.006 s, was lost.`; out.Meta.Cause != want {
 		t.Errorf("%s\nwant\n%s", out.Meta.Cause, want)
 	}
 }
@@ -212,7 +214,7 @@ func TestAnOldStateIsTheReasonOnlyIfTheLatestMakesTheAnswerRight(t *testing.T) {
 			`6 send 8 n0 seq-kv {"type":"read","key":"x","msg_id":2}`, `6 recv 8 n0 seq-kv`, // for another client
 			`7 send 6 seq-kv n0 {"type":"read_ok","value":26,"in_reply_to":1}`, `8 recv 6 seq-kv n0`, `8 send 9 seq-kv n0 {"type":"read_ok","value":26,"in_reply_to":2}`, `9 send 7 n0 c1 {"type":"read_ok","value":26,"in_reply_to":1}`)
 		Of(out.Meta.Dir, out)
-		if got := strings.Contains(out.Meta.Cause, "n0 read 26 from seq-kv at 0.007 s, which held 30"); got != blamed {
+		if got := strings.Contains(out.Meta.Cause, "n0 read 26 from seq-kv at 0.007 s, although the key had held 30"); got != blamed {
 			t.Errorf("sum %d: %s", sum, out.Meta.Cause)
 		}
 	}
@@ -243,13 +245,13 @@ func TestACompareAndSetInTwoStepsIsTheCause(t *testing.T) {
 		}
 		read := checker.EventOf(h[4])
 		read.Did, read.Answered = "read 1", h[5].Time
-		out := outcomeOf(t, checker.Results{Witnesses: []checker.Witness{{Kind: checker.NotLinearizable, Value: json.RawMessage(`7`), Got: json.RawMessage(`1`), Events: []checker.Event{*read}}}}, h,
+		out := outcomeOf(t, checker.Results{Witnesses: []checker.Witness{{Kind: checker.NotLinearizable, Value: json.RawMessage(`7`), Got: json.RawMessage(`1`), Events: []checker.Event{*checker.EventOf(h[0]), *checker.EventOf(h[1]), *read}}}}, h,
 			`1 send 0 n0 lin-kv {"type":"read","key":"7","msg_id":1}`, `2 send 1 lin-kv n0 {"type":"read_ok","value":0,"in_reply_to":1}`, `2 recv 1 lin-kv n0`,
 			`3 send 2 n1 lin-kv {"type":"write","key":"7","value":3,"msg_id":1}`, `4 send 3 lin-kv n1 {"type":"write_ok","in_reply_to":1}`,
 			`6 send 4 n0 lin-kv {"type":"write","key":"7","value":1,"msg_id":2}`, `7 send 5 lin-kv n0 {"type":"write_ok","in_reply_to":2}`)
 		out.Meta.NodeOf = func(process int) string { return []string{"n0", "n1"}[process] }
 		Of(out.Meta.Dir, out)
-		if blamed := strings.HasPrefix(out.Meta.Cause, `n0 wrote 1 over n1's 3, which it had not read (key "7" of lin-kv at 0.007 s`); blamed != (f == "cas") {
+		if blamed := strings.HasPrefix(out.Meta.Cause, `n0 overwrote n1's 3 with 1 in key "7" of lin-kv at 0.007 s`); blamed != (f == "cas") {
 			t.Errorf("%s: %s", f, out.Meta.Cause)
 		}
 	}
@@ -261,7 +263,7 @@ func TestAKillBetweenTwoEqualIDsIsNamed(t *testing.T) {
 	w := checker.Witness{Kind: checker.Duplicated, Value: json.RawMessage(`1`), Events: []checker.Event{*checker.EventOf(h[0]), *checker.EventOf(h[2])}}
 	out := outcomeOf(t, checker.Results{Witnesses: []checker.Witness{w}}, h)
 	Of(out.Meta.Dir, out)
-	if want := "n0 gave out id 1 at 0.001 s, and n0 again at 0.003 s. In between, n0 was killed at 0.002 s."; !strings.HasPrefix(out.Meta.Cause, want) {
+	if want := "n0 returned id 1 at 0.001 s, and n0 returned it again at 0.003 s. In between, n0 was killed at 0.002 s."; !strings.HasPrefix(out.Meta.Cause, want) {
 		t.Error(out.Meta.Cause)
 	}
 }
@@ -285,13 +287,10 @@ func TestAWriteThatDropsAnAppendedValueIsTheCause(t *testing.T) {
 	out := outcomeOf(t, checker.Results{Witnesses: []checker.Witness{w}}, nil,
 		`1 send 0 n0 lin-kv {"type":"write","key":"13","value":[1,4],"msg_id":1}`, `2 send 1 lin-kv n0 {"type":"write_ok","in_reply_to":1}`,
 		`3 send 2 n0 lin-kv {"type":"write","key":"13","value":[1,3],"msg_id":2}`, `4 send 3 lin-kv n0 {"type":"write_ok","in_reply_to":2}`)
-	run, err := trace.Open(out.Meta.Dir)
-	if err != nil {
-		t.Fatal(err)
-	}
 	out.Options.Workload = "txn-list-append"
-	if got := wrongWrite(run, out, time.Second); got != `n0 wrote [1,3] over its own [1,4], without 4 (key "13" of lin-kv at 0.004 s)` {
-		t.Error(got)
+	Of(out.Meta.Dir, out)
+	if want := `n0 overwrote its own [1,4] with [1,3] in key "13" of lin-kv at 0.004 s, which dropped 4. So T1`; !strings.HasPrefix(out.Meta.Cause, want) {
+		t.Error(out.Meta.Cause)
 	}
 }
 
@@ -305,13 +304,13 @@ func TestThePollNamesTheLostMessageOfItsEntry(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return skippedBy(r, out)
+		return skippedBy(r, out)[0].Text
 	}
 	lost := []string{`1 send 0 n0 n1 {"type":"put","key":"9","offset":2,"msg":7}`, `1 lost 0 n0 n1 "partition"`}
-	if got := run(lost...); !strings.HasSuffix(got, "without 2, since the only message that brought it, n0:0 from n0 at 0.001 s, was lost in a partition") {
+	if got := run(lost...); !strings.HasSuffix(got, "but not 2. The only message with that entry, n0:0 from n0 at 0.001 s, was lost in a partition") {
 		t.Error(got)
 	}
-	if got := run(append(lost, `2 send 1 n0 n1 {"type":"put","key":"9","offset":2,"msg":7}`, `3 recv 1 n0 n1`)...); !strings.HasSuffix(got, "without 2") {
+	if got := run(append(lost, `2 send 1 n0 n1 {"type":"put","key":"9","offset":2,"msg":7}`, `3 recv 1 n0 n1`)...); !strings.HasSuffix(got, "but not 2") {
 		t.Errorf("it was sent again: %s", got)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/history"
+	"eddy/workload/kafka/analysis"
 )
 
 // Of explains an invalid run whose files are in dir, and stores the text in out.Meta.Cause. It returns what `eddy trace
@@ -38,15 +39,6 @@ func OfSimulated(open func() (*trace.Run, error), again Again, out *testbench.Ou
 	cause := d.cause()
 	out.Meta.Cause = capitalized(d.withPrelude(cause, d.text(cause)))
 	return d.follow()
-}
-
-// Mechanism returns the class of the cause of an invalid run, such as "lost update" or "stale read", or "" if the
-// recording does not show the cause. Two runs fail for the same reason only if they have the same mechanism.
-func Mechanism(run *trace.Run, out *testbench.Outcome) string {
-	if cause := diagnose(run, nil, out).cause(); cause != nil {
-		return string(cause.Mechanism)
-	}
-	return ""
 }
 
 // diagnosis is the search for the cause of one failure.
@@ -119,6 +111,9 @@ func (d *diagnosis) describeWitness(pairs history.Pairing) {
 			s.Writes = append(s.Writes, claim.Span{Node: op.node, From: op.began, Until: op.end})
 		}
 	}
+	if w.Kind == analysis.LostWrite || w.Kind == analysis.Unseen { // Only the last poll shows that a message is lost.
+		s.At = claim.Forever
+	}
 	if got, ok := integer(w.Value); ok && w.Kind == checker.WrongSum {
 		s.Sum = wrongSum(d.out, got)
 	}
@@ -154,7 +149,7 @@ func (d *diagnosis) cause() *claim.Claim {
 	if d.witness == nil {
 		return nil
 	}
-	sources := []func() []claim.Claim{d.isolation, d.alteredReply, d.keptWrites, d.missedWrites, d.lostUpdates, d.skippedEntry, d.remarks}
+	sources := []func() []claim.Claim{d.isolation, d.alteredReply, d.keptWrites, d.missedWrites, d.lostUpdates, d.remarks}
 	switch {
 	case d.isLoss():
 		sources = []func() []claim.Claim{d.isolation, d.overwrittenValue, d.lostValue, d.otherForm}

@@ -47,7 +47,7 @@ func pollWitness() checker.Witness {
 func TestAWrongPollIsShownByThePollAndNotByTheCommitThatFollowsIt(t *testing.T) {
 	dir, out := kafkaRun(t, pollWitness())
 	follow := Of(dir, out)
-	want := `key 8: one poll shows 10, then 9. n0 was asked {"type":"poll","offsets":{"8":7},"msg_id":94} at 0.001 s and replied {"type":"poll_ok","msgs":{"8":[[9,10],[8,9]]},"in_reply_to":94} at 0.002 s.`
+	want := `key 8: one poll shows 10, then 9. n0 was sent {"type":"poll","offsets":{"8":7},"msg_id":94} at 0.001 s and replied {"type":"poll_ok","msgs":{"8":[[9,10],[8,9]]},"in_reply_to":94} at 0.002 s. Eddy could not determine the cause.`
 	if out.Meta.Cause != want || follow != "c3/94" {
 		t.Errorf("follow %q: %s", follow, out.Meta.Cause)
 	}
@@ -74,9 +74,9 @@ func TestALostValueThatAReadShowsInAnotherFormIsToldSo(t *testing.T) {
 	}
 	w := &checker.Witness{Kind: checker.Lost, Value: json.RawMessage(`3`), Known: &checker.Event{F: "broadcast", Time: time.Second}, LastMissed: &checker.Event{Index: 2}}
 	for _, c := range []struct{ other, read, want string }{
-		{`4`, `[[4],[3]]`, "value 3, acknowledged by n0 at 1.000 s, is shown by n0 as [3], which is not what was added, by a read at 2.000 s."},
-		{`4`, `[4,"3"]`, `is shown by n0 as "3"`},
-		{`4`, `[{"v":{"x":3}}]`, `is shown by n0 as {"v":{"x":3}}`},
+		{`4`, `[[4],[3]]`, "the value 3, acknowledged by n0 at 1.000 s, was returned by n0 in another form, as [3], in a read at 2.000 s."},
+		{`4`, `[4,"3"]`, `in another form, as "3"`},
+		{`4`, `[{"v":{"x":3}}]`, `in another form, as {"v":{"x":3}}`},
 		{`[3]`, `[[3]]`, ""},
 		{`4`, `[4,33]`, ""},
 		{`4`, `null`, ""},
@@ -97,7 +97,7 @@ func TestAKindOfOperationOfWhichNoneSucceedsComesBeforeWhatFollowedFromIt(t *tes
 	out.Results.Stats.Valid = checker.Invalid
 	out.Results.Stats.ByF = map[string]checker.Counts{"poll": {Valid: checker.Invalid, Count: 1, InfoCount: 1}}
 	Of(dir, out)
-	want := `the first poll that did not succeed was sent to n0 at 0.001 s and ended at 0.003 s with an unknown outcome: indeterminate: malformed reply {"type":1}. So key 8: 1 message`
+	want := `The first poll that did not succeed was sent to n0 at 0.001 s and ended at 0.003 s with an unknown outcome: indeterminate: malformed reply {"type":1}. So key 8: 1 message`
 	if !strings.HasPrefix(out.Meta.Cause, want) {
 		t.Errorf("%s", out.Meta.Cause)
 	}
@@ -157,17 +157,25 @@ func TestTheRequestOfAnOperationIsNotTheNextOneOfItsClient(t *testing.T) {
 func TestNodesThatNeverWriteToEachOtherAreToldSo(t *testing.T) {
 	out := &testbench.Outcome{Options: testbench.Options{NodeCount: 2}}
 	out.Results.Net, out.Results.Workload = &checker.Net{}, &checker.Unparsed{Valid: checker.Invalid}
-	out.Results.Witnesses = []checker.Witness{{Kind: checker.Lost, Value: json.RawMessage("1")}}
-	if text := neverWrote(out); text != "the 2 nodes never sent each other a message, so each knew only what its own clients did." {
+	out.Results.Witnesses = []checker.Witness{{Kind: checker.Lost, Value: json.RawMessage("1"), Known: &checker.Event{}}}
+	if text := isolationText(out); text != "the 2 nodes never sent each other a message, so each knew only what its own clients did." {
 		t.Error(text)
 	}
 	out.Results.Net.Packets = 1
-	if text := neverWrote(out); text != "" {
+	if text := isolationText(out); text != "" {
 		t.Errorf("nodes with connections: %q", text)
 	}
 	out.Results.Net.Packets = 0
 	out.Results.Net.Servers.MsgCount = 1
-	if text := neverWrote(out); text != "" {
+	if text := isolationText(out); text != "" {
 		t.Error(text)
 	}
+}
+
+func isolationText(out *testbench.Outcome) string {
+	d := diagnose(nil, nil, out)
+	if c := d.First(slices.Values(d.isolation())); c != nil {
+		return c.Text
+	}
+	return ""
 }

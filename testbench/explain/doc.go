@@ -7,6 +7,10 @@
 //   - [FindInevitable] and [Decisions] find the moment after which a simulated run was bound to fail, and the events
 //     that led to it.
 //
+// Every cause is a claim that must pass one final check against the recording and, if it blames a fault and the run has
+// a seed, against a second run without that fault; see package internal/claim. If no claim passes, the text gives the
+// facts and says that the cause is unknown. Package internal/planted tests this with nodes whose mistakes are known.
+//
 // The subpackages read the records of a run, whatever its verdict, and depend on neither specific workloads nor the
 // test bench:
 //

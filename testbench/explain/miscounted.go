@@ -42,9 +42,9 @@ func (d *diagnosis) miscounted() (all []claim.Claim) {
 		}
 		story := miscount{diagnosis: d, seen: seen, counts: counts, add: wrong, acker: d.NodeOf(d.History[wrong.acked].Process), node: d.NodeOf(w.Known.Process)}
 		switch times := counts[read] / m.mark(); {
-		case times == 0:
+		case times == 0 && !tooMany:
 			return d.leadingToSymptom(story.missing())
-		case times > 1:
+		case times > 1 && tooMany:
 			return d.leadingToSymptom(story.repeated(times))
 		}
 	}
@@ -109,7 +109,7 @@ func (c *miscount) whyMissing() *claim.Claim {
 func (c *miscount) repeated(times int64) claim.Claim {
 	acked, often := c.History[c.add.acked].Time, "twice"
 	if times > 2 {
-		often = fmt.Sprintf("%d times", times)
+		often = fmt.Sprintf("more than once (%d times)", times)
 	}
 	found := claim.Claim{Mechanism: claim.Miscounted, Events: []claim.Event{c.answered(c.acker, acked)}, Effect: claim.OnSum(big.NewInt((times - 1) * c.add.value))}
 	found.Text = fmt.Sprintf("%s counted an add of %d %s. %s had acknowledged it at %s", c.node, c.add.value, often, c.acker, report.Seconds(acked))

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -125,8 +124,8 @@ func (t *tally) run(o testbench.Options, to testbench.Recorder) testbench.Outcom
 }
 
 func TestTheAddThatAWrongSumLacksOrRepeatsIsNamed(t *testing.T) {
-	claim := regexp.MustCompile(`^An add of (-?\d+), which (n\d) acknowledged at (\d+\.\d{3} s), is missing from (every node's sum|the sum of n\d(?:, n\d)*)`)
-	twice := regexp.MustCompile(`^(n\d) counted an add of (-?\d+), which (n\d) acknowledged at (\d+\.\d{3} s), (twice|(\d+) times)\.`)
+	claim := regexp.MustCompile(`^An add of (-?\d+), which (n\d) acknowledged at (\d+\.\d{3} s), is missing from the sum of (n\d)`)
+	twice := regexp.MustCompile(`^(n\d) counted an add of (-?\d+) (?:twice|more than once \(\d+ times\))\. (n\d) had acknowledged it at (\d+\.\d{3} s)`)
 	seeds := testscale.Seeds(4, 4, 20)
 	for _, wrong := range []string{"forgets", "once", "repeats", "memory"} {
 		failed := uint64(0)
@@ -148,12 +147,8 @@ func TestTheAddThatAWrongSumLacksOrRepeatsIsNamed(t *testing.T) {
 			OfSimulated(func() (*trace.Run, error) { return trace.Held(nil, nil) }, tally.run, &out)
 			cause := out.Meta.Cause
 			if lacks := claim.FindStringSubmatch(cause); lacks != nil {
-				add := acked[lacks[2]+" "+lacks[3]]
-				for _, node := range tally.nodes {
-					named := lacks[4] == "every node's sum" || slices.Contains(regexp.MustCompile(`n\d`).FindAllString(lacks[4], -1), node)
-					if add == "" || named != (counted[node][add] == 0) {
-						t.Errorf("%s, seed %d: %s has add %s %d times: %s", wrong, o.Seed, node, add, counted[node][add], cause)
-					}
+				if add := acked[lacks[2]+" "+lacks[3]]; add == "" || counted[lacks[4]][add] != 0 {
+					t.Errorf("%s, seed %d: %s has add %s: %s", wrong, o.Seed, lacks[4], add, cause)
 				}
 			} else if more := twice.FindStringSubmatch(cause); more != nil {
 				if add := acked[more[3]+" "+more[4]]; counted[more[1]][add] < 2 {
@@ -174,7 +169,7 @@ func TestTheAddThatAWrongSumLacksOrRepeatsIsNamed(t *testing.T) {
 
 // Of a run of processes, only the files tell which messages with adds were lost, or came again.
 func TestLostAndRepeatedMessagesWithAddsAreNamedIfTheyMakeTheDifference(t *testing.T) {
-	for wrong, want := range map[string]string{"once": "not sent again", "repeats": " was lost, and ", "forgets": ""} {
+	for wrong, want := range map[string]string{"once": "never retransmitted", "repeats": " was lost, and ", "forgets": ""} {
 		named := 0
 		for seed := range uint64(10) {
 			o := testbench.Defaults(workload.Workloads{counter.PN()})
@@ -192,7 +187,7 @@ func TestLostAndRepeatedMessagesWithAddsAreNamedIfTheyMakeTheDifference(t *testi
 			if err != nil {
 				t.Fatal(err)
 			}
-			switch said := wrongShare(run, &out); {
+			switch said := shareText(run, &out); {
 			case said != "" && (want == "" || !strings.Contains(said, want)):
 				t.Errorf("%s, seed %d: %s", wrong, o.Seed, said)
 			case said != "":

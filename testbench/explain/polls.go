@@ -17,14 +17,6 @@ import (
 	"eddy/workload/report"
 )
 
-// skippedEntry proposes the poll that left out a message of kafka's logs.
-func (d *diagnosis) skippedEntry() []claim.Claim {
-	if d.Run == nil {
-		return nil
-	}
-	return d.leadingToSymptom(skippedBy(d.Run, d.out)...)
-}
-
 // skippedBy names the poll that left out a message of kafka's logs, as a clause. It is empty if the first witness is no such
 // message, or if no reply to a poll has later messages without it.
 func skippedBy(run *trace.Run, out *testbench.Outcome) []claim.Claim {

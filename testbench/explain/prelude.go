@@ -28,8 +28,8 @@ func (d *diagnosis) withPrelude(cause *claim.Claim, text string) string {
 	} else if problems := d.out.Results.Problems; len(problems) > 0 {
 		began = problems[0].First
 	}
-	if cause != nil {
-		began = min(began, cause.Began())
+	if cause != nil && len(cause.Events) > 0 {
+		began = cause.Began()
 	}
 	var before, after string
 	for _, i := range d.incidents() {

@@ -115,6 +115,12 @@ func (d *diagnosis) missedWrites() (all []claim.Claim) {
 				c.Text = fmt.Sprintf("%s %s %s: %s", write, outcome, reader, c.Text)
 				all = append(all, c)
 			}
+			if !received { // The message may have been too late even without a fault.
+				all = append(all, claim.Claim{
+					Mechanism: claim.Late, Holder: true, Events: []claim.Event{d.answered(reader, m.Reader.Time)},
+					Text: fmt.Sprintf("%s had not reached %s when a transaction began there at %s", write, reader, report.Seconds(m.Reader.Time)),
+				})
+			}
 		case m.Writer != nil && arrived.At > m.Reader.Time:
 			all = append(all, claim.Claim{
 				Mechanism: claim.Late, Holder: true,

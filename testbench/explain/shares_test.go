@@ -3,6 +3,7 @@ package explain
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -107,7 +108,7 @@ func (n *sharer) SetClock(time.Duration) {}
 // The files of a run of processes tell only what the nodes sent. The node at fault is n1, or none by its messages.
 func TestTheNodeWhoseMessagesMiscountIsNamed(t *testing.T) {
 	seeds := testscale.Seeds(4, 4, 20)
-	for wrong, want := range map[string]string{"forgets": "n1 miscounts its own adds from ", "sums": "n1 says in its gossip of ", "reads": "", "news": ""} {
+	for wrong, want := range map[string]string{"forgets": "n1 miscounted its own adds from ", "sums": "n1 reported in its gossip at ", "reads": "", "news": ""} {
 		named := uint64(0)
 		for seed := range seeds {
 			o := testbench.Defaults(workload.Workloads{counter.PN()})
@@ -127,7 +128,7 @@ func TestTheNodeWhoseMessagesMiscountIsNamed(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			switch said := wrongShare(run, &out); {
+			switch said := shareText(run, &out); {
 			case said != "" && (want == "" || !strings.HasPrefix(said, want)):
 				t.Errorf("%s, seed %d: %s", wrong, o.Seed, said)
 			case said != "":
@@ -138,4 +139,13 @@ func TestTheNodeWhoseMessagesMiscountIsNamed(t *testing.T) {
 			t.Errorf("%s: n1 is named in %d of %d runs", wrong, named, seeds)
 		}
 	}
+}
+
+// shareText returns the first claim about the nodes' messages that passes the check.
+func shareText(run *trace.Run, out *testbench.Outcome) string {
+	d := diagnose(run, nil, out)
+	if c := d.First(slices.Values(wrongShares(run, out))); c != nil {
+		return c.Text
+	}
+	return ""
 }

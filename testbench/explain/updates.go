@@ -36,7 +36,8 @@ func (d *diagnosis) storedSum() []claim.Claim {
 }
 
 // lostUpdates proposes the writes to a store that replaced a value which their node had not read, for workloads with
-// keys. Writes that dropped an element of a list come first.
+// keys. Writes that dropped an element of a list come first. A poll that skipped an entry is better evidence than the
+// other writes, so it comes before them.
 func (d *diagnosis) lostUpdates() []claim.Claim {
 	w, key := d.witness, keyOf(d.witness)
 	if d.Run == nil || w.Kind == checker.Unreadable {
@@ -62,7 +63,12 @@ func (d *diagnosis) lostUpdates() []claim.Claim {
 			drops = append(drops, drop)
 		}
 		if d.mayLoseUpdate(a) {
-			c.Effect.During = []claim.Event{storeReply(a), {At: a.Held.Since, Dest: a.Held.Node}}
+			both := []claim.Event{{At: a.Held.Since, Dest: a.Held.Node}, storeReply(a)}
+			if w.Kind == checker.NotLinearizable { // The witness may show only one of the two.
+				c.Effect.During = both[:1]
+				others, both = append(others, c), both[1:]
+			}
+			c.Effect.During = both
 			others = append(others, c)
 		}
 	})
@@ -70,7 +76,7 @@ func (d *diagnosis) lostUpdates() []claim.Claim {
 		d.warn(err)
 	}
 	slices.Reverse(others)
-	return d.leadingToSymptom(append(drops, others...)...)
+	return d.leadingToSymptom(slices.Concat(drops, skippedBy(d.Run, d.out), others)...)
 }
 
 // droppedBy returns the elements that a write removed from a list. If the value is an object with a field for the

@@ -18,10 +18,15 @@ type Group struct {
 	Kind  string   // of the first run, in the words of [sim.Failure]
 	Why   string   // what went wrong first, without names and numbers; empty if unknown
 	Seeds []uint64 // in order
+
+	oldWording bool // Why is from a release that worded causes differently
 }
 
 // Is reports whether both groups have the same failures. One reason can break several checks.
 func (g Group) Is(other Group) bool {
+	if g.oldWording || other.oldWording {
+		return g.Kind == other.Kind
+	}
 	return g.Why == other.Why && (g.Why != "" || g.Kind == other.Kind)
 }
 
@@ -78,7 +83,11 @@ type File struct {
 	Vacuous  int       `json:"vacuous"`
 	Failed   int       `json:"failed"`
 	Runs     []FileRun `json:"runs"`
+	// Wording is the version of the sentences in the reasons. Groups of different versions are compared by kind alone.
+	Wording int `json:"wording,omitempty"`
 }
+
+const currentWording = 1
 
 // FileRun is a run in a [File].
 type FileRun struct {
@@ -96,7 +105,7 @@ const failedRun = "failed"
 // File returns every seed with its verdict, its figures and the command that replays it.
 func (s Sweep) File(r *Result, why map[uint64]string) File {
 	file := File{
-		Workload: s.Base.Options.Workload, Seeds: s.Count, Runs: []FileRun{},
+		Workload: s.Base.Options.Workload, Seeds: s.Count, Runs: []FileRun{}, Wording: currentWording,
 		Made: len(r.All), Valid: len(r.Valid), Vacuous: len(r.Vacuous), Failed: len(r.Failures),
 	}
 	for _, v := range r.All {
@@ -141,5 +150,12 @@ func ReadGroups(path, workload string) ([]Group, error) {
 			why[r.Seed] = r.Reason
 		}
 	}
-	return append(groups, Grouped(failures, why)...), nil
+	for _, g := range Grouped(failures, why) {
+		g.oldWording = file.Wording != currentWording
+		if g.Kind == "a node broke the protocol: exit" {
+			g.Kind = "a node exited"
+		}
+		groups = append(groups, g)
+	}
+	return groups, nil
 }

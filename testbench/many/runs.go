@@ -39,15 +39,14 @@ type Verdict struct {
 	// Nondeterminism describes how a repetition of the run differed from it; see [Sweep.Recheck].
 	Nondeterminism string `json:"-"`
 
-	seen   *search.Seen // nil unless a search learns
-	origin string       // see [sim.Origin]
+	seen *search.Seen // nil unless a search learns
 }
 
 // Judge returns the verdict on the run of a seed.
 func Judge(seed uint64, out *testbench.Outcome) Verdict {
 	v := Verdict{
 		Seed: seed, Failure: sim.Failure(out), Vacuous: sim.Vacuous(out), Status: out.ExitStatus(), Figures: sweep.Measure(out), Types: out.Run.Types,
-		Interrupted: out.Interrupted, Elapsed: out.Run.Elapsed, Digest: out.Run.Digest, Untested: out.Untested, origin: sim.Origin(out),
+		Interrupted: out.Interrupted, Elapsed: out.Run.Elapsed, Digest: out.Run.Digest, Untested: out.Untested,
 	}
 	if len(out.Results.StrictFindings) > 0 && v.Failure == "" {
 		v.Finding = out.Results.StrictFindings[0]

@@ -6,6 +6,7 @@ import (
 
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
+	"eddy/testbench/explain"
 )
 
 // Limits on shrinking, which should be cheap.
@@ -15,49 +16,63 @@ const (
 	ShrinkTimeMax  = time.Minute
 )
 
-// Shrink looks for a smaller run that fails in the same way, and from the same origin: first with smaller options, then
-// with its faults written as actions and those left out that the failure does not need. If the faults cannot be written
-// as actions, it returns the run with smaller options. It also returns the number of runs tried. It calls trying before
-// each of them, and tries no more once ctx ends.
+// Shrink looks for a smaller run that fails in the same way and for the same reason. It first reduces the options. Then
+// it rewrites the faults as actions, if that is possible, and removes the actions and pauses that the failure does not
+// need. It also returns the number of runs tried, and calls trying before each of them.
+//
+// Shrink stops after [ShrinkTimeMax] or when ctx ends, and interrupts the run in progress.
 func Shrink(ctx context.Context, s sim.Simulation, failure string, trying func(tries int, o *testbench.Options)) (smallest sim.Simulation, tries int) {
 	if failure == sim.CouldNotRun {
 		return s, 0
 	}
-	run := func(o testbench.Options) Verdict {
-		return Runs{Plan: func(int) sim.Simulation { return s.With(o) }, Until: ctx}.one(0)
-	}
-	begun := run(s.Options)
-	until := time.Now().Add(ShrinkTimeMax)
-	fails := func(o testbench.Options) bool {
-		if ctx.Err() != nil || time.Now().After(until) {
-			return false
-		}
-		tries++
-		trying(tries, &o)
-		v := run(o)
-		return v.Failure == failure && v.origin == begun.origin && !v.Vacuous && !v.Interrupted
-	}
-	if s.Options.Ordered() {
-		return s.With(sim.ShrinkOrder(s.Options, s.Config(nil), decideTriesMax, fails)), tries
-	}
-	smaller, _ := sim.Shrink(sim.WithoutPauses(s.Options, fails), shrinkTriesMax, fails)
-	until = time.Now().Add(ShrinkTimeMax)
-	smaller = sim.WithoutPauses(smaller, fails)
-	config := func() sim.Config {
-		c := s.With(smaller).Config(nil)
+	ctx, cancel := context.WithTimeout(ctx, ShrinkTimeMax)
+	defer cancel()
+	deadline, _ := ctx.Deadline()
+	until := deadline // of the current phase
+	over := func() bool { return ctx.Err() != nil || time.Now().After(until) }
+	config := func(o testbench.Options) sim.Config {
+		c := s.With(o).Config(nil)
 		c.Attend = func(run *testbench.Conductor) {
-			if ctx.Err() != nil {
+			if over() {
 				run.Interrupt()
 			}
 		}
 		return c
 	}
-	if decided, found := sim.Decide(smaller, config, decideTriesMax, fails); found {
-		smaller = decided
+	run := func(o testbench.Options, to testbench.Recorder) testbench.Outcome {
+		c := config(o)
+		c.Recorder = to
+		return sim.Run(o, c)
 	}
-	if s.Programs != nil {
-		until = time.Now().Add(ShrinkTimeMax)
-		smaller = sim.ShrinkPauses(smaller, config, decideTriesMax, fails)
+	same := explain.SameCause(s.Options, run)
+	fails := func(o testbench.Options) bool {
+		if over() {
+			return false
+		}
+		tries++
+		trying(tries, &o)
+		return same(o, func(out *testbench.Outcome) bool {
+			return sim.Failure(out) == failure && !sim.Vacuous(out) && !out.Interrupted
+		})
+	}
+	if s.Options.Ordered() {
+		return s.With(sim.ShrinkOrder(s.Options, config(s.Options), decideTriesMax, fails)), tries
+	}
+	// Each phase leaves a part of the remaining time to the later ones.
+	until = deadline.Add(-time.Until(deadline) / 2)
+	smaller, _ := sim.Shrink(sim.WithoutPauses(s.Options, fails), shrinkTriesMax, fails)
+	if until = deadline; s.Programs != nil {
+		until = deadline.Add(-time.Until(deadline) / 3)
+	}
+	smaller = sim.WithoutPauses(smaller, fails)
+	current := func() sim.Config { return config(smaller) }
+	if !over() {
+		if decided, found := sim.Decide(smaller, current, decideTriesMax, fails); found {
+			smaller = decided
+		}
+	}
+	if until = deadline; s.Programs != nil && !over() {
+		smaller = sim.ShrinkPauses(smaller, current, decideTriesMax, fails)
 	}
 	return s.With(smaller), tries
 }

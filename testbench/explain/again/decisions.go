@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"eddy/testbench"
+	"eddy/testbench/cluster/action"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain"
 	"eddy/testbench/goroutines"
@@ -14,13 +16,14 @@ import (
 
 const decisionsNamed = 3
 
-// Decisions names the actions that make the run fail. It is empty if the run was not shrunk to actions.
+// Decisions names the actions and pauses without which the run does not fail. It is empty if the run was not shrunk to actions.
 func Decisions(s sim.Simulation) string {
 	o := s.Options
 	if o.Ordered() {
 		return orderText(sim.UnusualSteps(o, s.Config(nil)))
 	}
-	paused := pausesText(s)
+	needs := necessity(s)
+	paused := pausesText(s, needs)
 	if len(paused) > 0 && len(o.Actions) == 0 {
 		return causeText(paused)
 	}
@@ -34,7 +37,7 @@ func Decisions(s sim.Simulation) string {
 	c := s.Config(nil)
 	c.Unsynced = func(at time.Duration, node string) { unsynced[fmt.Sprint(node, at)] = true }
 	sim.Run(o, c)
-	told := explain.Decided(o.Actions, unsynced)
+	told := explain.Decided(neededActions(o, needs), unsynced)
 	slices.SortStableFunc(told[:min(decisionsNamed, len(told))], func(a, b explain.Decision) int { return cmp.Compare(a.At, b.At) })
 	var texts []string
 	for _, d := range told {
@@ -52,6 +55,9 @@ func orderText(steps []string) string {
 }
 
 func causeText(decisions []string) string {
+	if len(decisions) == 0 {
+		return ""
+	}
 	more := ""
 	if n := len(decisions) - decisionsNamed; n > 0 {
 		more = fmt.Sprintf("; and %d more", n)
@@ -61,12 +67,53 @@ func causeText(decisions []string) string {
 }
 
 // pausesText names the pauses of goroutines that a run lists, a clause each.
-func pausesText(s sim.Simulation) []string {
-	if listed, err := goroutines.ParsePauses(s.Options.Pauses); err != nil || len(listed) == 0 {
+func pausesText(s sim.Simulation, needs func(without testbench.Options) bool) []string {
+	listed, err := goroutines.ParsePauses(s.Options.Pauses)
+	if err != nil || len(listed) == 0 {
 		return nil
 	}
 	var seen explain.Exchanges
 	c := s.Config(nil)
 	c.Recorder = &seen
-	return seen.Paused(sim.Run(s.Options, c).Run.Pauses)
+	return seen.Paused(slices.DeleteFunc(sim.Run(s.Options, c).Run.Pauses, func(p goroutines.Pause) bool {
+		without := s.Options
+		without.Pauses = goroutines.ListPauses(slices.DeleteFunc(slices.Clone(listed), func(other goroutines.Pause) bool {
+			return other.String() == p.String()
+		}))
+		return !needs(without)
+	}))
+}
+
+// testsMax limits the runs that test whether a failure needs its faults and pauses. A shrunk run lists fewer.
+const testsMax = 32
+
+// necessity returns a function that reports whether the failure of s disappears with other options. Shrinking does not
+// guarantee that: it may have run out of time, and a later step may have made a fault unnecessary.
+func necessity(s sim.Simulation) func(without testbench.Options) bool {
+	failure, tests := "", 0
+	return func(without testbench.Options) bool {
+		if tests++; tests == 1 {
+			out := sim.Run(s.Options, s.Config(nil))
+			failure = sim.Failure(&out)
+		}
+		if tests > testsMax {
+			return false
+		}
+		out := sim.Run(without, s.With(without).Config(nil))
+		return out.Err == nil && sim.Failure(&out) != failure
+	}
+}
+
+// neededActions returns the actions without those faults that the failure does not need.
+func neededActions(o testbench.Options, needs func(without testbench.Options) bool) []action.Action {
+	for i := 0; i < len(o.Actions); i++ {
+		if o.Actions[i].Weight() == action.WeighsNothing {
+			continue
+		}
+		without := o
+		if without.Actions = slices.Delete(slices.Clone(o.Actions), i, i+1); !needs(without) {
+			o, i = without, i-1
+		}
+	}
+	return o.Actions
 }

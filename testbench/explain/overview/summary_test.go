@@ -39,7 +39,7 @@ func TestSummaryCountsAndPointsAtWhatStandsOut(t *testing.T) {
 		t.Errorf("slowest: %+v", s.Slowest)
 	}
 	var text bytes.Buffer
-	if err := s.WriteText(&text); err != nil || !strings.Contains(text.String(), "value 7 never reached n3") {
+	if err := s.WriteText(&text); err != nil || !strings.Contains(text.String(), "value 7 is missing on n3") {
 		t.Errorf("%v:\n%s", err, text.String())
 	}
 }
@@ -72,7 +72,7 @@ func TestUntracedRunIsSummarisedFromItsMessages(t *testing.T) {
 	if err := s.WriteText(&text); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"The nodes recorded nothing", "value 77 never reached n3: link n1 -> n3 sent it in n1:7 at 0.006 s, lost in a partition, and never again"} {
+	for _, want := range []string{"The nodes recorded nothing", "value 77 is missing on n3: n1 sent it to n3 at 0.006 s (message n1:7), but the message was lost in a partition. n1 never retransmitted it"} {
 		if !strings.Contains(text.String(), want) {
 			t.Errorf("no %q in\n%s", want, text.String())
 		}

@@ -60,11 +60,11 @@ func TestAWriteOverWhatItsNodeHadNotReadLosesAnUpdate(t *testing.T) {
 		want  string
 	}{
 		"another's": {[]string{"n0 write=1 write_ok", "n0 read read_ok=1", "n1 read read_ok=1", "n1 write=2 write_ok", "n0 write=3 write_ok"},
-			`n0 wrote 3 over n1's 2, which it had not read (key "x" of lin-kv at 0.009 s; it had last seen 1)`},
-		"of a new key": {[]string{"n0 read error", "n1 read error", "n1 write=2 write_ok", "n0 write=3 write_ok"}, "n0 wrote 3 over n1's 2, which it had not read"},
+			`n0 overwrote n1's 2 with 3 in key "x" of lin-kv at 0.009 s, after it had last seen 1`},
+		"of a new key": {[]string{"n0 read error", "n1 read error", "n1 write=2 write_ok", "n0 write=3 write_ok"}, "n0 overwrote n1's 2 with 3"},
 		"of its own": {[]string{"n0 write=1 write_ok", "n0 read", "n0 read", "n0 - read_ok=1 2", "n0 write=2", "n0 - read_ok=1 3", "n0 write=5", "n0 - write_ok 4", "n0 - write_ok 5"},
-			"n0 wrote 5 over its own 2, which it had not read"},
-		"with the same":       {[]string{"n0 write=3 write_ok", "n0 read read_ok=3", "n1 read read_ok=3", "n1 write=4 write_ok", "n0 write=4 write_ok"}, "n0 wrote 4 over n1's 4, which it had not read"},
+			"n0 overwrote its own 2 with 5"},
+		"with the same":       {[]string{"n0 write=3 write_ok", "n0 read read_ok=3", "n1 read read_ok=3", "n1 write=4 write_ok", "n0 write=4 write_ok"}, "n0 overwrote n1's 4 with 4"},
 		"read before":         {[]string{"n1 write=2 write_ok", "n0 read read_ok=2", "n0 write=3 write_ok"}, ""},
 		"a cas":               {[]string{"n1 write=2 write_ok", "n0 read read_ok=2", "n1 write=4 write_ok", "n0 cas=4>5 cas_ok"}, ""},
 		"never read":          {[]string{"n1 write=2 write_ok", "n0 write=3 write_ok"}, ""},
@@ -87,7 +87,7 @@ func TestAWriteOverWhatItsNodeHadNotReadLosesAnUpdate(t *testing.T) {
 
 func TestTheWriteThatAddsMoreThanWasAskedForIsFound(t *testing.T) {
 	twice, err := stores.Excess(asked(t, "n0 add=2", "n0 cas=0>2 cas_ok", "n1 add=3", "n1 cas=2>8 cas_ok"))
-	if want := `n1 changed key "x" of lin-kv from 2 to 8 at 0.005 s, though clients had asked to add only 5 in all by then`; err != nil || twice != want {
+	if want := `n1 changed key "x" of lin-kv from 2 to 8 at 0.005 s, although clients had added only 5 in total by then`; err != nil || twice != want {
 		t.Errorf("%s, %v", twice, err)
 	}
 	if right, err := stores.Excess(asked(t, "n0 add=2", "n1 add=3", "n0 write=2 write_ok", "n1 cas=2>5 cas_ok")); err != nil || right != "" {
@@ -98,7 +98,7 @@ func TestTheWriteThatAddsMoreThanWasAskedForIsFound(t *testing.T) {
 func TestAnAddThatTheStoreRefusedAndNobodyRepeatedIsNamed(t *testing.T) {
 	refused := []string{"n0 add=2", "n1 add=3", "n0 added", "n1 added", "n1 cas=0>3 cas_ok", "n0 cas=0>2 error"}
 	text, err := stores.Dropped(asked(t, refused...))
-	if want := `n0 answered the add of 2 that it was asked for at 0.000 s, but never wrote it: lin-kv refused its cas of key "x" from 0 to 2 at 0.007 s`; err != nil || text != want {
+	if want := `n0 acknowledged the add of 2 that a client sent at 0.000 s, but never stored it: lin-kv rejected its cas of key "x" from 0 to 2 at 0.007 s`; err != nil || text != want {
 		t.Errorf("%s, %v", text, err)
 	}
 	if text, err := stores.Dropped(asked(t, append(refused, "n0 cas=3>5 cas_ok")...)); err != nil || text != "" {

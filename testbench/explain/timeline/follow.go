@@ -319,7 +319,7 @@ func (s *Timeline) addStale(r *trace.Run) error {
 	}
 	return stores.Replay(r, func(a *stores.Access) {
 		if step := replies[a.Reply]; step != nil && a.Stale() {
-			step.Text = fmt.Sprintf("%s (stale; %s since %s)", step.Text, report.Clip(a.Held.Value), report.Seconds(a.Held.Since))
+			step.Text = fmt.Sprintf("%s, stale: held %s since %s", step.Text, report.Clip(a.Held.Value), report.Seconds(a.Held.Since))
 		}
 	})
 }

@@ -68,7 +68,7 @@ func TestValueThatChangedItsTypeIsToldAsThat(t *testing.T) {
 		t.Fatal(err)
 	}
 	c, err := timeline.Explain(r, d, "n2")
-	if err != nil || c.Kind != timeline.Altered || c.Text != `n1:1 brought it to n2 at 0.003 s as "7", which is a string, where the client gave a number` {
+	if err != nil || c.Kind != timeline.Altered || c.Text != `n2 received it from n1 at 0.003 s (message n1:1) as "7", which is a string, although the client had sent a number` {
 		t.Errorf("%+v, %v", c, err)
 	}
 }

@@ -2,6 +2,9 @@ package timeline_test
 
 import (
 	"bytes"
+	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -31,6 +34,54 @@ func TestFilterFindsWordsOfAType(t *testing.T) {
 		var out bytes.Buffer
 		if err := timeline.List(&out, r, trace.Filter{Type: filter}, 0, true); err != nil || strings.Count(out.String(), "\n") != want {
 			t.Errorf("%s: %v, %d records, want %d:\n%s", filter, err, strings.Count(out.String(), "\n"), want, out.String())
+		}
+	}
+}
+
+func explainValue(t *testing.T, r *trace.Run, node string) timeline.Cause {
+	t.Helper()
+	v, err := timeline.TraceValue(r, "77")
+	if err != nil {
+		t.Fatal(err)
+	}
+	cause, err := timeline.Explain(r, v, node)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return cause
+}
+
+// request is a client's request with the value 77, in a cluster whose nodes have exchanged a message.
+var request = []string{`0 send 0 n1 n0 {"type":"hello"}`, `0 send 1 n0 n1 {"type":"hello"}`,
+	`1 send 2 c1 n0 {"type":"broadcast","message":77,"msg_id":1}`, `1 recv 2 c1 n0`}
+
+func TestNoNodeIsBlamedIfNodesUseTheirOwnSockets(t *testing.T) {
+	if cause := explainValue(t, tracetest.Untraced(t, request...), "n1"); !strings.Contains(cause.Text, "never sent it") {
+		t.Errorf("without sockets: %+v", cause)
+	}
+	r := tracetest.Untraced(t, append(slices.Clone(request), `2 send 3 n0 n1 {"type":"tcp 8000","bytes":5}`)...)
+	if cause := explainValue(t, r, "n1"); cause.Kind != "unknown" || strings.Contains(cause.Text, "n0") {
+		t.Errorf("with sockets: %+v", cause)
+	}
+}
+
+// A node that is deadlocked may still hold the value.
+func TestValueOfAnUnansweredRequestIsNotCalledDropped(t *testing.T) {
+	cause := explainValue(t, tracetest.Untraced(t, request...), "n1")
+	if want := "n0 received it at 0.001 s, but never sent it to n1, and never replied to the client"; cause.Text != want {
+		t.Errorf("got %q, want %q", cause.Text, want)
+	}
+}
+
+func TestOrdinaryLogLineIsNotQuotedAsTheReasonForAnExit(t *testing.T) {
+	r := tracetest.Untraced(t, request...)
+	results := `{"problems":[{"node":"n0","kind":"exit","stderr":["listening"],"first_ns":3000000}]}`
+	if err := os.WriteFile(filepath.Join(r.Dir, trace.ResultsFile), []byte(results), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	for _, text := range []string{explainValue(t, r, "n1").Text, r.Crashes()[0].Text} {
+		if !strings.Contains(text, `the last line of its log was "listening"`) {
+			t.Error(text)
 		}
 	}
 }

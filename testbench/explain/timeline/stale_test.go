@@ -36,7 +36,7 @@ func TestRepliesOfSeqKVFromAnOldStateAreFound(t *testing.T) {
 		t.Fatal(err)
 	}
 	var text bytes.Buffer
-	if err := timeline.WriteText(&text); err != nil || !strings.Contains(text.String(), "read_ok from seq-kv 1 of an old state: held 3") {
+	if err := timeline.WriteText(&text); err != nil || !strings.Contains(text.String(), "read_ok from seq-kv 1, stale: held 3") {
 		t.Errorf("%v\n%s", err, text.String())
 	}
 }

@@ -29,7 +29,7 @@ func TestValueIsFollowedAcrossNodesInTheOrderOfClocks(t *testing.T) {
 			t.Errorf("n1/3 flew for %d", step.Flight)
 		}
 	}
-	want := "n1 c1/5|n1|n1 c1/5|n1 n1/1 lost on the way|n1 n1/2 lost in a partition|n1 n1/3|n2 n1/3|n2|n2 n1/3"
+	want := "n1 c1/5|n1|n1 c1/5|n1 n1/1 dropped by the network|n1 n1/2 lost in a partition|n1 n1/3|n2 n1/3|n2|n2 n1/3"
 	if got := strings.Join(ways, "|"); got != want {
 		t.Errorf("followed %s\nexpected %s", got, want)
 	}
@@ -66,7 +66,7 @@ func TestMessageIsFollowedToItsCausesAndItsEffects(t *testing.T) {
 	ids := make(map[string]bool)
 	for _, step := range s.Steps {
 		ids[step.ID] = true
-		if step.ID == "n1/1" && step.Fate != "lost on the way" {
+		if step.ID == "n1/1" && step.Fate != "dropped by the network" {
 			t.Errorf("n1/1 was %q", step.Fate)
 		}
 	}
@@ -116,14 +116,14 @@ func TestLinkIsJudgedByWhatItsEndsSay(t *testing.T) {
 		want       timeline.Kind
 		words      string
 	}{
-		{"nothing more", "", "", timeline.NotRepeated, "in n1/1 at 0.000 s, lost in a partition, and never again"},
-		{"the sender takes it for acknowledged", record(1300, "state", "n1", n1, `"about":"acked","peer":"n2","last":2`), "", timeline.AssumedAcked, "took everything up to number 2 for acknowledged"},
-		{"an acknowledgement of less", record(1300, "state", "n1", n1, `"about":"acked","peer":"n2","last":1`), "", timeline.NotRepeated, "never again"},
+		{"nothing more", "", "", timeline.NotRepeated, "(message n1/1), but the message was lost in a partition. n1 never retransmitted it"},
+		{"the sender takes it for acknowledged", record(1300, "state", "n1", n1, `"about":"acked","peer":"n2","last":2`), "", timeline.AssumedAcked, "treated everything up to number 2 as acknowledged"},
+		{"an acknowledgement of less", record(1300, "state", "n1", n1, `"about":"acked","peer":"n2","last":1`), "", timeline.NotRepeated, "never retransmitted it"},
 		{"the receiver acknowledges a gap", record(1400, "state", "n1", n1, `"about":"acked","peer":"n2","last":3`), record(1300, "state", "n2", n2, `"about":"has","peer":"n1","last":3`), timeline.WronglyAcked, "n2 acknowledged everything up to number 3"},
-		{"a retry that begins behind it", record(1300, "retry", "n1", n1, `"about":"sent","peer":"n2","first":3,"last":4`), "", timeline.SkippedByRetry, "began at number 3 and left this one, number 2, out"},
-		{"a retry before it that stayed without an answer", record(1150, "retry", "n1", n1, `"about":"sent","peer":"n2","first":1,"last":1`), "", timeline.GaveUp, "given up by then"},
-		{"talk of another link", record(1300, "state", "n1", "gossip/link/n3", `"about":"acked","peer":"n3","last":9`), "", timeline.NotRepeated, "never again"},
-		{"numbers of a time before n2 forgot", record(1120, "retry", "n1", n1, `"about":"sent","peer":"n2","first":1,"last":1`) + record(1150, "state", "n1", n1, `"about":"forgot","peer":"n2"`), "", timeline.NotRepeated, "never again"},
+		{"a retry that begins behind it", record(1300, "retry", "n1", n1, `"about":"sent","peer":"n2","first":3,"last":4`), "", timeline.SkippedByRetry, "number was 2, and the retransmission at 0.000 s began at number 3"},
+		{"a retry before it that stayed without an answer", record(1150, "retry", "n1", n1, `"about":"sent","peer":"n2","first":1,"last":1`), "", timeline.GaveUp, "had already stopped retransmitting"},
+		{"talk of another link", record(1300, "state", "n1", "gossip/link/n3", `"about":"acked","peer":"n3","last":9`), "", timeline.NotRepeated, "never retransmitted it"},
+		{"numbers of a time before n2 forgot", record(1120, "retry", "n1", n1, `"about":"sent","peer":"n2","first":1,"last":1`) + record(1150, "state", "n1", n1, `"about":"forgot","peer":"n2"`), "", timeline.NotRepeated, "never retransmitted it"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			run := onLink(t, c.ofN1, c.ofN2)
@@ -215,12 +215,12 @@ func TestTheActorThatHeldAValueIsNamed(t *testing.T) {
 	if err != nil || len(s.Held) != 1 {
 		t.Fatalf("%+v, %v", s, err)
 	}
-	if got, want := s.Held[0].String(), "n1 store/link/n2 held it for 400 ms, until it sent it to n2 at 0.400 s: the link was cut (1 message lost in a partition)"; got != want {
+	if got, want := s.Held[0].String(), "n1 store/link/n2 held it for 400 ms before sending it to n2 at 0.400 s; meanwhile, 1 message was lost in a partition"; got != want {
 		t.Errorf("%s\nwant\n%s", got, want)
 	}
 }
 
-func TestAValueThatDiedWithItsNodeIsSaidOnce(t *testing.T) {
+func TestAValueThatDiedWithItsNodeNamesTheCrash(t *testing.T) {
 	run := tracetest.Untraced(t, `0 send 0 n1 n0 {"type":"hello"}`, `0 send 1 n0 n1 {"type":"hello"}`, `0 send 2 n2 n0 {"type":"hello"}`, `0 send 3 n0 n2 {"type":"hello"}`,
 		`1 send 4 c1 n0 {"type":"broadcast","message":45,"msg_id":1}`, `1 recv 4 c1 n0`, `2 send 5 n0 c1 {"type":"broadcast_ok","in_reply_to":1}`)
 	results := `{"problems":[{"node":"n0","kind":"exit","stderr":["panic: boom"],"first_ns":3000000}]}`
@@ -232,7 +232,7 @@ func TestAValueThatDiedWithItsNodeIsSaidOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	var text bytes.Buffer
-	if err := s.WriteText(&text); err != nil || !strings.Contains(text.String(), "\n  never on n1, n2: n0 had it, and died at 0.003 s of this: panic: boom\n") {
+	if err := s.WriteText(&text); err != nil || !strings.Contains(text.String(), "\n  missing on n2: n0 received it at 0.001 s. n0 panicked at 0.003 s (boom), before it had sent it to n2\n") {
 		t.Errorf("%v: %s", err, text.String())
 	}
 }

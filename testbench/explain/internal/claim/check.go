@@ -60,8 +60,8 @@ func (k *Checker) checkOrder(c *Claim) error {
 func (k *Checker) checkEffect(c *Claim) error {
 	s, e := &k.Symptom, &c.Effect
 	involved := func(element string) bool { return slices.Contains(s.Elements, element) }
-	during := func(write Event) bool {
-		return slices.ContainsFunc(s.Writes, func(op Span) bool {
+	outside := func(write Event) bool {
+		return !slices.ContainsFunc(s.Writes, func(op Span) bool {
 			return op.Node == write.Dest && op.From <= write.At && write.At <= op.Until
 		})
 	}
@@ -70,7 +70,7 @@ func (k *Checker) checkEffect(c *Claim) error {
 		return errors.New("the effect does not match the error of the sum")
 	case e.Dropped != nil && !slices.ContainsFunc(e.Dropped, involved):
 		return errors.New("the symptom involves no element that the write dropped")
-	case e.During != nil && !slices.ContainsFunc(e.During, during):
+	case slices.ContainsFunc(e.During, outside):
 		return errors.New("the write is not part of an operation that shows the symptom")
 	case c.Forgot != "":
 		return k.checkForgot(c)

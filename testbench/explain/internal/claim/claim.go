@@ -105,7 +105,7 @@ type Effect struct {
 
 	// Dropped lists the elements that a write removed from a list. The symptom must involve one of them.
 	Dropped []string
-	// During lists the writes of the claim. One of them must be part of an operation that shows the symptom.
+	// During lists the writes of the claim. Each must be part of an operation that shows the symptom.
 	During []Event
 }
 

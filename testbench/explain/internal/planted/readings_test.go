@@ -22,7 +22,7 @@ var readings = []reading{
 	{discarded, `NODE received it from .* but ignored it`},
 	{discarded, `reached NODE at TIME, which ignored it`},
 	{late, `NODE held it for .* before sending it`},
-	{late, `too late for the transaction|The .* reached n\d only at|is an old value|the message was in flight`},
+	{late, `too late for the transaction|had not reached n\d when|The .* reached n\d only at|is an old value|the message was in flight`},
 	{overwritten, `NODE overwrote .* of lin-kv at AT`},
 	{rejected, `NODE acknowledged the add of .* but never stored it`},
 	{stale, `NODE read .* from seq-kv at`},

@@ -1,0 +1,71 @@
+package planted
+
+import (
+	"context"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/testbench"
+	"eddy/testbench/cluster/action"
+	"eddy/testbench/engine/sim"
+	"eddy/testbench/explain/again"
+	"eddy/testbench/many"
+)
+
+func (s *scenario) simulation(o testbench.Options) sim.Simulation {
+	return sim.Simulation{Programs: s.program}.With(o)
+}
+
+func TestShrinkingKeepsALostUpdateApartFromAStaleRead(t *testing.T) {
+	s, shrunk := scenario{workload: "g-counter", program: racyCounter}, 0
+	for seed := range uint64(4) {
+		o := s.options(seed + 1)
+		if texts, _, failed := s.explanations(t, o); !failed || !strings.Contains(texts[1], "overwrote") {
+			continue
+		}
+		smallest, _ := many.Shrink(t.Context(), s.simulation(o), "wrong sums", func(int, *testbench.Options) {})
+		if texts, _, _ := s.explanations(t, smallest.Options); !strings.Contains(texts[1], "overwrote") {
+			t.Errorf("seed %d: the shrunk run has another cause: %s", o.Seed, texts[1])
+		}
+		if smallest.Options.TimeLimit < o.TimeLimit {
+			shrunk++
+		}
+	}
+	if shrunk == 0 {
+		t.Error("no run with a lost update was shrunk")
+	}
+}
+
+// With two nodes the run would take hours, so Shrink returns only if it interrupts that run.
+func TestShrinkingInterruptsARunAtItsDeadline(t *testing.T) {
+	s := scenario{workload: "g-counter", program: func(n *node) func(*message) {
+		if len(n.nodes) == 2 {
+			n.every(time.Nanosecond, func() {})
+		}
+		return storedCounter(n)
+	}}
+	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+	defer cancel()
+	smallest, _ := many.Shrink(ctx, s.simulation(s.options(1)), "wrong sums", func(int, *testbench.Options) {})
+	if smallest.Options.NodeCount == 2 {
+		t.Error("an interrupted run was accepted")
+	}
+}
+
+func TestShrunkRunNamesOnlyTheFaultsThatItNeeds(t *testing.T) {
+	s := scenario{workload: "g-set", program: centralSet}
+	o := s.options(1)
+	actions, err := action.Parse("1s kill n0; 1.2s restart n0; 3s kill n1; 3.2s restart n1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	o.Actions, o.IndependentStreams, o.ClientTimeout = actions, true, 500*time.Millisecond
+	if text := again.Decisions(s.simulation(o)); !strings.Contains(text, "n0") || strings.Contains(text, "n1") {
+		t.Errorf("want only the kill of n0, got %q", text)
+	}
+	texts, _, _ := s.explanations(t, o)
+	if !strings.Contains(texts[0], "The kill of n0 at 1.000 s causes this") || strings.Contains(texts[1], "n1 received") {
+		t.Errorf("with a seed: %s\nfrom files: %s", texts[0], texts[1])
+	}
+}
