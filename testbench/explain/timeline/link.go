@@ -170,6 +170,8 @@ func (l *link) neverSent(had Arrival) []claim.Claim {
 	case !l.hasStates && l.neverShown(l.src) && l.readLater(had):
 		c.Mechanism, c.Detail = claim.NotKept, string(NotKept)
 		c.Text = received + ", but did not keep it: it is in none of its later messages or reads"
+	case len(l.reads) > 0 && l.readBegan > had.At: // A message after the last read may be missing from the recording.
+		c.Text += fmt.Sprintf(" in the %s before the last read", Short(l.readBegan-had.At))
 	}
 	return append(l.interruptions(send, events, received, "sent it to "+l.dest), c)
 }
