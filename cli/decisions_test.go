@@ -98,9 +98,10 @@ func TestAFailureIsShrunkToTheDecisionsThatMatter(t *testing.T) {
 			t.Errorf("the shrunk run fails as %q, the first as %q", again, failure)
 		}
 		if n := len(smallest.Options.Actions); n == 0 || n > 3 || len(smallest.Options.Nemesis) > 0 {
-			t.Errorf("what is left is %s", smallest.Command())
+			t.Fatalf("what is left is %s", smallest.Command())
 		}
-		if text := again.Decisions(smallest); text != ". Cause: n0 receives nothing from n1 from 0.200 s on" {
+		want := fmt.Sprintf(". Cause: n0 receives nothing from n1 from %.3f s on", smallest.Options.Actions[0].At.Seconds())
+		if text := again.Decisions(smallest); text != want {
 			t.Errorf("it is told as %q", text)
 		}
 		for i := range smallest.Options.Actions {

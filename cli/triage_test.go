@@ -96,7 +96,7 @@ func TestTheMomentOfNoReturnOfALostValueIsWhenItsLastCopyIsLost(t *testing.T) {
 		t.Fatal(err)
 	}
 	text, err := os.ReadFile(file)
-	if err != nil || !strings.Contains(string(text), "lost") {
+	if err != nil || !strings.Contains(string(text), "dropped by the network") {
 		t.Errorf("%v\n%s", err, text)
 	}
 	var page picture.Page

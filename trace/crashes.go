@@ -11,8 +11,8 @@ import (
 	"eddy/workload/checker"
 )
 
-// Crashes returns when nodes died and of what, by the results of the run: their own logs do not say when. Without results
-// there are none.
+// Crashes returns when nodes died and of what, by the results of the run: their own logs do not say when. Without
+// results there are none.
 func (r *Run) Crashes() (all []Failure) {
 	if r.Dir == "" {
 		return nil

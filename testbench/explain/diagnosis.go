@@ -52,7 +52,8 @@ type diagnosis struct {
 }
 
 func diagnose(run *trace.Run, again Again, out *testbench.Outcome) *diagnosis {
-	r := &claim.Recording{Run: run, History: out.History, NodeOf: out.Meta.NodeOf, Stops: claim.Stops(out.Results.Problems)}
+	r := &claim.Recording{Run: run, History: out.History, NodeOf: out.Meta.NodeOf,
+		Stops: claim.Stops(out.Results.Problems)}
 	d := &diagnosis{Checker: &claim.Checker{Recording: r}, out: out, again: again, witness: firstWitness(out.Results)}
 	d.Symptom.At = shownAt(out)
 	if d.isLoss() {
@@ -71,7 +72,8 @@ func (d *diagnosis) isLoss() bool { return d.witness != nil && d.witness.Kind ==
 func (d *diagnosis) describe() {
 	var ops []int
 	d.failure, ops = describeFailure(d.out)
-	if polls := d.out.Results.Stats.ByF["poll"]; polls.Valid == checker.Invalid && polls.InfoCount > 0 && d.witness != nil {
+	if polls := d.out.Results.Stats.ByF["poll"]; polls.Valid == checker.Invalid && polls.InfoCount > 0 &&
+		d.witness != nil {
 		var stuck string // Without successful polls, a message that no poll returned need not be lost.
 		stuck, ops = firstUnsuccessful(d.out)
 		d.failure, d.witness = stuck+" So "+d.failure, nil
@@ -101,7 +103,8 @@ var mentioned = lazy.Regexp(`(T|key |offset )?-?\d+`)
 
 func (d *diagnosis) describeWitness(pairs history.Pairing) {
 	w, s := d.witness, &d.Symptom
-	for _, number := range mentioned().FindAllStringSubmatch(w.Note+" "+strings.Join(w.Because, " ")+" "+string(w.Value), -1) {
+	for _, number := range mentioned().FindAllStringSubmatch(w.Note+" "+strings.Join(w.Because,
+		" ")+" "+string(w.Value), -1) {
 		if number[1] == "" {
 			s.Elements = append(s.Elements, number[0])
 		}
@@ -141,7 +144,8 @@ func wrongSum(out *testbench.Outcome, got *big.Int) *claim.WrongSum {
 }
 
 func (d *diagnosis) warn(err error) {
-	d.out.Meta.Warnings = append(d.out.Meta.Warnings, "Could not read the files of the run to explain it: "+err.Error()+".")
+	d.out.Meta.Warnings = append(d.out.Meta.Warnings,
+		"Could not read the files of the run to explain it: "+err.Error()+".")
 }
 
 // cause returns the first claim that passes the check, or nil. Its text is a whole explanation.
@@ -149,7 +153,8 @@ func (d *diagnosis) cause() *claim.Claim {
 	if d.witness == nil {
 		return nil
 	}
-	sources := []func() []claim.Claim{d.isolation, d.alteredReply, d.keptWrites, d.missedWrites, d.lostUpdates, d.remarks}
+	sources := []func() []claim.Claim{d.isolation, d.alteredReply, d.keptWrites, d.missedWrites, d.lostUpdates,
+		d.remarks}
 	switch {
 	case d.isLoss():
 		sources = []func() []claim.Claim{d.isolation, d.overwrittenValue, d.lostValue, d.otherForm}
@@ -230,7 +235,8 @@ var leadingArticle = lazy.Regexp(`^(the|an?) `)
 
 // capitalized capitalizes the first word of a text, unless that may be a name.
 func capitalized(text string) string {
-	return leadingArticle().ReplaceAllStringFunc(text, func(word string) string { return strings.ToUpper(word[:1]) + word[1:] })
+	return leadingArticle().ReplaceAllStringFunc(text,
+		func(word string) string { return strings.ToUpper(word[:1]) + word[1:] })
 }
 
 // answered returns the completion of an operation as an event.

@@ -49,7 +49,8 @@ func shownAt(out *testbench.Outcome) time.Duration {
 // describeProblem returns a sentence about a protocol violation.
 func describeProblem(p *checker.Problem) string {
 	if p.Kind == checker.Exit {
-		return claim.Stops([]checker.Problem{{Node: p.Node, Kind: p.Kind, First: p.First, Stderr: p.Stderr}})[0].Text + "."
+		return claim.Stops([]checker.Problem{{Node: p.Node, Kind: p.Kind, First: p.First,
+			Stderr: p.Stderr}})[0].Text + "."
 	}
 	return strings.TrimSpace(p.Node + " " + p.Text)
 }
@@ -89,9 +90,11 @@ func describeFailure(out *testbench.Outcome) (text string, ops []int) {
 		case w.Kind == checker.WrongEcho && w.Note != "":
 			return fmt.Sprintf("%s was not echoed: %s.", w.Value, strings.TrimSuffix(w.Note, ".")), ops[:1]
 		case w.Kind == checker.WrongEcho && w.Invoked != nil:
-			return fmt.Sprintf("%s, sent at %.3f s, was answered with %s.", w.Value, w.Invoked.Time.Seconds(), w.Got), ops[:1]
+			return fmt.Sprintf("%s, sent at %.3f s, was answered with %s.", w.Value, w.Invoked.Time.Seconds(),
+				w.Got), ops[:1]
 		case w.Kind == checker.WrongSum && w.Known != nil:
-			return fmt.Sprintf("%s returned %s at %s, %s.", report.Locator{NodeOf: out.Meta.NodeOf}.Node(w.Known), w.Value, report.Seconds(w.Known.Time), w.Note), ops
+			return fmt.Sprintf("%s returned %s at %s, %s.", report.Locator{NodeOf: out.Meta.NodeOf}.Node(w.Known),
+				w.Value, report.Seconds(w.Known.Time), w.Note), ops
 		case w.Kind == checker.NotLinearizable && len(w.Events) > 0:
 			return describeNotLinearizable(w, out.Meta.NodeOf), ops
 		case w.Kind == checker.Diverged:
@@ -102,7 +105,8 @@ func describeFailure(out *testbench.Outcome) (text string, ops []int) {
 			return fmt.Sprintf("%s: %s.", w.Value, strings.TrimSuffix(w.Note, ".")), ops
 		case w.Kind == checker.Duplicated && len(w.Events) > 1:
 			first, second, by := &w.Events[0], &w.Events[1], report.Locator{NodeOf: out.Meta.NodeOf}
-			return fmt.Sprintf("%s returned id %s at %s, and %s returned it again at %s.", by.Node(first), w.Value, report.Seconds(first.Time, second.Time), by.Node(second), report.Seconds(second.Time, first.Time)),
+			return fmt.Sprintf("%s returned id %s at %s, and %s returned it again at %s.", by.Node(first), w.Value,
+					report.Seconds(first.Time, second.Time), by.Node(second), report.Seconds(second.Time, first.Time)),
 				[]int{first.Index, second.Index}
 		case len(w.Because) > 0:
 			return strings.Join(w.Because, "; ") + ".", ops
@@ -129,7 +133,8 @@ func whoseEcho(out *testbench.Outcome, w *checker.Witness) string {
 	}
 	for _, op := range slices.Backward(out.History[:end]) {
 		if op.Type == history.Invoke && op.Index != w.Invoked.Index && string(op.Value) == echo {
-			return fmt.Sprintf(" That is the text of another request, sent at %s.", report.Seconds(op.Time, w.Invoked.Time))
+			return fmt.Sprintf(" That is the text of another request, sent at %s.",
+				report.Seconds(op.Time, w.Invoked.Time))
 		}
 	}
 	return ""
@@ -139,11 +144,13 @@ func whoseEcho(out *testbench.Outcome, w *checker.Witness) string {
 func describeNotLinearizable(w *checker.Witness, nodeOf func(int) string) string {
 	culprit := w.Events[len(w.Events)-1]
 	by := report.Locator{NodeOf: nodeOf}.Node(&culprit)
-	text := fmt.Sprintf("the operation \"%s\" on key %s, which %s answered at %s, is not linearizable", culprit.Did, w.Value, by, report.Seconds(culprit.Answered))
+	text := fmt.Sprintf("the operation \"%s\" on key %s, which %s answered at %s, is not linearizable", culprit.Did,
+		w.Value, by, report.Seconds(culprit.Answered))
 	if len(w.Events) > 1 {
 		before := w.Events[len(w.Events)-2]
 		if before.Then != "" {
-			text += fmt.Sprintf(": after \"%s\" on %s at %s, the key held %s", before.Did, report.Locator{NodeOf: nodeOf}.Node(&before), report.Seconds(before.Time), before.Then)
+			text += fmt.Sprintf(": after \"%s\" on %s at %s, the key held %s", before.Did,
+				report.Locator{NodeOf: nodeOf}.Node(&before), report.Seconds(before.Time), before.Then)
 		}
 	}
 	return text + "."
@@ -181,7 +188,8 @@ func firstUnsuccessful(out *testbench.Outcome) (text string, ops []int) {
 		if reply.Type == history.Info {
 			outcome = "with an unknown outcome"
 		}
-		return fmt.Sprintf("%s%s and ended at %s %s: %s.", text, report.Seconds(op.Time, reply.Time), report.Seconds(reply.Time, op.Time), outcome, errorText(reply.Error)), []int{i}
+		return fmt.Sprintf("%s%s and ended at %s %s: %s.", text, report.Seconds(op.Time, reply.Time),
+			report.Seconds(reply.Time, op.Time), outcome, errorText(reply.Error)), []int{i}
 	}
 	return "", nil
 }

@@ -18,12 +18,14 @@ import (
 func (d *diagnosis) isolation() []claim.Claim {
 	r, nodes, kind := &d.out.Results, d.out.Options.Nodes(), d.witness.Kind
 	if len(nodes) < 2 || r.Net == nil || r.Net.Servers.MsgCount > 0 || r.Net.Packets > 0 || len(r.Problems) > 0 ||
-		r.Workload == nil || r.Workload.Verdict() != checker.Invalid || kind == checker.WrongEcho || kind == checker.Duplicated {
+		r.Workload == nil || r.Workload.Verdict() != checker.Invalid || kind == checker.WrongEcho ||
+		kind == checker.Duplicated {
 		return nil
 	}
 	return []claim.Claim{{
 		Mechanism: claim.Isolation, Omission: &claim.Action{Until: claim.Forever},
-		Text: fmt.Sprintf("the %d nodes never sent each other a message, so each knew only what its own clients did.", len(nodes)),
+		Text: fmt.Sprintf("the %d nodes never sent each other a message, so each knew only what its own clients did.",
+			len(nodes)),
 	}}
 }
 

@@ -139,8 +139,8 @@ func (m *marking) before(index int) int {
 	return n
 }
 
-// search finds one of the adds that a read includes too often, or not at all: the first one, unless others make up for it. It marks parts of the
-// adds with digits of one number, and continues in the first part with a wrong count.
+// search finds one of the adds that a read includes too often, or not at all: the first one, unless others make up for
+// it. It marks parts of the adds with digits of one number, and continues in the first part with a wrong count.
 func (m *marking) search(read int, adds []add, tooMany bool) (add, bool) {
 	if len(adds) == 0 {
 		return add{}, false

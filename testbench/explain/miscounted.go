@@ -22,7 +22,8 @@ const miscountedMessagesMax = 30_000
 // sum in the direction of its error, and needs a run that can be repeated.
 func (d *diagnosis) miscounted() (all []claim.Claim) {
 	w, sum := d.witness, d.Symptom.Sum
-	if net := d.out.Results.Net; d.again == nil || w.Known == nil || d.NodeOf == nil || net != nil && (net.All.MsgCount > miscountedMessagesMax || net.Packets > 0) {
+	if net := d.out.Results.Net; d.again == nil || w.Known == nil || d.NodeOf == nil || net != nil &&
+		(net.All.MsgCount > miscountedMessagesMax || net.Packets > 0) {
 		return nil
 	}
 	read, excess := w.Known.Index, sum.Got.Cmp(sum.Acknowledged)
@@ -31,7 +32,8 @@ func (d *diagnosis) miscounted() (all []claim.Claim) {
 		return nil
 	}
 	for _, tooMany := range []bool{excess > 0, excess < 0} { // positive adds first
-		adds := slices.DeleteFunc(slices.Clone(m.adds[:m.before(read)]), func(a add) bool { return (a.value > 0 == tooMany) != (excess > 0) })
+		adds := slices.DeleteFunc(slices.Clone(m.adds[:m.before(read)]),
+			func(a add) bool { return (a.value > 0 == tooMany) != (excess > 0) })
 		wrong, found := m.search(read, adds, tooMany)
 		if !found {
 			continue
@@ -40,7 +42,8 @@ func (d *diagnosis) miscounted() (all []claim.Claim) {
 		if !same || counts[read]%m.mark() != 0 {
 			continue
 		}
-		story := miscount{diagnosis: d, seen: seen, counts: counts, add: wrong, acker: d.NodeOf(d.History[wrong.acked].Process), node: d.NodeOf(w.Known.Process)}
+		story := miscount{diagnosis: d, seen: seen, counts: counts, add: wrong,
+			acker: d.NodeOf(d.History[wrong.acked].Process), node: d.NodeOf(w.Known.Process)}
 		switch times := counts[read] / m.mark(); {
 		case times == 0 && !tooMany:
 			return d.leadingToSymptom(story.missing())
@@ -63,8 +66,10 @@ type miscount struct {
 // missing claims that the node lacks the add, with the reason if one passes the check.
 func (c *miscount) missing() claim.Claim {
 	acked := c.History[c.add.acked].Time
-	found := claim.Claim{Mechanism: claim.Miscounted, Events: []claim.Event{c.answered(c.acker, acked)}, Effect: claim.OnSum(big.NewInt(-c.add.value))}
-	found.Text = fmt.Sprintf("an add of %d, which %s acknowledged at %s, is missing from the sum of %s", c.add.value, c.acker, report.Seconds(acked), c.node)
+	found := claim.Claim{Mechanism: claim.Miscounted, Events: []claim.Event{c.answered(c.acker, acked)},
+		Effect: claim.OnSum(big.NewInt(-c.add.value))}
+	found.Text = fmt.Sprintf("an add of %d, which %s acknowledged at %s, is missing from the sum of %s", c.add.value,
+		c.acker, report.Seconds(acked), c.node)
 	if why := c.whyMissing(); why != nil {
 		found.Mechanism, found.Text = why.Mechanism, found.Text+": "+why.Text
 	}
@@ -82,17 +87,22 @@ func (c *miscount) whyMissing() *claim.Claim {
 		return nil
 	}
 	m := c.seen.marking
-	k := &claim.Checker{Recording: &claim.Recording{Run: run, History: c.History, NodeOf: c.NodeOf, Stops: c.Stops}, Symptom: claim.Symptom{At: c.Symptom.At}}
+	k := &claim.Checker{Recording: &claim.Recording{Run: run, History: c.History, NodeOf: c.NodeOf, Stops: c.Stops},
+		Symptom: claim.Symptom{At: c.Symptom.At}}
 	k.Reads = func(node string) []claim.Read {
-		return slices.DeleteFunc(k.Recording.Reads(node, func(i int) bool { return c.counts[i] != 0 }), func(r claim.Read) bool { return r.Ended > c.Symptom.At })
+		return slices.DeleteFunc(k.Recording.Reads(node, func(i int) bool { return c.counts[i] != 0 }),
+			func(r claim.Read) bool { return r.Ended > c.Symptom.At })
 	}
 	if c.Rerun != nil {
 		k.Rerun = &claim.Rerun{Budget: c.Rerun.Budget, Persists: func(from, until time.Duration) (persists, ok bool) {
 			o, _ := m.options(map[int]int64{c.add.nth: m.mark()})
-			second := claim.Recording{History: c.again(spared(o, from, until), testbench.Discard{}).History, NodeOf: c.NodeOf}
+			second := claim.Recording{History: c.again(spared(o, from, until), testbench.Discard{}).History,
+				NodeOf: c.NodeOf}
 			reads := second.Reads(c.node, func(i int) bool { return m.times(second.History[i].Value) > 0 })
-			added := slices.ContainsFunc(second.History, func(op history.Op) bool { return op.F == "add" && op.Type == history.OK && m.times(op.Value) > 0 })
-			return len(reads) > 0 && !reads[len(reads)-1].Has && (added || from > c.History[c.add.acked].Time), len(reads) > 0
+			added := slices.ContainsFunc(second.History,
+				func(op history.Op) bool { return op.F == "add" && op.Type == history.OK && m.times(op.Value) > 0 })
+			return len(reads) > 0 && !reads[len(reads)-1].Has &&
+				(added || from > c.History[c.add.acked].Time), len(reads) > 0
 		}}
 	}
 	if c.seen.usesStore { // The add may travel through the store, where it cannot be followed.
@@ -111,24 +121,32 @@ func (c *miscount) repeated(times int64) claim.Claim {
 	if times > 2 {
 		often = fmt.Sprintf("more than once (%d times)", times)
 	}
-	found := claim.Claim{Mechanism: claim.Miscounted, Events: []claim.Event{c.answered(c.acker, acked)}, Effect: claim.OnSum(big.NewInt((times - 1) * c.add.value))}
-	found.Text = fmt.Sprintf("%s counted an add of %d %s. %s had acknowledged it at %s", c.node, c.add.value, often, c.acker, report.Seconds(acked))
+	found := claim.Claim{Mechanism: claim.Miscounted, Events: []claim.Event{c.answered(c.acker, acked)},
+		Effect: claim.OnSum(big.NewInt((times - 1) * c.add.value))}
+	found.Text = fmt.Sprintf("%s counted an add of %d %s. %s had acknowledged it at %s", c.node, c.add.value, often,
+		c.acker, report.Seconds(acked))
 	first := slices.IndexFunc(c.seen.shown, func(s sighting) bool { return s.times > 1 })
 	if first >= 0 && c.seen.shown[first].node != c.node && !c.seen.shown[first].read {
 		wrong := c.seen.shown[first]
-		found.Text += fmt.Sprintf(". A message of %s already included it more than once at %s", wrong.node, report.Seconds(wrong.at))
+		found.Text += fmt.Sprintf(". A message of %s already included it more than once at %s", wrong.node,
+			report.Seconds(wrong.at))
 		return found
 	}
 	until := c.Symptom.At
-	if own := slices.IndexFunc(c.seen.shown, func(s sighting) bool { return s.times > 1 && s.node == c.node }); own >= 0 {
+	if own := slices.IndexFunc(c.seen.shown, func(s sighting) bool {
+		return s.times > 1 &&
+			s.node == c.node
+	}); own >= 0 {
 		until = c.seen.shown[own].at
 	}
-	arrivals := slices.DeleteFunc(slices.Clone(c.seen.received), func(d delivery) bool { return d.dest != c.node || !d.carries || d.at > until })
+	arrivals := slices.DeleteFunc(slices.Clone(c.seen.received),
+		func(d delivery) bool { return d.dest != c.node || !d.carries || d.at > until })
 	if len(arrivals) > 1 {
 		a, b := arrivals[0], arrivals[len(arrivals)-1]
 		found.Text += fmt.Sprintf(". %s received it in %s at %s, and again in %s at %s%s",
 			c.node, words(a), report.Seconds(a.at, b.at), words(b), report.Seconds(b.at, a.at), c.lostReply(a))
-		found.Events = []claim.Event{{Kind: claim.Delivered, At: a.at, Src: a.src, Dest: a.dest}, {Kind: claim.Delivered, At: b.at, Src: b.src, Dest: b.dest}}
+		found.Events = []claim.Event{{Kind: claim.Delivered, At: a.at, Src: a.src, Dest: a.dest},
+			{Kind: claim.Delivered, At: b.at, Src: b.src, Dest: b.dest}}
 	}
 	return found
 }

@@ -17,8 +17,8 @@ import (
 	"eddy/workload/report"
 )
 
-// skippedBy names the poll that left out a message of kafka's logs, as a clause. It is empty if the first witness is no such
-// message, or if no reply to a poll has later messages without it.
+// skippedBy names the poll that left out a message of kafka's logs, as a clause. It is empty if the first witness is no
+// such message, or if no reply to a poll has later messages without it.
 func skippedBy(run *trace.Run, out *testbench.Outcome) []claim.Claim {
 	w := firstWitness(out.Results)
 	if w == nil || w.Kind != analysis.LostWrite && w.Kind != analysis.Unseen && w.Kind != analysis.PollSkip && w.Kind != analysis.InternalPollSkip {
@@ -79,16 +79,19 @@ func skippedBy(run *trace.Run, out *testbench.Outcome) []claim.Claim {
 				shown += " …"
 			}
 			node, replied = m.Src, m.At
-			text = fmt.Sprintf("%s was polled for key %s from offset %d at %s, and returned the offsets %s, but not %d", m.Src, key, asked.from, report.Seconds(asked.at), shown, offset)
+			text = fmt.Sprintf("%s was polled for key %s from offset %d at %s, and returned the offsets %s, but not %d",
+				m.Src, key, asked.from, report.Seconds(asked.at), shown, offset)
 		}
 		return nil
 	})
 	if err != nil || text == "" {
 		return nil
 	}
-	skip := claim.Claim{Mechanism: claim.WrongReply, Text: text, Events: []claim.Event{{Kind: claim.Sent, At: replied, Src: node}}}
+	skip := claim.Claim{Mechanism: claim.WrongReply, Text: text,
+		Events: []claim.Event{{Kind: claim.Sent, At: replied, Src: node}}}
 	if because, loss := lostEntry(run, node, key, offset, message); because != "" {
-		lost := claim.Claim{Mechanism: claim.LostMessage, Text: text + because, Events: []claim.Event{loss, skip.Events[0]}, Fault: &loss}
+		lost := claim.Claim{Mechanism: claim.LostMessage, Text: text + because,
+			Events: []claim.Event{loss, skip.Events[0]}, Fault: &loss}
 		return []claim.Claim{lost, skip}
 	}
 	return []claim.Claim{skip}
@@ -119,7 +122,8 @@ func lostEntry(run *trace.Run, node, key string, offset int, message string) (te
 	if err != nil || tries != 1 || why == "" {
 		return "", loss
 	}
-	return fmt.Sprintf(". The only message with that entry, %s from %s at %s, was %s", only.Name(), only.Src, report.Seconds(only.At), trace.LossWords(why)), loss
+	return fmt.Sprintf(". The only message with that entry, %s from %s at %s, was %s", only.Name(), only.Src,
+		report.Seconds(only.At), trace.LossWords(why)), loss
 }
 
 // sentTo returns the key, the offset and the message of an acknowledged send: [["send","9",[0,1]]].

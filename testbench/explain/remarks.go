@@ -66,8 +66,10 @@ func (d *diagnosis) killedBetween(before, after checker.Event) claim.Claim {
 // staleReply proposes a stale value of a store that a node passed on to its client.
 func (d *diagnosis) staleReply() claim.Claim {
 	for _, x := range d.requests {
-		if during := d.staleDuring(&x); len(during) > 0 && (during[0].Value == "" || strings.Contains(x.reply, during[0].Value)) {
-			return claim.Claim{Mechanism: claim.StaleRead, Events: []claim.Event{storeReply(during[0])}, Text: " " + during[0].StaleText() + "."}
+		if during := d.staleDuring(&x); len(during) > 0 &&
+			(during[0].Value == "" || strings.Contains(x.reply, during[0].Value)) {
+			return claim.Claim{Mechanism: claim.StaleRead, Events: []claim.Event{storeReply(during[0])},
+				Text: " " + during[0].StaleText() + "."}
 		}
 	}
 	return claim.Claim{}
@@ -85,7 +87,8 @@ func (d *diagnosis) staleDuring(x *request) []*stores.Access {
 func (d *diagnosis) alteredReply() []claim.Claim {
 	for i := range d.out.Results.Problems {
 		if p := &d.out.Results.Problems[i]; p.Kind == cluster.KindAlteredReply && p.First <= d.Symptom.At {
-			return d.leadingToSymptom(claim.Claim{Mechanism: claim.WrongReply, Text: strings.TrimSuffix(describeProblem(p), ".")})
+			return d.leadingToSymptom(claim.Claim{Mechanism: claim.WrongReply,
+				Text: strings.TrimSuffix(describeProblem(p), ".")})
 		}
 	}
 	return nil
@@ -104,7 +107,8 @@ func (d *diagnosis) missedWrites() (all []claim.Claim) {
 		}
 		write := fmt.Sprintf("the write of %s to key %s", m.Value, m.Key)
 		if m.Writer != nil {
-			write += fmt.Sprintf(", which %s acknowledged at %s,", d.NodeOf(m.Writer.Process), report.Seconds(m.Writer.Answered))
+			write += fmt.Sprintf(", which %s acknowledged at %s,", d.NodeOf(m.Writer.Process),
+				report.Seconds(m.Writer.Answered))
 		}
 		arrived, received := v.LearnedBy(reader)
 		reached := fmt.Sprintf("%s reached %s at %s", write, reader, report.Seconds(arrived.At, m.Reader.Time))
@@ -118,14 +122,17 @@ func (d *diagnosis) missedWrites() (all []claim.Claim) {
 			if !received { // The message may have been too late even without a fault.
 				all = append(all, claim.Claim{
 					Mechanism: claim.Late, Holder: true, Events: []claim.Event{d.answered(reader, m.Reader.Time)},
-					Text: fmt.Sprintf("%s had not reached %s when a transaction began there at %s", write, reader, report.Seconds(m.Reader.Time)),
+					Text: fmt.Sprintf("%s had not reached %s when a transaction began there at %s", write, reader,
+						report.Seconds(m.Reader.Time)),
 				})
 			}
 		case m.Writer != nil && arrived.At > m.Reader.Time:
 			all = append(all, claim.Claim{
 				Mechanism: claim.Late, Holder: true,
-				Events: []claim.Event{d.answered(reader, m.Reader.Time), {Kind: claim.Delivered, At: arrived.At, Dest: reader}},
-				Text:   fmt.Sprintf("%s, too late for the transaction that %s began at %s", reached, reader, report.Seconds(m.Reader.Time, arrived.At)),
+				Events: []claim.Event{d.answered(reader, m.Reader.Time),
+					{Kind: claim.Delivered, At: arrived.At, Dest: reader}},
+				Text: fmt.Sprintf("%s, too late for the transaction that %s began at %s", reached, reader,
+					report.Seconds(m.Reader.Time, arrived.At)),
 			})
 		case m.Reader.Did == "null" && arrived.At+claim.Slack <= m.Reader.Time: // a final read
 			all = append(all, claim.Claim{

@@ -49,8 +49,8 @@ func (x *request) String() string {
 	return text + "."
 }
 
-// operation selects the request of an operation: one that a client sent to the node when the operation began. If several
-// did, it is the one with the operation's type and values, whose reply ended the operation.
+// operation selects the request of an operation: one that a client sent to the node when the operation began. If
+// several did, it is the one with the operation's type and values, whose reply ended the operation.
 type operation struct {
 	node       string
 	f          string

@@ -64,7 +64,9 @@ func (d *diagnosis) showsIn(second *testbench.Outcome) (shows, ok bool) {
 		case w.Kind == checker.Duplicated || len(w.Events) == 0 || len(other.Events) == 0:
 			return bytes.Equal(other.Value, w.Value)
 		}
-		return bytes.Equal(other.Value, w.Value) && (w.Note != "" && other.Note == w.Note || other.Events[len(other.Events)-1].Time == w.Events[len(w.Events)-1].Time)
+		return bytes.Equal(other.Value, w.Value) &&
+			(w.Note != "" && other.Note == w.Note ||
+				other.Events[len(other.Events)-1].Time == w.Events[len(w.Events)-1].Time)
 	}), true
 }
 
@@ -90,5 +92,6 @@ func (d *diagnosis) neededKill() []claim.Claim {
 	}
 	remark := fmt.Sprintf(" The kill of %s at %s causes this: if the faults end just before that kill, the failure disappears.",
 		listed(nodes), report.Seconds(kill.At))
-	return []claim.Claim{{Mechanism: claim.Kill, Text: d.failure + remark, Events: []claim.Event{kill}, Fault: &kill, Unproven: true}}
+	return []claim.Claim{{Mechanism: claim.Kill, Text: d.failure + remark, Events: []claim.Event{kill}, Fault: &kill,
+		Unproven: true}}
 }

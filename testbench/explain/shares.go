@@ -104,7 +104,8 @@ func (x *share) claim(text string, excess int64, counts counting) claim.Claim {
 	if counts(-1) > 0 { // The field counts decrements.
 		sign = -sign
 	}
-	return claim.Claim{Mechanism: claim.Miscounted, Text: text, Events: []claim.Event{{Kind: claim.Sent, At: x.at, Src: x.by}}, Effect: claim.Effect{Sign: sign}}
+	return claim.Claim{Mechanism: claim.Miscounted, Text: text,
+		Events: []claim.Event{{Kind: claim.Sent, At: x.at, Src: x.by}}, Effect: claim.Effect{Sign: sign}}
 }
 
 func (s *sharing) readAdds() error {
@@ -239,7 +240,8 @@ func (s *sharing) wrongOwn(field, node string, counts counting) []claim.Claim {
 		node, report.Seconds(wrong.at), wrong.typ, wrong.msg, wrong.value, sum)
 	var all []claim.Claim
 	if kills := (&claim.Recording{History: s.out.History}).Kills(node, lastRight+1, wrong.at); len(kills) > 0 {
-		c := wrong.claim(fmt.Sprintf("%s. %s had been killed at %s", text, node, report.Seconds(kills[0].At)), wrong.value-sum, counts)
+		c := wrong.claim(fmt.Sprintf("%s. %s had been killed at %s", text, node, report.Seconds(kills[0].At)),
+			wrong.value-sum, counts)
 		c.Mechanism, c.Fault, c.Events = claim.Kill, &kills[0], []claim.Event{kills[0], c.Events[0]}
 		all = append(all, c)
 	}
@@ -250,7 +252,8 @@ func (s *sharing) wrongOwn(field, node string, counts counting) []claim.Claim {
 		}
 	}
 	if len(equal) == 1 {
-		text += fmt.Sprintf(". The difference equals the add of %d that it acknowledged at %s", equal[0].value, report.Seconds(equal[0].acked))
+		text += fmt.Sprintf(". The difference equals the add of %d that it acknowledged at %s", equal[0].value,
+			report.Seconds(equal[0].acked))
 	}
 	return append(all, wrong.claim(text, wrong.value-sum, counts))
 }

@@ -67,7 +67,8 @@ func (s *sharing) toldAdds(reader string) []claim.Claim {
 	case lost && len(t.lost) > 0:
 		text := fmt.Sprintf("a message to %s was lost and never retransmitted: %s", reader, t.lost[0])
 		if len(t.lost) > 1 {
-			text = fmt.Sprintf("%d messages to %s were lost and never retransmitted. The first was %s", len(t.lost), reader, t.lost[0])
+			text = fmt.Sprintf("%d messages to %s were lost and never retransmitted. The first was %s", len(t.lost),
+				reader, t.lost[0])
 		}
 		return []claim.Claim{{
 			Mechanism: claim.LostMessage, Text: text, Events: []claim.Event{t.firstLoss}, Fault: &t.firstLoss, Effect: claim.OnSum(big.NewInt(-t.lostSum)),
@@ -116,7 +117,9 @@ func (s *sharing) readTellings(nodes map[string]*told) error {
 		case t.value != 0:
 			if first := unanswered[m.Dest+t.content]; first != "" {
 				of.repeatedSum += t.value
-				of.repeated = append(of.repeated, fmt.Sprintf("an add of %d twice: its reply to %s was lost, and it was retransmitted in %s", t.value, first, t.name))
+				of.repeated = append(of.repeated,
+					fmt.Sprintf("an add of %d twice: its reply to %s was lost, and it was retransmitted in %s", t.value,
+						first, t.name))
 				delete(unanswered, m.Dest+t.content)
 			}
 		}

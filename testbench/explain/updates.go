@@ -45,7 +45,8 @@ func (d *diagnosis) lostUpdates() []claim.Claim {
 	}
 	var drops, others []claim.Claim
 	err := stores.Replay(d.Run, func(a *stores.Access) {
-		if a.At > d.Symptom.At || !a.Wrote || a.Type != "write" || a.Held == nil || key != "" && hasDigit(a.Key) && !hasToken(a.Key, key) {
+		if a.At > d.Symptom.At || !a.Wrote || a.Type != "write" || a.Held == nil || key != "" && hasDigit(a.Key) &&
+			!hasToken(a.Key, key) {
 			return
 		}
 		c := claim.Claim{Mechanism: claim.LostUpdate, Events: []claim.Event{storeReply(a)}}
@@ -164,7 +165,8 @@ func (d *diagnosis) staleSum() (all []claim.Claim) {
 			}
 			effect := claim.OnSum(read.Sub(read, latest))
 			effect.Total = total.Add(total, effect.Change)
-			all = append(all, claim.Claim{Mechanism: claim.StaleRead, Text: a.StaleText(), Events: []claim.Event{storeReply(a)}, Effect: effect})
+			all = append(all, claim.Claim{Mechanism: claim.StaleRead, Text: a.StaleText(),
+				Events: []claim.Event{storeReply(a)}, Effect: effect})
 		}
 	}
 	// The node may have made the other reads for other requests.

@@ -16,8 +16,8 @@ import (
 	"eddy/workload/report"
 )
 
-// whereFrom names the write whose value a wrong read of lin-kv returned, as a sentence: one that had been replaced, or one
-// that its client was told had failed. It is empty if neither explains the value.
+// whereFrom names the write whose value a wrong read of lin-kv returned, as a sentence: one that had been replaced, or
+// one that its client was told had failed. It is empty if neither explains the value.
 func whereFrom(out *testbench.Outcome, w *checker.Witness) string {
 	h, by := out.History, report.Locator{NodeOf: out.Meta.NodeOf}
 	read := w.Events[len(w.Events)-1]
@@ -63,7 +63,10 @@ func (d *diagnosis) lateWrite() claim.Claim {
 	v, err := timeline.TraceWrite(d.Run, string(w.Value), write.Then)
 	i := -1
 	if err == nil && read.F == "read" && write.F != "read" {
-		i = slices.IndexFunc(v.Transfers, func(t timeline.Transfer) bool { return t.Dest == reader && t.Sent >= write.Time })
+		i = slices.IndexFunc(v.Transfers, func(t timeline.Transfer) bool {
+			return t.Dest == reader &&
+				t.Sent >= write.Time
+		})
 	}
 	if i < 0 {
 		return claim.Claim{}
@@ -72,8 +75,10 @@ func (d *diagnosis) lateWrite() claim.Claim {
 	sent := claim.Event{Kind: claim.Sent, At: t.Sent, Src: t.Src, Dest: reader}
 	switch {
 	case t.Delivered && t.Received >= read.Time:
-		text := fmt.Sprintf(" The %s reached %s only at %s.", write.Did, reader, report.Seconds(t.Received, read.Time, read.Answered))
-		return claim.Claim{Mechanism: claim.Late, Text: text, Events: []claim.Event{sent, {Kind: claim.Delivered, At: t.Received, Dest: reader}}}
+		text := fmt.Sprintf(" The %s reached %s only at %s.", write.Did, reader,
+			report.Seconds(t.Received, read.Time, read.Answered))
+		return claim.Claim{Mechanism: claim.Late, Text: text,
+			Events: []claim.Event{sent, {Kind: claim.Delivered, At: t.Received, Dest: reader}}}
 	case !t.Delivered && t.Lost != "":
 		loss := claim.Event{Kind: claim.Lost, At: t.LostAt, Src: t.Src, Dest: reader}
 		text := fmt.Sprintf(" The message with the %s to %s was %s.", write.Did, reader, trace.LossWords(t.Lost))

@@ -16,7 +16,8 @@ import (
 
 const decisionsNamed = 3
 
-// Decisions names the actions and pauses without which the run does not fail. It is empty if the run was not shrunk to actions.
+// Decisions names the actions and pauses without which the run does not fail. It is empty if the run was not shrunk to
+// actions.
 func Decisions(s sim.Simulation) string {
 	o := s.Options
 	if o.Ordered() {
@@ -77,9 +78,10 @@ func pausesText(s sim.Simulation, needs func(without testbench.Options) bool) []
 	c.Recorder = &seen
 	return seen.Paused(slices.DeleteFunc(sim.Run(s.Options, c).Run.Pauses, func(p goroutines.Pause) bool {
 		without := s.Options
-		without.Pauses = goroutines.ListPauses(slices.DeleteFunc(slices.Clone(listed), func(other goroutines.Pause) bool {
-			return other.String() == p.String()
-		}))
+		without.Pauses = goroutines.ListPauses(slices.DeleteFunc(slices.Clone(listed),
+			func(other goroutines.Pause) bool {
+				return other.String() == p.String()
+			}))
 		return !needs(without)
 	}))
 }

@@ -19,11 +19,11 @@ func (s *Summary) WriteText(w io.Writer) error {
 		for _, f := range s.Panics[:min(len(s.Panics), standOut)] {
 			p.Line("%s", f.String())
 		}
-		p.Line("Nothing was traced: ask for it with --trace messages or --trace full.")
+		p.Line("Nothing was traced; enable tracing with --trace messages or --trace full.")
 		return p.Err()
 	}
 	if s.Untraced {
-		p.Line("The nodes recorded nothing: this is from the network's journal of messages.")
+		p.Line("The nodes recorded nothing, so this summary is based on the network's messages.")
 	}
 	s.actorTable(p)
 	if slices.ContainsFunc(s.Nodes, func(n NodeSummary) bool { return n.In+n.Out > 0 }) { // a program without a node has no network
@@ -42,8 +42,8 @@ func (s *Summary) notes() string {
 		}
 	}
 	add(s.LogLines, "lines of the log")
-	add(s.Foreign, "lines that are no records")
-	add(int64(s.Cut), "cut off at their end")
+	add(s.Foreign, "lines that are not records")
+	add(int64(s.Cut), "truncated")
 	if len(s.Silent) > 0 {
 		parts = append(parts, "nothing from "+strings.Join(s.Silent[:min(len(s.Silent), 8)], ", "))
 	}
@@ -90,7 +90,7 @@ func (s *Summary) trafficTables(p *timeline.Printer) {
 	p.Line("")
 	p.Line("Messages between nodes: %s, %.2f an op of %s%s", grouped(s.Messages), float64(s.Messages)/float64(max(s.Ops, 1)), grouped(s.Ops), s.lossWords())
 	if s.Packets > 0 {
-		p.Line("Packets of their own connections: %s", grouped(s.Packets))
+		p.Line("Packets on the nodes' own connections: %s", grouped(s.Packets))
 	}
 	rows := [][]string{{"type", "messages", "an op"}}
 	for _, t := range s.Types[:min(len(s.Types), 2*standOut)] {
@@ -135,7 +135,7 @@ func (s *Summary) standsOut(p *timeline.Printer) {
 		p.Line("  value %s never reached %s", report.Clip(j.Value), strings.Join(j.Without[:min(len(j.Without), 8)], ", "))
 	}
 	if s.Missed > len(s.Missing) {
-		p.Line("  nor did %s more values reach every node", report.Grouped(s.Missed-len(s.Missing)))
+		p.Line("  %s more values did not reach every node", report.Grouped(s.Missed-len(s.Missing)))
 	}
 	for _, j := range s.Slowest {
 		if j.Took > 0 {
@@ -143,7 +143,7 @@ func (s *Summary) standsOut(p *timeline.Printer) {
 		}
 	}
 	for _, l := range s.Retriers {
-		p.Line("  link %s -> %s sent again %s", l.Src, l.Dest, times(l.Retries))
+		p.Line("  link %s -> %s retransmitted %s", l.Src, l.Dest, times(l.Retries))
 	}
 	for _, a := range s.Behind {
 		if a.WaitMax > 0 {

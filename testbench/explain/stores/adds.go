@@ -63,8 +63,8 @@ func (a *Access) change() (from, by *big.Int, ok bool) {
 	return from, new(big.Int).Sub(after, from), true
 }
 
-// Excess names the first write by which the sum of all keys of a store exceeds what clients had asked to add, as a clause.
-// It is empty if there is none.
+// Excess names the first write by which the sum of all keys of a store exceeds what clients had asked to add, as a
+// clause. It is empty if there is none.
 func Excess(r *trace.Run) (string, error) { return firstText(excess(r)) }
 
 func excess(r *trace.Run) (all []claim.Claim, err error) {
@@ -89,14 +89,15 @@ func excess(r *trace.Run) (all []claim.Claim, err error) {
 		if sum := sums[a.Store]; sum.Add(sum, change).Cmp(asked) > 0 {
 			text := fmt.Sprintf("%s changed key %s of %s from %s to %s at %s, although clients had added only %s in total by then",
 				a.Node, clip(a.Key), a.Store, before, a.Value, report.Seconds(a.At), asked)
-			all = append(all, claim.Claim{Mechanism: claim.Miscounted, Text: text, Events: []claim.Event{a.event()}, Effect: claim.Effect{Sign: 1}})
+			all = append(all, claim.Claim{Mechanism: claim.Miscounted, Text: text, Events: []claim.Event{a.event()},
+				Effect: claim.Effect{Sign: 1}})
 		}
 	})
 	return all, err
 }
 
-// Dropped names the first add that a node answered but never wrote to its store, which had refused its cas, as a clause. It is
-// empty if there is none, and if nodes write other sums than those that they are asked to add.
+// Dropped names the first add that a node answered but never wrote to its store, which had refused its cas, as a
+// clause. It is empty if there is none, and if nodes write other sums than those that they are asked to add.
 func Dropped(r *trace.Run) (string, error) { return firstText(dropped(r)) }
 
 func dropped(r *trace.Run) ([]claim.Claim, error) {
@@ -138,7 +139,8 @@ func dropped(r *trace.Run) ([]claim.Claim, error) {
 				Mechanism: claim.RejectedCAS, Effect: claim.OnSum(new(big.Int).Neg(a.delta)),
 				Events: []claim.Event{{Kind: claim.Sent, At: a.at, Dest: a.node}, cas.event()},
 				Text: fmt.Sprintf("%s acknowledged the add of %s that a client sent at %s, but never stored it: %s rejected its cas of key %s from %s to %s at %s",
-					a.node, a.delta, report.Seconds(a.at, cas.At), cas.Store, clip(cas.Key), cas.from, cas.Value, report.Seconds(cas.At, a.at)),
+					a.node, a.delta, report.Seconds(a.at,
+						cas.At), cas.Store, clip(cas.Key), cas.from, cas.Value, report.Seconds(cas.At, a.at)),
 			})
 		}
 	}

@@ -70,7 +70,8 @@ func lostAdds(r *trace.Run) ([]claim.Claim, error) {
 		}
 		value, isNumber := integer(a.Value)
 		if !isNumber && len(others) == 0 && a.LosesUpdate() && a.Value != a.Held.Value {
-			others = append(others, claim.Claim{Mechanism: claim.LostUpdate, Text: a.LostText(), Events: []claim.Event{a.event()}, Effect: claim.Effect{Sign: -1}})
+			others = append(others, claim.Claim{Mechanism: claim.LostUpdate, Text: a.LostText(),
+				Events: []claim.Event{a.event()}, Effect: claim.Effect{Sign: -1}})
 		}
 		if !a.Wrote || !isNumber {
 			return
@@ -112,7 +113,10 @@ func (w *write) findBase(earlier []*write, adds []*add) *write {
 	recent := append([]*write{nil}, earlier[max(0, len(earlier)-versionsMax):]...)
 	slices.Reverse(recent)
 	withValue := func(text string) int {
-		return slices.IndexFunc(recent, func(e *write) bool { return e == nil && text == "" || e != nil && e.Value == text })
+		return slices.IndexFunc(recent, func(e *write) bool {
+			return e == nil && text == "" || e != nil &&
+				e.Value == text
+		})
 	}
 	known := 0
 	if w.Type == "write" && w.Knew != nil {

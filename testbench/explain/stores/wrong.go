@@ -10,7 +10,8 @@ import (
 	"eddy/workload/report"
 )
 
-// Words is what a message to or from a store reads or writes: `"sum" = 3`, `"sum": 2 -> 3`, `"sum"`, or the value of a reply.
+// Words is what a message to or from a store reads or writes: `"sum" = 3`, `"sum": 2 -> 3`, `"sum"`, or the value of a
+// reply.
 func Words(body []byte) string {
 	of, from, to := canonical(body, "key"), canonical(body, "from"), canonical(body, "to")
 	value := canonical(body, "value")
@@ -58,8 +59,8 @@ func StaleReplies(r *trace.Run) (all []*Access, err error) {
 	return all, err
 }
 
-// LosesUpdate reports whether a write replaced one that its node had not read, though it had read or written the key before.
-// A cas does not: the store has compared the value.
+// LosesUpdate reports whether a write replaced one that its node had not read, though it had read or written the key
+// before. A cas does not: the store has compared the value.
 func (a *Access) LosesUpdate() bool {
 	if !a.Wrote || a.Type != "write" || a.Held == nil || a.Knew == nil {
 		return false

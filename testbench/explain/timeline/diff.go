@@ -178,7 +178,8 @@ func (p *Divergence) WriteText(w io.Writer) error {
 	case p.Node == "":
 		return out.Err()
 	}
-	out.Line("The runs part on %s at %s, after %s records of it that are the same.", p.Node, report.Seconds(p.At), report.Grouped(int(p.Records)))
+	out.Line("The runs diverge on %s at %s, after %s identical records of that node.", p.Node, report.Seconds(p.At),
+		report.Grouped(int(p.Records)))
 	show := func(title string, steps []Step) {
 		out.Line("")
 		out.Line("%s", title)
@@ -194,7 +195,8 @@ func (p *Divergence) WriteText(w io.Writer) error {
 	show("the second then", p.B)
 	if len(p.A) > 0 && len(p.B) > 0 && p.A[0].String() == p.B[0].String() {
 		out.Line("")
-		out.Line("The two look alike, and differ in what is not shown, such as the body: eddy trace --json --node %s shows it.", p.Node)
+		out.Line("The records differ in a field that is not shown, such as the body; see eddy trace --json --node %s.",
+			p.Node)
 	}
 	return out.Err()
 }

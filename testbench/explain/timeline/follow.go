@@ -159,14 +159,16 @@ func (d *ValueTrace) timeline(r *trace.Run) (*Timeline, error) {
 func (d *ValueTrace) reachedLate(r *claim.Recording) (nodes []string) {
 	began := make(map[string]time.Duration)
 	for i := range r.History {
-		if op := &r.History[i]; op.Final && op.Type == history.Invoke && op.F == "read" && op.Process >= 0 && r.NodeOf != nil {
+		if op := &r.History[i]; op.Final && op.Type == history.Invoke && op.F == "read" && op.Process >= 0 &&
+			r.NodeOf != nil {
 			began[r.NodeOf(op.Process)] = op.Time
 		}
 	}
 	for _, node := range d.Nodes {
 		arrival, _ := d.LearnedBy(node)
 		at, read := began[node]
-		if read && d.has(node) && arrival.At >= at && !slices.ContainsFunc(d.replies, func(a Arrival) bool { return a.Node == node }) {
+		if read && d.has(node) && arrival.At >= at &&
+			!slices.ContainsFunc(d.replies, func(a Arrival) bool { return a.Node == node }) {
 			nodes = append(nodes, node)
 		}
 	}
@@ -319,7 +321,8 @@ func (s *Timeline) addStale(r *trace.Run) error {
 	}
 	return stores.Replay(r, func(a *stores.Access) {
 		if step := replies[a.Reply]; step != nil && a.Stale() {
-			step.Text = fmt.Sprintf("%s, stale: held %s since %s", step.Text, report.Clip(a.Held.Value), report.Seconds(a.Held.Since))
+			step.Text = fmt.Sprintf("%s, stale: held %s since %s", step.Text, report.Clip(a.Held.Value),
+				report.Seconds(a.Held.Since))
 		}
 	})
 }

@@ -127,7 +127,8 @@ func (l *link) inFlight(had Arrival) claim.Claim {
 	last := &l.transfers[len(l.transfers)-1]
 	text := l.delayText(had, last) + ". The message was still in flight when the run ended"
 	if len(l.reads) > 0 && last.Sent >= l.readBegan {
-		text = fmt.Sprintf("%s, and the last read of %s began at %s", l.delayText(had, last), l.node, report.Seconds(l.readBegan, last.Sent))
+		text = fmt.Sprintf("%s, and the last read of %s began at %s", l.delayText(had, last), l.node,
+			report.Seconds(l.readBegan, last.Sent))
 	}
 	return claim.Claim{
 		Mechanism: claim.Late, Detail: string(InFlight), Text: text,
@@ -146,14 +147,16 @@ func (l *link) interruptions(a *claim.Action, before []claim.Event, text, action
 		}
 		c.Events = append(slices.Clone(before), stop.Event())
 		if stop.At < a.From {
-			c.Events, c.Text, c.Prevented = []claim.Event{stop.Event()}, stop.Text, &claim.Action{Node: l.src, Peer: l.dest, Origin: l.origin, From: a.From}
+			c.Events, c.Text, c.Prevented = []claim.Event{stop.Event()}, stop.Text, &claim.Action{Node: l.src,
+				Peer: l.dest, Origin: l.origin, From: a.From}
 		}
 		all = append(all, c)
 	}
 	if kills := l.checker.Kills(l.src, a.From, l.readBegan); len(kills) > 0 {
 		all = append(all, claim.Claim{
 			Mechanism: claim.Kill, Detail: string(LostInKill), Prevented: a, Fault: &kills[0], Events: append(slices.Clone(before), kills[0]),
-			Text: fmt.Sprintf("%s. %s was killed at %s, before it had %s", text, l.src, report.Seconds(kills[0].At), action),
+			Text: fmt.Sprintf("%s. %s was killed at %s, before it had %s", text, l.src, report.Seconds(kills[0].At),
+				action),
 		})
 	}
 	return all
@@ -161,7 +164,8 @@ func (l *link) interruptions(a *claim.Action, before []claim.Event, text, action
 
 func (l *link) neverSent(had Arrival) []claim.Claim {
 	send := &claim.Action{Node: l.src, Peer: l.dest, Origin: l.origin, From: had.At, Until: claim.Forever}
-	events, received := []claim.Event{l.eventOf(had)}, fmt.Sprintf("%s received it at %s", l.src, report.Seconds(had.At))
+	events, received := []claim.Event{l.eventOf(had)}, fmt.Sprintf("%s received it at %s", l.src,
+		report.Seconds(had.At))
 	c := claim.Claim{Mechanism: claim.NotSent, Detail: string(NotSent), Events: events, Omission: send}
 	c.Text = fmt.Sprintf("%s, but never sent it to %s", received, l.dest)
 	switch {
@@ -184,7 +188,8 @@ func (l *link) readLater(had Arrival) bool {
 
 // ignored explains a transfer that arrived, although the receiver did not learn the value.
 func (l *link) ignored(t *Transfer) claim.Claim {
-	c := claim.Claim{Mechanism: claim.NotKept, Events: []claim.Event{{Kind: claim.Delivered, At: t.Received, Src: l.src, Dest: l.dest}}}
+	c := claim.Claim{Mechanism: claim.NotKept,
+		Events: []claim.Event{{Kind: claim.Delivered, At: t.Received, Src: l.src, Dest: l.dest}}}
 	arrived := fmt.Sprintf("%s received it from %s at %s%s", l.dest, l.src, report.Seconds(t.Received), t.label())
 	if t.As != "" {
 		c.Detail = string(Altered)
@@ -210,14 +215,17 @@ func (l *link) lost() []claim.Claim {
 	first, last := l.transfers[0], l.transfers[len(l.transfers)-1]
 	loss := claim.Event{Kind: claim.Lost, At: last.LostAt, Src: l.src, Dest: l.dest}
 	sent := claim.Event{Kind: claim.Sent, At: first.Sent, Src: l.src, Dest: l.dest}
-	text := fmt.Sprintf("%s sent it to %s at %s%s, but the message was %s", l.src, l.dest, report.Seconds(first.Sent), first.label(), trace.LossWords(first.Lost))
+	text := fmt.Sprintf("%s sent it to %s at %s%s, but the message was %s", l.src, l.dest, report.Seconds(first.Sent),
+		first.label(), trace.LossWords(first.Lost))
 	if retries := len(l.transfers) - 1; retries == 1 {
 		text += fmt.Sprintf(". Its retransmission at %s was lost too", report.Seconds(last.Sent))
 	} else if retries > 1 {
 		text += fmt.Sprintf(". Its %d retransmissions up to %s were lost too", retries, report.Seconds(last.Sent))
 	}
-	retransmit := &claim.Action{Node: l.src, Peer: l.dest, Origin: l.origin, Retransmit: true, From: last.Sent, Until: claim.Forever}
-	c := claim.Claim{Mechanism: claim.LostMessage, Events: []claim.Event{sent, loss}, Fault: &loss, Omission: retransmit}
+	retransmit := &claim.Action{Node: l.src, Peer: l.dest, Origin: l.origin, Retransmit: true, From: last.Sent,
+		Until: claim.Forever}
+	c := claim.Claim{Mechanism: claim.LostMessage, Events: []claim.Event{sent, loss}, Fault: &loss,
+		Omission: retransmit}
 	if kills := l.checker.Kills(l.dest, 0, last.LostAt); last.Lost == trace.LostWithNode && len(kills) > 0 {
 		c.Fault = &kills[len(kills)-1]
 	}
@@ -230,8 +238,8 @@ func (l *link) lost() []claim.Claim {
 	return append(l.interruptions(retransmit, []claim.Event{sent}, text, "retransmitted it"), c)
 }
 
-// whyNotRetransmitted finds the mistake by which a lost value was not retransmitted, using the sequence numbers that the
-// two nodes recorded, if any.
+// whyNotRetransmitted finds the mistake by which a lost value was not retransmitted, using the sequence numbers that
+// the two nodes recorded, if any.
 func (l *link) whyNotRetransmitted(first, last Transfer) (Kind, string) {
 	covers := func(n numbers) bool { return first.Number != 0 && n.last >= first.Number && n.at >= first.Sent }
 	skips := func(n numbers) bool { return first.Number != 0 && n.at > first.Sent && n.first > first.Number }
@@ -248,7 +256,8 @@ func (l *link) whyNotRetransmitted(first, last Transfer) (Kind, string) {
 	}
 	if i := slices.IndexFunc(l.retries, skips); i >= 0 {
 		n := l.retries[i]
-		return SkippedByRetry, fmt.Sprintf("%s the retransmission at %s began at number %d", number, report.Seconds(n.at), n.first)
+		return SkippedByRetry, fmt.Sprintf("%s the retransmission at %s began at number %d", number,
+			report.Seconds(n.at), n.first)
 	}
 	if len(l.transfers) > 1 {
 		return GaveUp, fmt.Sprintf("Then %s gave up", l.src)

@@ -40,7 +40,7 @@ func List(w io.Writer, r *trace.Run, f trace.Filter, limit int, raw bool) error 
 			}
 			p.Line("No record matches.%s", why)
 		case more > 0:
-			p.Line("and %s more: --list %d shows all, --json the records themselves", report.Grouped(more), shown)
+			p.Line("and %s more: --list %d shows all, and --json prints the records", report.Grouped(more), shown)
 		}
 	}
 	if err == nil {

@@ -58,7 +58,8 @@ func (v *ValueTrace) explain(r *claim.Recording, node string) (Cause, error) {
 	k := claim.Checker{Recording: r, Symptom: claim.Symptom{At: claim.Forever}}
 	k.Reads = func(node string) []claim.Read { return r.SetReads(node, v.Value) }
 	if len(v.Learned) == 0 {
-		return Cause{Value: v.Value, Node: node, Kind: NeverLearned, Text: "no node recorded that it had learned it"}, nil
+		return Cause{Value: v.Value, Node: node, Kind: NeverLearned,
+			Text: "no node recorded that it had learned it"}, nil
 	}
 	for c, err := range v.Claims(&k, node) {
 		if err != nil {
@@ -66,7 +67,8 @@ func (v *ValueTrace) explain(r *claim.Recording, node string) (Cause, error) {
 		}
 		if k.Check(&c) == nil {
 			at := c.Events[len(c.Events)-1].At
-			return Cause{Value: v.Value, Node: node, Kind: Kind(c.Detail), Src: c.Src, Dest: c.Dest, At: at, Text: c.Text}, nil
+			return Cause{Value: v.Value, Node: node, Kind: Kind(c.Detail), Src: c.Src, Dest: c.Dest, At: at,
+				Text: c.Text}, nil
 		}
 	}
 	return Cause{Value: v.Value, Node: node, Kind: undetermined, Text: "the recording does not show why"}, nil
@@ -139,7 +141,8 @@ func (m *absence) afterArrival(arrival Arrival) (all []claim.Claim) {
 	kills := m.checker.Kills(m.node, since, m.readBegan)
 	for _, kill := range kills[:min(len(kills), killsMax)] {
 		all = append(all, claim.Claim{
-			Mechanism: claim.Kill, Detail: string(LostInKill), Events: []claim.Event{received, kill}, Fault: &kill, Forgot: m.node,
+			Mechanism: claim.Kill, Detail: string(LostInKill), Events: []claim.Event{received,
+				kill}, Fault: &kill, Forgot: m.node,
 			Text: fmt.Sprintf("%s received it at %s, but lost it when it was killed at %s",
 				m.node, report.Seconds(arrival.At, kill.At), report.Seconds(kill.At, arrival.At)),
 		})
@@ -149,9 +152,11 @@ func (m *absence) afterArrival(arrival Arrival) (all []claim.Claim) {
 		return all
 	}
 	without := m.reads[shown+1+next]
-	text := fmt.Sprintf("%s received it at %s, but did not include it in any later read", m.node, report.Seconds(arrival.At))
+	text := fmt.Sprintf("%s received it at %s, but did not include it in any later read", m.node,
+		report.Seconds(arrival.At))
 	if shown >= 0 {
-		text = fmt.Sprintf("%s returned it in a read at %s, but no longer at %s", m.node, report.Seconds(since), report.Seconds(without.Ended))
+		text = fmt.Sprintf("%s returned it in a read at %s, but no longer at %s", m.node, report.Seconds(since),
+			report.Seconds(without.Ended))
 	}
 	return append(all, claim.Claim{
 		Mechanism: claim.NotKept, Detail: string(Ignored), Text: text,
@@ -162,7 +167,8 @@ func (m *absence) afterArrival(arrival Arrival) (all []claim.Claim) {
 
 // tooLate reports whether a value arrived somewhere too late for the last read of the node that is missing it.
 func (m *absence) tooLate(a Arrival) bool {
-	return len(m.reads) > 0 && a.At > m.readBegan-claim.Slack && !slices.ContainsFunc(m.reads, func(r claim.Read) bool { return r.Has })
+	return len(m.reads) > 0 && a.At > m.readBegan-claim.Slack &&
+		!slices.ContainsFunc(m.reads, func(r claim.Read) bool { return r.Has })
 }
 
 // eventOf returns the message that brought the value to a node. If the node's log or reply is the only evidence, it
@@ -218,7 +224,8 @@ func (m *absence) delayText(had Arrival, t *Transfer) string {
 		return fmt.Sprintf("%s retransmitted it to %s at %s, after the loss of %s",
 			t.Src, t.Dest, report.Seconds(t.Sent), report.Plural(lost, "message", "messages"))
 	}
-	return fmt.Sprintf("%s held it for %s before sending it to %s at %s", t.Src, Short(t.Sent-had.At), t.Dest, report.Seconds(t.Sent))
+	return fmt.Sprintf("%s held it for %s before sending it to %s at %s", t.Src, Short(t.Sent-had.At), t.Dest,
+		report.Seconds(t.Sent))
 }
 
 // linkEnds is a link from a node that had the value to one that never did.

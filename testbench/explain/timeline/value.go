@@ -63,7 +63,8 @@ func TraceValue(r *trace.Run, value string) (*ValueTrace, error) { return TraceW
 
 // TraceWrite reads what there is about a write of a value to a key, both as JSON. Without a key it is [TraceValue].
 func TraceWrite(r *trace.Run, key, value string) (*ValueTrace, error) {
-	v := &ValueTrace{Value: value, key: key, fields: r.Values, open: make(map[string]bool), links: make(map[string]map[string]bool), starts: make(map[string][]time.Duration)}
+	v := &ValueTrace{Value: value, key: key, fields: r.Values, open: make(map[string]bool),
+		links: make(map[string]map[string]bool), starts: make(map[string][]time.Duration)}
 	if err := v.readJournal(r); err != nil {
 		return nil, err
 	}

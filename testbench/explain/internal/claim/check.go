@@ -194,7 +194,8 @@ func (r *Recording) happened(e Event) bool {
 		return slices.ContainsFunc(r.Stops, func(s Stop) bool { return s.Event() == e })
 	}
 	for i := range r.History {
-		if op := &r.History[i]; op.Time == e.At && op.Process >= 0 && (r.NodeOf == nil || matches(e.Src, r.NodeOf(op.Process))) {
+		if op := &r.History[i]; op.Time == e.At && op.Process >= 0 &&
+			(r.NodeOf == nil || matches(e.Src, r.NodeOf(op.Process))) {
 			return true
 		}
 	}

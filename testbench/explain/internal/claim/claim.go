@@ -5,8 +5,8 @@
 //
 //   - the events of the claim are in the recording, in the stated order, and begin before the symptom;
 //   - the effect of the claim accounts for the symptom, in direction and size;
-//   - a node is blamed for an omission only if the recording would have shown the action, and no kill, crash or protocol
-//     violation prevented it;
+//   - a node is blamed for an omission only if the recording would have shown the action, and no kill, crash or
+//     protocol violation prevented it;
 //   - the symptom disappears in a second run without the blamed fault, if the run can be repeated.
 //
 // If no claim passes, the report states the facts and names no cause.

@@ -50,10 +50,12 @@ func (c counter) program(n *node) func(*message) {
 			delete(s.pending, [2]string{peer, add})
 			n.sending = []entry{n.entry(lostMessage, peer, add)}
 		}
-		n.call(peer, object{"type": "apply", "add": add, "delta": delta}, func(*message) { delete(s.pending, [2]string{peer, add}) })
+		n.call(peer, object{"type": "apply", "add": add, "delta": delta},
+			func(*message) { delete(s.pending, [2]string{peer, add}) })
 	}
 	n.every(300*time.Millisecond, func() {
-		for _, to := range slices.SortedFunc(maps.Keys(s.pending), func(a, b [2]string) int { return slices.Compare(a[:], b[:]) }) {
+		for _, to := range slices.SortedFunc(maps.Keys(s.pending),
+			func(a, b [2]string) int { return slices.Compare(a[:], b[:]) }) {
 			send(to[0], to[1])
 		}
 	})
@@ -174,7 +176,8 @@ func casCounter(store string, retry bool) program {
 					n.reply(m, object{"value": sum})
 					return
 				}
-				cas := object{"type": "cas", "key": "sum", "from": sum, "to": sum + m.Delta, "create_if_not_exists": true}
+				cas := object{"type": "cas", "key": "sum", "from": sum, "to": sum + m.Delta,
+					"create_if_not_exists": true}
 				n.call(store, cas, func(reply *message) {
 					if reply.Type == "error" && retry {
 						handle(m)
@@ -201,7 +204,8 @@ func racyCounter(n *node) func(*message) {
 				n.reply(m, object{"value": sum})
 				return
 			}
-			n.call("seq-kv", object{"type": "write", "key": "sum", "value": sum + m.Delta}, func(*message) { n.reply(m, object{}) })
+			n.call("seq-kv", object{"type": "write", "key": "sum", "value": sum + m.Delta},
+				func(*message) { n.reply(m, object{}) })
 		})
 	}
 }

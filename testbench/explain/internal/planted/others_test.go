@@ -62,7 +62,8 @@ func twoStepCAS(n *node) func(*message) {
 	return func(m *message) {
 		n.read(string(m.Key), func(old *message) {
 			register(n, m, old.Value, func(value json.RawMessage) {
-				n.write(string(m.Key), value, with(old.Parts, string(m.Key)+"/"+addName(n)), func() { n.reply(m, object{}) })
+				n.write(string(m.Key), value, with(old.Parts, string(m.Key)+"/"+addName(n)),
+					func() { n.reply(m, object{}) })
 			})
 		})
 	}
@@ -130,7 +131,8 @@ func (c kafka) program(n *node) func(*message) {
 					n.write("log-"+key, log, with(old.Parts, fmt.Sprint(key, "/", m.Msg)), done)
 					return
 				}
-				cas := object{"type": "cas", "key": "log-" + key, "from": log[:len(log)-1], "to": log, "create_if_not_exists": true}
+				cas := object{"type": "cas", "key": "log-" + key, "from": log[:len(log)-1], "to": log,
+					"create_if_not_exists": true}
 				n.call("lin-kv", cas, func(reply *message) {
 					if reply.Type == "error" {
 						handle(m)

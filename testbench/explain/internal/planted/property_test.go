@@ -35,10 +35,12 @@ var scenarios = []scenario{
 	{"broadcast", "no retransmission, harmless kills", set{once: true}.program, "loss,kill", 0, [2]int{75, 75}},
 	{"broadcast", "no retransmission, encoded values", set{once: true, opaque: true}.program, "partition", 0, [2]int{}},
 	{"broadcast", "state in memory", set{volatile: true}.program, "kill", 0, [2]int{100, 100}},
-	{"broadcast", "state in memory, partitions", set{volatile: true, batch: true}.program, "kill,partition", 0, [2]int{100, 100}},
+	{"broadcast", "state in memory, partitions", set{volatile: true, batch: true}.program, "kill,partition", 0,
+		[2]int{100, 100}},
 	{"broadcast", "values not sent", set{withhold: true}.program, "loss", 0, [2]int{100, 100}},
 	{"broadcast", "values not sent, harmless kills", set{withhold: true}.program, "kill", 0, [2]int{50, 50}},
-	{"broadcast", "values not sent, harmless crash", set{withhold: true, crash: 3 * time.Second}.program, "", 0, [2]int{75, 75}},
+	{"broadcast", "values not sent, harmless crash", set{withhold: true, crash: 3 * time.Second}.program, "", 0,
+		[2]int{75, 75}},
 	{"broadcast", "values not kept", set{discard: true}.program, "loss", 0, [2]int{100, 100}},
 	{"broadcast", "no timer", set{noTimer: true}.program, "", 0, [2]int{100, 100}},
 	{"broadcast", "no timer, no latency", set{noTimer: true}.program, "no latency", 0, [2]int{100, 100}},
@@ -52,7 +54,8 @@ var scenarios = []scenario{
 	{"g-counter", "no retry of a cas", casCounter("lin-kv", false), "", 0, [2]int{100, 100}},
 	{"g-counter", "stale reads", casCounter("seq-kv", true), "", 0, [2]int{100, 100}},
 	{"g-counter", "no retransmission", counter{once: true}.program, "partition", 0, [2]int{100, 75}},
-	{"g-counter", "adds dropped and counted twice", counter{forget: true, repeat: true}.program, "loss", 0, [2]int{75, 0}},
+	{"g-counter", "adds dropped and counted twice", counter{forget: true, repeat: true}.program, "loss", 0,
+		[2]int{75, 0}},
 	{"g-counter", "state in memory", counter{volatile: true}.program, "kill", 0, [2]int{100, 0}},
 	{"pn-counter", "read, then write", storedCounter, "", 0, [2]int{100, 100}},
 	{"pn-counter", "adds counted twice", counter{repeat: true}.program, "loss", 0, [2]int{100, 0}},
@@ -140,7 +143,8 @@ func (c tally) String() string { return fmt.Sprintf("%4d %6d %5d", c.right, c.si
 func TestNoExplanationIsFalse(t *testing.T) {
 	runs := int(testscale.Seeds(2, 8, 8)) // failed runs for each scenario
 	var totals [2]tally
-	table := fmt.Sprintf("\n%-54s %-20s %s\n%54s %-20s %[5]s\n", "", "with a seed", "from files", "", "true silent false")
+	table := fmt.Sprintf("\n%-54s %-20s %s\n%54s %-20s %[5]s\n", "", "with a seed", "from files", "",
+		"true silent false")
 	covered := map[string]bool{}
 	for _, s := range scenarios {
 		covered[s.workload] = true
@@ -283,7 +287,8 @@ func read(text string) (all []statement) {
 }
 
 var patterns = func() (all []*regexp.Regexp) {
-	short := strings.NewReplacer("NODE", `(?P<node>n\d)`, "VICTIM", `(?P<victim>n\d)`, "AT", `(?P<at>\d+\.\d+) s`, "TIME", `\d+\.\d+ s`)
+	short := strings.NewReplacer("NODE", `(?P<node>n\d)`, "VICTIM", `(?P<victim>n\d)`, "AT", `(?P<at>\d+\.\d+) s`,
+		"TIME", `\d+\.\d+ s`)
 	for _, r := range readings {
 		all = append(all, regexp.MustCompile(short.Replace(r.pattern)))
 	}

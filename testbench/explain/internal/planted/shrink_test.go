@@ -65,7 +65,8 @@ func TestShrunkRunNamesOnlyTheFaultsThatItNeeds(t *testing.T) {
 		t.Errorf("want only the kill of n0, got %q", text)
 	}
 	texts, _, _ := s.explanations(t, o)
-	if !strings.Contains(texts[0], "The kill of n0 at 1.000 s causes this") || strings.Contains(texts[1], "n1 received") {
+	if !strings.Contains(texts[0], "The kill of n0 at 1.000 s causes this") ||
+		strings.Contains(texts[1], "n1 received") {
 		t.Errorf("with a seed: %s\nfrom files: %s", texts[0], texts[1])
 	}
 }

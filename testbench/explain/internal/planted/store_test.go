@@ -49,7 +49,8 @@ func (s *store) observe(at time.Duration, m *network.Message) {
 	case "write_ok":
 		for _, part := range s.parts[request.key] {
 			if !slices.Contains(request.parts, part) {
-				s.dropped = append(s.dropped, droppedPart{entry{cause: overwritten, node: m.Dest, subject: part, at: at}, request.key})
+				s.dropped = append(s.dropped, droppedPart{entry{cause: overwritten, node: m.Dest, subject: part,
+					at: at}, request.key})
 			}
 		}
 		s.parts[request.key] = request.parts

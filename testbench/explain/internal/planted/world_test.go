@@ -65,7 +65,8 @@ func (p program) config(o testbench.Options, to testbench.Recorder) (sim.Config,
 	if to == nil {
 		to = testbench.Discard{}
 	}
-	w := &world{Recorder: to, workload: o.Workload, nodes: o.Nodes(), disks: map[string]any{}, ifLost: map[int64][]entry{}, store: newStore()}
+	w := &world{Recorder: to, workload: o.Workload, nodes: o.Nodes(), disks: map[string]any{},
+		ifLost: map[int64][]entry{}, store: newStore()}
 	start := func(s *actor.Simulator, id string, out func([]byte)) sim.Process {
 		n := &node{world: w, simulator: s, id: id, out: out, calls: map[int]func(*message){}}
 		n.lastID = int(s.Elapsed().Milliseconds()) * 1000 // unique across incarnations
