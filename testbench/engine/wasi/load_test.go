@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"eddy/testbench/engine/guest"
 	"eddy/testbench/engine/sim"
