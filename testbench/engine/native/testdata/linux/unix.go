@@ -53,7 +53,7 @@ var unixCases = map[string]func() []any{
 	"unix/wrong-type": func() []any { return []any{errorOf(net.Dial("unixgram", listen("unix").Addr().String()))} },
 	"unix/abstract": func() []any {
 		name := fmt.Sprint("@eddy-test-", rand.Uint64())
-		l := must(net.Listen("unix", name))
+		l := keep(must(net.Listen("unix", name)))
 		return []any{l.Addr().String() == name, write(dial(l), "x"), read(accept(l)), errorOf(net.Listen("unix", name))}
 	},
 	"unix/seqpacket": func() []any {
