@@ -50,16 +50,16 @@ type Config struct {
 	Ack           Ack
 
 	Interval      time.Duration
-	LeafInterval  time.Duration // 0 sends immediately, because the neighbour batches
-	HubInterval   time.Duration // can be short at little cost, because few values start at any one hub
+	LeafInterval  time.Duration // time between batches of a leaf; if 0, it sends immediately and its neighbour batches
+	HubInterval   time.Duration // time between batches of hubs; it can be short, because few values start at any one hub
 	LatencyTarget time.Duration
 	AckDelay      time.Duration
-	Retry         time.Duration // should be longer than AckDelay and a round trip
+	Retry         time.Duration // retransmission timeout; it should exceed AckDelay plus a round trip
 	RetryMax      time.Duration
 	BatchBytes    int
 	Mailbox       int
 	Overflow      node.Overflow   // overflow policy of a full mailbox
-	Journal       journal.Options // Dir, SyncLatency and Bug are used
+	Journal       journal.Options // storage options; only Dir, SyncLatency and Bug are used
 	// Bug deliberately breaks the strategy, to check that tests notice. SkipRetries works with AckEach and
 	// AckCumulative, the other bugs only with AckCumulative.
 	Bug Bug
@@ -72,10 +72,10 @@ type Config struct {
 
 // With the defaults, `eddy serve broadcast` passes challenges 3a to 3e. docs/performance.md has the measurements.
 const (
-	defaultInterval = 250 * time.Millisecond
-	defaultWindow   = 482 * time.Millisecond // the interval of Paced
-	retryAfterAck   = time.Second            // added to AckDelay
-	ackDelayLong    = 2 * time.Second        // bounds the default AckDelay of Paced
+	defaultInterval    = 250 * time.Millisecond
+	defaultWindow      = 482 * time.Millisecond // default batch interval of Paced
+	retryAfterAck      = time.Second            // the default Retry exceeds AckDelay by this much
+	maxDefaultAckDelay = 2 * time.Second        // bounds the default AckDelay of Paced
 )
 
 var defaultTopology = map[Dissemination]string{
@@ -87,9 +87,9 @@ func (c *Config) Settings() setting.List {
 	isPaced := func() bool { return c.Dissemination == Paced }
 	batches := func() bool { return c.Dissemination == Batch || isPaced() }
 	topologyRule := fmt.Sprintf("star for batch and paced; for batch with %d or more nodes, clusters:k, "+
-		"where k is the square root of the node count; grid for flood, mesh for origin, line for detour", starNodesMax+1)
+		"where k is the square root of the node count; grid for flood, mesh for origin, line for detour", maxStarNodes+1)
 	intervalRule := fmt.Sprintf("%v for batch, or %v with %d or more nodes; %v for paced",
-		defaultInterval, largeInterval, starNodesMax+1, defaultWindow)
+		defaultInterval, largeInterval, maxStarNodes+1, defaultWindow)
 	return append(setting.List{
 		{Name: "strategy", Field: &c.Dissemination, Default: Batch,
 			Choices: setting.Names(Flood, Origin, Detour, Batch, Paced)},
@@ -129,7 +129,7 @@ func (c *Config) Settings() setting.List {
 				func() time.Duration {
 					switch {
 					case isPaced():
-						return min(4*c.Interval, max(ackDelayLong, c.Interval*5/4))
+						return min(4*c.Interval, max(maxDefaultAckDelay, c.Interval*5/4))
 					case c.Ack == AckCumulative:
 						return max(3*c.Interval, defaultInterval)
 					}
@@ -169,8 +169,8 @@ func (c *Config) mailboxOptions() []actor.Option {
 // sendsToAll reports whether a node sends its clients' values directly to every other node.
 func (c *Config) sendsToAll() bool { return c.Dissemination == Origin || c.Dissemination == Detour }
 
-// filled returns c with its defaults filled in, or an error if c is invalid.
-func (c Config) filled() (Config, error) {
+// withDefaults returns c with its defaults filled in, or an error if c is invalid.
+func (c Config) withDefaults() (Config, error) {
 	c.Bug = c.bug()
 	err := c.Settings().Complete(c.checkCombination)
 	return c, err
@@ -178,7 +178,7 @@ func (c Config) filled() (Config, error) {
 
 // Check returns an error if c is invalid.
 func (c Config) Check() error {
-	_, err := c.filled()
+	_, err := c.withDefaults()
 	return err
 }
 

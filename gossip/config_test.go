@@ -56,11 +56,11 @@ func TestEveryStrategyHasValidDefaults(t *testing.T) {
 			if ack == AckNone && (dissemination == Batch || dissemination == "") || dissemination == Paced && ack != "" {
 				continue
 			}
-			c, err := Config{Dissemination: dissemination, Ack: ack}.filled()
+			c, err := Config{Dissemination: dissemination, Ack: ack}.withDefaults()
 			if err != nil {
 				t.Errorf("%q with %q: %v", dissemination, ack, err)
 			}
-			if again, err := c.filled(); err == nil && again != c {
+			if again, err := c.withDefaults(); err == nil && again != c {
 				t.Errorf("%q with %q: filling in twice changes %+v to %+v", dissemination, ack, c, again)
 			}
 			if c.Ack == AckCumulative && c.Retry <= c.AckDelay {

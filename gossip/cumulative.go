@@ -16,17 +16,17 @@ type cumulative struct {
 	env      linkEnv
 	diskID   int64 // identifies this node's disk; 0 for none
 	endpoint *link.Endpoint[linkCommand, linkReport]
-	queue    [][]byte // values that wait for the end of the interval, or for capacity in endpoint
+	queue    [][]byte // values waiting for the end of the interval, or for capacity in endpoint
 
 	pushed       int64 // number of the last value pushed to endpoint, in its current epoch
 	returnedUpTo int64 // values up to this number are being returned to a peer that lost its memory
 	total        int64 // number of values pushed in all epochs
-	watched      int64 // total at the last call of watch
+	watched      int64 // value of total when watch was last called
 
 	contacted  bool  // a message from the peer has arrived
 	peerDiskID int64 // 0 if the peer has no disk, or it is unknown
 
-	rhythm  rhythm
+	rhythm  rhythm        // times the values for the peer's batches
 	arrived time.Duration // when the peer's last values arrived; 0 once it has been told how long they waited
 }
 
@@ -37,14 +37,14 @@ const (
 	// tries is higher than for other users of package link. Values after a gap are useful immediately, so it pays to
 	// keep sending new ones while others are retransmitted.
 	tries = 3
-	// unackedMax bounds the values that wait for an acknowledgement. Others stay in the queue, which refers to the set.
-	unackedMax = 1 << 16
+	// maxUnacked bounds the values that wait for an acknowledgement. Others stay in the queue, which refers to the set.
+	maxUnacked = 1 << 16
 )
 
 func newCumulative(env linkEnv, c *linkConfig, incarnation int64) *cumulative {
 	l := link.New(incarnation, link.Config{
 		Retry: c.Retry, RetryMax: c.RetryMax, Tries: tries, AckDelay: c.AckDelay,
-		Bytes: c.BatchBytes, QueueMax: unackedMax, Bug: c.Bug,
+		Bytes: c.BatchBytes, QueueMax: maxUnacked, Bug: c.Bug,
 	})
 	return &cumulative{
 		env: env, diskID: c.diskID, peerDiskID: c.resume.DiskID,
@@ -63,17 +63,17 @@ func (s *cumulative) enqueue(values [][]byte, returned bool) {
 	}
 }
 
-func (s *cumulative) pending() bool        { return len(s.queue) > 0 }
-func (s *cumulative) slack() time.Duration { return s.rhythm.wait(s.env.Now()) }
+func (s *cumulative) pending() bool           { return len(s.queue) > 0 }
+func (s *cumulative) maxDelay() time.Duration { return s.rhythm.wait(s.env.Now()) }
 
 func (s *cumulative) flush(interval time.Duration) {
-	n := min(len(s.queue), unackedMax-s.endpoint.Queued())
+	n := min(len(s.queue), maxUnacked-s.endpoint.Queued())
 	for _, value := range s.queue[:n] {
 		s.total++
 		s.endpoint.Push(value, s.total)
 	}
 	if s.queue = s.queue[n:]; len(s.queue) == 0 {
-		s.queue = nil // frees the array
+		s.queue = nil // Let the garbage collector free the array.
 	}
 	s.pushed += int64(n)
 	s.endpoint.Flush(func(o link.Outgoing) { s.send(o, interval) })
@@ -84,7 +84,7 @@ func (timerRetransmit) apply(l *relayLink) {
 	s.endpoint.Expire(func(o link.Outgoing) { s.send(o, 0) })
 }
 
-// send sends a frame. At the end of an interval, it adds what the peer's rhythm needs.
+// send sends a frame. At the end of an interval, it adds the timing information for the peer's [rhythm].
 func (s *cumulative) send(o link.Outgoing, interval time.Duration) {
 	now := s.env.Now()
 	first, last := o.Numbers()
@@ -100,7 +100,7 @@ func (s *cumulative) send(o link.Outgoing, interval time.Duration) {
 	s.env.Send(gossipType, o)
 }
 
-func (s *cumulative) greet() {
+func (s *cumulative) handshake() {
 	if !s.contacted {
 		s.endpoint.Greet()
 		s.endpoint.Schedule()
@@ -170,14 +170,14 @@ func (s *cumulative) view() string {
 	return s.endpoint.Describe(len(s.queue)) + preview.Queued(append(s.endpoint.Unsent(), s.queue...))
 }
 
-// note is what gossip puts into [link.Frame.Note]. On the wire, bit 0 is returned and the higher bits are diskID.
+// note is the extra data that gossip stores in [link.Frame.Note]. On the wire, bit 0 is returned and the higher bits are diskID.
 type note struct {
 	diskID   int64 // identifies the sender's disk; 0 for none
 	returned bool  // the frame's values are being returned to a receiver that lost its memory
 }
 
-// diskIDMax is the largest disk ID. It keeps notes exact in every JSON parser.
-const diskIDMax = link.IncarnationMax / 2
+// maxDiskID is the largest disk ID. It keeps notes exact in every JSON parser.
+const maxDiskID = link.IncarnationMax / 2
 
 func (n note) encode() int64 {
 	if n.returned {

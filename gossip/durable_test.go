@@ -62,7 +62,7 @@ func TestRestartedNodesSendOnlyRecentData(t *testing.T) {
 		{}, {Topology: "mesh"}, {Dissemination: Paced}, {Dissemination: Flood}, {Dissemination: Flood, Topology: "mesh", Ack: AckCumulative},
 		{Dissemination: Origin}, {Dissemination: Detour},
 	}, 3) {
-		config, err := config.filled()
+		config, err := config.withDefaults()
 		if err != nil {
 			t.Fatal(err)
 		}

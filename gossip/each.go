@@ -15,10 +15,10 @@ type each struct {
 	env     linkEnv
 	config  *linkConfig `eddy:"-"`
 	queue   [][]byte
-	lastID  int64
-	unacked map[int64]*batch // by ID
+	lastID  int64            // ID of the last message sent
+	unacked map[int64]*batch // unacknowledged messages, by ID
 
-	watchedID      int64 // lastID at the last call of watch
+	watchedID      int64 // value of lastID when watch was last called
 	watchedUnacked int   // number of unacknowledged messages up to watchedID
 }
 
@@ -42,8 +42,8 @@ func newEach(env linkEnv, config *linkConfig, incarnation int64) *each {
 
 func (s *each) enqueue(values [][]byte, _ bool) { s.queue = append(s.queue, values...) }
 func (s *each) pending() bool                   { return len(s.queue) > 0 }
-func (s *each) slack() time.Duration            { return 0 }
-func (s *each) greet()                          {}
+func (s *each) maxDelay() time.Duration         { return 0 }
+func (s *each) handshake()                      {}
 
 func (s *each) flush(time.Duration) {
 	for len(s.queue) > 0 {

@@ -55,7 +55,7 @@ func delayOne(t *testing.T, longer time.Duration) lateBatch {
 	return out
 }
 
-func TestALateBatchDoesNotWaitForAWindow(t *testing.T) {
+func TestLateBatchDoesNotWaitForNextWindow(t *testing.T) {
 	const allowance, gather = 12 * time.Millisecond, 15 * time.Millisecond // copied from package star
 	inTime := delayOne(t, 0)
 	for late := 5 * time.Millisecond; late < defaultWindow/2; late += 55 * time.Millisecond {

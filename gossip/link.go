@@ -34,7 +34,7 @@ type (
 		log   set.Log `eddy:"-"`
 		frame link.Frame
 	}
-	// receivedBatch is the same with --ack each or none; see [gossipBody].
+	// receivedBatch is like receivedFrame, for --ack each and none; see [gossipBody].
 	receivedBatch struct {
 		log       set.Log `eddy:"-"`
 		id, acked int64
@@ -47,7 +47,7 @@ type timerBatch struct{}
 // linkReport is a message from a relayLink to the store.
 type linkReport struct {
 	restarted bool     // the link has lost its state, and needs its role and the log
-	position  position // otherwise, how much of the log the peer has; only reported with a journal
+	position  position // how much of the log the peer has; set only with a journal, and if restarted is false
 }
 
 type linkEnv = link.Env[linkCommand, linkReport]
@@ -81,7 +81,7 @@ type linkConfig struct {
 	index  int32    // identifies the link in [set.Origin]
 	diskID int64    // identifies this node's disk; 0 without --data
 	role   linkRole // the initial role
-	resume position // what the peer had according to the journal
+	resume position // the peer's position according to the journal
 }
 
 // relayLink is the state machine of a link actor for all strategies except paced. It selects the values that go to its
@@ -112,10 +112,10 @@ type sender interface {
 	pending() bool
 	// flush sends the queued values. interval is the length of the batch interval that has just ended, or 0.
 	flush(interval time.Duration)
-	// slack returns how long values can wait without reaching other nodes any later.
-	slack() time.Duration
-	// greet announces this node to the peer.
-	greet()
+	// maxDelay returns how long values can wait without reaching other nodes any later.
+	maxDelay() time.Duration
+	// handshake announces this node to the peer.
+	handshake()
 	// watch marks the values that have been sent so far.
 	watch()
 	// watchedAcked reports whether the peer has acknowledged those values, and returns the ID of its disk if known.
@@ -132,7 +132,7 @@ func newRelayLink(env linkEnv, config *linkConfig, incarnation int64, restarted 
 		l.sender = newEach(env, config, incarnation)
 	}
 	if restarted {
-		l.startOver()
+		l.resendLog()
 		env.Report(linkReport{restarted: true})
 	}
 	return l
@@ -163,7 +163,7 @@ func (m batchDue) apply(l *relayLink) {
 
 func (m handshake) apply(l *relayLink) {
 	if l.role.used(&l.config.Config) {
-		l.sender.greet()
+		l.sender.handshake()
 	}
 	offer(m).apply(l)
 }
@@ -175,7 +175,7 @@ func (m assignRole) apply(l *relayLink) {
 
 func (m receivedFrame) apply(l *relayLink) {
 	if lost := l.sender.(*cumulative).receive(&m.frame); lost {
-		l.startOver()
+		l.resendLog()
 	}
 	offer{m.log}.apply(l)
 }
@@ -192,8 +192,8 @@ func (timerBatch) apply(l *relayLink) {
 	}
 }
 
-// startOver makes the link send the whole log again.
-func (l *relayLink) startOver() { l.selected, l.watched, l.reported, l.resendAll = 0, 0, 0, true }
+// resendLog makes the link send the whole log again.
+func (l *relayLink) resendLog() { l.selected, l.watched, l.reported, l.resendAll = 0, 0, 0, true }
 
 // selectFrom queues the values that are new to the link and that the strategy sends to its peer.
 func (l *relayLink) selectFrom(log set.Log) {
@@ -218,7 +218,7 @@ func (l *relayLink) flushIfDue() {
 		return
 	}
 	if l.role.interval == 0 && l.config.Dissemination == Batch {
-		if slack := l.sender.slack(); slack > 0 {
+		if slack := l.sender.maxDelay(); slack > 0 {
 			if !l.batchPending {
 				l.batchPending = true
 				l.env.SetTimer(timerBatch{}, slack)

@@ -31,7 +31,7 @@ func TestLinkTranscripts(t *testing.T) {
 		return func(in transcript.Input) {
 			switch in.Verb {
 			case "start":
-				c, err := Config{Dissemination: Dissemination(in.Word(0)), Ack: Ack(in.Word(1))}.filled()
+				c, err := Config{Dissemination: Dissemination(in.Word(0)), Ack: Ack(in.Word(1))}.withDefaults()
 				if err != nil {
 					t.Fatal(err)
 				}

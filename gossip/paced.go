@@ -35,7 +35,7 @@ type pacedStar struct {
 	node        *node.Node
 	config      Config `eddy:"-"`
 	coordinator *star.Coordinator
-	links       map[int]*link.Handle[message, star.Command, star.Report] // by index of the peer
+	links       map[int]*link.Handle[message, star.Command, star.Report] // links by the index of their peer
 	ticker      *link.Ticker[message]
 	timers      map[star.Timer]actor.Timer
 	journal     *journal.Journal[message] // nil without --data
@@ -60,8 +60,8 @@ func newPacedStar(c *actor.Context[message], n *node.Node, config Config, saved 
 	return s
 }
 
-func (s *pacedStar) values() *set.Set    { return s.coordinator.Values() }
-func (s *pacedStar) greet(topology bool) { s.coordinator.Greet(topology) }
+func (s *pacedStar) values() *set.Set        { return s.coordinator.Values() }
+func (s *pacedStar) handshake(topology bool) { s.coordinator.Greet(topology) }
 
 func (s *pacedStar) add(v set.Value, done func(error)) {
 	if s.values().Knows(v) {
@@ -97,7 +97,7 @@ func (s *pacedStar) receive(m message) {
 // receiveFromPeer does not wait for the journal. After a kill, the next incarnation tells its peers which values it
 // has, and they send the rest again.
 func (s *pacedStar) receiveFromPeer(m starMessage) {
-	s.greet(false)
+	s.handshake(false)
 	from, listed := s.node.Place(m.From)
 	if !listed {
 		return

@@ -54,7 +54,7 @@ func newStarCluster(t *testing.T, seed uint64, n int) *starCluster {
 
 func newStarClusterOf(t *testing.T, seed uint64, n int, config Config) *starCluster {
 	t.Helper()
-	config, err := config.filled()
+	config, err := config.withDefaults()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -230,7 +230,7 @@ func (k *starCluster) twice(from time.Duration) []string {
 	return out
 }
 
-func TestNothingIsSentTwiceOnceTheClusterIsSteady(t *testing.T) {
+func TestNoRetransmissionsInSteadyState(t *testing.T) {
 	k := newStarCluster(t, 1, 7)
 	everyone := []int{0, 1, 2, 3, 4, 5, 6}
 	k.give(0, 40*time.Second, 70*time.Millisecond, everyone...)
@@ -257,7 +257,7 @@ func TestNothingIsSentTwiceOnceTheClusterIsSteady(t *testing.T) {
 	}
 }
 
-func TestNothingIsSentTwiceWithoutFaults(t *testing.T) {
+func TestNoRetransmissionsWithoutFaults(t *testing.T) {
 	k := newStarCluster(t, 1, 7)
 	k.give(0, 20*time.Second, 70*time.Millisecond, 0, 1, 2, 3, 4, 5, 6)
 	k.simulator.Run(40 * time.Second)
@@ -293,7 +293,7 @@ func TestHealedPartitionSendsOnlyMissingValues(t *testing.T) {
 	}
 }
 
-func TestAnIdlePacedStarSendsNothing(t *testing.T) {
+func TestIdlePacedStarSendsNothing(t *testing.T) {
 	k := newStarCluster(t, 1, 7)
 	k.simulator.Run(30 * time.Second)
 	if n := len(k.sent); n > 0 {

@@ -52,22 +52,22 @@ type relay struct {
 	topology topology
 	set      set.Set
 	storage  *storage
-	greeted  bool
+	started  bool // the node has handled its first message
 
 	peers     []*peer
 	byID      map[string]*peer `eddy:"-"`
 	interval  time.Duration    // time between ticks; 0 for none
 	ticker    *link.Ticker[message]
-	hubTicker *link.Ticker[message] // for links between hubs, if their interval differs
+	hubTicker *link.Ticker[message] // ticks for the links between hubs, if their interval differs
 }
 
 // peer is a node that this one sends values to, or has received a message from.
 type peer struct {
-	id        string
-	index     int32 // position in relay.peers, as in [set.Origin]
-	role      linkRole
-	ticksOwed int                                            // the number of ticks that the link has yet to get
-	link      *link.Handle[message, linkCommand, linkReport] // nil until needed
+	id           string
+	index        int32 // position in relay.peers, as in [set.Origin]
+	role         linkRole
+	pendingTicks int                                            // the number of ticks that the link has yet to get
+	link         *link.Handle[message, linkCommand, linkReport] // nil until the first message to or from the peer
 }
 
 func newRelay(c *actor.Context[message], n *node.Node, config Config, saved savedState) *relay {
@@ -93,11 +93,11 @@ func newRelay(c *actor.Context[message], n *node.Node, config Config, saved save
 func (r *relay) values() *set.Set { return &r.set }
 func (r *relay) view() string     { return r.set.String() }
 
-func (r *relay) greet(topology bool) {
-	if r.greeted {
+func (r *relay) handshake(topology bool) {
+	if r.started {
 		return
 	}
-	r.greeted = true
+	r.started = true
 	if topology && r.set.Len() == 0 {
 		return
 	}
@@ -157,7 +157,7 @@ func (r *relay) receive(m message) {
 // without the values, and the peer retransmits them. Clients and other nodes may see the values before they are on this
 // disk, because the node that received them from a client has them on its own.
 func (r *relay) receiveValues(from string, values []wire.Raw, returned bool, command func(saved bool) linkCommand) {
-	r.greet(false)
+	r.handshake(false)
 	p := r.byID[from]
 	if p == nil {
 		if _, listed := r.node.Place(from); !listed {
@@ -200,7 +200,7 @@ func (r *relay) offerAll(origin set.Origin) {
 // activate returns the link to a peer, and makes sure that it gets the next two ticks: one to send what is queued, and
 // one to notice that it is idle. Apart from ticks, every message to a link must go through activate.
 func (r *relay) activate(p *peer) *link.Handle[message, linkCommand, linkReport] {
-	if p.ticksOwed = 2; p.role.interval > 0 {
+	if p.pendingTicks = 2; p.role.interval > 0 {
 		r.tickerOf(p).Next(p.role.interval)
 	}
 	return r.linkTo(p)
@@ -217,18 +217,18 @@ func (r *relay) tickerOf(p *peer) *link.Ticker[message] {
 func (r *relay) endInterval(ticker *link.Ticker[message]) {
 	var command linkCommand = batchDue{r.set.Log}
 	for _, p := range r.peers {
-		if p.ticksOwed == 0 || p.role.interval == 0 || r.tickerOf(p) != ticker {
+		if p.pendingTicks == 0 || p.role.interval == 0 || r.tickerOf(p) != ticker {
 			continue
 		}
 		p.link.Post(command)
-		if p.ticksOwed--; p.ticksOwed > 0 {
+		if p.pendingTicks--; p.pendingTicks > 0 {
 			ticker.Next(p.role.interval)
 		}
 	}
 }
 
 func (r *relay) applyTopology(m topologyRequest) {
-	r.greet(true)
+	r.handshake(true)
 	neighbours, err := givenTo(r.node.ID(), m.Body.Topology)
 	if err != nil {
 		m.Fail(node.Errorf(maelstrom.MalformedRequest, "topology: %v", err))

@@ -13,7 +13,7 @@ import (
 type rhythm struct {
 	interval  time.Duration // the neighbour's interval
 	last      int64         // number of the last value sent
-	sentAt    time.Duration // when it was sent
+	sentAt    time.Duration // when the last value was sent
 	arrivals  phases        // when the neighbour's recent batches arrived
 	deadlines phases        // the latest times at which recent values could have been sent without missing a batch
 }
@@ -22,15 +22,15 @@ type rhythm struct {
 type phases []time.Duration
 
 const (
-	// intervalMin is the shortest interval for which values wait. With shorter ones, waiting saves hardly any messages,
+	// minInterval is the shortest interval for which values wait. With shorter ones, waiting saves hardly any messages,
 	// and a late value costs more than it saves.
-	intervalMin = time.Second
-	// The variation of latencies is estimated from at least samplesMin and at most samplesMax messages.
-	samplesMin = 3
-	samplesMax = 16
-	// Each sample allows interval/jitterDivisor of jitter, so samplesMax samples allow a tenth of the interval. With
+	minInterval = time.Second
+	// The variation of latencies is estimated from at least minSamples and at most maxSamples messages.
+	minSamples = 3
+	maxSamples = 16
+	// Each sample allows interval/jitterDivisor of jitter, so maxSamples samples allow a tenth of the interval. With
 	// more jitter, values that wait are often late.
-	jitterDivisor = 10 * samplesMax
+	jitterDivisor = 10 * maxSamples
 	// safetyMargin is the minimum time by which values should precede the batch.
 	safetyMargin = 12 * time.Millisecond
 )
@@ -56,7 +56,7 @@ func (r *rhythm) observeBatch(now, interval, waited time.Duration, ack int64) {
 }
 
 func (m *phases) add(at time.Duration) {
-	if len(*m) == samplesMax {
+	if len(*m) == maxSamples {
 		*m = slices.Delete(*m, 0, 1)
 	}
 	*m = append(*m, at)
@@ -74,7 +74,7 @@ func (m phases) spread(interval time.Duration) (least, most time.Duration) {
 // wait returns the time until new values should be sent. It returns 0 if the neighbour is not known to be sending
 // batches, or if latencies vary too much.
 func (r *rhythm) wait(now time.Duration) time.Duration {
-	if r.interval < intervalMin || len(r.deadlines) < samplesMin || now-r.arrivals[len(r.arrivals)-1] > r.interval*3/2 {
+	if r.interval < minInterval || len(r.deadlines) < minSamples || now-r.arrivals[len(r.arrivals)-1] > r.interval*3/2 {
 		return 0
 	}
 	least, most := r.deadlines.spread(r.interval)

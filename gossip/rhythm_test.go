@@ -27,9 +27,9 @@ func margins(intervals int, latency func() time.Duration) (waited []time.Duratio
 }
 
 func TestValuesArriveJustBeforeTheNeighboursBatch(t *testing.T) {
-	for i, waited := range margins(10, func() time.Duration { return 100 * time.Millisecond })[samplesMin:] {
+	for i, waited := range margins(10, func() time.Duration { return 100 * time.Millisecond })[minSamples:] {
 		if waited != safetyMargin {
-			t.Errorf("value %d waited for %v, want %v", i+samplesMin, waited, safetyMargin)
+			t.Errorf("value %d waited for %v, want %v", i+minSamples, waited, safetyMargin)
 		}
 	}
 }
@@ -46,13 +46,13 @@ func TestValuesAreRarelyLateWhenLatenciesVary(t *testing.T) {
 	}
 }
 
-func TestValuesAreSentImmediatelyToANeighbourWithoutBatches(t *testing.T) {
+func TestNonBatchingNeighbourGetsValuesImmediately(t *testing.T) {
 	var r rhythm
 	r.observeSend(0, 1)
 	if r.wait(time.Second) != 0 {
 		t.Error("a value waits for batches that nobody has announced")
 	}
-	for range samplesMin {
+	for range minSamples {
 		r.observeBatch(time.Second, time.Second, 100*time.Millisecond, 1)
 	}
 	if r.wait(1500*time.Millisecond) == 0 || r.wait(3*time.Second) != 0 {

@@ -33,7 +33,7 @@ func CheckGSet(config Config) error {
 
 // serve spawns the store and routes all messages to it.
 func serve(n *node.Node, config Config, service, replyField string) error {
-	config, err := config.sized(len(n.IDs())).filled()
+	config, err := config.withSizeDefaults(len(n.IDs())).withDefaults()
 	if err != nil {
 		return err
 	}

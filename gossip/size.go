@@ -8,7 +8,7 @@ import (
 
 // The defaults of Batch depend on the size of the cluster:
 //
-//   - Up to starNodesMax nodes form a star, which takes the fewest messages and hops.
+//   - Up to maxStarNodes nodes form a star, which takes the fewest messages and hops.
 //   - More nodes form about √n clusters of √n nodes each. The interval is twice as long, and between hubs it is a fifth
 //     of that.
 //
@@ -20,14 +20,14 @@ import (
 // The interval is longer because every node costs one message per interval, and an acknowledgement in every third. See
 // "Large clusters" in docs/broadcast.md.
 const (
-	starNodesMax  = 256
+	maxStarNodes  = 256
 	largeInterval = 2 * defaultInterval
 	hubInterval   = largeInterval / 5
 )
 
-// sized fills in the defaults that depend on the number of nodes.
-func (c Config) sized(nodes int) Config {
-	if c.Dissemination != "" && c.Dissemination != Batch || nodes <= starNodesMax || c.Topology != "" {
+// withSizeDefaults fills in the defaults that depend on the number of nodes.
+func (c Config) withSizeDefaults(nodes int) Config {
+	if c.Dissemination != "" && c.Dissemination != Batch || nodes <= maxStarNodes || c.Topology != "" {
 		return c
 	}
 	c.Topology = fmt.Sprintf("clusters:%d", clusterWidth(nodes))

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-func TestTheDefaultFollowsTheSizeOfTheCluster(t *testing.T) {
+func TestDefaultTopologyDependsOnClusterSize(t *testing.T) {
 	for _, c := range []struct {
 		given    Config
 		nodes    int
@@ -23,16 +23,16 @@ func TestTheDefaultFollowsTheSizeOfTheCluster(t *testing.T) {
 		{Config{Dissemination: Flood}, 10_000, "grid", 0},
 		{Config{Dissemination: Paced}, 10_000, "star", defaultWindow},
 	} {
-		got, err := c.given.sized(c.nodes).filled()
+		got, err := c.given.withSizeDefaults(c.nodes).withDefaults()
 		if err != nil || got.Topology != c.topology || got.Interval != c.interval {
 			t.Errorf("%+v among %d nodes: %s every %v, %v; want %s every %v", c.given, c.nodes, got.Topology, got.Interval, err, c.topology, c.interval)
 		}
 	}
 }
 
-func TestNoNodeOfALargeClusterHasManyNeighbours(t *testing.T) {
+func TestLargeClusterHasBoundedDegree(t *testing.T) {
 	for _, nodes := range []int{257, 300, 1000, 9999, 10_000} {
-		topology, err := parseTopology(Config{Dissemination: Batch}.sized(nodes).Topology)
+		topology, err := parseTopology(Config{Dissemination: Batch}.withSizeDefaults(nodes).Topology)
 		if err != nil {
 			t.Fatal(err)
 		}

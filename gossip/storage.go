@@ -47,7 +47,7 @@ func openStorage(c *actor.Context[message], saved savedState, values *set.Set) *
 		s.positions[peer] = position{p.DiskID, min(p.UpTo, values.Len())}
 	}
 	if s.diskID == 0 {
-		s.diskID = 1 + c.Rand().Int64N(diskIDMax)
+		s.diskID = 1 + c.Rand().Int64N(maxDiskID)
 		// If this write fails, the next start treats the disk as a new one, which is safe.
 		s.journal.Append(c, record{DiskID: s.diskID}.encode(), func(error) {})
 	}

@@ -62,10 +62,10 @@ type store struct {
 // strategy is the part of the store that exchanges values with other nodes, through the link actors that it spawns.
 type strategy interface {
 	values() *set.Set
-	// greet announces this node to its neighbours, because it may have restarted without its memory. Only the first
+	// handshake announces this node to its neighbours, because it may have restarted without its memory. Only the first
 	// call has an effect. topology reports whether the caller is handling a topology message. Maelstrom sends one to
 	// all nodes when the cluster starts, but none to a node that it restarts, so an empty node that gets one is new.
-	greet(topology bool)
+	handshake(topology bool)
 	// add adds a client's value, and calls done when the value may be acknowledged: with --data, once it is durable.
 	add(v set.Value, done func(error))
 	// receive handles a message that is not a client request.
@@ -85,13 +85,13 @@ func (s *store) Receive(_ *actor.Context[message], m message) {
 	case addRequest:
 		s.add(m.Body.Element, m)
 	case readRequest:
-		s.strategy.greet(false)
+		s.strategy.handshake(false)
 		m.ReplyWith(s.strategy.values().Reply(s.replyField))
 	case topologyNotice:
-		s.strategy.greet(true)
+		s.strategy.handshake(true)
 		m.Reply(node.None{})
 	case timerGreet:
-		s.strategy.greet(false)
+		s.strategy.handshake(false)
 	default:
 		s.strategy.receive(m)
 	}
@@ -104,7 +104,7 @@ type replier interface {
 }
 
 func (s *store) add(text wire.Raw, request replier) {
-	s.strategy.greet(false)
+	s.strategy.handshake(false)
 	v, err := set.ValueOf(text)
 	if err != nil {
 		request.Fail(node.Errorf(maelstrom.MalformedRequest, "%v", err))

@@ -6,7 +6,7 @@ import (
 )
 
 // The fault makes every message ten times slower, as --nemesis latency does.
-func TestTheWindowRecoversWithinTenWindowsOfALatencyFault(t *testing.T) {
+func TestWindowRecoversAfterLatencyFault(t *testing.T) {
 	const from, until = 10 * time.Second, 20 * time.Second
 	k := newStarClusterOf(t, 1, 25, Config{Dissemination: Paced, LatencyTarget: 600 * time.Millisecond})
 	k.unread = true

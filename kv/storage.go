@@ -198,12 +198,12 @@ func recordOf(rd *raft.Ready) record {
 func (r record) load(log raftLog) error {
 	if r.snapshot != nil {
 		if err := log.ApplySnapshot(r.snapshot); err != nil && !errors.Is(err, raft.ErrSnapOutOfDate) {
-			return fmt.Errorf("a snapshot does not fit: %w", err)
+			return fmt.Errorf("apply snapshot: %w", err)
 		}
 	}
 	if r.hard != nil {
 		if err := log.SetHardState(r.hard); err != nil {
-			return fmt.Errorf("a term and vote do not fit: %w", err)
+			return fmt.Errorf("restore term and vote: %w", err)
 		}
 	}
 	if len(r.entries) == 0 {
@@ -217,7 +217,7 @@ func (r record) load(log raftLog) error {
 		err = log.Append(r.entries)
 	}
 	if err != nil {
-		return fmt.Errorf("entries do not fit: %w", err)
+		return fmt.Errorf("append entries: %w", err)
 	}
 	return nil
 }

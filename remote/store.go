@@ -192,7 +192,7 @@ func (k *store) perform(ctx context.Context, key storeKey, r *service.Request, c
 			return out.Reply, err
 		}
 	}
-	return nil, fmt.Errorf("%w: the key changes too often", errUnchanged)
+	return nil, fmt.Errorf("%w: too many concurrent updates to the key", errUnchanged)
 }
 
 func (k *store) subject(service, key string) string {

@@ -31,7 +31,7 @@ var rewrite = flag.Bool("rewrite", false, "write what the cluster does into test
 //	cut n0 n3       loses messages between these nodes and the others, until heal
 //	lose n1 n0      loses the next message from n1 to n0
 //	restart n1      kills n1 and starts it without its memory
-func TestTranscriptsOfThePacedStar(t *testing.T) {
+func TestPacedStarTranscripts(t *testing.T) {
 	files, err := filepath.Glob("testdata/*.txt")
 	if err != nil || len(files) == 0 {
 		t.Fatal("no transcripts", err)

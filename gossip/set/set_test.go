@@ -42,7 +42,7 @@ func TestValuesAreComparedByCanonicalForm(t *testing.T) {
 	}
 }
 
-func TestASnapshotDoesNotChange(t *testing.T) {
+func TestSnapshotIsImmutable(t *testing.T) {
 	var v Set
 	for i := range 1000 {
 		v.Learn(valueOf(strconv.Itoa(i)), Origin{Link: FromClient})

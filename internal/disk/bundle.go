@@ -60,14 +60,14 @@ func (b *bundle) parse(all []byte) error {
 	}
 	var entries []bundleEntry
 	if err := json.Unmarshal(list, &entries); err != nil || !found || len(entries) == 0 {
-		return errors.New("the list of files in the first line cannot be read: restore the disk as it was when the node ended")
+		return errors.New("the list of files in the first line cannot be read: restore the disk as it was when the node stopped")
 	}
 	for i, e := range entries {
 		if i == len(entries)-1 {
 			e.Bytes = max(e.Bytes, len(rest))
 		}
 		if e.Bytes < 0 || e.Bytes > len(rest) {
-			return fmt.Errorf("file %q should have %d bytes, and %d follow: restore the disk as it was when the node ended", e.Name, e.Bytes, len(rest))
+			return fmt.Errorf("file %q should have %d bytes, but only %d remain: restore the disk as it was when the node stopped", e.Name, e.Bytes, len(rest))
 		}
 		b.last, b.begin = &bundled{rest[:e.Bytes:e.Bytes]}, int64(len(all)-len(rest))
 		b.files[e.Name], rest = b.last, rest[e.Bytes:]

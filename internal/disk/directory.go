@@ -19,12 +19,12 @@ func Open(dir, id string) (*File, error) {
 	case errors.Is(err, errLocked):
 		return nil, fmt.Errorf("%s: %w", filepath.Join(dir, id+Suffix), err)
 	case err != nil:
-		return nil, fmt.Errorf("the data directory %s cannot be used: %w. Use one in which this process may write", dir, err)
+		return nil, fmt.Errorf("the data directory %s cannot be used: %w. Use a writable directory", dir, err)
 	}
 	return f, nil
 }
 
-var errLocked = errors.New("another process has it open: end that process first")
+var errLocked = errors.New("another process has it open: stop that process first")
 
 func open(dir, id string) (*File, error) {
 	if err := makeDirectory(dir, syncDir); err != nil {

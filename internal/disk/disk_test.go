@@ -164,7 +164,7 @@ func TestMakeDirectorySyncsParentsOfNewDirectories(t *testing.T) {
 func TestOpenReportsPathThatIsNotADirectory(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "data")
 	must(t, os.WriteFile(file, nil, 0o644))
-	want := "the data directory " + file + " cannot be used: mkdir " + file + ": not a directory. Use one in which this process may write"
+	want := "the data directory " + file + " cannot be used: mkdir " + file + ": not a directory. Use a writable directory"
 	if _, err := Open(file, "n1"); err == nil || err.Error() != want {
 		t.Errorf("%v, want %s", err, want)
 	}

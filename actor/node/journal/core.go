@@ -42,9 +42,9 @@ type write struct {
 func (s *core) add(record []byte, then then) {
 	switch {
 	case s.failed != nil:
-		then(0, node.Errorf(maelstrom.TemporarilyUnavailable, "%s failed (%v): nothing is written before the node is restarted", s.name, s.failed))
+		then(0, node.Errorf(maelstrom.TemporarilyUnavailable, "%s failed (%v): writes are rejected until the node restarts", s.name, s.failed))
 	case len(s.waiting) >= s.waitingMax:
-		then(0, node.Errorf(maelstrom.TemporarilyUnavailable, "%d records wait for the disk already", len(s.waiting)))
+		then(0, node.Errorf(maelstrom.TemporarilyUnavailable, "%d records are already waiting to be written", len(s.waiting)))
 	default:
 		s.waiting = append(s.waiting, entry{record: record, then: then})
 	}
@@ -118,11 +118,11 @@ func (s *core) done(err error) {
 		// Queued records may depend on the ones that were not written, so they fail too.
 		waiting := s.waiting
 		s.waiting = nil
-		finish(append(writing, waiting...), node.Errorf(maelstrom.TemporarilyUnavailable, "%v: nothing was written. Make room on it", err))
+		finish(append(writing, waiting...), node.Errorf(maelstrom.TemporarilyUnavailable, "%v: nothing was written. Free some disk space", err))
 	default:
 		waiting := s.waiting
 		s.failed, s.waiting = err, nil
-		finish(writing, node.Errorf(maelstrom.Crash, "%v: what was being written may be found after a restart, or not", err))
+		finish(writing, node.Errorf(maelstrom.Crash, "%v: the pending write may or may not survive a restart", err))
 		finish(waiting, node.Errorf(maelstrom.TemporarilyUnavailable, "%v: nothing was written", err))
 	}
 }

@@ -98,7 +98,7 @@ func TestAfterWaitsForEarlierRecords(t *testing.T) {
 	s.expect(t, "a durable", "after: <nil>", "append b")
 	s.did(errors.New("input/output error"))
 	after()
-	s.expect(t, "b refused with 13", `after: RPCError(Crash, "input/output error: what was being written may be found after a restart, or not")`, "after: input/output error")
+	s.expect(t, "b refused with 13", `after: RPCError(Crash, "input/output error: the pending write may or may not survive a restart")`, "after: input/output error")
 }
 
 func TestFullDiskFailsQueuedRecordsButNotLaterOnes(t *testing.T) {

@@ -35,7 +35,7 @@ func (e *Earlier) read(dir, id string) (records [][]byte, err error) {
 		case !own || !strings.HasPrefix(suffix, ".") || !entry.Type().IsRegular():
 		case strings.HasPrefix(suffix, disk.Suffix):
 			if info, err := entry.Info(); err == nil && segmentOf(strings.TrimPrefix(suffix, disk.Suffix)) > 0 && info.Size() > headerMax {
-				return nil, fmt.Errorf("the node has no journal, and %s is a segment of one: restore all files of the node as they were when it ended, or move them to another directory", path)
+				return nil, fmt.Errorf("the node has no journal, but %s is a segment of one: restore all files of the node as they were when it stopped, or move them to another directory", path)
 			}
 		case e != nil && suffix == e.Suffix:
 			if records, err = e.Read(path); err != nil {

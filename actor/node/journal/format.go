@@ -77,7 +77,7 @@ func parseListing(file string, all []byte) (l listing, size int, err error) {
 	line := string(all[:end])
 	var v int
 	if _, err := fmt.Sscanf(line[len(magic):], "%d ", &v); err == nil && v > versionList {
-		return l, 0, fmt.Errorf("%s is a journal of version %d, and this eddy reads versions up to %d: use the eddy that wrote it", file, v, versionList)
+		return l, 0, fmt.Errorf("%s is a journal of version %d, but this eddy reads versions up to %d: use the eddy that wrote it", file, v, versionList)
 	}
 	text, sum := line, ""
 	if i := strings.LastIndexByte(line, ' '); i >= 0 {
@@ -100,13 +100,13 @@ func (h Header) check(file string, want Header) error {
 	case h.Holds != want.Holds:
 		return fmt.Errorf("%s holds the data of %s, and this is %s: start that, or use another directory", file, h.Holds, want.Holds)
 	case h.Format != want.Format:
-		return fmt.Errorf("%s has records of %s in format %d, and this eddy reads format %d: use the eddy that wrote them", file, h.Holds, h.Format, want.Format)
+		return fmt.Errorf("%s has records of %s in format %d, but this eddy reads format %d: use the eddy that wrote them", file, h.Holds, h.Format, want.Format)
 	}
 	return nil
 }
 
 func damaged(file string, at int64, what string) error {
-	return fmt.Errorf("%s is damaged at byte %d: %s. Restore the file as it was when the node ended, not an older copy. Removing it loses what only this node held, and is unsafe for lin-kv, lock and txn-list-append: the node would forget its votes", file, at, what)
+	return fmt.Errorf("%s is damaged at byte %d: %s. Restore the file as it was when the node stopped, not an older copy. Removing it loses what only this node held, and is unsafe for lin-kv, lock and txn-list-append: the node would forget its votes", file, at, what)
 }
 
 // AppendBatch appends a batch of records to dst. at is the batch's offset in the file, which its checksum covers.

@@ -258,7 +258,7 @@ func TestFullDiskRejectsAddsAndServesReads(t *testing.T) {
 	}
 	l.Run(time.Second)
 	for _, id := range refused {
-		if m := l.Reply(id); m == nil || m.Text("code") != "11" || !strings.Contains(m.Text("text"), "the simulated disk.1: the disk is full: nothing was written. Make room on it") {
+		if m := l.Reply(id); m == nil || m.Text("code") != "11" || !strings.Contains(m.Text("text"), "the simulated disk.1: the disk is full: nothing was written. Free some disk space") {
 			t.Errorf("an add on a full disk: %v", m)
 		}
 	}

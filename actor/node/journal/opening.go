@@ -102,7 +102,7 @@ func (o *opening) settle(r *reader) error {
 func (o *opening) segment(n uint32) (*reader, error) {
 	f, err := o.volume.Beside(suffixOf(n))
 	if err != nil {
-		return nil, fmt.Errorf("a segment that %s lists is missing: %w. Restore all files of the node as they were when it ended", o.volume.Name(), err)
+		return nil, fmt.Errorf("a segment that %s lists is missing: %w. Restore all files of the node as they were when it stopped", o.volume.Name(), err)
 	}
 	defer f.Close()
 	r, err := readSegment(f, n, o.header, o.options.Bug)
@@ -146,7 +146,7 @@ func readSegment(f *disk.File, n uint32, want Header, bug Bug) (*reader, error) 
 	switch {
 	case err != nil:
 	case l.Segments != nil || l.Segment != n && (l.Segment != 0 || n != 1):
-		err = fmt.Errorf("%s is not segment %d of a journal. Restore all files of the node as they were when it ended", r.file, n)
+		err = fmt.Errorf("%s is not segment %d of a journal. Restore all files of the node as they were when it stopped", r.file, n)
 	case want != Header{}:
 		err = l.check(r.file, want)
 	}
@@ -210,7 +210,7 @@ func (o *opening) removeUnlisted(list []uint32) error {
 		// An interrupted migration may have left a link to the single file.
 		linked := len(list) == 0 && n == 1 && o.volume.Size() > 0
 		if newer && !linked && f.Size() > int64(len(o.header.segment(n))) {
-			return errors.Join(fmt.Errorf("%s has records, and %s does not list it: restore all files of the node as they were when it ended, or move them to another directory", f.Name(), o.volume.Name()), f.Close())
+			return errors.Join(fmt.Errorf("%s has records, but %s does not list it: restore all files of the node as they were when it stopped, or move them to another directory", f.Name(), o.volume.Name()), f.Close())
 		}
 		if err := errors.Join(f.Close(), o.volume.Remove(suffix)); err != nil {
 			return err

@@ -19,12 +19,12 @@ const (
 // link gets an instruction whenever hub, moves, hubTrusted or isLeaf changes in a way that concerns it. The other
 // fields may be out of date when a timer of the link fires, which only delays values until the next instruction.
 type snapshot struct {
-	items       []item `eddy:"-"` // the history; a prefix of an append-only slice
-	hub         int
-	moves       int64 // how often the hub has changed
-	hubTrusted  bool  // the hub is not suspected of having failed
-	isLeaf      bool  // the link's peer is a leaf of this node
-	pongTimeout time.Duration
+	items       []item        `eddy:"-"` // the history; a prefix of an append-only slice
+	hub         int           // index of this node's hub
+	moves       int64         // how often the hub has changed
+	hubTrusted  bool          // the hub is not suspected of having failed
+	isLeaf      bool          // the link's peer is a leaf of this node
+	pongTimeout time.Duration // how long to wait for the reply to a ping
 	closes      time.Duration // when this node's current window closes
 	window      time.Duration // the length of that window; 0 if no window is open
 }
@@ -35,11 +35,11 @@ func (s snapshot) state() snapshot { return s }
 type (
 	// received is a message from the peer, after the coordinator has learned its values.
 	received struct {
-		body      Body // without values
+		body      Body // the message, with its values removed
 		restarted bool // the message is the first from an incarnation that replaces another
 		known     int  // the length of the history before the message
 		joined    bool // the peer has just become a leaf of this node
-		snapshot       // last, so that a trace shows the body before it is cut
+		snapshot       // the last field, so that a truncated trace record still shows the body
 	}
 	// handshake makes the link exchange version vectors with the peer.
 	handshake struct{ snapshot }
@@ -49,7 +49,7 @@ type (
 	windowClosed struct{ snapshot }
 	// forwardLate tells the link to a leaf to send the values that just missed the last batch.
 	forwardLate struct{ snapshot }
-	// hubChanged only delivers the snapshot.
+	// hubChanged tells a link that another peer has become the hub. The link only updates its snapshot.
 	hubChanged struct{ snapshot }
 	// joinHub tells the link that its peer is the new hub. With ownFirst, it starts with this node's own values.
 	joinHub struct {
@@ -62,7 +62,7 @@ type (
 	probeHub struct{ snapshot }
 	// resumeHub tells the link that the suspected hub has replied.
 	resumeHub struct{ snapshot }
-	// seekHub makes the link ping its peer and report that this node's hub is silent.
+	// seekHub searches for a new hub: the link pings its peer, with a flag that says that the old hub is unresponsive.
 	seekHub struct{ snapshot }
 	// inviteLeaf is like seekHub, but only if the link has not completed a handshake with the peer.
 	inviteLeaf struct{ snapshot }
@@ -75,9 +75,9 @@ type (
 
 // The timers of a link.
 type (
-	timerBatch   struct{} // the batch for the hub is due
-	timerRetry   struct{} // an acknowledgement or the reply to a handshake is overdue
-	timerAck     struct{} // an acknowledgement could not be piggybacked in time
-	timerGap     struct{} // a gap has been open too long to be caused by reordering
-	timerSendAll struct{} // the new hub has had time to get the other nodes' values from them
+	timerBatch   struct{} // fires when the batch for the hub is due
+	timerRetry   struct{} // fires when an acknowledgement or the reply to a handshake is overdue
+	timerAck     struct{} // fires when an acknowledgement could not be piggybacked in time
+	timerGap     struct{} // fires when a gap has been open too long to be caused by reordering
+	timerSendAll struct{} // fires when the new hub has had time to collect the other nodes' own values
 )

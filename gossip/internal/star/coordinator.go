@@ -42,7 +42,7 @@ const (
 	timerForward      Timer = "ForwardLate"  // values that just missed the last window are forwarded
 	timerPong         Timer = "Pong"         // the pongs from possible hubs are overdue
 	timerReturn       Timer = "EarlierHub"   // it is time to look for an earlier hub again
-	timerSecondChoice Timer = "SecondChoice" // the first node has had its head start
+	timerSecondChoice Timer = "SecondChoice" // the first node has had its head start, so another candidate hub is pinged
 )
 
 // Coordinator is the state machine that owns a node's values and decides which node is the hub. It knows nothing about
@@ -55,9 +55,9 @@ type Coordinator struct {
 	lastSeq     int64 // number of the last value that a client gave to this incarnation
 	history     history
 	recalled    int       // number of items that were restored from the journal
-	members     []*member // by index; nil for peers that this node has not dealt with yet
-	greeted     bool
-	newCluster  bool // the whole cluster has just started, so no node has any values
+	members     []*member // peers by index; nil until a peer has sent or been sent a message
+	started     bool      // Greet has been called
+	newCluster  bool      // the whole cluster has just started, so no node has any values
 	windows     windows
 	failover    failover
 }
@@ -65,12 +65,12 @@ type Coordinator struct {
 // member is what a peer has reported about itself.
 type member struct {
 	index       int
-	incarnation int64   // 0 before the first message
-	retired     []int64 // earlier incarnations, whose messages are ignored
-	hub         int
+	incarnation int64         // 0 before the first message
+	retired     []int64       // earlier incarnations, whose messages are ignored
+	hub         int           // index of the peer's hub
 	moves       int64         // how often its hub has changed
 	lead        time.Duration // see [pacer.lead]; 0 if unknown
-	linked      bool          // its link has been sent a command
+	linked      bool          // a link to the peer exists
 }
 
 // NewCoordinator returns the coordinator of the node with index self. The incarnation is a random number from 1 to
@@ -96,8 +96,8 @@ func (c *Coordinator) Values() *set.Set { return &c.history.values }
 // Len returns the length of the history. It can exceed the size of the set; see [history.learn].
 func (c *Coordinator) Len() int { return len(c.history.items) }
 
-// History returns the history from a position on, in parts of about bytesMax bytes.
-func (c *Coordinator) History(first, bytesMax int) []Part { return c.history.parts(first, bytesMax) }
+// History returns the history from a position on, in parts of about maxBytes bytes.
+func (c *Coordinator) History(first, maxBytes int) []Part { return c.history.parts(first, maxBytes) }
 
 // Hub returns the index of this node's hub.
 func (c *Coordinator) Hub() int { return c.failover.hub }
@@ -121,10 +121,10 @@ func (c *Coordinator) Recall(p Part) {
 // restarted node exchanges version vectors with its peers. It cannot do so at init, because in a new cluster the peers
 // may not be running yet.
 func (c *Coordinator) Greet(topology bool) {
-	if c.greeted {
+	if c.started {
 		return
 	}
-	c.greeted, c.newCluster = true, topology && c.Len() == 0
+	c.started, c.newCluster = true, topology && c.Len() == 0
 	first, last := 0, 0
 	if c.self == 0 {
 		first, last = 1, len(c.members)-1
@@ -162,7 +162,7 @@ func (c *Coordinator) learn(p Part) bool {
 	return c.Len() > before
 }
 
-// Receive handles a message from a peer. It ignores messages that do not fit the cluster or come from an earlier
+// Receive handles a message from a peer. It ignores malformed messages, and those that come from an earlier
 // incarnation.
 func (c *Coordinator) Receive(from int, b *Body) {
 	if from == c.self || !b.valid(len(c.members)) {
@@ -280,7 +280,7 @@ func (m *member) observe(incarnation int64) (current, restarted bool) {
 	return true, restarted
 }
 
-// setHub records the peer's hub and reports whether it has changed. It ignores a message that was overtaken.
+// setHub records the peer's hub and reports whether it has changed. It ignores reports older than the last one.
 func (m *member) setHub(hub int, moves int64) bool {
 	if moves < m.moves {
 		return false

@@ -23,16 +23,16 @@ import (
 type failover struct {
 	self int
 
-	hub           int   // index in the order of nodes
+	hub           int   // index of the current hub in the order of nodes
 	moves         int64 // how often hub has changed
 	state         hubState
 	since         time.Duration // when the first pings of this state were sent
 	best          int           // the earliest node that has replied, or else self
 	rounds        int           // how often all earlier nodes have been pinged
 	lastHeardAt   time.Duration // when the last message from the hub arrived
-	roundTrip     time.Duration // measured by the last ping
+	roundTrip     time.Duration // round-trip time of the last ping
 	returnPending bool          // timerReturn is set
-	turn          int           // the node between the first one and the hub that was pinged last
+	lastPinged    int           // the node between the first one and the hub that was pinged last
 }
 
 type hubState uint8
@@ -47,26 +47,26 @@ const (
 	// suspectWindows is the number of windows without an acknowledgement after which a hub is suspected. A hub
 	// acknowledges within one and a half.
 	suspectWindows = 2
-	// These bound the time that a pong may take.
-	pongTimeoutMin = 500 * time.Millisecond
-	pongTimeoutMax = 4 * time.Second
-	// A node looks for an earlier hub every returnWindows windows, but at most once per returnMin.
-	returnWindows = 4
-	returnMin     = 2 * time.Second
+	// minPongTimeout and maxPongTimeout bound the time that a node waits for a pong.
+	minPongTimeout = 500 * time.Millisecond
+	maxPongTimeout = 4 * time.Second
+	// A node looks for an earlier hub every returnWindows windows, but at most once per minReturnInterval.
+	returnWindows     = 4
+	minReturnInterval = 2 * time.Second
 	// headStart is how long the first node is pinged before another earlier one. If both are reachable, the first
 	// node's pong should arrive first, or this node would join one hub after the other and send its values to both.
 	headStart = 20 * time.Millisecond
-	// roundsMax is how often a node pings all earlier nodes before it becomes its own hub.
-	roundsMax = 2
+	// maxPingRounds is how often a node pings all earlier nodes before it becomes its own hub.
+	maxPingRounds = 2
 	// settleWindows is the number of windows in which a new hub gets from each leaf only that leaf's own values.
 	settleWindows = 3
 )
 
 // returnInterval is the time between attempts to reach a node that is considered unreachable.
-func (c Config) returnInterval() time.Duration { return max(returnWindows*c.Window, returnMin) }
+func (c Config) returnInterval() time.Duration { return max(returnWindows*c.Window, minReturnInterval) }
 
 func (f *failover) pongTimeout() time.Duration {
-	return min(max(2*f.roundTrip, pongTimeoutMin), pongTimeoutMax)
+	return min(max(2*f.roundTrip, minPongTimeout), maxPongTimeout)
 }
 
 // timeout is called when pongs are overdue. Unless it decides on a hub, the caller pings all earlier nodes.
@@ -74,7 +74,7 @@ func (f *failover) timeout(now time.Duration) (hub int, decided bool) {
 	switch {
 	case f.state == hubPinged:
 		f.state, f.since, f.best, f.rounds = hubSought, now, f.self, 0
-	case f.best != f.self || f.rounds >= roundsMax:
+	case f.best != f.self || f.rounds >= maxPingRounds:
 		return f.best, true
 	}
 	f.rounds++
@@ -90,7 +90,7 @@ func (f *failover) pong(now time.Duration, from int, pinged time.Duration) (hub 
 		return from, true
 	case f.state == hubSought && current:
 		f.best = min(f.best, from)
-	case f.state != hubSought && from < f.hub && f.roundTrip <= returnMin+pongTimeoutMax:
+	case f.state != hubSought && from < f.hub && f.roundTrip <= minReturnInterval+maxPongTimeout:
 		return from, true
 	}
 	return 0, false
@@ -98,8 +98,8 @@ func (f *failover) pong(now time.Duration, from int, pinged time.Duration) (hub 
 
 // nextEarlier returns the nodes between the first one and the hub in turn.
 func (f *failover) nextEarlier() int {
-	f.turn = f.turn%(f.hub-1) + 1
-	return f.turn
+	f.lastPinged = f.lastPinged%(f.hub-1) + 1
+	return f.lastPinged
 }
 
 func (c *Coordinator) suspectHub() {

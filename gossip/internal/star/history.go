@@ -39,18 +39,18 @@ func (h *history) learn(p Part) (fresh [][]byte) {
 		} else {
 			raw = slices.Clone(v.Text)
 		}
-		h.versions.enter(id.incarnation, id.seq, id.seq)
+		h.versions.addRange(id.incarnation, id.seq, id.seq)
 		h.items = append(h.items, item{id, raw, int32(p.From)})
 	}
 	return fresh
 }
 
-// parts returns the history from a position on, in parts of about bytesMax bytes.
-func (h *history) parts(first, bytesMax int) (parts []Part) {
+// parts returns the history from a position on, in parts of about maxBytes bytes.
+func (h *history) parts(first, maxBytes int) (parts []Part) {
 	items := h.items
 	for end := first; first < len(items); first = end {
 		p := Part{From: int(items[first].from)}
-		for bytes := 0; end < len(items) && items[end].from == items[first].from && bytes < bytesMax; end++ {
+		for bytes := 0; end < len(items) && items[end].from == items[first].from && bytes < maxBytes; end++ {
 			bytes += len(items[end].raw)
 			p.Values = append(p.Values, items[end].raw)
 		}

@@ -15,7 +15,7 @@ const MessageType = "star"
 // LinkConfig is the configuration of a [Link]; see [Coordinator.LinkConfig].
 type LinkConfig struct {
 	Config
-	self, peer  int
+	self, peer  int   // indices in the order of nodes
 	incarnation int64 // this node's incarnation
 	recalled    int   // number of items from the journal, which the peer may have lost since
 	peerEmpty   bool  // the peer is known to have no values, so no handshake is needed
@@ -25,38 +25,38 @@ type LinkConfig struct {
 // acknowledges. If the peer is the hub, the link also times the batches.
 //
 // A link that is awaiting an acknowledgement or a handshake has timerRetry set. When that fires, a link to the hub
-// reports to the coordinator, and a link to a leaf retransmits. After triesMax attempts the leaf counts as silent, and
+// reports to the coordinator, and a link to a leaf retransmits. After maxRetries attempts the leaf counts as unresponsive, and
 // is only pinged until it sends a message.
 type Link struct {
-	env      link.Env[Command, Report]
-	config   LinkConfig
-	node     snapshot // the coordinator's state, as of the last instruction
-	progress progress
-	own      versionCache
+	env         link.Env[Command, Report]
+	config      LinkConfig
+	node        snapshot // the coordinator's state, as of the last instruction
+	progress    progress
+	ownVersions versionCache // this node's version vector, for handshakes
 
-	awaiting bool
-	tries    int // retransmissions since the last acknowledgement
-	silent   bool
-	pingedAt time.Duration
+	awaiting     bool          // an acknowledgement or a handshake is outstanding, so timerRetry is set
+	retries      int           // retransmissions since the last acknowledgement
+	unresponsive bool          // the peer has ignored maxRetries retransmissions
+	pingedAt     time.Duration // when the link last sent a ping
 
-	owesAck    bool
+	owesAck    bool          // the peer has sent values that this node has not acknowledged yet
 	ackSince   time.Duration // since when the acknowledgement is owed
 	gapPending bool          // timerGap is set
 
-	pacer        pacer   // used if the peer is the hub
+	pacer        pacer   // times the batches if the peer is the hub
 	batchPending bool    // timerBatch is set
-	arrival      arrival // used if the peer is a leaf
+	arrival      arrival // the last message from the peer, if it is a leaf
 }
 
 // arrival records when a leaf's last message arrived, so that the leaf can learn how long its messages take.
 type arrival struct {
-	at     time.Duration
-	sentAt int64 // in µs, by the leaf's clock; 0 once the leaf has been told
+	at     time.Duration // time of arrival, by this node's clock
+	sentAt int64         // time of sending in µs, by the leaf's clock; 0 once the leaf has been told
 }
 
 const (
-	// triesMax is how often a link retransmits to a leaf before the leaf counts as silent.
-	triesMax = 6
+	// maxRetries is how often a link retransmits to a leaf before the leaf counts as unresponsive.
+	maxRetries = 6
 	// gapTimeout is how long a gap may be caused by reordering rather than loss.
 	gapTimeout = 100 * time.Millisecond
 	// retryJitter is the fraction by which timerRetry varies.
@@ -82,7 +82,7 @@ func (l *Link) Handle(command Command) {
 
 // Acknowledged returns the position in the history up to which the peer has acknowledged everything, and whether the
 // peer has sent any message.
-func (l *Link) Acknowledged() (position int, lastHeardAt bool) {
+func (l *Link) Acknowledged() (position int, heardFrom bool) {
 	return l.progress.acked, l.progress.incarnation != 0
 }
 
@@ -106,11 +106,11 @@ func (r received) apply(l *Link) {
 		l.trace(actor.RecordState, actor.FactForgot, 0, 0)
 	}
 	p.incarnation = b.Incarnation
-	if l.silent {
+	if l.unresponsive {
 		l.stopAwaiting()
 	}
-	if l.silent || r.joined {
-		l.silent = false
+	if l.unresponsive || r.joined {
+		l.unresponsive = false
 		p.rewind()
 	}
 	if b.WantsVersions != 0 {
@@ -205,7 +205,7 @@ func (seekHub) apply(l *Link)   { l.ping(true) }
 // acknowledgement waits, because the next window may bring values for it to travel with.
 func (windowClosed) apply(l *Link) {
 	switch {
-	case l.silent || l.node.window == 0:
+	case l.unresponsive || l.node.window == 0:
 	case !l.progress.synced || l.pending():
 		l.sendPending()
 	case l.owesAck && l.env.Now()-l.ackSince >= l.node.window/2:
@@ -214,13 +214,13 @@ func (windowClosed) apply(l *Link) {
 }
 
 func (forwardLate) apply(l *Link) {
-	if !l.silent && l.progress.synced && l.pending() {
+	if !l.unresponsive && l.progress.synced && l.pending() {
 		l.sendPending()
 	}
 }
 
 func (j joinHub) apply(l *Link) {
-	l.progress.ownOnly, l.silent = false, false
+	l.progress.ownOnly, l.unresponsive = false, false
 	if j.ownFirst {
 		l.sendOwnFirst()
 	}
@@ -284,7 +284,7 @@ func (timerRetry) apply(l *Link) {
 	p := &l.progress
 	l.awaiting = false
 	switch {
-	case p.synced && !p.unacked() && !l.silent || l.config.SkipRetries:
+	case p.synced && !p.unacked() && !l.unresponsive || l.config.SkipRetries:
 	case l.isHub():
 		l.env.Report(hubOverdue)
 	case l.node.isLeaf:
@@ -323,9 +323,9 @@ func (l *Link) sendOwnFirst() {
 
 // retransmit sends a leaf what it has not acknowledged. A leaf that stays silent is cut off, or has found another hub.
 func (l *Link) retransmit() {
-	l.tries++
-	l.silent = l.silent || l.tries > triesMax
-	if l.silent || !l.progress.synced {
+	l.retries++
+	l.unresponsive = l.unresponsive || l.retries > maxRetries
+	if l.unresponsive || !l.progress.synced {
 		l.exchangeVersions()
 		return
 	}
@@ -377,7 +377,7 @@ func (l *Link) exchangeVersions() {
 
 // ping requests a pong with the peer's version vector.
 func (l *Link) ping(hubSilent bool) {
-	b := Body{Ping: l.timestamp(), WantsVersions: 1, Versions: l.own.list(l.node.items)}
+	b := Body{Ping: l.timestamp(), WantsVersions: 1, Versions: l.ownVersions.list(l.node.items)}
 	if hubSilent {
 		b.HubSilent = 1
 	}
@@ -387,7 +387,7 @@ func (l *Link) ping(hubSilent bool) {
 func (l *Link) pong(ping *Body) {
 	b := Body{Pong: ping.Ping}
 	if ping.WantsVersions != 0 {
-		b.WantsVersions, b.Versions = 1, l.own.list(l.node.items)
+		b.WantsVersions, b.Versions = 1, l.ownVersions.list(l.node.items)
 	}
 	l.send(Outgoing{Body: b})
 }
@@ -424,13 +424,13 @@ func (l *Link) await() {
 	}
 	after := l.config.Retry
 	switch {
-	case l.silent:
+	case l.unresponsive:
 		after = l.config.returnInterval()
 	case !l.progress.synced: // the peer replies to a handshake immediately
 		after = l.node.pongTimeout
 	case l.isHub():
 		after = suspectWindows*l.config.Window + l.node.pongTimeout
-	case l.tries > 0: // the retransmission included a ping
+	case l.retries > 0: // the retransmission included a ping
 		after = l.node.pongTimeout
 	}
 	l.awaiting = true
@@ -438,7 +438,7 @@ func (l *Link) await() {
 }
 
 func (l *Link) stopAwaiting() {
-	l.awaiting, l.tries = false, 0
+	l.awaiting, l.retries = false, 0
 	l.env.StopTimer(timerRetry{})
 }
 

@@ -26,7 +26,7 @@ type Body struct {
 	AckIncarnation int64 `json:"ack_incarnation"`
 	AckEpoch       int64 `json:"ack_epoch"`
 	Ack            int64 `json:"ack"`
-	Gap            int64 `json:"gap"` // 1: something after a gap has arrived
+	Gap            int64 `json:"gap"` // 1 if a later part has arrived while an earlier one is missing
 
 	Ping          int64   `json:"ask"`    // the sender's time; requests an immediate pong
 	Pong          int64   `json:"answer"` // the Ping that this message replies to
@@ -34,7 +34,7 @@ type Body struct {
 	Versions      []int64 `json:"have"`   // the sender's version vector
 	HubSilent     int64   `json:"doubt"`  // 1: the sender's hub is not replying
 
-	SentAt int64 `json:"at"` // by the sender's clock; between a leaf and its hub
+	SentAt int64 `json:"at"` // time of sending, by the sender's clock; set only between a leaf and its hub
 	// Closes is when a window of the hub closes, by the hub's clock. A hub reports its current window, and a leaf the
 	// window that its batch is meant for.
 	Closes int64 `json:"closes"`
@@ -59,7 +59,7 @@ type Part struct {
 	IDs    []int64
 	Values []wire.Raw
 
-	own *set.Value // the only value, if a client gave it to this node
+	own *set.Value // the parsed form of Values[0] if it came from a client of this node; otherwise nil
 }
 
 func (p Part) value(i int) (set.Value, error) {

@@ -21,15 +21,15 @@ type pacer struct {
 }
 
 const (
-	// The pacer estimates the variation of latencies from at least samplesMin and at most samplesMax samples.
-	samplesMin = 2
-	samplesMax = 16
+	// The pacer estimates the variation of latencies from at least minSamples and at most maxSamples samples.
+	minSamples = 2
+	maxSamples = 16
 	// Samples before the last recentSamples are discarded if they varied outlierFactor times as much as those, because that
 	// indicates a fault or a single slow message that is over.
 	recentSamples = 5
 	outlierFactor = 8
-	// allowanceMin is the smallest safety margin before the close.
-	allowanceMin = 12 * time.Millisecond
+	// minAllowance is the smallest safety margin before the close.
+	minAllowance = 12 * time.Millisecond
 	// staleWindows is the number of windows without a message from the hub after which its schedule counts as unknown.
 	staleWindows = 4
 )
@@ -46,7 +46,7 @@ func (p *pacer) observeArrival(sent, arrived time.Duration) {
 }
 
 func appendRecent(recent []time.Duration, d time.Duration) []time.Duration {
-	if len(recent) == samplesMax {
+	if len(recent) == maxSamples {
 		recent = slices.Delete(recent, 0, 1)
 	}
 	recent = append(recent, d)
@@ -61,7 +61,7 @@ func spread(recent []time.Duration) time.Duration { return slices.Max(recent) - 
 // allowance returns how long before the close a batch should arrive if it is as fast as the fastest recent one. This
 // leaves a little more time than the slowest recent one needed.
 func (p *pacer) allowance() time.Duration {
-	return spread(p.upDelays)*5/4 + allowanceMin
+	return spread(p.upDelays)*5/4 + minAllowance
 }
 
 // wait returns the time until the next batch should be sent, which is less than a window. It returns 0 while the hub's
@@ -103,7 +103,7 @@ func (p *pacer) untilClose(now time.Duration) time.Duration {
 // unknown. It assumes that the fastest messages take equally long in both directions, and adds a sixth of the allowance
 // for batches that are late nevertheless.
 func (p *pacer) lead() time.Duration {
-	if len(p.upDelays) < samplesMin || len(p.downDelays) == 0 {
+	if len(p.upDelays) < minSamples || len(p.downDelays) == 0 {
 		return 0
 	}
 	return (slices.Min(p.upDelays)+slices.Min(p.downDelays))/2 + p.allowance()*7/6

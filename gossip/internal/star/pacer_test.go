@@ -28,15 +28,15 @@ func arrivals(windows int, latency func() time.Duration) (before []time.Duration
 	return before
 }
 
-func TestBatchesArriveJustBeforeTheCloseWithoutASharedClock(t *testing.T) {
+func TestPacerAlignsBatchesWithoutSharedClock(t *testing.T) {
 	for i, before := range arrivals(10, func() time.Duration { return 100 * time.Millisecond }) {
-		if before != allowanceMin {
-			t.Errorf("batch %d arrives %v before the close, want %v", i, before, allowanceMin)
+		if before != minAllowance {
+			t.Errorf("batch %d arrives %v before the close, want %v", i, before, minAllowance)
 		}
 	}
 }
 
-func TestALeafAllowsForLatenciesThatVary(t *testing.T) {
+func TestPacerToleratesJitter(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 0))
 	late := 0
 	for _, before := range arrivals(520, func() time.Duration { return time.Duration(random.Int64N(int64(200 * time.Millisecond))) })[20:] {

@@ -81,8 +81,8 @@ func (p *progress) pending(items []item) bool {
 	return p.scanned < len(items)
 }
 
-// next returns a message with the next part of the history, of about bytesMax bytes.
-func (p *progress) next(items []item, bytesMax int) Outgoing {
+// next returns a message with the next part of the history, of about maxBytes bytes.
+func (p *progress) next(items []item, maxBytes int) Outgoing {
 	m := Outgoing{Body: Body{Epoch: p.epoch, First: int64(p.sent)}}
 	bytes := 0
 	for ; p.sent < len(items); p.sent++ {
@@ -90,7 +90,7 @@ func (p *progress) next(items []item, bytesMax int) Outgoing {
 		if !p.needs(p.sent, it) {
 			continue
 		}
-		if bytes += len(it.raw) + 1; bytes > bytesMax && len(m.items) > 0 {
+		if bytes += len(it.raw) + 1; bytes > maxBytes && len(m.items) > 0 {
 			break
 		}
 		m.items = append(m.items, *it)

@@ -26,7 +26,7 @@ var testConfig = Config{
 func TestLinkTranscripts(t *testing.T) {
 	transcript.Check(t, "testdata/link-*.txt", func(_ *testing.T, s *transcript.Script) func(transcript.Input) {
 		var l *Link
-		node := snapshot{hubTrusted: true, pongTimeout: pongTimeoutMin}
+		node := snapshot{hubTrusted: true, pongTimeout: minPongTimeout}
 		return func(in transcript.Input) {
 			switch in.Verb {
 			case "start":

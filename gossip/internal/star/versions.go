@@ -26,8 +26,8 @@ type valueID struct {
 // what the other is missing.
 type versionVector map[incarnation]spans.Set
 
-// enter adds the sequence numbers from first to last, inclusive.
-func (v *versionVector) enter(of incarnation, first, last int64) {
+// addRange adds the sequence numbers from first to last, inclusive.
+func (v *versionVector) addRange(of incarnation, first, last int64) {
 	if *v == nil {
 		*v = make(versionVector)
 	}
@@ -53,7 +53,7 @@ func (v versionVector) list() []int64 {
 
 func (v *versionVector) merge(list []int64) {
 	for ; len(list) >= 3; list = list[3:] {
-		v.enter(incarnation{int32(list[0]), list[1]}, 1, list[2])
+		v.addRange(incarnation{int32(list[0]), list[1]}, 1, list[2])
 	}
 }
 
@@ -66,7 +66,7 @@ type versionCache struct {
 
 func (c *versionCache) list(items []item) []int64 {
 	for _, it := range items[c.counted:] {
-		c.versions.enter(it.incarnation, it.seq, it.seq)
+		c.versions.addRange(it.incarnation, it.seq, it.seq)
 	}
 	c.counted = len(items)
 	return c.versions.list()

@@ -12,7 +12,7 @@ func TestVersionListStopsAtTheFirstGap(t *testing.T) {
 		if v.covers(s) {
 			t.Errorf("%v is taken for known", s)
 		}
-		v.enter(s.incarnation, s.seq, s.seq)
+		v.addRange(s.incarnation, s.seq, s.seq)
 		if !v.covers(s) {
 			t.Errorf("%v was entered and is not known", s)
 		}
@@ -23,7 +23,7 @@ func TestVersionListStopsAtTheFirstGap(t *testing.T) {
 	if !v.covers(valueID{a, 4}) || v.covers(valueID{a, 3}) || v.covers(valueID{incarnation{1, 78}, 1}) {
 		t.Error("what came behind a gap is known, and nothing else")
 	}
-	v.enter(a, 3, 3)
+	v.addRange(a, 3, 3)
 	if list := v.list(); !slices.Equal(list, []int64{0, 5, 2, 1, 77, 4}) {
 		t.Errorf("with the gap filled, told %v", list)
 	}
@@ -32,7 +32,7 @@ func TestVersionListStopsAtTheFirstGap(t *testing.T) {
 func TestMergedVersionsOnlyGrow(t *testing.T) {
 	var v versionVector
 	a := incarnation{2, 9}
-	v.enter(a, 5, 5)
+	v.addRange(a, 5, 5)
 	v.merge([]int64{2, 9, 4, 3, 1, 1})
 	v.merge([]int64{2, 9, 2})
 	if list := v.list(); !slices.Equal(list, []int64{2, 9, 5, 3, 1, 1}) {

@@ -10,22 +10,22 @@ import (
 // After a silence, the first value is sent immediately and opens the first window. The windows stop when there has been
 // nothing to send for a while.
 type windows struct {
-	length    time.Duration
+	length    time.Duration // length of the current window
 	target    time.Duration // the latency target; 0 for windows of a fixed length
 	max       time.Duration // upper bound of length
-	running   bool
+	running   bool          // a window is open
 	dirty     bool          // there is something to send when the current window closes
-	quiet     int           // consecutive windows with nothing to send
+	idle      int           // consecutive windows with nothing to send
 	closed    time.Duration // when the last window closed
 	released  int           // length of the history when the links were last told to send
 	gathering bool          // a batch just missed the last window, and timerForward is set
 }
 
 const (
-	// quietMax is the number of windows with nothing to send after which the windows stop.
-	quietMax = 8
-	// gatherMax is how long a late batch waits for other late batches before it is forwarded.
-	gatherMax = 15 * time.Millisecond
+	// maxIdleWindows is the number of windows with nothing to send after which the windows stop.
+	maxIdleWindows = 8
+	// maxGatherTime is how long a late batch waits for other late batches before it is forwarded.
+	maxGatherTime = 15 * time.Millisecond
 )
 
 func newWindows(c Config) windows {
@@ -36,7 +36,7 @@ func newWindows(c Config) windows {
 	return w
 }
 
-func (w *windows) gatherTime() time.Duration { return min(gatherMax, w.length/8) }
+func (w *windows) gatherTime() time.Duration { return min(maxGatherTime, w.length/8) }
 
 // start records that there is something to send. It reports whether the windows were stopped, in which case the caller
 // must close one now.
@@ -45,17 +45,17 @@ func (w *windows) start() bool {
 	if w.running {
 		return false
 	}
-	w.running, w.quiet = true, 0
+	w.running, w.idle = true, 0
 	return true
 }
 
 // close closes a window and reports whether another one follows.
 func (w *windows) close(now time.Duration) bool {
-	w.quiet++
+	w.idle++
 	if w.dirty {
-		w.dirty, w.quiet = false, 0
+		w.dirty, w.idle = false, 0
 	}
-	w.running = w.quiet < quietMax
+	w.running = w.idle < maxIdleWindows
 	if w.running {
 		w.closed = now
 	}

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-func TestWindowsFollowALatencyTarget(t *testing.T) {
+func TestWindowsAdaptToLatencyTarget(t *testing.T) {
 	w := newWindows(Config{LatencyTarget: 600 * time.Millisecond, Window: WindowMax(600 * time.Millisecond)})
 	const ms = time.Millisecond
 	for i, c := range []struct {
