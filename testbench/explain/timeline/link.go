@@ -147,8 +147,8 @@ func (l *link) interruptions(a *claim.Action, before []claim.Event, text, action
 		}
 		c.Events = append(slices.Clone(before), stop.Event())
 		if stop.At < a.From {
-			c.Events, c.Text, c.Prevented = []claim.Event{stop.Event()}, stop.Text, &claim.Action{Node: l.src,
-				Peer: l.dest, Origin: l.origin, From: a.From}
+			c.Events, c.Text = []claim.Event{stop.Event()}, fmt.Sprintf("%s, so it could not pass it on to %s", stop.Text, l.dest)
+			c.Prevented = &claim.Action{Node: l.src, Peer: l.dest, Origin: l.origin, From: a.From}
 		}
 		all = append(all, c)
 	}
