@@ -5,7 +5,7 @@ type Bug string
 
 // These are the deliberate bugs.
 const (
-	JoinAdds       Bug = "join-adds"        // two states of a shard are added, although only the later one counts
+	JoinAdds       Bug = "join-adds"        // two states of a shard are summed instead of joined
 	TellsOnce      Bug = "tells-once"       // a state is never retransmitted
 	HearsAll       Bug = "hears-all"        // a state that was sent counts as acknowledged
 	AckBeforeStore Bug = "ack-before-store" // an add is acknowledged before it is stored

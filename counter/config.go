@@ -19,7 +19,7 @@ const (
 // Writing selects when a shard is written to the store.
 type Writing string
 
-// The ways to write.
+// These are the available write modes.
 const (
 	Through Writing = "through" // before the add is acknowledged
 	Behind  Writing = "behind"  // at intervals
@@ -28,9 +28,9 @@ const (
 // Reading selects where a read gets the other nodes' shards.
 type Reading string
 
-// The ways to read.
+// These are the available read modes.
 const (
-	FromStore  Reading = "store"
+	FromStore  Reading = "store"  // from seq-kv
 	FromOwners Reading = "owners" // from the nodes themselves
 )
 
@@ -38,19 +38,19 @@ const (
 // meaning, default and limits of each field.
 type Config struct {
 	Strategy Strategy
-	Topology string
+	Topology string // Star or Mesh; used only with CRDT
 	Write    Writing
 	Read     Reading
-	Interval time.Duration
-	// If MaxAge is 0, every read fetches the other nodes' shards. With Behind, that also requires AgeGiven; otherwise 0
-	// stands for the default.
+	Interval time.Duration // time between gossip messages, or between writes with Behind
+	// MaxAge is how long reads may use cached shards. If it is 0, every read fetches the other nodes' shards. With
+	// Behind, that also requires AgeGiven; otherwise 0 stands for the default.
 	MaxAge     time.Duration
-	AgeGiven   bool
-	Patience   time.Duration // timeout of FromOwners, and with CRDT of an incarnation's first read
-	Retry      time.Duration
-	WaitingMax int
-	// Journal configures where a node keeps the adds that it has accepted. Dir, SyncLatency and Bug are used. It cannot
-	// be combined with Through, which acknowledges an add only when the store has it.
+	AgeGiven   bool          // MaxAge was set explicitly, so 0 does not select the default
+	Patience   time.Duration // how long a read waits for other nodes (FromOwners, or the CRDT handshake)
+	Retry      time.Duration // timeout before a request is retried
+	WaitingMax int           // maximum number of requests waiting for seq-kv or other nodes
+	// Journal configures where a node keeps the adds that it has accepted. Only Dir, SyncLatency and Bug are used. It
+	// cannot be combined with Through, which acknowledges an add only when the store has it.
 	Journal journal.Options
 	// Bug deliberately breaks the service, to check that tests notice.
 	Bug Bug
@@ -58,8 +58,8 @@ type Config struct {
 	signed bool // negative deltas are allowed, as in a pn-counter
 }
 
-// holds returns the name of the service and strategy, for the journal's header.
-func (c Config) holds() string {
+// journalLabel returns the name of the service and strategy, for the journal's header.
+func (c Config) journalLabel() string {
 	name := "g-counter"
 	if c.signed {
 		name = "pn-counter"
@@ -73,20 +73,22 @@ func (c Config) holds() string {
 // The topologies of CRDT.
 const (
 	Star = "star" // the first node is the neighbour of all others
-	Mesh = "mesh"
+	Mesh = "mesh" // every node is a neighbour of every other node
 )
 
 const hub = 0 // index of the hub of a star
 
-// Settings describes the fields. Each comes after those on which its default depends.
+// Settings describes the fields of c. Each setting is listed after the settings that its default depends on.
 func (c *Config) Settings() setting.List {
 	return append(setting.List{
 		{Name: "strategy", Field: &c.Strategy, Default: CRDT, Choices: setting.Names(CRDT, Store)},
-		{Name: "topology", Field: &c.Topology, Default: Star, Choices: []string{Star, Mesh}, Help: "crdt"},
-		{Name: "write", Field: &c.Write, Default: Through, Choices: setting.Names(Through, Behind), Help: "seq-kv"},
+		{Name: "topology", Field: &c.Topology, Default: Star, Choices: []string{Star, Mesh},
+			Help: "which nodes gossip with each other (crdt strategy only)"},
+		{Name: "write", Field: &c.Write, Default: Through, Choices: setting.Names(Through, Behind),
+			Help: "when adds are written to the store (seq-kv strategy only)"},
 		{Name: "read", Field: &c.Read, Default: FromStore,
 			Choices: setting.Names(FromStore, FromOwners),
-			Help:    "seq-kv"},
+			Help:    "where reads get the other nodes' shards (seq-kv strategy only)"},
 		{Name: "interval", Field: &c.Interval,
 			Help: "interval between messages to a neighbour, or between writes with {write} behind",
 			Default: setting.Rule("1.5s for crdt, 1s for seq-kv", func() time.Duration {
@@ -96,7 +98,8 @@ func (c *Config) Settings() setting.List {
 				return 1500 * time.Millisecond
 			})},
 		{Name: "max-age", Field: &c.MaxAge,
-			Help: "seq-kv: how long reads may use cached shards (default 0, or {interval} with {write} behind)"},
+			Help: "how long reads may use cached shards (seq-kv strategy only; " +
+				"default 0, or {interval} with {write} behind)"},
 		{Name: "patience", Field: &c.Patience, Default: time.Second,
 			Help: "how long a read waits for unresponsive nodes before it uses their last known shards"},
 		{Name: "retry", Field: &c.Retry, Default: 500 * time.Millisecond, Help: "timeout before a request is retried"},
@@ -107,12 +110,12 @@ func (c *Config) Settings() setting.List {
 
 // Check returns an error if c is invalid.
 func (c Config) Check() error {
-	_, err := c.filled()
+	_, err := c.withDefaults()
 	return err
 }
 
-// filled returns c with its defaults filled in, or an error if c is invalid.
-func (c Config) filled() (Config, error) {
+// withDefaults returns c with its defaults filled in, or an error if c is invalid.
+func (c Config) withDefaults() (Config, error) {
 	err := c.Settings().Complete(c.checkCombination)
 	if c.Write == Behind && !c.AgeGiven && c.MaxAge == 0 {
 		c.MaxAge = c.Interval
@@ -128,18 +131,20 @@ func (c *Config) checkCombination() error {
 	case c.Strategy == CRDT && c.Read != "":
 		return setting.Errorf("{read} %s cannot be used with {strategy} crdt: every node has all shards", c.Read)
 	case c.Strategy == CRDT && (c.MaxAge != 0 || c.AgeGiven):
-		return setting.Errorf("{max-age} %v cannot be used with {strategy} crdt: staleness is set by {interval}", c.MaxAge)
+		return setting.Errorf("{max-age} %v cannot be used with {strategy} crdt: staleness is set by {interval}",
+			c.MaxAge)
 	case c.Strategy == Store && c.Write != Behind && c.Journal.Dir != "":
-		return setting.Errorf("{data} %s cannot be used with {write} through: an add is stored in seq-kv before it is acknowledged, so "+
-			"the node has nothing to persist",
-			c.Journal.Dir)
+		return setting.Errorf("{data} %s cannot be used with {write} through: "+
+			"an add is stored in seq-kv before it is acknowledged, so the node has nothing to persist", c.Journal.Dir)
 	case c.Strategy == Store && c.Topology != "":
-		return setting.Errorf("{topology} %s cannot be used with {strategy} seq-kv: only crdt has a topology", c.Topology)
+		return setting.Errorf("{topology} %s cannot be used with {strategy} seq-kv: only crdt has a topology",
+			c.Topology)
 	case c.Strategy == Store && c.Write != Behind && c.Interval != 0:
-		return setting.Errorf("{interval} %v cannot be used with {write} through: every add is written before it is acknowledged",
-			c.Interval)
+		return setting.Errorf("{interval} %v cannot be used with {write} through: "+
+			"every add is written before it is acknowledged", c.Interval)
 	case c.Strategy == Store && c.Read != FromOwners && c.Patience != 0:
-		return setting.Errorf("{patience} %v cannot be used with {read} store: reads do not wait for other nodes", c.Patience)
+		return setting.Errorf("{patience} %v cannot be used with {read} store: reads do not wait for other nodes",
+			c.Patience)
 	}
 	return nil
 }

@@ -10,17 +10,17 @@ import (
 	"eddy/actor/node/nodetest"
 )
 
-func TestEveryNodeReturnsTheTotal(t *testing.T) {
-	inEach(t, func(l *lab) {
-		l.reads("0")
+func TestSumsConverge(t *testing.T) {
+	forEachStrategy(t, func(l *lab) {
+		l.expectReads("0")
 		l.expect("add_ok", l.add("n0", 5), l.add("n1", -7), l.add("n2", 4), l.add("n1", 0), l.add("n1", 1))
 		l.Run(10 * time.Second)
-		l.reads("3")
+		l.expectReads("3")
 	})
 }
 
 // An ID may look like the JSON encoding of another.
-func TestIDsThatNeedEscapesAreServed(t *testing.T) {
+func TestNodeIDsWithJSONEscapes(t *testing.T) {
 	for name, config := range strategies {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t, PNCounter(config), `a"b`, `a\"b`, `n\`, "é\t")
@@ -28,25 +28,25 @@ func TestIDsThatNeedEscapesAreServed(t *testing.T) {
 				l.add(id, 1<<i)
 			}
 			l.Run(10 * time.Second)
-			l.reads("15")
+			l.expectReads("15")
 		})
 	}
 }
 
-func TestIdleClusterIsSilentAfterTheHandshake(t *testing.T) {
-	inEach(t, func(l *lab) {
+func TestIdleClusterSendsNothing(t *testing.T) {
+	forEachStrategy(t, func(l *lab) {
 		l.Run(time.Minute)
-		met := l.Sent
-		if met > 12 { // a hello and its reply, each way on three links
-			t.Errorf("%d messages until three nodes had met", met)
+		handshakeMessages := l.Sent
+		if handshakeMessages > 12 { // a hello and its reply, each way on three links
+			t.Errorf("handshake of three nodes took %d messages, want at most 12", handshakeMessages)
 		}
 		l.Run(time.Hour)
-		if l.Sent != met {
-			t.Errorf("%d messages before anybody asked for anything", l.Sent-met)
+		if l.Sent != handshakeMessages {
+			t.Errorf("%d messages before the first client request", l.Sent-handshakeMessages)
 		}
 		l.expect("add_ok", l.add("n0", 5))
 		l.Run(10 * time.Second)
-		l.reads("5")
+		l.expectReads("5")
 		l.Run(time.Minute)
 		before := l.Sent
 		l.Run(time.Hour)
@@ -56,74 +56,74 @@ func TestIdleClusterIsSilentAfterTheHandshake(t *testing.T) {
 	})
 }
 
-func TestDeltaOfZeroIsAcknowledgedAndChangesNothing(t *testing.T) {
-	inEach(t, func(l *lab) {
+func TestZeroDeltaIsNoOp(t *testing.T) {
+	forEachStrategy(t, func(l *lab) {
 		l.expect("add_ok", l.add("n0", 0))
 		for key, value := range l.store() {
-			if strings.HasPrefix(key, keyOf("")) {
+			if strings.HasPrefix(key, shardKey("")) {
 				t.Errorf("%s was written: %s", key, value)
 			}
 		}
-		l.reads("0")
+		l.expectReads("0")
 	})
 }
 
 func TestSumsAreExactBeyondFloat64Precision(t *testing.T) {
-	inEach(t, func(l *lab) {
+	forEachStrategy(t, func(l *lab) {
 		l.add("n0", 9007199254740992)
 		l.add("n1", 1)
 		l.Run(10 * time.Second)
-		l.reads("9007199254740993")
+		l.expectReads("9007199254740993")
 	})
 }
 
-func TestAddThatOverflows64BitsIsRejected(t *testing.T) {
-	inEach(t, func(l *lab) {
+func TestAddRejectsOverflow(t *testing.T) {
+	forEachStrategy(t, func(l *lab) {
 		l.expect("add_ok", l.add("n0", "9223372036854775806"))
 		l.Run(10 * time.Second)
-		l.reads("9223372036854775806")
+		l.expectReads("9223372036854775806")
 		l.expect("error 22", l.add("n0", 2), l.add("n1", 2))
 		l.expect("add_ok", l.add("n1", 1))
 		l.Run(10 * time.Second)
-		l.reads("9223372036854775807")
+		l.expectReads("9223372036854775807")
 		l.expect("error 22", l.add("n0", 1), l.add("n2", "9223372036854775807"))
 		l.expect("add_ok", l.add("n2", -1))
 		l.Run(10 * time.Second)
-		l.reads("9223372036854775806")
+		l.expectReads("9223372036854775806")
 	})
 }
 
-func TestSumCanReachButNotPassMinInt64(t *testing.T) {
-	inEach(t, func(l *lab) {
+func TestSumStopsAtMinInt64(t *testing.T) {
+	forEachStrategy(t, func(l *lab) {
 		l.expect("add_ok", l.add("n0", "-9223372036854775808"))
 		l.Run(10 * time.Second)
-		l.reads("-9223372036854775808")
+		l.expectReads("-9223372036854775808")
 		l.expect("error 22", l.add("n1", -1))
 		l.expect("add_ok", l.add("n0", "9223372036854775807"), l.add("n0", "9223372036854775807"), l.add("n0", "-9223372036854775807"))
 		l.Run(10 * time.Second)
-		l.reads("-1")
+		l.expectReads("-1")
 	})
 }
 
 // Concurrent adds on two nodes may overflow together. No read may return a wrong sum then.
-func TestReadNeverReturnsAWrappedSum(t *testing.T) {
-	inEach(t, func(l *lab) {
+func TestReadRejectsOverflow(t *testing.T) {
+	forEachStrategy(t, func(l *lab) {
 		l.expect("add_ok", l.add("n0", "9223372036854775807"), l.add("n1", "9223372036854775807"))
 		l.Run(10 * time.Second)
-		l.reads("error 22")
+		l.expectReads("error 22")
 		l.expect("add_ok", l.add("n2", "-9223372036854775807"))
 		l.Run(10 * time.Second)
-		l.reads("9223372036854775807")
+		l.expectReads("9223372036854775807")
 	})
 }
 
-func TestOnlyIntegersAreAdded(t *testing.T) {
-	inEach(t, func(l *lab) {
+func TestAddRejectsNonIntegers(t *testing.T) {
+	forEachStrategy(t, func(l *lab) {
 		for _, delta := range []string{"1.0", "1e3", `"1"`, "null", "true", "[]", "9223372036854775808"} {
 			l.expect("error 12", l.add("n0", delta))
 		}
 		l.expect("error 12", l.Ask("n0", `"type":"add"`))
-		l.reads("0")
+		l.expectReads("0")
 	})
 }
 
@@ -134,7 +134,7 @@ func TestGCounterRejectsNegativeDeltas(t *testing.T) {
 			l.expect("error 12", l.add("n0", -1), l.add("n1", "-9223372036854775808"))
 			l.expect("add_ok", l.add("n0", 3), l.add("n0", 0))
 			l.Run(10 * time.Second)
-			l.reads("3")
+			l.expectReads("3")
 		})
 	}
 }
@@ -144,7 +144,7 @@ func TestSingleNodeRepliesImmediately(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t, PNCounter(config), "n7")
 			l.expect("add_ok", l.add("n7", 3))
-			l.reads("3")
+			l.expectReads("3")
 			if config.Strategy != Store && l.Sent != 0 {
 				t.Errorf("%d messages", l.Sent)
 			}
@@ -154,8 +154,8 @@ func TestSingleNodeRepliesImmediately(t *testing.T) {
 
 // A partitioned node acknowledges adds, and all nodes count them once the partition heals.
 func TestPartitionLosesNoAdds(t *testing.T) {
-	inEach(t, func(l *lab) {
-		l.reads("0")
+	forEachStrategy(t, func(l *lab) {
+		l.expectReads("0")
 		l.Route = func(m *nodetest.Message) []time.Duration {
 			if m.Src != "seq-kv" && m.Dest != "seq-kv" && (m.Src == "n0") != (m.Dest == "n0") {
 				return []time.Duration{}
@@ -166,19 +166,19 @@ func TestPartitionLosesNoAdds(t *testing.T) {
 		l.Run(20 * time.Second)
 		own := l.read("n0")
 		l.Run(3 * time.Second)
-		if got := l.answer(own); got != "1" && got != "111" {
-			t.Errorf("the cut-off node shows %s", got)
+		if got := l.describeReply(own); got != "1" && got != "111" {
+			t.Errorf("the partitioned node returned %s", got)
 		}
 		l.Route = nil
 		l.Run(10 * time.Second)
-		l.reads("111")
+		l.expectReads("111")
 	})
 }
 
-func TestShardIsAPairOfGrowOnlyCounters(t *testing.T) {
-	a := shard{}.with(5).with(-3)
-	b := a.with(-4)
-	if !b.covers(a) || a.covers(b) || !a.join(b).equals(b) || !b.join(a).equals(b) || !b.minus(a).equals(shard{}.with(-4)) || !a.plus(b.minus(a)).equals(b) {
+func TestShardJoinAndEncoding(t *testing.T) {
+	a := shard{}.withDelta(5).withDelta(-3)
+	b := a.withDelta(-4)
+	if !b.covers(a) || a.covers(b) || !a.join(b).equal(b) || !b.join(a).equal(b) || !b.minus(a).equal(shard{}.withDelta(-4)) || !a.plus(b.minus(a)).equal(b) {
 		t.Error(a, b)
 	}
 	text, err := json.Marshal(map[string]shard{"b": b, "none": {}})
@@ -192,7 +192,7 @@ func TestShardIsAPairOfGrowOnlyCounters(t *testing.T) {
 	var back shard
 	for _, wrong := range []string{`[1]`, `[1,2,3]`, `[-1,0]`, `5`, `["1","2"]`, `[1.5,0]`, `[[1,2]]`, `[]`} {
 		if err := json.Unmarshal([]byte(wrong), &back); err == nil {
-			t.Errorf("%s is taken for a shard: %v", wrong, back)
+			t.Errorf("%s was accepted as a shard: %v", wrong, back)
 		}
 	}
 	if err := json.Unmarshal([]byte(`[999999999999999999, 0]`), &back); err != nil || back.up.Int64() != 999999999999999999 || back.down.Sign() != 0 {
@@ -203,7 +203,7 @@ func TestShardIsAPairOfGrowOnlyCounters(t *testing.T) {
 	}
 }
 
-func TestInvalidConfigErrorNamesTheFlags(t *testing.T) {
+func TestConfigErrorNamesFlags(t *testing.T) {
 	for _, c := range []struct {
 		config Config
 		want   string

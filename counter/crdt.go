@@ -26,7 +26,7 @@ type (
 	pollLink struct{ neighbour int }
 )
 
-// crdtCounter is the actor that serves clients with the strategy CRDT. It connects a [replica] to the link actors, the
+// crdtCounter is the actor that serves clients with the CRDT strategy. It connects a [replica] to the link actors, the
 // ticker and the journal.
 type crdtCounter struct {
 	c       *actor.Context[crdtMessage]
@@ -37,9 +37,9 @@ type crdtCounter struct {
 	links   map[int]*link.Handle[crdtMessage, linkCommand, noReport] // by index of the neighbour
 	ticker  *link.Ticker[crdtMessage]
 
-	greeted      bool   // the handshake has started
-	holdingReads bool   // the handshake is in progress
-	heldReads    []read // reads that wait for it
+	handshakeStarted bool   // the handshake has started
+	holdingReads     bool   // reads are delayed because the handshake is in progress
+	heldReads        []read // reads that are waiting for the handshake to finish
 }
 
 func startCRDT(n *node.Node, config Config) error {
@@ -48,7 +48,7 @@ func startCRDT(n *node.Node, config Config) error {
 		return err
 	}
 	if _, known := parseOwner(s.name, n); !known && s.name != "" {
-		return fmt.Errorf("the journal of %s has shard %q: expected the name of a node and its incarnation", n.ID(),
+		return fmt.Errorf("journal of %s: invalid shard name %q: expected a node ID and an incarnation", n.ID(),
 			s.name)
 	}
 	to := spawn(n, config, s, newCRDTCounter)
@@ -87,7 +87,7 @@ func (r *crdtCounter) Receive(c *actor.Context[crdtMessage], m crdtMessage) { m.
 func (r *crdtCounter) View() string { return r.replica.view() }
 
 func (m add) handleCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
-	r.greet(c)
+	r.startHandshake(c)
 	sum := new(big.Int).Set(r.replica.total())
 	r.saved.inFlight.addTo(sum)
 	if !admit(r.config, m, sum) {
@@ -97,7 +97,7 @@ func (m add) handleCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
 		m.Reply(node.None{})
 		return
 	}
-	r.saved.add(c, shard{}.with(m.Body.Delta), func(err error) {
+	r.saved.add(c, shard{}.withDelta(m.Body.Delta), func(err error) {
 		if err != nil {
 			m.Fail(err)
 			return
@@ -109,7 +109,7 @@ func (m add) handleCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
 }
 
 func (m read) handleCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
-	r.greet(c)
+	r.startHandshake(c)
 	switch {
 	case !r.holdingReads:
 		replySum(m, r.replica.total())
@@ -136,7 +136,7 @@ func (m stateMessage) handleCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) 
 
 func (tick) handleCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
 	r.ticker.Next(r.config.Interval)
-	r.greet(c)
+	r.startHandshake(c)
 	r.replica.tick()
 }
 
@@ -146,19 +146,20 @@ func (m pollLink) handleCRDT(r *crdtCounter, _ *actor.Context[crdtMessage]) {
 	r.links[m.neighbour].Poll()
 }
 
-// greet starts the handshake, at the first client request or after the first interval. Reads wait for the neighbours'
-// replies, because this node may have restarted without the shards that they believe it has.
-func (r *crdtCounter) greet(c *actor.Context[crdtMessage]) {
-	if r.greeted {
+// startHandshake starts the handshake, at the first client request or after the first interval. Reads wait for the
+// neighbours' replies, because this node may have restarted without the shards that they believe it has.
+func (r *crdtCounter) startHandshake(c *actor.Context[crdtMessage]) {
+	if r.handshakeStarted {
 		return
 	}
-	r.greeted = true
-	r.replica.greet()
+	r.handshakeStarted = true
+	r.replica.startHandshake()
 	if r.holdingReads = !r.replica.caughtUp(); r.holdingReads {
 		c.After(r.config.Patience, timerHandshake{})
 	}
 }
 
+// releaseReads replies to the reads that were waiting for the handshake.
 func (r *crdtCounter) releaseReads() {
 	for _, m := range r.heldReads {
 		replySum(m, r.replica.total())
@@ -166,9 +167,9 @@ func (r *crdtCounter) releaseReads() {
 	r.holdingReads, r.heldReads = false, nil
 }
 
-// tell implements replicaHost. A link tolerates lost commands: each tick supersedes the previous one and retries the
-// handshake, and the network may lose a message from the neighbour too.
-func (r *crdtCounter) tell(neighbour int, command linkCommand) {
+// sendToLink implements replicaHost. A link tolerates lost commands: each tick supersedes the previous one and retries
+// the handshake, and the network may lose a message from the neighbour too.
+func (r *crdtCounter) sendToLink(neighbour int, command linkCommand) {
 	if r.links[neighbour] == nil {
 		config := linkConfig{r.node.IDs(), r.replica.incarnation, r.config.Interval, r.config.Bug}
 		r.links[neighbour] = link.Spawn(r.c, link.Spec[crdtMessage, linkCommand, noReport]{

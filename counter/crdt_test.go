@@ -12,9 +12,9 @@ import (
 
 // In a star of three nodes, each interval has two messages to the hub and two from it. These carry all acknowledgements
 // except the last.
-func TestIntervalCostsAtMostTwoMessagesPerNode(t *testing.T) {
+func TestGossipMessageCount(t *testing.T) {
 	l := newLab(t, GCounter(Config{Interval: time.Second}), "n0", "n1", "n2")
-	l.reads("0")
+	l.expectReads("0")
 	before, seconds := l.Sent, 60
 	for range seconds * 10 {
 		for _, id := range l.IDs {
@@ -26,26 +26,26 @@ func TestIntervalCostsAtMostTwoMessagesPerNode(t *testing.T) {
 	if got := l.Sent - before; got > 4*(seconds+3) {
 		t.Errorf("%d messages in %d intervals", got, seconds)
 	}
-	l.reads("1800")
+	l.expectReads("1800")
 }
 
 // Each incarnation has its own shard. If they shared one, the other nodes' larger state of it would hide the new
 // incarnation's adds.
-func TestAddsAfterARestartAreCounted(t *testing.T) {
-	for _, id := range []string{"n0", "n1"} { // the hub, and another
+func TestAddsAfterRestartAreCounted(t *testing.T) {
+	for _, id := range []string{"n0", "n1"} { // the hub and a leaf
 		l := newLab(t, PNCounter(Config{}), "n0", "n1", "n2")
 		l.expect("add_ok", l.add(id, 50), l.add("n2", 1))
 		l.Run(10 * time.Second)
 		l.Restart(id)
 		l.expect("add_ok", l.add(id, 3))
 		l.Run(10 * time.Second)
-		l.reads("54")
+		l.expectReads("54")
 	}
 }
 
 // n1 is killed while its message is in flight. When that arrives, n0 must not mistake the sender for the current n1,
 // which does not have the add.
-func TestAddInALateMessageReachesTheRestartedNode(t *testing.T) {
+func TestLateAddReachesRestartedNode(t *testing.T) {
 	l := newLab(t, PNCounter(Config{}), "n0", "n1")
 	l.expect("add_ok", l.add("n0", 1))
 	l.Run(10 * time.Second)
@@ -58,7 +58,7 @@ func TestAddInALateMessageReachesTheRestartedNode(t *testing.T) {
 	l.expect("add_ok", l.add("n1", 50))
 	l.Route = nil
 	l.Restart("n1")
-	l.reads("1")
+	l.expectReads("1")
 	lost := false
 	l.Route = drop(func(m *nodetest.Message) bool { // the first reply to the late message
 		first := !lost && m.Src == "n0"
@@ -66,7 +66,7 @@ func TestAddInALateMessageReachesTheRestartedNode(t *testing.T) {
 		return first
 	})
 	l.Run(time.Minute)
-	l.reads("51")
+	l.expectReads("51")
 }
 
 // A shard's additions and its subtractions may each exceed 64 bits.
@@ -81,22 +81,22 @@ func TestShardsBeyond64BitsAreExact(t *testing.T) {
 		}
 		l.expect("add_ok", l.add("n1", 4), l.add("n2", -1))
 		l.Run(10 * time.Second)
-		l.reads(fmt.Sprint(3 * (round + 1)))
+		l.expectReads(fmt.Sprint(3 * (round + 1)))
 	}
 	l.Restart("n2")
-	l.reads("9")
+	l.expectReads("9")
 }
 
 // A node that has just started may have been killed, so its first read waits for the neighbours' state.
-func TestFirstReadWaitsForTheNeighbours(t *testing.T) {
+func TestFirstReadWaitsForNeighbours(t *testing.T) {
 	l := newLab(t, PNCounter(Config{Topology: Mesh}), "n0", "n1", "n2")
 	l.expect("add_ok", l.add("n1", 50))
 	l.Run(10 * time.Second)
 	l.Restart("n1")
 	n := l.read("n1")
 	l.Run(100 * ms)
-	if got := l.answer(n); got != "50" {
-		t.Errorf("the first read shows %s", got)
+	if got := l.describeReply(n); got != "50" {
+		t.Errorf("the first read returned %s", got)
 	}
 }
 
@@ -105,21 +105,21 @@ func TestFirstReadStopsWaitingAfterTimeout(t *testing.T) {
 	l.Route = drop(func(*nodetest.Message) bool { return true })
 	n := l.read("n1")
 	l.Run(200 * ms)
-	if got := l.answer(n); got != "nothing" {
-		t.Errorf("answered with %s before its patience was over", got)
+	if got := l.describeReply(n); got != "nothing" {
+		t.Errorf("got reply %s before the timeout", got)
 	}
 	l.Run(200 * ms)
-	if got := l.answer(n); got != "0" {
-		t.Errorf("answered with %s", got)
+	if got := l.describeReply(n); got != "0" {
+		t.Errorf("unexpected reply %s", got)
 	}
 }
 
-func TestInvalidStateAndStateFromNonNeighbourAreIgnored(t *testing.T) {
+func TestInvalidStateIsIgnored(t *testing.T) {
 	l := newLab(t, PNCounter(Config{}), "n0", "n1", "n2")
 	l.Nodes["n1"].Feed([]byte(`{"src":"n2","dest":"n1","body":{"type":"counter_state","from":1,"state":{"x":[5,0]}}}`))
 	l.Nodes["n1"].Feed([]byte(`{"src":"n0","dest":"n1","body":{"type":"counter_state","from":1,"state":{"n0-0000000000000001":[-5,0]}}}`))
 	l.Run(time.Second)
-	l.reads("0")
+	l.expectReads("0")
 }
 
 func TestMessageFromUnknownNodeIsIgnored(t *testing.T) {
@@ -127,11 +127,11 @@ func TestMessageFromUnknownNodeIsIgnored(t *testing.T) {
 	for _, src := range []string{"n9", "c5"} {
 		l.Nodes["n1"].Feed([]byte(`{"src":"` + src + `","dest":"n1","body":{"type":"counter_state","from":7,"state":{"n0-0000000000000001":[5,0]}}}`))
 	}
-	l.reads("0")
+	l.expectReads("0")
 }
 
 // A false acknowledgement that claims to come from n1 must not keep an add from reaching n1 forever.
-func TestFalseAcknowledgementDoesNoLastingHarm(t *testing.T) {
+func TestLinkRecoversFromFalseAck(t *testing.T) {
 	for _, from := range []int{0, -1, 7} {
 		for _, later := range []int{0, 1} {
 			l := newLab(t, PNCounter(Config{}), "n0", "n1", "n2")
@@ -141,14 +141,14 @@ func TestFalseAcknowledgementDoesNoLastingHarm(t *testing.T) {
 					incarnation = m.Int("from")
 				}
 			}
-			l.reads("0")
+			l.expectReads("0")
 			l.Run(10 * time.Second)
 			l.add("n0", 5)
 			l.Nodes["n0"].Feed(fmt.Appendf(nil, `{"src":"n1","dest":"n0","body":{"type":"counter_state","from":%d,"to":%d,"ack":99}}`, from, incarnation))
 			l.Run(time.Minute)
 			l.add("n2", later)
 			l.Run(time.Minute)
-			l.reads(fmt.Sprint(5 + later))
+			l.expectReads(fmt.Sprint(5 + later))
 			if t.Failed() {
 				t.Fatalf("from %d, %d added later", from, later)
 			}
@@ -157,9 +157,9 @@ func TestFalseAcknowledgementDoesNoLastingHarm(t *testing.T) {
 }
 
 // Parsing a number with a million digits takes 10 s, and the node would pass it on.
-func TestAShardHasABoundedSize(t *testing.T) {
+func TestOversizedShardIsRejected(t *testing.T) {
 	var s shard
 	if err := s.UnmarshalJSON([]byte("[" + strings.Repeat("9", 10000) + ",0]")); err == nil {
-		t.Error("took a sum of 10,000 digits")
+		t.Error("accepted a sum of 10,000 digits")
 	}
 }

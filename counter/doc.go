@@ -12,7 +12,7 @@
 // # Actors
 //
 // With CRDT, a node has these actors. The replica and the links are deterministic state machines, and the transcripts
-// in testdata show them at work.
+// in testdata show example exchanges.
 //
 //	stdin -> counter                 the shards; serves clients
 //	          |- counter/link/n7     which shards n7 has; sends and retransmits the others -> stdout
@@ -39,7 +39,7 @@
 //	           counter/ticker
 //	           a timer; with CRDT also the request for the next tick
 //
-//	journal    with --data: what was added through this node
+//	journal    with --data: the adds that this node accepted
 //	           package journal; saved (saved.go)
 //	           journal; counter
 //	           adds from clients, completed journal writes

@@ -34,8 +34,8 @@ func (l *lab) add(node string, delta any) int64 {
 
 func (l *lab) read(node string) int64 { return l.Ask(node, `"type":"read"`) }
 
-// answer describes the reply to a request: the type for an add, the value for a read, or the code of an error.
-func (l *lab) answer(n int64) string {
+// describeReply describes the reply to a request: the type for an add, the value for a read, or the code of an error.
+func (l *lab) describeReply(n int64) string {
 	m := l.Reply(n)
 	switch {
 	case m == nil:
@@ -48,19 +48,19 @@ func (l *lab) answer(n int64) string {
 	return m.Type()
 }
 
-// expect lets time pass, and checks the replies to requests.
+// expect runs the simulation, and checks the replies to requests.
 func (l *lab) expect(want string, numbers ...int64) {
 	l.t.Helper()
 	l.Run(3 * time.Second)
 	for _, n := range numbers {
-		if got := l.answer(n); got != want {
-			l.t.Errorf("request %d was answered with %s, want %s", n, got, want)
+		if got := l.describeReply(n); got != want {
+			l.t.Errorf("reply to request %d = %s, want %s", n, got, want)
 		}
 	}
 }
 
-// reads checks that every node returns a sum.
-func (l *lab) reads(want string) {
+// expectReads checks that every node returns a sum.
+func (l *lab) expectReads(want string) {
 	l.t.Helper()
 	var all []int64
 	for _, id := range l.IDs {
@@ -79,9 +79,9 @@ var strategies = map[string]Config{
 	"behind owners":  {Strategy: Store, Write: Behind, Read: FromOwners},
 }
 
-// inEach runs a test with every strategy, on three nodes.
-func inEach(t *testing.T, claim func(l *lab)) {
+// forEachStrategy runs a test with every strategy, on three nodes.
+func forEachStrategy(t *testing.T, test func(l *lab)) {
 	for name, config := range strategies {
-		t.Run(name, func(t *testing.T) { claim(newLab(t, PNCounter(config), "n0", "n1", "n2")) })
+		t.Run(name, func(t *testing.T) { test(newLab(t, PNCounter(config), "n0", "n1", "n2")) })
 	}
 }

@@ -8,19 +8,19 @@ import (
 	"eddy/internal/link"
 )
 
-// linkCommand is an input of a crdtLink.
+// linkCommand is an input to a crdtLink.
 type linkCommand interface{ apply(*crdtLink) }
 
 // The commands from the replica.
 type (
-	// handshake makes the link announce this node, unless the neighbour has already been in touch.
+	// handshake makes the link announce this node, unless the neighbour has already made contact.
 	handshake struct{ state snapshot }
-	// batchDue ends an interval.
+	// batchDue ends a gossip interval, so the link sends any pending changes.
 	batchDue struct{ state snapshot }
 	// received is a message from the neighbour, after the replica has merged its shards.
 	received struct {
 		header  stateHeader
-		covered []version // the shards of which the message had the current state
+		covered []version // shards for which the message was at least as new as the replica
 		// state.lastChange is a number that no earlier message to the neighbour can have carried. state.shards is only
 		// set if the message requests an immediate reply.
 		state snapshot
@@ -35,16 +35,16 @@ type snapshot struct {
 
 // version identifies a state of a shard.
 type version struct {
-	position int   // index of the shard
+	position int   // index of the shard in snapshot.shards
 	change   int64 // number of the change that produced the state
 }
 
-// noReport is the report type of a crdtLink, which has nothing to tell its owner.
+// noReport is the report type of a crdtLink, which sends no reports to its parent.
 type noReport struct{}
 
 // linkConfig is the configuration of a crdtLink.
 type linkConfig struct {
-	ids         []string // all nodes
+	ids         []string // IDs of all nodes
 	incarnation int64    // this node's incarnation
 	interval    time.Duration
 	bug         Bug
@@ -56,7 +56,7 @@ type linkConfig struct {
 //
 // The neighbour has a shard if the shard's last change is at most acked, or if the neighbour sent that state itself.
 //
-// A neighbour that is killed comes back as a different incarnation, with less than it had. Incarnations are random
+// A neighbour that is killed comes back as a different incarnation, and may have lost shards. Incarnations are random
 // numbers, so a message from an unknown one may also be a late message from an earlier one. The link treats the sender
 // of the last message as the current incarnation, and assumes that it has nothing. If that sender replaces another
 // incarnation, it is confirmed only when it acknowledges a change that is newer than its first message, which an
@@ -65,20 +65,20 @@ type crdtLink struct {
 	env    link.Env[linkCommand, noReport]
 	config linkConfig `eddy:"-"`
 
-	peer      int64 // the neighbour's incarnation; 0 before its first message
-	confirmed bool  // that incarnation knows this node's, and is not an earlier one
-	confirmAt int64 // the change that it must acknowledge to be confirmed
+	peerIncarnation int64 // the neighbour's incarnation; 0 before its first message
+	confirmed       bool  // the neighbour is known to be current and to have seen this incarnation
+	confirmAt       int64 // the change that the neighbour must acknowledge to be confirmed
 
-	// Numbers of this node's changes.
+	// Delivery of this node's changes, which are identified by their numbers.
 	acked      int64         // the neighbour has all changes up to this one
 	sent       int64         // the last message included all changes up to this one
 	covered    map[int]int64 // by shard, the latest change after acked that the neighbour is known to have
 	sentShards int           // number of shards in the last message
 
-	receivedUpTo  int64 // all changes of the neighbour up to this one have arrived
-	awaitingReply bool  // a message has requested a reply, and none has arrived
-	owesReply     bool  // the neighbour must be sent a message at the end of the interval
-	sentAt        time.Duration
+	receivedUpTo  int64         // all changes of the neighbour up to this one have arrived
+	awaitingReply bool          // a message has requested a reply, and none has arrived
+	owesReply     bool          // the neighbour must be sent a message at the end of the interval
+	sentAt        time.Duration // when the last message was sent
 }
 
 func newCRDTLink(env link.Env[linkCommand, noReport], config linkConfig) *crdtLink {
@@ -118,11 +118,11 @@ func (m batchDue) apply(l *crdtLink) {
 
 func (m received) apply(l *crdtLink) {
 	h := m.header
-	if h.From != l.peer {
-		if l.peer != 0 {
+	if h.From != l.peerIncarnation {
+		if l.peerIncarnation != 0 {
 			l.confirmAt, l.awaitingReply = m.state.lastChange, false
 		}
-		l.peer, l.confirmed = h.From, false
+		l.peerIncarnation, l.confirmed = h.From, false
 		l.acked, l.sent, l.receivedUpTo = 0, 0, 0
 		clear(l.covered)
 	}
@@ -137,7 +137,7 @@ func (m received) apply(l *crdtLink) {
 	if h.addressedTo(l.config.incarnation) {
 		l.receivedUpTo = max(l.receivedUpTo, h.UpTo)
 	} else {
-		l.owesReply = true // it was meant for an earlier incarnation, so the neighbour must learn of this one
+		l.owesReply = true // the message was for an earlier incarnation, so announce the current one
 	}
 	l.owesReply = l.owesReply || h.WantsAck
 	if h.Hello {
@@ -145,6 +145,7 @@ func (m received) apply(l *crdtLink) {
 	}
 }
 
+// acknowledge records that the neighbour has all changes up to and including change.
 func (l *crdtLink) acknowledge(change int64) {
 	l.acked = max(l.acked, change)
 	maps.DeleteFunc(l.covered, func(_ int, change int64) bool { return change <= l.acked })
@@ -160,12 +161,13 @@ func (l *crdtLink) missingShards(s snapshot, since int64) (missing []entry) {
 	return missing
 }
 
+// send sends the neighbour the shards that it may be missing. If hello is true, it requests an immediate reply.
 func (l *crdtLink) send(s snapshot, hello bool) {
 	shards := l.missingShards(s, l.acked)
 	wantsAck := hello || len(shards) > 0 || !l.confirmed && !l.awaitingReply
 	l.env.Send(stateType, outgoing{
 		stateHeader{
-			From: l.config.incarnation, To: l.peer, UpTo: s.lastChange, Ack: l.receivedUpTo,
+			From: l.config.incarnation, To: l.peerIncarnation, UpTo: s.lastChange, Ack: l.receivedUpTo,
 			WantsAck: wantsAck, Hello: hello,
 		},
 		shards, l.config.ids,

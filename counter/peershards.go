@@ -10,10 +10,12 @@ import (
 	"eddy/actor/node"
 )
 
+// shardBody is the reply to a shardRequest.
 type shardBody struct {
 	Shard shard `json:"shard" wire:"required"`
 }
 
+// shardType is the message type of a shardRequest.
 const shardType = "counter_shard"
 
 type (
@@ -28,7 +30,7 @@ type (
 	}
 	// shardFetched holds another node's shard, from the store or from the node itself.
 	shardFetched struct {
-		round, index int
+		round, index int // number of the round, and index of the peer
 		actor.Answer[shard]
 	}
 )
@@ -36,189 +38,192 @@ type (
 // peerShards caches the other nodes' shards for a storeCounter. It refreshes them in rounds, one at a time. A round
 // serves the reads that arrived before it started, or at most MaxAge later.
 //
-// seq-kv may serve a read from an old state. Before it reads from the store, the node therefore makes a write that
-// changes something, which brings it up to date (see Maelstrom's doc/services.md). That is a write of its own shard if
-// one is pending or recent enough, and otherwise a write of a value that has never been written before.
+// seq-kv may serve a read from an old state. Before it reads from the store, the node therefore writes a new value,
+// which forces seq-kv to serve it the latest state (see Maelstrom's doc/services.md). That is a write of its own shard
+// if one is pending or recent enough, and otherwise a write of a value that has never been written before.
 type peerShards struct {
 	counter   *storeCounter
 	peers     []string
 	shards    []shard         // the last known shards, in the order of peers
-	skipUntil []time.Duration // with FromOwners, until when each peer is skipped
+	skipUntil []time.Duration // by peer, the time until which it is skipped; used with FromOwners
 
-	freshAsOf time.Duration // when the last successful round started
-	fetched   bool          // a round has succeeded
-	readers   []reader      // reads that wait for a round, in order of arrival
+	freshAsOf    time.Duration // when the last successful round started
+	fetched      bool          // a round has succeeded
+	pendingReads []pendingRead // reads that wait for a round, in order of arrival
 
-	round       int // number of the current or last round
-	active      bool
-	startedAt   time.Duration
-	awaitsWrite bool // the round waits for the storeCounter's own write
-	outstanding int  // the number of replies that have not arrived
-	failed      error
+	round       int           // number of the current or last round
+	active      bool          // a round is in progress
+	startedAt   time.Duration // when the current or last round started
+	awaitsWrite bool          // the round waits for the storeCounter's own write
+	outstanding int           // the number of replies that have not arrived
+	err         error         // the error of the current round, if any
 }
 
-type reader struct {
+// pendingRead is a client read that is waiting for a round.
+type pendingRead struct {
 	read
 	arrived time.Duration
 }
 
-func newPeerShards(l *storeCounter) *peerShards {
-	v := &peerShards{counter: l}
-	for _, id := range l.node.IDs() {
-		if id != l.node.ID() {
-			v.peers = append(v.peers, id)
+func newPeerShards(counter *storeCounter) *peerShards {
+	p := &peerShards{counter: counter}
+	for _, id := range counter.node.IDs() {
+		if id != counter.node.ID() {
+			p.peers = append(p.peers, id)
 		}
 	}
-	v.shards, v.skipUntil = make([]shard, len(v.peers)), make([]time.Duration, len(v.peers))
-	return v
+	p.shards, p.skipUntil = make([]shard, len(p.peers)), make([]time.Duration, len(p.peers))
+	return p
 }
 
-func (v *peerShards) sum() *big.Int {
+func (p *peerShards) sum() *big.Int {
 	sum := new(big.Int)
-	for _, s := range v.shards {
+	for _, s := range p.shards {
 		s.addTo(sum)
 	}
 	return sum
 }
 
-// read replies from the cache if that is fresh enough, and otherwise after the next round.
-func (v *peerShards) read(c *actor.Context[storeMessage], m read) {
+// read replies from the cache if the cache is fresh enough, and otherwise after the next round.
+func (p *peerShards) read(c *actor.Context[storeMessage], m read) {
 	now := c.Elapsed()
 	switch {
-	case len(v.peers) == 0 || v.fetched && v.counter.config.MaxAge > 0 && now-v.freshAsOf <= v.counter.config.MaxAge:
-		v.reply(m)
-	case len(v.readers) >= v.counter.config.WaitingMax:
+	case len(p.peers) == 0 || p.fetched && p.counter.config.MaxAge > 0 && now-p.freshAsOf <= p.counter.config.MaxAge:
+		p.reply(m)
+	case len(p.pendingReads) >= p.counter.config.WaitingMax:
 		m.Fail(actor.ErrFull)
 	default:
-		v.readers = append(v.readers, reader{m, now})
-		v.startRound(c)
+		p.pendingReads = append(p.pendingReads, pendingRead{m, now})
+		p.startRound(c)
 	}
 }
 
-func (v *peerShards) reply(m read) {
-	shown := shard{}
-	if v.counter.config.Write == Behind {
-		shown = v.counter.pending
+func (p *peerShards) reply(m read) {
+	pending := shard{}
+	if p.counter.config.Write == Behind {
+		pending = p.counter.pending
 	}
-	replySum(m, v.counter.total(shown))
+	replySum(m, p.counter.total(pending))
 }
 
-func (v *peerShards) startRound(c *actor.Context[storeMessage]) {
-	if v.active {
+// startRound starts fetching the other nodes' shards, unless a round is already in progress.
+func (p *peerShards) startRound(c *actor.Context[storeMessage]) {
+	if p.active {
 		return
 	}
 	now := c.Elapsed()
-	v.active, v.startedAt, v.failed, v.outstanding = true, now, nil, len(v.peers)
-	v.round++
-	number, l := v.round, v.counter
+	p.active, p.startedAt, p.err, p.outstanding = true, now, nil, len(p.peers)
+	p.round++
+	round, counter := p.round, p.counter
 	switch {
-	case l.config.Read == FromOwners:
-		v.askOwners(c)
-	case l.config.MaxAge > 0 && l.wroteWithin(now, l.config.MaxAge):
-		v.startedAt = l.writeStartedAt
-		if v.awaitsWrite = l.writing; !v.awaitsWrite {
-			v.readStore(c)
+	case counter.config.Read == FromOwners:
+		p.askOwners(c)
+	case counter.config.MaxAge > 0 && counter.wroteWithin(now, counter.config.MaxAge):
+		p.startedAt = counter.writeStartedAt
+		if p.awaitsWrite = counter.writing; !p.awaitsWrite {
+			p.readStore(c)
 		}
-	case l.write(c):
-		v.awaitsWrite = true
+	case counter.write(c):
+		p.awaitsWrite = true
 	default:
-		node.Freshen(c, l.kv, l.options(), func(err error) storeMessage { return freshened{number, err} })
+		node.Freshen(c, counter.kv, counter.kvOptions(), func(err error) storeMessage { return freshened{round, err} })
 	}
 }
 
 // resume continues a round that has waited for the storeCounter's write.
-func (v *peerShards) resume(c *actor.Context[storeMessage]) {
-	if v.awaitsWrite {
-		v.awaitsWrite = false
-		v.readStore(c)
+func (p *peerShards) resume(c *actor.Context[storeMessage]) {
+	if p.awaitsWrite {
+		p.awaitsWrite = false
+		p.readStore(c)
 	}
 }
 
-func (m freshened) handleStore(l *storeCounter, c *actor.Context[storeMessage]) {
-	switch v := l.others; {
-	case m.round != v.round || !v.active:
+func (m freshened) handleStore(s *storeCounter, c *actor.Context[storeMessage]) {
+	switch p := s.others; {
+	case m.round != p.round || !p.active:
 	case m.err != nil:
-		v.failed = m.err
-		v.endRound(c)
+		p.err = m.err
+		p.endRound(c)
 	default:
-		v.readStore(c)
+		p.readStore(c)
 	}
 }
 
-func (m shardFetched) handleStore(l *storeCounter, c *actor.Context[storeMessage]) {
-	if v := l.others; m.round == v.round && v.active {
-		v.record(c, m)
+func (m shardFetched) handleStore(s *storeCounter, c *actor.Context[storeMessage]) {
+	if p := s.others; m.round == p.round && p.active {
+		p.recordShard(c, m)
 	}
 }
 
-func (v *peerShards) readStore(c *actor.Context[storeMessage]) {
-	number := v.round
-	for index, peer := range v.peers {
-		node.Read(c, v.counter.kv, keyOf(peer), v.counter.options(), func(a actor.Answer[shard]) storeMessage {
+// readStore requests every peer's shard from seq-kv.
+func (p *peerShards) readStore(c *actor.Context[storeMessage]) {
+	round := p.round
+	for index, peer := range p.peers {
+		node.Read(c, p.counter.kv, shardKey(peer), p.counter.kvOptions(), func(a actor.Answer[shard]) storeMessage {
 			if node.HasCode(a.Err, maelstrom.KeyDoesNotExist) {
 				a = actor.Answer[shard]{} // that node has no adds
 			}
-			return shardFetched{number, index, a}
+			return shardFetched{round, index, a}
 		})
 	}
 }
 
 // askOwners requests the shards from the nodes themselves. If a node does not reply in time, its last known shard is
 // used and it is skipped for a while, so that a partition does not block reads.
-func (v *peerShards) askOwners(c *actor.Context[storeMessage]) {
-	number, config := v.round, v.counter.config
-	for index, peer := range v.peers {
-		if c.Elapsed() < v.skipUntil[index] {
-			v.outstanding--
+func (p *peerShards) askOwners(c *actor.Context[storeMessage]) {
+	round, config := p.round, p.counter.config
+	for index, peer := range p.peers {
+		if c.Elapsed() < p.skipUntil[index] {
+			p.outstanding--
 			continue
 		}
 		call := node.Call{Dest: peer, Type: shardType, Within: config.Patience,
 			Retry: node.Retry{First: config.Retry, Factor: 2, Jitter: 0.2}}
-		node.RPC(c, v.counter.node, call, func(a actor.Answer[shardBody]) storeMessage {
-			return shardFetched{number, index, actor.Answer[shard]{Value: a.Value.Shard, Err: a.Err}}
+		node.RPC(c, p.counter.node, call, func(a actor.Answer[shardBody]) storeMessage {
+			return shardFetched{round, index, actor.Answer[shard]{Value: a.Value.Shard, Err: a.Err}}
 		})
 	}
-	if v.outstanding == 0 {
-		v.endRound(c)
+	if p.outstanding == 0 {
+		p.endRound(c)
 	}
 }
 
 // A node that did not reply is skipped for skipFactor times [Config.Patience].
 const skipFactor = 3
 
-// record stores a fetched shard. It is at least as recent as the cached one, because it was requested later. It can
-// still be smaller, if its node was killed before writing behind.
-func (v *peerShards) record(c *actor.Context[storeMessage], m shardFetched) {
+// recordShard stores a fetched shard. It is at least as recent as the cached one, because it was requested later. It
+// can still be smaller, if its node was killed before a write-behind flush.
+func (p *peerShards) recordShard(c *actor.Context[storeMessage], m shardFetched) {
 	switch {
 	case m.Err == nil:
-		v.shards[m.index] = m.Value
-	case v.counter.config.Read == FromOwners:
-		v.skipUntil[m.index] = c.Elapsed() + skipFactor*v.counter.config.Patience
+		p.shards[m.index] = m.Value
+	case p.counter.config.Read == FromOwners:
+		p.skipUntil[m.index] = c.Elapsed() + skipFactor*p.counter.config.Patience
 	default:
-		v.failed = m.Err
+		p.err = m.Err
 	}
-	if v.outstanding--; v.outstanding == 0 {
-		v.endRound(c)
+	if p.outstanding--; p.outstanding == 0 {
+		p.endRound(c)
 	}
 }
 
 // endRound replies to the reads for which the round is fresh enough, and starts another round for the rest.
-func (v *peerShards) endRound(c *actor.Context[storeMessage]) {
-	v.active = false
-	if v.failed == nil {
-		v.freshAsOf, v.fetched = v.startedAt, true
+func (p *peerShards) endRound(c *actor.Context[storeMessage]) {
+	p.active = false
+	if p.err == nil {
+		p.freshAsOf, p.fetched = p.startedAt, true
 	}
 	served := 0
-	for served < len(v.readers) && v.readers[served].arrived <= v.startedAt+v.counter.config.MaxAge {
-		if m := v.readers[served].read; v.failed != nil {
-			m.Fail(v.failed)
+	for served < len(p.pendingReads) && p.pendingReads[served].arrived <= p.startedAt+p.counter.config.MaxAge {
+		if m := p.pendingReads[served].read; p.err != nil {
+			m.Fail(p.err)
 		} else {
-			v.reply(m)
+			p.reply(m)
 		}
 		served++
 	}
-	v.readers = append(v.readers[:0], v.readers[served:]...)
-	if len(v.readers) > 0 {
-		v.startRound(c)
+	p.pendingReads = append(p.pendingReads[:0], p.pendingReads[served:]...)
+	if len(p.pendingReads) > 0 {
+		p.startRound(c)
 	}
 }

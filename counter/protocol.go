@@ -5,11 +5,11 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// stateType is the type of the messages between nodes with the strategy CRDT.
+// stateType is the type of the messages between nodes with the CRDT strategy.
 const stateType = "counter_state"
 
-// stateBody is such a message. It holds the shards that the receiver is not known to have. Each node numbers its
-// changes, so one number acknowledges all changes up to it.
+// stateBody is the body of a counter_state message; [stateHeader] documents its fields. It holds the shards that the
+// receiver is not known to have. Each node numbers its changes, so one number acknowledges all changes up to it.
 type stateBody struct {
 	From     int64    `json:"from" wire:"required"`
 	To       int64    `json:"to"`
@@ -35,14 +35,14 @@ func (b *stateBody) header() stateHeader {
 }
 
 // addressedTo reports whether the message holds everything that this incarnation of the receiver is missing. A message
-// for an earlier incarnation omits the shards which that one had.
+// for an earlier incarnation omits the shards that the earlier incarnation had.
 func (h stateHeader) addressedTo(incarnation int64) bool { return h.To == incarnation || h.To == 0 }
 
-// outgoing is a stateBody to send.
+// outgoing is a counter_state message that is ready to be encoded.
 type outgoing struct {
 	stateHeader
 	shards []entry
-	ids    []string // all nodes, for the names of the shards
+	ids    []string // IDs of all nodes, used to build the shard names
 }
 
 // AppendFields implements [wire.Appender]. It omits fields that are 0, false or empty.

@@ -9,35 +9,34 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// replica is the state machine that owns a node's shards with the strategy CRDT. It merges the shards that neighbours
+// replica is the state machine that owns a node's shards with the CRDT strategy. It merges the shards that neighbours
 // send, and gives the links snapshots to send from (Almeida, Shoker, Baquero: Delta state replicated data types,
-// Journal of Parallel and Distributed Computing 111, 2018). It knows nothing about acknowledgements, which belong to
-// the links.
+// Journal of Parallel and Distributed Computing 111, 2018). The links, not the replica, track acknowledgements.
 //
 // A shard belongs to an incarnation of a node, not to the node, and a new incarnation starts from zero. If it continued
-// its predecessor's shard, the other nodes would ignore it, because they know a larger state of that shard. With --data
+// its predecessor's shard, the other nodes would ignore it, because they hold a larger state of that shard. With --data
 // the shard survives kills, since a node never sends more of it than its journal has.
 type replica struct {
 	host        replicaHost
 	roster      roster
 	incarnation int64
 	own         owner // identifies this node's shard
-	joinAdds    bool  // the bug JoinAdds
+	joinAdds    bool  // enables the deliberate bug JoinAdds
 
-	shards     []entry // a shard never changes its position
-	positions  map[owner]int
-	lastChange int64    // changes are numbered in ascending order, with gaps
-	copied     []entry  // an immutable copy of shards; nil if it is out of date
-	sum        *big.Int // the sum of all shards; nil if it is out of date
+	shards     []entry       // append-only, so a shard's index never changes
+	positions  map[owner]int // index in shards, by owner
+	lastChange int64         // number of the latest change; numbers increase but may have gaps
+	cachedCopy []entry       // an immutable copy of shards; nil if it is out of date
+	sum        *big.Int      // the sum of all shards; nil if it is out of date
 
-	neighbours []int        // indices of nodes, in ascending order
+	neighbours []int        // node indices of the neighbours, in ascending order
 	awaited    map[int]bool // neighbours that have not sent this incarnation their state yet
 }
 
-// replicaHost is the environment of a replica.
+// replicaHost is the interface through which a replica reaches its links.
 type replicaHost interface {
-	// tell sends a command to the link to a neighbour.
-	tell(neighbour int, command linkCommand)
+	// sendToLink sends a command to the link to a neighbour.
+	sendToLink(neighbour int, command linkCommand)
 }
 
 // roster lists the nodes of the cluster. [node.Node] implements it.
@@ -69,11 +68,11 @@ func newReplica(host replicaHost, nodes roster, config Config, own owner, incarn
 // setOwn records the current state of this node's shard.
 func (r *replica) setOwn(state shard) { r.merge(r.own, state) }
 
-// greet announces this node to its neighbours, which reply with their shards.
-func (r *replica) greet() { r.tellAll(handshake{r.snapshot()}) }
+// startHandshake announces this node to its neighbours, which reply with their shards.
+func (r *replica) startHandshake() { r.sendToAllLinks(handshake{r.snapshot()}) }
 
 // tick ends an interval.
-func (r *replica) tick() { r.tellAll(batchDue{r.snapshot()}) }
+func (r *replica) tick() { r.sendToAllLinks(batchDue{r.snapshot()}) }
 
 // caughtUp reports whether every neighbour has sent its state.
 func (r *replica) caughtUp() bool { return len(r.awaited) == 0 }
@@ -86,7 +85,7 @@ func (r *replica) receive(from string, m *stateBody) (changed bool, err error) {
 		return false, nil
 	}
 	if m.From <= 0 {
-		return false, fmt.Errorf("from is %d: expected a positive incarnation number", m.From)
+		return false, fmt.Errorf("invalid \"from\" field %d: expected a positive incarnation number", m.From)
 	}
 	before := r.lastChange
 	command := received{header: m.header()}
@@ -111,7 +110,7 @@ func (r *replica) receive(from string, m *stateBody) (changed bool, err error) {
 	if command.header.addressedTo(r.incarnation) {
 		delete(r.awaited, neighbour)
 	}
-	r.host.tell(neighbour, command)
+	r.host.sendToLink(neighbour, command)
 	return changed, nil
 }
 
@@ -134,20 +133,20 @@ func (r *replica) merge(o owner, state shard) (position int, covers bool) {
 		e.shard = e.join(state)
 	}
 	r.lastChange++
-	e.changed, r.copied, r.sum = r.lastChange, nil, nil
+	e.changed, r.cachedCopy, r.sum = r.lastChange, nil, nil
 	return position, covers
 }
 
 func (r *replica) snapshot() snapshot {
-	if r.copied == nil {
-		r.copied = slices.Clone(r.shards)
+	if r.cachedCopy == nil {
+		r.cachedCopy = slices.Clone(r.shards)
 	}
-	return snapshot{r.copied, r.lastChange}
+	return snapshot{r.cachedCopy, r.lastChange}
 }
 
-func (r *replica) tellAll(command linkCommand) {
+func (r *replica) sendToAllLinks(command linkCommand) {
 	for _, neighbour := range r.neighbours {
-		r.host.tell(neighbour, command)
+		r.host.sendToLink(neighbour, command)
 	}
 }
 

@@ -9,8 +9,8 @@ import (
 	"eddy/actor/node/nodetest"
 )
 
-// A restarted node says hello to the hub, gets the state, and acknowledges it. Nothing else is sent.
-func TestARestartedCounterCostsOneExchange(t *testing.T) {
+// A restarted node sends a hello to the hub, gets the state, and acknowledges it. Nothing else is sent.
+func TestRestartNeedsOneExchange(t *testing.T) {
 	for _, data := range []bool{false, true} {
 		var config Config
 		c := nodetest.Empty(t, 1, nil)
@@ -29,11 +29,11 @@ func TestARestartedCounterCostsOneExchange(t *testing.T) {
 		c.Start("n2")
 		c.Run(20 * time.Second)
 		if sent := c.Sent - before; sent != 3 {
-			t.Errorf("with a disk %v: %d messages after the restart, want a hello, the reply and its acknowledgement", data, sent)
+			t.Errorf("journal=%v: %d messages after the restart, want a hello, the reply and its acknowledgement", data, sent)
 		}
 		for _, id := range c.IDs {
 			if sum := fmt.Sprint(c.Must(id, `"type":"read"`).Int("value")); sum != "30" {
-				t.Errorf("with a disk %v: %s reads %s, want 30", data, id, sum)
+				t.Errorf("journal=%v: %s reads %s, want 30", data, id, sum)
 			}
 		}
 	}

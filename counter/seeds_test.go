@@ -14,8 +14,8 @@ import (
 	workload "eddy/workload/counter"
 )
 
-// sparing lists the faults that preserve a node's memory.
-var sparing = []string{"partition", "loss", "duplicate", "reorder", "latency", "pause"}
+// nonCrashFaults lists the faults that preserve a node's memory.
+var nonCrashFaults = []string{"partition", "loss", "duplicate", "reorder", "latency", "pause"}
 
 func TestNetworkFaultsAndPausesLoseNoAdds(t *testing.T) {
 	t.Parallel()
@@ -38,16 +38,17 @@ func TestNetworkFaultsAndPausesLoseNoAdds(t *testing.T) {
 				}
 				simtest.Run(t, simtest.Cluster{
 					StrictActors: true,
-					Service:      service, Workload: judged, Faults: sparing, Options: testruns.Vary,
-					Seeds: int(testscale.Seeds(10, 4, 100)), Also: manyAdds,
+					Service:      service, Workload: judged, Faults: nonCrashFaults, Options: testruns.Vary,
+					Seeds: int(testscale.Seeds(10, 4, 100)), Also: checkEnoughAdds,
 				})
 			}
 		})
 	}
 }
 
-// manyAdds fails a run that had hardly any adds to lose. A seed may pause its nodes for most of the time.
-func manyAdds(out *testbench.Outcome) error {
+// checkEnoughAdds returns an error if too few adds succeeded for the run to be meaningful. A seed may pause its nodes for most
+// of the time.
+func checkEnoughAdds(out *testbench.Outcome) error {
 	if n := out.Results.Stats.ByF["add"].OKCount; n < 5 {
 		return fmt.Errorf("only %d adds succeeded", n)
 	}
@@ -63,7 +64,7 @@ func TestKillsLoseNoAddsWithWriteThrough(t *testing.T) {
 			simtest.Run(t, simtest.Cluster{
 				StrictActors: true,
 				Service:      counter.PNCounter(counter.Config{Strategy: counter.Store, Read: read}),
-				Workload:     workload.PN(), Faults: append([]string{"kill"}, sparing...), Options: testruns.Vary,
+				Workload:     workload.PN(), Faults: append([]string{"kill"}, nonCrashFaults...), Options: testruns.Vary,
 				Seeds: int(testscale.Seeds(10, 8, 100)),
 				Also: func(out *testbench.Outcome) error {
 					lost.Add(out.Run.Net.Harm.LostWithNode)

@@ -19,7 +19,7 @@ type readReply struct {
 	Value int64 `json:"value"`
 }
 
-// The messages that both strategies handle. Each declares its own in addition, in crdt.go and store.go.
+// The messages that both strategies handle. Each strategy declares additional message types, in crdt.go and store.go.
 type (
 	add struct {
 		node.Request[addBody, node.None]
@@ -38,7 +38,7 @@ func PNCounter(config Config) node.Service { return service(config, true) }
 
 func service(config Config, signed bool) node.Service {
 	return func(n *node.Node) error {
-		config, err := config.filled()
+		config, err := config.withDefaults()
 		if err != nil {
 			return err
 		}
@@ -60,13 +60,14 @@ func spawn[M any](n *node.Node, config Config, s *saved[M], strategy constructor
 			s = &saved[M]{} // a restarted actor starts from zero
 		}
 		return strategy(c, n.For(c), config, s)
-	}, actor.Capacity(mailbox), s.journal.Restarts())
+	}, actor.Capacity(mailboxCapacity), s.journal.Restarts())
 	node.Route[read](n, "read", to)
 	node.Route[add](n, "add", to)
 	return to
 }
 
-const mailbox = 256
+// mailboxCapacity is the capacity of the counter's mailbox, in messages.
+const mailboxCapacity = 256
 
 // admit reports whether a delta may be added to a sum. If not, it fails the request.
 func admit(c Config, r add, sum *big.Int) bool {
@@ -76,13 +77,15 @@ func admit(c Config, r add, sum *big.Int) bool {
 		return false
 	}
 	if after := new(big.Int).Add(sum, big.NewInt(r.Body.Delta)); !fitsInt64(after) {
-		r.Fail(node.Errorf(maelstrom.PreconditionFailed, "adding %d to %d takes the sum to %d, which overflows 64 bits: "+
-			"nothing was added", r.Body.Delta, sum, after))
+		r.Fail(node.Errorf(maelstrom.PreconditionFailed,
+			"adding %d to %d takes the sum to %d, which overflows 64 bits: nothing was added",
+			r.Body.Delta, sum, after))
 		return false
 	}
 	return true
 }
 
+// replySum replies to a read with sum, or with an error if sum overflows an int64.
 func replySum(r read, sum *big.Int) {
 	if !fitsInt64(sum) {
 		r.Fail(node.Errorf(maelstrom.PreconditionFailed, "the sum is %d, which overflows 64 bits", sum))

@@ -25,8 +25,8 @@ func orZero(n *big.Int) *big.Int {
 	return n
 }
 
-// with returns the shard after adding a delta, which may be negative.
-func (s shard) with(delta int64) shard {
+// withDelta returns the shard after adding a delta, which may be negative.
+func (s shard) withDelta(delta int64) shard {
 	d := big.NewInt(delta)
 	if delta < 0 {
 		return shard{s.up, new(big.Int).Sub(orZero(s.down), d)}
@@ -38,7 +38,7 @@ func (s shard) plus(t shard) shard {
 	return shard{new(big.Int).Add(orZero(s.up), orZero(t.up)), new(big.Int).Add(orZero(s.down), orZero(t.down))}
 }
 
-// minus returns what was added to s since its earlier state t.
+// minus returns the amounts added to s since its earlier state t.
 func (s shard) minus(t shard) shard {
 	return shard{new(big.Int).Sub(orZero(s.up), orZero(t.up)), new(big.Int).Sub(orZero(s.down), orZero(t.down))}
 }
@@ -58,7 +58,7 @@ func (s shard) covers(t shard) bool {
 	return orZero(s.up).Cmp(orZero(t.up)) >= 0 && orZero(s.down).Cmp(orZero(t.down)) >= 0
 }
 
-func (s shard) equals(t shard) bool { return s.covers(t) && t.covers(s) }
+func (s shard) equal(t shard) bool { return s.covers(t) && t.covers(s) }
 
 func (s shard) empty() bool { return orZero(s.up).Sign() == 0 && orZero(s.down).Sign() == 0 }
 
@@ -70,7 +70,7 @@ func (s shard) addTo(sum *big.Int) {
 // String returns the shard's value.
 func (s shard) String() string { return new(big.Int).Sub(orZero(s.up), orZero(s.down)).String() }
 
-// MarshalJSON writes [added, subtracted].
+// MarshalJSON encodes the shard as [added, subtracted].
 func (s shard) MarshalJSON() ([]byte, error) { return s.appendJSON(nil), nil }
 
 func (s shard) appendJSON(dst []byte) []byte {
@@ -78,25 +78,26 @@ func (s shard) appendJSON(dst []byte) []byte {
 	return append(orZero(s.down).Append(dst, 10), ']')
 }
 
-// shardBytesMax is enough for two totals of 2^64 adds of 64 bits each. Without a limit, parsing a number of one
-// megabyte would take 10 s.
-const shardBytesMax = 100
+// maxShardBytes limits the size of an encoded shard. It is enough for two totals of 2^64 adds of 64 bits each. Without
+// a limit, parsing a number of one megabyte would take 10 s.
+const maxShardBytes = 100
 
-// UnmarshalJSON reads what MarshalJSON writes.
+// UnmarshalJSON decodes a shard from [added, subtracted].
 func (s *shard) UnmarshalJSON(data []byte) error {
-	if len(data) > shardBytesMax {
-		return fmt.Errorf("the shard has %d bytes: expected at most %d", len(data), shardBytesMax)
+	if len(data) > maxShardBytes {
+		return fmt.Errorf("the shard has %d bytes: expected at most %d", len(data), maxShardBytes)
 	}
 	first, second, _ := bytes.Cut(data, []byte{','})
-	up, isSum := parseSum(bytes.TrimPrefix(first, []byte{'['}))
-	down, areSums := parseSum(bytes.TrimSuffix(second, []byte{']'}))
-	if !isSum || !areSums {
+	up, upOK := parseSum(bytes.TrimPrefix(first, []byte{'['}))
+	down, downOK := parseSum(bytes.TrimSuffix(second, []byte{']'}))
+	if !upOK || !downOK {
 		return fmt.Errorf("the shard is %.80s: expected two non-negative integers, [added, subtracted]", data)
 	}
 	*s = shard{up, down}
 	return nil
 }
 
+// parseSum parses a non-negative decimal integer of any size.
 func parseSum(text []byte) (sum *big.Int, ok bool) {
 	text = bytes.TrimSpace(text)
 	if n, err := strconv.ParseUint(string(text), 10, 64); err == nil { // the common case
@@ -107,16 +108,16 @@ func parseSum(text []byte) (sum *big.Int, ok bool) {
 }
 
 var (
-	sumMax = big.NewInt(math.MaxInt64)
-	sumMin = big.NewInt(math.MinInt64)
+	maxSum = big.NewInt(math.MaxInt64)
+	minSum = big.NewInt(math.MinInt64)
 )
 
-func fitsInt64(sum *big.Int) bool { return sum.Cmp(sumMin) >= 0 && sum.Cmp(sumMax) <= 0 }
+func fitsInt64(sum *big.Int) bool { return sum.Cmp(minSum) >= 0 && sum.Cmp(maxSum) <= 0 }
 
 // owner identifies a shard by the node that accepts its adds, and the incarnation of that node that created it. It is
 // written as n1-00000000075bcd15.
 type owner struct {
-	node        int // index in the order of nodes
+	node        int // index of the node in the cluster
 	incarnation uint64
 }
 

@@ -45,22 +45,22 @@ type storeCounter struct {
 	node   *node.Node
 	saved  *saved[storeMessage] // used with Behind
 	kv     node.KV
-	key    string
+	key    string // the seq-kv key of this node's shard
 
-	loaded         bool  // stored has been read
-	loading        bool  // stored is being read
-	stored         shard // the shard as last read or written
-	pending        shard // added since then
-	target         shard // the value being written, if writing is true
-	sent           shard // the part of pending that is in target
-	writing        bool
+	loaded         bool          // the shard has been read from seq-kv
+	loading        bool          // the first read of the shard is in flight
+	stored         shard         // the shard as last read or written
+	pending        shard         // adds that are not yet included in stored
+	target         shard         // the value being written, if writing is true
+	sent           shard         // the part of pending that is in target
+	writing        bool          // a compare-and-set is in flight
 	writeStartedAt time.Duration // when the last write started
 	wrote          bool          // a write has completed
 
 	inWrite []add          // with Through, adds to acknowledge when target is stored
 	waiting []add          // with Through, adds for the next write
 	held    []storeRequest // requests that arrived before the shard was loaded
-	others  *peerShards
+	others  *peerShards    // cache of the other nodes' shards
 }
 
 func startStore(n *node.Node, config Config) error {
@@ -76,7 +76,7 @@ func startStore(n *node.Node, config Config) error {
 func newStoreCounter(
 	c *actor.Context[storeMessage], n *node.Node, config Config, s *saved[storeMessage],
 ) actor.Actor[storeMessage] {
-	l := &storeCounter{config: config, node: n, saved: s, kv: n.SeqKV(), key: keyOf(n.ID())}
+	l := &storeCounter{config: config, node: n, saved: s, kv: n.SeqKV(), key: shardKey(n.ID())}
 	s.name = l.key
 	l.others = newPeerShards(l)
 	if config.Write == Behind {
@@ -85,222 +85,228 @@ func newStoreCounter(
 	return l
 }
 
-func keyOf(node string) string { return "eddy-counter-" + node }
+// shardKey returns the seq-kv key of a node's shard.
+func shardKey(node string) string { return "eddy-counter-" + node }
 
 // storeTimeout bounds a request to the store, including its retries. It is shorter than a client's timeout.
 const storeTimeout = 4 * time.Second
 
-func (l *storeCounter) options() node.KVOptions {
-	return node.KVOptions{Within: storeTimeout, Retry: node.Retry{First: l.config.Retry, Factor: 2,
-		Max: 2 * l.config.Retry, Jitter: 0.2}}
+func (s *storeCounter) kvOptions() node.KVOptions {
+	return node.KVOptions{Within: storeTimeout, Retry: node.Retry{First: s.config.Retry, Factor: 2,
+		Max: 2 * s.config.Retry, Jitter: 0.2}}
 }
 
-func (l *storeCounter) Receive(c *actor.Context[storeMessage], m storeMessage) {
-	if request, is := m.(storeRequest); is && !l.loaded {
-		l.hold(c, request)
+func (s *storeCounter) Receive(c *actor.Context[storeMessage], m storeMessage) {
+	if request, ok := m.(storeRequest); ok && !s.loaded {
+		s.hold(c, request)
 		return
 	}
-	m.handleStore(l, c)
+	m.handleStore(s, c)
 }
 
-func (m read) handleStore(l *storeCounter, c *actor.Context[storeMessage]) { l.others.read(c, m) }
+func (m read) handleStore(s *storeCounter, c *actor.Context[storeMessage]) { s.others.read(c, m) }
 
-func (m shardRequest) handleStore(l *storeCounter, _ *actor.Context[storeMessage]) {
-	m.Reply(shardBody{l.own()})
+func (m shardRequest) handleStore(s *storeCounter, _ *actor.Context[storeMessage]) {
+	m.Reply(shardBody{s.own()})
 }
 
-func (timerRetryWrite) handleStore(l *storeCounter, c *actor.Context[storeMessage]) { l.send(c) }
+func (timerRetryWrite) handleStore(s *storeCounter, c *actor.Context[storeMessage]) { s.sendWrite(c) }
 
-func (timerRetryRead) handleStore(l *storeCounter, c *actor.Context[storeMessage]) { l.read(c) }
+func (timerRetryRead) handleStore(s *storeCounter, c *actor.Context[storeMessage]) { s.readOwn(c) }
 
-func (tick) handleStore(l *storeCounter, c *actor.Context[storeMessage]) {
-	if !l.loaded && !l.loading && !l.saved.durable.empty() {
-		l.loading = true
-		l.read(c) // an earlier incarnation may have left adds to write
+func (tick) handleStore(s *storeCounter, c *actor.Context[storeMessage]) {
+	if !s.loaded && !s.loading && !s.saved.durable.empty() {
+		s.loading = true
+		s.readOwn(c) // an earlier incarnation may have left adds to write
 	}
-	l.write(c)
+	s.write(c)
 }
 
 // hold keeps a request until this node's shard has been loaded. The first request starts the load, because the store
 // may not be running when the node starts.
-func (l *storeCounter) hold(c *actor.Context[storeMessage], m storeRequest) {
-	if len(l.held) >= l.config.WaitingMax {
+func (s *storeCounter) hold(c *actor.Context[storeMessage], m storeRequest) {
+	if len(s.held) >= s.config.WaitingMax {
 		m.Refuse(actor.ErrFull)
 		return
 	}
-	l.held = append(l.held, m)
-	if !l.loading {
-		l.loading = true
-		l.read(c)
+	s.held = append(s.held, m)
+	if !s.loading {
+		s.loading = true
+		s.readOwn(c)
 	}
 }
 
-func (l *storeCounter) read(c *actor.Context[storeMessage]) {
-	node.Read(c, l.kv, l.key, l.options(), func(a actor.Answer[shard]) storeMessage { return ownLoaded(a) })
+// readOwn requests this node's shard from seq-kv.
+func (s *storeCounter) readOwn(c *actor.Context[storeMessage]) {
+	node.Read(c, s.kv, s.key, s.kvOptions(), func(a actor.Answer[shard]) storeMessage { return ownLoaded(a) })
 }
 
 // handleStore adopts the stored shard, at the start or after a compare-and-set has found an unexpected value.
-func (a ownLoaded) handleStore(l *storeCounter, c *actor.Context[storeMessage]) {
+func (a ownLoaded) handleStore(s *storeCounter, c *actor.Context[storeMessage]) {
 	if node.HasCode(a.Err, maelstrom.KeyDoesNotExist) {
 		a.Value, a.Err = shard{}, nil
 	}
 	switch {
-	case !l.loaded:
-		l.finishLoad(c, a)
+	case !s.loaded:
+		s.finishLoad(c, a)
 	case a.Err != nil:
-		c.After(l.config.Retry, timerRetryRead{})
-	case a.Value.equals(l.target) && l.config.Bug != RetryAddsAgain:
-		l.commit(c)
-	default: // an earlier incarnation wrote it; the pending adds go on top
-		if l.saved.journal != nil {
-			l.pending = l.saved.durable.minus(a.Value) // the journal includes that incarnation's adds
+		c.After(s.config.Retry, timerRetryRead{})
+	case a.Value.equal(s.target) && s.config.Bug != RetryAddsAgain:
+		s.finishWrite(c)
+	default: // an earlier incarnation wrote this value; reapply the pending adds to it
+		if s.saved.journal != nil {
+			s.pending = s.saved.durable.minus(a.Value) // the journal includes that incarnation's adds
 		}
-		l.stored, l.writing = a.Value, false
-		l.waiting, l.inWrite = append(l.inWrite, l.waiting...), nil
-		l.write(c)
+		s.stored, s.writing = a.Value, false
+		s.waiting, s.inWrite = append(s.inWrite, s.waiting...), nil
+		s.write(c)
 	}
 }
 
 // finishLoad handles the requests that have waited for the shard. If the load has failed, the next request retries it.
-func (l *storeCounter) finishLoad(c *actor.Context[storeMessage], a ownLoaded) {
+func (s *storeCounter) finishLoad(c *actor.Context[storeMessage], a ownLoaded) {
 	if a.Err != nil {
-		l.rejectHeld(node.Errorf(maelstrom.TemporarilyUnavailable,
-			"this node's shard cannot be read from seq-kv: %v", a.Err))
+		s.rejectHeld(node.Errorf(maelstrom.TemporarilyUnavailable,
+			"cannot read this node's shard from seq-kv: %v", a.Err))
 		return
 	}
 	ready := func() {
-		l.loaded, l.stored = true, a.Value
-		if l.saved.journal != nil {
-			l.pending = l.saved.durable.minus(a.Value)
+		s.loaded, s.stored = true, a.Value
+		if s.saved.journal != nil {
+			s.pending = s.saved.durable.minus(a.Value)
 		}
-		held := l.held
-		l.held, l.loading = nil, false
+		held := s.held
+		s.held, s.loading = nil, false
 		for _, m := range held {
-			m.handleStore(l, c)
+			m.handleStore(s, c)
 		}
 	}
-	if l.saved.journal == nil || l.saved.durable.covers(a.Value) {
+	if s.saved.journal == nil || s.saved.durable.covers(a.Value) {
 		ready()
 		return
 	}
 	// The store has adds from before the journal was created.
-	l.saved.add(c, l.saved.durable.join(a.Value).minus(l.saved.durable), func(err error) {
+	s.saved.add(c, s.saved.durable.join(a.Value).minus(s.saved.durable), func(err error) {
 		if err != nil {
-			l.rejectHeld(err)
+			s.rejectHeld(err)
 			return
 		}
 		ready()
 	})
 }
 
-func (l *storeCounter) rejectHeld(err error) {
-	held := l.held
-	l.held, l.loading = nil, false
+// rejectHeld fails the requests that were waiting for the shard to be loaded.
+func (s *storeCounter) rejectHeld(err error) {
+	held := s.held
+	s.held, s.loading = nil, false
 	for _, m := range held {
 		m.Refuse(err)
 	}
 }
 
-func (m add) handleStore(l *storeCounter, c *actor.Context[storeMessage]) {
-	if !admit(l.config, m, l.total(l.pending.plus(l.saved.inFlight))) {
+func (m add) handleStore(s *storeCounter, c *actor.Context[storeMessage]) {
+	if !admit(s.config, m, s.total(s.pending.plus(s.saved.inFlight))) {
 		return
 	}
 	switch {
 	case m.Body.Delta == 0:
 		m.Reply(node.None{})
 		return
-	case l.config.Write == Behind:
-		l.saved.add(c, shard{}.with(m.Body.Delta), func(err error) {
+	case s.config.Write == Behind:
+		s.saved.add(c, shard{}.withDelta(m.Body.Delta), func(err error) {
 			if err != nil {
 				m.Fail(err)
 				return
 			}
-			l.pending = l.pending.with(m.Body.Delta)
+			s.pending = s.pending.withDelta(m.Body.Delta)
 			m.Reply(node.None{})
 		})
 		return
-	case len(l.waiting)+len(l.inWrite) >= l.config.WaitingMax:
+	case len(s.waiting)+len(s.inWrite) >= s.config.WaitingMax:
 		m.Fail(actor.ErrFull)
 		return
 	}
-	l.pending = l.pending.with(m.Body.Delta)
-	if l.config.Bug == AckBeforeStore {
+	s.pending = s.pending.withDelta(m.Body.Delta)
+	if s.config.Bug == AckBeforeStore {
 		m.Reply(node.None{})
 	} else {
-		l.waiting = append(l.waiting, m)
+		s.waiting = append(s.waiting, m)
 	}
-	l.write(c)
+	s.write(c)
 }
 
 // own returns this node's shard as other nodes may see it. With Through that is only the stored part, because the rest
 // may still be lost.
-func (l *storeCounter) own() shard {
-	if l.config.Write == Behind {
-		return l.stored.plus(l.pending)
+func (s *storeCounter) own() shard {
+	if s.config.Write == Behind {
+		return s.stored.plus(s.pending)
 	}
-	return l.stored
+	return s.stored
 }
 
 // total returns the sum of the other nodes' shards, this node's stored shard, and pending.
-func (l *storeCounter) total(pending shard) *big.Int {
-	sum := l.others.sum()
-	l.stored.addTo(sum)
+func (s *storeCounter) total(pending shard) *big.Int {
+	sum := s.others.sum()
+	s.stored.addTo(sum)
 	pending.addTo(sum)
 	return sum
 }
 
-// wroteWithin reports whether this node has started a write within the given time. If so, what it reads from the store
-// now is at most that old.
-func (l *storeCounter) wroteWithin(now, within time.Duration) bool {
-	return (l.writing || l.wrote) && now-l.writeStartedAt <= within
+// wroteWithin reports whether this node has started a write within the last maxAge. If so, values that it reads from
+// the store now are at most maxAge old.
+func (s *storeCounter) wroteWithin(now, maxAge time.Duration) bool {
+	return (s.writing || s.wrote) && now-s.writeStartedAt <= maxAge
 }
 
 // write starts storing the pending adds unless a write is in flight, and reports whether it did.
-func (l *storeCounter) write(c *actor.Context[storeMessage]) bool {
-	if l.writing || !l.loaded || l.pending.empty() {
+func (s *storeCounter) write(c *actor.Context[storeMessage]) bool {
+	if s.writing || !s.loaded || s.pending.empty() {
 		return false
 	}
-	l.writing, l.writeStartedAt, l.sent, l.target = true, c.Elapsed(), l.pending, l.stored.plus(l.pending)
-	l.inWrite, l.waiting = l.waiting, nil
-	l.send(c)
+	s.writing, s.writeStartedAt, s.sent, s.target = true, c.Elapsed(), s.pending, s.stored.plus(s.pending)
+	s.inWrite, s.waiting = s.waiting, nil
+	s.sendWrite(c)
 	return true
 }
 
-func (l *storeCounter) send(c *actor.Context[storeMessage]) {
-	node.CompareAndSet(c, l.kv, l.key, l.stored, l.target, true, l.options(),
+// sendWrite sends the compare-and-set of the current write.
+func (s *storeCounter) sendWrite(c *actor.Context[storeMessage]) {
+	node.CompareAndSet(c, s.kv, s.key, s.stored, s.target, true, s.kvOptions(),
 		func(err error) storeMessage { return written{err} })
 }
 
 // handleStore handles the outcome of a write. A compare-and-set that has failed may have found the value that its own
 // first attempt set.
-func (m written) handleStore(l *storeCounter, c *actor.Context[storeMessage]) {
+func (m written) handleStore(s *storeCounter, c *actor.Context[storeMessage]) {
 	switch {
 	case m.err == nil:
-		l.commit(c)
+		s.finishWrite(c)
 	case node.HasCode(m.err, maelstrom.PreconditionFailed):
-		l.read(c)
+		s.readOwn(c)
 	default:
-		c.After(l.config.Retry, timerRetryWrite{})
+		c.After(s.config.Retry, timerRetryWrite{})
 	}
 }
 
-func (l *storeCounter) commit(c *actor.Context[storeMessage]) {
-	l.stored, l.pending, l.writing = l.target, l.pending.minus(l.sent), false
-	l.wrote = true
-	for _, m := range l.inWrite {
+// finishWrite completes a successful write: it acknowledges the adds in the write and, with Through, starts the next
+// write.
+func (s *storeCounter) finishWrite(c *actor.Context[storeMessage]) {
+	s.stored, s.pending, s.writing = s.target, s.pending.minus(s.sent), false
+	s.wrote = true
+	for _, m := range s.inWrite {
 		m.Reply(node.None{})
 	}
-	l.inWrite = nil
-	l.others.resume(c)
-	if l.config.Write == Through {
-		l.write(c)
+	s.inWrite = nil
+	s.others.resume(c)
+	if s.config.Write == Through {
+		s.write(c)
 	}
 }
 
 // View implements [actor.Viewer].
-func (l *storeCounter) View() string {
-	text := fmt.Sprintf("own shard %v stored, %v to be stored", l.stored, l.pending)
-	if l.writing {
+func (s *storeCounter) View() string {
+	text := fmt.Sprintf("own shard %v stored, %v to be stored", s.stored, s.pending)
+	if s.writing {
 		text += ", being written"
 	}
 	return text

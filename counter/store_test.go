@@ -7,12 +7,12 @@ import (
 	"eddy/actor/node/nodetest"
 )
 
-func stored(t *testing.T, config Config) *lab {
+func newStoreLab(t *testing.T, config Config) *lab {
 	config.Strategy = Store
 	return newLab(t, PNCounter(config), "n0", "n1", "n2")
 }
 
-// drop loses some of the lines.
+// drop returns a routing function that drops the messages for which lost returns true.
 func drop(lost func(m *nodetest.Message) bool) func(*nodetest.Message) []time.Duration {
 	return func(m *nodetest.Message) []time.Duration {
 		if lost(m) {
@@ -22,23 +22,23 @@ func drop(lost func(m *nodetest.Message) bool) func(*nodetest.Message) []time.Du
 	}
 }
 
-func TestWriteThroughAcknowledgesOnlyWhenStored(t *testing.T) {
-	l := stored(t, Config{})
+func TestWriteThroughAcksAfterStore(t *testing.T) {
+	l := newStoreLab(t, Config{})
 	l.Route = drop(func(m *nodetest.Message) bool { return m.Type() == "cas" })
 	n := l.add("n0", 5)
 	l.Run(2 * time.Second)
-	if l.answer(n) != "nothing" || len(l.store()) != 0 {
-		t.Fatalf("answered with %s while nothing was stored: %v", l.answer(n), l.store())
+	if l.describeReply(n) != "nothing" || len(l.store()) != 0 {
+		t.Fatalf("got reply %s while nothing was stored: %v", l.describeReply(n), l.store())
 	}
 	l.Route = nil
 	l.expect("add_ok", n)
-	if got := l.store()[keyOf("n0")]; got != "[5,0]" {
-		t.Errorf("stored %s", got)
+	if got := l.store()[shardKey("n0")]; got != "[5,0]" {
+		t.Errorf("unexpected stored shard %s", got)
 	}
 }
 
-func TestAddsDuringAWriteAreBatchedIntoTheNext(t *testing.T) {
-	l := stored(t, Config{})
+func TestConcurrentAddsAreBatched(t *testing.T) {
+	l := newStoreLab(t, Config{})
 	l.add("n0", 1)
 	l.Run(25 * ms) // the shard has been read, and is being written
 	before := l.Sent
@@ -50,12 +50,12 @@ func TestAddsDuringAWriteAreBatchedIntoTheNext(t *testing.T) {
 	if got := l.Sent - before; got > 4 {
 		t.Errorf("%d messages for 100 adds", got)
 	}
-	l.reads("101")
+	l.expectReads("101")
 }
 
 // The reply to a compare-and-set is lost, and the retry finds the value that the first attempt set.
-func TestWriteWhoseReplyIsLostCountsOnce(t *testing.T) {
-	l := stored(t, Config{})
+func TestRetriedWriteCountsOnce(t *testing.T) {
+	l := newStoreLab(t, Config{})
 	lost := 0
 	l.Route = drop(func(m *nodetest.Message) bool {
 		if m.Type() == "cas_ok" && lost == 0 {
@@ -66,14 +66,14 @@ func TestWriteWhoseReplyIsLostCountsOnce(t *testing.T) {
 	})
 	l.expect("add_ok", l.add("n0", 5), l.add("n0", 2))
 	if lost != 1 {
-		t.Fatal("no answer was lost")
+		t.Fatal("no reply was lost")
 	}
-	l.reads("7")
+	l.expectReads("7")
 }
 
 // A duplicate of a write that arrives after a later write must not undo that one.
 func TestLateDuplicateWriteHasNoEffect(t *testing.T) {
-	l := stored(t, Config{})
+	l := newStoreLab(t, Config{})
 	l.Route = func(m *nodetest.Message) []time.Duration {
 		if m.Type() == "cas" {
 			return []time.Duration{10 * ms, 2 * time.Second, 4 * time.Second}
@@ -85,29 +85,29 @@ func TestLateDuplicateWriteHasNoEffect(t *testing.T) {
 		l.Run(500 * ms)
 	}
 	l.Run(10 * time.Second)
-	if got := l.store()[keyOf("n0")]; got != "[5,0]" {
+	if got := l.store()[shardKey("n0")]; got != "[5,0]" {
 		t.Errorf("stored %s after five adds of 1", got)
 	}
 	l.Restart("n0")
-	l.reads("5")
+	l.expectReads("5")
 }
 
-func TestRestartedNodeContinuesFromItsStoredShard(t *testing.T) {
+func TestRestartLoadsStoredShard(t *testing.T) {
 	for _, read := range []Reading{FromStore, FromOwners} {
-		l := stored(t, Config{Read: read})
+		l := newStoreLab(t, Config{Read: read})
 		l.expect("add_ok", l.add("n0", 5), l.add("n0", -2), l.add("n1", 10))
 		for range 3 {
 			l.Restart("n0")
 			l.expect("add_ok", l.add("n0", 1))
 		}
-		l.reads("16")
+		l.expectReads("16")
 	}
 }
 
 // A write from the previous incarnation is in flight while the next one reads its shard. That write is not undone, and
 // the new incarnation's adds go on top.
 func TestLateWriteFromEarlierIncarnationIsAdopted(t *testing.T) {
-	l := stored(t, Config{})
+	l := newStoreLab(t, Config{})
 	l.expect("add_ok", l.add("n0", 1))
 	slow := true
 	l.Route = func(m *nodetest.Message) []time.Duration {
@@ -122,32 +122,32 @@ func TestLateWriteFromEarlierIncarnationIsAdopted(t *testing.T) {
 	l.Restart("n0")
 	l.read("n0")
 	l.Run(80 * ms) // the new incarnation has read [1,0]
-	l.Run(20 * ms) // and the old one's [11,0] is there
+	l.Run(20 * ms) // the old incarnation's write of [11,0] has arrived
 	l.expect("add_ok", l.add("n0", 100))
-	if got := l.store()[keyOf("n0")]; got != "[111,0]" {
-		t.Errorf("stored %s", got)
+	if got := l.store()[shardKey("n0")]; got != "[111,0]" {
+		t.Errorf("unexpected stored shard %s", got)
 	}
-	l.reads("111")
+	l.expectReads("111")
 }
 
-func TestWriteBehindAcknowledgesImmediatelyAndStoresPeriodically(t *testing.T) {
-	l := stored(t, Config{Write: Behind})
+func TestWriteBehindAcksBeforeStore(t *testing.T) {
+	l := newStoreLab(t, Config{Write: Behind})
 	l.add("n0", 1)
 	l.Run(100 * ms) // the shard has been read
 	n := l.add("n0", 5)
 	l.Run(ms)
-	if got := l.answer(n); got != "add_ok" || len(l.store()) != 0 {
-		t.Errorf("answered with %s; stored %v", got, l.store())
+	if got := l.describeReply(n); got != "add_ok" || len(l.store()) != 0 {
+		t.Errorf("got reply %s; stored %v", got, l.store())
 	}
 	l.Run(2 * time.Second)
-	if got := l.store()[keyOf("n0")]; got != "[6,0]" {
-		t.Errorf("stored %s", got)
+	if got := l.store()[shardKey("n0")]; got != "[6,0]" {
+		t.Errorf("unexpected stored shard %s", got)
 	}
 }
 
 // With write-behind, reads use the cached shards for one interval, and then fetch them again.
-func TestReadsInOneIntervalShareARound(t *testing.T) {
-	l := stored(t, Config{Write: Behind, Interval: time.Second})
+func TestReadsShareCachedShards(t *testing.T) {
+	l := newStoreLab(t, Config{Write: Behind, Interval: time.Second})
 	l.read("n0")
 	l.Run(200 * ms)
 	before := l.Sent
@@ -160,14 +160,14 @@ func TestReadsInOneIntervalShareARound(t *testing.T) {
 	}
 	l.add("n1", 5)
 	l.Run(3 * time.Second)
-	l.reads("5")
+	l.expectReads("5")
 }
 
 // With a MaxAge of 0, a read that arrives during a round is not served by that round.
-func TestReadIsServedByARoundThatStartsAfterIt(t *testing.T) {
+func TestReadWaitsForFreshRound(t *testing.T) {
 	for _, read := range []Reading{FromStore, FromOwners} {
-		l := stored(t, Config{Read: read})
-		l.reads("0")
+		l := newStoreLab(t, Config{Read: read})
+		l.expectReads("0")
 		slow := ""
 		l.Route = func(m *nodetest.Message) []time.Duration {
 			if m.Dest == slow {
@@ -183,36 +183,37 @@ func TestReadIsServedByARoundThatStartsAfterIt(t *testing.T) {
 		l.Run(50 * ms)
 		second := l.read("n0")
 		l.Run(2 * time.Second)
-		if l.answer(second) != "5" {
-			t.Errorf("%s: a read after an acknowledged add shows %s (the one before: %s)", read, l.answer(second), l.answer(first))
+		if l.describeReply(second) != "5" {
+			t.Errorf("%s: a read after an acknowledged add returned %s (previous read: %s)",
+				read, l.describeReply(second), l.describeReply(first))
 		}
 	}
 }
 
-func TestSilentOwnerIsSkippedForAWhile(t *testing.T) {
-	l := stored(t, Config{Read: FromOwners})
-	l.reads("0")
+func TestUnresponsiveOwnerIsSkipped(t *testing.T) {
+	l := newStoreLab(t, Config{Read: FromOwners})
+	l.expectReads("0")
 	l.Route = drop(func(m *nodetest.Message) bool { return m.Dest == "n2" && m.Src == "n0" })
 	first := l.read("n0")
 	l.Run(900 * ms)
-	if l.answer(first) != "nothing" {
-		t.Fatal("the silent node was not waited for")
+	if l.describeReply(first) != "nothing" {
+		t.Fatal("the read did not wait for the unresponsive node")
 	}
 	l.Run(200 * ms)
 	second := l.read("n0")
 	l.Run(100 * ms)
-	if l.answer(first) != "0" || l.answer(second) != "0" {
-		t.Errorf("answers %s and %s", l.answer(first), l.answer(second))
+	if l.describeReply(first) != "0" || l.describeReply(second) != "0" {
+		t.Errorf("unexpected replies %s and %s", l.describeReply(first), l.describeReply(second))
 	}
 	l.Route = nil
 	l.add("n2", 7)
 	l.Run(3 * time.Second)
-	l.reads("7")
+	l.expectReads("7")
 }
 
 // Nothing is sent before the first client request, because the store may not be running while the cluster starts.
-func TestStoreIsNotContactedBeforeTheFirstRequest(t *testing.T) {
-	l := stored(t, Config{Write: Behind})
+func TestShardLoadsLazily(t *testing.T) {
+	l := newStoreLab(t, Config{Write: Behind})
 	l.Run(time.Minute)
 	if l.Sent != 0 {
 		t.Errorf("%d messages", l.Sent)
@@ -220,7 +221,7 @@ func TestStoreIsNotContactedBeforeTheFirstRequest(t *testing.T) {
 }
 
 func TestAddsBeyondWaitingMaxAreRejected(t *testing.T) {
-	l := stored(t, Config{WaitingMax: 10})
+	l := newStoreLab(t, Config{WaitingMax: 10})
 	l.expect("add_ok", l.add("n0", 1))
 	l.Route = drop(func(m *nodetest.Message) bool { return m.Type() == "cas" })
 	var all []int64
@@ -228,24 +229,24 @@ func TestAddsBeyondWaitingMaxAreRejected(t *testing.T) {
 		all = append(all, l.add("n0", 1))
 	}
 	l.Run(100 * ms)
-	if l.answer(all[9]) != "nothing" || l.answer(all[10]) != "error 11" || l.answer(all[11]) != "error 11" {
-		t.Errorf("answers %s, %s, %s", l.answer(all[9]), l.answer(all[10]), l.answer(all[11]))
+	if l.describeReply(all[9]) != "nothing" || l.describeReply(all[10]) != "error 11" || l.describeReply(all[11]) != "error 11" {
+		t.Errorf("unexpected replies %s, %s, %s", l.describeReply(all[9]), l.describeReply(all[10]), l.describeReply(all[11]))
 	}
 	l.Route = nil
 	l.expect("add_ok", all[:10]...)
-	l.reads("11")
+	l.expectReads("11")
 }
 
 // While the store is silent, a request eventually fails, and the next one retries.
 func TestFailedShardReadIsRetried(t *testing.T) {
-	l := stored(t, Config{})
+	l := newStoreLab(t, Config{})
 	l.Route = drop(func(m *nodetest.Message) bool { return m.Dest == "seq-kv" })
 	n := l.add("n0", 1)
 	l.Run(4500 * ms)
-	if got := l.answer(n); got != "error 11" {
-		t.Errorf("answered with %s", got)
+	if got := l.describeReply(n); got != "error 11" {
+		t.Errorf("unexpected reply %s", got)
 	}
 	l.Route = nil
 	l.expect("add_ok", l.add("n0", 2))
-	l.reads("2")
+	l.expectReads("2")
 }

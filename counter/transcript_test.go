@@ -16,9 +16,9 @@ func (r testRoster) IDs() []string { return r }
 
 func (r testRoster) Place(id string) (int, bool) { return slices.Index(r, id), slices.Contains(r, id) }
 
-type tellFunc func(neighbour int, command linkCommand)
+type sendFunc func(neighbour int, command linkCommand)
 
-func (f tellFunc) tell(neighbour int, command linkCommand) { f(neighbour, command) }
+func (f sendFunc) sendToLink(neighbour int, command linkCommand) { f(neighbour, command) }
 
 // playReplica returns the handler of these inputs for n0, the hub of the given nodes. Its incarnation is 1.
 //
@@ -26,16 +26,16 @@ func (f tellFunc) tell(neighbour int, command linkCommand) { f(neighbour, comman
 //	greet, tick         the handshake starts, or an interval ends
 //	receive n1 {...}    a message from n1
 //	view                shows the replica's view
-func playReplica(s *transcript.Script, nodes testRoster, tell tellFunc) func(transcript.Input) {
-	r := newReplica(tell, nodes, Config{}, owner{0, 1}, 1)
+func playReplica(s *transcript.Script, nodes testRoster, send sendFunc) func(transcript.Input) {
+	r := newReplica(send, nodes, Config{}, owner{0, 1}, 1)
 	var own shard
 	return func(in transcript.Input) {
 		switch in.Verb {
 		case "add":
-			own = own.with(int64(in.Int(0)))
+			own = own.withDelta(int64(in.Int(0)))
 			r.setOwn(own)
 		case "greet":
-			r.greet()
+			r.startHandshake()
 		case "tick":
 			r.tick()
 		case "receive":

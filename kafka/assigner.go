@@ -2,7 +2,7 @@ package kafka
 
 import "math"
 
-// assigner is the rule by which a replicated strategy assigns offsets. It does no I/O.
+// assigner assigns offsets for a replicated strategy. It does no I/O.
 type assigner interface {
 	// owner returns the peer that assigns the offset of a new message with this key, or thisNode.
 	owner(key string) int
@@ -14,7 +14,7 @@ type assigner interface {
 	pollBound(key string, r *replication) int64
 }
 
-// localAssigner is the rule of a node that is alone. The offsets of a key have no gaps.
+// localAssigner assigns offsets in a single-node cluster. The offsets of a key have no gaps.
 type localAssigner struct{ offsets *offsets }
 
 func (localAssigner) owner(string) int                     { return thisNode }
@@ -27,17 +27,17 @@ func (a localAssigner) assign(key string) int64 {
 	return offset
 }
 
-// leaderlessAssigner lets every node assign offsets: node i of n uses those that are congruent to i modulo n and above
-// its Lamport clock. A send therefore needs no message.
+// leaderlessAssigner lets every node assign offsets: node i of n uses the offsets that are congruent to i modulo n and
+// above its Lamport clock. A send therefore needs no coordination with other nodes.
 //
 // A node's promises are closed timestamps, as in CockroachDB's follower reads, with the offset as the clock. A poll
 // reads up to the smallest promise of all nodes. Below that, every entry of every node has arrived, so no reader skips
 // one. A promise covers all keys, so idle keys advance with the busy ones. Once every node has promised the highest
-// offset that exists, the cluster is silent.
+// offset that exists, the nodes stop sending messages.
 type leaderlessAssigner struct {
 	offsets        *offsets
-	self, nodes    int64
-	closedTooEarly bool // the bug ClosedTooEarly
+	self, nodes    int64 // this node's index, and the number of nodes
+	closedTooEarly bool  // enables the deliberate bug ClosedTooEarly
 }
 
 func (leaderlessAssigner) owner(string) int { return thisNode }

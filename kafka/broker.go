@@ -20,13 +20,13 @@ import (
 type message interface{ isMessage() }
 
 type (
-	// tick ends a window.
+	// tick ends the current batching window.
 	tick struct{}
 	// pollLink asks the broker to poll the link to a peer; see [link.Spec].
 	pollLink struct{ peer int }
 )
 
-// The messages that the broker handles itself. Each strategy declares its own in addition.
+// The messages that the broker handles itself. Each strategy declares additional message types.
 func (send) isMessage()         {}
 func (poll) isMessage()         {}
 func (commit) isMessage()       {}
@@ -52,26 +52,29 @@ type strategy interface {
 	commit(c *actor.Context[message], m commit)
 	list(c *actor.Context[message], m list)
 
-	// receive handles a frame from a peer, with the new items that it brought.
+	// receive handles a frame from a peer and the new items in that frame.
 	receive(c *actor.Context[message], from int, r linkReport, items []item)
 	// handle handles one of the strategy's own messages.
 	handle(c *actor.Context[message], m message)
-	// endWindow may push items that must follow all others of the window.
+	// endWindow is called when a batching window ends. It may queue items that must be the last in the batch.
 	endWindow()
 	// clock returns the Lamport clock that every frame to a peer carries.
 	clock() int64
+	// view describes the strategy's state for [actor.Viewer].
 	view() string
 }
 
-func newBroker(c *actor.Context[message], n *node.Node, config Config, d *disk, had *saved) actor.Actor[message] {
+func newBroker(
+	c *actor.Context[message], n *node.Node, config Config, d *disk, restored *restoredState,
+) actor.Actor[message] {
 	b := &broker{node: n, pending: newPendingRequests(c)}
 	incarnation := 1 + c.Rand().Int64N(link.IncarnationMax)
 	b.peers = newPeers(c, n, config, incarnation, func(from int, r linkReport) { b.deliver(c, from, r) })
-	f := newForwards(incarnationName(n.ID(), incarnation), b.pending, b.peers)
+	f := newForwarder(incarnationName(n.ID(), incarnation), b.pending, b.peers)
 	if config.Strategy == CAS || config.Strategy == Fallback {
 		b.strategy = newStored(config, n, b.peers, b.pending, f)
 	} else {
-		b.strategy = newReplicated(c, n, config, b.peers, f, d, had)
+		b.strategy = newReplicated(c, n, config, b.peers, f, d, restored)
 	}
 	return b
 }
@@ -79,7 +82,7 @@ func newBroker(c *actor.Context[message], n *node.Node, config Config, d *disk, 
 func (b *broker) Receive(c *actor.Context[message], m message) {
 	switch m := m.(type) {
 	case send:
-		m.Body.Msg = wire.Compact(m.Body.Msg) // logs, journals and peers all keep this form
+		m.Body.Msg = wire.Compact(m.Body.Msg) // logs, journals and peers all store compact JSON
 		b.strategy.send(c, m)
 	case poll:
 		if err := m.Body.check(); err != nil {
@@ -111,11 +114,12 @@ func (b *broker) Receive(c *actor.Context[message], m message) {
 	}
 }
 
+// passToLink passes a frame to the link actor for its sender. It rejects frames from outside the cluster.
 func (b *broker) passToLink(m peerMessage) {
 	from, known := b.peers.index[m.From]
 	if !known {
 		m.Fail(node.Errorf(maelstrom.NotSupported,
-			"a %s message is only accepted from other nodes of this cluster, and %s is not one", peerType, m.From))
+			"%s messages are accepted only from peers: %s is not a peer of this node", peerType, m.From))
 		return
 	}
 	b.peers.linkTo(from).Send(receivedFrame{m.Body, b.strategy.clock()})
@@ -126,7 +130,7 @@ func (b *broker) deliver(c *actor.Context[message], from int, r linkReport) {
 	items := make([]item, 0, len(r.Items))
 	for _, text := range r.Items {
 		var it item
-		if err := shapeOfItem.Unmarshal(text, &it); err != nil {
+		if err := itemShape.Unmarshal(text, &it); err != nil {
 			b.node.Log().Error("ignoring an invalid item from a peer", zap.String("src", b.peers.all[from].id),
 				zap.String("item", jsontext.Abbreviate(text, 200)), zap.Error(err))
 			continue
@@ -147,6 +151,7 @@ func (b *broker) View() string {
 	return view
 }
 
+// describeKeys returns the number of logs and their sorted keys.
 func describeKeys[L any](logs map[string]L) string {
 	return fmt.Sprintf("%d keys: %s", len(logs), strings.Join(slices.Sorted(maps.Keys(logs)), " "))
 }

@@ -11,5 +11,5 @@ const (
 	AckOneForAll      Bug = "ack-one-for-all"     // --acks all does not wait for the peers
 	ForwardedTwice    Bug = "forwarded-twice"     // a message that is forwarded twice is appended twice
 	BlindAppend       Bug = "blind-append"        // a chunk in lin-kv is written without compare-and-set
-	PromiseInTransfer Bug = "promise-in-transfer" // a peer gets promises during a transfer
+	PromiseInTransfer Bug = "promise-in-transfer" // promises are sent to a peer during a transfer
 )

@@ -24,124 +24,127 @@ import (
 //
 // A chunk is stored as a string, so lin-kv preserves the spelling of the values.
 //
-// With retention, a separate key records the chunk at which the log starts. Earlier chunks are replaced by goneText,
-// because lin-kv cannot delete a key. The start also holds the sequence numbers of the messages in dropped chunks, so
-// that a retry does not append them again.
+// With retention, a separate key records the chunk at which the log starts. Earlier chunks are replaced by tombstone,
+// because lin-kv cannot delete a key. The start record also holds the sequence numbers of the messages in dropped
+// chunks, so that a retry does not append them again.
 type chain struct {
 	log        log
 	next       int64           // the offset of the next message
 	chunk      int64           // number of the last known chunk
-	text       string          // that chunk's text, as far as it is known
-	seen       []seen          // the sequence numbers in the log, in the order of each incarnation's last append
-	ends       []end           // the ends of the last chunk that may be dropped and of all later ones
-	total      int             // the number of entries read
-	start      start           // the start as last read or written
-	ownOffsets map[int64]int64 // by sequence number, offsets of this incarnation's messages that the owner appended
+	text       string          // the cached text of that chunk
+	seen       []seenSeqs      // sequence numbers in the log, by incarnation; the most recent writer is last
+	ends       []chunkEnd      // the end of the newest droppable chunk, and of every later chunk
+	total      int             // number of entries read from lin-kv
+	start      startRecord     // the start record as last read or written
+	ownOffsets map[int64]int64 // offsets of local messages that the owner appended, by sequence number
 
-	committed int64 // the highest committed offset known, -1 for none
+	committed int64 // the highest known committed offset, or -1 if there is none
 }
 
 func newChain() *chain { return &chain{ownOffsets: make(map[int64]int64), committed: -1} }
 
-// seen holds the sequence numbers of one incarnation's messages that are in the log.
-type seen struct {
-	By string    `json:"by"`
-	At spans.Set `json:"at"`
+// seenSeqs holds the sequence numbers of one incarnation's messages that are in the log.
+type seenSeqs struct {
+	By string    `json:"by"` // name of the incarnation
+	At spans.Set `json:"at"` // its sequence numbers
 }
 
-// seenMax bounds the incarnations whose sequence numbers are remembered. A message that arrives after messages from
-// that many later incarnations may be appended twice.
-const seenMax = 64
+// maxIncarnations limits the number of incarnations whose sequence numbers are remembered. A message that arrives after
+// messages from that many later incarnations may be appended twice.
+const maxIncarnations = 64
 
-func (k *chain) has(by string, seq int64) bool {
-	at := slices.IndexFunc(k.seen, func(s seen) bool { return s.By == by })
-	return at >= 0 && k.seen[at].At.Has(seq)
+// has reports whether the log contains message number seq of incarnation by.
+func (c *chain) has(by string, seq int64) bool {
+	at := slices.IndexFunc(c.seen, func(s seenSeqs) bool { return s.By == by })
+	return at >= 0 && c.seen[at].At.Has(seq)
 }
 
-func (k *chain) markSeen(by string, from, to int64) {
-	at := slices.IndexFunc(k.seen, func(s seen) bool { return s.By == by })
-	noted := seen{By: by}
+// markSeen records that the log contains the messages of incarnation by with sequence numbers in [from, to).
+func (c *chain) markSeen(by string, from, to int64) {
+	at := slices.IndexFunc(c.seen, func(s seenSeqs) bool { return s.By == by })
+	seqs := seenSeqs{By: by}
 	if at >= 0 {
-		noted = k.seen[at]
-		k.seen = slices.Delete(k.seen, at, at+1)
-	} else if len(k.seen) >= seenMax {
-		k.seen = slices.Delete(k.seen, 0, 1)
+		seqs = c.seen[at]
+		c.seen = slices.Delete(c.seen, at, at+1)
+	} else if len(c.seen) >= maxIncarnations {
+		c.seen = slices.Delete(c.seen, 0, 1)
 	}
-	noted.At = noted.At.Add(from, to)
-	k.seen = append(k.seen, noted)
+	seqs.At = seqs.At.Add(from, to)
+	c.seen = append(c.seen, seqs)
 }
 
-// end records where a chunk ends.
-type end struct {
+// chunkEnd records where a chunk ends.
+type chunkEnd struct {
 	chunk int64 // number of the next chunk
 	next  int64 // the next chunk's first offset
 	total int   // the number of entries before the next chunk
 }
 
-// start records where a log starts in lin-kv. A log without one starts at chunk 0.
-type start struct {
-	Chunk   int64  `json:"chunk"`
-	Offset  int64  `json:"offset"`
-	Cleared int64  `json:"cleared"` // every chunk before this one is dropped
-	Seen    []seen `json:"seen"`
+// startRecord records where a log starts in lin-kv. A log without this record starts at chunk 0.
+type startRecord struct {
+	Chunk   int64      `json:"chunk"`   // number of the first retained chunk
+	Offset  int64      `json:"offset"`  // first offset in that chunk
+	Cleared int64      `json:"cleared"` // every chunk before this one has been replaced by a tombstone
+	Seen    []seenSeqs `json:"seen"`    // sequence numbers of the messages appended so far
 
-	text        string // its text in lin-kv; empty if there is none
-	writtenHere bool   // this node wrote it, so it drops the chunks before it
+	text        string // the record's JSON in lin-kv; empty if the key does not exist
+	writtenHere bool   // this node wrote the record, and so must drop the earlier chunks
 }
 
-// goneText replaces the text of a dropped chunk.
-const goneText = `{"gone":1}` + "\n"
+// tombstone replaces the text of a dropped chunk.
+const tombstone = `{"gone":1}` + "\n"
 
-func parseStart(text string) (s start, err error) {
+// parseStart decodes a start record. Empty text means that the log starts at chunk 0.
+func parseStart(text string) (s startRecord, err error) {
 	if text == "" {
 		return s, nil
 	}
 	if err := json.Unmarshal([]byte(text), &s); err != nil {
-		return s, fmt.Errorf("the start of the log cannot be read: %w", err)
+		return s, fmt.Errorf("decode start record of log: %w", err)
 	}
 	s.text = text
 	return s, nil
 }
 
-// begin continues from the start of the log, after the dropped chunks.
-func (k *chain) begin(s start) error {
-	if s.Chunk <= k.chunk {
+// skipToStart discards the cached entries and moves to the first chunk that has not been dropped.
+func (c *chain) skipToStart(s startRecord) error {
+	if s.Chunk <= c.chunk {
 		return fmt.Errorf("chunk %d was dropped, but the log starts with chunk %d: another program writes to lin-kv",
-			k.chunk, s.Chunk)
+			c.chunk, s.Chunk)
 	}
-	k.setStart(s)
-	k.chunk, k.text, k.ends = s.Chunk, "", nil
-	k.log, k.next = log{start: s.Offset}, s.Offset
-	for _, had := range s.Seen {
-		for _, at := range had.At {
-			k.markSeen(had.By, at.From, at.To)
+	c.setStart(s)
+	c.chunk, c.text, c.ends = s.Chunk, "", nil
+	c.log, c.next = log{start: s.Offset}, s.Offset
+	for _, seqs := range s.Seen {
+		for _, at := range seqs.At {
+			c.markSeen(seqs.By, at.From, at.To)
 		}
 	}
 	return nil
 }
 
-func (k *chain) setStart(s start) {
-	s.Cleared = max(s.Cleared, k.start.Cleared)
-	s.Seen = nil // they are in k.seen
-	k.start = s
+func (c *chain) setStart(s startRecord) {
+	s.Cleared = max(s.Cleared, c.start.Cleared)
+	s.Seen = nil // k.seen already holds these sequence numbers
+	c.start = s
 }
 
 // trim drops committed entries, but keeps at least keep entries. It returns where the log in lin-kv may start, and
 // whether that is later than its current start.
-func (k *chain) trim(keep int) (s start, later bool) {
-	k.log.drop(k.committed+1, keep)
-	n := len(k.ends) - 1
-	for n >= 0 && (k.ends[n].next > k.committed+1 || k.total-k.ends[n].total < keep) {
+func (c *chain) trim(keep int) (s startRecord, later bool) {
+	c.log.drop(c.committed+1, keep)
+	n := len(c.ends) - 1
+	for n >= 0 && (c.ends[n].next > c.committed+1 || c.total-c.ends[n].total < keep) {
 		n--
 	}
 	if n < 0 {
-		return k.start, false
+		return c.start, false
 	}
-	k.ends = slices.Delete(k.ends, 0, n)
-	if k.ends[0].chunk <= k.start.Chunk {
-		return k.start, false
+	c.ends = slices.Delete(c.ends, 0, n)
+	if c.ends[0].chunk <= c.start.Chunk {
+		return c.start, false
 	}
-	s = start{Chunk: k.ends[0].chunk, Offset: k.ends[0].next, Cleared: k.start.Cleared, Seen: k.seen}
+	s = startRecord{Chunk: c.ends[0].chunk, Offset: c.ends[0].next, Cleared: c.start.Cleared, Seen: c.seen}
 	text, err := json.Marshal(s)
 	if err != nil {
 		panic("kafka: " + err.Error()) // cannot happen with strings and numbers
@@ -150,10 +153,10 @@ func (k *chain) trim(keep int) (s start, later bool) {
 	return s, true
 }
 
-// line is a batch or the end of a chunk.
-type line struct {
-	End    int64      `json:"end"` // 1: the log continues in the next chunk
-	By     string     `json:"by"`
+// chunkLine is one line of a chunk: either a batch of messages or the end marker.
+type chunkLine struct {
+	End    int64      `json:"end"` // 1 if the log continues in the next chunk
+	By     string     `json:"by"`  // the incarnation that received the values from clients
 	Seq    int64      `json:"seq"` // sequence number of the first value
 	At     int64      `json:"at"`  // offset of the first value
 	Values []wire.Raw `json:"vals"`
@@ -161,7 +164,7 @@ type line struct {
 
 const endLine = `{"end":1}` + "\n"
 
-var shapeOfLine = wire.MustShapeOf[line]()
+var chunkLineShape = wire.MustShapeOf[chunkLine]()
 
 func chunkKey(key string, chunk int64) string { return fmt.Sprintf("kafka/%d/%s", chunk, key) }
 
@@ -169,12 +172,12 @@ func startKey(key string) string { return "kafka/start/" + key }
 
 func committedKey(key string) string { return "kafka/committed/" + key }
 
-// extended returns the text of the current chunk with writes appended, and their number: as many as fit, and at least
-// one.
-func (k *chain) extended(writes []write, bytesMax int) (text string, n int) {
-	dst := []byte(k.text)
-	at := k.next
-	for n < len(writes) && (n == 0 || len(dst) < bytesMax) {
+// textWithWrites returns the text of the current chunk with writes appended, and the number of writes that it includes.
+// It includes as many as fit in maxBytes, but at least one.
+func (c *chain) textWithWrites(writes []write, maxBytes int) (text string, n int) {
+	dst := []byte(c.text)
+	at := c.next
+	for n < len(writes) && (n == 0 || len(dst) < maxBytes) {
 		w := writes[n]
 		if n > 0 && w.by == writes[n-1].by && w.seq == writes[n-1].seq+1 {
 			dst = append(dst[:len(dst)-len("]}\n")], ',')
@@ -186,42 +189,42 @@ func (k *chain) extended(writes []write, bytesMax int) (text string, n int) {
 		dst = append(append(dst, w.value...), "]}\n"...)
 		n++
 	}
-	if len(dst) >= bytesMax {
+	if len(dst) >= maxBytes {
 		dst = append(dst, endLine...)
 	}
 	return string(dst), n
 }
 
-// learn parses the text of the current chunk. It calls found for each new message, in order, and reports whether the
-// chunk is complete.
-func (k *chain) learn(text string, found func(by string, seq, offset int64)) (ended bool, err error) {
-	if len(text) < len(k.text) || text[:len(k.text)] != k.text {
+// update adds the new lines in text, the contents of the current chunk, to the cache. It calls found for each new
+// message, in order, and reports whether the chunk is complete.
+func (c *chain) update(text string, found func(by string, seq, offset int64)) (ended bool, err error) {
+	if len(text) < len(c.text) || text[:len(c.text)] != c.text {
 		return false, fmt.Errorf("chunk %d no longer begins with its earlier content: another program writes to "+
-			"lin-kv", k.chunk)
+			"lin-kv", c.chunk)
 	}
-	rest := []byte(text[len(k.text):])
+	rest := []byte(text[len(c.text):])
 	for len(rest) > 0 {
 		end := bytes.IndexByte(rest, '\n')
-		var l line
-		if err := shapeOfLine.Unmarshal(rest[:max(end, 0)], &l); err != nil {
-			return false, fmt.Errorf("chunk %d has a line that is not a batch: %w", k.chunk, err)
+		var l chunkLine
+		if err := chunkLineShape.Unmarshal(rest[:max(end, 0)], &l); err != nil {
+			return false, fmt.Errorf("decode line of chunk %d: %w", c.chunk, err)
 		}
 		for i, value := range l.Values {
-			k.log.put(inMemory(l.At+int64(i), value))
-			k.next = l.At + int64(i) + 1
+			c.log.put(memoryEntry(l.At+int64(i), value))
+			c.next = l.At + int64(i) + 1
 			found(l.By, l.Seq+int64(i), l.At+int64(i))
 		}
 		if len(l.Values) > 0 {
-			k.markSeen(l.By, l.Seq, l.Seq+int64(len(l.Values)))
+			c.markSeen(l.By, l.Seq, l.Seq+int64(len(l.Values)))
 		}
-		k.total += len(l.Values)
+		c.total += len(l.Values)
 		ended = l.End != 0
 		rest = rest[end+1:]
 	}
-	k.text = text
+	c.text = text
 	if ended {
-		k.chunk, k.text = k.chunk+1, ""
-		k.ends = append(k.ends, end{k.chunk, k.next, k.total})
+		c.chunk, c.text = c.chunk+1, ""
+		c.ends = append(c.ends, chunkEnd{c.chunk, c.next, c.total})
 	}
 	return ended, nil
 }

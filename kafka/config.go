@@ -21,10 +21,10 @@ const (
 	// Owner keeps every log on every node. The owner of a key, found by rendezvous hashing, assigns its offsets; the
 	// others forward to it in batches.
 	Owner Strategy = "owner"
-	// Fallback is CAS with an owner for each key. The others forward to it, and write to lin-kv themselves when it is
-	// silent.
+	// Fallback is CAS with an owner for each key. The others forward to it, and write to lin-kv themselves when the
+	// owner does not respond.
 	Fallback Strategy = "fallback"
-	// Leaderless keeps every log on every node, and each node assigns offsets of its own.
+	// Leaderless keeps every log on every node, and each node assigns offsets from its own disjoint set.
 	Leaderless Strategy = "leaderless"
 )
 
@@ -44,33 +44,33 @@ type Config struct {
 	Strategy Strategy
 	Acks     Acks
 
-	Window     time.Duration
-	Retry      time.Duration // should be longer than two windows and a round trip
-	Patience   time.Duration
-	Refresh    time.Duration
-	ChunkBytes int // a longer message gets a chunk of its own
+	Window     time.Duration // minimum time between batches to a peer
+	Retry      time.Duration // retransmission timeout; should exceed two windows plus a round trip
+	Patience   time.Duration // with Fallback, timeout for the reply from a key's owner
+	Refresh    time.Duration // maximum age of the cached lin-kv data that serves a poll
+	ChunkBytes int           // size limit of a chunk in lin-kv; a longer message gets its own chunk
 
 	// PollCount and PollBytes bound a whole poll. Each key gets an equal share, and at least one entry.
 	PollCount int
 	PollBytes int
-	Idle      time.Duration // has no effect
-	Retention int
-	Journal   journal.Options // Dir, SyncLatency and Bug are used
-	Mailbox   int
-	Overflow  node.Overflow // overflow policy of a full mailbox
-	Bug       Bug           // deliberately breaks the service, to check that tests notice
+	Idle      time.Duration   // has no effect
+	Retention int             // number of committed entries to keep per log; 0 keeps all
+	Journal   journal.Options // only Dir, SyncLatency and Bug are used
+	Mailbox   int             // capacity of each actor's mailbox, in messages
+	Overflow  node.Overflow   // overflow policy of a full mailbox
+	Bug       Bug             // deliberately breaks the service, to check that tests notice
 }
 
-// Settings describes the fields. Each comes after those on which its default depends.
+// Settings describes the fields of c. Each setting is listed after the settings that its default depends on.
 func (c *Config) Settings() setting.List {
 	return append(setting.List{
 		{Name: "strategy", Field: &c.Strategy, Default: Leaderless,
 			Choices: setting.Names(Leaderless, Owner, CAS, Fallback, Local)},
 		{Name: "acks", Field: &c.Acks, Default: AcksOne,
 			Choices: setting.Names(AcksOne, AcksAll),
-			Help:    "leaderless: which nodes must have a message before its send is acknowledged"},
+			Help:    "which nodes must have a message before its send is acknowledged (leaderless strategy only)"},
 		{Name: "window", Field: &c.Window,
-			Help: "owner, fallback, leaderless: minimum time between batches to a node",
+			Help: "minimum time between batches to a peer (owner, fallback and leaderless strategies only)",
 			Default: setting.Rule("100ms; 5ms for owner, fallback and {acks} all", func() time.Duration {
 				if c.Strategy == Owner || c.Strategy == Fallback || c.Acks == AcksAll {
 					return 5 * time.Millisecond // a client waits for two windows
@@ -78,15 +78,16 @@ func (c *Config) Settings() setting.List {
 				return 100 * time.Millisecond
 			})},
 		{Name: "retry", Field: &c.Retry,
-			Help: "owner, fallback, leaderless: timeout before unacknowledged entries are retransmitted",
+			Help: "retransmission timeout for unacknowledged entries (owner, fallback and leaderless strategies only)",
 			Default: setting.Rule("600ms, at least 4 windows", func() time.Duration {
 				return max(600*time.Millisecond, 4*c.Window)
 			})},
 		{Name: "patience", Field: &c.Patience, Default: 500 * time.Millisecond,
-			Help: "fallback: how long a node waits for the owner before it writes to lin-kv itself"},
+			Help: "how long to wait for a key's owner before writing to lin-kv directly (fallback strategy only)"},
 		{Name: "refresh", Field: &c.Refresh, Default: 200 * time.Millisecond,
-			Help: "cas, fallback: maximum age of cached data for a poll"},
-		{Name: "chunk-bytes", Field: &c.ChunkBytes, Default: 4 << 10, Help: "cas, fallback: maximum size of a value in lin-kv"},
+			Help: "maximum age of cached data for a poll (cas and fallback strategies only)"},
+		{Name: "chunk-bytes", Field: &c.ChunkBytes, Default: 4 << 10,
+			Help: "maximum size in bytes of a lin-kv value (cas and fallback strategies only)"},
 		{Name: "poll-count", Field: &c.PollCount, Default: 10_000, Help: "maximum number of entries in a poll reply"},
 		{Name: "poll-bytes", Field: &c.PollBytes, Default: 1 << 20, Help: "maximum number of bytes in a poll reply"},
 		{Name: "idle", Field: &c.Idle, Default: 30 * time.Second,
@@ -97,7 +98,7 @@ func (c *Config) Settings() setting.List {
 			Help:    "overflow policy of a full mailbox"},
 		{Name: "retention", Field: &c.Retention,
 			Default: setting.Words("all"),
-			Help:    "committed entries to keep per log; older ones are deleted"},
+			Help:    "number of committed entries to keep per log; older ones are deleted"},
 	}, journal.Settings(&c.Journal.Dir, &c.Journal.SyncLatency, "entries and committed offsets")...)
 }
 
@@ -106,15 +107,15 @@ func (c *Config) mailboxOptions() []actor.Option {
 	return []actor.Option{actor.Capacity(c.Mailbox), c.Overflow.Option()}
 }
 
-// filled returns c with its defaults filled in, or an error if c is invalid.
-func (c Config) filled() (Config, error) {
+// withDefaults returns c with its defaults filled in, or an error if c is invalid.
+func (c Config) withDefaults() (Config, error) {
 	err := c.Settings().Complete(c.checkCombination)
 	return c, err
 }
 
 // Check returns an error if c is invalid.
 func (c Config) Check() error {
-	_, err := c.filled()
+	_, err := c.withDefaults()
 	return err
 }
 
@@ -124,15 +125,17 @@ func (c *Config) checkCombination() error {
 	usesLinks := c.Strategy != Local && c.Strategy != CAS
 	switch {
 	case c.Acks == AcksAll && c.Strategy != Leaderless:
-		return setting.Errorf("{acks} all cannot be used with {strategy} %s: only leaderless keeps every entry on every node",
-			c.Strategy)
+		return setting.Errorf("{acks} all cannot be used with {strategy} %s: "+
+			"only leaderless keeps every entry on every node", c.Strategy)
 	case c.Journal.Dir != "" && stored:
-		return setting.Errorf("{data} %s cannot be used with {strategy} %s: its logs are in lin-kv, so a node has nothing to persist",
-			c.Journal.Dir, c.Strategy)
+		return setting.Errorf("{data} %s cannot be used with {strategy} %s: "+
+			"its logs are in lin-kv, so a node has nothing to persist", c.Journal.Dir, c.Strategy)
 	case c.Window != 0 && !usesLinks:
-		return setting.Errorf("{window} %v cannot be used with {strategy} %s: its nodes exchange no messages", c.Window, c.Strategy)
+		return setting.Errorf("{window} %v cannot be used with {strategy} %s: its nodes exchange no messages",
+			c.Window, c.Strategy)
 	case c.Retry != 0 && !usesLinks:
-		return setting.Errorf("{retry} %v cannot be used with {strategy} %s: its nodes exchange no messages", c.Retry, c.Strategy)
+		return setting.Errorf("{retry} %v cannot be used with {strategy} %s: its nodes exchange no messages",
+			c.Retry, c.Strategy)
 	case c.Patience != 0 && c.Strategy != Fallback:
 		return setting.Errorf("{patience} %v cannot be used with {strategy} %s: only fallback bypasses the owner",
 			c.Patience, c.Strategy)
@@ -140,8 +143,8 @@ func (c *Config) checkCombination() error {
 		return setting.Errorf("{refresh} %v cannot be used with {strategy} %s: only cas and fallback read from lin-kv",
 			c.Refresh, c.Strategy)
 	case c.ChunkBytes != 0 && !stored:
-		return setting.Errorf("{chunk-bytes} %d cannot be used with {strategy} %s: only cas and fallback write to lin-kv",
-			c.ChunkBytes, c.Strategy)
+		return setting.Errorf("{chunk-bytes} %d cannot be used with {strategy} %s: "+
+			"only cas and fallback write to lin-kv", c.ChunkBytes, c.Strategy)
 	}
 	return nil
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-func TestInvalidConfigErrorNamesTheFlags(t *testing.T) {
+func TestConfigErrorNamesFlags(t *testing.T) {
 	for _, c := range []struct {
 		config Config
 		reason string

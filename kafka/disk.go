@@ -8,8 +8,8 @@ import (
 	"eddy/actor/node/journal"
 )
 
-// disk owns the node's journal, with --data, and tracks which of its records are still needed. The records are items in
-// the form that nodes send each other: the entries of all nodes, committed offsets, and promises.
+// disk owns the node's journal, which exists only with --data, and tracks which of its records are still needed. The
+// records are items in the form that nodes send each other: the entries of all nodes, committed offsets, and promises.
 //
 // A node publishes, returns and acknowledges one of its own entries only when the record is durable. Nothing waits for
 // the records of a peer's entries, because the peer has them on its disk. A peer's promise is written after the entries
@@ -18,16 +18,17 @@ import (
 // When less than half of a segment is still needed, it is cleaned in the background: the journal appends the needed
 // records again and deletes the segment.
 type disk struct {
-	journal  *journal.Journal[message] // nil without --data
-	needed   map[uint32]int64          // the bytes that are still needed, by segment
-	newest   map[subject]record        // the newest record about each subject
-	start    map[string]int64          // by key, the offset below which entries are not needed
-	mayClean bool                      // there may be a segment to clean
-	logs     logs                      // the replica's logs, which hold the positions of entries
+	journal   *journal.Journal[message] // nil without --data
+	liveBytes map[uint32]int64          // number of bytes still needed, by segment
+	newest    map[recordID]record       // the newest record with each ID
+	start     map[string]int64          // by key, the offset below which entries are not needed
+	mayClean  bool                      // there may be a segment to clean
+	logs      logs                      // the replica's logs, which hold the positions of entries
 }
 
-// subject identifies what a record other than an entry is about. Only the newest record about a subject is needed.
-type subject struct {
+// recordID identifies the state that a non-entry record sets, such as the committed offset of one key. Only the newest
+// record with a given ID is needed.
+type recordID struct {
 	typ, key, by string
 	seq          int64
 }
@@ -44,26 +45,26 @@ func (r record) entry(offset int64) entry { return entry{offset: offset, at: r.a
 // entryOr is like entry, but returns an entry that holds the value itself if there is no journal.
 func (r record) entryOr(offset int64, value []byte) entry {
 	if r.at == 0 {
-		return inMemory(offset, value)
+		return memoryEntry(offset, value)
 	}
 	return r.entry(offset)
 }
 
-// saved is the state that was restored from the journal when the node started.
-type saved struct {
-	records  int
+// restoredState is the state that was restored from the journal when the node started.
+type restoredState struct {
+	records  int // number of records read
 	logs     logs
 	offsets  *offsets
-	promises map[string]int64 // by peer; the key "" holds this node's reservation
-	seen     forwarded
+	promises map[string]int64 // last promise by peer ID; the key "" holds this node's reservation
+	seen     forwardedSeqs    // sequence numbers of the forwarded messages that were appended
 }
 
 // openDisk opens the journal of a node and reads it.
-func openDisk(n *node.Node, config Config) (*disk, *saved, error) {
-	d := &disk{needed: make(map[uint32]int64), newest: make(map[subject]record), start: make(map[string]int64)}
-	s := &saved{
+func openDisk(n *node.Node, config Config) (*disk, *restoredState, error) {
+	d := &disk{liveBytes: make(map[uint32]int64), newest: make(map[recordID]record), start: make(map[string]int64)}
+	s := &restoredState{
 		logs: make(logs), offsets: newOffsets(config.Journal.Dir != ""),
-		promises: make(map[string]int64), seen: make(forwarded),
+		promises: make(map[string]int64), seen: make(forwardedSeqs),
 	}
 	d.logs = s.logs
 	if config.Journal.Dir == "" {
@@ -73,30 +74,31 @@ func openDisk(n *node.Node, config Config) (*disk, *saved, error) {
 	o.Holds, o.Format = "kafka --strategy "+string(config.Strategy), 1
 	var err error
 	d.journal, err = journal.Load[message](n, o, func(at journal.Position, text []byte) error {
-		m, err := withoutValue(text)
+		m, err := decodeItemHeader(text)
 		if err != nil {
 			return err
 		}
 		s.records++
 		d.track(&m, record{at, len(text)})
-		s.add(d, &m, record{at, len(text)})
+		s.apply(d, &m, record{at, len(text)})
 		return nil
 	})
 	d.journal.OnWrite(d.clean)
 	return d, s, err
 }
 
-func (s *saved) add(d *disk, m *item, r record) {
+// apply applies one journal record to the restored state.
+func (s *restoredState) apply(d *disk, m *item, r record) {
 	switch m.Type {
 	case itemEntry:
-		if had := s.logs.of(m.Key).relocate(r.entry(m.Offset)); had.at != 0 {
-			d.free(had.at.Segment(), int64(had.size))
+		if old := s.logs.getOrCreate(m.Key).relocate(r.entry(m.Offset)); old.at != 0 {
+			d.free(old.at.Segment(), int64(old.size))
 		}
 		s.offsets.clock = max(s.offsets.clock, m.Offset)
 		s.offsets.extend(m.Key, m.Offset)
 		s.seen.add(m)
 	case itemStart:
-		d.drop(m.Key, s.logs.of(m.Key).drop(m.Offset, 0))
+		d.drop(m.Key, s.logs.getOrCreate(m.Key).drop(m.Offset, 0))
 		s.offsets.extend(m.Key, m.Offset-1)
 	case itemCommit:
 		s.offsets.committed[m.Key] = max(s.offsets.committed[m.Key], m.Offset)
@@ -108,9 +110,10 @@ func (s *saved) add(d *disk, m *item, r record) {
 	}
 }
 
-func (d *disk) save(c *actor.Context[message], m item, then func(r record, err error)) {
+// save appends m to the journal and calls done when the write completes. Without a journal, it calls done immediately.
+func (d *disk) save(c *actor.Context[message], m item, done func(r record, err error)) {
 	if d.journal == nil {
-		then(record{}, nil)
+		done(record{}, nil)
 		return
 	}
 	text := m.encode()
@@ -120,33 +123,34 @@ func (d *disk) save(c *actor.Context[message], m item, then func(r record, err e
 		if err == nil {
 			d.track(&m, r)
 		}
-		then(r, err)
+		done(r, err)
 	})
 }
 
 // track records the position of a record, which may supersede an older one.
 func (d *disk) track(m *item, r record) {
-	d.needed[r.at.Segment()] += int64(r.size)
+	d.liveBytes[r.at.Segment()] += int64(r.size)
 	if m.Type == itemEntry {
 		return
 	}
-	f := m.subject()
-	if had := d.newest[f]; had.at != 0 {
-		d.free(had.at.Segment(), int64(had.size))
+	id := m.recordID()
+	if old := d.newest[id]; old.at != 0 {
+		d.free(old.at.Segment(), int64(old.size))
 	}
-	d.newest[f] = r
+	d.newest[id] = r
 }
 
-func (m *item) subject() subject {
-	f := subject{typ: m.Type, key: m.Key, by: m.By}
+// recordID returns the ID under which a later record supersedes m.
+func (m *item) recordID() recordID {
+	id := recordID{typ: m.Type, key: m.Key, by: m.By}
 	if m.Type == itemForwarded {
-		f.seq = m.Seq
+		id.seq = m.Seq
 	}
-	return f
+	return id
 }
 
 // drop records which entries a log has dropped.
-func (d *disk) drop(key string, gone dropped) {
+func (d *disk) drop(key string, gone dropResult) {
 	d.start[key] = gone.start
 	for segment, size := range gone.freed {
 		d.free(segment, size)
@@ -155,46 +159,46 @@ func (d *disk) drop(key string, gone dropped) {
 
 // free records that some bytes of a segment are no longer needed.
 func (d *disk) free(segment uint32, size int64) {
-	d.needed[segment] -= size
+	d.liveBytes[segment] -= size
 	d.mayClean = true
 }
 
-// clean starts cleaning a segment, if that is worthwhile for any.
+// clean starts cleaning the first sealed segment of which at most half is still needed.
 func (d *disk) clean(c *actor.Context[message]) {
 	if !d.mayClean {
 		return
 	}
 	for _, s := range d.journal.Sealed() {
-		if 2*d.needed[s.Segment] > s.Bytes {
+		if 2*d.liveBytes[s.Segment] > s.Bytes {
 			continue
 		}
-		begun := d.journal.Clean(c, s.Segment, func(at journal.Position, text []byte) bool {
-			m := mustRead(text)
+		started := d.journal.Clean(c, s.Segment, func(at journal.Position, text []byte) bool {
+			m := mustDecodeHeader(text)
 			if m.Type == itemEntry {
 				return m.Offset >= d.start[m.Key]
 			}
-			return d.newest[m.subject()].at == at
+			return d.newest[m.recordID()].at == at
 		}, func(from, to journal.Position, text []byte) {
-			m, r := mustRead(text), record{to, len(text)}
-			d.needed[from.Segment()] -= int64(r.size)
-			d.needed[to.Segment()] += int64(r.size)
+			m, r := mustDecodeHeader(text), record{to, len(text)}
+			d.liveBytes[from.Segment()] -= int64(r.size)
+			d.liveBytes[to.Segment()] += int64(r.size)
 			if m.Type == itemEntry {
-				d.logs.of(m.Key).relocate(r.entry(m.Offset))
-			} else if f := m.subject(); d.newest[f].at == from {
-				d.newest[f] = r
+				d.logs.getOrCreate(m.Key).relocate(r.entry(m.Offset))
+			} else if id := m.recordID(); d.newest[id].at == from {
+				d.newest[id] = r
 			}
 		})
-		if begun {
-			d.needed[s.Segment] = math.MaxInt64 / 4 // do not retry before a restart, even if the disk is full
+		if started {
+			d.liveBytes[s.Segment] = math.MaxInt64 / 4 // do not retry before a restart, even if the disk is full
 		}
 		return
 	}
 	d.mayClean = false
 }
 
-// mustRead decodes a record that has been read or written successfully before.
-func mustRead(text []byte) item {
-	m, err := withoutValue(text)
+// mustDecodeHeader decodes a record that has been read or written successfully before.
+func mustDecodeHeader(text []byte) item {
+	m, err := decodeItemHeader(text)
 	if err != nil {
 		panic("kafka: " + err.Error())
 	}

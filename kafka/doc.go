@@ -6,15 +6,15 @@
 //
 // # Actors
 //
-// Links and the ticker are spawned when they are first needed, so the strategies local and cas have neither.
+// Links and the ticker are spawned when they are first needed, so the local and cas strategies have neither.
 //
 //	stdin -> kafka                 the broker: the logs and their offsets; serves clients
-//	          |- kafka/link/n7     what n7 has acknowledged; sends and retransmits -> stdout
+//	          |- kafka/link/n7     tracks n7's acknowledgements; sends and retransmits -> stdout
 //	          `- kafka/ticker      when a window ends
 //
 // The broker collects items for each peer, and hands them to the link when the window ends. A frame from a peer passes
 // through the broker to the link, which reports the new items back in order. The replication protocol and the links are
-// deterministic state machines, and the transcripts in testdata show them at work.
+// deterministic state machines, and the transcripts in testdata show example exchanges.
 //
 // # Files
 //
@@ -48,7 +48,7 @@
 //	           kafka
 //	           reports from links, ticks
 //
-//	chains     what this node knows of each key's log in lin-kv (cas, fallback)
+//	chains     this node's cached copy of each key's log in lin-kv (cas, fallback)
 //	           storedLog
 //	           kafka
 //	           client requests, reports from links, replies from lin-kv
@@ -77,8 +77,8 @@
 //
 // A message is appended only once, even if the network loses, duplicates or reorders messages: links number the items
 // between nodes, and each message in lin-kv has a sequence number from its node. An offset holds one message, which is
-// the same on every node. A poll returns a log's entries in order and skips none. Committed offsets never decrease. A
-// cluster without clients is silent. Values are any JSON and keep their spelling, except for white space. Keys are any
+// the same on every node. A poll returns a log's entries in order and skips none. Committed offsets never decrease. An
+// idle cluster sends no messages. Values are any JSON and keep their spelling, except for white space. Keys are any
 // string.
 //
 // # Limits

@@ -11,7 +11,7 @@ import (
 	"eddy/internal/testscale"
 )
 
-func TestJournalHoldsTheEntriesAndTheLastCommitOfEachKey(t *testing.T) {
+func TestJournalKeepsEntriesAndLastCommit(t *testing.T) {
 	c := nodetest.Empty(t, 1, Service(Config{Journal: journal.Options{Dir: "simulated", SegmentBytes: 2000}}))
 	c.IDs = []string{"n0"}
 	c.StartAll()
@@ -27,16 +27,16 @@ func TestJournalHoldsTheEntriesAndTheLastCommitOfEachKey(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(all) > 8000 {
-		t.Errorf("20 entries and 4,000 commits of two keys have %d bytes", len(all))
+		t.Errorf("journal too large after 20 entries and 4,000 commits of two keys: %d bytes", len(all))
 	}
 	c.Kill("n0")
 	c.Start("n0")
 	c.Run(10 * time.Second)
 	if got := c.Must("n0", `"type":"list_committed_offsets","keys":["k","l"]`).Text("offsets"); got != `{"k":1999,"l":3998}` {
-		t.Errorf("committed are %s", got)
+		t.Errorf("unexpected committed offsets: %s", got)
 	}
 	if got := c.Must("n0", fmt.Sprintf(`"type":"poll","offsets":{"k":%d}`, offset)).Text("msgs"); got != fmt.Sprintf(`{"k":[[%d,19]]}`, offset) {
-		t.Errorf("a poll shows %s", got)
+		t.Errorf("unexpected poll result: %s", got)
 	}
 }
 
@@ -64,7 +64,7 @@ func TestRestartedNodesSendOnlyRecentData(t *testing.T) {
 				}
 				c.Run(10 * time.Second)
 			}
-			entries := 0 // the total that the nodes send each other
+			entries := 0 // number of entries that the nodes send each other
 			c.OnMessage = func(m *nodetest.Message) { entries += strings.Count(string(m.Data), `{"t":"`+itemEntry+`"`) }
 			for _, id := range killed {
 				c.Start(id)
@@ -79,14 +79,14 @@ func TestRestartedNodesSendOnlyRecentData(t *testing.T) {
 				logs = append(logs, c.Must(id, `"type":"poll","offsets":{"0":0,"1":0,"2":0,"3":0,"4":0,"5":0,"6":0}`).Text("msgs"))
 			}
 			if logs[0] != logs[1] || logs[0] != logs[2] || strings.Count(logs[0], "[") < sends {
-				t.Errorf("%s, %v killed: polls show\n%s\n%s\n%s", strategy, killed, logs[0], logs[1], logs[2])
+				t.Errorf("%s, %v killed: polls returned\n%s\n%s\n%s", strategy, killed, logs[0], logs[1], logs[2])
 			}
 		}
 	}
 }
 
 // If its actors run late, a node may get a new entry while it is reading the end of a log for a peer.
-func TestEntriesAddedDuringATransferReachThePeer(t *testing.T) {
+func TestTransferIncludesNewEntries(t *testing.T) {
 	for _, strategy := range []Strategy{Owner, Leaderless} {
 		for seed := range testscale.Seeds(1, 1, 5) {
 			c := nodetest.Empty(t, seed, Service(Config{Strategy: strategy, Journal: journal.Options{Dir: "simulated"}}))
@@ -111,7 +111,7 @@ func TestEntriesAddedDuringATransferReachThePeer(t *testing.T) {
 					logs = append(logs, c.Must(id, fmt.Sprintf(`"type":"poll","offsets":{"%d":0}`, key)).Text("msgs"))
 				}
 				if logs[0] != logs[1] || logs[0] != logs[2] {
-					t.Fatalf("%s, seed %d: polls show\n%s\n%s\n%s", strategy, seed, logs[0], logs[1], logs[2])
+					t.Fatalf("%s, seed %d: polls returned\n%s\n%s\n%s", strategy, seed, logs[0], logs[1], logs[2])
 				}
 			}
 		}

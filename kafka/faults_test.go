@@ -13,9 +13,9 @@ import (
 	workload "eddy/workload/kafka"
 )
 
-// A partition cuts nodes off from each other, but not from clients or lin-kv. So strategies that need no other node
-// reject no send.
-func TestFaultsDoNotLoseSkipDuplicateOrRejectMessages(t *testing.T) {
+// A partition cuts nodes off from each other, but not from clients or lin-kv. Strategies that do not depend on other
+// nodes must therefore accept every send.
+func TestFaultsPreserveMessages(t *testing.T) {
 	for name, config := range configs() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -27,7 +27,7 @@ func TestFaultsDoNotLoseSkipDuplicateOrRejectMessages(t *testing.T) {
 				Options: func(o *testbench.Options) { o.Concurrency, o.Operations.KeyCount = "2n", 4 },
 				Also: func(out *testbench.Outcome) error {
 					if sends := out.Results.Stats.ByF["send"]; !waits && (sends.FailCount > 0 || sends.OKCount < 20) {
-						return fmt.Errorf("of %d sends %d were refused, and %d acknowledged", sends.Count, sends.FailCount, sends.OKCount)
+						return fmt.Errorf("%d sends: %d rejected, %d acknowledged", sends.Count, sends.FailCount, sends.OKCount)
 					}
 					return nil
 				},

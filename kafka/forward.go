@@ -10,69 +10,71 @@ import (
 	"eddy/internal/spans"
 )
 
-// forwards numbers the messages from this node's clients, and forwards them to the owners of their keys. The number
+// forwarder numbers the messages from this node's clients, and forwards them to the owners of their keys. The number
 // ensures that a message is appended only once, even if it is sent or attempted several times.
-type forwards struct {
-	by      string           // the name of this node's incarnation
-	last    map[string]int64 // the last sequence number, by key
-	pending *pendingRequests
-	peers   *peers
+type forwarder struct {
+	incarnation string           // name of this node's incarnation
+	lastSeq     map[string]int64 // the last sequence number, by key
+	pending     *pendingRequests
+	peers       *peers
 }
 
-func newForwards(by string, pending *pendingRequests, p *peers) *forwards {
-	return &forwards{by: by, last: make(map[string]int64), pending: pending, peers: p}
+func newForwarder(incarnation string, pending *pendingRequests, p *peers) *forwarder {
+	return &forwarder{incarnation: incarnation, lastSeq: make(map[string]int64), pending: pending, peers: p}
 }
 
 // write is a client's message that is to be appended to a log.
 type write struct {
 	by    string // the incarnation of the node that received it from a client
-	seq   int64  // its sequence number for that incarnation and its key
+	seq   int64  // sequence number, counted per incarnation and key
 	value []byte
 }
 
-// number assigns a client's message the next sequence number of its key.
-func (f *forwards) number(key string, value []byte) write {
-	f.last[key]++
-	return write{f.by, f.last[key], value}
+// newWrite assigns a client's message the next sequence number of its key.
+func (f *forwarder) newWrite(key string, value []byte) write {
+	f.lastSeq[key]++
+	return write{f.incarnation, f.lastSeq[key], value}
 }
 
-// send forwards a message. It calls then with the reply's field "offset", or with an error, in which case the message
-// may or may not have been appended.
-func (f *forwards) send(
-	c *actor.Context[message], to int, key string, w write, timeout time.Duration, then func(offset wire.Appender,
-		err error),
+// send forwards a message. It calls done with the "offset" field of the reply, or with an error. After an error, the
+// message may or may not have been appended.
+func (f *forwarder) send(
+	c *actor.Context[message], to int, key string, w write, timeout time.Duration,
+	done func(offset wire.Appender, err error),
 ) {
-	q := f.pending.offset(c, timeout, then)
+	q := f.pending.awaitOffset(c, timeout, done)
 	f.peers.push(to, item{Type: itemAppend, ID: q.id, Key: key, Value: w.value, By: w.by, Seq: w.seq}.encode(), 0)
 }
 
-// reply replies to a message that a peer has forwarded. After an error, the message may or may not have been appended.
-func (f *forwards) reply(to int, id, offset int64, err error) {
+// reply sends a peer the result of a message that it forwarded. After an error, the message may or may not have been
+// appended.
+func (f *forwarder) reply(to int, id, offset int64, err error) {
 	reply := item{Type: itemAppended, ID: id, Offset: offset}
 	if err != nil {
-		reply = item{Type: itemUnsure, ID: id}
+		reply = item{Type: itemIndefinite, ID: id}
 	}
 	f.peers.push(to, reply.encode(), 0)
 }
 
 // receiveReply handles the owner's reply to a forwarded message.
-func (f *forwards) receiveReply(s *item) {
+func (f *forwarder) receiveReply(s *item) {
 	q := f.pending.byID[s.ID]
 	switch {
 	case q == nil: // the request has timed out
 	case s.Type == itemAppended:
-		q.deliver(0, []keyed{{s.Key, encodeInt(s.Offset)}}, nil)
+		q.deliver(0, []keyValue{{s.Key, encodeInt(s.Offset)}}, nil)
 	default:
 		q.deliver(0, nil, actor.ErrTimeout)
 	}
 }
 
-// forwarded holds the sequence numbers of the forwarded messages that have been appended, by key and by the incarnation
-// that forwarded them.
-type forwarded map[string]map[string]spans.Set
+// forwardedSeqs holds the sequence numbers of the forwarded messages that have been appended, by key and by the
+// incarnation that forwarded them.
+type forwardedSeqs map[string]map[string]spans.Set
 
-// add records the sequence number of an entry, or the range of an itemForwarded. It reports whether that is new.
-func (f forwarded) add(s *item) bool {
+// add records the sequence number of an entry, or the range of an itemForwarded. It returns false if the number was
+// already recorded.
+func (f forwardedSeqs) add(s *item) bool {
 	if s.By == "" || s.Type == itemPromise {
 		return true
 	}
@@ -80,20 +82,20 @@ func (f forwarded) add(s *item) bool {
 	if s.Type == itemForwarded {
 		to = s.Offset
 	}
-	of := f[s.Key]
-	if of == nil {
-		of = make(map[string]spans.Set)
-		f[s.Key] = of
+	byIncarnation := f[s.Key]
+	if byIncarnation == nil {
+		byIncarnation = make(map[string]spans.Set)
+		f[s.Key] = byIncarnation
 	}
-	if of[s.By].Has(s.Seq) {
+	if byIncarnation[s.By].Has(s.Seq) {
 		return false
 	}
-	of[s.By] = of[s.By].Add(s.Seq, to)
+	byIncarnation[s.By] = byIncarnation[s.By].Add(s.Seq, to)
 	return true
 }
 
-// of returns the sequence numbers of a key as journal records.
-func (f forwarded) of(key string) (records []item) {
+// records returns the sequence numbers of a key as journal records.
+func (f forwardedSeqs) records(key string) (records []item) {
 	for _, by := range slices.Sorted(maps.Keys(f[key])) {
 		for _, s := range f[key][by] {
 			records = append(records, item{Type: itemForwarded, Key: key, By: by, Seq: s.From, Offset: s.To})

@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// storedNode is a process of eddy with a journal, and one client.
+// storedNode is an eddy process with a journal, and the pipes of its only client.
 type storedNode struct {
 	process *exec.Cmd
 	in      io.WriteCloser
@@ -61,8 +61,8 @@ func (n *storedNode) stop(b *testing.B) {
 	}
 }
 
-// BenchmarkStored writes entries of 10 kB to a journal, 16 at a time. It reports the longest time for 16 of them, and
-// the time and the memory of a restart. With TMPDIR=/dev/shm the disk does not count.
+// BenchmarkStored writes entries of 10 kB to a journal, 16 at a time. It reports the latency of the slowest batch, and
+// the time and memory that a restart needs. TMPDIR=/dev/shm excludes disk latency.
 //
 //	TMPDIR=/dev/shm go test -run '^$' -bench Stored -benchtime 1x ./kafka
 func BenchmarkStored(b *testing.B) {
@@ -70,7 +70,7 @@ func BenchmarkStored(b *testing.B) {
 	if out, err := exec.Command("go", "build", "-o", eddy, "eddy/cmd/eddy").CombinedOutput(); err != nil {
 		b.Fatalf("%v\n%s", err, out)
 	}
-	const entry, atOnce = 10_000, 16
+	const entry, batchSize = 10_000, 16
 	value := strings.Repeat("x", entry)
 	for _, megabytes := range []int{100, 1000} {
 		b.Run(fmt.Sprint(megabytes, "MB"), func(b *testing.B) {
@@ -79,18 +79,18 @@ func BenchmarkStored(b *testing.B) {
 			for b.Loop() {
 				data := b.TempDir()
 				n := startStored(b, eddy, data)
-				for i := range megabytes * 1_000_000 / entry / atOnce {
+				for i := range megabytes * 1_000_000 / entry / batchSize {
 					var lines strings.Builder
-					for j := range atOnce {
-						fmt.Fprintf(&lines, `{"src":"c1","dest":"n1","body":{"type":"send","key":"%d","msg":"%s","msg_id":%d}}`+"\n", (i*atOnce+j)%100, value, j+2)
+					for j := range batchSize {
+						fmt.Fprintf(&lines, `{"src":"c1","dest":"n1","body":{"type":"send","key":"%d","msg":"%s","msg_id":%d}}`+"\n", (i*batchSize+j)%100, value, j+2)
 					}
-					longest = max(longest, n.ask(b, lines.String(), atOnce))
+					longest = max(longest, n.ask(b, lines.String(), batchSize))
 				}
 				n.stop(b)
 				start := time.Now()
 				n = startStored(b, eddy, data)
 				restart = max(restart, time.Since(start))
-				resident = max(resident, residentNow(b, n.process))
+				resident = max(resident, readPeakRSS(b, n.process))
 				n.stop(b)
 			}
 			b.ReportMetric(longest.Seconds()*1000, "ms-for-16-sends")

@@ -9,10 +9,11 @@ import (
 
 // heldSends holds the replies to sends with --acks all until every node has the entry.
 type heldSends struct {
-	sends    []heldSend // in the order of their marks and deadlines
-	timerSet bool
+	sends    []heldSend // ordered by mark and by deadline
+	timerSet bool       // a timerHeldSend is pending
 }
 
+// heldSend is a send whose reply is delayed until every peer has acknowledged its entry.
 type heldSend struct {
 	request  send
 	offset   int64

@@ -21,32 +21,33 @@ type item struct {
 
 // The types of items.
 const (
-	itemEntry   = "e" // Value is at Offset of Key
-	itemCommit  = "c" // Offset of Key is committed
+	itemEntry   = "e" // the log of Key has Value at Offset
+	itemCommit  = "c" // the log of Key is committed up to Offset
 	itemStart   = "s" // the log of Key starts at Offset; earlier entries were committed and dropped
-	itemPromise = "p" // every entry of the sender at or below Offset was sent before
+	itemPromise = "p" // the sender has already sent all its entries at or below Offset
 
-	itemAsk = "ask" // a request: which of the sender's entries does the receiver have?
-	itemHas = "has" // the reply: those at or below Offset
+	itemAsk = "ask" // asks which of the sender's entries the receiver has
+	itemHas = "has" // reply to itemAsk: the node has all of the requester's entries at or below Offset
 
-	itemAppend   = "append"   // a request: append Value to Key
-	itemAppended = "appended" // the reply: it is at Offset
-	itemUnsure   = "unsure"   // the reply: it may or may not have been appended
+	itemAppend     = "append"   // asks the receiver to append Value to the log of Key
+	itemAppended   = "appended" // reply to itemAppend: the message was appended at Offset
+	itemIndefinite = "unsure"   // reply to itemAppend: the message may or may not have been appended
 
-	// itemForwarded occurs only in journals. It records that the messages from By with numbers from Seq to below Offset
-	// had entries that were dropped. In a journal, By of an itemPromise is the node that made the promise.
+	// itemForwarded occurs only in journals. It records that the messages from By with sequence numbers
+	// in [Seq, Offset) were appended, so that they are still recognized after their entries are dropped.
+	// In a journal, the By field of an itemPromise names the node that made the promise.
 	itemForwarded = "f"
 )
 
-var shapeOfItem = wire.MustShapeOf[item]()
+var itemShape = wire.MustShapeOf[item]()
 
-// withoutValue decodes an item except for its value. In the output of encode, ,"v": occurs only before the value,
+// decodeItemHeader decodes an item except for its value. In the output of encode, ,"v": occurs only before the value,
 // because quotes inside strings are escaped.
-func withoutValue(text []byte) (s item, err error) {
+func decodeItemHeader(text []byte) (s item, err error) {
 	if i := bytes.Index(text, []byte(`,"v":`)); i >= 0 {
 		text = append(text[:i:i], '}')
 	}
-	return s, shapeOfItem.Unmarshal(text, &s)
+	return s, itemShape.Unmarshal(text, &s)
 }
 
 // encode returns an item as JSON, without its empty fields.

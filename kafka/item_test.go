@@ -16,18 +16,18 @@ func TestItemEncodingRoundTrips(t *testing.T) {
 	} {
 		data := s.encode()
 		var got item
-		if err := shapeOfItem.Unmarshal(data, &got); err != nil || !json.Valid(data) {
+		if err := itemShape.Unmarshal(data, &got); err != nil || !json.Valid(data) {
 			t.Fatalf("%s: %v", data, err)
 		}
-		head, err := withoutValue(data)
+		head, err := decodeItemHeader(data)
 		want := got
 		want.Value = nil
 		if err != nil || fmt.Sprint(head) != fmt.Sprint(want) {
-			t.Errorf("without its value, %s was read as %v: %v", data, head, err)
+			t.Errorf("decodeItemHeader(%s) = %v, %v", data, head, err)
 		}
 		got.Value, s.Value = wire.Compact(got.Value), wire.Compact(s.Value)
 		if fmt.Sprint(got) != fmt.Sprint(s) {
-			t.Errorf("%s was read as %v", data, got)
+			t.Errorf("%s was decoded as %v", data, got)
 		}
 	}
 }

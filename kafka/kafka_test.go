@@ -22,7 +22,7 @@ func configs() map[string]Config {
 	}
 }
 
-func TestEveryNodeReturnsTheSameLog(t *testing.T) {
+func TestLogsConverge(t *testing.T) {
 	for name, config := range configs() {
 		n := newNetwork(t, 1, 3, config)
 		var want []string
@@ -38,7 +38,7 @@ func TestEveryNodeReturnsTheSameLog(t *testing.T) {
 		slices.SortFunc(want, func(a, b string) int { return cmp.Compare(offsetIn(a), offsetIn(b)) })
 		n.Run(5 * time.Second)
 		for _, on := range n.IDs {
-			if got := n.everything(on, "b/"); !slices.Equal(got, want) {
+			if got := n.pollAll(on, "b/"); !slices.Equal(got, want) {
 				t.Errorf("%s: on %s\n%s\nwant\n%s", name, on, strings.Join(got, "\n"), strings.Join(want, "\n"))
 			}
 		}
@@ -52,7 +52,7 @@ func offsetIn(entry string) int {
 	return offset
 }
 
-func TestAnIdleClusterIsSilent(t *testing.T) {
+func TestIdleClusterSendsNothing(t *testing.T) {
 	for name, config := range configs() {
 		n := newNetwork(t, 1, 3, config)
 		for i := range 10 {
@@ -63,12 +63,12 @@ func TestAnIdleClusterIsSilent(t *testing.T) {
 		before := n.Sent
 		n.Run(time.Hour)
 		if n.Sent != before {
-			t.Errorf("%s: %d messages in an hour without a client", name, n.Sent-before)
+			t.Errorf("%s: %d messages in an idle hour, want 0", name, n.Sent-before)
 		}
 	}
 }
 
-func TestCommittedOffsetsReachAllNodesAndNeverDecrease(t *testing.T) {
+func TestCommitsReplicateMonotonically(t *testing.T) {
 	configs := configs()
 	for name, config := range configs {
 		n := newNetwork(t, 1, 3, config)
@@ -79,13 +79,13 @@ func TestCommittedOffsetsReachAllNodesAndNeverDecrease(t *testing.T) {
 		for _, on := range n.IDs {
 			got := n.call(on, `"type":"list_committed_offsets","keys":["a","b","c","a"]`).Offsets
 			if len(got) != 2 || got["a"] != 9 || got["b"] != 3 {
-				t.Errorf("%s: on %s %v is committed", name, on, got)
+				t.Errorf("%s: unexpected committed offsets on %s: %v", name, on, got)
 			}
 		}
 	}
 }
 
-func TestInvalidRequestErrorsStateTheReason(t *testing.T) {
+func TestInvalidRequestErrors(t *testing.T) {
 	configs := configs()
 	configs["local"] = Config{Strategy: Local}
 	for name, config := range configs {
@@ -113,23 +113,23 @@ func TestInvalidRequestErrorsStateTheReason(t *testing.T) {
 		} {
 			s := n.call("n0", fields)
 			if s.Type != "error" || s.Code != 12 || !strings.Contains(s.Text, reason) {
-				t.Errorf("%s: %s was answered %s %d %q", name, fields, s.Type, s.Code, s.Text)
+				t.Errorf("%s: request %s: unexpected reply %s %d %q", name, fields, s.Type, s.Code, s.Text)
 			}
 		}
 		if s := n.call("n0", `"type":"poll","offsets":{}`); s.Type != "poll_ok" {
-			t.Errorf("%s: a poll of nothing was answered %+v", name, s)
+			t.Errorf("%s: unexpected reply to an empty poll: %+v", name, s)
 		}
 	}
 }
 
-func TestLocalRejectsMoreThanOneNode(t *testing.T) {
+func TestLocalRejectsMultipleNodes(t *testing.T) {
 	n := newNetwork(t, 1, 2, Config{Strategy: Local})
 	if err := n.Nodes["n0"].Err(); err == nil || !strings.Contains(err.Error(), "2 nodes") {
-		t.Errorf("the node ended with %v", err)
+		t.Errorf("node error = %v, want an error that mentions 2 nodes", err)
 	}
 }
 
-func TestAnyJSONIsAValue(t *testing.T) {
+func TestSendAcceptsAnyJSON(t *testing.T) {
 	values := []string{`null`, `"é\n\"\u0000"`, `123456789012345678901234567890`, `1.50e-7`, `[[],{"a":{"b":[true,null]}}]`, `" a  b "`, `""`, `-0.0`}
 	configs := configs()
 	configs["local"] = Config{Strategy: Local}
@@ -144,7 +144,7 @@ func TestAnyJSONIsAValue(t *testing.T) {
 		}
 		n.send("n0", "k", "[ 1,\t{ \"x\" : 2 } ]")
 		n.Run(3 * time.Second)
-		got := n.everything(n.IDs[nodes-1], "k")
+		got := n.pollAll(n.IDs[nodes-1], "k")
 		for _, v := range append(values, `[1,{"x":2}]`) {
 			if !slices.ContainsFunc(got, func(e string) bool { _, value, _ := strings.Cut(e, ":"); return value == v }) {
 				t.Errorf("%s: %s is not among %v", name, v, got)
@@ -153,7 +153,7 @@ func TestAnyJSONIsAValue(t *testing.T) {
 	}
 }
 
-func TestAPollIsBounded(t *testing.T) {
+func TestPollRespectsLimits(t *testing.T) {
 	n := newNetwork(t, 1, 1, Config{Strategy: Local, PollCount: 10, PollBytes: 1000})
 	for i := range 100 {
 		n.send("n0", []string{"a", "b"}[i%2], `"0123456789"`)
@@ -161,12 +161,12 @@ func TestAPollIsBounded(t *testing.T) {
 	}
 	s := n.call("n0", `"type":"poll","offsets":{"a":3,"b":0}`)
 	if a, b := entries(s, "a"), entries(s, "b"); len(a) != 5 || len(b) != 5 || !strings.HasPrefix(a[0], "3:") {
-		t.Errorf("10 entries of two keys: %v and %v", a, b)
+		t.Errorf("poll of two keys limited to 10 entries returned %v and %v", a, b)
 	}
 	if got := entries(n.call("n0", pollFields("long", 0)), "long"); len(got) != 2 {
-		t.Errorf("within 1000 bytes %d entries of 400", len(got))
+		t.Errorf("poll limited to 1000 bytes returned %d entries of 400 bytes", len(got))
 	}
-	if got := n.everything("n0", "long"); len(got) != 100 {
-		t.Errorf("%d of 100 entries by polls one after the other", len(got))
+	if got := n.pollAll("n0", "long"); len(got) != 100 {
+		t.Errorf("successive polls returned %d entries, want 100", len(got))
 	}
 }

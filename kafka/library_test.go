@@ -27,7 +27,7 @@ const (
 	valueBytes = 100
 )
 
-// sends is the input of a node: init, and then the same block of sends over and over.
+// sends returns the input for a node: an init message, followed by a repeated block of send requests.
 func sends(total int) io.Reader {
 	const inBlock = 10_000
 	var block bytes.Buffer
@@ -42,11 +42,11 @@ func sends(total int) io.Reader {
 	return io.MultiReader(readers...)
 }
 
-// lineCount counts what is written and keeps nothing.
-type lineCount int
+// lineCounter is a writer that counts lines and discards them.
+type lineCounter int
 
-func (n *lineCount) Write(p []byte) (int, error) {
-	*n += lineCount(bytes.Count(p, []byte{'\n'}))
+func (n *lineCounter) Write(p []byte) (int, error) {
+	*n += lineCounter(bytes.Count(p, []byte{'\n'}))
 	return len(p), nil
 }
 
@@ -74,8 +74,8 @@ func libraryKafka(in io.Reader, out io.Writer) error {
 }
 
 // BenchmarkSends pipes 1,000,000 sends of 100 bytes over 1,000 keys through a node of this package and through the same
-// service on the Go library's Node, with its logging off. It reports sends a second of each and how many times as fast
-// this one is.
+// service on the Go library's Node, with its logging off. It reports the sends per second of each, and the speedup of
+// this package.
 //
 //	go test -run '^$' -bench Sends -benchtime 1x ./kafka
 func BenchmarkSends(b *testing.B) {
@@ -85,10 +85,10 @@ func BenchmarkSends(b *testing.B) {
 		b.Run(string(strategy), func(b *testing.B) {
 			var ours, theirs time.Duration
 			for b.Loop() {
-				ours += timed(b, func(in io.Reader, out io.Writer) error {
+				ours += timeSends(b, func(in io.Reader, out io.Writer) error {
 					return node.Run(Service(Config{Strategy: strategy}), node.Options{In: in, Out: out})
 				})
-				theirs += timed(b, libraryKafka)
+				theirs += timeSends(b, libraryKafka)
 			}
 			all := float64(b.N * pipedSends)
 			b.ReportMetric(all/ours.Seconds(), "eddy-sends/s")
@@ -99,8 +99,8 @@ func BenchmarkSends(b *testing.B) {
 	}
 }
 
-// timed runs a node on the sends, which it reads from a pipe as a process would.
-func timed(b *testing.B, run func(io.Reader, io.Writer) error) time.Duration {
+// timeSends runs a node on the sends, which it reads from a pipe as a process would.
+func timeSends(b *testing.B, run func(io.Reader, io.Writer) error) time.Duration {
 	b.Helper()
 	runtime.GC()
 	in, pipe, err := os.Pipe()
@@ -111,7 +111,7 @@ func timed(b *testing.B, run func(io.Reader, io.Writer) error) time.Duration {
 		_, _ = io.Copy(pipe, sends(pipedSends))
 		_ = pipe.Close()
 	}()
-	var lines lineCount
+	var lines lineCounter
 	start := time.Now()
 	if err := run(in, &lines); err != nil {
 		b.Fatal(err)
@@ -124,8 +124,8 @@ func timed(b *testing.B, run func(io.Reader, io.Writer) error) time.Duration {
 	return took
 }
 
-// BenchmarkMemory pipes the same sends into a process of eddy and reports its largest resident set, against the bytes
-// of the values.
+// BenchmarkMemory pipes the same sends into an eddy process and reports its peak RSS relative to the total size of the
+// values.
 //
 //	go test -run '^$' -bench Memory -benchtime 1x ./kafka
 func BenchmarkMemory(b *testing.B) {
@@ -137,7 +137,7 @@ func BenchmarkMemory(b *testing.B) {
 		b.Run(string(strategy), func(b *testing.B) {
 			largest := 0.0
 			for b.Loop() {
-				largest = max(largest, residentMax(b, exec.Command(eddy, "serve", "kafka", "--strategy", string(strategy))))
+				largest = max(largest, peakRSS(b, exec.Command(eddy, "serve", "kafka", "--strategy", string(strategy))))
 			}
 			b.ReportMetric(largest/(1<<20), "MiB")
 			b.ReportMetric(largest/(pipedSends*valueBytes), "times-the-payload")
@@ -146,8 +146,8 @@ func BenchmarkMemory(b *testing.B) {
 	}
 }
 
-// residentMax runs a node on the sends and returns its largest resident set in bytes.
-func residentMax(b *testing.B, node *exec.Cmd) float64 {
+// peakRSS runs a node on the sends and returns its peak RSS in bytes.
+func peakRSS(b *testing.B, node *exec.Cmd) float64 {
 	b.Helper()
 	in, err := node.StdinPipe()
 	if err != nil {
@@ -168,7 +168,7 @@ func residentMax(b *testing.B, node *exec.Cmd) float64 {
 			b.Fatalf("the output ended: %v", lines.Err())
 		}
 	}
-	resident := residentNow(b, node)
+	resident := readPeakRSS(b, node)
 	_ = in.Close()
 	if err := node.Wait(); err != nil {
 		b.Fatal(err)
@@ -176,13 +176,13 @@ func residentMax(b *testing.B, node *exec.Cmd) float64 {
 	return resident
 }
 
-// residentNow returns the largest resident set of a running process so far, in bytes. The value that wait reports would
+// readPeakRSS returns the peak RSS of a running process so far, in bytes. The value that wait reports would
 // include the parent's memory from before the fork.
-func residentNow(b *testing.B, process *exec.Cmd) float64 {
+func readPeakRSS(b *testing.B, process *exec.Cmd) float64 {
 	b.Helper()
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", process.Process.Pid))
 	if err != nil {
-		b.Skip("no /proc here: ", err)
+		b.Skip("/proc is unavailable: ", err)
 	}
 	_, line, _ := strings.Cut(string(status), "VmHWM:")
 	var kib float64

@@ -6,21 +6,21 @@ import (
 	"eddy/internal/link"
 )
 
-// linkCommand is an input of a peerLink.
+// linkCommand is an input to a peerLink.
 type linkCommand interface{ apply(*peerLink) }
 
 type (
 	// batch holds the items that the broker has produced for the peer in one window.
 	batch struct {
 		items  []markedItem
-		losses int  // the number of losses that the broker had been told of when it produced them
-		greet  bool // announce this incarnation, and request the peer's clock
-		clock  int64
+		losses int   // number of loss reports that the broker had handled when it built the batch
+		greet  bool  // announce this incarnation, and request the peer's clock
+		clock  int64 // this node's Lamport clock
 	}
 	// receivedFrame is a message from the peer.
 	receivedFrame struct {
 		frame link.Frame
-		clock int64
+		clock int64 // this node's Lamport clock
 	}
 	// timerRetransmit fires when a retransmission or a delayed acknowledgement is due.
 	timerRetransmit struct{}
@@ -34,9 +34,10 @@ type markedItem struct {
 
 // linkReport is a message from a peerLink to the broker.
 type linkReport struct {
-	// The result of a frame from the peer's current incarnation. Without such a frame, Present is false.
+	// Received is the result of handling a frame from the peer's current incarnation. Without such a frame, Present is
+	// false.
 	link.Received
-	peerClock int64
+	peerClock int64 // the Lamport clock in the peer's frame
 
 	reached int64 // the highest mark that the peer has acknowledged
 	settled int64 // the number of items that have been acknowledged or discarded
@@ -44,35 +45,35 @@ type linkReport struct {
 }
 
 const (
-	// queueMax bounds the items that are kept for a peer that does not reply. A peer that misses more gets them from
+	// maxQueuedItems limits the number of items queued for an unresponsive peer. A peer that misses more gets them from
 	// the logs; see transfer.go.
-	queueMax = 1 << 16
-	// batchBytes bounds the size of the items in one message.
-	batchBytes = 64 << 10
+	maxQueuedItems = 1 << 16
+	// maxBatchBytes limits the total size of the items in one message.
+	maxBatchBytes = 64 << 10
 )
 
 // peerLink is the state machine of a link actor. It delivers items to one peer exactly once and in order, and owns the
 // acknowledgements and retransmissions.
 //
 // When the peer restarts or the queue overflows, the link discards its items and reports a loss. Until the broker has
-// handled that report, it may produce items that assume the discarded ones, such as a promise. The link therefore also
-// discards every batch that was produced before the latest loss.
+// handled that report, it may produce items that depend on the discarded ones, such as a promise. The link therefore
+// also discards every batch that was produced before the latest loss.
 //
 // Every frame carries the sender's Lamport clock in [link.Frame.Note]. A restarted peer relies on it being at or above
 // every offset that this node has received, so the link includes the clocks of frames that the broker has yet to see.
 type peerLink struct {
 	env      link.Env[linkCommand, linkReport]
 	endpoint *link.Endpoint[linkCommand, linkReport]
-	clock    int64
+	clock    int64 // the highest Lamport clock seen from the broker or the peer
 	losses   int   // the number of losses reported
 	items    int64 // the number of items in all batches so far
-	known    bool  // the peer knows this incarnation
-	stalled  bool  // as last reported
+	known    bool  // the peer has acknowledged this node's incarnation
+	stalled  bool  // the value of linkReport.stalled in the last report
 }
 
 func newPeerLink(env link.Env[linkCommand, linkReport], incarnation int64, window, retry time.Duration) *peerLink {
 	l := link.New(incarnation, link.Config{
-		Retry: retry, RetryMax: 2 * retry, AckDelay: 2 * window, Bytes: batchBytes, QueueMax: queueMax,
+		Retry: retry, RetryMax: 2 * retry, AckDelay: 2 * window, Bytes: maxBatchBytes, QueueMax: maxQueuedItems,
 	})
 	return &peerLink{env: env, endpoint: link.NewEndpoint[linkCommand](l, env, timerRetransmit{}, window)}
 }

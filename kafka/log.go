@@ -9,48 +9,49 @@ import (
 	"eddy/actor/node/journal"
 )
 
-// log holds the entries of one key, ordered by offset. They may be added in any order.
+// log holds the entries of one key, ordered by offset. Entries may be added in any order.
 //
-// An entry holds its value or, with a journal, the position of its record. It needs only a few more bytes, in blocks
-// without pointers, so a million entries are a few thousand objects for the garbage collector.
+// An entry holds its value or, with a journal, the position of its record. Entries are packed into pointer-free blocks
+// with a few bytes of overhead each, so a million entries are only a few thousand objects for the garbage collector.
 type log struct {
-	blocks  []block // ordered by offset
-	unsaved []entry // entries that are being written to the journal, ordered by offset
-	start   int64   // all entries below this offset have been dropped
-	count   int
-	shown   int64 // the highest offset that a poll has returned; later polls may always read this far
+	blocks    []block // ordered by offset
+	unsaved   []entry // entries that are being written to the journal, ordered by offset
+	start     int64   // all entries below this offset have been dropped
+	count     int     // number of entries in blocks
+	maxPolled int64   // the highest offset that a poll has returned; later polls may always read this far
 }
 
 // block holds encoded entries. Each consists of its offset relative to origin, its size with a bit that is set if the
 // value is in the journal, and then either the value or its position relative to base.
 type block struct {
-	first, last int64 // bounds of the offsets of its entries, inclusive
-	origin      int64
-	base        journal.Position
-	count       int
+	first, last int64            // lower and upper bound of the entries' offsets, inclusive
+	origin      int64            // offsets are encoded relative to origin
+	base        journal.Position // journal positions are encoded relative to base
+	count       int              // number of entries in data
 	data        []byte
 }
 
 const (
-	blockBytesMin = 256
-	blockBytesMax = 8 << 10 // small enough that a half-empty block wastes little
-	positionsMax  = 1 << 10 // size of a block without values; small, because lookups scan a block
-	headBytesMax  = 3 * binary.MaxVarintLen64
+	minBlockBytes       = 256
+	maxBlockBytes       = 8 << 10 // small enough that a half-empty block wastes little
+	maxIndexBlockBytes  = 1 << 10 // limit for blocks of journal positions; small, because lookups scan a block
+	maxEntryHeaderBytes = 3 * binary.MaxVarintLen64
 )
 
 // logs holds the logs of a node, by key.
 type logs map[string]*log
 
-// of returns the log of a key, and creates it if necessary.
-func (l logs) of(key string) *log {
-	one := l[key]
-	if one == nil {
-		one = new(log)
-		l[key] = one
+// getOrCreate returns the log of a key, and creates it if necessary.
+func (l logs) getOrCreate(key string) *log {
+	found := l[key]
+	if found == nil {
+		found = new(log)
+		l[key] = found
 	}
-	return one
+	return found
 }
 
+// entry is a message in a log.
 type entry struct {
 	offset int64
 	value  []byte           // compact JSON; nil if it is in the journal
@@ -58,13 +59,14 @@ type entry struct {
 	size   int              // size of the value or of the record
 }
 
-func inMemory(offset int64, value []byte) entry {
+// memoryEntry returns an entry that holds its value in memory.
+func memoryEntry(offset int64, value []byte) entry {
 	return entry{offset: offset, value: value, size: len(value)}
 }
 
-func byOffset(e entry, offset int64) int { return cmp.Compare(e.offset, offset) }
+func compareOffset(e entry, offset int64) int { return cmp.Compare(e.offset, offset) }
 
-// encode appends an entry that is at or above origin.
+// encode appends the encoding of e to dst. e.offset must be at least b.origin.
 func (b *block) encode(dst []byte, e entry) []byte {
 	dst = binary.AppendUvarint(dst, uint64(e.offset-b.origin))
 	if e.at != 0 {
@@ -73,7 +75,7 @@ func (b *block) encode(dst []byte, e entry) []byte {
 	return append(binary.AppendUvarint(dst, uint64(len(e.value))<<1), e.value...)
 }
 
-// decode returns the entry that starts at an index of data, and the index of the next one. The value aliases the block.
+// decode returns the entry that starts at b.data[at], and the index of the next one. The value aliases the block.
 func (b *block) decode(at int) (e entry, next int) {
 	distance, n := binary.Uvarint(b.data[at:])
 	at += n
@@ -103,7 +105,7 @@ func (b *block) find(offset int64) (at, before int) {
 	return at, before
 }
 
-// blockOf returns the last block that begins at or below an offset, or -1.
+// blockOf returns the index of the last block that begins at or below offset, or -1 if there is none.
 func (l *log) blockOf(offset int64) int {
 	i, exact := slices.BinarySearchFunc(l.blocks, offset, func(b block, o int64) int { return cmp.Compare(b.first, o) })
 	if exact {
@@ -112,7 +114,7 @@ func (l *log) blockOf(offset int64) int {
 	return i - 1
 }
 
-// put adds an entry. It reports false if the log has one at this offset, or has dropped it.
+// put adds an entry. It reports false if the log already has an entry at that offset, or has dropped the offset.
 func (l *log) put(e entry) bool {
 	if e.offset < l.start {
 		return false
@@ -126,7 +128,7 @@ func (l *log) put(e entry) bool {
 			if next.offset == e.offset {
 				return false
 			}
-			if len(b.data)+headBytesMax+len(e.value) <= cap(b.data) {
+			if len(b.data)+maxEntryHeaderBytes+len(e.value) <= cap(b.data) {
 				b.data = slices.Insert(b.data, at, b.encode(nil, e)...)
 				b.count++
 				l.count++
@@ -142,15 +144,15 @@ func (l *log) put(e entry) bool {
 		}
 	}
 	l.blocks = slices.Grow(l.blocks, 1)
-	if i < 0 || cap(l.blocks[i].data)-len(l.blocks[i].data) < headBytesMax+len(e.value) {
-		size := blockBytesMin
+	if i < 0 || cap(l.blocks[i].data)-len(l.blocks[i].data) < maxEntryHeaderBytes+len(e.value) {
+		size := minBlockBytes
 		if i >= 0 && e.at != 0 {
-			size = min(2*cap(l.blocks[i].data), positionsMax)
+			size = min(2*cap(l.blocks[i].data), maxIndexBlockBytes)
 		} else if i >= 0 {
-			size = min(2*cap(l.blocks[i].data), blockBytesMax)
+			size = min(2*cap(l.blocks[i].data), maxBlockBytes)
 		}
 		i++
-		data := make([]byte, 0, max(size, headBytesMax+len(e.value)))
+		data := make([]byte, 0, max(size, maxEntryHeaderBytes+len(e.value)))
 		l.blocks = slices.Insert(l.blocks, i, block{first: e.offset, origin: e.offset, base: e.at, data: data})
 	}
 	b := &l.blocks[i]
@@ -161,7 +163,8 @@ func (l *log) put(e entry) bool {
 	return true
 }
 
-// split moves the entries of block i from index at on to a new block. The caller must update last in block i.
+// split moves the entries of block i that start at or after byte index at to a new block. The caller must update last
+// in block i.
 func (l *log) split(i, at, before int) {
 	b := &l.blocks[i]
 	next := *b
@@ -171,9 +174,10 @@ func (l *log) split(i, at, before int) {
 	l.blocks = slices.Insert(l.blocks, i+1, next)
 }
 
-// hold adds an entry that is being written to the journal. It reports false if the log has one at this offset.
-func (l *log) hold(e entry) bool {
-	i, found := slices.BinarySearchFunc(l.unsaved, e.offset, byOffset)
+// putUnsaved adds an entry that is being written to the journal. It reports false if the log already has an entry at
+// that offset.
+func (l *log) putUnsaved(e entry) bool {
+	i, found := slices.BinarySearchFunc(l.unsaved, e.offset, compareOffset)
 	if found || e.offset < l.start || l.has(e.offset) {
 		return false
 	}
@@ -191,14 +195,14 @@ func (l *log) has(offset int64) (found bool) {
 
 // relocate adds an entry that is in the journal, replacing any entry at its offset. It returns the entry that is no
 // longer needed: the replaced one, or the new one if its offset has been dropped.
-func (l *log) relocate(e entry) (had entry) {
-	if i, found := slices.BinarySearchFunc(l.unsaved, e.offset, byOffset); found {
+func (l *log) relocate(e entry) (old entry) {
+	if i, found := slices.BinarySearchFunc(l.unsaved, e.offset, compareOffset); found {
 		l.unsaved = slices.Delete(l.unsaved, i, i+1)
 	} else if i := l.blockOf(e.offset); i >= 0 && e.offset <= l.blocks[i].last {
 		b := &l.blocks[i]
 		if at, _ := b.find(e.offset); at < len(b.data) {
 			if same, next := b.decode(at); same.offset == e.offset {
-				had = same
+				old = same
 				b.data = slices.Delete(b.data, at, next)
 				b.count--
 				l.count--
@@ -211,13 +215,14 @@ func (l *log) relocate(e entry) (had entry) {
 	if !l.put(e) {
 		return e
 	}
-	return had
+	return old
 }
 
-// scan calls yield with the entries from an offset on until yield returns false. The values alias the log.
+// scan calls yield for each entry at or above offset from, in order, until yield returns false. The values alias the
+// log.
 func (l *log) scan(from int64, yield func(entry) bool) {
 	from = max(from, l.start)
-	i, _ := slices.BinarySearchFunc(l.unsaved, from, byOffset)
+	i, _ := slices.BinarySearchFunc(l.unsaved, from, compareOffset)
 	unsaved := l.unsaved[i:]
 	for i := max(l.blockOf(from), 0); i < len(l.blocks); i++ {
 		for at := 0; at < len(l.blocks[i].data); {
@@ -244,10 +249,10 @@ func (l *log) scan(from int64, yield func(entry) bool) {
 	}
 }
 
-// budget limits the size of a read. A read returns at least one entry regardless.
+// budget limits the size of a read. The first entry is returned even if it exceeds the limit.
 type budget struct{ count, bytes int }
 
-// read returns the entries from an offset up to a bound.
+// read returns the entries with offsets in [from, bound], as many as limit allows.
 func (l *log) read(from, bound int64, limit budget) (entries []entry) {
 	var digits [20]byte
 	l.scan(from, func(e entry) bool {
@@ -273,17 +278,18 @@ func encodePage(entries []entry) (page []byte) {
 	return page
 }
 
-type dropped struct {
+// dropResult describes the entries that [log.drop] removed.
+type dropResult struct {
 	start int64            // the new start of the log
-	freed map[uint32]int64 // bytes of the journal that are not needed any more, by segment
+	freed map[uint32]int64 // bytes of the journal that are no longer needed, by segment
 }
 
-// drop drops the entries below an offset, except for the newest keep entries. To amortize its cost, it does nothing
+// drop removes the entries below an offset, except for the newest keep entries. To amortize its cost, it does nothing
 // until the log has twice that many.
-func (l *log) drop(below int64, keep int) dropped {
+func (l *log) drop(below int64, keep int) dropResult {
 	left, freed := l.count+len(l.unsaved), make(map[uint32]int64)
 	if left < 2*keep {
-		return dropped{l.start, nil}
+		return dropResult{l.start, nil}
 	}
 	l.scan(l.start, func(e entry) bool {
 		if left <= keep || e.offset >= below {
@@ -299,7 +305,7 @@ func (l *log) drop(below int64, keep int) dropped {
 	if keep == 0 {
 		l.start = max(l.start, below)
 	}
-	i, _ := slices.BinarySearchFunc(l.unsaved, l.start, byOffset)
+	i, _ := slices.BinarySearchFunc(l.unsaved, l.start, compareOffset)
 	l.unsaved = slices.Delete(l.unsaved, 0, i)
 	n := 0
 	for n < len(l.blocks) && l.blocks[n].last < l.start {
@@ -313,5 +319,5 @@ func (l *log) drop(below int64, keep int) dropped {
 		b.data, b.count = b.data[at:], b.count-before
 		l.count -= before
 	}
-	return dropped{l.start, freed}
+	return dropResult{l.start, freed}
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // A log behaves like a sorted list, whether its entries are in memory, in a journal, or being written.
-func TestLogReadsFromAnyOffsetRegardlessOfInsertionOrder(t *testing.T) {
+func TestLogMatchesSortedList(t *testing.T) {
 	for seed := range uint64(60) {
 		random := rand.New(rand.NewPCG(seed, 1))
 		durable, shuffled := seed%2 == 1, seed%3 > 0
@@ -24,7 +24,7 @@ func TestLogReadsFromAnyOffsetRegardlessOfInsertionOrder(t *testing.T) {
 			offsets = append(offsets, offset)
 		}
 		want := slices.Clone(offsets)
-		if shuffled { // entries of other nodes come a little late
+		if shuffled { // entries of other nodes arrive slightly late
 			for i := range offsets {
 				j := min(i+random.IntN(1+20*int(seed%4)), len(offsets)-1)
 				offsets[i], offsets[j] = offsets[j], offsets[i]
@@ -37,21 +37,21 @@ func TestLogReadsFromAnyOffsetRegardlessOfInsertionOrder(t *testing.T) {
 			return fmt.Sprintf("%q", strings.Repeat("x", int(offset%40)))
 		}
 		for i, offset := range offsets {
-			e := inMemory(offset, []byte(value(offset)))
+			e := memoryEntry(offset, []byte(value(offset)))
 			switch {
 			case !durable:
 				if !l.put(e) || l.put(e) {
-					t.Fatalf("seed %d: entry %d is new twice, or never", seed, offset)
+					t.Fatalf("seed %d: entry %d was not reported as new exactly once", seed, offset)
 				}
 			case random.IntN(2) == 0:
-				l.relocate(at(offset))
+				l.relocate(journalEntry(offset))
 			default:
-				if !l.hold(e) || l.hold(e) {
-					t.Fatalf("seed %d: entry %d is new twice, or never", seed, offset)
+				if !l.putUnsaved(e) || l.putUnsaved(e) {
+					t.Fatalf("seed %d: entry %d was not reported as new exactly once", seed, offset)
 				}
 			}
 			if durable && i > 10 && random.IntN(3) == 0 {
-				l.relocate(at(offsets[i-random.IntN(10)]))
+				l.relocate(journalEntry(offsets[i-random.IntN(10)]))
 			}
 		}
 		start := int64(0)
@@ -67,7 +67,7 @@ func TestLogReadsFromAnyOffsetRegardlessOfInsertionOrder(t *testing.T) {
 			from, bound := max(start, random.Int64N(offset+10)), random.Int64N(offset+10)
 			i, _ := slices.BinarySearch(want, from)
 			for _, e := range l.read(from, bound, budget{1 << 30, 1 << 30}) {
-				if i >= len(want) || e.offset != want[i] || e.at == 0 && string(e.value) != value(e.offset) || e.at != 0 && e.at != at(e.offset).at {
+				if i >= len(want) || e.offset != want[i] || e.at == 0 && string(e.value) != value(e.offset) || e.at != 0 && e.at != journalEntry(e.offset).at {
 					t.Fatalf("seed %d: from %d: %+v, expected %v", seed, from, e, want[i:min(i+1, len(want))])
 				}
 				i++
@@ -77,21 +77,21 @@ func TestLogReadsFromAnyOffsetRegardlessOfInsertionOrder(t *testing.T) {
 			}
 		}
 		if l.count+len(l.unsaved) != len(want) {
-			t.Errorf("seed %d: a count of %d for %d entries", seed, l.count+len(l.unsaved), len(want))
+			t.Errorf("seed %d: count = %d, want %d", seed, l.count+len(l.unsaved), len(want))
 		}
 	}
 }
 
-// at returns an entry that is in a journal.
-func at(offset int64) entry {
+// journalEntry returns an entry that is in a journal.
+func journalEntry(offset int64) entry {
 	return entry{offset: offset, at: journal.Position(offset/1000<<40 + offset*50 + 1), size: 50}
 }
 
-func TestLogCostsLittleMoreThanItsValues(t *testing.T) {
+func TestLogMemoryOverhead(t *testing.T) {
 	var inMemoryOnly, durable log
 	value := []byte(strings.Repeat("7", 100))
 	for i := range int64(10_000) {
-		inMemoryOnly.put(inMemory(1000*i, value))
+		inMemoryOnly.put(memoryEntry(1000*i, value))
 		durable.put(entry{offset: 1 + 3*i, at: journal.Position(1 + 400*i), size: 130})
 	}
 	for l, most := range map[*log]int{&inMemoryOnly: 110, &durable: 9} {
@@ -105,10 +105,10 @@ func TestLogCostsLittleMoreThanItsValues(t *testing.T) {
 	}
 }
 
-func TestPageIsBoundedAndHasAtLeastOneEntry(t *testing.T) {
+func TestLogReadRespectsBudget(t *testing.T) {
 	var l log
 	for i := range int64(100) {
-		l.put(inMemory(i, []byte(`"0123456789"`)))
+		l.put(memoryEntry(i, []byte(`"0123456789"`)))
 	}
 	for _, c := range []struct {
 		within budget
@@ -119,9 +119,9 @@ func TestPageIsBoundedAndHasAtLeastOneEntry(t *testing.T) {
 		}
 	}
 	if page := encodePage(l.read(100, 1000, budget{10, 10})); page != nil {
-		t.Errorf("behind the end: %s", page)
+		t.Errorf("read past the end returned %s, want no entries", page)
 	}
 	if page := encodePage(l.read(97, 98, budget{10, 100})); string(page) != `[[97,"0123456789"],[98,"0123456789"]]` {
-		t.Errorf("a page of two entries: %s", page)
+		t.Errorf("unexpected encoding of two entries: %s", page)
 	}
 }

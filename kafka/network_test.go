@@ -26,7 +26,7 @@ type reply struct {
 type network struct {
 	*nodetest.Cluster
 	t       testing.TB
-	replies map[int64]func(reply) // by the number of the request
+	replies map[int64]func(reply) // reply callbacks, by request ID
 }
 
 func newNetwork(t testing.TB, seed uint64, nodes int, config Config) *network {
@@ -54,9 +54,9 @@ func (n *network) decode(m *nodetest.Message) (r reply) {
 	return r
 }
 
-// ask sends a client's request and calls then with the reply.
-func (n *network) ask(to, fields string, then func(reply)) {
-	n.replies[n.Ask(to, fields)] = then
+// ask sends a client's request and calls done with the reply.
+func (n *network) ask(to, fields string, done func(reply)) {
+	n.replies[n.Ask(to, fields)] = done
 }
 
 // call sends a client's request and runs the simulator until the reply comes.
@@ -94,8 +94,8 @@ func entries(s reply, key string) (out []string) {
 	return out
 }
 
-// everything polls a key from the beginning until nothing more comes.
-func (n *network) everything(from, key string) (out []string) {
+// pollAll polls a key from the beginning until a poll returns no new entries.
+func (n *network) pollAll(from, key string) (out []string) {
 	next := int64(0)
 	for {
 		s := n.call(from, pollFields(key, next))

@@ -8,8 +8,8 @@ import (
 // offsets holds a node's clock, the end of each log, and the committed offsets. It does no I/O.
 //
 // The clock is a Lamport clock: the highest offset that the node has assigned or received, over all keys. A node
-// therefore sends its own entries in the order of their offsets, and a single number, a promise, tells which of them a
-// peer has.
+// therefore sends its own entries in the order of their offsets, and a single number, a promise, identifies the entries
+// that a peer has.
 type offsets struct {
 	clock     int64
 	end       map[string]int64 // by key, one more than the highest offset
@@ -17,8 +17,8 @@ type offsets struct {
 
 	// With a journal, promises stay at or below a reservation that is on the disk. A restarted node continues from the
 	// reservation, so it never assigns an offset below one of its earlier promises.
-	durable  bool
-	reserved int64
+	durable  bool    // the node has a journal
+	reserved int64   // the highest reservation in the journal
 	unsynced []int64 // offsets of entries that are being written
 }
 
@@ -44,21 +44,22 @@ func (o *offsets) keysAbove(offset int64) (keys []string) {
 	return keys
 }
 
-// grows reports whether an offset is above the committed one.
-func (o *offsets) grows(key string, offset int64) bool {
+// advancesCommit reports whether committing offset would advance the committed offset of key.
+func (o *offsets) advancesCommit(key string, offset int64) bool {
 	last, found := o.committed[key]
 	return !found || last < offset
 }
 
-// saving records that the entry at an offset is being written, and saved that the write is over.
-func (o *offsets) saving(offset int64) { o.unsynced = append(o.unsynced, offset) }
+// beginWrite records that the entry at offset is being written to the journal.
+func (o *offsets) beginWrite(offset int64) { o.unsynced = append(o.unsynced, offset) }
 
-func (o *offsets) saved(offset int64) {
+// endWrite records that the journal write of the entry at offset has finished.
+func (o *offsets) endWrite(offset int64) {
 	o.unsynced = slices.DeleteFunc(o.unsynced, func(other int64) bool { return other == offset })
 }
 
-// promise returns the highest offset that this node can promise: it has published its entries up to there, and will
-// assign no more offsets at or below it.
+// promise returns the highest offset that this node can promise: it has published its entries up to that offset, and
+// will assign no more offsets at or below it.
 func (o *offsets) promise() int64 {
 	upTo := o.clock
 	if len(o.unsynced) > 0 {
@@ -73,7 +74,8 @@ func (o *offsets) promise() int64 {
 // reserveAhead is how many offsets a reservation is ahead of the clock. A restart skips at most that many.
 const reserveAhead = 1 << 14
 
-// reservation returns the next reservation, which is due when the clock is halfway to the current one.
+// reservation returns the next reservation, and whether it is due. It is due once the clock has used up half of the
+// current reservation.
 func (o *offsets) reservation() (upTo int64, due bool) {
 	return o.clock + reserveAhead, o.durable && o.clock+reserveAhead/2 >= o.reserved
 }

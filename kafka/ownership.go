@@ -10,7 +10,7 @@ const thisNode = -1
 type ownership struct {
 	self  string
 	peers []string
-	cache map[string]int // by key
+	cache map[string]int // result of owner, by key
 }
 
 func newOwnership(self string, peers []string) *ownership {
@@ -32,6 +32,7 @@ func (o *ownership) owner(key string) int {
 	return best
 }
 
+// weight returns the rendezvous hash of a node ID and a key.
 func weight(id, key string) uint64 {
 	h := fnv.New64a()
 	_, _ = h.Write([]byte(id))

@@ -19,19 +19,20 @@ type peers struct {
 	ticker      *link.Ticker[message]
 	flushing    bool // flush is running, so new items need no further tick
 
-	self  int     // index of this node among all nodes
-	all   []*peer // the other nodes, in the order of nodes
-	index map[string]int
+	self  int            // index of this node among all nodes
+	all   []*peer        // the other nodes, in the cluster's order
+	index map[string]int // index in all, by node ID
 }
 
+// peer is the broker's state for one other node.
 type peer struct {
 	id   string
-	link *link.Handle[message, linkCommand, linkReport] // nil until needed
-	next batch                                          // what the link gets at the end of the window
+	link *link.Handle[message, linkCommand, linkReport] // nil until first used
+	next batch                                          // the batch to send when the window ends
 
-	handedOver int64 // the number of items in all earlier batches
+	flushedItems int64 // the number of items in all earlier batches
 
-	// As last reported by the link.
+	// The link's status, copied from its last [linkReport].
 	reached     int64
 	settled     int64
 	stalled     bool
@@ -62,7 +63,7 @@ func (p *peers) ids() (ids []string) {
 	return ids
 }
 
-// push sends a peer an encoded item at the end of the window.
+// push queues an encoded item, to be sent to a peer at the end of the window.
 func (p *peers) push(to int, data []byte, mark int64) {
 	b := &p.all[to].next
 	b.items = append(b.items, markedItem{data, mark})
@@ -75,7 +76,7 @@ func (p *peers) greet(to int) {
 	p.flushSoon()
 }
 
-// flushSoon makes sure that the window will end. After a pause, it ends immediately.
+// flushSoon schedules the end of the current window. If the node has been idle, the window ends immediately.
 func (p *peers) flushSoon() {
 	if !p.flushing {
 		p.ticker.Soon(p.config.Window)
@@ -92,7 +93,7 @@ func (p *peers) flush(finish func() (clock int64)) {
 			continue
 		}
 		q.next.clock = clock
-		q.handedOver += int64(len(q.next.items))
+		q.flushedItems += int64(len(q.next.items))
 		p.linkTo(i).Send(q.next)
 		q.next = batch{losses: q.next.losses}
 	}
@@ -101,11 +102,11 @@ func (p *peers) flush(finish func() (clock int64)) {
 // backlog returns the number of items that a peer has not acknowledged.
 func (p *peers) backlog(to int) int {
 	q := p.all[to]
-	return int(q.handedOver-q.settled) + len(q.next.items)
+	return int(q.flushedItems-q.settled) + len(q.next.items)
 }
 
-// silent reports whether a peer has ignored a retransmission, and has sent nothing for longer than timeout.
-func (p *peers) silent(index int, timeout time.Duration) bool {
+// unresponsive reports whether a peer has ignored a retransmission, and has sent nothing for longer than timeout.
+func (p *peers) unresponsive(index int, timeout time.Duration) bool {
 	return p.all[index].stalled && p.c.Elapsed()-p.all[index].lastFrameAt > timeout
 }
 

@@ -67,7 +67,7 @@ func (m send) reply(offset wire.Appender, err error) {
 }
 
 // reply replies to a poll with the parts that have arrived. Missing parts are not an error.
-func (m poll) reply(pairs []keyed, _ error) { m.ReplyWith(keyedField{"msgs", pairs}) }
+func (m poll) reply(pairs []keyValue, _ error) { m.ReplyWith(objectField{"msgs", pairs}) }
 
 func (m commit) reply(err error) {
 	if err != nil {
@@ -77,14 +77,15 @@ func (m commit) reply(err error) {
 	m.Reply(node.None{})
 }
 
-func (m list) reply(pairs []keyed, err error) {
+func (m list) reply(pairs []keyValue, err error) {
 	if err != nil {
 		m.Fail(err)
 		return
 	}
-	m.ReplyWith(keyedField{"offsets", pairs})
+	m.ReplyWith(objectField{"offsets", pairs})
 }
 
+// offsetField is the "offset" field of the reply to a send.
 type offsetField int64
 
 // AppendFields appends "offset":n.
@@ -92,20 +93,20 @@ func (o offsetField) AppendFields(dst []byte) []byte {
 	return strconv.AppendInt(append(dst, `"offset":`...), int64(o), 10)
 }
 
-// keyed is a key and its part of a reply.
-type keyed struct {
+// keyValue is a key and its value in the reply to a poll or a list.
+type keyValue struct {
 	key   string
 	value []byte // as JSON
 }
 
-// keyedField is a field of a reply that holds an object with a member for each key.
-type keyedField struct {
+// objectField is a field of a reply that holds an object with a member for each key.
+type objectField struct {
 	name  string
-	pairs []keyed
+	pairs []keyValue
 }
 
 // AppendFields appends "name":{"key":value,...}.
-func (f keyedField) AppendFields(dst []byte) []byte {
+func (f objectField) AppendFields(dst []byte) []byte {
 	dst = append(append(append(dst, '"'), f.name...), `":{`...)
 	for i, p := range f.pairs {
 		if i > 0 {

@@ -16,25 +16,26 @@ type replica struct {
 	logs      logs
 	offsets   *offsets
 	disk      *disk
-	forwarded forwarded      // the numbers of forwarded messages, which must outlive their entries
-	late      map[string]int // by key, the entries that arrived below the committed offset since the last drop
+	forwarded forwardedSeqs  // sequence numbers of forwarded messages; kept after their entries are dropped
+	late      map[string]int // by key, number of entries that arrived already committed since the last drop
 
-	lastRead int64
-	reads    map[int64]reading
+	lastReadID int64                 // ID of the most recent journal read
+	reads      map[int64]pendingRead // journal reads in flight, by ID
 }
 
-func newReplica(config Config, d *disk, had *saved) *replica {
+func newReplica(config Config, d *disk, restored *restoredState) *replica {
 	return &replica{
-		config: config, logs: had.logs, offsets: had.offsets, disk: d, forwarded: had.seen,
-		late: make(map[string]int), reads: make(map[int64]reading),
+		config: config, logs: restored.logs, offsets: restored.offsets, disk: d, forwarded: restored.seen,
+		late: make(map[string]int), reads: make(map[int64]pendingRead),
 	}
 }
 
+// insert adds an entry to the log of key. With retention, it may also drop old committed entries.
 func (r *replica) insert(c *actor.Context[message], key string, e entry) {
 	if r.disk.journal != nil && e.at == 0 {
-		r.logs.of(key).hold(e)
+		r.logs.getOrCreate(key).putUnsaved(e)
 	} else {
-		r.logs.of(key).put(e)
+		r.logs.getOrCreate(key).put(e)
 	}
 	traceOffset(c, "+entry", key, e.offset)
 	r.offsets.extend(key, e.offset)
@@ -48,15 +49,15 @@ func (r *replica) insert(c *actor.Context[message], key string, e entry) {
 	}
 }
 
-// drop drops the entries of a log below an offset, except for the newest keep entries, and saves where the log now
+// drop removes the entries of a log below an offset, except for the newest keep entries, and saves where the log now
 // starts.
 func (r *replica) drop(c *actor.Context[message], key string, below int64, keep int) {
-	gone := r.logs.of(key).drop(below, keep)
+	gone := r.logs.getOrCreate(key).drop(below, keep)
 	if gone.start <= r.disk.start[key] {
 		return
 	}
 	r.disk.drop(key, gone)
-	for _, m := range append([]item{{Type: itemStart, Key: key, Offset: gone.start}}, r.forwarded.of(key)...) {
+	for _, m := range append([]item{{Type: itemStart, Key: key, Offset: gone.start}}, r.forwarded.records(key)...) {
 		r.disk.save(c, m, func(record, error) {})
 	}
 }
@@ -64,34 +65,34 @@ func (r *replica) drop(c *actor.Context[message], key string, below int64, keep 
 // poll replies to a poll. bound returns the highest offset of a log that it may include. A log that cannot be read is
 // omitted, which to the client means only that it has no new entries.
 func (r *replica) poll(c *actor.Context[message], m poll, bound func(key string) int64) {
-	offsets, limit := m.Body.Offsets, r.config.share(len(m.Body.Offsets))
+	offsets, limit := m.Body.Offsets, r.config.pollBudget(len(m.Body.Offsets))
 	var keys []string
 	for _, key := range slices.Sorted(maps.Keys(offsets)) {
 		if r.logs[key] != nil {
 			keys = append(keys, key)
 		}
 	}
-	pages, left := make([]keyed, len(keys)), len(keys)
+	pages, left := make([]keyValue, len(keys)), len(keys)
 	if left == 0 {
 		m.reply(nil, nil)
 	}
 	for i, key := range keys {
 		l := r.logs[key]
-		r.read(c, l, offsets[key], max(bound(key), l.shown), limit, func(entries []entry, err error) {
+		r.read(c, l, offsets[key], max(bound(key), l.maxPolled), limit, func(entries []entry, err error) {
 			if err == nil && len(entries) > 0 {
-				l.shown = max(l.shown, entries[len(entries)-1].offset)
-				pages[i] = keyed{key, encodePage(entries)}
+				l.maxPolled = max(l.maxPolled, entries[len(entries)-1].offset)
+				pages[i] = keyValue{key, encodePage(entries)}
 			}
 			if left--; left == 0 {
-				m.reply(slices.DeleteFunc(pages, func(p keyed) bool { return p.value == nil }), nil)
+				m.reply(slices.DeleteFunc(pages, func(p keyValue) bool { return p.value == nil }), nil)
 			}
 		})
 	}
 }
 
-// read calls then with the entries of a log from an offset up to a bound, either immediately or when the journal has
+// read calls done with the entries of l that have offsets in [from, bound], either immediately or when the journal has
 // read their values. The values alias the log.
-func (r *replica) read(c *actor.Context[message], l *log, from, bound int64, limit budget, then func([]entry, error)) {
+func (r *replica) read(c *actor.Context[message], l *log, from, bound int64, limit budget, done func([]entry, error)) {
 	entries := l.read(from, bound, limit)
 	var at []journal.Position
 	for _, e := range entries {
@@ -100,28 +101,27 @@ func (r *replica) read(c *actor.Context[message], l *log, from, bound int64, lim
 		}
 	}
 	if len(at) == 0 {
-		then(entries, nil)
+		done(entries, nil)
 		return
 	}
-	r.lastRead++
-	id := r.lastRead
-	r.reads[id] = reading{l, from, bound, limit, entries, then}
-	journal.Fetch(c, r.disk.journal.Records(), at, func(records [][]byte,
-		err error) message {
+	r.lastReadID++
+	id := r.lastReadID
+	r.reads[id] = pendingRead{l, from, bound, limit, entries, done}
+	journal.Fetch(c, r.disk.journal.Records(), at, func(records [][]byte, err error) message {
 		return fetched{id, records, err}
 	})
 }
 
-// reading is a read that waits for values from the journal.
-type reading struct {
+// pendingRead is a read that waits for values from the journal.
+type pendingRead struct {
 	log         *log
 	from, bound int64
 	limit       budget
 	entries     []entry
-	then        func([]entry, error)
+	done        func([]entry, error)
 }
 
-// fetched delivers the records for a reading.
+// fetched delivers the journal records for a pendingRead.
 type fetched struct {
 	id      int64
 	records [][]byte
@@ -130,49 +130,51 @@ type fetched struct {
 
 func (fetched) isMessage() {}
 
+// finishRead completes a pendingRead with the records that the journal returned.
 func (r *replica) finishRead(c *actor.Context[message], m fetched) {
 	q := r.reads[m.id]
 	delete(r.reads, m.id)
 	if errors.Is(m.err, journal.ErrGone) { // cleaning has moved an entry in the meantime
-		r.read(c, q.log, q.from, q.bound, q.limit, q.then)
+		r.read(c, q.log, q.from, q.bound, q.limit, q.done)
 		return
 	}
-	q.then(q.entries, fill(q.entries, m.records, m.err))
+	q.done(q.entries, fillValues(q.entries, m.records, m.err))
 }
 
-// fill sets the values of the entries that are in the journal from their records.
-func fill(entries []entry, records [][]byte, err error) error {
+// fillValues decodes records into the values of the entries that are stored in the journal. If err is not nil, it
+// returns err.
+func fillValues(entries []entry, records [][]byte, err error) error {
 	for i := range entries {
 		if err != nil || entries[i].at == 0 {
 			continue
 		}
 		var s item
-		err = shapeOfItem.Unmarshal(records[0], &s)
+		err = itemShape.Unmarshal(records[0], &s)
 		entries[i].value, records = s.Value, records[1:]
 	}
 	return err
 }
 
-// commit commits the offsets that are higher than the current ones. When they are durable, it calls then with their
+// commit commits the offsets that are higher than the current ones. When they are durable, it calls done with their
 // sorted keys.
-func (r *replica) commit(c *actor.Context[message], offsets map[string]int64, then func(grown []string, err error)) {
+func (r *replica) commit(c *actor.Context[message], offsets map[string]int64, done func(advanced []string, err error)) {
 	keys := slices.Sorted(maps.Keys(offsets))
 	for _, key := range keys {
-		if r.offsets.grows(key, offsets[key]) {
+		if r.offsets.advancesCommit(key, offsets[key]) {
 			r.disk.save(c, item{Type: itemCommit, Key: key, Offset: offsets[key]}, func(record, error) {})
 		}
 	}
 	r.disk.journal.After(func(err error) {
 		if err != nil {
-			then(nil, err)
+			done(nil, err)
 			return
 		}
-		then(slices.DeleteFunc(keys, func(key string) bool { return !r.advance(c, key, offsets[key]) }), nil)
+		done(slices.DeleteFunc(keys, func(key string) bool { return !r.advanceCommitted(c, key, offsets[key]) }), nil)
 	})
 }
 
-// advance commits an offset and reports whether it is higher than the previous one.
-func (r *replica) advance(c *actor.Context[message], key string, offset int64) bool {
+// advanceCommitted commits an offset and reports whether it is higher than the previous one.
+func (r *replica) advanceCommitted(c *actor.Context[message], key string, offset int64) bool {
 	last, found := r.offsets.committed[key]
 	if found && (last == offset || last > offset && r.config.Bug != CommitGoesBack) {
 		return false
@@ -185,13 +187,13 @@ func (r *replica) advance(c *actor.Context[message], key string, offset int64) b
 }
 
 func (r *replica) list(m list) {
-	var pairs []keyed
+	var pairs []keyValue
 	for _, key := range slices.Compact(slices.Sorted(slices.Values(m.Body.Keys))) {
 		if offset, found := r.offsets.committed[key]; found {
-			pairs = append(pairs, keyed{key, encodeInt(offset)})
+			pairs = append(pairs, keyValue{key, encodeInt(offset)})
 		}
 	}
-	m.ReplyWith(keyedField{"offsets", pairs})
+	m.ReplyWith(objectField{"offsets", pairs})
 }
 
 // traceOffset records in the trace that a key has a new entry or a new committed offset.

@@ -16,7 +16,7 @@ type replicated struct {
 	config      Config `eddy:"-"`
 	node        *node.Node
 	peers       *peers
-	forwards    *forwards
+	forwarder   *forwarder
 	disk        *disk
 	offsets     *offsets
 	replica     *replica
@@ -26,7 +26,7 @@ type replicated struct {
 	waiting    []func()  // requests that wait until offsets may be assigned
 	held       heldSends // with --acks all
 	reserving  bool      // a reservation is being written
-	incomplete []bool    // by peer: one of its entries could not be written, so its later promises must not be either
+	saveFailed []bool    // by peer: writing one of its items failed, so its later promises are not saved
 }
 
 // The timers of the replicated strategies.
@@ -47,17 +47,17 @@ const (
 	// handshakeTimeout is how long a node waits for the clocks of all peers before it assigns offsets without them. It
 	// is shorter than a client's timeout.
 	handshakeTimeout = 2 * time.Second
-	// greetAfter is how long a restarted node waits for a first message before it sends one. Its peers may not be
+	// handshakeDelay is how long a restarted node waits for a first message before it sends one. Its peers may not be
 	// running yet.
-	greetAfter = 5 * time.Second
+	handshakeDelay = 5 * time.Second
 )
 
 func newReplicated(
-	c *actor.Context[message], n *node.Node, config Config, p *peers, f *forwards, d *disk, had *saved,
+	c *actor.Context[message], n *node.Node, config Config, p *peers, f *forwarder, d *disk, restored *restoredState,
 ) *replicated {
 	r := &replicated{
-		config: config, node: n, peers: p, forwards: f, disk: d, offsets: had.offsets,
-		replica: newReplica(config, d, had), incomplete: make([]bool, len(p.all)),
+		config: config, node: n, peers: p, forwarder: f, disk: d, offsets: restored.offsets,
+		replica: newReplica(config, d, restored), saveFailed: make([]bool, len(p.all)),
 	}
 	switch config.Strategy {
 	case Local:
@@ -68,14 +68,14 @@ func newReplicated(
 		r.assigner = leaderlessAssigner{r.offsets, int64(p.self), int64(len(n.IDs())), config.Bug == ClosedTooEarly}
 	}
 	r.replication = newReplication(config, p, len(p.all), r.offsets, r.assigner)
-	if had.records > 0 {
-		r.offsets.reserved = had.promises[""]
+	if restored.records > 0 {
+		r.offsets.reserved = restored.promises[""]
 		var promises []int64
 		for _, id := range p.ids() {
-			promises = append(promises, had.promises[id])
+			promises = append(promises, restored.promises[id])
 		}
 		r.replication.restore(promises)
-		c.After(greetAfter, timerGreet{})
+		c.After(handshakeDelay, timerGreet{})
 	}
 	return r
 }
@@ -87,10 +87,10 @@ func (r *replicated) view() string { return describeKeys(r.replica.logs) }
 func (r *replicated) handle(c *actor.Context[message], m message) {
 	switch m := m.(type) {
 	case timerHandshake:
-		r.replication.giveUpHandshake()
+		r.replication.abandonHandshake()
 		r.runWaiting()
 	case timerGreet:
-		r.greet(c)
+		r.startHandshake(c)
 	case timerHeldSend:
 		r.held.expire(c)
 	case timerRetryTransfer:
@@ -100,10 +100,11 @@ func (r *replicated) handle(c *actor.Context[message], m message) {
 	}
 }
 
-// greet starts the handshake if necessary, and renews the reservation. It is called for every message from outside.
-func (r *replicated) greet(c *actor.Context[message]) {
+// startHandshake starts the handshake if necessary, and renews the reservation. It is called for every message from a
+// client or a peer.
+func (r *replicated) startHandshake(c *actor.Context[message]) {
 	r.reserve(c)
-	if r.replication.greet() && !r.replication.ready {
+	if r.replication.startHandshake() && !r.replication.ready {
 		c.After(handshakeTimeout, timerHandshake{})
 	}
 }
@@ -123,7 +124,7 @@ func (r *replicated) runWaiting() {
 func (r *replicated) send(c *actor.Context[message], m send) {
 	key := m.Body.Key
 	if owner := r.assigner.owner(key); owner != thisNode {
-		r.forwards.send(c, owner, key, r.forwards.number(key, m.Body.Msg), requestTimeout, m.reply)
+		r.forwarder.send(c, owner, key, r.forwarder.newWrite(key, m.Body.Msg), requestTimeout, m.reply)
 		return
 	}
 	r.append(c, item{Key: key, Value: m.Body.Msg}, func(offset, mark int64, err error) {
@@ -142,27 +143,27 @@ func (r *replicated) send(c *actor.Context[message], m send) {
 // the journal outlives the incarnation, so it stores the message's number with the entry.
 func (r *replicated) appendForwarded(c *actor.Context[message], from int, request item) {
 	if !r.replica.forwarded.add(&request) && r.config.Bug != ForwardedTwice {
-		r.forwards.reply(from, request.ID, 0, actor.ErrTimeout) // an earlier incarnation has appended it
+		r.forwarder.reply(from, request.ID, 0, actor.ErrTimeout) // an earlier incarnation appended the message
 		return
 	}
-	r.append(c, request, func(offset, _ int64, err error) { r.forwards.reply(from, request.ID, offset, err) })
+	r.append(c, request, func(offset, _ int64, err error) { r.forwarder.reply(from, request.ID, offset, err) })
 }
 
 // append assigns an offset to a message, saves the entry, adds it to the log and publishes it. Then it calls done with
 // the offset and the result of [replication.publish].
 func (r *replicated) append(c *actor.Context[message], m item, done func(offset, mark int64, err error)) {
-	r.greet(c)
+	r.startHandshake(c)
 	if !r.replication.ready {
 		r.waiting = append(r.waiting, func() { r.append(c, m, done) })
 		return
 	}
 	key, value, offset := m.Key, m.Value, r.assigner.assign(m.Key)
-	r.offsets.saving(offset)
+	r.offsets.beginWrite(offset)
 	saved := item{Type: itemEntry, Key: key, Offset: offset, Value: value, By: m.By, Seq: m.Seq}
 	r.disk.save(c, saved, func(at record, err error) {
 		// After a failed sync, a restart may still find the entry, so no promise may ever pass it.
 		if err == nil || r.disk.journal.Failed() == nil {
-			r.offsets.saved(offset)
+			r.offsets.endWrite(offset)
 		}
 		var mark int64
 		if err == nil {
@@ -175,29 +176,29 @@ func (r *replicated) append(c *actor.Context[message], m item, done func(offset,
 }
 
 func (r *replicated) poll(c *actor.Context[message], m poll) {
-	r.greet(c)
+	r.startHandshake(c)
 	r.replica.poll(c, m, func(key string) int64 { return r.assigner.pollBound(key, r.replication) })
 }
 
 func (r *replicated) list(c *actor.Context[message], m list) {
-	r.greet(c)
+	r.startHandshake(c)
 	r.replica.list(m)
 }
 
 func (r *replicated) commit(c *actor.Context[message], m commit) {
-	r.greet(c)
-	r.replica.commit(c, m.Body.Offsets, func(grown []string, err error) {
-		for _, key := range grown {
+	r.startHandshake(c)
+	r.replica.commit(c, m.Body.Offsets, func(advanced []string, err error) {
+		for _, key := range advanced {
 			traceOffset(c, "committed", key, r.offsets.committed[key])
-			r.replication.committed(key)
+			r.replication.publishCommit(key)
 		}
 		m.reply(err)
 	})
 }
 
 func (r *replicated) receive(c *actor.Context[message], from int, report linkReport, items []item) {
-	r.greet(c)
-	r.replication.contact(from, report.peerClock, report.Known, report.Lost)
+	r.startHandshake(c)
+	r.replication.receiveHeader(from, report.peerClock, report.Known, report.Lost)
 	r.runWaiting()
 	r.held.release(r.peers.all)
 	for i := range items {
@@ -211,22 +212,22 @@ func (r *replicated) receiveItem(c *actor.Context[message], from int, it *item) 
 	switch it.Type {
 	case itemEntry:
 		r.saveReceived(c, from, *it)
-		r.replica.insert(c, it.Key, inMemory(it.Offset, it.Value))
+		r.replica.insert(c, it.Key, memoryEntry(it.Offset, it.Value))
 	case itemCommit:
-		if r.replica.advance(c, it.Key, it.Offset) && r.config.Retention > 0 {
-			r.saveReceived(c, from, *it) // it determines which entries the journal may drop
+		if r.replica.advanceCommitted(c, it.Key, it.Offset) && r.config.Retention > 0 {
+			r.saveReceived(c, from, *it) // the committed offset determines which entries the journal may drop
 		}
 	case itemStart:
 		r.saveReceived(c, from, *it)
 		r.replica.drop(c, it.Key, it.Offset, 0)
 	case itemPromise:
-		if !r.incomplete[from] {
+		if !r.saveFailed[from] {
 			r.saveReceived(c, from, item{Type: itemPromise, By: r.peers.all[from].id, Offset: it.Offset})
 		}
 	case itemAppend:
 		r.appendForwarded(c, from, *it)
-	case itemAppended, itemUnsure:
-		r.forwards.receiveReply(it)
+	case itemAppended, itemIndefinite:
+		r.forwarder.receiveReply(it)
 	}
 	r.replication.receive(from, it)
 }
@@ -238,9 +239,9 @@ func (r *replicated) saveReceived(c *actor.Context[message], from int, it item) 
 	}
 	r.disk.save(c, it, func(at record, err error) {
 		if err != nil {
-			r.incomplete[from] = true
+			r.saveFailed[from] = true
 		} else if it.Type == itemEntry && at.at != 0 {
-			r.replica.logs.of(it.Key).relocate(at.entry(it.Offset))
+			r.replica.logs.getOrCreate(it.Key).relocate(at.entry(it.Offset))
 		}
 	})
 }
@@ -261,14 +262,14 @@ func (r *replicated) reserve(c *actor.Context[message]) {
 	})
 }
 
-// transfer reads and sends parts of the logs for as long as the transfer to a peer can continue.
+// transfer reads and sends parts of the logs as long as the transfer to a peer can continue.
 func (r *replicated) transfer(c *actor.Context[message], peer int) {
 	next, ok := r.replication.nextPart(peer)
 	if !ok {
 		return
 	}
-	l := r.replica.logs.of(next.key)
-	limit := budget{math.MaxInt, transferBytes}
+	l := r.replica.logs.getOrCreate(next.key)
+	limit := budget{math.MaxInt, maxPartBytes}
 	r.replica.read(c, l, next.from, math.MaxInt64, limit, func(entries []entry, err error) {
 		if err != nil {
 			r.node.Log().Warn("cannot read entries for a peer; retrying", zap.String("key", next.key), zap.Error(err))

@@ -14,24 +14,24 @@ import "slices"
 // A node that starts without a journal may have lost its memory, including its earlier promises. It is ready to assign
 // offsets only when it knows its peers' clocks, which are at or above every offset that they have received.
 type replication struct {
-	links    peerLinks
-	offsets  *offsets
-	assigner assigner
-	eager    bool // polls wait for promises, so a promise is worth a message of its own
-	bug      Bug
-	progress []*progress // by peer
+	links         peerLinks
+	offsets       *offsets
+	assigner      assigner
+	eagerPromises bool // polls wait for promises, so send a promise even in a window without entries
+	bug           Bug
+	progress      []*progress // by peer
 
-	restored bool // the journal had records
-	greeted  bool // the handshake has started
-	ready    bool // offsets may be assigned
+	restored         bool // the journal had records
+	handshakeStarted bool // the handshake has started
+	ready            bool // offsets may be assigned
 
-	assigned  int64    // the number of entries that this incarnation has published; the marks of items count these
-	published bool     // entries have been published in this window
-	dirty     []string // keys whose committed offset has grown in this window
-	isDirty   map[string]bool
+	assigned  int64           // number of entries that this incarnation has published; used as the mark of items
+	published bool            // entries have been published in this window
+	dirty     []string        // keys whose committed offset has grown in this window
+	isDirty   map[string]bool // the keys in dirty, as a set
 }
 
-// peerLinks is the environment of a replication. [peers] implements it.
+// peerLinks is the interface through which a replication sends items. [peers] implements it.
 type peerLinks interface {
 	push(to int, item []byte, mark int64)
 	greet(to int)
@@ -41,10 +41,10 @@ type peerLinks interface {
 
 // progress tracks which of this node's entries a peer has, and which of the peer's entries this node has.
 type progress struct {
-	peer int
+	peer int // index of the peer
 
 	clockKnown bool  // the peer has sent its clock to this incarnation
-	firstClock int64 // the clock that the peer sent
+	firstClock int64 // the first clock that the peer sent to this incarnation
 	received   int64 // the peer's last promise: all its entries at or below this offset have arrived
 	caughtUp   bool  // the peer has made a promise to this incarnation
 
@@ -54,7 +54,7 @@ type progress struct {
 
 func newReplication(config Config, links peerLinks, peers int, o *offsets, a assigner) *replication {
 	r := &replication{
-		links: links, offsets: o, assigner: a, eager: config.Strategy == Leaderless, bug: config.Bug,
+		links: links, offsets: o, assigner: a, eagerPromises: config.Strategy == Leaderless, bug: config.Bug,
 		ready: peers == 0 || config.Bug == EagerStart, isDirty: make(map[string]bool),
 	}
 	for peer := range peers {
@@ -63,8 +63,8 @@ func newReplication(config Config, links peerLinks, peers int, o *offsets, a ass
 	return r
 }
 
-// restore continues from a journal that holds these promises of the peers. The node does not know which entries it sent
-// before it was killed, so every peer needs a transfer.
+// restore initializes the state after a restart. promises holds each peer's last promise, as read from the journal. The
+// node does not know which entries it sent before it was killed, so every peer needs a transfer.
 func (r *replication) restore(promises []int64) {
 	r.restored = true
 	r.ready = r.ready || r.offsets.reserved > 0 // the reservation covers every offset assigned before
@@ -73,16 +73,16 @@ func (r *replication) restore(promises []int64) {
 	}
 }
 
-// greet announces this incarnation to the peers, and reports whether this is the first call. It must not be called at
-// init, because the peers may not be running yet.
-func (r *replication) greet() (first bool) {
-	if r.greeted {
+// startHandshake announces this incarnation to the peers, and reports whether this is the first call. It must not be
+// called at init, because the peers may not be running yet.
+func (r *replication) startHandshake() (first bool) {
+	if r.handshakeStarted {
 		return false
 	}
-	r.greeted = true
+	r.handshakeStarted = true
 	for _, p := range r.progress {
 		if r.restored {
-			r.ask(p)
+			r.requestTransfer(p)
 		}
 		if !r.ready {
 			r.links.greet(p.peer)
@@ -91,11 +91,12 @@ func (r *replication) greet() (first bool) {
 	return true
 }
 
-// giveUpHandshake allows offsets to be assigned although some peers have not sent their clocks.
-func (r *replication) giveUpHandshake() { r.ready = true }
+// abandonHandshake allows offsets to be assigned although some peers have not sent their clocks.
+func (r *replication) abandonHandshake() { r.ready = true }
 
-// contact handles a frame from a peer, before its items. known and lost are as in [link.Received].
-func (r *replication) contact(from int, clock int64, known, lost bool) {
+// receiveHeader handles the header of a frame from a peer. It must be called before the frame's items are handled.
+// known and lost are as in [link.Received].
+func (r *replication) receiveHeader(from int, clock int64, known, lost bool) {
 	p := r.progress[from]
 	r.offsets.observe(clock)
 	if known && !p.clockKnown { // an older frame's clock may be below the offsets of this node's previous incarnation
@@ -103,7 +104,7 @@ func (r *replication) contact(from int, clock int64, known, lost bool) {
 		r.ready = r.ready || !slices.ContainsFunc(r.progress, func(p *progress) bool { return !p.clockKnown })
 	}
 	if lost {
-		r.ask(p)
+		r.requestTransfer(p)
 	}
 	r.schedulePromises()
 }
@@ -147,7 +148,7 @@ func (r *replication) publish(key string, offset int64, value []byte) (mark int6
 	return r.assigned
 }
 
-// republish passes on an entry of an earlier incarnation of this node, which may not have sent it to all peers.
+// republish relays an entry of an earlier incarnation of this node, which may not have sent it to all peers.
 func (r *replication) republish(from int, it *item) {
 	data := it.encode()
 	for _, p := range r.progress {
@@ -168,8 +169,8 @@ func (r *replication) mark(p *progress) int64 {
 	return r.assigned
 }
 
-// committed sends the peers a key's committed offset at the end of the window.
-func (r *replication) committed(key string) {
+// publishCommit schedules the committed offset of key to be sent to the peers at the end of the window.
+func (r *replication) publishCommit(key string) {
 	if len(r.progress) > 0 && !r.isDirty[key] {
 		r.isDirty[key] = true
 		r.dirty = append(r.dirty, key)
@@ -196,7 +197,7 @@ func (r *replication) endWindow() {
 	r.published = false
 }
 
-// schedulePromises makes sure that the window will end if a promise is due. It must be called whenever
+// schedulePromises schedules the end of the window if a promise is due. It must be called whenever
 // [offsets.promise] may have grown.
 func (r *replication) schedulePromises() {
 	if slices.ContainsFunc(r.progress, r.owesPromise) {
@@ -204,10 +205,11 @@ func (r *replication) schedulePromises() {
 	}
 }
 
+// owesPromise reports whether a new promise must be sent to the peer at the end of the window.
 func (r *replication) owesPromise(p *progress) bool {
 	return r.offsets.promise() > p.promised && (p.transfer == nil || r.bug == PromiseInTransfer) &&
-		(r.eager || r.published || p.promised == 0)
+		(r.eagerPromises || r.published || p.promised == 0)
 }
 
-// push sends an item that implies nothing about the entries that the peer has.
+// push queues an item with mark 0, so its acknowledgement does not imply that the peer has any entry.
 func (r *replication) push(p *progress, it item) { r.links.push(p.peer, it.encode(), 0) }

@@ -8,7 +8,7 @@ import (
 )
 
 // No entry is lost when one node at a time loses its memory, and no offset is assigned twice.
-func TestRestartedNodeGetsAllEntriesAndReusesNoOffset(t *testing.T) {
+func TestRestartPreservesEntriesAndOffsets(t *testing.T) {
 	for name, config := range configs() {
 		n := newNetwork(t, 3, 3, config)
 		offsets := map[int64]int{}
@@ -25,23 +25,23 @@ func TestRestartedNodeGetsAllEntriesAndReusesNoOffset(t *testing.T) {
 			}
 			n.Run(5 * time.Second)
 		}
-		want := n.everything("n0", "a")
+		want := n.pollAll("n0", "a")
 		if len(want) != 150 || len(offsets) != 150 {
-			t.Errorf("%s: %d of 150 messages are there, at %d offsets", name, len(want), len(offsets))
+			t.Errorf("%s: found %d of 150 messages, at %d offsets", name, len(want), len(offsets))
 		}
 		for _, on := range n.IDs {
-			if got := n.everything(on, "a"); !slices.Equal(got, want) {
+			if got := n.pollAll(on, "a"); !slices.Equal(got, want) {
 				t.Errorf("%s: %s has %v\nand n0 %v", name, on, got, want)
 			}
 			if got := n.call(on, `"type":"list_committed_offsets","keys":["a"]`).Offsets["a"]; got != 7 {
-				t.Errorf("%s: on %s %d is committed", name, on, got)
+				t.Errorf("%s: unexpected committed offset on %s: %d", name, on, got)
 			}
 		}
 	}
 }
 
 // Polls skip no entries while the logs are being transferred to a restarted node.
-func TestPollsOfARestartedNodeSkipNothing(t *testing.T) {
+func TestPollAfterRestartSkipsNothing(t *testing.T) {
 	for name, config := range configs() {
 		config.ChunkBytes = 0 // reading many small chunks would exceed a client's timeout
 		n := newNetwork(t, 5, 3, config)
@@ -60,44 +60,44 @@ func TestPollsOfARestartedNodeSkipNothing(t *testing.T) {
 			seen = append(seen, entries(n.call("n1", pollFields("a", next)), "a")...)
 		}
 		n.Run(5 * time.Second)
-		whole := n.everything("n0", "a")
+		whole := n.pollAll("n0", "a")
 		if len(whole) != 400 || len(seen) > len(whole) || !slices.Equal(seen, whole[:len(seen)]) {
 			t.Errorf("%s: %d entries, of which polls showed %d with gaps", name, len(whole), len(seen))
 		}
 	}
 }
 
-// With --acks all a send waits for every node, but not longer than its client.
-func TestAcksAllWaitsForAllNodesUntilTimeout(t *testing.T) {
+// With --acks all a send waits for every node, but times out before its client does.
+func TestAcksAllWaitsForPeers(t *testing.T) {
 	n := newNetwork(t, 1, 3, Config{Strategy: Leaderless, Acks: AcksAll})
 	n.send("n0", "a", "1")
 	cut := true
 	n.Cut = func(src, dest string) bool { return cut && (src == "n2" || dest == "n2") }
 	start := n.Simulator.Elapsed()
 	if s := n.call("n0", sendFields("a", "2")); s.Type != "error" || s.Code != 0 {
-		t.Errorf("while a node is cut off a send was answered %+v", s)
+		t.Errorf("unexpected reply to a send during a partition: %+v", s)
 	}
 	if took := n.Simulator.Elapsed() - start; took < 4*time.Second || took > 4900*ms {
-		t.Errorf("the answer took %v", took)
+		t.Errorf("the reply took %v", took)
 	}
 	answered := false
 	n.ask("n0", sendFields("a", "3"), func(s reply) { answered = s.Type == "send_ok" })
 	n.Run(2 * time.Second)
 	if answered {
-		t.Error("a send was acknowledged that a node cannot have")
+		t.Error("send was acknowledged before every node had the entry")
 	}
 	cut = false
 	n.Run(2 * time.Second)
 	if !answered {
-		t.Error("the send was not acknowledged when all could have it")
+		t.Error("send was not acknowledged after every node became reachable")
 	}
-	if got := n.everything("n2", "a"); len(got) != 3 {
+	if got := n.pollAll("n2", "a"); len(got) != 3 {
 		t.Errorf("n2 has %v", got)
 	}
 }
 
 // With --acks 1 a killed node loses the entries that it had not sent yet.
-func TestEntriesThatOnlyAKilledNodeHadAreLost(t *testing.T) {
+func TestKillLosesUnreplicatedEntries(t *testing.T) {
 	n := newNetwork(t, 1, 2, Config{Strategy: Leaderless, Window: time.Second, Retry: 5 * time.Second})
 	n.send("n0", "a", "1")
 	n.Run(10 * time.Second)
@@ -105,7 +105,7 @@ func TestEntriesThatOnlyAKilledNodeHadAreLost(t *testing.T) {
 	n.send("n0", "a", "3")
 	n.Restart("n0")
 	n.Run(10 * time.Second)
-	if got := n.everything("n1", "a"); len(got) == 3 {
-		t.Errorf("%v are all there: then this test shows nothing", got)
+	if got := n.pollAll("n1", "a"); len(got) == 3 {
+		t.Errorf("no entry was lost, so the test is ineffective: %v", got)
 	}
 }

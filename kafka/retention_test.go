@@ -14,7 +14,7 @@ import (
 
 // A reader that keeps up misses nothing. Committed entries are dropped except for the newest, on every node and in
 // lin-kv, and a poll below the start shows the entries that are left.
-func TestRetentionDropsCommittedEntriesAndKeepsTheNewest(t *testing.T) {
+func TestRetentionDropsOldEntries(t *testing.T) {
 	const sends, keep = 300, 20
 	for name, config := range configs() {
 		config.Retention = keep
@@ -57,9 +57,9 @@ func TestRetentionDropsCommittedEntriesAndKeepsTheNewest(t *testing.T) {
 		n.Run(3 * time.Second)
 		read("n1")
 		for _, on := range n.IDs {
-			left := n.everything(on, "a")
+			left := n.pollAll(on, "a")
 			if len(left) < keep || len(left) > sends/3 || !slices.Equal(left, seen[len(seen)-len(left):]) {
-				t.Errorf("%s: on %s %d entries are left, %d at least expected, the newest", name, on, len(left), keep)
+				t.Errorf("%s: %s retained %d entries, want at least the newest %d", name, on, len(left), keep)
 			}
 		}
 		stored := 0
@@ -73,7 +73,7 @@ func TestRetentionDropsCommittedEntriesAndKeepsTheNewest(t *testing.T) {
 }
 
 // A node that starts finds the first chunks dropped, continues at the start of the log and appends nothing twice.
-func TestStartingNodeFindsTheStartOfATrimmedLog(t *testing.T) {
+func TestNewNodeSkipsDroppedChunks(t *testing.T) {
 	n := newNetwork(t, 3, 2, Config{Strategy: CAS, ChunkBytes: 300, Retention: 5})
 	for i := range 200 {
 		offset := n.send("n0", "a", fmt.Sprintf(`"%d-%030d"`, i, 0))
@@ -92,15 +92,15 @@ func TestStartingNodeFindsTheStartOfATrimmedLog(t *testing.T) {
 		t.Errorf("the next message has offset %d", offset)
 	}
 	if sent := n.Sent - before; sent > 40 {
-		t.Errorf("a node that starts needed %d messages to append to a log of some 40 chunks, most of them dropped", sent)
+		t.Errorf("a new node needed %d messages to append to a log of about 40 chunks, most of them dropped", sent)
 	}
-	if left := n.everything("n1", "a"); len(left) < 5 || len(left) > 40 || left[len(left)-1] != `200:"new"` {
-		t.Errorf("it shows %d entries", len(left))
+	if left := n.pollAll("n1", "a"); len(left) < 5 || len(left) > 40 || left[len(left)-1] != `200:"new"` {
+		t.Errorf("poll returned %d entries", len(left))
 	}
 }
 
 // Writers that also trim the log, some of them far behind, append each message once.
-func TestCompetingWritersAppendOnceToATrimmedLog(t *testing.T) {
+func TestCompetingWritersAppendOnce(t *testing.T) {
 	random := rand.New(rand.NewPCG(4, 4))
 	store, begins := map[int64]string{}, ""
 	const bytesMax, keep, messages = 200, 10, 150
@@ -115,16 +115,16 @@ func TestCompetingWritersAppendOnceToATrimmedLog(t *testing.T) {
 	appended := map[string]int{}
 	catchUp := func(k *chain) {
 		for {
-			if store[k.chunk] == goneText {
+			if store[k.chunk] == tombstone {
 				s, err := parseStart(begins)
 				if err == nil {
-					err = k.begin(s)
+					err = k.skipToStart(s)
 				}
 				if err != nil {
 					t.Fatal(err)
 				}
 			}
-			ended, err := k.learn(store[k.chunk], func(string, int64, int64) {})
+			ended, err := k.update(store[k.chunk], func(string, int64, int64) {})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -136,7 +136,7 @@ func TestCompetingWritersAppendOnceToATrimmedLog(t *testing.T) {
 	for range 40_000 {
 		i := random.IntN(4)
 		if i == 3 && random.IntN(20) > 0 {
-			continue // it rarely runs
+			continue // this writer rarely runs, so it falls behind
 		}
 		k := writers[i]
 		for len(queues[i]) > 0 && k.has(queues[i][0].by, queues[i][0].seq) {
@@ -146,7 +146,7 @@ func TestCompetingWritersAppendOnceToATrimmedLog(t *testing.T) {
 			catchUp(k)
 			continue
 		}
-		text, taken := k.extended(queues[i][:min(len(queues[i]), 1+random.IntN(5))], bytesMax)
+		text, taken := k.textWithWrites(queues[i][:min(len(queues[i]), 1+random.IntN(5))], bytesMax)
 		store[k.chunk] = text
 		for _, w := range queues[i][:taken] {
 			appended[string(w.value)]++
@@ -158,7 +158,7 @@ func TestCompetingWritersAppendOnceToATrimmedLog(t *testing.T) {
 		if s, later := k.trim(keep); later && begins == k.start.text {
 			begins = s.text
 			for chunk := range s.Chunk {
-				store[chunk] = goneText
+				store[chunk] = tombstone
 			}
 			k.setStart(s)
 		} else if later {
@@ -186,7 +186,7 @@ func TestCompetingWritersAppendOnceToATrimmedLog(t *testing.T) {
 	}
 	kept := 0
 	for _, text := range store {
-		if text != goneText {
+		if text != tombstone {
 			kept++
 		}
 	}
@@ -195,13 +195,13 @@ func TestCompetingWritersAppendOnceToATrimmedLog(t *testing.T) {
 	}
 }
 
-func TestTrimmedLogKeepsItsNewestEntries(t *testing.T) {
+func TestTrimKeepsNewestEntries(t *testing.T) {
 	random := rand.New(rand.NewPCG(5, 5))
 	const keep = 50
 	var l log
 	committed := int64(-1)
 	for i := range int64(5000) {
-		l.put(inMemory(2*i, []byte(`"0123456789"`)))
+		l.put(memoryEntry(2*i, []byte(`"0123456789"`)))
 		if random.IntN(10) > 0 {
 			continue
 		}
@@ -209,16 +209,16 @@ func TestTrimmedLogKeepsItsNewestEntries(t *testing.T) {
 		l.drop(committed+1, keep)
 		left := l.read(0, 2*i, budget{10_000, 1 << 20})
 		if len(left) < int(min(i+1, keep)) || len(left) > 2*keep+200 || left[0].offset > committed+2 && left[0].offset > 0 && len(left) > keep {
-			t.Fatalf("after %d entries, %d committed, %d from %d on are left", i+1, committed, len(left), left[0].offset)
+			t.Fatalf("after %d entries with %d committed: %d entries remain, starting at offset %d", i+1, committed, len(left), left[0].offset)
 		}
 	}
-	if l.put(inMemory(l.start-1, []byte("1"))) {
+	if l.put(memoryEntry(l.start-1, []byte("1"))) {
 		t.Error("an entry was put below the start")
 	}
 }
 
-// The journal drops what the log drops, and a restart still knows every forwarded message.
-func TestRetentionKeepsTheJournalShort(t *testing.T) {
+// The journal drops what the log drops, and a restarted node still recognizes every forwarded message.
+func TestRetentionBoundsJournalSize(t *testing.T) {
 	for _, strategy := range []Strategy{Local, Owner, Leaderless} {
 		c := nodetest.Empty(t, 1, Service(Config{Strategy: strategy, Retention: 10, Journal: journal.Options{Dir: "simulated", SegmentBytes: 1500}}))
 		c.IDs = []string{"n0"}
@@ -231,7 +231,7 @@ func TestRetentionKeepsTheJournalShort(t *testing.T) {
 			}
 		}
 		if size := c.Disks["n0"].Size(); size > 12_000 {
-			t.Errorf("%s: %d bytes for some 20 entries that are kept", strategy, size)
+			t.Errorf("%s: %d bytes for about 20 retained entries", strategy, size)
 		}
 		c.Kill("n0")
 		c.Start("n0")
@@ -242,10 +242,10 @@ func TestRetentionKeepsTheJournalShort(t *testing.T) {
 	}
 }
 
-func TestForeignDataIsNotMistakenForALog(t *testing.T) {
+func TestChainRejectsInvalidChunk(t *testing.T) {
 	for _, text := range []string{"x", "{}", `{"by":1}` + "\n", "\n", `{"by":"a","seq":1,"at":0,"vals":[1]}`} {
-		if _, err := newChain().learn(text, func(string, int64, int64) {}); err == nil && text != "{}\n" {
-			t.Errorf("%q was taken in", text)
+		if _, err := newChain().update(text, func(string, int64, int64) {}); err == nil && text != "{}\n" {
+			t.Errorf("invalid chunk %q was accepted", text)
 		}
 	}
 }

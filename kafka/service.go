@@ -9,20 +9,20 @@ import (
 // Service serves Maelstrom's workload kafka.
 func Service(config Config) node.Service {
 	return func(n *node.Node) error {
-		config, err := config.filled()
+		config, err := config.withDefaults()
 		if err != nil {
 			return err
 		}
 		if config.Strategy == Local && len(n.IDs()) > 1 {
-			return setting.Errorf("{strategy} local: there are %d nodes, whose logs would diverge; this strategy supports only one",
-				len(n.IDs()))
+			return setting.Errorf("{strategy} local: there are %d nodes, whose logs would diverge; "+
+				"this strategy supports only one", len(n.IDs()))
 		}
-		d, had, err := openDisk(n, config)
+		d, restored, err := openDisk(n, config)
 		if err != nil {
 			return err
 		}
 		to := actor.Spawn(n, "kafka", func(c *actor.Context[message]) actor.Actor[message] {
-			return newBroker(c, n.For(c), config, d, had)
+			return newBroker(c, n.For(c), config, d, restored)
 		}, append(config.mailboxOptions(), d.journal.Restarts())...)
 		node.Route[send](n, "send", to)
 		node.Route[poll](n, "poll", to)

@@ -14,15 +14,15 @@ import (
 // stored implements the strategies that keep the logs in lin-kv. With cas, each node appends by compare-and-set. With
 // fallback, a node forwards a message to the key's owner, which has no contention and can append the messages of many
 // nodes in one compare-and-set. If the owner does not reply in time, the node appends the message itself under the same
-// sequence number, and whichever comes second finds it in the log.
+// sequence number, and whichever node writes second finds the message already in the log.
 type stored struct {
-	config   Config `eddy:"-"`
-	node     *node.Node
-	peers    *peers
-	owners   *ownership
-	pending  *pendingRequests
-	forwards *forwards
-	logs     map[string]*storedLog
+	config    Config `eddy:"-"`
+	node      *node.Node
+	peers     *peers
+	owners    *ownership
+	pending   *pendingRequests
+	forwarder *forwarder
+	logs      map[string]*storedLog
 }
 
 // incarnationName names an incarnation of a node in logs and journals.
@@ -30,9 +30,9 @@ func incarnationName(id string, incarnation int64) string {
 	return fmt.Sprintf("%s-%x", id, incarnation)
 }
 
-func newStored(config Config, n *node.Node, p *peers, q *pendingRequests, f *forwards) *stored {
+func newStored(config Config, n *node.Node, p *peers, q *pendingRequests, f *forwarder) *stored {
 	return &stored{
-		config: config, node: n, peers: p, owners: newOwnership(n.ID(), p.ids()), pending: q, forwards: f,
+		config: config, node: n, peers: p, owners: newOwnership(n.ID(), p.ids()), pending: q, forwarder: f,
 		logs: make(map[string]*storedLog),
 	}
 }
@@ -41,7 +41,9 @@ func newStored(config Config, n *node.Node, p *peers, q *pendingRequests, f *for
 func (s *stored) log(key string) *storedLog {
 	l := s.logs[key]
 	if l == nil {
-		l = &storedLog{config: s.config, node: s.node, incarnation: s.forwards.by, key: key, chain: newChain()}
+		l = &storedLog{
+			config: s.config, node: s.node, incarnation: s.forwarder.incarnation, key: key, chain: newChain(),
+		}
 		s.logs[key] = l
 	}
 	return l
@@ -49,13 +51,13 @@ func (s *stored) log(key string) *storedLog {
 
 func (s *stored) send(c *actor.Context[message], m send) {
 	key := m.Body.Key
-	w := s.forwards.number(key, m.Body.Msg)
+	w := s.forwarder.newWrite(key, m.Body.Msg)
 	to := s.owners.owner(key)
-	if to == thisNode || s.config.Strategy != Fallback || s.peers.silent(to, s.config.Patience) {
+	if to == thisNode || s.config.Strategy != Fallback || s.peers.unresponsive(to, s.config.Patience) {
 		s.append(c, key, w, requestTimeout, m.reply)
 		return
 	}
-	s.forwards.send(c, to, key, w, s.config.Patience, func(offset wire.Appender, err error) {
+	s.forwarder.send(c, to, key, w, s.config.Patience, func(offset wire.Appender, err error) {
 		if err != nil {
 			s.append(c, key, w, requestTimeout-s.config.Patience, m.reply)
 			return
@@ -64,12 +66,12 @@ func (s *stored) send(c *actor.Context[message], m send) {
 	})
 }
 
-// append appends a message. If lin-kv does not reply in time, it calls then with a timeout, and the message may still
-// be appended.
+// append appends a message. If lin-kv does not reply in time, it calls done with a timeout error, and the message may
+// still be appended.
 func (s *stored) append(
-	c *actor.Context[message], key string, w write, timeout time.Duration, then func(offset wire.Appender, err error),
+	c *actor.Context[message], key string, w write, timeout time.Duration, done func(offset wire.Appender, err error),
 ) {
-	q := s.pending.offset(c, timeout, then)
+	q := s.pending.awaitOffset(c, timeout, done)
 	s.log(key).append(c, w, q.part(0, key))
 }
 
@@ -77,19 +79,19 @@ func (s *stored) poll(c *actor.Context[message], m poll) {
 	keys := slices.Sorted(maps.Keys(m.Body.Offsets))
 	q := s.pending.gather(c, len(keys), pollTimeout, m.reply)
 	for i, key := range keys {
-		s.log(key).fetch(c, reader{m.Body.Offsets[key], s.config.share(len(keys)), func(page []byte) {
+		s.log(key).fetch(c, pendingPoll{m.Body.Offsets[key], s.config.pollBudget(len(keys)), func(page []byte) {
 			if page == nil {
 				q.deliver(i, nil, nil)
 				return
 			}
-			q.deliver(i, []keyed{{key, page}}, nil)
+			q.deliver(i, []keyValue{{key, page}}, nil)
 		}})
 	}
 }
 
 func (s *stored) commit(c *actor.Context[message], m commit) {
 	keys := slices.Sorted(maps.Keys(m.Body.Offsets))
-	q := s.pending.gather(c, len(keys), requestTimeout, func(_ []keyed, err error) { m.reply(err) })
+	q := s.pending.gather(c, len(keys), requestTimeout, func(_ []keyValue, err error) { m.reply(err) })
 	for i, key := range keys {
 		s.log(key).commit(c, m.Body.Offsets[key], q.part(i, key))
 	}
@@ -110,20 +112,20 @@ func (s *stored) view() string { return describeKeys(s.logs) }
 func (s *stored) handle(c *actor.Context[message], m message) {
 	switch m := m.(type) {
 	case storeReply:
-		s.log(m.key).conclude(c, m)
+		s.log(m.key).handleReply(c, m)
 	case timerStoreRetry:
-		s.log(m.key).conclude(c, storeReply{about: m.about})
+		s.log(m.key).handleReply(c, storeReply{topic: m.topic})
 	}
 }
 
 func (s *stored) receive(c *actor.Context[message], from int, _ linkReport, items []item) {
 	for _, it := range items {
 		if it.Type != itemAppend {
-			s.forwards.receiveReply(&it)
+			s.forwarder.receiveReply(&it)
 			continue
 		}
 		s.log(it.Key).append(c, write{it.By, it.Seq, it.Value}, func(offset int64, err error) {
-			s.forwards.reply(from, it.ID, offset, err)
+			s.forwarder.reply(from, it.ID, offset, err)
 		})
 	}
 }

@@ -6,23 +6,27 @@ import (
 	"time"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
+	"go.uber.org/zap"
 
 	"eddy/actor"
 	"eddy/actor/node"
 )
 
-// reader is a poll that waits for the entries from an offset on.
-type reader struct {
+// pendingPoll is a poll that is waiting for the entries at or above an offset.
+type pendingPoll struct {
 	from  int64
 	limit budget
 	reply func(page []byte)
 }
 
+// offsetReply is a callback that receives an offset or an error.
 type offsetReply func(offset int64, err error)
 
-type onReply func(*actor.Context[message], storeReply)
+// replyHandler handles a reply from lin-kv.
+type replyHandler func(*actor.Context[message], storeReply)
 
-type commitOffset struct {
+// pendingCommit is a commit that is waiting for lin-kv.
+type pendingCommit struct {
 	offset int64
 	reply  offsetReply
 }
@@ -33,23 +37,25 @@ type commitOffset struct {
 type storedLog struct {
 	config      Config `eddy:"-"`
 	node        *node.Node
-	incarnation string
+	incarnation string // name of this node's incarnation
 	key         string
 	chain       *chain
-	inFlight    [topics]onReply // handles the reply to the request in flight; nil for none
+	inFlight    [numTopics]replyHandler // by topic, the handler of the request in flight, or nil
 
-	current bool // the cached chunk is what lin-kv had at the last request
-	read    bool // lin-kv has been read at least once
-	readAt  time.Duration
-	readers []reader
-	writes  []write
-	replies []offsetReply // one for each write
+	upToDate    bool          // the cached chunk matched lin-kv at the last request
+	loaded      bool          // lin-kv has been read at least once
+	refreshedAt time.Duration // when the cache last matched lin-kv
+	polls       []pendingPoll // polls that are waiting for lin-kv
+	writes      []write       // messages that are waiting to be appended
+	replies     []offsetReply // replies[i] is the callback for writes[i]
 
-	commits []commitOffset
-	lists   []offsetReply
+	commits []pendingCommit // commits that are waiting for lin-kv
+	lists   []offsetReply   // requests that are waiting for the committed offset
 
 	trimDue bool // this node has completed a chunk, so older ones may be dropped
-	stale   bool // with retention, a chunk has been completed since the committed offset was read
+	// committedStale reports that the cached committed offset predates the last completed chunk. It is set only if
+	// retention is enabled.
+	committedStale bool
 }
 
 // storeOptions apply to every request to lin-kv. All attempts of a compare-and-set are the same message, so a later
@@ -57,12 +63,12 @@ type storedLog struct {
 var storeOptions = node.KVOptions{Within: 1500 * time.Millisecond, Retry: node.Retry{First: 500 * time.Millisecond}}
 
 const (
-	// writesMax is the number of messages that may wait for lin-kv. Further ones are rejected.
-	writesMax = 10_000
+	// maxPendingWrites is the number of messages that may wait for lin-kv. Further messages are rejected.
+	maxPendingWrites = 10_000
 	// pauseAfterFailure prevents a failing lin-kv from being flooded.
 	pauseAfterFailure = 100 * time.Millisecond
-	// ownOffsetsMax bounds [chain.ownOffsets].
-	ownOffsetsMax = 4096
+	// maxOwnOffsets limits the size of [chain.ownOffsets].
+	maxOwnOffsets = 4096
 )
 
 // append appends a message, unless the log already has it.
@@ -72,26 +78,28 @@ func (l *storedLog) append(c *actor.Context[message], w write, reply offsetReply
 		delete(l.chain.ownOffsets, w.seq)
 		reply(offset, nil)
 	case l.chain.has(w.by, w.seq):
-		reply(0, actor.ErrTimeout) // it has been appended, but its offset is no longer known
-	case len(l.writes) >= writesMax:
-		reply(0, node.Errorf(maelstrom.TemporarilyUnavailable, "key %q: %d messages are already waiting for lin-kv", l.key,
-			len(l.writes)))
+		reply(0, actor.ErrTimeout) // the message was appended, but its offset is no longer known
+	case len(l.writes) >= maxPendingWrites:
+		reply(0, node.Errorf(maelstrom.TemporarilyUnavailable,
+			"key %q: %d messages are already waiting for lin-kv", l.key, len(l.writes)))
 	default:
 		l.writes, l.replies = append(l.writes, w), append(l.replies, reply)
 	}
 	l.advance(c)
 }
 
-func (l *storedLog) fetch(c *actor.Context[message], r reader) {
-	l.readers = append(l.readers, r)
-	if l.read && l.current && c.Elapsed()-l.readAt < l.config.Refresh {
-		l.replyToReaders()
+// fetch serves a poll from the cache if the cache is fresh enough, and otherwise after reading from lin-kv.
+func (l *storedLog) fetch(c *actor.Context[message], r pendingPoll) {
+	l.polls = append(l.polls, r)
+	if l.loaded && l.upToDate && c.Elapsed()-l.refreshedAt < l.config.Refresh {
+		l.replyToPolls()
 	}
 	l.advance(c)
 }
 
+// commit raises the committed offset in lin-kv to at least offset.
 func (l *storedLog) commit(c *actor.Context[message], offset int64, reply offsetReply) {
-	l.commits = append(l.commits, commitOffset{offset, reply})
+	l.commits = append(l.commits, pendingCommit{offset, reply})
 	l.advance(c)
 }
 
@@ -108,21 +116,21 @@ func (l *storedLog) advance(c *actor.Context[message]) {
 	l.advanceTrim(c)
 }
 
-// topic is what a request to lin-kv is about.
+// topic identifies the part of a log that a request to lin-kv accesses.
 type topic uint8
 
 const (
 	topicChunks    topic = iota // the log's chunks
 	topicCommitted              // the committed offset
 	topicTrim                   // where the log starts, and chunks to drop
-	topics
+	numTopics
 )
 
 // storeReply is lin-kv's reply to a request.
 type storeReply struct {
 	key    string // the log's key
-	about  topic
-	text   string // the chunk or start that was read
+	topic  topic
+	text   string // the chunk or start record that was read
 	offset int64  // the committed offset that was read; -1 for none
 	err    error
 }
@@ -130,45 +138,47 @@ type storeReply struct {
 // timerStoreRetry ends the pause after a failure.
 type timerStoreRetry struct {
 	key   string
-	about topic
+	topic topic
 }
 
 func (storeReply) isMessage()      {}
 func (timerStoreRetry) isMessage() {}
 
-func (l *storedLog) conclude(c *actor.Context[message], m storeReply) {
-	then := l.inFlight[m.about]
-	l.inFlight[m.about] = nil
-	then(c, m)
+// handleReply passes a reply from lin-kv to its registered handler, and starts the next requests.
+func (l *storedLog) handleReply(c *actor.Context[message], m storeReply) {
+	fn := l.inFlight[m.topic]
+	l.inFlight[m.topic] = nil
+	fn(c, m)
 	l.advance(c)
 }
 
-// readText reads a string from lin-kv. It is empty if the key does not exist.
-func (l *storedLog) readText(c *actor.Context[message], about topic, key string, then onReply) {
-	l.inFlight[about] = then
+// readText reads a string from lin-kv and passes it to fn. The string is empty if the key does not exist.
+func (l *storedLog) readText(c *actor.Context[message], t topic, key string, fn replyHandler) {
+	l.inFlight[t] = fn
 	node.Read(c, l.node.LinKV(), key, storeOptions, func(a actor.Answer[string]) message {
-		return storeReply{key: l.key, about: about, text: a.Value, err: unlessMissing(a.Err)}
+		return storeReply{key: l.key, topic: t, text: a.Value, err: ignoreNotFound(a.Err)}
 	})
 }
 
-func unlessMissing(err error) error {
+// ignoreNotFound returns nil if err reports a missing key, and err otherwise.
+func ignoreNotFound(err error) error {
 	if node.HasCode(err, maelstrom.KeyDoesNotExist) {
 		return nil
 	}
 	return err
 }
 
-// whenWritten registers then for the reply to a write or a compare-and-set, and returns the function that wraps that
+// whenWritten registers fn to handle the reply to a write or compare-and-set. It returns a function that wraps the
 // reply in a message.
-func (l *storedLog) whenWritten(about topic, then onReply) func(error) message {
-	l.inFlight[about] = then
-	return func(err error) message { return storeReply{key: l.key, about: about, err: err} }
+func (l *storedLog) whenWritten(t topic, fn replyHandler) func(error) message {
+	l.inFlight[t] = fn
+	return func(err error) message { return storeReply{key: l.key, topic: t, err: err} }
 }
 
 // pause delays the next request after a failure.
-func (l *storedLog) pause(c *actor.Context[message], about topic) {
-	l.inFlight[about] = func(*actor.Context[message], storeReply) {}
-	c.After(pauseAfterFailure, timerStoreRetry{l.key, about})
+func (l *storedLog) pause(c *actor.Context[message], t topic) {
+	l.inFlight[t] = func(*actor.Context[message], storeReply) {}
+	c.After(pauseAfterFailure, timerStoreRetry{l.key, t})
 }
 
 // advanceLog starts the next request for the chunks, if one is needed.
@@ -176,20 +186,20 @@ func (l *storedLog) advanceLog(c *actor.Context[message]) {
 	key := chunkKey(l.key, l.chain.chunk)
 	switch {
 	case l.inFlight[topicChunks] != nil:
-	case len(l.readers) > 0, len(l.writes) > 0 && !l.current:
+	case len(l.polls) > 0, len(l.writes) > 0 && !l.upToDate:
 		l.readText(c, topicChunks, key, func(c *actor.Context[message], m storeReply) {
 			if m.err != nil {
 				l.retry(c)
 				return
 			}
-			l.learnChunk(c, m.text)
+			l.handleChunk(c, m.text)
 		})
 	case len(l.writes) > 0:
-		text, _ := l.chain.extended(l.writes, l.config.ChunkBytes)
+		text, _ := l.chain.textWithWrites(l.writes, l.config.ChunkBytes)
 		done := l.whenWritten(topicChunks, func(c *actor.Context[message], m storeReply) {
-			if l.current = m.err == nil; l.current {
+			if l.upToDate = m.err == nil; l.upToDate {
 				chunk := l.chain.chunk
-				l.learnChunk(c, text)
+				l.handleChunk(c, text)
 				l.trimDue = l.trimDue || l.chain.chunk > chunk && l.config.Retention > 0
 			}
 		})
@@ -201,39 +211,39 @@ func (l *storedLog) advanceLog(c *actor.Context[message]) {
 	}
 }
 
-// retry reads again after a pause. Polls get the cached entries, because they may be stale.
+// retry rereads the chunk after a pause. Waiting polls are served from the cache, because a poll may return stale data.
 func (l *storedLog) retry(c *actor.Context[message]) {
-	l.current = false
-	l.replyToReaders()
+	l.upToDate = false
+	l.replyToPolls()
 	l.pause(c, topicChunks)
 }
 
-// fail logs that the data in lin-kv is invalid, and reads again after a pause.
-func (l *storedLog) fail(c *actor.Context[message], err error) {
-	l.node.Log().Error("key " + l.key + ": " + err.Error())
+// reportInvalid logs that the data in lin-kv is invalid, and rereads the chunk after a pause.
+func (l *storedLog) reportInvalid(c *actor.Context[message], err error) {
+	l.node.Log().Error("invalid log data in lin-kv", zap.String("key", l.key), zap.Error(err))
 	l.retry(c)
 }
 
-// learnChunk handles the text of a chunk that has been read or written.
-func (l *storedLog) learnChunk(c *actor.Context[message], text string) {
-	if text == goneText {
+// handleChunk handles the text of a chunk that has been read or written.
+func (l *storedLog) handleChunk(c *actor.Context[message], text string) {
+	if text == tombstone {
 		l.skipDropped(c)
 		return
 	}
-	ended, err := l.chain.learn(text, l.found)
+	ended, err := l.chain.update(text, l.completeWrite)
 	if err != nil {
-		l.fail(c, err)
+		l.reportInvalid(c, err)
 		return
 	}
-	l.current = !ended // only lin-kv knows what the next chunk holds
-	l.stale = l.stale || ended && l.config.Retention > 0
-	if l.current {
+	l.upToDate = !ended // the next chunk has not been read yet
+	l.committedStale = l.committedStale || ended && l.config.Retention > 0
+	if l.upToDate {
 		l.failDropped()
-		l.read, l.readAt = true, c.Elapsed()
-		l.replyToReaders()
+		l.loaded, l.refreshedAt = true, c.Elapsed()
+		l.replyToPolls()
 		return
 	}
-	l.readers = slices.DeleteFunc(l.readers, func(f reader) bool {
+	l.polls = slices.DeleteFunc(l.polls, func(f pendingPoll) bool {
 		enough := f.from < l.chain.next // many chunks may follow, so a partial reply is better than waiting
 		if enough {
 			f.serve(l.chain)
@@ -242,8 +252,8 @@ func (l *storedLog) learnChunk(c *actor.Context[message], text string) {
 	})
 }
 
-// found replies to the request, if any, that waits for a message which has appeared in the log.
-func (l *storedLog) found(by string, seq, offset int64) {
+// completeWrite replies to the request, if any, that waits for a message which has appeared in the log.
+func (l *storedLog) completeWrite(by string, seq, offset int64) {
 	for i, w := range l.writes {
 		if w.by == by && w.seq == seq {
 			l.replies[i](offset, nil)
@@ -253,26 +263,27 @@ func (l *storedLog) found(by string, seq, offset int64) {
 	}
 	if by == l.incarnation {
 		l.chain.ownOffsets[seq] = offset
-		delete(l.chain.ownOffsets, seq-ownOffsetsMax)
+		delete(l.chain.ownOffsets, seq-maxOwnOffsets)
 	}
 }
 
-func (f reader) serve(k *chain) {
-	f.reply(encodePage(k.log.read(f.from, math.MaxInt64, f.limit)))
+// serve replies to the poll with the cached entries.
+func (p pendingPoll) serve(k *chain) {
+	p.reply(encodePage(k.log.read(p.from, math.MaxInt64, p.limit)))
 }
 
-func (l *storedLog) replyToReaders() {
-	for _, f := range l.readers {
+func (l *storedLog) replyToPolls() {
+	for _, f := range l.polls {
 		f.serve(l.chain)
 	}
-	l.readers = nil
+	l.polls = nil
 }
 
 // advanceCommitted replies to the commits that are complete, and starts the next request for the committed offset, if
 // one is needed.
 func (l *storedLog) advanceCommitted(c *actor.Context[message]) {
 	target := int64(math.MinInt64)
-	l.commits = slices.DeleteFunc(l.commits, func(m commitOffset) bool {
+	l.commits = slices.DeleteFunc(l.commits, func(m pendingCommit) bool {
 		if m.offset <= l.chain.committed {
 			m.reply(l.chain.committed, nil)
 			return true
@@ -282,7 +293,7 @@ func (l *storedLog) advanceCommitted(c *actor.Context[message]) {
 	})
 	switch {
 	case l.inFlight[topicCommitted] != nil:
-	case len(l.lists) > 0, l.stale && l.inFlight[topicChunks] == nil:
+	case len(l.lists) > 0, l.committedStale && l.inFlight[topicChunks] == nil:
 		l.readCommitted(c)
 	case len(l.commits) > 0:
 		node.CompareAndSet(c, l.node.LinKV(), committedKey(l.key), l.chain.committed, target, l.chain.committed < 0,
@@ -298,16 +309,16 @@ func (l *storedLog) advanceCommitted(c *actor.Context[message]) {
 }
 
 func (l *storedLog) readCommitted(c *actor.Context[message]) {
-	l.inFlight[topicCommitted] = l.learnCommitted
+	l.inFlight[topicCommitted] = l.handleCommitted
 	node.Read(c, l.node.LinKV(), committedKey(l.key), storeOptions, func(a actor.Answer[int64]) message {
 		if a.Err != nil {
 			a.Value = -1
 		}
-		return storeReply{key: l.key, about: topicCommitted, offset: a.Value, err: unlessMissing(a.Err)}
+		return storeReply{key: l.key, topic: topicCommitted, offset: a.Value, err: ignoreNotFound(a.Err)}
 	})
 }
 
-func (l *storedLog) learnCommitted(c *actor.Context[message], m storeReply) {
+func (l *storedLog) handleCommitted(c *actor.Context[message], m storeReply) {
 	l.chain.committed = max(l.chain.committed, m.offset)
 	for _, reply := range l.lists {
 		reply(l.chain.committed, m.err)
@@ -317,7 +328,7 @@ func (l *storedLog) learnCommitted(c *actor.Context[message], m storeReply) {
 		l.pause(c, topicCommitted)
 		return
 	}
-	l.stale = false
+	l.committedStale = false
 	if l.config.Retention > 0 {
 		l.chain.trim(l.config.Retention)
 	}

@@ -10,7 +10,7 @@ import (
 	"eddy/internal/transcript"
 )
 
-// The test plays the broker of a node whose incarnation is 1. The window is 100 ms.
+// The test acts as the broker of a node whose incarnation is 1. The window is 100 ms.
 //
 //	batch 0 5 a b    a batch with its number of losses, the clock, and items
 //	greet            a batch that requests the peer's clock
@@ -42,7 +42,7 @@ func TestLinkTranscripts(t *testing.T) {
 	})
 }
 
-// The test plays the links and the logs of n0, one of three nodes with the strategy leaderless.
+// The test acts as the links and the logs of n0, one of three nodes with the strategy leaderless.
 //
 //	greet                  the handshake starts
 //	frame n1 7             a frame from n1 with its clock; "lost" as a third word if the link reports a loss
@@ -57,20 +57,20 @@ func TestReplicationTranscripts(t *testing.T) {
 		a := leaderlessAssigner{offsets: o, nodes: 3}
 		r := newReplication(Config{Strategy: Leaderless}, links, 2, o, a)
 		insert := func(key string, offset int64) {
-			all.of(key).put(inMemory(offset, []byte("0")))
+			all.getOrCreate(key).put(memoryEntry(offset, []byte("0")))
 			o.extend(key, offset)
 		}
 		transfer := func(peer int) {
 			for next, ok := r.nextPart(peer); ok; next, ok = r.nextPart(peer) {
-				r.sendPart(peer, next, 0, all.of(next.key).read(next.from, math.MaxInt64, budget{2, transferBytes}))
+				r.sendPart(peer, next, 0, all.getOrCreate(next.key).read(next.from, math.MaxInt64, budget{2, maxPartBytes}))
 			}
 		}
 		return func(in transcript.Input) {
 			switch in.Verb {
 			case "greet":
-				r.greet()
+				r.startHandshake()
 			case "frame":
-				r.contact(in.Int(0)-1, int64(in.Int(1)), true, strings.HasSuffix(in.Rest, " lost"))
+				r.receiveHeader(in.Int(0)-1, int64(in.Int(1)), true, strings.HasSuffix(in.Rest, " lost"))
 				transfer(in.Int(0) - 1)
 			case "item":
 				it := transcript.Decode[item](in, in.Word(1))
@@ -85,7 +85,7 @@ func TestReplicationTranscripts(t *testing.T) {
 				r.publish(in.Rest, offset, []byte("0"))
 			case "commit":
 				o.committed[in.Word(0)] = int64(in.Int(1))
-				r.committed(in.Word(0))
+				r.publishCommit(in.Word(0))
 			case "tick":
 				r.endWindow()
 			case "backlog":

@@ -20,24 +20,24 @@ import (
 //	reading -> sending   sendPart has pushed the part, or the read has failed
 //	sending -> done      no keys are left
 type transfer struct {
-	asking  bool
-	reading bool
-	has     int64    // the peer's reply
+	asking  bool     // waiting for the peer's reply to itemAsk
+	reading bool     // a part is being read from the log
+	peerHas int64    // the peer has this node's entries up to this offset
 	keys    []string // the logs that remain to be sent, sorted
 	from    int64    // the next offset in the first of those logs
 	missed  int64    // the lowest offset of a new entry that the read in progress may have missed; 0 for none
 }
 
-// part identifies the entries that a transfer needs next: those of a key from an offset on.
-type part struct {
+// transferPart identifies the entries that a transfer needs next: the entries of key at or above offset from.
+type transferPart struct {
 	transfer *transfer
 	key      string
 	from     int64
 }
 
 const (
-	transferBytes = 64 << 10 // size of a part
-	transferAhead = 4096     // the transfer pauses while more items than this are unacknowledged
+	maxPartBytes       = 64 << 10 // maximum size of a part
+	maxTransferBacklog = 4096     // the transfer pauses while more items than this are unacknowledged
 )
 
 // includes reports whether the transfer will send an entry that has just been added to the log.
@@ -62,12 +62,12 @@ func (t *transfer) advance(sent []entry) {
 	case t.missed > 0:
 		t.from, t.missed = min(t.from, t.missed), 0
 	case len(sent) == 0:
-		t.keys, t.from = t.keys[1:], t.has+1
+		t.keys, t.from = t.keys[1:], t.peerHas+1
 	}
 }
 
-// ask starts a new transfer by asking the peer which entries it has.
-func (r *replication) ask(p *progress) {
+// requestTransfer starts a new transfer by asking the peer which entries it has.
+func (r *replication) requestTransfer(p *progress) {
 	p.promised, p.transfer = 0, &transfer{asking: true}
 	r.push(p, item{Type: itemAsk})
 }
@@ -75,43 +75,43 @@ func (r *replication) ask(p *progress) {
 // startTransfer handles the reply that the peer has this node's entries up to an offset.
 func (r *replication) startTransfer(p *progress, has int64) {
 	if p.transfer != nil && p.transfer.asking {
-		p.transfer = &transfer{has: has, from: has + 1, keys: r.offsets.keysAbove(has)}
+		p.transfer = &transfer{peerHas: has, from: has + 1, keys: r.offsets.keysAbove(has)}
 	}
 }
 
 // nextPart returns the part that the caller must read and pass to sendPart, if the transfer to a peer can continue. It
 // must be called after every frame from the peer and after every sendPart.
-func (r *replication) nextPart(peer int) (next part, ok bool) {
+func (r *replication) nextPart(peer int) (next transferPart, ok bool) {
 	p := r.progress[peer]
 	t := p.transfer
 	switch {
 	case t == nil || t.asking || t.reading:
-		return part{}, false
+		return transferPart{}, false
 	case len(t.keys) == 0:
 		p.transfer = nil
 		for _, key := range slices.Sorted(maps.Keys(r.offsets.committed)) {
 			r.push(p, item{Type: itemCommit, Key: key, Offset: r.offsets.committed[key]})
 		}
 		r.schedulePromises()
-		return part{}, false
-	case r.links.backlog(peer) > transferAhead:
-		return part{}, false
+		return transferPart{}, false
+	case r.links.backlog(peer) > maxTransferBacklog:
+		return transferPart{}, false
 	}
 	t.reading = true
-	return part{t, t.keys[0], t.from}, true
+	return transferPart{t, t.keys[0], t.from}, true
 }
 
 // sendPart sends the entries of a part. start is the offset at which their log starts.
-func (r *replication) sendPart(peer int, read part, start int64, entries []entry) {
+func (r *replication) sendPart(peer int, read transferPart, start int64, entries []entry) {
 	p, t := r.progress[peer], read.transfer
 	if p.transfer != t {
 		return // a new transfer has replaced this one
 	}
-	if t.from == t.has+1 && start > t.from {
+	if t.from == t.peerHas+1 && start > t.from {
 		r.push(p, item{Type: itemStart, Key: read.key, Offset: start})
 	}
 	for _, e := range entries {
-		if t.has == 0 || r.assigner.assignedHere(read.key, e.offset) {
+		if t.peerHas == 0 || r.assigner.assignedHere(read.key, e.offset) {
 			r.push(p, item{Type: itemEntry, Key: read.key, Offset: e.offset, Value: e.value})
 		}
 	}
@@ -122,5 +122,5 @@ func (r *replication) sendPart(peer int, read part, start int64, entries []entry
 	t.advance(entries)
 }
 
-// abandon gives up a part that could not be read. nextPart will return it again.
-func (p part) abandon() { p.transfer.reading = false }
+// abandon cancels a part that could not be read. nextPart will return it again.
+func (p transferPart) abandon() { p.transfer.reading = false }

@@ -3,6 +3,8 @@ package kafka
 import (
 	"slices"
 
+	"go.uber.org/zap"
+
 	"eddy/actor"
 	"eddy/actor/node"
 )
@@ -16,7 +18,7 @@ func (l *storedLog) advanceTrim(c *actor.Context[message]) {
 	case l.inFlight[topicTrim] != nil:
 	case l.chain.start.Cleared < l.chain.start.Chunk && l.chain.start.writtenHere:
 		chunk := l.chain.start.Cleared
-		node.Write(c, l.node.LinKV(), chunkKey(l.key, chunk), goneText, storeOptions,
+		node.Write(c, l.node.LinKV(), chunkKey(l.key, chunk), tombstone, storeOptions,
 			l.whenWritten(topicTrim, func(c *actor.Context[message], m storeReply) {
 				if m.err != nil {
 					l.pause(c, topicTrim)
@@ -24,7 +26,7 @@ func (l *storedLog) advanceTrim(c *actor.Context[message]) {
 				}
 				l.chain.start.Cleared = max(l.chain.start.Cleared, chunk+1)
 			}))
-	case l.trimDue && !l.stale:
+	case l.trimDue && !l.committedStale:
 		next, later := l.chain.trim(l.config.Retention)
 		if !later {
 			l.trimDue = false
@@ -34,7 +36,7 @@ func (l *storedLog) advanceTrim(c *actor.Context[message]) {
 			l.chain.start.text == "", storeOptions,
 			l.whenWritten(topicTrim, func(c *actor.Context[message], m storeReply) {
 				if m.err != nil {
-					l.readStart(c) // another node may have written it, or the reply was lost
+					l.readStart(c) // another node may have written the start record, or the reply was lost
 					return
 				}
 				l.trimDue = false
@@ -55,7 +57,7 @@ func (l *storedLog) readStart(c *actor.Context[message]) {
 		}
 		s, err := parseStart(m.text)
 		if err != nil {
-			l.node.Log().Error("key " + l.key + ": " + err.Error())
+			l.node.Log().Error("cannot trim log", zap.String("key", l.key), zap.Error(err))
 			l.trimDue = false
 			return
 		}
@@ -65,7 +67,7 @@ func (l *storedLog) readStart(c *actor.Context[message]) {
 
 // skipDropped continues from the start of the log, because the current chunk has been dropped.
 func (l *storedLog) skipDropped(c *actor.Context[message]) {
-	l.current = false
+	l.upToDate = false
 	l.readText(c, topicChunks, startKey(l.key), func(c *actor.Context[message], m storeReply) {
 		if m.err != nil {
 			l.retry(c)
@@ -73,10 +75,10 @@ func (l *storedLog) skipDropped(c *actor.Context[message]) {
 		}
 		s, err := parseStart(m.text)
 		if err == nil {
-			err = l.chain.begin(s)
+			err = l.chain.skipToStart(s)
 		}
 		if err != nil {
-			l.fail(c, err)
+			l.reportInvalid(c, err)
 		}
 	})
 }
