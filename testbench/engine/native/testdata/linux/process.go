@@ -72,7 +72,6 @@ var processCases = map[string]func() []any{
 		return []any{"done"}
 	},
 	"runtime/spin-until-timer": func() []any {
-		time.Sleep(2 * time.Second) // spinning while the first garbage collection starts would hang the simulator
 		var fired atomic.Bool
 		for time.AfterFunc(time.Millisecond, func() { fired.Store(true) }); !fired.Load(); {
 		}
