@@ -13,11 +13,11 @@ func Call[Q, A any](to Ref[Q], within time.Duration, build func(Reply[A]) Q) (an
 	}
 	exec := to.to.loop.id.sys.exec
 	c := exec.caller()
-	x, err := callWith(c, to, build)
+	req, err := sendCall(c, to, build)
 	if err != nil {
 		return answer, err
 	}
-	return x.outcome(exec.await(c, within))
+	return req.outcome(exec.await(c, within))
 }
 
 // CallContext is like [Call], but takes a context instead of a timeout. If ctx is done before the reply arrives,
@@ -31,7 +31,7 @@ func CallContext[Q, A any](ctx context.Context, to Ref[Q], build func(Reply[A]) 
 	}
 	exec := to.to.loop.id.sys.exec
 	c := exec.caller()
-	x, err := callWith(c, to, build)
+	req, err := sendCall(c, to, build)
 	if err != nil {
 		return answer, err
 	}
@@ -39,19 +39,19 @@ func CallContext[Q, A any](ctx context.Context, to Ref[Q], build func(Reply[A]) 
 	if sig == nil && ctx.Err() != nil {
 		return answer, context.Cause(ctx)
 	}
-	return x.outcome(sig)
+	return req.outcome(sig)
 }
 
-// callWith sends a request whose outcome goes to c.
-func callWith[Q, A any](c *caller, to Ref[Q], build func(Reply[A]) Q) (*request[A], error) {
-	if c.calls++; c.calls%callsPerCheck == 1 && to.to.loop.box.sim == nil && to.to.loop.id.sys.watchdog > 0 {
+// sendCall sends a request whose outcome goes to c.
+func sendCall[Q, A any](c *caller, to Ref[Q], build func(Reply[A]) Q) (*request[A], error) {
+	if c.seq++; c.seq%callsPerCheck == 1 && to.to.loop.box.sim == nil && to.to.loop.id.sys.watchdog > 0 {
 		to.to.loop.checkCall()
 	}
-	x := newRequest[A](nil)
-	x.head.home, x.head.gen = c, c.calls
-	switch to.to.send(build(Reply[A]{x}), &x.head.sig, nil) {
+	req := newRequest[A](nil)
+	req.head.replyTo, req.head.gen = c, c.seq
+	switch to.to.send(build(Reply[A]{req}), &req.head.sig, nil) {
 	case Accepted:
-		return x, nil
+		return req, nil
 	case Stopped:
 		return nil, ErrStopped
 	}
@@ -59,31 +59,31 @@ func callWith[Q, A any](c *caller, to Ref[Q], build func(Reply[A]) Q) (*request[
 }
 
 // outcome returns the reply or the failure that sig carries. A nil sig means that the call timed out.
-func (x *request[A]) outcome(sig *signal) (answer A, err error) {
+func (r *request[A]) outcome(sig *signal) (answer A, err error) {
 	if sig == nil {
 		return answer, ErrTimeout
 	}
 	if failed, ok := sig.action.(*requestFailure); ok {
 		return answer, failed.err
 	}
-	return x.answer.Value, x.answer.Err
+	return r.answer.Value, r.answer.Err
 }
 
 // caller is the inbox of a goroutine that waits for one reply. Later calls reuse it, so the outcomes of earlier calls
 // may still arrive, even concurrently.
 type caller struct {
 	outcomes chan *signal // has capacity 1
-	calls    uint32       // number of the current call, which is also the gen of its request
+	seq      uint32       // number of the current call, which is also the gen of its request
 	timer    *time.Timer  // measures the timeout; nil in a simulation
-	// timeout is the signal that is delivered when a call times out, and timedOut is its request. timedOut.gen is the
+	// timeoutSignal is delivered when a call times out, and timeoutRequest is its request. timeoutRequest.gen is the
 	// number of that call.
-	timeout  signal
-	timedOut requestHead
+	timeoutSignal  signal
+	timeoutRequest requestHead
 }
 
 func newCaller() *caller {
 	c := &caller{outcomes: make(chan *signal, 1)}
-	c.timeout = signal{request: &c.timedOut}
+	c.timeoutSignal = signal{request: &c.timeoutRequest}
 	return c
 }
 
@@ -98,7 +98,7 @@ func (c *caller) deliver(sig *signal) {
 		}
 		select {
 		case other := <-c.outcomes:
-			if int32(other.outcomeOf().gen-sig.outcomeOf().gen) >= 0 {
+			if int32(other.outcomeRequest().gen-sig.outcomeRequest().gen) >= 0 {
 				sig = other
 			}
 		default:
@@ -106,16 +106,17 @@ func (c *caller) deliver(sig *signal) {
 	}
 }
 
-func (c *caller) expire() { c.deliver(&c.timeout) }
+// expire delivers the timeout of the current call.
+func (c *caller) expire() { c.deliver(&c.timeoutSignal) }
 
 // wait returns the outcome of the current call, or nil for a timeout.
 func (c *caller) wait() *signal {
 	for {
 		sig := <-c.outcomes
-		if sig == &c.timeout {
+		if sig == &c.timeoutSignal {
 			return nil
 		}
-		if sig.outcomeOf().gen == c.calls {
+		if sig.outcomeRequest().gen == c.seq {
 			return sig
 		}
 	}

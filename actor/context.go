@@ -34,9 +34,9 @@ type Constructor[M any] func(c *Context[M]) Actor[M]
 // must not leave it.
 type Context[M any] struct {
 	loop        loop
-	queue       chan envelope[M] // its capacity is the mailbox's capacity plus reserve
+	queue       chan envelope[M] // its capacity is the mailbox's capacity plus reservedSlots
 	constructor Constructor[M]
-	actor       Actor[M]
+	actor       Actor[M] // the current incarnation
 }
 
 // Self returns the actor's own [Ref].
@@ -70,7 +70,7 @@ func (c *Context[M]) After(d time.Duration, m M) Timer {
 }
 
 // Stop stops the actor, as [Ref.Stop] does. The actor still handles the messages that are already queued.
-func (c *Context[M]) Stop() { c.loop.stopAsked = true }
+func (c *Context[M]) Stop() { c.loop.stopRequested = true }
 
 // Source returns the origin of a message that the current handler sends out of the system.
 func (c *Context[M]) Source() Source { return c.loop.trail.source() }
@@ -81,7 +81,7 @@ func (c *Context[M]) Message() MessageID { return c.loop.trail.current().ID }
 
 // Traced reports whether the current message is traced. Handlers use it to avoid building a [Fact] that would be
 // discarded.
-func (c *Context[M]) Traced() bool { return c.loop.trail.on() }
+func (c *Context[M]) Traced() bool { return c.loop.trail.enabled() }
 
 // Trace adds a fact to the trace: a change of the actor's state ([RecordState]), a retry ([RecordRetry]) or a missing
 // reply ([RecordTimeout]). The argument what is a [Fact] or a string. Trace does nothing if the current message is not

@@ -23,7 +23,7 @@ type Machine = Host
 // NewMachine returns a running host.
 //
 // Deprecated: Use [Simulator.NewHost].
-func (w *Simulator) NewMachine() *Machine { return w.NewHost() }
+func (sim *Simulator) NewMachine() *Machine { return sim.NewHost() }
 
 // Life returns the number of earlier systems with the same name on the same [Simulator].
 //
@@ -121,7 +121,7 @@ func (*Tracing) Hold(f func()) { f() }
 //
 // Deprecated: Use [Context.Source] and [Context.Path].
 func (t *Tracing) Handling() (cause Source, path string, traced bool) {
-	return Source{}, "", t.every == 1
+	return Source{}, "", t.sampleInterval == 1
 }
 
 // origin returns a pointer to a copy of s, so the origin of the reply is not stored in s. A Source without an ID stands

@@ -9,26 +9,27 @@ type Scope interface {
 	system() *System
 }
 
-func (p *core) owner() *core    { return p }
-func (p *core) system() *System { return p.id.sys }
+func (c *core) owner() *core    { return c }
+func (c *core) system() *System { return c.id.sys }
 
 // family holds the children of an actor. A nil family is empty.
 type family struct {
-	children []*core
-	names    map[string]struct{}
-	workers  *workers // nil until the actor calls [Do]
-	round    int32    // current restart round of the [OneForAll] children; see [renewal]
-	started  int32    // the last round whose new incarnations were ordered to start
-	traced   int      // number of traced children so far; makes their message IDs unique
+	children     []*core
+	names        map[string]struct{} // the children's names
+	workers      *workerPool         // nil until the actor calls [Do]
+	round        int32               // current restart round of the [OneForAll] children; see [restartState]
+	startedRound int32               // the last round whose new incarnations were ordered to start
+	tracedCount  int                 // number of traced children so far; makes their message IDs unique
 }
 
-func (p *core) ensureFamily() *family {
-	if p.family == nil {
-		p.family = &family{names: make(map[string]struct{})}
+func (c *core) ensureFamily() *family {
+	if c.family == nil {
+		c.family = &family{names: make(map[string]struct{})}
 	}
-	return p.family
+	return c.family
 }
 
+// members returns the children. The caller must not modify the slice.
 func (f *family) members() []*core {
 	if f == nil {
 		return nil
@@ -44,24 +45,26 @@ func (f *family) hasName(name string) bool {
 	return known
 }
 
+// has reports whether child belongs to f.
 func (f *family) has(child *core) bool {
-	return f != nil && int(child.slot) < len(f.children) && f.children[child.slot] == child
+	return f != nil && int(child.childIndex) < len(f.children) && f.children[child.childIndex] == child
 }
 
 func (f *family) add(child *core) {
 	f.names[child.name()] = struct{}{}
-	child.slot = int32(len(f.children))
+	child.childIndex = int32(len(f.children))
 	f.children = append(f.children, child)
 }
 
+// remove removes child, and reports whether it belonged to f.
 func (f *family) remove(child *core) bool {
 	if !f.has(child) {
 		return false
 	}
 	delete(f.names, child.name())
 	last := len(f.children) - 1
-	f.children[child.slot] = f.children[last]
-	f.children[child.slot].slot = child.slot
+	f.children[child.childIndex] = f.children[last]
+	f.children[child.childIndex].childIndex = child.childIndex
 	f.children[last] = nil
 	f.children = f.children[:last]
 	return true
@@ -71,7 +74,7 @@ func (f *family) remove(child *core) bool {
 // keeps the children that are only waiting for their own children.
 func (f *family) abandon(all bool) (paths []string) {
 	for _, child := range slices.Clone(f.members()) {
-		if all || !child.waiting {
+		if all || !child.awaitsChildren {
 			f.remove(child)
 			paths = append(paths, child.id.path)
 		}

@@ -22,7 +22,7 @@ type BlockedError struct {
 
 func (e *BlockedError) Error() string {
 	return fmt.Sprintf("actor %s of %s has not returned from %s (%s%s)", e.Path, e.System, strings.TrimSpace(e.Message+" "+e.Contents),
-		e.State, at(e.Position))
+		e.State, atPosition(e.Position))
 }
 
 // Guard calls run, which steps the simulator, and watches the handlers in real time. If a handler is blocked for three
@@ -31,12 +31,12 @@ func (e *BlockedError) Error() string {
 //
 // The function runs in its own goroutine. If it panics or calls runtime.Goexit, so does Guard. Guard never times out
 // while a debugger is attached on Linux, or if the environment variable EDDY_WATCHDOG is "off".
-func (w *Simulator) Guard(run func()) error {
-	if w.guard != nil {
+func (sim *Simulator) Guard(run func()) error {
+	if sim.guard != nil {
 		run()
 		return nil
 	}
-	g := &guard{current: make(chan stepInProgress, 1), returned: make(chan struct{}), abandoned: make(chan struct{}), rules: w.rules}
+	g := &guard{current: make(chan stepInProgress, 1), returned: make(chan struct{}), abandoned: make(chan struct{}), rules: sim.rules}
 	started, exited := make(chan uint64, 1), make(chan func(), 1)
 	go func() {
 		exit := runtime.Goexit
@@ -44,31 +44,31 @@ func (w *Simulator) Guard(run func()) error {
 			if value := recover(); value != nil {
 				exit = func() { panic(value) }
 			}
-			w.guard = nil
+			sim.guard = nil
 			exited <- exit
 		}()
-		g.key, w.guard = goroutine.Current(), g
+		g.key, sim.guard = goroutine.Current(), g
 		started <- goroutine.Number()
 		run()
 		exit = func() {}
 	}()
-	number := <-started
-	for pause := samplePause; ; {
+	goroutineID := <-started
+	for delay := sampleInterval; ; {
 		select {
 		case exit := <-exited:
 			exit()
 			return nil
-		case <-time.After(pause):
+		case <-time.After(delay):
 		}
 		select {
 		case step := <-g.current:
-			looked, err := g.await(step, number)
+			readStack, err := g.await(step, goroutineID)
 			if err != nil {
 				close(g.abandoned)
 				return err
 			}
-			if looked {
-				pause = min(2*pause, time.Second) // Reading a stack stops the world, so do it less and less often.
+			if readStack {
+				delay = min(2*delay, time.Second) // Reading a stack stops the world, so do it less and less often.
 			}
 		default:
 		}
@@ -79,23 +79,24 @@ func (w *Simulator) Guard(run func()) error {
 // runs the handler, and takes it out afterwards. If the watcher has taken the step in the meantime, the simulator
 // reports the handler's return instead.
 type guard struct {
-	current   chan stepInProgress
-	returned  chan struct{}
-	abandoned chan struct{} // closed when the watcher has given up
-	key       goroutine.Key // identifies the simulator's goroutine
-	rules     *rules        // nil unless the rules are checked
+	current   chan stepInProgress // holds the step in progress, unless the watcher has taken it
+	returned  chan struct{}       // notifies the watcher that the handler of the step it took has returned
+	abandoned chan struct{}       // closed when the watcher has given up
+	key       goroutine.Key       // identifies the simulator's goroutine
+	rules     *ruleChecker        // nil unless the rules are checked
 }
 
 // The watcher counts pauses instead of reading the clock, so that a process that was suspended does not time out.
 const (
-	samplePause     = 10 * time.Millisecond // initial interval between samples of the current step
-	handlerPause    = 2 * time.Millisecond  // a handler that takes longer has its stack read
-	blockedPause    = 500 * time.Millisecond
-	pausesBlocked   = 6
-	pausesComputing = 20
+	sampleInterval    = 10 * time.Millisecond  // initial interval between samples of the current step
+	slowHandlerDelay  = 2 * time.Millisecond   // a handler that takes longer has its stack read
+	stackInterval     = 500 * time.Millisecond // interval between further reads of the stack
+	maxBlockedSamples = 6                      // consecutive samples for which a handler may be blocked
+	maxSamples        = 20                     // total samples for which a handler may run
 )
 
-func (g *guard) leave() {
+// endStep notifies the watcher that the current handler has returned. It blocks forever if the watcher has given up.
+func (g *guard) endStep() {
 	select {
 	case <-g.current:
 		return
@@ -109,33 +110,34 @@ func (g *guard) leave() {
 }
 
 // await waits for the handler of a step to return. It reports whether it had to read the handler's stack.
-func (g *guard) await(s stepInProgress, number uint64) (looked bool, blocked *BlockedError) {
-	for pause, pauses, waiting := handlerPause, 0, 0; ; pause, pauses = blockedPause, pauses+1 {
+func (g *guard) await(s stepInProgress, goroutineID uint64) (readStack bool, blocked *BlockedError) {
+	for delay, samples, blockedSamples := slowHandlerDelay, 0, 0; ; delay, samples = stackInterval, samples+1 {
 		select {
 		case <-g.returned:
-			return pauses > 0, nil
-		case <-time.After(pause):
+			return samples > 0, nil
+		case <-time.After(delay):
 		}
 		all := goroutine.All()
-		i := slices.IndexFunc(all, func(s goroutine.Stack) bool { return s.Number == number })
+		i := slices.IndexFunc(all, func(s goroutine.Stack) bool { return s.Number == goroutineID })
 		if i < 0 {
 			continue
 		}
 		stack := all[i]
-		if pauses == 0 && stack.State == "sleep" && g.rules != nil && !s.actor.isWorker() {
+		if samples == 0 && stack.State == "sleep" && g.rules != nil && !s.actor.isWorker() {
 			g.rules.report(s.actor.blockingCall("time.Sleep", goroutine.Origin(stack.Frames()), "Use Context.After, which sends a message later"))
 		}
-		if waiting++; stack.Computing() {
-			waiting = 0
+		if blockedSamples++; stack.Computing() {
+			blockedSamples = 0
 		}
 		// Work that was started by Do may block, although it holds up the simulation.
-		if (waiting > pausesBlocked || pauses >= pausesComputing) && !s.actor.isWorker() && !goroutine.Debugged() {
-			return true, s.blocked(stack)
+		if (blockedSamples > maxBlockedSamples || samples >= maxSamples) && !s.actor.isWorker() && !goroutine.Debugged() {
+			return true, s.blockedError(stack)
 		}
 	}
 }
 
-func (s stepInProgress) blocked(stack goroutine.Stack) *BlockedError {
+// blockedError describes a step whose handler has not returned, given the handler's stack.
+func (s stepInProgress) blockedError(stack goroutine.Stack) *BlockedError {
 	e := &BlockedError{Step: s.describe(), State: stack.State}
 	e.Position, e.Stack = goroutine.Origin(stack.Frames()), handlerFrames(stack)
 	if !stack.Computing() && s.parcel.message != nil { // A handler that computes could be modifying the message.
@@ -149,8 +151,8 @@ func handlerFrames(stack goroutine.Stack) string {
 	var lines []string
 	inside := false
 	for _, f := range stack.Frames() {
-		own := strings.HasPrefix(f.Function, "eddy/actor.")
-		if own && inside {
+		inRuntime := strings.HasPrefix(f.Function, "eddy/actor.")
+		if inRuntime && inside {
 			break
 		}
 		inside = inside || goroutine.Origin([]goroutine.Frame{f}) != ""

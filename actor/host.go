@@ -9,29 +9,29 @@ import "time"
 // from an event ([Simulator.At]) or by the caller of Step or Run.
 type Host struct {
 	executor
-	simulator *Simulator
-	ahead     time.Duration // offset of the host's time of day from the simulator's
-	paused    bool
-	held      []*loop  // actors that became runnable during the pause
-	calls     []func() // functions that were passed to Enter during the pause
+	simulator      *Simulator
+	clockOffset    time.Duration // offset of the host's time of day from the simulator's
+	paused         bool
+	deferredActors []*loop  // actors that became runnable during the pause
+	deferredCalls  []func() // functions that were passed to Enter during the pause
 }
 
 // executor is embedded instead of the Simulator, so that the Simulator's own methods are not promoted to Host.
 type executor = Executor
 
 // NewHost returns a running host with the Simulator's time of day.
-func (w *Simulator) NewHost() *Host { return &Host{executor: w, simulator: w} }
+func (sim *Simulator) NewHost() *Host { return &Host{executor: sim, simulator: sim} }
 
 // SetClock sets the host's time of day ahead of the Simulator's, or behind it for a negative value. It changes Now
 // only: Elapsed and timers use the monotonic clock.
-func (h *Host) SetClock(ahead time.Duration) { h.ahead = ahead }
+func (h *Host) SetClock(ahead time.Duration) { h.clockOffset = ahead }
 
 // Pause suspends the host as SIGSTOP suspends a process. Until [Host.Resume] is called, none of its actors handles a
 // message and none of their timers fires. Messages to its actors are queued.
 func (h *Host) Pause() {
 	if !h.paused {
 		h.paused = true
-		h.simulator.paused++
+		h.simulator.pausedHosts++
 	}
 }
 
@@ -42,10 +42,10 @@ func (h *Host) Resume() {
 		return
 	}
 	h.paused = false
-	h.simulator.paused--
-	h.simulator.ready = append(h.simulator.ready, h.held...)
-	calls := h.calls
-	h.held, h.calls = nil, nil
+	h.simulator.pausedHosts--
+	h.simulator.ready = append(h.simulator.ready, h.deferredActors...)
+	calls := h.deferredCalls
+	h.deferredActors, h.deferredCalls = nil, nil
 	for _, call := range calls {
 		h.Enter(call)
 	}
@@ -58,20 +58,20 @@ func (h *Host) Paused() bool { return h.paused }
 // from the network. The functions run in the order of the calls to Enter.
 func (h *Host) Enter(f func()) {
 	if h.paused {
-		h.calls = append(h.calls, f)
+		h.deferredCalls = append(h.deferredCalls, f)
 		return
 	}
 	f()
 }
 
-func (h *Host) now() time.Time { return h.executor.now().Add(h.ahead) }
+func (h *Host) now() time.Time { return h.executor.now().Add(h.clockOffset) }
 
-// holds reports whether the actor's host is paused. If so, it sets the actor aside until the host resumes.
-func (w *Simulator) holds(actor *loop) bool {
+// deferIfPaused reports whether the actor's host is paused. If so, it sets the actor aside until the host resumes.
+func (sim *Simulator) deferIfPaused(actor *loop) bool {
 	h, _ := actor.id.sys.exec.(*Host)
 	if h == nil || !h.paused {
 		return false
 	}
-	h.held = append(h.held, actor)
+	h.deferredActors = append(h.deferredActors, actor)
 	return true
 }

@@ -31,7 +31,7 @@ type other struct {
 
 func (o *other) deliver(sig *signal) {
 	if stop, ok := sig.action.(stopRequest); ok {
-		o.stage.note("to", o.id.path+": stop by", stop.order.by)
+		o.stage.note("to", o.id.path+": stop by", stop.order.deadline)
 		return
 	}
 	o.stage.note("to", o.id.path+":", sig.action.name())
@@ -39,7 +39,7 @@ func (o *other) deliver(sig *signal) {
 
 func (s *stage) actor(name string) *core {
 	id := identity{sys: &System{exec: s, observer: s}, path: name}
-	return &core{id: id, inbox: &other{s, id}, limits: &budget{restartsMax: DefaultRestarts, restartWindow: DefaultRestartWindow, stopWithin: DefaultStopWithin}, phase: running}
+	return &core{id: id, inbox: &other{s, id}, limits: &budget{maxRestarts: DefaultRestarts, restartWindow: DefaultRestartWindow, stopTimeout: DefaultStopWithin}, phase: running}
 }
 
 // newStage returns a stage with a running actor, and that actor's children a and b.
@@ -66,7 +66,7 @@ func (s *stage) at(now time.Duration, event string, happen func()) {
 func (s *stage) wakes() {
 	s.it.timers.armed = false
 	s.it.checkStop()
-	s.it.arm()
+	s.it.armTimer()
 }
 
 func (s *stage) expect(t *testing.T, want string) {
@@ -78,10 +78,10 @@ func (s *stage) expect(t *testing.T, want string) {
 
 func TestStopDrainsQueueThenAbandonsHungChildren(t *testing.T) {
 	s, a, b := newStage()
-	order := stopWithin(0, time.Second)
+	order := newStopOrder(0, time.Second)
 	s.at(0, "stop within 1s, a message waits", func() { s.it.stop(order, 1) })
-	s.at(time.Millisecond, "the message is handled", func() { s.it.drained(0) })
-	s.at(2*time.Millisecond, "b only waits for its own children", func() { b.waiting = true })
+	s.at(time.Millisecond, "the message is handled", func() { s.it.countDrained(0) })
+	s.at(2*time.Millisecond, "b only waits for its own children", func() { b.awaitsChildren = true })
 	s.at(900*time.Millisecond, "wake", s.wakes)
 	s.at(900*time.Millisecond, "a ends after all", func() { s.it.childEnded(a) })
 	s.at(time.Second, "wake", s.wakes)
@@ -110,7 +110,7 @@ func TestStopDrainsQueueThenAbandonsHungChildren(t *testing.T) {
 
 func TestRestartWaitsForChildrenAndRespectsBudget(t *testing.T) {
 	s, a, b := newStage()
-	s.it.limits.restartsMax = 1
+	s.it.limits.maxRestarts = 1
 	s.at(0, "fail", func() { s.it.fail(errors.New("first")) })
 	s.at(0, "a ends", func() { s.it.childEnded(a) })
 	s.at(0, "b ends", func() { s.it.childEnded(b) })
@@ -135,7 +135,7 @@ func TestRestartWaitsForChildrenAndRespectsBudget(t *testing.T) {
 
 func TestStopDuringRestartTerminatesActor(t *testing.T) {
 	s, a, b := newStage()
-	order := stopWithin(0, time.Second)
+	order := newStopOrder(0, time.Second)
 	s.at(0, "fail", func() { s.it.fail(errors.New("first")) })
 	s.at(0, "stop within 1s", func() { s.it.stop(order, 0) })
 	s.at(0, "a ends", func() { s.it.childEnded(a) })

@@ -95,7 +95,7 @@ func stop(t *testing.T, sys *actor.System) {
 	}
 }
 
-func TestMessagesSentBeforeTheStartAreHandled(t *testing.T) {
+func TestMessagesBeforeStartAreHandled(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
@@ -174,7 +174,7 @@ func TestStopLosesNoMessageSilently(t *testing.T) {
 	}
 }
 
-func TestStopHandlesQueuedMessagesAndRejectsLaterOnes(t *testing.T) {
+func TestStopDrainsQueueAndRejectsNewMessages(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		ended := make(chan string, 1)
@@ -235,7 +235,7 @@ func TestAskToTerminatedActorFailsImmediately(t *testing.T) {
 	})
 }
 
-func TestPanicRestartsFromTheConstructorAndKeepsTheMailbox(t *testing.T) {
+func TestPanicRestartsActorAndKeepsMailbox(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
@@ -437,7 +437,7 @@ func TestStopTimesOutAndNamesHungChild(t *testing.T) {
 	}
 }
 
-func TestFailedConstructorCountsAgainstTheBudget(t *testing.T) {
+func TestConstructorPanicCountsAgainstBudget(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		tries := 0

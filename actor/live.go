@@ -13,8 +13,8 @@ type live struct {
 	adoptions chan *adoption // free list
 }
 
-// callersMax is the maximum number of idle callers that are kept for reuse.
-const callersMax = 64
+// maxIdleCallers is the maximum number of idle callers that are kept for reuse.
+const maxIdleCallers = 64
 
 // Live returns an executor that runs each actor in a goroutine of its own, on the wall clock, with randomness seeded by
 // the operating system.
@@ -30,17 +30,17 @@ func isLive(e Executor) bool {
 }
 
 func newLive() *live {
-	return &live{start: time.Now(), callers: make(chan *caller, callersMax), adoptions: make(chan *adoption, 1)}
+	return &live{start: time.Now(), callers: make(chan *caller, maxIdleCallers), adoptions: make(chan *adoption, 1)}
 }
 
 func (l *live) elapsed() time.Duration { return time.Since(l.start) }
 func (l *live) now() time.Time         { return time.Now() }
-func (l *live) began() time.Time       { return l.start }
+func (l *live) startTime() time.Time   { return l.start }
 func (l *live) launch(a *loop)         { go a.run() }
 func (l *live) newWaker() waker        { return &liveWaker{live: l} }
 
 func (l *live) initialCapacity(capacity int) int      { return capacity }
-func (l *live) enter(string) int                      { return 0 }
+func (l *live) nextIncarnation(string) int            { return 0 }
 func (l *live) seeds(*identity, int) (uint64, uint64) { return rand.Uint64(), rand.Uint64() }
 
 // caller returns an idle caller from an earlier call, or a new one.
@@ -53,39 +53,40 @@ func (l *live) caller() *caller {
 	}
 }
 
-// leave makes c available to later calls. It must not be called after a timeout, whose signal could still arrive.
-func (l *live) leave(c *caller) {
+// releaseCaller makes c available to later calls. It must not be called after a timeout, whose signal could still
+// arrive.
+func (l *live) releaseCaller(c *caller) {
 	select {
 	case l.callers <- c:
 	default:
 	}
 }
 
-func (l *live) await(c *caller, within time.Duration) *signal {
-	c.timedOut.gen = c.calls
+func (l *live) await(c *caller, timeout time.Duration) *signal {
+	c.timeoutRequest.gen = c.seq
 	if c.timer == nil {
-		c.timer = time.AfterFunc(within, c.expire)
+		c.timer = time.AfterFunc(timeout, c.expire)
 	} else {
-		c.timer.Reset(within)
+		c.timer.Reset(timeout)
 	}
 	sig := c.wait()
 	if c.timer.Stop() {
-		l.leave(c)
+		l.releaseCaller(c)
 	}
 	return sig
 }
 
 func (l *live) awaitContext(ctx context.Context, c *caller) *signal {
-	c.timedOut.gen = c.calls
+	c.timeoutRequest.gen = c.seq
 	stop := context.AfterFunc(ctx, c.expire)
 	sig := c.wait()
 	if stop() {
-		l.leave(c)
+		l.releaseCaller(c)
 	}
 	return sig
 }
 
-func (l *live) awaitEnd(done <-chan struct{}) { <-done }
+func (l *live) awaitDone(done <-chan struct{}) { <-done }
 
 // adopt asks the root to add a child, and waits for the result.
 func (l *live) adopt(root *loop, child *core) error {
@@ -107,19 +108,21 @@ func (l *live) adopt(root *loop, child *core) error {
 	return err
 }
 
-func (l *live) census(of inbox) *census {
-	counted := make(chan *census, 1)
-	of.deliver(&signal{action: censusRequest(counted)})
+// census requests an actor's counters. It returns nil if the actor has terminated or does not reply within a second.
+func (l *live) census(target inbox) *census {
+	reply := make(chan *census, 1)
+	target.deliver(&signal{action: censusRequest(reply)})
 	timeout := time.NewTimer(time.Second)
 	defer timeout.Stop()
 	select {
-	case c := <-counted:
+	case c := <-reply:
 		return c
 	case <-timeout.C:
 		return nil
 	}
 }
 
+// liveWaker is the [waker] of a live actor. It uses a runtime timer.
 type liveWaker struct {
 	live  *live
 	timer *time.Timer

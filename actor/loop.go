@@ -12,13 +12,15 @@ type loop struct {
 	typed typed // the actor's Context
 	box   mailbox
 
-	requests requests
-	random   *rand.Rand
-	received uint64
+	requests requestTracker
+	random   *rand.Rand // nil until the actor calls [Context.Rand]
+	received uint64     // number of messages handled
 }
 
-func (l *loop) typeName() string { return l.typed.messages().String() }
+// typeName returns the name of the actor's message type.
+func (l *loop) typeName() string { return l.typed.messageType().String() }
 
+// rand returns the actor's random number generator, which it seeds on first use.
 func (l *loop) rand() *rand.Rand {
 	if l.random == nil {
 		a, b := l.id.sys.exec.seeds(&l.id, int(l.restarts))
@@ -37,7 +39,7 @@ func (l *loop) run() {
 		}
 	}()
 	if l.box.probe != nil {
-		l.box.probe.enter(l)
+		l.box.probe.attach(l)
 	}
 	if r := l.recorder(); r != nil && l.phase == starting {
 		r.startActor(l)
@@ -49,7 +51,7 @@ func (l *loop) run() {
 			returned = true
 			return
 		}
-		l.turn()
+		l.transition()
 	}
 	l.endStep()
 	returned = true
@@ -63,36 +65,38 @@ func (l *loop) failOnGoexit() {
 	l.fail(l.recordPanic("runtime.Goexit"))
 }
 
-// turn starts the next incarnation, or finishes the actor, once its children have terminated. It runs at the bottom of
-// the stack, so that repeated failures do not nest, and a short-lived actor never grows its goroutine's initial stack.
-func (l *loop) turn() {
+// transition starts the next incarnation, or finishes the actor, once its children have terminated. It runs at the
+// bottom of the stack, so that repeated failures do not nest, and a short-lived actor never grows its goroutine's
+// initial stack.
+func (l *loop) transition() {
 	for l.phase == renewing {
-		l.incarnate()
+		l.startIncarnation()
 	}
 	if l.phase == finishing {
 		l.finish()
 	}
 }
 
-// perform takes one step: it starts the actor if it is new, and otherwise handles the parcel. The simulator, a recording
-// and a replay run actors in such steps.
-func (l *loop) perform(p parcel) {
+// runStep takes one step: it starts the actor if it is new, and otherwise handles the parcel. The simulator, a
+// recording and a replay run actors in such steps.
+func (l *loop) runStep(p parcel) {
 	if l.phase == starting {
 		l.start()
 	} else {
 		l.handle(p)
 	}
-	l.settle()
-	l.turn()
+	l.afterBurst()
+	l.transition()
 }
 
+// start records the spawn and starts the first incarnation.
 func (l *loop) start() {
 	l.record(Record{Kind: RecordSpawn})
-	l.incarnate()
+	l.startIncarnation()
 }
 
-// incarnate begins an incarnation: it calls the constructor. A panic in it is a failure like any other.
-func (l *loop) incarnate() {
+// startIncarnation begins an incarnation: it calls the constructor. A panic in it is a failure like any other.
+func (l *loop) startIncarnation() {
 	defer func() {
 		if value := recover(); value != nil {
 			l.fail(l.recordPanic(value))
@@ -107,31 +111,32 @@ func (l *loop) incarnate() {
 	if l.failure == nil {
 		return
 	}
-	kept := l.failure.kept
-	l.failure.hung, l.failure.kept = nil, nil
-	for _, p := range kept {
+	stashed := l.failure.stashed
+	l.failure.hung, l.failure.stashed = nil, nil
+	for _, p := range stashed {
 		l.handle(p) // If the handler panics, the remaining messages are kept for the next incarnation.
 	}
 }
 
-// keep stores a message that arrived during a restart. It stores no more than the mailbox could hold.
-func (l *loop) keep(p parcel) {
+// stash stores a message that arrived during a restart. It stores no more than the mailbox could hold.
+func (l *loop) stash(p parcel) {
 	f := l.ensureFailure()
-	if len(f.kept) >= int(l.box.capacity) {
+	if len(f.stashed) >= int(l.box.capacity) {
 		l.countRejected()
 		reject(p, ErrFull)
 		return
 	}
-	f.kept = append(f.kept, p)
+	f.stashed = append(f.stashed, p)
 }
 
-func (l *loop) rejectKept() {
+// rejectStashed rejects the messages that arrived during a restart.
+func (l *loop) rejectStashed() {
 	if l.failure == nil {
 		return
 	}
-	kept := l.failure.kept
-	l.failure.kept = nil
-	for _, p := range kept {
+	stashed := l.failure.stashed
+	l.failure.stashed = nil
+	for _, p := range stashed {
 		l.rejectDead(p)
 	}
 }
@@ -140,27 +145,27 @@ func (l *loop) rejectKept() {
 func (l *loop) handle(p parcel) {
 	defer func() {
 		if value := recover(); value != nil {
-			l.panicked(value, p)
+			l.handlePanic(value, p)
 		}
 	}()
 	l.dispatch(p)
 }
 
-// settle runs after a burst of messages. It begins a stop that the actor has requested, and calls Idle on an [Idler]
-// whose mailbox is empty.
-func (l *loop) settle() {
-	if l.stopAsked && l.phase == running {
+// afterBurst runs after a burst of messages. It begins a stop that the actor has requested, and calls Idle on an
+// [Idler] whose mailbox is empty.
+func (l *loop) afterBurst() {
+	if l.stopRequested && l.phase == running {
 		l.stop(nil, l.backlog())
 	}
 	if l.isIdler && l.phase.active() && l.backlog() == 0 {
-		if err := l.try(l.typed.incarnation().(Idler).Idle); err != nil {
+		if err := l.callHook(l.typed.incarnation().(Idler).Idle); err != nil {
 			l.fail(err)
 		}
 	}
 }
 
-// try calls one of the actor's hooks, and returns a panic in it as an error.
-func (l *loop) try(hook func()) (err error) {
+// callHook calls one of the actor's hooks, and returns a panic in it as an error.
+func (l *loop) callHook(hook func()) (err error) {
 	defer func() {
 		if value := recover(); value != nil {
 			err = l.recordPanic(value)
@@ -170,10 +175,10 @@ func (l *loop) try(hook func()) (err error) {
 	return nil
 }
 
-// panicked handles a panic that occurred while the actor was handling p.
-func (l *loop) panicked(value any, p parcel) {
+// handlePanic handles a panic that occurred while the actor was handling p.
+func (l *loop) handlePanic(value any, p parcel) {
 	if l.isMessage(p.sig) {
-		l.blame(p.message)
+		l.setPanicMessage(p.message)
 	}
 	err := l.recordPanic(value)
 	if l.isMessage(p.sig) {
@@ -183,47 +188,50 @@ func (l *loop) panicked(value any, p parcel) {
 	l.fail(err)
 }
 
+// recordPanic records the panic that is being recovered, and returns it as an error.
 func (l *loop) recordPanic(value any) *PanicError {
 	err := newPanicError(l.id.path, value)
-	l.record(Record{Kind: RecordPanic, Err: err, Type: l.takeBlame()})
+	l.record(Record{Kind: RecordPanic, Err: err, Type: l.takePanicMessageType()})
 	return err
 }
 
 // dispatch handles one parcel, in any phase.
 func (l *loop) dispatch(p parcel) {
 	if t := p.sig.tag(); t != nil && l.box.probe != nil {
-		l.box.probe.received(l, t)
+		l.box.probe.observeWait(l, t)
 	}
 	if p.sig.tag() != nil && l.trail != nil && l.handlesMessages() { // Otherwise it is kept or rejected.
 		l.beginTraced(p)
-		l.dispatchBare(p)
+		l.dispatchUntraced(p)
 		l.trail.end(l.elapsed(), "")
 		return
 	}
-	l.dispatchBare(p)
+	l.dispatchUntraced(p)
 }
 
-func (l *loop) dispatchBare(p parcel) {
+// dispatchUntraced applies a signal, or handles, stashes or rejects a message, depending on the phase.
+func (l *loop) dispatchUntraced(p parcel) {
 	wasDraining := l.phase == draining
 	switch {
 	case !l.isMessage(p.sig):
-		sig := p.sig.bare()
-		l.release(sig)
+		sig := p.sig.unwrap()
+		l.releaseToken(sig)
 		sig.action.apply(l)
 	case l.handlesMessages():
 		l.typed.receive(p.message)
 	case l.phase.betweenIncarnations():
-		l.keep(p)
+		l.stash(p)
 	default:
 		l.rejectDead(p)
 	}
 	if wasDraining && l.phase == draining {
-		l.drained(l.backlog())
+		l.countDrained(l.backlog())
 	}
 }
 
-func (l *loop) askToStop() bool {
-	if !l.isStoppable() {
+// requestStop sends the actor a stop signal. It returns false if the actor has already terminated.
+func (l *loop) requestStop() bool {
+	if !l.isAlive() {
 		return false
 	}
 	l.deliver(&signal{action: stopRequest{}})
@@ -233,17 +241,17 @@ func (l *loop) askToStop() bool {
 // finish terminates the actor, and notifies its parent and watchers.
 func (l *loop) finish() {
 	if stopper, ok := l.typed.incarnation().(Stopper); ok {
-		if err := l.try(stopper.Stopped); err != nil && l.cause() == nil {
+		if err := l.callHook(stopper.Stopped); err != nil && l.cause() == nil {
 			l.ensureFailure().cause = fmt.Errorf("while stopping: %w", err)
 		}
 	}
-	l.rejectKept()
+	l.rejectStashed()
 	if l.timers != nil {
 		l.timers.waker.cancel()
 	}
 	l.phase = ended
 	l.box.probe.flush(l, true)
-	l.recordEnd()
-	l.die()
-	l.announceEnd()
+	l.recordTermination()
+	l.closeMailbox()
+	l.notifyTermination()
 }

@@ -16,51 +16,51 @@ type identity struct {
 // larger one.)
 //
 // When an actor terminates, no message may be lost silently, and no handled message may be reported as lost. So the
-// owner first closes rest and then fills the queue with tombstones (see seal). From then on every send finds a full
-// queue, and only then checks rest. The owner rejects the messages that entered the queue before the last tombstone.
+// owner first closes done and then fills the queue with tombstones (see seal). From then on every send finds a full
+// queue, and only then checks done. The owner rejects the messages that entered the queue before the last tombstone.
 //
-// The channels signals and rejections hold one empty token for each thing that they count, so their length is the exact
+// The channels signals and rejections hold one empty token for each item that they count, so their length is the exact
 // count. Tokens take no memory, and the capacity is never reached.
 type mailbox struct {
-	rest       chan *loop    // closed when the owner has terminated; also holds a parked [OnDemand] actor
-	signals    chan struct{} // a token for each signal that uses the reserve, from its delivery until it is taken
+	done       chan *loop    // closed when the owner has terminated; also holds a parked [OnDemand] actor
+	signals    chan struct{} // a token for each signal that uses a reserved slot, from its delivery until it is taken
 	rejections chan struct{} // a token for each message that was rejected or dropped
-	sim        *simulated    // nil when live
-	taped      *taped        // nil unless the actor is recorded or replayed
+	sim        *simState     // nil when live
+	tapeState  *tapeState    // nil unless the actor is recorded or replayed
 	probe      *probe        // nil without metrics and profile labels
 	capacity   int32         // in messages
-	overflow   Overflow
-	slow       bool // sends cannot take the fast path, because the actor is simulated, traced or recorded
-	onDemand   bool
+	overflow   Overflow      // the policy for a full queue
+	slowPath   bool          // sends cannot take the fast path, because the actor is simulated, traced or recorded
+	onDemand   bool          // the actor has the option [OnDemand]
 }
 
-// reserve is the number of extra slots in a queue. They are for signals, which should not displace messages.
-const reserve = 4
+// reservedSlots is the number of extra slots in a queue. They are for signals, which should not displace messages.
+const reservedSlots = 4
 
 func newMailbox(sys *System, o options) mailbox {
-	parked := 0
+	parkingSlots := 0
 	if o.onDemand {
-		parked = 1
+		parkingSlots = 1
 	}
 	return mailbox{
-		rest:       make(chan *loop, parked),
+		done:       make(chan *loop, parkingSlots),
 		signals:    make(chan struct{}, math.MaxInt),
 		rejections: make(chan struct{}, math.MaxInt),
 		capacity:   int32(o.capacity),
 		overflow:   o.overflow,
-		slow:       sys.tracing != nil || sys.tape != nil,
+		slowPath:   sys.tracing != nil || sys.tape != nil,
 		onDemand:   o.onDemand,
 	}
 }
 
 // isMessage reports whether the envelope with this signal holds a message for the actor.
 func (l *loop) isMessage(sig *signal) bool {
-	sig = sig.bare()
-	return sig == nil || sig.request != nil && !sig.request.isAnswerFor(l)
+	sig = sig.unwrap()
+	return sig == nil || sig.request != nil && !sig.request.isReplyFor(l)
 }
 
-// waiting returns the number of messages and signals in the queue. Any goroutine may call it.
-func (l *loop) waiting() int {
+// queueLen returns the number of messages and signals in the queue. Any goroutine may call it.
+func (l *loop) queueLen() int {
 	waiting, _ := l.typed.size()
 	return waiting
 }
@@ -68,7 +68,7 @@ func (l *loop) waiting() int {
 // hasEnded reports whether the actor has terminated. If the actor is parked, hasEnded wakes it.
 func (l *loop) hasEnded() bool {
 	select {
-	case idle, parked := <-l.box.rest:
+	case idle, parked := <-l.box.done:
 		if parked {
 			go idle.run()
 		}
@@ -78,10 +78,10 @@ func (l *loop) hasEnded() bool {
 	}
 }
 
-// die marks the actor as terminated and rejects the queued messages.
-func (l *loop) die() {
-	close(l.box.rest)
-	for l.waiting() > 0 { // Polling an empty queue would need a larger stack than a short-lived actor has.
+// closeMailbox marks the actor as terminated and rejects the queued messages.
+func (l *loop) closeMailbox() {
+	close(l.box.done)
+	for l.queueLen() > 0 { // Polling an empty queue would need a larger stack than a short-lived actor has.
 		if p, found := l.typed.poll(); found {
 			l.rejectDead(p)
 		}
@@ -91,7 +91,8 @@ func (l *loop) die() {
 	}
 }
 
-// seal puts n tombstones into the queue of a terminated actor, and rejects the messages that are in their way.
+// seal puts n tombstones into the queue of a terminated actor, and rejects the messages that it must remove to make
+// space.
 func (l *loop) seal(n int) {
 	for n > 0 {
 		if l.typed.offer(parcel{sig: tombstoneSignal}) {
@@ -106,18 +107,19 @@ func (l *loop) seal(n int) {
 	}
 }
 
-// send is the slow path of [Context.send]: the mailbox is full, or box.slow is set.
-func (l *loop) send(p parcel, by *trail) Delivery {
-	p.sig = l.tagged(p.sig, by.source())
+// send is the slow path of [Context.send]: the mailbox is full, or box.slowPath is set.
+func (l *loop) send(p parcel, sender *trail) Delivery {
+	p.sig = l.withTag(p.sig, sender.source())
 	if l.box.sim != nil {
 		return l.sendSim(p)
 	}
-	if l.box.taped != nil {
+	if l.box.tapeState != nil {
 		return l.id.sys.tape.send(l, p, false)
 	}
 	return l.sendLive(p)
 }
 
+// sendLive queues a parcel for a live actor, and applies the overflow policy if the mailbox is full.
 func (l *loop) sendLive(p parcel) Delivery {
 	delivery := Accepted
 	if !l.hasSpace() || !l.typed.offer(p) {
@@ -130,16 +132,17 @@ func (l *loop) sendLive(p parcel) Delivery {
 }
 
 // hasSpace reports whether the queue holds fewer messages than its capacity. Senders that check concurrently may all
-// find the same free slot, and then use the reserve.
+// find the same free slot, and then use the reserved slots.
 //
 // A signal has its token before it enters the queue, and loses it after it has left. Taking the larger of the counts
 // before and after the queue's length is read therefore covers a signal that enters or leaves in between.
 func (l *loop) hasSpace() bool {
 	before := len(l.box.signals)
-	waiting := l.waiting()
-	return waiting-min(max(before, len(l.box.signals)), reserve) < int(l.box.capacity)
+	waiting := l.queueLen()
+	return waiting-min(max(before, len(l.box.signals)), reservedSlots) < int(l.box.capacity)
 }
 
+// sendDead rejects a parcel for an actor that has terminated, and returns [Stopped].
 func (l *loop) sendDead(p parcel) Delivery {
 	l.rejectDead(p)
 	return Stopped
@@ -166,9 +169,10 @@ func (l *loop) sendFull(p parcel) Delivery {
 	return l.rejectFull(p)
 }
 
+// rejectFull counts a message that a full mailbox does not accept, and returns the result for its sender.
 func (l *loop) rejectFull(p parcel) Delivery {
 	l.countRejected()
-	l.noteDrop(p, "the mailbox is full")
+	l.traceDrop(p, "the mailbox is full")
 	if l.box.overflow == Reject {
 		return Rejected
 	}
@@ -180,7 +184,7 @@ func (l *loop) sendWait(p parcel) Delivery {
 	if l.box.sim != nil {
 		return l.sendWaitSim(p)
 	}
-	if l.box.taped != nil {
+	if l.box.tapeState != nil {
 		return l.id.sys.tape.send(l, p, true)
 	}
 	return l.sendWaitLive(p)
@@ -232,7 +236,7 @@ func (l *loop) evict(p parcel) {
 		return
 	}
 	l.countRejected()
-	l.noteDrop(p, "the mailbox is full, and this was the oldest message")
+	l.traceDrop(p, "the mailbox is full, and this was the oldest message")
 	reject(p, ErrFull)
 }
 
@@ -248,14 +252,14 @@ func (l *loop) take() (p parcel, found bool) {
 		if holder := l.box.sim.holder; holder != nil {
 			holder.Took()
 		}
-	} else if sig := p.sig.bare(); sig != nil && sig != tombstoneSignal {
-		l.release(sig)
+	} else if sig := p.sig.unwrap(); sig != nil && sig != tombstoneSignal {
+		l.releaseToken(sig)
 	}
 	return p, true
 }
 
-// release removes the token of a signal that has left the queue.
-func (l *loop) release(sig *signal) {
+// releaseToken removes the token of a signal that has left the queue.
+func (l *loop) releaseToken(sig *signal) {
 	if sig.usesReserve() {
 		select {
 		case <-l.box.signals: // A live actor always finds a token, because enqueue added it before the signal.
@@ -264,10 +268,11 @@ func (l *loop) release(sig *signal) {
 	}
 }
 
+// deliver implements [inbox].
 func (l *loop) deliver(sig *signal) {
-	if l.box.slow {
-		sig = l.tagged(sig, sig.source())
-		if l.box.taped != nil {
+	if l.box.slowPath {
+		sig = l.withTag(sig, sig.source())
+		if l.box.tapeState != nil {
 			l.id.sys.tape.deliver(l, sig)
 			return
 		}
@@ -282,7 +287,7 @@ func (l *loop) enqueue(sig *signal) {
 		l.deliverSim(p)
 		return
 	}
-	if sig.bare().usesReserve() {
+	if sig.unwrap().usesReserve() {
 		l.box.signals <- struct{}{}
 	}
 	switch {
@@ -299,21 +304,21 @@ func (l *loop) enqueue(sig *signal) {
 
 // rejectDead discards a parcel for an actor that is terminating or has terminated.
 func (l *loop) rejectDead(p parcel) {
-	if l.box.taped != nil && l.discardStamped(p, false) {
+	if l.box.tapeState != nil && l.discardStamped(p, false) {
 		return
 	}
 	if l.isMessage(p.sig) {
 		l.countRejected()
-		l.noteDrop(p, "the actor has stopped")
+		l.traceDrop(p, "the actor has stopped")
 		reject(p, ErrStopped)
-	} else if awaited, ok := p.sig.bare().action.(undeliverable); ok {
-		awaited.undelivered(l)
+	} else if action, ok := p.sig.unwrap().action.(undeliverable); ok {
+		action.undelivered(l)
 	}
 }
 
 // reject notifies the sender that a message will never be handled, if the message is a request or [Refusable].
 func reject(p parcel, cause error) {
-	if sig := p.sig.bare(); sig != nil && sig.request != nil {
+	if sig := p.sig.unwrap(); sig != nil && sig.request != nil {
 		sig.request.fail(cause)
 		return
 	}

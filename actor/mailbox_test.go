@@ -137,7 +137,7 @@ func TestSendWaitBlocksOnFullMailbox(t *testing.T) {
 	})
 }
 
-func TestStopReachesAnActorWhoseMailboxIsFull(t *testing.T) {
+func TestStopWithFullMailbox(t *testing.T) {
 	_, ref, g, sys := fillGated(t, actor.Reject, nil)
 	ref.Stop()
 	close(g.gate)

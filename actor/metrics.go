@@ -33,10 +33,10 @@ type Metrics struct {
 // briefly, and reports those that have arrived. An actor with a backlog sends its counts unprompted, because the
 // request is queued behind the backlog. An actor that does neither is reported as stuck.
 type Metering struct {
-	samples chan sample
-	closing chan struct{}
-	closed  chan struct{}
-	every   time.Duration
+	samples  chan sample   // carries counts from the actors to the collector
+	closing  chan struct{} // receives a value when Close is called
+	closed   chan struct{} // closed after the last report
+	interval time.Duration
 }
 
 // MeterTo starts a Metering that calls report once per interval, from one goroutine, with the metrics of all actors
@@ -44,9 +44,9 @@ type Metering struct {
 func MeterTo(every time.Duration, report func(interval time.Duration, actors []Metrics)) *Metering {
 	m := &Metering{
 		samples: make(chan sample, 256), closing: make(chan struct{}, 1), closed: make(chan struct{}),
-		every: max(every, time.Millisecond),
+		interval: max(every, time.Millisecond),
 	}
-	c := &collector{Metering: m, actors: make(map[*loop]*metered), totals: make(map[string]*total), since: time.Now()}
+	c := &collector{Metering: m, actors: make(map[*loop]*meteredActor), totals: make(map[string]*pathTotals), since: time.Now()}
 	go c.run(report)
 	return m
 }
@@ -55,7 +55,7 @@ func MeterTo(every time.Duration, report func(interval time.Duration, actors []M
 func WithMetering(m *Metering) SystemOption {
 	return func(s *System) {
 		if isLive(s.exec) && m != nil {
-			s.ensureProbing().metering = m
+			s.ensureProbeConfig().metering = m
 		}
 	}
 }
@@ -72,32 +72,34 @@ func (m *Metering) Close() {
 // collector is the state of a Metering's goroutine.
 type collector struct {
 	*Metering
-	actors map[*loop]*metered
-	totals map[string]*total // the current interval, by path
-	since  time.Time         // the start of the current interval
+	actors map[*loop]*meteredActor
+	totals map[string]*pathTotals // the current interval, by path
+	since  time.Time              // the start of the current interval
 }
 
-// metered is the collector's entry for a running actor.
-type metered struct {
-	replies  chan *census // holds a value unless a request is outstanding
-	waiting  time.Time    // when the collector began to wait for the actor's response
-	depth    int
-	rejected int // the number of rejections that have been reported
-	restarts int32
+// meteredActor is the collector's entry for a running actor.
+type meteredActor struct {
+	replies      chan *census // holds a value unless a request is outstanding
+	waitingSince time.Time    // when the collector began to wait for the actor's response
+	depth        int          // length of the actor's queue at the last request
+	rejected     int          // the number of rejections that have been reported
+	restarts     int32        // the number of restarts that have been reported
 }
 
-// total accumulates the samples of one path.
-type total struct {
+// pathTotals accumulates the samples of one path.
+type pathTotals struct {
 	Metrics
 	waits histogram.Histogram
 }
 
+// intervalReport holds the arguments for one call of a Metering's report function.
 type intervalReport struct {
 	interval time.Duration
 	actors   []Metrics
 }
 
-// run never blocks for long, because actors wait for it when they send samples. Another goroutine calls report.
+// run collects samples until the Metering is closed. It never blocks for long, because actors wait for it when they
+// send samples. Another goroutine calls report.
 func (c *collector) run(report func(time.Duration, []Metrics)) {
 	reports, idle := make(chan intervalReport), make(chan struct{}, 1)
 	idle <- struct{}{}
@@ -109,20 +111,20 @@ func (c *collector) run(report func(time.Duration, []Metrics)) {
 		}
 	}()
 	defer close(reports)
-	ticker := time.NewTicker(c.every)
+	ticker := time.NewTicker(c.interval)
 	defer ticker.Stop()
-	var replied <-chan time.Time
-	var asked time.Time
+	var replyDeadline <-chan time.Time
+	var requestedAt time.Time
 	for {
 		select {
 		case s := <-c.samples:
 			c.add(s)
 		case <-ticker.C:
-			asked, replied = c.ask(), time.After(c.every/10)
-		case <-replied:
+			requestedAt, replyDeadline = c.requestSamples(), time.After(c.interval/10)
+		case <-replyDeadline:
 			if len(idle) > 0 {
 				<-idle
-				reports <- c.finishInterval(asked)
+				reports <- c.finishInterval(requestedAt)
 			}
 		case <-c.closing:
 			<-idle
@@ -132,14 +134,15 @@ func (c *collector) run(report func(time.Duration, []Metrics)) {
 	}
 }
 
-// ask requests a sample from each actor that has answered the previous request, and returns the current time.
-func (c *collector) ask() time.Time {
+// requestSamples requests a sample from each actor that has replied to the previous request, and returns the current
+// time.
+func (c *collector) requestSamples() time.Time {
 	now := time.Now()
 	for l, a := range c.actors {
-		a.depth = l.waiting()
+		a.depth = l.queueLen()
 		select {
 		case <-a.replies:
-			a.waiting = now
+			a.waitingSince = now
 			l.deliver(&signal{action: censusRequest(a.replies)})
 		default:
 			a.depth = max(a.depth-1, 0) // the previous request is not a message
@@ -148,36 +151,39 @@ func (c *collector) ask() time.Time {
 	return now
 }
 
+// add adds an actor's sample to the totals of the current interval.
 func (c *collector) add(s sample) {
 	a := c.actors[s.from]
 	if a == nil {
-		a = &metered{replies: make(chan *census, 1)}
+		a = &meteredActor{replies: make(chan *census, 1)}
 		a.replies <- nil
 		c.actors[s.from] = a
 	}
-	t := c.total(s.from)
+	t := c.totalsFor(s.from)
 	t.Handled += s.handled
 	t.Busy += s.busy
-	t.Deepest = max(t.Deepest, s.deepest)
+	t.Deepest = max(t.Deepest, s.maxDepth)
 	t.Restarts += int64(s.restarts - a.restarts)
 	t.waits.Merge(&s.waits)
-	a.restarts, a.waiting = s.restarts, time.Now()
-	if s.last {
+	a.restarts, a.waitingSince = s.restarts, time.Now()
+	if s.final {
 		t.Rejected += a.newRejections(s.from)
 		delete(c.actors, s.from)
 	}
 }
 
-func (c *collector) total(l *loop) *total {
+// totalsFor returns the current interval's totals for the actor's path, and creates them if needed.
+func (c *collector) totalsFor(l *loop) *pathTotals {
 	t := c.totals[l.id.path]
 	if t == nil {
-		t = &total{Metrics: Metrics{Path: l.id.path}}
+		t = &pathTotals{Metrics: Metrics{Path: l.id.path}}
 		c.totals[l.id.path] = t
 	}
 	return t
 }
 
-func (a *metered) newRejections(l *loop) int64 {
+// newRejections returns the number of messages that the actor has rejected since the previous call.
+func (a *meteredActor) newRejections(l *loop) int64 {
 	before := a.rejected
 	a.rejected = len(l.box.rejections)
 	return int64(a.rejected - before)
@@ -189,17 +195,17 @@ func (c *collector) finishInterval(end time.Time) intervalReport {
 		c.add(<-c.samples)
 	}
 	for l, a := range c.actors {
-		t := c.total(l)
+		t := c.totalsFor(l)
 		t.Depth += a.depth
 		t.Rejected += a.newRejections(l)
-		if silent := time.Since(a.waiting); len(a.replies) == 0 && silent > c.every {
+		if silent := time.Since(a.waitingSince); len(a.replies) == 0 && silent > c.interval {
 			t.Stuck = silent
 		}
 	}
 	r := intervalReport{interval: end.Sub(c.since), actors: make([]Metrics, 0, len(c.totals))}
 	for _, t := range c.totals {
 		if t.Handled == 0 {
-			t.Busy, t.Deepest = 0, 0 // the actor has only answered the collector
+			t.Busy, t.Deepest = 0, 0 // the actor has only replied to the collector
 		}
 		t.Deepest = max(t.Deepest, t.Depth)
 		t.WaitP50, t.WaitP99, t.WaitMax = t.waits.Quantile(0.5), t.waits.Quantile(0.99), t.waits.Max

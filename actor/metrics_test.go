@@ -95,7 +95,7 @@ func meteredSystem(t *testing.T) (*actor.System, func(path string, done func(sum
 	}
 }
 
-func TestMetricsShowAStuckActorAndItsRecovery(t *testing.T) {
+func TestMetricsReportStuckActor(t *testing.T) {
 	for name, options := range map[string][]actor.Option{"goroutine": nil, "on demand": {actor.OnDemand()}} {
 		t.Run(name, func(t *testing.T) {
 			sys, await := meteredSystem(t)
@@ -130,7 +130,7 @@ func TestMetricsShowAStuckActorAndItsRecovery(t *testing.T) {
 	}
 }
 
-func TestMetricsCountEveryMessageOfAFlood(t *testing.T) {
+func TestMetricsCountAllMessagesUnderLoad(t *testing.T) {
 	const messages = 100_000
 	sys, await := meteredSystem(t)
 	next, wrong := 0, make(chan int, 1)

@@ -1,7 +1,7 @@
 package actor
 
-// An actor with the option [OnDemand] has a goroutine only while it has messages. In between it is parked: its loop, and
-// with it the right to run the actor, waits in its mailbox's channel rest for the sender of the next message.
+// An actor with the option [OnDemand] has a goroutine only while it has messages. In between it is parked: its loop,
+// and with it the right to run the actor, waits in its mailbox's channel done for the sender of the next message.
 //
 // The owner parks the loop and then checks for messages again. A sender queues its message and then checks for a parked
 // loop. So either the owner finds the message, or the sender finds the loop, provided that neither check is reordered
@@ -9,11 +9,11 @@ package actor
 // operations on two different channels (docs/decisions/endings.md). Only actors with OnDemand execute the code in this
 // file, and the runtime itself spawns none.
 
-// leave parks the actor where a sender will find it.
-func (l *loop) leave() {
-	l.box.rest <- l
+// park parks the actor where a sender will find it.
+func (l *loop) park() {
+	l.box.done <- l
 	select {
-	case <-never: // The runtime performs an atomic load here, which orders the caller's next check after the send.
+	case <-neverReady: // The runtime performs an atomic load here, which orders the caller's next check after the send.
 	default:
 	}
 }
@@ -21,20 +21,20 @@ func (l *loop) leave() {
 // reclaim reports whether the caller owns the parked actor again. If not, a sender has started it.
 func (l *loop) reclaim() bool {
 	select {
-	case _, parked := <-l.box.rest:
+	case _, parked := <-l.box.done:
 		return parked // Otherwise the actor has run and terminated in the meantime.
 	default:
 		return false
 	}
 }
 
-// never is a channel on which nothing is ever sent.
-var never = make(chan struct{})
+// neverReady is a channel on which nothing is ever sent.
+var neverReady = make(chan struct{})
 
 // wake starts a goroutine for a parked actor after a message has been queued.
 func (l *loop) wake() {
 	select {
-	case idle, parked := <-l.box.rest:
+	case idle, parked := <-l.box.done:
 		if parked {
 			go idle.run()
 		}

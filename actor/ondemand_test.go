@@ -11,7 +11,7 @@ import (
 	"eddy/internal/testscale"
 )
 
-func TestActorOnDemandHasAGoroutineOnlyWhileItHasMessages(t *testing.T) {
+func TestIdleOnDemandActorHasNoGoroutine(t *testing.T) {
 	sys := actor.NewSystem("n1", actor.Live())
 	const n = 1000
 	before := runtime.NumGoroutine()

@@ -5,31 +5,33 @@ import (
 	"time"
 )
 
+// options holds the settings of one actor, which [Option] values modify.
 type options struct {
-	capacity    int
-	overflow    Overflow
-	onDemand    bool
-	timed       bool // serviceTime is set
-	serviceTime time.Duration
-	fixed       *fixedOptions // nil unless a setting is [Fixed]
+	capacity       int
+	overflow       Overflow
+	onDemand       bool
+	hasServiceTime bool // serviceTime is set
+	serviceTime    time.Duration
+	fixed          *fixedOptions // nil unless a setting is [Fixed]
 	budget
 }
 
 // budget holds an actor's limits for restarts, stops and workers.
 type budget struct {
 	restartWindow time.Duration
-	stopWithin    time.Duration
-	renewal       *renewal // nil without [Backoff] and [OneForAll]
-	restartsMax   int32
-	workersMax    uint16
-	onExhausted   exhaustion
+	stopTimeout   time.Duration
+	restart       *restartState // nil without [Backoff] and [OneForAll]
+	maxRestarts   int32
+	maxWorkers    uint16
+	onExhausted   exhaustionPolicy
 }
 
-type exhaustion uint8
+// exhaustionPolicy determines what happens when an actor exhausts its restart budget.
+type exhaustionPolicy uint8
 
 const (
-	escalate exhaustion = iota // the parent fails too
-	endAlone                   // only the actor terminates
+	escalate exhaustionPolicy = iota // the parent fails too
+	endAlone                         // only the actor terminates
 )
 
 // Defaults for the options of an actor.
@@ -41,14 +43,14 @@ const (
 	DefaultWorkers       = 8
 )
 
-func defaults() options {
+func defaultOptions() options {
 	return options{
 		capacity: DefaultCapacity,
 		budget: budget{
-			restartsMax:   DefaultRestarts,
-			workersMax:    DefaultWorkers,
+			maxRestarts:   DefaultRestarts,
+			maxWorkers:    DefaultWorkers,
 			restartWindow: DefaultRestartWindow,
-			stopWithin:    DefaultStopWithin,
+			stopTimeout:   DefaultStopWithin,
 		},
 	}
 }
@@ -80,14 +82,18 @@ func OnDemand() Option {
 // After more than limit restarts within the window, the failure escalates: the actor terminates and its parent fails,
 // and so on up to the root, which stops the system. With Restarts(0, 0) the first panic escalates.
 func Restarts(limit int, within time.Duration) Option {
-	return func(o options) options { o.restartsMax, o.restartWindow = int32(limit), within; return o }
+	return func(o options) options { o.maxRestarts, o.restartWindow = int32(limit), within; return o }
 }
 
 // Backoff delays the actor's restarts. The delay is first after one failure, and doubles with each further failure
 // within the window of [Restarts], up to a maximum of most. As in every restart, messages that arrive in the meantime
 // are kept.
 func Backoff(first, most time.Duration) Option {
-	return func(o options) options { r := o.ensureRenewal(); r.first, r.most = first, most; return o }
+	return func(o options) options {
+		r := o.ensureRestartState()
+		r.minBackoff, r.maxBackoff = first, most
+		return o
+	}
 }
 
 // OneForAll makes the actor restart together with all its siblings that also have this option. If one of them panics,
@@ -97,11 +103,11 @@ func Backoff(first, most time.Duration) Option {
 // A restart counts only against the budget of the actor that failed. It waits for siblings that are busy, so none of
 // them may hang. An actor that terminates permanently does not restart the others.
 func OneForAll() Option {
-	return func(o options) options { o.ensureRenewal().together = true; return o }
+	return func(o options) options { o.ensureRestartState().oneForAll = true; return o }
 }
 
 // defaultBudget is shared by all actors that use the defaults.
-var defaultBudget = defaults().budget
+var defaultBudget = defaultOptions().budget
 
 // shared returns a pointer to a budget equal to b. It allocates only if b differs from the default.
 func (b budget) shared() *budget {
@@ -112,11 +118,11 @@ func (b budget) shared() *budget {
 	return &own
 }
 
-func (o *options) ensureRenewal() *renewal {
-	if o.renewal == nil {
-		o.renewal = &renewal{}
+func (o *options) ensureRestartState() *restartState {
+	if o.restart == nil {
+		o.restart = &restartState{}
 	}
-	return o.renewal
+	return o.restart
 }
 
 // EndsAlone makes an exhausted restart budget terminate only this actor. Its parent does not fail; use [Watch] to be
@@ -127,11 +133,11 @@ func EndsAlone() Option {
 
 // Workers sets the maximum number of calls of [Do] that the actor runs concurrently, at least 1.
 func Workers(most int) Option {
-	return func(o options) options { o.workersMax = uint16(min(max(most, 1), math.MaxUint16)); return o }
+	return func(o options) options { o.maxWorkers = uint16(min(max(most, 1), math.MaxUint16)); return o }
 }
 
 // StopWithin sets the timeout for the actor's stop, in which it must handle its queued messages and stop its children.
 // If the parent is stopping, the parent's deadline applies too.
 func StopWithin(d time.Duration) Option {
-	return func(o options) options { o.stopWithin = d; return o }
+	return func(o options) options { o.stopTimeout = d; return o }
 }

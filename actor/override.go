@@ -6,10 +6,10 @@ import (
 	"time"
 )
 
-// WithOverride applies options to the actors whose paths match a pattern, after the options that they were spawned with.
-// It lets a program or its user tune actors without changing the code that spawns them. The pattern has the syntax of
-// [path.Match], so gossip/link/* matches gossip/link/n7; the pattern ** matches every actor. Later overrides take
-// precedence.
+// WithOverride applies options to the actors whose paths match a pattern, after the options that they were spawned
+// with. It lets a program or its user tune actors without changing the code that spawns them. The pattern has the
+// syntax of [path.Match], so gossip/link/* matches gossip/link/n7; the pattern ** matches every actor. Later overrides
+// take precedence.
 //
 // An override does not change an option that the actor has marked as [Fixed]. The system reports the attempt with a
 // record of the kind [RecordOverrideRejected].
@@ -22,6 +22,7 @@ func WithOverride(pattern string, opts ...Option) SystemOption {
 	}
 }
 
+// override holds the arguments of one call of [WithOverride].
 type override struct {
 	pattern string
 	options []Option
@@ -63,21 +64,21 @@ func OwnGoroutine() Option {
 // ServiceTime sets the virtual time that the actor takes for each message on a [Simulator], in place of
 // [Simulator.Busy]. It has no effect on a live actor.
 func ServiceTime(d time.Duration) Option {
-	return func(o options) options { o.serviceTime, o.timed = max(d, 0), true; return o }
+	return func(o options) options { o.serviceTime, o.hasServiceTime = max(d, 0), true; return o }
 }
 
-// overridden returns an actor's options after the system's overrides.
-func (s *System) overridden(actor string, o options) options {
+// applyOverrides returns an actor's options after the system's overrides.
+func (s *System) applyOverrides(actor string, o options) options {
 	for _, override := range *s.overrides {
 		all := override.pattern == "**"
 		if matches, _ := path.Match(override.pattern, actor); !matches && !all {
 			continue
 		}
-		own := o
+		original := o
 		for _, option := range override.options {
 			o = option(o)
 		}
-		if own.fixed == nil {
+		if original.fixed == nil {
 			continue
 		}
 		reject := func(setting, reason string) {
@@ -85,15 +86,15 @@ func (s *System) overridden(actor string, o options) options {
 				s.record(Record{Kind: RecordOverrideRejected, Path: actor, Err: fmt.Errorf("the %s of %s is fixed: %s", setting, actor, reason)})
 			}
 		}
-		restore(&o.capacity, own.capacity, "mailbox", own.fixed.capacity, reject)
-		restore(&o.overflow, own.overflow, "overflow policy", own.fixed.overflow, reject)
-		restore(&o.onDemand, own.onDemand, "on-demand option", own.fixed.onDemand, reject)
+		restoreFixed(&o.capacity, original.capacity, "mailbox", original.fixed.capacity, reject)
+		restoreFixed(&o.overflow, original.overflow, "overflow policy", original.fixed.overflow, reject)
+		restoreFixed(&o.onDemand, original.onDemand, "on-demand option", original.fixed.onDemand, reject)
 	}
 	return o
 }
 
-// restore undoes the change of a setting that is fixed for the given reason.
-func restore[T comparable](setting *T, fixed T, name, reason string, reject func(name, reason string)) {
+// restoreFixed undoes the change of a setting that is fixed for the given reason.
+func restoreFixed[T comparable](setting *T, fixed T, name, reason string, reject func(name, reason string)) {
 	if reason != "" && *setting != fixed {
 		*setting = fixed
 		reject(name, reason)

@@ -27,7 +27,7 @@ package actor
 //     rejected.
 //   - core.order is set while draining, restarting and ending.
 //   - An actor has no children while renewing, finishing or ended. It does not wait in the first two of these phases:
-//     loop.turn leaves them before the actor takes another message.
+//     loop.transition leaves them before the actor takes another message.
 type phase uint8
 
 const (
@@ -51,5 +51,5 @@ func (p phase) receives() bool { return p < renewing }
 // betweenIncarnations reports whether one incarnation has failed and the next one has not started.
 func (p phase) betweenIncarnations() bool { return p == restarting || p == renewing }
 
-// adopts reports whether the actor may still get new children.
-func (p phase) adopts() bool { return p.receives() && p != ending }
+// acceptsChildren reports whether the actor may still get new children.
+func (p phase) acceptsChildren() bool { return p.receives() && p != ending }

@@ -15,22 +15,22 @@ import (
 func WithProfileLabels(node func() string) SystemOption {
 	return func(s *System) {
 		if isLive(s.exec) {
-			s.ensureProbing().node = node
+			s.ensureProbeConfig().node = node
 		}
 	}
 }
 
-// probing holds the options of a system that make its actors observe themselves.
-type probing struct {
+// probeConfig holds the options of a system for metrics and profile labels.
+type probeConfig struct {
 	metering *Metering     // nil without metrics
 	node     func() string // nil without profile labels
 }
 
-func (s *System) ensureProbing() *probing {
-	if s.probing == nil {
-		s.probing = &probing{}
+func (s *System) ensureProbeConfig() *probeConfig {
+	if s.probeConfig == nil {
+		s.probeConfig = &probeConfig{}
 	}
-	return s.probing
+	return s.probeConfig
 }
 
 // probe connects a live actor to metrics and profiles. It is nil in a system that has neither. The message loop calls
@@ -44,8 +44,8 @@ type probe struct {
 	meter  *meter               // nil without metrics
 }
 
-// stampsMax is the number of stamp tokens that an idle actor offers.
-const stampsMax = 64
+// maxStamps is the number of stamp tokens that an idle actor offers.
+const maxStamps = 64
 
 // newProbe returns the probe for a new actor, or nil for the root of a system.
 func newProbe(sys *System, path string) *probe {
@@ -53,26 +53,27 @@ func newProbe(sys *System, path string) *probe {
 		return nil
 	}
 	p := &probe{}
-	if node := sys.probing.node; node != nil {
+	if node := sys.probeConfig.node; node != nil {
 		p.labels = pprof.WithLabels(context.Background(), pprof.Labels("node", node(), "actor", path))
 	}
-	if to := sys.probing.metering; to != nil {
-		p.meter = &meter{to: to, epoch: sys.exec.began()}
+	if to := sys.probeConfig.metering; to != nil {
+		p.meter = &meter{metering: to, epoch: sys.exec.startTime()}
 		if sys.tracing == nil {
-			p.stamps = make(chan struct{}, stampsMax)
-			p.offerStamps(stampsMax)
+			p.stamps = make(chan struct{}, maxStamps)
+			p.offerStamps(maxStamps)
 		}
 	}
 	return p
 }
 
+// offerStamps adds up to n stamp tokens.
 func (p *probe) offerStamps(n int) {
 	for range min(n, cap(p.stamps)-len(p.stamps)) {
 		p.stamps <- struct{}{} // only the actor adds tokens, so there is space
 	}
 }
 
-// stamp returns the signal with which a sender queues a message. For a sample of the messages that is a tag with the
+// stamp returns the signal with which a sender queues a message. For a sample of the messages, it is a tag with the
 // current time. The tokens select the sample, and every 64th position of a long queue is added to it, because a burst
 // can use up the tokens.
 func (p *probe) stamp(l *loop, sig *signal, depth int) *signal {
@@ -82,9 +83,11 @@ func (p *probe) stamp(l *loop, sig *signal, depth int) *signal {
 	return p.stampSlow(l, sig, depth)
 }
 
-// isStampedDepth avoids the depths next to a power of two, at which the queue of a saturated actor stays.
-func isStampedDepth(depth int) bool { return uint(depth)%stampsMax == stampsMax*5/8 }
+// isStampedDepth reports whether a message at this queue depth is always stamped. It avoids the depths next to a power
+// of two, at which the queue of a saturated actor stays.
+func isStampedDepth(depth int) bool { return uint(depth)%maxStamps == maxStamps*5/8 }
 
+// stampSlow is the slow path of stamp.
 func (p *probe) stampSlow(l *loop, sig *signal, depth int) *signal {
 	if p.stamps == nil || sig.tag() != nil {
 		return sig
@@ -96,13 +99,13 @@ func (p *probe) stampSlow(l *loop, sig *signal, depth int) *signal {
 			return sig
 		}
 	}
-	made := &tag{inner: sig, sent: time.Since(l.id.sys.exec.began())}
-	made.sig.action = made
-	return &made.sig
+	t := &tag{inner: sig, sentAt: time.Since(l.id.sys.exec.startTime())}
+	t.sig.action = t
+	return &t.sig
 }
 
-// enter is called when a goroutine starts to run the actor.
-func (p *probe) enter(l *loop) {
+// attach is called when a goroutine starts to run the actor.
+func (p *probe) attach(l *loop) {
 	if p.labels != nil {
 		pprof.SetGoroutineLabels(p.labels)
 	}
@@ -136,21 +139,22 @@ func (p *probe) end(l *loop) {
 	}
 }
 
-// received is called before the actor handles a message with a tag.
-func (p *probe) received(l *loop, t *tag) {
+// observeWait is called before the actor handles a message with a tag.
+func (p *probe) observeWait(l *loop, t *tag) {
 	if m := p.meter; m != nil {
-		m.waited(l, t.sent)
+		m.recordWait(l, t.sentAt)
 	}
 }
 
-// flush sends the actor's counts to the collector, which has asked for them. last is set if the actor terminates.
+// flush sends the actor's counts to the collector, which has asked for them. last is set if the actor is
+// terminating.
 func (p *probe) flush(l *loop, last bool) {
 	if p == nil || p.meter == nil {
 		return
 	}
 	p.meter.flush(l, last)
 	p.meter.inInterval = 0
-	p.offerStamps(stampsMax)
+	p.offerStamps(maxStamps)
 }
 
 // meter counts what one actor does. It belongs to the actor.
@@ -160,46 +164,49 @@ func (p *probe) flush(l *loop, last bool) {
 // many messages, and one in that many is timed. The stride is 1 at the start of each interval, and grows with the
 // number of messages.
 type meter struct {
-	to    *Metering
-	epoch time.Time
+	metering *Metering
+	epoch    time.Time // start time of the executor; the durations below count from it
 	sample
 
-	awake      bool          // the actor has not waited for a message since mark
-	mark       time.Duration // the time up to which busy has been counted
-	flushed    time.Duration // the time of the last sample
-	counted    uint64        // the value of loop.received up to which handled has been counted
-	timed      uint64        // the value of loop.received at the last timed message
-	inInterval int           // messages since the collector's last request
-	unstamped  int           // messages since the last stamp token was offered
+	awake       bool          // the actor has not waited for a message since busyUntil
+	busyUntil   time.Duration // the time up to which busy has been counted
+	flushedAt   time.Duration // the time of the last sample
+	lastCounted uint64        // the value of loop.received up to which handled has been counted
+	lastTimed   uint64        // the value of loop.received at the last timed message
+	inInterval  int           // messages since the collector's last request
+	unstamped   int           // messages since the last stamp token was offered
 }
 
-// sample is what an actor has counted since its previous sample.
+// sample holds an actor's counts since its previous sample.
 type sample struct {
-	from     *loop
-	handled  int64
-	busy     time.Duration
-	deepest  int
-	waits    histogram.Histogram
-	restarts int32 // since the spawn
-	last     bool  // the actor terminates
+	from     *loop               // the actor that took the sample
+	handled  int64               // number of messages handled
+	busy     time.Duration       // time spent in handlers
+	maxDepth int                 // largest number of queued messages
+	waits    histogram.Histogram // times that messages spent in the mailbox
+	restarts int32               // number of restarts since the actor was spawned
+	final    bool                // the actor is terminating, so no further sample follows
 }
 
-const strideMax = 256
+// maxStride is the upper limit of a meter's stride.
+const maxStride = 256
 
-func (m *meter) stride() int { return min(1+m.inInterval/strideMax, strideMax) }
+// stride returns the current sampling interval, in messages.
+func (m *meter) stride() int { return min(1+m.inInterval/maxStride, maxStride) }
 
+// begin starts a step, and returns how many of the backlog messages the step may include.
 func (m *meter) begin(backlog int) int {
 	if !m.awake {
-		m.awake, m.mark = true, time.Since(m.epoch)
+		m.awake, m.busyUntil = true, time.Since(m.epoch)
 	}
-	m.deepest = max(m.deepest, backlog+1)
+	m.maxDepth = max(m.maxDepth, backlog+1)
 	return min(backlog, m.stride()-1)
 }
 
 // end finishes a step, and returns the number of stamp tokens that the step has earned.
 func (m *meter) end(l *loop) (earned int) {
 	m.count(l)
-	if m.awake = l.waiting() > 0; m.awake && m.mark-m.flushed > m.to.every/20 {
+	if m.awake = l.queueLen() > 0; m.awake && m.busyUntil-m.flushedAt > m.metering.interval/20 {
 		m.flush(l, false)
 	}
 	if stride := m.stride(); m.unstamped >= stride {
@@ -210,32 +217,33 @@ func (m *meter) end(l *loop) (earned int) {
 
 // count adds the messages and the time since the last call.
 func (m *meter) count(l *loop) {
-	now, handled := time.Since(m.epoch), int(l.received-m.counted)
+	now, handled := time.Since(m.epoch), int(l.received-m.lastCounted)
 	if m.awake {
-		m.busy += now - m.mark
+		m.busy += now - m.busyUntil
 	}
-	m.mark, m.counted = now, l.received
+	m.busyUntil, m.lastCounted = now, l.received
 	m.handled += int64(handled)
 	m.inInterval += handled
 	m.unstamped += handled
 }
 
-// waited counts the wait of a timed message. It also stands for the untimed messages since the previous timed one.
-func (m *meter) waited(l *loop, sent time.Duration) {
-	weight := int(l.received + 1 - m.timed)
+// recordWait counts the wait of a timed message. It also stands for the untimed messages since the previous timed one.
+func (m *meter) recordWait(l *loop, sent time.Duration) {
+	weight := int(l.received + 1 - m.lastTimed)
 	if l.trail != nil && weight < m.stride() {
 		return // a trace stamps more messages than are needed
 	}
-	m.timed = l.received + 1
-	m.waits.AddN(time.Since(m.epoch)-sent, min(max(weight, 1), m.stride()+stampsMax))
+	m.lastTimed = l.received + 1
+	m.waits.AddN(time.Since(m.epoch)-sent, min(max(weight, 1), m.stride()+maxStamps))
 }
 
+// flush sends the current sample to the collector and starts a new one.
 func (m *meter) flush(l *loop, last bool) {
 	m.count(l)
-	m.from, m.restarts, m.last = l, l.restarts, last
+	m.from, m.restarts, m.final = l, l.restarts, last
 	select {
-	case m.to.samples <- m.sample:
-	case <-m.to.closed:
+	case m.metering.samples <- m.sample:
+	case <-m.metering.closed:
 	}
-	m.sample, m.flushed = sample{}, m.mark
+	m.sample, m.flushedAt = sample{}, m.busyUntil
 }

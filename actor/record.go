@@ -99,34 +99,34 @@ const (
 	FactForgot  = "forgot"  // the peer lost its state, and the numbering restarts
 )
 
-// report writes failures to standard error. It is the default observer of a [System].
-type report struct{ to io.Writer }
+// failureReporter writes failures to standard error. It is the default observer of a [System].
+type failureReporter struct{ w io.Writer }
 
-func newReport() Observer { return report{os.Stderr} }
+func newFailureReporter() Observer { return failureReporter{os.Stderr} }
 
-func (o report) Record(r *Record) {
-	who := r.System
+func (o failureReporter) Record(r *Record) {
+	name := r.System
 	if r.Path != "" {
-		who += "/" + r.Path
+		name += "/" + r.Path
 	}
 	line := ""
 	switch r.Kind {
 	case RecordPanic:
 		var failure *PanicError
 		if errors.As(r.Err, &failure) {
-			line = fmt.Sprintf("actor %s panicked at %s: %v", who, failure.Place, failure.Value)
+			line = fmt.Sprintf("actor %s panicked at %s: %v", name, failure.Place, failure.Value)
 		}
 	case RecordBlocked, RecordBlockingCall, RecordOverrideRejected:
 		line = r.Err.Error()
 	case RecordRestart:
-		line = fmt.Sprintf("actor %s restarts (%s)", who, r.Text)
+		line = fmt.Sprintf("actor %s restarts (%s)", name, r.Text)
 	case RecordEscalate:
-		line = fmt.Sprintf("actor %s stops: %v", who, r.Err)
+		line = fmt.Sprintf("actor %s stops: %v", name, r.Err)
 		if r.Path == "" {
-			line = fmt.Sprintf("system %s stops, with all its actors", who)
+			line = fmt.Sprintf("system %s stops, with all its actors", name)
 		}
 	default:
 		return
 	}
-	_, _ = fmt.Fprintln(o.to, line)
+	_, _ = fmt.Fprintln(o.w, line)
 }

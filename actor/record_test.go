@@ -10,7 +10,7 @@ import (
 func TestFailuresAreReportedWithoutAnObserver(t *testing.T) {
 	var out strings.Builder
 	simulator := NewSimulator(1)
-	sys := NewSystem("shop", simulator, WithObserver(report{&out}))
+	sys := NewSystem("shop", simulator, WithObserver(failureReporter{&out}))
 	bad := Spawn(sys, "orders", func(*Context[int]) Actor[int] {
 		return Func[int](func(*Context[int], int) { panic("no stock") })
 	}, Restarts(1, time.Minute))
@@ -28,7 +28,7 @@ func TestFailuresAreReportedWithoutAnObserver(t *testing.T) {
 	if got != strings.Join(want, "\n")+"\n" {
 		t.Errorf("got\n%s\nwant\n%s", got, strings.Join(want, "\n"))
 	}
-	if _, reports := NewSystem("other", simulator).observer.(report); !reports {
+	if _, reports := NewSystem("other", simulator).observer.(failureReporter); !reports {
 		t.Error("a system without an observer reports nothing")
 	}
 }

@@ -31,9 +31,9 @@ type RecordingOptions struct {
 // again: the inputs, the order in which each actor handled its messages and timers, the clock readings, the random
 // seeds, the results of sends, and the results of [Do] and [External]. It does not store the messages between actors.
 //
-// Actors never wait for the recording, and it reaches its writer within about 50 ms. It ends early, with a reason that a
-// replay shows, if the writer cannot keep up, if a result is not plain data, or if a message comes from a goroutine other
-// than an actor or [Recording.Input]. A stop from outside the actors ends it without an error.
+// Actors never wait for the recording, and it reaches its writer within about 50 ms. It ends early, with a reason that
+// a replay shows, if the writer cannot keep up, if a result is not plain data, or if a message comes from a goroutine
+// other than an actor or [Recording.Input]. A stop from outside the actors ends it without an error.
 type Recording struct {
 	recorder *recorder
 	input    func([]byte)
@@ -84,7 +84,7 @@ func (*stamp) apply(*loop)  {}
 // unstamped returns the signal without its stamp, and the stamp's ticket or nil.
 func (s *signal) unstamped() (*signal, *recording.Ticket) {
 	if s != nil {
-		if st, is := s.action.(*stamp); is {
+		if st, ok := s.action.(*stamp); ok {
 			return st.inner, &st.ticket
 		}
 	}
@@ -93,14 +93,14 @@ func (s *signal) unstamped() (*signal, *recording.Ticket) {
 
 // stamp logs a send, and returns the signal to queue.
 func (r *recorder) stamp(to *loop, sig *signal, stops bool) *signal {
-	s := &stamp{inner: sig, ticket: recording.Ticket{To: &to.box.taped.Actor, Stops: stops}}
+	s := &stamp{inner: sig, ticket: recording.Ticket{To: &to.box.tapeState.Actor, Stops: stops}}
 	s.sig.action = s
 	r.log.LogTicket(recording.Send, &s.ticket)
 	return &s.sig
 }
 
-func (r *recorder) spawned(l *loop) {
-	t := l.box.taped
+func (r *recorder) registerActor(l *loop) {
+	t := l.box.tapeState
 	t.self.To, t.recorder = &t.Actor, r
 	r.log.LogTicket(recording.Spawn, &t.self)
 }
@@ -108,13 +108,13 @@ func (r *recorder) spawned(l *loop) {
 func (r *recorder) send(to *loop, p parcel, wait bool) Delivery {
 	p.sig = r.stamp(to, p.sig, false)
 	if wait {
-		return r.sent(to.sendWaitLive(p))
+		return r.logDelivery(to.sendWaitLive(p))
 	}
-	return r.sent(to.sendLive(p))
+	return r.logDelivery(to.sendLive(p))
 }
 
-// sent logs the result of the send that was stamped last.
-func (r *recorder) sent(delivery Delivery) Delivery {
+// logDelivery logs the result of the send that was stamped last.
+func (r *recorder) logDelivery(delivery Delivery) Delivery {
 	if delivery != Accepted {
 		r.log.Log(recording.Delivery, int64(delivery))
 	}
@@ -152,7 +152,7 @@ func (r *recorder) now() time.Time {
 	return now
 }
 
-func (r *recorder) number(read func() int) int {
+func (r *recorder) intValue(read func() int) int {
 	n := read()
 	r.log.Log(recording.Value, int64(n))
 	return n
@@ -179,57 +179,57 @@ func (r *recorder) seeds(*identity, int) (uint64, uint64) {
 // The results of an adoption in a recording.
 const (
 	adopted = iota
-	adopterStopped
+	parentStopped
 	nameRejected
 )
 
 func (r *recorder) adopt(root *loop, child *core) error {
 	err := r.live.adopt(root, child)
-	r.number(func() int { return adoptionResult(err) })
+	r.intValue(func() int { return adoptionResult(err) })
 	return err
 }
 
-func (r *recorder) await(c *caller, within time.Duration) *signal {
-	return r.awaited(r.live.await(c, within))
+func (r *recorder) await(c *caller, timeout time.Duration) *signal {
+	return r.logOutcome(r.live.await(c, timeout))
 }
 
 func (r *recorder) awaitContext(ctx context.Context, c *caller) *signal {
-	return r.awaited(r.live.awaitContext(ctx, c))
+	return r.logOutcome(r.live.awaitContext(ctx, c))
 }
 
-// awaited records whether a [Call] got an outcome.
-func (r *recorder) awaited(outcome *signal) *signal {
-	r.number(func() int { return map[bool]int{true: 1}[outcome != nil] })
+// logOutcome records whether a [Call] got an outcome.
+func (r *recorder) logOutcome(outcome *signal) *signal {
+	r.intValue(func() int { return map[bool]int{true: 1}[outcome != nil] })
 	return outcome
 }
 
 // startActor takes the first step of an actor.
 func (r *recorder) startActor(l *loop) {
-	r.log.Begin(recording.Receive, &l.box.taped.self, r.elapsed(), false)
-	l.perform(parcel{})
+	r.log.Begin(recording.Receive, &l.box.tapeState.self, r.elapsed(), false)
+	l.runStep(parcel{})
 }
 
 // beginStep logs that an actor has taken the envelope with this signal, and returns the signal without its stamp. The
-// step ends with the actor's next one, or with endStep.
+// step ends with the actor's next one, or with loop.endStep.
 func (r *recorder) beginStep(l *loop, sig *signal) *signal {
 	sig, ticket := sig.unstamped()
 	switch {
 	case ticket != nil:
 		r.log.Begin(recording.Receive, ticket, r.elapsed(), false)
 	case sig == wakeSignal:
-		r.log.Begin(recording.Wake, &l.box.taped.self, r.elapsed(), false)
+		r.log.Begin(recording.Wake, &l.box.tapeState.self, r.elapsed(), false)
 	default:
-		r.log.Begin(recording.Poke, &l.box.taped.self, r.elapsed(), false)
+		r.log.Begin(recording.Poke, &l.box.tapeState.self, r.elapsed(), false)
 	}
 	return sig
 }
 
 // recorder returns the actor's recorder, or nil if it is not being recorded.
 func (l *loop) recorder() *recorder {
-	if l.box.taped == nil {
+	if l.box.tapeState == nil {
 		return nil
 	}
-	return l.box.taped.recorder
+	return l.box.tapeState.recorder
 }
 
 // endStep is called before an actor waits for messages, and when it has terminated.
@@ -254,6 +254,7 @@ func (l *loop) discardStamped(p parcel, evicted bool) bool {
 	return true
 }
 
+// discard discards a parcel that was evicted from a full mailbox, or whose receiver has terminated.
 func (l *loop) discard(p parcel, evicted bool) {
 	if evicted {
 		l.evict(p)

@@ -109,4 +109,4 @@ func (r Ref[M]) SendFrom(m M, from interface{ origin() *Source }) Delivery {
 // Stop asks the actor to stop: to reject new messages, handle the queued ones, stop its children, and terminate. It
 // does not wait; use [Watch] to be notified of the termination. It returns false if the actor has already terminated or
 // r is the zero Ref.
-func (r Ref[M]) Stop() bool { return r.to != nil && r.to.loop.askToStop() }
+func (r Ref[M]) Stop() bool { return r.to != nil && r.to.loop.requestStop() }

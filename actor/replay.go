@@ -13,9 +13,9 @@ import (
 	"eddy/internal/recording"
 )
 
-// Replay executes a [Recording] again, one step at a time, in the calling goroutine and as fast as it can. It checks that
-// each step has the recorded effects: the same sends to the same actors, the same spawns, and the same [System.Output].
-// The work of [Do] and [External] is not repeated.
+// Replay executes a [Recording] again, one step at a time, in the calling goroutine and as fast as it can. It checks
+// that each step has the recorded effects: the same sends to the same actors, the same spawns, and the same
+// [System.Output]. The work of [Do] and [External] is not repeated.
 type Replay struct{ player *player }
 
 // ReplayOptions configure a [Replay]. The zero value is valid.
@@ -37,7 +37,7 @@ func NewReplay(from io.Reader, program Program, o ReplayOptions) (*Replay, error
 	if err := recording.Self(recording.MainFile()).SameSources(reader.Header.Program); err != nil && !o.OtherBuild {
 		return nil, fmt.Errorf("%w: %w", ErrOtherBuild, err)
 	}
-	return &Replay{&player{reader: reader, program: program, inFlight: make(map[uint64]flight)}}, nil
+	return &Replay{&player{reader: reader, program: program, inFlight: make(map[uint64]transit)}}, nil
 }
 
 // Step takes the next step. It returns false at the end of the recording, and after a step that differed; see
@@ -55,12 +55,12 @@ func (r *Replay) Next() (step Step, ok bool) {
 	return p.resolve(next).describe(), true
 }
 
-// Err returns nil while the replay agrees with the recording. Otherwise it returns a [*DivergedError], or an error about a
-// damaged recording.
+// Err returns nil while the replay agrees with the recording. Otherwise it returns a [*DivergedError], or an error
+// about a damaged recording.
 func (r *Replay) Err() error { return r.player.err }
 
-// Ended returns why the recording ends, after Step has returned false: nil if it was closed, [io.ErrUnexpectedEOF] if it
-// was cut off, as by SIGKILL, and otherwise the reason that was given to [RecordingOptions.Ended].
+// Ended returns why the recording ends, after Step has returned false: nil if it was closed, [io.ErrUnexpectedEOF] if
+// it was cut off, as by SIGKILL, and otherwise the reason that was given to [RecordingOptions.Ended].
 func (r *Replay) Ended() error {
 	switch reader := r.player.reader; {
 	case !reader.Closed:
@@ -75,7 +75,7 @@ func (r *Replay) Ended() error {
 func (r *Replay) Outputs() int { return r.player.outputs }
 
 // Began returns the time of day at which the recording began.
-func (r *Replay) Began() time.Time { return r.player.began() }
+func (r *Replay) Began() time.Time { return r.player.startTime() }
 
 // Elapsed returns the recorded time of the current step, since the recording began.
 func (r *Replay) Elapsed() time.Duration { return r.player.at }
@@ -92,11 +92,11 @@ type DivergedError struct {
 }
 
 func (e *DivergedError) Error() string {
-	who := "actor " + e.Path + " handles " + strings.TrimSpace(e.Message+" "+e.Contents) + " and"
+	prefix := "actor " + e.Path + " handles " + strings.TrimSpace(e.Message+" "+e.Contents) + " and"
 	if e.Path == "" {
-		who = "the program handles " + strings.TrimSpace(e.Message+" "+e.Contents) + " and"
+		prefix = "the program handles " + strings.TrimSpace(e.Message+" "+e.Contents) + " and"
 	}
-	return fmt.Sprintf("%s %s, but in the recording it %s", who, e.Got, e.Want)
+	return fmt.Sprintf("%s %s, but in the recording it %s", prefix, e.Got, e.Want)
 }
 
 // player is the executor and the tape of a Replay. Its mailboxes stay empty: a message waits in inFlight until the
@@ -104,36 +104,37 @@ func (e *DivergedError) Error() string {
 type player struct {
 	reader   *recording.Reader
 	program  Program
-	input    func([]byte) // nil before the first step
-	actors   []*loop      // by number
-	inFlight map[uint64]flight
+	input    func([]byte)       // handles an input; nil before the first step
+	actors   []*loop            // indexed by the actors' numbers in the recording
+	inFlight map[uint64]transit // keyed by the messages' numbers in the recording
 
-	current *playing // nil between steps
-	at      time.Duration
-	wall    time.Duration
-	outputs int
-	err     error
+	current    *replayStep   // nil between steps
+	at         time.Duration // recorded time of the current step
+	wallOffset time.Duration // offset of the recorded wall clock from the monotonic clock
+	outputs    int           // number of outputs that matched the recording
+	err        error         // why the replay has stopped; nil while it matches the recording
 }
 
-// flight is a message that has been sent, or an actor that has not started.
-type flight struct {
-	to     *loop
-	parcel parcel
-	starts bool
+// transit is a message that has been sent but not handled, or an actor that has been spawned but not started.
+type transit struct {
+	to      *loop
+	parcel  parcel
+	isStart bool // the actor has yet to start; parcel is zero
 }
 
-// playing is a step of the recording together with the actor and the parcel that it refers to. The step's lists hold
+// replayStep is a step of the recording together with the actor and the parcel that it refers to. The step's lists hold
 // the entries that have not been consumed yet.
-type playing struct {
+type replayStep struct {
 	*recording.Step
-	flight // to is nil for an input, and for a message that the program has not sent
+	transit // to is nil for an input, and for a message that the program has not sent
 }
 
-func (p *player) resolve(s *recording.Step) *playing {
-	step := &playing{Step: s}
+// resolve looks up the actor and the parcel that a recorded step refers to.
+func (p *player) resolve(s *recording.Step) *replayStep {
+	step := &replayStep{Step: s}
 	switch {
 	case s.Op == recording.Receive || s.Op == recording.Reject:
-		step.flight = p.inFlight[s.Number]
+		step.transit = p.inFlight[s.Number]
 	case s.Op != recording.Input && s.Number < uint64(len(p.actors)):
 		step.to, step.parcel.sig = p.actors[s.Number], wakeSignal
 		if s.Op == recording.Poke {
@@ -143,13 +144,14 @@ func (p *player) resolve(s *recording.Step) *playing {
 	return step
 }
 
-func (s *playing) describe() Step {
+func (s *replayStep) describe() Step {
 	if s.to == nil {
 		return Step{At: s.At, Message: "input"}
 	}
-	return stepInProgress{actor: s.to, parcel: s.parcel, at: s.At, starts: s.starts}.describe()
+	return stepInProgress{actor: s.to, parcel: s.parcel, at: s.At, isStart: s.isStart}.describe()
 }
 
+// step replays the next step. It returns false at the end of the recording, or if the replay has diverged.
 func (p *player) step() bool {
 	if p.err != nil {
 		return false
@@ -169,35 +171,37 @@ func (p *player) step() bool {
 	case s.to == nil:
 		p.err = errors.New("the recording names a message that has not been sent; a handler or an input may have sent it after waiting in Call")
 	default:
-		p.perform(s)
+		p.runStep(s)
 	}
 	if len(s.Effects) > 0 {
-		p.diverge("does nothing more", p.describe(s.Effects[0]))
+		p.diverge("does nothing more", p.describeEffect(s.Effects[0]))
 	}
 	return p.err == nil
 }
 
-func (p *player) perform(s *playing) {
+// runStep makes the step's actor handle or discard the step's parcel.
+func (p *player) runStep(s *replayStep) {
 	l := s.to
 	if s.Op == recording.Receive || s.Op == recording.Reject {
-		if delete(p.inFlight, s.Number); !s.starts {
-			l.box.taped.pending--
+		if delete(p.inFlight, s.Number); !s.isStart {
+			l.box.tapeState.pending--
 		}
 	}
 	if s.Op == recording.Reject {
 		l.discard(s.parcel, s.Evicted)
 		return
 	}
-	if l.phase == ended || (l.phase == starting) != s.starts || s.Op == recording.Wake && l.timers == nil {
+	if l.phase == ended || (l.phase == starting) != s.isStart || s.Op == recording.Wake && l.timers == nil {
 		p.diverge("is not in a state to handle it", "handles it")
 		return
 	}
-	l.perform(s.parcel)
+	l.runStep(s.parcel)
 	l.trail.flush()
 }
 
 // expect consumes the current step's next effect, if that is the given operation with the given value. A negative value
-// matches any. Otherwise the replay has diverged, unless the recording ends during this step. got describes the attempt.
+// matches any. Otherwise the replay has diverged, unless the recording ends during this step. got describes the
+// attempt.
 func (p *player) expect(op recording.Op, value int64, got func() string) (e recording.Effect, ok bool) {
 	s := p.current
 	switch {
@@ -208,17 +212,18 @@ func (p *player) expect(op recording.Op, value int64, got func() string) (e reco
 	case len(s.Effects) > 0 && op == recording.Output && s.Effects[0].Op == op:
 		p.diverge(got(), "writes a different line")
 	case len(s.Effects) > 0:
-		p.diverge(got(), p.describe(s.Effects[0]))
+		p.diverge(got(), p.describeEffect(s.Effects[0]))
 	case s.Complete:
 		p.diverge(got(), "does nothing more")
 	}
 	return e, false
 }
 
-func (p *player) describe(e recording.Effect) string {
+// describeEffect returns a recorded effect as a verb phrase for a [DivergedError].
+func (p *player) describeEffect(e recording.Effect) string {
 	switch {
 	case e.Op == recording.Send && e.Value < uint64(len(p.actors)) && p.actors[e.Value] != nil:
-		return sendsTo(p.actors[e.Value])
+		return describeSend(p.actors[e.Value])
 	case e.Op == recording.Send:
 		return "sends a message to a new actor"
 	case e.Op == recording.Spawn:
@@ -236,27 +241,30 @@ const (
 	readsState = "checks the state of a mailbox"
 )
 
-func sendsTo(l *loop) string {
+// describeSend returns a send to l as a verb phrase for a [DivergedError].
+func describeSend(l *loop) string {
 	if l.id.path == "" {
 		return "sends a signal to the root of the system"
 	}
 	return "sends a message to " + l.id.path
 }
 
-// contentsMax is about how many bytes of a message or a line an error quotes.
-const contentsMax = 200
+// maxQuotedBytes is the approximate number of bytes of a message or a line that an error quotes.
+const maxQuotedBytes = 200
 
+// quote formats v as shortened JSON for an error message.
 func quote(v any) string {
-	return string(inspect.Append(nil, v, inspect.Limits{Depth: 4, Elements: 8, Bytes: contentsMax}))
+	return string(inspect.Append(nil, v, inspect.Limits{Depth: 4, Elements: 8, Bytes: maxQuotedBytes}))
 }
 
+// diverge stores a [DivergedError] for the current step, unless the replay has already failed.
 func (p *player) diverge(got, want string) {
 	if p.err != nil {
 		return
 	}
 	s := p.current
 	e := &DivergedError{Step: s.describe(), Got: got, Want: want}
-	if s.to != nil && !s.starts {
+	if s.to != nil && !s.isStart {
 		if message := s.to.contents(s.parcel); message != nil {
 			e.Contents = quote(message)
 		}
@@ -266,26 +274,26 @@ func (p *player) diverge(got, want string) {
 	p.err = e
 }
 
-func (p *player) spawned(l *loop) {
-	l.box.taped.number = 1 << 60 // matches no send, unless the spawn is in the recording
+func (p *player) registerActor(l *loop) {
+	l.box.tapeState.number = 1 << 60 // matches no send, unless the spawn is in the recording
 	sum := recording.Checksum([]byte(l.id.path))
 	if e, ok := p.expect(recording.Spawn, int64(sum), func() string { return "spawns actor " + l.id.path }); ok {
-		p.inFlight[e.Number] = flight{to: l, starts: true}
-		p.spawnedAs(l, e.Actor)
+		p.inFlight[e.Number] = transit{to: l, isStart: true}
+		p.setActorNumber(l, e.Actor)
 	}
 }
 
-// spawnedAs assigns an actor its number. Steps are replayed sequentially, so actors may be spawned in a different order
-// than they were numbered in.
-func (p *player) spawnedAs(l *loop, number uint64) {
+// setActorNumber assigns an actor its number. Steps are replayed sequentially, so actors may be spawned in a different
+// order than they were numbered in.
+func (p *player) setActorNumber(l *loop, number uint64) {
 	for uint64(len(p.actors)) <= number {
 		p.actors = append(p.actors, nil)
 	}
-	p.actors[number], l.box.taped.number = l, number
+	p.actors[number], l.box.tapeState.number = l, number
 }
 
 func (p *player) send(to *loop, parcel parcel, _ bool) Delivery {
-	e, ok := p.expect(recording.Send, int64(to.box.taped.number), func() string { return sendsTo(to) })
+	e, ok := p.expect(recording.Send, int64(to.box.tapeState.number), func() string { return describeSend(to) })
 	if !ok {
 		return Accepted
 	}
@@ -297,8 +305,8 @@ func (p *player) send(to *loop, parcel parcel, _ bool) Delivery {
 		to.rejectFull(parcel)
 		return delivery
 	}
-	p.inFlight[e.Number] = flight{to: to, parcel: parcel}
-	to.box.taped.pending++
+	p.inFlight[e.Number] = transit{to: to, parcel: parcel}
+	to.box.tapeState.pending++
 	return delivery
 }
 
@@ -321,12 +329,12 @@ func (p *player) clock() time.Duration {
 
 func (p *player) now() time.Time {
 	if s := p.current; s != nil && len(s.Wall) > 0 {
-		p.wall, s.Wall = time.Duration(s.Wall[0])-p.at, s.Wall[1:]
+		p.wallOffset, s.Wall = time.Duration(s.Wall[0])-p.at, s.Wall[1:]
 	}
-	return p.began().Add(p.at + p.wall)
+	return p.startTime().Add(p.at + p.wallOffset)
 }
 
-func (p *player) number(func() int) int {
+func (p *player) intValue(func() int) int {
 	e, _ := p.expect(recording.Value, -1, func() string { return readsState })
 	return int(e.Value)
 }
@@ -360,28 +368,29 @@ func (p *player) adopt(root *loop, child *core) error {
 	a := &adoption{child: child, done: make(chan error, 1)}
 	a.sig.action = a
 	root.deliver(&a.sig)
-	switch p.number(nil) {
-	case adopterStopped:
+	switch p.intValue(nil) {
+	case parentStopped:
 		return ErrStopped
 	case nameRejected:
-		return fmt.Errorf("actor: spawn %q: the name is taken or malformed", child.id.path)
+		return fmt.Errorf("actor: spawn %q: the name is invalid or already in use", child.id.path)
 	}
 	return nil
 }
 
+// adoptionResult converts the error of an adoption to the constant that a recording stores.
 func adoptionResult(err error) int {
 	switch {
 	case err == nil:
 		return adopted
 	case errors.Is(err, ErrStopped):
-		return adopterStopped
+		return parentStopped
 	}
 	return nameRejected
 }
 
 // await replays further steps until the outcome of a [Call] arrives. It returns nil if the recorded call timed out.
 func (p *player) await(c *caller, _ time.Duration) (outcome *signal) {
-	if p.number(nil) == 0 {
+	if p.intValue(nil) == 0 {
 		return nil
 	}
 	for outcome = c.poll(); outcome == nil && p.step(); {
@@ -392,14 +401,14 @@ func (p *player) await(c *caller, _ time.Duration) (outcome *signal) {
 
 func (p *player) awaitContext(_ context.Context, c *caller) *signal { return p.await(c, 0) }
 
-func (p *player) elapsed() time.Duration    { return p.at }
-func (p *player) began() time.Time          { return p.reader.Header.Began }
-func (p *player) enter(string) int          { return 0 }
-func (p *player) launch(*loop)              {}
-func (p *player) initialCapacity(int) int   { return 0 }
-func (p *player) newWaker() waker           { return p }
-func (p *player) wake(inbox, time.Duration) {}
-func (p *player) cancel()                   {}
-func (p *player) caller() *caller           { return newCaller() }
-func (p *player) awaitEnd(<-chan struct{})  {}
-func (p *player) census(of inbox) *census   { return of.(*loop).censusWithView() }
+func (p *player) elapsed() time.Duration      { return p.at }
+func (p *player) startTime() time.Time        { return p.reader.Header.Began }
+func (p *player) nextIncarnation(string) int  { return 0 }
+func (p *player) launch(*loop)                {}
+func (p *player) initialCapacity(int) int     { return 0 }
+func (p *player) newWaker() waker             { return p }
+func (p *player) wake(inbox, time.Duration)   {}
+func (p *player) cancel()                     {}
+func (p *player) caller() *caller             { return newCaller() }
+func (p *player) awaitDone(<-chan struct{})   {}
+func (p *player) census(target inbox) *census { return target.(*loop).censusWithView() }

@@ -176,7 +176,7 @@ func TestReplayReportsFirstDivergingMessage(t *testing.T) {
 	}
 }
 
-func TestAnyPrefixReplaysAndAnyDamageIsRejected(t *testing.T) {
+func TestReplayAcceptsTruncationAndRejectsCorruption(t *testing.T) {
 	file := recordMesh(t, &mesh{seed: 2})
 	header := bytes.Index(file, []byte(`"modules"`)) + 400
 	for size := header; size < len(file); size += len(file)/7 + 1 {
@@ -269,7 +269,7 @@ func (s *stalled) Write(p []byte) (int, error) {
 	return s.Buffer.Write(p)
 }
 
-func TestActorsDoNotWaitForAStalledDisk(t *testing.T) {
+func TestStalledRecordingDoesNotBlockActors(t *testing.T) {
 	program := func(actor.Executor) func([]byte) { return func([]byte) {} }
 	disk, input := &stalled{release: make(chan struct{})}, make([]byte, 256<<10)
 	recording := actor.StartRecording(disk, program, actor.RecordingOptions{})

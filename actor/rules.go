@@ -13,7 +13,7 @@ type Violation struct {
 	Rule     string // "shared memory", "blocking call" or "goroutine"
 	System   string // the name of the system in which it happened; empty if that is not known
 	Position string // FILE:LINE of the send or the call; empty if it is not known
-	Text     string // sentences that say what happened, where in the source, and how to correct it
+	Text     string // sentences that describe what happened, where in the source, and how to correct it
 }
 
 // String returns the rule and the text.
@@ -29,16 +29,16 @@ const (
 // modified while both actors can reach it, and handlers that call [Call] or [Ref.SendWait]. Under [Simulator.Guard] it
 // also notices handlers that sleep, and goroutines that send messages on a handler's behalf. The checks do not change
 // the run. Call CheckRules before any actor is spawned, and [Simulator.Violations] for the results.
-func (w *Simulator) CheckRules() {
-	if w.rules == nil {
-		w.rules = &rules{memory: ownership.NewChecker(), reported: make(chan Violation, violationsMax)}
+func (sim *Simulator) CheckRules() {
+	if sim.rules == nil {
+		sim.rules = &ruleChecker{memory: ownership.NewChecker(), reported: make(chan Violation, maxPendingViolations)}
 	}
 }
 
 // Violations returns what the checks of [Simulator.CheckRules] have found so far. Each mistake is listed once, however
 // often it occurred.
-func (w *Simulator) Violations() []Violation {
-	r := w.rules
+func (sim *Simulator) Violations() []Violation {
+	r := sim.rules
 	if r == nil {
 		return nil
 	}
@@ -50,31 +50,33 @@ func (w *Simulator) Violations() []Violation {
 	return all
 }
 
-// rules is the state of [Simulator.CheckRules].
-type rules struct {
-	memory   *ownership.Checker
-	found    []Violation
-	reported chan Violation // violations that other goroutines have found
+// ruleChecker is the state of [Simulator.CheckRules].
+type ruleChecker struct {
+	memory   *ownership.Checker // detects memory that actors share
+	found    []Violation        // violations other than shared memory, without duplicates
+	reported chan Violation     // violations that other goroutines have found
 }
 
-// violationsMax bounds the violations that other goroutines can report between two calls of collect.
-const violationsMax = 16
+// maxPendingViolations bounds the violations that other goroutines can report between two calls of collect.
+const maxPendingViolations = 16
 
 // report adds a violation. Any goroutine may call it.
-func (r *rules) report(v Violation) {
+func (r *ruleChecker) report(v Violation) {
 	select {
 	case r.reported <- v:
 	default:
 	}
 }
 
-func (r *rules) collect() {
+// collect moves the violations that other goroutines have reported to r.found.
+func (r *ruleChecker) collect() {
 	for len(r.reported) > 0 {
 		r.add(<-r.reported)
 	}
 }
 
-func (r *rules) add(v Violation) {
+// add adds v, unless the same rule was already violated at the same position.
+func (r *ruleChecker) add(v Violation) {
 	if !slices.ContainsFunc(r.found, func(known Violation) bool { return known.Rule == v.Rule && known.Position == v.Position }) {
 		r.found = append(r.found, v)
 	}
@@ -103,45 +105,48 @@ func (l *loop) holdings() any {
 }
 
 // checkSend passes a parcel that has entered a mailbox to the ownership checker.
-func (w *Simulator) checkSend(to *loop, p parcel) {
-	if w.guard != nil && goroutine.Current() != w.guard.key {
+func (sim *Simulator) checkSend(to *loop, p parcel) {
+	if sim.guard != nil && goroutine.Current() != sim.guard.key {
 		position := goroutine.Origin(goroutine.Here().Frames())
-		w.rules.report(Violation{ruleGoroutine, "", position, fmt.Sprintf("a goroutine that is not an actor sent a message%s. The seed "+
+		sim.rules.report(Violation{ruleGoroutine, "", position, fmt.Sprintf("a goroutine that is not an actor sent a message%s. The seed "+
 			"does not determine when it runs. Start blocking work with actor.Do, and send messages from the handler of its result.",
-			at(position))})
+			atPosition(position))})
 		return
 	}
 	var sender *ownership.Actor
 	// A sink of another system, such as a node's output, gets nothing but lines that were encoded for it.
-	if from := w.running; from != nil && (from.id.sys == to.id.sys || to.box.overflow != Wait) {
+	if from := sim.running; from != nil && (from.id.sys == to.id.sys || to.box.overflow != Wait) {
 		sender = from.holder()
 	}
-	w.rules.memory.Sent(sender, to.holder(), to.contents(p))
+	sim.rules.memory.Sent(sender, to.holder(), to.contents(p))
 }
 
-// checkBlocking reports a call that blocks if a handler has made it. Work that was started by [Do] may block.
-func (w *Simulator) checkBlocking(call, remedy string) {
-	l := w.running
-	if w.rules == nil || l == nil || l.isWorker() {
+// checkBlocking reports a blocking call as a violation if a handler made it. Work that was started by [Do] may block.
+func (sim *Simulator) checkBlocking(call, remedy string) {
+	l := sim.running
+	if sim.rules == nil || l == nil || l.isWorker() {
 		return
 	}
-	w.rules.add(l.blockingCall(call, goroutine.Origin(goroutine.Here().Frames()), remedy))
+	sim.rules.add(l.blockingCall(call, goroutine.Origin(goroutine.Here().Frames()), remedy))
 }
 
 const remedyForCall = "Use actor.Ask, whose reply arrives as a message"
 
+// blockingCall returns the violation for a handler of l that made a blocking call.
 func (l *loop) blockingCall(call, position, remedy string) Violation {
-	text := fmt.Sprintf("a handler of %s calls %s%s. An actor handles no messages while it waits. %s.", l.id.path, call, at(position), remedy)
+	text := fmt.Sprintf("a handler of %s calls %s%s. An actor handles no messages while it waits. %s.", l.id.path, call, atPosition(position), remedy)
 	return Violation{ruleBlockingCall, l.id.sys.name, position, text}
 }
 
-func at(position string) string {
+// atPosition returns " at " followed by position, or "" if the position is unknown.
+func atPosition(position string) string {
 	if position == "" {
 		return ""
 	}
 	return " at " + position
 }
 
+// describeSharing returns the text of a shared-memory violation.
 func describeSharing(v ownership.Violation) string {
 	modifier, holder := "another actor or goroutine", "one of them still held it"
 	switch v.Modifier {
@@ -157,10 +162,10 @@ func describeSharing(v ownership.Violation) string {
 	case v.Queued:
 		holder = "the message was still in the mailbox"
 	}
-	what := "the " + v.Kind
+	object := "the " + v.Kind
 	if v.Kind == "pointer" {
-		what = "the pointer's target"
+		object = "the pointer's target"
 	}
 	return fmt.Sprintf("%s sent the %s %s to %s%s. Then %s %s %s while %s. %s.", v.Sender.Name, v.Kind, v.Field, v.Receiver.Name,
-		at(v.Position), modifier, change, what, holder, remedy)
+		atPosition(v.Position), modifier, change, object, holder, remedy)
 }

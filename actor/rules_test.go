@@ -186,7 +186,7 @@ func (c recordChannel) await(t *testing.T, kind actor.RecordKind, path string) a
 	}
 }
 
-func TestWatchdogReportsABlockedHandlerAndItsRecovery(t *testing.T) {
+func TestWatchdogReportsBlockAndRecovery(t *testing.T) {
 	records, release, entered := make(recordChannel, 1000), make(chan int), make(chan int)
 	sys := actor.NewSystem("n1", actor.Live(), actor.WithObserver(records), actor.WithWatchdog(300*time.Millisecond))
 	defer sys.Stop(testTimeout)
@@ -201,7 +201,7 @@ func TestWatchdogReportsABlockedHandlerAndItsRecovery(t *testing.T) {
 	records.await(t, actor.RecordUnblocked, "set")
 }
 
-func TestWatchdogReportsCallInAHandlerButNotInWork(t *testing.T) {
+func TestWatchdogReportsCallOnlyInHandlers(t *testing.T) {
 	for _, inHandler := range []bool{true, false} {
 		records, done := make(recordChannel, 1000), make(chan int, 1)
 		sys := actor.NewSystem("n1", actor.Live(), actor.WithObserver(records), actor.WithWatchdog(time.Hour))

@@ -1,7 +1,7 @@
 package actor
 
-// A signal is an instruction from the runtime to an actor, such as "stop" or "your timer is due". It travels through the
-// same channel as messages. A request is a message together with a signal, and its reply is that signal alone.
+// A signal is an instruction from the runtime to an actor, such as "stop" or "your timer is due". It travels through
+// the same channel as messages. A request is a message together with a signal, and its reply is that signal alone.
 type signal struct {
 	request *requestHead // non-nil only if the signal is a request or its reply
 	action  action
@@ -27,16 +27,17 @@ type inbox interface {
 	deliver(*signal)
 }
 
-// outcomeOf returns the request whose reply or failure the signal carries, or nil for any other signal.
-func (s *signal) outcomeOf() *requestHead {
+// outcomeRequest returns the request whose reply or failure the signal carries, or nil for any other signal.
+func (s *signal) outcomeRequest() *requestHead {
 	if failed, ok := s.action.(*requestFailure); ok {
 		return failed.request
 	}
 	return s.request
 }
 
-// usesReserve reports whether the signal occupies a mailbox's reserve. The outcome of a request counts as a message.
-func (s *signal) usesReserve() bool { return s.outcomeOf() == nil }
+// usesReserve reports whether the signal occupies one of a mailbox's reserved slots. The outcome of a request counts as
+// a message.
+func (s *signal) usesReserve() bool { return s.outcomeRequest() == nil }
 
 // wakeUp notifies an actor that one of its deadlines may be due.
 type wakeUp struct{}
@@ -48,7 +49,7 @@ func (wakeUp) name() string { return "wake" }
 func (wakeUp) apply(l *loop) {
 	l.timers.armed = false
 	for l.phase.active() {
-		due := l.timers.due(l.clock())
+		due := l.timers.popDue(l.clock())
 		if due == nil {
 			break
 		}
@@ -56,7 +57,7 @@ func (wakeUp) apply(l *loop) {
 	}
 	l.checkStop()
 	if l.phase.receives() {
-		l.arm()
+		l.armTimer()
 	}
 }
 
@@ -67,7 +68,7 @@ func (stopRequest) name() string { return "stop" }
 
 func (r stopRequest) apply(l *loop) {
 	if l.phase.betweenIncarnations() {
-		l.rejectKept()
+		l.rejectStashed()
 	}
 	l.stop(r.order, l.backlog())
 }
@@ -85,7 +86,7 @@ func (childWaiting) name() string { return "child-waits" }
 
 func (w childWaiting) apply(l *loop) {
 	if l.family.has(w.child) {
-		w.child.waiting = true
+		w.child.awaitsChildren = true
 	}
 }
 

@@ -19,19 +19,19 @@ import (
 // A Simulator and everything in it belong to one goroutine.
 type Simulator struct {
 	seed         uint64
-	random       *rand.Rand
-	source       *rand.PCG // the generator behind random
-	epoch        time.Time
-	clock        time.Duration
-	events       events
-	ready        []*loop
-	paused       int            // number of paused hosts
-	late         time.Duration  // see Late
-	busy         time.Duration  // see Busy
+	random       *rand.Rand    // chooses the next actor; also returned by Rand
+	source       *rand.PCG     // the generator behind random
+	epoch        time.Time     // time of day at virtual time 0
+	clock        time.Duration // current virtual time
+	events       eventQueue
+	ready        []*loop        // actors that can take a step
+	pausedHosts  int            // number of paused hosts
+	maxDelay     time.Duration  // maximum scheduling delay; see [Simulator.Late]
+	serviceTime  time.Duration  // virtual time per message; see [Simulator.Busy]
 	incarnations map[string]int // systems started so far, by name
 	observer     Observer       // receives the records of all systems; may be nil
 	running      *loop          // the actor that is taking a step; nil between steps
-	rules        *rules         // nil without CheckRules
+	rules        *ruleChecker   // nil without CheckRules
 	guard        *guard         // nil outside of Guard
 	steps        *stepLog       // nil without OnStep
 }
@@ -53,168 +53,173 @@ func NewSimulator(seed uint64) *Simulator {
 
 // Trace writes one line per record to the writer: the virtual time in nanoseconds, the system, the actor's path, the
 // kind of record, the message's type, and the message's text if it is a fmt.Stringer. A nil writer turns the trace off.
-func (w *Simulator) Trace(to io.Writer) {
-	if w.observer = nil; to != nil {
-		w.observer = &lines{to: to}
+func (sim *Simulator) Trace(to io.Writer) {
+	if sim.observer = nil; to != nil {
+		sim.observer = &lineObserver{w: to}
 	}
 }
 
 // Elapsed returns the virtual time since the simulator started.
-func (w *Simulator) Elapsed() time.Duration { return w.clock }
+func (sim *Simulator) Elapsed() time.Duration { return sim.clock }
 
 // Now returns the virtual time of day.
-func (w *Simulator) Now() time.Time { return w.now() }
+func (sim *Simulator) Now() time.Time { return sim.now() }
 
 // Rand returns the simulator's own random number generator. Values drawn from it, such as latencies, are determined by
 // the seed.
-func (w *Simulator) Rand() *rand.Rand { return w.random }
+func (sim *Simulator) Rand() *rand.Rand { return sim.random }
 
 // Reseed reseeds the simulator's own random number generator. The generators of actors are not affected.
-func (w *Simulator) Reseed(seed uint64) { w.source.Seed(seed, simulatorStream) }
+func (sim *Simulator) Reseed(seed uint64) { sim.source.Seed(seed, simulatorStream) }
 
 // At schedules f to run outside any actor at virtual time t, or at the current time if t has passed. Events with the
 // same time run in the order in which they were scheduled.
-func (w *Simulator) At(t time.Duration, f func()) { w.events.push(max(t, w.clock), event{run: f}) }
+func (sim *Simulator) At(t time.Duration, f func()) {
+	sim.events.push(max(t, sim.clock), event{run: f})
+}
 
 // Late models scheduling delay, as on an overloaded machine: an event that is up to d in the future may run while
 // actors still have queued messages. A timer or a message from outside can then arrive between two messages that the
 // actors of one node send each other. With 0, the default, this never happens.
-func (w *Simulator) Late(d time.Duration) { w.late = d }
+func (sim *Simulator) Late(d time.Duration) { sim.maxDelay = d }
 
 // Busy sets the service time: each actor spends d of virtual time on a message before its handler has any effect.
 // Meanwhile other messages queue in its mailbox, which may fill up. With 0, the default, handling takes no time.
-func (w *Simulator) Busy(d time.Duration) { w.busy = d }
+func (sim *Simulator) Busy(d time.Duration) { sim.serviceTime = d }
 
 // ServiceTime returns the time that was set with [Simulator.Busy].
-func (w *Simulator) ServiceTime() time.Duration { return w.busy }
+func (sim *Simulator) ServiceTime() time.Duration { return sim.serviceTime }
 
-// overtaken decides at random whether the next event runs before the next message; see Late.
-func (w *Simulator) overtaken() bool {
-	if w.late == 0 || w.random.IntN(4) > 0 {
+// eventRunsFirst decides at random whether the next event runs before the next message; see [Simulator.Late].
+func (sim *Simulator) eventRunsFirst() bool {
+	if sim.maxDelay == 0 || sim.random.IntN(4) > 0 {
 		return false
 	}
-	at, found := w.events.next()
-	return found && at <= w.clock+w.late
+	at, found := sim.events.next()
+	return found && at <= sim.clock+sim.maxDelay
 }
 
 // Next returns the virtual time of the next step. ok is false if there is none.
-func (w *Simulator) Next() (at time.Duration, ok bool) {
-	if len(w.ready) > 0 {
-		return w.clock, true
+func (sim *Simulator) Next() (at time.Duration, ok bool) {
+	if len(sim.ready) > 0 {
+		return sim.clock, true
 	}
-	return w.events.next()
+	return sim.events.next()
 }
 
 // Step handles one message of one actor or, if no message waits, runs the next event. It reports whether there was
 // anything to do.
-func (w *Simulator) Step() bool {
-	if len(w.ready) > 0 && !w.overtaken() {
-		w.stepActor()
+func (sim *Simulator) Step() bool {
+	if len(sim.ready) > 0 && !sim.eventRunsFirst() {
+		sim.stepActor()
 		return true
 	}
-	at, found := w.events.next()
+	at, found := sim.events.next()
 	if !found {
 		return false
 	}
-	w.clock = at
-	eventqueue.Pop(&w.events.queue).Value.run()
+	sim.clock = at
+	eventqueue.Pop(&sim.events.queue).Value.run()
 	return true
 }
 
-func (w *Simulator) stepActor() {
-	i, last := w.random.IntN(len(w.ready)), len(w.ready)-1
-	actor := w.ready[i]
-	w.ready[i] = w.ready[last]
-	w.ready[last] = nil
-	w.ready = w.ready[:last]
-	if w.paused > 0 && w.holds(actor) {
+// stepActor picks a ready actor at random, and runs one of its steps after its service time.
+func (sim *Simulator) stepActor() {
+	i, last := sim.random.IntN(len(sim.ready)), len(sim.ready)-1
+	actor := sim.ready[i]
+	sim.ready[i] = sim.ready[last]
+	sim.ready[last] = nil
+	sim.ready = sim.ready[:last]
+	if sim.pausedHosts > 0 && sim.deferIfPaused(actor) {
 		return
 	}
-	busy := actor.box.sim.busy()
+	busy := actor.box.sim.timePerMessage()
 	if busy == 0 {
-		w.advance(actor)
+		sim.advance(actor)
 		return
 	}
 	actor.box.sim.ready = true // Messages that arrive in the meantime must not schedule it again.
-	w.At(w.clock+busy, func() {
-		if w.paused == 0 || !w.holds(actor) {
-			w.advance(actor)
+	sim.At(sim.clock+busy, func() {
+		if sim.pausedHosts == 0 || !sim.deferIfPaused(actor) {
+			sim.advance(actor)
 		}
 	})
 }
 
-func (w *Simulator) advance(actor *loop) {
+// advance runs one step of an actor, and keeps the actor ready if it has more to do.
+func (sim *Simulator) advance(actor *loop) {
 	if actor.advance() {
-		w.ready = append(w.ready, actor)
+		sim.ready = append(sim.ready, actor)
 	}
 }
 
 // Run steps the simulator for d of virtual time.
-func (w *Simulator) Run(d time.Duration) {
-	until := w.clock + d
+func (sim *Simulator) Run(d time.Duration) {
+	until := sim.clock + d
 	for {
-		at, found := w.Next()
+		at, found := sim.Next()
 		if !found || at > until {
 			break
 		}
-		w.Step()
+		sim.Step()
 	}
-	w.clock = max(w.clock, until)
+	sim.clock = max(sim.clock, until)
 }
 
 // RunWhile steps the simulator while cond holds and there is anything to do.
-func (w *Simulator) RunWhile(cond func() bool) {
-	for cond() && w.Step() {
+func (sim *Simulator) RunWhile(cond func() bool) {
+	for cond() && sim.Step() {
 	}
 }
 
-func (w *Simulator) elapsed() time.Duration { return w.clock }
-func (w *Simulator) now() time.Time         { return w.epoch.Add(w.clock) }
-func (w *Simulator) began() time.Time       { return w.epoch }
-func (w *Simulator) launch(a *loop)         { a.simulate(w) }
-func (w *Simulator) newWaker() waker        { return &simWaker{simulator: w} }
+func (sim *Simulator) elapsed() time.Duration { return sim.clock }
+func (sim *Simulator) now() time.Time         { return sim.epoch.Add(sim.clock) }
+func (sim *Simulator) startTime() time.Time   { return sim.epoch }
+func (sim *Simulator) launch(a *loop)         { a.simulate(sim) }
+func (sim *Simulator) newWaker() waker        { return &simWaker{simulator: sim} }
 
 // initialCapacity keeps a simulated queue small at first, because most actors never have more than a few queued
 // messages.
-func (w *Simulator) initialCapacity(capacity int) int { return min(capacity, 2) }
+func (sim *Simulator) initialCapacity(capacity int) int { return min(capacity, 2) }
 
-// enter counts the incarnations of a system, so that a restarted node gets different random numbers than before.
-func (w *Simulator) enter(name string) int {
-	w.incarnations[name]++
-	return w.incarnations[name] - 1
+// nextIncarnation counts the incarnations of a system, so that a restarted node gets different random numbers than
+// before.
+func (sim *Simulator) nextIncarnation(name string) int {
+	sim.incarnations[name]++
+	return sim.incarnations[name] - 1
 }
 
-func (w *Simulator) seeds(of *identity, incarnation int) (uint64, uint64) {
+func (sim *Simulator) seeds(id *identity, incarnation int) (uint64, uint64) {
 	h := fnv.New64a()
-	fmt.Fprintf(h, "%s\x00%d\x00%s\x00%d", of.sys.name, of.sys.incarnation, of.path, incarnation)
-	return w.seed, h.Sum64()
+	fmt.Fprintf(h, "%s\x00%d\x00%s\x00%d", id.sys.name, id.sys.incarnation, id.path, incarnation)
+	return sim.seed, h.Sum64()
 }
 
-func (w *Simulator) caller() *caller {
-	w.checkBlocking("actor.Call", remedyForCall)
+func (sim *Simulator) caller() *caller {
+	sim.checkBlocking("actor.Call", remedyForCall)
 	return newCaller()
 }
 
-func (w *Simulator) await(c *caller, within time.Duration) (got *signal) {
+func (sim *Simulator) await(c *caller, timeout time.Duration) (got *signal) {
 	timedOut := false
-	w.At(w.clock+within, func() { timedOut = true })
-	w.RunWhile(func() bool {
+	sim.At(sim.clock+timeout, func() { timedOut = true })
+	sim.RunWhile(func() bool {
 		got = c.poll()
 		return got == nil && !timedOut
 	})
 	return got
 }
 
-func (w *Simulator) awaitContext(ctx context.Context, c *caller) (got *signal) {
-	w.RunWhile(func() bool {
+func (sim *Simulator) awaitContext(ctx context.Context, c *caller) (got *signal) {
+	sim.RunWhile(func() bool {
 		got = c.poll()
 		return got == nil && ctx.Err() == nil
 	})
 	return got
 }
 
-func (w *Simulator) awaitEnd(done <-chan struct{}) {
-	w.RunWhile(func() bool {
+func (sim *Simulator) awaitDone(done <-chan struct{}) {
+	sim.RunWhile(func() bool {
 		select {
 		case <-done:
 			return false
@@ -224,19 +229,20 @@ func (w *Simulator) awaitEnd(done <-chan struct{}) {
 	})
 }
 
-func (w *Simulator) adopt(root *loop, child *core) error { return root.adopt(child) }
+func (sim *Simulator) adopt(root *loop, child *core) error { return root.adopt(child) }
 
-func (w *Simulator) census(of inbox) *census { return of.(*loop).censusWithView() }
+func (sim *Simulator) census(target inbox) *census { return target.(*loop).censusWithView() }
 
+// simWaker is the [waker] of a simulated actor. It uses an event.
 type simWaker struct {
 	simulator *Simulator
-	next      *wakeup
+	next      *cancelToken // the most recently scheduled wake-up; nil before the first
 }
 
 func (s *simWaker) wake(to inbox, at time.Duration) {
 	s.cancel()
-	s.next = &wakeup{}
-	s.simulator.events.push(max(at, s.simulator.clock), event{run: func() { to.deliver(wakeSignal) }, wakeup: s.next})
+	s.next = &cancelToken{}
+	s.simulator.events.push(max(at, s.simulator.clock), event{run: func() { to.deliver(wakeSignal) }, token: s.next})
 }
 
 func (s *simWaker) cancel() {
@@ -247,27 +253,27 @@ func (s *simWaker) cancel() {
 
 // event is a function call that is scheduled for a virtual time.
 type event struct {
-	run    func()
-	wakeup *wakeup // nil if the event cannot be cancelled
+	run   func()
+	token *cancelToken // nil if the event cannot be cancelled
 }
 
-// wakeup lets the owner of an event cancel it.
-type wakeup struct{ cancelled bool }
+// cancelToken lets the owner of an event cancel it.
+type cancelToken struct{ cancelled bool }
 
-// events is the event queue of a Simulator. Events of the same time run in the order of push.
-type events struct {
+// eventQueue is the event queue of a Simulator. Events of the same time run in insertion order.
+type eventQueue struct {
 	queue     eventqueue.Queue[event]
-	pushed    uint64
-	cancelled int // cancellations since the last purge; some of those events may have left the queue
+	pushed    uint64 // number of events pushed so far; breaks ties between equal times
+	cancelled int    // cancellations since the last purge; some of those events may have left the queue
 }
 
-func (e *events) push(at time.Duration, ev event) {
+func (e *eventQueue) push(at time.Duration, ev event) {
 	e.pushed++
 	eventqueue.Push(&e.queue, eventqueue.Event[event]{At: at, Order: e.pushed, Value: ev})
 }
 
 // next returns the time of the next event; ok is false if there is none.
-func (e *events) next() (at time.Duration, ok bool) {
+func (e *eventQueue) next() (at time.Duration, ok bool) {
 	for len(e.queue) > 0 && isCancelled(e.queue[0]) {
 		eventqueue.Pop(&e.queue)
 	}
@@ -279,8 +285,8 @@ func (e *events) next() (at time.Duration, ok bool) {
 
 // cancel marks an event as cancelled. It would stay in the queue until its time, which may be an hour away, so cancel
 // purges all cancelled events once they may make up half of the queue.
-func (e *events) cancel(w *wakeup) {
-	w.cancelled = true
+func (e *eventQueue) cancel(token *cancelToken) {
+	token.cancelled = true
 	e.cancelled++
 	if e.cancelled < 64 || 2*e.cancelled < len(e.queue) {
 		return
@@ -290,5 +296,5 @@ func (e *events) cancel(w *wakeup) {
 }
 
 func isCancelled(e eventqueue.Event[event]) bool {
-	return e.Value.wakeup != nil && e.Value.wakeup.cancelled
+	return e.Value.token != nil && e.Value.token.cancelled
 }

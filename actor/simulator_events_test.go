@@ -8,10 +8,10 @@ import (
 )
 
 func TestCancelledEventsDoNotAccumulate(t *testing.T) {
-	var e events
+	var e eventQueue
 	for i := range 10_000 {
-		w := &wakeup{}
-		e.push(time.Hour, event{wakeup: w})
+		w := &cancelToken{}
+		e.push(time.Hour, event{token: w})
 		if i%100 == 0 {
 			e.push(time.Duration(10_000-i), event{})
 		}

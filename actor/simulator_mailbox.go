@@ -9,34 +9,35 @@ import (
 	"eddy/internal/ownership"
 )
 
-// simulated is the part of a mailbox that only a Simulator needs. A single goroutine uses the queue and never blocks on
+// simState is the part of a mailbox that only a Simulator needs. A single goroutine uses the queue and never blocks on
 // it, so the queue can start small and grow. At full capacity, queues would take most of an idle node's memory.
-type simulated struct {
-	serviceTime time.Duration // the virtual time for each message, if timed is set
-	timed       bool
-	simulator   *Simulator
-	messages    int              // number of messages in the queue, not counting signals
-	ready       bool             // the actor is scheduled to take a step
-	holder      *ownership.Actor // nil until the rules are checked for this actor
+type simState struct {
+	serviceTime    time.Duration // the virtual time for each message, if hasServiceTime is set
+	hasServiceTime bool
+	simulator      *Simulator
+	messages       int              // number of messages in the queue, not counting signals
+	ready          bool             // the actor is scheduled to take a step
+	holder         *ownership.Actor // nil until the rules are checked for this actor
 }
 
 // simulate adds a new actor to w. The actor's first step runs its constructor.
 func (l *loop) simulate(w *Simulator) {
 	if l.box.sim == nil {
-		l.box.sim = &simulated{}
+		l.box.sim = &simState{}
 	}
-	l.box.sim.simulator, l.box.slow = w, true
+	l.box.sim.simulator, l.box.slowPath = w, true
 	l.makeReady()
 }
 
-// busy returns the virtual time that the actor takes for each message.
-func (s *simulated) busy() time.Duration {
-	if s.timed {
+// timePerMessage returns the virtual time that the actor takes for each message.
+func (s *simState) timePerMessage() time.Duration {
+	if s.hasServiceTime {
 		return s.serviceTime
 	}
-	return s.simulator.busy
+	return s.simulator.serviceTime
 }
 
+// makeReady schedules a simulated actor to take a step, unless it is already scheduled.
 func (l *loop) makeReady() {
 	if s := l.box.sim; !s.ready {
 		s.ready = true
@@ -47,55 +48,56 @@ func (l *loop) makeReady() {
 // advance takes one step: it starts the actor, or handles one parcel. It reports whether there is more to do.
 func (l *loop) advance() bool {
 	l.step()
-	l.box.sim.ready = l.waiting() > 0 && l.phase != ended
+	l.box.sim.ready = l.queueLen() > 0 && l.phase != ended
 	return l.box.sim.ready
 }
 
+// step starts a simulated actor, or makes it handle the first parcel in its queue.
 func (l *loop) step() {
 	w := l.box.sim.simulator
 	if w.rules != nil {
 		w.rules.memory.Before(l.holder())
 	}
-	s := stepInProgress{actor: l, at: w.clock, starts: l.phase == starting}
-	if s.starts {
+	s := stepInProgress{actor: l, at: w.clock, isStart: l.phase == starting}
+	if s.isStart {
 		w.observe(&l.id, RecordSpawn, "", "")
 	} else {
-		l.deepest = max(l.deepest, int32(l.waiting()))
+		l.maxDepth = max(l.maxDepth, int32(l.queueLen()))
 		var found bool
 		if s.parcel, found = l.take(); !found {
 			return
 		}
-		l.noteReceive(s.parcel)
+		l.observeReceive(s.parcel)
 	}
 	defer w.endStep(s, w.beginStep(s))
-	l.perform(s.parcel)
+	l.runStep(s.parcel)
 	l.trail.flush()
 }
 
 // beginStep marks an actor as running. If the step is nested inside a handler that is waiting for it, beginStep returns
 // that handler's actor, and otherwise nil.
-func (w *Simulator) beginStep(s stepInProgress) (outer *loop) {
-	outer, w.running = w.running, s.actor
-	if w.guard != nil && outer == nil {
-		w.guard.current <- s
+func (sim *Simulator) beginStep(s stepInProgress) (outer *loop) {
+	outer, sim.running = sim.running, s.actor
+	if sim.guard != nil && outer == nil {
+		sim.guard.current <- s
 	}
 	return outer
 }
 
 // endStep is the counterpart of beginStep, and runs the checks that follow a step.
-func (w *Simulator) endStep(s stepInProgress, outer *loop) {
-	if w.guard != nil && outer == nil {
-		w.guard.leave()
+func (sim *Simulator) endStep(s stepInProgress, outer *loop) {
+	if sim.guard != nil && outer == nil {
+		sim.guard.endStep()
 	}
-	w.running = outer
-	if w.rules != nil {
-		w.rules.memory.After(s.actor.holder())
+	sim.running = outer
+	if sim.rules != nil {
+		sim.rules.memory.After(s.actor.holder())
 		if s.actor.phase == ended {
 			s.actor.holder().Terminated()
 		}
 	}
-	if w.steps != nil {
-		w.steps.noteStep(s.describe())
+	if sim.steps != nil {
+		sim.steps.finishStep(s.describe())
 	}
 }
 
@@ -115,11 +117,12 @@ func (l *loop) put(p parcel) bool {
 		w.checkSend(l, p)
 	}
 	if w.steps != nil && w.running != nil {
-		w.steps.noteSend(l, l.contents(p))
+		w.steps.addSend(l, l.contents(p))
 	}
 	return l.typed.offer(p)
 }
 
+// sendSim queues a message for a simulated actor, and applies the overflow policy if the mailbox is full.
 func (l *loop) sendSim(p parcel) Delivery {
 	for {
 		if l.hasEnded() {
@@ -150,6 +153,7 @@ func (l *loop) sendWaitSim(p parcel) Delivery {
 	return l.sendSim(p)
 }
 
+// deliverSim queues a signal for a simulated actor.
 func (l *loop) deliverSim(p parcel) {
 	if l.hasEnded() {
 		l.rejectDead(p)
@@ -159,7 +163,8 @@ func (l *loop) deliverSim(p parcel) {
 	l.makeReady()
 }
 
-func (l *loop) noteReceive(p parcel) {
+// observeReceive reports to the simulator's observer that the actor has taken p from its queue.
+func (l *loop) observeReceive(p parcel) {
 	switch w := l.box.sim.simulator; {
 	case w.observer == nil:
 	case l.isMessage(p.sig):
@@ -169,29 +174,31 @@ func (l *loop) noteReceive(p parcel) {
 		}
 		w.observe(&l.id, RecordReceive, l.typeName(), text)
 	default:
-		w.observe(&l.id, RecordSignal, p.sig.bare().action.name(), "")
+		w.observe(&l.id, RecordSignal, p.sig.unwrap().action.name(), "")
 	}
 }
 
-func (w *Simulator) observe(id *identity, what RecordKind, typ, text string) {
-	if w.observer != nil {
-		w.observer.Record(&Record{At: w.clock, System: id.sys.name, Kind: what, Path: id.path, Type: typ, Text: text})
+// observe passes a record to the simulator's observer, if there is one.
+func (sim *Simulator) observe(id *identity, kind RecordKind, typ, text string) {
+	if sim.observer != nil {
+		sim.observer.Record(&Record{At: sim.clock, System: id.sys.name, Kind: kind, Path: id.path, Type: typ, Text: text})
 	}
 }
 
-type lines struct {
-	to   io.Writer
-	line []byte
+// lineObserver writes one line per record; see [Simulator.Trace].
+type lineObserver struct {
+	w   io.Writer
+	buf []byte
 }
 
-func (l *lines) Record(r *Record) {
-	line := strconv.AppendInt(l.line[:0], int64(r.At), 10)
+func (l *lineObserver) Record(r *Record) {
+	line := strconv.AppendInt(l.buf[:0], int64(r.At), 10)
 	for _, field := range [...]string{r.System, r.Path, string(r.Kind), r.Type} {
 		line = append(append(line, ' '), field...)
 	}
 	if r.Text != "" {
 		line = append(append(line, ' '), r.Text...)
 	}
-	l.line = append(line, '\n')
-	_, _ = l.to.Write(l.line) // A write error must not stop the simulator.
+	l.buf = append(line, '\n')
+	_, _ = l.w.Write(l.buf) // A write error must not stop the simulator.
 }

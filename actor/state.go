@@ -11,19 +11,19 @@ import (
 // State is the state of one actor between two steps.
 type State struct {
 	Path    string `json:"actor"`
-	Handled uint64 `json:"handled"`        // the number of messages so far
+	Handled uint64 `json:"handled"`        // the number of messages handled so far
 	Queued  int    `json:"queued"`         // the messages and signals that were sent to it and have not been handled
 	View    string `json:"view,omitempty"` // the actor's own description; see [Viewer]
-	// Fields is the actor's value, read by reflection. Map keys are sorted, and a string that begins with "…" stands for
-	// what was too deep or too long. Fields with the tag `eddy:"-"` are left out. It is null for a [Func].
+	// Fields is the actor's value, read by reflection. Map keys are sorted, and a string that begins with "…" stands
+	// for what was too deep or too long. Fields with the tag `eddy:"-"` are left out. It is null for a [Func].
 	Fields json.RawMessage `json:"fields"`
 }
 
 // stateLimits bound the Fields of one actor.
 var stateLimits = inspect.Limits{Depth: 8, Elements: 100, Bytes: 64 << 10, Once: true}
 
-// States returns the states of all actors, sorted by path. The system must belong to a [Simulator] or a [Replay], and the
-// call must be made between steps. For a live system, whose states belong to other goroutines, States returns nil.
+// States returns the states of all actors, sorted by path. The system must belong to a [Simulator] or a [Replay], and
+// the call must be made between steps. For a live system, whose states belong to other goroutines, States returns nil.
 func (s *System) States() (all []State) {
 	if isLive(s.exec) {
 		return nil
@@ -38,11 +38,11 @@ func (s *System) States() (all []State) {
 	return all
 }
 
-// censusWithView is census for an executor that has a single goroutine, where it is safe to call View.
+// censusWithView is like census, but also calls View. It is safe only on an executor that has a single goroutine.
 func (l *loop) censusWithView() *census {
 	out := l.census()
-	if shows, ok := l.typed.incarnation().(Viewer); ok {
-		out.stats.View = shows.View()
+	if viewer, ok := l.typed.incarnation().(Viewer); ok {
+		out.stats.View = viewer.View()
 	}
 	return out
 }

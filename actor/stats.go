@@ -45,10 +45,10 @@ func (l *loop) census() *census {
 		Received: l.received,
 		Rejected: len(l.box.rejections),
 		Restarts: int(l.restarts),
-		Deepest:  int(l.deepest),
-		Waiting:  l.waiting(),
+		Deepest:  int(l.maxDepth),
+		Waiting:  l.queueLen(),
 		Late:     uint64(l.requests.late),
-		Asking:   int(l.requests.waiting),
+		Asking:   int(l.requests.outstanding),
 	}}
 	for _, child := range l.family.members() {
 		out.children = append(out.children, child.inbox)
@@ -60,16 +60,16 @@ func (l *loop) census() *census {
 // blocks, so handlers must not call it.
 func (s *System) Stats() []Stats {
 	var all []Stats
-	ask := []inbox{s.root}
-	for len(ask) > 0 {
-		counted := s.exec.census(ask[0])
-		ask = ask[1:]
-		if counted == nil {
+	queue := []inbox{s.root}
+	for len(queue) > 0 {
+		result := s.exec.census(queue[0])
+		queue = queue[1:]
+		if result == nil {
 			continue
 		}
-		ask = append(ask, counted.children...)
-		if counted.stats.Path != "" {
-			all = append(all, counted.stats)
+		queue = append(queue, result.children...)
+		if result.stats.Path != "" {
+			all = append(all, result.stats)
 		}
 	}
 	slices.SortFunc(all, func(a, b Stats) int { return cmp.Compare(a.Path, b.Path) })

@@ -20,45 +20,47 @@ type Step struct {
 
 // OnStep calls f after each step of an actor. Two runs of a deterministic program with the same seed have equal steps,
 // so the first step that differs shows where a program is not deterministic. OnStep makes a run several times slower.
-func (w *Simulator) OnStep(f func(Step)) {
-	w.steps = &stepLog{to: f, table: crc64.MakeTable(crc64.ISO)}
+func (sim *Simulator) OnStep(f func(Step)) {
+	sim.steps = &stepLog{onStep: f, table: crc64.MakeTable(crc64.ISO)}
 }
 
 // stepLog is the state of [Simulator.OnStep].
 type stepLog struct {
-	to    func(Step)
-	table *crc64.Table
-	sent  uint64
-	text  []byte
+	onStep   func(Step)
+	table    *crc64.Table
+	checksum uint64 // checksum of the messages sent in the current step
+	buf      []byte // reused for encoding each message
 }
 
-func (s *stepLog) noteSend(to *loop, message any) {
-	s.text = inspect.Append(append(s.text[:0], to.id.path...), message, inspect.Limits{Depth: 8, Elements: 4096, Bytes: 1 << 16})
-	s.sent = crc64.Update(s.sent, s.table, s.text)
+// addSend adds a message and its receiver to the checksum of the current step.
+func (s *stepLog) addSend(to *loop, message any) {
+	s.buf = inspect.Append(append(s.buf[:0], to.id.path...), message, inspect.Limits{Depth: 8, Elements: 4096, Bytes: 1 << 16})
+	s.checksum = crc64.Update(s.checksum, s.table, s.buf)
 }
 
-func (s *stepLog) noteStep(step Step) {
-	step.Sent, s.sent = s.sent, 0
-	s.to(step)
+// finishStep passes a step, with its checksum, to the callback.
+func (s *stepLog) finishStep(step Step) {
+	step.Sent, s.checksum = s.checksum, 0
+	s.onStep(step)
 }
 
-// stepInProgress is a step before it is described, which is rarely needed.
+// stepInProgress holds the data from which describe builds a [Step]. Most steps never need one.
 type stepInProgress struct {
-	actor  *loop
-	parcel parcel // zero if the actor starts
-	at     time.Duration
-	starts bool
+	actor   *loop
+	parcel  parcel // zero if the actor starts
+	at      time.Duration
+	isStart bool // the step runs the actor's constructor
 }
 
 // describe returns the description of the step. Any goroutine may call it.
 func (s stepInProgress) describe() Step {
 	l := s.actor
 	step := Step{At: s.at, System: l.id.sys.name, Path: l.id.path}
-	switch sig := s.parcel.sig.bare(); {
-	case s.starts:
+	switch sig := s.parcel.sig.unwrap(); {
+	case s.isStart:
 		step.Message = "start"
 	case sig == nil || s.parcel.message != nil:
-		step.Message = typeOf(s.parcel.message, shortName(l.typed.messages()))
+		step.Message = messageTypeName(s.parcel.message, shortTypeName(l.typed.messageType()))
 	case sig == wakeSignal:
 		step.Message = "timer"
 	default:
@@ -69,10 +71,10 @@ func (s stepInProgress) describe() Step {
 
 // contents returns the message in a parcel, or the value of the reply in it. It is nil for other signals.
 func (l *loop) contents(p parcel) any {
-	if sig := p.sig.bare(); !l.isMessage(sig) && sig.request != nil {
+	if sig := p.sig.unwrap(); !l.isMessage(sig) && sig.request != nil {
 		return sig.action.(interface{ reply() any }).reply()
 	}
 	return p.message
 }
 
-func (x *request[A]) reply() any { return x.answer.Value }
+func (r *request[A]) reply() any { return r.answer.Value }

@@ -40,7 +40,7 @@ func TestBeginStopDoesNotWait(t *testing.T) {
 	}
 }
 
-func TestEachIncarnationGetsDifferentRandomNumbers(t *testing.T) {
+func TestRandDiffersBetweenIncarnations(t *testing.T) {
 	draw := func(w *actor.Simulator) uint64 {
 		var drawn uint64
 		sys := actor.NewSystem("n1", w)
@@ -72,7 +72,7 @@ type idlePanics struct{}
 func (idlePanics) Receive(*actor.Context[int], int) {}
 func (idlePanics) Idle()                            { panic("idle") }
 
-func TestEveryPanicIsRecordedWhereverItHappens(t *testing.T) {
+func TestAllPanicsAreRecorded(t *testing.T) {
 	for name, construct := range map[string]actor.Constructor[int]{
 		"constructor": func(*actor.Context[int]) actor.Actor[int] { panic("constructor") },
 		"idle hook":   func(*actor.Context[int]) actor.Actor[int] { return idlePanics{} },

@@ -11,38 +11,38 @@ import (
 // System is a named tree of actors, such as a node. Its root supervises the top-level actors, and terminates the System
 // when one of them exhausts its restart budget.
 type System struct {
-	name        string
-	incarnation int // number of earlier systems with this name on the Simulator
-	exec        Executor
-	tape        tape // the executor, if it records or replays; otherwise nil
-	observer    Observer
-	reports     bool          // the observer is a report, which needs only failures
-	tracing     *Tracing      // nil if the system is not traced
-	probing     *probing      // nil without metrics and profile labels
-	watchdog    time.Duration // the timeout of [WithWatchdog]; 0 without one
-	overrides   *[]override   // nil without any; a pointer, so that System stays comparable
-	root        *loop
-	done        chan struct{}
-	err         error // valid once done is closed
+	name         string
+	incarnation  int // number of earlier systems with this name on the Simulator
+	exec         Executor
+	tape         tape // the executor, if it records or replays; otherwise nil
+	observer     Observer
+	failuresOnly bool          // the observer is the default one, which needs only failures
+	tracing      *Tracing      // nil if the system is not traced
+	probeConfig  *probeConfig  // nil without metrics and profile labels
+	watchdog     time.Duration // the timeout of [WithWatchdog]; 0 without one
+	overrides    *[]override   // nil without overrides; a pointer, so that System stays comparable
+	root         *loop
+	done         chan struct{} // closed when the root has terminated
+	err          error         // valid once done is closed
 }
 
 // Executor runs actors. [Live] runs each actor in its own goroutine. A [Simulator] runs them one step at a time, in
 // virtual time.
 type Executor interface {
-	elapsed() time.Duration
-	now() time.Time
-	began() time.Time
-	enter(name string) (incarnation int)
-	seeds(of *identity, incarnation int) (uint64, uint64)
-	launch(*loop)
-	initialCapacity(capacity int) int
+	elapsed() time.Duration // reads the monotonic clock
+	now() time.Time         // reads the wall clock
+	startTime() time.Time
+	nextIncarnation(name string) (incarnation int)
+	seeds(of *identity, incarnation int) (uint64, uint64) // returns the seeds of an actor's generator
+	launch(*loop)                                         // starts to run a new actor
+	initialCapacity(capacity int) int                     // returns the size with which a queue is allocated
 	newWaker() waker
-	caller() *caller
+	caller() *caller                               // returns the inbox for a [Call]
 	await(c *caller, within time.Duration) *signal // returns nil after a timeout
 	awaitContext(ctx context.Context, c *caller) *signal
-	awaitEnd(done <-chan struct{})
-	census(inbox) *census // returns nil if the actor has terminated or does not respond
-	adopt(root *loop, child *core) error
+	awaitDone(done <-chan struct{})
+	census(inbox) *census                // returns nil if the actor has terminated or does not respond
+	adopt(root *loop, child *core) error // makes child a top-level actor
 }
 
 // SystemOption configures a [System].
@@ -53,12 +53,12 @@ type SystemOption func(*System)
 // Without this option, a system reports panics, restarts and escalations on standard error; a nil Observer silences
 // that.
 func WithObserver(o Observer) SystemOption {
-	return func(s *System) { s.observer, s.reports = o, false }
+	return func(s *System) { s.observer, s.failuresOnly = o, false }
 }
 
 // NewSystem starts a system without actors.
 func NewSystem(name string, on Executor, opts ...SystemOption) *System {
-	s := &System{name: name, incarnation: on.enter(name), exec: on, observer: newReport(), reports: true, done: make(chan struct{})}
+	s := &System{name: name, incarnation: on.nextIncarnation(name), exec: on, observer: newFailureReporter(), failuresOnly: true, done: make(chan struct{})}
 	s.tape, _ = on.(tape)
 	for _, opt := range opts {
 		opt(s)
@@ -69,11 +69,12 @@ func NewSystem(name string, on Executor, opts ...SystemOption) *System {
 	s.root = &root.loop
 	on.launch(s.root)
 	if s.watchdog > 0 {
-		go s.watch()
+		go s.runWatchdog()
 	}
 	return s
 }
 
+// rootCapacity is the mailbox capacity of a system's root, which receives only signals.
 const rootCapacity = 16
 
 // Name returns the name of the system.
@@ -91,7 +92,7 @@ func (s *System) Elapsed() time.Duration {
 }
 
 // Began returns the time of day at which the executor started.
-func (s *System) Began() time.Time { return s.exec.began() }
+func (s *System) Began() time.Time { return s.exec.startTime() }
 
 // Incarnation returns the number of earlier systems with the same name on the same [Simulator]. It is 0 for a live
 // system.
@@ -100,8 +101,9 @@ func (s *System) Incarnation() int { return s.incarnation }
 func (s *System) owner() *core    { return nil }
 func (s *System) system() *System { return s }
 
+// record passes r to the system's observer, if there is one.
 func (s *System) record(r Record) {
-	if s.observer == nil || s.reports && !r.Kind.isFailure() {
+	if s.observer == nil || s.failuresOnly && !r.Kind.isFailure() {
 		return
 	}
 	observed := r // Copy r, so that it escapes only if there is an observer.
@@ -109,6 +111,7 @@ func (s *System) record(r Record) {
 	s.observer.Record(&observed)
 }
 
+// rootEnded marks the system as terminated. cause is nil after an ordinary stop.
 func (s *System) rootEnded(cause error) {
 	s.err = cause
 	close(s.done)
@@ -132,14 +135,14 @@ func (s *System) Err() error {
 // [*HungError] with their paths. If the system has already failed, it returns that failure.
 func (s *System) Stop(within time.Duration) error {
 	s.BeginStop(within)
-	s.exec.awaitEnd(s.done)
+	s.exec.awaitDone(s.done)
 	return s.err
 }
 
 // BeginStop is like [System.Stop], but does not wait; use [System.Done] for that. With a timeout of 0, the system
 // terminates immediately and abandons the actors that are not idle.
 func (s *System) BeginStop(within time.Duration) {
-	order := stopWithin(s.Elapsed(), within)
+	order := newStopOrder(s.Elapsed(), within)
 	s.root.deliver(&signal{action: stopRequest{order}})
 }
 
@@ -152,6 +155,7 @@ func Spawn[M any](s Scope, name string, construct Constructor[M], opts ...Option
 	return Ref[M]{c}
 }
 
+// newContext allocates an actor without starting it.
 func newContext[M any](sys *System, parent *core, name string, construct Constructor[M], opts []Option) *Context[M] {
 	c := &Context[M]{constructor: construct}
 	c.queue = make(chan envelope[M], c.loop.init(c, sys, parent, name, opts))
@@ -164,29 +168,29 @@ func (l *loop) init(c typed, sys *System, parent *core, name string, opts []Opti
 	if parent != nil && parent.id.path != "" {
 		path = parent.id.path + "/" + name
 	}
-	o := defaults()
+	o := defaultOptions()
 	for _, opt := range opts {
 		o = opt(o)
 	}
 	if sys.overrides != nil && path != "" {
-		o = sys.overridden(path, o)
+		o = sys.applyOverrides(path, o)
 	}
 	l.id, l.inbox, l.parent, l.limits = identity{sys: sys, path: path}, l, parent, o.budget.shared()
 	l.typed, l.box = c, newMailbox(sys, o)
-	if o.timed && !isLive(sys.exec) && sys.tape == nil {
-		l.box.sim = &simulated{serviceTime: o.serviceTime, timed: true} // The simulator completes it.
+	if o.hasServiceTime && !isLive(sys.exec) && sys.tape == nil {
+		l.box.sim = &simState{serviceTime: o.serviceTime, hasServiceTime: true} // The simulator completes it.
 	}
 	if sys.tracing != nil {
-		l.trail = newTrail(sys, path, c.messages())
+		l.trail = newTrail(sys, path, c.messageType())
 	}
 	if sys.tape != nil {
-		l.box.taped = &taped{Actor: recording.Actor{Path: path}}
-		sys.tape.spawned(l)
+		l.box.tapeState = &tapeState{Actor: recording.Actor{Path: path}}
+		sys.tape.registerActor(l)
 	}
-	if sys.probing != nil {
+	if sys.probeConfig != nil {
 		l.box.probe = newProbe(sys, path)
 	}
-	return sys.exec.initialCapacity(o.capacity + reserve)
+	return sys.exec.initialCapacity(o.capacity + reservedSlots)
 }
 
 // launch starts the actor under its parent. A nil parent means the root of the system.
@@ -201,7 +205,7 @@ func (l *loop) launch(parent *core) {
 	}
 	switch {
 	case errors.Is(err, ErrStopped):
-		l.die()
+		l.closeMailbox()
 	case err != nil:
 		panic(err)
 	default:

@@ -9,24 +9,24 @@ import (
 // tape is the interface that a [Recording] and a [Replay] share. The runtime passes every nondeterministic value
 // through it: a Recording stores the value, and a Replay substitutes the stored one. Other systems have no tape.
 type tape interface {
-	// spawned registers a new actor.
-	spawned(l *loop)
-	// send sends a message; if wait is set, as SendWait does.
+	// registerActor registers a new actor.
+	registerActor(l *loop)
+	// send sends a message; if wait is set, it blocks as SendWait does.
 	send(to *loop, p parcel, wait bool) Delivery
 	// deliver sends a signal.
 	deliver(to *loop, sig *signal)
 	// clock reads the monotonic clock.
 	clock() time.Duration
-	// number returns the result of read, which must not be negative.
-	number(read func() int) int
+	// intValue returns the result of read, which must not be negative.
+	intValue(read func() int) int
 	// external calls f, which stores its result in the variable that result points to.
 	external(result any, f func())
-	// output notes a line that leaves the system.
+	// output records or checks a line that leaves the system.
 	output(line []byte)
 }
 
-// taped is the part of an actor that only a tape needs.
-type taped struct {
+// tapeState is the part of an actor that only a tape needs.
+type tapeState struct {
 	recording.Actor
 	recorder *recorder        // nil in a replay
 	self     recording.Ticket // stands for the start of the actor, and for the steps that no message causes
@@ -35,8 +35,8 @@ type taped struct {
 }
 
 // External calls f, which reads or changes something outside the actors, such as a file or the environment, and returns
-// its results. In a [Recording] the results are recorded, and a [Replay] returns them without calling f. So they must be
-// plain data, as for [Do], and f must not send messages.
+// its results. In a [Recording] the results are recorded, and a [Replay] returns them without calling f. So they must
+// be plain data, as for [Do], and f must not send messages.
 //
 // External does not make f non-blocking. It is for code that sets actors up, and for actors whose job is to wait for a
 // disk. Other actors use Do.
@@ -58,27 +58,28 @@ func (s *System) Output(line []byte) {
 	}
 }
 
-// backlog returns the number of queued messages and signals, for a decision of the actor's runtime.
+// backlog returns the number of queued messages and signals. Use it when the number affects what the actor does,
+// because a recording stores it.
 func (l *loop) backlog() int {
 	if t := l.id.sys.tape; t != nil {
-		return t.number(l.waiting)
+		return t.intValue(l.queueLen)
 	}
-	return l.waiting()
+	return l.queueLen()
 }
 
 // depth returns the number of queued messages and signals, for a trace.
 func (l *loop) depth() int {
-	if l.box.taped != nil {
-		return l.box.taped.pending + l.waiting()
+	if l.box.tapeState != nil {
+		return l.box.tapeState.pending + l.queueLen()
 	}
-	return l.waiting()
+	return l.queueLen()
 }
 
-// isStoppable reports whether the actor has not terminated, for a decision of another actor.
-func (l *loop) isStoppable() bool {
+// isAlive reports whether the actor has not terminated. A recording stores the result, because it affects the caller.
+func (l *loop) isAlive() bool {
 	t := l.id.sys.tape
 	if t == nil {
 		return !l.hasEnded()
 	}
-	return t.number(func() int { return map[bool]int{false: 1}[l.hasEnded()] }) == 1
+	return t.intValue(func() int { return map[bool]int{false: 1}[l.hasEnded()] }) == 1
 }

@@ -23,32 +23,34 @@ func SpawnTicker[T any](s Scope, name string, every time.Duration, m T, to ...Re
 func spawnTicker(s Scope, name string, every time.Duration, tick func(ticker Scope)) Ref[Pace] {
 	return Spawn(s, name, func(c *Context[Pace]) Actor[Pace] {
 		t := &ticker{tick: tick}
-		t.pace(c, every)
+		t.setPeriod(c, every)
 		return t
 	}, Capacity(4))
 }
 
+// ticker is the state of the actor that [SpawnTicker] starts.
 type ticker struct {
-	every time.Duration
-	due   time.Duration
-	timer Timer
-	tick  func(ticker Scope)
+	period time.Duration // 0 while the ticker is paused
+	due    time.Duration // time of the next tick
+	timer  Timer
+	tick   func(ticker Scope) // sends the ticker's message to the receivers
 }
 
 func (t *ticker) Receive(c *Context[Pace], p Pace) {
 	if !p.tick {
-		t.pace(c, p.Every)
+		t.setPeriod(c, p.Every)
 		return
 	}
 	t.tick(c)
-	behind := (c.Elapsed() - t.due) / t.every
-	t.due += (behind + 1) * t.every
+	missed := (c.Elapsed() - t.due) / t.period
+	t.due += (missed + 1) * t.period
 	t.timer = c.After(t.due-c.Elapsed(), Pace{tick: true})
 }
 
-func (t *ticker) pace(c *Context[Pace], every time.Duration) {
+// setPeriod restarts the ticker with a new period. A period of 0 pauses it.
+func (t *ticker) setPeriod(c *Context[Pace], every time.Duration) {
 	t.timer.Cancel()
-	t.every = every
+	t.period = every
 	if every > 0 {
 		t.due = c.Elapsed() + every
 		t.timer = c.After(every, Pace{tick: true})

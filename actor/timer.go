@@ -18,6 +18,7 @@ func (t Timer) Cancel() bool {
 	return true
 }
 
+// timer is a message that an actor has scheduled with [Context.After].
 type timer[M any] struct {
 	due   deadline
 	to    *Context[M]
@@ -31,10 +32,10 @@ func (*timer[M]) abandon()       {}
 
 // timerQueue holds an actor's deadlines, and the single wake-up that serves all of them.
 type timerQueue struct {
-	deadlines
+	deadlineHeap
 	waker  waker
-	wakeAt time.Duration
-	armed  bool
+	wakeAt time.Duration // time of the scheduled wake-up, if armed is set
+	armed  bool          // a wake-up is scheduled
 }
 
 // waker sends wake-up signals to one actor, using a runtime timer in a live system and an event in a [Simulator]. Each
@@ -46,10 +47,10 @@ type waker interface {
 
 // arm requests a wake-up at the given time. If an earlier wake-up is already scheduled, arm keeps it; the actor then
 // finds nothing due and calls arm again. A stream of requests that are answered in time therefore shares one timer.
-func (a *timerQueue) arm(to inbox, at time.Duration) {
-	if !a.armed || a.wakeAt > at {
-		a.armed, a.wakeAt = true, at
-		a.waker.wake(to, at)
+func (q *timerQueue) arm(to inbox, at time.Duration) {
+	if !q.armed || q.wakeAt > at {
+		q.armed, q.wakeAt = true, at
+		q.waker.wake(to, at)
 	}
 }
 
@@ -69,14 +70,14 @@ type expirer interface {
 	abandon()
 }
 
-// deadlines is a binary heap, ordered by time and then by insertion order. Entries store their index, so that a request
-// can be removed as soon as its reply arrives.
-type deadlines struct {
+// deadlineHeap is a binary heap, ordered by time and then by insertion order. Entries store their index, so that a
+// request can be removed as soon as its reply arrives.
+type deadlineHeap struct {
 	heap []*deadline
-	seq  uint64
+	seq  uint64 // sequence number of the most recently pushed deadline
 }
 
-func (d *deadlines) push(e *deadline, at time.Duration) {
+func (d *deadlineHeap) push(e *deadline, at time.Duration) {
 	d.seq++
 	e.at, e.seq = at, d.seq
 	d.heap = append(d.heap, e)
@@ -84,15 +85,15 @@ func (d *deadlines) push(e *deadline, at time.Duration) {
 	d.up(len(d.heap) - 1)
 }
 
-func (d *deadlines) first() *deadline {
+func (d *deadlineHeap) first() *deadline {
 	if len(d.heap) == 0 {
 		return nil
 	}
 	return d.heap[0]
 }
 
-// due removes and returns the earliest deadline if it is due, and otherwise returns nil.
-func (d *deadlines) due(now time.Duration) *deadline {
+// popDue removes and returns the earliest deadline if it is due, and otherwise returns nil.
+func (d *deadlineHeap) popDue(now time.Duration) *deadline {
 	first := d.first()
 	if first == nil || first.at > now {
 		return nil
@@ -101,7 +102,7 @@ func (d *deadlines) due(now time.Duration) *deadline {
 	return first
 }
 
-func (d *deadlines) remove(e *deadline) {
+func (d *deadlineHeap) remove(e *deadline) {
 	if e.index == 0 {
 		return
 	}
@@ -116,7 +117,8 @@ func (d *deadlines) remove(e *deadline) {
 	}
 }
 
-func (d *deadlines) clear() {
+// clear removes all deadlines, and notifies their owners that they will not expire.
+func (d *deadlineHeap) clear() {
 	for _, e := range d.heap {
 		e.index = 0
 		e.owner.abandon()
@@ -125,17 +127,17 @@ func (d *deadlines) clear() {
 	d.heap = d.heap[:0]
 }
 
-func (d *deadlines) less(i, j int) bool {
+func (d *deadlineHeap) less(i, j int) bool {
 	a, b := d.heap[i], d.heap[j]
 	return a.at < b.at || a.at == b.at && a.seq < b.seq
 }
 
-func (d *deadlines) swap(i, j int) {
+func (d *deadlineHeap) swap(i, j int) {
 	d.heap[i], d.heap[j] = d.heap[j], d.heap[i]
 	d.heap[i].index, d.heap[j].index = i+1, j+1
 }
 
-func (d *deadlines) up(i int) {
+func (d *deadlineHeap) up(i int) {
 	for i > 0 {
 		parent := (i - 1) / 2
 		if !d.less(i, parent) {
@@ -146,7 +148,7 @@ func (d *deadlines) up(i int) {
 	}
 }
 
-func (d *deadlines) down(i int) {
+func (d *deadlineHeap) down(i int) {
 	for {
 		child := 2*i + 1
 		if child >= len(d.heap) {

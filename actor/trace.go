@@ -19,7 +19,7 @@ type MessageID struct {
 	N  int64
 }
 
-// AppendText appends the id as text, such as n1:17, or nothing for the zero MessageID.
+// AppendText appends the ID as text, such as n1:17, or nothing for the zero MessageID.
 func (id MessageID) AppendText(to []byte) []byte {
 	if id.Of == "" {
 		return to
@@ -27,7 +27,7 @@ func (id MessageID) AppendText(to []byte) []byte {
 	return strconv.AppendInt(append(to, id.Of...), id.N, 10)
 }
 
-// String returns the id as text.
+// String returns the ID as text.
 func (id MessageID) String() string { return string(id.AppendText(nil)) }
 
 // Tracer receives the records of a [Tracing].
@@ -59,18 +59,20 @@ type BodyTrail interface {
 // sender was handling. The cause is known for messages that come from [Ref.SendBy], [Ask], a timer or a [Reply]. It is
 // unknown for [Ref.Send], which cannot determine the calling actor.
 type Tracing struct {
-	tracer Tracer
-	every  int // sampling interval for messages without a cause
-	of     string
+	tracer         Tracer
+	sampleInterval int    // sampling interval for messages without a cause
+	idPrefix       string // prefix of all message IDs; see [Tracing.Name]
 }
 
 // TraceTo returns a Tracing that sends its records to a Tracer. every is the sampling interval: each actor traces one
 // in every messages that have no traced cause, such as ticks, together with everything that the message causes. 1
 // traces all messages.
-func TraceTo(to Tracer, every int) *Tracing { return &Tracing{tracer: to, every: max(every, 1)} }
+func TraceTo(to Tracer, every int) *Tracing {
+	return &Tracing{tracer: to, sampleInterval: max(every, 1)}
+}
 
-// Name sets the prefix of all message ids, such as "n1:". Call it before any message is sent.
-func (t *Tracing) Name(of string) { t.of = of }
+// Name sets the prefix of all message IDs, such as "n1:". Call it before any message is sent.
+func (t *Tracing) Name(of string) { t.idPrefix = of }
 
 // WithTracing traces the system, unless t is nil.
 func WithTracing(t *Tracing) SystemOption { return func(s *System) { s.tracing = t } }
@@ -88,21 +90,21 @@ type MessageTyper interface{ MessageType() string }
 
 // trail records the messages of one traced actor. It is nil for actors that are not traced.
 type trail struct {
-	tracing *Tracing
-	to      Trail
-	bodies  BodyTrail // to, if it is a BodyTrail; otherwise nil
-	path    string
-	place   string // position in the tree, such as 2.1.
-	of      string // prefix of the IDs that this actor assigns
-	last    int64  // the last number assigned
-	roots   int    // number of messages without a cause
-	static  string
-	named   bool // messages may implement MessageTyper
+	tracing     *Tracing
+	out         Trail
+	bodies      BodyTrail // out, if it is a BodyTrail; otherwise nil
+	path        string
+	position    string // position in the tree, such as 2.1.
+	idPrefix    string // prefix of the IDs that this actor assigns
+	lastID      int64  // the last number assigned
+	rootCount   int    // number of messages without a cause
+	typeName    string // name of the actor's message type; empty for an interface
+	dynamicType bool   // the type name depends on the message, which is an interface or a MessageTyper
 
-	clock uint64
-	tag   *tag // the tag of the message that is being handled, or nil
-	now   Record
-	free  time.Duration // when the previous handler returned
+	clock     uint64        // the actor's Lamport clock
+	tag       *tag          // the tag of the message that is being handled, or nil
+	record    Record        // the record of the message that is being handled
+	idleSince time.Duration // when the previous handler returned
 }
 
 // newTrail returns the trail of a new actor in a traced system, or nil for its root.
@@ -113,11 +115,12 @@ func newTrail(sys *System, path string, messages reflect.Type) *trail {
 	to := sys.tracing.tracer.Trail(path)
 	bodies, _ := to.(BodyTrail)
 	return &trail{
-		tracing: sys.tracing, to: to, bodies: bodies, path: path, static: shortName(messages),
-		named: messages.Kind() == reflect.Interface || messages.Implements(reflect.TypeFor[MessageTyper]()),
+		tracing: sys.tracing, out: to, bodies: bodies, path: path, typeName: shortTypeName(messages),
+		dynamicType: messages.Kind() == reflect.Interface || messages.Implements(reflect.TypeFor[MessageTyper]()),
 	}
 }
 
+// trailOf returns the sender's trail, or nil if the sender is not a traced actor.
 func trailOf(sender Scope) *trail {
 	if c := sender.owner(); c != nil {
 		return c.trail
@@ -125,43 +128,44 @@ func trailOf(sender Scope) *trail {
 	return nil
 }
 
-// shortName returns the name of a type without type arguments, or "" for an interface, whose values have their own
+// shortTypeName returns the name of a type without type arguments, or "" for an interface, whose values have their own
 // names.
-func shortName(of reflect.Type) string {
-	if of.Kind() == reflect.Interface {
+func shortTypeName(t reflect.Type) string {
+	if t.Kind() == reflect.Interface {
 		return ""
 	}
-	return cutTypeArguments(of.String())
+	return cutTypeArguments(t.String())
 }
 
-func (p *trail) flush() {
-	if p != nil {
-		p.to.Flush()
+func (tr *trail) flush() {
+	if tr != nil {
+		tr.out.Flush()
 	}
 }
 
-// draw decides whether to trace a message without a cause.
-func (p *trail) draw() bool {
-	p.roots++
-	return (p.roots-1)%p.tracing.every == 0
+// sampleRoot decides whether to trace a message without a cause.
+func (tr *trail) sampleRoot() bool {
+	tr.rootCount++
+	return (tr.rootCount-1)%tr.tracing.sampleInterval == 0
 }
 
-func (p *trail) next() MessageID {
-	if p.of == "" {
-		p.of = p.tracing.of + p.place
+// nextID returns a new message ID.
+func (tr *trail) nextID() MessageID {
+	if tr.idPrefix == "" {
+		tr.idPrefix = tr.tracing.idPrefix + tr.position
 	}
-	p.last++
-	return MessageID{p.of, p.last}
+	tr.lastID++
+	return MessageID{tr.idPrefix, tr.lastID}
 }
 
 // begin records that the actor starts to handle a message. That message is the cause of everything the actor does until
 // end is called.
-func (p *trail) begin(t *tag, kind RecordKind, typ string, depth int, now time.Duration) {
-	p.clock = max(p.clock, t.source.Clock) + 1
-	p.tag = t
-	p.now = Record{
-		At: now, Kind: kind, Path: p.path, Type: typ, ID: t.id, Cause: t.source.ID, From: t.source.From,
-		Depth: depth, Waited: now - t.sent, Clock: p.clock,
+func (tr *trail) begin(t *tag, kind RecordKind, typ string, depth int, now time.Duration) {
+	tr.clock = max(tr.clock, t.source.Clock) + 1
+	tr.tag = t
+	tr.record = Record{
+		At: now, Kind: kind, Path: tr.path, Type: typ, ID: t.id, Cause: t.source.ID, From: t.source.From,
+		Depth: depth, Waited: now - t.sentAt, Clock: tr.clock,
 	}
 }
 
@@ -171,80 +175,80 @@ func (l *loop) backdate(queued time.Duration) {
 	if l.box.sim == nil {
 		return
 	}
-	r := &l.trail.now
-	spent := min(l.box.sim.busy(), queued, r.At-l.trail.free)
+	r := &l.trail.record
+	spent := min(l.box.sim.timePerMessage(), queued, r.At-l.trail.idleSince)
 	r.At, r.Waited = r.At-spent, max(r.Waited-spent, 0)
 }
 
-// describe passes the message that is about to be handled to a [BodyTrail].
-func (p *trail) describe(message any) {
-	if p.bodies != nil && p.tag != nil && !p.tag.source.Skipped {
-		p.bodies.Body(message)
+// recordBody passes the message that is about to be handled to a [BodyTrail].
+func (tr *trail) recordBody(message any) {
+	if tr.bodies != nil && tr.tag != nil && !tr.tag.source.Skipped {
+		tr.bodies.Body(message)
 	}
 }
 
-// derived completes the current record when its signal has become a message. The message's type is more specific than
-// the name of the signal, unless the mailbox has only one type.
-func (p *trail) derived(message any) {
-	if p.named && p.tag != nil && !p.tag.source.Skipped {
-		p.now.Type = typeOf(message, p.static)
+// setDerivedMessage completes the current record when its signal has become a message. The message's type is more
+// specific than the name of the signal, unless the mailbox has only one type.
+func (tr *trail) setDerivedMessage(message any) {
+	if tr.dynamicType && tr.tag != nil && !tr.tag.source.Skipped {
+		tr.record.Type = messageTypeName(message, tr.typeName)
 	}
-	p.describe(message)
+	tr.recordBody(message)
 }
 
-// number assigns an id to a message, unless it has one or is not traced.
-func (p *trail) number(t *tag) {
+// assignID assigns an ID to a message, unless it has one or is not traced.
+func (tr *trail) assignID(t *tag) {
 	if t.id.Of != "" || t.source.Skipped {
 		return
 	}
-	if t.source.ID.Of == "" && !p.draw() {
+	if t.source.ID.Of == "" && !tr.sampleRoot() {
 		t.source.Skipped = true
 		return
 	}
-	t.id = p.next()
+	t.id = tr.nextID()
 }
 
 // end records that the message has been handled, or why handling it failed. A second call does nothing.
-func (p *trail) end(now time.Duration, why string) {
-	if p == nil || p.tag == nil {
+func (tr *trail) end(now time.Duration, reason string) {
+	if tr == nil || tr.tag == nil {
 		return
 	}
-	if !p.tag.source.Skipped {
-		p.now.Took, p.now.Text = now-p.now.At, why
-		p.to.Record(&p.now)
+	if !tr.tag.source.Skipped {
+		tr.record.Took, tr.record.Text = now-tr.record.At, reason
+		tr.out.Record(&tr.record)
 	}
-	p.tag, p.free = nil, now
+	tr.tag, tr.idleSince = nil, now
 }
 
-// note records an event other than a message, such as a restart or a [Fact].
-func (p *trail) note(r Record) {
-	if p.tag != nil {
-		if p.tag.source.Skipped {
+// recordEvent records an event other than a message, such as a restart or a [Fact].
+func (tr *trail) recordEvent(r Record) {
+	if tr.tag != nil {
+		if tr.tag.source.Skipped {
 			return
 		}
-		r.Cause = p.tag.id
+		r.Cause = tr.tag.id
 	}
-	r.Path, r.Clock = p.path, p.clock
-	p.to.Record(&r)
+	r.Path, r.Clock = tr.path, tr.clock
+	tr.out.Record(&r)
 }
 
 // current returns the message that is being handled, as the Source for the messages that it causes.
-func (p *trail) current() Source {
+func (tr *trail) current() Source {
 	switch {
-	case p == nil:
+	case tr == nil:
 		return Source{}
-	case p.tag == nil:
-		return Source{Clock: p.clock, From: p.path}
+	case tr.tag == nil:
+		return Source{Clock: tr.clock, From: tr.path}
 	}
-	return Source{ID: p.tag.id, Clock: p.clock, From: p.path, Skipped: p.tag.source.Skipped}
+	return Source{ID: tr.tag.id, Clock: tr.clock, From: tr.path, Skipped: tr.tag.source.Skipped}
 }
 
-// on reports whether the current message is traced.
-func (p *trail) on() bool { return p != nil && (p.tag == nil || !p.tag.source.Skipped) }
+// enabled reports whether the current message is traced.
+func (tr *trail) enabled() bool { return tr != nil && (tr.tag == nil || !tr.tag.source.Skipped) }
 
-// trace is [Context.Trace].
+// trace implements [Context.Trace].
 func (l *loop) trace(kind RecordKind, what any) {
-	if !l.trail.on() {
+	if !l.trail.enabled() {
 		return
 	}
 	r := Record{At: l.elapsed(), Kind: kind}
@@ -260,25 +264,25 @@ func (l *loop) trace(kind RecordKind, what any) {
 	default:
 		panic(fmt.Sprint("actor: Context.Trace takes a Fact or a string, not ", reflect.TypeOf(what)))
 	}
-	l.trail.note(r)
+	l.trail.recordEvent(r)
 }
 
 // source returns the cause of a message that is sent now.
-func (p *trail) source() Source {
-	if p != nil {
-		p.clock++
+func (tr *trail) source() Source {
+	if tr != nil {
+		tr.clock++
 	}
-	return p.current()
+	return tr.current()
 }
 
 // tag travels with a traced message, and wraps the message's own signal.
 type tag struct {
-	sig      signal  // its action is the tag
-	inner    *signal // the signal of the envelope; nil for a plain message
-	id       MessageID
-	source   Source  // ID is the cause
-	answered *Source // for [Ref.SendFrom]: where the receiver stores the origin of its reply
-	sent     time.Duration
+	sig         signal        // its action is the tag
+	inner       *signal       // the signal of the envelope; nil for a plain message
+	id          MessageID     // ID of the message; zero until it is assigned
+	source      Source        // origin of the message; source.ID is its cause
+	replySource *Source       // for [Ref.SendFrom]: where the receiver stores the origin of its reply
+	sentAt      time.Duration // when the message was queued, since the executor started
 }
 
 // A tag is an action only so that it fits into a signal. The receiver removes it before it applies the signal inside.
@@ -294,8 +298,8 @@ func (s *signal) tag() *tag {
 	return t
 }
 
-// bare returns the signal without its stamp and its tag.
-func (s *signal) bare() *signal {
+// unwrap returns the signal without its stamp and its tag.
+func (s *signal) unwrap() *signal {
 	s, _ = s.unstamped()
 	if t := s.tag(); t != nil {
 		return t.inner
@@ -303,23 +307,24 @@ func (s *signal) bare() *signal {
 	return s
 }
 
-// tagged adds a tag to a signal if the system is traced. sig is nil for a plain message.
-func (l *loop) tagged(sig *signal, from Source) *signal {
+// withTag adds a tag to a signal if the system is traced. sig is nil for a plain message.
+func (l *loop) withTag(sig *signal, from Source) *signal {
 	sys := l.id.sys
 	if sys.tracing == nil || sig != nil && !sig.traceable() {
 		return sig
 	}
-	made := &tag{inner: sig, source: from, sent: sys.exec.elapsed()}
-	made.sig.action = made
-	return &made.sig
+	t := &tag{inner: sig, source: from, sentAt: sys.exec.elapsed()}
+	t.sig.action = t
+	return &t.sig
 }
 
-// ensureTag is tagged for a message from outside the actors, which has a tag already if it came through [Ref.SendFrom].
+// ensureTag is like withTag for a message from outside the actors, which has a tag already if it came through
+// [Ref.SendFrom].
 func (l *loop) ensureTag(sig *signal) *signal {
 	if sig.tag() != nil {
 		return sig
 	}
-	return l.tagged(sig, Source{})
+	return l.withTag(sig, Source{})
 }
 
 // traceable reports whether the signal becomes a message for the actor.
@@ -328,7 +333,7 @@ func (s *signal) traceable() bool {
 	case watchNotice, *job:
 		return true
 	}
-	return s.outcomeOf() != nil
+	return s.outcomeRequest() != nil
 }
 
 // source returns the origin of a traced signal, if known.
@@ -339,7 +344,7 @@ func (s *signal) source() Source {
 	case *job:
 		return action.cause
 	}
-	if request := s.outcomeOf(); request != nil {
+	if request := s.outcomeRequest(); request != nil {
 		return request.source()
 	}
 	return Source{}
@@ -351,58 +356,58 @@ func (l *loop) tagFrom(from interface{ origin() *Source }) *signal {
 	if sys.tracing == nil {
 		return nil
 	}
-	answered, _ := from.(*Source)
+	source, _ := from.(*Source)
 	if from, isValue := from.(Source); isValue {
-		answered = from.origin()
+		source = from.origin()
 	}
-	if answered == nil {
+	if source == nil {
 		return nil
 	}
-	made := &tag{id: answered.ID, source: Source{Clock: answered.Clock, Skipped: answered.Skipped}, answered: answered, sent: sys.exec.elapsed()}
-	made.sig.action = made
-	return &made.sig
+	t := &tag{id: source.ID, source: Source{Clock: source.Clock, Skipped: source.Skipped}, replySource: source, sentAt: sys.exec.elapsed()}
+	t.sig.action = t
+	return &t.sig
 }
 
 // beginTraced records that the actor begins to handle a traced message, or a signal that becomes one.
 func (l *loop) beginTraced(p parcel) {
-	t, typ := p.sig.tag(), l.trail.static
-	l.trail.number(t)
+	t, typ := p.sig.tag(), l.trail.typeName
+	l.trail.assignID(t)
 	if t.inner != nil && !l.isMessage(p.sig) {
 		typ = t.inner.action.name()
-	} else if l.trail.named && !t.source.Skipped {
-		typ = typeOf(p.message, l.trail.static)
+	} else if l.trail.dynamicType && !t.source.Skipped {
+		typ = messageTypeName(p.message, l.trail.typeName)
 	}
 	l.trail.begin(t, RecordReceive, typ, l.depth()+1, l.elapsed())
-	l.backdate(l.trail.now.Waited)
+	l.backdate(l.trail.record.Waited)
 	if l.isMessage(p.sig) {
-		l.trail.describe(p.message)
+		l.trail.recordBody(p.message)
 	}
-	switch asked := l.trail.current(); { // This step is the origin of the reply.
-	case t.answered != nil:
-		*t.answered = asked
+	switch source := l.trail.current(); { // This step is the origin of the reply.
+	case t.replySource != nil:
+		*t.replySource = source
 	case t.inner != nil && l.isMessage(p.sig):
-		t.inner.request.asked = &asked
+		t.inner.request.replySource = &source
 	}
 }
 
 // beginDue records that the actor begins to handle the message of a timer, or of a request that timed out.
 func (l *loop) beginDue(m any, kind RecordKind, cause Source) {
-	cause.From, cause.Skipped = l.trail.path, !l.trail.draw()
-	t := &tag{source: cause, sent: l.elapsed()}
-	l.trail.number(t)
-	l.trail.begin(t, kind, typeOf(m, l.trail.static), l.depth(), l.elapsed())
+	cause.From, cause.Skipped = l.trail.path, !l.trail.sampleRoot()
+	t := &tag{source: cause, sentAt: l.elapsed()}
+	l.trail.assignID(t)
+	l.trail.begin(t, kind, messageTypeName(m, l.trail.typeName), l.depth(), l.elapsed())
 	l.backdate(math.MaxInt64)
 }
 
-// noteDrop records a message that will never be handled. Any goroutine may call it, so it uses a separate Trail.
-func (l *loop) noteDrop(p parcel, why string) {
+// traceDrop records a message that will never be handled. Any goroutine may call it, so it uses a separate Trail.
+func (l *loop) traceDrop(p parcel, reason string) {
 	t := l.id.sys.tracing
 	if t == nil || l.box.overflow == Wait || p.sig.tag() == nil {
 		return
 	}
 	lost := p.sig.tag()
 	known := lost.id.Of != "" || lost.source.ID.Of != ""
-	if lost.source.Skipped || !known && t.every > 1 {
+	if lost.source.Skipped || !known && t.sampleInterval > 1 {
 		return
 	}
 	to := t.tracer.Trail(l.id.path)
@@ -410,39 +415,39 @@ func (l *loop) noteDrop(p parcel, why string) {
 		bodies.Body(p.message)
 	}
 	to.Record(&Record{
-		At: l.id.sys.exec.elapsed(), Kind: RecordDrop, Path: l.id.path, Type: typeOf(p.message, shortName(l.typed.messages())),
-		ID: lost.id, Cause: lost.source.ID, From: lost.source.From, Depth: l.depth(), Clock: lost.source.Clock, Text: why,
+		At: l.id.sys.exec.elapsed(), Kind: RecordDrop, Path: l.id.path, Type: messageTypeName(p.message, shortTypeName(l.typed.messageType())),
+		ID: lost.id, Cause: lost.source.ID, From: lost.source.From, Depth: l.depth(), Clock: lost.source.Clock, Text: reason,
 	})
 	to.Flush()
 }
 
-// blame stores the type of the message whose handler is panicking, for the record of the panic.
-func (l *loop) blame(message any) {
+// setPanicMessage stores the type of the message whose handler is panicking, for the record of the panic.
+func (l *loop) setPanicMessage(message any) {
 	f := l.ensureFailure()
-	f.blamed = l.typeName()
+	f.panicMessageType = l.typeName()
 	defer func() { _ = recover() }() // The message's MessageType method may panic too.
-	f.blamed = cmp.Or(typeOf(message, shortName(l.typed.messages())), f.blamed)
+	f.panicMessageType = cmp.Or(messageTypeName(message, shortTypeName(l.typed.messageType())), f.panicMessageType)
 }
 
-// takeBlame returns the type of the message that caused the current panic, or "" if the panic was not in a message
-// handler.
-func (l *loop) takeBlame() (typ string) {
+// takePanicMessageType returns the type of the message that caused the current panic, or "" if the panic was not in a
+// message handler.
+func (l *loop) takePanicMessageType() (typ string) {
 	if l.failure != nil {
-		typ, l.failure.blamed = l.failure.blamed, ""
+		typ, l.failure.panicMessageType = l.failure.panicMessageType, ""
 	}
 	return typ
 }
 
-// typeOf returns the name of a message: the result of [MessageTyper], or else the name of its type.
-func typeOf(m any, static string) string {
+// messageTypeName returns the name of a message: the result of [MessageTyper], or else the name of its type.
+func messageTypeName(m any, staticName string) string {
 	switch named := m.(type) {
 	case MessageTyper:
 		return named.MessageType()
 	case nil:
-		return static
+		return staticName
 	}
-	if static != "" {
-		return static
+	if staticName != "" {
+		return staticName
 	}
 	return cutTypeArguments(reflect.TypeOf(m).String())
 }

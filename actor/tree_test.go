@@ -83,7 +83,7 @@ func TestHungErrorNamesOnlyTheBusyDescendant(t *testing.T) {
 	}
 }
 
-func TestShorterSecondStopReachesTheWholeTree(t *testing.T) {
+func TestSecondStopShortensDeadlineOfTree(t *testing.T) {
 	w := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", w)
 	actor.Spawn(sys, "c", actorChain(5, func(c *actor.Context[int]) actor.Actor[int] {
@@ -103,7 +103,7 @@ func TestShorterSecondStopReachesTheWholeTree(t *testing.T) {
 	}
 }
 
-func TestStoppedMeansNotHandled(t *testing.T) {
+func TestStoppedDeliveryIsNeverHandled(t *testing.T) {
 	rounds := testscale.Seeds(10, 10, 100)
 	for policy, name := range map[actor.Overflow]string{actor.Reject: "reject", actor.DropNewest: "drop newest", actor.DropOldest: "drop oldest", actor.Wait: "wait"} {
 		t.Run(name, func(t *testing.T) {

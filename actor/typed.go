@@ -29,12 +29,12 @@ type typed interface {
 	construct() any
 	// incarnation returns the current incarnation.
 	incarnation() any
-	messages() reflect.Type
+	messageType() reflect.Type
 	receive(message any)
 	pump() (parked bool)
 
 	// These are the operations on the queue. poll and offer never block. wait blocks until the parcel is in the queue
-	// or a receive from box.rest succeeds.
+	// or a receive from box.done succeeds.
 	size() (waiting, capacity int)
 	poll() (p parcel, found bool)
 	offer(parcel) bool
@@ -43,13 +43,13 @@ type typed interface {
 }
 
 // send is the fast path of a send. It tries to queue the message, and takes the slow path only if that fails. sig is
-// the signal of a request, or nil. by is the sender's trail, or nil.
-func (c *Context[M]) send(m M, sig *signal, by *trail) Delivery {
+// the signal of a request, or nil. sender is the sender's trail, or nil.
+func (c *Context[M]) send(m M, sig *signal, sender *trail) Delivery {
 	box := &c.loop.box
 	if box.probe != nil {
 		sig = box.probe.stamp(&c.loop, sig, len(c.queue))
 	}
-	if !box.slow {
+	if !box.slowPath {
 		if len(c.queue) < int(box.capacity) {
 			select {
 			case c.queue <- envelope[M]{m, sig}:
@@ -64,7 +64,7 @@ func (c *Context[M]) send(m M, sig *signal, by *trail) Delivery {
 			return c.sendWait(m, sig)
 		}
 	}
-	return c.loop.send(parcel{m, sig}, by)
+	return c.loop.send(parcel{m, sig}, sender)
 }
 
 // sendWait blocks until the mailbox has space. It uses a blocking select only if the mailbox is full, because that
@@ -74,12 +74,12 @@ func (c *Context[M]) sendWait(m M, sig *signal) Delivery {
 	if box.probe != nil {
 		sig = box.probe.stamp(&c.loop, sig, len(c.queue))
 	}
-	if !box.slow {
+	if !box.slowPath {
 		return c.enqueueOrWait(m, sig)
 	}
 	sig = c.loop.ensureTag(sig)
-	if r := c.loop.recorder(); r != nil { // This is the path of a node's input, so it avoids the cost of a parcel.
-		return r.sent(c.enqueueOrWait(m, r.stamp(&c.loop, sig, false)))
+	if r := c.loop.recorder(); r != nil { // This is the path of a node's input, so it avoids allocating a parcel.
+		return r.logDelivery(c.enqueueOrWait(m, r.stamp(&c.loop, sig, false)))
 	}
 	return c.loop.sendWait(parcel{m, sig})
 }
@@ -101,7 +101,7 @@ func (c *Context[M]) enqueueOrWait(m M, sig *signal) Delivery {
 	select {
 	case c.queue <- envelope[M]{m, sig}:
 		return Accepted
-	case <-box.rest:
+	case <-box.done:
 		return c.loop.sendDead(parcel{m, sig})
 	}
 }
@@ -113,25 +113,25 @@ func (c *Context[M]) pump() (parked bool) {
 	var env envelope[M]
 	defer func() {
 		if value := recover(); value != nil {
-			c.loop.panicked(value, pack(&c.loop, &env))
-			c.loop.settle()
+			c.loop.handlePanic(value, pack(&c.loop, &env))
+			c.loop.afterBurst()
 			if probe := c.loop.box.probe; probe != nil {
 				probe.end(&c.loop)
 			}
 		}
 	}()
 	l, queue := &c.loop, c.queue
-	recorder, slow := l.recorder(), l.box.slow || l.box.onDemand
+	recorder, slowPath := l.recorder(), l.box.slowPath || l.box.onDemand
 	// A burst has a single message if a sender may drop the next one, or if each message is a step of a recording.
 	single := l.box.overflow == DropOldest || recorder != nil
 	for l.phase.receives() {
-		if !slow {
+		if !slowPath {
 			env = <-queue
-		} else if env, parked = next(c); parked {
+		} else if env, parked = nextEnvelope(c); parked {
 			return true
 		}
 		burst := len(queue)
-		l.deepest = max(l.deepest, int32(burst)+1)
+		l.maxDepth = max(l.maxDepth, int32(burst)+1)
 		if l.box.probe != nil {
 			burst = l.box.probe.begin(l, burst)
 		}
@@ -141,7 +141,7 @@ func (c *Context[M]) pump() (parked bool) {
 			}
 		}
 		for {
-			if l.phase == running && (env.sig == nil || env.sig.request != nil && !env.sig.request.isAnswerFor(l)) {
+			if l.phase == running && (env.sig == nil || env.sig.request != nil && !env.sig.request.isReplyFor(l)) {
 				c.handle(env.msg)
 			} else {
 				l.dispatch(pack(l, &env))
@@ -153,8 +153,8 @@ func (c *Context[M]) pump() (parked bool) {
 			env = <-queue
 		}
 		env = envelope[M]{} // an idle actor must not keep a message alive
-		if l.stopAsked || l.isIdler {
-			l.settle()
+		if l.stopRequested || l.isIdler {
+			l.afterBurst()
 		}
 		if l.box.probe != nil {
 			l.box.probe.end(l)
@@ -163,8 +163,9 @@ func (c *Context[M]) pump() (parked bool) {
 	return false
 }
 
-// next returns the next envelope of an actor that is traced or [OnDemand]. It flushes the trace before the actor waits.
-func next[M any](c *Context[M]) (env envelope[M], parked bool) {
+// nextEnvelope returns the next envelope of an actor that is traced or [OnDemand]. It flushes the trace before the
+// actor waits.
+func nextEnvelope[M any](c *Context[M]) (env envelope[M], parked bool) {
 	for {
 		select {
 		case env = <-c.queue:
@@ -175,28 +176,29 @@ func next[M any](c *Context[M]) (env envelope[M], parked bool) {
 		if !c.loop.box.onDemand {
 			return <-c.queue, false
 		}
-		c.loop.leave()
+		c.loop.park()
 		if len(c.queue) == 0 || !c.loop.reclaim() {
 			return env, true
 		}
 	}
 }
 
+// handle counts m and passes it to the current incarnation.
 func (c *Context[M]) handle(m M) {
 	c.loop.received++
 	c.actor.Receive(c, m)
 }
 
-// handleDerived handles a message that was not in the mailbox, but was made from a signal: a reply, a timer or the
-// like.
+// handleDerived handles a message that was not in the mailbox, but was made from a signal: a reply, a timer, a watch or
+// the result of [Do].
 func handleDerived[M any](c *Context[M], m M) {
 	if c.loop.trail != nil {
-		c.loop.trail.derived(m)
+		c.loop.trail.setDerivedMessage(m)
 	}
 	returned := false
 	defer func() {
 		if !returned {
-			c.loop.blame(m)
+			c.loop.setPanicMessage(m)
 		}
 	}()
 	c.handle(m)
@@ -214,6 +216,7 @@ func handleDue[M any](c *Context[M], m M, kind RecordKind, cause *Source) {
 	c.loop.trail.end(c.loop.elapsed(), "")
 }
 
+// pack converts an envelope to a parcel.
 func pack[M any](l *loop, env *envelope[M]) parcel {
 	if l.isMessage(env.sig) {
 		return parcel{env.msg, env.sig}
@@ -221,6 +224,7 @@ func pack[M any](l *loop, env *envelope[M]) parcel {
 	return parcel{sig: env.sig}
 }
 
+// unpack converts a parcel to an envelope.
 func unpack[M any](p parcel) envelope[M] {
 	m, _ := p.message.(M) // A signal has no message, and a message may be nil.
 	return envelope[M]{m, p.sig}
@@ -231,8 +235,8 @@ func (c *Context[M]) construct() any {
 	return c.incarnation()
 }
 
-func (c *Context[M]) incarnation() any       { return c.actor }
-func (c *Context[M]) messages() reflect.Type { return reflect.TypeFor[M]() }
+func (c *Context[M]) incarnation() any          { return c.actor }
+func (c *Context[M]) messageType() reflect.Type { return reflect.TypeFor[M]() }
 
 func (c *Context[M]) receive(message any) {
 	m, _ := message.(M) // a message may be nil
@@ -263,7 +267,7 @@ func (c *Context[M]) wait(p parcel) (sent bool) {
 	select {
 	case c.queue <- unpack[M](p):
 		return true
-	case idle, parked := <-c.loop.box.rest:
+	case idle, parked := <-c.loop.box.done:
 		if parked {
 			go idle.run()
 		}
@@ -271,7 +275,7 @@ func (c *Context[M]) wait(p parcel) (sent bool) {
 	}
 }
 
-// grow replaces the queue with one of twice the capacity. Only a [Simulator] calls it; see [simulated].
+// grow replaces the queue with one of twice the capacity. Only a [Simulator] calls it; see [simState].
 func (c *Context[M]) grow() {
 	larger := make(chan envelope[M], 2*cap(c.queue))
 	for range len(c.queue) {

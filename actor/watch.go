@@ -13,7 +13,7 @@ type Ended struct {
 func Watch[M, T any](c *Context[M], target Ref[T], wrap func(Ended) M) {
 	w := &watch{watcher: &c.loop.core, incarnation: c.loop.restarts, notify: func(e Ended) { handleDerived(c, wrap(e)) }}
 	if target.to == nil {
-		w.tell(Ended{Err: ErrStopped})
+		w.fire(Ended{Err: ErrStopped})
 		return
 	}
 	target.to.loop.deliver(&signal{action: w})
@@ -25,16 +25,17 @@ type watch struct {
 	notify      func(Ended) // passes the message to the watcher's handler
 	incarnation int32       // the watcher's incarnation when it called Watch
 	next        *watch      // the next entry in the target's list
-	ended       Ended
-	target      *core  // nil if the target had terminated before the watch arrived
-	sig         signal // carries the watchNotice
+	ended       Ended       // the notification, once the target has terminated
+	target      *core       // nil if the target had terminated before the watch arrived
+	sig         signal      // carries the watchNotice
 }
 
 func (*watch) name() string          { return "watch" }
 func (w *watch) apply(l *loop)       { w.next, l.watchers = l.watchers, w }
-func (w *watch) undelivered(l *loop) { w.tell(Ended{Path: l.id.path, Err: ErrStopped}) }
+func (w *watch) undelivered(l *loop) { w.fire(Ended{Path: l.id.path, Err: ErrStopped}) }
 
-func (w *watch) tell(e Ended) {
+// fire sends the watcher a signal that the target has terminated.
+func (w *watch) fire(e Ended) {
 	w.ended = e
 	w.sig = signal{action: watchNotice{w}}
 	w.watcher.inbox.deliver(&w.sig)

@@ -10,13 +10,13 @@ import (
 )
 
 // WithWatchdog reports each actor of a live system that has not responded for the given time, with a record of the kind
-// [RecordBlocked] whose Err is a [*BlockedError]. If the actor recovers, a [RecordUnblocked] follows. A handler that uses
-// [Call] is reported too, as [RecordBlockingCall]; only a sample of the calls is checked. Nodes always have this option.
-// It has no effect on a [Simulator]; see [Simulator.Guard].
+// [RecordBlocked] whose Err is a [*BlockedError]. If the actor recovers, a [RecordUnblocked] follows. A handler that
+// uses [Call] is reported too, as [RecordBlockingCall]; only a sample of the calls is checked. Nodes always have this
+// option. It has no effect on a [Simulator]; see [Simulator.Guard].
 //
 // The watchdog adds nothing to the message loop. Instead it sends every actor a signal three times per timeout, so its
-// cost grows with the number of actors. It reports nothing while a debugger is attached on Linux, nor if the environment
-// variable EDDY_WATCHDOG is "off".
+// cost grows with the number of actors. It reports nothing while a debugger is attached on Linux, nor if the
+// environment variable EDDY_WATCHDOG is "off".
 func WithWatchdog(timeout time.Duration) SystemOption {
 	return func(s *System) {
 		if isLive(s.exec) {
@@ -32,9 +32,9 @@ const roundsPerTimeout = 3
 // ping is a liveness probe. The actor replies with its children. At most one reply per ping is in flight.
 type ping struct {
 	sig      signal
-	children chan []*loop
-	missed   int // number of rounds since the ping was sent; belongs to the watchdog
-	reported bool
+	children chan []*loop // receives the reply
+	missed   int          // number of rounds since the ping was sent; belongs to the watchdog
+	reported bool         // the actor has been reported as blocked; belongs to the watchdog
 }
 
 func (*ping) name() string { return "ping" }
@@ -49,8 +49,8 @@ func (p *ping) apply(l *loop) {
 	p.children <- children
 }
 
-// watch is the watchdog's goroutine. It returns when the system has terminated.
-func (s *System) watch() {
+// runWatchdog is the watchdog's goroutine. It returns when the system has terminated.
+func (s *System) runWatchdog() {
 	pings := make(map[*loop]*ping)
 	var known []*loop // the keys of pings, in the order of their discovery
 	add := func(l *loop) {
@@ -128,7 +128,7 @@ func (l *loop) checkCall() {
 		case strings.Contains(f.Function, "(*task["): // The work of Do may block.
 			return
 		case strings.HasSuffix(f.Function, ".handle"), strings.HasSuffix(f.Function, ".construct"):
-			err := fmt.Errorf("a handler calls actor.Call%s, and handles no messages while it waits. %s", at(goroutine.Origin(frames)), remedyForCall)
+			err := fmt.Errorf("a handler calls actor.Call%s, and handles no messages while it waits. %s", atPosition(goroutine.Origin(frames)), remedyForCall)
 			l.id.sys.record(Record{Kind: RecordBlockingCall, Path: l.id.path, Err: err})
 			return
 		}

@@ -16,9 +16,9 @@ import (
 // On a [Simulator], work completes immediately unless [Takes] gives it a duration in virtual time. Simulated work must
 // not wait for other actors.
 //
-// A [Recording] stores the result, and a [Replay] does not repeat the work. The result must then be plain data: numbers,
-// strings, times, and structs, slices, maps and pointers made of them. An error keeps its text and what errors.Is finds
-// in it, but not its type. Any other result ends the recording, unless the work is [Pure].
+// A [Recording] stores the result, and a [Replay] does not repeat the work. The result must then be plain data:
+// numbers, strings, times, and structs, slices, maps and pointers made of them. An error keeps its text and what
+// errors.Is finds in it, but not its type. Any other result ends the recording, unless the work is [Pure].
 func Do[M, A any](c *Context[M], work func(context.Context) (A, error), wrap func(Answer[A]) M, opts ...WorkOption) {
 	l := &c.loop
 	j := job{task: &task[M, A]{actor: c, work: work, wrap: wrap}, parent: &l.core, incarnation: l.restarts, cause: l.trail.current()}
@@ -27,12 +27,12 @@ func Do[M, A any](c *Context[M], work func(context.Context) (A, error), wrap fun
 	}
 	f := l.ensureFamily()
 	if f.workers == nil {
-		f.workers = &workers{}
+		f.workers = &workerPool{}
 		f.workers.ctx, f.workers.cancel = context.WithCancel(context.Background())
 	}
 	j.ctx = f.workers.ctx
-	f.workers.waiting = append(f.workers.waiting, j)
-	f.workers.start(l, int(l.limits.workersMax))
+	f.workers.queue = append(f.workers.queue, j)
+	f.workers.dispatch(l, int(l.limits.maxWorkers))
 }
 
 // WorkOption configures one call of [Do].
@@ -57,10 +57,10 @@ type job struct {
 	ctx         context.Context
 	takes       time.Duration // duration in virtual time; 0 completes immediately
 	pure        bool          // a replay repeats the work
-	parent      *core
-	incarnation int32 // the parent's incarnation when it called Do
-	cause       Source
-	worker      worker // the worker that ran the job
+	parent      *core         // the actor that called Do
+	incarnation int32         // the parent's incarnation when it called Do
+	cause       Source        // in a trace: the step that called Do
+	worker      worker        // the worker that ran the job
 }
 
 // worker is the Ref of an actor that runs jobs. It is an interface in order to avoid the cost of instantiating Ref for
@@ -96,15 +96,16 @@ func (t *task[M, A]) run(ctx context.Context, path string) {
 	returned = true
 }
 
-// workers is the pool of child actors that run the jobs of one incarnation.
-type workers struct {
+// workerPool is the pool of child actors that run the jobs of one incarnation.
+type workerPool struct {
 	ctx     context.Context
 	cancel  context.CancelFunc
-	idle    []worker
-	started int
-	waiting []job
+	idle    []worker // workers without a job
+	started int      // number of workers spawned so far
+	queue   []job    // jobs that are waiting for a worker
 }
 
+// cancelWork cancels the context of all calls of [Do], and discards the queued jobs.
 func (f *family) cancelWork() {
 	if f != nil && f.workers != nil {
 		f.workers.cancel()
@@ -112,11 +113,11 @@ func (f *family) cancelWork() {
 	}
 }
 
-// start hands queued jobs to workers, keeping no more than most workers busy.
-func (w *workers) start(s Scope, most int) {
-	for len(w.waiting) > 0 {
+// dispatch hands queued jobs to workers, keeping no more than most workers busy.
+func (w *workerPool) dispatch(s Scope, limit int) {
+	for len(w.queue) > 0 {
 		if len(w.idle) == 0 {
-			if w.started == most {
+			if w.started == limit {
 				return
 			}
 			w.started++
@@ -125,18 +126,19 @@ func (w *workers) start(s Scope, most int) {
 		last := len(w.idle) - 1
 		worker := w.idle[last]
 		w.idle = w.idle[:last]
-		worker.SendBy(s, w.waiting[0])
-		w.waiting[0] = job{}
-		w.waiting = w.waiting[1:]
+		worker.SendBy(s, w.queue[0])
+		w.queue[0] = job{}
+		w.queue = w.queue[1:]
 	}
 }
 
 // isWorker reports whether the actor runs the work of [Do]. Any goroutine may call it.
 func (l *loop) isWorker() bool {
-	_, is := l.typed.(*Context[job])
-	return is
+	_, ok := l.typed.(*Context[job])
+	return ok
 }
 
+// newWorker is the constructor of an actor that runs the jobs of [Do].
 func newWorker(c *Context[job]) Actor[job] {
 	return Func[job](func(c *Context[job], j job) {
 		if j.takes > 0 && c.loop.box.sim != nil {
@@ -164,6 +166,6 @@ func (j *job) apply(l *loop) {
 	}
 	w := l.family.workers
 	w.idle = append(w.idle, j.worker)
-	w.start(l, int(l.limits.workersMax))
+	w.dispatch(l, int(l.limits.maxWorkers))
 	j.task.finish()
 }

@@ -16,10 +16,11 @@ type derivedIDs struct {
 	seen   map[uint64]uint64 // number of occurrences of each message hash; distinguishes retransmissions
 }
 
-// derivedIDsMax keeps ids short enough to type.
-const derivedIDsMax = 1_000_000_000
+// maxDerivedID is the upper bound of a derived ID's number. It keeps IDs short enough to type.
+const maxDerivedID = 1_000_000_000
 
-func (d *derivedIDs) of(src, dest string, body []byte) actor.MessageID {
+// idFor derives the ID of a message from its endpoints, its body and the number of identical messages before it.
+func (d *derivedIDs) idFor(src, dest string, body []byte) actor.MessageID {
 	// Maelstrom encodes each message anew, so only the decoded body is the same on both sides.
 	var fields map[string]any
 	decoder := json.NewDecoder(bytes.NewReader(body))
@@ -31,5 +32,5 @@ func (d *derivedIDs) of(src, dest string, body []byte) actor.MessageID {
 	fmt.Fprintf(h, "%q %q %s", src, dest, body)
 	d.seen[h.Sum64()]++
 	fmt.Fprint(h, d.seen[h.Sum64()])
-	return actor.MessageID{Of: src + "/", N: int64(h.Sum64() % derivedIDsMax)}
+	return actor.MessageID{Of: src + "/", N: int64(h.Sum64() % maxDerivedID)}
 }

@@ -51,7 +51,7 @@ func chain(length int, takes time.Duration) node.Service {
 	}
 }
 
-func TestEndOfInputDrainsWhatWasRead(t *testing.T) {
+func TestEOFDrainsPendingMessages(t *testing.T) {
 	for name, service := range map[string]node.Service{
 		"one actor":                 echoService,
 		"a chain of two":            chain(2, 0),
@@ -77,7 +77,7 @@ func TestEndOfInputDrainsWhatWasRead(t *testing.T) {
 	}
 }
 
-func TestBusyActorDoesNotPreventExitAtEndOfInput(t *testing.T) {
+func TestBusyActorDoesNotBlockExitAtEOF(t *testing.T) {
 	t.Parallel()
 	got := run(t, func(n *node.Node) error {
 		actor.Spawn(n, "restless", func(c *actor.Context[int]) actor.Actor[int] {
@@ -88,7 +88,7 @@ func TestBusyActorDoesNotPreventExitAtEndOfInput(t *testing.T) {
 	wantEcho(t, got.out, "c1", 2, `1`) // Run has also returned.
 }
 
-func TestCallMadeAfterTheEndOfInputIsSentAndFails(t *testing.T) {
+func TestCallAfterEOFIsSentAndFails(t *testing.T) {
 	got := run(t, func(n *node.Node) error {
 		to := actor.Spawn(n, "caller", func(*actor.Context[any]) actor.Actor[any] {
 			return actor.Func[any](func(c *actor.Context[any], m any) {

@@ -37,10 +37,10 @@ func HasCode(err error, code int) bool {
 // member of the cluster and has ignored the request.
 const NotAMember = 40
 
-// errorFor converts cause to the error that a client receives. A panic is always a crash (13), even if its value is an
-// [Error], because the request may have partly taken effect. A request that was certainly not handled is temporarily
-// unavailable (11).
-func errorFor(cause error) *Error {
+// toProtocolError converts cause to the error that a client receives. A panic is always a crash (13), even if its value
+// is an [Error], because the request may have partly taken effect. A request that was certainly not handled is
+// temporarily unavailable (11).
+func toProtocolError(cause error) *Error {
 	var panicked *actor.PanicError
 	var coded *Error
 	switch {
@@ -63,16 +63,17 @@ type errorFields struct {
 }
 
 // errorBody returns the fields of err. It shortens the text, which may quote megabytes of input.
-func errorBody(err *Error) errorFields { return errorFields{Code: err.Code, Text: clip(err.Text)} }
+func errorBody(err *Error) errorFields { return errorFields{Code: err.Code, Text: truncate(err.Text)} }
 
-// textMax is the maximum length of a text in an error or a log field, in bytes.
-const textMax = 500
+// maxTextBytes is the maximum length of a text in an error or a log field, in bytes.
+const maxTextBytes = 500
 
-func clip(text string) string {
-	if len(text) <= textMax {
+// truncate shortens text to at most maxTextBytes bytes plus an ellipsis, without splitting a character.
+func truncate(text string) string {
+	if len(text) <= maxTextBytes {
 		return text
 	}
-	end := textMax
+	end := maxTextBytes
 	for end > 0 && !utf8.RuneStart(text[end]) {
 		end--
 	}

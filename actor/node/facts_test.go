@@ -281,7 +281,7 @@ var anyJSON = []string{
 	`[]`, `{}`, `[1,"1",[null,[]],{"a":{"":[]}}]`, `{"b":1,"a":2,"type":"x","msg_id":9}`, `"` + strings.Repeat("x", 1000) + `"`,
 }
 
-func TestReplyHoldsExactlyTheDocumentedFields(t *testing.T) {
+func TestReplyHasOnlyDocumentedFields(t *testing.T) {
 	got := runLines(t, echo(2, `1`), request(3, "nonsense", ""), request(4, "panic", ""))
 	for id, want := range map[int][]string{
 		1: {"in_reply_to", "type"},

@@ -14,27 +14,27 @@ import (
 // ingress decodes lines of input and routes messages to actors. It belongs to the goroutine that reads standard input,
 // or to a Simulator. It may block while a mailbox is full.
 type ingress struct {
-	node     *Node
-	service  Service
-	reader   *Reader
-	ready    bool // init has been handled
-	waiting  queue
-	unrouted map[string]bool // message types without a route that have been logged
+	node          *Node
+	service       Service
+	reader        *Reader
+	initialised   bool            // init has been handled
+	preInit       preInitQueue    // messages that arrived before init
+	loggedUnknown map[string]bool // message types without a route that have been logged
 
-	failure      error // set if the last line has terminated the node
+	fatalErr     error // set if the last line has terminated the node
 	endDelivered bool  // the request table has been notified that the input has ended
 }
 
-// unroutedMax is the maximum number of unknown message types that are logged.
-const unroutedMax = 64
+// maxLoggedUnknownTypes is the maximum number of unknown message types that are logged.
+const maxLoggedUnknownTypes = 64
 
 func newIngress(sys *actor.System, log *zap.Logger, output output, service Service, reader *Reader, tracer *tracer) *ingress {
 	return &ingress{
-		service:  service,
-		reader:   reader,
-		unrouted: make(map[string]bool),
+		service:       service,
+		reader:        reader,
+		loggedUnknown: make(map[string]bool),
 		node: &Node{
-			System: sys, log: log, output: output, rpc: requestsRef{}, routes: make(map[string]route), tracer: tracer,
+			System: sys, log: log, output: output, rpc: rpcTableRef{}, routes: make(map[string]route), tracer: tracer,
 			now: sys.Elapsed, replyTimeout: clientTimeout - replyMargin,
 		},
 	}
@@ -48,39 +48,40 @@ func (in *ingress) feed(line []byte) error {
 		in.rejectLine(m, err)
 		return nil
 	}
-	return in.take(m)
+	return in.handleMessage(m)
 }
 
-// take handles a decoded message. An error means that the node must exit.
-func (in *ingress) take(m wire.Message) error {
+// handleMessage handles a decoded message. An error means that the node must exit.
+func (in *ingress) handleMessage(m wire.Message) error {
 	switch {
 	case m.Type == "init" && !m.HasInReplyTo:
 		return in.initialise(m)
-	case in.ready:
+	case in.initialised:
 		in.dispatch(m, in.node.now())
 	default:
-		in.wait(m)
+		in.queueUntilInit(m)
 	}
 	return nil
 }
 
+// dispatch passes a reply to the request table, and any other message to its route.
 func (in *ingress) dispatch(m wire.Message, arrived time.Duration) {
 	if in.node.tracer != nil {
-		in.node.tracer.arrives(&m, arrived)
+		in.node.tracer.recordReceive(&m, arrived)
 	}
 	if m.HasInReplyTo {
-		in.node.rpc.answered(m.InReplyTo, &rpcReply{from: m.Src, typ: m.Type, body: m.Body}, in.node.tracer.source())
+		in.node.rpc.deliverReply(m.InReplyTo, &rpcReply{from: m.Src, typ: m.Type, body: m.Body}, in.node.tracer.source())
 		return
 	}
 	to, known := in.node.routes[m.Type]
 	if !known {
-		in.reject(m, Errorf(maelstrom.NotSupported, "this node does not support messages of type %q", clip(m.Type)))
-		in.logUnrouted(m)
+		in.reject(m, Errorf(maelstrom.NotSupported, "this node does not support messages of type %q", truncate(m.Type)))
+		in.logUnknownType(m)
 		return
 	}
 	if err := callRoute(to, m, arrived); err != nil {
-		in.node.log.Warn("refused a request", zap.String("src", clip(m.Src)), zap.String("type", m.Type), errorField(err), stackOf(err))
-		in.reject(m, errorFor(err))
+		in.node.log.Warn("rejected a request", zap.String("src", truncate(m.Src)), zap.String("type", m.Type), errorField(err), stackField(err))
+		in.reject(m, toProtocolError(err))
 	}
 }
 
@@ -95,17 +96,17 @@ func callRoute(to route, m wire.Message, arrived time.Duration) (err error) {
 	return to(m, arrived)
 }
 
-// logUnrouted logs a type without a route, once.
-func (in *ingress) logUnrouted(m wire.Message) {
-	if typ := clip(m.Type); !in.unrouted[typ] && len(in.unrouted) < unroutedMax {
-		in.unrouted[typ] = true
-		in.node.log.Warn("unknown type of message", zap.String("type", typ), zap.String("src", clip(m.Src)))
+// logUnknownType logs a type without a route, once.
+func (in *ingress) logUnknownType(m wire.Message) {
+	if typ := truncate(m.Type); !in.loggedUnknown[typ] && len(in.loggedUnknown) < maxLoggedUnknownTypes {
+		in.loggedUnknown[typ] = true
+		in.node.log.Warn("unknown message type", zap.String("type", typ), zap.String("src", truncate(m.Src)))
 	}
 }
 
 // rejectLine rejects a malformed or oversized line. If the line names its sender, the sender gets an error reply.
 func (in *ingress) rejectLine(m wire.Message, err error) {
-	in.node.log.Warn("refused a line", zap.String("src", clip(m.Src)), errorField(err))
+	in.node.log.Warn("rejected an input line", zap.String("src", truncate(m.Src)), errorField(err))
 	in.reject(m, Errorf(maelstrom.MalformedRequest, "%v", err))
 }
 

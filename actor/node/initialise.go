@@ -13,24 +13,26 @@ import (
 	"eddy/actor/node/wire"
 )
 
+// initBody holds the fields of an init message.
 type initBody struct {
 	NodeID  string   `json:"node_id" wire:"required"`
 	NodeIDs wire.Raw `json:"node_ids" wire:"required"`
 }
 
-func (in *ingress) readInit(m wire.Message) (id string, nodes *roster, err error) {
-	body, err := in.reader.init(m.Body)
+// parseInit decodes and validates an init message.
+func (in *ingress) parseInit(m wire.Message) (id string, nodes *roster, err error) {
+	body, err := in.reader.decodeInit(m.Body)
 	if err != nil {
 		return "", nil, err
 	}
-	if nodes, err = in.reader.list(body.NodeIDs); err != nil {
+	if nodes, err = in.reader.decodeRoster(body.NodeIDs); err != nil {
 		return "", nil, err
 	}
 	if body.NodeID == "" {
-		return "", nil, fmt.Errorf("a node ID is empty")
+		return "", nil, fmt.Errorf("node_id is empty")
 	}
 	if _, listed := nodes.positions[body.NodeID]; !listed {
-		return "", nil, fmt.Errorf("node_ids does not contain the node_id %q", clip(body.NodeID))
+		return "", nil, fmt.Errorf("node_ids does not contain the node_id %q", truncate(body.NodeID))
 	}
 	return body.NodeID, nodes, nil
 }
@@ -38,54 +40,55 @@ func (in *ingress) readInit(m wire.Message) (id string, nodes *roster, err error
 // initialise handles an init message. The first one starts the service and then dispatches the queued messages. The
 // node acknowledges an identical second init, and rejects a different one.
 func (in *ingress) initialise(m wire.Message) error {
-	id, nodes, err := in.readInit(m)
+	id, nodes, err := in.parseInit(m)
 	switch {
 	case err != nil:
 		in.rejectInit(m, err)
-	case !in.ready:
-		return in.begin(m, id, nodes)
+	case !in.initialised:
+		return in.startService(m, id, nodes)
 	case id == in.node.id && slices.Equal(nodes.ids, in.node.nodes.ids):
-		in.node.log.Warn("received the same init again")
-		in.acknowledge(m)
+		in.node.log.Warn("received a duplicate init")
+		in.acknowledgeInit(m)
 	default:
 		in.rejectInit(m, fmt.Errorf("this node is already initialised as %s of %d nodes", in.node.id, len(in.node.nodes.ids)))
 	}
 	return nil
 }
 
+// rejectInit logs an invalid init message and replies to it with error 12.
 func (in *ingress) rejectInit(m wire.Message, err error) {
-	in.node.log.Error("init refused", zap.String("src", clip(m.Src)), errorField(err))
+	in.node.log.Error("rejected init", zap.String("src", truncate(m.Src)), errorField(err))
 	in.reject(m, Errorf(maelstrom.MalformedRequest, "init: %v", err))
 }
 
-// begin handles the first init. If the service fails to start, the sender gets the error and the node exits.
-func (in *ingress) begin(m wire.Message, id string, nodes *roster) error {
+// startService handles the first init. If the service fails to start, the sender gets the error and the node exits.
+func (in *ingress) startService(m wire.Message, id string, nodes *roster) error {
 	in.node.id, in.node.nodes = id, nodes
 	if in.node.tracer != nil {
-		in.node.tracer.name(in.node)
-		in.node.tracer.arrives(&m, in.node.now())
+		in.node.tracer.setNode(in.node)
+		in.node.tracer.recordReceive(&m, in.node.now())
 	}
-	in.node.rpc = requestsRef{spawnRPC(in.node)}
-	in.node.initReply = in.initReply(m)
-	if err := recovered("service", func() error { return in.service(in.node) }); err != nil {
+	in.node.rpc = rpcTableRef{spawnRPC(in.node)}
+	in.node.initReply = in.initOrigin(m)
+	if err := callRecovering("service", func() error { return in.service(in.node) }); err != nil {
 		err = fmt.Errorf("node %s cannot start its service: %w", id, err)
-		in.reject(m, errorFor(err))
+		in.reject(m, toProtocolError(err))
 		return err
 	}
-	in.ready = true
+	in.initialised = true
 	if !in.node.initHeld {
-		in.acknowledge(m)
+		in.acknowledgeInit(m)
 	}
-	for _, w := range in.waiting.messages {
+	for _, w := range in.preInit.messages {
 		in.dispatch(w.message, w.arrived)
 	}
-	in.waiting = queue{}
+	in.preInit = preInitQueue{}
 	return nil
 }
 
-// recovered calls f and returns a panic as an error. An unrecovered panic outside the actors would terminate the
+// callRecovering calls f and returns a panic as an error. An unrecovered panic outside the actors would terminate the
 // process before the log is written.
-func recovered(path string, f func() error) (err error) {
+func callRecovering(path string, f func() error) (err error) {
 	defer func() {
 		if value := recover(); value != nil {
 			err = &actor.PanicError{Path: path, Value: value, Stack: debug.Stack()}
@@ -94,45 +97,47 @@ func recovered(path string, f func() error) (err error) {
 	return f()
 }
 
-func (in *ingress) acknowledge(m wire.Message) {
-	in.initReply(m).reply("init_ok", nil)
+// acknowledgeInit replies to an init message with init_ok.
+func (in *ingress) acknowledgeInit(m wire.Message) {
+	in.initOrigin(m).reply("init_ok", nil)
 }
 
-func (in *ingress) initReply(m wire.Message) *origin {
+// initOrigin returns the origin through which the node replies to the init message m.
+func (in *ingress) initOrigin(m wire.Message) *origin {
 	return &origin{node: in.node, from: m.Src, id: m.MsgID, wantsReply: wantsReply(m), arrived: in.node.now(), source: in.node.tracer.source()}
 }
 
-// queue holds the messages that arrived before init, in order.
-type queue struct {
-	messages []waiting
+// preInitQueue holds the messages that arrived before init, in order.
+type preInitQueue struct {
+	messages []queuedMessage
 	bytes    int // total size of the messages' bodies
-	// rejected is set once an overflow of the queue has been logged.
-	rejected bool
+	// overflowLogged is set once an overflow of the queue has been logged.
+	overflowLogged bool
 }
 
-// waiting is a queued message. The client's timeout is counted from the time at which it was read.
-type waiting struct {
+// queuedMessage is a queued message. The client's timeout is counted from the time at which it was read.
+type queuedMessage struct {
 	message wire.Message
 	arrived time.Duration
 }
 
 // Limits of the queue.
 const (
-	waitingMax      = 4096           // messages
-	waitingBytesMax = LineMaxDefault // total size of the bodies
+	maxPreInitMessages = 4096           // messages
+	maxPreInitBytes    = LineMaxDefault // total size of the bodies
 )
 
-// wait queues a message until init, or rejects it if the queue is full.
-func (in *ingress) wait(m wire.Message) {
-	q := &in.waiting
-	if len(q.messages) < waitingMax && (q.bytes == 0 || q.bytes+len(m.Body) <= waitingBytesMax) {
-		q.messages = append(q.messages, waiting{m, in.node.now()})
+// queueUntilInit queues a message until init, or rejects it if the queue is full.
+func (in *ingress) queueUntilInit(m wire.Message) {
+	q := &in.preInit
+	if len(q.messages) < maxPreInitMessages && (q.bytes == 0 || q.bytes+len(m.Body) <= maxPreInitBytes) {
+		q.messages = append(q.messages, queuedMessage{m, in.node.now()})
 		q.bytes += len(m.Body)
 		return
 	}
-	if !q.rejected {
-		q.rejected = true
-		in.node.log.Warn("refused messages: too many wait for init", zap.Int("waiting", len(q.messages)), zap.Int("bytes", q.bytes))
+	if !q.overflowLogged {
+		q.overflowLogged = true
+		in.node.log.Warn("rejected messages: the queue before init is full", zap.Int("waiting", len(q.messages)), zap.Int("bytes", q.bytes))
 	}
 	in.reject(m, Errorf(maelstrom.TemporarilyUnavailable, "the node has not received init yet, and %d messages are already waiting for it", len(q.messages)))
 }

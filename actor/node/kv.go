@@ -13,7 +13,7 @@ import (
 // errors as [RPC]. An [*Error] has code 20 if the key does not exist, and 22 if a compare-and-set found another value.
 type KV struct {
 	node    *Node
-	service string
+	service string // name of the Maelstrom service, such as lin-kv
 }
 
 // LinKV returns the linearizable key-value service.
@@ -33,7 +33,8 @@ type KVOptions struct {
 	Retry  Retry
 }
 
-func (kv KV) call(o KVOptions, steps ...step) *pendingCall {
+// newCall returns a call to the service that consists of the given steps.
+func (kv KV) newCall(o KVOptions, steps ...step) *pendingCall {
 	return newPendingCall(Call{Dest: kv.service, Within: o.Within, Retry: o.Retry}, steps...)
 }
 
@@ -53,39 +54,42 @@ type casFields struct {
 	Create bool `json:"create_if_not_exists,omitzero"`
 }
 
-type valueOf[V any] struct {
+// readReply is the body of the reply to a read.
+type readReply[V any] struct {
 	Value V `json:"value" wire:"required"`
 }
 
 // Read reads the value of a key.
 func Read[M, V any](c *actor.Context[M], kv KV, key any, o KVOptions, wrap func(actor.Answer[V]) M) {
-	request(c, kv.node, kv.call(o, newStep("read", readFields{key})), valueTo(wrap))
+	sendRequest(c, kv.node, kv.newCall(o, newStep("read", readFields{key})), wrapValue(wrap))
 }
 
-func valueTo[M, V any](wrap func(actor.Answer[V]) M) func(actor.Answer[valueOf[V]]) M {
-	return func(a actor.Answer[valueOf[V]]) M { return wrap(actor.Answer[V]{Value: a.Value.Value, Err: a.Err}) }
+// wrapValue adapts wrap to take the whole reply to a read instead of its value.
+func wrapValue[M, V any](wrap func(actor.Answer[V]) M) func(actor.Answer[readReply[V]]) M {
+	return func(a actor.Answer[readReply[V]]) M { return wrap(actor.Answer[V]{Value: a.Value.Value, Err: a.Err}) }
 }
 
 // ReadFresh reads the current value of a key, even from seq-kv, where a plain [Read] may return a stale value. It first
 // writes a unique value to a key that belongs to this node, which makes seq-kv reply from its latest state (see
 // Maelstrom's doc/services.md and src/maelstrom/service.clj). KVOptions.Within is the timeout for both steps together.
 func ReadFresh[M, V any](c *actor.Context[M], kv KV, key any, o KVOptions, wrap func(actor.Answer[V]) M) {
-	request(c, kv.node, kv.call(o, freshWrite(c, kv), newStep("read", readFields{key})), valueTo(wrap))
+	sendRequest(c, kv.node, kv.newCall(o, freshWrite(c, kv), newStep("read", readFields{key})), wrapValue(wrap))
 }
 
 // Freshen performs only the write that [ReadFresh] performs before its read. Use it before several plain reads.
 func Freshen[M any](c *actor.Context[M], kv KV, o KVOptions, wrap func(error) M) {
-	request(c, kv.node, kv.call(o, freshWrite(c, kv)), errorTo(wrap))
+	sendRequest(c, kv.node, kv.newCall(o, freshWrite(c, kv)), wrapError(wrap))
 }
 
+// freshWrite returns a write of a unique value to this node's own key; see [ReadFresh].
 func freshWrite[M any](c *actor.Context[M], kv KV) step {
-	never := fmt.Sprintf("%d-%016x", c.Now().UnixNano(), c.Rand().Uint64())
-	return newStep("write", writeFields{Key: "eddy-fresh-" + kv.node.id, Value: never})
+	unique := fmt.Sprintf("%d-%016x", c.Now().UnixNano(), c.Rand().Uint64())
+	return newStep("write", writeFields{Key: "eddy-fresh-" + kv.node.id, Value: unique})
 }
 
 // Write sets the value of a key.
 func Write[M any](c *actor.Context[M], kv KV, key, value any, o KVOptions, wrap func(error) M) {
-	request(c, kv.node, kv.call(o, newStep("write", writeFields{key, value})), errorTo(wrap))
+	sendRequest(c, kv.node, kv.newCall(o, newStep("write", writeFields{key, value})), wrapError(wrap))
 }
 
 // CompareAndSet changes the value of a key from one value to another. With create, it also sets a key that does not
@@ -95,10 +99,11 @@ func CompareAndSet[M any](c *actor.Context[M], kv KV, key, from, to any, create 
 		c.After(0, wrap(Errorf(maelstrom.NotSupported, "lww-kv ignores create_if_not_exists")))
 		return
 	}
-	request(c, kv.node, kv.call(o, newStep("cas", casFields{key, from, to, create})), errorTo(wrap))
+	sendRequest(c, kv.node, kv.newCall(o, newStep("cas", casFields{key, from, to, create})), wrapError(wrap))
 }
 
-func errorTo[M any](wrap func(error) M) func(actor.Answer[None]) M {
+// wrapError adapts wrap to take a reply without fields instead of its error.
+func wrapError[M any](wrap func(error) M) func(actor.Answer[None]) M {
 	return func(a actor.Answer[None]) M { return wrap(a.Err) }
 }
 
@@ -107,8 +112,8 @@ func Timestamp[M any](c *actor.Context[M], n *Node, o KVOptions, wrap func(actor
 	type ts struct {
 		TS int64 `json:"ts" wire:"required"`
 	}
-	lin := KV{n, timestampService}
-	request(c, n, lin.call(o, newStep("ts", nil)), func(a actor.Answer[ts]) M {
+	tso := KV{n, timestampService}
+	sendRequest(c, n, tso.newCall(o, newStep("ts", nil)), func(a actor.Answer[ts]) M {
 		return wrap(actor.Answer[int64]{Value: a.Value.TS, Err: a.Err})
 	})
 }

@@ -111,7 +111,7 @@ func code(err error) int {
 	return -1
 }
 
-func TestKeysAndValuesOfEveryServiceAreAnyJSON(t *testing.T) {
+func TestAllServicesAcceptAnyJSON(t *testing.T) {
 	for name, kv := range map[string]func(*node.Node) node.KV{"lin-kv": (*node.Node).LinKV, "seq-kv": (*node.Node).SeqKV} {
 		s := newStore(t, 1, 1)
 		for i, key := range anyJSON {
@@ -165,7 +165,7 @@ func TestReadIntoWrongTypeIsAnError(t *testing.T) {
 	}
 }
 
-func TestErrorsOfTheServicesKeepTheirCodes(t *testing.T) {
+func TestServiceErrorsKeepCodes(t *testing.T) {
 	for _, kv := range []func(*node.Node) node.KV{(*node.Node).LinKV, (*node.Node).SeqKV} {
 		s := newStore(t, 1, 1)
 		if _, err := s.read(t, s.probes[0], kv, "k"); code(err) != 20 {

@@ -68,7 +68,7 @@ func TestLineAtTheLimitIsAccepted(t *testing.T) {
 	wantEcho(t, got.out, "c1", 2, value)
 }
 
-func TestOversizedLineWithoutKnownSenderGetsNoReply(t *testing.T) {
+func TestOversizedLineWithoutSenderGetsNoReply(t *testing.T) {
 	long := strings.Repeat("x", 300<<10)
 	// The node keeps the first 64 KiB of this line, which end after three digits of the msg_id.
 	cut := `{"src":"c1","dest":"n1","body":{"type":"echo","echo":"","msg_id":`
@@ -166,7 +166,7 @@ func TestOutOfRangeIntegerIsRejected(t *testing.T) {
 	wantError(t, got.out, "c1", 3, 12)
 }
 
-func TestNumberOf400DigitsIsKept(t *testing.T) {
+func Test400DigitNumberIsPreserved(t *testing.T) {
 	long := "1" + strings.Repeat("234567890", 44) + "123"
 	fraction := "-0." + strings.Repeat("9", 400) + "e-400"
 	got := runLines(t, echo(2, long), echo(3, fraction), request(4, "number", `,"n":`+long))
@@ -182,7 +182,7 @@ func TestLargeMsgIDIsPreserved(t *testing.T) {
 	}
 }
 
-func TestMessagesOfOneSenderArriveInOrder(t *testing.T) {
+func TestMessagesArriveInSenderOrder(t *testing.T) {
 	const senders, each = 7, 3000
 	var input strings.Builder
 	input.WriteString(initLine + "\n")
@@ -230,7 +230,7 @@ func position(all []said, id int) int {
 	return -1
 }
 
-func TestQueueBeforeInitIsBoundedAndOverflowIsLogged(t *testing.T) {
+func TestPreInitQueueIsBounded(t *testing.T) {
 	var input strings.Builder
 	for i := range 5000 {
 		input.WriteString(echo(i, `1`) + "\n")
@@ -278,7 +278,7 @@ func TestDifferentSecondInitIsRejected(t *testing.T) {
 	}
 }
 
-func TestInvalidInitIsRejectedAndValidInitStillWorks(t *testing.T) {
+func TestValidInitSucceedsAfterInvalidInit(t *testing.T) {
 	for _, fields := range []string{
 		``, `,"node_id":"n1"`, `,"node_ids":["n1"]`, `,"node_id":"","node_ids":[""]`, `,"node_id":7,"node_ids":[7]`,
 		`,"node_id":"n1","node_ids":[]`, `,"node_id":"n1","node_ids":["n2"]`, `,"node_id":"n1","node_ids":"n1"`,

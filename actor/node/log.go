@@ -17,7 +17,7 @@ import (
 
 // logSink is the actor that writes the log. It combines all queued lines into one write.
 type logSink struct {
-	to     io.Writer
+	w      io.Writer
 	buffer []byte
 }
 
@@ -27,6 +27,7 @@ type logLines struct {
 	written actor.Reply[struct{}]
 }
 
+// logCapacity is the mailbox capacity of the log sink.
 const logCapacity = 4096
 
 func (s *logSink) Receive(_ *actor.Context[logLines], l logLines) {
@@ -40,33 +41,33 @@ func (s *logSink) Receive(_ *actor.Context[logLines], l logLines) {
 func (s *logSink) Idle()    { s.flush() }
 func (s *logSink) Stopped() { s.flush() }
 
-// flush writes the waiting lines. It ignores errors: the node works without a log.
+// flush writes the buffered lines. It ignores errors: the node works without a log.
 func (s *logSink) flush() {
 	if len(s.buffer) == 0 {
 		return
 	}
-	_, _ = s.to.Write(s.buffer)
+	_, _ = s.w.Write(s.buffer)
 	s.buffer = s.buffer[:0]
 	if cap(s.buffer) > 4*blockBytes {
 		s.buffer = nil // release the memory of a long line
 	}
 }
 
-// logEdge passes lines from zap to the sink. If the sink's mailbox is full, the newest lines are dropped, so that no
+// logWriter passes lines from zap to the sink. If the sink's mailbox is full, the newest lines are dropped, so that no
 // actor blocks. The last line of the log reports how many were dropped.
-type logEdge struct{ to actor.Ref[logLines] }
+type logWriter struct{ sink actor.Ref[logLines] }
 
-func (e logEdge) Write(p []byte) (int, error) {
-	e.to.Send(logLines{text: append([]byte(nil), p...)})
+func (w logWriter) Write(p []byte) (int, error) {
+	w.sink.Send(logLines{text: append([]byte(nil), p...)})
 	return len(p), nil
 }
 
 // Sync waits until everything has been written. zap calls it before a line of level panic or fatal terminates the
 // process.
-func (e logEdge) Sync() error {
-	for until := time.Now().Add(syncTimeout); ; time.Sleep(time.Millisecond) {
-		_, err := actor.Call(e.to, syncTimeout, func(written actor.Reply[struct{}]) logLines { return logLines{written: written} })
-		if !errors.Is(err, actor.ErrFull) || time.Now().After(until) {
+func (w logWriter) Sync() error {
+	for deadline := time.Now().Add(syncTimeout); ; time.Sleep(time.Millisecond) {
+		_, err := actor.Call(w.sink, syncTimeout, func(written actor.Reply[struct{}]) logLines { return logLines{written: written} })
+		if !errors.Is(err, actor.ErrFull) || time.Now().After(deadline) {
 			return err
 		}
 	}
@@ -87,9 +88,9 @@ func NewLog(w io.Writer, level zapcore.Level) (*zap.Logger, func()) {
 func NewTracedLog(w io.Writer, level zapcore.Level) (log *zap.Logger, records func(lines []byte), end func()) {
 	sys := actor.NewSystem("log", actor.Live())
 	sink := actor.Spawn(sys, "stderr", func(*actor.Context[logLines]) actor.Actor[logLines] {
-		return &logSink{to: w}
+		return &logSink{w: w}
 	}, actor.Capacity(logCapacity), actor.WhenFull(actor.DropNewest))
-	log = newJSONLog(logEdge{sink}, level)
+	log = newJSONLog(logWriter{sink}, level)
 	records = func(lines []byte) { sink.Send(logLines{text: lines}) }
 	return log, records, func() {
 		for _, s := range sys.Stats() {
@@ -127,25 +128,26 @@ func (c actorCore) Check(e zapcore.Entry, to *zapcore.CheckedEntry) *zapcore.Che
 }
 
 func (c actorCore) Write(e zapcore.Entry, fields []zapcore.Field) error {
-	origin := []zapcore.Field{zap.String("node", c.node.id)}
-	if at, known := c.node.user.(interface {
+	prefix := []zapcore.Field{zap.String("node", c.node.id)}
+	if ctx, ok := c.node.owner.(interface {
 		Path() string
 		Message() actor.MessageID
-	}); known {
-		origin = append(origin, zap.String("actor", at.Path()))
-		if id := at.Message(); id.Of != "" {
-			origin = append(origin, zap.Stringer("cause", id))
+	}); ok {
+		prefix = append(prefix, zap.String("actor", ctx.Path()))
+		if id := ctx.Message(); id.Of != "" {
+			prefix = append(prefix, zap.Stringer("cause", id))
 		}
 	}
-	return c.Core.Write(e, append(origin, fields...))
+	return c.Core.Write(e, append(prefix, fields...))
 }
 
 // defaultLog is the default for [Options.Log].
 func defaultLog() (*zap.Logger, func()) { return NewLog(os.Stderr, zapcore.WarnLevel) }
 
-type recorder struct{ log *zap.Logger }
+// logObserver writes the life cycle events of actors to a node's log.
+type logObserver struct{ log *zap.Logger }
 
-func (r recorder) Record(e *actor.Record) {
+func (o logObserver) Record(e *actor.Record) {
 	level := zapcore.WarnLevel
 	switch e.Kind {
 	case actor.RecordSpawn, actor.RecordStop:
@@ -155,7 +157,7 @@ func (r recorder) Record(e *actor.Record) {
 	case actor.RecordPanic, actor.RecordEscalate, actor.RecordHung, actor.RecordBlocked, actor.RecordOverrideRejected:
 		level = zapcore.ErrorLevel
 	}
-	entry := r.log.Check(level, string(e.Kind))
+	entry := o.log.Check(level, string(e.Kind))
 	if entry == nil {
 		return
 	}
@@ -170,19 +172,19 @@ func (r recorder) Record(e *actor.Record) {
 		fields = append(fields, zap.Error(e.Err))
 	}
 	if e.Kind == actor.RecordPanic {
-		fields = append(fields, stackOf(e.Err))
+		fields = append(fields, stackField(e.Err))
 	}
-	if blocked, is := e.Err.(*actor.BlockedError); is {
+	if blocked, ok := e.Err.(*actor.BlockedError); ok {
 		fields = append(fields, zap.String("state", blocked.State), zap.String("at", blocked.Position), zap.String("stack", blocked.Stack))
 	}
 	entry.Write(fields...)
 }
 
-// because returns an error as a log field, shortened.
-func errorField(err error) zap.Field { return zap.String("error", clip(err.Error())) }
+// errorField returns err as a log field, truncated if it is long.
+func errorField(err error) zap.Field { return zap.String("error", truncate(err.Error())) }
 
-// stackOf returns the stack of a panic as a log field, or an empty field for other errors.
-func stackOf(err error) zap.Field {
+// stackField returns the stack of a panic as a log field, or an empty field for other errors.
+func stackField(err error) zap.Field {
 	var panicked *actor.PanicError
 	if !errors.As(err, &panicked) {
 		return zap.Skip()

@@ -19,94 +19,98 @@ const MetricsVariable = "EDDY_METRICS"
 
 // instruments are the metrics, the profile labels and the CPU profile of a live node.
 type instruments struct {
-	id       string        // the node's id; written once, before named is closed
-	named    chan struct{} // closed when init has arrived
-	metering *actor.Metering
-	profiler *profiler
+	id       string          // the node's id; written once, before idSet is closed
+	idSet    chan struct{}   // closed when init has arrived
+	metering *actor.Metering // nil without metrics
+	profiler *profiler       // nil before init, and without profiling
 	log      *zap.Logger
 }
 
 func newInstruments(o Options) *instruments {
-	in := &instruments{named: make(chan struct{}), log: o.Log}
-	every := o.Metrics
-	if every == 0 {
-		every, _ = time.ParseDuration(os.Getenv(MetricsVariable)) // a malformed value must not make a node fail
+	inst := &instruments{idSet: make(chan struct{}), log: o.Log}
+	interval := o.Metrics
+	if interval == 0 {
+		interval, _ = time.ParseDuration(os.Getenv(MetricsVariable)) // a malformed value must not make a node fail
 	}
-	if every <= 0 {
-		return in
+	if interval <= 0 {
+		return inst
 	}
-	// The lines go where the trace goes, whatever the level of the node's log.
+	// Metrics are written to the same output as the trace, regardless of the node's log level.
 	to := io.Writer(os.Stderr)
 	if o.Trace.To != nil {
 		to = linesWriter(o.Trace.To)
 	}
 	log := newJSONLog(zapcore.AddSync(to), zapcore.InfoLevel)
-	in.metering = actor.MeterTo(every, func(interval time.Duration, actors []actor.Metrics) {
-		if id := in.node(); id != "" {
+	inst.metering = actor.MeterTo(interval, func(interval time.Duration, actors []actor.Metrics) {
+		if id := inst.nodeID(); id != "" {
 			log.Info("metrics", zap.String("node", id), zap.Int64("interval_ns", int64(interval)),
 				zap.Reflect("actors", actors))
 		}
 	})
-	return in
+	return inst
 }
 
-// node returns the id of the node, or "" before init. Any goroutine may call it.
-func (in *instruments) node() string {
+// nodeID returns the id of the node, or "" before init. Any goroutine may call it.
+func (inst *instruments) nodeID() string {
 	select {
-	case <-in.named:
-		return in.id
+	case <-inst.idSet:
+		return inst.id
 	default:
 		return ""
 	}
 }
 
-// option returns the option for each of the node's systems.
-func (in *instruments) option() actor.SystemOption {
+// systemOption returns the option that enables metrics and profile labels for a system of the node.
+func (inst *instruments) systemOption() actor.SystemOption {
 	return func(s *actor.System) {
-		actor.WithMetering(in.metering)(s)
-		actor.WithProfileLabels(in.node)(s)
+		actor.WithMetering(inst.metering)(s)
+		actor.WithProfileLabels(inst.nodeID)(s)
 	}
 }
 
-// service returns a service that passes the node's id to the instruments and then runs s.
-func (in *instruments) service(s Service) Service {
+// wrapService returns a service that passes the node's id to the instruments and then runs s.
+func (inst *instruments) wrapService(s Service) Service {
 	return func(n *Node) error {
-		in.id, in.profiler = n.id, startProfiler(n.id, in.log)
-		close(in.named)
-		in.label("stdin")
+		inst.id, inst.profiler = n.id, startProfiler(n.id, inst.log)
+		close(inst.idSet)
+		inst.setLabels("stdin")
 		return s(n)
 	}
 }
 
-// label sets the pprof labels of the calling goroutine.
-func (in *instruments) label(path string) {
-	pprof.SetGoroutineLabels(pprof.WithLabels(context.Background(), pprof.Labels("node", in.node(), "actor", path)))
+// setLabels sets the pprof labels of the calling goroutine.
+func (inst *instruments) setLabels(path string) {
+	pprof.SetGoroutineLabels(pprof.WithLabels(context.Background(), pprof.Labels("node", inst.nodeID(), "actor", path)))
 }
 
-// output returns a writer that completes the labels of the actor stdout, which is spawned before the node has an id.
-func (in *instruments) output(to io.Writer) io.Writer { return &labelledOutput{to: to, in: in} }
+// wrapOutput returns a writer that completes the labels of the actor stdout, which is spawned before the node has an
+// id.
+func (inst *instruments) wrapOutput(to io.Writer) io.Writer {
+	return &labelledOutput{w: to, inst: inst}
+}
 
+// labelledOutput sets the pprof labels of the writing goroutine at the first write after init.
 type labelledOutput struct {
-	to       io.Writer
-	in       *instruments
+	w        io.Writer
+	inst     *instruments
 	labelled bool
 }
 
 func (o *labelledOutput) Write(p []byte) (int, error) {
-	if !o.labelled && o.in.node() != "" {
+	if !o.labelled && o.inst.nodeID() != "" {
 		o.labelled = true
-		o.in.label("stdout")
+		o.inst.setLabels("stdout")
 	}
-	return o.to.Write(p)
+	return o.w.Write(p)
 }
 
 // close writes the last metrics and the rest of the profile.
-func (in *instruments) close() {
-	if in.metering != nil {
-		in.metering.Close()
+func (inst *instruments) close() {
+	if inst.metering != nil {
+		inst.metering.Close()
 	}
-	if in.node() != "" {
-		in.profiler.stop()
+	if inst.nodeID() != "" {
+		inst.profiler.stop()
 	}
 }
 

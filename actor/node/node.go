@@ -28,26 +28,26 @@ type Service func(n *Node) error
 // The goroutine that reads the input owns the routing table. Everything else is immutable, so any actor may use a Node.
 type Node struct {
 	*actor.System
-	id     string
-	nodes  *roster // all nodes of the cluster; nil before init
-	log    *zap.Logger
-	disk   Disk
-	output output
-	rpc    requests
-	routes map[string]route
-	tracer *tracer // nil if the node is not traced
-	lists  int     // see [Simulated.ShareLists]
-	user   user    // the actor that this copy belongs to; set by For
+	id                 string
+	nodes              *roster // all nodes of the cluster; nil before init
+	log                *zap.Logger
+	disk               Disk // nil if the node has no disk
+	output             output
+	rpc                rpcTable         // the request table
+	routes             map[string]route // keyed by message type
+	tracer             *tracer          // nil if the node is not traced
+	minSharedListBytes int              // 0 unless set by [Simulated.ShareLists]
+	owner              actorContext     // the actor that this copy belongs to; set by For
 
-	// now reads the same clock as Elapsed. It is for readings that no actor sees, which a recording therefore leaves
-	// out.
-	now      func() time.Duration
-	recorded bool      // the node is being recorded or replayed
-	observed *observed // nil unless the node is simulated
+	// now reads the same clock as Elapsed. Use it for readings that do not affect any actor; a recording omits
+	// them.
+	now          func() time.Duration
+	recorded     bool          // the node is being recorded or replayed
+	observations *observations // nil unless the node is simulated
 
-	replyTimeout time.Duration
-	initReply    *origin // the sender of init, for HoldInit; used only while the service starts
-	initHeld     bool
+	replyTimeout time.Duration // age of a client's request after which its reply is dropped
+	initReply    *origin       // the sender of init, for HoldInit; used only while the service starts
+	initHeld     bool          // the service has called HoldInit
 }
 
 // output is a Ref to the actor that writes lines. It is an interface because a Ref in Node would make every service
@@ -108,9 +108,9 @@ const (
 // Send panics if dest is empty or the fields cannot be encoded.
 func (n *Node) Send(dest, typ string, fields any) actor.Delivery {
 	var from *actor.Source
-	if n.tracer != nil && n.user != nil {
-		now := n.user.Source()
-		from = &now
+	if n.tracer != nil && n.owner != nil {
+		source := n.owner.Source()
+		from = &source
 	}
 	return n.write(wire.Header{Src: n.id, Dest: dest, Type: typ}, fields, from)
 }
@@ -118,46 +118,46 @@ func (n *Node) Send(dest, typ string, fields any) actor.Delivery {
 // For returns a copy of the node for use by one actor. Call it in the actor's constructor, with its Context. A trace
 // then records the cause of each message that the actor sends, and the actor's log lines name the actor.
 func (n *Node) For(c interface{ Source() actor.Source }) *Node {
-	own := *n
-	own.user = c
-	own.log = n.log.WithOptions(zap.WrapCore(func(core zapcore.Core) zapcore.Core {
-		if of, placed := core.(actorCore); placed {
-			core = of.Core // Unwrap the previous actor's logger.
+	clone := *n
+	clone.owner = c
+	clone.log = n.log.WithOptions(zap.WrapCore(func(core zapcore.Core) zapcore.Core {
+		if wrapped, ok := core.(actorCore); ok {
+			core = wrapped.Core // Unwrap the previous actor's logger.
 		}
-		return actorCore{core, &own}
+		return actorCore{core, &clone}
 	}))
-	return &own
+	return &clone
 }
 
-// user is the context of an actor that uses the node.
-type user interface{ Source() actor.Source }
+// actorContext is the context of an actor that uses the node.
+type actorContext interface{ Source() actor.Source }
 
 // write sends a line. from is its origin for a trace, or nil.
 func (n *Node) write(h wire.Header, fields any, from *actor.Source) actor.Delivery {
 	if h.Dest == "" {
-		panic("node: " + h.Type + " without a destination") // Maelstrom would stop reading from this node.
+		panic("node: message of type " + h.Type + " has no destination") // Maelstrom would stop reading from this node.
 	}
 	var list, elements []byte
-	if l, is := fields.(wire.Lister); is && n.lists > 0 {
-		if name, long := l.List(); len(long) >= n.lists {
-			if list = long; n.tracer == nil { // A trace needs the whole line.
-				elements, fields = long, wire.Encoded(`"`+name+`":[]`)
+	if l, ok := fields.(wire.Lister); ok && n.minSharedListBytes > 0 {
+		if name, encoded := l.List(); len(encoded) >= n.minSharedListBytes {
+			if list = encoded; n.tracer == nil { // A trace needs the whole line.
+				elements, fields = encoded, wire.Encoded(`"`+name+`":[]`)
 			}
 		}
 	}
-	line, err := wire.AppendMessage(make([]byte, 0, lineHint), h, fields)
+	line, err := wire.AppendMessage(make([]byte, 0, initialLineCapacity), h, fields)
 	if err != nil {
 		panic("node: encode " + h.Type + " to " + h.Dest + ": " + err.Error())
 	}
-	if n.Output(line); n.observed != nil {
-		n.observed.wrote(n.now(), line, list)
+	if n.Output(line); n.observations != nil {
+		n.observations.addLine(n.now(), line, list)
 	}
 	out := Line{Dest: h.Dest, Data: append(line, '\n'), List: elements}
 	if n.tracer != nil {
-		out.departure = n.tracer.departs(h.Type, fields, from, n.now())
+		out.departure = n.tracer.newDeparture(h.Type, fields, from, n.now())
 	}
 	return n.output.Send(out)
 }
 
-// lineHint is the initial capacity for a line.
-const lineHint = 160
+// initialLineCapacity is the initial capacity for a line.
+const initialLineCapacity = 160

@@ -11,20 +11,21 @@ import (
 	"eddy/actor/node/wire"
 )
 
-// observed holds what a simulated node records about itself for the test bench's checks.
-type observed struct {
-	digest uint64
-	open   map[requestKey]OpenRequest // client requests to which no actor has replied
-	table  *crc32.Table
+// observations holds what a simulated node records about itself for the test bench's checks.
+type observations struct {
+	digest   uint64                     // checksum of the lines written so far
+	open     map[requestKey]OpenRequest // client requests to which no actor has replied
+	crcTable *crc32.Table
 }
 
+// requestKey identifies a client's request.
 type requestKey struct {
 	client string
 	id     int64
 }
 
-func newObserved() *observed {
-	return &observed{open: make(map[requestKey]OpenRequest), table: crc32.MakeTable(crc32.Castagnoli)}
+func newObservations() *observations {
+	return &observations{open: make(map[requestKey]OpenRequest), crcTable: crc32.MakeTable(crc32.Castagnoli)}
 }
 
 // OpenRequest is a client's request that a node has passed to an actor, and to which no actor has replied.
@@ -42,37 +43,39 @@ func (r OpenRequest) String() string { return fmt.Sprintf("%s %s/%d", r.Type, r.
 // OpenRequests returns the requests of clients to which the node has not replied, oldest first. A reply that the node
 // dropped because it was too late for the client counts as a reply.
 func (s *Simulated) OpenRequests() []OpenRequest {
-	return slices.SortedFunc(maps.Values(s.in.node.observed.open), func(a, b OpenRequest) int {
+	return slices.SortedFunc(maps.Values(s.in.node.observations.open), func(a, b OpenRequest) int {
 		return cmp.Or(cmp.Compare(a.Arrived, b.Arrived), cmp.Compare(a.Client, b.Client), cmp.Compare(a.MsgID, b.MsgID))
 	})
 }
 
 // Digest returns a checksum of the lines that the node has written so far, and of their times. It does not depend on
 // whether the node is traced.
-func (s *Simulated) Digest() uint64 { return s.in.node.observed.digest }
+func (s *Simulated) Digest() uint64 { return s.in.node.observations.digest }
 
-func (o *observed) routed(m *wire.Message, actor string, arrived time.Duration) {
+// addRequest records that m was passed to an actor, if m is a client's request.
+func (o *observations) addRequest(m *wire.Message, actor string, arrived time.Duration) {
 	if o != nil && wantsReply(*m) && wire.IsClient(m.Src) {
 		o.open[requestKey{m.Src, m.MsgID}] = OpenRequest{m.Src, m.MsgID, m.Type, actor, arrived}
 	}
 }
 
-func (o *observed) replied(client string, id int64) {
+// removeRequest records that the node has replied to a client's request.
+func (o *observations) removeRequest(client string, id int64) {
 	if o != nil {
 		delete(o.open, requestKey{client, id})
 	}
 }
 
-// listTail is the number of bytes at the end of a long list that go into the digest. Hashing whole lists would make the
-// cost of a run quadratic in its length.
-const listTail = 256
+// listTailBytes is the number of bytes at the end of a long list that go into the digest. Hashing whole lists would
+// make the cost of a run quadratic in its length.
+const listTailBytes = 256
 
-// wrote adds a line to the digest. If the line ends with a long list, the caller passes the list's elements, and may
+// addLine adds a line to the digest. If the line ends with a long list, the caller passes the list's elements, and may
 // leave them out of the line.
-func (o *observed) wrote(at time.Duration, line, list []byte) {
+func (o *observations) addLine(at time.Duration, line, list []byte) {
 	if list != nil {
-		line = list[max(0, len(list)-listTail):]
+		line = list[max(0, len(list)-listTailBytes):]
 	}
-	sum := uint64(crc32.Checksum(line, o.table)) | uint64(len(list))<<32
+	sum := uint64(crc32.Checksum(line, o.crcTable)) | uint64(len(list))<<32
 	o.digest = (o.digest<<7 | o.digest>>57 ^ sum + uint64(at)) * 0x9e3779b97f4a7c15
 }

@@ -13,17 +13,18 @@ import (
 // apply after those of the program. `eddy test --actor` sets it.
 const ActorsVariable = "EDDY_ACTORS"
 
+// actorsFromEnv returns the overrides in [ActorsVariable].
 func actorsFromEnv() []string {
 	return strings.FieldsFunc(os.Getenv(ActorsVariable), func(c rune) bool { return string(c) == overrides.Separator })
 }
 
-// overridesOf returns the system option for [Options.Actors], which have been checked. The option for the system
+// overridesOption returns the system option for [Options.Actors], which have been checked. The option for the system
 // of the writer leaves out the pattern **, which means the actors of the service.
-func overridesOf(texts []string, output bool) actor.SystemOption {
-	all, _ := overrides.ParseAll(texts)
+func overridesOption(specs []string, forOutput bool) actor.SystemOption {
+	all, _ := overrides.ParseAll(specs)
 	return func(s *actor.System) {
 		for _, o := range all {
-			if !output || o.Pattern != overrides.Everything {
+			if !forOutput || o.Pattern != overrides.Everything {
 				actor.WithOverride(o.Pattern, o.Options...)(s)
 			}
 		}
@@ -35,11 +36,11 @@ func outputOptions() []actor.Option {
 	return []actor.Option{actor.Capacity(writerCapacity), actor.Fixed(actor.WhenFull(actor.Wait), overrides.OutputReason), actor.Restarts(0, 0)}
 }
 
-// spawnLog is an observer that notes what is needed to check the overrides of a simulated node.
+// spawnLog is an observer that collects the data needed to check the overrides of a simulated node.
 type spawnLog struct {
 	actor.Observer
-	paths    map[string]bool
-	rejected []string
+	paths    map[string]bool // paths of all spawned actors
+	rejected []string        // errors of the rejected overrides, without duplicates
 }
 
 func (l *spawnLog) Record(r *actor.Record) {

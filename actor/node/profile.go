@@ -37,6 +37,7 @@ func startProfiler(node string, log *zap.Logger) *profiler {
 	return p
 }
 
+// run writes numbered profiles whose paths begin with prefix, until the profiler is stopped.
 func (p *profiler) run(prefix string) error {
 	began := time.Now()
 	for part, last := 1, false; !last; part++ {
@@ -61,6 +62,7 @@ func (p *profiler) run(prefix string) error {
 	return nil
 }
 
+// stop waits until the last profile is written. It does nothing on a nil profiler.
 func (p *profiler) stop() {
 	if p != nil {
 		close(p.stopping)

@@ -12,68 +12,70 @@ const LineMaxDefault = 64 << 20
 // lineReader splits a stream into lines. It never reuses its blocks, so messages can alias their lines, and most lines
 // need no allocation.
 type lineReader struct {
-	from  io.Reader
-	block []byte // the current block
-	taken int    // bytes of block that were returned as lines
-	max   int    // maximum length of a line, in bytes
-	err   error
+	src      io.Reader
+	block    []byte // the current block
+	consumed int    // bytes of block that were returned as lines
+	limit    int    // maximum length of a line, in bytes
+	err      error  // the error of the last read; returned once the buffered lines are consumed
 }
 
 const (
-	blockBytes = 64 << 10
-	readsMax   = 100 // consecutive reads without data or error before fill gives up
+	blockBytes    = 64 << 10 // minimum size of a block
+	maxEmptyReads = 100      // consecutive reads without data or error before fill gives up
 )
 
-func newLineReader(from io.Reader, lineMax int) *lineReader {
-	return &lineReader{from: from, max: lineMax, block: make([]byte, 0, blockBytes)}
+func newLineReader(from io.Reader, limit int) *lineReader {
+	return &lineReader{src: from, limit: limit, block: make([]byte, 0, blockBytes)}
 }
 
-// tooLong is the error for a line that exceeds the limit. It keeps the beginning of the line, which may name the
-// sender.
-type tooLong struct {
-	begin []byte
-	bytes int
-	max   int
+// lineTooLongError is the error for a line that exceeds the limit. It keeps the beginning of the line, which may name
+// the sender.
+type lineTooLongError struct {
+	prefix []byte // the beginning of the line
+	length int    // length of the whole line, in bytes
+	limit  int
 }
 
-func (e *tooLong) Error() string {
-	return fmt.Sprintf("line of %d bytes exceeds the limit of %d", e.bytes, e.max)
+func (e *lineTooLongError) Error() string {
+	return fmt.Sprintf("line of %d bytes exceeds the limit of %d", e.length, e.limit)
 }
 
-// next returns the next line without its line feed. After a *tooLong, it continues with the next line. The last line
-// needs no line feed.
+// next returns the next line without its line feed. After a *lineTooLongError, it continues with the next line. The
+// last line needs no line feed.
 func (r *lineReader) next() ([]byte, error) {
 	searched := 0
 	for {
-		pending := r.block[r.taken:]
+		pending := r.block[r.consumed:]
 		if i := bytes.IndexByte(pending[searched:], '\n'); i >= 0 {
 			line := pending[: searched+i : searched+i]
-			r.taken += searched + i + 1
-			return r.checked(line)
+			r.consumed += searched + i + 1
+			return r.checkLength(line)
 		}
 		searched = len(pending)
 		if r.err != nil {
-			return r.last(pending)
+			return r.lastLine(pending)
 		}
-		if len(pending) > r.max {
-			return nil, r.skip(pending)
+		if len(pending) > r.limit {
+			return nil, r.skipLine(pending)
 		}
 		r.fill(pending)
 	}
 }
 
-func (r *lineReader) last(pending []byte) ([]byte, error) {
+// lastLine returns the final line of an input that has no trailing line feed, or the read error if no bytes are
+// pending.
+func (r *lineReader) lastLine(pending []byte) ([]byte, error) {
 	if len(pending) == 0 {
 		return nil, r.err
 	}
-	r.taken = len(r.block)
-	return r.checked(pending)
+	r.consumed = len(r.block)
+	return r.checkLength(pending)
 }
 
-// checked returns the line, or an error if it is too long.
-func (r *lineReader) checked(line []byte) ([]byte, error) {
-	if len(line) > r.max {
-		return nil, &tooLong{begin: line, bytes: len(line), max: r.max}
+// checkLength returns the line, or an error if it is too long.
+func (r *lineReader) checkLength(line []byte) ([]byte, error) {
+	if len(line) > r.limit {
+		return nil, &lineTooLongError{prefix: line, length: len(line), limit: r.limit}
 	}
 	return line, nil
 }
@@ -86,10 +88,10 @@ func (r *lineReader) fill(pending []byte) {
 			size *= 2
 		}
 		r.block = append(make([]byte, 0, size), pending...)
-		r.taken = 0
+		r.consumed = 0
 	}
-	for range readsMax {
-		n, err := r.from.Read(r.block[len(r.block):cap(r.block)])
+	for range maxEmptyReads {
+		n, err := r.src.Read(r.block[len(r.block):cap(r.block)])
 		r.block = r.block[:len(r.block)+n]
 		if r.err = err; n > 0 || err != nil {
 			return
@@ -98,23 +100,23 @@ func (r *lineReader) fill(pending []byte) {
 	r.err = io.ErrNoProgress
 }
 
-// skip skips the rest of a line that is too long.
-func (r *lineReader) skip(pending []byte) error {
-	fault := &tooLong{begin: bytes.Clone(pending[:min(len(pending), blockBytes)]), bytes: len(pending), max: r.max}
-	r.block, r.taken = make([]byte, 0, blockBytes), 0
+// skipLine skips the rest of a line that is too long.
+func (r *lineReader) skipLine(pending []byte) error {
+	tooLong := &lineTooLongError{prefix: bytes.Clone(pending[:min(len(pending), blockBytes)]), length: len(pending), limit: r.limit}
+	r.block, r.consumed = make([]byte, 0, blockBytes), 0
 	for {
 		r.block = r.block[:0] // No line aliases this block.
 		r.fill(nil)
 		i := bytes.IndexByte(r.block, '\n')
 		if i >= 0 {
-			fault.bytes += i
-			r.taken = i + 1
-			return fault
+			tooLong.length += i
+			r.consumed = i + 1
+			return tooLong
 		}
-		fault.bytes += len(r.block)
+		tooLong.length += len(r.block)
 		if r.err != nil {
-			r.taken = len(r.block)
-			return fault
+			r.consumed = len(r.block)
+			return tooLong
 		}
 	}
 }

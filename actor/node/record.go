@@ -39,11 +39,11 @@ func (o RecordOptions) Variable() string {
 // recordOptionsFromEnv parses [RecordVariable]. It ignores a malformed value, which must not make a node fail.
 func recordOptionsFromEnv() RecordOptions {
 	size, dir, _ := strings.Cut(os.Getenv(RecordVariable), ",")
-	bytesMax, err := strconv.ParseInt(size, 10, 64)
+	maxBytes, err := strconv.ParseInt(size, 10, 64)
 	if err != nil || runtime.GOARCH == "wasm" {
 		return RecordOptions{}
 	}
-	return RecordOptions{Dir: dir, BytesMax: bytesMax}
+	return RecordOptions{Dir: dir, BytesMax: maxBytes}
 }
 
 // recordingNote holds the options of the recorded node that a replay needs.
@@ -54,8 +54,8 @@ type recordingNote struct {
 }
 
 // start runs a node's program, and records it if the options request that. It returns a function that accepts the
-// inputs, and one that ends the recording. named is closed once id returns the node's ID.
-func (o Options) start(program actor.Program, named <-chan struct{}, id func() string) (input func([]byte), end func()) {
+// inputs, and one that ends the recording. idSet is closed once id returns the node's ID.
+func (o Options) start(program actor.Program, idSet <-chan struct{}, id func() string) (input func([]byte), end func()) {
 	if o.Record.Dir == "" {
 		return program(actor.Live()), func() {}
 	}
@@ -64,7 +64,7 @@ func (o Options) start(program actor.Program, named <-chan struct{}, id func() s
 		note.Disk, note.DiskName = true, o.Disk.Name()
 	}
 	text, _ := json.Marshal(note)
-	file := &recordingFile{dir: o.Record.Dir, began: time.Now(), named: named, id: id, closing: make(chan struct{})}
+	file := &recordingFile{dir: o.Record.Dir, start: time.Now(), idSet: idSet, id: id, closing: make(chan struct{})}
 	recording := actor.StartRecording(file, program, actor.RecordingOptions{
 		BytesMax: o.Record.BytesMax, Note: text,
 		Ended: func(reason error) { o.Log.Warn("the recording has ended", zap.Error(reason)) },
@@ -81,17 +81,17 @@ func (o Options) start(program actor.Program, named <-chan struct{}, id func() s
 // recordingFile creates the file of a recording when the node's id is known.
 type recordingFile struct {
 	dir     string
-	began   time.Time
-	named   <-chan struct{}
+	start   time.Time       // start time of the recording, for the file's name
+	idSet   <-chan struct{} // closed once id returns the node's ID
 	id      func() string
-	closing chan struct{}
-	file    *os.File
+	closing chan struct{} // closed when the recording ends
+	file    *os.File      // nil until the first write after init
 }
 
 func (f *recordingFile) Write(p []byte) (n int, err error) {
 	if f.file == nil {
 		select {
-		case <-f.named:
+		case <-f.idSet:
 		case <-f.closing:
 		}
 		if f.id() == "" { // The node never got its init.
@@ -101,7 +101,7 @@ func (f *recordingFile) Write(p []byte) (n int, err error) {
 			return 0, err
 		}
 		// Like a journal, a recording holds the clients' data, so only its owner may read it.
-		name := url.PathEscape(f.id()) + "-" + f.began.UTC().Format("20060102T150405.000000Z") + replay.Suffix
+		name := url.PathEscape(f.id()) + "-" + f.start.UTC().Format("20060102T150405.000000Z") + replay.Suffix
 		if f.file, err = os.OpenFile(filepath.Join(f.dir, name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600); err != nil {
 			return 0, err
 		}
@@ -115,22 +115,23 @@ const (
 	inputTooLong = "\nl" // followed by the line's length and the limit, in 8 bytes each, and the line's beginning
 )
 
-func (e *tooLong) encode() []byte {
-	data := binary.LittleEndian.AppendUint64([]byte(inputTooLong), uint64(e.bytes))
-	return append(binary.LittleEndian.AppendUint64(data, uint64(e.max)), e.begin[:min(len(e.begin), blockBytes)]...)
+// encode returns the error as an input of the kind inputTooLong.
+func (e *lineTooLongError) encode() []byte {
+	data := binary.LittleEndian.AppendUint64([]byte(inputTooLong), uint64(e.length))
+	return append(binary.LittleEndian.AppendUint64(data, uint64(e.limit)), e.prefix[:min(len(e.prefix), blockBytes)]...)
 }
 
-// input handles one input of a live or a replayed node.
-func (in *ingress) input(data []byte) {
+// handleInput handles one input of a live or a replayed node.
+func (in *ingress) handleInput(data []byte) {
 	const header = len(inputTooLong) + 16
 	switch {
 	case len(data) == 0 || data[0] != '\n':
-		in.failure = in.feed(data)
+		in.fatalErr = in.feed(data)
 	case string(data) == inputEnded:
 		in.endDelivered = in.node.rpc.endInput()
 	case len(data) >= header:
-		in.rejectLong(&tooLong{
-			bytes: int(binary.LittleEndian.Uint64(data[header-16:])), max: int(binary.LittleEndian.Uint64(data[header-8:])), begin: data[header:],
+		in.rejectLongLine(&lineTooLongError{
+			length: int(binary.LittleEndian.Uint64(data[header-16:])), limit: int(binary.LittleEndian.Uint64(data[header-8:])), prefix: data[header:],
 		})
 	}
 }
@@ -142,6 +143,7 @@ type recordedDisk struct {
 	disk  Disk // never called in a replay
 }
 
+// do calls f through [actor.External], so that its error is recorded.
 func (d recordedDisk) do(f func() error) error {
 	_, err := actor.External(d.scope, func() (struct{}, error) { return struct{}{}, f() })
 	return err

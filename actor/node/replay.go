@@ -22,7 +22,7 @@ func serveReplay(value string, service Service) error {
 	if err := json.Unmarshal([]byte(value), &request); err != nil {
 		return fmt.Errorf("node: %s is malformed: %w", replay.Variable, err)
 	}
-	result, err := replayFor(request, service)
+	result, err := runReplay(request, service)
 	if err != nil {
 		result.Error, result.OtherBuild = err.Error(), errors.Is(err, actor.ErrOtherBuild)
 	}
@@ -33,14 +33,15 @@ func serveReplay(value string, service Service) error {
 	return os.WriteFile(request.Result, text, 0o600)
 }
 
-func replayFor(request replay.Request, service Service) (replay.Result, error) {
+// runReplay runs the kind of replay that request selects.
+func runReplay(request replay.Request, service Service) (replay.Result, error) {
 	switch {
 	case request.Message != "":
 		return replayAround(request, service)
 	case request.Trace != "":
 		return replayTraced(request, service)
 	}
-	r, err := newReplayed(request, service, TraceOptions{}, false)
+	r, err := newReplayedNode(request, service, TraceOptions{}, false)
 	if err != nil {
 		return replay.Result{}, err
 	}
@@ -57,6 +58,7 @@ func replayFor(request replay.Request, service Service) (replay.Result, error) {
 	return r.result, r.err
 }
 
+// replayTraced replays a whole recording, and writes a full trace to the file request.Trace.
 func replayTraced(request replay.Request, service Service) (replay.Result, error) {
 	file, err := os.Create(request.Trace)
 	if err != nil {
@@ -64,7 +66,7 @@ func replayTraced(request replay.Request, service Service) (replay.Result, error
 	}
 	defer file.Close()
 	out := bufio.NewWriter(file)
-	r, err := newReplayed(request, service, TraceOptions{Mode: TraceFull, To: func(lines []byte) { _, _ = out.Write(lines) }}, true)
+	r, err := newReplayedNode(request, service, TraceOptions{Mode: TraceFull, To: func(lines []byte) { _, _ = out.Write(lines) }}, true)
 	if err != nil {
 		return replay.Result{}, err
 	}
@@ -77,7 +79,7 @@ func replayTraced(request replay.Request, service Service) (replay.Result, error
 func replayAround(request replay.Request, service Service) (replay.Result, error) {
 	var step actor.Step
 	found := false
-	first, err := newReplayed(request, service, TraceOptions{Mode: TraceFull, To: func(lines []byte) {
+	first, err := newReplayedNode(request, service, TraceOptions{Mode: TraceFull, To: func(lines []byte) {
 		if !found {
 			step.Path, step.Message, found = replay.Handler(lines, request.Message)
 		}
@@ -88,7 +90,7 @@ func replayAround(request replay.Request, service Service) (replay.Result, error
 	if first.run(func(actor.Step) bool { return !found }); !found {
 		return first.result, first.err
 	}
-	r, err := newReplayed(request, service, TraceOptions{}, false)
+	r, err := newReplayedNode(request, service, TraceOptions{}, false)
 	if err != nil {
 		return replay.Result{}, err
 	}
@@ -100,8 +102,8 @@ func replayAround(request replay.Request, service Service) (replay.Result, error
 	return r.result, r.err
 }
 
-// replayed is a node that is being replayed.
-type replayed struct {
+// replayedNode is a node that is being replayed.
+type replayedNode struct {
 	replay *actor.Replay
 	sys    *actor.System // nil before the first step
 	result replay.Result
@@ -109,14 +111,14 @@ type replayed struct {
 	hung   bool // a step has not returned, and still owns the actors
 }
 
-// newReplayed opens a recording. If renumber is set, the trace ignores the ids that the recorded messages carry.
-func newReplayed(request replay.Request, service Service, trace TraceOptions, renumber bool) (*replayed, error) {
+// newReplayedNode opens a recording. If renumber is set, the trace ignores the ids that the recorded messages carry.
+func newReplayedNode(request replay.Request, service Service, trace TraceOptions, renumber bool) (*replayedNode, error) {
 	file, err := os.Open(request.File)
 	if err != nil {
 		return nil, err
 	}
 	defer file.Close()
-	r := &replayed{}
+	r := &replayedNode{}
 	program := func(on actor.Executor) func([]byte) {
 		tracer := newTracer(trace)
 		if tracer != nil {
@@ -124,13 +126,13 @@ func newReplayed(request replay.Request, service Service, trace TraceOptions, re
 		}
 		var note recordingNote
 		_ = json.Unmarshal(r.replay.Note(), &note) // Without a note, all options have their defaults.
-		r.sys = actor.NewSystem("node", on, actor.WithObserver(nil), overridesOf(note.Actors, false), tracer.option())
-		in := newIngress(r.sys, zap.NewNop(), replayedOutput{tracer.outlet(), r.replay.Elapsed}, service, &Reader{}, tracer)
+		r.sys = actor.NewSystem("node", on, actor.WithObserver(nil), overridesOption(note.Actors, false), tracer.systemOption())
+		in := newIngress(r.sys, zap.NewNop(), replayedOutput{tracer.newSendTracer(), r.replay.Elapsed}, service, &Reader{}, tracer)
 		in.node.now, in.node.recorded = r.replay.Elapsed, true
 		if note.Disk {
 			in.node.disk = recordedDisk{scope: r.sys, name: note.DiskName}
 		}
-		return in.input
+		return in.handleInput
 	}
 	if r.replay, err = actor.NewReplay(file, program, actor.ReplayOptions{OtherBuild: request.OtherBuild}); err != nil {
 		return nil, err
@@ -141,33 +143,35 @@ func newReplayed(request replay.Request, service Service, trace TraceOptions, re
 
 // replayedOutput replaces standard output in a replay. The replay has already compared each line with the recording.
 type replayedOutput struct {
-	leaving *outlet
-	now     func() time.Duration
+	sends *sendTracer
+	now   func() time.Duration
 }
 
 func (o replayedOutput) Send(line Line) actor.Delivery {
-	o.leaving.leave(&line, o.now)
-	o.leaving.flush()
+	o.sends.recordSend(&line, o.now)
+	o.sends.flush()
 	return actor.Accepted
 }
 
-func (r *replayed) states() []actor.State {
+// states returns the states of the node's actors, or nil if they are not available.
+func (r *replayedNode) states() []actor.State {
 	if r.sys == nil || r.hung {
 		return nil
 	}
 	return r.sys.States()
 }
 
-func (r *replayed) runTo(at time.Time) (more bool) {
+// runTo replays all steps up to the given time, and reports whether there are more.
+func (r *replayedNode) runTo(at time.Time) (more bool) {
 	return r.run(func(next actor.Step) bool { return !r.result.Began.Add(next.At).After(at) })
 }
 
-// hungAfter is the number of seconds after which a replay gives up on a handler.
-const hungAfter = 5
+// hangTimeoutSeconds is the number of seconds after which a replay gives up on a handler.
+const hangTimeoutSeconds = 5
 
-// run takes steps while take returns true, and reports whether there are more. A handler that blocked the recorded node
+// run takes steps while cond returns true, and reports whether there are more. A handler that blocked the recorded node
 // blocks the replay too, so the steps run in a goroutine of their own.
-func (r *replayed) run(take func(next actor.Step) bool) (more bool) {
+func (r *replayedNode) run(cond func(next actor.Step) bool) (more bool) {
 	if r.hung {
 		return false
 	}
@@ -177,17 +181,17 @@ func (r *replayed) run(take func(next actor.Step) bool) (more bool) {
 	}
 	current, done := make(chan progress, 1), make(chan bool, 1)
 	go func() {
-		done <- r.steps(func(next actor.Step) bool {
+		done <- r.runSteps(func(next actor.Step) bool {
 			select {
 			case <-current:
 			default:
 			}
 			current <- progress{next, r.result}
-			return take(next)
+			return cond(next)
 		})
 	}()
 	var last progress
-	for still := 0; still < hungAfter || goroutine.Debugged(); still++ {
+	for idleSeconds := 0; idleSeconds < hangTimeoutSeconds || goroutine.Debugged(); idleSeconds++ {
 		select {
 		case more = <-done:
 			return more
@@ -195,19 +199,20 @@ func (r *replayed) run(take func(next actor.Step) bool) (more bool) {
 		}
 		select {
 		case last = <-current:
-			still = 0
+			idleSeconds = 0
 		default:
 		}
 	}
-	*r = replayed{result: last.result, hung: true}
+	*r = replayedNode{result: last.result, hung: true}
 	r.result.Reached = r.result.Began.Add(last.next.At)
 	r.result.Difference = fmt.Sprintf("actor %s does not return from %s", last.next.Path, last.next.Message)
 	return false
 }
 
-func (r *replayed) steps(take func(next actor.Step) bool) (more bool) {
+// runSteps is like run, but takes the steps in the calling goroutine.
+func (r *replayedNode) runSteps(cond func(next actor.Step) bool) (more bool) {
 	for {
-		if next, ok := r.replay.Next(); ok && !take(next) {
+		if next, ok := r.replay.Next(); ok && !cond(next) {
 			return true
 		}
 		more = r.replay.Step()
@@ -232,14 +237,14 @@ func (r *replayed) steps(take func(next actor.Step) bool) (more bool) {
 }
 
 // awaitDebugger waits until a debugger has attached to the process and lets it continue.
-func (r *replayed) awaitDebugger() {
+func (r *replayedNode) awaitDebugger() {
 	next, _ := r.replay.Next()
-	what := "reads its next input"
+	action := "reads its next input"
 	if next.Path != "" {
-		what = "lets actor " + next.Path + " handle " + next.Message
+		action = "lets actor " + next.Path + " handle " + next.Message
 	}
 	fmt.Fprintf(os.Stderr, "The replay is paused before it %s. Run this in another terminal, in the program's directory:\n\n  dlv attach %d\n\n"+
-		"Set a breakpoint (break main.go:31) and enter continue.\n", what, os.Getpid())
+		"Set a breakpoint (break main.go:31) and enter continue.\n", action, os.Getpid())
 	for !goroutine.Traced() {
 		time.Sleep(20 * time.Millisecond)
 	}

@@ -24,11 +24,11 @@ type Request[Q, R any] struct {
 // origin holds the parts of a request that are needed to reply to it.
 type origin struct {
 	node       *Node
-	from       string
-	typ        string // message type of the reply
-	id         int64
-	wantsReply bool // the sender waits for a reply
-	arrived    time.Duration
+	from       string        // the sender of the request
+	typ        string        // message type of the reply
+	id         int64         // msg_id of the request
+	wantsReply bool          // the sender waits for a reply
+	arrived    time.Duration // when the node read the request
 	source     *actor.Source // origin of the reply in a trace; nil if the node is not traced
 }
 
@@ -43,7 +43,7 @@ func (r Request[Q, R]) ReplyWith(fields wire.Appender) { r.reply(r.typ, fields) 
 
 // Fail replies with an error. An [*Error] keeps its code. [actor.ErrFull] and [actor.ErrStopped] become temporarily
 // unavailable (11), [actor.ErrTimeout] becomes timeout (0), and any other cause, such as a panic, becomes crash (13).
-func (r Request[Q, R]) Fail(cause error) { r.fail(errorFor(cause)) }
+func (r Request[Q, R]) Fail(cause error) { r.fail(toProtocolError(cause)) }
 
 // MessageType returns the type of the request, for traces.
 func (r Request[Q, R]) MessageType() string { return strings.TrimSuffix(r.typ, "_ok") }
@@ -59,10 +59,10 @@ func (o *origin) reply(typ string, fields any) {
 	if !o.wantsReply {
 		return
 	}
-	o.node.observed.replied(o.from, o.id)
+	o.node.observations.removeRequest(o.from, o.id)
 	header := wire.Header{Src: o.node.id, Dest: o.from, Type: typ, InReplyTo: o.id, HasInReplyTo: true}
 	if wire.IsClient(o.from) && o.node.now()-o.arrived > o.node.replyTimeout {
-		o.node.log.Warn("reply dropped: the client has stopped waiting", zap.String("dest", clip(o.from)), zap.Int64("in_reply_to", o.id))
+		o.node.log.Warn("reply dropped: the client has stopped waiting", zap.String("dest", truncate(o.from)), zap.Int64("in_reply_to", o.id))
 		if o.node.recorded { // A replay compares the line whether or not it was late.
 			line, _ := wire.AppendMessage(nil, header, fields)
 			o.node.Output(line)
@@ -78,6 +78,7 @@ func wantsReply(m wire.Message) bool { return m.HasMsgID && m.Src != "" }
 // None is a body without fields, such as broadcast_ok.
 type None struct{}
 
+// route decodes a message and sends it to an actor. arrived is the time at which the message was read.
 type route func(m wire.Message, arrived time.Duration) error
 
 // Handle routes messages of type typ to an actor. It decodes their fields into a Q, and wrap turns the request into a
@@ -92,34 +93,34 @@ type route func(m wire.Message, arrived time.Duration) error
 func Handle[Q, R, M any](n *Node, typ string, to actor.Ref[M], wrap func(Request[Q, R]) M) {
 	shape, err := wire.ShapeOf[Q]()
 	n.checkRoute(typ, err, to.IsZero(), reflect.TypeFor[M]())
-	answer := typ + "_ok"
-	_, nothing := any(*new(Q)).(None) // nothing to decode
+	replyType := typ + "_ok"
+	_, isNone := any(*new(Q)).(None) // None has no fields to decode
 	n.routes[typ] = func(m wire.Message, arrived time.Duration) error {
 		r := Request[Q, R]{From: m.Src, origin: origin{
-			node: n, from: m.Src, typ: answer, id: m.MsgID, wantsReply: wantsReply(m), arrived: arrived,
+			node: n, from: m.Src, typ: replyType, id: m.MsgID, wantsReply: wantsReply(m), arrived: arrived,
 		}}
-		if !nothing {
+		if !isNone {
 			if err := shape.Unmarshal(m.Body, &r.Body); err != nil {
 				return Errorf(maelstrom.MalformedRequest, "%s: %v", typ, err)
 			}
 		}
 		r.source = n.tracer.source()
-		n.observed.routed(&m, to.Path(), arrived)
+		n.observations.addRequest(&m, to.Path(), arrived)
 		to.SendFrom(wrap(r), r.source) // If the actor has terminated, this rejects the request.
 		return nil
 	}
 }
 
-// checkRoute panics if messages of type typ cannot be routed to an actor with the given message type. shape is the
-// error from [wire.ShapeOf] for their fields, and zero reports whether the actor's Ref is zero.
-func (n *Node) checkRoute(typ string, shape error, zero bool, message reflect.Type) {
+// checkRoute panics if messages of type typ cannot be routed to an actor with the given message type. shapeErr is the
+// error from [wire.ShapeOf] for their fields, and zeroRef reports whether the actor's Ref is zero.
+func (n *Node) checkRoute(typ string, shapeErr error, zeroRef bool, message reflect.Type) {
 	_, taken := n.routes[typ]
 	switch {
-	case shape != nil:
-		panic(fmt.Sprintf("node: route %s: %v", typ, shape))
+	case shapeErr != nil:
+		panic(fmt.Sprintf("node: route %s: %v", typ, shapeErr))
 	case taken || typ == "init":
 		panic("node: route " + typ + ": this type already has a route")
-	case zero:
+	case zeroRef:
 		panic("node: route " + typ + ": the Ref is zero")
 	case message.Kind() != reflect.Interface && !message.Implements(reflect.TypeFor[actor.Refusable]()):
 		panic(fmt.Sprintf("node: route %s: %v has no Refuse method, so its sender would get no reply after a panic", typ, message))

@@ -186,7 +186,7 @@ func TestErrorsKeepTheirCodes(t *testing.T) {
 	}
 }
 
-func TestOnlyDefiniteErrorsAreDefinite(t *testing.T) {
+func TestDefiniteClassifiesErrorCodes(t *testing.T) {
 	definite := map[int]bool{1: true, 10: true, 11: true, 12: true, 14: true, 20: true, 21: true, 22: true, 30: true, 40: true}
 	for code := range 1100 {
 		if node.Definite(code) != definite[code] {
@@ -305,7 +305,7 @@ func TestClosedOutputFailsRun(t *testing.T) {
 	<-fed
 }
 
-func TestReaderDiscardsInputAndExitsAfterRunReturns(t *testing.T) {
+func TestReaderExitsAfterRunReturns(t *testing.T) {
 	goroutines := runtime.NumGoroutine()
 	in, feed := io.Pipe()
 	log, seen := logged(zapcore.DebugLevel)

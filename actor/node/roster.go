@@ -14,7 +14,8 @@ type roster struct {
 	positions map[string]int // index in ids
 }
 
-func readRoster(text wire.Raw) (*roster, error) {
+// parseRoster decodes and validates the node_ids of an init message.
+func parseRoster(text wire.Raw) (*roster, error) {
 	var list struct {
 		IDs []string `json:"node_ids" wire:"required"`
 	}
@@ -23,13 +24,13 @@ func readRoster(text wire.Raw) (*roster, error) {
 	}
 	positions := make(map[string]int, len(list.IDs))
 	for i, id := range list.IDs {
-		if _, twice := positions[id]; twice {
+		if _, duplicate := positions[id]; duplicate {
 			return nil, fmt.Errorf("node_ids contains a duplicate ID")
 		}
 		positions[id] = i
 	}
 	if _, empty := positions[""]; empty {
-		return nil, fmt.Errorf("a node ID is empty")
+		return nil, fmt.Errorf("node_ids contains an empty ID")
 	}
 	return &roster{list.IDs, positions}, nil
 }
@@ -38,17 +39,17 @@ func readRoster(text wire.Raw) (*roster, error) {
 // and the same topology, and the Reader keeps only one copy, because ten thousand copies of ten thousand IDs would
 // exhaust memory. A Reader belongs to one goroutine. The zero value is ready to use.
 type Reader struct {
-	decoder wire.Decoder
-	text    wire.Raw // JSON text of the most recent list of nodes
-	roster  *roster
+	decoder    wire.Decoder
+	rosterJSON wire.Raw // JSON text of the most recent list of nodes
+	roster     *roster  // rosterJSON, decoded
 }
 
-// init decodes an init. It does not parse a list of nodes that is the same as the previous one.
-func (r *Reader) init(body wire.Raw) (b initBody, err error) {
-	if len(r.text) > 0 {
+// decodeInit decodes an init message. It does not parse a list of nodes that is the same as the previous one.
+func (r *Reader) decodeInit(body wire.Raw) (b initBody, err error) {
+	if len(r.rosterJSON) > 0 {
 		list, _, _ := r.decoder.Member(body, "node_ids")
-		id, named, _ := r.decoder.Member(body, "node_id")
-		if named && bytes.Equal(list, r.text) {
+		id, found, _ := r.decoder.Member(body, "node_id")
+		if found && bytes.Equal(list, r.rosterJSON) {
 			err = wire.Unmarshal(slices.Concat([]byte(`{"node_ids":[],"node_id":`), id, []byte{'}'}), &b)
 			b.NodeIDs = list
 			return b, err
@@ -58,14 +59,14 @@ func (r *Reader) init(body wire.Raw) (b initBody, err error) {
 	return b, err
 }
 
-// list decodes a list of nodes. It returns the previous one if the text is the same.
-func (r *Reader) list(text wire.Raw) (*roster, error) {
-	if len(text) > 0 && bytes.Equal(text, r.text) {
+// decodeRoster decodes a list of nodes. It returns the previous one if the text is the same.
+func (r *Reader) decodeRoster(text wire.Raw) (*roster, error) {
+	if len(text) > 0 && bytes.Equal(text, r.rosterJSON) {
 		return r.roster, nil
 	}
-	list, err := readRoster(text)
+	list, err := parseRoster(text)
 	if err == nil {
-		r.text, r.roster = bytes.Clone(text), list
+		r.rosterJSON, r.roster = bytes.Clone(text), list
 	}
 	return list, err
 }

@@ -86,7 +86,7 @@ func TestRouteWithWrongMessageTypeFailsInit(t *testing.T) {
 	}
 }
 
-func TestRoutedRequestWithoutItsFieldsNeverReachesTheActor(t *testing.T) {
+func TestRouteRejectsMissingFields(t *testing.T) {
 	got := run(t, func(n *node.Node) error {
 		node.Route[increase](n, "increase", actor.Spawn(n, "tally", newTally))
 		return nil

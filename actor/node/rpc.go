@@ -43,12 +43,12 @@ var DefaultRetry = Retry{First: 500 * time.Millisecond, Factor: 2, Max: 4 * time
 //
 // RPC encodes the fields immediately. It panics if they cannot be encoded or the call has no destination.
 func RPC[M, A any](c *actor.Context[M], n *Node, call Call, wrap func(actor.Answer[A]) M) {
-	request(c, n, newPendingCall(call, newStep(call.Type, call.Fields)), wrap)
+	sendRequest(c, n, newPendingCall(call, newStep(call.Type, call.Fields)), wrap)
 }
 
-// request passes a call to the request table, which enforces its timeout.
-func request[M, A any](c *actor.Context[M], n *Node, x *pendingCall, wrap func(actor.Answer[A]) M) {
-	n.rpc.call(x, actor.ToMessage(c, func(raw actor.Answer[wire.Raw]) M {
+// sendRequest passes a call to the request table, which enforces its timeout.
+func sendRequest[M, A any](c *actor.Context[M], n *Node, call *pendingCall, wrap func(actor.Answer[A]) M) {
+	n.rpc.call(call, actor.ToMessage(c, func(raw actor.Answer[wire.Raw]) M {
 		answer := actor.Answer[A]{Err: raw.Err}
 		if answer.Err == nil {
 			answer.Err = wire.Unmarshal(raw.Value, &answer.Value)
@@ -64,8 +64,8 @@ const requestTableGrace = time.Second
 // pendingCall is a call that is waiting for its reply. The caller creates it, and then the request table owns it.
 type pendingCall struct {
 	dest   string
-	steps  []step // remaining steps, starting with the current one
-	within time.Duration
+	steps  []step        // remaining steps, starting with the current one
+	within time.Duration // timeout of the whole call
 	retry  Retry
 	answer interface { // an actor.Reply
 		Send(wire.Raw)
@@ -73,9 +73,9 @@ type pendingCall struct {
 	}
 
 	wait       time.Duration // the most recent retry delay, without jitter; 0 after a change of step
-	failsAt    time.Duration
+	failsAt    time.Duration // when the call times out, since the executor started
 	retryTimer actor.Timer
-	deadline   actor.Timer
+	deadline   actor.Timer // fires at failsAt
 }
 
 // step is one message of a call. Each step begins after the reply to the one before. The last reply is the result of
@@ -87,45 +87,46 @@ type step struct {
 
 func newPendingCall(call Call, steps ...step) *pendingCall {
 	if call.Dest == "" {
-		panic("node: a call without a destination")
+		panic("node: call has no destination")
 	}
-	x := &pendingCall{dest: call.Dest, within: call.Within, retry: call.Retry, steps: steps}
-	if x.within <= 0 {
-		x.within = WithinDefault
+	p := &pendingCall{dest: call.Dest, within: call.Within, retry: call.Retry, steps: steps}
+	if p.within <= 0 {
+		p.within = WithinDefault
 	}
-	return x
+	return p
 }
 
+// newStep encodes one message of a call. It panics if the fields cannot be encoded.
 func newStep(typ string, fields any) step {
 	encoded, err := wire.Encode(fields)
 	if err != nil {
-		panic("node: call of type " + typ + ": " + err.Error())
+		panic("node: encode call of type " + typ + ": " + err.Error())
 	}
 	return step{typ, encoded}
 }
 
-// nextWait returns the delay before the next retry, without jitter, or 0 if there are no retries.
-func (x *pendingCall) nextWait() time.Duration {
-	bound := x.within // a longer wait has no effect
-	if x.retry.Max > 0 {
-		bound = min(bound, x.retry.Max)
+// nextRetryDelay returns the delay before the next retry, without jitter, or 0 if there are no retries.
+func (p *pendingCall) nextRetryDelay() time.Duration {
+	bound := p.within // a longer wait has no effect
+	if p.retry.Max > 0 {
+		bound = min(bound, p.retry.Max)
 	}
 	switch {
-	case x.retry.First <= 0:
+	case p.retry.First <= 0:
 		return 0
-	case x.wait == 0:
-		x.wait = min(x.retry.First, bound)
+	case p.wait == 0:
+		p.wait = min(p.retry.First, bound)
 	default:
-		factor := x.retry.Factor
+		factor := p.retry.Factor
 		if !(factor >= 1) {
 			factor = 2
 		}
-		x.wait = time.Duration(min(float64(x.wait)*factor, float64(bound)))
+		p.wait = time.Duration(min(float64(p.wait)*factor, float64(bound)))
 	}
-	return x.wait
+	return p.wait
 }
 
-// jittered applies the jitter to a delay. draw is a random number between 0 and 1.
-func (x *pendingCall) jittered(wait time.Duration, draw float64) time.Duration {
-	return time.Duration(float64(wait) * (1 + min(max(x.retry.Jitter, 0), 1)*(2*draw-1)))
+// jittered applies the jitter to a delay. random is a number between 0 and 1.
+func (p *pendingCall) jittered(delay time.Duration, random float64) time.Duration {
+	return time.Duration(float64(delay) * (1 + min(max(p.retry.Jitter, 0), 1)*(2*random-1)))
 }

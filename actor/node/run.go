@@ -29,8 +29,8 @@ type Options struct {
 	Disk     Disk          // for services that store data; may be nil
 	Reader   *Reader       // shared by the nodes of a Simulator; default: a new one
 
-	// Actors override the options of the actors whose paths match a pattern. Each has the form of the flag --actor, such
-	// as "gossip/link/*:mailbox=16,overflow=drop-oldest"; see docs/benchmarks.md and [actor.WithOverride].
+	// Actors override the options of the actors whose paths match a pattern. Each has the form of the flag --actor,
+	// such as "gossip/link/*:mailbox=16,overflow=drop-oldest"; see docs/benchmarks.md and [actor.WithOverride].
 	Actors []string
 
 	// Deprecated: Use Reader.
@@ -49,7 +49,7 @@ func Run(service Service, o Options) error {
 	if o.Record.Dir == "" {
 		o.Record = recordOptionsFromEnv()
 	}
-	o, closeLog := o.filled()
+	o, closeLog := o.withDefaults()
 	defer closeLog()
 	o.Actors = slices.Concat(o.Actors, actorsFromEnv())
 	if err := overrides.CheckLive(o.Actors); err != nil {
@@ -62,26 +62,26 @@ func Run(service Service, o Options) error {
 	var output *actor.System
 	input, endRecording := o.start(func(on actor.Executor) func([]byte) {
 		in, output = newLive(on, service, o, instruments)
-		return in.input
-	}, instruments.named, instruments.node)
+		return in.handleInput
+	}, instruments.idSet, instruments.nodeID)
 	defer endRecording()
 	sys := in.node.System
 	read, stop := make(chan error, 1), make(chan struct{})
 	defer close(stop)
 	go func() {
-		lines := newLineReader(in.node.tracer.input(o.In), o.LineMax)
-		read <- recovered("stdin", func() error { return in.readAll(lines, input, stop) })
+		lines := newLineReader(in.node.tracer.wrapInput(o.In), o.LineMax)
+		read <- callRecovering("stdin", func() error { return in.readAll(lines, input, stop) })
 	}()
 	var err error
 	select {
 	case err = <-read:
-		in.finish(o.DrainFor, input)
+		in.drain(o.DrainFor, input)
 	case <-sys.Done():
 	case <-output.Done():
 	}
 	err = errors.Join(err, sys.Stop(o.DrainFor), output.Stop(o.DrainFor))
 	if err != nil {
-		o.Log.Error("the node failed", errorField(err), stackOf(err))
+		o.Log.Error("the node failed", errorField(err), stackField(err))
 	}
 	return err
 }
@@ -89,12 +89,12 @@ func Run(service Service, o Options) error {
 // newLive creates the systems of a live node. The output is a separate system that stops last, so that services can
 // still reply while they stop. It is never recorded.
 func newLive(on actor.Executor, service Service, o Options, instruments *instruments) (in *ingress, output *actor.System) {
-	observer, tracer := actor.WithObserver(recorder{o.Log}), newTracer(o.Trace)
-	sys := actor.NewSystem("node", on, observer, overridesOf(o.Actors, false), tracer.option(), instruments.option(), actor.WithWatchdog(watchdogTimeout))
-	output = actor.NewSystem("output", actor.Live(), observer, overridesOf(o.Actors, true), instruments.option())
+	observer, tracer := actor.WithObserver(logObserver{o.Log}), newTracer(o.Trace)
+	sys := actor.NewSystem("node", on, observer, overridesOption(o.Actors, false), tracer.systemOption(), instruments.systemOption(), actor.WithWatchdog(watchdogTimeout))
+	output = actor.NewSystem("output", actor.Live(), observer, overridesOption(o.Actors, true), instruments.systemOption())
 	began := sys.Began()
 	now := func() time.Duration { return time.Since(began) }
-	in = newIngress(sys, o.Log, spawnWriter(output, instruments.output(o.Out), tracer, now), instruments.service(service), o.Reader, tracer)
+	in = newIngress(sys, o.Log, spawnWriter(output, instruments.wrapOutput(o.Out), tracer, now), instruments.wrapService(service), o.Reader, tracer)
 	in.node.now, in.node.recorded, in.node.disk = now, o.Record.Dir != "", o.Disk
 	if in.node.recorded && o.Disk != nil {
 		in.node.disk = recordedDisk{sys, o.Disk.Name(), o.Disk}
@@ -105,16 +105,17 @@ func newLive(on actor.Executor, service Service, o Options, instruments *instrum
 // watchdogTimeout is how long an actor may be unresponsive before the node logs its stack.
 const watchdogTimeout = 3 * time.Second
 
-func (o Options) filled() (Options, func()) {
+// withDefaults returns the options with defaults in place of zero values, and a function that closes the default log.
+func (o Options) withDefaults() (Options, func()) {
 	closeLog := func() {}
-	asked := TraceOptions{}
+	fromEnv := TraceOptions{}
 	if o.Trace.Mode == "" && o.Trace.To == nil {
-		asked = traceOptionsFromEnv()
+		fromEnv = traceOptionsFromEnv()
 	}
 	switch {
-	case asked.On():
+	case fromEnv.On():
 		log, records, end := NewTracedLog(os.Stderr, zapcore.WarnLevel)
-		o.Trace, closeLog = asked, end
+		o.Trace, closeLog = fromEnv, end
 		if o.Trace.To = records; o.Log == nil {
 			o.Log = log
 		}
@@ -155,53 +156,53 @@ func (in *ingress) readAll(r *lineReader, input func([]byte), stop <-chan struct
 		}
 		switch {
 		case err == nil:
-			if input(line); in.failure != nil {
-				return in.failure
+			if input(line); in.fatalErr != nil {
+				return in.fatalErr
 			}
 		case errors.Is(err, io.EOF):
-			if waiting := len(in.waiting.messages); waiting > 0 {
-				in.node.log.Warn("the input ended before init: the first message must be init", zap.Int("unanswered", waiting))
+			if queued := len(in.preInit.messages); queued > 0 {
+				in.node.log.Warn("the input ended before init: the first message must be init", zap.Int("unanswered", queued))
 			}
 			return nil
 		default:
-			long := new(tooLong)
-			if !errors.As(err, &long) {
+			tooLong := new(lineTooLongError)
+			if !errors.As(err, &tooLong) {
 				return fmt.Errorf("node: read standard input: %w", err)
 			}
-			input(long.encode())
+			input(tooLong.encode())
 		}
 	}
 }
 
-// rejectLong rejects a line that exceeds the limit. If the beginning of the line names its sender, the sender gets an
-// error reply.
-func (in *ingress) rejectLong(long *tooLong) {
-	m, _ := in.reader.decoder.Decode(long.begin)
-	in.rejectLine(m, long)
+// rejectLongLine rejects a line that exceeds the limit. If the beginning of the line names its sender, the sender gets
+// an error reply.
+func (in *ingress) rejectLongLine(tooLong *lineTooLongError) {
+	m, _ := in.reader.decoder.Decode(tooLong.prefix)
+	in.rejectLine(m, tooLong)
 }
 
-// finish drains the node before any actor stops: it waits until the actors have handled the last messages and
+// drain runs before any actor stops. It waits until the actors have handled the last messages and
 // everything that those caused. It polls the counters of all actors until they no longer change, no mailbox holds a
 // message, and no request is outstanding. Replies from other nodes can no longer arrive at this point.
-func (in *ingress) finish(within time.Duration, input func([]byte)) {
-	n, pause, handled := in.node, 10*time.Microsecond, uint64(0)
-	for until := n.now() + within; n.now() < until; {
+func (in *ingress) drain(timeout time.Duration, input func([]byte)) {
+	n, interval, handled := in.node, 10*time.Microsecond, uint64(0)
+	for deadline := n.now() + timeout; n.now() < deadline; {
 		if !in.endDelivered {
 			input([]byte(inputEnded))
 		}
-		before, open := handled, 0
+		before, outstanding := handled, 0
 		handled = 0
 		for _, s := range n.Stats() {
 			handled += s.Received
-			open += s.Waiting + s.Asking
+			outstanding += s.Waiting + s.Asking
 		}
-		if in.endDelivered && open == 0 && handled == before {
+		if in.endDelivered && outstanding == 0 && handled == before {
 			return
 		}
-		time.Sleep(pause)
-		pause = min(2*pause, pauseMax)
+		time.Sleep(interval)
+		interval = min(2*interval, maxDrainPollInterval)
 	}
 }
 
-// pauseMax is the longest pause between two rounds of finish.
-const pauseMax = 10 * time.Millisecond
+// maxDrainPollInterval is the longest interval between two polls of drain.
+const maxDrainPollInterval = 10 * time.Millisecond

@@ -22,11 +22,11 @@ type Simulated struct {
 	host        *actor.Host
 	sys, output *actor.System
 	in          *ingress
-	out         func(Line)
-	lists       func(Line) // see ShareLists
+	out         func(Line) // receives each line of output
+	listOut     func(Line) // replaces out for lines with a shared list; see ShareLists
 	options     Options
 	spawns      *spawnLog // nil without Options.Actors
-	failed      error
+	exitErr     error     // the error with which the node has exited, if known
 	killed      bool
 }
 
@@ -44,30 +44,30 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 	if o.Log == nil {
 		o.Log = zap.NewNop()
 	}
-	s.options, _ = o.filled()
+	s.options, _ = o.withDefaults()
 	log := o.Log.WithOptions(zap.WithClock(virtualClock{w}), zap.WrapCore(func(c zapcore.Core) zapcore.Core { return aliveCore{c, s} }))
-	recording := actor.WithObserver(recorder{log})
+	observer := actor.WithObserver(logObserver{log})
 	if len(o.Actors) > 0 {
-		s.spawns = &spawnLog{Observer: recorder{log}, paths: make(map[string]bool)}
-		recording = actor.WithObserver(s.spawns)
-		_, s.failed = overrides.ParseAll(o.Actors)
+		s.spawns = &spawnLog{Observer: logObserver{log}, paths: make(map[string]bool)}
+		observer = actor.WithObserver(s.spawns)
+		_, s.exitErr = overrides.ParseAll(o.Actors)
 	}
 	tracer := newTracer(s.unlessKilled(o.Trace))
 	if tracer != nil {
 		tracer.serviceTime = w.ServiceTime()
 	}
-	s.sys = actor.NewSystem(name, s.host, recording, tracer.option(), overridesOf(o.Actors, false))
-	s.output = actor.NewSystem(name+"/output", s.host, recording, overridesOf(o.Actors, true))
+	s.sys = actor.NewSystem(name, s.host, observer, tracer.systemOption(), overridesOption(o.Actors, false))
+	s.output = actor.NewSystem(name+"/output", s.host, observer, overridesOption(o.Actors, true))
 	sink := actor.Spawn(s.output, "stdout", func(*actor.Context[Line]) actor.Actor[Line] {
-		leaving := tracer.outlet()
+		sends := tracer.newSendTracer()
 		return actor.Func[Line](func(c *actor.Context[Line], l Line) {
-			leaving.leave(&l, c.Elapsed)
-			leaving.flush()
+			sends.recordSend(&l, c.Elapsed)
+			sends.flush()
 			s.write(l)
 		})
 	}, outputOptions()...)
 	s.in = newIngress(s.sys, log, sink, service, s.options.Reader, tracer)
-	s.in.node.disk, s.in.node.observed = s.options.Disk, newObserved()
+	s.in.node.disk, s.in.node.observations = s.options.Disk, newObservations()
 	return s
 }
 
@@ -105,52 +105,55 @@ func (s *Simulated) FeedMessage(p Parsed) {
 	s.simulator.At(s.simulator.Elapsed(), func() { s.host.Enter(func() { s.readParsed(p) }) })
 }
 
+// read handles a line of input, unless the node has exited.
 func (s *Simulated) read(line []byte) {
 	line = bytes.TrimSuffix(line, []byte{'\n'})
 	switch {
-	case s.ended():
+	case s.exited():
 	case len(line) > s.options.LineMax:
-		s.in.rejectLong(&tooLong{begin: line, bytes: len(line), max: s.options.LineMax})
+		s.in.rejectLongLine(&lineTooLongError{prefix: line, length: len(line), limit: s.options.LineMax})
 	default:
-		s.fail(s.in.feed(line))
+		s.exitOnError(s.in.feed(line))
 	}
 }
 
-// These constants bound the size of a line, given its body: the bytes of the envelope without the names, and the bytes
-// that one byte of a name can take when it is escaped.
+// These constants give an upper bound for the size of a line, given its body.
 const (
-	envelopeBytesMax = 64
-	escapedBytesMax  = 6
+	maxEnvelopeBytes = 64 // size of the envelope without the body, the source and the destination
+	maxEscapedBytes  = 6  // size of one byte of a node ID after JSON escaping
 )
 
+// readParsed is like read for a line whose envelope is already parsed.
 func (s *Simulated) readParsed(p Parsed) {
-	if s.ended() {
+	if s.exited() {
 		return
 	}
 	src, dest, body := p.Parts()
 	m, err := s.in.reader.decoder.DecodeBody(src, dest, body)
-	if err != nil || len(body)+escapedBytesMax*(len(src)+len(dest))+envelopeBytesMax > s.options.LineMax {
+	if err != nil || len(body)+maxEscapedBytes*(len(src)+len(dest))+maxEnvelopeBytes > s.options.LineMax {
 		s.read(p.Line()) // Errors must quote the whole line.
 		return
 	}
-	s.fail(s.in.take(m))
+	s.exitOnError(s.in.handleMessage(m))
 }
 
-func (s *Simulated) ended() bool { return s.killed || s.Err() != nil }
+func (s *Simulated) exited() bool { return s.killed || s.Err() != nil }
 
-func (s *Simulated) fail(err error) {
+// exitOnError logs err and stops the node, unless err is nil.
+func (s *Simulated) exitOnError(err error) {
 	if err != nil {
-		s.in.node.log.Error("the node failed", errorField(err), stackOf(err))
-		s.failed = err
+		s.in.node.log.Error("the node failed", errorField(err), stackField(err))
+		s.exitErr = err
 		s.sys.BeginStop(s.options.DrainFor)
 	}
 }
 
+// write passes a line of output to the caller of Simulate, unless the node has been killed.
 func (s *Simulated) write(l Line) {
 	switch {
 	case s.killed:
 	case l.List != nil:
-		s.lists(l)
+		s.listOut(l)
 	default:
 		s.out(l)
 	}
@@ -160,7 +163,7 @@ func (s *Simulated) write(l Line) {
 // this out function instead of the usual one. Its Data omits the list's elements, which are in its List. ShareLists
 // must be called before the node receives its init.
 func (s *Simulated) ShareLists(bytesMin int, out func(Line)) {
-	s.in.node.lists, s.lists = bytesMin, out
+	s.in.node.minSharedListBytes, s.listOut = bytesMin, out
 }
 
 // Kill terminates the node as SIGKILL terminates a process: it reads, writes and logs nothing more, and its state is
@@ -170,7 +173,7 @@ func (s *Simulated) Kill() {
 	if s.killed {
 		return
 	}
-	s.failed, s.killed = s.Err(), true
+	s.exitErr, s.killed = s.Err(), true
 	s.sys.BeginStop(0)
 	s.output.BeginStop(0)
 	s.host.Resume() // SIGKILL also terminates a paused process.
@@ -191,8 +194,8 @@ func (s *Simulated) SetClock(ahead time.Duration) { s.host.SetClock(ahead) }
 // actor exhausted its restart budget. It returns nil while the node is running. Killing the node does not change the
 // result.
 func (s *Simulated) Err() error {
-	if s.failed != nil || s.killed {
-		return s.failed
+	if s.exitErr != nil || s.killed {
+		return s.exitErr
 	}
 	if err := s.sys.Err(); err != nil {
 		return err

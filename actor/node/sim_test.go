@@ -129,7 +129,7 @@ func TestClusterComputesCorrectSumForEverySeed(t *testing.T) {
 	}
 }
 
-func TestLinesArriveInTheOrderInWhichTheyWereFed(t *testing.T) {
+func TestFeedPreservesOrder(t *testing.T) {
 	w, n := alone(1, echoService, node.Options{})
 	const lines = 5000 // more than any mailbox holds
 	for i := range lines {
@@ -225,7 +225,7 @@ func TestErrReportsWhySimulatedNodeExited(t *testing.T) {
 	}
 }
 
-func TestNodeMayBeKilledFromAnywhereAndTwice(t *testing.T) {
+func TestKillIsIdempotentFromAnyContext(t *testing.T) {
 	log, seen := logged(zapcore.DebugLevel)
 	w := actor.NewSimulator(1)
 	var n *node.Simulated

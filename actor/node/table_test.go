@@ -35,7 +35,7 @@ func TestRequestTableRestartDoesNotMismatchReplies(t *testing.T) {
 	asker.Send("first")
 	w.Run(0)
 	// Fields with a line feed cannot be written, so the table panics.
-	n.rpc.(requestsRef).to.Send(rpcMessage{kind: rpcCall, call: &pendingCall{dest: "n2", within: time.Second, steps: []step{{"bad", wire.Encoded("\n")}}}})
+	n.rpc.(rpcTableRef).to.Send(rpcMessage{kind: rpcCall, call: &pendingCall{dest: "n2", within: time.Second, steps: []step{{"bad", wire.Encoded("\n")}}}})
 	w.Run(0)
 	asker.Send("second")
 	w.Run(0)

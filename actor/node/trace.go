@@ -93,23 +93,23 @@ func (o TraceOptions) On() bool { return o.Mode == TraceMessages || o.Mode == Tr
 // tracer records the messages of a node. The first group of fields does not change after the first actor is spawned.
 type tracer struct {
 	TraceOptions
-	began       int64 // start time of the executor, in nanoseconds since 1970
-	node        []byte
-	numbers     string         // prefix of the IDs of output lines
-	peers       map[string]int // the cluster's nodes, which are the only receivers that understand marks
+	startNanos  int64          // start time of the executor, in nanoseconds since 1970
+	nodeJSON    []byte         // the node's ID, as a JSON string
+	idPrefix    string         // prefix of the IDs of output lines
+	peers       map[string]int // the cluster's nodes, which are the only receivers that parse marks; see markField
 	tracing     *actor.Tracing // nil unless the mode is TraceFull
 	serviceTime time.Duration  // the virtual time that the actor stdout spends on each line
-	id          string         // the id of the node
+	nodeID      string         // the node's ID
 	derived     *derivedIDs    // nil except in a replay
 
-	// These belong to the reader of the input.
-	stdin     *recordWriter
-	clock     uint64
-	roots     int
-	batches   bool              // another read will follow and flush the records
-	sinceRead int               // records since the last read
-	origins   map[string]string // id prefixes of clients and services
-	arriving  actor.Source      // origin of the message that is being routed
+	// The following fields belong to the goroutine that reads the input.
+	stdin      *recordWriter     // writes the records of received messages
+	clock      uint64            // Lamport clock of the received messages
+	rootCount  int               // number of messages from clients and services, for sampling
+	batching   bool              // another read will follow and flush the records
+	sinceRead  int               // records since the last read
+	idPrefixes map[string]string // ID prefixes of clients and services, by name
+	arriving   actor.Source      // origin of the message that is being routed
 }
 
 // newTracer returns a tracer, or nil if the node records nothing.
@@ -120,7 +120,7 @@ func newTracer(o TraceOptions) *tracer {
 	if o.BodyMax == 0 {
 		o.BodyMax = TraceBodyMaxDefault
 	}
-	t := &tracer{TraceOptions: o, origins: make(map[string]string)}
+	t := &tracer{TraceOptions: o, idPrefixes: make(map[string]string)}
 	t.stdin = t.recordWriter("stdin")
 	if o.Mode == TraceFull {
 		t.tracing = actor.TraceTo(t, o.Sample)
@@ -128,26 +128,26 @@ func newTracer(o TraceOptions) *tracer {
 	return t
 }
 
-// option returns the option for the system of the node.
-func (t *tracer) option() actor.SystemOption {
+// systemOption returns the option for the system of the node.
+func (t *tracer) systemOption() actor.SystemOption {
 	if t == nil {
 		return actor.WithTracing(nil)
 	}
 	return actor.WithTracing(t.tracing)
 }
 
-// name sets the id of the node, after init.
-func (t *tracer) name(n *Node) {
-	t.began = n.Began().UnixNano()
-	t.node = jsontext.AppendString(nil, n.id)
-	t.id, t.peers = n.id, n.nodes.positions
+// setNode sets the node's ID and its peers when init arrives.
+func (t *tracer) setNode(n *Node) {
+	t.startNanos = n.Began().UnixNano()
+	t.nodeJSON = jsontext.AppendString(nil, n.id)
+	t.nodeID, t.peers = n.id, n.nodes.positions
 	incarnation := ""
 	if _, simulated := n.Executor().(*actor.Host); !simulated {
 		incarnation = "." + strconv.FormatInt(n.Began().UnixMilli()/100%incarnationTags, 36)
 	} else if n.Incarnation() > 0 {
 		incarnation = "." + strconv.Itoa(n.Incarnation())
 	}
-	t.numbers = n.id + incarnation + "/"
+	t.idPrefix = n.id + incarnation + "/"
 	if t.tracing != nil {
 		t.tracing.Name(n.id + incarnation + ":")
 	}
@@ -157,13 +157,13 @@ func (t *tracer) name(n *Node) {
 // that count tenths of a second, so tags repeat after two days.
 const incarnationTags = 36 * 36 * 36 * 36
 
-// arrives records a message from the input, and sets its origin for the receiving actor.
-func (t *tracer) arrives(m *wire.Message, at time.Duration) {
+// recordReceive records a message from the input, and sets its origin for the receiving actor.
+func (t *tracer) recordReceive(m *wire.Message, at time.Duration) {
 	mark, marked := findMark(m)
 	_, peer := t.peers[m.Src]
 	switch {
 	case peer && t.derived != nil && (!marked || t.derived.always):
-		t.arriving = actor.Source{ID: t.derived.of(m.Src, t.id, m.Body)}
+		t.arriving = actor.Source{ID: t.derived.idFor(m.Src, t.nodeID, m.Body)}
 	case marked:
 		t.arriving = mark
 	case peer:
@@ -171,17 +171,17 @@ func (t *tracer) arrives(m *wire.Message, at time.Duration) {
 		return
 	default:
 		t.arriving = actor.Source{Skipped: true}
-		if t.roots++; t.Sample > 1 && (t.roots-1)%t.Sample != 0 {
+		if t.rootCount++; t.Sample > 1 && (t.rootCount-1)%t.Sample != 0 {
 			return
 		}
-		t.arriving = actor.Source{ID: t.foreign(m)}
+		t.arriving = actor.Source{ID: t.externalID(m)}
 	}
 	t.clock = max(t.clock, t.arriving.Clock) + 1
 	t.arriving.Clock = t.clock
 	s := t.stdin
 	o := withID(s.begin(at, actor.RecordReceive).Text("type", m.Type), "id", t.arriving.ID).Text("src", m.Src).Int("clock", int64(t.clock))
 	s.end(s.withBody(o, m.Body))
-	if t.sinceRead++; !t.batches || t.sinceRead <= unbatchedLines {
+	if t.sinceRead++; !t.batching || t.sinceRead <= unbatchedLines {
 		s.Flush()
 	}
 }
@@ -191,66 +191,68 @@ func (t *tracer) arrives(m *wire.Message, at time.Duration) {
 // time.
 const unbatchedLines = 8
 
-// input returns a reader that passes the batched records on before it waits for more input.
-func (t *tracer) input(from io.Reader) io.Reader {
+// wrapInput returns a reader that passes the batched records on before it waits for more input.
+func (t *tracer) wrapInput(from io.Reader) io.Reader {
 	if t == nil {
 		return from
 	}
 	return tracedInput{from, t}
 }
 
+// tracedInput flushes the records of received messages before each read.
 type tracedInput struct {
-	from   io.Reader
+	src    io.Reader
 	tracer *tracer
 }
 
 func (in tracedInput) Read(p []byte) (int, error) {
 	in.tracer.stdin.Flush()
-	n, err := in.from.Read(p)
-	in.tracer.sinceRead, in.tracer.batches = 0, err == nil
+	n, err := in.src.Read(p)
+	in.tracer.sinceRead, in.tracer.batching = 0, err == nil
 	return n, err
 }
 
-// foreign derives an ID for a message from a client or a service from the message's own fields.
-func (t *tracer) foreign(m *wire.Message) actor.MessageID {
-	of, known := t.origins[m.Src]
+// externalID derives an ID for a message from a client or a service from the message's own fields.
+func (t *tracer) externalID(m *wire.Message) actor.MessageID {
+	prefix, known := t.idPrefixes[m.Src]
 	if !known {
-		if len(t.origins) >= wire.MaxNames {
-			clear(t.origins)
+		if len(t.idPrefixes) >= wire.MaxNames {
+			clear(t.idPrefixes)
 		}
-		of = m.Src + "/"
-		t.origins[m.Src] = of
+		prefix = m.Src + "/"
+		t.idPrefixes[m.Src] = prefix
 	}
 	switch {
 	case m.HasMsgID:
-		return actor.MessageID{Of: of, N: m.MsgID}
+		return actor.MessageID{Of: prefix, N: m.MsgID}
 	case m.HasInReplyTo:
-		return actor.MessageID{Of: of + m.Dest + "-", N: m.InReplyTo} // A service replies only once.
+		return actor.MessageID{Of: prefix + m.Dest + "-", N: m.InReplyTo} // A service replies only once.
 	}
-	return actor.MessageID{Of: of + "?", N: int64(t.roots)}
+	return actor.MessageID{Of: prefix + "?", N: int64(t.rootCount)}
 }
 
 // A traced message between nodes carries a mark, which is a body field with the message's ID and its sender's Lamport
 // clock, such as "eddy":"n1/17@93".
 const markField = `"eddy":"`
 
+// findMark returns the origin in the mark of m, and reports whether m has a valid mark.
 func findMark(m *wire.Message) (actor.Source, bool) {
-	at := bytes.LastIndex(m.Body, []byte(markField))
-	if at < 0 {
+	i := bytes.LastIndex(m.Body, []byte(markField))
+	if i < 0 {
 		return actor.Source{}, false
 	}
-	text, _, _ := bytes.Cut(m.Body[at+len(markField):], []byte{'"'})
+	text, _, _ := bytes.Cut(m.Body[i+len(markField):], []byte{'"'})
 	id, clock, ok := bytes.Cut(text, []byte{'@'})
 	slash := bytes.LastIndexByte(id, '/')
 	if !ok || slash < 0 || !bytes.HasPrefix(id, []byte(m.Src)) {
 		return actor.Source{}, false
 	}
 	n, err := strconv.ParseInt(string(id[slash+1:]), 10, 64)
-	then, err2 := strconv.ParseUint(string(clock), 10, 64)
+	lamport, err2 := strconv.ParseUint(string(clock), 10, 64)
 	if err != nil || err2 != nil {
 		return actor.Source{}, false
 	}
-	return actor.Source{ID: actor.MessageID{Of: string(id[:slash+1]), N: n}, Clock: then}, true
+	return actor.Source{ID: actor.MessageID{Of: string(id[:slash+1]), N: n}, Clock: lamport}, true
 }
 
 // source returns the origin of the message that is being routed, or nil without a trace.
@@ -268,15 +270,15 @@ type Numbered interface{ Numbers() (first, last int64) }
 
 // departure holds what a trace records about a line of output.
 type departure struct {
-	typ   string
-	first int64 // first and last come from [Numbered]
+	typ   string // message type
+	first int64  // first and last come from [Numbered]
 	last  int64
-	cause actor.Source
-	at    time.Duration
+	cause actor.Source  // origin of the line
+	at    time.Duration // when the line was passed to the writer
 }
 
-// departs returns the departure of a line.
-func (t *tracer) departs(typ string, fields any, from *actor.Source, at time.Duration) *departure {
+// newDeparture returns the departure of a line.
+func (t *tracer) newDeparture(typ string, fields any, from *actor.Source, at time.Duration) *departure {
 	d := &departure{typ: typ, at: at}
 	if n, numbered := fields.(Numbered); numbered {
 		d.first, d.last = n.Numbers()
@@ -287,67 +289,71 @@ func (t *tracer) departs(typ string, fields any, from *actor.Source, at time.Dur
 	return d
 }
 
-// outlet records the messages that the node sends, and marks those to other nodes. It belongs to the writer.
-type outlet struct {
-	tracer  *tracer
-	records *recordWriter
-	last    int64
-	clock   uint64
-	roots   int
+// sendTracer records the messages that the node sends, and marks those to other nodes. It belongs to the writer.
+type sendTracer struct {
+	tracer    *tracer
+	records   *recordWriter
+	lastID    int64  // number of the most recent message ID
+	clock     uint64 // Lamport clock of the sent messages
+	rootCount int    // number of lines without a cause, for sampling
 }
 
-func (t *tracer) outlet() *outlet {
+// newSendTracer returns the tracer for the node's output, or nil if the node is not traced.
+func (t *tracer) newSendTracer() *sendTracer {
 	if t == nil {
 		return nil
 	}
-	return &outlet{tracer: t, records: t.recordWriter("stdout")}
+	return &sendTracer{tracer: t, records: t.recordWriter("stdout")}
 }
 
-func (o *outlet) leave(l *Line, elapsed func() time.Duration) {
-	if o == nil || l.departure == nil || l.departure.cause.Skipped {
+// recordSend records a line of output, and adds a mark to it if its destination is another node.
+func (st *sendTracer) recordSend(l *Line, elapsed func() time.Duration) {
+	if st == nil || l.departure == nil || l.departure.cause.Skipped {
 		return
 	}
-	t, d := o.tracer, l.departure
+	t, d := st.tracer, l.departure
 	if d.cause.ID.Of == "" {
-		if o.roots++; t.Sample > 1 && (o.roots-1)%t.Sample != 0 {
+		if st.rootCount++; t.Sample > 1 && (st.rootCount-1)%t.Sample != 0 {
 			return
 		}
 	}
-	o.last++
-	o.clock = max(o.clock, d.cause.Clock) + 1
-	id := actor.MessageID{Of: t.numbers, N: o.last}
+	st.lastID++
+	st.clock = max(st.clock, d.cause.Clock) + 1
+	id := actor.MessageID{Of: t.idPrefix, N: st.lastID}
 	_, peer := t.peers[l.Dest]
 	if peer && t.derived != nil {
-		id = t.derived.of(t.id, l.Dest, bodyOf(l.Data))
+		id = t.derived.idFor(t.nodeID, l.Dest, bodyOf(l.Data))
 	}
-	s, now := o.records, elapsed()
+	s, now := st.records, elapsed()
 	r := withID(withID(s.begin(now, actor.RecordSend).Text("type", d.typ), "id", id), "cause", d.cause.ID).
 		Text("from", d.cause.From).Text("dest", l.Dest).Int("first", d.first).Int("last", d.last).
 		Int("waited_ns", int64(now-d.at)).Int("took_ns", int64(min(t.serviceTime, now-d.at))).
-		Int("clock", int64(o.clock))
+		Int("clock", int64(st.clock))
 	s.end(s.withBody(r, bodyOf(l.Data)))
 	if peer {
-		l.Data = mark(l.Data, id, o.clock)
+		l.Data = appendMark(l.Data, id, st.clock)
 	}
 }
 
-func (o *outlet) flush() {
-	if o != nil {
-		o.records.Flush()
+func (st *sendTracer) flush() {
+	if st != nil {
+		st.records.Flush()
 	}
 }
 
 // lineEnd is the suffix of every output line. It closes the body and the envelope.
 const lineEnd = "}}\n"
 
-func mark(line []byte, id actor.MessageID, clock uint64) []byte {
+// appendMark adds a mark as the last field of the line's body.
+func appendMark(line []byte, id actor.MessageID, clock uint64) []byte {
 	line = append(line[:len(line)-len(lineEnd)], ',')
 	line = id.AppendText(append(line, markField...))
 	line = strconv.AppendUint(append(line, '@'), clock, 10)
 	return append(append(line, '"'), lineEnd...)
 }
 
+// bodyOf returns the body of an output line.
 func bodyOf(line []byte) []byte {
-	at := bytes.Index(line, []byte(`,"body":`))
-	return line[at+len(`,"body":`) : len(line)-2]
+	i := bytes.Index(line, []byte(`,"body":`))
+	return line[i+len(`,"body":`) : len(line)-2]
 }

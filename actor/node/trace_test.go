@@ -195,7 +195,7 @@ func TestTraceIDsPropagateBetweenNodes(t *testing.T) {
 	}
 }
 
-func TestSampledTraceHasTheSameChainsOnEveryNode(t *testing.T) {
+func TestTraceSamplingAgreesAcrossNodes(t *testing.T) {
 	logs, w, nodes := overTwo(1, 5)
 	for i := range 20 {
 		nodes["n1"].Feed([]byte(request(2+i, "number", `,"n":1`)))

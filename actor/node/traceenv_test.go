@@ -20,14 +20,14 @@ func TestTraceOptionsFromEnvironment(t *testing.T) {
 			t.Errorf("%q asks for %+v, want %+v", c.value, got, c.want)
 		}
 		if o := (Options{}); c.want.On() {
-			filled, end := o.filled()
+			filled, end := o.withDefaults()
 			if end(); filled.Trace.Mode != c.want.Mode || filled.Trace.To == nil || filled.Log == nil {
 				t.Errorf("%q: a node gets %+v", c.value, filled.Trace)
 			}
 		}
 	}
 	t.Setenv(TraceVariable, "full")
-	if filled, end := (Options{Trace: TraceOptions{Mode: TraceOff}}).filled(); filled.Trace.On() {
+	if filled, end := (Options{Trace: TraceOptions{Mode: TraceOff}}).withDefaults(); filled.Trace.On() {
 		t.Error("a node that says off is traced")
 	} else {
 		end()

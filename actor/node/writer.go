@@ -10,34 +10,35 @@ import (
 // writer is the actor that writes lines to standard output. It combines all queued lines into one write, and never
 // writes part of a line. It sends no messages, so its senders can safely block on it.
 type writer struct {
-	to      io.Writer
-	buffer  []byte
-	leaving *outlet              // nil without a trace
-	now     func() time.Duration // the node's clock, for the trace
+	w      io.Writer
+	buffer []byte               // complete lines that have not been written
+	sends  *sendTracer          // nil without a trace
+	now    func() time.Duration // the node's clock, for the trace
 }
 
 const (
-	writerCapacity = 1024
-	writerBytes    = 256 << 10 // flush when the buffer reaches this size
+	writerCapacity      = 1024      // mailbox capacity of the writer
+	flushThresholdBytes = 256 << 10 // flush when the buffer reaches this size
 )
 
+// spawnWriter spawns the actor stdout, which writes lines to the given writer.
 func spawnWriter(s actor.Scope, to io.Writer, tracer *tracer, now func() time.Duration) actor.Ref[Line] {
 	return actor.Spawn(s, "stdout", func(*actor.Context[Line]) actor.Actor[Line] {
-		return &writer{to: to, leaving: tracer.outlet(), now: now}
+		return &writer{w: to, sends: tracer.newSendTracer(), now: now}
 	}, outputOptions()...)
 }
 
 func (w *writer) Receive(_ *actor.Context[Line], line Line) {
 	if line.departure != nil {
-		w.leaving.leave(&line, w.now)
+		w.sends.recordSend(&line, w.now)
 	}
 	w.buffer = append(w.buffer, line.Data...)
-	if len(w.buffer) >= writerBytes {
+	if len(w.buffer) >= flushThresholdBytes {
 		w.flush()
 	}
 }
 
-// Idle writes the waiting lines.
+// Idle writes the buffered lines.
 func (w *writer) Idle() { w.flush() }
 
 // Stopped writes the last lines.
@@ -45,21 +46,22 @@ func (w *writer) Stopped() { w.flush() }
 
 // flush writes the buffered lines. If the output is closed, it panics, which terminates the node.
 func (w *writer) flush() {
-	w.leaving.flush()
+	w.sends.flush()
 	if len(w.buffer) == 0 {
 		return
 	}
-	if _, err := w.to.Write(w.buffer); err != nil {
+	if _, err := w.w.Write(w.buffer); err != nil {
 		w.buffer = nil
 		panic(&writeError{err})
 	}
-	if cap(w.buffer) > 4*writerBytes {
+	if cap(w.buffer) > 4*flushThresholdBytes {
 		w.buffer = nil // release the memory of a long line
 	} else {
 		w.buffer = w.buffer[:0]
 	}
 }
 
+// writeError is a failure to write to standard output.
 type writeError struct{ err error }
 
 func (e *writeError) Error() string { return "write to standard output: " + e.err.Error() }

@@ -15,32 +15,33 @@ type envelope[C, R any] struct {
 	kind    envelopeKind `eddy:"-"`
 	command C
 	more    []C              // commands that follow command
-	reply   actor.Reply[[]R] `eddy:"-"` // takes the reports; set for confirmed and collect
+	reply   actor.Reply[[]R] `eddy:"-"` // receives the reports; set for kindRequest and kindCollect
 }
 
+// envelopeKind identifies the purpose of an envelope.
 type envelopeKind uint8
 
 const (
-	posted    envelopeKind = iota // a command whose sender does not wait for a reply
-	confirmed                     // commands whose sender waits for a reply
-	collect                       // no command; the owner fetches the reports
-	expired                       // a timer of the machine
-	remind                        // the owner has not fetched the reports yet
+	kindPost    envelopeKind = iota // a command whose sender does not wait for a reply
+	kindRequest                     // commands whose sender waits for a reply
+	kindCollect                     // no command; the owner fetches the reports
+	kindTimer                       // a timer that the state machine set has fired
+	kindRemind                      // the reminder timer has fired: the owner has not fetched the reports yet
 )
 
 // MessageType implements [actor.MessageTyper]. A trace shows an envelope under the name of its first command.
 func (e envelope[C, R]) MessageType() string {
 	switch e.kind {
-	case collect:
+	case kindCollect:
 		return "link.collectReports"
-	case remind:
+	case kindRemind:
 		return "link.timerRemindOwner"
 	}
 	return reflect.TypeOf(e.command).String()
 }
 
-// remindEvery is how often a link actor asks its owner to fetch reports. The owner's mailbox may drop the request.
-const remindEvery = 20 * time.Millisecond
+// reminderInterval is how often a link actor asks its owner to fetch reports. The owner's mailbox may drop the request.
+const reminderInterval = 20 * time.Millisecond
 
 // linkActor runs a Machine and is its Env.
 type linkActor[C, R any] struct {
@@ -48,14 +49,14 @@ type linkActor[C, R any] struct {
 	node    *node.Node
 	peer    string
 	machine Machine[C]
-	now     time.Duration
+	now     time.Duration       // when the current message arrived
 	timers  map[any]actor.Timer // pending timers, by their command
 
 	// Reports travel in the reply to a request from the owner, because a full mailbox never drops a reply.
-	reports   []R
-	wakeOwner func(sender actor.Scope) // asks the owner to send such a request
-	reminding bool                     // reminder is pending
-	reminder  actor.Timer
+	reports     []R
+	wakeOwner   func(sender actor.Scope) // asks the owner to send such a request
+	reminderSet bool                     // the reminder timer is pending
+	reminder    actor.Timer              // repeats wakeOwner until the owner fetches the reports
 }
 
 // Start holds the inputs of a machine's constructor that differ between incarnations of the link actor.
@@ -67,20 +68,20 @@ type Start struct {
 func (a *linkActor[C, R]) Receive(c *actor.Context[envelope[C, R]], e envelope[C, R]) {
 	a.now = c.Elapsed()
 	switch e.kind {
-	case remind:
-		a.reminding = false
-	case expired:
+	case kindRemind:
+		a.reminderSet = false
+	case kindTimer:
 		delete(a.timers, e.command)
 		a.machine.Handle(e.command)
-	case posted, confirmed:
+	case kindPost, kindRequest:
 		a.machine.Handle(e.command)
 		for _, command := range e.more {
 			a.machine.Handle(command)
 		}
 	}
-	if e.kind == confirmed || e.kind == collect {
+	if e.kind == kindRequest || e.kind == kindCollect {
 		e.reply.Send(a.reports)
-		a.reports, a.reminding = nil, false
+		a.reports, a.reminderSet = nil, false
 		a.reminder.Cancel()
 	}
 	a.announceReports()
@@ -88,9 +89,9 @@ func (a *linkActor[C, R]) Receive(c *actor.Context[envelope[C, R]], e envelope[C
 
 // announceReports asks the owner to fetch the waiting reports, and keeps asking until it does.
 func (a *linkActor[C, R]) announceReports() {
-	if len(a.reports) > 0 && !a.reminding {
+	if len(a.reports) > 0 && !a.reminderSet {
 		a.wakeOwner(a.c)
-		a.reminding, a.reminder = true, a.c.After(remindEvery, envelope[C, R]{kind: remind})
+		a.reminderSet, a.reminder = true, a.c.After(reminderInterval, envelope[C, R]{kind: kindRemind})
 	}
 }
 
@@ -103,7 +104,7 @@ func (a *linkActor[C, R]) Send(typ string, body wire.Appender) { a.node.Send(a.p
 
 func (a *linkActor[C, R]) SetTimer(timer C, after time.Duration) {
 	a.timers[timer].Cancel()
-	a.timers[timer] = a.c.After(after, envelope[C, R]{kind: expired, command: timer})
+	a.timers[timer] = a.c.After(after, envelope[C, R]{kind: kindTimer, command: timer})
 }
 
 func (a *linkActor[C, R]) SetJitteredTimer(timer C, after time.Duration, fraction float64) {

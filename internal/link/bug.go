@@ -19,15 +19,15 @@ const (
 	SkipsTheFirst Bug = "skips-the-first"
 )
 
-// retries reports whether the link retransmits unacknowledged items.
-func (l *Link) retries() bool {
+// mayRetransmit reports whether the link retransmits unacknowledged items.
+func (l *Link) mayRetransmit() bool {
 	return l.config.Bug != SkipRetries && (l.config.Bug != GivesUp || l.tries == 0)
 }
 
-// retry starts a retransmission of all unacknowledged items, or of one message if the peer is silent.
-func (l *Link) retry(now time.Duration) {
+// retransmit starts a retransmission of all unacknowledged items, or of one message if the peer is silent.
+func (l *Link) retransmit(now time.Duration) {
 	l.tries++
-	l.sent, l.probing, l.fill = l.acked, l.tries > l.config.Tries, 0
+	l.sent, l.probing, l.gapEnd = l.acked, l.tries > l.config.Tries, 0
 	switch l.config.Bug {
 	case GivesUp:
 		l.probing = false

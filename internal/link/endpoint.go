@@ -10,19 +10,19 @@ import (
 // and delayed acknowledgements.
 type Endpoint[C, R any] struct {
 	*Link
-	env   Env[C, R]
-	timer C
-	quiet time.Duration // how long after a message the timer may fire at the earliest
+	env         Env[C, R]
+	timer       C             // the command that the machine receives when the timer fires
+	minInterval time.Duration // minimum time between a message to the peer and the next timer
 
-	quietUntil time.Duration
-	timerSet   bool
-	timerAt    time.Duration
+	notBefore time.Duration // earliest time at which the timer may fire
+	timerSet  bool          // the timer is pending
+	timerAt   time.Duration // when the pending timer fires
 }
 
 // NewEndpoint returns an Endpoint for l. When the machine receives timer, it must call [Endpoint.Expire]. The timer
 // never fires less than quiet after the previous message to the peer.
 func NewEndpoint[C, R any](l *Link, env Env[C, R], timer C, quiet time.Duration) *Endpoint[C, R] {
-	return &Endpoint[C, R]{Link: l, env: env, timer: timer, quiet: quiet}
+	return &Endpoint[C, R]{Link: l, env: env, timer: timer, minInterval: quiet}
 }
 
 // Receive handles a frame from the peer. The caller must then call Schedule or Flush.
@@ -31,7 +31,7 @@ func (e *Endpoint[C, R]) Receive(m *Frame) Received { return e.receiveTraced(e.e
 // Flush calls send for each message that is due, and schedules the next ones.
 func (e *Endpoint[C, R]) Flush(send func(Outgoing)) {
 	if now := e.env.Now(); e.flushTraced(now, e.env, send) {
-		e.quietUntil = now + e.quiet
+		e.notBefore = now + e.minInterval
 	}
 	e.Schedule()
 }
@@ -46,7 +46,7 @@ func (e *Endpoint[C, R]) Expire(send func(Outgoing)) {
 func (e *Endpoint[C, R]) Schedule() {
 	now := e.env.Now()
 	at, wanted := e.Next(now)
-	at = max(at, e.quietUntil, now)
+	at = max(at, e.notBefore, now)
 	switch {
 	case wanted && (!e.timerSet || at != max(e.timerAt, now)):
 		e.timerAt = at
@@ -64,7 +64,7 @@ func (l *Link) flushTraced(now time.Duration, t Tracer, send func(Outgoing)) boo
 	for _, o := range due {
 		retransmitted = retransmitted || o.retransmission
 		if first, last := o.Numbers(); first > 0 {
-			t.Trace(o.kind(), actor.Fact{About: actor.FactSent, First: first, Last: last})
+			t.Trace(o.recordKind(), actor.Fact{About: actor.FactSent, First: first, Last: last})
 		}
 		send(o)
 	}
@@ -79,22 +79,23 @@ func (l *Link) flushTraced(now time.Duration, t Tracer, send func(Outgoing)) boo
 // receiveTraced calls [Link.Receive] and traces what changed.
 func (l *Link) receiveTraced(now time.Duration, m *Frame, t Tracer) Received {
 	epoch, acked := l.epoch, l.acked
-	present, peerEpoch, upTo := l.peer.present, l.peerEpoch, l.upTo
+	current, peerEpoch, received := l.peer.current, l.peerEpoch, l.receivedUpTo
 	r := l.Receive(now, m)
-	if l.peer.present != present || l.peerEpoch != peerEpoch {
-		upTo = 0
+	if l.peer.current != current || l.peerEpoch != peerEpoch {
+		received = 0
 	}
 	if l.epoch != epoch || r.Lost {
 		acked = 0
 		t.Trace(actor.RecordState, actor.Fact{About: actor.FactForgot})
 	}
-	if l.upTo > upTo {
-		t.Trace(actor.RecordState, actor.Fact{About: actor.FactHas, Last: l.upTo})
+	if l.receivedUpTo > received {
+		t.Trace(actor.RecordState, actor.Fact{About: actor.FactHas, Last: l.receivedUpTo})
 	}
 	l.traceAcked(t, acked)
 	return r
 }
 
+// traceAcked traces the peer's acknowledgement if it has advanced beyond before.
 func (l *Link) traceAcked(t Tracer, before int64) {
 	if l.acked > before {
 		t.Trace(actor.RecordState, actor.Fact{About: actor.FactAcked, Last: l.acked})

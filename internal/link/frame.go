@@ -26,7 +26,7 @@ type Frame struct {
 	// kafka sends its Lamport clock.
 	Note int64 `json:"note"`
 	// Every and Waited are for users that send at intervals, and are in µs. Every is the sender's interval, if one has
-	// just ended. Waited is how long the receiver's last item waited for that.
+	// just ended. Waited is how long the receiver's last item waited for the interval to end.
 	Every  int64 `json:"every"`
 	Waited int64 `json:"waited"`
 }
@@ -49,14 +49,16 @@ func (o Outgoing) Numbers() (first, last int64) {
 	return o.first, o.first + int64(len(o.items)) - 1
 }
 
-func (o *Outgoing) kind() actor.RecordKind {
+// recordKind returns the kind of trace record for sending o.
+func (o *Outgoing) recordKind() actor.RecordKind {
 	if o.retransmission {
 		return actor.RecordRetry
 	}
 	return actor.RecordState
 }
 
-func (o *Outgoing) bytes() (n int) {
+// itemBytes returns the total size of the items.
+func (o *Outgoing) itemBytes() (n int) {
 	for _, it := range o.items {
 		n += len(it.data)
 	}

@@ -28,16 +28,17 @@ type Spec[M, C, R any] struct {
 // and in order, whatever the capacity and the overflow policy of the two mailboxes.
 //
 // At most one request to the link is in flight. Commands that are sent in the meantime go together in the next one,
-// and a request that the link's mailbox rejects or drops is sent again.
+// and a request that the link's mailbox rejects or drops is retried.
 type Handle[M, C, R any] struct {
-	c        *actor.Context[M]
-	ref      actor.Ref[envelope[C, R]]
+	c        *actor.Context[M]         // the owner's context
+	ref      actor.Ref[envelope[C, R]] // the link actor
 	onReport func(R)
-	poll     M
+	poll     M // see [Spec].Poll
 	state    handleState
 	backlog  []C // commands that wait for the next request; empty when idle
 }
 
+// handleState determines whether a Handle sends a command immediately or adds it to the backlog.
 type handleState uint8
 
 const (
@@ -82,7 +83,7 @@ func (h *Handle[M, C, R]) Send(command C) {
 func (h *Handle[M, C, R]) Post(command C) {
 	if h.state != idle {
 		h.backlog = append(h.backlog, command)
-	} else if h.ref.SendBy(h.c, envelope[C, R]{kind: posted, command: command}) != actor.Accepted {
+	} else if h.ref.SendBy(h.c, envelope[C, R]{kind: kindPost, command: command}) != actor.Accepted {
 		h.backOff([]C{command})
 	}
 }
@@ -94,20 +95,21 @@ func (h *Handle[M, C, R]) Poll() {
 	}
 }
 
+// request sends the backlog to the link, and passes the reports in the reply to onReport.
 func (h *Handle[M, C, R]) request() {
 	commands := h.backlog
 	h.state, h.backlog = requesting, nil
 	actor.AskFor(h.c, h.ref, noTimeout, func(reply actor.Reply[[]R]) envelope[C, R] {
 		if len(commands) == 0 {
-			return envelope[C, R]{kind: collect, reply: reply}
+			return envelope[C, R]{kind: kindCollect, reply: reply}
 		}
-		return envelope[C, R]{kind: confirmed, command: commands[0], more: commands[1:], reply: reply}
+		return envelope[C, R]{kind: kindRequest, command: commands[0], more: commands[1:], reply: reply}
 	}, func(a actor.Answer[[]R]) {
 		if errors.Is(a.Err, actor.ErrFull) {
 			h.backOff(commands)
 			return
 		}
-		// Any other error means that the link has panicked or stopped, which its supervision deals with.
+		// Any other error means that the link has panicked or stopped, which its supervisor handles.
 		for _, report := range a.Value {
 			h.onReport(report)
 		}

@@ -89,7 +89,7 @@ func TestCommandsAndReportsSurviveFullMailboxes(t *testing.T) {
 	}
 }
 
-func TestTickerKeepsItsScheduleWhileTheOwnersMailboxIsFull(t *testing.T) {
+func TestTickerKeepsScheduleWithFullMailbox(t *testing.T) {
 	const ms = time.Millisecond
 	for name, test := range map[string]struct {
 		request func(t *link.Ticker[ownerMessage], now time.Duration)

@@ -3,73 +3,74 @@ package link
 import "slices"
 
 const (
-	challengedMax = 4  // the number of incarnations that may be challenged at a time
-	keptMax       = 16 // the number of messages that are kept from each
+	maxChallenged     = 4  // the number of incarnations that may be challenged at a time
+	maxBufferedFrames = 16 // the number of frames that are buffered for each of them
 )
 
-// challenged is an incarnation that has not echoed its challenge yet.
-type challenged struct {
+// candidate is an incarnation that has not echoed its challenge yet.
+type candidate struct {
 	incarnation int64
-	number      int64 // the challenge
-	kept        []Frame
+	challenge   int64   // the number that the incarnation must echo
+	buffered    []Frame // frames to handle once it has echoed the challenge
 }
 
 // incarnations tracks the current incarnation of the peer.
 type incarnations struct {
-	own        int64
-	present    int64 // 0 before the first message
-	last       int64 // number of the last challenge
-	challenged []challenged
+	local         int64       // this node's incarnation
+	current       int64       // the peer's current incarnation; 0 before its first message
+	lastChallenge int64       // number of the last challenge
+	candidates    []candidate // oldest first
 }
 
 // senderStatus is the status of the sender of a message.
 type senderStatus uint8
 
 const (
-	unproven  senderStatus = iota // unknown: challenge it
-	present                       // the current incarnation
-	first                         // the first incarnation of the peer
-	successor                     // it has echoed its challenge, and replaces the current one
+	senderUnproven  senderStatus = iota // an unknown incarnation, which must be challenged
+	senderCurrent                       // the current incarnation
+	senderFirst                         // the first incarnation of the peer
+	senderSuccessor                     // an incarnation that has echoed its challenge, and replaces the current one
 )
 
-// classify returns the status of a message's sender, and the kept messages of a successor.
+// classify returns the status of a message's sender, and the buffered frames of a successor.
 //
 // When an incarnation echoes its challenge, all other challenges become void. So the next successor must echo a
 // challenge that is newer than the current incarnation, and cannot be its predecessor.
 func (i *incarnations) classify(m *Frame) (senderStatus, []Frame) {
 	switch {
-	case m.From == i.present:
-		return present, nil
-	case i.present == 0:
-		i.present = m.From
-		return first, nil
+	case m.From == i.current:
+		return senderCurrent, nil
+	case i.current == 0:
+		i.current = m.From
+		return senderFirst, nil
 	}
-	at := i.find(m.From)
-	if at < 0 || m.To != i.own || m.Echo != i.challenged[at].number {
-		return unproven, nil
+	index := i.find(m.From)
+	if index < 0 || m.To != i.local || m.Echo != i.candidates[index].challenge {
+		return senderUnproven, nil
 	}
-	kept := i.challenged[at].kept
-	i.present, i.challenged = m.From, nil
-	return successor, kept
+	buffered := i.candidates[index].buffered
+	i.current, i.candidates = m.From, nil
+	return senderSuccessor, buffered
 }
 
-// challenge returns the number that the sender of a message must echo, and keeps the message until then.
+// challenge returns the number that the sender of a message must echo, and buffers the message until then.
 func (i *incarnations) challenge(m *Frame) int64 {
-	at := i.find(m.From)
-	if at < 0 {
-		if len(i.challenged) == challengedMax {
-			i.challenged = slices.Delete(i.challenged, 0, 1)
+	index := i.find(m.From)
+	if index < 0 {
+		if len(i.candidates) == maxChallenged {
+			i.candidates = slices.Delete(i.candidates, 0, 1)
 		}
-		i.last++
-		i.challenged = append(i.challenged, challenged{incarnation: m.From, number: i.last})
-		at = len(i.challenged) - 1
+		i.lastChallenge++
+		i.candidates = append(i.candidates, candidate{incarnation: m.From, challenge: i.lastChallenge})
+		index = len(i.candidates) - 1
 	}
-	if c := &i.challenged[at]; len(c.kept) < keptMax && len(m.Items) > 0 {
-		c.kept = append(c.kept, *m)
+	if c := &i.candidates[index]; len(c.buffered) < maxBufferedFrames && len(m.Items) > 0 {
+		c.buffered = append(c.buffered, *m)
 	}
-	return i.challenged[at].number
+	return i.candidates[index].challenge
 }
 
+// find returns the index of an incarnation among the candidates, or -1.
 func (i *incarnations) find(incarnation int64) int {
-	return slices.IndexFunc(i.challenged, func(c challenged) bool { return c.incarnation == incarnation })
+	return slices.IndexFunc(i.candidates, func(c candidate) bool { return c.incarnation == incarnation })
 }

@@ -19,17 +19,17 @@ type Link struct {
 	peer   incarnations
 
 	// Receiving.
-	peerEpoch  int64
-	upTo       int64   // all items from the peer up to this number have arrived
-	early      []Frame // frames that follow a gap, in order
-	earlyItems int     // the number of items in early
-	gapPending bool    // a gap is to be reported at gapAt
-	gapAt      time.Duration
-	owesAck    bool // an acknowledgement is to be sent, alone at ackAt if no other message takes it
-	ackAt      time.Duration
+	peerEpoch       int64   // the peer's epoch, to which receivedUpTo belongs
+	receivedUpTo    int64   // all items from the peer up to this number have arrived
+	outOfOrder      []Frame // frames that follow a gap, in order
+	outOfOrderItems int     // the number of items in outOfOrder
+	gapPending      bool    // a gap is to be reported at gapAt
+	gapAt           time.Duration
+	ackPending      bool // an acknowledgement is pending; it is sent alone at ackAt unless piggybacked earlier
+	ackAt           time.Duration
 
 	// Sending.
-	epoch       int64
+	epoch       int64         // incremented whenever the numbering of items restarts
 	queue       []item        // unacknowledged items
 	discarded   []item        // the queue for the peer's previous incarnation; kept until the next frame, for Requeue
 	acked       int64         // number of the last acknowledged item
@@ -38,20 +38,21 @@ type Link struct {
 	retryAt     time.Duration // when to retransmit, if sent > acked
 	probing     bool          // the peer is silent
 	tries       int           // retransmissions since the last acknowledgement
-	fill        int64         // the peer has reported a gap that ends at this number; 0 for none
-	filled      int64         // start of the last gap that was retransmitted; -1 for none
+	gapEnd      int64         // last item of the gap that the peer has reported; 0 for none
+	lastGapAck  int64         // value of acked when a gap was last retransmitted; -1 for none
 	reached     int64         // highest acknowledged mark
 	overflowed  bool          // the queue grew too long and was cleared, and Receive has not reported that yet
 
-	// The handshake.
-	hello   bool          // the peer does not know this incarnation yet
-	helloAt time.Duration // when to announce it again
-	replies []Outgoing    // challenges and their echoes, waiting to be sent
+	// Handshake.
+	helloPending bool          // the peer has not confirmed this incarnation yet
+	helloAt      time.Duration // when to send the next hello
+	replies      []Outgoing    // challenges and their echoes, waiting to be sent
 }
 
+// item is an encoded value in the send queue.
 type item struct {
 	data []byte
-	mark int64
+	mark int64 // chosen by the caller of Push; see [Link.Reached]
 }
 
 // Config holds the timing and the limits of a link. All fields except Tries, AckDelay and Bug must be positive.
@@ -66,8 +67,8 @@ type Config struct {
 }
 
 const (
-	burstBytes = 1 << 20 // maximum size of the messages from one call of Due
-	repliesMax = 16      // maximum number of challenges and echoes from one call of Due
+	maxBurstBytes = 1 << 20 // maximum size of the messages from one call of Due
+	maxReplies    = 16      // maximum number of challenges and echoes from one call of Due
 
 	// gapTimeout is how long to wait for reordered messages before reporting a gap.
 	gapTimeout = 100 * time.Millisecond
@@ -79,7 +80,7 @@ const IncarnationMax = 1 << 52
 // New returns a link. incarnation identifies this node's incarnation, and is a random number from 1 to
 // [IncarnationMax].
 func New(incarnation int64, config Config) *Link {
-	return &Link{config: config, peer: incarnations{own: incarnation}, epoch: 1, filled: -1}
+	return &Link{config: config, peer: incarnations{local: incarnation}, epoch: 1, lastGapAck: -1}
 }
 
 // Push queues an encoded item for the peer. The caller chooses the mark; see [Link.Reached].
@@ -87,7 +88,7 @@ func (l *Link) Push(data []byte, mark int64) {
 	if !l.overflowed && len(l.queue) >= l.config.QueueMax {
 		l.startEpoch()
 		l.overflowed = true
-		l.hello = true // to notice when the peer is back
+		l.helloPending = true // the peer's reply will show that it is reachable again
 	}
 	if !l.overflowed {
 		l.queue = append(l.queue, item{data, mark})
@@ -106,7 +107,7 @@ func (l *Link) Queued() int { return len(l.queue) }
 func (l *Link) Describe(waiting int) string {
 	inFlight := int(l.sent - l.acked)
 	return fmt.Sprintf("acknowledged up to %d, %d sent, %d queued; received up to %d",
-		l.acked, inFlight, len(l.queue)-inFlight+waiting, l.upTo)
+		l.acked, inFlight, len(l.queue)-inFlight+waiting, l.receivedUpTo)
 }
 
 // Unsent returns the items that are queued but not in flight.
@@ -121,7 +122,7 @@ func (l *Link) Unsent() (items [][]byte) {
 func (l *Link) Reached() int64 { return l.reached }
 
 // Greet announces this incarnation to the peer, repeatedly until the peer confirms it.
-func (l *Link) Greet() { l.hello = true }
+func (l *Link) Greet() { l.helloPending = true }
 
 // Received is the result of handling a frame.
 type Received struct {
@@ -141,35 +142,35 @@ func (l *Link) Receive(now time.Duration, m *Frame) (r Received) {
 	if m.From == 0 {
 		return r
 	}
-	status, kept := l.peer.classify(m)
+	status, buffered := l.peer.classify(m)
 	var challenge, echo int64
-	if status == unproven {
+	if status == senderUnproven {
 		challenge = l.peer.challenge(m)
 	}
-	if m.To == l.peer.own {
+	if m.To == l.peer.local {
 		echo = m.Challenge
 	}
-	if (challenge != 0 || echo != 0) && len(l.replies) < repliesMax {
-		l.replies = append(l.replies, Outgoing{from: l.peer.own, epoch: l.epoch, to: m.From, challenge: challenge,
+	if (challenge != 0 || echo != 0) && len(l.replies) < maxReplies {
+		l.replies = append(l.replies, Outgoing{from: l.peer.local, epoch: l.epoch, to: m.From, challenge: challenge,
 			echo: echo})
 	}
-	if status == unproven {
+	if status == senderUnproven {
 		return r
 	}
-	if status == successor {
+	if status == senderSuccessor {
 		l.discarded = l.queue
 		l.startEpoch()
 		l.overflowed, r.Lost = false, true
-		l.oweAck(now, true) // confirm that its echo has arrived
+		l.scheduleAck(now, true) // confirm that its echo has arrived
 	}
-	if status == first && m.Hello != 0 && m.To == 0 {
-		l.sent, l.probing, l.tries = l.acked, false, 0 // the peer has just started, so what was sent before is lost
+	if status == senderFirst && m.Hello != 0 && m.To == 0 {
+		l.sent, l.probing, l.tries = l.acked, false, 0 // the peer has just started, so the items sent earlier are lost
 	}
-	if status != present {
+	if status != senderCurrent {
 		l.startPeerEpoch(0)
 	}
-	for i := range kept {
-		l.receive(now, &kept[i], &r)
+	for i := range buffered {
+		l.receive(now, &buffered[i], &r)
 	}
 	l.receive(now, m, &r)
 	return r
@@ -178,36 +179,36 @@ func (l *Link) Receive(now time.Duration, m *Frame) (r Received) {
 // receive handles a message from the current incarnation.
 func (l *Link) receive(now time.Duration, m *Frame, r *Received) {
 	r.Present = true
-	if m.To == l.peer.own && m.Challenge == 0 {
-		l.hello, r.Known = false, true
+	if m.To == l.peer.local && m.Challenge == 0 {
+		l.helloPending, r.Known = false, true
 	}
 	if m.Hello != 0 {
-		l.oweAck(now, true)
+		l.scheduleAck(now, true)
 	}
 	switch {
-	case m.To != 0 && m.To != l.peer.own:
-		l.oweAck(now, false) // it was meant for an earlier incarnation: tell the peer
+	case m.To != 0 && m.To != l.peer.local:
+		l.scheduleAck(now, false) // the frame is for an earlier incarnation, so announce this one
 		return
 	case m.Epoch < l.peerEpoch:
 		return
 	case m.Epoch > l.peerEpoch:
 		l.startPeerEpoch(m.Epoch)
 	}
-	if m.To == l.peer.own && l.overflowed {
+	if m.To == l.peer.local && l.overflowed {
 		l.overflowed, r.Lost = false, true
 	}
-	if m.To == l.peer.own && m.Of == l.epoch {
-		l.acknowledged(now, m.Ack)
-		if m.Ack == l.acked && m.Gap > l.acked+1 && m.Gap <= l.sent && l.filled != l.acked && !l.probing &&
-			l.retries() {
-			l.fill = m.Gap - 1
+	if m.To == l.peer.local && m.Of == l.epoch {
+		l.handleAck(now, m.Ack)
+		if m.Ack == l.acked && m.Gap > l.acked+1 && m.Gap <= l.sent && l.lastGapAck != l.acked && !l.probing &&
+			l.mayRetransmit() {
+			l.gapEnd = m.Gap - 1
 			l.tries++
 		}
 	}
 	if len(m.Items) > 0 {
-		l.oweAck(now, false)
-		r.Items = append(r.Items, l.take(m)...)
-		if len(l.early) == 0 {
+		l.scheduleAck(now, false)
+		r.Items = append(r.Items, l.reassemble(m)...)
+		if len(l.outOfOrder) == 0 {
 			l.gapPending = false
 		} else if !l.gapPending {
 			l.gapPending, l.gapAt = true, now+gapTimeout
@@ -217,54 +218,56 @@ func (l *Link) receive(now time.Duration, m *Frame, r *Received) {
 
 // startPeerEpoch starts receiving the items of a new epoch of the peer.
 func (l *Link) startPeerEpoch(epoch int64) {
-	l.peerEpoch, l.upTo, l.early, l.earlyItems, l.gapPending = epoch, 0, nil, 0, false
+	l.peerEpoch, l.receivedUpTo, l.outOfOrder, l.outOfOrderItems, l.gapPending = epoch, 0, nil, 0, false
 }
 
 // startEpoch starts a new epoch with an empty queue.
 func (l *Link) startEpoch() {
 	l.epoch++
-	l.queue, l.acked, l.sent, l.highestSent, l.probing, l.tries, l.fill, l.filled = nil, 0, 0, 0, false, 0, 0, -1
+	l.queue, l.acked, l.sent, l.highestSent, l.probing, l.tries, l.gapEnd, l.lastGapAck = nil, 0, 0, 0, false, 0, 0, -1
 }
 
-// take returns the new items of a frame, followed by those of early frames that it makes contiguous.
-func (l *Link) take(m *Frame) (fresh []wire.Raw) {
-	if m.First > l.upTo+1 && l.config.Bug != AcksOverGaps {
-		at, there := slices.BinarySearchFunc(l.early, m.First,
+// reassemble returns the new items of a frame, followed by those of early frames that it makes contiguous.
+func (l *Link) reassemble(m *Frame) (fresh []wire.Raw) {
+	if m.First > l.receivedUpTo+1 && l.config.Bug != AcksOverGaps {
+		at, found := slices.BinarySearchFunc(l.outOfOrder, m.First,
 			func(e Frame, first int64) int { return cmp.Compare(e.First, first) })
-		if !there && l.earlyItems+len(m.Items) <= l.config.QueueMax {
-			l.early = slices.Insert(l.early, at, *m)
-			l.earlyItems += len(m.Items)
+		if !found && l.outOfOrderItems+len(m.Items) <= l.config.QueueMax {
+			l.outOfOrder = slices.Insert(l.outOfOrder, at, *m)
+			l.outOfOrderItems += len(m.Items)
 		}
 		return nil
 	}
 	fresh = l.appendFresh(fresh, m)
-	for len(l.early) > 0 && l.early[0].First <= l.upTo+1 {
-		fresh = l.appendFresh(fresh, &l.early[0])
-		l.earlyItems -= len(l.early[0].Items)
-		l.early = slices.Delete(l.early, 0, 1)
+	for len(l.outOfOrder) > 0 && l.outOfOrder[0].First <= l.receivedUpTo+1 {
+		fresh = l.appendFresh(fresh, &l.outOfOrder[0])
+		l.outOfOrderItems -= len(l.outOfOrder[0].Items)
+		l.outOfOrder = slices.Delete(l.outOfOrder, 0, 1)
 	}
 	return fresh
 }
 
+// appendFresh appends the items of m that have not arrived before, and advances receivedUpTo.
 func (l *Link) appendFresh(fresh []wire.Raw, m *Frame) []wire.Raw {
-	if last := m.First + int64(len(m.Items)) - 1; last > l.upTo {
-		fresh = append(fresh, m.Items[max(l.upTo+1-m.First, 0):]...)
-		l.upTo = last
+	if last := m.First + int64(len(m.Items)) - 1; last > l.receivedUpTo {
+		fresh = append(fresh, m.Items[max(l.receivedUpTo+1-m.First, 0):]...)
+		l.receivedUpTo = last
 	}
 	return fresh
 }
 
-// oweAck schedules an acknowledgement, immediately or after AckDelay.
-func (l *Link) oweAck(now time.Duration, immediately bool) {
-	if !l.owesAck {
-		l.owesAck, l.ackAt = true, now+l.config.AckDelay
+// scheduleAck schedules an acknowledgement, immediately or after AckDelay.
+func (l *Link) scheduleAck(now time.Duration, immediately bool) {
+	if !l.ackPending {
+		l.ackPending, l.ackAt = true, now+l.config.AckDelay
 	}
 	if immediately {
 		l.ackAt = min(l.ackAt, now)
 	}
 }
 
-func (l *Link) acknowledged(now time.Duration, upTo int64) {
+// handleAck removes the items up to the given number from the queue. It ignores a stale or impossible acknowledgement.
+func (l *Link) handleAck(now time.Duration, upTo int64) {
 	n := int(upTo - l.acked)
 	if n <= 0 || n > len(l.queue) {
 		return
@@ -282,41 +285,41 @@ func (l *Link) acknowledged(now time.Duration, upTo int64) {
 
 // Due returns the messages to send now.
 func (l *Link) Due(now time.Duration) []Outgoing {
-	if l.sent > l.acked && now >= l.retryAt && l.retries() {
-		l.retry(now)
+	if l.sent > l.acked && now >= l.retryAt && l.mayRetransmit() {
+		l.retransmit(now)
 	}
 	var out []Outgoing
 	bytes := 0
-	for from := l.acked; from < l.fill && bytes < burstBytes; l.filled = l.acked {
-		o := l.outgoing(from, l.fill)
+	for from := l.acked; from < l.gapEnd && bytes < maxBurstBytes; l.lastGapAck = l.acked {
+		o := l.newOutgoing(from, l.gapEnd)
 		out = append(out, o)
 		from += int64(len(o.items))
-		bytes += o.bytes()
+		bytes += o.itemBytes()
 		l.retryAt = now + l.config.Retry
 	}
-	l.fill = 0
-	for l.pending() && bytes < burstBytes {
+	l.gapEnd = 0
+	for l.canSend() && bytes < maxBurstBytes {
 		if l.sent == l.acked {
 			l.retryAt = now + l.retryDelay()
 		}
-		o := l.outgoing(l.sent, l.acked+int64(len(l.queue)))
+		o := l.newOutgoing(l.sent, l.acked+int64(len(l.queue)))
 		out = append(out, o)
 		l.sent += int64(len(o.items))
-		bytes += o.bytes()
+		bytes += o.itemBytes()
 	}
 	if l.config.Bug == TrustsTheNetwork {
-		l.acknowledged(now, l.sent)
+		l.handleAck(now, l.sent)
 	}
 	gap := l.gapPending && now >= l.gapAt // reported once, and again after further messages
-	if len(out) == 0 && (l.owesAck && now >= l.ackAt || l.hello && now >= l.helloAt || gap) {
-		out = append(out, l.outgoing(0, 0))
+	if len(out) == 0 && (l.ackPending && now >= l.ackAt || l.helloPending && now >= l.helloAt || gap) {
+		out = append(out, l.newOutgoing(0, 0))
 	}
 	if len(out) > 0 {
-		l.owesAck = false
+		l.ackPending = false
 		l.helloAt = now + l.config.Retry
 	}
 	if gap {
-		l.gapPending, out[0].gap = false, l.early[0].First
+		l.gapPending, out[0].gap = false, l.outOfOrder[0].First
 	}
 	out = append(out, l.replies...)
 	l.replies = nil
@@ -331,15 +334,15 @@ func (l *Link) retryDelay() time.Duration {
 	return l.config.Retry
 }
 
-// pending reports whether there are items to send. While probing, only one message is in flight.
-func (l *Link) pending() bool {
+// canSend reports whether there are items to send. While probing, only one message is in flight.
+func (l *Link) canSend() bool {
 	return l.sent-l.acked < int64(len(l.queue)) && !(l.probing && l.sent > l.acked)
 }
 
-// outgoing returns a message with the items from number from+1 up to number to, or as many of them as fit.
-func (l *Link) outgoing(from, to int64) Outgoing {
-	o := Outgoing{from: l.peer.own, epoch: l.epoch, to: l.peer.present, of: l.peerEpoch, ack: l.upTo}
-	if l.hello || l.probing && from < to {
+// newOutgoing returns a message with the items from number from+1 up to number to, or as many of them as fit.
+func (l *Link) newOutgoing(from, to int64) Outgoing {
+	o := Outgoing{from: l.peer.local, epoch: l.epoch, to: l.peer.current, of: l.peerEpoch, ack: l.receivedUpTo}
+	if l.helloPending || l.probing && from < to {
 		o.hello = 1
 	}
 	if from == to {
@@ -360,25 +363,25 @@ func (l *Link) outgoing(from, to int64) Outgoing {
 
 // Next returns when to call [Link.Due]. If wanted is false, there is nothing to send or to wait for.
 func (l *Link) Next(now time.Duration) (at time.Duration, wanted bool) {
-	soonest := func(t time.Duration) {
+	consider := func(t time.Duration) {
 		if !wanted || t < at {
 			at, wanted = t, true
 		}
 	}
-	if l.pending() || l.fill > 0 || len(l.replies) > 0 {
-		soonest(now)
+	if l.canSend() || l.gapEnd > 0 || len(l.replies) > 0 {
+		consider(now)
 	}
 	if l.gapPending {
-		soonest(l.gapAt)
+		consider(l.gapAt)
 	}
-	if l.sent > l.acked && l.retries() {
-		soonest(l.retryAt)
+	if l.sent > l.acked && l.mayRetransmit() {
+		consider(l.retryAt)
 	}
-	if l.owesAck {
-		soonest(l.ackAt)
+	if l.ackPending {
+		consider(l.ackAt)
 	}
-	if l.hello {
-		soonest(l.helloAt)
+	if l.helloPending {
+		consider(l.helloAt)
 	}
 	return at, wanted
 }

@@ -154,14 +154,14 @@ func check(t *testing.T, seed uint64, sides [2]*side) {
 	}
 }
 
-func TestEverythingArrivesOnceAndInOrder(t *testing.T) {
+func TestItemsArriveOnceInOrder(t *testing.T) {
 	for seed := range testscale.Seeds(20, 20, 200) {
 		check(t, seed, run(t, seed, false))
 	}
 }
 
 // Messages take up to 2 s and nodes live for about 1 s, so messages from different incarnations overtake each other.
-func TestEverythingArrivesDespiteRepeatedKills(t *testing.T) {
+func TestItemsArriveDespiteKills(t *testing.T) {
 	for seed := range testscale.Seeds(20, 20, 200) {
 		check(t, seed, run(t, seed, true))
 	}
@@ -169,7 +169,7 @@ func TestEverythingArrivesDespiteRepeatedKills(t *testing.T) {
 
 // A gap is reported after gapTimeout, and the missing items are retransmitted once. Nothing else is retransmitted
 // before Retry.
-func TestGapRetransmitsOnlyTheMissingItems(t *testing.T) {
+func TestGapRetransmitsOnlyMissingItems(t *testing.T) {
 	a, b := newLink(1), newLink(5)
 	meet(t, 0, a, b)
 	a.Push([]byte(`0`), 0)
@@ -217,8 +217,8 @@ func TestSilentPeerCostsOneMessagePerRetry(t *testing.T) {
 	for range 1000 {
 		l.Push(bytes.Repeat([]byte(`0`), long), 0)
 	}
-	if messages := len(l.Due(0)); messages != burstBytes/long+1 {
-		t.Errorf("%d messages at first, expected a burst of %d", messages, burstBytes/long+1)
+	if messages := len(l.Due(0)); messages != maxBurstBytes/long+1 {
+		t.Errorf("%d messages at first, expected a burst of %d", messages, maxBurstBytes/long+1)
 	}
 	messages := 0
 	for now := 20 * ms; now < 100*time.Second; now += 20 * ms {
@@ -248,14 +248,14 @@ func meet(t *testing.T, now time.Duration, a, b *Link) {
 		}
 		now += 500 * ms
 	}
-	if a.peer.present != b.peer.own || b.peer.present != a.peer.own {
-		t.Fatalf("they know each other as %d and %d", a.peer.present, b.peer.present)
+	if a.peer.current != b.peer.local || b.peer.current != a.peer.local {
+		t.Fatalf("they know each other as %d and %d", a.peer.current, b.peer.current)
 	}
 }
 
 // Remembering past incarnations would not solve this case: the old incarnation is unknown, and its only message arrives
 // after those of its successor.
-func TestLateMessageFromUnknownIncarnationDoesNotReplaceItsSuccessor(t *testing.T) {
+func TestStaleIncarnationDoesNotReplaceSuccessor(t *testing.T) {
 	old := newLink(9)
 	old.Push([]byte(`"old"`), 0)
 	late := read(t, old.Due(0)[0])
@@ -277,7 +277,7 @@ func TestLateMessageFromUnknownIncarnationDoesNotReplaceItsSuccessor(t *testing.
 	}
 }
 
-func TestSuccessorIsAcceptedOnceItEchoesTheChallenge(t *testing.T) {
+func TestChallengeEchoAcceptsSuccessor(t *testing.T) {
 	a, b := newLink(1), newLink(5)
 	meet(t, 0, a, b)
 	a.Push([]byte(`"for 5"`), 0)
@@ -328,12 +328,12 @@ func TestDuplicateChallengeEchoIsIgnored(t *testing.T) {
 	}
 	echo := replace(10*time.Second, c)
 	replace(20*time.Second, d)
-	if h := a.Receive(30*time.Second, echo); h.Present || h.Lost || a.peer.present != 4 {
-		t.Errorf("an old echo: %+v, and the present incarnation is %d", h, a.peer.present)
+	if h := a.Receive(30*time.Second, echo); h.Present || h.Lost || a.peer.current != 4 {
+		t.Errorf("an old echo: %+v, and the present incarnation is %d", h, a.peer.current)
 	}
 }
 
-func TestQueueToDeadPeerIsBoundedAndOverflowIsReported(t *testing.T) {
+func TestQueueOverflowIsReported(t *testing.T) {
 	a, b := newLink(1), newLink(5)
 	meet(t, 0, a, b)
 	for n := range 10_000 {
@@ -367,12 +367,12 @@ func TestStateForUnprovenIncarnationsIsBounded(t *testing.T) {
 	for n := range int64(1000) {
 		a.Receive(0, &Frame{From: 100 + n%10, Epoch: 1, First: 1, Items: []wire.Raw{wire.Raw(`1`)}})
 	}
-	if len(a.peer.challenged) > challengedMax || len(a.replies) > repliesMax {
-		t.Errorf("%d incarnations are challenged, in %d messages", len(a.peer.challenged), len(a.replies))
+	if len(a.peer.candidates) > maxChallenged || len(a.replies) > maxReplies {
+		t.Errorf("%d incarnations are challenged, in %d messages", len(a.peer.candidates), len(a.replies))
 	}
-	for _, c := range a.peer.challenged {
-		if len(c.kept) > keptMax {
-			t.Errorf("%d messages are kept", len(c.kept))
+	for _, c := range a.peer.candidates {
+		if len(c.buffered) > maxBufferedFrames {
+			t.Errorf("%d messages are kept", len(c.buffered))
 		}
 	}
 }

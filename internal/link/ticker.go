@@ -12,10 +12,10 @@ import (
 // can with [actor.SpawnTicker], and a service with nothing to send causes no ticks.
 type Ticker[M any] struct {
 	c       *actor.Context[M]
-	name    string
-	tick    M
+	name    string                   // name of the ticker actor
+	tick    M                        // the message that the owner receives for each tick
 	ref     actor.Ref[tickerMessage] // zero until the first request
-	waiting bool                     // a tick has been requested
+	pending bool                     // a tick has been requested
 }
 
 // NewTicker returns a Ticker that sends tick to the calling actor. The ticker actor becomes a child with the given name
@@ -34,32 +34,33 @@ func (t *Ticker[M]) Soon(window time.Duration) { t.request(nextWindow(window)) }
 // At requests a tick at a time of [actor.Context.Elapsed].
 func (t *Ticker[M]) At(at time.Duration) { t.request(nextDeadline(at)) }
 
-func (t *Ticker[M]) request(rule tickRule) {
-	if t.waiting {
+// request requests one tick at the time that schedule chooses, unless a tick is pending.
+func (t *Ticker[M]) request(schedule tickSchedule) {
+	if t.pending {
 		return
 	}
 	if t.ref.IsZero() {
 		t.ref = actor.Spawn(t.c, t.name, newTickerActor, actor.Capacity(1), actor.Restarts(0, 0))
 	}
-	t.waiting = true
+	t.pending = true
 	actor.Ask(t.c, t.ref, noTimeout, func(reply actor.Reply[struct{}]) tickerMessage {
-		return tickerMessage{rule, reply}
+		return tickerMessage{schedule, reply}
 	}, func(actor.Answer[struct{}]) M {
-		t.waiting = false
+		t.pending = false
 		return t.tick
 	})
 }
 
-// tickRule chooses the time of the next tick.
-type tickRule interface {
-	// due returns that time. If ticked is false, there has been no tick yet, and last is meaningless.
+// tickSchedule chooses the time of the next tick.
+type tickSchedule interface {
+	// due returns the time of the next tick. If ticked is false, there has been no tick yet, and last is meaningless.
 	due(now, last time.Duration, ticked bool) time.Duration
 }
 
 type (
-	nextInterval time.Duration
-	nextWindow   time.Duration
-	nextDeadline time.Duration
+	nextInterval time.Duration // ticks at the end of the current interval; see [Ticker.Next]
+	nextWindow   time.Duration // ticks at least this long after the previous tick; see [Ticker.Soon]
+	nextDeadline time.Duration // ticks at this time; see [Ticker.At]
 )
 
 func (r nextInterval) due(now, last time.Duration, ticked bool) time.Duration {
@@ -81,32 +82,33 @@ func (r nextDeadline) due(now, _ time.Duration, _ bool) time.Duration {
 	return max(now, time.Duration(r))
 }
 
-// tickerMessage is a request for a tick or, without a rule, the ticker's own timer.
+// tickerMessage is a request for a tick or, without a schedule, the ticker's own timer.
 type tickerMessage struct {
-	rule  tickRule              `eddy:"-"`
-	reply actor.Reply[struct{}] `eddy:"-"`
+	schedule tickSchedule          `eddy:"-"` // nil for the ticker's own timer message
+	reply    actor.Reply[struct{}] `eddy:"-"`
 }
 
 // MessageType implements [actor.MessageTyper].
 func (m tickerMessage) MessageType() string {
-	if m.rule == nil {
+	if m.schedule == nil {
 		return "link.timerTick"
 	}
-	return reflect.TypeOf(m.rule).String()
+	return reflect.TypeOf(m.schedule).String()
 }
 
+// tickerActor replies to each request for a tick when the tick is due.
 type tickerActor struct {
-	last   time.Duration // when the latest tick was or is due
-	ticked bool
+	last   time.Duration         // when the latest tick was or is due
+	ticked bool                  // a tick has been scheduled before, so last is valid
 	reply  actor.Reply[struct{}] // delivers the pending tick
 }
 
 func newTickerActor(*actor.Context[tickerMessage]) actor.Actor[tickerMessage] { return &tickerActor{} }
 
 func (t *tickerActor) Receive(c *actor.Context[tickerMessage], m tickerMessage) {
-	if m.rule != nil {
+	if m.schedule != nil {
 		now := c.Elapsed()
-		t.last, t.ticked, t.reply = m.rule.due(now, t.last, t.ticked), true, m.reply
+		t.last, t.ticked, t.reply = m.schedule.due(now, t.last, t.ticked), true, m.reply
 		if t.last > now {
 			c.After(t.last-now, tickerMessage{})
 			return

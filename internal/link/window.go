@@ -12,12 +12,12 @@ import (
 // The Window sends the actor the message due when it is time to call [Window.Flush]. The actor calls [Window.Arm] after
 // each [Receive], and [Window.Soon] after each [Link.Push].
 type Window[M any] struct {
-	length time.Duration
-	due    M
-	links  []peerLink
-	began  time.Duration // start of the current window
-	at     time.Duration // time of the timer, or 0
-	timer  actor.Timer
+	length  time.Duration // minimum time between two flushes that send messages
+	due     M             // the message that makes the actor call Flush
+	links   []peerLink
+	start   time.Duration // start of the current window
+	timerAt time.Duration // when the timer fires; 0 if it is not set
+	timer   actor.Timer
 }
 
 type peerLink struct {
@@ -27,7 +27,7 @@ type peerLink struct {
 
 // NewWindow returns a Window without links.
 func NewWindow[M any](length time.Duration, due M) *Window[M] {
-	return &Window[M]{length: length, due: due, began: -length}
+	return &Window[M]{length: length, due: due, start: -length}
 }
 
 // Add adds the link to a peer.
@@ -54,23 +54,25 @@ func (w *Window[M]) Soon(c *actor.Context[M]) {
 	}
 }
 
+// armBy schedules a flush for the given time or the end of the current window, whichever is later. It keeps a timer
+// that fires earlier.
 func (w *Window[M]) armBy(c *actor.Context[M], at time.Duration) {
-	at = max(at, w.began+w.length)
-	if w.at != 0 && w.at <= at {
+	at = max(at, w.start+w.length)
+	if w.timerAt != 0 && w.timerAt <= at {
 		return
 	}
 	w.timer.Cancel()
-	w.at = max(at, 1)
+	w.timerAt = max(at, 1)
 	w.timer = c.After(at-c.Elapsed(), w.due)
 }
 
 // Flush calls send for each message that is due.
 func (w *Window[M]) Flush(c *actor.Context[M], send func(peer string, o Outgoing)) {
 	now := c.Elapsed()
-	w.at = 0
+	w.timerAt = 0
 	for _, p := range w.links {
 		if p.link.flushTraced(now, peerTracer[M]{c, p.peer}, func(o Outgoing) { send(p.peer, o) }) {
-			w.began = now
+			w.start = now
 		}
 	}
 	w.Arm(c)
@@ -81,6 +83,7 @@ func Receive[M any](c *actor.Context[M], l *Link, peer string, m *Frame) Receive
 	return l.receiveTraced(c.Elapsed(), m, peerTracer[M]{c, peer})
 }
 
+// peerTracer is the [Tracer] of one link in a [Window].
 type peerTracer[M any] struct {
 	c    *actor.Context[M]
 	peer string
