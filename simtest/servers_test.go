@@ -59,7 +59,10 @@ func TestRealServersOfNATSLoseWhatIsNotSynced(t *testing.T) {
 	c := simtest.Cluster{
 		Program: "../examples/nats", Workload: gset.New(), Nodes: 3, LatencyMs: 5, TimeLimit: 30 * time.Second,
 		Faults: []string{"kill"}, FaultInterval: 10 * time.Second, Seeds: 20,
-		Options: func(o *testbench.Options) { o.Concurrency, o.Faults.Kill.Targets = "2n", []string{simtest.TargetAll} },
+		Options: func(o *testbench.Options) {
+			o.Concurrency, o.Faults.Kill.Targets = "2n", []string{simtest.TargetAll}
+			o.CrashModel = "ext4" // NATS does not sync directories, so the strict model can remove a whole stream.
+		},
 	}
 	simtest.Finds(t, c, "values lost")
 	c.Args, c.Seeds = []string{"--sync-always"}, serverSeeds

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"net/url"
 	"strings"
+	"syscall"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/server/v3/embed"
@@ -26,6 +27,7 @@ func start(id string, all []string) (*client, error) {
 	if _, err := embed.StartEtcd(c); err != nil {
 		return nil, err
 	}
+	syscall.Sync() // etcd does not sync all the directories that it creates, so a power cut could remove its log.
 	etcd, err := clientv3.New(clientv3.Config{Endpoints: []string{"localhost:2379"}})
 	return &client{etcd}, err
 }

@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"syscall"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -36,6 +37,7 @@ func start(id string, all []string) (*client, error) {
 	if err != nil {
 		return nil, err
 	}
+	syscall.Sync() // Neither store syncs the directory, so a power cut could remove their new files.
 	r, err := raft.NewRaft(c, values{}, files, files, snapshots, transport)
 	if err != nil {
 		return nil, err
