@@ -9,9 +9,9 @@ type Answer[A any] struct {
 	Err   error
 }
 
-// Reply is the handle through which a request is answered, once. It travels inside the request. The receiver may keep
-// it and reply later, or pass it to another actor. The requester drops and counts a second reply, and a reply that
-// arrives after the deadline. Two goroutines must not use one Reply concurrently.
+// Reply is the handle through which a request is answered, at most once. It is sent as part of the request message. The
+// receiver may keep it and reply later, or pass it to another actor. The requester drops and counts duplicate replies
+// and replies that arrive after the deadline. Two goroutines must not use one Reply concurrently.
 type Reply[A any] struct{ request *request[A] }
 
 // Send replies with a value. On the zero Reply it does nothing.
@@ -48,8 +48,8 @@ func AskFor[Q, A any](s Scope, to Ref[Q], within time.Duration, build func(Reply
 	AskBy(Asker[A]{s.owner().inbox.(*loop), callbackHandler[A](then)}, to, within, build)
 }
 
-// Asker is a requesting actor together with the code that handles the outcome. It lets a package issue requests without
-// knowing the actor's message type, so that its functions are compiled only once.
+// Asker identifies a requesting actor and the function that handles the outcome of its requests. It hides the actor's
+// message type, so that code that takes an Asker is not instantiated once per message type.
 type Asker[A any] struct {
 	from    *loop // the requesting actor
 	handler answerHandler[A]
@@ -60,7 +60,7 @@ func ToMessage[M, A any](c *Context[M], wrap func(Answer[A]) M) Asker[A] {
 	return Asker[A]{&c.loop, wrapHandler[M, A](wrap)}
 }
 
-// AskBy is [Ask] for an [Asker].
+// AskBy is like [Ask], but takes the requesting actor and the handler of the outcome from an [Asker].
 func AskBy[Q, A any](by Asker[A], to Ref[Q], within time.Duration, build func(Reply[A]) Q) {
 	req, from := newRequest(by.handler), by.from
 	from.requests.register(from, &req.head, req, within)
@@ -77,8 +77,8 @@ func AskBy[Q, A any](by Asker[A], to Ref[Q], within time.Duration, build func(Re
 	from.armTimer()
 }
 
-// answerHandler handles the outcome of a request in the requester's goroutine. timeout is nil unless the request timed
-// out; then it is the cause to record in a trace.
+// answerHandler handles the outcome of a request in the requester's goroutine. If the request timed out, timeout is the
+// cause to record in a trace; otherwise it is nil.
 type answerHandler[A any] interface {
 	handle(l *loop, a Answer[A], timeout *Source)
 }
@@ -103,8 +103,9 @@ func (f callbackHandler[A]) handle(l *loop, a Answer[A], _ *Source) {
 	f(a)
 }
 
-// request is the only allocation of a request. It travels to the receiver and returns with the reply. In between,
-// answer and head.replied belong to whoever holds the Reply; the other fields do not change.
+// request holds all the state of one request in a single allocation. It is sent to the receiver, which sends it back
+// with the reply. In between, answer and head.replied are owned by the holder of the Reply; the other fields are
+// read-only.
 type request[A any] struct {
 	head    requestHead
 	handler answerHandler[A] // nil for a [Call]
@@ -128,9 +129,9 @@ func (r *request[A]) resolve(l *loop, failure error, timeout *Source) {
 	r.handler.handle(l, r.answer, nil)
 }
 
-// anyRequest is a request with any type of reply.
+// anyRequest is the type-erased form of request[A].
 type anyRequest interface {
-	// resolve handles the request's reply, or its failure if that is not nil.
+	// resolve handles the outcome of the request: failure if it is non-nil, and otherwise the reply.
 	resolve(l *loop, failure error, timeout *Source)
 }
 
@@ -138,9 +139,9 @@ type anyRequest interface {
 type requestHead struct {
 	sig         signal          // carries the request to the receiver, and the reply back
 	replyTo     inbox           // receives the outcome
-	entry       *pendingRequest // the requester's entry, which only the requester uses; nil for a [Call]
+	entry       *pendingRequest // entry in the requester's requestTracker; nil for a [Call]
 	replySource *Source         // in a trace: the step in which the receiver handled the request
-	gen         uint32          // distinguishes the requests that have used the same entry or caller
+	gen         uint32          // generation; distinguishes requests that reuse the same entry or caller
 	replied     bool            // the request holds a reply
 }
 
@@ -152,8 +153,8 @@ func (h *requestHead) source() Source {
 	return *h.replySource
 }
 
-// isReplyFor distinguishes a reply that has arrived in box from the request itself. An actor that sends a request to
-// itself receives both.
+// isReplyFor reports whether h is a reply addressed to box, as opposed to an unanswered request. The distinction
+// matters for an actor that sends a request to itself, and so receives both.
 func (h *requestHead) isReplyFor(box inbox) bool { return h.replyTo == box && h.replied }
 
 // fail fails the request on behalf of the runtime. It allocates a separate signal, because the request belongs to the
@@ -174,7 +175,8 @@ type requestFailure struct {
 func (*requestFailure) name() string    { return "refusal" }
 func (f *requestFailure) apply(l *loop) { l.resolve(f.request, f.err) }
 
-// resolve handles the reply to a request, or its failure. If the request is closed already, it only counts the outcome.
+// resolve handles the reply to a request, or its failure. If the request is no longer pending, for example after a
+// timeout, resolve only counts the outcome as late.
 func (l *loop) resolve(head *requestHead, failure error) {
 	switch p := head.entry; {
 	case !l.phase.active():
@@ -195,7 +197,7 @@ func (l *loop) recordLate() {
 type requestTracker struct {
 	free        *pendingRequest // a free list of entries
 	outstanding int32           // number of requests without an outcome
-	late        int32           // number of outcomes that arrived for closed requests
+	late        int32           // number of outcomes that arrived for requests that were no longer pending
 }
 
 // pendingRequest is the requester's entry for a request that has no outcome yet. Entries are reused after they are
@@ -206,11 +208,11 @@ type pendingRequest struct {
 	request anyRequest
 	next    *pendingRequest // the next entry in the free list
 	cause   Source          // in a trace: the step that sent the request
-	gen     uint32          // incremented when the entry is closed
+	gen     uint32          // generation; incremented each time the entry is closed
 	open    bool            // the request has no outcome yet
 }
 
-// register registers a request whose outcome goes to l.
+// register starts tracking a request sent by l, and schedules its timeout.
 func (r *requestTracker) register(l *loop, head *requestHead, request anyRequest, timeout time.Duration) {
 	p := r.free
 	if p == nil {

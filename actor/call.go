@@ -69,14 +69,14 @@ func (r *request[A]) outcome(sig *signal) (answer A, err error) {
 	return r.answer.Value, r.answer.Err
 }
 
-// caller is the inbox of a goroutine that waits for one reply. Later calls reuse it, so the outcomes of earlier calls
-// may still arrive, even concurrently.
+// caller is the inbox of a goroutine that is blocked in [Call]. Callers are reused, so a stale outcome of an earlier
+// call may still be delivered, possibly concurrently with the outcome of the current call.
 type caller struct {
 	outcomes chan *signal // has capacity 1
-	seq      uint32       // number of the current call, which is also the gen of its request
+	seq      uint32       // sequence number of the current call; stored in its request's gen field
 	timer    *time.Timer  // measures the timeout; nil in a simulation
-	// timeoutSignal is delivered when a call times out, and timeoutRequest is its request. timeoutRequest.gen is the
-	// number of that call.
+	// timeoutSignal is the signal that is delivered when a call times out. It refers to timeoutRequest, whose gen field
+	// holds the sequence number of the call that timed out.
 	timeoutSignal  signal
 	timeoutRequest requestHead
 }

@@ -72,7 +72,8 @@ func (c *Context[M]) After(d time.Duration, m M) Timer {
 // Stop stops the actor, as [Ref.Stop] does. The actor still handles the messages that are already queued.
 func (c *Context[M]) Stop() { c.loop.stopRequested = true }
 
-// Source returns the origin of a message that the current handler sends out of the system.
+// Source returns the trace origin to attach to a message that the current handler sends out of the system, such as a
+// network message.
 func (c *Context[M]) Source() Source { return c.loop.trail.source() }
 
 // Message returns the trace ID of the message that the actor is handling, for use in log lines, for example. It returns
@@ -84,8 +85,8 @@ func (c *Context[M]) Message() MessageID { return c.loop.trail.current().ID }
 func (c *Context[M]) Traced() bool { return c.loop.trail.enabled() }
 
 // Trace adds a fact to the trace: a change of the actor's state ([RecordState]), a retry ([RecordRetry]) or a missing
-// reply ([RecordTimeout]). The argument what is a [Fact] or a string. Trace does nothing if the current message is not
-// traced.
+// reply ([RecordTimeout]). The second argument must be a [Fact] or a string. Trace does nothing if the current message
+// is not traced.
 func (c *Context[M]) Trace(kind RecordKind, what any) { c.loop.trace(kind, what) }
 
 func (c *Context[M]) owner() *core    { return &c.loop.core }

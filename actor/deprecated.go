@@ -61,7 +61,7 @@ const (
 //
 // Deprecated: Use [Record].
 type Event struct {
-	At      time.Duration // since the executor started
+	At      time.Duration // time of the event, relative to the start of the executor
 	System  string
 	Kind    EventKind
 	Path    string
@@ -111,9 +111,9 @@ func NewTracing(args ...any) *Tracing {
 	panic(fmt.Sprintf("actor: NewTracing takes a Tracer and an int, not %T", args))
 }
 
-// Hold runs f.
+// Hold calls f.
 //
-// Deprecated: Handlers no longer take turns. Call f.
+// Deprecated: Traced handlers are no longer serialized, so call f directly.
 func (*Tracing) Hold(f func()) { f() }
 
 // Handling returns the zero Source, because a Tracing cannot identify the handler that calls it. The result traced
@@ -124,8 +124,8 @@ func (t *Tracing) Handling() (cause Source, path string, traced bool) {
 	return Source{}, "", t.sampleInterval == 1
 }
 
-// origin returns a pointer to a copy of s, so the origin of the reply is not stored in s. A Source without an ID stands
-// for a message that is not traced.
+// origin returns a pointer to a copy of s, so the receiver cannot write the origin of its reply back to s. If s has no
+// ID, the copy is marked as Skipped and the message is not traced.
 func (s Source) origin() *Source {
 	s.Skipped = s.Skipped || s.ID.Of == ""
 	return &s

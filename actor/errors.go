@@ -44,11 +44,12 @@ func (e *PanicError) Unwrap() error {
 	return err
 }
 
-// BudgetError is the failure of a supervisor whose child exhausted its restart budget.
+// BudgetError is the error with which a supervisor fails when one of its children exceeds its restart limit; see
+// [Restarts].
 type BudgetError struct {
 	Path     string        // path of the child
 	Restarts int           // number of restarts allowed within Window
-	Window   time.Duration // the period that the budget applies to
+	Window   time.Duration // length of the sliding window in which restarts are counted
 	Cause    error         // the last failure
 }
 
@@ -58,10 +59,10 @@ func (e *BudgetError) Error() string {
 
 func (e *BudgetError) Unwrap() error { return e.Cause }
 
-// HungError lists the actors that did not terminate before the deadline of a stop.
+// HungError reports the actors that failed to terminate before the stop timeout expired.
 type HungError struct {
 	Paths  []string
-	Within time.Duration // how long the stop waited for them
+	Within time.Duration // the stop timeout that expired
 }
 
 func (e *HungError) Error() string {

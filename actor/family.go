@@ -18,7 +18,7 @@ type family struct {
 	names        map[string]struct{} // the children's names
 	workers      *workerPool         // nil until the actor calls [Do]
 	round        int32               // current restart round of the [OneForAll] children; see [restartState]
-	startedRound int32               // the last round whose new incarnations were ordered to start
+	startedRound int32               // most recent round in which the children were told to start again
 	tracedCount  int                 // number of traced children so far; makes their message IDs unique
 }
 
@@ -70,8 +70,8 @@ func (f *family) remove(child *core) bool {
 	return true
 }
 
-// abandon removes the children that have not terminated, and returns their paths. Unless all is set, it
-// keeps the children that are only waiting for their own children.
+// abandon gives up on the children that have not terminated: it removes them and returns their paths. If all is false,
+// it keeps the children that are only waiting for their own children to stop.
 func (f *family) abandon(all bool) (paths []string) {
 	for _, child := range slices.Clone(f.members()) {
 		if all || !child.awaitsChildren {

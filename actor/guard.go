@@ -14,10 +14,10 @@ import (
 // BlockedError describes a handler that has not returned; see [Simulator.Guard] and [WithWatchdog].
 type BlockedError struct {
 	Step            // the step that has not finished
-	Contents string // the message as JSON, shortened; empty if it is not known
-	State    string // what the handler's goroutine is doing, as in a traceback, such as "chan receive" or "running"
+	Contents string // the message being handled, as truncated JSON; empty if unknown
+	State    string // goroutine state as shown in a traceback, such as "chan receive" or "running"
 	Position string // FILE:LINE of the innermost call in the handler's own code; empty if it is not known
-	Stack    string // the calls from the handler inward, one per line
+	Stack    string // stack frames of the handler and the functions that it called, one per line
 }
 
 func (e *BlockedError) Error() string {
@@ -86,10 +86,11 @@ type guard struct {
 	rules     *ruleChecker        // nil unless the rules are checked
 }
 
-// The watcher counts pauses instead of reading the clock, so that a process that was suspended does not time out.
+// The watcher counts its own sleep intervals instead of reading the clock, so that suspending the process (with
+// SIGSTOP, for example) does not cause a false timeout.
 const (
 	sampleInterval    = 10 * time.Millisecond  // initial interval between samples of the current step
-	slowHandlerDelay  = 2 * time.Millisecond   // a handler that takes longer has its stack read
+	slowHandlerDelay  = 2 * time.Millisecond   // how long a handler may run before its stack is first read
 	stackInterval     = 500 * time.Millisecond // interval between further reads of the stack
 	maxBlockedSamples = 6                      // consecutive samples for which a handler may be blocked
 	maxSamples        = 20                     // total samples for which a handler may run
@@ -105,7 +106,7 @@ func (g *guard) endStep() {
 	select {
 	case g.returned <- struct{}{}:
 	case <-g.abandoned:
-		select {} // The caller of Guard has moved on, so the run must have no further effects.
+		select {} // Guard has already returned an error, so block forever to prevent further effects.
 	}
 }
 
@@ -129,7 +130,7 @@ func (g *guard) await(s stepInProgress, goroutineID uint64) (readStack bool, blo
 		if blockedSamples++; stack.Computing() {
 			blockedSamples = 0
 		}
-		// Work that was started by Do may block, although it holds up the simulation.
+		// Work started by Do is allowed to block, even though it stalls the simulation.
 		if (blockedSamples > maxBlockedSamples || samples >= maxSamples) && !s.actor.isWorker() && !goroutine.Debugged() {
 			return true, s.blockedError(stack)
 		}
@@ -140,13 +141,13 @@ func (g *guard) await(s stepInProgress, goroutineID uint64) (readStack bool, blo
 func (s stepInProgress) blockedError(stack goroutine.Stack) *BlockedError {
 	e := &BlockedError{Step: s.describe(), State: stack.State}
 	e.Position, e.Stack = goroutine.Origin(stack.Frames()), handlerFrames(stack)
-	if !stack.Computing() && s.parcel.message != nil { // A handler that computes could be modifying the message.
+	if !stack.Computing() && s.parcel.message != nil { // A running handler could be modifying the message.
 		e.Contents = string(inspect.Append(nil, s.parcel.message, inspect.Limits{Depth: 4, Elements: 8, Bytes: 160}))
 	}
 	return e
 }
 
-// handlerFrames returns the calls of a stack that are inside a handler, one per line.
+// handlerFrames formats the frames of stack that belong to a handler and its callees, one per line.
 func handlerFrames(stack goroutine.Stack) string {
 	var lines []string
 	inside := false

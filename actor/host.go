@@ -54,8 +54,8 @@ func (h *Host) Resume() {
 // Paused reports whether the host is paused.
 func (h *Host) Paused() bool { return h.paused }
 
-// Enter calls f immediately or, if the host is paused, when it resumes. It is for input from outside, such as a line
-// from the network. The functions run in the order of the calls to Enter.
+// Enter calls f immediately or, if the host is paused, when it resumes. Use it to deliver external input, such as a
+// network message, to the host. Deferred functions run in the order in which they were passed to Enter.
 func (h *Host) Enter(f func()) {
 	if h.paused {
 		h.deferredCalls = append(h.deferredCalls, f)
@@ -66,7 +66,7 @@ func (h *Host) Enter(f func()) {
 
 func (h *Host) now() time.Time { return h.executor.now().Add(h.clockOffset) }
 
-// deferIfPaused reports whether the actor's host is paused. If so, it sets the actor aside until the host resumes.
+// deferIfPaused reports whether the actor's host is paused. If so, it defers the actor until the host resumes.
 func (sim *Simulator) deferIfPaused(actor *loop) bool {
 	h, _ := actor.id.sys.exec.(*Host)
 	if h == nil || !h.paused {

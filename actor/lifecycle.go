@@ -14,21 +14,20 @@ import (
 // own children: that child has the same deadline, so it abandons the busy ones, terminates, and thereby passes their
 // paths up the tree. The grace period, which is the last tenth of the stop's timeout, allows time for this. After the
 // grace period, actors abandon all remaining children.
-
 type stopOrder struct {
 	start    time.Duration // when the stop began, since the executor started
 	deadline time.Duration // when to abandon busy children, since the executor started
 	grace    time.Duration // how much longer to wait for children that are only waiting for their own children
 }
 
-// newStopOrder returns the order for a stop that begins at now. The last tenth of the timeout is the grace period.
+// newStopOrder returns a stopOrder that starts at now. The last tenth of the timeout is the grace period.
 func newStopOrder(now, timeout time.Duration) *stopOrder {
 	grace := timeout / 10
 	return &stopOrder{start: now, deadline: now + timeout - grace, grace: grace}
 }
 
-// tighten shortens o's deadline and grace period to those of other, where they are shorter. It reports whether the
-// deadline changed.
+// tighten lowers o's deadline and grace period so that neither exceeds other's. It reports whether the deadline
+// changed.
 func (o *stopOrder) tighten(other stopOrder) bool {
 	tighter := other.deadline < o.deadline
 	o.deadline, o.grace = min(o.deadline, other.deadline), min(o.grace, other.grace)
@@ -47,24 +46,24 @@ type core struct {
 	id     identity
 	inbox  inbox   // the actor's own inbox
 	parent *core   // nil for the root of a system
-	limits *budget // shared with other actors if it is the default
+	limits *budget // restart and stop limits; actors that use the defaults share one budget
 
 	family   *family       // nil until the actor has children
 	failure  *failureState // nil until the actor or a descendant fails
 	watchers *watch        // head of a linked list
-	trail    *trail        // nil if the system is not traced
+	trail    *trail        // tracing state; nil if the system is not traced
 	timers   *timerQueue   // nil until the actor has a deadline
 	order    *stopOrder    // deadline of the most recent stop or restart
 
 	restarts   int32 // number of restarts so far, which also identifies the incarnation
 	drainLeft  int32 // while draining: number of messages and signals left to handle
-	childIndex int32 // index in the parent's children; belongs to the parent
+	childIndex int32 // index in the parent's list of children; owned by the parent
 	maxDepth   int32 // largest number of messages that the mailbox has held
 
 	phase          phase
 	stopRequested  bool // the actor has called [Context.Stop]
 	isIdler        bool // the actor is an Idler
-	awaitsChildren bool // the actor is stopping and only waits for its children; belongs to the parent
+	awaitsChildren bool // the actor is only waiting for its children to stop; owned by the parent
 }
 
 // name returns the actor's name, which is unique among its siblings. It is the actor's path without the parent's path.
@@ -78,7 +77,8 @@ func (c *core) name() string {
 // elapsed reads the executor's clock for traces and statistics, which have no effect on what the actor does.
 func (c *core) elapsed() time.Duration { return c.id.sys.exec.elapsed() }
 
-// clock reads the executor's clock when the reading affects what the actor does. A recording stores it.
+// clock reads the executor's clock. Use it instead of elapsed when the value affects the actor's behaviour, because a
+// [Recording] stores the value for replay.
 func (c *core) clock() time.Duration { return c.id.sys.Elapsed() }
 
 // record passes r to the system's observer and to the actor's trace.
@@ -141,11 +141,11 @@ func (c *core) handlesMessages() bool {
 	return c.phase == running || c.phase == draining && c.clock() < c.order.deadline
 }
 
-// stop begins to stop the actor. The order comes from the parent, or is nil if [Ref.Stop] or [Context.Stop] requested
-// the stop. The actor still handles the queued messages. A second order can only bring the deadline forward.
+// stop begins stopping the actor, which still handles its queued messages. order holds the parent's deadline, and is
+// nil if [Ref.Stop] or [Context.Stop] requested the stop. A second call can only make the deadline earlier.
 func (c *core) stop(order *stopOrder, queued int) {
 	if c.phase == running && queued == 0 && c.family == nil && c.timers == nil {
-		// There is nothing to wait for. The general path below needs a larger stack than an idle actor has.
+		// Fast path: there is nothing to wait for. The general path would grow an idle actor's stack.
 		c.phase = finishing
 		return
 	}
@@ -235,8 +235,8 @@ func (c *core) endIncarnation(next phase) {
 	c.awaitChildren()
 }
 
-// stopChildren orders every child to stop by the actor's own deadline. If that has passed because the actor was busy,
-// the children get one grace period from now.
+// stopChildren tells every child to stop by the actor's own deadline. If the deadline has already passed because the
+// actor was busy, the children get one grace period from now.
 func (c *core) stopChildren() {
 	if len(c.family.members()) == 0 {
 		return
@@ -330,8 +330,8 @@ func (c *core) childEnded(child *core) {
 	c.checkStop()
 }
 
-// recordTermination records the actor's termination. It is a separate function because a Record is large, and the stack
-// of a short-lived actor is small.
+// recordTermination records the actor's termination. It is a separate function to keep the large Record out of its
+// caller's stack frame, so that a short-lived actor does not have to grow its stack.
 func (c *core) recordTermination() {
 	if f := c.failure; f != nil && len(f.hung) > 0 && f.cause == nil {
 		f.cause = &HungError{Paths: f.hung, Within: c.clock() - c.order.start}
@@ -389,9 +389,9 @@ func (c *core) armTimer() {
 // failureState holds the state that an actor needs only after it or a descendant has failed.
 type failureState struct {
 	times            []time.Duration // times of the failures within the budget's window, since the executor started
-	hung             []string        // paths of descendants that did not terminate in time
+	hung             []string        // paths of descendants that did not terminate before the stop deadline
 	stashed          []parcel        // messages that arrived during a restart
-	cause            error           // why the actor terminates
+	cause            error           // the error that caused the actor to terminate
 	panicMessageType string          // the type of the message whose handler is panicking
 	restartAt        time.Duration   // earliest time of the restart, since the executor started
 

@@ -9,8 +9,8 @@ import (
 // live is the executor that [Live] returns.
 type live struct {
 	start     time.Time
-	callers   chan *caller   // free list
-	adoptions chan *adoption // free list
+	callers   chan *caller   // free list of callers for reuse by [Call]
+	adoptions chan *adoption // free list of adoption requests for reuse by [Spawn]
 }
 
 // maxIdleCallers is the maximum number of idle callers that are kept for reuse.
@@ -53,8 +53,8 @@ func (l *live) caller() *caller {
 	}
 }
 
-// releaseCaller makes c available to later calls. It must not be called after a timeout, whose signal could still
-// arrive.
+// releaseCaller returns c to the free list. It must not be called after a call has timed out, because the timeout
+// signal could still arrive.
 func (l *live) releaseCaller(c *caller) {
 	select {
 	case l.callers <- c:

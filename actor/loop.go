@@ -9,7 +9,7 @@ import (
 // passes the contents of the mailbox to the current incarnation.
 type loop struct {
 	core
-	typed typed // the actor's Context
+	typed typed // the actor's *Context[M], with its type parameter erased
 	box   mailbox
 
 	requests requestTracker
@@ -29,7 +29,8 @@ func (l *loop) rand() *rand.Rand {
 	return l.random
 }
 
-// run is the goroutine of a live actor. It returns when the actor has terminated or is parked.
+// run is the main function of a live actor's goroutine. It returns when the actor has terminated, or when an [OnDemand]
+// actor becomes idle and is parked.
 func (l *loop) run() {
 	returned := false
 	defer func() {
@@ -65,9 +66,9 @@ func (l *loop) failOnGoexit() {
 	l.fail(l.recordPanic("runtime.Goexit"))
 }
 
-// transition starts the next incarnation, or finishes the actor, once its children have terminated. It runs at the
-// bottom of the stack, so that repeated failures do not nest, and a short-lived actor never grows its goroutine's
-// initial stack.
+// transition starts the next incarnation, or finishes the actor, once its children have terminated. It is called from
+// the outermost loop rather than from a handler, so that repeated failures do not recurse, and a short-lived actor
+// never grows its goroutine's initial stack.
 func (l *loop) transition() {
 	for l.phase == renewing {
 		l.startIncarnation()
@@ -77,8 +78,8 @@ func (l *loop) transition() {
 	}
 }
 
-// runStep takes one step: it starts the actor if it is new, and otherwise handles the parcel. The simulator, a
-// recording and a replay run actors in such steps.
+// runStep runs one step: it starts the actor if it is new, and otherwise handles p. [Simulator], [Recording] and
+// [Replay] all drive actors one step at a time.
 func (l *loop) runStep(p parcel) {
 	if l.phase == starting {
 		l.start()
@@ -95,7 +96,8 @@ func (l *loop) start() {
 	l.startIncarnation()
 }
 
-// startIncarnation begins an incarnation: it calls the constructor. A panic in it is a failure like any other.
+// startIncarnation starts a new incarnation by calling the constructor. A panic in the constructor is handled like a
+// panic in a handler.
 func (l *loop) startIncarnation() {
 	defer func() {
 		if value := recover(); value != nil {
@@ -105,7 +107,7 @@ func (l *loop) startIncarnation() {
 	l.phase = running
 	actor := l.typed.construct()
 	if actor == nil {
-		panic("the constructor returned no actor")
+		panic("actor: constructor returned nil")
 	}
 	_, l.isIdler = actor.(Idler)
 	if l.failure == nil {
@@ -118,7 +120,8 @@ func (l *loop) startIncarnation() {
 	}
 }
 
-// stash stores a message that arrived during a restart. It stores no more than the mailbox could hold.
+// stash buffers a message that arrived during a restart, for the next incarnation. The mailbox's capacity limits the
+// number of buffered messages.
 func (l *loop) stash(p parcel) {
 	f := l.ensureFailure()
 	if len(f.stashed) >= int(l.box.capacity) {
@@ -200,7 +203,7 @@ func (l *loop) dispatch(p parcel) {
 	if t := p.sig.tag(); t != nil && l.box.probe != nil {
 		l.box.probe.observeWait(l, t)
 	}
-	if p.sig.tag() != nil && l.trail != nil && l.handlesMessages() { // Otherwise it is kept or rejected.
+	if p.sig.tag() != nil && l.trail != nil && l.handlesMessages() { // Otherwise p is stashed or rejected.
 		l.beginTraced(p)
 		l.dispatchUntraced(p)
 		l.trail.end(l.elapsed(), "")

@@ -22,13 +22,13 @@ type identity struct {
 // The channels signals and rejections hold one empty token for each item that they count, so their length is the exact
 // count. Tokens take no memory, and the capacity is never reached.
 type mailbox struct {
-	done       chan *loop    // closed when the owner has terminated; also holds a parked [OnDemand] actor
-	signals    chan struct{} // a token for each signal that uses a reserved slot, from its delivery until it is taken
-	rejections chan struct{} // a token for each message that was rejected or dropped
-	sim        *simState     // nil when live
+	done       chan *loop    // closed when the actor has terminated; also holds a parked [OnDemand] actor
+	signals    chan struct{} // counts the pending signals that use a reserved slot, one token each
+	rejections chan struct{} // counts the messages that were rejected or dropped, one token each
+	sim        *simState     // simulator state; nil unless the actor runs on a Simulator
 	tapeState  *tapeState    // nil unless the actor is recorded or replayed
 	probe      *probe        // nil without metrics and profile labels
-	capacity   int32         // in messages
+	capacity   int32         // maximum number of queued messages
 	overflow   Overflow      // the policy for a full queue
 	slowPath   bool          // sends cannot take the fast path, because the actor is simulated, traced or recorded
 	onDemand   bool          // the actor has the option [OnDemand]
@@ -53,7 +53,8 @@ func newMailbox(sys *System, o options) mailbox {
 	}
 }
 
-// isMessage reports whether the envelope with this signal holds a message for the actor.
+// isMessage reports whether an envelope that carries sig holds a message for the actor, rather than only a runtime
+// signal.
 func (l *loop) isMessage(sig *signal) bool {
 	sig = sig.unwrap()
 	return sig == nil || sig.request != nil && !sig.request.isReplyFor(l)
@@ -81,7 +82,7 @@ func (l *loop) hasEnded() bool {
 // closeMailbox marks the actor as terminated and rejects the queued messages.
 func (l *loop) closeMailbox() {
 	close(l.box.done)
-	for l.queueLen() > 0 { // Polling an empty queue would need a larger stack than a short-lived actor has.
+	for l.queueLen() > 0 { // Check the length first: polling an empty queue would needlessly grow the stack.
 		if p, found := l.typed.poll(); found {
 			l.rejectDead(p)
 		}
@@ -158,7 +159,7 @@ func (l *loop) sendFull(p parcel) Delivery {
 		return l.sendWaitLive(p)
 	case DropOldest:
 		for l.dropOldest() {
-			if l.typed.offer(p) { // Otherwise another sender took the slot, and one more message must go.
+			if l.typed.offer(p) { // This fails if another sender took the slot; then drop another message.
 				return Accepted
 			}
 		}
@@ -211,7 +212,7 @@ func (l *loop) dropOldest() (freed bool) {
 	for range slots {
 		p, found := l.take()
 		switch {
-		case !found: // The owner has emptied the queue.
+		case !found: // The actor has emptied the queue in the meantime.
 		case p.sig == tombstoneSignal:
 			l.seal(1)
 			return false

@@ -11,13 +11,13 @@ import (
 // Metrics describe what one actor did during an interval; see [MeterTo].
 type Metrics struct {
 	Path    string        `json:"actor"`
-	Handled int64         `json:"handled,omitempty"` // messages, timers and replies
-	Busy    time.Duration `json:"busy_ns,omitempty"` // elapsed time spent handling them
+	Handled int64         `json:"handled,omitempty"` // number of messages, timers and replies handled
+	Busy    time.Duration `json:"busy_ns,omitempty"` // wall-clock time spent in handlers
 	Depth   int           `json:"depth,omitempty"`   // messages in the mailbox at the end of the interval
-	Deepest int           `json:"deepest,omitempty"` // the largest depth during the interval
+	Deepest int           `json:"deepest,omitempty"` // high-water mark of the mailbox during the interval
 
-	// The waits are the times that messages spent in the mailbox. Above a few hundred messages per interval they come
-	// from a sample.
+	// WaitP50, WaitP99 and WaitMax are the median, 99th percentile and maximum of the time that messages spent in the
+	// mailbox. Above a few hundred messages per interval, they are estimated from a sample.
 	WaitP50 time.Duration `json:"wait_p50_ns,omitempty"`
 	WaitP99 time.Duration `json:"wait_p99_ns,omitempty"`
 	WaitMax time.Duration `json:"wait_max_ns,omitempty"`
@@ -73,13 +73,13 @@ func (m *Metering) Close() {
 type collector struct {
 	*Metering
 	actors map[*loop]*meteredActor
-	totals map[string]*pathTotals // the current interval, by path
+	totals map[string]*pathTotals // totals for the current interval, keyed by actor path
 	since  time.Time              // the start of the current interval
 }
 
 // meteredActor is the collector's entry for a running actor.
 type meteredActor struct {
-	replies      chan *census // holds a value unless a request is outstanding
+	replies      chan *census // receives the actor's reply; empty while a request is outstanding
 	waitingSince time.Time    // when the collector began to wait for the actor's response
 	depth        int          // length of the actor's queue at the last request
 	rejected     int          // the number of rejections that have been reported
@@ -145,7 +145,7 @@ func (c *collector) requestSamples() time.Time {
 			a.waitingSince = now
 			l.deliver(&signal{action: censusRequest(a.replies)})
 		default:
-			a.depth = max(a.depth-1, 0) // the previous request is not a message
+			a.depth = max(a.depth-1, 0) // exclude the collector's own request, which is still queued
 		}
 	}
 	return now
@@ -205,7 +205,7 @@ func (c *collector) finishInterval(end time.Time) intervalReport {
 	r := intervalReport{interval: end.Sub(c.since), actors: make([]Metrics, 0, len(c.totals))}
 	for _, t := range c.totals {
 		if t.Handled == 0 {
-			t.Busy, t.Deepest = 0, 0 // the actor has only replied to the collector
+			t.Busy, t.Deepest = 0, 0 // the only activity was replying to the collector
 		}
 		t.Deepest = max(t.Deepest, t.Depth)
 		t.WaitP50, t.WaitP99, t.WaitMax = t.waits.Quantile(0.5), t.waits.Quantile(0.99), t.waits.Max

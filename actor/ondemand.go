@@ -9,7 +9,7 @@ package actor
 // operations on two different channels (docs/decisions/endings.md). Only actors with OnDemand execute the code in this
 // file, and the runtime itself spawns none.
 
-// park parks the actor where a sender will find it.
+// park publishes the idle actor in box.done, so that the sender of the next message can wake it.
 func (l *loop) park() {
 	l.box.done <- l
 	select {
@@ -18,11 +18,12 @@ func (l *loop) park() {
 	}
 }
 
-// reclaim reports whether the caller owns the parked actor again. If not, a sender has started it.
+// reclaim tries to take back an actor that the caller has just parked, and reports whether it succeeded. It fails if a
+// sender has already woken the actor in another goroutine.
 func (l *loop) reclaim() bool {
 	select {
 	case _, parked := <-l.box.done:
-		return parked // Otherwise the actor has run and terminated in the meantime.
+		return parked // If done is closed, the actor was woken and has terminated in the meantime.
 	default:
 		return false
 	}

@@ -36,7 +36,7 @@ const (
 
 // Defaults for the options of an actor.
 const (
-	DefaultCapacity      = 64 // messages; more than 256 gain little
+	DefaultCapacity      = 64 // mailbox size in messages; sizes above 256 barely improve throughput
 	DefaultRestarts      = 3
 	DefaultRestartWindow = 10 * time.Second
 	DefaultStopWithin    = 5 * time.Second
@@ -63,7 +63,7 @@ func Capacity(messages int) Option {
 	return func(o options) options { o.capacity = max(messages, 1); return o }
 }
 
-// WhenFull sets the policy of a full mailbox.
+// WhenFull sets the overflow policy, which determines what happens to a message that is sent to a full mailbox.
 func WhenFull(policy Overflow) Option {
 	return func(o options) options { o.overflow = policy; return o }
 }
@@ -85,9 +85,9 @@ func Restarts(limit int, within time.Duration) Option {
 	return func(o options) options { o.maxRestarts, o.restartWindow = int32(limit), within; return o }
 }
 
-// Backoff delays the actor's restarts. The delay is first after one failure, and doubles with each further failure
-// within the window of [Restarts], up to a maximum of most. As in every restart, messages that arrive in the meantime
-// are kept.
+// Backoff delays the actor's restarts with exponential backoff. The first argument is the delay after one failure, and
+// the second is the maximum delay. The delay doubles with each further failure within the window set by [Restarts]. As
+// in every restart, messages that arrive in the meantime are kept.
 func Backoff(first, most time.Duration) Option {
 	return func(o options) options {
 		r := o.ensureRestartState()
@@ -114,7 +114,7 @@ func (b budget) shared() *budget {
 	if b == defaultBudget {
 		return &defaultBudget
 	}
-	own := b // Copy b here, so that it escapes only in this case.
+	own := b // Copy b, so that the heap allocation happens only on this path.
 	return &own
 }
 
@@ -125,8 +125,8 @@ func (o *options) ensureRestartState() *restartState {
 	return o.restart
 }
 
-// EndsAlone makes an exhausted restart budget terminate only this actor. Its parent does not fail; use [Watch] to be
-// notified.
+// EndsAlone disables escalation: when the actor exhausts its restart budget, it terminates but its parent does not
+// fail. Use [Watch] to be notified of the termination.
 func EndsAlone() Option {
 	return func(o options) options { o.onExhausted = endAlone; return o }
 }

@@ -29,9 +29,10 @@ type override struct {
 }
 
 // Fixed applies an option that sets the capacity, the overflow policy or [OnDemand], and protects that setting from
-// [WithOverride]. The reason is shown to whoever tries to override it. The pattern ** skips fixed settings silently.
+// [WithOverride]. The reason appears in the error for an attempt to override it. An override with the catch-all pattern
+// ** skips fixed settings without an error.
 func Fixed(option Option, reason string) Option {
-	// An option sets a field if it gives the field the same value in two different sets of options.
+	// Find out which fields the option sets: apply it to two different values, and see which fields become equal.
 	a, b := option(options{capacity: -1, overflow: Reject}), option(options{capacity: -2, overflow: Wait, onDemand: true})
 	return func(o options) options {
 		fixed := fixedOptions{}
@@ -67,7 +68,7 @@ func ServiceTime(d time.Duration) Option {
 	return func(o options) options { o.serviceTime, o.hasServiceTime = max(d, 0), true; return o }
 }
 
-// applyOverrides returns an actor's options after the system's overrides.
+// applyOverrides applies the system's matching overrides to an actor's options, and returns the result.
 func (s *System) applyOverrides(actor string, o options) options {
 	for _, override := range *s.overrides {
 		all := override.pattern == "**"
@@ -93,7 +94,7 @@ func (s *System) applyOverrides(actor string, o options) options {
 	return o
 }
 
-// restoreFixed undoes the change of a setting that is fixed for the given reason.
+// restoreFixed resets *setting to fixed if an override has changed a setting that is marked as [Fixed].
 func restoreFixed[T comparable](setting *T, fixed T, name, reason string, reject func(name, reason string)) {
 	if reason != "" && *setting != fixed {
 		*setting = fixed

@@ -44,8 +44,9 @@ const (
 // active reports whether the current incarnation handles messages.
 func (p phase) active() bool { return p == running || p == draining }
 
-// receives reports whether the actor takes messages and signals from its mailbox, which it does in all phases but the
-// last three. The message loop calls it for each message, so it is a single comparison.
+// receives reports whether the actor takes messages and signals from its mailbox, which it does in every phase except
+// renewing, finishing and ended. The phases are ordered so that this check, which runs for each message, is a single
+// comparison.
 func (p phase) receives() bool { return p < renewing }
 
 // betweenIncarnations reports whether one incarnation has failed and the next one has not started.

@@ -36,15 +36,15 @@ func (s *System) ensureProbeConfig() *probeConfig {
 // probe connects a live actor to metrics and profiles. It is nil in a system that has neither. The message loop calls
 // begin and end around each step, which is a burst of messages.
 type probe struct {
-	// stamps holds a token for each message that senders may stamp with the time. It is nil without metrics, and with a
-	// trace, which stamps all messages. Senders use only this field.
+	// stamps limits how many messages are timestamped: a sender takes a token before it adds a timestamp. It is nil if
+	// metrics are disabled, or if tracing already timestamps every message. It is the only field that senders use.
 	stamps chan struct{}
 	labels context.Context      // nil without profile labels
 	region *runtimetrace.Region // open during a step while the execution tracer runs
 	meter  *meter               // nil without metrics
 }
 
-// maxStamps is the number of stamp tokens that an idle actor offers.
+// maxStamps is the maximum number of timestamp tokens in probe.stamps.
 const maxStamps = 64
 
 // newProbe returns the probe for a new actor, or nil for the root of a system.
@@ -66,16 +66,16 @@ func newProbe(sys *System, path string) *probe {
 	return p
 }
 
-// offerStamps adds up to n stamp tokens.
+// offerStamps adds up to n tokens to p.stamps, each of which lets a sender timestamp one message.
 func (p *probe) offerStamps(n int) {
 	for range min(n, cap(p.stamps)-len(p.stamps)) {
 		p.stamps <- struct{}{} // only the actor adds tokens, so there is space
 	}
 }
 
-// stamp returns the signal with which a sender queues a message. For a sample of the messages, it is a tag with the
-// current time. The tokens select the sample, and every 64th position of a long queue is added to it, because a burst
-// can use up the tokens.
+// stamp returns the signal to queue with a message. For a sample of the messages, it wraps sig in a tag with the
+// current time. A message is sampled if a token is available in p.stamps. Because a burst can use up the tokens, every
+// 64th message in a long queue is sampled too.
 func (p *probe) stamp(l *loop, sig *signal, depth int) *signal {
 	if !isStampedDepth(depth) && len(p.stamps) == 0 {
 		return sig
@@ -83,8 +83,8 @@ func (p *probe) stamp(l *loop, sig *signal, depth int) *signal {
 	return p.stampSlow(l, sig, depth)
 }
 
-// isStampedDepth reports whether a message at this queue depth is always stamped. It avoids the depths next to a power
-// of two, at which the queue of a saturated actor stays.
+// isStampedDepth reports whether a message at this queue depth is always timestamped. It avoids depths near a power of
+// two, because those are typical capacities, and the queue of a saturated actor stays near its capacity.
 func isStampedDepth(depth int) bool { return uint(depth)%maxStamps == maxStamps*5/8 }
 
 // stampSlow is the slow path of stamp.
@@ -139,7 +139,7 @@ func (p *probe) end(l *loop) {
 	}
 }
 
-// observeWait is called before the actor handles a message with a tag.
+// observeWait measures how long a timestamped message waited in the mailbox. It is called before the handler runs.
 func (p *probe) observeWait(l *loop, t *tag) {
 	if m := p.meter; m != nil {
 		m.recordWait(l, t.sentAt)
@@ -173,8 +173,8 @@ type meter struct {
 	flushedAt   time.Duration // the time of the last sample
 	lastCounted uint64        // the value of loop.received up to which handled has been counted
 	lastTimed   uint64        // the value of loop.received at the last timed message
-	inInterval  int           // messages since the collector's last request
-	unstamped   int           // messages since the last stamp token was offered
+	inInterval  int           // messages handled since the collector last requested a sample
+	unstamped   int           // messages handled since a token was last added to probe.stamps
 }
 
 // sample holds an actor's counts since its previous sample.
@@ -188,7 +188,7 @@ type sample struct {
 	final    bool                // the actor is terminating, so no further sample follows
 }
 
-// maxStride is the upper limit of a meter's stride.
+// maxStride is the maximum sampling interval of a meter, in messages.
 const maxStride = 256
 
 // stride returns the current sampling interval, in messages.
@@ -203,7 +203,7 @@ func (m *meter) begin(backlog int) int {
 	return min(backlog, m.stride()-1)
 }
 
-// end finishes a step, and returns the number of stamp tokens that the step has earned.
+// end finishes a step, and returns the number of tokens to add to probe.stamps: one for every stride messages handled.
 func (m *meter) end(l *loop) (earned int) {
 	m.count(l)
 	if m.awake = l.queueLen() > 0; m.awake && m.busyUntil-m.flushedAt > m.metering.interval/20 {
@@ -215,7 +215,7 @@ func (m *meter) end(l *loop) (earned int) {
 	return earned
 }
 
-// count adds the messages and the time since the last call.
+// count adds the messages handled and the busy time since the previous call to the current sample.
 func (m *meter) count(l *loop) {
 	now, handled := time.Since(m.epoch), int(l.received-m.lastCounted)
 	if m.awake {
@@ -227,11 +227,12 @@ func (m *meter) count(l *loop) {
 	m.unstamped += handled
 }
 
-// recordWait counts the wait of a timed message. It also stands for the untimed messages since the previous timed one.
+// recordWait adds the mailbox wait of a sampled message to the histogram, weighted by the number of messages handled
+// since the previous sampled one.
 func (m *meter) recordWait(l *loop, sent time.Duration) {
 	weight := int(l.received + 1 - m.lastTimed)
 	if l.trail != nil && weight < m.stride() {
-		return // a trace stamps more messages than are needed
+		return // tracing timestamps every message, so skip those between samples
 	}
 	m.lastTimed = l.received + 1
 	m.waits.AddN(time.Since(m.epoch)-sent, min(max(weight, 1), m.stride()+maxStamps))

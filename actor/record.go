@@ -37,7 +37,7 @@ const (
 	RecordSend    RecordKind = "send"    // a message left the system
 	RecordDrop    RecordKind = "drop"    // a message will never be handled
 	RecordTimeout RecordKind = "timeout" // a reply did not arrive in time
-	RecordRetry   RecordKind = "retry"   // the actor retries something
+	RecordRetry   RecordKind = "retry"   // the actor retried an operation
 	RecordState   RecordKind = "state"   // the actor's state changed
 )
 
@@ -62,7 +62,7 @@ type Observer interface {
 
 // Record is one line of a trace: something that happened to an actor. Fields that do not apply are empty.
 type Record struct {
-	At     time.Duration // start time, since the executor started
+	At     time.Duration // start of the event, relative to the start of the executor
 	System string        // name of the system; set only for [WithObserver]
 	Kind   RecordKind
 	Path   string    // path of the actor
@@ -75,22 +75,23 @@ type Record struct {
 	Waited time.Duration
 	Took   time.Duration
 	Clock  uint64 // Lamport clock
-	Count  int    // number of such events so far
+	Count  int    // running count of restarts, rejections or late replies, depending on Kind
 	Text   string // the reason for the event
-	Err    error  // the reason as an error
+	Err    error  // the error that caused the event, if any
 	Fact
 }
 
 // Fact is a statement that an actor adds to a trace about its state. Fields that do not apply are empty.
 type Fact struct {
-	About string // one of the constants below, which eddy trace understands, or any other word
-	Peer  string // the other node
-	First int64  // first number of a range
-	Last  int64  // last number of the range, or a single number
-	Value string // as JSON or text
+	About string // topic: a Fact constant such as [FactSent], or any other word
+	Peer  string // ID of the peer node that the fact concerns
+	First int64  // first sequence number of a range
+	Last  int64  // last sequence number of the range, or the only one
+	Value string // the value that the fact concerns, as JSON or plain text
 }
 
-// These are the facts that eddy trace understands. First and Last are sequence numbers of the items that a link sends.
+// These are the values of Fact.About that the "eddy trace" command interprets. Fact.First and Fact.Last are sequence
+// numbers of the items sent over a link, which is the reliable connection to a peer.
 const (
 	FactLearned = "learned" // the node has a new value
 	FactSent    = "sent"    // the link sent these items to the peer; with [RecordRetry], it retransmitted them

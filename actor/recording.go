@@ -19,11 +19,11 @@ type Program func(on Executor) (input func(data []byte))
 
 // RecordingOptions configure a [Recording]. The zero value is valid.
 type RecordingOptions struct {
-	// BytesMax is the size at which the recording ends. The default is 256 MiB.
+	// BytesMax is the maximum size of the recording, in bytes; recording stops there. The default is 256 MiB.
 	BytesMax int64
 	// Ended, if not nil, is called with the reason if the recording ends early. The actors keep running.
 	Ended func(reason error)
-	// Note is stored in the recording for [Replay.Note]. It must be JSON, or empty.
+	// Note is arbitrary metadata to store in the recording; [Replay.Note] returns it. It must be valid JSON or empty.
 	Note json.RawMessage
 }
 
@@ -72,12 +72,12 @@ type recorder struct {
 
 // stamp identifies a recorded message. It travels with the message, and wraps the message's own signal.
 type stamp struct {
-	sig    signal  // its action is the stamp
-	inner  *signal // nil for a plain message without a trace
+	sig    signal  // the signal that is queued; sig.action points back to this stamp
+	inner  *signal // the wrapped signal; nil for a plain, untraced message
 	ticket recording.Ticket
 }
 
-// Like a tag, a stamp is removed before the signal inside it is applied.
+// A stamp implements action only so that a signal can carry it. The receiver unwraps it and applies the inner signal.
 func (*stamp) name() string { return "recorded" }
 func (*stamp) apply(*loop)  {}
 
@@ -113,7 +113,7 @@ func (r *recorder) send(to *loop, p parcel, wait bool) Delivery {
 	return r.logDelivery(to.sendLive(p))
 }
 
-// logDelivery logs the result of the send that was stamped last.
+// logDelivery records the result of the most recent send in the log, and returns it.
 func (r *recorder) logDelivery(delivery Delivery) Delivery {
 	if delivery != Accepted {
 		r.log.Log(recording.Delivery, int64(delivery))
@@ -129,8 +129,8 @@ func (r *recorder) deliver(to *loop, sig *signal) {
 	to.enqueue(sig)
 }
 
-// isSpontaneous reports whether the signal has no step as its cause: it comes from a timer or the watchdog, or only
-// requests statistics.
+// isSpontaneous reports whether the signal was sent from outside any actor's step: by a timer, by the watchdog, or as a
+// request for statistics.
 func (s *signal) isSpontaneous() bool {
 	switch s.action.(type) {
 	case wakeUp, censusRequest, *ping:
@@ -176,7 +176,7 @@ func (r *recorder) seeds(*identity, int) (uint64, uint64) {
 	return seeds[0], seeds[1]
 }
 
-// The results of an adoption in a recording.
+// The possible results of spawning a top-level actor, as stored in a recording.
 const (
 	adopted = iota
 	parentStopped
@@ -197,7 +197,7 @@ func (r *recorder) awaitContext(ctx context.Context, c *caller) *signal {
 	return r.logOutcome(r.live.awaitContext(ctx, c))
 }
 
-// logOutcome records whether a [Call] got an outcome.
+// logOutcome records whether a [Call] completed or timed out.
 func (r *recorder) logOutcome(outcome *signal) *signal {
 	r.intValue(func() int { return map[bool]int{true: 1}[outcome != nil] })
 	return outcome
@@ -209,8 +209,8 @@ func (r *recorder) startActor(l *loop) {
 	l.runStep(parcel{})
 }
 
-// beginStep logs that an actor has taken the envelope with this signal, and returns the signal without its stamp. The
-// step ends with the actor's next one, or with loop.endStep.
+// beginStep logs that an actor has dequeued the envelope with this signal, and returns the signal without its stamp.
+// The step lasts until the actor begins its next step or calls loop.endStep.
 func (r *recorder) beginStep(l *loop, sig *signal) *signal {
 	sig, ticket := sig.unstamped()
 	switch {
@@ -239,9 +239,9 @@ func (l *loop) endStep() {
 	}
 }
 
-// discardStamped discards a recorded parcel that its receiver will never take, and reports whether it was one. The
-// consequences, such as a reply from Refuse, are a step of their own: the goroutine that happens to find the parcel may
-// be in a step that began before the parcel was sent.
+// discardStamped discards p if it is a recorded parcel, and reports whether it did. It is for parcels that the receiver
+// will never dequeue. Side effects, such as a reply from Refuse, are recorded as a separate step, because the current
+// step of the calling goroutine may have begun before p was sent.
 func (l *loop) discardStamped(p parcel, evicted bool) bool {
 	var ticket *recording.Ticket
 	if p.sig, ticket = p.sig.unstamped(); ticket == nil {

@@ -77,8 +77,8 @@ func (r Ref[M]) Send(m M) Delivery {
 	return r.to.send(m, nil, nil)
 }
 
-// SendBy is [Ref.Send] for handlers. The sender is the handler's [Context]; a trace uses it to record which actor sent
-// m, and which message that actor was handling.
+// SendBy is like [Ref.Send], but is for use in handlers. Pass the handler's [Context] as sender, so that a trace can
+// record which actor sent m, and which message that actor was handling.
 func (r Ref[M]) SendBy(sender Scope, m M) Delivery {
 	if r.to == nil {
 		return Stopped

@@ -20,12 +20,13 @@ type Replay struct{ player *player }
 
 // ReplayOptions configure a [Replay]. The zero value is valid.
 type ReplayOptions struct {
-	// OtherBuild accepts a recording that was made by a program with different sources. The replay then shows where the
-	// behaviour first differs.
+	// OtherBuild allows replaying a recording that was made by a program built from different source code. The replay
+	// then shows where the behaviour first differs.
 	OtherBuild bool
 }
 
-// ErrOtherBuild is wrapped by the error of [NewReplay] for a recording from a program with different sources.
+// ErrOtherBuild is wrapped by the error that [NewReplay] returns if the recording may have been made by a program built
+// from different source code.
 var ErrOtherBuild = errors.New("the recording may be from different sources")
 
 // NewReplay reads and verifies a recording. The program must be the one that was recorded; it starts in the first step.
@@ -40,8 +41,8 @@ func NewReplay(from io.Reader, program Program, o ReplayOptions) (*Replay, error
 	return &Replay{&player{reader: reader, program: program, inFlight: make(map[uint64]transit)}}, nil
 }
 
-// Step takes the next step. It returns false at the end of the recording, and after a step that differed; see
-// [Replay.Err].
+// Step replays the next step. It returns false at the end of the recording, or if the replay has diverged from the
+// recording; see [Replay.Err].
 func (r *Replay) Step() bool { return r.player.step() }
 
 // Next describes the step that Step would take. The Path of a step that handles an input is empty. ok is false if there
@@ -71,7 +72,7 @@ func (r *Replay) Ended() error {
 	return nil
 }
 
-// Outputs returns the number of outputs that have been found identical so far.
+// Outputs returns the number of output lines ([System.Output]) that have matched the recording so far.
 func (r *Replay) Outputs() int { return r.player.outputs }
 
 // Began returns the time of day at which the recording began.
@@ -85,10 +86,10 @@ func (r *Replay) Note() json.RawMessage { return r.player.reader.Header.Note }
 
 // DivergedError describes the first step of a [Replay] whose effects differ from the recorded ones.
 type DivergedError struct {
-	Step            // its Path is empty if the step handles an input
-	Contents string // the message or the input, shortened; empty if there is none
+	Step            // the diverging step; Path is empty if it handles an external input
+	Contents string // the message or input being handled, truncated; empty if there is none
 	Got      string // what the step did, such as "sends a message to gossip/link/n7"
-	Want     string // what it did when it was recorded
+	Want     string // what the same step did in the recording
 }
 
 func (e *DivergedError) Error() string {
@@ -99,8 +100,8 @@ func (e *DivergedError) Error() string {
 	return fmt.Sprintf("%s %s, but in the recording it %s", prefix, e.Got, e.Want)
 }
 
-// player is the executor and the tape of a Replay. Its mailboxes stay empty: a message waits in inFlight until the
-// recording names it.
+// player implements [Executor] and tape for a Replay. It bypasses the actors' mailboxes: a sent message is held in
+// inFlight until the replay reaches the recorded step that handles it.
 type player struct {
 	reader   *recording.Reader
 	program  Program
@@ -126,7 +127,7 @@ type transit struct {
 // the entries that have not been consumed yet.
 type replayStep struct {
 	*recording.Step
-	transit // to is nil for an input, and for a message that the program has not sent
+	transit // transit.to is nil for an input, or if the replayed program never sent the message
 }
 
 // resolve looks up the actor and the parcel that a recorded step refers to.
@@ -160,7 +161,7 @@ func (p *player) step() bool {
 	if p.err = err; next == nil {
 		return false
 	}
-	s, outer := p.resolve(next), p.current // There is an outer step if it is waiting in Call.
+	s, outer := p.resolve(next), p.current // outer is non-nil if this step is nested in one that is blocked in Call.
 	p.current, p.at = s, max(p.at, s.At)
 	defer func() { p.current = outer }()
 	switch {
@@ -199,9 +200,9 @@ func (p *player) runStep(s *replayStep) {
 	l.trail.flush()
 }
 
-// expect consumes the current step's next effect, if that is the given operation with the given value. A negative value
-// matches any. Otherwise the replay has diverged, unless the recording ends during this step. got describes the
-// attempt.
+// expect consumes the current step's next recorded effect if it matches op and value. A negative value is a wildcard. A
+// mismatch is reported as a divergence, unless the recording ends during this step. got describes what the replayed
+// step did, for the error message.
 func (p *player) expect(op recording.Op, value int64, got func() string) (e recording.Effect, ok bool) {
 	s := p.current
 	switch {
@@ -275,7 +276,7 @@ func (p *player) diverge(got, want string) {
 }
 
 func (p *player) registerActor(l *loop) {
-	l.box.tapeState.number = 1 << 60 // matches no send, unless the spawn is in the recording
+	l.box.tapeState.number = 1 << 60 // an ID that no recorded send uses; replaced below if the spawn was recorded
 	sum := recording.Checksum([]byte(l.id.path))
 	if e, ok := p.expect(recording.Spawn, int64(sum), func() string { return "spawns actor " + l.id.path }); ok {
 		p.inFlight[e.Number] = transit{to: l, isStart: true}
@@ -283,8 +284,8 @@ func (p *player) registerActor(l *loop) {
 	}
 }
 
-// setActorNumber assigns an actor its number. Steps are replayed sequentially, so actors may be spawned in a different
-// order than they were numbered in.
+// setActorNumber assigns l the ID that it has in the recording. A replay runs concurrent steps sequentially, so it may
+// spawn actors out of ID order.
 func (p *player) setActorNumber(l *loop, number uint64) {
 	for uint64(len(p.actors)) <= number {
 		p.actors = append(p.actors, nil)
@@ -363,7 +364,8 @@ func (p *player) seeds(*identity, int) (uint64, uint64) {
 	return seeds[0], seeds[1]
 }
 
-// adopt sends the root the adoption, which it handles in its own recorded step, and returns the recorded result.
+// adopt asks the root to add child, and returns the recorded result. The root handles the request in a separate
+// recorded step.
 func (p *player) adopt(root *loop, child *core) error {
 	a := &adoption{child: child, done: make(chan error, 1)}
 	a.sig.action = a

@@ -18,15 +18,15 @@ type restartState struct {
 
 	failed    bool  // the actor has failed, and the parent has not started a round for that yet
 	round     int32 // the last round in which the actor took part
-	doneRound int32 // the last round for which the actor reported that it is done
-	seenRound int32 // the last such round that the parent has received; belongs to the parent
+	doneRound int32 // the last round for which the actor reported that it is ready to start again
+	seenRound int32 // the last doneRound that the parent has received; owned by the parent
 }
 
 // roundSignal is a report from a child to its parent, or an order from the parent to a child.
 type roundSignal struct {
 	child      *core // the reporting child; nil in an order
 	round      int32
-	done       bool   // in a report, the child's incarnation has terminated; in an order, those of all siblings have
+	done       bool   // in a report: the child is ready to start again; in an order: all siblings are ready
 	failedPath string // in an order: path of the actor that failed
 	cause      error  // the error with which that actor failed
 }

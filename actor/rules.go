@@ -82,7 +82,7 @@ func (r *ruleChecker) add(v Violation) {
 	}
 }
 
-// holder returns the ownership checker's record of a simulated actor.
+// holder returns the value that represents a simulated actor in the shared-memory checker.
 func (l *loop) holder() *ownership.Actor {
 	s := l.box.sim
 	if s.holder == nil {
@@ -91,7 +91,8 @@ func (l *loop) holder() *ownership.Actor {
 	return s.holder
 }
 
-// holdings returns everything that the actor can use in later steps.
+// holdings returns the roots of the memory that the actor retains between steps: its state and the messages of its
+// pending timers.
 func (l *loop) holdings() any {
 	all := []any{l.typed.incarnation()}
 	if l.timers != nil {
@@ -114,7 +115,7 @@ func (sim *Simulator) checkSend(to *loop, p parcel) {
 		return
 	}
 	var sender *ownership.Actor
-	// A sink of another system, such as a node's output, gets nothing but lines that were encoded for it.
+	// Skip sends to a sink of another system, such as a node's output. It receives only encoded lines.
 	if from := sim.running; from != nil && (from.id.sys == to.id.sys || to.box.overflow != Wait) {
 		sender = from.holder()
 	}

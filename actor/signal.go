@@ -15,12 +15,13 @@ type action interface {
 	name() string
 }
 
-// undeliverable is implemented by actions whose sender waits for a result even if the receiver has terminated.
+// undeliverable is implemented by actions that must be notified if their receiver has terminated, because the sender is
+// waiting for a result.
 type undeliverable interface {
 	undelivered(to *loop)
 }
 
-// inbox accepts signals.
+// inbox is a destination for signals: an actor, or a goroutine that is blocked in [Call].
 type inbox interface {
 	// deliver sends a signal and never blocks. Unlike a message, a signal is never rejected: if the mailbox is full, a
 	// goroutine waits with it until there is space.
@@ -61,7 +62,7 @@ func (wakeUp) apply(l *loop) {
 	}
 }
 
-// stopRequest tells an actor to stop. The order is nil if the actor chooses its own deadline.
+// stopRequest tells an actor to stop. If order is nil, the actor uses its own stop timeout.
 type stopRequest struct{ order *stopOrder }
 
 func (stopRequest) name() string { return "stop" }
@@ -90,7 +91,8 @@ func (w childWaiting) apply(l *loop) {
 	}
 }
 
-// tombstone fills the queue of a terminated actor; see [mailbox]. No actor ever receives it.
+// tombstone is a placeholder that fills the queue of a terminated actor so that sends fail; see [mailbox]. It is never
+// handled.
 type tombstone struct{}
 
 var tombstoneSignal = &signal{action: tombstone{}}

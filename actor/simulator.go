@@ -28,7 +28,7 @@ type Simulator struct {
 	pausedHosts  int            // number of paused hosts
 	maxDelay     time.Duration  // maximum scheduling delay; see [Simulator.Late]
 	serviceTime  time.Duration  // virtual time per message; see [Simulator.Busy]
-	incarnations map[string]int // systems started so far, by name
+	incarnations map[string]int // number of systems started so far with each name
 	observer     Observer       // receives the records of all systems; may be nil
 	running      *loop          // the actor that is taking a step; nil between steps
 	rules        *ruleChecker   // nil without CheckRules
@@ -39,7 +39,8 @@ type Simulator struct {
 // simulatorEpoch is the time of day at which every Simulator begins.
 var simulatorEpoch = time.Date(2025, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// simulatorStream separates the simulator's random numbers from those of its actors.
+// simulatorStream is the second PCG seed of the simulator's own generator. It keeps that generator's sequence distinct
+// from those of the actors.
 const simulatorStream = 0x9e3779b97f4a7c15
 
 // NewSimulator returns an empty simulator at virtual time 0.
@@ -138,7 +139,7 @@ func (sim *Simulator) stepActor() {
 		sim.advance(actor)
 		return
 	}
-	actor.box.sim.ready = true // Messages that arrive in the meantime must not schedule it again.
+	actor.box.sim.ready = true // Keep messages that arrive during the service time from scheduling the actor twice.
 	sim.At(sim.clock+busy, func() {
 		if sim.pausedHosts == 0 || !sim.deferIfPaused(actor) {
 			sim.advance(actor)
@@ -233,7 +234,7 @@ func (sim *Simulator) adopt(root *loop, child *core) error { return root.adopt(c
 
 func (sim *Simulator) census(target inbox) *census { return target.(*loop).censusWithView() }
 
-// simWaker is the [waker] of a simulated actor. It uses an event.
+// simWaker is the [waker] of a simulated actor. It schedules wake-ups in the simulator's event queue.
 type simWaker struct {
 	simulator *Simulator
 	next      *cancelToken // the most recently scheduled wake-up; nil before the first
@@ -283,8 +284,8 @@ func (e *eventQueue) next() (at time.Duration, ok bool) {
 	return e.queue[0].At, true
 }
 
-// cancel marks an event as cancelled. It would stay in the queue until its time, which may be an hour away, so cancel
-// purges all cancelled events once they may make up half of the queue.
+// cancel marks an event as cancelled. Cancelled events would otherwise stay in the queue until they are due, so cancel
+// purges them all whenever they may make up half of the queue.
 func (e *eventQueue) cancel(token *cancelToken) {
 	token.cancelled = true
 	e.cancelled++

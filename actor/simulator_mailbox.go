@@ -17,7 +17,7 @@ type simState struct {
 	simulator      *Simulator
 	messages       int              // number of messages in the queue, not counting signals
 	ready          bool             // the actor is scheduled to take a step
-	holder         *ownership.Actor // nil until the rules are checked for this actor
+	holder         *ownership.Actor // the actor's entry in the shared-memory checker; created on first use
 }
 
 // simulate adds a new actor to w. The actor's first step runs its constructor.
@@ -133,7 +133,7 @@ func (l *loop) sendSim(p parcel) Delivery {
 			return Accepted
 		}
 		switch {
-		case l.box.overflow == Wait: // A sink sends no messages, so its sender can step it.
+		case l.box.overflow == Wait: // Make space by running the receiver, which is safe because a sink never sends.
 			l.step()
 		case l.box.overflow != DropOldest || !l.dropOldest():
 			return l.rejectFull(p)

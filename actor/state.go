@@ -14,12 +14,13 @@ type State struct {
 	Handled uint64 `json:"handled"`        // the number of messages handled so far
 	Queued  int    `json:"queued"`         // the messages and signals that were sent to it and have not been handled
 	View    string `json:"view,omitempty"` // the actor's own description; see [Viewer]
-	// Fields is the actor's value, read by reflection. Map keys are sorted, and a string that begins with "…" stands
-	// for what was too deep or too long. Fields with the tag `eddy:"-"` are left out. It is null for a [Func].
+	// Fields is the actor's state as JSON, obtained by reflection. Map keys are sorted, and values that are too deeply
+	// nested or too long are replaced by a string that begins with "…". Fields with the tag `eddy:"-"` are omitted. It
+	// is null for a [Func].
 	Fields json.RawMessage `json:"fields"`
 }
 
-// stateLimits bound the Fields of one actor.
+// stateLimits limits the depth and size of State.Fields for one actor.
 var stateLimits = inspect.Limits{Depth: 8, Elements: 100, Bytes: 64 << 10, Once: true}
 
 // States returns the states of all actors, sorted by path. The system must belong to a [Simulator] or a [Replay], and

@@ -11,10 +11,10 @@ type Stats struct {
 	Received uint64 // messages handled
 	Rejected int    // messages that were rejected or dropped
 	Restarts int
-	Deepest  int    // largest number of messages that the mailbox has held
-	Waiting  int    // messages that are in the mailbox now
+	Deepest  int    // high-water mark of the mailbox, in messages
+	Waiting  int    // current number of messages in the mailbox
 	Late     uint64 // replies that arrived after their deadline, and duplicate replies
-	Asking   int    // the actor's requests that are still waiting for a reply
+	Asking   int    // number of outstanding requests that the actor has sent
 	View     string // the actor's state as text, on a Simulator; see [Viewer]
 }
 
@@ -22,7 +22,7 @@ type Stats struct {
 // between steps. View must not modify the state.
 type Viewer interface{ View() string }
 
-// censusRequest asks an actor for its census. The channel must have space for the reply.
+// censusRequest asks an actor for a snapshot of its counters. The channel must have space for the reply.
 type censusRequest chan<- *census
 
 func (censusRequest) name() string        { return "stats" }
@@ -33,7 +33,7 @@ func (r censusRequest) apply(l *loop) {
 	r <- l.census()
 }
 
-// census holds an actor's counters and the inboxes of its children.
+// census is a snapshot of an actor's counters, together with the inboxes of its children.
 type census struct {
 	stats    Stats
 	children []inbox

@@ -9,7 +9,7 @@ import (
 
 // Step describes one step of an actor: its start, or the handling of a message, a reply or its due timers.
 type Step struct {
-	At      time.Duration // since the executor started
+	At      time.Duration // time of the step, relative to the start of the executor
 	System  string
 	Path    string
 	Message string // the type of the message, or the kind of event, such as "start" or "timer"
@@ -44,10 +44,10 @@ func (s *stepLog) finishStep(step Step) {
 	s.onStep(step)
 }
 
-// stepInProgress holds the data from which describe builds a [Step]. Most steps never need one.
+// stepInProgress holds the data needed to build a [Step] on demand; see describe. Most steps are never described.
 type stepInProgress struct {
 	actor   *loop
-	parcel  parcel // zero if the actor starts
+	parcel  parcel // the message or signal being handled; zero if isStart is set
 	at      time.Duration
 	isStart bool // the step runs the actor's constructor
 }

@@ -16,7 +16,7 @@ type System struct {
 	exec         Executor
 	tape         tape // the executor, if it records or replays; otherwise nil
 	observer     Observer
-	failuresOnly bool          // the observer is the default one, which needs only failures
+	failuresOnly bool          // the observer is the default one, which ignores all records but failures
 	tracing      *Tracing      // nil if the system is not traced
 	probeConfig  *probeConfig  // nil without metrics and profile labels
 	watchdog     time.Duration // the timeout of [WithWatchdog]; 0 without one
@@ -34,8 +34,8 @@ type Executor interface {
 	startTime() time.Time
 	nextIncarnation(name string) (incarnation int)
 	seeds(of *identity, incarnation int) (uint64, uint64) // returns the seeds of an actor's generator
-	launch(*loop)                                         // starts to run a new actor
-	initialCapacity(capacity int) int                     // returns the size with which a queue is allocated
+	launch(*loop)                                         // starts running a new actor
+	initialCapacity(capacity int) int                     // returns the initial size of a mailbox's queue
 	newWaker() waker
 	caller() *caller                               // returns the inbox for a [Call]
 	await(c *caller, within time.Duration) *signal // returns nil after a timeout
@@ -91,7 +91,7 @@ func (s *System) Elapsed() time.Duration {
 	return s.exec.elapsed()
 }
 
-// Began returns the time of day at which the executor started.
+// Began returns the wall-clock time at which the executor started.
 func (s *System) Began() time.Time { return s.exec.startTime() }
 
 // Incarnation returns the number of earlier systems with the same name on the same [Simulator]. It is 0 for a live
@@ -178,7 +178,7 @@ func (l *loop) init(c typed, sys *System, parent *core, name string, opts []Opti
 	l.id, l.inbox, l.parent, l.limits = identity{sys: sys, path: path}, l, parent, o.budget.shared()
 	l.typed, l.box = c, newMailbox(sys, o)
 	if o.hasServiceTime && !isLive(sys.exec) && sys.tape == nil {
-		l.box.sim = &simState{serviceTime: o.serviceTime, hasServiceTime: true} // The simulator completes it.
+		l.box.sim = &simState{serviceTime: o.serviceTime, hasServiceTime: true} // loop.simulate sets the other fields.
 	}
 	if sys.tracing != nil {
 		l.trail = newTrail(sys, path, c.messageType())
@@ -213,11 +213,11 @@ func (l *loop) launch(parent *core) {
 	}
 }
 
-// adoption asks the root to adopt an actor that was spawned on the [System].
+// adoption is a request to a system's root to add a top-level actor as its child.
 type adoption struct {
 	sig   signal
 	child *core
-	done  chan error // has space for the result
+	done  chan error // receives the result; buffered, so the root never blocks
 }
 
 func (*adoption) name() string        { return "adopt" }

@@ -17,21 +17,21 @@ type tape interface {
 	deliver(to *loop, sig *signal)
 	// clock reads the monotonic clock.
 	clock() time.Duration
-	// intValue returns the result of read, which must not be negative.
+	// intValue returns the result of read, or the recorded result in a replay. The result must not be negative.
 	intValue(read func() int) int
 	// external calls f, which stores its result in the variable that result points to.
 	external(result any, f func())
-	// output records or checks a line that leaves the system.
+	// output stores a line of the program's output in a recording, or compares it with the recording in a replay.
 	output(line []byte)
 }
 
-// tapeState is the part of an actor that only a tape needs.
+// tapeState is the per-actor state that is needed only for recording and replay.
 type tapeState struct {
 	recording.Actor
 	recorder *recorder        // nil in a replay
-	self     recording.Ticket // stands for the start of the actor, and for the steps that no message causes
-	number   uint64           // in a replay, the actor's number
-	pending  int              // in a replay, the messages that were sent to it and have not been handled
+	self     recording.Ticket // identifies the actor's start, and steps that are not caused by a message
+	number   uint64           // the actor's ID in the recording; replay only
+	pending  int              // number of messages sent to the actor but not yet handled; replay only
 }
 
 // External calls f, which reads or changes something outside the actors, such as a file or the environment, and returns
@@ -58,8 +58,8 @@ func (s *System) Output(line []byte) {
 	}
 }
 
-// backlog returns the number of queued messages and signals. Use it when the number affects what the actor does,
-// because a recording stores it.
+// backlog returns the number of queued messages and signals. Use it instead of depth when the result affects the
+// actor's behaviour, because a [Recording] stores the result for replay.
 func (l *loop) backlog() int {
 	if t := l.id.sys.tape; t != nil {
 		return t.intValue(l.queueLen)

@@ -2,11 +2,12 @@ package actor
 
 import "time"
 
-// Pace is the message that controls a ticker. It sets the period, starting now. A period of 0 pauses the ticker.
+// Pace is the control message of a ticker. It resets the ticker to the period Every, counted from when the message is
+// handled. A period of 0 pauses the ticker.
 type Pace struct {
 	Every time.Duration
 
-	tick bool // the message is the ticker's own timer
+	tick bool // set if the message comes from the ticker's own timer
 }
 
 // SpawnTicker starts an actor that sends m to each of the given Refs, in order, once per period. The first tick comes

@@ -30,7 +30,7 @@ func (t *timer[M]) expire()      { handleDue(t.to, t.msg, RecordTick, &t.cause) 
 func (t *timer[M]) message() any { return t.msg }
 func (*timer[M]) abandon()       {}
 
-// timerQueue holds an actor's deadlines, and the single wake-up that serves all of them.
+// timerQueue holds an actor's deadlines. They all share one underlying timer, the waker.
 type timerQueue struct {
 	deadlineHeap
 	waker  waker
@@ -56,7 +56,7 @@ func (q *timerQueue) arm(to inbox, at time.Duration) {
 
 // deadline is the time at which one of an actor's requests or timers is due.
 type deadline struct {
-	at    time.Duration // since the executor started
+	at    time.Duration // when the deadline is due, relative to the start of the executor
 	seq   uint64        // insertion order, which breaks ties
 	index int           // position in the heap plus one; 0 if not in the heap
 	owner expirer

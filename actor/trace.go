@@ -12,8 +12,8 @@ import (
 	"eddy/internal/fact"
 )
 
-// MessageID identifies a message in a trace. Of is a prefix that identifies who numbered the message, and N is the
-// number. The zero MessageID means no message.
+// MessageID identifies a message in a trace. Of is the prefix of the actor or node that assigned the ID, and N is a
+// sequence number that is unique for that prefix. The zero MessageID means no message.
 type MessageID struct {
 	Of string
 	N  int64
@@ -47,8 +47,8 @@ type Trail interface {
 // BodyTrail is a [Trail] that also records the contents of messages.
 type BodyTrail interface {
 	Trail
-	// Body receives a message before its handler runs, because the handler may modify it or pass it on. It must not
-	// keep the message. The message belongs to the next record that has an ID, or is a [RecordDrop].
+	// Body is called with a message before its handler runs, since the handler may modify or forward it. Body must not
+	// retain the message. The message belongs to the next record that has an ID or is of kind [RecordDrop].
 	Body(message any)
 }
 
@@ -60,13 +60,13 @@ type BodyTrail interface {
 // unknown for [Ref.Send], which cannot determine the calling actor.
 type Tracing struct {
 	tracer         Tracer
-	sampleInterval int    // sampling interval for messages without a cause
+	sampleInterval int    // one in this many messages without a traced cause is traced
 	idPrefix       string // prefix of all message IDs; see [Tracing.Name]
 }
 
-// TraceTo returns a Tracing that sends its records to a Tracer. every is the sampling interval: each actor traces one
-// in every messages that have no traced cause, such as ticks, together with everything that the message causes. 1
-// traces all messages.
+// TraceTo returns a Tracing that sends its records to a Tracer. The second argument is the sampling interval n: among
+// the messages that have no traced cause, such as ticks, each actor traces one in n, together with everything that the
+// message causes. An interval of 1 traces all messages.
 func TraceTo(to Tracer, every int) *Tracing {
 	return &Tracing{tracer: to, sampleInterval: max(every, 1)}
 }
@@ -94,10 +94,10 @@ type trail struct {
 	out         Trail
 	bodies      BodyTrail // out, if it is a BodyTrail; otherwise nil
 	path        string
-	position    string // position in the tree, such as 2.1.
+	position    string // the actor's position in the supervision tree, such as "2.1."
 	idPrefix    string // prefix of the IDs that this actor assigns
-	lastID      int64  // the last number assigned
-	rootCount   int    // number of messages without a cause
+	lastID      int64  // sequence number of the most recently assigned MessageID
+	rootCount   int    // number of messages without a cause so far; used for sampling
 	typeName    string // name of the actor's message type; empty for an interface
 	dynamicType bool   // the type name depends on the message, which is an interface or a MessageTyper
 
@@ -169,8 +169,8 @@ func (tr *trail) begin(t *tag, kind RecordKind, typ string, depth int, now time.
 	}
 }
 
-// backdate moves the start of the current record back by the service time of a [Simulator], which has passed before the
-// handler runs. queued is how long the message has been in the mailbox.
+// backdate moves the start of the current record back by the simulated service time ([Simulator.Busy]), which elapses
+// before the handler runs. queued is how long the message has been in the mailbox.
 func (l *loop) backdate(queued time.Duration) {
 	if l.box.sim == nil {
 		return
@@ -187,8 +187,8 @@ func (tr *trail) recordBody(message any) {
 	}
 }
 
-// setDerivedMessage completes the current record when its signal has become a message. The message's type is more
-// specific than the name of the signal, unless the mailbox has only one type.
+// setDerivedMessage updates the current record after a signal, such as a reply, has been converted to a message. It
+// prefers the message's type to the signal's name, unless the actor has only one message type.
 func (tr *trail) setDerivedMessage(message any) {
 	if tr.dynamicType && tr.tag != nil && !tr.tag.source.Skipped {
 		tr.record.Type = messageTypeName(message, tr.typeName)
@@ -275,17 +275,17 @@ func (tr *trail) source() Source {
 	return tr.current()
 }
 
-// tag travels with a traced message, and wraps the message's own signal.
+// tag holds the trace metadata of a message. It is queued with the message, and wraps the message's own signal.
 type tag struct {
-	sig         signal        // its action is the tag
-	inner       *signal       // the signal of the envelope; nil for a plain message
+	sig         signal        // the signal that is queued; sig.action points back to this tag
+	inner       *signal       // the wrapped signal; nil for a plain message
 	id          MessageID     // ID of the message; zero until it is assigned
 	source      Source        // origin of the message; source.ID is its cause
 	replySource *Source       // for [Ref.SendFrom]: where the receiver stores the origin of its reply
 	sentAt      time.Duration // when the message was queued, since the executor started
 }
 
-// A tag is an action only so that it fits into a signal. The receiver removes it before it applies the signal inside.
+// A tag implements action only so that a signal can carry it. The receiver unwraps it and applies the inner signal.
 func (*tag) name() string { return "traced" }
 func (*tag) apply(*loop)  {}
 
@@ -298,7 +298,7 @@ func (s *signal) tag() *tag {
 	return t
 }
 
-// unwrap returns the signal without its stamp and its tag.
+// unwrap returns the inner signal, without the wrappers added by recording (stamp) and tracing (tag).
 func (s *signal) unwrap() *signal {
 	s, _ = s.unstamped()
 	if t := s.tag(); t != nil {
@@ -318,8 +318,8 @@ func (l *loop) withTag(sig *signal, from Source) *signal {
 	return &t.sig
 }
 
-// ensureTag is like withTag for a message from outside the actors, which has a tag already if it came through
-// [Ref.SendFrom].
+// ensureTag is like withTag, but for a message from outside the actors. Such a message already has a tag if it was sent
+// with [Ref.SendFrom].
 func (l *loop) ensureTag(sig *signal) *signal {
 	if sig.tag() != nil {
 		return sig

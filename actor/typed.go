@@ -23,9 +23,10 @@ type parcel struct {
 	sig     *signal
 }
 
-// typed is the interface through which a loop uses its [Context].
+// typed is the type-erased form of Context[M]. The non-generic loop uses it for the operations that depend on the
+// message type M.
 type typed interface {
-	// construct creates a new incarnation. It returns nil if the constructor does.
+	// construct calls the actor's constructor and returns the new incarnation, or nil if the constructor returned nil.
 	construct() any
 	// incarnation returns the current incarnation.
 	incarnation() any
@@ -78,7 +79,7 @@ func (c *Context[M]) sendWait(m M, sig *signal) Delivery {
 		return c.enqueueOrWait(m, sig)
 	}
 	sig = c.loop.ensureTag(sig)
-	if r := c.loop.recorder(); r != nil { // This is the path of a node's input, so it avoids allocating a parcel.
+	if r := c.loop.recorder(); r != nil { // All input to a node is sent this way, so avoid allocating a parcel.
 		return r.logDelivery(c.enqueueOrWait(m, r.stamp(&c.loop, sig, false)))
 	}
 	return c.loop.sendWait(parcel{m, sig})
@@ -122,7 +123,7 @@ func (c *Context[M]) pump() (parked bool) {
 	}()
 	l, queue := &c.loop, c.queue
 	recorder, slowPath := l.recorder(), l.box.slowPath || l.box.onDemand
-	// A burst has a single message if a sender may drop the next one, or if each message is a step of a recording.
+	// Limit bursts to one message if a sender may evict the next one, or if each message is a recorded step.
 	single := l.box.overflow == DropOldest || recorder != nil
 	for l.phase.receives() {
 		if !slowPath {
@@ -152,7 +153,7 @@ func (c *Context[M]) pump() (parked bool) {
 			burst--
 			env = <-queue
 		}
-		env = envelope[M]{} // an idle actor must not keep a message alive
+		env = envelope[M]{} // clear the reference, so that the message can be garbage collected while the actor is idle
 		if l.stopRequested || l.isIdler {
 			l.afterBurst()
 		}

@@ -8,8 +8,9 @@ type Ended struct {
 	Err error
 }
 
-// Watch sends the actor the message that wrap returns when target terminates. If target has terminated already, the
-// message is sent immediately. A restart of target sends nothing, and a restart of the watcher cancels its watches.
+// Watch monitors target: when target terminates, the calling actor receives the message that wrap returns. If target
+// has already terminated, the message is sent immediately. A restart of target sends nothing, and a restart of the
+// watcher cancels its watches.
 func Watch[M, T any](c *Context[M], target Ref[T], wrap func(Ended) M) {
 	w := &watch{watcher: &c.loop.core, incarnation: c.loop.restarts, notify: func(e Ended) { handleDerived(c, wrap(e)) }}
 	if target.to == nil {

@@ -42,7 +42,7 @@ func (*ping) name() string { return "ping" }
 func (p *ping) apply(l *loop) {
 	var children []*loop
 	for _, child := range l.family.members() {
-		if child := child.inbox.(*loop); !child.isWorker() { // The work of Do may block.
+		if child := child.inbox.(*loop); !child.isWorker() { // Workers started by Do are allowed to block.
 			children = append(children, child)
 		}
 	}
@@ -100,7 +100,8 @@ func (s *System) runWatchdog() {
 	}
 }
 
-// reportBlocked reports an actor that does not respond, unless it is only waiting for a sink, which is back-pressure.
+// reportBlocked reports an unresponsive actor, unless it is blocked sending to a full mailbox with the [Wait] policy,
+// which is normal back-pressure.
 func (s *System) reportBlocked(l *loop, stacks []goroutine.Stack) (reported bool) {
 	blocked := &BlockedError{Step: Step{At: s.exec.elapsed(), System: s.name, Path: l.id.path, Message: "its handler"}, State: "stack not found"}
 	run := fmt.Sprintf("eddy/actor.(*loop).run(%p", l) // A traceback shows the arguments of each call.
@@ -115,17 +116,17 @@ func (s *System) reportBlocked(l *loop, stacks []goroutine.Stack) (reported bool
 	return true
 }
 
-// callsPerCheck is the sampling interval at which a live [Call] checks whether a handler has made it. Reading the stack
-// takes about as long as the call itself.
+// callsPerCheck is the sampling interval of checkCall: one live [Call] in this many checks whether it was made from a
+// handler. The check reads the stack, which takes about as long as the call itself.
 const callsPerCheck = 256
 
-// checkCall reports a [Call] to the given actor if a handler of a live actor is making it.
+// checkCall records a [RecordBlockingCall] if the current [Call] to l was made from a handler of a live actor.
 func (l *loop) checkCall() {
 	frames := goroutine.Here().Frames()
 	for _, f := range frames {
 		switch {
 		case !strings.HasPrefix(f.Function, "eddy/actor.("):
-		case strings.Contains(f.Function, "(*task["): // The work of Do may block.
+		case strings.Contains(f.Function, "(*task["): // Work started by Do is allowed to block.
 			return
 		case strings.HasSuffix(f.Function, ".handle"), strings.HasSuffix(f.Function, ".construct"):
 			err := fmt.Errorf("a handler calls actor.Call%s, and handles no messages while it waits. %s", atPosition(goroutine.Origin(frames)), remedyForCall)

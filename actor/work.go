@@ -45,7 +45,7 @@ func Takes(d time.Duration) WorkOption { return func(j *job) { j.takes = d } }
 // [Recording] then does not store the result, and a [Replay] repeats the work.
 func Pure() WorkOption { return func(j *job) { j.pure = true } }
 
-// job is one call of [Do]. It is the message to a worker, and the signal that returns the result.
+// job represents one call of [Do]. It is sent to a worker as a message, and comes back as a signal with the result.
 type job struct {
 	task interface {
 		run(ctx context.Context, path string)
@@ -56,7 +56,7 @@ type job struct {
 	}
 	ctx         context.Context
 	takes       time.Duration // duration in virtual time; 0 completes immediately
-	pure        bool          // a replay repeats the work
+	pure        bool          // the work is [Pure], so a replay runs it again
 	parent      *core         // the actor that called Do
 	incarnation int32         // the parent's incarnation when it called Do
 	cause       Source        // in a trace: the step that called Do
@@ -113,7 +113,7 @@ func (f *family) cancelWork() {
 	}
 }
 
-// dispatch hands queued jobs to workers, keeping no more than most workers busy.
+// dispatch hands queued jobs to workers, keeping at most limit workers busy.
 func (w *workerPool) dispatch(s Scope, limit int) {
 	for len(w.queue) > 0 {
 		if len(w.idle) == 0 {
