@@ -127,7 +127,7 @@ func (r *replica) compactBeside(c *actor.Context[message]) {
 	}
 	s.compaction.due, s.compaction.underWay = false, true
 	last, err := r.storage.log.Snapshot()
-	must("read the log in memory", err)
+	must("read the in-memory log", err)
 	entries := entriesBetween(r.storage.log, s.compaction.at, s.applied)
 	made := snapshotMade{index: s.applied, conf: s.members.conf, bytes: s.compaction.since}
 	actor.Ask(c, r.snapshotter, snapshotPatience, func(done actor.Reply[[]byte]) snapshotOrder {

@@ -38,9 +38,9 @@ func migrate(path string, config Config) ([][]byte, error) {
 	case config.Owner != ownerDefault && config.Owner != ownerOfTransactions:
 		err = fmt.Errorf("it contains the data of %s or %s, but this is %s: use another directory", ownerDefault, ownerOfTransactions, config.Owner)
 	case known && isOfTransactions && config.stateMachine == nil:
-		err = fmt.Errorf("it contains the data of %s, but this is %s: start that one, or use another directory", ownerOfTransactions, config.Owner)
+		err = fmt.Errorf("it contains the data of %s, but this is %s: start the service that wrote it, or use another directory", ownerOfTransactions, config.Owner)
 	case known && !isOfTransactions && config.stateMachine != nil:
-		err = fmt.Errorf("it contains the data of %s, but this is %s: start that one, or use another directory", ownerDefault, config.Owner)
+		err = fmt.Errorf("it contains the data of %s, but this is %s: start the service that wrote it, or use another directory", ownerDefault, config.Owner)
 	}
 	return append(records, migratedRecord), err
 }
@@ -55,9 +55,9 @@ const (
 // in sessions, only those of transactions have values.
 func kindOf(log raftLog) (isOfTransactions, known bool) {
 	snapshot, err := log.Snapshot()
-	must("read the log in memory", err)
+	must("read the in-memory log", err)
 	store, err := restoreStore(snapshot.GetData())
-	must("read the snapshot in memory", err)
+	must("read the in-memory snapshot", err)
 	for _, of := range store.sessions {
 		for _, done := range of.last {
 			if !done.Result.err {
@@ -66,7 +66,7 @@ func kindOf(log raftLog) (isOfTransactions, known bool) {
 		}
 	}
 	last, err := log.LastIndex()
-	must("read the log in memory", err)
+	must("read the in-memory log", err)
 	for _, e := range entriesBetween(log, snapshot.GetMetadata().GetIndex(), last) {
 		if commands, err := decodeCommands(e.GetData()); err == nil && len(commands) > 0 {
 			return commands[0].Op == opTxn, true

@@ -130,6 +130,6 @@ func (o *outbox) flush(tick int, header func(place int, q peerQueue) raftBody, s
 
 func marshal(m proto.Message) []byte {
 	encoded, err := proto.MarshalOptions{Deterministic: true}.Marshal(m)
-	must("encode a message of the Raft library", err)
+	must("encode a Raft message", err)
 	return encoded
 }

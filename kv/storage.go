@@ -238,12 +238,12 @@ func everything(log raftLog) []byte {
 	if err == nil {
 		r.hard, _, err = log.InitialState()
 	}
-	must("read the log in memory", err)
+	must("read the in-memory log", err)
 	if !raft.IsEmptySnap(snapshot) {
 		r.snapshot = snapshot
 	}
 	last, err := log.LastIndex()
-	must("read the log in memory", err)
+	must("read the in-memory log", err)
 	r.entries = entriesBetween(log, snapshot.GetMetadata().GetIndex(), last)
 	return r.encode()
 }
@@ -252,7 +252,7 @@ func everything(log raftLog) []byte {
 func hasCommands(log raftLog) bool {
 	first, _ := log.FirstIndex()
 	last, err := log.LastIndex()
-	must("read the log in memory", err)
+	must("read the in-memory log", err)
 	return slices.ContainsFunc(entriesBetween(log, first-1, last), func(e *pb.Entry) bool { return e.GetType() == pb.EntryNormal && len(e.GetData()) > 0 })
 }
 
@@ -262,7 +262,7 @@ func entriesBetween(log raftLog, after, last uint64) []*pb.Entry {
 		return nil
 	}
 	entries, err := log.Entries(after+1, last+1, math.MaxUint64)
-	must("read the log in memory", err)
+	must("read the in-memory log", err)
 	return entries
 }
 
@@ -315,7 +315,7 @@ func decodeRecord(data []byte) (record, error) {
 			e := &pb.Entry{}
 			r.entries, m = append(r.entries, e), e
 		default:
-			return r, fmt.Errorf("a part is of kind %q, expected s, h or e", kind)
+			return r, fmt.Errorf("unknown record part kind %q: expected s, h or e", kind)
 		}
 		if err := proto.Unmarshal(part, m); err != nil {
 			return r, fmt.Errorf("a part of kind %q cannot be read: %w", kind, err)

@@ -219,7 +219,7 @@ func restoreStore(data []byte) (*store, error) {
 		case "sessions":
 			var sessions []imageSession
 			if err := json.Unmarshal(part.Value, &sessions); err != nil {
-				return nil, fmt.Errorf("a snapshot of %d bytes has sessions that cannot be read: %w", len(data), err)
+				return nil, fmt.Errorf("cannot decode the sessions in a snapshot of %d bytes: %w", len(data), err)
 			}
 			for _, kept := range sessions {
 				s.restoreSession(kept)

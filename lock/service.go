@@ -225,5 +225,5 @@ func (l *lease) String() string {
 	if l == nil {
 		return "the lock is free"
 	}
-	return fmt.Sprintf("token %d holds it, for %d ms at a time", l.Token, l.TTLMs)
+	return fmt.Sprintf("token %d holds it, with a lease of %d ms", l.Token, l.TTLMs)
 }

@@ -90,7 +90,7 @@ func (t table) execute(values map[string]wire.Raw, key string, held *lease, c *c
 
 func decode(text wire.Raw, into any) {
 	if err := json.Unmarshal(text, into); err != nil {
-		panic(fmt.Sprintf("lock: the log holds %.200s: %v", text, err)) // cannot happen: the service encoded it
+		panic(fmt.Sprintf("lock: invalid JSON in the log: %.200s: %v", text, err)) // cannot happen: the service encoded it
 	}
 }
 

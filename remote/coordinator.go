@@ -213,7 +213,7 @@ func (r *coordinator) take(from string, n int, results []json.RawMessage) (valid
 	var err error
 	first, end := r.ranges.sweep.jobsOf(n)
 	if len(results) != end-first {
-		err = fmt.Errorf("%d results for %d jobs", len(results), end-first)
+		err = fmt.Errorf("got %d results for %d jobs", len(results), end-first)
 	}
 	for i := r.taken[n]; err == nil && i < len(results); i++ {
 		var more bool

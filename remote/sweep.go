@@ -47,7 +47,7 @@ func (s *Sweep) validate() error {
 	case s.Format != format:
 		return fmt.Errorf("it has format %d, but this Eddy reads format %d: use the same version of Eddy on all machines", s.Format, format)
 	case !buildForm().MatchString(s.Build):
-		return fmt.Errorf("%q is not the fingerprint of a build", s.Build)
+		return fmt.Errorf("invalid build fingerprint %q", s.Build)
 	case s.Jobs < 1 || s.Jobs > JobsMax || s.Batch < 1 || s.ranges() > rangesMax:
 		return fmt.Errorf("%d jobs in ranges of %d are out of bounds", s.Jobs, s.Batch)
 	}
@@ -71,16 +71,16 @@ var (
 func Build() (string, error) {
 	path, err := os.Executable()
 	if err != nil {
-		return "", fmt.Errorf("find this program to fingerprint it: %w", err)
+		return "", fmt.Errorf("locate the executable to compute its fingerprint: %w", err)
 	}
 	file, err := os.Open(path)
 	if err != nil {
-		return "", fmt.Errorf("fingerprint this program: %w", err)
+		return "", fmt.Errorf("compute the executable's fingerprint: %w", err)
 	}
 	defer file.Close()
 	sum := sha256.New()
 	if _, err := io.Copy(sum, file); err != nil {
-		return "", fmt.Errorf("fingerprint this program: %w", err)
+		return "", fmt.Errorf("compute the executable's fingerprint: %w", err)
 	}
 	return hex.EncodeToString(sum.Sum(nil))[:16], nil
 }

@@ -164,7 +164,7 @@ func (b *Bench) Start(number int, node string, work json.RawMessage) (*Process, 
 	case errors.Is(err, nats.ErrNoResponders):
 		err = fmt.Errorf("worker %s has disconnected", w.Name)
 	case err != nil:
-		err = fmt.Errorf("worker %s does not reply: %w", w.Name, err)
+		err = fmt.Errorf("worker %s did not reply: %w", w.Name, err)
 	case json.Unmarshal(m.Data, &reply) != nil:
 		err = fmt.Errorf("the reply from worker %s is not JSON", w.Name)
 	case reply.Refusal != "":

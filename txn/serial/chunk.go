@@ -90,7 +90,7 @@ func parseChunk(id string, text wire.Raw) (*chunk, error) {
 		return nil, fmt.Errorf("chunk %s: %w", id, err)
 	}
 	if len(body.Nodes) == 0 {
-		return nil, fmt.Errorf("chunk %s holds no nodes", id)
+		return nil, fmt.Errorf("chunk %s contains no tree nodes", id)
 	}
 	c := &chunk{commits: body.Commits}
 	for i, b := range body.Nodes {
@@ -136,14 +136,14 @@ func parseChild(id string, parent int, child wire.Raw) (ref, error) {
 	index := 0
 	if child[0] != '[' {
 		if err := json.Unmarshal(child, &index); err != nil || index < 0 || index >= parent {
-			return ref{}, fmt.Errorf("child %.80s is not an index lower than its parent's", child)
+			return ref{}, fmt.Errorf("invalid child %.80s: expected an index lower than its parent's", child)
 		}
 		return ref{chunk: id, index: index}, nil
 	}
 	var other string
 	to := []any{&other, &index}
 	if err := json.Unmarshal(child, &to); err != nil || len(to) != 2 || other == "" || index < 0 {
-		return ref{}, errors.New("a child is not a chunk ID with an index")
+		return ref{}, errors.New("invalid child reference: expected [chunk ID, index]")
 	}
 	return ref{chunk: other, index: index}, nil
 }

@@ -46,7 +46,7 @@ func (stateMachine) Check(txn wire.Raw) (reads bool, err error) {
 func (m stateMachine) Execute(values map[string]wire.Raw, txn wire.Raw) wire.Raw {
 	t, err := parse(txn)
 	if err != nil {
-		panic("serial: a checked transaction does not parse: " + err.Error())
+		panic("serial: cannot parse a transaction that was already validated: " + err.Error())
 	}
 	if m.bug == Interleaved {
 		return interleave(replicated(values), t)
