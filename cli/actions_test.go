@@ -85,7 +85,7 @@ func TestACutLosesWhatIsNotSentAgain(t *testing.T) {
 func TestAActionThatDoesNothingIsTold(t *testing.T) {
 	out := byHand(t, "broadcast", "", "2s restart n0; 3s resume n1; 4s drop 999999; 5s pause n0; 5s pause n0; 15s kill n0").Run()
 	for _, want := range []string{
-		`"15s kill n0" had no effect: the operations had ended`, `"2s restart n0" had no effect: none of its nodes was down`, `"3s resume n1" had no effect: none of its nodes was paused`,
+		`"15s kill n0" had no effect: the workload had already finished`, `"2s restart n0" had no effect: none of its nodes was down`, `"3s resume n1" had no effect: none of its nodes was paused`,
 		`"4s drop 999999" had no effect: the message was not in flight`, `"5s pause n0" had no effect: none of its nodes was running`,
 	} {
 		if text := strings.Join(out.Meta.Warnings, "\n"); !strings.Contains(text, want) {
@@ -94,7 +94,7 @@ func TestAActionThatDoesNothingIsTold(t *testing.T) {
 	}
 	o := testbench.Defaults(eddy.Workloads)
 	o.Workload, o.Actions = "echo", []action.Action{{Do: action.DoKill, Nodes: []string{"n9"}}}
-	if err := o.Validate(); err == nil || !strings.Contains(err.Error(), `there is no node "n9"`) {
+	if err := o.Validate(); err == nil || !strings.Contains(err.Error(), `unknown node "n9"`) {
 		t.Errorf("an action to a node that is not there: %v", err)
 	}
 }

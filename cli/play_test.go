@@ -295,7 +295,7 @@ func TestWhatCannotBeAnsweredIsASentenceWithTheRemedy(t *testing.T) {
 	for _, c := range []struct{ request, want string }{
 		{`{"do":"film"`, "reload the page"},
 		{`{"do":"film","nodes":3}`, "reload the page"},
-		{`{"do":"dance"}`, `there is no request "dance"`},
+		{`{"do":"dance"}`, `unknown request "dance"`},
 		{`{"do":"film","scene":{"version":"0","workload":"broadcast"}}`, `this address comes from version "0", but the page is version`},
 		{`{"do":"film","scene":{"version":"1","workload":"brodcast"}}`, "did you mean broadcast?"},
 		{`{"do":"film","scene":{"version":"1","workload":"broadcast","flags":{"node-cuont":"3"}}}`, "did you mean --node-count?"},
@@ -305,11 +305,11 @@ func TestWhatCannotBeAnsweredIsASentenceWithTheRemedy(t *testing.T) {
 		{`{"do":"film","scene":{"version":"1","workload":"broadcast"},"actions":"2s cut n0"}`, "expected TIME cut NODES NODES"},
 		{`{"do":"film","scene":{"version":"1","workload":"broadcast","args":["--strategy","shout"]}}`, "shout"},
 		{`{"do":"look","scene":{"version":"1","workload":"echo"},"node":"n1"}`, "set the field at"},
-		{`{"do":"look","scene":{"version":"1","workload":"echo"},"at":5,"node":"n17"}`, `there is no node "n17"`},
+		{`{"do":"look","scene":{"version":"1","workload":"echo"},"at":5,"node":"n17"}`, `unknown node "n17"`},
 		{`{"do":"message","scene":{"version":"1","workload":"echo"},"id":-5}`, "no message -5"},
 		{`{"do":"cause","scene":{"version":"1","workload":"echo"}}`, "this run does not fail"},
 		{`{"do":"seek","scene":{"version":"1","workload":"echo"}}`, "give a count"},
-		{`{"do":"verdict","scene":{"version":"1","workload":"echo"},"lesson":"algebra"}`, `there is no lesson "algebra"`},
+		{`{"do":"verdict","scene":{"version":"1","workload":"echo"},"lesson":"algebra"}`, `unknown lesson "algebra"`},
 	} {
 		var failed play.Failed
 		if answer := b.Answer([]byte(c.request)); json.Unmarshal(answer, &failed) != nil || !strings.Contains(failed.Error, c.want) {

@@ -38,21 +38,22 @@ func (Discard) Sent(time.Duration, *network.Message)         {}
 func (Discard) Received(time.Duration, *network.Message)     {}
 func (Discard) Lost(time.Duration, *network.Message, string) {}
 
-// Environment is what an engine provides for a run.
+// Environment holds the clock, nodes and other dependencies that an engine provides for a run.
 type Environment struct {
 	Clock    Clock
 	Rand     *rand.Rand // source of all random choices in the run
-	Nodes    []Node     // in the order of Options.Nodes
+	Nodes    []Node     // one per name in [Options.Nodes], in the same order
 	Recorder Recorder   // if nil, only the history is kept
 	Ended    func()     // called once, when the run is over and [Conductor.Run] may be called
 	// InitTimeout is how long a node may take to reply to init; the default is 10 s.
 	InitTimeout time.Duration
-	// JepsenPace starts operations at the pace of Jepsen, which is a little slower than the rate.
+	// JepsenPace schedules operations as Jepsen does, which gives a slightly lower rate than [Options.Rate].
 	JepsenPace bool
 	// ProgressLimit is how long the nodes may take to serve requests again after the faults have ended, unless
 	// [Options.Recovery] is longer. If it is 0, progress is not checked.
 	ProgressLimit time.Duration
-	// OnFate observes what happens to messages in transit; see [network.Config]. It may be nil.
+	// OnFate, if not nil, is called to report the fate of a message in transit, such as loss, delay or duplication; see
+	// [network.Config].
 	OnFate func(at time.Duration, m *network.Message, which int, f network.Fate)
 }
 
@@ -89,7 +90,7 @@ type Conductor struct {
 	interrupted bool
 }
 
-// New creates a run. [Conductor.Start] starts it.
+// New returns a Conductor for a run with the given options. Call [Conductor.Start] to start the run.
 func New(options Options, env Environment) (*Conductor, error) {
 	if err := options.Validate(); err != nil {
 		return nil, err
@@ -118,7 +119,7 @@ func New(options Options, env Environment) (*Conductor, error) {
 	c.random.reseed(options.Seed, c.network)
 	names := options.Nodes()
 	if len(env.Nodes) != len(names) {
-		return nil, fmt.Errorf("the engine has %d nodes, but the options ask for %d", len(env.Nodes), len(names))
+		return nil, fmt.Errorf("the engine has %d nodes, but the options specify %d", len(env.Nodes), len(names))
 	}
 	for i, name := range names {
 		c.cluster.Add(name, env.Nodes[i])
@@ -185,7 +186,7 @@ func (c *Conductor) Start() {
 	}
 }
 
-// Interrupt stops the run immediately. Open operations stay open.
+// Interrupt stops the run immediately. Operations in flight get no completion in the history.
 func (c *Conductor) Interrupt() {
 	c.interrupted = true
 	c.end()
@@ -213,7 +214,7 @@ func (c *Conductor) reporting(id string) *cluster.Node {
 	return nil
 }
 
-// FromNode handles a line that a node printed, without its line feed. The run owns the line afterwards.
+// FromNode handles a line that node id printed to stdout, without the trailing newline. It takes ownership of line.
 func (c *Conductor) FromNode(id string, line []byte) {
 	if n := c.reporting(id); n != nil {
 		c.cluster.Inspector.Line(n, line)
@@ -221,8 +222,8 @@ func (c *Conductor) FromNode(id string, line []byte) {
 	}
 }
 
-// SharesLists returns the minimum size of the lists that the run shares, or 0 if it shares none; see
-// [Options.ShareLists].
+// SharesLists returns the size in bytes from which a list in a read reply is stored as a [history.List] instead of in
+// full, or 0 if all lists are stored in full; see [Options.ShareLists].
 func (c *Conductor) SharesLists() int {
 	if c.workers.lists == nil {
 		return 0
@@ -230,38 +231,39 @@ func (c *Conductor) SharesLists() int {
 	return c.workers.lists.BytesMin
 }
 
-// FromNodeSharing is like [Conductor.FromNode] for a line whose body ends with a list, whose elements are passed
-// separately. The caller must never modify them. It may be called only if the run shares lists.
+// FromNodeSharing is like [Conductor.FromNode] for a message whose body ends with a list. The elements of the list are
+// passed separately, and the caller must not modify them afterwards. It may be called only if [Conductor.SharesLists]
+// is not 0.
 func (c *Conductor) FromNodeSharing(id string, line, elements []byte) {
 	if n := c.reporting(id); n != nil {
 		c.cluster.Inspector.LineSharing(n, line, elements)
 	}
 }
 
-// Unfinished reports how many bytes a node has printed since its last line feed, and the first of them, up to
-// [cluster.UnfinishedBytesMax]. A count of 0 means that the line is complete.
+// Unfinished records that a node has printed an unterminated line. waiting is the number of bytes since the last
+// newline, or 0 once the line is complete. start holds the first of these bytes, up to [cluster.UnfinishedBytesMax].
 func (c *Conductor) Unfinished(id string, waiting int, start []byte) {
 	if n := c.reporting(id); n != nil {
 		c.cluster.Inspector.LineBegun(n, waiting, start)
 	}
 }
 
-// LineTooLong reports that a node printed a line of more than limit bytes. start is its beginning.
+// LineTooLong records that a node printed a line longer than limit bytes. start is a prefix of the line.
 func (c *Conductor) LineTooLong(id string, start []byte, limit int) {
 	if n := c.reporting(id); n != nil {
 		c.cluster.Inspector.LineTooLong(n, start, limit)
 	}
 }
 
-// ClosedOutput reports that a node's stdout is closed although the node runs.
+// ClosedOutput records that a node has closed its stdout but is still running.
 func (c *Conductor) ClosedOutput(id string) {
 	if n := c.reporting(id); n != nil {
 		c.cluster.Inspector.ClosedOutput(n)
 	}
 }
 
-// Exited reports that a node's process exited by itself, with a status such as "exit status 1" and its last lines on
-// stderr.
+// Exited records that a node's process exited without being killed. status is a text such as "exit status 1", and
+// lastStderr holds the last lines that the process wrote to stderr.
 func (c *Conductor) Exited(id, status string, lastStderr []string) {
 	if n := c.reporting(id); n != nil {
 		c.cluster.Inspector.Exited(n, status, lastStderr)
@@ -269,7 +271,8 @@ func (c *Conductor) Exited(id, status string, lastStderr []string) {
 	}
 }
 
-// Carry transmits a packet on one of the nodes' own connections; see [network.Network.Carry].
+// Carry sends a packet of a socket connection between two nodes through the simulated network; see
+// [network.Network.Carry].
 func (c *Conductor) Carry(src, dest string, shown []byte, after time.Duration, arrive func()) time.Duration {
 	return c.network.Carry(src, dest, shown, after, arrive)
 }
@@ -282,8 +285,8 @@ func (c *Conductor) Lost(id string, err error) {
 	}
 }
 
-// Warn records a problem that the engine has noticed in a node. It takes a clause such as "does not read its stdin",
-// and a description of the expected behaviour.
+// Warn records a warning about node id. The argument what describes the problem, such as "does not read its stdin", and
+// expected describes the correct behaviour.
 func (c *Conductor) Warn(id, kind, what, expected string) {
 	if n := c.reporting(id); n != nil {
 		c.cluster.Findings.Add(n, cluster.Finding{Kind: kind, What: what, Expected: expected, Warning: true})
@@ -307,7 +310,7 @@ type Status struct {
 	Elapsed                      time.Duration
 	Invoked, OK, Failed, Unknown int
 	Cuts                         int // number of cut links, counting each direction separately
-	Down, Paused                 int // nodes
+	Down, Paused                 int // numbers of nodes that are down and paused
 	Problems                     int
 }
 

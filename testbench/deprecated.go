@@ -28,14 +28,14 @@ func DefaultFaults() FaultOptions { return nemesis.Defaults() }
 
 // Limits and defaults of a run.
 //
-// Deprecated: [Options.Validate] checks the limits, and [Environment] has the time for init.
+// Deprecated: Use [Options.Validate] to check the limits, and [Environment.InitTimeout] to set the init timeout.
 const (
 	WorkersMax   = cluster.WorkersMax
 	LatencyMsMax = cluster.LatencyMsMax
 	InitTimeout  = initTimeout
 )
 
-// Lateness and its summary measure how late the test bench is.
+// Lateness collects the test bench's scheduling delays, and Figures summarises them.
 //
 // Deprecated: use eddy/testbench/delays.
 type (
@@ -43,7 +43,7 @@ type (
 	Figures  = delays.Figures
 )
 
-// These names describe the files of a run.
+// Names of the files and directories of a stored run.
 //
 // Deprecated: use eddy/testbench/stored.
 const (
@@ -67,7 +67,7 @@ func NewRunDir(dir, workload string, start time.Time) (string, error) {
 	return stored.NewRunDir(dir, workload, start)
 }
 
-// PointLatest makes the link latest of a store point to a run.
+// PointLatest points the "latest" symlink in the store directory dir at run.
 //
 // Deprecated: use eddy/testbench/stored.
 func PointLatest(dir, run string) error { return stored.PointLatest(dir, run) }

@@ -14,7 +14,7 @@ import (
 	"eddy/workload"
 )
 
-// Engines implement these interfaces from package nemesis to support its faults.
+// An engine's nodes implement these optional interfaces to support the corresponding faults of package nemesis.
 type (
 	Killable   = nemesis.Killable
 	Pausable   = nemesis.Pausable

@@ -18,10 +18,10 @@ import (
 type Load struct {
 	PerSecond        float64 // operations that were served, per second
 	Median, P99, Max time.Duration
-	// Unserved counts the operations that timed out, were rejected as temporarily unavailable, or were never started. Their
-	// latency counts as the clients' timeout.
+	// Unserved counts the operations that timed out, were rejected as temporarily unavailable, or were never started.
+	// Each is recorded with a latency equal to the client timeout.
 	Unserved int64
-	// GeneratorBusy is the share of the time in which the test bench's event loop was working, from 0 to 1.
+	// GeneratorBusy is the utilisation of the load generator (the test bench's event loop), from 0 to 1.
 	GeneratorBusy float64
 	// These are the shares of the machine's CPU time that the test bench, the nodes and other processes have used. They
 	// are measured on Linux only.

@@ -17,7 +17,7 @@ func (c *Conductor) runAction(a action.Action) {
 		c.asked = append(c.asked, a)
 	case c.phase == phaseOver:
 	case c.phase != phaseMain:
-		c.hands.Refuse(a, "the operations had ended")
+		c.hands.Refuse(a, "the workload had already finished")
 	case a.Do == action.DoAsk:
 		c.requestOperation(a)
 	case a.Do == action.DoRate:
@@ -46,7 +46,7 @@ func (c *Conductor) lastAction() time.Duration {
 // requestOperation has a client of the node invoke an operation, as soon as one is free.
 func (c *Conductor) requestOperation(a action.Action) {
 	if c.phase != phaseMain || c.clock.Now() >= c.main.cutoff {
-		c.hands.Refuse(a, "no client of the node was free before the operations ended")
+		c.hands.Refuse(a, "the node's clients were all busy until the workload finished")
 		return
 	}
 	for thread := range c.workers.all {

@@ -25,9 +25,9 @@ import (
 // Options configures a run. Most fields correspond to a flag. Where Maelstrom has the same flag, the name, meaning and
 // default are the same as in Maelstrom. Start from the value that [Defaults] returns.
 type Options struct {
-	Workloads         workload.Workloads // workloads that Workload may name
+	Workloads         workload.Workloads // available workloads; Workload selects one by name
 	Workload          string
-	NodeCount         int      // 0 gives Maelstrom's default nodes, n1 to n5; 5 gives n0 to n4
+	NodeCount         int      // number of nodes, named from n0; if 0, NodeNames or n1 to n5 are used
 	NodeNames         []string // names of the nodes if NodeCount is 0
 	Concurrency       string   // number of workers; 2n means two per node
 	Rate              float64
@@ -39,7 +39,7 @@ type Options struct {
 	Topology          string
 	Availability      string // empty, "total", or the fraction of operations that must succeed
 	ConsistencyModels []string
-	Operations        workload.Options // shapes the generated operations of some workloads
+	Operations        workload.Options // parameters of the operation generator, such as the number of keys
 
 	Bin        string   // program that runs a node
 	Args       []string // arguments for Bin
@@ -52,7 +52,7 @@ type Options struct {
 
 	Seed          uint64        // seeds all random choices
 	Recovery      time.Duration // time between the last fault and the final reads
-	IdealDelivery bool          // deliver each message when it is due; see package network
+	IdealDelivery bool          // deliver messages without head-of-line blocking; see package network
 	// Jitter is the median delay that a real process adds to the latency of a message. The simulator delays its actors
 	// by the same amount.
 	Jitter        time.Duration
@@ -70,16 +70,17 @@ type Options struct {
 	// IndependentStreams gives each message, the operations and the faults their own streams of random numbers. It
 	// applies only to the simulator.
 	IndependentStreams bool
-	// SameWorld makes a seed give every configuration of the nodes the same operations, faults and latencies. It implies
-	// IndependentStreams.
+	// SameWorld makes the operations, faults and latencies depend only on the seed, not on how the nodes are
+	// configured, so that configurations can be compared. It implies IndependentStreams.
 	SameWorld bool
 	Preempt   int      // number of times that a link is stalled; simulator only
 	Branches  []Branch // points at which the run is reseeded, sorted by time; simulator only
-	// Spared, if not nil, reports whether message losses, partitions and kills are suspended at a time. Up to the first
-	// such time, the run is the same as without it. Explanations use it to test whether a fault caused a failure.
+	// Spared, if not nil, reports whether message losses, partitions and kills are suppressed at the given time. The
+	// run is unaffected until Spared first returns true. Package explain uses it to test whether a fault caused a
+	// failure.
 	Spared func(at time.Duration) bool
-	// OperationCount, if positive, makes the run an ordered run, in which each step is chosen instead of timed. It is
-	// the number of operations after the first one. Order holds the choices.
+	// OperationCount, if positive, selects an ordered run, in which [Order] rather than timing determines the next
+	// step, such as which message is delivered. It is the number of operations that follow the initial one.
 	OperationCount int
 	Order          Order
 	// KillProcess makes a kill terminate only the process, like kill -9, instead of cutting the power of its machine.
@@ -91,15 +92,16 @@ type Options struct {
 	// value is [history.ListBytesMin]. If it is 0, the history stores every list in full and grows quadratically with
 	// the number of operations.
 	ShareLists int
-	// KillsForget counts values that only killed nodes had as forgotten, not lost; see [checker.Options].
+	// KillsForget tolerates the loss of values that only killed nodes held: they are reported as forgotten, not lost;
+	// see [checker.Options].
 	KillsForget bool
 	// Strict also fails runs for violations that Maelstrom does not check; see [checker.Options].
 	Strict bool
-	// StrictActors also fails simulated runs in which actors break their rules; see [Run.Violations]. On the command line
-	// an explicit --strict sets it, but a challenge does not.
+	// StrictActors also fails simulated runs that violate the rules for actors; see [Run.Violations]. An explicit
+	// --strict flag sets it; the strict mode that a Gossip Glomers challenge enables does not.
 	StrictActors bool
-	// Record makes nodes that are built on package node record themselves for a replay. It applies to processes on this
-	// machine.
+	// Record makes nodes built with package node record their execution, so that it can be replayed. It applies only to
+	// local processes.
 	Record bool
 	// NoActorChecks disables the simulator's checks of the rules for actors.
 	NoActorChecks bool
@@ -112,8 +114,9 @@ type Options struct {
 	// NoProgressCheck ends a run when its operations are complete, as Maelstrom does, even if requests are still failing.
 	// Otherwise the test bench ends the faults and repeats such requests; see [Run.Stall].
 	NoProgressCheck bool
-	// OpenLoop keeps the schedule of operations whatever the nodes do: those that find no free client start as soon as
-	// there is one. The run measures [Run.Load], and stores no history and no messages.
+	// OpenLoop generates open-loop load: operations are scheduled regardless of how fast the nodes reply. An operation
+	// that is due while all clients are busy starts as soon as one is free. The run measures [Run.Load], and stores
+	// neither history nor messages.
 	OpenLoop bool
 }
 
@@ -156,7 +159,7 @@ func (o *Options) Settings() setting.List {
 		{Name: "seed", Field: &o.Seed, Help: "seed of all random choices (default: random)"},
 		{Name: "recovery", Field: &o.Recovery, Default: 10 * time.Second, Min: 0, Help: "time between the last fault and the final reads", Refusal: "expected a non-negative duration, such as 10s"},
 		{Name: "ideal-delivery", Field: &o.IdealDelivery, Help: "deliver each message when it is due, even if an earlier one to the same node is not"},
-		{Name: "jitter", Field: &o.Jitter, Max: jitterMax, Help: "median `time` that processes add to the latency of a message between nodes, such as 800us (docs/sim.md)", Refusal: fmt.Sprintf("expected a time from 0 to %v, such as 1ms", jitterMax)},
+		{Name: "jitter", Field: &o.Jitter, Max: jitterMax, Help: "median `time` that processes add to the latency of a message between nodes, such as 800us (docs/sim.md)", Refusal: fmt.Sprintf("expected a duration from 0 to %v, such as 1ms", jitterMax)},
 		{Name: "p-loss", Field: &o.Loss, Max: 1, Help: "`probability` that a message between nodes is lost, during the whole run", Refusal: "expected a probability from 0 to 1"},
 		{Name: "strict", Field: &o.Strict, Help: "also fail a run for violations that Maelstrom's checkers ignore (docs/verdicts.md); enabled by challenges"},
 		{Name: "actor", Field: &o.Overrides, Help: "change the options of the actors whose paths match, such as 'gossip/link/*:mailbox=16'; the keys are mailbox, overflow, on-demand and service-time; repeatable (docs/benchmarks.md)"},
@@ -168,7 +171,7 @@ func (o *Options) Settings() setting.List {
 		{Name: "store-max", Field: &o.StoreBytesMax, Default: storeBytesMaxDefault, Min: 0, Help: "size limit for the recorded history and messages together, and for each node's stderr and recording; 0 is unlimited", Refusal: "expected a non-negative size; 0 means no limit"},
 		{Name: "service-time", Field: &o.ServiceTime, Help: "virtual time that an actor, or a program of --bin, takes to handle a message", Refusal: "expected a non-negative duration, such as 1ms"},
 		{Name: "wasm", Field: &o.WASM, Help: "with {bin}: build Go packages as WebAssembly, not for this machine (docs/sim.md)"},
-		{Name: "pauses", Field: &o.Pauses, Help: "with {bin}: `how` goroutines pause: often (default), rarely, priorities, never, or a list as a shrunk run has it (docs/sim.md)"},
+		{Name: "pauses", Field: &o.Pauses, Help: "with {bin}: `how` goroutines pause: often (default), rarely, priorities, never, or a list printed by shrinking (docs/sim.md)"},
 		{Name: "pause-modules", Field: &o.PauseModules, Help: "with {bin}: Go `modules` in which goroutines pause at every statement, comma-separated; other dependencies pause only at locks and channels"},
 		{Name: "race", Field: &o.Race, Help: "with {bin}: build Go packages with the race detector, and report data races"},
 		{Name: "actions", Field: &o.Actions, Help: "faults and requests at given times, such as '1.5s cut n1 n2; 4s heal' (see eddy sim --help)"},
@@ -193,7 +196,7 @@ const clientTimeoutDefault = 5 * time.Second
 // storeBytesMaxDefault is enough for about 1.5 million messages.
 const storeBytesMaxDefault int64 = 512 << 20
 
-// Limits that catch typing errors before they exhaust the machine.
+// Upper bounds on options, so that a mistyped value is rejected instead of exhausting the machine's resources.
 const (
 	NodesMax  = cluster.NodesMax
 	jitterMax = time.Second
@@ -285,7 +288,7 @@ var (
 
 func checkNodeNames(names []string) error {
 	if len(names) == 1 && onlyDigits().MatchString(names[0]) {
-		return setting.Errorf("a number of nodes is {node-count} %s", names[0])
+		return setting.Errorf("to set the number of nodes, use {node-count} %s", names[0])
 	}
 	seen := map[string]bool{}
 	for _, name := range names {
@@ -293,7 +296,7 @@ func checkNodeNames(names []string) error {
 		case !nodeNameForm().MatchString(name):
 			return fmt.Errorf("%q is not a valid name; use letters, digits, dots and dashes", name)
 		case wire.IsClient(name):
-			return fmt.Errorf("%s would be a client, because it starts with c", name)
+			return fmt.Errorf("%s is not allowed: names that start with c are reserved for clients", name)
 		case slices.Contains(service.Names(), name):
 			return fmt.Errorf("%s is a service", name)
 		case seen[name]:
@@ -302,7 +305,7 @@ func checkNodeNames(names []string) error {
 		seen[name] = true
 	}
 	if len(names) > NodesMax {
-		return fmt.Errorf("there are more than %d", NodesMax)
+		return fmt.Errorf("too many nodes: the limit is %d", NodesMax)
 	}
 	return nil
 }

@@ -69,20 +69,20 @@ const (
 	StepKill  // kills a node and restarts it
 )
 
-// Choice is a possible next step.
+// A Choice is a possible next step of an ordered run, such as the delivery of a message.
 type Choice struct {
 	Step   Step
 	Src    string // sender of the message
 	Dest   string // receiver of the message, or the node of an operation or a kill
-	Number int    // position of the message on its link, starting at 1, or the operation's number
+	Number int    // 1-based sequence number of the message on its link, or the number of the operation
 	Copy   int    // which duplicate of the message this is; 0 for the original
-	What   string // the type of the message, or the operation
+	What   string // message type, or a description of the operation
 
-	// Touches has a bit for each node or service whose state the step reads or changes, and one for the history. Two
-	// steps that touch nothing in common lead to the same state in either order.
+	// Touches is a bit set of the state that the step reads or writes: one bit for each node or service, and one for
+	// the history. Steps with disjoint sets commute.
 	Touches uint64
-	// At is the number of steps that the run has taken. Since is the number that it had taken when this step became
-	// possible.
+	// At is the number of steps that the run has taken so far. Since is the value that At had when this choice first
+	// became available.
 	At, Since int
 
 	message int64
@@ -109,12 +109,12 @@ func (c *Choice) String() string {
 	return message
 }
 
-// Fault reports whether the step needs a fault of the network or of a node.
+// Fault reports whether the step requires a network or node fault.
 func (c *Choice) Fault() bool {
 	return c.Step != StepDeliver && c.Step != StepBegin && c.Step != StepRest
 }
 
-// Compare orders the choices of a run, independent of when they are made.
+// Compare compares c and d for sorting. The result does not depend on the step at which they are offered.
 func (c *Choice) Compare(d *Choice) int {
 	for _, different := range []int{int(c.Step) - int(d.Step), strings.Compare(c.Dest, d.Dest), strings.Compare(c.Src, d.Src), c.Number - d.Number, c.Copy - d.Copy} {
 		if different != 0 {
@@ -161,7 +161,8 @@ type offer struct {
 	since      int
 }
 
-// Ordered reports whether the run is ordered.
+// Ordered reports whether the run is an ordered run, whose steps are chosen explicitly instead of by timing; see
+// [Options.OperationCount].
 func (o *Options) Ordered() bool { return o.OperationCount > 0 }
 
 // OrderedFaults returns the faults that an ordered run supports.
@@ -185,9 +186,9 @@ func (c *Conductor) stepOrdered() (more bool) {
 	return false
 }
 
-// Choices returns the possible next steps of an ordered run; the first is the usual one. The caller makes sure that the
-// nodes are idle. Without a choice, time passes until the next timer. open is false before the choices start and after
-// they end; then there is at most one.
+// Choices returns the possible next steps of an ordered run; the first is the default. It must be called only while the
+// nodes are idle. If there are no choices, time advances to the next timer. open reports whether the run is in the
+// phase in which steps are chosen; outside that phase, at most one choice is returned.
 func (c *Conductor) Choices() (all []Choice, open bool) {
 	return c.ordered.choices(c.phase != phaseMain || c.clock.Now() >= c.main.cutoff)
 }
@@ -326,14 +327,14 @@ func copied(held []network.Held, of *Choice) bool {
 
 // checkOrdered checks the options of an ordered run with Validate's own function.
 func (o *Options) checkOrdered(check func(ok bool, name string, value any, allowed string, args ...any)) {
-	check(o.Ordered() || len(o.Order) == 0, "order", o.Order, "{operations} as well: only then the order is chosen")
+	check(o.Ordered() || len(o.Order) == 0, "order", o.Order, "{operations} as well: an order applies only to an ordered run")
 	if !o.Ordered() {
 		return
 	}
 	if len(without(o.Nemesis, nemesis.Known())) == 0 {
 		timed := without(o.Nemesis, OrderedFaults())
-		check(len(timed) == 0, "nemesis", strings.Join(timed, ","), "some of "+strings.Join(OrderedFaults(), ", ")+", where the order is chosen")
+		check(len(timed) == 0, "nemesis", strings.Join(timed, ","), "some of "+strings.Join(OrderedFaults(), ", ")+" in an ordered run")
 	}
 	const nodesMax = endpointsMax - 8 // the rest is for services
-	check(len(o.Nodes()) <= nodesMax, "node-count", len(o.Nodes()), "at most %d nodes where the order is chosen", nodesMax)
+	check(len(o.Nodes()) <= nodesMax, "node-count", len(o.Nodes()), "at most %d nodes in an ordered run", nodesMax)
 }

@@ -23,10 +23,10 @@ type Outcome struct {
 	History     history.History
 	Interrupted bool // the run was stopped early
 	Run         Run  // zero under Maelstrom
-	// Meta holds the other information that a report needs.
+	// Meta holds the metadata for the report, such as the engine, the run's directory and the warnings.
 	Meta report.Meta
-	// Untested has a sentence for each thing that the options ask for but that the run did not test. The warnings in Meta
-	// include these sentences.
+	// Untested describes, in one sentence each, the faults and operations that the run did not exercise. These
+	// sentences are also included in Meta.Warnings.
 	Untested []string
 	// Err is the reason why the run could not be executed or checked. In that case, Results is empty.
 	Err error
@@ -55,7 +55,7 @@ func (o *Outcome) Note(p checker.Problem) {
 	r.StrictFindings = append(r.StrictFindings, p.Kind+": "+strings.TrimSuffix(p.Text, "."))
 }
 
-// ExitCouldNot is the exit status of a test that did not finish.
+// ExitCouldNot is the exit status of a test that could not be run or checked, or was interrupted.
 const ExitCouldNot = 2
 
 // Judge runs the workload's checker on a run. It adds the workload and the run's warnings to meta.
@@ -115,7 +115,7 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 				text = p.Kind + ": " + text
 			}
 			if p.Kind == goroutines.DataRace && out.Results.Valid == checker.Invalid {
-				text += ". The failure may follow from it"
+				text += ". This race may have caused the failure"
 			}
 			out.Results.StrictFindings = append(out.Results.StrictFindings, text)
 		}
@@ -213,7 +213,7 @@ func killsOf(h history.History) (n int) {
 // killed says what the kills of a run were.
 func killed(n int, process bool) string {
 	if process {
-		return report.Plural(n, "process", "processes") + " killed, whose files kept what was written"
+		return report.Plural(n, "process", "processes") + " killed, with no loss of written data"
 	}
 	return report.Plural(n, "power cut", "power cuts") + ", which lost unsynced writes"
 }

@@ -12,11 +12,11 @@ import (
 	"eddy/workload/report"
 )
 
-// PowerCut is a kill of a simulated node that has files.
+// A PowerCut records a simulated power failure: a node with files was killed, and may have lost unsynced writes.
 type PowerCut struct {
 	Node string
 	At   time.Duration
-	Lost []string // a clause for each file that lost data, and for each change of a name that was undone
+	Lost []string // describes each file that lost data and each directory change that was rolled back
 }
 
 // Limits on the losses that a report lists. A stored run has all of them in a file.

@@ -139,11 +139,11 @@ func (p *progress) send(s *requestStream, done func()) {
 	})
 }
 
-// Stall describes nodes that did not serve requests again after the faults had ended.
+// A Stall is a liveness failure: some nodes did not resume serving requests after the faults ended.
 type Stall struct {
 	Text   string   // a description without a final full stop; empty if all nodes made progress
 	Silent []string // the nodes that did not even reply with an error
-	Stack  []string // where their goroutines wait, if the engine knows
+	Stack  []string // where the goroutines of the stalled nodes are blocked, if the engine reports it
 }
 
 // stall returns the result of the check. Nodes that have exited or are down have other findings.

@@ -124,7 +124,7 @@ func TestLateAnswerToAFinalPollIsNoProblem(t *testing.T) {
 		n.run.clock.At(n.run.clock.Now()+after, func() { n.reply(src, b, fields) })
 		return true
 	}).judge(t, o)
-	if len(out.Results.Problems) != 0 || !strings.Contains(strings.Join(out.Meta.Warnings, " "), "the reply is ignored, because final reads may take long") {
+	if len(out.Results.Problems) != 0 || !strings.Contains(strings.Join(out.Meta.Warnings, " "), "the reply is ignored, because final reads may be slow") {
 		t.Errorf("problems %+v, warnings %q", out.Results.Problems, out.Meta.Warnings)
 	}
 }

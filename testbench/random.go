@@ -61,8 +61,7 @@ func (r *randomSources) coin() bool { return r.independent == nil && r.faults.In
 // Reseed restarts the random sources from another seed, for a [Branch].
 func (c *Conductor) Reseed(seed uint64) { c.random.reseed(seed, c.network) }
 
-// Branch is a moment at which a simulated run continues with another seed. Up to then the run is the same as without
-// the branch.
+// A Branch reseeds a simulated run at a given time. The run is unaffected before that time.
 type Branch struct {
 	At   time.Duration
 	Seed uint64
@@ -77,7 +76,7 @@ func ParseBranch(text string) (Branch, error) {
 	d, err := time.ParseDuration(at)
 	n, wrong := strconv.ParseUint(seed, 10, 64)
 	if !both || err != nil || wrong != nil || d < 0 {
-		return Branch{}, fmt.Errorf("%q is not a branch: expected a time and a seed, such as 1.5s=7", text)
+		return Branch{}, fmt.Errorf("invalid branch %q: expected a time and a seed, such as 1.5s=7", text)
 	}
 	return Branch{At: d, Seed: n}, nil
 }

@@ -19,25 +19,25 @@ import (
 type Run struct {
 	History     history.History
 	Net         network.Stats
-	Problems    []checker.Problem // protocol violations; any makes the run invalid
+	Problems    []checker.Problem // protocol violations that make the run invalid
 	Tolerated   []checker.Problem // protocol violations that Maelstrom tolerates
 	Errors      []string          // error replies to clients, by code
 	Ineffective []string          // describes each action that had no effect; also included in Warnings
 	Warnings    []string          // for example, that the test bench was too slow
 	Interrupted bool              // the run was stopped early
-	Started     time.Time         // start of the run by the clock of the nodes' logs; zero if unknown
+	Started     time.Time         // start time, on the clock that the nodes' logs use; zero if unknown
 	Elapsed     time.Duration
-	Late        delays.Figures   // delays of operations although a worker was free
-	Held        delays.Figures   // delays of operations because no worker was free
-	Delivery    delays.Figures   // delays of messages to nodes, in real time
+	Late        delays.Figures   // how late operations started when a worker was free (scheduling delay)
+	Held        delays.Figures   // how long operations waited for a free worker (queueing delay)
+	Delivery    delays.Figures   // how late messages were delivered to nodes; real-time runs only
 	PerSecond   float64          // operations per second in the main phase
 	Usage       Usage            // resources that the node processes used
 	Types       map[string]int64 // counts by type for a sample of the messages between nodes
 	Actors      Actors           // statistics of the nodes' actors
-	// Convergence measures how long values took to spread from the first node to the last. It is nil if the results
-	// already report this.
+	// Convergence measures how long values took to spread from the first node to the last. It is nil if the workload's
+	// checker already reports this metric.
 	Convergence *checker.Quantiles
-	// Runaway is a clause that describes a cluster which never stops sending. It is empty otherwise.
+	// Runaway describes the message traffic if the nodes never stop sending. It is empty otherwise.
 	Runaway string
 	// Races are the data races that Go's race detector found in the nodes; see [goroutines.Races].
 	Races []string
@@ -45,7 +45,7 @@ type Run struct {
 	Pauses []goroutines.Pause
 	// PowerCuts are the kills of simulated nodes that have files, in order.
 	PowerCuts []PowerCut
-	// Unanswered describes requests without a reply that no fault explains, in a clause.
+	// Unanswered describes the requests that got no reply although no fault was active. It is empty if there are none.
 	Unanswered string
 	// Stall describes the nodes that did not serve requests again after the faults had ended.
 	Stall Stall
@@ -54,10 +54,12 @@ type Run struct {
 	// Violations lists the violations of the rules for actors that the simulator found. They are findings, unless
 	// [Options.StrictActors] is set.
 	Violations []checker.Problem
-	// Digest is a checksum of what a simulated run's nodes sent, and when. A deterministic program has the same digest
-	// each time for a seed. It is 0 for runs of processes, and for runs that did not reach their end.
+	// Digest is a checksum of the messages that the nodes of a simulated run sent, and of their send times. For a
+	// deterministic program, the same seed always gives the same digest. It is 0 for runs with real processes, and for
+	// runs that did not finish.
 	Digest uint64
-	// Nondeterminism describes how a repetition of the run differed from it. It is empty if none did.
+	// Nondeterminism describes how a second run with the same seed differed from this one. It is empty if no difference
+	// was found.
 	Nondeterminism string
 	// Err is the reason why the run could not be executed, such as a node that did not reply to init.
 	Err error
@@ -86,13 +88,13 @@ type Usage struct {
 	PeakBytes int64         // highest peak memory of any process
 }
 
-// Actors summarises the statistics of all nodes' actors, for their last incarnations. It is zero for nodes without
-// actors.
+// Actors aggregates the statistics of the actors of all nodes, since each node's last restart. It is zero if the nodes
+// have no actors.
 type Actors struct {
 	Handled uint64 // number of messages handled
 	Refused int    // messages that were rejected or dropped because a mailbox was full
-	Deepest int    // maximum depth of any mailbox
-	Busiest string // the node and actor that own that mailbox
+	Deepest int    // highest number of messages queued in any mailbox (high-water mark)
+	Busiest string // node and path of the actor with the deepest mailbox
 	// Hottest is the path of the actor that spent the largest share of the time in its handlers, and BusyShare is that
 	// share, from 0 to 1. They are measured only for real processes.
 	Hottest   string

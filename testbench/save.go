@@ -39,8 +39,8 @@ func (o *Outcome) saveManifest() error {
 	return m.Write(o.Meta.Dir)
 }
 
-// Keep writes the remaining files of a checked run. A write error, such as a full disk, becomes a warning and does not
-// change the verdict.
+// Keep closes recording and saves the results of the run with [Outcome.Save]. A write error, such as a full disk,
+// becomes a warning and does not change the verdict.
 func (o *Outcome) Keep(recording *stored.Recording) {
 	if warning := recording.Warning(); warning != "" {
 		o.Meta.Warnings = append(o.Meta.Warnings, warning)
@@ -50,8 +50,8 @@ func (o *Outcome) Keep(recording *stored.Recording) {
 	}
 }
 
-// Save writes run.json, results.json, latency.svg and the checker's diagrams to the directory of the run. It writes
-// nothing without results.
+// Save writes run.json, results.json, latency.svg and the checker's diagrams to the run's directory. If the run has no
+// results, it writes nothing.
 func (o *Outcome) Save() error {
 	if o.Err != nil {
 		return nil

@@ -28,7 +28,7 @@ func TestFullDiskLosesNoVerdict(t *testing.T) {
 	out := simulate(t, o, nil).judge(t, o)
 	out.Meta.Dir = dir
 	out.Keep(r)
-	if out.ExitStatus() != 0 || out.Err != nil || len(starting(out.Meta.Warnings, "Some of the run's files could not be written: messages.jsonl is not complete: ")) != 1 {
+	if out.ExitStatus() != 0 || out.Err != nil || len(starting(out.Meta.Warnings, "Some of the run's files could not be written: messages.jsonl is incomplete: ")) != 1 {
 		t.Errorf("exit status %d, error %v, warnings %q", out.ExitStatus(), out.Err, out.Meta.Warnings)
 	}
 }

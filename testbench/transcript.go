@@ -16,9 +16,8 @@ import (
 	"eddy/workload/history"
 )
 
-// Transcript translates the random events of a run into actions with the same effect: the nemesis's faults, and what
-// happens to messages in transit. With [Options.IndependentStreams], a run with these actions instead of the nemesis is
-// the same run.
+// A Transcript converts the random events of a run (injected faults, and message losses, delays and duplications) into
+// explicit actions. With [Options.IndependentStreams], running these actions instead of the nemesis reproduces the run.
 type Transcript struct {
 	messages []action.Action
 }
@@ -40,8 +39,9 @@ func (t *Transcript) OnFate(at time.Duration, m *network.Message, which int, f n
 	}
 }
 
-// Written returns the options of the same run without the nemesis, and the actions that replace its faults: each group
-// is an action, or an action and the one that ends it. The error names a fault that has no action.
+// Written returns o with the nemesis disabled, and the explicit actions that reproduce the faults in h. Each group
+// holds either a single action, or an action that starts a fault and the action that ends it. Written returns an error
+// if a fault cannot be expressed as an action.
 func (t *Transcript) Written(o Options, h history.History) (bare Options, groups [][]action.Action, err error) {
 	faults, err := writtenFaults(&o, h)
 	if err != nil {
@@ -60,7 +60,7 @@ func (t *Transcript) Written(o Options, h history.History) (bare Options, groups
 	return o, groups, nil
 }
 
-// WithActions returns the options with the actions of some groups.
+// WithActions returns a copy of o whose Actions are the actions in groups, sorted by time.
 func (o Options) WithActions(groups [][]action.Action) Options {
 	o.Actions = slices.Concat(groups...)
 	later := func(d action.Action) int { // a fault comes after the fates of the messages that it causes at the same moment

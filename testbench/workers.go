@@ -241,11 +241,11 @@ func (ws *workers) complete(w *worker, done workload.Completion) {
 	ws.ended(w, done)
 }
 
-// malformedReply describes a reply of the wrong form, or with other operations than requested.
+// malformedReply describes a reply of the wrong form, or with operations that differ from those requested.
 func malformedReply(f string, m *workload.MalformedError) cluster.Finding {
 	if m.Altered {
 		return cluster.Finding{Kind: cluster.KindAlteredReply, About: "altered", Line: m.Body, Expected: "a reply that repeats the requested operations, with the reads filled in",
-			What: fmt.Sprintf("answered a %s with other operations than requested, so the outcome is unknown: %s", f, strings.Join(m.Faults, "; "))}
+			What: fmt.Sprintf("answered a %s with operations that differ from those requested, so the outcome is unknown: %s", f, strings.Join(m.Faults, "; "))}
 	}
 	// Replies with the same faults are one finding, whatever values they quote.
 	kind := f + " "

@@ -87,7 +87,7 @@ func (i *inspector) mayBeLate(client string) string {
 	case i.lateReplies:
 		return "the run has faults that delay nodes"
 	case i.cluster.Clients.readsFinally(client):
-		return "final reads may take long"
+		return "final reads may be slow"
 	}
 	return ""
 }
@@ -240,7 +240,7 @@ func (i *inspector) Exited(n *Node, status string, lastStderr []string) {
 		f.What += "; it wrote nothing to stderr"
 	}
 	if n.Harmed { // to end is right when the disk fails; see [Cluster.RepairDisks]
-		f.Warning, f.Expected = true, "a node that may end while its disk fails, and starts again when it is repaired"
+		f.Warning, f.Expected = true, "a node that may exit during a disk fault, and restarts when the disk is repaired"
 	}
 	i.cluster.Findings.Add(n, f)
 	if n.State == NodeUp && (!n.Ready || n.asksTopology) {
@@ -380,7 +380,7 @@ func (i *inspector) checkID(n *Node, line, body, raw []byte) {
 		ids.reported = true
 		i.cluster.Findings.Add(n, Finding{Kind: kindReusedID, About: "reused", Line: line, Warning: true,
 			What:     fmt.Sprintf("used msg_id %s for two different messages, so a reply to it is ambiguous; Maelstrom ignores this", jsontext.Abbreviate(raw, 40)),
-			Expected: "a unique msg_id in each message that wants a reply, and none in others"})
+			Expected: "a unique msg_id in each message that expects a reply, and no msg_id in other messages"})
 	case !used:
 		if ids.used == nil {
 			ids.used = make(map[string]uint64)

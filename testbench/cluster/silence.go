@@ -106,7 +106,7 @@ func (s *SilenceDetector) Finding(n *Node, allSilent bool) (f Finding, found boo
 		what += fmt.Sprintf("; its last %d bytes of output have no line feed: %s", out.unfinished, jsontext.Abbreviate(out.unfinishedStart, findingLineBytesMax))
 	}
 	return Finding{Kind: KindSilence, About: "silent", What: what,
-		Expected: "a reply to each request, if only an error, as long as the node runs"}, true
+		Expected: "a reply to each request, even if it is an error, while the node is running"}, true
 }
 
 func (s *SilenceDetector) Warning(limit time.Duration) string {

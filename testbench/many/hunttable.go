@@ -162,7 +162,7 @@ func TellHunts(to io.Writer, hunts []Hunt) {
 		fmt.Fprintln(w)
 	}
 	_ = w.Flush()
-	fmt.Fprintf(to, "\nMedian number of seeds until a run failed, and median CPU time. Never: more than half of the hunts found nothing.\n\n")
+	fmt.Fprintf(to, "\nMedian number of seeds until a run failed, and median CPU time. \"never\" means that more than half of the searches found no failure.\n\n")
 	for _, name := range t.searches {
 		n := 0
 		for _, r := range t.rows {
@@ -175,7 +175,7 @@ func TellHunts(to io.Writer, hunts []Hunt) {
 			ratio, missed := t.against(name)
 			said += fmt.Sprintf(", %.2f of random's CPU time", ratio)
 			if len(missed) > 0 {
-				said += "; misses what random finds: " + strings.Join(missed, ", ")
+				said += "; misses bugs that random search finds: " + strings.Join(missed, ", ")
 			}
 		}
 		fmt.Fprintln(to, said)

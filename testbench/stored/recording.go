@@ -279,7 +279,7 @@ func (s *stream) close(name string) error {
 	}
 	close(s.chunks)
 	if err := <-s.result; err != nil {
-		return fmt.Errorf("%s is not complete: %w", name, err)
+		return fmt.Errorf("%s is incomplete: %w", name, err)
 	}
 	return nil
 }

@@ -139,7 +139,7 @@ func parseAction(text string) (Action, error) {
 		}
 		return d, nil
 	}
-	return d, fmt.Errorf("there is no action %q%s", d.Do, suggest.Among(d.Do, names))
+	return d, fmt.Errorf("unknown action %q%s", d.Do, suggest.Among(d.Do, names))
 }
 
 // End returns the action that ends this one at a time.
@@ -160,11 +160,11 @@ func Check(all []Action, nodes, operations []string) error {
 	for _, d := range all {
 		for _, name := range slices.Concat(d.Nodes, d.Others) {
 			if !slices.Contains(nodes, name) && !(d.ToCome() && slices.Contains(service.Names(), name)) {
-				return fmt.Errorf("action %q: there is no node %q%s", d, name, suggest.Among(name, nodes))
+				return fmt.Errorf("action %q: unknown node %q%s", d, name, suggest.Among(name, nodes))
 			}
 		}
 		if i := slices.IndexFunc(d.Nodes, func(node string) bool { return slices.Contains(d.Others, node) }); i >= 0 {
-			return fmt.Errorf("action %q: %s is on both sides", d, d.Nodes[i])
+			return fmt.Errorf("action %q: %s is on both sides of the partition", d, d.Nodes[i])
 		}
 		if d.ToCome() && (len(d.Nodes) != 1 || len(d.Others) != 1) {
 			return fmt.Errorf("action %q: expected one sender and one receiver", d)
@@ -176,7 +176,7 @@ func Check(all []Action, nodes, operations []string) error {
 			return fmt.Errorf("action %q: expected one node, not %d", d, len(d.Nodes))
 		}
 		if !slices.Contains(operations, d.F) {
-			return fmt.Errorf("action %q: there is no operation %q%s", d, d.F, suggest.Among(d.F, operations))
+			return fmt.Errorf("action %q: unknown operation %q%s", d, d.F, suggest.Among(d.F, operations))
 		}
 	}
 	return nil

@@ -170,7 +170,7 @@ func (d *Action) SetState(state json.RawMessage, faults *nemesis.Options) error 
 	case kind.fromState != nil:
 		return kind.fromState(d, state, faults)
 	case !kind.together:
-		return errors.New("there is no such action")
+		return errors.New("no action corresponds to this fault")
 	}
 	return nil
 }
@@ -305,7 +305,7 @@ var (
 		},
 		parse: func(a *Action, word string) (err error) {
 			if a.Message, err = strconv.ParseInt(word, 10, 64); err != nil || a.Message < 1 || a.Message > 1e6 {
-				return fmt.Errorf("%q is not the index of a future message, such as 2 for the second one", word)
+				return fmt.Errorf("invalid message index %q: expected 1 for the next message, 2 for the one after it, and so on", word)
 			}
 			return nil
 		},
@@ -314,7 +314,7 @@ var (
 		name: "MESSAGE", text: func(a *Action) string { return strconv.FormatInt(a.Message, 10) },
 		parse: func(a *Action, word string) (err error) {
 			if a.Message, err = strconv.ParseInt(word, 10, 64); err != nil || a.Message < 0 {
-				return fmt.Errorf("%q is not the number of a message", word)
+				return fmt.Errorf("invalid message ID %q", word)
 			}
 			return nil
 		},
@@ -323,7 +323,7 @@ var (
 		name: "HARM", text: func(a *Action) string { return a.Harm },
 		parse: func(a *Action, word string) error {
 			if a.Harm = word; !slices.Contains(nemesis.DiskHarms(), word) {
-				return fmt.Errorf("%q is not a disk fault: use one of %s", word, strings.Join(nemesis.DiskHarms(), ", "))
+				return fmt.Errorf("unknown disk fault %q: use one of %s", word, strings.Join(nemesis.DiskHarms(), ", "))
 			}
 			return nil
 		},
@@ -338,7 +338,7 @@ var (
 		},
 		parse: func(a *Action, word string) (err error) {
 			if a.Number, err = strconv.ParseFloat(word, 64); err != nil || !(a.Number >= 1 && a.Number <= 1e6) {
-				return fmt.Errorf("%q is not a slowdown from 1 to 1000000", word)
+				return fmt.Errorf("invalid slowdown %q: expected a factor from 1 to 1000000", word)
 			}
 			return nil
 		},
@@ -366,7 +366,7 @@ func timeArg(least time.Duration) argument {
 		name: "TIME", text: func(a *Action) string { return a.For.String() },
 		parse: func(a *Action, word string) (err error) {
 			if a.For, err = time.ParseDuration(word); err != nil || a.For < least {
-				return fmt.Errorf("%q is not a valid time", word)
+				return fmt.Errorf("invalid duration %q", word)
 			}
 			return nil
 		},
@@ -378,7 +378,7 @@ func numberArg(name string, allowed func(x float64) bool) argument {
 		name: name, text: func(a *Action) string { return figure(a.Number) },
 		parse: func(a *Action, word string) (err error) {
 			if a.Number, err = strconv.ParseFloat(word, 64); err != nil || !(a.Number <= cluster.LatencyMsMax) || !allowed(a.Number) {
-				return fmt.Errorf("%q is not a valid number", word)
+				return fmt.Errorf("invalid number %q", word)
 			}
 			return nil
 		},

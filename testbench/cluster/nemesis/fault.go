@@ -144,7 +144,7 @@ func Known() []string {
 func requirePorts[T any](c Cluster, fault string) error {
 	for _, node := range c.Nodes() {
 		if _, supported := c.Port(node).(T); !supported {
-			return setting.Errorf("{nemesis} %s: this engine does not support it", fault)
+			return setting.Errorf("{nemesis} %s: this engine does not support this fault", fault)
 		}
 	}
 	return nil

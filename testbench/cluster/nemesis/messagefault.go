@@ -80,7 +80,7 @@ func (o *ReorderOptions) fault() Fault {
 			rateSetting("reorder-rate", "probability that a message between nodes is delayed during {nemesis} reorder", &o.Rate),
 			{
 				Name: "reorder-delay", Field: &o.Delay, Default: 500 * time.Millisecond, Min: time.Millisecond, Max: time.Hour,
-				Help: "maximum delay that {nemesis} reorder adds to a message", Refusal: "expected a time from 1ms to 1h0m0s",
+				Help: "maximum delay that {nemesis} reorder adds to a message", Refusal: "expected a duration from 1ms to 1h0m0s",
 			},
 		},
 		OfMessages: true,

@@ -123,7 +123,7 @@ func (n *Nemesis) Apply(op Op, done func(value json.RawMessage)) {
 			return
 		}
 	}
-	panic(fmt.Sprintf("nemesis: no fault has the operation %q", op.F)) // operations come from Take and Final only
+	panic(fmt.Sprintf("nemesis: unknown fault operation %q", op.F)) // operations come from Take and Final only
 }
 
 // Final returns the operations that end all faults, in order.

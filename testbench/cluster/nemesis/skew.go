@@ -31,7 +31,7 @@ func (o *SkewOptions) fault() Fault {
 		Settings: setting.List{
 			{
 				Name: "skew-max", Field: &o.Max, Default: time.Minute, Min: time.Millisecond, Max: 365 * 24 * time.Hour,
-				Help: "maximum clock offset for {nemesis} skew, in either direction", Refusal: "expected a time from 1ms to a year",
+				Help: "maximum clock offset for {nemesis} skew, in either direction", Refusal: "expected a duration from 1ms to a year",
 			},
 			targetsSetting(FaultSkew, &o.Targets),
 		},

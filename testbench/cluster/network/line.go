@@ -165,5 +165,5 @@ func syntaxReason(line []byte) string {
 	if err := json.Unmarshal(line, &v); err != nil {
 		return err.Error()
 	}
-	return "it cannot be parsed"
+	return "invalid syntax"
 }

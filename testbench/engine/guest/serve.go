@@ -83,7 +83,7 @@ type watcher struct {
 func (w *watcher) Exited(status string, _ []string) {
 	w.ended = true
 	if !strings.HasPrefix(status, "exit status 0") {
-		w.failure = fmt.Errorf("the program ended: %s", status)
+		w.failure = fmt.Errorf("the program exited: %s", status)
 	}
 }
 

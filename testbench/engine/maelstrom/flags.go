@@ -120,7 +120,7 @@ func checkFaults(program string, o testbench.Options) error {
 	defer cancel()
 	text, err := exec.CommandContext(ctx, program, "test", "--help").Output()
 	if err != nil {
-		return fmt.Errorf("maelstrom test --help, which lists the faults it can inject, failed: %w", err)
+		return fmt.Errorf("list supported faults with maelstrom test --help: %w", err)
 	}
 	found := nemesisHelp().FindSubmatch(text)
 	for _, fault := range o.Nemesis {

@@ -182,7 +182,7 @@ func (f *fressian) number() int64 {
 	value := f.object()
 	n, ok := value.(int64)
 	if !ok {
-		panic(damage.Errorf("%v is not a number", value))
+		panic(damage.Errorf("expected an integer, got %v", value))
 	}
 	return n
 }
@@ -197,14 +197,14 @@ func (f *fressian) remember() any {
 
 func (f *fressian) cached(i int64) any {
 	if i < 0 || i >= int64(len(f.cache)) {
-		panic(damage.Errorf("there is no object %d in the cache", i))
+		panic(damage.Errorf("cache index %d out of range", i))
 	}
 	return f.cache[i]
 }
 
 func (f *fressian) known(i int64) any {
 	if i < 0 || i >= int64(len(f.structs)) {
-		panic(damage.Errorf("there is no type %d", i))
+		panic(damage.Errorf("unknown struct type %d", i))
 	}
 	return record{f.structs[i].tag, f.list(f.structs[i].parts)}
 }
@@ -224,7 +224,7 @@ func (f *fressian) list(n int64) []any {
 
 func (f *fressian) bytes(n int64) []byte {
 	if n < 0 || n > fressianBytesMax {
-		panic(damage.Errorf("invalid length of a string: %d bytes", n))
+		panic(damage.Errorf("invalid string length: %d bytes", n))
 	}
 	raw := make([]byte, n)
 	_, err := io.ReadFull(f.in, raw)
@@ -259,7 +259,7 @@ func (f *fressian) text(code byte) string {
 		raw = append(raw, f.bytes(n)...)
 		if more {
 			if code = f.byte(); code < codeShortString || code > codeString {
-				panic(damage.Errorf("code %#x within a string", code))
+				panic(damage.Errorf("unexpected code %#x within a string", code))
 			}
 		}
 	}

@@ -75,7 +75,7 @@ func run(out *testbench.Outcome, config Config) error {
 	}
 	if ended.interrupted {
 		out.Interrupted = true
-		return errors.New("interrupted: Maelstrom leaves no results")
+		return errors.New("interrupted: Maelstrom wrote no results")
 	}
 	return read(out, ended)
 }
@@ -114,7 +114,7 @@ func execute(args, env []string, dir string, config Config) (ending, error) {
 	defer starter.End()
 	process, err := starter.Start(command)
 	if err != nil {
-		return ending{}, fmt.Errorf("maelstrom cannot be started: %w", err)
+		return ending{}, fmt.Errorf("cannot start maelstrom: %w", err)
 	}
 	var e ending
 	e.interrupted, err = await(command, process, config.Interrupts)

@@ -24,7 +24,7 @@ type module struct {
 // isLocal reports whether the module's source is in one of the user's directories, as opposed to being downloaded.
 func (m *module) isLocal() bool { return m.Main || m.Replace != nil && m.Replace.Version == "" }
 
-// maelstromLibrary is the module that nearly every node uses. It is not worth suggesting for pauses.
+// maelstromLibrary is Maelstrom's Go library. Nearly every node uses it, so it is not suggested for --pause-modules.
 const maelstromLibrary = "github.com/jepsen-io/maelstrom/demo/go"
 
 // dependencies selects the downloaded modules that get pause points.
@@ -71,7 +71,7 @@ func (d *dependencies) redirect(main *module, changed map[string][]byte) error {
 		m := d.linked[path]
 		if m == nil {
 			return fmt.Errorf("cannot pause goroutines in %s: the program uses no downloaded module with this path; "+
-				"go list -m all lists its modules, and those in local directories always pause", path)
+				"go list -m all lists its modules, and pauses are always enabled in local modules", path)
 		}
 		if m.Dir == "" {
 			continue

@@ -8,5 +8,5 @@ type homes struct{}
 
 func newHomes() (h homes, err error) { return h, nil }
 
-// Home implements [guest.Executable]. Load returns no program here.
-func (p *Program) Home([]string) guest.Home { panic("no program runs natively on this machine") }
+// Home implements [guest.Executable]. It is never called, because Load always fails on this platform.
+func (p *Program) Home([]string) guest.Home { panic("native: Home is not supported on this platform") }

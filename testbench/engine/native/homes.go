@@ -19,7 +19,8 @@ type homes struct {
 	open *os.File // its end tells the janitor that this process has ended
 }
 
-// janitor removes a directory when its standard input ends. Nodes that die at the same moment may still write.
+// janitor is a shell script that removes a directory when its stdin is closed. It retries once, because nodes that are
+// still exiting may write to the directory.
 const janitor = `read x; rm -rf "$0" || { sleep 1; rm -rf "$0"; }`
 
 func newHomes() (h homes, err error) {

@@ -73,7 +73,7 @@ func (p *process) spawn() error {
 	var toProgram, fromProgram, unused, stderr [2]int // the last two only tell the standard streams apart
 	for _, pair := range []*[2]int{&toProgram, &fromProgram, &unused, &stderr} {
 		if err := syscall.Pipe2(pair[:], syscall.O_CLOEXEC); err != nil {
-			return fmt.Errorf("no start: make a pipe: %w", err)
+			return fmt.Errorf("no start: create pipe: %w", err)
 		}
 	}
 	p.in, p.out = toProgram[1], fromProgram[0]
@@ -326,6 +326,6 @@ func (p *process) warn(record string) {
 
 // refusals say what a program did and should not do in the simulator, with the name of the file.
 var refusals = map[string]string{
-	"file": "wrote to a file outside of its directory (%s), which other nodes and later runs see, too: use a relative path, $HOME or $TMPDIR",
+	"file": "wrote to a file outside of its directory (%s), where it is visible to other nodes and later runs: use a relative path, $HOME or $TMPDIR",
 	"exec": "started another program (%s), which the simulator cannot control, so this failed with \"permission denied\"",
 }

@@ -46,7 +46,7 @@ func logBytesMax(o *testbench.Options) int64 {
 func (l *nodeLog) Write(text []byte) (int, error) {
 	if kept := l.bytesMax / 2; kept > 0 && l.bytes+int64(len(text)) > l.bytesMax && l.file.Truncate(kept) == nil {
 		l.cut += l.bytes - kept
-		n, _ := fmt.Fprintf(l.file, "\n[eddy: %d MiB were cut here]\n", (l.bytes-kept)>>20)
+		n, _ := fmt.Fprintf(l.file, "\n[eddy: %d MiB omitted here]\n", (l.bytes-kept)>>20)
 		l.bytes = kept + int64(n)
 	}
 	n, _ := l.file.Write(text)

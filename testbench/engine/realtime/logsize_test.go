@@ -24,7 +24,7 @@ func TestLogOverTheLimitKeepsItsStartAndItsEnd(t *testing.T) {
 		}
 	}
 	text, err := os.ReadFile(path)
-	if err != nil || len(text) > 2<<20 || !strings.HasPrefix(string(text), "first\n") || !strings.HasSuffix(string(text), "\n[eddy: 1 MiB were cut here]\nlast\n") {
+	if err != nil || len(text) > 2<<20 || !strings.HasPrefix(string(text), "first\n") || !strings.HasSuffix(string(text), "\n[eddy: 1 MiB omitted here]\nlast\n") {
 		t.Errorf("%d bytes, %v, ending in %q", len(text), err, text[max(0, len(text)-60):])
 	}
 }

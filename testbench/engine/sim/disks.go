@@ -96,7 +96,7 @@ func keepDisks(out *testbench.Outcome, config *Config) {
 			bytes += f.Allocated()
 		}
 		if limit := out.Options.StoreBytesMax; limit > 0 && bytes > limit {
-			warn(fmt.Errorf("with those of %s, they exceed --store-max", node))
+			warn(fmt.Errorf("the files of %s would exceed --store-max", node))
 			return
 		}
 		warn(files.Save(filepath.Join(out.Meta.Dir, disksDir, node)))

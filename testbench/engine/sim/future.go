@@ -140,7 +140,7 @@ func (w *watch) Op(op history.Op) {
 	w.due = len(w.history) + max(4, len(w.history)/8) // all checks together cost a few times what the last one does
 }
 
-var errFailed = errors.New("the run has failed for certain")
+var errFailed = errors.New("the run is already certain to fail")
 
 func (w *watch) end() (string, error) {
 	if w.failed {

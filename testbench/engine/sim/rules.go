@@ -34,7 +34,7 @@ func others(n int) string {
 	if n == 0 {
 		return ""
 	}
-	return "; the same holds for " + report.Plural(n, "more request", "more requests")
+	return "; the same applies to " + report.Plural(n, "more request", "more requests")
 }
 
 type openRequest struct {

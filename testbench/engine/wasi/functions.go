@@ -173,7 +173,7 @@ func (c call) buffers() [][]byte {
 // loop, which keeps it from ever waiting for input.
 const yieldsMax = 100_000
 
-// errSignals ends a program that waits for signals.
+// errSignals is the error with which a program is terminated if it waits for signals.
 var errSignals = errors.New("a wait for signals (os/signal), which keeps a Go program built for WASI from reading its input: remove --wasm, or keep signal.Notify in a file that is not built for wasip1 (//go:build !wasip1)")
 
 func (c call) yield() {

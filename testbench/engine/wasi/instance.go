@@ -108,7 +108,7 @@ func (g *instance) await(w guest.Wait) {
 	}
 }
 
-// errEndless ends a guest that exceeds the limits of a step.
+// errEndless is the error with which a program is terminated if a single step exceeds its limits.
 var errEndless = errors.New("a step that does not end")
 
 // Limits of one step, far above what handling a message takes. They count the guest's work, so that they do not depend

@@ -38,11 +38,11 @@ func TestInvalidModulesAreRefusedWithARemedy(t *testing.T) {
 		"python":            {"#!/usr/bin/env python3\n", "a script (/usr/bin/env python3), which cannot be built for WASI"},
 		"executable":        {"\x7fELF\x02", "a native executable, not a WASI program"},
 		"component":         {"\x00asm\x0d\x00\x01\x00", "a WebAssembly component (WASI preview 2 or later)"},
-		"cut":               {module("_start", "", "")[:30], "a damaged WebAssembly module: it is truncated"},
+		"cut":               {module("_start", "", "")[:30], "a damaged WebAssembly module: the module is truncated"},
 		"library":           {module("run", "", ""), "has no _start function"},
 		"foreign import":    {module("_start", "env", "emscripten_sleep"), "imports env.emscripten_sleep, a function of another host"},
 		"browser":           {module("_start", "gojs", "runtime.wasmExit"), "a Go program for browsers (GOOS=js)"},
-		"unstable":          {module("_start", "wasi_unstable", "fd_write"), "the WASI of 2019"},
+		"unstable":          {module("_start", "wasi_unstable", "fd_write"), "an obsolete version of WASI"},
 		"unknown function":  {module("_start", moduleName, "thread_spawn"), "not a WASI preview 1 function"},
 		"another signature": {module("_start", moduleName, "fd_sync"), ""}, // found at the start of a node
 	} {

@@ -47,7 +47,7 @@ type reader struct {
 
 func (r *reader) skip(n uint64) {
 	if n > uint64(len(r.data)-r.at) {
-		panic(damage.Errorf("it is truncated"))
+		panic(damage.Errorf("the module is truncated"))
 	}
 	r.at += int(n)
 }

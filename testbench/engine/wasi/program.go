@@ -50,7 +50,7 @@ func target(cache string) gobuild.Target {
 		Name: "with GOOS=wasip1 GOARCH=wasm", Env: []string{"GOOS=wasip1", "GOARCH=wasm", "CGO_ENABLED=0"}, Cache: cache,
 		Hints: []gobuild.Hint{
 			{Complaint: `sirupsen/logrus`, Remedy: "logrus older than 1.9.3 does not build for WASI: run go get github.com/sirupsen/logrus@v1.9.3 in the module"},
-			{Complaint: `unsupported GOOS/GOARCH pair`, Remedy: "this Go is older than 1.21, the first that builds for WASI: install a newer one"},
+			{Complaint: `unsupported GOOS/GOARCH pair`, Remedy: "building for WASI requires Go 1.21 or later: install a newer version"},
 			{Complaint: `undefined: (syscall|unix)\.|undefined: os\.|build constraints exclude all Go files|golang.org/x/sys`, Remedy: "WASI has no signals, processes or sockets: move the code that needs them to files that are not built for wasip1 (//go:build !wasip1)"},
 		},
 	}
@@ -159,7 +159,7 @@ func checkModule(module wazero.CompiledModule) error {
 		case from == "gojs" || from == "go":
 			return errors.New("this is a Go program for browsers (GOOS=js): build it with GOOS=wasip1 GOARCH=wasm")
 		case from == "wasi_unstable":
-			return errors.New("the module was built for the WASI of 2019 (wasi_unstable): build it with a newer compiler, for preview 1 (wasm32-wasip1)")
+			return errors.New("the module was built for an obsolete version of WASI (wasi_unstable): build it with a newer compiler, for preview 1 (wasm32-wasip1)")
 		default:
 			return fmt.Errorf("the module imports %s.%s, a function of another host: the simulator supports only WASI preview 1 (%s); build the node with the target wasm32-wasip1", from, name, moduleName)
 		}

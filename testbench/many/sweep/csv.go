@@ -168,7 +168,7 @@ func (s *Sweep) addSeeds(r io.Reader) error {
 			cells[name] = record[len(s.Axes)+i]
 		}
 		if run.Seed, err = strconv.ParseUint(cells[seedColumn], 10, 64); err != nil {
-			return fmt.Errorf("%s is %q: expected a whole number", seedColumn, cells[seedColumn])
+			return fmt.Errorf("%s is %q: expected an integer", seedColumn, cells[seedColumn])
 		}
 		run.Failure = cells[invalidColumn]
 		for f, a := range about {
@@ -258,7 +258,7 @@ func Read(r io.Reader) (Sweep, error) {
 		return s, err
 	}
 	if len(records) == 0 {
-		return s, fmt.Errorf("there are no columns")
+		return s, fmt.Errorf("missing header row")
 	}
 	header := records[0]
 	axes := slices.Index(header, about[0].column)
@@ -295,7 +295,7 @@ func parseRow(values []string, cells map[string]string) (row Row, err error) {
 	for i, to := range []*int{&row.Runs, &row.Failed} {
 		column := runColumns[i]
 		if *to, err = strconv.Atoi(cells[column]); err != nil {
-			return row, fmt.Errorf("%s is %q: expected a whole number", column, cells[column])
+			return row, fmt.Errorf("%s is %q: expected an integer", column, cells[column])
 		}
 	}
 	if row.Runs == 0 {

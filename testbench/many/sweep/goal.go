@@ -136,7 +136,7 @@ func (f Figure) parseValue(text string) (float64, error) {
 		if d, err := time.ParseDuration(strings.ReplaceAll(text, " ", "")); err == nil && d >= 0 {
 			return float64(d) / float64(time.Millisecond), nil
 		}
-		expected = "expected a time, such as 300ms"
+		expected = "expected a duration, such as 300ms"
 	}
 	return 0, fmt.Errorf("%q is not a valid value for %s: %s", text, about[f].short, expected)
 }
@@ -154,7 +154,7 @@ func figureNamed(text string) (Figure, error) {
 	if near := suggest.Nearest(name, shortNames(Figures())); near != "" {
 		hint = "; did you mean " + near + "?"
 	}
-	return 0, fmt.Errorf("%s is not a metric: expected one of %s%s", text, strings.Join(shortNames(Figures()), ", "), hint)
+	return 0, fmt.Errorf("unknown metric %s: expected one of %s%s", text, strings.Join(shortNames(Figures()), ", "), hint)
 }
 
 func shortNames(all []Figure) (names []string) {

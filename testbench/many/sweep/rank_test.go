@@ -232,10 +232,10 @@ func TestGoalsAreReadAsPeopleWriteThem(t *testing.T) {
 		"":                           "names no metric",
 		"messages-per-op, median":    "only one metric",
 		"messages-per-op, lost < 5":  "only lost = 0",
-		"median < abc":               "expected a time, such as 300ms",
+		"median < abc":               "expected a duration, such as 300ms",
 		"median = 300ms":             "expected < or >",
 		"mesages-per-op":             "did you mean messages-per-op?",
-		"messages-per-op, speed < 3": "speed is not a metric: expected one of messages-per-op, median, max",
+		"messages-per-op, speed < 3": "unknown metric speed: expected one of messages-per-op, median, max",
 	} {
 		if _, err := ParseGoal(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v", text, err)

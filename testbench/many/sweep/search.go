@@ -71,7 +71,7 @@ func (t *Trial) take(seeds int) (goOn bool) {
 	return goOn
 }
 
-// notRun is why a row was skipped that has no run.
+// notRun is the skip reason of a configuration that was never run.
 const notRun = "the budget ran out before its first run"
 
 // Find searches for the best row of the goal. It makes one run of every row, and then tries values between neighbours

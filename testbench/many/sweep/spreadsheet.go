@@ -64,7 +64,7 @@ func commandOf(line string, separator rune) (command []string, err error) {
 	head, opened := strings.CutPrefix(command[0], commandPrefix+"[")
 	tail, closed := strings.CutSuffix(command[last], "]")
 	if !opened || !closed || last == 0 || json.Unmarshal([]byte(head), &command[0]) != nil {
-		return nil, fmt.Errorf("another program has saved this file and changed the arguments in its first line: expected the file as eddy bench --csv wrote it")
+		return nil, fmt.Errorf("another program has saved this file and changed the arguments in its first line: use the original file written by eddy bench --csv")
 	}
 	command[last] = tail
 	return command, nil

@@ -98,7 +98,7 @@ func (d *dashboard) file(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if err != nil {
-		d.fail(w, http.StatusNotFound, fmt.Errorf("there is no file %s in the store", name))
+		d.fail(w, http.StatusNotFound, fmt.Errorf("file %s not found in the store", name))
 		return
 	}
 	defer f.Close()
@@ -108,7 +108,7 @@ func (d *dashboard) file(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if err != nil || !info.Mode().IsRegular() {
-		d.fail(w, http.StatusNotFound, fmt.Errorf("%s is not a file", name))
+		d.fail(w, http.StatusNotFound, fmt.Errorf("%s is not a regular file", name))
 		return
 	}
 	switch path.Ext(name) {

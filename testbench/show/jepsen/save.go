@@ -109,7 +109,7 @@ func LastLine(v checker.Verdict) string {
 	return "Errors occurred during analysis, but no anomalies found. ಠ~ಠ"
 }
 
-// drawings are the checkers of Jepsen that only draw.
+// drawings holds the results of the Jepsen checkers that only produce plots or listings, and are always valid.
 const drawings = `"perf":{"latency-graph":{"valid?":true},"rate-graph":{"valid?":true},"valid?":true},"timeline":{"valid?":true},"exceptions":{"valid?":true}`
 
 // resultsOrder is the order of Maelstrom's results. The last ones are Eddy's: why a run is invalid beyond its workload.

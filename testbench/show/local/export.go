@@ -35,7 +35,7 @@ func Export(dir, checkout string, start play.Start) error {
 	}
 	runtime, err := os.ReadFile(filepath.Join(strings.TrimSpace(string(root)), "lib", "wasm", "wasm_exec.js"))
 	if err != nil {
-		return setting.Errorf("{export}: Go's wasm_exec.js: %w", err)
+		return setting.Errorf("{export}: read Go's wasm_exec.js: %w", err)
 	}
 	files := play.Site()
 	files["wasm_exec.js"] = runtime
@@ -57,7 +57,7 @@ func compilePlay(checkout, to string, start play.Start) error {
 	var said bytes.Buffer
 	build.Stdout, build.Stderr = &said, &said
 	if err := build.Run(); err != nil {
-		return setting.Errorf("{export}: the simulator cannot be compiled: %w\n%s", err, said.String())
+		return setting.Errorf("{export}: cannot compile the simulator: %w\n%s", err, said.String())
 	}
 	return nil
 }

@@ -102,7 +102,7 @@ func (s *Server) refuses(r *http.Request) string {
 	case !slices.Contains(s.hosts, r.Host):
 		return "this page is served only to this machine: open the address that eddy printed"
 	case origin != "" && origin != "http://"+r.Host, site != "" && site != "same-origin" && site != "none":
-		return "the request comes from another page: open the address that eddy printed"
+		return "cross-origin requests are not allowed: open the address that eddy printed"
 	case s.token != "" && subtle.ConstantTimeCompare([]byte(token), []byte(s.token)) != 1:
 		return "the token in the address is missing, or belongs to an eddy that has exited: open the address that eddy printed"
 	}

@@ -69,7 +69,7 @@ func (b *Bench) answer(text []byte) (any, error) {
 		return nil, fmt.Errorf("the request is not valid (%w): reload the page, which may come from a different version", err)
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return nil, errors.New("there is extra data after the request: send one JSON object")
+		return nil, errors.New("unexpected data after the request: send one JSON object")
 	}
 	if r.Do == DoHello {
 		return Hello{Version: Version, Workloads: b.Workloads, Start: b.Start, Lessons: b.lessonInfos(), Local: b.Local}, nil
@@ -78,7 +78,7 @@ func (b *Bench) answer(text []byte) (any, error) {
 		DoFilm: (*Bench).film, DoVerdict: (*Bench).verdict, DoLook: (*Bench).look, DoMessage: (*Bench).message, DoSeek: (*Bench).seek, DoCause: (*Bench).cause,
 	}[r.Do]
 	if !known {
-		return nil, fmt.Errorf("there is no request %q: reload the page, which may come from a different version", r.Do)
+		return nil, fmt.Errorf("unknown request %q: reload the page, which may come from a different version", r.Do)
 	}
 	if r.Scene.Version != Version {
 		return nil, fmt.Errorf("this address comes from version %s, but the page is version %s: choose the run again here, or open the address with the eddy that made it", quoted(r.Scene.Version), Version)

@@ -88,7 +88,7 @@ func (b *Bench) task(id string, made *recordedRun, v *Verdict) (*Task, error) {
 		}
 		return &Task{Done: done, Text: missing}, nil
 	}
-	return nil, fmt.Errorf("there is no lesson %q: reload the page, which may come from a different version", id)
+	return nil, fmt.Errorf("unknown lesson %q: reload the page, which may come from a different version", id)
 }
 
 func (b *Bench) lessonInfos() []LessonInfo {

@@ -118,7 +118,7 @@ func (b *Bench) look(r *Request) (any, error) {
 	nodes := m.session.Nodes()
 	i := slices.Index(nodes, r.Node)
 	if i < 0 {
-		return nil, fmt.Errorf("there is no node %q%s", r.Node, suggest.Among(r.Node, nodes))
+		return nil, fmt.Errorf("unknown node %q%s", r.Node, suggest.Among(r.Node, nodes))
 	}
 	shown := NodeView{At: *r.At, State: m.session.Conductor().NodeState(i), ClockAhead: int64(m.session.Ahead(i)), Actors: []ActorView{}, Log: append([]LogLine{}, m.logs[r.Node]...)}
 	stats, made := m.session.Stats(i)

@@ -95,7 +95,7 @@ func (b *Bench) cause(r *Request) (any, error) {
 	case made.outcome.Results.Valid != checker.Invalid:
 		return nil, errors.New("this run does not fail, so there is no cause to find: find a failure first")
 	case sim.Vacuous(&made.outcome):
-		return nil, errors.New("this run is vacuous, and did not fail: find a failure first")
+		return nil, errors.New("this run is vacuous (it had nothing to check), and did not fail: find a failure first")
 	}
 	if made.failure.Text != "" {
 		return made.failure, nil

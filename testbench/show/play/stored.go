@@ -64,7 +64,7 @@ func OpenStored(name, dir string, o testbench.Options, results checker.Results) 
 		sent := &network.Message{ID: m.ID, Src: m.Src, Dest: m.Dest, Body: bytes.Clone(m.Body)}
 		switch _, known := c.underWay[m.ID]; {
 		case m.Kind == trace.MessageSent && len(run.film.Messages) >= runMessagesMax:
-			return fmt.Errorf("%s has more than %d messages, which is more than can be played", dir, runMessagesMax)
+			return fmt.Errorf("%s has more than %d messages, too many to play back", dir, runMessagesMax)
 		case m.Kind == trace.MessageSent:
 			c.Sent(at, sent)
 		case !known: // its sending was not recorded: the journal was sampled
@@ -187,7 +187,7 @@ const logLineMax = 8 << 20
 func (s *Stored) look(node string, at int64) (any, error) {
 	i := slices.Index(s.run.film.Nodes, node)
 	if i < 0 {
-		return nil, fmt.Errorf("there is no node %q%s", node, suggest.Among(node, s.run.film.Nodes))
+		return nil, fmt.Errorf("unknown node %q%s", node, suggest.Among(node, s.run.film.Nodes))
 	}
 	view := NodeView{At: at, State: cluster.NodeRunning, Actors: []ActorView{}, Log: []LogLine{}, Program: true}
 	for _, state := range s.run.film.States {
