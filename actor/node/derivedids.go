@@ -9,7 +9,7 @@ import (
 	"eddy/actor"
 )
 
-// derivedIDs identifies the messages between nodes in the trace of a replay. If the recorded run was not traced, its
+// derivedIDs assigns IDs to the messages between nodes when a replay is traced. If the recorded run was not traced, its
 // messages carry no ids. The sender and the receiver then each derive the same id from the message's contents.
 type derivedIDs struct {
 	always bool              // derive an id even for a message that carries one
@@ -21,7 +21,7 @@ const maxDerivedID = 1_000_000_000
 
 // idFor derives the ID of a message from its endpoints, its body and the number of identical messages before it.
 func (d *derivedIDs) idFor(src, dest string, body []byte) actor.MessageID {
-	// Maelstrom encodes each message anew, so only the decoded body is the same on both sides.
+	// Maelstrom re-encodes each message, so the sender and the receiver see different bytes. Hash the decoded body.
 	var fields map[string]any
 	decoder := json.NewDecoder(bytes.NewReader(body))
 	if decoder.UseNumber(); decoder.Decode(&fields) == nil {

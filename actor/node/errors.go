@@ -33,13 +33,13 @@ func HasCode(err error, code int) bool {
 	return errors.As(err, &coded) && coded.Code == code
 }
 
-// NotAMember is the error code 40, which is proposed in Maelstrom's pull request 101. It means that the node is not a
-// member of the cluster and has ignored the request.
+// NotAMember is error code 40, as proposed in Maelstrom's pull request 101. It indicates that the node is not a member
+// of the cluster and has ignored the request.
 const NotAMember = 40
 
 // toProtocolError converts cause to the error that a client receives. A panic is always a crash (13), even if its value
-// is an [Error], because the request may have partly taken effect. A request that was certainly not handled is
-// temporarily unavailable (11).
+// is an [Error], because the request may have partly taken effect. If the request was definitely not handled, the error
+// is temporarily unavailable (11).
 func toProtocolError(cause error) *Error {
 	var panicked *actor.PanicError
 	var coded *Error
@@ -56,7 +56,7 @@ func toProtocolError(cause error) *Error {
 	return Errorf(maelstrom.Crash, "%v", cause)
 }
 
-// errorFields are the fields of an error, without type and in_reply_to.
+// errorFields holds the body fields of an error reply, except for type and in_reply_to.
 type errorFields struct {
 	Code int    `json:"code"`
 	Text string `json:"text"`
@@ -65,7 +65,7 @@ type errorFields struct {
 // errorBody returns the fields of err. It shortens the text, which may quote megabytes of input.
 func errorBody(err *Error) errorFields { return errorFields{Code: err.Code, Text: truncate(err.Text)} }
 
-// maxTextBytes is the maximum length of a text in an error or a log field, in bytes.
+// maxTextBytes is the maximum length of an error message or a log field, in bytes.
 const maxTextBytes = 500
 
 // truncate shortens text to at most maxTextBytes bytes plus an ellipsis, without splitting a character.

@@ -21,7 +21,7 @@ type ingress struct {
 	preInit       preInitQueue    // messages that arrived before init
 	loggedUnknown map[string]bool // message types without a route that have been logged
 
-	fatalErr     error // set if the last line has terminated the node
+	fatalErr     error // non-nil if handling the most recent line terminated the node
 	endDelivered bool  // the request table has been notified that the input has ended
 }
 
@@ -96,7 +96,7 @@ func callRoute(to route, m wire.Message, arrived time.Duration) (err error) {
 	return to(m, arrived)
 }
 
-// logUnknownType logs a type without a route, once.
+// logUnknownType logs a warning the first time that a message type without a route is received.
 func (in *ingress) logUnknownType(m wire.Message) {
 	if typ := truncate(m.Type); !in.loggedUnknown[typ] && len(in.loggedUnknown) < maxLoggedUnknownTypes {
 		in.loggedUnknown[typ] = true

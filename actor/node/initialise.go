@@ -102,7 +102,7 @@ func (in *ingress) acknowledgeInit(m wire.Message) {
 	in.initOrigin(m).reply("init_ok", nil)
 }
 
-// initOrigin returns the origin through which the node replies to the init message m.
+// initOrigin returns the information that is needed to reply to the init message m.
 func (in *ingress) initOrigin(m wire.Message) *origin {
 	return &origin{node: in.node, from: m.Src, id: m.MsgID, wantsReply: wantsReply(m), arrived: in.node.now(), source: in.node.tracer.source()}
 }
@@ -115,16 +115,17 @@ type preInitQueue struct {
 	overflowLogged bool
 }
 
-// queuedMessage is a queued message. The client's timeout is counted from the time at which it was read.
+// queuedMessage is a message in a preInitQueue, with the time at which it was read. The client's timeout is measured
+// from that time.
 type queuedMessage struct {
 	message wire.Message
 	arrived time.Duration
 }
 
-// Limits of the queue.
+// Limits on the size of a preInitQueue.
 const (
-	maxPreInitMessages = 4096           // messages
-	maxPreInitBytes    = LineMaxDefault // total size of the bodies
+	maxPreInitMessages = 4096           // maximum number of messages
+	maxPreInitBytes    = LineMaxDefault // maximum total size of the message bodies
 )
 
 // queueUntilInit queues a message until init, or rejects it if the queue is full.

@@ -16,14 +16,14 @@ type KV struct {
 	service string // name of the Maelstrom service, such as lin-kv
 }
 
-// LinKV returns the linearizable key-value service.
+// LinKV returns a client for the linearizable key-value service.
 func (n *Node) LinKV() KV { return KV{n, maelstrom.LinKV} }
 
-// SeqKV returns the sequentially consistent service. It may execute a read against a past state, and likewise a write
-// or compare-and-set that changes nothing. See [ReadFresh].
+// SeqKV returns a client for the sequentially consistent key-value service. That service may execute an operation
+// against a stale state if the operation changes nothing, as is the case for every read. See [ReadFresh].
 func (n *Node) SeqKV() KV { return KV{n, maelstrom.SeqKV} }
 
-// LWWKV returns the last-writer-wins service. It has two replicas that may disagree.
+// LWWKV returns a client for the last-writer-wins key-value service, which has two replicas that may disagree.
 func (n *Node) LWWKV() KV { return KV{n, maelstrom.LWWKV} }
 
 // KVOptions configure a call to a service. A compare-and-set that is retried may find the value that its first attempt
@@ -64,7 +64,7 @@ func Read[M, V any](c *actor.Context[M], kv KV, key any, o KVOptions, wrap func(
 	sendRequest(c, kv.node, kv.newCall(o, newStep("read", readFields{key})), wrapValue(wrap))
 }
 
-// wrapValue adapts wrap to take the whole reply to a read instead of its value.
+// wrapValue returns a function that extracts the value from the reply to a read and passes it to wrap.
 func wrapValue[M, V any](wrap func(actor.Answer[V]) M) func(actor.Answer[readReply[V]]) M {
 	return func(a actor.Answer[readReply[V]]) M { return wrap(actor.Answer[V]{Value: a.Value.Value, Err: a.Err}) }
 }
@@ -76,7 +76,8 @@ func ReadFresh[M, V any](c *actor.Context[M], kv KV, key any, o KVOptions, wrap 
 	sendRequest(c, kv.node, kv.newCall(o, freshWrite(c, kv), newStep("read", readFields{key})), wrapValue(wrap))
 }
 
-// Freshen performs only the write that [ReadFresh] performs before its read. Use it before several plain reads.
+// Freshen is a read barrier for seq-kv: later calls to [Read] see a state that is at least as recent as the barrier. It
+// performs the same write as [ReadFresh], without the read. Use it before a series of reads.
 func Freshen[M any](c *actor.Context[M], kv KV, o KVOptions, wrap func(error) M) {
 	sendRequest(c, kv.node, kv.newCall(o, freshWrite(c, kv)), wrapError(wrap))
 }
@@ -92,8 +93,9 @@ func Write[M any](c *actor.Context[M], kv KV, key, value any, o KVOptions, wrap 
 	sendRequest(c, kv.node, kv.newCall(o, newStep("write", writeFields{key, value})), wrapError(wrap))
 }
 
-// CompareAndSet changes the value of a key from one value to another. With create, it also sets a key that does not
-// exist. lww-kv would ignore create, so CompareAndSet fails with error 10 in that case.
+// CompareAndSet changes the value of a key from one value to another. If create is true and the key does not exist, the
+// key is created. lww-kv does not support create, so on that service CompareAndSet fails with error 10 if create is
+// true.
 func CompareAndSet[M any](c *actor.Context[M], kv KV, key, from, to any, create bool, o KVOptions, wrap func(error) M) {
 	if create && kv.service == maelstrom.LWWKV {
 		c.After(0, wrap(Errorf(maelstrom.NotSupported, "lww-kv ignores create_if_not_exists")))
@@ -102,7 +104,7 @@ func CompareAndSet[M any](c *actor.Context[M], kv KV, key, from, to any, create 
 	sendRequest(c, kv.node, kv.newCall(o, newStep("cas", casFields{key, from, to, create})), wrapError(wrap))
 }
 
-// wrapError adapts wrap to take a reply without fields instead of its error.
+// wrapError returns a function that passes only the error of an empty reply to wrap.
 func wrapError[M any](wrap func(error) M) func(actor.Answer[None]) M {
 	return func(a actor.Answer[None]) M { return wrap(a.Err) }
 }

@@ -21,7 +21,8 @@ type logSink struct {
 	buffer []byte
 }
 
-// logLines holds lines for the sink, or a request to which the sink replies once it has written all earlier lines.
+// logLines is the message type of logSink. It holds either lines to write or a flush request, to which the sink replies
+// once it has written all earlier lines.
 type logLines struct {
 	text    []byte
 	written actor.Reply[struct{}]
@@ -49,7 +50,7 @@ func (s *logSink) flush() {
 	_, _ = s.w.Write(s.buffer)
 	s.buffer = s.buffer[:0]
 	if cap(s.buffer) > 4*blockBytes {
-		s.buffer = nil // release the memory of a long line
+		s.buffer = nil // do not retain a buffer that has grown large
 	}
 }
 
@@ -102,7 +103,7 @@ func NewTracedLog(w io.Writer, level zapcore.Level) (log *zap.Logger, records fu
 	}
 }
 
-// newJSONLog returns a log with the keys that docs/log-formats.md describes.
+// newJSONLog returns a logger that writes JSON lines in the format described in docs/log-formats.md.
 func newJSONLog(to zapcore.WriteSyncer, level zapcore.Level) *zap.Logger {
 	config := zap.NewProductionEncoderConfig()
 	config.TimeKey, config.EncodeTime = "time", zapcore.EpochNanosTimeEncoder
@@ -110,7 +111,8 @@ func newJSONLog(to zapcore.WriteSyncer, level zapcore.Level) *zap.Logger {
 	return zap.New(zapcore.NewCore(zapcore.NewJSONEncoder(config), to, level))
 }
 
-// actorCore adds the node, the actor and the current message to each log line.
+// actorCore is a zapcore.Core that adds fields to each log line to identify the node, the actor and the message being
+// handled.
 type actorCore struct {
 	zapcore.Core
 	node *Node
@@ -141,7 +143,7 @@ func (c actorCore) Write(e zapcore.Entry, fields []zapcore.Field) error {
 	return c.Core.Write(e, append(prefix, fields...))
 }
 
-// defaultLog is the default for [Options.Log].
+// defaultLog returns the logger that is used if [Options.Log] is nil, and a function that closes it.
 func defaultLog() (*zap.Logger, func()) { return NewLog(os.Stderr, zapcore.WarnLevel) }
 
 // logObserver writes the life cycle events of actors to a node's log.

@@ -13,16 +13,16 @@ import (
 	"eddy/actor"
 )
 
-// MetricsVariable is the environment variable with the value for [Options.Metrics], such as 1s, if the program sets
-// none. `eddy test` sets it.
+// MetricsVariable is the name of the environment variable that sets the metrics interval, such as 1s, if
+// [Options.Metrics] is zero. `eddy test` sets it.
 const MetricsVariable = "EDDY_METRICS"
 
-// instruments are the metrics, the profile labels and the CPU profile of a live node.
+// instruments manages the metrics, the pprof labels and the CPU profiling of a live (not simulated) node.
 type instruments struct {
 	id       string          // the node's id; written once, before idSet is closed
 	idSet    chan struct{}   // closed when init has arrived
-	metering *actor.Metering // nil without metrics
-	profiler *profiler       // nil before init, and without profiling
+	metering *actor.Metering // nil if metrics are disabled
+	profiler *profiler       // nil before init, or if profiling is disabled
 	log      *zap.Logger
 }
 
@@ -30,7 +30,7 @@ func newInstruments(o Options) *instruments {
 	inst := &instruments{idSet: make(chan struct{}), log: o.Log}
 	interval := o.Metrics
 	if interval == 0 {
-		interval, _ = time.ParseDuration(os.Getenv(MetricsVariable)) // a malformed value must not make a node fail
+		interval, _ = time.ParseDuration(os.Getenv(MetricsVariable)) // ignore a malformed value
 	}
 	if interval <= 0 {
 		return inst
@@ -83,8 +83,8 @@ func (inst *instruments) setLabels(path string) {
 	pprof.SetGoroutineLabels(pprof.WithLabels(context.Background(), pprof.Labels("node", inst.nodeID(), "actor", path)))
 }
 
-// wrapOutput returns a writer that completes the labels of the actor stdout, which is spawned before the node has an
-// id.
+// wrapOutput returns a writer that adds the node's ID to the pprof labels of the stdout actor. That actor is spawned
+// before the ID is known.
 func (inst *instruments) wrapOutput(to io.Writer) io.Writer {
 	return &labelledOutput{w: to, inst: inst}
 }
@@ -104,7 +104,7 @@ func (o *labelledOutput) Write(p []byte) (int, error) {
 	return o.w.Write(p)
 }
 
-// close writes the last metrics and the rest of the profile.
+// close logs the final metrics and stops the CPU profiler.
 func (inst *instruments) close() {
 	if inst.metering != nil {
 		inst.metering.Close()
@@ -114,7 +114,7 @@ func (inst *instruments) close() {
 	}
 }
 
-// linesWriter adapts [TraceOptions.To], which keeps its argument, to a writer.
+// linesWriter adapts [TraceOptions.To] to io.Writer. To may retain its argument, so Write passes it a copy.
 type linesWriter func(lines []byte)
 
 func (w linesWriter) Write(p []byte) (int, error) {

@@ -33,25 +33,25 @@ type Node struct {
 	log                *zap.Logger
 	disk               Disk // nil if the node has no disk
 	output             output
-	rpc                rpcTable         // the request table
+	rpc                rpcTable         // tracks outstanding RPCs
 	routes             map[string]route // keyed by message type
 	tracer             *tracer          // nil if the node is not traced
 	minSharedListBytes int              // 0 unless set by [Simulated.ShareLists]
-	owner              actorContext     // the actor that this copy belongs to; set by For
+	owner              actorContext     // the actor that uses this copy of the Node; set by For
 
-	// now reads the same clock as Elapsed. Use it for readings that do not affect any actor; a recording omits
-	// them.
+	// now reads the same clock as Elapsed, but its results are not recorded for replay. Use it only where the time does
+	// not affect the behaviour of an actor.
 	now          func() time.Duration
 	recorded     bool          // the node is being recorded or replayed
 	observations *observations // nil unless the node is simulated
 
-	replyTimeout time.Duration // age of a client's request after which its reply is dropped
+	replyTimeout time.Duration // replies to client requests older than this are dropped
 	initReply    *origin       // the sender of init, for HoldInit; used only while the service starts
 	initHeld     bool          // the service has called HoldInit
 }
 
-// output is a Ref to the actor that writes lines. It is an interface because a Ref in Node would make every service
-// compile the Ref's methods again.
+// output is a Ref to the actor that writes lines. It is an interface to reduce build time: with a field of the generic
+// type Ref, every package that uses Node would instantiate the methods of Ref again.
 type output interface{ Send(Line) actor.Delivery }
 
 // ID returns the node's id, such as n1.
@@ -61,7 +61,7 @@ func (n *Node) ID() string { return n.id }
 // slice.
 func (n *Node) IDs() []string { return n.nodes.ids }
 
-// Place returns the index of a node in IDs; ok is false if id is not a node.
+// Place returns the index of id in [Node.IDs], and reports whether id is a node of the cluster.
 func (n *Node) Place(id string) (place int, ok bool) {
 	place, ok = n.nodes.positions[id]
 	return place, ok
@@ -89,9 +89,9 @@ func (n *Node) HoldInit() (reply func()) {
 // trace, the message that the actor is handling, so that eddy trace can show the line next to that message.
 func (n *Node) Log() *zap.Logger { return n.log }
 
-// AnswerWithin sets the clients' timeout, which is how long they wait for a reply. The default is 5 s. The node drops
-// later replies, because Maelstrom stops reading from a node that writes to a closed client. Only a [Service] may call
-// it.
+// AnswerWithin sets the reply timeout, which should be how long clients wait for a reply. The default is 5 s. The node
+// drops later replies, because Maelstrom stops reading from a node that writes to a closed client. Only a [Service] may
+// call it.
 //
 // The timeout is counted from when the node reads the request. The node cannot measure how long the request spent in
 // the pipe before that, for example while the process was paused.
@@ -132,7 +132,8 @@ func (n *Node) For(c interface{ Source() actor.Source }) *Node {
 // actorContext is the context of an actor that uses the node.
 type actorContext interface{ Source() actor.Source }
 
-// write sends a line. from is its origin for a trace, or nil.
+// write encodes a message and sends it to the output. If from is not nil, the trace records it as the cause of the
+// message.
 func (n *Node) write(h wire.Header, fields any, from *actor.Source) actor.Delivery {
 	if h.Dest == "" {
 		panic("node: message of type " + h.Type + " has no destination") // Maelstrom would stop reading from this node.
@@ -159,5 +160,5 @@ func (n *Node) write(h wire.Header, fields any, from *actor.Source) actor.Delive
 	return n.output.Send(out)
 }
 
-// initialLineCapacity is the initial capacity for a line.
+// initialLineCapacity is the initial capacity, in bytes, of the buffer into which an output line is encoded.
 const initialLineCapacity = 160

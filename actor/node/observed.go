@@ -34,7 +34,7 @@ type OpenRequest struct {
 	MsgID   int64
 	Type    string
 	Actor   string        // the path of the actor that received it
-	Arrived time.Duration // in virtual time
+	Arrived time.Duration // virtual time at which the node read the request
 }
 
 // String returns the type and the id of the request, such as "broadcast c13/2".

@@ -9,8 +9,9 @@ import (
 	"eddy/internal/overrides"
 )
 
-// ActorsVariable is the environment variable with the [Options.Actors] of a live node, separated by semicolons. They
-// apply after those of the program. `eddy test --actor` sets it.
+// ActorsVariable is the name of the environment variable that holds additional [Options.Actors] overrides for a live
+// node, separated by semicolons. They are applied after the overrides that the program sets. `eddy test --actor` sets
+// it.
 const ActorsVariable = "EDDY_ACTORS"
 
 // actorsFromEnv returns the overrides in [ActorsVariable].
@@ -18,8 +19,9 @@ func actorsFromEnv() []string {
 	return strings.FieldsFunc(os.Getenv(ActorsVariable), func(c rune) bool { return string(c) == overrides.Separator })
 }
 
-// overridesOption returns the system option for [Options.Actors], which have been checked. The option for the system
-// of the writer leaves out the pattern **, which means the actors of the service.
+// overridesOption returns a system option that applies specs, the already validated [Options.Actors]. If forOutput is
+// true, the option is for the stdout actor's system, and skips the pattern **, which applies only to the service's
+// actors.
 func overridesOption(specs []string, forOutput bool) actor.SystemOption {
 	all, _ := overrides.ParseAll(specs)
 	return func(s *actor.System) {
@@ -31,7 +33,7 @@ func overridesOption(specs []string, forOutput bool) actor.SystemOption {
 	}
 }
 
-// outputOptions are the options of the actor that writes a node's output.
+// outputOptions returns the options of the actor that writes a node's output.
 func outputOptions() []actor.Option {
 	return []actor.Option{actor.Capacity(writerCapacity), actor.Fixed(actor.WhenFull(actor.Wait), overrides.OutputReason), actor.Restarts(0, 0)}
 }
@@ -53,8 +55,8 @@ func (l *spawnLog) Record(r *actor.Record) {
 	l.Observer.Record(r)
 }
 
-// Overridden returns the paths of all actors that the node has spawned so far, and the reasons why any of
-// [Options.Actors] were rejected. Both are empty for a node without that option.
+// Overridden returns the paths of all actors that the node has spawned so far, and an error message for each override
+// in [Options.Actors] that was rejected. Both are empty if Options.Actors is empty.
 func (s *Simulated) Overridden() (paths, rejected []string) {
 	if s.spawns == nil {
 		return nil, nil

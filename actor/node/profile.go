@@ -29,7 +29,7 @@ func startProfiler(node string, log *zap.Logger) *profiler {
 	p := &profiler{stopping: make(chan struct{}), stopped: make(chan struct{})}
 	go func() {
 		defer close(p.stopped)
-		// The process ID separates the incarnations of a node.
+		// Include the process ID, so that a restarted node does not overwrite earlier profiles.
 		if err := p.run(filepath.Join(dir, fmt.Sprintf("%s-%d", url.PathEscape(node), os.Getpid()))); err != nil {
 			log.Warn("cannot write a CPU profile", errorField(err))
 		}
@@ -46,7 +46,7 @@ func (p *profiler) run(prefix string) error {
 			return err
 		}
 		select {
-		case <-time.After(max(time.Since(began)/10, time.Second)): // a kill loses at most this part
+		case <-time.After(max(time.Since(began)/10, time.Second)): // a kill loses only the current profile
 		case <-p.stopping:
 			last = true
 		}

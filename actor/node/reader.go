@@ -9,11 +9,11 @@ import (
 // LineMaxDefault is the default maximum length of an input line, in bytes, excluding the line feed.
 const LineMaxDefault = 64 << 20
 
-// lineReader splits a stream into lines. It never reuses its blocks, so messages can alias their lines, and most lines
-// need no allocation.
+// lineReader splits a stream into lines. It reads into large buffers (blocks) that it never reuses, so messages can
+// alias their lines, and most lines need no allocation.
 type lineReader struct {
 	src      io.Reader
-	block    []byte // the current block
+	block    []byte // the current read buffer
 	consumed int    // bytes of block that were returned as lines
 	limit    int    // maximum length of a line, in bytes
 	err      error  // the error of the last read; returned once the buffered lines are consumed
@@ -80,7 +80,7 @@ func (r *lineReader) checkLength(line []byte) ([]byte, error) {
 	return line, nil
 }
 
-// fill reads more input. If the block is full, it copies the unfinished line to a new, perhaps larger block.
+// fill reads more input. If the block is full, it copies the unfinished line to a new, possibly larger block.
 func (r *lineReader) fill(pending []byte) {
 	if len(r.block) == cap(r.block) {
 		size := blockBytes
@@ -105,7 +105,7 @@ func (r *lineReader) skipLine(pending []byte) error {
 	tooLong := &lineTooLongError{prefix: bytes.Clone(pending[:min(len(pending), blockBytes)]), length: len(pending), limit: r.limit}
 	r.block, r.consumed = make([]byte, 0, blockBytes), 0
 	for {
-		r.block = r.block[:0] // No line aliases this block.
+		r.block = r.block[:0] // Reuse is safe: no line was returned from this block.
 		r.fill(nil)
 		i := bytes.IndexByte(r.block, '\n')
 		if i >= 0 {

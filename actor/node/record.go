@@ -18,25 +18,26 @@ import (
 	"eddy/internal/replay"
 )
 
-// RecordOptions configure the recording of a live node, from which `eddy replay` executes it again. docs/debug.md
-// describes that.
+// RecordOptions configure the recording of a live node's execution, which `eddy replay` can reproduce. See
+// docs/debug.md.
 type RecordOptions struct {
-	// Dir is the directory in which each start of the node creates a file. If it is empty, [RecordVariable] applies.
+	// Dir is the directory for recordings. The node creates a new file in it each time it starts. If Dir is empty, the
+	// options are read from [RecordVariable].
 	Dir string
-	// BytesMax is the size at which the recording ends. The default is 256 MiB.
+	// BytesMax is the maximum size of a recording in bytes. Recording stops at this size. The default is 256 MiB.
 	BytesMax int64
 }
 
-// RecordVariable is the environment variable with the [RecordOptions] of a node whose program sets none: BytesMax, a
-// comma, and Dir. `eddy test` sets it.
+// RecordVariable is the name of the environment variable that provides the [RecordOptions] if the program does not set
+// them. Its value has the form "BytesMax,Dir". `eddy test` sets it.
 const RecordVariable = "EDDY_RECORD"
 
-// Variable returns the options as an assignment to [RecordVariable].
+// Variable returns the options as an environment entry of the form "key=value", where the key is [RecordVariable].
 func (o RecordOptions) Variable() string {
 	return fmt.Sprintf("%s=%d,%s", RecordVariable, o.BytesMax, o.Dir)
 }
 
-// recordOptionsFromEnv parses [RecordVariable]. It ignores a malformed value, which must not make a node fail.
+// recordOptionsFromEnv parses [RecordVariable]. A malformed value is ignored, so that the node still starts.
 func recordOptionsFromEnv() RecordOptions {
 	size, dir, _ := strings.Cut(os.Getenv(RecordVariable), ",")
 	maxBytes, err := strconv.ParseInt(size, 10, 64)
@@ -53,8 +54,8 @@ type recordingNote struct {
 	Actors   []string `json:"actors,omitempty"`
 }
 
-// start runs a node's program, and records it if the options request that. It returns a function that accepts the
-// inputs, and one that ends the recording. idSet is closed once id returns the node's ID.
+// start runs a node's program, and records it if recording is enabled. It returns a function that passes input to the
+// program, and a function that stops the recording. idSet is closed once id returns the node's ID.
 func (o Options) start(program actor.Program, idSet <-chan struct{}, id func() string) (input func([]byte), end func()) {
 	if o.Record.Dir == "" {
 		return program(actor.Live()), func() {}
@@ -71,14 +72,15 @@ func (o Options) start(program actor.Program, idSet <-chan struct{}, id func() s
 	})
 	return recording.Input, func() {
 		close(file.closing)
-		_ = recording.Close() // Ended has logged the error.
+		_ = recording.Close() // The Ended callback has already logged the error.
 		if file.file != nil {
 			_ = file.file.Close()
 		}
 	}
 }
 
-// recordingFile creates the file of a recording when the node's id is known.
+// recordingFile is a writer for a recording. It delays creating the file until the node's ID, which is part of the file
+// name, is known.
 type recordingFile struct {
 	dir     string
 	start   time.Time       // start time of the recording, for the file's name
@@ -94,7 +96,7 @@ func (f *recordingFile) Write(p []byte) (n int, err error) {
 		case <-f.idSet:
 		case <-f.closing:
 		}
-		if f.id() == "" { // The node never got its init.
+		if f.id() == "" { // The node never received an init message.
 			return len(p), nil
 		}
 		if err := os.MkdirAll(f.dir, 0o755); err != nil {
@@ -109,13 +111,14 @@ func (f *recordingFile) Write(p []byte) (n int, err error) {
 	return f.file.Write(p)
 }
 
-// A node's inputs are its lines, and these two events. They begin with a line feed, which no line contains.
+// Besides input lines, a recording contains these two events. They begin with a line feed, so they cannot be confused
+// with a line.
 const (
 	inputEnded   = "\ne"
-	inputTooLong = "\nl" // followed by the line's length and the limit, in 8 bytes each, and the line's beginning
+	inputTooLong = "\nl" // followed by the line's length (8 bytes), the limit (8 bytes) and a prefix of the line
 )
 
-// encode returns the error as an input of the kind inputTooLong.
+// encode encodes e as an inputTooLong event for a recording.
 func (e *lineTooLongError) encode() []byte {
 	data := binary.LittleEndian.AppendUint64([]byte(inputTooLong), uint64(e.length))
 	return append(binary.LittleEndian.AppendUint64(data, uint64(e.limit)), e.prefix[:min(len(e.prefix), blockBytes)]...)
@@ -136,7 +139,8 @@ func (in *ingress) handleInput(data []byte) {
 	}
 }
 
-// recordedDisk passes the operations of a node's own [Disk] through [actor.External].
+// recordedDisk wraps a node's [Disk]. It runs each operation through [actor.External], so that the result is recorded
+// and can be replayed.
 type recordedDisk struct {
 	scope actor.Scope
 	name  string

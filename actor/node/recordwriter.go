@@ -9,17 +9,17 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// recordWriter encodes the records of one goroutine as JSON lines, and passes them on in batches.
-// docs/decisions/traces.md explains why it does not use a JSON library.
+// recordWriter encodes the trace records of one goroutine as JSON lines, and passes them to [TraceOptions.To] in
+// batches. docs/decisions/traces.md explains why it does not use a JSON library.
 type recordWriter struct {
 	tracer    *tracer
 	actorJSON []byte         // the actor's path, as a JSON string
-	buffer    []byte         // encoded records that have not been passed on
+	buffer    []byte         // encoded records that have not been flushed
 	bodies    inspect.Bodies // renders messages as JSON
-	body      []byte         // the rendering of the message that is being handled
+	body      []byte         // the message that is being handled, rendered as JSON
 }
 
-// Trail returns the record writer of an actor.
+// Trail returns a writer for the trace records of the actor with the given path.
 func (t *tracer) Trail(path string) actor.Trail { return t.recordWriter(path) }
 
 func (t *tracer) recordWriter(path string) *recordWriter {
@@ -31,7 +31,7 @@ func (w *recordWriter) Body(message any) {
 	w.body = w.bodies.Append(w.body[:0], message, w.tracer.BodyMax)
 }
 
-// Record appends one record of the actor.
+// Record encodes the trace record r and appends it to the buffer.
 func (w *recordWriter) Record(r *actor.Record) {
 	o := withID(withID(w.begin(r.At, r.Kind).Text("type", r.Type), "id", r.ID), "cause", r.Cause)
 	o = o.Text("from", r.From).Int("depth", int64(r.Depth)).Int("waited_ns", int64(r.Waited)).
@@ -64,7 +64,7 @@ func (w *recordWriter) end(record jsontext.Object) {
 	}
 }
 
-// recordBatchBytes is the approximate size of a batch.
+// recordBatchBytes is the approximate number of bytes of trace records that are buffered before a flush.
 const recordBatchBytes = 16 << 10
 
 // Flush passes the buffered lines to [TraceOptions.To].
@@ -89,7 +89,7 @@ func withID(o jsontext.Object, name string, id actor.MessageID) jsontext.Object 
 	return append(id.AppendText(append(o.Name(name), '"')), '"')
 }
 
-// withBody adds a body. A long body is truncated and written as a string.
+// withBody adds a message body to the trace record o. A long body is truncated and written as a string.
 func (w *recordWriter) withBody(o jsontext.Object, body []byte) jsontext.Object {
 	if len(body) <= w.tracer.BodyMax {
 		return append(o.Name("body"), body...)

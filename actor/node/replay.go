@@ -16,7 +16,8 @@ import (
 	"eddy/internal/replay"
 )
 
-// serveReplay executes the request that is encoded in value, the value of [replay.Variable], and writes the result.
+// serveReplay decodes a replay request from value, executes it, and writes the result. The value comes from the
+// environment variable [replay.Variable].
 func serveReplay(value string, service Service) error {
 	var request replay.Request
 	if err := json.Unmarshal([]byte(value), &request); err != nil {
@@ -74,8 +75,8 @@ func replayTraced(request replay.Request, service Service) (replay.Result, error
 	return r.result, errors.Join(r.err, out.Flush())
 }
 
-// replayAround returns the states before and after the step that handles a message. A first replay finds that step in
-// the trace, and a second one stops before it.
+// replayAround returns the actors' states before and after the step that handles the requested message. It replays the
+// recording twice: once to find that step in the trace, and once to stop just before it.
 func replayAround(request replay.Request, service Service) (replay.Result, error) {
 	var step actor.Step
 	found := false
@@ -108,7 +109,7 @@ type replayedNode struct {
 	sys    *actor.System // nil before the first step
 	result replay.Result
 	err    error
-	hung   bool // a step has not returned, and still owns the actors
+	hung   bool // a handler has not returned, so the actors' state must not be accessed
 }
 
 // newReplayedNode opens a recording. If renumber is set, the trace ignores the ids that the recorded messages carry.
@@ -161,7 +162,7 @@ func (r *replayedNode) states() []actor.State {
 	return r.sys.States()
 }
 
-// runTo replays all steps up to the given time, and reports whether there are more.
+// runTo replays all steps up to the given time, and reports whether any steps remain.
 func (r *replayedNode) runTo(at time.Time) (more bool) {
 	return r.run(func(next actor.Step) bool { return !r.result.Began.Add(next.At).After(at) })
 }
@@ -169,8 +170,8 @@ func (r *replayedNode) runTo(at time.Time) (more bool) {
 // hangTimeoutSeconds is the number of seconds after which a replay gives up on a handler.
 const hangTimeoutSeconds = 5
 
-// run takes steps while cond returns true, and reports whether there are more. A handler that blocked the recorded node
-// blocks the replay too, so the steps run in a goroutine of their own.
+// run executes steps while cond returns true, and reports whether any steps remain. A handler that blocked the recorded
+// node blocks the replay too, so the steps run in a goroutine of their own.
 func (r *replayedNode) run(cond func(next actor.Step) bool) (more bool) {
 	if r.hung {
 		return false
@@ -209,7 +210,7 @@ func (r *replayedNode) run(cond func(next actor.Step) bool) (more bool) {
 	return false
 }
 
-// runSteps is like run, but takes the steps in the calling goroutine.
+// runSteps is like run, but executes the steps in the calling goroutine.
 func (r *replayedNode) runSteps(cond func(next actor.Step) bool) (more bool) {
 	for {
 		if next, ok := r.replay.Next(); ok && !cond(next) {
@@ -228,7 +229,7 @@ func (r *replayedNode) runSteps(cond func(next actor.Step) bool) (more bool) {
 		r.result.Difference = diverged.Error()
 	case err != nil:
 		r.err = err
-	case ended != nil && !errors.Is(ended, io.ErrUnexpectedEOF): // It is normal for a node to be killed.
+	case ended != nil && !errors.Is(ended, io.ErrUnexpectedEOF): // A kill truncates the recording.
 		r.result.Finished, r.result.Ended = true, ended.Error()
 	default:
 		r.result.Finished = true
@@ -248,7 +249,7 @@ func (r *replayedNode) awaitDebugger() {
 	for !goroutine.Traced() {
 		time.Sleep(20 * time.Millisecond)
 	}
-	// The debugger stops the threads one by one, and this one must not run ahead in the meantime.
+	// The debugger stops threads one at a time. Wait, so that this thread does not continue before it is stopped.
 	for range 25 {
 		time.Sleep(20 * time.Millisecond)
 	}

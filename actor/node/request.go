@@ -13,8 +13,8 @@ import (
 	"eddy/actor/node/wire"
 )
 
-// Request is a message from a client or another node. Its fields are decoded into a Q, and its reply is an R. A request
-// is replied to once. An actor may keep it and reply later, or pass it to another actor.
+// Request is a message from a client or another node. Its fields are decoded into a Q, and its reply is an R. Each
+// request must get one reply. An actor may keep it and reply later, or pass it to another actor.
 type Request[Q, R any] struct {
 	From string // the node or client that sent it
 	Body Q
@@ -29,7 +29,7 @@ type origin struct {
 	id         int64         // msg_id of the request
 	wantsReply bool          // the sender waits for a reply
 	arrived    time.Duration // when the node read the request
-	source     *actor.Source // origin of the reply in a trace; nil if the node is not traced
+	source     *actor.Source // cause of the reply, for the trace; nil if the node is not traced
 }
 
 // WantsReply reports whether the sender waits for a reply. If it does not, Reply and Fail do nothing.
@@ -48,8 +48,8 @@ func (r Request[Q, R]) Fail(cause error) { r.fail(toProtocolError(cause)) }
 // MessageType returns the type of the request, for traces.
 func (r Request[Q, R]) MessageType() string { return strings.TrimSuffix(r.typ, "_ok") }
 
-// Refuse implements [actor.Refusable]: it replies with an error if the request is rejected. If the actor panics after
-// it has replied, this sends a second reply, which clients and nodes drop.
+// Refuse implements [actor.Refusable]. It rejects the request by replying with an error. If the actor panics after it
+// has already replied, Refuse sends a second reply, which clients and nodes drop.
 func (r Request[Q, R]) Refuse(cause error) { r.Fail(cause) }
 
 func (o *origin) fail(err *Error) { o.reply("error", errorBody(err)) }
@@ -63,7 +63,7 @@ func (o *origin) reply(typ string, fields any) {
 	header := wire.Header{Src: o.node.id, Dest: o.from, Type: typ, InReplyTo: o.id, HasInReplyTo: true}
 	if wire.IsClient(o.from) && o.node.now()-o.arrived > o.node.replyTimeout {
 		o.node.log.Warn("reply dropped: the client has stopped waiting", zap.String("dest", truncate(o.from)), zap.Int64("in_reply_to", o.id))
-		if o.node.recorded { // A replay compares the line whether or not it was late.
+		if o.node.recorded { // Record the dropped reply too, because a replay compares all replies.
 			line, _ := wire.AppendMessage(nil, header, fields)
 			o.node.Output(line)
 		}
@@ -75,7 +75,7 @@ func (o *origin) reply(typ string, fields any) {
 // wantsReply reports whether the sender of m expects a reply, which is the case if m has a msg_id and a source.
 func wantsReply(m wire.Message) bool { return m.HasMsgID && m.Src != "" }
 
-// None is a body without fields, such as broadcast_ok.
+// None is an empty message body, such as the body of broadcast_ok.
 type None struct{}
 
 // route decodes a message and sends it to an actor. arrived is the time at which the message was read.

@@ -8,10 +8,10 @@ import (
 	"eddy/actor/node/wire"
 )
 
-// roster is the list of nodes in a cluster, from init. It never changes.
+// roster is the list of the cluster's nodes, as given in the init message. It is immutable.
 type roster struct {
 	ids       []string
-	positions map[string]int // index in ids
+	positions map[string]int // maps a node ID to its index in ids
 }
 
 // parseRoster decodes and validates the node_ids of an init message.
@@ -35,16 +35,17 @@ func parseRoster(text wire.Raw) (*roster, error) {
 	return &roster{list.IDs, positions}, nil
 }
 
-// Reader decodes input. The nodes of a Simulator can share one (see [Options]). They all receive the same list of nodes
-// and the same topology, and the Reader keeps only one copy, because ten thousand copies of ten thousand IDs would
-// exhaust memory. A Reader belongs to one goroutine. The zero value is ready to use.
+// Reader decodes a node's input lines. The nodes of a Simulator can share one (see [Options]). They all receive the
+// same list of nodes and the same topology, and the Reader keeps only one copy, because ten thousand copies of ten
+// thousand IDs would exhaust memory. A Reader belongs to one goroutine. The zero value is ready to use.
 type Reader struct {
 	decoder    wire.Decoder
 	rosterJSON wire.Raw // JSON text of the most recent list of nodes
 	roster     *roster  // rosterJSON, decoded
 }
 
-// decodeInit decodes an init message. It does not parse a list of nodes that is the same as the previous one.
+// decodeInit decodes an init message. It skips parsing node_ids if the list is the same as in the previous init
+// message.
 func (r *Reader) decodeInit(body wire.Raw) (b initBody, err error) {
 	if len(r.rosterJSON) > 0 {
 		list, _, _ := r.decoder.Member(body, "node_ids")
@@ -59,7 +60,7 @@ func (r *Reader) decodeInit(body wire.Raw) (b initBody, err error) {
 	return b, err
 }
 
-// decodeRoster decodes a list of nodes. It returns the previous one if the text is the same.
+// decodeRoster decodes a list of nodes. It returns the cached roster if text is the same as in the previous call.
 func (r *Reader) decodeRoster(text wire.Raw) (*roster, error) {
 	if len(text) > 0 && bytes.Equal(text, r.rosterJSON) {
 		return r.roster, nil

@@ -6,8 +6,8 @@ import (
 	"eddy/actor"
 )
 
-// Route routes messages of type typ to an actor whose message types have their handlers as methods. T is the message
-// type: a struct that embeds the [Request] and has no other fields.
+// Route routes messages of type typ to an actor that handles each message by calling a method of the message. T is the
+// message type: a struct that embeds the [Request] and has no other fields.
 //
 //	type (
 //		message interface{ handle(*set, *actor.Context[message]) }

@@ -12,11 +12,11 @@ type Call struct {
 	Dest   string
 	Type   string
 	Fields any           // fields of the body, as for [wire.AppendMessage]
-	Within time.Duration // timeout; the default is WithinDefault
+	Within time.Duration // timeout of the call; if zero, WithinDefault is used
 	Retry  Retry
 }
 
-// WithinDefault is the default timeout of a call.
+// WithinDefault is the default timeout of a call. It is used if [Call.Within] or [KVOptions.Within] is zero.
 const WithinDefault = time.Second
 
 // Retry is the schedule for retransmitting a request that has no reply yet. The zero Retry sends the request once.
@@ -24,16 +24,16 @@ const WithinDefault = time.Second
 // attempt.
 type Retry struct {
 	First  time.Duration // delay before the first retry; 0 disables retries
-	Factor float64       // growth factor of the delay; values below 1 mean 2
+	Factor float64       // growth factor of the delay; if less than 1, a factor of 2 is used
 	Max    time.Duration // maximum delay; 0 means unlimited
 	Jitter float64       // random variation of each delay, as a fraction of it, up to 1
 }
 
-// DefaultRetry suits a latency of about 100 ms between nodes.
+// DefaultRetry is a retry schedule that is suitable for a latency of about 100 ms between nodes.
 var DefaultRetry = Retry{First: 500 * time.Millisecond, Factor: 2, Max: 4 * time.Second, Jitter: 0.2}
 
-// RPC sends a request to another node or a service. The outcome arrives as the message that wrap returns for it. It is
-// either the reply, decoded into an A, or one of these errors:
+// RPC sends a request to another node or a service. The result is passed to wrap, and the returned message is delivered
+// to the calling actor. The result is either the reply, decoded into an A, or one of these errors:
 //
 //   - an [*Error] if the reply is an error, with any code including 0;
 //   - [actor.ErrTimeout] if no reply arrives in time, or the node's input has ended;
@@ -57,8 +57,8 @@ func sendRequest[M, A any](c *actor.Context[M], n *Node, call *pendingCall, wrap
 	}))
 }
 
-// requestTableGrace is added to the caller's own timeout, which matters only if the request table restarts and loses
-// the call.
+// requestTableGrace is how much longer than the call's timeout the caller waits for a result. The request table
+// normally enforces the timeout, so this matters only if the table restarts and loses the call.
 const requestTableGrace = time.Second
 
 // pendingCall is a call that is waiting for its reply. The caller creates it, and then the request table owns it.
@@ -67,19 +67,19 @@ type pendingCall struct {
 	steps  []step        // remaining steps, starting with the current one
 	within time.Duration // timeout of the whole call
 	retry  Retry
-	answer interface { // an actor.Reply
+	answer interface { // the actor.Reply that delivers the result to the caller
 		Send(wire.Raw)
 		Fail(error)
 	}
 
-	wait       time.Duration // the most recent retry delay, without jitter; 0 after a change of step
-	failsAt    time.Duration // when the call times out, since the executor started
+	wait       time.Duration // the most recent retry delay, without jitter; reset for each step
+	failsAt    time.Duration // deadline of the call, relative to the start of the executor
 	retryTimer actor.Timer
 	deadline   actor.Timer // fires at failsAt
 }
 
-// step is one message of a call. Each step begins after the reply to the one before. The last reply is the result of
-// the call.
+// step is one request of a call that may consist of several. Each step is sent after the reply to the previous step has
+// arrived. The last reply is the result of the call.
 type step struct {
 	typ    string
 	fields wire.Encoded
@@ -107,7 +107,7 @@ func newStep(typ string, fields any) step {
 
 // nextRetryDelay returns the delay before the next retry, without jitter, or 0 if there are no retries.
 func (p *pendingCall) nextRetryDelay() time.Duration {
-	bound := p.within // a longer wait has no effect
+	bound := p.within // the call would time out before a longer delay expires
 	if p.retry.Max > 0 {
 		bound = min(bound, p.retry.Max)
 	}

@@ -20,14 +20,14 @@ import (
 type Options struct {
 	LineMax  int           // maximum length of an input line, in bytes; default LineMaxDefault
 	DrainFor time.Duration // timeout for each phase of the shutdown (drain, stop, flush); default 5 s
-	In       io.Reader     // default standard input
-	Out      io.Writer     // default standard output
+	In       io.Reader     // if nil, os.Stdin is used
+	Out      io.Writer     // if nil, os.Stdout is used
 	Log      *zap.Logger   // default: warnings and errors to standard error
 	Trace    TraceOptions  // which messages to record; the zero value uses [TraceVariable]
 	Metrics  time.Duration // how often to log the actors' metrics, to Trace.To or else standard error; 0 uses [MetricsVariable]
 	Record   RecordOptions // where to record the node for a replay; the zero value uses [RecordVariable]
 	Disk     Disk          // for services that store data; may be nil
-	Reader   *Reader       // shared by the nodes of a Simulator; default: a new one
+	Reader   *Reader       // input decoder, which simulated nodes may share; if nil, a new one is used
 
 	// Actors override the options of the actors whose paths match a pattern. Each has the form of the flag --actor,
 	// such as "gossip/link/*:mailbox=16,overflow=drop-oldest"; see docs/benchmarks.md and [actor.WithOverride].
@@ -86,8 +86,8 @@ func Run(service Service, o Options) error {
 	return err
 }
 
-// newLive creates the systems of a live node. The output is a separate system that stops last, so that services can
-// still reply while they stop. It is never recorded.
+// newLive creates the actor systems of a live node. The stdout actor runs in a separate system that stops last, so that
+// services can still reply while they stop. That system is not recorded for replay.
 func newLive(on actor.Executor, service Service, o Options, instruments *instruments) (in *ingress, output *actor.System) {
 	observer, tracer := actor.WithObserver(logObserver{o.Log}), newTracer(o.Trace)
 	sys := actor.NewSystem("node", on, observer, overridesOption(o.Actors, false), tracer.systemOption(), instruments.systemOption(), actor.WithWatchdog(watchdogTimeout))
@@ -181,9 +181,9 @@ func (in *ingress) rejectLongLine(tooLong *lineTooLongError) {
 	in.rejectLine(m, tooLong)
 }
 
-// drain runs before any actor stops. It waits until the actors have handled the last messages and
-// everything that those caused. It polls the counters of all actors until they no longer change, no mailbox holds a
-// message, and no request is outstanding. Replies from other nodes can no longer arrive at this point.
+// drain runs before any actor stops. It waits until the actors have handled the remaining input and all messages that
+// result from it. It polls the counters of all actors until they no longer change, no mailbox holds a message, and no
+// request is outstanding. Replies from other nodes can no longer arrive at this point.
 func (in *ingress) drain(timeout time.Duration, input func([]byte)) {
 	n, interval, handled := in.node, 10*time.Microsecond, uint64(0)
 	for deadline := n.now() + timeout; n.now() < deadline; {

@@ -11,12 +11,12 @@ import (
 	"eddy/internal/overrides"
 )
 
-// Simulated is a node in a Simulator. It parses, handles and writes messages with the same code as [Run], but the
-// Simulator replaces the goroutines and pipes.
+// Simulated represents a simulated node, which runs in an [actor.Simulator]. It parses, handles and writes messages
+// with the same code as [Run], but the Simulator replaces the goroutines and pipes.
 //
 // A Simulator may hold any number of nodes. The caller delivers their lines, and uses [actor.Simulator.At] and
 // [actor.Simulator.Rand] to model latency and loss. The run is then deterministic: the Simulator's seed determines it,
-// byte for byte. A Simulated belongs to the Simulator's goroutine.
+// byte for byte. A simulated node must be used only from the Simulator's goroutine.
 type Simulated struct {
 	simulator   *actor.Simulator
 	host        *actor.Host
@@ -30,8 +30,9 @@ type Simulated struct {
 	killed      bool
 }
 
-// Simulate starts a node in w. The node waits for its init. name is the name of its system, which appears in traces and
-// seeds its actors; it is usually the ID that init will assign.
+// Simulate starts a node in the simulator w. The node then waits for an init message. name is the name of its actor
+// system, which appears in traces and seeds the actors' random number generators; it is usually the ID that init will
+// assign.
 //
 // The node passes each line of output to out, with its line feed, one at a time and in order. out is called inside a
 // step of the simulator. It may call [actor.Simulator.At] and Feed, and may keep the line, but it must not run the
@@ -91,7 +92,7 @@ func (s *Simulated) Feed(line []byte) {
 	s.simulator.At(s.simulator.Elapsed(), func() { s.host.Enter(func() { s.read(line) }) })
 }
 
-// Parsed is a line whose envelope is already parsed.
+// Parsed is an input line whose envelope (src, dest and the raw body) has already been parsed.
 type Parsed interface {
 	// Parts returns the parts of the envelope. The body is a JSON object, and must never change.
 	Parts() (src, dest string, body []byte)
@@ -159,9 +160,9 @@ func (s *Simulated) write(l Line) {
 	}
 }
 
-// ShareLists avoids copying long lists. A line whose fields are a [wire.Lister] of at least bytesMin bytes is passed to
-// this out function instead of the usual one. Its Data omits the list's elements, which are in its List. ShareLists
-// must be called before the node receives its init.
+// ShareLists avoids copying long lists. If a message's fields are a [wire.Lister] of at least bytesMin bytes, its line
+// is passed to out instead of the function given to [Simulate]. The list's elements are then in Line.List, and are
+// omitted from Line.Data. ShareLists must be called before the node receives its init.
 func (s *Simulated) ShareLists(bytesMin int, out func(Line)) {
 	s.in.node.minSharedListBytes, s.listOut = bytesMin, out
 }
@@ -183,11 +184,11 @@ func (s *Simulated) Kill() {
 // called wherever Feed may, except inside a step of the node itself.
 func (s *Simulated) Pause() { s.host.Pause() }
 
-// Resume ends a pause.
+// Resume resumes a node that was suspended by [Simulated.Pause].
 func (s *Simulated) Resume() { s.host.Resume() }
 
-// SetClock sets the node's time of day ahead of the Simulator's, or behind it for a negative value. Timers and Elapsed
-// are not affected.
+// SetClock sets the node's clock skew: its wall clock runs ahead of the Simulator's by the given duration, which may be
+// negative. Timers and Elapsed are not affected.
 func (s *Simulated) SetClock(ahead time.Duration) { s.host.SetClock(ahead) }
 
 // Err returns the error with which the node exited, as [Run] would have returned it: its service failed to start, or an
@@ -216,10 +217,11 @@ func (c virtualClock) Now() time.Time { return c.simulator.Now() }
 
 // NewTicker panics, because a ticker would bring real time into the Simulator. Only zap's buffered writer calls it.
 func (virtualClock) NewTicker(time.Duration) *time.Ticker {
-	panic("node: a log in a Simulator cannot be written by a ticker")
+	panic("node: a simulated node's logger does not support tickers")
 }
 
-// aliveCore keeps a killed node from logging the termination of its actors.
+// aliveCore is a zapcore.Core that discards log entries once the node has been killed, so that the termination of its
+// actors is not logged.
 type aliveCore struct {
 	zapcore.Core
 	node *Simulated

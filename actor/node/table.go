@@ -88,8 +88,9 @@ func spawnRPC(n *Node) actor.Ref[rpcMessage] {
 	}, actor.Capacity(rpcCapacity))
 }
 
-// msgIDEpoch is the time at which msg_ids start at 1. A Simulator's clock starts at the same time. For centuries,
-// msg_ids stay below 2^53, up to which every JSON parser represents integers exactly.
+// msgIDEpoch is the reference time for msg_ids: a node that starts at this time begins with msg_id 1. A Simulator's
+// clock also starts at this time. This epoch keeps msg_ids below 2^53 for centuries, so every JSON parser represents
+// them exactly.
 var msgIDEpoch = time.Date(2025, 1, 1, 0, 0, 0, 0, time.UTC)
 
 func (t *requestTable) Receive(c *actor.Context[rpcMessage], m rpcMessage) {
@@ -112,7 +113,8 @@ func (t *requestTable) Receive(c *actor.Context[rpcMessage], m rpcMessage) {
 	}
 }
 
-// errInputEnded fails calls after the end of the input. It is indefinite: the request may have taken effect.
+// errInputEnded is the error of calls that cannot get a reply because the input has ended. The outcome is indefinite:
+// the request may have taken effect.
 var errInputEnded = fmt.Errorf("the input has ended: %w", actor.ErrTimeout)
 
 // startCall sends the first step of a call. If the input has ended, the call then fails immediately.
@@ -171,7 +173,8 @@ func (t *requestTable) handleReply(c *actor.Context[rpcMessage], msgID int64, r 
 	}
 }
 
-// countLate counts a late reply, or one from the wrong node. It logs the 1st, 2nd, 4th and so on.
+// countLate counts a late reply, or one from the wrong node. To limit the log volume, it logs only when the count is a
+// power of two.
 func (t *requestTable) countLate(msgID int64, r *rpcReply) {
 	if t.lateCount++; t.lateCount == t.nextLateLog {
 		t.nextLateLog *= 2
@@ -180,7 +183,8 @@ func (t *requestTable) countLate(msgID int64, r *rpcReply) {
 	}
 }
 
-// decodeError decodes an error. A malformed one becomes a crash (13), which is indefinite.
+// decodeError decodes the body of an error reply. If the body is malformed, it returns a crash error (code 13), which
+// means that the outcome is unknown.
 func decodeError(body wire.Raw) *Error {
 	var fields struct {
 		Code *int   `json:"code"`

@@ -30,18 +30,20 @@ const (
 // TraceOptions configure the trace of a node. docs/log-formats.md describes the records.
 type TraceOptions struct {
 	Mode    TraceMode // default TraceOff
-	BodyMax int       // bytes of each body to record; default TraceBodyMaxDefault
+	BodyMax int       // maximum bytes of each body to record; if zero, TraceBodyMaxDefault is used
 	Sample  int       // record one in Sample requests and ticks, with everything they cause; default 1
 	// To receives the records as one or more JSON lines, each with its line feed. It is called from many goroutines,
 	// and may keep the bytes.
 	To func(lines []byte)
 }
 
-// TraceBodyMaxDefault is the default for [TraceOptions.BodyMax].
+// TraceBodyMaxDefault is the default maximum number of bytes of a message body that a trace records; see
+// [TraceOptions.BodyMax].
 const TraceBodyMaxDefault = 256
 
-// TraceVariable is the environment variable with the trace options of a node whose program sets none: the mode, and
-// optionally BodyMax and Sample, as in full or full,1024,10. `eddy test --bin` sets it for --trace.
+// TraceVariable is the name of the environment variable that provides the [TraceOptions] if the program does not set
+// them. Its value is the mode, optionally followed by BodyMax and Sample, as in "full" or "full,1024,10". `eddy test
+// --bin` sets it for --trace.
 const TraceVariable = "EDDY_TRACE"
 
 // Variable returns the options in the form of [TraceVariable].
@@ -49,7 +51,7 @@ func (o TraceOptions) Variable() string {
 	return fmt.Sprintf("%s=%s,%d,%d", TraceVariable, o.Mode, o.BodyMax, o.Sample)
 }
 
-// traceOptionsFromEnv parses [TraceVariable]. It ignores a malformed value, which must not make a node fail.
+// traceOptionsFromEnv parses [TraceVariable]. A malformed value is ignored, so that the node still starts.
 func traceOptionsFromEnv() TraceOptions {
 	var o TraceOptions
 	words := strings.Split(os.Getenv(TraceVariable), ",")
@@ -87,7 +89,7 @@ func (o TraceOptions) Check() error {
 	return setting.Errorf("{trace} %s: unknown value; choose one of %s, %s, %s", o.Mode, TraceOff, TraceMessages, TraceFull)
 }
 
-// On reports whether the node records messages.
+// On reports whether tracing is enabled.
 func (o TraceOptions) On() bool { return o.Mode == TraceMessages || o.Mode == TraceFull }
 
 // tracer records the messages of a node. The first group of fields does not change after the first actor is spawned.
@@ -96,9 +98,9 @@ type tracer struct {
 	startNanos  int64          // start time of the executor, in nanoseconds since 1970
 	nodeJSON    []byte         // the node's ID, as a JSON string
 	idPrefix    string         // prefix of the IDs of output lines
-	peers       map[string]int // the cluster's nodes, which are the only receivers that parse marks; see markField
+	peers       map[string]int // the cluster's nodes; only messages to them carry a markField
 	tracing     *actor.Tracing // nil unless the mode is TraceFull
-	serviceTime time.Duration  // the virtual time that the actor stdout spends on each line
+	serviceTime time.Duration  // the virtual time that the stdout actor spends on each line
 	nodeID      string         // the node's ID
 	derived     *derivedIDs    // nil except in a replay
 
@@ -106,8 +108,8 @@ type tracer struct {
 	stdin      *recordWriter     // writes the records of received messages
 	clock      uint64            // Lamport clock of the received messages
 	rootCount  int               // number of messages from clients and services, for sampling
-	batching   bool              // another read will follow and flush the records
-	sinceRead  int               // records since the last read
+	batching   bool              // records may be buffered, because the next read flushes them
+	sinceRead  int               // number of records written since the last read of the input
 	idPrefixes map[string]string // ID prefixes of clients and services, by name
 	arriving   actor.Source      // origin of the message that is being routed
 }
@@ -128,7 +130,7 @@ func newTracer(o TraceOptions) *tracer {
 	return t
 }
 
-// systemOption returns the option for the system of the node.
+// systemOption returns the option that configures tracing for the node's actor system.
 func (t *tracer) systemOption() actor.SystemOption {
 	if t == nil {
 		return actor.WithTracing(nil)
@@ -167,7 +169,7 @@ func (t *tracer) recordReceive(m *wire.Message, at time.Duration) {
 	case marked:
 		t.arriving = mark
 	case peer:
-		t.arriving = actor.Source{Skipped: true} // The sender did not trace it.
+		t.arriving = actor.Source{Skipped: true} // The sender did not trace this message.
 		return
 	default:
 		t.arriving = actor.Source{Skipped: true}
@@ -186,12 +188,12 @@ func (t *tracer) recordReceive(m *wire.Message, at time.Duration) {
 	}
 }
 
-// unbatchedLines is the number of lines from one read whose records are passed on immediately, so that they precede the
-// records of their handlers in the log. More lines in one read mean that the node is saturated, and batching saves
-// time.
+// unbatchedLines is the number of input lines per read whose trace records are flushed immediately, so that they appear
+// in the log before the records of their handlers. If one read returns more lines, the node is saturated, and the
+// remaining records are batched to save time.
 const unbatchedLines = 8
 
-// wrapInput returns a reader that passes the batched records on before it waits for more input.
+// wrapInput returns a reader that flushes the buffered trace records before it waits for more input.
 func (t *tracer) wrapInput(from io.Reader) io.Reader {
 	if t == nil {
 		return from
@@ -231,11 +233,11 @@ func (t *tracer) externalID(m *wire.Message) actor.MessageID {
 	return actor.MessageID{Of: prefix + "?", N: int64(t.rootCount)}
 }
 
-// A traced message between nodes carries a mark, which is a body field with the message's ID and its sender's Lamport
-// clock, such as "eddy":"n1/17@93".
+// markField is the prefix of a mark: the body field that carries the trace context of a message between nodes. A mark
+// holds the message's ID and its sender's Lamport clock, such as "eddy":"n1/17@93".
 const markField = `"eddy":"`
 
-// findMark returns the origin in the mark of m, and reports whether m has a valid mark.
+// findMark parses the trace context in the body of m (see markField), and reports whether it is present and valid.
 func findMark(m *wire.Message) (actor.Source, bool) {
 	i := bytes.LastIndex(m.Body, []byte(markField))
 	if i < 0 {
@@ -255,7 +257,7 @@ func findMark(m *wire.Message) (actor.Source, bool) {
 	return actor.Source{ID: actor.MessageID{Of: string(id[:slash+1]), N: n}, Clock: lamport}, true
 }
 
-// source returns the origin of the message that is being routed, or nil without a trace.
+// source returns the origin of the message that is being routed, or nil if tracing is disabled.
 func (t *tracer) source() *actor.Source {
 	if t == nil {
 		return nil
@@ -268,16 +270,16 @@ func (t *tracer) source() *actor.Source {
 // the items are not consecutive; both are 0 if there are none.
 type Numbered interface{ Numbers() (first, last int64) }
 
-// departure holds what a trace records about a line of output.
+// departure holds the trace metadata of an outgoing message.
 type departure struct {
 	typ   string // message type
 	first int64  // first and last come from [Numbered]
 	last  int64
-	cause actor.Source  // origin of the line
+	cause actor.Source  // the message that caused this line to be sent
 	at    time.Duration // when the line was passed to the writer
 }
 
-// newDeparture returns the departure of a line.
+// newDeparture returns the trace metadata for an outgoing message.
 func (t *tracer) newDeparture(typ string, fields any, from *actor.Source, at time.Duration) *departure {
 	d := &departure{typ: typ, at: at}
 	if n, numbered := fields.(Numbered); numbered {
@@ -289,7 +291,8 @@ func (t *tracer) newDeparture(typ string, fields any, from *actor.Source, at tim
 	return d
 }
 
-// sendTracer records the messages that the node sends, and marks those to other nodes. It belongs to the writer.
+// sendTracer records the messages that the node sends, and adds the trace context to messages for other nodes. It is
+// used only by the writer actor.
 type sendTracer struct {
 	tracer    *tracer
 	records   *recordWriter
@@ -306,7 +309,7 @@ func (t *tracer) newSendTracer() *sendTracer {
 	return &sendTracer{tracer: t, records: t.recordWriter("stdout")}
 }
 
-// recordSend records a line of output, and adds a mark to it if its destination is another node.
+// recordSend records a line of output, and adds the trace context (see markField) if its destination is another node.
 func (st *sendTracer) recordSend(l *Line, elapsed func() time.Duration) {
 	if st == nil || l.departure == nil || l.departure.cause.Skipped {
 		return
@@ -344,7 +347,7 @@ func (st *sendTracer) flush() {
 // lineEnd is the suffix of every output line. It closes the body and the envelope.
 const lineEnd = "}}\n"
 
-// appendMark adds a mark as the last field of the line's body.
+// appendMark adds the trace context (see markField) as the last field of the line's body.
 func appendMark(line []byte, id actor.MessageID, clock uint64) []byte {
 	line = append(line[:len(line)-len(lineEnd)], ',')
 	line = id.AppendText(append(line, markField...))

@@ -12,7 +12,7 @@ import (
 type writer struct {
 	w      io.Writer
 	buffer []byte               // complete lines that have not been written
-	sends  *sendTracer          // nil without a trace
+	sends  *sendTracer          // nil if tracing is disabled
 	now    func() time.Duration // the node's clock, for the trace
 }
 
@@ -21,7 +21,7 @@ const (
 	flushThresholdBytes = 256 << 10 // flush when the buffer reaches this size
 )
 
-// spawnWriter spawns the actor stdout, which writes lines to the given writer.
+// spawnWriter spawns the stdout actor, which writes lines to the given writer.
 func spawnWriter(s actor.Scope, to io.Writer, tracer *tracer, now func() time.Duration) actor.Ref[Line] {
 	return actor.Spawn(s, "stdout", func(*actor.Context[Line]) actor.Actor[Line] {
 		return &writer{w: to, sends: tracer.newSendTracer(), now: now}
@@ -38,10 +38,10 @@ func (w *writer) Receive(_ *actor.Context[Line], line Line) {
 	}
 }
 
-// Idle writes the buffered lines.
+// Idle flushes the buffered lines when the mailbox is empty.
 func (w *writer) Idle() { w.flush() }
 
-// Stopped writes the last lines.
+// Stopped flushes the remaining lines when the actor stops.
 func (w *writer) Stopped() { w.flush() }
 
 // flush writes the buffered lines. If the output is closed, it panics, which terminates the node.
@@ -55,7 +55,7 @@ func (w *writer) flush() {
 		panic(&writeError{err})
 	}
 	if cap(w.buffer) > 4*flushThresholdBytes {
-		w.buffer = nil // release the memory of a long line
+		w.buffer = nil // do not retain a buffer that has grown large
 	} else {
 		w.buffer = w.buffer[:0]
 	}

@@ -27,7 +27,7 @@ import (
 // bodyMax is the number of bytes recorded of each message.
 const bodyMax = 256
 
-// Trace logs a record for every message, with its cause and its fields, and includes [Metrics].
+// Trace logs a record for every message, with its cause and its fields. It also enables [Metrics].
 func Trace(log *zap.Logger) actor.SystemOption {
 	return func(s *actor.System) {
 		Metrics(log)(s)

@@ -14,7 +14,7 @@ import (
 type envelope[C, R any] struct {
 	kind    envelopeKind `eddy:"-"`
 	command C
-	more    []C              // commands that follow command
+	more    []C              // further commands in the same batch, in order
 	reply   actor.Reply[[]R] `eddy:"-"` // receives the reports; set for kindRequest and kindCollect
 }
 
@@ -29,7 +29,7 @@ const (
 	kindRemind                      // the reminder timer has fired: the owner has not fetched the reports yet
 )
 
-// MessageType implements [actor.MessageTyper]. A trace shows an envelope under the name of its first command.
+// MessageType implements [actor.MessageTyper]. In a trace, an envelope has the type name of its first command.
 func (e envelope[C, R]) MessageType() string {
 	switch e.kind {
 	case kindCollect:
@@ -40,26 +40,27 @@ func (e envelope[C, R]) MessageType() string {
 	return reflect.TypeOf(e.command).String()
 }
 
-// reminderInterval is how often a link actor asks its owner to fetch reports. The owner's mailbox may drop the request.
+// reminderInterval is how often a link actor reminds its owner to fetch pending reports. Reminders are repeated because
+// the owner's mailbox may drop them.
 const reminderInterval = 20 * time.Millisecond
 
-// linkActor runs a Machine and is its Env.
+// linkActor is the actor that runs a [Machine]. It implements the machine's [Env].
 type linkActor[C, R any] struct {
 	c       *actor.Context[envelope[C, R]]
 	node    *node.Node
 	peer    string
 	machine Machine[C]
 	now     time.Duration       // when the current message arrived
-	timers  map[any]actor.Timer // pending timers, by their command
+	timers  map[any]actor.Timer // pending timers, keyed by the command that they deliver
 
 	// Reports travel in the reply to a request from the owner, because a full mailbox never drops a reply.
 	reports     []R
-	wakeOwner   func(sender actor.Scope) // asks the owner to send such a request
+	wakeOwner   func(sender actor.Scope) // notifies the owner that reports are ready to be fetched
 	reminderSet bool                     // the reminder timer is pending
 	reminder    actor.Timer              // repeats wakeOwner until the owner fetches the reports
 }
 
-// Start holds the inputs of a machine's constructor that differ between incarnations of the link actor.
+// Start holds the arguments of a [Machine]'s constructor that change when the link actor restarts.
 type Start struct {
 	Rand      func() *rand.Rand // the actor's source of randomness; only valid during the constructor
 	Restarted bool              // an earlier machine panicked, and its state is lost
@@ -87,7 +88,8 @@ func (a *linkActor[C, R]) Receive(c *actor.Context[envelope[C, R]], e envelope[C
 	a.announceReports()
 }
 
-// announceReports asks the owner to fetch the waiting reports, and keeps asking until it does.
+// announceReports notifies the owner that reports are pending, and repeats the notification until the owner fetches
+// them.
 func (a *linkActor[C, R]) announceReports() {
 	if len(a.reports) > 0 && !a.reminderSet {
 		a.wakeOwner(a.c)

@@ -2,20 +2,22 @@ package link
 
 import "time"
 
-// Bug is a deliberate bug, which simulator seeds must reveal and a trace must name.
+// Bug identifies a bug that can be injected into a link, to verify that the simulator detects it and that a trace shows
+// its cause.
 type Bug string
 
 // These are the deliberate bugs.
 const (
 	// SkipRetries never retransmits an item.
 	SkipRetries Bug = "skip-retries"
-	// GivesUp retransmits an item only once.
+	// GivesUp stops retransmitting an item after the first retry.
 	GivesUp Bug = "gives-up"
-	// TrustsTheNetwork treats sent items as acknowledged.
+	// TrustsTheNetwork treats items as acknowledged as soon as they are sent.
 	TrustsTheNetwork Bug = "trusts-the-network"
-	// AcksOverGaps acknowledges items after a gap, and so the gap too.
+	// AcksOverGaps acknowledges items that arrive after a gap. Acknowledgements are cumulative, so this also
+	// acknowledges the missing items.
 	AcksOverGaps Bug = "acks-over-gaps"
-	// SkipsTheFirst starts a retransmission one item too late.
+	// SkipsTheFirst omits the first unacknowledged item from a retransmission.
 	SkipsTheFirst Bug = "skips-the-first"
 )
 
@@ -24,7 +26,7 @@ func (l *Link) mayRetransmit() bool {
 	return l.config.Bug != SkipRetries && (l.config.Bug != GivesUp || l.tries == 0)
 }
 
-// retransmit starts a retransmission of all unacknowledged items, or of one message if the peer is silent.
+// retransmit starts a retransmission of all unacknowledged items, or of only one message if the peer is unresponsive.
 func (l *Link) retransmit(now time.Duration) {
 	l.tries++
 	l.sent, l.probing, l.gapEnd = l.acked, l.tries > l.config.Tries, 0

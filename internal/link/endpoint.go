@@ -19,8 +19,9 @@ type Endpoint[C, R any] struct {
 	timerAt   time.Duration // when the pending timer fires
 }
 
-// NewEndpoint returns an Endpoint for l. When the machine receives timer, it must call [Endpoint.Expire]. The timer
-// never fires less than quiet after the previous message to the peer.
+// NewEndpoint returns an Endpoint for l. The machine receives the command timer when the Endpoint's timer fires, and
+// must then call [Endpoint.Expire]. quiet is the minimum delay between a message to the peer and the next firing of the
+// timer.
 func NewEndpoint[C, R any](l *Link, env Env[C, R], timer C, quiet time.Duration) *Endpoint[C, R] {
 	return &Endpoint[C, R]{Link: l, env: env, timer: timer, minInterval: quiet}
 }
@@ -28,7 +29,7 @@ func NewEndpoint[C, R any](l *Link, env Env[C, R], timer C, quiet time.Duration)
 // Receive handles a frame from the peer. The caller must then call Schedule or Flush.
 func (e *Endpoint[C, R]) Receive(m *Frame) Received { return e.receiveTraced(e.env.Now(), m, e.env) }
 
-// Flush calls send for each message that is due, and schedules the next ones.
+// Flush calls send for each message that is due, and sets the timer for the next message.
 func (e *Endpoint[C, R]) Flush(send func(Outgoing)) {
 	if now := e.env.Now(); e.flushTraced(now, e.env, send) {
 		e.notBefore = now + e.minInterval
@@ -36,7 +37,7 @@ func (e *Endpoint[C, R]) Flush(send func(Outgoing)) {
 	e.Schedule()
 }
 
-// Expire handles the timer.
+// Expire must be called when the Endpoint's timer fires. It calls send for each message that is due.
 func (e *Endpoint[C, R]) Expire(send func(Outgoing)) {
 	e.timerSet = false
 	e.Flush(send)
@@ -57,7 +58,7 @@ func (e *Endpoint[C, R]) Schedule() {
 	e.timerSet = wanted
 }
 
-// flushTraced calls send for each message that is due, and reports whether there was any.
+// flushTraced calls send for each message that is due, and reports whether it sent any messages.
 func (l *Link) flushTraced(now time.Duration, t Tracer, send func(Outgoing)) bool {
 	acked, tries, retransmitted := l.acked, l.tries, false
 	due := l.Due(now)
@@ -68,7 +69,7 @@ func (l *Link) flushTraced(now time.Duration, t Tracer, send func(Outgoing)) boo
 		}
 		send(o)
 	}
-	if l.tries > tries && !retransmitted { // a deliberate bug skipped the items
+	if l.tries > tries && !retransmitted { // an injected Bug suppressed the retransmission
 		last := l.acked + int64(len(l.queue))
 		t.Trace(actor.RecordRetry, actor.Fact{About: actor.FactSent, First: l.sent + 1, Last: last})
 	}
@@ -95,7 +96,7 @@ func (l *Link) receiveTraced(now time.Duration, m *Frame, t Tracer) Received {
 	return r
 }
 
-// traceAcked traces the peer's acknowledgement if it has advanced beyond before.
+// traceAcked writes a trace record if l.acked has advanced past its previous value, before.
 func (l *Link) traceAcked(t Tracer, before int64) {
 	if l.acked > before {
 		t.Trace(actor.RecordState, actor.Fact{About: actor.FactAcked, Last: l.acked})

@@ -10,30 +10,31 @@ import (
 
 // Frame is a message between the two ends of a link. On the wire, fields with the value 0 are omitted.
 type Frame struct {
-	From  int64      `json:"from" wire:"required"`  // the sender's incarnation
-	Epoch int64      `json:"epoch" wire:"required"` // the epoch to which First belongs
+	From  int64      `json:"from" wire:"required"`  // the sender's incarnation, a random ID that changes on restart
+	Epoch int64      `json:"epoch" wire:"required"` // the sender's epoch; sequence numbers restart in each epoch
 	To    int64      `json:"to"`                    // incarnation of the receiver, or 0 if unknown
-	First int64      `json:"first"`                 // number of the first item
+	First int64      `json:"first"`                 // sequence number of the first item
 	Items []wire.Raw `json:"values"`
-	Of    int64      `json:"of"`    // epoch of the receiver to which Ack belongs
-	Ack   int64      `json:"ack"`   // all items up to this number have arrived
-	Gap   int64      `json:"gap"`   // this item has arrived too, but not those between Ack and it
-	Hello int64      `json:"hello"` // 1 requests an immediate reply
-	// Challenge is a number that the receiver returns as Echo, if To is its incarnation.
+	Of    int64      `json:"of"`    // the receiver's epoch that Ack refers to
+	Ack   int64      `json:"ack"`   // cumulative ack: all items up to this sequence number have arrived
+	Gap   int64      `json:"gap"`   // first item received after a gap; those between Ack and Gap are missing
+	Hello int64      `json:"hello"` // 1 in a handshake frame, which requests an immediate reply
+	// Challenge is a nonce. If To matches the receiver's incarnation, the receiver sends the nonce back in Echo.
 	Challenge int64 `json:"challenge"`
 	Echo      int64 `json:"echo"`
-	// Note is a number that the user of the link adds to every frame. gossip encodes a disk ID and a flag in it, and
-	// kafka sends its Lamport clock.
+	// Note is an application-defined value that is sent with every frame. Package gossip encodes a disk ID and a flag
+	// in it, and package kafka sends its Lamport clock.
 	Note int64 `json:"note"`
-	// Every and Waited are for users that send at intervals, and are in µs. Every is the sender's interval, if one has
-	// just ended. Waited is how long the receiver's last item waited for the interval to end.
+	// Every and Waited are set by services that send periodic batches, and are in microseconds. Every is the sender's
+	// batch interval, and is set only if an interval has just ended. Waited is the time from the arrival of the last
+	// item from the receiver until the end of that interval.
 	Every  int64 `json:"every"`
 	Waited int64 `json:"waited"`
 }
 
 // Outgoing is a message to send.
 type Outgoing struct {
-	Note, Every, Waited int64 // may be set before sending
+	Note, Every, Waited int64 // optional, set by the caller before sending; see [Frame]
 
 	from, epoch, to, first, of, ack, gap, hello, challenge, echo int64
 
@@ -41,7 +42,7 @@ type Outgoing struct {
 	retransmission bool // some of the items have been sent before
 }
 
-// Numbers returns the numbers of the first and last item, or 0 without items.
+// Numbers returns the sequence numbers of the first and last item, or 0, 0 if there are no items.
 func (o Outgoing) Numbers() (first, last int64) {
 	if len(o.items) == 0 {
 		return 0, 0
@@ -49,7 +50,7 @@ func (o Outgoing) Numbers() (first, last int64) {
 	return o.first, o.first + int64(len(o.items)) - 1
 }
 
-// recordKind returns the kind of trace record for sending o.
+// recordKind returns the kind of the trace record that is written when o is sent.
 func (o *Outgoing) recordKind() actor.RecordKind {
 	if o.retransmission {
 		return actor.RecordRetry

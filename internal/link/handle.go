@@ -17,7 +17,8 @@ type Spec[M, C, R any] struct {
 	New func(env Env[C, R], start Start) Machine[C]
 	// OnReport handles a report from the machine. It runs in the owner.
 	OnReport func(report R)
-	// Poll is a message for the owner. When the owner receives it, it must call [Handle.Poll].
+	// Poll is the message that the owner receives when the Handle has pending work. On receiving it, it must call
+	// [Handle.Poll].
 	Poll M
 	// Options configure the link actor. By default a panic in the link fails its owner too, because most protocols
 	// cannot continue without the link's state. If an option allows restarts, the commands in flight are lost.
@@ -48,14 +49,14 @@ const (
 )
 
 const (
-	// backoff gives a link with a full mailbox time to catch up.
+	// backoff is the delay before a request is retried when the link actor's mailbox is full.
 	backoff = 5 * time.Millisecond
-	// noTimeout is the timeout of requests between the actors of a node. The runtime reports every request that is not
-	// handled, so the timeout only has to outlast any pause of the process.
+	// noTimeout is an effectively infinite timeout for requests between the actors of a node. They need no timeout,
+	// because the runtime fails every request that cannot be handled.
 	noTimeout = 365 * 24 * time.Hour
 )
 
-// Spawn starts a link actor as the child link/PEER of the calling actor.
+// Spawn starts a link actor as a child of the calling actor. The child is named "link/" followed by the peer's ID.
 func Spawn[M, C, R any](c *actor.Context[M], spec Spec[M, C, R]) *Handle[M, C, R] {
 	owner, poll, n, peer, newMachine := c.Self(), spec.Poll, spec.Node, spec.Peer, spec.New
 	ref := actor.Spawn(c, "link/"+peer, func(c *actor.Context[envelope[C, R]]) actor.Actor[envelope[C, R]] {
@@ -78,8 +79,9 @@ func (h *Handle[M, C, R]) Send(command C) {
 	}
 }
 
-// Post is like Send at half the cost, but a mailbox with the policy [actor.DropOldest] may drop the command. It is for
-// commands that a later one supersedes, and for messages from the network, which may be lost anyway.
+// Post is like Send, but does not request a reply, which halves the cost. However, a mailbox with the policy
+// [actor.DropOldest] may drop the command. It is for commands that a later one supersedes, and for messages from the
+// network, which may be lost anyway.
 func (h *Handle[M, C, R]) Post(command C) {
 	if h.state != idle {
 		h.backlog = append(h.backlog, command)

@@ -3,15 +3,16 @@ package link
 import "slices"
 
 const (
-	maxChallenged     = 4  // the number of incarnations that may be challenged at a time
-	maxBufferedFrames = 16 // the number of frames that are buffered for each of them
+	maxChallenged     = 4  // maximum number of peer incarnations with an outstanding challenge
+	maxBufferedFrames = 16 // maximum number of frames buffered per challenged incarnation
 )
 
-// candidate is an incarnation that has not echoed its challenge yet.
+// candidate is an unverified incarnation of the peer. It has been sent a challenge (a nonce), and has not echoed it
+// yet.
 type candidate struct {
 	incarnation int64
 	challenge   int64   // the number that the incarnation must echo
-	buffered    []Frame // frames to handle once it has echoed the challenge
+	buffered    []Frame // frames to handle once the challenge has been echoed
 }
 
 // incarnations tracks the current incarnation of the peer.
@@ -22,7 +23,7 @@ type incarnations struct {
 	candidates    []candidate // oldest first
 }
 
-// senderStatus is the status of the sender of a message.
+// senderStatus describes how the sender of a frame relates to the peer's current incarnation.
 type senderStatus uint8
 
 const (
@@ -32,9 +33,10 @@ const (
 	senderSuccessor                     // an incarnation that has echoed its challenge, and replaces the current one
 )
 
-// classify returns the status of a message's sender, and the buffered frames of a successor.
+// classify returns the status of the sender of m. For senderSuccessor, it also returns the frames that were buffered
+// while the sender was being challenged.
 //
-// When an incarnation echoes its challenge, all other challenges become void. So the next successor must echo a
+// When an incarnation echoes its challenge, all other challenges are cancelled. So the next successor must echo a
 // challenge that is newer than the current incarnation, and cannot be its predecessor.
 func (i *incarnations) classify(m *Frame) (senderStatus, []Frame) {
 	switch {

@@ -12,18 +12,19 @@ import (
 // Link is one node's end of the connection to a peer. It belongs to one goroutine.
 //
 // Items are numbered from 1 in each epoch. The queue holds the items from acked+1 on, and those up to sent are in
-// flight, so acked <= sent <= acked+len(queue). A retransmission sets sent back to acked. After more than Tries of
-// those in a row the link is probing, and has only one message in flight until an acknowledgement arrives.
+// flight, so acked <= sent <= acked+len(queue). A retransmission sets sent back to acked. After more than Tries
+// consecutive retransmissions, the link enters the probing state, in which it has only one message in flight until an
+// acknowledgement arrives.
 type Link struct {
 	config Config `eddy:"-"`
 	peer   incarnations
 
 	// Receiving.
-	peerEpoch       int64   // the peer's epoch, to which receivedUpTo belongs
+	peerEpoch       int64   // the peer's current epoch; receivedUpTo counts items within it
 	receivedUpTo    int64   // all items from the peer up to this number have arrived
 	outOfOrder      []Frame // frames that follow a gap, in order
 	outOfOrderItems int     // the number of items in outOfOrder
-	gapPending      bool    // a gap is to be reported at gapAt
+	gapPending      bool    // missing items will be reported to the peer at gapAt
 	gapAt           time.Duration
 	ackPending      bool // an acknowledgement is pending; it is sent alone at ackAt unless piggybacked earlier
 	ackAt           time.Duration
@@ -34,13 +35,13 @@ type Link struct {
 	discarded   []item        // the queue for the peer's previous incarnation; kept until the next frame, for Requeue
 	acked       int64         // number of the last acknowledged item
 	sent        int64         // number of the last item in flight
-	highestSent int64         // highest number sent in this epoch
+	highestSent int64         // highest sequence number sent in this epoch
 	retryAt     time.Duration // when to retransmit, if sent > acked
-	probing     bool          // the peer is silent
+	probing     bool          // the peer is unresponsive, so only one message is in flight
 	tries       int           // retransmissions since the last acknowledgement
 	gapEnd      int64         // last item of the gap that the peer has reported; 0 for none
 	lastGapAck  int64         // value of acked when a gap was last retransmitted; -1 for none
-	reached     int64         // highest acknowledged mark
+	reached     int64         // highest item.mark that the peer has acknowledged
 	overflowed  bool          // the queue grew too long and was cleared, and Receive has not reported that yet
 
 	// Handshake.
@@ -52,18 +53,18 @@ type Link struct {
 // item is an encoded value in the send queue.
 type item struct {
 	data []byte
-	mark int64 // chosen by the caller of Push; see [Link.Reached]
+	mark int64 // caller-defined progress value passed to Push; see [Link.Reached]
 }
 
 // Config holds the timing and the limits of a link. All fields except Tries, AckDelay and Bug must be positive.
 type Config struct {
 	Retry    time.Duration // time until items are retransmitted; must exceed AckDelay plus a round trip
-	RetryMax time.Duration // time between messages to a silent peer
-	Tries    int           // retransmissions of all items before the peer counts as silent
+	RetryMax time.Duration // retry interval for an unresponsive peer
+	Tries    int           // number of retransmissions before the peer is considered unresponsive
 	AckDelay time.Duration // how long an acknowledgement waits to be piggybacked on another message
 	Bytes    int           // maximum size of the items in a message; a longer item is sent alone
 	QueueMax int           // maximum number of unacknowledged items
-	Bug      Bug           // only for tests
+	Bug      Bug           // bug to inject; only for tests
 }
 
 const (
@@ -74,16 +75,17 @@ const (
 	gapTimeout = 100 * time.Millisecond
 )
 
-// IncarnationMax is the largest incarnation, which every JSON parser reads exactly.
+// IncarnationMax is the maximum incarnation ID. It is small enough for every JSON parser to represent it exactly.
 const IncarnationMax = 1 << 52
 
-// New returns a link. incarnation identifies this node's incarnation, and is a random number from 1 to
-// [IncarnationMax].
+// New returns a link. incarnation distinguishes this run of the node from earlier ones, and must be a random number
+// from 1 to [IncarnationMax].
 func New(incarnation int64, config Config) *Link {
 	return &Link{config: config, peer: incarnations{local: incarnation}, epoch: 1, lastGapAck: -1}
 }
 
-// Push queues an encoded item for the peer. The caller chooses the mark; see [Link.Reached].
+// Push queues an encoded item for the peer. mark is a caller-defined progress value; [Link.Reached] returns the highest
+// mark that the peer has acknowledged.
 func (l *Link) Push(data []byte, mark int64) {
 	if !l.overflowed && len(l.queue) >= l.config.QueueMax {
 		l.startEpoch()
@@ -118,10 +120,10 @@ func (l *Link) Unsent() (items [][]byte) {
 	return items
 }
 
-// Reached returns the highest mark of the acknowledged items.
+// Reached returns the highest mark passed to [Link.Push] whose item the peer has acknowledged.
 func (l *Link) Reached() int64 { return l.reached }
 
-// Greet announces this incarnation to the peer, repeatedly until the peer confirms it.
+// Greet starts the handshake: the link announces this node's incarnation to the peer until the peer confirms it.
 func (l *Link) Greet() { l.helloPending = true }
 
 // Received is the result of handling a frame.
@@ -129,10 +131,11 @@ type Received struct {
 	Items []wire.Raw // the new items, in order
 	// Present reports whether the frame came from the peer's current incarnation. Callers must ignore other frames.
 	Present bool
-	// Known reports whether the sender knew this incarnation, which proves that the frame was sent after it started.
+	// Known reports whether the frame was addressed to this node's current incarnation, which proves that it was sent
+	// after this node started.
 	Known bool
-	// Lost reports whether earlier items will not reach the peer, because it has a new incarnation or the queue was
-	// cleared.
+	// Lost reports whether earlier items will not reach the peer, because the peer has restarted or the send queue
+	// overflowed.
 	Lost bool
 }
 
@@ -161,7 +164,7 @@ func (l *Link) Receive(now time.Duration, m *Frame) (r Received) {
 		l.discarded = l.queue
 		l.startEpoch()
 		l.overflowed, r.Lost = false, true
-		l.scheduleAck(now, true) // confirm that its echo has arrived
+		l.scheduleAck(now, true) // acknowledge the peer's response to the challenge
 	}
 	if status == senderFirst && m.Hello != 0 && m.To == 0 {
 		l.sent, l.probing, l.tries = l.acked, false, 0 // the peer has just started, so the items sent earlier are lost
@@ -227,7 +230,8 @@ func (l *Link) startEpoch() {
 	l.queue, l.acked, l.sent, l.highestSent, l.probing, l.tries, l.gapEnd, l.lastGapAck = nil, 0, 0, 0, false, 0, 0, -1
 }
 
-// reassemble returns the new items of a frame, followed by those of early frames that it makes contiguous.
+// reassemble returns the new items of a frame, followed by the items of any buffered out-of-order frames that are now
+// contiguous.
 func (l *Link) reassemble(m *Frame) (fresh []wire.Raw) {
 	if m.First > l.receivedUpTo+1 && l.config.Bug != AcksOverGaps {
 		at, found := slices.BinarySearchFunc(l.outOfOrder, m.First,
@@ -310,7 +314,7 @@ func (l *Link) Due(now time.Duration) []Outgoing {
 	if l.config.Bug == TrustsTheNetwork {
 		l.handleAck(now, l.sent)
 	}
-	gap := l.gapPending && now >= l.gapAt // reported once, and again after further messages
+	gap := l.gapPending && now >= l.gapAt // a gap is reported again only if more frames arrive
 	if len(out) == 0 && (l.ackPending && now >= l.ackAt || l.helloPending && now >= l.helloAt || gap) {
 		out = append(out, l.newOutgoing(0, 0))
 	}
@@ -339,7 +343,8 @@ func (l *Link) canSend() bool {
 	return l.sent-l.acked < int64(len(l.queue)) && !(l.probing && l.sent > l.acked)
 }
 
-// newOutgoing returns a message with the items from number from+1 up to number to, or as many of them as fit.
+// newOutgoing returns a message with the items whose sequence numbers are in the range (from, to], or as many of them
+// as fit.
 func (l *Link) newOutgoing(from, to int64) Outgoing {
 	o := Outgoing{from: l.peer.local, epoch: l.epoch, to: l.peer.current, of: l.peerEpoch, ack: l.receivedUpTo}
 	if l.helloPending || l.probing && from < to {

@@ -24,8 +24,8 @@ type Env[C, R any] interface {
 	Now() time.Duration
 	// Send sends a message to the peer. The body is encoded before Send returns.
 	Send(typ string, body wire.Appender)
-	// SetTimer passes timer to the machine after a delay. It replaces a pending timer that is equal to this one, so
-	// timers must be comparable.
+	// SetTimer delivers the command timer to the machine after a delay. It replaces any pending timer with an equal
+	// command, so the command must be comparable.
 	SetTimer(timer C, after time.Duration)
 	// SetJitteredTimer is like SetTimer, but varies the delay by up to the given fraction in either direction, so that
 	// nodes that lost messages at the same time do not all retransmit at the same time.
@@ -36,7 +36,7 @@ type Env[C, R any] interface {
 	Report(report R)
 }
 
-// Tracer records facts about one link. It fills in [actor.Fact.Peer].
+// Tracer writes trace records about the state of one link. It sets [actor.Fact.Peer].
 type Tracer interface {
 	Trace(kind actor.RecordKind, fact actor.Fact)
 }

@@ -7,19 +7,19 @@ import (
 	"eddy/actor"
 )
 
-// Ticker is the owner's side of a ticker actor, which keeps the schedule of a service's batches. The owner requests one
-// tick at a time, and the tick is the reply. So a full mailbox cannot drop a tick or let clients starve it, which it
-// can with [actor.SpawnTicker], and a service with nothing to send causes no ticks.
+// Ticker is the owner's side of a ticker actor, which schedules a service's batches. The owner requests one tick at a
+// time, and the tick is the reply. Unlike with [actor.SpawnTicker], a tick therefore cannot be dropped by a full
+// mailbox or starved by client requests, and an idle service receives no ticks.
 type Ticker[M any] struct {
 	c       *actor.Context[M]
 	name    string                   // name of the ticker actor
 	tick    M                        // the message that the owner receives for each tick
-	ref     actor.Ref[tickerMessage] // zero until the first request
+	ref     actor.Ref[tickerMessage] // the ticker actor; zero until the first tick is requested
 	pending bool                     // a tick has been requested
 }
 
-// NewTicker returns a Ticker that sends tick to the calling actor. The ticker actor becomes a child with the given name
-// when the first tick is requested.
+// NewTicker returns a Ticker that sends tick to the calling actor. The ticker actor is spawned as a child with the
+// given name when the first tick is requested.
 func NewTicker[M any](c *actor.Context[M], name string, tick M) *Ticker[M] {
 	return &Ticker[M]{c: c, name: name, tick: tick}
 }
@@ -31,7 +31,7 @@ func (t *Ticker[M]) Next(interval time.Duration) { t.request(nextInterval(interv
 // Soon requests a tick immediately, or one window after the previous tick if that is later.
 func (t *Ticker[M]) Soon(window time.Duration) { t.request(nextWindow(window)) }
 
-// At requests a tick at a time of [actor.Context.Elapsed].
+// At requests a tick at the given time, as measured by [actor.Context.Elapsed].
 func (t *Ticker[M]) At(at time.Duration) { t.request(nextDeadline(at)) }
 
 // request requests one tick at the time that schedule chooses, unless a tick is pending.
@@ -82,7 +82,8 @@ func (r nextDeadline) due(now, _ time.Duration, _ bool) time.Duration {
 	return max(now, time.Duration(r))
 }
 
-// tickerMessage is a request for a tick or, without a schedule, the ticker's own timer.
+// tickerMessage is the message type of the ticker actor. It is a request for a tick or, if schedule is nil, a
+// notification that the actor's timer has fired.
 type tickerMessage struct {
 	schedule tickSchedule          `eddy:"-"` // nil for the ticker's own timer message
 	reply    actor.Reply[struct{}] `eddy:"-"`
@@ -98,7 +99,7 @@ func (m tickerMessage) MessageType() string {
 
 // tickerActor replies to each request for a tick when the tick is due.
 type tickerActor struct {
-	last   time.Duration         // when the latest tick was or is due
+	last   time.Duration         // due time of the most recently scheduled tick
 	ticked bool                  // a tick has been scheduled before, so last is valid
 	reply  actor.Reply[struct{}] // delivers the pending tick
 }

@@ -6,11 +6,11 @@ import (
 	"eddy/actor"
 )
 
-// Window drives the links of a service that keeps them all in one actor. They send together, at most once per window.
-// After a pause, new items are sent immediately. An idle Window has no timer.
+// Window batches the output of several links that belong to one actor. It flushes them together, at most once per time
+// window. After an idle period, new items are sent immediately. An idle Window has no timer.
 //
-// The Window sends the actor the message due when it is time to call [Window.Flush]. The actor calls [Window.Arm] after
-// each [Receive], and [Window.Soon] after each [Link.Push].
+// When it is time to call [Window.Flush], the Window sends the actor the message that was passed to [NewWindow]. The
+// actor calls [Window.Arm] after each [Receive], and [Window.Soon] after each [Link.Push].
 type Window[M any] struct {
 	length  time.Duration // minimum time between two flushes that send messages
 	due     M             // the message that makes the actor call Flush
@@ -25,15 +25,17 @@ type peerLink struct {
 	peer string
 }
 
-// NewWindow returns a Window without links.
+// NewWindow returns an empty Window with the given minimum time between flushes. It sends the message due to the actor
+// whenever a flush is due.
 func NewWindow[M any](length time.Duration, due M) *Window[M] {
 	return &Window[M]{length: length, due: due, start: -length}
 }
 
-// Add adds the link to a peer.
+// Add registers l as the link to the given peer.
 func (w *Window[M]) Add(peer string, l *Link) { w.links = append(w.links, peerLink{l, peer}) }
 
-// Arm schedules the next flush for when a link needs it, but not within the current window.
+// Arm sets the flush timer to the earliest time at which a link has a message due, but no earlier than the end of the
+// current window.
 func (w *Window[M]) Arm(c *actor.Context[M]) {
 	now := c.Elapsed()
 	first, found := time.Duration(0), false
@@ -47,15 +49,16 @@ func (w *Window[M]) Arm(c *actor.Context[M]) {
 	}
 }
 
-// Soon schedules a flush for now, or for the end of the current window.
+// Soon schedules a flush as early as possible: immediately, or at the end of the current window if it has not ended
+// yet.
 func (w *Window[M]) Soon(c *actor.Context[M]) {
 	if len(w.links) > 0 {
 		w.armBy(c, c.Elapsed())
 	}
 }
 
-// armBy schedules a flush for the given time or the end of the current window, whichever is later. It keeps a timer
-// that fires earlier.
+// armBy schedules a flush for the given time or the end of the current window, whichever is later. It does nothing if
+// an earlier flush is already scheduled.
 func (w *Window[M]) armBy(c *actor.Context[M], at time.Duration) {
 	at = max(at, w.start+w.length)
 	if w.timerAt != 0 && w.timerAt <= at {

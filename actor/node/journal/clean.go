@@ -15,8 +15,8 @@ func (j *Journal[M]) Sealed() []Sealed {
 	return slices.Clone(j.bare.table.sealed)
 }
 
-// Clean deletes a sealed segment after it has copied the records that are still needed to the end of the journal. It
-// reads the segment in pieces, concurrently with other appends.
+// Clean compacts a sealed segment: it copies the records that are still needed to the end of the journal, and then
+// deletes the segment. It reads the segment in chunks, concurrently with other appends.
 //
 // The function alive reports whether a record is still needed. It runs in the owner's goroutine and may append other
 // records, such as a summary. The function moved is called with the new position once the copy is durable. The record

@@ -12,7 +12,7 @@ import (
 // Deprecated: use [Load], whose journal handles its results itself.
 type Written struct{ handle func() }
 
-// Open is [Replay] for a journal that fits in memory: it returns all records.
+// Open is like [Replay], but returns all records at once, so the journal must fit in memory.
 //
 // Deprecated: use [Load].
 func Open[M any](n *node.Node, o Options, wrap func(Written) M) (j *Journal[M], records [][]byte, err error) {
@@ -43,8 +43,8 @@ func (j *Journal[M]) Written(c *actor.Context[M], w Written) {
 	j.bare.begin(c)
 }
 
-// CompactBy sets the function that reduces the records to fewer equivalent ones. To call it, the journal reads all its
-// records in the owner's handler.
+// CompactBy sets the compaction function, which replaces the records with fewer, equivalent ones. Compaction blocks the
+// owning actor while the journal reads all its records.
 //
 // Deprecated: use [Journal.SnapshotBy] or [Journal.Clean], which run concurrently with appends.
 func (j *Journal[M]) CompactBy(compact func(records [][]byte) [][]byte) {
@@ -76,7 +76,7 @@ func (j *journal) all() (records [][]byte) {
 // Deprecated: use [Journal].
 type Segments[M any] struct{ *Journal[M] }
 
-// OpenSegments opens a journal. Without a directory, the result stores nothing.
+// OpenSegments opens a journal. If o.Dir is empty, the returned journal stores nothing.
 //
 // Deprecated: use [Replay].
 func OpenSegments[M any](n *node.Node, o Options, replay func(at Position, record []byte) error, wrap func(Written) M) (*Segments[M], error) {
@@ -84,7 +84,7 @@ func OpenSegments[M any](n *node.Node, o Options, replay func(at Position, recor
 	return &Segments[M]{j}, err
 }
 
-// Append is [Journal.AppendAt].
+// Append is equivalent to [Journal.AppendAt].
 func (s *Segments[M]) Append(c *actor.Context[M], record []byte, then func(at Position, err error)) {
 	s.AppendAt(c, record, then)
 }

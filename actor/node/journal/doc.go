@@ -16,9 +16,10 @@
 //		m.Reply(node.None{})
 //	})
 //
-// The owner's handlers never block on the disk. The journal has its own actor for that, which performs one write at a
-// time. Records that are appended in the meantime are written together, with one sync (group commit). After each write,
-// the journal calls the callbacks of its records, in order, in the owner's goroutine.
+// The actor that uses a journal is its owner. The owner's handlers never block on the disk, because the journal has a
+// separate actor for disk I/O, which performs one write at a time. Records that are appended in the meantime are
+// written together, with one sync (group commit). After each write, the journal calls the callbacks of its records, in
+// order, in the owner's goroutine.
 //
 // If the disk is full, records fail with error 11, and the journal tries again with the next record. A failed sync is
 // permanent, even if its cause was lack of space, because afterwards the contents of the disk are unknown, and a later

@@ -13,11 +13,11 @@ import (
 	"eddy/internal/disk"
 )
 
-// Earlier imports the data that an earlier version of a service stored in a file in the journal's directory. A journal
-// that has no records yet begins with that data. The file is left unchanged.
+// Earlier describes a migration of legacy data. It imports the data that an earlier version of a service stored in a
+// file in the journal's directory. A journal that has no records yet begins with that data. The file is left unchanged.
 type Earlier struct {
-	Suffix string // what follows the node's ID in the file's name, such as ".db"
-	// Read returns the data as records. It must not change the file.
+	Suffix string // suffix of the file name after the node's ID, such as ".db"
+	// Read converts the legacy file at path to journal records. It must not modify the file.
 	Read func(path string) (records [][]byte, err error)
 }
 

@@ -14,7 +14,7 @@ import (
 // Records is a handle through which [Fetch] reads the durable records of a [Journal].
 type Records struct{ actors actors }
 
-// Records returns the journal's records, which any actor of the node may fetch.
+// Records returns a handle that any actor of the node may pass to [Fetch] to read the journal's records.
 func (j *Journal[M]) Records() Records {
 	if j == nil {
 		return Records{}
@@ -25,8 +25,8 @@ func (j *Journal[M]) Records() Records {
 // ErrGone means that the segment that held a record has been deleted.
 var ErrGone = errors.New("the segment of this record was dropped")
 
-// Fetch reads the records at the given positions. The result arrives as the message that wrap returns. Reads do not
-// wait for writes.
+// Fetch reads the records at the given positions. When the read completes, Fetch passes the result to wrap, and
+// delivers the returned message to the calling actor. Reads do not wait for writes.
 func Fetch[M any](c *actor.Context[M], from Records, at []Position, wrap func(records [][]byte, err error) M) {
 	from.fetch(actor.ToMessage(c, func(a actor.Answer[[][]byte]) M { return wrap(a.Value, a.Err) }), at)
 }

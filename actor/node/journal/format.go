@@ -27,14 +27,15 @@ import (
 // of a batch is not mistaken for an unwritten one. One ambiguity remains: a flipped bit in the last batch looks like a
 // torn write if a record in that batch fills a sector with zeros.
 
-// Header is the first line of a file.
+// Header is the metadata in the first line of a journal file.
 type Header struct {
 	Node string `json:"node"`
-	// Holds names the service that the records belong to, and its strategy if strategies have different records.
+	// Holds identifies the kind of records in the file. It is the name of the service that wrote them, and includes the
+	// service's strategy if the record format depends on it.
 	Holds string `json:"holds"`
-	// Format is the version of the records, which the service defines.
+	// Format is the version of the record format. Each service defines its own versions.
 	Format int `json:"format"`
-	// Segment is the number of the segment. It is 0 in a journal from before segments, which was a single file.
+	// Segment is the number of the segment. It is 0 in the older format, in which a journal is a single file.
 	Segment uint32 `json:"segment,omitempty"`
 }
 
@@ -52,7 +53,7 @@ func (h Header) line() []byte { return firstLine(version, h) }
 func firstLine(version int, header any) []byte {
 	text, err := json.Marshal(header)
 	if err != nil {
-		panic("journal: " + err.Error()) // cannot happen: strings and numbers
+		panic("journal: " + err.Error()) // cannot happen: the header has only strings and numbers
 	}
 	line := fmt.Appendf(nil, "%s%d %s", magic, version, text)
 	return fmt.Appendf(line, " %08x\n", crc32.Checksum(line, crc32.MakeTable(crc32.Castagnoli)))
@@ -68,16 +69,16 @@ type listing struct {
 // nil.
 func parseListing(file string, all []byte) (l listing, size int, err error) {
 	if !bytes.HasPrefix(all, []byte(magic)) {
-		return l, 0, fmt.Errorf("%s is not a journal of eddy: it does not begin with %q. Name another file or directory", file, magic)
+		return l, 0, fmt.Errorf("%s is not an eddy journal: it does not begin with %q. Name another file or directory", file, magic)
 	}
 	end := bytes.IndexByte(all, '\n')
 	if end < 0 {
-		return l, 0, damaged(file, 0, "its first line has no end")
+		return l, 0, damaged(file, 0, "its first line is not terminated")
 	}
 	line := string(all[:end])
 	var v int
 	if _, err := fmt.Sscanf(line[len(magic):], "%d ", &v); err == nil && v > versionList {
-		return l, 0, fmt.Errorf("%s is a journal of version %d, but this eddy reads versions up to %d: use the eddy that wrote it", file, v, versionList)
+		return l, 0, fmt.Errorf("%s is a journal of version %d, but this eddy reads versions up to %d: use the version of eddy that wrote it", file, v, versionList)
 	}
 	text, sum := line, ""
 	if i := strings.LastIndexByte(line, ' '); i >= 0 {
@@ -100,7 +101,7 @@ func (h Header) check(file string, want Header) error {
 	case h.Holds != want.Holds:
 		return fmt.Errorf("%s holds the data of %s, and this is %s: start that, or use another directory", file, h.Holds, want.Holds)
 	case h.Format != want.Format:
-		return fmt.Errorf("%s has records of %s in format %d, but this eddy reads format %d: use the eddy that wrote them", file, h.Holds, h.Format, want.Format)
+		return fmt.Errorf("%s has records of %s in format %d, but this eddy reads format %d: use the version of eddy that wrote them", file, h.Holds, h.Format, want.Format)
 	}
 	return nil
 }

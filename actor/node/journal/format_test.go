@@ -114,11 +114,11 @@ func TestForeignDataIsRejectedWithClearError(t *testing.T) {
 	}{
 		{line("n2", "lists", 2), "FILE holds the data of node n2, and this is n1: use the directory of n1"},
 		{line("n1", "sets", 2), "FILE holds the data of sets, and this is lists: start that, or use another directory"},
-		{line("n1", "lists", 3), "FILE has records of lists in format 3, but this eddy reads format 2: use the eddy that wrote them"},
-		{line("n1", "lists", 1), "FILE has records of lists in format 1, but this eddy reads format 2: use the eddy that wrote them"},
-		{[]byte("eddy journal 3 {\n"), "FILE is a journal of version 3, but this eddy reads versions up to 2: use the eddy that wrote it"},
-		{[]byte("something else\n"), `FILE is not a journal of eddy: it does not begin with "eddy journal ". Name another file or directory`},
-		{line("n1", "lists", 2)[:30], "FILE is damaged at byte 0: its first line has no end."},
+		{line("n1", "lists", 3), "FILE has records of lists in format 3, but this eddy reads format 2: use the version of eddy that wrote them"},
+		{line("n1", "lists", 1), "FILE has records of lists in format 1, but this eddy reads format 2: use the version of eddy that wrote them"},
+		{[]byte("eddy journal 3 {\n"), "FILE is a journal of version 3, but this eddy reads versions up to 2: use the version of eddy that wrote it"},
+		{[]byte("something else\n"), `FILE is not an eddy journal: it does not begin with "eddy journal ". Name another file or directory`},
+		{line("n1", "lists", 2)[:30], "FILE is damaged at byte 0: its first line is not terminated."},
 	} {
 		if _, _, err := read(c.all); err == nil || !strings.HasPrefix(err.Error(), c.want) {
 			t.Errorf("%q: %v, want %s", c.all, err, c.want)

@@ -15,7 +15,7 @@ import (
 //
 // The records are stored in files of bounded length, called segments, and are appended to the newest one. The time and
 // memory for an append do not depend on the length of the journal, and no append waits while old segments are cleaned
-// or replaced. The first file of the disk lists the segments. If one of them is missing, the node does not start.
+// or replaced. A separate index file lists the segments. If a listed segment is missing, the node does not start.
 type Journal[M any] struct{ bare *journal }
 
 // journal is the part of a [Journal] that does not depend on the owner's message type, so that it is compiled only
@@ -113,7 +113,8 @@ func (o Options) volume(n *node.Node) (volume, error) {
 	return disk.Bundle(first)
 }
 
-// Restarts returns the restart option for the owner. It allows restarts after a panic only if j is nil.
+// Restarts returns the restart option with which to spawn the actor that owns j. It allows restarts after a panic only
+// if j is nil.
 func (j *Journal[M]) Restarts() actor.Option {
 	if j == nil {
 		return actor.Restarts(actor.DefaultRestarts, actor.DefaultRestartWindow)
@@ -121,14 +122,14 @@ func (j *Journal[M]) Restarts() actor.Option {
 	return actor.Restarts(0, 0)
 }
 
-// Append writes a record after the records of earlier calls. It calls then in the owner's goroutine, with nil once the
-// record is durable, or with an error that is suitable for [node.Request.Fail]. The caller must not modify the record
-// afterwards.
+// Append writes a record after the records of earlier calls. The callback then runs in the owner's goroutine. It
+// receives nil once the record is durable, or an error that is suitable for [node.Request.Fail]. The caller must not
+// modify the record afterwards.
 func (j *Journal[M]) Append(c *actor.Context[M], record []byte, then func(error)) {
 	j.untyped().append(c, record, func(_ Position, err error) { then(err) })
 }
 
-// AppendBy is like [Journal.Append], but calls encode to get the record, and only if j is not nil.
+// AppendBy is like [Journal.Append], but encodes the record lazily: it calls encode only if j is not nil.
 func (j *Journal[M]) AppendBy(c *actor.Context[M], encode func() []byte, then func(error)) {
 	if j == nil {
 		then(nil)
@@ -151,8 +152,8 @@ func (j *journal) append(owner actor.Scope, record []byte, then func(at Position
 	j.begin(owner)
 }
 
-// After calls then once all records appended so far are durable, or with the error of the last one. If no record is
-// pending, it calls then immediately.
+// After registers a callback that runs once all records appended so far have been written. The callback receives the
+// error of the last record, or nil if that record is durable. If no record is pending, it runs immediately.
 func (j *Journal[M]) After(then func(error)) {
 	if j == nil {
 		then(nil)

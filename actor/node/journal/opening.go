@@ -57,7 +57,7 @@ func (o *opening) open(t *table) (size int64, err error) {
 			return 0, err
 		}
 		if r.last > 0 && newest.at < newest.size {
-			return 0, newest.damage("it is not whole, although there are later ones")
+			return 0, newest.damage("it is incomplete, but later batches exist")
 		}
 		if r.at < r.size || r.last > 0 {
 			newest = r

@@ -11,7 +11,8 @@ type Options struct {
 	// Dir is the directory for the node's files. If it is empty, there is no journal. In the simulator each node has
 	// its own disk, and any non-empty value enables the journal.
 	Dir string
-	// Holds and Format are stored in the [Header] and checked against it.
+	// Holds and Format identify the service and the version of its record format. They are written to the [Header] of
+	// each new file, and must match the Header of an existing one.
 	Holds  string
 	Format int
 	// Earlier imports the data of an earlier version if the journal has no records. It may be nil.
@@ -20,14 +21,15 @@ type Options struct {
 	SyncLatency time.Duration
 	// SnapshotBytes is the length below which a journal is never replaced by a snapshot. The default is 1 MiB.
 	SnapshotBytes int64
-	// SegmentBytes is the length at which a segment is sealed. The default is SegmentBytesDefault.
+	// SegmentBytes is the size at which a segment is sealed and a new one is started. The default is
+	// SegmentBytesDefault.
 	SegmentBytes int64
 	// Bug breaks the journal deliberately, to check that tests detect it.
 	Bug Bug
 }
 
-// Settings returns the command-line settings for a journal's directory and its simulated sync latency. what describes
-// the journal's contents in the help text.
+// Settings returns the command-line settings for a journal's directory and its simulated sync latency. The argument
+// what describes the journal's contents in the help text.
 func Settings(dir *string, syncLatency *time.Duration, what string) setting.List {
 	return setting.List{
 		{Name: "data", Field: dir, Help: "`directory` for " + what + " (default: keep them in memory). In the simulator any value gives each node a disk"},
@@ -35,10 +37,10 @@ func Settings(dir *string, syncLatency *time.Duration, what string) setting.List
 	}
 }
 
-// Bug is a deliberate bug, which tests must find.
+// Bug identifies a bug that can be injected into the journal, to verify that tests detect it.
 type Bug string
 
-// The deliberate bugs.
+// These bugs can be injected with [Options.Bug].
 const (
 	// AckBeforeSync reports a record as durable before it has been synced.
 	AckBeforeSync Bug = "ack-before-sync"
@@ -50,7 +52,7 @@ const (
 	IgnoreSyncError Bug = "ignore-sync-error"
 )
 
-// SegmentBytesDefault is the default for [Options.SegmentBytes].
+// SegmentBytesDefault is the default segment size in bytes; see [Options.SegmentBytes].
 const SegmentBytesDefault = 64 << 20
 
 const (

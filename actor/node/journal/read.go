@@ -20,17 +20,17 @@ type Batch struct {
 // Contents is the parsed contents of a journal file.
 type Contents struct {
 	Header Header
-	// Segments lists the segment numbers if this is a journal's first file. A segment's file has the same name followed
-	// by a dot and the number.
+	// Segments lists the segment numbers if the file is a journal's index. Each segment's file name is the name of the
+	// index, followed by a dot and the segment number.
 	Segments []uint32
 	Batches  []Batch
 	End      int // offset of the end of the last complete batch
-	Torn     int // number of bytes after End, which belong to a torn batch
+	Torn     int // number of bytes after End, which belong to a partially written (torn) batch
 }
 
-// Read parses all, which is the contents of the named file. If that is the file that lists a journal's segments, Read
-// also reads the segments from the same directory, and Batches holds the batches of all of them. If a file is corrupt,
-// Read returns the contents up to that point and an error that names the file and the offset.
+// Read parses a journal file, given its name and its entire contents. If the file is the index that lists a journal's
+// segments, Read also reads the segments from the same directory, and Batches holds the batches of all of them. If a
+// file is corrupt, Read returns the contents up to that point and an error that names the file and the offset.
 func Read(file string, all []byte) (Contents, error) {
 	c, err := Parse(file, all)
 	if _, missing := os.Stat(file); err != nil || missing != nil {
@@ -53,7 +53,7 @@ func Read(file string, all []byte) (Contents, error) {
 	return c, nil
 }
 
-// Parse is like [Read], but it parses only the given bytes, and leaves the segments to the caller.
+// Parse is like [Read], but it parses only the given bytes, and does not read the segment files that they list.
 func Parse(file string, all []byte) (Contents, error) {
 	l, begin, err := parseListing(file, all)
 	if err != nil {
@@ -148,7 +148,7 @@ func (r *reader) next() error {
 		return io.EOF
 	}
 	if size == 0 {
-		return r.damage("it has no end")
+		return r.damage("its length is 0")
 	}
 	sum := uint32(0)
 	for at := body; at < next; at += windowBytes {
@@ -196,7 +196,7 @@ func (r *reader) nextRecord() (at int64, record []byte, err error) {
 	size, n := binary.Uvarint(length)
 	if n <= 0 || uint64(end-at)-uint64(n) < size {
 		r.batches--
-		return 0, nil, damaged(r.file, r.last, fmt.Sprintf("batch %d: record %d has no sound length", r.batches+1, r.records))
+		return 0, nil, damaged(r.file, r.last, fmt.Sprintf("batch %d: record %d has an invalid length", r.batches+1, r.records))
 	}
 	r.record = at + int64(n) + int64(size)
 	record, err = r.bytes(at+int64(n), int64(size))

@@ -7,7 +7,7 @@ import (
 	"eddy/actor/node"
 )
 
-// Sealed is a segment that is never written again.
+// Sealed describes a sealed segment, that is, a file of the journal to which no more records are appended.
 type Sealed struct {
 	Segment uint32
 	Bytes   int64

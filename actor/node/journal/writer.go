@@ -83,7 +83,7 @@ func (w *writer) rotate(segment uint32) error {
 // undo truncates the partial write that a full disk has left. If that fails, the error is permanent.
 func (w *writer) undo(j job, err error) error {
 	if undone := w.file.Truncate(j.size); undone != nil {
-		return fmt.Errorf("%v; the part that was written cannot be cut off: %v", err, undone)
+		return fmt.Errorf("%v; cannot truncate the partial write: %v", err, undone)
 	}
 	return err
 }

@@ -9,7 +9,8 @@ import (
 )
 
 // MaxNames is the maximum number of distinct IDs and types that a Decoder caches. A node normally receives a handful of
-// types from its peers, a few dozen clients and the services. The limit guards against input with ever new names.
+// types from its peers, a few dozen clients and the services. The limit bounds memory use if the input contains many
+// distinct names.
 const MaxNames = 4096
 
 // MaxNameBytes is the length of the longest ID or type that a Decoder caches.
@@ -18,8 +19,8 @@ const MaxNameBytes = 128
 // Decoder parses lines into messages. The zero value is ready to use. A Decoder interns the names that it has seen, so
 // that a known name needs no allocation, and it must therefore be used by only one goroutine.
 type Decoder struct {
-	// Repeats indicates that the lines are addressed to many receivers and often carry the same values. If it is set, a
-	// long value in a body that is identical to the last one validated is not validated again.
+	// Repeats enables caching of validation: the Decoder skips validating a long value that is identical to the last
+	// long value that it validated. Set it if the same value is often sent to many receivers that share this Decoder.
 	Repeats bool
 	checked []byte // the last long value that was validated
 

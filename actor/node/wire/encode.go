@@ -27,7 +27,7 @@ type Lister interface {
 
 // AppendMessage appends one message to dst, as a single line without a line feed, and returns the extended slice.
 //
-// fields holds the body's own fields, which are written after those of the header. It is one of:
+// fields holds the body's payload fields, which are written after the fields from h. It is one of:
 //
 //   - nil or a nil Raw, for no fields;
 //   - an [Appender];
@@ -35,9 +35,9 @@ type Lister interface {
 //   - a struct or a map that encodes as a JSON object.
 //
 // A nil slice is encoded as [], a nil map as {}, and a nil Raw inside a struct as null. Objects are validated and their
-// white space is removed; everything else keeps its spelling. The fields must not include type, msg_id or in_reply_to,
-// which the header provides. As in encoding/json/v2, the tag option omitempty omits values that are empty in JSON
-// (null, "", [] and {}); use omitzero to omit 0 and false.
+// white space is removed; all other bytes are preserved. The fields must not include type, msg_id or in_reply_to, which
+// the header provides. As in encoding/json/v2, the tag option omitempty omits values that are empty in JSON (null, "",
+// [] and {}); use omitzero to omit 0 and false.
 //
 // On error, AppendMessage returns dst unchanged.
 func AppendMessage(dst []byte, h Header, fields any) ([]byte, error) {

@@ -2,8 +2,8 @@ package wire
 
 import "fmt"
 
-// Encoded holds a body's own fields, already encoded and validated. It is an [Appender] that may be sent any number of
-// times, from any number of goroutines.
+// Encoded holds the payload fields of a message body, already encoded and validated. It is an [Appender] that may be
+// sent any number of times, from any number of goroutines.
 type Encoded []byte
 
 // Encode encodes fields as [AppendMessage] would. The result shares no memory with fields.
@@ -18,5 +18,5 @@ func Encode(fields any) (Encoded, error) {
 	return Encoded(encoded[1:]), nil // without the comma that follows the header
 }
 
-// AppendFields appends the fields.
+// AppendFields implements [Appender].
 func (e Encoded) AppendFields(dst []byte) []byte { return append(dst, e...) }

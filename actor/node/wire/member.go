@@ -12,8 +12,7 @@ func Member(object Raw, key string) (value Raw, found bool, err error) {
 	return new(Decoder).Member(object, key)
 }
 
-// Member is like the function [Member], but does not validate a long value again that d has already validated; see
-// [Decoder.Repeats].
+// Member is like the function [Member], but skips a long value that d has already validated; see [Decoder.Repeats].
 func (d *Decoder) Member(object Raw, key string) (value Raw, found bool, err error) {
 	i := jsontext.SkipSpace(object, 0)
 	if i >= len(object) || object[i] != '{' {

@@ -22,7 +22,7 @@ type Message struct {
 	Body Raw // the body, a whole JSON object
 }
 
-// Header holds the envelope and the reserved body fields, which [AppendMessage] writes before a body's own fields.
+// Header holds the envelope and the reserved body fields, which [AppendMessage] writes before the payload fields.
 type Header struct {
 	Src, Dest string
 	Type      string

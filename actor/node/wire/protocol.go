@@ -20,7 +20,7 @@ var errorCodes = map[int]struct {
 }
 
 // ErrorCode returns Maelstrom's name for an error code, and whether the code is definite: the operation did not take
-// effect and never will. Other codes are "unknown" and indefinite.
+// effect and never will. For an unrecognised code, it returns "unknown" and false.
 func ErrorCode(code int) (name string, definite bool) {
 	known, ok := errorCodes[code]
 	if !ok {
@@ -29,7 +29,7 @@ func ErrorCode(code int) (name string, definite bool) {
 	return known.name, known.definite
 }
 
-// IsClient reports whether an id names a client. For Maelstrom, these are all ids that begin with c.
+// IsClient reports whether an id names a client. Maelstrom treats every id that begins with "c" as a client.
 func IsClient(id string) bool { return id != "" && id[0] == 'c' }
 
 // IsNode reports whether an id names a node.

@@ -144,5 +144,6 @@ func (f *field) placeRaws(value []byte, v reflect.Value) error {
 	return nil
 }
 
-// wholeString is the expectation in an error about an unpaired surrogate in a Go string.
+// wholeString is the value of FieldError.Expected if a string that is decoded into a Go string contains an unpaired
+// surrogate.
 const wholeString = "a string without unpaired surrogates"
