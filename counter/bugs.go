@@ -1,6 +1,6 @@
 package counter
 
-// Bug is a deliberate bug that tests must find.
+// Bug is a bug that can be enabled on purpose, to check that tests detect it.
 type Bug string
 
 // These are the deliberate bugs.

@@ -16,16 +16,16 @@ const (
 	Store Strategy = "seq-kv" // in Maelstrom's seq-kv, one key per node
 )
 
-// Writing selects when a shard is written to the store.
+// Writing is the write policy (write-through or write-behind). It selects when a shard is written to the store.
 type Writing string
 
 // These are the available write modes.
 const (
 	Through Writing = "through" // before the add is acknowledged
-	Behind  Writing = "behind"  // at intervals
+	Behind  Writing = "behind"  // periodically, after the add is acknowledged
 )
 
-// Reading selects where a read gets the other nodes' shards.
+// Reading is the read policy. It selects where a read gets the other nodes' shards.
 type Reading string
 
 // These are the available read modes.
@@ -42,8 +42,8 @@ type Config struct {
 	Write    Writing
 	Read     Reading
 	Interval time.Duration // time between gossip messages, or between writes with Behind
-	// MaxAge is how long reads may use cached shards. If it is 0, every read fetches the other nodes' shards. With
-	// Behind, that also requires AgeGiven; otherwise 0 stands for the default.
+	// MaxAge is how long reads may use cached shards. If it is 0, every read fetches the other nodes' shards. If Write
+	// is Behind, 0 selects the default instead, unless AgeGiven is set.
 	MaxAge     time.Duration
 	AgeGiven   bool          // MaxAge was set explicitly, so 0 does not select the default
 	Patience   time.Duration // how long a read waits for other nodes (FromOwners, or the CRDT handshake)
@@ -70,7 +70,7 @@ func (c Config) journalLabel() string {
 	return name + " --strategy crdt"
 }
 
-// The topologies of CRDT.
+// These are the topologies of the CRDT strategy.
 const (
 	Star = "star" // the first node is the neighbour of all others
 	Mesh = "mesh" // every node is a neighbour of every other node

@@ -14,7 +14,7 @@ import (
 type (
 	// crdtMessage is a message for a crdtCounter.
 	crdtMessage interface {
-		handleCRDT(*crdtCounter, *actor.Context[crdtMessage])
+		applyToCRDT(*crdtCounter, *actor.Context[crdtMessage])
 	}
 	// stateMessage is a message from a neighbour.
 	stateMessage struct {
@@ -37,7 +37,7 @@ type crdtCounter struct {
 	links   map[int]*link.Handle[crdtMessage, linkCommand, noReport] // by index of the neighbour
 	ticker  *link.Ticker[crdtMessage]
 
-	handshakeStarted bool   // the handshake has started
+	handshakeStarted bool   // startHandshake has been called
 	holdingReads     bool   // reads are delayed because the handshake is in progress
 	heldReads        []read // reads that are waiting for the handshake to finish
 }
@@ -81,12 +81,12 @@ func newCRDTCounter(
 	return r
 }
 
-func (r *crdtCounter) Receive(c *actor.Context[crdtMessage], m crdtMessage) { m.handleCRDT(r, c) }
+func (r *crdtCounter) Receive(c *actor.Context[crdtMessage], m crdtMessage) { m.applyToCRDT(r, c) }
 
 // View implements [actor.Viewer].
 func (r *crdtCounter) View() string { return r.replica.view() }
 
-func (m add) handleCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
+func (m add) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
 	r.startHandshake(c)
 	sum := new(big.Int).Set(r.replica.total())
 	r.saved.inFlight.addTo(sum)
@@ -108,7 +108,7 @@ func (m add) handleCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
 	})
 }
 
-func (m read) handleCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
+func (m read) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
 	r.startHandshake(c)
 	switch {
 	case !r.holdingReads:
@@ -120,7 +120,7 @@ func (m read) handleCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
 	}
 }
 
-func (m stateMessage) handleCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
+func (m stateMessage) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
 	changed, err := r.replica.receive(m.From, &m.Body)
 	if err != nil {
 		r.node.Log().Warn("ignoring an invalid message from a neighbour", zap.String("src", m.From), zap.Error(err))
@@ -134,20 +134,20 @@ func (m stateMessage) handleCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) 
 	}
 }
 
-func (tick) handleCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
+func (tick) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
 	r.ticker.Next(r.config.Interval)
 	r.startHandshake(c)
 	r.replica.tick()
 }
 
-func (timerHandshake) handleCRDT(r *crdtCounter, _ *actor.Context[crdtMessage]) { r.releaseReads() }
+func (timerHandshake) applyToCRDT(r *crdtCounter, _ *actor.Context[crdtMessage]) { r.releaseReads() }
 
-func (m pollLink) handleCRDT(r *crdtCounter, _ *actor.Context[crdtMessage]) {
+func (m pollLink) applyToCRDT(r *crdtCounter, _ *actor.Context[crdtMessage]) {
 	r.links[m.neighbour].Poll()
 }
 
 // startHandshake starts the handshake, at the first client request or after the first interval. Reads wait for the
-// neighbours' replies, because this node may have restarted without the shards that they believe it has.
+// neighbours' replies, because this node may have restarted and lost shards that it had already acknowledged.
 func (r *crdtCounter) startHandshake(c *actor.Context[crdtMessage]) {
 	if r.handshakeStarted {
 		return

@@ -21,8 +21,8 @@ type (
 	received struct {
 		header  stateHeader
 		covered []version // shards for which the message was at least as new as the replica
-		// state.lastChange is a number that no earlier message to the neighbour can have carried. state.shards is only
-		// set if the message requests an immediate reply.
+		// state.lastChange is higher than the change number in any earlier message to the neighbour. state.shards is
+		// only set if the message requests an immediate reply.
 		state snapshot
 	}
 )
@@ -66,7 +66,7 @@ type crdtLink struct {
 	config linkConfig `eddy:"-"`
 
 	peerIncarnation int64 // the neighbour's incarnation; 0 before its first message
-	confirmed       bool  // the neighbour is known to be current and to have seen this incarnation
+	confirmed       bool  // peerIncarnation is known to be current and has seen this node's incarnation
 	confirmAt       int64 // the change that the neighbour must acknowledge to be confirmed
 
 	// Delivery of this node's changes, which are identified by their numbers.

@@ -23,7 +23,7 @@ type (
 	shardRequest struct {
 		node.Request[node.None, shardBody]
 	}
-	// freshened is the outcome of [node.Freshen].
+	// freshened is the result of [node.Freshen], the write that forces seq-kv to serve current values.
 	freshened struct {
 		round int
 		err   error
@@ -36,11 +36,11 @@ type (
 )
 
 // peerShards caches the other nodes' shards for a storeCounter. It refreshes them in rounds, one at a time. A round
-// serves the reads that arrived before it started, or at most MaxAge later.
+// serves all waiting reads that arrived no later than MaxAge after the round started.
 //
 // seq-kv may serve a read from an old state. Before it reads from the store, the node therefore writes a new value,
-// which forces seq-kv to serve it the latest state (see Maelstrom's doc/services.md). That is a write of its own shard
-// if one is pending or recent enough, and otherwise a write of a value that has never been written before.
+// which forces seq-kv to serve it the latest state (see Maelstrom's doc/services.md). A pending or recent write of the
+// node's own shard serves this purpose; otherwise the node writes a unique value.
 type peerShards struct {
 	counter   *storeCounter
 	peers     []string
@@ -138,7 +138,7 @@ func (p *peerShards) resume(c *actor.Context[storeMessage]) {
 	}
 }
 
-func (m freshened) handleStore(s *storeCounter, c *actor.Context[storeMessage]) {
+func (m freshened) applyToStore(s *storeCounter, c *actor.Context[storeMessage]) {
 	switch p := s.others; {
 	case m.round != p.round || !p.active:
 	case m.err != nil:
@@ -149,7 +149,7 @@ func (m freshened) handleStore(s *storeCounter, c *actor.Context[storeMessage]) 
 	}
 }
 
-func (m shardFetched) handleStore(s *storeCounter, c *actor.Context[storeMessage]) {
+func (m shardFetched) applyToStore(s *storeCounter, c *actor.Context[storeMessage]) {
 	if p := s.others; m.round == p.round && p.active {
 		p.recordShard(c, m)
 	}
@@ -161,7 +161,7 @@ func (p *peerShards) readStore(c *actor.Context[storeMessage]) {
 	for index, peer := range p.peers {
 		node.Read(c, p.counter.kv, shardKey(peer), p.counter.kvOptions(), func(a actor.Answer[shard]) storeMessage {
 			if node.HasCode(a.Err, maelstrom.KeyDoesNotExist) {
-				a = actor.Answer[shard]{} // that node has no adds
+				a = actor.Answer[shard]{} // the peer has not stored any adds yet
 			}
 			return shardFetched{round, index, a}
 		})

@@ -71,7 +71,7 @@ func (r *replica) setOwn(state shard) { r.merge(r.own, state) }
 // startHandshake announces this node to its neighbours, which reply with their shards.
 func (r *replica) startHandshake() { r.sendToAllLinks(handshake{r.snapshot()}) }
 
-// tick ends an interval.
+// tick tells all links that the gossip interval has ended.
 func (r *replica) tick() { r.sendToAllLinks(batchDue{r.snapshot()}) }
 
 // caughtUp reports whether every neighbour has sent its state.
@@ -103,7 +103,7 @@ func (r *replica) receive(from string, m *stateBody) (changed bool, err error) {
 		}
 	}
 	changed = r.lastChange > before
-	r.lastChange++ // see received.state
+	r.lastChange++ // use a change number that no earlier message has carried; see received.state
 	if command.state.lastChange = r.lastChange; m.Hello {
 		command.state = r.snapshot()
 	}
@@ -114,8 +114,8 @@ func (r *replica) receive(from string, m *stateBody) (changed bool, err error) {
 	return changed, nil
 }
 
-// merge joins a state into a shard. It returns the shard's position, and whether the state includes everything that was
-// known of the shard.
+// merge merges state into the shard of o. It returns the shard's index, and whether state is at least as new as the
+// replica's previous copy.
 func (r *replica) merge(o owner, state shard) (position int, covers bool) {
 	position, known := r.positions[o]
 	if !known {

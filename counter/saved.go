@@ -12,8 +12,8 @@ import (
 // saved tracks the adds that this node has accepted, and keeps them in the journal. Without --data there is no journal,
 // and an add counts as durable immediately.
 //
-// A record holds the name of a shard and an amount that was added to it. The order of records therefore does not
-// matter, and neither does a record that could not be written.
+// A record holds the name of a shard and an amount that was added to it. Records are therefore independent: their order
+// does not matter, and a failed write does not affect later records.
 type saved[M any] struct {
 	journal  *journal.Journal[M]
 	name     string // the shard's name; empty if the journal has no records

@@ -30,10 +30,10 @@ type (
 	tick struct{} // ends an interval
 )
 
-// GCounter serves Maelstrom's workload g-counter.
+// GCounter returns a service that implements Maelstrom's g-counter (grow-only counter) workload.
 func GCounter(config Config) node.Service { return service(config, false) }
 
-// PNCounter serves Maelstrom's workload pn-counter.
+// PNCounter returns a service that implements Maelstrom's pn-counter workload, which also allows negative deltas.
 func PNCounter(config Config) node.Service { return service(config, true) }
 
 func service(config Config, signed bool) node.Service {
@@ -50,7 +50,7 @@ func service(config Config, signed bool) node.Service {
 	}
 }
 
-// constructor returns the actor of a strategy.
+// constructor is a function that creates the actor that implements a strategy.
 type constructor[M any] func(*actor.Context[M], *node.Node, Config, *saved[M]) actor.Actor[M]
 
 // spawn starts the actor of a strategy, and routes client requests to it.

@@ -14,7 +14,7 @@ import (
 type (
 	// storeMessage is a message for a storeCounter.
 	storeMessage interface {
-		handleStore(*storeCounter, *actor.Context[storeMessage])
+		applyToStore(*storeCounter, *actor.Context[storeMessage])
 	}
 	// storeRequest is a message that must wait until this node's shard has been loaded.
 	storeRequest interface {
@@ -34,8 +34,8 @@ type (
 // storeCounter is the actor of a node that keeps its shard in seq-kv, under a key that no other node writes.
 //
 // Each write is a compare-and-set from the last value written, so a write that the network duplicates or delays has no
-// effect. Only one write is in flight, and it is retried until its outcome is known, because a concurrent larger one
-// could be counted twice. Adds that arrive in the meantime go into the next write.
+// effect. Only one write is in flight, and it is retried until its outcome is known, because a concurrent write that
+// includes the same adds could count them twice. Adds that arrive in the meantime go into the next write.
 //
 // seq-kv never shows a node an old value of a key that only this node writes. But a write from an earlier incarnation
 // may still be in flight when that incarnation is killed. Then a compare-and-set fails, and the node adopts the stored
@@ -101,20 +101,20 @@ func (s *storeCounter) Receive(c *actor.Context[storeMessage], m storeMessage) {
 		s.hold(c, request)
 		return
 	}
-	m.handleStore(s, c)
+	m.applyToStore(s, c)
 }
 
-func (m read) handleStore(s *storeCounter, c *actor.Context[storeMessage]) { s.others.read(c, m) }
+func (m read) applyToStore(s *storeCounter, c *actor.Context[storeMessage]) { s.others.read(c, m) }
 
-func (m shardRequest) handleStore(s *storeCounter, _ *actor.Context[storeMessage]) {
+func (m shardRequest) applyToStore(s *storeCounter, _ *actor.Context[storeMessage]) {
 	m.Reply(shardBody{s.own()})
 }
 
-func (timerRetryWrite) handleStore(s *storeCounter, c *actor.Context[storeMessage]) { s.sendWrite(c) }
+func (timerRetryWrite) applyToStore(s *storeCounter, c *actor.Context[storeMessage]) { s.sendWrite(c) }
 
-func (timerRetryRead) handleStore(s *storeCounter, c *actor.Context[storeMessage]) { s.readOwn(c) }
+func (timerRetryRead) applyToStore(s *storeCounter, c *actor.Context[storeMessage]) { s.readOwn(c) }
 
-func (tick) handleStore(s *storeCounter, c *actor.Context[storeMessage]) {
+func (tick) applyToStore(s *storeCounter, c *actor.Context[storeMessage]) {
 	if !s.loaded && !s.loading && !s.saved.durable.empty() {
 		s.loading = true
 		s.readOwn(c) // an earlier incarnation may have left adds to write
@@ -141,8 +141,8 @@ func (s *storeCounter) readOwn(c *actor.Context[storeMessage]) {
 	node.Read(c, s.kv, s.key, s.kvOptions(), func(a actor.Answer[shard]) storeMessage { return ownLoaded(a) })
 }
 
-// handleStore adopts the stored shard, at the start or after a compare-and-set has found an unexpected value.
-func (a ownLoaded) handleStore(s *storeCounter, c *actor.Context[storeMessage]) {
+// applyToStore adopts the stored shard, at the start or after a compare-and-set has found an unexpected value.
+func (a ownLoaded) applyToStore(s *storeCounter, c *actor.Context[storeMessage]) {
 	if node.HasCode(a.Err, maelstrom.KeyDoesNotExist) {
 		a.Value, a.Err = shard{}, nil
 	}
@@ -178,7 +178,7 @@ func (s *storeCounter) finishLoad(c *actor.Context[storeMessage], a ownLoaded) {
 		held := s.held
 		s.held, s.loading = nil, false
 		for _, m := range held {
-			m.handleStore(s, c)
+			m.applyToStore(s, c)
 		}
 	}
 	if s.saved.journal == nil || s.saved.durable.covers(a.Value) {
@@ -204,7 +204,7 @@ func (s *storeCounter) rejectHeld(err error) {
 	}
 }
 
-func (m add) handleStore(s *storeCounter, c *actor.Context[storeMessage]) {
+func (m add) applyToStore(s *storeCounter, c *actor.Context[storeMessage]) {
 	if !admit(s.config, m, s.total(s.pending.plus(s.saved.inFlight))) {
 		return
 	}
@@ -235,8 +235,8 @@ func (m add) handleStore(s *storeCounter, c *actor.Context[storeMessage]) {
 	s.write(c)
 }
 
-// own returns this node's shard as other nodes may see it. With Through that is only the stored part, because the rest
-// may still be lost.
+// own returns this node's shard as other nodes may see it. With write-through it excludes the adds that are not stored
+// yet, because they may still be lost.
 func (s *storeCounter) own() shard {
 	if s.config.Write == Behind {
 		return s.stored.plus(s.pending)
@@ -275,9 +275,8 @@ func (s *storeCounter) sendWrite(c *actor.Context[storeMessage]) {
 		func(err error) storeMessage { return written{err} })
 }
 
-// handleStore handles the outcome of a write. A compare-and-set that has failed may have found the value that its own
-// first attempt set.
-func (m written) handleStore(s *storeCounter, c *actor.Context[storeMessage]) {
+// applyToStore handles the outcome of a write. A retried compare-and-set can fail because its first attempt succeeded.
+func (m written) applyToStore(s *storeCounter, c *actor.Context[storeMessage]) {
 	switch {
 	case m.err == nil:
 		s.finishWrite(c)

@@ -2,7 +2,7 @@ package gossip
 
 import "eddy/internal/link"
 
-// Bug is a deliberate bug that tests must find.
+// Bug is a bug that can be enabled on purpose, to check that tests detect it.
 type Bug = link.Bug
 
 // These are the deliberate bugs.

@@ -19,12 +19,13 @@ type Dissemination string
 const (
 	// Flood immediately sends a new value to every neighbour except the one that it came from.
 	Flood Dissemination = "flood"
-	// Origin has the node that receives a value from a client send it to all other nodes.
+	// Origin sends each value directly from the node that received it from a client to all other nodes.
 	Origin Dissemination = "origin"
 	// Detour is like Origin, but each node also sends new values to its neighbours, so a value can bypass a cut link
 	// through a third node.
 	Detour Dissemination = "detour"
-	// Paced is like Batch over a star, but the leaves time their batches to reach the hub just before it sends its own.
+	// Paced is like Batch with a star topology, but each leaf times its batch to arrive just before the hub sends the
+	// next batch.
 	Paced Dissemination = "paced"
 	// Batch periodically sends each neighbour the values that it is missing.
 	Batch Dissemination = "batch"
@@ -36,9 +37,10 @@ type Ack string
 const (
 	// AckNone sends no acknowledgements, so values that the network loses stay lost.
 	AckNone Ack = "none"
-	// AckEach acknowledges each message. The sender retransmits it until then.
+	// AckEach acknowledges each message. The sender retransmits a message until it is acknowledged.
 	AckEach Ack = "each"
-	// AckCumulative acknowledges all values up to a number, if possible in a message that carries values.
+	// AckCumulative acknowledges all values up to a sequence number. Acknowledgements are piggybacked on other messages
+	// when possible.
 	AckCumulative Ack = "cumulative"
 )
 
@@ -50,8 +52,8 @@ type Config struct {
 	Ack           Ack
 
 	Interval      time.Duration
-	LeafInterval  time.Duration // time between batches of a leaf; if 0, it sends immediately and its neighbour batches
-	HubInterval   time.Duration // time between batches of hubs; it can be short, because few values start at any one hub
+	LeafInterval  time.Duration // batch interval of a node with one neighbour; 0 sends values immediately
+	HubInterval   time.Duration // batch interval between hubs; can be short, as few values start at each hub
 	LatencyTarget time.Duration
 	AckDelay      time.Duration
 	Retry         time.Duration // retransmission timeout; it should exceed AckDelay plus a round trip
@@ -82,7 +84,7 @@ var defaultTopology = map[Dissemination]string{
 	Flood: "grid", Origin: "mesh", Detour: "line", Batch: "star", Paced: "star",
 }
 
-// Settings describes the fields. Each comes after those on which its default depends.
+// Settings describes the fields of c. Each setting is listed after the settings that its default depends on.
 func (c *Config) Settings() setting.List {
 	isPaced := func() bool { return c.Dissemination == Paced }
 	batches := func() bool { return c.Dissemination == Batch || isPaced() }
@@ -148,7 +150,7 @@ func (c *Config) Settings() setting.List {
 			Help: "upper limit for the exponential backoff of {retry}",
 			Default: setting.Rule("{retry} for cumulative, otherwise twice that", func() time.Duration {
 				if c.Ack == AckCumulative {
-					return c.Retry // it already includes AckDelay, and a silent peer costs only one message
+					return c.Retry // no backoff: Retry includes AckDelay, and a retry to a silent peer is one message
 				}
 				return 2 * c.Retry
 			})},

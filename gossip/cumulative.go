@@ -7,9 +7,9 @@ import (
 	"eddy/internal/link"
 )
 
-// cumulative is the sender for --ack cumulative. It numbers the values with package link, and retransmits them until
-// they are acknowledged. A peer that restarts without its memory is sent everything again; one that restarts on its
-// disk is sent only what it had not acknowledged.
+// cumulative is the sender for --ack cumulative. It uses package link to give the values sequence numbers, and
+// retransmits them until they are acknowledged. A peer that restarts without its memory is sent everything again; one
+// that restarts with its disk intact is sent only what it had not acknowledged.
 //
 // The store learns values as they arrive, even after a gap, because a set has no order.
 type cumulative struct {
@@ -19,25 +19,27 @@ type cumulative struct {
 	queue    [][]byte // values waiting for the end of the interval, or for capacity in endpoint
 
 	pushed       int64 // number of the last value pushed to endpoint, in its current epoch
-	returnedUpTo int64 // values up to this number are being returned to a peer that lost its memory
+	returnedUpTo int64 // values up to this number are being resent to a peer that lost its state
 	total        int64 // number of values pushed in all epochs
 	watched      int64 // value of total when watch was last called
 
 	contacted  bool  // a message from the peer has arrived
 	peerDiskID int64 // 0 if the peer has no disk, or it is unknown
 
-	rhythm  rhythm        // times the values for the peer's batches
-	arrived time.Duration // when the peer's last values arrived; 0 once it has been told how long they waited
+	rhythm  rhythm        // schedules sends to arrive just before the peer's next batch
+	arrived time.Duration // when the peer's last values arrived; 0 once their wait is reported to the peer
 }
 
 // timerRetransmit fires when a retransmission or a delayed acknowledgement is due.
 type timerRetransmit struct{}
 
 const (
-	// tries is higher than for other users of package link. Values after a gap are useful immediately, so it pays to
-	// keep sending new ones while others are retransmitted.
+	// tries is the number of full retransmissions before a link sends only single probe messages. It is higher than for
+	// other users of package link, because a set can use values that arrive out of order, so it is worth sending new
+	// values while older ones are retransmitted.
 	tries = 3
-	// maxUnacked bounds the values that wait for an acknowledgement. Others stay in the queue, which refers to the set.
+	// maxUnacked is the maximum number of unacknowledged values. Further values stay in the queue, which shares their
+	// bytes with the set.
 	maxUnacked = 1 << 16
 )
 
@@ -136,7 +138,7 @@ func (s *cumulative) receive(m *link.Frame) (lost bool) {
 	return memory == memoryLost
 }
 
-// peerMemory describes what has become of the values that a peer acknowledged.
+// peerMemory describes whether a peer still has the values that it acknowledged.
 type peerMemory uint8
 
 const (
@@ -145,7 +147,8 @@ const (
 	memoryLost                     // the peer has restarted without a disk, or on a different one
 )
 
-// peerMemory classifies the sender of a frame, given whether it replaces an earlier incarnation, and its disk.
+// peerMemory returns how much state the sender of a frame has kept, given whether it has restarted and the ID of its
+// disk.
 func (s *cumulative) peerMemory(restarted bool, diskID int64) peerMemory {
 	sameDisk := diskID != 0 && diskID == s.peerDiskID
 	// At the first contact, peerDiskID comes from this node's journal, and the link has skipped the values on that
@@ -170,13 +173,15 @@ func (s *cumulative) view() string {
 	return s.endpoint.Describe(len(s.queue)) + preview.Queued(append(s.endpoint.Unsent(), s.queue...))
 }
 
-// note is the extra data that gossip stores in [link.Frame.Note]. On the wire, bit 0 is returned and the higher bits are diskID.
+// note is the extra data that gossip stores in [link.Frame.Note]. On the wire, bit 0 holds the returned field and the
+// higher bits hold diskID.
 type note struct {
 	diskID   int64 // identifies the sender's disk; 0 for none
 	returned bool  // the frame's values are being returned to a receiver that lost its memory
 }
 
-// maxDiskID is the largest disk ID. It keeps notes exact in every JSON parser.
+// maxDiskID is the largest disk ID. It is small enough that every JSON parser decodes a [note] without losing
+// precision.
 const maxDiskID = link.IncarnationMax / 2
 
 func (n note) encode() int64 {

@@ -2,7 +2,7 @@ package gossip
 
 import "cmp"
 
-// Default returns the strategy that a zero Config stands for.
+// Default returns the default configuration, which is equivalent to the zero Config.
 //
 // Deprecated: Use [Config]{}.
 func Default() Config { return Config{Dissemination: Batch} }

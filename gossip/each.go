@@ -8,9 +8,10 @@ import (
 	"eddy/gossip/internal/preview"
 )
 
-// each is the sender for --ack each and none. It retransmits every message with values until the peer acknowledges that
-// message: first after Retry, then after twice as long, up to RetryMax. This survives loss, duplication, reordering and
-// partitions, but not a peer that loses its memory. With [AckNone] it sends each value only once.
+// each implements [sender] for --ack each and --ack none. It retransmits every message with values until the peer
+// acknowledges that message: first after Retry, then after twice as long, up to RetryMax. This survives loss,
+// duplication, reordering and partitions, but not a peer that loses its memory. With [AckNone] it sends each value only
+// once.
 type each struct {
 	env     linkEnv
 	config  *linkConfig `eddy:"-"`
@@ -31,11 +32,11 @@ type batch struct {
 // timerRetryBatch retransmits the batch with this ID.
 type timerRetryBatch struct{ id int64 }
 
-// retryJitter is the fraction by which timerRetryBatch varies.
+// retryJitter is the random jitter of the retransmission timeout, as a fraction of the timeout.
 const retryJitter = 0.1
 
-// newEach numbers the messages from the incarnation on, so that an acknowledgement for an earlier incarnation matches
-// none of them.
+// newEach returns a sender whose message IDs count up from the incarnation number, so that an acknowledgement meant for
+// an earlier incarnation matches none of its messages.
 func newEach(env linkEnv, config *linkConfig, incarnation int64) *each {
 	return &each{env: env, config: config, lastID: incarnation, unacked: make(map[int64]*batch)}
 }
@@ -60,7 +61,7 @@ func (s *each) flush(time.Duration) {
 	}
 }
 
-// batchLen returns how many of the queued values fit into one message. That is at least one.
+// batchLen returns how many of the queued values fit into one message. The result is at least 1.
 func (s *each) batchLen() int {
 	bytes := 0
 	for i, value := range s.queue {
@@ -80,7 +81,8 @@ func (s *each) send(id int64, b *batch) {
 	b.retry = min(2*b.retry, s.config.RetryMax)
 }
 
-// receive acknowledges the peer's message with the given ID, and handles its acknowledgement. Either may be 0.
+// receive acknowledges the peer's message id, and records that the peer has acknowledged this node's message acked. An
+// argument of 0 means that there is no such message.
 func (s *each) receive(id, acked int64) {
 	if id != 0 {
 		s.env.Send(gossipType, outgoing{acked: id})

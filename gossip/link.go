@@ -7,12 +7,12 @@ import (
 	"eddy/internal/link"
 )
 
-// linkCommand is an input of a relayLink.
+// linkCommand is an input to a relayLink.
 type linkCommand interface{ apply(*relayLink) }
 
 // The commands from the store. Each carries a snapshot of the store's log.
 type (
-	// offer announces new values.
+	// offer tells the link that the log has new values.
 	offer struct {
 		log set.Log `eddy:"-"`
 	}
@@ -68,9 +68,9 @@ func (r linkRole) carries(c *Config, from set.Origin) bool {
 	case from.Link == set.FromClient:
 		return r.used(c)
 	case c.Dissemination == Origin || c.Dissemination == Batch && c.Topology == "mesh":
-		return false // the node where it started sends it to all others
+		return false // the value's origin node sends it directly to all other nodes
 	case r.betweenHubs && from.Hub && c.Dissemination == Batch:
-		return false // the first hub that got it sends it to all other hubs
+		return false // the first hub to receive the value sends it to all other hubs
 	}
 	return r.neighbour
 }
@@ -81,7 +81,7 @@ type linkConfig struct {
 	index  int32    // identifies the link in [set.Origin]
 	diskID int64    // identifies this node's disk; 0 without --data
 	role   linkRole // the initial role
-	resume position // the peer's position according to the journal
+	resume position // how much of the log the peer has, according to the journal
 }
 
 // relayLink is the state machine of a link actor for all strategies except paced. It selects the values that go to its
@@ -93,7 +93,7 @@ type relayLink struct {
 	sender sender
 
 	selected  int  // values before this position have been queued, or skipped
-	resendAll bool // the peer may have lost its memory, so the next selection includes its own values
+	resendAll bool // the peer may have lost its memory, so even values that came from it are sent
 
 	idle         bool // nothing was sent in the last interval, so the next value is sent immediately
 	batchPending bool // timerBatch is set
@@ -104,21 +104,23 @@ type relayLink struct {
 	reported int
 }
 
-// sender implements one kind of acknowledgement: [cumulative] or [each].
+// sender sends values to a peer and tracks their acknowledgements. It is implemented by [cumulative] and [each].
 type sender interface {
-	// enqueue takes ownership of values. returned reports whether they may have come from the peer.
+	// enqueue takes ownership of values. The returned argument is true if the values may originally have come from the
+	// peer.
 	enqueue(values [][]byte, returned bool)
 	// pending reports whether any values are queued.
 	pending() bool
 	// flush sends the queued values. interval is the length of the batch interval that has just ended, or 0.
 	flush(interval time.Duration)
-	// maxDelay returns how long values can wait without reaching other nodes any later.
+	// maxDelay returns how long queued values can be held back without delaying their arrival at other nodes.
 	maxDelay() time.Duration
 	// handshake announces this node to the peer.
 	handshake()
-	// watch marks the values that have been sent so far.
+	// watch records which values have been sent so far, for a later call to watchedAcked.
 	watch()
-	// watchedAcked reports whether the peer has acknowledged those values, and returns the ID of its disk if known.
+	// watchedAcked reports whether the peer has acknowledged all values sent before the last call to watch, and returns
+	// the peer's disk ID if known.
 	watchedAcked() (diskID int64, acked bool)
 	view() string
 }
@@ -230,7 +232,8 @@ func (l *relayLink) flushIfDue() {
 	l.sender.flush(0)
 }
 
-// reportPosition reports the watched position once the peer has everything before it, and watches the next one.
+// reportPosition reports the log position l.watched to the store once the peer has acknowledged all values before it,
+// and then starts to track a later position.
 func (l *relayLink) reportPosition() {
 	if l.watched == l.reported && l.selected > l.watched && !l.sender.pending() {
 		l.watched = l.selected

@@ -12,7 +12,7 @@ import (
 	"eddy/internal/link"
 )
 
-// The messages of the strategy paced.
+// The messages of the paced strategy.
 type (
 	// starMessage is a message from a peer.
 	starMessage struct {
@@ -28,8 +28,8 @@ func (starTimer) isMessage()   {}
 // MessageType implements [actor.MessageTyper].
 func (t starTimer) MessageType() string { return "star.timer" + string(t.Timer) }
 
-// pacedStar is the strategy paced. It connects a [star.Coordinator], which makes all decisions, to the link actors, the
-// ticker and the journal.
+// pacedStar implements the paced strategy. It connects a [star.Coordinator], which makes all decisions, to the link
+// actors, the ticker and the journal.
 type pacedStar struct {
 	c           *actor.Context[message]
 	node        *node.Node
@@ -94,8 +94,8 @@ func (s *pacedStar) receive(m message) {
 	}
 }
 
-// receiveFromPeer does not wait for the journal. After a kill, the next incarnation tells its peers which values it
-// has, and they send the rest again.
+// receiveFromPeer handles a peer's message without waiting for the journal write. After a kill, the next incarnation
+// tells its peers which values it has, and they send the rest again.
 func (s *pacedStar) receiveFromPeer(m starMessage) {
 	s.handshake(false)
 	from, listed := s.node.Place(m.From)
@@ -111,7 +111,7 @@ func (s *pacedStar) receiveFromPeer(m starMessage) {
 	}
 }
 
-// records returns the history from a position on, encoded for the journal.
+// records returns the history starting at index first, encoded for the journal.
 func (s *pacedStar) records(first int) (records [][]byte) {
 	for _, p := range s.coordinator.History(first, snapshotBytes) {
 		records = append(records, recordOf(p).encode())

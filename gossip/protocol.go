@@ -19,8 +19,8 @@ type topologyBody struct {
 	Topology wire.Raw `json:"topology" wire:"required"` // the neighbours of every node
 }
 
-// gossipBody is the message between nodes with --ack each and none. With each, ID identifies a message with values, and
-// Acked acknowledges the message with that ID. With --ack cumulative, nodes send a [link.Frame] instead.
+// gossipBody is the message between nodes with --ack each and none. With --ack each, ID identifies a message with
+// values, and Acked acknowledges the message with that ID. With --ack cumulative, nodes send a [link.Frame] instead.
 type gossipBody struct {
 	Values []wire.Raw `json:"values"`
 	ID     int64      `json:"id"`

@@ -11,7 +11,7 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// record is a record of the journal. Usually it holds values that were learned together.
+// record is an entry in the journal. It usually holds values that were received together.
 type record struct {
 	Values []wire.Raw `json:"values"`
 	// At is the position of the first value in the log, plus one, if the values came from a peer. It is 0 for values
@@ -22,7 +22,7 @@ type record struct {
 	// Positions records how much of the log each peer has.
 	Positions map[string]position `json:"has,omitempty"`
 
-	// From and IDs are used by the strategy paced; see [star.Part].
+	// From and IDs are used by the paced strategy; see [star.Part].
 	From int     `json:"from,omitempty"`
 	IDs  []int64 `json:"of,omitempty"`
 }
@@ -40,7 +40,7 @@ func recordOf(p star.Part) record { return record{From: p.From, IDs: p.IDs, Valu
 
 func (r record) part() star.Part { return star.Part{From: r.From, IDs: r.IDs, Values: r.Values} }
 
-// encode returns r as JSON. Unlike [json.Marshal], it keeps the spelling of the values.
+// encode returns r as JSON. Unlike [json.Marshal], it preserves the original JSON text of the values.
 func (r record) encode() []byte {
 	out := jsontext.Object(`{"values":[`)
 	for i, v := range r.Values {
@@ -76,10 +76,11 @@ func loadJournal(n *node.Node, config Config, service string) (s savedState, err
 	s.journal, err = journal.Load[message](n, o, func(_ journal.Position, text []byte) error {
 		var r record
 		if err := json.Unmarshal(text, &r); err != nil {
-			return fmt.Errorf("%.80s has no values: %w", text, err)
+			return fmt.Errorf("invalid record %.80s: %w", text, err)
 		}
 		if nodes := len(n.IDs()); config.Dissemination == Paced && !r.part().Valid(nodes) {
-			return fmt.Errorf("it does not match the cluster's %d nodes: start the cluster with the same nodes as before",
+			return fmt.Errorf("record does not match the cluster's %d nodes: "+
+				"start the cluster with the same nodes as before",
 				nodes)
 		}
 		s.records = append(s.records, r)

@@ -15,7 +15,7 @@ import (
 
 // The messages of the relay strategies.
 type (
-	// topologyRequest is Maelstrom's topology message, with --topology given.
+	// topologyRequest is Maelstrom's topology message. It is used only with --topology=given.
 	topologyRequest struct {
 		node.Request[topologyBody, node.None]
 	}
@@ -29,7 +29,7 @@ type (
 	}
 	// hubTick ends a batch interval of the links between hubs.
 	hubTick struct{}
-	// timerSavePositions writes the neighbours' positions to the journal.
+	// timerSavePositions fires when it is time to persist how much of the log each neighbour has.
 	timerSavePositions struct{}
 )
 
@@ -42,8 +42,8 @@ func (timerSavePositions) isMessage() {}
 // relay implements the strategies with a fixed topology: flood, origin, detour and batch. It offers new values to its
 // links, and each link decides when to send them.
 //
-// Every command for a link carries a snapshot of the whole log, and the link remembers how much of it it has seen. If a
-// full mailbox drops an offer, the next tick therefore replaces it. Links that get no ticks are sent their offers
+// Every command for a link carries a snapshot of the whole log, and the link remembers how much of the log it has seen.
+// If a full mailbox drops an offer, the next tick therefore replaces it. Links that get no ticks are sent their offers
 // reliably.
 type relay struct {
 	c        *actor.Context[message]
@@ -66,7 +66,7 @@ type peer struct {
 	id           string
 	index        int32 // position in relay.peers, as in [set.Origin]
 	role         linkRole
-	pendingTicks int                                            // the number of ticks that the link has yet to get
+	pendingTicks int                                            // number of further ticks to deliver to the link
 	link         *link.Handle[message, linkCommand, linkReport] // nil until the first message to or from the peer
 }
 
@@ -167,7 +167,7 @@ func (r *relay) receiveValues(from string, values []wire.Raw, returned bool, com
 	}
 	origin := set.Origin{Link: p.index, Hub: p.role.betweenHubs}
 	if returned {
-		origin = set.Origin{Link: set.FromClient} // they may have started here, so they must go to all other nodes
+		origin = set.Origin{Link: set.FromClient} // these may be this node's own values, so send them to all nodes
 	}
 	before := r.set.Len()
 	for _, value := range values {
@@ -182,7 +182,7 @@ func (r *relay) receiveValues(from string, values []wire.Raw, returned bool, com
 }
 
 // offerAll offers new values with the given origin to the links that carry them. With a journal it offers them to the
-// other links too, so that those can report a position beyond them.
+// other links too, so that those links can advance their log positions past the new values.
 func (r *relay) offerAll(origin set.Origin) {
 	var command linkCommand = offer{r.set.Log}
 	for _, p := range r.peers {
@@ -264,7 +264,7 @@ func (r *relay) connect(neighbours []string) {
 			r.activate(p).Send(assignRole{r.set.Log, p.role})
 		}
 		if p.role.interval > 0 {
-			r.tickerOf(p).Next(p.role.interval) // starts the schedule that later requests follow
+			r.tickerOf(p).Next(p.role.interval) // the first tick sets the phase of all later ticks
 		}
 	}
 }

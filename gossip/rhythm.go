@@ -18,12 +18,13 @@ type rhythm struct {
 	deadlines phases        // the latest times at which recent values could have been sent without missing a batch
 }
 
-// phases are recent times that would be whole intervals apart if latencies were constant.
+// phases holds the times of recent periodic events. With constant latency, they would be exact multiples of the
+// interval apart.
 type phases []time.Duration
 
 const (
-	// minInterval is the shortest interval for which values wait. With shorter ones, waiting saves hardly any messages,
-	// and a late value costs more than it saves.
+	// minInterval is the shortest batch interval of the neighbour for which sends are delayed. With shorter intervals,
+	// delaying saves too few messages to justify the risk of missing a batch.
 	minInterval = time.Second
 	// The variation of latencies is estimated from at least minSamples and at most maxSamples messages.
 	minSamples = 3
@@ -62,7 +63,7 @@ func (m *phases) add(at time.Duration) {
 	*m = append(*m, at)
 }
 
-// spread returns the range of the differences from the first time, ignoring whole intervals.
+// spread returns the smallest and largest offset of the times in m from m[0], modulo interval.
 func (m phases) spread(interval time.Duration) (least, most time.Duration) {
 	for _, at := range m {
 		d := modulo(at-m[0]+interval/2, interval) - interval/2

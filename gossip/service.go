@@ -7,12 +7,13 @@ import (
 	"eddy/internal/setting"
 )
 
-// Broadcast serves Maelstrom's workload broadcast.
+// Broadcast returns a service that implements Maelstrom's broadcast workload.
 func Broadcast(config Config) node.Service {
 	return func(n *node.Node) error { return serve(n, config, "broadcast", "messages") }
 }
 
-// GSet serves Maelstrom's workload g-set, for which Maelstrom sends no topology.
+// GSet returns a service that implements Maelstrom's g-set (grow-only set) workload, for which Maelstrom sends no
+// topology.
 func GSet(config Config) node.Service {
 	return func(n *node.Node) error {
 		if err := CheckGSet(config); err != nil {

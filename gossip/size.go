@@ -9,16 +9,16 @@ import (
 // The defaults of Batch depend on the size of the cluster:
 //
 //   - Up to maxStarNodes nodes form a star, which takes the fewest messages and hops.
-//   - More nodes form about √n clusters of √n nodes each. The interval is twice as long, and between hubs it is a fifth
-//     of that.
+//   - More nodes are split into about √n groups of √n nodes, each with its own hub (the clusters topology). The batch
+//     interval is then twice the default of a star, and hubs send batches to each other five times per interval.
 //
-// At any size, a star needs slightly fewer messages than clusters, and saves a hop. But its hub alone handles the
-// traffic of all n nodes, and everything depends on it. With clusters, no node has more than about 2√n neighbours. A
-// value usually goes from its first hub to the other hubs immediately, so it waits only for the interval of the last
-// hop.
+// At any size, a star needs slightly fewer messages than the clusters topology, and saves a hop. But its hub alone
+// handles the traffic of all n nodes, and everything depends on it. With groups, no node has more than about 2√n
+// neighbours. A value usually goes from its first hub to the other hubs immediately, so it waits only for the interval
+// of the last hop.
 //
-// The interval is longer because every node costs one message per interval, and an acknowledgement in every third. See
-// "Large clusters" in docs/broadcast.md.
+// Large clusters use a longer interval because each node adds one message per interval, and one acknowledgement every
+// three intervals. See "Large clusters" in docs/broadcast.md.
 const (
 	maxStarNodes  = 256
 	largeInterval = 2 * defaultInterval
@@ -36,5 +36,5 @@ func (c Config) withSizeDefaults(nodes int) Config {
 	return c
 }
 
-// clusterWidth returns the number of nodes in a cluster, including its hub.
+// clusterWidth returns the number of nodes in each group of the clusters topology, including the group's hub.
 func clusterWidth(nodes int) int { return int(math.Ceil(math.Sqrt(float64(nodes)))) }

@@ -13,7 +13,7 @@ import (
 // storage keeps a relay's set in the journal, together with how much of it each peer has. Without --data it stores
 // nothing, and calls all callbacks immediately.
 //
-// A peer's position refers to the order of the log, so a restarted node must rebuild the log in the same order.
+// A peer's position is an index into this node's log, so a restarted node must rebuild the log in the same order.
 type storage struct {
 	c       *actor.Context[message]
 	journal *journal.Journal[message] // nil without --data
@@ -21,17 +21,18 @@ type storage struct {
 	diskID  int64      // identifies this node's disk; stored in the journal, and 0 without one
 	unsaved []wire.Raw // values from peers that could not be written; the next record includes them
 
-	positions   map[string]position // by peer; the journal has them, or will after timerSavePositions
+	positions   map[string]position // how much of the log each peer has; persisted by timerSavePositions
 	savePending bool                // timerSavePositions is set
 	// frozen is set once a write has failed. The journal then has later values in a different order than the log, so
 	// positions must not advance until the next restart.
 	frozen bool
 }
 
-// positionsEvery is the minimum time between two records of the peers' positions.
+// positionsEvery is the minimum time between journal writes that record how much of the log each peer has.
 const positionsEvery = time.Second
 
-// openStorage adds the journal's values to an empty set, or starts a new journal.
+// openStorage returns the storage of a relay, and loads the saved records into values, which must be empty. It
+// initializes the journal if the journal is new.
 func openStorage(c *actor.Context[message], saved savedState, values *set.Set) *storage {
 	s := &storage{c: c, journal: saved.journal, set: values}
 	if s.journal == nil {
@@ -58,10 +59,10 @@ func openStorage(c *actor.Context[message], saved savedState, values *set.Set) *
 // restore rebuilds the log in its original order. Values from peers have their position in their record. Values from
 // clients fill the positions in between, in the order of their records.
 func (s *storage) restore(records []record) {
-	var fromClients []wire.Raw // not added yet
+	var fromClients []wire.Raw // client values that have not been added to the set yet
 	learn := func(values []wire.Raw) {
 		for _, value := range values {
-			v, _ := set.ValueOf(value) // it was valid when it was written
+			v, _ := set.ValueOf(value) // cannot fail: the value was validated before it was written
 			s.set.Learn(v, set.Origin{Link: set.FromClient})
 		}
 	}
@@ -99,8 +100,8 @@ func (s *storage) saveFromClient(value wire.Raw, done func(error)) {
 	s.journal.AppendBy(s.c, record{Values: []wire.Raw{value}}.encode, done)
 }
 
-// saveReceived writes the values of the log from a position on, which came from a peer. It calls done when they and all
-// earlier values are durable.
+// saveReceived writes values received from a peer to the journal, starting at log index first. It calls done when they
+// and all earlier values are durable.
 func (s *storage) saveReceived(first int, done func(error)) {
 	if s.journal == nil {
 		done(nil)
@@ -124,7 +125,7 @@ func (s *storage) saveReceived(first int, done func(error)) {
 	})
 }
 
-// freeze limits all positions to the part of the log that the journal has in the right order.
+// freeze caps every peer's position at upTo, because the journal matches the order of the log only up to that index.
 func (s *storage) freeze(upTo int) {
 	s.frozen = true
 	for peer, p := range s.positions {
@@ -135,7 +136,8 @@ func (s *storage) freeze(upTo int) {
 // position returns how much of the log a peer is known to have.
 func (s *storage) position(peer string) position { return s.positions[peer] }
 
-// setPosition records how much of the log a peer has. The journal gets all positions together, a little later.
+// setPosition records how much of the log a peer has. The positions of all peers are written to the journal later, in
+// one record.
 func (s *storage) setPosition(peer string, p position) {
 	if s.frozen {
 		return

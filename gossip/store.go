@@ -14,7 +14,7 @@ import (
 // message is a message for the store.
 type message interface{ isMessage() }
 
-// The messages that the store handles itself. Each strategy declares its own in addition.
+// The messages that the store handles itself. Each strategy declares additional message types.
 type (
 	broadcastRequest struct {
 		node.Request[broadcastBody, node.None]
@@ -29,7 +29,7 @@ type (
 	topologyNotice struct {
 		node.Request[node.None, node.None]
 	}
-	// timerGreet fires greetAfter after init.
+	// timerGreet starts the handshake if no message has arrived within greetAfter of init.
 	timerGreet struct{}
 )
 

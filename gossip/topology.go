@@ -11,11 +11,11 @@ import (
 	"eddy/internal/suggest"
 )
 
-// topology computes the neighbours of a node from the order of nodes. With the kind "given", a node has no neighbours
-// until Maelstrom sends its topology message.
+// topology computes the neighbours of a node from its index in the cluster's node list. With the kind "given", a node
+// has no neighbours until Maelstrom sends its topology message.
 type topology struct {
 	kind  string
-	width int // the number of children in a tree, or of nodes in a cluster
+	width int // children per node for tree:k, or nodes per group for clusters:k
 }
 
 const topologyNames = "given, line, grid, tree:k, star, clusters:k, mesh"

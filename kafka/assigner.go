@@ -30,10 +30,11 @@ func (a localAssigner) assign(key string) int64 {
 // leaderlessAssigner lets every node assign offsets: node i of n uses the offsets that are congruent to i modulo n and
 // above its Lamport clock. A send therefore needs no coordination with other nodes.
 //
-// A node's promises are closed timestamps, as in CockroachDB's follower reads, with the offset as the clock. A poll
-// reads up to the smallest promise of all nodes. Below that, every entry of every node has arrived, so no reader skips
-// one. A promise covers all keys, so idle keys advance with the busy ones. Once every node has promised the highest
-// offset that exists, the nodes stop sending messages.
+// A promise is an offset at or below which a node will assign no more entries. Promises are closed timestamps, as in
+// CockroachDB's follower reads, with the offset as the clock. A poll reads up to the smallest promise of all nodes.
+// Below that, every entry of every node has arrived, so no reader skips one. A promise covers all keys, so idle keys
+// advance with the busy ones. Once every node has promised the highest offset that exists, the nodes stop sending
+// messages.
 type leaderlessAssigner struct {
 	offsets        *offsets
 	self, nodes    int64 // this node's index, and the number of nodes

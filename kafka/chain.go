@@ -22,7 +22,7 @@ import (
 // A chunk that has reached its size limit gets an end line in the same compare-and-set, and never changes again. The
 // next batch starts the next chunk. So a node that has the current text of the last chunk knows the whole log.
 //
-// A chunk is stored as a string, so lin-kv preserves the spelling of the values.
+// A chunk is stored as a string, so lin-kv preserves the original JSON text of the values.
 //
 // With retention, a separate key records the chunk at which the log starts. Earlier chunks are replaced by tombstone,
 // because lin-kv cannot delete a key. The start record also holds the sequence numbers of the messages in dropped
@@ -125,7 +125,7 @@ func (c *chain) skipToStart(s startRecord) error {
 
 func (c *chain) setStart(s startRecord) {
 	s.Cleared = max(s.Cleared, c.start.Cleared)
-	s.Seen = nil // k.seen already holds these sequence numbers
+	s.Seen = nil // c.seen already holds these sequence numbers
 	c.start = s
 }
 

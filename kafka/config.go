@@ -19,10 +19,10 @@ const (
 	// CAS keeps every log in lin-kv. Each node appends by compare-and-set.
 	CAS Strategy = "cas"
 	// Owner keeps every log on every node. The owner of a key, found by rendezvous hashing, assigns its offsets; the
-	// others forward to it in batches.
+	// other nodes forward messages to the owner in batches.
 	Owner Strategy = "owner"
-	// Fallback is CAS with an owner for each key. The others forward to it, and write to lin-kv themselves when the
-	// owner does not respond.
+	// Fallback is like CAS, but each key has an owner node. Other nodes forward messages to the owner, and write to
+	// lin-kv themselves when the owner does not respond.
 	Fallback Strategy = "fallback"
 	// Leaderless keeps every log on every node, and each node assigns offsets from its own disjoint set.
 	Leaderless Strategy = "leaderless"
@@ -53,7 +53,7 @@ type Config struct {
 	// PollCount and PollBytes bound a whole poll. Each key gets an equal share, and at least one entry.
 	PollCount int
 	PollBytes int
-	Idle      time.Duration   // has no effect
+	Idle      time.Duration   // ignored; kept for compatibility
 	Retention int             // number of committed entries to keep per log; 0 keeps all
 	Journal   journal.Options // only Dir, SyncLatency and Bug are used
 	Mailbox   int             // capacity of each actor's mailbox, in messages
@@ -73,7 +73,7 @@ func (c *Config) Settings() setting.List {
 			Help: "minimum time between batches to a peer (owner, fallback and leaderless strategies only)",
 			Default: setting.Rule("100ms; 5ms for owner, fallback and {acks} all", func() time.Duration {
 				if c.Strategy == Owner || c.Strategy == Fallback || c.Acks == AcksAll {
-					return 5 * time.Millisecond // a client waits for two windows
+					return 5 * time.Millisecond // keep it short: each send waits for two windows
 				}
 				return 100 * time.Millisecond
 			})},

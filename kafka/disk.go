@@ -149,7 +149,7 @@ func (m *item) recordID() recordID {
 	return id
 }
 
-// drop records which entries a log has dropped.
+// drop records that the journal no longer needs the entries that were dropped from the log of key.
 func (d *disk) drop(key string, gone dropResult) {
 	d.start[key] = gone.start
 	for segment, size := range gone.freed {

@@ -17,7 +17,7 @@ type heldSends struct {
 type heldSend struct {
 	request  send
 	offset   int64
-	mark     int64 // a link reaches this mark when its peer has the entry
+	mark     int64 // a peer has the entry once its link reports this watermark
 	deadline time.Duration
 }
 

@@ -7,8 +7,8 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// item is the unit that a link carries between nodes, and also a record of the journal. A request and its reply have
-// the same ID.
+// item is a message of the replication protocol, such as a log entry or a committed offset. Links carry items between
+// nodes, and the journal stores them as records. A request and its reply have the same ID.
 type item struct {
 	Type   string   `json:"t" wire:"required"`
 	ID     int64    `json:"id"`

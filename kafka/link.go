@@ -13,7 +13,7 @@ type (
 	// batch holds the items that the broker has produced for the peer in one window.
 	batch struct {
 		items  []markedItem
-		losses int   // number of loss reports that the broker had handled when it built the batch
+		losses int   // number of reports of discarded items that the broker had handled before this batch
 		greet  bool  // announce this incarnation, and request the peer's clock
 		clock  int64 // this node's Lamport clock
 	}
@@ -26,7 +26,8 @@ type (
 	timerRetransmit struct{}
 )
 
-// markedItem is an encoded item, and a mark for [link.Link.Push].
+// markedItem is an encoded item and its mark, a watermark that the link reports once the peer has acknowledged the
+// item; see [link.Link.Push].
 type markedItem struct {
 	data []byte
 	mark int64
@@ -39,7 +40,7 @@ type linkReport struct {
 	link.Received
 	peerClock int64 // the Lamport clock in the peer's frame
 
-	reached int64 // the highest mark that the peer has acknowledged
+	reached int64 // highest watermark (see markedItem) that the peer has acknowledged
 	settled int64 // the number of items that have been acknowledged or discarded
 	stalled bool  // the peer has not acknowledged a retransmission
 }
@@ -65,7 +66,7 @@ type peerLink struct {
 	env      link.Env[linkCommand, linkReport]
 	endpoint *link.Endpoint[linkCommand, linkReport]
 	clock    int64 // the highest Lamport clock seen from the broker or the peer
-	losses   int   // the number of losses reported
+	losses   int   // number of times the link has reported discarding its items
 	items    int64 // the number of items in all batches so far
 	known    bool  // the peer has acknowledged this node's incarnation
 	stalled  bool  // the value of linkReport.stalled in the last report

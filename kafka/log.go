@@ -163,8 +163,8 @@ func (l *log) put(e entry) bool {
 	return true
 }
 
-// split moves the entries of block i that start at or after byte index at to a new block. The caller must update last
-// in block i.
+// split moves the entries of block i that start at or after byte index at to a new block. The caller must update
+// l.blocks[i].last.
 func (l *log) split(i, at, before int) {
 	b := &l.blocks[i]
 	next := *b
@@ -249,7 +249,7 @@ func (l *log) scan(from int64, yield func(entry) bool) {
 	}
 }
 
-// budget limits the size of a read. The first entry is returned even if it exceeds the limit.
+// budget limits the size of a read. A read always returns its first entry, even if it exceeds the limit.
 type budget struct{ count, bytes int }
 
 // read returns the entries with offsets in [from, bound], as many as limit allows.

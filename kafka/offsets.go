@@ -8,15 +8,16 @@ import (
 // offsets holds a node's clock, the end of each log, and the committed offsets. It does no I/O.
 //
 // The clock is a Lamport clock: the highest offset that the node has assigned or received, over all keys. A node
-// therefore sends its own entries in the order of their offsets, and a single number, a promise, identifies the entries
-// that a peer has.
+// therefore sends its own entries in the order of their offsets, and a single offset, called a promise, identifies the
+// entries that a peer has.
 type offsets struct {
 	clock     int64
 	end       map[string]int64 // by key, one more than the highest offset
 	committed map[string]int64 // by key
 
-	// With a journal, promises stay at or below a reservation that is on the disk. A restarted node continues from the
-	// reservation, so it never assigns an offset below one of its earlier promises.
+	// With a journal, the node reserves offsets in advance by writing an upper limit to the disk, and its promises (see
+	// [offsets.promise]) never exceed that reservation. A restarted node continues from the reservation, so it never
+	// assigns an offset below one of its earlier promises.
 	durable  bool    // the node has a journal
 	reserved int64   // the highest reservation in the journal
 	unsynced []int64 // offsets of entries that are being written
@@ -71,7 +72,8 @@ func (o *offsets) promise() int64 {
 	return upTo
 }
 
-// reserveAhead is how many offsets a reservation is ahead of the clock. A restart skips at most that many.
+// reserveAhead is the number of offsets beyond the clock that a node reserves in its journal. A restart skips at most
+// that many offsets.
 const reserveAhead = 1 << 14
 
 // reservation returns the next reservation, and whether it is due. It is due once the clock has used up half of the

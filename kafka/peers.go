@@ -8,8 +8,8 @@ import (
 	"eddy/internal/link"
 )
 
-// peers is the broker's side of its link actors. It collects the items of the current window, and hands them to the
-// links when the ticker ends the window. A peer is identified by its index in all.
+// peers manages the broker's link actors, one for each other node. It collects the items of the current window, and
+// hands them to the links when the ticker ends the window. A peer is identified by its index in all.
 type peers struct {
 	c           *actor.Context[message]
 	node        *node.Node
@@ -70,7 +70,7 @@ func (p *peers) push(to int, data []byte, mark int64) {
 	p.flushSoon()
 }
 
-// greet announces this incarnation to a peer at the end of the window.
+// greet schedules a handshake with a peer at the end of the window.
 func (p *peers) greet(to int) {
 	p.all[to].next.greet = true
 	p.flushSoon()

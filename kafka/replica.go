@@ -17,7 +17,7 @@ type replica struct {
 	offsets   *offsets
 	disk      *disk
 	forwarded forwardedSeqs  // sequence numbers of forwarded messages; kept after their entries are dropped
-	late      map[string]int // by key, number of entries that arrived already committed since the last drop
+	late      map[string]int // by key, entries received at or below the committed offset since the last drop
 
 	lastReadID int64                 // ID of the most recent journal read
 	reads      map[int64]pendingRead // journal reads in flight, by ID
@@ -134,7 +134,7 @@ func (fetched) isMessage() {}
 func (r *replica) finishRead(c *actor.Context[message], m fetched) {
 	q := r.reads[m.id]
 	delete(r.reads, m.id)
-	if errors.Is(m.err, journal.ErrGone) { // cleaning has moved an entry in the meantime
+	if errors.Is(m.err, journal.ErrGone) { // journal compaction moved an entry during the read
 		r.read(c, q.log, q.from, q.bound, q.limit, q.done)
 		return
 	}

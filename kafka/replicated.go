@@ -23,9 +23,9 @@ type replicated struct {
 	assigner    assigner
 	replication *replication
 
-	waiting    []func()  // requests that wait until offsets may be assigned
-	held       heldSends // with --acks all
-	reserving  bool      // a reservation is being written
+	waiting    []func()  // requests that are delayed until this node may assign offsets
+	held       heldSends // sends that wait for all peers; used with --acks all
+	reserving  bool      // an offset reservation is being written to the journal
 	saveFailed []bool    // by peer: writing one of its items failed, so its later promises are not saved
 }
 
@@ -161,7 +161,8 @@ func (r *replicated) append(c *actor.Context[message], m item, done func(offset,
 	r.offsets.beginWrite(offset)
 	saved := item{Type: itemEntry, Key: key, Offset: offset, Value: value, By: m.By, Seq: m.Seq}
 	r.disk.save(c, saved, func(at record, err error) {
-		// After a failed sync, a restart may still find the entry, so no promise may ever pass it.
+		// After a failed sync the entry may still be on the disk and reappear after a restart, so the node must never
+		// tell peers that it has sent all entries up to this offset.
 		if err == nil || r.disk.journal.Failed() == nil {
 			r.offsets.endWrite(offset)
 		}
@@ -232,7 +233,8 @@ func (r *replicated) receiveItem(c *actor.Context[message], from int, it *item) 
 	r.replication.receive(from, it)
 }
 
-// saveReceived writes an item from a peer to the journal. Nothing waits for it, because the peer has it on its disk.
+// saveReceived writes an item from a peer to the journal. It does not wait for the write, because the peer has the item
+// on its own disk.
 func (r *replicated) saveReceived(c *actor.Context[message], from int, it item) {
 	if r.disk.journal == nil {
 		return
@@ -246,7 +248,7 @@ func (r *replicated) saveReceived(c *actor.Context[message], from int, it item) 
 	})
 }
 
-// reserve writes a new reservation to the journal when the clock approaches the current one.
+// reserve writes a new offset reservation to the journal when the reserved offsets are running out.
 func (r *replicated) reserve(c *actor.Context[message]) {
 	upTo, due := r.offsets.reservation()
 	if !due || r.reserving {

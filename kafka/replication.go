@@ -22,7 +22,7 @@ type replication struct {
 	progress      []*progress // by peer
 
 	restored         bool // the journal had records
-	handshakeStarted bool // the handshake has started
+	handshakeStarted bool // startHandshake has been called
 	ready            bool // offsets may be assigned
 
 	assigned  int64           // number of entries that this incarnation has published; used as the mark of items
@@ -48,7 +48,7 @@ type progress struct {
 	received   int64 // the peer's last promise: all its entries at or below this offset have arrived
 	caughtUp   bool  // the peer has made a promise to this incarnation
 
-	promised int64     // the last promise to the peer; 0 after a loss
+	promised int64     // last offset promised to the peer; 0 after the link has discarded items
 	transfer *transfer // nil if the peer has every entry, or will get it from its link
 }
 
@@ -131,7 +131,8 @@ func (r *replication) receive(from int, it *item) {
 	}
 }
 
-// publish sends a new entry of this node to all peers. It returns the mark that a link reaches when its peer has it.
+// publish sends a new entry of this node to all peers. It returns the watermark that each link reports once its peer
+// has acknowledged the entry.
 func (r *replication) publish(key string, offset int64, value []byte) (mark int64) {
 	r.assigned++
 	if len(r.progress) == 0 {
@@ -178,7 +179,7 @@ func (r *replication) publishCommit(key string) {
 	}
 }
 
-// endWindow adds the committed offsets and the promises to the entries of the window.
+// endWindow queues the changed committed offsets and any due promises, after the entries of the current window.
 func (r *replication) endWindow() {
 	for _, key := range r.dirty {
 		data := item{Type: itemCommit, Key: key, Offset: r.offsets.committed[key]}.encode()

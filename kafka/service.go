@@ -6,7 +6,7 @@ import (
 	"eddy/internal/setting"
 )
 
-// Service serves Maelstrom's workload kafka.
+// Service returns a service that implements Maelstrom's kafka workload.
 func Service(config Config) node.Service {
 	return func(n *node.Node) error {
 		config, err := config.withDefaults()

@@ -58,14 +58,14 @@ type storedLog struct {
 	committedStale bool
 }
 
-// storeOptions apply to every request to lin-kv. All attempts of a compare-and-set are the same message, so a later
-// attempt may find the value that the first one set.
+// storeOptions apply to every request to lin-kv. A retry resends the same compare-and-set, so it can fail because an
+// earlier attempt succeeded.
 var storeOptions = node.KVOptions{Within: 1500 * time.Millisecond, Retry: node.Retry{First: 500 * time.Millisecond}}
 
 const (
 	// maxPendingWrites is the number of messages that may wait for lin-kv. Further messages are rejected.
 	maxPendingWrites = 10_000
-	// pauseAfterFailure prevents a failing lin-kv from being flooded.
+	// pauseAfterFailure is the delay before a failed request is retried, so that retries do not flood lin-kv.
 	pauseAfterFailure = 100 * time.Millisecond
 	// maxOwnOffsets limits the size of [chain.ownOffsets].
 	maxOwnOffsets = 4096
@@ -252,7 +252,8 @@ func (l *storedLog) handleChunk(c *actor.Context[message], text string) {
 	})
 }
 
-// completeWrite replies to the request, if any, that waits for a message which has appeared in the log.
+// completeWrite is called when a message appears in the log. It replies to the pending write of that message, if there
+// is one.
 func (l *storedLog) completeWrite(by string, seq, offset int64) {
 	for i, w := range l.writes {
 		if w.by == by && w.seq == seq {

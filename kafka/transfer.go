@@ -72,7 +72,8 @@ func (r *replication) requestTransfer(p *progress) {
 	r.push(p, item{Type: itemAsk})
 }
 
-// startTransfer handles the reply that the peer has this node's entries up to an offset.
+// startTransfer starts sending entries, after the peer has replied that it has this node's entries up to the given
+// offset.
 func (r *replication) startTransfer(p *progress, has int64) {
 	if p.transfer != nil && p.transfer.asking {
 		p.transfer = &transfer{peerHas: has, from: has + 1, keys: r.offsets.keysAbove(has)}

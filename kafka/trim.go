@@ -9,8 +9,8 @@ import (
 	"eddy/actor/node"
 )
 
-// With retention, the node that completes a chunk writes where the log now starts, and then drops the earlier chunks.
-// Other nodes notice a dropped chunk when they read it, and continue from the start.
+// With retention, the node that completes a chunk writes the log's new start to lin-kv, and then drops the earlier
+// chunks. Other nodes notice a dropped chunk when they read it, and continue from the start.
 
 // advanceTrim starts the next request to drop chunks, if one is needed.
 func (l *storedLog) advanceTrim(c *actor.Context[message]) {

@@ -1,6 +1,6 @@
-// Package paced provides the protocol of gossip's strategy paced as a single state machine, for programs that want to
-// run it without actors. The nodes form a star and time their batches together, so that a window costs each node one
-// message up and one down, the fewest possible.
+// Package paced provides the protocol of the paced gossip strategy as a single state machine, for programs that want to
+// run it without actors. The nodes form a star and synchronize their batches, so that in each batch interval (a window)
+// a leaf sends one message to the hub and receives one, the fewest possible.
 //
 // A [Node] is deterministic, and has no clock, no randomness and no I/O. Messages, expired timers and the time go in,
 // and a [Host] carries out the effects:

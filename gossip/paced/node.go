@@ -14,21 +14,21 @@ import (
 type Config struct {
 	Window        time.Duration // time between two batches of the hub
 	LatencyTarget time.Duration // if not 0, the hub shortens its windows to keep latencies below this
-	AckDelay      time.Duration // how long an acknowledgement waits for a message that can carry it
+	AckDelay      time.Duration // how long an acknowledgement waits to be piggybacked on another message
 	Retry         time.Duration // time until unacknowledged values are retransmitted
 	BatchBytes    int           // maximum size of the values in one message; a longer value is sent alone
-	SkipRetries   bool          // a deliberate bug
+	SkipRetries   bool          // disables retransmission; a deliberate bug for tests
 }
 
-// Host carries out the effects of a [Node]. Nodes are identified by their index in the order of nodes.
+// Host carries out the effects of a [Node]. Nodes are identified by their index in the cluster's node list.
 type Host interface {
 	Send(to int, m Outgoing)
-	// SetTimer replaces a pending timer that is equal to t. With vary, the host varies the delay by 5 %, so that nodes
-	// that lost messages at the same time do not all retransmit at the same time.
+	// SetTimer schedules t, replacing any pending timer that is equal to t. If vary is true, the host adds 5% of random
+	// jitter to the delay, so that nodes that lost messages at the same time do not all retransmit at the same time.
 	SetTimer(t Timer, after time.Duration, vary bool)
 	// Learned is called for each value that is new to the node.
 	Learned(value []byte)
-	// Report records a fact about a peer in a trace.
+	// Report adds an event that concerns a peer to the trace.
 	Report(kind actor.RecordKind, about string, peer int, first, last int64)
 }
 
@@ -39,13 +39,15 @@ type Timer struct {
 	peer        int
 }
 
-// IncarnationMax is the largest incarnation. It keeps the numbers short, because every message carries two.
+// IncarnationMax is the largest incarnation number, the random ID that a node chooses at each start. The limit keeps
+// messages short, because each carries two such numbers.
 const IncarnationMax = star.IncarnationMax
 
-// WindowMax returns the longest window for a latency target. It leaves a margin of one fifteenth.
+// WindowMax returns the longest batch interval that meets a latency target. It reserves 1/15 of the target as a safety
+// margin.
 func WindowMax(target time.Duration) time.Duration { return star.WindowMax(target) }
 
-// Node is the protocol of one node, as a deterministic state machine.
+// Node implements the protocol for one node, as a deterministic state machine.
 type Node struct {
 	coordinator *star.Coordinator
 	links       []*star.Link // by peer; nil until needed
@@ -69,7 +71,7 @@ func (n *Node) Values() *set.Set { return n.coordinator.Values() }
 // Len returns the length of the node's history. It exceeds the size of the set if two clients added the same value.
 func (n *Node) Len() int { return n.coordinator.Len() }
 
-// History returns the node's history from a position on, in parts of about bytesMax bytes.
+// History returns the node's history starting at index first, in parts of about bytesMax bytes.
 func (n *Node) History(first, bytesMax int) (parts []Part) {
 	for _, p := range n.coordinator.History(first, bytesMax) {
 		parts = append(parts, Part(p))
@@ -80,17 +82,17 @@ func (n *Node) History(first, bytesMax int) (parts []Part) {
 // Recall restores a part of the history of an earlier incarnation. It must be called before any other method.
 func (n *Node) Recall(p Part) { n.coordinator.Recall(star.Part(p)) }
 
-// Greet must be called before the node handles its first message; later calls do nothing. topology reports whether that
-// message is Maelstrom's topology, which shows that the whole cluster has just started. Otherwise the node may have
-// been restarted, and asks its peers which values they have.
+// Greet starts the protocol. It must be called before the node handles its first message; later calls
+// do nothing. topology reports whether that message is Maelstrom's topology, which shows that the whole cluster has
+// just started. Otherwise the node may have been restarted, and asks its peers which values they have.
 func (n *Node) Greet(now time.Duration, topology bool) {
 	n.step(now, func() { n.coordinator.Greet(topology) })
 }
 
-// Own assigns an identity to a client's value, for [Node.Add].
+// Own assigns a unique ID to a client's value, and returns a Part to pass to [Node.Add].
 func (n *Node) Own(v set.Value) Part { return Part(n.coordinator.Own(v)) }
 
-// Disown takes back the identity of a value that could not be saved, and the identities of all later values.
+// Disown undoes [Node.Own] for a value that could not be saved. It releases the ID of that value and all later IDs.
 func (n *Node) Disown(p Part) { n.coordinator.Disown(star.Part(p)) }
 
 // Add adds a client's value.
@@ -98,12 +100,12 @@ func (n *Node) Add(now time.Duration, p Part) {
 	n.step(now, func() { n.coordinator.Add(star.Part(p)) })
 }
 
-// Receive handles a message from a peer. It ignores a message that does not fit the cluster.
+// Receive handles a message from a peer. It ignores invalid messages, such as one that refers to an unknown node.
 func (n *Node) Receive(now time.Duration, from int, b *Body) {
 	n.step(now, func() { n.coordinator.Receive(from, (*star.Body)(b)) })
 }
 
-// Expire handles a timer.
+// Expire handles the expiry of timer t.
 func (n *Node) Expire(now time.Duration, t Timer) {
 	n.step(now, func() {
 		if t.link == nil {
@@ -115,7 +117,7 @@ func (n *Node) Expire(now time.Duration, t Timer) {
 	})
 }
 
-// step handles one input, and then everything that the machines send each other as a result.
+// step handles one input, and then delivers all resulting commands and reports between the coordinator and the links.
 func (n *Node) step(now time.Duration, input func()) {
 	n.now = now
 	input()
@@ -125,7 +127,7 @@ func (n *Node) step(now time.Duration, input func()) {
 	n.internal = nil
 }
 
-// Perform makes the host carry out, in order, all effects since the last call.
+// Perform executes on h, in order, all side effects (such as sends and timers) queued since the last call.
 func (n *Node) Perform(h Host) {
 	effects := n.effects
 	n.effects = nil

@@ -85,7 +85,7 @@ func ValueOf(text wire.Raw) (Value, error) {
 	return Value{text, canonical}, err
 }
 
-// Learn adds a value and reports whether it was new.
+// Learn adds v to the set and reports whether it was new.
 func (s *Set) Learn(v Value, from Origin) bool {
 	if 4*(s.Len()+1) > 3*len(s.index) {
 		s.growIndex()
@@ -98,7 +98,7 @@ func (s *Set) Learn(v Value, from Origin) bool {
 		s.encoded = append(s.encoded, ',')
 	}
 	text := v.Text
-	if !bytes.Equal(text, v.canonical) { // otherwise it has no white space
+	if !bytes.Equal(text, v.canonical) { // canonical text is already compact
 		text = wire.Compact(text)
 	}
 	s.encoded = append(s.encoded, text...) // copied, so that the input line can be freed
@@ -107,7 +107,7 @@ func (s *Set) Learn(v Value, from Origin) bool {
 	return true
 }
 
-// Knows reports whether a value is in the set.
+// Knows reports whether the set contains v.
 func (s *Set) Knows(v Value) bool {
 	if s.Len() == 0 {
 		return false
@@ -128,7 +128,7 @@ func (s *Set) find(canonical []byte) (slot int, tag uint32, known bool) {
 		if s.index[slot]&^positions != tag {
 			continue
 		}
-		// Every value of the log has a canonical form.
+		// Canonical cannot fail, because every value in the log is valid JSON.
 		if same, _ := wire.Canonical(s.At(int(s.index[slot]&positions) - 1)); bytes.Equal(same, canonical) {
 			return slot, tag, true
 		}
@@ -145,7 +145,7 @@ func (s *Set) growIndex() {
 	}
 }
 
-// Reply is a reply with the whole set in one field.
+// Reply is the body of a read reply. It holds all values of the set in one JSON field.
 type Reply struct {
 	field   string
 	encoded []byte
@@ -163,7 +163,7 @@ func (r Reply) AppendFields(dst []byte) []byte {
 // List implements [wire.Lister].
 func (r Reply) List() (field string, elements []byte) { return r.field, r.encoded }
 
-// viewed is the number of values that String lists.
+// viewed is the maximum number of values that String lists.
 const viewed = 20
 
 // String returns the number of values, and lists the most recent ones.

@@ -1,12 +1,12 @@
-// Package preview formats values for the views of link actors.
+// Package preview formats queued values for the state summaries that link actors show for debugging.
 package preview
 
 import "bytes"
 
-// shown is the number of values that a view lists.
+// shown is the maximum number of values that Queued lists.
 const shown = 20
 
-// Queued returns a line, preceded by a line feed, that lists the first values of a queue. It returns "" for an empty
+// Queued returns a line, preceded by a newline, that lists the first values of a queue. It returns "" for an empty
 // queue.
 func Queued(values [][]byte) string {
 	if len(values) == 0 {

@@ -18,10 +18,11 @@ type Config struct {
 	SkipRetries   bool
 }
 
-// IncarnationMax is the largest incarnation. It keeps the numbers short, because every message carries two.
+// IncarnationMax is the largest incarnation number, the random ID that a node chooses at each start. The limit keeps
+// messages short, because each carries two such numbers.
 const IncarnationMax = 1 << 40
 
-// Host is the environment of a [Coordinator]. Peers are identified by their index in the order of nodes.
+// Host is the environment of a [Coordinator]. Peers are identified by their index in the cluster's node list.
 type Host interface {
 	Now() time.Duration
 	// Tell sends a command to the link to a peer. If there is no such link yet, the host first creates one with
@@ -40,9 +41,9 @@ type Timer string
 const (
 	TimerWindow       Timer = "Window"       // the current window closes
 	timerForward      Timer = "ForwardLate"  // values that just missed the last window are forwarded
-	timerPong         Timer = "Pong"         // the pongs from possible hubs are overdue
-	timerReturn       Timer = "EarlierHub"   // it is time to look for an earlier hub again
-	timerSecondChoice Timer = "SecondChoice" // the first node has had its head start, so another candidate hub is pinged
+	timerPong         Timer = "Pong"         // the pings to candidate hubs have timed out
+	timerReturn       Timer = "EarlierHub"   // look again for a hub with a lower node index
+	timerSecondChoice Timer = "SecondChoice" // ping a second candidate hub, headStart after node 0
 )
 
 // Coordinator is the state machine that owns a node's values and decides which node is the hub. It knows nothing about
@@ -52,7 +53,7 @@ type Coordinator struct {
 	config      Config
 	self        int
 	incarnation int64
-	lastSeq     int64 // number of the last value that a client gave to this incarnation
+	lastSeq     int64 // sequence number of the last value added by a client in this incarnation
 	history     history
 	recalled    int       // number of items that were restored from the journal
 	members     []*member // peers by index; nil until a peer has sent or been sent a message
@@ -62,14 +63,14 @@ type Coordinator struct {
 	failover    failover
 }
 
-// member is what a peer has reported about itself.
+// member holds the state that a peer has reported about itself.
 type member struct {
 	index       int
 	incarnation int64         // 0 before the first message
 	retired     []int64       // earlier incarnations, whose messages are ignored
 	hub         int           // index of the peer's hub
-	moves       int64         // how often its hub has changed
-	lead        time.Duration // see [pacer.lead]; 0 if unknown
+	moves       int64         // number of times the peer's hub has changed
+	lead        time.Duration // how far ahead of a batch the peer must send (see [pacer.lead]); 0 if unknown
 	linked      bool          // a link to the peer exists
 }
 
@@ -93,10 +94,11 @@ func (c *Coordinator) LinkConfig(peer int) LinkConfig {
 // Values returns the node's set.
 func (c *Coordinator) Values() *set.Set { return &c.history.values }
 
-// Len returns the length of the history. It can exceed the size of the set; see [history.learn].
+// Len returns the length of the history, the log of received values. It can exceed the size of the set, because the
+// history may hold duplicates; see [history.learn].
 func (c *Coordinator) Len() int { return len(c.history.items) }
 
-// History returns the history from a position on, in parts of about maxBytes bytes.
+// History returns the history starting at index first, in parts of about maxBytes bytes.
 func (c *Coordinator) History(first, maxBytes int) []Part { return c.history.parts(first, maxBytes) }
 
 // Hub returns the index of this node's hub.
@@ -110,16 +112,16 @@ func (c *Coordinator) Waiting() int {
 	return c.Len() - c.windows.released
 }
 
-// Recall restores a record of the journal. It must be called before any other method.
+// Recall restores the values of a journal record after a restart. It must be called before any other method.
 func (c *Coordinator) Recall(p Part) {
 	c.history.learn(p)
 	c.recalled = c.Len()
 }
 
-// Greet must be called before the node handles its first message; later calls do nothing. topology reports whether that
-// message is Maelstrom's topology, which all nodes get when the cluster starts, but a restarted node does not. A
-// restarted node exchanges version vectors with its peers. It cannot do so at init, because in a new cluster the peers
-// may not be running yet.
+// Greet starts the protocol. It must be called before the node handles its first message; later calls
+// do nothing. topology reports whether that message is Maelstrom's topology, which all nodes get when the cluster
+// starts, but a restarted node does not. A restarted node exchanges version vectors with its peers. It cannot do so at
+// init, because in a new cluster the peers may not be running yet.
 func (c *Coordinator) Greet(topology bool) {
 	if c.started {
 		return
@@ -136,14 +138,15 @@ func (c *Coordinator) Greet(topology bool) {
 	}
 }
 
-// Own assigns an identity to a client's value, for [Coordinator.Add].
+// Own assigns a unique ID to a client's value, and returns a Part to pass to [Coordinator.Add].
 func (c *Coordinator) Own(v set.Value) Part {
 	c.lastSeq++
 	ids := []int64{int64(c.self), c.incarnation, c.lastSeq, 1}
 	return Part{From: c.self, IDs: ids, Values: []wire.Raw{v.Text}, own: &v}
 }
 
-// Disown takes back the identity of a value that could not be saved, and the identities of all later values.
+// Disown undoes [Coordinator.Own] for a value that could not be saved. It releases the ID of that value and all later
+// IDs.
 func (c *Coordinator) Disown(p Part) { c.lastSeq = min(c.lastSeq, p.IDs[2]-1) }
 
 // Add adds a client's value.
@@ -187,7 +190,7 @@ func (c *Coordinator) Receive(from int, b *Body) {
 	c.tell(m, r)
 
 	if b.Epoch != 0 && c.isLeaf(m) {
-		c.wakeWindows() // a hub acknowledges when a window closes
+		c.wakeWindows() // a hub sends its acknowledgements with the next batch, so schedule one
 	}
 	c.watchHub(m, b)
 	if b.Pong != 0 {
@@ -214,7 +217,7 @@ func (c *Coordinator) Report(peer int, r Report) {
 	}
 }
 
-// Expire handles a timer.
+// Expire handles the expiry of timer t.
 func (c *Coordinator) Expire(t Timer) {
 	switch t {
 	case TimerWindow:
@@ -244,8 +247,8 @@ func (c *Coordinator) member(index int) *member {
 	return c.members[index]
 }
 
-// isLeaf reports whether a peer is a leaf of this node. A hub precedes its leaves in the order of nodes, so there are
-// no cycles.
+// isLeaf reports whether a peer is a leaf of this node. A hub always has a lower node index than its leaves, so there
+// are no cycles.
 func (c *Coordinator) isLeaf(m *member) bool { return m != nil && m.hub == c.self && m.index > c.self }
 
 func (c *Coordinator) tell(m *member, command Command) {

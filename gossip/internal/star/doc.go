@@ -1,10 +1,11 @@
-// Package star is the protocol of gossip's strategy paced. The nodes form a star and time their batches together, so
-// that a window costs each node one message up and one down, the fewest possible.
+// Package star implements the protocol of the paced gossip strategy. The nodes form a star and synchronize their
+// batches, so that in each batch interval (a window) a leaf sends one message to the hub and receives one, the fewest
+// possible.
 //
-// Each node has a hub: the first node, in the order of nodes, that replies to it, or else the node itself. Hubs and
-// their leaves therefore form a tree. A node passes each new value to all its neighbours in that tree except the one it
-// came from: to its hub in one batch per window, timed by the pacer, and to its leaves when its own window closes. A
-// hub that stops replying is replaced without a vote (failover.go).
+// Each node has a hub: the node with the lowest index that replies to it, or else the node itself. Hubs and their
+// leaves therefore form a tree. A node passes each new value to all its neighbours in that tree except the one it came
+// from: to its hub in one batch per window, timed by the pacer, and to its leaves when its own window closes. A hub
+// that stops replying is replaced without a vote (failover.go).
 //
 // The protocol consists of two deterministic state machines, which have no clock, no randomness and no I/O:
 //

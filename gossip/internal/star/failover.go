@@ -9,9 +9,9 @@ import (
 //
 // A hub is suspected when it does not acknowledge in time, or when another node reports that it is silent. Silence
 // alone is not enough, because a cluster without new values is silent. The suspected hub is pinged. If no pong arrives,
-// all earlier nodes are pinged, and the first of those that reply, in the order of nodes, becomes the hub. If none
-// replies, this node becomes its own hub and pings the later nodes, which may not have noticed anything. In this way
-// the nodes on each side of a partition agree on the first of them, without a vote.
+// all earlier nodes (those with a lower index than this one) are pinged, and the earliest one that replies becomes the
+// hub. If none replies, this node becomes its own hub and pings the later nodes, which may not have noticed anything.
+// In this way the nodes on each side of a partition agree on the first of them, without a vote.
 //
 // While its hub is not the first node, a node periodically pings earlier ones, and returns to the first that replies. A
 // pong proves that messages pass in both directions, whereas any other message proves only one.
@@ -23,16 +23,16 @@ import (
 type failover struct {
 	self int
 
-	hub           int   // index of the current hub in the order of nodes
-	moves         int64 // how often hub has changed
+	hub           int   // node index of the current hub
+	moves         int64 // number of times hub has changed
 	state         hubState
 	since         time.Duration // when the first pings of this state were sent
-	best          int           // the earliest node that has replied, or else self
-	rounds        int           // how often all earlier nodes have been pinged
+	best          int           // lowest index of a node that has replied, or self if none has
+	rounds        int           // number of rounds of pings to all nodes with a lower index
 	lastHeardAt   time.Duration // when the last message from the hub arrived
 	roundTrip     time.Duration // round-trip time of the last ping
 	returnPending bool          // timerReturn is set
-	lastPinged    int           // the node between the first one and the hub that was pinged last
+	lastPinged    int           // the index that nextEarlier last returned
 }
 
 type hubState uint8
@@ -44,21 +44,25 @@ const (
 )
 
 const (
-	// suspectWindows is the number of windows without an acknowledgement after which a hub is suspected. A hub
-	// acknowledges within one and a half.
+	// suspectWindows is the number of windows without an acknowledgement after which a hub is suspected. A healthy hub
+	// acknowledges within 1.5 windows.
 	suspectWindows = 2
 	// minPongTimeout and maxPongTimeout bound the time that a node waits for a pong.
 	minPongTimeout = 500 * time.Millisecond
 	maxPongTimeout = 4 * time.Second
-	// A node looks for an earlier hub every returnWindows windows, but at most once per minReturnInterval.
+	// A node looks for a hub with a lower node index every returnWindows windows, but at most once per
+	// minReturnInterval.
 	returnWindows     = 4
 	minReturnInterval = 2 * time.Second
-	// headStart is how long the first node is pinged before another earlier one. If both are reachable, the first
-	// node's pong should arrive first, or this node would join one hub after the other and send its values to both.
+	// headStart is the delay between pinging node 0, the preferred hub, and pinging a second candidate. If both are
+	// reachable, node 0's pong should arrive first, or this node would join one hub after the other and send its values
+	// to both.
 	headStart = 20 * time.Millisecond
-	// maxPingRounds is how often a node pings all earlier nodes before it becomes its own hub.
+	// maxPingRounds is the number of times that a node pings all nodes with a lower index before it becomes its own
+	// hub.
 	maxPingRounds = 2
-	// settleWindows is the number of windows in which a new hub gets from each leaf only that leaf's own values.
+	// settleWindows is the number of windows after a change of hub during which a leaf sends the new hub only the
+	// values from its own clients.
 	settleWindows = 3
 )
 
@@ -69,7 +73,8 @@ func (f *failover) pongTimeout() time.Duration {
 	return min(max(2*f.roundTrip, minPongTimeout), maxPongTimeout)
 }
 
-// timeout is called when pongs are overdue. Unless it decides on a hub, the caller pings all earlier nodes.
+// timeout handles a ping timeout, and returns the new hub if it can choose one. If decided is false, the caller must
+// ping all nodes with a lower index.
 func (f *failover) timeout(now time.Duration) (hub int, decided bool) {
 	switch {
 	case f.state == hubPinged:
@@ -81,7 +86,7 @@ func (f *failover) timeout(now time.Duration) (hub int, decided bool) {
 	return 0, false
 }
 
-// pong handles the reply to a ping, which may decide on a hub.
+// pong handles the reply to a ping. If the reply determines the hub, pong returns that hub and true.
 func (f *failover) pong(now time.Duration, from int, pinged time.Duration) (hub int, decided bool) {
 	f.roundTrip = max(now-pinged, 0)
 	current := pinged+time.Microsecond >= f.since // pings carry whole microseconds
@@ -96,7 +101,7 @@ func (f *failover) pong(now time.Duration, from int, pinged time.Duration) (hub 
 	return 0, false
 }
 
-// nextEarlier returns the nodes between the first one and the hub in turn.
+// nextEarlier returns the next candidate hub, cycling through the node indices from 1 to hub-1.
 func (f *failover) nextEarlier() int {
 	f.lastPinged = f.lastPinged%(f.hub-1) + 1
 	return f.lastPinged
@@ -113,7 +118,7 @@ func (c *Coordinator) suspectHub() {
 	c.tell(hub, probeHub{c.snapshot(hub)})
 }
 
-// pongsOverdue chooses a hub from the pongs that have arrived, or pings all earlier nodes.
+// pongsOverdue chooses a hub from the pongs that have arrived, or else pings all nodes with a lower index.
 func (c *Coordinator) pongsOverdue() {
 	if c.failover.state == hubTrusted {
 		return
@@ -129,7 +134,7 @@ func (c *Coordinator) pongsOverdue() {
 	c.host.SetTimer(timerPong, c.failover.pongTimeout())
 }
 
-// follow ends the suspicion, and makes a node the hub or confirms it.
+// follow completes a failover by making the given node this node's hub. That node may be the current hub.
 func (c *Coordinator) follow(hub int) {
 	f := &c.failover
 	f.state = hubTrusted
@@ -172,7 +177,7 @@ func (c *Coordinator) follow(hub int) {
 	c.wakeWindows()
 }
 
-// lookForEarlierHub pings the first node, and after headStart one of the others that precede the hub.
+// lookForEarlierHub pings node 0 and, after headStart, another node whose index is lower than the hub's.
 func (c *Coordinator) lookForEarlierHub() {
 	f := &c.failover
 	if f.returnPending = f.hub != 0; !f.returnPending {
@@ -195,14 +200,15 @@ func (c *Coordinator) lookForEarlierHub() {
 	}
 }
 
-// pingSecondChoice pings one of the nodes between the first one and the hub.
+// pingSecondChoice pings a candidate hub whose index is between 0 and the current hub's, exclusive.
 func (c *Coordinator) pingSecondChoice() {
 	if c.failover.hub > 1 {
 		c.pingEarlier(c.failover.nextEarlier(), 0)
 	}
 }
 
-// watchHub looks in a peer's message for signs of a better hub, or of a failed one.
+// watchHub checks whether a peer's message indicates that a better hub is reachable, or that the current hub has
+// failed.
 func (c *Coordinator) watchHub(m *member, b *Body) {
 	f := &c.failover
 	if m.index == f.hub {
@@ -221,7 +227,7 @@ func (c *Coordinator) watchHub(m *member, b *Body) {
 		c.suspectHub()
 	}
 	if claimsHub && f.state == hubPinged {
-		c.pongsOverdue() // the hub did not reply to that node either
+		c.pongsOverdue() // the peer cannot reach the hub either, so stop waiting
 	}
 }
 

@@ -14,15 +14,15 @@ type history struct {
 	items    []item
 }
 
-// item is a value, its identity, and the index of the node that it came from.
+// item is a value, its unique ID, and the index of the node that it came from.
 type item struct {
 	valueID
 	raw  []byte
 	from int32
 }
 
-// learn appends values and returns those that are new to the set. If two clients add the same value, it has two
-// identities and appears twice in the history, but only once in the set.
+// learn appends values and returns those that are new to the set. If two clients add the same value, it has two IDs and
+// appears twice in the history, but only once in the set.
 func (h *history) learn(p Part) (fresh [][]byte) {
 	for i, id := range idsOf(p.IDs) {
 		if h.versions.covers(id) {
@@ -45,7 +45,7 @@ func (h *history) learn(p Part) (fresh [][]byte) {
 	return fresh
 }
 
-// parts returns the history from a position on, in parts of about maxBytes bytes.
+// parts returns the history starting at index first, in parts of about maxBytes bytes.
 func (h *history) parts(first, maxBytes int) (parts []Part) {
 	items := h.items
 	for end := first; first < len(items); first = end {

@@ -15,9 +15,9 @@ const MessageType = "star"
 // LinkConfig is the configuration of a [Link]; see [Coordinator.LinkConfig].
 type LinkConfig struct {
 	Config
-	self, peer  int   // indices in the order of nodes
+	self, peer  int   // node indices of this node and the peer
 	incarnation int64 // this node's incarnation
-	recalled    int   // number of items from the journal, which the peer may have lost since
+	recalled    int   // number of items restored from the journal; the peer may no longer have them
 	peerEmpty   bool  // the peer is known to have no values, so no handshake is needed
 }
 
@@ -40,7 +40,7 @@ type Link struct {
 	pingedAt     time.Duration // when the link last sent a ping
 
 	owesAck    bool          // the peer has sent values that this node has not acknowledged yet
-	ackSince   time.Duration // since when the acknowledgement is owed
+	ackSince   time.Duration // when owesAck was set
 	gapPending bool          // timerGap is set
 
 	pacer        pacer   // times the batches if the peer is the hub
@@ -51,15 +51,15 @@ type Link struct {
 // arrival records when a leaf's last message arrived, so that the leaf can learn how long its messages take.
 type arrival struct {
 	at     time.Duration // time of arrival, by this node's clock
-	sentAt int64         // time of sending in µs, by the leaf's clock; 0 once the leaf has been told
+	sentAt int64         // time of sending in µs, by the leaf's clock; 0 once reported back to the leaf
 }
 
 const (
-	// maxRetries is how often a link retransmits to a leaf before the leaf counts as unresponsive.
+	// maxRetries is the number of times that a link retransmits to a leaf before the leaf counts as unresponsive.
 	maxRetries = 6
-	// gapTimeout is how long a gap may be caused by reordering rather than loss.
+	// gapTimeout is how long a link waits for missing values before it treats them as lost rather than reordered.
 	gapTimeout = 100 * time.Millisecond
-	// retryJitter is the fraction by which timerRetry varies.
+	// retryJitter is the random jitter of the retransmission timeout, as a fraction of the timeout.
 	retryJitter = 0.05
 )
 
@@ -167,7 +167,7 @@ func (l *Link) receiveValues(b *Body) {
 		case l.node.isLeaf: // the acknowledgement is sent when a window closes
 		case l.isHub():
 			l.env.SetTimer(timerAck{}, l.config.AckDelay)
-		default: // the peer mistakes this node for its hub or its leaf, and the acknowledgement will correct that
+		default: // the peer mistakes this node for its hub or its leaf, and the acknowledgement corrects the peer
 			l.env.SetTimer(timerAck{}, l.config.Window)
 		}
 	}
@@ -201,8 +201,8 @@ func (hubChanged) apply(*Link)  {}
 func (leaveHub) apply(l *Link)  { l.send(Outgoing{}) }
 func (seekHub) apply(l *Link)   { l.ping(true) }
 
-// apply sends the leaf what it is missing, or else an acknowledgement that has waited for half a window. A more recent
-// acknowledgement waits, because the next window may bring values for it to travel with.
+// apply sends the leaf the values that it is missing. If there are none, it sends an acknowledgement that has been
+// pending for half a window. A more recent acknowledgement is delayed, so that it can be piggybacked on the next batch.
 func (windowClosed) apply(l *Link) {
 	switch {
 	case l.unresponsive || l.node.window == 0:
@@ -307,7 +307,8 @@ func (l *Link) scheduleBatch() {
 	l.sendBatch()
 }
 
-// sendBatch sends nothing to a suspected hub, which gets everything when it replies.
+// sendBatch sends the pending values to the hub. If the hub is suspected of having failed, they are held until it
+// replies.
 func (l *Link) sendBatch() {
 	if l.isHub() && l.node.hubTrusted {
 		l.sendPending()
@@ -321,7 +322,8 @@ func (l *Link) sendOwnFirst() {
 	l.env.SetTimer(timerSendAll{}, settleWindows*l.config.Window+l.node.pongTimeout)
 }
 
-// retransmit sends a leaf what it has not acknowledged. A leaf that stays silent is cut off, or has found another hub.
+// retransmit resends the values that a leaf has not acknowledged. A leaf that never replies is either unreachable or
+// has switched to another hub.
 func (l *Link) retransmit() {
 	l.retries++
 	l.unresponsive = l.unresponsive || l.retries > maxRetries
@@ -339,7 +341,7 @@ func (l *Link) rewindForRetry() {
 	l.progress.rewind()
 }
 
-// sendPending sends what the peer is missing, or starts a handshake if that is not known.
+// sendPending sends the values that the peer is missing, or starts a handshake if the peer's version vector is unknown.
 func (l *Link) sendPending() {
 	if !l.progress.synced {
 		if !l.awaiting {
@@ -355,8 +357,8 @@ func (l *Link) sendPending() {
 	}
 }
 
-// sendPendingAndPing sends what the peer is missing with a ping in the last message, so that the pong acknowledges
-// everything.
+// sendPendingAndPing sends the values that the peer is missing, with a ping in the last message, so that the pong
+// acknowledges everything.
 func (l *Link) sendPendingAndPing() {
 	var last Outgoing
 	for more := l.pending(); more; {
@@ -392,7 +394,7 @@ func (l *Link) pong(ping *Body) {
 	l.send(Outgoing{Body: b})
 }
 
-// send adds the fields that every message has, and sends it.
+// send fills in the fields that are common to all messages, and sends m to the peer.
 func (l *Link) send(m Outgoing) {
 	m.Incarnation, m.Hub, m.Moves = l.config.incarnation, int64(l.node.hub), l.node.moves
 	m.AckIncarnation, m.AckEpoch, m.Ack = l.progress.incarnation, l.progress.peerEpoch, l.progress.upTo
@@ -414,7 +416,7 @@ func (l *Link) send(m Outgoing) {
 	l.env.Send(MessageType, m)
 }
 
-// timestamp returns the current time as messages carry it. It is never 0, which means that a field is absent.
+// timestamp returns the current time in microseconds. It never returns 0, because 0 marks an absent field in a message.
 func (l *Link) timestamp() int64 { return max(1, l.env.Now().Microseconds()) }
 
 // await sets timerRetry, unless it is set already.

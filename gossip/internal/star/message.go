@@ -7,11 +7,11 @@ import (
 )
 
 // Body is the only message that the nodes of a paced star send each other. Any message may carry any of its parts.
-// Nodes are identified by their index in the order of nodes, and times are in µs.
+// Nodes are identified by their index in the cluster's node list, and times are in µs.
 type Body struct {
 	Incarnation int64 `json:"incarnation"` // the sender's incarnation
 	Hub         int64 `json:"hub"`         // the sender's hub
-	Moves       int64 `json:"move"`        // how often the sender has changed its hub
+	Moves       int64 `json:"move"`        // number of times the sender has changed its hub
 
 	// Values are the values between the positions First and To of the sender's history that the receiver is missing.
 	// IDs identifies them in runs of four numbers: node, incarnation, sequence number of the first value, and count.
@@ -43,7 +43,7 @@ type Body struct {
 	Window    int64 `json:"window"`
 	Arrived   int64 `json:"arrived"`
 	ArrivedOf int64 `json:"echo"`
-	// A leaf reports how long before the close it sends its batches.
+	// Lead is how long before the hub's window closes a leaf sends its batch. Only leaves set it.
 	Lead int64 `json:"lead"`
 }
 
@@ -74,7 +74,8 @@ func (p Part) Valid(nodes int) bool {
 	return p.From >= 0 && p.From < nodes && validRuns(p.IDs, len(p.Values), nodes)
 }
 
-// validRuns reports whether runs identifies the given number of values, all from nodes that exist.
+// validRuns reports whether the run-length encoded IDs in runs cover the given number of values, and refer only to
+// nodes that exist.
 func validRuns(runs []int64, values, nodes int) bool {
 	if len(runs)%4 != 0 {
 		return false
@@ -89,7 +90,7 @@ func validRuns(runs []int64, values, nodes int) bool {
 	return counted == int64(values)
 }
 
-// idsOf expands runs into identities.
+// idsOf decodes run-length encoded value IDs; see [Body].
 func idsOf(runs []int64) (ids []valueID) {
 	for ; len(runs) > 0; runs = runs[4:] {
 		for i := range runs[3] {
@@ -99,7 +100,7 @@ func idsOf(runs []int64) (ids []valueID) {
 	return ids
 }
 
-// runsOf returns the identities of items as runs.
+// runsOf returns the IDs of items, run-length encoded as in [Body].
 func runsOf(items []item) (runs []int64) {
 	for i, it := range items {
 		if i > 0 && it.incarnation == items[i-1].incarnation && it.seq == items[i-1].seq+1 {
@@ -111,7 +112,7 @@ func runsOf(items []item) (runs []int64) {
 	return runs
 }
 
-// Outgoing is a [Body] to send. On the wire, empty fields are left out.
+// Outgoing is a [Body] to send. On the wire, empty fields are omitted.
 type Outgoing struct {
 	Body
 	items []item // encoded in place of IDs and Values

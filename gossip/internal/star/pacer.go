@@ -9,10 +9,10 @@ import (
 // for one window instead of two.
 //
 // The nodes share no clock. The hub reports, by its own clock, when its window closes and when the leaf's last batch
-// arrived. From that the leaf computes how long before the close it must send.
+// arrived. From these times the leaf computes how long before the end of the window it must send.
 type pacer struct {
 	window      time.Duration // length of the hub's windows
-	closes      time.Duration // when one of them closes, by the hub's clock
+	closes      time.Duration // end of a recent window, by the hub's clock
 	lastHeardAt time.Duration // when the last message from the hub arrived
 
 	// Recent delays to and from the hub: the receiver's clock on arrival minus the sender's clock on sending. They
@@ -24,11 +24,11 @@ const (
 	// The pacer estimates the variation of latencies from at least minSamples and at most maxSamples samples.
 	minSamples = 2
 	maxSamples = 16
-	// Samples before the last recentSamples are discarded if they varied outlierFactor times as much as those, because that
-	// indicates a fault or a single slow message that is over.
+	// Only the newest recentSamples samples are kept if the older samples vary outlierFactor times as much, because
+	// such variation comes from a past fault or a single slow message.
 	recentSamples = 5
 	outlierFactor = 8
-	// minAllowance is the smallest safety margin before the close.
+	// minAllowance is the minimum safety margin between a batch's arrival and the end of the hub's window.
 	minAllowance = 12 * time.Millisecond
 	// staleWindows is the number of windows without a message from the hub after which its schedule counts as unknown.
 	staleWindows = 4
@@ -58,8 +58,8 @@ func appendRecent(recent []time.Duration, d time.Duration) []time.Duration {
 
 func spread(recent []time.Duration) time.Duration { return slices.Max(recent) - slices.Min(recent) }
 
-// allowance returns how long before the close a batch should arrive if it is as fast as the fastest recent one. This
-// leaves a little more time than the slowest recent one needed.
+// allowance returns the safety margin for jitter: how long before the end of the hub's window a batch with the lowest
+// recent latency should arrive. The margin is slightly larger than the range of recent latencies.
 func (p *pacer) allowance() time.Duration {
 	return spread(p.upDelays)*5/4 + minAllowance
 }
@@ -73,8 +73,8 @@ func (p *pacer) wait(now time.Duration) time.Duration {
 	return (p.untilClose(now) + p.window) % p.window
 }
 
-// aim returns the close, by the hub's clock, that a batch sent now is meant for. It returns 0 while the hub's schedule
-// is unknown.
+// aim returns the end, by the hub's clock, of the window that a batch sent now should arrive in. It returns 0 while the
+// hub's schedule is unknown.
 func (p *pacer) aim(now time.Duration) time.Duration {
 	if !p.synchronized(now) {
 		return 0
@@ -86,8 +86,8 @@ func (p *pacer) synchronized(now time.Duration) bool {
 	return len(p.upDelays) > 0 && len(p.downDelays) > 0 && now-p.lastHeardAt <= staleWindows*p.window
 }
 
-// untilClose returns the time from the planned arrival of a batch sent now to the nearest close. The result is at most
-// half a window, and negative if that close comes first.
+// untilClose returns the time from the planned arrival of a batch sent now to the nearest end of a window. The result
+// is at most half a window, and negative if that window ends before the batch arrives.
 func (p *pacer) untilClose(now time.Duration) time.Duration {
 	d := (p.closes - now - slices.Min(p.upDelays) - p.allowance()) % p.window
 	switch {
@@ -99,9 +99,9 @@ func (p *pacer) untilClose(now time.Duration) time.Duration {
 	return d
 }
 
-// lead returns how long before the hub's close a value must be at this node to reach the hub in time, or 0 if that is
-// unknown. It assumes that the fastest messages take equally long in both directions, and adds a sixth of the allowance
-// for batches that are late nevertheless.
+// lead returns how long before the end of the hub's window a value must be at this node to reach the hub in time, or 0
+// if that is unknown. It assumes that the fastest messages take equally long in both directions, and adds a sixth of
+// the allowance for batches that are late nevertheless.
 func (p *pacer) lead() time.Duration {
 	if len(p.upDelays) < minSamples || len(p.downDelays) == 0 {
 		return 0

@@ -1,6 +1,7 @@
 package star
 
-// progress tracks what one peer has of this node's history, and what this node has of the peer's.
+// progress tracks how much of this node's history one peer has received, and how much of the peer's history this node
+// has received.
 //
 // It differs from a Link of package link, which queues items for one peer in an order of its own. Here all links share
 // one history, and each skips what its peer got elsewhere. So a node that becomes a hub needs no queue for each leaf.
@@ -39,7 +40,7 @@ func (p *progress) startEpoch() {
 	p.acked, p.sent, p.scanned, p.lastGapResent = 0, 0, 0, -1
 }
 
-// rewind makes next continue from the last acknowledged position.
+// rewind restarts sending from the last acknowledged position.
 func (p *progress) rewind() { p.sent, p.scanned = p.acked, p.acked }
 
 // forget discards what is known about a peer that has restarted.
@@ -112,8 +113,8 @@ func (p *progress) ack(b *Body, historyLen int) bool {
 
 func (p *progress) unacked() bool { return p.acked < p.sent }
 
-// reportsGap reports whether the peer is waiting for what follows its last acknowledgement. It is true only once for
-// each gap, because the peer may have sent a second report before the retransmission arrived.
+// reportsGap reports whether the peer is missing the values that directly follow the last ones it acknowledged. It is
+// true only once for each gap, because the peer may have sent a second report before the retransmission arrived.
 func (p *progress) reportsGap(b *Body) bool {
 	if b.Gap == 0 || b.AckEpoch != p.epoch || int(b.Ack) != p.acked || p.lastGapResent == p.acked {
 		return false

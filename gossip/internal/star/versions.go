@@ -10,8 +10,8 @@ import (
 
 // incarnation is one lifetime of a node's memory, from start to kill.
 type incarnation struct {
-	node   int32 // index in the order of nodes
-	number int64 // random
+	node   int32 // index in the cluster's node list
+	number int64 // chosen at random when the node starts
 }
 
 // valueID identifies a value by the incarnation that received it from a client, and by its sequence number there,
@@ -36,7 +36,7 @@ func (v *versionVector) addRange(of incarnation, first, last int64) {
 
 func (v versionVector) covers(id valueID) bool { return v[id.incarnation].Has(id.seq) }
 
-// list returns the vector as messages carry it: node, incarnation and last sequence number, for each incarnation. It
+// list returns the vector in its wire format: node, incarnation and last sequence number, for each incarnation. It
 // omits values after a gap, so those may be sent again.
 func (v versionVector) list() []int64 {
 	incarnations := slices.SortedFunc(maps.Keys(v), func(a, b incarnation) int {

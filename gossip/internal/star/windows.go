@@ -7,8 +7,8 @@ import (
 
 // windows decides when a hub sends its leaves their batches: all together, whenever a window closes.
 //
-// After a silence, the first value is sent immediately and opens the first window. The windows stop when there has been
-// nothing to send for a while.
+// A window is one batch interval. After an idle period, the first value is sent immediately and opens a window. The
+// batch timer stops after maxIdleWindows windows with nothing to send.
 type windows struct {
 	length    time.Duration // length of the current window
 	target    time.Duration // the latency target; 0 for windows of a fixed length
@@ -22,7 +22,7 @@ type windows struct {
 }
 
 const (
-	// maxIdleWindows is the number of windows with nothing to send after which the windows stop.
+	// maxIdleWindows is the number of consecutive idle windows after which the batch timer stops.
 	maxIdleWindows = 8
 	// maxGatherTime is how long a late batch waits for other late batches before it is forwarded.
 	maxGatherTime = 15 * time.Millisecond
@@ -31,15 +31,15 @@ const (
 func newWindows(c Config) windows {
 	w := windows{length: c.Window, target: c.LatencyTarget, max: c.Window}
 	if w.target != 0 {
-		w.length = min(w.target/2, w.max) // until the leads are known
+		w.length = min(w.target/2, w.max) // initial length, until the leaves have reported their lead times
 	}
 	return w
 }
 
 func (w *windows) gatherTime() time.Duration { return min(maxGatherTime, w.length/8) }
 
-// start records that there is something to send. It reports whether the windows were stopped, in which case the caller
-// must close one now.
+// start records that there is something to send. It reports whether the batch timer was stopped, in which case the
+// caller must close a window immediately.
 func (w *windows) start() bool {
 	w.dirty = true
 	if w.running {
@@ -62,16 +62,17 @@ func (w *windows) close(now time.Duration) bool {
 	return w.running
 }
 
-// WindowMax returns the longest window for a latency target. It leaves a margin of one fifteenth.
+// WindowMax returns the longest batch interval that meets a latency target. It reserves 1/15 of the target as a safety
+// margin.
 func WindowMax(target time.Duration) time.Duration { return target * 14 / 15 }
 
-// adapt chooses the length of the next window from the leads of the leaves, given in ascending order. The latency of a
-// value is at most one window plus the lead of its leaf.
+// adapt chooses the length of the next window from the leaves' lead times (see [pacer.lead]), given in ascending order.
+// The latency of a value is at most one window plus the lead of its leaf.
 //
-// The margin applies to the median lead. The longest lead may use it up, because it often results from a single slow
-// message, and a shorter window costs messages to all leaves. If latencies vary so much that the target is out of
-// reach, the window is a third of the target. A shorter one would not help, since the slowest messages alone take too
-// long.
+// The safety margin of [WindowMax] applies to the median lead. The longest lead may use up that margin, because it
+// often results from a single slow message, and a shorter window costs messages to all leaves. If latencies vary so
+// much that the target is out of reach, the window is a third of the target. A shorter one would not help, since the
+// slowest messages alone take too long.
 func (w *windows) adapt(leads []time.Duration) {
 	if len(leads) == 0 {
 		return
@@ -80,8 +81,8 @@ func (w *windows) adapt(leads []time.Duration) {
 	w.length = min(max(length, w.target/3), w.length+w.length/2, w.max)
 }
 
-// late reports whether a batch that was aimed at the given close is the first to have missed it. If so, the caller must
-// forward its values after gatherTime, together with any others that are late.
+// late reports whether a batch meant for the window that ends at closes is the first to arrive too late for that
+// window. If so, the caller must forward its values after gatherTime, together with any others that are late.
 func (w *windows) late(closes time.Duration) bool {
 	if w.gathering || !w.running || closes == 0 || closes > w.closed+w.length/4 {
 		return false
@@ -90,14 +91,16 @@ func (w *windows) late(closes time.Duration) bool {
 	return true
 }
 
-// wakeWindows makes sure that a window will close, so that the leaves get what they are missing.
+// wakeWindows schedules a batch, restarting the batch timer if necessary, so that the leaves get the values that they
+// are missing.
 func (c *Coordinator) wakeWindows() {
 	if slices.ContainsFunc(c.members, c.isLeaf) && c.windows.start() {
 		c.closeWindow()
 	}
 }
 
-// leafLeads returns the leads of the leaves in ascending order, or nil while fewer than half of them are known.
+// leafLeads returns the leaves' lead times (see [pacer.lead]) in ascending order, or nil while fewer than half of them
+// are known.
 func (c *Coordinator) leafLeads() (known []time.Duration) {
 	leaves := 0
 	for _, m := range c.members {
