@@ -149,7 +149,7 @@ func makeSmaller(o *testbench.Options, text string) error {
 				o.Nemesis = strings.Split(value, "+")
 			}
 		default:
-			return fmt.Errorf("%q is unknown: expected nodes, time-limit, rate, loss or faults", name)
+			return fmt.Errorf("unknown option %q: expected nodes, time-limit, rate, loss or faults", name)
 		}
 		if err != nil {
 			return fmt.Errorf("%s=%s: %w", name, value, err)

@@ -26,7 +26,7 @@ const (
 	TargetAll           = nemesis.TargetAll
 )
 
-// Shapes of a network partition.
+// Shapes of a network partition, which determine how the nodes are split.
 const (
 	One            = nemesis.One
 	MinorityThird  = nemesis.MinorityThird

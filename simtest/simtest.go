@@ -59,8 +59,8 @@ import (
 
 var (
 	seedFlag    = flag.Uint64("eddy.seed", 0, "run only this seed, and keep its files")
-	seedsFlag   = flag.Int("eddy.seeds", 0, "number of seeds to run, instead of the test's own")
-	smallerFlag = flag.String("eddy.smaller", "", "with -eddy.seed: options of a smaller run, as printed after a failure")
+	seedsFlag   = flag.Int("eddy.seeds", 0, "number of seeds to run; overrides Cluster.Seeds")
+	smallerFlag = flag.String("eddy.smaller", "", "with -eddy.seed: options of the shrunk run, as printed after a failure")
 )
 
 // Cluster describes the simulated runs of a test. Fields with a zero value take their documented default.
@@ -83,17 +83,17 @@ type Cluster struct {
 	// between two faults; the default is 2 s.
 	Faults        []string
 	FaultInterval time.Duration
-	// Seeds is the number of runs, starting with seed 1; the default is 100. Under go test -short, a tenth of them run.
+	// Seeds is the number of runs, starting with seed 1; the default is 100. With go test -short, it is divided by ten.
 	Seeds int
 	// Options, if not nil, adjusts the other options of a run, such as the number of clients. By default, runs are
 	// checked as with --strict; see docs/verdicts.md.
 	Options func(*testbench.Options)
-	// Also, if not nil, is an additional check for runs that the workload finds valid. If it returns an error, the run
-	// fails.
+	// Also, if not nil, is an additional validation function for runs that the workload finds valid. If it returns an
+	// error, the run fails.
 	Also func(*testbench.Outcome) error
-	// StrictActors fails the test if actors break their rules: if they share memory that is modified, block in a handler,
-	// leave a request unanswered, or are not deterministic (docs/actors.md). Without it these findings are only logged. A
-	// handler that never returns always fails the test.
+	// StrictActors fails the test if actors violate the actor model: if they share mutable memory, block in a handler,
+	// leave a request unanswered, or are not deterministic (docs/actors.md). If it is false, these findings are only
+	// logged. A handler that never returns always fails the test.
 	StrictActors bool
 
 	programs programs.Programs // Program, once it has been loaded
@@ -118,8 +118,9 @@ func (k *Checks) Always(name string, check func() error) {
 	k.always = append(k.always, named[error]{name, check})
 }
 
-// Sometimes adds a state that at least one seed must reach. The function reached is called after every step. If no seed
-// reaches the state, the test fails, because it has not exercised that state.
+// Sometimes adds a reachability assertion: a state that at least one seed must reach. The predicate is called after
+// every step, and reports whether the run is in that state. If no seed reaches the state, the test fails, because it
+// has not exercised that state.
 func (k *Checks) Sometimes(name string, reached func() bool) {
 	k.sometimes = append(k.sometimes, named[bool]{name, reached})
 }

@@ -11,8 +11,8 @@ import (
 	"eddy/workload/checker"
 )
 
-// Crashes returns when nodes died and of what, by the results of the run: their own logs do not say when. Without
-// results there are none.
+// Crashes returns the time and cause of each node crash. It reads them from the run's results, because a node's log
+// does not record when the node exited. It returns nil if the run has no results.
 func (r *Run) Crashes() (all []Failure) {
 	if r.Dir == "" {
 		return nil

@@ -27,7 +27,7 @@ func Kinds() []string {
 	return kinds
 }
 
-// Lets reports whether a record matches the filter.
+// Lets reports whether the record e matches the filter.
 func (f *Filter) Lets(e *Record) bool {
 	switch {
 	case f.Between && (e.At < f.From || e.At > f.To):
@@ -44,7 +44,7 @@ func (f *Filter) Lets(e *Record) bool {
 	return true
 }
 
-// LetsAny reports whether any of these actor paths matches the filter.
+// LetsAny reports whether any actor path in the set actors matches the filter.
 func (f *Filter) LetsAny(actors map[string]bool) bool {
 	for actor := range actors {
 		if f.Actor == "" || matches(f.Actor, actor) {
@@ -54,7 +54,7 @@ func (f *Filter) LetsAny(actors map[string]bool) bool {
 	return false
 }
 
-// Any reports whether the filter matches every record.
+// Any reports whether the filter is empty, and therefore matches every record.
 func (f *Filter) Any() bool { return *f == Filter{} }
 
 func oneOf(list, name string) bool {

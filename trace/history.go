@@ -16,8 +16,8 @@ func (r *Run) Ops() (history.History, error) {
 	return history.ReadFile(r.History)
 }
 
-// OpsSharing is like [Run.Ops], but returns long reads in [history.Op.List], which takes much less memory for a long
-// run.
+// OpsSharing is like [Run.Ops], but stores large read results in [history.Op.List], where they share common prefixes.
+// This takes much less memory for a long run.
 func (r *Run) OpsSharing() (history.History, error) {
 	if r.History == "" {
 		return nil, nil
@@ -26,7 +26,7 @@ func (r *Run) OpsSharing() (history.History, error) {
 	return h, err
 }
 
-// Faults returns the operations of the nemesis.
+// Faults returns the history entries of the nemesis, which injects faults.
 func (r *Run) Faults() (history.History, error) {
 	if r.History == "" {
 		return nil, nil

@@ -16,7 +16,7 @@ import (
 // MessageKind is the type of an event in the network's journal.
 type MessageKind uint8
 
-// These are the events in the life of a message.
+// Kinds of network events for a message.
 const (
 	MessageSent MessageKind = iota
 	MessageReceived
@@ -181,7 +181,7 @@ func (p *parser) fields(m *Message, line []byte) (n int, ok bool) {
 // mark begins the field that tracing adds to the body of a message between nodes.
 var mark = []byte(`"eddy":"`)
 
-// WithoutMark returns the body without the field that tracing added to it.
+// WithoutMark returns body without the "eddy" field, which tracing adds to messages between nodes.
 func WithoutMark(body []byte) []byte {
 	at := bytes.LastIndex(body, mark)
 	if at < 0 {

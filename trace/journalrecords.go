@@ -86,8 +86,9 @@ func (r *Run) recordsOfJournal(message func(m *Message) error, each func(e *Reco
 	return t, err
 }
 
-// LearnedByMessages calls learned whenever a message first delivers a value to a node. It is for nodes that do not
-// record what they learn. If message is not nil, it is called first, for each line of the journal.
+// LearnedByMessages calls learned whenever a message first delivers a value to a node. It infers this from the
+// network's journal, for nodes that do not log the values they receive. If message is not nil, it is called first, for
+// each line of the journal.
 func (r *Run) LearnedByMessages(message func(m *Message) error, learned func(e *Record) error) error {
 	_, err := r.recordsOfJournal(message, func(e *Record) error {
 		if e.Kind != State {

@@ -12,8 +12,8 @@ import (
 	"eddy/workload/report"
 )
 
-// EachLogLine calls each for the ordinary lines of every log, which services and the runtime write with or without a
-// trace. In these records, Kind holds the log message, and Text holds the error, if any.
+// EachLogLine calls each for every log line that is not a trace record. Services and the runtime write such lines even
+// if tracing is off. In these records, Kind holds the log message, and Text holds the error, if any.
 func (r *Run) EachLogLine(each func(e *Record) error) error {
 	p := newParser()
 	for _, path := range r.Logs {
@@ -39,11 +39,11 @@ type Failure struct {
 	Node  string        `json:"node"`
 	Actor string        `json:"actor"`
 	Type  string        `json:"type,omitempty"`  // the type of the message that caused the panic
-	Text  string        `json:"text"`            // the error
+	Text  string        `json:"text"`            // the error message
 	Count int           `json:"count,omitempty"` // how often this actor panicked with this error
 }
 
-// String describes the panic in a sentence without a full stop.
+// String describes the panic in a sentence without a trailing period.
 func (f *Failure) String() string {
 	text := fmt.Sprintf("%s at %s: %s", f.Node, report.Seconds(f.At), jsontext.Abbreviate([]byte(f.Text), loggedBytesMax))
 	if f.Type != "" {
@@ -66,8 +66,8 @@ func (r *Run) Panics() ([]Failure, error) {
 	return r.failures(r.EachLogLine)
 }
 
-// RecordedPanics is like [Run.Panics], but reads the records of the trace. A program without a node reports its panics
-// only there.
+// RecordedPanics is like [Run.Panics], but reads the records of the trace. A program that uses actors without a
+// Maelstrom node reports its panics only in the trace.
 func (r *Run) RecordedPanics() ([]Failure, error) { return r.failures(r.Merged) }
 
 func (r *Run) failures(read func(each func(e *Record) error) error) ([]Failure, error) {
@@ -90,7 +90,8 @@ func (r *Run) failures(read func(each func(e *Record) error) error) ([]Failure, 
 	return all, err
 }
 
-// LogText returns the level and the event of an ordinary line, and the fields that the service added.
+// LogText returns the level and the message of a log line that is not a trace record, followed by the fields that the
+// service added.
 func (e *Record) LogText() string {
 	text := e.Level + ": " + e.Kind
 	for field := jsontext.In(e.Raw); field.Next(); {

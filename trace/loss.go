@@ -1,13 +1,14 @@
 package trace
 
-// Reasons for the loss of a message, as the network's journal has them.
+// Reasons for the loss of a message, as recorded in the network's journal.
 const (
 	LostInPartition = "partition" // the link was cut
 	LostOnTheWay    = "loss"
-	LostWithNode    = "killed" // its receiver was down
+	LostWithNode    = "killed" // the destination node was down
 )
 
-// LossWords describes a loss for people. It also takes the reasons of other journals, such as Maelstrom's.
+// LossWords returns a human-readable description of why a message was lost. It also accepts reasons from other
+// journals, such as Maelstrom's.
 func LossWords(why string) string {
 	switch why {
 	case LostInPartition:

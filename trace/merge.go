@@ -66,7 +66,8 @@ func (r *Run) Merged(each func(e *Record) error) error {
 	return nil
 }
 
-// Together calls message for every line of the network's journal and record for every record, merged by time.
+// Together iterates over the network's journal and the node logs in time order. It calls the message callback for each
+// journal line, and the record callback for each log record.
 func (r *Run) Together(message func(m *Message) error, record func(e *Record) error) error {
 	if r.untraced {
 		_, err := r.recordsOfJournal(message, record)

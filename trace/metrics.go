@@ -23,7 +23,7 @@ type MetricsLine struct {
 // metricsKey occurs in every metrics line. Searching for it is much faster than parsing the other lines.
 var metricsKey = []byte(`"interval_ns"`)
 
-// EachMetricsLine calls each for the metrics lines of every log, file after file. each may keep the line.
+// EachMetricsLine calls each for every metrics line, one log file at a time. The callback may retain m.
 func (r *Run) EachMetricsLine(each func(m *MetricsLine) error) error {
 	p := newParser()
 	for _, path := range r.Logs {
@@ -54,10 +54,10 @@ func (p *parser) metrics(log string, began int64) *MetricsLine {
 }
 
 // ActorMetrics are the metrics of one actor of one node, summed over several intervals. Quantiles cannot be summed, so
-// WaitP50 and WaitP99 are those of the worst interval. Depth and Stuck are those of the last one.
+// WaitP50 and WaitP99 are those of the worst interval. Depth and Stuck come from the last interval.
 type ActorMetrics struct {
 	Node string        `json:"node"`
-	Span time.Duration `json:"span_ns"` // the sum of the intervals
+	Span time.Duration `json:"span_ns"` // total duration of the summed intervals
 	actor.Metrics
 }
 
@@ -79,8 +79,9 @@ func (a *ActorMetrics) BusyShare() float64 { return min(float64(a.Busy)/float64(
 // PerSecond returns the number of messages that the actor handled per second.
 func (a *ActorMetrics) PerSecond() float64 { return float64(a.Handled) / max(a.Span, 1).Seconds() }
 
-// Metrics sums the metrics lines whose interval ends after from and no later than to, for each actor of each node. A to
-// of 0 means the end of the run. The result is sorted by node and path, and is empty if the nodes logged no metrics.
+// Metrics sums the metrics lines whose interval ends in the range (from, to], for each actor of each node. If to is 0,
+// the range extends to the end of the run. The result is sorted by node and path, and is empty if the nodes logged no
+// metrics.
 func (r *Run) Metrics(from, to time.Duration) ([]ActorMetrics, error) {
 	type key struct{ node, path string }
 	index := make(map[key]int)

@@ -10,7 +10,7 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// WriteOTLP writes a run as OpenTelemetry spans in OTLP JSON, and returns their number. There is a span for each
+// WriteOTLP writes a run as OpenTelemetry spans in OTLP JSON, and returns the number of spans. There is a span for each
 // message that an actor handled and each message between nodes, and a span of zero length for each state record. A
 // client request or a tick forms one trace with everything that it causes, and each node is a service. Lines are kept
 // below 1 MiB, because the file receiver of the OpenTelemetry collector truncates longer ones.

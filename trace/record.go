@@ -10,7 +10,7 @@ import (
 	"eddy/actor"
 )
 
-// Record is one record of a node's log. Its byte slices are valid only until the callback that received the record
+// Record is a parsed line of a node's log. Its byte slices are valid only until the callback that received the record
 // returns.
 type Record struct {
 	Time int64         // timestamp in the log, in ns since 1970
@@ -27,7 +27,7 @@ type Record struct {
 	ID    []byte
 	Cause []byte
 	Body  []byte // raw JSON: an object, or a string that holds the start of a truncated one
-	Text  []byte // the reason for the event, as a JSON string without its quotes and still escaped
+	Text  []byte // the reason for the event; a JSON-escaped string without the surrounding quotes
 
 	About string // the kind of state change; see [actor.Fact]
 	Peer  string
@@ -47,7 +47,7 @@ type Record struct {
 	untraced bool // made from the network's journal, not by a node
 }
 
-// The kinds of records that the analysis uses.
+// Values of [Record.Kind] that trace analysis uses.
 const (
 	Receive  = string(actor.RecordReceive)
 	Send     = string(actor.RecordSend)
@@ -120,7 +120,7 @@ func unescaped(inside []byte) string {
 	return text
 }
 
-// Learned returns the value that the node learned according to this record, as JSON.
+// Learned reports whether the record says that the node received a new client value, and returns that value as JSON.
 func (e *Record) Learned() (value string, learned bool) {
 	if e.About != actor.FactLearned {
 		return "", false
@@ -133,5 +133,5 @@ func (e *Record) Handled() bool {
 	return e.Actor != Stdin && (e.Kind == Receive || e.Kind == Tick || e.Kind == Timeout && len(e.ID) > 0)
 }
 
-// Crossing reports whether the record describes a message that entered or left the node.
+// Crossing reports whether the record describes a message that the node read from stdin or wrote to stdout.
 func (e *Record) Crossing() bool { return e.Actor == Stdin || e.Actor == Stdout }

@@ -8,7 +8,7 @@ import (
 // Relation links a message to its cause. Both are identified by the hashes of their IDs.
 type Relation struct {
 	ID, Cause uint64
-	Tick      bool // the cause is a tick
+	Tick      bool // whether the cause is a timer event
 }
 
 // Relations returns the causes of all messages. The cause of a service's reply is the request.

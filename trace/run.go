@@ -27,8 +27,8 @@ type Run struct {
 	History  string   // path of the history; empty if there is none
 	Values   []string // message fields that carry client values; empty if unknown
 
-	// Sampled is the time from which the journal holds only a sample of the messages, because it grew too large. It is
-	// 0 if the journal is complete.
+	// Sampled is the time at which the network's journal grew too large and switched to sampling messages. It is 0 if
+	// the journal is complete.
 	Sampled time.Duration
 
 	began     int64
@@ -38,11 +38,11 @@ type Run struct {
 	held      map[string][]byte // the files of a run in memory
 }
 
-// FormatVersion is the format version of a run's files, which is stored in run.json. Runs that state no version have
-// version 1, as do runs without incremental reads; see [history.FormatVersion].
+// FormatVersion is the format version of a run's files, which is stored in run.json. A run has version 1 if run.json
+// has no version, or if its history stores every read in full; see [history.FormatVersion].
 const FormatVersion = history.FormatVersion
 
-// simulator is the engine in virtual time, as run.json has it.
+// simulator is the engine name in run.json for a simulated run.
 const simulator = "simulator"
 
 // Names of files in the directory of a run.
@@ -79,7 +79,7 @@ func (r *Run) locate(paths []string) error {
 		case !info.IsDir():
 			r.Logs = append(r.Logs, path)
 		case len(paths) > 1:
-			return fmt.Errorf("open a trace: %s is a directory: expected one run's directory, or files", path)
+			return fmt.Errorf("open a trace: %s is a directory: expected a single run directory or a list of log files", path)
 		default:
 			if err := r.find(path); err != nil {
 				return err
@@ -89,7 +89,8 @@ func (r *Run) locate(paths []string) error {
 	return nil
 }
 
-// Held returns a run whose files are in memory, keyed by their names in a run directory. values sets [Run.Values].
+// Held returns an in-memory Run. The files map holds the content of each file, keyed by its name in a run directory.
+// The values argument becomes [Run.Values].
 func Held(files map[string][]byte, values []string) (*Run, error) {
 	r := &Run{Values: values, held: files}
 	for name := range files {
@@ -173,21 +174,21 @@ func CompareNames(a, b string) int {
 	return strings.Compare(a, b)
 }
 
-// Tally counts the lines that were read.
+// Tally holds statistics about the log lines that [Run.Records] read.
 type Tally struct {
 	Bytes    int64    `json:"bytes"`
 	Records  int64    `json:"records"`
-	LogLines int64    `json:"log_lines"` // ordinary lines of the log
-	Foreign  int64    `json:"foreign"`   // other lines
-	Cut      int      `json:"cut"`       // files whose last line is not complete
-	Silent   []string `json:"silent"`    // nodes without a record
+	LogLines int64    `json:"log_lines"` // log lines that are not trace records
+	Foreign  int64    `json:"foreign"`   // lines that are neither trace records nor log lines
+	Cut      int      `json:"cut"`       // number of files whose last line is truncated
+	Silent   []string `json:"silent"`    // nodes that logged no trace records
 }
 
 // errStop ends a reading early. The caller does not see it.
 var errStop = errors.New("stop")
 
-// Records calls each for every record of every log, file after file, in the order in which each was written. If each
-// returns an error, Records stops and returns it.
+// Records calls each for every record, one log file at a time, in the order written. If the callback returns an error,
+// Records stops and returns it.
 func (r *Run) Records(each func(e *Record) error) (Tally, error) {
 	if r.untraced {
 		return r.recordsOfJournal(nil, each)
@@ -261,7 +262,7 @@ func (r *Run) eachLine(path string, each func(line []byte, whole bool) error) er
 // Untraced reports whether no node recorded anything, so that all records come from the network's journal.
 func (r *Run) Untraced() bool { return r.untraced }
 
-// Virtual reports whether the run was made in the simulator, so that its seed determines every record.
+// Virtual reports whether the run used the simulator's virtual time, so that its seed determines every record.
 func (r *Run) Virtual() bool {
 	sinceEpoch := time.Unix(0, r.began).Sub(actor.NewSimulator(0).Now())
 	return r.simulated != 0 || r.held != nil || sinceEpoch >= 0 && sinceEpoch < 24*time.Hour

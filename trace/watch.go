@@ -15,7 +15,7 @@ import (
 	"eddy/internal/textfile"
 )
 
-// Watcher reads the logs of a run while its nodes write them. It belongs to one goroutine.
+// Watcher reads the logs of a run while its nodes write them. It is not safe for concurrent use.
 type Watcher struct {
 	paths   []string
 	dir     string           // the run's directory with links resolved; empty if individual log files are watched
@@ -33,7 +33,7 @@ const (
 )
 
 // Watch returns a watcher for the directory of a run, or for log files. The logs need not exist yet. If the directory
-// is a link, such as store/latest, the watcher stays with the run to which it points now.
+// is a symbolic link, such as store/latest, it is resolved once, when Watch is called.
 func Watch(paths ...string) (*Watcher, error) {
 	w := &Watcher{paths: paths, offsets: make(map[string]int64), parser: newParser()}
 	r := &Run{}
@@ -61,7 +61,7 @@ func Watch(paths ...string) (*Watcher, error) {
 // Dir returns the directory of the run, or "" if individual log files are watched.
 func (w *Watcher) Dir() string { return w.dir }
 
-// Replaced reports whether the watched path is a link that now points to another run.
+// Replaced reports whether the watched path is a symbolic link that now points to another run.
 func (w *Watcher) Replaced() bool {
 	if w.dir == "" {
 		return false
@@ -76,7 +76,7 @@ func (w *Watcher) Finished() bool {
 	return w.dir != "" && err == nil
 }
 
-// Running reports whether more lines are to be expected: the run has no results, and its files changed recently. Call
+// Running reports whether the run appears to be in progress: it has no results, and its files changed recently. Call
 // [Watcher.Poll] first.
 func (w *Watcher) Running() bool {
 	if w.dir == "" {
@@ -85,8 +85,8 @@ func (w *Watcher) Running() bool {
 	return !w.Finished() && time.Since(w.changed) < runQuietMax
 }
 
-// Poll reads the complete lines that were added since the last call, file after file. It calls record for each record
-// and each ordinary log line, which has a Level, and metrics for each metrics line.
+// Poll reads the complete lines that were added since the last call, one file at a time. It calls the record callback
+// for each trace record and each ordinary log line (one with a Level), and the metrics callback for each metrics line.
 func (w *Watcher) Poll(record func(e *Record), metrics func(m *MetricsLine)) error {
 	logs := w.paths
 	if w.dir != "" {

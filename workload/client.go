@@ -6,7 +6,7 @@ package workload
 type Client interface {
 	// Invoke starts an operation.
 	Invoke(inv Invocation) Step
-	// Answered handles the reply to the last request.
+	// Answered is called when the reply to the last request arrives. It returns the operation's next step.
 	Answered(r Reply) Step
 	// TimedOut is called when the last request received no reply in time.
 	TimedOut() Step
@@ -18,7 +18,8 @@ type Step struct {
 	Done    Completion               // the result of the operation, if Request is nil
 }
 
-// Ask returns a step that sends a request. The body must omit the msg_id and the closing brace, as in {"type":"read".
+// Ask returns a step that sends a request. The msg_id is appended later, so body must be a JSON object without that
+// field and without its closing brace, as in {"type":"read".
 func Ask(body []byte) Step {
 	return Step{Request: func(msgID int64) []byte { return finishRequest(body, msgID) }}
 }

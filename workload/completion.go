@@ -19,8 +19,8 @@ type Completion struct {
 	Extra json.RawMessage // see [history.Op]
 	// Malformed is set if the outcome is unknown because of a malformed reply.
 	Malformed *MalformedError
-	// Remark describes a reply that is unusual but accepted. It is a clause whose subject is the node, such as
-	// "answered a ...".
+	// Remark describes a reply that is unusual but accepted. It is printed after the node's name, so it starts with a
+	// verb, as in "answered a ...".
 	Remark string
 }
 

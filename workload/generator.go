@@ -23,7 +23,7 @@ const (
 	TxnLengthMax = 10_000
 )
 
-// Setting describes the run for which a generator is created.
+// Setting holds the configuration of the run for which a generator is created.
 type Setting struct {
 	Options Options
 	Workers int

@@ -52,8 +52,8 @@ type Reply struct {
 	Answers   bool // whether the body has an integer in_reply_to
 	// MsgID and Answered are the raw values of msg_id and in_reply_to. Each is nil if the field is missing.
 	MsgID, Answered json.RawMessage
-	// Lacks describes the part of the node's message that is omitted from the body: the first elements of a long list.
-	// Only clients and recorders that support [history.Op.List] receive such shortened replies.
+	// Lacks describes the prefix of a long list that was removed from the body to save memory. Only clients and
+	// recorders that support [history.Op.List] receive such shortened replies.
 	Lacks history.Shortened
 	body  []byte
 }
@@ -92,7 +92,7 @@ type MalformedError struct {
 	Body   []byte
 	Want   Schema
 	Faults []string
-	// Altered is set if the reply matches the schema, but echoes different operations from those in the request.
+	// Altered is set if the reply matches the schema, but its operations differ from those in the request.
 	Altered bool
 }
 
@@ -102,7 +102,7 @@ func (e *MalformedError) Error() string {
 		jsontext.Abbreviate(e.Body, 200), e.Want, strings.Join(e.Faults, "; "))
 }
 
-// Take checks a reply against the schema and returns the value of the schema's Field, if it has one. Any error is a
+// Take validates a reply against the schema and returns the value of the schema's Field, if it has one. Any error is a
 // [*MalformedError].
 func (s Schema) Take(r Reply) (json.RawMessage, error) {
 	var field json.RawMessage

@@ -56,7 +56,7 @@ func Topology(name string, nodes []string) ([]Neighbours, error) {
 		}
 		return cluster, nil
 	}
-	return nil, fmt.Errorf("topology %q is unknown: expected one of %s", name, strings.Join(Topologies(), ", "))
+	return nil, fmt.Errorf("unknown topology %q: expected one of %s", name, strings.Join(Topologies(), ", "))
 }
 
 func line(i, n int) []int {

@@ -46,7 +46,8 @@ type Workload struct {
 	// GroupsOf returns how many workers form a group in a cluster of the given size. The number of workers must be a
 	// multiple of the result. If GroupsOf is nil, the workers are independent.
 	GroupsOf func(nodes int) int
-	// Uses lists the flags of [Options], such as key-count, that NewGenerator uses. Commands reject the others.
+	// Uses lists the flags of [Options], such as key-count, that NewGenerator supports. Commands reject the other flags
+	// of Options.
 	Uses []string
 	// Timeout returns the client timeout for a given mean latency between nodes. If it is nil, the timeout is 5 s.
 	Timeout func(latencyMs int64) time.Duration
@@ -62,7 +63,7 @@ type Workload struct {
 	// NewClient creates the client for a process. If it is nil, each operation is a single request, as described by
 	// Calls.
 	NewClient func(w *Workload) Client
-	// Challenges are the official tests of the workload.
+	// Challenges lists predefined tests of the workload, each with fixed flags and performance targets.
 	Challenges []Challenge
 	// ErrorsIndeterminate is set if every error, even a definite one, leaves the outcome unknown, as in Maelstrom's
 	// g-set client.
@@ -75,7 +76,7 @@ type Challenge struct {
 	Number  string   // such as "3d"
 	Flags   []string // Maelstrom flags, each as name=value
 	Targets []report.Target
-	// Lenient is set if the challenge uses Maelstrom's verdict. Other challenges are checked strictly; see
+	// Lenient is set if the challenge applies only Maelstrom's checks. Other challenges are checked strictly; see
 	// [checker.Options].
 	Lenient bool
 }
@@ -87,7 +88,8 @@ type Call struct {
 	Example  string // sample value, shown to users who write requests by hand; empty if none is needed
 	Reply    Schema
 	Whole    bool // use the whole reply as the completion's value, instead of the schema's field
-	// Alters is set for replies that echo the request. It compares the two and describes any difference, or returns "".
+	// Alters, if not nil, compares a request with a reply that should echo it. It returns a description of the
+	// difference, or "" if they match.
 	Alters func(argument, reply json.RawMessage) string
 	// Remarks, if not nil, describes anything unusual in a reply that Maelstrom accepts; see [Completion].
 	Remarks    func(argument, reply json.RawMessage) string
@@ -115,7 +117,7 @@ func (l Workloads) Named(name string) (*Workload, error) {
 			return &l[i], nil
 		}
 	}
-	return nil, fmt.Errorf("workload %q is unknown: expected one of %s", name, strings.Join(l.Names(), ", "))
+	return nil, fmt.Errorf("unknown workload %q: expected one of %s", name, strings.Join(l.Names(), ", "))
 }
 
 // Names returns the names of the workloads.

@@ -214,7 +214,7 @@ func TestAnotherWorkloadsHistoryIsRefused(t *testing.T) {
 		{"broadcast", []string{"0 0 invoke generate -"}, "history holds f `generate` (operation 0): is this a unique-ids history? expected a broadcast history, in which clients only broadcast and read"},
 		{"g-set", []string{"0 0 invoke broadcast 1"}, "is this a broadcast history?"},
 		{"echo", []string{"0 0 invoke fly -"}, "history holds f `fly` (operation 0): expected an echo history"},
-		{"chess", nil, `workload "chess" is unknown: expected one of broadcast, echo, g-`},
+		{"chess", nil, `unknown workload "chess": expected one of broadcast, echo, g-`},
 		{"g-set", []string{"0 0 invoke read -", "1 0 ok read 5"}, "operation 1: the value read is 5: expected a list of values; is this a counter's history?"},
 		{"g-set", []string{"0 0 invoke add 1", "1 0 ok add 2"}, "operation 1: add completes with the value 2, which was not invoked"},
 		{"g-set", []string{"0 0 ok add 1"}, "the history contradicts itself: operation 0: process 0 completes add without having invoked it"},

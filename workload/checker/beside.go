@@ -6,7 +6,7 @@ import (
 	"eddy/internal/panicsite"
 )
 
-// Beside runs f concurrently and returns a function that waits for its result. If f panics, the returned function
+// Beside runs f in a new goroutine and returns a function that waits for its result. If f panics, the returned function
 // panics too, so that a bug in a checker is reported as an error of the check instead of crashing the program.
 func Beside[T any](f func() T) (result func() T) {
 	type outcome struct {

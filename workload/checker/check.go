@@ -14,7 +14,7 @@ import (
 // Options holds additional requirements for a run, and information about the run that is not in its history.
 type Options struct {
 	Availability      AvailabilityGoal
-	ConsistencyModels []string  // for transactions; other workloads ignore it
+	ConsistencyModels []string  // models to check; used only by transactional workloads
 	Net               *NetStats // nil if messages were not counted
 	Problems          []Problem // protocol violations, any of which makes the run invalid
 
@@ -28,8 +28,9 @@ type Options struct {
 	// Interrupted is set if the run was stopped early. Its metrics are computed, but it gets no verdict.
 	Interrupted bool
 
-	// Latency is the mean time that a message between nodes takes, or 0 if that is not known. It affects only the excess
-	// latencies of sets.
+	// Latency is the mean time that a message between nodes takes, or 0 if that is not known. Only the broadcast and
+	// g-set checkers use it, to compute how much longer values took to spread than partitions and network delay
+	// required.
 	Latency time.Duration
 
 	// SearchBytes and SearchTime limit the search for a linearization of one key. If they are zero, the search may use
@@ -46,18 +47,21 @@ type Options struct {
 // Checker checks the histories of a workload.
 type Checker struct {
 	Fs []string // names of the operations that clients perform
-	// Admits, if not nil, recognises an operation by its value when a stored history gives it a name that is not in Fs.
+	// Admits, if not nil, reports whether an operation whose name is not in Fs belongs to this workload, based on its
+	// value. It is needed for stored histories that use other operation names.
 	Admits func(value []byte) bool
 	Check  func(h history.History, pairs history.Pairing, options Options) (WorkloadResults, []Witness, error)
 	Empty  func() WorkloadResults // returns a value to decode stored results into; if nil, they stay raw JSON
-	// MayFail lists the operations in Fs that are allowed to never succeed.
+	// MayFail lists the operations in Fs that need not succeed even once for the run to be valid.
 	MayFail []string
 	// NamesKeys is set if operations act on keys, in which case a history may give the key in a separate field; see
 	// [history.Op].
 	NamesKeys bool
-	// OwnFinals is set if the final reads are Eddy's addition to Maelstrom's workload. The statistics then ignore them.
+	// OwnFinals is set if Eddy adds final reads that Maelstrom's version of the workload does not have. These reads are
+	// excluded from the statistics.
 	OwnFinals bool
-	// Lasting is set if an invalid history stays invalid no matter how it continues.
+	// Lasting is set if the checker tests a safety property: an invalid history stays invalid when operations are
+	// appended to it.
 	Lasting bool
 	// Lists is set if Check supports [history.Op.List]. Otherwise, Check receives a history in which Value holds the
 	// full value of every operation.
@@ -134,7 +138,8 @@ func (e escapedError) Error() string { return strings.ReplaceAll(e.error.Error()
 func (e escapedError) Unwrap() error { return e.error }
 
 // MarkVacuous marks the results as vacuous if the run proves nothing, because its clients invoked no operation or no
-// final read succeeded. A vacuous run is never valid. Stored histories keep Maelstrom's verdict.
+// final read succeeded. A valid verdict then becomes Unknown. [Checker.Decode] does not call MarkVacuous, so stored
+// results keep their original verdict.
 func (r *Results) MarkVacuous(h history.History) {
 	if r.Unjudged = vacuous(h); r.Unjudged != "" {
 		r.Valid = Merge(r.Valid, Unknown)
@@ -179,7 +184,7 @@ func (c *Checker) Decode(workload string, data json.RawMessage) (Results, error)
 		return Results{}, fmt.Errorf("read the results of a %s run: %w", workload, err)
 	}
 	if r.Valid == NotJudged {
-		return Results{}, fmt.Errorf("read the results of a %s run: there is no valid?: expected true, false or \"unknown\"", workload)
+		return Results{}, fmt.Errorf("read the results of a %s run: missing field \"valid?\": expected true, false or \"unknown\"", workload)
 	}
 	return r, nil
 }
@@ -202,9 +207,9 @@ func (c *Checker) expectFs(workload string, h history.History) error {
 type ForeignError struct {
 	Workload string
 	Fs       []string // operations of the expected workload
-	F        string   // the foreign operation
-	Index    int      // index of the foreign operation in the history
-	Likely   []string // workloads that have the foreign operation
+	F        string   // name of the unexpected operation
+	Index    int      // index of the unexpected operation in the history
+	Likely   []string // workloads that define an operation named F
 }
 
 // Error names the operation and suggests other workloads.

@@ -9,7 +9,7 @@ import (
 	"eddy/workload/history"
 )
 
-// Latencies maps each kind of operation (its F) to the latencies of its successful calls, excluding final reads.
+// Latencies maps each operation name, such as "read", to the latencies of its successful calls, excluding final reads.
 type Latencies map[string]Latency
 
 // Latency summarises the latencies of one kind of operation. PerSecond is the rate of these operations between the

@@ -9,12 +9,12 @@ import (
 
 // Multiplicity is a value and its number of occurrences.
 type Multiplicity struct {
-	Value json.RawMessage // canonical
+	Value json.RawMessage // in canonical form; see [history.Canonical]
 	Times int
 }
 
-// Multiplicities is a list that is sorted by value. It is encoded as a JSON object, in which the key for a string is
-// the string itself and the key for any other value is its canonical form.
+// Multiplicities is a multiset, stored as a slice sorted by value. It is encoded as a JSON object, in which the key for
+// a string is the string itself and the key for any other value is its canonical form.
 type Multiplicities []Multiplicity
 
 // MarshalJSON encodes m as an object. A string whose key would collide with that of another value, such as "1" and 1,
@@ -50,8 +50,8 @@ func (m Multiplicities) MarshalJSON() ([]byte, error) {
 	return append(out, '}'), nil
 }
 
-// UnmarshalJSON decodes the encoding of MarshalJSON. A key that is the canonical form of a JSON value is decoded as
-// that value.
+// UnmarshalJSON decodes the output of MarshalJSON. A key that is the canonical form of a JSON value is decoded as that
+// value.
 func (m *Multiplicities) UnmarshalJSON(data []byte) error {
 	var counts map[string]int
 	if err := json.Unmarshal(data, &counts); err != nil {
@@ -73,7 +73,7 @@ func (m *Multiplicities) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-// Sort sorts by value.
+// Sort sorts m by Value.
 func (m Multiplicities) Sort() {
 	slices.SortFunc(m, func(a, b Multiplicity) int { return history.Compare(string(a.Value), string(b.Value)) })
 }

@@ -21,14 +21,14 @@ type Results struct {
 	Problems     []Problem       `json:"problems,omitempty"`
 	Witnesses    []Witness       `json:"witnesses,omitempty"`
 
-	// Unjudged explains why the run proves nothing; see [Results.MarkVacuous].
+	// Unjudged is the reason why the run is inconclusive, if it is; see [Results.MarkVacuous].
 	Unjudged string `json:"unjudged,omitempty"`
 
 	// Interrupted is set if the run was stopped early, in which case pending operations look like failures.
 	Interrupted bool `json:"interrupted,omitempty"`
 
-	// StrictFindings lists findings that Maelstrom does not check and that did not affect the verdict. Each is one
-	// clause.
+	// StrictFindings lists findings that Maelstrom does not check and that did not affect the verdict. Each is a short
+	// phrase for use in a sentence.
 	StrictFindings []string `json:"stricter-than-maelstrom,omitempty"`
 
 	// Cause is a sentence that describes the first thing that went wrong, if it is known.
@@ -54,8 +54,8 @@ type WorkloadResults interface {
 
 // StrictReporter is a [WorkloadResults] with findings that Maelstrom does not check.
 type StrictReporter interface {
-	// StrictFindings returns one clause for each finding. It returns none if [Options.Strict] is set, because the
-	// findings then determine the verdict.
+	// StrictFindings returns a short description of each finding. It returns none if [Options.Strict] is set, because
+	// the findings then determine the verdict.
 	StrictFindings() []string
 }
 
@@ -64,7 +64,8 @@ type FailedValuer interface{ FailedValues() []json.RawMessage }
 
 // StableLatencies is a [WorkloadResults] that measures how long values take to reach every node.
 type StableLatencies interface {
-	// StableLatency returns the quantiles of that time, or nil if no value was measured.
+	// StableLatency returns the quantiles of the time that a value took to reach every node, or nil if no value was
+	// measured.
 	StableLatency() *Quantiles
 	// ExcessLatency returns the quantiles of the delay beyond the minimum that partitions forced, or nil if there were
 	// no partitions.
@@ -87,10 +88,10 @@ type Problem struct {
 	Kind     string   `json:"kind"`           // a word or two, such as "malformed line"
 	Line     string   `json:"line,omitempty"` // the offending line of output
 	Expected string   `json:"expected,omitempty"`
-	Text     string   `json:"text"`             // description, as a sentence whose implied subject is the node
+	Text     string   `json:"text"`             // description, printed after the node's name
 	Others   []string `json:"others,omitempty"` // other nodes with the same problem
 	Stderr   []string `json:"stderr,omitempty"` // last lines on stderr before the node exited
-	Stack    []string `json:"stack,omitempty"`  // the calls of a blocked handler, or where goroutines wait
+	Stack    []string `json:"stack,omitempty"`  // stack trace of a blocked handler, or of waiting goroutines
 
 	First       time.Duration   `json:"first_ns,omitempty"`        // time of the first occurrence
 	OthersFirst []time.Duration `json:"others_first_ns,omitempty"` // time of the first occurrence on each of Others
@@ -102,14 +103,14 @@ const Exit = "exit"
 // NoProgress is the kind of [Problem] in which requests kept failing after all faults had ended.
 const NoProgress = "no progress"
 
-// Kinds of problems where a node's actors break their rules.
+// Kinds of [Problem] in which a node's actors violate the actor model.
 const (
 	NotDeterministic  = "not deterministic"  // one seed gave two different runs
 	UnansweredRequest = "unanswered request" // an actor received a request and never replied
-	BlockedHandler    = "blocked handler"    // a live node has logged that a handler does not return
+	BlockedHandler    = "blocked handler"    // a running node logged that a handler is stuck
 )
 
-// BreaksActorRule reports whether the problem is about the rules for actors, rather than about Maelstrom's protocol.
+// BreaksActorRule reports whether the problem is a violation of the actor model, rather than of Maelstrom's protocol.
 func (p Problem) BreaksActorRule() bool {
 	switch p.Kind {
 	case NotDeterministic, UnansweredRequest, BlockedHandler, "shared memory", "blocking call", "goroutine":
@@ -124,18 +125,20 @@ type Witness struct {
 	Value   json.RawMessage `json:"value"`
 	Got     json.RawMessage `json:"got,omitempty"`     // WrongEcho: the reply
 	Invoked *Event          `json:"invoked,omitempty"` // Lost, WrongEcho: the invocation
-	// Known is, for Lost, the acknowledgement, or the first read that returned the value if that came earlier.
+	// For a Lost witness, Known is the first proof that the value was stored: its acknowledgement or a read that
+	// returned it, whichever came first.
 	Known      *Event `json:"known,omitempty"`
 	LastSeen   *Event `json:"last-seen,omitempty"`   // Lost: the last read with the value
-	LastMissed *Event `json:"last-missed,omitempty"` // Lost: the last read without it
-	// Events holds, for Duplicated, the completions that contain the value; for NotLinearizable, an order that is valid
-	// for all operations but the last; and for kafka, the operations that show the anomaly.
+	LastMissed *Event `json:"last-missed,omitempty"` // Lost: the last read without the value
+	// Events lists the operations involved. For Duplicated, they are the completions that contain the value. For
+	// NotLinearizable, they form a valid linearization, followed by the operation that cannot extend it. For kafka,
+	// they show the anomaly.
 	Events []Event `json:"events,omitempty"`
 	Count  int     `json:"count,omitempty"` // AddsOf: number of adds
-	// Because explains, for transactions, why Events form an anomaly. It calls them T1, T2 and so on.
+	// Because explains why the transactions in Events form an anomaly. It refers to them as T1, T2 and so on.
 	Because []string `json:"because,omitempty"`
-	Note    string   `json:"note,omitempty"` // explanation
-	Missed  []Missed `json:"-"`              // transactions: writes that may explain it
+	Note    string   `json:"note,omitempty"` // human-readable explanation of the failure
+	Missed  []Missed `json:"-"`              // for transactions: unobserved writes that may explain the anomaly
 }
 
 // Missed describes a write that an operation did not observe, possibly because the write had not reached the
@@ -151,16 +154,16 @@ const (
 	Lost       = "lost"
 	Duplicated = "duplicated"
 	WrongEcho  = "wrong-echo"
-	WrongSum   = "wrong-sum" // the read Known returned Value, which is not a possible sum
-	// AddsOf means that Value is the sum of Count acknowledged adds by one process. Events holds the first and the last
-	// of them.
+	WrongSum   = "wrong-sum" // Known is a read, and Value is the impossible sum that it returned
+	// In an AddsOf witness, Value is the sum of Count acknowledged adds by one process. Events holds the first and the
+	// last of these adds.
 	AddsOf     = "adds"
-	AddInDoubt = "add-in-doubt" // the add of Value, completed at Known, has an unknown outcome
+	AddInDoubt = "add-in-doubt" // Known is an add with an unknown outcome, and Value is its delta
 
 	NotLinearizable = "not-linearizable" // Value is the key, Got the first impossible result
 
 	Diverged   = "diverged"   // Value is the key, Events are final reads with different values
-	Unreadable = "unreadable" // Count final reads failed, the last one at Known
+	Unreadable = "unreadable" // Count is the number of failed final reads, and Known is the last of them
 )
 
 // WitnessesMax limits the number of witnesses, and the number of operations in each witness.
@@ -186,7 +189,7 @@ func EventOf(op history.Op) *Event {
 	return &Event{Index: op.Index, Process: op.Process, Time: op.Time, F: op.F, Final: op.Final}
 }
 
-// Unparsed holds stored results of an unknown workload.
+// Unparsed holds the stored results of an unknown workload as raw JSON.
 type Unparsed struct {
 	Valid Verdict
 	JSON  json.RawMessage
@@ -208,7 +211,9 @@ func (u *Unparsed) FailureKind() string { return "wrong results" }
 func (u *Unparsed) WitnessTitle() (string, int) { return "Failures", 0 }
 
 // DefaultReason returns a generic reason, for results that have no more specific one.
-func DefaultReason(v Verdict) string { return "the workload's checker says " + v.String() }
+func DefaultReason(v Verdict) string {
+	return "the workload's checker returned the verdict " + v.String()
+}
 
 // MarshalJSON returns the stored JSON unchanged.
 func (u *Unparsed) MarshalJSON() ([]byte, error) { return u.JSON, nil }

@@ -8,7 +8,7 @@ import (
 	"eddy/workload/history"
 )
 
-// Stats counts the outcomes of the clients' operations, in total and by F.
+// Stats counts the outcomes of the clients' operations, in total and by operation name.
 type Stats struct {
 	Counts
 	ByF map[string]Counts `json:"by-f"`
@@ -75,7 +75,7 @@ func ParseAvailability(text string) (AvailabilityGoal, error) {
 	}
 	fraction, err := strconv.ParseFloat(text, 64)
 	if err != nil || !(fraction >= 0 && fraction <= 1) {
-		return AvailabilityGoal{}, fmt.Errorf("availability is %q: expected total or a number from 0 to 1", text)
+		return AvailabilityGoal{}, fmt.Errorf("invalid availability %q: expected total or a number from 0 to 1", text)
 	}
 	return AvailabilityGoal{AtLeast: fraction}, nil
 }

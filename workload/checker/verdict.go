@@ -15,7 +15,7 @@ const (
 	Invalid
 )
 
-// String returns the verdict as a word.
+// String returns the name of the verdict, such as "valid".
 func (v Verdict) String() string {
 	switch v {
 	case Valid:
@@ -41,7 +41,7 @@ func (v Verdict) MarshalJSON() ([]byte, error) {
 	return []byte("null"), nil
 }
 
-// UnmarshalJSON decodes the encoding of MarshalJSON.
+// UnmarshalJSON decodes the output of MarshalJSON.
 func (v *Verdict) UnmarshalJSON(data []byte) error {
 	switch string(data) {
 	case "true":
@@ -53,7 +53,7 @@ func (v *Verdict) UnmarshalJSON(data []byte) error {
 	case "null":
 		*v = NotJudged
 	default:
-		return fmt.Errorf("valid? is %s: expected true, false or \"unknown\"", data)
+		return fmt.Errorf("invalid verdict %s: expected true, false or \"unknown\"", data)
 	}
 	return nil
 }

@@ -29,7 +29,7 @@ type Results struct {
 // case that Maelstrom calls valid.
 func (c *Results) Verdict() checker.Verdict { return c.Valid }
 
-// Expected formats the possible sums.
+// Expected returns the acceptable counter values as text.
 func (c *Results) Expected() string {
 	const rangesMax = 4
 	var all []string
@@ -43,7 +43,7 @@ func (c *Results) Expected() string {
 	return strings.Join(all, ", ")
 }
 
-// Off returns the distance from sum to the nearest possible sum.
+// Off returns the distance from sum to the nearest acceptable counter value.
 func (c *Results) Off(sum *big.Int) *big.Int {
 	var least *big.Int
 	for _, r := range c.Acceptable {

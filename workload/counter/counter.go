@@ -32,8 +32,8 @@ func PN() workload.Workload {
 	}
 }
 
-// G returns the g-counter workload, which is [PN] without negative deltas. As in Maelstrom, those operations are
-// filtered out, so one operation in three is an add.
+// G returns the g-counter workload, which is [PN] without negative deltas. As in Maelstrom, adds with a negative delta
+// are generated and then discarded, so one operation in three is an add.
 func G() workload.Workload {
 	w := PN()
 	either := w.NewGenerator

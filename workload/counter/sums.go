@@ -59,7 +59,7 @@ func (r sumRange) MarshalJSON() ([]byte, error) { return json.Marshal([2]*big.In
 func (r *sumRange) UnmarshalJSON(data []byte) error {
 	var ends [2]*big.Int
 	if err := json.Unmarshal(data, &ends); err != nil || ends[0] == nil || ends[1] == nil {
-		return fmt.Errorf("the range is %s: expected two integers", data)
+		return fmt.Errorf("invalid range %s: expected two integers", data)
 	}
 	r.low, r.high = ends[0], ends[1]
 	return nil

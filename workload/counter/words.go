@@ -25,7 +25,7 @@ func (c *Results) Reason() string {
 	return checker.DefaultReason(c.Valid)
 }
 
-// FailureKind returns the same name for all failures.
+// FailureKind returns a constant, because this workload has only one kind of failure.
 func (c *Results) FailureKind() string { return "wrong sums" }
 
 // WitnessTitle returns a heading but no count, because the witnesses also include the adds.

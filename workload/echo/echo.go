@@ -16,7 +16,7 @@ import (
 	"eddy/workload/report"
 )
 
-// New returns the workload. The value of a completion is the whole reply.
+// New returns the echo workload. Its history records the whole reply body as the result of each operation.
 func New() workload.Workload {
 	return workload.Workload{
 		Name: "echo",
@@ -115,7 +115,7 @@ func echoOf(body json.RawMessage) (echo json.RawMessage) {
 	return echo
 }
 
-// Summary returns the same text for all valid runs.
+// Summary returns a fixed description of a valid run.
 func (e *Results) Summary() string { return "every reply echoed its request" }
 
 // Reason reports the number of wrong replies and error replies.
@@ -133,7 +133,7 @@ func (e *Results) Reason() string {
 	return checker.DefaultReason(e.Valid)
 }
 
-// FailureKind returns the same name for all failures.
+// FailureKind returns a constant, because this workload has only one kind of failure.
 func (e *Results) FailureKind() string { return "replies that differ from their requests" }
 
 // WitnessTitle returns a heading and the number of wrong replies.

@@ -8,8 +8,8 @@ import (
 	"eddy/workload/set"
 )
 
-// New returns the workload. As in Maelstrom, the history does not mark final reads, and every error is an unknown
-// outcome.
+// New returns the g-set workload. As in Maelstrom, the history does not mark final reads, and any error reply leaves
+// the operation's outcome unknown.
 func New() workload.Workload {
 	return workload.Workload{
 		Name:    "g-set",

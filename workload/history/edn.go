@@ -91,7 +91,7 @@ func (r *ednReader) peek(ahead int) byte {
 
 func (r *ednReader) form(dst []byte) ([]byte, error) {
 	if r.depth++; r.depth > ednDepthMax {
-		return dst, fmt.Errorf("forms are nested more than %d deep: expected fewer", ednDepthMax)
+		return dst, fmt.Errorf("EDN values are nested more than %d deep", ednDepthMax)
 	}
 	defer func() { r.depth-- }()
 	switch c := r.src[r.pos]; c {
@@ -231,7 +231,7 @@ func (r *ednReader) mapKey(namespace string, taken map[string]byte) (string, err
 	if other, named := taken[name]; named {
 		full := string(written)
 		if _, again := taken[full]; again || kind == other {
-			return "", fmt.Errorf("the key %s appears twice in one map: expected it once", excerpt(written))
+			return "", fmt.Errorf("the key %s appears twice in one map", excerpt(written))
 		}
 		name = full
 	}
@@ -336,7 +336,7 @@ func (r *ednReader) character(dst []byte) ([]byte, error) {
 		}
 	}
 	if name == "" || utf8.RuneCountInString(name) > 1 {
-		return dst, fmt.Errorf("\\%s is not a character: expected one, or a name such as \\newline", name)
+		return dst, fmt.Errorf("\\%s is not a character: expected a single character, or a name such as \\newline", name)
 	}
 	return jsontext.Requote(dst, name), nil
 }
@@ -355,7 +355,7 @@ func ednToJSON(src []byte) (json.RawMessage, *ednReader, error) {
 		return nil, r, err
 	}
 	if r.pos < len(src) {
-		return nil, r, fmt.Errorf("%s follows the form: expected the end of the text", excerpt(src[r.pos:]))
+		return nil, r, fmt.Errorf("unexpected %s after EDN value", excerpt(src[r.pos:]))
 	}
 	return form, r, nil
 }

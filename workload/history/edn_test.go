@@ -99,7 +99,7 @@ func TestBrokenEDNIsNamed(t *testing.T) {
 		{`#_`, "expected a form after #_"},
 		{`@x`, "@x is code, not data"},
 		{`{1 2 1 3}`, "the key 1 appears twice"},
-		{`1 2`, "2 follows the form"},
+		{`1 2`, "unexpected 2 after EDN value"},
 		{`#"abc`, "a regular expression is never closed"},
 		{`#"`, "a regular expression is never closed"},
 		{`\`, `\ is not a character`},

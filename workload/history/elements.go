@@ -29,8 +29,8 @@ func elements(canonical string) []string {
 	return all
 }
 
-// Mop splits a transaction's micro-operation, such as ["r",key,value], into its parts. It returns ok = false unless raw
-// is a list of exactly three elements.
+// Mop splits a transaction's micro-operation (a "mop" in Jepsen), such as ["r",key,value], into its parts. It returns
+// ok = false unless raw is a list of exactly three elements.
 func Mop(raw json.RawMessage) (f, key, value json.RawMessage, ok bool) {
 	parts := jsontext.In(raw)
 	for _, part := range []*json.RawMessage{&f, &key, &value} {

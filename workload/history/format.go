@@ -44,7 +44,7 @@ func (e *Encoder) Append(dst []byte, op Op) []byte {
 	return append(op.appendJSON(dst, fmt.Appendf(nil, `,"eddy:list":%d,"eddy:from":%d`, number, shared)), '\n')
 }
 
-// Decoder decodes the lines that an [Encoder] wrote. It must be given them in order.
+// Decoder decodes the lines that an [Encoder] wrote. The lines must be decoded in the order in which they were written.
 type Decoder struct{ lists Lists }
 
 // Decode returns the operation on a line, with its full value. It returns any = false for a line that only announces
@@ -88,7 +88,7 @@ func (s *Lists) resolve(op *Op, c continued) error {
 		return nil
 	}
 	if c.number < 0 || c.number >= listsMax || len(op.Value) == 0 || op.Value[0] != '[' {
-		return errors.New("eddy:list and eddy:from need a list as the value")
+		return errors.New("an operation with eddy:list and eddy:from must have a list as its value")
 	}
 	for len(s.sources) <= c.number {
 		s.sources = append(s.sources, source{})
@@ -110,8 +110,8 @@ func (s *Lists) share(op *Op) {
 	s.Take(strconv.Itoa(op.Process), op)
 }
 
-// Take replaces an operation's value, which must be a JSON list, by a [List] if it shares a prefix with the previous
-// list from the same source.
+// Take deduplicates the value of op, which must be a JSON list. It replaces the value with a [List] if it shares a
+// prefix with the previous list from the same source.
 func (s *Lists) Take(source string, op *Op) {
 	short := s.Shorten(source, op.Value)
 	if op.List = s.Add(source, short.First, short.Text); !op.List.IsZero() {

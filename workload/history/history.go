@@ -62,7 +62,8 @@ func (h History) Pair() (Pairing, error) {
 	return Pairing{partner: partner}, nil
 }
 
-// Of returns the position of the partner of the entry at position i. ok is false if it has none.
+// Of returns the position of the completion for the invocation at position i, or the reverse. If there is no matching
+// entry, ok is false.
 func (p Pairing) Of(i int) (position int, ok bool) {
 	position = int(p.partner[i])
 	return position, position != unpaired

@@ -18,8 +18,8 @@ type List struct {
 	n  int    // number of elements in the list, over all pieces
 }
 
-// Piece holds elements that lists from the same source share. A list consists of a prefix of its last piece, and all
-// elements that precede that piece.
+// A Piece is a chunk of elements that is shared by lists from the same source. Pieces form a chain: a list consists of
+// all elements that precede its last piece, followed by a prefix of that piece.
 type Piece struct {
 	source int
 	before List   // the elements that precede this piece
@@ -28,8 +28,8 @@ type Piece struct {
 	ends   []uint32
 }
 
-// ListBytesMin is the size from which it is worth storing a value as a [List]. Shorter values take little space in
-// total.
+// ListBytesMin is the minimum size in bytes at which a value is worth storing as a [List]. Shorter values take little
+// space in total.
 const ListBytesMin = 16 << 10
 
 // listDepthMax limits the number of pieces in a list. A new piece starts wherever a list diverges from the previous
@@ -172,7 +172,7 @@ func (p *Piece) begins(from, to int, text []byte) (n, end int) {
 
 // Lists remembers the last list from each source, such as a node, so that the next one can be stored as a difference.
 type Lists struct {
-	BytesMin int            // minimum size of the lists that the owner passes in
+	BytesMin int            // size in bytes below which callers should store a list in full
 	numbers  map[string]int // number of each source, by name
 	sources  []source       // by number
 }
@@ -199,7 +199,8 @@ func (s *source) beginsLast(number int, text []byte) (n, end int) {
 	return n, end
 }
 
-// Shortened is a text from whose first JSON list the leading elements have been removed.
+// Shortened is JSON text in which a prefix of the first list has been removed, because an earlier list already holds
+// those elements.
 type Shortened struct {
 	Text  []byte
 	First List // the removed elements
@@ -236,9 +237,9 @@ func (s *Lists) Shorten(source string, text []byte) Shortened {
 	return Shortened{Text: append(bytes.Clone(text[:at+1]), list[end:]...), First: s.sources[number].last.first(n), Bytes: end, at: at}
 }
 
-// Insert is like [Lists.Shorten], but takes the elements of the first list separately from text, in which they belong
-// at offset at. The elements must never be modified, so that a prefix that was passed before need not be compared
-// again.
+// Insert is like [Lists.Shorten], but the elements of the first list are passed separately; they belong in text at the
+// given offset. The caller must never modify elements, because Insert does not compare a prefix that it has seen
+// before.
 func (s *Lists) Insert(name string, text []byte, at int, elements []byte) Shortened {
 	number, known := s.numbers[name]
 	n, end := 0, 0
@@ -270,7 +271,7 @@ func (s Shortened) Whole() []byte {
 	return append(whole, s.Text[s.at+1:]...)
 }
 
-// Misses reports whether the removed elements belong to value, which must be a subslice of s.Text.
+// Misses reports whether value is the list whose leading elements were removed. The value must be a subslice of s.Text.
 func (s Shortened) Misses(value []byte) bool {
 	return s.Bytes > 0 && len(value) > 0 && &value[0] == &s.Text[s.at]
 }

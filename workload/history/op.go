@@ -56,15 +56,15 @@ type Op struct {
 	Type    Type
 	Final   bool            // the operation belongs to the final phase
 	Process int             // the client process, or Nemesis
-	F       string          // such as "broadcast", "read" or "start-partition"
+	F       string          // operation name, such as "broadcast", "read" or "start-partition"
 	Key     json.RawMessage // set only in histories that give the key in a separate field
-	Value   json.RawMessage // argument or result, valid JSON; nil is null
-	List    List            // holds the result instead of Value, if long lists are shared
+	Value   json.RawMessage // argument or result, valid JSON; nil means null
+	List    List            // replaces Value if the result is a long list that shares a prefix with others
 	Error   json.RawMessage // the error of a Fail or Info completion
 	Extra   json.RawMessage // other data that the client received; absent from Maelstrom's histories
 }
 
-// Killed returns the nodes that a nemesis operation killed, in no particular order.
+// Killed returns the names of the nodes that a nemesis operation killed, in no particular order.
 func (o *Op) Killed() (nodes []string) {
 	if o.Process != Nemesis || o.F != "kill" {
 		return nil

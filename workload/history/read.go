@@ -20,8 +20,8 @@ func ReadFile(path string) (History, error) {
 	return h, err
 }
 
-// ReadFileAssuming is like [ReadFile], but also returns sentences that describe what it assumed about missing times,
-// indices and processes.
+// ReadFileAssuming is like [ReadFile], but also returns a description of each assumption that it made about missing
+// times, indices and processes.
 func ReadFileAssuming(path string) (h History, assumed []string, err error) {
 	h, assumed, err = readFile(path, false)
 	return h.Whole(), assumed, err

@@ -209,7 +209,7 @@ func eachPolled(messages json.RawMessage, f func(key string, offset int64, any b
 func parseOffset(text []byte) int64 {
 	n, err := strconv.ParseInt(string(text), 10, 64)
 	if err != nil {
-		panic("workload kafka: unchecked offset: " + err.Error())
+		panic("workload kafka: invalid offset: " + err.Error())
 	}
 	return n
 }

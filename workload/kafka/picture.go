@@ -7,7 +7,7 @@ import (
 	"eddy/workload/report"
 )
 
-// Chart plots the lag of each poll before the recovery. The lag rises during a partition.
+// Chart plots the lag of each poll before the recovery phase. The lag rises during a partition.
 func (k *Results) Chart() *report.Chart {
 	c := &report.Chart{Title: "realtime lag of each poll: the age of the oldest message that the process had not yet polled"}
 	for _, l := range k.Lags {

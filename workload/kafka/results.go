@@ -21,10 +21,10 @@ type Results struct {
 	ErrorTypes       []string          `json:"error-types"`     // all anomalies, sorted
 	InfoTxnCauses    []json.RawMessage `json:"info-txn-causes"` // distinct errors of sends and polls with an unknown outcome
 
-	Anomalies map[string]Anomaly `json:"-"` // by type, without unseen
+	Anomalies map[string]Anomaly `json:"-"` // by anomaly type; unseen messages are in Unseen instead
 	Unseen    *Unseen            `json:"unseen,omitempty"`
 
-	// Eddy's additions: message counts, and the lags of the polls before the recovery.
+	// Maelstrom's results do not have these fields: message counts, and the lag of polls before the recovery phase.
 	Messages     *Messages          `json:"messages,omitempty"`
 	RealtimeLags *checker.Quantiles `json:"realtime-lags,omitempty"`
 	// Lags holds the lag of each poll, for charts. It is not part of the stored results.
@@ -48,10 +48,10 @@ type Lag struct {
 	Process *int            `json:"process,omitempty"`
 	Key     json.RawMessage `json:"key,omitempty"`
 	LagS    float64         `json:"lag"`
-	Final   bool            `json:"final?,omitempty"` // it was a final poll; Eddy's addition
+	Final   bool            `json:"final?,omitempty"` // whether it was a final poll; not in Maelstrom's results
 }
 
-// Anomaly holds the number of cases of an anomaly, and the most informative of them.
+// Anomaly holds the number of occurrences of one type of anomaly, and the most informative examples.
 type Anomaly struct {
 	Count int               `json:"count"`
 	Errs  []json.RawMessage `json:"errs"`
@@ -183,7 +183,7 @@ func (k *Results) MarshalJSON() ([]byte, error) {
 	return text, nil
 }
 
-// UnmarshalJSON decodes the encoding of MarshalJSON. It treats every field that has a count and a list of cases as an
+// UnmarshalJSON decodes the output of MarshalJSON. It treats every field that has a count and a list of cases as an
 // anomaly.
 func (k *Results) UnmarshalJSON(data []byte) error {
 	type fields Results

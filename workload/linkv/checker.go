@@ -18,12 +18,12 @@ import (
 // checking the whole store (Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects", 1990).
 type Results struct {
 	Valid    checker.Verdict      `json:"valid?"`
-	Results  map[string]KeyResult `json:"results"` // by the key's text
+	Results  map[string]KeyResult `json:"results"` // result for each key
 	Failures []json.RawMessage    `json:"failures"`
 
 	// AnsweredFraction is the fraction of operations that either succeeded or failed a precondition (errors 20 and 22).
-	// The ok fraction counts the latter as failures, although four in five compare-and-sets of random values are bound
-	// to fail.
+	// Maelstrom's ok-fraction counts failed preconditions as failures, although four in five compare-and-sets with
+	// random values are expected to fail.
 	AnsweredFraction *float32 `json:"answered-fraction,omitempty"`
 
 	pictures       []checker.Picture
@@ -31,10 +31,10 @@ type Results struct {
 	single         bool // the history has no keys
 }
 
-// KeyResult is the result for a key.
+// KeyResult is the result of checking one key for linearizability.
 type KeyResult struct {
 	Linearizable Linearizable    `json:"linearizable"`
-	Timeline     Part            `json:"timeline"` // stands for a diagram in Maelstrom's results
+	Timeline     Part            `json:"timeline"` // placeholder for Maelstrom's timeline diagram
 	Valid        checker.Verdict `json:"valid?"`
 }
 
@@ -55,7 +55,7 @@ type Linearizable struct {
 	LastOp     json.RawMessage `json:"last-op,omitempty"`
 }
 
-// Completed is a completed operation.
+// Completed describes the completion of an operation, as it appears in the results for a key.
 type Completed struct {
 	Process int             `json:"process"`
 	Type    string          `json:"type"`
@@ -388,8 +388,8 @@ func errorName(op *history.Op) (name string) {
 	return name
 }
 
-// TooFew reports whether every unsuccessful operation failed only because of a precondition. In that case, some would
-// have succeeded if the run had had more operations.
+// TooFew reports whether the run may have had too few operations for each kind to succeed: every operation that failed
+// did so only because of a precondition.
 func (r *Results) TooFew() bool { return r.AnsweredFraction != nil && *r.AnsweredFraction == 1 }
 
 func answeredFraction(h history.History) *float32 {

@@ -87,7 +87,7 @@ func (r *registers) newGroup() registerGroup {
 
 // Next is never called, because Assign replaces it.
 func (r *registers) Next(*rand.Rand) workload.Invocation {
-	panic("workload: lin-kv assigns operations to workers")
+	panic("workload: Next called on the lin-kv generator; use Assign")
 }
 
 // Assign chooses a random group with a free worker, and a random free reader or writer in it.
@@ -143,7 +143,7 @@ func (c *registerClient) Invoke(inv workload.Invocation) workload.Step {
 	c.inv = inv
 	var value []json.RawMessage
 	if err := json.Unmarshal(inv.Value, &value); err != nil || len(value) != 2 {
-		panic(fmt.Sprintf("workload: %s is not a key and a value", inv.Value)) // the generator returns no others
+		panic(fmt.Sprintf("workload: invalid lin-kv value %s: expected [key, value]", inv.Value)) // cannot happen
 	}
 	c.key = value[0]
 	body := append([]byte(`{"type":`), strconv.Quote(inv.F)...)

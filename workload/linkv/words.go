@@ -27,7 +27,7 @@ func (l *Results) Warnings(report.Locator) []string {
 	return []string{"The operations name no keys, so they are checked as operations on a single register."}
 }
 
-// FailureKind returns the same name for all failures.
+// FailureKind returns a constant, because this workload has only one kind of failure.
 func (l *Results) FailureKind() string { return "not linearizable" }
 
 // WitnessTitle returns a heading and the number of keys that are not linearizable.
@@ -35,8 +35,8 @@ func (l *Results) WitnessTitle() (string, int) {
 	return "Replies that no linearization explains", len(l.Failures)
 }
 
-// WriteWitnesses writes, for each key, the last operations of an order that explains the history up to the first
-// impossible reply, followed by that reply.
+// WriteWitnesses writes, for each failing key, the end of a valid partial linearization, followed by the first reply
+// that cannot be linearized.
 func (l *Results) WriteWitnesses(p *report.Page, loc report.Locator, witnesses []checker.Witness) {
 	for _, w := range witnesses {
 		if !l.single {

@@ -10,7 +10,7 @@ import (
 	"eddy/workload/txn/analysis"
 )
 
-// New returns the workload.
+// New returns the txn-list-append workload.
 func New() workload.Workload {
 	w := txn.New("txn-list-append", "append", txn.Lists)
 	w.Checker.Check = func(h history.History, _ history.Pairing, options checker.Options) (checker.WorkloadResults, []checker.Witness, error) {

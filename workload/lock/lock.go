@@ -29,7 +29,7 @@ import (
 	"eddy/workload/history"
 )
 
-// New returns the workload.
+// New returns the lock workload.
 func New() workload.Workload {
 	return workload.Workload{
 		Name: "lock", EddyOnly: true,

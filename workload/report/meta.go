@@ -24,8 +24,8 @@ type Meta struct {
 	Errors        []string // summaries of the error replies to clients, one for each code
 	MessageFaults []string // such as "12 lost in partitions"
 
-	// PowerCuts holds a summary of the power cuts, followed by lines that list what they lost. Disks is the directory
-	// in which the files of the nodes were stored, if they were.
+	// PowerCuts holds a summary of the power cuts, followed by lines that list the lost writes. Disks is the directory
+	// that holds the nodes' saved files; it is empty if they were not saved.
 	PowerCuts []string
 	Disks     string
 
@@ -34,10 +34,10 @@ type Meta struct {
 	Cause    string
 	Commands []string
 
-	// Next lists commands that inspect the files of the run.
+	// Next lists suggested follow-up commands that inspect the run's files.
 	Next []Step
 
-	// Check checks the history again, for charts of stored results; see [ChartSource]. It may be nil.
+	// Check reruns the checker to recompute chart data that stored results omit; see [ChartSource]. It may be nil.
 	Check func(history.History) (checker.Results, error)
 
 	// Interrupted is set if the run was stopped early. Such a run has metrics, but no verdict.

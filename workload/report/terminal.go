@@ -387,7 +387,7 @@ func missedTargets(r checker.Results, meta Meta) string {
 // MissedTargets counts the targets that a run has missed. It is 0 if the run did not use the official flags.
 func MissedTargets(r checker.Results, meta Meta) int { return len(Missed(r, meta)) }
 
-// Missed returns the targets that MissedTargets counts, such as "max stable latency < 600 ms".
+// Missed describes each target that the run missed, such as "max stable latency < 600 ms".
 func Missed(r checker.Results, meta Meta) (missed []string) {
 	for _, t := range meta.Targets {
 		if _, measured := t.Measure(r); measured && !t.Met(r) && len(meta.ChangedFlags) == 0 {

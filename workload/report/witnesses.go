@@ -100,7 +100,7 @@ func (l Locator) Operation(e *checker.Event) string {
 // Seconds formats a time with enough decimal places to distinguish the times within each witness.
 func (l Locator) Seconds(d time.Duration) string { return inSeconds(d, l.decimals) }
 
-// Seconds formats d in seconds, with enough decimal places to distinguish it from the other times.
+// Seconds formats d in seconds, with enough decimal places to distinguish it from every duration in others.
 func Seconds(d time.Duration, others ...time.Duration) string {
 	return inSeconds(d, decimals(append(others, d)))
 }

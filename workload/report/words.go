@@ -208,7 +208,7 @@ func ClipRunes(text string, runesMax int) string {
 	return string([]rune(text)[:runesMax]) + "..."
 }
 
-// Tail is an [io.Writer] that keeps the end of a program's output, for use in a report.
+// Tail is an [io.Writer] that keeps only the last bytes of a program's output, for use in a report.
 type Tail struct{ text []byte }
 
 // tailBytes is enough for the stack trace of a stack overflow in Java.
@@ -223,11 +223,11 @@ func (t *Tail) Write(text []byte) (int, error) {
 	return len(text), nil
 }
 
-// Lines returns up to most of the last lines written, as [LastLines] does.
+// Lines returns the last lines written, limited to the given number; see [LastLines].
 func (t *Tail) Lines(most int) []string { return LastLines(t.text, most) }
 
-// LastLines returns the last lines of a text without colours, at most the given number. It skips blank lines, and the
-// metrics that Eddy's nodes log every second.
+// LastLines returns the last lines of text, limited to the given number, with colour codes removed. It skips blank
+// lines, and the metrics that Eddy's nodes log every second.
 func LastLines(text []byte, most int) []string {
 	lines := strings.Split(colour().ReplaceAllString(strings.ToValidUTF8(string(text), "\uFFFD"), ""), "\n")
 	lines = slices.DeleteFunc(lines, func(l string) bool {

@@ -11,7 +11,8 @@ import (
 // FigureWriter adds rows to the report's table of metrics.
 type FigureWriter interface{ WriteFigures(p *Page) }
 
-// WitnessWriter describes the witnesses of a failure. Without it, the report lists their values.
+// WitnessWriter describes the witnesses of a failure. If a workload's results do not implement it, the report lists
+// only the witnesses' values.
 type WitnessWriter interface {
 	WriteWitnesses(p *Page, loc Locator, witnesses []checker.Witness)
 }
@@ -26,16 +27,16 @@ type ChartSource interface{ Chart() *Chart }
 // Chart is a panel that plots marks against the time of the run. The vertical axis is in milliseconds.
 type Chart struct {
 	Title  string
-	HighMs float64 // top of the axis, before rounding
+	HighMs float64 // maximum of the y axis in milliseconds, before rounding
 	Marks  []Mark
-	RuleMs float64 // height of a horizontal line, if Rule is set
+	RuleMs float64 // y coordinate of a horizontal reference line, drawn if Rule is set
 	Rule   string  // label of the horizontal line
 }
 
 // Mark is one point in a [Chart].
 type Mark struct {
 	At   time.Duration
-	Ms   float64 // height of a Plain mark
+	Ms   float64 // latency in milliseconds; the y coordinate of a Plain mark
 	Kind MarkKind
 }
 
@@ -44,7 +45,7 @@ type MarkKind int
 
 // Kinds of marks, in the order in which they are drawn.
 const (
-	Plain  MarkKind = iota // a dot at the height Ms
+	Plain  MarkKind = iota // a dot whose y coordinate is Mark.Ms
 	Absent                 // a diamond along the lower edge
 	Bad                    // a cross along the upper edge
 )

@@ -79,7 +79,7 @@ func (t *Results) FailureKind() string {
 	return "nodes disagree after recovery"
 }
 
-// WitnessTitle returns a heading but no count, because there is only one witness of each kind.
+// WitnessTitle returns a heading but no count, because the report shows only one witness for each kind of anomaly.
 func (t *Results) WitnessTitle() (string, int) { return "Anomalies, the shortest of each kind", 0 }
 
 // WriteWitnesses writes the transactions and the explanation of each anomaly.

@@ -14,7 +14,7 @@ import (
 	"eddy/workload/report"
 )
 
-// New returns the workload.
+// New returns the unique-ids workload.
 func New() workload.Workload {
 	return workload.Workload{
 		Name: "unique-ids",
@@ -41,7 +41,7 @@ type Results struct {
 	AttemptedCount    int                    `json:"attempted-count"`
 	AcknowledgedCount int                    `json:"acknowledged-count"`
 	DuplicatedCount   int                    `json:"duplicated-count"`
-	Duplicated        checker.Multiplicities `json:"duplicated"` // the DuplicatedMax most frequent ones
+	Duplicated        checker.Multiplicities `json:"duplicated"` // the most frequent duplicates, at most DuplicatedMax
 
 	// Range holds the lowest and the highest ID according to [history.Compare], or nulls if there are no IDs.
 	Range [2]json.RawMessage `json:"range"`
@@ -53,7 +53,7 @@ type Results struct {
 // Verdict returns Invalid if an ID was generated twice.
 func (u *Results) Verdict() checker.Verdict { return u.Valid }
 
-// DuplicatedMax is the number of duplicates that Jepsen lists.
+// DuplicatedMax is the maximum number of duplicate IDs listed in the results. Jepsen has the same limit.
 const DuplicatedMax = 48
 
 func check(h history.History, _ history.Pairing, _ checker.Options) (checker.WorkloadResults, []checker.Witness, error) {
@@ -149,7 +149,7 @@ func (u *Results) Reason() string {
 	return checker.DefaultReason(u.Valid)
 }
 
-// FailureKind returns the same name for all failures.
+// FailureKind returns a constant, because this workload has only one kind of failure.
 func (u *Results) FailureKind() string { return "duplicate ids" }
 
 // WitnessTitle returns a heading and the number of duplicate IDs.

@@ -230,7 +230,7 @@ func (r *reader) result(m *mop, raw json.RawMessage) error {
 	case r.data == Registers:
 		m.value = r.version(m.key, raw)
 	case raw[0] != '[':
-		return fmt.Errorf("key %s read as %.60s: expected a list or null", r.names.Texts[m.key], raw)
+		return fmt.Errorf("a read of key %s returned %.60s: expected a list or null", r.names.Texts[m.key], raw)
 	default:
 		r.list = r.list[:0]
 		history.EachElement(raw, func(element json.RawMessage) bool {

@@ -174,7 +174,7 @@ func (a *analysis) cyclicVersions(follows [][]int32) {
 			}
 		}
 		a.find(Finding{Kind: "cyclic-versions", ops: parties, key: key, version: initial, list: component,
-			reason: fmt.Sprintf("the values of key %s form a cycle: judging by what their writers had read, each of %s precedes the others", a.names.Texts[key], a.listText(component))})
+			reason: fmt.Sprintf("the values of key %s form a cycle: the reads of the writing transactions imply that each of %s precedes the others", a.names.Texts[key], a.listText(component))})
 	}
 	for v := range follows {
 		if cyclic[a.versions[v].key] {
