@@ -80,7 +80,7 @@ func (in *ingress) dispatch(m wire.Message, arrived time.Duration) {
 		return
 	}
 	if err := callRoute(to, m, arrived); err != nil {
-		in.node.log.Warn("rejected a request", zap.String("src", truncate(m.Src)), zap.String("type", m.Type), errorField(err), stackField(err))
+		in.node.log.Warn("refused a request", zap.String("src", truncate(m.Src)), zap.String("type", m.Type), errorField(err), stackField(err))
 		in.reject(m, toProtocolError(err))
 	}
 }
@@ -100,13 +100,13 @@ func callRoute(to route, m wire.Message, arrived time.Duration) (err error) {
 func (in *ingress) logUnknownType(m wire.Message) {
 	if typ := truncate(m.Type); !in.loggedUnknown[typ] && len(in.loggedUnknown) < maxLoggedUnknownTypes {
 		in.loggedUnknown[typ] = true
-		in.node.log.Warn("unknown message type", zap.String("type", typ), zap.String("src", truncate(m.Src)))
+		in.node.log.Warn("unknown type of message", zap.String("type", typ), zap.String("src", truncate(m.Src)))
 	}
 }
 
 // rejectLine rejects a malformed or oversized line. If the line names its sender, the sender gets an error reply.
 func (in *ingress) rejectLine(m wire.Message, err error) {
-	in.node.log.Warn("rejected an input line", zap.String("src", truncate(m.Src)), errorField(err))
+	in.node.log.Warn("refused a line", zap.String("src", truncate(m.Src)), errorField(err))
 	in.reject(m, Errorf(maelstrom.MalformedRequest, "%v", err))
 }
 

@@ -47,7 +47,7 @@ func (in *ingress) initialise(m wire.Message) error {
 	case !in.initialised:
 		return in.startService(m, id, nodes)
 	case id == in.node.id && slices.Equal(nodes.ids, in.node.nodes.ids):
-		in.node.log.Warn("received a duplicate init")
+		in.node.log.Warn("received the same init again")
 		in.acknowledgeInit(m)
 	default:
 		in.rejectInit(m, fmt.Errorf("this node is already initialised as %s of %d nodes", in.node.id, len(in.node.nodes.ids)))
@@ -57,7 +57,7 @@ func (in *ingress) initialise(m wire.Message) error {
 
 // rejectInit logs an invalid init message and replies to it with error 12.
 func (in *ingress) rejectInit(m wire.Message, err error) {
-	in.node.log.Error("rejected init", zap.String("src", truncate(m.Src)), errorField(err))
+	in.node.log.Error("init refused", zap.String("src", truncate(m.Src)), errorField(err))
 	in.reject(m, Errorf(maelstrom.MalformedRequest, "init: %v", err))
 }
 
@@ -138,7 +138,7 @@ func (in *ingress) queueUntilInit(m wire.Message) {
 	}
 	if !q.overflowLogged {
 		q.overflowLogged = true
-		in.node.log.Warn("rejected messages: the queue before init is full", zap.Int("waiting", len(q.messages)), zap.Int("bytes", q.bytes))
+		in.node.log.Warn("refused messages: too many wait for init", zap.Int("waiting", len(q.messages)), zap.Int("bytes", q.bytes))
 	}
 	in.reject(m, Errorf(maelstrom.TemporarilyUnavailable, "the node has not received init yet, and %d messages are already waiting for it", len(q.messages)))
 }
