@@ -34,13 +34,13 @@ var wrongNodes = []struct {
 	{"javascript", "string-ids", checker.Invalid, "The client ignored that reply, because in_reply_to is not the integer 1."},
 	{"javascript", "endless", checker.Valid, `nodes never stop sending: `},
 	{"go", "", checker.Valid, "none lost"},
-	{"go", "forget", checker.Invalid, "but did not keep it"},
+	{"go", "forget", checker.Invalid, "but did not include it in any later"},
 	{"go", "nobody", checker.Invalid, `sent a message to "n99", which does not exist`},
 	{"go", "invented", checker.Valid, "Reads returned 1 value that no client added: -1"},
 	{"rust", "", checker.Valid, "none lost"},
 	{"rust", "twice", checker.Valid, "a second time; the client used the first reply"},
 	{"rust", "crash", checker.Invalid, "no room for value 20"},
-	{"rust", "no-newline", anyVerdict, "a second message is on the same line and is lost; each message must end with a newline"},
+	{"rust", "no-newline", anyVerdict, "a second message stands on the same line and is lost; each message ends with a line feed"},
 }
 
 // anyVerdict is for a node whose messages get lost at random: whether one of them matters depends on the run.

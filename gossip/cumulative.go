@@ -151,8 +151,8 @@ const (
 // disk.
 func (s *cumulative) peerMemory(restarted bool, diskID int64) peerMemory {
 	sameDisk := diskID != 0 && diskID == s.peerDiskID
-	// At the first contact, peerDiskID comes from this node's journal, and the link has skipped the values on that
-	// disk.
+	// Before the first contact, peerDiskID comes from this node's journal, and the link has not sent the values that
+	// the peer had already stored on that disk. If the peer's disk has been replaced, they must be sent again.
 	diskReplaced := !s.contacted && s.peerDiskID != 0 && !sameDisk
 	switch {
 	case restarted && sameDisk:

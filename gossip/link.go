@@ -41,7 +41,8 @@ type (
 	}
 )
 
-// timerBatch sends the queued values just in time for the peer's next batch; see [rhythm].
+// timerBatch is a timer message. It signals that the queued values must be sent now to arrive before the peer sends its
+// next batch; see [rhythm].
 type timerBatch struct{}
 
 // linkReport is a message from a relayLink to the store.

@@ -25,7 +25,7 @@ type pendingRequest struct {
 	done    func(pairs []keyValue, err error) // nil once it has been called
 }
 
-// timerRequest fires when the pending request with this ID times out.
+// timerRequest is a timer message. It signals that the pending request with this ID has timed out.
 type timerRequest struct{ id int64 }
 
 func newPendingRequests(c *actor.Context[message]) *pendingRequests {

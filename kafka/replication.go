@@ -63,8 +63,9 @@ func newReplication(config Config, links peerLinks, peers int, o *offsets, a ass
 	return r
 }
 
-// restore initializes the state after a restart. promises holds each peer's last promise, as read from the journal. The
-// node does not know which entries it sent before it was killed, so every peer needs a transfer.
+// restore initializes the state after a restart. promises is read from the journal, and holds for each peer the offset
+// at or below which that peer will assign no more entries. The node does not know which entries it sent before it was
+// killed, so every peer needs a state transfer to catch up.
 func (r *replication) restore(promises []int64) {
 	r.restored = true
 	r.ready = r.ready || r.offsets.reserved > 0 // the reservation covers every offset assigned before

@@ -231,9 +231,9 @@ func (c *Conductor) SharesLists() int {
 	return c.workers.lists.BytesMin
 }
 
-// FromNodeSharing is like [Conductor.FromNode] for a message whose body ends with a list. The elements of the list are
-// passed separately, and the caller must not modify them afterwards. It may be called only if [Conductor.SharesLists]
-// is not 0.
+// FromNodeSharing is like [Conductor.FromNode] for a message whose body ends with a list, except that the list is empty
+// in line and its contents are passed in elements. It retains elements, so the caller must not modify that slice
+// afterwards. It may be called only if the size threshold returned by [Conductor.SharesLists] is greater than 0.
 func (c *Conductor) FromNodeSharing(id string, line, elements []byte) {
 	if n := c.reporting(id); n != nil {
 		c.cluster.Inspector.LineSharing(n, line, elements)

@@ -76,7 +76,7 @@ func ParseBranch(text string) (Branch, error) {
 	d, err := time.ParseDuration(at)
 	n, wrong := strconv.ParseUint(seed, 10, 64)
 	if !both || err != nil || wrong != nil || d < 0 {
-		return Branch{}, fmt.Errorf("invalid branch %q: expected a time and a seed, such as 1.5s=7", text)
+		return Branch{}, fmt.Errorf("%q is not a branch: expected a time and a seed, such as 1.5s=7", text)
 	}
 	return Branch{At: d, Seed: n}, nil
 }

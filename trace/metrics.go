@@ -23,7 +23,7 @@ type MetricsLine struct {
 // metricsKey occurs in every metrics line. Searching for it is much faster than parsing the other lines.
 var metricsKey = []byte(`"interval_ns"`)
 
-// EachMetricsLine calls each for every metrics line, one log file at a time. The callback may retain m.
+// EachMetricsLine passes every metrics line to the callback, one log file at a time. The callback may retain m.
 func (r *Run) EachMetricsLine(each func(m *MetricsLine) error) error {
 	p := newParser()
 	for _, path := range r.Logs {

@@ -211,7 +211,7 @@ func (r *Run) Records(each func(e *Record) error) (Tally, error) {
 	return t, nil
 }
 
-// LogRecords calls each for every record of one log.
+// LogRecords reads the log at path and passes every record to the callback.
 func (r *Run) LogRecords(path string, each func(e *Record) error) error {
 	return r.readLog(path, newParser(), &Tally{}, each)
 }

@@ -16,7 +16,7 @@ type Call struct {
 	Retry  Retry
 }
 
-// WithinDefault is the default timeout of a call. It is used if [Call.Within] or [KVOptions.Within] is zero.
+// WithinDefault is the timeout used if [Call.Within] or [KVOptions.Within] is zero.
 const WithinDefault = time.Second
 
 // Retry is the schedule for retransmitting a request that has no reply yet. The zero Retry sends the request once.

@@ -10,7 +10,7 @@ import (
 // Model is a set of rules for what survives a power cut. The empty model is [Strict].
 type Model string
 
-// The models, which the package comment defines.
+// The supported models; see the package comment for their definitions.
 const (
 	Strict Model = "strict"
 	Ext4   Model = "ext4"
@@ -29,7 +29,7 @@ type Disk struct {
 
 	root    *File
 	files   uint64    // number of files created so far
-	syncs   bool      // a sync has begun at some time
+	syncs   bool      // BeginSync has been called at least once
 	pending []*change // changes of names, oldest first; may include some that have since become durable
 	held    int64     // bytes of removed files that pending keeps in memory
 }
@@ -105,8 +105,8 @@ func (f *File) walk(prefix string, yield func(string, *File) bool) bool {
 	return true
 }
 
-// Accepted returns how many of the n bytes of a write at an offset a full disk accepts: all but those in the last
-// sector.
+// Accepted returns the number of bytes that a full disk accepts from a write of n bytes at the given offset. It accepts
+// all bytes except those in the last sector of the write.
 func Accepted(at int64, n int) int {
 	return int(max(0, (at+int64(n)-1)&^(SectorBytes-1)-at))
 }

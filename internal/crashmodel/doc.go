@@ -1,6 +1,6 @@
 // Package crashmodel decides what a simulated disk holds after a power cut. A [Disk] is a file system in memory that
-// knows which of its changes are durable. WebAssembly programs and the journals of actors store their files in one.
-// Native programs use real files, and the simulator repeats their changes on one.
+// knows which of its changes are durable. WebAssembly programs and the journals of actors store their files on a Disk.
+// Native programs use real files, and the simulator mirrors their changes to a Disk.
 //
 // # The strict model
 //

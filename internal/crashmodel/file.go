@@ -13,7 +13,7 @@ import (
 // memory.
 type File struct {
 	Mode     fs.FileMode
-	Modified time.Duration // for the owner of the disk; the model ignores it
+	Modified time.Duration // modification time, maintained by the caller; the model ignores it
 
 	disk   *Disk
 	id     uint64
@@ -52,7 +52,7 @@ func (f *File) ID() uint64 { return f.id }
 // Size returns the length of the file.
 func (f *File) Size() int64 { return f.size }
 
-// SyncedSize returns the length of the file that no power cut can reduce.
+// SyncedSize returns the minimum length that the file can have after a power cut.
 func (f *File) SyncedSize() int64 { return f.shortest }
 
 // Allocated returns the number of bytes in the sectors that have been written.

@@ -42,7 +42,7 @@ func (f *File) IsDir() bool { return f.dir != nil }
 // Parent returns the directory that contains a directory. The root is its own parent.
 func (f *File) Parent() *File { return f.parent }
 
-// Lookup returns the entry of a directory that has a name, or nil.
+// Lookup returns the directory entry with the given name, or nil if there is none.
 func (f *File) Lookup(name string) *File { return f.dir.entries[name] }
 
 // Len returns the number of entries in a directory.
@@ -96,7 +96,7 @@ func (f *File) Exchange(name string, to *File, toName string) {
 	f.move(name, to, toName, to.Lookup(toName))
 }
 
-// move moves an entry, and puts left in its place.
+// move moves a directory entry. The old name then refers to the file left, or is removed if left is nil.
 func (f *File) move(name string, to *File, toName string, left *File) {
 	moved, replaced := f.Lookup(name), to.Lookup(toName)
 	if moved == replaced {

@@ -54,7 +54,7 @@ func (f *File) Written() (all []Span) {
 // copyBytes is the size of the largest write that CopyTo makes.
 const copyBytes = 1 << 20
 
-// CopyTo gives a real file the length of f, and the contents of f in some ranges.
+// CopyTo copies the given ranges of f to a real file, and sets that file's length to the length of f.
 func (f *File) CopyTo(file *os.File, spans []Span) error {
 	for _, s := range spans {
 		buffer := make([]byte, min(copyBytes, s.To-s.From))

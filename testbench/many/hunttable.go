@@ -162,7 +162,7 @@ func TellHunts(to io.Writer, hunts []Hunt) {
 		fmt.Fprintln(w)
 	}
 	_ = w.Flush()
-	fmt.Fprintf(to, "\nMedian number of seeds until a run failed, and median CPU time. \"never\" means that more than half of the searches found no failure.\n\n")
+	fmt.Fprintf(to, "\nMedian number of seeds until a run failed, and median CPU time. Never means that more than half of the searches found no failure.\n\n")
 	for _, name := range t.searches {
 		n := 0
 		for _, r := range t.rows {

@@ -21,7 +21,7 @@ type progress struct {
 	acked         int           // the peer has acknowledged everything before this position
 	sent          int           // everything before this position has been sent
 	scanned       int           // nothing before this position remains to be sent
-	lostBefore    int           // before this position, the peer may have lost even the values that came from it
+	lostBefore    int           // the peer may have lost the values before this position, so resend even those it sent
 	ownOnly       bool          // for now, only values that started on this node are sent
 	lastGapResent int           // start of the last gap that was retransmitted; -1 for none
 

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// windows decides when a hub sends its leaves their batches: all together, whenever a window closes.
+// windows is the state of a hub's batch timer. The hub sends a batch to all its leaves whenever a window closes.
 //
 // A window is one batch interval. After an idle period, the first value is sent immediately and opens a window. The
 // batch timer stops after maxIdleWindows windows with nothing to send.

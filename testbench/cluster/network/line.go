@@ -18,7 +18,7 @@ type Parsed struct {
 }
 
 // SecondMessage is [Parsed.Tolerated] for a line with several messages, of which only the first is delivered.
-const SecondMessage = "a second message is on the same line and is lost; each message must end with a newline"
+const SecondMessage = "a second message stands on the same line and is lost; each message ends with a line feed"
 
 type lineError struct {
 	Reason string // a clause, such as `"dest" is missing`
@@ -27,8 +27,8 @@ type lineError struct {
 func (e *lineError) Error() string { return e.Reason }
 
 // LineForm describes the form that [ParseLine] expects, for the author of a node.
-const LineForm = `one JSON object per line, {"src": "n1", "dest": "n2", "body": {...}}, with an optional integer "id" and nothing else; ` +
-	`write logs to stderr`
+const LineForm = `one JSON object a line, {"src": "n1", "dest": "n2", "body": {...}}, with an optional integer "id" and nothing else; ` +
+	`anything meant for people belongs on stderr`
 
 // ParseLine parses one line of a node's stdout, without its line end. It expects what Maelstrom expects: an object with
 // the strings src and dest, the object body, at most an integer id, and nothing else. Like Maelstrom's JSON reader, it

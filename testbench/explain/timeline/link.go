@@ -173,7 +173,7 @@ func (l *link) neverSent(had Arrival) []claim.Claim {
 		c.Detail, c.Text = string(unanswered), c.Text+", and never replied to the client"
 	case !l.hasStates && l.neverShown(l.src) && l.readLater(had):
 		c.Mechanism, c.Detail = claim.NotKept, string(NotKept)
-		c.Text = received + ", but did not keep it: it is in none of its later messages or reads"
+		c.Text = received + ", but did not include it in any later message or read"
 	case len(l.reads) > 0 && l.readBegan > had.At: // A message after the last read may be missing from the recording.
 		c.Text += fmt.Sprintf(" in the %s before the last read", Short(l.readBegan-had.At))
 	}
