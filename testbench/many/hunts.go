@@ -78,6 +78,8 @@ func (h Hunts) one(ctx context.Context, bug Bug, strategy string, repetition int
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	made := Hunt{Service: bug.Service, Bug: bug.Name, Search: strategy, Repetition: repetition}
+	// Broken nodes may exceed the bounds of a run while its progress is checked, and the run would then lose its verdict.
+	bug.Run.Options.NoProgressCheck = true
 	s, err := NewSweep(bug.Run.Seeded(h.First+uint64(repetition)*repetitionSeeds), cmp.Or(h.Seeds, math.MaxInt), strategy)
 	if err != nil {
 		return made

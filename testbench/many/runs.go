@@ -13,6 +13,7 @@ import (
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/many/search"
 	"eddy/testbench/many/sweep"
+	"eddy/workload/checker"
 	"eddy/workload/report"
 )
 
@@ -140,11 +141,30 @@ func (r Runs) one(run int) Verdict {
 	}
 	if r.Bounded {
 		c.PrintedMax = PrintedMax
+		c.Actors = false // The checks of actors would move the run off the thread whose CPU time a hunt measures.
 	}
 	out := sim.Run(s.Options, c)
+	if r.Bounded && out.Interrupted {
+		out = judgePrefix(out)
+	}
 	v := Judge(s.Options.Seed, &out)
 	v.seen = seen
 	return v
+}
+
+// judgePrefix returns the outcome of an interrupted run with a verdict, if its history is already invalid however it
+// would have continued. Otherwise it returns the outcome unchanged.
+func judgePrefix(out testbench.Outcome) testbench.Outcome {
+	if w, err := out.Options.Workloads.Named(out.Options.Workload); err != nil || !w.Checker.Lasting {
+		return out
+	}
+	prefix := out.Run
+	prefix.Interrupted = false
+	judged := testbench.Judge(out.Options, prefix, out.Meta)
+	if judged.Err != nil || judged.Results.Workload.Verdict() != checker.Invalid {
+		return out
+	}
+	return judged
 }
 
 // Limits of a bounded run. Both are several times what a run of a soak test needs. looksMax counts calls of Attend, one
