@@ -48,7 +48,7 @@ type diagnosis struct {
 	again    Again            // nil if the run cannot be repeated
 	witness  *checker.Witness // nil if the workload's checker found nothing
 	failure  string           // describes the symptom in a sentence
-	requests []request        // of the operations that show the symptom
+	requests []request        // requests of the operations that show the symptom
 }
 
 func diagnose(run *trace.Run, again Again, out *testbench.Outcome) *diagnosis {

@@ -42,7 +42,7 @@ type sightings struct {
 	files     stored.Memory
 	shown     []sighting     // by time
 	usesStore bool           // a node sent a request to a store
-	received  []delivery     // of all nodes
+	received  []delivery     // deliveries to all nodes
 	carriers  map[int64]bool // messages to nodes that have the add, by the network's number
 	lost      []delivery     // replies
 }

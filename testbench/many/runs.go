@@ -23,8 +23,8 @@ type Verdict struct {
 	Failure     string           `json:"failure,omitempty"`  // empty for a valid run
 	Trouble     string           `json:"trouble,omitempty"`  // why the run could not be made
 	Vacuous     bool             `json:"vacuous,omitempty"`  // too few requests succeeded for a verdict
-	Finding     string           `json:"finding,omitempty"`  // of a valid run: what Maelstrom does not check
-	Missed      []string         `json:"missed,omitempty"`   // of a valid run: targets of the challenge
+	Finding     string           `json:"finding,omitempty"`  // first finding of a valid run
+	Missed      []string         `json:"missed,omitempty"`   // targets that a valid run has missed
 	Untested    []string         `json:"untested,omitempty"` // see [testbench.Outcome]
 	Status      int              `json:"status,omitempty"`
 	Busiest     string           `json:"busiest,omitempty"` // of a run in which mailboxes were full: see [sweep.Run]

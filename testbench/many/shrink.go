@@ -28,7 +28,7 @@ func Shrink(ctx context.Context, s sim.Simulation, failure string, trying func(t
 	ctx, cancel := context.WithTimeout(ctx, ShrinkTimeMax)
 	defer cancel()
 	deadline, _ := ctx.Deadline()
-	until := deadline // of the current phase
+	until := deadline // when the current phase must stop
 	over := func() bool { return ctx.Err() != nil || time.Now().After(until) }
 	config := func(o testbench.Options) sim.Config {
 		c := s.With(o).Config(nil)

@@ -28,7 +28,7 @@ type mirror struct {
 	next  change // the change whose data arrives next
 	err   error  // the first failure to access a real file
 
-	mappings []mapping          // of the current process, oldest first
+	mappings []mapping          // shared mappings of the current process, oldest first
 	stale    []*crashmodel.File // files that must be read from the real disk at the end of the step
 	failing  []fileRange        // ranges whose sync has failed in this step
 	syncing  int                // number of successful syncs in progress

@@ -47,12 +47,12 @@ type ValueTrace struct {
 	Transfers []Transfer
 	Nodes     []string // of the run, in order
 
-	key       string                     // of a write, as JSON: only messages that have it next to the value count
+	key       string                     // a write's key as JSON; a message counts only if it has both key and value
 	replies   []Arrival                  // to clients that contained the value
 	links     map[string]map[string]bool // by sender and receiver
-	starts    map[string][]time.Duration // of each incarnation, by node
+	starts    map[string][]time.Duration // start times of the incarnations, by node
 	hasStates bool                       // nodes recorded what they learned: what they did not record did not happen
-	fields    []string                   // of messages that contain values; empty if that is not known
+	fields    []string                   // message fields that contain values; empty if they are not known
 	anyField  bool                       // the value is looked for in any field: a program names them as it likes
 	changed   string                     // the value with another type, which is looked for too
 	open      map[string]bool            // requests with the value that have no reply, by client and msg_id
