@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"strings"
 	"time"
 )
@@ -54,8 +55,8 @@ type Reader struct {
 // ErrDamaged is wrapped by the errors about a file whose contents are wrong.
 var ErrDamaged = errors.New("the recording is damaged")
 
-// sizeMax bounds the memory of a Reader, which holds the whole recording.
-const sizeMax = 4 << 30
+// sizeMax bounds the memory of a Reader, which holds the whole recording. It is 4 GiB, or 1 GiB on 32-bit systems.
+const sizeMax = min(4<<30, math.MaxInt/2+1)
 
 // NewReader reads a whole recording and verifies its checksums.
 func NewReader(from io.Reader) (*Reader, error) {

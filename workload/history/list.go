@@ -106,7 +106,7 @@ func (l List) extended(source int, more []byte) List {
 		return l
 	case l.of == nil:
 		l.of = &Piece{source: source}
-	case l.n < l.of.before.n+len(l.of.ends) || len(l.of.text)+len(more) >= math.MaxUint32:
+	case l.n < l.of.before.n+len(l.of.ends) || int64(len(l.of.text))+int64(len(more)) >= math.MaxUint32:
 		depth := l.of.depth + 1
 		if depth > listDepthMax {
 			whole := l.appendElements(nil)

@@ -28,7 +28,7 @@ type action struct {
 }
 
 // endless is the end of an operation with an unknown outcome.
-const endless = math.MaxInt64
+const endless = math.MaxInt
 
 // pendingAt returns the operations of a prefix of the history, up to a position. Open ones have an unknown outcome, and
 // open reads are omitted.
