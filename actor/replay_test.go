@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/recording"
 	"eddy/internal/testscale"
 )
 
@@ -196,6 +197,7 @@ func TestReplayAcceptsTruncationAndRejectsCorruption(t *testing.T) {
 
 // Closing a recording while the actors are busy cuts steps off in the middle, as a kill does.
 func TestRecordingClosedMidStepReplays(t *testing.T) {
+	outputs := 0
 	for seed := range testscale.Seeds(5, 20, 100) {
 		var file bytes.Buffer
 		m := &mesh{seed: seed}
@@ -206,9 +208,17 @@ func TestRecordingClosedMidStepReplays(t *testing.T) {
 		if err := errors.Join(recording.Close(), m.sys.Stop(testTimeout)); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := replayAll(file.Bytes(), (&mesh{seed: seed}).program); err != nil {
+		replay, err := replayAll(file.Bytes(), (&mesh{seed: seed}).program)
+		if err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
+		if err := replay.Ended(); err != nil {
+			t.Fatalf("seed %d: the recording has no orderly end: %v", seed, err)
+		}
+		outputs += replay.Outputs()
+	}
+	if outputs == 0 {
+		t.Error("no replay has compared any output")
 	}
 }
 
@@ -270,18 +280,80 @@ func (s *stalled) Write(p []byte) (int, error) {
 }
 
 func TestStalledRecordingDoesNotBlockActors(t *testing.T) {
-	program := func(actor.Executor) func([]byte) { return func([]byte) {} }
-	disk, input := &stalled{release: make(chan struct{})}, make([]byte, 256<<10)
-	recording := actor.StartRecording(disk, program, actor.RecordingOptions{})
-	for range 300 {
-		recording.Input(input)
+	const inputs = 200 // Their events overflow the small limits below, but not the default ones.
+	for name, c := range map[string]struct {
+		limits recording.Limits
+		want   string
+	}{
+		"disk":    {recording.Limits{Flushes: 2, FlushBytes: 64}, "the disk could not keep up"},
+		"encoder": {recording.Limits{Events: 1}, "the recorder could not keep up"},
+		"both":    {recording.Limits{Events: 32, Flushes: 2, FlushBytes: 64}, "could not keep up"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var sys *actor.System
+			handled := make(chan struct{}, inputs)
+			program := func(on actor.Executor) func([]byte) {
+				sys = actor.NewSystem("s", on)
+				last := actor.Spawn(sys, "last", func(*actor.Context[int]) actor.Actor[int] {
+					return actor.Func[int](func(*actor.Context[int], int) { handled <- struct{}{} })
+				})
+				first := actor.Spawn(sys, "first", func(*actor.Context[int]) actor.Actor[int] {
+					return actor.Func[int](func(_ *actor.Context[int], n int) { last.Send(n) })
+				})
+				return func(data []byte) { first.Send(len(data)) }
+			}
+			disk, finished := &stalled{release: make(chan struct{})}, make(chan *actor.Recording, 1)
+			limited := recording.WithLimits(disk, c.limits)
+			go func() {
+				rec := actor.StartRecording(limited, program, actor.RecordingOptions{})
+				for range inputs {
+					rec.Input([]byte("input"))
+					<-handled
+				}
+				finished <- rec
+			}()
+			var rec *actor.Recording
+			select {
+			case rec = <-finished:
+			case <-time.After(testTimeout):
+				t.Fatal("the actors are blocked while the disk is stalled")
+			}
+			// The encoder may still be behind, so the disk stays stalled until the encoder has given up.
+			select {
+			case <-limited.Stopped():
+			case <-time.After(testTimeout):
+				t.Fatal("the recording has not ended while the disk is stalled")
+			}
+			close(disk.release)
+			closed := rec.Close()
+			if err := sys.Stop(testTimeout); err != nil {
+				t.Fatal(err)
+			}
+			if closed == nil || !strings.Contains(closed.Error(), c.want) {
+				t.Fatalf("Close returned %v, expected %q", closed, c.want)
+			}
+			if replay, err := replayAll(disk.Bytes(), program); err != nil {
+				t.Error(err)
+			} else if fmt.Sprint(replay.Ended()) != closed.Error() {
+				t.Errorf("the replay ends with %v, but Close returned %v", replay.Ended(), closed)
+			}
+		})
 	}
-	time.AfterFunc(500*time.Millisecond, func() { close(disk.release) })
-	// On a busy machine the disk may recover before the recorder has fallen behind. Either way the file must be valid.
-	closed := recording.Close()
-	if replay, err := replayAll(disk.Bytes(), program); err != nil || fmt.Sprint(closed) != fmt.Sprint(replay.Ended()) ||
-		closed != nil && !strings.Contains(closed.Error(), "could not keep up") {
-		t.Error(closed, err)
+}
+
+func TestEndedMayCloseTheRecording(t *testing.T) {
+	started, closed := make(chan *actor.Recording, 1), make(chan error, 1)
+	rec := actor.StartRecording(io.Discard, func(actor.Executor) func([]byte) { return func([]byte) {} },
+		actor.RecordingOptions{BytesMax: 1024, Ended: func(error) { closed <- (<-started).Close() }})
+	started <- rec
+	rec.Input(make([]byte, 4096))
+	select {
+	case err := <-closed:
+		if err == nil || !strings.Contains(err.Error(), "size limit") {
+			t.Errorf("Close returned %v, expected the size limit", err)
+		}
+	case <-time.After(testTimeout):
+		t.Error("Close has not returned")
 	}
 }
 

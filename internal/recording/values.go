@@ -110,7 +110,10 @@ func (e *valueEncoder) reference(v reflect.Value, depth int) error {
 	case reflect.Map:
 		e.number(uint64(v.Len()) + 1)
 		for it := v.MapRange(); it.Next(); {
-			if err := errors.Join(e.value(addressable(it.Key()), depth+1), e.value(addressable(it.Value()), depth+1)); err != nil {
+			if err := e.value(addressable(it.Key()), depth+1); err != nil {
+				return err
+			}
+			if err := e.value(addressable(it.Value()), depth+1); err != nil {
 				return err
 			}
 		}

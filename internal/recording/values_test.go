@@ -69,6 +69,17 @@ func TestOtherValuesAreRejected(t *testing.T) {
 	}
 }
 
+// Encoding must stop at the first error. If it went on from a key to its value, this would take 2^33 steps.
+func TestCycleThroughKeysAndValuesIsRejected(t *testing.T) {
+	type graph struct{ edges map[*graph]*graph }
+	g := &graph{}
+	g.edges = map[*graph]*graph{g: g}
+	err := await(t, "Encode", inBackground(func() error { _, err := Encode(&g); return err }))
+	if err == nil || !strings.Contains(err.Error(), "cyclic") {
+		t.Errorf("expected an error about a cycle, got %v", err)
+	}
+}
+
 func TestSameSources(t *testing.T) {
 	dir, built := t.TempDir(), time.Now().Add(-time.Hour)
 	source := filepath.Join(dir, "main.go")

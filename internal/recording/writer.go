@@ -39,70 +39,130 @@ type Writer struct {
 	events  chan event
 	urgent  chan struct{} // asks the encoder not to wait for its next flush
 	closing chan struct{}
+	encoder *encoder
 	stopped chan struct{} // closed when the encoder takes no more events
-	done    chan struct{} // closed when the file is complete
-	err     error         // why the recording ended early; read after done is closed
+
+	fileGoroutine goroutine.Key // the goroutine that calls the io.Writer and the callback; read after stopped is closed
+	written       chan struct{} // closed when the file is complete
+	err           error         // why the recording ended early; read after written is closed
+	notified      chan struct{} // closed when the callback has returned, or is not needed
 }
 
 const (
-	eventsMax = 1 << 16 // at full load, the encoder may be held up for some 25 ms
-	urgentAt  = 1024    // events that wake the encoder early
+	urgentAt = 1024 // the number of queued events that wakes the encoder early
 	// flushEvery is how long an event may wait in memory, and so about how much a killed process loses.
-	flushEvery  = 50 * time.Millisecond
-	flushBytes  = 256 << 10
-	flushesMax  = 256 // that wait for the disk
-	closeBytes  = 512 // kept free for the reason of the end
-	DefaultSize = 256 << 20
+	flushEvery = 50 * time.Millisecond
+	// callbackTimeout is how long Close waits for the callback, which may itself be waiting for the caller of Close.
+	callbackTimeout = time.Second
+	closeBytes      = 512 // kept free for the reason of the end
+	DefaultSize     = 256 << 20
 )
 
 // NewWriter starts a recording of at most bytesMax bytes. If it ends early, the Writer calls ended with the reason, from a
-// goroutine of its own.
+// goroutine of its own, after its last write. The queues have the default [Limits], unless to is from [WithLimits].
 func NewWriter(to io.Writer, header func() Header, bytesMax int64, ended func(error)) *Writer {
-	w := &Writer{
-		events: make(chan event, eventsMax), urgent: make(chan struct{}, 1), closing: make(chan struct{}, 1),
-		stopped: make(chan struct{}), done: make(chan struct{}),
+	limited, ok := to.(*Limited)
+	if !ok {
+		limited = WithLimits(to, Limits{})
 	}
-	flushes, failed := make(chan []byte, flushesMax+1), make(chan error, 1)
-	e := &encoder{threads: make(map[goroutine.Key]*thread), flushes: flushes, failed: failed, left: bytesMax - closeBytes}
-	go func() {
-		e.run(w)
-		w.err = e.err
-		close(w.stopped)
-		close(flushes)
-	}()
-	go func() {
-		defer close(w.done)
-		text, err := json.Marshal(header())
-		if err == nil {
-			_, err = to.Write(appendBlocks([]byte(magic+version+"\n"), text))
-		}
-		for blocks := []byte(nil); err == nil; {
-			var more bool
-			if blocks, more = <-flushes; !more {
-				break
-			}
-			_, err = to.Write(blocks)
-		}
-		if err != nil {
-			failed <- err
-			<-w.stopped
-			w.err = fmt.Errorf("the recording cannot be written: %w", err)
-		}
-		if w.err != nil && ended != nil {
-			ended(w.err)
-		}
-	}()
+	w := newWriter(limited, bytesMax)
+	w.start(to, header, ended)
 	return w
 }
 
-// Close writes what has been logged so far, and ends the recording. It returns the reason if the recording has ended
-// earlier. Later events are ignored.
-func (w *Writer) Close() error {
+func newWriter(to *Limited, bytesMax int64) *Writer {
+	limits := to.limits
+	return &Writer{
+		events: make(chan event, limits.Events), urgent: make(chan struct{}, 1),
+		closing: make(chan struct{}, 1), stopped: to.stopped, written: make(chan struct{}), notified: make(chan struct{}),
+		encoder: &encoder{
+			threads: make(map[goroutine.Key]*thread), limits: limits, left: bytesMax - closeBytes,
+			flushes: make(chan []byte, limits.Flushes+1),
+		},
+	}
+}
+
+// start starts the encoder and the goroutine that writes the file.
+func (w *Writer) start(to io.Writer, header func() Header, ended func(error)) {
+	key := make(chan goroutine.Key, 1)
+	go func() {
+		w.fileGoroutine = <-key
+		w.encoder.run(w)
+		close(w.stopped)
+		close(w.encoder.flushes)
+	}()
+	go func() {
+		key <- goroutine.Current()
+		err := errors.New("the writer has called runtime.Goexit") // This is replaced if writeFile returns.
+		defer func() { w.finish(err, ended) }()
+		err = writeFile(to, header(), w.encoder.flushes)
+	}()
+}
+
+// writeFile writes the header, and then the blocks until flushes is closed or a write fails.
+func writeFile(to io.Writer, header Header, flushes <-chan []byte) error {
+	text, err := json.Marshal(header)
+	if err != nil {
+		return err
+	}
+	if _, err := to.Write(appendBlocks([]byte(magic+version+"\n"), text)); err != nil {
+		return err
+	}
+	for blocks := range flushes {
+		if _, err := to.Write(blocks); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// finish publishes the result of the recording, and only then calls ended, so that ended may call Close.
+func (w *Writer) finish(writeErr error, ended func(error)) {
+	defer close(w.notified)
+	if w.err = w.stopEncoder(); writeErr != nil {
+		w.err = fmt.Errorf("the recording cannot be written: %w", writeErr)
+	}
+	close(w.written)
+	if w.err != nil && ended != nil {
+		ended(w.err)
+	}
+}
+
+// stopEncoder waits until the encoder has flushed the queued events and stopped. It returns the reason if the encoder
+// has stopped early. The encoder never waits for the file, so any goroutine may call stopEncoder.
+func (w *Writer) stopEncoder() error {
 	select {
 	case w.closing <- struct{}{}:
 	default:
 	}
-	<-w.done
+	<-w.stopped
+	return w.encoder.err
+}
+
+// Close writes what has been logged so far, and ends the recording. Later events are ignored. If the recording has ended
+// earlier, Close returns the reason, after waiting up to a second for the callback to return.
+//
+// The callback and the io.Writer may call Close too. It does not wait for them then.
+func (w *Writer) Close() error {
+	select {
+	case <-w.notified: // The file's goroutine may have exited, and the caller may have its key now.
+		return w.err
+	default:
+	}
+	err := w.stopEncoder()
+	if goroutine.Current() == w.fileGoroutine {
+		select {
+		case <-w.written:
+			return w.err
+		default: // The caller is the io.Writer.
+			return err
+		}
+	}
+	<-w.written
+	select {
+	case <-w.notified:
+	case <-time.After(callbackTimeout):
+	}
 	return w.err
 }
 
@@ -161,8 +221,8 @@ type encoder struct {
 
 	payload []byte
 	left    int64 // bytes that may still be written
-	flushes chan<- []byte
-	failed  <-chan error
+	limits  Limits
+	flushes chan []byte
 	closed  bool
 	err     error
 }
@@ -210,11 +270,11 @@ func (e *encoder) drain(w *Writer) {
 // take encodes an event that has just been received. If an event has been dropped, the channel was full at that time, and
 // so it is nearly full after the next receive.
 func (e *encoder) take(ev event, w *Writer) {
-	if len(w.events) >= eventsMax-1 {
+	if len(w.events) >= e.limits.Events-1 {
 		e.close("the recorder could not keep up with the actors")
 		return
 	}
-	if e.encode(ev); len(e.payload) >= flushBytes {
+	if e.encode(ev); len(e.payload) >= e.limits.FlushBytes {
 		e.flush()
 	}
 }
@@ -222,12 +282,10 @@ func (e *encoder) take(ev event, w *Writer) {
 func (e *encoder) flush() {
 	switch {
 	case len(e.payload) == 0 || e.closed:
-	case len(e.failed) > 0:
-		e.closed = true
 	case int64(len(e.payload)+blockHeadBytes) > e.left:
 		e.payload = nil
 		e.close("the recording has reached its size limit")
-	case len(e.flushes) >= flushesMax:
+	case len(e.flushes) >= e.limits.Flushes:
 		e.payload = nil
 		e.close("the disk could not keep up with the recording")
 	default:
