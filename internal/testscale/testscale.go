@@ -3,6 +3,7 @@
 package testscale
 
 import (
+	"fmt"
 	"os"
 	"testing"
 )
@@ -26,9 +27,13 @@ func Cases[C any](all []C, n int) (chosen []C) {
 	return chosen
 }
 
-// Seeds returns short for go test -short, check if EDDY_CHECK=1 is set, and usual otherwise.
+// Seeds returns short for go test -short, check if EDDY_CHECK=1 is set, and usual otherwise. In every mode, it
+// panics unless short <= usual <= check, so a test with sizes in the wrong order cannot pass.
 func Seeds(short, usual, check uint64) uint64 {
 	switch {
+	case short > usual || usual > check:
+		panic(fmt.Sprintf("testscale.Seeds(%d, %d, %d): the sizes for -short, the default and EDDY_CHECK=1 must not decrease",
+			short, usual, check))
 	case testing.Short():
 		return short
 	case os.Getenv("EDDY_CHECK") != "":

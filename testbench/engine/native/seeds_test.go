@@ -76,11 +76,7 @@ func TestSameSeedGivesTheSameMessages(t *testing.T) {
 	o := testbench.Defaults(builtin.Workloads())
 	o.Workload, o.NodeCount, o.Rate, o.TimeLimit, o.Recovery, o.LatencyMs = "broadcast", 3, 20, time.Second, 500*time.Millisecond, 10
 	o.Nemesis, o.NemesisInterval = []string{"partition", "pause", "kill", "skew"}, 300*time.Millisecond
-	some := int(testscale.Seeds(4, 4, 1)) // a developer waits for every fourth
-	for i, name := range names {
-		if i%some != 0 {
-			continue
-		}
+	for _, name := range testscale.Cases(names, (len(names)+3)/4) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			o := o
