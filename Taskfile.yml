@@ -40,9 +40,9 @@ tasks:
       - go tool -modfile=tools/go.mod staticcheck ./...
 
   check:
-    desc: Run everything that continuous integration runs
+    desc: Run everything that continuous integration runs, or the steps after --, such as -- quick
     cmds:
-      - .ci/run
+      - .ci/run {{.CLI_ARGS}}
 
   test-echo:
     desc: Run challenge 1, echo

@@ -5,7 +5,25 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"eddy/internal/testscale"
 )
+
+func TestSeedsRejectsSizesThatDecrease(t *testing.T) {
+	for _, c := range []struct {
+		short, usual, check uint64
+		valid               bool
+	}{{1, 2, 3, true}, {2, 2, 2, true}, {10, 2, 100, false}, {1, 5, 4, false}} {
+		func() {
+			defer func() {
+				if failure := recover(); (failure == nil) != c.valid {
+					t.Errorf("%+v: the panic is %v", c, failure)
+				}
+			}()
+			testscale.Seeds(c.short, c.usual, c.check)
+		}()
+	}
+}
 
 // A flag that selects tests by name or overrides their seeds would silently shorten a test that is renamed or added.
 func TestCIRunsEveryTestInFull(t *testing.T) {
@@ -17,7 +35,9 @@ func TestCIRunsEveryTestInFull(t *testing.T) {
 	for _, want := range []string{
 		`packages=\$\(go list -tags check \./\.\.\. \| grep -vxF "\$\(go list "\$\{race_only\[@\]\}"\)"\)`,
 		`EDDY_CHECK=1 go test -tags check .* \$packages`,
-		`EDDY_CHECK=1 go test -race .* "\$\{race_only\[@\]\}"`,
+		`race_only=\(\./actor "\$\{with_processes\[@\]\}"\)`,
+		`EDDY_CHECK=1 go test -race -tags check .* "\$\{with_processes\[@\]\}"`,
+		`EDDY_CHECK=1 go test -race -tags check .* \./actor`,
 	} {
 		if !regexp.MustCompile(`(?m)` + want + `$`).MatchString(text) {
 			t.Errorf(".ci/run has no command that matches %s", want)
