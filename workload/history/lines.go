@@ -161,7 +161,7 @@ func opOfLine(line [][]byte, open map[int]json.RawMessage) (op Op, has parts, fa
 	op.Type, _ = parseType(string(line[3]))
 	op.Process = Nemesis
 	if last := line[2][len(line[2])-1]; last != 's' {
-		if op.Process, err = parseInt("process", line[2]); err != nil {
+		if op.Process, err = parseInt[int]("process", line[2]); err != nil {
 			return op, has, nil, err
 		}
 	}

@@ -192,11 +192,11 @@ func parseOp(line []byte, known names) (op Op, has parts, err error) {
 		}
 		switch string(field.Name) {
 		case "index":
-			op.Index, err = parseInt("index", raw)
+			op.Index, err = parseInt[int]("index", raw)
 			has.index = true
 		case "time":
-			var ns int
-			ns, err = parseInt("time", raw)
+			var ns int64
+			ns, err = parseInt[int64]("time", raw)
 			op.Time, has.time = time.Duration(ns), true
 		case "type":
 			op.Type, err = parseTypeField(raw)
@@ -220,10 +220,10 @@ func parseOp(line []byte, known names) (op Op, has parts, err error) {
 		case "final?":
 			op.Final = string(raw) == "true"
 		case "eddy:list":
-			has.list.number, err = parseInt("eddy:list", raw)
+			has.list.number, err = parseInt[int]("eddy:list", raw)
 			has.list.any = true
 		case "eddy:from":
-			has.list.from, err = parseInt("eddy:from", raw)
+			has.list.from, err = parseInt[int]("eddy:from", raw)
 		}
 	}
 	switch {
@@ -268,16 +268,16 @@ func present(raw []byte) json.RawMessage {
 	return raw
 }
 
-func parseInt(key string, raw []byte) (int, error) {
+func parseInt[T int | int64](key string, raw []byte) (T, error) {
 	number := string(bytes.Trim(raw, `"`)) // some programs write all values as strings
-	if n, err := strconv.Atoi(number); err == nil {
-		return n, nil
+	if n, err := strconv.ParseInt(number, 10, 64); err == nil && int64(T(n)) == n {
+		return T(n), nil
 	}
 	x, err := strconv.ParseFloat(number, 64) // Java prints an integral double as 1.5E3
-	if err != nil || x != math.Trunc(x) || math.Abs(x) >= 1<<63 {
+	if err != nil || x != math.Trunc(x) || math.Abs(x) >= 1<<63 || float64(T(x)) != x {
 		return 0, fmt.Errorf("%s is %s: expected a whole number", key, excerpt(raw))
 	}
-	return int(x), nil
+	return T(x), nil
 }
 
 // plainString returns the text of a JSON string without escapes.
@@ -307,7 +307,7 @@ func parseProcess(raw []byte) (int, error) {
 	if strings.Trim(string(raw), `":`) == "nemesis" {
 		return Nemesis, nil
 	}
-	if n, err := parseInt("process", raw); err == nil && n >= 0 {
+	if n, err := parseInt[int]("process", raw); err == nil && n >= 0 {
 		return n, nil
 	}
 	return 0, fmt.Errorf("process is %s: expected a non-negative client number, or nemesis", excerpt(raw))
