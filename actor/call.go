@@ -6,85 +6,92 @@ import (
 )
 
 // Call is [Ask] for code outside actors, such as main or a test: it blocks until the reply arrives, the request fails
-// or the timeout expires. Handlers must not call it. On a [Simulator], Call runs the simulation while it waits.
+// or the timeout expires. The timeout includes any wait for space in a mailbox with the policy [Wait]. If the
+// receiver's system stops first, Call returns [ErrStopped]. Handlers must not call it. On a [Simulator], Call runs the
+// simulation while it waits.
 func Call[Q, A any](to Ref[Q], within time.Duration, build func(Reply[A]) Q) (answer A, err error) {
-	if to.to == nil {
-		return answer, ErrStopped
-	}
-	exec := to.to.loop.id.sys.exec
-	c := exec.caller()
-	req, err := sendCall(c, to, build)
-	if err != nil {
-		return answer, err
-	}
-	return req.outcome(exec.await(c, within))
+	return call(context.Background(), to, within, build)
 }
 
 // CallContext is like [Call], but takes a context instead of a timeout. If ctx is done before the reply arrives,
 // CallContext returns the context's cause. Even on a [Simulator], the context follows the wall clock.
 func CallContext[Q, A any](ctx context.Context, to Ref[Q], build func(Reply[A]) Q) (answer A, err error) {
+	if to.to != nil && ctx.Err() != nil {
+		return answer, context.Cause(ctx)
+	}
+	return call(ctx, to, never, build)
+}
+
+// call makes a request that has either a timeout or a context that can be cancelled.
+func call[Q, A any](ctx context.Context, to Ref[Q], timeout time.Duration, build func(Reply[A]) Q) (answer A, err error) {
 	if to.to == nil {
 		return answer, ErrStopped
 	}
-	if ctx.Err() != nil {
-		return answer, context.Cause(ctx)
-	}
-	exec := to.to.loop.id.sys.exec
-	c := exec.caller()
-	req, err := sendCall(c, to, build)
-	if err != nil {
+	l := &to.to.loop
+	c := l.id.sys.exec.beginCall(ctx, l.id.sys, timeout)
+	defer l.id.sys.exec.endCall(c)
+	req := &request[A]{}
+	c.begin(l, &req.head, req)
+	if err := c.await(ctx, l, to.to.send(build(Reply[A]{req}), &req.head.request, nil, c)); err != nil {
 		return answer, err
 	}
-	sig := exec.awaitContext(ctx, c)
-	if sig == nil && ctx.Err() != nil {
-		return answer, context.Cause(ctx)
-	}
-	return req.outcome(sig)
+	return req.answer.Value, req.answer.Err
 }
 
-// sendCall sends a request whose outcome goes to c.
-func sendCall[Q, A any](c *caller, to Ref[Q], build func(Reply[A]) Q) (*request[A], error) {
-	if c.seq++; c.seq%callsPerCheck == 1 && to.to.loop.box.sim == nil && to.to.loop.id.sys.watchdog > 0 {
-		to.to.loop.checkCall()
-	}
-	req := newRequest[A](nil)
-	req.head.replyTo, req.head.gen = c, c.seq
-	switch to.to.send(build(Reply[A]{req}), &req.head.sig, nil) {
-	case Accepted:
-		return req, nil
-	case Stopped:
-		return nil, ErrStopped
-	}
-	return nil, ErrFull
-}
-
-// outcome returns the reply or the failure that sig carries. A nil sig means that the call timed out.
-func (r *request[A]) outcome(sig *signal) (answer A, err error) {
-	if sig == nil {
-		return answer, ErrTimeout
-	}
-	if failed, ok := sig.action.(*requestFailure); ok {
-		return answer, failed.err
-	}
-	return r.answer.Value, r.answer.Err
-}
+// maxIdleCallers is the maximum number of callers that a system keeps for reuse.
+const maxIdleCallers = 64
 
 // caller is the inbox of a goroutine that is blocked in [Call]. Callers are reused, so a stale outcome of an earlier
 // call may still be delivered, possibly concurrently with the outcome of the current call.
 type caller struct {
-	outcomes chan *signal // has capacity 1
-	seq      uint32       // sequence number of the current call; stored in its request's gen field
-	timer    *time.Timer  // measures the timeout; nil in a simulation
-	// timeoutSignal is the signal that is delivered when a call times out. It refers to timeoutRequest, whose gen field
-	// holds the sequence number of the call that timed out.
-	timeoutSignal  signal
-	timeoutRequest requestHead
+	sys      *System
+	outcomes chan *signal  // has capacity 1; nil is sent only to wake the caller
+	expired  chan struct{} // holds a token once the caller must give up; it is not reused then
+	seq      uint32        // sequence number of the current call; stored in its request's gen field
+
+	// These fields belong to the executor.
+	ctx        context.Context
+	timer      *time.Timer
+	disarm     func() bool // cancels the expiry of the current call
+	unregister func() bool // cancels the expiry at the end of the system
 }
 
-func newCaller() *caller {
-	c := &caller{outcomes: make(chan *signal, 1)}
-	c.timeoutSignal = signal{request: &c.timeoutRequest}
-	return c
+func newCaller(s *System) *caller {
+	return &caller{sys: s, outcomes: make(chan *signal, 1), expired: make(chan struct{}, 1)}
+}
+
+// begin makes c the requester of a new request to l.
+func (c *caller) begin(l *loop, head *requestHead, reply action) {
+	if c.seq++; c.seq%callsPerCheck == 1 && c.sys.extras.checksCalls {
+		l.checkCall()
+	}
+	head.init(c, reply)
+	head.gen = c.seq
+}
+
+// await waits for the outcome of a request to l that was sent with the given result. It returns nil if the outcome is a
+// reply.
+func (c *caller) await(ctx context.Context, l *loop, delivery Delivery) error {
+	switch {
+	case delivery == Stopped:
+		return ErrStopped
+	case delivery != Accepted && l.box.overflow != Wait:
+		return ErrFull
+	case delivery == Accepted:
+		if sig := c.sys.exec.await(c); sig != nil {
+			if failed, ok := sig.action.(*requestFailure); ok {
+				return failed.err
+			}
+			return nil
+		}
+	}
+	switch {
+	case ctx.Err() != nil:
+		return context.Cause(ctx)
+	case decide(c.sys.exec, c.sys.hasStopped):
+		return ErrStopped
+	}
+	return ErrTimeout
 }
 
 // deliver implements [inbox]. If the channel is full, deliver keeps the outcome that belongs to the later call. Of two
@@ -98,7 +105,7 @@ func (c *caller) deliver(sig *signal) {
 		}
 		select {
 		case other := <-c.outcomes:
-			if int32(other.outcomeRequest().gen-sig.outcomeRequest().gen) >= 0 {
+			if other != nil && (sig == nil || int32(other.request.gen-sig.request.gen) >= 0) {
 				sig = other
 			}
 		default:
@@ -106,28 +113,33 @@ func (c *caller) deliver(sig *signal) {
 	}
 }
 
-// expire delivers the timeout of the current call.
-func (c *caller) expire() { c.deliver(&c.timeoutSignal) }
-
-// wait returns the outcome of the current call, or nil for a timeout.
-func (c *caller) wait() *signal {
-	for {
-		sig := <-c.outcomes
-		if sig == &c.timeoutSignal {
-			return nil
-		}
-		if sig.outcomeRequest().gen == c.seq {
-			return sig
-		}
+// expire makes the caller give up. Any goroutine may call it.
+func (c *caller) expire() {
+	select {
+	case c.expired <- struct{}{}:
+		c.deliver(nil)
+	default:
 	}
 }
 
-// poll is the non-blocking form of wait, for a [Simulator]. It returns nil if there is no outcome yet.
-func (c *caller) poll() *signal {
-	select {
-	case sig := <-c.outcomes:
-		return sig
-	default:
+// hasGivenUp reports whether the call has expired. It is false for a nil caller.
+func (c *caller) hasGivenUp() bool { return c != nil && len(c.expired) > 0 }
+
+// wakeUps returns the channel that receives when the call expires, or nil for a nil caller.
+func (c *caller) wakeUps() <-chan *signal {
+	if c == nil {
 		return nil
 	}
+	return c.outcomes
+}
+
+// isCurrent reports whether sig is the outcome of the current call.
+func (c *caller) isCurrent(sig *signal) bool { return sig != nil && sig.request.gen == c.seq }
+
+// poll returns the outcome of the call, or nil if there is none yet. It is for executors that have a single goroutine.
+func (c *caller) poll() *signal {
+	if len(c.outcomes) == 0 {
+		return nil
+	}
+	return <-c.outcomes
 }

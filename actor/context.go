@@ -20,6 +20,7 @@ type Func[M any] func(c *Context[M], m M)
 func (f Func[M]) Receive(c *Context[M], m M) { f(c, m) }
 
 // Idler is implemented by actors that do something whenever their mailbox becomes empty, such as a writer that flushes.
+// Idle is called after the constructor or a message if nothing is queued, and may also be called at other times.
 type Idler interface{ Idle() }
 
 // Stopper is implemented by actors that clean up when they terminate. Stopped is called after the actor has handled its
@@ -33,8 +34,8 @@ type Constructor[M any] func(c *Context[M]) Actor[M]
 // Context gives an actor access to time, randomness, timers and other actors. It belongs to the actor's goroutine and
 // must not leave it.
 type Context[M any] struct {
+	channel     chan envelope[M] // see [liveQueue]; nil unless the actor is live
 	loop        loop
-	queue       chan envelope[M] // its capacity is the mailbox's capacity plus reservedSlots
 	constructor Constructor[M]
 	actor       Actor[M] // the current incarnation
 }
@@ -64,9 +65,10 @@ func (c *Context[M]) Restarts() int { return int(c.loop.restarts) }
 
 // After sends m to the actor itself after d. A restart or a stop of the actor cancels its timers.
 func (c *Context[M]) After(d time.Duration, m M) Timer {
-	t := &timer[M]{to: c, msg: m}
-	t.due.owner = t
-	return c.loop.setTimer(&t.due, &t.cause, d)
+	t := &timer[M]{msg: m}
+	c.loop.schedule(&t.due, t, d)
+	c.loop.armTimer()
+	return Timer{&t.due, c.loop.timers}
 }
 
 // Stop stops the actor, as [Ref.Stop] does. The actor still handles the messages that are already queued.
@@ -74,20 +76,20 @@ func (c *Context[M]) Stop() { c.loop.stopRequested = true }
 
 // Source returns the trace origin to attach to a message that the current handler sends out of the system, such as a
 // network message.
-func (c *Context[M]) Source() Source { return c.loop.trail.source() }
+func (c *Context[M]) Source() Source { return c.loop.hooks.tracer().source() }
 
 // Message returns the trace ID of the message that the actor is handling, for use in log lines, for example. It returns
 // the zero MessageID if the message is not traced.
-func (c *Context[M]) Message() MessageID { return c.loop.trail.current().ID }
+func (c *Context[M]) Message() MessageID { return c.loop.hooks.tracer().current().ID }
 
 // Traced reports whether the current message is traced. Handlers use it to avoid building a [Fact] that would be
 // discarded.
-func (c *Context[M]) Traced() bool { return c.loop.trail.enabled() }
+func (c *Context[M]) Traced() bool { return c.loop.hooks.tracer().enabled() }
 
 // Trace adds a fact to the trace: a change of the actor's state ([RecordState]), a retry ([RecordRetry]) or a missing
 // reply ([RecordTimeout]). The second argument must be a [Fact] or a string. Trace does nothing if the current message
 // is not traced.
-func (c *Context[M]) Trace(kind RecordKind, what any) { c.loop.trace(kind, what) }
+func (c *Context[M]) Trace(kind RecordKind, what any) { c.loop.hooks.tracer().trace(kind, what) }
 
 func (c *Context[M]) owner() *core    { return &c.loop.core }
 func (c *Context[M]) system() *System { return c.loop.id.sys }

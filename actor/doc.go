@@ -63,11 +63,15 @@
 //
 // # Guarantees
 //
-//   - A send never blocks a handler, and it returns what happened to the message ([Delivery]).
-//   - An actor handles the messages of one sender in the order in which they were sent.
+// These hold on every executor. docs/actors.md has the complete list.
+//
+//   - A send does not block a handler, and it returns what happened to the message ([Delivery]).
+//   - An actor handles messages and replies in the order in which they were sent.
 //   - No message is lost silently. If an actor does not handle a message, that is reported to the message ([Refusable])
 //     or the requester ([Ask]), and counted ([Stats]).
-//   - Replies, timers and the termination of other actors ([Watch]) arrive as messages in the actor's own mailbox.
+//   - Replies, timers and the termination of other actors ([Watch]) arrive as messages in the actor's own mailbox, even
+//     if it is full.
+//   - Every request ends: with a reply, a failure or its timeout.
 //
 // # Failure
 //
@@ -76,8 +80,8 @@
 // ([OneForAll]). When an actor exhausts its restart budget ([Restarts]), its parent fails, and so on up to the root,
 // which terminates the [System] with an error.
 //
-// An actor that stops handles its queued messages, rejects new ones and stops its children. A stop has a deadline,
-// after which it returns the paths of the actors that are still busy.
+// An actor that stops handles its queued messages, rejects new ones and stops its children, all together or one at a
+// time ([StopInReverse]). A stop has a deadline, after which it returns the paths of the actors that are still busy.
 //
 // # Rules
 //
@@ -86,7 +90,7 @@
 //
 //   - [Simulator.CheckRules] reports shared memory and blocking calls in a simulation.
 //   - [Simulator.Guard] returns an error, with the stack, when a simulated handler does not return.
-//   - [WithWatchdog] reports live actors that have stopped responding.
+//   - [WithWatchdog] reports live handlers that do not return.
 //
 // # Recording and replay
 //
@@ -99,7 +103,5 @@
 //
 // Outside its tests, this project imports neither sync nor sync/atomic; a test enforces that. Go implements channels
 // with locks and atomic operations, so this is a rule about how code is written and not a claim that it is lock-free.
-// In two places the runtime uses a channel where other code would use an atomic: a mailbox's counters are the lengths
-// of channels, and [OnDemand] relies on an ordering of channel operations that Go's runtime provides but Go's memory
-// model does not promise. See docs/decisions/endings.md.
+// docs/decisions/channels.md lists the places where the runtime goes beyond plain channels.
 package actor

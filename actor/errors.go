@@ -13,7 +13,8 @@ import (
 var (
 	// ErrTimeout means that no reply arrived before the deadline. The request may or may not have been handled.
 	ErrTimeout = errors.New("actor: no reply before the deadline")
-	// ErrStopped means that the actor terminated before it handled the message.
+	// ErrStopped means that the actor terminated before it handled the message. For a request that was passed to
+	// [Reply.Keep], or made by [Call] while the system stops, it means that there was no reply before the termination.
 	ErrStopped = errors.New("actor: the actor has stopped")
 	// ErrAnswered means that the request already has a reply.
 	ErrAnswered = errors.New("actor: the request already has a reply")
@@ -31,8 +32,11 @@ type PanicError struct {
 }
 
 // newPanicError describes the panic that is being recovered. It must be called, directly or indirectly, by a deferred
-// function.
+// function. value is nil if the goroutine is exiting instead.
 func newPanicError(path string, value any) *PanicError {
+	if value == nil {
+		value = goexit
+	}
 	return &PanicError{Path: path, Value: value, Stack: debug.Stack(), Place: strings.TrimPrefix(panicsite.Here(), " at ")}
 }
 

@@ -2,8 +2,6 @@ package actor
 
 import (
 	"fmt"
-	"runtime"
-	"slices"
 	"strings"
 	"time"
 
@@ -36,105 +34,24 @@ func (sim *Simulator) Guard(run func()) error {
 		run()
 		return nil
 	}
-	g := &guard{current: make(chan stepInProgress, 1), returned: make(chan struct{}), abandoned: make(chan struct{}), rules: sim.rules}
-	started, exited := make(chan uint64, 1), make(chan func(), 1)
-	go func() {
-		exit := runtime.Goexit
-		defer func() {
-			if value := recover(); value != nil {
-				exit = func() { panic(value) }
-			}
-			sim.guard = nil
-			exited <- exit
-		}()
-		g.key, sim.guard = goroutine.Current(), g
-		started <- goroutine.Number()
+	guard, rules := goroutine.NewGuard[stepInProgress](), sim.rules
+	step, stack, gaveUp := guard.Run(func() {
+		sim.guard = guard
+		defer func() { sim.guard = nil }()
 		run()
-		exit = func() {}
-	}()
-	goroutineID := <-started
-	for delay := sampleInterval; ; {
-		select {
-		case exit := <-exited:
-			exit()
-			return nil
-		case <-time.After(delay):
+	}, func(s stepInProgress, stall goroutine.Stall) (giveUp bool) {
+		if s.actor.isWorker() { // Work started by Do is allowed to block, even though it stalls the simulation.
+			return false
 		}
-		select {
-		case step := <-g.current:
-			readStack, err := g.await(step, goroutineID)
-			if err != nil {
-				close(g.abandoned)
-				return err
-			}
-			if readStack {
-				delay = min(2*delay, time.Second) // Reading a stack stops the world, so do it less and less often.
-			}
-		default:
+		if stall.Elapsed == 0 && stall.Stack.State == "sleep" && rules != nil {
+			rules.report(s.actor.blockingCall("time.Sleep", goroutine.Origin(stall.Stack.Frames()), "Use Context.After, which sends a message later"))
 		}
+		return stall.Blocked >= 3*time.Second || stall.Elapsed >= 10*time.Second
+	})
+	if gaveUp {
+		return step.blockedError(stack)
 	}
-}
-
-// guard connects a simulator with the goroutine that watches it. The simulator puts each step into current before it
-// runs the handler, and takes it out afterwards. If the watcher has taken the step in the meantime, the simulator
-// reports the handler's return instead.
-type guard struct {
-	current   chan stepInProgress // holds the step in progress, unless the watcher has taken it
-	returned  chan struct{}       // notifies the watcher that the handler of the step it took has returned
-	abandoned chan struct{}       // closed when the watcher has given up
-	key       goroutine.Key       // identifies the simulator's goroutine
-	rules     *ruleChecker        // nil unless the rules are checked
-}
-
-// The watcher counts its own sleep intervals instead of reading the clock, so that suspending the process (with
-// SIGSTOP, for example) does not cause a false timeout.
-const (
-	sampleInterval    = 10 * time.Millisecond  // initial interval between samples of the current step
-	slowHandlerDelay  = 2 * time.Millisecond   // how long a handler may run before its stack is first read
-	stackInterval     = 500 * time.Millisecond // interval between further reads of the stack
-	maxBlockedSamples = 6                      // consecutive samples for which a handler may be blocked
-	maxSamples        = 20                     // total samples for which a handler may run
-)
-
-// endStep notifies the watcher that the current handler has returned. It blocks forever if the watcher has given up.
-func (g *guard) endStep() {
-	select {
-	case <-g.current:
-		return
-	default:
-	}
-	select {
-	case g.returned <- struct{}{}:
-	case <-g.abandoned:
-		select {} // Guard has already returned an error, so block forever to prevent further effects.
-	}
-}
-
-// await waits for the handler of a step to return. It reports whether it had to read the handler's stack.
-func (g *guard) await(s stepInProgress, goroutineID uint64) (readStack bool, blocked *BlockedError) {
-	for delay, samples, blockedSamples := slowHandlerDelay, 0, 0; ; delay, samples = stackInterval, samples+1 {
-		select {
-		case <-g.returned:
-			return samples > 0, nil
-		case <-time.After(delay):
-		}
-		all := goroutine.All()
-		i := slices.IndexFunc(all, func(s goroutine.Stack) bool { return s.Number == goroutineID })
-		if i < 0 {
-			continue
-		}
-		stack := all[i]
-		if samples == 0 && stack.State == "sleep" && g.rules != nil && !s.actor.isWorker() {
-			g.rules.report(s.actor.blockingCall("time.Sleep", goroutine.Origin(stack.Frames()), "Use Context.After, which sends a message later"))
-		}
-		if blockedSamples++; stack.Computing() {
-			blockedSamples = 0
-		}
-		// Work started by Do is allowed to block, even though it stalls the simulation.
-		if (blockedSamples > maxBlockedSamples || samples >= maxSamples) && !s.actor.isWorker() && !goroutine.Debugged() {
-			return true, s.blockedError(stack)
-		}
-	}
+	return nil
 }
 
 // blockedError describes a step whose handler has not returned, given the handler's stack.

@@ -12,8 +12,8 @@ type Host struct {
 	simulator      *Simulator
 	clockOffset    time.Duration // offset of the host's time of day from the simulator's
 	paused         bool
-	deferredActors []*loop  // actors that became runnable during the pause
-	deferredCalls  []func() // functions that were passed to Enter during the pause
+	deferredActors []*simQueue // actors that became runnable during the pause
+	deferredCalls  []func()    // functions that were passed to Enter during the pause
 }
 
 // executor is embedded instead of the Simulator, so that the Simulator's own methods are not promoted to Host.
@@ -67,11 +67,19 @@ func (h *Host) Enter(f func()) {
 func (h *Host) now() time.Time { return h.executor.now().Add(h.clockOffset) }
 
 // deferIfPaused reports whether the actor's host is paused. If so, it defers the actor until the host resumes.
-func (sim *Simulator) deferIfPaused(actor *loop) bool {
-	h, _ := actor.id.sys.exec.(*Host)
-	if h == nil || !h.paused {
+func (sim *Simulator) deferIfPaused(actor *simQueue) bool {
+	h := actor.pausedHost()
+	if h == nil {
 		return false
 	}
 	h.deferredActors = append(h.deferredActors, actor)
 	return true
+}
+
+// pausedHost returns the actor's host if it is paused, and otherwise nil.
+func (q *simQueue) pausedHost() *Host {
+	if h, _ := q.actor.id.sys.exec.(*Host); h != nil && h.paused {
+		return h
+	}
+	return nil
 }

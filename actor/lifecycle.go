@@ -1,30 +1,34 @@
 package actor
 
 import (
+	"cmp"
+	"container/list"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 )
 
 // stopOrder holds the deadline of a stop, which is the same for all levels of a tree of actors.
 //
-// At the deadline, each actor abandons its children that are still busy. It keeps a child that is only waiting for its
+// At the deadline, each actor abandons its children that are still busy. It spares a child that is only waiting for its
 // own children: that child has the same deadline, so it abandons the busy ones, terminates, and thereby passes their
 // paths up the tree. The grace period, which is the last tenth of the stop's timeout, allows time for this. After the
 // grace period, actors abandon all remaining children.
 type stopOrder struct {
 	start    time.Duration // when the stop began, since the executor started
 	deadline time.Duration // when to abandon busy children, since the executor started
-	grace    time.Duration // how much longer to wait for children that are only waiting for their own children
+	grace    time.Duration // how much longer to wait for children that are spared
+	overdue  bool          // the actor has abandoned its busy children, and waits for those that are spared
 }
 
 // newStopOrder returns a stopOrder that starts at now. The last tenth of the timeout is the grace period.
 func newStopOrder(now, timeout time.Duration) *stopOrder {
-	grace := timeout / 10
-	return &stopOrder{start: now, deadline: now + timeout - grace, grace: grace}
+	grace := max(timeout, 0) / 10
+	return &stopOrder{start: now, deadline: later(now, timeout-grace), grace: grace}
 }
+
+// end returns the time at which the grace period ends.
+func (o *stopOrder) end() time.Duration { return later(o.deadline, o.grace) }
 
 // tighten lowers o's deadline and grace period so that neither exceeds other's. It reports whether the deadline
 // changed.
@@ -34,91 +38,52 @@ func (o *stopOrder) tighten(other stopOrder) bool {
 	return tighter
 }
 
+// identity is the part of an actor that never changes. Any goroutine may read it.
+type identity struct {
+	sys  *System
+	path string
+}
+
 // core is the part of an actor that does not depend on its message type: its position in the tree and its life cycle.
 // It is a state machine that never sees messages; [phase] lists its transitions. The loop reports events to it and acts
 // on its phase. It sends signals to other actors through their inboxes.
 //
-// A core belongs to the actor's goroutine. The exceptions are id and inbox, which never change, and the fields that are
-// marked as belonging to the parent.
+// A core belongs to the actor's goroutine. The exceptions are the first group of fields, which never change once the
+// actor has started, and the fields that are marked as belonging to the parent.
 //
 // An idle actor should cost little more than its goroutine, so state that most actors never need is behind pointers.
 type core struct {
+	hooks  *hooks // nil if nothing observes the actor
 	id     identity
 	inbox  inbox   // the actor's own inbox
 	parent *core   // nil for the root of a system
+	serial int     // the actor is its parent's first child, or second, and so on
 	limits *budget // restart and stop limits; actors that use the defaults share one budget
 
 	family   *family       // nil until the actor has children
 	failure  *failureState // nil until the actor or a descendant fails
-	watchers *watch        // head of a linked list
-	trail    *trail        // tracing state; nil if the system is not traced
+	watchers *list.List    // the *watch values whose target this actor is; nil until there is one
+	bonds    *bonds        // nil until the incarnation watches an actor or keeps a request
 	timers   *timerQueue   // nil until the actor has a deadline
 	order    *stopOrder    // deadline of the most recent stop or restart
 
 	restarts   int32 // number of restarts so far, which also identifies the incarnation
 	drainLeft  int32 // while draining: number of messages and signals left to handle
 	childIndex int32 // index in the parent's list of children; owned by the parent
-	maxDepth   int32 // largest number of messages that the mailbox has held
-
-	phase          phase
-	stopRequested  bool // the actor has called [Context.Stop]
-	isIdler        bool // the actor is an Idler
-	awaitsChildren bool // the actor is only waiting for its children to stop; owned by the parent
+	phase      phase
+	spared     bool // the parent waits for the actor until the end of its grace period; owned by the parent
 }
 
-// name returns the actor's name, which is unique among its siblings. It is the actor's path without the parent's path.
-func (c *core) name() string {
-	if prefixLen := len(c.parent.id.path); prefixLen > 0 {
-		return c.id.path[prefixLen+1:]
-	}
-	return c.id.path
-}
+// clock reads the executor's clock.
+func (c *core) clock() time.Duration { return c.id.sys.exec.clock() }
 
-// elapsed reads the executor's clock for traces and statistics, which have no effect on what the actor does.
-func (c *core) elapsed() time.Duration { return c.id.sys.exec.elapsed() }
-
-// clock reads the executor's clock. Use it instead of elapsed when the value affects the actor's behaviour, because a
-// [Recording] stores the value for replay.
-func (c *core) clock() time.Duration { return c.id.sys.Elapsed() }
-
-// record passes r to the system's observer and to the actor's trace.
-func (c *core) record(r Record) {
+// record passes r to the system's observer and to the actor's hooks.
+func (c *core) record(r *Record) {
 	r.Path = c.id.path
 	c.id.sys.record(r)
-	if c.trail != nil {
-		r.At = c.elapsed()
-		r.Type = cutTypeArguments(r.Type)
-		if r.Err != nil {
-			r.Text = r.Err.Error()
-		}
-		c.trail.recordEvent(r)
+	if c.hooks != nil {
+		c.hooks.event(r)
 	}
-}
-
-// adopt adds a child. It returns an error if the name is taken or malformed. A slash inside a name, as in link/n7,
-// groups children.
-func (c *core) adopt(child *core) error {
-	name := child.name()
-	switch {
-	case name == "" || strings.Trim(name, "/") != name:
-		return fmt.Errorf("actor: spawn under %q: invalid name %q: a name must not be empty, or begin or end with a slash", c.id.path, name)
-	case c.family.hasName(name):
-		return fmt.Errorf("actor: spawn %q: an actor with this name already exists", strings.TrimPrefix(c.id.path+"/"+name, "/"))
-	case !c.phase.acceptsChildren():
-		return fmt.Errorf("actor: spawn %q under %q: %w", name, c.id.path, ErrStopped)
-	}
-	c.ensureFamily().add(child)
-	if child.isOneForAll() {
-		child.limits.restart.round, child.limits.restart.doneRound, child.limits.restart.seenRound = c.family.round, c.family.round, c.family.round
-	}
-	if child.trail != nil {
-		c.family.tracedCount++
-		if c.trail != nil {
-			child.trail.position = c.trail.position
-		}
-		child.trail.position += strconv.Itoa(c.family.tracedCount) + "."
-	}
-	return nil
 }
 
 // cause returns the reason why the actor terminates, or nil for an ordinary stop.
@@ -127,13 +92,6 @@ func (c *core) cause() error {
 		return nil
 	}
 	return c.failure.cause
-}
-
-func (c *core) ensureFailure() *failureState {
-	if c.failure == nil {
-		c.failure = &failureState{}
-	}
-	return c.failure
 }
 
 // handlesMessages reports whether the actor still handles queued messages.
@@ -163,7 +121,7 @@ func (c *core) stop(order *stopOrder, queued int) {
 			return
 		}
 		c.armTimer()
-	case restarting, renewing:
+	case restarting:
 		if c.order.tighten(*order) {
 			c.stopChildren()
 		}
@@ -177,41 +135,40 @@ func (c *core) stop(order *stopOrder, queued int) {
 	}
 }
 
-// countDrained counts an envelope that was handled while draining. left is the number of envelopes that are still
-// queued.
-func (c *core) countDrained(left int) {
-	if c.drainLeft--; c.drainLeft <= 0 || left == 0 {
+// countDrained is called after each step while draining. counts is false for a step that was not among the entries that
+// were queued at the stop, and left is the number of entries that are still queued.
+func (c *core) countDrained(counts bool, left int) {
+	if counts {
+		c.drainLeft--
+	}
+	if c.drainLeft <= 0 || left == 0 {
 		c.endIncarnation(ending)
 	}
 }
 
 // fail terminates the current incarnation. The actor restarts if its restart budget allows.
 func (c *core) fail(cause error) {
-	switch c.phase {
-	case finishing, ended:
-		return
-	case draining, ending:
-		if c.cause() == nil {
-			c.ensureFailure().cause = cause
+	f := c.ensureFailure()
+	if c.phase != running {
+		if f.cause == nil {
+			f.cause = cause
 		}
 		if c.phase == draining {
 			c.endIncarnation(ending)
 		}
 		return
 	}
-	if c.ensureFailure().allowsRestart(c.clock(), c.limits) {
-		c.failure.restartAt = c.clock() + c.limits.restart.backoff(len(c.failure.times))
+	if f.count(c.clock(), c.limits) {
 		c.reportFailure(cause)
-		c.restart(cause, fmt.Sprintf("%d of %d within %v", len(c.failure.times), c.limits.maxRestarts, c.limits.restartWindow))
+		c.restart(cause, fmt.Sprintf("%d of %d within %v", len(f.times), c.limits.maxRestarts, c.limits.restartWindow))
 		return
 	}
 	if c.limits.maxRestarts > 0 {
 		cause = &BudgetError{Path: c.id.path, Restarts: int(c.limits.maxRestarts), Window: c.limits.restartWindow, Cause: cause}
 	}
-	c.failure.cause = cause
+	f.cause, f.escalates = cause, !c.limits.endsAlone
 	c.order = newStopOrder(c.clock(), c.limits.stopTimeout)
-	c.failure.escalates = c.limits.onExhausted == escalate
-	c.record(Record{Kind: RecordEscalate, Err: cause})
+	c.record(&Record{Kind: RecordEscalate, Err: cause})
 	c.endIncarnation(ending)
 }
 
@@ -219,7 +176,8 @@ func (c *core) fail(cause error) {
 func (c *core) restart(cause error, reason string) {
 	c.order = newStopOrder(c.clock(), c.limits.stopTimeout)
 	c.restarts++
-	c.record(Record{Kind: RecordRestart, Err: cause, Count: int(c.restarts), Text: reason})
+	c.record(&Record{Kind: RecordRestart, Err: cause, Count: int(c.restarts), Text: reason})
+	c.releaseBonds(cause)
 	c.endIncarnation(restarting)
 }
 
@@ -227,27 +185,34 @@ func (c *core) restart(cause error, reason string) {
 // for them: ending or restarting.
 func (c *core) endIncarnation(next phase) {
 	c.phase = next
-	if c.timers != nil {
-		c.timers.clear()
-	}
+	c.timers.clear()
 	c.family.cancelWork()
 	c.stopChildren()
 	c.awaitChildren()
 }
 
-// stopChildren tells every child to stop by the actor's own deadline. If the deadline has already passed because the
+// release enters the last phase, and lets go of everything that the actor holds, including what it has acquired in
+// Stopped.
+func (c *core) release() {
+	if c.phase = ended; c.bonds != nil {
+		c.releaseBonds(cmp.Or(c.cause(), ErrStopped))
+	}
+	c.family.cancelWork()
+	if c.timers.clear(); c.timers != nil {
+		c.timers.waker.cancel()
+	}
+}
+
+// stopChildren tells the children to stop by the actor's own deadline. If the deadline has already passed because the
 // actor was busy, the children get one grace period from now.
 func (c *core) stopChildren() {
 	if len(c.family.members()) == 0 {
 		return
 	}
 	if now := c.clock(); now >= c.order.deadline {
-		c.order.deadline = now + c.order.grace
+		c.order.deadline, c.order.overdue = later(now, c.order.grace), false
 	}
-	for _, child := range c.family.members() {
-		order := *c.order
-		child.inbox.deliver(&signal{action: stopRequest{&order}})
-	}
+	c.family.stop(*c.order, c.limits.stopInReverse)
 }
 
 // awaitChildren starts to wait for the children to terminate. If the actor is terminating and has children, it notifies
@@ -261,22 +226,19 @@ func (c *core) awaitChildren() {
 }
 
 // stopDeadline returns the time at which the actor stops waiting for its queue to drain, for its children, or for its
-// backoff. ok is false if it waits for none of these.
-func (c *core) stopDeadline() (at time.Duration, ok bool) {
-	switch {
+// backoff. It returns never if the actor waits for none of these.
+func (c *core) stopDeadline() time.Duration {
+	switch hasChildren := len(c.family.members()) > 0; {
 	case c.phase == draining:
-		return c.order.deadline, true
-	case c.phase == restarting && len(c.family.members()) == 0:
-		if c.failure == nil {
-			return 0, false
-		}
-		return c.failure.restartAt, c.clock() < c.failure.restartAt
-	case c.phase != ending && c.phase != restarting || len(c.family.members()) == 0:
-		return 0, false
-	case c.clock() >= c.order.deadline:
-		return c.order.deadline + c.order.grace, true
+		return c.order.deadline
+	case c.phase == restarting && !hasChildren && c.failure != nil && c.failure.backsOff:
+		return c.failure.restartAt
+	case c.phase != ending && c.phase != restarting || !hasChildren:
+		return never
+	case c.order.overdue:
+		return c.order.end()
 	}
-	return c.order.deadline, true
+	return c.order.deadline
 }
 
 // checkStop moves to the next phase when all children have terminated or have been abandoned.
@@ -288,26 +250,37 @@ func (c *core) checkStop() {
 	if c.phase != ending && c.phase != restarting {
 		return
 	}
-	if now := c.clock(); now >= c.order.deadline {
-		for _, path := range c.family.abandon(now >= c.order.deadline+c.order.grace) {
-			f := c.ensureFailure()
-			f.hung = append(f.hung, path)
-			c.id.sys.record(Record{Kind: RecordHung, Path: path})
-		}
-		if c.failure != nil {
-			slices.Sort(c.failure.hung)
-		}
+	now := c.clock()
+	if len(c.family.members()) > 0 && now >= c.order.deadline {
+		c.abandonChildren(now)
 	}
 	if len(c.family.members()) > 0 {
 		return
 	}
-	switch {
-	case c.phase == ending:
+	if c.phase == ending {
 		c.phase = finishing
-	case c.failure != nil && c.clock() < c.failure.restartAt:
-		c.armTimer()
-	case c.mayStart():
+		return
+	}
+	if f := c.failure; f != nil {
+		if f.backsOff = now < f.restartAt; f.backsOff {
+			c.armTimer()
+			return
+		}
+	}
+	if c.mayStart() {
 		c.phase = renewing
+	}
+}
+
+// abandonChildren gives up on the children that have not terminated by the deadline, which has passed.
+func (c *core) abandonChildren(now time.Duration) {
+	c.order.overdue = true
+	half := c.order.grace / 2
+	c.family.stopRest(stopOrder{start: c.order.start, deadline: later(c.order.deadline, half), grace: half / 2})
+	for _, path := range c.family.abandon(now >= c.order.end()) {
+		f := c.ensureFailure()
+		f.hung = append(f.hung, path)
+		c.id.sys.record(&Record{Kind: RecordHung, Path: path})
 	}
 }
 
@@ -322,8 +295,11 @@ func (c *core) childEnded(child *core) {
 		own := c.ensureFailure()
 		own.hung = append(own.hung, f.hung...)
 	}
+	if len(c.family.stopping) > 0 {
+		c.family.stopNext(*c.order)
+	}
 	// If the actor is ending, the child failed before it received the order to stop.
-	if f != nil && f.escalates && (c.phase.active() || c.phase == ending) {
+	if f != nil && f.escalates && c.phase != restarting {
 		c.fail(child.cause())
 	}
 	c.checkRound()
@@ -334,73 +310,18 @@ func (c *core) childEnded(child *core) {
 // caller's stack frame, so that a short-lived actor does not have to grow its stack.
 func (c *core) recordTermination() {
 	if f := c.failure; f != nil && len(f.hung) > 0 && f.cause == nil {
+		slices.Sort(f.hung)
 		f.cause = &HungError{Paths: f.hung, Within: c.clock() - c.order.start}
 	}
-	c.record(Record{Kind: RecordStop, Err: c.cause()})
+	c.record(&Record{Kind: RecordStop, Err: c.cause()})
 }
 
-// notifyTermination notifies the parent and the watchers that the actor has terminated. The parent comes first, so that
-// the actor's name is free by the time a watcher is notified.
+// notifyTermination notifies the parent and the watchers that the actor has terminated.
 func (c *core) notifyTermination() {
 	if c.parent == nil {
 		c.id.sys.rootEnded(c.cause())
 		return
 	}
 	c.parent.inbox.deliver(&signal{action: childExit{c}})
-	for w := c.watchers; w != nil; w = w.next {
-		w.target = c
-		w.fire(Ended{Path: c.id.path, Err: c.cause()})
-	}
-}
-
-func (c *core) ensureTimers() *timerQueue {
-	if c.timers == nil {
-		c.timers = &timerQueue{waker: c.id.sys.exec.newWaker()}
-	}
-	return c.timers
-}
-
-// setTimer schedules a deadline that can be cancelled, and stores its cause for a trace.
-func (c *core) setTimer(d *deadline, cause *Source, after time.Duration) Timer {
-	*cause = c.trail.current()
-	c.schedule(d, max(after, 0))
-	c.armTimer()
-	return Timer{due: d, timers: c.timers}
-}
-
-// schedule adds d to the actor's deadlines, due after delay. The caller must then call armTimer.
-func (c *core) schedule(d *deadline, delay time.Duration) {
-	c.ensureTimers().push(d, c.clock()+delay)
-}
-
-// armTimer requests a wake-up at the actor's earliest deadline, which may be the deadline of its stop.
-func (c *core) armTimer() {
-	var first *deadline
-	if c.timers != nil {
-		first = c.timers.first()
-	}
-	if by, waits := c.stopDeadline(); waits && (first == nil || by < first.at) {
-		c.ensureTimers().arm(c.inbox, by)
-	} else if first != nil {
-		c.timers.arm(c.inbox, first.at)
-	}
-}
-
-// failureState holds the state that an actor needs only after it or a descendant has failed.
-type failureState struct {
-	times            []time.Duration // times of the failures within the budget's window, since the executor started
-	hung             []string        // paths of descendants that did not terminate before the stop deadline
-	stashed          []parcel        // messages that arrived during a restart
-	cause            error           // the error that caused the actor to terminate
-	panicMessageType string          // the type of the message whose handler is panicking
-	restartAt        time.Duration   // earliest time of the restart, since the executor started
-
-	escalates bool // the actor's termination makes its parent fail
-}
-
-// allowsRestart counts a failure at now, and reports whether the budget allows a restart.
-func (f *failureState) allowsRestart(now time.Duration, b *budget) bool {
-	f.times = slices.DeleteFunc(f.times, func(at time.Duration) bool { return now-at > b.restartWindow })
-	f.times = append(f.times, now)
-	return len(f.times) <= int(b.maxRestarts)
+	c.notifyWatchers()
 }

@@ -12,14 +12,15 @@ import (
 type stage struct {
 	Executor   // nil; a core calls only the methods that stage overrides
 	it         *core
-	clock      time.Duration
+	time       time.Duration
 	transcript strings.Builder
 }
 
-func (s *stage) elapsed() time.Duration         { return s.clock }
+func (s *stage) elapsed() time.Duration         { return s.time }
+func (s *stage) clock() time.Duration           { return s.time }
 func (s *stage) newWaker() waker                { return s }
 func (s *stage) wake(_ inbox, at time.Duration) { s.note("wake at", at) }
-func (s *stage) cancel()                        {}
+func (s *stage) cancel() bool                   { return true }
 func (s *stage) Record(r *Record)               { s.note("record", r.Kind, r.Path) }
 func (s *stage) note(what ...any)               { fmt.Fprint(&s.transcript, "    ", fmt.Sprintln(what...)) }
 
@@ -54,7 +55,7 @@ func newStage() (s *stage, a, b *core) {
 
 // at runs an event at the given time, and notes the event and the resulting phase.
 func (s *stage) at(now time.Duration, event string, happen func()) {
-	s.clock = now
+	s.time = now
 	fmt.Fprintf(&s.transcript, "%v %s\n", now, event)
 	happen()
 	s.note([...]string{
@@ -80,8 +81,8 @@ func TestStopDrainsQueueThenAbandonsHungChildren(t *testing.T) {
 	s, a, b := newStage()
 	order := newStopOrder(0, time.Second)
 	s.at(0, "stop within 1s, a message waits", func() { s.it.stop(order, 1) })
-	s.at(time.Millisecond, "the message is handled", func() { s.it.countDrained(0) })
-	s.at(2*time.Millisecond, "b only waits for its own children", func() { b.awaitsChildren = true })
+	s.at(time.Millisecond, "the message is handled", func() { s.it.countDrained(true, 0) })
+	s.at(2*time.Millisecond, "b only waits for its own children", func() { b.spared = true })
 	s.at(900*time.Millisecond, "wake", s.wakes)
 	s.at(900*time.Millisecond, "a ends after all", func() { s.it.childEnded(a) })
 	s.at(time.Second, "wake", s.wakes)

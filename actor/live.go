@@ -8,13 +8,10 @@ import (
 
 // live is the executor that [Live] returns.
 type live struct {
+	unrecorded
 	start     time.Time
-	callers   chan *caller   // free list of callers for reuse by [Call]
 	adoptions chan *adoption // free list of adoption requests for reuse by [Spawn]
 }
-
-// maxIdleCallers is the maximum number of idle callers that are kept for reuse.
-const maxIdleCallers = 64
 
 // Live returns an executor that runs each actor in a goroutine of its own, on the wall clock, with randomness seeded by
 // the operating system.
@@ -22,71 +19,73 @@ func Live() Executor { return newLive() }
 
 // isLive reports whether an executor gives actors their own goroutines and the wall clock.
 func isLive(e Executor) bool {
-	switch e.(type) {
-	case *live, *recorder:
-		return true
+	_, ok := e.(interface{ runsLive() })
+	return ok
+}
+
+func newLive() *live { return &live{start: time.Now(), adoptions: make(chan *adoption, 1)} }
+
+func (*live) runsLive()                  {}
+func (l *live) elapsed() time.Duration   { return time.Since(l.start) }
+func (l *live) clock() time.Duration     { return time.Since(l.start) }
+func (*live) now() time.Time             { return time.Now() }
+func (l *live) startTime() time.Time     { return l.start }
+func (*live) launch(a *loop)             { go a.run() }
+func (l *live) newWaker() waker          { return &liveWaker{live: l} }
+func (*live) nextIncarnation(string) int { return 0 }
+
+func (*live) seeds(*identity, int) (uint64, uint64) { return rand.Uint64(), rand.Uint64() }
+func (*live) awaitDone(done <-chan struct{})        { <-done }
+
+func (*live) prepare(a *loop, o options) {
+	a.typed.makeChannel(min(o.capacity, maxChannelSlots) + reservedSlots)
+	a.box.queue, a.box.signals, a.box.held = liveQueue{a}, newCounter(), newCounter()
+	if a.box.onDemand = o.onDemand; o.onDemand {
+		a.box.done = make(chan *loop, 1)
 	}
-	return false
 }
 
-func newLive() *live {
-	return &live{start: time.Now(), callers: make(chan *caller, maxIdleCallers), adoptions: make(chan *adoption, 1)}
-}
-
-func (l *live) elapsed() time.Duration { return time.Since(l.start) }
-func (l *live) now() time.Time         { return time.Now() }
-func (l *live) startTime() time.Time   { return l.start }
-func (l *live) launch(a *loop)         { go a.run() }
-func (l *live) newWaker() waker        { return &liveWaker{live: l} }
-
-func (l *live) initialCapacity(capacity int) int      { return capacity }
-func (l *live) nextIncarnation(string) int            { return 0 }
-func (l *live) seeds(*identity, int) (uint64, uint64) { return rand.Uint64(), rand.Uint64() }
-
-// caller returns an idle caller from an earlier call, or a new one.
-func (l *live) caller() *caller {
+// beginCall reuses the caller of an earlier call, if there is one. That saves creating its timer, and registering it
+// for the end of the system.
+func (*live) beginCall(ctx context.Context, s *System, timeout time.Duration) (c *caller) {
 	select {
-	case c := <-l.callers:
-		return c
+	case c = <-s.callers:
 	default:
-		return newCaller()
+		c = newCaller(s)
+		c.unregister = context.AfterFunc(s.extras.lifetime, c.expire)
 	}
-}
-
-// releaseCaller returns c to the free list. It must not be called after a call has timed out, because the timeout
-// signal could still arrive.
-func (l *live) releaseCaller(c *caller) {
-	select {
-	case l.callers <- c:
-	default:
-	}
-}
-
-func (l *live) await(c *caller, timeout time.Duration) *signal {
-	c.timeoutRequest.gen = c.seq
-	if c.timer == nil {
+	switch {
+	case ctx.Done() != nil:
+		c.disarm = context.AfterFunc(ctx, c.expire)
+	case c.timer == nil:
 		c.timer = time.AfterFunc(timeout, c.expire)
-	} else {
+	default:
 		c.timer.Reset(timeout)
 	}
-	sig := c.wait()
-	if c.timer.Stop() {
-		l.releaseCaller(c)
-	}
-	return sig
+	return c
 }
 
-func (l *live) awaitContext(ctx context.Context, c *caller) *signal {
-	c.timeoutRequest.gen = c.seq
-	stop := context.AfterFunc(ctx, c.expire)
-	sig := c.wait()
-	if stop() {
-		l.releaseCaller(c)
+func (*live) await(c *caller) *signal {
+	for !c.hasGivenUp() || len(c.outcomes) > 0 {
+		if sig := <-c.outcomes; c.isCurrent(sig) {
+			return sig
+		}
 	}
-	return sig
+	return nil
 }
 
-func (l *live) awaitDone(done <-chan struct{}) { <-done }
+// endCall keeps the caller for reuse, unless it has expired or is about to.
+func (*live) endCall(c *caller) {
+	reusable := c.disarm != nil && c.disarm() || c.disarm == nil && c.timer.Stop()
+	if c.disarm = nil; reusable {
+		select {
+		case c.sys.callers <- c:
+			return
+		default:
+		}
+	}
+	c.unregister()
+}
 
 // adopt asks the root to add a child, and waits for the result.
 func (l *live) adopt(root *loop, child *core) error {
@@ -94,8 +93,7 @@ func (l *live) adopt(root *loop, child *core) error {
 	select {
 	case a = <-l.adoptions:
 	default:
-		a = &adoption{done: make(chan error, 1)}
-		a.sig.action = a
+		a = newAdoption()
 	}
 	a.child = child
 	root.deliver(&a.sig)
@@ -108,16 +106,31 @@ func (l *live) adopt(root *loop, child *core) error {
 	return err
 }
 
+// adoption is a request to a system's root to add a top-level actor as its child.
+type adoption struct {
+	sig   signal
+	child *core
+	done  chan error // receives the result; buffered, so the root never blocks
+}
+
+func newAdoption() *adoption {
+	a := &adoption{done: make(chan error, 1)}
+	a.sig.action = a
+	return a
+}
+
+func (*adoption) name() string        { return "adopt" }
+func (a *adoption) apply(l *loop)     { a.done <- l.adopt(a.child) }
+func (a *adoption) undelivered(*loop) { a.done <- ErrStopped }
+
 // census requests an actor's counters. It returns nil if the actor has terminated or does not reply within a second.
-func (l *live) census(target inbox) *census {
+func (*live) census(target *loop) *census {
 	reply := make(chan *census, 1)
 	target.deliver(&signal{action: censusRequest(reply)})
-	timeout := time.NewTimer(time.Second)
-	defer timeout.Stop()
 	select {
 	case c := <-reply:
 		return c
-	case <-timeout.C:
+	case <-time.After(time.Second):
 		return nil
 	}
 }
@@ -137,8 +150,4 @@ func (w *liveWaker) wake(to inbox, at time.Duration) {
 	w.timer.Reset(d)
 }
 
-func (w *liveWaker) cancel() {
-	if w.timer != nil {
-		w.timer.Stop()
-	}
-}
+func (w *liveWaker) cancel() bool { return w.timer != nil && w.timer.Stop() }

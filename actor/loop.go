@@ -1,20 +1,29 @@
 package actor
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
+	"time"
 )
 
 // loop is the part of an actor's message loop that does not depend on the message type; the rest is in [Context]. It
 // passes the contents of the mailbox to the current incarnation.
 type loop struct {
-	core
 	typed typed // the actor's *Context[M], with its type parameter erased
 	box   mailbox
+	core
 
-	requests requestTracker
 	random   *rand.Rand // nil until the actor calls [Context.Rand]
 	received uint64     // number of messages handled
+	late     int32      // number of outcomes that arrived for requests that were no longer pending
+	maxDepth int32      // largest number of entries that the mailbox has held
+
+	stopRequested bool // the actor has called [Context.Stop]
+	isIdler       bool // the incarnation is an Idler
+	exited        bool // the actor's goroutine has exited during a step, and the next one must settle
+	atMarker      bool // the next entries are in the backlog of a [liveQueue]
+	hasKept       bool // that backlog may hold messages that were kept during a restart
 }
 
 // typeName returns the name of the actor's message type.
@@ -29,207 +38,180 @@ func (l *loop) rand() *rand.Rand {
 	return l.random
 }
 
+// noteDepth updates the high-water mark of the mailbox.
+func (l *loop) noteDepth(depth int) {
+	if int32(depth) > l.maxDepth {
+		l.maxDepth = int32(depth)
+	}
+}
+
 // run is the main function of a live actor's goroutine. It returns when the actor has terminated, or when an [OnDemand]
 // actor becomes idle and is parked.
 func (l *loop) run() {
 	returned := false
 	defer func() {
-		if !returned { // a handler called runtime.Goexit
-			l.failOnGoexit()
+		if !returned { // The actor has called runtime.Goexit, which counts as a panic.
+			l.exited = true
 			go l.run()
 		}
 	}()
-	if l.box.probe != nil {
-		l.box.probe.attach(l)
+	l.hooks.attach()
+	if l.phase == starting {
+		l.handle(parcel{sig: startSignal})
+		l.settle()
+	} else if l.exited {
+		l.exited = false
+		l.settle()
 	}
-	if r := l.recorder(); r != nil && l.phase == starting {
-		r.startActor(l)
-	} else if l.phase == starting {
-		l.start()
-	}
-	for l.phase != ended {
-		if parked := l.typed.pump(); parked {
+	for l.phase != finishing {
+		switch p, from := l.typed.pump(); {
+		case from == fromParking:
 			returned = true
 			return
+		case from == fromChannel && !(liveQueue{l}).received(p):
+			continue
+		case from != fromNowhere:
+			l.handle(p)
 		}
-		l.transition()
+		l.settle()
 	}
-	l.endStep()
+	l.finish()
+	l.hooks.idle()
 	returned = true
 }
 
-// failOnGoexit treats a handler's call of runtime.Goexit as a failure.
-func (l *loop) failOnGoexit() {
-	if r := l.recorder(); r != nil {
-		r.log.Abort("a handler of " + l.id.path + " called runtime.Goexit")
-	}
-	l.fail(l.recordPanic("runtime.Goexit"))
-}
-
-// transition starts the next incarnation, or finishes the actor, once its children have terminated. It is called from
-// the outermost loop rather than from a handler, so that repeated failures do not recurse, and a short-lived actor
-// never grows its goroutine's initial stack.
-func (l *loop) transition() {
-	for l.phase == renewing {
-		l.startIncarnation()
-	}
-	if l.phase == finishing {
+// step makes the actor handle one entry of its mailbox, or startSignal.
+func (l *loop) step(p parcel) {
+	l.handle(p)
+	if l.settle(); l.phase == finishing {
 		l.finish()
 	}
 }
 
-// runStep runs one step: it starts the actor if it is new, and otherwise handles p. [Simulator], [Recording] and
-// [Replay] all drive actors one step at a time.
-func (l *loop) runStep(p parcel) {
-	if l.phase == starting {
-		l.start()
-	} else {
-		l.handle(p)
-	}
-	l.afterBurst()
-	l.transition()
-}
-
-// start records the spawn and starts the first incarnation.
-func (l *loop) start() {
-	l.record(Record{Kind: RecordSpawn})
-	l.startIncarnation()
-}
-
-// startIncarnation starts a new incarnation by calling the constructor. A panic in the constructor is handled like a
-// panic in a handler.
-func (l *loop) startIncarnation() {
+// handle handles one entry. A panic in the handler makes the actor fail.
+func (l *loop) handle(p parcel) {
+	returned := false
 	defer func() {
-		if value := recover(); value != nil {
-			l.fail(l.recordPanic(value))
+		if !returned {
+			l.failStep(recover(), p)
 		}
 	}()
+	l.hooks.begin(p.sig)
+	l.dispatch(p)
+	l.hooks.end(false)
+	returned = true
+}
+
+// dispatch applies a signal, or handles or discards a message, depending on the phase.
+func (l *loop) dispatch(p parcel) {
+	wasDraining := l.phase == draining
+	switch {
+	case !p.sig.isMessage():
+		p.sig.action.apply(l)
+	case l.handlesMessages():
+		l.typed.receive(p.message)
+	default:
+		l.discard(p, ErrStopped)
+	}
+	if wasDraining && l.phase == draining {
+		l.countDrained(p.sig.isMessage() || p.sig.action != poke{}, l.backlog())
+	}
+}
+
+// maxImmediateStarts limits how often an actor is constructed in one step. An actor that can never start, and has no
+// limit on its restarts, must still notice that it is told to stop.
+const maxImmediateStarts = 100
+
+// settle does what is due after a step: it starts the next incarnation, begins a stop that the actor has requested, or
+// calls Idle. Each of these can make another one due. It is called from the outermost loop
+// rather than from a handler, so that repeated failures do not recurse.
+func (l *loop) settle() {
+	for starts, idled := 0, false; ; {
+		switch {
+		case l.phase == renewing && starts == maxImmediateStarts:
+			l.postponeStart(time.Millisecond)
+		case l.phase == renewing:
+			starts, idled = starts+1, false
+			l.protect(l.construct)
+		case l.stopRequested:
+			l.stopRequested = false
+			l.stop(nil, l.backlog())
+		case l.isIdler && !idled && l.phase.active() && l.backlog() == 0:
+			idled = true
+			l.protect(l.typed.incarnation().(Idler).Idle)
+		default:
+			return
+		}
+	}
+}
+
+// construct starts a new incarnation.
+func (l *loop) construct() {
 	l.phase = running
 	actor := l.typed.construct()
 	if actor == nil {
 		panic("actor: constructor returned nil")
 	}
 	_, l.isIdler = actor.(Idler)
-	if l.failure == nil {
-		return
-	}
-	stashed := l.failure.stashed
-	l.failure.hung, l.failure.stashed = nil, nil
-	for _, p := range stashed {
-		l.handle(p) // If the handler panics, the remaining messages are kept for the next incarnation.
+	l.started()
+}
+
+// finish terminates the actor, and notifies its parent and watchers. Its parts are separate functions, and it is called
+// from the outermost loop, so that a short-lived actor never grows its goroutine's initial stack.
+func (l *loop) finish() {
+	l.callStopped()
+	l.release()
+	l.recordTermination()
+	l.box.queue.close()
+	l.notifyTermination()
+}
+
+func (l *loop) callStopped() {
+	if stopper, ok := l.typed.release().(Stopper); ok {
+		l.protect(stopper.Stopped)
 	}
 }
 
-// stash buffers a message that arrived during a restart, for the next incarnation. The mailbox's capacity limits the
-// number of buffered messages.
-func (l *loop) stash(p parcel) {
-	f := l.ensureFailure()
-	if len(f.stashed) >= int(l.box.capacity) {
-		l.countRejected()
-		reject(p, ErrFull)
-		return
-	}
-	f.stashed = append(f.stashed, p)
-}
-
-// rejectStashed rejects the messages that arrived during a restart.
-func (l *loop) rejectStashed() {
-	if l.failure == nil {
-		return
-	}
-	stashed := l.failure.stashed
-	l.failure.stashed = nil
-	for _, p := range stashed {
-		l.rejectDead(p)
-	}
-}
-
-// handle handles one parcel. A panic in the handler makes the actor fail.
-func (l *loop) handle(p parcel) {
+// protect calls code of the actor that does not handle a message. A panic in it makes the actor fail.
+func (l *loop) protect(f func()) {
+	returned := false
 	defer func() {
-		if value := recover(); value != nil {
-			l.handlePanic(value, p)
+		if !returned {
+			l.failStep(recover(), parcel{sig: pokeSignal})
 		}
 	}()
-	l.dispatch(p)
+	f()
+	returned = true
 }
 
-// afterBurst runs after a burst of messages. It begins a stop that the actor has requested, and calls Idle on an
-// [Idler] whose mailbox is empty.
-func (l *loop) afterBurst() {
-	if l.stopRequested && l.phase == running {
-		l.stop(nil, l.backlog())
-	}
-	if l.isIdler && l.phase.active() && l.backlog() == 0 {
-		if err := l.callHook(l.typed.incarnation().(Idler).Idle); err != nil {
-			l.fail(err)
-		}
-	}
-}
+// goexit is the value of the [PanicError] for a call of runtime.Goexit.
+const goexit = "runtime.Goexit"
 
-// callHook calls one of the actor's hooks, and returns a panic in it as an error.
-func (l *loop) callHook(hook func()) (err error) {
-	defer func() {
-		if value := recover(); value != nil {
-			err = l.recordPanic(value)
-		}
-	}()
-	hook()
-	return nil
-}
-
-// handlePanic handles a panic that occurred while the actor was handling p.
-func (l *loop) handlePanic(value any, p parcel) {
-	if l.isMessage(p.sig) {
+// failStep handles a panic that occurred while the actor was handling p. value is nil for runtime.Goexit.
+func (l *loop) failStep(value any, p parcel) {
+	if p.sig.isMessage() {
 		l.setPanicMessage(p.message)
 	}
-	err := l.recordPanic(value)
-	if l.isMessage(p.sig) {
-		reject(p, err)
+	f := l.ensureFailure()
+	var err error = newPanicError(l.id.path, value)
+	l.record(&Record{Kind: RecordPanic, Err: err, Type: f.panicMessageType})
+	f.panicMessageType = ""
+	if p.sig.isMessage() {
+		refuse(p, err)
 	}
-	l.trail.end(l.elapsed(), "panic")
+	l.hooks.end(true)
+	if l.phase == finishing {
+		err = fmt.Errorf("while stopping: %w", err)
+	}
 	l.fail(err)
 }
 
-// recordPanic records the panic that is being recovered, and returns it as an error.
-func (l *loop) recordPanic(value any) *PanicError {
-	err := newPanicError(l.id.path, value)
-	l.record(Record{Kind: RecordPanic, Err: err, Type: l.takePanicMessageType()})
-	return err
-}
-
-// dispatch handles one parcel, in any phase.
-func (l *loop) dispatch(p parcel) {
-	if t := p.sig.tag(); t != nil && l.box.probe != nil {
-		l.box.probe.observeWait(l, t)
-	}
-	if p.sig.tag() != nil && l.trail != nil && l.handlesMessages() { // Otherwise p is stashed or rejected.
-		l.beginTraced(p)
-		l.dispatchUntraced(p)
-		l.trail.end(l.elapsed(), "")
-		return
-	}
-	l.dispatchUntraced(p)
-}
-
-// dispatchUntraced applies a signal, or handles, stashes or rejects a message, depending on the phase.
-func (l *loop) dispatchUntraced(p parcel) {
-	wasDraining := l.phase == draining
-	switch {
-	case !l.isMessage(p.sig):
-		sig := p.sig.unwrap()
-		l.releaseToken(sig)
-		sig.action.apply(l)
-	case l.handlesMessages():
-		l.typed.receive(p.message)
-	case l.phase.betweenIncarnations():
-		l.stash(p)
-	default:
-		l.rejectDead(p)
-	}
-	if wasDraining && l.phase == draining {
-		l.countDrained(l.backlog())
-	}
+// setPanicMessage stores the type of the message whose handler is panicking, for the record of the panic.
+func (l *loop) setPanicMessage(message any) {
+	f := l.ensureFailure()
+	f.panicMessageType = l.typeName()
+	defer func() { _ = recover() }() // The message's MessageType method may panic too.
+	f.panicMessageType = cmp.Or(l.messageName(message), f.panicMessageType)
 }
 
 // requestStop sends the actor a stop signal. It returns false if the actor has already terminated.
@@ -239,22 +221,4 @@ func (l *loop) requestStop() bool {
 	}
 	l.deliver(&signal{action: stopRequest{}})
 	return true
-}
-
-// finish terminates the actor, and notifies its parent and watchers.
-func (l *loop) finish() {
-	if stopper, ok := l.typed.incarnation().(Stopper); ok {
-		if err := l.callHook(stopper.Stopped); err != nil && l.cause() == nil {
-			l.ensureFailure().cause = fmt.Errorf("while stopping: %w", err)
-		}
-	}
-	l.rejectStashed()
-	if l.timers != nil {
-		l.timers.waker.cancel()
-	}
-	l.phase = ended
-	l.box.probe.flush(l, true)
-	l.recordTermination()
-	l.closeMailbox()
-	l.notifyTermination()
 }

@@ -30,10 +30,10 @@ type Metrics struct {
 // Metering reports the [Metrics] of the actors of one or more live systems at regular intervals; see [WithMetering].
 //
 // Each actor keeps its own counts. Once per interval the Metering's goroutine requests the counts of all actors, waits
-// briefly, and reports those that have arrived. An actor with a backlog sends its counts unprompted, because the
-// request is queued behind the backlog. An actor that does neither is reported as stuck.
+// briefly, and reports those that have arrived. An actor that is in the same handler for a whole interval is reported
+// as stuck.
 type Metering struct {
-	samples  chan sample   // carries counts from the actors to the collector
+	monitor  *monitor
 	closing  chan struct{} // receives a value when Close is called
 	closed   chan struct{} // closed after the last report
 	interval time.Duration
@@ -42,11 +42,9 @@ type Metering struct {
 // MeterTo starts a Metering that calls report once per interval, from one goroutine, with the metrics of all actors
 // sorted by path. If report is still running when the next call is due, that call covers both intervals.
 func MeterTo(every time.Duration, report func(interval time.Duration, actors []Metrics)) *Metering {
-	m := &Metering{
-		samples: make(chan sample, 256), closing: make(chan struct{}, 1), closed: make(chan struct{}),
-		interval: max(every, time.Millisecond),
-	}
-	c := &collector{Metering: m, actors: make(map[*loop]*meteredActor), totals: make(map[string]*pathTotals), since: time.Now()}
+	m := &Metering{closing: make(chan struct{}, 1), closed: make(chan struct{}), interval: max(every, time.Millisecond)}
+	m.monitor = newMonitor(m.closed)
+	c := &collector{Metering: m, totals: make(map[string]*pathTotals), since: time.Now()}
 	go c.run(report)
 	return m
 }
@@ -54,8 +52,12 @@ func MeterTo(every time.Duration, report func(interval time.Duration, actors []M
 // WithMetering measures the actors of a live system, unless m is nil. It has no effect on a [Simulator].
 func WithMetering(m *Metering) SystemOption {
 	return func(s *System) {
-		if isLive(s.exec) && m != nil {
-			s.ensureProbeConfig().metering = m
+		if m != nil {
+			s.observeLive("metrics", func(l *loop) hook {
+				p := m.monitor.newProbe(l)
+				p.meter = newMeter(l, m.interval)
+				return p
+			})
 		}
 	}
 }
@@ -72,18 +74,8 @@ func (m *Metering) Close() {
 // collector is the state of a Metering's goroutine.
 type collector struct {
 	*Metering
-	actors map[*loop]*meteredActor
 	totals map[string]*pathTotals // totals for the current interval, keyed by actor path
 	since  time.Time              // the start of the current interval
-}
-
-// meteredActor is the collector's entry for a running actor.
-type meteredActor struct {
-	replies      chan *census // receives the actor's reply; empty while a request is outstanding
-	waitingSince time.Time    // when the collector began to wait for the actor's response
-	depth        int          // length of the actor's queue at the last request
-	rejected     int          // the number of rejections that have been reported
-	restarts     int32        // the number of restarts that have been reported
 }
 
 // pathTotals accumulates the samples of one path.
@@ -117,8 +109,8 @@ func (c *collector) run(report func(time.Duration, []Metrics)) {
 	var requestedAt time.Time
 	for {
 		select {
-		case s := <-c.samples:
-			c.add(s)
+		case u := <-c.monitor.updates:
+			c.add(u)
 		case <-ticker.C:
 			requestedAt, replyDeadline = c.requestSamples(), time.After(c.interval/10)
 		case <-replyDeadline:
@@ -134,41 +126,32 @@ func (c *collector) run(report func(time.Duration, []Metrics)) {
 	}
 }
 
-// requestSamples requests a sample from each actor that has replied to the previous request, and returns the current
-// time.
+// requestSamples requests a sample from each actor, and returns the current time. An actor that is busy notices that
+// its sensor has been read. One that is idle is poked.
 func (c *collector) requestSamples() time.Time {
 	now := time.Now()
-	for l, a := range c.actors {
-		a.depth = l.queueLen()
-		select {
-		case <-a.replies:
-			a.waitingSince = now
-			l.deliver(&signal{action: censusRequest(a.replies)})
-		default:
-			a.depth = max(a.depth-1, 0) // exclude the collector's own request, which is still queued
+	for p := range c.monitor.probes {
+		p.depth = p.actor.box.queue.messages()
+		if _, rounds := p.sensor.Sample(); rounds <= 1 {
+			if p.stuckSince = now; rounds == 0 {
+				p.actor.deliver(pokeSignal)
+			}
 		}
 	}
 	return now
 }
 
 // add adds an actor's sample to the totals of the current interval.
-func (c *collector) add(s sample) {
-	a := c.actors[s.from]
-	if a == nil {
-		a = &meteredActor{replies: make(chan *census, 1)}
-		a.replies <- nil
-		c.actors[s.from] = a
-	}
-	t := c.totalsFor(s.from)
+func (c *collector) add(u update) {
+	c.monitor.apply(u)
+	p, s, t := u.from, u.sample, c.totalsFor(u.from.actor)
 	t.Handled += s.handled
 	t.Busy += s.busy
 	t.Deepest = max(t.Deepest, s.maxDepth)
-	t.Restarts += int64(s.restarts - a.restarts)
+	t.Restarts += int64(s.restarts - p.restarts)
 	t.waits.Merge(&s.waits)
-	a.restarts, a.waitingSince = s.restarts, time.Now()
-	if s.final {
-		t.Rejected += a.newRejections(s.from)
-		delete(c.actors, s.from)
+	if p.restarts = s.restarts; u.final {
+		t.Rejected += p.newRejections()
 	}
 }
 
@@ -183,23 +166,23 @@ func (c *collector) totalsFor(l *loop) *pathTotals {
 }
 
 // newRejections returns the number of messages that the actor has rejected since the previous call.
-func (a *meteredActor) newRejections(l *loop) int64 {
-	before := a.rejected
-	a.rejected = len(l.box.rejections)
-	return int64(a.rejected - before)
+func (p *probe) newRejections() int64 {
+	before := p.rejected
+	p.rejected = len(p.actor.box.rejections)
+	return int64(p.rejected - before)
 }
 
 // finishInterval returns the metrics of the interval that ends at the given time, and starts the next one.
 func (c *collector) finishInterval(end time.Time) intervalReport {
-	for len(c.samples) > 0 {
-		c.add(<-c.samples)
+	for range len(c.monitor.updates) {
+		c.add(<-c.monitor.updates)
 	}
-	for l, a := range c.actors {
-		t := c.totalsFor(l)
-		t.Depth += a.depth
-		t.Rejected += a.newRejections(l)
-		if silent := time.Since(a.waitingSince); len(a.replies) == 0 && silent > c.interval {
-			t.Stuck = silent
+	for p := range c.monitor.probes {
+		t := c.totalsFor(p.actor)
+		t.Depth += p.depth
+		t.Rejected += p.newRejections()
+		if stuck := time.Since(p.stuckSince); p.sensor.IsStuck() && stuck > c.interval {
+			t.Stuck = stuck
 		}
 	}
 	r := intervalReport{interval: end.Sub(c.since), actors: make([]Metrics, 0, len(c.totals))}

@@ -6,7 +6,7 @@ package actor
 // The owner parks the loop and then checks for messages again. A sender queues its message and then checks for a parked
 // loop. So either the owner finds the message, or the sender finds the loop, provided that neither check is reordered
 // with the operation before it. Go's runtime provides that ordering, but Go's memory model does not promise it for
-// operations on two different channels (docs/decisions/endings.md). Only actors with OnDemand execute the code in this
+// operations on two different channels (docs/decisions/channels.md). Only actors with OnDemand execute the code in this
 // file, and the runtime itself spawns none.
 
 // park publishes the idle actor in box.done, so that the sender of the next message can wake it.
@@ -33,12 +33,4 @@ func (l *loop) reclaim() bool {
 var neverReady = make(chan struct{})
 
 // wake starts a goroutine for a parked actor after a message has been queued.
-func (l *loop) wake() {
-	select {
-	case idle, parked := <-l.box.done:
-		if parked {
-			go idle.run()
-		}
-	default:
-	}
-}
+func (l *loop) wake() { l.hasEnded() }

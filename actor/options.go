@@ -23,16 +23,9 @@ type budget struct {
 	restart       *restartState // nil without [Backoff] and [OneForAll]
 	maxRestarts   int32
 	maxWorkers    uint16
-	onExhausted   exhaustionPolicy
+	endsAlone     bool // see [EndsAlone]
+	stopInReverse bool // see [StopInReverse]
 }
-
-// exhaustionPolicy determines what happens when an actor exhausts its restart budget.
-type exhaustionPolicy uint8
-
-const (
-	escalate exhaustionPolicy = iota // the parent fails too
-	endAlone                         // only the actor terminates
-)
 
 // Defaults for the options of an actor.
 const (
@@ -58,9 +51,10 @@ func defaultOptions() options {
 // Option configures an actor.
 type Option func(options) options
 
-// Capacity sets the number of messages that the mailbox can hold, at least 1.
+// Capacity sets the number of messages that the mailbox can hold, at least 1. Replies, timers and other signals from
+// the runtime do not count.
 func Capacity(messages int) Option {
-	return func(o options) options { o.capacity = max(messages, 1); return o }
+	return func(o options) options { o.capacity = min(max(messages, 1), math.MaxInt32); return o }
 }
 
 // WhenFull sets the overflow policy, which determines what happens to a message that is sent to a full mailbox.
@@ -82,12 +76,18 @@ func OnDemand() Option {
 // After more than limit restarts within the window, the failure escalates: the actor terminates and its parent fails,
 // and so on up to the root, which stops the system. With Restarts(0, 0) the first panic escalates.
 func Restarts(limit int, within time.Duration) Option {
+	limit = min(max(limit, 0), math.MaxInt32)
 	return func(o options) options { o.maxRestarts, o.restartWindow = int32(limit), within; return o }
 }
 
 // Backoff delays the actor's restarts with exponential backoff. The first argument is the delay after one failure, and
-// the second is the maximum delay. The delay doubles with each further failure within the window set by [Restarts]. As
-// in every restart, messages that arrive in the meantime are kept.
+// the second is the maximum delay. The delay doubles with each further failure, and starts again from the first
+// value after an incarnation has run for longer than the window set by [Restarts]. As in every restart, messages stay
+// in the mailbox in the meantime, and its overflow policy applies.
+//
+// The delays count towards that window. Once they are so long that the window holds no more failures than the budget
+// allows, the actor restarts for ever, which suits a client that reconnects. For an actor that should give up, choose a
+// window that is longer than the sum of the delays.
 func Backoff(first, most time.Duration) Option {
 	return func(o options) options {
 		r := o.ensureRestartState()
@@ -101,7 +101,7 @@ func Backoff(first, most time.Duration) Option {
 // kept. It is for actors that depend on each other's state, such as a connection and the reader of its replies.
 //
 // A restart counts only against the budget of the actor that failed. It waits for siblings that are busy, so none of
-// them may hang. An actor that terminates permanently does not restart the others.
+// them may hang or wait for space in a sibling's mailbox. An actor that terminates permanently does not restart the others.
 func OneForAll() Option {
 	return func(o options) options { o.ensureRestartState().oneForAll = true; return o }
 }
@@ -128,12 +128,20 @@ func (o *options) ensureRestartState() *restartState {
 // EndsAlone disables escalation: when the actor exhausts its restart budget, it terminates but its parent does not
 // fail. Use [Watch] to be notified of the termination.
 func EndsAlone() Option {
-	return func(o options) options { o.onExhausted = endAlone; return o }
+	return func(o options) options { o.endsAlone = true; return o }
 }
 
 // Workers sets the maximum number of calls of [Do] that the actor runs concurrently, at least 1.
 func Workers(most int) Option {
 	return func(o options) options { o.maxWorkers = uint16(min(max(most, 1), math.MaxUint16)); return o }
+}
+
+// StopInReverse makes the actor stop its children one at a time, in the reverse order of their spawning. A child can
+// then still use its older siblings while it drains its mailbox. By default, all children are told to stop together.
+// The children share one timeout; if it is about to expire, the remaining ones are told to stop together.
+// [WithStopInReverse] does the same for the top-level actors of a system.
+func StopInReverse() Option {
+	return func(o options) options { o.stopInReverse = true; return o }
 }
 
 // StopWithin sets the timeout for the actor's stop, in which it must handle its queued messages and stop its children.

@@ -15,10 +15,7 @@ import (
 // record of the kind [RecordOverrideRejected].
 func WithOverride(pattern string, opts ...Option) SystemOption {
 	return func(s *System) {
-		if s.overrides == nil {
-			s.overrides = new([]override)
-		}
-		*s.overrides = append(*s.overrides, override{pattern, opts})
+		s.extras.overrides = append(s.extras.overrides, override{pattern, opts})
 	}
 }
 
@@ -70,7 +67,7 @@ func ServiceTime(d time.Duration) Option {
 
 // applyOverrides applies the system's matching overrides to an actor's options, and returns the result.
 func (s *System) applyOverrides(actor string, o options) options {
-	for _, override := range *s.overrides {
+	for _, override := range s.extras.overrides {
 		all := override.pattern == "**"
 		if matches, _ := path.Match(override.pattern, actor); !matches && !all {
 			continue
@@ -84,7 +81,7 @@ func (s *System) applyOverrides(actor string, o options) options {
 		}
 		reject := func(setting, reason string) {
 			if !all {
-				s.record(Record{Kind: RecordOverrideRejected, Path: actor, Err: fmt.Errorf("the %s of %s is fixed: %s", setting, actor, reason)})
+				s.record(&Record{Kind: RecordOverrideRejected, Path: actor, Err: fmt.Errorf("the %s of %s is fixed: %s", setting, actor, reason)})
 			}
 		}
 		restoreFixed(&o.capacity, original.capacity, "mailbox", original.fixed.capacity, reject)

@@ -3,7 +3,7 @@ package actor
 // phase is the state of an actor's life cycle. These are all the transitions:
 //
 //	from        event                                                    to
-//	starting    the constructor is called                                running
+//	starting    the actor takes its first step                           renewing
 //	running     stop, with messages queued                               draining
 //	running     stop, with an empty queue                                ending
 //	running     a failure within the restart budget, or a sibling's      restarting
@@ -13,7 +13,6 @@ package actor
 //	            siblings of [OneForAll] are ready                        renewing
 //	restarting  stop                                                     ending
 //	renewing    the constructor is called                                running
-//	renewing    stop                                                     ending
 //	ending      the children are gone                                    finishing
 //	finishing   [Stopper.Stopped] has run                                ended
 //
@@ -23,20 +22,20 @@ package actor
 // These invariants hold between any two messages:
 //
 //   - Handlers run only while running or draining. In all other phases the actor has no timers and no open requests.
-//   - Messages that arrive while restarting or renewing are kept for the next incarnation. From ending on they are
-//     rejected.
+//   - While restarting, the actor takes only signals, so messages stay in the mailbox for the next incarnation. From
+//     ending on they are rejected.
 //   - core.order is set while draining, restarting and ending.
 //   - An actor has no children while renewing, finishing or ended. It does not wait in the first two of these phases:
-//     loop.transition leaves them before the actor takes another message.
+//     the loop leaves them before the actor takes another message.
 type phase uint8
 
 const (
-	starting   phase = iota // the constructor has not been called yet
+	starting   phase = iota // the actor has not taken its first step
 	running                 // the actor handles messages
 	draining                // the actor handles the messages that were queued before its stop
 	restarting              // the incarnation has failed, and its children are stopping
 	ending                  // the actor is terminating, and its children are stopping
-	renewing                // the children of the failed incarnation are gone; the constructor runs next
+	renewing                // the actor has no children; the constructor runs next
 	finishing               // the children are gone; the actor terminates next
 	ended                   // the actor has terminated
 )
@@ -48,9 +47,6 @@ func (p phase) active() bool { return p == running || p == draining }
 // renewing, finishing and ended. The phases are ordered so that this check, which runs for each message, is a single
 // comparison.
 func (p phase) receives() bool { return p < renewing }
-
-// betweenIncarnations reports whether one incarnation has failed and the next one has not started.
-func (p phase) betweenIncarnations() bool { return p == restarting || p == renewing }
 
 // acceptsChildren reports whether the actor may still get new children.
 func (p phase) acceptsChildren() bool { return p.receives() && p != ending }

@@ -2,8 +2,8 @@ package actor
 
 import (
 	"cmp"
-	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -64,79 +64,89 @@ func (r *Recording) Input(data []byte) {
 // recording has ended early.
 func (r *Recording) Close() error { return r.recorder.log.Close() }
 
-// recorder is the executor and the tape of a Recording.
+// recorder is the executor of a Recording.
 type recorder struct {
 	*live
 	log *recording.Writer
 }
 
-// stamp identifies a recorded message. It travels with the message, and wraps the message's own signal.
-type stamp struct {
-	sig    signal  // the signal that is queued; sig.action points back to this stamp
-	inner  *signal // the wrapped signal; nil for a plain, untraced message
-	ticket recording.Ticket
+// recordedActor is the hook that logs the sends to one actor, and its steps. A step lasts until the actor begins its
+// next one or becomes idle, so it includes what [loop.settle] does.
+type recordedActor struct {
+	noHook
+	recorder *recorder
+	actor    recording.Actor
+	self     recording.Ticket // identifies the actor's start, and steps that are not caused by a message
 }
 
-// A stamp implements action only so that a signal can carry it. The receiver unwraps it and applies the inner signal.
-func (*stamp) name() string { return "recorded" }
-func (*stamp) apply(*loop)  {}
+func (r *recorder) prepare(l *loop, o options) {
+	r.live.prepare(l, o)
+	a := &recordedActor{recorder: r, actor: recording.Actor{Path: l.id.path}}
+	a.self.To = &a.actor
+	r.log.LogTicket(recording.Spawn, &a.self)
+	l.addHook(a)
+}
 
-// unstamped returns the signal without its stamp, and the stamp's ticket or nil.
-func (s *signal) unstamped() (*signal, *recording.Ticket) {
+// isSpontaneous reports whether a signal is sent from outside any actor's step: by a timer, by a [Metering], or as a
+// request for statistics.
+func (s *signal) isSpontaneous() bool {
 	if s != nil {
-		if st, ok := s.action.(*stamp); ok {
-			return st.inner, &st.ticket
+		switch s.action.(type) {
+		case wakeUp, poke, censusRequest:
+			return true
 		}
 	}
-	return s, nil
+	return false
 }
 
-// stamp logs a send, and returns the signal to queue.
-func (r *recorder) stamp(to *loop, sig *signal, stops bool) *signal {
-	s := &stamp{inner: sig, ticket: recording.Ticket{To: &to.box.tapeState.Actor, Stops: stops}}
-	s.sig.action = s
-	r.log.LogTicket(recording.Send, &s.ticket)
-	return &s.sig
-}
-
-func (r *recorder) registerActor(l *loop) {
-	t := l.box.tapeState
-	t.self.To, t.recorder = &t.Actor, r
-	r.log.LogTicket(recording.Spawn, &t.self)
-}
-
-func (r *recorder) send(to *loop, p parcel, wait bool) Delivery {
-	p.sig = r.stamp(to, p.sig, false)
-	if wait {
-		return r.logDelivery(to.sendWaitLive(p))
+func (a *recordedActor) sending(sig *signal, _ *core) *signal {
+	if sig.isSpontaneous() {
+		return sig
 	}
-	return r.logDelivery(to.sendLive(p))
+	n := withNote(sig)
+	_, stops := n.sig.action.(stopRequest)
+	n.ticket = recording.Ticket{To: &a.actor, Stops: stops}
+	a.recorder.log.LogTicket(recording.Send, &n.ticket)
+	return &n.sig
 }
 
-// logDelivery records the result of the most recent send in the log, and returns it.
-func (r *recorder) logDelivery(delivery Delivery) Delivery {
-	if delivery != Accepted {
+func (a *recordedActor) begin(sig *signal) {
+	op, ticket := recording.Poke, &a.self
+	switch {
+	case sig == startSignal:
+		op = recording.Receive
+	case sig == wakeSignal:
+		op = recording.Wake
+	case !sig.isSpontaneous():
+		op, ticket = recording.Receive, &sig.note.ticket
+	}
+	a.recorder.log.Begin(op, ticket, a.recorder.elapsed(), false)
+}
+
+func (a *recordedActor) idle() { a.recorder.log.End() }
+
+func (a *recordedActor) event(r Record) {
+	if err, ok := r.Err.(*PanicError); ok && r.Kind == RecordPanic && err.Value == goexit {
+		a.recorder.log.Abort("a handler of " + r.Path + " called runtime.Goexit")
+	}
+}
+
+func (r *recorder) send(to *loop, p parcel, s sender) Delivery {
+	delivery := to.admit(p, s)
+	if delivery != Accepted && p.sig.isMessage() {
 		r.log.Log(recording.Delivery, int64(delivery))
 	}
 	return delivery
 }
 
-func (r *recorder) deliver(to *loop, sig *signal) {
-	if !sig.isSpontaneous() {
-		_, stops := sig.action.(stopRequest)
-		sig = r.stamp(to, sig, stops)
+// discard records the side effects of discarding p, such as a reply from Refuse, as a separate step, because the current
+// step of the calling goroutine may have begun before p was sent.
+func (r *recorder) discard(l *loop, p parcel, cause error) {
+	if !p.sig.isSpontaneous() {
+		r.log.Begin(recording.Reject, &p.sig.note.ticket, r.elapsed(), cause == ErrFull)
+		defer r.log.End()
 	}
-	to.enqueue(sig)
-}
-
-// isSpontaneous reports whether the signal was sent from outside any actor's step: by a timer, by the watchdog, or as a
-// request for statistics.
-func (s *signal) isSpontaneous() bool {
-	switch s.action.(type) {
-	case wakeUp, censusRequest, *ping:
-		return true
-	}
-	return false
+	l.discard(p, cause)
 }
 
 func (r *recorder) clock() time.Duration {
@@ -152,7 +162,9 @@ func (r *recorder) now() time.Time {
 	return now
 }
 
-func (r *recorder) intValue(read func() int) int {
+func (r *recorder) backlog(l *loop) int { return r.value(l.box.queue.len) }
+
+func (r *recorder) value(read func() int) int {
 	n := read()
 	r.log.Log(recording.Value, int64(n))
 	return n
@@ -184,81 +196,19 @@ const (
 )
 
 func (r *recorder) adopt(root *loop, child *core) error {
-	err := r.live.adopt(root, child)
-	r.intValue(func() int { return adoptionResult(err) })
+	err, result := r.live.adopt(root, child), adopted
+	if errors.Is(err, ErrStopped) {
+		result = parentStopped
+	} else if err != nil {
+		result = nameRejected
+	}
+	r.log.Log(recording.Value, int64(result))
 	return err
 }
 
-func (r *recorder) await(c *caller, timeout time.Duration) *signal {
-	return r.logOutcome(r.live.await(c, timeout))
-}
-
-func (r *recorder) awaitContext(ctx context.Context, c *caller) *signal {
-	return r.logOutcome(r.live.awaitContext(ctx, c))
-}
-
-// logOutcome records whether a [Call] completed or timed out.
-func (r *recorder) logOutcome(outcome *signal) *signal {
-	r.intValue(func() int { return map[bool]int{true: 1}[outcome != nil] })
+// await records whether a [Call] has completed or expired.
+func (r *recorder) await(c *caller) *signal {
+	outcome := r.live.await(c)
+	decide(r, func() bool { return outcome != nil })
 	return outcome
-}
-
-// startActor takes the first step of an actor.
-func (r *recorder) startActor(l *loop) {
-	r.log.Begin(recording.Receive, &l.box.tapeState.self, r.elapsed(), false)
-	l.runStep(parcel{})
-}
-
-// beginStep logs that an actor has dequeued the envelope with this signal, and returns the signal without its stamp.
-// The step lasts until the actor begins its next step or calls loop.endStep.
-func (r *recorder) beginStep(l *loop, sig *signal) *signal {
-	sig, ticket := sig.unstamped()
-	switch {
-	case ticket != nil:
-		r.log.Begin(recording.Receive, ticket, r.elapsed(), false)
-	case sig == wakeSignal:
-		r.log.Begin(recording.Wake, &l.box.tapeState.self, r.elapsed(), false)
-	default:
-		r.log.Begin(recording.Poke, &l.box.tapeState.self, r.elapsed(), false)
-	}
-	return sig
-}
-
-// recorder returns the actor's recorder, or nil if it is not being recorded.
-func (l *loop) recorder() *recorder {
-	if l.box.tapeState == nil {
-		return nil
-	}
-	return l.box.tapeState.recorder
-}
-
-// endStep is called before an actor waits for messages, and when it has terminated.
-func (l *loop) endStep() {
-	if l.trail.flush(); l.recorder() != nil {
-		l.recorder().log.End()
-	}
-}
-
-// discardStamped discards p if it is a recorded parcel, and reports whether it did. It is for parcels that the receiver
-// will never dequeue. Side effects, such as a reply from Refuse, are recorded as a separate step, because the current
-// step of the calling goroutine may have begun before p was sent.
-func (l *loop) discardStamped(p parcel, evicted bool) bool {
-	var ticket *recording.Ticket
-	if p.sig, ticket = p.sig.unstamped(); ticket == nil {
-		return false
-	}
-	r := l.recorder()
-	r.log.Begin(recording.Reject, ticket, r.elapsed(), evicted)
-	defer r.log.End()
-	l.discard(p, evicted)
-	return true
-}
-
-// discard discards a parcel that was evicted from a full mailbox, or whose receiver has terminated.
-func (l *loop) discard(p parcel, evicted bool) {
-	if evicted {
-		l.evict(p)
-	} else {
-		l.rejectDead(p)
-	}
 }

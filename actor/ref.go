@@ -9,12 +9,10 @@ const (
 	Accepted Delivery = iota
 	// Rejected means that the mailbox is full and its policy is [Reject]. The message is counted in [Stats].
 	Rejected
-	// Dropped means that the mailbox is full and its policy is [DropNewest]. It is also the result for [DropOldest] if
-	// the mailbox holds only signals from the runtime, such as the termination of a child. The message is counted in
-	// [Stats].
+	// Dropped means that the mailbox is full and its policy is [DropNewest]. The message is counted in [Stats].
 	Dropped
 	// Stopped means that the actor has terminated, or that the Ref is the zero Ref. The message will never be handled,
-	// so the sender can safely send it elsewhere.
+	// so the sender can safely send it elsewhere. If the actor has terminated, a [Refusable] message has been notified.
 	Stopped
 )
 
@@ -50,8 +48,12 @@ const (
 
 // Refusable is implemented by messages that must be notified when they are rejected, that is, when they will never be
 // handled. The cause is a [*PanicError] if the handler panicked, [ErrStopped] if the actor terminated first, or
-// [ErrFull] if a full mailbox dropped the message. Refuse may be called from any goroutine, and is called at most once
+// [ErrFull] if [DropOldest] dropped the message. Refuse may be called from any goroutine, and is called at most once
 // for each copy of the message.
+//
+// Refuse is not called if the send returns [Rejected] or [Dropped], or goes to the zero Ref. The message then still
+// belongs to the sender, which may retry or call Refuse itself. For a request from [Ask] or [Call], the runtime fails the
+// request instead of calling Refuse.
 type Refusable interface{ Refuse(cause error) }
 
 // Ref is the sending half of an actor's mailbox, and the only way to reach the actor. It can be copied, and used from
@@ -74,16 +76,16 @@ func (r Ref[M]) Send(m M) Delivery {
 	if r.to == nil {
 		return Stopped
 	}
-	return r.to.send(m, nil, nil)
+	return r.to.send(m, nil, nil, nil)
 }
 
-// SendBy is like [Ref.Send], but is for use in handlers. Pass the handler's [Context] as sender, so that a trace can
+// SendBy is like [Ref.Send], but is for use in handlers. Pass the handler's [Context] as from, so that a trace can
 // record which actor sent m, and which message that actor was handling.
-func (r Ref[M]) SendBy(sender Scope, m M) Delivery {
+func (r Ref[M]) SendBy(from Scope, m M) Delivery {
 	if r.to == nil {
 		return Stopped
 	}
-	return r.to.send(m, nil, trailOf(sender))
+	return r.to.send(m, nil, from.owner(), nil)
 }
 
 // SendWait puts m into the mailbox, and blocks while the mailbox is full. It is for code outside actors that needs
@@ -103,7 +105,7 @@ func (r Ref[M]) SendFrom(m M, from interface{ origin() *Source }) Delivery {
 	if r.to == nil {
 		return Stopped
 	}
-	return r.to.sendWait(m, r.to.loop.tagFrom(from))
+	return r.to.sendWait(m, r.to.loop.hooks.tracer().entering(from))
 }
 
 // Stop asks the actor to stop: to reject new messages, handle the queued ones, stop its children, and terminate. It

@@ -100,7 +100,7 @@ func (e *DivergedError) Error() string {
 	return fmt.Sprintf("%s %s, but in the recording it %s", prefix, e.Got, e.Want)
 }
 
-// player implements [Executor] and tape for a Replay. It bypasses the actors' mailboxes: a sent message is held in
+// player implements [Executor] for a Replay. It bypasses the actors' mailboxes: a sent message is held in
 // inFlight until the replay reaches the recorded step that handles it.
 type player struct {
 	reader   *recording.Reader
@@ -116,12 +116,25 @@ type player struct {
 	err        error         // why the replay has stopped; nil while it matches the recording
 }
 
-// transit is a message that has been sent but not handled, or an actor that has been spawned but not started.
+// transit is an entry that has been sent but not handled, or the start of an actor that has been spawned.
 type transit struct {
-	to      *loop
-	parcel  parcel
-	isStart bool // the actor has yet to start; parcel is zero
+	to     *loop
+	parcel parcel
 }
+
+// replayQueue is the [queue] of a replayed actor. It only counts the entries that are in flight; the embedded interface
+// is nil, because a replay applies no rules of delivery.
+type replayQueue struct {
+	queue
+	actor   *loop
+	number  uint64 // the actor's ID in the recording
+	pending int
+}
+
+func (q *replayQueue) len() int { return q.pending }
+func (q *replayQueue) close()   { close(q.actor.box.done) }
+
+func replayQueueOf(l *loop) *replayQueue { return l.box.queue.(*replayQueue) }
 
 // replayStep is a step of the recording together with the actor and the parcel that it refers to. The step's lists hold
 // the entries that have not been consumed yet.
@@ -139,7 +152,7 @@ func (p *player) resolve(s *recording.Step) *replayStep {
 	case s.Op != recording.Input && s.Number < uint64(len(p.actors)):
 		step.to, step.parcel.sig = p.actors[s.Number], wakeSignal
 		if s.Op == recording.Poke {
-			step.parcel.sig = &signal{action: censusRequest(make(chan *census, 1))}
+			step.parcel.sig = pokeSignal
 		}
 	}
 	return step
@@ -149,7 +162,7 @@ func (s *replayStep) describe() Step {
 	if s.to == nil {
 		return Step{At: s.At, Message: "input"}
 	}
-	return stepInProgress{actor: s.to, parcel: s.parcel, at: s.At, isStart: s.isStart}.describe()
+	return stepInProgress{actor: s.to, parcel: s.parcel, at: s.At}.describe()
 }
 
 // step replays the next step. It returns false at the end of the recording, or if the replay has diverged.
@@ -182,22 +195,23 @@ func (p *player) step() bool {
 
 // runStep makes the step's actor handle or discard the step's parcel.
 func (p *player) runStep(s *replayStep) {
-	l := s.to
+	l, isStart := s.to, s.parcel.sig == startSignal
 	if s.Op == recording.Receive || s.Op == recording.Reject {
-		if delete(p.inFlight, s.Number); !s.isStart {
-			l.box.tapeState.pending--
+		if delete(p.inFlight, s.Number); !isStart {
+			replayQueueOf(l).pending--
 		}
 	}
-	if s.Op == recording.Reject {
-		l.discard(s.parcel, s.Evicted)
-		return
-	}
-	if l.phase == ended || (l.phase == starting) != s.isStart || s.Op == recording.Wake && l.timers == nil {
+	switch {
+	case s.Op == recording.Reject && s.Evicted:
+		l.discard(s.parcel, ErrFull)
+	case s.Op == recording.Reject:
+		l.discard(s.parcel, ErrStopped)
+	case l.phase == ended || (l.phase == starting) != isStart || s.Op == recording.Wake && l.timers == nil:
 		p.diverge("is not in a state to handle it", "handles it")
-		return
+	default:
+		l.step(s.parcel)
+		l.hooks.idle()
 	}
-	l.runStep(s.parcel)
-	l.trail.flush()
 }
 
 // expect consumes the current step's next recorded effect if it matches op and value. A negative value is a wildcard. A
@@ -265,21 +279,19 @@ func (p *player) diverge(got, want string) {
 	}
 	s := p.current
 	e := &DivergedError{Step: s.describe(), Got: got, Want: want}
-	if s.to != nil && !s.isStart {
-		if message := s.to.contents(s.parcel); message != nil {
-			e.Contents = quote(message)
-		}
+	if message := s.parcel.contents(); message != nil {
+		e.Contents = quote(message)
 	} else if len(s.Input) > 0 {
 		e.Contents = quote(s.Input)
 	}
 	p.err = e
 }
 
-func (p *player) registerActor(l *loop) {
-	l.box.tapeState.number = 1 << 60 // an ID that no recorded send uses; replaced below if the spawn was recorded
+func (p *player) prepare(l *loop, _ options) {
+	l.box.queue = &replayQueue{actor: l, number: 1 << 60} // No recorded send uses this ID.
 	sum := recording.Checksum([]byte(l.id.path))
 	if e, ok := p.expect(recording.Spawn, int64(sum), func() string { return "spawns actor " + l.id.path }); ok {
-		p.inFlight[e.Number] = transit{to: l, isStart: true}
+		p.inFlight[e.Number] = transit{l, parcel{sig: startSignal}}
 		p.setActorNumber(l, e.Actor)
 	}
 }
@@ -290,11 +302,14 @@ func (p *player) setActorNumber(l *loop, number uint64) {
 	for uint64(len(p.actors)) <= number {
 		p.actors = append(p.actors, nil)
 	}
-	p.actors[number], l.box.tapeState.number = l, number
+	p.actors[number], replayQueueOf(l).number = l, number
 }
 
-func (p *player) send(to *loop, parcel parcel, _ bool) Delivery {
-	e, ok := p.expect(recording.Send, int64(to.box.tapeState.number), func() string { return describeSend(to) })
+func (p *player) send(to *loop, parcel parcel, _ sender) Delivery {
+	if parcel.sig.isSpontaneous() {
+		return Accepted
+	}
+	e, ok := p.expect(recording.Send, int64(replayQueueOf(to).number), func() string { return describeSend(to) })
 	if !ok {
 		return Accepted
 	}
@@ -307,14 +322,8 @@ func (p *player) send(to *loop, parcel parcel, _ bool) Delivery {
 		return delivery
 	}
 	p.inFlight[e.Number] = transit{to: to, parcel: parcel}
-	to.box.tapeState.pending++
+	replayQueueOf(to).pending++
 	return delivery
-}
-
-func (p *player) deliver(to *loop, sig *signal) {
-	if !sig.isSpontaneous() {
-		p.send(to, parcel{sig: sig}, false)
-	}
 }
 
 // clock returns the step's next clock reading. Reading the clock is not an effect, so a step may read it more or less
@@ -335,7 +344,7 @@ func (p *player) now() time.Time {
 	return p.startTime().Add(p.at + p.wallOffset)
 }
 
-func (p *player) intValue(func() int) int {
+func (p *player) value(func() int) int {
 	e, _ := p.expect(recording.Value, -1, func() string { return readsState })
 	return int(e.Value)
 }
@@ -367,10 +376,10 @@ func (p *player) seeds(*identity, int) (uint64, uint64) {
 // adopt asks the root to add child, and returns the recorded result. The root handles the request in a separate
 // recorded step.
 func (p *player) adopt(root *loop, child *core) error {
-	a := &adoption{child: child, done: make(chan error, 1)}
-	a.sig.action = a
+	a := newAdoption()
+	a.child = child
 	root.deliver(&a.sig)
-	switch p.intValue(nil) {
+	switch p.value(nil) {
 	case parentStopped:
 		return ErrStopped
 	case nameRejected:
@@ -379,20 +388,9 @@ func (p *player) adopt(root *loop, child *core) error {
 	return nil
 }
 
-// adoptionResult converts the error of an adoption to the constant that a recording stores.
-func adoptionResult(err error) int {
-	switch {
-	case err == nil:
-		return adopted
-	case errors.Is(err, ErrStopped):
-		return parentStopped
-	}
-	return nameRejected
-}
-
-// await replays further steps until the outcome of a [Call] arrives. It returns nil if the recorded call timed out.
-func (p *player) await(c *caller, _ time.Duration) (outcome *signal) {
-	if p.intValue(nil) == 0 {
+// await replays further steps until the outcome of a [Call] arrives. It returns nil if the recorded call expired.
+func (p *player) await(c *caller) (outcome *signal) {
+	if p.value(nil) == 0 {
 		return nil
 	}
 	for outcome = c.poll(); outcome == nil && p.step(); {
@@ -401,16 +399,19 @@ func (p *player) await(c *caller, _ time.Duration) (outcome *signal) {
 	return outcome
 }
 
-func (p *player) awaitContext(_ context.Context, c *caller) *signal { return p.await(c, 0) }
+func (p *player) beginCall(_ context.Context, s *System, _ time.Duration) *caller {
+	return newCaller(s)
+}
 
-func (p *player) elapsed() time.Duration      { return p.at }
-func (p *player) startTime() time.Time        { return p.reader.Header.Began }
-func (p *player) nextIncarnation(string) int  { return 0 }
-func (p *player) launch(*loop)                {}
-func (p *player) initialCapacity(int) int     { return 0 }
-func (p *player) newWaker() waker             { return p }
-func (p *player) wake(inbox, time.Duration)   {}
-func (p *player) cancel()                     {}
-func (p *player) caller() *caller             { return newCaller() }
-func (p *player) awaitDone(<-chan struct{})   {}
-func (p *player) census(target inbox) *census { return target.(*loop).censusWithView() }
+func (p *player) endCall(*caller)                        {}
+func (p *player) discard(l *loop, e parcel, cause error) { l.discard(e, cause) }
+func (p *player) backlog(*loop) int                      { return p.value(nil) }
+func (p *player) elapsed() time.Duration                 { return p.at }
+func (p *player) startTime() time.Time                   { return p.reader.Header.Began }
+func (p *player) nextIncarnation(string) int             { return 0 }
+func (p *player) launch(*loop)                           {}
+func (p *player) newWaker() waker                        { return p }
+func (p *player) wake(inbox, time.Duration)              {}
+func (p *player) cancel() bool                           { return true }
+func (p *player) awaitDone(<-chan struct{})              {}
+func (p *player) census(target *loop) *census            { return target.censusWithView() }

@@ -2,6 +2,56 @@ package actor
 
 import "time"
 
+// failureState holds the state that an actor needs only after it or a descendant has failed.
+type failureState struct {
+	times            []time.Duration // times of the failures within the budget's window, since the executor started
+	hung             []string        // paths of descendants that did not terminate before the stop deadline
+	cause            error           // the error that caused the actor to terminate
+	panicMessageType string          // the type of the message whose handler is panicking
+
+	startedAt time.Duration // when the current incarnation's constructor returned; never if it has not
+	delay     time.Duration // the most recent backoff
+	restartAt time.Duration // earliest time of the restart, since the executor started
+	backsOff  bool          // the actor is only waiting for restartAt
+	escalates bool          // the actor's termination makes its parent fail
+}
+
+func (c *core) ensureFailure() *failureState {
+	if c.failure == nil {
+		c.failure = &failureState{}
+	}
+	return c.failure
+}
+
+// count counts a failure at now and computes its backoff. It reports whether the budget allows a restart.
+func (f *failureState) count(now time.Duration, b *budget) bool {
+	for len(f.times) > 0 && now-f.times[0] > b.restartWindow {
+		f.times = f.times[1:]
+	}
+	f.times = append(f.times, now)
+	if r := b.restart; r != nil {
+		if now > later(f.startedAt, b.restartWindow) {
+			f.delay = 0 // The incarnation has outlived the window, so the actor had recovered.
+		}
+		f.delay = min(max(later(f.delay, f.delay), r.minBackoff), r.maxBackoff)
+		f.startedAt, f.restartAt = never, later(now, f.delay)
+	}
+	return len(f.times) <= int(b.maxRestarts)
+}
+
+// started is called when the constructor of an incarnation has returned.
+func (c *core) started() {
+	if f := c.failure; f != nil {
+		f.hung, f.startedAt = nil, c.clock()
+	}
+}
+
+// postponeStart makes an actor that is about to be constructed again wait for d first.
+func (c *core) postponeStart(d time.Duration) {
+	c.phase, c.failure.restartAt = restarting, later(c.clock(), d)
+	c.checkStop()
+}
+
 // Siblings with the option [OneForAll] restart in rounds, which their parent numbers:
 //
 //  1. A sibling fails and reports that to the parent.
@@ -9,7 +59,7 @@ import "time"
 //     have terminated and its [Backoff] has passed.
 //  3. When all are done, the parent orders them to start, so a new incarnation never runs together with an old one.
 //
-// Signals may be reordered while they wait for space in a full mailbox, so each carries the number of its round.
+// A report and an order may cross, so each carries the number of its round.
 
 // restartState is the restart configuration and state of an actor that has the option [Backoff] or [OneForAll].
 type restartState struct {
@@ -29,21 +79,6 @@ type roundSignal struct {
 	done       bool   // in a report: the child is ready to start again; in an order: all siblings are ready
 	failedPath string // in an order: path of the actor that failed
 	cause      error  // the error with which that actor failed
-}
-
-// backoff returns the backoff after the given number of failures.
-func (r *restartState) backoff(failures int) time.Duration {
-	if r == nil {
-		return 0
-	}
-	delay := r.minBackoff
-	for range failures - 1 {
-		if delay >= r.maxBackoff/2 {
-			return r.maxBackoff
-		}
-		delay *= 2
-	}
-	return min(delay, r.maxBackoff)
 }
 
 // isOneForAll reports whether the actor has the option [OneForAll].
@@ -110,17 +145,30 @@ func (c *core) handleRoundReport(s *roundSignal) {
 		return // The child failed before it received the order for this round, in which it restarts anyway.
 	}
 	c.family.round++
+	c.family.roundOrder = &roundSignal{round: c.family.round, failedPath: s.child.id.path, cause: s.cause}
 	for _, child := range c.family.members() {
 		if child.isOneForAll() {
-			child.deliverRound(roundSignal{round: c.family.round, failedPath: s.child.id.path, cause: s.cause})
+			child.deliverRound(*c.family.roundOrder)
 		}
+	}
+}
+
+// joinRound makes a new child take part in the round that is in progress, if there is one. Otherwise it would outlive
+// the old incarnations of its siblings.
+func (c *core) joinRound(child *core) {
+	r, last, order := child.limits.restart, c.family.round, c.family.roundOrder
+	if order != nil {
+		last--
+	}
+	if r.round, r.doneRound, r.seenRound = last, last, last; order != nil {
+		child.deliverRound(*order)
 	}
 }
 
 // checkRound orders the next incarnations to start once all children that restart together are done with the current
 // round.
 func (c *core) checkRound() {
-	if c.family == nil || c.family.startedRound == c.family.round {
+	if c.family == nil || c.family.roundOrder == nil {
 		return
 	}
 	for _, child := range c.family.members() {
@@ -128,7 +176,7 @@ func (c *core) checkRound() {
 			return
 		}
 	}
-	c.family.startedRound = c.family.round
+	c.family.roundOrder = nil
 	for _, child := range c.family.members() {
 		if child.isOneForAll() {
 			child.deliverRound(roundSignal{round: c.family.round, done: true})

@@ -26,9 +26,9 @@ const (
 )
 
 // CheckRules makes the simulator look for actors that break the rules: memory that is sent in a message and then
-// modified while both actors can reach it, and handlers that call [Call] or [Ref.SendWait]. Under [Simulator.Guard] it
-// also notices handlers that sleep, and goroutines that send messages on a handler's behalf. The checks do not change
-// the run. Call CheckRules before any actor is spawned, and [Simulator.Violations] for the results.
+// modified while both actors can reach it, handlers that call [Call] or [Ref.SendWait], and actors that wait for space
+// in each other's mailboxes. Under [Simulator.Guard] it also notices handlers that sleep, and goroutines that send
+// messages on a handler's behalf. The checks do not change the run. Call CheckRules before any actor is spawned, and [Simulator.Violations] for the results.
 func (sim *Simulator) CheckRules() {
 	if sim.rules == nil {
 		sim.rules = &ruleChecker{memory: ownership.NewChecker(), reported: make(chan Violation, maxPendingViolations)}
@@ -84,7 +84,7 @@ func (r *ruleChecker) add(v Violation) {
 
 // holder returns the value that represents a simulated actor in the shared-memory checker.
 func (l *loop) holder() *ownership.Actor {
-	s := l.box.sim
+	s := l.box.queue.(*simQueue)
 	if s.holder == nil {
 		s.holder = &ownership.Actor{Group: l.id.sys.name, Name: l.id.path, State: l.holdings}
 	}
@@ -95,11 +95,9 @@ func (l *loop) holder() *ownership.Actor {
 // pending timers.
 func (l *loop) holdings() any {
 	all := []any{l.typed.incarnation()}
-	if l.timers != nil {
-		for _, d := range l.timers.heap {
-			if t, isTimer := d.owner.(interface{ message() any }); isTimer {
-				all = append(all, t.message())
-			}
+	for _, d := range l.timers.all() {
+		if t, isTimer := d.owner.(interface{ message() any }); isTimer {
+			all = append(all, t.message())
 		}
 	}
 	return all
@@ -107,7 +105,7 @@ func (l *loop) holdings() any {
 
 // checkSend passes a parcel that has entered a mailbox to the ownership checker.
 func (sim *Simulator) checkSend(to *loop, p parcel) {
-	if sim.guard != nil && goroutine.Current() != sim.guard.key {
+	if sim.guard != nil && !sim.guard.IsCurrent() && sim.working == 0 {
 		position := goroutine.Origin(goroutine.Here().Frames())
 		sim.rules.report(Violation{ruleGoroutine, "", position, fmt.Sprintf("a goroutine that is not an actor sent a message%s. The seed "+
 			"does not determine when it runs. Start blocking work with actor.Do, and send messages from the handler of its result.",
@@ -119,7 +117,7 @@ func (sim *Simulator) checkSend(to *loop, p parcel) {
 	if from := sim.running; from != nil && (from.id.sys == to.id.sys || to.box.overflow != Wait) {
 		sender = from.holder()
 	}
-	sim.rules.memory.Sent(sender, to.holder(), to.contents(p))
+	sim.rules.memory.Sent(sender, to.holder(), p.contents())
 }
 
 // checkBlocking reports a blocking call as a violation if a handler made it. Work that was started by [Do] may block.
@@ -137,6 +135,14 @@ const remedyForCall = "Use actor.Ask, whose reply arrives as a message"
 func (l *loop) blockingCall(call, position, remedy string) Violation {
 	text := fmt.Sprintf("a handler of %s calls %s%s. An actor handles no messages while it waits. %s.", l.id.path, call, atPosition(position), remedy)
 	return Violation{ruleBlockingCall, l.id.sys.name, position, text}
+}
+
+// reportDeadlock reports a handler that waits for space in the mailbox of an actor that is itself waiting.
+func (sim *Simulator) reportDeadlock(to *loop) {
+	if l := sim.running; sim.rules != nil && to.box.overflow == Wait {
+		sim.rules.add(l.blockingCall("Send", goroutine.Origin(goroutine.Here().Frames()), fmt.Sprintf("The mailbox of %s is full and has the policy "+
+			"Wait, but that actor is waiting too, so live actors would deadlock. Use Wait only for actors that send no messages", to.id.path)))
+	}
 }
 
 // atPosition returns " at " followed by position, or "" if the position is unknown.

@@ -1,11 +1,15 @@
 package actor
 
 // A signal is an instruction from the runtime to an actor, such as "stop" or "your timer is due". It travels through
-// the same channel as messages. A request is a message together with a signal, and its reply is that signal alone.
+// the same queue as messages, and so keeps its place among them. A signal without an action accompanies a message.
 type signal struct {
-	request *requestHead // non-nil only if the signal is a request or its reply
 	action  action
+	request *requestHead // non-nil for a request, and for its reply or failure
+	note    *note        // nil unless a hook has attached one
 }
+
+// isMessage reports whether an entry that carries s holds a message for the actor. A plain message has a nil signal.
+func (s *signal) isMessage() bool { return s == nil || s.action == nil }
 
 // action is what a signal makes its receiver do. Like a message, it carries its own handler.
 type action interface {
@@ -23,22 +27,29 @@ type undeliverable interface {
 
 // inbox is a destination for signals: an actor, or a goroutine that is blocked in [Call].
 type inbox interface {
-	// deliver sends a signal and never blocks. Unlike a message, a signal is never rejected: if the mailbox is full, a
-	// goroutine waits with it until there is space.
+	// deliver sends a signal. It does not wait for the receiver, and a full mailbox does not reject the signal.
 	deliver(*signal)
 }
 
-// outcomeRequest returns the request whose reply or failure the signal carries, or nil for any other signal.
-func (s *signal) outcomeRequest() *requestHead {
-	if failed, ok := s.action.(*requestFailure); ok {
-		return failed.request
-	}
-	return s.request
+// start is the first step of every actor.
+type start struct{}
+
+var startSignal = &signal{action: start{}}
+
+func (start) name() string { return "start" }
+
+func (start) apply(l *loop) {
+	l.record(&Record{Kind: RecordSpawn})
+	l.phase = renewing
 }
 
-// usesReserve reports whether the signal occupies one of a mailbox's reserved slots. The outcome of a request counts as
-// a message.
-func (s *signal) usesReserve() bool { return s.outcomeRequest() == nil }
+// poke makes an actor take a step that has no effect on it.
+type poke struct{}
+
+var pokeSignal = &signal{action: poke{}}
+
+func (poke) name() string { return "poke" }
+func (poke) apply(*loop)  {}
 
 // wakeUp notifies an actor that one of its deadlines may be due.
 type wakeUp struct{}
@@ -47,14 +58,18 @@ var wakeSignal = &signal{action: wakeUp{}}
 
 func (wakeUp) name() string { return "wake" }
 
+// apply runs one round of timers. A timer that is set during the round belongs to the next one, whose signal is queued
+// behind the messages that have arrived in the meantime.
 func (wakeUp) apply(l *loop) {
 	l.timers.armed = false
-	for l.phase.active() {
-		due := l.timers.popDue(l.clock())
+	for now, last := l.clock(), l.timers.seq; l.phase.active(); {
+		due := l.timers.popDue(now, last)
 		if due == nil {
 			break
 		}
-		due.owner.expire()
+		l.hooks.beginDue(due)
+		due.owner.expire(l)
+		l.hooks.end(false)
 	}
 	l.checkStop()
 	if l.phase.receives() {
@@ -65,14 +80,8 @@ func (wakeUp) apply(l *loop) {
 // stopRequest tells an actor to stop. If order is nil, the actor uses its own stop timeout.
 type stopRequest struct{ order *stopOrder }
 
-func (stopRequest) name() string { return "stop" }
-
-func (r stopRequest) apply(l *loop) {
-	if l.phase.betweenIncarnations() {
-		l.rejectStashed()
-	}
-	l.stop(r.order, l.backlog())
-}
+func (stopRequest) name() string    { return "stop" }
+func (r stopRequest) apply(l *loop) { l.stop(r.order, l.backlog()) }
 
 // childExit notifies a parent that a child has terminated.
 type childExit struct{ child *core }
@@ -83,19 +92,5 @@ func (e childExit) apply(l *loop) { l.childEnded(e.child) }
 // childWaiting notifies a parent that a stopping child is only waiting for its own children.
 type childWaiting struct{ child *core }
 
-func (childWaiting) name() string { return "child-waits" }
-
-func (w childWaiting) apply(l *loop) {
-	if l.family.has(w.child) {
-		w.child.awaitsChildren = true
-	}
-}
-
-// tombstone is a placeholder that fills the queue of a terminated actor so that sends fail; see [mailbox]. It is never
-// handled.
-type tombstone struct{}
-
-var tombstoneSignal = &signal{action: tombstone{}}
-
-func (tombstone) name() string { return "tombstone" }
-func (tombstone) apply(*loop)  {}
+func (childWaiting) name() string  { return "child-waits" }
+func (w childWaiting) apply(*loop) { w.child.spared = true }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"eddy/internal/eventqueue"
+	"eddy/internal/goroutine"
 )
 
 // Simulator is the executor that runs actors in virtual time. One goroutine, the caller of Step or Run, steps every
@@ -18,22 +19,25 @@ import (
 //
 // A Simulator and everything in it belong to one goroutine.
 type Simulator struct {
+	unrecorded
 	seed         uint64
 	random       *rand.Rand    // chooses the next actor; also returned by Rand
 	source       *rand.PCG     // the generator behind random
 	epoch        time.Time     // time of day at virtual time 0
-	clock        time.Duration // current virtual time
+	time         time.Duration // current virtual time
 	events       eventQueue
-	ready        []*loop        // actors that can take a step
-	pausedHosts  int            // number of paused hosts
-	maxDelay     time.Duration  // maximum scheduling delay; see [Simulator.Late]
-	serviceTime  time.Duration  // virtual time per message; see [Simulator.Busy]
-	incarnations map[string]int // number of systems started so far with each name
-	observer     Observer       // receives the records of all systems; may be nil
-	running      *loop          // the actor that is taking a step; nil between steps
-	rules        *ruleChecker   // nil without CheckRules
-	guard        *guard         // nil outside of Guard
-	steps        *stepLog       // nil without OnStep
+	ready        []*simQueue                      // actors that can take a step
+	pausedHosts  int                              // number of paused hosts
+	maxDelay     time.Duration                    // maximum scheduling delay; see [Simulator.Late]
+	serviceTime  time.Duration                    // virtual time per message; see [Simulator.Busy]
+	incarnations map[string]int                   // number of systems started so far with each name
+	trace        io.Writer                        // see [Simulator.Trace]; may be nil
+	running      *loop                            // the actor that is taking a step; nil between steps
+	working      int                              // number of calls of [Do] whose work is running, each in a goroutine of its own
+	inEvent      bool                             // an event is running
+	rules        *ruleChecker                     // nil without CheckRules
+	guard        *goroutine.Guard[stepInProgress] // nil outside of Guard
+	steps        *stepLog                         // nil without OnStep
 }
 
 // simulatorEpoch is the time of day at which every Simulator begins.
@@ -54,14 +58,10 @@ func NewSimulator(seed uint64) *Simulator {
 
 // Trace writes one line per record to the writer: the virtual time in nanoseconds, the system, the actor's path, the
 // kind of record, the message's type, and the message's text if it is a fmt.Stringer. A nil writer turns the trace off.
-func (sim *Simulator) Trace(to io.Writer) {
-	if sim.observer = nil; to != nil {
-		sim.observer = &lineObserver{w: to}
-	}
-}
+func (sim *Simulator) Trace(to io.Writer) { sim.trace = to }
 
 // Elapsed returns the virtual time since the simulator started.
-func (sim *Simulator) Elapsed() time.Duration { return sim.clock }
+func (sim *Simulator) Elapsed() time.Duration { return sim.time }
 
 // Now returns the virtual time of day.
 func (sim *Simulator) Now() time.Time { return sim.now() }
@@ -76,7 +76,16 @@ func (sim *Simulator) Reseed(seed uint64) { sim.source.Seed(seed, simulatorStrea
 // At schedules f to run outside any actor at virtual time t, or at the current time if t has passed. Events with the
 // same time run in the order in which they were scheduled.
 func (sim *Simulator) At(t time.Duration, f func()) {
-	sim.events.push(max(t, sim.clock), event{run: f})
+	sim.events.push(max(t, sim.time), event{run: f})
+}
+
+// cancellableAt is like At, but returns a token for cancelling the event. An event at the time never is not scheduled.
+func (sim *Simulator) cancellableAt(t time.Duration, f func()) *cancelToken {
+	token := &cancelToken{}
+	if t != never {
+		sim.events.push(max(t, sim.time), event{run: f, token: token})
+	}
+	return token
 }
 
 // Late models scheduling delay, as on an overloaded machine: an event that is up to d in the future may run while
@@ -97,13 +106,13 @@ func (sim *Simulator) eventRunsFirst() bool {
 		return false
 	}
 	at, found := sim.events.next()
-	return found && at <= sim.clock+sim.maxDelay
+	return found && at <= later(sim.time, sim.maxDelay)
 }
 
 // Next returns the virtual time of the next step. ok is false if there is none.
 func (sim *Simulator) Next() (at time.Duration, ok bool) {
 	if len(sim.ready) > 0 {
-		return sim.clock, true
+		return sim.time, true
 	}
 	return sim.events.next()
 }
@@ -119,8 +128,10 @@ func (sim *Simulator) Step() bool {
 	if !found {
 		return false
 	}
-	sim.clock = at
+	outer := sim.inEvent
+	sim.time, sim.inEvent = at, true
 	eventqueue.Pop(&sim.events.queue).Value.run()
+	sim.inEvent = outer
 	return true
 }
 
@@ -134,29 +145,21 @@ func (sim *Simulator) stepActor() {
 	if sim.pausedHosts > 0 && sim.deferIfPaused(actor) {
 		return
 	}
-	busy := actor.box.sim.timePerMessage()
+	busy := actor.timePerMessage()
 	if busy == 0 {
-		sim.advance(actor)
+		actor.advance()
 		return
 	}
-	actor.box.sim.ready = true // Keep messages that arrive during the service time from scheduling the actor twice.
-	sim.At(sim.clock+busy, func() {
+	sim.At(later(sim.time, busy), func() {
 		if sim.pausedHosts == 0 || !sim.deferIfPaused(actor) {
-			sim.advance(actor)
+			actor.advance()
 		}
 	})
 }
 
-// advance runs one step of an actor, and keeps the actor ready if it has more to do.
-func (sim *Simulator) advance(actor *loop) {
-	if actor.advance() {
-		sim.ready = append(sim.ready, actor)
-	}
-}
-
 // Run steps the simulator for d of virtual time.
 func (sim *Simulator) Run(d time.Duration) {
-	until := sim.clock + d
+	until := sim.time + min(d, never-sim.time)
 	for {
 		at, found := sim.Next()
 		if !found || at > until {
@@ -164,7 +167,7 @@ func (sim *Simulator) Run(d time.Duration) {
 		}
 		sim.Step()
 	}
-	sim.clock = max(sim.clock, until)
+	sim.time = max(sim.time, until)
 }
 
 // RunWhile steps the simulator while cond holds and there is anything to do.
@@ -173,15 +176,23 @@ func (sim *Simulator) RunWhile(cond func() bool) {
 	}
 }
 
-func (sim *Simulator) elapsed() time.Duration { return sim.clock }
-func (sim *Simulator) now() time.Time         { return sim.epoch.Add(sim.clock) }
+func (sim *Simulator) elapsed() time.Duration { return sim.time }
+func (sim *Simulator) now() time.Time         { return sim.epoch.Add(sim.time) }
 func (sim *Simulator) startTime() time.Time   { return sim.epoch }
-func (sim *Simulator) launch(a *loop)         { a.simulate(sim) }
+func (sim *Simulator) clock() time.Duration   { return sim.time }
+func (sim *Simulator) launch(a *loop)         { a.box.queue.(*simQueue).makeReady() }
 func (sim *Simulator) newWaker() waker        { return &simWaker{simulator: sim} }
 
-// initialCapacity keeps a simulated queue small at first, because most actors never have more than a few queued
-// messages.
-func (sim *Simulator) initialCapacity(capacity int) int { return min(capacity, 2) }
+func (sim *Simulator) prepare(a *loop, o options) {
+	a.box.queue = &simQueue{actor: a, simulator: sim, serviceTime: o.serviceTime, hasServiceTime: o.hasServiceTime}
+}
+
+func (sim *Simulator) send(to *loop, p parcel, s sender) Delivery {
+	if s.blocks && to.box.overflow != Wait {
+		sim.checkBlocking("SendWait", "Use SendBy, and retry later if the message is rejected")
+	}
+	return to.admit(p, s)
+}
 
 // nextIncarnation counts the incarnations of a system, so that a restarted node gets different random numbers than
 // before.
@@ -196,27 +207,30 @@ func (sim *Simulator) seeds(id *identity, incarnation int) (uint64, uint64) {
 	return sim.seed, h.Sum64()
 }
 
-func (sim *Simulator) caller() *caller {
+func (sim *Simulator) beginCall(ctx context.Context, s *System, timeout time.Duration) *caller {
 	sim.checkBlocking("actor.Call", remedyForCall)
-	return newCaller()
+	c := newCaller(s)
+	token := sim.cancellableAt(later(sim.time, timeout), c.expire)
+	c.ctx, c.disarm = ctx, func() bool { sim.events.cancel(token); return true }
+	return c
 }
 
-func (sim *Simulator) await(c *caller, timeout time.Duration) (got *signal) {
-	timedOut := false
-	sim.At(sim.clock+timeout, func() { timedOut = true })
+func (sim *Simulator) await(c *caller) (got *signal) {
 	sim.RunWhile(func() bool {
 		got = c.poll()
-		return got == nil && !timedOut
+		return got == nil && !c.checkExpiry()
 	})
 	return got
 }
 
-func (sim *Simulator) awaitContext(ctx context.Context, c *caller) (got *signal) {
-	sim.RunWhile(func() bool {
-		got = c.poll()
-		return got == nil && ctx.Err() == nil
-	})
-	return got
+func (sim *Simulator) endCall(c *caller) { c.disarm() }
+
+// checkExpiry reports whether a simulated call must give up. A simulation does not start goroutines to notice that.
+func (c *caller) checkExpiry() bool {
+	if c != nil && (c.ctx.Err() != nil || c.sys.hasStopped()) {
+		c.expire()
+	}
+	return c.hasGivenUp()
 }
 
 func (sim *Simulator) awaitDone(done <-chan struct{}) {
@@ -232,24 +246,26 @@ func (sim *Simulator) awaitDone(done <-chan struct{}) {
 
 func (sim *Simulator) adopt(root *loop, child *core) error { return root.adopt(child) }
 
-func (sim *Simulator) census(target inbox) *census { return target.(*loop).censusWithView() }
+func (sim *Simulator) census(target *loop) *census { return target.censusWithView() }
 
 // simWaker is the [waker] of a simulated actor. It schedules wake-ups in the simulator's event queue.
 type simWaker struct {
 	simulator *Simulator
-	next      *cancelToken // the most recently scheduled wake-up; nil before the first
+	next      *cancelToken // the scheduled wake-up, or nil
 }
 
 func (s *simWaker) wake(to inbox, at time.Duration) {
-	s.cancel()
-	s.next = &cancelToken{}
-	s.simulator.events.push(max(at, s.simulator.clock), event{run: func() { to.deliver(wakeSignal) }, token: s.next})
+	s.next = s.simulator.cancellableAt(at, func() {
+		s.next = nil
+		to.deliver(wakeSignal)
+	})
 }
 
-func (s *simWaker) cancel() {
+func (s *simWaker) cancel() bool {
 	if s.next != nil {
 		s.simulator.events.cancel(s.next)
 	}
+	return s.next != nil
 }
 
 // event is a function call that is scheduled for a virtual time.

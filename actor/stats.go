@@ -14,7 +14,7 @@ type Stats struct {
 	Deepest  int    // high-water mark of the mailbox, in messages
 	Waiting  int    // current number of messages in the mailbox
 	Late     uint64 // replies that arrived after their deadline, and duplicate replies
-	Asking   int    // number of outstanding requests that the actor has sent
+	Asking   int    // number of outstanding requests that the actor has sent, except those without a deadline
 	View     string // the actor's state as text, on a Simulator; see [Viewer]
 }
 
@@ -27,16 +27,12 @@ type censusRequest chan<- *census
 
 func (censusRequest) name() string        { return "stats" }
 func (r censusRequest) undelivered(*loop) { r <- nil }
+func (r censusRequest) apply(l *loop)     { r <- l.census() }
 
-func (r censusRequest) apply(l *loop) {
-	l.box.probe.flush(l, false)
-	r <- l.census()
-}
-
-// census is a snapshot of an actor's counters, together with the inboxes of its children.
+// census is a snapshot of an actor's counters, together with its children.
 type census struct {
 	stats    Stats
-	children []inbox
+	children []*loop
 }
 
 func (l *loop) census() *census {
@@ -46,12 +42,16 @@ func (l *loop) census() *census {
 		Rejected: len(l.box.rejections),
 		Restarts: int(l.restarts),
 		Deepest:  int(l.maxDepth),
-		Waiting:  l.queueLen(),
-		Late:     uint64(l.requests.late),
-		Asking:   int(l.requests.outstanding),
+		Waiting:  l.box.queue.len(),
+		Late:     uint64(l.late),
 	}}
+	for _, d := range l.timers.all() {
+		if _, isRequest := d.owner.(pendingRequest); isRequest && d.at != never {
+			out.stats.Asking++
+		}
+	}
 	for _, child := range l.family.members() {
-		out.children = append(out.children, child.inbox)
+		out.children = append(out.children, child.inbox.(*loop))
 	}
 	return out
 }
@@ -60,7 +60,7 @@ func (l *loop) census() *census {
 // blocks, so handlers must not call it.
 func (s *System) Stats() []Stats {
 	var all []Stats
-	queue := []inbox{s.root}
+	queue := []*loop{s.root}
 	for len(queue) > 0 {
 		result := s.exec.census(queue[0])
 		queue = queue[1:]

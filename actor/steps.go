@@ -46,21 +46,18 @@ func (s *stepLog) finishStep(step Step) {
 
 // stepInProgress holds the data needed to build a [Step] on demand; see describe. Most steps are never described.
 type stepInProgress struct {
-	actor   *loop
-	parcel  parcel // the message or signal being handled; zero if isStart is set
-	at      time.Duration
-	isStart bool // the step runs the actor's constructor
+	actor  *loop
+	parcel parcel // the message or signal being handled
+	at     time.Duration
 }
 
 // describe returns the description of the step. Any goroutine may call it.
 func (s stepInProgress) describe() Step {
 	l := s.actor
 	step := Step{At: s.at, System: l.id.sys.name, Path: l.id.path}
-	switch sig := s.parcel.sig.unwrap(); {
-	case s.isStart:
-		step.Message = "start"
-	case sig == nil || s.parcel.message != nil:
-		step.Message = messageTypeName(s.parcel.message, shortTypeName(l.typed.messageType()))
+	switch sig := s.parcel.sig; {
+	case sig.isMessage():
+		step.Message = l.messageName(s.parcel.message)
 	case sig == wakeSignal:
 		step.Message = "timer"
 	default:
@@ -70,11 +67,11 @@ func (s stepInProgress) describe() Step {
 }
 
 // contents returns the message in a parcel, or the value of the reply in it. It is nil for other signals.
-func (l *loop) contents(p parcel) any {
-	if sig := p.sig.unwrap(); !l.isMessage(sig) && sig.request != nil {
-		return sig.action.(interface{ reply() any }).reply()
+func (p parcel) contents() any {
+	if p.sig != nil {
+		if reply, ok := p.sig.action.(interface{ value() any }); ok {
+			return reply.value()
+		}
 	}
 	return p.message
 }
-
-func (r *request[A]) reply() any { return r.answer.Value }

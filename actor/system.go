@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"time"
-
-	"eddy/internal/recording"
 )
 
 // System is a named tree of actors, such as a node. Its root supervises the top-level actors, and terminates the System
@@ -14,35 +12,24 @@ type System struct {
 	name         string
 	incarnation  int // number of earlier systems with this name on the Simulator
 	exec         Executor
-	tape         tape // the executor, if it records or replays; otherwise nil
 	observer     Observer
-	failuresOnly bool          // the observer is the default one, which ignores all records but failures
-	tracing      *Tracing      // nil if the system is not traced
-	probeConfig  *probeConfig  // nil without metrics and profile labels
-	watchdog     time.Duration // the timeout of [WithWatchdog]; 0 without one
-	overrides    *[]override   // nil without overrides; a pointer, so that System stays comparable
+	failuresOnly bool     // the observer is the default one, which ignores all records but failures
+	tracing      *Tracing // nil if the system is not traced
+	extras       *systemExtras
+	relay        *relay       // nil unless the system is live
+	callers      chan *caller // free list of callers for reuse by a live [Call]
 	root         *loop
-	done         chan struct{} // closed when the root has terminated
-	err          error         // valid once done is closed
+	err          error // valid once the system has stopped
 }
 
-// Executor runs actors. [Live] runs each actor in its own goroutine. A [Simulator] runs them one step at a time, in
-// virtual time.
-type Executor interface {
-	elapsed() time.Duration // reads the monotonic clock
-	now() time.Time         // reads the wall clock
-	startTime() time.Time
-	nextIncarnation(name string) (incarnation int)
-	seeds(of *identity, incarnation int) (uint64, uint64) // returns the seeds of an actor's generator
-	launch(*loop)                                         // starts running a new actor
-	initialCapacity(capacity int) int                     // returns the initial size of a mailbox's queue
-	newWaker() waker
-	caller() *caller                               // returns the inbox for a [Call]
-	await(c *caller, within time.Duration) *signal // returns nil after a timeout
-	awaitContext(ctx context.Context, c *caller) *signal
-	awaitDone(done <-chan struct{})
-	census(inbox) *census                // returns nil if the actor has terminated or does not respond
-	adopt(root *loop, child *core) error // makes child a top-level actor
+// systemExtras holds the fields that would keep a System from being comparable.
+type systemExtras struct {
+	lifetime    context.Context // done when the root has terminated
+	terminate   context.CancelFunc
+	overrides   []override
+	rootOptions []Option
+	hooks       []hookOption
+	checksCalls bool // see [loop.checkCall]
 }
 
 // SystemOption configures a [System].
@@ -56,21 +43,27 @@ func WithObserver(o Observer) SystemOption {
 	return func(s *System) { s.observer, s.failuresOnly = o, false }
 }
 
+// WithStopInReverse makes the system stop its top-level actors one at a time, in the reverse order of their spawning;
+// see [StopInReverse].
+func WithStopInReverse() SystemOption {
+	return func(s *System) { s.extras.rootOptions = append(s.extras.rootOptions, StopInReverse()) }
+}
+
 // NewSystem starts a system without actors.
 func NewSystem(name string, on Executor, opts ...SystemOption) *System {
-	s := &System{name: name, incarnation: on.nextIncarnation(name), exec: on, observer: newFailureReporter(), failuresOnly: true, done: make(chan struct{})}
-	s.tape, _ = on.(tape)
+	extras := &systemExtras{rootOptions: []Option{Restarts(0, 0), Capacity(rootCapacity), StopWithin(time.Hour)}}
+	extras.lifetime, extras.terminate = context.WithCancel(context.Background())
+	s := &System{name: name, incarnation: on.nextIncarnation(name), exec: on, observer: newFailureReporter(), failuresOnly: true, extras: extras}
+	if isLive(on) {
+		s.relay, s.callers = newRelay(), make(chan *caller, maxIdleCallers)
+	}
 	for _, opt := range opts {
 		opt(s)
 	}
-	root := newContext(s, nil, "", func(*Context[struct{}]) Actor[struct{}] {
+	s.root = &newContext(s, nil, "", func(*Context[struct{}]) Actor[struct{}] {
 		return Func[struct{}](func(*Context[struct{}], struct{}) {})
-	}, []Option{Restarts(0, 0), Capacity(rootCapacity), StopWithin(time.Hour)})
-	s.root = &root.loop
+	}, extras.rootOptions).loop
 	on.launch(s.root)
-	if s.watchdog > 0 {
-		go s.runWatchdog()
-	}
 	return s
 }
 
@@ -84,12 +77,7 @@ func (s *System) Name() string { return s.name }
 func (s *System) Executor() Executor { return s.exec }
 
 // Elapsed returns the time since the executor started. It is monotonic, and virtual on a [Simulator].
-func (s *System) Elapsed() time.Duration {
-	if s.tape != nil {
-		return s.tape.clock()
-	}
-	return s.exec.elapsed()
-}
+func (s *System) Elapsed() time.Duration { return s.exec.clock() }
 
 // Began returns the wall-clock time at which the executor started.
 func (s *System) Began() time.Time { return s.exec.startTime() }
@@ -102,11 +90,11 @@ func (s *System) owner() *core    { return nil }
 func (s *System) system() *System { return s }
 
 // record passes r to the system's observer, if there is one.
-func (s *System) record(r Record) {
+func (s *System) record(r *Record) {
 	if s.observer == nil || s.failuresOnly && !r.Kind.isFailure() {
 		return
 	}
-	observed := r // Copy r, so that it escapes only if there is an observer.
+	observed := *r // Copy r, so that it escapes only if there is an observer.
 	observed.At, observed.System = s.exec.elapsed(), s.name
 	s.observer.Record(&observed)
 }
@@ -114,36 +102,38 @@ func (s *System) record(r Record) {
 // rootEnded marks the system as terminated. cause is nil after an ordinary stop.
 func (s *System) rootEnded(cause error) {
 	s.err = cause
-	close(s.done)
+	s.extras.terminate()
 }
 
 // Done returns a channel that is closed when every actor has terminated or has been abandoned.
-func (s *System) Done() <-chan struct{} { return s.done }
+func (s *System) Done() <-chan struct{} { return s.extras.lifetime.Done() }
+
+func (s *System) hasStopped() bool { return s.extras.lifetime.Err() != nil }
 
 // Err returns the failure that terminated the system. It returns nil while the system is running, and after an ordinary
 // stop.
 func (s *System) Err() error {
-	select {
-	case <-s.done:
-		return s.err
-	default:
+	if !s.hasStopped() {
 		return nil
 	}
+	return s.err
 }
 
 // Stop stops all actors and waits for them to terminate. If some are still busy when the timeout expires, it returns a
 // [*HungError] with their paths. If the system has already failed, it returns that failure.
+//
+// Siblings are told to stop together, so what one sends to another while it drains its mailbox may be rejected. That is
+// not an error. [WithStopInReverse] and [StopInReverse] stop them one at a time.
 func (s *System) Stop(within time.Duration) error {
 	s.BeginStop(within)
-	s.exec.awaitDone(s.done)
+	s.exec.awaitDone(s.Done())
 	return s.err
 }
 
 // BeginStop is like [System.Stop], but does not wait; use [System.Done] for that. With a timeout of 0, the system
 // terminates immediately and abandons the actors that are not idle.
 func (s *System) BeginStop(within time.Duration) {
-	order := newStopOrder(s.Elapsed(), within)
-	s.root.deliver(&signal{action: stopRequest{order}})
+	s.root.tellToStop(*newStopOrder(s.Elapsed(), within))
 }
 
 // Spawn starts an actor under s and returns its [Ref], which accepts messages immediately. The name must be unique
@@ -158,12 +148,12 @@ func Spawn[M any](s Scope, name string, construct Constructor[M], opts ...Option
 // newContext allocates an actor without starting it.
 func newContext[M any](sys *System, parent *core, name string, construct Constructor[M], opts []Option) *Context[M] {
 	c := &Context[M]{constructor: construct}
-	c.queue = make(chan envelope[M], c.loop.init(c, sys, parent, name, opts))
+	c.loop.init(c, sys, parent, name, opts)
 	return c
 }
 
-// init initialises an actor that has not started yet, and returns the initial capacity of its queue.
-func (l *loop) init(c typed, sys *System, parent *core, name string, opts []Option) (capacity int) {
+// init initialises an actor that has not started yet.
+func (l *loop) init(c typed, sys *System, parent *core, name string, opts []Option) {
 	path := name
 	if parent != nil && parent.id.path != "" {
 		path = parent.id.path + "/" + name
@@ -172,25 +162,15 @@ func (l *loop) init(c typed, sys *System, parent *core, name string, opts []Opti
 	for _, opt := range opts {
 		o = opt(o)
 	}
-	if sys.overrides != nil && path != "" {
+	if len(sys.extras.overrides) > 0 && path != "" {
 		o = sys.applyOverrides(path, o)
 	}
 	l.id, l.inbox, l.parent, l.limits = identity{sys: sys, path: path}, l, parent, o.budget.shared()
-	l.typed, l.box = c, newMailbox(sys, o)
-	if o.hasServiceTime && !isLive(sys.exec) && sys.tape == nil {
-		l.box.sim = &simState{serviceTime: o.serviceTime, hasServiceTime: true} // loop.simulate sets the other fields.
+	l.typed, l.box = c, mailbox{rejections: newCounter(), capacity: int32(o.capacity), overflow: o.overflow}
+	l.addHooks()
+	if sys.exec.prepare(l, o); l.box.done == nil {
+		l.box.done = make(chan *loop)
 	}
-	if sys.tracing != nil {
-		l.trail = newTrail(sys, path, c.messageType())
-	}
-	if sys.tape != nil {
-		l.box.tapeState = &tapeState{Actor: recording.Actor{Path: path}}
-		sys.tape.registerActor(l)
-	}
-	if sys.probeConfig != nil {
-		l.box.probe = newProbe(sys, path)
-	}
-	return sys.exec.initialCapacity(o.capacity + reservedSlots)
 }
 
 // launch starts the actor under its parent. A nil parent means the root of the system.
@@ -205,21 +185,11 @@ func (l *loop) launch(parent *core) {
 	}
 	switch {
 	case errors.Is(err, ErrStopped):
-		l.closeMailbox()
+		l.typed.release()
+		l.box.queue.close()
 	case err != nil:
 		panic(err)
 	default:
 		sys.exec.launch(l)
 	}
 }
-
-// adoption is a request to a system's root to add a top-level actor as its child.
-type adoption struct {
-	sig   signal
-	child *core
-	done  chan error // receives the result; buffered, so the root never blocks
-}
-
-func (*adoption) name() string        { return "adopt" }
-func (a *adoption) apply(l *loop)     { a.done <- l.adopt(a.child) }
-func (a *adoption) undelivered(*loop) { a.done <- ErrStopped }

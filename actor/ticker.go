@@ -44,7 +44,7 @@ func (t *ticker) Receive(c *Context[Pace], p Pace) {
 	}
 	t.tick(c)
 	missed := (c.Elapsed() - t.due) / t.period
-	t.due += (missed + 1) * t.period
+	t.due = later(t.due, (missed+1)*t.period)
 	t.timer = c.After(t.due-c.Elapsed(), Pace{tick: true})
 }
 
@@ -53,7 +53,7 @@ func (t *ticker) setPeriod(c *Context[Pace], every time.Duration) {
 	t.timer.Cancel()
 	t.period = every
 	if every > 0 {
-		t.due = c.Elapsed() + every
+		t.due = later(c.Elapsed(), every)
 		t.timer = c.After(every, Pace{tick: true})
 	}
 }

@@ -1,6 +1,16 @@
 package actor
 
-import "time"
+import (
+	"container/heap"
+	"math"
+	"time"
+)
+
+// never is the time of a deadline that does not pass.
+const never = time.Duration(math.MaxInt64)
+
+// later returns the time that is d after now. A negative d counts as 0, and the sum does not overflow.
+func later(now, d time.Duration) time.Duration { return now + min(max(d, 0), never-now) }
 
 // Timer is a handle to a message that an actor has scheduled for itself with [Context.After].
 type Timer struct {
@@ -10,49 +20,17 @@ type Timer struct {
 
 // Cancel prevents the delivery of the message, and reports whether the timer was still pending. Only the actor that set
 // the timer may call it.
-func (t Timer) Cancel() bool {
-	if t.due == nil || t.due.index == 0 {
-		return false
-	}
-	t.timers.remove(t.due)
-	return true
-}
+func (t Timer) Cancel() bool { return t.due != nil && t.timers.remove(t.due) }
 
 // timer is a message that an actor has scheduled with [Context.After].
 type timer[M any] struct {
-	due   deadline
-	to    *Context[M]
-	msg   M
-	cause Source // in a trace: the step that set the timer
+	due deadline
+	msg M
 }
 
-func (t *timer[M]) expire()      { handleDue(t.to, t.msg, RecordTick, &t.cause) }
-func (t *timer[M]) message() any { return t.msg }
-func (*timer[M]) abandon()       {}
-
-// timerQueue holds an actor's deadlines. They all share one underlying timer, the waker.
-type timerQueue struct {
-	deadlineHeap
-	waker  waker
-	wakeAt time.Duration // time of the scheduled wake-up, if armed is set
-	armed  bool          // a wake-up is scheduled
-}
-
-// waker sends wake-up signals to one actor, using a runtime timer in a live system and an event in a [Simulator]. Each
-// call of wake replaces the previous wake-up.
-type waker interface {
-	wake(to inbox, at time.Duration)
-	cancel()
-}
-
-// arm requests a wake-up at the given time. If an earlier wake-up is already scheduled, arm keeps it; the actor then
-// finds nothing due and calls arm again. A stream of requests that are answered in time therefore shares one timer.
-func (q *timerQueue) arm(to inbox, at time.Duration) {
-	if !q.armed || q.wakeAt > at {
-		q.armed, q.wakeAt = true, at
-		q.waker.wake(to, at)
-	}
-}
+func (t *timer[M]) expire(l *loop) { handleDerived(l.typed.(*Context[M]), t.msg) }
+func (t *timer[M]) message() any   { return t.msg }
+func (*timer[M]) abandon()         {}
 
 // deadline is the time at which one of an actor's requests or timers is due.
 type deadline struct {
@@ -60,107 +38,122 @@ type deadline struct {
 	seq   uint64        // insertion order, which breaks ties
 	index int           // position in the heap plus one; 0 if not in the heap
 	owner expirer
+	cause *Source // in a trace: the step that set the deadline
 }
 
 // expirer is the owner of a deadline: a timer or a pending request.
 type expirer interface {
 	// expire is called when the deadline is due, after it has been removed from the heap.
-	expire()
+	expire(*loop)
 	// abandon is called when the actor's incarnation ends before the deadline.
 	abandon()
 }
 
-// deadlineHeap is a binary heap, ordered by time and then by insertion order. Entries store their index, so that a
-// request can be removed as soon as its reply arrives.
-type deadlineHeap struct {
-	heap []*deadline
-	seq  uint64 // sequence number of the most recently pushed deadline
+// waker sends wake-up signals to one actor, using a runtime timer in a live system and an event in a [Simulator]. At most
+// one wake-up is scheduled or queued at a time.
+type waker interface {
+	wake(to inbox, at time.Duration)
+	// cancel cancels the wake-up. It returns false if its signal has already been sent.
+	cancel() bool
 }
 
-func (d *deadlineHeap) push(e *deadline, at time.Duration) {
-	d.seq++
-	e.at, e.seq = at, d.seq
-	d.heap = append(d.heap, e)
-	e.index = len(d.heap)
-	d.up(len(d.heap) - 1)
+// timerQueue holds an actor's deadlines. They all share one underlying timer, the waker.
+type timerQueue struct {
+	deadlines deadlineHeap
+	seq       uint64 // sequence number of the most recent deadline
+	waker     waker
+	wakeAt    time.Duration // time of the scheduled wake-up, if armed is set
+	armed     bool          // a wake-up is scheduled
 }
 
-func (d *deadlineHeap) first() *deadline {
-	if len(d.heap) == 0 {
-		return nil
+func (c *core) ensureTimers() *timerQueue {
+	if c.timers == nil {
+		c.timers = &timerQueue{waker: c.id.sys.exec.newWaker()}
 	}
-	return d.heap[0]
+	return c.timers
 }
 
-// popDue removes and returns the earliest deadline if it is due, and otherwise returns nil.
-func (d *deadlineHeap) popDue(now time.Duration) *deadline {
-	first := d.first()
-	if first == nil || first.at > now {
-		return nil
+// schedule adds d to the actor's deadlines, due after delay. The caller must then call armTimer.
+func (c *core) schedule(d *deadline, owner expirer, delay time.Duration) {
+	q := c.ensureTimers()
+	q.seq++
+	d.at, d.seq, d.owner, d.cause = later(c.clock(), delay), q.seq, owner, c.hooks.cause()
+	heap.Push(&q.deadlines, d)
+}
+
+// armTimer requests a wake-up at the actor's earliest deadline, which may be the deadline of its stop. If an earlier
+// wake-up is already scheduled, armTimer keeps it; the actor then finds nothing due and calls armTimer again. A stream
+// of requests that are answered in time therefore shares one timer.
+func (c *core) armTimer() {
+	at := c.stopDeadline()
+	if pending := c.timers.all(); len(pending) > 0 {
+		at = min(at, pending[0].at)
 	}
-	d.remove(first)
-	return first
-}
-
-func (d *deadlineHeap) remove(e *deadline) {
-	if e.index == 0 {
+	if at == never {
 		return
 	}
-	i, last := e.index-1, len(d.heap)-1
-	d.swap(i, last)
-	d.heap[last] = nil
-	d.heap = d.heap[:last]
-	e.index = 0
-	if i < last {
-		d.down(i)
-		d.up(i)
+	if q := c.ensureTimers(); !q.armed || q.wakeAt > at && q.waker.cancel() {
+		q.armed, q.wakeAt = true, at
+		q.waker.wake(c.inbox, at)
 	}
+}
+
+// popDue removes and returns the earliest deadline if it is due at now and its sequence number is at most last.
+// Otherwise it returns nil.
+func (q *timerQueue) popDue(now time.Duration, last uint64) *deadline {
+	if len(q.deadlines) == 0 || q.deadlines[0].at > now || q.deadlines[0].seq > last {
+		return nil
+	}
+	return heap.Pop(&q.deadlines).(*deadline)
+}
+
+// remove removes d, and reports whether it was pending.
+func (q *timerQueue) remove(d *deadline) bool {
+	if d.index == 0 {
+		return false
+	}
+	heap.Remove(&q.deadlines, d.index-1)
+	return true
+}
+
+// all returns the pending deadlines, the earliest one first. A nil queue is empty.
+func (q *timerQueue) all() []*deadline {
+	if q == nil {
+		return nil
+	}
+	return q.deadlines
 }
 
 // clear removes all deadlines, and notifies their owners that they will not expire.
-func (d *deadlineHeap) clear() {
-	for _, e := range d.heap {
-		e.index = 0
-		e.owner.abandon()
-	}
-	clear(d.heap)
-	d.heap = d.heap[:0]
-}
-
-func (d *deadlineHeap) less(i, j int) bool {
-	a, b := d.heap[i], d.heap[j]
-	return a.at < b.at || a.at == b.at && a.seq < b.seq
-}
-
-func (d *deadlineHeap) swap(i, j int) {
-	d.heap[i], d.heap[j] = d.heap[j], d.heap[i]
-	d.heap[i].index, d.heap[j].index = i+1, j+1
-}
-
-func (d *deadlineHeap) up(i int) {
-	for i > 0 {
-		parent := (i - 1) / 2
-		if !d.less(i, parent) {
-			return
-		}
-		d.swap(i, parent)
-		i = parent
+func (q *timerQueue) clear() {
+	for _, d := range q.all() {
+		d.index, q.deadlines = 0, nil
+		d.owner.abandon()
 	}
 }
 
-func (d *deadlineHeap) down(i int) {
-	for {
-		child := 2*i + 1
-		if child >= len(d.heap) {
-			return
-		}
-		if right := child + 1; right < len(d.heap) && d.less(right, child) {
-			child = right
-		}
-		if !d.less(child, i) {
-			return
-		}
-		d.swap(i, child)
-		i = child
-	}
+// deadlineHeap implements [heap.Interface]. It is ordered by time and then by insertion order.
+type deadlineHeap []*deadline
+
+func (h deadlineHeap) Len() int { return len(h) }
+
+func (h deadlineHeap) Less(i, j int) bool {
+	return h[i].at < h[j].at || h[i].at == h[j].at && h[i].seq < h[j].seq
+}
+
+func (h deadlineHeap) Swap(i, j int) {
+	h[i], h[j] = h[j], h[i]
+	h[i].index, h[j].index = i+1, j+1
+}
+
+func (h *deadlineHeap) Push(d any) {
+	*h = append(*h, d.(*deadline))
+	d.(*deadline).index = len(*h)
+}
+
+func (h *deadlineHeap) Pop() any {
+	last := len(*h) - 1
+	d := (*h)[last]
+	(*h)[last], *h, d.index = nil, (*h)[:last], 0
+	return d
 }

@@ -9,111 +9,113 @@ import (
 	"eddy/internal/goroutine"
 )
 
-// WithWatchdog reports each actor of a live system that has not responded for the given time, with a record of the kind
-// [RecordBlocked] whose Err is a [*BlockedError]. If the actor recovers, a [RecordUnblocked] follows. A handler that
-// uses [Call] is reported too, as [RecordBlockingCall]; only a sample of the calls is checked. Nodes always have this
-// option. It has no effect on a [Simulator]; see [Simulator.Guard].
+// WithWatchdog reports each actor of a live system whose handler has not returned for the given time, with a record of
+// the kind [RecordBlocked] whose Err is a [*BlockedError]. If the actor recovers, a [RecordUnblocked] follows. A handler
+// that waits for space in a mailbox with the policy [Wait] is reported only if actors wait for each other in a cycle. A
+// handler that uses [Call] is reported as [RecordBlockingCall]; only a sample of the calls is checked. Nodes always
+// have this option. It has no effect on a [Simulator]; see [Simulator.Guard].
 //
-// The watchdog adds nothing to the message loop. Instead it sends every actor a signal three times per timeout, so its
-// cost grows with the number of actors. It reports nothing while a debugger is attached on Linux, nor if the
-// environment variable EDDY_WATCHDOG is "off".
+// The watchdog looks at every actor three times per timeout, without waking it. It reports nothing while a debugger is
+// attached on Linux, nor if the environment variable EDDY_WATCHDOG is "off".
 func WithWatchdog(timeout time.Duration) SystemOption {
 	return func(s *System) {
-		if isLive(s.exec) {
-			s.watchdog = max(timeout, time.Millisecond)
+		if !isLive(s.exec) {
+			return
 		}
+		m := newMonitor(s.Done())
+		s.extras.checksCalls = true
+		s.observeLive("watchdog", func(l *loop) hook {
+			if l.isWorker() { // Work started by Do is allowed to block.
+				return nil
+			}
+			return m.newProbe(l)
+		})
+		go s.runWatchdog(m, max(timeout, time.Millisecond)/roundsPerTimeout)
 	}
 }
 
-// roundsPerTimeout is the number of pings in a row that a blocked actor misses. The watchdog counts rounds instead of
-// reading the clock, so that the actors of a process that was suspended do not look blocked when it resumes.
+// roundsPerTimeout is the number of intervals for which a handler must run before it is reported.
 const roundsPerTimeout = 3
 
-// ping is a liveness probe. The actor replies with its children. At most one reply per ping is in flight.
-type ping struct {
-	sig      signal
-	children chan []*loop // receives the reply
-	missed   int          // number of rounds since the ping was sent; belongs to the watchdog
-	reported bool         // the actor has been reported as blocked; belongs to the watchdog
-}
-
-func (*ping) name() string { return "ping" }
-
-func (p *ping) apply(l *loop) {
-	var children []*loop
-	for _, child := range l.family.members() {
-		if child := child.inbox.(*loop); !child.isWorker() { // Workers started by Do are allowed to block.
-			children = append(children, child)
-		}
-	}
-	p.children <- children
-}
-
 // runWatchdog is the watchdog's goroutine. It returns when the system has terminated.
-func (s *System) runWatchdog() {
-	pings := make(map[*loop]*ping)
-	var known []*loop // the keys of pings, in the order of their discovery
-	add := func(l *loop) {
-		if pings[l] == nil {
-			p := &ping{children: make(chan []*loop, 1)}
-			p.sig.action = p
-			pings[l], known = p, append(known, l)
-			l.deliver(&p.sig)
-		}
-	}
-	for {
+func (s *System) runWatchdog(m *monitor, interval time.Duration) {
+	for timer := time.NewTimer(interval); ; {
 		select {
-		case <-s.done:
+		case <-m.closed:
 			return
-		case <-time.After(s.watchdog / roundsPerTimeout):
-		}
-		var stacks []goroutine.Stack // read at most once per round
-		for _, l := range slices.Clone(known) {
-			p := pings[l]
-			select {
-			case children := <-p.children:
-				if p.reported {
-					s.record(Record{Kind: RecordUnblocked, Path: l.id.path})
-				}
-				p.missed, p.reported = 0, false
-				l.deliver(&p.sig)
-				for _, child := range children {
-					add(child)
-				}
-			default:
-				if p.missed++; p.missed >= roundsPerTimeout && !p.reported && !l.hasEnded() && !goroutine.Debugged() {
-					if stacks == nil {
-						stacks = goroutine.All()
-					}
-					p.reported = s.reportBlocked(l, stacks)
-				}
+		case u := <-m.updates:
+			if m.apply(u); u.final && u.from.reported {
+				s.record(&Record{Kind: RecordUnblocked, Path: u.from.actor.id.path})
 			}
+		case <-timer.C:
+			s.watchRound(m)
+			timer.Reset(interval)
 		}
-		known = slices.DeleteFunc(known, func(l *loop) bool {
-			ended := l.hasEnded()
-			if ended {
-				delete(pings, l)
-			}
-			return ended
-		})
-		add(s.root)
 	}
 }
 
-// reportBlocked reports an unresponsive actor, unless it is blocked sending to a full mailbox with the [Wait] policy,
-// which is normal back-pressure.
-func (s *System) reportBlocked(l *loop, stacks []goroutine.Stack) (reported bool) {
-	blocked := &BlockedError{Step: Step{At: s.exec.elapsed(), System: s.name, Path: l.id.path, Message: "its handler"}, State: "stack not found"}
-	run := fmt.Sprintf("eddy/actor.(*loop).run(%p", l) // A traceback shows the arguments of each call.
-	if i := slices.IndexFunc(stacks, func(s goroutine.Stack) bool { return strings.Contains(s.Text, run) }); i >= 0 {
-		stack := stacks[i]
-		if strings.Contains(stack.Text, ".sendWait") && !strings.Contains(stack.Text, ".SendWait(") {
-			return false
+// watchRound reports the actors that have become blocked or have recovered.
+func (s *System) watchRound(m *monitor) {
+	var suspects []*probe
+	for p := range m.probes {
+		if _, rounds := p.sensor.Sample(); rounds > roundsPerTimeout && !p.reported {
+			suspects = append(suspects, p)
+		} else if rounds <= 1 && p.reported {
+			p.reported = false
+			s.record(&Record{Kind: RecordUnblocked, Path: p.actor.id.path})
 		}
-		blocked.State, blocked.Position, blocked.Stack = stack.State, goroutine.Origin(stack.Frames()), handlerFrames(stack)
 	}
-	s.record(Record{Kind: RecordBlocked, Path: l.id.path, Err: blocked})
-	return true
+	if len(suspects) == 0 || goroutine.Debugged() {
+		return
+	}
+	slices.SortFunc(suspects, func(a, b *probe) int { return strings.Compare(a.actor.id.path, b.actor.id.path) })
+	stacks := readActorStacks()
+	for _, p := range suspects {
+		address := fmt.Sprintf("%p", p.actor)
+		found, ok := stacks[address]
+		if !p.sensor.IsStuck() || found.waitsFor != "" && !stacks.isInCycle(address) {
+			continue
+		}
+		blocked := &BlockedError{Step: Step{At: s.exec.elapsed(), System: s.name, Path: p.actor.id.path, Message: "its handler"}, State: "stack not found"}
+		if ok {
+			blocked.State, blocked.Position, blocked.Stack = found.State, goroutine.Origin(found.Frames()), handlerFrames(found.Stack)
+		}
+		if found.waitsFor != "" {
+			blocked.State = "deadlock of full mailboxes with the policy Wait"
+		}
+		p.reported = true
+		s.record(&Record{Kind: RecordBlocked, Path: p.actor.id.path, Err: blocked})
+	}
+}
+
+// actorStacks holds the stacks of all live actors, by the addresses of their loops.
+type actorStacks map[string]actorStack
+
+type actorStack struct {
+	goroutine.Stack
+	waitsFor string // address of the actor in whose mailbox this one waits for space, or ""
+}
+
+// readActorStacks finds the actors among all goroutines. A stack trace shows the arguments of each call.
+func readActorStacks() actorStacks {
+	stacks := make(actorStacks)
+	for _, stack := range goroutine.All() {
+		if address := stack.Receiver("eddy/actor.(*loop).run"); address != "" {
+			stacks[address] = actorStack{stack, stack.Receiver("eddy/actor.(*loop).backPressure")}
+		}
+	}
+	return stacks
+}
+
+// isInCycle reports whether an actor waits, directly or indirectly, for space in its own mailbox.
+func (s actorStacks) isInCycle(address string) bool {
+	next := address
+	for range s {
+		if next = s[next].waitsFor; next == address || next == "" {
+			break
+		}
+	}
+	return next == address
 }
 
 // callsPerCheck is the sampling interval of checkCall: one live [Call] in this many checks whether it was made from a
@@ -123,15 +125,10 @@ const callsPerCheck = 256
 // checkCall records a [RecordBlockingCall] if the current [Call] to l was made from a handler of a live actor.
 func (l *loop) checkCall() {
 	frames := goroutine.Here().Frames()
-	for _, f := range frames {
-		switch {
-		case !strings.HasPrefix(f.Function, "eddy/actor.("):
-		case strings.Contains(f.Function, "(*task["): // Work started by Do is allowed to block.
-			return
-		case strings.HasSuffix(f.Function, ".handle"), strings.HasSuffix(f.Function, ".construct"):
-			err := fmt.Errorf("a handler calls actor.Call%s, and handles no messages while it waits. %s", atPosition(goroutine.Origin(frames)), remedyForCall)
-			l.id.sys.record(Record{Kind: RecordBlockingCall, Path: l.id.path, Err: err})
-			return
-		}
+	if slices.ContainsFunc(frames, func(f goroutine.Frame) bool {
+		return strings.HasPrefix(f.Function, "eddy/actor.(") && (strings.HasSuffix(f.Function, ".handle") || strings.HasSuffix(f.Function, ".protect"))
+	}) {
+		err := fmt.Errorf("a handler calls actor.Call%s, and handles no messages while it waits. %s", atPosition(goroutine.Origin(frames)), remedyForCall)
+		l.id.sys.record(&Record{Kind: RecordBlockingCall, Path: l.id.path, Err: err})
 	}
 }

@@ -7,7 +7,7 @@ import (
 )
 
 // Do runs work concurrently with the actor, in a goroutine where it may block, on I/O for example. Its result, error or
-// panic ([*PanicError]) arrives as the message that wrap returns for it. The work must not use the actor's state. When
+// panic ([*PanicError], also for runtime.Goexit) arrives as the message that wrap returns for it. The work must not use the actor's state. When
 // the actor restarts or stops, it cancels the work's context, waits for the work until the deadline of the stop, and
 // discards the result.
 //
@@ -21,7 +21,7 @@ import (
 // errors.Is finds in it, but not its type. Any other result ends the recording, unless the work is [Pure].
 func Do[M, A any](c *Context[M], work func(context.Context) (A, error), wrap func(Answer[A]) M, opts ...WorkOption) {
 	l := &c.loop
-	j := job{task: &task[M, A]{actor: c, work: work, wrap: wrap}, parent: &l.core, incarnation: l.restarts, cause: l.trail.current()}
+	j := job{task: &task[M, A]{actor: c, work: work, wrap: wrap}, parent: &l.core, incarnation: l.restarts, cause: l.hooks.cause()}
 	for _, opt := range opts {
 		opt(&j)
 	}
@@ -59,7 +59,7 @@ type job struct {
 	pure        bool          // the work is [Pure], so a replay runs it again
 	parent      *core         // the actor that called Do
 	incarnation int32         // the parent's incarnation when it called Do
-	cause       Source        // in a trace: the step that called Do
+	cause       *Source       // in a trace: the step that called Do
 	worker      worker        // the worker that ran the job
 }
 
@@ -84,16 +84,26 @@ func (t *task[M, A]) result() any { return &t.answer }
 func (t *task[M, A]) finish()     { handleDerived(t.actor, t.wrap(t.answer)) }
 
 func (t *task[M, A]) run(ctx context.Context, path string) {
-	returned := false
-	defer func() {
-		if value := recover(); value != nil {
-			t.answer.Err = newPanicError(path, value)
-		} else if !returned {
-			t.answer.Err = newPanicError(path, "runtime.Goexit")
-		}
+	if err := isolate(path, func() { t.answer.Value, t.answer.Err = t.work(ctx) }); err != nil {
+		t.answer.Err = err
+	}
+}
+
+// isolate calls f and waits for it. It uses another goroutine, so that the caller survives even runtime.Goexit.
+func isolate(path string, f func()) *PanicError {
+	result := make(chan *PanicError, 1)
+	go func() {
+		returned := false
+		defer func() {
+			if !returned {
+				result <- newPanicError(path, recover())
+			}
+		}()
+		f()
+		returned = true
+		result <- nil
 	}()
-	t.answer.Value, t.answer.Err = t.work(ctx)
-	returned = true
+	return <-result
 }
 
 // workerPool is the pool of child actors that run the jobs of one incarnation.
@@ -141,16 +151,16 @@ func (l *loop) isWorker() bool {
 // newWorker is the constructor of an actor that runs the jobs of [Do].
 func newWorker(c *Context[job]) Actor[job] {
 	return Func[job](func(c *Context[job], j job) {
-		if j.takes > 0 && c.loop.box.sim != nil {
+		if _, simulated := c.loop.box.queue.(*simQueue); simulated && j.takes > 0 {
 			wait := j.takes
 			j.takes = 0
 			c.After(wait, j)
 			return
 		}
-		if tape := c.System().tape; tape != nil && !j.pure {
-			tape.external(j.task.result(), func() { j.task.run(j.ctx, c.Path()) })
-		} else {
+		if j.pure {
 			j.task.run(j.ctx, c.Path())
+		} else {
+			c.System().exec.external(j.task.result(), func() { j.task.run(j.ctx, c.Path()) })
 		}
 		j.worker = c.Self()
 		j.parent.inbox.deliver(&signal{action: &j})

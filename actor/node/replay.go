@@ -167,42 +167,20 @@ func (r *replayedNode) runTo(at time.Time) (more bool) {
 	return r.run(func(next actor.Step) bool { return !r.result.Began.Add(next.At).After(at) })
 }
 
-// hangTimeoutSeconds is the number of seconds after which a replay gives up on a handler.
-const hangTimeoutSeconds = 5
+// hangTimeout is how long a replay waits for a handler.
+const hangTimeout = 5 * time.Second
 
 // run executes steps while cond returns true, and reports whether any steps remain. A handler that blocked the recorded
-// node blocks the replay too, so the steps run in a goroutine of their own.
-func (r *replayedNode) run(cond func(next actor.Step) bool) (more bool) {
+// node blocks the replay too, so the steps are guarded.
+func (r *replayedNode) run(cond func(next actor.Step) bool) bool {
 	if r.hung {
 		return false
 	}
-	type progress struct {
-		next   actor.Step
-		result replay.Result
-	}
-	current, done := make(chan progress, 1), make(chan bool, 1)
-	go func() {
-		done <- r.runSteps(func(next actor.Step) bool {
-			select {
-			case <-current:
-			default:
-			}
-			current <- progress{next, r.result}
-			return cond(next)
-		})
-	}()
-	var last progress
-	for idleSeconds := 0; idleSeconds < hangTimeoutSeconds || goroutine.Debugged(); idleSeconds++ {
-		select {
-		case more = <-done:
-			return more
-		case <-time.After(time.Second):
-		}
-		select {
-		case last = <-current:
-			idleSeconds = 0
-		default:
-		}
+	guard, more := goroutine.NewGuard[replayProgress](), false
+	last, _, hung := guard.Run(func() { more = r.runSteps(guard, cond) },
+		func(_ replayProgress, stall goroutine.Stall) bool { return stall.Elapsed >= hangTimeout })
+	if !hung {
+		return more
 	}
 	*r = replayedNode{result: last.result, hung: true}
 	r.result.Reached = r.result.Began.Add(last.next.At)
@@ -210,13 +188,22 @@ func (r *replayedNode) run(cond func(next actor.Step) bool) (more bool) {
 	return false
 }
 
+// replayProgress is a step of a replay, together with the result up to that step.
+type replayProgress struct {
+	next   actor.Step
+	result replay.Result
+}
+
 // runSteps is like run, but executes the steps in the calling goroutine.
-func (r *replayedNode) runSteps(cond func(next actor.Step) bool) (more bool) {
+func (r *replayedNode) runSteps(guard *goroutine.Guard[replayProgress], cond func(next actor.Step) bool) (more bool) {
 	for {
-		if next, ok := r.replay.Next(); ok && !cond(next) {
+		next, ok := r.replay.Next()
+		if ok && !cond(next) {
 			return true
 		}
+		guard.Begin(replayProgress{next, r.result})
 		more = r.replay.Step()
+		guard.End()
 		r.result.Outputs, r.result.Reached = r.replay.Outputs(), r.result.Began.Add(r.replay.Elapsed())
 		if !more {
 			break

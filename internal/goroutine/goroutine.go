@@ -62,6 +62,16 @@ func (s Stack) Computing() bool {
 	return s.State == "running" || s.State == "runnable" || s.State == "preempted" || strings.HasPrefix(s.State, "GC ")
 }
 
+// Receiver returns the address of the receiver in the innermost call of a method, such as "net.(*conn).Read", as the
+// verb %p formats it. It returns "" if the stack has no such call.
+func (s Stack) Receiver(method string) string {
+	_, arguments, found := strings.Cut(s.Text, "\n"+method+"(")
+	if !found {
+		return ""
+	}
+	return arguments[:max(strings.IndexAny(arguments, "?,)"), 0)]
+}
+
 // Frame is one call in a stack.
 type Frame struct {
 	Function string

@@ -1,6 +1,7 @@
 package link
 
 import (
+	"math"
 	"reflect"
 	"time"
 
@@ -34,6 +35,10 @@ func (t *Ticker[M]) Soon(window time.Duration) { t.request(nextWindow(window)) }
 // At requests a tick at the given time, as measured by [actor.Context.Elapsed].
 func (t *Ticker[M]) At(at time.Duration) { t.request(nextDeadline(at)) }
 
+// noDeadline is the timeout of a request for a tick. A node whose input has ended waits for open requests, but not for
+// those without a deadline.
+const noDeadline = math.MaxInt64
+
 // request requests one tick at the time that schedule chooses, unless a tick is pending.
 func (t *Ticker[M]) request(schedule tickSchedule) {
 	if t.pending {
@@ -43,7 +48,7 @@ func (t *Ticker[M]) request(schedule tickSchedule) {
 		t.ref = actor.Spawn(t.c, t.name, newTickerActor, actor.Capacity(1), actor.Restarts(0, 0))
 	}
 	t.pending = true
-	actor.Ask(t.c, t.ref, noTimeout, func(reply actor.Reply[struct{}]) tickerMessage {
+	actor.Ask(t.c, t.ref, noDeadline, func(reply actor.Reply[struct{}]) tickerMessage {
 		return tickerMessage{schedule, reply}
 	}, func(actor.Answer[struct{}]) M {
 		t.pending = false

@@ -1,0 +1,326 @@
+package actor_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/actor"
+)
+
+// The random programs of internal/contract check the guarantees in general. These tests cover what they cannot: large
+// numbers, long times and actors that hang.
+
+// step is a message that runs itself in the actor.
+type step func(c *actor.Context[step])
+
+func newStepper(*actor.Context[step]) actor.Actor[step] {
+	return actor.Func[step](func(c *actor.Context[step], m step) { m(c) })
+}
+
+// do runs f in an actor, and waits for it.
+func do(t *testing.T, ref actor.Ref[step], f step) {
+	t.Helper()
+	if _, err := actor.Call(ref, testTimeout, func(r actor.Reply[bool]) step {
+		return func(c *actor.Context[step]) { f(c); r.Send(true) }
+	}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestManyRepliesKeepTheirOrder(t *testing.T) {
+	const requests = 5000
+	for _, policy := range []actor.Overflow{actor.Reject, actor.DropOldest} {
+		onBoth(t, func(t *testing.T, on actor.Executor) {
+			sys := actor.NewSystem("s", on)
+			defer stop(t, sys)
+			server := actor.Spawn(sys, "server", newStepper, actor.Capacity(requests+1))
+			result := make(chan []int, 1)
+			actor.Spawn(sys, "client", newStepper, actor.Capacity(1), actor.WhenFull(policy)).Send(func(c *actor.Context[step]) {
+				var got []int
+				actor.Watch(c, server, func(actor.Ended) step { return func(*actor.Context[step]) { result <- got } })
+				for i := range requests {
+					actor.Ask(c, server, testTimeout, func(r actor.Reply[int]) step { return func(*actor.Context[step]) { r.Send(i) } },
+						func(a actor.Answer[int]) step { return func(*actor.Context[step]) { got = append(got, a.Value) } })
+				}
+				server.Stop()
+			})
+			settle(on)
+			if got := <-result; len(got) != requests || !slices.IsSorted(got) {
+				t.Errorf("%d of %d replies came before Ended; sorted: %v", len(got), requests, slices.IsSorted(got))
+			}
+		})
+	}
+}
+
+func TestTimerThatIsAlwaysDueDoesNotStarveMailbox(t *testing.T) {
+	onBoth(t, func(t *testing.T, on actor.Executor) {
+		sys := actor.NewSystem("s", on)
+		defer stop(t, sys)
+		ref, ticks := actor.Spawn(sys, "poller", newStepper), 0
+		var tick step
+		tick = func(c *actor.Context[step]) { ticks++; c.After(0, tick) }
+		ref.Send(tick)
+		for seen := 0; seen < 3; {
+			if simulator, ok := on.(*actor.Simulator); ok {
+				simulator.Step()
+			}
+			do(t, ref, func(*actor.Context[step]) { seen = ticks })
+		}
+	})
+}
+
+func TestSendWaitBlocksDuringRestart(t *testing.T) {
+	onBoth(t, func(t *testing.T, on actor.Executor) {
+		sys := actor.NewSystem("s", on, actor.WithObserver(nil))
+		ref := actor.Spawn(sys, "consumer", newStepper, actor.Backoff(20*time.Millisecond, time.Minute))
+		ref.Send(func(*actor.Context[step]) { panic("once") })
+		handled := 0
+		for range 1000 {
+			ref.SendWait(func(*actor.Context[step]) { handled++ })
+		}
+		if stop(t, sys); handled != 1000 {
+			t.Errorf("%d of 1000 messages were handled", handled)
+		}
+	})
+}
+
+func TestHugeCapacityTakesNoHugeMemory(t *testing.T) {
+	onBoth(t, func(t *testing.T, on actor.Executor) {
+		sys := actor.NewSystem("s", on)
+		defer stop(t, sys)
+		do(t, actor.Spawn(sys, "large", newStepper, actor.Capacity(math.MaxInt)), func(*actor.Context[step]) {})
+	})
+}
+
+func TestBackoffGrowsToItsMaximumAndStartsAgainAfterRecovery(t *testing.T) {
+	simulator := actor.NewSimulator(1)
+	var began []time.Duration
+	actor.Spawn(actor.NewSystem("s", simulator, actor.WithObserver(nil)), "client", func(c *actor.Context[step]) actor.Actor[step] {
+		if began = append(began, c.Elapsed()); c.Restarts() != 7 {
+			panic("the database is down")
+		}
+		c.After(11*time.Second, func(*actor.Context[step]) { panic("down again") })
+		return newStepper(c)
+	}, actor.Backoff(2*time.Second, time.Minute))
+	simulator.Run(200 * time.Second)
+	if got := fmt.Sprint(began); got != "[0s 2s 6s 14s 30s 1m2s 2m2s 3m2s 3m15s 3m19s]" {
+		t.Errorf("incarnations began at %s", got)
+	}
+}
+
+func TestActorThatNeverStartsCanBeStopped(t *testing.T) {
+	onBoth(t, func(t *testing.T, on actor.Executor) {
+		sys := actor.NewSystem("s", on, actor.WithObserver(nil))
+		actor.Spawn(sys, "broken", func(*actor.Context[step]) actor.Actor[step] { panic("always") }, actor.Restarts(math.MaxInt, time.Hour))
+		stop(t, sys)
+	})
+}
+
+func TestCallTimesOutWhileItWaitsForSpace(t *testing.T) {
+	onBoth(t, func(t *testing.T, on actor.Executor) {
+		sys := actor.NewSystem("s", on, actor.WithObserver(nil))
+		defer stop(t, sys)
+		ref := actor.Spawn(sys, "sink", newStepper, actor.Capacity(1), actor.WhenFull(actor.Wait), actor.Backoff(time.Hour, time.Hour))
+		ref.Send(func(*actor.Context[step]) { panic("down") })
+		for range 10 {
+			if _, err := actor.Call(ref, time.Millisecond, func(actor.Reply[int]) step { return nil }); err != actor.ErrTimeout {
+				t.Fatal(err)
+			}
+		}
+	})
+}
+
+func TestReverseStopContinuesAfterHungChild(t *testing.T) {
+	simulator := actor.NewSimulator(1)
+	sys := actor.NewSystem("s", simulator, actor.WithStopInReverse())
+	stopped := make(chan string, 1)
+	actor.Spawn(sys, "store", func(*actor.Context[ask]) actor.Actor[ask] { return &echoActor{stopped: stopped} })
+	actor.Spawn(sys, "writer", newStepper, actor.ServiceTime(time.Hour))
+	var hung *actor.HungError
+	if err := sys.Stop(time.Second); !errors.As(err, &hung) || !slices.Equal(hung.Paths, []string{"writer"}) || len(stopped) != 1 {
+		t.Errorf("the stop returned %v, and Stopped of the store ran %d times", err, len(stopped))
+	}
+	if simulator.Elapsed() > time.Second {
+		t.Errorf("the stop took %v", simulator.Elapsed())
+	}
+}
+
+// heapGrowth returns the bytes that remain allocated after f.
+func heapGrowth(f func()) int64 {
+	var before, after runtime.MemStats
+	runtime.GC()
+	runtime.ReadMemStats(&before)
+	f()
+	runtime.GC()
+	runtime.ReadMemStats(&after)
+	return int64(after.HeapAlloc) - int64(before.HeapAlloc)
+}
+
+func TestLongLivedActorsDoNotAccumulateMemory(t *testing.T) {
+	const rounds = 10_000
+	for name, round := range map[string]func(sys *actor.System, server actor.Ref[step]){
+		"watchers that terminate": func(sys *actor.System, server actor.Ref[step]) {
+			actor.Spawn(sys, "watcher", newStepper).Send(func(c *actor.Context[step]) {
+				actor.Watch(c, server, func(actor.Ended) step { return nil })
+				c.Stop()
+			})
+		},
+		"watched actors that terminate": func(_ *actor.System, server actor.Ref[step]) {
+			server.Send(func(c *actor.Context[step]) {
+				child := actor.Spawn(c, "child", newStepper)
+				actor.Watch(c, child, func(actor.Ended) step { return func(*actor.Context[step]) {} })
+				child.Stop()
+			})
+		},
+		"kept requests that are answered": func(_ *actor.System, server actor.Ref[step]) {
+			_, _ = actor.Call(server, time.Hour, func(r actor.Reply[int]) step {
+				return func(c *actor.Context[step]) { r.Keep(c); r.Send(1) }
+			})
+		},
+	} {
+		simulator := actor.NewSimulator(1)
+		sys := actor.NewSystem("s", simulator)
+		server := actor.Spawn(sys, "server", newStepper)
+		if grown := heapGrowth(func() {
+			for range rounds {
+				round(sys, server)
+				simulator.Run(0)
+			}
+		}); grown > 20*rounds {
+			t.Errorf("%s: %d bytes remain for each", name, grown/rounds)
+		}
+		stop(t, sys)
+	}
+}
+
+func TestSimulatorReportsDeadlockOfWaitMailboxes(t *testing.T) {
+	simulator := actor.NewSimulator(1)
+	simulator.CheckRules()
+	startDeadlock(actor.NewSystem("s", simulator), func() {})
+	simulator.Run(time.Second)
+	if found := simulator.Violations(); len(found) != 1 || !strings.Contains(found[0].Text, "deadlock") || !strings.Contains(found[0].Position, "guarantees_test.go:") {
+		t.Error(found)
+	}
+}
+
+// startDeadlock makes two actors with the policy Wait fill each other's mailboxes, after each has called ready.
+func startDeadlock(sys *actor.System, ready func()) {
+	a := actor.Spawn(sys, "a", newStepper, actor.WhenFull(actor.Wait))
+	b := actor.Spawn(sys, "b", newStepper, actor.WhenFull(actor.Wait))
+	for _, pair := range [][2]actor.Ref[step]{{a, b}, {b, a}} {
+		pair[0].Send(func(*actor.Context[step]) {
+			ready()
+			for range 1000 {
+				pair[1].Send(func(*actor.Context[step]) {})
+			}
+		})
+	}
+}
+
+// The two actors never recover, so their goroutines outlive the test.
+func TestWatchdogReportsDeadlockOfWaitMailboxes(t *testing.T) {
+	records, both := make(recordChannel, 1000), make(chan struct{})
+	sys := actor.NewSystem("s", actor.Live(), actor.WithObserver(records), actor.WithWatchdog(30*time.Millisecond))
+	defer sys.BeginStop(0)
+	startDeadlock(sys, func() {
+		select {
+		case both <- struct{}{}:
+		case <-both:
+		}
+	})
+	for !strings.Contains(records.await(t, actor.RecordBlocked, "b").Err.Error(), "deadlock") {
+	}
+}
+
+type mailer struct{ release chan struct{} }
+
+//go:noinline
+func (m mailer) sendWaitingMail() { <-m.release }
+
+func TestWatchdogBlamesSinkButNotItsSender(t *testing.T) {
+	records, m := make(recordChannel, 1000), mailer{make(chan struct{})}
+	sys := actor.NewSystem("s", actor.Live(), actor.WithObserver(records), actor.WithWatchdog(300*time.Millisecond))
+	defer stop(t, sys)
+	sink := actor.Spawn(sys, "sink", newStepper, actor.WhenFull(actor.Wait))
+	actor.Spawn(sys, "sender", newStepper).Send(func(*actor.Context[step]) {
+		for range 1000 {
+			sink.Send(func(*actor.Context[step]) { m.sendWaitingMail() })
+		}
+	})
+	first := <-records
+	time.Sleep(300 * time.Millisecond)
+	if first.Path != "sink" || len(records) > 0 {
+		t.Errorf("the watchdog reported %q, and %d more", first.Path, len(records))
+	}
+	close(m.release)
+}
+
+func TestWatchdogDoesNotReportBacklog(t *testing.T) {
+	t.Parallel()
+	records := make(recordChannel, 1000)
+	sys := actor.NewSystem("s", actor.Live(), actor.WithObserver(records), actor.WithWatchdog(600*time.Millisecond))
+	ref, slow := actor.Spawn(sys, "busy", newStepper), func(*actor.Context[step]) { time.Sleep(20 * time.Millisecond) }
+	do(t, ref, func(c *actor.Context[step]) {
+		for range 50 {
+			c.After(0, slow) // One round of timers.
+		}
+	})
+	for range 50 {
+		ref.Send(slow)
+	}
+	if stop(t, sys); len(records) > 0 {
+		t.Error((<-records).Err)
+	}
+}
+
+func ExampleReply_Keep() {
+	sys := actor.NewSystem("office", actor.NewSimulator(1))
+	clerk := actor.Spawn(sys, "clerk", func(*actor.Context[actor.Reply[string]]) actor.Actor[actor.Reply[string]] {
+		var waiting []actor.Reply[string]
+		return actor.Func[actor.Reply[string]](func(c *actor.Context[actor.Reply[string]], r actor.Reply[string]) {
+			r.Keep(c)
+			waiting = append(waiting, r) // to be answered later
+			c.Stop()
+		})
+	})
+	_, err := actor.CallContext(context.Background(), clerk, func(r actor.Reply[string]) actor.Reply[string] { return r })
+	fmt.Println(err)
+	// Output: actor: the actor has stopped
+}
+
+func ExampleWithStopInReverse() {
+	sys := actor.NewSystem("shop", actor.NewSimulator(1), actor.WithStopInReverse())
+	saved := 0
+	store := spawnFunc(sys, "store", func(*actor.Context[int], int) { saved++ })
+	writer := spawnFunc(sys, "writer", func(c *actor.Context[int], n int) { store.SendBy(c, n) })
+	for n := range 10 {
+		writer.Send(n)
+	}
+	err := sys.Stop(time.Second) // The store stops only after the writer has terminated.
+	fmt.Println(saved, err)
+	// Output: 10 <nil>
+}
+
+func ExampleStopInReverse() {
+	sys := actor.NewSystem("shop", actor.NewSimulator(1))
+	actor.Spawn(sys, "orders", func(c *actor.Context[int]) actor.Actor[int] {
+		for _, name := range []string{"database", "cache", "server"} {
+			actor.Spawn(c, name, func(*actor.Context[ask]) actor.Actor[ask] {
+				return &echoActor{onStop: func() { fmt.Println(name, "has stopped") }}
+			})
+		}
+		return actor.Func[int](func(*actor.Context[int], int) {})
+	}, actor.StopInReverse())
+	_ = sys.Stop(time.Second)
+	// Output:
+	// server has stopped
+	// cache has stopped
+	// database has stopped
+}

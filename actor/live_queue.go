@@ -1,0 +1,235 @@
+package actor
+
+import "runtime"
+
+// liveQueue is the [queue] of a live actor. Its entries are in the actor's typed channel, which senders and the actor
+// use directly.
+//
+// A channel is bounded, but a signal must neither block nor be rejected. So an entry that does not fit goes to a
+// [backlog] that the executor's [relay] owns. While the backlog holds anything, mailbox.held is not zero, and all
+// senders go through the relay, so that nothing overtakes it. A marker in the channel tells the actor when the
+// backlog's turn has come.
+//
+// When an actor terminates, no message may be lost silently, and no handled message may be reported as lost. So the
+// actor fills its channel with tombstones, and discards whatever entered before the last one. A sender that finds space
+// in the channel therefore needs no further check.
+type liveQueue struct{ *loop }
+
+const (
+	// reservedSlots is the number of extra slots in a channel, which keep a few signals out of the backlog.
+	reservedSlots = 4
+	// maxChannelSlots limits the memory that a channel takes in advance. A larger mailbox continues in its backlog.
+	maxChannelSlots = 1 << 20
+)
+
+// These signals never reach the message loop.
+var (
+	markerSignal    = &signal{action: poke{}}
+	tombstoneSignal = &signal{action: poke{}}
+)
+
+func (q liveQueue) relay() *relay { return q.id.sys.relay }
+
+func (q liveQueue) len() int { return q.typed.len() + len(q.box.held) }
+
+// messages may understate the number while other goroutines are changing the queue, but must not overstate it, or a
+// message would be rejected although there is space. So a signal is counted from before it enters the queue until after
+// it has left, and the counts are read before and after the channel's length. Reading the length twice covers a signal
+// that both enters and leaves between two readings of the count.
+func (q liveQueue) messages() int {
+	for box := &q.box; ; {
+		signals, held, first := len(box.signals), len(box.held), q.typed.len()
+		between, second := len(box.signals), q.typed.len()
+		if held == len(box.held) && signals == between && signals == len(box.signals) {
+			return max(min(first, second)+held-signals, 0)
+		}
+	}
+}
+
+func (q liveQueue) put(p parcel) bool {
+	// An eviction takes the first entry of the channel, so that must not be a signal.
+	bypass := len(q.box.held) > 0 || q.box.overflow == DropOldest && !p.sig.isMessage()
+	return !bypass && q.offer(p) || !q.hasEnded() && q.relay().push(q, p)
+}
+
+// offer puts p into the channel if there is space.
+func (q liveQueue) offer(p parcel) bool {
+	if q.entering(p); !q.typed.offer(p) {
+		q.left(p)
+		return false
+	}
+	if q.box.onDemand {
+		q.wake()
+	}
+	return true
+}
+
+// entering and left keep the count of the signals in the queue.
+func (q liveQueue) entering(p parcel) {
+	if !p.sig.isMessage() {
+		q.box.signals.increment()
+	}
+}
+
+func (q liveQueue) left(p parcel) {
+	if !p.sig.isMessage() {
+		q.box.signals.decrement()
+	}
+}
+
+func (q liveQueue) evict() (parcel, bool) { return q.relay().evict(q) }
+
+func (q liveQueue) wait(p parcel, s sender) (queued bool) {
+	if s.blocks {
+		return q.block(p, nil)
+	}
+	return q.backPressure(p, s.caller.wakeUps())
+}
+
+// backPressure is block for the policy [Wait]. The watchdog looks for this function and its receiver in stack traces.
+//
+//go:noinline
+func (l *loop) backPressure(p parcel, interrupt <-chan *signal) (queued bool) {
+	queued = liveQueue{l}.block(p, interrupt)
+	runtime.KeepAlive(l) // A stack trace shows only the arguments that are still needed.
+	return queued
+}
+
+// block waits for space in the channel or, if there is a backlog, for the actor to take an entry from it. It also
+// returns when it receives from interrupt.
+func (q liveQueue) block(p parcel, interrupt <-chan *signal) (queued bool) {
+	if len(q.box.held) == 0 {
+		return q.typed.wait(p, interrupt)
+	}
+	select {
+	case <-q.relay().progress(q):
+	case <-interrupt:
+	case idle, parked := <-q.box.done:
+		if parked {
+			go idle.run()
+		}
+	}
+	return false
+}
+
+// mark puts a marker into the channel without blocking. There is at most one marker for each mailbox, and it carries no
+// entry, so the goroutine that waits with it decides no order.
+func (q liveQueue) mark() {
+	if marker := (parcel{sig: markerSignal}); !q.offer(marker) {
+		q.entering(marker)
+		go func() {
+			for !q.typed.wait(marker, nil) {
+				if q.hasEnded() {
+					q.discardBacklog()
+					return
+				}
+			}
+		}()
+	}
+}
+
+// source says where the next entry of a live actor comes from.
+type source uint8
+
+const (
+	fromChannel source = iota
+	fromBacklog
+	fromNowhere // there is no entry to handle
+	fromParking // there is none, and the actor has been parked
+)
+
+// next is called by the actor before it receives from its channel. It returns the next entry if that is in the backlog.
+// If there is none at all, the actor becomes idle.
+func (q liveQueue) next() (parcel, source) {
+	if restarting := q.phase == restarting; q.atMarker || q.hasKept && !restarting {
+		q.noteDepth(q.len())
+		p, found := q.relay().take(q, q.atMarker, restarting)
+		q.hasKept, q.atMarker = restarting || found && q.hasKept, q.atMarker && p.sig != boundarySignal
+		if found {
+			return p, fromBacklog
+		}
+	}
+	for q.typed.len() == 0 {
+		if q.hooks.idle(); !q.box.onDemand {
+			break
+		}
+		if q.park(); q.typed.len() == 0 || !q.reclaim() {
+			return parcel{}, fromParking
+		}
+	}
+	return parcel{}, fromChannel
+}
+
+// burst is called with the length of the channel after the actor has received from it. It returns how many further
+// entries the actor may receive in a row. There are none if senders evict entries, or if hooks observe each step.
+func (q liveQueue) burst(length int) int {
+	if q.noteDepth(length + 1); q.box.overflow == DropOldest || q.hooks != nil {
+		return 0
+	}
+	return length
+}
+
+// received is called by the actor with each entry from its channel that it cannot simply handle. It reports whether the
+// entry must be dispatched.
+func (q liveQueue) received(p parcel) bool {
+	switch q.left(p); {
+	case p.sig == markerSignal:
+		q.atMarker = true
+	case p.sig.isMessage() && q.phase == restarting:
+		q.relay().keep(q, p)
+		q.hasKept = true
+	default:
+		return true
+	}
+	return false
+}
+
+func (q liveQueue) close() {
+	q.box.signals.increment()
+	q.box.held.increment()                                                 // This looks like a signal in the backlog, so all senders check whether the actor has terminated.
+	if len(q.box.held) > 1 || q.atMarker || q.box.overflow == DropOldest { // An eviction must not remove a tombstone.
+		q.closeWithBacklog()
+		return
+	}
+	close(q.box.done)
+	q.seal()
+}
+
+func (q liveQueue) closeWithBacklog() {
+	rest := q.relay().remove(q)
+	q.discardAll(rest.kept.all())
+	q.seal()
+	q.discardAll(rest.entries.all())
+}
+
+// seal fills the channel with tombstones, and discards the entries that it must remove to make space.
+func (q liveQueue) seal() {
+	for missing := q.typed.cap(); missing > 0; {
+		if q.typed.offer(parcel{sig: tombstoneSignal}) {
+			missing--
+			continue
+		}
+		switch p, found := q.typed.poll(); {
+		case !found:
+		case p.sig == tombstoneSignal:
+			missing++
+		case p.sig == markerSignal:
+			q.discardBacklog()
+		default:
+			q.id.sys.exec.discard(q.loop, p, ErrStopped)
+		}
+	}
+}
+
+// discardBacklog discards what senders have added to the backlog just as the actor terminated. It is called by whoever
+// finds that the marker cannot be delivered.
+func (q liveQueue) discardBacklog() {
+	rest := q.relay().remove(q)
+	q.discardAll(rest.entries.all())
+}
+
+func (l *loop) discardAll(all []parcel) {
+	for _, p := range all {
+		l.id.sys.exec.discard(l, p, ErrStopped)
+	}
+}

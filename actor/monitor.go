@@ -1,0 +1,118 @@
+package actor
+
+import (
+	"time"
+
+	"eddy/internal/goroutine"
+)
+
+// monitor follows live actors from a goroutine of its own, and finds out in rounds which of them are stuck in a
+// handler. A [Metering] and the watchdog each have one.
+type monitor struct {
+	updates chan update
+	closed  <-chan struct{} // closed when the monitor takes no more updates
+	probes  map[*probe]struct{}
+}
+
+// update registers an actor with a monitor, carries its counts, or reports its termination.
+type update struct {
+	from   *probe
+	sample *sample // nil without metrics
+	final  bool
+}
+
+func newMonitor(closed <-chan struct{}) *monitor {
+	return &monitor{updates: make(chan update, 256), closed: closed, probes: make(map[*probe]struct{})}
+}
+
+// apply runs in the monitor's goroutine.
+func (m *monitor) apply(u update) {
+	if m.probes[u.from] = struct{}{}; u.final {
+		delete(m.probes, u.from)
+	}
+}
+
+// probe is the hook that connects an actor to a monitor. An actor is awake from the first entry that it takes until it
+// finds its mailbox empty. That period is one step for the sensor, which the probe renews after a handler if the
+// monitor has looked in the meantime. So a backlog does not look like a handler that is stuck.
+type probe struct {
+	noHook
+	actor   *loop
+	monitor *monitor
+	sensor  *goroutine.Sensor[struct{}]
+	meter   *meter // nil for the watchdog
+	awake   bool
+
+	// These fields belong to the monitor.
+	stuckSince time.Time // when the monitor first saw the current handler
+	reported   bool      // the watchdog has reported the actor as blocked
+	rejected   int       // the number of rejections that the Metering has reported
+	restarts   int32     // the number of restarts that the Metering has reported
+	depth      int       // the number of queued messages in the last round
+}
+
+func (m *monitor) newProbe(l *loop) *probe {
+	return &probe{actor: l, monitor: m, sensor: goroutine.NewSensor[struct{}]()}
+}
+
+func (p *probe) sending(sig *signal, _ *core) *signal {
+	if p.meter != nil && sig.isMessage() {
+		return p.meter.stamp(sig)
+	}
+	return sig
+}
+
+func (p *probe) begin(sig *signal) {
+	if sig == startSignal {
+		p.update(false)
+	}
+	if p.meter != nil {
+		p.meter.begin(sig, p.awake)
+	}
+	if !p.awake {
+		p.awake = true
+		p.sensor.Begin(struct{}{})
+	}
+}
+
+func (p *probe) end(bool) {
+	watched := p.sensor.IsWatched()
+	if watched {
+		p.sensor.End()
+		p.sensor.Begin(struct{}{})
+	}
+	if p.meter != nil && p.meter.end(watched) {
+		p.update(false)
+	}
+}
+
+func (p *probe) idle() {
+	if !p.awake {
+		return
+	}
+	p.awake = false
+	if watched := p.sensor.End(); p.meter != nil && p.meter.idle(watched) && p.actor.phase != ended {
+		p.update(false)
+	}
+}
+
+func (p *probe) event(r Record) {
+	if r.Kind == RecordStop {
+		if p.meter != nil {
+			p.meter.count()
+		}
+		p.update(true)
+	}
+}
+
+// update sends the monitor the actor's counts, if it has a meter.
+func (p *probe) update(final bool) {
+	u := update{from: p, final: final}
+	if p.meter != nil {
+		u.sample = p.meter.take()
+	}
+	select {
+	case p.monitor.updates <- u:
+	case <-p.monitor.closed:
+	}
+}

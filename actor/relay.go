@@ -1,0 +1,164 @@
+package actor
+
+// relay is the goroutine that owns the backlogs of a live system; see [liveQueue]. It runs only while there are any. It
+// never blocks and never runs a user's code, so a request to it returns promptly.
+type relay struct {
+	requests chan relayRequest
+	running  chan struct{} // holds a token while the goroutine exists
+}
+
+// relayRequest asks the relay to run an operation on the backlog of a queue.
+type relayRequest struct {
+	queue     liveQueue
+	operation func(*liveBacklog)
+	done      chan struct{}
+}
+
+// liveBacklog is the relay's state for one mailbox.
+//
+// A sender may have checked that there is no backlog, and put its message into the channel only after the marker. What
+// it sends next must not be taken at that marker. So each marker stands for the entries that were in the backlog when
+// it was sent, and a boundarySignal follows those entries.
+type liveBacklog struct {
+	backlog
+	marked   bool          // the entries contain a boundary
+	progress chan struct{} // closed when the actor next takes an entry; nil if no sender waits for that
+}
+
+// boundarySignal reaches the message loop, so that an [Idler] notices if nothing follows it.
+var boundarySignal = &signal{action: poke{}}
+
+func newRelay() *relay {
+	return &relay{requests: make(chan relayRequest), running: make(chan struct{}, 1)}
+}
+
+// do runs an operation in the relay's goroutine, and waits for it.
+func (r *relay) do(q liveQueue, operation func(*liveBacklog)) {
+	request := relayRequest{q, operation, make(chan struct{})}
+	select {
+	case r.requests <- request:
+	case r.running <- struct{}{}:
+		go r.serve(request)
+	}
+	<-request.done
+}
+
+func (r *relay) serve(request relayRequest) {
+	for backlogs := make(map[liveQueue]*liveBacklog); ; request = <-r.requests {
+		q := request.queue
+		b := backlogs[q]
+		if b == nil {
+			b = &liveBacklog{}
+			backlogs[q] = b
+		}
+		request.operation(b)
+		if !b.marked && b.entries.len() > 0 {
+			b.entries.push(parcel{sig: boundarySignal})
+			b.marked = true
+			q.mark()
+		}
+		if !b.marked && b.kept.len() == 0 {
+			delete(backlogs, q)
+		}
+		close(request.done)
+		if len(backlogs) == 0 {
+			<-r.running
+			return
+		}
+	}
+}
+
+// push appends p to a backlog. It returns false if the actor has terminated.
+func (r *relay) push(q liveQueue, p parcel) (ok bool) {
+	r.do(q, func(b *liveBacklog) {
+		if ok = !q.hasEnded(); ok {
+			q.entering(p)
+			q.box.held.increment()
+			b.entries.push(p)
+		}
+	})
+	return ok
+}
+
+// keep sets aside a message that a restarting actor has taken from its channel.
+func (r *relay) keep(q liveQueue, p parcel) {
+	r.do(q, func(b *liveBacklog) {
+		q.box.held.increment()
+		b.kept.push(p)
+	})
+}
+
+// take removes the actor's next entry. Unless the actor has reached the marker, that can only be a kept message.
+func (r *relay) take(q liveQueue, atMarker, restarting bool) (p parcel, found bool) {
+	r.do(q, func(b *liveBacklog) {
+		if !atMarker && b.kept.len() == 0 {
+			return
+		}
+		if p, found = b.pop(restarting); p.sig == boundarySignal {
+			b.marked = false
+		} else {
+			b.removed(q, p)
+		}
+	})
+	return p, found
+}
+
+// evict removes the oldest message of a mailbox that is still full. That message may be in the channel.
+func (r *relay) evict(q liveQueue) (p parcel, found bool) {
+	r.do(q, func(b *liveBacklog) {
+		if q.hasEnded() || q.messages() < int(q.box.capacity) {
+			return
+		}
+		if p, found = b.kept.evict(); !found {
+			if p, found = q.typed.poll(); p.sig == markerSignal {
+				q.left(p)
+				p, found = q.typed.poll()
+				q.mark()
+			}
+			if found {
+				return
+			}
+			p, found = b.entries.evict()
+		}
+		if found {
+			b.removed(q, p)
+		}
+	})
+	return p, found
+}
+
+// removed counts an entry that has left the backlog, and wakes the senders that wait for space.
+func (b *liveBacklog) removed(q liveQueue, p parcel) {
+	q.box.held.decrement()
+	if q.left(p); b.progress != nil {
+		close(b.progress)
+		b.progress = nil
+	}
+}
+
+// progress returns a channel that is closed when a sender should look for space again.
+func (r *relay) progress(q liveQueue) (c chan struct{}) {
+	r.do(q, func(b *liveBacklog) {
+		switch isEmpty := b.kept.len() == 0 && b.entries.len() <= 1; { // One entry is the boundary.
+		case !isEmpty && b.progress == nil:
+			b.progress = make(chan struct{})
+			fallthrough
+		case !isEmpty:
+			c = b.progress
+		case len(q.box.held) == 0: // Otherwise the actor is terminating, and that wakes the sender.
+			c = make(chan struct{})
+			close(c)
+		}
+	})
+	return c
+}
+
+// remove marks an actor as terminated, and returns its whole backlog.
+func (r *relay) remove(q liveQueue) (rest backlog) {
+	r.do(q, func(b *liveBacklog) {
+		if rest, *b = b.backlog, (liveBacklog{}); !q.hasEnded() {
+			close(q.box.done)
+		}
+	})
+	return rest
+}

@@ -1,0 +1,194 @@
+package actor
+
+import (
+	"fmt"
+	"time"
+
+	"eddy/internal/ownership"
+)
+
+// simQueue is the [queue] of a simulated actor, together with the state that the Simulator needs to schedule it.
+type simQueue struct {
+	backlog
+	actor          *loop
+	simulator      *Simulator
+	queued         int           // number of messages in the backlog
+	serviceTime    time.Duration // the virtual time for each message, if hasServiceTime is set
+	hasServiceTime bool
+	ready          bool             // the actor is scheduled to take a step
+	stepping       bool             // the actor is taking a step, in which other actors' steps may be nested
+	holder         *ownership.Actor // the actor's entry in the shared-memory checker; created on first use
+}
+
+func (q *simQueue) len() int      { return q.kept.len() + q.entries.len() }
+func (q *simQueue) messages() int { return q.queued }
+
+func (q *simQueue) put(p parcel) bool {
+	if q.actor.hasEnded() {
+		return false
+	}
+	sim := q.simulator
+	if sim.rules != nil {
+		sim.checkSend(q.actor, p)
+	}
+	if sim.steps != nil && sim.running != nil {
+		sim.steps.addSend(q.actor, p.contents())
+	}
+	if p.sig.isMessage() {
+		q.queued++
+	}
+	q.entries.push(p)
+	q.makeReady()
+	return true
+}
+
+func (q *simQueue) evict() (p parcel, found bool) {
+	if p, found = q.kept.evict(); !found {
+		p, found = q.entries.evict()
+	}
+	if found {
+		q.removed(p)
+	}
+	return p, found
+}
+
+// removed counts an entry that has left the queue.
+func (q *simQueue) removed(p parcel) {
+	if p.sig.isMessage() {
+		q.queued--
+	}
+	if q.holder != nil {
+		q.holder.Took()
+	}
+}
+
+func (q *simQueue) close() {
+	close(q.actor.box.done)
+	rest := q.backlog
+	q.backlog, q.queued = backlog{}, 0
+	q.actor.discardAll(rest.kept.all())
+	q.actor.discardAll(rest.entries.all())
+}
+
+// wait runs the simulation for a moment, because a simulated sender cannot be suspended. If the receiver can take a
+// step, it does so immediately, which models back-pressure without advancing virtual time. Where waiting is impossible,
+// the mailbox takes the message beyond its capacity, so that nothing is lost.
+func (q *simQueue) wait(p parcel, s sender) (queued bool) {
+	switch sim := q.simulator; {
+	case s.caller.checkExpiry():
+	case q.stepping:
+		sim.reportDeadlock(q.actor)
+		return q.put(p)
+	case q.pausedHost() != nil:
+		return q.put(p)
+	case q.hasWork():
+		if q.step(); q.hasWork() {
+			q.makeReady()
+		}
+	case sim.inEvent && len(sim.ready) > 0: // The receiver is restarting. Events must not be nested in each other.
+		sim.stepActor()
+	case sim.inEvent || !sim.Step():
+		return q.put(p)
+	}
+	return false
+}
+
+// timePerMessage returns the virtual time that the actor takes for each message.
+func (q *simQueue) timePerMessage() time.Duration {
+	if q.hasServiceTime {
+		return q.serviceTime
+	}
+	return q.simulator.serviceTime
+}
+
+// hasWork reports whether the actor can take a step.
+func (q *simQueue) hasWork() bool {
+	return q.actor.phase == starting || q.entries.len() > 0 || q.kept.len() > 0 && q.actor.phase != restarting
+}
+
+// makeReady schedules the actor to take a step, unless it is already scheduled.
+func (q *simQueue) makeReady() {
+	if !q.ready {
+		q.ready = true
+		q.simulator.ready = append(q.simulator.ready, q)
+	}
+}
+
+// advance takes the step for which the actor was scheduled, and schedules it again if it has more to do.
+func (q *simQueue) advance() {
+	if q.stepping { // A sender has run the actor out of turn, and schedules it again afterwards.
+		q.ready = false
+		return
+	}
+	q.step()
+	if q.ready = false; q.hasWork() {
+		q.makeReady()
+	}
+}
+
+// step starts the actor, or makes it handle its next entry.
+func (q *simQueue) step() {
+	sim, l := q.simulator, q.actor
+	if sim.rules != nil {
+		sim.rules.memory.Before(l.holder())
+	}
+	s := stepInProgress{actor: l, parcel: parcel{sig: startSignal}, at: sim.time}
+	if l.phase != starting {
+		l.noteDepth(q.len())
+		var found bool
+		if s.parcel, found = q.pop(l.phase == restarting); !found {
+			return
+		}
+		q.removed(s.parcel)
+	}
+	sim.observe(s)
+	defer q.endStep(s, sim.running)
+	if sim.guard != nil && sim.running == nil {
+		sim.guard.Begin(s)
+	}
+	if sim.running, q.stepping = l, true; l.isWorker() {
+		sim.working++
+	}
+	l.step(s.parcel)
+	l.hooks.idle()
+}
+
+// endStep runs the checks that follow a step. outer is the actor in whose handler the step was nested, or nil.
+func (q *simQueue) endStep(s stepInProgress, outer *loop) {
+	sim, l := q.simulator, q.actor
+	if sim.guard != nil && outer == nil {
+		sim.guard.End()
+	}
+	if sim.running, q.stepping = outer, false; l.isWorker() {
+		sim.working--
+	}
+	if sim.rules != nil {
+		sim.rules.memory.After(l.holder())
+		if l.phase == ended {
+			l.holder().Terminated()
+		}
+	}
+	if sim.steps != nil {
+		sim.steps.finishStep(s.describe())
+	}
+}
+
+// observe reports a step to the writer of [Simulator.Trace], if there is one.
+func (sim *Simulator) observe(s stepInProgress) {
+	if sim.trace == nil {
+		return
+	}
+	l, kind, typ, text := s.actor, RecordSpawn, "", ""
+	if s.parcel.sig.isMessage() {
+		kind, typ = RecordReceive, l.typeName()
+		if m, ok := s.parcel.message.(fmt.Stringer); ok {
+			text = m.String()
+		}
+	} else if s.parcel.sig != startSignal {
+		kind, typ = RecordSignal, s.parcel.sig.action.name()
+	}
+	if text != "" {
+		text = " " + text
+	}
+	_, _ = fmt.Fprintf(sim.trace, "%d %s %s %s %s%s\n", sim.time, l.id.sys.name, l.id.path, kind, typ, text) // An error must not stop the simulator.
+}
