@@ -1,0 +1,682 @@
+package contract
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"eddy/actor"
+)
+
+// Check returns the violations of the guarantees in the history.
+func (h *History) Check() []Violation {
+	x := h.index()
+	for _, l := range x.actors {
+		x.checkSteps(l)
+		x.checkOrder(l)
+		x.checkCapacity(l)
+		x.checkTimers(l)
+		x.checkWorkers(l)
+		x.checkRestarts(l)
+		x.checkRounds(l)
+		x.checkStop(l)
+		x.checkDeadlines(l)
+		x.checkCounters(l)
+	}
+	for _, f := range x.items {
+		x.checkOutcome(f)
+		switch f.kind {
+		case send:
+			x.checkSend(f)
+		case ask, call:
+			x.checkRequest(f)
+		case watch:
+			x.checkWatch(f)
+		case work:
+			x.checkWork(f)
+		case spawn, respawn:
+			if i := f.first(returned); i != absent && x.events[i].err != nil {
+				x.report(endedIsFinal, "Spawn panics although the name is free", i)
+			}
+		}
+	}
+	x.checkSystemStop()
+	return slices.Concat(x.violations, h.overdue, h.retained)
+}
+
+// checkSteps checks that the steps of an actor do not overlap, and belong to its current incarnation.
+func (x *index) checkSteps(l *life) {
+	current := -1
+	for n, i := range l.steps {
+		e := x.events[i]
+		if (e.kind == left) != (n%2 == 1) {
+			x.report(oneAtATime, "two steps of an actor overlap", l.steps[max(n-1, 0)], i)
+			return
+		}
+		switch {
+		case e.kind == left:
+		case i > l.stopped || i > l.terminated:
+			x.report(oneAtATime, "an actor takes a step after Stopped", i)
+		case e.kind == constructed:
+			if current++; e.incarnation != current {
+				x.report(supervision, "Context.Restarts is wrong", i)
+			}
+		case e.kind != stopped && (e.incarnation != current || i > l.ended(current)):
+			x.report(oneAtATime, "an incarnation takes a step after its end", i)
+		}
+	}
+}
+
+// arrival is something that was sent to an actor and has been handled.
+type arrival struct {
+	from, until int // it entered the mailbox between these positions
+	handled     int
+}
+
+// checkOrder checks that an actor handles messages, replies and notifications in the order in which they were sent.
+func (x *index) checkOrder(l *life) {
+	var all []arrival
+	for _, i := range l.steps {
+		e := x.events[i]
+		switch f := x.fates[e.item]; {
+		case e.kind == handled:
+			all = append(all, arrival{f.first(invoked), f.sent(), i})
+		case e.kind != resolved:
+		case f.kind == ask && (e.err == nil || e.err == errDeclined) && f.first(replying) != absent:
+			all = append(all, arrival{f.first(replying), f.first(replied), i})
+		case f.kind == watch && f.to != nil && x.lives[f.to].terminated != absent:
+			all = append(all, arrival{x.lives[f.to].terminated, i, i})
+		}
+	}
+	latest := arrival{from: -1} // of the arrivals handled so far, the one that was sent last
+	for _, a := range all {
+		if a.until < latest.from {
+			x.report(order, "something is overtaken by what was sent later", a.until, latest.from, latest.handled, a.handled)
+		}
+		if a.from > latest.from {
+			latest = a
+		}
+	}
+}
+
+// checkSend checks that what happened to a message agrees with the result of its send.
+func (x *index) checkSend(f *fate) {
+	d, known := x.delivery(f)
+	handledAt, refusals := f.first(handled), f.positions[refused]
+	if len(refusals) > 1 {
+		x.report(noSilentLoss, "a message is refused twice", refusals[0], refusals[1])
+	}
+	refusedAt := f.first(refused)
+	var cause error
+	if refusedAt != absent {
+		cause = x.events[refusedAt].err
+	}
+	panicked := f.left != absent && !x.events[f.left].ok
+	switch {
+	case !known:
+	case f.to == nil:
+		if d != actor.Stopped {
+			x.report(noSilentLoss, "a send to the zero Ref does not return Stopped", f.first(returned))
+		}
+	case d != actor.Accepted && handledAt != absent:
+		x.report(noSilentLoss, "a message is handled although it was not accepted", f.first(returned), handledAt)
+	case d == actor.Rejected || d == actor.Dropped:
+		if refusedAt != absent {
+			x.report(noSilentLoss, "a message is refused although it was left with its sender", refusedAt)
+		}
+		if f.waits || f.to.overflow == actor.DropOldest || (d == actor.Rejected) != (f.to.overflow == actor.Reject) {
+			x.report(backPressure, "the result of a send does not match the policy", f.first(returned))
+		}
+		x.checkWasFull(f, f.first(returned))
+	case d == actor.Stopped:
+		if !errors.Is(cause, actor.ErrStopped) {
+			x.report(noSilentLoss, "a message to a terminated actor is not refused", f.first(returned))
+		}
+		if to := x.lives[f.to]; to.terminated > f.first(returned) && !x.neverStarts(to) {
+			x.report(noSilentLoss, "a send returns Stopped before the actor has terminated", f.first(returned))
+		}
+	case panicked:
+		if x.lives[f.to].terminated < x.systemStopped && !errors.As(cause, new(*actor.PanicError)) {
+			x.report(noSilentLoss, "a message is not refused when its handler fails", f.left)
+		}
+	case handledAt != absent && refusedAt != absent:
+		x.report(noSilentLoss, "a message is both handled and refused", handledAt, refusedAt)
+	case cause != nil:
+		x.checkRefusal(f, refusedAt, cause)
+	}
+}
+
+// checkRefusal checks that the runtime had a reason not to handle a message or a request.
+func (x *index) checkRefusal(f *fate, at int, cause error) {
+	to := x.lives[f.to]
+	switch {
+	case errors.Is(cause, actor.ErrFull):
+		if f.to.isSink() || f.kind == send && f.to.overflow != actor.DropOldest {
+			x.report(backPressure, "an accepted message is thrown away", at)
+		}
+		x.checkWasFull(f, at)
+		if f.to.overflow == actor.DropOldest {
+			x.checkWasOldest(f, at)
+		}
+	case !errors.Is(cause, actor.ErrStopped):
+		x.report(noSilentLoss, "a message is refused with an unknown cause", at)
+	case min(x.mayStopAt(to), to.escalated) > at && !x.neverStarts(to):
+		x.report(noSilentLoss, "an actor that is not stopping refuses a message", at)
+	case f.sent() < x.mayStopAt(to) && !x.mayBeOverdue(to, at) && x.neverFailed(to):
+		x.report(stopping, "a message that was sent before the stop is not handled", f.sent(), x.mayStopAt(to), at)
+	}
+}
+
+// neverFailed reports whether an actor has started, and neither it nor one of its children has failed.
+func (x *index) neverFailed(l *life) bool {
+	return len(l.incarnations) == 1 && min(l.incarnations[0].failed, l.incarnations[0].restarted, l.escalated) == absent &&
+		!slices.ContainsFunc(l.children, func(child *life) bool { return child.escalated != absent })
+}
+
+// checkWasFull checks that the mailbox can have been full when a message was rejected or dropped, at or before the
+// position at.
+func (x *index) checkWasFull(f *fate, at int) {
+	to := x.lives[f.to]
+	since, others := f.first(invoked), 0
+	for _, other := range to.inbox {
+		if to.overflow == actor.DropOldest && other.first(returned) > f.first(invoked) {
+			since = min(since, other.first(invoked)) // This send may have found the mailbox full, and evicted f later.
+		}
+	}
+	for _, other := range to.inbox {
+		d, _ := x.delivery(other)
+		if other != f && (d == actor.Accepted || d == actor.Stopped) && other.first(invoked) < at && min(other.first(handled), other.first(refused)) > since {
+			others++
+		}
+	}
+	if others < max(to.capacity, 1) && !to.ticker {
+		x.report(backPressure, "a mailbox that is not full rejects a message", at)
+	}
+}
+
+// checkWasOldest checks that no older message was waiting when a message was dropped. The actor may have taken one
+// message whose handler has not begun yet.
+func (x *index) checkWasOldest(f *fate, at int) {
+	var older []any
+	for _, other := range x.lives[f.to].inbox {
+		if h := other.first(handled); other.sent() < f.first(invoked) && h > at && h != absent {
+			older = append(older, h)
+		}
+	}
+	if len(older) > 1 || len(older) > 0 && x.sequential {
+		x.report(backPressure, "DropOldest drops a message that is not the oldest", append(older, at)...)
+	}
+}
+
+// reservedSlots is the number of messages by which senders that wait can exceed a mailbox's capacity.
+const reservedSlots = 4
+
+// checkCapacity checks that a mailbox never accepts more messages than it can hold. The mailbox may exceed its capacity
+// by one message for each send that is concurrent with another, by the message that the actor is just taking, and by
+// one that takes the place of a signal that is in transit.
+func (x *index) checkCapacity(l *life) {
+	for _, f := range l.inbox {
+		if d, known := x.delivery(f); !known || d != actor.Accepted || f.waits && f.from != nil {
+			continue
+		}
+		limit, waiting := max(l.capacity, 1)+2, 0
+		if slices.ContainsFunc(l.inbox, func(other *fate) bool { return other.waits && other.first(invoked) <= f.first(invoked) }) {
+			limit += reservedSlots
+		}
+		if x.sequential && !slices.ContainsFunc(l.inbox, func(other *fate) bool { return other.waits && (other.from != nil || other.depth >= maxDepth) }) {
+			limit = max(l.capacity, 1)
+		}
+		now := f.first(returned)
+		for _, other := range l.inbox {
+			if h := other.first(handled); other.sent() <= now && h > now && h != absent && !x.overlapsAnother(l, other) && (other.from == nil || !other.waits) {
+				waiting++
+			}
+		}
+		if waiting > limit {
+			x.report(backPressure, "a mailbox holds more messages than its capacity", now)
+		}
+	}
+}
+
+// overlapsAnother reports whether a send was concurrent with another send to the same actor.
+func (x *index) overlapsAnother(l *life, f *fate) bool {
+	from, until := f.first(invoked), f.sent()
+	return slices.ContainsFunc(l.inbox, func(other *fate) bool { return other != f && other.first(invoked) < until && other.sent() > from })
+}
+
+// checkOutcome checks that an item has at most one outcome, which reaches the incarnation that created it.
+func (x *index) checkOutcome(f *fate) {
+	for _, kind := range []eventKind{handled, resolved, working} {
+		if all := f.positions[kind]; len(all) > 1 {
+			x.report(noSilentLoss, "something is delivered twice", all[0], all[1])
+		}
+	}
+	if i := f.first(resolved); i != absent && (x.events[i].actor != f.from || x.events[i].incarnation != f.incarnation) {
+		x.report(supervision, "an outcome reaches a later incarnation", f.first(invoked), i)
+	}
+}
+
+// checkRequest checks that the outcome of a request is true.
+func (x *index) checkRequest(f *fate) {
+	at := f.outcome()
+	if at == absent {
+		return
+	}
+	e, to := x.events[at], x.lives[f.to]
+	keeperEnded := f.first(kept) != absent && min(to.ended(x.events[f.first(kept)].incarnation), x.mayStopAt(to), x.childFailed(to)) < at
+	switch {
+	case f.to == nil:
+		if !errors.Is(e.err, actor.ErrStopped) && !errors.Is(e.err, actor.ErrTimeout) {
+			x.report(requestsEnd, "a request to the zero Ref does not fail", at)
+		}
+	case e.err == nil || e.err == errDeclined:
+		if f.first(replying) > at || (e.err == nil) == (f.seed%8 == 0) || e.err == nil && e.value != f.seed {
+			x.report(requestsEnd, "a request gets a reply that was not sent", at)
+		}
+	case e.err == actor.ErrTimeout:
+		if e.at-x.time(f.first(invoked)) < f.delay {
+			x.report(requestsEnd, "a request times out early", f.first(invoked), at)
+		}
+		if f.kind == ask {
+			x.checkPunctual(f, at)
+		}
+	case f.kind == call && e.err == actor.ErrStopped && x.systemStops < at:
+	case keeperEnded:
+		if f.first(replied) < min(to.ended(x.events[f.first(kept)].incarnation), x.mayStopAt(to), x.childFailed(to)) {
+			x.report(requestsEnd, "a kept request fails although it was answered", f.first(replied), at)
+		}
+	case errors.As(e.err, new(*actor.PanicError)):
+		if f.left > at || x.events[f.left].ok {
+			x.report(requestsEnd, "a request fails with a panic that did not happen", at)
+		}
+	case f.first(handled) != absent:
+		x.report(requestsEnd, "a request is handled and yet fails", f.first(handled), at)
+	default:
+		x.checkRefusal(f, at, e.err)
+	}
+}
+
+// childFailed returns the first position at which one of an actor's children has exhausted its budget.
+func (x *index) childFailed(l *life) int {
+	at := absent
+	for _, child := range l.children {
+		at = min(at, child.escalated)
+	}
+	return at
+}
+
+// checkWatch checks that Ended is reported only for an actor that has terminated, and that the actor accepts nothing
+// afterwards.
+func (x *index) checkWatch(f *fate) {
+	at := f.first(resolved)
+	if at == absent {
+		return
+	}
+	e, to := x.events[at], x.lives[f.to]
+	switch {
+	case e.value != f.seed:
+		x.report(endedIsFinal, "Ended has the wrong path", at)
+	case to == nil || x.neverStarts(to):
+		if e.err != actor.ErrStopped {
+			x.report(endedIsFinal, "Ended has the wrong error", at)
+		}
+	case to.terminated > at:
+		x.report(endedIsFinal, "Ended is reported before the termination", at)
+	case e.err != actor.ErrStopped && (e.err == nil) != (x.events[to.terminated].err == nil):
+		x.report(endedIsFinal, "Ended has the wrong error", to.terminated, at)
+	case e.err == actor.ErrStopped && f.first(returned) < x.lastStep(to):
+		x.report(endedIsFinal, "Ended has ErrStopped for an actor that was alive", f.first(returned), at)
+	default:
+		for _, later := range to.inbox {
+			if d, known := x.delivery(later); known && later.first(invoked) > at && d != actor.Stopped {
+				x.report(endedIsFinal, "a send after Ended does not return Stopped", at, later.first(returned))
+			}
+		}
+	}
+}
+
+// lastStep returns the position of the end of an actor's last step.
+func (x *index) lastStep(l *life) int { return l.steps[len(l.steps)-1] }
+
+// checkTimers checks that timers fire in order and not early, and that they do not starve the mailbox.
+func (x *index) checkTimers(l *life) {
+	var fired []*fate
+	for _, i := range l.steps {
+		if e := x.events[i]; e.kind == resolved && e.item.kind == timer {
+			fired = append(fired, x.fates[e.item])
+		}
+	}
+	for n, f := range fired {
+		at := f.first(resolved)
+		if x.time(at)-x.time(f.first(invoked)) < f.delay {
+			x.report(progress, "a timer fires early", f.first(invoked), at)
+		}
+		x.checkPunctual(f, at)
+		for _, later := range fired[n+1:] {
+			if later.first(invoked) < f.first(invoked) && later.delay <= f.delay ||
+				later.first(invoked) < at && x.time(later.first(returned))+max(later.delay, 0) < x.time(f.first(invoked))+max(f.delay, 0) {
+				x.report(progress, "timers fire out of order", at, later.first(resolved))
+			}
+		}
+		if f.after == nil || f.after.after == nil {
+			continue
+		}
+		for _, m := range l.inbox {
+			if h := m.first(handled); m.sent() < x.fates[f.after.after].first(resolved) && h > at && h != absent {
+				x.report(progress, "a message waits for three rounds of timers", m.sent(), at, h)
+			}
+		}
+	}
+	for _, f := range x.items {
+		for n, i := range f.positions[cancelled] {
+			if f.from != l.spec {
+				continue
+			}
+			pending := n == 0 && f.first(resolved) > i
+			if ok := x.events[i].ok; ok && (!pending || f.first(resolved) != absent) || !ok && pending && x.callerEnded(f) > i {
+				x.report(progress, "the result of Timer.Cancel is wrong", i, f.first(resolved))
+			}
+		}
+	}
+}
+
+// checkPunctual checks that a deadline expires on time, or as soon as the actor's previous step has ended.
+func (x *index) checkPunctual(f *fate, at int) {
+	l := x.lives[f.from]
+	previous := l.steps[slices.Index(l.steps, at)-1]
+	if x.punctual && l.serviceTime == 0 && x.time(at) > max(x.time(f.first(invoked))+max(f.delay, 0), x.time(previous)) {
+		x.report(progress, "a deadline expires late", f.first(invoked), at)
+	}
+}
+
+// checkWork checks the result of a call of Do.
+func (x *index) checkWork(f *fate) {
+	if at := f.first(working); at != absent {
+		l, e := x.lives[f.from], x.events[at]
+		if e.ok && min(x.callerEnded(f), x.mayStopAt(l)) > at {
+			x.report(requestsEnd, "work is cancelled although its actor is running", at)
+		}
+		if l.terminated < x.systemStopped && x.systemStopped != absent && e.ctx.Err() == nil {
+			x.report(memory, "work is not cancelled when its incarnation ends", at)
+		}
+	}
+	if at := f.first(resolved); at != absent {
+		e := x.events[at]
+		if fails := f.seed%8 < 2; f.first(worked) > at || fails != errors.As(e.err, new(*actor.PanicError)) || !fails && e.value != f.seed {
+			x.report(requestsEnd, "work has the wrong result", at)
+		}
+	}
+}
+
+// checkWorkers checks that an incarnation runs no more work concurrently than its limit allows.
+func (x *index) checkWorkers(l *life) {
+	running := make(map[int]int) // by incarnation
+	for i, e := range x.events {
+		switch {
+		case e.item == nil || e.item.from != l.spec:
+		case e.kind == worked:
+			running[e.item.incarnation]--
+		case e.kind == working:
+			if running[e.item.incarnation]++; running[e.item.incarnation] > max(l.workers, 1) {
+				x.report(backPressure, "more work runs than Workers allows", i)
+			}
+		}
+	}
+}
+
+// checkRestarts checks the restart budget, the backoff, and the order in which incarnations start.
+func (x *index) checkRestarts(l *life) {
+	var own []*incarnation // the incarnations that ended by their own failure or a child's
+	quick := 0             // consecutive failures of incarnations that cannot have outlived the window
+	for n, i := range l.incarnations {
+		end := i.restarted
+		if n == len(l.incarnations)-1 {
+			end = min(end, l.escalated)
+		}
+		if end == absent {
+			continue
+		}
+		if i.failed > end && x.childFailed(l) > end && !l.oneForAll {
+			x.report(supervision, "an incarnation ends without a failure", end)
+		}
+		if l.oneForAll && i.failed > end {
+			quick = 0 // The history does not say whether a sibling or a child has caused the restart.
+			continue
+		}
+		own = append(own, i)
+		x.checkBudget(l, own, end)
+		if quick++; i.started != absent && x.time(end)-x.time(i.constructed) > max(l.window, 0) {
+			quick = 1
+		}
+		if n+1 < len(l.incarnations) {
+			x.checkBackoff(l, i, l.incarnations[n+1], quick)
+		}
+	}
+	for _, child := range l.children {
+		if next := child.spawn.incarnation + 1; next < len(l.incarnations) && !x.neverStarts(child) &&
+			min(child.terminated, child.abandoned) > l.incarnations[next].constructed {
+			x.report(supervision, "an actor restarts before its child has terminated", child.path, l.incarnations[next].constructed)
+		}
+	}
+}
+
+// checkBudget checks that the last of an actor's failures, which was recorded at the position end, restarts the actor
+// if and only if the budget allows it.
+func (x *index) checkBudget(l *life, failures []*incarnation, end int) {
+	last := failures[len(failures)-1]
+	earliest := func(i *incarnation) time.Duration {
+		if i.failed < min(i.restarted, end) {
+			return x.time(i.failed)
+		}
+		return x.time(i.constructed)
+	}
+	certain, possible := 1, 1 // numbers of failures within the window
+	for _, i := range failures[:len(failures)-1] {
+		if x.time(end)-earliest(i) <= l.window {
+			certain++
+		}
+		if earliest(last)-x.time(i.restarted) <= l.window {
+			possible++
+		}
+	}
+	if end == last.restarted && certain > l.restarts {
+		x.report(supervision, "an actor restarts beyond its budget", end)
+	}
+	if end == l.escalated && possible <= l.restarts && (!l.oneForAll || x.childFailed(l) > end) {
+		x.report(supervision, "a failure escalates within the budget", end)
+	}
+}
+
+// checkBackoff checks that the delay before an incarnation has doubled with each quick failure.
+func (x *index) checkBackoff(l *life, failed, next *incarnation, quick int) {
+	if l.staysDown() {
+		x.report(supervision, "an actor restarts before its backoff has passed", next.constructed)
+		return
+	}
+	delay := min(max(l.firstBackoff, 0)<<min(quick-1, 20), l.maxBackoff)
+	if from := min(failed.failed, failed.restarted); failed.failed == from && x.time(next.constructed)-x.time(from) < delay {
+		x.report(supervision, "an actor restarts before its backoff has passed", delay, from, next.constructed)
+	}
+	waitsForOthers := l.oneForAll || len(l.children) > 0 || slices.ContainsFunc(x.items, func(f *fate) bool { return f.from == l.spec && (f.kind == work || f.waits) })
+	if x.punctual && l.serviceTime == 0 && !waitsForOthers && x.time(next.constructed)-x.time(failed.restarted) > max(delay, 0) {
+		x.report(supervision, "an actor restarts later than its backoff requires", delay, failed.restarted, next.constructed)
+	}
+}
+
+// checkRounds checks that an actor with the option OneForAll starts again only after its siblings have ended their
+// incarnations, and that it restarts only if one of them has failed.
+func (x *index) checkRounds(l *life) {
+	siblings := slices.DeleteFunc(slices.Clone(x.actors), func(other *life) bool {
+		return !l.oneForAll || !other.oneForAll || other == l || other.parent != l.parent || other.spawn.incarnation != l.spawn.incarnation
+	})
+	for n, i := range l.incarnations {
+		if l.oneForAll && i.restarted < min(i.failed, x.childFailed(l)) && !slices.ContainsFunc(siblings, func(other *life) bool {
+			return x.childFailed(other) < i.restarted || slices.ContainsFunc(other.incarnations, func(o *incarnation) bool { return o.failed < i.restarted })
+		}) {
+			x.report(supervision, "an incarnation ends without a failure", i.restarted)
+		}
+		if i.failed == absent || n+1 == len(l.incarnations) {
+			continue
+		}
+		next := l.incarnations[n+1].constructed
+		for _, other := range siblings {
+			for m, o := range other.incarnations {
+				if o.constructed < i.failed && other.ended(m) > next && other.abandoned > next {
+					x.report(supervision, "an actor starts again before its sibling's incarnation has ended", other.path, i.failed, next)
+				}
+			}
+		}
+	}
+}
+
+// mayBeOverdue reports whether the deadline of an actor's stop can have passed at a position. The deadline is nine tenths
+// of the shortest timeout of the actor and its ancestors.
+func (x *index) mayBeOverdue(l *life, at int) bool {
+	timeout := forever
+	for s := l.spec; s != nil; s = s.parent {
+		timeout = min(timeout, s.stopWithin)
+	}
+	began := x.mayStopAt(l)
+	return began < at && x.time(at)-x.time(began) >= timeout-timeout/10
+}
+
+// checkDeadlines checks that an actor is abandoned only after the deadline, that its parent reports it, and that a busy
+// child does not delay its parent beyond the deadline.
+func (x *index) checkDeadlines(l *life) {
+	parent := x.lives[l.parent]
+	if l.abandoned != absent && !x.mayBeOverdue(l, l.abandoned) {
+		x.report(stopping, "an actor is abandoned before the deadline", l.abandoned)
+	}
+	if parent == nil || x.neverStarts(l) {
+		return
+	}
+	if l.abandoned != absent && l.spawn.incarnation == len(parent.incarnations)-1 && parent.terminated != absent && x.events[parent.terminated].err == nil {
+		x.report(stopping, "a stop succeeds although an actor was abandoned", l.abandoned, parent.terminated)
+	}
+	began, gone := min(parent.incarnations[l.spawn.incarnation].restarted, parent.escalated), min(l.terminated, l.abandoned)
+	if x.punctual && parent.serviceTime == 0 && began < gone && gone != absent && x.time(gone)-x.time(began) > max(parent.stopWithin, 0) {
+		x.report(stopping, "an actor waits for its child beyond the deadline", began, gone)
+	}
+}
+
+// checkStop checks that an actor terminates only for a reason, after its children, and after Stopped.
+func (x *index) checkStop(l *life) {
+	for _, f := range l.stops {
+		if i := f.first(returned); i != absent && !x.events[i].ok && l.terminated > i && !x.neverStarts(l) {
+			x.report(stopping, "Ref.Stop returns false for an actor that is alive", i)
+		}
+	}
+	if l.terminated == absent {
+		return
+	}
+	if min(x.mayStopAt(l), l.escalated) > l.terminated {
+		x.report(stopping, "an actor terminates without a reason", l.terminated)
+	}
+	if started := slices.ContainsFunc(l.incarnations, func(i *incarnation) bool { return i.started != absent }); started != (l.stopped != absent) {
+		x.report(stopping, "Stopped is not called exactly for actors that have started", l.terminated)
+	}
+	for _, child := range l.children {
+		if !x.neverStarts(child) && min(child.terminated, child.abandoned) > min(l.stopped, l.terminated) {
+			x.report(stopping, "an actor terminates before its child", child.path, l.terminated)
+		}
+	}
+	if l.reverse {
+		x.checkReverse(l.children)
+	}
+}
+
+// checkReverse checks that a child which only its parent has stopped terminates after the siblings that were spawned
+// later.
+func (x *index) checkReverse(siblings []*life) {
+	for n, older := range siblings {
+		if x.hurried || len(older.stops) > 0 || older.escalated != absent {
+			continue
+		}
+		for _, younger := range siblings[n+1:] {
+			if older.spawn.first(returned) < younger.spawn.first(invoked) && younger.spawn.incarnation == older.spawn.incarnation &&
+				younger.spawn.first(returned) < x.mayStopAt(older) && older.stopped < younger.terminated {
+				x.report(stopping, "siblings do not stop in reverse order", older.stopped, younger.path, younger.terminated)
+			}
+		}
+	}
+}
+
+// checkSystemStop checks that no actor outlives its system.
+func (x *index) checkSystemStop() {
+	if x.systemStopped == absent {
+		return
+	}
+	var top []*life
+	for _, l := range x.actors {
+		if l.parent == nil && !x.neverStarts(l) {
+			top = append(top, l)
+			if min(l.terminated, l.abandoned) > x.systemStopped {
+				x.report(stopping, "the system stops before its actors", l.path)
+			}
+		}
+	}
+	if x.root.reverse {
+		x.checkReverse(slices.DeleteFunc(top, func(l *life) bool { return l.spawn.first(returned) > x.systemStops }))
+	}
+	if err := x.events[x.systemStopped].err; err != nil && (!x.hurried || !errors.As(err, new(*actor.HungError))) {
+		x.report(stopping, "an ordinary stop returns an error", x.systemStopped)
+	}
+}
+
+// checkCounters compares an actor's Stats with the history. The actor may still have been busy, so the counters must lie
+// between what had certainly happened before and what has happened in all.
+func (x *index) checkCounters(l *life) {
+	if l.stats == absent || l.ticker {
+		return
+	}
+	quiet := slices.IndexFunc(x.events, func(e *event) bool { return e.kind == settled })
+	stats := x.events[l.stats].stats
+	var received, rejected struct{ least, most int }
+	for _, i := range l.steps {
+		if kind := x.events[i].kind; (kind == handled || kind == resolved) && i < l.stats {
+			if received.most++; i < quiet {
+				received.least++
+			}
+		}
+	}
+	for _, f := range l.inbox {
+		if d, _ := x.delivery(f); f.first(handled) > l.stats && f.first(invoked) < l.stats {
+			if rejected.most++; d != actor.Accepted && f.first(returned) < quiet || f.first(refused) < quiet {
+				rejected.least++
+			}
+		}
+	}
+	var late struct{ least, most int }
+	asking := 0
+	for _, f := range x.items {
+		if f.kind != ask || f.from != l.spec {
+			continue
+		}
+		if f.first(handled) != absent || f.first(resolved) == absent || x.events[f.first(resolved)].err == actor.ErrTimeout {
+			late.most += 2
+		}
+		if at := f.first(resolved); x.sequential && len(l.incarnations) == 1 && l.ended(0) == absent && l.serviceTime == 0 && at < quiet &&
+			(f.first(repeated) < quiet || at < f.first(replying) && f.first(replied) < quiet) {
+			late.least++
+		}
+		if f.delay != forever && f.first(invoked) < l.stats && min(f.first(resolved), x.callerEnded(f)) > quiet {
+			asking++
+		}
+	}
+	if int(stats.Late) < late.least || int(stats.Late) > late.most || stats.Asking > asking || x.sequential && stats.Restarts != x.restarts(l) {
+		x.report(requestsEnd, "Stats does not agree with the requests and restarts", l.path, *stats, late)
+	}
+	if int(stats.Received) < received.least || int(stats.Received) > received.most || stats.Rejected < rejected.least || stats.Rejected > rejected.most {
+		x.report(noSilentLoss, "Stats does not agree with the history", l.path, *stats, received, rejected)
+	}
+}
+
+// restarts returns the number of restarts of an actor before its counters were read.
+func (x *index) restarts(l *life) (n int) {
+	for _, i := range l.incarnations {
+		if i.restarted < l.stats {
+			n++
+		}
+	}
+	return n
+}

@@ -1,0 +1,91 @@
+package contract_test
+
+import (
+	"flag"
+	"maps"
+	"os"
+	"runtime"
+	"runtime/pprof"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/actor/internal/contract"
+	"eddy/internal/testscale"
+)
+
+var (
+	programs = flag.Uint64("programs", 0, "run this many programs in each mode")
+	seed     = flag.Uint64("seed", 0, "run only the program with this seed, and print its history")
+	all      = flag.Bool("all", false, "continue after a violation, and count the programs that break each rule")
+	patience = flag.Duration("patience", 20*time.Second, "how long to wait for something that must happen")
+)
+
+func TestSimulated(t *testing.T) { check(t, contract.Simulated, testscale.Seeds(100, 500, 3000)) }
+func TestLive(t *testing.T)      { check(t, contract.Live, testscale.Seeds(30, 150, 500)) }
+func TestObserved(t *testing.T)  { check(t, contract.Observed, testscale.Seeds(10, 50, 200)) }
+func TestRecorded(t *testing.T)  { check(t, contract.Recorded, testscale.Seeds(10, 50, 200)) }
+
+// check runs n programs, and checks their histories.
+func check(t *testing.T, mode contract.Mode, n uint64) {
+	first, goroutines := uint64(1), runtime.NumGoroutine()
+	if *programs > 0 {
+		n = *programs
+	}
+	if *seed > 0 {
+		first, n = *seed, 1
+	}
+	events, broken := 0, make(map[string]int)
+	for s := first; s < first+n; s++ {
+		history, err := contract.Run(s, contract.Options{Mode: mode, Patience: *patience, Memory: s%5 == 0})
+		violations := history.Check()
+		if err != nil {
+			violations = append(violations, contract.Violation{Rule: "the replay differs", Detail: err.Error()})
+		}
+		if *seed > 0 {
+			t.Log(history)
+		}
+		events += history.Len()
+		reported := make(map[string]bool)
+		for _, v := range violations {
+			if !reported[v.Rule] && broken[v.Rule] == 0 {
+				t.Errorf("-seed %d: %v", s, v)
+				saveHistory(t, history)
+			}
+			reported[v.Rule] = true
+		}
+		for rule := range reported {
+			broken[rule]++
+		}
+		if t.Failed() && !*all {
+			return
+		}
+	}
+	for _, rule := range slices.Sorted(maps.Keys(broken)) {
+		t.Logf("%5d of %d programs: %s", broken[rule], n, rule)
+	}
+	if t.Logf("%d programs with %d events", n, events); *seed == 0 && events < 300*int(n) {
+		t.Error("the programs do too little to test anything")
+	}
+	for deadline := time.Now().Add(*patience); runtime.NumGoroutine() > goroutines; time.Sleep(time.Millisecond) {
+		if time.Now().After(deadline) {
+			var profile strings.Builder
+			_ = pprof.Lookup("goroutine").WriteTo(&profile, 1)
+			t.Fatalf("%d goroutines are left:\n%s", runtime.NumGoroutine()-goroutines, &profile)
+		}
+	}
+}
+
+// saveHistory writes a history to a file that outlives the test, because a live run cannot be repeated.
+func saveHistory(t *testing.T, history *contract.History) {
+	file, err := os.CreateTemp("", "eddy-history-*.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	if _, err := file.WriteString(history.String()); err != nil {
+		t.Fatal(err)
+	}
+	t.Log("the history is in", file.Name())
+}

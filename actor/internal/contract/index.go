@@ -1,0 +1,231 @@
+package contract
+
+import (
+	"fmt"
+	"math"
+	"time"
+
+	"eddy/actor"
+)
+
+// absent is the position of an event that has not happened. It is greater than all other positions.
+const absent = math.MaxInt
+
+// index organises the events of a history by item and by actor. Events are named by their positions in the history.
+type index struct {
+	*History
+	items  []*fate
+	fates  map[*item]*fate
+	actors []*life
+	lives  map[*spec]*life
+
+	systemStops, systemStopped int
+	violations                 []Violation
+}
+
+// fate holds the events of one item.
+type fate struct {
+	*item
+	positions map[eventKind][]int
+	left      int // the end of the step that handled the item
+}
+
+// first returns the position of the item's first event of a kind.
+func (f *fate) first(kind eventKind) int {
+	if all := f.positions[kind]; len(all) > 0 {
+		return all[0]
+	}
+	return absent
+}
+
+// life holds the events of one actor.
+type life struct {
+	*spec
+	spawn        *fate
+	incarnations []*incarnation
+	steps        []int   // the beginnings and ends of all steps
+	inbox        []*fate // the messages and requests that were sent to the actor
+	stops        []*fate // the requests to stop it
+	children     []*life
+	stats        int // the counted event
+
+	stopped, terminated, escalated, abandoned int
+}
+
+// incarnation holds the events of one incarnation of an actor.
+type incarnation struct {
+	constructed int
+	started     int // the normal end of the constructor
+	failed      int // the end of a step by a panic
+	restarted   int // the record of the restart that ended the incarnation
+}
+
+// ended returns a position by which the incarnation of an actor has certainly ended.
+func (l *life) ended(incarnation int) int {
+	i := l.incarnations[incarnation]
+	return min(i.failed, i.restarted, l.escalated, l.stopped, l.terminated)
+}
+
+// isDown reports whether the actor is in a backoff that never ends.
+func (l *life) isDown() bool {
+	return l.staysDown() && len(l.incarnations) > 0 && l.incarnations[0].restarted != absent && l.terminated == absent
+}
+
+func (h *History) index() *index {
+	x := &index{History: h, fates: make(map[*item]*fate), lives: make(map[*spec]*life), systemStops: absent, systemStopped: absent}
+	byPath := make(map[string]*life) // A path that is reused stands for the actor that started last.
+	for i, e := range h.events {
+		if e.item != nil {
+			x.addItemEvent(i, e)
+		}
+		l := x.lives[e.actor]
+		if e.path != "" {
+			l = byPath[e.path]
+		}
+		switch {
+		case e.kind == invoked && e.item.kind == spawn:
+			byPath[e.item.to.path] = x.lives[e.item.to]
+		case e.kind == systemStops:
+			x.systemStops = i
+		case e.kind == systemStopped:
+			x.systemStopped = i
+		case l == nil:
+		case e.kind == constructed:
+			byPath[l.path] = l
+			fallthrough
+		default:
+			l.addEvent(i, e)
+		}
+	}
+	return x
+}
+
+func (x *index) addItemEvent(i int, e *event) {
+	f := x.fates[e.item]
+	if f == nil {
+		f = &fate{item: e.item, positions: make(map[eventKind][]int), left: absent}
+		x.fates[e.item], x.items = f, append(x.items, f)
+		switch to := x.lives[f.to]; {
+		case f.kind == spawn || f.kind == respawn:
+			l := &life{spec: f.to, spawn: f, stats: absent, stopped: absent, terminated: absent, escalated: absent, abandoned: absent}
+			x.lives[f.to], x.actors = l, append(x.actors, l)
+			if parent := x.lives[l.parent]; parent != nil {
+				parent.children = append(parent.children, l)
+			}
+		case to == nil:
+		case f.kind == stop:
+			to.stops = append(to.stops, f)
+		case f.kind != watch:
+			to.inbox = append(to.inbox, f)
+		}
+	}
+	f.positions[e.kind] = append(f.positions[e.kind], i)
+	if e.kind == left && f.left == absent && e.actor == f.to && f.first(handled) < i {
+		f.left = i
+	}
+}
+
+func (l *life) addEvent(i int, e *event) {
+	if e.kind == constructed {
+		l.incarnations = append(l.incarnations, &incarnation{constructed: i, started: absent, failed: absent, restarted: absent})
+	}
+	current := &incarnation{}
+	if len(l.incarnations) > 0 {
+		current = l.incarnations[len(l.incarnations)-1]
+	}
+	switch e.kind {
+	case stopped:
+		l.stopped = min(l.stopped, i)
+		fallthrough
+	case constructed, handled, resolved, idled:
+		l.steps = append(l.steps, i)
+	case left:
+		if !e.ok && l.stopped == absent {
+			current.failed = min(current.failed, i)
+		} else if l.steps[len(l.steps)-1] == current.constructed {
+			current.started = i
+		}
+		l.steps = append(l.steps, i)
+	case restarted:
+		current.restarted = i
+	case escalated:
+		l.escalated = i
+	case terminated:
+		l.terminated = i
+	case abandoned:
+		l.abandoned = i
+	case counted:
+		l.stats = i
+	}
+}
+
+// time returns the time of the event at a position.
+func (x *index) time(position int) time.Duration { return x.events[position].at }
+
+// report adds a violation. Arguments of type int are positions of events.
+func (x *index) report(g Guarantee, rule string, evidence ...any) {
+	detail := ""
+	for _, e := range evidence {
+		if position, ok := e.(int); ok && position != absent {
+			e = fmt.Sprint(position, " ", x.events[position])
+		} else if ok {
+			continue
+		}
+		detail += fmt.Sprintf("[%v] ", e)
+	}
+	x.violations = append(x.violations, Violation{g, rule, detail})
+}
+
+// delivery returns the result of a send, and whether the send has returned.
+func (x *index) delivery(f *fate) (d actor.Delivery, known bool) {
+	if i := f.first(returned); f.kind == send && i != absent {
+		return x.events[i].delivery, true
+	}
+	return 0, false
+}
+
+// outcome returns the position of the outcome of a request.
+func (f *fate) outcome() int {
+	if f.kind == call {
+		return f.first(returned)
+	}
+	return f.first(resolved)
+}
+
+// sent returns a position by which a message or a request had certainly entered the mailbox, if it ever did.
+func (f *fate) sent() int { return min(f.first(returned), f.first(handled)) }
+
+// callerEnded returns a position by which the incarnation that created an item has certainly ended.
+func (x *index) callerEnded(f *fate) int {
+	if f.from == nil {
+		return absent
+	}
+	return x.lives[f.from].ended(f.incarnation)
+}
+
+// mayStopAt returns the first position at which an actor may have been told to stop: directly, by the system, or
+// because an ancestor's incarnation was ending.
+func (x *index) mayStopAt(l *life) int {
+	at := x.systemStops
+	for _, f := range l.stops {
+		at = min(at, f.first(invoked))
+	}
+	if parent := x.lives[l.parent]; parent != nil {
+		at = min(at, x.mayStopAt(parent), parent.ended(l.spawn.incarnation))
+	}
+	return at
+}
+
+// neverStarts reports whether Spawn may have returned a Ref without an actor, because the parent was terminating.
+func (x *index) neverStarts(l *life) bool {
+	if len(l.incarnations) > 0 {
+		return false
+	}
+	if i := l.spawn.first(returned); i != absent && x.events[i].err != nil {
+		return true
+	}
+	if parent := x.lives[l.parent]; parent != nil {
+		return parent.stopped < l.spawn.first(invoked)
+	}
+	return x.systemStops < l.spawn.first(returned)
+}

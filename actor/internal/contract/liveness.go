@@ -1,0 +1,106 @@
+package contract
+
+import (
+	"eddy/actor"
+)
+
+// outstanding returns what must still happen. The run waits until there is nothing, so whatever remains after a long
+// wait is a violation.
+func (h *History) outstanding() []Violation {
+	x := h.index()
+	for _, f := range x.items {
+		x.itemOutstanding(f)
+	}
+	for _, l := range x.actors {
+		x.actorOutstanding(l)
+	}
+	return x.violations
+}
+
+func (x *index) itemOutstanding(f *fate) {
+	to := x.lives[f.to]
+	down := to != nil && to.isDown()
+	switch {
+	case f.first(returned) == absent:
+		x.report(progress, "a call of the runtime does not return", f.first(invoked))
+	case f.kind == send:
+		if d, _ := x.delivery(f); d == actor.Accepted && !down && min(f.first(handled), f.first(refused)) == absent {
+			x.report(noSilentLoss, "an accepted message is neither handled nor refused", f.first(returned))
+		}
+	case f.first(working) != absent && f.first(worked) == absent:
+		x.report(progress, "work does not return", f.first(working))
+	case f.first(resolved) != absent || x.callerEnded(f) != absent:
+	case f.kind == timer && f.delay != forever && f.first(cancelled) == absent:
+		x.report(progress, "a timer does not fire", f.first(invoked))
+	case f.kind == work:
+		x.report(requestsEnd, "work has no result", f.first(invoked))
+	case f.kind == watch && (to == nil || to.terminated != absent || x.neverStarts(to)):
+		x.report(endedIsFinal, "a watch does not report the termination", f.first(invoked))
+	case f.kind != ask:
+	case f.delay != forever:
+		x.report(requestsEnd, "a request does not time out", f.first(invoked))
+	case f.first(handled) == absent && !down:
+		x.report(requestsEnd, "a request is neither handled nor failed", f.first(invoked))
+	case f.first(replied) != absent:
+		x.report(requestsEnd, "a reply does not arrive", f.first(replied))
+	case f.left != absent && !x.events[f.left].ok:
+		x.report(requestsEnd, "a request does not fail when its handler does", f.left)
+	case f.first(kept) != absent && to.ended(x.events[f.first(kept)].incarnation) != absent:
+		x.report(requestsEnd, "a kept request does not fail when the incarnation ends", f.first(kept))
+	}
+}
+
+func (x *index) actorOutstanding(l *life) {
+	if len(l.incarnations) == 0 {
+		if !x.neverStarts(l) {
+			x.report(progress, "an actor does not start", l.spawn.first(invoked))
+		}
+		return
+	}
+	if l.terminated != absent {
+		return
+	}
+	last, step := l.incarnations[len(l.incarnations)-1], l.steps[len(l.steps)-1]
+	switch {
+	case x.events[step].kind != left:
+		x.report(progress, "a step does not end", step)
+	case x.mayStopAt(l) != absent || l.escalated != absent:
+		x.report(stopping, "an actor does not terminate", l.path, x.mayStopAt(l), l.escalated)
+	case min(last.failed, last.restarted) != absent && !l.isDown():
+		x.report(supervision, "an actor does not restart", min(last.failed, last.restarted))
+	case l.isDown() || l.ticker:
+	case l.idler && x.events[l.steps[len(l.steps)-2]].kind != idled && len(l.steps) > 2:
+		x.report(progress, "Idle is not called for an empty mailbox", step)
+	}
+	for _, child := range l.children {
+		if child.escalated != absent && !child.endsAlone && child.abandoned == absent && l.ended(child.spawn.incarnation) == absent {
+			x.report(supervision, "a failure does not escalate to the parent", child.escalated)
+		}
+	}
+	for _, sibling := range x.actors {
+		if !l.oneForAll || !sibling.oneForAll || sibling.parent != l.parent || sibling == l || x.mayStopAt(sibling) != absent {
+			continue
+		}
+		for _, i := range sibling.incarnations {
+			if i.failed != absent && i.restarted != absent && last.constructed < i.failed && last.restarted == absent {
+				x.report(supervision, "an actor does not restart with its sibling", l.path, i.failed)
+			}
+		}
+	}
+}
+
+// unreleased returns the incarnations that have been replaced or have terminated, but whose memory is still reachable.
+func (h *History) unreleased() []Violation {
+	x := h.index()
+	for _, l := range x.actors {
+		replaced := l.terminated != absent
+		for i := len(l.incarnations) - 1; i >= 0; i-- {
+			incarnation := l.incarnations[i]
+			if replaced && x.events[incarnation.constructed].state.Value() != nil {
+				x.report(memory, "an incarnation is retained after its end", incarnation.constructed)
+			}
+			replaced = replaced || incarnation.started != absent
+		}
+	}
+	return x.violations
+}
