@@ -69,16 +69,14 @@ type sender struct {
 func (l *loop) admit(p parcel, s sender) Delivery {
 	q := l.box.queue
 	for p.sig.isMessage() && q.messages() >= int(l.box.capacity) && !l.hasEnded() {
-		if !s.blocks && l.box.overflow == DropOldest {
+		switch {
+		case !s.blocks && l.box.overflow == DropOldest:
 			if oldest, found := q.evict(); found {
 				l.id.sys.exec.discard(l, oldest, ErrFull)
 			}
-			break
-		}
-		if !s.blocks && l.box.overflow != Wait || s.caller.hasGivenUp() {
+		case !s.blocks && l.box.overflow != Wait || s.caller.hasGivenUp():
 			return l.rejectFull(p)
-		}
-		if q.wait(p, s) {
+		case q.wait(p, s):
 			return Accepted
 		}
 	}

@@ -653,7 +653,7 @@ func (x *index) checkCounters(l *life) {
 			continue
 		}
 		if f.first(handled) != absent || f.first(resolved) == absent || x.events[f.first(resolved)].err == actor.ErrTimeout {
-			late.most += 2
+			late.most += 3 // two replies and a panic, all after the timeout
 		}
 		if at := f.first(resolved); x.sequential && len(l.incarnations) == 1 && l.ended(0) == absent && l.serviceTime == 0 && at < quiet &&
 			(f.first(repeated) < quiet || at < f.first(replying) && f.first(replied) < quiet) {
