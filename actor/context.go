@@ -20,11 +20,13 @@ type Func[M any] func(c *Context[M], m M)
 func (f Func[M]) Receive(c *Context[M], m M) { f(c, m) }
 
 // Idler is implemented by actors that do something whenever their mailbox becomes empty, such as a writer that flushes.
-// Idle is called after the constructor or a message if nothing is queued, and may also be called at other times.
+// Idle is called after the constructor or a message if nothing is queued, and may also be called at other times. It is
+// not called if a stop follows the last message, so a writer must also flush in [Stopper.Stopped].
 type Idler interface{ Idle() }
 
 // Stopper is implemented by actors that clean up when they terminate. Stopped is called after the actor has handled its
-// last message and its children have terminated. It is not called before a restart.
+// last message and its children have terminated. It is not called before a restart. If the actor terminates after a
+// failure, it is called on the last incarnation that was constructed.
 type Stopper interface{ Stopped() }
 
 // Constructor returns a new incarnation of an actor. It is called when the actor is spawned and at each restart. It

@@ -91,6 +91,63 @@ func TestSendWaitBlocksDuringRestart(t *testing.T) {
 	})
 }
 
+func TestRestartDoesNotWaitForSendersThatWaitForIt(t *testing.T) {
+	fail := func(*actor.Context[step]) { panic("once") }
+	for name, start := range map[string]func(sys *actor.System, flood func(actor.Ref[step])) actor.Ref[step]{
+		"a sibling": func(sys *actor.System, flood func(actor.Ref[step])) actor.Ref[step] {
+			sink := actor.Spawn(sys, "sink", newStepper, actor.Capacity(1), actor.WhenFull(actor.Wait), actor.OneForAll())
+			actor.Spawn(sys, "sibling", newStepper, actor.OneForAll()).Send(func(*actor.Context[step]) { flood(sink) })
+			return sink
+		},
+		"its own work": func(sys *actor.System, flood func(actor.Ref[step])) actor.Ref[step] {
+			ref := actor.Spawn(sys, "reader", newStepper, actor.Capacity(1), actor.StopWithin(time.Hour))
+			ref.Send(func(c *actor.Context[step]) {
+				actor.Do(c, func(context.Context) (int, error) { flood(ref); return 0, nil }, func(actor.Answer[int]) step { return nil })
+			})
+			return ref
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			onBoth(t, func(t *testing.T, on actor.Executor) {
+				sys := actor.NewSystem("s", on, actor.WithObserver(nil))
+				defer stop(t, sys)
+				handled := make(chan int, 50)
+				start(sys, func(to actor.Ref[step]) {
+					to.SendWait(fail)
+					for i := range cap(handled) {
+						to.SendWait(func(*actor.Context[step]) { handled <- i })
+					}
+				})
+				settle(on)
+				for want := range cap(handled) {
+					select {
+					case got := <-handled:
+						if got != want {
+							t.Fatalf("message %d came in place of %d", got, want)
+						}
+					case <-time.After(testTimeout):
+						t.Fatal("the restart does not complete")
+					}
+				}
+			})
+		})
+	}
+}
+
+func TestSimulatedHandlerDoesNotWaitForBackoff(t *testing.T) {
+	simulator := actor.NewSimulator(1)
+	sys := actor.NewSystem("s", simulator, actor.WithObserver(nil))
+	sink := actor.Spawn(sys, "sink", func(*actor.Context[step]) actor.Actor[step] { panic("down") }, actor.WhenFull(actor.Wait), actor.Backoff(time.Minute, time.Minute))
+	actor.Spawn(sys, "source", newStepper).Send(func(*actor.Context[step]) {
+		for range 100 {
+			sink.Send(nil)
+		}
+	})
+	if simulator.Run(time.Second); simulator.Elapsed() != time.Second {
+		t.Errorf("a run of one second took %v", simulator.Elapsed())
+	}
+}
+
 func TestHugeCapacityTakesNoHugeMemory(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("s", on)

@@ -38,7 +38,10 @@ func (*live) seeds(*identity, int) (uint64, uint64) { return rand.Uint64(), rand
 func (*live) awaitDone(done <-chan struct{})        { <-done }
 
 func (*live) prepare(a *loop, o options) {
-	a.typed.makeChannel(min(o.capacity, maxChannelSlots) + reservedSlots)
+	if o.capacity > maxChannelSlots {
+		o.capacity = smallChannelSlots
+	}
+	a.typed.makeChannel(o.capacity + reservedSlots)
 	a.box.queue, a.box.signals, a.box.held = liveQueue{a}, newCounter(), newCounter()
 	if a.box.onDemand = o.onDemand; o.onDemand {
 		a.box.done = make(chan *loop, 1)

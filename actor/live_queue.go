@@ -1,6 +1,9 @@
 package actor
 
-import "runtime"
+import (
+	"runtime"
+	"time"
+)
 
 // liveQueue is the [queue] of a live actor. Its entries are in the actor's typed channel, which senders and the actor
 // use directly.
@@ -18,8 +21,12 @@ type liveQueue struct{ *loop }
 const (
 	// reservedSlots is the number of extra slots in a channel, which keep a few signals out of the backlog.
 	reservedSlots = 4
-	// maxChannelSlots limits the memory that a channel takes in advance. A larger mailbox continues in its backlog.
-	maxChannelSlots = 1 << 20
+	// A channel takes its memory in advance, and sealing it takes time. So a mailbox whose capacity exceeds maxChannelSlots
+	// gets a channel with smallChannelSlots, and continues in its backlog.
+	maxChannelSlots, smallChannelSlots = 1 << 20, 1 << 12
+	// restartPatience is how long a sender waits for space while a restart waits for other actors. The sender may be one
+	// of those, so its message is then accepted beyond the capacity.
+	restartPatience = time.Millisecond
 )
 
 // These signals never reach the message loop.
@@ -77,7 +84,27 @@ func (q liveQueue) left(p parcel) {
 	}
 }
 
-func (q liveQueue) evict() (parcel, bool) { return q.relay().evict(q) }
+func (q liveQueue) evict() (parcel, bool) {
+	if len(q.box.held) > 0 {
+		return q.relay().evict(q)
+	}
+	return q.evictFromChannel()
+}
+
+// evictFromChannel removes the first message from the channel. A marker may move to the end, because it carries no
+// entry.
+func (q liveQueue) evictFromChannel() (p parcel, found bool) {
+	switch p, found = q.typed.poll(); p.sig {
+	case tombstoneSignal:
+		q.seal(1)
+		return parcel{}, false
+	case markerSignal:
+		q.left(p)
+		defer q.mark()
+		return q.evictFromChannel()
+	}
+	return p, found
+}
 
 func (q liveQueue) wait(p parcel, s sender) (queued bool) {
 	if s.blocks {
@@ -101,8 +128,15 @@ func (q liveQueue) block(p parcel, interrupt <-chan *signal) (queued bool) {
 	if len(q.box.held) == 0 {
 		return q.typed.wait(p, interrupt)
 	}
+	var impatience <-chan time.Time
+	progress, awaitsOthers := q.relay().progress(q)
+	if awaitsOthers {
+		impatience = time.After(restartPatience)
+	}
 	select {
-	case <-q.relay().progress(q):
+	case <-progress:
+	case <-impatience:
+		return q.put(p)
 	case <-interrupt:
 	case idle, parked := <-q.box.done:
 		if parked {
@@ -141,10 +175,10 @@ const (
 // next is called by the actor before it receives from its channel. It returns the next entry if that is in the backlog.
 // If there is none at all, the actor becomes idle.
 func (q liveQueue) next() (parcel, source) {
-	if restarting := q.phase == restarting; q.atMarker || q.hasKept && !restarting {
+	if q.atMarker || q.hasKept {
 		q.noteDepth(q.len())
-		p, found := q.relay().take(q, q.atMarker, restarting)
-		q.hasKept, q.atMarker = restarting || found && q.hasKept, q.atMarker && p.sig != boundarySignal
+		p, found := q.relay().take(q)
+		q.hasKept, q.atMarker = q.phase == restarting || found && q.hasKept, q.atMarker && p.sig != boundarySignal
 		if found {
 			return p, fromBacklog
 		}
@@ -186,25 +220,26 @@ func (q liveQueue) received(p parcel) bool {
 
 func (q liveQueue) close() {
 	q.box.signals.increment()
-	q.box.held.increment()                                                 // This looks like a signal in the backlog, so all senders check whether the actor has terminated.
-	if len(q.box.held) > 1 || q.atMarker || q.box.overflow == DropOldest { // An eviction must not remove a tombstone.
+	q.box.held.increment() // This looks like a signal in the backlog, so all senders check whether the actor has terminated.
+	if len(q.box.held) > 1 || q.atMarker {
 		q.closeWithBacklog()
 		return
 	}
 	close(q.box.done)
-	q.seal()
+	q.seal(q.typed.cap())
 }
 
 func (q liveQueue) closeWithBacklog() {
 	rest := q.relay().remove(q)
 	q.discardAll(rest.kept.all())
-	q.seal()
+	q.seal(q.typed.cap())
 	q.discardAll(rest.entries.all())
 }
 
-// seal fills the channel with tombstones, and discards the entries that it must remove to make space.
-func (q liveQueue) seal() {
-	for missing := q.typed.cap(); missing > 0; {
+// seal puts the missing number of tombstones into the channel, and discards the entries that it must remove to make
+// space.
+func (q liveQueue) seal(missing int) {
+	for missing > 0 {
 		if q.typed.offer(parcel{sig: tombstoneSignal}) {
 			missing--
 			continue

@@ -101,7 +101,7 @@ func Backoff(first, most time.Duration) Option {
 // kept. It is for actors that depend on each other's state, such as a connection and the reader of its replies.
 //
 // A restart counts only against the budget of the actor that failed. It waits for siblings that are busy, so none of
-// them may hang or wait for space in a sibling's mailbox. An actor that terminates permanently does not restart the others.
+// them may hang. An actor that terminates permanently does not restart the others.
 func OneForAll() Option {
 	return func(o options) options { o.ensureRestartState().oneForAll = true; return o }
 }
@@ -145,7 +145,7 @@ func StopInReverse() Option {
 }
 
 // StopWithin sets the timeout for the actor's stop, in which it must handle its queued messages and stop its children.
-// If the parent is stopping, the parent's deadline applies too.
+// It counts from when the actor reaches the stop in its mailbox. If the parent is stopping, the parent's deadline applies too.
 func StopWithin(d time.Duration) Option {
 	return func(o options) options { o.stopTimeout = d; return o }
 }

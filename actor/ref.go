@@ -108,7 +108,7 @@ func (r Ref[M]) SendFrom(m M, from interface{ origin() *Source }) Delivery {
 	return r.to.sendWait(m, r.to.loop.hooks.tracer().entering(from))
 }
 
-// Stop asks the actor to stop: to reject new messages, handle the queued ones, stop its children, and terminate. It
-// does not wait; use [Watch] to be notified of the termination. It returns false if the actor has already terminated or
-// r is the zero Ref.
+// Stop asks the actor to stop. The request is queued like a message. When the actor reaches it, the actor handles the
+// messages that are queued by then, rejects later ones, stops its children, and terminates. Stop does not wait; use
+// [Watch] to be notified of the termination. It returns false if the actor has already terminated or r is the zero Ref.
 func (r Ref[M]) Stop() bool { return r.to != nil && r.to.loop.requestStop() }

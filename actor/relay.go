@@ -21,8 +21,9 @@ type relayRequest struct {
 // it was sent, and a boundarySignal follows those entries.
 type liveBacklog struct {
 	backlog
-	marked   bool          // the entries contain a boundary
-	progress chan struct{} // closed when the actor next takes an entry; nil if no sender waits for that
+	marked       bool          // the entries contain a boundary
+	awaitsOthers bool          // the actor's restart is waiting for other actors
+	progress     chan struct{} // closed when the actor next takes an entry; nil if no sender waits for that
 }
 
 // boundarySignal reaches the message loop, so that an [Idler] notices if nothing follows it.
@@ -88,13 +89,18 @@ func (r *relay) keep(q liveQueue, p parcel) {
 	})
 }
 
-// take removes the actor's next entry. Unless the actor has reached the marker, that can only be a kept message.
-func (r *relay) take(q liveQueue, atMarker, restarting bool) (p parcel, found bool) {
+// take removes the actor's next entry. Unless the actor has reached the marker, that can only be a kept message. The
+// actor waits for take, which can therefore read the actor's state.
+func (r *relay) take(q liveQueue) (p parcel, found bool) {
 	r.do(q, func(b *liveBacklog) {
-		if !atMarker && b.kept.len() == 0 {
+		if awaitsOthers := q.restartAwaitsOthers(); awaitsOthers != b.awaitsOthers {
+			b.awaitsOthers = awaitsOthers
+			b.wakeSenders()
+		}
+		if !q.atMarker && (b.kept.len() == 0 || q.phase == restarting) {
 			return
 		}
-		if p, found = b.pop(restarting); p.sig == boundarySignal {
+		if p, found = b.pop(q.phase == restarting); p.sig == boundarySignal {
 			b.marked = false
 		} else {
 			b.removed(q, p)
@@ -106,16 +112,12 @@ func (r *relay) take(q liveQueue, atMarker, restarting bool) (p parcel, found bo
 // evict removes the oldest message of a mailbox that is still full. That message may be in the channel.
 func (r *relay) evict(q liveQueue) (p parcel, found bool) {
 	r.do(q, func(b *liveBacklog) {
-		if q.hasEnded() || q.messages() < int(q.box.capacity) {
+		// Without a backlog, the actor may be sealing its channel, and the caller can evict by itself.
+		if b.kept.len()+b.entries.len() == 0 || q.hasEnded() || q.messages() < int(q.box.capacity) {
 			return
 		}
 		if p, found = b.kept.evict(); !found {
-			if p, found = q.typed.poll(); p.sig == markerSignal {
-				q.left(p)
-				p, found = q.typed.poll()
-				q.mark()
-			}
-			if found {
+			if p, found = q.evictFromChannel(); found {
 				return
 			}
 			p, found = b.entries.evict()
@@ -130,15 +132,22 @@ func (r *relay) evict(q liveQueue) (p parcel, found bool) {
 // removed counts an entry that has left the backlog, and wakes the senders that wait for space.
 func (b *liveBacklog) removed(q liveQueue, p parcel) {
 	q.box.held.decrement()
-	if q.left(p); b.progress != nil {
+	q.left(p)
+	b.wakeSenders()
+}
+
+func (b *liveBacklog) wakeSenders() {
+	if b.progress != nil {
 		close(b.progress)
 		b.progress = nil
 	}
 }
 
-// progress returns a channel that is closed when a sender should look for space again.
-func (r *relay) progress(q liveQueue) (c chan struct{}) {
+// progress returns a channel that is closed when a sender should look for space again, and whether the actor's restart
+// is waiting for other actors.
+func (r *relay) progress(q liveQueue) (c chan struct{}, awaitsOthers bool) {
 	r.do(q, func(b *liveBacklog) {
+		awaitsOthers = b.awaitsOthers
 		switch isEmpty := b.kept.len() == 0 && b.entries.len() <= 1; { // One entry is the boundary.
 		case !isEmpty && b.progress == nil:
 			b.progress = make(chan struct{})
@@ -150,7 +159,7 @@ func (r *relay) progress(q liveQueue) (c chan struct{}) {
 			close(c)
 		}
 	})
-	return c
+	return c, awaitsOthers
 }
 
 // remove marks an actor as terminated, and returns its whole backlog.

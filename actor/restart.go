@@ -81,6 +81,11 @@ type roundSignal struct {
 	cause      error  // the error with which that actor failed
 }
 
+// restartAwaitsOthers reports whether the actor is restarting, and waits for its children or siblings.
+func (c *core) restartAwaitsOthers() bool {
+	return c.phase == restarting && (len(c.family.members()) > 0 || c.isOneForAll() && (c.failure == nil || !c.failure.backsOff))
+}
+
 // isOneForAll reports whether the actor has the option [OneForAll].
 func (c *core) isOneForAll() bool { return c.limits.restart != nil && c.limits.restart.oneForAll }
 

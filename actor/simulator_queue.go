@@ -85,9 +85,7 @@ func (q *simQueue) wait(p parcel, s sender) (queued bool) {
 		if q.step(); q.hasWork() {
 			q.makeReady()
 		}
-	case sim.inEvent && len(sim.ready) > 0: // The receiver is restarting. Events must not be nested in each other.
-		sim.stepActor()
-	case sim.inEvent || !sim.Step():
+	case sim.inEvent || sim.running != nil || !sim.Step(): // The receiver is restarting, and time must not pass inside a step.
 		return q.put(p)
 	}
 	return false

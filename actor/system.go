@@ -131,7 +131,7 @@ func (s *System) Stop(within time.Duration) error {
 }
 
 // BeginStop is like [System.Stop], but does not wait; use [System.Done] for that. With a timeout of 0, the system
-// terminates immediately and abandons the actors that are not idle.
+// terminates immediately and abandons all actors that have not terminated yet.
 func (s *System) BeginStop(within time.Duration) {
 	s.root.tellToStop(*newStopOrder(s.Elapsed(), within))
 }

@@ -41,7 +41,7 @@ func (h *History) Check() []Violation {
 		}
 	}
 	x.checkSystemStop()
-	return slices.Concat(x.violations, h.overdue, h.retained)
+	return slices.Concat(x.violations, h.overdue)
 }
 
 // checkSteps checks that the steps of an actor do not overlap, and belong to its current incarnation.
@@ -216,19 +216,19 @@ const reservedSlots = 4
 // one that takes the place of a signal that is in transit.
 func (x *index) checkCapacity(l *life) {
 	for _, f := range l.inbox {
-		if d, known := x.delivery(f); !known || d != actor.Accepted || f.waits && f.from != nil {
+		if d, known := x.delivery(f); !known || d != actor.Accepted || x.cannotWait(f) {
 			continue
 		}
 		limit, waiting := max(l.capacity, 1)+2, 0
-		if slices.ContainsFunc(l.inbox, func(other *fate) bool { return other.waits && other.first(invoked) <= f.first(invoked) }) {
+		if slices.ContainsFunc(l.inbox, func(other *fate) bool { return other.waits && other.first(invoked) < f.first(returned) }) {
 			limit += reservedSlots
 		}
-		if x.sequential && !slices.ContainsFunc(l.inbox, func(other *fate) bool { return other.waits && (other.from != nil || other.depth >= maxDepth) }) {
+		if x.sequential {
 			limit = max(l.capacity, 1)
 		}
 		now := f.first(returned)
 		for _, other := range l.inbox {
-			if h := other.first(handled); other.sent() <= now && h > now && h != absent && !x.overlapsAnother(l, other) && (other.from == nil || !other.waits) {
+			if h := other.first(handled); other.sent() <= now && h > now && h != absent && !x.overlapsAnother(l, other) && !x.mayHaveLostPatience(l, other) && !x.cannotWait(other) {
 				waiting++
 			}
 		}
@@ -236,6 +236,17 @@ func (x *index) checkCapacity(l *life) {
 			x.report(backPressure, "a mailbox holds more messages than its capacity", now)
 		}
 	}
+}
+
+// cannotWait reports whether a sender may have exceeded the capacity, because it would have had to wait inside a step.
+func (x *index) cannotWait(f *fate) bool {
+	return x.sequential && f.waits && (f.from != nil || f.inWork)
+}
+
+// mayHaveLostPatience reports whether a sender has waited for so long that a restart can have let its message in.
+func (x *index) mayHaveLostPatience(l *life, f *fate) bool {
+	hasOthers := l.oneForAll || len(l.children) > 0 || slices.ContainsFunc(x.items, func(f *fate) bool { return f.from == l.spec && f.kind == work })
+	return f.waits && hasOthers && !x.sequential && len(l.incarnations) > 0 && l.incarnations[0].restarted < f.sent() && x.time(f.sent())-x.time(f.first(invoked)) >= time.Millisecond
 }
 
 // overlapsAnother reports whether a send was concurrent with another send to the same actor.

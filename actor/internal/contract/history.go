@@ -29,6 +29,8 @@ type spec struct {
 	reverse                         bool // the actor stops its children in reverse order
 	idler                           bool // the actor has an Idle method
 	ticker                          bool // the actor is the receiver of a ticker, whose ticks are not in the history
+	quiet                           bool // the actor does nothing in its constructor and in Stopped
+	flaky                           bool // its first incarnations fail by themselves
 }
 
 // isSink reports whether the actor has the policy Wait. Such an actor must not send messages.
@@ -58,9 +60,12 @@ type item struct {
 	from        *spec // the calling actor; nil outside the actors
 	incarnation int   // the calling actor's incarnation
 	to          *spec
-	delay       time.Duration // the delay of a timer, or the timeout of a request
-	waits       bool          // the sender blocks while the mailbox is full
-	after       *item         // for a timer: the timer whose handler set it, or nil
+	delay       time.Duration   // the delay of a timer, or the timeout of a request
+	waits       bool            // the sender blocks while the mailbox is full
+	after       *item           // for a timer: the timer whose handler set it, or nil
+	inWork      bool            // the call was made by work that was started by Do
+	fails       bool            // the item's handler panics
+	holds       <-chan struct{} // if not nil, the item's handler blocks until this is closed
 
 	seed  uint64 // determines what the handler of the item does
 	depth int    // length of the chain of steps that led to the item
@@ -161,9 +166,7 @@ type History struct {
 	sequential bool // nothing is concurrent, so capacities are exact
 	punctual   bool // no time passes while an actor without a service time has something to do
 
-	// These are findings of the run itself.
-	overdue  []Violation // what had not happened when the test gave up waiting
-	retained []Violation // incarnations whose memory was not released
+	overdue []Violation // what had not happened when the run gave up waiting
 }
 
 // Len returns the number of events.

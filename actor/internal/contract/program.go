@@ -86,7 +86,7 @@ func (m idler) Idle() {
 
 func (m *member) Stopped() {
 	m.step(event{kind: stopped}, func() {
-		if m.random.IntN(2) == 0 {
+		if !m.spec.quiet && m.random.IntN(2) == 0 {
 			m.doer(m.random, maxDepth-2, m.peers, nil).actSome()
 		}
 	})
@@ -100,6 +100,9 @@ func (r *run) constructor(s *spec, peers []peer) actor.Constructor[message] {
 		m.step(event{kind: constructed, state: weak.Make(m.state)}, func() {
 			c.Rand().Uint64()
 			c.Now()
+			if s.flaky && m.incarnation < 6 {
+				m.failLater()
+			}
 			if m.incarnation < 4 && m.random.IntN(2) == 0 { // The limit ends chains of restarts that cause each other.
 				m.doer(m.random, s.depth+1, m.peers, nil).actSome()
 			}
@@ -141,6 +144,10 @@ func (m *member) Receive(_ *actor.Context[message], msg message) {
 	m.step(begin, func() {
 		d := m.doer(rand.New(rand.NewPCG(it.seed, uint64(len(begin.kind)))), it.depth+1, it.peers, it)
 		switch {
+		case it.fails:
+			panic("as planned")
+		case it.holds != nil:
+			m.run.world.hold(it.holds)
 		case it.kind == watch && it.to != nil && d.random.IntN(2) == 0:
 			d.respawn(it.to)
 		case it.kind == timer && it.delay <= 0 && it.depth < maxDepth+3: // A job that is split into steps.
@@ -181,7 +188,7 @@ func (d *doer) log(e event) {
 // invoke completes an item, and logs that its call is about to be made.
 func (d *doer) invoke(it item) *item {
 	it.seed, it.depth, it.peers = d.random.Uint64(), max(it.depth, d.depth), d.peers
-	if d.member != nil {
+	if it.inWork = !d.mayBlock && d.member == nil; d.member != nil {
 		it.from, it.incarnation = d.member.spec, d.member.incarnation
 	}
 	d.log(event{kind: invoked, item: &it})
@@ -221,7 +228,7 @@ func (d *doer) act() {
 	switch {
 	case m == nil:
 		d.actOutside(n)
-	case m.spec.isSink() && n < 50: // A sink must not send, and has no children that could wait for it.
+	case m.spec.isSink() && n < 36: // A sink must not send.
 	case n < 18:
 		d.send(d.target(), 0)
 	case n < 30:
@@ -442,12 +449,16 @@ func (d *doer) delegate(request message) {
 }
 
 func (d *doer) setTimer(delay time.Duration) {
-	m, it := d.member, item{kind: timer, delay: delay}
+	it := item{kind: timer, delay: delay}
 	if d.cause != nil && d.cause.kind == timer {
 		it.after = d.cause
 	}
-	t := d.invoke(it)
-	m.timers = append(m.timers, pendingTimer{t, m.c.After(delay, m.wrap(t)(actor.Answer[uint64]{}))})
+	d.startTimer(it)
+}
+
+func (d *doer) startTimer(it item) {
+	m, t := d.member, d.invoke(it)
+	m.timers = append(m.timers, pendingTimer{t, m.c.After(t.delay, m.wrap(t)(actor.Answer[uint64]{}))})
 	d.log(event{kind: returned, item: t})
 }
 
@@ -520,7 +531,7 @@ func (d *doer) spawnChild() {
 // respawn reuses the name of an actor that has terminated. Only the actor's parent does so, and only once.
 func (d *doer) respawn(old *spec) {
 	m := d.member
-	if old.parent == m.spec && !m.spec.isSink() && !d.run.history.hurried && !m.respawned[old] {
+	if old.parent == m.spec && !d.run.history.hurried && !m.respawned[old] {
 		if m.respawned == nil {
 			m.respawned = make(map[*spec]bool)
 		}
@@ -572,7 +583,7 @@ func (r *run) newSpec(random *rand.Rand, parent *spec, depth int) *spec {
 		s.stopWithin = pick(random, time.Hour, shortTime, shortTime, shortTime, 0, -1, math.MinInt64)
 		s.serviceTime = pick(random, 0, 0, s.serviceTime, shortTime/2, 2*shortTime)
 	}
-	s.oneForAll = !s.isSink() && random.IntN(4) == 0
+	s.oneForAll = random.IntN(4) == 0
 	switch n := random.IntN(20); {
 	case n < 7:
 		s.firstBackoff, s.maxBackoff = pick(random, shortTime/8, shortTime/8, shortTime, 0, -1), pick(random, shortTime/4, shortTime, 4*shortTime, 0, -1)

@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"runtime"
 	"time"
+	"weak"
 
 	"eddy/actor"
 )
@@ -42,12 +43,13 @@ const (
 // events of the history.
 type run struct {
 	Options
-	seed    uint64
-	world   world
-	sys     *actor.System
-	events  chan *event
-	history *History
-	peers   []peer // the top-level actors
+	seed      uint64
+	world     world
+	sys       *actor.System
+	events    chan *event
+	history   *History
+	peers     []peer                                 // the top-level actors
+	transient chan weak.Pointer[actor.Context[step]] // receives the actor that must not stay reachable
 }
 
 // log appends an event to the history. Sends to a buffered channel do not synchronize the senders with each other, so
@@ -116,7 +118,7 @@ func Run(seed uint64, o Options) (*History, error) {
 func newRun(seed uint64, o Options) *run {
 	h := &History{hurried: seed%7 >= 5}
 	h.root.reverse = seed%3 == 2
-	return &run{Options: o, seed: seed, events: make(chan *event, maxEvents), history: h}
+	return &run{Options: o, seed: seed, events: make(chan *event, maxEvents), history: h, transient: make(chan weak.Pointer[actor.Context[step]], 1)}
 }
 
 // replay executes a recording again, with a new run of the same program.
@@ -134,6 +136,7 @@ func replay(file *bytes.Buffer, r *run) error {
 // These are the inputs of a program. Each is followed by a seed.
 const (
 	inputAction   = iota // a client performs one random action
+	inputJam             // a client calls an actor that takes no messages
 	inputLastCall        // a client makes a call without a deadline
 	inputStop            // the system begins to stop
 )
@@ -158,11 +161,15 @@ func (r *run) start(on actor.Executor, options []actor.SystemOption) func([]byte
 	}
 	r.peers = d.peers
 	r.startTicker(d)
+	r.startFlaky(d)
+	r.startTransient()
 	return func(data []byte) {
 		d := &doer{run: r, mayBlock: true, random: rand.New(rand.NewPCG(binary.LittleEndian.Uint64(data[1:]), 2)), peers: r.peers}
 		switch data[0] {
 		case inputAction:
 			d.act()
+		case inputJam:
+			r.jam(d)
 		case inputLastCall:
 			d.depth = maxDepth + 1
 			d.call(pick(d.random, r.peers...), forever)
@@ -171,19 +178,6 @@ func (r *run) start(on actor.Executor, options []actor.SystemOption) func([]byte
 			r.sys.BeginStop(pick(d.random, time.Hour, forever))
 		}
 	}
-}
-
-// startTicker adds an actor that receives ticks for a while.
-func (r *run) startTicker(d *doer) {
-	s := r.newSpec(d.random, nil, 0)
-	s.ticker, s.overflow = true, actor.Reject
-	d.spawn(r.sys, s, spawn)
-	ticker := actor.SpawnTicker(r.sys, "ticker", d.duration(), message{}, d.peers[len(d.peers)-1].ref)
-	ticker.Send(actor.Pace{Every: pick(d.random, shortTime, forever, 0, -1)})
-	actor.Spawn(r.sys, "ticker-stopper", func(c *actor.Context[struct{}]) actor.Actor[struct{}] {
-		c.After(3*shortTime, struct{}{})
-		return actor.Func[struct{}](func(*actor.Context[struct{}], struct{}) { ticker.Stop() })
-	})
 }
 
 // drive feeds the program its inputs, and stops the system. In most runs it first waits for everything that must happen.
@@ -195,11 +189,14 @@ func (r *run) drive(handle func([]byte)) {
 	if early {
 		r.world.after(time.Duration(random.Int64N(int64(shortTime))), stop)
 	}
-	for range clients {
+	for client := range clients {
 		seed := random.Uint64()
 		r.world.start(func() {
 			for i := range uint64(clientActions) {
 				handle(input(inputAction, seed+i))
+			}
+			if client == 0 && r.seed%4 == 1 {
+				handle(input(inputJam, seed))
 			}
 			finished <- struct{}{}
 		})
@@ -238,14 +235,17 @@ func (r *run) inspect() {
 	if !r.Memory {
 		return
 	}
-	for range 20 { // A goroutine that is about to exit may still refer to an incarnation.
-		r.collect()
-		runtime.GC()
-		if r.history.retained = r.history.unreleased(); len(r.history.retained) == 0 {
-			return
+	var transient weak.Pointer[actor.Context[step]]
+	r.await(func() []Violation { // A goroutine that is about to exit may still refer to an incarnation.
+		if len(r.transient) > 0 {
+			transient = <-r.transient
 		}
-		r.world.sleep(shortTime)
-	}
+		runtime.GC()
+		if transient.Value() != nil {
+			return []Violation{{memory, "a terminated actor is retained by a watch or a request", "anchor/transient"}}
+		}
+		return r.history.unreleased()
+	})
 }
 
 // await waits until missing returns nothing, and reports whether that happened in time.
@@ -286,6 +286,7 @@ type world interface {
 	after(d time.Duration, f func()) // runs f outside the actors after d
 	sleep(d time.Duration)           // lets the actors run for d
 	stall(d time.Duration)           // delays the caller, so that mailboxes fill and stops time out
+	hold(release <-chan struct{})    // blocks a handler until release is closed, if that is possible
 	survivesGoexit() bool            // reports whether a handler may call runtime.Goexit
 	workMaySend() bool               // reports whether work that was started by Do may send messages
 	hasContexts() bool               // reports whether a context may end a call
@@ -297,6 +298,7 @@ func (w simulatedWorld) start(f func())                  { f() }
 func (w simulatedWorld) after(d time.Duration, f func()) { w.At(w.Elapsed()+d, f) }
 func (w simulatedWorld) sleep(d time.Duration)           { w.Run(d) }
 func (simulatedWorld) stall(time.Duration)               {}
+func (simulatedWorld) hold(<-chan struct{})              {}
 func (simulatedWorld) survivesGoexit() bool              { return false } // It ends the test, as t.Fatal must.
 func (simulatedWorld) workMaySend() bool                 { return true }
 func (simulatedWorld) hasContexts() bool                 { return true }
@@ -315,6 +317,12 @@ func (w liveWorld) hasContexts() bool             { return !w.recorded }
 func (w liveWorld) stall(d time.Duration) {
 	if !w.replayed {
 		time.Sleep(d)
+	}
+}
+
+func (w liveWorld) hold(release <-chan struct{}) {
+	if !w.replayed {
+		<-release
 	}
 }
 
