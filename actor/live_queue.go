@@ -166,10 +166,10 @@ func (q liveQueue) mark() {
 type source uint8
 
 const (
-	fromChannel source = iota
+	fromNowhere source = iota // there is no entry to handle
+	fromParking               // there is none, and the actor has been parked
+	fromChannel
 	fromBacklog
-	fromNowhere // there is no entry to handle
-	fromParking // there is none, and the actor has been parked
 )
 
 // next is called by the actor before it receives from its channel. It returns the next entry if that is in the backlog.

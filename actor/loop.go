@@ -21,7 +21,6 @@ type loop struct {
 
 	stopRequested bool // the actor has called [Context.Stop]
 	isIdler       bool // the incarnation is an Idler
-	exited        bool // the actor's goroutine has exited during a step, and the next one must settle
 	atMarker      bool // the next entries are in the backlog of a [liveQueue]
 	hasKept       bool // that backlog may hold messages that were kept during a restart
 }
@@ -48,36 +47,42 @@ func (l *loop) noteDepth(depth int) {
 // run is the main function of a live actor's goroutine. It returns when the actor has terminated, or when an [OnDemand]
 // actor becomes idle and is parked.
 func (l *loop) run() {
-	returned := false
-	defer func() {
-		if !returned { // The actor has called runtime.Goexit, which counts as a panic.
-			l.exited = true
-			go l.run()
-		}
-	}()
-	l.hooks.attach()
-	if l.phase == starting {
-		l.handle(parcel{sig: startSignal})
-		l.settle()
-	} else if l.exited {
-		l.exited = false
-		l.settle()
-	}
+	l.attach()
 	for l.phase != finishing {
-		switch p, from := l.typed.pump(); {
-		case from == fromParking:
-			returned = true
+		if parked := l.afterPump(l.typed.pump()); parked {
 			return
-		case from == fromChannel && !(liveQueue{l}).received(p):
-			continue
-		case from != fromNowhere:
-			l.handle(p)
 		}
-		l.settle()
 	}
 	l.finish()
-	l.hooks.idle()
-	returned = true
+}
+
+// afterPump handles the entry that the typed loop has returned, if any. It is separate from run because an idle actor
+// waits below run's stack frame, and a larger frame would make its stack grow.
+func (l *loop) afterPump(p parcel, from source) (parked bool) {
+	switch {
+	case from == fromParking:
+		return true
+	case from == fromChannel && !(liveQueue{l}).received(p):
+		return false
+	case from != fromNowhere:
+		l.handle(p)
+	}
+	l.settle()
+	return false
+}
+
+// attach is called when a goroutine begins to run a live actor, and starts the actor if it is new.
+func (l *loop) attach() {
+	if l.hooks.attach(); l.phase == starting {
+		l.handle(parcel{sig: startSignal})
+		l.settle()
+	}
+}
+
+// resume continues a live actor whose goroutine has exited during a step.
+func (l *loop) resume() {
+	l.settle()
+	l.run()
 }
 
 // step makes the actor handle one entry of its mailbox, or startSignal.
@@ -164,6 +169,7 @@ func (l *loop) finish() {
 	l.recordTermination()
 	l.box.queue.close()
 	l.notifyTermination()
+	l.hooks.idle()
 }
 
 func (l *loop) callStopped() {
@@ -187,7 +193,8 @@ func (l *loop) protect(f func()) {
 // goexit is the value of the [PanicError] for a call of runtime.Goexit.
 const goexit = "runtime.Goexit"
 
-// failStep handles a panic that occurred while the actor was handling p. value is nil for runtime.Goexit.
+// failStep handles a panic that occurred while the actor was handling p. value is nil for runtime.Goexit,
+// which counts as a panic.
 func (l *loop) failStep(value any, p parcel) {
 	if p.sig.isMessage() {
 		l.setPanicMessage(p.message)
@@ -203,7 +210,9 @@ func (l *loop) failStep(value any, p parcel) {
 	if l.phase == finishing {
 		err = fmt.Errorf("while stopping: %w", err)
 	}
-	l.fail(err)
+	if l.fail(err); value == nil && isLive(l.id.sys.exec) {
+		go l.resume()
+	}
 }
 
 // setPanicMessage stores the type of the message whose handler is panicking, for the record of the panic.

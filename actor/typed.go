@@ -87,18 +87,17 @@ func (c *Context[M]) sendWait(m M, sig *signal) Delivery {
 // pump is the typed form of repeated calls of [loop.handle], for the messages in the channel of a running actor. It
 // returns any other entry to [loop.run]. It also returns when the actor must settle, and when it has been parked, in
 // which case another goroutine may already own it.
-func (c *Context[M]) pump() (p parcel, from source) {
+func (c *Context[M]) pump() (parcel, source) {
 	l, handling := &c.loop, false
 	var env envelope[M]
 	defer func() {
-		if handling {
+		if handling { // After a panic, pump returns zero values, which mean that there is no entry.
 			l.failStep(recover(), pack(&env))
-			p, from = parcel{}, fromNowhere
 		}
 	}()
 	for q := (liveQueue{l}); ; env = (envelope[M]{}) { // An idle actor must not retain its last message.
 		if l.atMarker || l.hasKept || l.box.onDemand || l.hooks != nil {
-			if p, from = q.next(); from != fromChannel {
+			if p, from := q.next(); from != fromChannel {
 				return p, from
 			}
 		}
@@ -112,9 +111,7 @@ func (c *Context[M]) pump() (p parcel, from source) {
 				l.received++
 				c.actor.Receive(c, env.msg)
 			} else {
-				l.hooks.begin(env.sig)
-				c.handle(env.msg)
-				l.hooks.end(false)
+				handleObserved(c, &env)
 			}
 			if handling = false; burst == 0 {
 				break
@@ -124,6 +121,12 @@ func (c *Context[M]) pump() (p parcel, from source) {
 			return parcel{}, fromNowhere
 		}
 	}
+}
+
+func handleObserved[M any](c *Context[M], env *envelope[M]) {
+	c.loop.hooks.begin(env.sig)
+	c.handle(env.msg)
+	c.loop.hooks.end(false)
 }
 
 // handle counts m and passes it to the current incarnation.
