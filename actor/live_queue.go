@@ -9,7 +9,7 @@ import (
 // use directly.
 //
 // A channel is bounded, but a signal must neither block nor be rejected. So an entry that does not fit goes to a
-// [backlog] that the executor's [relay] owns. While the backlog holds anything, mailbox.held is not zero, and all
+// [backlog] that the system's [relay] owns. While the backlog holds anything, mailbox.held is not zero, and all
 // senders go through the relay, so that nothing overtakes it. A marker in the channel tells the actor when the
 // backlog's turn has come.
 //
@@ -21,11 +21,11 @@ type liveQueue struct{ *loop }
 const (
 	// reservedSlots is the number of extra slots in a channel, which keep a few signals out of the backlog.
 	reservedSlots = 4
-	// A channel takes its memory in advance, and sealing it takes time. So a mailbox whose capacity exceeds maxChannelSlots
-	// gets a channel with smallChannelSlots, and continues in its backlog.
+	// A channel takes its memory in advance, and sealing it takes time. So a mailbox whose capacity exceeds
+	// maxChannelSlots gets a channel with smallChannelSlots, and continues in its backlog.
 	maxChannelSlots, smallChannelSlots = 1 << 20, 1 << 12
-	// restartPatience is how long a sender waits for space while a restart waits for other actors. The sender may be one
-	// of those, so its message is then accepted beyond the capacity.
+	// restartPatience is how long a sender waits for space while a restart waits for other actors. The sender may be
+	// one of those, so its message is then accepted beyond the capacity.
 	restartPatience = time.Millisecond
 )
 
@@ -219,9 +219,11 @@ func (q liveQueue) received(p parcel) bool {
 }
 
 func (q liveQueue) close() {
+	// Pretend that the backlog holds a signal, so that all senders check whether the actor has terminated.
 	q.box.signals.increment()
-	q.box.held.increment() // This looks like a signal in the backlog, so all senders check whether the actor has terminated.
-	if len(q.box.held) > 1 || q.atMarker {
+	q.box.held.increment()
+	// With DropOldest, the relay must be done evicting before the first tombstone enters the channel.
+	if len(q.box.held) > 1 || q.atMarker || q.box.overflow == DropOldest {
 		q.closeWithBacklog()
 		return
 	}

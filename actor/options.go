@@ -145,7 +145,8 @@ func StopInReverse() Option {
 }
 
 // StopWithin sets the timeout for the actor's stop, in which it must handle its queued messages and stop its children.
-// It counts from when the actor reaches the stop in its mailbox. If the parent is stopping, the parent's deadline applies too.
+// It counts from when the actor reaches the stop in its mailbox. If the parent is stopping, the parent's deadline
+// applies too.
 func StopWithin(d time.Duration) Option {
 	return func(o options) options { o.stopTimeout = d; return o }
 }

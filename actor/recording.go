@@ -139,8 +139,8 @@ func (r *recorder) send(to *loop, p parcel, s sender) Delivery {
 	return delivery
 }
 
-// discard records the side effects of discarding p, such as a reply from Refuse, as a separate step, because the current
-// step of the calling goroutine may have begun before p was sent.
+// discard records the side effects of discarding p, such as a reply from Refuse, as a separate step, because the
+// current step of the calling goroutine may have begun before p was sent.
 func (r *recorder) discard(l *loop, p parcel, cause error) {
 	if !p.sig.isSpontaneous() {
 		r.log.Begin(recording.Reject, &p.sig.note.ticket, r.elapsed(), cause == ErrFull)

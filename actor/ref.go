@@ -52,8 +52,8 @@ const (
 // for each copy of the message.
 //
 // Refuse is not called if the send returns [Rejected] or [Dropped], or goes to the zero Ref. The message then still
-// belongs to the sender, which may retry or call Refuse itself. For a request from [Ask] or [Call], the runtime fails the
-// request instead of calling Refuse.
+// belongs to the sender, which may retry or call Refuse itself. For a request from [Ask] or [Call], the runtime fails
+// the request instead of calling Refuse.
 type Refusable interface{ Refuse(cause error) }
 
 // Ref is the sending half of an actor's mailbox, and the only way to reach the actor. It can be copied, and used from

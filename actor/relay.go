@@ -112,8 +112,7 @@ func (r *relay) take(q liveQueue) (p parcel, found bool) {
 // evict removes the oldest message of a mailbox that is still full. That message may be in the channel.
 func (r *relay) evict(q liveQueue) (p parcel, found bool) {
 	r.do(q, func(b *liveBacklog) {
-		// Without a backlog, the actor may be sealing its channel, and the caller can evict by itself.
-		if b.kept.len()+b.entries.len() == 0 || q.hasEnded() || q.messages() < int(q.box.capacity) {
+		if q.hasEnded() || q.messages() < int(q.box.capacity) {
 			return
 		}
 		if p, found = b.kept.evict(); !found {

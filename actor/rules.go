@@ -28,7 +28,8 @@ const (
 // CheckRules makes the simulator look for actors that break the rules: memory that is sent in a message and then
 // modified while both actors can reach it, handlers that call [Call] or [Ref.SendWait], and actors that wait for space
 // in each other's mailboxes. Under [Simulator.Guard] it also notices handlers that sleep, and goroutines that send
-// messages on a handler's behalf. The checks do not change the run. Call CheckRules before any actor is spawned, and [Simulator.Violations] for the results.
+// messages on a handler's behalf. The checks do not change the run. Call CheckRules before any actor is spawned, and
+// [Simulator.Violations] for the results.
 func (sim *Simulator) CheckRules() {
 	if sim.rules == nil {
 		sim.rules = &ruleChecker{memory: ownership.NewChecker(), reported: make(chan Violation, maxPendingViolations)}

@@ -49,8 +49,8 @@ type expirer interface {
 	abandon()
 }
 
-// waker sends wake-up signals to one actor, using a runtime timer in a live system and an event in a [Simulator]. At most
-// one wake-up is scheduled or queued at a time.
+// waker sends wake-up signals to one actor, using a runtime timer in a live system and an event in a [Simulator]. At
+// most one wake-up is scheduled or queued at a time.
 type waker interface {
 	wake(to inbox, at time.Duration)
 	// cancel cancels the wake-up. It returns false if its signal has already been sent.

@@ -10,10 +10,10 @@ import (
 )
 
 // WithWatchdog reports each actor of a live system whose handler has not returned for the given time, with a record of
-// the kind [RecordBlocked] whose Err is a [*BlockedError]. If the actor recovers, a [RecordUnblocked] follows. A handler
-// that waits for space in a mailbox with the policy [Wait] is reported only if actors wait for each other in a cycle. A
-// handler that uses [Call] is reported as [RecordBlockingCall]; only a sample of the calls is checked. Nodes always
-// have this option. It has no effect on a [Simulator]; see [Simulator.Guard].
+// the kind [RecordBlocked] whose Err is a [*BlockedError]. If the actor recovers, a [RecordUnblocked] follows. A
+// handler that waits for space in a mailbox with the policy [Wait] is reported only if actors wait for each other in a
+// cycle. A handler that uses [Call] is reported as [RecordBlockingCall]; only a sample of the calls is checked. Nodes
+// always have this option. It has no effect on a [Simulator]; see [Simulator.Guard].
 //
 // The watchdog looks at every actor three times per timeout, without waking it. It reports nothing while a debugger is
 // attached on Linux, nor if the environment variable EDDY_WATCHDOG is "off".

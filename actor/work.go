@@ -7,9 +7,9 @@ import (
 )
 
 // Do runs work concurrently with the actor, in a goroutine where it may block, on I/O for example. Its result, error or
-// panic ([*PanicError], also for runtime.Goexit) arrives as the message that wrap returns for it. The work must not use the actor's state. When
-// the actor restarts or stops, it cancels the work's context, waits for the work until the deadline of the stop, and
-// discards the result.
+// panic ([*PanicError], also for runtime.Goexit) arrives as the message that wrap returns for it. The work must not use
+// the actor's state. When the actor restarts or stops, it cancels the work's context, waits for the work until the
+// deadline of the stop, and discards the result.
 //
 // The option [Workers] limits how many calls run concurrently. Further calls are queued in order.
 //

@@ -1,5 +1,5 @@
-// Package goroutine identifies goroutines and reads their stacks. The actor runtime uses it only to observe: to attribute
-// events in a recording, and to report handlers that block. No behaviour of an actor depends on it.
+// Package goroutine identifies goroutines and reads their stacks. The actor runtime uses it only to observe: to
+// attribute events in a recording, and to report handlers that block. No behaviour of an actor depends on it.
 package goroutine
 
 import (

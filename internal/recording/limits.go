@@ -5,8 +5,8 @@ import (
 	"io"
 )
 
-// Limits are the sizes of the queues of a [Writer]. A recording ends when either queue is full. A field that is zero has
-// its default value.
+// Limits are the sizes of the queues of a [Writer]. A recording ends when either queue is full. A field that is zero
+// has its default value.
 type Limits struct {
 	Events     int // the number of events that may wait for the encoder
 	Flushes    int // the number of flushes that may wait for the disk

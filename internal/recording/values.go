@@ -241,8 +241,8 @@ type recordedError struct {
 	chain []string // the type and the text of the error and of each one that it wraps or matches
 }
 
-// sentinels are errors that programs compare with ==, or that others match through an Is method. Tests for the rest work
-// by type and text.
+// sentinels are errors that programs compare with ==, or that others match through an Is method. Tests for the rest
+// work by type and text.
 var sentinels = []error{
 	io.EOF, io.ErrUnexpectedEOF, context.Canceled, context.DeadlineExceeded, fs.ErrNotExist, fs.ErrExist, fs.ErrPermission, fs.ErrClosed,
 	errors.ErrUnsupported,

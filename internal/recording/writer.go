@@ -58,8 +58,9 @@ const (
 	DefaultSize     = 256 << 20
 )
 
-// NewWriter starts a recording of at most bytesMax bytes. If it ends early, the Writer calls ended with the reason, from a
-// goroutine of its own, after its last write. The queues have the default [Limits], unless to is from [WithLimits].
+// NewWriter starts a recording of at most bytesMax bytes. If it ends early, the Writer calls ended with the reason,
+// from a goroutine of its own, after its last write. The queues have the default [Limits], unless to is from
+// [WithLimits].
 func NewWriter(to io.Writer, header func() Header, bytesMax int64, ended func(error)) *Writer {
 	limited, ok := to.(*Limited)
 	if !ok {
@@ -139,8 +140,8 @@ func (w *Writer) stopEncoder() error {
 	return w.encoder.err
 }
 
-// Close writes what has been logged so far, and ends the recording. Later events are ignored. If the recording has ended
-// earlier, Close returns the reason, after waiting up to a second for the callback to return.
+// Close writes what has been logged so far, and ends the recording. Later events are ignored. If the recording has
+// ended earlier, Close returns the reason, after waiting up to a second for the callback to return.
 //
 // The callback and the io.Writer may call Close too. It does not wait for them then.
 func (w *Writer) Close() error {
@@ -267,8 +268,8 @@ func (e *encoder) drain(w *Writer) {
 	}
 }
 
-// take encodes an event that has just been received. If an event has been dropped, the channel was full at that time, and
-// so it is nearly full after the next receive.
+// take encodes an event that has just been received. If an event has been dropped, the channel was full at that time,
+// and so it is nearly full after the next receive.
 func (e *encoder) take(ev event, w *Writer) {
 	if len(w.events) >= e.limits.Events-1 {
 		e.close("the recorder could not keep up with the actors")

@@ -540,8 +540,8 @@ func (x *index) checkRounds(l *life) {
 	}
 }
 
-// mayBeOverdue reports whether the deadline of an actor's stop can have passed at a position. The deadline is nine tenths
-// of the shortest timeout of the actor and its ancestors.
+// mayBeOverdue reports whether the deadline of an actor's stop can have passed at a position. The deadline is nine
+// tenths of the shortest timeout of the actor and its ancestors.
 func (x *index) mayBeOverdue(l *life, at int) bool {
 	timeout := forever
 	for s := l.spec; s != nil; s = s.parent {
@@ -634,8 +634,8 @@ func (x *index) checkSystemStop() {
 	}
 }
 
-// checkCounters compares an actor's Stats with the history. The actor may still have been busy, so the counters must lie
-// between what had certainly happened before and what has happened in all.
+// checkCounters compares an actor's Stats with the history. The actor may still have been busy, so the counters must
+// lie between what had certainly happened before and what has happened in all.
 func (x *index) checkCounters(l *life) {
 	if l.stats == absent || l.ticker {
 		return

@@ -11,8 +11,8 @@ import (
 	"eddy/workload/echo"
 )
 
-// TestLiveInSimulator runs the live executor inside the simulator for Go programs, which pauses the runtime's goroutines
-// between statements. The flag -eddy.seeds runs more seeds.
+// TestLiveInSimulator runs the live executor inside the simulator for Go programs, which pauses the runtime's
+// goroutines between statements. The flag -eddy.seeds runs more seeds.
 func TestLiveInSimulator(t *testing.T) {
 	simtest.Run(t, simtest.Cluster{
 		Program: "testdata/node", Workload: echo.New(), Nodes: 1, Rate: 2, TimeLimit: 2 * time.Second,

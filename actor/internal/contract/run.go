@@ -180,7 +180,8 @@ func (r *run) start(on actor.Executor, options []actor.SystemOption) func([]byte
 	}
 }
 
-// drive feeds the program its inputs, and stops the system. In most runs it first waits for everything that must happen.
+// drive feeds the program its inputs, and stops the system. In most runs it first waits for everything that must
+// happen.
 func (r *run) drive(handle func([]byte)) {
 	random := rand.New(rand.NewPCG(r.seed, 3))
 	early := random.IntN(4) == 0 // The system stops while the clients are busy.
