@@ -133,10 +133,13 @@ func replay(file *bytes.Buffer, r *run) error {
 	return errors.Join(replay.Err(), replay.Ended())
 }
 
-// These are the inputs of a program. Each is followed by a seed.
+// These are the inputs of a program. Each is followed by a seed. An input makes at most one call, because a replay
+// cannot resume two inputs that wait for calls in any order.
 const (
 	inputAction   = iota // a client performs one random action
-	inputJam             // a client calls an actor that takes no messages
+	inputJam             // a client starts a jam
+	inputJamCall         // it calls the jam
+	inputJamEnd          // it releases the jam
 	inputLastCall        // a client makes a call without a deadline
 	inputStop            // the system begins to stop
 )
@@ -163,13 +166,19 @@ func (r *run) start(on actor.Executor, options []actor.SystemOption) func([]byte
 	r.startTicker(d)
 	r.startFlaky(d)
 	r.startTransient()
+	var jam *jam
 	return func(data []byte) {
 		d := &doer{run: r, mayBlock: true, random: rand.New(rand.NewPCG(binary.LittleEndian.Uint64(data[1:]), 2)), peers: r.peers}
 		switch data[0] {
 		case inputAction:
 			d.act()
 		case inputJam:
-			r.jam(d)
+			jam = r.startJam(d)
+		case inputJamCall:
+			d.depth = maxDepth
+			d.call(jam.peer, shortTime/50)
+		case inputJamEnd:
+			close(jam.release)
 		case inputLastCall:
 			d.depth = maxDepth + 1
 			d.call(pick(d.random, r.peers...), forever)
@@ -198,6 +207,10 @@ func (r *run) drive(handle func([]byte)) {
 			}
 			if client == 0 && r.seed%4 == 1 {
 				handle(input(inputJam, seed))
+				for i := range uint64(jamCalls) {
+					handle(input(inputJamCall, seed+i))
+				}
+				handle(input(inputJamEnd, seed))
 			}
 			finished <- struct{}{}
 		})

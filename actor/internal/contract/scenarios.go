@@ -47,11 +47,18 @@ func (m *member) failLater() {
 	m.doer(m.random, maxDepth+3, nil, nil).startTimer(item{kind: timer, delay: delay, fails: true})
 }
 
-// jam makes calls to an actor with the policy Wait that takes no messages, because it is busy or in an endless backoff.
-// The calls fill its mailbox, and must all time out.
-func (r *run) jam(d *doer) {
+// jam is an actor with the policy Wait that takes no messages, because it is busy or in an endless backoff. Calls fill
+// its mailbox, and must all time out. It belongs to one client.
+type jam struct {
+	peer
+	release chan struct{} // ends the actor's first step
+}
+
+// jamCalls is enough calls to fill the mailbox of a jam.
+const jamCalls = 2*reservedSlots + 1
+
+func (r *run) startJam(d *doer) *jam {
 	s, release := r.plainSpec(d.random), make(chan struct{})
-	defer close(release)
 	s.capacity, s.overflow, s.restarts, s.window = 1, actor.Wait, 1, forever
 	s.firstBackoff, s.maxBackoff = 0, 0
 	first := item{kind: send, to: s, waits: true, depth: maxDepth, holds: release}
@@ -62,10 +69,7 @@ func (r *run) jam(d *doer) {
 	d.spawn(r.sys, s, spawn)
 	it := d.invoke(first)
 	d.log(event{kind: returned, item: it, delivery: d.peers[0].ref.Send(message{run: r, item: it})})
-	d.depth = maxDepth
-	for range 2*reservedSlots + 1 {
-		d.call(d.peers[0], shortTime/50)
-	}
+	return &jam{d.peers[0], release}
 }
 
 // step is a message that runs itself in the actor.
