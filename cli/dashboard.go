@@ -13,13 +13,11 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/program"
 	"eddy/testbench"
-	"eddy/testbench/engine/maelstrom"
 	"eddy/testbench/show/dashboard"
 	"eddy/testbench/show/drawing"
 	"eddy/testbench/show/local"
 	"eddy/testbench/stored"
 	"eddy/trace"
-	"eddy/workload/report"
 )
 
 // runsServer is `eddy runs --web` and `maelstrom serve`: pages of the stored runs.
@@ -86,17 +84,8 @@ func (c *runsServer) play(dir string) (dashboard.Player, error) {
 
 // imported writes the files of Eddy for a run of Maelstrom, with the cause of a failure.
 func (c *runsServer) imported(run stored.Entry) (dir string) {
-	options := testbench.Defaults(c.program.Workloads)
-	if len(run.Flags) > 0 && run.Flags[0] == "test" {
-		if t, err := cmdline.ParseMaelstromTest(c.program.Workloads, run.Flags[1:]); err == nil {
-			options = t.Options
-		}
-	}
-	options.Workload = run.Workload
 	dir = filepath.Join(c.scratch, filepath.FromSlash(run.Name))
-	out := maelstrom.Import(run.Dir, dir, options, report.Meta{Flags: run.Flags})
-	explainTest(&out, false)
-	if out.Err != nil {
+	if importRun(c.program, run, dir).Err != nil {
 		return ""
 	}
 	return dir

@@ -50,6 +50,7 @@ func TestSlowestRequestsAreExplainedByTheRightParts(t *testing.T) {
 		parts           []slowest.Part
 	}{
 		{"g-counter", "--strategy seq-kv", []slowest.Part{slowest.Network}},
+		{"broadcast", "--strategy flood", []slowest.Part{slowest.HeadOfLine}},
 		{"broadcast --service-time 5ms", "--data simulated",
 			[]slowest.Part{slowest.Mailbox, slowest.Handler, slowest.Disk}},
 		{"lin-kv --concurrency 2n", "--data simulated", []slowest.Part{slowest.Network, slowest.Timer, slowest.Disk}},

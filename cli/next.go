@@ -41,8 +41,11 @@ func nextSteps(out *testbench.Outcome, store string, traced, ownNodes bool) []re
 		return steps
 	}
 	log := filepath.Join(latest, stored.LogDir, out.Options.Nodes()[0]+".log")
-	return slices.Concat([]report.Step{{Purpose: "actors", Command: command("trace")}}, replayed, []report.Step{
-		{Purpose: "slow requests", Command: command("trace", "--slowest", "5")},
+	var slow []report.Step
+	if _, err := os.Stat(filepath.Join(out.Meta.Dir, stored.MessagesFile)); err == nil { // An interrupted Maelstrom leaves none.
+		slow = []report.Step{{Purpose: "slow requests", Command: command("trace", "--slowest", "5")}}
+	}
+	return slices.Concat([]report.Step{{Purpose: "actors", Command: command("trace")}}, replayed, slow, []report.Step{
 		{Purpose: "load over time", Command: command("top")},
 		{Purpose: "raw records", Command: "jq -Rr 'fromjson? | .actor // empty' " + cmdline.Shell([]string{log}) + " | sort | uniq -c"},
 	})

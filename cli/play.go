@@ -34,6 +34,7 @@ type playCommand struct {
 	task    task
 	port    int
 	export  string
+	remove  func() // deletes the temporary files of a stored run; may be nil
 }
 
 func (c *playCommand) cobra() *cobra.Command {
@@ -55,6 +56,9 @@ func (c *playCommand) cobra() *cobra.Command {
 func (c *playCommand) run(cmd *cobra.Command, args []string) error {
 	args, nodeArgs := splitAtDash(cmd, args)
 	open, err := c.open(cmd.Flags(), args, nodeArgs)
+	if c.remove != nil {
+		defer c.remove()
+	}
 	if err != nil {
 		return err
 	}
@@ -107,7 +111,7 @@ func (c *playCommand) open(flags *pflag.FlagSet, args, nodeArgs []string) (opene
 	p, o := c.program, &c.options
 	if len(args) == 1 && !slices.Contains(p.Workloads.Names(), args[0]) {
 		if _, err := os.Stat(args[0]); err == nil {
-			return c.openStored(flags, args[0])
+			return c.openStored(flags, chosenRuns("", args)[0])
 		}
 		if strings.ContainsRune(args[0], filepath.Separator) {
 			return opened{}, fmt.Errorf("there is no run %s: eddy runs lists the stored runs", args[0])
@@ -174,7 +178,12 @@ func (c *playCommand) openStored(flags *pflag.FlagSet, dir string) (opened, erro
 	if given != "" {
 		return opened{}, fmt.Errorf("--%s cannot be used with %s: a stored run keeps its own flags", given, dir)
 	}
-	made, ok, err := stored.ReadManifest(dir)
+	files, remove, err := withEddyFiles(c.program, dir)
+	if err != nil {
+		return opened{}, err
+	}
+	c.remove = remove
+	made, ok, err := stored.ReadManifest(files)
 	switch {
 	case err != nil:
 		return opened{}, err
@@ -198,13 +207,13 @@ func (c *playCommand) openStored(flags *pflag.FlagSet, dir string) (opened, erro
 		}
 		warn([]string{dir + " cannot be reproduced, so the page shows its stored files: " + err.Error() + "."})
 	}
-	results, err := stored.Results(dir, c.program.Workloads)
+	results, err := stored.Results(files, c.program.Workloads)
 	if err != nil {
 		return opened{}, fmt.Errorf("%s has no results: %w", dir, err)
 	}
 	o := testbench.Options{NodeCount: made.Nodes, NodeNames: made.NodeNames, Concurrency: made.Concurrency}
 	o.Workload = made.Workload
-	stored, err := play.OpenStored(dir, dir, o, results)
+	stored, err := play.OpenStored(dir, files, o, results)
 	if err != nil {
 		return opened{}, err
 	}

@@ -22,9 +22,7 @@ import (
 	"eddy/internal/pool"
 	"eddy/internal/replay"
 	"eddy/internal/replay/runner"
-	"eddy/internal/suggest"
 	"eddy/testbench"
-	"eddy/testbench/engine/realtime"
 	"eddy/testbench/stored"
 	"eddy/trace"
 	"eddy/workload/report"
@@ -51,74 +49,9 @@ func (c *replayCommand) cobra() *cobra.Command {
 	flags.BoolVar(&c.json, "json", false, "print JSON")
 	flags.StringVar(&c.store, "store", stored.DefaultStore, "`directory` in which runs are stored")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
-		return c.run(os.Stdout, cmp.Or(strings.Join(args, ""), filepath.Join(c.store, "latest")))
+		return c.run(os.Stdout, chosenRuns(c.store, args)[0])
 	}
 	return cmd
-}
-
-// recordedRun is a live run with its recordings.
-type recordedRun struct {
-	path       string
-	recordings []runner.Recording
-	started    time.Time // the origin of the run's times
-}
-
-func openRecorded(path string) (*recordedRun, error) {
-	all, err := runner.Find(path)
-	if err != nil {
-		return nil, err
-	}
-	made, known, _ := stored.ReadManifest(path) // A directory of recordings has no manifest.
-	switch {
-	case len(all) == 0 && len(made.Again) > 0:
-		return nil, fmt.Errorf("%s was simulated, so it needs no recording; its seed reproduces it: %s", path, program.Command(made.Again))
-	case len(all) == 0:
-		return nil, fmt.Errorf("%s has no recordings. Nodes that are built on Eddy are recorded in local runs of eddy test, "+
-			"unless --no-record is given, and by eddy serve --record DIR", path)
-	}
-	r := &recordedRun{path: path, recordings: all, started: made.Started}
-	for _, rec := range all {
-		if (!known || made.Started.IsZero()) && rec.Err == nil && (r.started.IsZero() || rec.Header.Began.Before(r.started)) {
-			r.started = rec.Header.Began
-		}
-	}
-	return r, nil
-}
-
-// of returns the recordings of a node, oldest first.
-func (r *recordedRun) of(node string) (own []runner.Recording, err error) {
-	var names []string
-	for _, rec := range r.recordings {
-		if names = append(names, rec.Node); rec.Node == node {
-			own = append(own, rec)
-		}
-	}
-	if len(own) == 0 {
-		return nil, fmt.Errorf("%s has no recording of node %q%s", r.path, node, suggest.Among(node, slices.Compact(names)))
-	}
-	return own, nil
-}
-
-// at returns the recording of the node's last incarnation that began before a time of the run, or of its first one.
-func (r *recordedRun) at(node string, at time.Duration) (found runner.Recording, err error) {
-	own, err := r.of(node)
-	for i, rec := range own {
-		if i == 0 || rec.Err != nil || !rec.Header.Began.After(r.started.Add(at)) {
-			found = rec
-		}
-	}
-	return found, err
-}
-
-// runner returns a runner for the recordings. bin may be empty.
-func (r *recordedRun) runner(bin string, otherBuild bool) (_ *runner.Runner, err error) {
-	if bin != "" {
-		if bin, err = realtime.FindProgram(bin); err != nil {
-			return nil, err
-		}
-	}
-	readable := max(0, slices.IndexFunc(r.recordings, func(rec runner.Recording) bool { return rec.Err == nil }))
-	return runner.New(r.recordings[readable], bin, otherBuild)
 }
 
 // nodeReplay is the result for one recording, as --json prints it.

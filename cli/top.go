@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
@@ -57,9 +56,7 @@ func (c *topCommand) run(cmd *cobra.Command, paths []string) error {
 	case c.list < 0:
 		return fmt.Errorf("--list %d: expected 0 or more", c.list)
 	}
-	if len(paths) == 0 {
-		paths = []string{filepath.Join(c.store, "latest")}
-	}
+	paths = chosenRuns(c.store, paths)
 	history, err := top.Open(paths...)
 	if err != nil {
 		return err

@@ -137,9 +137,7 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 		shown.Show("comparing " + strings.Join(args, " and "))
 		return c.runDiff(to, args)
 	}
-	if len(args) == 0 {
-		args = []string{filepath.Join(c.store, "latest")}
-	}
+	args = chosenRuns(c.store, args)
 	if c.tail {
 		return c.runTail(to, args)
 	}
@@ -150,12 +148,16 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 		return c.runState(to, args[0])
 	}
 	shown.Show("reading " + strings.Join(args, ", "))
-	run, err := trace.Open(args...)
+	run, release, err := openRun(c.program, args...)
 	if err != nil {
 		return err
 	}
+	defer release()
 	switch {
 	case c.otlp != "":
+		if len(args) == 1 && isMaelstromRun(args[0]) { // The IDs of spans depend on the directory, so it must not be temporary.
+			run.Dir, _ = filepath.EvalSymlinks(args[0])
+		}
 		return c.writeOTLP(to, run)
 	case c.html != "":
 		return c.writeHTML(to, run)
@@ -267,10 +269,12 @@ func (c *traceCommand) runDiff(to io.Writer, args []string) error {
 	}
 	var runs [2]*trace.Run
 	for i, path := range args {
-		var err error
-		if runs[i], err = trace.Open(path); err != nil {
+		run, release, err := openRun(c.program, path)
+		if err != nil {
 			return err
 		}
+		defer release()
+		runs[i] = run
 	}
 	parting, err := timeline.Diff(runs[0], runs[1])
 	if err != nil {

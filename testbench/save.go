@@ -17,8 +17,12 @@ import (
 
 // Begin writes [stored.RunFile] before the run starts, so that the run can be read even if it is killed or fills the
 // disk. The run counts as interrupted until [Outcome.Save] replaces the file.
-func Begin(options Options, meta report.Meta) error {
-	o := Outcome{Options: options, Meta: meta, Interrupted: true, Run: Run{Started: time.Now()}}
+func Begin(options Options, meta report.Meta) error { return BeginAt(options, meta, time.Now()) }
+
+// BeginAt is like [Begin] for a run whose history counts from the given time. If that is not known yet, pass the zero
+// time, and call BeginAt again once it is known.
+func BeginAt(options Options, meta report.Meta, started time.Time) error {
+	o := Outcome{Options: options, Meta: meta, Interrupted: true, Run: Run{Started: started}}
 	return o.saveManifest()
 }
 

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/jepsenlog"
 	"eddy/internal/textfile"
 	"eddy/workload/history"
 )
@@ -32,7 +33,8 @@ type Run struct {
 	Sampled time.Duration
 
 	began     int64
-	started   int64             // by run.json; 0 if it does not say
+	started   int64             // by run.json or Maelstrom's log; 0 if they do not say
+	maelstrom bool              // Maelstrom runs the test, and announces its start only after the nodes have started
 	simulated int64             // when a run in virtual time was made; 0 for others
 	untraced  bool              // there is a journal, and no node recorded anything
 	held      map[string][]byte // the files of a run in memory
@@ -42,8 +44,11 @@ type Run struct {
 // has no version, or if its history stores every read in full; see [history.FormatVersion].
 const FormatVersion = history.FormatVersion
 
-// simulator is the engine name in run.json for a simulated run.
-const simulator = "simulator"
+// Engine names in run.json.
+const (
+	simulator = "simulator"
+	maelstrom = "Maelstrom"
+)
 
 // Names of files in the directory of a run.
 const (
@@ -139,6 +144,10 @@ func (r *Run) find(dir string) error {
 	}
 	made, err := textfile.ReadFile(filepath.Join(r.Dir, RunFile), textfile.ReportBytesMax)
 	if errors.Is(err, fs.ErrNotExist) {
+		if start := jepsenlog.Start(r.Dir); !start.IsZero() {
+			r.started = start.UnixNano()
+		}
+		r.maelstrom = jepsenlog.Exists(r.Dir)
 		return nil
 	}
 	var says struct {
@@ -156,7 +165,7 @@ func (r *Run) find(dir string) error {
 	if says.Version > FormatVersion {
 		return fmt.Errorf("open a trace: %s has format version %d, but this program reads only up to %d: use a newer eddy", RunFile, says.Version, FormatVersion)
 	}
-	r.Values = says.Values
+	r.Values, r.maelstrom = says.Values, says.Engine == maelstrom
 	if info, err := os.Stat(filepath.Join(r.Dir, RunFile)); err == nil && says.Engine == simulator {
 		r.simulated = info.ModTime().UnixNano()
 	}

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"time"
 
+	"eddy/internal/jepsenlog"
 	"eddy/internal/textfile"
 )
 
@@ -22,6 +23,7 @@ type Watcher struct {
 	began   int64            // the start of the run in ns since 1970; 0 until it is known
 	offsets map[string]int64 // the number of bytes consumed of each log
 	changed time.Time        // the latest modification of a log
+	pending bool             // Maelstrom has not announced the start of the run yet
 	parser  *parser
 }
 
@@ -44,11 +46,12 @@ func Watch(paths ...string) (*Watcher, error) {
 		info, err := os.Stat(filepath.Join(w.dir, RunFile))
 		if err == nil {
 			w.changed = info.ModTime()
-		} else if len(r.Logs) == 0 {
+		} else if len(r.Logs) == 0 && !r.maelstrom {
 			return nil, fmt.Errorf("open a trace: found neither logs nor %s in %s: expected the directory of a run",
 				RunFile, paths[0])
 		}
 	}
+	w.pending = r.maelstrom && r.started == 0
 	if slices.SortFunc(r.Logs, CompareNames); len(r.Logs) > 0 && r.started == 0 {
 		if err := r.findStart(); err != nil {
 			return nil, err
@@ -72,8 +75,29 @@ func (w *Watcher) Replaced() bool {
 
 // Finished reports whether the run has stored its results.
 func (w *Watcher) Finished() bool {
-	_, err := os.Stat(filepath.Join(w.dir, ResultsFile))
-	return w.dir != "" && err == nil
+	return w.dir != "" && slices.ContainsFunc([]string{ResultsFile, "results.edn"}, func(name string) bool {
+		_, err := os.Stat(filepath.Join(w.dir, name))
+		return err == nil
+	})
+}
+
+// awaitsStart reports whether Maelstrom may still announce the start of the run. Until then, records have no time.
+func (w *Watcher) awaitsStart() bool {
+	if !w.pending {
+		return false
+	}
+	for _, name := range []string{RunFile, jepsenlog.File, "maelstrom.log"} {
+		if info, err := os.Stat(filepath.Join(w.dir, name)); err == nil && info.ModTime().After(w.changed) {
+			w.changed = info.ModTime()
+		}
+	}
+	running := w.Running() // first, because the start is stored before the results
+	r := &Run{}
+	if r.find(w.dir) == nil && r.started != 0 {
+		w.began = r.started
+	}
+	w.pending = running && r.started == 0
+	return w.pending
 }
 
 // Running reports whether the run appears to be in progress: it has no results, and its files changed recently. Call
@@ -87,7 +111,11 @@ func (w *Watcher) Running() bool {
 
 // Poll reads the complete lines that were added since the last call, one file at a time. It calls the record callback
 // for each trace record and each ordinary log line (one with a Level), and the metrics callback for each metrics line.
+// Under Maelstrom, it reads nothing until the history has begun.
 func (w *Watcher) Poll(record func(e *Record), metrics func(m *MetricsLine)) error {
+	if w.awaitsStart() {
+		return nil
+	}
 	logs := w.paths
 	if w.dir != "" {
 		logs, _ = filepath.Glob(filepath.Join(w.dir, LogDir, "*.log"))

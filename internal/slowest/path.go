@@ -48,7 +48,8 @@ func (all *events) explain(r *Request) {
 	}
 	w.take(Unexplained, w.floor, "")
 	w.floor = r.At
-	w.take(Network, w.floor, "the client to "+r.Node)
+	w.take(Network, r.At+r.wait.Took, "the client to "+r.Node)
+	w.take(HeadOfLine, r.At, "behind "+cmp.Or(r.wait.Behind, "a message")+" from "+r.wait.From+" to "+r.Node)
 	slices.Reverse(r.Path)
 }
 

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/headofline"
 	"eddy/internal/jsontext"
 	"eddy/trace"
 )
@@ -22,16 +23,17 @@ type Part string
 
 // The parts of a latency.
 const (
-	Network     Part = "network" // in flight between clients, nodes and services
-	Pipe        Part = "pipe"    // between the network and a node's process, in either direction
-	Mailbox     Part = "mailbox" // queued for an actor
+	Network     Part = "network"      // in flight between clients, nodes and services
+	HeadOfLine  Part = "head-of-line" // see package headofline
+	Pipe        Part = "pipe"         // between the network and a node's process, in either direction
+	Mailbox     Part = "mailbox"      // queued for an actor
 	Handler     Part = "handler"
 	Timer       Part = "timer" // waiting for a timer or a timeout
 	Disk        Part = "disk"  // in the actors of the journal
 	Unexplained Part = "unexplained"
 )
 
-var parts = []Part{Network, Pipe, Mailbox, Handler, Timer, Disk, Unexplained}
+var parts = []Part{Network, HeadOfLine, Pipe, Mailbox, Handler, Timer, Disk, Unexplained}
 
 // Report lists the slowest requests of a run.
 type Report struct {
@@ -51,7 +53,8 @@ type Request struct {
 	Parts   map[Part]time.Duration `json:"parts_ns"`
 	Path    []Segment              `json:"path"` // in the order of time
 
-	reply     string        // the reply's name in the network's journal
+	reply     string // the reply's name in the network's journal
+	wait      headofline.Wait
 	delivered time.Duration // when the network passed the request to the node
 	replied   time.Duration // when the network took the reply from the node
 }
@@ -70,7 +73,8 @@ const Max = 1000
 // Find analyses the n slowest requests among those that the filter's Node, Type and time span select.
 func Find(r *trace.Run, n int, f trace.Filter) (*Report, error) {
 	if r.Messages == "" {
-		return nil, errors.New("client latencies are read from " + trace.MessagesFile + ": specify the directory of a finished run")
+		return nil, errors.New("client latencies are read from " + trace.MessagesFile + ", which this run does not have: specify the directory of a run that " +
+			"has finished. Maelstrom stores its messages only if it is not interrupted")
 	}
 	report, err := findRequests(r, n, f)
 	if err != nil {
@@ -96,7 +100,9 @@ func findRequests(r *trace.Run, n int, f trace.Filter) (*Report, error) {
 		slices.SortStableFunc(report.Requests, func(a, b *Request) int { return cmp.Compare(b.Latency, a.Latency) })
 		report.Requests = report.Requests[:min(len(report.Requests), n)]
 	}
+	var waits headofline.Tracker
 	err := r.EachMessage(func(m *trace.Message) error {
+		wait := waits.Add(m)
 		switch request := inFlight[m.ID]; {
 		case m.Kind == trace.MessageSent && wire.IsClient(m.Src):
 			typ := string(jsontext.Field(m.Body, "type"))
@@ -120,7 +126,7 @@ func findRequests(r *trace.Run, n int, f trace.Filter) (*Report, error) {
 				trim()
 			}
 		default:
-			request.delivered = m.At
+			request.delivered, request.wait = m.At, wait
 			delete(inFlight, m.ID)
 		}
 		return nil

@@ -61,5 +61,20 @@ func PointLatest(store, dir string) error {
 	return nil
 }
 
+// Newest returns the link to the newest run of a store. That is store/latest, unless Maelstrom has begun a test since:
+// it points store/current at a test when it starts, and may leave store/latest alone until the test ends.
+func Newest(store string) string {
+	latest, current := filepath.Join(store, "latest"), filepath.Join(store, "current")
+	running, err := filepath.EvalSymlinks(current)
+	if err != nil {
+		return latest
+	}
+	finished, err := filepath.EvalSymlinks(latest)
+	if err != nil || startOf(filepath.Base(running)).After(startOf(filepath.Base(finished))) {
+		return current
+	}
+	return latest
+}
+
 // RecordingDir is the directory of a live run in which nodes store their recordings for eddy replay.
 const RecordingDir = "recordings"

@@ -62,7 +62,10 @@ func read(src io.Reader, name string, share bool) (h History, assumed []string, 
 	}
 	switch format {
 	case formatEDN:
-		return readEDN(text, name, share)
+		if h, assumed, err = readEDN(text, name, share); err == nil {
+			h.markFinalPolls()
+		}
+		return h, assumed, err
 	case formatOpLines:
 		return readOpLines(text, name)
 	case formatJSONValues:

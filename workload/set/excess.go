@@ -28,12 +28,15 @@ func (f *setFold) excess(
 			continue
 		}
 		add := h[f.added[e.id]]
+		// The node had the value when it became known, or at the latest after the request's head-of-line wait,
+		// which is at most one latency. A history does not show that wait itself.
+		received := min(h[f.known[e.id]].Time, add.Time+latency)
 		// A partition drops a message when it arrives, so the partitions that count are those of one latency later.
-		earliest, could := cuts.Everywhere(nodeOf(add.Process), add.Time+latency)
+		earliest, could := cuts.Everywhere(nodeOf(add.Process), received+latency)
 		if !could {
 			continue
 		}
-		if earliest == add.Time+latency { // No partition was in the way.
+		if earliest == received+latency { // No partition was in the way.
 			earliest = add.Time
 		}
 		inevitable := max(0, earliest-h[f.known[e.id]].Time)

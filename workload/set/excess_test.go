@@ -2,6 +2,7 @@ package set
 
 import (
 	"testing"
+	"time"
 
 	"eddy/workload/checker"
 )
@@ -22,5 +23,21 @@ func TestExcessCountsFromWhenTheCutsLetAValueBeEverywhere(t *testing.T) {
 	}
 	if s := checked(t, checker.Options{}, lines...).Workload.(*Results); s.ExcessLatencies != nil {
 		t.Errorf("an excess without knowing who talks to which node: %+v", s.ExcessLatencies)
+	}
+}
+
+func TestHeadOfLineWaitIsNotExcess(t *testing.T) {
+	// The request reaches n0 at 60 ms. A message that n0 sends immediately is due at 160 ms, in the partition.
+	lines := []string{
+		"10 0 invoke add 1", "60 0 ok add 1",
+		`150 nemesis info start-partition ["isolated",{"n0":["n1"],"n1":["n0"]}]`,
+		"900 1 invoke read -", "910 1 ok read []",
+		`1000 nemesis info stop-partition -`,
+		"1200 1 invoke read -", "1210 1 ok read [1]",
+	}
+	nodeOf := func(process int) string { return []string{"n0", "n1"}[process] }
+	s := checked(t, checker.Options{NodeOf: nodeOf, Latency: 100 * time.Millisecond}, lines...).Workload.(*Results)
+	if s.StableLatencies.MaxMs != 840 || s.ExcessLatencies.MaxMs != 0 {
+		t.Errorf("stable after %+v, in excess %+v; want 840 and 0 ms", s.StableLatencies, s.ExcessLatencies)
 	}
 }

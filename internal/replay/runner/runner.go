@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"eddy/internal/recording"
 	"eddy/internal/replay"
@@ -31,7 +32,16 @@ type Recording struct {
 
 // Find returns the recordings in the directory of a run, in a directory of recordings, or in one file. They are sorted by
 // node, and then by time.
-func Find(path string) (all []Recording, err error) {
+func Find(path string) ([]Recording, error) {
+	return find(path, func(Recording) bool { return true })
+}
+
+// FindBetween is like [Find], but returns only the recordings that began between two times.
+func FindBetween(path string, from, to time.Time) ([]Recording, error) {
+	return find(path, func(r Recording) bool { return !r.Header.Began.Before(from) && !r.Header.Began.After(to) })
+}
+
+func find(path string, wanted func(Recording) bool) (all []Recording, err error) {
 	info, err := os.Stat(path)
 	if err != nil {
 		return nil, fmt.Errorf("there is no run %s: eddy runs lists the stored runs", path)
@@ -48,8 +58,9 @@ func Find(path string) (all []Recording, err error) {
 		if id, err := url.PathUnescape(r.Node); err == nil {
 			r.Node = id
 		}
-		r.Header, r.Err = readHeader(file)
-		all = append(all, r)
+		if r.Header, r.Err = readHeader(file); wanted(r) {
+			all = append(all, r)
+		}
 	}
 	slices.SortFunc(all, func(a, b Recording) int {
 		return cmp.Or(trace.CompareNames(a.Node, b.Node), cmp.Compare(a.File, b.File))

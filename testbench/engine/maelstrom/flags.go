@@ -78,7 +78,8 @@ func checkOptions(o testbench.Options) error {
 	if len(unsupported) == 0 {
 		return nil
 	}
-	return fmt.Errorf("the Maelstrom engine does not support these options: %w", errors.Join(unsupported...))
+	return fmt.Errorf("the Maelstrom engine does not support these options: %w", errors.Join(append(unsupported,
+		setting.Errorf("Remove them, or use {engine} builtin or eddy sim."))...))
 }
 
 // clojureNumber returns a number as Clojure reads it: .99 is none there. Other words stay as they are.

@@ -1,6 +1,7 @@
 package maelstrom
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -29,14 +30,14 @@ type journalEvent struct {
 
 // recordMessages converts the journal files of a test into the records that the other engines write. The journal does
 // not mark lost messages. A message between nodes counts as lost if it was not received within the longest time that
-// any other message took. began is the start of the history on the journal's clock.
-func recordMessages(to *stored.Recording, paths []string, h history.History,
-	latency time.Duration) (began time.Duration, err error) {
+// any other message took. It returns the start of the history, which is announced unless the journal corrects it.
+func recordMessages(to *stored.Recording, paths []string, h history.History, latency time.Duration,
+	announced time.Time) (started time.Time, err error) {
 	var j journal
 	if err := eachEvent(paths, j.survey); err != nil || len(paths) == 0 {
-		return 0, err
+		return announced, err
 	}
-	began = j.firstRequest - firstInvocation(h)
+	start := originOf(announced, j.latestStart(h), jvmOrigin())
 	partitions := partitionsOf(h)
 	latency = max(latency, time.Millisecond)
 	var lost []journalEvent // not recorded as lost yet
@@ -53,7 +54,7 @@ func recordMessages(to *stored.Recording, paths []string, h history.History,
 	}
 	err = eachEvent(paths, func(e *journalEvent) error {
 		isLost := !e.received && j.isLost(e)
-		e.at -= began // negative during the setup
+		e.at -= start.journal // negative during the setup
 		recordLosses(e.at)
 		if e.received {
 			to.Received(e.at, &e.message)
@@ -66,36 +67,53 @@ func recordMessages(to *stored.Recording, paths []string, h history.History,
 		return nil
 	})
 	recordLosses(1<<63 - 1)
-	return began, err
+	return start.wall, err
 }
 
-func firstInvocation(h history.History) time.Duration {
+// latestStart returns the latest time on the journal's clock at which the history can have begun, given that no request
+// is sent before its invocation. An operation sends at most one request of its own name, so the nth such request cannot
+// precede the nth such invocation. The JVM is slow to send its first requests, so the smallest difference counts.
+func (j *journal) latestStart(h history.History) time.Duration {
+	invoked := make(map[string][]time.Duration) // by operation
+	latest := j.firstRequest
 	for _, op := range h {
-		if op.Process != history.Nemesis {
-			return op.Time
+		if op.Process == history.Nemesis || op.Type != history.Invoke {
+			continue
+		}
+		if len(invoked) == 0 {
+			latest -= op.Time
+		}
+		invoked[op.F] = append(invoked[op.F], op.Time)
+	}
+	for typ, sent := range j.requests {
+		slices.Sort(sent)
+		for i, at := range invoked[typ][:min(len(invoked[typ]), len(sent))] {
+			latest = min(latest, sent[i]-at)
 		}
 	}
-	return 0
+	return latest
 }
 
 // journal holds what the first pass over the files collects for the second.
 type journal struct {
-	firstRequest time.Duration           // when the first operation was sent to a node
-	unread       map[int64]time.Duration // send times of messages between nodes that were not received, by message ID
-	longest      time.Duration           // longest time that a message between nodes took
+	firstRequest time.Duration              // when the first operation was sent to a node
+	requests     map[string][]time.Duration // send times of the clients' requests, by type
+	unread       map[int64]time.Duration    // send times of messages between nodes that were not received, by message ID
+	longest      time.Duration              // longest time that a message between nodes took
 	end          time.Duration
 }
 
 func (j *journal) survey(e *journalEvent) error {
 	if j.unread == nil {
-		j.unread = make(map[int64]time.Duration)
+		j.unread, j.requests = make(map[int64]time.Duration), make(map[string][]time.Duration)
 	}
 	j.end = max(j.end, e.at)
 	m := &e.message
 	switch sent, open := j.unread[m.ID]; {
 	case m.InvolvesClient():
-		if j.firstRequest == 0 && wire.IsClient(m.Src) && !isSetup(m.Body) {
-			j.firstRequest = e.at
+		if !e.received && wire.IsClient(m.Src) && !isSetup(m.Body) {
+			typ := workload.ParseReply(m.Body).Type
+			j.firstRequest, j.requests[typ] = cmp.Or(j.firstRequest, e.at), append(j.requests[typ], e.at)
 		}
 	case !e.received:
 		j.unread[m.ID] = e.at

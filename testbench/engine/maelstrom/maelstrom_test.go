@@ -125,6 +125,39 @@ func TestInterruptIsForwarded(t *testing.T) {
 	}
 }
 
+func TestInterruptedRunHasAPartialReportAndKeepsItsClock(t *testing.T) {
+	t.Setenv("HANG", filepath.Join(t.TempDir(), "started"))
+	t.Setenv("LOG", strings.NewReplacer("T:", "2026-01-01 00:00:", " I ", "{GMT}\tINFO\t").Replace(
+		`T:08,000 I [jepsen test runner] jepsen.core: Relative time begins now
+T:08,100 I [jepsen worker 0] jepsen.util: 0	:invoke	:broadcast	1
+T:08,130 I [jepsen worker 0] jepsen.util: 0	:ok	:broadcast	1
+T:08,200 I [jepsen worker 1] jepsen.util: 1	:invoke	:read	nil
+T:08,300 I [Jepsen shutdown hook] jepsen.core: Downloading DB logs before JVM shutdown...
+T:13,200 I [jepsen worker 1] jepsen.util: 1	:fail	:read	nil	:net-timeout
+`))
+	store, interrupts, live := t.TempDir(), make(chan os.Signal), make(chan time.Time, 1)
+	go func() {
+		var made stored.Manifest
+		for deadline := time.Now().Add(time.Minute); made.Started.IsZero() && time.Now().Before(deadline); {
+			time.Sleep(10 * time.Millisecond)
+			made, _, _ = stored.ReadManifest(filepath.Join(store, "latest"))
+		}
+		live <- made.Started
+		interrupts <- os.Interrupt
+	}()
+	out := Run(options("broadcast"), Config{Program: fake(t), Store: store, Interrupts: interrupts})
+	if out.Err != nil || !out.Results.Interrupted || out.ExitStatus() != 2 || len(out.History) != 3 {
+		t.Fatalf("%v, exit status %d, history %v", out.Err, out.ExitStatus(), out.History)
+	}
+	if at, took := out.History[0].Time, out.Results.Latencies["broadcast"].MaxMs; at != 100*time.Millisecond || took != 30 {
+		t.Errorf("the broadcast began at %v and took %v ms", at, took)
+	}
+	made, _, err := stored.ReadManifest(out.Meta.Dir)
+	if during, want := <-live, time.Date(2026, 1, 1, 0, 0, 8, 0, time.UTC); err != nil || !during.Equal(want) || !made.Started.Equal(want) {
+		t.Errorf("the start was %v during the run and %v after it (%v), want %v", during, made.Started, err, want)
+	}
+}
+
 func TestFlagsAreMaelstroms(t *testing.T) {
 	o := testbench.Defaults(builtin.Workloads())
 	o.NodeCount, o.Concurrency, o.Rate, o.TimeLimit = 25, "4n", 0.5, 20*time.Second

@@ -96,10 +96,52 @@ func (p *progress) read(line string) {
 	case strings.HasSuffix(line, " Analyzing..."):
 		phase = "checking"
 	}
-	if now := time.Now(); phase != p.status.Phase || now.Sub(p.shown) >= p.interval {
-		p.status.Phase, p.status.Elapsed, p.shown = phase, now.Sub(p.began), now
+	if phase != p.status.Phase {
+		p.status.Phase, p.shown = phase, time.Time{}
+	}
+	p.refresh()
+}
+
+// refresh shows the status if it is due.
+func (p *progress) refresh() {
+	if now := time.Now(); now.Sub(p.shown) >= p.interval {
+		p.status.Elapsed, p.shown = now.Sub(p.began), now
 		p.line.Show(p.status.String())
 	}
+}
+
+// animate returns a writer that passes Maelstrom's output to out. If out is from [Progress], a goroutine owns it until
+// stop is called, and advances its clock while Maelstrom is silent. stop erases the status line.
+func animate(out io.Writer) (_ io.Writer, stop func()) {
+	p, ok := out.(*progress)
+	if !ok {
+		return out, func() {}
+	}
+	output, stopped := make(chunks), make(chan struct{})
+	go func() {
+		defer close(stopped)
+		defer p.line.Clear()
+		for {
+			p.refresh()
+			select {
+			case text, open := <-output:
+				if !open {
+					return
+				}
+				_, _ = p.Write(text) // It cannot fail.
+			case <-time.After(p.interval - time.Since(p.shown)):
+			}
+		}
+	}()
+	return output, func() { close(output); <-stopped }
+}
+
+// chunks is a writer that sends a copy of each write to a goroutine.
+type chunks chan []byte
+
+func (c chunks) Write(text []byte) (int, error) {
+	c <- bytes.Clone(text)
+	return len(text), nil
 }
 
 func (p *progress) print(line string) {

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 )
 
 func TestProgressCountsOperationsAndKeepsWarnings(t *testing.T) {
@@ -52,4 +54,21 @@ INFO [T] jepsen test runner - jepsen.core Analyzing...
 			t.Errorf("line %q, want %q", line, want[i])
 		}
 	}
+}
+
+func TestProgressAdvancesWithoutOutputAndIsErasedAtTheEnd(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var shown strings.Builder
+		_, stop := animate(Progress(&shown, true))
+		time.Sleep(3100 * time.Millisecond)
+		stop()
+		for _, want := range []string{" 0.0s  starting", " 1.0s  starting", " 3.0s  starting"} {
+			if !strings.Contains(shown.String(), want) {
+				t.Errorf("no %q in %q", want, &shown)
+			}
+		}
+		if !strings.HasSuffix(shown.String(), "\r\x1b[K") {
+			t.Errorf("the line is not erased: %q", &shown)
+		}
+	})
 }

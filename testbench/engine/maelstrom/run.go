@@ -1,6 +1,7 @@
 package maelstrom
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -10,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/jepsenlog"
 	"eddy/testbench"
 	"eddy/testbench/engine/child"
 	"eddy/testbench/engine/realtime"
@@ -44,6 +46,9 @@ func run(out *testbench.Outcome, config Config) error {
 	if err := out.Options.Validate(); err != nil {
 		return err
 	}
+	if err := checkOptions(out.Options); err != nil { // before FindProgram, which may have to build the program
+		return err
+	}
 	bin, err := realtime.FindProgram(out.Options.Bin)
 	if err != nil {
 		return err
@@ -62,20 +67,24 @@ func run(out *testbench.Outcome, config Config) error {
 	if err != nil {
 		return err
 	}
+	// Jepsen points store/current at the running test, so that the logs can be watched, and read after a crash.
+	if err := errors.Join(linkLogs(out.Meta.Dir, "current"), testbench.BeginAt(out.Options, out.Meta, time.Time{})); err != nil {
+		return err
+	}
 	if err := stored.PointLatest(config.Store, out.Meta.Dir); err != nil {
 		return err
 	}
-	// Jepsen points store/current at the running test, so that the logs can be watched, and read after a crash.
-	if err := errors.Join(linkLogs(out.Meta.Dir, "current"), testbench.Begin(out.Options, out.Meta)); err != nil {
-		return err
-	}
+	var stopAnimation func()
+	config.Output, stopAnimation = animate(config.Output)
+	defer stopAnimation()
+	stopPublishing := publishStart(out.Options, out.Meta)
 	ended, err := execute(args, out.Options.NodeEnv(out.Meta.Dir), out.Meta.Dir, config)
+	stopPublishing()
 	if err != nil {
 		return err
 	}
 	if ended.interrupted {
-		out.Interrupted = true
-		return errors.New("interrupted: Maelstrom wrote no results")
+		return readUnfinished(out)
 	}
 	return read(out, ended)
 }
@@ -177,11 +186,55 @@ func read(out *testbench.Outcome, e ending) error {
 	for _, race := range goroutines.RacesIn(out.Meta.Dir) {
 		out.Results.StrictFindings = append(out.Results.StrictFindings, "data race: "+race)
 	}
-	if err := keep(out); err != nil {
-		out.Meta.Warnings = append(out.Meta.Warnings, "Some of the run's files could not be written: "+err.Error()+".")
-	}
+	keep(out, "latest", true)
 	return nil
 }
+
+// readUnfinished reads a run for which Maelstrom has no results, because it was interrupted or is still running. The
+// outcome has the metrics of the operations so far, and no verdict.
+func readUnfinished(out *testbench.Outcome) (err error) {
+	out.Interrupted, out.Meta.Interrupted = true, true
+	store := currentDir(out.Meta.Dir)
+	// Maelstrom writes the history after it has closed the journal. Until then, most of the journal is in its buffers.
+	out.History, err = history.ReadFile(filepath.Join(store, "history.edn"))
+	hasJournal := err == nil
+	if !hasJournal {
+		if out.History, err = loggedHistory(store); err != nil {
+			return err
+		}
+		out.Meta.Warnings = append(out.Meta.Warnings, "Maelstrom did not finish, so the operations are from its log, with times "+
+			"in whole milliseconds, and the messages are missing. Operations were still open, so values may look lost.")
+	}
+	out.Results, err = out.Options.Workloads.Check(out.Options.Workload, out.History, checker.Options{
+		ConsistencyModels: out.Options.ConsistencyModels, NodeOf: out.Options.NodeOf(), Interrupted: true,
+		Latency: time.Duration(out.Options.LatencyMs) * time.Millisecond,
+	})
+	if err != nil {
+		return fmt.Errorf("the interrupted run cannot be checked: %w", err)
+	}
+	keep(out, "current", hasJournal)
+	return nil
+}
+
+// loggedHistory returns the operations in the log of a run in Maelstrom's store.
+func loggedHistory(dir string) (history.History, error) {
+	entries, first, err := jepsenlog.Operations(dir)
+	if errors.Is(err, os.ErrNotExist) || err == nil && first.IsZero() {
+		return nil, nil // Maelstrom was still starting.
+	} else if err != nil {
+		return nil, err
+	}
+	h, err := history.Read(bytes.NewReader(entries), filepath.Join(dir, jepsenlog.File))
+	if start := jepsenlog.Start(dir); !start.IsZero() {
+		for i := range h {
+			h[i].Time += first.Sub(start)
+		}
+	}
+	return h, err
+}
+
+// currentDir returns the directory of the test that Maelstrom is running or ran last, below the directory of a run.
+func currentDir(dir string) string { return filepath.Join(dir, "store", "current") }
 
 // resultsDir returns the directory in which Maelstrom has stored its results, below the directory of a run.
 func resultsDir(dir string) string { return filepath.Join(dir, "store", "latest") }
@@ -195,9 +248,15 @@ func linkLogs(dir, test string) error {
 	return os.Symlink(filepath.Join("store", test, stored.LogDir), logs)
 }
 
-// keep writes the files that every engine writes.
-func keep(out *testbench.Outcome) error {
-	if err := linkLogs(out.Meta.Dir, "latest"); err != nil {
+// keep writes the files that every engine writes, for one test in Maelstrom's store. An error becomes a warning.
+func keep(out *testbench.Outcome, test string, hasJournal bool) {
+	if err := writeFiles(out, test, hasJournal); err != nil {
+		out.Meta.Warnings = append(out.Meta.Warnings, "Some of the run's files could not be written: "+err.Error()+".")
+	}
+}
+
+func writeFiles(out *testbench.Outcome, test string, hasJournal bool) error {
+	if err := linkLogs(out.Meta.Dir, test); err != nil {
 		return err
 	}
 	recording, err := stored.NewRecording(out.Meta.Dir, out.Options.StoreBytesMax)
@@ -207,16 +266,19 @@ func keep(out *testbench.Outcome) error {
 	for _, op := range out.History {
 		recording.Op(op)
 	}
-	journal, err := filepath.Glob(filepath.Join(resultsDir(out.Meta.Dir), "net-journal", "*.fressian"))
-	if err != nil {
-		return err
+	store := filepath.Join(out.Meta.Dir, "store", test)
+	var journal []string
+	if hasJournal {
+		if journal, err = filepath.Glob(filepath.Join(store, "net-journal", "*.fressian")); err != nil {
+			return errors.Join(err, recording.Close())
+		}
 	}
-	began, err := recordMessages(recording, journal, out.History, time.Duration(out.Options.LatencyMs)*time.Millisecond)
+	latency := time.Duration(out.Options.LatencyMs) * time.Millisecond
+	out.Run.Started, err = recordMessages(recording, journal, out.History, latency, announcedStart(store))
 	err = errors.Join(err, recording.Close())
 	if len(journal) == 0 {
-		err = errors.Join(err, linkMessages(out.Meta.Dir))
+		err = errors.Join(err, linkMessages(out.Meta.Dir, test))
 	}
-	out.Run.Started = started(out.Meta.Dir, began)
 	for _, warning := range []string{recording.Warning(), busyWarning(out)} {
 		if warning != "" {
 			out.Meta.Warnings = append(out.Meta.Warnings, warning)
@@ -227,27 +289,34 @@ func keep(out *testbench.Outcome) error {
 
 // linkMessages removes the empty message file of a run without a journal. If the program was `eddy maelstrom`, which
 // writes such a file instead of a journal, it links to that.
-func linkMessages(dir string) error {
+func linkMessages(dir, test string) error {
 	path := filepath.Join(dir, stored.MessagesFile)
 	if err := os.Remove(path); err != nil {
 		return err
 	}
-	if _, err := os.Stat(filepath.Join(resultsDir(dir), stored.MessagesFile)); err != nil {
+	if _, err := os.Stat(filepath.Join(dir, "store", test, stored.MessagesFile)); err != nil {
 		return nil
 	}
-	return os.Symlink(filepath.Join("store", "latest", stored.MessagesFile), path)
+	return os.Symlink(filepath.Join("store", test, stored.MessagesFile), path)
 }
 
 // Import writes the files that Eddy's commands read into a new directory, for a run in Maelstrom's own store. It leaves
-// that run as it is. The options are those of the run, as far as they are known.
+// that run as it is. The options are those of the run, as far as they are known. A run without results, which
+// was interrupted or is still in progress, is imported as an interrupted one.
 func Import(from, to string, options testbench.Options, meta report.Meta) testbench.Outcome {
 	out := testbench.Outcome{Options: options, Meta: meta}
 	out.Meta.Workload, out.Meta.Engine, out.Meta.Dir = options.Workload, "Maelstrom", to
 	from, err := filepath.Abs(from)
 	store := filepath.Join(to, "store")
-	out.Err = errors.Join(err, os.MkdirAll(store, 0o755), os.Mkdir(filepath.Join(to, stored.LogDir), 0o755), os.Symlink(from, filepath.Join(store, "latest")))
-	if out.Err == nil {
-		out.Err = read(&out, ending{status: "an interruption"})
+	out.Err = errors.Join(err, os.MkdirAll(store, 0o755), os.Mkdir(filepath.Join(to, stored.LogDir), 0o755),
+		os.Symlink(from, resultsDir(to)), os.Symlink(from, currentDir(to)))
+	if out.Err != nil {
+		return out
+	}
+	if _, err := os.Stat(filepath.Join(from, "results.edn")); err != nil {
+		out.Err = readUnfinished(&out)
+	} else {
+		out.Err = read(&out, ending{})
 	}
 	return out
 }

@@ -1,15 +1,13 @@
 package maelstrom
 
 import (
-	"bufio"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/lazy"
+	"eddy/internal/headofline"
+	"eddy/internal/jepsenlog"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/delays"
@@ -18,38 +16,57 @@ import (
 	"eddy/workload/report"
 )
 
-// started returns the time of day from which the history of a run counts, or the zero time if it is unknown. began is
-// that moment on the clock of Maelstrom's message journal, or 0 without a journal.
-func started(dir string, began time.Duration) time.Time {
-	if inner, ok, err := stored.ReadManifest(resultsDir(dir)); ok && err == nil {
-		return inner.Started // the program was `eddy maelstrom`
+// announcedStart returns the time of day from which the history of a run in Maelstrom's store counts, or the zero time
+// if the history has not begun.
+func announcedStart(dir string) time.Time {
+	if inner, ok, err := stored.ReadManifest(dir); ok && err == nil {
+		return inner.Started // The program is `eddy maelstrom`.
 	}
-	// The log is accurate to a few milliseconds. The journal's clock is exact, if it is the one that we assume.
-	logged := loggedStart(filepath.Join(dir, OutputFile))
-	if exact := jvmOrigin().Add(began); began != 0 && !logged.IsZero() && exact.Sub(logged).Abs() < time.Second {
-		return exact
-	}
-	return logged
+	return jepsenlog.Start(dir)
 }
 
-var relativeTime = lazy.Regexp(`^INFO \[([-0-9]+ [0-9:,]+)\] .*jepsen\.core Relative time begins now`)
+// startPollInterval is how often a running Maelstrom's store is checked for the start of the history.
+const startPollInterval = 100 * time.Millisecond
 
-// loggedStart returns the time at which Jepsen's output announces the start of the history.
-func loggedStart(path string) time.Time {
-	file, err := os.Open(path)
-	if err != nil {
-		return time.Time{}
-	}
-	defer file.Close()
-	lines := bufio.NewScanner(file)
-	lines.Buffer(nil, 16<<20)
-	for lines.Scan() {
-		if found := relativeTime().FindSubmatch(lines.Bytes()); found != nil {
-			at, _ := time.ParseInLocation("2006-01-02 15:04:05,000", string(found[1]), time.Local)
-			return at
+// publishStart writes the start of the history to run.json as soon as Maelstrom announces it, so that commands that
+// watch the run show the same times as those that read it later. It works in the background until stop is called.
+func publishStart(options testbench.Options, meta report.Meta) (stop func()) {
+	stopping, stopped := make(chan struct{}), make(chan struct{})
+	go func() {
+		defer close(stopped)
+		for {
+			if start := announcedStart(currentDir(meta.Dir)); !start.IsZero() {
+				_ = testbench.BeginAt(options, meta, start) // The file is written again at the end, where errors are reported.
+				return
+			}
+			select {
+			case <-stopping:
+				return
+			case <-time.After(startPollInterval):
+			}
 		}
+	}()
+	return func() { close(stopping); <-stopped }
+}
+
+// origin is the start of a history on the two clocks that a run uses.
+type origin struct {
+	wall    time.Time     // for the nodes' logs; zero if unknown
+	journal time.Duration // for Maelstrom's message journal
+}
+
+// originOf combines the announced start with latest, the latest possible start on the journal's clock. The announcement
+// stands unless a request would then precede its invocation, which happens if the JVM was slow to log it. zero is the
+// time of day at which the journal's clock was 0.
+func originOf(announced time.Time, latest time.Duration, zero time.Time) origin {
+	early := zero.Add(latest).Sub(announced)
+	switch {
+	case announced.IsZero() || early.Abs() >= time.Second: // The run is from another machine, or from before a reboot.
+		return origin{announced, latest}
+	case early >= 0:
+		return origin{announced, latest - early}
 	}
-	return time.Time{}
+	return origin{zero.Add(latest), latest}
 }
 
 // lateP99Max is the 99th percentile of late deliveries above which latencies are not meaningful. It is higher than the
@@ -72,7 +89,7 @@ func busyWarning(out *testbench.Outcome) string {
 }
 
 // lateDeliveries measures how much longer than their latency the messages of a run were in flight. Messages of clients
-// have no latency. Other messages count only if their latency is constant.
+// have no latency, and their head-of-line wait is not late. Other messages count only if their latency is constant.
 func lateDeliveries(dir string, o *testbench.Options) (delays.Figures, error) {
 	run, err := trace.Open(dir)
 	if err != nil {
@@ -80,13 +97,15 @@ func lateDeliveries(dir string, o *testbench.Options) (delays.Figures, error) {
 	}
 	constant := o.LatencyDist == testbench.Defaults(o.Workloads).LatencyDist
 	var late delays.Collection
+	var waits headofline.Tracker
 	due := make(map[int64]time.Duration) // by the ID of each message in flight
 	err = run.EachMessage(func(m *trace.Message) error {
 		at, inFlight := due[m.ID]
+		wait := waits.Add(m)
 		switch {
 		case m.Kind != trace.MessageSent:
 			if delete(due, m.ID); inFlight && m.Kind == trace.MessageReceived {
-				late.Add(m.At - at)
+				late.Add(m.At - at - wait.Took)
 			}
 		case isSetup(m.Body): // the node may still be starting
 		case wire.IsClient(m.Src) || wire.IsClient(m.Dest):

@@ -4,29 +4,83 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"testing"
 	"time"
 
 	"eddy/testbench"
+	"eddy/testbench/cluster/network"
 	"eddy/testbench/stored"
+	"eddy/workload/history"
 )
 
-func TestStartComesFromTheJournalsClockOrElseFromTheLog(t *testing.T) {
-	dir, logged := t.TempDir(), time.Now().Truncate(time.Millisecond)
-	line := "INFO [" + logged.Format("2006-01-02 15:04:05,000") + "] jepsen test runner - jepsen.core Relative time begins now\n"
-	if err := os.WriteFile(filepath.Join(dir, OutputFile), []byte("other lines\n"+line), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	for _, began := range []time.Duration{0, 1000 * time.Hour * 1000} { // no journal, and a journal with another clock
-		if got := started(dir, began); !got.Equal(logged) {
-			t.Errorf("began %v: started %v, want %v", began, got, logged)
+func TestAnnouncedStartStandsUnlessARequestWouldPrecedeItsInvocation(t *testing.T) {
+	const ms = time.Millisecond
+	zero := time.Unix(1_700_000_000, 0)
+	announced := zero.Add(time.Hour)
+	for latest, want := range map[time.Duration]origin{
+		time.Hour + 2*ms: {announced, time.Hour},
+		time.Hour - 7*ms: {announced.Add(-7 * ms), time.Hour - 7*ms},
+		5 * time.Hour:    {announced, 5 * time.Hour}, // The journal has another clock.
+	} {
+		if got := originOf(announced, latest, zero); got != want {
+			t.Errorf("latest %v: %v, want %v", latest, got, want)
 		}
 	}
-	if runtime.GOOS == "linux" {
-		if got := started(dir, logged.Sub(jvmOrigin())+500*time.Millisecond); !got.After(logged) {
-			t.Errorf("started %v ignores the journal's clock", got)
+}
+
+func TestSlowFirstRequestDoesNotShiftTheJournal(t *testing.T) {
+	const ms, start = time.Millisecond, time.Hour
+	var h history.History
+	var j journal
+	for i, op := range []struct {
+		f        string
+		requests []string
+		delay    time.Duration
+	}{
+		{"send", []string{"send"}, 60 * ms},
+		{"poll", []string{"poll", "commit_offsets", "commit_offsets"}, 5 * ms},
+		{"crash", nil, 0},
+		{"send", []string{"send"}, 1 * ms},
+		{"poll", []string{"poll"}, 9 * ms},
+	} {
+		invoked := time.Duration(i+1) * 100 * ms
+		h = append(h, history.Op{Type: history.Invoke, F: op.f, Time: invoked})
+		for _, typ := range op.requests {
+			request := network.Message{Src: "c1", Dest: "n0", Body: []byte(`{"type":"` + typ + `"}`)}
+			if err := j.survey(&journalEvent{at: start + invoked + op.delay, message: request}); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	if got := j.latestStart(h); got != start+ms {
+		t.Errorf("the latest start is %v after the true one, want 1ms", got-start)
+	}
+}
+
+func TestHeadOfLineWaitIsNotLateness(t *testing.T) {
+	const ms = time.Millisecond
+	for late, warns := range map[time.Duration]bool{ms: false, 80 * ms: true} {
+		out := testbench.Outcome{Options: options("broadcast")}
+		out.Options.LatencyMs, out.Meta.Dir = 100, t.TempDir()
+		recording, err := stored.NewRecording(out.Meta.Dir, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for i := range int64(20) {
+			at, body := time.Duration(i)*time.Second, []byte(`{"type":"x"}`)
+			peer := &network.Message{ID: 2 * i, Src: "n1", Dest: "n0", Body: body}
+			request := &network.Message{ID: 2*i + 1, Src: "c1", Dest: "n0", Body: body}
+			recording.Sent(at, peer)
+			recording.Sent(at+5*ms, request)
+			recording.Received(at+100*ms, peer)
+			recording.Received(at+100*ms+late, request)
+		}
+		if err := recording.Close(); err != nil {
+			t.Fatal(err)
+		}
+		if warning := busyWarning(&out); strings.Contains(warning, "too busy") != warns {
+			t.Errorf("%v late: warning %q", late, warning)
 		}
 	}
 }

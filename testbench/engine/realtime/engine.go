@@ -80,14 +80,15 @@ func run(options testbench.Options, config Config, meta report.Meta) (testbench.
 		return out, err
 	}
 	out.Meta = meta
-	if err := errors.Join(testbench.Begin(options, meta), stored.PointLatest(config.Store, meta.Dir)); err != nil {
+	loop := newLoop()
+	if err := errors.Join(testbench.BeginAt(options, meta, loop.start), stored.PointLatest(config.Store, meta.Dir)); err != nil {
 		return out, err
 	}
 	recording, err := stored.NewRecording(meta.Dir, options.StoreBytesMax)
 	if err != nil {
 		return out, err
 	}
-	e := &engine{options: options, config: config, dir: meta.Dir, loop: newLoop(), recording: recording,
+	e := &engine{options: options, config: config, dir: meta.Dir, loop: loop, recording: recording,
 		console: newConsole(config.Progress, config.Terminal)}
 	measured, err := e.run(bin)
 	if e.watch != nil {

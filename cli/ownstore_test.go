@@ -1,0 +1,143 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"eddy/internal/slowest"
+	"eddy/testbench/engine/maelstrom"
+	"eddy/testbench/stored"
+)
+
+// maelstromRun creates a run as Maelstrom leaves it in its own store while the test is in progress, and points
+// store/current at it. The log is that of a machine in another time zone, and covers the given times.
+func maelstromRun(t *testing.T, store string, start, end time.Time, nodeArgs string) (dir string) {
+	t.Helper()
+	zone := time.FixedZone("", -7*60*60)
+	entry := func(at time.Time, text string) string {
+		return at.In(zone).Format("2006-01-02 15:04:05,000") + "{GMT}\tINFO\t[jepsen test runner] jepsen.core: " + text + "\n"
+	}
+	name := filepath.Join("broadcast", start.In(zone).Format("20060102T150405.000Z0700"))
+	writeRun(t, store, name, map[string]string{"jepsen.log": entry(start, "Command line:\nlein run test -w broadcast --bin ./eddy -- serve broadcast "+nodeArgs) +
+		entry(start, "Relative time begins now") + entry(end, "Run complete")})
+	dir = filepath.Join(store, name)
+	_ = os.Remove(filepath.Join(store, "current")) // There is none before the first run.
+	record := fmt.Sprintf(`{"time":%d,"event":"receive","node":"n0","actor":"stdin","type":"read","id":"c1/%d","src":"c1"}`+"\n",
+		start.Truncate(time.Millisecond).Add(2500*time.Millisecond).UnixNano(), start.Unix())
+	for _, err := range []error{
+		os.Symlink(name, filepath.Join(store, "current")),
+		os.Mkdir(filepath.Join(dir, stored.LogDir), 0o755),
+		os.WriteFile(filepath.Join(dir, stored.LogDir, "n0.log"), []byte(record), 0o644),
+	} {
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	return dir
+}
+
+func TestCommandsReadTheNewestRunOfMaelstromsOwnStore(t *testing.T) {
+	store, start := t.TempDir(), time.Unix(1_700_000_000, 0)
+	old := maelstromRun(t, store, start, start, "")
+	for from, to := range map[string]string{
+		"../workload/workloadtest/testdata/recordings/broadcast/lost": old,
+		"../testbench/engine/maelstrom/testdata/net-journal":          filepath.Join(old, "net-journal"),
+	} {
+		if err := os.CopyFS(to, os.DirFS(from)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := stored.PointLatest(store, old); err != nil {
+		t.Fatal(err)
+	}
+	if report := decoded[slowest.Report](t, eddyOutput(t, "trace --slowest 2 --json --store", store)); len(report.Requests) != 2 {
+		t.Errorf("--slowest found %d requests in Maelstrom's journal", len(report.Requests))
+	}
+	player := playCommand{program: eddy}
+	if open, err := player.openStored(pflag.NewFlagSet("play", pflag.ContinueOnError), old); err != nil || open.stored == nil {
+		t.Errorf("play: %v", err)
+	} else {
+		player.remove()
+	}
+	if got := eddyOutput(t, "trace --tail --store", store); !strings.Contains(got, "2.500 s") {
+		t.Errorf("--tail does not count from the start of the history:\n%s", got)
+	}
+
+	maelstromRun(t, store, start.Add(time.Minute), start.Add(time.Minute), "")
+	if got := eddyOutput(t, "trace --actor stdin --store", store); !strings.Contains(got, "2.500 s") || !strings.Contains(got, "c1/1700000060") {
+		t.Errorf("trace does not show the run in progress:\n%s", got)
+	}
+	if got := captured(t, &os.Stderr, "trace", "--node", "none", filepath.Join(store, "latest")); !strings.Contains(got, "is not the newest run") {
+		t.Errorf("no warning about the older run: %q", got)
+	}
+}
+
+func TestRunOfMaelstromHasOnlyItsOwnRecordings(t *testing.T) {
+	run, dir, store := inShell(t), t.TempDir(), t.TempDir()
+	var runs []string
+	for range 2 {
+		start := time.Now()
+		const init = `{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]}}`
+		if out, status := run("echo '" + init + "' | 'my tools/eddy' serve broadcast --record " + dir); status != 0 {
+			t.Fatal(out)
+		}
+		runs = append(runs, maelstromRun(t, store, start, time.Now(), "--record "+dir))
+	}
+	for _, path := range runs {
+		if out, status := run("'my tools/eddy' replay " + path); status != 0 || !strings.Contains(out, "IDENTICAL: 1 recording of 1 node") {
+			t.Errorf("exit status %d:\n%s", status, out)
+		}
+	}
+	if out, _ := run("'my tools/eddy' trace --state n0 " + dir); !strings.Contains(out, "may come from different runs") {
+		t.Errorf("no warning about the two runs:\n%s", out)
+	}
+}
+
+// A command of the manual that names no engine runs under Maelstrom if that is installed.
+func TestCommandsOfTheManualWorkUnderMaelstromOrNameTheirEngine(t *testing.T) {
+	pages, _ := filepath.Glob("../docs/*.md")
+	steps, _ := filepath.Glob("../docs/tutorial/*/README.md")
+	help, _ := filepath.Glob("help/*.txt")
+	command := regexp.MustCompile("(?m)(?:^\\s*(?:\\$ )?|`)(?:(?:\\./)?eddy test|task test-([a-z-]+)(?: --)?)((?: [^ `\n|>#]+)*)")
+	found := map[string]string{}
+	for _, page := range append(append(append(pages, steps...), help...), "../README.md", "../examples/README.md") {
+		text, err := os.ReadFile(page)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, match := range command.FindAllStringSubmatch(string(text), -1) {
+			flags, _, _ := strings.Cut(match[2]+" ", " -- ")
+			if match[1] != "" {
+				flags = "broadcast" + flags
+			}
+			if !strings.Contains(flags, "--engine") && !strings.Contains(flags, "--help") {
+				found[flags] = page
+			}
+		}
+	}
+	if len(found) < 10 {
+		t.Fatalf("found only %d commands", len(found))
+	}
+	fake, err := filepath.Abs("../testbench/engine/maelstrom/testdata/maelstrom")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv(maelstrom.Variable, fake)
+	run := inShell(t)
+	const rejected = "the Maelstrom engine does not support"
+	if out, _ := run("'my tools/eddy' test echo --p-loss 0.1"); !strings.Contains(out, rejected) || !strings.Contains(out, "--engine builtin") {
+		t.Errorf("an unsupported option is not rejected with a remedy:\n%s", out)
+	}
+	for flags, page := range found {
+		if out, _ := run("'my tools/eddy' test " + flags); strings.Contains(out, rejected) {
+			t.Errorf("%s: eddy test %s\n%s", page, flags, out)
+		}
+	}
+}

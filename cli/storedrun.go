@@ -1,0 +1,92 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"eddy/cli/cmdline"
+	"eddy/cli/program"
+	"eddy/internal/jepsenlog"
+	"eddy/internal/scratch"
+	"eddy/testbench"
+	"eddy/testbench/engine/maelstrom"
+	"eddy/testbench/stored"
+	"eddy/trace"
+	"eddy/workload/report"
+)
+
+// chosenRuns returns the paths that a command should read: its arguments, or else the newest run of the store. It warns
+// if an argument is a link named latest although a newer run has begun.
+func chosenRuns(store string, args []string) []string {
+	if len(args) == 0 {
+		return []string{stored.Newest(store)}
+	}
+	for _, path := range args {
+		path = filepath.Clean(path)
+		if newest := stored.Newest(filepath.Dir(path)); filepath.Base(path) == "latest" && newest != path {
+			warn([]string{fmt.Sprintf("%s is not the newest run: Maelstrom has begun %s since.", path, newest)})
+		}
+	}
+	return args
+}
+
+// isMaelstromRun reports whether dir is a run that Maelstrom's own command has started, which has none of Eddy's files.
+func isMaelstromRun(dir string) bool {
+	_, known, err := stored.ReadManifest(dir)
+	return !known && err == nil && jepsenlog.Exists(dir)
+}
+
+// importRun writes Eddy's files for a run in Maelstrom's store to the new directory to.
+func importRun(p *program.Program, run stored.Entry, to string) testbench.Outcome {
+	options := testbench.Defaults(p.Workloads)
+	options.Workload = run.Workload
+	if len(run.Flags) > 0 && run.Flags[0] == "test" {
+		if t, err := cmdline.ParseMaelstromTest(p.Workloads, run.Flags[1:]); err == nil && !t.Help {
+			options = t.Options
+		}
+	}
+	out := maelstrom.Import(run.Dir, to, options, report.Meta{Flags: run.Flags})
+	explainTest(&out, false)
+	return out
+}
+
+// withEddyFiles returns a directory that has Eddy's files for the run in dir. That is dir itself, unless the run is
+// Maelstrom's own: then it is a temporary directory, which remove deletes.
+func withEddyFiles(p *program.Program, dir string) (files string, remove func(), err error) {
+	if !isMaelstromRun(dir) {
+		return dir, func() {}, nil
+	}
+	resolved, err := filepath.EvalSymlinks(dir)
+	if err != nil {
+		return "", nil, err
+	}
+	temporary, remove, err := scratch.New("import")
+	if err != nil {
+		return "", nil, err
+	}
+	run := stored.New("", p.Workloads).At(resolved)
+	files = filepath.Join(temporary, filepath.FromSlash(run.Name))
+	if out := importRun(p, run, files); out.Err != nil {
+		remove()
+		return "", nil, fmt.Errorf("%s is a run of Maelstrom that Eddy cannot read: %w", dir, out.Err)
+	}
+	return files, remove, nil
+}
+
+// openRun is like [trace.Open], but also reads the history and the messages of a run in Maelstrom's own store. The
+// caller must call release when it has finished reading.
+func openRun(p *program.Program, paths ...string) (run *trace.Run, release func(), err error) {
+	release = func() {}
+	if len(paths) == 1 {
+		if files, remove, err := withEddyFiles(p, paths[0]); err != nil {
+			fmt.Fprintf(os.Stderr, "warning: Only the node logs are shown. %s.\n", report.OneLine(err.Error()))
+		} else {
+			paths, release = []string{files}, remove
+		}
+	}
+	if run, err = trace.Open(paths...); err != nil {
+		release()
+	}
+	return run, release, err
+}

@@ -1,0 +1,60 @@
+// Package headofline measures the head-of-line wait of client requests.
+//
+// Maelstrom's network, like Eddy's model of it, takes a node's next message from its queue and delivers nothing else
+// to that node until the message is due. A client's request has no latency, but it can wait behind a message from a
+// peer or a service that is still in flight. That wait is caused neither by load nor by the protocol.
+package headofline
+
+import (
+	"time"
+
+	"eddy/actor/node/wire"
+	"eddy/trace"
+)
+
+// Wait is the head-of-line wait of one request. It begins when the request is sent. The zero value is no wait.
+type Wait struct {
+	Took   time.Duration
+	Behind string // ID of the message that held up the request; empty if it has none
+	From   string // sender of that message
+}
+
+// Tracker follows the network's journal. The zero value is ready to use.
+type Tracker struct {
+	inFlight map[int64]flight  // messages to nodes, by the network's number
+	last     map[string]flight // by node, the last message that it received from a peer or a service
+}
+
+type flight struct {
+	name, src      string
+	sent, received time.Duration
+}
+
+// Add takes the next line of the journal. If the line is the delivery of a client's request, Add returns the request's
+// head-of-line wait.
+//
+// The wait lasts until the message ahead is delivered. If that message is late, the delay belongs to that message and
+// is not counted again for each request behind it.
+func (t *Tracker) Add(m *trace.Message) Wait {
+	if !wire.IsNode(m.Dest) {
+		return Wait{}
+	}
+	if t.inFlight == nil {
+		t.inFlight, t.last = make(map[int64]flight), make(map[string]flight)
+	}
+	if m.Kind == trace.MessageSent {
+		t.inFlight[m.ID] = flight{name: m.Name(), src: m.Src, sent: m.At}
+		return Wait{}
+	}
+	f, known := t.inFlight[m.ID]
+	delete(t.inFlight, m.ID)
+	switch ahead, found := t.last[m.Dest]; {
+	case !known || m.Kind != trace.MessageReceived:
+	case !wire.IsClient(m.Src):
+		f.received = m.At
+		t.last[m.Dest] = f
+	case found && ahead.sent <= f.sent && f.sent < ahead.received:
+		return Wait{Took: min(ahead.received, m.At) - f.sent, Behind: ahead.name, From: ahead.src}
+	}
+	return Wait{}
+}
