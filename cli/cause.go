@@ -23,6 +23,7 @@ import (
 type causeCommand struct {
 	program *program.Program
 	to      outputs
+	bin     string
 }
 
 func (c *causeCommand) cobra() *cobra.Command {
@@ -32,6 +33,7 @@ func (c *causeCommand) cobra() *cobra.Command {
 	cmd.Flags().StringVar(&c.to.store, "store", stored.DefaultStore, "`directory` for the files of runs")
 	cmd.Flags().StringVar(&c.to.json, "json", "", "write the result to this `file` too; - is standard output")
 	cmd.Flags().BoolVar(&c.to.quiet, "quiet", false, "show no progress")
+	cmd.Flags().StringVar(&c.bin, "bin", "", "simulate this `program` in place of the one that the run names")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		dir := filepath.Join(c.to.store, "latest")
 		if len(args) == 1 {
@@ -47,7 +49,7 @@ func (c *causeCommand) cobra() *cobra.Command {
 }
 
 func (c *causeCommand) run(dir string) error {
-	s, err := c.program.StoredSimulation(dir)
+	s, err := c.program.StoredSimulationOf(dir, c.bin)
 	if err != nil {
 		return err
 	}

@@ -46,7 +46,7 @@ func Run(args []string, services ...Service) int {
 		err = cmdline.CheckDashes(args)
 	}
 	if err == nil {
-		err = commandLine{p, args}.execute()
+		err = suggestBin(commandLine{p, args}.execute(), args)
 	}
 	var status exitStatus
 	switch {

@@ -19,6 +19,7 @@ import (
 	"eddy/cli/program"
 	"eddy/cli/scaffold"
 	"eddy/internal/inspect"
+	"eddy/internal/trust"
 	"eddy/testbench"
 	"eddy/testbench/cluster/action"
 	"eddy/testbench/engine/sim"
@@ -171,7 +172,7 @@ func (c *playCommand) watchable(flags *pflag.FlagSet) error {
 func (c *playCommand) openStored(flags *pflag.FlagSet, dir string) (opened, error) {
 	given := ""
 	flags.Visit(func(f *pflag.Flag) {
-		if f.Name != "port" && f.Name != "export" {
+		if f.Name != "port" && f.Name != "export" && f.Name != "bin" {
 			given = f.Name
 		}
 	})
@@ -190,7 +191,11 @@ func (c *playCommand) openStored(flags *pflag.FlagSet, dir string) (opened, erro
 	case !ok:
 		return opened{}, fmt.Errorf("%s is not a run directory, or was written by an older version: specify a workload or a run directory", dir)
 	case len(made.Again) > 0:
-		s, err := c.program.StoredSimulation(dir)
+		s, err := c.program.StoredSimulationOf(dir, c.options.Bin)
+		if rejected := (*trust.Error)(nil); errors.As(err, &rejected) {
+			warn([]string{"The page shows only the stored files, because " + suggestBin(err, []string{"play", dir}).Error()})
+			break
+		}
 		if err != nil {
 			return opened{}, err
 		}
@@ -218,17 +223,20 @@ func (c *playCommand) openStored(flags *pflag.FlagSet, dir string) (opened, erro
 		return opened{}, err
 	}
 	if _, err := openRecorded(dir); err == nil {
-		stored.Recordings = recordingsIn(dir)
+		stored.Recordings = recordingsIn{dir, c.options.Bin}
 	}
 	return opened{start: stored.Start(), stored: stored}, nil
 }
 
-// recordingsIn is the directory of a live run that has recordings.
-type recordingsIn string
+// recordingsIn is a live run that has recordings.
+type recordingsIn struct {
+	dir string
+	bin string // replays them in place of the recorded program; may be empty
+}
 
 // Actors returns the actors of a live run's node at some time. An actor without a view shows its fields.
-func (dir recordingsIn) Actors(node string, at time.Duration) (views []play.ActorView, err error) {
-	states, err := replayedStates(string(dir), stateQuestion{node: node, at: at})
+func (r recordingsIn) Actors(node string, at time.Duration) (views []play.ActorView, err error) {
+	states, err := replayedStates(r.dir, r.bin, stateQuestion{node: node, at: at})
 	for _, a := range states.Actors {
 		if a.View == "" {
 			for _, row := range inspect.Rows(a.Fields) {
@@ -237,7 +245,7 @@ func (dir recordingsIn) Actors(node string, at time.Duration) (views []play.Acto
 		}
 		views = append(views, play.ActorView{Name: a.Path, Mailbox: a.Queued, Handled: a.Handled, View: strings.TrimSpace(a.View)})
 	}
-	return views, err
+	return views, suggestBin(err, []string{"play", r.dir})
 }
 
 func start(s sim.Simulation) play.Start {

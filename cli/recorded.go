@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -12,8 +13,11 @@ import (
 	"eddy/internal/jepsenlog"
 	"eddy/internal/replay/runner"
 	"eddy/internal/suggest"
+	"eddy/internal/trust"
 	"eddy/testbench/engine/realtime"
 	"eddy/testbench/stored"
+	"eddy/trace"
+	"eddy/workload/report"
 )
 
 // recordedRun is a live run with its recordings.
@@ -126,5 +130,76 @@ func (r *recordedRun) runner(bin string, otherBuild bool) (_ *runner.Runner, err
 		}
 	}
 	readable := max(0, slices.IndexFunc(r.recordings, func(rec runner.Recording) bool { return rec.Err == nil }))
-	return runner.New(r.recordings[readable], bin, otherBuild)
+	return runner.New(r.recordings[readable], r.path, bin, otherBuild)
+}
+
+// unrecorded returns the nodes of the run that have no recording.
+func (r *recordedRun) unrecorded() []string {
+	made, known, _ := stored.ReadManifest(r.path)
+	if !known {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(made.Layout().Nodes()), func(node string) bool {
+		return slices.ContainsFunc(r.recordings, func(rec runner.Recording) bool { return rec.Node == node })
+	})
+}
+
+// sendTimes returns, by the file of each recording, when the network received lines from that incarnation of the node.
+// It returns nil if the run has no journal of messages.
+func (r *recordedRun) sendTimes() map[string][]time.Duration {
+	if !r.whole {
+		return nil
+	}
+	files, err := trace.Open(r.path)
+	if err != nil {
+		return nil
+	}
+	later := make(map[string][]runner.Recording) // by node: its current incarnation and those after it
+	for _, rec := range r.recordings {
+		later[rec.Node] = append(later[rec.Node], rec)
+	}
+	sent := make(map[string][]time.Duration)
+	_ = files.EachMessage(func(m *trace.Message) error { // A damaged journal is only less evidence.
+		own := later[m.Src]
+		if m.Kind != trace.MessageSent || len(own) == 0 {
+			return nil
+		}
+		for len(own) > 1 && own[1].Header.Began.Sub(r.started) <= m.At {
+			own = own[1:]
+		}
+		later[m.Src], sent[own[0].File] = own, append(sent[own[0].File], m.At)
+		return nil
+	})
+	return sent
+}
+
+// unflushedMax is how much of its end a recording may lose when the node is killed. It is flushed five times as often.
+const unflushedMax = 250 * time.Millisecond
+
+// cut returns the evidence that the end of a recording is missing, or "". The recording has the given number of lines of
+// output, and sent is from [recordedRun.sendTimes]. Tests end by killing their nodes, so in a run it is no evidence
+// that the node has not closed the recording.
+func (r *recordedRun) cut(rec runner.Recording, lines int, sent []time.Duration) string {
+	if last := len(sent) - 1; lines < last && sent[last]-sent[lines] > unflushedMax {
+		return fmt.Sprintf("it has %s of the %s lines that the node wrote until %s", report.Grouped(lines), report.Grouped(len(sent)), report.Seconds(sent[last]))
+	}
+	switch closed, truncated, err := rec.Ending(); {
+	case err != nil || closed:
+	case truncated:
+		return "the file is truncated"
+	case !r.whole:
+		return "the node was killed or is still running, or the file is truncated"
+	}
+	return ""
+}
+
+// suggestBin completes an error about a program that a run names with the command that runs the program anyway. args
+// are the arguments of the command that has failed. Other errors are returned unchanged.
+func suggestBin(err error, args []string) error {
+	var rejected *trust.Error
+	if !errors.As(err, &rejected) {
+		return err
+	}
+	return fmt.Errorf("%w\nIf you trust that program, or have your own build of it, name it: %s", err,
+		program.Command(append(slices.Clone(args), "--bin", rejected.Program)))
 }

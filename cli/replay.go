@@ -64,6 +64,7 @@ type nodeReplay struct {
 	Reached     time.Duration `json:"reached_ns"` // the time of the last step, in the run
 	Difference  string        `json:"difference,omitempty"`
 	Ended       string        `json:"ended,omitempty"` // why the recording ended early
+	Cut         string        `json:"cut,omitempty"`   // the evidence that the end of the recording is missing
 	Error       string        `json:"error,omitempty"`
 }
 
@@ -94,7 +95,7 @@ func (c *replayCommand) run(to io.Writer, path string) error {
 		}
 		defer os.RemoveAll(traces)
 	}
-	results := make([]nodeReplay, len(chosen))
+	results, sent := make([]nodeReplay, len(chosen)), run.sendTimes()
 	pool.Do(len(chosen), runtime.GOMAXPROCS(0), func(i int) nodeReplay {
 		rec, request := chosen[i], request
 		if traces != "" {
@@ -104,11 +105,26 @@ func (c *replayCommand) run(to io.Writer, path string) error {
 		if err != nil {
 			return nodeReplay{Node: rec.Node, Incarnation: rec.Incarnation, Error: err.Error()}
 		}
-		return nodeReplay{rec.Node, rec.Incarnation, r.Difference == "", r.Steps, r.Outputs, r.Reached.Sub(run.started), r.Difference, r.Ended, ""}
+		result := nodeReplay{
+			Node: rec.Node, Incarnation: rec.Incarnation, Identical: r.Difference == "", Steps: r.Steps, Lines: r.Outputs,
+			Reached: r.Reached.Sub(run.started), Difference: r.Difference, Ended: r.Ended,
+		}
+		if r.Finished && r.Ended == "" {
+			result.Cut = run.cut(rec, r.Outputs, sent[rec.File])
+		}
+		return result
 	}, func(i int, r nodeReplay) bool {
 		results[i] = r
 		return true
 	})
+	if !slices.ContainsFunc(results, func(r nodeReplay) bool { return r.Steps > 0 || !r.Identical }) {
+		for i := range results {
+			results[i].Identical, results[i].Error = false, chosen[i].File+" ends before its first step, so there is nothing to compare"
+		}
+	}
+	if missing := run.unrecorded(); len(missing) > 0 && len(c.nodes) == 0 && c.debug == "" {
+		warn([]string{"The run has no recording of " + report.Clip(strings.Join(missing, ", ")) + "."})
+	}
 	status := replayStatus(results)
 	if c.json {
 		err = cmdline.WriteJSON(to, results)
@@ -118,6 +134,10 @@ func (c *replayCommand) run(to io.Writer, path string) error {
 	if traces != "" && status == 0 && err == nil {
 		if err = storeTraces(path, traces, chosen); err == nil && !c.json {
 			fmt.Fprintf(to, "The node logs now have a full trace: %s\n", program.Command([]string{"trace", path}))
+		}
+		if originals := filepath.Join(path, stored.LogDir, filepath.Base(chosen[0].Node)+".log.original"); exists(originals) {
+			warn([]string{"This trace replaces the one that the nodes wrote. In it, handlers take no time, and messages between " +
+				"nodes have other IDs than in the run's report. Each original log is kept, such as " + report.OneLine(originals) + "."})
 		}
 	}
 	return keepVerdict(statusError(status), err)
@@ -178,8 +198,8 @@ func writeReplays(to io.Writer, results []nodeReplay) {
 			failed = append(failed, r.Error+".")
 		case !r.Identical:
 			differ = append(differ, fmt.Sprintf("%s differs at %.3f s: %s.", r.name(), r.Reached.Seconds(), r.Difference))
-		case r.Ended != "":
-			short = append(short, fmt.Sprintf("The recording of %s ends early, at %.3f s: %s.", r.name(), r.Reached.Seconds(), r.Ended))
+		case r.Ended != "" || r.Cut != "":
+			short = append(short, fmt.Sprintf("The recording of %s ends early, at %.3f s: %s.", r.name(), r.Reached.Seconds(), cmp.Or(r.Ended, r.Cut)))
 		}
 	}
 	for _, sentences := range [][]string{failed, differ, short} {
@@ -245,12 +265,17 @@ func storeTrace(log string, parts []string) error {
 	if err = errors.Join(err, out.Flush(), file.Close()); err != nil {
 		return err
 	}
-	if _, missing := os.Stat(log + ".original"); hadRecords && missing != nil {
+	if hadRecords && !exists(log+".original") {
 		if err := os.Rename(log, log+".original"); err != nil {
 			return err
 		}
 	}
 	return os.Rename(log+".new", log)
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
 }
 
 // eachLineOf calls f for each line of a file. A missing file has no lines.

@@ -59,9 +59,12 @@ func (c *traceCommand) runState(to io.Writer, dir string) error {
 	var states nodeStates
 	made, _, err := stored.ReadManifest(dir)
 	if len(made.Again) > 0 {
+		if o, _, _ := cmdline.Parse(c.program.Workloads, made.Again); o.Bin != "" || c.bin != "" {
+			return errors.New("--state cannot inspect programs that were simulated with --bin, because their actors do not run in the simulator itself")
+		}
 		states, err = simulatedStates(c.program, dir, q)
 	} else if err == nil {
-		states, err = replayedStates(dir, q)
+		states, err = replayedStates(dir, c.bin, q)
 	}
 	if err != nil {
 		return err
@@ -89,7 +92,7 @@ func errNotHandled(q stateQuestion) error {
 	return fmt.Errorf("--at %s: no actor of %s has handled a message with this ID; eddy trace --node %[2]s lists the records of a traced run", q.message, q.node)
 }
 
-func replayedStates(dir string, q stateQuestion) (states nodeStates, err error) {
+func replayedStates(dir, bin string, q stateQuestion) (states nodeStates, err error) {
 	run, err := openRecorded(dir)
 	if err != nil {
 		return states, err
@@ -108,7 +111,7 @@ func replayedStates(dir string, q stateQuestion) (states nodeStates, err error) 
 		}
 		candidates, request.StatesAt = append(candidates[:0], rec), []time.Time{run.started.Add(q.at)}
 	}
-	replayer, err := run.runner("", false)
+	replayer, err := run.runner(bin, false)
 	if err != nil {
 		return states, err
 	}
@@ -144,10 +147,7 @@ func simulatedStates(p *program.Program, dir string, q stateQuestion) (states no
 		return states, err
 	}
 	index := slices.Index(s.Options.Nodes(), q.node)
-	switch {
-	case s.Programs != nil:
-		return states, errors.New("--state cannot inspect programs that were simulated with --bin, because their actors do not run in the simulator itself")
-	case index < 0:
+	if index < 0 {
 		return states, fmt.Errorf("%s has no node %q%s", dir, q.node, suggest.Among(q.node, s.Options.Nodes()))
 	}
 	states = nodeStates{Node: q.node, Message: q.message}

@@ -44,6 +44,7 @@ type traceCommand struct {
 	perfetto string
 	state    string // the node of --state
 	at       string
+	bin      string
 }
 
 func (c *traceCommand) cobra() *cobra.Command {
@@ -89,6 +90,9 @@ func checkTraceModes(flags *pflag.FlagSet) error {
 	if flags.Changed("at") && !flags.Changed("state") {
 		return errors.New("--at needs --state with a node, as in --state n0 --at 4.2s")
 	}
+	if flags.Changed("bin") && !flags.Changed("state") {
+		return errors.New("--bin needs --state: nothing else runs the nodes' program")
+	}
 	if flags.Changed("state") && slices.ContainsFunc([]string{"node", "event", "type", "between"}, flags.Changed) {
 		return errors.New("--state already specifies the node, and accepts only the filters --at and --actor")
 	}
@@ -108,6 +112,7 @@ func (c *traceCommand) declare(flags *pflag.FlagSet) {
 	flags.IntVar(&c.slowest, "slowest", 0, "break down the latency of the `n` slowest client requests")
 	flags.StringVar(&c.state, "state", "", "print the states of this `node`'s actors, by replaying or simulating the run")
 	flags.StringVar(&c.at, "at", "", "with --state: a time, such as 4.2s, or a message ID, to see what that message changed (default: the end of the run)")
+	flags.StringVar(&c.bin, "bin", "", "with --state: replay with this `program`, or Go package, in place of the recorded one")
 	flags.BoolVar(&c.tail, "tail", false, "print records and log lines as the nodes write them, until the run ends")
 	flags.StringVar(&c.perfetto, "perfetto", "", "write a timeline of all actors to this `file`, for ui.perfetto.dev")
 	flags.BoolVar(&c.diff, "diff", false, "show how two runs differ")

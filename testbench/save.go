@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/redact"
 	"eddy/testbench/chart/latency"
 	"eddy/testbench/stored"
 	"eddy/workload/checker"
@@ -28,7 +29,8 @@ func BeginAt(options Options, meta report.Meta, started time.Time) error {
 
 func (o *Outcome) saveManifest() error {
 	m := stored.Manifest{
-		Workload: o.Options.Workload, Engine: o.Meta.Engine, Flags: o.Meta.Flags, Again: o.Meta.Replay, Seed: o.Options.Seed,
+		Workload: o.Options.Workload, Engine: o.Meta.Engine, Seed: o.Options.Seed,
+		Flags: redact.Args(o.Meta.Flags), Again: redact.Args(o.Meta.Replay),
 		Nodes: o.Options.NodeCount, NodeNames: o.Options.NodeNames, Concurrency: o.Options.Concurrency,
 		Availability: o.Options.Availability, ConsistencyModels: o.Options.ConsistencyModels, Strict: o.Options.Strict, KillsForget: o.Options.KillsForget,
 		LatencyMs:   o.Options.LatencyMs,

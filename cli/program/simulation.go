@@ -11,6 +11,7 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/internal/runsize"
+	"eddy/internal/trust"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/engine/native"
@@ -50,11 +51,21 @@ func (p *Program) SimulationWith(o testbench.Options, nodeArgs []string, meta re
 	case loaded.HaveWASM() && slices.Contains(o.Nemesis, nemesis.FaultDisk):
 		return sim.Simulation{}, fmt.Errorf("--nemesis %s does not support WebAssembly programs; specify the directory of a Go package, without --wasm", nemesis.FaultDisk)
 	}
+	for _, path := range programs.Paths(o.Bin) {
+		trust.Remember(path)
+	}
 	return sim.Simulation{NodeArgs: nodeArgs, Meta: meta, Written: cmdline.Written(Name()), Programs: loaded}.With(o), nil
 }
 
-// StoredSimulation returns the simulation that made the run in a directory.
+// StoredSimulation returns the simulation that made the run in a directory. It returns an error if the run names a
+// program that could have come with it.
 func (p *Program) StoredSimulation(dir string) (sim.Simulation, error) {
+	return p.StoredSimulationOf(dir, "")
+}
+
+// StoredSimulationOf is like [Program.StoredSimulation], but runs bin, unless it is empty, in place of the program that
+// the run names.
+func (p *Program) StoredSimulationOf(dir, bin string) (sim.Simulation, error) {
 	made, ok, err := stored.ReadManifest(dir)
 	switch {
 	case err != nil:
@@ -67,6 +78,18 @@ func (p *Program) StoredSimulation(dir string) (sim.Simulation, error) {
 	o, nodeArgs, err := cmdline.Parse(p.Workloads, made.Again)
 	if err != nil {
 		return sim.Simulation{}, fmt.Errorf("%s was produced by %s, and this version cannot reproduce it: %w", dir, cmdline.Shell(made.Again), err)
+	}
+	switch {
+	case bin != "" && o.Bin == "":
+		return sim.Simulation{}, fmt.Errorf("--bin cannot be used with %s, which was simulated without it", dir)
+	case bin != "":
+		o.Bin = bin
+	case o.Bin != "":
+		for _, path := range programs.Paths(o.Bin) {
+			if err := trust.Check(path, dir); err != nil {
+				return sim.Simulation{}, &trust.Error{Program: o.Bin, Reason: err}
+			}
+		}
 	}
 	if _, err := os.Stat(filepath.Join(dir, sim.RepeatFile)); err != nil && o.Bin != "" {
 		o.WASM = true // every program was one when this run was made

@@ -3,6 +3,8 @@ package inspect
 import (
 	"encoding/json"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 )
 
@@ -27,6 +29,52 @@ func TestBodiesAreValidJSONWithinTheLimit(t *testing.T) {
 		}
 		if limit >= 128 && (got[0] != '{' || !strings.Contains(string(got), " more")) {
 			t.Fatalf("limit %d: the list is not shortened: %s", limit, got)
+		}
+	}
+}
+
+func TestBodiesOmitMemoryThatALockProtects(t *testing.T) {
+	type lock struct{ sync.RWMutex }
+	type counts = map[string]int
+	data := counts{"protected": 1}
+	for _, value := range []any{
+		&struct {
+			mu sync.Mutex
+			m  counts
+		}{m: data},
+		struct {
+			mu *sync.Mutex
+			m  counts
+		}{m: data},
+		&struct {
+			mu sync.Locker
+			m  counts
+		}{m: data},
+		&struct {
+			lock
+			m counts
+		}{m: data},
+		&struct {
+			stripes [4]sync.Mutex
+			m       counts
+		}{m: data},
+		&struct {
+			ready atomic.Bool
+			m     counts
+		}{m: data},
+		new(atomic.Int64),
+	} {
+		var bodies Bodies
+		if got := string(bodies.Append(nil, value, 100)); got != `"… (shared)"` {
+			t.Errorf("%T as a message gives %s", value, got)
+		}
+		message := struct {
+			Key   string
+			Value []any
+			Done  *sync.WaitGroup
+		}{"k", []any{value}, nil}
+		if got := string(bodies.Append(nil, message, 100)); got != `{"Key":"k","Value":["… (shared)"]}` {
+			t.Errorf("%T in a message gives %s", value, got)
 		}
 	}
 }

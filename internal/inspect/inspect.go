@@ -3,7 +3,8 @@
 //
 // Unexported fields are included, and no method of the value is called. The output is deterministic: map keys are
 // sorted, and addresses never appear. A field with the tag `eddy:"-"` is left out. So are functions, channels, and the
-// handles that an actor holds on the runtime and on its log; a reference to an actor appears as "actor PATH".
+// handles that an actor holds on the runtime and on its log; a reference to an actor appears as "actor PATH". A struct
+// with a lock or an atomic value appears as "… (shared)", because other goroutines may be modifying it.
 package inspect
 
 import (
@@ -22,10 +23,12 @@ import (
 
 // Limits bound the rendering of a value. A string that begins with "…" marks each place where something was left out.
 type Limits struct {
-	Depth    int  // levels of nested structs, lists and maps
-	Elements int  // entries of one list or map
-	Bytes    int  // approximate size of the whole output; the closing of open lists and objects comes on top
-	Once     bool // a struct to which several pointers lead is rendered only the first time
+	Depth    int // levels of nested structs, lists and maps
+	Elements int // entries of one list or map
+	Bytes    int // approximate size of the whole output; the closing of open lists and objects comes on top
+	// Once is for the state of an actor. A struct to which several pointers lead is rendered only the first time, and
+	// the outermost struct is rendered even if it has a lock, because the actor owns it.
+	Once bool
 }
 
 // Append appends the JSON rendering of value to dst. The result is always valid JSON.
@@ -88,6 +91,8 @@ func (r *renderer) value(v reflect.Value, depth int) {
 	case kind == reflect.Pointer:
 		r.pointer(v, depth)
 	case kind == reflect.Struct && r.shapes.of(v.Type()).special && r.special(v):
+	case kind == reflect.Struct && r.shapes.of(v.Type()).shared && !(r.limits.Once && depth == 0):
+		r.text("… (shared)")
 	case kind == reflect.Slice && v.Type().Elem().Kind() == reflect.Uint8 && r.bytes(v.Bytes()):
 	case depth >= r.limits.Depth:
 		r.text("…")
@@ -308,7 +313,7 @@ func omitted(t reflect.Type) bool {
 		return !slices.Contains([]string{"Ref", "Answer", "Ended", "Pace", "Fact", "PanicError", "BudgetError", "HungError"}, name)
 	case "eddy/actor/node":
 		return name == "Node" || name == "origin" || name == "KV" || name == "departure"
-	case "sync", "context", "os", "net", "log", "log/slog", "testing", "reflect", "math/rand", "math/rand/v2":
+	case "sync", "context", "os", "net", "net/http", "log", "log/slog", "testing", "reflect", "math/rand", "math/rand/v2":
 		return true
 	default:
 		return strings.HasPrefix(path, "go.uber.org/zap")

@@ -2,6 +2,7 @@ package inspect
 
 import (
 	"reflect"
+	"slices"
 	"strings"
 
 	"eddy/internal/jsontext"
@@ -11,6 +12,7 @@ import (
 // value, so a trace keeps the shapes of the messages that it has seen.
 type shape struct {
 	omitted bool
+	shared  bool // see [shared]
 	special bool // the type may be one that renderer.special knows
 	fields  []fieldShape
 }
@@ -32,6 +34,7 @@ func (s shapes) of(t reflect.Type) *shape {
 	if s[t] = made; t.Kind() != reflect.Struct {
 		return made
 	}
+	made.shared = shared(t)
 	switch t.PkgPath() {
 	case "time", "eddy/actor", "errors", "fmt":
 		made.special = true
@@ -46,4 +49,25 @@ func (s shapes) of(t reflect.Type) *shape {
 		made.fields = append(made.fields, fieldShape{i, append(jsontext.AppendString(nil, field.Name), ':'), flat})
 	}
 	return made
+}
+
+// shared reports whether a value of this type is meant for several goroutines: it holds a lock or an atomic value, or
+// points to a lock. Reading its fields without the lock would be a data race, and iterating over a map that another
+// goroutine modifies terminates the program.
+func shared(t reflect.Type) bool {
+	switch {
+	case t.PkgPath() == "sync" || t.PkgPath() == "sync/atomic":
+		return true
+	case t.Kind() == reflect.Pointer:
+		return t.Elem().PkgPath() == "sync" && slices.Contains([]string{"Mutex", "RWMutex", "Cond"}, t.Elem().Name())
+	case t.Kind() == reflect.Array:
+		return shared(t.Elem())
+	case t.Kind() == reflect.Struct:
+		for i := range t.NumField() {
+			if shared(t.Field(i).Type) {
+				return true
+			}
+		}
+	}
+	return false
 }

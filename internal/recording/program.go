@@ -12,12 +12,14 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"eddy/internal/redact"
 )
 
 // Program identifies the program that made a recording.
 type Program struct {
-	Path    string    `json:"path"` // the path of the executable
-	Args    []string  `json:"args,omitempty"`
+	Path    string    `json:"path"`               // the path of the executable
+	Args    []string  `json:"args,omitempty"`     // without credentials
 	Package string    `json:"package,omitempty"`  // the import path of its main package
 	Build   string    `json:"build"`              // a hash that differs between any two different executables
 	Built   time.Time `json:"built"`              // when the executable was written
@@ -33,7 +35,7 @@ const buildIDBytes = 32 << 10
 // Self returns the identity of the running program. mainFile is a source file of its main module, or empty.
 func Self(mainFile string) (p Program) {
 	p.Path, _ = os.Executable()
-	p.Args = os.Args[1:]
+	p.Args = redact.Args(os.Args[1:])
 	if f, err := os.Open(p.Path); err == nil {
 		defer f.Close()
 		h := fnv.New64a()

@@ -42,6 +42,8 @@ type Reader struct {
 	// early, or empty. Both are set when Next has returned nil.
 	Closed bool
 	Reason string
+	// Bytes is the length of the whole blocks. A file that is longer was truncated in the middle of a block.
+	Bytes int64
 
 	stream  []byte
 	ahead   []*Step // the steps that have begun and were not returned yet
@@ -69,6 +71,7 @@ func NewReader(from io.Reader) (*Reader, error) {
 	for len(r.stream) < sizeMax {
 		before := len(r.stream)
 		if r.stream, err = readBlock(in, r.stream, offset); errors.Is(err, io.EOF) {
+			r.Bytes = int64(offset)
 			return r, nil
 		} else if err != nil {
 			return nil, err

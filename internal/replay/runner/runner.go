@@ -4,19 +4,24 @@ package runner
 import (
 	"bytes"
 	"cmp"
+	"debug/buildinfo"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"reflect"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"time"
 
 	"eddy/internal/recording"
 	"eddy/internal/replay"
+	"eddy/internal/trust"
 	"eddy/testbench/stored"
 	"eddy/trace"
 )
@@ -93,17 +98,42 @@ func readHeader(path string) (recording.Header, error) {
 	return recording.ReadHeader(file)
 }
 
+// Ending reads a recording to its end. closed reports whether the node has ended it, which a killed node has not.
+// truncated reports whether the file ends in the middle of a block.
+func (r Recording) Ending() (closed, truncated bool, err error) {
+	file, err := os.Open(r.File)
+	if err != nil {
+		return false, false, err
+	}
+	defer file.Close()
+	in, err := recording.NewReader(file)
+	if err != nil {
+		return false, false, err
+	}
+	for {
+		if step, err := in.Next(); step == nil {
+			size, failed := file.Seek(0, io.SeekEnd)
+			return in.Closed, size > in.Bytes, errors.Join(err, failed)
+		}
+	}
+}
+
 // Runner replays recordings. Its methods may be called concurrently.
 type Runner struct {
 	OtherBuild bool
 	programs   []string // the executables to try, in order
 }
 
-// New returns a Runner for recordings that were made by the same program as r. It uses the executable bin if that is not
-// empty. Otherwise it tries the running program, if that has the same main package, and the recorded executable.
-func New(r Recording, bin string, otherBuild bool) (*Runner, error) {
-	if r.Err != nil {
+// New returns a Runner for recordings that were made by the same program as r, which belongs to the run at the given
+// path. It uses the executable bin if that is not empty. Otherwise it tries the running program, if that has the same
+// main package, and the recorded executable, unless that could have come with the run. If there is no program to try,
+// the error is a [*trust.Error].
+func New(r Recording, path, bin string, otherBuild bool) (*Runner, error) {
+	switch {
+	case r.Err != nil:
 		return nil, fmt.Errorf("%s: %w", r.File, r.Err)
+	case len(r.Header.Note) == 0: // A node always has one.
+		return nil, fmt.Errorf("%s was not recorded by a node. %s", r.File, onlyNodes)
 	}
 	run, made, self := &Runner{OtherBuild: otherBuild}, r.Header.Program, recording.Self("")
 	if bin != "" {
@@ -111,30 +141,46 @@ func New(r Recording, bin string, otherBuild bool) (*Runner, error) {
 		return run, canReplay(bin)
 	}
 	if self.Package == made.Package {
-		if run.programs = []string{self.Path}; self.Build == made.Build {
+		if run.programs = []string{self.Path}; self.Build == made.Build || self.Path == made.Path {
 			return run, nil
 		}
 	}
-	switch err := canReplay(made.Path); {
-	case err == nil && made.Path != self.Path:
+	switch err := checkRecorded(made.Path, path, r.File); {
+	case err == nil:
 		run.programs = append(run.programs, made.Path)
 	case len(run.programs) == 0:
-		return nil, fmt.Errorf("the program that made the recording cannot be used: %w. Specify a build of it with --bin", err)
+		return nil, &trust.Error{Program: made.Path, Reason: err}
 	}
 	return run, nil
+}
+
+const onlyNodes = "eddy replay replays only programs that call node.Run; other programs replay their recordings with actor.NewReplay"
+
+// checkRecorded returns an error unless the executable that a recording names may be run without being asked for.
+func checkRecorded(program string, runs ...string) error {
+	if !filepath.IsAbs(program) { // No node records such a path.
+		return fmt.Errorf("%q is a relative path, so the program could have come with the run", program)
+	}
+	if err := trust.Check(program, runs...); err != nil {
+		return err
+	}
+	if info, err := os.Stat(program); err != nil || !info.Mode().IsRegular() {
+		return fmt.Errorf("%q is not an executable file", program)
+	}
+	module := strings.TrimSuffix(reflect.TypeFor[Runner]().PkgPath(), "/internal/replay/runner")
+	info, err := buildinfo.ReadFile(program)
+	if err != nil || info.Main.Path != module && !slices.ContainsFunc(info.Deps, func(m *debug.Module) bool { return m.Path == module }) {
+		return fmt.Errorf("%q is not a Go program that is built on Eddy", program)
+	}
+	return canReplay(program)
 }
 
 // canReplay rejects an executable that does not know [replay.Variable]. It would do what the recorded arguments say, which
 // may be anything if the recording comes from someone else.
 func canReplay(path string) error {
-	if info, err := os.Stat(path); err != nil {
-		return err
-	} else if !info.Mode().IsRegular() {
-		return fmt.Errorf("%s is not an executable file", path)
-	}
 	text, err := os.ReadFile(path)
 	if err == nil && !bytes.Contains(text, []byte(replay.Variable)) {
-		return fmt.Errorf("%s is not built on a version of Eddy that supports recordings", path)
+		return fmt.Errorf("%q is not a node, or is built on a version of Eddy without recordings. %s", path, onlyNodes)
 	}
 	return err
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/redact"
 	"eddy/testbench/chart"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/workload/checker"
@@ -146,7 +147,7 @@ func (d *drawing) header(r checker.Results, meta report.Meta) {
 		chart.Px(leftPx), chart.Escaped(title), verdictClass(r.Valid), r.Valid)
 	d.page.Text("", leftPx, 60, clipTo(report.Reasons(r)+". "+keyFigures(r), headerRunesMax))
 	if len(meta.Flags) > 0 {
-		d.page.Text("faint", leftPx, 80, clipTo(strings.Join(meta.Flags, " "), headerRunesMax))
+		d.page.Text("faint", leftPx, 80, clipTo(strings.Join(redact.Args(meta.Flags), " "), headerRunesMax))
 	}
 }
 

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"eddy/workload/report"
 )
 
 // Table returns the sweep as text for a terminal: first what won, then a row per point, the best first, then what there
@@ -59,7 +61,7 @@ func (s Sweep) table(width int) table {
 	busiest := column{heading: "busiest", left: true}
 	for _, i := range t.order {
 		if path, share := s.Rows[i].hottest(); path != "" {
-			busiest.cells = append(busiest.cells, fmt.Sprintf("%s %.0f %%", path, 100*share))
+			busiest.cells = append(busiest.cells, fmt.Sprintf("%s %.0f %%", report.OneLine(path), 100*share))
 		}
 	}
 	if len(busiest.cells) == len(t.order) && len(t.order) > 0 {
@@ -223,13 +225,13 @@ func (r Row) mistakes() (parts []string) {
 func (r Row) note() string {
 	parts := r.mistakes()
 	if run := r.limiting(); run != nil {
-		return strings.Join(append(parts, "the limit is "+run.Limit), "; ")
+		return report.OneLine(strings.Join(append(parts, "the limit is "+run.Limit), "; "))
 	}
 	if deepest := r.refusing(); deepest != nil {
 		parts = append(parts, fmt.Sprintf("full mailboxes rejected %s messages with seed %d; %s had the deepest mailbox",
 			number(deepest.Figures[RefusedMessages]), deepest.Seed, deepest.Busiest))
 	}
-	return strings.Join(parts, "; ")
+	return report.OneLine(strings.Join(parts, "; ")) // Actors may have any name.
 }
 
 // refusing returns the run whose mailboxes refused most messages, or nil if none did.

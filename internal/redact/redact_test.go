@@ -1,0 +1,22 @@
+package redact
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestOnlyCredentialsAreRemoved(t *testing.T) {
+	for line, want := range map[string]string{
+		"serve --nats-user me --nats-password hush --id n0": "serve --nats-user me --nats-password REDACTED --id n0",
+		"--nats-token=a=b next -db_password hush":           "--nats-token=REDACTED next -db_password REDACTED",
+		"--nats-password -hush":                             "--nats-password REDACTED",
+		"--nats nats://me:h@sh@a:1,tls://hush@b/x@y":        "--nats nats://REDACTED@a:1,tls://REDACTED@b/x@y",
+		"--on=me:hush@a:4222":                               "--on=REDACTED@a:4222",
+		"--bug any-token x --token-ttl 5s --debug n3@4.2s":  "--bug any-token x --token-ttl 5s --debug n3@4.2s",
+		"--use-token --rate 5 --nats-key key.pem":           "--use-token --rate 5 --nats-key key.pem",
+	} {
+		if got := strings.Join(Args(strings.Fields(line)), " "); got != want {
+			t.Errorf("%s becomes %s, want %s", line, got, want)
+		}
+	}
+}
