@@ -2,20 +2,26 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"math/rand/v2"
 	"net/http"
 	"net/url"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
 	"syscall"
 	"time"
+	"unicode"
 
+	"eddy/internal/redact"
 	"eddy/trace"
+	"eddy/workload/report"
 )
 
 // isCollector reports whether --otlp names a collector, and not a file.
@@ -26,19 +32,53 @@ func isCollector(to string) bool {
 // sendSpans sends a run as OpenTelemetry spans by OTLP over HTTP, and returns their number. An address without a path
 // gets that of OTLP, /v1/traces.
 func sendSpans(address string, r *trace.Run, f trace.Filter) (spans int, err error) {
+	shown := redact.Args([]string{address})[0]
 	to, err := url.Parse(address)
 	if err != nil || to.Host == "" {
-		return 0, fmt.Errorf("send spans to %s: expected an address such as http://localhost:4318", address)
+		return 0, fmt.Errorf("send spans to %s: expected an address such as http://localhost:4318", shown)
 	}
 	if strings.Trim(to.Path, "/") == "" {
 		to.Path = "/v1/traces"
 	}
-	spans, err = trace.WriteOTLPOfMany(collector{to.String(),
-		&http.Client{Timeout: collectorTimeout, CheckRedirect: keepsSpans}}, r, f)
-	if err != nil {
-		return spans, fmt.Errorf("send spans to %s: %w", to.Redacted(), err)
+	c := &collector{address: to.String(), client: &http.Client{Timeout: collectorTimeout, CheckRedirect: keepsSpans}}
+	if c.header, err = otlpHeaders(); err != nil {
+		return 0, err
+	}
+	spans, err = trace.WriteOTLPOfMany(c, r, f)
+	switch {
+	case err != nil:
+		return spans, fmt.Errorf("send spans to %s: %w", shown, err)
+	case c.rejected > 0:
+		return spans, fmt.Errorf("sent %d spans to %s, but %s: %s", spans, shown,
+			report.Plural(int(c.rejected), "span was rejected", "spans were rejected"), strings.Join(c.messages, "; "))
+	}
+	for _, text := range c.messages {
+		warn([]string{"The collector says: " + text})
 	}
 	return spans, nil
+}
+
+// otlpHeaders returns the HTTP headers that OpenTelemetry's environment variables ask for. Their format is
+// key=value,key=value with percent-encoded values.
+func otlpHeaders() (http.Header, error) {
+	variable := "OTEL_EXPORTER_OTLP_TRACES_HEADERS"
+	if os.Getenv(variable) == "" {
+		variable = "OTEL_EXPORTER_OTLP_HEADERS"
+	}
+	header := make(http.Header)
+	for i, pair := range strings.Split(os.Getenv(variable), ",") {
+		if strings.TrimSpace(pair) == "" {
+			continue
+		}
+		key, encoded, found := strings.Cut(pair, "=")
+		value, err := url.PathUnescape(strings.TrimSpace(encoded))
+		if key = strings.TrimSpace(key); !found || err != nil || key == "" || strings.ContainsFunc(key+value, unicode.IsControl) || strings.ContainsAny(key, " :") {
+			// The entry is not quoted, because it may be a credential.
+			return nil, fmt.Errorf("%s: entry %d is malformed: expected key=value, with a percent-encoded value", variable, i+1)
+		}
+		header.Add(key, value)
+	}
+	return header, nil
 }
 
 const (
@@ -57,10 +97,14 @@ var retryable = []int{http.StatusTooManyRequests, http.StatusBadGateway, http.St
 	http.StatusGatewayTimeout}
 
 // keepsSpans follows only the redirects that repeat the POST with its body, 307 and 308. After the others the client
-// would send a GET without the spans, and its success would mean nothing.
+// would send a GET without the spans, and its success would mean nothing. The headers may hold credentials, so another
+// host does not get them.
 func keepsSpans(next *http.Request, via []*http.Request) error {
 	if next.Method != http.MethodPost || len(via) >= redirectsMax {
 		return http.ErrUseLastResponse
+	}
+	if next.URL.Host != via[0].URL.Host {
+		next.Header = http.Header{"Content-Type": next.Header["Content-Type"]}
 	}
 	return nil
 }
@@ -69,26 +113,37 @@ func keepsSpans(next *http.Request, via []*http.Request) error {
 type collector struct {
 	address string
 	client  *http.Client
+	header  http.Header
+
+	replied  bool     // the server has replied to a request
+	rejected int64    // spans that it has rejected
+	messages []string // the first distinct messages of its partial successes
 }
 
-func (c collector) Write(line []byte) (int, error) {
+func (c *collector) Write(line []byte) (int, error) {
 	var waited time.Duration
 	for attempt := 1; ; attempt++ {
 		reply, body, err := c.post(line)
+		retryAfter := ""
 		switch {
-		case err != nil:
+		case err != nil && !c.replied && (attempt > 1 || !isDisconnect(err)): // The address is probably wrong.
+			if !errors.Is(err, syscall.ECONNREFUSED) {
+				err = fmt.Errorf("%w (expected OTLP over HTTP, usually on port 4318; 4317 is for gRPC)", err)
+			}
 			return 0, err
+		case err != nil: // OTLP/HTTP asks for a retry after a disconnect.
 		case reply.StatusCode/100 == 2:
-			return len(line), rejectedSpans(body)
+			return len(line), c.accepted(reply, body)
 		case reply.StatusCode/100 == 3:
 			return 0, fmt.Errorf("%s: the server redirects to %q, which would not receive the spans: use the collector's own address",
 				reply.Status, reply.Header.Get("Location"))
+		default:
+			err, retryAfter = fmt.Errorf("%s: %s", reply.Status, strings.TrimSpace(string(body))), reply.Header.Get("Retry-After")
+			if !slices.Contains(retryable, reply.StatusCode) {
+				return 0, err
+			}
 		}
-		err = fmt.Errorf("%s: %s", reply.Status, strings.TrimSpace(string(body)))
-		if !slices.Contains(retryable, reply.StatusCode) {
-			return 0, err
-		}
-		wait := retryDelay(reply.Header.Get("Retry-After"), attempt)
+		wait := retryDelay(retryAfter, attempt)
 		if waited += wait; attempt == attemptsMax || waited > retriesWaitMax {
 			return 0, fmt.Errorf("gave up after attempt %d: %w", attempt, err)
 		}
@@ -109,28 +164,47 @@ func retryDelay(header string, attempt int) time.Duration {
 	return backoff/2 + rand.N(backoff/2)
 }
 
-func (c collector) post(line []byte) (reply *http.Response, body []byte, err error) {
-	if reply, err = c.client.Post(c.address, "application/json", bytes.NewReader(line)); err != nil {
-		if !errors.Is(err, syscall.ECONNREFUSED) {
-			err = fmt.Errorf("%w (expected OTLP over HTTP, usually on port 4318; 4317 is for gRPC)", err)
-		}
+func isDisconnect(err error) bool {
+	return errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET)
+}
+
+func (c *collector) post(line []byte) (reply *http.Response, body []byte, err error) {
+	request, err := http.NewRequest(http.MethodPost, c.address, bytes.NewReader(line))
+	if err != nil {
 		return nil, nil, err
 	}
+	maps.Copy(request.Header, c.header)
+	request.Header.Set("Content-Type", "application/json")
+	if reply, err = c.client.Do(request); err != nil {
+		return nil, nil, cmp.Or(errors.Unwrap(err), err) // without the URL, whose user name may be a token
+	}
 	defer reply.Body.Close()
+	c.replied = true
 	body, _ = io.ReadAll(io.LimitReader(reply.Body, collectorReplyMax))
 	return reply, body, nil
 }
 
-// rejectedSpans returns an error if a successful reply says that the collector rejected some of the spans.
-func rejectedSpans(body []byte) error {
+// messagesMax is how many different messages of a collector are shown.
+const messagesMax = 3
+
+// accepted takes note of a successful reply, which may say that some spans were rejected. It returns an error if the
+// reply does not come from a collector.
+func (c *collector) accepted(reply *http.Response, body []byte) error {
 	var result struct {
 		Partial struct {
 			Rejected json.Number `json:"rejectedSpans"`
 			Why      string      `json:"errorMessage"`
 		} `json:"partialSuccess"`
 	}
-	if json.Unmarshal(body, &result) == nil && result.Partial.Rejected != "" && result.Partial.Rejected != "0" {
-		return fmt.Errorf("%s spans were rejected: %s", result.Partial.Rejected, result.Partial.Why)
+	kind := reply.Header.Get("Content-Type")
+	// Some collectors reply with nothing, or in Protocol Buffers.
+	if json.Unmarshal(body, &result) != nil && len(bytes.TrimSpace(body)) > 0 && !strings.Contains(kind, "protobuf") {
+		return fmt.Errorf("the reply is not an OTLP response, but %q: use the collector's own address", report.Clip(string(body)))
+	}
+	rejected, _ := result.Partial.Rejected.Int64() // The field is usually absent.
+	c.rejected += max(rejected, 0)
+	if why := report.ClipRunes(result.Partial.Why, 200); why != "" && len(c.messages) < messagesMax && !slices.Contains(c.messages, why) {
+		c.messages = append(c.messages, why)
 	}
 	return nil
 }

@@ -78,7 +78,7 @@ func TestCollectorRetriesAndRedirectsOnlyWhenTheSpansArrive(t *testing.T) {
 				w.WriteHeader(status)
 			}
 		}))
-		_, err := collector{server.URL, &http.Client{CheckRedirect: keepsSpans}}.Write([]byte("spans"))
+		_, err := (&collector{address: server.URL, client: &http.Client{CheckRedirect: keepsSpans}}).Write([]byte("spans"))
 		server.Close()
 		if got := strings.Join(bodies, ","); arrives != (err == nil) || arrives && got != "spans,spans" || !arrives && got != "spans" {
 			t.Errorf("status %d: the server received %q, error %v", status, got, err)
@@ -95,5 +95,46 @@ func TestRetryDelayFollowsTheHeaderOrBacksOff(t *testing.T) {
 	}
 	if got := retryDelay("soon", 3); got < time.Second || got > 2*time.Second {
 		t.Errorf("the third backoff: %v", got)
+	}
+}
+
+func TestCollectorGetsAllBatchesDespiteHiccups(t *testing.T) {
+	t.Setenv("OTEL_EXPORTER_OTLP_HEADERS", "x-key=a%20b, other=c")
+	replies := []string{`{"partialSuccess":{"rejectedSpans":"1","errorMessage":"too old"}}`, "disconnect", "{}",
+		`{"partialSuccess":{"rejectedSpans":2,"errorMessage":"too old"}}`, `{"partialSuccess":{"errorMessage":"cut"}}`, "<html>"}
+	next := make(chan string, len(replies))
+	for _, reply := range replies {
+		next <- reply
+	}
+	close(next)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if got := r.Header.Get("X-Key"); got != "a b" {
+			t.Errorf("the header is %q", got)
+		}
+		reply := <-next
+		if reply == "disconnect" {
+			panic(http.ErrAbortHandler)
+		}
+		_, _ = io.WriteString(w, reply)
+	}))
+	defer server.Close()
+	header, err := otlpHeaders()
+	c := &collector{address: server.URL, client: server.Client(), header: header}
+	for i := 0; i < 4 && err == nil; i++ {
+		_, err = c.Write([]byte("spans"))
+	}
+	if err != nil || c.rejected != 3 || strings.Join(c.messages, ",") != "too old,cut" {
+		t.Errorf("%v, %d rejected, messages %q", err, c.rejected, c.messages)
+	}
+	if _, err := c.Write([]byte("spans")); err == nil || !strings.Contains(err.Error(), "not an OTLP response") {
+		t.Errorf("a web page: %v", err)
+	}
+	address := strings.Replace(server.URL, "://", "://me:hunter2@", 1)
+	if out := eddyOutput(t, "trace --otlp "+address, tracedRun(t, "echo", "")); !strings.Contains(out, "spans sent") || strings.Contains(out, "hunter2") {
+		t.Errorf("the success line is %q", out)
+	}
+	t.Setenv("OTEL_EXPORTER_OTLP_HEADERS", "hunter2")
+	if _, err := otlpHeaders(); err == nil || strings.Contains(err.Error(), "hunter2") {
+		t.Errorf("a malformed header: %v", err)
 	}
 }

@@ -48,6 +48,11 @@ func (to outputs) finish(outcome *testbench.Outcome) error {
 	if err := report.Terminal(to.out(), outcome.Results, outcome.Meta); err != nil {
 		return err
 	}
+	if outcome.Meta.Dir != "" {
+		if warning := largeStoreWarning(to.store, outcome.Meta.Dir); warning != "" {
+			warn([]string{warning})
+		}
+	}
 	status := outcome.ExitStatus()
 	if status == 0 && report.MissedTargets(outcome.Results, outcome.Meta) > 0 {
 		status = 1

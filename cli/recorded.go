@@ -51,7 +51,7 @@ func openRecorded(path string) (*recordedRun, error) {
 			}
 		}
 	case len(all) == 0 && len(made.Again) > 0:
-		return nil, fmt.Errorf("%s was simulated, so it needs no recording; its seed reproduces it: %s", path, program.Command(made.Again))
+		return nil, fmt.Errorf("%s was simulated, so it needs no recording; its seed reproduces it: %s", path, program.Command(append([]string{"sim"}, made.Again...)))
 	case len(all) == 0:
 		return nil, fmt.Errorf("%s has no recordings. Nodes that are built on Eddy are recorded in local runs of eddy test, "+
 			"unless --no-record is given, and by eddy serve --record DIR", path)

@@ -62,8 +62,14 @@ func (c *traceCommand) runState(to io.Writer, dir string) error {
 		if o, _, _ := cmdline.Parse(c.program.Workloads, made.Again); o.Bin != "" || c.bin != "" {
 			return errors.New("--state cannot inspect programs that were simulated with --bin, because their actors do not run in the simulator itself")
 		}
+	}
+	switch {
+	case err != nil:
+	case c.growth:
+		return c.runGrowth(to, dir, len(made.Again) > 0)
+	case len(made.Again) > 0:
 		states, err = simulatedStates(c.program, dir, q)
-	} else if err == nil {
+	default:
 		states, err = replayedStates(dir, c.bin, q)
 	}
 	if err != nil {

@@ -19,6 +19,8 @@ import (
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/internal/jsontext"
+	"eddy/internal/loggap"
+	"eddy/internal/redact"
 	"eddy/internal/slowest"
 	"eddy/internal/suggest"
 	"eddy/testbench/explain/overview"
@@ -26,6 +28,7 @@ import (
 	"eddy/testbench/show/drawing"
 	"eddy/testbench/stored"
 	"eddy/trace"
+	"eddy/workload/report"
 )
 
 type traceCommand struct {
@@ -41,6 +44,7 @@ type traceCommand struct {
 	list     int
 	slowest  int
 	tail     bool
+	growth   bool
 	perfetto string
 	state    string // the node of --state
 	at       string
@@ -90,6 +94,9 @@ func checkTraceModes(flags *pflag.FlagSet) error {
 	if flags.Changed("at") && !flags.Changed("state") {
 		return errors.New("--at needs --state with a node, as in --state n0 --at 4.2s")
 	}
+	if flags.Changed("growth") && (!flags.Changed("state") || flags.Changed("at")) {
+		return errors.New("--growth needs --state with a node, and covers the whole run, as in --state n0 --growth")
+	}
 	if flags.Changed("bin") && !flags.Changed("state") {
 		return errors.New("--bin needs --state: nothing else runs the nodes' program")
 	}
@@ -112,6 +119,7 @@ func (c *traceCommand) declare(flags *pflag.FlagSet) {
 	flags.IntVar(&c.slowest, "slowest", 0, "break down the latency of the `n` slowest client requests")
 	flags.StringVar(&c.state, "state", "", "print the states of this `node`'s actors, by replaying or simulating the run")
 	flags.StringVar(&c.at, "at", "", "with --state: a time, such as 4.2s, or a message ID, to see what that message changed (default: the end of the run)")
+	flags.BoolVar(&c.growth, "growth", false, "with --state: show the size of each actor's state over the run, and the field that grows")
 	flags.StringVar(&c.bin, "bin", "", "with --state: replay with this `program`, or Go package, in place of the recorded one")
 	flags.BoolVar(&c.tail, "tail", false, "print records and log lines as the nodes write them, until the run ends")
 	flags.StringVar(&c.perfetto, "perfetto", "", "write a timeline of all actors to this `file`, for ui.perfetto.dev")
@@ -158,6 +166,14 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 		return err
 	}
 	defer release()
+	if logs, _ := run.Incomplete(); len(logs) > 0 { // The analysis reports a log that cannot be read.
+		for i, path := range logs {
+			logs[i] = filepath.Base(path)
+		}
+		shown.Clear()
+		warn([]string{"Records are missing from " + report.Clip(strings.Join(logs, ", ")) + ", so counts are too low and causes may be " +
+			`wrong. The line "` + loggap.Event + `" in the log has the reason.`})
+	}
 	switch {
 	case c.otlp != "":
 		if len(args) == 1 && isMaelstromRun(args[0]) { // The IDs of spans depend on the directory, so it must not be temporary.
@@ -325,7 +341,7 @@ func (c *traceCommand) writeOTLP(to io.Writer, run *trace.Run) error {
 	if isCollector(c.otlp) {
 		spans, err := sendSpans(c.otlp, run, c.filter)
 		if err == nil {
-			_, err = fmt.Fprintf(to, "%d spans sent to %s\n", spans, c.otlp)
+			_, err = fmt.Fprintf(to, "%d spans sent to %s\n", spans, redact.Args([]string{c.otlp})[0])
 		}
 		return err
 	}

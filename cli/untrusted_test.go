@@ -115,7 +115,7 @@ func TestStoredSimulationBuildsNoProgramThatCouldHaveComeWithTheRun(t *testing.T
 		}
 	}
 	for _, bin := range []string{inRun, "run/node", "beside", t.TempDir() + "," + inRun} {
-		made := stored.Manifest{Workload: "echo", Concurrency: "1n", Again: []string{"sim", "echo", "--seed", "1", "--bin", bin}}
+		made := stored.Manifest{Workload: "echo", Concurrency: "1n", Again: []string{"echo", "--seed", "1", "--bin", bin}}
 		if err := made.Write("run"); err != nil {
 			t.Fatal(err)
 		}

@@ -10,6 +10,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
 	"eddy/gossip/internal/star"
+	"eddy/internal/overrides"
 	"eddy/internal/setting"
 )
 
@@ -156,7 +157,7 @@ func (c *Config) Settings() setting.List {
 			})},
 		{Name: "batch-bytes", Field: &c.BatchBytes, Default: 64 << 10,
 			Help: "maximum bytes of values per message; a longer value is sent alone"},
-		{Name: "mailbox", Field: &c.Mailbox, Default: 256, Help: "capacity of each actor's mailbox, in messages"},
+		{Name: "mailbox", Field: &c.Mailbox, Default: 256, Max: overrides.MailboxMax, Help: "capacity of each actor's mailbox, in messages"},
 		{Name: "overflow", Field: &c.Overflow, Default: node.Reject,
 			Choices: setting.Names(node.Reject, node.DropNewest, node.DropOldest),
 			Help:    "overflow policy of a full mailbox"},

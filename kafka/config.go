@@ -6,6 +6,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
+	"eddy/internal/overrides"
 	"eddy/internal/setting"
 )
 
@@ -92,7 +93,7 @@ func (c *Config) Settings() setting.List {
 		{Name: "poll-bytes", Field: &c.PollBytes, Default: 1 << 20, Help: "maximum number of bytes in a poll reply"},
 		{Name: "idle", Field: &c.Idle, Default: 30 * time.Second,
 			Help: "has no effect, because idle logs use memory only for their entries"},
-		{Name: "mailbox", Field: &c.Mailbox, Default: 256, Help: "capacity of each actor's mailbox, in messages"},
+		{Name: "mailbox", Field: &c.Mailbox, Default: 256, Max: overrides.MailboxMax, Help: "capacity of each actor's mailbox, in messages"},
 		{Name: "overflow", Field: &c.Overflow, Default: node.Reject,
 			Choices: setting.Names(node.Reject, node.DropNewest, node.DropOldest),
 			Help:    "overflow policy of a full mailbox"},

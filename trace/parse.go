@@ -16,6 +16,7 @@ type parser struct {
 	record Record
 
 	interval time.Duration // the interval that the current line covers, if it has metrics
+	depth    int           // number of namespaces around the current field
 	marked   bool          // the current line is a record although it has a level; see package zaplog
 }
 
@@ -34,8 +35,14 @@ const (
 	lineMetrics
 )
 
+// prefixBytesMax is the length of the longest prefix of a line that is skipped.
+const prefixBytesMax = 256
+
 // parse reads one line, without its line feed, into p.record.
 func (p *parser) parse(line []byte) lineKind {
+	if len(line) > 0 && line[0] != '{' { // Tools such as docker compose logs add a prefix.
+		line = line[max(0, bytes.Index(line[:min(len(line), prefixBytesMax)], []byte(`{"`))):]
+	}
 	e := &p.record
 	*e, p.interval, p.marked = Record{Raw: line}, 0, false
 	i := jsontext.SkipSpace(line, 0)
@@ -173,7 +180,24 @@ func (p *parser) take(key, value []byte) {
 		}
 	case "level", "L":
 		e.Level = p.name(value)
+	default:
+		if p.depth < namespacesMax && isNamespace(value) {
+			p.depth++
+			for field := jsontext.In(value); field.Next(); {
+				p.take(field.Name, field.Value)
+			}
+			p.depth--
+		}
 	}
+}
+
+// namespacesMax is the number of nested namespaces in which a record is found.
+const namespacesMax = 8
+
+// isNamespace reports whether a value is an object into which zap.Namespace has put the fields of package zaplog.
+func isNamespace(value []byte) bool {
+	return len(value) > 0 && value[0] == '{' &&
+		(bytes.Contains(value, []byte(`"record":true,"node":`)) || bytes.Contains(value, []byte(`"event":"metrics","node":`)))
 }
 
 // inside is the text between the quotes of a string; nil if the value is no string.

@@ -2,6 +2,7 @@ package trace
 
 import (
 	"bytes"
+	"compress/gzip"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -112,12 +113,41 @@ func Held(files map[string][]byte, values []string) (*Run, error) {
 	return r, r.findStart()
 }
 
-// open opens a file of the run.
+// open opens a file of the run, which may be gzipped.
 func (r *Run) open(path string) (io.ReadCloser, error) {
-	if r.held == nil {
-		return textfile.OpenBinary(path)
+	if r.held != nil {
+		return io.NopCloser(bytes.NewReader(r.held[path])), nil
 	}
-	return io.NopCloser(bytes.NewReader(r.held[path])), nil
+	file, err := textfile.OpenBinary(path)
+	if err != nil {
+		return nil, err
+	}
+	if !isGzip(file) {
+		return file, nil
+	}
+	plain, err := gzip.NewReader(file)
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("unzip %s: %w", path, err), file.Close())
+	}
+	return struct {
+		io.Reader
+		io.Closer
+	}{plain, file}, nil
+}
+
+func isGzip(file io.ReaderAt) bool {
+	var magic [2]byte
+	_, err := file.ReadAt(magic[:], 0)
+	return err == nil && string(magic[:]) == "\x1f\x8b"
+}
+
+// logsIn returns the node logs of the run in dir. A gzipped log counts unless the plain one exists too.
+func logsIn(dir string) ([]string, error) {
+	logs, err := filepath.Glob(filepath.Join(dir, LogDir, "*.log"))
+	zipped, _ := filepath.Glob(filepath.Join(dir, LogDir, "*.log.gz")) // It can fail only as the first pattern does.
+	return append(logs, slices.DeleteFunc(zipped, func(path string) bool {
+		return slices.Contains(logs, strings.TrimSuffix(path, ".gz"))
+	})...), err
 }
 
 // find looks for the files of a run in its directory, or in that of its logs.
@@ -129,7 +159,7 @@ func (r *Run) find(dir string) error {
 	if resolved, err := filepath.EvalSymlinks(dir); err == nil {
 		r.Dir = resolved
 	}
-	logs, err := filepath.Glob(filepath.Join(r.Dir, LogDir, "*.log"))
+	logs, err := logsIn(r.Dir)
 	if err != nil {
 		return err
 	}

@@ -118,7 +118,7 @@ func (w *Watcher) Poll(record func(e *Record), metrics func(m *MetricsLine)) err
 	}
 	logs := w.paths
 	if w.dir != "" {
-		logs, _ = filepath.Glob(filepath.Join(w.dir, LogDir, "*.log"))
+		logs, _ = logsIn(w.dir)
 		slices.SortFunc(logs, CompareNames)
 	}
 	for _, path := range logs {
@@ -158,6 +158,12 @@ func (w *Watcher) read(path string, each func(line []byte)) error {
 		w.changed = info.ModTime()
 	}
 	offset := w.offsets[path]
+	if isGzip(file) { // It does not grow, so it is read once.
+		if w.offsets[path] = info.Size(); offset > 0 {
+			return nil
+		}
+		return (&Run{}).eachLine(path, func(line []byte, _ bool) error { each(line); return nil })
+	}
 	if info.Size() < offset { // the log was truncated or replaced
 		offset = 0
 	}

@@ -6,6 +6,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
 	"eddy/internal/link"
+	"eddy/internal/overrides"
 	"eddy/internal/setting"
 )
 
@@ -61,7 +62,7 @@ func (c *Config) Settings() setting.List {
 		})},
 		{Name: "batch-bytes", Field: &c.BatchBytes, Default: 64 << 10, Help: "maximum bytes of writes per message"},
 		{Name: "queue-max", Field: &c.QueueMax, Default: 1 << 16, Help: "number of transactions to queue for an unresponsive node; if it misses more, it receives the whole state"},
-		{Name: "mailbox", Field: &c.Mailbox, Default: 256, Help: "capacity of each actor's mailbox, in messages"},
+		{Name: "mailbox", Field: &c.Mailbox, Default: 256, Max: overrides.MailboxMax, Help: "capacity of each actor's mailbox, in messages"},
 		{Name: "overflow", Field: &c.Overflow, Default: node.Reject, Choices: setting.Names(node.Reject, node.DropNewest, node.DropOldest), Help: "overflow policy of a full mailbox"},
 	}, journal.Settings(&c.Journal.Dir, &c.Journal.SyncLatency, "the registers")...)
 }

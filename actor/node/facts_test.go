@@ -204,8 +204,28 @@ func TestBlockedLogDropsAndCountsLines(t *testing.T) {
 	end()
 	lines := strings.Split(strings.TrimSpace(written.String()), "\n")
 	last := lines[len(lines)-1]
-	if lost := burst + 1 - (len(lines) - 1); !strings.Contains(last, `"event":"lost lines of this log","count":`+fmt.Sprint(lost)) || lost == 0 {
+	if lost := burst - strings.Count(written.String(), `"more"`); !strings.Contains(last, `"event":"lost lines of this log","count":`+fmt.Sprint(lost)) || lost == 0 {
 		t.Errorf("%d lines were lost, the last one says %s", lost, last)
+	}
+}
+
+func TestGapIsMarkedBeforeTheLogEnds(t *testing.T) {
+	block, marked := make(chan struct{}), make(chan struct{}, 2)
+	log, end := node.NewLog(writerFunc(func(p []byte) (int, error) {
+		if <-block; bytes.Contains(p, []byte("lost lines of this log")) {
+			marked <- struct{}{}
+		}
+		return len(p), nil
+	}), zapcore.InfoLevel)
+	defer end()
+	for range 20_000 {
+		log.Info("more")
+	}
+	close(block)
+	select {
+	case <-marked:
+	case <-time.After(time.Minute):
+		t.Error("the gap is not marked")
 	}
 }
 

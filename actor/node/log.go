@@ -10,6 +10,7 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
+	"eddy/internal/loggap"
 )
 
 // An actor writes the log, so that no handler blocks on standard error. That actor has its own system, which stops last
@@ -17,8 +18,9 @@ import (
 
 // logSink is the actor that writes the log. It combines all queued lines into one write.
 type logSink struct {
-	w      io.Writer
-	buffer []byte
+	w       io.Writer
+	buffer  []byte
+	dropped <-chan struct{} // signals that the mailbox has dropped lines
 }
 
 // logLines is the message type of logSink. It holds either lines to write or a flush request, to which the sink replies
@@ -39,7 +41,16 @@ func (s *logSink) Receive(_ *actor.Context[logLines], l logLines) {
 	l.written.Send(struct{}{})
 }
 
-func (s *logSink) Idle()    { s.flush() }
+// Idle flushes the log, and marks a gap as soon as there is time for it: a node that is killed writes no last line.
+func (s *logSink) Idle() {
+	select {
+	case <-s.dropped:
+		s.buffer = append(s.buffer, loggap.Line(time.Now(), "standard error was read too slowly")...)
+	default:
+	}
+	s.flush()
+}
+
 func (s *logSink) Stopped() { s.flush() }
 
 // flush writes the buffered lines. It ignores errors: the node works without a log.
@@ -56,11 +67,24 @@ func (s *logSink) flush() {
 
 // logWriter passes lines from zap to the sink. If the sink's mailbox is full, the newest lines are dropped, so that no
 // actor blocks. The last line of the log reports how many were dropped.
-type logWriter struct{ sink actor.Ref[logLines] }
+type logWriter struct {
+	sink    actor.Ref[logLines]
+	dropped chan<- struct{}
+}
 
 func (w logWriter) Write(p []byte) (int, error) {
-	w.sink.Send(logLines{text: append([]byte(nil), p...)})
+	w.send(append([]byte(nil), p...))
 	return len(p), nil
+}
+
+// send takes ownership of lines.
+func (w logWriter) send(lines []byte) {
+	if w.sink.Send(logLines{text: lines}) != actor.Accepted {
+		select {
+		case w.dropped <- struct{}{}:
+		default: // The sink has yet to mark an earlier gap.
+		}
+	}
 }
 
 // Sync waits until everything has been written. zap calls it before a line of level panic or fatal terminates the
@@ -87,16 +111,20 @@ func NewLog(w io.Writer, level zapcore.Level) (*zap.Logger, func()) {
 // NewTracedLog is like [NewLog], but also returns a function for [TraceOptions.To] that writes records to the same
 // output.
 func NewTracedLog(w io.Writer, level zapcore.Level) (log *zap.Logger, records func(lines []byte), end func()) {
-	sys := actor.NewSystem("log", actor.Live())
+	sys, dropped := actor.NewSystem("log", actor.Live()), make(chan struct{}, 1)
 	sink := actor.Spawn(sys, "stderr", func(*actor.Context[logLines]) actor.Actor[logLines] {
-		return &logSink{w: w}
+		return &logSink{w: w, dropped: dropped}
 	}, actor.Capacity(logCapacity), actor.WhenFull(actor.DropNewest))
-	log = newJSONLog(logWriter{sink}, level)
-	records = func(lines []byte) { sink.Send(logLines{text: lines}) }
-	return log, records, func() {
+	writer := logWriter{sink, dropped}
+	log = newJSONLog(writer, level)
+	return log, writer.send, func() {
 		for _, s := range sys.Stats() {
 			if s.Rejected > 0 {
-				log.Warn("lost lines of this log", zap.Int("count", s.Rejected))
+				select {
+				case <-dropped: // The last line takes the place of the mark.
+				default:
+				}
+				log.Warn(loggap.Event, zap.Int("count", s.Rejected))
 			}
 		}
 		_ = sys.Stop(time.Second)

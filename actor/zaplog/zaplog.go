@@ -65,12 +65,18 @@ func Metrics(log *zap.Logger) actor.SystemOption {
 	}
 }
 
-// write logs a line at level info, even if the core's sampler would drop it.
+// write logs a line at level info, even if a sampler would drop it.
+//
+// Only Check knows which of a core's destinations want the line, so it cannot be skipped. But a sampler starts counting
+// afresh whenever an entry is later than its current period, and lets the first entry of a period pass. So Check gets
+// the latest possible time. The end of that period overflows into the past, which leaves the sampling of the program's
+// own lines intact.
 func write(core zapcore.Core, at time.Time, message string, fields []zap.Field) {
-	entry := zapcore.Entry{Level: zapcore.InfoLevel, Time: at, Message: message}
+	entry := zapcore.Entry{Level: zapcore.InfoLevel, Time: time.Unix(0, 1<<63-1), Message: message}
 	if checked := core.Check(entry, nil); checked != nil {
+		checked.Time = at
 		checked.Write(fields...)
-	} else if core.Enabled(entry.Level) {
+	} else if entry.Time = at; core.Enabled(entry.Level) { // The sampler does not even pass the first entry.
 		_ = core.Write(entry, fields) // like zap, the actors work without their log
 	}
 }

@@ -163,6 +163,8 @@ func (r *renderer) bytes(b []byte) bool {
 	return true
 }
 
+const diskPackage = "eddy/internal/disk"
+
 // special renders the structs whose fields would mean nothing to a reader, and reports whether v is one of them.
 func (r *renderer) special(v reflect.Value) bool {
 	switch t := v.Type(); {
@@ -174,6 +176,8 @@ func (r *renderer) special(v reflect.Value) bool {
 		} else {
 			r.text("actor " + context.Elem().FieldByName("loop").FieldByName("id").FieldByName("path").String())
 		}
+	case t.PkgPath() == diskPackage && t.Name() == "File":
+		r.text("file " + cmp.Or(v.FieldByName("name").String(), "(first)") + ", " + strconv.FormatInt(v.FieldByName("size").Int(), 10) + " bytes")
 	case t.PkgPath() == "errors" && t.Name() == "errorString", t.PkgPath() == "fmt" && t.Name() == "wrapError":
 		r.text(v.Field(0).String())
 	default:
@@ -311,6 +315,8 @@ func omitted(t reflect.Type) bool {
 	switch path := t.PkgPath(); path {
 	case "eddy/actor":
 		return !slices.Contains([]string{"Ref", "Answer", "Ended", "Pace", "Fact", "PanicError", "BudgetError", "HungError"}, name)
+	case diskPackage: // The inside of a disk is not the state of an actor.
+		return name != "File" && name != "Opened"
 	case "eddy/actor/node":
 		return name == "Node" || name == "origin" || name == "KV" || name == "departure"
 	case "sync", "context", "os", "net", "net/http", "log", "log/slog", "testing", "reflect", "math/rand", "math/rand/v2":

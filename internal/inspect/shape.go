@@ -36,7 +36,7 @@ func (s shapes) of(t reflect.Type) *shape {
 	}
 	made.shared = shared(t)
 	switch t.PkgPath() {
-	case "time", "eddy/actor", "errors", "fmt":
+	case "time", "eddy/actor", "errors", "fmt", diskPackage:
 		made.special = true
 	}
 	for i := range t.NumField() {

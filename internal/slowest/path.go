@@ -2,6 +2,7 @@ package slowest
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -86,7 +87,45 @@ func (w *walk) handled(e *event) {
 	where := e.node + " " + e.actor
 	w.take(Unexplained, e.end(), "")
 	w.take(onDisk(e, Handler), e.at, where+", "+e.typ)
-	w.take(onDisk(e, Mailbox), e.at-e.waited, where)
+	steps := len(w.request.Path)
+	if w.take(onDisk(e, Mailbox), e.at-e.waited, where); len(w.request.Path) > steps {
+		wait := &w.request.Path[steps]
+		wait.Behind = w.ahead(e, wait.At, wait.At+wait.Took)
+	}
+}
+
+// ahead describes the type of message on which the actor of e spent the most time in a period, and names the longest
+// of those messages. It returns "" unless that type fills more than half of the period.
+func (w *walk) ahead(e *event, from, to time.Duration) string {
+	type share struct {
+		total, most time.Duration
+		count       int
+		longest     *event
+	}
+	shares, largest := make(map[string]share), share{}
+	handlers := w.handlers[place{e.node, e.actor}]
+	for _, other := range handlers[firstEndingAt(handlers, from):] {
+		if other.at >= to {
+			break
+		}
+		overlap, s := min(other.end(), to)-max(other.at, from), shares[other.typ]
+		if other == e || overlap <= 0 {
+			continue
+		}
+		if s.total, s.count = s.total+overlap, s.count+1; overlap > s.most {
+			s.most, s.longest = overlap, other
+		}
+		if shares[other.typ] = s; s.total > largest.total {
+			largest = s
+		}
+	}
+	switch {
+	case 2*largest.total <= to-from: // No type explains most of the wait.
+		return ""
+	case largest.count == 1:
+		return largest.longest.typ + " " + largest.longest.id
+	}
+	return fmt.Sprintf("%d × %s, such as %s", largest.count, largest.longest.typ, largest.longest.id)
 }
 
 // onDisk returns Disk for the actors of a node's journal, which do nothing but wait for the disk, and part for others.

@@ -65,6 +65,8 @@ type Segment struct {
 	Where string        `json:"where"`
 	At    time.Duration `json:"at_ns"`
 	Took  time.Duration `json:"took_ns"`
+	// Behind describes the messages that the actor spent most of a wait in its mailbox on.
+	Behind string `json:"behind,omitempty"`
 }
 
 // Max is the largest number of requests that can be analysed together.

@@ -26,6 +26,9 @@ func (r *Report) WriteText(w io.Writer) error {
 			if steps > 1 {
 				repeated = fmt.Sprintf(" (%d steps)", steps)
 			}
+			if s.Behind != "" {
+				repeated += ", mostly behind " + s.Behind
+			}
 			p.Line("  %s: the largest part is %s, %s: %s%s", request.ID, s.Part, timeline.Short(s.Took), s.Where,
 				repeated)
 		}
@@ -72,6 +75,11 @@ func (r *Request) dominant() (largest Segment, steps int) {
 		if sums[key] = total; total.took > largest.Took {
 			largest, steps = key, total.steps
 			largest.Took = total.took
+		}
+	}
+	for _, s := range r.Path {
+		if s.Part == largest.Part && s.Where == largest.Where && 2*s.Took > largest.Took {
+			largest.Behind = s.Behind
 		}
 	}
 	return largest, steps

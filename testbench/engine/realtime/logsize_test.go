@@ -14,7 +14,7 @@ import (
 func TestLogOverTheLimitKeepsItsStartAndItsEnd(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "n0.log")
 	for _, text := range []string{"first\n" + strings.Repeat("x", 2<<20-6), "last\n"} { // two incarnations
-		log, err := openLog(path, 2<<20)
+		log, err := openLog(path, &testbench.Options{StoreBytesMax: 2 << 20})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -30,7 +30,7 @@ func TestLogOverTheLimitKeepsItsStartAndItsEnd(t *testing.T) {
 }
 
 func TestLogKeepsItsLastLines(t *testing.T) {
-	log, err := openLog(filepath.Join(t.TempDir(), "n0.log"), 0)
+	log, err := openLog(filepath.Join(t.TempDir(), "n0.log"), &testbench.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -48,10 +48,21 @@ func TestLogKeepsItsLastLines(t *testing.T) {
 	}
 }
 
-func TestLogsOfTracedNodesAreNotCut(t *testing.T) {
+func TestTraceEndsAtTheLimitWithoutAGapAndOtherLinesContinue(t *testing.T) {
+	const record, metrics = `{"time":1,"event":"receive"}` + "\n", `{"time":2,"event":"metrics"}` + "\n"
 	for _, o := range []testbench.Options{{Args: []string{"--trace", "full"}}, {Env: []string{"EDDY_TRACE=full"}}} {
-		if o.StoreBytesMax = 1; logBytesMax(&o) != 0 {
-			t.Errorf("%+v", o)
+		path := filepath.Join(t.TempDir(), "n0.log")
+		o.StoreBytesMax = 1 << 20
+		log, err := openLog(path, &o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		// The reader hides WriteTo, so that the lines arrive in pieces.
+		log.copy(struct{ io.Reader }{strings.NewReader(strings.Repeat(record, 100_000) + metrics + record + "panic")}, nil)
+		text, err := os.ReadFile(path)
+		trace, rest, _ := strings.Cut(string(text), `{"level":"warn"`)
+		if err != nil || len(text) > 1<<20 || len(trace) < 1<<19 || strings.ReplaceAll(trace, record, "") != "" || !strings.HasSuffix(rest, "--store-max\"}\n"+metrics+"panic") {
+			t.Errorf("%d bytes, %v, ending in %.200q", len(text), err, rest)
 		}
 	}
 }

@@ -67,7 +67,7 @@ func (n *node) start() (*process, error) {
 	e := n.engine
 	p := &process{id: n.id, exited: make(chan struct{}), ended: make(chan struct{})}
 	var err error
-	if p.log, err = openLog(n.logPath, logBytesMax(&e.options)); err != nil {
+	if p.log, err = openLog(n.logPath, &e.options); err != nil {
 		return nil, err
 	}
 	if e.config.Host == nil {

@@ -34,7 +34,8 @@ const messageID = /^[a-z][\w.-]*[\/:][\w.>-]+$/; // such as n1/17 or n1:2.1.88
 /** A sentence in which messages and values can be clicked. */
 function linked(p: Run, sentence: string, acts: Acts): (string | HTMLElement)[] {
   const values = new Set(p.verdict.values);
-  const parts = sentence.split(/([\w>"-]+(?:[/:][\w>-]+)*)/);
+  // The ID of a live node's message has dots, as in n2.cjj7/23 or n2.cjj7:2.1.88, but a sentence's last dot is not part of it.
+  const parts = sentence.split(/([\w>"-]+(?:(?:\.\w+)?[/:][\w>-]+(?:\.\d+)*)*)/);
   return parts.map((part, i) => {
     const isMessage = messageID.test(part);
     const isValue = values.has(part) && parts[i - 1] === " " && ["value", "id", "key"].includes(parts[i - 2]);

@@ -1,0 +1,168 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"eddy/actor"
+	"eddy/internal/inspect"
+	"eddy/internal/replay"
+	"eddy/testbench/engine/sim"
+	"eddy/testbench/stored"
+	"eddy/trace"
+	"eddy/workload/history"
+	"eddy/workload/report"
+)
+
+// growthSamples is the number of moments at which eddy trace --growth measures the states.
+const growthSamples = 6
+
+// stateGrowth is the size of each actor's state over a run, as --json prints it.
+type stateGrowth struct {
+	Node   string          `json:"node"`
+	At     []time.Duration `json:"at_ns"`
+	Actors []actorGrowth   `json:"actors"` // those that have grown most come first
+}
+
+type actorGrowth struct {
+	Path  string `json:"actor"`
+	Sizes []int  `json:"values"`          // for each time; 0 if the actor did not exist
+	Field string `json:"field,omitempty"` // that has grown most
+}
+
+// runGrowth answers eddy trace --state NODE --growth.
+func (c *traceCommand) runGrowth(to io.Writer, dir string, simulated bool) error {
+	sample := c.replayedSamples
+	if simulated {
+		sample = c.simulatedSamples
+	}
+	times, states, err := sample(dir)
+	if err != nil {
+		return err
+	}
+	result := stateGrowth{Node: c.state, At: times, Actors: []actorGrowth{}}
+	fieldsOf := make(map[string][][]byte) // by actor, its fields at each time
+	for i, actors := range states {
+		for _, a := range actors {
+			if c.filter.Actor != "" && !trace.MatchesActor(c.filter.Actor, a.Path) {
+				continue
+			}
+			if fieldsOf[a.Path] == nil {
+				fieldsOf[a.Path] = make([][]byte, len(times))
+			}
+			fieldsOf[a.Path][i] = a.Fields
+		}
+	}
+	for path, fields := range fieldsOf {
+		row := actorGrowth{Path: path}
+		for _, each := range fields {
+			row.Sizes = append(row.Sizes, inspect.Size(each))
+		}
+		if first := slices.IndexFunc(fields, func(f []byte) bool { return f != nil }); first >= 0 {
+			row.Field = inspect.Growing(fields[first], fields[len(fields)-1])
+		}
+		result.Actors = append(result.Actors, row)
+	}
+	slices.SortFunc(result.Actors, func(a, b actorGrowth) int {
+		last := len(times) - 1
+		return cmp.Or(cmp.Compare(b.Sizes[last]-b.Sizes[0], a.Sizes[last]-a.Sizes[0]), cmp.Compare(a.Path, b.Path))
+	})
+	return c.print(to, &result)
+}
+
+// sampleTimes divides a period of the run in dir evenly. It leaves out the start, at which a node has no actors. If the
+// run has a recovery, in which little changes, only the last time is after the clients' load.
+func sampleTimes(dir string, from, to time.Duration) (times []time.Duration) {
+	until, parts := to, time.Duration(growthSamples)
+	h, _, _ := history.ReadFileSharing(filepath.Join(dir, stored.HistoryFile)) // Recordings alone have no history.
+	if final := slices.IndexFunc(h, func(op history.Op) bool { return op.Final }); final > 0 && from < h[final-1].Time && h[final-1].Time < to {
+		until, parts = h[final-1].Time, parts-1
+	}
+	for i := range time.Duration(growthSamples - 1) {
+		times = append(times, from+(until-from)*(i+1)/parts)
+	}
+	return append(times, to)
+}
+
+// replayedSamples returns the states of the node's last incarnation at several times.
+func (c *traceCommand) replayedSamples(dir string) (times []time.Duration, states [][]actor.State, err error) {
+	run, err := openRecorded(dir)
+	if err != nil {
+		return nil, nil, err
+	}
+	rec, err := run.at(c.state, endOfRun)
+	if err != nil {
+		return nil, nil, err
+	}
+	replayer, err := run.runner(c.bin, false)
+	if err != nil {
+		return nil, nil, err
+	}
+	whole, err := replayer.Replay(rec, replay.Request{})
+	if err != nil {
+		return nil, nil, err
+	} else if whole.Difference != "" {
+		return nil, nil, fmt.Errorf("the replay of %s differs from its recording, so its states are unknown: %s", c.state, whole.Difference)
+	}
+	var request replay.Request
+	times = sampleTimes(dir, whole.Began.Sub(run.started), whole.Reached.Sub(run.started))
+	for _, at := range times {
+		request.StatesAt = append(request.StatesAt, run.started.Add(at))
+	}
+	sampled, err := replayer.Replay(rec, request)
+	if err == nil && len(sampled.States) != len(times) {
+		err = errors.New("the replay did not return the states")
+	}
+	return times, sampled.States, err
+}
+
+// simulatedSamples returns the states of the node at several times of a simulated run.
+func (c *traceCommand) simulatedSamples(dir string) (times []time.Duration, states [][]actor.State, err error) {
+	// This finds the end of the run, and checks the node's name and that the seed still gives the stored run.
+	end, err := simulatedStates(c.program, dir, stateQuestion{node: c.state, at: endOfRun})
+	if err != nil {
+		return nil, nil, err
+	}
+	s, err := c.program.StoredSimulation(dir)
+	if err != nil {
+		return nil, nil, err
+	}
+	session, err := sim.Begin(s.Options, s.Config(nil))
+	if err != nil {
+		return nil, nil, err
+	}
+	defer session.Close()
+	times = sampleTimes(dir, 0, end.At)
+	for _, at := range times {
+		session.To(at)
+		states = append(states, session.States(slices.Index(s.Options.Nodes(), c.state)))
+	}
+	return times, states, nil
+}
+
+// WriteText prints a row for each actor and a column for each time.
+func (g *stateGrowth) WriteText(to io.Writer) error {
+	table := [][]string{{"actor"}}
+	for _, at := range g.At {
+		table[0] = append(table[0], report.Seconds(at))
+	}
+	table[0] = append(table[0], "grows most")
+	for _, a := range g.Actors {
+		row := []string{report.OneLine(a.Path)}
+		for _, size := range a.Sizes {
+			row = append(row, report.Grouped(size))
+		}
+		table = append(table, append(row, cmp.Or(report.OneLine(a.Field), "-")))
+	}
+	text := "Values in the state of each actor of " + report.OneLine(g.Node) + "\n\n"
+	for _, line := range report.Aligned(table) {
+		text += "  " + line + "\n"
+	}
+	_, err := io.WriteString(to, text)
+	return err
+}
