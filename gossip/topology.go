@@ -59,8 +59,9 @@ func (t topology) neighbours(i, n int) []int {
 		if i > 0 {
 			add((i - 1) / t.width)
 		}
-		for child := range t.width {
-			add(i*t.width + 1 + child)
+		width := min(t.width, n) // A wider tree is the same star.
+		for child := range width {
+			add(i*width + 1 + child)
 		}
 	case "star":
 		if i > 0 {

@@ -76,7 +76,8 @@ func TestLnavFormatDeclaresTheDocumentedFields(t *testing.T) {
 	table, _, _ := bytes.Cut(page, []byte("| event | when |"))
 	fields := regexp.MustCompile("(?m)(?:^\\| |`, )`([a-z_]+)").FindAllSubmatch(table, -1)
 	for _, field := range fields {
-		if name := string(field[1]); name != "time" && (format.Log.Value[name] == nil || name == format.Log.Body) {
+		// lnav cannot create its table with a column named from, so that field is shown undeclared.
+		if name := string(field[1]); name != "time" && name != "from" && (format.Log.Value[name] == nil || name == format.Log.Body) {
 			t.Errorf("lnav has no column %s", name)
 		}
 	}
