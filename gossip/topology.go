@@ -104,7 +104,7 @@ func (t topology) cluster(i, n int, add func(int)) {
 	}
 	for other := 0; other < n; other += t.width {
 		if other == hub {
-			for member := hub + 1; member < hub+t.width; member++ {
+			for member := hub + 1; member < hub+min(t.width, n); member++ {
 				add(member)
 			}
 			continue
