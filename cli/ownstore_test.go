@@ -88,6 +88,7 @@ func TestRunOfMaelstromHasOnlyItsOwnRecordings(t *testing.T) {
 		if out, status := run("echo '" + init + "' | 'my tools/eddy' serve broadcast --record " + dir); status != 0 {
 			t.Fatal(out)
 		}
+		time.Sleep(2 * time.Millisecond) // The log has whole milliseconds.
 		runs = append(runs, maelstromRun(t, store, start, time.Now(), "--record "+dir))
 	}
 	for _, path := range runs {
