@@ -1,9 +1,6 @@
 package history
 
-import (
-	"slices"
-	"time"
-)
+import "slices"
 
 // waitingForRecovery is what Maelstrom logs between the main phase and the final reads.
 const waitingForRecovery = "Waiting for recovery"
@@ -48,29 +45,6 @@ func (h History) markFinals(partial bool) (marked int, applies bool) {
 		op.Final = op.Process != Nemesis && invoked[op.Process]
 	}
 	return len(last), true
-}
-
-// maelstromRecovery is how long Maelstrom's clients are idle before the final phase.
-const maelstromRecovery = 10 * time.Second
-
-// markFinalPolls marks the final phase of Maelstrom's kafka workload, which history.edn does not mark. That phase
-// follows the recovery, begins with a crash of each client, and has no sends.
-func (h History) markFinalPolls() {
-	next := -1 // index of the client operation after the current one
-	for i := len(h) - 1; i >= 0; i-- {
-		switch op := &h[i]; {
-		case op.Process == Nemesis:
-			continue
-		case next >= 0 && h[next].F == "crash" && h[next].Type == Invoke && h[next].Time-op.Time >= maelstromRecovery:
-			for ; next < len(h); next++ {
-				h[next].Final = h[next].Process != Nemesis
-			}
-			return
-		case !slices.Contains([]string{"crash", "assign", "poll"}, op.F):
-			return
-		}
-		next = i
-	}
 }
 
 // workers infers the number of workers in a run. As in Jepsen, worker i starts as process i, and after each operation

@@ -62,10 +62,7 @@ func read(src io.Reader, name string, share bool) (h History, assumed []string, 
 	}
 	switch format {
 	case formatEDN:
-		if h, assumed, err = readEDN(text, name, share); err == nil {
-			h.markFinalPolls()
-		}
-		return h, assumed, err
+		return readEDN(text, name, share)
 	case formatOpLines:
 		return readOpLines(text, name)
 	case formatJSONValues:
