@@ -3,14 +3,14 @@ package inspect
 import "testing"
 
 func TestSizeCountsOmittedEntriesAndGrowingNamesTheField(t *testing.T) {
-	type pair struct{ a, b int }
+	type pair struct{ A, B int }
 	type link struct {
-		peer  string
+		Peer  string
 		queue []pair
 		seen  map[int]bool
 	}
 	type state struct {
-		fixed [3]int
+		Fixed [3]int
 		link  *link
 	}
 	render := func(queued, seen int) []byte {
