@@ -19,6 +19,7 @@ import (
 	"eddy/cli/program"
 	"eddy/cli/scaffold"
 	"eddy/internal/inspect"
+	"eddy/internal/trust"
 	"eddy/testbench"
 	"eddy/testbench/cluster/action"
 	"eddy/testbench/engine/sim"
@@ -34,6 +35,7 @@ type playCommand struct {
 	task    task
 	port    int
 	export  string
+	remove  func() // deletes the temporary files of a stored run; may be nil
 }
 
 func (c *playCommand) cobra() *cobra.Command {
@@ -55,6 +57,9 @@ func (c *playCommand) cobra() *cobra.Command {
 func (c *playCommand) run(cmd *cobra.Command, args []string) error {
 	args, nodeArgs := splitAtDash(cmd, args)
 	open, err := c.open(cmd.Flags(), args, nodeArgs)
+	if c.remove != nil {
+		defer c.remove()
+	}
 	if err != nil {
 		return err
 	}
@@ -107,7 +112,7 @@ func (c *playCommand) open(flags *pflag.FlagSet, args, nodeArgs []string) (opene
 	p, o := c.program, &c.options
 	if len(args) == 1 && !slices.Contains(p.Workloads.Names(), args[0]) {
 		if _, err := os.Stat(args[0]); err == nil {
-			return c.openStored(flags, args[0])
+			return c.openStored(flags, chosenRuns("", args)[0])
 		}
 		if strings.ContainsRune(args[0], filepath.Separator) {
 			return opened{}, fmt.Errorf("there is no run %s: eddy runs lists the stored runs", args[0])
@@ -167,21 +172,30 @@ func (c *playCommand) watchable(flags *pflag.FlagSet) error {
 func (c *playCommand) openStored(flags *pflag.FlagSet, dir string) (opened, error) {
 	given := ""
 	flags.Visit(func(f *pflag.Flag) {
-		if f.Name != "port" && f.Name != "export" {
+		if f.Name != "port" && f.Name != "export" && f.Name != "bin" {
 			given = f.Name
 		}
 	})
 	if given != "" {
 		return opened{}, fmt.Errorf("--%s cannot be used with %s: a stored run keeps its own flags", given, dir)
 	}
-	made, ok, err := stored.ReadManifest(dir)
+	files, remove, err := withEddyFiles(c.program, dir)
+	if err != nil {
+		return opened{}, err
+	}
+	c.remove = remove
+	made, ok, err := stored.ReadManifest(files)
 	switch {
 	case err != nil:
 		return opened{}, err
 	case !ok:
 		return opened{}, fmt.Errorf("%s is not a run directory, or was written by an older version: specify a workload or a run directory", dir)
 	case len(made.Again) > 0:
-		s, err := c.program.StoredSimulation(dir)
+		s, err := c.program.StoredSimulationOf(dir, c.options.Bin)
+		if rejected := (*trust.Error)(nil); errors.As(err, &rejected) {
+			warn([]string{"The page shows only the stored files, because " + suggestBin(err, []string{"play", dir}).Error()})
+			break
+		}
 		if err != nil {
 			return opened{}, err
 		}
@@ -198,28 +212,31 @@ func (c *playCommand) openStored(flags *pflag.FlagSet, dir string) (opened, erro
 		}
 		warn([]string{dir + " cannot be reproduced, so the page shows its stored files: " + err.Error() + "."})
 	}
-	results, err := stored.Results(dir, c.program.Workloads)
+	results, err := stored.Results(files, c.program.Workloads)
 	if err != nil {
 		return opened{}, fmt.Errorf("%s has no results: %w", dir, err)
 	}
 	o := testbench.Options{NodeCount: made.Nodes, NodeNames: made.NodeNames, Concurrency: made.Concurrency}
 	o.Workload = made.Workload
-	stored, err := play.OpenStored(dir, dir, o, results)
+	stored, err := play.OpenStored(dir, files, o, results)
 	if err != nil {
 		return opened{}, err
 	}
 	if _, err := openRecorded(dir); err == nil {
-		stored.Recordings = recordingsIn(dir)
+		stored.Recordings = recordingsIn{dir, c.options.Bin}
 	}
 	return opened{start: stored.Start(), stored: stored}, nil
 }
 
-// recordingsIn is the directory of a live run that has recordings.
-type recordingsIn string
+// recordingsIn is a live run that has recordings.
+type recordingsIn struct {
+	dir string
+	bin string // replays them in place of the recorded program; may be empty
+}
 
 // Actors returns the actors of a live run's node at some time. An actor without a view shows its fields.
-func (dir recordingsIn) Actors(node string, at time.Duration) (views []play.ActorView, err error) {
-	states, err := replayedStates(string(dir), stateQuestion{node: node, at: at})
+func (r recordingsIn) Actors(node string, at time.Duration) (views []play.ActorView, err error) {
+	states, err := replayedStates(r.dir, r.bin, stateQuestion{node: node, at: at})
 	for _, a := range states.Actors {
 		if a.View == "" {
 			for _, row := range inspect.Rows(a.Fields) {
@@ -228,7 +245,7 @@ func (dir recordingsIn) Actors(node string, at time.Duration) (views []play.Acto
 		}
 		views = append(views, play.ActorView{Name: a.Path, Mailbox: a.Queued, Handled: a.Handled, View: strings.TrimSpace(a.View)})
 	}
-	return views, err
+	return views, suggestBin(err, []string{"play", r.dir})
 }
 
 func start(s sim.Simulation) play.Start {

@@ -22,9 +22,7 @@ import (
 	"eddy/internal/pool"
 	"eddy/internal/replay"
 	"eddy/internal/replay/runner"
-	"eddy/internal/suggest"
 	"eddy/testbench"
-	"eddy/testbench/engine/realtime"
 	"eddy/testbench/stored"
 	"eddy/trace"
 	"eddy/workload/report"
@@ -51,74 +49,9 @@ func (c *replayCommand) cobra() *cobra.Command {
 	flags.BoolVar(&c.json, "json", false, "print JSON")
 	flags.StringVar(&c.store, "store", stored.DefaultStore, "`directory` in which runs are stored")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
-		return c.run(os.Stdout, cmp.Or(strings.Join(args, ""), filepath.Join(c.store, "latest")))
+		return c.run(os.Stdout, chosenRuns(c.store, args)[0])
 	}
 	return cmd
-}
-
-// recordedRun is a live run with its recordings.
-type recordedRun struct {
-	path       string
-	recordings []runner.Recording
-	started    time.Time // the origin of the run's times
-}
-
-func openRecorded(path string) (*recordedRun, error) {
-	all, err := runner.Find(path)
-	if err != nil {
-		return nil, err
-	}
-	made, known, _ := stored.ReadManifest(path) // A directory of recordings has no manifest.
-	switch {
-	case len(all) == 0 && len(made.Again) > 0:
-		return nil, fmt.Errorf("%s was simulated, so it needs no recording; its seed reproduces it: %s", path, program.Command(made.Again))
-	case len(all) == 0:
-		return nil, fmt.Errorf("%s has no recordings. Nodes that are built on Eddy are recorded in local runs of eddy test, "+
-			"unless --no-record is given, and by eddy serve --record DIR", path)
-	}
-	r := &recordedRun{path: path, recordings: all, started: made.Started}
-	for _, rec := range all {
-		if (!known || made.Started.IsZero()) && rec.Err == nil && (r.started.IsZero() || rec.Header.Began.Before(r.started)) {
-			r.started = rec.Header.Began
-		}
-	}
-	return r, nil
-}
-
-// of returns the recordings of a node, oldest first.
-func (r *recordedRun) of(node string) (own []runner.Recording, err error) {
-	var names []string
-	for _, rec := range r.recordings {
-		if names = append(names, rec.Node); rec.Node == node {
-			own = append(own, rec)
-		}
-	}
-	if len(own) == 0 {
-		return nil, fmt.Errorf("%s has no recording of node %q%s", r.path, node, suggest.Among(node, slices.Compact(names)))
-	}
-	return own, nil
-}
-
-// at returns the recording of the node's last incarnation that began before a time of the run, or of its first one.
-func (r *recordedRun) at(node string, at time.Duration) (found runner.Recording, err error) {
-	own, err := r.of(node)
-	for i, rec := range own {
-		if i == 0 || rec.Err != nil || !rec.Header.Began.After(r.started.Add(at)) {
-			found = rec
-		}
-	}
-	return found, err
-}
-
-// runner returns a runner for the recordings. bin may be empty.
-func (r *recordedRun) runner(bin string, otherBuild bool) (_ *runner.Runner, err error) {
-	if bin != "" {
-		if bin, err = realtime.FindProgram(bin); err != nil {
-			return nil, err
-		}
-	}
-	readable := max(0, slices.IndexFunc(r.recordings, func(rec runner.Recording) bool { return rec.Err == nil }))
-	return runner.New(r.recordings[readable], bin, otherBuild)
 }
 
 // nodeReplay is the result for one recording, as --json prints it.
@@ -131,6 +64,7 @@ type nodeReplay struct {
 	Reached     time.Duration `json:"reached_ns"` // the time of the last step, in the run
 	Difference  string        `json:"difference,omitempty"`
 	Ended       string        `json:"ended,omitempty"` // why the recording ended early
+	Cut         string        `json:"cut,omitempty"`   // the evidence that the end of the recording is missing
 	Error       string        `json:"error,omitempty"`
 }
 
@@ -161,7 +95,7 @@ func (c *replayCommand) run(to io.Writer, path string) error {
 		}
 		defer os.RemoveAll(traces)
 	}
-	results := make([]nodeReplay, len(chosen))
+	results, sent := make([]nodeReplay, len(chosen)), run.sendTimes()
 	pool.Do(len(chosen), runtime.GOMAXPROCS(0), func(i int) nodeReplay {
 		rec, request := chosen[i], request
 		if traces != "" {
@@ -171,11 +105,26 @@ func (c *replayCommand) run(to io.Writer, path string) error {
 		if err != nil {
 			return nodeReplay{Node: rec.Node, Incarnation: rec.Incarnation, Error: err.Error()}
 		}
-		return nodeReplay{rec.Node, rec.Incarnation, r.Difference == "", r.Steps, r.Outputs, r.Reached.Sub(run.started), r.Difference, r.Ended, ""}
+		result := nodeReplay{
+			Node: rec.Node, Incarnation: rec.Incarnation, Identical: r.Difference == "", Steps: r.Steps, Lines: r.Outputs,
+			Reached: r.Reached.Sub(run.started), Difference: r.Difference, Ended: r.Ended,
+		}
+		if r.Finished && r.Ended == "" {
+			result.Cut = run.cut(rec, r.Outputs, sent[rec.File])
+		}
+		return result
 	}, func(i int, r nodeReplay) bool {
 		results[i] = r
 		return true
 	})
+	if !slices.ContainsFunc(results, func(r nodeReplay) bool { return r.Steps > 0 || !r.Identical }) {
+		for i := range results {
+			results[i].Identical, results[i].Error = false, chosen[i].File+" ends before its first step, so there is nothing to compare"
+		}
+	}
+	if missing := run.unrecorded(); len(missing) > 0 && len(c.nodes) == 0 && c.debug == "" {
+		warn([]string{"The run has no recording of " + report.Clip(strings.Join(missing, ", ")) + "."})
+	}
 	status := replayStatus(results)
 	if c.json {
 		err = cmdline.WriteJSON(to, results)
@@ -185,6 +134,10 @@ func (c *replayCommand) run(to io.Writer, path string) error {
 	if traces != "" && status == 0 && err == nil {
 		if err = storeTraces(path, traces, chosen); err == nil && !c.json {
 			fmt.Fprintf(to, "The node logs now have a full trace: %s\n", program.Command([]string{"trace", path}))
+		}
+		if originals := filepath.Join(path, stored.LogDir, filepath.Base(chosen[0].Node)+".log.original"); exists(originals) {
+			warn([]string{"This trace replaces the one that the nodes wrote. In it, handlers take no time, and messages between " +
+				"nodes have other IDs than in the run's report. Each original log is kept, such as " + report.OneLine(originals) + "."})
 		}
 	}
 	return keepVerdict(statusError(status), err)
@@ -245,8 +198,8 @@ func writeReplays(to io.Writer, results []nodeReplay) {
 			failed = append(failed, r.Error+".")
 		case !r.Identical:
 			differ = append(differ, fmt.Sprintf("%s differs at %.3f s: %s.", r.name(), r.Reached.Seconds(), r.Difference))
-		case r.Ended != "":
-			short = append(short, fmt.Sprintf("The recording of %s ends early, at %.3f s: %s.", r.name(), r.Reached.Seconds(), r.Ended))
+		case r.Ended != "" || r.Cut != "":
+			short = append(short, fmt.Sprintf("The recording of %s ends early, at %.3f s: %s.", r.name(), r.Reached.Seconds(), cmp.Or(r.Ended, r.Cut)))
 		}
 	}
 	for _, sentences := range [][]string{failed, differ, short} {
@@ -312,12 +265,17 @@ func storeTrace(log string, parts []string) error {
 	if err = errors.Join(err, out.Flush(), file.Close()); err != nil {
 		return err
 	}
-	if _, missing := os.Stat(log + ".original"); hadRecords && missing != nil {
+	if hadRecords && !exists(log+".original") {
 		if err := os.Rename(log, log+".original"); err != nil {
 			return err
 		}
 	}
 	return os.Rename(log+".new", log)
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
 }
 
 // eachLineOf calls f for each line of a file. A missing file has no lines.

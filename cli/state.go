@@ -59,9 +59,18 @@ func (c *traceCommand) runState(to io.Writer, dir string) error {
 	var states nodeStates
 	made, _, err := stored.ReadManifest(dir)
 	if len(made.Again) > 0 {
+		if o, _, _ := cmdline.Parse(c.program.Workloads, made.Again); o.Bin != "" || c.bin != "" {
+			return errors.New("--state cannot inspect programs that were simulated with --bin, because their actors do not run in the simulator itself")
+		}
+	}
+	switch {
+	case err != nil:
+	case c.growth:
+		return c.runGrowth(to, dir, len(made.Again) > 0)
+	case len(made.Again) > 0:
 		states, err = simulatedStates(c.program, dir, q)
-	} else if err == nil {
-		states, err = replayedStates(dir, q)
+	default:
+		states, err = replayedStates(dir, c.bin, q)
 	}
 	if err != nil {
 		return err
@@ -89,7 +98,7 @@ func errNotHandled(q stateQuestion) error {
 	return fmt.Errorf("--at %s: no actor of %s has handled a message with this ID; eddy trace --node %[2]s lists the records of a traced run", q.message, q.node)
 }
 
-func replayedStates(dir string, q stateQuestion) (states nodeStates, err error) {
+func replayedStates(dir, bin string, q stateQuestion) (states nodeStates, err error) {
 	run, err := openRecorded(dir)
 	if err != nil {
 		return states, err
@@ -101,9 +110,14 @@ func replayedStates(dir string, q stateQuestion) (states nodeStates, err error) 
 	request := replay.Request{Message: q.message}
 	if q.message == "" {
 		rec, _ := run.at(q.node, q.at)
+		if !run.whole && len(candidates) > 1 {
+			warn([]string{fmt.Sprintf("%s has %d recordings of %s, which may come from different runs. Times count from the "+
+				"first recording in the directory, and this state is from %s. To choose another, name its file or its run.",
+				dir, len(candidates), report.OneLine(q.node), report.OneLine(filepath.Base(rec.File)))})
+		}
 		candidates, request.StatesAt = append(candidates[:0], rec), []time.Time{run.started.Add(q.at)}
 	}
-	replayer, err := run.runner("", false)
+	replayer, err := run.runner(bin, false)
 	if err != nil {
 		return states, err
 	}
@@ -139,10 +153,7 @@ func simulatedStates(p *program.Program, dir string, q stateQuestion) (states no
 		return states, err
 	}
 	index := slices.Index(s.Options.Nodes(), q.node)
-	switch {
-	case s.Programs != nil:
-		return states, errors.New("--state cannot inspect programs that were simulated with --bin, because their actors do not run in the simulator itself")
-	case index < 0:
+	if index < 0 {
 		return states, fmt.Errorf("%s has no node %q%s", dir, q.node, suggest.Among(q.node, s.Options.Nodes()))
 	}
 	states = nodeStates{Node: q.node, Message: q.message}

@@ -59,8 +59,9 @@ func (t topology) neighbours(i, n int) []int {
 		if i > 0 {
 			add((i - 1) / t.width)
 		}
-		for child := range t.width {
-			add(i*t.width + 1 + child)
+		width := min(t.width, n) // A wider tree is the same star.
+		for child := range width {
+			add(i*width + 1 + child)
 		}
 	case "star":
 		if i > 0 {
@@ -103,7 +104,7 @@ func (t topology) cluster(i, n int, add func(int)) {
 	}
 	for other := 0; other < n; other += t.width {
 		if other == hub {
-			for member := hub + 1; member < hub+t.width; member++ {
+			for member := hub + 1; member < hub+min(t.width, n); member++ {
 				add(member)
 			}
 			continue

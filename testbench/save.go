@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/redact"
 	"eddy/testbench/chart/latency"
 	"eddy/testbench/stored"
 	"eddy/workload/checker"
@@ -17,14 +18,19 @@ import (
 
 // Begin writes [stored.RunFile] before the run starts, so that the run can be read even if it is killed or fills the
 // disk. The run counts as interrupted until [Outcome.Save] replaces the file.
-func Begin(options Options, meta report.Meta) error {
-	o := Outcome{Options: options, Meta: meta, Interrupted: true, Run: Run{Started: time.Now()}}
+func Begin(options Options, meta report.Meta) error { return BeginAt(options, meta, time.Now()) }
+
+// BeginAt is like [Begin] for a run whose history counts from the given time. If that is not known yet, pass the zero
+// time, and call BeginAt again once it is known.
+func BeginAt(options Options, meta report.Meta, started time.Time) error {
+	o := Outcome{Options: options, Meta: meta, Interrupted: true, Run: Run{Started: started}}
 	return o.saveManifest()
 }
 
 func (o *Outcome) saveManifest() error {
 	m := stored.Manifest{
-		Workload: o.Options.Workload, Engine: o.Meta.Engine, Flags: o.Meta.Flags, Again: o.Meta.Replay, Seed: o.Options.Seed,
+		Workload: o.Options.Workload, Engine: o.Meta.Engine, Seed: o.Options.Seed,
+		Flags: redact.Args(o.Meta.Flags), Again: redact.Args(o.Meta.Replay),
 		Nodes: o.Options.NodeCount, NodeNames: o.Options.NodeNames, Concurrency: o.Options.Concurrency,
 		Availability: o.Options.Availability, ConsistencyModels: o.Options.ConsistencyModels, Strict: o.Options.Strict, KillsForget: o.Options.KillsForget,
 		LatencyMs:   o.Options.LatencyMs,

@@ -2,6 +2,7 @@ package trace
 
 import (
 	"bytes"
+	"compress/gzip"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -15,6 +16,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/jepsenlog"
 	"eddy/internal/textfile"
 	"eddy/workload/history"
 )
@@ -32,7 +34,8 @@ type Run struct {
 	Sampled time.Duration
 
 	began     int64
-	started   int64             // by run.json; 0 if it does not say
+	started   int64             // by run.json or Maelstrom's log; 0 if they do not say
+	maelstrom bool              // Maelstrom runs the test, and announces its start only after the nodes have started
 	simulated int64             // when a run in virtual time was made; 0 for others
 	untraced  bool              // there is a journal, and no node recorded anything
 	held      map[string][]byte // the files of a run in memory
@@ -42,8 +45,11 @@ type Run struct {
 // has no version, or if its history stores every read in full; see [history.FormatVersion].
 const FormatVersion = history.FormatVersion
 
-// simulator is the engine name in run.json for a simulated run.
-const simulator = "simulator"
+// Engine names in run.json.
+const (
+	simulator = "simulator"
+	maelstrom = "Maelstrom"
+)
 
 // Names of files in the directory of a run.
 const (
@@ -107,12 +113,41 @@ func Held(files map[string][]byte, values []string) (*Run, error) {
 	return r, r.findStart()
 }
 
-// open opens a file of the run.
+// open opens a file of the run, which may be gzipped.
 func (r *Run) open(path string) (io.ReadCloser, error) {
-	if r.held == nil {
-		return textfile.OpenBinary(path)
+	if r.held != nil {
+		return io.NopCloser(bytes.NewReader(r.held[path])), nil
 	}
-	return io.NopCloser(bytes.NewReader(r.held[path])), nil
+	file, err := textfile.OpenBinary(path)
+	if err != nil {
+		return nil, err
+	}
+	if !isGzip(file) {
+		return file, nil
+	}
+	plain, err := gzip.NewReader(file)
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("unzip %s: %w", path, err), file.Close())
+	}
+	return struct {
+		io.Reader
+		io.Closer
+	}{plain, file}, nil
+}
+
+func isGzip(file io.ReaderAt) bool {
+	var magic [2]byte
+	_, err := file.ReadAt(magic[:], 0)
+	return err == nil && string(magic[:]) == "\x1f\x8b"
+}
+
+// logsIn returns the node logs of the run in dir. A gzipped log counts unless the plain one exists too.
+func logsIn(dir string) ([]string, error) {
+	logs, err := filepath.Glob(filepath.Join(dir, LogDir, "*.log"))
+	zipped, _ := filepath.Glob(filepath.Join(dir, LogDir, "*.log.gz")) // It can fail only as the first pattern does.
+	return append(logs, slices.DeleteFunc(zipped, func(path string) bool {
+		return slices.Contains(logs, strings.TrimSuffix(path, ".gz"))
+	})...), err
 }
 
 // find looks for the files of a run in its directory, or in that of its logs.
@@ -124,7 +159,7 @@ func (r *Run) find(dir string) error {
 	if resolved, err := filepath.EvalSymlinks(dir); err == nil {
 		r.Dir = resolved
 	}
-	logs, err := filepath.Glob(filepath.Join(r.Dir, LogDir, "*.log"))
+	logs, err := logsIn(r.Dir)
 	if err != nil {
 		return err
 	}
@@ -139,6 +174,10 @@ func (r *Run) find(dir string) error {
 	}
 	made, err := textfile.ReadFile(filepath.Join(r.Dir, RunFile), textfile.ReportBytesMax)
 	if errors.Is(err, fs.ErrNotExist) {
+		if start := jepsenlog.Start(r.Dir); !start.IsZero() {
+			r.started = start.UnixNano()
+		}
+		r.maelstrom = jepsenlog.Exists(r.Dir)
 		return nil
 	}
 	var says struct {
@@ -156,7 +195,7 @@ func (r *Run) find(dir string) error {
 	if says.Version > FormatVersion {
 		return fmt.Errorf("open a trace: %s has format version %d, but this program reads only up to %d: use a newer eddy", RunFile, says.Version, FormatVersion)
 	}
-	r.Values = says.Values
+	r.Values, r.maelstrom = says.Values, says.Engine == maelstrom
 	if info, err := os.Stat(filepath.Join(r.Dir, RunFile)); err == nil && says.Engine == simulator {
 		r.simulated = info.ModTime().UnixNano()
 	}

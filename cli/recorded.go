@@ -1,0 +1,205 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"eddy/cli/program"
+	"eddy/internal/jepsenlog"
+	"eddy/internal/replay/runner"
+	"eddy/internal/suggest"
+	"eddy/internal/trust"
+	"eddy/testbench/engine/realtime"
+	"eddy/testbench/stored"
+	"eddy/trace"
+	"eddy/workload/report"
+)
+
+// recordedRun is a live run with its recordings.
+type recordedRun struct {
+	path       string
+	recordings []runner.Recording
+	started    time.Time // the origin of the run's times
+	whole      bool      // the recordings are those of one run, rather than whatever a directory holds
+}
+
+// openRecorded opens a run of Eddy or of Maelstrom, a directory of recordings, or one recording.
+func openRecorded(path string) (*recordedRun, error) {
+	all, err := runner.Find(path)
+	if err != nil {
+		if elsewhere := inNodeDir(path); elsewhere != path {
+			if found, _ := runner.Find(elsewhere); len(found) > 0 {
+				return nil, fmt.Errorf("there is no run %s, but Maelstrom starts its nodes in the temporary directory, and that has recordings: %s",
+					path, program.Command([]string{"replay", elsewhere}))
+			}
+		}
+		return nil, err
+	}
+	made, known, _ := stored.ReadManifest(path) // A directory of recordings has no manifest.
+	r := &recordedRun{path: path, recordings: all, started: made.Started, whole: known}
+	switch {
+	case isMaelstromRun(path):
+		r.started, r.whole = jepsenlog.Start(path), true
+		if len(all) == 0 {
+			if r.recordings, err = recordingsOfMaelstrom(path); err != nil {
+				return nil, err
+			}
+		}
+	case len(all) == 0 && len(made.Again) > 0:
+		return nil, fmt.Errorf("%s was simulated, so it needs no recording; its seed reproduces it: %s", path, program.Command(append([]string{"sim"}, made.Again...)))
+	case len(all) == 0:
+		return nil, fmt.Errorf("%s has no recordings. Nodes that are built on Eddy are recorded in local runs of eddy test, "+
+			"unless --no-record is given, and by eddy serve --record DIR", path)
+	}
+	if r.started.IsZero() {
+		for _, rec := range r.recordings {
+			if rec.Err == nil && (r.started.IsZero() || rec.Header.Began.Before(r.started)) {
+				r.started = rec.Header.Began
+			}
+		}
+	}
+	return r, nil
+}
+
+// inNodeDir resolves a path as the nodes of Maelstrom do, which run in the system's temporary directory.
+func inNodeDir(path string) string {
+	if filepath.IsAbs(path) {
+		return path
+	}
+	return filepath.Join(os.TempDir(), path)
+}
+
+// recordingsOfMaelstrom returns the recordings of a run that Maelstrom's own command has started. They are in the
+// directory that the nodes' --record names, possibly among those of other runs.
+func recordingsOfMaelstrom(run string) ([]runner.Recording, error) {
+	dir, flags := "", stored.LoggedFlags(run)
+	for i, flag := range flags {
+		if value, found := strings.CutPrefix(flag, "--record="); found {
+			dir = value
+		} else if i > 0 && flags[i-1] == "--record" {
+			dir = flag
+		}
+	}
+	if dir == "" {
+		return nil, fmt.Errorf("%s has no recordings: add --record with an absolute directory to the nodes' arguments, "+
+			`as in maelstrom test … -- serve broadcast --record "$PWD/recordings"`, run)
+	}
+	first, last := jepsenlog.Span(run)
+	all, _ := runner.FindBetween(inNodeDir(dir), first, last) // A missing directory has no recordings.
+	if len(all) == 0 {
+		return nil, fmt.Errorf("the nodes of %s recorded to %q, which has no recordings from the time of that run", run, inNodeDir(dir))
+	}
+	return all, nil
+}
+
+// of returns the recordings of a node, oldest first.
+func (r *recordedRun) of(node string) (own []runner.Recording, err error) {
+	var names []string
+	for _, rec := range r.recordings {
+		if names = append(names, rec.Node); rec.Node == node {
+			own = append(own, rec)
+		}
+	}
+	if len(own) == 0 {
+		return nil, fmt.Errorf("%s has no recording of node %q%s", r.path, node, suggest.Among(node, slices.Compact(names)))
+	}
+	return own, nil
+}
+
+// at returns the recording of the node's last incarnation that began before a time of the run, or of its first one.
+func (r *recordedRun) at(node string, at time.Duration) (found runner.Recording, err error) {
+	own, err := r.of(node)
+	for i, rec := range own {
+		if i == 0 || rec.Err != nil || !rec.Header.Began.After(r.started.Add(at)) {
+			found = rec
+		}
+	}
+	return found, err
+}
+
+// runner returns a runner for the recordings. bin may be empty.
+func (r *recordedRun) runner(bin string, otherBuild bool) (_ *runner.Runner, err error) {
+	if bin != "" {
+		if bin, err = realtime.FindProgram(bin); err != nil {
+			return nil, err
+		}
+	}
+	readable := max(0, slices.IndexFunc(r.recordings, func(rec runner.Recording) bool { return rec.Err == nil }))
+	return runner.New(r.recordings[readable], r.path, bin, otherBuild)
+}
+
+// unrecorded returns the nodes of the run that have no recording.
+func (r *recordedRun) unrecorded() []string {
+	made, known, _ := stored.ReadManifest(r.path)
+	if !known {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(made.Layout().Nodes()), func(node string) bool {
+		return slices.ContainsFunc(r.recordings, func(rec runner.Recording) bool { return rec.Node == node })
+	})
+}
+
+// sendTimes returns, by the file of each recording, when the network received lines from that incarnation of the node.
+// It returns nil if the run has no journal of messages.
+func (r *recordedRun) sendTimes() map[string][]time.Duration {
+	if !r.whole {
+		return nil
+	}
+	files, err := trace.Open(r.path)
+	if err != nil {
+		return nil
+	}
+	later := make(map[string][]runner.Recording) // by node: its current incarnation and those after it
+	for _, rec := range r.recordings {
+		later[rec.Node] = append(later[rec.Node], rec)
+	}
+	sent := make(map[string][]time.Duration)
+	_ = files.EachMessage(func(m *trace.Message) error { // A damaged journal is only less evidence.
+		own := later[m.Src]
+		if m.Kind != trace.MessageSent || len(own) == 0 {
+			return nil
+		}
+		for len(own) > 1 && own[1].Header.Began.Sub(r.started) <= m.At {
+			own = own[1:]
+		}
+		later[m.Src], sent[own[0].File] = own, append(sent[own[0].File], m.At)
+		return nil
+	})
+	return sent
+}
+
+// unflushedMax is how much of its end a recording may lose when the node is killed. It is flushed five times as often.
+const unflushedMax = 250 * time.Millisecond
+
+// cut returns the evidence that the end of a recording is missing, or "". The recording has the given number of lines of
+// output, and sent is from [recordedRun.sendTimes]. Tests end by killing their nodes, so in a run it is no evidence
+// that the node has not closed the recording.
+func (r *recordedRun) cut(rec runner.Recording, lines int, sent []time.Duration) string {
+	if last := len(sent) - 1; lines < last && sent[last]-sent[lines] > unflushedMax {
+		return fmt.Sprintf("it has %s of the %s lines that the node wrote until %s", report.Grouped(lines), report.Grouped(len(sent)), report.Seconds(sent[last]))
+	}
+	switch closed, truncated, err := rec.Ending(); {
+	case err != nil || closed:
+	case truncated:
+		return "the file is truncated"
+	case !r.whole:
+		return "the node was killed or is still running, or the file is truncated"
+	}
+	return ""
+}
+
+// suggestBin completes an error about a program that a run names with the command that runs the program anyway. args
+// are the arguments of the command that has failed. Other errors are returned unchanged.
+func suggestBin(err error, args []string) error {
+	var rejected *trust.Error
+	if !errors.As(err, &rejected) {
+		return err
+	}
+	return fmt.Errorf("%w\nIf you trust that program, or have your own build of it, name it: %s", err,
+		program.Command(append(slices.Clone(args), "--bin", rejected.Program)))
+}
