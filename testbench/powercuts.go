@@ -17,6 +17,8 @@ type PowerCut struct {
 	Node string
 	At   time.Duration
 	Lost []string // describes each file that lost data and each directory change that was rolled back
+	// NamesUndone is set if the losses include the creation, renaming or removal of a file.
+	NamesUndone bool
 }
 
 // Limits on the losses that a report lists. A stored run has all of them in a file.
@@ -37,6 +39,7 @@ func describePowerCuts(cuts []PowerCut, model string, failed bool) []string {
 	if !failed {
 		return lines
 	}
+	undone := slices.ContainsFunc(harmful, func(c PowerCut) bool { return c.NamesUndone })
 	if earlier := len(harmful) - cutsShown; earlier > 0 {
 		lines[0] += fmt.Sprintf("; the last %d:", cutsShown)
 		harmful = harmful[earlier:]
@@ -48,7 +51,20 @@ func describePowerCuts(cuts []PowerCut, model string, failed bool) []string {
 		}
 		lines = append(lines, fmt.Sprintf("%.3f s %s %s", c.At.Seconds(), c.Node, text))
 	}
+	if undone {
+		lines = append(lines, namesRemedy(crashmodel.Model(model)))
+	}
 	return lines
+}
+
+// namesRemedy advises what to do if a failed run has lost a change of names.
+func namesRemedy(model crashmodel.Model) string {
+	const remedy = "To make the creation, renaming or removal of a file durable, sync its directory afterwards."
+	if model == crashmodel.Ext4 {
+		return remedy
+	}
+	return remedy + " fsync(2) requires this, but ext4 also keeps the name of a synced file: --crash-model ext4 shows " +
+		"whether the program fails there too."
 }
 
 func (o *Options) crashModelSetting() setting.Setting {

@@ -27,8 +27,9 @@ type File struct {
 	dirty      map[int64]*sector // durable contents of the sectors that the next sync writes; nil means zeros
 	abandoned  map[int64]*sector // durable contents of the sectors that a failed sync did not write
 	syncedSize int64
-	shortest   int64  // smallest size since the last sync
-	extensions []Span // ranges that Truncate has added since the last sync, each of them atomically
+	shortest   int64   // smallest size since the last sync
+	extensions []Span  // ranges that Truncate has added since the last sync, each of them atomically
+	appends    []int64 // under [Ext4], the lengths that writes have given the file since the last sync, ascending
 }
 
 type sector [SectorBytes]byte
@@ -77,6 +78,9 @@ func (f *File) ReadAt(p []byte, at int64) (n int, err error) {
 
 // Write writes p at an offset. A gap before the offset reads as zeros.
 func (f *File) Write(p []byte, at int64) {
+	if end := at + int64(len(p)); f.disk.Model == Ext4 && len(p) > 0 && end > f.size {
+		f.appends = append(f.appends, end)
+	}
 	for len(p) > 0 {
 		n := copy(f.modify(at / SectorBytes)[at%SectorBytes:], p)
 		p, at = p[n:], at+int64(n)
@@ -144,6 +148,7 @@ func (f *File) Truncate(size int64) {
 	}
 	f.size, f.shortest = size, min(f.shortest, size)
 	f.extensions = slices.DeleteFunc(f.extensions, func(s Span) bool { return s.From >= size })
+	f.appends = slices.DeleteFunc(f.appends, func(end int64) bool { return end > size })
 }
 
 // indexes returns the sorted indexes of the written sectors that overlap a range of bytes.
@@ -166,7 +171,7 @@ func (f *File) Sync() { f.SyncRange(Span{0, math.MaxInt64}) }
 // SyncRange makes the length of a file durable, and the sectors that overlap a range.
 func (f *File) SyncRange(s Span) {
 	if f.disk.Model == Ext4 {
-		f.disk.commitAll()
+		f.commitJournal()
 	}
 	if f.IsDir() {
 		f.syncEntries()
@@ -189,7 +194,7 @@ func (s Span) overlaps(i int64) bool { return i*SectorBytes < s.To && (i+1)*Sect
 // syncSize makes the length durable, and with it any truncation.
 func (f *File) syncSize() {
 	f.syncTruncation()
-	f.syncedSize, f.shortest, f.extensions = f.size, f.size, nil
+	f.syncedSize, f.shortest, f.extensions, f.appends = f.size, f.size, nil, nil
 }
 
 // syncTruncation removes the durable data beyond the smallest size that the file has had.

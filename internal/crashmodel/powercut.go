@@ -88,7 +88,7 @@ func (f *File) cut(rng *rand.Rand) (reverted []Span) {
 	reverted = f.revert(lost, size)
 	f.dirty, f.abandoned = nil, nil
 	f.Truncate(size)
-	f.syncedSize, f.shortest, f.extensions, f.dirty = size, size, nil, nil
+	f.syncedSize, f.shortest, f.extensions, f.appends, f.dirty = size, size, nil, nil, nil
 	return reverted
 }
 
@@ -113,6 +113,9 @@ func (f *File) drawSize(rng *rand.Rand, fate fate) int64 {
 		if s.From < size && size < min(s.To, f.size) {
 			return s.From
 		}
+	}
+	if f.disk.Model == Ext4 {
+		return f.writtenBack(size)
 	}
 	return size
 }

@@ -79,8 +79,20 @@ var groups = []struct {
 	{"ext4", crashmodel.Ext4, "", 60, []scenario{
 		{"create b; write b 0 512; sync b", "a=oo b=n", flat},
 		{"write a 0 1024", "a=oo, a=on, a=no, a=nn", flat},
-		{"write a 1024 512", "a=oo, a=oo+, a=oon", flat},
+		{"write a 1024 512", "a=oo, a=oon", flat},
+		{"write a 1024 512; write a 1536 512", "a=oo, a=oon, a=oonn", flat},
+		{"write a 1024 7168", "a=oo, a=oonnnnnn, a=oonnnnnnnnnnnnnn", flat},
 		{"create b; create c", "a=oo, a=oo b=, a=oo b= c=", flat},
+	}},
+	// The scenarios of a group share a journal, so each of these needs a disk of its own.
+	{"ext4 clean file", crashmodel.Ext4, "", 20, []scenario{{"create b; sync a", "a=oo, a=oo b=", flat}}},
+	{"ext4 overwrite", crashmodel.Ext4, "", 20, []scenario{{"create b; write a 0 512; sync a", "a=no, a=no b=", flat}}},
+	{"ext4 later name", crashmodel.Ext4, "", 20, []scenario{
+		{"create b; create c; create d; sync c", "a=oo b= c=, a=oo b= c= d=", flat},
+	}},
+	{"ext4 append", crashmodel.Ext4, "", 8, []scenario{{"create b; write a 1024 512; sync a", "a=oon b=", flat}}},
+	{"ext4 new block", crashmodel.Ext4, "", 8, []scenario{
+		{"truncate a 4608; sync a; create b; write a 4096 512; sync a", "a=oo000000n b=", directories},
 	}},
 	{"ext4 rename", crashmodel.Ext4, "", 8, []scenario{{"create b; write b 0 512; rename b a; sync .", "a=n", flat}}},
 	{"failed sync", crashmodel.Strict, nemesis.DiskSync, 8, []scenario{{"write a 0 512; sync a; sync a", "a=oo", flat}}},

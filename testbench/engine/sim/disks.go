@@ -57,6 +57,7 @@ func (n *host) notePowerCut() {
 	cut := testbench.PowerCut{Node: n.id, At: n.run.simulator.Elapsed()}
 	for _, loss := range files.Lost {
 		cut.Lost = append(cut.Lost, loss.String())
+		cut.NamesUndone = cut.NamesUndone || loss.Undone != ""
 	}
 	n.run.powerCuts = append(n.run.powerCuts, cut)
 }
