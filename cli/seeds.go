@@ -19,7 +19,6 @@ import (
 	"eddy/testbench/explain/again"
 	"eddy/testbench/goroutines"
 	"eddy/testbench/many"
-	"eddy/testbench/many/search"
 	"eddy/testbench/many/sweep"
 	"eddy/workload/checker"
 	"eddy/workload/report"
@@ -31,19 +30,6 @@ func outcomeOf(r *many.Result) string {
 		return "invalid"
 	}
 	return "could not run"
-}
-
-// vacuousShareMax is the share of vacuous runs above which a sweep prints advice on how to avoid them.
-const vacuousShareMax = 0.1
-
-// tellVacuous lists the vacuous runs and, if there are many, the flags that help. Other strategies than random make
-// short runs on purpose.
-func tellVacuous(to io.Writer, r *many.Result, strategy string) {
-	tellRuns(to, "vacuous", r.Vacuous)
-	if strategy == search.Random && float64(len(r.Vacuous)) > vacuousShareMax*float64(len(r.All)) {
-		fmt.Fprintf(to, "  More than a tenth of the runs are vacuous: too few requests succeeded for a verdict. Use a longer --time-limit or\n"+
-			"  --nemesis-interval, or a higher --rate or --concurrency.\n")
-	}
 }
 
 // tellRuns lists a few runs that have not failed, each with what was found.
@@ -169,7 +155,7 @@ func (c *simCommand) report(b many.Sweep, r *many.Result) (why map[uint64]string
 	failures := r.Failures
 	if len(failures) == 0 {
 		fmt.Fprint(c.to.out(), sweep.Ranges(r.Valid))
-		tellVacuous(c.to.out(), r, c.search)
+		tellVacuous(c.to.out(), b, r, c.search)
 		tellRuns(c.to.out(), "finding", r.Found)
 		tellMissed(c.to.out(), r)
 		tellUntested(c.to.out(), r)

@@ -2,14 +2,19 @@ package cli
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
+	"eddy/actor"
 	"eddy/cli/cmdline"
 	"eddy/testbench"
+	"eddy/testbench/engine/sim"
 	"eddy/testbench/many"
+	"eddy/testbench/many/search"
 	"eddy/workload/report"
 )
 
@@ -50,6 +55,60 @@ func TestShortRunsWithoutFaultsAreVacuous(t *testing.T) {
 		r, err := b.Make(t.Context(), func(int, int) {})
 		if err != nil || len(r.Vacuous) == 0 || len(r.Failures) != 0 || len(r.All) != 20 {
 			t.Errorf("%s: %d vacuous, %d failed of %d, %v", workload, len(r.Vacuous), len(r.Failures), len(r.All), err)
+		}
+	}
+}
+
+// refusing is a node that replies to every request of the workload with an error.
+type refusing struct {
+	sim.Process
+	code int
+	out  func([]byte)
+}
+
+func (refusing) Err() error       { return nil }
+func (refusing) Identity() string { return "" }
+
+func (n refusing) Config(*testbench.Options, []string, func(string, []byte)) sim.Config {
+	return sim.Config{Start: func(_ *actor.Simulator, _ string, out func([]byte)) sim.Process {
+		return refusing{code: n.code, out: out}
+	}}
+}
+
+func (n refusing) Feed(line []byte) {
+	var m struct {
+		Src, Dest string
+		Body      struct {
+			Type string
+			ID   int `json:"msg_id"`
+		}
+	}
+	if err := json.Unmarshal(line, &m); err != nil {
+		panic(err)
+	}
+	reply := fmt.Sprintf(`"error","code":%d`, n.code)
+	if m.Body.Type == "init" {
+		reply = `"init_ok"`
+	}
+	n.out(fmt.Appendf(nil, `{"src":%q,"dest":%q,"body":{"in_reply_to":%d,"type":%s}}`, m.Dest, m.Src, m.Body.ID, reply))
+}
+
+func TestVacuousSweepShowsTheErrorAndACommand(t *testing.T) {
+	for code, longerMayHelp := range map[int]bool{20: false, 13: false, 11: true} {
+		o := testbench.Defaults(eddy.Workloads)
+		o.Workload, o.NodeCount, o.Rate, o.TimeLimit, o.Nemesis = "g-counter", 3, 20, 2*time.Second, []string{"partition"}
+		b := many.Sweep{Base: simulated(t, o, ""), First: 1, Count: 3}
+		b.Base.Programs = refusing{code: code}
+		r, err := b.Make(t.Context(), func(int, int) {})
+		if err != nil || len(r.Vacuous) != 3 || r.Status() != 1 {
+			t.Fatalf("error %d: %d vacuous, status %d, %v", code, len(r.Vacuous), r.Status(), err)
+		}
+		var out strings.Builder
+		tellVacuous(&out, b, &r, search.Random)
+		text := out.String()
+		if !strings.Contains(text, fmt.Sprintf("seed 1: error %d (", code)) || !strings.Contains(text, b.Planned(1).Command()) ||
+			strings.Contains(text, "Use a longer") != longerMayHelp {
+			t.Errorf("error %d:\n%s", code, text)
 		}
 	}
 }

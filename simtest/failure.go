@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -45,6 +46,21 @@ func (c *Cluster) reportFailure(t testing.TB, r result) {
 		return fails
 	})
 	t.Errorf("seed %d: %s\n%s\n%s", r.seed, r.failure, c.recordedReport(t, smaller, r.digest), replayCommand(t, o, smaller))
+}
+
+// reportVacuous fails a test whose runs are all vacuous. It shows the error of one run, and the command that repeats it.
+func (c *Cluster) reportVacuous(t testing.TB, results []result) {
+	t.Helper()
+	r := results[max(0, slices.IndexFunc(results, func(r result) bool { return r.common.Persistent }))]
+	text := fmt.Sprintf("simtest: all %d runs are vacuous, because too few requests succeeded", len(results))
+	if !r.common.Persistent {
+		text += ". Try a longer TimeLimit or FaultInterval, or a higher Rate"
+	}
+	if r.common.Text != "" {
+		text += fmt.Sprintf("\nseed %d: %s", r.seed, r.common.Text)
+	}
+	o := c.options(r.seed)
+	t.Errorf("%s\n%s", text, replayCommand(t, o, o))
 }
 
 // again is an [explain.Again].

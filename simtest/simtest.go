@@ -268,6 +268,7 @@ type result struct {
 	digest   uint64
 	findings []string
 	outcome  *testbench.Outcome // only if the run has failed
+	common   testbench.CommonError
 }
 
 // Run simulates the cluster once for each seed, and fails the test at the first seed that fails. If the flag -eddy.seed
@@ -301,7 +302,7 @@ func Run(t testing.TB, c Cluster) {
 		}
 	}
 	if vacuous == len(results) {
-		t.Errorf("simtest: all %d runs are vacuous, because too few requests succeeded. Try a longer TimeLimit or FaultInterval, or a higher Rate", vacuous)
+		c.reportVacuous(t, results)
 	}
 	for _, s := range results[0].checks.sometimes {
 		if !reached[s.name] {
@@ -375,7 +376,7 @@ func (c *Cluster) sweep(seeds int) []result {
 	var all []result
 	work := func(i int) result {
 		out, k := c.run(c.options(firstSeed+uint64(i)), "")
-		r := result{out.Options.Seed, c.outcome(&out), sim.Vacuous(&out), k, out.Run.Digest, out.Results.StrictFindings, nil}
+		r := result{out.Options.Seed, c.outcome(&out), sim.Vacuous(&out), k, out.Run.Digest, out.Results.StrictFindings, nil, out.Run.CommonError}
 		if r.failure != "" && !r.vacuous {
 			r.outcome = &out
 		}

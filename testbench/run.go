@@ -61,6 +61,8 @@ type Run struct {
 	// Nondeterminism describes how a second run with the same seed differed from this one. It is empty if no difference
 	// was found.
 	Nondeterminism string
+	// CommonError is the error reply that most of the unsuccessful operations got. It is zero if there is none.
+	CommonError CommonError
 	// Err is the reason why the run could not be executed, such as a node that did not reply to init.
 	Err error
 
@@ -134,6 +136,7 @@ func (c *Conductor) measure() Run {
 		Runaway:   c.traffic.finding(len(c.cluster.Nodes), c.rate.started, c.rate.stopped),
 		Load:      c.load(),
 
+		CommonError:    c.commonError(),
 		blockedByKills: c.workers.blocked,
 	}
 }

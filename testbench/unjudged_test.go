@@ -31,7 +31,7 @@ func TestFinalReadsThatNobodyAnsweredAreNeverValid(t *testing.T) {
 		valid checker.Verdict
 		want  string
 	}{
-		{"all", "n0 n1 n2", checker.Unknown, "no final read was answered"},
+		{"all", "n0 n1 n2", checker.Unknown, "no final read succeeded"},
 		{"one", "n1", checker.Valid, "none by n1"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

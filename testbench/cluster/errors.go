@@ -82,3 +82,14 @@ func (all errorCounts) Rows() []string {
 	}
 	return rows
 }
+
+// Commonest returns the row of the most frequent error, the name of its code, and its count. The count is 0 if there
+// were no errors.
+func (all errorCounts) Commonest() (row, name string, count int) {
+	for i, e := range all {
+		if e.count > count {
+			row, name, count = all[i : i+1].Rows()[0], e.name, e.count
+		}
+	}
+	return row, name, count
+}

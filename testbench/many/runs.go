@@ -33,6 +33,8 @@ type Verdict struct {
 	Interrupted bool             `json:"-"`
 	Elapsed     time.Duration    `json:"-"` // virtual time, unless processes ran
 
+	Error testbench.CommonError `json:"error,omitzero"` // set only for a vacuous run
+
 	Hottest   string  `json:"hottest,omitempty"` // see [testbench.Actors]
 	BusyShare float64 `json:"busy_share,omitempty"`
 
@@ -54,6 +56,9 @@ func Judge(seed uint64, out *testbench.Outcome) Verdict {
 	}
 	if v.Failure == "" {
 		v.Missed = report.Missed(out.Results, out.Meta)
+	}
+	if v.Vacuous {
+		v.Error = out.Run.CommonError
 	}
 	v.Hottest, v.BusyShare = out.Run.Actors.Hottest, out.Run.Actors.BusyShare
 	if out.Run.Actors.Refused > 0 {

@@ -165,7 +165,7 @@ func vacuous(h history.History) string {
 	case invoked == 0:
 		return "no operation was invoked, so the run proves nothing"
 	case finals > 0 && answered == 0:
-		return "no final read was answered, so the final state is unknown"
+		return "no final read succeeded, so the final state is unknown"
 	}
 	return ""
 }

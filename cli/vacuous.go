@@ -1,0 +1,50 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"slices"
+
+	"eddy/testbench"
+	"eddy/testbench/many"
+	"eddy/testbench/many/search"
+	"eddy/workload/report"
+)
+
+// vacuousShareMax is the share of vacuous runs above which a sweep describes one of them.
+const vacuousShareMax = 0.1
+
+// tellVacuous lists the vacuous runs. If there are many, it shows the error and the command of one, and says what can
+// help. Other strategies than random make short runs on purpose, so there it does this only if no run is valid.
+func tellVacuous(to io.Writer, b many.Sweep, r *many.Result, strategy string) {
+	tellRuns(to, "vacuous", r.Vacuous)
+	if float64(len(r.Vacuous)) <= vacuousShareMax*float64(len(r.All)) || strategy != search.Random && len(r.Valid) > 0 {
+		return
+	}
+	i := slices.IndexFunc(r.Vacuous, func(v many.Verdict) bool { return v.Error.Persistent })
+	if i < 0 {
+		i = max(0, slices.IndexFunc(r.Vacuous, func(v many.Verdict) bool { return v.Error.Text != "" }))
+	}
+	example := r.Vacuous[i]
+	if example.Error.Text != "" {
+		fmt.Fprintf(to, "  %-15s seed %d: %s\n", "error replies", example.Seed, report.OneLine(example.Error.Text))
+	}
+	fmt.Fprintf(to, "  %-15s %s\n", "replay", b.Planned(example.Seed).Command())
+	fmt.Fprintf(to, "  %s\n", vacuousAdvice(&b.Base.Options, example.Error, len(r.Valid) > 0))
+}
+
+// vacuousAdvice names only the flags that can make more requests succeed.
+func vacuousAdvice(o *testbench.Options, e testbench.CommonError, anyValid bool) string {
+	if e.Persistent && !anyValid {
+		return "No run is valid, and the nodes keep replying with this error. Replay the run to see the first such request."
+	}
+	advice := "More than a tenth of the runs are vacuous: too few requests succeeded for a verdict. Use a longer --time-limit"
+	if len(o.Nemesis) == 0 {
+		return advice + " or\n  a higher --rate."
+	}
+	advice += " or\n  --nemesis-interval, or a higher --rate or --concurrency."
+	if !anyValid {
+		advice += " No run is valid, so first check that requests succeed\n  without faults."
+	}
+	return advice
+}
