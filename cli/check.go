@@ -101,6 +101,7 @@ func (c *checkCommand) asChecked(flags *pflag.FlagSet, made *stored.Manifest) {
 		c.options.Strict = made.Strict
 	}
 	c.options.Interrupted = made.Interrupted
+	c.options.Stopped, c.options.Unfinished = made.Stopped, made.Unfinished
 	c.options.NodeOf = made.Layout().NodeOf()
 	c.options.Latency = time.Duration(made.LatencyMs) * time.Millisecond
 	if made.KillsForget {

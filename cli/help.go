@@ -179,7 +179,7 @@ func flagSection(title string, flags *pflag.FlagSet) string {
 }
 
 // onlySimulated are the flags of a run that only the simulator can honour.
-var onlySimulated = []string{"actions", "apart", "branch", "crash-model", "kill-process", "no-actor-checks", "operations", "order", "pause-modules", "pauses", "preempt", "race", "service-time", "strict-actors", "wasm"}
+var onlySimulated = []string{"actions", "apart", "branch", "crash-model", "kill-process", "max-work", "no-actor-checks", "operations", "order", "pause-modules", "pauses", "preempt", "race", "service-time", "strict-actors", "wasm"}
 
 // hide leaves flags out of a command's help. They are still parsed, so that their use gets an error that explains them.
 func hide(flags *pflag.FlagSet, names ...string) {

@@ -254,7 +254,7 @@ func shrink(s sim.Simulation, failure string, shown *progress.Line) (smallest si
 
 // shrinkAndTell shrinks a failed run and prints the command of the smallest run as the last line.
 func shrinkAndTell(to io.Writer, s sim.Simulation, failure string, shown *progress.Line) {
-	if failure == sim.CouldNotRun {
+	if failure == sim.CouldNotRun || failure == sim.TooMuchWork {
 		return
 	}
 	smallest, tries := shrink(s, failure, shown)

@@ -29,6 +29,10 @@ func (c *Cluster) reportFailure(t testing.TB, r result) {
 		t.Errorf("seed %d: %s\n%s", r.seed, r.failure, replayCommand(t, o, o))
 		return
 	}
+	if r.outcome.Results.Stopped { // It is too expensive to repeat and to shrink.
+		t.Errorf("seed %d: %s\n%s\n%s", r.seed, r.failure, reportOf(r.outcome), replayCommand(t, o, o))
+		return
+	}
 	if text := sim.Recheck(r.digest, o, c.configs(o)); text != "" {
 		t.Errorf("seed %d: %s\n%s\n\n%s", r.seed, r.failure, irreproducible(text), reportOf(r.outcome))
 		return

@@ -52,6 +52,10 @@ type Environment struct {
 	// ProgressLimit is how long the nodes may take to serve requests again after the faults have ended, unless
 	// [Options.Recovery] is longer. If it is 0, progress is not checked.
 	ProgressLimit time.Duration
+	// Speed is how many messages the engine handles in the CPU time that a separate program needs for one. It scales the
+	// bound on the work of a run; see [Options.MaxWork]. If it is 0, as for real processes, only the work at a single
+	// instant is bounded.
+	Speed float64
 	// OnFate, if not nil, is called to report the fate of a message in transit, such as loss, delay or duplication; see
 	// [network.Config].
 	OnFate func(at time.Duration, m *network.Message, which int, f network.Fate)
@@ -73,6 +77,7 @@ type Conductor struct {
 	cluster *cluster.Cluster
 	entries entries
 	traffic traffic
+	work    workBound
 	threads *threads
 	workers workers
 	nemesis *nemesis.Nemesis
@@ -114,7 +119,7 @@ func New(options Options, env Environment) (*Conductor, error) {
 		Preemptions:   options.preemptions(),
 		Spared:        options.Spared,
 		OnFate:        env.OnFate,
-	}, env.Clock, env.Rand, counted{env.Recorder, &c.traffic})
+	}, env.Clock, env.Rand, counted{env.Recorder, &c.traffic, &c.work})
 	c.connectParts(env)
 	c.random.reseed(options.Seed, c.network)
 	names := options.Nodes()
@@ -140,8 +145,8 @@ func (c *Conductor) connectParts(env Environment) {
 		SetupTimeout: options.ClientTimeout, InitTimeout: cmp.Or(env.InitTimeout, initTimeout), Lossy: options.Loss > 0, LateReplies: options.delaysReplies(), KillProcess: options.KillProcess,
 		End: func() { clock.At(clock.Now(), c.end) },
 	})
-	c.traffic.moment.endless = c.cluster.Ending.Fail
-	c.entries = entries{clock: clock, silence: &c.cluster.Silence, traffic: &c.traffic, recorder: env.Recorder, history: make(history.History, 0, expectedEntries(options))}
+	c.work = newWorkBound(c, env.Speed)
+	c.entries = entries{clock: clock, silence: &c.cluster.Silence, traffic: &c.traffic, work: &c.work, recorder: env.Recorder, history: make(history.History, 0, expectedEntries(options))}
 	c.progress = progress{clock: clock, cluster: c.cluster, streams: make(map[streamKey]*requestStream), served: make(map[string]time.Duration)}
 	if env.ProgressLimit > 0 && !options.NoProgressCheck && !options.OpenLoop && !options.Ordered() && options.Loss == 0 {
 		c.progress.limit = max(env.ProgressLimit, options.Recovery)

@@ -13,6 +13,7 @@ type entries struct {
 	recorder Recorder
 	silence  *cluster.SilenceDetector // hears of the faults
 	traffic  *traffic                 // counts the operations of each second
+	work     *workBound               // grants an allowance for each operation
 	history  history.History
 	counts   opCounts
 }
@@ -24,6 +25,7 @@ func (e *entries) record(op history.Op) {
 	e.counts.add(op)
 	if op.Type == history.Invoke {
 		e.traffic.at(op.Time).operations++
+		e.work.current().Operation()
 	}
 	e.recorder.Op(op)
 }

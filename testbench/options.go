@@ -88,6 +88,9 @@ type Options struct {
 	KillProcess bool
 	// CrashModel selects what survives a power cut in the simulator: "strict", which is the default, or "ext4".
 	CrashModel string
+	// MaxWork multiplies the bound on the messages, bytes and steps of a simulated run. A run that exceeds the bound is
+	// stopped; see [Run.Storm]. Zero means 1.
+	MaxWork int
 	// ShareLists is the size in bytes from which a list that a client reads is stored as a [history.List]; a typical
 	// value is [history.ListBytesMin]. If it is 0, the history stores every list in full and grows quadratically with
 	// the number of operations.
@@ -168,6 +171,7 @@ func (o *Options) Settings() setting.List {
 		{Name: "kills-forget", Field: &o.KillsForget, Help: "accept the loss of values that only killed nodes held: report them as forgotten, not lost"},
 		{Name: "kill-process", Field: &o.KillProcess, Help: "kills end only the process, as kill -9 does: files keep what was written, and peers see a reset (default: a power cut)"},
 		o.crashModelSetting(),
+		{Name: "max-work", Field: &o.MaxWork, Help: "`factor` by which to raise the bound on the messages and steps of a simulated run (docs/sim.md)", Refusal: "expected a positive integer, such as 10"},
 		{Name: "store-max", Field: &o.StoreBytesMax, Default: storeBytesMaxDefault, Min: 0, Help: "size limit for the recorded history and messages together, and for each node's stderr and recording; 0 is unlimited", Refusal: "expected a non-negative size; 0 means no limit"},
 		{Name: "service-time", Field: &o.ServiceTime, Help: "virtual time that an actor, or a program of --bin, takes to handle a message", Refusal: "expected a non-negative duration, such as 1ms"},
 		{Name: "wasm", Field: &o.WASM, Help: "with {bin}: build Go packages as WebAssembly, not for this machine (docs/sim.md)"},

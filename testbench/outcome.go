@@ -62,6 +62,9 @@ const ExitCouldNot = 2
 func Judge(options Options, run Run, meta report.Meta) Outcome {
 	meta.Workload = options.Workload
 	meta.Warnings = slices.Concat(meta.Warnings, run.Warnings)
+	if run.Storm.Text != "" {
+		meta.Warnings = append(meta.Warnings, run.Storm.warning(&options))
+	}
 	meta.MessageFaults = messageFaults(run.Net.Harm)
 	if n := partitionsOf(run.History); n > 0 && run.Net.All.Sends > 0 && run.Net.Harm.LostInPartition == 0 {
 		meta.MessageFaults = append(meta.MessageFaults, "no message lost in "+report.Plural(n, "partition", "partitions")+", so the run does not test partitions")
@@ -94,6 +97,8 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 		Strict:            options.Strict,
 		Latency:           time.Duration(options.LatencyMs) * time.Millisecond,
 		Interrupted:       run.Interrupted,
+		Stopped:           run.Storm.Text,
+		Unfinished:        run.Storm.unfinished,
 	}
 	if options.Strict {
 		checks.Problems = slices.Concat(checks.Problems, run.beyond())

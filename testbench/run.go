@@ -49,6 +49,8 @@ type Run struct {
 	Unanswered string
 	// Stall describes the nodes that did not serve requests again after the faults had ended.
 	Stall Stall
+	// Storm says why the run was stopped, if its nodes did too much work.
+	Storm Storm
 	// Load holds the throughput and latency of a run with [Options.OpenLoop]. It is nil for other runs.
 	Load *Load
 	// Violations lists the violations of the rules for actors that the simulator found. They are findings, unless
@@ -143,10 +145,10 @@ func (c *Conductor) measure() Run {
 
 // Run returns the result of a run that has ended.
 func (c *Conductor) Run() Run {
-	silent := make(map[*cluster.Node]bool)
+	silent, storm := make(map[*cluster.Node]bool), c.work.found
 	for _, n := range c.cluster.Nodes {
 		c.cluster.Inspector.Unfinished(n)
-		if f, found := c.cluster.Silence.Finding(n, c.silent); found {
+		if f, found := c.cluster.Silence.Finding(n, c.silent); found && !storm.unfinished {
 			silent[n] = true
 			c.cluster.Findings.Add(n, f)
 		}
@@ -159,7 +161,9 @@ func (c *Conductor) Run() Run {
 			run.Problems[i].Text = strings.TrimSpace(p.Text + " " + c.cluster.UnansweredBetweenNodes(silent))
 		}
 	}
-	if !c.interrupted {
+	if run.Storm = storm; storm.unfinished {
+		run.Runaway = "" // The storm describes the same traffic.
+	} else if !c.interrupted {
 		run.Unanswered, run.Stall = c.cluster.Unanswered.Finding(silent), c.progress.stall()
 	}
 	if c.interrupted {
@@ -175,7 +179,7 @@ func (c *Conductor) Run() Run {
 		}
 	}
 	run.Warnings = append(run.Warnings, run.Ineffective...)
-	if !c.silent {
+	if !c.silent && !storm.unfinished {
 		run.Warnings = append(run.Warnings, c.rate.warnings(&c.options)...)
 	}
 	if workers := c.threads.workers; workers < len(c.cluster.Nodes) {

@@ -12,7 +12,6 @@ import (
 type traffic struct {
 	seconds []second
 	sent    int64 // in total
-	moment  moment
 
 	quietFrom time.Duration // start and end of the recovery, without client requests; 0: not yet
 	quietTo   time.Duration
@@ -157,12 +156,16 @@ func total(seconds []second) (messages, operations int64, kind string) {
 type counted struct {
 	network.Observer
 	traffic *traffic
+	work    *workBound
 }
 
 func (c counted) Sent(at time.Duration, m *network.Message) {
-	if !m.InvolvesClient() && !m.Packet {
-		c.traffic.message(at, m.Body)
-		c.traffic.moment.sent(at, m)
-	}
 	c.Observer.Sent(at, m)
+	if m.InvolvesClient() {
+		return
+	}
+	if !m.Packet {
+		c.traffic.message(at, m.Body)
+	}
+	c.work.sent(at, m)
 }

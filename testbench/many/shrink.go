@@ -22,7 +22,7 @@ const (
 //
 // Shrink stops after [ShrinkTimeMax] or when ctx ends, and interrupts the run in progress.
 func Shrink(ctx context.Context, s sim.Simulation, failure string, trying func(tries int, o *testbench.Options)) (smallest sim.Simulation, tries int) {
-	if failure == sim.CouldNotRun {
+	if failure == sim.CouldNotRun || failure == sim.TooMuchWork { // Each try would be as expensive as the bound allows.
 		return s, 0
 	}
 	ctx, cancel := context.WithTimeout(ctx, ShrinkTimeMax)

@@ -36,6 +36,8 @@ type Manifest struct {
 	KillsForget       bool      `json:"kills-forget,omitempty"`
 	LatencyMs         int64     `json:"latency-ms,omitempty"`
 	Interrupted       bool      `json:"interrupted,omitempty"`
+	Stopped           string    `json:"stopped,omitempty"` // this and Unfinished are the checker's options
+	Unfinished        bool      `json:"unfinished,omitempty"`
 	Values            []string  `json:"values,omitempty"` // see [workload.Workload]
 }
 

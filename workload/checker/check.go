@@ -28,6 +28,12 @@ type Options struct {
 	// Interrupted is set if the run was stopped early. Its metrics are computed, but it gets no verdict.
 	Interrupted bool
 
+	// Stopped is the reason why the test bench stopped the run, if it did. Such a run is never valid. Unfinished is set
+	// if its operations were not complete by then. It is then invalid only for a violation that no later operation
+	// could have repaired.
+	Stopped    string
+	Unfinished bool
+
 	// Latency is the mean time that a message between nodes takes, or 0 if that is not known. Only the broadcast and
 	// g-set checkers use it, to compute how much longer values took to spread than partitions and network delay
 	// required.
@@ -63,6 +69,8 @@ type Checker struct {
 	// Lasting is set if the checker tests a safety property: an invalid history stays invalid when operations are
 	// appended to it.
 	Lasting bool
+	// ChecksUnfinished is set if Check honours [Options.Unfinished], by reporting only lasting violations.
+	ChecksUnfinished bool
 	// Lists is set if Check supports [history.Op.List]. Otherwise, Check receives a history in which Value holds the
 	// full value of every operation.
 	Lists bool
@@ -89,11 +97,27 @@ func (c *Checker) Results(workload string, h history.History, options Options) (
 	}
 	r.Valid = Merge(r.Stats.Valid, r.Availability.Valid, outcome.Verdict(), VerdictOf(len(r.Problems) == 0))
 	r.MarkVacuous(h)
+	if options.Stopped != "" {
+		c.markStopped(&r, options)
+	}
 	if options.Interrupted {
 		r.Valid, r.Interrupted, r.Witnesses = Unknown, true, nil
 		r.Unjudged = "the run was interrupted, so it has no verdict"
 	}
 	return r, nil
+}
+
+// markStopped removes from the results of a stopped run all that the rest of the run could have changed.
+func (c *Checker) markStopped(r *Results, options Options) {
+	if options.Unfinished {
+		r.Stats.Valid, r.Availability.Valid = Unknown, Unknown
+		if r.Workload.Verdict() != Invalid || !c.Lasting && !c.ChecksUnfinished {
+			r.Workload = &Unparsed{Valid: Unknown, JSON: json.RawMessage(`{"valid?":"unknown"}`)}
+			r.Witnesses, r.StrictFindings = nil, nil
+		}
+		r.Valid = Merge(r.Workload.Verdict(), VerdictOf(len(r.Problems) == 0))
+	}
+	r.Valid, r.Stopped, r.Unjudged = Merge(r.Valid, Unknown), true, options.Stopped
 }
 
 // figures returns the results that do not depend on the workload's check.

@@ -27,6 +27,9 @@ type Results struct {
 	// Interrupted is set if the run was stopped early, in which case pending operations look like failures.
 	Interrupted bool `json:"interrupted,omitempty"`
 
+	// Stopped is set if the test bench stopped the run because the nodes did too much work. Unjudged then describes it.
+	Stopped bool `json:"stopped,omitempty"`
+
 	// StrictFindings lists findings that Maelstrom does not check and that did not affect the verdict. Each is a short
 	// phrase for use in a sentence.
 	StrictFindings []string `json:"stricter-than-maelstrom,omitempty"`

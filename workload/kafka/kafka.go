@@ -22,8 +22,9 @@ func New() workload.Workload {
 	return workload.Workload{
 		Name: "kafka",
 		Checker: checker.Checker{
-			NamesKeys: true,
-			Fs:        []string{"assign", "crash", "poll", "send"},
+			NamesKeys:        true,
+			ChecksUnfinished: true,
+			Fs:               []string{"assign", "crash", "poll", "send"},
 			// The client only simulates a crash. Maelstrom's histories also contain debug-topic-partitions operations,
 			// which are for debugging.
 			MayFail: []string{"crash", "debug-topic-partitions"},

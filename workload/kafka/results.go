@@ -79,6 +79,10 @@ func check(h history.History, pairs history.Pairing, options checker.Options) (c
 	if err != nil {
 		return nil, nil, err
 	}
+	if options.Unfinished { // A later poll could have returned these messages.
+		found.Unseen = nil
+		delete(found.Cases, analysis.LostWrite)
+	}
 	wentBack := found.Cases[analysis.CommitWentBack]
 	if !options.Strict {
 		delete(found.Cases, analysis.CommitWentBack)

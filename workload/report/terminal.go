@@ -38,7 +38,7 @@ func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 		}
 		p.Paragraph(p.Faint(label)+" ", label+" ", line, "  ")
 	}
-	if !meta.Interrupted {
+	if !meta.Interrupted && !r.Stopped {
 		p.targets(r, meta)
 	}
 	for _, finding := range r.StrictFindings {

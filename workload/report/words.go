@@ -35,7 +35,7 @@ func Reasons(r checker.Results) string {
 			all = append(all, reason)
 		}
 	}
-	if r.Workload != nil && r.Workload.Verdict() != checker.Valid {
+	if r.Workload != nil && r.Workload.Verdict() != checker.Valid && (!r.Stopped || r.Workload.Verdict() == checker.Invalid) {
 		add(r.Workload.Reason())
 	}
 	add(r.Unjudged)

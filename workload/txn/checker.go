@@ -60,6 +60,9 @@ func Check(h history.History, data analysis.Data, options checker.Options) (*Res
 		return nil, nil, err
 	}
 	h, finals := checker.SplitFinals(h)
+	if options.Unfinished { // The verdict on the final reads needs all of them.
+		finals = nil
+	}
 	pairs, err := h.Pair()
 	if err != nil {
 		return nil, nil, err

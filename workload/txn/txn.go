@@ -29,7 +29,7 @@ var (
 func New(name, write string, kind *workload.Kind) workload.Workload {
 	return workload.Workload{
 		Name:         name,
-		Checker:      checker.Checker{Fs: []string{"txn"}, NamesKeys: true, Admits: kind.Admits, Empty: func() checker.WorkloadResults { return &Results{} }},
+		Checker:      checker.Checker{Fs: []string{"txn"}, NamesKeys: true, ChecksUnfinished: true, Admits: kind.Admits, Empty: func() checker.WorkloadResults { return &Results{} }},
 		Models:       analysis.Models(),
 		KeepsClients: true,
 		Uses:         []string{"key-count", "min-txn-length", "max-txn-length", "max-writes-per-key"},

@@ -50,6 +50,7 @@ type process struct {
 	buffer  []byte // what the program sent and nobody has parsed
 	grant   []byte
 	spins   int // steps in a row that ended with a goroutine that spins
+	writes  int // to standard output and standard error in the current step
 	failure error
 }
 
@@ -132,8 +133,14 @@ func (p *process) Continue() (waits guest.Wait, alive bool) {
 	if err := p.resumeAt(clockOrigin + p.node.Simulator.Elapsed()); err != nil {
 		return guest.Wait{}, p.ended()
 	}
-	for {
+	for p.writes = 0; ; {
 		waits, idle := p.take()
+		if !idle && p.writes > stepWritesMax {
+			p.failure = errors.New("a loop that prints and never waits" + p.node.Input.Handling())
+			p.home.mirror.incomplete = true
+			p.Close()
+			return guest.Wait{}, false
+		}
 		if idle && p.spins > spinsMax {
 			p.failure = errors.New("a goroutine that spins and never waits" + p.node.Input.Handling())
 			p.Close()
@@ -185,6 +192,9 @@ const (
 	stepMax      = 10 * time.Second // of processor time
 	blockedMax   = time.Minute      // without processor time, in a system call
 )
+
+// stepWritesMax bounds the output of one step. The limits on CPU time above apply only while a program is silent.
+const stepWritesMax = 1_000_000
 
 // receive reads more of what the program sends. If the program has ended or must end, it sets failure and returns false.
 func (p *process) receive() bool {
@@ -281,8 +291,10 @@ func (p *process) take() (waits guest.Wait, idle bool) {
 		b = b[recordHeadBytes+size:]
 		switch kind {
 		case recordStdout:
+			p.writes++
 			p.node.Print(content)
 		case recordStderr:
+			p.writes++
 			p.node.Complain(content)
 		case recordNet:
 			p.node.Sockets.Do(content)

@@ -24,7 +24,7 @@ func (p *process) Waiting() []string {
 	if dump == "" {
 		return nil
 	}
-	p.node.Complain([]byte("\nThe node has stopped replying. These are its goroutines at the end of the run:\n" + dump))
+	p.node.Complain([]byte("\nThese are the goroutines of the node at the end of the run:\n" + dump))
 	return waitingPlaces(goroutine.Parse(dump), p.home.program.module)
 }
 

@@ -45,7 +45,7 @@ func (a Actors) Config(meta report.Meta) Config {
 		}
 		return disks[id]
 	}
-	return Config{Meta: meta, Actors: true, overrides: a.Overrides, Start: start, Disk: diskOf}
+	return Config{Meta: meta, Actors: true, inProcess: true, overrides: a.Overrides, Start: start, Disk: diskOf}
 }
 
 type actorDisk struct {

@@ -19,6 +19,9 @@ import (
 // runs of the same nodes fail like it, so there is nothing to shrink.
 const CouldNotRun = "could not run"
 
+// TooMuchWork is the [Failure] of a run that was stopped, and had not failed in another way; see [testbench.Storm].
+const TooMuchWork = "the nodes did too much work"
+
 // Failure describes in a few words the most serious problem of a run. It is empty for a valid run. Runs with the same
 // description fail in the same way.
 func Failure(o *testbench.Outcome) string {
@@ -44,6 +47,8 @@ func Failure(o *testbench.Outcome) string {
 		return stuck(&r)
 	case r.Availability.Valid == checker.Invalid:
 		return "too few operations succeeded"
+	case r.Stopped:
+		return TooMuchWork
 	}
 	return "nothing to judge"
 }
@@ -75,7 +80,7 @@ func Origin(o *testbench.Outcome) string {
 // time, in ordered runs, which have few operations, and in other runs with too few.
 func Vacuous(o *testbench.Outcome) bool {
 	r := o.Results
-	return o.Err == nil && !o.Interrupted && r.Valid != checker.Valid &&
+	return o.Err == nil && !o.Interrupted && !r.Stopped && r.Valid != checker.Valid &&
 		(len(o.Options.Nemesis) > 0 || o.Options.Loss > 0 || len(o.Options.Actions) > 0 || o.Options.Ordered() || tooFew(&r)) &&
 		(r.Workload == nil || r.Workload.Verdict() != checker.Invalid) &&
 		r.Availability.Valid != checker.Invalid && len(r.Problems) == 0

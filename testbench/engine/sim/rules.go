@@ -19,7 +19,7 @@ func (s *Session) violations(run *testbench.Run) (all []checker.Problem) {
 	}
 	first, count := s.openRequests()
 	switch {
-	case count == 0 || run.Interrupted:
+	case count == 0 || run.Interrupted || run.Storm.Text != "":
 	case run.Unanswered != "":
 		run.Unanswered += fmt.Sprintf("; actor %s of %s received %s and never replied", first.Actor, first.node, first)
 	default:

@@ -94,6 +94,7 @@ type Config struct {
 	Attend func(*testbench.Conductor)
 
 	overrides []string // the values of --actor; each must match an actor by the end of the run
+	inProcess bool     // the nodes are made of actors, even if Actors has been cleared to skip its checks
 }
 
 // Run makes a run and judges it. If it could not be made, the outcome's Err says why.

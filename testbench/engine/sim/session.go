@@ -28,9 +28,7 @@ type Session struct {
 	turns     map[string]uint64 // by node, its steps in an ordered run
 
 	steps     int
-	printed   int64         // bytes of all nodes
-	moment    time.Duration // the last virtual time seen
-	since     int           // steps when it was first seen
+	printed   int64 // bytes of all nodes
 	invariant string
 	broken    error
 }
@@ -45,9 +43,8 @@ const progressLimit = time.Minute
 // attendEvery is the number of steps between calls of Attend: some milliseconds of real time.
 const attendEvery = 4096
 
-// momentStepsMax bounds the steps at one moment of virtual time. Handling takes none, so nodes that answer each other
-// without a delay would never stop. The start of 100,000 nodes takes a tenth of it.
-var momentStepsMax = 20_000_000 // fewer in a test
+// actorSpeed is how many messages nodes that are made of actors handle in the CPU time that a program needs for one.
+const actorSpeed = 8
 
 // Begin starts a run without stepping it. The caller must close the session.
 func Begin(options testbench.Options, config Config) (*Session, error) {
@@ -57,7 +54,7 @@ func Begin(options testbench.Options, config Config) (*Session, error) {
 	if options.Ordered() && config.Choose == nil {
 		config.Choose = orderOf(&options)
 	}
-	s := &Session{config: config, simulator: actor.NewSimulator(options.Seed), moment: -1, seed: options.Seed, turns: make(map[string]uint64)}
+	s := &Session{config: config, simulator: actor.NewSimulator(options.Seed), seed: options.Seed, turns: make(map[string]uint64)}
 	s.simulator.Late(options.Jitter)
 	s.simulator.Busy(options.ServiceTime)
 	if s.unchecked = options.NoActorChecks; config.Actors && !s.unchecked {
@@ -71,10 +68,14 @@ func Begin(options testbench.Options, config Config) (*Session, error) {
 		n := &host{run: s, id: id}
 		s.nodes, ports = append(s.nodes, n), append(ports, n)
 	}
+	speed := 1.0
+	if config.Actors || config.inProcess {
+		speed = actorSpeed
+	}
 	var err error
 	s.conductor, err = testbench.New(options, testbench.Environment{
 		Clock: clock{s.simulator}, Rand: s.simulator.Rand(), Nodes: ports, Recorder: config.Recorder,
-		Ended: func() { s.over = true }, OnFate: config.OnFate, ProgressLimit: progressLimit,
+		Ended: func() { s.over = true }, OnFate: config.OnFate, ProgressLimit: progressLimit, Speed: speed,
 	})
 	if err != nil {
 		return nil, err
@@ -138,9 +139,7 @@ func (s *Session) choose(choices []testbench.Choice, open bool) bool {
 // continues checks, before each step, whether the run is over or must end.
 func (s *Session) continues() bool {
 	if s.steps++; s.steps%attendEvery == 0 {
-		if now := s.simulator.Elapsed(); now != s.moment {
-			s.moment, s.since = now, s.steps
-		}
+		s.conductor.Stepped(attendEvery)
 		if s.config.Attend != nil {
 			s.config.Attend(s.conductor)
 		}
@@ -151,7 +150,7 @@ func (s *Session) continues() bool {
 	if s.config.Always != nil && !s.conductor.Probing() { // Probes repeat requests, which an invariant may not expect.
 		s.invariant, s.broken = s.config.Always()
 	}
-	return !s.over && s.broken == nil && s.steps-s.since <= momentStepsMax
+	return !s.over && s.broken == nil
 }
 
 // To steps the run up to a time, and reports whether it continues.
@@ -214,8 +213,6 @@ func (s *Session) Run() (testbench.Run, error) {
 		return run, nil
 	case s.over:
 		return s.result(), nil
-	case s.steps-s.since > momentStepsMax:
-		return testbench.Run{}, fmt.Errorf("virtual time does not advance beyond %v: the nodes took %d steps at that moment, which can happen if two nodes keep replying to each other without latency", s.moment, s.steps-s.since)
 	}
 	return testbench.Run{}, errors.New("the simulation ran out of events before the run was over")
 }
@@ -233,7 +230,7 @@ func (s *Session) result() testbench.Run {
 			run.Actors.Add(n.id, a)
 		}
 	}
-	if len(s.config.overrides) > 0 && run.Err == nil && !run.Interrupted {
+	if len(s.config.overrides) > 0 && run.Err == nil && !run.Interrupted && run.Storm.Text == "" {
 		for _, n := range s.nodes {
 			n.noteActors()
 		}

@@ -77,7 +77,7 @@ func inLockstep(s sim.Simulation, out *testbench.Outcome) bool {
 	equal := o.Jitter == 0 && o.LatencyDist == network.Constant && o.LatencyMs > 0 && !o.Ordered()
 	faulty := len(o.Nemesis)+len(o.Actions)+o.Preempt > 0 || o.Loss > 0
 	wrong := slices.ContainsFunc(out.Results.Problems, func(p checker.Problem) bool { return p.Kind != cluster.KindSilence })
-	if !equal || faulty || wrong || out.Err != nil || out.Interrupted || out.Results.Stats.InfoCount == 0 {
+	if !equal || faulty || wrong || out.Err != nil || out.Interrupted || out.Results.Stopped || out.Results.Stats.InfoCount == 0 {
 		return false
 	}
 	o.Jitter = LockstepJitter
@@ -103,6 +103,12 @@ func storeResults(out *testbench.Outcome) {
 }
 
 func findCause(s sim.Simulation, out *testbench.Outcome, follow Follow) {
+	if out.Results.Stopped { // Repeating it would be as expensive as the bound on work allows.
+		if out.Meta.Dir != "" {
+			out.Meta.Commands = follow(out, explain.Of(out.Meta.Dir, out))
+		}
+		return
+	}
 	// Guests write no trace: their messages are all there is.
 	traced := (s.Programs != nil || s.Actors.Trace.Mode == node.TraceFull && s.Actors.Trace.Sample <= 1) && out.Meta.Dir != ""
 	if traced {

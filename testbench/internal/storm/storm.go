@@ -1,0 +1,207 @@
+// Package storm stops simulated runs that would take too long to finish. It counts work rather than CPU time, so a seed
+// always stops at the same message.
+//
+// Work has three measures: messages between nodes and services, their bytes, and steps of the simulator. Each phase of a
+// run may use a reserve of each, plus an allowance for every operation and every second of virtual time. The allowances
+// grow with the number of links, so that a flood over a full mesh stays within them.
+//
+// While a run spends more than its allowance, the [Detector] also looks at the messages. If they only repeat, at a rate
+// that would use up the reserve before the run is over, it stops the run without waiting for that.
+package storm
+
+import (
+	"fmt"
+	"time"
+
+	"eddy/testbench/cluster/network"
+	"eddy/workload/report"
+)
+
+// The measures of work.
+const (
+	messages   = iota
+	extraBytes // beyond plainBytes per message
+	steps
+)
+
+type work [steps + 1]float64
+
+// The reserve of a phase, and the constants of the allowances. docs/sim.md lists them.
+const (
+	reserveMessages = 600_000
+	reserveBytes    = 256 << 20
+	reserveSteps    = 2_000_000
+
+	plainBytes      = 256 // the size up to which a message counts only as a message
+	stateBytesPerOp = 32  // how much an operation may add to a message that holds a node's whole state
+	stepsPerMessage = 4
+
+	// watchFrom is the share of a reserve that a run must overspend before its messages are examined.
+	watchFrom = 0.005
+)
+
+// Config describes a run.
+type Config struct {
+	Nodes int
+	// Speed is how many messages and steps the engine handles in the time that a separate program needs for one. If it
+	// is 0, the detector stops only runs in which time stands still.
+	Speed float64
+	// Factor multiplies all bounds.
+	Factor float64
+	// Remaining returns the virtual time that the run is still expected to take.
+	Remaining func() time.Duration
+}
+
+// Storm describes why a run must stop.
+type Storm struct {
+	Text    string // a clause that says what was observed
+	Node    string // the node that sent the most; empty if there were hardly any messages
+	Example string // the message that repeats, if one does
+}
+
+// Detector accounts for the work of one run.
+type Detector struct {
+	config  Config
+	reserve work
+
+	now        time.Duration
+	operations float64 // in all phases
+
+	began  time.Duration // when the phase began
+	used   work          // in this phase
+	excess work          // used minus the allowances of this phase
+	recent work          // like excess, but unused allowances are not saved up
+	tally  *tally        // nil unless the run is overspending
+}
+
+// New returns a detector for a run that is in its first phase.
+func New(c Config) *Detector {
+	n, scale := float64(c.Nodes), c.Factor*max(1, c.Speed)
+	greetings := 4 * n * n // At the start, or after a fault, all nodes may contact each other.
+	return &Detector{config: c, reserve: work{
+		messages:   scale * (reserveMessages + greetings),
+		extraBytes: c.Factor * reserveBytes,
+		steps:      scale * (reserveSteps + stepsPerMessage*greetings),
+	}}
+}
+
+// NextPhase starts a phase, which has a reserve of its own.
+func (d *Detector) NextPhase(now time.Duration) {
+	d.advance(now)
+	d.began, d.used, d.excess = now, work{}, work{}
+}
+
+// Operation grants the allowance of an operation: enough to pass it over every link twice, with replies.
+func (d *Detector) Operation() {
+	d.operations++
+	links := float64(d.config.Nodes) * float64(d.config.Nodes)
+	d.grant(200+4*links, 16+4*links)
+}
+
+// messagesPerSecond is the allowance for timers: a message and a reply on every link every 10 ms, and on every node
+// every millisecond.
+func (d *Detector) messagesPerSecond() float64 {
+	n := float64(d.config.Nodes)
+	return 200*n*n + 2000*n
+}
+
+func (d *Detector) advance(now time.Duration) {
+	if now <= d.now {
+		return
+	}
+	seconds, messages := (now - d.now).Seconds(), d.messagesPerSecond()
+	d.now = now
+	if d.config.Speed == 0 {
+		d.began, d.used, d.excess, d.recent, d.tally = now, work{}, work{}, work{}, nil
+		return
+	}
+	d.grant(seconds*messages, seconds*messages/10)
+}
+
+// grant allows a number of messages, and a number of transfers of the whole state.
+func (d *Detector) grant(plain, states float64) {
+	plain *= max(1, d.config.Speed)
+	allowed := work{plain, states * (plainBytes + stateBytesPerOp*d.operations), plain * stepsPerMessage}
+	for i, amount := range allowed {
+		d.excess[i] -= d.config.Factor * amount
+		d.recent[i] = max(0, d.recent[i]-d.config.Factor*amount)
+	}
+	if d.recent == (work{}) {
+		d.tally = nil
+	}
+}
+
+// spend adds work, and reports whether the reserve is used up.
+func (d *Detector) spend(measure int, amount float64) (exhausted bool) {
+	d.used[measure] += amount
+	d.excess[measure] += amount
+	d.recent[measure] += amount
+	if d.tally == nil && d.recent[measure] > watchFrom*d.reserve[measure] {
+		d.tally = newTally(d.now)
+	}
+	return d.excess[measure] > d.reserve[measure]
+}
+
+// Sent accounts for a message that involves no client. It returns nil if the run may continue.
+func (d *Detector) Sent(now time.Duration, m *network.Message) *Storm {
+	d.advance(now)
+	tooMany, tooLarge := d.spend(messages, 1), d.spend(extraBytes, float64(max(0, len(m.Body)-plainBytes)))
+	if d.tally == nil {
+		return nil
+	}
+	d.tally.add(m)
+	switch {
+	case d.tally.onlyRepeats(d.config.Factor) && (tooMany || d.willExhaust()):
+		return d.tally.repetition(now)
+	case tooLarge:
+		bytes := d.used[extraBytes] + d.used[messages]*min(plainBytes, float64(d.tally.bytes)/float64(d.tally.sent))
+		return d.exhausted(fmt.Sprintf("sent about %.0f MiB in %s", bytes/(1<<20),
+			report.Plural(int(d.used[messages]), "message", "messages")), extraBytes)
+	case tooMany:
+		return d.exhausted("sent "+report.Plural(int(d.used[messages]), "message", "messages"), messages)
+	}
+	return nil
+}
+
+// Stepped accounts for n steps of the simulator. It returns nil if the run may continue.
+func (d *Detector) Stepped(now time.Duration, n int) *Storm {
+	d.advance(now)
+	if !d.spend(steps, float64(n)) {
+		return nil
+	}
+	return d.exhausted(fmt.Sprintf("took %s steps and sent %s", report.Grouped(int(d.used[steps])),
+		report.Plural(int(d.used[messages]), "message", "messages")), steps)
+}
+
+// willExhaust reports whether the reserve would be used up if messages kept their rate until the end of the run.
+func (d *Detector) willExhaust() bool {
+	seconds := (d.now - d.tally.since).Seconds()
+	if seconds == 0 {
+		return true
+	}
+	allowed := d.config.Factor * max(1, d.config.Speed) * d.messagesPerSecond()
+	return d.excess[messages]+(float64(d.tally.sent)/seconds-allowed)*d.config.Remaining().Seconds() > d.reserve[messages]
+}
+
+func (d *Detector) exhausted(did string, measure int) *Storm {
+	s := &Storm{Text: fmt.Sprintf("the nodes %s %s", did, period(d.now-d.began))}
+	if top := d.tally.busiest(measure == extraBytes); top != nil {
+		s.Node = top.src
+		s.Text += fmt.Sprintf(". Of the last %s, %s sent %s of type %s to %s", report.Grouped(d.tally.sent), top.src,
+			report.Grouped(top.count), top.typ, top.dest)
+		if measure == extraBytes {
+			s.Text += fmt.Sprintf(", with up to %s bytes each", report.Grouped(top.largest))
+		}
+	}
+	return s
+}
+
+func period(d time.Duration) string {
+	if d == 0 {
+		return "while virtual time stood still"
+	}
+	if d < time.Millisecond {
+		return "in less than 0.001 s"
+	}
+	return "in " + report.Seconds(d)
+}

@@ -1,0 +1,196 @@
+package storm
+
+import (
+	"cmp"
+	"fmt"
+	"hash/maphash"
+	"maps"
+	"time"
+
+	"eddy/internal/jsontext"
+	"eddy/testbench/cluster/network"
+	"eddy/workload"
+	"eddy/workload/report"
+)
+
+// Messages only repeat if repeatsMin of them, and at least three in four, are copies of a message that was sent
+// copiesMin times or more. Replies to these copies do not count.
+const (
+	repeatsMin = 50_000
+	copiesMin  = 50
+)
+
+// Limits on the memory of a tally, and on the text that it quotes.
+const (
+	entriesMax      = 1 << 16
+	nameBytesMax    = 40
+	exampleBytesMax = 160
+)
+
+// tally counts the messages that were sent since a run began to overspend.
+type tally struct {
+	since       time.Duration
+	sent, bytes int
+	flows       map[flowKey]*flow
+
+	seed      maphash.Seed // Only the equality of hashes matters, so a random seed does not affect the result.
+	contents  map[uint64]*content
+	awaited   map[requestKey]*content // requests without a reply
+	forgotten bool                    // awaited has overflowed, so the counts of replies are too low
+	compared  int                     // messages other than replies to awaited requests
+	repeats   int                     // those of them whose content was sent at least copiesMin times
+	top       *content                // the most frequent content
+}
+
+type flowKey struct{ src, dest, typ string }
+
+// flow counts the messages of one type on one link.
+type flow struct {
+	flowKey
+	order                 int // the number of earlier flows, which breaks ties
+	count, bytes, largest int
+}
+
+type requestKey struct{ src, dest, msgID string }
+
+// content counts the messages on one link that are equal except for their msg_id.
+type content struct {
+	flowKey
+	count   int
+	example string // set once count has reached copiesMin
+
+	replies int
+	reply   string // describes the replies if they are all of one kind
+	mixed   bool   // the replies are of several kinds
+}
+
+func newTally(now time.Duration) *tally {
+	return &tally{since: now, seed: maphash.MakeSeed(), flows: make(map[flowKey]*flow),
+		contents: make(map[uint64]*content), awaited: make(map[requestKey]*content)}
+}
+
+func (t *tally) add(m *network.Message) {
+	t.sent, t.bytes = t.sent+1, t.bytes+len(m.Body)
+	var h maphash.Hash
+	h.SetSeed(t.seed)
+	var typ, msgID, inReplyTo []byte
+	for field := jsontext.In(m.Body); field.Next(); {
+		switch string(field.Name) {
+		case "msg_id":
+			msgID = field.Value
+			continue
+		case "type":
+			typ = field.Value
+		case "in_reply_to":
+			inReplyTo = field.Value
+		}
+		h.Write(field.Name)
+		h.Write(field.Value)
+	}
+	name, _ := jsontext.Text(typ)
+	key := flowKey{m.Src, m.Dest, cmp.Or(jsontext.Abbreviate([]byte(name), nameBytesMax), "message")}
+	t.addToFlow(key, len(m.Body))
+	if m.Packet { // Its body does not show its data.
+		return
+	}
+	request := requestKey{m.Dest, m.Src, string(inReplyTo)}
+	if c := t.awaited[request]; c != nil {
+		delete(t.awaited, request)
+		c.addReply(key.typ, m.Body)
+		return
+	}
+	h.WriteString(m.Src + " " + m.Dest)
+	c := t.addContent(h.Sum64(), key, m.Body)
+	if msgID != nil {
+		if len(t.awaited) == entriesMax {
+			clear(t.awaited)
+			t.forgotten = true
+		}
+		t.awaited[requestKey{m.Src, m.Dest, string(msgID)}] = c
+	}
+}
+
+func (t *tally) addToFlow(key flowKey, bytes int) {
+	f := t.flows[key]
+	if f == nil {
+		if len(t.flows) == entriesMax {
+			return
+		}
+		f = &flow{flowKey: key, order: len(t.flows)}
+		t.flows[key] = f
+	}
+	f.count, f.bytes, f.largest = f.count+1, f.bytes+bytes, max(f.largest, bytes)
+}
+
+func (t *tally) addContent(hash uint64, key flowKey, body []byte) *content {
+	c := t.contents[hash]
+	if c == nil {
+		if len(t.contents) >= entriesMax { // Few contents can have many copies, so this frees most entries.
+			maps.DeleteFunc(t.contents, func(_ uint64, c *content) bool { return c.count < copiesMin })
+		}
+		c = &content{flowKey: key}
+		t.contents[hash] = c
+	}
+	t.compared++
+	switch c.count++; {
+	case c.count == copiesMin:
+		t.repeats, c.example = t.repeats+copiesMin, jsontext.Abbreviate(body, exampleBytesMax)
+	case c.count > copiesMin:
+		t.repeats++
+	}
+	if t.top == nil || c.count > t.top.count {
+		t.top = c
+	}
+	return c
+}
+
+func (c *content) addReply(typ string, body []byte) {
+	reply := "answered with " + typ
+	if typ == "error" {
+		e := workload.ParseError(workload.ParseReply(body))
+		e.Code, e.Text = e.Code[:min(len(e.Code), nameBytesMax)], nil
+		reply = "rejected with " + e.Error()
+	}
+	c.mixed = c.mixed || c.replies > 0 && reply != c.reply
+	c.replies, c.reply = c.replies+1, reply
+}
+
+func (t *tally) onlyRepeats(factor float64) bool {
+	return float64(t.repeats) >= factor*repeatsMin && 4*t.repeats >= 3*t.compared
+}
+
+// repetition describes the most frequent message and its replies.
+func (t *tally) repetition(now time.Duration) *Storm {
+	c := t.top
+	text := fmt.Sprintf("%s sent the same %s to %s %s times %s", c.src, c.typ, c.dest, report.Grouped(c.count),
+		period(now-t.since))
+	switch open := c.count - c.replies; {
+	case t.forgotten || c.mixed || c.replies == 0:
+	case open == 0:
+		text += ", and each was " + c.reply
+	case 100*open <= c.count:
+		text += fmt.Sprintf(", and each was %s, except for %s without a reply so far", c.reply, report.Grouped(open))
+	default:
+		text += fmt.Sprintf(", and %s of them were %s", report.Grouped(c.replies), c.reply)
+	}
+	if others := t.repeats - c.count; others > 0 {
+		text += fmt.Sprintf(". Other messages were repeated %s times", report.Grouped(others))
+	}
+	return &Storm{Text: text, Node: c.src, Example: c.example}
+}
+
+// busiest returns the flow with the most messages or bytes, or nil if there is none.
+func (t *tally) busiest(byBytes bool) (top *flow) {
+	size := func(f *flow) int {
+		if byBytes {
+			return f.bytes
+		}
+		return f.count
+	}
+	for _, f := range t.flows {
+		if top == nil || cmp.Or(size(f)-size(top), top.order-f.order) > 0 {
+			top = f
+		}
+	}
+	return top
+}

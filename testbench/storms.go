@@ -1,0 +1,105 @@
+package testbench
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"eddy/testbench/cluster/network"
+	"eddy/testbench/internal/storm"
+	"eddy/workload/report"
+)
+
+// A Storm is the reason why a simulated run was stopped: its nodes did too much work; see [Options.MaxWork].
+type Storm struct {
+	Text  string   // says when the run was stopped and what was observed; empty if it was not stopped
+	Nodes []string // the node that sent the most, or all nodes if there were hardly any messages
+	Stack []string // where the goroutines of these nodes were, if the engine reports it
+
+	example    string // the message that repeats, if one does
+	unfinished bool   // the operations of the run are not complete
+}
+
+// workBound stops a run whose nodes do too much work.
+type workBound struct {
+	conductor *Conductor
+	detector  *storm.Detector
+	phase     phase // the phase that the detector is in
+	found     Storm
+}
+
+func newWorkBound(c *Conductor, speed float64) workBound {
+	return workBound{conductor: c, detector: storm.New(storm.Config{
+		Nodes: len(c.options.Nodes()), Speed: speed, Factor: float64(max(1, c.options.MaxWork)), Remaining: c.remaining,
+	})}
+}
+
+// remaining estimates the virtual time until the end of the run. Requests that are stuck take a timeout.
+func (c *Conductor) remaining() time.Duration {
+	left := c.cluster.Silence.Timeout
+	switch {
+	case c.Probing():
+		return c.progress.limit
+	case c.phase < phaseMain:
+		left += c.options.TimeLimit
+	case c.phase == phaseMain:
+		left += max(0, c.main.cutoff-c.clock.Now())
+	}
+	switch {
+	case c.phase == phaseRecovery:
+		left += c.traffic.quietFrom + c.options.Recovery - c.clock.Now()
+	case c.phase < phaseRecovery && c.workload.Final != nil:
+		left += c.options.Recovery
+	}
+	return left
+}
+
+// current returns the detector, after telling it of a new phase.
+func (b *workBound) current() *storm.Detector {
+	if c := b.conductor; c.phase != b.phase {
+		b.phase = c.phase
+		b.detector.NextPhase(c.clock.Now())
+	}
+	return b.detector
+}
+
+func (b *workBound) sent(at time.Duration, m *network.Message) { b.stop(b.current().Sent(at, m)) }
+
+// Stepped reports that the simulator has made n more steps. It ends the run if the nodes have done too much work.
+func (c *Conductor) Stepped(n int) { c.work.stop(c.work.current().Stepped(c.clock.Now(), n)) }
+
+// stop ends the run, unless s is nil.
+func (b *workBound) stop(s *storm.Storm) {
+	c := b.conductor
+	if s == nil || c.phase == phaseOver {
+		return
+	}
+	when := report.Seconds(c.clock.Now())
+	if c.Probing() {
+		when += ", while it waited for failed requests to succeed again"
+	}
+	b.found = Storm{
+		Text: fmt.Sprintf("the run was stopped at %s: %s", when, s.Text), Nodes: []string{s.Node},
+		example: s.Example, unfinished: !c.Probing(),
+	}
+	if s.Node == "" {
+		b.found.Nodes = c.options.Nodes()
+	}
+	c.end()
+}
+
+// warning gives the details of a storm, and says how to let the run continue.
+func (s *Storm) warning(o *Options) string {
+	text := "The nodes did too much work for the simulator to finish the run."
+	if s.example != "" {
+		text += " The message that repeats is " + s.example + "."
+		if o.LatencyMs == 0 {
+			text += " With --latency 0, an exchange of messages takes no virtual time; --latency 10 slows it down."
+		}
+	}
+	text += fmt.Sprintf(" If this work is intended, raise the bound with --max-work %d.", 10*max(1, o.MaxWork))
+	if len(s.Stack) > 0 {
+		text += " At the end of the run:\n  " + strings.Join(s.Stack, "\n  ")
+	}
+	return text
+}
