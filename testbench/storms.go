@@ -99,7 +99,7 @@ func (s *Storm) warning(o *Options) string {
 	}
 	text += fmt.Sprintf(" If this work is intended, raise the bound with --max-work %d.", 10*max(1, o.MaxWork))
 	if len(s.Stack) > 0 {
-		text += " At the end of the run:\n  " + strings.Join(s.Stack, "\n  ")
+		text += " When the run was stopped: " + strings.Join(s.Stack, "; ") + "."
 	}
 	return text
 }

@@ -1,0 +1,161 @@
+package sim
+
+import (
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/actor"
+	"eddy/testbench"
+	"eddy/workload/builtin"
+	"eddy/workload/checker"
+	"eddy/workload/report"
+)
+
+// scripted is a node that answers init and topology, and passes other messages to a function.
+type scripted struct {
+	Process
+	simulator *actor.Simulator
+	id        string
+	out       func([]byte)
+	handle    func(n *scripted, m *received)
+	lastID    int
+}
+
+type received struct {
+	Src  string
+	Body struct {
+		Type  string
+		MsgID int `json:"msg_id"`
+		Echo  json.RawMessage
+	}
+}
+
+func (n *scripted) Err() error { return nil }
+
+func (n *scripted) Feed(line []byte) {
+	var m received
+	if err := json.Unmarshal(line, &m); err != nil {
+		panic(err)
+	}
+	n.after(0, func() {
+		if m.Body.Type == "init" || m.Body.Type == "topology" {
+			n.reply(&m, "")
+		} else {
+			n.handle(n, &m)
+		}
+	})
+}
+
+func (n *scripted) after(d time.Duration, f func()) { n.simulator.At(n.simulator.Elapsed()+d, f) }
+
+func (n *scripted) send(to, fields string) {
+	n.lastID++
+	n.out(fmt.Appendf(nil, `{"src":%q,"dest":%q,"body":{"msg_id":%d,%s}}`, n.id, to, n.lastID, fields))
+}
+
+func (n *scripted) reply(m *received, fields string) {
+	n.send(m.Src, fmt.Sprintf(`"type":"%s_ok","in_reply_to":%d%s`, m.Body.Type, m.Body.MsgID, fields))
+}
+
+func runScripted(workload string, change func(*testbench.Options), handle func(*scripted, *received)) testbench.Outcome {
+	o := testbench.Defaults(builtin.Workloads())
+	o.Workload, o.NodeCount, o.TimeLimit, o.Seed = workload, 2, 5*time.Second, 1
+	if change != nil {
+		change(&o)
+	}
+	return Run(o, Config{Start: func(w *actor.Simulator, id string, out func([]byte)) Process {
+		return &scripted{simulator: w, id: id, out: out, handle: handle}
+	}})
+}
+
+func expectStopped(t *testing.T, out *testbench.Outcome, verdict checker.Verdict, pattern string) {
+	t.Helper()
+	if out.Err != nil {
+		t.Fatal(out.Err)
+	}
+	reasons := report.Reasons(out.Results)
+	if out.Results.Valid != verdict || out.ExitStatus() != 1 || Vacuous(out) || !regexp.MustCompile(pattern).MatchString(reasons) {
+		t.Errorf("%v, status %d, vacuous %v: %s", out.Results.Valid, out.ExitStatus(), Vacuous(out), reasons)
+	}
+	if (verdict == checker.Unknown) != (Failure(out) == TooMuchWork) {
+		t.Errorf("the failure is %q", Failure(out))
+	}
+}
+
+const failingCAS = `"type":"cas","key":"sum","from":1,"to":2`
+
+// retrying repeats a cas that lin-kv rejects, the given number of times, and otherwise echoes.
+func retrying(times int) func(*scripted, *received) {
+	return func(n *scripted, m *received) {
+		if m.Body.Type == "echo" {
+			n.reply(m, `,"echo":`+string(m.Body.Echo))
+		}
+		if n.id == "n0" && times > 0 && (m.Body.Type == "error" || n.lastID == 2) {
+			times--
+			n.after(time.Microsecond, func() { n.send("lin-kv", failingCAS) })
+		}
+	}
+}
+
+func TestEndlessRetryIsStoppedAndNamed(t *testing.T) {
+	partitioned := func(o *testbench.Options) { o.Nemesis = []string{"partition"} } // which could make it vacuous
+	out := runScripted("echo", partitioned, retrying(1<<30))
+	expectStopped(t, &out, checker.Unknown,
+		`^the run was stopped at .*: n0 sent the same cas to lin-kv 50,000 times in .*, and each was rejected with error 20`)
+	if again := runScripted("echo", partitioned, retrying(1<<30)); again.Run.Storm.Text != out.Run.Storm.Text {
+		t.Errorf("a second run gave %s", again.Run.Storm.Text)
+	}
+}
+
+func TestMaxWorkLetsALongRetryFinish(t *testing.T) {
+	out := runScripted("echo", func(o *testbench.Options) { o.MaxWork = 2 }, retrying(60_000))
+	if out.Results.Valid != checker.Valid || out.Run.Net.Servers.Sends != 120_000 {
+		t.Errorf("%d messages: %s", out.Run.Net.Servers.Sends, report.Reasons(out.Results))
+	}
+}
+
+// chatter answers every message of a node with another one, after serving clients with the given fields.
+func chatter(fields func(*received) string) func(*scripted, *received) {
+	served := 0
+	return func(n *scripted, m *received) {
+		if m.Body.Type != "hello" {
+			n.reply(m, fields(m))
+			if served++; served != 15 {
+				return
+			}
+		}
+		n.send(map[string]string{"n0": "n1", "n1": "n0"}[n.id], `"type":"hello"`)
+	}
+}
+
+func TestStoppedRunIsInvalidOnlyIfItsHistoryAlreadyIs(t *testing.T) {
+	for _, c := range []struct {
+		workload string
+		replies  map[string]string
+		want     checker.Verdict
+	}{
+		{"unique-ids", map[string]string{"generate": `,"id":7`}, checker.Invalid},
+		{"broadcast", map[string]string{"read": `,"messages":[]`}, checker.Unknown}, // The values could still arrive.
+		{"kafka", map[string]string{"send": `,"offset":0`, "poll": `,"msgs":{}`, "list_committed_offsets": `,"offsets":{}`}, checker.Invalid},
+	} {
+		oneKey := func(o *testbench.Options) { o.Operations.KeyCount = 1 }
+		out := runScripted(c.workload, oneKey, chatter(func(m *received) string { return c.replies[m.Body.Type] }))
+		expectStopped(t, &out, c.want, `sent the same hello to n\d [\d,]+ times while virtual time stood still`)
+		if reasons := report.Reasons(out.Results); strings.Contains(reasons, "lost") || strings.Contains(reasons, "unseen") {
+			t.Errorf("%s: %s", c.workload, reasons)
+		}
+	}
+}
+
+func TestEndlessTimersAreStopped(t *testing.T) {
+	out := runScripted("echo", nil, func(n *scripted, _ *received) {
+		var spin func()
+		spin = func() { n.after(time.Nanosecond, spin) }
+		spin()
+	})
+	expectStopped(t, &out, checker.Unknown, `the nodes took [\d,]+ steps and sent 0 messages`)
+}

@@ -1,0 +1,82 @@
+package storm
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/testbench/cluster/network"
+)
+
+func detector(nodes int, speed float64, remaining time.Duration) *Detector {
+	return New(Config{Nodes: nodes, Speed: speed, Factor: 1, Remaining: func() time.Duration { return remaining }})
+}
+
+func message(src, dest int, format string, args ...any) *network.Message {
+	return &network.Message{Src: fmt.Sprint("n", src), Dest: fmt.Sprint("n", dest), Body: fmt.Appendf(nil, format, args...)}
+}
+
+func TestFloodOverAMeshIsNotStopped(t *testing.T) {
+	const nodes, operations = 25, 2000
+	d, m := detector(nodes, 1, time.Minute), message(0, 1, `{"type":"gossip"}`)
+	for op := range operations {
+		d.Operation()
+		for range 2 * nodes * (nodes - 1) {
+			if s := d.Sent(time.Duration(op)*10*time.Millisecond, m); s != nil {
+				t.Fatalf("operation %d: %s", op, s.Text)
+			}
+		}
+	}
+}
+
+func TestBurstOfEqualAcknowledgementsIsNoRepetition(t *testing.T) {
+	d := detector(2, 1, time.Minute)
+	for i := range 2 * repeatsMin {
+		if s := d.Sent(0, message(0, 1, `{"type":"gossip_ok","in_reply_to":%d}`, i)); s != nil {
+			t.Fatal(s.Text)
+		}
+	}
+}
+
+func TestRepetitionStopsOnlyARunThatCannotFinish(t *testing.T) {
+	for _, c := range []struct {
+		speed     float64
+		remaining time.Duration
+		stopped   bool
+	}{{1, time.Minute, true}, {1, time.Second, false}, {8, time.Minute, false}, {0, time.Hour, false}} {
+		d, m, stopped := detector(2, c.speed, c.remaining), message(0, 1, `{"type":"ping"}`), false
+		for i := 0; i < 2*repeatsMin && !stopped; i++ {
+			stopped = d.Sent(time.Duration(i)*20*time.Microsecond, m) != nil
+		}
+		if stopped != c.stopped {
+			t.Errorf("%+v: stopped is %v", c, stopped)
+		}
+	}
+}
+
+func TestMessagesThatDifferAreStoppedAtTheBound(t *testing.T) {
+	d := detector(2, 1, time.Minute)
+	d.reserve[messages] = 10_000
+	for i := range 11_000 {
+		if s := d.Sent(0, message(i%3%2, 1-i%3%2, `{"type":"read","key":%d}`, i)); s != nil {
+			if i != 10_000 || s.Node != "n0" || !strings.Contains(s.Text, "of type read to n1") {
+				t.Errorf("message %d: %+v", i, s)
+			}
+			return
+		}
+	}
+	t.Error("the run was not stopped")
+}
+
+func TestEachPhaseHasItsOwnReserve(t *testing.T) {
+	d := detector(2, 1, time.Minute)
+	for range 3 {
+		if d.NextPhase(0); d.Stepped(0, reserveSteps) != nil {
+			t.Fatal("stopped within the reserve")
+		}
+	}
+	if d.Stepped(0, reserveSteps) == nil {
+		t.Error("not stopped beyond the reserve")
+	}
+}
