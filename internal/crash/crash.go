@@ -22,13 +22,21 @@ func Reason(stderr []string) string {
 // Error is like [Reason], but returns "" if no line reports an error. The last line of such output may be an ordinary
 // log line, which must not be presented as the cause.
 func Error(stderr []string) string {
-	if at := begin(stderr); at >= 0 {
-		return reported(stderr, at)
+	if reason := Report(stderr); reason != "" {
+		return reason
 	}
 	for _, line := range slices.Backward(stderr) {
 		if strings.Contains(line, "Error") || strings.Contains(line, "Exception") || strings.Contains(line, "panic") {
 			return strings.TrimSpace(line)
 		}
+	}
+	return ""
+}
+
+// Report is like [Error], but returns "" unless a runtime has reported an uncaught error.
+func Report(stderr []string) string {
+	if at := begin(stderr); at >= 0 {
+		return reported(stderr, at)
 	}
 	return ""
 }
@@ -71,9 +79,15 @@ var (
 	call = lazy.Regexp(`^\s+(at|from) `)
 	// place is where a call stands in the source.
 	place = lazy.Regexp(`([^\s("']+\.[a-z]+)(?::|", line )(\d+)`)
-	// foreign are places in a runtime or a library. Go's have no root if the program was built with -trimpath.
-	foreign = lazy.Regexp(`/pkg/mod/|@v\d|^node:|/rustc/|^<internal:|^java\.|/site-packages/|` +
-		`(^|/go[^/]*/src/)(bufio|bytes|container|context|crypto|encoding|fmt|internal|io|math|net|os|reflect|runtime|slices|sort|strconv|strings|sync|syscall|testing|time)/`)
+	// library matches the files of a runtime or a library, except Go's standard library.
+	library = lazy.Regexp(`/pkg/mod/|@v\d|^node:|/node_modules/|/rustc/|/\.cargo/|^<internal:|/lib/ruby/|/gems/|^java\.|` +
+		`/(site|dist)-packages/|/lib/python[\d.]+/`)
+	// goLibrary matches a function of Go's standard library. A trace names it in the line before its file, whose path
+	// depends on where Go is installed and on -trimpath.
+	goLibrary = lazy.Regexp(`^(created by )?(panic\(|(archive|bufio|bytes|cmp|compress|container|context|crypto|database|` +
+		`debug|embed|encoding|errors|expvar|flag|fmt|go|hash|html|image|index|internal|io|iter|log|maps|math|mime|net|os|` +
+		`path|plugin|reflect|regexp|runtime|slices|sort|strconv|strings|structs|sync|syscall|testing|text|time|unicode|` +
+		`unique|unsafe|uuid|vendor|weak)(/[^ (]*)?\.[^/ (]*(\(| in goroutine|$))`)
 )
 
 // begin finds the last report of an error. It is -1 without one.
@@ -134,8 +148,9 @@ func reported(lines []string, at int) string {
 		after = slices.Clone(lines[:at])
 		slices.Reverse(after)
 	}
-	for _, line := range after {
-		if found := place().FindStringSubmatch(line); found != nil && !foreign().MatchString(found[1]) {
+	for i, line := range after {
+		found := place().FindStringSubmatch(line)
+		if found != nil && !library().MatchString(found[1]) && (i == 0 || !goLibrary().MatchString(after[i-1])) {
 			return why + ", at " + path.Base(found[1]) + ":" + found[2]
 		}
 	}

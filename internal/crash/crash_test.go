@@ -1,6 +1,7 @@
 package crash
 
 import (
+	"os/exec"
 	"strings"
 	"testing"
 )
@@ -17,6 +18,16 @@ var reports = map[string]struct{ text, reason string }{
 	"Go, with -trimpath": {"panic: sync: negative WaitGroup counter\ngoroutine 9 [running]:\nsync.(*WaitGroup).Add(0x1)\n\tsync/waitgroup.go:118 +0x1\n" +
 		"github.com/jepsen-io/maelstrom/demo/go.(*Node).Run()\n\tgithub.com/jepsen-io/maelstrom/demo/go@v0.0.0/node.go:129 +0x2\nmain.add()\n\tnodes/store.go:44 +0x2\n",
 		"panic: sync: negative WaitGroup counter, at store.go:44"},
+	"Go, through package log": {"panic: no leader\ngoroutine 9 [running]:\nlog.Panic({0x1?, 0x2?})\n\tlog/log.go:451 +0x5a\nmain.main.func1()\n\texample/main.go:16 +0x2\n",
+		"panic: no leader, at main.go:16"},
+	"Go, installed anywhere": {"panic: bad [recovered]\ngoroutine 9 [running]:\npanic({0x1, 0x2})\n\t/opt/sdk/src/runtime/panic.go:783 +0x1\n" +
+		"text/template.Must(...)\n\t/opt/sdk/src/text/template/helper.go:26\nmain.load()\n\t/home/me/go/src/net/main.go:7 +0x2\n",
+		"panic: bad [recovered], at main.go:7"},
+	"Go, in a module that is named like a library": {"panic: full\ngoroutine 9 [running]:\ngo.example.org/log.Append()\n\tgo.example.org/log/append.go:5 +0x1\n",
+		"panic: full, at append.go:5"},
+	"Python, in its library": {"Traceback (most recent call last):\n  File \"/srv/node.py\", line 12, in <module>\n    json.loads(line)\n" +
+		"  File \"/usr/lib/python3.11/json/decoder.py\", line 355, in raw_decode\n    raise JSONDecodeError()\nJSONDecodeError: Expecting value\n",
+		"JSONDecodeError: Expecting value, at node.py:12"},
 	"a signal": {"SIGSEGV: segmentation violation\nPC=0x4211e9 m=0 sigcode=1 addr=0x24\ngoroutine 9 [running]:\nmain.add()\n\t/src/store.go:44 +0x2\nr15    0x0\ngs     0x0\n",
 		"SIGSEGV: segmentation violation, at store.go:44"},
 	"JavaScript": {"/srv/later.js:8\n    throw new Error('settings.yml is missing')\n    ^\nError: settings.yml is missing\n    at load (/srv/later.js:8:11)\n" +
@@ -49,5 +60,23 @@ func TestTheReasonIsFoundBeforeOrAfterALongTrace(t *testing.T) {
 		if got := Reason(excerpt); len(excerpt) > 10 || got != c.reason {
 			t.Errorf("%s: the excerpt gives %q: %q", name, got, excerpt)
 		}
+	}
+}
+
+func TestEveryPackageOfGoIsRecognisedAsLibrary(t *testing.T) {
+	list, err := exec.Command("go", "list", "std").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range strings.Fields(string(list)) {
+		if !goLibrary().MatchString(name + ".(*T).Method(0x1)") {
+			t.Errorf("package %s is not recognised", name)
+		}
+	}
+}
+
+func TestHandledErrorIsNoReportOfACrash(t *testing.T) {
+	if got := Report([]string{"Error: retrying", "bye"}); got != "" {
+		t.Errorf("got %q", got)
 	}
 }
