@@ -5,13 +5,13 @@ import (
 	"math/big"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"eddy/testbench"
 	"eddy/testbench/stored"
-	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"
@@ -140,10 +140,12 @@ func TestThePollThatLeftOutAMessageIsNamed(t *testing.T) {
 	w := checker.Witness{Kind: "lost-write", Value: json.RawMessage(`7`), Note: "key 9: message 7 was never polled", Events: []checker.Event{*checker.EventOf(h[1])}}
 	out := outcomeOf(t, checker.Results{Witnesses: []checker.Witness{w}}, h,
 		`1 send 0 c2 n0 {"type":"send","key":"9","msg":7,"msg_id":1}`, `2 send 1 n0 c2 {"type":"send_ok","offset":2,"in_reply_to":1}`,
+		`2 send 10 c4 n0 {"type":"send","key":"9","msg":5,"msg_id":1}`, `2 send 11 c5 n0 {"type":"send","key":"9","msg":8,"msg_id":1}`,
+		`2 send 12 c6 n0 {"type":"send","key":"9","msg":9,"msg_id":1}`,
 		`3 send 2 c3 n0 {"type":"poll","offsets":{"9":1},"msg_id":1}`, `4 send 3 n0 c3 {"type":"poll_ok","msgs":{"9":[[1,5]]},"in_reply_to":1}`,
 		`5 send 4 c3 n0 {"type":"poll","offsets":{"9":2},"msg_id":2}`, `6 send 5 n0 c3 {"type":"poll_ok","msgs":{"9":[[3,8],[4,9]]},"in_reply_to":2}`)
 	Of(out.Meta.Dir, out)
-	if want := "n0 was polled for key 9 from offset 2 at 0.005 s, and returned the offsets 3, 4, but not 2. So key 9: message 7 was never polled."; out.Meta.Cause != want {
+	if want := "n0 was polled for key 9 from offset 2 at 0.005 s, and returned the offsets 3, 4, but not 2. n0 acknowledged message 7 of key 9 with offset 2 at 0.002 s."; out.Meta.Cause != want {
 		t.Errorf("%s\nwant\n%s", out.Meta.Cause, want)
 	}
 }
@@ -158,7 +160,7 @@ func TestNodesThatKeepWritesInAnotherOrderAreTheCause(t *testing.T) {
 		`3 send 2 n0 n1 {"type":"put","key":9,"value":5}`, `3 send 3 n1 n0 {"type":"put","key":9,"value":6}`, `4 recv 2 n0 n1`, `5 recv 3 n1 n0`)
 	out.Meta.NodeOf = func(process int) string { return []string{"n0", "n1"}[process] }
 	Of(out.Meta.Dir, out)
-	if want := "n0 received the write of 5 to key 9 at 0.001 s and the write of 6 at 0.005 s, and kept 6; n1 received the write of 6 to key 9 at 0.002 s and the write of 5 at 0.004 s, and kept 5. Each node kept the write that arrived last. So the final reads of key 9"; !strings.HasPrefix(out.Meta.Cause, want) {
+	if want := "n0 received the write of 5 to key 9 at 0.001 s and the write of 6 at 0.005 s, and kept 6; n1 received the write of 6 to key 9 at 0.002 s and the write of 5 at 0.004 s, and kept 5. Each node kept the write that arrived last. Eddy infers that this led to the failure: the final reads of key 9"; !strings.HasPrefix(out.Meta.Cause, want) {
 		t.Errorf("%s\nwant\n%s", out.Meta.Cause, want)
 	}
 }
@@ -298,19 +300,20 @@ func TestThePollNamesTheLostMessageOfItsEntry(t *testing.T) {
 	run := func(sends ...string) string {
 		h := history.History{{Index: 0, Type: history.OK, F: "send", Value: json.RawMessage(`[["send","9",[2,7]]]`)}}
 		w := checker.Witness{Kind: "poll-skip", Events: []checker.Event{*checker.EventOf(h[0])}}
-		out := outcomeOf(t, checker.Results{Witnesses: []checker.Witness{w}}, h, append(sends,
-			`5 send 4 c3 n1 {"type":"poll","offsets":{"9":2},"msg_id":2}`, `6 send 5 n1 c3 {"type":"poll_ok","msgs":{"9":[[3,8]]},"in_reply_to":2}`)...)
-		r, err := trace.Open(out.Meta.Dir)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return skippedBy(r, out)[0].Text
+		out := outcomeOf(t, checker.Results{Witnesses: []checker.Witness{w}}, h, slices.Concat([]string{
+			`0 send 10 c2 n0 {"type":"send","key":"9","msg":7,"msg_id":1}`, `0 send 11 n0 c2 {"type":"send_ok","offset":2,"in_reply_to":1}`,
+			`0 send 12 c2 n0 {"type":"send","key":"9","msg":8,"msg_id":2}`, `0 send 13 n0 c2 {"type":"send_ok","offset":3,"in_reply_to":2}`,
+		}, sends, []string{
+			`5 send 4 c3 n1 {"type":"poll","offsets":{"9":2},"msg_id":2}`, `6 send 5 n1 c3 {"type":"poll_ok","msgs":{"9":[[3,8]]},"in_reply_to":2}`,
+		})...)
+		Of(out.Meta.Dir, out)
+		return out.Meta.Cause
 	}
 	lost := []string{`1 send 0 n0 n1 {"type":"put","key":"9","offset":2,"msg":7}`, `1 lost 0 n0 n1 "partition"`}
-	if got := run(lost...); !strings.HasSuffix(got, "but not 2. The only message with that entry, n0:0 from n0 at 0.001 s, was lost in a partition") {
+	if got := run(lost...); !strings.HasSuffix(got, "The only message with that entry, from n0 to n1 at 0.001 s, was lost in a partition.") {
 		t.Error(got)
 	}
-	if got := run(append(lost, `2 send 1 n0 n1 {"type":"put","key":"9","offset":2,"msg":7}`, `3 recv 1 n0 n1`)...); !strings.HasSuffix(got, "but not 2") {
+	if got := run(append(lost, `2 send 1 n0 n1 {"type":"put","key":"9","offset":2,"msg":7}`, `3 recv 1 n0 n1`)...); !strings.Contains(got, "but not 2") || strings.Contains(got, "lost") {
 		t.Errorf("it was sent again: %s", got)
 	}
 }

@@ -37,7 +37,7 @@ func OfSimulated(open func() (*trace.Run, error), again Again, out *testbench.Ou
 	run, _ := open() // Without files, the results and the history remain.
 	d := diagnose(run, again, out)
 	cause := d.cause()
-	out.Meta.Cause = capitalized(d.withPrelude(cause, d.text(cause)))
+	out.Meta.Cause = capitalized(d.withPrelude(cause, d.withUnreadWrite(cause, d.text(cause)))) + d.faultRemark(cause)
 	return d.follow()
 }
 
@@ -76,7 +76,7 @@ func (d *diagnosis) describe() {
 		d.witness != nil {
 		var stuck string // Without successful polls, a message that no poll returned need not be lost.
 		stuck, ops = firstUnsuccessful(d.out)
-		d.failure, d.witness = stuck+" So "+d.failure, nil
+		d.failure, d.witness = stuck+" In addition, "+d.failure, nil
 	}
 	pairs, err := d.History.Pair()
 	if err != nil {
@@ -153,8 +153,8 @@ func (d *diagnosis) cause() *claim.Claim {
 	if d.witness == nil {
 		return nil
 	}
-	sources := []func() []claim.Claim{d.isolation, d.alteredReply, d.keptWrites, d.missedWrites, d.lostUpdates,
-		d.remarks}
+	sources := []func() []claim.Claim{d.alteredReply, d.wrongLogs, d.isolation, d.keptWrites, d.missedWrites,
+		d.lostUpdates, d.remarks}
 	switch {
 	case d.isLoss():
 		sources = []func() []claim.Claim{d.isolation, d.overwrittenValue, d.lostValue, d.otherForm}
@@ -174,6 +174,10 @@ const undetermined = " Eddy could not determine the cause."
 
 func (d *diagnosis) text(cause *claim.Claim) string {
 	switch {
+	case cause != nil && cause.Mechanism == "":
+		return cause.Text + undetermined
+	case cause != nil && cause.Mechanism == claim.Kill && d.Rerun == nil:
+		return cause.Text + " That the kill is the cause is inferred from the order of events."
 	case cause != nil:
 		return cause.Text
 	case d.witness == nil:
@@ -193,17 +197,25 @@ func (d *diagnosis) facts(remark string) string {
 	return text
 }
 
-// leadingToSymptom completes the texts of claims with the symptom. For a sum, it says how much of the error each claim
-// accounts for.
+// inferredLink joins a cause to a symptom if the recording shows both, but not that one led to the other.
+const inferredLink = ". Eddy infers that this led to the failure: "
+
+// leadingToSymptom completes the texts of claims with the symptom. It states the connection as a fact only if the check
+// compares the claim's effect with the symptom: the amount by which a sum is wrong, or the element that is missing.
 func (d *diagnosis) leadingToSymptom(claims ...claim.Claim) []claim.Claim {
 	for i := range claims {
-		c, link := &claims[i], ". So "
+		c, link := &claims[i], inferredLink
+		if c.Effect.Dropped != nil {
+			link = ". So "
+		}
 		if sum := d.Symptom.Sum; sum != nil && c.Mechanism != claim.Isolation {
 			switch sum.Fit(c.Effect) {
+			case claim.Exactly:
+				link = ". So "
 			case claim.Partly:
 				link = fmt.Sprintf(". This one accounts for %s of the difference: ", new(big.Int).Abs(c.Effect.Change))
 			case claim.Contributes:
-				link = ". This contributes to the wrong sum: "
+				link = ". Eddy infers that this contributes to the wrong sum: "
 			}
 		}
 		c.Text += link + d.failure
@@ -231,7 +243,7 @@ func (d *diagnosis) follow() string {
 	return ""
 }
 
-var leadingArticle = lazy.Regexp(`^(the|an?) `)
+var leadingArticle = lazy.Regexp(`^(the|an?|offset|judging) `)
 
 // capitalized capitalizes the first word of a text, unless that may be a name.
 func capitalized(text string) string {

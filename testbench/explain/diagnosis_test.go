@@ -57,7 +57,7 @@ func TestAnAlteredReplyComesBeforeWhatFollowedFromIt(t *testing.T) {
 	altered := checker.Problem{Node: "n0", Kind: cluster.KindAlteredReply, Text: "replied with another.", First: time.Millisecond}
 	dir, out := kafkaRun(t, pollWitness(), altered)
 	Of(dir, out)
-	if !strings.HasPrefix(out.Meta.Cause, "n0 replied with another. So key 8:") {
+	if !strings.HasPrefix(out.Meta.Cause, "n0 replied with another. Eddy infers that this led to the failure: key 8:") {
 		t.Errorf("%s", out.Meta.Cause)
 	}
 	altered.First = time.Second
@@ -97,7 +97,7 @@ func TestAKindOfOperationOfWhichNoneSucceedsComesBeforeWhatFollowedFromIt(t *tes
 	out.Results.Stats.Valid = checker.Invalid
 	out.Results.Stats.ByF = map[string]checker.Counts{"poll": {Valid: checker.Invalid, Count: 1, InfoCount: 1}}
 	Of(dir, out)
-	want := `The first poll that did not succeed was sent to n0 at 0.001 s and ended at 0.003 s with an unknown outcome: indeterminate: malformed reply {"type":1}. So key 8: 1 message`
+	want := `The first poll that did not succeed was sent to n0 at 0.001 s and ended at 0.003 s with an unknown outcome: indeterminate: malformed reply {"type":1}. In addition, key 8: 1 message`
 	if !strings.HasPrefix(out.Meta.Cause, want) {
 		t.Errorf("%s", out.Meta.Cause)
 	}
@@ -158,7 +158,7 @@ func TestNodesThatNeverWriteToEachOtherAreToldSo(t *testing.T) {
 	out := &testbench.Outcome{Options: testbench.Options{NodeCount: 2}}
 	out.Results.Net, out.Results.Workload = &checker.Net{}, &checker.Unparsed{Valid: checker.Invalid}
 	out.Results.Witnesses = []checker.Witness{{Kind: checker.Lost, Value: json.RawMessage("1"), Known: &checker.Event{}}}
-	if text := isolationText(out); text != "the 2 nodes never sent each other a message, so each knew only what its own clients did." {
+	if text := isolationText(out); text != "the value 1, acknowledged at 0.000 s, is missing. The 2 nodes never sent each other a message, and used no store." {
 		t.Error(text)
 	}
 	out.Results.Net.Packets = 1

@@ -24,8 +24,7 @@ func (d *diagnosis) isolation() []claim.Claim {
 	}
 	return []claim.Claim{{
 		Mechanism: claim.Isolation, Omission: &claim.Action{Until: claim.Forever},
-		Text: fmt.Sprintf("the %d nodes never sent each other a message, so each knew only what its own clients did.",
-			len(nodes)),
+		Text: fmt.Sprintf("%s The %d nodes never sent each other a message, and used no store.", d.failure, len(nodes)),
 	}}
 }
 

@@ -136,7 +136,7 @@ func (d *diagnosis) missedWrites() (all []claim.Claim) {
 			})
 		case m.Reader.Did == "null" && arrived.At+claim.Slack <= m.Reader.Time: // a final read
 			all = append(all, claim.Claim{
-				Mechanism: claim.NotKept, Holder: true, Text: reached + ", which ignored it",
+				Mechanism: claim.NotKept, Holder: true, Text: reached + ", but a later read there returned null",
 				Events:   []claim.Event{{Kind: claim.Delivered, At: arrived.At, Dest: reader}},
 				Omission: &claim.Action{Node: reader, From: arrived.At, Until: m.Reader.Time},
 			})

@@ -74,7 +74,7 @@ func (s *sharing) toldAdds(reader string) []claim.Claim {
 			Mechanism: claim.LostMessage, Text: text, Events: []claim.Event{t.firstLoss}, Fault: &t.firstLoss, Effect: claim.OnSum(big.NewInt(-t.lostSum)),
 		}}
 	case repeated && len(t.repeated) > 0:
-		text := fmt.Sprintf("%s counted %s", reader, t.repeated[0])
+		text := fmt.Sprintf("judging by its final sum, %s counted %s", reader, t.repeated[0])
 		if more := len(t.repeated) - 1; more > 0 {
 			text += ". The same happened to " + report.Plural(more, "other add", "other adds")
 		}

@@ -36,8 +36,7 @@ func (d *diagnosis) storedSum() []claim.Claim {
 }
 
 // lostUpdates proposes the writes to a store that replaced a value which their node had not read, for workloads with
-// keys. Writes that dropped an element of a list come first. A poll that skipped an entry is better evidence than the
-// other writes, so it comes before them.
+// keys. Writes that dropped an element of a list come first.
 func (d *diagnosis) lostUpdates() []claim.Claim {
 	w, key := d.witness, keyOf(d.witness)
 	if d.Run == nil || w.Kind == checker.Unreadable {
@@ -77,7 +76,7 @@ func (d *diagnosis) lostUpdates() []claim.Claim {
 		d.warn(err)
 	}
 	slices.Reverse(others)
-	return d.leadingToSymptom(slices.Concat(drops, skippedBy(d.Run, d.out), others)...)
+	return d.leadingToSymptom(slices.Concat(drops, others)...)
 }
 
 // droppedBy returns the elements that a write removed from a list. If the value is an object with a field for the

@@ -135,7 +135,7 @@ func keptWritesText(run *trace.Run, w *checker.Witness, nodeOf func(int) string)
 		if came[0].at > came[1].at {
 			came[0], came[1] = came[1], came[0]
 		}
-		lastKept = lastKept && string(came[1].value) == string(kept.Value)
+		lastKept = lastKept && came[0].at < came[1].at && string(came[1].value) == string(kept.Value)
 		all = append(all, fmt.Sprintf("%s received the write of %s to key %s at %s and the write of %s at %s, and kept %s",
 			node, came[0].value, kept.Key, report.Seconds(came[0].at, came[1].at), came[1].value, report.Seconds(came[1].at, came[0].at), kept.Value))
 	}

@@ -46,6 +46,7 @@ func Reason(cause string) string {
 		bodies          = regexp.MustCompile(`\{.*?"type":"([^"]+)".*?( at [0-9.]+ s)`) // of requests and replies
 		lists           = regexp.MustCompile(`_(, _)+`)                                 // of values
 	)
+	cause, _, _ = strings.Cut(cause, " Faults: ") // Runs with the same cause may differ in the faults that were tested.
 	cause = bodies.ReplaceAllString(cause, "$1$2")
 	text := namesAndNumbers.ReplaceAllStringFunc(cause, func(found string) string {
 		switch found[0] {
@@ -87,7 +88,7 @@ type File struct {
 	Wording int `json:"wording,omitempty"`
 }
 
-const currentWording = 1
+const currentWording = 2
 
 // FileRun is a run in a [File].
 type FileRun struct {

@@ -53,7 +53,7 @@ func (a *Access) change() (from, by *big.Int, ok bool) {
 	}
 	from = new(big.Int)
 	if a.Type == "cas" {
-		from, _ = integer(a.from)
+		from, _ = integer(a.From)
 	} else if a.Held != nil {
 		from, _ = integer(a.Held.Value)
 	}
@@ -61,39 +61,6 @@ func (a *Access) change() (from, by *big.Int, ok bool) {
 		from = new(big.Int)
 	}
 	return from, new(big.Int).Sub(after, from), true
-}
-
-// Excess names the first write by which the sum of all keys of a store exceeds what clients had asked to add, as a
-// clause. It is empty if there is none.
-func Excess(r *trace.Run) (string, error) { return firstText(excess(r)) }
-
-func excess(r *trace.Run) (all []claim.Claim, err error) {
-	adds, err := addsOf(r)
-	if err != nil || len(adds) == 0 {
-		return nil, err
-	}
-	asked, sums := new(big.Int), make(map[string]*big.Int)
-	err = Replay(r, func(a *Access) {
-		before, change, whole := a.change()
-		if len(all) > 0 || !a.Wrote || !whole {
-			return
-		}
-		for ; len(adds) > 0 && adds[0].at <= a.At; adds = adds[1:] {
-			if adds[0].delta.Sign() > 0 {
-				asked.Add(asked, adds[0].delta)
-			}
-		}
-		if sums[a.Store] == nil {
-			sums[a.Store] = new(big.Int)
-		}
-		if sum := sums[a.Store]; sum.Add(sum, change).Cmp(asked) > 0 {
-			text := fmt.Sprintf("%s changed key %s of %s from %s to %s at %s, although clients had added only %s in total by then",
-				a.Node, clip(a.Key), a.Store, before, a.Value, report.Seconds(a.At), asked)
-			all = append(all, claim.Claim{Mechanism: claim.Miscounted, Text: text, Events: []claim.Event{a.event()},
-				Effect: claim.Effect{Sign: 1}})
-		}
-	})
-	return all, err
 }
 
 // Dropped names the first add that a node answered but never wrote to its store, which had refused its cas, as a
@@ -138,9 +105,9 @@ func dropped(r *trace.Run) ([]claim.Claim, error) {
 			claims = append(claims, claim.Claim{
 				Mechanism: claim.RejectedCAS, Effect: claim.OnSum(new(big.Int).Neg(a.delta)),
 				Events: []claim.Event{{Kind: claim.Sent, At: a.at, Dest: a.node}, cas.event()},
-				Text: fmt.Sprintf("%s acknowledged the add of %s that a client sent at %s, but never stored it: %s rejected its cas of key %s from %s to %s at %s",
+				Text: fmt.Sprintf("%s acknowledged the add of %s that a client sent at %s, but no write of that amount followed: %s rejected its cas of key %s from %s to %s at %s",
 					a.node, a.delta, report.Seconds(a.at,
-						cas.At), cas.Store, clip(cas.Key), cas.from, cas.Value, report.Seconds(cas.At, a.at)),
+						cas.At), cas.Store, clip(cas.Key), cas.From, cas.Value, report.Seconds(cas.At, a.at)),
 			})
 		}
 	}

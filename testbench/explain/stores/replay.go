@@ -1,17 +1,19 @@
 // Package stores replays the requests that nodes sent to Maelstrom's key-value stores, and finds three kinds of
-// problem: a reply from a stale state, a write that overwrote a value its node had not read, and a sum that grew by
-// more than was added.
+// problem: a reply from a stale state, a write that overwrote a value its node had not read, and an add that was
+// acknowledged although its cas had been rejected.
 //
 // It reads only the run's network journal. It imports packages trace and workload, and no part of the test bench.
 package stores
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"time"
 
 	"eddy/actor/node/wire"
 	"eddy/internal/jsontext"
+	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
 	"eddy/workload/history"
 )
@@ -25,17 +27,18 @@ type Version struct {
 
 // Access is a request that a store has answered.
 type Access struct {
-	At    time.Duration // of the reply
-	Node  string
-	Store string
-	Key   string
-	Type  string   // read, write or cas
-	Reply string   // the message's name
-	Value string   // that was read or written; empty: there is no such key
-	Wrote bool     // a write that succeeded, or a cas that changed the value
-	Held  *Version // what the key had before; nil if nothing was written yet
-	Knew  *Version // what the node had last read or written; nil if nothing
-	from  string   // what a cas compares
+	At     time.Duration // of the reply
+	Node   string
+	Store  string
+	Key    string
+	Type   string   // read, write or cas
+	Reply  string   // the message's name
+	Value  string   // that was read or written; empty: there is no such key
+	Wrote  bool     // a write that succeeded, or a cas that changed the value
+	Held   *Version // what the key had before; nil if nothing was written yet
+	Knew   *Version // what the node had last read or written; nil if nothing
+	From   string   // what a cas compares
+	Failed bool     // the store replied with an error
 }
 
 type key struct{ store, name string }
@@ -60,12 +63,22 @@ const versionsMax = 32
 // Replay calls each for every request to a key-value store, in the order in which the store answered. That is the order in
 // which it carried them out. Where only some messages are recorded, the replay ends.
 func Replay(r *trace.Run, each func(a *Access)) error {
+	return ReplayUntil(r, claim.Forever, each)
+}
+
+// errUntil ends a replay at its time limit.
+var errUntil = errors.New("the replay has reached its time")
+
+// ReplayUntil is [Replay] for the replies up to and including a time.
+func ReplayUntil(r *trace.Run, until time.Duration, each func(a *Access)) error {
 	p := replay{
 		held: make(map[key][]*Version), knows: make(map[knowledge]*Version), open: make(map[string]*Access),
 		reads: make(map[int64]*knowledge), saw: make(map[int64]*Version),
 	}
-	return r.EachMessage(func(m *trace.Message) error {
+	err := r.EachMessage(func(m *trace.Message) error {
 		switch {
+		case m.At > until:
+			return errUntil
 		case r.Sampled > 0 && m.At >= r.Sampled:
 		case m.Kind == trace.MessageReceived:
 			if who := p.reads[m.ID]; who != nil {
@@ -82,6 +95,10 @@ func Replay(r *trace.Run, each func(a *Access)) error {
 		}
 		return nil
 	})
+	if errors.Is(err, errUntil) {
+		return nil
+	}
+	return err
 }
 
 func isStore(id string) bool { return wire.IsService(id) && strings.HasSuffix(id, "-kv") }
@@ -96,7 +113,7 @@ func (p *replay) request(m *trace.Message) {
 		a.Value = canonical(m.Body, "value")
 		p.knows[who] = &Version{Value: a.Value, Node: a.Node, Since: m.At} // before the store has it: the next may follow at once
 	case "cas":
-		a.from, a.Value = canonical(m.Body, "from"), canonical(m.Body, "to")
+		a.From, a.Value = canonical(m.Body, "from"), canonical(m.Body, "to")
 	}
 	p.open[m.Src+"/"+string(jsontext.Field(m.Body, "msg_id"))] = a
 }
@@ -115,9 +132,11 @@ func (p *replay) reply(m *trace.Message) *Access {
 	if len(versions) > 0 {
 		a.Held = versions[len(versions)-1]
 	}
-	switch typ, _ := jsontext.Text(jsontext.Field(m.Body, "type")); {
+	typ, _ := jsontext.Text(jsontext.Field(m.Body, "type"))
+	switch a.Failed = typ == "error"; {
 	case typ == "write_ok" || typ == "cas_ok":
-		a.Wrote = a.Type == "write" || a.from != a.Value // seq-kv may compare equal values with an old state
+		// A cas between equal values changes nothing unless it creates the key: seq-kv may compare with an old state.
+		a.Wrote = a.Type == "write" || a.From != a.Value || a.Held == nil
 		if a.Wrote && (a.Held == nil || a.Held.Value != a.Value) {
 			versions = append(versions, &Version{a.Value, a.Node, m.At})
 			p.held[at] = versions[max(0, len(versions)-versionsMax):]

@@ -98,7 +98,7 @@ func TestTheWriteThatAddsMoreThanWasAskedForIsFound(t *testing.T) {
 func TestAnAddThatTheStoreRefusedAndNobodyRepeatedIsNamed(t *testing.T) {
 	refused := []string{"n0 add=2", "n1 add=3", "n0 added", "n1 added", "n1 cas=0>3 cas_ok", "n0 cas=0>2 error"}
 	text, err := stores.Dropped(asked(t, refused...))
-	if want := `n0 acknowledged the add of 2 that a client sent at 0.000 s, but never stored it: lin-kv rejected its cas of key "x" from 0 to 2 at 0.007 s`; err != nil || text != want {
+	if want := `n0 acknowledged the add of 2 that a client sent at 0.000 s, but no write of that amount followed: lin-kv rejected its cas of key "x" from 0 to 2 at 0.007 s`; err != nil || text != want {
 		t.Errorf("%s, %v", text, err)
 	}
 	if text, err := stores.Dropped(asked(t, append(refused, "n0 cas=3>5 cas_ok")...)); err != nil || text != "" {

@@ -16,8 +16,7 @@ import (
 func SumClaims(r *trace.Run) ([]claim.Claim, error) {
 	lost, err1 := lostAdds(r)
 	rejected, err2 := dropped(r)
-	tooMuch, err3 := excess(r)
-	return slices.Concat(lost, rejected, tooMuch), errors.Join(err1, err2, err3)
+	return slices.Concat(lost, rejected), errors.Join(err1, err2)
 }
 
 func firstText(claims []claim.Claim, err error) (string, error) {
@@ -91,7 +90,7 @@ func lostAdds(r *trace.Run) ([]claim.Claim, error) {
 			if change := new(big.Int).Sub(w.base.number(), w.replaced); change.Sign() != 0 && w.Held != nil {
 				claims = append(claims, claim.Claim{
 					Mechanism: claim.LostUpdate, Events: []claim.Event{w.event()}, Effect: claim.OnSum(change),
-					Text: fmt.Sprintf("%s. That write was based on the outdated value %s, so it lost adds of %s",
+					Text: fmt.Sprintf("%s. Eddy infers that this write was based on the outdated value %s, and so lost adds of %s",
 						w.over(), w.base.number(), new(big.Int).Neg(change)),
 				})
 			}

@@ -117,7 +117,7 @@ func (l *link) claims() []claim.Claim {
 			c.Text += " (" + strings.Join(l.failures, "; ") + ")"
 		}
 		if l.dest != l.node && strings.Contains(c.Text, " "+l.dest) {
-			c.Text = fmt.Sprintf("it had to pass through %s. %s", l.dest, c.Text)
+			c.Text = fmt.Sprintf("it did not reach %s either, from which messages lead to %s. %s", l.dest, l.node, c.Text)
 		}
 	}
 	return all
@@ -147,7 +147,7 @@ func (l *link) interruptions(a *claim.Action, before []claim.Event, text, action
 		}
 		c.Events = append(slices.Clone(before), stop.Event())
 		if stop.At < a.From {
-			c.Events, c.Text = []claim.Event{stop.Event()}, fmt.Sprintf("%s, so it could not pass it on to %s", stop.Text, l.dest)
+			c.Events, c.Text = []claim.Event{stop.Event()}, fmt.Sprintf("%s, and no message passed it on to %s", stop.Text, l.dest)
 			c.Prevented = &claim.Action{Node: l.src, Peer: l.dest, Origin: l.origin, From: a.From}
 		}
 		all = append(all, c)
@@ -197,7 +197,7 @@ func (l *link) ignored(t *Transfer) claim.Claim {
 			arrived, t.As, report.TypeOf([]byte(t.As)), report.TypeOf([]byte(l.Value)))
 		return c
 	}
-	c.Detail, c.Text = string(Ignored), arrived+", but ignored it"
+	c.Detail, c.Text = string(Ignored), arrived+", but its log does not show that it learned it"
 	c.Omission = &claim.Action{Node: l.dest, From: t.Received, Until: t.Received + claim.Slack}
 	return c
 }
@@ -260,10 +260,10 @@ func (l *link) whyNotRetransmitted(first, last Transfer) (Kind, string) {
 			report.Seconds(n.at), n.first)
 	}
 	if len(l.transfers) > 1 {
-		return GaveUp, fmt.Sprintf("Then %s gave up", l.src)
+		return GaveUp, l.src + " did not send it again"
 	}
 	if retry := l.lastRetryBefore(last); retry != nil {
-		return GaveUp, fmt.Sprintf("%s had already stopped retransmitting at %s", l.src, report.Seconds(retry.at))
+		return GaveUp, fmt.Sprintf("%s did not send it again; its last retransmission on this link was at %s", l.src, report.Seconds(retry.at))
 	}
 	return NotRepeated, l.src + " never retransmitted it"
 }

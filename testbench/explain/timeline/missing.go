@@ -15,7 +15,8 @@ import (
 // Kind says in what way a value was lost.
 type Kind string
 
-// Ways in which a value is lost on a link, or before it is sent on one.
+// Ways in which a value is lost on a link, or before it is sent on one. They classify what the recording shows, not what
+// a program intended: GaveUp means only that retransmissions were seen, but none after the last loss.
 const (
 	NotRepeated    Kind = "sent once, and never again"
 	GaveUp         Kind = "given up after some tries"

@@ -26,23 +26,24 @@ type Mechanism string
 
 // The mechanisms.
 const (
-	LostMessage Mechanism = "lost message"
-	Kill        Mechanism = "kill"
-	NodeStopped Mechanism = "node stopped" // see [Stop]
-	NotSent     Mechanism = "not sent"
-	NotKept     Mechanism = "not kept"
-	Late        Mechanism = "late"
-	Isolation   Mechanism = "isolation"
-	LostUpdate  Mechanism = "lost update"
-	RejectedCAS Mechanism = "rejected cas"
-	StaleRead   Mechanism = "stale read"
-	Miscounted  Mechanism = "miscounted"
-	WrongReply  Mechanism = "wrong reply"
+	LostMessage  Mechanism = "lost message"
+	Kill         Mechanism = "kill"
+	NodeStopped  Mechanism = "node stopped" // see [Stop]
+	NotSent      Mechanism = "not sent"
+	NotKept      Mechanism = "not kept"
+	Late         Mechanism = "late"
+	Isolation    Mechanism = "isolation"
+	LostUpdate   Mechanism = "lost update"
+	KeyCollision Mechanism = "key collision" // a key of a store is used for two purposes
+	RejectedCAS  Mechanism = "rejected cas"
+	StaleRead    Mechanism = "stale read"
+	Miscounted   Mechanism = "miscounted"
+	WrongReply   Mechanism = "wrong reply"
 )
 
 // Claim is a proposed explanation of a symptom.
 type Claim struct {
-	Mechanism Mechanism
+	Mechanism Mechanism // empty if the text gives facts, but no cause
 	Text      string
 	Events    []Event // in the order in which they are claimed to have happened
 	Effect    Effect

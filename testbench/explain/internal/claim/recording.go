@@ -88,7 +88,7 @@ func Stops(problems []checker.Problem) (all []Stop) {
 
 func stopOf(p *checker.Problem, node string, at time.Duration) Stop {
 	s, when := Stop{Node: node, At: at, Exited: p.Kind == checker.Exit}, report.Seconds(at)
-	reason := crash.Error(p.Stderr)
+	reason := crash.Report(p.Stderr)
 	switch text, panicked := strings.CutPrefix(reason, "panic: "); {
 	case !s.Exited:
 		s.Text = fmt.Sprintf("%s violated the protocol at %s (%s), and its output was ignored from then on",
@@ -97,8 +97,11 @@ func stopOf(p *checker.Problem, node string, at time.Duration) Stop {
 		s.Text = fmt.Sprintf("%s panicked at %s (%s)", node, when, text)
 	case reason != "":
 		s.Text = fmt.Sprintf("%s crashed at %s (%s)", node, when, strings.TrimSuffix(reason, "."))
+	case crash.Error(p.Stderr) != "": // The program may have handled that error.
+		s.Text = fmt.Sprintf("%s exited at %s (the last error in its log was %q)", node, when, crash.Error(p.Stderr))
 	case len(p.Stderr) > 0: // The line may have nothing to do with the exit.
-		s.Text = fmt.Sprintf("%s exited at %s (the last line of its log was %q)", node, when, crash.Reason(p.Stderr))
+		s.Text = fmt.Sprintf("%s exited at %s (the last line of its log was %q)", node, when,
+			strings.TrimSpace(p.Stderr[len(p.Stderr)-1]))
 	default:
 		s.Text = fmt.Sprintf("%s exited at %s", node, when)
 	}

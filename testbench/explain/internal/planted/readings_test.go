@@ -7,7 +7,7 @@ import (
 
 // readings lists the sentences that name a cause.
 var readings = []reading{
-	{lostMessage, `NODE sent it to n\d at TIME.* but the message was .*(never retransmitted it|gave up)`},
+	{lostMessage, `NODE sent it to n\d at TIME.* but the message was .*(never retransmitted it|did not send it again)`},
 	{lostMessage, `messages? to VICTIM (was|were) lost and never retransmitted`},
 	{lostMessage, `The message with the .* to VICTIM was (lost|dropped)`},
 	{killed, `NODE received it at TIME, but lost it when it was killed`},
@@ -19,19 +19,20 @@ var readings = []reading{
 	{withheld, `NODE received it at TIME, but never sent it`},
 	{discarded, `NODE received it at TIME, but did not (keep|include) it`},
 	{discarded, `NODE returned it in a read at TIME, but no longer`},
-	{discarded, `NODE received it from .* but ignored it`},
-	{discarded, `reached NODE at TIME, which ignored it`},
+	{discarded, `NODE received it from .* but its log does not show that it learned it`},
+	{discarded, `reached NODE at TIME, but a later read there returned null`},
 	{late, `NODE held it for .* before sending it`},
 	{late, `too late for the transaction|had not reached n\d when|The .* reached n\d only at|is an old value|the message was in flight`},
 	{overwritten, `NODE overwrote .* of lin-kv at AT`},
-	{rejected, `NODE acknowledged the add of .* but never stored it`},
+	{rejected, `NODE acknowledged the add of .* but no write of that amount followed`},
 	{stale, `NODE read .* from seq-kv at`},
 	{repeated, `NODE counted an add of`},
 	{uncounted, `n add of .* is missing from the sum of VICTIM`},
 	{isolated, `never sent each other a message|node ever sent n\d a message`},
 	{mixedUp, `That is the text of another request`},
 	{aborted, `that took effect anyway`},
-	{skipped, `NODE was polled for key .* but not \d+`},
+	{skipped, `NODE read .* from there during the poll, but left the entry out`},
+	{overwritten, `changed between a read of NODE and its write at AT`},
 }
 
 var (

@@ -1,0 +1,118 @@
+package explain
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"eddy/testbench"
+	"eddy/testbench/cluster/nemesis"
+	"eddy/testbench/explain/internal/claim"
+	"eddy/workload/checker"
+	"eddy/workload/history"
+	"eddy/workload/report"
+)
+
+// Limits on the runs that test whether a failure needs a kind of fault. Removing a fault changes all later random
+// choices, so one run could pass by chance. The text of the remark names the number of seeds.
+const (
+	seedsWithoutFault    = 3
+	faultRunsMax         = 8
+	faultRunsMessagesMax = 200_000
+)
+
+// faultRemark names the kinds of faults without which the run passes, unless the cause blames one of that kind. If the
+// run cannot be repeated, it names the last kill. The result is empty, or begins with " Faults: ".
+func (d *diagnosis) faultRemark(cause *claim.Claim) string {
+	o, budget := d.out.Options, 0
+	if net := d.out.Results.Net; net != nil && d.again != nil && !o.Ordered() && !d.out.Results.Stopped {
+		budget = min(faultRunsMax, faultRunsMessagesMax/max(1, net.All.MsgCount+net.Packets))
+	}
+	var needed []string
+	kills, killTested := d.Kills("", 0, d.shownBy()), false
+	for _, fault := range killFirst(o.Nemesis) {
+		if blames(cause, fault) || !d.injected(fault) || budget < seedsWithoutFault {
+			continue
+		}
+		without := o
+		without.Nemesis = slices.DeleteFunc(slices.Clone(o.Nemesis), func(f string) bool { return f == fault })
+		if d.passes(without, &budget) {
+			needed = append(needed, "without --nemesis "+fault)
+		} else if fault == nemesis.FaultKill {
+			kills = nil
+		}
+		killTested = killTested || fault == nemesis.FaultKill
+	}
+	if without := o; o.Loss > 0 && !blames(cause, nemesis.FaultLoss) && budget >= seedsWithoutFault {
+		if without.Loss = 0; d.passes(without, &budget) {
+			needed = append(needed, "without --p-loss")
+		}
+	}
+	var remarks []string
+	if len(needed) > 0 {
+		remarks = append(remarks, "this seed and the next two pass "+strings.Join(needed, ", and also "))
+	}
+	if len(kills) > 0 && !blames(cause, nemesis.FaultKill) {
+		last := kills[len(kills)-1]
+		remarks = append(remarks, fmt.Sprintf("the last kill before the failure showed hit %s at %s", last.Src, report.Seconds(last.At)))
+		if !killTested {
+			remarks = append(remarks, "Eddy did not test whether the failure needs a kill")
+		}
+	}
+	if len(remarks) == 0 {
+		return ""
+	}
+	return " Faults: " + strings.Join(remarks, "; ") + "."
+}
+
+// killFirst returns the faults in the order in which they are tested.
+func killFirst(faults []string) []string {
+	if i := slices.Index(faults, nemesis.FaultKill); i > 0 {
+		return slices.Concat(faults[i:], faults[:i])
+	}
+	return faults
+}
+
+// blames reports whether a cause names a fault of the given kind.
+func blames(cause *claim.Claim, fault string) bool {
+	switch {
+	case cause == nil:
+		return false
+	case fault == nemesis.FaultKill:
+		return cause.Mechanism == claim.Kill
+	}
+	return cause.Mechanism == claim.LostMessage && (fault == nemesis.FaultPartition || fault == nemesis.FaultLoss)
+}
+
+// shownBy returns the time at which the failure showed.
+func (d *diagnosis) shownBy() time.Duration {
+	if problems := d.out.Results.Problems; d.witness == nil && len(problems) > 0 && problems[0].First > 0 {
+		return problems[0].First
+	}
+	return d.Symptom.At
+}
+
+// injected reports whether a fault of a kind began before the failure showed.
+func (d *diagnosis) injected(fault string) bool {
+	until := d.shownBy()
+	return slices.ContainsFunc(d.History, func(op history.Op) bool {
+		if op.Process != history.Nemesis || op.Time > until {
+			return false
+		}
+		kind, _, begins := nemesis.Begins(op.F)
+		return begins && kind == fault
+	})
+}
+
+// passes reports whether the seed of the options and the following ones give valid runs.
+func (d *diagnosis) passes(o testbench.Options, budget *int) bool {
+	for range seedsWithoutFault {
+		*budget--
+		if out := d.again(o, testbench.Discard{}); out.Err != nil || out.Results.Valid != checker.Valid {
+			return false
+		}
+		o.Seed++
+	}
+	return true
+}

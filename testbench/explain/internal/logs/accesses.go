@@ -1,0 +1,184 @@
+package logs
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"eddy/internal/jsontext"
+	"eddy/testbench/explain/internal/claim"
+	"eddy/testbench/explain/stores"
+	"eddy/workload/report"
+)
+
+// held returns the value that a key had before an access, or "" if it had none.
+func held(a *stores.Access) string {
+	if a.Held == nil {
+		return ""
+	}
+	return a.Held.Value
+}
+
+// replay calls each for the accesses to the stores in a period, including its ends.
+func (t *traffic) replay(from, until time.Duration, each func(a *stores.Access)) {
+	if !t.usesStore {
+		return
+	}
+	err := stores.ReplayUntil(t.Run, until, func(a *stores.Access) {
+		if a.At >= from {
+			each(a)
+		}
+	})
+	if t.err == nil {
+		t.err = err
+	}
+}
+
+func eventOf(a *stores.Access) []claim.Event {
+	return []claim.Event{{Kind: claim.Sent, At: a.At, Src: a.Store, Dest: a.Node}}
+}
+
+// clip shortens a value. It keeps the end, where two versions of a log differ.
+func clip(value string) string {
+	const head, tail = 8, 32
+	if value == "" {
+		return "nothing"
+	}
+	if len(value) <= head+tail+len("…") {
+		return value
+	}
+	return strings.ToValidUTF8(value[:head]+"…"+value[len(value)-tail:], "")
+}
+
+func place(a *stores.Access) string { return fmt.Sprintf("key %s of %s", clip(a.Key), a.Store) }
+
+// describeAccesses lists accesses in chronological order.
+func describeAccesses(all []*stores.Access) string {
+	var parts []string
+	var times []time.Duration
+	for _, a := range all {
+		times = append(times, a.At)
+	}
+	for i, a := range all {
+		where := place(a)
+		if i > 0 && place(all[i-1]) == where {
+			where = "it"
+		}
+		var did string
+		switch {
+		case a.Type == "read":
+			did = fmt.Sprintf("%s read %s from %s", a.Node, clip(a.Value), where)
+		case a.Failed:
+			did = fmt.Sprintf("%s failed to %s %s to %s", a.Node, a.Type, where, clip(a.Value))
+		case a.Type == "cas":
+			did = fmt.Sprintf("%s set %s to %s with a cas from %s", a.Node, where, clip(a.Value), clip(a.From))
+		default:
+			did = fmt.Sprintf("%s wrote %s to %s", a.Node, clip(a.Value), where)
+		}
+		parts = append(parts, did+" at "+report.Seconds(a.At, slices.Clone(times)...))
+	}
+	return strings.Join(parts, "; ")
+}
+
+// overwrite proposes a write that replaced a value which a send had stored. If the node had no send to that log open, two
+// kinds of data share the key.
+func (t *traffic) overwrite(a *stores.Access, send *request) claim.Claim {
+	whose := a.Held.Node + "'s"
+	if a.Held.Node == a.Node {
+		whose = "its own"
+	}
+	c := claim.Claim{Mechanism: claim.LostUpdate, Events: eventOf(a), Text: fmt.Sprintf(" %s overwrote %s %s with %s in %s at %s",
+		a.Node, whose, clip(a.Held.Value), clip(a.Value), place(a), report.Seconds(a.At))}
+	if owner := t.entryOwner(a, send.key); owner != nil {
+		c.Mechanism = claim.KeyCollision
+		c.Text += ". " + owner.sameName()
+	} else if commit := t.commitOf(a, send.key); commit != nil {
+		c.Mechanism = claim.KeyCollision
+		c.Text += fmt.Sprintf(". That is the offset which a client had asked it to commit for key %s at %s", send.key,
+			report.Seconds(commit.sent))
+	} else if other := t.otherRequests(a, send); other != "" {
+		c.Mechanism = claim.KeyCollision
+		c.Text += fmt.Sprintf(". It was handling %s then, and no send to key %s", other, send.key)
+	}
+	c.Text += "."
+	return c
+}
+
+// entryOwner returns the send to another log than key whose entry a write stores under a name of its own, or nil.
+func (t *traffic) entryOwner(w *stores.Access, key string) *request {
+	for _, r := range t.handling(w.Node, w.At) {
+		if r.typ == "send" && r.ok && r.key != key && roleOf(w.Key, r) == ofEntry && holds(w.Key, w.Value, r) {
+			return r
+		}
+	}
+	return nil
+}
+
+func (r *request) sameName() string {
+	return fmt.Sprintf("That is message %s of key %s at offset %d, whose entry has the same name in the store", r.message, r.key, r.offset)
+}
+
+// commitOf returns the commit whose offset for a key a write stores, or nil. The node must
+// have had no send to the key open that accounts for the value.
+func (t *traffic) commitOf(w *stores.Access, key string) (last *request) {
+	for _, r := range t.requests {
+		switch {
+		case r.node != w.Node || r.sent > w.At:
+		case r.typ == "send" && r.key == key && r.open(w.At) && (!r.ok || counts(w.Key, w.Value, r)):
+			return nil
+		case r.typ == "commit_offsets" && string(jsontext.Field([]byte(r.offsets), key)) == w.Value:
+			last = r
+		}
+	}
+	return last
+}
+
+// otherRequests names the requests that a node had open during an access. It returns "" if there were none, or if any
+// node had a send to the given log open, since a node may act on behalf of another.
+func (t *traffic) otherRequests(a *stores.Access, send *request) string {
+	if slices.ContainsFunc(t.requests, func(r *request) bool { return r.typ == "send" && r.key == send.key && r.open(a.At) }) {
+		return ""
+	}
+	var names []string
+	for _, r := range t.handling(a.Node, a.At) {
+		name := "a " + r.typ
+		if r.typ == "send" {
+			name += " to key " + r.key
+		}
+		if r.typ == "send" && r.ok {
+			name += fmt.Sprintf(" with offset %d", r.offset)
+		}
+		if !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	const namesMax = 3
+	if len(names) > namesMax {
+		return "other requests"
+	}
+	if last := len(names) - 1; last > 0 {
+		return strings.Join(names[:last], ", ") + " and " + names[last]
+	}
+	return strings.Join(names, "")
+}
+
+// rejected proposes that a store rejected a write of a send's message, and that no other write stored it.
+func rejected(send *request, accesses []*stores.Access) []claim.Claim {
+	var last *stores.Access
+	for _, a := range accesses {
+		if a.Type == "read" || !holds(a.Key, a.Value, send) {
+			continue
+		}
+		if !a.Failed {
+			return nil
+		}
+		last = a
+	}
+	if last == nil {
+		return nil
+	}
+	return []claim.Claim{{Mechanism: claim.RejectedCAS, Events: eventOf(last), Text: fmt.Sprintf(
+		" %s acknowledged message %s although %s had rejected the %s that would have stored it in key %s, at %s.",
+		send.node, send.message, last.Store, last.Type, clip(last.Key), report.Seconds(last.At))}}
+}

@@ -1,0 +1,211 @@
+package logs
+
+import (
+	"fmt"
+	"slices"
+
+	"eddy/actor/node/wire"
+	"eddy/testbench/explain/internal/claim"
+	"eddy/testbench/explain/internal/payload"
+	"eddy/testbench/explain/stores"
+	"eddy/trace"
+	"eddy/workload/report"
+)
+
+// storage is what the stores show about one message, from its send until the reply to a later request.
+type storage struct {
+	during  []*stores.Access // the accesses of the sender while it handled the send, except reads
+	stored  *stores.Access   // the first write that added the message
+	removed *stores.Access   // the write that removed it, unless a later one added it again
+	reads   []*stores.Access // the reads of the polled node during the poll
+	writes  int              // the successful writes of all nodes
+	// otherValues is set if one of these writes may have stored more than a number for each log.
+	otherValues bool
+}
+
+func (t *traffic) storageOf(send, p *request) (s storage) {
+	t.replay(send.sent, max(send.replied, p.replied), func(a *stores.Access) {
+		if a.Type == "read" {
+			if p.made(a) && roleOf(a.Key, send) != unrelated {
+				s.reads = append(s.reads, a)
+			}
+			return
+		}
+		if send.made(a) {
+			s.during = append(s.during, a)
+		}
+		if !a.Wrote {
+			return
+		}
+		s.writes++
+		s.otherValues = s.otherValues || !isPlainNumber(a.Key, a.Value, t.logs) || roleOf(a.Key, send) == ofEntry
+		switch {
+		case s.stored == nil:
+			if holds(a.Key, a.Value, send) && (roleOf(a.Key, send) == ofEntry || !holds(a.Key, held(a), send)) {
+				s.stored = a
+			}
+		case place(a) != place(s.stored) || a.At > p.replied:
+		case holds(a.Key, a.Value, send):
+			s.removed = nil
+		case s.removed == nil:
+			s.removed = a
+		}
+	})
+	return s
+}
+
+// whyMissing proposes the reasons why a poll did not return the message of a send.
+func (t *traffic) whyMissing(send *request, p *poll) []claim.Claim {
+	s := t.storageOf(send, p.request)
+	if s.stored != nil {
+		return t.missingFromStore(&s, send, p)
+	}
+	all := rejected(send, s.during)
+	if send.node != p.node {
+		all = append(all, t.lostOnTheWay(send, p)...)
+	}
+	all = append(all, t.killOf(send.node, send.replied, p.sent)...)
+	if send.node != p.node {
+		all = append(all, t.killOf(p.node, send.replied, p.sent)...)
+	}
+	switch {
+	case len(s.during) > 0:
+		c := claim.Claim{Text: fmt.Sprintf(" While that send was open, %s.", describeAccesses(lastRelated(s.during, send)))}
+		// Any other value may have the message in a form that Eddy does not recognise.
+		if !s.otherValues {
+			c.Mechanism, c.Text = claim.NotKept, c.Text+" Until the poll, the nodes wrote only single numbers, and no key for this entry."
+		}
+		all = append(all, c)
+	case t.usesStore && s.writes == 0:
+		all = append(all, claim.Claim{Mechanism: claim.NotKept, Text: " No node wrote to a store between that send and the poll."})
+	case send.node != p.node && t.alone(send) && t.alone(p.request):
+		c := claim.Claim{Text: " Neither node sent a message to another node or to a store between its request and its reply."}
+		if len(t.contacts[send.node]) == 0 {
+			c = claim.Claim{Mechanism: claim.Isolation,
+				Text: fmt.Sprintf(" %s never sent a message to another node or to a store.", send.node)}
+		}
+		all = append(all, c)
+	}
+	return all
+}
+
+// lastRelated returns the last few accesses. It prefers those to keys whose names fit a send.
+func lastRelated(all []*stores.Access, send *request) []*stores.Access {
+	related := slices.DeleteFunc(slices.Clone(all), func(a *stores.Access) bool { return roleOf(a.Key, send) == unrelated })
+	if len(related) > 0 {
+		all = related
+	}
+	return all[max(0, len(all)-accessesShown):]
+}
+
+// missingFromStore explains a poll that missed a message which was written to a store.
+func (t *traffic) missingFromStore(s *storage, send *request, p *poll) []claim.Claim {
+	w := s.stored
+	stored := fmt.Sprintf(" %s stored it in %s at %s", w.Node, place(w), report.Seconds(w.At))
+	var read *stores.Access // the last one of that key
+	for _, a := range s.reads {
+		if place(a) == place(w) {
+			read = a
+		}
+	}
+	switch {
+	case s.removed != nil && (read == nil || read.At >= s.removed.At):
+		c := t.overwrite(s.removed, send)
+		c.Text = stored + "." + c.Text
+		return []claim.Claim{c}
+	case read != nil && read.Stale() && !holds(w.Key, read.Value, send) && holds(w.Key, held(read), send):
+		return []claim.Claim{{Mechanism: claim.StaleRead, Events: eventOf(read), Text: stored + ". " + read.StaleText() + "."}}
+	case read != nil && read.At < w.At:
+		return []claim.Claim{{Mechanism: claim.Late, Events: eventOf(read), Text: fmt.Sprintf(
+			" %s stored it in %s only at %s, after %s had read that key at %s.", w.Node, place(w),
+			report.Seconds(w.At, read.At), p.node, report.Seconds(read.At, w.At))}}
+	case read != nil && holds(w.Key, read.Value, send):
+		return []claim.Claim{{Mechanism: claim.WrongReply, Events: eventOf(read), Text: fmt.Sprintf(
+			"%s, and %s read %s from there during the poll, but left the entry out of the reply.", stored, p.node, clip(read.Value))}}
+	case read != nil:
+		return nil
+	}
+	c := claim.Claim{Mechanism: claim.WrongReply, Text: fmt.Sprintf("%s, but %s did not read that key during the poll.", stored, p.node)}
+	if w.At > p.sent {
+		c = claim.Claim{Mechanism: claim.Late, Text: fmt.Sprintf(" %s stored it in %s only at %s, after the poll had begun.",
+			w.Node, place(w), report.Seconds(w.At, p.sent))}
+	}
+	if len(s.reads) > 0 {
+		c.Text += " During the poll, " + describeAccesses(s.reads[max(0, len(s.reads)-accessesShown):]) + "."
+	}
+	return append(t.killOf(p.node, send.replied, p.sent), c)
+}
+
+// lostOnTheWay proposes that the messages which carried an entry to the polled node were lost, or arrived after the poll.
+func (t *traffic) lostOnTheWay(send *request, p *poll) []claim.Claim {
+	wanted := []string{send.key, send.offsetText(), send.message}
+	carriers := make(map[int64]bool)
+	var first, lost, received trace.Message
+	losses := 0
+	err := t.each(func(m *trace.Message) bool {
+		switch {
+		case m.At < send.sent || m.Dest != p.node || !wire.IsNode(m.Src):
+		case m.Kind == trace.MessageSent && m.At <= p.replied && carries(m.Body, wanted):
+			if carriers[m.ID] = true; len(carriers) == 1 {
+				first = *m
+			}
+		case m.Kind == trace.MessageLost && carriers[m.ID]:
+			lost, losses = *m, losses+1
+		case m.Kind == trace.MessageReceived && carriers[m.ID]:
+			received = *m
+			return false
+		}
+		return true
+	})
+	if err != nil || len(carriers) == 0 {
+		return nil
+	}
+	if received.At > p.sent {
+		return []claim.Claim{{Mechanism: claim.Late, Text: fmt.Sprintf(" The first message with that entry reached %s only at %s.",
+			p.node, report.Seconds(received.At, p.sent))}}
+	}
+	if losses < len(carriers) || lost.At > p.replied {
+		return nil
+	}
+	loss := claim.Event{Kind: claim.Lost, At: lost.At, Src: lost.Src, Dest: lost.Dest}
+	text := fmt.Sprintf(" The only message with that entry, from %s to %s at %s, was %s.", first.Src, p.node,
+		report.Seconds(first.At), trace.LossWords(lost.Why))
+	if losses > 1 {
+		text = fmt.Sprintf(" All %d messages with that entry to %s before the poll's reply were lost. The last was %s at %s.",
+			losses, p.node, trace.LossWords(lost.Why), report.Seconds(lost.At))
+	}
+	return []claim.Claim{{Mechanism: claim.LostMessage, Text: text, Events: []claim.Event{loss}, Fault: &loss}}
+}
+
+// carries reports whether a message has all the wanted values, each in a place of its own.
+func carries(body []byte, wanted []string) bool {
+	missing := slices.Clone(wanted)
+	payload.EachScalar(body, func(value []byte) {
+		for i, w := range missing {
+			if string(value) == w || string(value) == `"`+w+`"` {
+				missing = slices.Delete(missing, i, i+1)
+				return
+			}
+		}
+	})
+	return len(missing) == 0
+}
+
+// foreignEntry proposes that a poll read an entry from a key of the store in which a send to another log had stored it.
+func (t *traffic) foreignEntry(p *poll, e entry) (all []claim.Claim) {
+	wanted := &request{key: p.key, offset: e.offset, message: e.message}
+	owners := make(map[string]*request) // by the key of the store
+	t.replay(0, p.replied, func(a *stores.Access) {
+		if roleOf(a.Key, wanted) != ofEntry {
+			return
+		}
+		if a.Wrote {
+			owners[place(a)] = t.entryOwner(a, p.key)
+		}
+		if owner := owners[place(a)]; owner != nil && a.Type == "read" && p.made(a) && holds(a.Key, a.Value, wanted) {
+			all = []claim.Claim{{Mechanism: claim.KeyCollision, Events: eventOf(a), Text: fmt.Sprintf(
+				" During the poll, %s read %s from %s. %s.", a.Node, clip(a.Value), place(a), owner.sameName())}}
+		}
+	})
+	return all
+}

@@ -1,0 +1,210 @@
+package logs
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+
+	"eddy/testbench/explain/internal/claim"
+	"eddy/testbench/explain/stores"
+	"eddy/workload/report"
+)
+
+// accessesShown is the number of accesses that are listed for each send.
+const accessesShown = 4
+
+// wrongOffset describes a send whose offset is not above that of an earlier send.
+func (t *traffic) wrongOffset(first, second *request) *finding {
+	f := &finding{reply: second, text: fmt.Sprintf(
+		"offset %d of key %s was given to two messages: %s acknowledged message %s at %s, and %s message %s at %s.",
+		first.offset, first.key, first.node, first.message, report.Seconds(first.replied, second.replied),
+		second.node, second.message, report.Seconds(second.replied, first.replied))}
+	if first.offset != second.offset {
+		f.text = fmt.Sprintf("%s. %s gave the later message %s the lower offset %d at %s.", first.acknowledged(),
+			second.node, second.message, second.offset, report.Seconds(second.replied))
+	}
+	if first.node == second.node {
+		f.causes = t.killOf(first.node, first.replied, second.sent)
+	}
+	if t.alone(first) && t.alone(second) {
+		f.causes = append(f.causes, chosenAlone(first, second)...)
+		return f
+	}
+	accesses, between := t.accessesOf(first, second)
+	if len(accesses) == 0 {
+		return f
+	}
+	f.text += " While these sends were open, " + describeAccesses(lastOfEach(accesses, first, second)) + "."
+	if between != nil {
+		if c := t.overwrite(between, second); c.Mechanism == claim.KeyCollision || lowers(between) {
+			f.causes = append(f.causes, c)
+		}
+	}
+	f.causes = slices.Concat(f.causes, staleRead(second, accesses), rejected(second, accesses), rejected(first, accesses),
+		rejectedOffset(first, second, accesses), unconditionalWrite(first, second, accesses), t.removedFromLog(first, second),
+		t.notWritten(first, second, accesses))
+	return f
+}
+
+// lowers reports whether an access replaced a number with a smaller one.
+func lowers(a *stores.Access) bool {
+	before, err1 := strconv.Atoi(held(a))
+	after, err2 := strconv.Atoi(a.Value)
+	return err1 == nil && err2 == nil && after < before
+}
+
+// chosenAlone describes two offsets that were chosen without any communication.
+func chosenAlone(first, second *request) []claim.Claim {
+	switch {
+	case first.node != second.node:
+		return []claim.Claim{{Mechanism: claim.Isolation,
+			Text: " Neither node sent a message to another node or to a store between its request and its reply."}}
+	case second.sent <= first.replied:
+		return []claim.Claim{{Mechanism: claim.WrongReply,
+			Text: fmt.Sprintf(" %s handled both sends concurrently, without a message to another node or to a store.", first.node)}}
+	}
+	return nil
+}
+
+// accessesOf returns the accesses that may belong to two sends, and the last write between them to a key that the second
+// one read. It prefers a write that lowered a number.
+func (t *traffic) accessesOf(first, second *request) (all []*stores.Access, between *stores.Access) {
+	writes := make(map[string]*stores.Access) // the last one to each key that changed its value
+	t.replay(min(first.sent, second.sent), second.replied, func(a *stores.Access) {
+		if roleOf(a.Key, second) == unrelated {
+			return
+		}
+		if w := writes[place(a)]; w != nil && a.Type == "read" && a.Node == second.node && second.open(a.At) && between == nil {
+			between = w
+		}
+		if a.Wrote && a.Held != nil && a.Value != a.Held.Value && a.At > first.sent && roleOf(a.Key, second) != ofEntry {
+			if last := writes[place(a)]; last == nil || lowers(a) || !lowers(last) {
+				writes[place(a)] = a
+			}
+		}
+		if first.open(a.At) || second.open(a.At) {
+			all = append(all, a)
+		}
+	})
+	// If a node made no access itself, it may have forwarded its send.
+	for _, send := range []*request{first, second} {
+		if !slices.ContainsFunc(all, send.made) {
+			return all, between
+		}
+	}
+	return slices.DeleteFunc(all, func(a *stores.Access) bool { return !first.made(a) && !second.made(a) }), between
+}
+
+// made reports whether the node of a request made an access while the request was open.
+func (r *request) made(a *stores.Access) bool { return a.Node == r.node && r.open(a.At) }
+
+// lastOfEach returns the last few accesses during each of two sends. It prefers keys that were written. If the
+// sends were appended to a list, it leaves out the accesses that came after the append.
+func lastOfEach(all []*stores.Access, first, second *request) []*stores.Access {
+	adds := func(a *stores.Access, send *request) bool {
+		return a.Type != "read" && roleOf(a.Key, send) != ofEntry && holds(a.Key, a.Value, send) && !holds(a.Key, held(a), send)
+	}
+	if slices.ContainsFunc(all, func(a *stores.Access) bool { return adds(a, first) }) {
+		all = slices.DeleteFunc(slices.Clone(all), func(a *stores.Access) bool {
+			return !adds(a, first) && !adds(a, second) && (holds(a.Key, a.Value, first) || holds(a.Key, a.Value, second))
+		})
+	}
+	written := slices.DeleteFunc(slices.Clone(all), func(a *stores.Access) bool {
+		return !slices.ContainsFunc(all, func(b *stores.Access) bool { return b.Type != "read" && place(b) == place(a) })
+	})
+	if len(written) > 0 {
+		all = written
+	}
+	shown := make(map[*stores.Access]bool)
+	for _, send := range []*request{first, second} {
+		own, n := slices.ContainsFunc(all, send.made), 0
+		for _, a := range slices.Backward(all) {
+			if n < accessesShown && send.open(a.At) && (!own || send.made(a)) {
+				shown[a], n = true, n+1
+			}
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(a *stores.Access) bool { return !shown[a] })
+}
+
+// staleRead proposes the last read of a key during a send, if it returned an old value and the node did not then confirm
+// that value with a cas.
+func staleRead(send *request, accesses []*stores.Access) []claim.Claim {
+	checked := make(map[string]bool)
+	for _, a := range slices.Backward(accesses) {
+		if !send.made(a) || checked[place(a)] || a.Type == "write" {
+			continue
+		}
+		if checked[place(a)] = true; a.Stale() && roleOf(a.Key, send) >= ofKey {
+			return []claim.Claim{{Mechanism: claim.StaleRead, Events: eventOf(a), Text: " " + a.StaleText() + "."}}
+		}
+	}
+	return nil
+}
+
+// unconditionalWrite proposes a write for one send that replaced the write for the other, which came after the node's read.
+func unconditionalWrite(first, second *request, accesses []*stores.Access) []claim.Claim {
+	for i, w := range accesses {
+		for _, pair := range [][2]*request{{second, first}, {first, second}} {
+			send, other := pair[0], pair[1]
+			if w.Type != "write" || !w.Wrote || w.Held == nil || !send.made(w) || w.Held.Node != other.node ||
+				!other.open(w.Held.Since) || !holds(w.Key, w.Value, send) && !counts(w.Key, w.Value, send) || roleOf(w.Key, send) == ofEntry {
+				continue
+			}
+			for _, r := range slices.Backward(accesses[:i]) {
+				if r.Type == "read" && send.made(r) && place(r) == place(w) && r.Value != w.Held.Value {
+					return []claim.Claim{{Mechanism: claim.LostUpdate, Events: eventOf(w), Text: fmt.Sprintf(
+						" Key %s changed between a read of %s and its write at %s. Unlike a cas, a write succeeds even then.",
+						clip(w.Key), w.Node, report.Seconds(w.At))}}
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// rejectedOffset proposes that a node gave out an offset although its cas of the counter had been rejected.
+func rejectedOffset(first, second *request, accesses []*stores.Access) []claim.Claim {
+	for _, a := range slices.Backward(accesses) {
+		if !a.Failed || a.Type != "cas" || !counts(a.Key, a.Value, second) || !first.made(a) && !second.made(a) {
+			continue
+		}
+		successes, most := make(map[string]int), 0 // by the value written
+		for _, b := range accesses {
+			if b.Type != "read" && !b.Failed && place(b) == place(a) {
+				successes[b.Value]++
+				most = max(most, successes[b.Value])
+			}
+		}
+		if successes[a.Value] == 1 && most == 1 && first.offset == second.offset {
+			return []claim.Claim{{Mechanism: claim.RejectedCAS, Events: eventOf(a), Text: fmt.Sprintf(
+				" %s rejected a cas of %s to %s at %s, and both sends were still acknowledged with offset %d.",
+				a.Store, a.Node, clip(a.Value), report.Seconds(a.At), second.offset)}}
+		}
+	}
+	return nil
+}
+
+// removedFromLog proposes the write that removed the message of the first send from a log before the second was complete.
+func (t *traffic) removedFromLog(first, second *request) []claim.Claim {
+	s := t.storageOf(first, second)
+	if s.removed == nil || roleOf(s.removed.Key, first) == ofEntry {
+		return nil
+	}
+	c := t.overwrite(s.removed, first)
+	c.Text += fmt.Sprintf(" That removed message %s.", first.message)
+	return []claim.Claim{c}
+}
+
+// notWritten proposes that no store was changed from the first send until the second.
+func (t *traffic) notWritten(first, second *request, accesses []*stores.Access) []claim.Claim {
+	if second.sent <= first.replied || !slices.ContainsFunc(accesses, second.made) {
+		return nil
+	}
+	changed := false
+	t.replay(first.sent, second.sent, func(a *stores.Access) { changed = changed || a.Wrote && a.Value != held(a) })
+	if changed {
+		return nil
+	}
+	return []claim.Claim{{Mechanism: claim.NotKept, Text: " No node changed a store from the first request until the second."}}
+}

@@ -1,0 +1,244 @@
+package logs
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"eddy/internal/jsontext"
+	"eddy/testbench/explain/internal/claim"
+	"eddy/trace"
+	"eddy/workload/history"
+	"eddy/workload/kafka/analysis"
+	"eddy/workload/report"
+)
+
+// poll is the part of a poll and its reply that is about one key.
+type poll struct {
+	*request
+	key     string
+	from    int64
+	entries []entry
+}
+
+type entry struct {
+	offset  int64
+	message string
+}
+
+// firstWrongReply returns the earliest wrong reply, or nil. A message that no poll returns shows only at the end of the
+// run, so it comes last.
+func (t *traffic) firstWrongReply() (*finding, error) {
+	first, second := t.collision[0], t.collision[1]
+	if second == nil || !t.found(analysis.InconsistentOffsets) {
+		first, second = t.firstDecrease()
+	}
+	var describe func() *finding // It may read the messages again, so it is called after this pass.
+	err := t.each(func(m *trace.Message) bool {
+		if second != nil && m.ID == second.replyID {
+			return false
+		}
+		if r := t.polls[m.ID]; r != nil && m.Kind == trace.MessageSent {
+			for _, p := range pollsOf(r, m.Body) {
+				if describe = t.check(p); describe != nil {
+					return false
+				}
+			}
+		}
+		return true
+	})
+	switch {
+	case err != nil:
+		return nil, err
+	case describe != nil:
+		return describe(), nil
+	case second != nil:
+		return t.wrongOffset(first, second), nil
+	case t.found(analysis.Unseen, analysis.LostWrite) && t.Run.Sampled == 0:
+		return t.neverPolled(), nil
+	}
+	return nil, nil
+}
+
+// firstDecrease returns the first send whose offset is below that of a send which had been acknowledged before it began.
+func (t *traffic) firstDecrease() (earlier, later *request) {
+	if !t.found(analysis.NonmonotonicSend) {
+		return nil, nil
+	}
+	for _, l := range t.logs {
+		var first *request // the send that was acknowledged first among those with a higher offset
+		for _, r := range slices.Backward(l.acked) {
+			if first != nil && first.replied < r.sent && (later == nil || r.replyID < later.replyID) {
+				earlier, later = first, r
+			}
+			if first == nil || r.replyID < first.replyID {
+				first = r
+			}
+		}
+	}
+	return earlier, later
+}
+
+// pollsOf returns a poll for each key that a request names.
+func pollsOf(r *request, reply []byte) (all []*poll) {
+	lists := make(map[string][]byte)
+	jsontext.EachField(jsontext.Field(reply, "msgs"), func(key string, list []byte) { lists[key] = list })
+	jsontext.EachField([]byte(r.offsets), func(key string, from []byte) {
+		p := &poll{request: r, key: key}
+		p.from, _ = strconv.ParseInt(string(from), 10, 64)
+		for pair := jsontext.In(lists[key]); pair.Next(); {
+			parts := jsontext.In(pair.Value)
+			if !parts.Next() {
+				return
+			}
+			offset, err := strconv.ParseInt(string(parts.Value), 10, 64)
+			if err != nil || !parts.Next() {
+				return // The client rejects such a reply.
+			}
+			p.entries = append(p.entries, entry{offset, history.Canonical(parts.Value)})
+		}
+		all = append(all, p)
+	})
+	return all
+}
+
+// check returns a function that describes what is wrong with a poll, or nil if nothing is.
+func (t *traffic) check(p *poll) func() *finding {
+	evident := func(format string, args ...any) func() *finding {
+		return func() *finding {
+			return &finding{text: p.asked() + fmt.Sprintf(format, args...), reply: p.request, evident: true}
+		}
+	}
+	l := t.log(p.key)
+	for i, e := range p.entries {
+		send := l.byMessage[e.message]
+		switch {
+		case i > 0 && e.offset <= p.entries[i-1].offset && t.found(analysis.InternalNonmonotonicPoll, analysis.InconsistentOffsets):
+			return evident(", and returned offset %d after offset %d. The offsets in a reply must increase.", e.offset,
+				p.entries[i-1].offset)
+		case send != nil && send.failed && t.found(analysis.AbortedRead):
+			return evident(", and returned message %s, although %s had answered its send with a definite error at %s.",
+				e.message, send.node, report.Seconds(send.replied))
+		case contradicts(l, p, e) && t.found(analysis.InconsistentOffsets, analysis.Duplicate, analysis.Unsent, analysis.FutureRead):
+			return func() *finding { return t.wrongEntry(p, e) }
+		case e.offset < p.from && t.found(analysis.NonmonotonicPoll):
+			return evident(", but returned the earlier offset %d.", e.offset)
+		case send != nil:
+			send.polled = true
+		}
+	}
+	sorted := slices.IsSortedFunc(p.entries, func(a, b entry) int { return cmp.Compare(a.offset, b.offset) })
+	start, _ := slices.BinarySearchFunc(l.acked, p.from, func(r *request, from int64) int { return cmp.Compare(r.offset, from) })
+	rest := p.entries
+	for _, send := range l.acked[start:] {
+		for len(rest) > 0 && rest[0].offset < send.offset {
+			rest = rest[1:]
+		}
+		if len(rest) > 0 && rest[0].offset == send.offset {
+			continue
+		}
+		if len(rest) > 0 && sorted && t.found(analysis.PollSkip, analysis.InternalPollSkip, analysis.LostWrite) {
+			return func() *finding { return t.skipped(p, send) }
+		}
+		if send.replied < p.sent {
+			send.missedBy = p
+		}
+		// A poll may end anywhere, so it is evidence only for the next message. If it is empty although that message has
+		// been polled before, the log has lost its end.
+		if len(rest) == 0 && (len(p.entries) > 0 || !send.polled) {
+			break
+		}
+	}
+	return nil
+}
+
+// contradicts reports whether an entry of a poll differs from what the sends say.
+func contradicts(l *log, p *poll, e entry) bool {
+	send := l.byMessage[e.message]
+	if send != nil && send.ok && send.sent <= p.replied {
+		return send.offset != e.offset
+	}
+	return send == nil || send.sent > p.replied || l.byOffset[e.offset] != nil
+}
+
+func (p *poll) asked() string {
+	return fmt.Sprintf("%s was polled for key %s from offset %d at %s", p.node, p.key, p.from, report.Seconds(p.sent))
+}
+
+// returned lists the offsets of a poll around a given one.
+func (p *poll) returned(around int64) string {
+	const before, after = 2, 2
+	if len(p.entries) == 0 {
+		return "no message"
+	}
+	at := slices.IndexFunc(p.entries, func(e entry) bool { return e.offset > around })
+	if at < 0 {
+		at = len(p.entries)
+	}
+	var shown []string
+	if at > before {
+		shown = append(shown, "…")
+	}
+	for _, e := range p.entries[max(0, at-before):min(len(p.entries), at+after)] {
+		shown = append(shown, strconv.FormatInt(e.offset, 10))
+	}
+	if at+after < len(p.entries) {
+		shown = append(shown, "…")
+	}
+	if len(p.entries) == 1 {
+		return "offset " + shown[0]
+	}
+	return "the offsets " + strings.Join(shown, ", ")
+}
+
+func (r *request) acknowledged() string {
+	return fmt.Sprintf("%s acknowledged message %s of key %s with offset %d at %s", r.node, r.message, r.key, r.offset,
+		report.Seconds(r.replied))
+}
+
+func (t *traffic) skipped(p *poll, send *request) *finding {
+	text := fmt.Sprintf("%s, and returned %s, but not %d. %s.", p.asked(), p.returned(send.offset), send.offset,
+		send.acknowledged())
+	return &finding{text: text, reply: p.request, causes: t.whyMissing(send, p), evident: true}
+}
+
+// neverPolled describes the first acknowledged message that no poll returned, although one should have.
+func (t *traffic) neverPolled() *finding {
+	i := slices.IndexFunc(t.requests, func(r *request) bool { return r.missedBy != nil && !r.polled })
+	if i < 0 {
+		return nil
+	}
+	send := t.requests[i]
+	p := send.missedBy
+	text := fmt.Sprintf("%s, but no poll returned it. %s, and returned %s.", send.acknowledged(), p.asked(),
+		p.returned(send.offset))
+	return &finding{text: text, reply: p.request, causes: t.whyMissing(send, p)}
+}
+
+// wrongEntry describes an entry of a poll that contradicts the sends.
+func (t *traffic) wrongEntry(p *poll, e entry) *finding {
+	l := t.log(p.key)
+	f := &finding{reply: p.request, evident: true,
+		text: fmt.Sprintf("%s, and returned message %s at offset %d", p.asked(), report.Clip(e.message), e.offset)}
+	send, holder := l.byMessage[e.message], l.byOffset[e.offset]
+	switch {
+	case send == nil || send.sent > p.replied:
+		f.text += ", although no client had sent that message to this key."
+	case send.ok:
+		f.text += fmt.Sprintf(", although %s acknowledged it with offset %d at %s.", send.node, send.offset,
+			report.Seconds(send.replied))
+	default:
+		f.text += "."
+	}
+	if holder != nil && holder.sent <= p.replied {
+		f.text += " " + holder.acknowledged() + "."
+		// The other causes explain a missing entry, but not a wrong one.
+		f.causes = slices.DeleteFunc(t.whyMissing(holder, p), func(c claim.Claim) bool {
+			return c.Mechanism != claim.LostUpdate && c.Mechanism != claim.KeyCollision && c.Mechanism != claim.Kill
+		})
+	}
+	f.causes = append(f.causes, t.foreignEntry(p, e)...)
+	return f
+}

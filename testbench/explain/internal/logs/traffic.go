@@ -1,0 +1,158 @@
+package logs
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"strconv"
+	"time"
+
+	"eddy/actor/node/wire"
+	"eddy/internal/jsontext"
+	"eddy/testbench/explain/internal/claim"
+	"eddy/trace"
+	"eddy/workload"
+	"eddy/workload/history"
+)
+
+// request is a client's request to a node.
+type request struct {
+	typ, node     string
+	sent, replied time.Duration // replied is [claim.Forever] if there was no reply
+	replyID       int64         // the network's number of the reply
+	ok            bool          // the reply is not an error
+	failed        bool          // the reply is a definite error
+
+	key, message string // of a send
+	offset       int64  // of a send that is ok
+	polled       bool   // a poll has returned the message
+	missedBy     *poll  // the last poll that should have returned the message
+
+	offsets string // the field of that name in a poll or a commit
+}
+
+// open reports whether the node was handling the request at a time.
+func (r *request) open(at time.Duration) bool { return r.sent <= at && at <= r.replied }
+
+// log holds the sends to one key.
+type log struct {
+	byMessage map[string]*request
+	byOffset  map[int64]*request // the first send that was acknowledged with each offset
+	acked     []*request         // the values of byOffset, sorted by offset
+}
+
+// traffic holds the requests of a run, in the order in which they were sent.
+type traffic struct {
+	*claim.Recording
+	anomalies []string
+	requests  []*request
+	polls     map[int64]*request // by the network's number of the reply
+	logs      map[string]*log
+	contacts  map[string][]time.Duration // when each node sent a message to a node or a service
+	usesStore bool
+	collision [2]*request // the first two sends that were acknowledged with one offset
+	err       error       // the first error in reading the run after the requests
+}
+
+// errDone ends a pass over the messages.
+var errDone = errors.New("done")
+
+// each calls f for the messages up to the point from which only a sample was recorded, until f returns false.
+func (t *traffic) each(f func(m *trace.Message) bool) error {
+	err := t.Run.EachMessage(func(m *trace.Message) error {
+		if t.Run.Sampled > 0 && m.At >= t.Run.Sampled || !f(m) {
+			return errDone
+		}
+		return nil
+	})
+	if errors.Is(err, errDone) {
+		return nil
+	}
+	return err
+}
+
+func readTraffic(r *claim.Recording) (*traffic, error) {
+	t := &traffic{Recording: r, polls: make(map[int64]*request), logs: make(map[string]*log),
+		contacts: make(map[string][]time.Duration)}
+	open := make(map[string]*request) // by client and msg_id
+	err := t.each(func(m *trace.Message) bool {
+		switch {
+		case m.Kind != trace.MessageSent:
+		case wire.IsClient(m.Src):
+			open[m.Src+"/"+string(jsontext.Field(m.Body, "msg_id"))] = t.addRequest(m)
+		case wire.IsClient(m.Dest):
+			id := m.Dest + "/" + string(jsontext.Field(m.Body, "in_reply_to"))
+			if r := open[id]; r != nil {
+				delete(open, id)
+				t.addReply(r, m)
+			}
+		default:
+			t.contacts[m.Src] = append(t.contacts[m.Src], m.At)
+			t.usesStore = t.usesStore || wire.IsService(m.Dest)
+		}
+		return true
+	})
+	for _, l := range t.logs {
+		slices.SortFunc(l.acked, func(a, b *request) int { return cmp.Compare(a.offset, b.offset) })
+	}
+	return t, err
+}
+
+func (t *traffic) log(key string) *log {
+	if t.logs[key] == nil {
+		t.logs[key] = &log{byMessage: make(map[string]*request), byOffset: make(map[int64]*request)}
+	}
+	return t.logs[key]
+}
+
+func (t *traffic) addRequest(m *trace.Message) *request {
+	r := &request{node: m.Dest, sent: m.At, replied: claim.Forever}
+	switch r.typ, _ = jsontext.Text(jsontext.Field(m.Body, "type")); r.typ {
+	case "send":
+		r.key, _ = jsontext.Text(jsontext.Field(m.Body, "key"))
+		r.message = history.Canonical(jsontext.Field(m.Body, "msg"))
+		t.log(r.key).byMessage[r.message] = r
+	case "poll", "commit_offsets":
+		r.offsets = string(jsontext.Field(m.Body, "offsets"))
+	}
+	t.requests = append(t.requests, r)
+	return r
+}
+
+func (t *traffic) addReply(r *request, m *trace.Message) {
+	reply := workload.ParseReply(m.Body)
+	r.replied, r.replyID, r.ok = m.At, m.ID, reply.Type == r.typ+"_ok"
+	r.failed = reply.Type == "error" && workload.ParseError(reply).Definite()
+	if r.ok && r.typ == "poll" {
+		t.polls[m.ID] = r
+	}
+	if !r.ok || r.typ != "send" {
+		return
+	}
+	offset, err := strconv.ParseInt(string(jsontext.Field(m.Body, "offset")), 10, 64)
+	r.offset, r.ok = offset, err == nil
+	switch l := t.log(r.key); {
+	case !r.ok:
+	case l.byOffset[offset] == nil:
+		l.byOffset[offset], l.acked = r, append(l.acked, r)
+	case t.collision[0] == nil:
+		t.collision = [2]*request{l.byOffset[offset], r}
+	}
+}
+
+// alone reports whether a node sent nothing to another node or a service while it handled a request.
+func (t *traffic) alone(r *request) bool {
+	times := t.contacts[r.node]
+	i, _ := slices.BinarySearch(times, r.sent)
+	return i == len(times) || times[i] > r.replied
+}
+
+// handling returns the requests that a node had open at a time.
+func (t *traffic) handling(node string, at time.Duration) (all []*request) {
+	for _, r := range t.requests {
+		if r.node == node && r.open(at) {
+			all = append(all, r)
+		}
+	}
+	return all
+}
