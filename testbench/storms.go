@@ -13,7 +13,7 @@ import (
 // A Storm is the reason why a simulated run was stopped: its nodes did too much work; see [Options.MaxWork].
 type Storm struct {
 	Text  string   // says when the run was stopped and what was observed; empty if it was not stopped
-	Nodes []string // the node that sent the most, or all nodes if there were hardly any messages
+	Nodes []string // the node that exchanged the most messages, or all nodes if there were hardly any
 	Stack []string // where the goroutines of these nodes were, if the engine reports it
 
 	example    string // the message that repeats, if one does

@@ -380,6 +380,9 @@ const waitingNodesMax = 3
 // waiting describes where the goroutines of nodes wait at the end of a run, if their programs can report it.
 func (c *Cluster) waiting(ids []string) (lines []string) {
 	for _, id := range ids[:min(len(ids), waitingNodesMax)] {
+		if c.guests[id] == nil { // A node can send a message with a service as its src.
+			continue
+		}
 		if p, can := c.guests[id].program.(interface{ Waiting() []string }); can && !c.guests[id].killed {
 			for _, line := range p.Waiting() {
 				lines = append(lines, id+": "+line)

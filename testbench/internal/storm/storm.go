@@ -55,7 +55,7 @@ type Config struct {
 // Storm describes why a run must stop.
 type Storm struct {
 	Text    string // a clause that says what was observed
-	Node    string // the node that sent the most; empty if there were hardly any messages
+	Node    string // the node that exchanged the most messages; empty if there were hardly any messages
 	Example string // the message that repeats, if one does
 }
 
@@ -186,7 +186,7 @@ func (d *Detector) willExhaust() bool {
 func (d *Detector) exhausted(did string, measure int) *Storm {
 	s := &Storm{Text: fmt.Sprintf("the nodes %s %s", did, period(d.now-d.began))}
 	if top := d.tally.busiest(measure == extraBytes); top != nil {
-		s.Node = top.src
+		s.Node = top.node()
 		s.Text += fmt.Sprintf(". Of the last %s, %s sent %s of type %s to %s", report.Grouped(d.tally.sent), top.src,
 			report.Grouped(top.count), top.typ, top.dest)
 		if measure == extraBytes {

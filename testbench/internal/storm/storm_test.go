@@ -80,3 +80,21 @@ func TestEachPhaseHasItsOwnReserve(t *testing.T) {
 		t.Error("not stopped beyond the reserve")
 	}
 }
+
+func TestStormWithAServiceIsAttributedToTheNode(t *testing.T) {
+	for _, padding := range []string{"", strings.Repeat("x", 1000)} { // The bound on messages, and that on bytes.
+		d := detector(1, 1, time.Minute)
+		d.reserve[messages], d.reserve[extraBytes] = 1000, 100_000
+		var s *Storm
+		for i := 0; s == nil; i++ {
+			m := &network.Message{Src: "lin-kv", Dest: "n0", Body: fmt.Appendf(nil, `{"type":"read_ok","value":"%d%s"}`, i, padding)}
+			if i%3 == 2 {
+				m = &network.Message{Src: "n0", Dest: "lin-kv", Body: fmt.Appendf(nil, `{"type":"read","key":%d}`, i)}
+			}
+			s = d.Sent(0, m)
+		}
+		if s.Node != "n0" {
+			t.Errorf("%+v", s)
+		}
+	}
+}

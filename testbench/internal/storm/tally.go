@@ -7,6 +7,7 @@ import (
 	"maps"
 	"time"
 
+	"eddy/actor/node/wire"
 	"eddy/internal/jsontext"
 	"eddy/testbench/cluster/network"
 	"eddy/workload"
@@ -43,6 +44,14 @@ type tally struct {
 }
 
 type flowKey struct{ src, dest, typ string }
+
+// node returns the sender, or the receiver if the sender is a service.
+func (k flowKey) node() string {
+	if wire.IsService(k.src) {
+		return k.dest
+	}
+	return k.src
+}
 
 // flow counts the messages of one type on one link.
 type flow struct {
@@ -176,14 +185,17 @@ func (t *tally) repetition(now time.Duration) *Storm {
 	if others := t.repeats - c.count; others > 0 {
 		text += fmt.Sprintf(". Other messages were repeated %s times", report.Grouped(others))
 	}
-	return &Storm{Text: text, Node: c.src, Example: c.example}
+	return &Storm{Text: text, Node: c.node(), Example: c.example}
 }
 
 // busiest returns the flow with the most messages or bytes, or nil if there is none.
 func (t *tally) busiest(byBytes bool) (top *flow) {
 	size := func(f *flow) int {
-		if byBytes {
+		switch {
+		case byBytes:
 			return f.bytes
+		case wire.IsService(f.src): // It only replies, and the requests are more telling.
+			return 0
 		}
 		return f.count
 	}
