@@ -52,8 +52,8 @@ const (
 // for each copy of the message.
 //
 // Refuse is not called if the send returns [Rejected] or [Dropped], or goes to the zero Ref. The message then still
-// belongs to the sender, which may retry or call Refuse itself. For a request from [Ask] or [Call], the runtime fails the
-// request instead of calling Refuse.
+// belongs to the sender, which may retry or call Refuse itself. For a request from [Ask] or [Call], the runtime fails
+// the request instead of calling Refuse.
 type Refusable interface{ Refuse(cause error) }
 
 // Ref is the sending half of an actor's mailbox, and the only way to reach the actor. It can be copied, and used from
@@ -108,7 +108,7 @@ func (r Ref[M]) SendFrom(m M, from interface{ origin() *Source }) Delivery {
 	return r.to.sendWait(m, r.to.loop.hooks.tracer().entering(from))
 }
 
-// Stop asks the actor to stop: to reject new messages, handle the queued ones, stop its children, and terminate. It
-// does not wait; use [Watch] to be notified of the termination. It returns false if the actor has already terminated or
-// r is the zero Ref.
+// Stop asks the actor to stop. The request is queued like a message. When the actor reaches it, the actor handles the
+// messages that are queued by then, rejects later ones, stops its children, and terminates. Stop does not wait; use
+// [Watch] to be notified of the termination. It returns false if the actor has already terminated or r is the zero Ref.
 func (r Ref[M]) Stop() bool { return r.to != nil && r.to.loop.requestStop() }
