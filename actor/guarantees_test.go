@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"eddy/actor"
@@ -132,6 +133,22 @@ func TestRestartDoesNotWaitForSendersThatWaitForIt(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A goroutine that keeps waking another one is never durably blocked, so the fake clock would not advance.
+func TestBlockedSenderLetsParkedActorSleep(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sys := actor.NewSystem("s", actor.Live(), actor.WithObserver(nil))
+		ref := actor.Spawn(sys, "consumer", newStepper, actor.OnDemand(), actor.Capacity(1), actor.Backoff(time.Hour, time.Hour))
+		ref.Send(func(*actor.Context[step]) { panic("once") })
+		handled := 0
+		for range 20 {
+			ref.SendWait(func(*actor.Context[step]) { handled++ })
+		}
+		if stop(t, sys); handled != 20 || sys.Elapsed() != time.Hour {
+			t.Errorf("%d of 20 messages were handled after %v", handled, sys.Elapsed())
+		}
+	})
 }
 
 func TestSimulatedHandlerDoesNotWaitForBackoff(t *testing.T) {

@@ -128,20 +128,20 @@ func (q liveQueue) block(p parcel, interrupt <-chan *signal) (queued bool) {
 	if len(q.box.held) == 0 {
 		return q.typed.wait(p, interrupt)
 	}
-	var impatience <-chan time.Time
 	progress, awaitsOthers := q.relay().progress(q)
-	if awaitsOthers {
+	var impatience <-chan time.Time
+	var done <-chan *loop // Receiving from it all the time would keep waking a parked actor.
+	if progress == nil {
+		done = q.box.done
+	} else if awaitsOthers {
 		impatience = time.After(restartPatience)
 	}
 	select {
 	case <-progress:
+	case <-done:
+	case <-interrupt:
 	case <-impatience:
 		return q.put(p)
-	case <-interrupt:
-	case idle, parked := <-q.box.done:
-		if parked {
-			go idle.run()
-		}
 	}
 	return false
 }

@@ -143,7 +143,7 @@ func (b *liveBacklog) wakeSenders() {
 }
 
 // progress returns a channel that is closed when a sender should look for space again, and whether the actor's restart
-// is waiting for other actors.
+// is waiting for other actors. The channel is nil if the actor is terminating.
 func (r *relay) progress(q liveQueue) (c chan struct{}, awaitsOthers bool) {
 	r.do(q, func(b *liveBacklog) {
 		awaitsOthers = b.awaitsOthers
@@ -153,7 +153,7 @@ func (r *relay) progress(q liveQueue) (c chan struct{}, awaitsOthers bool) {
 			fallthrough
 		case !isEmpty:
 			c = b.progress
-		case len(q.box.held) == 0: // Otherwise the actor is terminating, and that wakes the sender.
+		case len(q.box.held) == 0:
 			c = make(chan struct{})
 			close(c)
 		}
@@ -164,9 +164,11 @@ func (r *relay) progress(q liveQueue) (c chan struct{}, awaitsOthers bool) {
 // remove marks an actor as terminated, and returns its whole backlog.
 func (r *relay) remove(q liveQueue) (rest backlog) {
 	r.do(q, func(b *liveBacklog) {
-		if rest, *b = b.backlog, (liveBacklog{}); !q.hasEnded() {
+		if !q.hasEnded() {
 			close(q.box.done)
 		}
+		b.wakeSenders()
+		rest, *b = b.backlog, liveBacklog{}
 	})
 	return rest
 }
