@@ -88,7 +88,7 @@ func (x *index) checkOrder(l *life) {
 			all = append(all, arrival{x.lives[f.to].terminated, i, i})
 		}
 	}
-	latest := arrival{from: -1} // of the arrivals handled so far, the one that was sent last
+	latest := arrival{from: -1} // the most recently sent arrival that has been handled
 	for _, a := range all {
 		if a.until < latest.from {
 			x.report(order, "something is overtaken by what was sent later", a.until, latest.from, latest.handled, a.handled)

@@ -23,8 +23,8 @@ type request struct {
 	ok            bool          // the reply is not an error
 	failed        bool          // the reply is a definite error
 
-	key, message string // of a send
-	offset       int64  // of a send that is ok
+	key, message string // set only for a send
+	offset       int64  // set only for a send that succeeded
 	polled       bool   // a poll has returned the message
 	missedBy     *poll  // the last poll that should have returned the message
 
