@@ -51,6 +51,7 @@ type caller struct {
 
 	// These fields belong to the executor.
 	ctx        context.Context
+	sim        *Simulator // nil unless the call is simulated
 	timer      *time.Timer
 	disarm     func() bool // cancels the expiry of the current call
 	unregister func() bool // cancels the expiry at the end of the system
@@ -94,9 +95,18 @@ func (c *caller) await(ctx context.Context, l *loop, delivery Delivery) error {
 	return ErrTimeout
 }
 
-// deliver implements [inbox]. If the channel is full, deliver keeps the outcome that belongs to the later call. Of two
-// outcomes of the same call, it keeps the one that arrived first.
+// deliver implements [inbox].
 func (c *caller) deliver(sig *signal) {
+	if c.sim != nil {
+		effect{caller: c, parcel: parcel{sig: sig}}.send(c.sim)
+	} else {
+		c.receive(sig)
+	}
+}
+
+// receive stores an outcome. If the channel is full, it keeps the outcome that belongs to the later call. Of two outcomes
+// of the same call, it keeps the one that arrived first.
+func (c *caller) receive(sig *signal) {
 	for {
 		select {
 		case c.outcomes <- sig:
@@ -117,7 +127,7 @@ func (c *caller) deliver(sig *signal) {
 func (c *caller) expire() {
 	select {
 	case c.expired <- struct{}{}:
-		c.deliver(nil)
+		c.receive(nil)
 	default:
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"eddy/internal/goroutine"
-	"eddy/internal/inspect"
 )
 
 // BlockedError describes a handler that has not returned; see [Simulator.Guard] and [WithWatchdog].
@@ -59,7 +58,7 @@ func (s stepInProgress) blockedError(stack goroutine.Stack) *BlockedError {
 	e := &BlockedError{Step: s.describe(), State: stack.State}
 	e.Position, e.Stack = goroutine.Origin(stack.Frames()), handlerFrames(stack)
 	if !stack.Computing() && s.parcel.message != nil { // A running handler could be modifying the message.
-		e.Contents = string(inspect.Append(nil, s.parcel.message, inspect.Limits{Depth: 4, Elements: 8, Bytes: 160}))
+		e.Contents = s.parcel.brief()
 	}
 	return e
 }

@@ -157,7 +157,12 @@ func (l *loop) hasEnded() bool {
 }
 
 // isAlive is the negation of hasEnded, for callers whose behaviour depends on the result.
-func (l *loop) isAlive() bool { return !decide(l.id.sys.exec, l.hasEnded) }
+func (l *loop) isAlive() bool {
+	if q, simulated := l.box.queue.(*simQueue); simulated {
+		q.read(aspectLife)
+	}
+	return !decide(l.id.sys.exec, l.hasEnded)
+}
 
 // backlog returns the number of queued messages and signals, for callers whose behaviour depends on the result.
 func (l *loop) backlog() int { return l.id.sys.exec.backlog(l) }

@@ -20,24 +20,28 @@ import (
 // A Simulator and everything in it belong to one goroutine.
 type Simulator struct {
 	unrecorded
-	seed         uint64
-	random       *rand.Rand    // chooses the next actor; also returned by Rand
-	source       *rand.PCG     // the generator behind random
-	epoch        time.Time     // time of day at virtual time 0
-	time         time.Duration // current virtual time
-	events       eventQueue
-	ready        []*simQueue                      // actors that can take a step
-	pausedHosts  int                              // number of paused hosts
-	maxDelay     time.Duration                    // maximum scheduling delay; see [Simulator.Late]
-	serviceTime  time.Duration                    // virtual time per message; see [Simulator.Busy]
-	incarnations map[string]int                   // number of systems started so far with each name
-	trace        io.Writer                        // see [Simulator.Trace]; may be nil
-	running      *loop                            // the actor that is taking a step; nil between steps
-	working      int                              // number of calls of [Do] whose work is running, each in a goroutine of its own
-	inEvent      bool                             // an event is running
-	rules        *ruleChecker                     // nil without CheckRules
-	guard        *goroutine.Guard[stepInProgress] // nil outside of Guard
-	steps        *stepLog                         // nil without OnStep
+	seed        uint64
+	random      *rand.Rand    // chooses the next actor; also returned by Rand
+	source      *rand.PCG     // the generator behind random
+	epoch       time.Time     // time of day at virtual time 0
+	time        time.Duration // current virtual time
+	events      eventQueue
+	ready       []*simQueue                             // actors that can take a step
+	pausedHosts int                                     // number of paused hosts
+	maxDelay    time.Duration                           // maximum scheduling delay; see [Simulator.Late]
+	serviceTime time.Duration                           // virtual time per message; see [Simulator.Busy]
+	systems     map[string]*System                      // the latest system with each name
+	trace       io.Writer                               // see [Simulator.Trace]; may be nil
+	running     *loop                                   // the actor that is taking a step; nil between steps
+	working     int                                     // number of calls of [Do] whose work is running, each in a goroutine of its own
+	inEvent     bool                                    // an event is running
+	rules       *ruleChecker                            // nil without CheckRules
+	guard       *goroutine.Guard[stepInProgress]        // nil outside of Guard
+	steps       *stepLog                                // nil without OnStep
+	invariants  *invariants                             // nil until one is declared
+	ordering    *ordering                               // nil if the seed chooses the steps
+	stallFor    func(system, path string) time.Duration // nil unless the test bench stalls actors
+	waited      bool                                    // a message has been queued behind another one
 }
 
 // simulatorEpoch is the time of day at which every Simulator begins.
@@ -52,7 +56,7 @@ func NewSimulator(seed uint64) *Simulator {
 	source := rand.NewPCG(seed, simulatorStream)
 	return &Simulator{
 		seed: seed, source: source, random: rand.New(source),
-		epoch: simulatorEpoch, incarnations: make(map[string]int),
+		epoch: simulatorEpoch, systems: make(map[string]*System),
 	}
 }
 
@@ -79,13 +83,11 @@ func (sim *Simulator) At(t time.Duration, f func()) {
 	sim.events.push(max(t, sim.time), event{run: f})
 }
 
-// cancellableAt is like At, but returns a token for cancelling the event. An event at the time never is not scheduled.
-func (sim *Simulator) cancellableAt(t time.Duration, f func()) *cancelToken {
-	token := &cancelToken{}
+// cancellableAt is like At for an event that token can cancel. An event at the time never is not scheduled.
+func (sim *Simulator) cancellableAt(t time.Duration, token *cancelToken, f func()) {
 	if t != never {
 		sim.events.push(max(t, sim.time), event{run: f, token: token})
 	}
-	return token
 }
 
 // Late models scheduling delay, as on an overloaded machine: an event that is up to d in the future may run while
@@ -111,7 +113,7 @@ func (sim *Simulator) eventRunsFirst() bool {
 
 // Next returns the virtual time of the next step. ok is false if there is none.
 func (sim *Simulator) Next() (at time.Duration, ok bool) {
-	if len(sim.ready) > 0 {
+	if len(sim.ready) > 0 || sim.ordering.hasDue() {
 		return sim.time, true
 	}
 	return sim.events.next()
@@ -120,22 +122,37 @@ func (sim *Simulator) Next() (at time.Duration, ok bool) {
 // Step handles one message of one actor or, if no message waits, runs the next event. It reports whether there was
 // anything to do.
 func (sim *Simulator) Step() bool {
+	if r := sim.explored(); r != nil {
+		return r.stepOnce()
+	}
 	if len(sim.ready) > 0 && !sim.eventRunsFirst() {
 		sim.stepActor()
-		return true
-	}
-	at, found := sim.events.next()
-	if !found {
+	} else if at, found := sim.events.next(); found {
+		sim.time = at
+		sim.runEvent(eventqueue.Pop(&sim.events.queue).Value)
+	} else {
 		return false
 	}
-	outer := sim.inEvent
-	sim.time, sim.inEvent = at, true
-	eventqueue.Pop(&sim.events.queue).Value.run()
-	sim.inEvent = outer
+	sim.raiseBroken()
 	return true
 }
 
-// stepActor picks a ready actor at random, and runs one of its steps after its service time.
+// explored returns the run of [Explore] to which the simulator belongs, or nil.
+func (sim *Simulator) explored() *exploredRun {
+	if sim.ordering == nil {
+		return nil
+	}
+	return sim.ordering.exploring
+}
+
+func (sim *Simulator) runEvent(e event) {
+	outer := sim.inEvent
+	sim.inEvent = true
+	e.run()
+	sim.inEvent = outer
+}
+
+// stepActor picks a ready actor at random, and runs one of its steps after its service time and its stall.
 func (sim *Simulator) stepActor() {
 	i, last := sim.random.IntN(len(sim.ready)), len(sim.ready)-1
 	actor := sim.ready[i]
@@ -145,7 +162,7 @@ func (sim *Simulator) stepActor() {
 	if sim.pausedHosts > 0 && sim.deferIfPaused(actor) {
 		return
 	}
-	busy := actor.timePerMessage()
+	busy := later(actor.timePerMessage(), sim.stallOf(actor.actor))
 	if busy == 0 {
 		actor.advance()
 		return
@@ -160,11 +177,10 @@ func (sim *Simulator) stepActor() {
 // Run steps the simulator for d of virtual time.
 func (sim *Simulator) Run(d time.Duration) {
 	until := sim.time + min(d, never-sim.time)
-	for {
-		at, found := sim.Next()
-		if !found || at > until {
-			break
-		}
+	if r := sim.explored(); r != nil {
+		r.drive(until, nil)
+	}
+	for at, found := sim.Next(); found && at <= until && sim.explored() == nil; at, found = sim.Next() {
 		sim.Step()
 	}
 	sim.time = max(sim.time, until)
@@ -180,25 +196,69 @@ func (sim *Simulator) elapsed() time.Duration { return sim.time }
 func (sim *Simulator) now() time.Time         { return sim.epoch.Add(sim.time) }
 func (sim *Simulator) startTime() time.Time   { return sim.epoch }
 func (sim *Simulator) clock() time.Duration   { return sim.time }
-func (sim *Simulator) launch(a *loop)         { a.box.queue.(*simQueue).makeReady() }
 func (sim *Simulator) newWaker() waker        { return &simWaker{simulator: sim} }
 
 func (sim *Simulator) prepare(a *loop, o options) {
-	a.box.queue = &simQueue{actor: a, simulator: sim, serviceTime: o.serviceTime, hasServiceTime: o.hasServiceTime}
+	q := &simQueue{actor: a, simulator: sim, serviceTime: o.serviceTime, hasServiceTime: o.hasServiceTime}
+	if a.box.queue = q; sim.ordering != nil {
+		q.ordered = &orderedActor{}
+	}
+}
+
+func (sim *Simulator) launch(a *loop) {
+	q := a.simQueue()
+	if a.parent == nil {
+		sim.addSystem(a.id.sys)
+	}
+	sim.ordering.identify(q)
+	sim.invariants.launch(q)
+	if out := sim.sender(); !out.isEmpty() {
+		out.after(q.launch)
+	} else {
+		q.launch()
+	}
+}
+
+func (sim *Simulator) addSystem(s *System) {
+	if earlier := sim.systems[s.name]; earlier != nil {
+		earlier.extras.replaced = true
+	}
+	sim.systems[s.name] = s
+	if r := sim.explored(); r != nil && s.failuresOnly {
+		s.observer = r
+	}
 }
 
 func (sim *Simulator) send(to *loop, p parcel, s sender) Delivery {
 	if s.blocks && to.box.overflow != Wait {
 		sim.checkBlocking("SendWait", "Use SendBy, and retry later if the message is rejected")
 	}
+	if q := to.simQueue(); p.sig.isMessage() && (sim.ordering != nil || sim.stallFor != nil) {
+		q.admitting()
+		sim.sender().makeExact(q)
+	}
 	return to.admit(p, s)
+}
+
+// backlog counts the entries that the actor has sent to itself, even if they are held back.
+func (sim *Simulator) backlog(l *loop) int {
+	q := l.simQueue()
+	q.read(aspectTail)
+	return q.len() + q.outbox.count(q, false)
+}
+
+func (sim *Simulator) external(_ any, f func()) {
+	sim.ordering.touchOutside()
+	f()
 }
 
 // nextIncarnation counts the incarnations of a system, so that a restarted node gets different random numbers than
 // before.
 func (sim *Simulator) nextIncarnation(name string) int {
-	sim.incarnations[name]++
-	return sim.incarnations[name] - 1
+	if earlier := sim.systems[name]; earlier != nil {
+		return earlier.incarnation + 1
+	}
+	return 0
 }
 
 func (sim *Simulator) seeds(id *identity, incarnation int) (uint64, uint64) {
@@ -209,18 +269,34 @@ func (sim *Simulator) seeds(id *identity, incarnation int) (uint64, uint64) {
 
 func (sim *Simulator) beginCall(ctx context.Context, s *System, timeout time.Duration) *caller {
 	sim.checkBlocking("actor.Call", remedyForCall)
-	c := newCaller(s)
-	token := sim.cancellableAt(later(sim.time, timeout), c.expire)
-	c.ctx, c.disarm = ctx, func() bool { sim.events.cancel(token); return true }
+	c, token := newCaller(s), &cancelToken{}
+	sim.cancellableAt(later(sim.time, timeout), token, c.expire)
+	c.sim, c.ctx, c.disarm = sim, ctx, func() bool { sim.events.cancel(token); return true }
 	return c
 }
 
 func (sim *Simulator) await(c *caller) (got *signal) {
-	sim.RunWhile(func() bool {
-		got = c.poll()
-		return got == nil && !c.checkExpiry()
+	expired := false
+	sim.runUntil(func() bool {
+		if got == nil && !expired {
+			got = c.poll()
+			expired = got == nil && c.checkExpiry()
+		}
+		return got != nil || expired
 	})
 	return got
+}
+
+// runUntil runs the simulation for a caller that is blocked until done returns true. Once it has, it must keep doing so.
+func (sim *Simulator) runUntil(done func() bool) {
+	if sim.running != nil { // A handler that blocks cannot leave its request held back.
+		sim.sender().flush(sim)
+	}
+	if r := sim.explored(); r != nil {
+		r.drive(never, done)
+	} else {
+		sim.RunWhile(func() bool { return !done() })
+	}
 }
 
 func (sim *Simulator) endCall(c *caller) { c.disarm() }
@@ -234,35 +310,61 @@ func (c *caller) checkExpiry() bool {
 }
 
 func (sim *Simulator) awaitDone(done <-chan struct{}) {
-	sim.RunWhile(func() bool {
+	sim.runUntil(func() bool {
 		select {
 		case <-done:
-			return false
-		default:
 			return true
+		default:
+			return false
 		}
 	})
 }
 
-func (sim *Simulator) adopt(root *loop, child *core) error { return root.adopt(child) }
+func (sim *Simulator) adopt(root *loop, child *core) error {
+	root.simQueue().touch(aspectState)
+	return root.adopt(child)
+}
 
-func (sim *Simulator) census(target *loop) *census { return target.censusWithView() }
+func (sim *Simulator) census(target *loop) *census {
+	sim.ordering.touchAll()
+	return target.censusWithView()
+}
 
 // simWaker is the [waker] of a simulated actor. It schedules wake-ups in the simulator's event queue.
 type simWaker struct {
 	simulator *Simulator
-	next      *cancelToken // the scheduled wake-up, or nil
+	owner     *simQueue     // nil until the first wake-up is scheduled
+	next      *cancelToken  // the scheduled wake-up, or nil
+	at        time.Duration // its time
 }
 
 func (s *simWaker) wake(to inbox, at time.Duration) {
-	s.next = s.simulator.cancellableAt(at, func() {
-		s.next = nil
-		to.deliver(wakeSignal)
-	})
+	s.owner = to.(*loop).simQueue()
+	token := &cancelToken{timerOf: s.owner}
+	s.next, s.at = token, at
+	if out := s.simulator.sender(); !out.isEmpty() {
+		out.after(func() { s.schedule(token, at) })
+	} else {
+		s.schedule(token, at)
+	}
+}
+
+func (s *simWaker) schedule(token *cancelToken, at time.Duration) {
+	s.owner.touch(aspectTimer)
+	s.simulator.cancellableAt(at, token, s.expire)
+}
+
+func (s *simWaker) expire() {
+	s.next = nil
+	s.owner.actor.deliver(wakeSignal)
 }
 
 func (s *simWaker) cancel() bool {
+	if s.owner != nil {
+		s.owner.touch(aspectTimer)
+	}
 	if s.next != nil {
+		s.simulator.ordering.cancelling(s.at)
 		s.simulator.events.cancel(s.next)
 	}
 	return s.next != nil
@@ -275,7 +377,12 @@ type event struct {
 }
 
 // cancelToken lets the owner of an event cancel it.
-type cancelToken struct{ cancelled bool }
+type cancelToken struct {
+	cancelled bool
+	timerOf   *simQueue // the actor that the event wakes; nil for other events
+}
+
+func (e event) isCancelled() bool { return e.token != nil && e.token.cancelled }
 
 // eventQueue is the event queue of a Simulator. Events of the same time run in insertion order.
 type eventQueue struct {
@@ -312,6 +419,4 @@ func (e *eventQueue) cancel(token *cancelToken) {
 	eventqueue.DeleteFunc(&e.queue, isCancelled)
 }
 
-func isCancelled(e eventqueue.Event[event]) bool {
-	return e.Value.token != nil && e.Value.token.cancelled
-}
+func isCancelled(e eventqueue.Event[event]) bool { return e.Value.isCancelled() }

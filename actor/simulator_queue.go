@@ -18,13 +18,16 @@ type simQueue struct {
 	ready          bool             // the actor is scheduled to take a step
 	stepping       bool             // the actor is taking a step, in which other actors' steps may be nested
 	holder         *ownership.Actor // the actor's entry in the shared-memory checker; created on first use
+	outbox         outbox
+	ordered        *orderedActor // nil unless the simulator has an ordering
+	watched        *watchedActor // nil unless an invariant reads the actor's state
 }
 
 func (q *simQueue) len() int      { return q.kept.len() + q.entries.len() }
 func (q *simQueue) messages() int { return q.queued }
 
 func (q *simQueue) put(p parcel) bool {
-	if q.actor.hasEnded() {
+	if q.read(aspectLife); q.actor.hasEnded() {
 		return false
 	}
 	sim := q.simulator
@@ -34,15 +37,40 @@ func (q *simQueue) put(p parcel) bool {
 	if sim.steps != nil && sim.running != nil {
 		sim.steps.addSend(q.actor, p.contents())
 	}
-	if p.sig.isMessage() {
-		q.queued++
-	}
-	q.entries.push(p)
-	q.makeReady()
+	effect{to: q, parcel: p}.send(sim)
 	return true
 }
 
+// enqueue appends an entry whose send takes effect. If it was held back, the actor may have terminated since.
+func (q *simQueue) enqueue(p parcel) {
+	if q.read(aspectLife); q.actor.phase == ended && q.actor.hasEnded() {
+		q.actor.discard(p, ErrStopped)
+		return
+	}
+	if p.sig.isMessage() {
+		if q.queued++; q.queued > 1 && q.actor.phase != starting && q.actor.box.overflow != Wait {
+			q.simulator.waited = true
+		}
+	}
+	if q.entries.push(p); q.ordered != nil {
+		q.arrived(p)
+	}
+	q.makeReady()
+}
+
+// launch schedules the first step of a new actor.
+func (q *simQueue) launch() {
+	if q.ordered != nil {
+		q.ordered.launched = q.simulator.ordering.now()
+	}
+	if q.hasWork() {
+		q.makeReady()
+	}
+}
+
 func (q *simQueue) evict() (p parcel, found bool) {
+	q.touch(aspectState)
+	q.touch(aspectTail)
 	if p, found = q.kept.evict(); !found {
 		p, found = q.entries.evict()
 	}
@@ -60,9 +88,15 @@ func (q *simQueue) removed(p parcel) {
 	if q.holder != nil {
 		q.holder.Took()
 	}
+	if q.ordered != nil {
+		q.left(p)
+	}
 }
 
 func (q *simQueue) close() {
+	q.outbox.flush(q.simulator)
+	q.touch(aspectLife)
+	q.touch(aspectTail)
 	close(q.actor.box.done)
 	rest := q.backlog
 	q.backlog, q.queued = backlog{}, 0
@@ -74,15 +108,19 @@ func (q *simQueue) close() {
 // step, it does so immediately, which models back-pressure without advancing virtual time. Where waiting is impossible,
 // the mailbox takes the message beyond its capacity, so that nothing is lost.
 func (q *simQueue) wait(p parcel, s sender) (queued bool) {
-	switch sim := q.simulator; {
+	sim := q.simulator
+	sim.ordering.touchAll()
+	switch {
 	case s.caller.checkExpiry():
 	case q.stepping:
 		sim.reportDeadlock(q.actor)
 		return q.put(p)
 	case q.pausedHost() != nil:
 		return q.put(p)
+	case !q.outbox.isEmpty():
+		q.outbox.flush(sim)
 	case q.hasWork():
-		if q.step(); q.hasWork() {
+		if q.step(false); q.hasWork() {
 			q.makeReady()
 		}
 	case sim.inEvent || sim.running != nil || !sim.Step(): // The receiver is restarting, and time must not pass inside a step.
@@ -101,7 +139,7 @@ func (q *simQueue) timePerMessage() time.Duration {
 
 // hasWork reports whether the actor can take a step.
 func (q *simQueue) hasWork() bool {
-	return q.actor.phase == starting || q.entries.len() > 0 || q.kept.len() > 0 && q.actor.phase != restarting
+	return q.actor.phase == starting || q.actor.phase == finishing || q.entries.len() > 0 || q.kept.len() > 0 && q.actor.phase != restarting
 }
 
 // makeReady schedules the actor to take a step, unless it is already scheduled.
@@ -118,20 +156,35 @@ func (q *simQueue) advance() {
 		q.ready = false
 		return
 	}
-	q.step()
+	if q.step(true); q.outbox.isEmpty() {
+		q.endTurn()
+		return
+	}
+	q.simulator.At(later(q.simulator.time, q.outbox.stall), func() {
+		q.outbox.flush(q.simulator)
+		q.endTurn()
+	})
+}
+
+func (q *simQueue) endTurn() {
 	if q.ready = false; q.hasWork() {
 		q.makeReady()
 	}
 }
 
-// step starts the actor, or makes it handle its next entry.
-func (q *simQueue) step() {
+// step starts the actor, makes it handle its next entry, or terminates it. splits says whether sends may be held back.
+func (q *simQueue) step(splits bool) {
 	sim, l := q.simulator, q.actor
+	if q.outbox.splits, q.outbox.hasSent = splits, false; q.ordered != nil {
+		q.beginOrderedStep()
+	}
 	if sim.rules != nil {
 		sim.rules.memory.Before(l.holder())
 	}
 	s := stepInProgress{actor: l, parcel: parcel{sig: startSignal}, at: sim.time}
-	if l.phase != starting {
+	if l.phase == finishing {
+		s.parcel.sig = finishSignal
+	} else if l.phase != starting {
 		l.noteDepth(q.len())
 		var found bool
 		if s.parcel, found = q.pop(l.phase == restarting); !found {
@@ -140,6 +193,7 @@ func (q *simQueue) step() {
 		q.removed(s.parcel)
 	}
 	sim.observe(s)
+	sim.invariants.beginStep(s)
 	defer q.endStep(s, sim.running)
 	if sim.guard != nil && sim.running == nil {
 		sim.guard.Begin(s)
@@ -147,9 +201,27 @@ func (q *simQueue) step() {
 	if sim.running, q.stepping = l, true; l.isWorker() {
 		sim.working++
 	}
-	l.step(s.parcel)
+	restarts := l.restarts
+	if l.phase != finishing {
+		l.handle(s.parcel)
+		l.settle()
+	}
+	if l.restarts != restarts || !l.phase.active() {
+		q.touch(aspectWork)
+	}
+	// Others must not see that the actor has terminated before its sends have taken effect.
+	if l.phase == finishing && (s.parcel.sig == finishSignal || q.outbox.isEmpty() && q.ordered == nil) {
+		l.finish()
+	}
 	l.hooks.idle()
 }
+
+// finishSignal stands for the step in which a simulated actor terminates, if that is not part of its previous step.
+var finishSignal = &signal{action: finish{}}
+
+type finish struct{ poke }
+
+func (finish) name() string { return "finish" }
 
 // endStep runs the checks that follow a step. outer is the actor in whose handler the step was nested, or nil.
 func (q *simQueue) endStep(s stepInProgress, outer *loop) {
@@ -169,6 +241,7 @@ func (q *simQueue) endStep(s stepInProgress, outer *loop) {
 	if sim.steps != nil {
 		sim.steps.finishStep(s.describe())
 	}
+	sim.invariants.endStep(q, s, outer != nil)
 }
 
 // observe reports a step to the writer of [Simulator.Trace], if there is one.

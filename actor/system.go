@@ -30,6 +30,10 @@ type systemExtras struct {
 	rootOptions []Option
 	hooks       []hookOption
 	checksCalls bool // see [loop.checkCall]
+
+	// These are used only on a [Simulator].
+	invariants []*invariant // those that the system itself has declared
+	replaced   bool         // a later system has the same name
 }
 
 // SystemOption configures a [System].

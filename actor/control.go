@@ -1,0 +1,54 @@
+package actor
+
+import (
+	"slices"
+	"time"
+
+	"eddy/internal/orders"
+	"eddy/internal/schedule"
+)
+
+func init() {
+	schedule.Of = func(simulator any) schedule.Control { return &control{sim: simulator.(*Simulator)} }
+}
+
+// control implements [schedule.Control], through which the test bench schedules a simulator's actors.
+type control struct {
+	sim   *Simulator
+	steps []schedule.Step
+}
+
+func (c *control) Stall(delay func(system, path string) time.Duration) { c.sim.stallFor = delay }
+func (c *control) Order(search *orders.Search)                         { c.sim.ordering = newOrdering(c.sim, search) }
+func (c *control) Take(i int)                                          { c.sim.ordering.take(c.sim.ordering.choices[i]) }
+func (c *control) Waited() bool                                        { return c.sim.waited }
+
+func (c *control) Inspect(at time.Duration, system, path string) {
+	c.sim.ensureInvariants().inspected = &Step{At: at, System: system, Path: path}
+}
+
+func (c *control) Steps() []schedule.Step {
+	o := c.sim.ordering
+	automatic := func(c choice) bool {
+		return c.kind == eventRuns || c.kind == actorSteps && c.actor.actor.box.overflow == Wait
+	}
+	for o.list(); slices.ContainsFunc(o.choices, automatic); o.list() {
+		o.take(o.choices[slices.IndexFunc(o.choices, automatic)])
+	}
+	c.steps = c.steps[:0]
+	for _, next := range o.choices {
+		id := &next.actor.actor.id
+		c.steps = append(c.steps, schedule.Step{ID: o.offer(next).ID, System: id.sys.name, Path: id.path, What: next.describe(false)})
+	}
+	return c.steps
+}
+
+func (c *control) PassTime() bool {
+	o := c.sim.ordering
+	_, found := c.sim.events.next()
+	if found {
+		o.idles++
+		o.take(choice{kind: timePasses})
+	}
+	return found
+}

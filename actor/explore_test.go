@@ -1,0 +1,440 @@
+package actor_test
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"hash/fnv"
+	"maps"
+	"math/rand/v2"
+	"regexp"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/actor"
+	"eddy/internal/testscale"
+)
+
+// tester collects what Explore reports.
+type tester struct {
+	errors, logs []string
+}
+
+func (*tester) Helper()                   {}
+func (*tester) Name() string              { return "TestSomething/a case" }
+func (t *tester) Failed() bool            { return len(t.errors) > 0 }
+func (t *tester) Logf(f string, a ...any) { t.logs = append(t.logs, fmt.Sprintf(f, a...)) }
+func (t *tester) Errorf(f string, a ...any) {
+	t.errors = append(t.errors, fmt.Sprintf(f, a...))
+}
+
+// failure explores a test that must fail, and returns the report.
+func failure(t *testing.T, bounds actor.Bounds, test func(*actor.Simulator) error) string {
+	t.Helper()
+	var inner tester
+	actor.Explore(&inner, bounds, test)
+	if len(inner.errors) != 1 {
+		t.Fatalf("Explore reported %d errors, expected 1: %q; it logged %q", len(inner.errors), inner.errors, inner.logs)
+	}
+	return inner.errors[0]
+}
+
+func mustContain(t *testing.T, text string, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if !strings.Contains(text, part) {
+			t.Errorf("%q is missing from:\n%s", part, text)
+		}
+	}
+}
+
+func spawnHandler[M any](s actor.Scope, name string, f func(*actor.Context[M], M), opts ...actor.Option) actor.Ref[M] {
+	return actor.Spawn(s, name, func(*actor.Context[M]) actor.Actor[M] { return actor.Func[M](f) }, opts...)
+}
+
+// collector spawns an actor that appends its messages to a list.
+func collector(s actor.Scope, name string, list *[]int, opts ...actor.Option) actor.Ref[int] {
+	return spawnHandler(s, name, func(_ *actor.Context[int], n int) { *list = append(*list, n) }, opts...)
+}
+
+func forwarder(s actor.Scope, name string, to actor.Ref[int]) actor.Ref[int] {
+	return spawnHandler(s, name, func(_ *actor.Context[int], n int) { to.Send(n) })
+}
+
+func TestSendersToOneActorGiveEveryPermutationOnce(t *testing.T) {
+	for n, want := 1, 1; n <= 6; n, want = n+1, want*(n+1) {
+		seen := make(map[string]bool)
+		result := actor.Explore(t, actor.Bounds{}, func(sim *actor.Simulator) error {
+			sys := actor.NewSystem("s", sim)
+			var got []int
+			sink := collector(sys, "sink", &got)
+			for i := range n {
+				forwarder(sys, fmt.Sprint("sender", i), sink).Send(i)
+			}
+			sim.Run(time.Second)
+			seen[fmt.Sprint(got)] = true
+			return nil
+		})
+		if result.Orders != want || len(seen) != want || result.NotCovered != "" || result.Runs > want+4 {
+			t.Errorf("%d senders: %+v with %d permutations, expected %d", n, result, len(seen), want)
+		}
+	}
+}
+
+func TestIndependentPairsGiveOneOrder(t *testing.T) {
+	type question struct{ reply actor.Reply[int] }
+	result := actor.Explore(t, actor.Bounds{}, func(sim *actor.Simulator) error {
+		sys := actor.NewSystem("s", sim)
+		answers := make([]int, 12)
+		for i := range answers {
+			server := spawnHandler(sys, fmt.Sprint("server", i), func(_ *actor.Context[question], q question) { q.reply.Send(i + 1) })
+			spawnHandler(sys, fmt.Sprint("client", i), func(c *actor.Context[int], n int) {
+				if answers[i] = n; n == 0 {
+					actor.Ask(c, server, time.Second, func(r actor.Reply[int]) question { return question{r} }, func(a actor.Answer[int]) int { return a.Value })
+				}
+			}).Send(0)
+		}
+		sim.Run(time.Minute)
+		if slices.Contains(answers, 0) {
+			return fmt.Errorf("answers: %v", answers)
+		}
+		return nil
+	})
+	if result.Orders != 1 || result.Runs != 5 {
+		t.Errorf("%+v, expected one order after the four runs that check determinism", result)
+	}
+}
+
+// overtaking fails if a forwarded message overtakes one that the same handler sends directly afterwards.
+func overtaking(sim *actor.Simulator) error {
+	sys := actor.NewSystem("s", sim)
+	var got []int
+	sink := collector(sys, "sink", &got)
+	relay := forwarder(sys, "relay", sink)
+	spawnHandler(sys, "source", func(*actor.Context[string], string) {
+		relay.Send(2)
+		sink.Send(1)
+	}).Send("go")
+	sim.Run(time.Second)
+	if !slices.Equal(got, []int{1, 2}) {
+		return fmt.Errorf("the sink got %v", got)
+	}
+	return nil
+}
+
+func TestAFailureListsItsStepsAndCanBeReplayed(t *testing.T) {
+	report := failure(t, actor.Bounds{}, overtaking)
+	t.Log(report)
+	mustContain(t, report, "the sink got [2 1]", "at 1 of its steps", "none with fewer deviations fails",
+		`source handles string "go"; sends int to relay`, ". relay handles int 2; sends int to sink", "source continues its handler; sends int to sink",
+		` go test -run '^TestSomething$/^a case$'`)
+	t.Setenv("EDDY_ORDER", regexp.MustCompile(`EDDY_ORDER=(\S+)`).FindStringSubmatch(report)[1])
+	mustContain(t, failure(t, actor.Bounds{}, overtaking), "the sink got [2 1]")
+	t.Setenv("EDDY_ORDER", "default")
+	if result := actor.Explore(t, actor.Bounds{}, overtaking); result.Runs != 1 || result.NotCovered == "" {
+		t.Errorf("the replay of a passing order gives %+v", result)
+	}
+	t.Setenv("EDDY_ORDER", "3;1")
+	mustContain(t, failure(t, actor.Bounds{}, overtaking), `"3;1" is not an order`)
+}
+
+func TestATimeoutOvertakesAReplyOnlyWithinTheDelay(t *testing.T) {
+	asking := func(timeout time.Duration) func(*actor.Simulator) error {
+		return func(sim *actor.Simulator) (err error) {
+			sys := actor.NewSystem("s", sim)
+			server := spawnHandler(sys, "server", func(_ *actor.Context[actor.Reply[int]], r actor.Reply[int]) { r.Send(1) })
+			actor.Spawn(sys, "client", func(c *actor.Context[error]) actor.Actor[error] {
+				actor.Ask(c, server, timeout, func(r actor.Reply[int]) actor.Reply[int] { return r }, func(a actor.Answer[int]) error { return a.Err })
+				return actor.Func[error](func(_ *actor.Context[error], e error) { err = e })
+			})
+			sim.Run(time.Minute)
+			return err
+		}
+	}
+	mustContain(t, failure(t, actor.Bounds{}, asking(100*time.Millisecond)), "time passes until 100ms", "client handles the timeout of a request")
+	mustContain(t, failure(t, actor.Bounds{Delay: time.Second}, asking(time.Second)), actor.ErrTimeout.Error())
+	actor.Explore(t, actor.Bounds{}, asking(101*time.Millisecond))
+	actor.Explore(t, actor.Bounds{Delay: -1}, asking(time.Nanosecond))
+}
+
+func TestExploreSaysWhatItHasNotCovered(t *testing.T) {
+	crowd := func(sim *actor.Simulator) error {
+		sys := actor.NewSystem("s", sim)
+		sink := collector(sys, "sink", new([]int))
+		for i := range 6 {
+			forwarder(sys, fmt.Sprint("sender", i), sink).Send(i)
+		}
+		sim.Run(time.Second)
+		return nil
+	}
+	var inner tester
+	mustContain(t, actor.Explore(&inner, actor.Bounds{Runs: 50}, crowd).NotCovered, "Bounds.Runs (50)", "6 random orders")
+	mustContain(t, actor.Explore(&inner, actor.Bounds{Steps: 5, Runs: 1000}, crowd).NotCovered, "only the first 5 (Bounds.Steps)")
+	if len(inner.errors) > 0 || len(inner.logs) != 2 || !strings.Contains(inner.logs[0], "not complete") {
+		t.Errorf("errors %q, logs %q", inner.errors, inner.logs)
+	}
+	mustContain(t, failure(t, actor.Bounds{Runs: -1}, crowd), "expected positive numbers")
+}
+
+func TestExploreReportsAProgramThatIsNotDeterministic(t *testing.T) {
+	for name, from := range map[string]int{"in the first runs": 2, "during the search": 7} {
+		calls := 0
+		report := failure(t, actor.Bounds{}, func(sim *actor.Simulator) error {
+			sys := actor.NewSystem("s", sim)
+			sink := collector(sys, "sink", new([]int))
+			if calls++; calls >= from {
+				collector(sys, "extra", new([]int))
+			}
+			for i := range 3 {
+				forwarder(sys, fmt.Sprint("sender", i), sink).Send(i)
+			}
+			sim.Run(time.Second)
+			return nil
+		})
+		if !strings.Contains(report, "not deterministic") {
+			t.Errorf("%s: %s", name, report)
+		}
+	}
+}
+
+func TestExploreReportsPanicsAndEndlessRuns(t *testing.T) {
+	panicking := func(opts ...actor.SystemOption) func(*actor.Simulator) error {
+		return func(sim *actor.Simulator) error {
+			spawnHandler(actor.NewSystem("s", sim, opts...), "a", func(*actor.Context[int], int) { panic("broken") }).Send(1)
+			sim.Run(time.Second)
+			return nil
+		}
+	}
+	mustContain(t, failure(t, actor.Bounds{}, panicking()), "actor a panicked at", "broken", "the default order")
+	actor.Explore(t, actor.Bounds{}, panicking(actor.WithObserver(nil)))
+	mustContain(t, failure(t, actor.Bounds{}, func(*actor.Simulator) error { panic("in the test") }), "the test panicked: in the test", "explore_test.go")
+	if testing.Short() {
+		return
+	}
+	mustContain(t, failure(t, actor.Bounds{}, func(sim *actor.Simulator) error {
+		spawnHandler(actor.NewSystem("s", sim), "a", func(c *actor.Context[int], n int) { c.Self().Send(n) }).Send(1)
+		sim.Run(time.Second)
+		return nil
+	}), "has not ended after 1000000 steps")
+}
+
+func TestATestThatFailsItselfGetsItsOrder(t *testing.T) {
+	for _, fatal := range []bool{false, true} {
+		var inner tester
+		done := make(chan struct{})
+		go func() {
+			defer close(done)
+			actor.Explore(&inner, actor.Bounds{}, func(sim *actor.Simulator) error {
+				if err := overtaking(sim); err != nil {
+					if inner.Errorf("%v", err); fatal {
+						runtime.Goexit()
+					}
+				}
+				return nil
+			})
+		}()
+		if <-done; len(inner.errors) != 1 || len(inner.logs) != 1 || !strings.Contains(inner.logs[0], "EDDY_ORDER=") {
+			t.Errorf("errors %q, logs %q", inner.errors, inner.logs)
+		}
+	}
+}
+
+// drawnProgram is a small program whose actors choose their actions from a hash of all that has happened to them. Any
+// difference in what an actor sees therefore shows in its history.
+type drawnProgram struct {
+	seed      uint64
+	actions   []int // the kinds of actions that it uses
+	refs      []actor.Ref[note]
+	histories []*[]string
+}
+
+type note struct {
+	text  string
+	depth int // how many more generations of messages may follow
+	reply actor.Reply[string]
+}
+
+type drawnActor struct {
+	*drawnProgram
+	c       *actor.Context[note]
+	history *[]string
+	timer   actor.Timer
+}
+
+type idlingActor struct{ *drawnActor }
+
+func (a idlingActor) Idle() { a.remember("idle") }
+
+func (a *drawnActor) remember(what ...any) { *a.history = append(*a.history, fmt.Sprint(what...)) }
+
+func (a *drawnActor) Stopped() { a.remember("stopped") }
+
+const kindsOfActions = 12
+
+func (a *drawnActor) Receive(c *actor.Context[note], m note) {
+	a.remember(m.text, "@", c.Elapsed())
+	h := fnv.New64a()
+	fmt.Fprint(h, *a.history)
+	random := rand.New(rand.NewPCG(a.seed, h.Sum64()))
+	defer m.reply.Send(c.Path())
+	if m.depth == 0 {
+		return
+	}
+	derived := func(what ...any) note { return note{text: fmt.Sprint(what...), depth: m.depth - 1} }
+	for range 1 + random.IntN(2) {
+		next, to := derived(c.Path(), len(*a.history)), a.refs[random.IntN(len(a.refs))]
+		soon := time.Duration(random.IntN(4)) * 40 * time.Millisecond
+		switch a.actions[random.IntN(len(a.actions))] {
+		case 0, 1:
+			a.remember(to.Send(next))
+		case 2:
+			actor.Ask(c, to, soon, func(r actor.Reply[string]) note { next.reply = r; return next },
+				func(answer actor.Answer[string]) note { return note{text: fmt.Sprint(answer.Value, answer.Err != nil)} })
+		case 3:
+			a.timer = c.After(soon, next)
+		case 4:
+			a.remember(a.timer.Cancel())
+		case 5:
+			c.Stop()
+		case 6:
+			a.remember(to.Stop())
+		case 7:
+			panic("drawn")
+		case 8:
+			actor.Watch(c, to, func(e actor.Ended) note { return note{text: fmt.Sprint("ended ", e.Path, e.Err != nil)} })
+		case 9:
+			actor.Do(c, func(context.Context) (int, error) { return 0, nil }, func(actor.Answer[int]) note { return next })
+		case 10:
+			a.remember("child")
+			actor.Spawn(c, fmt.Sprint(len(*a.history)), func(*actor.Context[note]) actor.Actor[note] {
+				to.Send(next)
+				return actor.Func[note](func(*actor.Context[note], note) {})
+			})
+		case 11:
+			a.remember(c.Self().Send(next))
+		}
+	}
+}
+
+// runDrawn runs the program of a seed, and returns the histories of its actors and of the test.
+func runDrawn(sim *actor.Simulator, seed uint64) string {
+	random := rand.New(rand.NewPCG(seed, 0))
+	p := &drawnProgram{seed: seed, actions: []int{0, random.IntN(kindsOfActions), random.IntN(kindsOfActions), random.IntN(kindsOfActions)}}
+	sys := actor.NewSystem("s", sim, actor.WithObserver(nil))
+	for i := range 2 + random.IntN(2) {
+		sim.Run(0)
+		history, idles := new([]string), random.IntN(4) == 0
+		opts := []actor.Option{actor.EndsAlone(), actor.Restarts(random.IntN(2), time.Hour)}
+		if random.IntN(3) == 0 {
+			opts = append(opts, actor.Capacity(1+random.IntN(2)), actor.WhenFull([]actor.Overflow{actor.Reject, actor.DropOldest}[random.IntN(2)]))
+		}
+		if random.IntN(3) == 0 {
+			opts = append(opts, actor.Backoff(30*time.Millisecond, time.Second))
+		}
+		p.histories = append(p.histories, history)
+		p.refs = append(p.refs, actor.Spawn(sys, fmt.Sprint("a", i), func(c *actor.Context[note]) actor.Actor[note] {
+			a := &drawnActor{drawnProgram: p, c: c, history: history}
+			if a.remember("start"); idles {
+				return idlingActor{a}
+			}
+			return a
+		}, opts...))
+	}
+	var outcome strings.Builder
+	look := func() {
+		for _, h := range p.histories {
+			fmt.Fprintln(&outcome, *h)
+		}
+	}
+	if random.IntN(4) > 0 {
+		sim.Run(0)
+	}
+	fmt.Fprintln(&outcome, p.refs[0].Send(note{text: "first", depth: 1 + random.IntN(2)}))
+	switch second := (note{text: "second", depth: 1}); random.IntN(4) {
+	case 0:
+		_, err := actor.Call(p.refs[1], 50*time.Millisecond, func(r actor.Reply[string]) note { second.reply = r; return second })
+		fmt.Fprintln(&outcome, errors.Is(err, actor.ErrTimeout), err != nil)
+		if look(); random.IntN(2) == 0 {
+			return outcome.String()
+		}
+	case 1, 2:
+		fmt.Fprintln(&outcome, p.refs[1].Send(second))
+	}
+	sim.Run(time.Second)
+	look()
+	return outcome.String()
+}
+
+var drawnPrograms = flag.Int("programs", 0, "number of programs on which to compare the reduced search with the unreduced one")
+
+func TestTheReducedSearchReachesTheSameFinalStates(t *testing.T) {
+	programs, compared, varied, saved := cmp.Or(*drawnPrograms, int(testscale.Seeds(40, 150, 150))), 0, 0, 0
+	for seed := range uint64(programs) {
+		outcomes := func(bounds actor.Bounds) (map[string]bool, actor.Exploration) {
+			found := make(map[string]bool)
+			var inner tester
+			result := actor.Explore(&inner, bounds, func(sim *actor.Simulator) error {
+				found[runDrawn(sim, seed)] = true
+				return nil
+			})
+			if inner.Failed() {
+				t.Fatalf("seed %d: %s", seed, inner.errors[0])
+			}
+			return found, result
+		}
+		reduced, few := outcomes(actor.Bounds{Runs: 400})
+		if few.NotCovered != "" {
+			continue
+		}
+		all, many := outcomes(actor.Bounds{Unreduced: true, Runs: 1500})
+		for outcome := range all { // Even an incomplete search must find nothing else.
+			if !reduced[outcome] {
+				t.Fatalf("seed %d: the reduced search (%+v) has missed:\n%s", seed, few, outcome)
+			}
+		}
+		if many.NotCovered != "" {
+			continue
+		}
+		if compared++; !maps.Equal(reduced, all) {
+			t.Fatalf("seed %d: the reduced search has %d final states, and the unreduced one %d", seed, len(reduced), len(all))
+		}
+		varied, saved = varied+min(len(all)-1, 1), saved+min(many.Orders-few.Orders, 1)
+	}
+	t.Logf("%d of %d programs were compared in full; %d have several final states, and the reduction saved runs in %d", compared, programs, varied, saved)
+	if varied < programs/8 || saved < programs/8 {
+		t.Error("too few programs test anything")
+	}
+}
+
+// BenchmarkExplore searches a program of three actors and ten messages.
+func BenchmarkExplore(b *testing.B) {
+	program := func(sim *actor.Simulator) error {
+		sys := actor.NewSystem("s", sim)
+		var got []int
+		sink := collector(sys, "sink", &got)
+		for _, name := range []string{"left", "right"} {
+			spawnHandler(sys, name, func(_ *actor.Context[int], first int) {
+				for i := range 4 {
+					sink.Send(first + i)
+				}
+			}).Send(len(name) * 10)
+		}
+		if sim.Run(time.Second); len(got) != 8 {
+			return fmt.Errorf("the sink got %v", got)
+		}
+		return nil
+	}
+	orders := 0
+	for b.Loop() {
+		var inner tester
+		if orders += actor.Explore(&inner, actor.Bounds{}, program).Orders; inner.Failed() {
+			b.Fatal(inner.errors)
+		}
+	}
+	b.ReportMetric(float64(orders)/b.Elapsed().Seconds(), "orders/s")
+}
