@@ -78,7 +78,7 @@ func (r *exploredRun) fail(err error) {
 // Record fails the run if an actor panics. It replaces the default observer of a system.
 func (r *exploredRun) Record(record *Record) {
 	if failure := (*PanicError)(nil); record.Kind == RecordPanic && errors.As(record.Err, &failure) {
-		r.fail(fmt.Errorf("actor %s panicked at %s: %v\nIf the test expects panics, create its system with actor.WithObserver(nil).",
+		r.fail(fmt.Errorf("actor %s panicked at %s: %v\nIf the test expects panics, create its system with actor.WithObserver(nil)",
 			record.Path, failure.Place, failure.Value))
 	}
 }

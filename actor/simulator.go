@@ -41,7 +41,7 @@ type Simulator struct {
 	invariants  *invariants                             // nil until one is declared
 	ordering    *ordering                               // nil if the seed chooses the steps
 	stallFor    func(system, path string) time.Duration // nil unless the test bench stalls actors
-	waited      bool                                    // a message has been queued behind another one
+	waited      bool                                    // a message from outside has been queued behind another one
 }
 
 // simulatorEpoch is the time of day at which every Simulator begins.

@@ -37,6 +37,9 @@ func (q *simQueue) put(p parcel) bool {
 	if sim.steps != nil && sim.running != nil {
 		sim.steps.addSend(q.actor, p.contents())
 	}
+	if q.queued > 0 && sim.running == nil && p.sig.isMessage() && q.actor.phase != starting && q.actor.box.overflow != Wait {
+		sim.waited = true
+	}
 	effect{to: q, parcel: p}.send(sim)
 	return true
 }
@@ -48,9 +51,7 @@ func (q *simQueue) enqueue(p parcel) {
 		return
 	}
 	if p.sig.isMessage() {
-		if q.queued++; q.queued > 1 && q.actor.phase != starting && q.actor.box.overflow != Wait {
-			q.simulator.waited = true
-		}
+		q.queued++
 	}
 	if q.entries.push(p); q.ordered != nil {
 		q.arrived(p)

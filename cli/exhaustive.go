@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/progress"
+	"eddy/internal/stalls"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain/again"
@@ -46,26 +47,36 @@ func (c *simCommand) setScope(flags *pflag.FlagSet, o *testbench.Options) error 
 	if len(o.Nemesis) == 0 {
 		c.faultsMax = 0
 	}
-	c.seeds = cmp.Or(c.seeds, scopeRunsMax)
+	c.seeds, o.Stalls = cmp.Or(c.seeds, scopeRunsMax), stalls.ForEveryOrder(o.Stalls)
 	return nil
 }
 
 // exhaust makes all runs of a scope, those with few faults first, until one fails.
 func (c *simCommand) exhaust(s sim.Simulation) error {
 	o := s.Options
-	fmt.Fprintf(c.to.out(), "Running every order of messages: %s, %s after the first, %v%s.\n", report.Plural(len(o.Nodes()), "node", "nodes"),
+	orders := many.Orders{Base: s, FaultsMax: c.faultsMax, RunsMax: c.seeds}
+	what, about := "messages", func(estimate float64) string { return fmt.Sprintf(", of about %.1g", estimate) }
+	if orders.OfActors() {
+		what, about = "messages and of the steps of actors", func(float64) string { return "" }
+	}
+	fmt.Fprintf(c.to.out(), "Running every order of %s: %s, %s after the first, %v%s.\n", what, report.Plural(len(o.Nodes()), "node", "nodes"),
 		report.Plural(o.OperationCount, "operation", "operations"), o.TimeLimit, faultsText(o.Nemesis, c.faultsMax))
 	shown, release := progress.Watched(c.to.quiet)
 	defer release()
-	orders := many.Orders{Base: s, FaultsMax: c.faultsMax, RunsMax: c.seeds}
 	tried := orders.Make(shown.Context, func(t *many.Tried) {
-		shown.Show(fmt.Sprintf("%d runs with at most %s, of about %.1g", t.Runs, report.Plural(t.Faults, "fault", "faults"), t.Estimate))
+		shown.Show(fmt.Sprintf("%d runs with at most %s%s", t.Runs, report.Plural(t.Faults, "fault", "faults"), about(t.Estimate)))
 	})
 	shown.Clear()
 	switch {
 	case tried.Failure != "":
 		return c.reportOrder(s, tried.Order, tried.Failure, shown)
+	case tried.Diverged:
+		return errors.New("the nodes are not deterministic: the same choices gave two different runs, so the search cannot cover all orders. " +
+			"To find the first step that differs, run a sweep with --seeds 10 --strict-actors")
 	case tried.Whole:
+		if s.Programs == nil && !orders.OfActors() {
+			fmt.Fprintf(c.to.out(), "  %-15s Each node handled one message at a time. To vary the order of its actors too, add --stalls on.\n", "not tested")
+		}
 		fmt.Fprintf(c.to.out(), "\n%s: valid, nothing fails within these bounds: %s, in %s\n", o.Workload,
 			report.Plural(tried.Differ, "order that differs", "orders that differ"), report.Plural(tried.Runs, "run", "runs"))
 		return nil
@@ -73,7 +84,10 @@ func (c *simCommand) exhaust(s sim.Simulation) error {
 		return fmt.Errorf("these bounds allow about %.1g runs, but --seeds limits the search to %d; %d randomly chosen runs are valid. "+
 			"To narrow the search, reduce --operations, --node-count, --max-faults or --time-limit", tried.Estimate, c.seeds, many.Probes)
 	}
-	fmt.Fprintf(c.to.out(), "\n%s: no failure in %d runs, of about %.1g within these bounds\n", o.Workload, tried.Runs, max(tried.Estimate, float64(tried.Runs)))
+	fmt.Fprintf(c.to.out(), "\n%s: no failure in %d runs%s within these bounds\n", o.Workload, tried.Runs, about(max(tried.Estimate, float64(tried.Runs))))
+	if orders.OfActors() {
+		fmt.Fprintln(c.to.out(), "The search is not complete. Each timer multiplies the orders, so reduce --time-limit first, and then --operations or --node-count.")
+	}
 	return exitStatus(testbench.ExitCouldNot)
 }
 

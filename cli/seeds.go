@@ -13,6 +13,7 @@ import (
 	"eddy/cli/progress"
 	"eddy/cli/workers"
 	"eddy/internal/lazy"
+	"eddy/internal/stalls"
 	"eddy/testbench"
 	"eddy/testbench/engine/programs"
 	"eddy/testbench/engine/sim"
@@ -75,6 +76,37 @@ func tellUntested(to io.Writer, r *many.Result) {
 			fmt.Fprintf(to, "  %-15s in %d of %d seeds: %s\n", "not tested", min(n, len(r.All)), len(r.All), report.OneLine(text))
 		}
 	}
+}
+
+// tellRanges prints the ranges of the figures of the valid runs. Runs with stalls would distort them, so they count only
+// if there are no others.
+func tellRanges(to io.Writer, r *many.Result) {
+	var plain []sweep.Sample
+	for _, v := range r.All {
+		if v.Failure == "" && !v.Stalled {
+			plain = append(plain, v.Figures)
+		}
+	}
+	switch stalled := len(r.Valid) - len(plain); {
+	case stalled == 0:
+		fmt.Fprint(to, sweep.Ranges(plain))
+	case len(plain) == 0:
+		fmt.Fprintf(to, "%s  %-15s in all of these runs, so their latencies are higher than usual\n", sweep.Ranges(r.Valid), "stalls")
+	default:
+		fmt.Fprintf(to, "%s  %-15s in %s, which the figures above leave out\n", sweep.Ranges(plain), "stalls", report.Plural(stalled, "run", "runs"))
+	}
+}
+
+// tellNoWaiting points out that a sweep has not tested what actors do with a backlog.
+func tellNoWaiting(to io.Writer, s sim.Simulation, r *many.Result) {
+	if s.Programs != nil || len(r.Valid) == 0 || slices.ContainsFunc(r.All, func(v many.Verdict) bool { return v.Waited }) {
+		return
+	}
+	remedy := "raise --seeds or --rate"
+	if s.Options.Stalls == stalls.Off {
+		remedy = "add --stalls on"
+	}
+	fmt.Fprintf(to, "  %-15s No request ever waited in a mailbox. To test that, %s.\n", "not tested", remedy)
 }
 
 // numbers matches counts and durations, and lists in parentheses, all of which differ between seeds.
@@ -154,11 +186,12 @@ func (c *simCommand) report(b many.Sweep, r *many.Result) (why map[uint64]string
 	why = map[uint64]string{}
 	failures := r.Failures
 	if len(failures) == 0 {
-		fmt.Fprint(c.to.out(), sweep.Ranges(r.Valid))
+		tellRanges(c.to.out(), r)
 		tellVacuous(c.to.out(), b, r, c.search)
 		tellRuns(c.to.out(), "finding", r.Found)
 		tellMissed(c.to.out(), r)
 		tellUntested(c.to.out(), r)
+		tellNoWaiting(c.to.out(), b.Base, r)
 		tellDependencies(c.to.out(), b.Base)
 		_, err := fmt.Fprintf(c.to.out(), "\n%s: %s\n", b.Base.Options.Workload, summaryOf(r, b.Count))
 		return why, err

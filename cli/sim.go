@@ -16,6 +16,7 @@ import (
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/cli/workers"
+	"eddy/internal/stalls"
 	"eddy/testbench"
 	"eddy/testbench/engine"
 	"eddy/testbench/engine/programs"
@@ -94,6 +95,9 @@ func (c *simCommand) run(cmd *cobra.Command, args []string) error {
 			return err
 		}
 	}
+	if o.Stalls == "" && o.Bin == "" {
+		o.Stalls = defaultStalls(flags, o, meta)
+	}
 	if err := c.to.traceForPicture(flags); err != nil {
 		return err
 	}
@@ -134,6 +138,15 @@ func (c *simCommand) run(cmd *cobra.Command, args []string) error {
 		return c.runSeeds(made)
 	}
 	return c.runOnce(made)
+}
+
+// defaultStalls returns the value of --stalls if none is given. Targets measure timing, and bursts would add clients to
+// an explicit --concurrency 1n.
+func defaultStalls(flags *pflag.FlagSet, o *testbench.Options, meta report.Meta) string {
+	if len(meta.Targets) > 0 || flags.Changed("concurrency") && o.Concurrency == "1n" {
+		return stalls.Off
+	}
+	return o.DefaultStalls()
 }
 
 // repeat treats Maelstrom's --test-count as --seeds.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"eddy/internal/lazy"
+	"eddy/internal/stalls"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain"
@@ -38,18 +39,19 @@ func (c *Cluster) reportFailure(t testing.TB, r result) {
 		return
 	}
 	same := explain.SameCause(o, c.again)
-	smaller, _ := sim.Shrink(o, shrinkTriesMax, func(o testbench.Options) bool {
-		var digest uint64
-		fails := time.Since(began) <= shrinkTimeMax && same(o, func(out *testbench.Outcome) bool {
-			digest = out.Run.Digest
-			return c.outcome(out) == r.failure
-		})
-		if fails {
-			r.digest = digest
+	fails := func(o testbench.Options) bool {
+		return time.Since(began) <= shrinkTimeMax && same(o, func(out *testbench.Outcome) bool { return c.outcome(out) == r.failure })
+	}
+	smaller, _ := sim.Shrink(o, shrinkTriesMax, fails)
+	smaller = sim.ShrinkStalls(smaller, c.configs(smaller), stallTriesMax, fails)
+	out, _ := c.run(smaller, "")
+	text := c.recordedReport(t, smaller, out.Run.Digest)
+	if plan, _ := stalls.Parse(smaller.Stalls, smaller.Seed); len(plan.Listed) > 0 {
+		for _, stall := range out.Run.Stalls.Made {
+			text += "In this run, " + stall.Sentence() + ".\n"
 		}
-		return fails
-	})
-	t.Errorf("seed %d: %s\n%s\n%s", r.seed, r.failure, c.recordedReport(t, smaller, r.digest), replayCommand(t, o, smaller))
+	}
+	t.Errorf("seed %d: %s\n%s\n%s", r.seed, r.failure, text, replayCommand(t, o, smaller))
 }
 
 // reportVacuous fails a test whose runs are all vacuous. It shows the error of one run, and the command that repeats it.
@@ -90,7 +92,7 @@ func (c *Cluster) recordedReport(t testing.TB, o testbench.Options, digest uint6
 	if sim.Differs(digest, &out) {
 		return irreproducible(sim.Nondeterminism(o, c.configs(o)))
 	}
-	if out.Results.Valid == checker.Invalid {
+	if out.Results.Valid == checker.Invalid && !sim.ExplainInvariant(&out, c.configs(o)) {
 		explain.OfSimulated(func() (*trace.Run, error) { return trace.Open(dir) }, c.again, &out)
 	}
 	return reportOf(&out)
@@ -107,9 +109,9 @@ func reportOf(out *testbench.Outcome) string {
 // unsafeInPath matches the characters that are replaced in the name of a directory.
 var unsafeInPath = lazy.Regexp(`[^A-Za-z0-9_.]+`)
 
-func (c *Cluster) replay(t testing.TB, seed uint64, smaller string) {
+func (c *Cluster) replay(t testing.TB, o testbench.Options, smaller string) {
 	t.Helper()
-	o := c.options(seed)
+	seed := o.Seed
 	if err := makeSmaller(&o, smaller); err != nil {
 		t.Fatalf("-eddy.smaller: %v", err)
 	}
@@ -141,8 +143,14 @@ func replayCommand(t testing.TB, o, smaller testbench.Options) string {
 	note(o.Rate != smaller.Rate, "rate", strconv.FormatFloat(smaller.Rate, 'g', -1, 64))
 	note(o.Loss != smaller.Loss, "loss", strconv.FormatFloat(smaller.Loss, 'g', -1, 64))
 	note(len(o.Nemesis) != len(smaller.Nemesis), "faults", strings.Join(smaller.Nemesis, "+"))
-	if len(changed) > 0 {
-		command += " -eddy.smaller=" + strings.Join(changed, ",")
+	note(o.IndependentStreams != smaller.IndependentStreams, "apart", "true")
+	note(o.OperationCount != smaller.OperationCount, "operations", strconv.Itoa(smaller.OperationCount))
+	note(len(smaller.Order) > 0 && !slices.Equal(o.Order, smaller.Order), "order", smaller.Order.String())
+	note(o.Stalls != smaller.Stalls, "stalls", smaller.Stalls) // It comes last, because it may contain commas.
+	if text := strings.Join(changed, ","); strings.ContainsAny(text, " '\"$&;|<>()*?[]{}`\\!") {
+		command += " -eddy.smaller='" + strings.ReplaceAll(text, "'", `'\''`) + "'"
+	} else if text != "" {
+		command += " -eddy.smaller=" + text
 	}
 	return "replay: " + command
 }
@@ -152,7 +160,11 @@ func makeSmaller(o *testbench.Options, text string) error {
 	if text == "" {
 		return nil
 	}
-	for _, pair := range strings.Split(text, ",") {
+	text, list, hasStalls := strings.Cut(text, "stalls=")
+	if hasStalls {
+		o.Stalls = list
+	}
+	for _, pair := range strings.FieldsFunc(text, func(r rune) bool { return r == ',' }) {
 		name, value, _ := strings.Cut(pair, "=")
 		var err error
 		switch name {
@@ -164,12 +176,18 @@ func makeSmaller(o *testbench.Options, text string) error {
 			o.Rate, err = strconv.ParseFloat(value, 64)
 		case "loss":
 			o.Loss, err = strconv.ParseFloat(value, 64)
+		case "apart":
+			o.IndependentStreams, err = strconv.ParseBool(value)
+		case "operations":
+			o.OperationCount, err = strconv.Atoi(value)
+		case "order":
+			o.Order, err = testbench.ParseOrder(value)
 		case "faults":
 			if o.Nemesis = nil; value != "" {
 				o.Nemesis = strings.Split(value, "+")
 			}
 		default:
-			return fmt.Errorf("unknown option %q: expected nodes, time-limit, rate, loss or faults", name)
+			return fmt.Errorf("unknown option %q: expected nodes, time-limit, rate, loss, faults, apart, operations, order or stalls", name)
 		}
 		if err != nil {
 			return fmt.Errorf("%s=%s: %w", name, value, err)

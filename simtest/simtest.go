@@ -17,22 +17,31 @@
 //
 //	go test -run '^TestLocksHaveOneHolder$' -eddy.seed=17 -eddy.smaller=nodes=3,time-limit=2s
 //
+// # Stalls
+//
+// Half of the seeds stall single actors for a while and send requests in bursts, as happens on a real machine; see
+// [Cluster.Stalls]. [Exhaustive] tries every order in a small cluster instead.
+//
 // # Invariants
 //
-// Clients may observe a bug long after it happened. To catch it earlier, set Start instead of Service. Start is called
-// once for each run. It can define invariants that must hold after every step of the simulator, and states that at
-// least one seed must reach. A run uses a single goroutine, so these checks may read the service's state directly:
+// Clients may observe a bug long after it happened. To catch it earlier, let the service declare an
+// [eddy/actor.Invariant], which may read the state of any actor on any node. A run then stops at the step that breaks it.
+//
+// A test can add checks of its own if it sets Start instead of Service. Start is called once for each run. It can define
+// conditions that must hold after every step of the simulator, and states that at least one seed must reach:
 //
 //	Start: func(k *simtest.Checks) node.Service {
-//		var ledger Ledger
-//		k.Always("balances are never negative", ledger.Check)
-//		k.Sometimes("a transfer is refused", func() bool { return ledger.Refused > 0 })
-//		return bank(&ledger)
+//		k.Sometimes("a transfer is refused", func() bool {
+//			ledger, found := simtest.StateOf[*Ledger](k, "n0", "ledger")
+//			return found && ledger.Refused > 0
+//		})
+//		return bank
 //	},
 package simtest
 
 import (
 	"cmp"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -45,8 +54,10 @@ import (
 
 	"go.uber.org/zap/zapcore"
 
+	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/pool"
+	"eddy/internal/stalls"
 	"eddy/testbench"
 	"eddy/testbench/engine/native"
 	"eddy/testbench/engine/programs"
@@ -95,9 +106,19 @@ type Cluster struct {
 	// leave a request unanswered, or are not deterministic (docs/actors.md). If it is false, these findings are only
 	// logged. A handler that never returns always fails the test.
 	StrictActors bool
+	// Stalls is [StallsOn] or [StallsOff]. With StallsOn, half of the seeds stall single actors and send requests in
+	// bursts, so that mailboxes fill, timers fire late and replies race with timeouts. That is the default, unless the
+	// test has an Also check or a Program, or its Options set an availability bound, timing options or actions.
+	Stalls string
 
 	programs programs.Programs // Program, once it has been loaded
 }
+
+// These are the values of [Cluster.Stalls].
+const (
+	StallsOn  = stalls.On
+	StallsOff = stalls.Off
+)
 
 // Checks holds the invariants of one run and the states that some seed must reach. It is passed to [Cluster.Start].
 type Checks struct {
@@ -106,6 +127,16 @@ type Checks struct {
 	always    []named[error]
 	sometimes []named[bool]
 	reached   []bool
+	node      *node.Node // any node of the run; nil before the first has started
+}
+
+// StateOf returns the state of the actor with that path on a node, for a function that was passed to [Checks.Always] or
+// [Checks.Sometimes]. found is false if no such actor is running, or if its state has another type than T.
+func StateOf[T any](k *Checks, node, path string) (state T, found bool) {
+	if k.node == nil {
+		return state, false
+	}
+	return actor.StateOf[T](k.node, node, path)
 }
 
 type named[T any] struct {
@@ -149,6 +180,7 @@ const (
 	firstSeed        = 1
 	shortPart        = 10
 	shrinkTriesMax   = 100
+	stallTriesMax    = 300
 	shrinkTimeMax    = 30 * time.Second
 )
 
@@ -167,6 +199,9 @@ func (c *Cluster) options(seed uint64) testbench.Options {
 	if c.Options != nil {
 		c.Options(&o)
 	}
+	if o.Stalls = cmp.Or(o.Stalls, c.Stalls); o.Stalls == "" && c.Also == nil && c.Program == "" {
+		o.Stalls = o.DefaultStalls()
+	}
 	return o
 }
 
@@ -181,6 +216,10 @@ func (c *Cluster) check() error {
 	switch {
 	case nodes != 1:
 		return fmt.Errorf("simtest: the Cluster must set exactly one of Service, Start and Program, but sets %d", nodes)
+	case c.Stalls != "" && c.Stalls != StallsOn && c.Stalls != StallsOff:
+		return fmt.Errorf("simtest: Stalls is %q: expected simtest.StallsOn or simtest.StallsOff", c.Stalls)
+	case c.Stalls == StallsOn && c.Program != "":
+		return errors.New("simtest: Stalls cannot be used with Program, whose actors the simulator cannot reach: its goroutines pause instead")
 	case c.Seeds < 0:
 		return fmt.Errorf("simtest: Seeds is %d: expected at least 1", c.Seeds)
 	}
@@ -234,7 +273,11 @@ func (c *Cluster) config(o testbench.Options, logs *sim.Logs) (sim.Config, *Chec
 	k := &Checks{Seed: o.Seed}
 	nodes := sim.Actors{Service: c.Service}
 	if c.Start != nil {
-		nodes.Service = c.Start(k)
+		service := c.Start(k)
+		nodes.Service = func(n *node.Node) error {
+			k.node = n
+			return service(n)
+		}
 	}
 	k.reached = make([]bool, len(k.sometimes))
 	if logs != nil {
@@ -269,6 +312,7 @@ type result struct {
 	findings []string
 	outcome  *testbench.Outcome // only if the run has failed
 	common   testbench.CommonError
+	waited   bool // a request has waited in a mailbox
 }
 
 // Run simulates the cluster once for each seed, and fails the test at the first seed that fails. If the flag -eddy.seed
@@ -282,7 +326,7 @@ func Run(t testing.TB, c Cluster) {
 		t.Fatal("-eddy.smaller requires -eddy.seed")
 	}
 	if *seedFlag != 0 {
-		c.replay(t, *seedFlag, *smallerFlag)
+		c.replay(t, c.options(*seedFlag), *smallerFlag)
 		return
 	}
 	results := c.sweep(c.seeds())
@@ -308,6 +352,9 @@ func Run(t testing.TB, c Cluster) {
 		if !reached[s.name] {
 			t.Errorf("simtest: none of %[2]d seeds reached %[1]q. Try more seeds or other faults", s.name, len(results))
 		}
+	}
+	if c.Program == "" && !slices.ContainsFunc(results, func(r result) bool { return r.waited }) {
+		t.Log("not tested: no request ever waited in a mailbox; see Cluster.Stalls")
 	}
 	t.Logf("%d seeds: %d valid, %d vacuous", len(results), len(results)-vacuous, vacuous)
 }
@@ -343,8 +390,7 @@ func Finds(t testing.TB, c Cluster, failure string) {
 	}
 	others := map[string]int{}
 	for seed := uint64(firstSeed); seed < firstSeed+uint64(cmp.Or(c.Seeds, defaultSeeds)); seed++ {
-		out, _ := c.run(c.options(seed), "")
-		switch failed := c.outcome(&out); failed {
+		switch failed := c.failureLike(failure, c.options(seed)); failed {
 		case failure:
 			t.Logf("seed %d: %s", seed, failed)
 			return
@@ -358,6 +404,25 @@ func Finds(t testing.TB, c Cluster, failure string) {
 		instead = fmt.Sprintf("failures of other kinds: %v", others)
 	}
 	t.Errorf("simtest: none of %d seeds failed with %q; %s", cmp.Or(c.Seeds, defaultSeeds), failure, instead)
+}
+
+// failureLike returns how a run fails. An invariant or a stall can hide the wanted failure behind another one, so if the
+// run has those and does not fail in that way, it is repeated without them.
+func (c *Cluster) failureLike(wanted string, o testbench.Options) string {
+	out, _ := c.run(o, "")
+	failed := c.outcome(&out)
+	if failed == wanted || out.Run.Broken == nil && out.Meta.Stalls == "" {
+		return failed
+	}
+	if c.Stalls == "" && out.Run.Broken == nil {
+		o.Stalls = StallsOff
+	}
+	config, _ := c.config(o, nil)
+	config.Simulator = func(w *actor.Simulator) { w.CheckInvariants(nil) }
+	if again := sim.Run(o, config); c.outcome(&again) == wanted {
+		return wanted
+	}
+	return failed
 }
 
 func (c *Cluster) seeds() int {
@@ -376,7 +441,7 @@ func (c *Cluster) sweep(seeds int) []result {
 	var all []result
 	work := func(i int) result {
 		out, k := c.run(c.options(firstSeed+uint64(i)), "")
-		r := result{out.Options.Seed, c.outcome(&out), sim.Vacuous(&out), k, out.Run.Digest, out.Results.StrictFindings, nil, out.Run.CommonError}
+		r := result{out.Options.Seed, c.outcome(&out), sim.Vacuous(&out), k, out.Run.Digest, out.Results.StrictFindings, nil, out.Run.CommonError, out.Run.Actors.Waited}
 		if r.failure != "" && !r.vacuous {
 			r.outcome = &out
 		}

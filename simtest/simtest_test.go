@@ -76,7 +76,7 @@ func TestAFailureIsShrunkReportedAndCanBeReplayed(t *testing.T) {
 	if smaller == "" {
 		t.Error("it was not shrunk")
 	}
-	again := record(t, func(tb testing.TB) { c.replay(tb, seed, smaller) })
+	again := record(t, func(tb testing.TB) { c.replay(tb, c.options(seed), smaller) })
 	if !again.failed || !strings.Contains(again.told.String(), "INVALID") {
 		t.Errorf("the replay: %s", again.told.String())
 	}

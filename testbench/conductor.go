@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"eddy/internal/orders"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/action"
 	"eddy/testbench/cluster/nemesis"
@@ -59,6 +60,8 @@ type Environment struct {
 	// OnFate, if not nil, is called to report the fate of a message in transit, such as loss, delay or duplication; see
 	// [network.Config].
 	OnFate func(at time.Duration, m *network.Message, which int, f network.Fate)
+	// Steps, if not nil, is told what the steps of an ordered run touch, as far as that is known only afterwards.
+	Steps *orders.Search
 }
 
 // initTimeout is the default of [Environment.InitTimeout].
@@ -89,6 +92,7 @@ type Conductor struct {
 	main        mainPhase
 	final       finalPhase
 	rate        rateMeter
+	bursts      burster
 	progress    progress
 	measured    *Run // the metrics, if they were taken before an epilogue; see [progress]
 	silent      bool // the run ended because no node replied any more
@@ -110,7 +114,7 @@ func New(options Options, env Environment) (*Conductor, error) {
 	c := &Conductor{
 		clock: env.Clock, options: options, workload: w,
 		random: newRandomSources(&options, env.Rand), ended: env.Ended,
-		threads: newThreads(options.Workers(), &options), rate: rateMeter{jepsen: env.JepsenPace},
+		threads: newThreads(options.Workers(), &options), rate: rateMeter{jepsen: env.JepsenPace}, bursts: newBurster(&options),
 	}
 	c.network = network.New(network.Config{
 		Latency:       network.Latency{MeanMs: options.LatencyMs, Distribution: options.LatencyDist, Jitter: options.Jitter},
@@ -164,7 +168,7 @@ func (c *Conductor) connectParts(env Environment) {
 		kind := func(body []byte) string { return cmp.Or(workload.ParseReply(body).Type, "a message") }
 		c.ordered = ordered{
 			clock: clock, options: options, hold: c.network.Hold(kind), known: make(map[string]int), cluster: c.cluster, workers: &c.workers,
-			entries: &c.entries, hands: &c.hands,
+			entries: &c.entries, hands: &c.hands, burst: c.bursts.largest, search: env.Steps, depths: []int{0},
 		}
 	}
 }

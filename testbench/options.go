@@ -106,8 +106,12 @@ type Options struct {
 	// Record makes nodes built with package node record their execution, so that it can be replayed. It applies only to
 	// local processes.
 	Record bool
-	// NoActorChecks disables the simulator's checks of the rules for actors.
+	// NoActorChecks disables the simulator's checks of the rules for actors and of their invariants.
 	NoActorChecks bool
+	// Stalls varies the speed of simulated actors. With "on", half of the seeds stall single actors for a while and start
+	// requests in bursts; such runs have independent streams. The empty string means "off". docs/sim.md describes the
+	// other values, and [Options.DefaultStalls] returns the default of eddy sim.
+	Stalls string
 	// Overrides change the options of the nodes' actors; see [eddy/actor/node.Options.Actors].
 	Overrides []string
 	// PauseModules lists the dependencies of a simulated Go program in which goroutines may pause at every statement.
@@ -167,7 +171,8 @@ func (o *Options) Settings() setting.List {
 		{Name: "strict", Field: &o.Strict, Help: "also fail a run for violations that Maelstrom's checkers ignore (docs/verdicts.md); enabled by challenges"},
 		{Name: "actor", Field: &o.Overrides, Help: "change the options of the actors whose paths match, such as 'gossip/link/*:mailbox=16'; the keys are mailbox, overflow, on-demand and service-time; repeatable (docs/benchmarks.md)"},
 		{Name: "strict-actors", Field: &o.StrictActors, Help: "simulator: fail a run in which actors break their rules (docs/actors.md); an explicit {strict} implies it"},
-		{Name: "no-actor-checks", Field: &o.NoActorChecks, Help: "simulator: do not check the rules for actors, which saves some CPU time"},
+		{Name: "no-actor-checks", Field: &o.NoActorChecks, Help: "simulator: do not check the rules for actors or their invariants, which saves some CPU time"},
+		{Name: "stalls", Field: &o.Stalls, Help: "simulator: `on` makes half of the seeds stall actors and send requests in bursts; off, or a list printed by shrinking (default: on, unless the run measures timing; docs/sim.md)"},
 		{Name: "kills-forget", Field: &o.KillsForget, Help: "accept the loss of values that only killed nodes held: report them as forgotten, not lost"},
 		{Name: "kill-process", Field: &o.KillProcess, Help: "kills end only the process, as kill -9 does: files keep what was written, and peers see a reset (default: a power cut)"},
 		o.crashModelSetting(),
@@ -215,7 +220,7 @@ func (o *Options) Nodes() []string { return o.layout().Nodes() }
 
 // Workers returns the number of workers. The options must be valid.
 func (o *Options) Workers() int {
-	workers, err := o.layout().Workers()
+	workers, err := o.clients().Workers()
 	if err != nil {
 		panic("testbench: " + err.Error())
 	}
@@ -223,7 +228,7 @@ func (o *Options) Workers() int {
 }
 
 // NodeOf returns a function that maps a client process to the name of its node. The options must be valid.
-func (o *Options) NodeOf() func(process int) string { return o.layout().NodeOf() }
+func (o *Options) NodeOf() func(process int) string { return o.clients().NodeOf() }
 
 // Validate checks all options. The error names each invalid option, its value, and the allowed values.
 func (o *Options) Validate() error {
@@ -263,6 +268,9 @@ func (o *Options) Validate() error {
 		faults = append(faults, err)
 	}
 	if _, err := goroutines.ParsePauses(o.Pauses); err != nil {
+		faults = append(faults, err)
+	}
+	if err := o.checkStalls(); err != nil {
 		faults = append(faults, err)
 	}
 	_, err = checker.ParseAvailability(o.Availability)
@@ -346,5 +354,5 @@ func (o *Options) delaysReplies() bool {
 			return true
 		}
 	}
-	return slices.ContainsFunc(o.Actions, action.Action.DelaysReplies)
+	return slices.ContainsFunc(o.Actions, action.Action.DelaysReplies) || !o.stallPlan().IsZero()
 }

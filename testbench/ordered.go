@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"eddy/internal/jsontext"
+	"eddy/internal/orders"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/action"
 	"eddy/testbench/cluster/nemesis"
@@ -67,14 +68,15 @@ const (
 	StepRest  // waits for the next timer while no message is in flight
 	StepWait  // waits for the next timer while messages are in flight
 	StepKill  // kills a node and restarts it
+	StepActor // a step of an actor; offered only with [Options.Stalls]
 )
 
 // A Choice is a possible next step of an ordered run, such as the delivery of a message.
 type Choice struct {
 	Step   Step
-	Src    string // sender of the message
-	Dest   string // receiver of the message, or the node of an operation or a kill
-	Number int    // 1-based sequence number of the message on its link, or the number of the operation
+	Src    string // sender of the message, or the path of the actor
+	Dest   string // receiver of the message, or the node of an operation, a kill or an actor
+	Number int    // 1-based sequence number of the message on its link, the number of the operation, or an ID of the actor
 	Copy   int    // which duplicate of the message this is; 0 for the original
 	What   string // message type, or a description of the operation
 
@@ -102,6 +104,8 @@ func (c *Choice) String() string {
 		return "time passes"
 	case StepKill:
 		return c.Dest + " is killed and restarted"
+	case StepActor:
+		return c.Dest + " " + c.Src + " " + c.What
 	}
 	if c.Copy > 0 {
 		return message + " again"
@@ -111,7 +115,7 @@ func (c *Choice) String() string {
 
 // Fault reports whether the step requires a network or node fault.
 func (c *Choice) Fault() bool {
-	return c.Step != StepDeliver && c.Step != StepBegin && c.Step != StepRest
+	return c.Step != StepDeliver && c.Step != StepBegin && c.Step != StepRest && c.Step != StepActor
 }
 
 // Compare compares c and d for sorting. The result does not depend on the step at which they are offered.
@@ -143,6 +147,10 @@ type ordered struct {
 	workers *workers
 	entries *entries
 	hands   *action.Hands
+	burst   int            // how many operations in a row prefer the same node; 0 without bursts
+	search  *orders.Search // may be nil
+	depths  []int          // for each number of steps, the depth of the search at the last of them
+	length  int            // of the history before the current step
 
 	open                      bool // the first operation has ended
 	begun                     int
@@ -193,6 +201,23 @@ func (c *Conductor) Choices() (all []Choice, open bool) {
 	return c.ordered.choices(c.phase != phaseMain || c.clock.Now() >= c.main.cutoff)
 }
 
+// ChoicesWith is like [Conductor.Choices] for a run in which the steps of actors are chosen too. It puts the given steps
+// first. The nodes need not be idle, but time passes only if they are. The caller must take a chosen step of an actor
+// itself, after it has called [Conductor.Choose].
+func (c *Conductor) ChoicesWith(actors []Choice) (all []Choice, open bool) {
+	s := &c.ordered
+	if len(s.entries.history) > s.length {
+		s.search.TouchMask(touchesHistory)
+	}
+	s.resting = s.resting && len(actors) == 0
+	all, open = c.Choices()
+	s.length = len(s.entries.history)
+	if len(actors) > 0 {
+		all = slices.DeleteFunc(all, func(d Choice) bool { return d.Step == StepRest || d.Step == StepWait })
+	}
+	return append(actors, all...), open
+}
+
 // Choose performs a step that [Conductor.Choices] returned.
 func (c *Conductor) Choose(d Choice) { c.ordered.choose(d) }
 
@@ -209,6 +234,7 @@ func (s *ordered) offer() bool {
 		s.cluster.Ending.Fail(err)
 		return false
 	}
+	s.workers.threads.keepNode(thread, s.burst > 0 && s.begun%s.burst != 0)
 	s.offered = &offer{thread: thread, invocation: inv, since: s.steps}
 	return true
 }
@@ -277,7 +303,10 @@ func (s *ordered) choices(ended bool) (all []Choice, open bool) {
 
 func (s *ordered) choose(d Choice) {
 	s.steps++
-	s.hold.Step = s.steps
+	if s.hold.Step = s.steps; s.search != nil {
+		s.depths = append(s.depths, s.search.Depth())
+		s.search.After(s.depths[d.Since])
+	}
 	switch d.Step {
 	case StepDeliver:
 		s.hold.Deliver(d.message)

@@ -72,6 +72,7 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 	if n := killsOf(run.History); n > 0 && len(run.PowerCuts) == 0 && (run.Net.Packets > 0 || options.KillProcess) {
 		meta.MessageFaults = append(meta.MessageFaults, killed(n, options.KillProcess))
 	}
+	meta.Stalls = describeStalls(&options, run.Stalls)
 	notTested := untested(&options, &run)
 	meta.Warnings = append(meta.Warnings, notTested...)
 	meta.Errors = run.Errors
@@ -110,6 +111,10 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 	if err != nil {
 		out.Err = fmt.Errorf("the run cannot be checked: %w", err)
 	}
+	if out.Err == nil && run.Broken != nil { // The run has ended in the middle, so open operations would look like failures.
+		r := &out.Results
+		r.Workload, r.Witnesses, r.Stats.Valid, r.Availability.Valid = nil, nil, checker.Valid, checker.Valid
+	}
 	if out.Err == nil {
 		for _, p := range run.beyond() {
 			if options.Strict {
@@ -138,6 +143,21 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 		out.Meta.Warnings = append(out.Meta.Warnings, silent)
 	}
 	return out
+}
+
+// describeStalls returns the line of a report about stalls and bursts. It is empty if the run has none.
+func describeStalls(o *Options, made Stalls) string {
+	var parts []string
+	if made.Count > 0 {
+		parts = append(parts, fmt.Sprintf("%d of up to %v", made.Count, made.Longest))
+	}
+	if burst := newBurster(o).largest; burst > 0 {
+		parts = append(parts, fmt.Sprintf("bursts of up to %d requests from %d clients", burst, o.Workers()))
+	}
+	if len(parts) == 0 || o.Ordered() {
+		return ""
+	}
+	return strings.Join(parts, ", and ") + "; to measure latencies, add --stalls off"
 }
 
 // partitionsOf counts the partitions of a history by their completions.

@@ -132,12 +132,14 @@ func (c *Conductor) startOperation(now time.Duration) {
 	if c.options.OpenLoop && due >= 0 {
 		from = due
 	}
-	c.main.next = from + workload.Stagger(c.random.operations, mean)
+	intervals, sameNode := c.bursts.next(c.random.operations)
+	c.main.next = from + intervals*workload.Stagger(c.random.operations, mean)
 	thread, inv, err := c.workers.next()
 	if err != nil {
 		c.cluster.Ending.Fail(err)
 		return
 	}
+	c.threads.keepNode(thread, sameNode)
 	if c.workers.skips(inv) {
 		return
 	}

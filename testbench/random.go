@@ -27,7 +27,9 @@ const (
 )
 
 // Independent reports whether the run uses independent streams of random numbers.
-func (o *Options) Independent() bool { return o.IndependentStreams || o.SameWorld }
+func (o *Options) Independent() bool {
+	return o.IndependentStreams || o.SameWorld || !o.stallPlan().IsZero()
+}
 
 func newRandomSources(o *Options, engine *rand.Rand) randomSources {
 	if !o.Independent() && !o.Ordered() {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/stalls"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/delays"
@@ -47,6 +48,10 @@ type Run struct {
 	PowerCuts []PowerCut
 	// Unanswered describes the requests that got no reply although no fault was active. It is empty if there are none.
 	Unanswered string
+	// Stalls describes the stalls of actors; see [Options.Stalls].
+	Stalls Stalls
+	// Broken is the invariant of an actor that has ended the run. It is nil if there is none.
+	Broken *actor.InvariantError
 	// Stall describes the nodes that did not serve requests again after the faults had ended.
 	Stall Stall
 	// Storm says why the run was stopped, if its nodes did too much work.
@@ -86,6 +91,13 @@ func (r *Run) beyond() (all []checker.Problem) {
 	return all
 }
 
+// Stalls describes the stalls of the actors in a run.
+type Stalls struct {
+	Made    []stalls.Stall // in the order in which they began; it omits the later ones of a very long run
+	Count   int
+	Longest time.Duration
+}
+
 // Usage holds the resources that the node processes used. It is zero if they were not measured.
 type Usage struct {
 	CPU       time.Duration // total CPU time of all processes
@@ -105,7 +117,9 @@ type Actors struct {
 	BusyShare float64
 	// Rejecting is the path of the actor whose mailbox has rejected the most messages.
 	Rejecting string
-	rejected  int // by that actor
+	// Waited is set if a message from the network was ever queued behind another one in a simulated node.
+	Waited   bool
+	rejected int // by that actor
 }
 
 // Add adds one actor's statistics.

@@ -16,10 +16,30 @@ type threads struct {
 	idle        int // free workers
 	skipNemesis bool
 	sameWorld   bool
+	nodes       int
+	node        int // during a burst, the index of the node whose workers come first; otherwise -1
 }
 
 func newThreads(workers int, o *Options) *threads {
-	return &threads{skipNemesis: o.Independent(), sameWorld: o.SameWorld, free: bytes.Repeat([]byte{1}, workers+1), workers: workers, idle: workers}
+	return &threads{skipNemesis: o.Independent(), sameWorld: o.SameWorld, free: bytes.Repeat([]byte{1}, workers+1), workers: workers, idle: workers,
+		nodes: len(o.Nodes()), node: -1}
+}
+
+// keepNode sets whether the next operation prefers a worker of the same node as the given one.
+func (t *threads) keepNode(worker int, keep bool) {
+	if t.node = -1; keep {
+		t.node = worker % t.nodes
+	}
+}
+
+// ofKeptNode returns a free worker of the preferred node, from one number up to, but without, another.
+func (t *threads) ofKeptNode(from, to int) (worker int, any bool) {
+	for w := t.node; w >= 0 && w < min(to, t.workers); w += t.nodes {
+		if w >= from && t.isFree(w) {
+			return w, true
+		}
+	}
+	return 0, false
 }
 
 func (t *threads) nemesis() int           { return t.workers }
@@ -48,6 +68,9 @@ func (t *threads) release(thread int) {
 
 // inTurn returns the free worker whose turn it is. At least one must be free.
 func (t *threads) inTurn() int {
+	if w, any := t.ofKeptNode(0, t.workers); any {
+		return w
+	}
 	if t.sameWorld && !t.isFree(t.next) {
 		if w := t.firstFree((t.next + t.workers/2) % t.workers); w < t.workers {
 			return w
@@ -61,6 +84,9 @@ func (t *threads) inTurn() int {
 
 // inTurnOf is inTurn for the workers from one number up to, but without, another.
 func (t *threads) inTurnOf(from, to int) (worker int, any bool) {
+	if w, any := t.ofKeptNode(from, to); any {
+		return w, true
+	}
 	if t.next > from && t.next < to {
 		if w := t.firstFree(t.next); w < to {
 			return w, true
@@ -80,6 +106,9 @@ func (t *threads) firstFree(start int) int {
 
 // anyFree returns a random free worker. At least one must be free.
 func (t *threads) anyFree(rng *rand.Rand) int {
+	if w, any := t.ofKeptNode(0, t.workers); any {
+		return w
+	}
 	if !t.sameWorld {
 		return t.freeWorker(rng.IntN(t.idle))
 	}

@@ -10,6 +10,7 @@ import (
 
 	"eddy/cli/service"
 	"eddy/internal/overrides"
+	"eddy/internal/stalls"
 	"eddy/testbench"
 	"eddy/workload"
 )
@@ -91,6 +92,8 @@ func CheckProcesses(o *testbench.Options) error {
 		return errors.New("--actions works only in eddy sim: the timing of real processes is not reproducible")
 	case o.Preempt != 0 || o.IndependentStreams || len(o.Branches) > 0:
 		return errors.New("--preempt, --apart and --branch work only in eddy sim: the test bench cannot control the order of messages between processes")
+	case o.Stalls != "" && o.Stalls != stalls.Off:
+		return errors.New("--stalls works only in eddy sim: the operating system decides when real actors run")
 	case o.Ordered() || len(o.Order) > 0:
 		return errors.New("--operations and --order work only in eddy sim: the test bench cannot control the order of messages between processes")
 	}

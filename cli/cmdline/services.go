@@ -116,7 +116,11 @@ func (all Services) checkTimers(o *testbench.Options, args []string) (err error)
 // Written returns the Written of a [sim.Simulation] for eddy sim.
 func Written(program string) func(o testbench.Options, nodeArgs, more []string) (arguments []string, line string) {
 	return func(o testbench.Options, nodeArgs, more []string) ([]string, string) {
-		arguments := With(Repeat(o, nodeArgs), more...)
+		arguments := Repeat(o, nodeArgs)
+		if slices.Contains(more, "--seeds") {
+			arguments = repeatFrom(o, nodeArgs, true)
+		}
+		arguments = With(arguments, more...)
 		return arguments, Shell(append([]string{program}, arguments...))
 	}
 }

@@ -5,11 +5,25 @@ import (
 	"strconv"
 	"strings"
 
+	"eddy/internal/stalls"
 	"eddy/testbench"
 )
 
 // Repeat returns the arguments that repeat a simulated run: its seed, and every flag that differs from its default.
 func Repeat(o testbench.Options, nodeArgs []string) []string {
+	if o.Stalls == stalls.On && !stalls.HasStalls(o.Seed) || o.Stalls == stalls.Off {
+		o.Stalls = ""
+	}
+	return repeatFrom(o, nodeArgs, stalls.HasStalls(o.Seed))
+}
+
+// repeatFrom returns the arguments of a run or a sweep that begins at the seed of o. Without --stalls, eddy sim chooses a
+// value, whereas a stored run has none. So a run with stalls always says so, and a run without them says so if eddy sim
+// could add them.
+func repeatFrom(o testbench.Options, nodeArgs []string, couldStall bool) []string {
+	if o.Stalls == "" && couldStall && o.DefaultStalls() == stalls.On {
+		o.Stalls = stalls.Off
+	}
 	return slices.Concat([]string{"sim", o.Workload, "--seed", strconv.FormatUint(o.Seed, 10)}, Arguments(o, nodeArgs)[1:])
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/service"
+	"eddy/internal/stalls"
 	"eddy/internal/suggest"
 	"eddy/testbench"
 	"eddy/workload"
@@ -80,7 +81,8 @@ func (c Challenge) ApplyTo(flags *pflag.FlagSet, workloads workload.Workloads) (
 		return nil, err
 	}
 	flags.Visit(func(f *pflag.Flag) {
-		if other := official.Lookup(f.Name); other != nil && !slices.Contains(neutral, f.Name) && other.Value.String() != f.Value.String() {
+		isNeutral := slices.Contains(neutral, f.Name) || f.Name == "stalls" && f.Value.String() == stalls.Off
+		if other := official.Lookup(f.Name); other != nil && !isNeutral && other.Value.String() != f.Value.String() {
 			unofficial = append(unofficial, "--"+f.Name+" "+strings.Trim(f.Value.String(), "[]"))
 		}
 	})

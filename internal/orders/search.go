@@ -153,6 +153,14 @@ func (s *Search) asleep(id ID) *option {
 	return nil
 }
 
+// Barrier makes what happens next a step without alternatives that depends on all others.
+func (s *Search) Barrier() {
+	if s != nil {
+		s.Choose([]Choice{{Mask: Everything}})
+		s.AfterAll()
+	}
+}
+
 // Blocked reports whether every continuation of the current run is equivalent to another run.
 func (s *Search) Blocked() bool { return s.blocked }
 

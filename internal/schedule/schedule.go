@@ -30,7 +30,7 @@ type Control interface {
 
 	// Inspect makes an invariant that fails after a step of that actor at that time list the fields that have changed.
 	Inspect(at time.Duration, system, path string)
-	// Waited reports whether any message has been queued behind another one.
+	// Waited reports whether any message from outside the actors has been queued behind another one.
 	Waited() bool
 }
 

@@ -45,9 +45,12 @@ func (s *SilenceDetector) FaultChanged(f string, now time.Duration) {
 		s.active[fault] = true
 	} else if fault, ends := nemesis.Ends(f); ends {
 		delete(s.active, fault)
-		s.calmSince = now
+		s.Disturbed(now)
 	}
 }
+
+// Disturbed records that a fault lasts until the given time.
+func (s *SilenceDetector) Disturbed(until time.Duration) { s.calmSince = max(s.calmSince, until) }
 
 // Calm reports whether no fault has been active since a time.
 func (s *SilenceDetector) Calm(since time.Duration) bool {

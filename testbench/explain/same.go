@@ -38,7 +38,7 @@ func recorded(o testbench.Options, run Again) (out testbench.Outcome, mechanism 
 	closed := recording.Close()
 	return out, func() claim.Mechanism {
 		w, err := o.Workloads.Named(o.Workload)
-		if closed != nil || err != nil || out.Err != nil || out.Interrupted {
+		if closed != nil || err != nil || out.Err != nil || out.Interrupted || out.Run.Broken != nil {
 			return ""
 		}
 		held, err := trace.Held(files.Texts(), w.Values)

@@ -4,16 +4,21 @@ import (
 	"context"
 	"math/rand/v2"
 
+	"eddy/internal/stalls"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/many/search"
 )
 
-// Orders makes every order of messages of an ordered run, those with few faults first, until one fails.
+// Orders makes every order of messages of an ordered run, those with few faults first, until one fails. If the run has
+// [testbench.Options.Stalls], it also makes every order of the steps of its actors.
 type Orders struct {
 	Base      sim.Simulation
 	FaultsMax int // in a run
 	RunsMax   int
+	// Run, if not nil, makes and judges each run in place of Base. It must take the Choose and Steps of its
+	// configuration from the search.
+	Run func(*search.Exhaustive) Verdict
 }
 
 // Tried is how far a search through all orders came.
@@ -25,6 +30,7 @@ type Tried struct {
 	Differ   int     // orders that differ, of those with all faults
 	Estimate float64 // of the number of runs that there are
 	Whole    bool    // all runs were made
+	Diverged bool    // the same choices have given two different runs, so the search could not continue
 }
 
 // Probes is how many runs are drawn first, to estimate how many there are.
@@ -33,7 +39,13 @@ const Probes = 100
 // TooMany reports whether the search made no runs but the probes, because there are far more than it may make.
 func (o Orders) TooMany(estimate float64) bool {
 	const margin = 10 // estimates of large scopes are rough
-	return estimate > margin*float64(o.RunsMax)
+	return !o.OfActors() && estimate > margin*float64(o.RunsMax)
+}
+
+// OfActors reports whether the search includes the steps of actors. The number of its runs cannot be estimated then.
+func (o Orders) OfActors() bool {
+	plan, _ := stalls.Parse(o.Base.Options.Stalls, o.Base.Options.Seed)
+	return plan.Random
 }
 
 // Make makes the runs until ctx ends, and calls took after each.
@@ -53,7 +65,12 @@ func (o Orders) Make(ctx context.Context, took func(*Tried)) (t Tried) {
 		if ctx.Err() == nil {
 			o.each(e, o.RunsMax-t.Runs, &t, func() bool {
 				t.Runs++
-				if !e.Blocked() && t.Faults == o.FaultsMax {
+				if t.Diverged = e.Steps().Diverged() && ctx.Err() == nil; t.Diverged {
+					return false
+				}
+				if e.Steps().Restarts() {
+					t.Differ = 0
+				} else if !e.Blocked() && t.Faults == o.FaultsMax {
 					t.Differ++
 				}
 				took(&t)
@@ -70,12 +87,20 @@ func (o Orders) Make(ctx context.Context, took func(*Tried)) (t Tried) {
 
 // each makes runs in the orders that e chooses until one fails, and calls next after each valid one.
 func (o Orders) each(e *search.Exhaustive, count int, t *Tried, next func() (goOn bool)) {
-	runs := Runs{Count: count, Plan: func(int) sim.Simulation { return o.Base }, Choose: e.Choose, On: InOrder}
-	_ = runs.Make(func(_ int, v Verdict) bool { // it does not fail here
+	runs := Runs{Plan: func(int) sim.Simulation { return o.Base }, Choose: e.Choose, Steps: e.Steps()}
+	for range count {
+		var v Verdict
+		if o.Run != nil {
+			v = o.Run(e)
+		} else {
+			v = runs.one(0)
+		}
 		if v.Failed() && !e.Blocked() {
 			t.Failure, t.Order = v.Failure, e.Order()
-			return false
+			return
 		}
-		return next()
-	})
+		if !next() {
+			return
+		}
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/orders"
 	"eddy/internal/pool"
 	"eddy/internal/setting"
 	"eddy/testbench"
@@ -38,6 +39,9 @@ type Verdict struct {
 	Hottest   string  `json:"hottest,omitempty"` // see [testbench.Actors]
 	BusyShare float64 `json:"busy_share,omitempty"`
 
+	Stalled bool `json:"stalled,omitempty"` // the run had stalls of actors or bursts of requests
+	Waited  bool `json:"waited,omitempty"`  // see [testbench.Actors]
+
 	Digest uint64 `json:"digest,omitempty"` // see [testbench.Run]
 	// Nondeterminism describes how a repetition of the run differed from it; see [Sweep.Recheck].
 	Nondeterminism string `json:"-"`
@@ -50,6 +54,7 @@ func Judge(seed uint64, out *testbench.Outcome) Verdict {
 	v := Verdict{
 		Seed: seed, Failure: sim.Failure(out), Vacuous: sim.Vacuous(out), Status: out.ExitStatus(), Figures: sweep.Measure(out), Types: out.Run.Types,
 		Interrupted: out.Interrupted, Elapsed: out.Run.Elapsed, Digest: out.Run.Digest, Untested: out.Untested,
+		Stalled: out.Meta.Stalls != "", Waited: out.Run.Actors.Waited,
 	}
 	if len(out.Results.StrictFindings) > 0 && v.Failure == "" {
 		v.Finding = out.Results.StrictFindings[0]
@@ -117,6 +122,7 @@ type Runs struct {
 	On    Pool // nil for all cores of this machine
 
 	Choose  func([]testbench.Choice) int // decides the order of messages; see [sim.Config]
+	Steps   *orders.Search               // see [sim.Config]; may be nil
 	Learner *search.Search               // learns from the runs; may be nil
 	// Bounded interrupts runs that do not end: nodes with a bug may send each other messages forever.
 	Bounded bool
@@ -134,7 +140,7 @@ func (r Runs) Make(take func(run int, v Verdict) (goOn bool)) error {
 func (r Runs) one(run int) Verdict {
 	s, seen := r.Plan(run), r.Learner.Watch()
 	c := s.Config(nil)
-	c.Choose = r.Choose
+	c.Choose, c.Steps = r.Choose, r.Steps
 	if seen != nil {
 		c.Recorder = seen
 	}

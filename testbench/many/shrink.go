@@ -17,7 +17,7 @@ const (
 )
 
 // Shrink looks for a smaller run that fails in the same way and for the same reason. It first reduces the options. Then
-// it rewrites the faults as actions, if that is possible, and removes the actions and pauses that the failure does not
+// it rewrites the faults as actions, if that is possible, and removes the stalls, actions and pauses that the failure does not
 // need. It also returns the number of runs tried, and calls trying before each of them.
 //
 // Shrink stops after [ShrinkTimeMax] or when ctx ends, and interrupts the run in progress.
@@ -66,6 +66,9 @@ func Shrink(ctx context.Context, s sim.Simulation, failure string, trying func(t
 	}
 	smaller = sim.WithoutPauses(smaller, fails)
 	current := func() sim.Config { return config(smaller) }
+	if !over() {
+		smaller = sim.ShrinkStalls(smaller, current, decideTriesMax, fails)
+	}
 	if !over() {
 		if decided, found := sim.Decide(smaller, current, decideTriesMax, fails); found {
 			smaller = decided

@@ -23,6 +23,7 @@ type Meta struct {
 	Warnings      []string // one sentence each
 	Errors        []string // summaries of the error replies to clients, one for each code
 	MessageFaults []string // such as "12 lost in partitions"
+	Stalls        string   // describes the stalls of actors and the bursts of requests; empty if there were none
 
 	// PowerCuts holds a summary of the power cuts, followed by lines that list the lost writes. Disks is the directory
 	// that holds the nodes' saved files; it is empty if they were not saved.

@@ -31,6 +31,10 @@ func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 		label := padded("message faults", labelWidth)
 		p.Paragraph(p.Faint(label)+" ", label+" ", strings.Join(meta.MessageFaults, ", "), "  ")
 	}
+	if meta.Stalls != "" {
+		label := padded("stalls of actors", labelWidth)
+		p.Paragraph(p.Faint(label)+" ", label+" ", meta.Stalls, "  ")
+	}
 	for i, line := range meta.PowerCuts {
 		label := padded("", labelWidth)
 		if i == 0 {

@@ -81,7 +81,7 @@ func Origin(o *testbench.Outcome) string {
 func Vacuous(o *testbench.Outcome) bool {
 	r := o.Results
 	return o.Err == nil && !o.Interrupted && !r.Stopped && r.Valid != checker.Valid &&
-		(len(o.Options.Nemesis) > 0 || o.Options.Loss > 0 || len(o.Options.Actions) > 0 || o.Options.Ordered() || tooFew(&r)) &&
+		(len(o.Options.Nemesis) > 0 || o.Options.Loss > 0 || len(o.Options.Actions) > 0 || o.Options.Ordered() || o.Run.Stalls.Count > 0 && !o.Run.CommonError.Persistent || tooFew(&r)) &&
 		(r.Workload == nil || r.Workload.Verdict() != checker.Invalid) &&
 		r.Availability.Valid != checker.Invalid && len(r.Problems) == 0
 }

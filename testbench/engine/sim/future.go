@@ -78,7 +78,7 @@ func (f *Futures) From(at time.Duration, n int, tell func(fails bool) (goOn bool
 
 // nextEvent returns the time of the first event of the run at a time or later.
 func (f *Futures) nextEvent(at time.Duration) time.Duration {
-	if f.options.Jitter > 0 || f.options.Ordered() { // there, an event can change what happens before it
+	if f.options.Jitter > 0 || !planOf(&f.options).IsZero() || f.options.Ordered() { // there, an event can change what happens before it
 		return at
 	}
 	if f.events == nil {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/orders"
 	"eddy/testbench"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/stored"
@@ -87,6 +88,9 @@ type Config struct {
 	// Choose returns the index of what happens next in an ordered run; a negative one interrupts the run. Nil has
 	// [testbench.Options.Order] choose.
 	Choose func([]testbench.Choice) int
+	// Steps is told what the steps of actors touch, if Choose is part of a search; see [testbench.StepActor]. It may be
+	// nil.
+	Steps *orders.Search
 	// PrintedMax bounds the bytes that all nodes print. Beyond it the run is interrupted. 0 is no bound.
 	PrintedMax int64
 	// Attend is called every few thousand steps of the simulator, to show progress or to interrupt the run. It may be

@@ -9,6 +9,8 @@ import (
 	"eddy/actor"
 	"eddy/internal/crashmodel"
 	"eddy/internal/overrides"
+	"eddy/internal/schedule"
+	"eddy/internal/stalls"
 	"eddy/testbench"
 	"eddy/workload/checker"
 )
@@ -27,10 +29,17 @@ type Session struct {
 	seed      uint64
 	turns     map[string]uint64 // by node, its steps in an ordered run
 
+	control     schedule.Control
+	staller     *stalls.Staller    // nil unless the run has stalls or bursts, and is not ordered
+	ordersSteps bool               // the run is ordered, and the steps of actors are among its choices
+	actorSteps  []testbench.Choice // reused for each choice
+	unchosen    bool               // the latest step was not a choice
+
 	steps     int
 	printed   int64 // bytes of all nodes
 	invariant string
 	broken    error
+	ofActors  *actor.InvariantError // set if the broken invariant is an [actor.Invariant]
 }
 
 // invariantKind is the prefix of the kind of problem that Always finds.
@@ -60,6 +69,14 @@ func Begin(options testbench.Options, config Config) (*Session, error) {
 	if s.unchecked = options.NoActorChecks; config.Actors && !s.unchecked {
 		s.simulator.CheckRules()
 	}
+	s.control = schedule.Of(s.simulator)
+	plan := planOf(&options)
+	if s.ordersSteps = options.Ordered() && plan.Random; s.ordersSteps {
+		s.control.Order(config.Steps)
+	} else {
+		config.Steps = nil
+	}
+	s.checkInvariants()
 	if config.Simulator != nil {
 		config.Simulator(s.simulator)
 	}
@@ -75,10 +92,13 @@ func Begin(options testbench.Options, config Config) (*Session, error) {
 	var err error
 	s.conductor, err = testbench.New(options, testbench.Environment{
 		Clock: clock{s.simulator}, Rand: s.simulator.Rand(), Nodes: ports, Recorder: config.Recorder,
-		Ended: func() { s.over = true }, OnFate: config.OnFate, ProgressLimit: progressLimit, Speed: speed,
+		Ended: func() { s.over = true }, OnFate: config.OnFate, ProgressLimit: progressLimit, Speed: speed, Steps: config.Steps,
 	})
 	if err != nil {
 		return nil, err
+	}
+	if !plan.IsZero() && !options.Ordered() {
+		s.stall(plan)
 	}
 	for _, n := range s.nodes {
 		n.begin()
@@ -89,7 +109,10 @@ func Begin(options testbench.Options, config Config) (*Session, error) {
 	for _, b := range options.Branches {
 		s.simulator.At(b.At, func() {
 			s.simulator.Reseed(b.Seed)
-			s.conductor.Reseed(b.Seed)
+			if s.conductor.Reseed(b.Seed); s.staller != nil {
+				s.seed = b.Seed
+				s.staller.Reseed(b.Seed)
+			}
 		})
 	}
 	s.conductor.Start()
@@ -101,6 +124,12 @@ func (s *Session) Step() bool {
 	if !s.continues() {
 		return false
 	}
+	if s.ordersSteps {
+		return s.stepAmongActors()
+	}
+	if s.staller != nil {
+		s.reseedAtNewTime()
+	}
 	if s.config.Choose != nil && s.quiet() {
 		if choices, open := s.conductor.Choices(); len(choices) > 0 {
 			return s.choose(choices, open)
@@ -108,6 +137,27 @@ func (s *Session) Step() bool {
 		s.simulator.Reseed(s.seed ^ uint64(s.simulator.Elapsed()))
 	}
 	return s.simulator.Step()
+}
+
+// stepAmongActors makes the next step of an ordered run in which the steps of actors are chosen too.
+func (s *Session) stepAmongActors() bool {
+	s.actorSteps = s.actorSteps[:0]
+	for _, step := range s.control.Steps() {
+		s.actorSteps = append(s.actorSteps, testbench.Choice{Step: testbench.StepActor, Src: step.Path, Dest: step.System, Number: int(step.ID), What: step.What})
+	}
+	if s.over || s.broken != nil {
+		return false
+	}
+	choices, open := s.conductor.ChoicesWith(s.actorSteps)
+	chosen := open && len(choices) > 0
+	if !chosen && !s.unchosen {
+		s.config.Steps.Barrier()
+	}
+	if s.unchosen = !chosen; len(choices) > 0 {
+		return s.choose(choices, open)
+	}
+	s.simulator.Reseed(s.seed ^ uint64(s.simulator.Elapsed()))
+	return s.control.PassTime()
 }
 
 // quiet reports whether all that happens by itself at this moment has happened.
@@ -127,6 +177,11 @@ func (s *Session) choose(choices []testbench.Choice, open bool) bool {
 		return false
 	}
 	d := choices[i]
+	if d.Step == testbench.StepActor {
+		s.conductor.Choose(d)
+		s.control.Take(i)
+		return !s.over
+	}
 	// The random numbers of a step must not depend on earlier steps of other nodes.
 	s.turns[d.Dest]++
 	h := fnv.New64a()
@@ -147,7 +202,7 @@ func (s *Session) continues() bool {
 	if most := s.config.PrintedMax; most > 0 && s.printed > most && !s.over {
 		s.conductor.Interrupt()
 	}
-	if s.config.Always != nil && !s.conductor.Probing() { // Probes repeat requests, which an invariant may not expect.
+	if s.config.Always != nil && s.broken == nil && !s.conductor.Probing() { // Probes repeat requests, which an invariant may not expect.
 		s.invariant, s.broken = s.config.Always()
 	}
 	return !s.over && s.broken == nil
@@ -209,6 +264,7 @@ func (s *Session) Run() (testbench.Run, error) {
 	case s.broken != nil:
 		run := s.result()
 		text := fmt.Sprintf("at %.3f s: %v", s.simulator.Elapsed().Seconds(), s.broken)
+		run.Broken = s.ofActors
 		run.Problems = append([]checker.Problem{{Kind: invariantKind + s.invariant, Text: text}}, run.Problems...)
 		return run, nil
 	case s.over:
@@ -221,6 +277,7 @@ func (s *Session) result() testbench.Run {
 	run := s.conductor.Run()
 	run.Started = s.simulator.Now().Add(-s.simulator.Elapsed())
 	run.PowerCuts = s.powerCuts
+	s.noteStalls(&run)
 	if s.config.Nodes != nil {
 		s.config.Nodes(&run)
 	}
@@ -230,7 +287,7 @@ func (s *Session) result() testbench.Run {
 			run.Actors.Add(n.id, a)
 		}
 	}
-	if len(s.config.overrides) > 0 && run.Err == nil && !run.Interrupted && run.Storm.Text == "" {
+	if len(s.config.overrides) > 0 && run.Err == nil && s.broken == nil && !run.Interrupted && run.Storm.Text == "" {
 		for _, n := range s.nodes {
 			n.noteActors()
 		}

@@ -7,8 +7,8 @@ import (
 	"eddy/testbench"
 )
 
-// Shrink looks for a smaller run that still fails: a shorter time limit, fewer faults, fewer nodes, a lower rate. It
-// continues from the first smaller run that fails, until none does or it has called fails triesMax times. The seed
+// Shrink looks for a smaller run that still fails: a shorter time limit, no stalls, fewer faults, fewer nodes, a lower
+// rate. It continues from the first smaller run that fails, until none does or it has called fails triesMax times. The seed
 // stays. A shorter run begins exactly as the longer one, so a lower time limit rarely loses the failure; it is tried
 // first because it makes all later tries cheaper.
 //
@@ -40,7 +40,7 @@ func limited(triesMax int, tries *int, fails func(testbench.Options) bool) func(
 }
 
 // reductions give smaller runs, the boldest first.
-var reductions = []func(testbench.Options) []testbench.Options{shorter, fewerFaults, fewerNodes, slower}
+var reductions = []func(testbench.Options) []testbench.Options{shorter, fewerStalls, fewerFaults, fewerNodes, slower}
 
 // timeLimitMin is the shortest time limit that is tried; limits are whole multiples of it, so that commands stay
 // readable.

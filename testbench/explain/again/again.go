@@ -75,7 +75,7 @@ const LockstepJitter = time.Millisecond
 func inLockstep(s sim.Simulation, out *testbench.Outcome) bool {
 	o := s.Options
 	equal := o.Jitter == 0 && o.LatencyDist == network.Constant && o.LatencyMs > 0 && !o.Ordered()
-	faulty := len(o.Nemesis)+len(o.Actions)+o.Preempt > 0 || o.Loss > 0
+	faulty := len(o.Nemesis)+len(o.Actions)+o.Preempt > 0 || o.Loss > 0 || out.Meta.Stalls != ""
 	wrong := slices.ContainsFunc(out.Results.Problems, func(p checker.Problem) bool { return p.Kind != cluster.KindSilence })
 	if !equal || faulty || wrong || out.Err != nil || out.Interrupted || out.Results.Stopped || out.Results.Stats.InfoCount == 0 {
 		return false
@@ -103,6 +103,9 @@ func storeResults(out *testbench.Outcome) {
 }
 
 func findCause(s sim.Simulation, out *testbench.Outcome, follow Follow) {
+	if sim.ExplainInvariant(out, func() sim.Config { return s.Config(nil) }) {
+		return
+	}
 	if out.Results.Stopped { // Repeating it would be as expensive as the bound on work allows.
 		if out.Meta.Dir != "" {
 			out.Meta.Commands = follow(out, explain.Of(out.Meta.Dir, out))

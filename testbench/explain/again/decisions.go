@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/stalls"
 	"eddy/testbench"
 	"eddy/testbench/cluster/action"
 	"eddy/testbench/engine/sim"
@@ -16,19 +17,26 @@ import (
 
 const decisionsNamed = 3
 
-// Decisions names the actions and pauses without which the run does not fail. It is empty if the run was not shrunk to
-// actions.
+// Decisions names the actions, pauses and stalls without which the run does not fail. It is empty if the run was not
+// shrunk to those.
 func Decisions(s sim.Simulation) string {
 	o := s.Options
 	if o.Ordered() {
 		return orderText(sim.UnusualSteps(o, s.Config(nil)))
 	}
 	needs := necessity(s)
-	paused := pausesText(s, needs)
+	plan, _ := stalls.Parse(o.Stalls, o.Seed)
+	if plan.Random {
+		return ""
+	}
+	paused := append(pausesText(s, needs), stallsText(s, plan, needs)...)
 	if len(paused) > 0 && len(o.Actions) == 0 {
 		return causeText(paused)
 	}
 	if !o.Independent() || len(o.Nemesis) > 0 || o.Loss > 0 || o.Preempt > 0 {
+		return ""
+	}
+	if len(o.Actions) == 0 && len(plan.Listed) > 0 {
 		return ""
 	}
 	if len(o.Actions) == 0 {
@@ -84,6 +92,22 @@ func pausesText(s sim.Simulation, needs func(without testbench.Options) bool) []
 			}))
 		return !needs(without)
 	}))
+}
+
+// stallsText names the stalls of actors that a run lists and needs, a clause each.
+func stallsText(s sim.Simulation, plan stalls.Plan, needs func(without testbench.Options) bool) (clauses []string) {
+	if len(plan.Listed) == 0 {
+		return nil
+	}
+	made := sim.Run(s.Options, s.Config(nil)).Run.Stalls.Made
+	for i, stall := range made {
+		without := s.Options
+		without.Stalls = stalls.Plan{Burst: plan.Burst, Listed: slices.Delete(slices.Clone(made), i, i+1)}.String()
+		if without.IndependentStreams = true; needs(without) {
+			clauses = append(clauses, stall.Sentence())
+		}
+	}
+	return clauses
 }
 
 // testsMax limits the runs that test whether a failure needs its faults and pauses. A shrunk run lists fewer.

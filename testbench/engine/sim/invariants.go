@@ -1,0 +1,40 @@
+package sim
+
+import (
+	"fmt"
+	"strings"
+
+	"eddy/actor"
+	"eddy/internal/schedule"
+	"eddy/testbench"
+)
+
+// checkInvariants makes a broken [actor.Invariant] end the session, unless the checks of actors are off.
+func (s *Session) checkInvariants() {
+	if !s.config.Actors || s.unchecked {
+		s.simulator.CheckInvariants(nil)
+		return
+	}
+	s.simulator.CheckInvariants(func(e *actor.InvariantError) { s.invariant, s.broken, s.ofActors = e.Name, e.Err, e })
+}
+
+// ExplainInvariant sets the cause of a run that has broken an [actor.Invariant], and reports whether the run is one. It
+// repeats the run, with a new configuration, to find the fields that the last step has changed.
+func ExplainInvariant(out *testbench.Outcome, config func() Config) bool {
+	e := out.Run.Broken
+	if e == nil {
+		return false
+	}
+	c := config()
+	c.Simulator = func(w *actor.Simulator) { schedule.Of(w).Inspect(e.At, e.System, e.Path) }
+	out.Meta.Cause = fmt.Sprintf("The invariant broke at %.3f s, when %s of %s handled %s.", e.At.Seconds(), e.Path, e.System, strings.TrimSpace(e.Message+" "+e.Contents))
+	switch again := Run(out.Options, c).Run.Broken; {
+	case again == nil || again.Step != e.Step:
+		out.Meta.Cause += " A second run with the same seed did not break it there, so the nodes are not deterministic."
+	case len(again.Changes) == 0:
+		out.Meta.Cause += " That step changed no visible field of the actor."
+	default:
+		out.Meta.Cause += " That step changed " + strings.Join(again.Changes, "; ") + "."
+	}
+	return true
+}

@@ -1,0 +1,123 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"eddy/internal/stalls"
+	"eddy/testbench"
+)
+
+// stall makes the session's simulator stall its actors, as the plan says.
+func (s *Session) stall(plan stalls.Plan) {
+	s.staller = stalls.NewStaller(plan, s.seed, s.conductor.LongestStall())
+	s.control.Stall(func(node, path string) time.Duration {
+		d := s.staller.Delay(s.simulator.Elapsed(), node, path, s.conductor.StallsFor())
+		if d > 0 {
+			s.conductor.Stalled(d)
+		}
+		return d
+	})
+}
+
+// reseedAtNewTime makes the order in which actors run at each moment independent of earlier moments, so that removing a
+// stall does not change the rest of the run.
+func (s *Session) reseedAtNewTime() {
+	if at, more := s.simulator.Next(); more && at > s.simulator.Elapsed() {
+		s.simulator.Reseed(s.seed ^ uint64(at))
+	}
+}
+
+// noteStalls adds the session's stalls to its result.
+func (s *Session) noteStalls(run *testbench.Run) {
+	run.Actors.Waited = s.control.Waited()
+	if s.staller == nil {
+		return
+	}
+	run.Stalls = testbench.Stalls{Made: s.staller.Made, Count: s.staller.Count, Longest: s.staller.Longest}
+	for _, unused := range s.staller.Unused() {
+		if !run.Interrupted && s.broken == nil {
+			run.Warnings = append(run.Warnings, fmt.Sprintf("The stall of %s on %s had no effect: no such actor took enough steps after %v.", unused.Path, unused.Node, unused.From))
+		}
+	}
+}
+
+// planOf returns the stalls and bursts of valid options.
+func planOf(o *testbench.Options) stalls.Plan {
+	plan, _ := stalls.Parse(o.Stalls, o.Seed)
+	return plan
+}
+
+// withPlan returns the options with other stalls and bursts. The operations and faults keep their random numbers.
+func withPlan(o testbench.Options, plan stalls.Plan) testbench.Options {
+	o.Stalls, o.IndependentStreams = plan.String(), o.IndependentStreams || plan.IsZero()
+	return o
+}
+
+// fewerStalls returns the run without stalls and bursts, without one of the two, and with smaller bursts.
+func fewerStalls(o testbench.Options) (all []testbench.Options) {
+	plan := planOf(&o)
+	if plan.IsZero() {
+		return nil
+	}
+	plain := o
+	plain.Stalls = stalls.Off
+	all = append(all, plain, withPlan(o, stalls.Plan{}))
+	if plan.Burst > 0 && (plan.Random || len(plan.Listed) > 0) {
+		all = append(all, withPlan(o, stalls.Plan{Burst: plan.Burst}), withPlan(o, stalls.Plan{Random: plan.Random, Listed: plan.Listed}))
+	}
+	if plan.Burst > 2 {
+		all = append(all, withPlan(o, stalls.Plan{Random: plan.Random, Listed: plan.Listed, Burst: max(2, plan.Burst/2)}))
+	}
+	return all
+}
+
+// stallsMax is how many stalls a shrunk run may list. With more, its seed says where they are.
+const stallsMax = 12
+
+// ShrinkStalls looks for the fewest stalls of actors with which a run still fails, and lists them in its options. It calls
+// fails at most triesMax times, and config for each run that it makes itself.
+func ShrinkStalls(o testbench.Options, config func() Config, triesMax int, fails func(testbench.Options) bool) testbench.Options {
+	plan := planOf(&o)
+	if !plan.Random && len(plan.Listed) == 0 || o.Ordered() {
+		return o
+	}
+	tries := 0
+	asked := limited(triesMax, &tries, fails)
+	with := func(list []stalls.Stall) testbench.Options {
+		return withPlan(o, stalls.Plan{Burst: plan.Burst, Listed: list})
+	}
+	ask := func(list []stalls.Stall) bool { return asked(with(list)) }
+	kept := Run(o, config()).Run.Stalls.Made
+	if len(kept) == 0 || !ask(kept) {
+		return o
+	}
+	kept = minimal(kept, ask)
+	for i := 0; i < len(kept) && len(kept) <= 2*stallsMax; i++ { // A stall may matter only because it delays the later ones.
+		rest := slices.Delete(slices.Clone(kept), i, i+1)
+		for j := i; j < len(rest); j++ {
+			if rest[j].From > kept[i].From {
+				rest[j].From = max(kept[i].From, rest[j].From-kept[i].For)
+			}
+		}
+		if len(rest) > 0 && ask(rest) {
+			kept, i = rest, i-1
+		}
+	}
+	if len(kept) > stallsMax {
+		return o
+	}
+	for i := range kept {
+		for _, simplify := range []func(*stalls.Stall){
+			func(s *stalls.Stall) { s.For = min(s.For, time.Millisecond) },
+			func(s *stalls.Stall) { s.From = s.From.Truncate(time.Millisecond) },
+		} {
+			next := slices.Clone(kept)
+			if simplify(&next[i]); next[i] != kept[i] && ask(next) {
+				kept = next
+			}
+		}
+	}
+	return with(kept)
+}
