@@ -68,6 +68,22 @@ func named(t types.Type) *types.Named {
 // IsContext reports whether t is an actor's Context.
 func IsContext(t types.Type) bool { return TypeName(t) == Actor+".Context" }
 
+// IsDelivery reports whether t is the result of a send. Its zero value is actor.Accepted.
+func IsDelivery(t types.Type) bool { return TypeName(t) == Actor+".Delivery" }
+
+// IsConcurrencySafe reports whether the function is a method of Context that reads only what never changes, so that
+// any goroutine may call it.
+func IsConcurrencySafe(name string) bool {
+	method, ok := strings.CutPrefix(name, Actor+".Context.")
+	return ok && slices.Contains([]string{"Self", "Path", "System"}, method)
+}
+
+// ReadsClock reports whether the function is a method of Context that only reads the clock, which all actors of a
+// system share.
+func ReadsClock(name string) bool {
+	return name == Actor+".Context.Now" || name == Actor+".Context.Elapsed"
+}
+
 // ContextParam returns the parameter that is an actor's Context, or nil.
 func ContextParam(f *types.Signature) *types.Var {
 	for param := range f.Params().Variables() {

@@ -19,29 +19,42 @@ func (f *function) call(site ssa.CallInstruction) value {
 	if builtin, ok := call.Value.(*ssa.Builtin); ok {
 		return f.builtin(builtin.Name(), call.Args)
 	}
-	f.summary.UsesContext = f.summary.UsesContext || slices.ContainsFunc(call.Args, isContext)
 	var results types.Type = call.Signature().Results()
 	if call.Signature().Results().Len() == 1 {
 		results = call.Signature().Results().At(0).Type()
 	}
 	var v value
-	if b := f.bind(call.Value, call.Args); b != nil && !call.IsInvoke() {
+	callee, args := f.eval(call.Value), f.evalAll(call.Args)
+	if b := f.bind(callee, args); b != nil && !call.IsInvoke() {
 		f.called[program.Origin(call.StaticCallee())] = true
 		if v = b.apply(); call.Signature().Results().Len() == 1 {
 			v = v.part(index(0))
 		}
 	} else {
-		v = f.library(api.Name(program.Callee(call)), call.Args, results)
+		name := api.Name(program.Callee(call))
+		if call.IsInvoke() || call.StaticCallee() != nil {
+			f.readAll(args)
+		} else {
+			f.callUnknown(callee, args)
+		}
+		f.passContexts(name, call.Args)
+		v = f.library(name, call.Args, results)
 	}
 	f.runtime(site)
 	return v
 }
 
-func isContext(v ssa.Value) bool {
-	if box, ok := v.(*ssa.MakeInterface); ok {
-		v = box.X
+// goStatement interprets the start of a goroutine.
+func (f *function) goStatement(call *ssa.CallCommon) {
+	c := Callback{Access: f.here(), Args: f.evalAll(call.Args), By: "the goroutine"}
+	callee := f.eval(call.Value)
+	if call.IsInvoke() {
+		callee = nil
 	}
-	return api.IsContext(v.Type())
+	if f.bind(callee, nil) == nil && !api.IsConcurrencySafe(api.Name(program.Callee(call))) && slices.ContainsFunc(call.Args, isContext) {
+		f.useElsewhere(Use{Access: Access{Path: Path(null)}, Certain: true}, c)
+	}
+	f.start(c, callee)
 }
 
 // runtime interprets the sends of a call, and the calls of its function arguments.
@@ -52,25 +65,28 @@ func (f *function) runtime(site ssa.CallInstruction) {
 		is := func(table map[string]int) bool { n, ok := table[name]; return ok && n == i }
 		switch {
 		case is(api.Sends) && !isSelf(call.Args[0]):
-			checked := site.Value() != nil && len(*site.Value().Referrers()) > 0 && name != api.Actor+".SpawnTicker"
-			f.send(f.eval(arg), arg.Type(), describe(arg), checked)
+			f.send(f.eval(arg), arg.Type(), describe(arg), api.IsDelivery(resultOf(site)))
 		case is(api.Starts):
-			f.start("the function passed to "+api.Short(name), arg, nil)
+			f.start(Callback{Access: f.here(), By: "the function passed to " + api.Short(name)}, f.eval(arg))
 		case is(api.Builds):
 			f.build(name, arg)
-		default:
-			b := f.bind(arg, nil)
+		case isFunction(arg):
+			b := f.bind(f.eval(arg), nil)
 			if b != nil && slices.Contains(f.program.Calls(f.fn), program.Call{Site: site, Callee: b.callee}) {
-				// The function may never be called, or later. So what it stores is only possible.
-				before := f.heap.clone()
-				b.apply()
-				if !program.IsLoopBody(b.callee) {
-					f.heap.given = before.given
-				}
-				f.heap.join(before)
+				b.applyPossibly()
+			} else if b == nil && api.CallsBack(program.Callee(call), i) {
+				f.callUnknown(f.eval(arg), nil)
 			}
 		}
 	}
+}
+
+// resultOf returns the type of a call's result, or nil for a deferred call.
+func resultOf(site ssa.CallInstruction) types.Type {
+	if call := site.Value(); call != nil {
+		return call.Type()
+	}
+	return nil
 }
 
 // isSelf reports whether v is the result of Context.Self. A message to the actor itself stays with its owner.
@@ -92,14 +108,17 @@ func describe(message ssa.Value) string {
 
 // build interprets a function argument whose result goes to another actor.
 func (f *function) build(name string, builder ssa.Value) {
-	b := f.bind(builder, nil)
+	if name == api.Spawn {
+		f.start(Callback{Access: f.here(), By: "the constructor of the new actor", Spawned: true}, f.eval(builder))
+	}
+	b := f.bind(f.eval(builder), nil)
+	signature, ok := builder.Type().Underlying().(*types.Signature)
 	switch {
-	case b == nil:
+	case b == nil || !ok:
 	case name == api.Spawn:
-		b.shareReads("the constructor of the new actor")
-		f.send(b.resultOnly().part(index(0)), b.callee.Signature.Results().At(0).Type(), "the new actor", false)
+		f.send(b.resultOnly().part(index(0)), signature.Results().At(0).Type(), "the new actor", false)
 	default:
-		f.send(b.apply().part(index(0)), b.callee.Signature.Results().At(0).Type(), "the request", false)
+		f.send(b.apply().part(index(0)), signature.Results().At(0).Type(), "the request", false)
 	}
 }
 
@@ -115,8 +134,15 @@ func (f *function) send(message value, t types.Type, what string, checked bool) 
 		}
 	}
 	var shares []Share
+	var unused []string // the ways to Contexts that a function value captures without using them
 	f.heap.reachable(message, func(p Path, way string, certain bool) {
-		s := Share{Access: f.here(), By: what, Checked: checked}
+		if slices.ContainsFunc(unused, func(prefix string) bool { return strings.HasPrefix(way, prefix) }) {
+			return
+		}
+		for _, steps := range f.unusedContexts(p) {
+			unused = append(unused, way+steps)
+		}
+		s := f.delivered(Share{Access: f.here(), By: what, Checked: checked})
 		if s.Path = p; firstField(way) != "" {
 			s.By = "field " + firstField(way) + " of " + what
 		}
@@ -146,60 +172,35 @@ func (f *function) give(s Share) {
 	}
 }
 
-// start interprets the start of a function in another goroutine.
-func (f *function) start(what string, callee ssa.Value, args []ssa.Value) {
-	b := f.bind(callee, args)
-	if f.final && (slices.ContainsFunc(args, isContext) || b != nil && b.UsesContext) {
-		f.contextLeaves(f.fn, Share{Access: f.here(), By: what, Task: true})
-	}
-	if b == nil {
-		return
-	}
-	b.shareReads(what)
-	for _, w := range b.Writes {
-		for _, cell := range b.resolve(w.Path) {
-			if cell.To[0] == global {
-				f.write(value{cell}, b.access(w))
-				continue
-			}
-			s := Share{Access: f.here(), By: what, Task: true, Shallow: true, Written: true}
-			s.Path = cell.To
-			f.give(s)
-		}
-	}
-}
-
 // A binding is a summary with the arguments of one call. It translates the callee's paths into the caller's.
 type binding struct {
 	*Summary
 	f      *function
-	callee *ssa.Function
+	callee *ssa.Function  // nil for a function literal of another package
 	inputs map[Path]value // by root
 	before *heap
+	site   string // identifies the call in the names of the memory that it allocates
 }
 
 // bind returns nil if the callee or its summary is unknown. Missing arguments refer to no memory.
-func (f *function) bind(callee ssa.Value, args []ssa.Value) *binding {
-	if conversion, ok := callee.(*ssa.ChangeType); ok {
-		callee = conversion.X
+func (f *function) bind(callee value, args []value) *binding {
+	if len(callee) != 1 || callee[0].At != "" {
+		return nil
 	}
-	fn, _ := callee.(*ssa.Function)
-	closure := f.eval(callee)
-	if len(closure) == 1 && closure[0].At == "" {
-		_, name, _ := strings.Cut(string(closure[0].To), "#")
-		fn = f.closures[name]
+	name := callee[0].To.functionName()
+	fn, summary := program.Origin(f.functions[name]), f.imported[name]
+	if fn != nil {
+		summary = f.summaryOf(fn)
 	}
-	fn = program.Origin(fn)
-	summary := f.summaryOf(fn)
 	if summary == nil {
 		return nil
 	}
-	b := &binding{Summary: summary, f: f, callee: fn, inputs: map[Path]value{}, before: f.heap.clone()}
+	b := &binding{Summary: summary, f: f, callee: fn, inputs: map[Path]value{}, before: f.heap.clone(), site: f.site()}
 	for i, arg := range args {
-		b.inputs[inputRoot(param, i)] = f.eval(arg)
+		b.inputs[inputRoot(param, i)] = arg
 	}
-	for i, variable := range fn.FreeVars {
-		b.inputs[inputRoot(captured, i)] = f.heap.load(closure.address(index(i)), variable.Type())
+	for i, steps := range summary.Captures {
+		b.inputs[inputRoot(captured, i)] = f.heap.loadAt(callee.address(index(i)), steps)
 	}
 	return b
 }
@@ -217,7 +218,7 @@ func (b *binding) resolveIn(h *heap, p Path) value {
 	case null, received:
 		return pointerTo(p)
 	}
-	return pointerTo(p[:1] + Path(b.f.site()) + p[1:])
+	return pointerTo(p[:1] + Path(b.site) + p[1:])
 }
 
 func (b *binding) translate(v value) (translated value) {
@@ -232,18 +233,29 @@ func (b *binding) translate(v value) (translated value) {
 // access returns an access of the callee as one of the caller.
 func (b *binding) access(a Access) Access {
 	a.pos = cmp.Or(a.pos, b.f.at.Pos())
-	if b.callee.Synthetic != "" && b.callee.Blocks != nil {
+	if b.callee != nil && b.callee.Synthetic != "" && b.callee.Blocks != nil {
 		a.Chain = a.Chain[1:]
 	}
 	a.Chain = slices.Concat(b.f.here().Chain, a.Chain)
 	return a
 }
 
+// atCall is like access, but the position is that of the call, because the callee may have other, correct callers.
+func (b *binding) atCall(a Access) Access {
+	if pos := b.f.at.Pos(); pos.IsValid() {
+		a.Where, a.pos = b.f.where(a), pos
+	}
+	return b.access(a)
+}
+
 // apply has the effects of the call, and returns its results as a tuple.
 func (b *binding) apply() value {
 	f := b.f
-	f.heap.forget(f.site())
-	f.summary.UsesContext = f.summary.UsesContext || b.UsesContext
+	f.heap.forget(b.site)
+	for _, u := range b.contexts() {
+		u.Access = b.atCall(u.Access)
+		f.use(u)
+	}
 	for p, shallow := range b.Reads {
 		f.read(b.resolve(p), shallow)
 	}
@@ -253,9 +265,11 @@ func (b *binding) apply() value {
 	for _, p := range b.Appends {
 		f.appendTo(b.resolve(p))
 	}
+	b.callBack()
 	shares := func(list []Share, h *heap, add func(Share)) {
 		for _, s := range list {
 			s.Access = b.access(s.Access)
+			s = f.delivered(s)
 			targets, as := b.resolveIn(h, s.Path), s.As
 			if s.Shallow {
 				for _, target := range targets.withoutNil() {
@@ -278,8 +292,9 @@ func (b *binding) apply() value {
 		f.heap.given[s.Path] = s
 	}
 	for _, cell := range slices.Sorted(maps.Keys(b.Cells)) {
-		f.release(b.resolve(cell))
-		f.heap.set(b.resolve(cell), b.translate(b.Cells[cell]))
+		address, v := b.resolve(cell), b.translate(b.Cells[cell])
+		f.release(address, v)
+		f.heap.set(address, v)
 	}
 	// The kept paths describe memory at the callee's exit. Whether it is given is as the callee says.
 	unchanged := maps.Clone(f.heap.given)
@@ -288,25 +303,25 @@ func (b *binding) apply() value {
 	return b.translate(b.Results)
 }
 
+// applyPossibly has the effects of a function that may never be called, or later. What it stores is only possible.
+func (b *binding) applyPossibly() {
+	before := b.f.heap.clone()
+	b.apply()
+	if !b.isLoopBody() {
+		b.f.heap.given = before.given
+	}
+	b.f.heap.join(before)
+}
+
+func (b *binding) isLoopBody() bool { return b.callee != nil && program.IsLoopBody(b.callee) }
+
 // resultOnly returns the results of the call without its other effects.
 func (b *binding) resultOnly() value {
-	b.f.heap.forget(b.f.site())
+	b.f.heap.forget(b.site)
 	for cell, v := range b.Cells {
 		if !cell.outer() {
 			b.f.heap.cells[b.resolve(cell)[0].To] = b.translate(v)
 		}
 	}
 	return b.translate(b.Results)
-}
-
-// shareReads gives away the memory that the callee reads.
-func (b *binding) shareReads(by string) {
-	for _, p := range slices.Sorted(maps.Keys(b.Reads)) {
-		for _, cell := range b.resolve(p) {
-			s := Share{Access: b.f.here(), By: by, Task: true, Shallow: b.Reads[p]}
-			if s.Path = cell.To; s.Path[0] != null {
-				b.f.give(s)
-			}
-		}
-	}
 }

@@ -1,7 +1,6 @@
 package memory
 
 import (
-	"cmp"
 	"fmt"
 	"go/token"
 	"go/types"
@@ -25,9 +24,11 @@ type function struct {
 	values   map[ssa.Value]value
 	sites    map[ssa.Instruction]int
 	released map[token.Pos]bool // checked sends whose memory is handed over on some way through the function
+	shared   map[Path]Path      // the variables that handlers capture, with their names as in [stateName]
 
-	heap *heap           // at the current instruction
-	at   ssa.Instruction // the current instruction
+	heap    *heap           // at the current instruction
+	at      ssa.Instruction // the current instruction
+	nesting int             // the number of callbacks that are being interpreted for it
 }
 
 // loopPasses is the number of passes over a function with loops. The analysis stops there and not at a fixed point,
@@ -45,13 +46,7 @@ func (f *function) run() {
 	for pass := 1; pass <= passes; pass++ {
 		f.final = pass == passes
 		for _, block := range blocks {
-			f.heap = nil
-			for _, before := range block.Preds {
-				if after[before] != nil {
-					f.heap = f.heap.join(after[before])
-				}
-			}
-			f.heap = cmp.Or(f.heap, newHeap())
+			f.enter(block, after)
 			for _, f.at = range block.Instrs {
 				f.step()
 			}
@@ -63,6 +58,10 @@ func (f *function) run() {
 	}
 	if exit != nil {
 		f.summarize(exit)
+		f.noteStoredFunctions(exit)
+	}
+	for _, variable := range f.fn.FreeVars {
+		f.summary.Captures = append(f.summary.Captures, references(variable.Type()))
 	}
 }
 
@@ -105,12 +104,15 @@ func (f *function) summarize(exit *heap) {
 		for _, p := range slices.Sorted(maps.Keys(shares)) {
 			if share := shares[p]; visible(p) && !f.released[share.pos] {
 				share.Path = p
+				// The function's results may tell its caller whether the message was accepted.
+				share.Checked = share.Checked || share.delivery != nil && f.fn.Signature.Results().Len() > 0
 				list = append(list, share)
 			}
 		}
 		return list
 	}
 	s.Given, s.Kept = collect(exit.given), collect(exit.kept)
+	s.Callbacks = withoutOptionalStarts(s.Callbacks)
 }
 
 // eval returns the references in an SSA value.
@@ -125,10 +127,19 @@ func (f *function) eval(v ssa.Value) value {
 		return input(captured, slices.Index(f.fn.FreeVars, v))
 	case *ssa.Global:
 		return pointerTo(Path(string(global) + v.Pkg.Pkg.Name() + "." + v.Name()))
+	case *ssa.Function:
+		return pointerTo(Path(string(null) + f.functionRoot(v)))
 	case *ssa.Const:
 		return zero(v.Type())
 	}
 	return f.values[v]
+}
+
+func (f *function) evalAll(list []ssa.Value) (values []value) {
+	for _, v := range list {
+		values = append(values, f.eval(v))
+	}
+	return values
 }
 
 func zero(t types.Type) (v value) {
@@ -143,7 +154,7 @@ func (f *function) site() string {
 	if _, numbered := f.sites[f.at]; !numbered {
 		f.sites[f.at] = len(f.sites)
 	}
-	return fmt.Sprintf("%d.", f.sites[f.at])
+	return fmt.Sprintf("%d.", f.sites[f.at]) + strings.Repeat("n", f.nesting)
 }
 
 // allocate returns a pointer to new memory.
@@ -160,7 +171,7 @@ func (f *function) step() {
 	case *ssa.MapUpdate:
 		f.assign(f.eval(i.Map).address(element), f.eval(i.Value), i.Value.Type())
 	case *ssa.Go:
-		f.start("the goroutine", i.Call.Value, i.Call.Args)
+		f.goStatement(&i.Call)
 	case *ssa.RunDefers:
 		for instruction := range program.Instructions(f.fn) {
 			if deferred, ok := instruction.(*ssa.Defer); ok && deferred.Block().Dominates(i.Block()) {
@@ -190,13 +201,7 @@ func (f *function) compute(v ssa.Value) value {
 	case *ssa.MakeMap, *ssa.MakeSlice:
 		return f.allocate(local, "")
 	case *ssa.MakeClosure:
-		name := strings.ReplaceAll(v.Fn.String(), "/", ".")
-		f.closures[name] = v.Fn.(*ssa.Function)
-		closure := f.allocate(local, "#"+name)
-		for n, binding := range v.Bindings {
-			f.heap.store(closure.address(index(n)), f.eval(binding), binding.Type())
-		}
-		return closure
+		return f.closure(v)
 	case *ssa.MakeInterface:
 		if isReference(v.X.Type()) {
 			return f.eval(v.X)
@@ -225,6 +230,20 @@ func (f *function) compute(v ssa.Value) value {
 		return f.call(v)
 	}
 	return f.selection(v)
+}
+
+// closure returns the value of a function literal or a method value.
+func (f *function) closure(v *ssa.MakeClosure) value {
+	fn := v.Fn.(*ssa.Function)
+	closure := f.allocate(local, f.functionRoot(fn))
+	for n, binding := range v.Bindings {
+		variable := f.eval(binding)
+		f.heap.store(closure.address(index(n)), variable, binding.Type())
+		if _, declared := binding.(*ssa.Alloc); declared && len(variable) == 1 && program.IsHandler(fn) && !isConstructor(fn) {
+			f.shared[variable[0].To] = stateName(fn, inputRoot(captured, n))
+		}
+	}
+	return closure
 }
 
 // selection returns the result of an instruction that selects or loads a part of its operand.
@@ -331,6 +350,13 @@ func (f *function) read(address value, shallow bool) {
 	}
 }
 
+// readAll records that all memory may be read that the values refer to.
+func (f *function) readAll(values []value) {
+	for _, v := range values {
+		f.heap.reachable(v, func(p Path, _ string, _ bool) { f.read(pointerTo(p), false) })
+	}
+}
+
 // assign interprets the assignment of v, of type t, to an address.
 func (f *function) assign(address, v value, t types.Type) {
 	f.write(address, f.here())
@@ -340,17 +366,8 @@ func (f *function) assign(address, v value, t types.Type) {
 			f.write(pointerTo(r.To+element), f.here())
 		}
 	}
-	f.release(address)
+	f.release(address, v)
 	f.heap.store(address, v, t)
-}
-
-// release notes the checked sends whose memory is handed over by an assignment to address.
-func (f *function) release(address value) {
-	for p, share := range f.heap.kept {
-		if share.Checked && p.outer() && slices.ContainsFunc(address, func(r ref) bool { return r.To.leadsTo(p) }) {
-			f.released[share.pos] = true
-		}
-	}
 }
 
 // here returns the current instruction as an access.
@@ -367,19 +384,18 @@ func (f *function) write(cells value, at Access) {
 	}
 	var conflicts []Share
 	for _, cell := range cells {
-		at.Path = cell.To
+		at.Path, at.Flags = cell.To, f.flagsClear(at.Flags, cell.To)
 		if cell.To.outer() && !(cell.To[0] == global && f.ignore.Covers("globals", at.pos)) {
 			f.summary.addWrite(at)
 		}
 		for _, p := range slices.Sorted(maps.Keys(f.heap.given)) {
-			// Two elements of a container have the same name, but need not be the same memory.
-			if s := f.heap.given[p]; s.conflicts(cell.To) && !s.Checked && !strings.Contains(string(p), element+deref) {
+			if s := f.heap.given[p]; s.conflicts(cell.To) && !s.Checked && !s.guards(at) && !s.mayBeOtherElement(p) {
 				conflicts = append(conflicts, s)
 				break
 			}
 		}
 	}
 	if len(conflicts) == len(cells) { // see [heap.allGiven]
-		f.conflict(f.fn, conflicts[0], "memory", at)
+		f.conflict(f.fn, conflicts[0], f.actorState(conflicts[0].Path), at)
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"golang.org/x/tools/go/ssa"
 )
 
 // Access is a place in the source at which memory is written or given to another goroutine.
@@ -13,6 +15,7 @@ type Access struct {
 	Path  Path
 	Chain []string // the functions that lead to it, outermost first
 	Where string   // its position, if it is in another package
+	Flags []string // boolean fields that a send sets, or that are false at a write; see [Share.guards]
 
 	pos token.Pos // in this package; not part of a fact
 }
@@ -26,12 +29,22 @@ type Share struct {
 	Shallow bool   // the other goroutine does not follow the references in it
 	Written bool   // the other goroutine modifies it
 	Checked bool   // the sender checks the result of the send, and may keep a rejected message
+	Spawned bool   // the other goroutine runs the constructor of a new actor
+
+	delivery ssa.Value // the result of the send, if the function that is being interpreted uses it
 }
 
 // conflicts reports whether a write to cell changes the shared memory.
 func (s Share) conflicts(cell Path) bool {
 	_, inside := cell.below(s.Path)
 	return s.Path.contains(cell) || cell.contains(s.Path) || inside && !s.Shallow
+}
+
+// mayBeOtherElement reports whether memory named p is reached through an element of a container. Two elements have the
+// same name, but need not be the same memory.
+func (s Share) mayBeOtherElement(p Path) bool {
+	_, rest, _ := strings.Cut(string(p), element)
+	return strings.Contains(string(p), element+deref) || s.delivery != nil && strings.Contains(rest, deref)
 }
 
 // heap is what is known about memory at one point of a function.
@@ -75,11 +88,16 @@ func (h *heap) content(cell Path) value {
 }
 
 // load returns the value of type t at an address.
-func (h *heap) load(address value, t types.Type) (v value) {
+func (h *heap) load(address value, t types.Type) value {
 	if t == nil {
 		return nil
 	}
-	for _, steps := range references(t) {
+	return h.loadAt(address, references(t))
+}
+
+// loadAt returns the value at an address, given the steps to its references.
+func (h *heap) loadAt(address value, references []string) (v value) {
+	for _, steps := range references {
 		for _, cell := range address.address(steps).withoutNil() {
 			v = v.union(h.content(cell.To).as(steps))
 		}
@@ -103,7 +121,7 @@ func (h *heap) store(address, v value, t types.Type) {
 func (h *heap) set(cells, v value) {
 	cells = cells.withoutNil()
 	for _, cell := range cells {
-		maps.DeleteFunc(h.kept, func(p Path, _ Share) bool { return cell.To.leadsTo(p) })
+		maps.DeleteFunc(h.kept, func(p Path, _ Share) bool { return cell.To.leadsTo(p) && !h.retains(cell.To, v, p) })
 		if len(cells) > 1 || !cell.To.outer() && strings.Contains(string(cell.To), element) {
 			h.cells[cell.To] = h.cells[cell.To].union(v)
 		} else {
@@ -113,11 +131,21 @@ func (h *heap) set(cells, v value) {
 			continue
 		}
 		for p, share := range h.given {
-			if steps, ok := p.below(v[0].To); ok && !share.Checked && h.allGiven(v, steps) {
+			if steps, ok := v[0].reaches(p); ok && !share.Checked && h.allGiven(v, steps) {
 				h.kept[cell.To+deref+Path(steps)] = share
 			}
 		}
 	}
+}
+
+// retains reports whether the way p through a cell still leads to the same memory after v is stored in the cell, as
+// it does after s = append(s[:0], x).
+func (h *heap) retains(cell Path, v value, p Path) bool {
+	held := h.content(cell)
+	changes := func(r ref) bool {
+		return r.Advanced || r.To[0] == null || !slices.ContainsFunc(held, func(old ref) bool { return old.To == r.To })
+	}
+	return len(v) > 0 && !(cell + deref + element).leadsTo(p) && !slices.ContainsFunc(v, changes)
 }
 
 // allGiven reports whether every target of v has been given away. If only some have, the ways through the function
@@ -183,7 +211,7 @@ func firstField(steps string) string {
 
 // give records that another goroutine can use the memory at s.Path.
 func (h *heap) give(s Share) {
-	if earlier, ok := h.given[s.Path]; ok && earlier.pos == s.pos && earlier.Written {
+	if earlier, ok := h.given[s.Path]; ok && earlier.Written && (earlier.pos == s.pos || s.Task && !s.Written) {
 		return
 	}
 	h.given[s.Path] = s
@@ -192,7 +220,7 @@ func (h *heap) give(s Share) {
 	}
 	for cell, v := range h.cells {
 		for _, r := range v {
-			if steps, ok := s.Path.below(r.To); ok && !r.Advanced && !h.replacedFrom(r.To, s.Path) {
+			if steps, ok := r.reaches(s.Path); ok && !h.replacedFrom(r.To, s.Path) {
 				h.kept[cell+deref+Path(steps)] = s
 			}
 		}
@@ -209,7 +237,7 @@ func (h *heap) replaced(p Path) bool {
 func (h *heap) replacedFrom(start, p Path) bool {
 	for cell, v := range h.cells {
 		_, onTheWay := cell.below(start)
-		original := func(r ref) bool { return r.To == cell+deref && !r.Advanced }
+		original := func(r ref) bool { _, ok := r.reaches(p); return ok && r.To == cell+deref }
 		if onTheWay && cell.leadsTo(p) && !slices.ContainsFunc(v, original) {
 			return true
 		}

@@ -74,7 +74,9 @@ func (f *function) clone(container value, t types.Type, more value) value {
 // modifies holds the library functions that modify the memory of an argument in place, with its index.
 var modifies = map[string]int{
 	"encoding/json.Unmarshal": 1, "encoding/json.Decoder.Decode": 1, "io.ReadFull": 1, "crypto/rand.Read": 0,
-	"os.File.Read": 1, "os.File.ReadAt": 1,
+	"os.File.Read": 1, "os.File.ReadAt": 1, "io.ReadAtLeast": 1, "bufio.Reader.Read": 1, "bytes.Reader.Read": 1,
+	"bytes.Buffer.Read": 1, "strings.Reader.Read": 1, "io.Reader.Read": 0, "encoding/hex.Encode": 0,
+	"encoding/binary.PutUvarint": 0, "encoding/binary.PutVarint": 0,
 }
 
 func init() {
@@ -94,12 +96,19 @@ func init() {
 	add(1, "encoding/binary.littleEndian", "PutUint16 PutUint32 PutUint64")
 }
 
-// library interprets a call of a function that has no summary. Unless it is listed here, the function is assumed to
-// read its arguments, and to return new memory.
-func (f *function) library(name string, args []ssa.Value, results types.Type) value {
-	for _, arg := range args {
-		f.heap.reachable(f.eval(arg), func(p Path, _ string, _ bool) { f.read(pointerTo(p), false) })
+// appendsTo returns the slice that a function such as strconv.AppendInt or time.Time.AppendFormat extends, or nil.
+func appendsTo(name string, args []ssa.Value, results types.Type) ssa.Value {
+	_, slice := results.Underlying().(*types.Slice)
+	i := slices.IndexFunc(args, func(arg ssa.Value) bool { return types.Identical(arg.Type(), results) })
+	if !slice || i < 0 || !strings.HasPrefix(name[strings.LastIndex(name, ".")+1:], "Append") {
+		return nil
 	}
+	return args[i]
+}
+
+// library interprets a call of a function that has no summary. Unless it is listed here, the function is assumed to
+// modify nothing, and to return new memory.
+func (f *function) library(name string, args []ssa.Value, results types.Type) value {
 	if len(args) == 0 {
 		return f.unknown(results)
 	}
@@ -123,10 +132,8 @@ func (f *function) library(name string, args []ssa.Value, results types.Type) va
 	case name == "maps.Copy":
 		t := elementType(args[0].Type())
 		f.assign(first.address(element), f.load(f.eval(args[1]).address(element), t), t)
-	case prefix("strconv.Append", "fmt.Append", "slices.AppendSeq", "encoding/binary.Append"):
-		if isReference(results) {
-			return f.grow(first)
-		}
+	case appendsTo(name, args, results) != nil:
+		return f.grow(f.eval(appendsTo(name, args, results)))
 	case name == "bytes.Buffer.Bytes":
 		return first.address("/bytes" + deref)
 	case prefix("bytes.Buffer.Reset", "bytes.Buffer.Truncate"):

@@ -5,6 +5,7 @@
 // says what the function reads, writes and gives away, and is a fact for other packages. A finding is memory that is
 // given away and then written by the same function, or that one handler gives away but keeps in the actor's state and
 // any handler writes. Memory that the sender keeps, or sends twice, must not be written by the receiver either.
+// A call of a function value that comes from outside is left to the caller that knows the value (see [Callback]).
 //
 // The analysis is not sound. It assumes that unknown functions, which include the methods of interfaces, modify
 // nothing and return new memory, and that two parameters never refer to the same memory.
@@ -14,6 +15,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"go/token"
+	"maps"
 	"reflect"
 	"slices"
 
@@ -55,7 +57,10 @@ type Summary struct {
 	Cells       map[Path]value // the references that it has stored when it returns
 	Results     value
 	Given, Kept []Share // see [heap]
-	UsesContext bool
+	Contexts    []Use
+	Callbacks   []Callback
+	Captures    [][]string          // for each captured variable, the steps to its references
+	Literals    map[string]*Summary // in a fact: the function values that it returns or stores, by name
 }
 
 // AFact implements [analysis.Fact].
@@ -67,9 +72,11 @@ func (s *Summary) GobEncode() ([]byte, error) { return json.Marshal(s) }
 // GobDecode is the inverse of GobEncode.
 func (s *Summary) GobDecode(data []byte) error { return json.Unmarshal(data, s) }
 
-// addWrite keeps one write for each path, and all writes of package-level variables, each of which is reported.
+// addWrite keeps one write for each path and its flags, and all writes of package-level variables, each of which is reported.
 func (s *Summary) addWrite(w Access) {
-	same := func(a Access) bool { return a.Path == w.Path && (w.Path[0] != global || a.pos == w.pos) }
+	same := func(a Access) bool {
+		return a.Path == w.Path && slices.Equal(a.Flags, w.Flags) && (w.Path[0] != global || a.pos == w.pos)
+	}
 	if !slices.ContainsFunc(s.Writes, same) {
 		s.Writes = append(s.Writes, w)
 	}
@@ -83,7 +90,9 @@ type pkg struct {
 	summaries map[*ssa.Function]*Summary // nil while it is computed
 	called    map[*ssa.Function]bool     // the targets of static calls
 	inActor   map[*ssa.Function]bool     // the functions that handlers reach
-	closures  map[string]*ssa.Function   // by the end of the root of their values
+	functions map[string]*ssa.Function   // by the end of the root of their values
+	imported  map[string]*Summary        // the same for the function literals of other packages
+	stored    map[Path]task              // what the function values in actors' states use, by [stateName]
 	sentTwice []Share
 	findings  []analysis.Diagnostic
 }
@@ -93,7 +102,7 @@ func run(pass *analysis.Pass) (any, error) {
 		pass: pass, program: pass.ResultOf[program.Analyzer].(*program.Program),
 		ignore:    pass.ResultOf[ignore.Analyzer].(*ignore.Set),
 		summaries: map[*ssa.Function]*Summary{}, called: map[*ssa.Function]bool{}, inActor: map[*ssa.Function]bool{},
-		closures: map[string]*ssa.Function{},
+		functions: map[string]*ssa.Function{}, imported: map[string]*Summary{}, stored: map[Path]task{},
 	}
 	var handlers []*ssa.Function
 	for _, f := range p.program.Funcs {
@@ -104,7 +113,9 @@ func run(pass *analysis.Pass) (any, error) {
 	}
 	for _, f := range p.program.Funcs {
 		if s, object := p.summaryOf(f), program.Object(f); s != nil && object != nil && object.Exported() {
-			pass.ExportObjectFact(object, p.exported(*s, program.IsHandler(f)))
+			fact := p.exported(*s, program.IsHandler(f))
+			fact.Literals = p.literalsOf(s)
+			pass.ExportObjectFact(object, fact)
 		}
 	}
 	p.checkGlobals(handlers)
@@ -132,11 +143,12 @@ func (p *pkg) summaryOf(fn *ssa.Function) *Summary {
 	if fn.Blocks != nil {
 		(&function{
 			pkg: p, fn: fn, summary: s, values: map[ssa.Value]value{},
-			sites: map[ssa.Instruction]int{}, released: map[token.Pos]bool{},
+			sites: map[ssa.Instruction]int{}, released: map[token.Pos]bool{}, shared: map[Path]Path{},
 		}).run()
 	} else if object := program.Object(fn); object == nil || !p.pass.ImportObjectFact(object, s) {
 		return nil
 	}
+	maps.Copy(p.imported, s.Literals)
 	p.summaries[fn] = s
 	return s
 }
@@ -152,6 +164,13 @@ func (p *pkg) exported(s Summary, handler bool) *Summary {
 	s.Given, s.Kept = slices.Clone(s.Given), slices.Clone(s.Kept)
 	for i := range s.Writes {
 		export(&s.Writes[i])
+	}
+	s.Contexts, s.Callbacks = slices.Clone(s.Contexts), slices.Clone(s.Callbacks)
+	for i := range s.Contexts {
+		export(&s.Contexts[i].Access)
+	}
+	for i := range s.Callbacks {
+		export(&s.Callbacks[i].Access)
 	}
 	for _, shares := range [][]Share{s.Given, s.Kept} {
 		for i := range shares {

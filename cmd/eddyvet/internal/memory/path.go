@@ -46,6 +46,12 @@ func (p Path) outer() bool {
 	return p[0] == param || p[0] == captured || p[0] == global || p[0] == received
 }
 
+// isInput reports whether p is what a parameter or a captured variable refers to, without a field or an element.
+func (p Path) isInput() bool {
+	_, steps := p.split()
+	return (p[0] == param || p[0] == captured) && strings.ReplaceAll(steps, deref, "") == ""
+}
+
 // typed returns p with the name of its root's type as the root, or "" if the root has none.
 func (p Path) typed() Path {
 	root, steps := p.split()
@@ -93,6 +99,12 @@ type ref struct {
 	To        Path
 	Truncated bool // a slice that was shortened at its end, so that append overwrites elements
 	Advanced  bool // a slice that was shortened at its start
+}
+
+// reaches returns the steps from the target of r to p. It returns false if p may belong to an element that was cut off.
+func (r ref) reaches(p Path) (steps string, ok bool) {
+	steps, ok = p.below(r.To)
+	return steps, ok && !r.Advanced && !(r.Truncated && (r.To + element).leadsTo(p))
 }
 
 // A value is the set of references that an SSA value or a variable may hold. Values are never modified.

@@ -36,24 +36,16 @@ func (p *pkg) report(rule string, at Access, problem, remedy string) {
 
 func (p *pkg) where(a Access) string { return cmp.Or(a.Where, program.Where(p.pass.Fset, a.pos)) }
 
-// conflict reports shared memory that is written.
-func (p *pkg) conflict(in *ssa.Function, s Share, memory string, write Access) {
-	modified := fmt.Sprintf("%s that is modified afterwards (%s)", memory, p.where(write))
-	if memory != "memory" {
-		modified = fmt.Sprintf("%s, which the actor modifies (%s)", memory, p.where(write))
+// conflict reports shared memory that is written. state is its name as in [stateName], if it has one.
+func (p *pkg) conflict(in *ssa.Function, s Share, state Path, write Access) {
+	modified := fmt.Sprintf("memory that is modified afterwards (%s)", p.where(write))
+	if state != "" {
+		modified = fmt.Sprintf("%s, which the actor modifies (%s)", stateText(state), p.where(write))
 	}
 	if !s.Task {
 		p.report(s.Rule(), s.Access, s.By+" refers to "+modified, remedyOfMessage)
 	} else if p.inActor[in] {
 		p.report(s.Rule(), s.Access, s.By+" uses "+modified, remedyOfTask)
-	}
-}
-
-// contextLeaves reports a Context that another goroutine gets.
-func (p *pkg) contextLeaves(in *ssa.Function, s Share) {
-	if p.inActor[in] {
-		p.report("capture", s.Access, s.By+" takes the Context out of its actor",
-			"pass on Context.Self instead, and use the Context when a message arrives")
 	}
 }
 

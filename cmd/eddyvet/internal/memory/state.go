@@ -28,18 +28,25 @@ func (p *pkg) checkState(handlers []*ssa.Function) {
 		}
 	}
 	for _, f := range entries {
+		var shares []Share
 		for _, s := range p.summaries[f].Kept {
-			if v := input(f, s.Path); v != nil && !s.Task && api.IsContext(v.Type()) {
+			used := !s.Task || strings.HasSuffix(string(s.Path), scopeStep)
+			if v := input(f, s.Path); v != nil && used && api.IsContext(v.Type()) {
 				p.contextLeaves(f, s)
 			}
-			if s.Path = stateName(f, s.Path); s.Path == "" {
-				continue
+			if s.Path = stateName(f, s.Path); s.Path != "" {
+				shares = append(shares, s)
 			}
+		}
+		for _, c := range p.summaries[f].Callbacks {
+			shares = append(shares, p.storedTask(f, c)...)
+		}
+		for _, s := range shares {
 			if s.Written {
 				problem := s.By + " modifies " + stateText(s.Path) + ", which belongs to the actor"
 				p.report(s.Rule(), s.Access, problem, remedyOfTask)
 			} else if w, ok := firstConflict(s, writes); ok {
-				p.conflict(f, s, stateText(s.Path), w)
+				p.conflict(f, s, s.Path, w)
 			} else {
 				checkReceiver(s, stateText(s.Path)+", which the sender keeps")
 			}
@@ -52,7 +59,7 @@ func (p *pkg) checkState(handlers []*ssa.Function) {
 
 func firstConflict(s Share, writes []Access) (Access, bool) {
 	for _, w := range writes {
-		if s.conflicts(w.Path) {
+		if s.conflicts(w.Path) && !s.guards(w) {
 			return w, true
 		}
 	}

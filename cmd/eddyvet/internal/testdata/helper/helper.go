@@ -2,6 +2,7 @@
 package helper
 
 import (
+	"context"
 	"maps"
 	"slices"
 	"time"
@@ -38,3 +39,25 @@ func Keys[M ~map[K]V, K comparable, V any](m M) (keys []K) {
 }
 
 func Tell(to actor.Ref[any], m any) { to.Send(m) }
+
+func Offer(to actor.Ref[any], m any) actor.Delivery { return to.Send(m) }
+func Refill(buffer, from []int) []int               { return append(buffer[:0], from...) }
+func Arm(c *actor.Context[any])                     { c.After(1, nil) }
+func Name(c *actor.Context[any]) string             { return c.Path() }
+
+func Background(c *actor.Context[any], f func()) {
+	actor.Do(c, Work(f), func(a actor.Answer[int]) any { return a })
+}
+
+func Work(f func()) func(context.Context) (int, error) {
+	return func(context.Context) (int, error) { f(); return 0, nil }
+}
+
+func Start(s actor.Scope, setUp func()) {
+	actor.Spawn(s, "child", func(*actor.Context[any]) actor.Actor[any] { setUp(); return nil })
+}
+
+type Runner struct{ job func() }
+
+func NewRunner(job func()) *Runner          { return &Runner{job} }
+func (r *Runner) Run(c *actor.Context[any]) { Background(c, r.job) }

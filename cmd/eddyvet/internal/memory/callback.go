@@ -1,0 +1,257 @@
+package memory
+
+import (
+	"go/types"
+	"maps"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+
+	"eddy/cmd/eddyvet/internal/api"
+	"eddy/cmd/eddyvet/internal/program"
+)
+
+// Callback is a call of a function value that comes from outside the calling function: from a parameter, a captured
+// variable or a field. The first caller that knows the value interprets the call.
+type Callback struct {
+	Access          // Path names the function value
+	Args    []value // may be shorter than the list of parameters
+	By      string  // what runs it in another goroutine, as in [Share]; empty for an ordinary call
+	Spawned bool    // it is, or is called by, the constructor of a new actor
+}
+
+// Bounds on the callbacks of one function, and on callbacks that call other callbacks.
+const (
+	callbacksMax = 32
+	nestingMax   = 4
+)
+
+// functionRoot returns the end of the root by which a value of fn is known.
+func (p *pkg) functionRoot(fn *ssa.Function) string {
+	name := strings.ReplaceAll(fn.String(), "/", ".")
+	p.functions[name] = fn
+	return "#" + name
+}
+
+// functionName returns the name of the function whose value is at p, or "".
+func (p Path) functionName() string {
+	_, name, _ := strings.Cut(string(p), "#")
+	return name
+}
+
+// leaveToCallers adds a callback to the summary, if callers can know its function value.
+func (f *function) leaveToCallers(c Callback) {
+	all := f.summary.Callbacks
+	same := func(d Callback) bool { return d.Path == c.Path && d.By == c.By && d.pos == c.pos }
+	if f.final && (c.Path[0] == param || c.Path[0] == captured) && len(all) < callbacksMax && !slices.ContainsFunc(all, same) {
+		f.summary.Callbacks = append(all, c)
+	}
+}
+
+// callUnknown records an ordinary call of a function value that has no summary. Unless a caller passes the function,
+// it is assumed to read its arguments.
+func (f *function) callUnknown(callee value, args []value) {
+	for _, r := range callee {
+		c := Callback{Access: f.here(), Args: args}
+		c.Path = r.To
+		f.leaveToCallers(c)
+	}
+	if len(callee) != 1 || !callee[0].To.isInput() {
+		f.readAll(args)
+	}
+}
+
+// withoutOptionalStarts removes the concurrent calls of each parameter that the function also calls itself. Another
+// argument probably selects one of the two ways.
+func withoutOptionalStarts(all []Callback) []Callback {
+	return slices.DeleteFunc(slices.Clone(all), func(c Callback) bool {
+		return c.By != "" && c.Path.isInput() &&
+			slices.ContainsFunc(all, func(d Callback) bool { return d.Path == c.Path && d.By == "" })
+	})
+}
+
+// arguments returns the arguments of a callback in the caller's names.
+func (b *binding) arguments(c Callback) (args []value) {
+	for _, arg := range c.Args {
+		args = append(args, b.translate(arg))
+	}
+	return args
+}
+
+// callBack interprets the callbacks of the callee with the function values of the caller.
+func (b *binding) callBack() {
+	f := b.f
+	for _, c := range b.Callbacks {
+		callee, args := b.resolve(c.Path), b.arguments(c)
+		if c.By != "" {
+			c.Access, c.Args = b.atCall(c.Access), args
+			f.start(c, callee)
+			continue
+		}
+		if inner := f.bind(callee, args); inner == nil {
+			f.callUnknown(callee, args)
+		} else if f.nesting < nestingMax && !inner.isLoopBody() {
+			f.nesting++
+			inner.applyPossibly()
+			f.nesting--
+		}
+	}
+}
+
+// A task is what a function uses when it runs in another goroutine.
+type task struct {
+	shares   []Share    // the memory that it reads and writes
+	globals  []Access   // its writes to package-level variables
+	contexts []Use      // the Contexts that it uses
+	unknown  []Callback // its calls of function values that are not known here
+}
+
+// add adds the effects of call c of any function that callee may be, and of the functions that this calls back.
+func (t *task) add(f *function, c Callback, callee value, nesting int) {
+	share := func(cells value, shallow, written bool) {
+		for _, cell := range cells.withoutNil() {
+			s := Share{Access: c.Access, By: c.By, Task: true, Shallow: shallow, Written: written}
+			s.Path = cell.To
+			t.shares = append(t.shares, s)
+		}
+	}
+	for _, r := range callee {
+		b := f.bind(value{r}, c.Args)
+		if b == nil {
+			unknown := c
+			unknown.Path = r.To
+			t.unknown = append(t.unknown, unknown)
+			if nesting > 0 && !r.To.isInput() { // as in callUnknown
+				f.heap.reachable(slices.Concat(c.Args...), func(p Path, _ string, _ bool) { share(pointerTo(p), false, false) })
+			}
+			continue
+		}
+		for _, p := range slices.Sorted(maps.Keys(b.Reads)) {
+			share(b.resolve(p), b.Reads[p], false)
+		}
+		for _, w := range b.Writes {
+			switch {
+			case c.Spawned: // A constructor may initialize the memory that it takes over.
+			case w.Path[0] == global:
+				t.globals = append(t.globals, b.access(w))
+			default:
+				share(b.resolve(w.Path), true, true)
+			}
+		}
+		t.contexts = append(t.contexts, b.contexts()...)
+		for _, inner := range b.Callbacks {
+			if nesting < nestingMax {
+				t.add(f, Callback{c.Access, b.arguments(inner), c.By, c.Spawned}, b.resolve(inner.Path), nesting+1)
+			}
+		}
+	}
+}
+
+// start interprets call c of a function value in another goroutine.
+func (f *function) start(c Callback, callee value) {
+	var t task
+	t.add(f, c, callee, 0)
+	for _, use := range t.contexts {
+		f.useElsewhere(use, c)
+	}
+	for _, s := range t.shares {
+		if s.Written && s.Path[0] == global {
+			f.write(pointerTo(s.Path), s.Access)
+		} else {
+			f.give(s)
+		}
+	}
+	for _, w := range t.globals {
+		f.write(pointerTo(w.Path), w)
+	}
+	for _, unknown := range t.unknown {
+		f.leaveToCallers(unknown)
+	}
+}
+
+// noteStoredFunctions records what the function values use that are in an actor's state when the function returns.
+// Another handler may start them; see [pkg.storedTask].
+func (f *function) noteStoredFunctions(exit *heap) {
+	for _, cell := range slices.Sorted(maps.Keys(exit.cells)) {
+		holder := f.actorState(cell)
+		if holder == "" {
+			continue
+		}
+		exit.reachable(exit.cells[cell], func(p Path, way string, _ bool) {
+			if p.functionName() == "" {
+				return
+			}
+			var t task
+			f.heap = newHeap()
+			f.heap.cells = exit.cells
+			t.add(f, Callback{}, pointerTo(p), 0)
+			for _, s := range t.shares {
+				f.heap.give(s)
+			}
+			stored := f.stored[holder+Path(way)]
+			for _, kept := range slices.Sorted(maps.Keys(f.heap.kept)) {
+				s := f.heap.kept[kept]
+				if s.Path = f.actorState(kept); s.Path != "" {
+					stored.shares = append(stored.shares, s)
+				}
+			}
+			stored.contexts = append(stored.contexts, t.contexts...)
+			f.stored[holder+Path(way)] = stored
+		})
+	}
+}
+
+// actorState is like [stateName], but f need not be a handler. It also names the variables of f that a handler captures.
+func (f *function) actorState(p Path) Path {
+	root, steps := p.split()
+	if name, ok := f.shared[root]; ok {
+		return name + Path(steps)
+	}
+	if v := input(f.fn, p); v != nil && !api.IsActor(v.Type()) && !(p[0] == captured && program.IsHandler(f.fn)) {
+		return ""
+	}
+	return stateName(f.fn, p)
+}
+
+// storedTask returns the state that handler f shares by starting a function value from the actor's state. It reports a
+// Context that the function uses.
+func (p *pkg) storedTask(f *ssa.Function, c Callback) (shares []Share) {
+	name := stateName(f, c.Path)
+	if c.By == "" || name == "" {
+		return nil
+	}
+	by := c.By + " (" + stateText(name) + ")"
+	if slices.ContainsFunc(p.stored[name].contexts, func(u Use) bool { return u.Certain && u.Path.outer() }) {
+		p.contextLeaves(f, Share{Access: c.Access, By: by})
+	}
+	for _, s := range p.stored[name].shares {
+		path := s.Path
+		s.Access, s.By = c.Access, by
+		s.Path = path
+		shares = append(shares, s)
+	}
+	return shares
+}
+
+// literalsOf returns the summaries of the function literals and method values that s returns or stores, for other
+// packages.
+func (p *pkg) literalsOf(s *Summary) map[string]*Summary {
+	literals := map[string]*Summary{}
+	for _, v := range append(slices.Collect(maps.Values(s.Cells)), s.Results) {
+		for _, r := range v {
+			name := r.To.functionName()
+			if fn := p.functions[name]; fn == nil && p.imported[name] != nil {
+				literals[name] = p.imported[name]
+			} else if literal := p.summaryOf(program.Origin(fn)); literal != nil && fn.Blocks != nil {
+				literals[name] = p.exported(*literal, program.IsHandler(fn))
+			}
+		}
+	}
+	return literals
+}
+
+func isFunction(v ssa.Value) bool {
+	_, ok := v.Type().Underlying().(*types.Signature)
+	return ok
+}
