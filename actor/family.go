@@ -29,6 +29,7 @@ type family struct {
 }
 
 func (c *core) ensureFamily() *family {
+	c.checkOwner("start an actor or a worker")
 	if c.family == nil {
 		c.family = &family{names: make(map[string]*core)}
 	}

@@ -26,10 +26,10 @@ const (
 )
 
 // CheckRules makes the simulator look for actors that break the rules: memory that is sent in a message and then
-// modified while both actors can reach it, handlers that call [Call] or [Ref.SendWait], and actors that wait for space
-// in each other's mailboxes. Under [Simulator.Guard] it also notices handlers that sleep, and goroutines that send
-// messages on a handler's behalf. The checks do not change the run. Call CheckRules before any actor is spawned, and
-// [Simulator.Violations] for the results.
+// modified while both actors can reach it, handlers that call [Call] or [Ref.SendWait], actors that wait for space in
+// each other's mailboxes, and timers, requests and children that are started with the [Context] of another actor. Under
+// [Simulator.Guard] it also notices handlers that sleep, and goroutines that send messages on a handler's behalf. The
+// checks do not change the run. Call CheckRules before any actor is spawned, and [Simulator.Violations] for the results.
 func (sim *Simulator) CheckRules() {
 	if sim.rules == nil {
 		sim.rules = &ruleChecker{memory: ownership.NewChecker(), reported: make(chan Violation, maxPendingViolations)}
@@ -119,6 +119,37 @@ func (sim *Simulator) checkSend(to *loop, p parcel) {
 		sender = from.holder()
 	}
 	sim.rules.memory.Sent(sender, to.holder(), p.contents())
+}
+
+// checkOwner reports a violation if another simulated actor is using c's Context for the given purpose. Any actor may
+// spawn under the root of a system.
+func (c *core) checkOwner(purpose string) {
+	owner, isLoop := c.inbox.(*loop)
+	if !isLoop {
+		return
+	}
+	q, simulated := owner.box.queue.(*simQueue)
+	if !simulated || q.simulator.rules == nil || owner == c.id.sys.root {
+		return
+	}
+	if user := q.simulator.running; user != nil && user != owner {
+		q.simulator.rules.add(foreignContext(user, owner, purpose))
+	}
+}
+
+// foreignContext returns the violation for a step of user that uses the Context of owner.
+func foreignContext(user, owner *loop, purpose string) Violation {
+	who, remedy := "a handler of "+user.id.path, "Use the handler's own Context, or send a message to "+owner.id.path
+	switch {
+	case user.isWorker():
+		who, remedy = "a function that was passed to actor.Do", "Return a result, and use the Context in the handler of that result"
+	case user.typed.incarnation() == nil:
+		who, remedy = "the constructor of "+user.id.path, "Use the Context that is the constructor's parameter"
+	}
+	position := goroutine.Origin(goroutine.Here().Frames())
+	text := fmt.Sprintf("%s used the Context of %s to %s%s. It runs in another goroutine, so in a live system this is a data race. %s.",
+		who, owner.id.path, purpose, atPosition(position), remedy)
+	return Violation{ruleGoroutine, owner.id.sys.name, position, text}
 }
 
 // checkBlocking reports a blocking call as a violation if a handler made it. Work that was started by [Do] may block.

@@ -141,6 +141,54 @@ func TestCallIsReportedInHandlersOnly(t *testing.T) {
 	}
 }
 
+func TestOnlyTheContextOfAnotherActorIsReported(t *testing.T) {
+	type ctx = *actor.Context[int]
+	idle := func(ctx) actor.Actor[int] { return actor.Func[int](func(ctx, int) {}) }
+	inChild := func(c ctx, f func(own ctx)) {
+		actor.Spawn(c, "child", func(own ctx) actor.Actor[int] { f(own); return idle(own) })
+	}
+	inWorker := func(c ctx, f func()) {
+		actor.Do(c, func(context.Context) (int, error) { f(); return 0, nil }, func(actor.Answer[int]) int { return 0 })
+	}
+	for want, start := range map[string]func(c ctx){
+		"the constructor of parent/child used the Context of parent to set a timer": func(c ctx) {
+			inChild(c, func(ctx) { c.After(time.Second, 0) })
+		},
+		"the constructor of parent/child used the Context of parent to start an actor": func(c ctx) {
+			inChild(c, func(ctx) { actor.Spawn(c, "grandchild", idle) })
+		},
+		"a handler of other used the Context of parent to start an actor or a worker": func(c ctx) {
+			spawnFunc(c.System(), "other", func(ctx, int) { inWorker(c, func() {}) }).Send(0)
+		},
+		"a function that was passed to actor.Do used the Context of parent to set a timer": func(c ctx) {
+			inWorker(c, func() { c.After(time.Second, 0) })
+		},
+		"": func(c ctx) {
+			inWorker(c, func() { c.Self().Send(0) })
+			inChild(c, func(own ctx) {
+				own.After(time.Second, 0)
+				actor.Spawn(own, "grandchild", idle)
+				actor.Spawn(c.System(), "sibling", idle)
+				c.Self().SendBy(own, 0)
+			})
+		},
+	} {
+		simulator := actor.NewSimulator(1)
+		simulator.CheckRules()
+		spawnFunc(actor.NewSystem("n1", simulator), "parent", func(c ctx, m int) {
+			if m == 1 {
+				start(c)
+			}
+		}).Send(1)
+		simulator.Run(time.Minute)
+		found := simulator.Violations()
+		reported := len(found) == 1 && strings.HasPrefix(found[0].Text, want) && strings.Contains(found[0].Position, "rules_test.go:")
+		if want == "" && len(found) > 0 || want != "" && !reported {
+			t.Errorf("got %v, want %q", found, want)
+		}
+	}
+}
+
 func TestGuardReturnsWhenAHandlerBlocks(t *testing.T) {
 	t.Parallel()
 	simulator, never := actor.NewSimulator(1), make(chan int)

@@ -75,6 +75,7 @@ func (c *core) ensureTimers() *timerQueue {
 
 // schedule adds d to the actor's deadlines, due after delay. The caller must then call armTimer.
 func (c *core) schedule(d *deadline, owner expirer, delay time.Duration) {
+	c.checkOwner("set a timer or make a request")
 	q := c.ensureTimers()
 	q.seq++
 	d.at, d.seq, d.owner, d.cause = later(c.clock(), delay), q.seq, owner, c.hooks.cause()
