@@ -18,7 +18,10 @@ and one that the receiver modifies while the sender or a second receiver has it.
 Replies to actor.Ask, and the state that a child gets from its parent, count as
 messages. It is correct to send a copy, to hand the memory over and replace the
 reference to it, to share a slice that is only appended to, and to share memory
-that nobody modifies. Messages to other nodes are encoded immediately.`,
+that nobody modifies. Messages to other nodes are encoded immediately.
+
+A buffer may be reused if its message was rejected, if the receiver has sent it
+back, or while a field next to it, which the send sets, is false or zero.`,
 	Requires: memory.Requires,
 	Run:      memory.Report,
 }

@@ -15,7 +15,11 @@ var Analyzer = &analysis.Analyzer{
 A function that is started by a go statement, actor.Do or time.AfterFunc runs
 concurrently with the actor's handlers. The rule reports one that uses the
 Context, modifies the actor's state, or reads state that a handler modifies.
-It also reports a Context in a message.`,
+The function may get there through parameters, variables and fields.
+
+The rule also reports a Context in a message, and the parent's Context in the
+constructor of a child. Any goroutine may call Context.Self, Path and System,
+and a child may also call its parent's Now and Elapsed.`,
 	Requires: memory.Requires,
 	Run:      memory.Report,
 }

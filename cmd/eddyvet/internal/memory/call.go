@@ -26,17 +26,13 @@ func (f *function) call(site ssa.CallInstruction) value {
 	var v value
 	callee, args := f.eval(call.Value), f.evalAll(call.Args)
 	if b := f.bind(callee, args); b != nil && !call.IsInvoke() {
-		f.called[program.Origin(call.StaticCallee())] = true
+		f.called[program.Origin(call.StaticCallee())], b.args = true, call.Args
 		if v = b.apply(); call.Signature().Results().Len() == 1 {
 			v = v.part(index(0))
 		}
 	} else {
 		name := api.Name(program.Callee(call))
-		if call.IsInvoke() || call.StaticCallee() != nil {
-			f.readAll(args)
-		} else {
-			f.callUnknown(callee, args)
-		}
+		f.callUnknown(callee, methodName(call), args)
 		f.passContexts(name, call.Args)
 		v = f.library(name, call.Args, results)
 	}
@@ -44,13 +40,18 @@ func (f *function) call(site ssa.CallInstruction) value {
 	return v
 }
 
+// methodName returns the name of the interface method that a call invokes, or "".
+func methodName(call *ssa.CallCommon) string {
+	if call.IsInvoke() {
+		return call.Method.Name()
+	}
+	return ""
+}
+
 // goStatement interprets the start of a goroutine.
 func (f *function) goStatement(call *ssa.CallCommon) {
-	c := Callback{Access: f.here(), Args: f.evalAll(call.Args), By: "the goroutine"}
+	c := Callback{Access: f.here(), Method: methodName(call), Args: f.evalAll(call.Args), By: "the goroutine"}
 	callee := f.eval(call.Value)
-	if call.IsInvoke() {
-		callee = nil
-	}
 	if f.bind(callee, nil) == nil && !api.IsConcurrencySafe(api.Name(program.Callee(call))) && slices.ContainsFunc(call.Args, isContext) {
 		f.useElsewhere(Use{Access: Access{Path: Path(null)}, Certain: true}, c)
 	}
@@ -75,7 +76,7 @@ func (f *function) runtime(site ssa.CallInstruction) {
 			if b != nil && slices.Contains(f.program.Calls(f.fn), program.Call{Site: site, Callee: b.callee}) {
 				b.applyPossibly()
 			} else if b == nil && api.CallsBack(program.Callee(call), i) {
-				f.callUnknown(f.eval(arg), nil)
+				f.callUnknown(f.eval(arg), "", nil)
 			}
 		}
 	}
@@ -178,6 +179,7 @@ type binding struct {
 	f      *function
 	callee *ssa.Function  // nil for a function literal of another package
 	inputs map[Path]value // by root
+	args   []ssa.Value    // the arguments, if the call is an instruction of the caller
 	before *heap
 	site   string // identifies the call in the names of the memory that it allocates
 }

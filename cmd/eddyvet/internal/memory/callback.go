@@ -16,9 +16,14 @@ import (
 // variable or a field. The first caller that knows the value interprets the call.
 type Callback struct {
 	Access          // Path names the function value
+	Method  string  // if not empty, Path names an interface value, and this method of it is called
 	Args    []value // may be shorter than the list of parameters
 	By      string  // what runs it in another goroutine, as in [Share]; empty for an ordinary call
 	Spawned bool    // it is, or is called by, the constructor of a new actor
+}
+
+func (c Callback) sameFunction(other Callback) bool {
+	return c.Path == other.Path && c.Method == other.Method
 }
 
 // Bounds on the callbacks of one function, and on callbacks that call other callbacks.
@@ -43,21 +48,22 @@ func (p Path) functionName() string {
 // leaveToCallers adds a callback to the summary, if callers can know its function value.
 func (f *function) leaveToCallers(c Callback) {
 	all := f.summary.Callbacks
-	same := func(d Callback) bool { return d.Path == c.Path && d.By == c.By && d.pos == c.pos }
-	if f.final && (c.Path[0] == param || c.Path[0] == captured) && len(all) < callbacksMax && !slices.ContainsFunc(all, same) {
+	same := func(d Callback) bool { return d.sameFunction(c) && d.By == c.By && d.pos == c.pos }
+	outside := c.Path.isInput() || c.Method == "" && (c.Path[0] == param || c.Path[0] == captured)
+	if f.final && outside && len(all) < callbacksMax && !slices.ContainsFunc(all, same) {
 		f.summary.Callbacks = append(all, c)
 	}
 }
 
-// callUnknown records an ordinary call of a function value that has no summary. Unless a caller passes the function,
-// it is assumed to read its arguments.
-func (f *function) callUnknown(callee value, args []value) {
+// callUnknown records an ordinary call of a function value that has no summary, or of a method of an interface value.
+// Unless a caller passes the function, it is assumed to read its arguments.
+func (f *function) callUnknown(callee value, method string, args []value) {
 	for _, r := range callee {
-		c := Callback{Access: f.here(), Args: args}
+		c := Callback{Access: f.here(), Method: method, Args: args}
 		c.Path = r.To
 		f.leaveToCallers(c)
 	}
-	if len(callee) != 1 || !callee[0].To.isInput() {
+	if method != "" || len(callee) != 1 || !callee[0].To.isInput() {
 		f.readAll(args)
 	}
 }
@@ -67,7 +73,7 @@ func (f *function) callUnknown(callee value, args []value) {
 func withoutOptionalStarts(all []Callback) []Callback {
 	return slices.DeleteFunc(slices.Clone(all), func(c Callback) bool {
 		return c.By != "" && c.Path.isInput() &&
-			slices.ContainsFunc(all, func(d Callback) bool { return d.Path == c.Path && d.By == "" })
+			slices.ContainsFunc(all, func(d Callback) bool { return d.sameFunction(c) && d.By == "" })
 	})
 }
 
@@ -86,17 +92,38 @@ func (b *binding) callBack() {
 		callee, args := b.resolve(c.Path), b.arguments(c)
 		if c.By != "" {
 			c.Access, c.Args = b.atCall(c.Access), args
-			f.start(c, callee)
+			f.start(b.dispatch(c, callee))
 			continue
 		}
-		if inner := f.bind(callee, args); inner == nil {
-			f.callUnknown(callee, args)
+		if inner := f.bind(callee, args); inner == nil || c.Method != "" {
+			f.callUnknown(callee, c.Method, args)
 		} else if f.nesting < nestingMax && !inner.isLoopBody() {
 			f.nesting++
 			inner.applyPossibly()
 			f.nesting--
 		}
 	}
+}
+
+// dispatch turns the call of a method into a call of a function, if the caller converts the receiver to the interface.
+func (b *binding) dispatch(c Callback, receiver value) (Callback, value) {
+	for i, arg := range b.args {
+		box, ok := arg.(*ssa.MakeInterface)
+		if !ok || c.Method == "" || c.Path != inputRoot(param, i)+deref {
+			continue
+		}
+		prog := b.f.fn.Prog
+		for method := range prog.MethodSets.MethodSet(box.X.Type()).Methods() {
+			if method.Obj().Name() != c.Method {
+				continue
+			}
+			if fn := prog.MethodValue(method); fn != nil {
+				c.Method, c.Args = "", append([]value{b.f.eval(box.X)}, c.Args...)
+				return c, b.f.eval(fn)
+			}
+		}
+	}
+	return c, receiver
 }
 
 // A task is what a function uses when it runs in another goroutine.
@@ -118,7 +145,7 @@ func (t *task) add(f *function, c Callback, callee value, nesting int) {
 	}
 	for _, r := range callee {
 		b := f.bind(value{r}, c.Args)
-		if b == nil {
+		if b == nil || c.Method != "" {
 			unknown := c
 			unknown.Path = r.To
 			t.unknown = append(t.unknown, unknown)
@@ -142,7 +169,7 @@ func (t *task) add(f *function, c Callback, callee value, nesting int) {
 		t.contexts = append(t.contexts, b.contexts()...)
 		for _, inner := range b.Callbacks {
 			if nesting < nestingMax {
-				t.add(f, Callback{c.Access, b.arguments(inner), c.By, c.Spawned}, b.resolve(inner.Path), nesting+1)
+				t.add(f, Callback{c.Access, inner.Method, b.arguments(inner), c.By, c.Spawned}, b.resolve(inner.Path), nesting+1)
 			}
 		}
 	}

@@ -3,7 +3,6 @@ package memory
 import (
 	"go/constant"
 	"go/token"
-	"go/types"
 	"maps"
 	"slices"
 
@@ -21,7 +20,7 @@ func (f *function) enter(block *ssa.BasicBlock, after map[*ssa.BasicBlock]*heap)
 	ways := make([]*heap, len(block.Preds))
 	for i, before := range block.Preds {
 		if after[before] != nil {
-			ways[i] = after[before].along(before, block)
+			ways[i] = after[before].along(before, block).withoutReturned(before, block)
 			f.heap = f.heap.join(ways[i])
 		}
 	}
@@ -103,8 +102,13 @@ func (f *function) dependsOnDelivery(p Path, block *ssa.BasicBlock, ways []*heap
 				continue
 			}
 			for _, instruction := range block.Instrs {
-				if phi, ok := instruction.(*ssa.Phi); ok && phi.Edges[i] != phi.Edges[j] &&
-					(isFlag(phi.Type()) || refers(f.eval(phi.Edges[j])) && !refers(f.eval(phi.Edges[i]))) {
+				phi, ok := instruction.(*ssa.Phi)
+				if !ok || phi.Edges[i] == phi.Edges[j] {
+					continue
+				}
+				// The index of a loop differs between its entry and its later iterations, whatever was accepted.
+				entry := block.Dominates(block.Preds[i]) != block.Dominates(block.Preds[j])
+				if !entry && isTested(phi, map[ssa.Value]bool{}) || refers(f.eval(phi.Edges[j])) && !refers(f.eval(phi.Edges[i])) {
 					return true
 				}
 			}
@@ -127,9 +131,20 @@ func (h *heap) hasGiven(p Path) bool {
 	return given
 }
 
-func isFlag(t types.Type) bool {
-	basic, ok := t.Underlying().(*types.Basic)
-	return ok && basic.Info()&types.IsBoolean != 0 || types.IsInterface(t)
+// isTested reports whether a branch depends on v.
+func isTested(v ssa.Value, seen map[ssa.Value]bool) bool {
+	if seen[v] {
+		return false
+	}
+	seen[v] = true
+	return slices.ContainsFunc(*v.Referrers(), func(user ssa.Instruction) bool {
+		switch user.(type) {
+		case *ssa.Phi, *ssa.BinOp, *ssa.UnOp:
+			return isTested(user.(ssa.Value), seen)
+		}
+		_, branch := user.(*ssa.If)
+		return branch
+	})
 }
 
 // delivered returns s as memory that the current call sends. If the call returns a Delivery, s is checked exactly if
@@ -148,7 +163,7 @@ func (f *function) delivered(s Share) Share {
 func (f *function) release(address, v value) {
 	for p, share := range f.heap.kept {
 		replaces := func(r ref) bool { return r.To.leadsTo(p) && !f.heap.retains(r.To, v, p) }
-		if share.Checked && p.outer() && slices.ContainsFunc(address, replaces) {
+		if (share.Checked || share.delivery != nil) && p.outer() && slices.ContainsFunc(address, replaces) {
 			f.released[share.pos] = true
 		}
 	}

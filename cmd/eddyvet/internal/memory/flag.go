@@ -4,6 +4,7 @@ import (
 	"go/constant"
 	"go/token"
 	"go/types"
+	"maps"
 	"slices"
 	"strings"
 
@@ -12,61 +13,103 @@ import (
 	"eddy/cmd/eddyvet/internal/program"
 )
 
-// An actor may lend a buffer: it sets a flag such as s.busy when it sends the buffer, and writes to the buffer only
-// while the flag is false. The analysis cannot tell whether the flag is cleared too early, so it trusts the flag.
+// An actor may lend a buffer: it sets a flag such as s.busy, or increments a counter, when it sends the buffer, and
+// writes to the buffer only while the flag is clear. The analysis cannot tell whether the flag is cleared too early, so
+// it trusts the flag.
 
 // guards reports whether a flag keeps write w from happening while the message of s is in use.
 func (s Share) guards(w Access) bool {
 	return !s.Task && slices.ContainsFunc(w.Flags, func(flag string) bool { return slices.Contains(s.Flags, flag) })
 }
 
-// flagsSet returns the known flags and those that the function sets to true before or after the current instruction.
+// flagsSet returns the known flags and those that the function sets before or after the current instruction.
 func (f *function) flagsSet(known []string) []string {
 	here := f.at.Block()
 	for instruction := range program.Instructions(f.fn) {
-		if field := flagStored(instruction, true); field != nil && (here.Dominates(instruction.Block()) || instruction.Block().Dominates(here)) {
-			known = withFlag(known, field)
-		}
-	}
-	return known
-}
-
-// flagsClear returns the known flags and those that are false at the current instruction, because the function has
-// tested or cleared them. A flag counts only if its struct also holds the way to the cell that is written: the flag of
-// one peer does not protect a buffer that all peers get.
-func (f *function) flagsClear(known []string, cell Path) []string {
-	add := func(field *ssa.FieldAddr) {
-		if field != nil && holds(field.X.Type(), cell) {
-			known = withFlag(known, field)
-		}
-	}
-	for block := f.at.Block(); block != nil; block = block.Idom() {
-		for _, instruction := range block.Instrs {
-			add(flagStored(instruction, false))
-		}
-		if len(block.Preds) != 1 {
+		store, ok := instruction.(*ssa.Store)
+		if !ok || !here.Dominates(store.Block()) && !store.Block().Dominates(here) {
 			continue
 		}
-		before := block.Preds[0]
-		if branch, ok := before.Instrs[len(before.Instrs)-1].(*ssa.If); ok && before.Succs[1] == block {
-			if load, ok := branch.Cond.(*ssa.UnOp); ok && load.Op == token.MUL {
-				field, _ := load.X.(*ssa.FieldAddr)
-				add(field)
-			}
+		sum, isSum := store.Val.(*ssa.BinOp)
+		if isConstant(store.Val) && !isZero(store.Val) || isSum && sum.Op == token.ADD {
+			known = withFlag(known, flagName(store.Addr, ""))
 		}
 	}
 	return known
 }
 
-// flagStored returns the field to which an instruction assigns the given constant, or nil.
-func flagStored(instruction ssa.Instruction, to bool) (field *ssa.FieldAddr) {
-	if store, ok := instruction.(*ssa.Store); ok {
-		c, ok := store.Val.(*ssa.Const)
-		if ok && c.Value != nil && c.Value.Kind() == constant.Bool && constant.BoolVal(c.Value) == to {
-			field, _ = store.Addr.(*ssa.FieldAddr)
+// flagsClear returns the known flags and those of a cell that are clear at the current instruction, because the
+// function has tested them or sets them to false.
+func (f *function) flagsClear(known []string, cell Path) []string {
+	for block := f.at.Block(); block != nil; block = block.Idom() {
+		for _, instruction := range block.Instrs {
+			if store, ok := instruction.(*ssa.Store); ok && isZero(store.Val) && isBoolean(store.Val.Type()) {
+				known = withFlag(known, flagName(store.Addr, cell))
+			}
+		}
+		if len(block.Preds) == 1 {
+			known = withFlag(known, flagName(clearAlong(block.Preds[0], block), cell))
 		}
 	}
-	return field
+	return known
+}
+
+// withoutReturned returns the heap on the edge between two blocks, without the lent memory whose flag is clear there.
+func (h *heap) withoutReturned(from, to *ssa.BasicBlock) *heap {
+	flag := clearAlong(from, to)
+	if flag == nil || len(h.given) == 0 {
+		return h
+	}
+	h = h.clone()
+	maps.DeleteFunc(h.given, func(p Path, s Share) bool { return s.guards(Access{Flags: []string{flagName(flag, p)}}) })
+	return h
+}
+
+// clearAlong returns the address of a variable that is false or zero on the edge between two blocks, or nil.
+func clearAlong(from, to *ssa.BasicBlock) ssa.Value {
+	branch, ok := from.Instrs[len(from.Instrs)-1].(*ssa.If)
+	if !ok {
+		return nil
+	}
+	tested, clear := branch.Cond, from.Succs[1]
+	if c, ok := tested.(*ssa.BinOp); ok && isZero(c.Y) && (c.Op == token.EQL || c.Op == token.NEQ || c.Op == token.GTR) {
+		if tested = c.X; c.Op == token.EQL {
+			clear = from.Succs[0]
+		}
+	}
+	if load, ok := tested.(*ssa.UnOp); ok && load.Op == token.MUL && to == clear {
+		return load.X
+	}
+	return nil
+}
+
+// isConstant reports whether v is a boolean or integer constant.
+func isConstant(v ssa.Value) bool {
+	c, ok := v.(*ssa.Const)
+	return ok && c.Value != nil && (c.Value.Kind() == constant.Bool || c.Value.Kind() == constant.Int)
+}
+
+// isZero reports whether v is the constant false or 0.
+func isZero(v ssa.Value) bool {
+	return isConstant(v) && slices.Contains([]string{"false", "0"}, v.(*ssa.Const).Value.String())
+}
+
+func isBoolean(t types.Type) bool {
+	basic, ok := t.Underlying().(*types.Basic)
+	return ok && basic.Info()&types.IsBoolean != 0
+}
+
+// flagName returns the name of the field at an address, or "". If a cell is given, the field's struct must also hold
+// the way to that cell: the flag of one peer does not protect a buffer that all peers get.
+func flagName(address ssa.Value, cell Path) string {
+	a, ok := address.(*ssa.FieldAddr)
+	if !ok || cell != "" && !holds(a.X.Type(), cell) {
+		return ""
+	}
+	if field := program.Field(a.X.Type(), a.Field); field != nil {
+		return typeRoot(a.X.Type()) + "." + field.Name()
+	}
+	return ""
 }
 
 // holds reports whether the way to a cell includes a field of the struct that a pointer of type t refers to.
@@ -83,13 +126,9 @@ func holds(t types.Type, cell Path) bool {
 	return false
 }
 
-func withFlag(flags []string, address *ssa.FieldAddr) []string {
-	field := program.Field(address.X.Type(), address.Field)
-	if field == nil {
+func withFlag(flags []string, name string) []string {
+	if name == "" || slices.Contains(flags, name) {
 		return flags
 	}
-	if name := typeRoot(address.X.Type()) + "." + field.Name(); !slices.Contains(flags, name) {
-		return append(slices.Clip(flags), name)
-	}
-	return flags
+	return append(slices.Clip(flags), name)
 }

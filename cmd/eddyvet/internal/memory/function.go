@@ -384,9 +384,11 @@ func (f *function) write(cells value, at Access) {
 	}
 	var conflicts []Share
 	for _, cell := range cells {
-		at.Path, at.Flags = cell.To, f.flagsClear(at.Flags, cell.To)
+		at.Path = cell.To
 		if cell.To.outer() && !(cell.To[0] == global && f.ignore.Covers("globals", at.pos)) {
-			f.summary.addWrite(at)
+			w := at
+			w.Flags = f.flagsClear(at.Flags, cell.To)
+			f.summary.addWrite(w)
 		}
 		for _, p := range slices.Sorted(maps.Keys(f.heap.given)) {
 			if s := f.heap.given[p]; s.conflicts(cell.To) && !s.Checked && !s.guards(at) && !s.mayBeOtherElement(p) {

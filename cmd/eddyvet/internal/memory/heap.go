@@ -15,7 +15,7 @@ type Access struct {
 	Path  Path
 	Chain []string // the functions that lead to it, outermost first
 	Where string   // its position, if it is in another package
-	Flags []string // boolean fields that a send sets, or that are false at a write; see [Share.guards]
+	Flags []string // the fields that a send sets, or that are clear at a write; see [Share.guards]
 
 	pos token.Pos // in this package; not part of a fact
 }

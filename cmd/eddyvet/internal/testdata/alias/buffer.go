@@ -21,7 +21,7 @@ type peer struct {
 type reuser struct {
 	peers                    []peer
 	log, a, b, c, d, e, f, g []int
-	h, i, j, k, l            []int
+	h, i, j, k, l, m, n      []int
 	line                     []byte
 	set                      map[int]bool
 	text                     bytes.Buffer
@@ -151,6 +151,22 @@ func (r *reuser) ignoresFlag(c ctx, to ref) {
 	}
 }
 
+func (r *reuser) testsFlagOnce(c ctx, all []ref) {
+	if r.busy {
+		return
+	}
+	for _, to := range all {
+		r.m, r.busy = append(r.m[:0], r.log...), true
+		to.Send(r.m) // want `reuser.m`
+	}
+}
+
+func (r *reuser) clearsFlagImmediately(c ctx, to ref) {
+	r.n, r.busy = append(r.n, 1), true
+	to.Send(r.n) // want `reuser.n`
+	r.n, r.busy = r.n[:0], false
+}
+
 func (r *reuser) storesAfterwards(c ctx, to ref) {
 	list := append(r.k[:0], r.log...)
 	if to.Send(list) == actor.Accepted { // want `reuser.k`
@@ -175,6 +191,9 @@ type (
 		free                               [][]int
 		lent                               []int
 		busy                               bool
+		counted                            []int
+		pending                            int
+		accounts                           []*account
 	}
 	handBack struct{ list []int }
 	finished struct{}
@@ -182,6 +201,7 @@ type (
 
 func (r *recycler) Receive(c ctx, m any) {
 	r.log = append(r.log, 1)
+	r.accounts[0].balance++
 	switch m := m.(type) {
 	case handBack:
 		r.spare = m.list[:0]
@@ -227,12 +247,11 @@ func (r *recycler) switches(c ctx, to ref) {
 }
 
 func (r *recycler) remembersOutcome(c ctx, to ref) {
-	sent := false
+	sent := 0
 	if to.Send(r.c) == actor.Accepted {
-		sent = true
+		sent++
 	}
-	println()
-	if sent {
+	if sent > 0 {
 		r.c = nil
 	} else {
 		r.c = r.c[:0]
@@ -296,6 +315,26 @@ func (r *recycler) copiesScratch(c ctx, all []ref) {
 		r.scratch = append(r.scratch[:0], r.log...)
 		if to.Send(slices.Clone(r.scratch)) != actor.Accepted {
 			return
+		}
+	}
+}
+
+func (r *recycler) removesAccepted(c ctx, to ref) {
+	n := 0
+	for n < len(r.accounts) && to.Send(r.accounts[n]) == actor.Accepted {
+		n++
+	}
+	r.accounts = append(r.accounts[:0], r.accounts[n:]...)
+}
+
+func (r *recycler) countsLoans(c ctx, all []ref) {
+	if r.pending > 0 {
+		return
+	}
+	r.counted = append(r.counted[:0], r.log...)
+	for _, to := range all {
+		if to.Send(r.counted) == actor.Accepted {
+			r.pending++
 		}
 	}
 }

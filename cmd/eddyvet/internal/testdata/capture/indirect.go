@@ -81,6 +81,22 @@ func (o *owner) fieldTimer(c ctx)  { forward(c, o.timer) }                      
 func (o *owner) element(c ctx)     { background(c, o.queue[0]) }                   // want `\(owner.queue\) modifies owner.count`
 func (o *owner) component(c ctx)   { o.runner.Run(c) }                             // want `\(owner.runner.job\) modifies owner.count`
 
+type (
+	runnable interface{ run() }
+	reader   struct{ from *owner }
+	snapshot struct{ count int }
+)
+
+func (r reader) run()   { println(r.from.count) }
+func (s snapshot) run() { println(s.count) }
+
+func execute(c ctx, r runnable) { background(c, r.run) }
+
+func (o *owner) interfaceValue(c ctx) {
+	execute(c, reader{o}) // want `uses owner.count`
+	execute(c, snapshot{o.count})
+}
+
 func (o *owner) variable(c ctx) {
 	then := func() { o.count++ }
 	actor.Do(c, func(context.Context) (int, error) { then(); return 0, nil }, wrap) // want `modifies owner.count`
