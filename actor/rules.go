@@ -27,9 +27,10 @@ const (
 
 // CheckRules makes the simulator look for actors that break the rules: memory that is sent in a message and then
 // modified while both actors can reach it, handlers that call [Call] or [Ref.SendWait], actors that wait for space in
-// each other's mailboxes, and timers, requests and children that are started with the [Context] of another actor. Under
+// each other's mailboxes, and timers, requests and children that are started with another actor's [Context]. Under
 // [Simulator.Guard] it also notices handlers that sleep, and goroutines that send messages on a handler's behalf. The
-// checks do not change the run. Call CheckRules before any actor is spawned, and [Simulator.Violations] for the results.
+// checks do not change the run. Call CheckRules before any actor is spawned, and [Simulator.Violations] for the
+// results.
 func (sim *Simulator) CheckRules() {
 	if sim.rules == nil {
 		sim.rules = &ruleChecker{memory: ownership.NewChecker(), reported: make(chan Violation, maxPendingViolations)}

@@ -229,7 +229,8 @@ func (f *function) noteStoredFunctions(exit *heap) {
 	}
 }
 
-// actorState is like [stateName], but f need not be a handler. It also names the variables of f that a handler captures.
+// actorState is like [stateName], but f need not be a handler. It also names the variables of f that a handler
+// captures.
 func (f *function) actorState(p Path) Path {
 	root, steps := p.split()
 	if name, ok := f.shared[root]; ok {

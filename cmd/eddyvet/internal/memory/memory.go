@@ -72,7 +72,8 @@ func (s *Summary) GobEncode() ([]byte, error) { return json.Marshal(s) }
 // GobDecode is the inverse of GobEncode.
 func (s *Summary) GobDecode(data []byte) error { return json.Unmarshal(data, s) }
 
-// addWrite keeps one write for each path and its flags, and all writes of package-level variables, each of which is reported.
+// addWrite keeps one write for each path and its flags, and all writes of package-level variables, each of which
+// is reported.
 func (s *Summary) addWrite(w Access) {
 	same := func(a Access) bool {
 		return a.Path == w.Path && slices.Equal(a.Flags, w.Flags) && (w.Path[0] != global || a.pos == w.pos)
