@@ -1,12 +1,14 @@
 package testbench
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
+	"eddy/internal/overrides"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/goroutines"
@@ -28,7 +30,8 @@ type Outcome struct {
 	// Untested describes, in one sentence each, the faults and operations that the run did not exercise. These
 	// sentences are also included in Meta.Warnings.
 	Untested []string
-	// Err is the reason why the run could not be executed or checked. In that case, Results is empty.
+	// Err is the reason why the run could not be executed or checked. In that case, Results is empty, unless
+	// the reason is a pattern of --actor that matched no actor.
 	Err error
 }
 
@@ -80,6 +83,10 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 	out := Outcome{
 		Options: options, History: run.History, Interrupted: run.Interrupted, Run: run, Meta: meta, Err: run.Err,
 		Untested: slices.Concat(notTested, run.Ineffective),
+	}
+	var unmatched *overrides.UnmatchedError
+	if errors.As(out.Err, &unmatched) {
+		out.Err = nil // The run is complete, so it can be checked.
 	}
 	if out.Err != nil {
 		return out
@@ -142,7 +149,21 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 	if silent := silentFinally(run.History, options.NodeOf()); silent != "" {
 		out.Meta.Warnings = append(out.Meta.Warnings, silent)
 	}
+	if unmatched != nil && out.Err == nil {
+		out.NoteOverrides(unmatched)
+	}
 	return out
+}
+
+// NoteOverrides sets Err to an error about the values of --actor, which may be nil. A pattern that matched no actor is only
+// a warning in a run that has failed: it must not hide the failure when one seed of a sweep is repeated.
+func (o *Outcome) NoteOverrides(err error) {
+	var unmatched *overrides.UnmatchedError
+	if errors.As(err, &unmatched) && o.Results.Valid != checker.Valid {
+		o.Meta.Warnings = append(o.Meta.Warnings, err.Error()+".")
+		return
+	}
+	o.Err = err
 }
 
 // describeStalls returns the line of a report about stalls and bursts. It is empty if the run has none.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/overrides"
 	"eddy/internal/stalls"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/network"
@@ -118,8 +119,33 @@ type Actors struct {
 	// Rejecting is the path of the actor whose mailbox has rejected the most messages.
 	Rejecting string
 	// Waited is set if a message from the network was ever queued behind another one in a simulated node.
-	Waited   bool
-	rejected int // by that actor
+	Waited bool
+	// DeepestWatched is like Deepest, but only for the actors that [Actors.Watch] has selected, if it has selected any.
+	DeepestWatched int
+
+	rejected int    // by the actor Rejecting
+	watched  string // patterns, joined by [overrides.Separator]; a slice would make Actors incomparable
+}
+
+// Watch selects the actors whose mailboxes are changed by the given values of --actor. Call it before [Actors.Add].
+func (a *Actors) Watch(actorFlags []string) {
+	all, _ := overrides.ParseAll(actorFlags) // Options.Validate reports errors.
+	var patterns []string
+	for _, o := range all {
+		if o.ChangesMailbox() {
+			patterns = append(patterns, o.Pattern)
+		}
+	}
+	a.watched = strings.Join(patterns, overrides.Separator)
+}
+
+func (a *Actors) watches(path string) bool {
+	for pattern := range strings.SplitSeq(a.watched, overrides.Separator) {
+		if pattern == "" || (overrides.Override{Pattern: pattern}).Matches(path) {
+			return true
+		}
+	}
+	return false
 }
 
 // Add adds one actor's statistics.
@@ -127,6 +153,9 @@ func (a *Actors) Add(node string, s actor.Stats) {
 	a.Handled += s.Received
 	if a.Refused += s.Rejected; s.Rejected > a.rejected {
 		a.Rejecting, a.rejected = s.Path, s.Rejected
+	}
+	if s.Deepest > a.DeepestWatched && a.watches(s.Path) {
+		a.DeepestWatched = s.Deepest
 	}
 	if s.Deepest > a.Deepest {
 		a.Deepest, a.Busiest = s.Deepest, node+" "+s.Path
@@ -142,7 +171,10 @@ func (c *Conductor) measure() Run {
 	if c.measured != nil {
 		return *c.measured
 	}
+	var actors Actors
+	actors.Watch(c.options.Overrides)
 	return Run{
+		Actors:    actors,
 		Net:       c.network.Stats(),
 		Errors:    c.cluster.Inspector.Errors.Rows(),
 		Late:      c.rate.late.Figures(),

@@ -22,6 +22,7 @@ func Read(out *testbench.Outcome, actorFlags []string) {
 		return
 	}
 	var seen overrides.Seen
+	out.Run.Actors.Watch(out.Options.Overrides)
 	if run, err := trace.Open(out.Meta.Dir); err == nil {
 		all, _ := run.Metrics(0, 0) // A log that cannot be read has no metrics.
 		for _, m := range all {
@@ -44,7 +45,7 @@ func Read(out *testbench.Outcome, actorFlags []string) {
 			}
 		}
 	}
-	out.Err = seen.Check(actorFlags)
+	out.NoteOverrides(seen.Check(actorFlags))
 }
 
 // rejections returns the reasons for the rejected overrides at the beginning of a log, where the actors are spawned.

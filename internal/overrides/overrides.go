@@ -115,6 +115,11 @@ func (o Override) Matches(actor string) bool {
 	return matches
 }
 
+// ChangesMailbox reports whether the override sets the capacity or the overflow policy of mailboxes.
+func (o Override) ChangesMailbox() bool {
+	return slices.Contains(o.Keys, "mailbox") || slices.Contains(o.Keys, "overflow")
+}
+
 // CheckLive rejects settings that only the simulator can honour.
 func CheckLive(texts []string) error {
 	all, err := ParseAll(texts)
@@ -135,24 +140,33 @@ type Seen struct {
 // pathsShown bounds the list of paths in an error.
 const pathsShown = 40
 
-// Check returns an error if an override was rejected, or has matched no actor on any node.
+// UnmatchedError reports patterns that matched no actor in a run. Some actors are spawned only when they are needed, so
+// such a pattern may still match in another run.
+type UnmatchedError struct {
+	Overrides []Override
+	Paths     []string // the actors of the run, sorted
+}
+
+func (e *UnmatchedError) Error() string {
+	paths := e.Paths
+	if len(paths) > pathsShown {
+		paths = append(slices.Clone(paths[:pathsShown]), "…")
+	}
+	return fmt.Sprintf("--actor %s: the pattern matched no actor on any node. The actors are: %s", e.Overrides[0].Text, strings.Join(paths, ", "))
+}
+
+// Check returns an error if an override was rejected, or an [UnmatchedError] if one has matched no actor on any node.
 func (s Seen) Check(texts []string) error {
 	all, err := ParseAll(texts)
 	if len(s.Rejected) > 0 {
 		return errors.New("--actor: " + s.Rejected[0])
 	}
-	for _, o := range all {
-		if slices.ContainsFunc(s.Paths, o.Matches) {
-			continue
-		}
-		if len(s.Paths) == 0 {
-			return fmt.Errorf("--actor %s: no node has reported any actor; the nodes must be built on package actor/node, and run for at least a second", o.Text)
-		}
-		paths := slices.Compact(slices.Sorted(slices.Values(s.Paths)))
-		if len(paths) > pathsShown {
-			paths = append(paths[:pathsShown], "…")
-		}
-		return fmt.Errorf("--actor %s: the pattern matched no actor on any node. The actors are: %s", o.Text, strings.Join(paths, ", "))
+	all = slices.DeleteFunc(all, func(o Override) bool { return slices.ContainsFunc(s.Paths, o.Matches) })
+	switch {
+	case len(all) == 0:
+		return err
+	case len(s.Paths) == 0:
+		return fmt.Errorf("--actor %s: no node has reported any actor; the nodes must be built on package actor/node, and run for at least a second", all[0].Text)
 	}
-	return err
+	return &UnmatchedError{Overrides: all, Paths: slices.Compact(slices.Sorted(slices.Values(s.Paths)))}
 }

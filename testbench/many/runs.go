@@ -39,6 +39,12 @@ type Verdict struct {
 	Hottest   string  `json:"hottest,omitempty"` // see [testbench.Actors]
 	BusyShare float64 `json:"busy_share,omitempty"`
 
+	Rejecting      string `json:"rejecting,omitempty"` // see [testbench.Actors]
+	DeepestWatched int    `json:"deepest_watched,omitempty"`
+
+	// Unmatched is set if the run is valid, but has failed because patterns of --actor matched no actor. See [Patterns].
+	Unmatched *Unmatched `json:"unmatched,omitempty"`
+
 	Stalled bool `json:"stalled,omitempty"` // the run had stalls of actors or bursts of requests
 	Waited  bool `json:"waited,omitempty"`  // see [testbench.Actors]
 
@@ -56,16 +62,17 @@ func Judge(seed uint64, out *testbench.Outcome) Verdict {
 		Interrupted: out.Interrupted, Elapsed: out.Run.Elapsed, Digest: out.Run.Digest, Untested: out.Untested,
 		Stalled: out.Meta.Stalls != "", Waited: out.Run.Actors.Waited,
 	}
-	if len(out.Results.StrictFindings) > 0 && v.Failure == "" {
-		v.Finding = out.Results.StrictFindings[0]
-	}
-	if v.Failure == "" {
+	if v.Unmatched = unmatchedOf(out.Err); v.Failure == "" || v.Unmatched != nil {
+		if len(out.Results.StrictFindings) > 0 {
+			v.Finding = out.Results.StrictFindings[0]
+		}
 		v.Missed = report.Missed(out.Results, out.Meta)
 	}
 	if v.Vacuous {
 		v.Error = out.Run.CommonError
 	}
 	v.Hottest, v.BusyShare = out.Run.Actors.Hottest, out.Run.Actors.BusyShare
+	v.Rejecting, v.DeepestWatched = out.Run.Actors.Rejecting, out.Run.Actors.DeepestWatched
 	if out.Run.Actors.Refused > 0 {
 		v.Busiest = out.Run.Actors.Busiest
 	}

@@ -57,13 +57,16 @@ type Result struct {
 }
 
 // Make makes the runs until ctx ends, and calls took after each. The result depends on the seeds only, not on the order
-// in which runs end: a sweep that stops at the first failure has the runs up to the lowest seed that fails.
+// in which runs end: a sweep that stops at the first failure has the runs up to the lowest seed that fails. If no run has
+// failed, a pattern of --actor that matched no actor in any run is an error.
 func (s Sweep) Make(ctx context.Context, took func(made, failed int)) (r Result, err error) {
 	failed := 0
+	var patterns Patterns
 	err = s.generations(ctx, &r, func(v Verdict) bool {
 		if v.Interrupted && ctx.Err() != nil {
 			return false
 		}
+		patterns.Take(&v)
 		r.All = append(r.All, v)
 		if v.Failed() {
 			failed++
@@ -77,6 +80,9 @@ func (s Sweep) Make(ctx context.Context, took func(made, failed int)) (r Result,
 	}
 	r.classify()
 	r.Interrupted = ctx.Err() != nil && len(r.All) < s.Count && (s.KeepGoing || len(r.Failures) == 0)
+	if err == nil && len(r.Failures) == 0 && !r.Interrupted {
+		err = patterns.Err()
+	}
 	return r, err
 }
 
