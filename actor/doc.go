@@ -92,6 +92,12 @@
 //   - [Simulator.Guard] returns an error, with the stack, when a simulated handler does not return.
 //   - [WithWatchdog] reports live handlers that do not return.
 //
+// # Testing
+//
+// Different seeds of a [Simulator] give different interleavings. [Explore] runs a small program in every order, including
+// those in which an actor is slow. An [Invariant] is a condition on the states of actors that a simulation checks after
+// every step.
+//
 // # Recording and replay
 //
 // A live run is not deterministic, but it can be reproduced. [StartRecording] runs a [Program] live and records its

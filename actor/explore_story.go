@@ -36,8 +36,8 @@ func (s *story) add(o *ordering, c choice, deviates bool) {
 		line.text = fmt.Sprintf("time passes until %v", at)
 	case c.actor != nil:
 		l := c.actor.actor
+		line.dull = c.kind == timerExpires || line.text == noTimerDue || !continues && (l.parent == nil || l.phase == starting)
 		line.text = nameOf(l) + " " + line.text
-		line.dull = c.kind == actorSteps && !continues && (l.parent == nil || l.phase == starting)
 	}
 	s.lines, s.latest = append(s.lines, line), c
 }
@@ -109,7 +109,7 @@ func (c choice) describe(withContents bool) string {
 	case actorSteps:
 		return c.actor.describeNext(withContents)
 	case timerExpires:
-		return "gets a timer's signal in its mailbox"
+		return "is told that a timer is due"
 	case eventRuns:
 		return "an event of the simulator runs"
 	case timePasses:
@@ -151,11 +151,11 @@ func (q *simQueue) describeNext(withContents bool) string {
 	}
 	switch action := p.sig.action.(type) {
 	case wakeUp:
-		due := l.timers.all()
-		if len(due) == 0 || due[0].at > q.simulator.time {
-			return "finds no timer due"
-		} else if t, isTimer := due[0].owner.(interface{ message() any }); isTimer {
-			return "handles the timer " + l.messageName(t.message()) + contents(parcel{message: t.message()})
+		switch timer, isDue := q.dueTimer(); {
+		case !isDue:
+			return noTimerDue
+		case timer.message != nil:
+			return "handles the timer " + l.messageName(timer.message) + contents(timer)
 		}
 		return "handles the timeout of a request"
 	case pendingRequest:
@@ -175,6 +175,20 @@ func (q *simQueue) describeNext(withContents bool) string {
 		return "notices that " + action.child.id.path + " has terminated"
 	}
 	return "handles the runtime's signal " + p.sig.action.name()
+}
+
+const noTimerDue = "finds no timer due"
+
+// dueTimer returns the message of the actor's first timer that is due. The message is nil for the timeout of a request.
+func (q *simQueue) dueTimer() (timer parcel, isDue bool) {
+	all := q.actor.timers.all()
+	if len(all) == 0 || all[0].at > q.simulator.time {
+		return timer, false
+	}
+	if t, isTimer := all[0].owner.(interface{ message() any }); isTimer {
+		timer.message = t.message()
+	}
+	return timer, true
 }
 
 // brief returns the message or the reply in a parcel as truncated JSON. It is empty if there is nothing to show.

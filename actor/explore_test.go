@@ -411,7 +411,7 @@ func TestTheReducedSearchReachesTheSameFinalStates(t *testing.T) {
 	}
 }
 
-// BenchmarkExplore searches a program of three actors and ten messages.
+// BenchmarkExplore searches a program of three actors and ten messages. With -cpu 1, its rate is that per CPU second.
 func BenchmarkExplore(b *testing.B) {
 	program := func(sim *actor.Simulator) error {
 		sys := actor.NewSystem("s", sim)

@@ -90,6 +90,7 @@ type invariants struct {
 	broken    *InvariantError
 	inspected *Step         // the steps before which the actor's fields are saved; may be nil
 	before    []inspect.Row // those fields
+	timer     parcel        // the first timer that was due then
 }
 
 // address identifies an actor across restarts of its system.
@@ -209,6 +210,7 @@ func incarnationAt(sys *System, a address) any {
 func (all *invariants) beginStep(s stepInProgress) {
 	if all != nil && all.inspects(s) {
 		all.before = fieldsOf(s.actor)
+		all.timer, _ = s.actor.simQueue().dueTimer()
 	}
 }
 
@@ -280,6 +282,9 @@ func (all *invariants) run(inv *invariant) (err error) {
 func (all *invariants) describe(inv *invariant, err error, s stepInProgress) *InvariantError {
 	e := &InvariantError{Name: inv.name, Err: err, Step: s.describe(), Contents: s.parcel.brief()}
 	if all.inspects(s) {
+		if s.parcel.sig == wakeSignal && all.timer.message != nil {
+			e.Contents = strings.TrimSpace(s.actor.messageName(all.timer.message) + " " + all.timer.brief())
+		}
 		for _, row := range inspect.Changes(all.before, fieldsOf(s.actor)) {
 			e.Changes = append(e.Changes, strings.TrimPrefix(row.Parent+"."+row.Name, ".")+": "+row.Value)
 		}

@@ -15,7 +15,8 @@ import (
 // Simulator is the executor that runs actors in virtual time. One goroutine, the caller of Step or Run, steps every
 // actor of every system in it. The seed determines which of the actors with queued messages runs next. Handling a
 // message takes no virtual time, and when no message is queued, time jumps to the next event. A simulation is therefore
-// deterministic: the same seed gives the same run, and a different seed gives a different interleaving.
+// deterministic: the same seed gives the same run, and a different seed gives a different interleaving. [Explore] tries
+// all interleavings instead, including those in which an actor is slow.
 //
 // A Simulator and everything in it belong to one goroutine.
 type Simulator struct {

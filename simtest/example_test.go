@@ -51,6 +51,28 @@ func ExampleChecks() {
 	})
 }
 
+// A check that reads the state of an actor. Here, n0 must have more values than n1 in some run.
+func ExampleStateOf() {
+	type set struct{ values map[int]bool } // the state that the service's constructor returns
+	var service node.Service
+	simtest.Run(t, simtest.Cluster{
+		Workload: workload.New(),
+		Start: func(k *simtest.Checks) node.Service {
+			k.Sometimes("n0 is ahead of n1", func() bool {
+				a, _ := simtest.StateOf[*set](k, "n0", "set")
+				b, _ := simtest.StateOf[*set](k, "n1", "set")
+				return a != nil && b != nil && len(a.values) > len(b.values)
+			})
+			return service
+		},
+	})
+}
+
+// Every order of the messages between two nodes, and of the steps of their actors.
+func ExampleExhaustive() {
+	simtest.Exhaustive(t, simtest.Cluster{Service: echo.Service, Workload: workload.New(), Nodes: 2, Stalls: simtest.StallsOn})
+}
+
 // A service with a deliberate bug. The test fails if no seed reveals it.
 func ExampleFinds() {
 	broken := func(n *node.Node) error { return errors.New("does not start") }

@@ -26,6 +26,8 @@ func (r *recorder) Errorf(format string, args ...any) {
 	fmt.Fprintf(&r.told, format+"\n", args...)
 }
 func (r *recorder) Logf(format string, args ...any) { fmt.Fprintf(&r.told, format+"\n", args...) }
+func (r *recorder) Log(args ...any)                 { fmt.Fprintln(&r.told, args...) }
+func (r *recorder) Error(args ...any)               { r.Errorf("%s", fmt.Sprint(args...)) }
 func (r *recorder) Fatal(args ...any)               { r.Errorf("%v", args...); panic(r) }
 
 // record runs f with a recorder. The files of failed runs go to a directory of the test's own: another process may run

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/stalls"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/goroutines"
@@ -156,6 +157,9 @@ func describeStalls(o *Options, made Stalls) string {
 	}
 	if len(parts) == 0 || o.Ordered() {
 		return ""
+	}
+	if o.Stalls != stalls.On {
+		return strings.Join(parts, ", and ")
 	}
 	return strings.Join(parts, ", and ") + "; to measure latencies, add --stalls off"
 }

@@ -131,6 +131,9 @@ func (s *Search) extend(choices []Choice) bool {
 	if p.taken < 0 {
 		return false
 	}
+	if i := slices.IndexFunc(p.options, func(o option) bool { return o.status == unwanted }); i >= 0 && choices[p.taken].Eager && s.random == nil {
+		p.options[i].want() // Some run must postpone all eager choices, because others may be offered only then.
+	}
 	for i := range p.options[:p.taken] { // A probe skips the runs that the search would have made first.
 		if o := &p.options[i]; o.status == wanted {
 			o.status, o.touched = covered, footprint{mask: choices[i].Mask}

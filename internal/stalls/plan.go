@@ -49,8 +49,8 @@ func (s Stall) String() string {
 	if s.Skip > 0 {
 		skip = "#" + strconv.Itoa(s.Skip)
 	}
-	text := fmt.Sprintf("%s:%s@%v%s+%v", s.Node, strings.NewReplacer("%", "%25", ",", "%2C").Replace(s.Path), s.From, skip, s.For)
-	return strings.ReplaceAll(text, "µs", "us")
+	times := strings.ReplaceAll(fmt.Sprintf("%v%s+%v", s.From, skip, s.For), "µs", "us")
+	return s.Node + ":" + strings.NewReplacer("%", "%25", ",", "%2C").Replace(s.Path) + "@" + times
 }
 
 // IsZero reports whether a run with this plan has neither stalls nor bursts.

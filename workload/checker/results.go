@@ -113,6 +113,9 @@ const (
 	BlockedHandler    = "blocked handler"    // a running node logged that a handler is stuck
 )
 
+// InvariantPrefix begins the kind of a [Problem] in which an invariant is broken. The invariant's name follows it.
+const InvariantPrefix = "invariant "
+
 // BreaksActorRule reports whether the problem is a violation of the actor model, rather than of Maelstrom's protocol.
 func (p Problem) BreaksActorRule() bool {
 	switch p.Kind {

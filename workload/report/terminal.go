@@ -20,7 +20,8 @@ import (
 func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 	p := newPage(w)
 	p.headline(r, meta)
-	rules, failures, protocol := splitProblems(r.Problems)
+	invariants, rules, failures, protocol := splitProblems(r.Problems)
+	p.problems("The run was stopped", invariants)
 	p.problems("Violations of the rules for actors", rules)
 	p.figures(r, meta)
 	for _, answered := range meta.Errors {
@@ -307,11 +308,13 @@ func (p *Page) warnings(r checker.Results, warnings []string, nodeOf func(int) s
 	}
 }
 
-// splitProblems separates violations of the rules for actors, nodes that exited or made no progress, and violations of
-// Maelstrom's protocol.
-func splitProblems(all []checker.Problem) (rules, failures, protocol []checker.Problem) {
+// splitProblems separates broken invariants, violations of the rules for actors, nodes that exited or made no progress,
+// and violations of Maelstrom's protocol.
+func splitProblems(all []checker.Problem) (invariants, rules, failures, protocol []checker.Problem) {
 	for _, problem := range all {
 		switch {
+		case strings.HasPrefix(problem.Kind, checker.InvariantPrefix):
+			invariants = append(invariants, problem)
 		case problem.BreaksActorRule():
 			rules = append(rules, problem)
 		case problem.Kind == checker.Exit || problem.Kind == checker.NoProgress:
@@ -320,7 +323,7 @@ func splitProblems(all []checker.Problem) (rules, failures, protocol []checker.P
 			protocol = append(protocol, problem)
 		}
 	}
-	return rules, failures, protocol
+	return invariants, rules, failures, protocol
 }
 
 func (p *Page) problems(heading string, problems []checker.Problem) {

@@ -35,6 +35,10 @@ func Reasons(r checker.Results) string {
 			all = append(all, reason)
 		}
 	}
+	invariants, rules, failures, protocol := splitProblems(r.Problems)
+	for _, p := range invariants {
+		add(p.Kind + " is broken")
+	}
 	if r.Workload != nil && r.Workload.Verdict() != checker.Valid && (!r.Stopped || r.Workload.Verdict() == checker.Invalid) {
 		add(r.Workload.Reason())
 	}
@@ -48,7 +52,6 @@ func Reasons(r checker.Results) string {
 	if r.Availability.Valid == checker.Invalid {
 		add(fmt.Sprintf("only %s of the operations succeeded, below the required availability", Percent(r.Availability.OKFraction)))
 	}
-	rules, failures, protocol := splitProblems(r.Problems)
 	exited := make(map[string]bool)
 	for _, p := range failures {
 		if p.Kind == checker.NoProgress {

@@ -31,7 +31,7 @@ func Failure(o *testbench.Outcome) string {
 		return CouldNotRun
 	case r.Valid == checker.Valid:
 		return ""
-	case len(r.Problems) > 0 && strings.HasPrefix(r.Problems[0].Kind, invariantKind):
+	case len(r.Problems) > 0 && strings.HasPrefix(r.Problems[0].Kind, checker.InvariantPrefix):
 		return r.Problems[0].Kind + " is broken"
 	case r.Workload != nil && r.Workload.Verdict() == checker.Invalid:
 		return r.Workload.FailureKind()

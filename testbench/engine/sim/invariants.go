@@ -27,9 +27,14 @@ func ExplainInvariant(out *testbench.Outcome, config func() Config) bool {
 	}
 	c := config()
 	c.Simulator = func(w *actor.Simulator) { schedule.Of(w).Inspect(e.At, e.System, e.Path) }
+	again := Run(out.Options, c).Run.Broken
+	same := again != nil && again.Step == e.Step
+	if same {
+		e = again
+	}
 	out.Meta.Cause = fmt.Sprintf("The invariant broke at %.3f s, when %s of %s handled %s.", e.At.Seconds(), e.Path, e.System, strings.TrimSpace(e.Message+" "+e.Contents))
-	switch again := Run(out.Options, c).Run.Broken; {
-	case again == nil || again.Step != e.Step:
+	switch {
+	case !same:
 		out.Meta.Cause += " A second run with the same seed did not break it there, so the nodes are not deterministic."
 	case len(again.Changes) == 0:
 		out.Meta.Cause += " That step changed no visible field of the actor."

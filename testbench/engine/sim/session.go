@@ -42,9 +42,6 @@ type Session struct {
 	ofActors  *actor.InvariantError // set if the broken invariant is an [actor.Invariant]
 }
 
-// invariantKind is the prefix of the kind of problem that Always finds.
-const invariantKind = "invariant "
-
 // progressLimit is how long nodes may take to recover from faults. It is generous, because virtual time is cheap and TCP
 // retransmits ever more rarely during a long partition.
 const progressLimit = time.Minute
@@ -265,7 +262,7 @@ func (s *Session) Run() (testbench.Run, error) {
 		run := s.result()
 		text := fmt.Sprintf("at %.3f s: %v", s.simulator.Elapsed().Seconds(), s.broken)
 		run.Broken = s.ofActors
-		run.Problems = append([]checker.Problem{{Kind: invariantKind + s.invariant, Text: text}}, run.Problems...)
+		run.Problems = append([]checker.Problem{{Kind: checker.InvariantPrefix + s.invariant, Text: text}}, run.Problems...)
 		return run, nil
 	case s.over:
 		return s.result(), nil

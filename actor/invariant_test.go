@@ -1,0 +1,167 @@
+package actor_test
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/actor"
+)
+
+// account adds each message to its balance, and panics for 0.
+type account struct{ balance int }
+
+func (a *account) Receive(_ *actor.Context[int], n int) {
+	if n == 0 {
+		panic("zero")
+	}
+	a.balance += n
+}
+
+func newAccount(*actor.Context[int]) actor.Actor[int] { return &account{} }
+
+// spawnAuditor spawns an actor whose invariant is that an account of another system is not overdrawn.
+func spawnAuditor(sys *actor.System, checks *int) actor.Ref[int] {
+	return actor.Spawn(sys, "auditor", func(c *actor.Context[int]) actor.Actor[int] {
+		actor.Invariant(c, "no overdraft", func() error {
+			*checks++
+			if a, found := actor.StateOf[*account](c, "bank", "accounts/a"); found && a.balance < 0 {
+				return fmt.Errorf("the balance is %d", a.balance)
+			}
+			return nil
+		})
+		return &account{}
+	})
+}
+
+func watchInvariants(sim *actor.Simulator) *[]*actor.InvariantError {
+	var broken []*actor.InvariantError
+	sim.CheckInvariants(func(e *actor.InvariantError) { broken = append(broken, e) })
+	return &broken
+}
+
+func TestAnInvariantFailsAtTheStepOfTheActorThatItReads(t *testing.T) {
+	sim := actor.NewSimulator(1)
+	broken, checks := watchInvariants(sim), 0
+	office := actor.NewSystem("office", sim)
+	spawnAuditor(office, &checks)
+	other := actor.Spawn(office, "other", newAccount)
+	sim.Run(time.Second)
+	for range 2 { // The account does not exist at first, and is later replaced together with its system.
+		a := actor.Spawn(actor.NewSystem("bank", sim), "accounts/a", newAccount)
+		a.Send(5)
+		sim.Run(time.Second)
+		before := checks
+		other.Send(-1)
+		if sim.Run(0); checks != before || len(*broken) > 0 {
+			t.Fatalf("a step of an unrelated actor caused %d checks; broken: %v", checks-before, *broken)
+		}
+		if sim.Elapsed() > 2*time.Second {
+			a.Send(-7)
+			a.Send(-1)
+			a.Send(10)
+		}
+	}
+	sim.Run(time.Second)
+	want := `invariant "no overdraft" is broken at 3.000 s, after accounts/a of bank has handled int -7: the balance is -2`
+	if len(*broken) != 1 || (*broken)[0].Error() != want {
+		t.Errorf("got %v, want only %s", *broken, want)
+	}
+}
+
+func TestAnInvariantEndsWithItsIncarnation(t *testing.T) {
+	sim := actor.NewSimulator(1)
+	broken, checks := watchInvariants(sim), 0
+	auditor := spawnAuditor(actor.NewSystem("office", sim, actor.WithObserver(nil)), &checks)
+	a := actor.Spawn(actor.NewSystem("bank", sim), "accounts/a", newAccount)
+	auditor.Send(0)
+	sim.Run(time.Second)
+	checks = 0
+	a.Send(1)
+	if sim.Run(time.Second); checks != 1 {
+		t.Errorf("%d checks for one step after a restart", checks)
+	}
+	auditor.Stop()
+	sim.Run(time.Second)
+	a.Send(-5)
+	if sim.Run(time.Second); len(*broken) > 0 {
+		t.Errorf("the invariant of a stopped actor is still checked: %v", *broken)
+	}
+}
+
+func TestABrokenInvariantPanicsUnlessItIsHandledOrIgnored(t *testing.T) {
+	run := func(sim *actor.Simulator, check func() error) (value any) {
+		defer func() { value = recover() }()
+		sys := actor.NewSystem("s", sim)
+		actor.Invariant(sys, "never", check)
+		actor.Spawn(sys, "a", newAccount)
+		sim.Run(time.Second)
+		return nil
+	}
+	cause := errors.New("it does not hold")
+	if err, _ := run(actor.NewSimulator(1), func() error { return cause }).(error); !errors.Is(err, cause) {
+		t.Errorf("Run panicked with %v", err)
+	}
+	if text := fmt.Sprint(run(actor.NewSimulator(1), func() error { panic("oops") })); !strings.Contains(text, "its check panicked: oops at ") {
+		t.Error(text)
+	}
+	sim := actor.NewSimulator(1)
+	if sim.CheckInvariants(nil); run(sim, func() error { return cause }) != nil {
+		t.Error("an ignored invariant was checked")
+	}
+}
+
+func TestStatesCanBeReadOnlyBetweenSimulatedSteps(t *testing.T) {
+	live := actor.NewSystem("bank", actor.Live())
+	defer live.Stop(time.Minute)
+	actor.Invariant(live, "never", func() error { panic("a live invariant was checked") })
+	actor.Spawn(live, "a", newAccount)
+	if _, found := actor.StateOf[*account](live, "bank", "a"); found {
+		t.Error("the state of a live actor was read")
+	}
+
+	sim := actor.NewSimulator(1)
+	sys := actor.NewSystem("bank", sim, actor.WithObserver(nil))
+	actor.Spawn(sys, "a", newAccount).Send(3)
+	peeker := spawnHandler(sys, "peeker", func(c *actor.Context[actor.Reply[int]], _ actor.Reply[int]) { actor.StateOf[*account](c, "bank", "a") })
+	_, err := actor.Call(peeker, time.Second, func(r actor.Reply[int]) actor.Reply[int] { return r })
+	if sim.Run(0); err == nil || !strings.Contains(err.Error(), "Use Ask instead") {
+		t.Errorf("a handler's call of StateOf gave %v", err)
+	}
+	if a, found := actor.StateOf[*account](sys, "bank", "a"); !found || a.balance != 3 {
+		t.Errorf("got %v, %v", a, found)
+	}
+	if _, found := actor.StateOf[*account](sys, "bank", "peeker"); found {
+		t.Error("a state of another type was found")
+	}
+}
+
+// The two deposits are independent, so only the invariant makes their order matter.
+func TestExploreFindsTheOrderThatBreaksAnInvariant(t *testing.T) {
+	report := failure(t, actor.Bounds{}, func(sim *actor.Simulator) error {
+		sys := actor.NewSystem("bank", sim)
+		first, second := actor.Spawn(sys, "first", newAccount), actor.Spawn(sys, "second", newAccount)
+		actor.Spawn(sys, "auditor", func(c *actor.Context[int]) actor.Actor[int] {
+			actor.Invariant(c, "first leads", func() error {
+				a, _ := actor.StateOf[*account](c, "bank", "first")
+				if b, _ := actor.StateOf[*account](c, "bank", "second"); a != nil && b != nil && b.balance > a.balance {
+					return errors.New("second is ahead")
+				}
+				return nil
+			})
+			return &account{}
+		})
+		sim.Run(0)
+		first.Send(1)
+		second.Send(1)
+		sim.Run(time.Second)
+		return nil
+	})
+	mustContain(t, report, `invariant "first leads" is broken`, "after second of bank has handled int 1", "balance: 0 → 1")
+	if lines := strings.Split(report, "\n"); !slices.ContainsFunc(lines[len(lines)-2:], func(l string) bool { return strings.HasSuffix(l, "second handles int 1") }) {
+		t.Errorf("the list does not end at the wrong step:\n%s", report)
+	}
+}
