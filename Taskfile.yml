@@ -97,7 +97,14 @@ tasks:
     deps: [build]
     cmds:
       - ./eddy bench broadcast --challenge 3d --vary strategy=paced,batch --vary interval=120ms,250ms,480ms --seeds 8 {{.CLI_ARGS}}
-      - ./eddy bench broadcast --engine builtin --node-count 3 --concurrency 30 --rate 4000 --time-limit 1 --recovery 1s --vary 'gossip/link/*:mailbox=1,16,256' {{.CLI_ARGS}} -- --strategy flood
+      - task: bench-actors
+
+  bench-actors:
+    desc: Recommend a mailbox size for gossip's links, from runs of processes under load
+    silent: true
+    cmds:
+      - go build ./cmd/eddy
+      - ./eddy bench broadcast --engine builtin --node-count 3 --concurrency 30 --rate 4000 --time-limit 1 --recovery 1s --vary 'gossip/link/*:mailbox=1,32,256' --quiet {{.CLI_ARGS}} -- --strategy flood
 
   bench-standing:
     desc: Compare all strategies of challenge 3d with bench/standing.csv

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -19,6 +20,7 @@ import (
 	"eddy/cli/progress"
 	"eddy/cli/workers"
 	"eddy/testbench"
+	"eddy/testbench/engine"
 	"eddy/testbench/engine/programs"
 	"eddy/testbench/engine/realtime"
 	"eddy/testbench/engine/sim"
@@ -54,7 +56,13 @@ type benchCommand struct {
 	meta  report.Meta
 	all   configurations.Set
 	trial sweep.Trial
+
+	heavier []string // the flags of a load that fills the mailboxes, if the given load does not
+	oneNode bool     // the goal throughput has chosen the number of nodes
 }
+
+// seedsOfBudget limits the seeds that --budget adds to a comparison without a goal.
+const seedsOfBudget = 10_000
 
 // The defaults of --seeds, without and with --goal, and of --budget with --goal.
 const (
@@ -81,7 +89,7 @@ func (c *benchCommand) cobra() *cobra.Command {
 	c.options.SameWorld = true
 	flags.Lookup("same-world").DefValue = "true"
 	flags.Lookup("seed").Usage = "first seed (default 1)"
-	flags.Lookup("bin").Usage = "comma-separated `programs` to compare: Go package directories or WASI modules, or any executables with --engine builtin (default: eddy's own nodes)"
+	flags.Lookup("bin").Usage = "comma-separated `programs` to compare: Go package directories or WASI modules, or any executables with --engine builtin or maelstrom (default: eddy's own nodes)"
 	c.declare(flags)
 	c.remote = workers.DeclareSweep(c.program, flags)
 	return cmd
@@ -92,7 +100,7 @@ func (c *benchCommand) declare(flags *pflag.FlagSet) {
 	flags.Var(cmdline.Axes{To: &c.vary, OfTest: true}, "vary-test", "compare these values of a test flag; repeatable")
 	flags.Var(cmdline.Configurations{To: &c.vary}, "config", "compare this set of strategy flags; repeatable, '' means none")
 	flags.BoolVar(&c.mixed, "mixed", false, "run the programs of --bin together in one cluster, instead of comparing them")
-	flags.StringVar(&c.engine, "engine", "sim", "sim, or builtin (real processes, one run at a time)")
+	flags.StringVar(&c.engine, "engine", "sim", "sim, or real processes, one run at a time: builtin or maelstrom")
 	flags.IntVar(&c.seeds, "seeds", seedsPerPoint, "runs per combination")
 	flags.StringVar(&c.json, "json", "", "write the table to this `file`, with the columns of --csv as keys; use - for standard output")
 	flags.StringVar(&c.csv, "csv", "", "write the metrics to this `file`, and each seed's metrics to a second file; --replay can rerun the sweep from it")
@@ -246,27 +254,27 @@ func (c *benchCommand) settle(flags *pflag.FlagSet, args, given []string) (err e
 	switch programs := programs.Paths(c.options.Bin); {
 	case c.mixed && len(programs) < 2:
 		return errors.New("--mixed needs several programs: name them with --bin A,B")
-	case c.mixed && c.engine == "builtin":
-		return errors.New("--mixed cannot be used with --engine builtin: only the simulator runs different programs in one cluster")
+	case c.mixed && c.onProcesses():
+		return fmt.Errorf("--mixed cannot be used with --engine %s: only the simulator runs different programs in one cluster", c.engine)
 	case !c.mixed && len(programs) > 1:
 		c.vary = slices.Insert(c.vary, 0, sweep.Axis{Flag: "bin", Values: programs, OfTest: true})
 		c.options.Bin = programs[0]
 	}
-	c.task.processes = c.engine == "builtin"
+	c.task.processes = c.onProcesses()
 	nodeArgs, err := c.task.settle(flags, args, given, &c.options, &c.meta)
 	if err != nil {
 		return err
 	}
 	c.all = configurations.Set{Program: c.program, NodeArgs: nodeArgs, Processes: c.task.processes, Capacity: c.capacity}
+	c.all.Maelstrom = c.engine == engine.NameMaelstrom
 	if c.capacity != nil {
-		c.trial.Goal = sweep.Goal{Objective: sweep.PerSecond}
+		c.trial.Goal = sweep.Goal{Objective: sweep.PerSecond, Chosen: true}
+		c.trial.LoadBounds = sweep.LoadPoint{Median: c.capacity.Median, P99: c.capacity.P99, Max: c.capacity.Max}
 		c.loadDefaults(flags)
 	} else if c.goal == "" && len(c.meta.ChangedFlags) == 0 {
 		c.trial.Goal = sweep.TargetsOf(c.meta.Targets).Goal()
 	}
 	switch {
-	case c.engine != "sim" && c.engine != "builtin":
-		return fmt.Errorf("--engine %s: expected sim or builtin", c.engine)
 	case c.seeds < 1:
 		return fmt.Errorf("--seeds %d: expected at least 1", c.seeds)
 	case c.remote.Enabled() && c.engine != "sim":
@@ -274,7 +282,7 @@ func (c *benchCommand) settle(flags *pflag.FlagSet, args, given []string) (err e
 	case c.goal != "" && c.remote.Resumes():
 		return errors.New("--resume cannot be used with --goal: a search cannot be resumed; start it again without --resume")
 	}
-	return c.remote.Check(flags)
+	return cmp.Or(c.checkEngine(), c.remote.Check(flags))
 }
 
 // place determines what varies.
@@ -329,10 +337,6 @@ func (c *benchCommand) grid() (err error) {
 
 // make makes the runs. ended says why it ended early, or is empty.
 func (c *benchCommand) make() (ended string, err error) {
-	where := "in the simulator" + c.remote.Where()
-	if c.engine == "builtin" {
-		where = "on the built-in bench"
-	}
 	runs := configurations.Runs{Of: &c.all, For: &c.trial, On: c.remote, Shown: progress.New(c.quiet), Budget: c.budget, Searches: c.goal != ""}
 	var release func()
 	runs.Interrupts, release = realtime.Interrupts()
@@ -340,22 +344,22 @@ func (c *benchCommand) make() (ended string, err error) {
 	c.trial.Run = runs.Make
 	fmt.Fprint(c.reports, c.programsNote())
 	if c.goal == "" {
-		each := report.Plural(c.seeds, "run", "runs")
-		if c.capacity != nil {
-			each = report.Plural(c.seeds, "capacity search", "capacity searches")
-		}
-		fmt.Fprintf(c.reports, "Running %s, %s of each configuration, from seed %d.\n\n", where, each, c.options.Seed)
+		fmt.Fprintf(c.reports, "%s\n\n", c.announcement())
+		c.trial.SeedsMax = seedsOfBudget
 		c.trial.Compare(c.seeds, c.budget > 0)
-		return runs.Ended, runs.Err
+		if runs.Ended == "" && runs.Failure() == nil {
+			c.findHeavierLoad(runs.Interrupts)
+		}
+		return runs.Ended, c.explainPattern(runs.Failure())
 	}
 	if err := c.affordable(); err != nil {
 		return "", err
 	}
-	fmt.Fprintf(c.reports, "Running %s, up to %d seeds from %d for each configuration.\n\n", where, c.seeds, c.options.Seed)
+	fmt.Fprintf(c.reports, "Running %s, up to %d seeds from %d for each configuration.\n\n", c.where(), c.seeds, c.options.Seed)
 	c.trial.SeedsMax, c.trial.Open = c.seeds, c.recommended
 	c.trial.Admit = func(values []string) bool { return c.all.At(values).Wrong == "" }
 	c.trial.Find()
-	return runs.Ended, runs.Err
+	return runs.Ended, runs.Failure()
 }
 
 // settings returns the flags of the command line, except the outputs and those that [benchCommand.arguments] adds.
@@ -388,7 +392,7 @@ func (c *benchCommand) arguments(args, settings, nodeArgs []string) []string {
 
 // tell prints the sweep and writes its files. That of --csv also has the rows that a search gave up.
 func (c *benchCommand) tell(earlier sweep.Sweep) (status int, err error) {
-	made, all, targets := c.trial.Result(), c.trial.All(), sweep.TargetsOf(c.meta.Targets)
+	made, all, targets := c.withHeavierLoad(c.trial.Result()), c.trial.All(), sweep.TargetsOf(c.meta.Targets)
 	if _, err = fmt.Fprint(c.reports, made.Table()); c.against != "" {
 		fmt.Fprintf(c.reports, "\nAgainst %s:\n\n%s", c.against, made.Against(earlier))
 	}
@@ -427,21 +431,6 @@ func (c *benchCommand) varySearched(given []string) error {
 	return err
 }
 
-// affordable returns an error if the budget ends before every configuration has had a run of processes.
-func (c *benchCommand) affordable() error {
-	runs, all := 0, time.Duration(0)
-	for _, r := range c.trial.Rows {
-		if r.Skipped == "" {
-			runs, all = runs+1, all+c.all.At(r.Values).Options.TimeLimit
-		}
-	}
-	if c.engine != "builtin" || c.budget == 0 || all <= c.budget {
-		return nil
-	}
-	return fmt.Errorf("--goal with --engine builtin: running each of the %d configurations once takes %v, but the budget is %v: pass fewer values to --vary, shorten the runs with --time-limit, or set --budget %.0f or more",
-		runs, all, c.budget, 4*all.Seconds())
-}
-
 // tellBest prints the end of a search: what it did not try, and the command of the best configuration.
 func (c *benchCommand) tellBest() {
 	if best := c.trial.Best(); best != nil {
@@ -453,8 +442,8 @@ func (c *benchCommand) repeat(p configurations.Configuration) string {
 	o := p.Options
 	o.Seed = c.options.Seed
 	args := cmdline.Repeat(o, cmdline.LastOfEach(p.NodeArgs))
-	if c.engine == "builtin" {
-		args = slices.Concat([]string{"test", o.Workload, "--engine", "builtin"}, args[2:])
+	if c.onProcesses() {
+		args = slices.Concat([]string{"test", o.Workload, "--engine", c.engine}, args[2:])
 	}
 	return program.Command(args)
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -29,6 +30,8 @@ func (c *benchCommand) settleCapacity(flags *pflag.FlagSet) (err error) {
 	switch {
 	case c.capacity == nil:
 		return nil
+	case c.engine == "maelstrom":
+		return errors.New("--goal throughput needs --engine builtin: Maelstrom cannot generate an open-loop load")
 	case c.engine != "builtin":
 		return errors.New("--goal throughput needs --engine builtin: handlers take time only in real processes")
 	case flags.Changed("rate") || slices.ContainsFunc(c.vary, func(a sweep.Axis) bool { return a.Flag == "rate" }):
@@ -49,9 +52,17 @@ func (c *benchCommand) loadDefaults(flags *pflag.FlagSet) {
 		o.TimeLimit = timeLimitOfCapacity
 	}
 	if !flags.Changed("node-count") && !flags.Changed("nodes") {
-		o.NodeCount = 1
+		o.NodeCount, c.oneNode = 1, true
 	}
 	if !flags.Changed("concurrency") {
 		o.Concurrency = clientsOfCapacity
 	}
+}
+
+// explainPattern adds the likely cause to the error of a pattern that matched no actor, if the goal has chosen one node.
+func (c *benchCommand) explainPattern(err error) error {
+	if err == nil || !c.oneNode || !strings.Contains(err.Error(), "matched no actor") {
+		return err
+	}
+	return fmt.Errorf("%w. The goal throughput uses one node by default, which has no links to other nodes; to run more, add --node-count 3", err)
 }

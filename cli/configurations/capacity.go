@@ -154,7 +154,7 @@ func (s *capacitySearch) probe(seed uint64, rate float64, interrupts <-chan os.S
 			continue
 		}
 		if l := out.Run.Load; l != nil {
-			s.curve = append(s.curve, sweep.LoadPoint{Offered: rate, PerSecond: l.PerSecond, Median: l.Median, P99: l.P99})
+			s.curve = append(s.curve, sweep.LoadPoint{Offered: rate, PerSecond: l.PerSecond, Median: l.Median, P99: l.P99, Max: l.Max})
 		}
 		return out
 	}

@@ -22,6 +22,8 @@ import (
 	"eddy/internal/scratch"
 	"eddy/internal/setting"
 	"eddy/testbench"
+	"eddy/testbench/engine"
+	"eddy/testbench/engine/maelstrom"
 	"eddy/testbench/engine/realtime"
 	"eddy/testbench/many/sweep"
 	"eddy/workload/report"
@@ -33,6 +35,7 @@ type Set struct {
 	Options   testbench.Options // where no axis sets others
 	NodeArgs  []string          // flags of the nodes, to which the axes add theirs
 	Processes bool              // the nodes are processes, not simulated
+	Maelstrom bool              // the processes run under Maelstrom, not on the built-in bench
 	Axes      []sweep.Axis
 	Capacity  *Capacity // if it is not nil, each run is a search for the highest rate
 
@@ -109,6 +112,15 @@ func (s *Set) runProcesses(c *Configuration) error {
 	if _, err := runsize.Check(&o, runsize.Processes); err != nil {
 		return err
 	}
+	chosen := engine.Engine{Run: func(job engine.Job) testbench.Outcome { // Unlike engine.Builtin, it keeps the seed 0.
+		return realtime.Run(job.Options, realtime.Config{Store: job.Store, Interrupts: job.Interrupts})
+	}}
+	if s.Maelstrom {
+		chosen = engine.Maelstrom(false)
+		if err := errors.Join(chosen.Missing, maelstrom.CheckOptions(o)); err != nil {
+			return err
+		}
+	}
 	var nodes cmdline.Nodes
 	var err error
 	if o.Bin == "" {
@@ -125,7 +137,7 @@ func (s *Set) runProcesses(c *Configuration) error {
 		}
 		defer remove()
 		out := notingInterrupts(interrupts, func(interrupts <-chan os.Signal) testbench.Outcome {
-			return realtime.Run(o, realtime.Config{Store: store, Interrupts: interrupts})
+			return chosen.Run(engine.Job{Options: o, Store: store, Interrupts: interrupts})
 		})
 		liveactors.Read(&out, slices.Concat(nodes.Overrides, o.Overrides))
 		return out

@@ -31,7 +31,11 @@ type Runs struct {
 
 	until    time.Time     // when the budget ends
 	longest  time.Duration // of a run of processes
-	resolved bool          // the goal has the figures that the runs measure
+	spent    time.Duration // by all runs of processes
+	finished int           // the number of these runs
+	patterns patternChecks
+	warned   bool // about a pattern that has not matched
+	resolved bool // the goal has the figures that the runs measure
 }
 
 // Interrupted is why runs ended after Ctrl-C.
@@ -65,7 +69,7 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 	case r.On.Enabled():
 		makes = r.On.Pool(work, r.Shown.OfWorkers(r.stopped))
 	case r.Of.Processes:
-		makes = many.Cores(1) // concurrent runs would compete for the CPU
+		makes = r.oneByOne(func(job int) []string { row, _ := work.Job(job); return r.For.Rows[rows[row]].Values })
 	}
 	if r.stopped() {
 		return false
@@ -86,9 +90,11 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 			return false
 		}
 		row, _ := work.Job(job)
+		r.checkPatterns(&all[row], &v)
 		r.take(rows[row], v, &searches[job])
-		done++
-		r.Shown.Show(progress.Bar(done, jobs, fmt.Sprintf("runs, comparing %s with %s each", report.Plural(len(rows), "configuration", "configurations"), report.Plural(first+count, "seed", "seeds"))))
+		if done++; !r.Of.Processes {
+			r.Shown.Show(progress.Bar(done, jobs, fmt.Sprintf("runs, comparing %s with %s each", report.Plural(len(rows), "configuration", "configurations"), report.Plural(first+count, "seed", "seeds"))))
+		}
 		return !r.stopped()
 	})
 	r.Shown.Clear()
@@ -96,11 +102,38 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 	return !r.stopped()
 }
 
+// Failure returns the error that has ended the runs, or else that of a pattern that has matched in none of them.
+func (r *Runs) Failure() error { return cmp.Or(r.Err, r.patterns.err()) }
+
+// oneByOne returns the pool for processes, which would compete for the CPU if they ran concurrently. Consecutive jobs
+// belong to different configurations, so that changes in the machine's speed affect all of them. Before each job, the pool
+// shows how long the rest will take. valuesOf returns the configuration of a job.
+func (r *Runs) oneByOne(valuesOf func(job int) []string) many.Pool {
+	return func(jobs int, work func(int) many.Verdict, take func(int, many.Verdict) bool) error {
+		return many.InOrder(jobs, func(job int) many.Verdict {
+			each, text := r.Of.Expected(valuesOf(job)), "runs"
+			if r.finished > 0 {
+				each = r.spent / time.Duration(r.finished)
+			}
+			if r.finished > 0 || r.Of.Capacity == nil { // The number of runs in a search is not known in advance.
+				text += ", " + About(each*time.Duration(jobs-job)) + " left"
+			}
+			r.Shown.Show(progress.Bar(job, jobs, text))
+			began := time.Now()
+			v := work(job)
+			took := time.Since(began)
+			r.spent, r.finished, r.longest = r.spent+took, r.finished+1, max(r.longest, took)
+			return v
+		}, take)
+	}
+}
+
 func (r *Runs) take(row int, v many.Verdict, search *capacitySearch) {
 	run := sweep.Run{Seed: v.Seed, Figures: v.Figures, Failure: cmp.Or(v.Trouble, v.Failure), Finding: v.Finding, Busiest: v.Busiest, Types: v.Types}
 	run.Hottest, run.BusyShare = v.Hottest, v.BusyShare
+	run.Rejecting, run.DeepestWatched = v.Rejecting, new(v.DeepestWatched)
 	run.Curve, run.Limit, run.GeneratorLimit = search.curve, search.limit, search.generator
-	if strings.HasPrefix(v.Trouble, "--actor") { // The same mistake would spoil every further run.
+	if strings.HasPrefix(v.Trouble, "--actor") || strings.HasPrefix(v.Trouble, "the Maelstrom engine does not support") { // The same mistake would spoil every further run.
 		r.Err = cmp.Or(r.Err, errors.New(v.Trouble))
 	}
 	if r.Searches && !r.resolved && run.Failure == "" {
@@ -108,7 +141,4 @@ func (r *Runs) take(row int, v many.Verdict, search *capacitySearch) {
 		r.resolved = true
 	}
 	r.For.Add(row, run)
-	if r.Of.Processes {
-		r.longest = max(r.longest, v.Elapsed)
-	}
 }

@@ -20,7 +20,7 @@ import (
 // Maelstrom's defaults, then the arguments of the node. The options must be valid. arguments returns an error if
 // Maelstrom does not support one of them.
 func arguments(o testbench.Options, bin string) ([]string, error) {
-	if err := checkOptions(o); err != nil {
+	if err := CheckOptions(o); err != nil {
 		return nil, err
 	}
 	d := testbench.Defaults(o.Workloads)
@@ -52,9 +52,9 @@ func arguments(o testbench.Options, bin string) ([]string, error) {
 	return args, nil
 }
 
-// checkOptions returns an error that lists the options that Maelstrom does not support. It accepts a seed, although
+// CheckOptions returns an error that lists the options that Maelstrom does not support. It accepts a seed, although
 // Maelstrom ignores it.
-func checkOptions(o testbench.Options) error {
+func CheckOptions(o testbench.Options) error {
 	d := testbench.Defaults(o.Workloads)
 	var unsupported []error
 	check := func(ok bool, format string, args ...any) {

@@ -46,7 +46,7 @@ func run(out *testbench.Outcome, config Config) error {
 	if err := out.Options.Validate(); err != nil {
 		return err
 	}
-	if err := checkOptions(out.Options); err != nil { // before FindProgram, which may have to build the program
+	if err := CheckOptions(out.Options); err != nil { // before FindProgram, which may have to build the program
 		return err
 	}
 	bin, err := realtime.FindProgram(out.Options.Bin)

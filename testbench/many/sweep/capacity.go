@@ -3,7 +3,6 @@ package sweep
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"time"
@@ -16,6 +15,7 @@ type LoadPoint struct {
 	Offered     float64 // operations per second that were due
 	PerSecond   float64 // and that were served
 	Median, P99 time.Duration
+	Max         time.Duration
 }
 
 // limiting returns the run of a capacity search whose limit describes the row: the one with the median capacity. It
@@ -33,27 +33,40 @@ func (r *Row) limiting() *Run {
 // otherwise the empty string.
 func (s Sweep) unranked() string {
 	var limited []string
+	names := s.namesIn(s.made())
 	for _, i := range s.made() {
 		if run := s.Rows[i].limiting(); run != nil && run.GeneratorLimit {
-			limited = append(limited, cmp.Or(s.label(&s.Rows[i]), "the configuration"))
+			limited = append(limited, cmp.Or(names.keyed(i), "the configuration"))
 		}
 	}
 	if len(limited) == 0 {
 		return ""
 	}
 	return fmt.Sprintf("Not ranked: the load generator or a busy machine, not the nodes, was the limit for %s. In those cases, the throughput is only a lower bound.",
-		strings.Join(limited, " and "))
+		listed(limited, "and"))
 }
 
-// curves draws the p99 latency against the throughput, with a curve for each configuration. It draws nothing for a sweep
-// that is not a capacity search.
-func (s Sweep) curves(w io.Writer) (drawn bool) {
-	d := s.drawing(Targets{})
-	all := make([][]LoadPoint, len(d.order))
+// curveLatency returns the latency that the curves show, and its name: the p99, unless only another is bounded.
+func (s Sweep) curveLatency() (name string, of func(LoadPoint) time.Duration) {
+	switch b := s.LoadBounds; {
+	case b.P99 == 0 && b.Median > 0:
+		return "median", func(p LoadPoint) time.Duration { return p.Median }
+	case b.P99 == 0 && b.Max > 0:
+		return "max", func(p LoadPoint) time.Duration { return p.Max }
+	}
+	return "p99", func(p LoadPoint) time.Duration { return p.P99 }
+}
+
+// curves returns a panel of the request latency against the throughput, with a curve for each configuration. drawn is
+// false for a sweep that is not a capacity search.
+func (d *drawing) curves() (p panel, drawn bool) {
+	name, latency := d.curveLatency()
+	milliseconds := func(p LoadPoint) float64 { return max(latency(p).Seconds()*1000, 0.01) }
+	rows := d.made()
+	all := make([][]LoadPoint, len(rows))
 	var rates, latencies []float64
-	milliseconds := func(p LoadPoint) float64 { return max(p.P99.Seconds()*1000, 0.01) }
-	for n, i := range d.order {
-		for _, run := range s.Rows[i].Seeds {
+	for n, i := range rows {
+		for _, run := range d.Rows[i].Seeds {
 			all[n] = append(all[n], run.Curve...)
 		}
 		all[n] = slices.DeleteFunc(all[n], func(p LoadPoint) bool { return p.PerSecond <= 0 })
@@ -62,39 +75,40 @@ func (s Sweep) curves(w io.Writer) (drawn bool) {
 			rates, latencies = append(rates, p.PerSecond), append(latencies, milliseconds(p))
 		}
 	}
-	if len(rates) == 0 {
-		return false
+	bound := latency(d.LoadBounds)
+	if bound > 0 {
+		latencies = append(latencies, milliseconds(d.LoadBounds))
 	}
-	const width = 2 * panelWidth
-	right := width - (panelWidth - plotRight)
-	d.page.Open(width, panelHeight+listLine*float64(len(all)), "Request latency against throughput", chart.Style(styleSheet))
-	d.page.Panel(plotLeft, plotTop, right-plotLeft, plotBottom-plotTop)
-	d.page.Text("strong", plotLeft, plotTop-10, "p99 request latency ms")
-	d.page.Text("faint end", right, plotBottom+36, "operations served per second")
-	x := chart.LogScale(slices.Min(rates), slices.Max(rates), plotLeft, right)
-	y := chart.LogScale(slices.Min(latencies), slices.Max(latencies), plotBottom, plotTop)
-	for _, v := range x.Ticks {
-		if d.page.Line("grid", x.At(v), plotTop, x.At(v), plotBottom); x.Labelled(v) {
-			d.page.Text("small middle", x.At(v), plotBottom+16, chart.Number(v))
+	p.title = name + " request ms at each load"
+	p.draw = func(page *chart.Page) {
+		frame(page, p.title, "operations served per second")
+		x := chart.LogScale(slices.Min(rates), slices.Max(rates), plotLeft, plotRight)
+		y := chart.LogScale(slices.Min(latencies), slices.Max(latencies), plotBottom, plotTop)
+		for _, v := range x.Ticks {
+			if page.Line("grid", x.At(v), plotTop, x.At(v), plotBottom); x.Labelled(v) {
+				page.Text("small middle", x.At(v), plotBottom+lineHeight, tick(v))
+			}
+		}
+		page.Rows(y, plotLeft, plotRight, tick)
+		if bound > 0 {
+			boundLine(page, y.At(milliseconds(d.LoadBounds)), fmt.Sprint("bound: < ", bound))
+		}
+		for n, points := range all {
+			var line strings.Builder
+			for _, p := range points {
+				fmt.Fprintf(&line, "%.1f,%.1f ", x.At(p.PerSecond), y.At(milliseconds(p)))
+				marker(page, n, "", x.At(p.PerSecond), y.At(milliseconds(p)),
+					fmt.Sprintf("%s: %.0f offered, %.0f served, median %v, p99 %v", d.label(&d.Rows[rows[n]]), p.Offered, p.PerSecond, p.Median, p.P99))
+			}
+			page.Printf(`<polyline class="trend line%d" points="%s"/>`+"\n", n%chart.Colours, line.String())
 		}
 	}
-	d.page.Rows(y, plotLeft, right, chart.Number)
-	for n, points := range all {
-		colour, label := curveColours[n%len(curveColours)], s.label(&s.Rows[d.order[n]])
-		var line strings.Builder
-		for _, p := range points {
-			fmt.Fprintf(&line, "%.1f,%.1f ", x.At(p.PerSecond), y.At(milliseconds(p)))
-			d.page.Printf(`<circle cx="%.1f" cy="%.1f" r="3" fill="%s"><title>%s</title></circle>`+"\n", x.At(p.PerSecond), y.At(milliseconds(p)), colour,
-				chart.Escaped(fmt.Sprintf("%s: %.0f offered, %.0f served, median %v, p99 %v", label, p.Offered, p.PerSecond, p.Median, p.P99)))
-		}
-		d.page.Printf(`<polyline points="%s" fill="none" stroke="%s" stroke-width="1.5"/>`+"\n", line.String(), colour)
-		legend := panelHeight + listLine*float64(n)
-		d.page.Printf(`<circle cx="%.1f" cy="%.1f" r="4" fill="%s"/>`+"\n", plotLeft, legend-4, colour)
-		d.page.Text("listed", plotLeft+10, legend, abbreviated(fmt.Sprintf("%d  %s", n+1, label)))
-	}
-	_, _ = d.page.WriteTo(w) // Callers write to a buffer.
-	return true
+	return p, len(rates) > 0
 }
 
-// curveColours can be told apart on a light and on a dark background, also with a colour vision deficiency.
-var curveColours = []string{"#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9"}
+// hasCurves reports whether the sweep is a capacity search.
+func (s Sweep) hasCurves() bool {
+	return slices.ContainsFunc(s.Rows, func(r Row) bool {
+		return slices.ContainsFunc(r.Seeds, func(run Run) bool { return len(run.Curve) > 0 })
+	})
+}

@@ -1,226 +1,368 @@
 package sweep
 
 import (
-	"bytes"
+	"cmp"
 	_ "embed"
 	"fmt"
 	"io"
 	"math"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"eddy/testbench/chart"
 )
 
-// The size of a panel, in pixels at its natural size, which fits a telephone, and the place of the plot in it.
+// The size of a panel, in pixels at its natural size, which fits a telephone, and the position of the plot in it.
 const (
 	panelWidth  = 380.0
-	panelHeight = 320.0
-	plotLeft    = 44.0
-	plotRight   = 372.0
+	panelHeight = 270.0
+	plotLeft    = 56.0
+	plotRight   = 364.0
 	plotTop     = 30.0
-	plotBottom  = 274.0
+	plotBottom  = 204.0
 	pointRadius = 4.0
-	listLine    = 16.0
-	listRunes   = 110 // of a line; more do not fit
+	lineHeight  = 16.0
+	runeWidth   = 7.0 // an estimate for the labels of the axes
+	lineRunes   = 105 // the most that fit beside each other under two panels
 )
 
-// SVG draws the sweep: messages per op against the median and against the maximum latency. Points have the numbers of a
-// list below, the best first. The tooltip of a point has all its figures. The image needs no script or other file, and
-// supports light and dark mode.
-func (s Sweep) SVG(w io.Writer, title string, targets Targets) error {
-	if curves := new(bytes.Buffer); s.curves(curves) {
-		_, err := curves.WriteTo(w)
-		return err
-	}
-	d := s.drawing(targets)
-	d.page.Open(2*panelWidth, panelHeight+listLine*float64(len(d.order)+2), "Messages per op against latency", chart.Style(styleSheet))
-	median, most := s.latencies()
-	d.panel(0, median)
-	d.panel(panelWidth, most)
-	y := panelHeight + listLine
-	d.page.Text("faint", 8, y, abbreviated(title))
-	for n, i := range d.order {
-		y += listLine
-		d.page.Text("listed", 8, y, abbreviated(fmt.Sprintf("%d  %s", n+1, s.label(&s.Rows[i]))))
-	}
-	_, err := d.page.WriteTo(w)
-	return err
-}
+const (
+	panelsMax    = 6
+	labelLines   = 2 // the most lines of a label on the x axis
+	intervalSpan = 3 // confidence intervals extend a scale to at most this multiple of the highest value
+)
 
 //go:embed chart.css
 var styleSheet string
 
-type drawing struct {
-	Sweep
-	targets Targets
-	order   []int // of the rows, the best first
-	page    chart.Page
-}
-
-func (s Sweep) drawing(targets Targets) *drawing {
-	return &drawing{Sweep: s, targets: targets, order: s.ranked()}
+// SVG draws a panel for each metric in which the rows differ, against the setting that was varied, with confidence
+// intervals and bounds. A search for the capacity also gets its curves of latency against throughput. The image needs no
+// script or other file, and supports light and dark mode.
+func (s Sweep) SVG(w io.Writer, title string, targets Targets) error {
+	d := s.drawing(targets)
+	panels, legend := d.panels(), d.legend()
+	top := panelHeight * math.Ceil(float64(len(panels))/2)
+	var page chart.Page
+	page.Open(2*panelWidth, top+lineHeight*float64(len(legend)+2), "Metrics of each configuration", chart.Style(styleSheet))
+	for n, p := range panels {
+		page.Printf(`<g transform="translate(%g,%g)">`+"\n", panelWidth*float64(n%2), panelHeight*float64(n/2))
+		p.draw(&page)
+		page.Print("</g>\n")
+	}
+	for n, entry := range append(legend, legendEntry{series: -1, text: title}) {
+		y := top + lineHeight*float64(n+1)
+		if entry.series >= 0 {
+			marker(&page, entry.series, "", 16, y-4, "")
+		}
+		page.Text("listed", 28, y, abbreviated(entry.text))
+	}
+	_, err := page.WriteTo(w)
+	return err
 }
 
 func abbreviated(text string) string {
-	if all := []rune(text); len(all) > listRunes {
-		return string(all[:listRunes-1]) + "…"
+	if all := []rune(text); len(all) > lineRunes {
+		return string(all[:lineRunes-1]) + "…"
 	}
 	return text
 }
 
-// mark is a point of the chart. Configurations at the same place share one.
-type mark struct {
-	x, y    float64
-	row     *Row
-	numbers []int
+// drawing is the layout that all panels of a sweep share. One axis of the sweep is the x axis, and each combination of
+// the other axes is a series with its own colour and shape.
+type drawing struct {
+	Sweep
+	targets  Targets
+	order    []int // indices of the rows, the best first
+	xName    string
+	xValues  []string // from left to right
+	numeric  bool     // the values are quantities, so lines connect the points of a series
+	lettered bool     // the values are too long for the axis, so letters stand for them
+	series   []string
+	position map[int]struct{ x, series int } // by the index of the row
+	winner   int                             // the index of the only row with rank 1, or the recommended one; or -1
 }
 
-// panel draws messages per op against a latency, from a left edge on.
-func (d *drawing) panel(left float64, latency Figure) {
-	d.page.Panel(left+plotLeft, plotTop, plotRight-plotLeft, plotBottom-plotTop)
-	d.page.Text("strong", left+plotLeft, plotTop-10, latency.String()+latency.unit())
-	d.page.Text("faint end", left+plotRight, plotBottom+36, "messages between nodes per op")
-	var shown []mark
-	var messages, times []float64
-	for n, i := range d.order {
-		r := &d.Rows[i]
-		x, y := r.typical(MessagesPerOp), r.typical(latency)
-		if !math.IsNaN(x + y) {
-			shown = append(shown, mark{x, y, r, []int{n + 1}})
-			messages, times = append(messages, x), append(times, y)
+func (s Sweep) drawing(targets Targets) *drawing {
+	d := &drawing{Sweep: s, targets: targets, order: s.ranked(), position: make(map[int]struct{ x, series int }), winner: -1}
+	axis, curves := d.chooseAxis(), s.hasCurves()
+	for _, i := range s.made() {
+		others, x := Row{Values: slices.Clone(s.Rows[i].Values)}, 0
+		if axis >= 0 {
+			x, others.Values[axis] = slices.Index(d.xValues, others.Values[axis]), NotApplicable
+		}
+		name := s.label(&others)
+		if curves { // Each row has a curve, and the same colour in all panels.
+			name = s.label(&s.Rows[i])
+		}
+		if !slices.Contains(d.series, name) {
+			d.series = append(d.series, name)
+		}
+		d.position[i] = struct{ x, series int }{x, slices.Index(d.series, name)}
+	}
+	d.lettered = !d.numeric && slices.ContainsFunc(d.xValues, func(value string) bool {
+		lines := folded(value, d.labelRunes())
+		return len(lines) > labelLines || slices.ContainsFunc(strings.FieldsFunc(value, isBreak), func(word string) bool { return len(word) > d.labelRunes() })
+	})
+	standings, _ := s.Standings()
+	if s.unranked() == "" && len(s.actorGroups()) < 2 && slices.ContainsFunc(d.order, func(i int) bool { return standings[i].First > 1 }) {
+		d.winner = d.order[0]
+	}
+	return d
+}
+
+func isBreak(c rune) bool { return c == ' ' || c == '-' }
+
+// chooseAxis makes the axis with the most values the x axis, and returns its index, or -1 if the sweep has no axes.
+// Among equals, it prefers quantities.
+func (d *drawing) chooseAxis() (chosen int) {
+	chosen, d.xValues = -1, []string{""}
+	for a, axis := range d.Axes {
+		var values []string
+		numeric := true
+		for _, i := range d.made() {
+			if value := d.Rows[i].Values[a]; !slices.Contains(values, value) {
+				_, isQuantity := quantity(value)
+				values, numeric = append(values, value), numeric && (isQuantity || value == NotApplicable)
+			}
+		}
+		if chosen < 0 || len(values) > len(d.xValues) || len(values) == len(d.xValues) && numeric {
+			chosen, d.xName, d.xValues, d.numeric = a, axis.Flag, values, numeric
 		}
 	}
-	if len(shown) == 0 {
-		d.page.Text("faint", left+plotLeft+8, plotTop+24, "nothing measured")
+	if d.numeric {
+		slices.SortFunc(d.xValues, func(a, b string) int {
+			x, _ := quantity(a)
+			y, _ := quantity(b)
+			return cmp.Compare(x, y)
+		})
+	}
+	return chosen
+}
+
+// slot returns the width that each value has on the x axis.
+func (d *drawing) slot() float64 { return (plotRight - plotLeft) / float64(max(1, len(d.xValues))) }
+
+func (d *drawing) labelRunes() int { return max(1, int(d.slot()/runeWidth)) }
+
+// letter returns the name of the nth value of the x axis: A to Z, then A2 and so on.
+func letter(n int) string {
+	if n < 26 {
+		return string(rune('A' + n))
+	}
+	return fmt.Sprint(letter(n%26), n/26+1)
+}
+
+// panel is a chart of [panelWidth] by [panelHeight] pixels.
+type panel struct {
+	title string
+	draw  func(*chart.Page)
+}
+
+func (d *drawing) panels() (all []panel) {
+	if curves, drawn := d.curves(); drawn {
+		all = append(all, curves)
+	}
+	shown, clear := d.shown(false)
+	for _, f := range shown[:min(len(shown), panelsMax-len(all))] {
+		title := strings.ReplaceAll(f.heading(), "\n", " ")
+		if !slices.Contains(clear, f) && !d.uniform(f) {
+			title += " (no clear difference)"
+		}
+		all = append(all, panel{title, func(page *chart.Page) { d.plot(page, f, title) }})
+	}
+	return all
+}
+
+// legendEntry is a line of the legend. It begins with the marker of a series, unless series is -1.
+type legendEntry struct {
+	series int
+	text   string
+}
+
+func (d *drawing) legend() (all []legendEntry) {
+	for n, name := range d.series {
+		if len(d.series) > 1 {
+			all = append(all, legendEntry{n, name})
+		}
+	}
+	for n, value := range d.xValues {
+		if d.lettered {
+			all = append(all, legendEntry{-1, letter(n) + ": " + value})
+		}
+	}
+	text := "Points are geometric means, and bars are 95 % confidence intervals."
+	if d.winner >= 0 {
+		text += " A ring marks the best configuration."
+	}
+	all = append(all, legendEntry{-1, text})
+	if slices.ContainsFunc(d.Rows, func(r Row) bool { return r.Failed > 0 }) {
+		all = append(all, legendEntry{-1, "A red cross marks a configuration with invalid runs."})
+	}
+	return all
+}
+
+// interval returns the 95 % confidence interval of the geometric mean of a metric. With one run, it is a single value.
+func (r *Row) interval(f Figure) (low, high float64) {
+	var logs []float64
+	for _, x := range r.measured(f) {
+		log, _ := f.log(x)
+		logs = append(logs, log)
+	}
+	e := estimated(logs)
+	if e.N < 2 {
+		return r.typical(f), r.typical(f)
+	}
+	return max(0, math.Exp(e.Mean-e.Half)-about[f].step), math.Exp(e.Mean+e.Half) - about[f].step
+}
+
+// bound returns the limit that the goal or the challenge sets for a metric, and its label, which is empty without one.
+func (d *drawing) bound(f Figure) (limit float64, label string) {
+	b := Bound{Figure: f, Limit: d.targets[f]}
+	if n := slices.IndexFunc(d.Goal.Bounds, func(b Bound) bool { return b.Figure == f }); n >= 0 {
+		b = d.Goal.Bounds[n]
+	} else if b.Limit == 0 {
+		return 0, ""
+	}
+	return b.Limit, "bound:" + b.limit()
+}
+
+// plot draws one metric against the x axis.
+func (d *drawing) plot(page *chart.Page, f Figure, title string) {
+	frame(page, title, d.xName)
+	var values []float64
+	for _, i := range d.order {
+		if x := d.Rows[i].typical(f); !math.IsNaN(x) {
+			values = append(values, x)
+		}
+	}
+	if len(values) == 0 {
+		page.Text("faint", plotLeft+8, plotTop+24, "nothing measured")
 		return
 	}
-	x := chart.ScaleFor(messages, d.targets[MessagesPerOp], left+plotLeft, left+plotRight)
-	y := chart.ScaleFor(times, d.targets[latency], plotBottom, plotTop)
-	d.region(x, y, latency)
-	for _, v := range x.Ticks {
-		d.page.Line("grid", x.At(v), plotTop, x.At(v), plotBottom)
-		if x.Labelled(v) {
-			d.page.Text("small middle", x.At(v), plotBottom+16, chart.Number(v))
+	low, high := slices.Min(values), slices.Max(values)
+	if low*20 > high { // A linear scale begins at 0, so that small differences look small.
+		values = append(values, 0)
+	}
+	for _, i := range d.order {
+		if _, top := d.Rows[i].interval(f); !math.IsNaN(top) {
+			values = append(values, min(top, intervalSpan*high))
 		}
 	}
-	d.page.Rows(y, left+plotLeft, left+plotRight, chart.Number)
-	var marks []mark
-	for _, m := range shown {
-		m.x, m.y = x.At(m.x), y.At(m.y)
-		same := slices.IndexFunc(marks, func(o mark) bool { return math.Hypot(o.x-m.x, o.y-m.y) < pointRadius })
-		if same >= 0 {
-			marks[same].numbers = append(marks[same].numbers, m.numbers...)
+	limit, label := d.bound(f)
+	if label != "" {
+		values = append(values, limit)
+	}
+	y := chart.ScaleFor(values, 0, plotBottom, plotTop)
+	page.Rows(y, plotLeft, plotRight, tick)
+	d.labelX(page)
+	if label != "" {
+		boundLine(page, y.At(limit), label)
+	}
+	d.points(page, f, y)
+}
+
+// frame draws the background of a panel and the titles of its axes.
+func frame(page *chart.Page, yTitle, xTitle string) {
+	page.Panel(plotLeft, plotTop, plotRight-plotLeft, plotBottom-plotTop)
+	page.Text("strong", plotLeft, plotTop-10, yTitle)
+	page.Text("faint middle", (plotLeft+plotRight)/2, plotBottom+lineHeight*(labelLines+1), xTitle)
+}
+
+func boundLine(page *chart.Page, y float64, label string) {
+	page.Line("bound", plotLeft, y, plotRight, y)
+	page.Text("bound-label", plotLeft+4, max(y-4, plotTop+10), label)
+}
+
+// tick formats the number at a tick, with a suffix if it would be too wide.
+func tick(v float64) string {
+	switch {
+	case v >= 1e6:
+		return chart.Number(v/1e6) + "M"
+	case v >= 1e4:
+		return chart.Number(v/1e3) + "k"
+	}
+	return chart.Number(v)
+}
+
+// labelX writes the values under the x axis. If they do not fit beside each other, it leaves some out.
+func (d *drawing) labelX(page *chart.Page) {
+	free := math.Inf(-1) // where the previous label ends
+	for n, value := range d.xValues {
+		lines := []string{value}
+		if d.lettered {
+			lines = []string{letter(n)}
+		} else if !d.numeric {
+			lines = folded(value, d.labelRunes())
+		}
+		x, half := plotLeft+d.slot()*(float64(n)+0.5), runeWidth*float64(utf8.RuneCountInString(lines[0]))/2
+		if x-half < free {
 			continue
 		}
-		marks = append(marks, m)
-	}
-	for _, m := range marks {
-		d.point(m)
-	}
-	d.labels(marks, box{left + plotLeft, plotTop, left + plotRight, plotBottom})
-}
-
-// region shades the area within the targets.
-func (d *drawing) region(x, y chart.Scale, latency Figure) {
-	most, longest := d.targets[MessagesPerOp], d.targets[latency]
-	if most == 0 || longest == 0 || most < x.Low || longest < y.Low {
-		return
-	}
-	d.page.Printf(`<rect class="target" x="%.1f" y="%.1f" width="%.1f" height="%.1f"><title>%s</title></rect>`+"\n", x.From, y.At(longest), x.At(most)-x.From, y.From-y.At(longest),
-		chart.Escaped(fmt.Sprintf("targets: under %g messages per op and %g ms", most, longest)))
-}
-
-func (d *drawing) point(m mark) {
-	class := "point"
-	if m.numbers[0] == 1 {
-		class = "point best"
-	}
-	if m.row.Failed > 0 {
-		class = "point invalid"
-	}
-	lines := []string{numbered(m.numbers) + "  " + d.label(m.row)}
-	for _, f := range d.measured() {
-		lines = append(lines, fmt.Sprintf("%s %s%s", f, m.row.Figures[f], f.unit()))
-	}
-	lines = append(lines, m.row.note())
-	d.page.Printf(`<circle class="%s" cx="%.1f" cy="%.1f" r="%g"><title>%s</title></circle>`+"\n", class, m.x, m.y, pointRadius, chart.Escaped(strings.TrimSpace(strings.Join(lines, "\n"))))
-}
-
-// numbered lists numbers, such as "1, 4–6".
-func numbered(numbers []int) string {
-	var parts []string
-	for from := 0; from < len(numbers); {
-		to := from
-		for to+1 < len(numbers) && numbers[to+1] == numbers[to]+1 {
-			to++
-		}
-		part := fmt.Sprint(numbers[from])
-		if to > from {
-			part += fmt.Sprintf("–%d", numbers[to])
-		}
-		parts, from = append(parts, part), to+1
-	}
-	return strings.Join(parts, ", ")
-}
-
-type box struct{ left, top, right, bottom float64 }
-
-func (b box) meets(o box) bool {
-	return b.left < o.right && o.left < b.right && b.top < o.bottom && o.top < b.bottom
-}
-
-// labels writes the numbers of each point at the nearest free place, with a line to the point if it is not next to it.
-func (d *drawing) labels(marks []mark, panel box) {
-	var taken []box
-	for _, m := range marks {
-		taken = append(taken, box{m.x - pointRadius, m.y - pointRadius, m.x + pointRadius, m.y + pointRadius})
-	}
-	for _, m := range marks {
-		text := numbered(m.numbers)
-		b, joined := free(taken, m.x, m.y, labelWidth(text), panel)
-		taken = append(taken, b)
-		if joined {
-			d.page.Printf(`<path class="leader" d="M%.1f,%.1fL%.1f,%.1f"/>`, m.x, m.y, min(max(m.x, b.left), b.right), min(max(m.y, b.top), b.bottom))
-		}
-		d.page.Printf(`<text class="beside" x="%.1f" y="%.1f">%s</text>`+"\n", b.left+labelMargin, b.bottom-2, text)
-	}
-}
-
-const (
-	labelHeight = 11.0
-	labelMargin = 1.0
-	labelReach  = 120.0 // from its point
-)
-
-// labelWidth estimates the width of a label with its margins.
-func labelWidth(text string) float64 { return 5.8*float64(len([]rune(text))) + 2*labelMargin }
-
-// free finds the nearest free place for a label, within a panel, or the one that overlaps the fewest others. joined
-// reports whether the label is so far away that it needs a line to its point.
-func free(taken []box, x, y, width float64, panel box) (place box, joined bool) {
-	fewest := math.MaxInt
-	for distance := pointRadius + 1; distance <= labelReach; distance += 4 {
-		// Left and below first: the better points lie there, and fewer of them.
-		for _, side := range []struct{ x, y float64 }{{-1, 1}, {1, 1}, {-1, -1}, {1, -1}, {1, 0}, {-1, 0}, {0, 1}, {0, -1}} {
-			b := box{left: x + side.x*distance - width/2*(1-side.x), top: y + side.y*distance - labelHeight/2*(1-side.y)}
-			b.right, b.bottom = b.left+width, b.top+labelHeight
-			if b.left < panel.left || b.right > panel.right || b.top < panel.top || b.bottom > panel.bottom {
-				continue
-			}
-			covered := 0
-			for _, t := range taken {
-				if b.meets(t) {
-					covered++
-				}
-			}
-			if covered < fewest {
-				fewest, place, joined = covered, b, distance > 3*pointRadius
-			}
-			if covered == 0 {
-				return place, joined
-			}
+		free = x + half
+		for k, line := range lines {
+			page.Text("small middle", x, plotBottom+lineHeight+13*float64(k), line)
 		}
 	}
-	return place, joined
+}
+
+// points draws the value and the confidence interval of each row. Series are shifted, so that their bars do not overlap.
+func (d *drawing) points(page *chart.Page, f Figure, y chart.Scale) {
+	rows := slices.SortedFunc(slices.Values(d.order), func(i, j int) int { return cmp.Compare(d.position[i].x, d.position[j].x) })
+	shift := min(3*pointRadius, 0.6*d.slot()/float64(len(d.series)))
+	if len(d.Axes) == 1 {
+		shift = 0 // Each value has one point.
+	}
+	previous := make(map[int][2]float64) // the latest point of each series
+	for _, i := range rows {
+		r, at := &d.Rows[i], d.position[i]
+		x, value := plotLeft+d.slot()*(float64(at.x)+0.5)+shift*(float64(at.series)-float64(len(d.series)-1)/2), r.typical(f)
+		if math.IsNaN(value) {
+			if r.Failed > 0 {
+				cross(page, x, plotBottom-2*pointRadius, d.tooltip(r, f))
+			}
+			continue
+		}
+		stroke := fmt.Sprint("line", at.series%chart.Colours)
+		if from, connected := previous[at.series]; connected && d.numeric {
+			page.Line("trend "+stroke, from[0], from[1], x, y.At(value))
+		}
+		if d.xValues[at.x] != NotApplicable {
+			previous[at.series] = [2]float64{x, y.At(value)}
+		}
+		low, high := r.interval(f)
+		page.Line("interval "+stroke, x, y.At(low), x, y.At(high))
+		if i == d.winner {
+			page.Printf(`<circle class="ring" cx="%.1f" cy="%.1f" r="%g"/>`+"\n", x, y.At(value), 2*pointRadius)
+		}
+		if r.Failed > 0 {
+			cross(page, x, y.At(value), d.tooltip(r, f))
+		} else {
+			marker(page, at.series, "point", x, y.At(value), d.tooltip(r, f))
+		}
+	}
+}
+
+func (d *drawing) tooltip(r *Row, f Figure) string {
+	lines := []string{d.label(r)}
+	if low, high := r.interval(f); !math.IsNaN(low) {
+		lines = append(lines, fmt.Sprintf("%s (%s to %s)", f.amount(r.typical(f)), f.format(low), f.format(high)))
+	}
+	for _, n := range d.notesOn(r) {
+		lines = append(lines, n.line("", math.MaxInt))
+	}
+	return strings.TrimSpace(strings.Join(lines, "\n"))
+}
+
+// shapes are the outlines of markers, relative to their centres: a circle, a square and a triangle.
+var shapes = []string{"m-4,0a4,4 0 1,0 8,0a4,4 0 1,0 -8,0", "m-4,-4h8v8h-8z", "m0,-5l5,9h-10z"}
+
+// marker draws the symbol of a series. Shapes tell series apart when the colours are used up.
+func marker(page *chart.Page, series int, class string, x, y float64, tooltip string) {
+	page.Printf(`<path class="%s fill%d" d="M%.1f,%.1f%s"><title>%s</title></path>`+"\n",
+		class, series%chart.Colours, x, y, shapes[series/chart.Colours%len(shapes)], chart.Escaped(tooltip))
+}
+
+func cross(page *chart.Page, x, y float64, tooltip string) {
+	page.Printf(`<path class="invalid" d="M%.1f,%.1fm-4,-4l8,8m0,-8l-8,8"><title>%s</title></path>`+"\n", x, y, chart.Escaped(tooltip))
 }

@@ -47,7 +47,9 @@ func (s Sweep) Against(earlier Sweep) string {
 	for _, i := range s.made() {
 		if before := points[s.key(s.Rows[i])]; before != nil {
 			both = append(both, [2]*Row{before, &s.Rows[i]})
-			notes += s.noted(s.Rows[i], validity(before, &s.Rows[i]))
+			for _, n := range validity(before, &s.Rows[i]) {
+				notes += wrapped(n.line(s.label(&s.Rows[i]), tableWidth), "  ")
+			}
 		} else {
 			alone++
 		}
@@ -72,7 +74,7 @@ func (s Sweep) Against(earlier Sweep) string {
 	}
 	limit, _ := holm(chances, chance)
 	for n, f := range figures {
-		c := column{heading: about[f].heading + f.unit(), left: true}
+		c := column{heading: f.heading(), left: true}
 		for i, rows := range both {
 			c.cells = append(c.cells, changed(f, rows[0].typical(f), rows[1].typical(f), changes[f][i], limit))
 		}
@@ -109,14 +111,14 @@ func changed(f Figure, before, now float64, c contrast, limit float64) string {
 	return text + "worse"
 }
 
-func validity(before, now *Row) string {
+func validity(before, now *Row) []note {
 	switch {
 	case now.Failed > 0 && before.Failed == 0:
-		return "now invalid: " + now.Failure
+		return []note{{text: "now invalid: " + now.Failure, whole: true}}
 	case now.Failed == 0 && before.Failed > 0:
-		return "now valid"
+		return []note{{text: "now valid"}}
 	}
-	return strings.Join(now.mistakes(), "; ")
+	return now.mistakes()
 }
 
 // key identifies a point by its flags, whatever the order of the axes. The test and the strategy may have flags of the

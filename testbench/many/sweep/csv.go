@@ -253,6 +253,7 @@ func Read(r io.Reader) (Sweep, error) {
 	if s.Command, err = commandOf(first, separatorOf(rest)); err != nil {
 		return s, err
 	}
+	s.Goal.Chosen = slices.ContainsFunc(s.Command, func(arg string) bool { return strings.HasPrefix(arg, "--goal=") })
 	records, err := recordsOf(rest)
 	if err != nil {
 		return s, err

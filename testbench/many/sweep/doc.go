@@ -10,4 +10,13 @@
 // contains a wrong rank. If the seeds vary by 3 %, five seeds detect a difference of 10 % in nine cases out of ten.
 // Rows that are within 1 % of each other, or equal for every seed, share a rank. After a single seed, only rows that
 // are far apart get separate ranks.
+//
+// # Actor settings
+//
+// Rows that differ only in the size or overflow policy of mailboxes, or in on-demand goroutines, send about the same
+// messages. Unless the user has chosen a goal, they are ranked by these criteria, in this order: valid runs, the bounds
+// of a challenge, rejected or dropped messages, request latency, CPU time, memory, and then stable latency, throughput
+// and messages per operation. A metric decides only if the same tests find a difference, and it is at least 5 %. Any
+// rejected message decides against a row if another row has none. Among equals, the default or the smaller setting is
+// first. If the settings cannot have had an effect, because no mailbox filled, all differences count as noise.
 package sweep

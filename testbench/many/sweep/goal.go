@@ -18,6 +18,9 @@ import (
 type Goal struct {
 	Objective Figure
 	Bounds    []Bound
+	// Chosen is set if the user has chosen the goal. Otherwise, actor settings are not ranked by the objective, but as the
+	// package comment describes.
+	Chosen bool
 }
 
 // Targets are the upper limits that a challenge sets, exclusive; 0 means no limit.
@@ -60,7 +63,7 @@ type Bound struct {
 // ParseGoal parses a goal such as "messages-per-op, median < 300ms, lost = 0": a figure to minimise, and bounds for
 // others. Figures may also have the names that tables and files give them.
 func ParseGoal(text string) (g Goal, err error) {
-	g.Objective = -1
+	g.Objective, g.Chosen = -1, true
 	for part := range strings.SplitSeq(text, ",") {
 		if part = strings.TrimSpace(part); part == "" {
 			continue

@@ -115,6 +115,10 @@ type Run struct {
 	Hottest   string
 	BusyShare float64
 
+	Rejecting string // the path of the actor whose mailbox rejected the most messages
+	// DeepestWatched is the most messages in a mailbox that the configuration changes. It is nil if that is unknown.
+	DeepestWatched *int
+
 	// A search for the capacity has these too. Its Figures are those of the run with the highest rate that kept the bounds.
 	Curve          []LoadPoint
 	Limit          string // what prevented a higher rate
@@ -197,6 +201,13 @@ type Sweep struct {
 	Looks   int  // how often a look at the ranks has decided, or will, whether to make more runs
 	// Baseline is the index of the row with which the table compares the others.
 	Baseline int
+
+	// HeavierCommand and NeverFills complete the headline of a sweep with a [Sweep.LightLoad]. The first is a command whose
+	// load fills the mailboxes. The second is set if much heavier loads were tried, and did not fill them.
+	HeavierCommand string
+	NeverFills     bool
+
+	LoadBounds LoadPoint // the bounds on the latencies of a search for the capacity; 0 for none
 }
 
 // Find returns the index of the first row that has all of the given values, each as flag=value or alone. Without any it

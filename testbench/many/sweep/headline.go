@@ -10,8 +10,14 @@ import (
 	"eddy/workload/report"
 )
 
-// Headline says which configuration won, by how much and how sure that is. It is empty for a single row.
-func (s Sweep) Headline() string {
+// Headline says which configuration to use, why, and how certain that is. It is empty for a single row.
+func (s Sweep) Headline() string { return strings.TrimSpace(s.summary() + " " + s.HeavierCommand) }
+
+// summary is the headline without the command that may follow it.
+func (s Sweep) summary() string {
+	if preferences := s.preferences(); preferences != nil {
+		return s.advice(preferences)
+	}
 	order := s.ranked()
 	if text := s.unranked(); text != "" {
 		return text
@@ -51,7 +57,7 @@ func (s Sweep) Headline() string {
 		text += " It " + s.misses(best)
 	}
 	if next < len(order) {
-		text += " " + s.behind(best, &s.Rows[order[next]])
+		text += " " + s.behind(best, &s.Rows[order[next]], cmp.Or(s.namesIn(order).keyed(order[next]), s.label(&s.Rows[order[next]])))
 	}
 	if standings[order[0]].Last > 1 || best.Runs == 1 {
 		text += fmt.Sprintf(" With %s, this is not certain.", map[bool]string{true: "one seed", false: fmt.Sprintf("%d seeds", best.Runs)}[best.Runs == 1])
@@ -62,31 +68,13 @@ func (s Sweep) Headline() string {
 	return text
 }
 
-// differing returns the figures in which some two rows surely differ. The probability that any of them is listed by
-// chance is at most 5 %.
-func (s Sweep) differing() (all []Figure) {
-	rows, lowest := s.made(), make(map[Figure]float64)
-	var chances []float64
-	for _, f := range s.measured() {
-		lowest[f] = 1
-		for n, i := range rows {
-			for _, j := range rows[:n] {
-				if c := compared(&s.Rows[i], &s.Rows[j], f); c.n > 0 && !c.same() && !c.alike(chance) {
-					chances, lowest[f] = append(chances, c.chance()), min(lowest[f], c.chance())
-				}
-			}
-		}
-	}
-	limit, _ := holm(chances, chance)
-	return slices.DeleteFunc(s.measured(), func(f Figure) bool { return lowest[f] > limit })
-}
-
-// tie describes valid rows that cannot be told apart by the goal, and names the figures in which they do differ. It
-// applies to runs of processes, whose noise would otherwise pick a winner, and to equal simulated runs of which some reject
-// messages.
+// tie describes valid rows that cannot be told apart by the goal, and names the most important metric in which they do
+// differ. It applies to runs of processes, whose noise would otherwise pick a winner, and to simulated runs that differ in
+// nothing, or only in other metrics of which one is rejected messages.
 func (s Sweep) tie(order []int) (text string, tied bool) {
 	objective, best := s.Goal.Objective, &s.Rows[order[0]]
-	differing, level := s.differing(), true
+	standings, _ := s.Standings()
+	differing, level, separated := s.differing(), true, false
 	for _, i := range order {
 		if s.Rows[i].Failed > 0 || s.Goal.beyond(&s.Rows[i]) > 0 {
 			return "", false
@@ -94,27 +82,28 @@ func (s Sweep) tie(order []int) (text string, tied bool) {
 		if a, b := best.typical(objective), s.Rows[i].typical(objective); max(a, b) > 2*min(a, b) {
 			return "", false // Too few seeds may leave this uncertain, but it is not a tie.
 		}
-		level = level && compared(best, &s.Rows[i], objective).same()
+		level, separated = level && compared(best, &s.Rows[i], objective).same(), separated || standings[i].First > 1
 	}
-	if processes := s.has(CPUPerThousand); slices.Contains(differing, objective) || !processes && !(level && slices.Contains(differing, RefusedMessages)) {
+	simulatedTie := level && slices.Contains(differing, RefusedMessages) || len(differing) == 0 && best.Runs > 1
+	if separated || slices.Contains(differing, objective) || !s.onProcesses() && !simulatedTie {
 		return "", false
 	}
-	if len(differing) == 0 && !level {
+	if len(differing) == 0 {
 		return fmt.Sprintf("No difference found: %s cannot tell the configurations apart.", report.Plural(best.Runs, "seed", "seeds")), true
 	}
-	text = fmt.Sprintf("No difference found in %s.", objective.label())
-	for _, f := range differing {
-		byValue := func(i, j int) int { return cmp.Compare(s.Rows[i].typical(f), s.Rows[j].typical(f)) }
-		low, high := &s.Rows[slices.MinFunc(order, byValue)], &s.Rows[slices.MaxFunc(order, byValue)]
-		text += fmt.Sprintf(" %s: %s%s with %s, %s with %s.", strings.ToUpper(f.label()[:1])+f.label()[1:],
-			number(low.typical(f)), f.unit(), s.label(low), number(high.typical(f)), s.label(high))
+	f, names := differing[0], s.namesIn(order)
+	byValue := func(i, j int) int { return cmp.Compare(s.Rows[i].typical(f), s.Rows[j].typical(f)) }
+	good, bad := slices.MinFunc(order, byValue), slices.MaxFunc(order, byValue)
+	if about[f].rises {
+		good, bad = bad, good
 	}
-	return text, true
+	return fmt.Sprintf("No difference found in %s. %s: %s, with %s, against %s with %s.", objective.label(), superlative(f),
+		names.full(good), f.amount(s.Rows[good].typical(f)), f.amount(s.Rows[bad].typical(f)), names.short(bad)), true
 }
 
 // behind says why the next row is worse than the best.
-func (s Sweep) behind(best, next *Row) string {
-	text := fmt.Sprintf("The runner-up, %s, ", s.label(next))
+func (s Sweep) behind(best, next *Row, name string) string {
+	text := fmt.Sprintf("The runner-up, %s, ", name)
 	if next.Failed > 0 {
 		return text + "has invalid runs."
 	}
@@ -137,6 +126,8 @@ func (s Sweep) misses(r *Row) string {
 }
 
 // apart names the type of message of which the next row sends more than the best, if that is most of their difference.
+// Strategies may name the same messages differently, so both rows must send that type, and it must not exceed the whole
+// difference by much.
 func apart(best, next *Row) string {
 	less, more, kind := best.perOp(), next.perOp(), ""
 	for _, k := range slices.Sorted(maps.Keys(more)) {
@@ -145,7 +136,8 @@ func apart(best, next *Row) string {
 		}
 	}
 	whole := next.typical(MessagesPerOp) - best.typical(MessagesPerOp)
-	if difference := more[kind] - less[kind]; kind == "" || whole < next.typical(MessagesPerOp)/10 || difference < whole/2 {
+	if difference := more[kind] - less[kind]; less[kind] == 0 || whole < next.typical(MessagesPerOp)/10 ||
+		difference < whole/2 || difference > 1.25*whole {
 		return ""
 	}
 	return fmt.Sprintf(" Most of the difference is in %s messages: %s per op, including replies, against the winner's %s.",
@@ -181,7 +173,7 @@ func superlative(f Figure) string {
 	if about[f].rises {
 		return "Most " + f.label()
 	}
-	if f == MessagesPerOp {
+	if f == MessagesPerOp || f == RefusedMessages {
 		return "Fewest " + f.label()
 	}
 	return "Lowest " + f.label()

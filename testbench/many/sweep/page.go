@@ -16,47 +16,57 @@ import (
 //go:embed page.html
 var htmlPage string
 
-// HTML writes a self-contained page: what won, the charts, and the table with all figures. Rows have their numbers in
-// the charts.
+// HTML writes a self-contained page with the headline, the charts of [Sweep.SVG], and a table of all metrics that differ.
 func (s Sweep) HTML(w io.Writer, title string, targets Targets) error {
-	var charts, table bytes.Buffer
-	median, most := s.latencies()
-	curves := s.curves(&charts)
-	for _, latency := range []Figure{median, most} {
-		if curves {
-			break
+	var charts, legend bytes.Buffer // Writes to them never fail.
+	d := s.drawing(targets)
+	for _, p := range d.panels() {
+		var page chart.Page
+		page.Open(panelWidth, panelHeight, p.title, chart.Style(styleSheet))
+		p.draw(&page)
+		_, _ = page.WriteTo(&charts)
+	}
+	for _, entry := range d.legend() {
+		legend.WriteString("<li>")
+		if entry.series >= 0 {
+			var page chart.Page
+			page.Open(lineHeight, 12, entry.text, chart.Style(styleSheet))
+			marker(&page, entry.series, "", 6, 7, "")
+			_, _ = page.WriteTo(&legend)
 		}
-		d := s.drawing(targets)
-		d.page.Open(panelWidth, panelHeight, "Messages per op against "+latency.String(), chart.Style(styleSheet))
-		d.panel(0, latency)
-		_, _ = d.page.WriteTo(&charts) // a bytes.Buffer never fails
+		legend.WriteString(chart.Escaped(entry.text) + "</li>")
 	}
 	t := s.table(math.MaxInt)
-	t.columns = slices.Insert(t.columns, 0, column{heading: "no."})
-	for n := range t.order {
-		t.columns[0].cells = append(t.columns[0].cells, fmt.Sprint(n+1))
-	}
+	notes := strings.Join(slices.Concat(t.legend, s.notes(t.order, math.MaxInt)), "\n") + "\n" + s.skipped()
+	_, err := strings.NewReplacer(
+		"{title}", chart.Escaped(title), "{headline}", chart.Escaped(cmp.Or(s.summary(), "One configuration")),
+		"{heavier}", chart.Escaped(s.HeavierCommand), "{charts}", charts.String(), "{legend}", legend.String(),
+		"{table}", t.html(), "{notes}", chart.Escaped(strings.TrimSpace(notes)),
+	).WriteString(w, htmlPage)
+	return err
+}
+
+// html returns the head and the body of the table.
+func (t table) html() string {
+	var text strings.Builder
 	line := func(tag string, cell func(c column) string) {
-		table.WriteString("<tr>")
+		text.WriteString("<tr>")
 		for _, c := range t.columns {
 			class := ""
-			if c.left {
+			if c.wraps {
+				class = ` class="left flags"`
+			} else if c.left {
 				class = ` class="left"`
 			}
-			fmt.Fprintf(&table, `<%s%s data-is="%s">%s</%s>`, tag, class, chart.Escaped(c.heading), chart.Escaped(cell(c)), tag)
+			fmt.Fprintf(&text, `<%s%s data-is="%s">%s</%s>`, tag, class, chart.Escaped(c.heading), chart.Escaped(strings.TrimSpace(cell(c))), tag)
 		}
-		table.WriteString("</tr>\n")
+		text.WriteString("</tr>\n")
 	}
-	table.WriteString("<thead>")
+	text.WriteString("<thead>")
 	line("th", func(c column) string { return c.heading })
-	table.WriteString("</thead><tbody>")
+	text.WriteString("</thead><tbody>")
 	for n := range t.order {
 		line("td", func(c column) string { return c.cells[n] })
 	}
-	table.WriteString("</tbody>")
-	_, err := strings.NewReplacer(
-		"{title}", chart.Escaped(title), "{headline}", chart.Escaped(cmp.Or(s.Headline(), "One configuration")),
-		"{charts}", charts.String(), "{table}", table.String(), "{notes}", chart.Escaped(s.notes(t.order)),
-	).WriteString(w, htmlPage)
-	return err
+	return text.String() + "</tbody>"
 }

@@ -22,7 +22,34 @@ type Standing struct {
 // that looked at its ranks before to decide whether it needs more seeds allows half as many errors at each further look.
 //
 // seeds estimates how many seeds would decide all ranks. It is 0 if they are decided.
+//
+// Rows that differ only in actor settings are ranked among themselves, unless the user has chosen a goal.
 func (s Sweep) Standings() (all []Standing, seeds int) {
+	preferences := s.preferences()
+	if preferences == nil {
+		all, seeds = s.ranksByGoal()
+	} else {
+		all = make([]Standing, len(s.Rows))
+	}
+	for _, p := range preferences {
+		for i, rank := range p.rank {
+			all[i].First, all[i].Last = rank, rank
+		}
+		seeds = max(seeds, p.seeds)
+	}
+	median, _ := s.latencies()
+	stars := onFrontier(s.Rows, median)
+	for _, i := range s.made() {
+		all[i].Star = stars[i]
+		for _, f := range Figures() {
+			all[i].Against[f] = compared(&s.Rows[s.Baseline], &s.Rows[i], f)
+		}
+	}
+	return all, seeds
+}
+
+// ranksByGoal is the part of [Sweep.Standings] that sets the ranks by the goal.
+func (s Sweep) ranksByGoal() (all []Standing, seeds int) {
 	type pair struct {
 		better, worse int
 		contrast
@@ -58,19 +85,10 @@ func (s Sweep) Standings() (all []Standing, seeds int) {
 			seeds = max(seeds, p.seeds(each))
 		}
 	}
-	median, _ := s.latencies()
-	stars := onFrontier(s.Rows, median)
-	for _, i := range rows {
-		all[i].Last += all[i].First
-		all[i].Star = stars[i]
-		for _, f := range Figures() {
-			all[i].Against[f] = compared(&s.Rows[s.Baseline], &s.Rows[i], f)
-		}
-	}
 	// A row that the table lists later cannot have a better worst rank than an earlier one.
 	worst := 0
 	for _, i := range s.ranked() {
-		worst = max(worst, all[i].Last)
+		worst = max(worst, all[i].First+all[i].Last)
 		all[i].Last = worst
 	}
 	return all, seeds
@@ -91,8 +109,14 @@ func holm(chances []float64, allowed float64) (limit, each float64) {
 }
 
 // ranked returns the indices of the rows that have runs, the best first.
-func (s Sweep) ranked() []int {
-	order := s.made()
+func (s Sweep) ranked() (order []int) {
+	for _, p := range s.preferences() {
+		order = append(order, p.order...)
+	}
+	if order != nil {
+		return order
+	}
+	order = s.made()
 	slices.SortStableFunc(order, func(i, j int) int { return s.Goal.Compare(&s.Rows[i], &s.Rows[j]) })
 	return order
 }
@@ -101,7 +125,6 @@ func (s Sweep) ranked() []int {
 // then the lowest objective, then the fewest rejected messages and the fewest messages.
 // Of rows that miss bounds, the closest comes first.
 func (g Goal) Compare(a, b *Row) int {
-	invalid := func(r *Row) float64 { return float64(r.Failed) / float64(max(r.Runs, 1)) }
 	value := func(r *Row) float64 {
 		x := r.typical(g.Objective)
 		switch {
@@ -112,7 +135,7 @@ func (g Goal) Compare(a, b *Row) int {
 		}
 		return x
 	}
-	return cmp.Or(cmp.Compare(invalid(a), invalid(b)), cmp.Compare(g.beyond(a), g.beyond(b)), cmp.Compare(value(a), value(b)),
+	return cmp.Or(cmp.Compare(a.invalidShare(), b.invalidShare()), cmp.Compare(g.beyond(a), g.beyond(b)), cmp.Compare(value(a), value(b)),
 		cmp.Compare(a.typical(RefusedMessages), b.typical(RefusedMessages)), cmp.Compare(a.typical(MessagesPerOp), b.typical(MessagesPerOp)))
 }
 

@@ -111,10 +111,11 @@ func Measure(o *testbench.Outcome) Sample {
 	if q := o.Run.Convergence; q != nil {
 		settles, s[MedianMs], s[MaxMs] = true, float64(q.MedianMs), float64(q.MaxMs)
 	}
-	real := o.Run.Usage != testbench.Usage{}
+	metered := o.Run.Usage != testbench.Usage{} // Maelstrom starts the nodes itself, so their usage is unknown.
+	real := metered || o.Meta.Engine == "Maelstrom"
 	if a := o.Run.Actors; a.Handled > 0 {
 		s[DeepestMailbox], s[RefusedMessages] = float64(a.Deepest), float64(a.Refused)
-		if real {
+		if metered {
 			s[HandlerUs] = float64(o.Run.Usage.CPU.Microseconds()) / float64(a.Handled)
 		}
 	}
@@ -126,6 +127,8 @@ func Measure(o *testbench.Outcome) Sample {
 		if s[PerSecond] = requests.PerSecond; requests.PerSecond == 0 { // The run was shorter than a second.
 			s[PerSecond] = o.Run.PerSecond
 		}
+	}
+	if any && metered {
 		s[CPUPerThousand] = o.Run.Usage.CPU.Seconds() / float64(o.Results.Stats.Count) * 1000
 		if o.Run.Usage.PeakBytes > 0 {
 			s[PeakMiB] = float64(o.Run.Usage.PeakBytes) / (1 << 20)

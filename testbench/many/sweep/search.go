@@ -72,7 +72,7 @@ func (t *Trial) take(seeds int) (goOn bool) {
 }
 
 // notRun is the skip reason of a configuration that was never run.
-const notRun = "the budget ran out before its first run"
+const notRun = "bench stopped before its first run"
 
 // Find searches for the best row of the goal. It makes one run of every row, and then tries values between neighbours
 // until no better row can lie between them, if the figures between two neighbours lie between theirs. Only then do the

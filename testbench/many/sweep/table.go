@@ -2,98 +2,101 @@ package sweep
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
 	"eddy/workload/report"
 )
 
-// Table returns the sweep as text for a terminal: first what won, then a row per point, the best first, then what there
-// is to say about single points.
+// Table returns the sweep as text for a terminal: the headline, a row for each configuration with the best first, the
+// legend, and notes on single rows.
 func (s Sweep) Table() string {
+	if len(s.made()) == 0 {
+		return "No run has finished.\n"
+	}
+	var text strings.Builder
+	if summary := s.summary(); summary != "" {
+		for line := range strings.SplitSeq(summary, "\n") {
+			text.WriteString(wrapped(line, ""))
+		}
+		if s.HeavierCommand != "" {
+			text.WriteString("  " + s.HeavierCommand + "\n")
+		}
+		text.WriteString("\n")
+	}
 	t := s.table(tableWidth)
-	text := aligned(t.columns)
-	if len(t.left) > 0 {
-		text += wrapped("Also measured (see --csv or --html): "+strings.Join(t.left, ", ")+".", "")
+	text.WriteString(aligned(t.columns))
+	for _, line := range slices.Concat(t.legend, s.notes(t.order, tableWidth)) {
+		text.WriteString(wrapped(line, ""))
 	}
-	if headline := s.Headline(); headline != "" {
-		text = wrapped(headline, "") + "\n" + text
-	}
-	return text + s.notes(t.order)
-}
-
-// notes returns what there is to say about single points.
-func (s Sweep) notes(order []int) (text string) {
-	for _, i := range order {
-		text += s.noted(s.Rows[i], s.Rows[i].note())
-	}
-	return text + s.skipped()
+	return text.String() + s.skipped()
 }
 
 // table is what terminals and pages show of a sweep.
 type table struct {
-	order   []int // of the rows, the best first
+	order   []int // indices of the rows, the best first
 	columns []column
-	left    []string // names of the figures for which there is no room
+	legend  []string // a line for each mark that appears
+}
+
+// add appends a column with a cell for each row.
+func (t *table) add(c column, cell func(row int) string) {
+	for _, i := range t.order {
+		c.cells = append(c.cells, cell(i))
+	}
+	t.columns = append(t.columns, c)
 }
 
 // axesWidth is how much of a table's width the flags get, if they need it, before less important figures.
 const axesWidth = 26
 
-// table returns the ranks, the flags, and as many figures as fit beside them, the most important first. Beside the
-// objective stands its ratio to that of the baseline. A figure with a bound says if the row misses it, or may do so.
+// The marks in a table.
+const (
+	markStar    = "*"
+	markRange   = "–"
+	markNoise   = "~"
+	markMissed  = " no"
+	markUnsure  = " maybe"
+	markInvalid = "invalid"
+)
+
+// table returns the ranks, the flags, and as many metrics as fit beside them, the most important first. An unlimited
+// width also shows the metrics that differ only by noise.
 func (s Sweep) table(width int) table {
 	standings, _ := s.Standings()
 	t := table{order: s.ranked()}
-	add := func(c column, cell func(i int) string) {
-		for _, i := range t.order {
-			c.cells = append(c.cells, cell(i))
-		}
-		t.columns = append(t.columns, c)
-	}
-	several := len(t.order) > 1
-	if several && standings[t.order[0]].Last > 0 && s.unranked() == "" {
-		add(column{heading: "rank", left: true}, func(i int) string { return standings[i].text(s.Goal.Bounds == nil) })
+	groups := s.actorGroups()
+	ranked := len(t.order) > 1 && s.unranked() == ""
+	if ranked {
+		starred := groups == nil && s.Goal.Bounds == nil && s.Goal.Objective == MessagesPerOp && len(s.differing()) > 0
+		t.add(column{heading: "rank", left: true}, func(i int) string {
+			if s.Rows[i].Failed > 0 {
+				return markInvalid
+			}
+			return standings[i].text(starred)
+		})
 	}
 	for a, axis := range s.Axes {
-		add(column{heading: axis.Flag, left: true, wraps: true}, func(i int) string { return s.Rows[i].Values[a] })
-	}
-	busiest := column{heading: "busiest", left: true}
-	for _, i := range t.order {
-		if path, share := s.Rows[i].hottest(); path != "" {
-			busiest.cells = append(busiest.cells, fmt.Sprintf("%s %.0f %%", report.OneLine(path), 100*share))
+		heading := axis.Flag
+		if colon := strings.LastIndexByte(heading, ':'); colon > 0 {
+			heading = heading[:colon] + "\n" + heading[colon+1:]
 		}
+		t.add(column{heading: heading, left: true, wraps: true}, func(i int) string { return s.Rows[i].Values[a] })
 	}
-	if len(busiest.cells) == len(t.order) && len(t.order) > 0 {
+	busiest := s.busiest(t.order, width)
+	if busiest.cells != nil {
 		width -= busiest.width() + 2
 	}
-	for n, f := range s.important() {
-		if n > 0 && several && !slices.Contains(s.Goal.figures(), f) && s.uniform(f) {
-			t.left = append(t.left, f.label())
-			continue
-		}
+	shown, clear := s.shown(width > tableWidth)
+	var omitted []string
+	var ratio string
+	for n, f := range shown {
 		before := len(t.columns)
-		heading, kept := about[f].heading+f.unit(), func(int) string { return "" }
-		if b := slices.IndexFunc(s.Goal.Bounds, func(b Bound) bool { return b.Figure == f }); b >= 0 {
-			heading += "\n" + strings.TrimSpace(s.Goal.Bounds[b].limit())
-			kept = func(i int) string { return map[int]string{-1: " no", 0: " maybe"}[s.Goal.Bounds[b].surely(&s.Rows[i])] }
-		}
-		widest := 0
-		for _, i := range t.order {
-			widest = max(widest, len(kept(i)))
-		}
-		add(column{heading: heading}, func(i int) string {
-			switch e := s.Rows[i].Figures[f]; {
-			case e.N == 0:
-				return "-"
-			case !several:
-				e.Mean = s.Rows[i].typical(f)
-				return e.String() + kept(i)
-			}
-			return fmt.Sprintf("%s%-*s", number(s.Rows[i].typical(f)), widest, kept(i))
-		})
-		if n == 0 && several && s.unranked() == "" {
-			add(column{heading: "ratio"}, func(i int) string {
+		s.addFigure(&t, f, len(t.order) > 1 && !slices.Contains(clear, f) && !s.uniform(f))
+		if n == 0 && ranked && (groups == nil || s.Baseline != s.made()[0]) {
+			ratio = strings.ReplaceAll(f.heading(), "\n", " ")
+			t.add(column{heading: "ratio"}, func(i int) string {
 				if i == s.Baseline {
 					return "baseline"
 				}
@@ -101,19 +104,106 @@ func (s Sweep) table(width int) table {
 			})
 		}
 		if n > 0 && least(t.columns) > width {
-			t.columns, t.left = t.columns[:before], append(t.left, f.label())
+			if t.columns = t.columns[:before]; slices.Contains(clear, f) {
+				omitted = append(omitted, f.noun())
+			}
 		}
 	}
-	if len(busiest.cells) == len(t.order) && len(t.order) > 0 {
+	if busiest.cells != nil {
 		t.columns = append(t.columns, busiest)
 	}
+	t.explain(ranked, len(groups) > 1, ratio, omitted)
 	return t
+}
+
+// addFigure appends the column of a metric. If the metric has a bound, the cells show which rows miss it, or may.
+func (s Sweep) addFigure(t *table, f Figure, noise bool) {
+	heading, mark := f.heading(), func(int) string { return "" }
+	if b := slices.IndexFunc(s.Goal.Bounds, func(b Bound) bool { return b.Figure == f }); b >= 0 {
+		heading += "\n" + strings.TrimSpace(s.Goal.Bounds[b].limit())
+		mark = func(i int) string {
+			return map[int]string{-1: markMissed, 0: markUnsure}[s.Goal.Bounds[b].surely(&s.Rows[i])]
+		}
+	} else if noise {
+		heading = markNoise + heading
+	}
+	widest := 0
+	for _, i := range t.order {
+		widest = max(widest, len(mark(i)))
+	}
+	t.add(column{heading: heading}, func(i int) string {
+		switch e := s.Rows[i].Figures[f]; {
+		case e.N == 0:
+			return "-"
+		case len(t.order) == 1:
+			e.Mean = s.Rows[i].typical(f)
+			return e.String() + mark(i)
+		}
+		return fmt.Sprintf("%s%-*s", f.format(s.Rows[i].typical(f)), widest, mark(i))
+	})
+}
+
+// busyShown is the busy share from which an actor may be a bottleneck, so that a terminal shows it.
+const busyShown = 0.25
+
+// busiest returns the column of each row's busiest actor. It has no cells if the table does not show it.
+func (s Sweep) busiest(order []int, width int) column {
+	c, most := column{heading: "busiest actor,\n% of the time", left: true}, 0.0
+	for _, i := range order {
+		if path, share := s.Rows[i].hottest(); path != "" {
+			c.cells, most = append(c.cells, fmt.Sprintf("%s %.0f", report.OneLine(path), 100*share)), max(most, share)
+		}
+	}
+	if len(c.cells) < len(order) || most < busyShown && width <= tableWidth {
+		c.cells = nil
+	}
+	return c
+}
+
+// explain sets the legend. ratio names the metric of the column "ratio", if there is one.
+func (t *table) explain(ranked, grouped bool, ratio string, omitted []string) {
+	var ranks, figures, headings string
+	for n, c := range t.columns {
+		if n == 0 && ranked {
+			ranks = strings.Join(c.cells, "\n")
+		} else if !c.left {
+			figures, headings = figures+strings.Join(c.cells, "\n")+"\n", headings+c.heading
+		}
+	}
+	hasInterval := strings.Contains(figures, "±")
+	if ratio = "ratio: " + ratio + " relative to the baseline"; hasInterval {
+		ratio += ", ± its 95 % confidence interval"
+	}
+	hasRatio := slices.ContainsFunc(t.columns, func(c column) bool { return c.heading == "ratio" && !c.left })
+	for _, entry := range []struct {
+		appears bool
+		text    string
+	}{
+		{ranked && grouped, "rank: among the rows that differ only in actor settings"},
+		{strings.Contains(ranks, markRange), "a range of ranks: more seeds are needed to order these rows"},
+		{strings.Contains(ranks, markStar), markStar + ": no other row has both fewer messages and a lower median latency"},
+		{hasRatio, ratio},
+		{hasInterval && !hasRatio, "±: the 95 % confidence interval"},
+		{strings.Contains(figures, markMissed), "no: the row misses the bound in the heading"},
+		{strings.Contains(figures, markUnsure), "maybe: more seeds are needed to tell whether the row keeps the bound"},
+		{strings.Contains(headings, markNoise), markNoise + ": no clear difference between the rows; it may be noise"},
+		{len(omitted) > 0, "Also in --csv and --html: " + strings.Join(omitted, ", ")},
+	} {
+		if entry.appears {
+			t.legend = append(t.legend, entry.text)
+		}
+	}
 }
 
 // uniform reports whether the table would show the same value of a figure in every row.
 func (s Sweep) uniform(f Figure) bool {
-	rows := s.made()
-	return !slices.ContainsFunc(rows, func(i int) bool { return number(s.Rows[i].typical(f)) != number(s.Rows[rows[0]].typical(f)) })
+	var values []string
+	for _, i := range s.made() {
+		if x := s.Rows[i].typical(f); !math.IsNaN(x) {
+			values = append(values, f.format(x))
+		}
+	}
+	return len(slices.Compact(values)) < 2
 }
 
 // least returns the width of columns if those with flags wrap.
@@ -133,139 +223,10 @@ func least(columns []column) (width int) {
 func (s Standing) text(starred bool) string {
 	text := fmt.Sprint(s.First)
 	if s.Last > s.First {
-		text += fmt.Sprintf("–%d", s.Last)
+		text += fmt.Sprint(markRange, s.Last)
 	}
 	if s.Star && starred {
-		text += "*"
+		text += markStar
 	}
 	return text
-}
-
-// important returns the figures to show, the most important first: those of the goal, then the latencies by which
-// points are compared.
-func (s Sweep) important() []Figure {
-	median, most := s.latencies()
-	var once []Figure
-	first := s.Goal.figures()
-	if s.has(CPUPerThousand) { // Processes have more figures than fit, so those that differ come first.
-		first = slices.Concat(first, s.differing(), []Figure{RequestP99Ms, CPUPerThousand})
-	}
-	rest := []Figure{median, most}
-	if slices.ContainsFunc(s.Rows, func(r Row) bool { return r.refusing() != nil }) {
-		rest = append(rest, RefusedMessages)
-	}
-	for _, f := range slices.Concat(first, rest, s.measured()) {
-		if !slices.Contains(once, f) {
-			once = append(once, f)
-		}
-	}
-	return once
-}
-
-// measured returns the figures that some point has, and always messages per op.
-func (s Sweep) measured() []Figure {
-	return slices.DeleteFunc(Figures(), func(f Figure) bool { return f != MessagesPerOp && !s.has(f) })
-}
-
-func (s Sweep) has(f Figure) bool {
-	return slices.ContainsFunc(s.Rows, func(r Row) bool { return r.Figures[f].N > 0 })
-}
-
-// latencies returns the figures by which points are compared: stable latencies, less what partitions made inevitable,
-// or request latencies if there are none.
-func (s Sweep) latencies() (median, most Figure) {
-	switch {
-	case s.has(ExcessMedianMs):
-		return ExcessMedianMs, ExcessMaxMs
-	case !s.has(MedianMs) && s.has(RequestMedianMs):
-		return RequestMedianMs, RequestP99Ms
-	}
-	return MedianMs, MaxMs
-}
-
-// skipped lists the skipped points, with a paragraph for each reason.
-func (s Sweep) skipped() string {
-	var reasons []string
-	points := make(map[string][]string)
-	for _, r := range s.Rows {
-		if r.Skipped == "" {
-			continue
-		}
-		if points[r.Skipped] == nil {
-			reasons = append(reasons, r.Skipped)
-		}
-		points[r.Skipped] = append(points[r.Skipped], s.label(&r))
-	}
-	var text strings.Builder
-	for _, reason := range reasons {
-		text.WriteString("\n" + wrapped("skipped: "+reason, ""))
-		for _, label := range points[reason] {
-			text.WriteString(wrapped("  "+label, "    "))
-		}
-	}
-	return text.String()
-}
-
-// mistakes describes the invalid runs of a point and those with findings.
-func (r Row) mistakes() (parts []string) {
-	if r.Failed > 0 {
-		text := fmt.Sprintf("%d of %d invalid: %s", r.Failed, r.Runs, r.Failure)
-		if i := slices.IndexFunc(r.Seeds, func(run Run) bool { return run.Failure != "" }); i >= 0 {
-			text += fmt.Sprintf(" (seed %d)", r.Seeds[i].Seed)
-		}
-		parts = append(parts, text)
-	}
-	if n := len(r.Found); n > 0 {
-		parts = append(parts, fmt.Sprintf("%d of %d with a finding that Maelstrom does not check, first seed %d: %s", n, r.Runs, r.Found[0], r.Finding))
-	}
-	return parts
-}
-
-// note returns the mistakes of a point and its full mailboxes, or nothing.
-func (r Row) note() string {
-	parts := r.mistakes()
-	if run := r.limiting(); run != nil {
-		return report.OneLine(strings.Join(append(parts, "the limit is "+run.Limit), "; "))
-	}
-	if deepest := r.refusing(); deepest != nil {
-		parts = append(parts, fmt.Sprintf("full mailboxes rejected %s messages with seed %d; %s had the deepest mailbox",
-			number(deepest.Figures[RefusedMessages]), deepest.Seed, deepest.Busiest))
-	}
-	return report.OneLine(strings.Join(parts, "; ")) // Actors may have any name.
-}
-
-// refusing returns the run whose mailboxes refused most messages, or nil if none did.
-func (r Row) refusing() (most *Run) {
-	for i := range r.Seeds {
-		run := &r.Seeds[i]
-		if x := run.Figures[RefusedMessages]; x > 0 && run.Busiest != "" && (most == nil || x > most.Figures[RefusedMessages]) {
-			most = run
-		}
-	}
-	return most
-}
-
-// noted returns a note on a point as lines below the table, or nothing for an empty one.
-func (s Sweep) noted(r Row, note string) string {
-	if note == "" {
-		return ""
-	}
-	if label := s.label(&r); label != "" {
-		note = label + ": " + note
-	}
-	return wrapped(note, "  ")
-}
-
-func (s Sweep) label(r *Row) string {
-	var parts []string
-	for i, axis := range s.Axes {
-		switch value := r.Values[i]; {
-		case value == NotApplicable:
-		case axis.Flag == Configurations:
-			parts = append(parts, value)
-		default:
-			parts = append(parts, axis.Flag+"="+value)
-		}
-	}
-	return strings.Join(parts, " ")
 }

@@ -1,0 +1,108 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"eddy/cli/cmdline"
+	"eddy/cli/configurations"
+	"eddy/cli/program"
+	"eddy/testbench/engine"
+	"eddy/testbench/engine/maelstrom"
+	"eddy/testbench/many/sweep"
+	"eddy/workload/report"
+)
+
+// onProcesses reports whether the nodes are real processes.
+func (c *benchCommand) onProcesses() bool {
+	return c.engine == engine.NameBuiltin || c.engine == engine.NameMaelstrom
+}
+
+// checkEngine returns an error if the engine does not exist, is not installed, or cannot run the test.
+func (c *benchCommand) checkEngine() error {
+	switch c.engine {
+	case "sim", engine.NameBuiltin:
+		return nil
+	case engine.NameMaelstrom:
+		w, err := c.program.Workloads.Named(c.options.Workload)
+		if err != nil {
+			return err
+		}
+		if w.EddyOnly {
+			return fmt.Errorf("--engine maelstrom: Maelstrom has no workload %s; use --engine builtin", w.Name)
+		}
+		_, err = maelstrom.Find()
+		return errors.Join(err, maelstrom.CheckOptions(c.options))
+	}
+	return fmt.Errorf("--engine %s: expected sim, builtin or maelstrom", c.engine)
+}
+
+// where returns the words for the engine that follow "Running".
+func (c *benchCommand) where() string {
+	switch c.engine {
+	case engine.NameBuiltin:
+		return "on the built-in bench"
+	case engine.NameMaelstrom:
+		return "under Maelstrom"
+	}
+	return "in the simulator" + c.remote.Where()
+}
+
+// announcement returns the line that precedes the runs of a comparison without a goal.
+func (c *benchCommand) announcement() string {
+	each, details := report.Plural(c.seeds, "run", "runs"), fmt.Sprint("from seed ", c.options.Seed)
+	if c.capacity != nil {
+		each = report.Plural(c.seeds, "capacity search", "capacity searches")
+	} else if c.onProcesses() {
+		_, round := c.round()
+		details = "in " + configurations.About(round*time.Duration(c.seeds))
+	}
+	return fmt.Sprintf("Running %s, %s of each configuration, %s.", c.where(), each, details)
+}
+
+// round returns the number of configurations of processes, and the expected time for one run of each.
+func (c *benchCommand) round() (runs int, expected time.Duration) {
+	for _, r := range c.trial.Rows {
+		if r.Skipped == "" {
+			runs, expected = runs+1, expected+c.all.Expected(r.Values)
+		}
+	}
+	return runs, expected
+}
+
+// affordable returns an error if the budget ends before every configuration has had a run of processes.
+func (c *benchCommand) affordable() error {
+	runs, all := c.round()
+	if !c.onProcesses() || c.budget == 0 || all <= c.budget {
+		return nil
+	}
+	return fmt.Errorf("--goal with --engine %s: running each of the %d configurations once takes %s, but the budget is %v: pass fewer values to --vary, shorten the runs with --time-limit, or set --budget %.0f or more",
+		c.engine, runs, configurations.About(all), c.budget, 4*all.Seconds())
+}
+
+// findHeavierLoad looks for a load that fills the mailboxes, if the comparison has not filled any.
+func (c *benchCommand) findHeavierLoad(interrupts <-chan os.Signal) {
+	if light := c.trial.Result().LightLoad(); light != nil && c.capacity == nil {
+		c.heavier, c.trial.NeverFills = c.all.HeavierLoad(light, interrupts)
+	}
+}
+
+// withHeavierLoad adds the command that repeats a sweep with the heavier load, if there is one.
+func (c *benchCommand) withHeavierLoad(s sweep.Sweep) sweep.Sweep {
+	if c.heavier == nil {
+		return s
+	}
+	dash := slices.Index(append(slices.Clone(s.Command), "--"), "--")
+	replaced := func(arg string) bool {
+		name, _, _ := strings.Cut(arg, "=")
+		sets := func(flag string) bool { return strings.HasPrefix(flag, name+"=") }
+		return name != "--actor" && slices.ContainsFunc(c.heavier, sets)
+	}
+	kept := slices.Concat([]string{"bench"}, slices.DeleteFunc(slices.Clone(s.Command[:dash]), replaced), s.Command[dash:])
+	s.HeavierCommand = program.Command(cmdline.With(kept, c.heavier...))
+	return s
+}

@@ -1,0 +1,83 @@
+package configurations
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+	"time"
+
+	"eddy/cli/cmdline"
+	"eddy/testbench"
+	"eddy/testbench/engine"
+	"eddy/testbench/engine/sim"
+	"eddy/testbench/many/sweep"
+)
+
+// Limits of the loads that [Set.HeavierLoad] tries, so that each takes only seconds.
+const (
+	heavierClientsMax       = 512 // per node
+	heavierSimulatedRateMax = 2500
+)
+
+// HeavierLoad looks for a load that fills the mailboxes, for a comparison whose own load was too light. It makes one short
+// run with each of a few loads, and returns the flags of the first that is valid and fills a mailbox. neverFills is true if
+// all of them were valid, and none did.
+func (s *Set) HeavierLoad(light *sweep.LightLoad, interrupts <-chan os.Signal) (flags []string, neverFills bool) {
+	neverFills = true
+	for _, load := range s.heavierLoads(light) {
+		trial := Set{Program: s.Program, Options: s.Options, NodeArgs: s.NodeArgs, Processes: s.Processes, Axes: slices.Concat(s.Axes, load)}
+		values, flags := slices.Clone(light.Values), []string(nil)
+		if s.Maelstrom { // It is slow to start, and cannot generate such a load.
+			flags = append(flags, "--engine="+engine.NameBuiltin)
+		}
+		for _, a := range load {
+			name, value := cmdline.TestFlag(a, a.Values[0])
+			values, flags = append(values, a.Values[0]), append(flags, "--"+name+"="+value)
+		}
+		c := trial.At(values)
+		if c.Wrong != "" {
+			return nil, false
+		}
+		switch out := c.Run(s.Options.Seed, interrupts); {
+		case out.Interrupted:
+			return nil, false
+		case sim.Failure(&out) != "":
+			neverFills = false
+		case out.Run.Actors.Refused > 0 || light.Size > 0 && out.Run.Actors.DeepestWatched > light.Size:
+			return flags, false
+		}
+	}
+	return nil, neverFills
+}
+
+// heavierLoads returns the loads to try, the lightest first. Each is a list of test flags with one value.
+func (s *Set) heavierLoads(light *sweep.LightLoad) (loads [][]sweep.Axis) {
+	o := s.At(light.Values).Options
+	flag := func(name string, value any) sweep.Axis {
+		return sweep.Axis{Flag: name, Values: []string{fmt.Sprint(value)}, OfTest: true}
+	}
+	rate := func(least float64) sweep.Axis {
+		return flag("rate", strconv.FormatFloat(max(o.Rate, least), 'f', -1, 64))
+	}
+	// Each client has one request in flight, so a mailbox fills only if there are more clients than it has space for.
+	clients := max(32, min(2*light.Size, heavierClientsMax), clientsPerNode(&o))
+	common := []sweep.Axis{flag("concurrency", fmt.Sprint(clients+clients%2, "n"))}
+	if light.Size == 0 { // An overflow policy applies soonest to a small mailbox.
+		common = append(common, flag(light.Pattern+":mailbox", 2))
+	}
+	if s.Processes {
+		common = append(common, flag("time-limit", 1))
+		if o.Recovery > time.Second && len(o.Nemesis) == 0 {
+			common = append(common, flag("recovery", "1s"))
+		}
+		return [][]sweep.Axis{append([]sweep.Axis{rate(5000)}, common...), append([]sweep.Axis{rate(50_000)}, common...)}
+	}
+	least := float64(min(len(o.Nodes())*max(200, 4*light.Size), heavierSimulatedRateMax))
+	for _, serviceTime := range []string{"20ms", "100ms"} {
+		loads = append(loads, slices.Concat([]sweep.Axis{rate(least), flag("time-limit", 2)}, common, []sweep.Axis{flag(light.Pattern+":service-time", serviceTime)}))
+	}
+	return loads
+}
+
+func clientsPerNode(o *testbench.Options) int { return o.Workers() / len(o.Nodes()) }

@@ -1,0 +1,207 @@
+package sweep
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"eddy/internal/overrides"
+)
+
+// This file finds the actor settings among the values of a row, and determines whether they can have had an effect.
+
+// The keys of actor settings. The key service-time is not among them: it describes the load, and is nothing to choose.
+const (
+	keyMailbox  = "mailbox"
+	keyOverflow = "overflow"
+	keyOnDemand = "on-demand"
+)
+
+// actorSetting is one option for the actors whose paths match a pattern.
+type actorSetting struct{ pattern, key, value string }
+
+// names reports whether the setting's pattern selects an actor, and is specific enough to identify it for a reader.
+func (x actorSetting) names(path string) bool {
+	return x.pattern != overrides.Everything && overrides.Override{Pattern: x.pattern}.Matches(path)
+}
+
+// split returns the actor settings of a row, and its other flags as text.
+func (s Sweep) split(r *Row) (settings []actorSetting, others string) {
+	var rest []string
+	override := func(text string) {
+		colon := strings.LastIndexByte(text, ':')
+		for option := range strings.SplitSeq(text[colon+1:], ",") {
+			if key, value, _ := strings.Cut(option, "="); key == keyMailbox || key == keyOverflow || key == keyOnDemand {
+				settings = append(settings, actorSetting{text[:max(colon, 0)], key, value})
+			} else {
+				rest = append(rest, text[:colon+1]+option)
+			}
+		}
+	}
+	flag := func(name, value string) {
+		switch {
+		case name == "actor":
+			override(value)
+		case name == keyMailbox || name == keyOverflow:
+			override(overrides.Everything + ":" + name + "=" + value)
+		case strings.Contains(name, ":"):
+			override(name + "=" + value)
+		default:
+			rest = append(rest, strings.TrimSuffix(name+"="+value, "="))
+		}
+	}
+	for a, axis := range s.Axes {
+		switch value := r.Values[a]; {
+		case value == NotApplicable:
+		case axis.Flag == Configurations:
+			for _, arg := range strings.Split(" "+value, " --")[1:] {
+				at := strings.IndexAny(arg+" ", "= ")
+				flag(arg[:at], strings.TrimLeft(arg[at:], "= "))
+			}
+		default:
+			flag(axis.Flag, value)
+		}
+	}
+	return settings, strings.Join(rest, " ")
+}
+
+// actorGroups partitions the rows that have runs into groups whose rows differ only in actor settings. It returns nil if
+// no two rows differ in that way, or if the user has chosen a goal. The rows are then ranked by the goal.
+func (s Sweep) actorGroups() (groups [][]int) {
+	if s.Goal.Chosen {
+		return nil
+	}
+	index, compares := make(map[string]int), false
+	for _, i := range s.made() {
+		settings, others := s.split(&s.Rows[i])
+		n, known := index[others]
+		if !known {
+			n, index[others], groups = len(groups), len(groups), append(groups, nil)
+		}
+		if groups[n] = append(groups[n], i); known {
+			first, _ := s.split(&s.Rows[groups[n][0]])
+			compares = compares || !slices.Equal(first, settings)
+		}
+	}
+	if !compares {
+		return nil
+	}
+	return groups
+}
+
+// simpler orders rows that perform equally: the row that changes the fewest settings comes first, then the smaller
+// mailbox, and then the policy reject and a goroutine for each actor, which are the defaults of package actor.
+func (s Sweep) simpler(i, j int) int {
+	a, _ := s.split(&s.Rows[i])
+	b, _ := s.split(&s.Rows[j])
+	weight := func(x actorSetting) int {
+		if size, err := strconv.Atoi(x.value); err == nil {
+			return size
+		}
+		if x.value == "reject" || x.value == "false" {
+			return 0
+		}
+		return 1
+	}
+	return cmp.Or(cmp.Compare(len(a), len(b)), slices.CompareFunc(a, b, func(x, y actorSetting) int {
+		return cmp.Or(strings.Compare(x.key, y.key), cmp.Compare(weight(x), weight(y)))
+	}))
+}
+
+// exercise describes which actor settings differ among some rows, and how much the runs have exercised them.
+type exercise struct {
+	varied    map[string]bool // by key
+	pattern   string          // selects the actors whose mailboxes differ
+	smallest  int             // the smallest of the mailbox sizes, or 0 if no row sets one
+	deepest   int             // the most messages that one of those mailboxes held, or -1 if that is unknown
+	rejected  bool            // some mailbox rejected or dropped a message
+	processes bool
+}
+
+func (s Sweep) exercised(rows []int) exercise {
+	e := exercise{varied: make(map[string]bool), deepest: -1, processes: s.onProcesses()}
+	rowsWith := make(map[actorSetting]int)
+	var all []actorSetting
+	for _, i := range rows {
+		settings, _ := s.split(&s.Rows[i])
+		for _, x := range settings {
+			rowsWith[x]++
+		}
+		all = append(all, settings...)
+		e.rejected, e.deepest = e.rejected || s.Rows[i].rejects(), max(e.deepest, s.Rows[i].deepest())
+	}
+	for _, x := range all {
+		if rowsWith[x] == len(rows) {
+			continue
+		}
+		if e.varied[x.key] = true; x.key != keyOnDemand {
+			e.pattern = x.pattern
+		}
+		if size, err := strconv.Atoi(x.value); err == nil && (e.smallest == 0 || size < e.smallest) {
+			e.smallest = size
+		}
+	}
+	return e
+}
+
+// light reports whether mailbox settings differ, but the load has filled none of the mailboxes.
+func (e exercise) light() bool {
+	if e.rejected || e.deepest < 0 {
+		return false
+	}
+	if e.varied[keyMailbox] {
+		return e.deepest <= e.smallest
+	}
+	return e.varied[keyOverflow]
+}
+
+// effective reports whether any of the settings that differ can have had an effect.
+func (e exercise) effective() bool {
+	return e.varied[keyOnDemand] && e.processes || (e.varied[keyMailbox] || e.varied[keyOverflow]) && !e.light()
+}
+
+// onProcesses reports whether the nodes were real processes. Only these have a throughput.
+func (s Sweep) onProcesses() bool { return s.has(PerSecond) }
+
+// rejects reports whether a mailbox rejected or dropped a message in any valid run.
+func (r *Row) rejects() bool { return r.Figures[RefusedMessages].Mean > 0 }
+
+// deepest returns the most messages that a configured mailbox held in any run, or -1 if that is unknown.
+func (r *Row) deepest() int {
+	most := -1
+	if e := r.Figures[DeepestMailbox]; len(r.Seeds) == 0 && e.N > 0 {
+		most = int(math.Ceil(e.Mean))
+	}
+	for _, run := range r.Seeds {
+		switch all := run.Figures[DeepestMailbox]; {
+		case math.IsNaN(all):
+		case run.DeepestWatched != nil:
+			most = max(most, *run.DeepestWatched)
+		default:
+			most = max(most, int(all))
+		}
+	}
+	return most
+}
+
+// LightLoad describes a comparison of mailbox settings whose load filled no mailbox.
+type LightLoad struct {
+	Values  []string // identify the row with the largest mailboxes
+	Pattern string   // selects the actors whose settings were compared
+	Size    int      // the smallest mailbox size, which a load must exceed; 0 if only overflow policies were compared
+}
+
+// LightLoad returns nil unless the rows differ only in actor settings, and the load was too light to compare them.
+func (s Sweep) LightLoad() *LightLoad {
+	groups := s.actorGroups()
+	if len(groups) != 1 || slices.ContainsFunc(s.Rows, func(r Row) bool { return r.Failed > 0 }) {
+		return nil
+	}
+	e := s.exercised(groups[0])
+	if !e.light() || e.effective() {
+		return nil
+	}
+	return &LightLoad{Values: s.Rows[slices.MaxFunc(groups[0], s.simpler)].Values, Pattern: e.pattern, Size: e.smallest}
+}

@@ -1,0 +1,154 @@
+package sweep
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"eddy/internal/overrides"
+)
+
+// This file names rows and metrics for readers.
+
+// label returns all flags of a row.
+func (s Sweep) label(r *Row) string {
+	var parts []string
+	for i, axis := range s.Axes {
+		switch value := r.Values[i]; {
+		case value == NotApplicable:
+		case axis.Flag == Configurations:
+			parts = append(parts, value)
+		default:
+			parts = append(parts, axis.Flag+"="+value)
+		}
+	}
+	return strings.Join(parts, " ")
+}
+
+// rowNames names rows by the flags in which they differ, so that a sentence need not repeat what they have in common.
+type rowNames struct {
+	rows    []Row
+	axes    []Axis
+	differ  []int  // indices of the axes whose values differ
+	pattern string // the actor pattern that these axes share, if any
+}
+
+func (s Sweep) namesIn(rows []int) rowNames {
+	n := rowNames{rows: s.Rows, axes: s.Axes}
+	var patterns []string
+	for a, axis := range s.Axes {
+		if slices.ContainsFunc(rows, func(i int) bool { return s.Rows[i].Values[a] != s.Rows[rows[0]].Values[a] }) {
+			n.differ = append(n.differ, a)
+			patterns = append(patterns, axis.Flag[:max(0, strings.LastIndexByte(axis.Flag, ':'))])
+		}
+	}
+	if patterns = slices.Compact(patterns); len(patterns) == 1 {
+		n.pattern = patterns[0]
+	}
+	return n
+}
+
+// keyed returns a name such as "mailbox=16".
+func (n rowNames) keyed(row int) string {
+	var differing Sweep
+	var r Row
+	for _, a := range n.differ {
+		differing.Axes = append(differing.Axes, Axis{Flag: strings.TrimPrefix(n.axes[a].Flag, n.pattern+":")})
+		r.Values = append(r.Values, n.rows[row].Values[a])
+	}
+	return differing.label(&r)
+}
+
+// full returns a name such as "mailbox=16 for gossip/link/*".
+func (n rowNames) full(row int) string {
+	switch name := n.keyed(row); {
+	case name == "(default)":
+		return "the default"
+	case n.pattern == "":
+		return name
+	case n.pattern == overrides.Everything:
+		return name + " for all actors"
+	default:
+		return name + " for " + n.pattern
+	}
+}
+
+// short returns a name such as "16", for a row that is mentioned after another.
+func (n rowNames) short(row int) string {
+	if len(n.differ) == 1 {
+		if value := n.rows[row].Values[n.differ[0]]; value != "true" && value != "false" {
+			return strings.Replace(value, "(default)", "the default", 1)
+		}
+	}
+	return n.keyed(row)
+}
+
+// noBetter returns a sentence about the rows that tie with the recommended one.
+func (n rowNames) noBetter(rows []int) string {
+	var names []string
+	for _, i := range rows {
+		names = append(names, n.short(i))
+	}
+	switch text := strings.Replace(listed(names, "and"), "the default", "The default", 1); {
+	case len(rows) == 1:
+		return text + " is no better."
+	case len(text) <= tableWidth/2:
+		return text + " are no better."
+	}
+	return fmt.Sprintf("The other %d with rank 1 are no better.", len(rows))
+}
+
+// wording has the words for each metric: its noun in sentences, and its column heading, which includes the unit. Metrics
+// that it lacks use their names.
+var wording = [figures]struct{ noun, heading string }{
+	MessagesPerOp:   {"number of messages per op", "msgs/op"},
+	MedianMs:        {"median latency", "median\nlatency ms"},
+	MaxMs:           {"maximum latency", "max\nlatency ms"},
+	RequestMedianMs: {"median request latency", "median\nrequest ms"},
+	RequestP99Ms:    {"p99 request latency", "p99\nrequest ms"},
+	PerSecond:       {"throughput", "ops/s"},
+	CPUPerThousand:  {"CPU time", "CPU ms\nper op"},
+	PeakMiB:         {"memory", "memory\nMiB"},
+	ExcessP95Ms:     {"p95 excess latency", "p95\nexcess ms"},
+	ExcessMedianMs:  {"median excess latency", "median\nexcess ms"},
+	ExcessMaxMs:     {"maximum excess latency", "max\nexcess ms"},
+	DeepestMailbox:  {"deepest mailbox", "most msgs\nqueued"},
+	RefusedMessages: {"rejected messages", "rejected\nmsgs"},
+	HandlerUs:       {"CPU time per message", "CPU µs\nper msg"},
+}
+
+func (f Figure) noun() string {
+	if wording[f].noun == "" {
+		return f.label()
+	}
+	return wording[f].noun
+}
+
+func (f Figure) heading() string {
+	if wording[f].heading == "" {
+		return about[f].heading + f.unit()
+	}
+	return wording[f].heading
+}
+
+// format returns a value of the metric without its unit. Counts of messages are rounded to whole numbers.
+func (f Figure) format(x float64) string {
+	switch {
+	case f != DeepestMailbox && f != RefusedMessages:
+		return number(x)
+	case x > 0 && x < 1:
+		return "<1"
+	}
+	return fmt.Sprintf("%.0f", x)
+}
+
+// amount returns a value of the metric with its unit.
+func (f Figure) amount(x float64) string {
+	switch f {
+	case CPUPerThousand:
+		return f.format(x) + " ms per op"
+	case PerSecond:
+		return f.format(x) + " ops/s"
+	}
+	return f.format(x) + f.unit()
+}

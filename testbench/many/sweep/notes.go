@@ -1,0 +1,116 @@
+package sweep
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"eddy/workload/report"
+)
+
+// note is a remark on one row.
+type note struct {
+	text string
+	// whole is set for the cause of a failure, which a terminal shows completely even if it needs several lines.
+	whole bool
+}
+
+// mistakes describes the invalid runs of a row and those with findings.
+func (r *Row) mistakes() (notes []note) {
+	if r.Failed > 0 {
+		text := fmt.Sprintf("%d of %d invalid: %s", r.Failed, r.Runs, r.Failure)
+		if i := slices.IndexFunc(r.Seeds, func(run Run) bool { return run.Failure != "" }); i >= 0 {
+			text += fmt.Sprintf(" (seed %d)", r.Seeds[i].Seed)
+		}
+		notes = append(notes, note{text: text, whole: true})
+	}
+	if n := len(r.Found); n > 0 {
+		notes = append(notes, note{text: fmt.Sprintf("%d of %d with a finding, first seed %d: %s", n, r.Runs, r.Found[0], r.Finding)})
+	}
+	return notes
+}
+
+// notesOn returns the mistakes of a row, and what limited its throughput or which actor rejected its messages.
+func (s Sweep) notesOn(r *Row) []note {
+	notes := r.mistakes()
+	if run := r.limiting(); run != nil {
+		return append(notes, note{text: "limited by " + run.Limit})
+	}
+	run := r.refusing()
+	if run == nil {
+		return notes
+	}
+	// The table already shows the actor if the row's pattern names it.
+	settings, _ := s.split(r)
+	if !slices.ContainsFunc(settings, func(x actorSetting) bool { return x.names(run.Rejecting) }) {
+		notes = append(notes, note{text: "most messages were rejected by the mailbox of " + run.Rejecting})
+	}
+	return notes
+}
+
+// refusing returns the run whose mailboxes rejected the most messages, or nil if none did.
+func (r *Row) refusing() (most *Run) {
+	for i := range r.Seeds {
+		run := &r.Seeds[i]
+		if x := run.Figures[RefusedMessages]; x > 0 && run.Rejecting != "" && (most == nil || x > most.Figures[RefusedMessages]) {
+			most = run
+		}
+	}
+	return most
+}
+
+// nameWidthMax is the length of the longest name of a row that leaves space for a note on its line.
+const nameWidthMax = 28
+
+// notes returns the lines below a table whose rows have the given order. They are shortened to a width.
+func (s Sweep) notes(order []int, width int) (lines []string) {
+	names := s.namesIn(order)
+	for n, i := range order {
+		name := cmp.Or(names.keyed(i), s.label(&s.Rows[i]))
+		if width <= tableWidth && utf8.RuneCountInString(name) > nameWidthMax {
+			name = fmt.Sprint("row ", n+1)
+		}
+		for _, note := range s.notesOn(&s.Rows[i]) {
+			lines = append(lines, note.line(name, width))
+		}
+	}
+	return lines
+}
+
+// line returns the note after the name of its row. If it is too long, it ends after its first clause, or else with "…".
+func (n note) line(name string, width int) string {
+	text := report.OneLine(strings.TrimPrefix(name+": "+n.text, ": ")) // Actors may have any name.
+	if n.whole || utf8.RuneCountInString(text) <= width {
+		return text
+	}
+	text = folded(text, width-1)[0]
+	if at := max(strings.LastIndex(text, "; "), strings.LastIndex(text, ", wh")); at > len(name) {
+		return text[:at]
+	}
+	return text + "…"
+}
+
+// skipped lists the skipped rows, with a paragraph for each reason.
+func (s Sweep) skipped() string {
+	var reasons []string
+	points := make(map[string][]string)
+	for _, r := range s.Rows {
+		if r.Skipped == "" {
+			continue
+		}
+		if points[r.Skipped] == nil {
+			reasons = append(reasons, r.Skipped)
+		}
+		points[r.Skipped] = append(points[r.Skipped], s.label(&r))
+	}
+	var text strings.Builder
+	for _, reason := range reasons {
+		text.WriteString("\n" + wrapped("skipped: "+reason, ""))
+		for _, label := range points[reason] {
+			text.WriteString(wrapped("  "+label, "    "))
+		}
+	}
+	return text.String()
+}

@@ -1,0 +1,131 @@
+package sweep
+
+import (
+	"math"
+	"slices"
+)
+
+// This file selects the metrics that tables and charts show.
+
+// shown returns the metrics to show, the most important first: those that rank the rows, and those in which the rows
+// clearly differ. With all set, it adds those that differ only by noise. clear lists the metrics whose differences the
+// reader may rely on, or which have their own measure of certainty.
+func (s Sweep) shown(all bool) (shown, clear []Figure) {
+	if len(s.made()) < 2 {
+		return s.important(), s.important()
+	}
+	preferences := s.preferences()
+	median, most := s.latencies()
+	always, usual := s.Goal.figures(), []Figure{median, most}
+	if s.onProcesses() {
+		usual = []Figure{RequestP99Ms, CPUPerThousand, PeakMiB}
+	}
+	clear = s.differing()
+	if preferences != nil {
+		always = always[1:] // The objective does not rank actor settings.
+		clear = slices.DeleteFunc(clear, func(f Figure) bool {
+			return len(preferences) == 1 && (slices.Contains(costs, f) || !preferences[0].effective()) || s.spread(f) < matters
+		})
+		decisive := slices.DeleteFunc(slices.Clone(costs), func(f Figure) bool {
+			return !slices.ContainsFunc(preferences, func(p preference) bool { return p.decides(f) })
+		})
+		if slices.ContainsFunc(s.Rows, func(r Row) bool { return r.rejects() }) {
+			usual = slices.Insert(usual, 0, RefusedMessages)
+		}
+		clear = slices.Concat(decisive, clear)
+		shown = slices.Concat(decisive, always, usual[:1], clear, usual)
+	} else if s.onProcesses() {
+		shown = slices.Concat(always, clear, usual)
+	} else {
+		shown = slices.Concat(always, usual, clear)
+	}
+	if all {
+		shown = append(shown, s.measured()...)
+	}
+	shown = slices.DeleteFunc(distinct(shown), func(f Figure) bool { return !slices.Contains(always, f) && s.uniform(f) })
+	if len(shown) == 0 { // The rows are equal, so show what they have in common.
+		shown = slices.DeleteFunc(append(usual, DeepestMailbox), func(f Figure) bool { return !s.has(f) })
+	}
+	return shown, slices.Concat(always, clear)
+}
+
+// spread returns the ratio of the highest to the lowest typical value of a metric.
+func (s Sweep) spread(f Figure) float64 {
+	low, high := math.Inf(1), math.Inf(-1)
+	for _, i := range s.made() {
+		if log, _ := f.log(s.Rows[i].typical(f)); !math.IsNaN(log) {
+			low, high = min(low, log), max(high, log)
+		}
+	}
+	return math.Exp(high - low)
+}
+
+// differing returns the figures in which some two rows surely differ. The probability that any of them is listed by
+// chance is at most 5 %. Rejected messages differ whenever one row has some and another has none.
+func (s Sweep) differing() (all []Figure) {
+	rows, lowest := s.made(), make(map[Figure]float64)
+	var chances []float64
+	for _, f := range s.measured() {
+		lowest[f] = 1
+		for n, i := range rows {
+			for _, j := range rows[:n] {
+				a, b := &s.Rows[i], &s.Rows[j]
+				if c := change(a, b, f); c.n > 0 && f == RefusedMessages && a.rejects() != b.rejects() {
+					lowest[f] = math.Inf(-1)
+				} else if c.n > 0 && !c.same() && !c.alike(chance) {
+					chances, lowest[f] = append(chances, c.chance()), min(lowest[f], c.chance())
+				}
+			}
+		}
+	}
+	limit, _ := holm(chances, chance)
+	return slices.DeleteFunc(distinct(slices.Concat(costs, Figures())), func(f Figure) bool { return !s.has(f) || lowest[f] > limit })
+}
+
+// important returns all measured metrics, the most important first: those of the goal, then the latencies by which rows
+// are compared.
+func (s Sweep) important() []Figure {
+	median, most := s.latencies()
+	first := s.Goal.figures()
+	if s.onProcesses() { // Processes have more figures than fit, so those that differ come first.
+		first = slices.Concat(first, s.differing(), []Figure{RequestP99Ms, CPUPerThousand})
+	}
+	rest := []Figure{median, most}
+	if slices.ContainsFunc(s.Rows, func(r Row) bool { return r.rejects() }) {
+		rest = append(rest, RefusedMessages)
+	}
+	return slices.DeleteFunc(distinct(slices.Concat(first, rest, s.measured())), func(f Figure) bool {
+		return f != s.Goal.Objective && !s.has(f)
+	})
+}
+
+// distinct returns the figures without repetitions.
+func distinct(all []Figure) (once []Figure) {
+	for _, f := range all {
+		if !slices.Contains(once, f) {
+			once = append(once, f)
+		}
+	}
+	return once
+}
+
+// measured returns the figures that some point has, and always messages per op.
+func (s Sweep) measured() []Figure {
+	return slices.DeleteFunc(Figures(), func(f Figure) bool { return f != MessagesPerOp && !s.has(f) })
+}
+
+func (s Sweep) has(f Figure) bool {
+	return slices.ContainsFunc(s.Rows, func(r Row) bool { return r.Figures[f].N > 0 })
+}
+
+// latencies returns the figures by which points are compared: stable latencies, less what partitions made inevitable,
+// or request latencies if there are none.
+func (s Sweep) latencies() (median, most Figure) {
+	switch {
+	case s.has(ExcessMedianMs):
+		return ExcessMedianMs, ExcessMaxMs
+	case !s.has(MedianMs) && s.has(RequestMedianMs):
+		return RequestMedianMs, RequestP99Ms
+	}
+	return MedianMs, MaxMs
+}
