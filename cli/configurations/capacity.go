@@ -171,7 +171,7 @@ func (s *capacitySearch) limitOf(out *testbench.Outcome) (limit string, generato
 	case a.BusyShare >= saturated || a.BusyShare >= 0.5 && a.BusyShare > l.GeneratorBusy:
 		return fmt.Sprintf("actor %s, which was busy %.0f %% of the time", a.Hottest, 100*a.BusyShare), false
 	case l.OtherCPU > disturbed:
-		return fmt.Sprintf("the machine, where other processes used %.0f %% of the CPU time", 100*l.OtherCPU), true
+		return fmt.Sprintf("other processes, which used %.0f %% of the CPU time", 100*l.OtherCPU), true
 	case l.GeneratorBusy >= saturated:
 		return fmt.Sprintf("the load generator, which was busy %.0f %% of the time", 100*l.GeneratorBusy), true
 	case l.GeneratorCPU+l.NodesCPU >= saturated && l.GeneratorCPU > l.NodesCPU:

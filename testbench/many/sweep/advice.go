@@ -74,7 +74,10 @@ func (s Sweep) recommend(p *preference) string {
 		sentences = append(sentences, "The simulator has no goroutines, so on-demand has no effect there; compare it with --engine builtin.")
 	}
 	if best.rejects() && !slices.ContainsFunc(p.order, func(i int) bool { return s.Rows[i].Failed == 0 && !s.Rows[i].rejects() }) {
-		sentences = append(sentences, "Every valid setting rejected or dropped messages, so try larger mailboxes.")
+		sentences = append(sentences, "Every valid setting rejected or dropped messages.")
+		if p.varied[keyMailbox] && p.order[0] == slices.MaxFunc(p.order, s.simpler) {
+			sentences = append(sentences, "Try larger mailboxes.")
+		}
 	}
 	if s.missesSurely(p.order[0]) {
 		sentences = append(sentences, "Even the best setting "+s.misses(best))
@@ -145,7 +148,7 @@ func (s Sweep) drawbacks(p *preference, row int) string {
 		switch {
 		case !p.worse[comparison{row, p.order[0], f}]:
 		case f == RefusedMessages:
-			found = append(found, r.rejections(best))
+			found = append(found, s.rejections(r, best))
 		default:
 			found = append(found, fmt.Sprintf("the %s was %s instead of %s", f.noun(), f.amount(r.typical(f)), f.amount(best.typical(f))))
 		}
@@ -157,7 +160,7 @@ func (s Sweep) drawbacks(p *preference, row int) string {
 }
 
 // rejections describes how many messages the mailboxes of a row rejected, compared with a better row.
-func (r *Row) rejections(better *Row) string {
+func (s Sweep) rejections(r, better *Row) string {
 	counts := r.measured(RefusedMessages)
 	total, runs := 0.0, 0
 	for _, n := range counts {
@@ -165,7 +168,10 @@ func (r *Row) rejections(better *Row) string {
 			runs++
 		}
 	}
-	const text = "full mailboxes rejected "
+	text := "full mailboxes rejected "
+	if settings, _ := s.split(r); slices.ContainsFunc(settings, func(x actorSetting) bool { return strings.HasPrefix(x.value, "drop") }) {
+		text = "full mailboxes dropped "
+	}
 	typical := text + report.Plural(int(max(1, r.typical(RefusedMessages)+0.5)), "message", "messages") + " per run"
 	switch {
 	case better.rejects():

@@ -28,9 +28,10 @@ const (
 )
 
 const (
-	panelsMax    = 6
-	labelLines   = 2 // the most lines of a label on the x axis
-	intervalSpan = 3 // confidence intervals extend a scale to at most this multiple of the highest value
+	panelsMax  = 6
+	logSpan    = 20 // the ratio of the highest to the lowest value from which a scale is logarithmic
+	labelLines = 2  // the most lines of a label on the x axis
+	scaleSpan  = 3  // confidence intervals and bounds extend a scale to at most this multiple of the highest value
 )
 
 //go:embed chart.css
@@ -241,22 +242,26 @@ func (d *drawing) plot(page *chart.Page, f Figure, title string) {
 		return
 	}
 	low, high := slices.Min(values), slices.Max(values)
-	if low*20 > high { // A linear scale begins at 0, so that small differences look small.
+	linear := low == 0 || high < logSpan*low
+	if linear { // The scale begins at 0, so that small differences look small.
 		values = append(values, 0)
 	}
 	for _, i := range d.order {
 		if _, top := d.Rows[i].interval(f); !math.IsNaN(top) {
-			values = append(values, min(top, intervalSpan*high))
+			values = append(values, min(top, scaleSpan*high))
 		}
 	}
 	limit, label := d.bound(f)
-	if label != "" {
+	far := limit > scaleSpan*slices.Max(values) && linear // Showing the bound would flatten the values.
+	if label != "" && !far {
 		values = append(values, limit)
 	}
 	y := chart.ScaleFor(values, 0, plotBottom, plotTop)
 	page.Rows(y, plotLeft, plotRight, tick)
 	d.labelX(page)
-	if label != "" {
+	if far {
+		page.Text("bound-label", plotLeft+4, plotTop+12, label+" (far above)")
+	} else if label != "" {
 		boundLine(page, y.At(limit), label)
 	}
 	d.points(page, f, y)
@@ -266,7 +271,7 @@ func (d *drawing) plot(page *chart.Page, f Figure, title string) {
 func frame(page *chart.Page, yTitle, xTitle string) {
 	page.Panel(plotLeft, plotTop, plotRight-plotLeft, plotBottom-plotTop)
 	page.Text("strong", plotLeft, plotTop-10, yTitle)
-	page.Text("faint middle", (plotLeft+plotRight)/2, plotBottom+lineHeight*(labelLines+1), xTitle)
+	page.Text("faint middle", (plotLeft+plotRight)/2, plotBottom+2+lineHeight*(labelLines+1), xTitle)
 }
 
 func boundLine(page *chart.Page, y float64, label string) {
@@ -279,7 +284,7 @@ func tick(v float64) string {
 	switch {
 	case v >= 1e6:
 		return chart.Number(v/1e6) + "M"
-	case v >= 1e4:
+	case v >= 1e3:
 		return chart.Number(v/1e3) + "k"
 	}
 	return chart.Number(v)
@@ -301,7 +306,7 @@ func (d *drawing) labelX(page *chart.Page) {
 		}
 		free = x + half
 		for k, line := range lines {
-			page.Text("small middle", x, plotBottom+lineHeight+13*float64(k), line)
+			page.Text("small middle", x, plotBottom+20+13*float64(k), line)
 		}
 	}
 }

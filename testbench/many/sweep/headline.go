@@ -30,6 +30,9 @@ func (s Sweep) summary() string {
 	if best.Failed > 0 {
 		return "Every configuration has invalid runs."
 	}
+	if s.Rows[order[1]].Failed > 0 && s.Goal.beyond(best) == 0 {
+		return fmt.Sprintf("Use %s, the only configuration without invalid runs.", s.label(best))
+	}
 	if s.equal(order) {
 		return s.explainEqual()
 	}
@@ -136,7 +139,7 @@ func apart(best, next *Row) string {
 		}
 	}
 	whole := next.typical(MessagesPerOp) - best.typical(MessagesPerOp)
-	if difference := more[kind] - less[kind]; less[kind] == 0 || whole < next.typical(MessagesPerOp)/10 ||
+	if difference := more[kind] - less[kind]; less[kind] == 0 || len(more) == 1 || whole < next.typical(MessagesPerOp)/10 ||
 		difference < whole/2 || difference > 1.25*whole {
 		return ""
 	}
@@ -175,6 +178,9 @@ func superlative(f Figure) string {
 	}
 	if f == MessagesPerOp || f == RefusedMessages {
 		return "Fewest " + f.label()
+	}
+	if f == CPUPerThousand {
+		return "Least " + f.noun()
 	}
 	return "Lowest " + f.label()
 }

@@ -45,7 +45,7 @@ func (s Sweep) notesOn(r *Row) []note {
 	// The table already shows the actor if the row's pattern names it.
 	settings, _ := s.split(r)
 	if !slices.ContainsFunc(settings, func(x actorSetting) bool { return x.names(run.Rejecting) }) {
-		notes = append(notes, note{text: "most messages were rejected by the mailbox of " + run.Rejecting})
+		notes = append(notes, note{text: "most rejections were at " + run.Rejecting})
 	}
 	return notes
 }

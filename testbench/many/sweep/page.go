@@ -16,7 +16,7 @@ import (
 //go:embed page.html
 var htmlPage string
 
-// HTML writes a self-contained page with the headline, the charts of [Sweep.SVG], and a table of all metrics that differ.
+// HTML writes a self-contained page with the headline, the charts of [Sweep.SVG], and the table.
 func (s Sweep) HTML(w io.Writer, title string, targets Targets) error {
 	var charts, legend bytes.Buffer // Writes to them never fail.
 	d := s.drawing(targets)
@@ -36,12 +36,13 @@ func (s Sweep) HTML(w io.Writer, title string, targets Targets) error {
 		}
 		legend.WriteString(chart.Escaped(entry.text) + "</li>")
 	}
-	t := s.table(math.MaxInt)
+	t, all := s.table(math.MaxInt, false), s.table(math.MaxInt, true)
 	notes := strings.Join(slices.Concat(t.legend, s.notes(t.order, math.MaxInt)), "\n") + "\n" + s.skipped()
 	_, err := strings.NewReplacer(
 		"{title}", chart.Escaped(title), "{headline}", chart.Escaped(cmp.Or(s.summary(), "One configuration")),
 		"{heavier}", chart.Escaped(s.HeavierCommand), "{charts}", charts.String(), "{legend}", legend.String(),
-		"{table}", t.html(), "{notes}", chart.Escaped(strings.TrimSpace(notes)),
+		"{table}", t.html(), "{all}", all.html(), "{all-legend}", chart.Escaped(strings.Join(all.legend, "\n")),
+		"{notes}", chart.Escaped(strings.TrimSpace(notes)),
 	).WriteString(w, htmlPage)
 	return err
 }

@@ -138,6 +138,12 @@ func TestTheNextRowSaysWhichMessagesItSendsMore(t *testing.T) {
 		!strings.Contains(text, " per op, including replies, against the winner's 0.8") {
 		t.Error(text)
 	}
+	for n := range s.Rows[1].Seeds { // Another strategy has other names for its messages.
+		s.Rows[1].Seeds[n].Types = map[string]int64{"relay": 170, "hello": 10}
+	}
+	if text := s.Headline(); strings.Contains(text, "Most of the difference") {
+		t.Error(text)
+	}
 	s.Rows[1] = s.Rows[0]
 	if text := s.Headline(); strings.Contains(text, "Most of the difference") {
 		t.Error(text)

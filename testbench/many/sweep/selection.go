@@ -34,6 +34,9 @@ func (s Sweep) shown(all bool) (shown, clear []Figure) {
 		}
 		clear = slices.Concat(decisive, clear)
 		shown = slices.Concat(decisive, always, usual[:1], clear, usual)
+		if len(preferences) > 1 && slices.Contains(clear, MessagesPerOp) { // It orders the groups.
+			shown = slices.Insert(shown, 0, MessagesPerOp)
+		}
 	} else if s.onProcesses() {
 		shown = slices.Concat(always, clear, usual)
 	} else {
@@ -44,7 +47,7 @@ func (s Sweep) shown(all bool) (shown, clear []Figure) {
 	}
 	shown = slices.DeleteFunc(distinct(shown), func(f Figure) bool { return !slices.Contains(always, f) && s.uniform(f) })
 	if len(shown) == 0 { // The rows are equal, so show what they have in common.
-		shown = slices.DeleteFunc(append(usual, DeepestMailbox), func(f Figure) bool { return !s.has(f) })
+		shown = slices.DeleteFunc(usual, func(f Figure) bool { return !s.has(f) })
 	}
 	return shown, slices.Concat(always, clear)
 }

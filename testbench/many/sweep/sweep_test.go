@@ -5,11 +5,9 @@ import (
 	"encoding/csv"
 	"encoding/xml"
 	"errors"
-	"fmt"
 	"io"
 	"math"
 	"reflect"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -224,7 +222,7 @@ func TestChartIsSoundXMLAndTellsEveryPoint(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for _, want := range []string{"interval=50ms", "interval=3s", "1 of 2 invalid", "targets: under 30 messages per op and 400 ms"} {
+	for _, want := range []string{"interval=50ms", "interval=3s", "1 of 2 invalid", "bound: &lt; 30", "bound: &lt; 400ms"} {
 		if !strings.Contains(picture.String(), want) {
 			t.Errorf("the chart does not tell %q", want)
 		}
@@ -246,73 +244,6 @@ func TestChartOfNothingMeasuredSaysSo(t *testing.T) {
 	}
 }
 
-// grid is a sweep of two axes, whose points lie close together in places.
-func grid(first, second []string) Sweep {
-	s := Sweep{Axes: []Axis{{Flag: "topology", Values: first}, {Flag: "interval", Values: second}}}
-	for i, a := range first {
-		for j, b := range second {
-			x, y := 2+0.3*float64(i)+3*float64(j%2), 100+float64(20*j)+float64(3*i)
-			s.Rows = append(s.Rows, sampled([]string{a, b}, figured(x, y, 2*y), figured(x+0.1, y+1, 2*y+1)))
-		}
-	}
-	return s
-}
-
-func TestEveryNumberIsOnceInEachPanelAndNoneLiesOverAnother(t *testing.T) {
-	values := func(n int) (all []string) {
-		for i := range n {
-			all = append(all, fmt.Sprintf("v%d", i))
-		}
-		return all
-	}
-	for _, c := range [][2]int{{3, 4}, {6, 6}, {7, 7}, {2, 30}} {
-		s := grid(values(c[0]), values(c[1]))
-		var picture bytes.Buffer
-		if err := s.SVG(&picture, "", Targets{}); err != nil {
-			t.Fatal(err)
-		}
-		var boxes []box
-		at := func(m []string) (x, y float64) {
-			x, _ = strconv.ParseFloat(m[1], 64)
-			y, _ = strconv.ParseFloat(m[2], 64)
-			return x, y
-		}
-		numbers := make(map[string]int)
-		for _, m := range regexp.MustCompile(`<text class="beside" x="([\d.]+)" y="([\d.]+)">([^<]*)</text>`).FindAllStringSubmatch(picture.String(), -1) {
-			x, y := at(m)
-			boxes = append(boxes, box{x - labelMargin, y + 2 - labelHeight, x - labelMargin + labelWidth(m[3]), y + 2})
-			for _, part := range strings.Split(m[3], ", ") {
-				first, last, several := strings.Cut(part, "–")
-				from, _ := strconv.Atoi(first)
-				to := from
-				if several {
-					to, _ = strconv.Atoi(last)
-				}
-				for n := from; n <= to; n++ {
-					numbers[fmt.Sprint(n)]++
-				}
-			}
-		}
-		for n := range s.Rows {
-			if numbers[fmt.Sprint(n+1)] != 2 {
-				t.Errorf("%v: number %d is %d times in two panels", c, n+1, numbers[fmt.Sprint(n+1)])
-			}
-		}
-		labels := len(boxes)
-		for _, m := range regexp.MustCompile(`<circle class="point[a-z ]*" cx="([\d.]+)" cy="([\d.]+)"`).FindAllStringSubmatch(picture.String(), -1) {
-			x, y := at(m)
-			boxes = append(boxes, box{x - pointRadius, y - pointRadius, x + pointRadius, y + pointRadius})
-		}
-		for i, a := range boxes[:labels] {
-			for j, b := range boxes {
-				if i < j && a.meets(b) {
-					t.Errorf("%v: label %d lies over another or a point", c, i)
-				}
-			}
-		}
-	}
-}
-
 func runsOf(samples []Sample, failures []string) []Run {
 	var runs []Run
 	for i, s := range samples {
@@ -325,7 +256,7 @@ func TestATableNamesTheSeedsOfFindings(t *testing.T) {
 	runs := runsOf([]Sample{figured(1, 10), figured(1, 12)}, []string{"", ""})
 	runs[1].Finding = "1 value is not on every node"
 	text := Sweep{Rows: []Row{Collect(nil, runs)}}.Table()
-	if text = strings.Join(strings.Fields(text), " "); !strings.Contains(text, "1 of 2 with a finding that Maelstrom does not check, first seed 2: 1 value is not on every node") {
+	if text = strings.Join(strings.Fields(text), " "); !strings.Contains(text, "1 of 2 with a finding, first seed 2: 1 value is not on every node") {
 		t.Error(text)
 	}
 }

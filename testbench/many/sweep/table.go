@@ -25,7 +25,7 @@ func (s Sweep) Table() string {
 		}
 		text.WriteString("\n")
 	}
-	t := s.table(tableWidth)
+	t := s.table(tableWidth, false)
 	text.WriteString(aligned(t.columns))
 	for _, line := range slices.Concat(t.legend, s.notes(t.order, tableWidth)) {
 		text.WriteString(wrapped(line, ""))
@@ -61,9 +61,9 @@ const (
 	markInvalid = "invalid"
 )
 
-// table returns the ranks, the flags, and as many metrics as fit beside them, the most important first. An unlimited
-// width also shows the metrics that differ only by noise.
-func (s Sweep) table(width int) table {
+// table returns the ranks, the flags, and as many metrics as fit beside them, the most important first. With all set,
+// it also has the less important metrics that differ only by noise.
+func (s Sweep) table(width int, all bool) table {
 	standings, _ := s.Standings()
 	t := table{order: s.ranked()}
 	groups := s.actorGroups()
@@ -84,17 +84,17 @@ func (s Sweep) table(width int) table {
 		}
 		t.add(column{heading: heading, left: true, wraps: true}, func(i int) string { return s.Rows[i].Values[a] })
 	}
-	busiest := s.busiest(t.order, width)
+	busiest := s.busiest(t.order, all)
 	if busiest.cells != nil {
 		width -= busiest.width() + 2
 	}
-	shown, clear := s.shown(width > tableWidth)
+	shown, clear := s.shown(all)
 	var omitted []string
 	var ratio string
 	for n, f := range shown {
 		before := len(t.columns)
 		s.addFigure(&t, f, len(t.order) > 1 && !slices.Contains(clear, f) && !s.uniform(f))
-		if n == 0 && ranked && (groups == nil || s.Baseline != s.made()[0]) {
+		if n == 0 && ranked && s.Rows[s.Baseline].Figures[f].N > 0 && (groups == nil || s.Baseline != s.made()[0]) {
 			ratio = strings.ReplaceAll(f.heading(), "\n", " ")
 			t.add(column{heading: "ratio"}, func(i int) string {
 				if i == s.Baseline {
@@ -143,18 +143,18 @@ func (s Sweep) addFigure(t *table, f Figure, noise bool) {
 	})
 }
 
-// busyShown is the busy share from which an actor may be a bottleneck, so that a terminal shows it.
+// busyShown is the busy share from which an actor may be a bottleneck, so that every table shows it.
 const busyShown = 0.25
 
 // busiest returns the column of each row's busiest actor. It has no cells if the table does not show it.
-func (s Sweep) busiest(order []int, width int) column {
-	c, most := column{heading: "busiest actor,\n% of the time", left: true}, 0.0
+func (s Sweep) busiest(order []int, always bool) column {
+	c, most := column{heading: "busiest actor,\nshare of time", left: true}, 0.0
 	for _, i := range order {
 		if path, share := s.Rows[i].hottest(); path != "" {
-			c.cells, most = append(c.cells, fmt.Sprintf("%s %.0f", report.OneLine(path), 100*share)), max(most, share)
+			c.cells, most = append(c.cells, fmt.Sprintf("%s %.0f %%", report.OneLine(path), 100*share)), max(most, share)
 		}
 	}
-	if len(c.cells) < len(order) || most < busyShown && width <= tableWidth {
+	if len(c.cells) < len(order) || most < busyShown && !always {
 		c.cells = nil
 	}
 	return c
@@ -181,7 +181,7 @@ func (t *table) explain(ranked, grouped bool, ratio string, omitted []string) {
 	}{
 		{ranked && grouped, "rank: among the rows that differ only in actor settings"},
 		{strings.Contains(ranks, markRange), "a range of ranks: more seeds are needed to order these rows"},
-		{strings.Contains(ranks, markStar), markStar + ": no other row has both fewer messages and a lower median latency"},
+		{strings.Contains(ranks, markStar), markStar + ": one of the best trade-offs between messages and median latency"},
 		{hasRatio, ratio},
 		{hasInterval && !hasRatio, "±: the 95 % confidence interval"},
 		{strings.Contains(figures, markMissed), "no: the row misses the bound in the heading"},

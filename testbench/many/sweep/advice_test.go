@@ -1,0 +1,156 @@
+package sweep
+
+import (
+	"bytes"
+	"encoding/json"
+	"maps"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"unicode/utf8"
+)
+
+const linkMailbox = "gossip/link/*:mailbox"
+
+// metrics are the true values of a configuration. The others are those of [usualMetrics].
+type metrics map[Figure]float64
+
+var usualMetrics = metrics{
+	MessagesPerOp: 2, MedianMs: 20, MaxMs: 50, RequestMedianMs: 1, RequestP99Ms: 4, PerSecond: 2000, CPUPerThousand: 0.2,
+	PeakMiB: 30, DeepestMailbox: 40, RefusedMessages: 0,
+}
+
+// onProcesses returns a sweep of one axis with five runs for each value, whose metrics vary by a relative noise.
+func onProcesses(rng *rand.Rand, noise float64, flag string, values []string, truths ...metrics) Sweep {
+	s := Sweep{Axes: []Axis{{Flag: flag, Values: values}}}
+	for i, value := range values {
+		truth := maps.Clone(usualMetrics)
+		if i < len(truths) {
+			maps.Copy(truth, truths[i])
+		}
+		var samples []Sample
+		for range 5 {
+			sample := figured()
+			for _, f := range slices.Sorted(maps.Keys(truth)) {
+				if sample[f] = truth[f]; f != DeepestMailbox && f != RefusedMessages {
+					sample[f] *= math.Exp(noise * rng.NormFloat64())
+				}
+			}
+			samples = append(samples, sample)
+		}
+		s.Rows = append(s.Rows, sampled([]string{value}, samples...))
+	}
+	return s
+}
+
+func TestActorSettingsAreRecommendedInTheOrderOfTheCriteria(t *testing.T) {
+	light := metrics{DeepestMailbox: 3}
+	for _, c := range []struct {
+		flag, values string
+		truths       []metrics
+		ranks, want  string
+	}{
+		{linkMailbox, "1,256,16", []metrics{{RefusedMessages: 369, RequestP99Ms: 1}}, "[3 1 1]",
+			"Use mailbox=16 for gossip/link/*. With 1, full mailboxes rejected 369 messages per run. 256 is no better."},
+		{"mailbox", "4,16", []metrics{{RequestP99Ms: 40, CPUPerThousand: 0.1}}, "[2 1]", "Use mailbox=16. With 4, the p99 request latency was "},
+		{"**:on-demand", "false,true", []metrics{{CPUPerThousand: 0.4, PeakMiB: 10}}, "[2 1]",
+			"Use on-demand=true for all actors. With on-demand=false, the CPU time was "},
+		{"mailbox", "4,16", []metrics{{PeakMiB: 60}}, "[2 1]", "Use mailbox=16. With 4, the memory was "},
+		{"mailbox", "4,16", []metrics{{PeakMiB: 30.9}}, "[1 1]", "No difference found in latency, rejected messages, CPU time or memory"},
+		{"mailbox", "1,2", []metrics{{RefusedMessages: 90}, {RefusedMessages: 9}}, "[2 1]",
+			"Use mailbox=2. With 1, full mailboxes rejected 90 messages per run instead of 9. Every valid setting rejected or dropped messages. Try larger"},
+		{Configurations, "--mailbox 1,--actor **:mailbox=8,(default)", []metrics{{RefusedMessages: 5}}, "[3 1 1]", "Use the default. With --mailbox 1, "},
+		{"mailbox", "4,16", []metrics{{DeepestMailbox: 3, RequestP99Ms: 40}, light}, "[1 1]",
+			"No difference: the load was too light to tell the settings apart, because no mailbox ever held more than 3 messages."},
+		{"overflow", "drop-oldest,reject", nil, "[1 1]", "No difference: the load was too light to tell the settings apart, because no mailbox ever overflowed."},
+	} {
+		s := onProcesses(random(), 0.002, c.flag, strings.Split(c.values, ","), c.truths...)
+		if !strings.HasPrefix(s.Headline(), c.want) || ranks(s) != c.ranks {
+			t.Errorf("%s=%s: the ranks are %s, want %s and %q\n%s", c.flag, c.values, ranks(s), c.ranks, c.want, s.Table())
+		}
+	}
+}
+
+func TestAnInvalidSettingIsLastHoweverFast(t *testing.T) {
+	s := onProcesses(random(), 0.01, "mailbox", []string{"1", "16"}, metrics{RequestP99Ms: 0.1}, metrics{RefusedMessages: 7})
+	s.Rows[0].Seeds[2].Failure = "values lost"
+	s.Rows[0] = Collect(s.Rows[0].Values, s.Rows[0].Seeds)
+	if text := s.Table(); !strings.HasPrefix(text, "Use mailbox=16. With 1, 1 of 5 runs was invalid.") || !strings.Contains(text, "\ninvalid  1 ") {
+		t.Error(text)
+	}
+}
+
+func TestNoiseRarelyRecommendsASetting(t *testing.T) {
+	const tries = 300
+	rng, wrong := random(), 0
+	for range tries {
+		if ranks(onProcesses(rng, 0.3, "mailbox", []string{"4", "16", "64"})) != "[1 1 1]" {
+			wrong++
+		}
+	}
+	if allowed := chance + 2.5*math.Sqrt(chance*(1-chance)/tries); float64(wrong)/tries > allowed {
+		t.Errorf("noise ranked %d of %d sweeps", wrong, tries)
+	}
+}
+
+func TestAGoalOverridesTheOrderOfActorSettings(t *testing.T) {
+	s := onProcesses(random(), 0.01, "mailbox", []string{"1", "16"}, metrics{RefusedMessages: 9, MessagesPerOp: 1})
+	best := func() any {
+		var text bytes.Buffer
+		var file struct{ Rows []map[string]any }
+		if err := s.WriteJSON(&text); err != nil || json.Unmarshal(text.Bytes(), &file) != nil {
+			t.Fatal(err, text.String())
+		}
+		return file.Rows[0]["mailbox"]
+	}
+	if got := best(); got != "16" {
+		t.Errorf("without a goal, the first row has mailbox=%v", got)
+	}
+	if s.Goal, _ = ParseGoal("messages-per-op"); best() != "1" {
+		t.Errorf("the goal is ignored:\n%s", s.Table())
+	}
+}
+
+func TestEachConditionGetsItsOwnRecommendation(t *testing.T) {
+	s := onProcesses(random(), 0.01, "mailbox", []string{"1", "16", "1", "16"}, nil, nil, metrics{RefusedMessages: 9})
+	s.Axes = append(s.Axes, Axis{Flag: "rate", OfTest: true})
+	for i, rate := range []string{"10", "10", "900", "900"} {
+		s.Rows[i].Values = append(s.Rows[i].Values, rate)
+	}
+	if text := s.Headline(); !strings.Contains(text, "For rate=10: No difference found") || !strings.Contains(text, "For rate=900: Use mailbox=16.") {
+		t.Error(text)
+	}
+}
+
+func TestTheTableShowsWhatDiffersAndExplainsItsMarks(t *testing.T) {
+	actors := onProcesses(random(), 0.05, linkMailbox, []string{"1", "16", "256"}, metrics{RefusedMessages: 369})
+	bounded := worlds(random(), 3, 0.1, 1, 1.01, 0.1)
+	bounded.Goal, _ = ParseGoal("messages-per-op, median < 100ms")
+	for _, c := range []struct {
+		s            Sweep
+		has, missing []string
+	}{
+		{actors, []string{"rejected", "369", "\n~: "}, []string{"msgs/op", "ratio", "*:", "\nno: ", "range of ranks"}},
+		{bounded, []string{"\nno: ", "\nmaybe: ", "\na range of ranks: ", "\nratio: "}, []string{"*", "max"}},
+		{worlds(random(), 5, 0.01, 1, 2), []string{"1*", "\n*: "}, []string{"maybe", "~"}},
+	} {
+		text := c.s.Table()
+		for _, part := range slices.Concat(c.has, c.missing) {
+			if strings.Contains(text, part) != slices.Contains(c.has, part) {
+				t.Errorf("%q is wrongly present or missing in\n%s", part, text)
+			}
+		}
+	}
+}
+
+func TestANoteFitsOnALine(t *testing.T) {
+	long := note{text: "limited by the load generator, which used " + strings.Repeat("much time ", 9)}
+	if got := long.line("mailbox=1", tableWidth); got != "mailbox=1: limited by the load generator" {
+		t.Errorf("the note is %q", got)
+	}
+	if got := (note{text: strings.Repeat("word ", 30)}).line("a", tableWidth); utf8.RuneCountInString(got) > tableWidth || !strings.HasSuffix(got, "…") {
+		t.Errorf("the note is %q", got)
+	}
+}
