@@ -70,7 +70,8 @@ func (s *signal) getNote() *note {
 // hooks holds the hooks of one actor. It is nil if nothing observes the actor, and all its methods accept that.
 type hooks struct {
 	all   []hook
-	trail *trail // the hook of a trace, or nil; it alone sees the contents and causes of messages
+	trail *trail     // the hook of a trace, or nil; it alone sees the contents and causes of messages
+	types *typeTimer // times the handlers of a metered actor by the type of their message, or nil
 }
 
 // addHooks gives a new actor the hooks that its system's options call for.
@@ -87,7 +88,13 @@ func (l *loop) addHooks() {
 	for _, option := range sys.extras.hooks {
 		if h := option.newHook(l); h != nil {
 			l.addHook(h)
+			if p, ok := h.(*probe); ok && p.meter != nil {
+				l.hooks.types = &p.meter.types
+			}
 		}
+	}
+	if l.hooks != nil && l.isWorker() {
+		l.addHook(jobWait{})
 	}
 }
 
@@ -139,6 +146,9 @@ func (h *hooks) begin(sig *signal) {
 }
 
 func (h *hooks) end(failed bool) {
+	if h != nil && h.types != nil {
+		h.types.stop() // before the other hooks, whose time is not the handler's
+	}
 	for _, hook := range h.list() {
 		hook.end(failed)
 	}
@@ -167,9 +177,17 @@ func (h *hooks) tracer() *trail {
 	return h.trail
 }
 
-// wantMessages reports whether receive must be called before each handler. Passing it the message allocates.
-func (h *hooks) wantMessages() bool  { return h.tracer() != nil }
-func (h *hooks) receive(message any) { h.trail.receive(message) }
+// wantMessages reports whether receive must be called before the next handler. Passing it the message allocates.
+func (h *hooks) wantMessages() bool { return h != nil && (h.trail != nil || h.types.isDue()) }
+
+func (h *hooks) receive(message any) {
+	if h.trail != nil {
+		h.trail.receive(message)
+	}
+	if h.types.isDue() {
+		h.types.start(message)
+	}
+}
 
 // cause returns the step that the actor is taking, as the cause of a deadline or of work. It is nil without a trace.
 func (h *hooks) cause() *Source {

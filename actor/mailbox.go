@@ -138,9 +138,19 @@ func (l *loop) countRejected(p parcel, reason string) {
 		if l.hasEnded() {
 			kind = RecordDeadLetter
 		}
-		l.id.sys.record(&Record{Kind: kind, Path: l.id.path, Type: l.typeName(), Count: n})
+		l.id.sys.record(&Record{Kind: kind, Path: l.id.path, Type: l.safeMessageName(p.message), Count: n})
 	}
 	l.hooks.dropped(p, reason)
+}
+
+// safeMessageName is messageName for callers that must not fail if the message's MessageType method panics.
+func (l *loop) safeMessageName(message any) (name string) {
+	defer func() {
+		if _ = recover(); name == "" {
+			name = l.typeName()
+		}
+	}()
+	return l.messageName(message)
 }
 
 // hasEnded reports whether the actor has terminated. If the actor is parked, hasEnded wakes it.

@@ -15,23 +15,30 @@ type meter struct {
 	actor    *loop
 	interval time.Duration
 	stamps   chan struct{} // a sender that gets a token from here adds the time to its message
+	types    typeTimer
 	sample
 
-	requested   bool          // the collector has asked for the sample
-	busyUntil   time.Duration // the time up to which busy has been counted
-	takenAt     time.Duration // the time of the last sample
-	lastCounted uint64        // the value of loop.received up to which handled has been counted
-	lastTimed   uint64        // the value of loop.received at the last timed message
-	inInterval  int           // messages handled since the collector last requested a sample
-	unstamped   int           // messages handled since a token was last added to stamps
+	requested  bool          // the collector has asked for the sample
+	takenAt    time.Duration // the time of the last sample
+	lastTimed  uint64        // the value of loop.received at the last timed message
+	inInterval int           // messages handled since the collector last requested a sample
+	unstamped  int           // messages handled since a token was last added to stamps
 }
 
-// sample holds an actor's counts since its previous sample.
+// progress holds an actor's totals since it was spawned. An actor publishes it when it wakes up, so the collector can
+// account for an actor that is too busy to reply.
+type progress struct {
+	handled   uint64        // number of messages handled
+	busy      time.Duration // time spent in handlers
+	busyUntil time.Duration // the time up to which busy has been counted
+}
+
+// sample holds an actor's progress, and its measurements since its previous sample.
 type sample struct {
-	handled  int64               // number of messages handled
-	busy     time.Duration       // time spent in handlers
+	progress
 	maxDepth int                 // largest number of queued messages
 	waits    histogram.Histogram // times that messages spent in the mailbox
+	byType   typeTotals          // time spent in handlers, by the type of their message
 	restarts int32               // number of restarts since the actor was spawned
 }
 
@@ -41,7 +48,7 @@ const (
 )
 
 func newMeter(l *loop, interval time.Duration) *meter {
-	m := &meter{actor: l, interval: interval, stamps: make(chan struct{}, maxStamps)}
+	m := &meter{actor: l, interval: interval, stamps: make(chan struct{}, maxStamps), types: typeTimer{actor: l}}
 	m.offerStamps(maxStamps)
 	return m
 }
@@ -99,7 +106,7 @@ func (m *meter) begin(sig *signal, awake bool) {
 // right interval even if a later handler takes long.
 func (m *meter) end(watched bool) bool {
 	m.requested = m.requested || watched
-	if !m.requested && (int(m.actor.received-m.lastCounted) < m.stride() || m.actor.typed.len() == 0) {
+	if !m.requested && (int(m.actor.received-m.handled) < m.stride() || m.actor.typed.len() == 0) {
 		return false
 	}
 	m.count()
@@ -113,12 +120,11 @@ func (m *meter) idle(watched bool) bool {
 	return watched
 }
 
-// count adds the messages handled and the busy time since the previous call to the current sample.
+// count adds the messages handled and the busy time since the previous call to the progress.
 func (m *meter) count() {
-	now, handled := m.now(), int(m.actor.received-m.lastCounted)
+	now, handled := m.now(), int(m.actor.received-m.handled)
 	m.busy += now - m.busyUntil
-	m.busyUntil, m.lastCounted = now, m.actor.received
-	m.handled += int64(handled)
+	m.busyUntil, m.handled = now, m.actor.received
 	m.inInterval += handled
 	m.unstamped += handled
 	m.offerStamps(m.unstamped / m.stride())
@@ -128,8 +134,8 @@ func (m *meter) count() {
 // take returns the current sample, and starts a new one.
 func (m *meter) take() *sample {
 	s := m.sample
-	s.restarts = m.actor.restarts
-	m.sample, m.takenAt = sample{}, m.busyUntil
+	s.restarts, s.byType = m.actor.restarts, m.types.take(m.requested)
+	m.sample, m.takenAt = sample{progress: s.progress}, m.busyUntil
 	if m.requested {
 		m.requested, m.inInterval = false, 0
 		m.offerStamps(maxStamps)

@@ -12,7 +12,7 @@ import (
 type Metrics struct {
 	Path    string        `json:"actor"`
 	Handled int64         `json:"handled,omitempty"` // number of messages, timers and replies handled
-	Busy    time.Duration `json:"busy_ns,omitempty"` // wall-clock time spent in handlers
+	Busy    time.Duration `json:"busy_ns,omitempty"` // wall-clock time spent in handlers, including a running one
 	Depth   int           `json:"depth,omitempty"`   // messages in the mailbox at the end of the interval
 	Deepest int           `json:"deepest,omitempty"` // high-water mark of the mailbox during the interval
 
@@ -25,6 +25,11 @@ type Metrics struct {
 	Rejected int64         `json:"rejected,omitempty"` // messages that were rejected or dropped
 	Restarts int64         `json:"restarts,omitempty"`
 	Stuck    time.Duration `json:"stuck_ns,omitempty"` // a handler has been running for at least this long
+
+	// Types lists the handlers that returned in the interval by the type of their message, with the largest time first.
+	// It is nil if there were none, and is a pointer so that Metrics are comparable. Above a few thousand messages per
+	// interval, the numbers are estimated from a sample.
+	Types *[]TypeMetrics `json:"types,omitempty"`
 }
 
 // Metering reports the [Metrics] of the actors of one or more live systems at regular intervals; see [WithMetering].
@@ -71,6 +76,20 @@ func (m *Metering) Close() {
 	<-m.closed
 }
 
+// CloseWith closes the Metering when s terminates. Unless the last report takes more than a second, it is complete when
+// [System.Stop] returns. Call CloseWith in a [SystemOption] of s.
+func (m *Metering) CloseWith(s *System) {
+	terminate := s.extras.terminate
+	s.extras.terminate = func() {
+		go m.Close()
+		select {
+		case <-m.closed:
+		case <-time.After(time.Second):
+		}
+		terminate()
+	}
+}
+
 // collector is the state of a Metering's goroutine.
 type collector struct {
 	*Metering
@@ -81,7 +100,8 @@ type collector struct {
 // pathTotals accumulates the samples of one path.
 type pathTotals struct {
 	Metrics
-	waits histogram.Histogram
+	waits  histogram.Histogram
+	byType typeTotals
 }
 
 // intervalReport holds the arguments for one call of a Metering's report function.
@@ -112,7 +132,7 @@ func (c *collector) run(report func(time.Duration, []Metrics)) {
 		case u := <-c.monitor.updates:
 			c.add(u)
 		case <-ticker.C:
-			requestedAt, replyDeadline = c.requestSamples(), time.After(c.interval/10)
+			requestedAt, replyDeadline = c.requestSamples(true), time.After(c.interval/10)
 		case <-replyDeadline:
 			if len(idle) > 0 {
 				<-idle
@@ -120,22 +140,28 @@ func (c *collector) run(report func(time.Duration, []Metrics)) {
 			}
 		case <-c.closing:
 			<-idle
-			reports <- c.finishInterval(time.Now())
+			c.drainUpdates()
+			reports <- c.finishInterval(c.requestSamples(false))
 			return
 		}
 	}
 }
 
 // requestSamples requests a sample from each actor, and returns the current time. An actor that is busy notices that
-// its sensor has been read. One that is idle is poked.
-func (c *collector) requestSamples() time.Time {
+// its sensor has been read. One that is idle is poked, if poke is set.
+func (c *collector) requestSamples(poke bool) time.Time {
 	now := time.Now()
 	for p := range c.monitor.probes {
 		p.depth = p.actor.box.queue.messages()
-		if _, rounds := p.sensor.Sample(); rounds <= 1 {
-			if p.stuckSince = now; rounds == 0 {
-				p.actor.deliver(pokeSignal)
-			}
+		woke, rounds := p.sensor.Sample()
+		if rounds <= 1 {
+			p.stuckSince = now
+		}
+		if p.running = rounds > 0; p.running { // The actor has been busy ever since it published its progress.
+			p.known.handled = max(p.known.handled, woke.handled)
+			p.known.busy = max(p.known.busy, woke.busy+p.actor.id.sys.exec.elapsed()-woke.busyUntil)
+		} else if poke {
+			p.actor.deliver(pokeSignal)
 		}
 	}
 	return now
@@ -145,13 +171,21 @@ func (c *collector) requestSamples() time.Time {
 func (c *collector) add(u update) {
 	c.monitor.apply(u)
 	p, s, t := u.from, u.sample, c.totalsFor(u.from.actor)
-	t.Handled += s.handled
-	t.Busy += s.busy
+	if p.known.handled = max(p.known.handled, s.handled); !p.running || u.final {
+		p.known.busy = max(p.known.busy, s.busy)
+	}
 	t.Deepest = max(t.Deepest, s.maxDepth)
 	t.Restarts += int64(s.restarts - p.restarts)
 	t.waits.Merge(&s.waits)
+	t.byType.merge(s.byType)
 	if p.restarts = s.restarts; u.final {
-		t.Rejected += p.newRejections()
+		p.credit(t)
+	}
+}
+
+func (c *collector) drainUpdates() {
+	for range len(c.monitor.updates) {
+		c.add(<-c.monitor.updates)
 	}
 }
 
@@ -165,32 +199,32 @@ func (c *collector) totalsFor(l *loop) *pathTotals {
 	return t
 }
 
-// newRejections returns the number of messages that the actor has rejected since the previous call.
-func (p *probe) newRejections() int64 {
-	before := p.rejected
-	p.rejected = len(p.actor.box.rejections)
-	return int64(p.rejected - before)
+// credit adds the actor's progress and rejections since the previous call to t.
+func (p *probe) credit(t *pathTotals) {
+	rejected := len(p.actor.box.rejections)
+	t.Rejected += int64(rejected - p.rejected)
+	t.Handled += int64(p.known.handled - p.credited.handled)
+	t.Busy += p.known.busy - p.credited.busy
+	p.rejected, p.credited = rejected, p.known
 }
 
 // finishInterval returns the metrics of the interval that ends at the given time, and starts the next one.
 func (c *collector) finishInterval(end time.Time) intervalReport {
-	for range len(c.monitor.updates) {
-		c.add(<-c.monitor.updates)
-	}
+	c.drainUpdates()
 	for p := range c.monitor.probes {
 		t := c.totalsFor(p.actor)
 		t.Depth += p.depth
-		t.Rejected += p.newRejections()
+		p.credit(t)
 		if stuck := time.Since(p.stuckSince); p.sensor.IsStuck() && stuck > c.interval {
 			t.Stuck = stuck
 		}
 	}
 	r := intervalReport{interval: end.Sub(c.since), actors: make([]Metrics, 0, len(c.totals))}
 	for _, t := range c.totals {
-		if t.Handled == 0 {
+		if t.Handled == 0 && t.Busy < r.interval/1000 {
 			t.Busy, t.Deepest = 0, 0 // the only activity was replying to the collector
 		}
-		t.Deepest = max(t.Deepest, t.Depth)
+		t.Deepest, t.Types = max(t.Deepest, t.Depth), t.byType.sorted()
 		t.WaitP50, t.WaitP99, t.WaitMax = t.waits.Quantile(0.5), t.waits.Quantile(0.99), t.waits.Max
 		r.actors = append(r.actors, t.Metrics)
 	}

@@ -39,7 +39,7 @@ type probe struct {
 	noHook
 	actor   *loop
 	monitor *monitor
-	sensor  *goroutine.Sensor[struct{}]
+	sensor  *goroutine.Sensor[progress]
 	meter   *meter // nil for the watchdog
 	awake   bool
 
@@ -49,10 +49,13 @@ type probe struct {
 	rejected   int       // the number of rejections that the Metering has reported
 	restarts   int32     // the number of restarts that the Metering has reported
 	depth      int       // the number of queued messages in the last round
+	known      progress  // the latest progress that the Metering has learned of
+	credited   progress  // the part of it that the Metering has reported
+	running    bool      // the actor was awake in the last round, and known.busy covers the time up to that round
 }
 
 func (m *monitor) newProbe(l *loop) *probe {
-	return &probe{actor: l, monitor: m, sensor: goroutine.NewSensor[struct{}]()}
+	return &probe{actor: l, monitor: m, sensor: goroutine.NewSensor[progress]()}
 }
 
 func (p *probe) sending(sig *signal, _ *core) *signal {
@@ -71,17 +74,25 @@ func (p *probe) begin(sig *signal) {
 	}
 	if !p.awake {
 		p.awake = true
-		p.sensor.Begin(struct{}{})
+		p.sensor.Begin(p.progress())
 	}
+}
+
+func (p *probe) progress() progress {
+	if p.meter == nil {
+		return progress{}
+	}
+	return p.meter.progress
 }
 
 func (p *probe) end(bool) {
 	watched := p.sensor.IsWatched()
+	sampleIsDue := p.meter != nil && p.meter.end(watched)
 	if watched {
 		p.sensor.End()
-		p.sensor.Begin(struct{}{})
+		p.sensor.Begin(p.progress())
 	}
-	if p.meter != nil && p.meter.end(watched) {
+	if sampleIsDue {
 		p.update(false)
 	}
 }

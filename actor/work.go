@@ -11,7 +11,8 @@ import (
 // the actor's state. When the actor restarts or stops, it cancels the work's context, waits for the work until the
 // deadline of the stop, and discards the result.
 //
-// The option [Workers] limits how many calls run concurrently. Further calls are queued in order.
+// The option [Workers] limits how many calls run concurrently. Further calls are queued in order. In traces and
+// metrics, the time in that queue is the wait of the child actors work/1, work/2 and so on.
 //
 // On a [Simulator], work completes immediately unless [Takes] gives it a duration in virtual time. Simulated work must
 // not wait for other actors.
@@ -30,7 +31,9 @@ func Do[M, A any](c *Context[M], work func(context.Context) (A, error), wrap fun
 		f.workers = &workerPool{}
 		f.workers.ctx, f.workers.cancel = context.WithCancel(context.Background())
 	}
-	j.ctx = f.workers.ctx
+	if j.ctx = f.workers.ctx; l.hooks != nil {
+		j.queuedAt = l.id.sys.exec.elapsed()
+	}
 	f.workers.queue = append(f.workers.queue, j)
 	f.workers.dispatch(l, int(l.limits.maxWorkers))
 }
@@ -60,6 +63,7 @@ type job struct {
 	parent      *core         // the actor that called Do
 	incarnation int32         // the parent's incarnation when it called Do
 	cause       *Source       // in a trace: the step that called Do
+	queuedAt    time.Duration // when Do was called, if the parent has hooks
 	worker      worker        // the worker that ran the job
 }
 
@@ -142,6 +146,20 @@ func (w *workerPool) dispatch(s Scope, limit int) {
 	}
 }
 
+// jobWait is the last hook of a worker. A job enters the worker's mailbox only when the worker is free, so jobWait
+// replaces the time and the cause of that send with those of the call of [Do].
+type jobWait struct{ noHook }
+
+func (jobWait) sending(sig *signal, from *core) *signal {
+	if n := sig.getNote(); n != nil && n.timed && from != nil && sig.isMessage() {
+		j := &from.family.workers.queue[0]
+		if n.sentAt = j.queuedAt; j.cause != nil {
+			n.tag.source.ID, n.tag.source.Skipped = j.cause.ID, j.cause.Skipped
+		}
+	}
+	return sig
+}
+
 // isWorker reports whether the actor runs the work of [Do]. Any goroutine may call it.
 func (l *loop) isWorker() bool {
 	_, ok := l.typed.(*Context[job])
@@ -150,13 +168,17 @@ func (l *loop) isWorker() bool {
 
 // newWorker is the constructor of an actor that runs the jobs of [Do].
 func newWorker(c *Context[job]) Actor[job] {
+	var took time.Duration // the virtual time for which the current job has been running
 	return Func[job](func(c *Context[job], j job) {
 		if _, simulated := c.loop.box.queue.(*simQueue); simulated && j.takes > 0 {
-			wait := j.takes
-			j.takes = 0
-			c.After(wait, j)
+			took, j.takes = j.takes, 0
+			c.After(took, j)
 			return
 		}
+		if tr := c.loop.hooks.tracer(); tr != nil { // In a trace, the worker has been busy while its timer ran.
+			tr.record.At -= took
+		}
+		took = 0
 		if j.pure {
 			j.task.run(j.ctx, c.Path())
 		} else {

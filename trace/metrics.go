@@ -71,10 +71,37 @@ func (a *ActorMetrics) Add(m *actor.Metrics, interval time.Duration) {
 	a.Depth, a.Stuck = m.Depth, m.Stuck
 	a.Deepest = max(a.Deepest, m.Deepest)
 	a.WaitP50, a.WaitP99, a.WaitMax = max(a.WaitP50, m.WaitP50), max(a.WaitP99, m.WaitP99), max(a.WaitMax, m.WaitMax)
+	if m.Types != nil {
+		a.addTypes(*m.Types)
+	}
+}
+
+// typesMax limits the number of message types that are summed for one actor.
+const typesMax = 256
+
+// addTypes replaces a.Types with a new list, because copies of a share the old one.
+func (a *ActorMetrics) addTypes(more []actor.TypeMetrics) {
+	var all []actor.TypeMetrics
+	if a.Types != nil {
+		all = slices.Clone(*a.Types)
+	}
+	for _, m := range more {
+		if i := slices.IndexFunc(all, func(t actor.TypeMetrics) bool { return t.Type == m.Type }); i >= 0 {
+			all[i].Handled += m.Handled
+			all[i].Busy += m.Busy
+		} else if len(all) < typesMax {
+			all = append(all, m)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b actor.TypeMetrics) int { return cmp.Compare(b.Busy, a.Busy) })
+	a.Types = &all
 }
 
 // BusyShare returns the fraction of the time in which the actor was handling messages, from 0 to 1.
-func (a *ActorMetrics) BusyShare() float64 { return min(float64(a.Busy)/float64(max(a.Span, 1)), 1) }
+func (a *ActorMetrics) BusyShare() float64 {
+	// Older nodes count the time of a handler only when it returns.
+	return min(float64(max(a.Busy, a.Stuck))/float64(max(a.Span, 1)), 1)
+}
 
 // PerSecond returns the number of messages that the actor handled per second.
 func (a *ActorMetrics) PerSecond() float64 { return float64(a.Handled) / max(a.Span, 1).Seconds() }

@@ -37,8 +37,8 @@ func Trace(log *zap.Logger) actor.SystemOption {
 	}
 }
 
-// Metrics logs one line per second with the [actor.Metrics] of all actors, and gives their goroutines pprof labels. It
-// has no effect on a simulator.
+// Metrics logs a line with the [actor.Metrics] of all actors once per second and when the system stops, and gives their
+// goroutines pprof labels. It has no effect on a simulator.
 func Metrics(log *zap.Logger) actor.SystemOption {
 	return func(s *actor.System) {
 		switch s.Executor().(type) {
@@ -47,7 +47,7 @@ func Metrics(log *zap.Logger) actor.SystemOption {
 		}
 		metering := actor.MeterTo(time.Second, func(interval time.Duration, actors []actor.Metrics) {
 			select {
-			case <-s.Done(): // the program may have closed the log
+			case <-s.Done(): // The report is late, and the program may have closed the log.
 			default:
 				now := time.Now()
 				write(log.Core(), now, "metrics", []zap.Field{
@@ -56,10 +56,7 @@ func Metrics(log *zap.Logger) actor.SystemOption {
 				})
 			}
 		})
-		go func() {
-			<-s.Done()
-			metering.Close()
-		}()
+		metering.CloseWith(s)
 		actor.WithMetering(metering)(s)
 		actor.WithProfileLabels(s.Name)(s)
 	}

@@ -7,6 +7,7 @@ package top
 import (
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"eddy/actor"
@@ -37,6 +38,7 @@ type nodeHistory struct {
 type counting struct {
 	actor.Metrics
 	waits histogram.Histogram
+	types map[string]actor.TypeMetrics
 }
 
 // Open starts to read the directory of a run, or log files.
@@ -114,18 +116,15 @@ func (h *History) addRecord(e *trace.Record) {
 	}
 	second := max(int(e.At/time.Second), n.next)
 	h.closeSeconds(e.Node, n, second-1) // the records of different actors are slightly out of order
-	if n.open[second] == nil {
-		n.open[second] = make(map[string]*counting)
-	}
-	c := n.open[second][e.Actor]
-	if c == nil {
-		c = &counting{Metrics: actor.Metrics{Path: e.Actor}}
-		n.open[second][e.Actor] = c
-	}
+	c := n.counting(second, e.Actor)
 	switch {
 	case e.Handled() || e.Kind == trace.Send:
 		c.Handled++
-		c.Busy += e.Took
+		for at, took := range histogram.BySecond(e.At, e.Took) {
+			n.counting(max(at, second), e.Actor).Busy += took
+		}
+		t := c.types[e.Type]
+		c.types[e.Type] = actor.TypeMetrics{Type: e.Type, Handled: t.Handled + 1, Busy: t.Busy + e.Took}
 		c.Depth, c.Deepest = max(e.Depth-1, 0), max(c.Deepest, e.Depth)
 		c.waits.Add(e.Waited)
 	case e.Kind == trace.Drop:
@@ -133,6 +132,19 @@ func (h *History) addRecord(e *trace.Record) {
 	case e.Kind == trace.Restart:
 		c.Restarts++
 	}
+}
+
+// counting returns the counts of an actor in a second, and creates them if needed.
+func (n *nodeHistory) counting(second int, path string) *counting {
+	if n.open[second] == nil {
+		n.open[second] = make(map[string]*counting)
+	}
+	c := n.open[second][path]
+	if c == nil {
+		c = &counting{Metrics: actor.Metrics{Path: path}, types: make(map[string]actor.TypeMetrics)}
+		n.open[second][path] = c
+	}
+	return c
 }
 
 // closeSeconds turns the records of the seconds before until into lines.
@@ -154,6 +166,12 @@ func (h *History) closeSeconds(name string, n *nodeHistory, until int) {
 		}
 		for _, c := range actors {
 			c.WaitP50, c.WaitP99, c.WaitMax = c.waits.Quantile(0.5), c.waits.Quantile(0.99), c.waits.Max
+			if len(c.types) > 0 {
+				types := slices.SortedFunc(maps.Values(c.types), func(a, b actor.TypeMetrics) int {
+					return strings.Compare(a.Type, b.Type)
+				})
+				c.Types = &types
+			}
 			line.Actors = append(line.Actors, c.Metrics)
 		}
 		h.keep(n, line)

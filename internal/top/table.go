@@ -11,6 +11,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"eddy/actor"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 	"eddy/workload/report"
@@ -51,6 +52,9 @@ type Row struct {
 	Rejected  int64         `json:"rejected"`
 	Restarts  int64         `json:"restarts"`
 	Stuck     time.Duration `json:"stuck_ns"`
+
+	Types []actor.TypeMetrics `json:"types,omitempty"` // handler time by type of message, the largest first
+	total trace.ActorMetrics  // the sum of the row's actors
 }
 
 // Table is the state of a cluster at one time, or over a whole run.
@@ -116,8 +120,8 @@ func (v *View) selects(a *trace.ActorMetrics) bool {
 }
 
 // pattern replaces the parts of a path that are node names or numbers with *.
-func (h *History) pattern(actor string) string {
-	parts := strings.Split(actor, "/")
+func (h *History) pattern(actorPath string) string {
+	parts := strings.Split(actorPath, "/")
 	for i, part := range parts[1:] {
 		digits := strings.TrimPrefix(part, "n")
 		if h.nodes[part] != nil || digits != "" && strings.Trim(digits, "0123456789") == "" {
@@ -134,9 +138,22 @@ func (r *Row) add(a *trace.ActorMetrics) {
 	r.Restarts += a.Restarts
 	r.Depth, r.Deepest = max(r.Depth, a.Depth), max(r.Deepest, a.Deepest)
 	r.Busy, r.WaitP99, r.Stuck = max(r.Busy, a.BusyShare()), max(r.WaitP99, a.WaitP99), max(r.Stuck, a.Stuck)
-	if a.Stuck > 0 { // the time in a handler is counted only when it returns
-		r.Busy = max(r.Busy, min(float64(a.Busy+a.Stuck)/float64(a.Span), 1))
+	r.total.Add(&a.Metrics, 0)
+	if r.total.Types != nil {
+		r.Types = *r.total.Types
 	}
+}
+
+// mainType returns the type of message that took most of the row's handler time, with its share of that time.
+func (r *Row) mainType() string {
+	var all time.Duration
+	for _, t := range r.Types {
+		all += t.Busy
+	}
+	if all <= 0 {
+		return "-"
+	}
+	return fmt.Sprintf("%3.0f%% %s", 100*float64(r.Types[0].Busy)/float64(all), report.ClipRunes(r.Types[0].Type, 40))
 }
 
 func (r *Row) key(sort string) float64 {
@@ -194,7 +211,7 @@ func (t *Table) lines() []string {
 		return report.Grouped(int(n))
 	}
 	cells := [][]string{{"node", "actor", "of", "msg/s", "busy", "depth", "max", "wait p99", "rejected", "restarts",
-		"stuck"}}
+		"stuck", "most time in"}}
 	for _, r := range t.Rows {
 		stuck, rate := "-", fmt.Sprintf("%.1f", r.PerSecond)
 		if r.Stuck > 0 {
@@ -207,7 +224,7 @@ func (t *Table) lines() []string {
 			report.ClipRunes(r.Node, 20), report.ClipRunes(r.Actor, 60), fmt.Sprint(r.Actors), rate,
 			fmt.Sprintf("%.1f%%", 100*r.Busy),
 			count(int64(r.Depth)), count(int64(r.Deepest)), timeline.Short(r.WaitP99), count(r.Rejected),
-			count(r.Restarts), stuck,
+			count(r.Restarts), stuck, r.mainType(),
 		})
 	}
 	widths := make([]int, len(cells[0]))
@@ -219,9 +236,10 @@ func (t *Table) lines() []string {
 	lines := make([]string, len(cells))
 	for n, row := range cells {
 		lines[n] = fmt.Sprintf("%-*s %-*s", widths[0], row[0], widths[1], row[1])
-		for i := 2; i < len(row); i++ {
+		for i := 2; i < len(row)-1; i++ {
 			lines[n] += fmt.Sprintf(" %*s", widths[i], row[i])
 		}
+		lines[n] += " " + row[len(row)-1]
 	}
 	return lines
 }

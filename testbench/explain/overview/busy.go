@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"eddy/internal/histogram"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 )
@@ -19,29 +20,33 @@ type busyTime struct {
 
 // add counts a handler. The handlers of one actor arrive in the order of time.
 func (b *busyTime) add(at, took time.Duration) {
-	if second := int(at / time.Second); second != b.second {
-		b.second, b.within = second, 0
-	}
 	b.total += took
-	b.within += took
-	b.peak = max(b.peak, min(b.within.Seconds(), 1))
+	for second, part := range histogram.BySecond(at, took) {
+		if second != b.second {
+			b.second, b.within = second, 0
+		}
+		b.within += part
+		b.peak = max(b.peak, min(b.within.Seconds(), 1))
+	}
 }
 
-// useMetrics replaces the busy times from the records with those of the nodes' metrics lines, if there are any. They
-// also cover the actor stdout, and the messages that a sampled trace leaves out.
+// useMetrics raises the busy times from the records to those of the nodes' metrics lines. Either may be incomplete: a
+// node that is killed logs no last line, and the records omit the actor stdout, a handler that never returns, and the
+// messages that a sampled trace leaves out.
 func (c *counting) useMetrics(r *trace.Run) error {
-	replaced := make(map[*actorCount]bool)
+	totals := make(map[*actorCount]time.Duration)
 	return r.EachMetricsLine(func(line *trace.MetricsLine) error {
 		for _, m := range line.Actors {
 			a := c.actors[actorKey{line.Node, m.Path}]
 			if a == nil {
 				continue
 			}
-			if !replaced[a] {
-				replaced[a], a.busy = true, busyTime{}
+			totals[a] += m.Busy
+			one := trace.ActorMetrics{Span: max(line.Interval, time.Second), Metrics: m}
+			a.busy.total, a.busy.peak = max(a.busy.total, totals[a]), max(a.busy.peak, one.BusyShare())
+			if m.Stuck > 0 { // The run went on, although the handler has no record.
+				c.to = max(c.to, line.At)
 			}
-			a.busy.total += m.Busy
-			a.busy.peak = max(a.busy.peak, min(float64(m.Busy+m.Stuck)/float64(max(line.Interval, time.Second)), 1))
 		}
 		return nil
 	})
@@ -75,8 +80,12 @@ func (s *Summary) bottleneck() string {
 	if !isBottleneck(a) {
 		return fmt.Sprintf("No actor is a bottleneck: the busiest, %s %s, was %s.", a.Node, a.Path, busy)
 	}
-	return fmt.Sprintf("The bottleneck is %s %s: it was %s, and its messages waited %s at p99.", a.Node, a.Path, busy,
+	text := fmt.Sprintf("The bottleneck is %s %s: it was %s, and its messages waited %s at p99.", a.Node, a.Path, busy,
 		timeline.Short(a.WaitP99))
+	if t := s.BusiestType; t != nil && t.Share < 1 {
+		text += fmt.Sprintf(" Messages of type %s took %s of its handler time.", t.Type, percent(t.Share))
+	}
+	return text
 }
 
 func percent(share float64) string { return fmt.Sprintf("%.1f %%", 100*share) }

@@ -42,6 +42,11 @@ type Summary struct {
 	Busiest  *ActorSummary   `json:"busiest,omitempty"` // the bottleneck, if there is one; nil if handlers took no time
 	Panics   []trace.Failure `json:"panics,omitempty"`
 	Crashes  []trace.Failure `json:"crashes,omitempty"` // of whole nodes, by the results of the run
+
+	// Handlers divide the time in handlers by actor and type of message, with the largest total first. BusiestType is
+	// the type that took most of the time of Busiest.
+	Handlers    []HandlerSummary `json:"handlers,omitempty"`
+	BusiestType *HandlerSummary  `json:"busiest_type,omitempty"`
 }
 
 // NodeSummary is one node in figures.
@@ -119,6 +124,7 @@ type actorCount struct {
 	waited, took                       histogram.Histogram
 	deepest                            int
 	busy                               busyTime
+	byType                             handlerTimes
 	drops, restarts, retries, timeouts int64
 }
 
@@ -247,6 +253,7 @@ func (c *counting) add(e *trace.Record) {
 		a.waited.Add(e.Waited)
 		a.took.Add(e.Took)
 		a.busy.add(e.At, e.Took)
+		a.byType.of(e.Type).Add(e.Took)
 	}
 	switch e.Kind {
 	case trace.Send:
@@ -345,7 +352,7 @@ func (c *counting) conclude(s *Summary) {
 
 // summariseActors adds up the actors of one path on all nodes, and picks the single ones that fell behind.
 func (c *counting) summariseActors(s *Summary) {
-	keys, span := slices.SortedFunc(maps.Keys(c.actors), compareKeys), s.To-s.From
+	keys, span := slices.SortedFunc(maps.Keys(c.actors), compareKeys), c.to-s.From
 	groups := make(map[string]*actorCount)
 	members := make(map[string]int)
 	for _, key := range keys {
@@ -366,9 +373,16 @@ func (c *counting) summariseActors(s *Summary) {
 			s.Busiest = &one
 		}
 	}
+	if b := s.Busiest; b != nil {
+		if types := c.actors[actorKey{b.Node, b.Path}].byType.summaries(b.Path); len(types) > 0 {
+			s.BusiestType = &types[0]
+		}
+	}
 	for _, path := range slices.Sorted(maps.Keys(groups)) {
 		s.Actors = append(s.Actors, groups[path].summary("", path, members[path], span))
+		s.Handlers = append(s.Handlers, groups[path].byType.summaries(path)...)
 	}
+	slices.SortFunc(s.Handlers, compareHandlers)
 	slices.SortStableFunc(s.Behind, func(a, b ActorSummary) int {
 		return cmp.Or(cmp.Compare(b.WaitMax, a.WaitMax), cmp.Compare(b.Deepest, a.Deepest))
 	})
@@ -394,6 +408,9 @@ func (a *actorCount) merge(other *actorCount) {
 	a.handled += other.handled
 	a.waited.Merge(&other.waited)
 	a.took.Merge(&other.took)
+	for _, name := range slices.Sorted(maps.Keys(other.byType)) {
+		a.byType.of(name).Merge(other.byType[name])
+	}
 	a.deepest = max(a.deepest, other.deepest)
 	a.busy.total, a.busy.peak = max(a.busy.total, other.busy.total), max(a.busy.peak, other.busy.peak)
 	a.drops += other.drops

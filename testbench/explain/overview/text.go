@@ -80,6 +80,7 @@ func (s *Summary) actorRows(p *timeline.Printer) {
 	if slices.ContainsFunc(s.Nodes, func(n NodeSummary) bool { return n.Handled > 0 }) {
 		p.Line("%s", s.bottleneck())
 		p.Line("")
+		s.handlerTable(p)
 	}
 }
 

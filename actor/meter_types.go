@@ -1,0 +1,106 @@
+package actor
+
+import (
+	"cmp"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+)
+
+// TypeMetrics describe the handlers of one type of message; see [Metrics].
+type TypeMetrics struct {
+	Type    string        `json:"type"`    // the name of the message, as in a trace
+	Handled int64         `json:"handled"` // number of handlers that returned
+	Busy    time.Duration `json:"busy_ns"` // wall-clock time spent in those handlers
+}
+
+const (
+	// exactTimings is the number of handlers per interval that are all timed. After that, a random sample is timed,
+	// which becomes sparser as the number grows.
+	exactTimings = 4096
+	// maxTypes limits the number of types of an actor in one interval, because a [MessageTyper] may return any text.
+	// Further types are counted as otherTypes.
+	maxTypes   = 32
+	otherTypes = "(other)"
+)
+
+// typeTimer times the handlers of one actor by the type of their message. It belongs to the actor.
+type typeTimer struct {
+	actor      *loop
+	totals     typeTotals
+	last       uint64        // the value of loop.received at the last timed handler
+	next       uint64        // the value of loop.received at which a handler is timed again
+	inInterval uint64        // messages handled since the collector last requested a sample
+	current    *TypeMetrics  // the totals for the handler that is being timed, or nil
+	weight     int64         // the number of messages that this handler stands for
+	startedAt  time.Duration // when it was called
+}
+
+// isDue reports whether the next handler is to be timed. It accepts a nil typeTimer.
+func (t *typeTimer) isDue() bool { return t != nil && t.actor.received >= t.next }
+
+// start is called before a handler that is to be timed.
+func (t *typeTimer) start(message any) {
+	skipped := t.actor.received - t.last
+	t.last, t.inInterval = t.actor.received, t.inInterval+skipped
+	stride := min(1+t.inInterval/exactTimings, maxStride)
+	t.next = t.last + 1 + rand.Uint64N(2*stride-1) // A fixed stride could always hit the same type.
+	t.current, t.weight = t.totals.of(t.actor.safeMessageName(message)), int64(skipped)
+	t.startedAt = t.actor.id.sys.exec.elapsed()
+}
+
+// stop is called after each handler.
+func (t *typeTimer) stop() {
+	if t.current != nil {
+		t.current.Handled += t.weight
+		t.current.Busy += (t.actor.id.sys.exec.elapsed() - t.startedAt) * time.Duration(t.weight)
+		t.current = nil
+	}
+}
+
+// take returns the totals since the previous call. It is called between handlers.
+func (t *typeTimer) take(endOfInterval bool) typeTotals {
+	totals := t.totals
+	if t.totals = nil; endOfInterval {
+		t.inInterval = 0
+	}
+	return totals
+}
+
+// typeTotals holds one entry for each type of message.
+type typeTotals []TypeMetrics
+
+// of returns the entry for a type, which it adds if necessary. The pointer is valid until the next call.
+func (all *typeTotals) of(name string) *TypeMetrics {
+	for i := range *all {
+		if (*all)[i].Type == name {
+			return &(*all)[i]
+		}
+	}
+	if len(*all) >= maxTypes && name != otherTypes {
+		return all.of(otherTypes)
+	}
+	*all = append(*all, TypeMetrics{Type: name})
+	return &(*all)[len(*all)-1]
+}
+
+func (all *typeTotals) merge(other typeTotals) {
+	for _, m := range other {
+		total := all.of(m.Type)
+		total.Handled += m.Handled
+		total.Busy += m.Busy
+	}
+}
+
+// sorted returns the entries with the busiest first, or nil if there are none.
+func (all typeTotals) sorted() *[]TypeMetrics {
+	if len(all) == 0 {
+		return nil
+	}
+	list := []TypeMetrics(all)
+	slices.SortFunc(list, func(a, b TypeMetrics) int {
+		return cmp.Or(cmp.Compare(b.Busy, a.Busy), strings.Compare(a.Type, b.Type))
+	})
+	return &list
+}
