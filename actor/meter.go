@@ -91,7 +91,11 @@ func (m *meter) begin(sig *signal, awake bool) {
 		m.busyUntil = m.now()
 	}
 	m.requested = m.requested || sig == pokeSignal
-	m.maxDepth = max(m.maxDepth, m.actor.typed.len()+1)
+	depth := m.actor.typed.len()
+	if sig != pokeSignal && sig != startSignal {
+		depth++
+	}
+	m.maxDepth = max(m.maxDepth, depth)
 	if n := sig.getNote(); n != nil && n.timed {
 		weight := int(m.actor.received + 1 - m.lastTimed)
 		if !n.tag.valid || weight >= m.stride() { // A trace times every message, so skip those between samples.

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"io"
 	"os"
 	"os/exec"
 	"regexp"
@@ -85,5 +86,46 @@ func TestLogIsFlushedBeforeFatalExit(t *testing.T) {
 	output, err := process.CombinedOutput()
 	if lines := strings.Count(string(output), "\n"); err == nil || lines != 2 || !strings.Contains(string(output), "the last line") {
 		t.Errorf("%v, %d lines: %s", err, lines, output)
+	}
+}
+
+// Logs of several nodes are often merged, so every line after init must name its node, once.
+func TestWarningsNameTheNodeAndTheRejectedMessage(t *testing.T) {
+	type tick struct{}
+	service := func(n *Node) error {
+		actor.Spawn(n, "store", func(c *actor.Context[any]) actor.Actor[any] {
+			c.Self().Send(tick{})
+			c.Self().Send(tick{})
+			n.For(c).Log().Warn("started")
+			return actor.Func[any](func(*actor.Context[any], any) {})
+		}, actor.Capacity(1))
+		return nil
+	}
+	input := []string{
+		`{"src":"c0","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}`,
+		`{"src":"c1","dest":"n1","body":{"type":"unheard-of","msg_id":2}}`,
+	}
+	for engine, run := range map[string]func(*zap.Logger){
+		"live": func(log *zap.Logger) {
+			if err := Run(service, Options{Log: log, In: strings.NewReader(strings.Join(input, "\n")), Out: io.Discard}); err != nil {
+				t.Error(err)
+			}
+		},
+		"simulated": func(log *zap.Logger) {
+			simulator := actor.NewSimulator(1)
+			n := Simulate(simulator, "system", service, func(Line) {}, Options{Log: log})
+			for _, line := range input {
+				n.Feed([]byte(line))
+			}
+			simulator.Run(time.Second)
+		},
+	} {
+		var lines strings.Builder
+		run(newJSONLog(zapcore.Lock(zapcore.AddSync(&lines)), zapcore.WarnLevel))
+		log := lines.String()
+		if strings.Count(log, "\n") != 3 || strings.Count(log, `"node":"n1"`) != 3 ||
+			!strings.Contains(log, `"event":"rejected","node":"n1","actor":"store","type":"node.tick"`) {
+			t.Errorf("%s:\n%s", engine, log)
+		}
 	}
 }

@@ -89,7 +89,7 @@ func Run(service Service, o Options) error {
 // newLive creates the actor systems of a live node. The stdout actor runs in a separate system that stops last, so that
 // services can still reply while they stop. That system is not recorded for replay.
 func newLive(on actor.Executor, service Service, o Options, instruments *instruments) (in *ingress, output *actor.System) {
-	observer, tracer := actor.WithObserver(logObserver{o.Log}), newTracer(o.Trace)
+	observer, tracer := actor.WithObserver(logObserver{o.Log, instruments.nodeID}), newTracer(o.Trace)
 	sys := actor.NewSystem("node", on, observer, overridesOption(o.Actors, false), tracer.systemOption(), instruments.systemOption(), actor.WithWatchdog(watchdogTimeout))
 	output = actor.NewSystem("output", actor.Live(), observer, overridesOption(o.Actors, true), instruments.systemOption())
 	began := sys.Began()

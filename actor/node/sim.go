@@ -47,9 +47,10 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 	}
 	s.options, _ = o.withDefaults()
 	log := o.Log.WithOptions(zap.WithClock(virtualClock{w}), zap.WrapCore(func(c zapcore.Core) zapcore.Core { return aliveCore{c, s} }))
-	observer := actor.WithObserver(logObserver{log})
+	events := logObserver{log, s.nodeID}
+	observer := actor.WithObserver(events)
 	if len(o.Actors) > 0 {
-		s.spawns = &spawnLog{Observer: logObserver{log}, paths: make(map[string]bool)}
+		s.spawns = &spawnLog{Observer: events, paths: make(map[string]bool)}
 		observer = actor.WithObserver(s.spawns)
 		_, s.exitErr = overrides.ParseAll(o.Actors)
 	}
@@ -70,6 +71,14 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 	s.in = newIngress(s.sys, log, sink, service, s.options.Reader, tracer)
 	s.in.node.disk, s.in.node.observations = s.options.Disk, newObservations()
 	return s
+}
+
+// nodeID returns the ID of the node, or "" before init.
+func (s *Simulated) nodeID() string {
+	if s.in == nil {
+		return ""
+	}
+	return s.in.node.id
 }
 
 // unlessKilled returns trace options that discard all records once the node has been killed.
