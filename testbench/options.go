@@ -172,7 +172,7 @@ func (o *Options) Settings() setting.List {
 		{Name: "kill-process", Field: &o.KillProcess, Help: "kills end only the process, as kill -9 does: files keep what was written, and peers see a reset (default: a power cut)"},
 		o.crashModelSetting(),
 		{Name: "max-work", Field: &o.MaxWork, Help: "`factor` by which to raise the bound on the messages and steps of a simulated run (docs/sim.md)", Refusal: "expected a positive integer, such as 10"},
-		{Name: "store-max", Field: &o.StoreBytesMax, Default: storeBytesMaxDefault, Min: 0, Help: "size limit for the recorded history and messages together, and for each node's recording and stderr (not the stderr in the simulator or under Maelstrom); 0 is unlimited", Refusal: "expected a non-negative size; 0 means no limit"},
+		{Name: "store-max", Field: &o.StoreBytesMax, Default: storeBytesMaxDefault, Min: 0, Help: "size limit for the recorded history and messages together, and for each node's recording and stderr (under Maelstrom, only the trace in it); 0 is unlimited", Refusal: "expected a non-negative size; 0 means no limit"},
 		{Name: "service-time", Field: &o.ServiceTime, Help: "virtual time that an actor, or a program of --bin, takes to handle a message", Refusal: "expected a non-negative duration, such as 1ms"},
 		{Name: "wasm", Field: &o.WASM, Help: "with {bin}: build Go packages as WebAssembly, not for this machine (docs/sim.md)"},
 		{Name: "pauses", Field: &o.Pauses, Help: "with {bin}: `how` goroutines pause: often (default), rarely, priorities, never, or a list printed by shrinking (docs/sim.md)"},

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"strconv"
 	"time"
 
 	"go.uber.org/zap"
@@ -20,6 +21,7 @@ import (
 type logSink struct {
 	w       io.Writer
 	buffer  []byte
+	limit   loggap.Limit
 	dropped <-chan struct{} // signals that the mailbox has dropped lines
 }
 
@@ -58,7 +60,10 @@ func (s *logSink) flush() {
 	if len(s.buffer) == 0 {
 		return
 	}
-	_, _ = s.w.Write(s.buffer)
+	if kept := s.limit.Filter(s.buffer); len(kept) > 0 {
+		_, _ = s.w.Write(kept)
+		s.limit.Bytes += int64(len(kept))
+	}
 	s.buffer = s.buffer[:0]
 	if cap(s.buffer) > 4*blockBytes {
 		s.buffer = nil // do not retain a buffer that has grown large
@@ -112,8 +117,9 @@ func NewLog(w io.Writer, level zapcore.Level) (*zap.Logger, func()) {
 // output.
 func NewTracedLog(w io.Writer, level zapcore.Level) (log *zap.Logger, records func(lines []byte), end func()) {
 	sys, dropped := actor.NewSystem("log", actor.Live()), make(chan struct{}, 1)
+	bytesMax, _ := strconv.ParseInt(os.Getenv(loggap.LimitVariable), 10, 64) // A malformed value means no limit.
 	sink := actor.Spawn(sys, "stderr", func(*actor.Context[logLines]) actor.Actor[logLines] {
-		return &logSink{w: w, dropped: dropped}
+		return &logSink{w: w, limit: loggap.Limit{BytesMax: bytesMax, Traced: true}, dropped: dropped}
 	}, actor.Capacity(logCapacity), actor.WhenFull(actor.DropNewest))
 	writer := logWriter{sink, dropped}
 	log = newJSONLog(writer, level)
@@ -139,8 +145,7 @@ func newJSONLog(to zapcore.WriteSyncer, level zapcore.Level) *zap.Logger {
 	return zap.New(zapcore.NewCore(zapcore.NewJSONEncoder(config), to, level))
 }
 
-// actorCore is a zapcore.Core that adds fields to each log line to identify the node, the actor and the message being
-// handled.
+// actorCore is a zapcore.Core that adds fields to each log line to identify the actor and the message being handled.
 type actorCore struct {
 	zapcore.Core
 	node *Node
@@ -158,7 +163,7 @@ func (c actorCore) Check(e zapcore.Entry, to *zapcore.CheckedEntry) *zapcore.Che
 }
 
 func (c actorCore) Write(e zapcore.Entry, fields []zapcore.Field) error {
-	prefix := []zapcore.Field{zap.String("node", c.node.id)}
+	var prefix []zapcore.Field
 	if ctx, ok := c.node.owner.(interface {
 		Path() string
 		Message() actor.MessageID
@@ -175,7 +180,10 @@ func (c actorCore) Write(e zapcore.Entry, fields []zapcore.Field) error {
 func defaultLog() (*zap.Logger, func()) { return NewLog(os.Stderr, zapcore.WarnLevel) }
 
 // logObserver writes the life cycle events of actors to a node's log.
-type logObserver struct{ log *zap.Logger }
+type logObserver struct {
+	log    *zap.Logger
+	nodeID func() string // returns "" before init
+}
 
 func (o logObserver) Record(e *actor.Record) {
 	level := zapcore.WarnLevel
@@ -191,7 +199,11 @@ func (o logObserver) Record(e *actor.Record) {
 	if entry == nil {
 		return
 	}
-	fields := []zap.Field{zap.String("actor", e.Path)}
+	var fields []zap.Field
+	if id := o.nodeID(); id != "" {
+		fields = append(fields, zap.String("node", id))
+	}
+	fields = append(fields, zap.String("actor", e.Path))
 	if e.Type != "" {
 		fields = append(fields, zap.String("type", e.Type))
 	}

@@ -1,4 +1,5 @@
-// Package loggap defines the line by which a node's log says that some of its lines were dropped.
+// Package loggap defines the line by which a node's log says that some of its lines were dropped, and the
+// [Limit] that keeps a log within --store-max on every engine.
 package loggap
 
 import (

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"eddy/internal/jepsenlog"
+	"eddy/internal/loggap"
 	"eddy/testbench"
 	"eddy/testbench/engine/child"
 	"eddy/testbench/engine/realtime"
@@ -78,7 +79,8 @@ func run(out *testbench.Outcome, config Config) error {
 	config.Output, stopAnimation = animate(config.Output)
 	defer stopAnimation()
 	stopPublishing := publishStart(out.Options, out.Meta)
-	ended, err := execute(args, out.Options.NodeEnv(out.Meta.Dir), out.Meta.Dir, config)
+	env := append(out.Options.NodeEnv(out.Meta.Dir), fmt.Sprint(loggap.LimitVariable, "=", out.Options.StoreBytesMax))
+	ended, err := execute(args, env, out.Meta.Dir, config)
 	stopPublishing()
 	if err != nil {
 		return err
@@ -284,7 +286,18 @@ func writeFiles(out *testbench.Outcome, test string, hasJournal bool) error {
 			out.Meta.Warnings = append(out.Meta.Warnings, warning)
 		}
 	}
+	out.Meta.Warnings = append(out.Meta.Warnings, endedTraces(out)...)
 	return errors.Join(err, out.Save())
+}
+
+// endedTraces returns a warning for each node that has ended its trace at the limit of its log.
+func endedTraces(out *testbench.Outcome) (warnings []string) {
+	for _, node := range out.Options.Nodes() {
+		limit := loggap.Limit{BytesMax: out.Options.StoreBytesMax}
+		limit.Inspect(filepath.Join(out.Meta.Dir, stored.LogDir, node+".log"))
+		warnings = append(warnings, limit.Warnings(node)...)
+	}
+	return warnings
 }
 
 // linkMessages removes the empty message file of a run without a journal. If the program was `eddy maelstrom`, which

@@ -19,8 +19,8 @@ func TestLogOverTheLimitKeepsItsStartAndItsEnd(t *testing.T) {
 			t.Fatal(err)
 		}
 		log.copy(strings.NewReader(text), nil)
-		if want := int64(1 << 20); text == "last\n" && log.cut != want {
-			t.Errorf("%d bytes were cut, want %d", log.cut, want)
+		if want := int64(1 << 20); text == "last\n" && log.limit.Cut != want {
+			t.Errorf("%d bytes were cut, want %d", log.limit.Cut, want)
 		}
 	}
 	text, err := os.ReadFile(path)

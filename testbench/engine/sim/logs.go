@@ -11,6 +11,7 @@ import (
 	"go.uber.org/zap"
 	"go.uber.org/zap/zapcore"
 
+	"eddy/internal/loggap"
 	"eddy/workload/report"
 )
 
@@ -20,6 +21,7 @@ type Logs struct {
 	dir    string // empty for no files
 	stderr bool
 	level  zapcore.Level
+	limit  loggap.Limit                  // the initial limit of each file
 	to     func(id string, lines []byte) // in place of files; nil for none
 	byID   map[string]*nodeLog
 	all    []*nodeLog // in the order in which nodes began
@@ -40,7 +42,7 @@ func LogsTo(to func(id string, lines []byte), level zapcore.Level) *Logs {
 func (l *Logs) of(id string) *nodeLog {
 	log := l.byID[id]
 	if log == nil {
-		log = &nodeLog{logs: l, id: id}
+		log = &nodeLog{logs: l, id: id, limit: l.limit}
 		if l.dir != "" {
 			log.path = filepath.Join(l.dir, id+".log")
 			_ = os.WriteFile(log.path, nil, 0o644) // an error here does not stop the run
@@ -72,7 +74,17 @@ func (l *Logs) Close() {
 			log.begun = nil
 		}
 		_ = log.flush()
+		log.limit.Traced, log.buffer = false, log.limit.Rest()
+		_ = log.flush()
 	}
+}
+
+// warnings returns a warning for each file that its limit has shortened. Call it after Close.
+func (l *Logs) warnings() (all []string) {
+	for _, log := range l.all {
+		all = append(all, log.limit.Warnings(log.id)...)
+	}
+	return all
 }
 
 // nodeLog appends to a node's log. It opens the file for each block, because a cluster may have more nodes than a
@@ -82,6 +94,7 @@ type nodeLog struct {
 	id     string
 	path   string // empty for no file
 	buffer []byte
+	limit  loggap.Limit
 	begun  []byte // a line that is still to be shown on standard error: programs print a trace in pieces
 }
 
@@ -131,7 +144,7 @@ func (l *nodeLog) flush() error {
 		return err
 	}
 	defer file.Close()
-	_, err = file.Write(l.buffer)
+	err = l.limit.Append(file, l.limit.Filter(l.buffer))
 	l.buffer = l.buffer[:0]
 	return err
 }

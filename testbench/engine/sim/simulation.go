@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"eddy/internal/loggap"
 	"eddy/testbench"
 	"eddy/testbench/engine/netlog"
 	"eddy/testbench/stored"
@@ -95,7 +96,7 @@ func (s Simulation) Observed(o testbench.Options, to testbench.Recorder) testben
 }
 
 // Record makes the run and writes its files to a new directory in store. attend may be nil; see [Config].
-func (s Simulation) Record(store string, attend func(*testbench.Conductor)) testbench.Outcome {
+func (s Simulation) Record(store string, attend func(*testbench.Conductor)) (out testbench.Outcome) {
 	dir, err := stored.NewRunDir(store, s.Options.Workload, time.Now())
 	if err == nil {
 		err = stored.PointLatest(store, dir)
@@ -106,12 +107,15 @@ func (s Simulation) Record(store string, attend func(*testbench.Conductor)) test
 	arguments, command := s.Written(s.Options, s.NodeArgs, nil)
 	s.Meta.Replay = arguments[1:]
 	c, logs := s.Watched(attend, filepath.Join(dir, stored.LogDir))
-	defer logs.Close()
+	defer func() {
+		logs.Close()
+		out.Meta.Warnings = append(out.Meta.Warnings, logs.warnings()...)
+	}()
 	if s.Programs == nil || s.Programs.Identity() == "" {
 		return Record(dir, s.Options, c, s.netLog)
 	}
 	sent := fnv.New64a()
-	out := Record(dir, s.Options, c, func(to testbench.Recorder) testbench.Recorder { return s.netLog(sums{to, sent}) })
+	out = Record(dir, s.Options, c, func(to testbench.Recorder) testbench.Recorder { return s.netLog(sums{to, sent}) })
 	if command += s.Programs.Identity(); out.History.HasLists() {
 		command += " lists" // earlier versions hashed them whole
 	}
@@ -132,6 +136,7 @@ func (s Simulation) Show(attend func(*testbench.Conductor)) testbench.Outcome {
 // Watched returns the configuration of a run that attend follows, and its logs, which the caller closes.
 func (s Simulation) Watched(attend func(*testbench.Conductor), logDir string) (Config, *Logs) {
 	logs := LogsIn(logDir, s.Options.LogStderr, s.Actors.LogLevel)
+	logs.limit = loggap.Limit{BytesMax: s.Options.StoreBytesMax, Traced: s.Actors.Trace.On()}
 	c := s.Config(logs)
 	c.Attend = attend
 	return c, logs
