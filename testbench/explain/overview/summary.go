@@ -139,7 +139,8 @@ type counting struct {
 	lastCount *actorCount
 	types     map[string]int64
 	links     map[linkKey]*Traffic
-	clientOps int64
+	clientOps int64 // requests of clients in the records
+	requests  int64 // requests of clients that the network delivered
 	values    *spreads
 }
 
@@ -165,6 +166,11 @@ func Summarise(r *trace.Run) (*Summary, error) {
 		return nil, err
 	} else if known {
 		s.Ops = ops
+	}
+	if gaps, err := c.hasGaps(r); err != nil {
+		return nil, err
+	} else if gaps { // A node without a record of a value may have it all the same.
+		c.values = newSpreads()
 	}
 	if len(c.values.values) == 0 && r.Messages != "" && !r.Untraced() {
 		err := r.LearnedByMessages(nil, func(e *trace.Record) error {
@@ -302,9 +308,22 @@ func (c *counting) addSent(e *trace.Record, n *NodeSummary, a *actorCount) {
 	}
 }
 
-// countLosses counts the messages that the network did not deliver.
+// hasGaps reports whether the trace is sampled or has lost records. A sample has at most half of the requests, apart
+// from the init and the topology of each node.
+func (c *counting) hasGaps(r *trace.Run) (bool, error) {
+	if len(c.values.values) == 0 {
+		return false, nil
+	}
+	logs, err := r.Incomplete()
+	return len(logs) > 0 || 4*c.clientOps < 3*(c.requests-2*int64(len(c.nodes))), err
+}
+
+// countLosses counts the messages that the network did not deliver, and the requests that it did.
 func (c *counting) countLosses(r *trace.Run, s *Summary) error {
 	return r.EachMessage(func(m *trace.Message) error {
+		if m.Kind == trace.MessageReceived && wire.IsClient(m.Src) {
+			c.requests++
+		}
 		if m.Kind == trace.MessageLost {
 			s.Lost[m.Why]++
 			if !wire.IsClient(m.Src) && !wire.IsClient(m.Dest) {

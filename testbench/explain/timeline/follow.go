@@ -12,6 +12,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/testbench/explain/internal/claim"
+	"eddy/testbench/explain/internal/payload"
 	"eddy/testbench/explain/stores"
 	"eddy/trace"
 	"eddy/workload/history"
@@ -93,7 +94,7 @@ func Follow(r *trace.Run, of string) (*Timeline, error) {
 			d = quoted
 		}
 	}
-	if len(d.Learned)+len(d.Transfers) == 0 {
+	if len(d.Learned)+len(d.Transfers)+len(d.Requests) == 0 {
 		return followWord(r, of)
 	}
 	return d.timeline(r)
@@ -114,17 +115,28 @@ func (d *ValueTrace) timeline(r *trace.Run) (*Timeline, error) {
 	for _, g := range d.Requests {
 		ids[g.Cause] = nil
 	}
-	shown := make(map[string]bool)
+	shown, replies := make(map[string]bool), make(map[string]bool)
+	for _, a := range d.replies {
+		replies[a.Cause] = true
+	}
 	for _, l := range d.Learned {
-		if _, known := ids[l.Cause]; !known && (d.hasStates || !shown[l.Node]) { // each later reply with the value says nothing new
+		if _, known := ids[l.Cause]; !known && (!replies[l.Cause] || !shown[l.Node]) { // each later reply with the value says nothing new
 			ids[l.Cause] = nil
 		}
 		shown[l.Node] = true
 	}
+	inFamily := func(*trace.Record) bool { return false }
+	if d.unlearned { // What the node did instead of learning the value is the best clue.
+		family, err := familyOf(r, d.Learned[0].Cause)
+		if err != nil {
+			return nil, err
+		}
+		inFamily = family.includes
+	}
 	err := r.Merged(func(e *trace.Record) error {
 		c, wanted := ids[string(e.ID)]
 		learned, isLearned := e.Learned()
-		if !wanted && !(isLearned && learned == d.Value) {
+		if !wanted && !(isLearned && learned == d.Value) && !inFamily(e) {
 			return nil
 		}
 		step := stepOf(e)
@@ -137,12 +149,15 @@ func (d *ValueTrace) timeline(r *trace.Run) (*Timeline, error) {
 	if err != nil {
 		return nil, err
 	}
+	if !r.Untraced() {
+		s.addUnrecorded(d)
+	}
 	if err := s.addLogged(r, func(cause string) bool { _, wanted := ids[cause]; return wanted }); err != nil {
 		return nil, err
 	}
 	s.order()
 	recording := claim.Open(r)
-	without := slices.Concat(d.Without(), d.reachedLate(recording))
+	without := slices.Concat(d.Without(), d.missedByLastRead(recording))
 	s.Has = s.Nodes - len(without)
 	for _, node := range without[:min(len(without), missingShown)] {
 		c, err := d.explain(recording, node)
@@ -151,23 +166,61 @@ func (d *ValueTrace) timeline(r *trace.Run) (*Timeline, error) {
 		}
 		s.Missing = append(s.Missing, c)
 	}
-	s.Held, err = d.holds(r)
+	s.Held, err = d.holds(recording)
 	return s, err
 }
 
-// reachedLate returns the nodes that received the value only after their final read had begun.
-func (d *ValueTrace) reachedLate(r *claim.Recording) (nodes []string) {
-	began := make(map[string]time.Duration)
+// addUnrecorded adds the messages with the value that are in the network's journal, but not in the nodes' records.
+func (s *Timeline) addUnrecorded(d *ValueTrace) {
+	if s.More > 0 {
+		return
+	}
+	type edge struct{ id, actor string }
+	recorded := make(map[edge]bool)
+	for _, step := range s.Steps {
+		recorded[edge{step.ID, step.Actor}] = true
+	}
+	add := func(step Step, t *Transfer) {
+		if step.ID == "" || !recorded[edge{step.ID, step.Actor}] {
+			if step.Type = "(not traced)"; t != nil {
+				step.addFlight(t)
+			}
+			s.add(step)
+		}
+	}
+	for _, a := range d.Requests {
+		client, _, _ := strings.Cut(a.Cause, "/")
+		add(Step{At: a.At, Node: a.Node, Actor: trace.Stdin, Event: trace.Receive, ID: a.Cause, Peer: client}, nil)
+	}
+	for i := range d.Transfers {
+		t := &d.Transfers[i]
+		add(Step{At: t.Sent, Node: t.Src, Actor: trace.Stdout, Event: trace.Send, ID: t.Name, Peer: t.Dest}, t)
+		if t.Delivered {
+			add(Step{At: t.Received, Node: t.Dest, Actor: trace.Stdin, Event: trace.Receive, ID: t.Name, Peer: t.Src}, t)
+		}
+	}
+}
+
+// missedByLastRead returns the nodes that received the value but never returned it: it arrived only after their final
+// read had begun, or that read returned a set without it.
+func (d *ValueTrace) missedByLastRead(r *claim.Recording) (nodes []string) {
+	began, lacks := make(map[string]time.Duration), make(map[string]bool)
+	added := slices.ContainsFunc(r.History, func(op history.Op) bool { return string(op.Value) == d.Value })
 	for i := range r.History {
-		if op := &r.History[i]; op.Final && op.Type == history.Invoke && op.F == "read" && op.Process >= 0 &&
-			r.NodeOf != nil {
-			began[r.NodeOf(op.Process)] = op.Time
+		if op := &r.History[i]; op.Final && op.F == "read" && op.Process >= 0 && r.NodeOf != nil {
+			switch node := r.NodeOf(op.Process); op.Type {
+			case history.Invoke:
+				began[node] = op.Time
+			case history.OK:
+				set := op.Whole()
+				lacks[node] = added && bytes.HasPrefix(set, []byte("[")) && !payload.Lists(set, []byte(d.Value))
+			}
 		}
 	}
 	for _, node := range d.Nodes {
 		arrival, _ := d.LearnedBy(node)
 		at, read := began[node]
-		if read && d.has(node) && arrival.At >= at &&
+		if read && d.has(node) && (arrival.At >= at || lacks[node]) &&
 			!slices.ContainsFunc(d.replies, func(a Arrival) bool { return a.Node == node }) {
 			nodes = append(nodes, node)
 		}
@@ -218,18 +271,14 @@ func followWord(r *trace.Run, of string) (*Timeline, error) {
 
 // followMessage collects the causes and the effects of a message, up to a tick: each tick causes all later ones.
 func followMessage(r *trace.Run, id string) (*Timeline, error) {
-	seed := maphash.MakeSeed()
-	hash := func(id []byte) uint64 { return maphash.Bytes(seed, id) }
-	all, err := r.Relations(hash)
+	family, err := familyOf(r, id)
 	if err != nil {
 		return nil, err
 	}
-	family := relatives(all, hash([]byte(id)))
 	s := &Timeline{Of: id}
 	sent := make(map[string]time.Duration)
 	err = r.Merged(func(e *trace.Record) error {
-		wanted := len(e.ID) > 0 && family[hash(e.ID)] || len(e.ID) == 0 && len(e.Cause) > 0 && family[hash(e.Cause)]
-		if !wanted {
+		if !family.includes(e) {
 			return nil
 		}
 		step := stepOf(e)
@@ -245,9 +294,30 @@ func followMessage(r *trace.Run, id string) (*Timeline, error) {
 	if err != nil {
 		return nil, err
 	}
-	err = s.addLogged(r, func(cause string) bool { return family[hash([]byte(cause))] })
+	err = s.addLogged(r, func(cause string) bool { return family.has([]byte(cause)) })
 	s.order()
 	return s, errors.Join(err, s.addLosses(r), s.addStale(r))
+}
+
+// family is the set of a message, its causes and its effects.
+type family struct {
+	seed    maphash.Seed
+	members map[uint64]bool // hashes of IDs
+}
+
+func familyOf(r *trace.Run, id string) (*family, error) {
+	f := &family{seed: maphash.MakeSeed()}
+	all, err := r.Relations(f.hash)
+	f.members = relatives(all, f.hash([]byte(id)))
+	return f, err
+}
+
+func (f *family) hash(id []byte) uint64 { return maphash.Bytes(f.seed, id) }
+func (f *family) has(id []byte) bool    { return len(id) > 0 && f.members[f.hash(id)] }
+
+// includes reports whether a record is about a member, or about an event that a member caused.
+func (f *family) includes(e *trace.Record) bool {
+	return f.has(e.ID) || len(e.ID) == 0 && f.has(e.Cause)
 }
 
 // relatives are a message, its causes and its effects.

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
 	"eddy/workload/report"
 )
@@ -21,6 +22,9 @@ type Hold struct {
 	Lost  int           `json:"lost,omitempty"` // messages from Node to To that were lost meanwhile
 	Why   string        `json:"why,omitempty"`  // of the first of them
 
+	// Partition is the partition that cut the link from Node to To for the largest part of the time, or nil.
+	Partition *Partition `json:"partition,omitempty"`
+
 	cause string // the message that the actor handled when it sent the value
 }
 
@@ -31,7 +35,8 @@ const (
 )
 
 // holds finds which nodes kept the value longest, in the order of time.
-func (v *ValueTrace) holds(r *trace.Run) ([]Hold, error) {
+func (v *ValueTrace) holds(recording *claim.Recording) ([]Hold, error) {
+	r := recording.Run
 	var all []Hold
 	for _, node := range v.Nodes {
 		first := v.firstDelivery(node)
@@ -52,15 +57,21 @@ func (v *ValueTrace) holds(r *trace.Run) ([]Hold, error) {
 	if err := nameCallers(r, all); err != nil {
 		return nil, err
 	}
-	return all, r.EachMessage(func(m *trace.Message) error {
+	partitions := partitionsOf(recording.History)
+	err := r.EachMessage(func(m *trace.Message) error {
 		for i := range all {
 			if h := &all[i]; m.Kind == trace.MessageLost && m.Src == h.Node && m.Dest == h.To && m.At >= h.From && m.At <= h.Until {
 				h.Lost++
 				h.Why = cmp.Or(h.Why, m.Why)
+				partitions.addLoss(m)
 			}
 		}
 		return nil
 	})
+	for i := range all {
+		all[i].Partition = partitions.longest(&all[i])
+	}
+	return all, err
 }
 
 // rpcActor is the actor of a node that sends requests for others.
@@ -86,6 +97,9 @@ func nameCallers(r *trace.Run, all []Hold) error {
 func (h *Hold) String() string {
 	text := fmt.Sprintf("%s held it for %s before sending it to %s at %s",
 		strings.TrimSpace(h.Node+" "+h.Actor), Short(h.Until-h.From), h.To, report.Seconds(h.Until))
+	if p := h.Partition; p != nil {
+		text += fmt.Sprintf(": the partition from %s to %s cut that link", report.Seconds(p.From), report.Seconds(p.Until))
+	}
 	if h.Lost > 0 {
 		text += fmt.Sprintf("; meanwhile, %s %s", report.Plural(h.Lost, "message was", "messages were"),
 			trace.LossWords(h.Why))

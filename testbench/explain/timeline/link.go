@@ -171,7 +171,7 @@ func (l *link) neverSent(had Arrival) []claim.Claim {
 	switch {
 	case l.src == l.origin && l.awaitsReply():
 		c.Detail, c.Text = string(unanswered), c.Text+", and never replied to the client"
-	case !l.hasStates && l.neverShown(l.src) && l.readLater(had):
+	case (!l.hasStates || l.unlearned) && l.neverShown(l.src) && l.readLater(had):
 		c.Mechanism, c.Detail = claim.NotKept, string(NotKept)
 		c.Text = received + ", but did not include it in any later message or read"
 	case len(l.reads) > 0 && l.readBegan > had.At: // A message after the last read may be missing from the recording.

@@ -62,6 +62,12 @@ func (v *ValueTrace) explain(r *claim.Recording, node string) (Cause, error) {
 		return Cause{Value: v.Value, Node: node, Kind: NeverLearned,
 			Text: "no node recorded that it had learned it"}, nil
 	}
+	if v.unlearned {
+		a := v.Learned[0]
+		return Cause{Value: v.Value, Node: node, Kind: NeverLearned, At: a.At,
+			Text: fmt.Sprintf("%s received it at %s, but never recorded that it had learned it", a.Node,
+				report.Seconds(a.At))}, nil
+	}
 	for c, err := range v.Claims(&k, node) {
 		if err != nil {
 			return Cause{}, err

@@ -67,9 +67,9 @@ func (s *Step) String() string {
 	case s.Event == Logged:
 		fmt.Fprintf(&b, "%s", jsontext.Abbreviate([]byte(s.Text), loggedBytesMax))
 	case s.Actor == trace.Stdin:
-		fmt.Fprintf(&b, "%s %s from %s", s.ID, s.Type, s.Peer)
+		fmt.Fprintf(&b, "%s from %s", strings.TrimSpace(s.ID+" "+s.Type), s.Peer)
 	case s.Actor == trace.Stdout:
-		fmt.Fprintf(&b, "%s %s to %s", s.ID, s.Type, s.Peer)
+		fmt.Fprintf(&b, "%s to %s", strings.TrimSpace(s.ID+" "+s.Type), s.Peer)
 	case s.Event == trace.Receive:
 		fmt.Fprintf(&b, "%s %s", s.ID, s.Type)
 	default:

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"math"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -51,7 +52,9 @@ type ValueTrace struct {
 	replies   []Arrival                  // to clients that contained the value
 	links     map[string]map[string]bool // by sender and receiver
 	starts    map[string][]time.Duration // start times of the incarnations, by node
-	hasStates bool                       // nodes recorded what they learned: what they did not record did not happen
+	hasStates bool                       // nodes recorded what they learned
+	unlearned bool                       // every node that received the value was traced, but none recorded that it learned it
+	handled   map[string]bool            // the messages with the value for which the trace shows an actor's handler
 	fields    []string                   // message fields that contain values; empty if they are not known
 	anyField  bool                       // the value is looked for in any field: a program names them as it likes
 	changed   string                     // the value with another type, which is looked for too
@@ -63,7 +66,7 @@ func TraceValue(r *trace.Run, value string) (*ValueTrace, error) { return TraceW
 
 // TraceWrite reads what there is about a write of a value to a key, both as JSON. Without a key it is [TraceValue].
 func TraceWrite(r *trace.Run, key, value string) (*ValueTrace, error) {
-	v := &ValueTrace{Value: value, key: key, fields: r.Values, open: make(map[string]bool),
+	v := &ValueTrace{Value: value, key: key, fields: r.Values, open: make(map[string]bool), handled: make(map[string]bool),
 		links: make(map[string]map[string]bool), starts: make(map[string][]time.Duration)}
 	if err := v.readJournal(r); err != nil {
 		return nil, err
@@ -86,9 +89,10 @@ func TraceWrite(r *trace.Run, key, value string) (*ValueTrace, error) {
 	slices.SortFunc(v.Nodes, trace.CompareNames)
 	v.Nodes = slices.Compact(v.Nodes)
 	if !v.hasStates {
-		v.inferLearned()
+		v.Learned = v.inferLearned(func(Arrival) bool { return true })
+		return v, nil
 	}
-	return v, nil
+	return v, v.completeLearned(r)
 }
 
 func sortArrivals(all []Arrival) {
@@ -255,6 +259,10 @@ func (v *ValueTrace) readRecords(r *trace.Run) error {
 			transfers[t.Name] = i
 		}
 	}
+	requests := make(map[string]bool)
+	for _, a := range v.Requests {
+		requests[a.Cause] = true
+	}
 	_, err := r.Records(func(e *trace.Record) error {
 		if !seen[e.Node] {
 			seen[e.Node] = true
@@ -275,7 +283,12 @@ func (v *ValueTrace) readRecords(r *trace.Run) error {
 				v.addLink(e.Node, peer)
 			}
 		case r.Messages == "" && e.Crossing():
-			v.addCrossing(e, transfers)
+			if v.addCrossing(e, transfers); len(v.Requests) > 0 {
+				requests[v.Requests[len(v.Requests)-1].Cause] = true
+			}
+		}
+		if _, known := transfers[string(e.ID)]; (known || requests[string(e.ID)]) && !e.Crossing() {
+			v.handled[string(e.ID)] = true
 		}
 		if i, known := transfers[string(e.ID)]; known && e.Actor == trace.Stdout {
 			v.Transfers[i].setNumber(e)
@@ -325,14 +338,44 @@ func linkPeer(path string) string {
 }
 
 // inferLearned stands in for records of state: a node has learned the value when it received or sent a message with it.
-func (v *ValueTrace) inferLearned() {
-	v.Learned = slices.Concat(v.Requests, v.replies)
+// Of the messages that nodes received, it uses those for which counts returns true.
+func (v *ValueTrace) inferLearned(counts func(received Arrival) bool) []Arrival {
+	all := slices.Clone(v.Requests)
 	for _, t := range v.Transfers {
 		if t.Delivered && t.As == "" {
-			v.Learned = append(v.Learned, Arrival{Node: t.Dest, At: t.Received, Cause: t.Name})
+			all = append(all, Arrival{Node: t.Dest, At: t.Received, Cause: t.Name})
 		}
 	}
+	all = slices.DeleteFunc(all, func(a Arrival) bool { return !counts(a) })
+	all = append(all, v.replies...)
+	sortArrivals(all)
+	return all
+}
+
+// completeLearned adds the evidence of the network's messages for the nodes without a record of the value, so that a
+// trace never gives a poorer answer than no trace. A missing record means that a node did not learn the value only if
+// the trace shows how the node handled it. A trace that is sampled, or has lost records, does not show that.
+func (v *ValueTrace) completeLearned(r *trace.Run) error {
+	recorded := make(map[string]bool)
+	for _, a := range v.Learned {
+		recorded[a.Node] = true
+	}
+	if len(recorded) == len(v.Nodes) {
+		return nil
+	}
+	logs, err := r.Incomplete()
+	uncovered := func(a Arrival) bool {
+		return !v.handled[a.Cause] || slices.ContainsFunc(logs, func(log string) bool {
+			return strings.HasPrefix(filepath.Base(log), a.Node+".")
+		})
+	}
+	inferred := slices.DeleteFunc(v.inferLearned(uncovered), func(a Arrival) bool { return recorded[a.Node] })
+	v.Learned = append(v.Learned, inferred...)
 	sortArrivals(v.Learned)
+	if v.unlearned = len(v.Learned) == 0; v.unlearned { // The explanations begin where the value was received.
+		v.Learned = v.inferLearned(func(Arrival) bool { return true })
+	}
+	return err
 }
 
 // LearnedBy tells when a node first learned the value.
@@ -370,7 +413,7 @@ func (v *ValueTrace) has(node string) bool {
 	if all := v.starts[node]; len(all) > 0 {
 		start = all[len(all)-1]
 	}
-	return slices.ContainsFunc(v.Learned, func(a Arrival) bool { return a.Node == node && a.At >= start })
+	return !v.unlearned && slices.ContainsFunc(v.Learned, func(a Arrival) bool { return a.Node == node && a.At >= start })
 }
 
 // Only reports whether a node had the value, and no other node ever did.

@@ -1,0 +1,214 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/actor"
+	"eddy/actor/node"
+	"eddy/cli/service"
+	"eddy/internal/loggap"
+	"eddy/internal/testscale"
+	"eddy/testbench/explain/overview"
+	"eddy/testbench/explain/timeline"
+	"eddy/trace"
+	"eddy/workload/broadcast"
+)
+
+// evidence simulates one run with several kinds of trace. The first result has no trace, which leaves the network's
+// messages as the only evidence.
+func evidence(t *testing.T, simulate func(flags string) (dir string)) (names []string, runs []*trace.Run) {
+	t.Helper()
+	names = []string{"none", "messages", "full", "full --trace-sample 3", "full, ends early"}
+	for _, name := range names {
+		mode, _, cut := strings.Cut(strings.Replace(name, "none", "full", 1), ",")
+		dir := simulate("--trace " + mode)
+		logs, _ := filepath.Glob(filepath.Join(dir, "node-logs", "*.log"))
+		for _, log := range logs {
+			text, err := os.ReadFile(log)
+			switch {
+			case name == "none": // A failed run is traced even without the flag.
+				text = nil
+			case cut:
+				text = text[:strings.LastIndexByte(string(text[:len(text)/2]), '\n')+1]
+				text = append(text, loggap.Line(time.Unix(0, 0), loggap.TraceEnded)...)
+			}
+			if err != nil || os.WriteFile(log, text, 0o644) != nil {
+				t.Fatal("cannot rewrite", log, err)
+			}
+		}
+		run, err := trace.Open(dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		runs = append(runs, run)
+	}
+	return names, runs
+}
+
+// answer is what --follow says about a value, in a form that does not depend on the IDs of messages.
+type answer struct {
+	has, requests int
+	missing       []string // the nodes that are missing the value
+	explained     int      // the number of those for which a cause is named
+	partitions    int      // the number of delays for which a partition is named
+	crossings     []string // the messages with the value between nodes
+}
+
+func answerOf(t *testing.T, run *trace.Run, value string) (a answer) {
+	t.Helper()
+	followed, err := timeline.Follow(run, value)
+	if err != nil {
+		t.Fatal(err)
+	}
+	a.has, a.requests = followed.Has, followed.Requests
+	for _, c := range followed.Missing {
+		if a.missing = append(a.missing, c.Node); c.Kind != "unknown" {
+			a.explained++
+		}
+	}
+	for _, h := range followed.Held {
+		if h.Partition != nil {
+			a.partitions++
+		}
+	}
+	for _, s := range followed.Steps {
+		if s.Event != trace.State && (s.Actor == trace.Stdin || s.Actor == trace.Stdout && s.Peer[0] == 'n') {
+			a.crossings = append(a.crossings, fmt.Sprint(s.At, s.Node, s.Actor, s.Peer, s.Fate))
+		}
+	}
+	return a
+}
+
+// checkEvidence compares the answers for the first values of a run, and returns those without a trace.
+func checkEvidence(t *testing.T, values int, simulate func(flags string) (dir string)) (all []answer) {
+	t.Helper()
+	names, runs := evidence(t, simulate)
+	lost := make(map[string]bool)
+	for value := range values {
+		least := answerOf(t, runs[0], strconv.Itoa(value))
+		all, lost[strconv.Itoa(value)] = append(all, least), len(least.missing) > 0
+		for i, run := range runs[1:] {
+			got := answerOf(t, run, strconv.Itoa(value))
+			omitted := slices.ContainsFunc(least.crossings, func(c string) bool { return !slices.Contains(got.crossings, c) })
+			if got.has != least.has || got.requests != least.requests || !slices.Equal(got.missing, least.missing) ||
+				got.explained < least.explained || got.partitions < least.partitions || omitted {
+				t.Errorf("value %d with the trace %q:\n%+v\nwithout a trace:\n%+v", value, names[i+1], got, least)
+			}
+		}
+	}
+	for i, run := range runs {
+		summary, err := overview.Summarise(run)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, m := range summary.Missing {
+			if isLost, checked := lost[m.Value]; checked && !isLost {
+				t.Errorf("with the trace %q, the summary says that %s never reached %v", names[i], m.Value, m.Without)
+			}
+		}
+	}
+	return all
+}
+
+func TestMoreEvidenceNeverGivesAPoorerAnswer(t *testing.T) {
+	var lost, held int
+	for seed := range testscale.Seeds(1, 2, 3) {
+		for _, strategy := range []string{"", "--strategy batch --bug gives-up", "--strategy batch --bug trusts-the-network"} {
+			answers := checkEvidence(t, 8, func(flags string) string {
+				return tracedRun(t, fmt.Sprintf("broadcast --rate 8 --recovery 3s --nemesis partition --nemesis-interval 1.5 --seed %d %s",
+					seed+1, flags), strategy)
+			})
+			for _, a := range answers {
+				lost, held = lost+a.explained, held+a.partitions
+			}
+		}
+	}
+	if lost == 0 || held == 0 {
+		t.Errorf("the runs had %d explained losses and %d delays by partitions, want some of each", lost, held)
+	}
+}
+
+// droppingNode is a broadcast node that acknowledges the multiples of 3 without storing them.
+func droppingNode(n *node.Node) error {
+	type (
+		value struct {
+			Message int `json:"message"`
+		}
+		values struct {
+			Messages []int `json:"messages"`
+		}
+		add  struct{ node.Request[value, node.None] }
+		read struct {
+			node.Request[node.None, values]
+		}
+		topology struct {
+			node.Request[node.None, node.None]
+		}
+		commit int
+	)
+	all := []int{}
+	store := actor.Spawn(n, "store", func(*actor.Context[any]) actor.Actor[any] {
+		return actor.Func[any](func(c *actor.Context[any], m any) {
+			switch m := m.(type) {
+			case add:
+				c.Self().SendBy(c, commit(m.Body.Message))
+				m.Reply(node.None{})
+			case commit:
+				if m%3 != 0 {
+					all = append(all, int(m))
+					c.Trace(actor.RecordState, actor.Fact{About: actor.FactLearned, Value: strconv.Itoa(int(m))})
+				}
+			case read:
+				m.Reply(values{slices.Clone(all)})
+			case topology:
+				m.Reply(node.None{})
+			}
+		})
+	})
+	node.Route[add](n, "broadcast", store)
+	node.Route[read](n, "read", store)
+	node.Route[topology](n, "topology", store)
+	return nil
+}
+
+func TestFollowShowsAValueThatANodeReceivedButNeverLearned(t *testing.T) {
+	var full string
+	answers := checkEvidence(t, 8, func(flags string) string {
+		store := t.TempDir()
+		args := strings.Fields("sim --node-count 1 --rate 20 --time-limit 1 --seed 1 --quiet " + flags + " --store " + store)
+		quietly(t, func() { Run(args, service.Service{Workload: broadcast.New(), Flags: service.Fixed(droppingNode)}) })
+		dir := filepath.Join(store, "latest")
+		if flags == "--trace full" && full == "" {
+			full = eddyOutput(t, "trace --follow 3", dir)
+		}
+		return dir
+	})
+	if answers[3].has != 0 || answers[3].explained != 1 || answers[4].has != 1 {
+		t.Errorf("without a trace, the answers for 3 and 4 are %+v and %+v", answers[3], answers[4])
+	}
+	for _, want := range []string{"broadcast from c", "cli.commit  because of c", "never recorded that it had learned it"} {
+		if !strings.Contains(full, want) {
+			t.Errorf("%q is missing from:\n%s", want, full)
+		}
+	}
+}
+
+// quietly calls f without its standard output.
+func quietly(t *testing.T, f func()) {
+	t.Helper()
+	file, err := os.Create(filepath.Join(t.TempDir(), "stdout"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	defer func(old *os.File) { os.Stdout = old }(os.Stdout)
+	os.Stdout = file
+	f()
+}
