@@ -146,6 +146,7 @@ func (c *benchCommand) runReplay(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return fmt.Errorf("--replay: %w", err)
 	}
+	warnOfRedaction(c.replay, stored.Command)
 	again := (&benchCommand{program: c.program, replaying: true}).cobra()
 	again.SilenceErrors, again.SilenceUsage = true, true
 	added := givenFlags(cmd.Flags(), func(name string) bool { return name != "replay" })
@@ -187,8 +188,8 @@ func (c *benchCommand) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	c.trial.Command = c.arguments(args, settings, given)
-	status, err := c.tell(earlier)
+	c.trial.Command = c.arguments(args, settings, c.vary, given)
+	status, err := c.tell(earlier, c.redactedArguments(args, settings, given))
 	switch {
 	case c.goal != "":
 		if ended != "" {
@@ -291,7 +292,29 @@ func (c *benchCommand) place(flags *pflag.FlagSet, given []string) error {
 	}
 	c.trial.Axes, c.all.Axes, c.all.Options = placed, placed, c.options
 	warn(slices.Concat(c.meta.Warnings, cmdline.Unused(c.program.Workloads, flags, &c.options), cmdline.UnusedOfAxes(flags, placed, &c.options)))
-	sim.CollectLess(&c.options)
+	return c.checkSize()
+}
+
+// The limits of a comparison, which checks all its configurations before it starts, and keeps the metrics of all runs.
+const (
+	benchConfigurationsMax = 100_000
+	benchRunsMax           = 10_000_000
+)
+
+// checkSize rejects a comparison that has too many configurations or runs.
+func (c *benchCommand) checkSize() error {
+	combinations := 1.0
+	for _, a := range c.trial.Axes {
+		combinations *= float64(len(a.Values))
+	}
+	switch runs := combinations * float64(c.seeds); {
+	case combinations > benchConfigurationsMax:
+		return fmt.Errorf("the values of --vary, --vary-test and --config give %.0f configurations, but the limit is %d: "+
+			"vary fewer flags or values", combinations, benchConfigurationsMax)
+	case c.goal == "" && runs > benchRunsMax: // A search makes only the runs that it needs.
+		return fmt.Errorf("--seeds %d gives %.0f runs in all, but the limit is %d: choose fewer seeds or configurations",
+			c.seeds, runs, benchRunsMax)
+	}
 	return nil
 }
 
@@ -321,6 +344,9 @@ func (c *benchCommand) grid() (err error) {
 	if !slices.ContainsFunc(t.Rows, func(r sweep.Row) bool { return r.Skipped == "" }) {
 		return fmt.Errorf("no combination is valid: %s", t.Rows[0].Skipped)
 	}
+	valid := slices.IndexFunc(t.Rows, func(r sweep.Row) bool { return r.Skipped == "" })
+	checked := c.all.At(t.Rows[valid].Values).Options
+	sim.CollectLess(&checked)
 	if t.Baseline, err = t.Sweep.Find(c.baseline); err != nil {
 		return fmt.Errorf("--baseline: %w", err)
 	}
@@ -369,13 +395,13 @@ func (c *benchCommand) settings(flags *pflag.FlagSet) []string {
 
 // arguments returns the arguments that repeat the sweep: the given ones without the outputs, and always the seeds,
 // since their defaults may change.
-func (c *benchCommand) arguments(args, settings, nodeArgs []string) []string {
+func (c *benchCommand) arguments(args, settings []string, axes []sweep.Axis, nodeArgs []string) []string {
 	seeds := c.seeds
 	if c.goal == "" {
 		seeds = max(seeds, c.trial.Seeds()) // that the budget allowed
 	}
 	all := slices.Concat(args, []string{fmt.Sprintf("--seed=%d", c.options.Seed), fmt.Sprintf("--seeds=%d", seeds)}, settings)
-	for _, a := range c.vary {
+	for _, a := range axes {
 		if a.Flag != "bin" {
 			all = append(all, cmdline.AxisFlags(a)...)
 		}
@@ -386,9 +412,11 @@ func (c *benchCommand) arguments(args, settings, nodeArgs []string) []string {
 	return all
 }
 
-// tell prints the sweep and writes its files. That of --csv also has the rows that a search gave up.
-func (c *benchCommand) tell(earlier sweep.Sweep) (status int, err error) {
-	made, all, targets := c.trial.Result(), c.trial.All(), sweep.TargetsOf(c.meta.Targets)
+// tell prints the sweep and writes its files. That of --csv also has the rows that a search gave up. command
+// is the command line for the files.
+func (c *benchCommand) tell(earlier sweep.Sweep, command []string) (status int, err error) {
+	made, all := redactedSweep(c.trial.Result(), command), redactedSweep(c.trial.All(), command)
+	targets := sweep.TargetsOf(c.meta.Targets)
 	if _, err = fmt.Fprint(c.reports, made.Table()); c.against != "" {
 		fmt.Fprintf(c.reports, "\nAgainst %s:\n\n%s", c.against, made.Against(earlier))
 	}

@@ -59,3 +59,47 @@ func TestStateShowsAFileOfTheSimulatedDiskAsItsNameAndSize(t *testing.T) {
 		t.Errorf("the state is:\n%s", out)
 	}
 }
+
+func TestTraceOfTheSimulatorEndsAtTheStoreLimit(t *testing.T) {
+	store := t.TempDir()
+	out := eddyOutput(t, "sim echo --node-count 1 --seed 1 --rate 1000 --time-limit 3 --trace full --store-max 1 --store "+store)
+	checkTraceEnded(t, filepath.Join(store, "latest"), out)
+}
+
+// Maelstrom writes the logs itself, so the node must end its trace. The stand-in's own limit is its default.
+func TestTraceUnderMaelstromEndsAtTheStoreLimit(t *testing.T) {
+	t.Parallel()
+	run, store := inShell(t), t.TempDir()
+	out, _ := run(`ln -s "my tools/eddy" maelstrom && MAELSTROM=$PWD/maelstrom 'my tools/eddy' test echo --node-count 1 ` +
+		"--concurrency 10 --rate 3000 --time-limit 3 --trace full --store-max 1 --store " + store)
+	checkTraceEnded(t, filepath.Join(store, "latest"), out)
+}
+
+func checkTraceEnded(t *testing.T, run, report string) {
+	t.Helper()
+	log, err := os.ReadFile(filepath.Join(run, "node-logs", "n0.log"))
+	if err != nil || len(log) > 1<<20 || len(log) < 1<<19 || !strings.Contains(string(log), "the trace has reached --store-max") ||
+		!strings.Contains(report, "The trace of n0 ends early") {
+		t.Errorf("the log has %d bytes (%v):\n%s", len(log), err, report)
+	}
+}
+
+func TestCommandsRejectWorkThatCannotFit(t *testing.T) {
+	const huge, values = " 1000000000", "=1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16,17,18,19,20"
+	for line, want := range map[string]string{
+		"bench broadcast --node-count" + huge:                     "from 1 to 100000",
+		"bench broadcast --seeds 100000000":                       "choose fewer seeds",
+		"bench broadcast --seeds 1000000 --vary mailbox" + values: "choose fewer seeds",
+		"bench broadcast --vary mailbox" + values + " --vary-test rate" + values + " --vary-test latency" + values +
+			" --vary-test node-count" + values: "160000 configurations",
+		"bench broadcast --time-limit 100000000 --rate 100000":            "choose a smaller run",
+		"test echo --engine builtin --time-limit 100000000 --rate 100000": "choose a smaller run",
+		"play broadcast --export none --concurrency" + huge:               "clients in total",
+		"mutate broadcast --seeds" + huge:                                 "expected at most",
+		"worker --cores" + huge:                                           "expected at most",
+	} {
+		if out := captured(t, &os.Stderr, strings.Fields(line)...); !strings.Contains(out, want) {
+			t.Errorf("%s: %s", line, out)
+		}
+	}
+}

@@ -21,6 +21,9 @@ type mutateCommand struct {
 	quiet   bool
 }
 
+// mutateSeedsMax keeps the number of runs of a bug within an int. The table appears only after the last of them.
+const mutateSeedsMax = 10_000_000
+
 func (c *mutateCommand) cobra() *cobra.Command {
 	cmd := described("mutate", &cobra.Command{
 		Args:              exactly(1, "one service", "for example eddy mutate kafka"),
@@ -33,6 +36,8 @@ func (c *mutateCommand) cobra() *cobra.Command {
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		if c.seeds < 1 {
 			return fmt.Errorf("--seeds %d: expected at least 1", c.seeds)
+		} else if c.seeds > mutateSeedsMax {
+			return fmt.Errorf("--seeds %d: expected at most %d for each bug and fault", c.seeds, mutateSeedsMax)
 		}
 		bugs, err := c.program.Bugs(args, c.bugs)
 		if err != nil {

@@ -188,3 +188,25 @@ func TestReplaySaysWhatIsMissingOrReplaced(t *testing.T) {
 	}
 	expect("", 0, "no recording of n1")
 }
+
+func TestFilesOfAComparisonHaveNoCredentials(t *testing.T) {
+	t.Parallel()
+	run := inShell(t)
+	const bench = "'my tools/eddy' bench echo --engine builtin --node-count 1 --time-limit 0.2 --rate 50 --seeds 1 --bin ./node "
+	out, status := run(`printf '#!/bin/sh\necho "$@" >> given\nexec "my tools/eddy" serve echo\n' > node && chmod +x node && mkdir out && ` + bench +
+		"--csv out/a.csv --json out/a.json --html out/a.html --svg out/a.svg --benchstat out/a.txt " +
+		"--vary api-key=hunter2a,hunter2b --config '--token=hunter2c --fast' -- --nats-password hunter2d --nats nats://me:hunter2e@127.0.0.1:1")
+	if status != 0 {
+		t.Fatalf("exit status %d:\n%s", status, out)
+	}
+	if found, _ := run("ls out | wc -l; grep -rl hunter2 out"); strings.TrimSpace(found) != "6" {
+		t.Errorf("want 6 files and no credentials in them, but got:\n%s", found)
+	}
+	if given, _ := run("grep -o 'hunter2.' given | sort -u | wc -l"); strings.TrimSpace(given) != "5" {
+		t.Errorf("the nodes got %s of 5 credentials", given)
+	}
+	out, status = run("'my tools/eddy' bench --replay out/a.csv --against out/a.csv")
+	if status != 0 || !strings.Contains(out, "holds no credentials") || !strings.Contains(out, "REDACTED2") || !strings.Contains(out, "--fast") {
+		t.Errorf("exit status %d:\n%s", status, out)
+	}
+}

@@ -26,6 +26,9 @@ type workerCommand struct {
 	allowWASM bool
 }
 
+// workerCoresMax limits --cores, because a worker starts goroutines for each core in advance.
+const workerCoresMax = 10_000
+
 func (c *workerCommand) cobra() *cobra.Command {
 	cmd := described("worker", &cobra.Command{
 		Args: cobra.NoArgs,
@@ -42,6 +45,8 @@ func (c *workerCommand) cobra() *cobra.Command {
 		}
 		if c.cores < 1 {
 			return fmt.Errorf("--cores %d: expected at least 1", c.cores)
+		} else if c.cores > workerCoresMax {
+			return fmt.Errorf("--cores %d: expected at most %d; this machine has %d", c.cores, workerCoresMax, runtime.NumCPU())
 		}
 		return c.run(flags)
 	}

@@ -414,3 +414,25 @@ func TestAHundredThousandEventsPan(t *testing.T) {
 	b.shoot("crowded")
 	b.quiet()
 }
+
+func TestTheLinkInTheCauseCoversTheWholeIDOfAMessage(t *testing.T) {
+	ids := []string{"n2.cjj7/23", "n2.cjj7:2.1.88", "n1.1/17", "n0/4"}
+	p := spread(10)
+	p.Verdict.Cause = fmt.Sprintf("n2 sent it (message %s) because of %s, then %s and %s.", ids[0], ids[1], ids[2], ids[3])
+	for _, id := range ids {
+		hop(p, 42, id, "", "n2", "n7", time.Second, true)
+	}
+	b := open(t, written(t, p))
+	links := run(b, chromedp.Evaluate[string](`[...document.querySelectorAll("#cause button")].map(each => each.textContent).join(" ")`))
+	if want := strings.Join(ids, " "); links != want {
+		t.Fatalf("the links are %q, want %q", links, want)
+	}
+	for _, id := range ids {
+		b.do(chromedp.Click(chromedp.CSS(`#cause button[title="Show ` + id + `"]`)))
+		b.frames(2)
+		if got := b.text("#details"); !strings.Contains(got, id) || !strings.Contains(got, "never: partition") {
+			t.Errorf("after a click on %s the details are:\n%s", id, got)
+		}
+	}
+	b.quiet()
+}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"eddy/internal/redact"
 	"eddy/internal/setting"
 	"eddy/internal/textfile"
 	"eddy/testbench/many/sweep"
@@ -109,6 +110,7 @@ func (s Sweep) File(r *Result, why map[uint64]string) File {
 		Workload: s.Base.Options.Workload, Seeds: s.Count, Runs: []FileRun{}, Wording: currentWording,
 		Made: len(r.All), Valid: len(r.Valid), Vacuous: len(r.Vacuous), Failed: len(r.Failures),
 	}
+	s.Base.NodeArgs = redact.Args(s.Base.NodeArgs)
 	for _, v := range r.All {
 		run := FileRun{
 			Seed: v.Seed, Verdict: "valid", Cause: v.Failure, Reason: why[v.Seed], Missed: v.Missed,

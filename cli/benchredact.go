@@ -1,0 +1,68 @@
+package cli
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"eddy/cli/cmdline"
+	"eddy/internal/redact"
+	"eddy/testbench/many/sweep"
+)
+
+// redactedAxis returns an axis without the credentials in its values. Their marks are numbered, so that the values stay
+// distinct.
+func redactedAxis(a sweep.Axis) sweep.Axis {
+	values := slices.Clone(a.Values)
+	for i, value := range values {
+		values[i] = redactedValue(a, value)
+	}
+	a.Values = values
+	return a
+}
+
+func redactedValue(a sweep.Axis, value string) string {
+	args := cmdline.AxisArguments(a, value)
+	clean := redact.Args(args)
+	if value == sweep.NotApplicable || slices.Equal(args, clean) {
+		return value
+	}
+	text := strings.Join(clean, " ")
+	if a.Flag != sweep.Configurations {
+		text = strings.TrimPrefix(text, "--"+a.Flag+"=")
+	}
+	return strings.ReplaceAll(text, redact.Mark, fmt.Sprint(redact.Mark, slices.Index(a.Values, value)+1))
+}
+
+// redactedSweep returns a copy of a sweep that can be stored. command is its command line without credentials.
+func redactedSweep(s sweep.Sweep, command []string) sweep.Sweep {
+	s.Command, s.Axes, s.Rows = command, slices.Clone(s.Axes), slices.Clone(s.Rows)
+	for i := range s.Rows {
+		values := slices.Clone(s.Rows[i].Values)
+		for a, value := range values {
+			values[a] = redactedValue(s.Axes[a], value)
+		}
+		s.Rows[i].Values = values
+	}
+	for a := range s.Axes {
+		s.Axes[a] = redactedAxis(s.Axes[a])
+	}
+	return s
+}
+
+// redactedArguments is [benchCommand.arguments] without credentials.
+func (c *benchCommand) redactedArguments(args, settings, nodeArgs []string) []string {
+	axes := slices.Clone(c.vary)
+	for i := range axes {
+		axes[i] = redactedAxis(axes[i])
+	}
+	return c.arguments(args, redact.Args(settings), axes, redact.Args(nodeArgs))
+}
+
+// warnOfRedaction warns that a stored command cannot give the nodes the credentials that they had.
+func warnOfRedaction(path string, command []string) {
+	if slices.ContainsFunc(command, func(arg string) bool { return strings.Contains(arg, redact.Mark) }) {
+		warn([]string{fmt.Sprintf("%s holds no credentials, so the nodes get %s instead. If they need them, run the command "+
+			"in its first line with the real values.", path, redact.Mark)})
+	}
+}
