@@ -135,6 +135,20 @@ func TestMoreEvidenceNeverGivesAPoorerAnswer(t *testing.T) {
 	}
 }
 
+func TestFollowNamesThePartitionThatHeldAValue(t *testing.T) {
+	store := t.TempDir()
+	eddyOutput(t, "sim broadcast --node-count 2 --rate 20 --time-limit 4 --seed 1 --quiet --store "+store,
+		"--actions", "1s cut n0 n1; 3s heal")
+	run := filepath.Join(store, "latest")
+	late := decoded[overview.Summary](t, eddyOutput(t, "trace --json", run)).Slowest[0].Value
+	if out := eddyOutput(t, "trace --follow "+late, run); !strings.Contains(out, "the partition from 1.000 s to 3.000 s cut that link") {
+		t.Errorf("no partition is named:\n%s", out)
+	}
+	if out := eddyOutput(t, "trace --follow 0", run); strings.Contains(out, "partition") || !strings.Contains(out, "on 2 of 2 nodes") {
+		t.Errorf("a value from before the partition:\n%s", out)
+	}
+}
+
 // droppingNode is a broadcast node that acknowledges the multiples of 3 without storing them.
 func droppingNode(n *node.Node) error {
 	type (

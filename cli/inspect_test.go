@@ -6,9 +6,11 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"go.uber.org/zap"
@@ -252,5 +254,60 @@ func TestTopWithoutMetricsSaysHowToGetThem(t *testing.T) {
 	if err := (&topCommand{}).print(context.Background(), new(bytes.Buffer), history); err == nil ||
 		!strings.Contains(err.Error(), "--trace full") {
 		t.Errorf("error %v", err)
+	}
+}
+
+// The program runs on the fake clock of package synctest, so the true times are known exactly.
+func TestSummaryAndTopMatchAProgramWithKnownTimes(t *testing.T) {
+	type (
+		slow struct{}
+		fast struct{}
+		job  struct{}
+	)
+	path := filepath.Join(t.TempDir(), "pool.log")
+	file, err := os.Create(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	synctest.Test(t, func(t *testing.T) {
+		log := zap.New(zapcore.NewCore(zapcore.NewJSONEncoder(zap.NewProductionEncoderConfig()), file, zap.InfoLevel))
+		sys := actor.NewSystem("s", actor.Live(), zaplog.Trace(log))
+		handlers := func(*actor.Context[any]) actor.Actor[any] {
+			return actor.Func[any](func(c *actor.Context[any], m any) {
+				switch m.(type) {
+				case slow:
+					time.Sleep(900 * time.Millisecond)
+				case fast:
+					time.Sleep(225 * time.Millisecond)
+				case job:
+					work := func(context.Context) (int, error) { time.Sleep(400 * time.Millisecond); return 0, nil }
+					actor.Do(c, work, func(actor.Answer[int]) any { return nil })
+				}
+			})
+		}
+		pool, mixed := actor.Spawn(sys, "pool", handlers, actor.Workers(1)), actor.Spawn(sys, "mixed", handlers)
+		for _, m := range []any{slow{}, fast{}, slow{}, fast{}} {
+			pool.Send(job{})
+			mixed.Send(m)
+		}
+		time.Sleep(2500 * time.Millisecond)
+		_ = sys.Stop(time.Second)
+	})
+	if old := time.Now().Add(-time.Hour); file.Close() != nil || os.Chtimes(path, old, old) != nil {
+		t.Fatal("cannot finish", path)
+	}
+
+	s := decoded[overview.Summary](t, eddyOutput(t, "trace --json", path))
+	if mixed, worker := s.Actors[0], s.Actors[2]; mixed.Busy != 0.9 || mixed.Handled != 4 || mixed.WaitMax != 2025*time.Millisecond ||
+		worker.Busy != 0.64 || worker.Handled != 4 || worker.WaitMax != 1200*time.Millisecond {
+		t.Errorf("the actors are %+v", s.Actors)
+	}
+	if text := eddyOutput(t, "trace", path); !strings.Contains(text, "Messages of type cli.slow took 80.0 % of its handler time") ||
+		!regexp.MustCompile(`mixed cli.fast +2 +450 ms +20.0 %`).MatchString(text) {
+		t.Errorf("the summary:\n%s", text)
+	}
+	// The last line of metrics covers half a second, and is written before Stop returns.
+	if text := eddyOutput(t, "top --once", path); !regexp.MustCompile(`mixed +1 +1.6 +90.0% .* 80% cli.slow\n.*work/\* +1 +1.6 +64.0% `).MatchString(text) {
+		t.Errorf("top:\n%s", text)
 	}
 }
