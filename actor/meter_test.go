@@ -111,8 +111,8 @@ func TestSampledHandlerTimesAreCloseAndTypesAreBounded(t *testing.T) {
 		}
 	})
 	types := *all[0].Types
-	if share := float64(types[0].Busy) / float64(pairs*10*time.Microsecond); types[0].Type != "slow" || share < 0.9 ||
-		share > 1.1 || len(types) > 33 || all[0].Handled != 2*pairs+1000 {
+	if share := float64(types[0].Busy) / float64(pairs*10*time.Microsecond); types[0].Type != "slow" || share < 0.8 ||
+		share > 1.2 || len(types) > 33 || all[0].Handled != 2*pairs+1000 {
 		t.Errorf("%d messages, with the types %v", all[0].Handled, types)
 	}
 }

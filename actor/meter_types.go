@@ -44,8 +44,10 @@ func (t *typeTimer) isDue() bool { return t != nil && t.actor.received >= t.next
 func (t *typeTimer) start(message any) {
 	skipped := t.actor.received - t.last
 	t.last, t.inInterval = t.actor.received, t.inInterval+skipped
-	stride := min(1+t.inInterval/exactTimings, maxStride)
-	t.next = t.last + 1 + rand.Uint64N(2*stride-1) // A fixed stride could always hit the same type.
+	if t.next = t.last + 1; t.inInterval >= exactTimings {
+		stride := min(8*t.inInterval/exactTimings, maxStride)
+		t.next += rand.Uint64N(2*stride - 1) // A fixed stride could always hit the same type.
+	}
 	t.current, t.weight = t.totals.of(t.actor.safeMessageName(message)), int64(skipped)
 	t.startedAt = t.actor.id.sys.exec.elapsed()
 }

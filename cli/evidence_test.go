@@ -57,7 +57,7 @@ type answer struct {
 	has, requests int
 	missing       []string // the nodes that are missing the value
 	explained     int      // the number of those for which a cause is named
-	partitions    int      // the number of delays for which a partition is named
+	partitions    int      // the number of partitions that are named for delays
 	crossings     []string // the messages with the value between nodes
 }
 
@@ -74,9 +74,7 @@ func answerOf(t *testing.T, run *trace.Run, value string) (a answer) {
 		}
 	}
 	for _, h := range followed.Held {
-		if h.Partition != nil {
-			a.partitions++
-		}
+		a.partitions += len(h.Partitions)
 	}
 	for _, s := range followed.Steps {
 		if s.Event != trace.State && (s.Actor == trace.Stdin || s.Actor == trace.Stdout && s.Peer[0] == 'n') {

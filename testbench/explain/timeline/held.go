@@ -22,8 +22,8 @@ type Hold struct {
 	Lost  int           `json:"lost,omitempty"` // messages from Node to To that were lost meanwhile
 	Why   string        `json:"why,omitempty"`  // of the first of them
 
-	// Partition is the partition that cut the link from Node to To for the largest part of the time, or nil.
-	Partition *Partition `json:"partition,omitempty"`
+	// Partitions are those that cut the link from Node to To meanwhile.
+	Partitions []Partition `json:"partitions,omitempty"`
 
 	cause string // the message that the actor handled when it sent the value
 }
@@ -69,7 +69,7 @@ func (v *ValueTrace) holds(recording *claim.Recording) ([]Hold, error) {
 		return nil
 	})
 	for i := range all {
-		all[i].Partition = partitions.longest(&all[i])
+		all[i].Partitions = partitions.during(&all[i])
 	}
 	return all, err
 }
@@ -97,8 +97,13 @@ func nameCallers(r *trace.Run, all []Hold) error {
 func (h *Hold) String() string {
 	text := fmt.Sprintf("%s held it for %s before sending it to %s at %s",
 		strings.TrimSpace(h.Node+" "+h.Actor), Short(h.Until-h.From), h.To, report.Seconds(h.Until))
-	if p := h.Partition; p != nil {
-		text += fmt.Sprintf(": the partition from %s to %s cut that link", report.Seconds(p.From), report.Seconds(p.Until))
+	switch all := h.Partitions; {
+	case len(all) == 1:
+		text += fmt.Sprintf(": the partition from %s to %s cut that link", report.Seconds(all[0].From),
+			report.Seconds(all[0].Until))
+	case len(all) > 1:
+		text += fmt.Sprintf(": %d partitions between %s and %s cut that link", len(all), report.Seconds(all[0].From),
+			report.Seconds(all[len(all)-1].Until))
 	}
 	if h.Lost > 0 {
 		text += fmt.Sprintf("; meanwhile, %s %s", report.Plural(h.Lost, "message was", "messages were"),

@@ -54,12 +54,11 @@ func (all partitions) addLoss(m *trace.Message) {
 	}
 }
 
-// longest returns the partition that cut the link of a hold for the longest time, or nil.
-func (all partitions) longest(h *Hold) (found *Partition) {
-	var most time.Duration
-	for i, c := range all {
-		if overlap := min(c.Until, h.Until) - max(c.From, h.From); overlap > most && slices.Contains(c.senders[h.To], h.Node) {
-			found, most = &all[i].Partition, overlap
+// during returns the partitions that cut the link of a hold during any part of it.
+func (all partitions) during(h *Hold) (found []Partition) {
+	for _, c := range all {
+		if c.From < h.Until && h.From < c.Until && slices.Contains(c.senders[h.To], h.Node) {
+			found = append(found, c.Partition)
 		}
 	}
 	return found
