@@ -28,11 +28,21 @@ type journalEvent struct {
 	message  network.Message
 }
 
-// recordMessages converts the journal files of a test into the records that the other engines write. The journal does
-// not mark lost messages. A message between nodes counts as lost if it was not received within the longest time that
-// any other message took. It returns the start of the history, which is announced unless the journal corrects it.
-func recordMessages(to *stored.Recording, paths []string, h history.History, latency time.Duration,
+// record converts the history and the journal files of a test into the records that the other engines write. It writes
+// both in the order of time, so that the size limit takes effect when the run reached it.
+//
+// The journal does not mark lost messages. A message between nodes counts as lost if it was not received within the
+// longest time that any other message took. record returns the start of the history, which is announced unless the
+// journal corrects it.
+func record(to *stored.Recording, paths []string, h history.History, latency time.Duration,
 	announced time.Time) (started time.Time, err error) {
+	ops := h // not recorded yet
+	recordOps := func(until time.Duration) {
+		for ; len(ops) > 0 && ops[0].Time <= until; ops = ops[1:] {
+			to.Op(ops[0])
+		}
+	}
+	defer recordOps(1<<63 - 1)
 	var j journal
 	if err := eachEvent(paths, j.survey); err != nil || len(paths) == 0 {
 		return announced, err
@@ -55,6 +65,7 @@ func recordMessages(to *stored.Recording, paths []string, h history.History, lat
 	err = eachEvent(paths, func(e *journalEvent) error {
 		isLost := !e.received && j.isLost(e)
 		e.at -= start.journal // negative during the setup
+		recordOps(e.at)
 		recordLosses(e.at)
 		if e.received {
 			to.Received(e.at, &e.message)

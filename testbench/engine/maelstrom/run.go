@@ -265,9 +265,6 @@ func writeFiles(out *testbench.Outcome, test string, hasJournal bool) error {
 	if err != nil {
 		return err
 	}
-	for _, op := range out.History {
-		recording.Op(op)
-	}
 	store := filepath.Join(out.Meta.Dir, "store", test)
 	var journal []string
 	if hasJournal {
@@ -276,7 +273,7 @@ func writeFiles(out *testbench.Outcome, test string, hasJournal bool) error {
 		}
 	}
 	latency := time.Duration(out.Options.LatencyMs) * time.Millisecond
-	out.Run.Started, err = recordMessages(recording, journal, out.History, latency, announcedStart(store))
+	out.Run.Started, err = record(recording, journal, out.History, latency, announcedStart(store))
 	err = errors.Join(err, recording.Close())
 	if len(journal) == 0 {
 		err = errors.Join(err, linkMessages(out.Meta.Dir, test))

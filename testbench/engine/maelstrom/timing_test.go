@@ -105,3 +105,24 @@ func TestLateDeliveriesCauseAWarning(t *testing.T) {
 		}
 	}
 }
+
+func TestLaterOperationsDoNotCountAgainstTheLimitOfEarlierMessages(t *testing.T) {
+	paths, _ := filepath.Glob("testdata/net-journal/*.fressian")
+	dir := t.TempDir()
+	recording, err := stored.NewRecording(dir, 1<<20)
+	if err != nil || len(paths) == 0 {
+		t.Fatal(err, paths)
+	}
+	long := []byte(`"` + strings.Repeat("x", 2<<20) + `"`)
+	h := history.History{
+		{Type: history.Invoke, F: "read"}, {Index: 1, Type: history.OK, F: "read", Time: time.Hour, Value: long},
+	}
+	if _, err := record(recording, paths, h, 0, time.Time{}); err != nil || recording.Close() != nil {
+		t.Fatal(err)
+	}
+	ops, _ := os.ReadFile(filepath.Join(dir, stored.HistoryFile))
+	messages, _ := os.ReadFile(filepath.Join(dir, stored.MessagesFile))
+	if warning := recording.Warning(); warning != "" || len(ops) < len(long) || len(messages) == 0 {
+		t.Errorf("%d bytes of history and %d of messages: %s", len(ops), len(messages), warning)
+	}
+}
