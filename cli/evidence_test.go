@@ -74,7 +74,7 @@ func answerOf(t *testing.T, run *trace.Run, value string) (a answer) {
 		}
 	}
 	for _, h := range followed.Held {
-		a.partitions += len(h.Partitions)
+		a.partitions += h.Partitions
 	}
 	for _, s := range followed.Steps {
 		if s.Event != trace.State && (s.Actor == trace.Stdin || s.Actor == trace.Stdout && s.Peer[0] == 'n') {

@@ -28,13 +28,13 @@ type journalEvent struct {
 	message  network.Message
 }
 
-// record converts the history and the journal files of a test into the records that the other engines write. It writes
-// both in the order of time, so that the size limit takes effect when the run reached it.
+// recordTest converts the history and the journal files of a test into the records that the other engines write. It
+// writes both in the order of time, so that the size limit takes effect when the run reached it.
 //
 // The journal does not mark lost messages. A message between nodes counts as lost if it was not received within the
-// longest time that any other message took. record returns the start of the history, which is announced unless the
+// longest time that any other message took. recordTest returns the start of the history, which is announced unless the
 // journal corrects it.
-func record(to *stored.Recording, paths []string, h history.History, latency time.Duration,
+func recordTest(to *stored.Recording, paths []string, h history.History, latency time.Duration,
 	announced time.Time) (started time.Time, err error) {
 	ops := h // not recorded yet
 	recordOps := func(until time.Duration) {

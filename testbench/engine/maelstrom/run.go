@@ -273,7 +273,7 @@ func writeFiles(out *testbench.Outcome, test string, hasJournal bool) error {
 		}
 	}
 	latency := time.Duration(out.Options.LatencyMs) * time.Millisecond
-	out.Run.Started, err = record(recording, journal, out.History, latency, announcedStart(store))
+	out.Run.Started, err = recordTest(recording, journal, out.History, latency, announcedStart(store))
 	err = errors.Join(err, recording.Close())
 	if len(journal) == 0 {
 		err = errors.Join(err, linkMessages(out.Meta.Dir, test))

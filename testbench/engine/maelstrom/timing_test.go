@@ -117,7 +117,7 @@ func TestLaterOperationsDoNotCountAgainstTheLimitOfEarlierMessages(t *testing.T)
 	h := history.History{
 		{Type: history.Invoke, F: "read"}, {Index: 1, Type: history.OK, F: "read", Time: time.Hour, Value: long},
 	}
-	if _, err := record(recording, paths, h, 0, time.Time{}); err != nil || recording.Close() != nil {
+	if _, err := recordTest(recording, paths, h, 0, time.Time{}); err != nil || recording.Close() != nil {
 		t.Fatal(err)
 	}
 	ops, _ := os.ReadFile(filepath.Join(dir, stored.HistoryFile))

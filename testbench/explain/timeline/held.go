@@ -22,8 +22,11 @@ type Hold struct {
 	Lost  int           `json:"lost,omitempty"` // messages from Node to To that were lost meanwhile
 	Why   string        `json:"why,omitempty"`  // of the first of them
 
-	// Partitions are those that cut the link from Node to To meanwhile.
-	Partitions []Partition `json:"partitions,omitempty"`
+	// Partitions is the number of partitions that cut the link from Node to To meanwhile. The first began at CutFrom, and
+	// the last ended at CutUntil.
+	Partitions int           `json:"partitions,omitempty"`
+	CutFrom    time.Duration `json:"cut_from_ns,omitempty"`
+	CutUntil   time.Duration `json:"cut_until_ns,omitempty"`
 
 	cause string // the message that the actor handled when it sent the value
 }
@@ -69,7 +72,7 @@ func (v *ValueTrace) holds(recording *claim.Recording) ([]Hold, error) {
 		return nil
 	})
 	for i := range all {
-		all[i].Partitions = partitions.during(&all[i])
+		partitions.addTo(&all[i])
 	}
 	return all, err
 }
@@ -97,13 +100,11 @@ func nameCallers(r *trace.Run, all []Hold) error {
 func (h *Hold) String() string {
 	text := fmt.Sprintf("%s held it for %s before sending it to %s at %s",
 		strings.TrimSpace(h.Node+" "+h.Actor), Short(h.Until-h.From), h.To, report.Seconds(h.Until))
-	switch all := h.Partitions; {
-	case len(all) == 1:
-		text += fmt.Sprintf(": the partition from %s to %s cut that link", report.Seconds(all[0].From),
-			report.Seconds(all[0].Until))
-	case len(all) > 1:
-		text += fmt.Sprintf(": %d partitions between %s and %s cut that link", len(all), report.Seconds(all[0].From),
-			report.Seconds(all[len(all)-1].Until))
+	switch from, until := report.Seconds(h.CutFrom), report.Seconds(h.CutUntil); {
+	case h.Partitions == 1:
+		text += fmt.Sprintf(": the partition from %s to %s cut that link", from, until)
+	case h.Partitions > 1:
+		text += fmt.Sprintf(": %d partitions between %s and %s cut that link", h.Partitions, from, until)
 	}
 	if h.Lost > 0 {
 		text += fmt.Sprintf("; meanwhile, %s %s", report.Plural(h.Lost, "message was", "messages were"),

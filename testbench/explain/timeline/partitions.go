@@ -9,19 +9,13 @@ import (
 	"eddy/workload/history"
 )
 
-// Partition is a period in which the nemesis cut some links.
-type Partition struct {
-	From  time.Duration `json:"from_ns"`
-	Until time.Duration `json:"until_ns"` // the end of the history, if the partition never healed
+// partition is a period in which the nemesis cut some links.
+type partition struct {
+	from, until time.Duration       // until is the end of the history if the partition never healed
+	senders     map[string][]string // for each node, the nodes whose messages it does not receive
 }
 
-// cut is a partition with its links.
-type cut struct {
-	Partition
-	senders map[string][]string // for each node, the nodes whose messages it does not receive
-}
-
-type partitions []cut
+type partitions []partition
 
 // partitionsOf reads the partitions of a history. Each lasts from the completion of the operation that starts it to the
 // next operation that stops it or starts another.
@@ -32,10 +26,10 @@ func partitionsOf(h history.History) (all partitions) {
 		var result []json.RawMessage
 		starts := op.F == "start-partition" && json.Unmarshal(op.Value, &result) == nil && len(result) == 2
 		if open {
-			all[len(all)-1].Until, open = op.Time, !starts && op.F != "stop-partition"
+			all[len(all)-1].until, open = op.Time, !starts && op.F != "stop-partition"
 		}
 		if starts {
-			c := cut{Partition{op.Time, op.Time}, make(map[string][]string)}
+			c := partition{from: op.Time, until: op.Time}
 			if json.Unmarshal(result[1], &c.senders) != nil || c.senders == nil {
 				c.senders = make(map[string][]string)
 			}
@@ -48,18 +42,20 @@ func partitionsOf(h history.History) (all partitions) {
 // addLoss notes the link of a message that a partition dropped. The history of a large cluster does not list the links.
 func (all partitions) addLoss(m *trace.Message) {
 	for _, c := range all {
-		if m.Why == "partition" && c.From <= m.At && m.At <= c.Until && !slices.Contains(c.senders[m.Dest], m.Src) {
+		if m.Why == "partition" && c.from <= m.At && m.At <= c.until && !slices.Contains(c.senders[m.Dest], m.Src) {
 			c.senders[m.Dest] = append(c.senders[m.Dest], m.Src)
 		}
 	}
 }
 
-// during returns the partitions that cut the link of a hold during any part of it.
-func (all partitions) during(h *Hold) (found []Partition) {
+// addTo names the partitions that cut the link of a hold during any part of it.
+func (all partitions) addTo(h *Hold) {
 	for _, c := range all {
-		if c.From < h.Until && h.From < c.Until && slices.Contains(c.senders[h.To], h.Node) {
-			found = append(found, c.Partition)
+		if c.from < h.Until && h.From < c.until && slices.Contains(c.senders[h.To], h.Node) {
+			if h.Partitions++; h.Partitions == 1 {
+				h.CutFrom = c.from
+			}
+			h.CutUntil = c.until
 		}
 	}
-	return found
 }
