@@ -22,8 +22,8 @@ type Hold struct {
 	Lost  int           `json:"lost,omitempty"` // messages from Node to To that were lost meanwhile
 	Why   string        `json:"why,omitempty"`  // of the first of them
 
-	// Partitions is the number of partitions that cut the link from Node to To meanwhile. The first began at CutFrom, and
-	// the last ended at CutUntil.
+	// Partitions is the number of partitions that cut the link from Node to To meanwhile. The first began at CutFrom,
+	// and the last ended at CutUntil.
 	Partitions int           `json:"partitions,omitempty"`
 	CutFrom    time.Duration `json:"cut_from_ns,omitempty"`
 	CutUntil   time.Duration `json:"cut_until_ns,omitempty"`
