@@ -136,7 +136,7 @@ func TestAnotherSeedIsAnotherRun(t *testing.T) {
 
 func TestReplayCommandMakesTheRunAgain(t *testing.T) {
 	o, c := challengeOptions(t, "3c", 77)
-	o.Loss, o.NemesisInterval = 0.125, 1500*time.Millisecond
+	o.Loss, o.NemesisInterval, o.Stalls = 0.125, 1500*time.Millisecond, "on"
 	s := simulated(t, o, "--strategy flood --topology tree:3")
 	line := s.Command()
 	if !strings.HasPrefix(line, "eddy sim broadcast --seed 77 ") || !strings.HasSuffix(line, " -- --strategy flood --topology tree:3") {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"eddy/internal/stalls"
 	"eddy/testbench"
 	"eddy/testbench/cluster/action"
 )
@@ -59,6 +60,9 @@ func independent(o testbench.Options, config Config, fails func(testbench.Option
 	apart = bare.WithActions(groups)
 	apart.Nemesis, apart.NemesisInterval, apart.Faults = testbench.FaultsOfMessages(o.Nemesis), o.NemesisInterval, o.Faults
 	apart.Loss, apart.Preempt, apart.IndependentStreams = o.Loss, o.Preempt, true
+	if o.Stalls == stalls.On { // This seed has no stalls, or its streams would be independent. Another seed must not add any.
+		apart.Stalls = stalls.Off
+	}
 	for i := range uint64(independentTriesMax) {
 		if apart.Seed = o.Seed + i; fails(apart) {
 			return apart, true
