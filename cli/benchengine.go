@@ -98,9 +98,8 @@ func (c *benchCommand) withHeavierLoad(s sweep.Sweep) sweep.Sweep {
 	}
 	dash := slices.Index(append(slices.Clone(s.Command), "--"), "--")
 	replaced := func(arg string) bool {
-		name, _, _ := strings.Cut(arg, "=")
-		sets := func(flag string) bool { return strings.HasPrefix(flag, name+"=") }
-		return name != "--actor" && slices.ContainsFunc(c.heavier, sets)
+		name := arg[:strings.LastIndexByte(arg, '=')+1] // such as --rate= or --actor=gossip:mailbox=
+		return name != "" && slices.ContainsFunc(c.heavier, func(flag string) bool { return strings.HasPrefix(flag, name) })
 	}
 	kept := slices.Concat([]string{"bench"}, slices.DeleteFunc(slices.Clone(s.Command[:dash]), replaced), s.Command[dash:])
 	s.HeavierCommand = program.Command(cmdline.With(kept, c.heavier...))

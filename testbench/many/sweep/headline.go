@@ -87,7 +87,7 @@ func (s Sweep) tie(order []int) (text string, tied bool) {
 		}
 		level, separated = level && compared(best, &s.Rows[i], objective).same(), separated || standings[i].First > 1
 	}
-	simulatedTie := level && slices.Contains(differing, RefusedMessages) || len(differing) == 0 && best.Runs > 1
+	simulatedTie := level && slices.Contains(differing, RefusedMessages) || len(differing) == 0 && best.Runs > 1 && s.spread(objective) < matters
 	if separated || slices.Contains(differing, objective) || !s.onProcesses() && !simulatedTie {
 		return "", false
 	}

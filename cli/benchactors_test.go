@@ -1,0 +1,83 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"eddy/testbench/engine/maelstrom"
+	"eddy/testbench/many/sweep"
+)
+
+func TestALightLoadIsFollowedByACommandThatTellsTheSettingsApart(t *testing.T) {
+	t.Parallel()
+	run := inShell(t)
+	text, status := run("'my tools/eddy' bench broadcast --node-count 3 --time-limit 1 --seeds 2 --quiet --vary 'gossip/link/*:mailbox=2,1024' -- --strategy flood")
+	if status != 0 || !strings.Contains(text, "the load was too light") {
+		t.Fatalf("exit status %d\n%s", status, text)
+	}
+	if text, status = run(commandIn(t, text, "bench")); status != 0 || !strings.Contains(text, "Use mailbox=1024 for gossip/link/*. With 2, full mailboxes") {
+		t.Errorf("exit status %d\n%s", status, text)
+	}
+}
+
+func TestAPatternFailsASweepOnlyIfItMatchesInNoRun(t *testing.T) {
+	t.Parallel()
+	run := inShell(t)
+	const links = " --time-limit 1 --seeds 2 --quiet --actor 'gossip/link/*:mailbox=8'"
+	for command, want := range map[string]int{
+		"bench broadcast --vary node-count=1,2" + links:   0,
+		"bench broadcast --node-count 1" + links:          2,
+		"sim broadcast --no-store --node-count 1" + links: 2,
+	} {
+		if text, status := run("'my tools/eddy' " + command); status != want || strings.Contains(text, "matched no actor") != (want == 2) {
+			t.Errorf("%s: exit status %d\n%s", command, status, text)
+		}
+	}
+}
+
+func TestTheThroughputGoalExplainsWhyThereAreNoLinks(t *testing.T) {
+	t.Parallel()
+	text, status := inShell(t)("'my tools/eddy' bench broadcast --engine builtin --goal 'throughput, p99 < 20ms' --vary 'gossip/link/*:mailbox=1,256' --quiet")
+	if status != 2 || !strings.Contains(text, "uses one node by default") || !strings.Contains(text, "--node-count") {
+		t.Errorf("exit status %d\n%s", status, text)
+	}
+}
+
+func TestABudgetAddsSeedsWithoutAGoal(t *testing.T) {
+	s, _ := swept(t, "broadcast", "--node-count", "3", "--time-limit", "1", "--rate", "50", "--seeds", "1", "--budget", "600", "--vary", "strategy=batch,flood")
+	if s.Rows[0].Runs < 2 {
+		t.Errorf("one seed leaves the ranks uncertain, but there is only %d run", s.Rows[0].Runs)
+	}
+}
+
+func TestBenchAlternatesUnderMaelstromAndKeepsFinishedRunsAfterAnInterrupt(t *testing.T) {
+	dir := standIn(t)
+	calls, file := filepath.Join(dir, "calls"), filepath.Join(dir, "sweep.csv")
+	// The fourth run interrupts bench, and waits until bench has passed the interrupt on.
+	script := "#!/bin/sh\necho \"$*\" >>'" + calls + "'\nif [ $(wc -l <'" + calls + "') = 4 ]; then kill -INT $(cat '" + dir + "/pid'); sleep 60; fi\n" +
+		"exec '" + os.Getenv(maelstrom.Variable) + "' \"$@\"\n"
+	if err := os.WriteFile(filepath.Join(dir, "maelstrom"), []byte(script), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv(maelstrom.Variable, dir)
+	run := inShell(t)
+	text, status := run("echo $$ >'" + dir + "/pid'; exec 'my tools/eddy' bench broadcast --engine maelstrom --vary interval=50ms,1s --quiet --csv '" + file + "'")
+	if status != 2 || !strings.Contains(text, "Running under Maelstrom, 5 runs of each configuration, in about") || !strings.Contains(text, "interrupted after 1 run") {
+		t.Fatalf("exit status %d\n%s", status, text)
+	}
+	called, _ := os.ReadFile(calls)
+	var order []string
+	for line := range strings.Lines(string(called)) {
+		_, value, _ := strings.Cut(strings.TrimSpace(line), "--interval=")
+		order = append(order, value)
+	}
+	s, err := sweep.ReadFile(file)
+	if err != nil || strings.Join(order, " ") != "50ms 1s 50ms 1s" || s.Rows[0].Runs != 2 || s.Rows[1].Runs != 1 || s.Rows[1].Figures[sweep.RequestP99Ms].N == 0 {
+		t.Errorf("Maelstrom ran %q, and the file has %+v: %v", order, s.Rows, err)
+	}
+	if text, status := run("'my tools/eddy' bench broadcast --engine maelstrom --recovery 1s"); status != 2 || !strings.Contains(text, "Maelstrom always waits") {
+		t.Errorf("exit status %d\n%s", status, text)
+	}
+}
