@@ -104,7 +104,7 @@ tasks:
     silent: true
     cmds:
       - go build ./cmd/eddy
-      - ./eddy bench broadcast --engine builtin --node-count 3 --concurrency 30 --rate 4000 --time-limit 1 --recovery 1s --vary 'gossip/link/*:mailbox=1,32,256' --quiet {{.CLI_ARGS}} -- --strategy flood
+      - ./eddy bench broadcast --engine builtin --node-count 3 --concurrency 30 --rate 4000 --time-limit 1 --recovery 1s --vary 'gossip/link/*:mailbox=1,64,256' --quiet {{.CLI_ARGS}} -- --strategy flood
 
   bench-standing:
     desc: Compare all strategies of challenge 3d with bench/standing.csv

@@ -64,7 +64,7 @@ func TestBenchAlternatesUnderMaelstromAndKeepsFinishedRunsAfterAnInterrupt(t *te
 	t.Setenv(maelstrom.Variable, dir)
 	run := inShell(t)
 	text, status := run("echo $$ >'" + dir + "/pid'; exec 'my tools/eddy' bench broadcast --engine maelstrom --vary interval=50ms,1s --quiet --csv '" + file + "'")
-	if status != 2 || !strings.Contains(text, "Running under Maelstrom, 5 runs of each configuration, in about") || !strings.Contains(text, "interrupted after 1 run") {
+	if status != 2 || !strings.Contains(text, "Running under Maelstrom, 5 runs of each configuration, about") || !strings.Contains(text, "interrupted after 1 run") {
 		t.Fatalf("exit status %d\n%s", status, text)
 	}
 	called, _ := os.ReadFile(calls)

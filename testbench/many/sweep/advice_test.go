@@ -145,6 +145,15 @@ func TestTheTableShowsWhatDiffersAndExplainsItsMarks(t *testing.T) {
 	}
 }
 
+func TestAWideTableKeepsItsBounds(t *testing.T) {
+	s := worlds(random(), 3, 0.1, 1, 2)
+	s.Axes[0].Flag = strings.Repeat("long-flag-", 4)
+	s.Goal, _ = ParseGoal("messages-per-op, median < 1000000ms, max < 100ms")
+	if text := s.Table(); !strings.Contains(text, "200 no") {
+		t.Error(text)
+	}
+}
+
 func TestANoteFitsOnALine(t *testing.T) {
 	long := note{text: "limited by the load generator, which used " + strings.Repeat("much time ", 9)}
 	if got := long.line("mailbox=1", tableWidth); got != "mailbox=1: limited by the load generator" {

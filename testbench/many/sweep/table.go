@@ -61,8 +61,8 @@ const (
 	markInvalid = "invalid"
 )
 
-// table returns the ranks, the flags, and as many metrics as fit beside them, the most important first. With all set,
-// it also has the less important metrics that differ only by noise.
+// table returns the ranks, the flags, and as many metrics as fit beside them, the most important first. Metrics with
+// bounds always appear. With all set, it also has the less important metrics that differ only by noise.
 func (s Sweep) table(width int, all bool) table {
 	standings, _ := s.Standings()
 	t := table{order: s.ranked()}
@@ -103,7 +103,7 @@ func (s Sweep) table(width int, all bool) table {
 				return standings[i].Against[f].String()
 			})
 		}
-		if n > 0 && least(t.columns) > width {
+		if n > 0 && !slices.Contains(s.Goal.figures()[1:], f) && least(t.columns) > width {
 			if t.columns = t.columns[:before]; slices.Contains(clear, f) {
 				omitted = append(omitted, f.noun())
 			}
@@ -120,7 +120,7 @@ func (s Sweep) table(width int, all bool) table {
 func (s Sweep) addFigure(t *table, f Figure, noise bool) {
 	heading, mark := f.heading(), func(int) string { return "" }
 	if b := slices.IndexFunc(s.Goal.Bounds, func(b Bound) bool { return b.Figure == f }); b >= 0 {
-		heading += "\n" + strings.TrimSpace(s.Goal.Bounds[b].limit())
+		heading = strings.TrimSuffix(heading, f.unit()) + "\n" + strings.TrimSpace(s.Goal.Bounds[b].limit()) // The bound has the unit.
 		mark = func(i int) string {
 			return map[int]string{-1: markMissed, 0: markUnsure}[s.Goal.Bounds[b].surely(&s.Rows[i])]
 		}
