@@ -98,6 +98,7 @@ func (c *caller) await(ctx context.Context, l *loop, delivery Delivery) error {
 // deliver implements [inbox].
 func (c *caller) deliver(sig *signal) {
 	if c.sim != nil {
+		c.sim.ordering.operate()
 		effect{caller: c, parcel: parcel{sig: sig}}.send(c.sim)
 	} else {
 		c.receive(sig)

@@ -73,7 +73,8 @@ func (c *Context[M]) After(d time.Duration, m M) Timer {
 	return Timer{&t.due, c.loop.timers}
 }
 
-// Stop stops the actor, as [Ref.Stop] does. The actor still handles the messages that are already queued.
+// Stop stops the actor when the current handler returns. The actor still handles the messages that are queued by then,
+// and rejects later ones. Unlike [Ref.Stop], the request does not wait in the mailbox.
 func (c *Context[M]) Stop() { c.loop.stopRequested = true }
 
 // Source returns the trace origin to attach to a message that the current handler sends out of the system, such as a

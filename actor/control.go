@@ -19,9 +19,18 @@ type control struct {
 }
 
 func (c *control) Stall(delay func(system, path string) time.Duration) { c.sim.stallFor = delay }
-func (c *control) Order(search *orders.Search)                         { c.sim.ordering = newOrdering(c.sim, search) }
-func (c *control) Take(i int)                                          { c.sim.ordering.take(c.sim.ordering.choices[i]) }
-func (c *control) Waited() bool                                        { return c.sim.waited }
+func (c *control) Order(search *orders.Search) {
+	c.sim.ordering = newOrdering(c.sim, search, new(coroutines))
+}
+func (c *control) Take(i int)   { c.sim.ordering.take(c.sim.ordering.choices[i]) }
+func (c *control) Waited() bool { return c.sim.waited }
+
+func (c *control) Close() {
+	if o := c.sim.ordering; o != nil && o.current == nil { // Otherwise a handler is still blocked.
+		o.finishSteps()
+		o.pool.close()
+	}
+}
 
 func (c *control) Inspect(at time.Duration, system, path string) {
 	c.sim.ensureInvariants().inspected = &Step{At: at, System: system, Path: path}

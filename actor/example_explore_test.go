@@ -95,7 +95,7 @@ func ExampleExplore() {
 	//     6. ann handles the reply false
 	//     7. time passes until 1s
 	//     8. the test continues
-	// replay: EDDY_ORDER=3:1 go test -run '^TestAnnIsFirst$'
+	// replay: EDDY_ORDER=5:1 go test -run '^TestAnnIsFirst$'
 }
 
 func ExampleInvariant() {

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -27,8 +28,7 @@ type Bounds struct {
 	Runs int
 	// Steps is the number of steps of a run whose order is varied. Later ones take the default order. The default is 1,000.
 	Steps int
-	// Delay is how long an actor may leave a message waiting while time passes, so that timers overtake it. The default
-	// is 100 ms. If it is negative, time passes only while all actors are idle.
+	// Delay is how long each message may wait while time passes, so that timers overtake it. The default is 100 ms. If it is negative, time passes only while all actors are idle.
 	Delay time.Duration
 	// Unreduced also runs the orders that only swap independent steps. A test needs that if its actors share variables,
 	// such as a list of events to which all of them append.
@@ -48,12 +48,12 @@ type Exploration struct {
 // until one order fails. Each call gets a new [Simulator], which the test drives as usual, with [Simulator.Run], [Call]
 // or [System.Stop]. The test must be deterministic, and must keep nothing from one call to the next.
 //
-// The orders are those that live actors can produce. Other actors may run between two sends of a handler or of the test,
-// and a timer may fire while messages wait. Orders that only swap independent steps count as one, which assumes that
-// actors share no variables. The test itself may read any variable whenever it has control, and so may the work of [Do].
+// The orders are those that live actors can produce. Other actors may run before each send or spawn of a handler or of the
+// test, and a timer may fire while messages wait. Orders that only swap independent steps count as one, which assumes that
+// actors share no variables, except in the work of [Do]. The test may read any variable right after it has waited.
 //
-// An order fails if test returns an error or panics, if an [Invariant] is broken, or if an actor panics in a system that
-// has no [WithObserver] option. Explore then fails t with a failing order that deviates as little as possible from the
+// An order fails if test returns an error or panics, if an [Invariant] is broken, if actors wait for space in each other's
+// mailboxes, or if an actor panics in a system that has no [WithObserver] option. Explore then fails t with a failing order that deviates as little as possible from the
 // default order, as a list of steps, and with the command that replays it. If test fails t itself, Explore prints the
 // current order. If the bounds are reached, Explore tries some random orders as well, and logs what it has not covered.
 func Explore(t Tester, bounds Bounds, test func(*Simulator) error) Exploration {
@@ -65,14 +65,15 @@ func Explore(t Tester, bounds Bounds, test func(*Simulator) error) Exploration {
 	bounds.Runs, bounds.Steps = cmp.Or(bounds.Runs, defaultRuns), cmp.Or(bounds.Steps, defaultSteps)
 	bounds.Delay = max(cmp.Or(bounds.Delay, defaultDelay), 0)
 	e := &explorer{t: t, bounds: bounds, test: test, failedBefore: t.Failed()}
+	defer e.pool.close()
 	if text := os.Getenv(orderVariable); text != "" {
 		e.replay(text)
 	} else if !e.checkDeterminism() || !e.search() {
 		e.result.NotCovered = ""
 	} else if e.result.NotCovered != "" {
-		t.Logf("%d orders passed, but the search is not complete: %s", e.result.Orders, e.result.NotCovered)
-	} else {
-		t.Logf("every order passed (%d in all), with actors up to %v late", e.result.Orders, bounds.Delay)
+		t.Logf("no order failed (%d in all), but the search is not complete: %s", e.result.Orders, e.result.NotCovered)
+	} else if !e.failedBefore { // Otherwise an order may have failed t unnoticed.
+		t.Logf("every order passed (%d in all), with timers overtaking a message by up to %v", e.result.Orders, bounds.Delay)
 	}
 	return e.result
 }
@@ -97,6 +98,7 @@ type explorer struct {
 	test         func(*Simulator) error
 	failedBefore bool // t had failed before the call
 	result       Exploration
+	pool         coroutines
 }
 
 // run calls the test function. If that fails t itself, even by ending the goroutine, run prints the order.
@@ -111,7 +113,7 @@ func (e *explorer) run(r *exploredRun) *exploredRun {
 	}()
 	e.result.Runs++
 	r.bounds = e.bounds
-	r.run(e.test)
+	r.run(e.test, &e.pool)
 	return r
 }
 
@@ -177,7 +179,10 @@ func (e *explorer) replay(text string) {
 	}
 	r := following(order)
 	r.story = &story{}
-	if e.run(r); r.err != nil {
+	if e.run(r); !slices.Equal(r.order, order) {
+		e.t.Logf("%s=%v does not fit this test, which may have changed since, so it runs in the order %v", orderVariable, order, r.order)
+	}
+	if r.err != nil {
 		e.report(order, false)
 		return
 	}

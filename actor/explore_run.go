@@ -30,6 +30,7 @@ type exploredRun struct {
 	order      orders.Order // the choices that were made
 	choices    []int        // the number of choices at each step
 	steps      int
+	waits      int   // how often the test has waited for the actors
 	err        error // why the run has failed
 	failedTest bool  // the test function has failed its Tester
 }
@@ -46,10 +47,11 @@ const maxSteps = 1_000_000
 // errRunFailed unwinds the test function once its run has failed.
 var errRunFailed = errors.New("actor: this order has failed")
 
-func (r *exploredRun) run(test func(*Simulator) error) {
+func (r *exploredRun) run(test func(*Simulator) error, pool *coroutines) {
 	sim := NewSimulator(1)
-	r.ordering = newOrdering(sim, r.search)
-	sim.ordering, r.ordering.exploring, r.ordering.test.splits = r.ordering, r, true
+	r.ordering = newOrdering(sim, r.search, pool)
+	sim.ordering, r.ordering.exploring = r.ordering, r
+	defer r.ordering.finishSteps()
 	if r.inspected != nil {
 		sim.ensureInvariants().inspected = &Step{At: r.inspected.At, System: r.inspected.System, Path: r.inspected.Path}
 	}
@@ -66,6 +68,9 @@ func (r *exploredRun) run(test func(*Simulator) error) {
 		}
 	}()
 	r.fail(test(sim))
+	if r.ordering.systems == 0 || r.waits == 0 {
+		r.fail(errors.New("the test has not run any actor. Create its system on the Simulator that it is given, and wait with Run or Call"))
+	}
 }
 
 // fail makes the run fail, unless err is nil. The first failure counts.
@@ -86,16 +91,32 @@ func (r *exploredRun) Record(record *Record) {
 // drive takes steps on behalf of the test, which waits. The test continues when nothing is left to do before the time
 // until, or at any point after resumable, which may be nil, has begun to return true.
 func (r *exploredRun) drive(until time.Duration, resumable func() bool) {
-	r.resumableAt, r.ordering.replied = never, 0
+	r.resumableAt, r.ordering.replied, r.waits = never, 0, r.waits+1
 	for r.step(until, resumable) {
+	}
+}
+
+// pause takes steps until the test makes its next operation, which it does immediately in the default order.
+func (r *exploredRun) pause() {
+	o := r.ordering
+	for paused := o.sim.time; ; {
+		o.list()
+		since := min(o.waitingSince(), paused)
+		o.choices = slices.Insert(o.choices, 0, choice{kind: testOperates})
+		if at, found := o.sim.events.next(); found && at <= later(since, r.bounds.Delay) {
+			o.choices = append(o.choices, choice{kind: timePasses})
+		}
+		if r.take() == testOperates {
+			return
+		}
 	}
 }
 
 // stepOnce implements [Simulator.Step]. The test may look at anything afterwards.
 func (r *exploredRun) stepOnce() bool {
-	r.resumableAt = never
+	r.resumableAt, r.waits = never, r.waits+1
 	stepped := r.step(never, nil)
-	if stepped && r.ordering.sim.running == nil {
+	if stepped && r.ordering.inTest() {
 		r.ordering.choices = append(r.ordering.choices[:0], choice{kind: testContinues})
 		r.take()
 	}
@@ -107,9 +128,7 @@ func (r *exploredRun) step(until time.Duration, resumable func() bool) bool {
 	o := r.ordering
 	o.list()
 	idle, since := len(o.choices) == 0, o.waitingSince()
-	if !o.test.isEmpty() {
-		since = min(since, o.test.since)
-	} else if resumable != nil && resumable() {
+	if resumable != nil && resumable() {
 		r.resumableAt = min(r.resumableAt, o.sim.time)
 		idle, since = false, min(since, r.resumableAt)
 		o.choices = append(o.choices, choice{kind: testContinues})
@@ -134,7 +153,7 @@ func (r *exploredRun) step(until time.Duration, resumable func() bool) bool {
 // take chooses one of the listed steps and takes it.
 func (r *exploredRun) take() choiceKind {
 	o := r.ordering
-	if o.sim.running != nil || o.sim.inEvent { // A handler or an event has blocked, which makes all of this one step.
+	if !o.inTest() { // An event has blocked, which makes all of this one step.
 		o.touchAll()
 		c := o.choices[0]
 		if c.kind != testContinues {

@@ -26,10 +26,10 @@ func (s *story) add(o *ordering, c choice, deviates bool) {
 		return
 	}
 	line := storyLine{text: c.describe(true), deviates: deviates}
-	continues := c.kind == testSends || c.kind == actorSteps && !c.actor.outbox.isEmpty()
-	wasTest := s.latest.kind == testContinues || s.latest.kind == testSends || len(s.lines) == 0
+	continues := c.kind == testOperates || c.kind == actorSteps && c.actor.stepping
+	wasTest := s.latest.kind == testContinues || s.latest.kind == testOperates || len(s.lines) == 0
 	switch {
-	case continues && !deviates && (s.latest == c || c.kind == testSends && wasTest):
+	case continues && !deviates && (s.latest == c || c.kind == testOperates && wasTest):
 		return
 	case c.kind == timePasses:
 		at, _ := o.sim.events.next()
@@ -111,7 +111,7 @@ func (c choice) describe(withContents bool) string {
 	case timerExpires:
 		return "is told that a timer is due"
 	case eventRuns:
-		return "an event of the simulator runs"
+		return "a Call times out, or an event of Simulator.At runs"
 	case timePasses:
 		return "time passes"
 	}
@@ -123,12 +123,10 @@ func (q *simQueue) describeNext(withContents bool) string {
 	l := q.actor
 	var p parcel
 	switch {
-	case !q.outbox.isEmpty():
+	case q.stepping:
 		return "continues its handler"
 	case l.phase == starting:
 		return "starts"
-	case l.phase == finishing:
-		return "terminates"
 	case l.phase == restarting:
 		return "continues its restart"
 	case q.kept.len() > 0:

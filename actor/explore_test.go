@@ -162,6 +162,84 @@ func TestATimeoutOvertakesAReplyOnlyWithinTheDelay(t *testing.T) {
 	actor.Explore(t, actor.Bounds{Delay: -1}, asking(time.Nanosecond))
 }
 
+// Each of these programs has two outcomes on a live system.
+func TestExploreReachesTheOutcomesOfADescheduledSender(t *testing.T) {
+	for name, program := range map[string]func(*actor.Simulator, *actor.System) any{
+		"a new actor gets ahead of its spawner": func(sim *actor.Simulator, sys *actor.System) any {
+			var got []int
+			sink := collector(sys, "sink", &got)
+			spawnHandler(sys, "parent", func(c *actor.Context[int], _ int) {
+				actor.Spawn(c, "child", func(*actor.Context[int]) actor.Actor[int] { sink.Send(1); return &account{} })
+				sink.Send(2)
+			}).Send(0)
+			sim.Run(time.Second)
+			return got
+		},
+		"an actor terminates between two sends": func(sim *actor.Simulator, sys *actor.System) any {
+			ref := spawnHandler(sys, "a", func(c *actor.Context[int], _ int) { c.Stop() })
+			ref.Send(1)
+			defer sim.Run(time.Second)
+			return ref.Send(2)
+		},
+		"a mailbox empties between two sends": func(sim *actor.Simulator, sys *actor.System) (second any) {
+			sink := collector(sys, "sink", new([]int), actor.Capacity(1))
+			spawnHandler(sys, "a", func(*actor.Context[int], int) { sink.Send(1); second = sink.Send(2) }).Send(0)
+			sim.Run(time.Second)
+			return second
+		},
+		"a blocked sender is overtaken": func(sim *actor.Simulator, sys *actor.System) any {
+			var got []int
+			sink := collector(sys, "sink", &got, actor.Capacity(1), actor.WhenFull(actor.Wait))
+			sink.Send(1)
+			forwarder(sys, "relay", sink).Send(2)
+			sink.Send(3)
+			sim.Run(time.Second)
+			return got
+		},
+		"an event lets a deadline pass": func(sim *actor.Simulator, sys *actor.System) (late any) {
+			sim.At(2*time.Millisecond, func() {})
+			spawnHandler(sys, "a", func(c *actor.Context[time.Duration], by time.Duration) { late = c.Elapsed() > by }).Send(time.Millisecond)
+			sim.Run(time.Second)
+			return late
+		},
+	} {
+		outcomes := make(map[string]bool)
+		actor.Explore(t, actor.Bounds{}, func(sim *actor.Simulator) error {
+			outcomes[fmt.Sprint(program(sim, actor.NewSystem("s", sim)))] = true
+			return nil
+		})
+		if len(outcomes) != 2 {
+			t.Errorf("%s: the outcomes are %v", name, outcomes)
+		}
+	}
+}
+
+func TestExploreReportsADeadlockAndATestThatRunsNothing(t *testing.T) {
+	mustContain(t, failure(t, actor.Bounds{}, func(sim *actor.Simulator) error {
+		sys := actor.NewSystem("s", sim)
+		refs := make([]actor.Ref[int], 2)
+		for i := range refs {
+			refs[i] = spawnHandler(sys, fmt.Sprint("a", i), func(_ *actor.Context[int], n int) {
+				for range n {
+					refs[1-i].Send(0)
+				}
+			}, actor.Capacity(1), actor.WhenFull(actor.Wait))
+		}
+		refs[0].Send(2)
+		refs[1].Send(2)
+		sim.Run(time.Second)
+		return nil
+	}), "deadlock: a", "waits for space in the mailbox of")
+	stacks := make([]byte, 1<<20)
+	if strings.Contains(string(stacks[:runtime.Stack(stacks, true)]), "actor.(*coroutines)") {
+		t.Error("a coroutine is left")
+	}
+	mustContain(t, failure(t, actor.Bounds{}, func(sim *actor.Simulator) error {
+		collector(actor.NewSystem("s", sim), "a", new([]int)).Send(1)
+		return nil
+	}), "has not run any actor")
+}
+
 func TestExploreSaysWhatItHasNotCovered(t *testing.T) {
 	crowd := func(sim *actor.Simulator) error {
 		sys := actor.NewSystem("s", sim)
@@ -331,7 +409,7 @@ func runDrawn(sim *actor.Simulator, seed uint64) string {
 		history, idles := new([]string), random.IntN(4) == 0
 		opts := []actor.Option{actor.EndsAlone(), actor.Restarts(random.IntN(2), time.Hour)}
 		if random.IntN(3) == 0 {
-			opts = append(opts, actor.Capacity(1+random.IntN(2)), actor.WhenFull([]actor.Overflow{actor.Reject, actor.DropOldest}[random.IntN(2)]))
+			opts = append(opts, actor.Capacity(1+random.IntN(2)), actor.WhenFull([]actor.Overflow{actor.Reject, actor.DropOldest, actor.Wait}[random.IntN(3)]))
 		}
 		if random.IntN(3) == 0 {
 			opts = append(opts, actor.Backoff(30*time.Millisecond, time.Second))
@@ -382,8 +460,11 @@ func TestTheReducedSearchReachesTheSameFinalStates(t *testing.T) {
 				found[runDrawn(sim, seed)] = true
 				return nil
 			})
-			if inner.Failed() {
+			if inner.Failed() && !strings.HasPrefix(inner.errors[0], "deadlock") {
 				t.Fatalf("seed %d: %s", seed, inner.errors[0])
+			}
+			if inner.Failed() {
+				return map[string]bool{"deadlock": true}, result
 			}
 			return found, result
 		}
@@ -392,6 +473,9 @@ func TestTheReducedSearchReachesTheSameFinalStates(t *testing.T) {
 			continue
 		}
 		all, many := outcomes(actor.Bounds{Unreduced: true, Runs: 1500})
+		if reduced["deadlock"] && many.NotCovered != "" {
+			continue
+		}
 		for outcome := range all { // Even an incomplete search must find nothing else.
 			if !reduced[outcome] {
 				t.Fatalf("seed %d: the reduced search (%+v) has missed:\n%s", seed, few, outcome)

@@ -189,6 +189,23 @@ func TestBackoffGrowsToItsMaximumAndStartsAgainAfterRecovery(t *testing.T) {
 	}
 }
 
+func TestStopTakesEffectWhenItsHandlerReturns(t *testing.T) {
+	onBoth(t, func(t *testing.T, on actor.Executor) {
+		sys, handled := actor.NewSystem("s", on), make(chan string, 2)
+		ref := actor.Spawn(sys, "a", newStepper)
+		do(t, ref, func(*actor.Context[step]) { // A live actor takes these two messages in one burst.
+			ref.Send(func(c *actor.Context[step]) { c.Stop() })
+			ref.Send(func(*actor.Context[step]) {
+				handled <- "queued before the stop"
+				ref.Send(func(*actor.Context[step]) { handled <- "sent after the stop" })
+			})
+		})
+		if err := sys.Stop(testTimeout); err != nil || len(handled) != 1 {
+			t.Errorf("%d messages were handled after Stop, expected 1 (%v)", len(handled), err)
+		}
+	})
+}
+
 func TestActorThatNeverStartsCanBeStopped(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("s", on, actor.WithObserver(nil))

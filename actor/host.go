@@ -24,12 +24,15 @@ func (sim *Simulator) NewHost() *Host { return &Host{executor: sim, simulator: s
 
 // SetClock sets the host's time of day ahead of the Simulator's, or behind it for a negative value. It changes Now
 // only: Elapsed and timers use the monotonic clock.
-func (h *Host) SetClock(ahead time.Duration) { h.clockOffset = ahead }
+func (h *Host) SetClock(ahead time.Duration) {
+	h.simulator.ordering.touchAll()
+	h.clockOffset = ahead
+}
 
 // Pause suspends the host as SIGSTOP suspends a process. Until [Host.Resume] is called, none of its actors handles a
 // message and none of their timers fires. Messages to its actors are queued.
 func (h *Host) Pause() {
-	if !h.paused {
+	if h.simulator.ordering.touchAll(); !h.paused {
 		h.paused = true
 		h.simulator.pausedHosts++
 	}
@@ -38,7 +41,7 @@ func (h *Host) Pause() {
 // Resume ends a pause. Actors receive the queued messages in order of arrival, and the timers that became due. The
 // functions that were passed to [Host.Enter] during the pause run immediately.
 func (h *Host) Resume() {
-	if !h.paused {
+	if h.simulator.ordering.touchAll(); !h.paused {
 		return
 	}
 	h.paused = false

@@ -1,6 +1,7 @@
 package actor
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -46,9 +47,13 @@ func Invariant(s Scope, name string, check func() error) {
 // live.
 //
 // StateOf is for the checks of [Invariant], and for tests between steps. The caller must not modify the state. StateOf
-// panics if a simulated handler calls it, because a live one could not get the result.
+// panics if a simulated handler calls it, because a live one could not get the result, and if the state has the type *T.
 func StateOf[T any](s Scope, system, path string) (state T, found bool) {
-	state, found = incarnationAt(s.system(), address{system, path}).(T)
+	incarnation := incarnationAt(s.system(), address{system, path})
+	if _, isPointer := incarnation.(*T); isPointer {
+		panic(fmt.Sprintf("actor: the state of %s is a pointer: use StateOf[%T]", path, incarnation))
+	}
+	state, found = incarnation.(T)
 	return state, found
 }
 
@@ -72,7 +77,7 @@ type InvariantError struct {
 
 func (e *InvariantError) Error() string {
 	text := fmt.Sprintf("invariant %q is broken at %.3f s, after %s of %s has handled %s: %v",
-		e.Name, e.At.Seconds(), e.Path, e.System, strings.TrimSpace(e.Message+" "+e.Contents), e.Err)
+		e.Name, e.At.Seconds(), cmp.Or(e.Path, "the root"), e.System, strings.TrimSpace(e.Message+" "+e.Contents), e.Err)
 	if len(e.Changes) > 0 {
 		text += "\nThe step has changed:\n  " + strings.Join(e.Changes, "\n  ")
 	}
@@ -87,6 +92,7 @@ type invariants struct {
 	watched   map[address]*watchedActor
 	due       []*invariant // those to check when the outermost step ends
 	checking  *invariant   // the one whose check is running
+	postponed bool         // that check has met a suspended handler, at whose end it will run again
 	broken    *InvariantError
 	inspected *Step         // the steps before which the actor's fields are saved; may be nil
 	before    []inspect.Row // those fields
@@ -114,6 +120,21 @@ type invariant struct {
 
 func (inv *invariant) hasEnded() bool {
 	return inv.owner != nil && (inv.owner.restarts != inv.incarnation || !inv.owner.phase.active()) || !inv.sys.isCurrent()
+}
+
+// isSuspended reports whether a handler of the invariant's actor or system is suspended, and may have changed only a part
+// of its state.
+func (inv *invariant) isSuspended(sim *Simulator) bool {
+	if inv.owner != nil {
+		q := inv.owner.simQueue()
+		q.read(aspectState)
+		return q.stepping
+	}
+	if sim.ordering == nil {
+		return false
+	}
+	inv.sys.root.simQueue().touch(aspectInvariant)
+	return slices.ContainsFunc(sim.ready, func(q *simQueue) bool { return q.stepping && q.actor.id.sys == inv.sys })
 }
 
 // isCurrent reports whether a simulated system is neither stopping nor replaced.
@@ -200,7 +221,15 @@ func incarnationAt(sys *System, a address) any {
 		sim.ordering.touchAll() // Any step might spawn it.
 		return nil
 	}
-	if l.simQueue().read(aspectState); !l.phase.active() || !l.id.sys.isCurrent() {
+	q := l.simQueue()
+	if o := sim.ordering; q.stepping && o.inTest() {
+		o.exploring.drive(sim.time, func() bool { return !q.stepping })
+	}
+	if q.read(aspectState); q.stepping && sim.invariants.checking != nil {
+		sim.invariants.postponed = true
+		return nil
+	}
+	if !l.phase.active() || !l.id.sys.isCurrent() {
 		return nil
 	}
 	return l.typed.incarnation()
@@ -243,10 +272,11 @@ func (all *invariants) endStep(q *simQueue, s stepInProgress, nested bool) {
 		if inv.isDue = false; all.broken != nil || inv.hasEnded() {
 			continue
 		}
-		if inv.owner != nil {
-			inv.owner.simQueue().read(aspectState)
+		all.postponed = inv.isSuspended(q.simulator)
+		if all.postponed {
+			continue
 		}
-		if err := all.run(inv); err != nil {
+		if err := all.run(inv); err != nil && !all.postponed {
 			all.broken = all.describe(inv, err, s)
 		}
 	}

@@ -108,6 +108,11 @@ func TestABrokenInvariantPanicsUnlessItIsHandledOrIgnored(t *testing.T) {
 	if text := fmt.Sprint(run(actor.NewSimulator(1), func() error { panic("oops") })); !strings.Contains(text, "its check panicked: oops at ") {
 		t.Error(text)
 	}
+	sending := actor.NewSimulator(1)
+	other := actor.Spawn(actor.NewSystem("other", sending), "a", newAccount)
+	if text := fmt.Sprint(run(sending, func() error { other.Send(1); return nil })); !strings.Contains(text, "may only read") {
+		t.Error(text)
+	}
 	sim := actor.NewSimulator(1)
 	if sim.CheckInvariants(nil); run(sim, func() error { return cause }) != nil {
 		t.Error("an ignored invariant was checked")
@@ -137,6 +142,36 @@ func TestStatesCanBeReadOnlyBetweenSimulatedSteps(t *testing.T) {
 	if _, found := actor.StateOf[*account](sys, "bank", "peeker"); found {
 		t.Error("a state of another type was found")
 	}
+	defer func() { mustContain(t, fmt.Sprint(recover()), "use StateOf[*actor_test.account]") }()
+	actor.StateOf[account](sys, "bank", "a")
+}
+
+// A handler is suspended between its sends, where its state may be inconsistent.
+func TestExploreChecksNoInvariantInTheMiddleOfAHandler(t *testing.T) {
+	actor.Explore(t, actor.Bounds{}, func(sim *actor.Simulator) error {
+		sys := actor.NewSystem("bank", sim)
+		sink, state := collector(sys, "sink", new([]int)), &account{}
+		even := func() error {
+			if state.balance%2 != 0 {
+				return errors.New("a half of a transfer is visible")
+			}
+			return nil
+		}
+		actor.Invariant(sys, "of the system", even)
+		teller := actor.Spawn(sys, "teller", func(c *actor.Context[actor.Reply[int]]) actor.Actor[actor.Reply[int]] {
+			actor.Invariant(c, "of the actor", func() error { actor.StateOf[any](c, "bank", "sink"); return even() })
+			return actor.Func[actor.Reply[int]](func(_ *actor.Context[actor.Reply[int]], r actor.Reply[int]) {
+				state.balance++
+				r.Send(1)
+				sink.Send(1)
+				sink.Send(2)
+				state.balance++
+			})
+		})
+		_, _ = actor.Call(teller, time.Second, func(r actor.Reply[int]) actor.Reply[int] { return r })
+		actor.StateOf[any](sys, "bank", "teller")
+		return even()
+	})
 }
 
 // The two deposits are independent, so only the invariant makes their order matter.

@@ -169,6 +169,7 @@ func (l *loop) hasEnded() bool {
 // isAlive is the negation of hasEnded, for callers whose behaviour depends on the result.
 func (l *loop) isAlive() bool {
 	if q, simulated := l.box.queue.(*simQueue); simulated {
+		q.simulator.ordering.operate()
 		q.read(aspectLife)
 	}
 	return !decide(l.id.sys.exec, l.hasEnded)

@@ -13,13 +13,12 @@ import (
 // to a search what each step touches; see package orders. The methods that the simulator calls do nothing on a nil
 // ordering.
 //
-// The steps are finer than those of a seeded run. Each send of a handler after the first is a step of its own (see
-// [outbox]), and so are the expiry of a timer, an actor's termination, and the passing of time. The clock changes only
-// in a step that depends on all others, so reading it creates no dependency.
+// The steps are finer than those of a seeded run. A handler takes one for each operation that other actors can observe
+// (see suspend.go), and the expiry of a timer and the passing of time are steps too. The clock changes only in a step that
+// depends on all others, so reading it creates no dependency.
 type ordering struct {
 	sim     *Simulator
 	search  *orders.Search // nil if the order is not part of a search
-	test    outbox         // the sends of the code that drives the simulator
 	timers  []*simQueue    // actors whose timer is due
 	events  []event        // other events that are due
 	choices []choice
@@ -28,6 +27,12 @@ type ordering struct {
 	idles   int // number of moments so far at which nothing was left to do
 
 	testID, eventID, clockID, outsideID orders.ID
+
+	pool        *coroutines
+	current     *simQueue // the actor whose coroutine is running, or nil
+	acted       bool      // the running code has made a visible operation in this step
+	indivisible bool      // the running code is inside an operation
+	finished    bool      // the run is over, and nothing is suspended any more
 
 	exploring *exploredRun // nil if the test bench chooses the steps
 }
@@ -40,6 +45,12 @@ type orderedActor struct {
 	stepped     time.Duration // the time of its latest step
 	timer       event         // its timer, while that is due
 	timerAt     time.Duration
+
+	coroutine *coroutine     // nil between its handlers
+	step      stepInProgress // the step that the coroutine has begun
+	ready     func() bool    // if not nil, the suspended handler can continue only while this returns true
+	awaits    *simQueue      // the full mailbox for which it waits, or nil
+
 	load, idles int // the messages that were sent to it since ordering.idles had that value
 }
 
@@ -57,6 +68,7 @@ const (
 	aspectLife                   // whether it has terminated
 	aspectTimer                  // its scheduled wake-up
 	aspectWork                   // the context of its calls of [Do]
+	aspectFamily                 // for a root: its children, which other actors and the test add to
 	aspectInvariant              // for a root: whatever the invariants of its system read
 )
 
@@ -72,14 +84,14 @@ const (
 	actorSteps choiceKind = iota
 	timerExpires
 	eventRuns
-	testSends
-	testContinues
+	testOperates  // the test makes its next visible operation
+	testContinues // the test has waited for the actors, and may now look at anything
 	timePasses
 )
 
-func newOrdering(sim *Simulator, search *orders.Search) *ordering {
+func newOrdering(sim *Simulator, search *orders.Search, pool *coroutines) *ordering {
 	return &ordering{
-		sim: sim, search: search,
+		sim: sim, search: search, pool: pool,
 		testID: search.Name(0, -1), eventID: search.Name(0, -2), clockID: search.Name(0, -3), outsideID: search.Name(0, -4),
 	}
 }
@@ -91,9 +103,9 @@ func (o *ordering) offer(c choice) orders.Choice {
 		return orders.Choice{ID: c.actor.ordered.id}
 	case timerExpires:
 		return orders.Choice{ID: c.actor.ordered.timerID}
-	case testSends:
+	case testOperates:
 		return orders.Choice{ID: o.testID}
-	case testContinues: // The test may look at anything.
+	case testContinues:
 		return orders.Choice{ID: o.testID, Mask: orders.Everything}
 	case eventRuns:
 		return orders.Choice{ID: o.eventID, Mask: orders.Everything}
@@ -125,7 +137,7 @@ func (o *ordering) hasDue() bool {
 		return false
 	}
 	o.collectDue()
-	return len(o.timers)+len(o.events)+len(o.test.effects) > 0
+	return len(o.timers)+len(o.events) > 0
 }
 
 // list sets o.choices to the steps that can happen at the current time. In the default order, which comes first, a step
@@ -133,11 +145,8 @@ func (o *ordering) hasDue() bool {
 func (o *ordering) list() {
 	o.collectDue()
 	o.choices = o.choices[:0]
-	if !o.test.isEmpty() {
-		o.choices = append(o.choices, choice{kind: testSends})
-	}
 	for _, q := range o.sim.ready {
-		if !q.stepping && q.pausedHost() == nil {
+		if a := q.ordered; q != o.current && (a.coroutine != nil || !q.stepping) && (a.ready == nil || a.ready()) && q.pausedHost() == nil {
 			o.choices = append(o.choices, choice{actorSteps, q})
 		}
 	}
@@ -160,7 +169,7 @@ func (o *ordering) waitingSince() time.Duration {
 			a, phase := c.actor.ordered, c.actor.actor.phase
 			if phase == starting {
 				since = min(since, a.launched.at)
-			} else if phase == finishing || !c.actor.outbox.isEmpty() || c.actor.kept.len() > 0 {
+			} else if a.coroutine != nil || c.actor.kept.len() > 0 {
 				since = min(since, a.stepped)
 			}
 			if len(a.arrivals) > 0 && phase != restarting {
@@ -176,13 +185,9 @@ func (o *ordering) take(c choice) {
 	sim := o.sim
 	switch q := c.actor; c.kind {
 	case actorSteps:
-		if q.outbox.isEmpty() {
-			q.step(true)
-		} else {
-			q.outbox.applyFirst(sim)
-		}
+		o.run(q)
 		sim.ready = slices.DeleteFunc(sim.ready, func(other *simQueue) bool { return other == q })
-		if q.ready = !q.outbox.isEmpty(); q.ready {
+		if q.ready = q.ordered.coroutine != nil; q.ready {
 			sim.ready = slices.Insert(sim.ready, 0, q)
 		} else if q.hasWork() {
 			q.makeReady()
@@ -195,10 +200,8 @@ func (o *ordering) take(c choice) {
 		e := o.events[0]
 		o.events = o.events[1:]
 		sim.runEvent(e)
-	case testSends:
-		o.test.applyFirst(sim)
-	case testContinues:
-		o.test.hasSent = false
+	case testOperates, testContinues:
+		o.acted = false
 	case timePasses:
 		sim.time, _ = sim.events.next()
 	}
@@ -250,6 +253,9 @@ func (o *ordering) touchAll() {
 func (o *ordering) touchOutside() {
 	if o != nil {
 		o.search.Write(o.outsideID, aspectState)
+		if l := o.sim.running; l != nil && l.isWorker() {
+			l.parent.simQueue().read(aspectWork)
+		}
 	}
 }
 
@@ -313,17 +319,25 @@ func (q *simQueue) left(p parcel) {
 // beginOrderedStep notes what a step of the actor touches, whatever its handler does.
 func (q *simQueue) beginOrderedStep() {
 	l, o := q.actor, q.simulator.ordering
-	q.ordered.stepped = o.sim.time
-	q.touch(aspectState)
+	if q.touch(aspectState); l.parent == nil && l.phase != starting {
+		q.touch(aspectFamily)
+	}
+	if l.phase != starting && l.box.capacity < DefaultCapacity { // Another sender may need the slot that this step frees.
+		o.acted = true
+	}
 	switch {
 	case l.phase == starting:
 		o.search.After(q.ordered.launched.depth)
 	case l.phase == restarting: // It looks through the mailbox for a signal.
 		q.touch(aspectTail)
-	case l.phase != finishing && len(q.ordered.arrivals) > 0:
+	case len(q.ordered.arrivals) > 0:
 		o.search.After(q.ordered.arrivals[0].depth)
 	}
-	if l.isWorker() {
-		l.parent.simQueue().read(aspectWork)
+}
+
+// cancellingWork notes that the current step cancels the context of the actor's calls of [Do].
+func (l *loop) cancellingWork() {
+	if q, simulated := l.box.queue.(*simQueue); simulated {
+		q.touch(aspectWork)
 	}
 }

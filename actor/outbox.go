@@ -3,17 +3,15 @@ package actor
 import "time"
 
 // A live handler can be descheduled between two of its sends, and other actors then react to the first message before
-// the second one exists. A simulated handler cannot be suspended, so it runs to its end, and an outbox holds its later
-// sends back. The actor takes no further step until they have taken effect, in their order.
-//
-// Only stalls and chosen orders hold sends back. In other simulations every outbox stays empty.
+// the second one exists. When the test bench stalls an actor there, the handler still runs to its end, so that the checks
+// of rules and invariants see whole steps, and an outbox holds its later sends back. The actor takes no further step until
+// they have taken effect, in their order. Without stalls, every outbox stays empty.
 
 // outbox holds the effects of a step that have not happened yet. A nil outbox holds nothing back.
 type outbox struct {
 	effects []effect
 	splits  bool          // the sends of the current step may be held back
-	hasSent bool          // the current step has made a send
-	since   time.Duration // when the step was taken
+	hasSent bool          // the current step has sent a message or spawned an actor
 	stall   time.Duration // how long a stall holds the effects back
 }
 
@@ -30,46 +28,31 @@ const maxEffects = 256
 
 func (out *outbox) isEmpty() bool { return out == nil || len(out.effects) == 0 }
 
-// sender returns the outbox of the code that is running, or nil if that is an event.
+// sender returns the outbox of the running actor, or nil if there is none or actors are not stalled.
 func (sim *Simulator) sender() *outbox {
-	switch {
-	case sim.running != nil:
-		return &sim.running.box.queue.(*simQueue).outbox
-	case sim.ordering != nil && !sim.inEvent:
-		return &sim.ordering.test
+	if sim.running == nil || sim.stallFor == nil {
+		return nil
 	}
-	return nil
+	return &sim.running.simQueue().outbox
 }
 
 // send makes a send take effect, now or later.
 func (e effect) send(sim *Simulator) {
-	if sim.ordering == nil && sim.stallFor == nil {
-		e.apply(sim)
-		return
-	}
 	if out := sim.sender(); out != nil && out.holdsNext(sim) {
 		out.effects = append(out.effects, e)
-		return
+	} else {
+		e.apply(sim)
 	}
-	e.apply(sim)
 }
 
 // holdsNext reports whether the next send of the current step is held back.
 func (out *outbox) holdsNext(sim *Simulator) bool {
-	first := !out.hasSent
-	if out.hasSent = true; len(out.effects) == 0 {
-		out.since = sim.time
+	if len(out.effects) == 0 && out.hasSent && out.splits {
+		out.stall = sim.stallOf(sim.running)
+		return out.stall > 0
 	}
-	switch {
-	case len(out.effects) > 0:
-		return true
-	case first || !out.splits:
-		return false
-	case sim.ordering != nil:
-		return true
-	}
-	out.stall = sim.stallOf(sim.running)
-	return out.stall > 0
+	out.hasSent = true
+	return len(out.effects) > 0
 }
 
 func (e effect) apply(sim *Simulator) {
@@ -93,21 +76,17 @@ func (out *outbox) after(f func()) {
 	last.then = append(last.then, f)
 }
 
-// applyFirst lets the oldest effect happen. Whatever that sends, such as a refusal, is not held back.
-func (out *outbox) applyFirst(sim *Simulator) {
-	e := out.effects[0]
-	out.effects[0], out.effects = effect{}, out.effects[1:]
-	running, inEvent := sim.running, sim.inEvent
-	sim.running, sim.inEvent = nil, true
-	e.apply(sim)
-	sim.running, sim.inEvent = running, inEvent
-}
-
-// flush lets all effects happen.
+// flush lets all effects happen. Whatever they send, such as a refusal, is not held back.
 func (out *outbox) flush(sim *Simulator) {
-	for !out.isEmpty() {
-		out.applyFirst(sim)
+	if out.isEmpty() {
+		return
 	}
+	effects, running := out.effects, sim.running
+	out.effects, sim.running = nil, nil
+	for _, e := range effects {
+		e.apply(sim)
+	}
+	sim.running = running
 }
 
 // count returns the number of held entries for q, or of messages only.

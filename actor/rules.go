@@ -84,6 +84,10 @@ func (r *ruleChecker) add(v Violation) {
 	}
 }
 
+// checksMemory reports whether the simulator looks for shared memory. That check needs whole steps, which an ordering
+// interrupts.
+func (sim *Simulator) checksMemory() bool { return sim.rules != nil && sim.ordering == nil }
+
 // holder returns the value that represents a simulated actor in the shared-memory checker.
 func (l *loop) holder() *ownership.Actor {
 	s := l.box.queue.(*simQueue)
@@ -172,7 +176,7 @@ func (l *loop) blockingCall(call, position, remedy string) Violation {
 
 // reportDeadlock reports a handler that waits for space in the mailbox of an actor that is itself waiting.
 func (sim *Simulator) reportDeadlock(to *loop) {
-	if l := sim.running; sim.rules != nil && to.box.overflow == Wait {
+	if l := sim.running; sim.rules != nil && l != nil && to.box.overflow == Wait {
 		sim.rules.add(l.blockingCall("Send", goroutine.Origin(goroutine.Here().Frames()), fmt.Sprintf("The mailbox of %s is full and has the policy "+
 			"Wait, but that actor is waiting too, so live actors would deadlock. Use Wait only for actors that send no messages", to.id.path)))
 	}

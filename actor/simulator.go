@@ -123,8 +123,8 @@ func (sim *Simulator) Next() (at time.Duration, ok bool) {
 // Step handles one message of one actor or, if no message waits, runs the next event. It reports whether there was
 // anything to do.
 func (sim *Simulator) Step() bool {
-	if r := sim.explored(); r != nil {
-		return r.stepOnce()
+	if sim.ordering != nil {
+		return sim.ordering.exploring != nil && sim.ordering.exploring.stepOnce()
 	}
 	if len(sim.ready) > 0 && !sim.eventRunsFirst() {
 		sim.stepActor()
@@ -181,7 +181,7 @@ func (sim *Simulator) Run(d time.Duration) {
 	if r := sim.explored(); r != nil {
 		r.drive(until, nil)
 	}
-	for at, found := sim.Next(); found && at <= until && sim.explored() == nil; at, found = sim.Next() {
+	for at, found := sim.Next(); found && at <= until && sim.ordering == nil; at, found = sim.Next() {
 		sim.Step()
 	}
 	sim.time = max(sim.time, until)
@@ -210,13 +210,18 @@ func (sim *Simulator) launch(a *loop) {
 	q := a.simQueue()
 	if a.parent == nil {
 		sim.addSystem(a.id.sys)
+	} else if a.parent.parent != nil { // For a top-level actor, the operation has begun with adopt.
+		sim.ordering.operate()
 	}
 	sim.ordering.identify(q)
 	sim.invariants.launch(q)
-	if out := sim.sender(); !out.isEmpty() {
+	out := sim.sender()
+	if !out.isEmpty() {
 		out.after(q.launch)
-	} else {
-		q.launch()
+		return
+	}
+	if q.launch(); out != nil {
+		out.hasSent = true
 	}
 }
 
@@ -234,6 +239,10 @@ func (sim *Simulator) send(to *loop, p parcel, s sender) Delivery {
 	if s.blocks && to.box.overflow != Wait {
 		sim.checkBlocking("SendWait", "Use SendBy, and retry later if the message is rejected")
 	}
+	if sim.invariants != nil && sim.invariants.checking != nil {
+		panic("it has sent a message, but may only read")
+	}
+	sim.ordering.operate()
 	if q := to.simQueue(); p.sig.isMessage() && (sim.ordering != nil || sim.stallFor != nil) {
 		q.admitting()
 		sim.sender().makeExact(q)
@@ -244,11 +253,13 @@ func (sim *Simulator) send(to *loop, p parcel, s sender) Delivery {
 // backlog counts the entries that the actor has sent to itself, even if they are held back.
 func (sim *Simulator) backlog(l *loop) int {
 	q := l.simQueue()
+	sim.ordering.operate()
 	q.read(aspectTail)
 	return q.len() + q.outbox.count(q, false)
 }
 
 func (sim *Simulator) external(_ any, f func()) {
+	sim.ordering.operate()
 	sim.ordering.touchOutside()
 	f()
 }
@@ -290,12 +301,13 @@ func (sim *Simulator) await(c *caller) (got *signal) {
 
 // runUntil runs the simulation for a caller that is blocked until done returns true. Once it has, it must keep doing so.
 func (sim *Simulator) runUntil(done func() bool) {
-	if sim.running != nil { // A handler that blocks cannot leave its request held back.
-		sim.sender().flush(sim)
-	}
-	if r := sim.explored(); r != nil {
+	sim.sender().flush(sim) // A handler that blocks cannot leave its request held back.
+	if o := sim.ordering; o.inHandler() {
+		o.suspend(done)
+		o.touchAll()
+	} else if r := sim.explored(); r != nil {
 		r.drive(never, done)
-	} else {
+	} else if o == nil {
 		sim.RunWhile(func() bool { return !done() })
 	}
 }
@@ -322,7 +334,12 @@ func (sim *Simulator) awaitDone(done <-chan struct{}) {
 }
 
 func (sim *Simulator) adopt(root *loop, child *core) error {
-	root.simQueue().touch(aspectState)
+	if o := sim.ordering; o != nil {
+		o.operate()
+		root.simQueue().touch(aspectFamily)
+		o.indivisible = true
+		defer func() { o.indivisible = false }()
+	}
 	return root.adopt(child)
 }
 
@@ -351,7 +368,10 @@ func (s *simWaker) wake(to inbox, at time.Duration) {
 }
 
 func (s *simWaker) schedule(token *cancelToken, at time.Duration) {
-	s.owner.touch(aspectTimer)
+	if o := s.simulator.ordering; o != nil {
+		s.owner.touch(aspectTimer)
+		o.acted = true // The timer may expire before the handler's next send.
+	}
 	s.simulator.cancellableAt(at, token, s.expire)
 }
 

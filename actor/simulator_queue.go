@@ -31,7 +31,7 @@ func (q *simQueue) put(p parcel) bool {
 		return false
 	}
 	sim := q.simulator
-	if sim.rules != nil {
+	if sim.checksMemory() {
 		sim.checkSend(q.actor, p)
 	}
 	if sim.steps != nil && sim.running != nil {
@@ -96,6 +96,7 @@ func (q *simQueue) removed(p parcel) {
 
 func (q *simQueue) close() {
 	q.outbox.flush(q.simulator)
+	q.simulator.ordering.operate()
 	q.touch(aspectLife)
 	q.touch(aspectTail)
 	close(q.actor.box.done)
@@ -110,6 +111,9 @@ func (q *simQueue) close() {
 // the mailbox takes the message beyond its capacity, so that nothing is lost.
 func (q *simQueue) wait(p parcel, s sender) (queued bool) {
 	sim := q.simulator
+	if o := sim.ordering; o.inHandler() || o.inTest() {
+		return !o.awaitSpace(q, s) && q.put(p)
+	}
 	sim.ordering.touchAll()
 	switch {
 	case s.caller.checkExpiry():
@@ -179,7 +183,7 @@ func (q *simQueue) step(splits bool) {
 	if q.outbox.splits, q.outbox.hasSent = splits, false; q.ordered != nil {
 		q.beginOrderedStep()
 	}
-	if sim.rules != nil {
+	if sim.checksMemory() {
 		sim.rules.memory.Before(l.holder())
 	}
 	s := stepInProgress{actor: l, parcel: parcel{sig: startSignal}, at: sim.time}
@@ -193,7 +197,9 @@ func (q *simQueue) step(splits bool) {
 		}
 		q.removed(s.parcel)
 	}
-	sim.observe(s)
+	if sim.observe(s); q.ordered != nil {
+		q.ordered.step = s
+	}
 	sim.invariants.beginStep(s)
 	defer q.endStep(s, sim.running)
 	if sim.guard != nil && sim.running == nil {
@@ -202,16 +208,12 @@ func (q *simQueue) step(splits bool) {
 	if sim.running, q.stepping = l, true; l.isWorker() {
 		sim.working++
 	}
-	restarts := l.restarts
 	if l.phase != finishing {
 		l.handle(s.parcel)
 		l.settle()
 	}
-	if l.restarts != restarts || !l.phase.active() {
-		q.touch(aspectWork)
-	}
 	// Others must not see that the actor has terminated before its sends have taken effect.
-	if l.phase == finishing && (s.parcel.sig == finishSignal || q.outbox.isEmpty() && q.ordered == nil) {
+	if l.phase == finishing && (s.parcel.sig == finishSignal || q.outbox.isEmpty()) {
 		l.finish()
 	}
 	l.hooks.idle()
@@ -227,13 +229,10 @@ func (finish) name() string { return "finish" }
 // endStep runs the checks that follow a step. outer is the actor in whose handler the step was nested, or nil.
 func (q *simQueue) endStep(s stepInProgress, outer *loop) {
 	sim, l := q.simulator, q.actor
-	if sim.guard != nil && outer == nil {
-		sim.guard.End()
-	}
 	if sim.running, q.stepping = outer, false; l.isWorker() {
 		sim.working--
 	}
-	if sim.rules != nil {
+	if sim.checksMemory() {
 		sim.rules.memory.After(l.holder())
 		if l.phase == ended {
 			l.holder().Terminated()
@@ -243,6 +242,9 @@ func (q *simQueue) endStep(s stepInProgress, outer *loop) {
 		sim.steps.finishStep(s.describe())
 	}
 	sim.invariants.endStep(q, s, outer != nil)
+	if sim.guard != nil && outer == nil { // The guard covers the checks of invariants too.
+		sim.guard.End()
+	}
 }
 
 // observe reports a step to the writer of [Simulator.Trace], if there is one.

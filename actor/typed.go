@@ -113,7 +113,7 @@ func (c *Context[M]) pump() (parcel, source) {
 			} else {
 				handleObserved(c, &env)
 			}
-			if handling = false; burst == 0 {
+			if handling = false; burst == 0 || l.stopRequested {
 				break
 			}
 		}

@@ -28,7 +28,7 @@ func Do[M, A any](c *Context[M], work func(context.Context) (A, error), wrap fun
 	}
 	f := l.ensureFamily()
 	if f.workers == nil {
-		f.workers = &workerPool{}
+		f.workers = &workerPool{owner: l}
 		f.workers.ctx, f.workers.cancel = context.WithCancel(context.Background())
 	}
 	if j.ctx = f.workers.ctx; l.hooks != nil {
@@ -112,6 +112,7 @@ func isolate(path string, f func()) *PanicError {
 
 // workerPool is the pool of child actors that run the jobs of one incarnation.
 type workerPool struct {
+	owner   *loop
 	ctx     context.Context
 	cancel  context.CancelFunc
 	idle    []worker // workers without a job
@@ -122,6 +123,7 @@ type workerPool struct {
 // cancelWork cancels the context of all calls of [Do], and discards the queued jobs.
 func (f *family) cancelWork() {
 	if f != nil && f.workers != nil {
+		f.workers.owner.cancellingWork()
 		f.workers.cancel()
 		f.workers = nil
 	}

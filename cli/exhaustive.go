@@ -74,7 +74,10 @@ func (c *simCommand) exhaust(s sim.Simulation) error {
 		return errors.New("the nodes are not deterministic: the same choices gave two different runs, so the search cannot cover all orders. " +
 			"To find the first step that differs, run a sweep with --seeds 10 --strict-actors")
 	case tried.Whole:
-		if s.Programs == nil && !orders.OfActors() {
+		fmt.Fprintf(c.to.out(), "  %-15s %s\n", "not tested", orders.NotVaried(s.Observed))
+		if orders.OfActors() {
+			fmt.Fprintf(c.to.out(), "  %-15s No timer fired while an actor was busy. A sweep with --seeds tests that.\n", "not tested")
+		} else if s.Programs == nil {
 			fmt.Fprintf(c.to.out(), "  %-15s Each node handled one message at a time. To vary the order of its actors too, add --stalls on.\n", "not tested")
 		}
 		fmt.Fprintf(c.to.out(), "\n%s: valid, nothing fails within these bounds: %s, in %s\n", o.Workload,

@@ -63,7 +63,7 @@ func Exhaustive(t testing.TB, c Cluster) {
 		t.Errorf("simtest: no failure in %d runs, but the bounds allow more than Seeds (%d). Reduce TimeLimit, OperationCount or Nodes",
 			many.Probes+tried.Runs, orders.RunsMax)
 	default:
-		t.Logf("nothing fails within the bounds: %d orders that differ, in %d runs", tried.Differ, tried.Runs)
+		t.Logf("nothing fails within the bounds: %d orders that differ, in %d runs\nnot tested: %s", tried.Differ, tried.Runs, orders.NotVaried(c.again))
 	}
 }
 

@@ -172,7 +172,7 @@ func (o *Options) Settings() setting.List {
 		{Name: "actor", Field: &o.Overrides, Help: "change the options of the actors whose paths match, such as 'gossip/link/*:mailbox=16'; the keys are mailbox, overflow, on-demand and service-time; repeatable (docs/benchmarks.md)"},
 		{Name: "strict-actors", Field: &o.StrictActors, Help: "simulator: fail a run in which actors break their rules (docs/actors.md); an explicit {strict} implies it"},
 		{Name: "no-actor-checks", Field: &o.NoActorChecks, Help: "simulator: do not check the rules for actors or their invariants, which saves some CPU time"},
-		{Name: "stalls", Field: &o.Stalls, Help: "simulator: `on` makes half of the seeds stall actors and send requests in bursts; off, or a list printed by shrinking (default: on, unless the run measures timing; docs/sim.md)"},
+		{Name: "stalls", Field: &o.Stalls, Help: "simulator: `whether` half of the seeds stall actors and send requests in bursts: on, off, or a list printed by shrinking (default: on, unless the run measures timing; docs/sim.md)"},
 		{Name: "kills-forget", Field: &o.KillsForget, Help: "accept the loss of values that only killed nodes held: report them as forgotten, not lost"},
 		{Name: "kill-process", Field: &o.KillProcess, Help: "kills end only the process, as kill -9 does: files keep what was written, and peers see a reset (default: a power cut)"},
 		o.crashModelSetting(),

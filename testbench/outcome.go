@@ -99,9 +99,8 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 		Strict:            options.Strict,
 		Latency:           time.Duration(options.LatencyMs) * time.Millisecond,
 		Interrupted:       run.Interrupted,
-		Stopped:           run.Storm.Text,
-		Unfinished:        run.Storm.unfinished,
 	}
+	checks.Stopped, checks.Unfinished = run.stopped()
 	if options.Strict {
 		checks.Problems = slices.Concat(checks.Problems, run.beyond())
 	}
@@ -112,9 +111,8 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 	if err != nil {
 		out.Err = fmt.Errorf("the run cannot be checked: %w", err)
 	}
-	if out.Err == nil && run.Broken != nil { // The run has ended in the middle, so open operations would look like failures.
-		r := &out.Results
-		r.Workload, r.Witnesses, r.Stats.Valid, r.Availability.Valid = nil, nil, checker.Valid, checker.Valid
+	if run.Broken != nil { // The problem says why the run has ended. In results, Stopped means too much work.
+		out.Results.Stopped, out.Results.Unjudged = false, ""
 	}
 	if out.Err == nil {
 		for _, p := range run.beyond() {

@@ -76,6 +76,14 @@ type Run struct {
 	blockedByKills time.Duration // for how long all clients were waiting for killed nodes
 }
 
+// stopped returns why the test bench has stopped the run, if it has, and whether operations were still open then.
+func (r *Run) stopped() (reason string, unfinished bool) {
+	if r.Broken != nil {
+		return fmt.Sprintf("the run was stopped at %.3f s, when the invariant %q broke", r.Broken.At.Seconds(), r.Broken.Name), true
+	}
+	return r.Storm.Text, r.Storm.unfinished
+}
+
 // beyond returns what Maelstrom does not check, as problems without a node.
 func (r *Run) beyond() (all []checker.Problem) {
 	all = goroutines.Problem(r.Races)

@@ -35,8 +35,8 @@ func (o *Outcome) saveManifest() error {
 		Availability: o.Options.Availability, ConsistencyModels: o.Options.ConsistencyModels, Strict: o.Options.Strict, KillsForget: o.Options.KillsForget,
 		LatencyMs:   o.Options.LatencyMs,
 		Interrupted: o.Interrupted, Started: o.Run.Started,
-		Stopped: o.Run.Storm.Text, Unfinished: o.Run.Storm.unfinished,
 	}
+	m.Stopped, m.Unfinished = o.Run.stopped()
 	if o.History.HasLists() {
 		m.Version = history.FormatVersion
 	}

@@ -27,6 +27,8 @@ type Control interface {
 	Take(i int)
 	// PassTime advances the clock to the next event, and reports whether there is one.
 	PassTime() bool
+	// Close frees what Order has allocated. Handlers that were interrupted run to their end.
+	Close()
 
 	// Inspect makes an invariant that fails after a step of that actor at that time list the fields that have changed.
 	Inspect(at time.Duration, system, path string)

@@ -2,12 +2,17 @@ package many
 
 import (
 	"context"
+	"fmt"
 	"math/rand/v2"
+	"strings"
 
 	"eddy/internal/stalls"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
+	"eddy/testbench/explain"
 	"eddy/testbench/many/search"
+	"eddy/workload/history"
+	"eddy/workload/report"
 )
 
 // Orders makes every order of messages of an ordered run, those with few faults first, until one fails. If the run has
@@ -46,6 +51,19 @@ func (o Orders) TooMany(estimate float64) bool {
 func (o Orders) OfActors() bool {
 	plan, _ := stalls.Parse(o.Base.Options.Stalls, o.Base.Options.Seed)
 	return plan.Random
+}
+
+// NotVaried names the operations of the search, which its seed has fixed. run makes one run with the given options.
+func (o Orders) NotVaried(run explain.Again) string {
+	options := o.Base.Options
+	options.Order = testbench.Order{0}
+	var names []string
+	for _, op := range run(options, testbench.Discard{}).History {
+		if op.Type == history.Invoke && !op.Final && op.Process != history.Nemesis {
+			names = append(names, report.OneLine(op.F))
+		}
+	}
+	return fmt.Sprintf("Seed %d chose the operations %s. Other seeds choose others.", options.Seed, strings.Join(names, ", "))
 }
 
 // Make makes the runs until ctx ends, and calls took after each.

@@ -39,7 +39,7 @@ func Reasons(r checker.Results) string {
 	for _, p := range invariants {
 		add(p.Kind + " is broken")
 	}
-	if r.Workload != nil && r.Workload.Verdict() != checker.Valid && (!r.Stopped || r.Workload.Verdict() == checker.Invalid) {
+	if r.Workload != nil && r.Workload.Verdict() != checker.Valid && (!r.Stopped && len(invariants) == 0 || r.Workload.Verdict() == checker.Invalid) {
 		add(r.Workload.Reason())
 	}
 	add(r.Unjudged)

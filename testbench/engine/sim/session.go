@@ -313,6 +313,7 @@ func fold(sum, value uint64) uint64 { return (sum<<7 | sum>>57 ^ value + 1) * 0x
 
 // Close frees the resources of the nodes.
 func (s *Session) Close() {
+	s.control.Close()
 	for _, n := range s.nodes {
 		n.close()
 	}
