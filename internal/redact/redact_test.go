@@ -14,6 +14,12 @@ func TestOnlyCredentialsAreRemoved(t *testing.T) {
 		"--on=me:hush@a:4222":                               "--on=REDACTED@a:4222",
 		"--bug any-token x --token-ttl 5s --debug n3@4.2s":  "--bug any-token x --token-ttl 5s --debug n3@4.2s",
 		"--use-token --rate 5 --nats-key key.pem":           "--use-token --rate 5 --nats-key key.pem",
+		"-db-pass a -apiKey b --secret-access-key=c":        "-db-pass REDACTED -apiKey REDACTED --secret-access-key=REDACTED",
+		"-dbPassword a --db.pwd b --bypass c --passes 2":    "-dbPassword REDACTED --db.pwd REDACTED --bypass c --passes 2",
+		"-dsn me:h/u@sh@tcp(a:1)/db me:hush@/db":            "-dsn REDACTED@tcp(a:1)/db REDACTED@/db",
+		"--url=pg://a/db?password=hush&ssl=on&api_key=b":    "--url=pg://a/db?password=REDACTED&ssl=on&api_key=REDACTED",
+		"env PGPASSWORD=hush Server=a;Pwd=b;Port=1":         "env PGPASSWORD=REDACTED Server=a;Pwd=REDACTED;Port=1",
+		"--actor token:mailbox=1 --key-count 3":             "--actor token:mailbox=1 --key-count 3",
 	} {
 		if got := strings.Join(Args(strings.Fields(line)), " "); got != want {
 			t.Errorf("%s becomes %s, want %s", line, got, want)
