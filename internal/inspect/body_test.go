@@ -62,6 +62,18 @@ func TestBodiesOmitMemoryThatALockProtects(t *testing.T) {
 			ready atomic.Bool
 			m     counts
 		}{m: data},
+		&struct {
+			stripes []sync.Mutex
+			m       counts
+		}{m: data},
+		&struct {
+			byKey map[string]*sync.RWMutex
+			m     counts
+		}{m: data},
+		&struct {
+			*lock
+			m counts
+		}{m: data},
 		new(atomic.Int64),
 	} {
 		var bodies Bodies

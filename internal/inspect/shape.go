@@ -52,14 +52,14 @@ func (s shapes) of(t reflect.Type) *shape {
 }
 
 // shared reports whether a value of this type is meant for several goroutines: it holds a lock or an atomic value, or
-// points to a lock. Reading its fields without the lock would be a data race, and iterating over a map that another
+// refers to locks. Reading its fields without the lock would be a data race, and iterating over a map that another
 // goroutine modifies terminates the program.
 func shared(t reflect.Type) bool {
 	switch {
 	case t.PkgPath() == "sync" || t.PkgPath() == "sync/atomic":
 		return true
-	case t.Kind() == reflect.Pointer:
-		return t.Elem().PkgPath() == "sync" && slices.Contains([]string{"Mutex", "RWMutex", "Cond"}, t.Elem().Name())
+	case t.Kind() == reflect.Pointer || t.Kind() == reflect.Slice || t.Kind() == reflect.Map:
+		return onlyLocks(t, lockDepthMax)
 	case t.Kind() == reflect.Array:
 		return shared(t.Elem())
 	case t.Kind() == reflect.Struct:
@@ -68,6 +68,35 @@ func shared(t reflect.Type) bool {
 				return true
 			}
 		}
+	}
+	return false
+}
+
+// lockDepthMax is the number of nested types that onlyLocks examines. Types can be recursive.
+const lockDepthMax = 5
+
+// onlyLocks reports whether a type consists of locks and nothing else, as a slice of striped locks does. Such locks must
+// protect memory outside the type. A struct that has both a lock and data is assumed to protect only that data.
+func onlyLocks(t reflect.Type, depth int) bool {
+	if t.PkgPath() == "sync" {
+		return slices.Contains([]string{"Mutex", "RWMutex", "Cond", "Locker"}, t.Name())
+	}
+	if depth == 0 {
+		return false
+	}
+	switch t.Kind() {
+	case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map:
+		return onlyLocks(t.Elem(), depth-1)
+	case reflect.Struct:
+		found := false
+		for i := range t.NumField() {
+			if field := t.Field(i); field.Name != "_" { // The blank fields are padding.
+				if found = onlyLocks(field.Type, depth-1); !found {
+					return false
+				}
+			}
+		}
+		return found
 	}
 	return false
 }
