@@ -13,7 +13,7 @@ func (r *Run) Incomplete() (logs []string, err error) {
 	for _, path := range r.Logs {
 		err := r.eachLine(path, func(line []byte, _ bool) error {
 			// The marker is near the start of its line. Later text may be the body of a message.
-			if bytes.Contains(line[:min(len(line), 96)], marker) {
+			if line = unwrap(line); bytes.Contains(line[:min(len(line), 96)], marker) {
 				return errStop
 			}
 			return nil

@@ -17,6 +17,7 @@ const readBytes = 256 << 10
 type lines struct {
 	in   *bufio.Reader
 	long []byte // a line that is longer than the buffer
+	cut  bool   // the file is compressed and has ended early
 }
 
 func newLines(file io.Reader, buffer int) *lines {
@@ -24,8 +25,11 @@ func newLines(file io.Reader, buffer int) *lines {
 }
 
 // next is the next line without its line feed, valid until the next call. whole is false for a last line that has no
-// line feed. At the end of the file the error is [io.EOF].
+// line feed, or at which a compressed file is truncated. At the end of the file the error is [io.EOF].
 func (l *lines) next() (line []byte, whole bool, err error) {
+	if l.cut {
+		return nil, false, io.EOF
+	}
 	l.long = l.long[:0]
 	for {
 		part, err := l.in.ReadSlice('\n')
@@ -43,6 +47,8 @@ func (l *lines) next() (line []byte, whole bool, err error) {
 		switch {
 		case err == nil:
 			return bytes.TrimSuffix(part[:len(part)-1], []byte{'\r'}), true, nil
+		case errors.Is(err, io.ErrUnexpectedEOF):
+			l.cut = true
 		case !errors.Is(err, io.EOF):
 			return nil, false, fmt.Errorf("read a trace: %w", err)
 		case len(part) == 0:

@@ -35,14 +35,9 @@ const (
 	lineMetrics
 )
 
-// prefixBytesMax is the length of the longest prefix of a line that is skipped.
-const prefixBytesMax = 256
-
 // parse reads one line, without its line feed, into p.record.
 func (p *parser) parse(line []byte) lineKind {
-	if len(line) > 0 && line[0] != '{' { // Tools such as docker compose logs add a prefix.
-		line = line[max(0, bytes.Index(line[:min(len(line), prefixBytesMax)], []byte(`{"`))):]
-	}
+	line = unwrap(line)
 	e := &p.record
 	*e, p.interval, p.marked = Record{Raw: line}, 0, false
 	i := jsontext.SkipSpace(line, 0)

@@ -82,6 +82,8 @@ func (r *Run) locate(paths []string) error {
 			return fmt.Errorf("open a trace: %s does not exist: expected the directory of a run, such as store/latest", path)
 		case err != nil:
 			return fmt.Errorf("open a trace: %w", err)
+		case info.Mode()&fs.ModeNamedPipe != 0:
+			return fmt.Errorf("open a trace: %s is a pipe, but logs are read more than once: save it to a file first", path)
 		case !info.IsDir():
 			r.Logs = append(r.Logs, path)
 		case len(paths) > 1:

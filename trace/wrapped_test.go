@@ -4,10 +4,14 @@ import (
 	"bytes"
 	"compress/gzip"
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
+	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -22,6 +26,10 @@ func TestRecordsAreReadFromWrappedLogs(t *testing.T) {
 	zip.Close()
 	for name, text := range map[string]string{
 		"gzip":       zipped.String(),
+		"cut gzip":   zipped.String()[:zipped.Len()-4],
+		"json-file":  `{"log":` + strconv.Quote(record+"\n") + `,"stream":"stderr","time":"2023-11-14T22:13:20Z"}` + "\n",
+		"coloured":   "\x1b[31m" + record + "\x1b[0m\n",
+		"labels":     `{app="shop"} ` + record + "\n",
 		"compose":    "\x1b[36mn0-1  |\x1b[0m " + record + "\n",
 		"kubectl":    "[pod/n0/eddy] 2023-11-14T22:13:20Z " + record + "\n",
 		"namespaces": `{"level":"info","ts":1700000000.5,"msg":"receive","app":{"user":"x","inner":` + record + "}}\n",
@@ -50,13 +58,31 @@ func TestRecordsAreReadFromWrappedLogs(t *testing.T) {
 	}
 }
 
-func TestLogsWithAGapAreIncomplete(t *testing.T) {
-	run, err := Held(map[string][]byte{LogDir + "/n0.log": []byte("text\n"), LogDir + "/n1.log": loggap.Line(time.Now(), "full")}, nil)
+func TestPipeIsRejected(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("the test names a pipe by its path in /dev/fd")
+	}
+	r, w, err := os.Pipe()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if logs, err := run.Incomplete(); err != nil || !slices.Equal(logs, []string{LogDir + "/n1.log"}) {
-		t.Errorf("%v, %v", logs, err)
+	defer r.Close()
+	w.Close()
+	if _, err := Open(fmt.Sprint("/dev/fd/", r.Fd())); err == nil || !strings.Contains(err.Error(), "is a pipe") {
+		t.Errorf("got %v, want an error that names the pipe", err)
+	}
+}
+
+func TestLogsWithAGapAreIncomplete(t *testing.T) {
+	gap := string(loggap.Line(time.Now(), "full"))
+	for _, line := range []string{gap, strings.Repeat("pod ", 30) + gap, `{"log":` + strconv.Quote(gap) + `,"stream":"stderr"}`} {
+		run, err := Held(map[string][]byte{LogDir + "/n0.log": []byte("text\n"), LogDir + "/n1.log": []byte(line)}, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if logs, err := run.Incomplete(); err != nil || !slices.Equal(logs, []string{LogDir + "/n1.log"}) {
+			t.Errorf("%s: %v, %v", line, logs, err)
+		}
 	}
 }
 

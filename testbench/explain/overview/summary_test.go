@@ -9,6 +9,7 @@ import (
 
 	"eddy/testbench/explain/overview"
 	"eddy/testbench/explain/timeline"
+	"eddy/trace"
 	"eddy/trace/tracetest"
 )
 
@@ -106,5 +107,20 @@ func TestValuesOfATracedRunAreFollowedByItsMessages(t *testing.T) {
 	s, err := overview.Summarise(run)
 	if err != nil || len(s.Slowest) != 1 || s.Slowest[0].Took != 3*time.Second || len(s.Slowest[0].Path) != 2 {
 		t.Errorf("%+v, %v", s.Slowest, err)
+	}
+}
+
+func TestUnreadableLogIsNotCalledUntraced(t *testing.T) {
+	run, err := trace.Held(map[string][]byte{trace.LogDir + "/n0.log": []byte("{\n  \"time\": 1\n}\n")}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := overview.Summarise(run)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var text strings.Builder
+	if err := s.WriteText(&text); err != nil || !strings.Contains(text.String(), "a JSON object on one line") {
+		t.Errorf("%v:\n%s", err, &text)
 	}
 }

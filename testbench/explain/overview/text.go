@@ -19,6 +19,11 @@ func (s *Summary) WriteText(w io.Writer) error {
 		for _, f := range s.Panics[:min(len(s.Panics), standOut)] {
 			p.Line("%s", f.String())
 		}
+		if s.Foreign > 0 {
+			p.Line("A record is a JSON object on one line. If these logs are compressed other than by gzip, or were")
+			p.Line("reformatted, restore them. Otherwise, enable tracing with --trace messages or --trace full.")
+			return p.Err()
+		}
 		p.Line("Nothing was traced; enable tracing with --trace messages or --trace full.")
 		return p.Err()
 	}
