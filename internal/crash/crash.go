@@ -56,6 +56,16 @@ func Excerpt(stderr []string, most int) []string {
 	return lines
 }
 
+// routine matches the metrics of a node that is built on Eddy, and the trace records that it writes when all is well.
+var routine = lazy.Regexp(`^\{("time":\d+,"event":"(receive|send|tick|state|retry|timeout|spawn|stop)"|` +
+	`"level":"info","time":\d+,"event":"metrics"),"node":`)
+
+// WithoutTrace returns stderr without routine trace records and metrics. They would hide the program's own lines, and a
+// message's body could be mistaken for an error.
+func WithoutTrace(stderr []string) []string {
+	return slices.DeleteFunc(slices.Clone(stderr), routine().MatchString)
+}
+
 // causedBy begins what Java names as the cause of an error; the last one is the first that happened.
 const causedBy = "Caused by: "
 

@@ -80,3 +80,14 @@ func TestHandledErrorIsNoReportOfACrash(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestTraceRecordsAreNotAReason(t *testing.T) {
+	const record = `{"time":1,"event":"receive","node":"n0","actor":"stdin","body":{"echo":"Error"}}`
+	const metrics = `{"level":"info","time":2,"event":"metrics","node":"n0","interval_ns":1}`
+	const panicked = `{"time":3,"event":"panic","node":"n0","actor":"store","text":"full"}`
+	for _, want := range []string{"the disk is full", panicked} {
+		if got := Reason(WithoutTrace([]string{record, want, record, metrics})); got != want {
+			t.Errorf("the reason is %q, want %q", got, want)
+		}
+	}
+}

@@ -232,11 +232,13 @@ func (i *inspector) Exited(n *Node, status string, lastStderr []string) {
 	} else if n.asksTopology {
 		what = fmt.Sprintf("exited with %s before it answered topology", status)
 	}
+	silent := len(lastStderr) == 0
+	lastStderr = crash.WithoutTrace(lastStderr)
 	f := Finding{Kind: checker.Exit, What: what, stderr: crash.Excerpt(lastStderr, stderrLines),
 		Expected: "a node that keeps running until the end of the test, whatever requests it receives"}
 	if reason := crash.Reason(lastStderr); reason != "" {
 		f.What += " (" + reason + ")"
-	} else {
+	} else if silent {
 		f.What += "; it wrote nothing to stderr"
 	}
 	if n.Harmed { // to end is right when the disk fails; see [Cluster.RepairDisks]
