@@ -1,8 +1,10 @@
 package slowest
 
 import (
+	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"eddy/testbench/explain/timeline"
@@ -22,15 +24,17 @@ func (r *Report) WriteText(w io.Writer) error {
 	}
 	for _, request := range r.Requests {
 		if s, steps := request.dominant(); s.Where != "" {
-			repeated := ""
+			total, where := timeline.Short(request.Parts[s.Part]), s.Where
+			if took := timeline.Short(s.Took); took != total {
+				total += ", of which " + took
+			}
 			if steps > 1 {
-				repeated = fmt.Sprintf(" (%d steps)", steps)
+				where += fmt.Sprintf(" (%d steps)", steps)
 			}
 			if s.Behind != "" {
-				repeated += ", mostly behind " + s.Behind
+				where += ", mostly behind " + s.Behind
 			}
-			p.Line("  %s: the largest part is %s, %s: %s%s", request.ID, s.Part, timeline.Short(s.Took), s.Where,
-				repeated)
+			p.Line("  %s: the largest part is %s, %s: %s", request.ID, s.Part, total, where)
 		}
 	}
 	if r.Unanswered > 0 {
@@ -62,14 +66,18 @@ func (r *Report) rows() [][]string {
 	return rows
 }
 
-// dominant sums the segments of the path that have the same part and place, and returns the largest sum.
+// dominant finds the largest part of the latency, sums its segments by their place, and returns the largest sum.
 func (r *Request) dominant() (largest Segment, steps int) {
 	type sum struct {
 		took  time.Duration
 		steps int
 	}
 	sums := make(map[Segment]sum)
+	part := slices.MaxFunc(parts, func(a, b Part) int { return cmp.Compare(r.Parts[a], r.Parts[b]) })
 	for _, s := range r.Path {
+		if s.Part != part {
+			continue
+		}
 		key := Segment{Part: s.Part, Where: s.Where}
 		total := sum{sums[key].took + s.Took, sums[key].steps + 1}
 		if sums[key] = total; total.took > largest.Took {
