@@ -240,9 +240,16 @@ func (c *traceCommand) parseBetween() error {
 		if end.text == "" {
 			continue
 		}
-		if err := cmdline.Seconds(end.to).Set(end.text); err != nil {
+		text, negative := strings.CutPrefix(end.text, "-") // Maelstrom sets up the nodes before time 0.
+		if err := cmdline.Seconds(end.to).Set(text); err != nil {
 			return wrong
 		}
+		if negative {
+			*end.to = -*end.to
+		}
+	}
+	if c.filter.From > c.filter.To {
+		return fmt.Errorf("--between %s: the start is after the end", c.between)
 	}
 	return nil
 }
