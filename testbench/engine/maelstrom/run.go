@@ -161,8 +161,7 @@ func read(out *testbench.Outcome, e ending) error {
 	store := resultsDir(out.Meta.Dir)
 	results, err := history.ReadResultsFile(filepath.Join(store, "results.edn"))
 	if errors.Is(err, os.ErrNotExist) {
-		return fmt.Errorf("maelstrom exited with %s and left no results. Its last output (the full log is %s):\n%s",
-			e.status, filepath.Join(out.Meta.Dir, OutputFile), e.lastLines)
+		return noResults(out.Meta.Dir, e)
 	}
 	if err != nil {
 		return err
