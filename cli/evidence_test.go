@@ -147,6 +147,21 @@ func TestFollowNamesThePartitionThatHeldAValue(t *testing.T) {
 	}
 }
 
+func TestFollowShowsARequestThatNoNodeReceived(t *testing.T) {
+	names, runs := evidence(t, func(flags string) string {
+		store := t.TempDir()
+		eddyOutput(t, "sim broadcast --node-count 2 --rate 0 --time-limit 2 --seed 1 --quiet --store "+store+" "+flags, "--actions",
+			"0.1s ask n1 broadcast 1; 0.2s ask n1 read; 0.5s kill n0; 1s ask n0 broadcast 2; 1.5s restart n0")
+		return filepath.Join(store, "latest")
+	})
+	for i, run := range runs {
+		followed, err := timeline.Follow(run, "2")
+		if err != nil || len(followed.Steps) > 0 || len(followed.Missing) == 0 || !strings.Contains(followed.Missing[0].Text, "n0 never received that request") {
+			t.Errorf("with the trace %q: %+v, %v", names[i], followed, err)
+		}
+	}
+}
+
 // droppingNode is a broadcast node that acknowledges the multiples of 3 without storing them.
 func droppingNode(n *node.Node) error {
 	type (

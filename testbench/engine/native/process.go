@@ -46,12 +46,14 @@ type process struct {
 	in   int // descriptors of the pipes to and from the program
 	out  int
 
-	begin   []byte // the seed and the pauses, before the first step
-	buffer  []byte // what the program sent and nobody has parsed
-	grant   []byte
-	spins   int // steps in a row that ended with a goroutine that spins
-	writes  int // to standard output and standard error in the current step
-	failure error
+	begin     []byte // the seed and the pauses, before the first step
+	buffer    []byte // what the program sent and nobody has parsed
+	grant     []byte
+	spins     int           // steps in a row that ended with a goroutine that spins
+	longSpins int           // steps that spun since all goroutines last waited of their own accord
+	heldUntil time.Duration // when the last paused or spinning goroutine runs again
+	writes    int           // to standard output and standard error in the current step
+	failure   error
 }
 
 // environment is the same on every machine. GOMAXPROCS and asyncpreemptoff leave the order of goroutines to the seed. A
@@ -141,7 +143,7 @@ func (p *process) Continue() (waits guest.Wait, alive bool) {
 			p.Close()
 			return guest.Wait{}, false
 		}
-		if idle && p.spins > spinsMax {
+		if idle && (p.spins > spinsMax || p.longSpins > longSpinsMax) {
 			p.failure = errors.New("a goroutine that spins and never waits" + p.node.Input.Handling())
 			p.Close()
 			return guest.Wait{}, false
@@ -192,6 +194,23 @@ const (
 	stepMax      = 10 * time.Second // of processor time
 	blockedMax   = time.Minute      // without processor time, in a system call
 )
+
+// A loop that never waits may still be interrupted by pauses and by input. Only a step after which the simulator holds no
+// goroutine back shows that the loop has ended.
+const (
+	longSpinsMax = 50
+	spinTime     = 10 * time.Millisecond // how long the program's runtime holds a spinning goroutine back
+)
+
+// countSpins is called at the end of each step. spun says that the runtime has interrupted a loop in that step.
+func (p *process) countSpins(spun bool) {
+	now := p.node.Simulator.Elapsed()
+	if spun {
+		p.spins, p.longSpins, p.heldUntil = p.spins+1, p.longSpins+1, max(p.heldUntil, now+spinTime)
+	} else if p.spins = 0; now >= p.heldUntil {
+		p.longSpins = 0
+	}
+}
 
 // stepWritesMax bounds the output of one step. The limits on CPU time above apply only while a program is silent.
 const stepWritesMax = 1_000_000
@@ -306,13 +325,13 @@ func (p *process) take() (waits guest.Wait, idle bool) {
 			p.home.mirror.apply(content)
 		case recordPaused:
 			place, visit := binary.LittleEndian.Uint32(content), binary.LittleEndian.Uint32(content[4:])
-			p.node.Paused(p.home.program.place(place), int(visit), time.Duration(binary.LittleEndian.Uint64(content[8:])))
+			pause := time.Duration(binary.LittleEndian.Uint64(content[8:]))
+			p.node.Paused(p.home.program.place(place), int(visit), pause)
+			p.heldUntil = max(p.heldUntil, p.node.Simulator.Elapsed()+pause)
 		case recordIdle:
 			idle = true
 			waits.Input = content[8]&waitReads != 0
-			if p.spins++; content[8]&waitSpins == 0 {
-				p.spins = 0
-			}
+			p.countSpins(content[8]&waitSpins != 0)
 			if next := binary.LittleEndian.Uint64(content); next != 0 {
 				waits.Timed, waits.Due = true, time.Duration(next)-clockOrigin
 			}

@@ -85,16 +85,16 @@ func Follow(r *trace.Run, of string) (*Timeline, error) {
 	if err != nil {
 		return nil, err
 	}
-	if len(d.Learned)+len(d.Transfers)+len(d.Requests) == 0 && !strings.HasPrefix(of, `"`) {
+	if d.isEmpty() && !strings.HasPrefix(of, `"`) {
 		quoted, err := TraceValue(r, quote(of)) // quotes are hard to type in a shell
 		if err != nil {
 			return nil, err
 		}
-		if len(quoted.Learned)+len(quoted.Transfers)+len(quoted.Requests) > 0 {
+		if !quoted.isEmpty() {
 			d = quoted
 		}
 	}
-	if len(d.Learned)+len(d.Transfers)+len(d.Requests) == 0 {
+	if d.isEmpty() {
 		return followWord(r, of)
 	}
 	return d.timeline(r)

@@ -58,6 +58,11 @@ func Explain(r *trace.Run, v *ValueTrace, node string) (Cause, error) {
 func (v *ValueTrace) explain(r *claim.Recording, node string) (Cause, error) {
 	k := claim.Checker{Recording: r, Symptom: claim.Symptom{At: claim.Forever}}
 	k.Reads = func(node string) []claim.Read { return r.SetReads(node, v.Value) }
+	if len(v.Learned)+len(v.Requests) == 0 && len(v.unreceived) > 0 {
+		a := v.unreceived[0]
+		return Cause{Value: v.Value, Node: node, Kind: NeverLearned, At: a.At,
+			Text: fmt.Sprintf("a client sent it to %s at %s (message %s), but %[1]s never received that request", a.Node, report.Seconds(a.At), a.Cause)}, nil
+	}
 	if len(v.Learned) == 0 {
 		return Cause{Value: v.Value, Node: node, Kind: NeverLearned,
 			Text: "no node recorded that it had learned it"}, nil

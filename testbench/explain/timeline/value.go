@@ -48,17 +48,18 @@ type ValueTrace struct {
 	Transfers []Transfer
 	Nodes     []string // of the run, in order
 
-	key       string                     // a write's key as JSON; a message counts only if it has both key and value
-	replies   []Arrival                  // to clients that contained the value
-	links     map[string]map[string]bool // by sender and receiver
-	starts    map[string][]time.Duration // start times of the incarnations, by node
-	hasStates bool                       // nodes recorded what they learned
-	unlearned bool                       // every node that received the value was traced, but none recorded that it learned it
-	handled   map[string]bool            // the messages with the value for which the trace shows an actor's handler
-	fields    []string                   // message fields that contain values; empty if they are not known
-	anyField  bool                       // the value is looked for in any field: a program names them as it likes
-	changed   string                     // the value with another type, which is looked for too
-	open      map[string]bool            // requests with the value that have no reply, by client and msg_id
+	key        string                     // a write's key as JSON; a message counts only if it has both key and value
+	unreceived []Arrival                  // requests of clients that no node has received, by their receiver and the time of their sending
+	replies    []Arrival                  // to clients that contained the value
+	links      map[string]map[string]bool // by sender and receiver
+	starts     map[string][]time.Duration // start times of the incarnations, by node
+	hasStates  bool                       // nodes recorded what they learned
+	unlearned  bool                       // every node that received the value was traced, but none recorded that it learned it
+	handled    map[string]bool            // the messages with the value for which the trace shows an actor's handler
+	fields     []string                   // message fields that contain values; empty if they are not known
+	anyField   bool                       // the value is looked for in any field: a program names them as it likes
+	changed    string                     // the value with another type, which is looked for too
+	open       map[string]bool            // requests with the value that have no reply, by client and msg_id
 }
 
 // TraceValue reads what there is about a value.
@@ -74,7 +75,7 @@ func TraceWrite(r *trace.Run, key, value string) (*ValueTrace, error) {
 	if err := v.readRecords(r); err != nil {
 		return nil, err
 	}
-	if !v.hasStates && len(v.Transfers) == 0 && key == "" {
+	if !v.hasStates && len(v.Transfers) == 0 && key == "" && (len(v.Requests) > 0 || len(v.unreceived) == 0) {
 		if err := v.searchAnyField(r, ""); err != nil {
 			return nil, err
 		}
@@ -101,7 +102,7 @@ func sortArrivals(all []Arrival) {
 
 // searchAnyField reads the journal again and looks for the value, and for changed unless it is empty, in all fields.
 func (v *ValueTrace) searchAnyField(r *trace.Run, changed string) error {
-	v.anyField, v.changed, v.Nodes, v.Requests, v.replies = true, changed, nil, nil, nil
+	v.anyField, v.changed, v.Nodes, v.Requests, v.unreceived, v.replies = true, changed, nil, nil, nil, nil
 	clear(v.starts)
 	return v.readJournal(r)
 }
@@ -158,7 +159,8 @@ func (v *ValueTrace) readJournal(r *trace.Run) error {
 			case !found:
 			case wire.IsClient(m.Src):
 				v.open[m.Src+"/"+string(jsontext.Field(m.Body, "msg_id"))] = true
-				requests[m.ID] = Arrival{Node: m.Dest, Cause: m.Name()}
+				requests[m.ID] = Arrival{Node: m.Dest, At: m.At, Cause: m.Name()}
+				v.unreceived = append(v.unreceived, requests[m.ID])
 			default:
 				transfers[m.ID] = len(v.Transfers)
 				t := newTransfer(m, index)
@@ -173,6 +175,7 @@ func (v *ValueTrace) readJournal(r *trace.Run) error {
 				v.starts[m.Dest] = append(v.starts[m.Dest], m.At)
 			}
 			if request, known := requests[m.ID]; known {
+				v.unreceived = slices.DeleteFunc(v.unreceived, func(a Arrival) bool { return a == request })
 				request.At = m.At
 				v.Requests = append(v.Requests, request)
 			}
@@ -374,6 +377,7 @@ func (v *ValueTrace) completeLearned(r *trace.Run) error {
 	sortArrivals(v.Learned)
 	if v.unlearned = len(v.Learned) == 0; v.unlearned { // The explanations begin where the value was received.
 		v.Learned = v.inferLearned(func(Arrival) bool { return true })
+		v.unlearned = len(v.Learned) > 0
 	}
 	return err
 }
@@ -414,6 +418,11 @@ func (v *ValueTrace) has(node string) bool {
 		start = all[len(all)-1]
 	}
 	return !v.unlearned && slices.ContainsFunc(v.Learned, func(a Arrival) bool { return a.Node == node && a.At >= start })
+}
+
+// isEmpty reports whether the run's files say nothing about the value.
+func (v *ValueTrace) isEmpty() bool {
+	return len(v.Learned)+len(v.Transfers)+len(v.Requests)+len(v.unreceived) == 0
 }
 
 // Only reports whether a node had the value, and no other node ever did.
