@@ -59,7 +59,7 @@ func (c *benchCommand) announcement() string {
 		each = report.Plural(c.seeds, "capacity search", "capacity searches")
 	} else if c.onProcesses() {
 		_, round := c.round()
-		details = configurations.About(round*time.Duration(c.seeds))
+		details = configurations.About(round * time.Duration(c.seeds))
 	}
 	return fmt.Sprintf("Running %s, %s of each configuration, %s.", c.where(), each, details)
 }
