@@ -61,7 +61,7 @@ func TestAChallengeUnderMaelstromTakesItsStrategyForMaelstrom(t *testing.T) {
 
 func TestAFlagThatDoesNotFitTheStrategyOfAChallengeNamesTheChallenge(t *testing.T) {
 	for given, want := range map[string]string{
-		"--topology tree:2": "--strategy paced cannot be used with --topology tree:2: pacing needs a star. " +
+		"--topology tree:2": "--strategy paced cannot be used with --topology tree:2: pacing needs a star or clusters. " +
 			"Challenge 3d sets the strategy: override it with --strategy",
 		"--ack non": "--ack non: unknown value; did you mean none? The choices are none, each, cumulative",
 	} {

@@ -3,12 +3,14 @@ package counter
 import (
 	"fmt"
 	"math/big"
+	"time"
 
 	"go.uber.org/zap"
 
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/link"
+	"eddy/internal/route"
 )
 
 type (
@@ -22,8 +24,8 @@ type (
 	}
 	// timerHandshake ends the wait for the neighbours' replies to the handshake.
 	timerHandshake struct{}
-	// pollLink asks the counter to poll the link to a neighbour; see [link.Spec].
-	pollLink struct{ neighbour int }
+	// replicaTimer is a timer of the replica.
+	replicaTimer struct{ route.Timer }
 )
 
 // crdtCounter is the actor that serves clients with the CRDT strategy. It connects a [replica] to the link actors, the
@@ -34,8 +36,9 @@ type crdtCounter struct {
 	node    *node.Node
 	saved   *saved[crdtMessage]
 	replica *replica
-	links   map[int]*link.Handle[crdtMessage, linkCommand, noReport] // by index of the neighbour
+	links   *link.Set[crdtMessage, linkCommand, peerSilent] // by index of the peer
 	ticker  *link.Ticker[crdtMessage]
+	timers  map[route.Timer]actor.Timer
 
 	handshakeStarted bool   // startHandshake has been called
 	holdingReads     bool   // reads are delayed because the handshake is in progress
@@ -61,9 +64,13 @@ func newCRDTCounter(
 ) actor.Actor[crdtMessage] {
 	r := &crdtCounter{
 		c: c, config: config, node: n, saved: s,
-		links:  make(map[int]*link.Handle[crdtMessage, linkCommand, noReport]),
-		ticker: link.NewTicker[crdtMessage](c, "ticker", tick{}),
+		ticker: link.NewTicker[crdtMessage](c, "ticker", tick{}), timers: make(map[route.Timer]actor.Timer),
 	}
+	r.links = link.NewSet(c, link.Spec[linkCommand, peerSilent]{
+		Node: n, Open: r.openLink,
+		OnReport: func(peer int, _ peerSilent) { r.replica.silent(peer) },
+		Resync:   func(peer, _ int) { r.replica.check(peer) },
+	})
 	self, _ := n.Place(n.ID())
 	own := owner{self, c.Rand().Uint64()}
 	incarnation := 1 + int64(own.incarnation%link.IncarnationMax)
@@ -142,9 +149,12 @@ func (tick) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
 
 func (timerHandshake) applyToCRDT(r *crdtCounter, _ *actor.Context[crdtMessage]) { r.releaseReads() }
 
-func (m pollLink) applyToCRDT(r *crdtCounter, _ *actor.Context[crdtMessage]) {
-	r.links[m.neighbour].Poll()
+func (t replicaTimer) applyToCRDT(r *crdtCounter, _ *actor.Context[crdtMessage]) {
+	r.replica.expire(t.Timer)
 }
+
+// MessageType implements [actor.MessageTyper].
+func (t replicaTimer) MessageType() string { return "counter.timer" + string(t.Timer) }
 
 // startHandshake starts the handshake, at the first client request or after the first interval. Reads wait for the
 // neighbours' replies, because this node may have restarted and lost shards that it had already acknowledged.
@@ -167,19 +177,21 @@ func (r *crdtCounter) releaseReads() {
 	r.holdingReads, r.heldReads = false, nil
 }
 
-// sendToLink implements replicaHost. A link tolerates lost commands: each tick supersedes the previous one and retries
-// the handshake, and the network may lose a message from the neighbour too.
-func (r *crdtCounter) sendToLink(neighbour int, command linkCommand) {
-	if r.links[neighbour] == nil {
-		config := linkConfig{r.node.IDs(), r.replica.incarnation, r.config.Interval, r.config.Bug}
-		r.links[neighbour] = link.Spawn(r.c, link.Spec[crdtMessage, linkCommand, noReport]{
-			Node: r.node, Peer: config.ids[neighbour], Poll: pollLink{neighbour},
-			New: func(env link.Env[linkCommand, noReport], _ link.Start) link.Machine[linkCommand] {
-				return newCRDTLink(env, config)
-			},
-		})
+// The following methods implement replicaHost.
+
+func (r *crdtCounter) sendToLink(peer int, command linkCommand) { r.links.Send(peer, command) }
+func (r *crdtCounter) now() time.Duration                       { return r.c.Elapsed() }
+
+func (r *crdtCounter) setTimer(t route.Timer, after time.Duration) {
+	r.timers[t].Cancel()
+	r.timers[t] = r.c.After(after, replicaTimer{t})
+}
+
+func (r *crdtCounter) openLink(peer int) (string, link.Constructor[linkCommand, peerSilent]) {
+	config := linkConfig{r.node.IDs(), r.replica.incarnation, r.config.Interval, r.config.Bug}
+	return config.ids[peer], func(env link.Env[linkCommand, peerSilent], _ link.Start) link.Machine[linkCommand] {
+		return newCRDTLink(env, config)
 	}
-	r.links[neighbour].Post(command)
 }
 
 func (r *crdtCounter) traceSum(c *actor.Context[crdtMessage]) {

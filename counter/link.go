@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"eddy/internal/link"
+	"eddy/internal/route"
 )
 
 // linkCommand is an input to a crdtLink.
@@ -25,12 +26,24 @@ type (
 		// only set if the message requests an immediate reply.
 		state snapshot
 	}
+	// check makes the link send a hello to a neighbour, and report if there is no reply.
+	check struct{ state snapshot }
+	// routing makes the link send a bare message for the router. state.shards is not set.
+	routing struct {
+		probe, pong int64
+		state       snapshot
+	}
 )
 
-// snapshot is an immutable copy of a replica's shards.
+// timerOverdue is a timer of the link. It fires when an acknowledgement is overdue.
+type timerOverdue struct{}
+
+// snapshot is an immutable copy of a replica's shards and of its position in the tree.
 type snapshot struct {
 	shards     []entry `eddy:"-"`
 	lastChange int64
+	neighbour  bool         // the link's peer is a neighbour at present
+	advert     route.Advert // empty in a mesh
 }
 
 // version identifies a state of a shard.
@@ -39,8 +52,8 @@ type version struct {
 	change   int64 // number of the change that produced the state
 }
 
-// noReport is the report type of a crdtLink, which sends no reports to its parent.
-type noReport struct{}
+// peerSilent is the only report of a crdtLink: the neighbour has not replied to a ping.
+type peerSilent struct{}
 
 // linkConfig is the configuration of a crdtLink.
 type linkConfig struct {
@@ -61,8 +74,11 @@ type linkConfig struct {
 // of the last message as the current incarnation, and assumes that it has nothing. If that sender replaces another
 // incarnation, it is confirmed only when it acknowledges a change that is newer than its first message, which an
 // earlier incarnation cannot do. Until then the link keeps sending hellos.
+//
+// In a star, the link also detects failures for the router. If an acknowledgement is overdue, it sends a hello with a
+// ping. If that gets no reply either, the neighbour is silent until it sends a pong.
 type crdtLink struct {
-	env    link.Env[linkCommand, noReport]
+	env    link.Env[linkCommand, peerSilent]
 	config linkConfig `eddy:"-"`
 
 	peerIncarnation int64 // the neighbour's incarnation; 0 before its first message
@@ -79,9 +95,19 @@ type crdtLink struct {
 	awaitingReply bool          // a message has requested a reply, and none has arrived
 	owesReply     bool          // the neighbour must be sent a message at the end of the interval
 	sentAt        time.Duration // when the last message was sent
+
+	// Failure detection.
+	state      snapshot      // the snapshot of the last message, with the latest position in the tree
+	advertised int64         // version of the advert in the last message
+	asked      int64         // the last change for which a message has requested an acknowledgement
+	watched    int64         // the change that must be acknowledged before timerOverdue fires
+	watching   bool          // timerOverdue is set
+	pinged     bool          // it was set for a ping
+	silent     bool          // the link has reported peerSilent, and no pong has arrived since
+	roundTrip  time.Duration // of the last ping; 0 if unknown
 }
 
-func newCRDTLink(env link.Env[linkCommand, noReport], config linkConfig) *crdtLink {
+func newCRDTLink(env link.Env[linkCommand, peerSilent], config linkConfig) *crdtLink {
 	return &crdtLink{env: env, config: config, covered: make(map[int]int64)}
 }
 
@@ -100,24 +126,52 @@ func (m handshake) apply(l *crdtLink) {
 	}
 }
 
+func (m check) apply(l *crdtLink) {
+	if l.move(m.state); m.state.neighbour && !l.pinged {
+		l.ping(m.state)
+	}
+}
+
+func (m routing) apply(l *crdtLink) {
+	l.move(m.state)
+	l.env.Send(stateType, outgoing{stateHeader: stateHeader{
+		From: l.config.incarnation, To: l.peerIncarnation, Ack: l.receivedUpTo, Bare: true,
+		Header: route.Header{Advert: m.state.advert, Probe: m.probe, Pong: m.pong},
+	}})
+}
+
+func (timerOverdue) apply(l *crdtLink) {
+	if !l.pinged {
+		l.ping(l.state)
+		return
+	}
+	l.watching, l.pinged, l.silent = false, false, true
+	l.env.Report(peerSilent{})
+}
+
 // apply sends a message if the neighbour is missing a new change or waits for a reply. Changes that were sent before
 // are retransmitted only after two intervals, because the neighbour acknowledges at the end of its own interval.
 func (m batchDue) apply(l *crdtLink) {
+	l.move(m.state)
 	overdue := l.env.Now()-l.sentAt > l.config.interval*3/2 && l.config.bug != TellsOnce
 	since := l.sent
 	if overdue {
 		since = l.acked
 	}
 	switch {
+	case overdue && l.silent:
+		l.ping(m.state)
 	case overdue && !l.confirmed:
 		l.send(m.state, true)
-	case l.owesReply || len(l.missingShards(m.state, since)) > 0:
+	case !m.state.neighbour:
+	case l.owesReply || l.advertised != m.state.advert.Version && !l.silent || len(l.missingShards(m.state, since)) > 0:
 		l.send(m.state, false)
 	}
 }
 
 func (m received) apply(l *crdtLink) {
 	h := m.header
+	l.move(m.state)
 	if h.From != l.peerIncarnation {
 		if l.peerIncarnation != 0 {
 			l.confirmAt, l.awaitingReply = m.state.lastChange, false
@@ -133,6 +187,7 @@ func (m received) apply(l *crdtLink) {
 		l.awaitingReply = false
 		l.confirmed = l.confirmed || h.Ack >= l.confirmAt
 		l.acknowledge(h.Ack)
+		l.receiveReply(h)
 	}
 	if h.addressedTo(l.config.incarnation) {
 		l.receivedUpTo = max(l.receivedUpTo, h.UpTo)
@@ -141,8 +196,52 @@ func (m received) apply(l *crdtLink) {
 	}
 	l.owesReply = l.owesReply || h.WantsAck
 	if h.Hello {
-		l.send(m.state, false)
+		l.transmit(m.state, stateHeader{Header: route.Header{Pong: h.Ping}})
 	}
+}
+
+// move adopts the node's position in the tree. A link that leaves the tree stops detecting failures.
+func (l *crdtLink) move(s snapshot) {
+	l.state.neighbour, l.state.advert = s.neighbour, s.advert
+	if !s.neighbour {
+		l.silent = false
+		l.stopWatching()
+	}
+}
+
+// receiveReply handles a message that may show that the neighbour hears this node.
+func (l *crdtLink) receiveReply(h stateHeader) {
+	if h.Pong != 0 {
+		l.silent, l.roundTrip = false, l.env.Now()-time.Duration(h.Pong)*time.Microsecond
+	}
+	if l.watching && h.Ack >= l.watched {
+		if l.stopWatching(); l.acked < l.asked {
+			l.watch(l.config.interval)
+		}
+	}
+}
+
+// watch expects the acknowledgement of the last message that has requested one, which the neighbour may hold back for
+// the given time.
+func (l *crdtLink) watch(heldBack time.Duration) {
+	inStar := len(l.state.advert.Path) > 0
+	if inStar && l.state.neighbour && l.config.bug != TellsOnce && l.config.bug != HearsAll {
+		l.watching, l.watched, l.pinged = true, l.asked, heldBack == 0
+		l.env.SetTimer(timerOverdue{}, heldBack+route.PongTimeout(l.roundTrip))
+	}
+}
+
+func (l *crdtLink) stopWatching() {
+	if l.watching {
+		l.watching, l.pinged = false, false
+		l.env.StopTimer(timerOverdue{})
+	}
+}
+
+// ping sends a hello that must be replied to within a round trip.
+func (l *crdtLink) ping(s snapshot) {
+	l.transmit(s, stateHeader{Hello: true, Ping: route.Stamp(l.env.Now())})
+	l.watch(0)
 }
 
 // acknowledge records that the neighbour has all changes up to and including change.
@@ -163,15 +262,26 @@ func (l *crdtLink) missingShards(s snapshot, since int64) (missing []entry) {
 
 // send sends the neighbour the shards that it may be missing. If hello is true, it requests an immediate reply.
 func (l *crdtLink) send(s snapshot, hello bool) {
+	h := stateHeader{Hello: hello || l.silent}
+	if l.silent {
+		h.Ping = route.Stamp(l.env.Now())
+	}
+	l.transmit(s, h)
+}
+
+// transmit completes a header, and sends it with the shards that the neighbour may be missing.
+func (l *crdtLink) transmit(s snapshot, h stateHeader) {
 	shards := l.missingShards(s, l.acked)
-	wantsAck := hello || len(shards) > 0 || !l.confirmed && !l.awaitingReply
-	l.env.Send(stateType, outgoing{
-		stateHeader{
-			From: l.config.incarnation, To: l.peerIncarnation, UpTo: s.lastChange, Ack: l.receivedUpTo,
-			WantsAck: wantsAck, Hello: hello,
-		},
-		shards, l.config.ids,
-	})
+	wantsAck := h.Hello || len(shards) > 0 || !l.confirmed && !l.awaitingReply
+	h.From, h.To, h.UpTo, h.Ack = l.config.incarnation, l.peerIncarnation, s.lastChange, l.receivedUpTo
+	h.WantsAck, h.Advert = wantsAck, s.advert
+	l.env.Send(stateType, outgoing{h, shards, l.config.ids})
+	l.state, l.advertised = s, s.advert.Version
+	if wantsAck {
+		if l.asked = s.lastChange; !l.watching && !l.silent {
+			l.watch(l.config.interval)
+		}
+	}
 	l.sent, l.sentAt, l.sentShards = s.lastChange, l.env.Now(), len(shards)
 	l.owesReply, l.awaitingReply = false, l.awaitingReply || wantsAck
 	if l.config.bug == HearsAll {

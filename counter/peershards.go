@@ -1,6 +1,7 @@
 package counter
 
 import (
+	"errors"
 	"math/big"
 	"time"
 
@@ -33,6 +34,8 @@ type (
 		round, index int // number of the round, and index of the peer
 		actor.Answer[shard]
 	}
+	// timerRetryFetch retries the requests that the mailbox of the node's request table has rejected.
+	timerRetryFetch struct{}
 )
 
 // peerShards caches the other nodes' shards for a storeCounter. It refreshes them in rounds, one at a time. A round
@@ -56,6 +59,7 @@ type peerShards struct {
 	startedAt   time.Duration // when the current or last round started
 	awaitsWrite bool          // the round waits for the storeCounter's own write
 	outstanding int           // the number of replies that have not arrived
+	rejected    []int         // peers whose requests wait for timerRetryFetch; they count as outstanding
 	err         error         // the error of the current round, if any
 }
 
@@ -157,34 +161,57 @@ func (m shardFetched) applyToStore(s *storeCounter, c *actor.Context[storeMessag
 
 // readStore requests every peer's shard from seq-kv.
 func (p *peerShards) readStore(c *actor.Context[storeMessage]) {
-	round := p.round
-	for index, peer := range p.peers {
-		node.Read(c, p.counter.kv, shardKey(peer), p.counter.kvOptions(), func(a actor.Answer[shard]) storeMessage {
-			if node.HasCode(a.Err, maelstrom.KeyDoesNotExist) {
-				a = actor.Answer[shard]{} // the peer has not stored any adds yet
-			}
-			return shardFetched{round, index, a}
-		})
+	for index := range p.peers {
+		p.fetch(c, index)
 	}
 }
 
 // askOwners requests the shards from the nodes themselves. If a node does not reply in time, its last known shard is
 // used and it is skipped for a while, so that a partition does not block reads.
 func (p *peerShards) askOwners(c *actor.Context[storeMessage]) {
-	round, config := p.round, p.counter.config
-	for index, peer := range p.peers {
+	for index := range p.peers {
 		if c.Elapsed() < p.skipUntil[index] {
 			p.outstanding--
 			continue
 		}
+		p.fetch(c, index)
+	}
+	if p.outstanding == 0 {
+		p.endRound(c)
+	}
+}
+
+// fetch requests one peer's shard for the current round.
+func (p *peerShards) fetch(c *actor.Context[storeMessage], index int) {
+	round, config, peer := p.round, p.counter.config, p.peers[index]
+	if config.Read == FromOwners {
 		call := node.Call{Dest: peer, Type: shardType, Within: config.Patience,
 			Retry: node.Retry{First: config.Retry, Factor: 2, Jitter: 0.2}}
 		node.RPC(c, p.counter.node, call, func(a actor.Answer[shardBody]) storeMessage {
 			return shardFetched{round, index, actor.Answer[shard]{Value: a.Value.Shard, Err: a.Err}}
 		})
+		return
 	}
-	if p.outstanding == 0 {
-		p.endRound(c)
+	node.Read(c, p.counter.kv, shardKey(peer), p.counter.kvOptions(), func(a actor.Answer[shard]) storeMessage {
+		if node.HasCode(a.Err, maelstrom.KeyDoesNotExist) {
+			a = actor.Answer[shard]{} // the peer has not stored any adds yet
+		}
+		return shardFetched{round, index, a}
+	})
+}
+
+// fetchRetryDelay is how long the request table gets to make space in its mailbox.
+const fetchRetryDelay = time.Millisecond
+
+// applyToStore retries as many rejected requests as are in flight, which estimates how many fit into the mailbox.
+func (timerRetryFetch) applyToStore(s *storeCounter, c *actor.Context[storeMessage]) {
+	p := s.others
+	n := min(len(p.rejected), max(1, p.outstanding-len(p.rejected)))
+	for _, index := range p.rejected[:n] {
+		p.fetch(c, index)
+	}
+	if p.rejected = p.rejected[n:]; len(p.rejected) > 0 {
+		c.After(fetchRetryDelay, timerRetryFetch{})
 	}
 }
 
@@ -195,6 +222,11 @@ const skipFactor = 3
 // can still be smaller, if its node was killed before a write-behind flush.
 func (p *peerShards) recordShard(c *actor.Context[storeMessage], m shardFetched) {
 	switch {
+	case errors.Is(m.Err, actor.ErrFull): // the request has not left this node, so it shows nothing about the peer
+		if p.rejected = append(p.rejected, m.index); len(p.rejected) == 1 {
+			c.After(fetchRetryDelay, timerRetryFetch{})
+		}
+		return
 	case m.Err == nil:
 		p.shards[m.index] = m.Value
 	case p.counter.config.Read == FromOwners:

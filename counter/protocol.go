@@ -3,6 +3,7 @@ package counter
 import (
 	"eddy/actor/node/wire"
 	"eddy/internal/jsontext"
+	"eddy/internal/route"
 )
 
 // stateType is the type of the messages between nodes with the CRDT strategy.
@@ -18,6 +19,16 @@ type stateBody struct {
 	WantsAck bool     `json:"asks"`
 	Hello    bool     `json:"hello"`
 	State    wire.Raw `json:"state"` // an object with a shard for each owner
+
+	// These fields are used only in a star; see [route.Header].
+	Parent  int     `json:"parent"`
+	Version int64   `json:"move"`
+	Path    []int64 `json:"path"`
+	Missing []int64 `json:"missing"`
+	Probe   int64   `json:"probe"`
+	Ping    int64   `json:"ping"`
+	Pong    int64   `json:"pong"`
+	Bare    bool    `json:"bare"`
 }
 
 // stateHeader is a stateBody without its shards.
@@ -28,10 +39,21 @@ type stateHeader struct {
 	Ack      int64 // the sender has all of the receiver's changes up to this one
 	WantsAck bool  // requests a reply at the end of the receiver's interval
 	Hello    bool  // requests an immediate reply
+
+	route.Header
+	Ping int64 // in a hello, the sender's time, which the reply returns in Pong
+	Bare bool  // the message is only for the router, and omits the shards that the receiver is missing
 }
 
 func (b *stateBody) header() stateHeader {
-	return stateHeader{From: b.From, To: b.To, UpTo: b.UpTo, Ack: b.Ack, WantsAck: b.WantsAck, Hello: b.Hello}
+	return stateHeader{
+		From: b.From, To: b.To, UpTo: b.UpTo, Ack: b.Ack, WantsAck: b.WantsAck, Hello: b.Hello,
+		Ping: b.Ping, Bare: b.Bare,
+		Header: route.Header{
+			Advert: route.Advert{Version: b.Version, Parent: b.Parent, Path: b.Path, Missing: b.Missing},
+			Probe:  b.Probe, Pong: b.Pong,
+		},
+	}
 }
 
 // addressedTo reports whether the message holds everything that this incarnation of the receiver is missing. A message
@@ -48,6 +70,11 @@ type outgoing struct {
 // AppendFields implements [wire.Appender]. It omits fields that are 0, false or empty.
 func (o outgoing) AppendFields(dst []byte) []byte {
 	dst = jsontext.Object(dst).Int("from", o.From).Int("to", o.To).Int("upto", o.UpTo).Int("ack", o.Ack)
+	dst = jsontext.Object(dst).Int("parent", int64(o.Parent)).Int("move", o.Version).Ints("path", o.Path).
+		Ints("missing", o.Missing).Int("probe", o.Probe).Int("ping", o.Ping).Int("pong", o.Pong)
+	if o.Bare {
+		dst = append(jsontext.Object(dst).Name("bare"), "true"...)
+	}
 	if o.WantsAck {
 		dst = append(jsontext.Object(dst).Name("asks"), "true"...)
 	}

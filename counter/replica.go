@@ -5,8 +5,10 @@ import (
 	"math/big"
 	"slices"
 	"strings"
+	"time"
 
 	"eddy/internal/jsontext"
+	"eddy/internal/route"
 )
 
 // replica is the state machine that owns a node's shards with the CRDT strategy. It merges the shards that neighbours
@@ -29,14 +31,21 @@ type replica struct {
 	cachedCopy []entry       // an immutable copy of shards; nil if it is out of date
 	sum        *big.Int      // the sum of all shards; nil if it is out of date
 
-	neighbours []int        // node indices of the neighbours, in ascending order
-	awaited    map[int]bool // neighbours that have not sent this incarnation their state yet
+	usualNeighbours []int        // node indices of the neighbours when there are no faults, in ascending order
+	awaited         map[int]bool // those of them that have not sent this incarnation their state yet
+
+	router       *route.Router // chooses the neighbours in a star; nil in a mesh
+	incarnations map[int]int64 // by peer, the incarnation that sent the last message
+	flushPending bool          // timerFlush is set
 }
 
-// replicaHost is the interface through which a replica reaches its links.
+// replicaHost is the interface through which a replica reaches its links and its clock.
 type replicaHost interface {
-	// sendToLink sends a command to the link to a neighbour.
-	sendToLink(neighbour int, command linkCommand)
+	// sendToLink sends a command to the link to a peer. The command may be lost; the host then calls [replica.check].
+	sendToLink(peer int, command linkCommand)
+	now() time.Duration
+	// setTimer calls [replica.expire] after a delay. It replaces a pending timer of the same kind.
+	setTimer(t route.Timer, after time.Duration)
 }
 
 // roster lists the nodes of the cluster. [node.Node] implements it.
@@ -55,11 +64,16 @@ type entry struct {
 func newReplica(host replicaHost, nodes roster, config Config, own owner, incarnation int64) *replica {
 	r := &replica{
 		host: host, roster: nodes, incarnation: incarnation, own: own, joinAdds: config.Bug == JoinAdds,
-		positions: make(map[owner]int), awaited: make(map[int]bool),
+		positions: make(map[owner]int), awaited: make(map[int]bool), incarnations: make(map[int]int64),
+	}
+	if config.Topology != Mesh {
+		r.router = route.New(routerHost{r}, route.Config{
+			Layout: route.Layout{Nodes: len(nodes.IDs())}, Self: own.node, Window: config.Interval,
+		})
 	}
 	for peer := range nodes.IDs() {
 		if peer != own.node && (config.Topology == Mesh || peer == hub || own.node == hub) {
-			r.neighbours, r.awaited[peer] = append(r.neighbours, peer), true
+			r.usualNeighbours, r.awaited[peer] = append(r.usualNeighbours, peer), true
 		}
 	}
 	return r
@@ -69,19 +83,27 @@ func newReplica(host replicaHost, nodes roster, config Config, own owner, incarn
 func (r *replica) setOwn(state shard) { r.merge(r.own, state) }
 
 // startHandshake announces this node to its neighbours, which reply with their shards.
-func (r *replica) startHandshake() { r.sendToAllLinks(handshake{r.snapshot()}) }
+func (r *replica) startHandshake() {
+	for _, peer := range r.linkedPeers() {
+		r.host.sendToLink(peer, handshake{r.snapshot(peer)})
+	}
+}
 
 // tick tells all links that the gossip interval has ended.
-func (r *replica) tick() { r.sendToAllLinks(batchDue{r.snapshot()}) }
+func (r *replica) tick() {
+	for _, peer := range r.linkedPeers() {
+		r.host.sendToLink(peer, batchDue{r.snapshot(peer)})
+	}
+}
 
 // caughtUp reports whether every neighbour has sent its state.
 func (r *replica) caughtUp() bool { return len(r.awaited) == 0 }
 
-// receive merges the shards in a message, and reports whether any has changed. It ignores messages from nodes that are
-// not neighbours. After an error, the shards before the invalid one have been merged.
+// receive merges the shards in a message, and reports whether any has changed. It ignores messages from outside the
+// cluster. After an error, the shards before the invalid one have been merged.
 func (r *replica) receive(from string, m *stateBody) (changed bool, err error) {
 	neighbour, known := r.roster.Place(from)
-	if _, found := slices.BinarySearch(r.neighbours, neighbour); !known || !found {
+	if !known || neighbour == r.own.node {
 		return false, nil
 	}
 	if m.From <= 0 {
@@ -89,6 +111,10 @@ func (r *replica) receive(from string, m *stateBody) (changed bool, err error) {
 	}
 	before := r.lastChange
 	command := received{header: m.header()}
+	if nodes := len(r.roster.IDs()); !command.header.Valid(neighbour, nodes) {
+		return false, fmt.Errorf("invalid \"parent\", \"path\" or \"missing\" field: expected node indices below %d, "+
+			"and a path that ends with the sender", nodes)
+	}
 	for p := jsontext.In(m.State); p.Next(); {
 		o, known := parseOwner(jsontext.Unescape(p.Name), r.roster)
 		if !known {
@@ -103,11 +129,12 @@ func (r *replica) receive(from string, m *stateBody) (changed bool, err error) {
 		}
 	}
 	changed = r.lastChange > before
+	r.observe(neighbour, &command.header, changed)
 	r.lastChange++ // use a change number that no earlier message has carried; see received.state
-	if command.state.lastChange = r.lastChange; m.Hello {
-		command.state = r.snapshot()
+	if command.state = r.position(neighbour); m.Hello {
+		command.state = r.snapshot(neighbour)
 	}
-	if command.header.addressedTo(r.incarnation) {
+	if command.header.addressedTo(r.incarnation) && !m.Bare {
 		delete(r.awaited, neighbour)
 	}
 	r.host.sendToLink(neighbour, command)
@@ -137,17 +164,25 @@ func (r *replica) merge(o owner, state shard) (position int, covers bool) {
 	return position, covers
 }
 
-func (r *replica) snapshot() snapshot {
+// position returns a snapshot for the link to a peer, without the shards.
+func (r *replica) position(peer int) snapshot {
+	s := snapshot{lastChange: r.lastChange, neighbour: r.isNeighbour(peer)}
+	if r.router != nil {
+		if s.advert = r.router.Advert(); !r.router.IsChild(peer) {
+			s.advert.Missing = nil
+		}
+	}
+	return s
+}
+
+// snapshot returns a snapshot for the link to a peer.
+func (r *replica) snapshot(peer int) snapshot {
 	if r.cachedCopy == nil {
 		r.cachedCopy = slices.Clone(r.shards)
 	}
-	return snapshot{r.cachedCopy, r.lastChange}
-}
-
-func (r *replica) sendToAllLinks(command linkCommand) {
-	for _, neighbour := range r.neighbours {
-		r.host.sendToLink(neighbour, command)
-	}
+	s := r.position(peer)
+	s.shards = r.cachedCopy
+	return s
 }
 
 // total returns the sum of all shards. The caller must not modify it.

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/route"
 	"eddy/internal/transcript"
 )
 
@@ -18,7 +19,19 @@ func (r testRoster) Place(id string) (int, bool) { return slices.Index(r, id), s
 
 type sendFunc func(neighbour int, command linkCommand)
 
-func (f sendFunc) sendToLink(neighbour int, command linkCommand) { f(neighbour, command) }
+// scriptHost is the host of a replica in a transcript.
+type scriptHost struct {
+	script *transcript.Script
+	send   sendFunc
+	r      *replica
+}
+
+func (h *scriptHost) sendToLink(peer int, command linkCommand) { h.send(peer, command) }
+func (h *scriptHost) now() time.Duration                       { return h.script.Now() }
+
+func (h *scriptHost) setTimer(t route.Timer, after time.Duration) {
+	h.script.After(t, after, func() { h.r.expire(t) })
+}
 
 // playReplica returns the handler of these inputs for n0, the hub of the given nodes. Its incarnation is 1.
 //
@@ -27,7 +40,9 @@ func (f sendFunc) sendToLink(neighbour int, command linkCommand) { f(neighbour, 
 //	receive n1 {...}    a message from n1
 //	view                shows the replica's view
 func playReplica(s *transcript.Script, nodes testRoster, send sendFunc) func(transcript.Input) {
-	r := newReplica(send, nodes, Config{}, owner{0, 1}, 1)
+	h := &scriptHost{script: s, send: send}
+	r := newReplica(h, nodes, Config{Interval: time.Second}, owner{0, 1}, 1)
+	h.r = r
 	var own shard
 	return func(in transcript.Input) {
 		switch in.Verb {
@@ -73,8 +88,10 @@ func TestReplicaTranscripts(t *testing.T) {
 func TestLinkTranscripts(t *testing.T) {
 	transcript.Check(t, "testdata/link*.txt", func(_ *testing.T, s *transcript.Script) func(transcript.Input) {
 		nodes := testRoster{"n0", "n1"}
-		env := transcript.NewEnv[linkCommand, noReport](s, nil)
-		l := newCRDTLink(env, linkConfig{ids: nodes, incarnation: 1, interval: time.Second})
+		var l *crdtLink
+		env := transcript.NewEnv[linkCommand, peerSilent](s, func(c linkCommand) { l.Handle(c) })
+		env.FormatReport = func(peerSilent) string { return "peer is silent" }
+		l = newCRDTLink(env, linkConfig{ids: nodes, incarnation: 1, interval: time.Second})
 		return playReplica(s, nodes, func(_ int, command linkCommand) { l.Handle(command) })
 	})
 }

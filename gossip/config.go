@@ -89,7 +89,7 @@ var defaultTopology = map[Dissemination]string{
 func (c *Config) Settings() setting.List {
 	isPaced := func() bool { return c.Dissemination == Paced }
 	batches := func() bool { return c.Dissemination == Batch || isPaced() }
-	topologyRule := fmt.Sprintf("star for batch and paced; for batch with %d or more nodes, clusters:k, "+
+	topologyRule := fmt.Sprintf("star for batch and paced, but with %d or more nodes clusters:k, "+
 		"where k is the square root of the node count; grid for flood, mesh for origin, line for detour", maxStarNodes+1)
 	intervalRule := fmt.Sprintf("%v for batch, or %v with %d or more nodes; %v for paced",
 		defaultInterval, largeInterval, maxStarNodes+1, defaultWindow)
@@ -199,8 +199,8 @@ func (c *Config) checkCombination() error {
 		return setting.Errorf("{strategy} origin cannot be used with {topology} %s: the origin sends directly to every node, so it "+
 			"needs mesh",
 			c.Topology)
-	case c.Dissemination == Paced && c.Topology != "" && c.Topology != "star":
-		return setting.Errorf("{strategy} paced cannot be used with {topology} %s: pacing needs a star",
+	case c.Dissemination == Paced && c.Topology != "" && c.Topology != "star" && !strings.HasPrefix(c.Topology, "clusters:"):
+		return setting.Errorf("{strategy} paced cannot be used with {topology} %s: pacing needs a star or clusters",
 			c.Topology)
 	case c.Dissemination == Paced && c.Ack != "" && c.Ack != AckCumulative:
 		return setting.Errorf("{strategy} paced cannot be used with {ack} %s: it piggybacks acknowledgements on batches, so it "+

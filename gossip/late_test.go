@@ -10,7 +10,7 @@ import (
 type lateBatch struct {
 	came    time.Duration // when the hub got it
 	shown   time.Duration // when the last of its values became visible on the last node
-	sent    int           // the number of messages from the hub, until a few windows later
+	sent    int           // the number of batches from the hub, until a few windows later
 	dropped int           // values that some node never returned
 }
 
@@ -48,7 +48,7 @@ func delayOne(t *testing.T, longer time.Duration) lateBatch {
 		}
 	}
 	for _, m := range k.sent {
-		if m.from == 0 && m.at < 7*time.Second {
+		if m.from == 0 && m.at < 7*time.Second && m.body.Pong == 0 {
 			out.sent++
 		}
 	}

@@ -24,10 +24,12 @@ type (
 	handshake struct {
 		log set.Log `eddy:"-"`
 	}
-	// assignRole changes how the link is used.
-	assignRole struct {
-		log  set.Log `eddy:"-"`
-		role linkRole
+	// resync carries everything that a link needs from the store. It is sent when the link's role has changed, and when
+	// the link has missed a command.
+	resync struct {
+		log   set.Log `eddy:"-"`
+		role  linkRole
+		greet bool // the command includes a handshake
 	}
 	// receivedFrame is a message from the peer with --ack cumulative, after the store has learned its values.
 	receivedFrame struct {
@@ -45,11 +47,9 @@ type (
 // next batch; see [rhythm].
 type timerBatch struct{}
 
-// linkReport is a message from a relayLink to the store.
-type linkReport struct {
-	restarted bool     // the link has lost its state, and needs its role and the log
-	position  position // how much of the log the peer has; set only with a journal, and if restarted is false
-}
+// linkReport is a message from a relayLink to the store: how much of the log the peer has. Links report only if the
+// node has a journal.
+type linkReport = position
 
 type linkEnv = link.Env[linkCommand, linkReport]
 
@@ -136,7 +136,6 @@ func newRelayLink(env linkEnv, config *linkConfig, incarnation int64, restarted 
 	}
 	if restarted {
 		l.resendLog()
-		env.Report(linkReport{restarted: true})
 	}
 	return l
 }
@@ -171,9 +170,16 @@ func (m handshake) apply(l *relayLink) {
 	offer(m).apply(l)
 }
 
-func (m assignRole) apply(l *relayLink) {
-	l.role = m.role
-	offer{m.log}.apply(l)
+func (m resync) apply(l *relayLink) {
+	if l.role != m.role { // values may have been skipped under the old role
+		l.role = m.role
+		l.resendLog()
+	}
+	if m.greet {
+		handshake{m.log}.apply(l)
+	} else {
+		offer{m.log}.apply(l)
+	}
 }
 
 func (m receivedFrame) apply(l *relayLink) {
@@ -245,6 +251,6 @@ func (l *relayLink) reportPosition() {
 	}
 	if diskID, acked := l.sender.watchedAcked(); acked {
 		l.reported = l.watched
-		l.env.Report(linkReport{position: position{diskID, l.watched}})
+		l.env.Report(linkReport{diskID, l.watched})
 	}
 }

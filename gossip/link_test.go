@@ -1,7 +1,6 @@
 package gossip
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 
@@ -40,7 +39,6 @@ func TestLinkTranscripts(t *testing.T) {
 					config.diskID = 2
 				}
 				env := transcript.NewEnv[linkCommand, linkReport](s, func(c linkCommand) { l.Handle(c) })
-				env.FormatReport = func(r linkReport) string { return fmt.Sprintf("%+v", r.position) }
 				l = newRelayLink(env, config, 1, false)
 			case "add":
 				learn(set.FromClient, wire.Raw(in.Rest))

@@ -10,6 +10,7 @@ import (
 	"eddy/gossip/internal/star"
 	"eddy/gossip/set"
 	"eddy/internal/link"
+	"eddy/internal/route"
 )
 
 // The messages of the paced strategy.
@@ -35,7 +36,7 @@ type pacedStar struct {
 	node        *node.Node
 	config      Config `eddy:"-"`
 	coordinator *star.Coordinator
-	links       map[int]*link.Handle[message, star.Command, star.Report] // links by the index of their peer
+	links       *link.Set[message, star.Command, star.Report] // by the index of their peer
 	ticker      *link.Ticker[message]
 	timers      map[star.Timer]actor.Timer
 	journal     *journal.Journal[message] // nil without --data
@@ -44,15 +45,23 @@ type pacedStar struct {
 func newPacedStar(c *actor.Context[message], n *node.Node, config Config, saved savedState) *pacedStar {
 	s := &pacedStar{
 		c: c, node: n, config: config, journal: saved.journal,
-		links:  make(map[int]*link.Handle[message, star.Command, star.Report]),
 		ticker: link.NewTicker[message](c, "ticker", tick{}),
 		timers: make(map[star.Timer]actor.Timer),
+	}
+	s.links = link.NewSet(c, link.Spec[star.Command, star.Report]{
+		Node: n, Options: config.mailboxOptions(), Open: s.openLink,
+		OnReport: func(peer int, r star.Report) { s.coordinator.Report(peer, r) },
+		Resync:   func(peer, _ int) { s.coordinator.Resync(peer) },
+	})
+	t, err := parseTopology(config.Topology)
+	if err != nil {
+		panic(err) // Config.Check rejects such a topology
 	}
 	self, _ := n.Place(n.ID())
 	s.coordinator = star.NewCoordinator(s, star.Config{
 		Window: config.Interval, LatencyTarget: config.LatencyTarget, AckDelay: config.AckDelay, Retry: config.Retry,
 		BatchBytes: config.BatchBytes, SkipRetries: config.Bug == SkipRetries,
-	}, self, len(n.IDs()), 1+c.Rand().Int64N(star.IncarnationMax))
+	}, route.Layout{Nodes: len(n.IDs()), Width: t.width}, self, 1+c.Rand().Int64N(star.IncarnationMax))
 	for _, r := range saved.records {
 		s.coordinator.Recall(r.part())
 	}
@@ -87,10 +96,6 @@ func (s *pacedStar) receive(m message) {
 		s.coordinator.Expire(star.TimerWindow)
 	case starTimer:
 		s.coordinator.Expire(m.Timer)
-	case pollLink:
-		if l := s.links[m.index]; l != nil { // the request may come from a link of an earlier incarnation
-			l.Poll()
-		}
 	}
 }
 
@@ -127,6 +132,13 @@ func (s *pacedStar) view() string {
 	return view
 }
 
+func (s *pacedStar) openLink(peer int) (string, link.Constructor[star.Command, star.Report]) {
+	config := s.coordinator.LinkConfig(peer)
+	return s.node.IDs()[peer], func(env link.Env[star.Command, star.Report], start link.Start) link.Machine[star.Command] {
+		return star.NewLink(env, config, start.Restarts)
+	}
+}
+
 // The following methods implement [star.Host].
 
 func (s *pacedStar) Now() time.Duration   { return s.c.Elapsed() }
@@ -141,16 +153,4 @@ func (s *pacedStar) SetTimer(t star.Timer, after time.Duration) {
 	s.timers[t] = s.c.After(after, starTimer{t})
 }
 
-func (s *pacedStar) Tell(peer int, command star.Command) {
-	if s.links[peer] == nil {
-		config := s.coordinator.LinkConfig(peer)
-		s.links[peer] = link.Spawn(s.c, link.Spec[message, star.Command, star.Report]{
-			Node: s.node, Peer: s.node.IDs()[peer], Poll: pollLink{peer}, Options: s.config.mailboxOptions(),
-			New: func(env link.Env[star.Command, star.Report], _ link.Start) link.Machine[star.Command] {
-				return star.NewLink(env, config)
-			},
-			OnReport: func(r star.Report) { s.coordinator.Report(peer, r) },
-		})
-	}
-	s.links[peer].Send(command)
-}
+func (s *pacedStar) Tell(peer int, command star.Command) { s.links.Send(peer, command) }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -26,6 +27,7 @@ type starCluster struct {
 	delay     func(m sentPaced) (longer time.Duration) // nil for no extra delay
 	sent      []sentPaced
 	shown     []map[int]time.Duration // by node and value
+	received  []map[int]time.Duration // like shown, but when a peer's message first delivered the value
 	unread    bool                    // clients do not read
 	given     []givenValue
 	msgID     int
@@ -34,7 +36,8 @@ type starCluster struct {
 type sentPaced struct {
 	at       time.Duration
 	from, to int
-	body     paced.Body
+	body     paced.Body // empty with other strategies, except for the values
+	bytes    int
 }
 
 type givenValue struct {
@@ -54,7 +57,7 @@ func newStarCluster(t *testing.T, seed uint64, n int) *starCluster {
 
 func newStarClusterOf(t *testing.T, seed uint64, n int, config Config) *starCluster {
 	t.Helper()
-	config, err := config.withDefaults()
+	config, err := config.withSizeDefaults(n).withDefaults()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,6 +65,7 @@ func newStarClusterOf(t *testing.T, seed uint64, n int, config Config) *starClus
 	for i := range n {
 		k.ids = append(k.ids, fmt.Sprintf("n%d", i))
 		k.shown = append(k.shown, make(map[int]time.Duration))
+		k.received = append(k.received, make(map[int]time.Duration))
 	}
 	quoted := `"` + strings.Join(k.ids, `","`) + `"`
 	for i, id := range k.ids {
@@ -105,7 +109,8 @@ func (k *starCluster) carry(t *testing.T, from int, l node.Line) {
 			Values []json.RawMessage `json:"values"`
 		} `json:"body"`
 	}
-	if err := json.Unmarshal(l.Data, &m); err != nil {
+	// The frames of other strategies use the same names for fields of other types.
+	if err := json.Unmarshal(l.Data, &m); err != nil && k.config.Dissemination == Paced {
 		t.Errorf("n%d says %s: %v", from, l.Data, err)
 		return
 	}
@@ -123,14 +128,22 @@ func (k *starCluster) carry(t *testing.T, from int, l node.Line) {
 	for _, v := range m.Body.Values {
 		body.Values = append(body.Values, wire.Raw(v))
 	}
-	k.sent = append(k.sent, sentPaced{now, from, to, body})
+	k.sent = append(k.sent, sentPaced{now, from, to, body, len(l.Data)})
 	if k.cut == nil || !k.cut(from, to) {
 		line := slices.Clone(l.Data)
 		takes := hop
 		if k.delay != nil {
 			takes += k.delay(k.sent[len(k.sent)-1])
 		}
-		k.simulator.At(now+takes, func() { k.nodes[to].Feed(line) })
+		k.simulator.At(now+takes, func() {
+			for _, text := range body.Values {
+				value, _ := strconv.Atoi(string(text))
+				if _, known := k.received[to][value]; !known {
+					k.received[to][value] = now + takes
+				}
+			}
+			k.nodes[to].Feed(line)
+		})
 	}
 }
 
@@ -168,13 +181,8 @@ func (k *starCluster) slowest(from, until time.Duration, on ...int) (longest tim
 	return longest, missing
 }
 
-// failover returns the longest time that a value may take while its side of a partition chooses a hub. The value waits
-// for a window, and the hub becomes suspect. The sender and then the next hub ping the old hub, and all earlier nodes
-// twice. The other nodes are notified and ping once, and the new hub's window closes.
-func (k *starCluster) failover() time.Duration {
-	const suspectWindows, rounds, patience = 2, 2, 500 * time.Millisecond // copied from package star
-	return (1+suspectWindows+1)*k.config.Interval + (1+1+rounds+1)*patience + 5*hop + readEvery
-}
+// failover is the longest time that a value may take while its side of a partition chooses a hub.
+const failover = 2500 * time.Millisecond
 
 func TestSideWithoutHubFailsOverDuringAPartition(t *testing.T) {
 	side := []int{3, 4, 5, 6}
@@ -185,15 +193,15 @@ func TestSideWithoutHubFailsOverDuringAPartition(t *testing.T) {
 			k.divide(3, from, until)
 			k.give(time.Second, until, 310*time.Millisecond, givers...)
 			k.simulator.Run(until + 20*time.Second)
-			longest, missing := k.slowest(from, until-k.failover(), side...)
+			longest, missing := k.slowest(from, until-failover, side...)
 			t.Logf("%v of partition, values given to %v: %v", lasts, givers, longest)
-			if missing > 0 || longest > k.failover() {
-				t.Errorf("%v of partition, values given to %v: %v on their side at the longest, want at most %v; %d never", lasts, givers, longest, k.failover(), missing)
+			if missing > 0 || longest > failover {
+				t.Errorf("%v of partition, values given to %v: %v on their side at the longest, want at most %v; %d never", lasts, givers, longest, failover, missing)
 			}
 			if longest < 2*k.config.Interval {
 				t.Errorf("%v at the longest: there was no fail-over to wait for", longest)
 			}
-			settled, _ := k.slowest(from+k.failover(), until-k.failover(), side...)
+			settled, _ := k.slowest(from+failover, until-failover, side...)
 			if ordinary := 2*k.config.Interval + 2*hop + readEvery; settled > ordinary {
 				t.Errorf("once there is a hub values take %v, want at most %v", settled, ordinary)
 			}
@@ -209,8 +217,8 @@ func TestLeavesReplaceAHubThatCannotReceive(t *testing.T) {
 	k.simulator.At(5*time.Second, func() { k.cut = func(from, to int) bool { return to == 0 } }) // it can still send
 	k.give(time.Second, 30*time.Second, 150*time.Millisecond, 1, 2, 3, 4)
 	k.simulator.Run(40 * time.Second)
-	if longest, missing := k.slowest(5*time.Second, 30*time.Second, 1, 2, 3, 4); missing > 0 || longest > k.failover() {
-		t.Errorf("%v at the longest, want at most %v; %d never", longest, k.failover(), missing)
+	if longest, missing := k.slowest(5*time.Second, 30*time.Second, 1, 2, 3, 4); missing > 0 || longest > failover {
+		t.Errorf("%v at the longest, want at most %v; %d never", longest, failover, missing)
 	}
 }
 

@@ -43,8 +43,7 @@ func (timerSavePositions) isMessage() {}
 // links, and each link decides when to send them.
 //
 // Every command for a link carries a snapshot of the whole log, and the link remembers how much of the log it has seen.
-// If a full mailbox drops an offer, the next tick therefore replaces it. Links that get no ticks are sent their offers
-// reliably.
+// Any command therefore replaces those that a full mailbox has dropped.
 type relay struct {
 	c        *actor.Context[message]
 	node     *node.Node
@@ -53,7 +52,9 @@ type relay struct {
 	set      set.Set
 	storage  *storage
 	started  bool // the node has handled its first message
+	greeting bool // the node may have restarted, so its links announce it
 
+	links     *link.Set[message, linkCommand, linkReport] // by index of the peer
 	peers     []*peer
 	byID      map[string]*peer `eddy:"-"`
 	interval  time.Duration    // time between ticks; 0 for none
@@ -66,8 +67,7 @@ type peer struct {
 	id           string
 	index        int32 // position in relay.peers, as in [set.Origin]
 	role         linkRole
-	pendingTicks int                                            // number of further ticks to deliver to the link
-	link         *link.Handle[message, linkCommand, linkReport] // nil until the first message to or from the peer
+	pendingTicks int // number of further ticks to deliver to the link
 }
 
 func newRelay(c *actor.Context[message], n *node.Node, config Config, saved savedState) *relay {
@@ -80,6 +80,10 @@ func newRelay(c *actor.Context[message], n *node.Node, config Config, saved save
 		ticker:    link.NewTicker[message](c, "ticker", tick{}),
 		hubTicker: link.NewTicker[message](c, "ticker/hubs", hubTick{}),
 	}
+	r.links = link.NewSet(c, link.Spec[linkCommand, linkReport]{
+		Node: n, Options: config.mailboxOptions(), Open: r.openLink, Resync: r.resyncLink,
+		OnReport: func(index int, p linkReport) { r.storage.setPosition(r.peers[index].id, p) },
+	})
 	r.storage = openStorage(c, saved, &r.set)
 	self, _ := n.Place(n.ID())
 	var neighbours []string
@@ -101,8 +105,9 @@ func (r *relay) handshake(topology bool) {
 	if topology && r.set.Len() == 0 {
 		return
 	}
+	r.greeting = true
 	for _, p := range r.peers {
-		r.activate(p).Send(handshake{r.set.Log})
+		r.tell(p, handshake{r.set.Log})
 	}
 }
 
@@ -144,11 +149,6 @@ func (r *relay) receive(m message) {
 		r.endInterval(r.hubTicker)
 	case timerSavePositions:
 		r.storage.savePositions()
-	case pollLink:
-		// The request may come from a link of an earlier incarnation.
-		if m.index < len(r.peers) && r.peers[m.index].link != nil {
-			r.activate(r.peers[m.index]).Poll()
-		}
 	}
 }
 
@@ -175,7 +175,7 @@ func (r *relay) receiveValues(from string, values []wire.Raw, returned bool, com
 			traceLearned(r.c, r.set.Last())
 		}
 	}
-	r.storage.saveReceived(before, func(err error) { r.activate(p).Post(command(err == nil)) })
+	r.storage.saveReceived(before, func(err error) { r.tell(p, command(err == nil)) })
 	if r.set.Len() > before {
 		r.offerAll(origin)
 	}
@@ -189,21 +189,19 @@ func (r *relay) offerAll(origin set.Origin) {
 		switch {
 		case p.index == origin.Link: // this link gets the log with the peer's message
 		case r.storage.diskID == 0 && !p.role.carries(&r.config, origin):
-		case p.role.interval > 0:
-			r.activate(p).Post(command)
 		default:
-			r.activate(p).Send(command)
+			r.tell(p, command)
 		}
 	}
 }
 
-// activate returns the link to a peer, and makes sure that it gets the next two ticks: one to send what is queued, and
-// one to notice that it is idle. Apart from ticks, every message to a link must go through activate.
-func (r *relay) activate(p *peer) *link.Handle[message, linkCommand, linkReport] {
+// tell sends a command to the link to a peer, and makes sure that the link gets the next two ticks: one to send what is
+// queued, and one to notice that it is idle. Apart from ticks, every command must go through tell.
+func (r *relay) tell(p *peer, command linkCommand) {
 	if p.pendingTicks = 2; p.role.interval > 0 {
 		r.tickerOf(p).Next(p.role.interval)
 	}
-	return r.linkTo(p)
+	r.links.Send(int(p.index), command)
 }
 
 func (r *relay) tickerOf(p *peer) *link.Ticker[message] {
@@ -220,7 +218,7 @@ func (r *relay) endInterval(ticker *link.Ticker[message]) {
 		if p.pendingTicks == 0 || p.role.interval == 0 || r.tickerOf(p) != ticker {
 			continue
 		}
-		p.link.Post(command)
+		r.links.Send(int(p.index), command)
 		if p.pendingTicks--; p.pendingTicks > 0 {
 			ticker.Next(p.role.interval)
 		}
@@ -260,8 +258,8 @@ func (r *relay) connect(neighbours []string) {
 		}
 	}
 	for _, p := range r.peers {
-		if p.role = r.role(p.id, neighbours); p.link != nil {
-			r.activate(p).Send(assignRole{r.set.Log, p.role})
+		if p.role = r.role(p.id, neighbours); r.links.Has(int(p.index)) {
+			r.resyncLink(int(p.index), 0)
 		}
 		if p.role.interval > 0 {
 			r.tickerOf(p).Next(p.role.interval) // the first tick sets the phase of all later ticks
@@ -289,26 +287,16 @@ func (r *relay) addPeer(id string) *peer {
 	return p
 }
 
-// linkTo returns the link to a peer, and spawns it if necessary.
-func (r *relay) linkTo(p *peer) *link.Handle[message, linkCommand, linkReport] {
-	if p.link != nil {
-		return p.link
-	}
+func (r *relay) openLink(index int) (string, link.Constructor[linkCommand, linkReport]) {
+	p := r.peers[index]
 	config := linkConfig{Config: r.config, index: p.index, diskID: r.storage.diskID, role: p.role}
 	config.resume = r.storage.position(p.id)
-	p.link = link.Spawn(r.c, link.Spec[message, linkCommand, linkReport]{
-		Node: r.node, Peer: p.id, Poll: pollLink{int(p.index)},
-		Options: append(r.config.mailboxOptions(), actor.Restarts(actor.DefaultRestarts, actor.DefaultRestartWindow)),
-		New: func(env linkEnv, start link.Start) link.Machine[linkCommand] {
-			return newRelayLink(env, &config, 1+start.Rand().Int64N(link.IncarnationMax), start.Restarted)
-		},
-		OnReport: func(report linkReport) {
-			if report.restarted {
-				r.activate(p).Send(assignRole{r.set.Log, p.role})
-			} else {
-				r.storage.setPosition(p.id, report.position)
-			}
-		},
-	})
-	return p.link
+	return p.id, func(env linkEnv, start link.Start) link.Machine[linkCommand] {
+		return newRelayLink(env, &config, 1+start.Rand().Int64N(link.IncarnationMax), start.Restarts > 0)
+	}
+}
+
+func (r *relay) resyncLink(index, _ int) {
+	p := r.peers[index]
+	r.tell(p, resync{r.set.Log, p.role, r.greeting})
 }

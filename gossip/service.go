@@ -9,7 +9,7 @@ import (
 
 // Broadcast returns a service that implements Maelstrom's broadcast workload.
 func Broadcast(config Config) node.Service {
-	return func(n *node.Node) error { return serve(n, config, "broadcast", "messages") }
+	return func(n *node.Node) error { return serve(n, config, "broadcast", "messages", newStore) }
 }
 
 // GSet returns a service that implements Maelstrom's g-set (grow-only set) workload, for which Maelstrom sends no
@@ -19,7 +19,7 @@ func GSet(config Config) node.Service {
 		if err := CheckGSet(config); err != nil {
 			return err
 		}
-		return serve(n, config, "g-set", "value")
+		return serve(n, config, "g-set", "value", newStore)
 	}
 }
 
@@ -32,8 +32,11 @@ func CheckGSet(config Config) error {
 	return config.Check()
 }
 
+// constructor is a function that creates a store.
+type constructor func(c *actor.Context[message], s strategy, replyField string) actor.Actor[message]
+
 // serve spawns the store and routes all messages to it.
-func serve(n *node.Node, config Config, service, replyField string) error {
+func serve(n *node.Node, config Config, service, replyField string, build constructor) error {
 	config, err := config.withSizeDefaults(len(n.IDs())).withDefaults()
 	if err != nil {
 		return err
@@ -44,9 +47,9 @@ func serve(n *node.Node, config Config, service, replyField string) error {
 	}
 	to := actor.Spawn(n, "gossip", func(c *actor.Context[message]) actor.Actor[message] {
 		if config.Dissemination == Paced {
-			return newStore(c, newPacedStar(c, n.For(c), config, saved), replyField)
+			return build(c, newPacedStar(c, n.For(c), config, saved), replyField)
 		}
-		return newStore(c, newRelay(c, n.For(c), config, saved), replyField)
+		return build(c, newRelay(c, n.For(c), config, saved), replyField)
 	}, append(config.mailboxOptions(), saved.journal.Restarts())...)
 
 	node.Route[readRequest](n, "read", to)

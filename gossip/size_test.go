@@ -21,7 +21,7 @@ func TestDefaultTopologyDependsOnClusterSize(t *testing.T) {
 		{Config{Interval: time.Second}, 10_000, "clusters:100", time.Second},
 		{Config{Topology: "star"}, 10_000, "star", 250 * time.Millisecond},
 		{Config{Dissemination: Flood}, 10_000, "grid", 0},
-		{Config{Dissemination: Paced}, 10_000, "star", defaultWindow},
+		{Config{Dissemination: Paced}, 10_000, "clusters:100", defaultWindow},
 	} {
 		got, err := c.given.withSizeDefaults(c.nodes).withDefaults()
 		if err != nil || got.Topology != c.topology || got.Interval != c.interval {

@@ -33,13 +33,8 @@ type (
 	timerGreet struct{}
 )
 
-// The messages that all strategies handle.
-type (
-	// tick ends a batch interval or a window.
-	tick struct{}
-	// pollLink asks the store to poll one of its links; see [link.Spec].
-	pollLink struct{ index int }
-)
+// tick ends a batch interval or a window. All strategies handle it.
+type tick struct{}
 
 func (broadcastRequest) isMessage() {}
 func (addRequest) isMessage()       {}
@@ -47,7 +42,6 @@ func (readRequest) isMessage()      {}
 func (topologyNotice) isMessage()   {}
 func (timerGreet) isMessage()       {}
 func (tick) isMessage()             {}
-func (pollLink) isMessage()         {}
 
 // greetAfter is how long a node that receives no message waits after init before it contacts its neighbours. In a new
 // cluster they may not be running yet.
@@ -73,7 +67,7 @@ type strategy interface {
 	view() string
 }
 
-func newStore(c *actor.Context[message], s strategy, replyField string) *store {
+func newStore(c *actor.Context[message], s strategy, replyField string) actor.Actor[message] {
 	c.After(greetAfter, timerGreet{})
 	return &store{strategy: s, replyField: replyField}
 }

@@ -19,12 +19,8 @@ import (
 // message is a message for the broker.
 type message interface{ isMessage() }
 
-type (
-	// tick ends the current batching window.
-	tick struct{}
-	// pollLink asks the broker to poll the link to a peer; see [link.Spec].
-	pollLink struct{ peer int }
-)
+// tick ends the current batching window.
+type tick struct{}
 
 // The messages that the broker handles itself. Each strategy declares additional message types.
 func (send) isMessage()         {}
@@ -33,7 +29,6 @@ func (commit) isMessage()       {}
 func (list) isMessage()         {}
 func (peerMessage) isMessage()  {}
 func (tick) isMessage()         {}
-func (pollLink) isMessage()     {}
 func (timerRequest) isMessage() {}
 
 // broker is the actor that owns a node's logs. It validates requests, exchanges items with the link actors, and leaves
@@ -105,8 +100,6 @@ func (b *broker) Receive(c *actor.Context[message], m message) {
 			b.strategy.endWindow()
 			return b.strategy.clock()
 		})
-	case pollLink:
-		b.peers.linkTo(m.peer).Poll()
 	case timerRequest:
 		b.pending.expire(m.id)
 	default:
@@ -122,7 +115,7 @@ func (b *broker) passToLink(m peerMessage) {
 			"%s messages are accepted only from peers: %s is not a peer of this node", peerType, m.From))
 		return
 	}
-	b.peers.linkTo(from).Send(receivedFrame{m.Body, b.strategy.clock()})
+	b.peers.links.Send(from, receivedFrame{m.Body, b.strategy.clock()})
 }
 
 // deliver decodes the items that a link has received, and passes them to the strategy.
@@ -144,7 +137,7 @@ func (b *broker) deliver(c *actor.Context[message], from int, r linkReport) {
 func (b *broker) View() string {
 	view := b.strategy.view()
 	for _, p := range b.peers.all {
-		if n := len(p.next.items); n > 0 {
+		if n := len(p.outbox) - p.flushed; n > 0 {
 			view += fmt.Sprintf("\nitems for %s waiting for the end of the window: %d", p.id, n)
 		}
 	}

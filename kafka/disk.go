@@ -59,14 +59,20 @@ type restoredState struct {
 	seen     forwardedSeqs    // sequence numbers of the forwarded messages that were appended
 }
 
-// openDisk opens the journal of a node and reads it.
-func openDisk(n *node.Node, config Config) (*disk, *restoredState, error) {
+// newDisk returns the state of a node that has stored nothing.
+func newDisk(config Config) (*disk, *restoredState) {
 	d := &disk{liveBytes: make(map[uint32]int64), newest: make(map[recordID]record), start: make(map[string]int64)}
 	s := &restoredState{
 		logs: make(logs), offsets: newOffsets(config.Journal.Dir != ""),
 		promises: make(map[string]int64), seen: make(forwardedSeqs),
 	}
 	d.logs = s.logs
+	return d, s
+}
+
+// openDisk opens the journal of a node and reads it.
+func openDisk(n *node.Node, config Config) (*disk, *restoredState, error) {
+	d, s := newDisk(config)
 	if config.Journal.Dir == "" {
 		return d, s, nil
 	}

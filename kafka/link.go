@@ -10,12 +10,14 @@ import (
 type linkCommand interface{ apply(*peerLink) }
 
 type (
-	// batch holds the items that the broker has produced for the peer in one window.
+	// batch ends a window. It holds all items for the peer that the link is not known to have taken, so it replaces
+	// earlier batches that a full mailbox has dropped.
 	batch struct {
-		items  []markedItem
-		losses int   // number of reports of discarded items that the broker had handled before this batch
-		greet  bool  // announce this incarnation, and request the peer's clock
-		clock  int64 // this node's Lamport clock
+		items []markedItem
+		first int64      // number of items that the broker has produced for the peer before these
+		gen   generation // the link's generation, as known to the broker when it produced the items
+		greet bool       // announce this incarnation, and request the peer's clock
+		clock int64      // this node's Lamport clock
 	}
 	// receivedFrame is a message from the peer.
 	receivedFrame struct {
@@ -25,6 +27,12 @@ type (
 	// timerRetransmit fires when a retransmission or a delayed acknowledgement is due.
 	timerRetransmit struct{}
 )
+
+// generation changes whenever a link loses its items.
+type generation struct {
+	restarts int // number of times that the link actor has restarted
+	losses   int // number of times that the link has reported a loss since then
+}
 
 // markedItem is an encoded item and its mark, a watermark that the link reports once the peer has acknowledged the
 // item; see [link.Link.Push].
@@ -41,6 +49,7 @@ type linkReport struct {
 	peerClock int64 // the Lamport clock in the peer's frame
 
 	reached int64 // highest watermark (see markedItem) that the peer has acknowledged
+	taken   int64 // the number of items that the link has taken from batches
 	settled int64 // the number of items that have been acknowledged or discarded
 	stalled bool  // the peer has not acknowledged a retransmission
 }
@@ -58,7 +67,8 @@ const (
 //
 // When the peer restarts or the queue overflows, the link discards its items and reports a loss. Until the broker has
 // handled that report, it may produce items that depend on the discarded ones, such as a promise. The link therefore
-// also discards every batch that was produced before the latest loss.
+// also discards every batch that was produced before the latest loss. A restart of the link actor is a loss too: the new
+// link has a new incarnation, so both nodes bring each other up to date with a [transfer].
 //
 // Every frame carries the sender's Lamport clock in [link.Frame.Note]. A restarted peer relies on it being at or above
 // every offset that this node has received, so the link includes the clocks of frames that the broker has yet to see.
@@ -66,17 +76,22 @@ type peerLink struct {
 	env      link.Env[linkCommand, linkReport]
 	endpoint *link.Endpoint[linkCommand, linkReport]
 	clock    int64 // the highest Lamport clock seen from the broker or the peer
-	losses   int   // number of times the link has reported discarding its items
-	items    int64 // the number of items in all batches so far
+	gen      generation
+	taken    int64 // the number of items taken from batches so far
 	known    bool  // the peer has acknowledged this node's incarnation
 	stalled  bool  // the value of linkReport.stalled in the last report
 }
 
-func newPeerLink(env link.Env[linkCommand, linkReport], incarnation int64, window, retry time.Duration) *peerLink {
+func newPeerLink(
+	env link.Env[linkCommand, linkReport], incarnation int64, restarts int, window, retry time.Duration,
+) *peerLink {
 	l := link.New(incarnation, link.Config{
 		Retry: retry, RetryMax: 2 * retry, AckDelay: 2 * window, Bytes: maxBatchBytes, QueueMax: maxQueuedItems,
 	})
-	return &peerLink{env: env, endpoint: link.NewEndpoint[linkCommand](l, env, timerRetransmit{}, window)}
+	return &peerLink{
+		env: env, endpoint: link.NewEndpoint[linkCommand](l, env, timerRetransmit{}, window),
+		gen: generation{restarts: restarts},
+	}
 }
 
 // Handle implements [link.Machine].
@@ -87,9 +102,10 @@ func (l *peerLink) View() string { return l.endpoint.Describe(0) }
 
 func (b batch) apply(l *peerLink) {
 	l.clock = max(l.clock, b.clock)
-	l.items += int64(len(b.items))
-	if b.losses == l.losses {
-		for _, it := range b.items {
+	repeated := max(l.taken-b.first, 0)
+	l.taken = b.first + int64(len(b.items))
+	if b.gen == l.gen {
+		for _, it := range b.items[repeated:] {
 			l.endpoint.Push(it.data, it.mark)
 		}
 	}
@@ -97,6 +113,9 @@ func (b batch) apply(l *peerLink) {
 		l.endpoint.Greet()
 	}
 	l.endpoint.Flush(l.send)
+	if repeated > 0 { // no frame from the peer has caused a report, and the broker still holds these items
+		l.report(linkReport{})
+	}
 }
 
 func (m receivedFrame) apply(l *peerLink) {
@@ -108,7 +127,7 @@ func (m receivedFrame) apply(l *peerLink) {
 	}
 	l.clock, l.known = max(l.clock, m.frame.Note), l.known || r.Known
 	if r.Lost {
-		l.losses++
+		l.gen.losses++
 	}
 	l.report(linkReport{Received: r, peerClock: m.frame.Note})
 }
@@ -128,6 +147,7 @@ func (l *peerLink) send(o link.Outgoing) {
 // report adds the link's status to a report, and sends it.
 func (l *peerLink) report(r linkReport) {
 	l.stalled = l.endpoint.Stalled()
-	r.reached, r.settled, r.stalled = l.endpoint.Reached(), l.items-int64(l.endpoint.Queued()), l.stalled
+	r.taken, r.settled = l.taken, l.taken-int64(l.endpoint.Queued())
+	r.reached, r.stalled = l.endpoint.Reached(), l.stalled
 	l.env.Report(r)
 }

@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"slices"
 	"time"
 
 	"eddy/actor"
@@ -16,6 +17,7 @@ type peers struct {
 	config      Config `eddy:"-"`
 	incarnation int64
 	onReport    func(from int, r linkReport)
+	links       *link.Set[message, linkCommand, linkReport] // by index in all
 	ticker      *link.Ticker[message]
 	flushing    bool // flush is running, so new items need no further tick
 
@@ -26,11 +28,16 @@ type peers struct {
 
 // peer is the broker's state for one other node.
 type peer struct {
-	id   string
-	link *link.Handle[message, linkCommand, linkReport] // nil until first used
-	next batch                                          // the batch to send when the window ends
+	id string
 
-	flushedItems int64 // the number of items in all earlier batches
+	// outbox holds the items that the link is not known to have taken, because its mailbox may drop a batch. Batches
+	// share a prefix of it, so its elements are never modified.
+	outbox   []markedItem
+	first    int64      // number of items before the outbox
+	flushed  int        // number of items in outbox from earlier windows
+	due      bool       // the link must be sent a batch when the window ends
+	greeting bool       // the link must announce this node
+	gen      generation // the link's generation, as of its last report
 
 	// The link's status, copied from its last [linkReport].
 	reached     int64
@@ -46,6 +53,9 @@ func newPeers(
 		c: c, node: n, config: config, incarnation: incarnation, onReport: onReport,
 		ticker: link.NewTicker[message](c, "ticker", tick{}), index: make(map[string]int),
 	}
+	p.links = link.NewSet(c, link.Spec[linkCommand, linkReport]{
+		Node: n, Options: config.mailboxOptions(), Open: p.openLink, OnReport: p.handleReport, Resync: p.resyncLink,
+	})
 	for i, id := range n.IDs() {
 		if id == n.ID() {
 			p.self = i
@@ -65,14 +75,14 @@ func (p *peers) ids() (ids []string) {
 
 // push queues an encoded item, to be sent to a peer at the end of the window.
 func (p *peers) push(to int, data []byte, mark int64) {
-	b := &p.all[to].next
-	b.items = append(b.items, markedItem{data, mark})
+	q := p.all[to]
+	q.outbox, q.due = append(q.outbox, markedItem{data, mark}), true
 	p.flushSoon()
 }
 
 // greet schedules a handshake with a peer at the end of the window.
 func (p *peers) greet(to int) {
-	p.all[to].next.greet = true
+	p.all[to].greeting, p.all[to].due = true, true
 	p.flushSoon()
 }
 
@@ -86,23 +96,33 @@ func (p *peers) flushSoon() {
 // flush ends the window. It first calls finish, which may push further items and returns the clock.
 func (p *peers) flush(finish func() (clock int64)) {
 	p.flushing = true
+	for i, q := range p.all {
+		if q.flushed > maxQueuedItems { // the link actor is stuck
+			p.lose(i)
+		}
+	}
 	clock := finish()
 	p.flushing = false
 	for i, q := range p.all {
-		if len(q.next.items) == 0 && !q.next.greet {
-			continue
+		if q.due {
+			q.due, q.flushed = false, len(q.outbox)
+			p.links.Send(i, batch{slices.Clip(q.outbox), q.first, q.gen, q.greeting, clock})
 		}
-		q.next.clock = clock
-		q.flushedItems += int64(len(q.next.items))
-		p.linkTo(i).Send(q.next)
-		q.next = batch{losses: q.next.losses}
+	}
+}
+
+// trim removes the first n items from the outbox.
+func (q *peer) trim(n int) {
+	q.first, q.flushed = q.first+int64(n), max(q.flushed-n, 0)
+	if q.outbox = q.outbox[n:]; len(q.outbox) == 0 {
+		q.outbox = nil
 	}
 }
 
 // backlog returns the number of items that a peer has not acknowledged.
 func (p *peers) backlog(to int) int {
 	q := p.all[to]
-	return int(q.flushedItems-q.settled) + len(q.next.items)
+	return int(q.first-q.settled) + len(q.outbox)
 }
 
 // unresponsive reports whether a peer has ignored a retransmission, and has sent nothing for longer than timeout.
@@ -110,29 +130,45 @@ func (p *peers) unresponsive(index int, timeout time.Duration) bool {
 	return p.all[index].stalled && p.c.Elapsed()-p.all[index].lastFrameAt > timeout
 }
 
-// linkTo returns the link to a peer, and spawns it if necessary.
-func (p *peers) linkTo(index int) *link.Handle[message, linkCommand, linkReport] {
-	q := p.all[index]
-	if q.link != nil {
-		return q.link
+func (p *peers) openLink(index int) (string, link.Constructor[linkCommand, linkReport]) {
+	first, window, retry := p.incarnation, p.config.Window, p.config.Retry
+	return p.all[index].id, func(env link.Env[linkCommand, linkReport], start link.Start) link.Machine[linkCommand] {
+		incarnation := first
+		if start.Restarts > 0 {
+			incarnation = 1 + start.Rand().Int64N(link.IncarnationMax)
+		}
+		return newPeerLink(env, incarnation, start.Restarts, window, retry)
 	}
-	incarnation, window, retry := p.incarnation, p.config.Window, p.config.Retry
-	q.link = link.Spawn(p.c, link.Spec[message, linkCommand, linkReport]{
-		Node: p.node, Peer: q.id, Poll: pollLink{index}, Options: p.config.mailboxOptions(),
-		New: func(env link.Env[linkCommand, linkReport], _ link.Start) link.Machine[linkCommand] {
-			return newPeerLink(env, incarnation, window, retry)
-		},
-		OnReport: func(r linkReport) {
-			q.reached, q.settled, q.stalled = r.reached, r.settled, r.stalled
-			if r.Lost {
-				q.next.items = nil
-				q.next.losses++
-			}
-			if r.Present {
-				q.lastFrameAt = p.c.Elapsed()
-				p.onReport(index, r)
-			}
-		},
-	})
-	return q.link
+}
+
+func (p *peers) handleReport(index int, r linkReport) {
+	q := p.all[index]
+	q.reached, q.settled, q.stalled = max(q.reached, r.reached), r.settled, r.stalled
+	q.trim(int(max(r.taken-q.first, 0)))
+	if r.Lost {
+		q.trim(len(q.outbox))
+		q.gen.losses++
+	}
+	if r.Present {
+		q.lastFrameAt = p.c.Elapsed()
+		p.onReport(index, r)
+	}
+}
+
+// resyncLink repeats the batch for a link that may have missed it.
+func (p *peers) resyncLink(index, restarts int) {
+	q := p.all[index]
+	if restarts != q.gen.restarts {
+		q.gen, q.greeting = generation{restarts: restarts}, true
+		p.lose(index)
+	}
+	q.due = true
+	p.flushSoon()
+}
+
+// lose discards the items for a peer, and reports the loss to the strategy as the link would.
+func (p *peers) lose(index int) {
+	q := p.all[index]
+	q.trim(len(q.outbox))
+	p.onReport(index, linkReport{Received: link.Received{Lost: true}})
 }

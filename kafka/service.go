@@ -8,27 +8,39 @@ import (
 
 // Service returns a service that implements Maelstrom's kafka workload.
 func Service(config Config) node.Service {
-	return func(n *node.Node) error {
-		config, err := config.withDefaults()
-		if err != nil {
-			return err
-		}
-		if config.Strategy == Local && len(n.IDs()) > 1 {
-			return setting.Errorf("{strategy} local: there are %d nodes, whose logs would diverge; "+
-				"this strategy supports only one", len(n.IDs()))
-		}
-		d, restored, err := openDisk(n, config)
-		if err != nil {
-			return err
-		}
-		to := actor.Spawn(n, "kafka", func(c *actor.Context[message]) actor.Actor[message] {
-			return newBroker(c, n.For(c), config, d, restored)
-		}, append(config.mailboxOptions(), d.journal.Restarts())...)
-		node.Route[send](n, "send", to)
-		node.Route[poll](n, "poll", to)
-		node.Route[commit](n, "commit_offsets", to)
-		node.Route[list](n, "list_committed_offsets", to)
-		node.Route[peerMessage](n, peerType, to)
-		return nil
+	return func(n *node.Node) error { return serve(n, config, newBroker) }
+}
+
+// constructor is a function that creates a broker.
+type constructor func(*actor.Context[message], *node.Node, Config, *disk, *restoredState) actor.Actor[message]
+
+// serve spawns the broker and routes all messages to it.
+func serve(n *node.Node, config Config, build constructor) error {
+	config, err := config.withDefaults()
+	if err != nil {
+		return err
 	}
+	if config.Strategy == Local && len(n.IDs()) > 1 {
+		return setting.Errorf("{strategy} local: there are %d nodes, whose logs would diverge; "+
+			"this strategy supports only one", len(n.IDs()))
+	}
+	d, restored, err := openDisk(n, config)
+	if err != nil {
+		return err
+	}
+	to := actor.Spawn(n, "kafka", func(c *actor.Context[message]) actor.Actor[message] {
+		if c.Restarts() == 0 {
+			return build(c, n.For(c), config, d, restored)
+		}
+		// Only a broker without a journal is restarted. It starts empty, because the panic may have left its
+		// predecessor's state half updated.
+		d, restored := newDisk(config)
+		return build(c, n.For(c), config, d, restored)
+	}, append(config.mailboxOptions(), d.journal.Restarts())...)
+	node.Route[send](n, "send", to)
+	node.Route[poll](n, "poll", to)
+	node.Route[commit](n, "commit_offsets", to)
+	node.Route[list](n, "list_committed_offsets", to)
+	node.Route[peerMessage](n, peerType, to)
+	return nil
 }

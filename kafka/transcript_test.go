@@ -22,17 +22,17 @@ func TestLinkTranscripts(t *testing.T) {
 		env.FormatReport = func(r linkReport) string {
 			return fmt.Sprintf("items %s, lost %v, settled %d, stalled %v", r.Items, r.Lost, r.settled, r.stalled)
 		}
-		l = newPeerLink(env, 1, 100*ms, 600*ms)
+		l = newPeerLink(env, 1, 0, 100*ms, 600*ms)
 		return func(in transcript.Input) {
 			switch in.Verb {
 			case "batch":
-				b := batch{losses: in.Int(0), clock: int64(in.Int(1))}
+				b := batch{first: l.taken, gen: generation{losses: in.Int(0)}, clock: int64(in.Int(1))}
 				for _, word := range strings.Fields(in.Rest)[2:] {
 					b.items = append(b.items, markedItem{data: fmt.Appendf(nil, "%q", word)})
 				}
 				l.Handle(b)
 			case "greet":
-				l.Handle(batch{greet: true})
+				l.Handle(batch{first: l.taken, greet: true})
 			case "receive":
 				l.Handle(receivedFrame{frame: transcript.Decode[link.Frame](in, in.Rest)})
 			default:

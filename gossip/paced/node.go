@@ -8,6 +8,7 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/gossip/internal/star"
 	"eddy/gossip/set"
+	"eddy/internal/route"
 )
 
 // Config holds the timing and the limits of a node. Window, AckDelay, Retry and BatchBytes must be set.
@@ -61,7 +62,7 @@ type Node struct {
 // from 1 to [IncarnationMax].
 func New(config Config, self, nodes int, incarnation int64) *Node {
 	n := &Node{links: make([]*star.Link, nodes), timers: make(map[Timer]bool)}
-	n.coordinator = star.NewCoordinator(coordinatorHost{n}, star.Config(config), self, nodes, incarnation)
+	n.coordinator = star.NewCoordinator(coordinatorHost{n}, star.Config(config), route.Layout{Nodes: nodes}, self, incarnation)
 	return n
 }
 
@@ -165,7 +166,7 @@ func (c coordinatorHost) SetTimer(t star.Timer, after time.Duration) {
 func (c coordinatorHost) Tell(peer int, command star.Command) {
 	n := c.n
 	if n.links[peer] == nil {
-		n.links[peer] = star.NewLink(linkEnv{n, peer}, n.coordinator.LinkConfig(peer))
+		n.links[peer] = star.NewLink(linkEnv{n, peer}, n.coordinator.LinkConfig(peer), 0)
 	}
 	n.internal = append(n.internal, func() { n.links[peer].Handle(command) })
 }

@@ -29,6 +29,7 @@ var rewrite = flag.Bool("rewrite", false, "write what the cluster does into test
 //	add n1 7 8      clients give n1 these values
 //	run 2s          lets that time pass
 //	cut n0 n3       loses messages between these nodes and the others, until heal
+//	sever n0 n3     loses messages between these two nodes, until heal
 //	lose n1 n0      loses the next message from n1 to n0
 //	restart n1      kills n1 and starts it without its memory
 func TestPacedStarTranscripts(t *testing.T) {
@@ -72,6 +73,7 @@ type story struct {
 	acting   *Node // the node whose effects are being carried out
 	flying   []storyMessage
 	cut      []int
+	severed  []int
 	lose     [2]int // sender and receiver of the next message to lose; equal for none
 }
 
@@ -132,7 +134,9 @@ func (s *story) do(t *testing.T, command string, args []string) {
 	case "cut":
 		s.cut = places()
 	case "heal":
-		s.cut = nil
+		s.cut, s.severed = nil, nil
+	case "sever":
+		s.severed = places()
 	case "lose":
 		s.lose = [2]int(places())
 	case "restart":
@@ -208,7 +212,8 @@ func (s *story) Send(to int, m Outgoing) {
 	from, lost := slices.Index(s.nodes, s.acting), ""
 	if s.lose == [2]int{from, to} && from != to {
 		s.lose, lost = [2]int{}, "  (lost)"
-	} else if slices.Contains(s.cut, from) != slices.Contains(s.cut, to) {
+	} else if slices.Contains(s.cut, from) != slices.Contains(s.cut, to) ||
+		slices.Contains(s.severed, from) && slices.Contains(s.severed, to) {
 		lost = "  (cut off)"
 	}
 	var body Body
@@ -232,10 +237,11 @@ func tell(b *Body) (text string) {
 	say(b.Epoch != 0, "to %d", b.To)
 	say(b.Ack != 0, "ack %d", b.Ack)
 	say(b.Gap != 0, "gap")
-	say(b.Ping != 0, "ping")
+	say(b.Ping != 0 && b.HubSilent == 0, "ping")
+	say(b.HubSilent != 0, "probe")
 	say(b.Pong != 0, "pong")
 	say(b.WantsVersions != 0, "versions %d", b.Versions)
-	say(b.HubSilent != 0, "hub silent")
-	say(b.Hub != 0, "hub n%d", b.Hub)
+	say(b.Moves != 0, "path %d", b.Path)
+	say(len(b.Missing) > 0, "missing %d", b.Missing)
 	return text
 }

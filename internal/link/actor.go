@@ -14,35 +14,33 @@ import (
 type envelope[C, R any] struct {
 	kind    envelopeKind `eddy:"-"`
 	command C
-	more    []C              // further commands in the same batch, in order
-	reply   actor.Reply[[]R] `eddy:"-"` // receives the reports; set for kindRequest and kindCollect
+	after   int                    `eddy:"-"` // number of commands that the mailbox has accepted before this message
+	reply   actor.Reply[status[R]] `eddy:"-"` // set for kindWatch
 }
 
 // envelopeKind identifies the purpose of an envelope.
 type envelopeKind uint8
 
 const (
-	kindPost    envelopeKind = iota // a command whose sender does not wait for a reply
-	kindRequest                     // commands whose sender waits for a reply
-	kindCollect                     // no command; the owner fetches the reports
+	kindCommand envelopeKind = iota // a command from the owner
+	kindWatch                       // the owner's request for the next reports
 	kindTimer                       // a timer that the state machine set has fired
-	kindRemind                      // the reminder timer has fired: the owner has not fetched the reports yet
 )
 
-// MessageType implements [actor.MessageTyper]. In a trace, an envelope has the type name of its first command.
+// MessageType implements [actor.MessageTyper]. In a trace, an envelope has the type name of its command.
 func (e envelope[C, R]) MessageType() string {
-	switch e.kind {
-	case kindCollect:
-		return "link.collectReports"
-	case kindRemind:
-		return "link.timerRemindOwner"
+	if e.kind == kindWatch {
+		return "link.watchReports"
 	}
 	return reflect.TypeOf(e.command).String()
 }
 
-// reminderInterval is how often a link actor reminds its owner to fetch pending reports. Reminders are repeated because
-// the owner's mailbox may drop them.
-const reminderInterval = 20 * time.Millisecond
+// status is a link actor's reply to its owner.
+type status[R any] struct {
+	reports  []R
+	missed   bool // the machine has not seen all commands: the mailbox has dropped one, or the actor has restarted
+	restarts int  // see [Start]
+}
 
 // linkActor is the actor that runs a [Machine]. It implements the machine's [Env].
 type linkActor[C, R any] struct {
@@ -53,47 +51,47 @@ type linkActor[C, R any] struct {
 	now     time.Duration       // when the current message arrived
 	timers  map[any]actor.Timer // pending timers, keyed by the command that they deliver
 
-	// Reports travel in the reply to a request from the owner, because a full mailbox never drops a reply.
-	reports     []R
-	wakeOwner   func(sender actor.Scope) // notifies the owner that reports are ready to be fetched
-	reminderSet bool                     // the reminder timer is pending
-	reminder    actor.Timer              // repeats wakeOwner until the owner fetches the reports
+	commands int                    // the value of envelope.after that shows that no command was dropped
+	next     status[R]              // the next reply to the owner
+	watcher  actor.Reply[status[R]] // the owner's open request; valid if watched is true
+	watched  bool
 }
 
 // Start holds the arguments of a [Machine]'s constructor that change when the link actor restarts.
 type Start struct {
-	Rand      func() *rand.Rand // the actor's source of randomness; only valid during the constructor
-	Restarted bool              // an earlier machine panicked, and its state is lost
+	Rand     func() *rand.Rand // the actor's source of randomness; only valid during the constructor
+	Restarts int               // number of earlier machines that have panicked and lost their state
+}
+
+func newLinkActor[C, R any](
+	c *actor.Context[envelope[C, R]], n *node.Node, peer string, newMachine Constructor[C, R],
+) *linkActor[C, R] {
+	a := &linkActor[C, R]{c: c, node: n.For(c), peer: peer, timers: make(map[any]actor.Timer)}
+	a.next.missed = c.Restarts() > 0
+	a.machine = newMachine(a, Start{Rand: c.Rand, Restarts: c.Restarts()})
+	return a
 }
 
 func (a *linkActor[C, R]) Receive(c *actor.Context[envelope[C, R]], e envelope[C, R]) {
 	a.now = c.Elapsed()
+	if e.kind != kindTimer && e.after != a.commands {
+		a.commands, a.next.missed = e.after, true
+	}
 	switch e.kind {
-	case kindRemind:
-		a.reminderSet = false
+	case kindCommand:
+		a.commands++
+		a.machine.Handle(e.command)
 	case kindTimer:
 		delete(a.timers, e.command)
 		a.machine.Handle(e.command)
-	case kindPost, kindRequest:
-		a.machine.Handle(e.command)
-		for _, command := range e.more {
-			a.machine.Handle(command)
-		}
+	case kindWatch:
+		a.watcher, a.watched = e.reply, true
+		a.watcher.Keep(c)
 	}
-	if e.kind == kindRequest || e.kind == kindCollect {
-		e.reply.Send(a.reports)
-		a.reports, a.reminderSet = nil, false
-		a.reminder.Cancel()
-	}
-	a.announceReports()
-}
-
-// announceReports notifies the owner that reports are pending, and repeats the notification until the owner fetches
-// them.
-func (a *linkActor[C, R]) announceReports() {
-	if len(a.reports) > 0 && !a.reminderSet {
-		a.wakeOwner(a.c)
-		a.reminderSet, a.reminder = true, a.c.After(reminderInterval, envelope[C, R]{kind: kindRemind})
+	if a.watched && (a.next.missed || len(a.next.reports) > 0) {
+		a.next.restarts = c.Restarts()
+		a.watcher.Send(a.next)
+		a.next, a.watcher, a.watched = status[R]{}, actor.Reply[status[R]]{}, false
 	}
 }
 
@@ -118,7 +116,7 @@ func (a *linkActor[C, R]) StopTimer(timer C) {
 	delete(a.timers, timer)
 }
 
-func (a *linkActor[C, R]) Report(report R) { a.reports = append(a.reports, report) }
+func (a *linkActor[C, R]) Report(report R) { a.next.reports = append(a.next.reports, report) }
 
 func (a *linkActor[C, R]) Trace(kind actor.RecordKind, fact actor.Fact) {
 	if a.c.Traced() {

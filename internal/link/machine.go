@@ -32,7 +32,8 @@ type Env[C, R any] interface {
 	SetJitteredTimer(timer C, after time.Duration, fraction float64)
 	// StopTimer cancels a pending timer.
 	StopTimer(timer C)
-	// Report sends a report to the link's owner. Reports arrive exactly once and in order.
+	// Report sends a report to the link's owner. Reports arrive exactly once and in order, except that a panic of the
+	// machine loses the last ones.
 	Report(report R)
 }
 

@@ -15,6 +15,7 @@ type Ticker[M any] struct {
 	c       *actor.Context[M]
 	name    string                   // name of the ticker actor
 	tick    M                        // the message that the owner receives for each tick
+	onTick  func()                   // if not nil, it is called for each tick instead
 	ref     actor.Ref[tickerMessage] // the ticker actor; zero until the first tick is requested
 	pending bool                     // a tick has been requested
 }
@@ -35,8 +36,8 @@ func (t *Ticker[M]) Soon(window time.Duration) { t.request(nextWindow(window)) }
 // At requests a tick at the given time, as measured by [actor.Context.Elapsed].
 func (t *Ticker[M]) At(at time.Duration) { t.request(nextDeadline(at)) }
 
-// noDeadline is the timeout of a request for a tick. A node whose input has ended waits for open requests, but not for
-// those without a deadline.
+// noDeadline is the timeout of a request for a tick or for reports. A node whose input has ended waits for open
+// requests, but not for those without a deadline.
 const noDeadline = math.MaxInt64
 
 // request requests one tick at the time that schedule chooses, unless a tick is pending.
@@ -48,9 +49,15 @@ func (t *Ticker[M]) request(schedule tickSchedule) {
 		t.ref = actor.Spawn(t.c, t.name, newTickerActor, actor.Capacity(1), actor.Restarts(0, 0))
 	}
 	t.pending = true
-	actor.Ask(t.c, t.ref, noDeadline, func(reply actor.Reply[struct{}]) tickerMessage {
-		return tickerMessage{schedule, reply}
-	}, func(actor.Answer[struct{}]) M {
+	ask := func(reply actor.Reply[struct{}]) tickerMessage { return tickerMessage{schedule, reply} }
+	if t.onTick != nil {
+		actor.AskFor(t.c, t.ref, noDeadline, ask, func(actor.Answer[struct{}]) {
+			t.pending = false
+			t.onTick()
+		})
+		return
+	}
+	actor.Ask(t.c, t.ref, noDeadline, ask, func(actor.Answer[struct{}]) M {
 		t.pending = false
 		return t.tick
 	})

@@ -6,6 +6,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/gossip/set"
+	"eddy/internal/route"
 )
 
 // Config holds the timing and the limits of a node. Package paced documents the fields.
@@ -26,7 +27,7 @@ const IncarnationMax = 1 << 40
 type Host interface {
 	Now() time.Duration
 	// Tell sends a command to the link to a peer. If there is no such link yet, the host first creates one with
-	// [Coordinator.LinkConfig].
+	// [Coordinator.LinkConfig]. If the link misses a command or restarts, the host calls [Coordinator.Resync].
 	Tell(peer int, command Command)
 	// SetTimer calls [Coordinator.Expire] after a delay. It replaces a pending timer of the same kind.
 	SetTimer(t Timer, after time.Duration)
@@ -37,58 +38,57 @@ type Host interface {
 // Timer identifies a timer of a [Coordinator].
 type Timer string
 
-// The timers of a coordinator.
+// The timers of a coordinator. Any other timer belongs to its router.
 const (
-	TimerWindow       Timer = "Window"       // the current window closes
-	timerForward      Timer = "ForwardLate"  // values that just missed the last window are forwarded
-	timerPong         Timer = "Pong"         // the pings to candidate hubs have timed out
-	timerReturn       Timer = "EarlierHub"   // look again for a hub with a lower node index
-	timerSecondChoice Timer = "SecondChoice" // ping a second candidate hub, headStart after node 0
+	TimerWindow  Timer = "Window"      // the current window closes
+	timerForward Timer = "ForwardLate" // values that just missed the last window are forwarded
 )
 
-// Coordinator is the state machine that owns a node's values and decides which node is the hub. It knows nothing about
-// acknowledgements, which belong to the links.
+// Coordinator is the state machine that owns a node's values, its position in the tree and its windows. It knows
+// nothing about what the peers have acknowledged, which belongs to the links.
 type Coordinator struct {
 	host        Host
 	config      Config
+	layout      route.Layout
 	self        int
 	incarnation int64
 	lastSeq     int64 // sequence number of the last value added by a client in this incarnation
 	history     history
-	recalled    int       // number of items that were restored from the journal
-	members     []*member // peers by index; nil until a peer has sent or been sent a message
-	started     bool      // Greet has been called
-	newCluster  bool      // the whole cluster has just started, so no node has any values
+	recalled    int             // number of items that were restored from the journal
+	members     map[int]*member // peers by index; absent until a peer has sent or been sent a message
+	started     bool            // Greet has been called
+	newCluster  bool            // the whole cluster has just started, so no node has any values
 	windows     windows
-	failover    failover
-}
-
-// member holds the state that a peer has reported about itself.
-type member struct {
-	index       int
-	incarnation int64         // 0 before the first message
-	retired     []int64       // earlier incarnations, whose messages are ignored
-	hub         int           // index of the peer's hub
-	moves       int64         // number of times the peer's hub has changed
-	lead        time.Duration // how far ahead of a batch the peer must send (see [pacer.lead]); 0 if unknown
-	linked      bool          // a link to the peer exists
+	router      *route.Router
 }
 
 // NewCoordinator returns the coordinator of the node with index self. The incarnation is a random number from 1 to
 // [IncarnationMax].
-func NewCoordinator(host Host, config Config, self, nodes int, incarnation int64) *Coordinator {
-	return &Coordinator{
-		host: host, config: config, self: self, incarnation: incarnation,
-		members: make([]*member, nodes), windows: newWindows(config), failover: failover{self: self},
+func NewCoordinator(host Host, config Config, layout route.Layout, self int, incarnation int64) *Coordinator {
+	c := &Coordinator{
+		host: host, config: config, layout: layout, self: self, incarnation: incarnation,
+		members: make(map[int]*member), windows: newWindows(config),
 	}
+	c.router = route.New(routerHost{c}, route.Config{Layout: layout, Self: self, Window: config.Window, Thrifty: true})
+	return c
 }
 
 // LinkConfig returns the configuration of the link to a peer.
 func (c *Coordinator) LinkConfig(peer int) LinkConfig {
-	return LinkConfig{
-		Config: c.config, self: c.self, peer: peer, incarnation: c.incarnation, recalled: c.recalled,
-		peerEmpty: c.newCluster && (c.self == 0 || peer == 0),
+	config := c.config
+	// A failed hub of a group must be noticed quickly, because its leaves rarely send and will not notice it themselves.
+	if saved := config.AckDelay - config.Window; saved > 0 && c.layout.IsHub(c.self) && c.layout.IsHub(peer) {
+		config.AckDelay, config.Retry = config.Window, max(config.Retry-saved, config.Window)
 	}
+	return LinkConfig{
+		Config: config, self: c.self, peer: peer, incarnation: c.incarnation,
+		peerEmpty: c.newCluster && c.router.Advert().Version == 0 && c.adjacent(peer),
+	}
+}
+
+// adjacent reports whether a peer is this node's neighbour when there are no faults.
+func (c *Coordinator) adjacent(peer int) bool {
+	return c.layout.Home(peer) == c.self || c.layout.Home(c.self) == peer
 }
 
 // Values returns the node's set.
@@ -101,8 +101,13 @@ func (c *Coordinator) Len() int { return len(c.history.items) }
 // History returns the history starting at index first, in parts of about maxBytes bytes.
 func (c *Coordinator) History(first, maxBytes int) []Part { return c.history.parts(first, maxBytes) }
 
-// Hub returns the index of this node's hub.
-func (c *Coordinator) Hub() int { return c.failover.hub }
+// Hub returns the index of this node's hub, which is the node itself if it is the root of its tree.
+func (c *Coordinator) Hub() int {
+	if c.router.IsRoot() {
+		return c.self
+	}
+	return c.router.Parent()
+}
 
 // Waiting returns the number of values that wait for the current window to close.
 func (c *Coordinator) Waiting() int {
@@ -127,13 +132,12 @@ func (c *Coordinator) Greet(topology bool) {
 		return
 	}
 	c.started, c.newCluster = true, topology && c.Len() == 0
-	first, last := 0, 0
-	if c.self == 0 {
-		first, last = 1, len(c.members)-1
+	if c.newCluster {
+		return
 	}
-	for index := first; index <= last; index++ {
-		if m := c.member(index); !c.newCluster {
-			c.tell(m, handshake{c.snapshot(m)})
+	for peer := range c.layout.Nodes {
+		if peer != c.self && c.adjacent(peer) {
+			c.host.Tell(peer, check{c.snapshot(peer)})
 		}
 	}
 }
@@ -168,98 +172,99 @@ func (c *Coordinator) learn(p Part) bool {
 // Receive handles a message from a peer. It ignores malformed messages, and those that come from an earlier
 // incarnation.
 func (c *Coordinator) Receive(from int, b *Body) {
-	if from == c.self || !b.valid(len(c.members)) {
+	if from == c.self || !b.valid(from, c.layout.Nodes) {
 		return
 	}
 	m := c.member(from)
-	current, restarted := m.observe(b.Incarnation)
+	current, restarted := m.observe(b.Incarnation, c.Len())
 	if !current {
 		return
 	}
-	r := received{body: *b, restarted: restarted, known: c.Len()}
-	r.body.IDs, r.body.Values = nil, nil
-	r.joined = m.setHub(int(b.Hub), b.Moves) && c.isLeaf(m)
-	if from != c.failover.hub {
-		m.lead = fromMicros(b.Lead)
+	if restarted {
+		c.router.Restarted(from)
 	}
 	fresh := c.learn(Part{From: from, IDs: b.IDs, Values: b.Values})
-	if fresh && c.isLeaf(m) && c.windows.late(fromMicros(b.Closes)) {
-		c.host.SetTimer(timerForward, c.windows.gatherTime())
+	m.inbound.receive(b)
+	header := b.header()
+	if b.AckIncarnation != c.incarnation {
+		header.Pong = 0 // the ping came from an earlier incarnation
 	}
-	r.snapshot = c.snapshot(m)
-	c.tell(m, r)
+	c.router.Receive(from, header)
 
-	if b.Epoch != 0 && c.isLeaf(m) {
-		c.wakeWindows() // a hub sends its acknowledgements with the next batch, so schedule one
-	}
-	c.watchHub(m, b)
-	if b.Pong != 0 {
-		if hub, decided := c.failover.pong(c.host.Now(), from, fromMicros(b.Pong)); decided {
-			c.failover.lastHeardAt = c.host.Now() // the pong came from the new hub
-			c.follow(hub)
+	r := received{body: *b, snapshot: c.snapshot(from)}
+	r.body.IDs, r.body.Values = nil, nil
+	c.host.Tell(from, r)
+	if r.role == roleLeaf {
+		m.lead = fromMicros(b.Lead)
+		closes := fromMicros(b.Closes)
+		if b.Ping != 0 && c.self != 0 && c.router.IsRoot() {
+			closes = c.windows.closed // the leaf is catching up after a failover, so its values are late already
+		}
+		if fresh && c.windows.late(closes) {
+			c.host.SetTimer(timerForward, c.windows.gatherTime())
 		}
 	}
-	if fresh || b.WantsVersions != 0 || restarted {
+	switch {
+	case fresh && r.role == roleHub:
+		c.followHub(fromMicros(b.Window))
+	case fresh:
 		c.wakeWindows()
-	}
-	if fresh && from != c.failover.hub {
 		c.offerToHub()
+	case b.Epoch != 0 && r.role == roleLeaf:
+		c.wakeWindows() // a hub sends its acknowledgements with the next batch, so schedule one
 	}
 }
 
 // Report handles a report from the link to a peer.
 func (c *Coordinator) Report(peer int, r Report) {
-	switch {
-	case r == leafBehind:
+	switch r {
+	case leafBehind:
 		c.wakeWindows()
-	case r == hubOverdue && peer == c.failover.hub:
-		c.suspectHub()
+	case peerSilent:
+		c.router.Silent(peer)
+		if !c.router.IsChild(peer) && peer != c.router.Parent() {
+			c.host.Tell(peer, update{c.snapshot(peer)}) // the link can stop trying
+		}
 	}
+}
+
+// Resync makes up for the commands that the link to a peer has missed, or for the state that it has lost.
+func (c *Coordinator) Resync(peer int) {
+	c.host.Tell(peer, flush{acks: true, snapshot: c.snapshot(peer)})
 }
 
 // Expire handles the expiry of timer t.
 func (c *Coordinator) Expire(t Timer) {
 	switch t {
 	case TimerWindow:
-		c.closeWindow()
+		c.expireWindow()
 	case timerForward:
 		c.forwardLateValues()
-	case timerPong:
-		c.pongsOverdue()
-	case timerReturn:
-		c.lookForEarlierHub()
-	case timerSecondChoice:
-		c.pingSecondChoice()
+	default:
+		c.router.Expire(route.Timer(t))
 	}
 }
 
 func (c *Coordinator) offerToHub() {
-	if c.failover.hub != c.self {
-		hub := c.member(c.failover.hub)
-		c.tell(hub, offer{c.snapshot(hub)})
+	if hub := c.router.Parent(); hub != c.self {
+		c.host.Tell(hub, update{c.snapshot(hub)})
 	}
 }
 
 func (c *Coordinator) member(index int) *member {
 	if c.members[index] == nil {
-		c.members[index] = &member{index: index}
+		c.members[index] = &member{inbound: inbound{lostBefore: c.recalled}}
 	}
 	return c.members[index]
 }
 
-// isLeaf reports whether a peer is a leaf of this node. A hub always has a lower node index than its leaves, so there
-// are no cycles.
-func (c *Coordinator) isLeaf(m *member) bool { return m != nil && m.hub == c.self && m.index > c.self }
-
-func (c *Coordinator) tell(m *member, command Command) {
-	m.linked = true
-	c.host.Tell(m.index, command)
-}
-
-func (c *Coordinator) snapshot(to *member) snapshot {
-	s := snapshot{
-		items: slices.Clip(c.history.items), hub: c.failover.hub, moves: c.failover.moves,
-		hubTrusted: c.failover.state == hubTrusted, isLeaf: c.isLeaf(to), pongTimeout: c.failover.pongTimeout(),
+func (c *Coordinator) snapshot(peer int) snapshot {
+	s := snapshot{items: slices.Clip(c.history.items), advert: c.router.Advert(), inbound: c.member(peer).inbound}
+	switch {
+	case peer == c.router.Parent():
+		s.role = roleHub
+	case c.router.IsChild(peer):
+		s.role = roleLeaf
 	}
 	if c.windows.running {
 		s.closes, s.window = c.windows.closed+c.windows.length, c.windows.length
@@ -267,30 +272,25 @@ func (c *Coordinator) snapshot(to *member) snapshot {
 	return s
 }
 
-// observe records which incarnation of the peer sent a message. It reports whether that is the current incarnation,
-// and whether it replaces an earlier one.
-func (m *member) observe(incarnation int64) (current, restarted bool) {
-	switch {
-	case incarnation == 0 || slices.Contains(m.retired, incarnation):
-		return false, false
-	case incarnation == m.incarnation:
-		return true, false
-	}
-	if restarted = m.incarnation != 0; restarted {
-		m.retired = append(m.retired, m.incarnation)
-	}
-	m.incarnation, m.hub, m.moves, m.lead = incarnation, 0, 0, 0
-	return true, restarted
+// routerHost is the environment of a coordinator's router.
+type routerHost struct{ c *Coordinator }
+
+func (h routerHost) Now() time.Duration { return h.c.host.Now() }
+
+func (h routerHost) SetTimer(t route.Timer, after time.Duration) { h.c.host.SetTimer(Timer(t), after) }
+
+func (h routerHost) Send(peer int, probe, pong int64) {
+	h.c.host.Tell(peer, routing{probe, pong, h.c.snapshot(peer)})
 }
 
-// setHub records the peer's hub and reports whether it has changed. It ignores reports older than the last one.
-func (m *member) setHub(hub int, moves int64) bool {
-	if moves < m.moves {
-		return false
+func (h routerHost) Check(hub int) { h.c.host.Tell(hub, check{h.c.snapshot(hub)}) }
+
+func (h routerHost) Changed(previous int) {
+	if previous != h.c.router.Parent() {
+		h.c.offerToHub()
+		h.c.host.Tell(previous, update{h.c.snapshot(previous)})
 	}
-	changed := hub != m.hub
-	m.hub, m.moves = hub, moves
-	return changed
+	h.c.wakeWindows()
 }
 
 func fromMicros(us int64) time.Duration { return time.Duration(us) * time.Microsecond }

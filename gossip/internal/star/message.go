@@ -4,14 +4,19 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/gossip/set"
 	"eddy/internal/jsontext"
+	"eddy/internal/route"
 )
 
 // Body is the only message that the nodes of a paced star send each other. Any message may carry any of its parts.
 // Nodes are identified by their index in the cluster's node list, and times are in µs.
 type Body struct {
 	Incarnation int64 `json:"incarnation"` // the sender's incarnation
-	Hub         int64 `json:"hub"`         // the sender's hub
-	Moves       int64 `json:"move"`        // number of times the sender has changed its hub
+
+	// The sender's position in the tree; see [route.Advert].
+	Hub     int64   `json:"hub"`  // the sender's parent
+	Moves   int64   `json:"move"` // the version of the advert
+	Path    []int64 `json:"path"`
+	Missing []int64 `json:"missing"`
 
 	// Values are the values between the positions First and To of the sender's history that the receiver is missing.
 	// IDs identifies them in runs of four numbers: node, incarnation, sequence number of the first value, and count.
@@ -32,7 +37,7 @@ type Body struct {
 	Pong          int64   `json:"answer"` // the Ping that this message replies to
 	WantsVersions int64   `json:"meet"`   // 1: Versions is set, and a pong must include the receiver's vector
 	Versions      []int64 `json:"have"`   // the sender's version vector
-	HubSilent     int64   `json:"doubt"`  // 1: the sender's hub is not replying
+	HubSilent     int64   `json:"doubt"`  // 1: Ping is a probe of the sender's router, and may get no pong
 
 	SentAt int64 `json:"at"` // time of sending, by the sender's clock; set only between a leaf and its hub
 	// Closes is when a window of the hub closes, by the hub's clock. A hub reports its current window, and a leaf the
@@ -47,11 +52,28 @@ type Body struct {
 	Lead int64 `json:"lead"`
 }
 
-// valid reports whether the body is consistent, in a cluster with the given number of nodes.
-func (b *Body) valid(nodes int) bool {
-	return len(b.Versions)%3 == 0 && b.Hub >= 0 && b.Hub < int64(nodes) && b.First >= 0 && b.To >= b.First &&
-		validRuns(b.IDs, len(b.Values), nodes)
+// valid reports whether a body from the given sender is consistent, in a cluster with the given number of nodes.
+func (b *Body) valid(from, nodes int) bool {
+	h := b.header()
+	return len(b.Versions)%3 == 0 && b.Hub == int64(h.Parent) && h.Valid(from, nodes) && b.First >= 0 &&
+		b.To >= b.First && validRuns(b.IDs, len(b.Values), nodes)
 }
+
+// header returns the part of the body that concerns the router.
+func (b *Body) header() route.Header {
+	h := route.Header{
+		Advert: route.Advert{Version: b.Moves, Parent: int(b.Hub), Path: b.Path, Missing: b.Missing},
+		Pong:   b.Pong, Confirms: b.ArrivedOf != 0,
+	}
+	if b.isProbe() {
+		h.Probe = b.Ping
+	}
+	return h
+}
+
+// isProbe reports whether the ping in the body is for the router. A sender without a path predates the router, and
+// expects a pong for every ping.
+func (b *Body) isProbe() bool { return b.HubSilent != 0 && len(b.Path) > 0 }
 
 // Part is a sequence of values in a history that came from one node. IDs identifies them, as in [Body].
 type Part struct {
@@ -125,6 +147,7 @@ func (m Outgoing) Numbers() (first, last int64) { return 0, m.To }
 func (m Outgoing) AppendFields(dst []byte) []byte {
 	return jsontext.Object(dst).
 		Int("incarnation", m.Incarnation).Int("hub", m.Hub).Int("move", m.Moves).
+		Ints("path", m.Path).Ints("missing", m.Missing).
 		Int("epoch", m.Epoch).Int("first", m.First).Int("to", m.To).
 		Int("ack_incarnation", m.AckIncarnation).Int("ack_epoch", m.AckEpoch).Int("ack", m.Ack).Int("gap", m.Gap).
 		Int("ask", m.Ping).Int("answer", m.Pong).Int("meet", m.WantsVersions).Int("doubt", m.HubSilent).

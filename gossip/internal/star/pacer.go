@@ -82,6 +82,27 @@ func (p *pacer) aim(now time.Duration) time.Duration {
 	return now + slices.Min(p.upDelays) + p.allowance() + p.untilClose(now)
 }
 
+// roundTrip returns the longest recent round-trip time, or 0 if it is unknown.
+func (p *pacer) roundTrip() time.Duration {
+	if len(p.upDelays) == 0 || len(p.downDelays) == 0 {
+		return 0
+	}
+	return slices.Max(p.upDelays) + slices.Max(p.downDelays)
+}
+
+// ackWait returns how long a batch that is sent now waits at the hub for the end of a window, which acknowledges it. If
+// the hub's schedule is unknown, it returns the given window.
+func (p *pacer) ackWait(now, window time.Duration) time.Duration {
+	if !p.synchronized(now - p.window) { // the batch may have been scheduled a window ago
+		return max(window, p.window)
+	}
+	wait := p.untilClose(now) + p.allowance()
+	if wait < p.allowance()/2 {
+		wait += p.window
+	}
+	return wait
+}
+
 func (p *pacer) synchronized(now time.Duration) bool {
 	return len(p.upDelays) > 0 && len(p.downDelays) > 0 && now-p.lastHeardAt <= staleWindows*p.window
 }

@@ -1,7 +1,11 @@
 package star
 
-// progress tracks how much of this node's history one peer has received, and how much of the peer's history this node
-// has received.
+import (
+	"cmp"
+	"slices"
+)
+
+// progress tracks how much of this node's history one peer has received.
 //
 // It differs from a Link of package link, which queues items for one peer in an order of its own. Here all links share
 // one history, and each skips what its peer got elsewhere. So a node that becomes a hub needs no queue for each leaf.
@@ -9,14 +13,14 @@ package star
 // The parts of the history that go to one peer follow each other without a gap, so one position acknowledges everything
 // before it. They omit the values that the peer has, according to its version vector or because they came from it.
 //
-// Invariants: acked <= sent <= scanned <= the length of the history, and upTo <= highest.
+// Invariant: acked <= sent <= scanned <= the length of the history.
 type progress struct {
 	self, peer  int
 	incarnation int64 // the peer's incarnation; 0 before its first message
 
-	// Positions in this node's history.
-	synced        bool          // versions is valid: the peer has sent it, or is known to have nothing
-	versions      versionVector // the peer's version vector
+	synced        bool          // versions is current: the peer has sent it, or is known to have nothing
+	known         bool          // synced has been true for the peer's current incarnation
+	versions      versionVector // values that the peer is known to have
 	epoch         int64         // increases whenever the link starts again from position 0
 	acked         int           // the peer has acknowledged everything before this position
 	sent          int           // everything before this position has been sent
@@ -24,15 +28,17 @@ type progress struct {
 	lostBefore    int           // the peer may have lost the values before this position, so resend even those it sent
 	ownOnly       bool          // for now, only values that started on this node are sent
 	lastGapResent int           // start of the last gap that was retransmitted; -1 for none
-
-	// Positions in the peer's history.
-	peerEpoch int64
-	upTo      int64 // everything before this position has arrived
-	highest   int64 // end of the furthest part that has arrived
 }
 
-func newProgress(c LinkConfig) progress {
-	return progress{self: c.self, peer: c.peer, synced: c.peerEmpty, lostBefore: c.recalled, epoch: 1, lastGapResent: -1}
+// epochsPerStart is the number of epochs that are reserved for each start of a link actor.
+const epochsPerStart = 1 << 20
+
+func newProgress(c LinkConfig, restarts int) progress {
+	empty := c.peerEmpty && restarts == 0
+	return progress{
+		self: c.self, peer: c.peer, synced: empty, known: empty, epoch: 1 + int64(restarts)*epochsPerStart,
+		lastGapResent: -1,
+	}
 }
 
 func (p *progress) startEpoch() {
@@ -44,17 +50,13 @@ func (p *progress) startEpoch() {
 func (p *progress) rewind() { p.sent, p.scanned = p.acked, p.acked }
 
 // forget discards what is known about a peer that has restarted.
-func (p *progress) forget(historyLen int) {
-	p.versions, p.synced, p.lostBefore = nil, false, historyLen
-	p.peerEpoch, p.upTo, p.highest = 0, 0, 0
+func (p *progress) forget() {
+	p.versions, p.synced, p.known = nil, false, false
 	p.startEpoch()
 }
 
-// sync records the peer's version vector.
-func (p *progress) sync(versions []int64) {
-	p.versions.merge(versions)
-	p.synced = true
-}
+// skipTo makes the link send only the values from a position on, until the next rewind.
+func (p *progress) skipTo(position int) { p.sent, p.scanned = position, position }
 
 // needs reports whether the item at a position of the history must be sent to the peer.
 func (p *progress) needs(position int, it *item) bool {
@@ -82,7 +84,8 @@ func (p *progress) pending(items []item) bool {
 	return p.scanned < len(items)
 }
 
-// next returns a message with the next part of the history, of about maxBytes bytes.
+// next returns a message with the next part of the history, of about maxBytes bytes. Its values are sorted by ID, so
+// that the IDs form few runs.
 func (p *progress) next(items []item, maxBytes int) Outgoing {
 	m := Outgoing{Body: Body{Epoch: p.epoch, First: int64(p.sent)}}
 	bytes := 0
@@ -96,6 +99,9 @@ func (p *progress) next(items []item, maxBytes int) Outgoing {
 		}
 		m.items = append(m.items, *it)
 	}
+	slices.SortFunc(m.items, func(a, b item) int {
+		return cmp.Or(a.incarnation.compare(b.incarnation), cmp.Compare(a.seq, b.seq))
+	})
 	p.scanned, m.To = max(p.scanned, p.sent), int64(p.sent)
 	return m
 }
@@ -122,22 +128,3 @@ func (p *progress) reportsGap(b *Body) bool {
 	p.lastGapResent = p.acked
 	return true
 }
-
-// receive records a part of the peer's history, and reports whether upTo has advanced.
-func (p *progress) receive(b *Body) bool {
-	before := p.upTo
-	if b.Epoch < p.peerEpoch {
-		return false
-	}
-	if b.Epoch > p.peerEpoch {
-		p.peerEpoch, p.upTo, p.highest = b.Epoch, 0, 0
-	}
-	if b.First <= p.upTo {
-		p.upTo = max(p.upTo, b.To)
-	}
-	p.highest = max(p.highest, b.To)
-	return p.upTo > before
-}
-
-// hasGap reports whether a part of the peer's history is missing.
-func (p *progress) hasGap() bool { return p.highest > p.upTo }

@@ -8,6 +8,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/gossip/set"
+	"eddy/internal/route"
 	"eddy/internal/transcript"
 )
 
@@ -20,34 +21,48 @@ var testConfig = Config{
 //	start n0 n1     this node is n0, and the link's peer is n1
 //	add 7           a client has added a value; a link to the hub is offered it
 //	close           a window closes
-//	probe           the hub is suspected
-//	receive {...}   a message from the peer; restart {...} if it comes from a new incarnation
+//	probe           the router has doubts about the hub
+//	receive {...}   a message from the peer
+//	role none       the peer is no longer this node's hub or leaf; also role hub
+//	panic           the link restarts
 //	view            shows the link's view
 func TestLinkTranscripts(t *testing.T) {
 	transcript.Check(t, "testdata/link-*.txt", func(_ *testing.T, s *transcript.Script) func(transcript.Input) {
 		var l *Link
-		node := snapshot{hubTrusted: true, pongTimeout: minPongTimeout}
+		var node snapshot
+		var peer member
+		env := transcript.NewEnv[Command, Report](s, func(c Command) { l.Handle(c) })
 		return func(in transcript.Input) {
 			switch in.Verb {
 			case "start":
-				config := LinkConfig{Config: testConfig, self: in.Int(0), peer: in.Int(1), incarnation: 1, peerEmpty: true}
-				l = NewLink(transcript.NewEnv[Command, Report](s, func(c Command) { l.Handle(c) }), config)
-				node.isLeaf = config.self == 0
+				l = NewLink(env, LinkConfig{Config: testConfig, self: in.Int(0), peer: in.Int(1), incarnation: 1, peerEmpty: true}, 0)
+				node.role, node.advert.Path = roleLeaf, route.Path{0}
+				if in.Int(0) != 0 {
+					node.role, node.advert.Path = roleHub, route.Path{0, int64(in.Int(0))}
+				}
 			case "add":
 				self := int32(l.config.self)
 				id := valueID{incarnation{self, 1}, int64(len(node.items) + 1)}
-				if node.items = append(node.items, item{id, []byte(in.Rest), self}); !node.isLeaf {
-					l.Handle(offer{node})
+				if node.items = append(node.items, item{id, []byte(in.Rest), self}); node.role == roleHub {
+					l.Handle(update{node})
 				}
 			case "close":
 				node.closes, node.window = s.Now()+testConfig.Window, testConfig.Window
-				l.Handle(windowClosed{node})
+				l.Handle(flush{true, node})
 			case "probe":
-				node.hubTrusted = false
-				l.Handle(probeHub{node})
-			case "receive", "restart":
+				l.Handle(check{node})
+			case "role":
+				node.role = map[string]role{"none": roleNone, "hub": roleHub}[in.Rest]
+				l.Handle(update{node})
+			case "panic":
+				l = NewLink(env, l.config, 1)
+				l.Handle(flush{true, node})
+			case "receive":
 				body := transcript.Decode[Body](in, in.Rest)
-				l.Handle(received{snapshot: node, body: body, restarted: in.Verb == "restart", known: len(node.items)})
+				peer.observe(body.Incarnation, len(node.items))
+				peer.inbound.receive(&body)
+				node.inbound = peer.inbound
+				l.Handle(received{body, node})
 			case "view":
 				s.Printf("%s", l.View())
 			default:
@@ -62,14 +77,14 @@ func TestLinkTranscripts(t *testing.T) {
 //	start n1 3          this node is n1 of 3
 //	add 7               a client adds a value
 //	receive n0 {...}    a message from n0
-//	overdue n0          the link to n0 reports that the hub is overdue
+//	silent n0           the link to n0 reports that its peer is silent
 func TestCoordinatorTranscripts(t *testing.T) {
 	transcript.Check(t, "testdata/coordinator-*.txt", func(t *testing.T, s *transcript.Script) func(transcript.Input) {
 		h := &scriptHost{Script: s}
 		return func(in transcript.Input) {
 			switch in.Verb {
 			case "start":
-				h.c = NewCoordinator(h, testConfig, in.Int(0), in.Int(1), 1)
+				h.c = NewCoordinator(h, testConfig, route.Layout{Nodes: in.Int(1)}, in.Int(0), 1)
 				h.c.Greet(true)
 			case "add":
 				v, err := set.ValueOf(wire.Raw(in.Rest))
@@ -80,8 +95,8 @@ func TestCoordinatorTranscripts(t *testing.T) {
 			case "receive":
 				body := transcript.Decode[Body](in, in.Word(1))
 				h.c.Receive(in.Int(0), &body)
-			case "overdue":
-				h.c.Report(in.Int(0), hubOverdue)
+			case "silent":
+				h.c.Report(in.Int(0), peerSilent)
 			default:
 				in.Unknown()
 			}
@@ -103,5 +118,5 @@ func (h *scriptHost) SetTimer(t Timer, after time.Duration) {
 func (h *scriptHost) Tell(peer int, command Command) {
 	name := strings.TrimPrefix(fmt.Sprintf("%T", command), "star.")
 	s := command.(interface{ state() snapshot }).state()
-	h.Printf("link n%d: %s (history %d, hub n%d)", peer, name, len(s.items), s.hub)
+	h.Printf("link n%d: %s (history %d, hub n%d)", peer, name, len(s.items), s.advert.Parent)
 }

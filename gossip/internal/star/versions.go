@@ -14,6 +14,10 @@ type incarnation struct {
 	number int64 // chosen at random when the node starts
 }
 
+func (a incarnation) compare(b incarnation) int {
+	return cmp.Or(cmp.Compare(a.node, b.node), cmp.Compare(a.number, b.number))
+}
+
 // valueID identifies a value by the incarnation that received it from a client, and by its sequence number there,
 // starting at 1. The ID travels with the value, so a node recognizes a copy that arrives by another route.
 type valueID struct {
@@ -39,9 +43,7 @@ func (v versionVector) covers(id valueID) bool { return v[id.incarnation].Has(id
 // list returns the vector in its wire format: node, incarnation and last sequence number, for each incarnation. It
 // omits values after a gap, so those may be sent again.
 func (v versionVector) list() []int64 {
-	incarnations := slices.SortedFunc(maps.Keys(v), func(a, b incarnation) int {
-		return cmp.Or(cmp.Compare(a.node, b.node), cmp.Compare(a.number, b.number))
-	})
+	incarnations := slices.SortedFunc(maps.Keys(v), incarnation.compare)
 	out := make([]int64, 0, 3*len(incarnations))
 	for _, i := range incarnations {
 		if s := v[i]; len(s) > 0 && s[0].From <= 1 {

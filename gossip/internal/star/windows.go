@@ -9,6 +9,9 @@ import (
 //
 // A window is one batch interval. After an idle period, the first value is sent immediately and opens a window. The
 // batch timer stops after maxIdleWindows windows with nothing to send.
+//
+// A hub that has a hub of its own also closes its window whenever that hub sends it new values. The windows along a
+// path are thus aligned, and values travel down the tree without waiting.
 type windows struct {
 	length    time.Duration // length of the current window
 	target    time.Duration // the latency target; 0 for windows of a fixed length
@@ -17,6 +20,7 @@ type windows struct {
 	dirty     bool          // there is something to send when the current window closes
 	idle      int           // consecutive windows with nothing to send
 	closed    time.Duration // when the last window closed
+	due       time.Duration // when the timer closes the current window
 	released  int           // length of the history when the links were last told to send
 	gathering bool          // a batch just missed the last window, and timerForward is set
 }
@@ -26,6 +30,8 @@ const (
 	maxIdleWindows = 8
 	// maxGatherTime is how long a late batch waits for other late batches before it is forwarded.
 	maxGatherTime = 15 * time.Millisecond
+	// followSlack is how long after the end of its window a hub waits for the batch from its own hub.
+	followSlack = 40 * time.Millisecond
 )
 
 func newWindows(c Config) windows {
@@ -94,51 +100,71 @@ func (w *windows) late(closes time.Duration) bool {
 // wakeWindows schedules a batch, restarting the batch timer if necessary, so that the leaves get the values that they
 // are missing.
 func (c *Coordinator) wakeWindows() {
-	if slices.ContainsFunc(c.members, c.isLeaf) && c.windows.start() {
-		c.closeWindow()
+	if len(c.router.Children()) > 0 && c.windows.start() {
+		c.closeWindow(0)
+		c.tellLeaves(flush{})
 	}
+}
+
+// followHub closes the window because this node's hub has sent new values in a window of the given length.
+func (c *Coordinator) followHub(length time.Duration) {
+	if len(c.router.Children()) == 0 {
+		return
+	}
+	c.windows.start()
+	if c.windows.target != 0 && length > 0 {
+		c.windows.length = min(length, c.windows.max)
+	}
+	c.closeWindow(followSlack)
+	c.tellLeaves(flush{acks: true})
+}
+
+// expireWindow handles the batch timer. The timer is early if followHub has closed a window since it was set.
+func (c *Coordinator) expireWindow() {
+	if wait := c.windows.due - c.host.Now(); wait > 0 {
+		c.host.SetTimer(TimerWindow, wait)
+		return
+	}
+	if c.windows.target != 0 {
+		c.windows.adapt(c.leafLeads())
+	}
+	c.closeWindow(0)
+	c.tellLeaves(flush{acks: true})
 }
 
 // leafLeads returns the leaves' lead times (see [pacer.lead]) in ascending order, or nil while fewer than half of them
 // are known.
 func (c *Coordinator) leafLeads() (known []time.Duration) {
-	leaves := 0
-	for _, m := range c.members {
-		if !c.isLeaf(m) {
-			continue
-		}
-		leaves++
-		if m.lead != 0 {
-			known = append(known, m.lead)
+	leaves := c.router.Children()
+	for _, leaf := range leaves {
+		if lead := c.member(leaf).lead; lead != 0 {
+			known = append(known, lead)
 		}
 	}
-	if 2*len(known) < leaves {
+	if 2*len(known) < len(leaves) {
 		return nil
 	}
 	slices.Sort(known)
 	return known
 }
 
-func (c *Coordinator) closeWindow() {
-	if c.windows.target != 0 {
-		c.windows.adapt(c.leafLeads())
+// closeWindow starts the next window, unless the hub has been idle for long. The timer fires slack after its end.
+func (c *Coordinator) closeWindow(slack time.Duration) {
+	if now := c.host.Now(); c.windows.close(now) {
+		c.windows.due = now + c.windows.length + slack
+		c.host.SetTimer(TimerWindow, c.windows.due-now)
 	}
-	if c.windows.close(c.host.Now()) {
-		c.host.SetTimer(TimerWindow, c.windows.length)
-	}
-	c.tellLeaves(func(s snapshot) Command { return windowClosed{s} })
 }
 
 func (c *Coordinator) forwardLateValues() {
 	c.windows.gathering = false
-	c.tellLeaves(func(s snapshot) Command { return forwardLate{s} })
+	c.tellLeaves(flush{})
 }
 
-func (c *Coordinator) tellLeaves(command func(snapshot) Command) {
+func (c *Coordinator) tellLeaves(f flush) {
 	c.windows.released = c.Len()
-	for _, m := range c.members {
-		if c.isLeaf(m) {
-			c.tell(m, command(c.snapshot(m)))
-		}
+	for _, leaf := range c.router.Children() {
+		f.snapshot = c.snapshot(leaf)
+		c.host.Tell(leaf, f)
 	}
 }

@@ -1,0 +1,161 @@
+package gossip
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"eddy/internal/testscale"
+)
+
+var full = flag.Bool("full", false, "run the tests of repairs at the sizes that docs/broadcast.md reports")
+
+// scale returns a size for go test -short, for other runs, or for -full.
+func scale(short, usual, large uint64) uint64 {
+	if *full {
+		return large
+	}
+	return testscale.Seeds(short, usual, usual)
+}
+
+// giveRandomly adds values at the given mean rate per second, each through a random one of the nodes.
+func (k *starCluster) giveRandomly(seed uint64, from, until time.Duration, rate float64, to []int) {
+	rng := rand.New(rand.NewPCG(seed, 0))
+	for at := from; at < until; at += time.Duration(rng.ExpFloat64() / rate * float64(time.Second)) {
+		k.give(at, at+1, 1, to[rng.IntN(len(to))])
+	}
+}
+
+// slowestDelivery returns the longest time that a value from one of the given nodes took to be delivered to the others,
+// and fails the test if one never was.
+func (k *starCluster) slowestDelivery(t *testing.T, on []int) (longest time.Duration) {
+	t.Helper()
+	for _, g := range k.given {
+		if !slices.Contains(on, g.to) {
+			continue
+		}
+		for _, i := range on {
+			if at, arrived := k.received[i][g.value]; arrived && i != g.to {
+				longest = max(longest, at-g.at)
+			} else if i != g.to {
+				t.Fatalf("the value %d, added through n%d at %v, has not reached n%d", g.value, g.to, g.at, i)
+			}
+		}
+	}
+	return longest
+}
+
+// nodesExcept returns the indices of n nodes, without the given ones.
+func nodesExcept(n int, except ...int) (nodes []int) {
+	for i := range n {
+		if !slices.Contains(except, i) {
+			nodes = append(nodes, i)
+		}
+	}
+	return nodes
+}
+
+// At the low rate most nodes are idle, and do not notice the failure themselves.
+func TestValuesSpreadSoonAfterTheHubFails(t *testing.T) {
+	t.Parallel()
+	for _, fault := range []string{"kill", "pause"} {
+		for _, rate := range []float64{50, 1} {
+			var worst time.Duration
+			for seed := range scale(1, 2, 20) {
+				k := newStarCluster(t, seed, 25)
+				k.unread = true
+				running := nodesExcept(25, 0)
+				k.giveRandomly(seed, 0, 10*time.Second, rate, running)
+				stop := map[string]func(){"kill": k.nodes[0].Kill, "pause": k.nodes[0].Pause}[fault]
+				k.simulator.At(4*time.Second+time.Duration(seed)*137*time.Millisecond, stop)
+				k.simulator.Run(15 * time.Second)
+				worst = max(worst, k.slowestDelivery(t, running))
+			}
+			if t.Logf("%s at %v values per second: %v", fault, rate, worst); worst > failover {
+				t.Errorf("a value took %v, want at most %v", worst, failover)
+			}
+		}
+	}
+}
+
+// Each run leaves only the links of a random tree, so there is exactly one path between any two nodes. With one value,
+// all nodes but one are idle.
+func TestValuesTakeAnyPathThatExists(t *testing.T) {
+	t.Parallel()
+	for seed := range scale(4, 12, 300) {
+		rng := rand.New(rand.NewPCG(seed, 1))
+		n := 3 + rng.IntN(7)
+		order, intact := rng.Perm(n), make(map[[2]int]bool)
+		for i := 1; i < n; i++ {
+			a, b := order[i], order[max(0, i-1-rng.IntN(2))]
+			intact[[2]int{a, b}], intact[[2]int{b, a}] = true, true
+		}
+		k := newStarCluster(t, seed, n)
+		k.unread = true
+		k.giveRandomly(seed, 0, time.Duration(seed%2)*time.Second, 20, order)
+		k.simulator.At(10*time.Second, func() { k.cut = func(from, to int) bool { return !intact[[2]int{from, to}] } })
+		k.giveRandomly(seed, 11*time.Second, 11*time.Second+1+time.Duration(seed%3)*time.Second, 10, order)
+		k.simulator.Run(5 * time.Minute)
+		k.slowestDelivery(t, order)
+
+		k.cut = nil
+		k.simulator.Run(30 * time.Second)
+		healed := k.simulator.Elapsed()
+		if k.simulator.Run(time.Minute); k.sentSince(healed) > 0 {
+			t.Errorf("seed %d: the healed cluster is not silent: %+v", seed, k.sent[len(k.sent)-1])
+		}
+	}
+}
+
+// killClusterHub runs a cluster of the given size for 20 s, and kills a hub after 5 s.
+func killClusterHub(t *testing.T, seed uint64, n, hub int, config Config) (k *starCluster, running []int) {
+	k, running = newStarClusterOf(t, seed, n, config), nodesExcept(n, hub)
+	k.unread = true
+	k.giveRandomly(seed, 0, 20*time.Second, 50, running)
+	k.simulator.At(5*time.Second, k.nodes[hub].Kill)
+	k.simulator.Run(30 * time.Second)
+	return k, running
+}
+
+func TestLeavesOfAKilledClusterHubAreAdopted(t *testing.T) {
+	t.Parallel()
+	n, seeds := int(scale(36, 100, 1000)), scale(1, 2, 3)
+	topology := fmt.Sprintf("clusters:%d", clusterWidth(n))
+	width := clusterWidth(n)
+	for seed := range seeds {
+		hub := []int{2, 0, 5}[seed] * width
+		k, running := killClusterHub(t, seed, n, hub, Config{Dissemination: Paced, Topology: topology})
+		batch, _ := killClusterHub(t, seed, n, hub, Config{Topology: topology, Interval: largeInterval, HubInterval: hubInterval})
+		peers, most := make([]map[int]bool, n), 0
+		for _, m := range k.sent {
+			for _, pair := range [][2]int{{m.from, m.to}, {m.to, m.from}} {
+				if peers[pair[0]] == nil {
+					peers[pair[0]] = make(map[int]bool)
+				}
+				peers[pair[0]][pair[1]] = true
+				most = max(most, len(peers[pair[0]]))
+			}
+		}
+		longest, ratio := k.slowestDelivery(t, running), float64(len(k.sent))/float64(len(batch.sent))
+		t.Logf("n%d of %d killed: %v, %.2f times the messages of batch, at most %d peers", hub, n, longest, ratio, most)
+		if longest > 5*time.Second || ratio > 1.25 || most > 3*width+1 {
+			t.Errorf("want at most 5s, 1.25 times the messages and %d peers", 3*width+1)
+		}
+	}
+}
+
+func TestIdleLeavesOfKilledClusterHubsAreWoken(t *testing.T) {
+	for _, killed := range [][]int{{4}, {0}, {0, 4}, {4, 8}} {
+		k := newStarClusterOf(t, 1, 16, Config{Dissemination: Paced, Topology: "clusters:4"})
+		k.unread = true
+		for _, hub := range killed {
+			k.simulator.At(time.Second, k.nodes[hub].Kill)
+		}
+		k.give(2*time.Second, 3*time.Second, time.Second, 13)
+		k.simulator.Run(20 * time.Second)
+		t.Logf("%v killed: %v", killed, k.slowestDelivery(t, nodesExcept(16, killed...)))
+	}
+}

@@ -1,0 +1,149 @@
+package link
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"eddy/actor"
+	"eddy/actor/node"
+)
+
+// Spec describes the link actors of one owner. The owner identifies each link by a key of its own choice.
+type Spec[C, R any] struct {
+	Node    *node.Node
+	Options []actor.Option // the mailbox settings of the link actors
+	// Open is called before the first command for a key. It returns the ID of the link's peer, and the constructor of
+	// its machine.
+	Open func(key int) (peer string, newMachine Constructor[C, R])
+	// OnReport handles a report from a machine.
+	OnReport func(key int, report R)
+	// Resync is called when a link has missed a command, or has lost its state in a panic. It must send the link, now
+	// or later, a command that makes up for all earlier ones. restarts is the link's current [Start.Restarts].
+	Resync func(key, restarts int)
+}
+
+// Constructor returns the machine of a link. It runs in the link actor, so it must not use the owner's state.
+type Constructor[C, R any] func(env Env[C, R], start Start) Machine[C]
+
+// Set is the owner's side of its link actors, and belongs to the owner, whose messages have type M. The functions of
+// its [Spec] run in the owner.
+//
+// A command is an ordinary message, which a full mailbox rejects or drops. The Set queues nothing, and calls
+// [Spec.Resync] instead. Reports travel in replies, which a full mailbox never drops: the Set keeps one request open at
+// each link, and the link replies when it has something to report.
+type Set[M, C, R any] struct {
+	c       *actor.Context[M]
+	spec    Spec[C, R] `eddy:"-"`
+	links   map[int]*handle[C, R]
+	blocked []*handle[C, R] // links whose mailbox was full; they are retried at the next tick of retry
+	retry   *Ticker[M]
+}
+
+// handle is the owner's state for one link actor.
+type handle[C, R any] struct {
+	key      int
+	ref      actor.Ref[envelope[C, R]]
+	sent     int  // number of commands that the mailbox has accepted
+	restarts int  // the link's restarts, as of its last reply
+	watching bool // a request for reports is open
+	stale    bool // the mailbox has rejected a command since the last call of Resync
+	blocked  bool // the link is listed in Set.blocked
+}
+
+// retryDelay is how long a link gets to make space in its mailbox.
+const retryDelay = 5 * time.Millisecond
+
+// supervision restarts a link that panics. The delays soon grow so long that the budget is never exhausted, so a link
+// never fails its owner, which would lose the owner's data.
+var supervision = []actor.Option{actor.Restarts(32, 10*time.Second), actor.Backoff(5*time.Millisecond, time.Second)}
+
+// NewSet returns an empty set of links that belongs to the calling actor.
+func NewSet[M, C, R any](c *actor.Context[M], spec Spec[C, R]) *Set[M, C, R] {
+	s := &Set[M, C, R]{c: c, spec: spec, links: make(map[int]*handle[C, R])}
+	s.retry = &Ticker[M]{c: c, name: "ticker/overflow", onTick: s.retryBlocked}
+	return s
+}
+
+// Has reports whether the link with the given key has been spawned.
+func (s *Set[M, C, R]) Has(key int) bool { return s.links[key] != nil }
+
+// Send sends a command to a link. Neither side may modify memory that the command refers to. The first command spawns
+// the link as a child of the owner, named "link/" followed by the peer's ID.
+func (s *Set[M, C, R]) Send(key int, command C) {
+	h := s.links[key]
+	if h == nil {
+		h = s.spawn(key)
+	}
+	// A request for reports that did not fit into the mailbox has priority, so that reports cannot pile up in the link.
+	yields := h.blocked && !h.watching
+	if yields || h.ref.SendBy(s.c, envelope[C, R]{kind: kindCommand, command: command, after: h.sent}) != actor.Accepted {
+		h.stale = true
+		s.block(h)
+		return
+	}
+	h.sent++
+	s.watch(h)
+}
+
+func (s *Set[M, C, R]) spawn(key int) *handle[C, R] {
+	peer, newMachine := s.spec.Open(key)
+	n := s.spec.Node
+	ref := actor.Spawn(s.c, "link/"+peer, func(c *actor.Context[envelope[C, R]]) actor.Actor[envelope[C, R]] {
+		return newLinkActor(c, n, peer, newMachine)
+	}, slices.Concat(supervision, s.spec.Options)...)
+	s.links[key] = &handle[C, R]{key: key, ref: ref}
+	return s.links[key]
+}
+
+// watch requests the link's next reports, unless a request is open.
+func (s *Set[M, C, R]) watch(h *handle[C, R]) {
+	if h.watching {
+		return
+	}
+	h.watching = true
+	actor.AskFor(s.c, h.ref, noDeadline, func(reply actor.Reply[status[R]]) envelope[C, R] {
+		return envelope[C, R]{kind: kindWatch, after: h.sent, reply: reply}
+	}, func(a actor.Answer[status[R]]) {
+		switch {
+		case errors.Is(a.Err, actor.ErrStopped):
+		case a.Err != nil: // the mailbox was full, or the link has panicked
+			h.watching = false
+			s.block(h)
+		default:
+			h.watching = false
+			s.watch(h)
+			s.deliver(h, a.Value)
+		}
+	})
+}
+
+func (s *Set[M, C, R]) deliver(h *handle[C, R], reply status[R]) {
+	if h.restarts = reply.restarts; reply.missed {
+		s.spec.Resync(h.key, h.restarts)
+	}
+	for _, report := range reply.reports {
+		s.spec.OnReport(h.key, report)
+	}
+}
+
+func (s *Set[M, C, R]) block(h *handle[C, R]) {
+	if !h.blocked {
+		h.blocked, s.blocked = true, append(s.blocked, h)
+		s.retry.At(s.c.Elapsed() + retryDelay)
+	}
+}
+
+// retryBlocked sends each blocked link what it could not take.
+func (s *Set[M, C, R]) retryBlocked() {
+	blocked := s.blocked
+	s.blocked = nil
+	for _, h := range blocked {
+		h.blocked = false
+		s.watch(h)
+		if h.stale {
+			h.stale = false
+			s.spec.Resync(h.key, h.restarts)
+		}
+	}
+}

@@ -1,0 +1,44 @@
+package route
+
+import (
+	"slices"
+	"time"
+)
+
+// Path lists the nodes from the root of a tree down to a node. It is never modified.
+type Path []int64
+
+func (p Path) root() int { return int(p[0]) }
+func (p Path) last() int { return int(p[len(p)-1]) }
+
+// admits reports whether a node can become the child of the last node of p. A node never joins a tree that leads
+// through itself, or whose root has a higher index.
+func (p Path) admits(node int) bool { return p.root() < node && !slices.Contains(p, int64(node)) }
+
+// Advert is a node's position in the tree. Every message to a peer carries the current one.
+type Advert struct {
+	Version int64   // increases with every change, so that a receiver can ignore a delayed advert
+	Parent  int     // the node that this one sends its data to; for a root, its home
+	Path    Path    // empty in a message from a node that predates this package; see legacy.go
+	Missing []int64 // nodes that the sender or one of its ancestors cannot reach; only sent to children
+}
+
+// Header is the part of a message that concerns the router. Pings and pongs are times by the clock of the node that
+// sent the ping, as returned by [Stamp], and 0 if absent.
+type Header struct {
+	Advert
+	Probe int64 // a ping that asks for a better path; the router decides whether to reply
+	Pong  int64 // the ping that this message replies to, which may have come from the router or from a link
+	// Confirms is set if the message shows, like a pong, that its sender has recently heard from the receiver.
+	Confirms bool
+}
+
+// Stamp returns a time in microseconds. It never returns 0, because 0 marks an absent field in a message.
+func Stamp(now time.Duration) int64 { return max(1, now.Microseconds()) }
+
+// Valid reports whether an advert from the given sender is consistent, in a cluster with the given number of nodes.
+func (a *Advert) Valid(from, nodes int) bool {
+	unknown := func(node int64) bool { return node < 0 || node >= int64(nodes) }
+	return !unknown(int64(a.Parent)) && !slices.ContainsFunc(a.Path, unknown) &&
+		!slices.ContainsFunc(a.Missing, unknown) && (len(a.Path) == 0 || a.Path.last() == from)
+}

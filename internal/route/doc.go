@@ -1,0 +1,32 @@
+// Package route maintains the tree along which the paced gossip strategy and the counter send their data. Without
+// faults the tree is a star, or two levels of stars (see [Layout]), and a [Router] sends nothing. When links are cut or
+// nodes fail, it repairs the tree, so that the tree spans every group of nodes that can reach each other.
+//
+// As in Plumtree (Leitão, Pereira and Rodrigues: Epidemic Broadcast Trees, 2007), data flows only along the tree, and
+// small messages on the other links repair it. Unlike in Plumtree, those messages are sent only after a failure. The
+// choice of the parent is that of a spanning tree protocol, with the path vectors of BGP to rule out loops.
+//
+// # Paths
+//
+// Each node has a parent, which is normally its home in the layout. Every message carries the sender's [Advert], which
+// includes its path from the root of its tree. A path is better if its root has a lower index. With the same root, the
+// path through the node's home is best, and otherwise the shorter one.
+//
+// # Repair
+//
+// Links detect failures, because only a node that waits for an acknowledgement can tell silence from idleness. They
+// report a silent peer to the router, which applies three rules:
+//
+//  1. A node whose parent is silent becomes a root, and probes all its candidates.
+//  2. A node that is probed replies if its own path would be better for the sender, which then becomes its child. If
+//     the node has not heard from its own parent recently, it checks the parent first. In this way a probe also wakes
+//     the idle nodes that the same failure has cut off.
+//  3. A node lists the children that it is missing, and the list travels down the tree. While nodes are missing or a
+//     node is not at home, it probes a few nodes in every round: its home, and the missing ones in turn. This finds the
+//     idle nodes that nobody has woken, merges separate trees, and restores the star.
+//
+// A node moves only after a reply, which proves that messages pass in both directions. A root still sends its data to
+// its home, and the home to its silent children, in case messages pass in one direction.
+//
+// A Router is a deterministic state machine without a clock or I/O. The transcripts in testdata show it at work.
+package route

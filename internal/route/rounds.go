@@ -1,0 +1,108 @@
+package route
+
+import "slices"
+
+const (
+	// Missing nodes are probed in the first round after the list has changed, and then in one of searchRounds rounds.
+	searchRounds = 3
+	// maxRoundProbes limits how many of the nodes that it misses itself a node probes in one round.
+	maxRoundProbes = 64
+)
+
+// inherit keeps those of the parent's missing nodes that this node should help to find. With groups, a leaf thus looks
+// only for the nodes of its own group, unless its whole group is cut off.
+func (r *Router) inherit(parent *peer, missing []int64) {
+	home := r.layout.Home(r.self)
+	r.inherited = nil
+	for _, node := range missing {
+		near := int(node) == home || r.layout.Home(int(node)) == home || len(parent.path) == 1
+		if near && r.layout.candidate(r.self, int(node)) {
+			r.inherited = append(r.inherited, node)
+		}
+	}
+}
+
+// missing returns the list for the advert of this node, if it has the given path.
+func (r *Router) missing(path Path) []int64 {
+	list := slices.Clone(r.inherited)
+	for _, node := range r.ownMissing(path) {
+		list = append(list, int64(node))
+	}
+	slices.Sort(list)
+	return slices.Compact(list)
+}
+
+// ownMissing returns the nodes that this node is responsible for and does not reach: its silent children and, if it
+// has replaced node 0 as the root, the candidates that have had time to join it and have not.
+func (r *Router) ownMissing(path Path) (nodes []int) {
+	for _, node := range r.Children() {
+		if p := r.peers[node]; p != nil && p.silent {
+			nodes = append(nodes, node)
+		}
+	}
+	if len(path) == 1 && r.self != 0 && r.host.Now() >= r.searchUntil {
+		nodes = append(nodes, slices.DeleteFunc(r.candidates(), r.IsChild)...)
+	}
+	return nodes
+}
+
+func (r *Router) needsRounds() bool {
+	return r.isAway() || len(r.advert.Missing) > 0 || r.heard != nil
+}
+
+// isAway reports whether the node has lost its home.
+func (r *Router) isAway() bool {
+	return r.self != 0 && (r.IsRoot() || r.advert.Parent != r.layout.Home(r.self))
+}
+
+// round sends the periodic probes.
+func (r *Router) round() {
+	r.publish(r.advert.Parent, r.advert.Path)
+	if r.roundPending = r.needsRounds(); !r.roundPending {
+		r.quietRounds = 0
+		return
+	}
+	interval := RoundInterval(r.window)
+	r.host.SetTimer(timerRound, interval)
+	if !r.IsRoot() && r.host.Now()-r.peer(r.advert.Parent).heardAt > interval {
+		r.host.Check(r.advert.Parent) // it may have failed, or an advert from it may have been lost
+	}
+	// A home whose index is lower than the root's is not in this tree, and it is for the root to find it.
+	if home := r.layout.Home(r.self); r.isAway() && r.advert.Path.root() <= home {
+		r.probe(r.peer(home))
+	}
+	searches := r.quietRounds%searchRounds == 0
+	r.quietRounds++
+	if p := r.heard; p != nil && (searches || p.offeredAt != 0) {
+		r.heard = nil
+		r.probe(p)
+	}
+	if searches {
+		r.probeMissing()
+	}
+}
+
+// probeMissing probes the next of the inherited missing nodes, and the next of this node's own.
+func (r *Router) probeMissing() {
+	r.turn++
+	if n := len(r.inherited); n > 0 {
+		r.probe(r.peer(int(r.inherited[(r.self+r.turn)%n]))) // neighbours start at different nodes
+	}
+	targets := r.roundTargets()
+	for i := range min(len(targets), maxRoundProbes) {
+		r.probe(r.peer(targets[(r.turn*maxRoundProbes+i)%len(targets)]))
+	}
+}
+
+// roundTargets returns the nodes that this node probes on its own account. The links ping silent children themselves,
+// but the children of a missing hub may be idle and unaware.
+func (r *Router) roundTargets() (targets []int) {
+	for _, node := range r.ownMissing(r.advert.Path) {
+		targets = append(targets, node)
+		if heardAt := r.peer(node).heardAt; heardAt == 0 || r.host.Now()-heardAt > searchRounds*RoundInterval(r.window) {
+			targets = append(targets, r.layout.children(node)...)
+		}
+	}
+	slices.Sort(targets)
+	return slices.DeleteFunc(slices.Compact(targets), func(node int) bool { return node == r.self || r.IsChild(node) })
+}
