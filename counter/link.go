@@ -30,6 +30,7 @@ type (
 	check struct{ state snapshot }
 	// routing makes the link send a bare message for the router. state.shards is not set.
 	routing struct {
+		to          int64 // the peer's incarnation, which the link may not have seen yet
 		probe, pong int64
 		state       snapshot
 	}
@@ -135,7 +136,7 @@ func (m check) apply(l *crdtLink) {
 func (m routing) apply(l *crdtLink) {
 	l.move(m.state)
 	l.env.Send(stateType, outgoing{stateHeader: stateHeader{
-		From: l.config.incarnation, To: l.peerIncarnation, Ack: l.receivedUpTo, Bare: true,
+		From: l.config.incarnation, To: m.to, Bare: true,
 		Header: route.Header{Advert: m.state.advert, Probe: m.probe, Pong: m.pong},
 	}})
 }

@@ -68,7 +68,7 @@ func newReplica(host replicaHost, nodes roster, config Config, own owner, incarn
 	}
 	if config.Topology != Mesh {
 		r.router = route.New(routerHost{r}, route.Config{
-			Layout: route.Layout{Nodes: len(nodes.IDs())}, Self: own.node, Window: config.Interval,
+			Layout: route.Layout{Nodes: len(nodes.IDs())}, Self: own.node, Window: min(config.Interval, maxRouterWindow),
 		})
 	}
 	for peer := range nodes.IDs() {

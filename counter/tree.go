@@ -17,6 +17,10 @@ const timerFlush route.Timer = "Flush"
 // flushDelay is how long a replica collects changes before timerFlush fires.
 const flushDelay = 20 * time.Millisecond
 
+// maxRouterWindow limits the interval from which the router derives its timing, so that long intervals do not slow down
+// repairs.
+const maxRouterWindow = 500 * time.Millisecond
+
 // isNeighbour reports whether this node sends its shards to a peer.
 func (r *replica) isNeighbour(peer int) bool {
 	return r.router == nil || peer == r.router.Parent() || r.router.IsChild(peer)
@@ -87,7 +91,7 @@ func (h routerHost) SetTimer(t route.Timer, after time.Duration) { h.r.host.setT
 func (h routerHost) Check(parent int)                            { h.r.check(parent) }
 
 func (h routerHost) Send(peer int, probe, pong int64) {
-	h.r.host.sendToLink(peer, routing{probe, pong, h.r.position(peer)})
+	h.r.host.sendToLink(peer, routing{h.r.incarnations[peer], probe, pong, h.r.position(peer)})
 }
 
 func (h routerHost) Changed(previous int) {

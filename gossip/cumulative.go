@@ -38,6 +38,8 @@ const (
 	// other users of package link, because a set can use values that arrive out of order, so it is worth sending new
 	// values while older ones are retransmitted.
 	tries = 3
+	// probeBytes limits the size of the values in a probe message.
+	probeBytes = 2 << 10
 	// maxUnacked is the maximum number of unacknowledged values. Further values stay in the queue, which shares their
 	// bytes with the set.
 	maxUnacked = 1 << 16
@@ -46,7 +48,7 @@ const (
 func newCumulative(env linkEnv, c *linkConfig, incarnation int64) *cumulative {
 	l := link.New(incarnation, link.Config{
 		Retry: c.Retry, RetryMax: c.RetryMax, Tries: tries, AckDelay: c.AckDelay,
-		Bytes: c.BatchBytes, QueueMax: maxUnacked, Bug: c.Bug,
+		Bytes: c.BatchBytes, ProbeBytes: probeBytes, QueueMax: maxUnacked, Bug: c.Bug,
 	})
 	return &cumulative{
 		env: env, diskID: c.diskID, peerDiskID: c.resume.DiskID,

@@ -292,7 +292,7 @@ func (r *relay) openLink(index int) (string, link.Constructor[linkCommand, linkR
 	config := linkConfig{Config: r.config, index: p.index, diskID: r.storage.diskID, role: p.role}
 	config.resume = r.storage.position(p.id)
 	return p.id, func(env linkEnv, start link.Start) link.Machine[linkCommand] {
-		return newRelayLink(env, &config, 1+start.Rand().Int64N(link.IncarnationMax), start.Restarts > 0)
+		return newRelayLink(env, &config, start.Incarnation(), start.Restarts > 0)
 	}
 }
 

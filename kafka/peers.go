@@ -135,7 +135,7 @@ func (p *peers) openLink(index int) (string, link.Constructor[linkCommand, linkR
 	return p.all[index].id, func(env link.Env[linkCommand, linkReport], start link.Start) link.Machine[linkCommand] {
 		incarnation := first
 		if start.Restarts > 0 {
-			incarnation = 1 + start.Rand().Int64N(link.IncarnationMax)
+			incarnation = start.Incarnation()
 		}
 		return newPeerLink(env, incarnation, start.Restarts, window, retry)
 	}

@@ -263,5 +263,8 @@ func netStats(s network.Stats) *checker.NetStats {
 	counts := func(c network.Counts) checker.NetCounts {
 		return checker.NetCounts{Sends: int(c.Sends), Receives: int(c.Receives), Messages: int(c.Messages)}
 	}
-	return &checker.NetStats{All: counts(s.All), Clients: counts(s.Clients), Servers: counts(s.Servers), Packets: int(s.Packets)}
+	return &checker.NetStats{
+		All: counts(s.All), Clients: counts(s.Clients), Servers: counts(s.Servers),
+		Packets: int(s.Packets), ServerBytes: s.ServerBytes,
+	}
 }

@@ -1,7 +1,6 @@
 package link
 
 import (
-	"math/rand/v2"
 	"reflect"
 	"time"
 
@@ -59,16 +58,20 @@ type linkActor[C, R any] struct {
 
 // Start holds the arguments of a [Machine]'s constructor that change when the link actor restarts.
 type Start struct {
-	Rand     func() *rand.Rand // the actor's source of randomness; only valid during the constructor
-	Restarts int               // number of earlier machines that have panicked and lost their state
+	// Incarnation returns a random number from 1 to [IncarnationMax], which differs from those of earlier machines for
+	// the same peer. It is only valid during the constructor.
+	Incarnation func() int64
+	Restarts    int // number of earlier machines that have panicked and lost their state
 }
 
 func newLinkActor[C, R any](
-	c *actor.Context[envelope[C, R]], n *node.Node, peer string, newMachine Constructor[C, R],
+	c *actor.Context[envelope[C, R]], n *node.Node, peer string, newMachine Constructor[C, R], ownerRestarts int,
 ) *linkActor[C, R] {
 	a := &linkActor[C, R]{c: c, node: n.For(c), peer: peer, timers: make(map[any]actor.Timer)}
 	a.next.missed = c.Restarts() > 0
-	a.machine = newMachine(a, Start{Rand: c.Rand, Restarts: c.Restarts()})
+	// The link of a restarted owner has the path of its predecessor, and therefore the same random numbers.
+	incarnation := func() int64 { return 1 + (c.Rand().Int64N(IncarnationMax)+int64(ownerRestarts)<<32)%IncarnationMax }
+	a.machine = newMachine(a, Start{Incarnation: incarnation, Restarts: c.Restarts()})
 	return a
 }
 

@@ -56,15 +56,18 @@ type item struct {
 	mark int64 // caller-defined progress value passed to Push; see [Link.Reached]
 }
 
-// Config holds the timing and the limits of a link. All fields except Tries, AckDelay and Bug must be positive.
+// Config holds the timing and the limits of a link. All fields except Tries, AckDelay, ProbeBytes and Bug must be positive.
 type Config struct {
 	Retry    time.Duration // time until items are retransmitted; must exceed AckDelay plus a round trip
 	RetryMax time.Duration // retry interval for an unresponsive peer
 	Tries    int           // number of retransmissions before the peer is considered unresponsive
 	AckDelay time.Duration // how long an acknowledgement waits to be piggybacked on another message
 	Bytes    int           // maximum size of the items in a message; a longer item is sent alone
-	QueueMax int           // maximum number of unacknowledged items
-	Bug      Bug           // bug to inject; only for tests
+	// ProbeBytes replaces Bytes while the peer is unresponsive, if it is smaller. A peer that has restarted meanwhile
+	// is sent those items twice.
+	ProbeBytes int
+	QueueMax   int // maximum number of unacknowledged items
+	Bug        Bug // bug to inject; only for tests
 }
 
 const (
@@ -354,9 +357,12 @@ func (l *Link) newOutgoing(from, to int64) Outgoing {
 		return o
 	}
 	o.first, o.items = from+1, l.queue[from-l.acked:to-l.acked]
-	bytes := 0
+	bytes, limit := 0, l.config.Bytes
+	if l.probing && l.config.ProbeBytes > 0 {
+		limit = min(limit, l.config.ProbeBytes)
+	}
 	for i, it := range o.items {
-		if bytes += len(it.data) + 1; bytes > l.config.Bytes && i > 0 {
+		if bytes += len(it.data) + 1; bytes > limit && i > 0 {
 			o.items = o.items[:i]
 			break
 		}

@@ -88,9 +88,9 @@ func (s *Set[M, C, R]) Send(key int, command C) {
 
 func (s *Set[M, C, R]) spawn(key int) *handle[C, R] {
 	peer, newMachine := s.spec.Open(key)
-	n := s.spec.Node
+	n, restarts := s.spec.Node, s.c.Restarts()
 	ref := actor.Spawn(s.c, "link/"+peer, func(c *actor.Context[envelope[C, R]]) actor.Actor[envelope[C, R]] {
-		return newLinkActor(c, n, peer, newMachine)
+		return newLinkActor(c, n, peer, newMachine, restarts)
 	}, slices.Concat(supervision, s.spec.Options)...)
 	s.links[key] = &handle[C, R]{key: key, ref: ref}
 	return s.links[key]

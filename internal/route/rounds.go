@@ -7,6 +7,8 @@ const (
 	searchRounds = 3
 	// maxRoundProbes limits how many of the nodes that it misses itself a node probes in one round.
 	maxRoundProbes = 64
+	// maxHelpProbes does the same for the nodes that its ancestors miss.
+	maxHelpProbes = 8
 )
 
 // inherit keeps those of the parent's missing nodes that this node should help to find. With groups, a leaf thus looks
@@ -85,8 +87,12 @@ func (r *Router) round() {
 // probeMissing probes the next of the inherited missing nodes, and the next of this node's own.
 func (r *Router) probeMissing() {
 	r.turn++
-	if n := len(r.inherited); n > 0 {
-		r.probe(r.peer(int(r.inherited[(r.self+r.turn)%n]))) // neighbours start at different nodes
+	count := min(len(r.inherited), maxHelpProbes)
+	if r.economizes() {
+		count = min(count, 1)
+	}
+	for i := range count { // neighbours start at different nodes
+		r.probe(r.peer(int(r.inherited[(r.self+r.turn*count+i)%len(r.inherited)])))
 	}
 	targets := r.roundTargets()
 	for i := range min(len(targets), maxRoundProbes) {

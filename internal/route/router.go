@@ -106,8 +106,8 @@ type Config struct {
 	Layout Layout
 	Self   int           // index of this node
 	Window time.Duration // time between two messages from a busy parent
-	// Thrifty halves the cost of a search. In return, an idle node is more likely to sleep through it, and to be found
-	// only when its parent misses it.
+	// Thrifty makes the router send fewer probes. In return, it may take longer to find a node that is idle, and has
+	// therefore not noticed a failure itself.
 	Thrifty bool
 }
 

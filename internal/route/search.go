@@ -24,11 +24,14 @@ func (r *Router) search() {
 	r.host.SetTimer(timerWiden, replyTime)
 }
 
+// economizes reports whether the router saves probes. In a small cluster there is little to save.
+func (r *Router) economizes() bool { return r.thrifty && len(r.candidates()) > minFirstProbes }
+
 // splitCandidates returns the candidates for the first probes of a search, and the others. The first ones mostly follow
 // this node in the node list, so that different nodes probe different candidates.
 func (r *Router) splitCandidates() (first, rest []int) {
 	all := r.candidates()
-	if !r.thrifty || len(all) <= minFirstProbes {
+	if !r.economizes() {
 		return all, nil
 	}
 	others := all[firstLowest:]

@@ -115,6 +115,8 @@ type NetStats struct {
 	Clients NetCounts // messages to or from a client
 	Servers NetCounts // messages between nodes, including Maelstrom's services
 	Packets int       // data packets on connections that the nodes opened themselves
+	// ServerBytes is the total length of the JSON bodies of the messages in Servers, or 0 if it is unknown.
+	ServerBytes int64
 }
 
 // NetCounts counts messages. A lost message was sent but not received; a duplicated one was received twice.
@@ -130,7 +132,10 @@ type Net struct {
 	Clients NetFigures `json:"clients"`
 	Servers NetFigures `json:"servers"`
 	Packets int        `json:"packets,omitempty"` // data packets on the nodes' own connections; see [NetStats]
-	Valid   Verdict    `json:"valid?"`
+	// ServerBytes is as in [NetStats], and ServerBytesPerOp is that per invoked operation. Both are 0 if unknown.
+	ServerBytes      int64   `json:"server-bytes,omitempty"`
+	ServerBytesPerOp float32 `json:"server-bytes-per-op,omitempty"`
+	Valid            Verdict `json:"valid?"`
 }
 
 // NetFigures holds the counts for one class of messages in [Net]. MsgsPerOp is the number of distinct messages per
@@ -153,13 +158,17 @@ func checkNet(h history.History, stats *NetStats) *Net {
 			ops++
 		}
 	}
-	return &Net{
+	net := &Net{
 		All:     figuresOf(stats.All).perOp(ops),
 		Clients: figuresOf(stats.Clients),
 		Servers: figuresOf(stats.Servers).perOp(ops),
 		Packets: stats.Packets,
 		Valid:   Valid,
 	}
+	if net.ServerBytes = stats.ServerBytes; ops > 0 {
+		net.ServerBytesPerOp = float32(float64(stats.ServerBytes) / float64(ops))
+	}
+	return net
 }
 
 func figuresOf(c NetCounts) NetFigures {

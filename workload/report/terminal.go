@@ -208,6 +208,10 @@ func (p *Page) figures(r checker.Results, meta Meta) {
 		p.Row("messages per op", fmt.Sprintf("%s between nodes (%s messages), %s in total",
 			Figure(float64(*r.Net.Servers.MsgsPerOp)), Grouped(r.Net.Servers.MsgCount), Figure(float64(*r.Net.All.MsgsPerOp))))
 	}
+	if r.Net != nil && r.Net.ServerBytesPerOp > 0 {
+		p.Row("bytes per op", fmt.Sprintf("%s between nodes (%s bytes)",
+			Figure(float64(r.Net.ServerBytesPerOp)), Grouped(int(r.Net.ServerBytes))))
+	}
 	if r.Net != nil && r.Net.Packets > 0 {
 		p.Row("connections", Grouped(r.Net.Packets)+" packets with data on the nodes' own connections")
 	}

@@ -154,6 +154,9 @@ func (s Sweep) important() []Figure {
 	if slices.ContainsFunc(s.Rows, func(r Row) bool { return r.refusing() != nil }) {
 		rest = append(rest, RefusedMessages)
 	}
+	if s.has(BytesPerOp) {
+		rest = append(rest, BytesPerOp)
+	}
 	for _, f := range slices.Concat(first, rest, s.measured()) {
 		if !slices.Contains(once, f) {
 			once = append(once, f)

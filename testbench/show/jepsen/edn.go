@@ -18,7 +18,7 @@ var (
 		"info-txn-causes", "steps", "errs", "does-not-contain", "internal", "incompatible-order", "G1a", "G1b",
 		offsetsField + "/errs",
 	}
-	floatFields   = []string{"ok-fraction", "msgs-per-op", "lag"}
+	floatFields   = []string{"ok-fraction", "msgs-per-op", "server-bytes-per-op", "lag"}
 	byValueFields = []string{"duplicated", "repeated", "results"} // maps from values of the run
 	byTextFields  = []string{mopField, "unseen/unseen", "unseen/messages"}
 )

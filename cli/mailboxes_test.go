@@ -1,0 +1,88 @@
+package cli
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/internal/testscale"
+	"eddy/testbench"
+	"eddy/workload/checker"
+)
+
+// mailboxCases lists every service, with the strategies that differ in their actors or in their use of rpc.
+var mailboxCases = []struct{ workload, strategy string }{
+	{"echo", ""},
+	{"unique-ids", ""},
+	{"broadcast", ""},
+	{"broadcast", "--strategy flood --topology given"},
+	{"broadcast", "--strategy paced"},
+	{"g-set", "--strategy paced --topology clusters:2 --data simulated"},
+	{"g-counter", ""},
+	{"g-counter", "--strategy seq-kv"},
+	{"pn-counter", "--strategy seq-kv --read owners"},
+	{"pn-counter", "--strategy seq-kv --write behind"},
+	{"kafka", ""},
+	{"kafka", "--strategy owner --data simulated"},
+	{"kafka", "--strategy cas"},
+	{"kafka", "--strategy fallback"},
+	{"txn-rw-register", ""},
+	{"txn-list-append", ""},
+	{"txn-list-append", "--strategy chunks"},
+	{"lin-kv", "--data simulated"},
+	{"lock", ""},
+}
+
+// drawOverrides returns random mailbox settings for each of the actors.
+func drawOverrides(rng *rand.Rand, paths []string, smallest int) (all []string) {
+	for _, path := range paths {
+		all = append(all, fmt.Sprintf("%s:mailbox=%d,overflow=%s,service-time=%dus", path, smallest+[]int{0, 0, 1, 2, 15}[rng.IntN(5)],
+			[]string{"reject", "drop-newest", "drop-oldest"}[rng.IntN(3)], 500*rng.IntN(3)))
+	}
+	return all
+}
+
+// Requests may fail when mailboxes are full, but no reply may be wrong, and the service must keep working.
+func TestNoMailboxSettingMakesAServiceWrong(t *testing.T) {
+	t.Parallel()
+	for _, c := range mailboxCases {
+		t.Run(c.workload+" "+c.strategy, func(t *testing.T) {
+			t.Parallel()
+			o := testbench.Defaults(eddy.Workloads)
+			o.Workload, o.NodeCount, o.Rate, o.TimeLimit = c.workload, 5, 40, 3*time.Second
+			o.Concurrency, o.LatencyMs, o.Strict = "2n", 5, true
+			if c.workload == "txn-rw-register" {
+				o.ConsistencyModels = []string{"read-committed"}
+			}
+			paths, smallest := actorPaths(t, o, c.strategy), 1
+			if c.workload == "lock" {
+				smallest = 2 // With 1 and drop-oldest, a client's retries can all be rejected, which counts as no progress.
+			}
+			for seed := range testscale.Seeds(1, 2, 8) {
+				o.Seed, o.Overrides = seed, drawOverrides(rand.New(rand.NewPCG(seed, 0)), paths, smallest)
+				out := simulated(t, o, c.strategy).Run()
+				if stats := out.Results.Stats; out.Err != nil || out.Results.Valid != checker.Valid || stats.OKCount < stats.Count/8 {
+					t.Errorf("seed %d with --actor %q: %v, valid: %v, %d of %d operations succeeded, %v",
+						seed, o.Overrides, out.Err, out.Results.Valid, stats.OKCount, stats.Count, out.Results.Problems)
+				}
+			}
+		})
+	}
+}
+
+// actorPaths returns the paths of the actors that the nodes spawn in a run, except for stdout, whose policy is fixed.
+func actorPaths(t *testing.T, o testbench.Options, strategy string) (paths []string) {
+	for line := range strings.Lines(string(files(t, simulated(t, o, strategy))["trace"])) {
+		if f := strings.Fields(line); len(f) > 3 && f[3] == "spawn" && f[2] != "stdout" {
+			paths = append(paths, f[2])
+		}
+	}
+	slices.Sort(paths)
+	if len(paths) == 0 {
+		t.Fatal("no actor was spawned")
+	}
+	return slices.Compact(paths)
+}

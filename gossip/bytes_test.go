@@ -1,0 +1,61 @@
+package gossip
+
+import (
+	"fmt"
+	"strconv"
+	"testing"
+	"time"
+
+	"eddy/actor/node/journal"
+	"eddy/actor/node/nodetest"
+)
+
+// A node misses 2,000 values, which clients add through all other nodes in turn. The test counts the bytes of the whole
+// messages that it is sent after its return.
+func TestReturningNodeIsSentLittleMoreThanItIsMissing(t *testing.T) {
+	const missed = 2000
+	size := int(scale(1000, 5000, 100_000))
+	for _, strategy := range []Dissemination{Paced, Batch} {
+		t.Run(string(strategy), func(t *testing.T) {
+			t.Parallel()
+			c := nodetest.New(t, 1, Broadcast(Config{Dissemination: strategy, Journal: journal.Options{Dir: "simulated"}}), 5)
+			next := 1_000_000
+			add := func(count int, to []string, every time.Duration) (bytes int) {
+				for i := range count {
+					next++
+					c.Ask(to[i%len(to)], fmt.Sprintf(`"type":"broadcast","message":%d`, next))
+					c.Run(every)
+					bytes += len(strconv.Itoa(next)) + len(",")
+				}
+				c.Run(5 * time.Second)
+				return bytes
+			}
+			add(size, c.IDs, time.Millisecond)
+			for _, away := range []string{"n3", "n0"} {
+				for _, fault := range []string{"partition", "restart"} {
+					if fault == "restart" {
+						c.Kill(away)
+					} else {
+						c.Cut = func(src, dest string) bool { return src == away || dest == away }
+					}
+					missing, sent := add(missed, c.Others(away), 5*time.Millisecond), 0
+					c.Cut, c.OnMessage = nil, func(m *nodetest.Message) {
+						if m.Dest == away {
+							sent += len(m.Data)
+						}
+					}
+					if fault == "restart" {
+						c.Start(away)
+					}
+					c.Run(20 * time.Second)
+					c.OnMessage = nil
+					ratio := float64(sent) / float64(missing)
+					if t.Logf("%s after a %s: %.2f times the missing bytes", away, fault, ratio); ratio < 1 || ratio > 2 {
+						t.Error("want from 1 to 2 times")
+					}
+				}
+			}
+			expectValues(t, c, size+4*missed)
+		})
+	}
+}

@@ -1,0 +1,137 @@
+package gossip
+
+import (
+	"encoding/json"
+	"fmt"
+	"testing"
+	"time"
+
+	"eddy/actor"
+	"eddy/actor/node"
+	"eddy/actor/node/nodetest"
+	"eddy/internal/testscale"
+)
+
+// sabotage is a timer message that makes a link or the store panic.
+type sabotage struct{ store bool }
+
+func (sabotage) isMessage() {}
+
+// saboteur is a store that handles sabotage.
+type saboteur struct {
+	*store
+	nodes int
+}
+
+// linkPanicsEnd is when links stop panicking.
+const linkPanicsEnd = 10 * time.Second
+
+func (s saboteur) Receive(c *actor.Context[message], m message) {
+	act, isSabotage := m.(sabotage)
+	switch {
+	case !isSabotage:
+		s.store.Receive(c, m)
+		return
+	case act.store:
+		panic("injected")
+	case c.Elapsed() < linkPanicsEnd:
+		c.After(time.Duration(c.Rand().Int64N(int64(400*time.Millisecond))), act)
+	}
+	// A link panics when it gets a nil command.
+	switch peer := c.Rand().IntN(s.nodes); strategy := s.strategy.(type) {
+	case *pacedStar:
+		if strategy.links.Has(peer) {
+			strategy.links.Send(peer, nil)
+		}
+	case *relay:
+		if strategy.links.Has(peer) {
+			strategy.links.Send(peer, nil)
+		}
+	}
+}
+
+// sabotaged returns a cluster of five nodes. The first store of each calls plan to schedule its sabotage.
+func sabotaged(t *testing.T, seed uint64, config Config, plan func(c *actor.Context[message], id string)) *nodetest.Cluster {
+	return nodetest.New(t, seed, func(n *node.Node) error {
+		return serve(n, config, "broadcast", "messages", func(c *actor.Context[message], s strategy, field string) actor.Actor[message] {
+			if c.Restarts() == 0 {
+				plan(c, n.ID())
+			}
+			return saboteur{newStore(c, s, field).(*store), len(n.IDs())}
+		})
+	}, 5)
+}
+
+// addValues adds the values from first to last through all nodes in turn, one every 50 ms.
+func addValues(c *nodetest.Cluster, first, last int) {
+	for i := first; i <= last; i++ {
+		c.Must(c.IDs[i%len(c.IDs)], fmt.Sprintf(`"type":"broadcast","message":%d`, i))
+		c.Run(50 * time.Millisecond)
+	}
+}
+
+// expectValues checks that every node has the given number of values.
+func expectValues(t *testing.T, c *nodetest.Cluster, want int) {
+	t.Helper()
+	for _, id := range c.IDs {
+		var all []json.RawMessage
+		if err := json.Unmarshal(c.Must(id, `"type":"read"`).Body["messages"], &all); err != nil || len(all) != want {
+			t.Errorf("%s has %d values, want %d (%v)", id, len(all), want, err)
+		}
+	}
+}
+
+// restarts returns how often the stores and the links have restarted.
+func restarts(c *nodetest.Cluster) (stores, links int) {
+	for _, id := range c.IDs {
+		for _, s := range c.Nodes[id].Stats() {
+			if s.Path == "gossip" {
+				stores += s.Restarts
+			} else {
+				links += s.Restarts
+			}
+		}
+	}
+	return stores, links
+}
+
+func TestPanicsOfLinksLoseNoValues(t *testing.T) {
+	for name, config := range map[string]Config{
+		"batch": {}, "flood": {Dissemination: Flood}, "paced": {Dissemination: Paced},
+		"paced, clusters": {Dissemination: Paced, Topology: "clusters:2", Mailbox: 1},
+	} {
+		for seed := range testscale.Seeds(1, 3, 20) {
+			t.Run(fmt.Sprint(name, ", seed ", seed), func(t *testing.T) {
+				c := sabotaged(t, seed, config, func(c *actor.Context[message], _ string) { c.After(0, sabotage{}) })
+				c.Cut = func(_, _ string) bool { return c.Simulator.Rand().IntN(10) == 0 }
+				addValues(c, 1, 200)
+				c.Run(20 * time.Second)
+				expectValues(t, c, 200)
+				if stores, links := restarts(c); stores > 0 || links < 10 {
+					t.Errorf("stores have restarted %d times and links %d times, want only links", stores, links)
+				}
+			})
+		}
+	}
+}
+
+func TestStoreGetsItsValuesBackAfterAPanic(t *testing.T) {
+	for _, config := range []Config{{}, {Dissemination: Paced}} {
+		for _, victim := range []string{"n0", "n3"} {
+			t.Logf("strategy %q, %s panics", config.Dissemination, victim)
+			c := sabotaged(t, 1, config, func(c *actor.Context[message], id string) {
+				if id == victim {
+					c.After(8*time.Second, sabotage{store: true})
+				}
+			})
+			addValues(c, 1, 50)
+			c.Run(6 * time.Second)
+			addValues(c, 51, 100)
+			c.Run(10 * time.Second)
+			expectValues(t, c, 100)
+			if stores, _ := restarts(c); stores != 1 {
+				t.Errorf("stores have restarted %d times, want once", stores)
+			}
+		}
+	}
+}

@@ -1,0 +1,98 @@
+package kafka
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"eddy/actor"
+	"eddy/actor/node"
+	"eddy/actor/node/nodetest"
+	"eddy/internal/testscale"
+	"eddy/simtest"
+	"eddy/testbench"
+	workload "eddy/workload/kafka"
+)
+
+// sabotage is a timer message that makes the broker panic, or a link about every second for 10 s.
+type sabotage struct{ broker bool }
+
+func (sabotage) isMessage() {}
+
+// saboteur is a broker that handles sabotage.
+type saboteur struct{ *broker }
+
+func (s saboteur) Receive(c *actor.Context[message], m message) {
+	act, isSabotage := m.(sabotage)
+	switch {
+	case !isSabotage:
+		s.broker.Receive(c, m)
+		return
+	case act.broker:
+		panic("injected")
+	case c.Elapsed() < 10*time.Second:
+		c.After(time.Duration(c.Rand().Int64N(int64(2*time.Second))), act)
+	}
+	s.peers.links.Send(c.Rand().IntN(len(s.peers.all)), nil) // a link panics when it gets a nil command
+}
+
+// sabotaged returns the service, with a sabotage of the first broker after the given time.
+func sabotaged(config Config, after time.Duration, act sabotage) node.Service {
+	return func(n *node.Node) error {
+		return serve(n, config, func(c *actor.Context[message], n *node.Node, config Config, d *disk, r *restoredState) actor.Actor[message] {
+			if c.Restarts() == 0 {
+				c.After(after, act)
+			}
+			return saboteur{newBroker(c, n, config, d, r).(*broker)}
+		})
+	}
+}
+
+func TestPanicsOfLinksLoseNoEntries(t *testing.T) {
+	for _, name := range []string{"leaderless", "leaderless all", "owner", "fallback"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			simtest.Run(t, simtest.Cluster{
+				Start: func(k *simtest.Checks) node.Service {
+					k.Sometimes("a link has restarted", func() bool {
+						s, found := simtest.StateOf[saboteur](k, "n1", "kafka")
+						return found && s.peers.all[0].gen.restarts > 0
+					})
+					return sabotaged(configs()[name], time.Second, sabotage{})
+				},
+				Workload: workload.New(), Nodes: 3, Rate: 100,
+				Faults: []string{"loss", "duplicate", "reorder"}, Seeds: int(testscale.Seeds(1, 2, 15)),
+				Options: func(o *testbench.Options) { o.Concurrency, o.Operations.KeyCount = "2n", 4 },
+			})
+		})
+	}
+}
+
+// A broker that panics may have left its logs half updated, so its successor must not use them.
+func TestBrokerStartsEmptyAfterAPanic(t *testing.T) {
+	c := nodetest.New(t, 1, sabotaged(Config{Strategy: Local}, time.Second, sabotage{broker: true}), 1)
+	c.Must("n0", `"type":"send","key":"a","msg":1`)
+	c.Must("n0", `"type":"commit_offsets","offsets":{"a":0}`)
+	c.Run(2 * time.Second)
+	entries := c.Must("n0", `"type":"poll","offsets":{"a":0}`).Text("msgs")
+	if committed := c.Must("n0", `"type":"list_committed_offsets","keys":["a"]`).Text("offsets"); entries+committed != "{}{}" {
+		t.Errorf("the new broker has the entries %s and the committed offsets %s", entries, committed)
+	}
+}
+
+func TestBrokerGetsItsLogsBackAfterAPanic(t *testing.T) {
+	n := newNetwork(t, 1, 3, Config{})
+	n.Service = sabotaged(Config{}, 5*time.Second, sabotage{broker: true})
+	n.Restart("n1")
+	for _, pause := range []time.Duration{6 * time.Second, 3 * time.Second} {
+		for i := range 15 {
+			n.send(n.IDs[i%3], "a", fmt.Sprint(int(pause.Seconds())*100+i))
+		}
+		n.Run(pause)
+	}
+	for _, id := range n.IDs {
+		if got := n.pollAll(id, "a"); len(got) != 30 {
+			t.Errorf("%s has %d of 30 entries: %v", id, len(got), got)
+		}
+	}
+}
