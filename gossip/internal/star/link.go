@@ -121,7 +121,8 @@ func (l *Link) observe(node snapshot) {
 	p.incarnation = node.inbound.incarnation
 	if node.role != before.role {
 		l.stopAwaiting()
-		l.pacer, p.synced, p.ownOnly = pacer{}, false, false
+		timerSendAll{}.apply(l)
+		l.pacer, p.synced = pacer{}, false
 	}
 	if node.inbound.parts != before.inbound.parts {
 		l.scheduleAck(before.inbound)

@@ -22,7 +22,7 @@ const (
 func (l *Link) silent() bool { return l.retries > maxRetries }
 
 // knownRoundTrip returns the round-trip time to the peer, or 0 if it is unknown.
-func (l *Link) knownRoundTrip() time.Duration { return max(l.roundTrip, l.pacer.roundTrip()) }
+func (l *Link) knownRoundTrip() time.Duration { return max(l.pacer.roundTrip(), l.roundTrip) }
 
 func (l *Link) pongTimeout() time.Duration {
 	roundTrip := l.knownRoundTrip()
@@ -85,13 +85,17 @@ func (l *Link) receiveAck(b *Body) {
 	if ponged || b.Pong != 0 && (b.WantsVersions != 0 || l.roundTrip == 0 || l.node.role == roleNone) {
 		l.roundTrip = max(now-fromMicros(b.Pong), 1)
 	}
+	if advanced && l.pingedAt == 0 && l.pacer.roundTrip() != 0 {
+		l.roundTrip = 0 // batches are acknowledged in time, so the pacer's estimate is good enough and more recent
+	}
 	if ponged || advanced && l.pingedAt == 0 {
 		l.stopAwaiting()
 		if p.synced {
 			l.awaitAck()
 		}
 	}
-	if p.synced && l.node.role != roleNone && p.reportsGap(b) && !l.config.SkipRetries {
+	overtaken := ponged && p.unacked() && route.Stamp(l.sentAt) < b.Pong // the ping has arrived, but earlier values have not
+	if p.synced && l.node.role != roleNone && (overtaken || p.reportsGap(b)) && !l.config.SkipRetries {
 		l.retransmit()
 	}
 }
