@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
 	"eddy/workload/report"
 )
@@ -21,6 +22,12 @@ type Hold struct {
 	Lost  int           `json:"lost,omitempty"` // messages from Node to To that were lost meanwhile
 	Why   string        `json:"why,omitempty"`  // of the first of them
 
+	// Partitions is the number of partitions that cut the link from Node to To meanwhile. The first began at CutFrom,
+	// and the last ended at CutUntil.
+	Partitions int           `json:"partitions,omitempty"`
+	CutFrom    time.Duration `json:"cut_from_ns,omitempty"`
+	CutUntil   time.Duration `json:"cut_until_ns,omitempty"`
+
 	cause string // the message that the actor handled when it sent the value
 }
 
@@ -31,7 +38,8 @@ const (
 )
 
 // holds finds which nodes kept the value longest, in the order of time.
-func (v *ValueTrace) holds(r *trace.Run) ([]Hold, error) {
+func (v *ValueTrace) holds(recording *claim.Recording) ([]Hold, error) {
+	r := recording.Run
 	var all []Hold
 	for _, node := range v.Nodes {
 		first := v.firstDelivery(node)
@@ -52,15 +60,21 @@ func (v *ValueTrace) holds(r *trace.Run) ([]Hold, error) {
 	if err := nameCallers(r, all); err != nil {
 		return nil, err
 	}
-	return all, r.EachMessage(func(m *trace.Message) error {
+	partitions := partitionsOf(recording.History)
+	err := r.EachMessage(func(m *trace.Message) error {
 		for i := range all {
 			if h := &all[i]; m.Kind == trace.MessageLost && m.Src == h.Node && m.Dest == h.To && m.At >= h.From && m.At <= h.Until {
 				h.Lost++
 				h.Why = cmp.Or(h.Why, m.Why)
+				partitions.addLoss(m)
 			}
 		}
 		return nil
 	})
+	for i := range all {
+		partitions.addTo(&all[i])
+	}
+	return all, err
 }
 
 // rpcActor is the actor of a node that sends requests for others.
@@ -86,6 +100,12 @@ func nameCallers(r *trace.Run, all []Hold) error {
 func (h *Hold) String() string {
 	text := fmt.Sprintf("%s held it for %s before sending it to %s at %s",
 		strings.TrimSpace(h.Node+" "+h.Actor), Short(h.Until-h.From), h.To, report.Seconds(h.Until))
+	switch from, until := report.Seconds(h.CutFrom), report.Seconds(h.CutUntil); {
+	case h.Partitions == 1:
+		text += fmt.Sprintf(": the partition from %s to %s cut that link", from, until)
+	case h.Partitions > 1:
+		text += fmt.Sprintf(": %d partitions between %s and %s cut that link", h.Partitions, from, until)
+	}
 	if h.Lost > 0 {
 		text += fmt.Sprintf("; meanwhile, %s %s", report.Plural(h.Lost, "message was", "messages were"),
 			trace.LossWords(h.Why))
