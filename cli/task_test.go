@@ -40,7 +40,7 @@ func calledWith(t *testing.T, store string) string {
 
 func TestAChallengeUnderMaelstromTakesItsStrategyForMaelstrom(t *testing.T) {
 	for number, strategy := range map[string]string{
-		"3c": "serve broadcast",
+		"3c": "serve broadcast --strategy paced",
 		"3d": "serve broadcast --strategy paced --latency-target 560ms",
 		"3e": "serve broadcast --strategy paced --latency-target 2s",
 	} {
@@ -87,6 +87,16 @@ func TestGivenFlagsOverrideThoseOfAChallengeAndAGivenStrategyReplacesThem(t *tes
 		if line := calledWith(t, store); !strings.HasSuffix(line, "serve broadcast "+want) {
 			t.Errorf("with %s Maelstrom was called so: %s", given, line)
 		}
+	}
+}
+
+func TestAnyGivenFlagReplacesADefaultStrategy(t *testing.T) {
+	c, err := eddy.Challenge("3c")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if strategy := strings.Join(c.StrategyOn(false, "--topology", "tree:2"), " "); strategy != "--topology tree:2" {
+		t.Errorf("3c with a topology that paced rejects: %s", strategy)
 	}
 }
 

@@ -29,10 +29,15 @@
 //	           counter
 //	           client requests, messages from neighbours, ticks; with Store, replies from seq-kv and other nodes
 //
+//	route      with CRDT in a star: which nodes are neighbours; changes while links are cut or the hub is down
+//	           route.Router in replica (tree.go)
+//	           counter
+//	           messages from peers, reports from links, timers
+//
 //	acks       with CRDT: a neighbour's incarnation, and which changes it has acknowledged
 //	           crdtLink (link.go)
 //	           counter/link/n7
-//	           ticks and the neighbour's messages, both from counter
+//	           ticks and the neighbour's messages, both from counter; a timer
 //
 //	schedule   when the current interval ends
 //	           link.Ticker, or with Store a ticker of package actor
@@ -51,7 +56,8 @@
 //     interval that no other node has received.
 //   - Sums are exact. An add that would overflow 64 bits, as far as its node knows, gets error 22. Concurrent adds on
 //     several nodes can still cause an overflow; reads then get error 22 until the sum is back in range.
-//   - An idle cluster sends nothing.
+//   - With CRDT, adds take indirect paths while links are cut, and a panic of a link loses nothing.
+//   - An idle cluster sends nothing, unless a node is unreachable.
 //
 // A delta that is not a 64-bit integer, or is negative for a g-counter, gets error 12. If more than [Config.WaitingMax]
 // requests wait for the store, further ones get error 11. docs/counters.md describes what each strategy costs.

@@ -28,10 +28,15 @@
 //	           gossip
 //	           client requests, messages from peers, ticks, completed journal writes
 //
-//	hub        with paced: which node is the hub, which peers are leaves, and the length of the window
+//	route      with paced: which node is the hub, which peers are leaves, and which nodes are missing
+//	           route.Router in star.Coordinator
+//	           gossip
+//	           messages from peers, reports from links, timers
+//
+//	windows    with paced: the current window, and how much of each peer's history has arrived
 //	           star.Coordinator
 //	           gossip
-//	           messages from peers, reports from links, ticks, timers
+//	           messages from peers, reports from links, ticks
 //
 //	acks       what a peer has acknowledged, and what must be retransmitted
 //	           relayLink (link.go) with cumulative or each, or star.Link
@@ -72,7 +77,10 @@
 //   - With acknowledgements, every value reaches every node despite loss, duplication, reordering, pauses and
 //     partitions, and with any capacity and overflow policy of the mailboxes. With cumulative acknowledgements, a peer
 //     that has lost its memory is sent everything again.
-//   - Without a journal, a kill loses the values that no other node has.
+//   - With paced, values also take indirect paths while links are cut or hubs are down; see package
+//     eddy/internal/route.
+//   - Without a journal, a kill or a panic of the store loses the values that no other node has. A panic of a link loses
+//     nothing.
 //
 // Values are any JSON, compared by canonical form. A read copies the encoded set. The cost of adding a value does not
 // depend on the size of the set.

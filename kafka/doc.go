@@ -12,8 +12,9 @@
 //	          |- kafka/link/n7     tracks n7's acknowledgements; sends and retransmits -> stdout
 //	          `- kafka/ticker      when a window ends
 //
-// The broker collects items for each peer, and hands them to the link when the window ends. A frame from a peer passes
-// through the broker to the link, which reports the new items back in order. The replication protocol and the links are
+// The broker collects items for each peer, and hands them to the link when the window ends. It keeps them until the
+// link has reported that it has them, because the link's mailbox may drop a batch. A frame from a peer passes through
+// the broker to the link, which reports the new items back in order. The replication protocol and the links are
 // deterministic state machines, and the transcripts in testdata show example exchanges.
 //
 // # Files

@@ -19,6 +19,7 @@ func Broadcast() service.Service {
 		Long: help("broadcast"), Flags: gossipFlags(gossip.Broadcast, gossip.Config.Check),
 		Bugs: gossipBugs, Hunt: gossipHunt, Search: gossipSearch,
 		Best: map[string]service.Strategy{
+			"3c": {Flags: []string{"--strategy", "paced"}, Default: true},
 			"3d": {Flags: []string{"--strategy", "paced"}, Processes: []string{"--strategy", "paced", "--latency-target", "560ms"}},
 			"3e": {Flags: []string{"--strategy", "paced", "--interval", "1700ms"}, Processes: []string{"--strategy", "paced", "--latency-target", "2s"}},
 		},

@@ -25,7 +25,8 @@ type Challenge struct {
 // StrategyOn returns the flags of the nodes for an engine whose nodes are processes, or simulated. The given flags come
 // last, so that they override those of the challenge's strategy. A given --strategy replaces all of them.
 func (c Challenge) StrategyOn(processes bool, given ...string) []string {
-	if slices.ContainsFunc(given, func(arg string) bool { return arg == "--strategy" || strings.HasPrefix(arg, "--strategy=") }) {
+	isStrategy := func(arg string) bool { return arg == "--strategy" || strings.HasPrefix(arg, "--strategy=") }
+	if slices.ContainsFunc(given, isStrategy) || c.Best.Default && len(given) > 0 {
 		return given
 	}
 	best := c.Best.Flags

@@ -76,6 +76,8 @@ type Strategy struct {
 	// Processes holds the flags to use when the nodes are real processes, whose message latency is higher and more
 	// variable than in the simulator. If it is nil, Flags is used.
 	Processes []string
+	// Default limits the strategy to runs without strategy flags. Otherwise the given flags are added to it.
+	Default bool
 }
 
 // Fixed returns a value for [Service.Flags] that declares no flags and always builds s.
