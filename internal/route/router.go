@@ -68,7 +68,7 @@ type peer struct {
 
 	heardAt     time.Duration // when its last message arrived; 0 before the first
 	confirmedAt time.Duration // when it last showed that it hears this node; 0 for never
-	probedAt    time.Duration // when it was last probed
+	probedAt    time.Duration // when it was last probed, or its probe was replied to
 	offeredAt   time.Duration // when it last replied with a better path that this node did not take; 0 for never
 	silent      bool          // it is a child that does not reply
 

@@ -97,7 +97,7 @@ func (r *Router) answer(p *peer) bool {
 		return false
 	}
 	r.host.Send(p.index, 0, p.probe)
-	p.probe = 0
+	p.probe, p.probedAt = 0, r.host.Now() // the reply makes a probe unnecessary
 	return true
 }
 

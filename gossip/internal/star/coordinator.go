@@ -196,16 +196,12 @@ func (c *Coordinator) Receive(from int, b *Body) {
 	c.host.Tell(from, r)
 	if r.role == roleLeaf {
 		m.lead = fromMicros(b.Lead)
-		closes := fromMicros(b.Closes)
-		if b.Ping != 0 && c.self != 0 && c.router.IsRoot() {
-			closes = c.windows.closed // the leaf is catching up after a failover, so its values are late already
-		}
-		if fresh && c.windows.late(closes) {
-			c.host.SetTimer(timerForward, c.windows.gatherTime())
+		if fresh {
+			c.forwardIfLate(b)
 		}
 	}
 	switch {
-	case fresh && r.role == roleHub:
+	case fresh && r.role == roleHub && !c.router.IsRoot():
 		c.followHub(fromMicros(b.Window))
 	case fresh:
 		c.wakeWindows()

@@ -22,6 +22,7 @@ type windows struct {
 	closed    time.Duration // when the last window closed
 	due       time.Duration // when the timer closes the current window
 	released  int           // length of the history when the links were last told to send
+	forwarded time.Duration // when late values were last forwarded
 	gathering bool          // a batch just missed the last window, and timerForward is set
 }
 
@@ -156,8 +157,21 @@ func (c *Coordinator) closeWindow(slack time.Duration) {
 	}
 }
 
+// forwardIfLate schedules an extra batch if a leaf's new values should not wait for the end of the window.
+func (c *Coordinator) forwardIfLate(b *Body) {
+	w := &c.windows
+	// Leaves that catch up with a new root are late too. They join one by one, so the extra batches are spaced out.
+	catchesUp := b.Ping != 0 && c.self != 0 && c.router.IsRoot()
+	switch {
+	case catchesUp && w.late(w.closed):
+		c.host.SetTimer(timerForward, max(w.gatherTime(), w.forwarded+w.length*2/3-c.host.Now()))
+	case w.late(fromMicros(b.Closes)):
+		c.host.SetTimer(timerForward, w.gatherTime())
+	}
+}
+
 func (c *Coordinator) forwardLateValues() {
-	c.windows.gathering = false
+	c.windows.gathering, c.windows.forwarded = false, c.host.Now()
 	c.tellLeaves(flush{})
 }
 
