@@ -15,7 +15,7 @@ func TestDuplicateIsOneMessageThatArrivesTwice(t *testing.T) {
 	w.SetFaults(Faults{})
 	w.send(t, "n0", "n2", "y")
 	w.expect(t, "0s c0>n1 ask", "99ms n0>n1 x", "99ms n0>n1 x", "99ms n0>n2 y")
-	want := Stats{All: Counts{3, 4, 3}, Clients: Counts{1, 1, 1}, Servers: Counts{2, 3, 2}, Harm: Harm{Duplicated: 1}}
+	want := Stats{All: Counts{3, 4, 3}, Clients: Counts{1, 1, 1}, Servers: Counts{2, 3, 2}, Harm: Harm{Duplicated: 1}, ServerBytes: 2}
 	if w.Stats() != want {
 		t.Errorf("counts %+v, want %+v", w.Stats(), want)
 	}
