@@ -11,8 +11,8 @@ import (
 	"eddy/internal/testscale"
 )
 
-// ringOfMajorities returns a function that cuts the links between nodes that are more than a quarter of the way apart in
-// a random circle.
+// ringOfMajorities returns a function that cuts the links between nodes that are more than a quarter of the way apart
+// in a random circle.
 func ringOfMajorities(rng *rand.Rand, ids []string) func(src, dest string) bool {
 	position := make(map[string]int)
 	for i, at := range rng.Perm(len(ids)) {

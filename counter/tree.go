@@ -88,7 +88,7 @@ type routerHost struct{ r *replica }
 
 func (h routerHost) Now() time.Duration                          { return h.r.host.now() }
 func (h routerHost) SetTimer(t route.Timer, after time.Duration) { h.r.host.setTimer(t, after) }
-func (h routerHost) Check(parent int)                            { h.r.check(parent) }
+func (h routerHost) Check(peer int)                              { h.r.check(peer) }
 
 func (h routerHost) Send(peer int, probe, pong int64) {
 	h.r.host.sendToLink(peer, routing{h.r.incarnations[peer], probe, pong, h.r.position(peer)})

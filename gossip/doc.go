@@ -79,8 +79,8 @@
 //     that has lost its memory is sent everything again.
 //   - With paced, values also take indirect paths while links are cut or hubs are down; see package
 //     eddy/internal/route.
-//   - Without a journal, a kill or a panic of the store loses the values that no other node has. A panic of a link loses
-//     nothing.
+//   - Without a journal, a kill or a panic of the store loses the values that no other node has. A panic of a link
+//     loses nothing.
 //
 // Values are any JSON, compared by canonical form. A read copies the encoded set. The cost of adding a value does not
 // depend on the size of the set.

@@ -67,8 +67,8 @@ const (
 //
 // When the peer restarts or the queue overflows, the link discards its items and reports a loss. Until the broker has
 // handled that report, it may produce items that depend on the discarded ones, such as a promise. The link therefore
-// also discards every batch that was produced before the latest loss. A restart of the link actor is a loss too: the new
-// link has a new incarnation, so both nodes bring each other up to date with a [transfer].
+// also discards every batch that was produced before the latest loss. A restart of the link actor is a loss too: the
+// new link has a new incarnation, so both nodes bring each other up to date with a [transfer].
 //
 // Every frame carries the sender's Lamport clock in [link.Frame.Note]. A restarted peer relies on it being at or above
 // every offset that this node has received, so the link includes the clocks of frames that the broker has yet to see.

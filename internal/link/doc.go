@@ -3,9 +3,9 @@
 // # Link actors
 //
 // A service has one actor that owns its data, and one link actor per peer that owns that peer's acknowledgements. The
-// protocol of a link is a deterministic [Machine]. A [Set] runs the machines as actors, sends them the owner's commands,
-// and passes their reports to the owner. A [Ticker] notifies the owner when a batch is due. gossip, counter and kafka
-// all use this one actor, each with a machine for its wire format.
+// protocol of a link is a deterministic [Machine]. A [Set] runs the machines as actors, sends them the owner's
+// commands, and passes their reports to the owner. A [Ticker] notifies the owner when a batch is due. gossip, counter
+// and kafka all use this one actor, each with a machine for its wire format.
 //
 // Commands wait only in the link's mailbox, so its capacity and overflow policy have their ordinary effect, and any
 // command may be lost. A link that panics restarts without its state. One rule covers both cases: the owner keeps

@@ -87,6 +87,11 @@ func (r *Router) round() {
 // probeMissing probes the next of the inherited missing nodes, and the next of this node's own.
 func (r *Router) probeMissing() {
 	r.turn++
+	for _, node := range r.Children() {
+		if p := r.peers[node]; p != nil && p.silent {
+			r.host.Check(node) // a late link may have reported the child after its pong had arrived
+		}
+	}
 	count := min(len(r.inherited), maxHelpProbes)
 	if r.economizes() {
 		count = min(count, 1)

@@ -12,8 +12,9 @@ type Host interface {
 	SetTimer(t Timer, after time.Duration)
 	// Send sends a peer a message with the current advert, and with a probe or a pong. The message may be lost.
 	Send(peer int, probe, pong int64)
-	// Check makes the link to the parent ping it, and call [Router.Silent] if there is no reply.
-	Check(parent int)
+	// Check makes the link to the parent or a child ping it, unless it is waiting for a pong already. If there is no
+	// reply, the host calls [Router.Silent].
+	Check(peer int)
 	// Changed is called when the advert has changed. The host must pass it on to the children. If the parent differs
 	// from the previous one, it must also pass it to both, and check the new one.
 	Changed(previousParent int)

@@ -7,8 +7,9 @@ import (
 )
 
 const (
-	// The first probes of a thrifty search go to half of the candidates, but to at least minFirstProbes. They include the
-	// firstLowest candidates with the lowest indices, one of which is likely to become the root if node 0 has failed.
+	// The first probes of a thrifty search go to half of the candidates, but to at least minFirstProbes. They include
+	// the firstLowest candidates with the lowest indices, one of which is likely to become the root if node 0 has
+	// failed.
 	minFirstProbes = 8
 	firstLowest    = 3
 )

@@ -76,7 +76,8 @@ func NewCoordinator(host Host, config Config, layout route.Layout, self int, inc
 // LinkConfig returns the configuration of the link to a peer.
 func (c *Coordinator) LinkConfig(peer int) LinkConfig {
 	config := c.config
-	// A failed hub of a group must be noticed quickly, because its leaves rarely send and will not notice it themselves.
+	// A failed hub of a group must be noticed quickly, because its leaves rarely send and will not notice it
+	// themselves.
 	if saved := config.AckDelay - config.Window; saved > 0 && c.layout.IsHub(c.self) && c.layout.IsHub(peer) {
 		config.AckDelay, config.Retry = config.Window, max(config.Retry-saved, config.Window)
 	}
@@ -279,7 +280,7 @@ func (h routerHost) Send(peer int, probe, pong int64) {
 	h.c.host.Tell(peer, routing{probe, pong, h.c.snapshot(peer)})
 }
 
-func (h routerHost) Check(hub int) { h.c.host.Tell(hub, check{h.c.snapshot(hub)}) }
+func (h routerHost) Check(peer int) { h.c.host.Tell(peer, check{h.c.snapshot(peer)}) }
 
 func (h routerHost) Changed(previous int) {
 	if previous != h.c.router.Parent() {

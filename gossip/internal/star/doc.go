@@ -28,6 +28,6 @@
 // its values in an extra message after 15 ms.
 //
 // A hub acknowledges a batch when its window closes. If that acknowledgement is overdue, the link retransmits the batch
-// with a ping, and if the pong is overdue too, the router looks for another hub. With a latency of 100 ms, that is about
-// 600 ms after the batch. A leaf may delay its acknowledgements, so a hub waits for Retry before it pings.
+// with a ping, and if the pong is overdue too, the router looks for another hub. With a latency of 100 ms, that is
+// about 600 ms after the batch. A leaf may delay its acknowledgements, so a hub waits for Retry before it pings.
 package star

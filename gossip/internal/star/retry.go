@@ -94,7 +94,8 @@ func (l *Link) receiveAck(b *Body) {
 			l.awaitAck()
 		}
 	}
-	overtaken := ponged && p.unacked() && route.Stamp(l.sentAt) < b.Pong // the ping has arrived, but earlier values have not
+	// Values are lost if a later ping has arrived without them.
+	overtaken := ponged && p.unacked() && route.Stamp(l.sentAt) < b.Pong
 	if p.synced && l.node.role != roleNone && (overtaken || p.reportsGap(b)) && !l.config.SkipRetries {
 		l.retransmit()
 	}
