@@ -59,7 +59,8 @@ func (c *benchCommand) loadDefaults(flags *pflag.FlagSet) {
 	}
 }
 
-// explainPattern adds the likely cause to the error of a pattern that matched no actor, if the goal has chosen one node.
+// explainPattern adds the likely cause to the error of a pattern that matched no actor, if the goal has chosen one
+// node.
 func (c *benchCommand) explainPattern(err error) error {
 	if err == nil || !c.oneNode || !strings.Contains(err.Error(), "matched no actor") {
 		return err

@@ -154,8 +154,8 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 	return out
 }
 
-// NoteOverrides sets Err to an error about the values of --actor, which may be nil. A pattern that matched no actor is only
-// a warning in a run that has failed: it must not hide the failure when one seed of a sweep is repeated.
+// NoteOverrides sets Err to an error about the values of --actor, which may be nil. A pattern that matched no actor is
+// only a warning in a run that has failed: it must not hide the failure when one seed of a sweep is repeated.
 func (o *Outcome) NoteOverrides(err error) {
 	var unmatched *overrides.UnmatchedError
 	if errors.As(err, &unmatched) && o.Results.Valid != checker.Valid {

@@ -20,9 +20,9 @@ const (
 	heavierSimulatedRateMax = 2500
 )
 
-// HeavierLoad looks for a load that fills the mailboxes, for a comparison whose own load was too light. It makes one short
-// run with each of a few loads, and returns the flags of the first that is valid and fills a mailbox. neverFills is true if
-// all of them were valid, and none did.
+// HeavierLoad looks for a load that fills the mailboxes, for a comparison whose own load was too light. It makes one
+// short run with each of a few loads, and returns the flags of the first that is valid and fills a mailbox. neverFills
+// is true if all of them were valid, and none did.
 func (s *Set) HeavierLoad(light *sweep.LightLoad, interrupts <-chan os.Signal) (flags []string, neverFills bool) {
 	neverFills = true
 	for _, load := range s.heavierLoads(light) {

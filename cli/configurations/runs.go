@@ -106,8 +106,8 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 func (r *Runs) Failure() error { return cmp.Or(r.Err, r.patterns.err()) }
 
 // oneByOne returns the pool for processes, which would compete for the CPU if they ran concurrently. Consecutive jobs
-// belong to different configurations, so that changes in the machine's speed affect all of them. Before each job, the pool
-// shows how long the rest will take. valuesOf returns the configuration of a job.
+// belong to different configurations, so that changes in the machine's speed affect all of them. Before each job, the
+// pool shows how long the rest will take. valuesOf returns the configuration of a job.
 func (r *Runs) oneByOne(valuesOf func(job int) []string) many.Pool {
 	return func(jobs int, work func(int) many.Verdict, take func(int, many.Verdict) bool) error {
 		return many.InOrder(jobs, func(job int) many.Verdict {

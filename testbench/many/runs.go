@@ -42,7 +42,8 @@ type Verdict struct {
 	Rejecting      string `json:"rejecting,omitempty"` // see [testbench.Actors]
 	DeepestWatched int    `json:"deepest_watched,omitempty"`
 
-	// Unmatched is set if the run is valid, but has failed because patterns of --actor matched no actor. See [Patterns].
+	// Unmatched is set if the run is valid, but has failed because patterns of --actor matched no actor. See
+	// [Patterns].
 	Unmatched *Unmatched `json:"unmatched,omitempty"`
 
 	Stalled bool `json:"stalled,omitempty"` // the run had stalls of actors or bursts of requests

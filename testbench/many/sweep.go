@@ -57,8 +57,8 @@ type Result struct {
 }
 
 // Make makes the runs until ctx ends, and calls took after each. The result depends on the seeds only, not on the order
-// in which runs end: a sweep that stops at the first failure has the runs up to the lowest seed that fails. If no run has
-// failed, a pattern of --actor that matched no actor in any run is an error.
+// in which runs end: a sweep that stops at the first failure has the runs up to the lowest seed that fails. If no run
+// has failed, a pattern of --actor that matched no actor in any run is an error.
 func (s Sweep) Make(ctx context.Context, took func(made, failed int)) (r Result, err error) {
 	failed := 0
 	var patterns Patterns

@@ -67,8 +67,8 @@ func (s Sweep) split(r *Row) (settings []actorSetting, others string) {
 	return settings, strings.Join(rest, " ")
 }
 
-// actorGroups partitions the rows that have runs into groups whose rows differ only in actor settings. It returns nil if
-// no two rows differ in that way, or if the user has chosen a goal. The rows are then ranked by the goal.
+// actorGroups partitions the rows that have runs into groups whose rows differ only in actor settings. It returns nil
+// if no two rows differ in that way, or if the user has chosen a goal. The rows are then ranked by the goal.
 func (s Sweep) actorGroups() (groups [][]int) {
 	if s.Goal.Chosen {
 		return nil

@@ -13,8 +13,8 @@ import (
 // groupsAdvised limits the number of groups for which the headline recommends a setting.
 const groupsAdvised = 4
 
-// advice is the headline of a sweep that compares actor settings. If the rows also differ in the conditions of the test,
-// it has a line for each condition. If they differ in protocol settings, it names the best of these first.
+// advice is the headline of a sweep that compares actor settings. If the rows also differ in the conditions of the
+// test, it has a line for each condition. If they differ in protocol settings, it names the best of these first.
 func (s Sweep) advice(all []preference) string {
 	if len(all) == 1 {
 		return s.recommend(&all[0])

@@ -38,8 +38,8 @@ const (
 var styleSheet string
 
 // SVG draws a panel for each metric in which the rows differ, against the setting that was varied, with confidence
-// intervals and bounds. A search for the capacity also gets its curves of latency against throughput. The image needs no
-// script or other file, and supports light and dark mode.
+// intervals and bounds. A search for the capacity also gets its curves of latency against throughput. The image needs
+// no script or other file, and supports light and dark mode.
 func (s Sweep) SVG(w io.Writer, title string, targets Targets) error {
 	d := s.drawing(targets)
 	panels, legend := d.panels(), d.legend()
@@ -311,7 +311,8 @@ func (d *drawing) labelX(page *chart.Page) {
 	}
 }
 
-// points draws the value and the confidence interval of each row. Series are shifted, so that their bars do not overlap.
+// points draws the value and the confidence interval of each row. Series are shifted, so that their bars do not
+// overlap.
 func (d *drawing) points(page *chart.Page, f Figure, y chart.Scale) {
 	rows := slices.SortedFunc(slices.Values(d.order), func(i, j int) int { return cmp.Compare(d.position[i].x, d.position[j].x) })
 	shift := min(3*pointRadius, 0.6*d.slot()/float64(len(d.series)))

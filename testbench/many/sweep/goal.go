@@ -18,8 +18,8 @@ import (
 type Goal struct {
 	Objective Figure
 	Bounds    []Bound
-	// Chosen is set if the user has chosen the goal. Otherwise, actor settings are not ranked by the objective, but as the
-	// package comment describes.
+	// Chosen is set if the user has chosen the goal. Otherwise, actor settings are not ranked by the objective, but as
+	// the package comment describes.
 	Chosen bool
 }
 

@@ -202,8 +202,8 @@ type Sweep struct {
 	// Baseline is the index of the row with which the table compares the others.
 	Baseline int
 
-	// HeavierCommand and NeverFills complete the headline of a sweep with a [Sweep.LightLoad]. The first is a command whose
-	// load fills the mailboxes. The second is set if much heavier loads were tried, and did not fill them.
+	// HeavierCommand and NeverFills complete the headline of a sweep with a [Sweep.LightLoad]. The first is a command
+	// whose load fills the mailboxes. The second is set if much heavier loads were tried, and did not fill them.
 	HeavierCommand string
 	NeverFills     bool
 

@@ -72,8 +72,8 @@ func (s Sweep) summary() string {
 }
 
 // tie describes valid rows that cannot be told apart by the goal, and names the most important metric in which they do
-// differ. It applies to runs of processes, whose noise would otherwise pick a winner, and to simulated runs that differ in
-// nothing, or only in other metrics of which one is rejected messages.
+// differ. It applies to runs of processes, whose noise would otherwise pick a winner, and to simulated runs that differ
+// in nothing, or only in other metrics of which one is rejected messages.
 func (s Sweep) tie(order []int) (text string, tied bool) {
 	objective, best := s.Goal.Objective, &s.Rows[order[0]]
 	standings, _ := s.Standings()

@@ -98,8 +98,8 @@ func (n rowNames) noBetter(rows []int) string {
 	return fmt.Sprintf("The other %d with rank 1 are no better.", len(rows))
 }
 
-// wording has the words for each metric: its noun in sentences, and its column heading, which includes the unit. Metrics
-// that it lacks use their names.
+// wording has the words for each metric: its noun in sentences, and its column heading, which includes the unit.
+// Metrics that it lacks use their names.
 var wording = [figures]struct{ noun, heading string }{
 	MessagesPerOp:   {"number of messages per op", "msgs/op"},
 	MedianMs:        {"median latency", "median\nlatency ms"},

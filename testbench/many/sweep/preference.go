@@ -16,9 +16,9 @@ var costs = []Figure{
 
 // preference ranks a group of rows that differ only in actor settings.
 //
-// It applies the criteria one after the other: valid runs, the bounds of a challenge, and then the [costs]. Each removes
-// the rows that are clearly worse than another remaining row. The rows that are left share a rank, and the procedure is
-// repeated for the others.
+// It applies the criteria one after the other: valid runs, the bounds of a challenge, and then the [costs]. Each
+// removes the rows that are clearly worse than another remaining row. The rows that are left share a rank, and the
+// procedure is repeated for the others.
 type preference struct {
 	exercise
 	order []int       // indices of the rows, the best first
