@@ -74,6 +74,7 @@ func TestComparisonsOfTheManualHaveValidConfigurations(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	standIn(t)
 	tried := 0
 	for line := range strings.Lines(string(page)) {
 		if line, ok := strings.CutPrefix(line, "eddy bench "); ok && !strings.Contains(line, "--bin") {

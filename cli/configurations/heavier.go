@@ -74,7 +74,7 @@ func (s *Set) heavierLoads(light *sweep.LightLoad) (loads [][]sweep.Axis) {
 		return [][]sweep.Axis{append([]sweep.Axis{rate(5000)}, common...), append([]sweep.Axis{rate(50_000)}, common...)}
 	}
 	least := float64(min(len(o.Nodes())*max(200, 4*light.Size), heavierSimulatedRateMax))
-	for _, serviceTime := range []string{"20ms", "100ms"} {
+	for _, serviceTime := range []string{"5ms", "20ms", "100ms"} {
 		loads = append(loads, slices.Concat([]sweep.Axis{rate(least), flag("time-limit", 2)}, common, []sweep.Axis{flag(light.Pattern+":service-time", serviceTime)}))
 	}
 	return loads

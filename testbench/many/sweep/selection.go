@@ -34,7 +34,7 @@ func (s Sweep) shown(all bool) (shown, clear []Figure) {
 		}
 		clear = slices.Concat(decisive, clear)
 		shown = slices.Concat(decisive, always, usual[:1], clear, usual)
-		if len(preferences) > 1 && slices.Contains(clear, MessagesPerOp) { // It orders the groups.
+		if len(preferences) > 1 && s.spread(MessagesPerOp) >= matters { // It orders the groups.
 			shown = slices.Insert(shown, 0, MessagesPerOp)
 		}
 	} else if s.onProcesses() {
