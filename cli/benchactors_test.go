@@ -56,7 +56,8 @@ func TestBenchAlternatesUnderMaelstromAndKeepsFinishedRunsAfterAnInterrupt(t *te
 	dir := standIn(t)
 	calls, file := filepath.Join(dir, "calls"), filepath.Join(dir, "sweep.csv")
 	// The fourth run interrupts bench, and waits until bench has passed the interrupt on.
-	script := "#!/bin/sh\necho \"$*\" >>'" + calls + "'\nif [ $(wc -l <'" + calls + "') = 4 ]; then kill -INT $(cat '" + dir + "/pid'); sleep 60; fi\n" +
+	script := "#!/bin/sh\necho \"$*\" >>'" + calls + "'\nif [ $(wc -l <'" + calls + "') = 4 ]; then\n" +
+		"trap 'exit 130' INT; kill -INT $(cat '" + dir + "/pid'); while :; do sleep 0.1; done; fi\n" +
 		"exec '" + os.Getenv(maelstrom.Variable) + "' \"$@\"\n"
 	if err := os.WriteFile(filepath.Join(dir, "maelstrom"), []byte(script), 0o755); err != nil {
 		t.Fatal(err)
