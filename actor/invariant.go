@@ -15,7 +15,7 @@ import (
 // [StateOf]. It must not change them or send messages. In a live system, Invariant does nothing.
 //
 // If s is an actor's Context, usually in its constructor, the invariant lasts as long as that incarnation. It is checked
-// after each step of that actor and of the actors that it has read, so it should take constant time. If s is a system or
+// after each step of that actor and of the actors that its latest check has read, so it should take constant time. If s is a system or
 // a node, it lasts as long as the system, and is also checked after each step of any actor in it.
 //
 // A broken invariant fails eddy sim, package simtest and [Explore]. For other simulations, see
@@ -30,15 +30,14 @@ func Invariant(s Scope, name string, check func() error) {
 	if all.report == nil {
 		return
 	}
-	inv := &invariant{name: name, check: check, sys: sys, owner: s.owner(), reads: make(map[address]*watchedActor)}
+	inv := &invariant{name: name, check: check, sys: sys, owner: s.owner()}
 	if inv.owner == nil {
 		sys.extras.invariants = append(sys.extras.invariants, inv)
 		return
 	}
 	inv.incarnation = inv.owner.restarts
-	own := address{sys.name, inv.owner.id.path}
-	w := inv.owner.simQueue().ensureWatched()
-	w.readers, inv.reads[own] = append(w.readers, inv), w
+	q := inv.owner.simQueue()
+	q.invariants = append(q.invariants, inv)
 }
 
 // StateOf returns the state of the simulated actor with that path, in the latest system with that name. The systems of
@@ -70,8 +69,8 @@ type InvariantError struct {
 	Err      error  // the result of the check
 	Step            // the step after which the check has failed
 	Contents string // the message of that step, as truncated JSON; empty if there is none
-	// Changes lists the fields of the actor that the step has changed. It is known only when a run is repeated to
-	// explain its failure.
+	// Changes describes the fields of the actor that the step has changed, with one element for those of each nested
+	// struct. It is known only when a run is repeated to explain its failure.
 	Changes []string
 }
 
@@ -105,7 +104,22 @@ type address struct{ system, path string }
 // watchedActor is an address whose state invariants have read.
 type watchedActor struct {
 	actor   *loop // the latest actor with that address; nil if there has been none
-	readers []*invariant
+	readers []*reading
+}
+
+// reading connects an invariant with an actor whose state it has read.
+type reading struct {
+	invariant *invariant
+	watched   *watchedActor
+	check     int  // the latest check that has read it; see invariant.checks
+	listed    bool // it is among the readers of watched
+}
+
+// list makes the next step of the watched actor check the invariant.
+func (r *reading) list() {
+	if r.check = r.invariant.checks; !r.listed {
+		r.listed, r.watched.readers = true, append(r.watched.readers, r)
+	}
 }
 
 type invariant struct {
@@ -114,7 +128,8 @@ type invariant struct {
 	sys         *System
 	owner       *core // nil if the system has declared it
 	incarnation int32 // that of the owner
-	reads       map[address]*watchedActor
+	reads       map[address]*reading
+	checks      int // the number of calls of check so far
 	isDue       bool
 }
 
@@ -162,13 +177,6 @@ func (sim *Simulator) watch(a address) *watchedActor {
 	return w
 }
 
-func (q *simQueue) ensureWatched() *watchedActor {
-	if q.watched == nil {
-		q.watched = q.simulator.watch(address{q.actor.id.sys.name, q.actor.id.path})
-	}
-	return q.watched
-}
-
 // launch connects a new actor with the invariants that have read its address.
 func (all *invariants) launch(q *simQueue) {
 	if all == nil || q.actor.id.sys.extras.replaced {
@@ -211,11 +219,16 @@ func incarnationAt(sys *System, a address) any {
 	var l *loop
 	if inv := sim.ensureInvariants().checking; inv == nil {
 		l = sim.find(a)
-	} else if w := inv.reads[a]; w != nil {
-		l = w.actor
 	} else {
-		w = sim.watch(a)
-		w.readers, inv.reads[a], l = append(w.readers, inv), w, w.actor
+		r := inv.reads[a]
+		if r == nil {
+			if r = (&reading{invariant: inv, watched: sim.watch(a)}); inv.reads == nil {
+				inv.reads = make(map[address]*reading)
+			}
+			inv.reads[a] = r
+		}
+		r.list()
+		l = r.watched.actor
 	}
 	if l == nil {
 		sim.ordering.touchAll() // Any step might spawn it.
@@ -262,8 +275,14 @@ func (all *invariants) endStep(q *simQueue, s stepInProgress, nested bool) {
 		sys.root.simQueue().touch(aspectInvariant)
 		sys.extras.invariants = all.makeDue(sys.extras.invariants)
 	}
-	if q.watched != nil {
-		q.watched.readers = all.makeDue(q.watched.readers)
+	if len(q.invariants) > 0 {
+		q.invariants = all.makeDue(q.invariants)
+	}
+	if w := q.watched; w != nil && len(w.readers) > 0 {
+		w.readers = slices.DeleteFunc(w.readers, func(r *reading) bool {
+			r.listed = r.check == r.invariant.checks && all.schedule(r.invariant) // Only the latest check depends on the actor.
+			return !r.listed
+		})
 	}
 	if nested {
 		return
@@ -286,20 +305,24 @@ func (all *invariants) endStep(q *simQueue, s stepInProgress, nested bool) {
 
 // makeDue adds invariants to those that are due, and returns them without those that have ended.
 func (all *invariants) makeDue(some []*invariant) []*invariant {
-	return slices.DeleteFunc(some, func(inv *invariant) bool {
-		if inv.hasEnded() {
-			return true
-		}
-		if !inv.isDue {
-			inv.isDue, all.due = true, append(all.due, inv)
-		}
+	return slices.DeleteFunc(some, func(inv *invariant) bool { return !all.schedule(inv) })
+}
+
+// schedule adds an invariant to those that are due. It returns false if the invariant has ended.
+func (all *invariants) schedule(inv *invariant) bool {
+	if inv.hasEnded() {
 		return false
-	})
+	}
+	if !inv.isDue {
+		inv.isDue, all.due = true, append(all.due, inv)
+	}
+	return true
 }
 
 // run calls the check of an invariant. A panic counts as a failure.
 func (all *invariants) run(inv *invariant) (err error) {
 	all.checking = inv
+	inv.checks++
 	defer func() {
 		all.checking = nil
 		if value := recover(); value != nil {
@@ -315,8 +338,16 @@ func (all *invariants) describe(inv *invariant, err error, s stepInProgress) *In
 		if s.parcel.sig == wakeSignal && all.timer.message != nil {
 			e.Contents = strings.TrimSpace(s.actor.messageName(all.timer.message) + " " + all.timer.brief())
 		}
-		for _, row := range inspect.Changes(all.before, fieldsOf(s.actor)) {
-			e.Changes = append(e.Changes, strings.TrimPrefix(row.Parent+"."+row.Name, ".")+": "+row.Value)
+		rows := inspect.Changes(all.before, fieldsOf(s.actor))
+		for i, row := range rows {
+			switch text := row.Name + ": " + row.Value; {
+			case row.Parent == "":
+				e.Changes = append(e.Changes, text)
+			case i > 0 && row.Parent == rows[i-1].Parent:
+				e.Changes[len(e.Changes)-1] += ", " + text
+			default:
+				e.Changes = append(e.Changes, "in "+row.Parent+", "+text)
+			}
 		}
 	}
 	return e

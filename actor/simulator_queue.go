@@ -20,6 +20,7 @@ type simQueue struct {
 	holder         *ownership.Actor // the actor's entry in the shared-memory checker; created on first use
 	outbox         outbox
 	ordered        *orderedActor // nil unless the simulator has an ordering
+	invariants     []*invariant  // those that the actor has declared
 	watched        *watchedActor // nil unless an invariant reads the actor's state
 }
 

@@ -73,7 +73,7 @@ func newCRDTCounter(
 	})
 	self, _ := n.Place(n.ID())
 	own := owner{self, c.Rand().Uint64()}
-	incarnation := 1 + int64(own.incarnation%link.IncarnationMax)
+	incarnation := own.firstIncarnation()
 	if s.name != "" {
 		own, _ = parseOwner(s.name, n)
 	}
@@ -85,6 +85,7 @@ func newCRDTCounter(
 	if len(n.IDs()) > 1 {
 		r.ticker.Next(config.Interval)
 	}
+	r.declareInvariant()
 	return r
 }
 

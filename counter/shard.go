@@ -8,6 +8,8 @@ import (
 	"math"
 	"math/big"
 	"strconv"
+
+	"eddy/internal/link"
 )
 
 // shard is a part of a counter: the total of its additions and the total of its subtractions. Both only grow, which
@@ -120,6 +122,9 @@ type owner struct {
 	node        int // index of the node in the cluster
 	incarnation uint64
 }
+
+// firstIncarnation returns the number by which peers know the incarnation that has created the shard.
+func (o owner) firstIncarnation() int64 { return 1 + int64(o.incarnation%link.IncarnationMax) }
 
 func (o owner) name(ids []string) string {
 	return ids[o.node] + "-" + hex.EncodeToString(binary.BigEndian.AppendUint64(nil, o.incarnation))

@@ -135,7 +135,7 @@ func (s *pacedStar) view() string {
 func (s *pacedStar) openLink(peer int) (string, link.Constructor[star.Command, star.Report]) {
 	config := s.coordinator.LinkConfig(peer)
 	return s.node.IDs()[peer], func(env link.Env[star.Command, star.Report], start link.Start) link.Machine[star.Command] {
-		return star.NewLink(env, config, start.Restarts)
+		return pacedLink{star.NewLink(env, config, start.Restarts)}
 	}
 }
 

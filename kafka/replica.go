@@ -19,6 +19,10 @@ type replica struct {
 	forwarded forwardedSeqs  // sequence numbers of forwarded messages; kept after their entries are dropped
 	late      map[string]int // by key, entries received at or below the committed offset since the last drop
 
+	// These fields serve the invariants.
+	commits int           `eddy:"-"` // number of changes of committed offsets
+	skipped *skippedEntry `eddy:"-"` // the latest entry that came too late for a poll, or nil
+
 	lastReadID int64                 // ID of the most recent journal read
 	reads      map[int64]pendingRead // journal reads in flight, by ID
 }
@@ -32,10 +36,14 @@ func newReplica(config Config, d *disk, restored *restoredState) *replica {
 
 // insert adds an entry to the log of key. With retention, it may also drop old committed entries.
 func (r *replica) insert(c *actor.Context[message], key string, e entry) {
+	l, isNew := r.logs.getOrCreate(key), false
 	if r.disk.journal != nil && e.at == 0 {
-		r.logs.getOrCreate(key).putUnsaved(e)
+		isNew = l.putUnsaved(e)
 	} else {
-		r.logs.getOrCreate(key).put(e)
+		isNew = l.put(e)
+	}
+	if isNew && e.offset < l.maxPolled {
+		r.skipped = &skippedEntry{key, e.offset, l.maxPolled}
 	}
 	traceOffset(c, "+entry", key, e.offset)
 	r.offsets.extend(key, e.offset)
@@ -179,7 +187,7 @@ func (r *replica) advanceCommitted(c *actor.Context[message], key string, offset
 	if found && (last == offset || last > offset && r.config.Bug != CommitGoesBack) {
 		return false
 	}
-	r.offsets.committed[key] = offset
+	r.offsets.committed[key], r.commits = offset, r.commits+1
 	if r.config.Retention > 0 && r.logs[key] != nil {
 		r.drop(c, key, offset+1, r.config.Retention)
 	}

@@ -59,6 +59,7 @@ func newReplicated(
 		config: config, node: n, peers: p, forwarder: f, disk: d, offsets: restored.offsets,
 		replica: newReplica(config, d, restored), saveFailed: make([]bool, len(p.all)),
 	}
+	r.replica.declareInvariants(c)
 	switch config.Strategy {
 	case Local:
 		r.assigner = localAssigner{r.offsets}

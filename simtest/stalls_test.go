@@ -152,7 +152,7 @@ func TestASweepWithoutStallsSaysThatNoRequestWaited(t *testing.T) {
 
 func TestAServicesInvariantStopsTheRunAtTheWrongStep(t *testing.T) {
 	c := staging(true, true)
-	failsWith(t, c, Run, "invariant every value is kept is broken", `when store of n\d handled broadcast`, `That step changed accepted: \d+ → \d+; staged: \[\d+\] → \[\d+\]`)
+	failsWith(t, c, Run, "invariant every value is kept is broken", `when store of n\d handled broadcast`, `That step changed these fields: accepted: \d+ → \d+; staged: \[\d+\] → \[\d+\]`)
 	Finds(t, c, "invariant every value is kept is broken")
 	Finds(t, c, "values lost")
 }

@@ -72,6 +72,7 @@ func newLinkActor[C, R any](
 	// The link of a restarted owner has the path of its predecessor, and therefore the same random numbers.
 	incarnation := func() int64 { return 1 + (c.Rand().Int64N(IncarnationMax)+int64(ownerRestarts)<<32)%IncarnationMax }
 	a.machine = newMachine(a, Start{Incarnation: incarnation, Restarts: c.Restarts()})
+	a.declareInvariant()
 	return a
 }
 

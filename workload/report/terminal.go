@@ -43,7 +43,7 @@ func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 		}
 		p.Paragraph(p.Faint(label)+" ", label+" ", line, "  ")
 	}
-	if !meta.Interrupted && !r.Stopped {
+	if !meta.Interrupted && !r.Stopped && len(invariants) == 0 {
 		p.targets(r, meta)
 	}
 	for _, finding := range r.StrictFindings {

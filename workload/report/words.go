@@ -37,7 +37,7 @@ func Reasons(r checker.Results) string {
 	}
 	invariants, rules, failures, protocol := splitProblems(r.Problems)
 	for _, p := range invariants {
-		add(p.Kind + " is broken")
+		add(fmt.Sprintf("the invariant %q is broken", strings.TrimPrefix(p.Kind, checker.InvariantPrefix)))
 	}
 	if r.Workload != nil && r.Workload.Verdict() != checker.Valid && (!r.Stopped && len(invariants) == 0 || r.Workload.Verdict() == checker.Invalid) {
 		add(r.Workload.Reason())

@@ -39,7 +39,7 @@ func ExplainInvariant(out *testbench.Outcome, config func() Config) bool {
 	case len(again.Changes) == 0:
 		out.Meta.Cause += " That step changed no visible field of the actor."
 	default:
-		out.Meta.Cause += " That step changed " + strings.Join(again.Changes, "; ") + "."
+		out.Meta.Cause += " That step changed these fields: " + strings.Join(again.Changes, "; ") + "."
 	}
 	return true
 }

@@ -1,0 +1,27 @@
+package star
+
+import "iter"
+
+// Incarnation returns the number by which peers know this run of the node.
+func (c *Coordinator) Incarnation() int64 { return c.incarnation }
+
+// WatchAcks returns a function that yields the values that the link has come to count as acknowledged since its previous
+// call, and the incarnation of the peer that must have them. values is nil if there are none.
+func (l *Link) WatchAcks() func() (incarnation int64, values iter.Seq[[]byte]) {
+	var epoch int64
+	var checked int
+	return func() (int64, iter.Seq[[]byte]) {
+		p := &l.progress
+		if p.epoch != epoch {
+			epoch, checked = p.epoch, 0
+		}
+		fresh := l.node.items[checked:p.acked]
+		if checked = p.acked; len(fresh) == 0 || p.ownOnly { // With ownOnly, the link skips values until its next epoch.
+			return 0, nil
+		}
+		return p.incarnation, func(yield func([]byte) bool) {
+			for i := 0; i < len(fresh) && yield(fresh[i].raw); i++ {
+			}
+		}
+	}
+}
