@@ -3,7 +3,7 @@ package route
 import "slices"
 
 const (
-	// Missing nodes are probed in the first round after the list has changed, and then in one of searchRounds rounds.
+	// Missing nodes are probed in the first round after the list has grown, and then in one of searchRounds rounds.
 	searchRounds = 3
 	// maxRoundProbes limits how many of the nodes that it misses itself a node probes in one round.
 	maxRoundProbes = 64

@@ -55,7 +55,7 @@ type Router struct {
 
 	inherited    []int64 // the relevant part of the parent's list of missing nodes
 	roundPending bool    // timerRound is set
-	quietRounds  int     // number of rounds since the list of missing nodes last changed
+	quietRounds  int     // number of rounds since a node was last added to the list of missing nodes
 	turn         int     // number of times that missing nodes have been probed
 }
 
@@ -169,8 +169,7 @@ func (r *Router) Receive(from int, h Header) {
 		p.confirmedAt = now
 	}
 	if p.silent && (replied || !r.IsChild(from)) {
-		p.silent = false
-		r.publish(r.advert.Parent, r.advert.Path)
+		p.silent = false // the next round publishes this, together with the other children that return
 	}
 	switch {
 	case from == r.advert.Parent && !r.IsRoot():
@@ -285,11 +284,10 @@ func (r *Router) pathThrough(parent *peer) Path {
 // publish updates the advert, and keeps the rounds running for as long as the tree needs repair.
 func (r *Router) publish(parent int, path Path) {
 	old, missing := r.advert, r.missing(path)
-	listChanged := !slices.Equal(missing, old.Missing)
-	if listChanged {
+	if slices.ContainsFunc(missing, func(node int64) bool { return !slices.Contains(old.Missing, node) }) {
 		r.quietRounds = 0
 	}
-	if parent != old.Parent || !slices.Equal(path, old.Path) || listChanged {
+	if parent != old.Parent || !slices.Equal(path, old.Path) || !slices.Equal(missing, old.Missing) {
 		r.advert = Advert{old.Version + 1, parent, path, missing}
 		r.childrenKnown = r.childrenKnown && parent == old.Parent
 		r.host.Changed(old.Parent)

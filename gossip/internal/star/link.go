@@ -44,7 +44,6 @@ type Link struct {
 
 	awaiting    bool          // timerRetry is set
 	pingedAt    int64         // the oldest ping that has had no pong; 0 for none
-	lastPingAt  time.Duration // when the link last sent a ping
 	heardLately bool          // a message has arrived since the link began to wait
 	ackedLately bool          // an acknowledgement has arrived since the last timeout, while a pong was outstanding
 	retries     int           // number of timeouts since the last pong
@@ -202,8 +201,8 @@ func (l *Link) receiveTimes(b *Body) {
 func (update) apply(*Link) {}
 
 func (f flush) apply(l *Link) {
-	// A silent leaf probably receives nothing, so it gets a batch only in every other window.
-	if l.node.role != roleLeaf || l.silent() && l.env.Now()-l.sentAt < l.config.Window*3/2 {
+	// A silent leaf probably receives nothing, so it gets a batch only in every third window.
+	if l.node.role != roleLeaf || l.silent() && l.env.Now()-l.sentAt < l.config.Window*5/2 {
 		return
 	}
 	l.sendPending()
@@ -285,7 +284,7 @@ func (l *Link) sendPending() {
 			l.transmit(m)
 			continue
 		}
-		if l.silent() && (l.node.role == roleHub || l.sentAt-l.lastPingAt > 5*l.config.Window/2) {
+		if l.silent() {
 			l.ping() // saves the separate message that timerRetry would send
 		}
 		l.send(m)

@@ -35,7 +35,7 @@ func (l *Link) pongTimeout() time.Duration {
 // ping adds a ping to the next message, and waits for the pong. If the link does not know what the peer has, the two
 // carry version vectors.
 func (l *Link) ping() {
-	l.next.Ping, l.lastPingAt = route.Stamp(l.env.Now()), l.env.Now()
+	l.next.Ping = route.Stamp(l.env.Now())
 	if l.pingedAt == 0 {
 		l.pingedAt = l.next.Ping
 	}
