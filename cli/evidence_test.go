@@ -120,7 +120,7 @@ func TestMoreEvidenceNeverGivesAPoorerAnswer(t *testing.T) {
 	for seed := range testscale.Seeds(1, 2, 3) {
 		for _, strategy := range []string{"", "--strategy batch --bug gives-up", "--strategy batch --bug trusts-the-network"} {
 			answers := checkEvidence(t, 8, func(flags string) string {
-				return tracedRun(t, fmt.Sprintf("broadcast --rate 8 --recovery 3s --nemesis partition --nemesis-interval 1.5 --seed %d %s",
+				return tracedRun(t, fmt.Sprintf("broadcast --rate 8 --recovery 3s --nemesis partition --nemesis-interval 1.5 --no-actor-checks --seed %d %s",
 					seed+1, flags), strategy)
 			})
 			for _, a := range answers {

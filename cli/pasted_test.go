@@ -14,7 +14,7 @@ func TestEveryPrintedCommandAndIDWorksWhenPasted(t *testing.T) {
 	const flags = " broadcast --node-count 3 --rate 20 --time-limit 1 --recovery 500ms --latency 20 --p-loss 0.5 --seed 1 --trace full --quiet" +
 		" -- --strategy batch --interval 50ms --bug trusts-the-network"
 	id := regexp.MustCompile(`\b[cn]\d+(?:\.\w+)?[/:]\d+(?:\.\d+)*`)
-	for _, start := range []string{"sim" + flags, "test --engine builtin" + flags} {
+	for _, start := range []string{"sim" + strings.Replace(flags, " --quiet", " --quiet --no-actor-checks", 1), "test --engine builtin" + flags} {
 		t.Run(start[:4], func(t *testing.T) {
 			t.Parallel()
 			run := inShell(t)

@@ -82,6 +82,9 @@
 // idle cluster sends no messages. Values are any JSON and keep their spelling, except for white space. Keys are any
 // string.
 //
+// A simulation checks after every step that a peer has received what its link counts as acknowledged and, unless lin-kv
+// keeps the logs, that committed offsets never decrease and that no entry appears behind a poll (invariants.go).
+//
 // # Limits
 //
 // Negative offsets and requests that are missing a field get error 12. A request that cannot be completed before its
