@@ -7,6 +7,18 @@ import (
 	"testing"
 )
 
+func TestTraceSaysThatALogIsMissing(t *testing.T) {
+	t.Parallel()
+	run := inShell(t)
+	const missing = "The run has no log of n1, so"
+	if out, _ := run("'my tools/eddy' sim broadcast --node-count 3 --time-limit 1 --seed 1 --trace full && 'my tools/eddy' trace"); strings.Contains(out, "no log of") {
+		t.Errorf("a complete run:\n%s", out)
+	}
+	if out, _ := run("rm store/latest/node-logs/n1.log && 'my tools/eddy' trace"); !strings.Contains(out, missing) {
+		t.Errorf("no warning:\n%s", out)
+	}
+}
+
 // This test starts with runs of both kinds, and executes every command that their reports and the commands that read
 // them print. It passes every message ID that they print to --follow.
 func TestEveryPrintedCommandAndIDWorksWhenPasted(t *testing.T) {

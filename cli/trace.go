@@ -174,6 +174,10 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 		warn([]string{"Records are missing from " + report.Clip(strings.Join(logs, ", ")) + ", so counts are too low and causes may be " +
 			`wrong. The line "` + loggap.Event + `" in the log has the reason.`})
 	}
+	if nodes := nodesWithoutLog(run); len(nodes) > 0 {
+		shown.Clear()
+		warn([]string{"The run has no log of " + report.Clip(strings.Join(nodes, ", ")) + ", so counts are too low and causes may be wrong."})
+	}
 	switch {
 	case c.otlp != "":
 		if len(args) == 1 && isMaelstromRun(args[0]) { // The IDs of spans depend on the directory, so it must not be temporary.
@@ -377,4 +381,18 @@ func (c *traceCommand) writeHTML(to io.Writer, run *trace.Run) error {
 		part = drawing.Span{From: c.filter.From, To: c.filter.To}
 	}
 	return writePicture(to, run, part, c.html, c.program.Workloads)
+}
+
+// nodesWithoutLog returns the nodes of a traced run whose log file is missing.
+func nodesWithoutLog(run *trace.Run) []string {
+	if run.Dir == "" || len(run.Logs) == 0 || run.Untraced() {
+		return nil
+	}
+	made, known, _ := stored.ReadManifest(run.Dir)
+	if !known {
+		return nil
+	}
+	return slices.DeleteFunc(made.Layout().Nodes(), func(node string) bool {
+		return slices.ContainsFunc(run.Logs, func(log string) bool { return strings.HasPrefix(filepath.Base(log), node+".") })
+	})
 }
