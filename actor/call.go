@@ -105,8 +105,8 @@ func (c *caller) deliver(sig *signal) {
 	}
 }
 
-// receive stores an outcome. If the channel is full, it keeps the outcome that belongs to the later call. Of two outcomes
-// of the same call, it keeps the one that arrived first.
+// receive stores an outcome. If the channel is full, it keeps the outcome that belongs to the later call. Of two
+// outcomes of the same call, it keeps the one that arrived first.
 func (c *caller) receive(sig *signal) {
 	for {
 		select {

@@ -94,9 +94,9 @@
 //
 // # Testing
 //
-// Different seeds of a [Simulator] give different interleavings. [Explore] runs a small program in every order, including
-// those in which an actor is slow. An [Invariant] is a condition on the states of actors that a simulation checks after
-// every step.
+// Different seeds of a [Simulator] give different interleavings. [Explore] runs a small program in every order,
+// including those in which an actor is slow. An [Invariant] is a condition on the states of actors that a simulation
+// checks after every step.
 //
 // # Recording and replay
 //

@@ -26,9 +26,11 @@ type Tester interface {
 type Bounds struct {
 	// Runs is the maximum number of runs. A run counts once for every 100 steps that it begins. The default is 100,000.
 	Runs int
-	// Steps is the number of steps of a run whose order is varied. Later ones take the default order. The default is 1,000.
+	// Steps is the number of steps of a run whose order is varied. Later ones take the default order. The default is
+	// 1,000.
 	Steps int
-	// Delay is how long each message may wait while time passes, so that timers overtake it. The default is 100 ms. If it is negative, time passes only while all actors are idle.
+	// Delay is how long each message may wait while time passes, so that timers overtake it. The default is 100 ms. If
+	// it is negative, time passes only while all actors are idle.
 	Delay time.Duration
 	// Unreduced also runs the orders that only swap independent steps. A test needs that if its actors share variables,
 	// such as a list of events to which all of them append.
@@ -48,14 +50,16 @@ type Exploration struct {
 // until one order fails. Each call gets a new [Simulator], which the test drives as usual, with [Simulator.Run], [Call]
 // or [System.Stop]. The test must be deterministic, and must keep nothing from one call to the next.
 //
-// The orders are those that live actors can produce. Other actors may run before each send or spawn of a handler or of the
-// test, and a timer may fire while messages wait. Orders that only swap independent steps count as one, which assumes that
-// actors share no variables, except in the work of [Do]. The test may read any variable right after it has waited.
+// The orders are those that live actors can produce. Other actors may run before each send or spawn of a handler or of
+// the test, and a timer may fire while messages wait. Orders that only swap independent steps count as one, which
+// assumes that actors share no variables, except in the work of [Do]. The test may read any variable right after it has
+// waited.
 //
-// An order fails if test returns an error or panics, if an [Invariant] is broken, if actors wait for space in each other's
-// mailboxes, or if an actor panics in a system that has no [WithObserver] option. Explore then fails t with a failing order that deviates as little as possible from the
-// default order, as a list of steps, and with the command that replays it. If test fails t itself, Explore prints the
-// current order. If the bounds are reached, Explore tries some random orders as well, and logs what it has not covered.
+// An order fails if test returns an error or panics, if an [Invariant] is broken, if actors wait for space in each
+// other's mailboxes, or if an actor panics in a system that has no [WithObserver] option. Explore then fails t with a
+// failing order that deviates as little as possible from the default order, as a list of steps, and with the command
+// that replays it. If test fails t itself, Explore prints the current order. If the bounds are reached, Explore tries
+// some random orders as well, and logs what it has not covered.
 func Explore(t Tester, bounds Bounds, test func(*Simulator) error) Exploration {
 	t.Helper()
 	if bounds.Runs < 0 || bounds.Steps < 0 {
@@ -149,7 +153,8 @@ func (e *explorer) report(order orders.Order, simplest bool) {
 	e.t.Errorf("%v\nThis happens in %s:\n%s%s", r.err, which, r.story, e.replayLine(order))
 }
 
-// describe runs an order and writes down its steps. After a broken invariant, it runs it again to find what has changed.
+// describe runs an order and writes down its steps. After a broken invariant, it runs it again to find what has
+// changed.
 func (e *explorer) describe(order orders.Order) *exploredRun {
 	r := following(order)
 	r.story = &story{}
@@ -193,8 +198,8 @@ func (e *explorer) replay(text string) {
 	e.t.Logf("Only the order %v was run, because %s is set:\n%s", order, orderVariable, r.story)
 }
 
-// checkDeterminism repeats the default order and compares the steps, including the contents of their messages. The search
-// itself notices only differences that change which steps are possible.
+// checkDeterminism repeats the default order and compares the steps, including the contents of their messages. The
+// search itself notices only differences that change which steps are possible.
 func (e *explorer) checkDeterminism() bool {
 	e.t.Helper()
 	var first *exploredRun

@@ -11,8 +11,8 @@ import (
 	"eddy/internal/panicsite"
 )
 
-// exploredRun is one call of the test function of [Explore]. Its steps are chosen by search or priorities if one of them
-// is set, and otherwise by follows.
+// exploredRun is one call of the test function of [Explore]. Its steps are chosen by search or priorities if one of
+// them is set, and otherwise by follows.
 type exploredRun struct {
 	bounds     Bounds
 	search     *orders.Search

@@ -14,9 +14,10 @@ import (
 // that says what is wrong, or nil. It may read the declaring actor's state, and any other actor's state through
 // [StateOf]. It must not change them or send messages. In a live system, Invariant does nothing.
 //
-// If s is an actor's Context, usually in its constructor, the invariant lasts as long as that incarnation. It is checked
-// after each step of that actor and of the actors that its latest check has read, so it should take constant time. If s is a system or
-// a node, it lasts as long as the system, and is also checked after each step of any actor in it.
+// If s is an actor's Context, usually in its constructor, the invariant lasts as long as that incarnation. It is
+// checked after each step of that actor and of the actors that its latest check has read, so it should take constant
+// time. If s is a system or a node, it lasts as long as the system, and is also checked after each step of any actor in
+// it.
 //
 // A broken invariant fails eddy sim, package simtest and [Explore]. For other simulations, see
 // [Simulator.CheckInvariants].
@@ -41,12 +42,13 @@ func Invariant(s Scope, name string, check func() error) {
 }
 
 // StateOf returns the state of the simulated actor with that path, in the latest system with that name. The systems of
-// a simulated cluster are named after their nodes. The scope s may be any that belongs to the same [Simulator]. found is
-// false if there is no such actor, if it is not running, if its constructor has returned another type than T, or if s is
-// live.
+// a simulated cluster are named after their nodes. The scope s may be any that belongs to the same [Simulator]. found
+// is false if there is no such actor, if it is not running, if its constructor has returned another type than T, or if
+// s is live.
 //
 // StateOf is for the checks of [Invariant], and for tests between steps. The caller must not modify the state. StateOf
-// panics if a simulated handler calls it, because a live one could not get the result, and if the state has the type *T.
+// panics if a simulated handler calls it, because a live one could not get the result, and if the state has the type
+// *T.
 func StateOf[T any](s Scope, system, path string) (state T, found bool) {
 	incarnation := incarnationAt(s.system(), address{system, path})
 	if _, isPointer := incarnation.(*T); isPointer {
@@ -57,8 +59,8 @@ func StateOf[T any](s Scope, system, path string) (state T, found bool) {
 }
 
 // CheckInvariants sets the function that is told of the first broken [Invariant], at the end of the call of
-// [Simulator.Step] in which that happens. No invariant is checked after that. By default, Step panics with the error. If
-// report is nil, invariants are ignored. Call CheckInvariants before any actor is spawned.
+// [Simulator.Step] in which that happens. No invariant is checked after that. By default, Step panics with the error.
+// If report is nil, invariants are ignored. Call CheckInvariants before any actor is spawned.
 func (sim *Simulator) CheckInvariants(report func(*InvariantError)) {
 	sim.ensureInvariants().report = report
 }
@@ -137,8 +139,8 @@ func (inv *invariant) hasEnded() bool {
 	return inv.owner != nil && (inv.owner.restarts != inv.incarnation || !inv.owner.phase.active()) || !inv.sys.isCurrent()
 }
 
-// isSuspended reports whether a handler of the invariant's actor or system is suspended, and may have changed only a part
-// of its state.
+// isSuspended reports whether a handler of the invariant's actor or system is suspended, and may have changed only a
+// part of its state.
 func (inv *invariant) isSuspended(sim *Simulator) bool {
 	if inv.owner != nil {
 		q := inv.owner.simQueue()

@@ -9,13 +9,13 @@ import (
 	"eddy/internal/orders"
 )
 
-// ordering replaces the seed of a [Simulator] as the source of its decisions. It lists what can happen next, and reports
-// to a search what each step touches; see package orders. The methods that the simulator calls do nothing on a nil
-// ordering.
+// ordering replaces the seed of a [Simulator] as the source of its decisions. It lists what can happen next, and
+// reports to a search what each step touches; see package orders. The methods that the simulator calls do nothing on a
+// nil ordering.
 //
 // The steps are finer than those of a seeded run. A handler takes one for each operation that other actors can observe
-// (see suspend.go), and the expiry of a timer and the passing of time are steps too. The clock changes only in a step that
-// depends on all others, so reading it creates no dependency.
+// (see suspend.go), and the expiry of a timer and the passing of time are steps too. The clock changes only in a step
+// that depends on all others, so reading it creates no dependency.
 type ordering struct {
 	sim     *Simulator
 	search  *orders.Search // nil if the order is not part of a search
@@ -306,8 +306,8 @@ func (q *simQueue) arrived(p parcel) {
 	q.ordered.arrivals = append(q.ordered.arrivals, q.simulator.ordering.now())
 }
 
-// left notes that the current step has taken p out of the mailbox. A step that takes any entry but the first touches the
-// tail, and so follows all arrivals; the list of arrivals therefore only has to keep its length.
+// left notes that the current step has taken p out of the mailbox. A step that takes any entry but the first touches
+// the tail, and so follows all arrivals; the list of arrivals therefore only has to keep its length.
 func (q *simQueue) left(p parcel) {
 	a := q.ordered
 	if p.sig.isMessage() {

@@ -3,9 +3,9 @@ package actor
 import "time"
 
 // A live handler can be descheduled between two of its sends, and other actors then react to the first message before
-// the second one exists. When the test bench stalls an actor there, the handler still runs to its end, so that the checks
-// of rules and invariants see whole steps, and an outbox holds its later sends back. The actor takes no further step until
-// they have taken effect, in their order. Without stalls, every outbox stays empty.
+// the second one exists. When the test bench stalls an actor there, the handler still runs to its end, so that the
+// checks of rules and invariants see whole steps, and an outbox holds its later sends back. The actor takes no further
+// step until they have taken effect, in their order. Without stalls, every outbox stays empty.
 
 // outbox holds the effects of a step that have not happened yet. A nil outbox holds nothing back.
 type outbox struct {

@@ -96,8 +96,8 @@ var heldPrograms = map[string]func(*actor.Simulator) error{
 	},
 }
 
-// inOrder runs a program that must send the numbers from 1 to last to a sink. After watch, the end of that actor counts as
-// the last number.
+// inOrder runs a program that must send the numbers from 1 to last to a sink. After watch, the end of that actor counts
+// as the last number.
 func inOrder(sim *actor.Simulator, last int, program func(sys *actor.System, sink actor.Ref[int], watch func(actor.Ref[int]))) error {
 	sys := actor.NewSystem("s", sim)
 	var got []int

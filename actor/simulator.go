@@ -299,7 +299,8 @@ func (sim *Simulator) await(c *caller) (got *signal) {
 	return got
 }
 
-// runUntil runs the simulation for a caller that is blocked until done returns true. Once it has, it must keep doing so.
+// runUntil runs the simulation for a caller that is blocked until done returns true. Once it has, it must keep doing
+// so.
 func (sim *Simulator) runUntil(done func() bool) {
 	sim.sender().flush(sim) // A handler that blocks cannot leave its request held back.
 	if o := sim.ordering; o.inHandler() {

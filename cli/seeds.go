@@ -78,8 +78,8 @@ func tellUntested(to io.Writer, r *many.Result) {
 	}
 }
 
-// tellRanges prints the ranges of the figures of the valid runs. Runs with stalls would distort them, so they count only
-// if there are no others.
+// tellRanges prints the ranges of the figures of the valid runs. Runs with stalls would distort them, so they count
+// only if there are no others.
 func tellRanges(to io.Writer, r *many.Result) {
 	var plain []sweep.Sample
 	for _, v := range r.All {

@@ -59,8 +59,8 @@
 //   - With CRDT, adds take indirect paths while links are cut, and a panic of a link loses nothing.
 //   - An idle cluster sends nothing, unless a node is unreachable.
 //
-// With CRDT, a simulation checks after every step that no copy of a shard is ahead of its owner, and that a neighbour has
-// what its link counts as acknowledged (invariants.go).
+// With CRDT, a simulation checks after every step that no copy of a shard is ahead of its owner, and that a neighbour
+// has what its link counts as acknowledged (invariants.go).
 //
 // A delta that is not a 64-bit integer, or is negative for a g-counter, gets error 12. If more than [Config.WaitingMax]
 // requests wait for the store, further ones get error 11. docs/counters.md describes what each strategy costs.

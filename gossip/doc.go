@@ -82,7 +82,8 @@
 //   - Without a journal, a kill or a panic of the store loses the values that no other node has. A panic of a link
 //     loses nothing.
 //
-// A simulation checks after every step that whatever a link counts as acknowledged, its peer has or had (invariants.go).
+// A simulation checks after every step that whatever a link counts as acknowledged, its peer has or had
+// (invariants.go).
 //
 // Values are any JSON, compared by canonical form. A read copies the encoded set. The cost of adding a value does not
 // depend on the size of the set.

@@ -9,8 +9,8 @@ import (
 	"eddy/internal/link"
 )
 
-// Invariant implements [link.Checked]. Only cumulative acknowledgements identify the incarnation of the peer that has sent
-// them. With the others, a value that the peer does not have may be one that it has lost.
+// Invariant implements [link.Checked]. Only cumulative acknowledgements identify the incarnation of the peer that has
+// sent them. With the others, a value that the peer does not have may be one that it has lost.
 func (l *relayLink) Invariant(peer link.Peer) func() error {
 	s, isCumulative := l.sender.(*cumulative)
 	if !isCumulative {

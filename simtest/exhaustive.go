@@ -23,11 +23,11 @@ const (
 )
 
 // Exhaustive runs every order of the messages in a small cluster, as eddy sim --search exhaustive does, and fails the
-// test at the first order that fails. With [StallsOn], it also runs every order of the steps of the actors in each node.
-// The test fails too if there are more orders than the bounds allow.
+// test at the first order that fails. With [StallsOn], it also runs every order of the steps of the actors in each
+// node. The test fails too if there are more orders than the bounds allow.
 //
-// The defaults are 3 nodes, a TimeLimit of 500 ms, and two operations after the first; Options can set OperationCount. The
-// seed, which is 1 unless Options sets another, determines the operations. Seeds is the maximum number of runs; the
+// The defaults are 3 nodes, a TimeLimit of 500 ms, and two operations after the first; Options can set OperationCount.
+// The seed, which is 1 unless Options sets another, determines the operations. Seeds is the maximum number of runs; the
 // default is 100,000. A run has at most one of the Faults, which may be loss, duplicate, kill and latency.
 func Exhaustive(t testing.TB, c Cluster) {
 	t.Helper()

@@ -25,10 +25,11 @@
 // # Invariants
 //
 // Clients may observe a bug long after it happened. To catch it earlier, let the service declare an
-// [eddy/actor.Invariant], which may read the state of any actor on any node. A run then stops at the step that breaks it.
+// [eddy/actor.Invariant], which may read the state of any actor on any node. A run then stops at the step that breaks
+// it.
 //
-// A test can add checks of its own if it sets Start instead of Service. Start is called once for each run. It can define
-// conditions that must hold after every step of the simulator, and states that at least one seed must reach:
+// A test can add checks of its own if it sets Start instead of Service. Start is called once for each run. It can
+// define conditions that must hold after every step of the simulator, and states that at least one seed must reach:
 //
 //	Start: func(k *simtest.Checks) node.Service {
 //		k.Sometimes("a transfer is refused", func() bool {
@@ -406,8 +407,8 @@ func Finds(t testing.TB, c Cluster, failure string) {
 	t.Errorf("simtest: none of %d seeds failed with %q; %s", cmp.Or(c.Seeds, defaultSeeds), failure, instead)
 }
 
-// failureLike returns how a run fails. An invariant or a stall can hide the wanted failure behind another one, so if the
-// run has those and does not fail in that way, it is repeated without them.
+// failureLike returns how a run fails. An invariant or a stall can hide the wanted failure behind another one, so if
+// the run has those and does not fail in that way, it is repeated without them.
 func (c *Cluster) failureLike(wanted string, o testbench.Options) string {
 	out, _ := c.run(o, "")
 	failed := c.outcome(&out)

@@ -15,8 +15,8 @@ import (
 // This file holds the test bench's part of [Options.Stalls]: the option's default, and the bursts of requests. The
 // simulator stalls the actors; see package stalls.
 
-// DefaultStalls returns the value that eddy sim and package simtest give to [Options.Stalls] if the user gives none. It is
-// "off" if the options measure or assert timing, or script the run, and otherwise "on".
+// DefaultStalls returns the value that eddy sim and package simtest give to [Options.Stalls] if the user gives none. It
+// is "off" if the options measure or assert timing, or script the run, and otherwise "on".
 func (o *Options) DefaultStalls() string {
 	d := Defaults(o.Workloads)
 	timed := o.Availability != "" || o.Jitter > 0 || o.ServiceTime > 0 || o.ClientTimeout != d.ClientTimeout || o.Recovery < d.Recovery ||

@@ -108,9 +108,9 @@ type Options struct {
 	Record bool
 	// NoActorChecks disables the simulator's checks of the rules for actors and of their invariants.
 	NoActorChecks bool
-	// Stalls varies the speed of simulated actors. With "on", half of the seeds stall single actors for a while and start
-	// requests in bursts; such runs have independent streams. The empty string means "off". docs/sim.md describes the
-	// other values, and [Options.DefaultStalls] returns the default of eddy sim.
+	// Stalls varies the speed of simulated actors. With "on", half of the seeds stall single actors for a while and
+	// start requests in bursts; such runs have independent streams. The empty string means "off". docs/sim.md describes
+	// the other values, and [Options.DefaultStalls] returns the default of eddy sim.
 	Stalls string
 	// Overrides change the options of the nodes' actors; see [eddy/actor/node.Options.Actors].
 	Overrides []string

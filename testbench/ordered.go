@@ -201,9 +201,9 @@ func (c *Conductor) Choices() (all []Choice, open bool) {
 	return c.ordered.choices(c.phase != phaseMain || c.clock.Now() >= c.main.cutoff)
 }
 
-// ChoicesWith is like [Conductor.Choices] for a run in which the steps of actors are chosen too. It puts the given steps
-// first. The nodes need not be idle, but time passes only if they are. The caller must take a chosen step of an actor
-// itself, after it has called [Conductor.Choose].
+// ChoicesWith is like [Conductor.Choices] for a run in which the steps of actors are chosen too. It puts the given
+// steps first. The nodes need not be idle, but time passes only if they are. The caller must take a chosen step of an
+// actor itself, after it has called [Conductor.Choose].
 func (c *Conductor) ChoicesWith(actors []Choice) (all []Choice, open bool) {
 	s := &c.ordered
 	if len(s.entries.history) > s.length {

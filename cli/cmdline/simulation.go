@@ -17,9 +17,9 @@ func Repeat(o testbench.Options, nodeArgs []string) []string {
 	return repeatFrom(o, nodeArgs, stalls.HasStalls(o.Seed))
 }
 
-// repeatFrom returns the arguments of a run or a sweep that begins at the seed of o. Without --stalls, eddy sim chooses a
-// value, whereas a stored run has none. So a run with stalls always says so, and a run without them says so if eddy sim
-// could add them.
+// repeatFrom returns the arguments of a run or a sweep that begins at the seed of o. Without --stalls, eddy sim chooses
+// a value, whereas a stored run has none. So a run with stalls always says so, and a run without them says so if eddy
+// sim could add them.
 func repeatFrom(o testbench.Options, nodeArgs []string, couldStall bool) []string {
 	if o.Stalls == "" && couldStall && o.DefaultStalls() == stalls.On {
 		o.Stalls = stalls.Off

@@ -75,8 +75,8 @@ func shared(t reflect.Type) bool {
 // lockDepthMax is the number of nested types that onlyLocks examines. Types can be recursive.
 const lockDepthMax = 5
 
-// onlyLocks reports whether a type consists of locks and nothing else, as a slice of striped locks does. Such locks must
-// protect memory outside the type. A struct that has both a lock and data is assumed to protect only that data.
+// onlyLocks reports whether a type consists of locks and nothing else, as a slice of striped locks does. Such locks
+// must protect memory outside the type. A struct that has both a lock and data is assumed to protect only that data.
 func onlyLocks(t reflect.Type, depth int) bool {
 	if t.PkgPath() == "sync" {
 		return slices.Contains([]string{"Mutex", "RWMutex", "Cond", "Locker"}, t.Name())

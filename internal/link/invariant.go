@@ -18,8 +18,8 @@ type Checked interface {
 // something new to verify, because it runs again after each step of an actor that it has read.
 type Peer struct {
 	ID string
-	// Owner returns the state of the actor that owns the peer's links, and Machine the machine of its link to this node.
-	// Both return nil if that actor is not running.
+	// Owner returns the state of the actor that owns the peer's links, and Machine the machine of its link to this
+	// node. Both return nil if that actor is not running.
 	Owner, Machine func() any
 }
 
@@ -46,9 +46,9 @@ func (a *linkActor[C, R]) declareInvariant() {
 }
 
 // Invariant returns a check that l counts only those items as acknowledged that the peer's link has received. peer
-// returns that link, or nil. A link that has been replaced since its acknowledgement had the items, and is not asked. If
-// has is not nil, it is called for each item that has become acknowledged since the previous check, as far as the link
-// had queued it by then.
+// returns that link, or nil. A link that has been replaced since its acknowledgement had the items, and is not asked.
+// If has is not nil, it is called for each item that has become acknowledged since the previous check, as far as the
+// link had queued it by then.
 func (l *Link) Invariant(id string, peer func() *Link, has func(item []byte) error) func() error {
 	var epoch, acked int64
 	var queue []item

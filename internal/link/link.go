@@ -56,7 +56,8 @@ type item struct {
 	mark int64 // caller-defined progress value passed to Push; see [Link.Reached]
 }
 
-// Config holds the timing and the limits of a link. All fields except Tries, AckDelay, ProbeBytes and Bug must be positive.
+// Config holds the timing and the limits of a link. All fields except Tries, AckDelay, ProbeBytes and Bug must be
+// positive.
 type Config struct {
 	Retry    time.Duration // time until items are retransmitted; must exceed AckDelay plus a round trip
 	RetryMax time.Duration // retry interval for an unresponsive peer

@@ -14,7 +14,8 @@ var Of func(simulator any) Control
 // Control holds the controls of one simulator. Stall and Order must be called before any system is created.
 type Control interface {
 	// Stall makes the simulator ask for a delay before each step of an actor, and before each send of a step except the
-	// first. The actor does nothing during the delay. The roots of systems and mailboxes with the policy Wait are exempt.
+	// first. The actor does nothing during the delay. The roots of systems and mailboxes with the policy Wait are
+	// exempt.
 	Stall(delay func(system, path string) time.Duration)
 
 	// Order makes the caller choose every step, with the next three methods instead of Simulator.Step. The steps report

@@ -137,8 +137,9 @@ func parseStall(text string) (s Stall, ok bool) {
 	return s, errs == [4]error{} && s.Path != "" && s.From >= 0 && s.Skip >= 0 && s.For > 0 && s.For <= maxStall
 }
 
-// ForEveryOrder returns the value of the option for an exhaustive search, in which no seed decides. There, random stalls
-// mean that the steps of actors are among the choices, and bursts that consecutive operations go to the same node.
+// ForEveryOrder returns the value of the option for an exhaustive search, in which no seed decides. There, random
+// stalls mean that the steps of actors are among the choices, and bursts that consecutive operations go to the same
+// node.
 func ForEveryOrder(text string) string {
 	if text == On {
 		return Plan{Random: true, Burst: 2}.String()

@@ -28,8 +28,8 @@ type Staller struct {
 // MaxMade bounds the memory of a long run.
 const MaxMade = 100_000
 
-// style is how a seed stalls actors. Races differ in the delay that exposes them by orders of magnitude, and long stalls
-// leave little time for short ones, so each seed keeps to a part of the range.
+// style is how a seed stalls actors. Races differ in the delay that exposes them by orders of magnitude, and long
+// stalls leave little time for short ones, so each seed keeps to a part of the range.
 type style struct {
 	longest time.Duration
 	oneIn   uint64 // a slow actor is stalled at one in so many opportunities

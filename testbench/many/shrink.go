@@ -17,8 +17,8 @@ const (
 )
 
 // Shrink looks for a smaller run that fails in the same way and for the same reason. It first reduces the options. Then
-// it rewrites the faults as actions, if that is possible, and removes the stalls, actions and pauses that the failure does not
-// need. It also returns the number of runs tried, and calls trying before each of them.
+// it rewrites the faults as actions, if that is possible, and removes the stalls, actions and pauses that the failure
+// does not need. It also returns the number of runs tried, and calls trying before each of them.
 //
 // Shrink stops after [ShrinkTimeMax] or when ctx ends, and interrupts the run in progress.
 func Shrink(ctx context.Context, s sim.Simulation, failure string, trying func(tries int, o *testbench.Options)) (smallest sim.Simulation, tries int) {

@@ -5,8 +5,8 @@ import "iter"
 // Incarnation returns the number by which peers know this run of the node.
 func (c *Coordinator) Incarnation() int64 { return c.incarnation }
 
-// WatchAcks returns a function that yields the values that the link has come to count as acknowledged since its previous
-// call, and the incarnation of the peer that must have them. values is nil if there are none.
+// WatchAcks returns a function that yields the values that the link has come to count as acknowledged since its
+// previous call, and the incarnation of the peer that must have them. values is nil if there are none.
 func (l *Link) WatchAcks() func() (incarnation int64, values iter.Seq[[]byte]) {
 	var epoch int64
 	var checked int

@@ -12,8 +12,8 @@ import (
 	"eddy/workload/report"
 )
 
-// nodeCrash matches the exception with which Maelstrom abandons a test after a node has exited. Its groups are the node,
-// the exit status, the node's last lines on stderr, and the path of its log.
+// nodeCrash matches the exception with which Maelstrom abandons a test after a node has exited. Its groups are the
+// node, the exit status, the node's last lines on stderr, and the path of its log.
 var nodeCrash = lazy.Regexp(`(?s)Node (\S+) crashed with exit status (-?\d+)\. .*?\nAnd to STDERR:\n(.*?)` +
 	`\nFull STDERR logs are available in ([^\n]+)`)
 

@@ -195,8 +195,8 @@ const (
 	blockedMax   = time.Minute      // without processor time, in a system call
 )
 
-// A loop that never waits may still be interrupted by pauses and by input. Only a step after which the simulator holds no
-// goroutine back shows that the loop has ended.
+// A loop that never waits may still be interrupted by pauses and by input. Only a step after which the simulator holds
+// no goroutine back shows that the loop has ended.
 const (
 	longSpinsMax = 50
 	spinTime     = 10 * time.Millisecond // how long the program's runtime holds a spinning goroutine back

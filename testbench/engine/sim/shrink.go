@@ -8,9 +8,9 @@ import (
 )
 
 // Shrink looks for a smaller run that still fails: a shorter time limit, no stalls, fewer faults, fewer nodes, a lower
-// rate. It continues from the first smaller run that fails, until none does or it has called fails triesMax times. The seed
-// stays. A shorter run begins exactly as the longer one, so a lower time limit rarely loses the failure; it is tried
-// first because it makes all later tries cheaper.
+// rate. It continues from the first smaller run that fails, until none does or it has called fails triesMax times. The
+// seed stays. A shorter run begins exactly as the longer one, so a lower time limit rarely loses the failure; it is
+// tried first because it makes all later tries cheaper.
 //
 // fails must run the options and report whether they fail in the same way.
 func Shrink(o testbench.Options, triesMax int, fails func(testbench.Options) bool) (smallest testbench.Options, tries int) {

@@ -76,8 +76,8 @@ func fewerStalls(o testbench.Options) (all []testbench.Options) {
 // stallsMax is how many stalls a shrunk run may list. With more, its seed says where they are.
 const stallsMax = 12
 
-// ShrinkStalls looks for the fewest stalls of actors with which a run still fails, and lists them in its options. It calls
-// fails at most triesMax times, and config for each run that it makes itself.
+// ShrinkStalls looks for the fewest stalls of actors with which a run still fails, and lists them in its options. It
+// calls fails at most triesMax times, and config for each run that it makes itself.
 func ShrinkStalls(o testbench.Options, config func() Config, triesMax int, fails func(testbench.Options) bool) testbench.Options {
 	plan := planOf(&o)
 	if !plan.Random && len(plan.Listed) == 0 || o.Ordered() {

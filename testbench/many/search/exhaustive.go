@@ -11,9 +11,9 @@ import (
 // Exhaustive enumerates the ordered runs within bounds, depth first. Each run starts from the beginning. Orders that
 // differ only in swapped independent steps lead to the same states, so it makes only one of them; see package orders.
 //
-// What the delivery of a message or a fault touches is known beforehand, and each is tried wherever it is possible. Losing
-// and copying a message are independent of everything and are tried first, so they come right after it was sent. What the
-// step of an actor touches is known only afterwards, so the run must report it to [Exhaustive.Steps].
+// What the delivery of a message or a fault touches is known beforehand, and each is tried wherever it is possible.
+// Losing and copying a message are independent of everything and are tried first, so they come right after it was sent.
+// What the step of an actor touches is known only afterwards, so the run must report it to [Exhaustive.Steps].
 type Exhaustive struct {
 	faultsMax int
 	steps     orders.Search
