@@ -58,30 +58,30 @@ func (c *benchCommand) announcement() string {
 	if c.capacity != nil {
 		each = report.Plural(c.seeds, "capacity search", "capacity searches")
 	} else if c.onProcesses() {
-		_, round := c.round()
+		_, round := c.round(c.all.Expected)
 		details = configurations.About(round * time.Duration(c.seeds))
 	}
 	return fmt.Sprintf("Running %s, %s of each configuration, %s.", c.where(), each, details)
 }
 
-// round returns the number of configurations of processes, and the expected time for one run of each.
-func (c *benchCommand) round() (runs int, expected time.Duration) {
+// round returns the number of configurations, and the sum of the times that one run of each takes.
+func (c *benchCommand) round(timeOf func(values []string) time.Duration) (runs int, all time.Duration) {
 	for _, r := range c.trial.Rows {
 		if r.Skipped == "" {
-			runs, expected = runs+1, expected+c.all.Expected(r.Values)
+			runs, all = runs+1, all+timeOf(r.Values)
 		}
 	}
-	return runs, expected
+	return runs, all
 }
 
-// affordable returns an error if the budget ends before every configuration has had a run of processes.
+// affordable returns an error if the budget is certain to end before every configuration has had a run of processes.
 func (c *benchCommand) affordable() error {
-	runs, all := c.round()
+	runs, all := c.round(func(values []string) time.Duration { return c.all.At(values).Options.TimeLimit })
 	if !c.onProcesses() || c.budget == 0 || all <= c.budget {
 		return nil
 	}
-	return fmt.Errorf("--goal with --engine %s: running each of the %d configurations once takes %s, but the budget is %v: pass fewer values to --vary, shorten the runs with --time-limit, or set --budget %.0f or more",
-		c.engine, runs, configurations.About(all), c.budget, 4*all.Seconds())
+	return fmt.Errorf("--goal with --engine %s: running each of the %d configurations once takes %v, but the budget is %v: pass fewer values to --vary, shorten the runs with --time-limit, or set --budget %.0f or more",
+		c.engine, runs, all, c.budget, 4*all.Seconds())
 }
 
 // findHeavierLoad looks for a load that fills the mailboxes, if the comparison has not filled any.
