@@ -46,6 +46,8 @@ func TestCumulativeAcknowledgementKeepsWhatOutlivesAKill(t *testing.T) {
 			for seed := range 2 * faultySeeds() {
 				o := faulty("broadcast", seed, "kill", "partition", "loss", "duplicate", "reorder")
 				o.Faults.Kill.Targets, o.KillsForget = []string{nemesis.TargetOne, nemesis.TargetMinority}, true
+				// With two nodes, two kills within one partition destroy every copy, which leaves nothing to check.
+				o.NodeCount = max(o.NodeCount, 3)
 				outcome := clusterRun(t, o, strategy)
 				set := outcome.Results.Workload.(*set.Results)
 				if outcome.Results.Valid != checker.Valid {
