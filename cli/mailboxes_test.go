@@ -37,9 +37,9 @@ var mailboxCases = []struct{ workload, strategy string }{
 }
 
 // drawOverrides returns random mailbox settings for each of the actors.
-func drawOverrides(rng *rand.Rand, paths []string, smallest int) (all []string) {
+func drawOverrides(rng *rand.Rand, paths []string) (all []string) {
 	for _, path := range paths {
-		all = append(all, fmt.Sprintf("%s:mailbox=%d,overflow=%s,service-time=%dus", path, smallest+[]int{0, 0, 1, 2, 15}[rng.IntN(5)],
+		all = append(all, fmt.Sprintf("%s:mailbox=%d,overflow=%s,service-time=%dus", path, []int{1, 1, 2, 3, 16}[rng.IntN(5)],
 			[]string{"reject", "drop-newest", "drop-oldest"}[rng.IntN(3)], 500*rng.IntN(3)))
 	}
 	return all
@@ -57,12 +57,9 @@ func TestNoMailboxSettingMakesAServiceWrong(t *testing.T) {
 			if c.workload == "txn-rw-register" {
 				o.ConsistencyModels = []string{"read-committed"}
 			}
-			paths, smallest := actorPaths(t, o, c.strategy), 1
-			if c.workload == "lock" {
-				smallest = 2 // With 1 and drop-oldest, a client's retries can all be rejected, which counts as no progress.
-			}
+			paths := actorPaths(t, o, c.strategy)
 			for seed := range testscale.Seeds(1, 2, 8) {
-				o.Seed, o.Overrides = seed, drawOverrides(rand.New(rand.NewPCG(seed, 0)), paths, smallest)
+				o.Seed, o.Overrides = seed, drawOverrides(rand.New(rand.NewPCG(seed, 0)), paths)
 				out := simulated(t, o, c.strategy).Run()
 				if stats := out.Results.Stats; out.Err != nil || out.Results.Valid != checker.Valid || stats.OKCount < stats.Count/8 {
 					t.Errorf("seed %d with --actor %q: %v, valid: %v, %d of %d operations succeeded, %v",
@@ -70,6 +67,21 @@ func TestNoMailboxSettingMakesAServiceWrong(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// In this run, probes at a round interval would always be evicted from the replica's mailbox by its tick.
+func TestProgressProbesDoNotKeepInStepWithATicker(t *testing.T) {
+	t.Parallel()
+	o := testbench.Defaults(eddy.Workloads)
+	o.Workload, o.Seed, o.NodeCount, o.Rate, o.TimeLimit = "lock", 6, 5, 40, 3*time.Second
+	o.Concurrency, o.LatencyMs, o.Strict = "2n", 5, true
+	o.Overrides = []string{
+		"locks:mailbox=1,overflow=reject,service-time=1ms", "replica:mailbox=1,overflow=drop-oldest,service-time=1ms",
+		"rpc:mailbox=1,overflow=drop-oldest,service-time=500us", "ticker:mailbox=1,overflow=drop-oldest",
+	}
+	if results := clusterRun(t, o, "").Results; results.Valid != checker.Valid {
+		t.Errorf("valid: %v, problems: %v", results.Valid, results.Problems)
 	}
 }
 

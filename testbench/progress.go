@@ -101,10 +101,11 @@ func (p *progress) begin() bool {
 	return len(p.stalled) > 0
 }
 
-// The time between two probes doubles from probeGapMin to probeGapMax.
+// The time between two probes doubles from probeGapMin to probeGapMax. The latter is not a round number, because every
+// probe would then arrive in the same phase of a node's periodic work, and could meet a full mailbox each time.
 const (
 	probeGapMin = 100 * time.Millisecond
-	probeGapMax = 2 * time.Second
+	probeGapMax = 1_983_700 * time.Microsecond
 )
 
 // probe repeats the failed requests, and calls done when all have been served or the limit has passed.
