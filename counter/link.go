@@ -3,6 +3,7 @@ package counter
 import (
 	"fmt"
 	"maps"
+	"slices"
 	"time"
 
 	"eddy/internal/link"
@@ -18,6 +19,13 @@ type (
 	handshake struct{ state snapshot }
 	// batchDue ends a gossip interval, so the link sends any pending changes.
 	batchDue struct{ state snapshot }
+	// flush makes the link pass on other nodes' shards before the end of the interval. It leaves acknowledgements and
+	// this node's own adds for batchDue, because two relays would otherwise keep answering each other.
+	flush struct {
+		own    owner // this node's shard
+		advert bool  // the neighbour must also get the current advert now
+		state  snapshot
+	}
 	// received is a message from the neighbour, after the replica has merged its shards.
 	received struct {
 		header  stateHeader
@@ -28,7 +36,7 @@ type (
 	}
 	// check makes the link send a hello to a neighbour, and report if there is no reply.
 	check struct{ state snapshot }
-	// routing makes the link send a bare message for the router. state.shards is not set.
+	// routing makes the link send a bare message for the router.
 	routing struct {
 		to          int64 // the peer's incarnation, which the link may not have seen yet
 		probe, pong int64
@@ -77,7 +85,8 @@ type linkConfig struct {
 // earlier incarnation cannot do. Until then the link keeps sending hellos.
 //
 // In a star, the link also detects failures for the router. If an acknowledgement is overdue, it sends a hello with a
-// ping. If that gets no reply either, the neighbour is silent until it sends a pong.
+// ping. If that gets no reply either, the neighbour is silent until it sends a pong. A silent neighbour is pinged
+// in every second interval. The pings carry the shards, in case messages pass in one direction.
 type crdtLink struct {
 	env    link.Env[linkCommand, peerSilent]
 	config linkConfig `eddy:"-"`
@@ -99,12 +108,13 @@ type crdtLink struct {
 
 	// Failure detection.
 	state      snapshot      // the snapshot of the last message, with the latest position in the tree
-	advertised int64         // version of the advert in the last message
+	advertised route.Advert  // the advert in the last message
 	asked      int64         // the last change for which a message has requested an acknowledgement
 	watched    int64         // the change that must be acknowledged before timerOverdue fires
 	watching   bool          // timerOverdue is set
 	pinged     bool          // it was set for a ping
 	silent     bool          // the link has reported peerSilent, and no pong has arrived since
+	pingedAt   time.Duration // when the last ping was sent
 	roundTrip  time.Duration // of the last ping; 0 if unknown
 }
 
@@ -128,13 +138,33 @@ func (m handshake) apply(l *crdtLink) {
 }
 
 func (m check) apply(l *crdtLink) {
-	if l.move(m.state); m.state.neighbour && !l.pinged {
+	switch l.move(m.state); {
+	case !m.state.neighbour || l.pinged:
+	case l.silent:
+		l.env.Report(peerSilent{}) // batchDue keeps pinging
+	default:
 		l.ping(m.state)
 	}
 }
 
+func (m flush) apply(l *crdtLink) {
+	if l.move(m.state); !m.state.neighbour || l.silent {
+		return
+	}
+	relays := slices.ContainsFunc(l.missingShards(m.state, l.sent), func(e entry) bool { return e.owner != m.own })
+	if relays || m.advert && l.hasNewAdvert(m.state) {
+		l.send(m.state, false)
+	}
+}
+
 func (m routing) apply(l *crdtLink) {
-	l.move(m.state)
+	if l.move(m.state); l.silent && m.probe != 0 {
+		// The router also takes the reply to a ping as an offer, so one message serves both.
+		if l.env.Now()-l.pingedAt >= l.config.interval {
+			l.ping(m.state)
+		}
+		return
+	}
 	l.env.Send(stateType, outgoing{stateHeader: stateHeader{
 		From: l.config.incarnation, To: m.to, Bare: true,
 		Header: route.Header{Advert: m.state.advert, Probe: m.probe, Pong: m.pong},
@@ -154,20 +184,35 @@ func (timerOverdue) apply(l *crdtLink) {
 // are retransmitted only after two intervals, because the neighbour acknowledges at the end of its own interval.
 func (m batchDue) apply(l *crdtLink) {
 	l.move(m.state)
-	overdue := l.env.Now()-l.sentAt > l.config.interval*3/2 && l.config.bug != TellsOnce
+	overdue := l.isOverdue(l.sentAt)
 	since := l.sent
 	if overdue {
 		since = l.acked
 	}
 	switch {
-	case overdue && l.silent:
-		l.ping(m.state)
+	case l.silent:
+		if l.owesReply || l.isOverdue(l.pingedAt) {
+			l.ping(m.state)
+		}
 	case overdue && !l.confirmed:
 		l.send(m.state, true)
 	case !m.state.neighbour:
-	case l.owesReply || l.advertised != m.state.advert.Version && !l.silent || len(l.missingShards(m.state, since)) > 0:
+	case l.owesReply || l.hasNewAdvert(m.state) || len(l.missingShards(m.state, since)) > 0:
 		l.send(m.state, false)
 	}
+}
+
+// hasNewAdvert reports whether the neighbour is missing a change of the advert. The version alone does not show that,
+// because a parent is not sent the list of missing nodes.
+func (l *crdtLink) hasNewAdvert(s snapshot) bool {
+	sent, now := l.advertised, s.advert
+	return now.Version != sent.Version &&
+		(now.Parent != sent.Parent || !slices.Equal(now.Path, sent.Path) || !slices.Equal(now.Missing, sent.Missing))
+}
+
+// isOverdue reports whether the reply to a message that was sent at the given time should have arrived by this tick.
+func (l *crdtLink) isOverdue(sentAt time.Duration) bool {
+	return l.env.Now()-sentAt > l.config.interval*3/2 && l.config.bug != TellsOnce
 }
 
 func (m received) apply(l *crdtLink) {
@@ -241,7 +286,8 @@ func (l *crdtLink) stopWatching() {
 
 // ping sends a hello that must be replied to within a round trip.
 func (l *crdtLink) ping(s snapshot) {
-	l.transmit(s, stateHeader{Hello: true, Ping: route.Stamp(l.env.Now())})
+	l.pingedAt = l.env.Now()
+	l.transmit(s, stateHeader{Hello: true, Ping: route.Stamp(l.pingedAt)})
 	l.watch(0)
 }
 
@@ -262,13 +308,7 @@ func (l *crdtLink) missingShards(s snapshot, since int64) (missing []entry) {
 }
 
 // send sends the neighbour the shards that it may be missing. If hello is true, it requests an immediate reply.
-func (l *crdtLink) send(s snapshot, hello bool) {
-	h := stateHeader{Hello: hello || l.silent}
-	if l.silent {
-		h.Ping = route.Stamp(l.env.Now())
-	}
-	l.transmit(s, h)
-}
+func (l *crdtLink) send(s snapshot, hello bool) { l.transmit(s, stateHeader{Hello: hello}) }
 
 // transmit completes a header, and sends it with the shards that the neighbour may be missing.
 func (l *crdtLink) transmit(s snapshot, h stateHeader) {
@@ -277,7 +317,7 @@ func (l *crdtLink) transmit(s snapshot, h stateHeader) {
 	h.From, h.To, h.UpTo, h.Ack = l.config.incarnation, l.peerIncarnation, s.lastChange, l.receivedUpTo
 	h.WantsAck, h.Advert = wantsAck, s.advert
 	l.env.Send(stateType, outgoing{h, shards, l.config.ids})
-	l.state, l.advertised = s, s.advert.Version
+	l.state, l.advertised = s, s.advert
 	if wantsAck {
 		if l.asked = s.lastChange; !l.watching && !l.silent {
 			l.watch(l.config.interval)

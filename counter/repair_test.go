@@ -3,6 +3,7 @@ package counter
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -81,5 +82,41 @@ func TestAddsSpreadInARingOfMajorities(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+// sentDuringAdds cuts links of a cluster, and returns how many messages it sends in 30 s after it has adapted. In the
+// meantime, every node gets an add once per period.
+func sentDuringAdds(t *testing.T, nodes int, period time.Duration, cut func(src, dest int) bool) int {
+	l := &lab{nodetest.New(t, 1, GCounter(Config{}), nodes), t}
+	l.Latency = func() time.Duration { return 100 * ms }
+	l.Run(5 * time.Second)
+	l.Cut = func(src, dest string) bool { return cut(slices.Index(l.IDs, src), slices.Index(l.IDs, dest)) }
+	addFor := func(d time.Duration) {
+		for end := l.Simulator.Elapsed() + d; l.Simulator.Elapsed() < end; l.Run(period) {
+			for _, id := range l.IDs {
+				l.add(id, 1)
+			}
+		}
+	}
+	addFor(15 * time.Second)
+	before := l.Sent
+	addFor(30 * time.Second)
+	return int(l.Sent - before)
+}
+
+// In a line, nearly all nodes relay. Their own adds must wait for the end of the interval all the same.
+func TestRelaysDoNotSendMoreAtAHigherRequestRate(t *testing.T) {
+	line := func(src, dest int) bool { return max(src-dest, dest-src) > 1 }
+	slow, fast := sentDuringAdds(t, 6, time.Second, line), sentDuringAdds(t, 6, 50*ms, line)
+	if fast > slow*11/10 {
+		t.Errorf("%d messages with 1 add per second and node, but %d with 20", slow, fast)
+	}
+}
+
+func TestAnUnreachableNodeCostsNoMoreThanAReachableOne(t *testing.T) {
+	whole := sentDuringAdds(t, 2, time.Second, func(int, int) bool { return false })
+	if split := sentDuringAdds(t, 2, time.Second, func(int, int) bool { return true }); split > whole {
+		t.Errorf("%d messages without faults, but %d in a partition", whole, split)
 	}
 }

@@ -37,6 +37,7 @@ type replica struct {
 	router       *route.Router // chooses the neighbours in a star; nil in a mesh
 	incarnations map[int]int64 // by peer, the incarnation that sent the last message
 	flushPending bool          // timerFlush is set
+	flushed      route.Advert  // the advert when timerFlush last fired
 }
 
 // replicaHost is the interface through which a replica reaches its links and its clock.
@@ -70,6 +71,7 @@ func newReplica(host replicaHost, nodes roster, config Config, own owner, incarn
 		r.router = route.New(routerHost{r}, route.Config{
 			Layout: route.Layout{Nodes: len(nodes.IDs())}, Self: own.node, Window: min(config.Interval, maxRouterWindow),
 		})
+		r.flushed = r.router.Advert()
 	}
 	for peer := range nodes.IDs() {
 		if peer != own.node && (config.Topology == Mesh || peer == hub || own.node == hub) {

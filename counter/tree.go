@@ -10,8 +10,8 @@ import (
 // This file connects a [replica] to the router that repairs its star. A mesh has no router: every node sends every
 // shard that changes to all others, so shards already take any path that exists.
 
-// timerFlush is a timer of a replica. It ends the interval early, because the tree has changed or shards are passing
-// through this node. Any other timer belongs to the router.
+// timerFlush is a timer of a replica. It passes on a new advert, or shards that travel through this node, before the
+// end of the interval. Any other timer belongs to the router.
 const timerFlush route.Timer = "Flush"
 
 // flushDelay is how long a replica collects changes before timerFlush fires.
@@ -51,7 +51,7 @@ func (r *replica) observe(peer int, h *stateHeader, changed bool) {
 		h.Pong = route.Stamp(r.host.now()) // the peer predates pongs, but has heard from this node
 	}
 	r.router.Receive(peer, h.Header)
-	if changed && !r.router.IsRoot() && len(r.router.Children()) > 0 {
+	if changed && r.relays() {
 		r.flushSoon() // a relay adds no interval of its own
 	}
 }
@@ -66,8 +66,21 @@ func (r *replica) expire(t route.Timer) {
 		return
 	}
 	r.flushPending = false
-	r.tick()
+	// Children need a new path or a newly missing node immediately. That a node has returned can wait for a tick.
+	advert, old := r.router.Advert(), r.flushed
+	urgent := !slices.Equal(advert.Path, old.Path) ||
+		slices.ContainsFunc(advert.Missing, func(node int64) bool { return !slices.Contains(old.Missing, node) })
+	r.flushed = advert
+	if !urgent && !r.relays() {
+		return
+	}
+	for _, peer := range r.linkedPeers() {
+		r.host.sendToLink(peer, flush{r.own, urgent && r.router.IsChild(peer), r.snapshot(peer)})
+	}
 }
+
+// relays reports whether this node is between a parent and children.
+func (r *replica) relays() bool { return !r.router.IsRoot() && len(r.router.Children()) > 0 }
 
 func (r *replica) flushSoon() {
 	if !r.flushPending {
@@ -91,7 +104,7 @@ func (h routerHost) SetTimer(t route.Timer, after time.Duration) { h.r.host.setT
 func (h routerHost) Check(peer int)                              { h.r.check(peer) }
 
 func (h routerHost) Send(peer int, probe, pong int64) {
-	h.r.host.sendToLink(peer, routing{h.r.incarnations[peer], probe, pong, h.r.position(peer)})
+	h.r.host.sendToLink(peer, routing{h.r.incarnations[peer], probe, pong, h.r.snapshot(peer)})
 }
 
 func (h routerHost) Changed(previous int) {
