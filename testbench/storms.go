@@ -16,8 +16,9 @@ type Storm struct {
 	Nodes []string // the node that exchanged the most messages, or all nodes if there were hardly any
 	Stack []string // where the goroutines of these nodes were, if the engine reports it
 
-	example    string // the message that repeats, if one does
-	unfinished bool   // the operations of the run are not complete
+	example      string // the message that repeats, if one does
+	perOperation bool   // no message was sent more than about once for each operation
+	unfinished   bool   // the operations of the run are not complete
 }
 
 // workBound stops a run whose nodes do too much work.
@@ -80,7 +81,7 @@ func (b *workBound) stop(s *storm.Storm) {
 	}
 	b.found = Storm{
 		Text: fmt.Sprintf("the run was stopped at %s: %s", when, s.Text), Nodes: []string{s.Node},
-		example: s.Example, unfinished: !c.Probing(),
+		example: s.Example, perOperation: s.PerOperation, unfinished: !c.Probing(),
 	}
 	if s.Node == "" {
 		b.found.Nodes = c.options.Nodes()
@@ -95,7 +96,11 @@ func (s *Storm) warning(o *Options) string {
 		text += " The message that repeats is " + s.example + "."
 		if o.LatencyMs == 0 {
 			text += " With --latency 0, an exchange of messages takes no virtual time; --latency 10 slows it down."
+			text += " Try that first if the node waits in a loop, as for a lock in a store."
 		}
+	}
+	if s.perOperation {
+		text += " No message was sent more than about once for each operation, so a shorter --time-limit may give a verdict."
 	}
 	text += fmt.Sprintf(" If this work is intended, raise the bound with --max-work %d.", 10*max(1, o.MaxWork))
 	if len(s.Stack) > 0 {

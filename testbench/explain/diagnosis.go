@@ -151,10 +151,10 @@ func (d *diagnosis) warn(err error) {
 // cause returns the first claim that passes the check, or nil. Its text is a whole explanation.
 func (d *diagnosis) cause() *claim.Claim {
 	if d.witness == nil {
-		return nil
+		return d.First(slices.Values(d.passedOnError()))
 	}
-	sources := []func() []claim.Claim{d.alteredReply, d.wrongLogs, d.isolation, d.keptWrites, d.missedWrites,
-		d.lostUpdates, d.remarks}
+	sources := []func() []claim.Claim{d.alteredReply, d.wrongLogs, d.exitedNode, d.passedOnError, d.isolation,
+		d.dirtyRead, d.keptWrites, d.missedWrites, d.lostUpdates, d.remarks}
 	switch {
 	case d.isLoss():
 		sources = []func() []claim.Claim{d.isolation, d.overwrittenValue, d.lostValue, d.otherForm}
@@ -201,26 +201,33 @@ func (d *diagnosis) facts(remark string) string {
 const inferredLink = ". Eddy infers that this led to the failure: "
 
 // leadingToSymptom completes the texts of claims with the symptom. It states the connection as a fact only if the check
-// compares the claim's effect with the symptom: the amount by which a sum is wrong, or the element that is missing.
+// compares the claim's effect with the symptom: the amount by which a sum is wrong, or the element that is missing. A
+// wrong sum comes before its cause, because it is the simpler fact.
 func (d *diagnosis) leadingToSymptom(claims ...claim.Claim) []claim.Claim {
 	for i := range claims {
-		c, link := &claims[i], inferredLink
-		if c.Effect.Dropped != nil {
-			link = ". So "
+		switch c := &claims[i]; {
+		case d.Symptom.Sum != nil:
+			c.Text = fmt.Sprintf("%s %s. %s.", d.failure, capitalized(c.Text), shareOfError(d.Symptom.Sum, c))
+		case c.Effect.Dropped != nil:
+			c.Text += ". So " + d.failure
+		default:
+			c.Text += inferredLink + d.failure
 		}
-		if sum := d.Symptom.Sum; sum != nil && c.Mechanism != claim.Isolation {
-			switch sum.Fit(c.Effect) {
-			case claim.Exactly:
-				link = ". So "
-			case claim.Partly:
-				link = fmt.Sprintf(". This one accounts for %s of the difference: ", new(big.Int).Abs(c.Effect.Change))
-			case claim.Contributes:
-				link = ". Eddy infers that this contributes to the wrong sum: "
-			}
-		}
-		c.Text += link + d.failure
 	}
 	return claims
+}
+
+// shareOfError says how much of the error of a sum a claim accounts for.
+func shareOfError(sum *claim.WrongSum, c *claim.Claim) string {
+	switch fit := sum.Fit(c.Effect); {
+	case c.Mechanism == claim.Isolation || fit == claim.Contradicts:
+		return "Eddy infers that this led to the wrong sum"
+	case fit == claim.Exactly:
+		return "That accounts for the difference"
+	case fit == claim.Partly:
+		return fmt.Sprintf("This one accounts for %s of the difference", new(big.Int).Abs(c.Effect.Change))
+	}
+	return "Eddy infers that this contributes to the wrong sum"
 }
 
 // follow returns the message or the value that shows the failure in `eddy trace --follow`, or nothing.

@@ -179,3 +179,34 @@ func isolationText(out *testbench.Outcome) string {
 	}
 	return ""
 }
+
+func TestCrashComesBeforeTheMessagesThatItLeftUnpolled(t *testing.T) {
+	w := checker.Witness{Kind: "unseen", Note: "key 8: 1 message acknowledged but never polled: 1", Events: []checker.Event{{Index: 1}}}
+	exit := checker.Problem{Node: "n0", Kind: checker.Exit, First: time.Second}
+	dir, out := kafkaRun(t, w, exit)
+	Of(dir, out)
+	if want := "n0 exited at 1.000 s. Eddy infers that this led to the failure: " + w.Note + "."; out.Meta.Cause != want {
+		t.Error(out.Meta.Cause)
+	}
+	exit.Node = "n1"
+	dir, out = kafkaRun(t, w, exit)
+	if Of(dir, out); strings.Contains(out.Meta.Cause, "led to") {
+		t.Errorf("the exit of another node is blamed: %s", out.Meta.Cause)
+	}
+}
+
+func TestPartitionIsNamedOnlyIfAMessageWasLost(t *testing.T) {
+	h, messages := echoed(`{"type":"echo_ok","echo":"b","in_reply_to":1}`)
+	h = append(h, history.Op{Index: 2, Process: history.Nemesis, Type: history.Info, F: "start-partition"})
+	passes := func(testbench.Options, testbench.Recorder) testbench.Outcome {
+		return testbench.Outcome{Results: checker.Results{Valid: checker.Valid}}
+	}
+	for _, lost := range [][]string{nil, {`4 send 2 n0 n1 {"type":"copy"}`, `4 lost 2 n0 n1 "partition"`}} {
+		out := outcomeOf(t, checker.Results{Net: &checker.Net{}}, h, slices.Concat(messages, lost)...)
+		out.Options.Nemesis = []string{"partition"}
+		OfSimulated(func() (*trace.Run, error) { return trace.Open(out.Meta.Dir) }, passes, out)
+		if strings.Contains(out.Meta.Cause, "without --nemesis partition") != (lost != nil) {
+			t.Errorf("lost %q: %s", lost, out.Meta.Cause)
+		}
+	}
+}

@@ -9,6 +9,7 @@ import (
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/explain/internal/claim"
+	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"
@@ -32,7 +33,8 @@ func (d *diagnosis) faultRemark(cause *claim.Claim) string {
 	var needed []string
 	kills, killTested := d.Kills("", 0, d.shownBy()), false
 	for _, fault := range killFirst(o.Nemesis) {
-		if blames(cause, fault) || !d.injected(fault) || budget < seedsWithoutFault {
+		if blames(cause, fault) || !d.injected(fault) || budget < seedsWithoutFault ||
+			fault == nemesis.FaultPartition && !d.mayHaveLostMessage() {
 			continue
 		}
 		without := o
@@ -44,7 +46,8 @@ func (d *diagnosis) faultRemark(cause *claim.Claim) string {
 		}
 		killTested = killTested || fault == nemesis.FaultKill
 	}
-	if without := o; o.Loss > 0 && !blames(cause, nemesis.FaultLoss) && budget >= seedsWithoutFault {
+	if without := o; o.Loss > 0 && !blames(cause, nemesis.FaultLoss) && budget >= seedsWithoutFault &&
+		d.mayHaveLostMessage() {
 		if without.Loss = 0; d.passes(without, &budget) {
 			needed = append(needed, "without --p-loss")
 		}
@@ -103,6 +106,21 @@ func (d *diagnosis) injected(fault string) bool {
 		kind, _, begins := nemesis.Begins(op.F)
 		return begins && kind == fault
 	})
+}
+
+// mayHaveLostMessage is false if the recording shows that no message was lost before the failure showed. Partitions
+// have then had no effect, and runs without them can pass only by chance.
+func (d *diagnosis) mayHaveLostMessage() bool {
+	until := d.shownBy()
+	if d.Run == nil || d.Run.Messages == "" || d.out.Results.Net.Packets > 0 || d.Run.Sampled > 0 && d.Run.Sampled < until {
+		return true
+	}
+	lost := false
+	err := d.Run.EachMessage(func(m *trace.Message) error {
+		lost = lost || m.Kind == trace.MessageLost && m.At <= until && m.Why != trace.LostWithNode
+		return nil
+	})
+	return lost || err != nil
 }
 
 // passes reports whether the seed of the options and the following ones give valid runs.

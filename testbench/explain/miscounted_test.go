@@ -124,8 +124,8 @@ func (t *tally) run(o testbench.Options, to testbench.Recorder) testbench.Outcom
 }
 
 func TestTheAddThatAWrongSumLacksOrRepeatsIsNamed(t *testing.T) {
-	claim := regexp.MustCompile(`^An add of (-?\d+), which (n\d) acknowledged at (\d+\.\d{3} s), is missing from the sum of (n\d)`)
-	twice := regexp.MustCompile(`^(n\d) counted an add of (-?\d+) (?:twice|more than once \(\d+ times\))\. (n\d) had acknowledged it at (\d+\.\d{3} s)`)
+	claim := regexp.MustCompile(`^n\d returned .*?\. An add of (-?\d+), which (n\d) acknowledged at (\d+\.\d{3} s), is missing from the sum of (n\d)`)
+	twice := regexp.MustCompile(`^n\d returned .*?\. (n\d) counted an add of (-?\d+) (?:twice|more than once \(\d+ times\))\. (n\d) had acknowledged it at (\d+\.\d{3} s)`)
 	seeds := testscale.Seeds(4, 4, 20)
 	for _, wrong := range []string{"forgets", "once", "repeats", "memory"} {
 		failed := uint64(0)

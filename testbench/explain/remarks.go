@@ -10,6 +10,7 @@ import (
 	"eddy/testbench/explain/stores"
 	"eddy/testbench/explain/timeline"
 	"eddy/workload/checker"
+	"eddy/workload/kafka/analysis"
 	"eddy/workload/report"
 )
 
@@ -27,6 +28,7 @@ func (d *diagnosis) remarks() (all []claim.Claim) {
 		remark(claim.Claim{Mechanism: claim.WrongReply, Text: whoseEcho(d.out, w)})
 	case w.Kind == checker.Duplicated && len(w.Events) > 1:
 		remark(d.killedBetween(w.Events[0], w.Events[1]))
+		remark(claim.Claim{Mechanism: claim.WrongReply, Text: roundedIDs(d.History, string(w.Value))})
 	case w.Kind == checker.NotLinearizable && len(w.Events) > 0:
 		source := whereFrom(d.out, w)
 		if late := d.lateWrite(); late.Text != "" {
@@ -44,6 +46,20 @@ func (d *diagnosis) remarks() (all []claim.Claim) {
 	}
 	remark(d.staleReply())
 	return all
+}
+
+// exitedNode proposes the exit of a node, for a failure that consists only of replies that are missing from then on:
+// messages that it had acknowledged and no poll returned, or final reads that it did not answer.
+func (d *diagnosis) exitedNode() []claim.Claim {
+	if kind := d.witness.Kind; d.NodeOf == nil || kind != analysis.Unseen && kind != checker.Unreadable {
+		return nil
+	}
+	for _, e := range decisiveEvents(d.witness) {
+		if stop := d.StopOf(d.NodeOf(e.Process), d.Symptom.At, d.Symptom.At); stop != nil && stop.Exited {
+			return d.leadingToSymptom(claim.Claim{Mechanism: claim.NodeStopped, Text: stop.Text, Events: []claim.Event{stop.Event()}})
+		}
+	}
+	return nil
 }
 
 // killedBetween proposes the last kill of a node between two of its operations.

@@ -26,6 +26,8 @@ type request struct {
 	replied time.Duration
 	lost    string // why it did not arrive; empty if it did
 	alone   bool   // the node sent nothing to another node or service before it replied
+
+	errorCode string // empty unless the reply is an error
 }
 
 // bodyBytesMax is the length to which bodies are cut.
@@ -126,6 +128,7 @@ func (c *candidate) answer(m *trace.Message) {
 	if string(jsontext.Field(m.Body, "in_reply_to")) != c.msgID {
 		c.id = c.msgID
 	}
+	c.errorCode = errorCode(m.Body)
 	c.reply, c.replied = jsontext.Abbreviate(trace.WithoutMark(m.Body), bodyBytesMax), m.At
 }
 

@@ -67,6 +67,16 @@ func TestReplacedValueAfterRecoveryIsALostWrite(t *testing.T) {
 	}
 }
 
+func TestReadOfOwnLaterWriteIsNoLostWrite(t *testing.T) {
+	_, w := transactionsOf(t, "txn-rw-register", compactLines([]string{
+		`0 0 invoke txn [["r",1,null],["w",1,1],["w",1,2]]`, `1 0 ok txn [["r",1,2],["w",1,1],["w",1,2]]`,
+		`10 0 invoke txn [["r",1,null]]!`, `11 0 ok txn [["r",1,2]]!`,
+	})...)
+	if w.LostWrites != 0 {
+		t.Errorf("%d writes lost", w.LostWrites)
+	}
+}
+
 // Without strict, the verdict is Maelstrom's, and the report lists the findings that Maelstrom ignores.
 func TestWhatMaelstromPassesOverIsToldAndDecidesOnlyStrictly(t *testing.T) {
 	diverged := compactLines([]string{

@@ -13,7 +13,8 @@ import (
 const lostWrite = "lost-write"
 
 // lost finds keys whose final value is one that an acknowledged transaction had read and overwritten, which means that
-// its write was lost. Values are unique per key, so no later write can have restored the old value.
+// its write was lost. Values are unique per key, so no later write can have restored the old value, unless the
+// transaction had read a value that it went on to write itself.
 func (t *Results) lost(h, finals history.History) (witnesses []checker.Witness) {
 	type final struct {
 		value string
@@ -35,12 +36,18 @@ func (t *Results) lost(h, finals history.History) (witnesses []checker.Witness) 
 		if len(found) == 0 || op.Type != history.OK || op.Process == history.Nemesis {
 			continue
 		}
+		last := map[string]string{} // the value that the transaction wrote last, by key
+		eachMop(op.Value, func(f, key, value json.RawMessage) {
+			if string(f) == `"w"` {
+				last[history.Canonical(key)] = history.Canonical(value)
+			}
+		})
 		holds := map[string]string{} // the value that the transaction last read or wrote, by key
 		eachMop(op.Value, func(f, key, value json.RawMessage) {
 			name, text := history.Canonical(key), history.Canonical(value)
 			before, known := holds[name]
 			holds[name] = text
-			if string(f) != `"w"` || !known {
+			if string(f) != `"w"` || !known || before == last[name] {
 				return
 			}
 			i := slices.IndexFunc(found[name], func(f final) bool { return f.value == before })

@@ -198,7 +198,7 @@ const (
 // A loop that never waits may still be interrupted by pauses and by input. Only a step after which the simulator holds no
 // goroutine back shows that the loop has ended.
 const (
-	longSpinsMax = 50
+	longSpinsMax = 25
 	spinTime     = 10 * time.Millisecond // how long the program's runtime holds a spinning goroutine back
 )
 

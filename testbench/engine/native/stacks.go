@@ -108,8 +108,15 @@ func placeOf(stack goroutine.Stack, module string) (place waitingPlace, found bo
 		return place, false
 	}
 	place.position, place.state = strings.TrimPrefix(frames[i].Position, module+"/"), stack.State
-	if i > 0 && !strings.HasPrefix(stack.State, "sync.") { // Otherwise the state names the call.
+	if slices.ContainsFunc(frames[:i], isPoint) {
+		place.state = "paused by the simulator"
+	} else if i > 0 && !strings.HasPrefix(stack.State, "sync.") { // Otherwise the state names the call.
 		_, place.call, _ = strings.Cut(path.Base(frames[i-1].Function), ".")
 	}
 	return place, true
+}
+
+// isPoint reports whether a frame is a call that the simulator has added to the program in order to pause it.
+func isPoint(f goroutine.Frame) bool {
+	return f.Function == "runtime.HostPoint" || strings.HasSuffix(f.Function, ".hostMeets")
 }

@@ -259,6 +259,9 @@ func (l *link) whyNotRetransmitted(first, last Transfer) (Kind, string) {
 		return SkippedByRetry, fmt.Sprintf("%s the retransmission at %s began at number %d", number,
 			report.Seconds(n.at), n.first)
 	}
+	if slices.ContainsFunc(l.mentions, func(t Transfer) bool { return t.Src == l.src && t.Dest == l.dest && t.Sent > last.Sent }) {
+		return NotRepeated, l.src + " did not send it again in the same field"
+	}
 	if len(l.transfers) > 1 {
 		return GaveUp, l.src + " did not send it again"
 	}

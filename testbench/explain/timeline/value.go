@@ -30,7 +30,17 @@ type Transfer struct {
 	index int    // of the value in the message's list
 	actor string // that sent it
 	cause string // the message that this actor handled then
+	field fieldKind
 }
+
+// fieldKind says where in a message a value was found.
+type fieldKind uint8
+
+const (
+	usualField fieldKind = iota // a field in which the workload's values are expected
+	otherList                   // a list in another field
+	otherField                  // another field, in which an equal number may also be a counter
+)
 
 // Arrival is the first time that a node had a value.
 type Arrival struct {
@@ -50,6 +60,7 @@ type ValueTrace struct {
 
 	key        string                     // a write's key as JSON; a message counts only if it has both key and value
 	unreceived []Arrival                  // requests of clients that no node has received, by their receiver and the time of their sending
+	mentions   []Transfer                 // messages between nodes that have the value only in an [otherField]
 	replies    []Arrival                  // to clients that contained the value
 	links      map[string]map[string]bool // by sender and receiver
 	starts     map[string][]time.Duration // start times of the incarnations, by node
@@ -75,6 +86,7 @@ func TraceWrite(r *trace.Run, key, value string) (*ValueTrace, error) {
 	if err := v.readRecords(r); err != nil {
 		return nil, err
 	}
+	v.sortOutOtherFields()
 	if !v.hasStates && len(v.Transfers) == 0 && key == "" && (len(v.Requests) > 0 || len(v.unreceived) == 0) {
 		if err := v.searchAnyField(r, ""); err != nil {
 			return nil, err
@@ -94,6 +106,31 @@ func TraceWrite(r *trace.Run, key, value string) (*ValueTrace, error) {
 		return v, nil
 	}
 	return v, v.completeLearned(r)
+}
+
+// sortOutOtherFields keeps the transfers in other lists only if they add to those in the usual fields. Nodes that log
+// what they learn use no other fields.
+func (v *ValueTrace) sortOutOtherFields() {
+	lists := !v.hasStates && slices.ContainsFunc(v.Transfers, func(t Transfer) bool { return t.field == usualField })
+	v.Transfers = slices.DeleteFunc(v.Transfers, func(t Transfer) bool {
+		if lists && t.field == otherField {
+			v.mentions = append(v.mentions, t)
+		}
+		return t.field == otherField || t.field == otherList && !lists
+	})
+}
+
+// findInOtherFields looks for the value in all fields of a message but the protocol's.
+func (v *ValueTrace) findInOtherFields(body []byte) (kind fieldKind, found bool) {
+	if _, found = findAnywhere(body, []byte(v.Value)); !found {
+		return usualField, false
+	}
+	for field := jsontext.In(body); field.Next(); {
+		if _, within := findWithin(field.Value, []byte(v.Value), false); within && field.Value[0] == '[' {
+			return otherList, true
+		}
+	}
+	return otherField, true
 }
 
 func sortArrivals(all []Arrival) {
@@ -131,6 +168,7 @@ func (v *ValueTrace) readJournal(r *trace.Run) error {
 	requests := make(map[int64]Arrival)
 	inits := make(map[int64]bool)
 	seen := make(map[string]bool)
+	holders := make(map[string]bool) // nodes that have received the value
 	return r.EachMessage(func(m *trace.Message) error {
 		switch m.Kind {
 		case trace.MessageSent:
@@ -155,6 +193,10 @@ func (v *ValueTrace) readJournal(r *trace.Run) error {
 				v.addLink(m.Src, m.Dest)
 			}
 			index, as, found := v.findIn(m, inits[m.ID])
+			field := usualField
+			if !found && holders[m.Src] && v.key == "" {
+				field, found = v.findInOtherFields(m.Body)
+			}
 			switch {
 			case !found:
 			case wire.IsClient(m.Src):
@@ -164,19 +206,20 @@ func (v *ValueTrace) readJournal(r *trace.Run) error {
 			default:
 				transfers[m.ID] = len(v.Transfers)
 				t := newTransfer(m, index)
-				t.As = as
+				t.As, t.field = as, field
 				v.Transfers = append(v.Transfers, t)
 			}
 		case trace.MessageReceived:
 			if i, known := transfers[m.ID]; known {
 				v.Transfers[i].Received, v.Transfers[i].Delivered = m.At, true
+				holders[m.Dest] = holders[m.Dest] || v.Transfers[i].field != otherField
 			}
 			if inits[m.ID] {
 				v.starts[m.Dest] = append(v.starts[m.Dest], m.At)
 			}
 			if request, known := requests[m.ID]; known {
 				v.unreceived = slices.DeleteFunc(v.unreceived, func(a Arrival) bool { return a == request })
-				request.At = m.At
+				request.At, holders[m.Dest] = m.At, true
 				v.Requests = append(v.Requests, request)
 			}
 		case trace.MessageLost:

@@ -57,6 +57,8 @@ type Storm struct {
 	Text    string // a clause that says what was observed
 	Node    string // the node that exchanged the most messages; empty if there were hardly any messages
 	Example string // the message that repeats, if one does
+	// PerOperation is set if no message was sent more than about once for each operation.
+	PerOperation bool
 }
 
 // Detector accounts for the work of one run.
@@ -94,6 +96,9 @@ func (d *Detector) NextPhase(now time.Duration) {
 // Operation grants the allowance of an operation: enough to pass it over every link twice, with replies.
 func (d *Detector) Operation() {
 	d.operations++
+	if d.tally != nil {
+		d.tally.operations++
+	}
 	links := float64(d.config.Nodes) * float64(d.config.Nodes)
 	d.grant(200+4*links, 16+4*links)
 }

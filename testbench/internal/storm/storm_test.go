@@ -98,3 +98,19 @@ func TestStormWithAServiceIsAttributedToTheNode(t *testing.T) {
 		}
 	}
 }
+
+func TestOneCopyForEachOperationIsNotCalledARepetition(t *testing.T) {
+	d := detector(1, 1, time.Minute)
+	for range 10_000 {
+		d.Operation()
+		for key := range 400 {
+			if s := d.Sent(0, message(0, 1, `{"type":"read","key":%d}`, key)); s != nil {
+				if !s.PerOperation || s.Example != "" || strings.Contains(s.Text, "the same") {
+					t.Errorf("%+v", s)
+				}
+				return
+			}
+		}
+	}
+	t.Error("the run was not stopped")
+}

@@ -21,6 +21,9 @@ const (
 	copiesMin  = 50
 )
 
+// openMax allows for the operations that were already open when a tally began.
+const openMax = copiesMin / 2
+
 // Limits on the memory of a tally, and on the text that it quotes.
 const (
 	entriesMax      = 1 << 16
@@ -32,6 +35,7 @@ const (
 type tally struct {
 	since       time.Duration
 	sent, bytes int
+	operations  int // that clients have begun
 	flows       map[flowKey]*flow
 
 	seed      maphash.Seed // Only the equality of hashes matters, so a random seed does not affect the result.
@@ -168,9 +172,17 @@ func (t *tally) onlyRepeats(factor float64) bool {
 	return float64(t.repeats) >= factor*repeatsMin && 4*t.repeats >= 3*t.compared
 }
 
-// repetition describes the most frequent message and its replies.
+// repetition describes the most frequent message and its replies. If there are no more copies of it than operations,
+// each copy may serve another client, so it describes the work per operation instead.
 func (t *tally) repetition(now time.Duration) *Storm {
 	c := t.top
+	if c.count <= t.operations+openMax {
+		top := t.busiest(false)
+		return &Storm{Node: top.node(), PerOperation: true, Text: fmt.Sprintf(
+			"the nodes and services sent %s messages for %s operations %s. Of these, %s sent %s of type %s to %s",
+			report.Grouped(t.sent), report.Grouped(t.operations), period(now-t.since), top.src, report.Grouped(top.count),
+			top.typ, top.dest)}
+	}
 	text := fmt.Sprintf("%s sent the same %s to %s %s times %s", c.src, c.typ, c.dest, report.Grouped(c.count),
 		period(now-t.since))
 	switch open := c.count - c.replies; {

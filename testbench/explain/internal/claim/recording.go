@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"eddy/internal/crash"
+	"eddy/internal/lazy"
 	"eddy/internal/textfile"
 	"eddy/testbench/cluster"
 	"eddy/testbench/explain/internal/payload"
@@ -86,6 +87,9 @@ func Stops(problems []checker.Problem) (all []Stop) {
 	return all
 }
 
+// endlessLoop matches the description of an exit that the simulator has forced.
+var endlessLoop = lazy.Regexp(`^exited [a-z ]*with (a [a-z ]+ never waits)`)
+
 func stopOf(p *checker.Problem, node string, at time.Duration) Stop {
 	s, when := Stop{Node: node, At: at, Exited: p.Kind == checker.Exit}, report.Seconds(at)
 	reason := crash.Report(p.Stderr)
@@ -93,6 +97,9 @@ func stopOf(p *checker.Problem, node string, at time.Duration) Stop {
 	case !s.Exited:
 		s.Text = fmt.Sprintf("%s violated the protocol at %s (%s), and its output was ignored from then on",
 			node, when, p.Kind)
+	case endlessLoop().MatchString(p.Text):
+		s.Text = fmt.Sprintf("%s was stopped by the simulator at %s, because it had %s", node, when,
+			endlessLoop().FindStringSubmatch(p.Text)[1])
 	case panicked:
 		s.Text = fmt.Sprintf("%s panicked at %s (%s)", node, when, text)
 	case reason != "":

@@ -19,6 +19,8 @@ type storage struct {
 	removed *stores.Access   // the write that removed it, unless a later one added it again
 	reads   []*stores.Access // the reads of the polled node during the poll
 	writes  int              // the successful writes of all nodes
+	// readsBefore is the number of reads that came before stored. Their times may be equal.
+	readsBefore int
 	// otherValues is set if one of these writes may have stored more than a number for each log.
 	otherValues bool
 }
@@ -42,7 +44,7 @@ func (t *traffic) storageOf(send, p *request) (s storage) {
 		switch {
 		case s.stored == nil:
 			if holds(a.Key, a.Value, send) && (roleOf(a.Key, send) == ofEntry || !holds(a.Key, held(a), send)) {
-				s.stored = a
+				s.stored, s.readsBefore = a, len(s.reads)
 			}
 		case place(a) != place(s.stored) || a.At > p.replied:
 		case holds(a.Key, a.Value, send):
@@ -68,6 +70,7 @@ func (t *traffic) whyMissing(send *request, p *poll) []claim.Claim {
 	if send.node != p.node {
 		all = append(all, t.killOf(p.node, send.replied, p.sent)...)
 	}
+	all = append(all, t.storedAfterPoll(&s, send, p)...)
 	switch {
 	case len(s.during) > 0:
 		c := claim.Claim{Text: fmt.Sprintf(" While that send was open, %s.", describeAccesses(lastRelated(s.during, send)))}
@@ -87,6 +90,34 @@ func (t *traffic) whyMissing(send *request, p *poll) []claim.Claim {
 		all = append(all, c)
 	}
 	return all
+}
+
+// storedAfterPoll proposes that a key which a poll had read received the message of a send only after the poll's reply.
+func (t *traffic) storedAfterPoll(s *storage, send *request, p *poll) (all []claim.Claim) {
+	if len(s.reads) == 0 {
+		return nil
+	}
+	t.replay(p.replied, claim.Forever, func(w *stores.Access) {
+		if all != nil || !w.Wrote || !holds(w.Key, w.Value, send) || holds(w.Key, held(w), send) {
+			return
+		}
+		for _, read := range s.reads {
+			if place(read) == place(w) {
+				all = []claim.Claim{readTooEarly(read, w, send)}
+			}
+		}
+	})
+	return all
+}
+
+// readTooEarly describes a read of a key that came before the write of a send's message to it.
+func readTooEarly(read, w *stores.Access, send *request) claim.Claim {
+	text := fmt.Sprintf(" %s stored it in %s only at %s, after %s had read that key at %s.", w.Node, place(w),
+		report.Seconds(w.At, read.At), read.Node, report.Seconds(read.At, w.At))
+	if send.replied < w.At {
+		text += " The send was acknowledged before that write."
+	}
+	return claim.Claim{Mechanism: claim.Late, Events: eventOf(read), Text: text}
 }
 
 // lastRelated returns the last few accesses. It prefers those to keys whose names fit a send.
@@ -115,10 +146,8 @@ func (t *traffic) missingFromStore(s *storage, send *request, p *poll) []claim.C
 		return []claim.Claim{c}
 	case read != nil && read.Stale() && !holds(w.Key, read.Value, send) && holds(w.Key, held(read), send):
 		return []claim.Claim{{Mechanism: claim.StaleRead, Events: eventOf(read), Text: stored + ". " + read.StaleText() + "."}}
-	case read != nil && read.At < w.At:
-		return []claim.Claim{{Mechanism: claim.Late, Events: eventOf(read), Text: fmt.Sprintf(
-			" %s stored it in %s only at %s, after %s had read that key at %s.", w.Node, place(w),
-			report.Seconds(w.At, read.At), p.node, report.Seconds(read.At, w.At))}}
+	case read != nil && slices.Contains(s.reads[:s.readsBefore], read):
+		return []claim.Claim{readTooEarly(read, w, send)}
 	case read != nil && holds(w.Key, read.Value, send):
 		return []claim.Claim{{Mechanism: claim.WrongReply, Events: eventOf(read), Text: fmt.Sprintf(
 			"%s, and %s read %s from there during the poll, but left the entry out of the reply.", stored, p.node, clip(read.Value))}}

@@ -42,7 +42,7 @@ func (t *traffic) wrongOffset(first, second *request) *finding {
 	}
 	f.causes = slices.Concat(f.causes, staleRead(second, accesses), rejected(second, accesses), rejected(first, accesses),
 		rejectedOffset(first, second, accesses), unconditionalWrite(first, second, accesses), t.removedFromLog(first, second),
-		t.notWritten(first, second, accesses))
+		t.notWritten(first, second, accesses), t.neverWritten(first, second, accesses))
 	return f
 }
 
@@ -142,7 +142,8 @@ func staleRead(send *request, accesses []*stores.Access) []claim.Claim {
 	return nil
 }
 
-// unconditionalWrite proposes a write for one send that replaced the write for the other, which came after the node's read.
+// unconditionalWrite proposes a write for one send that replaced the write for the other, which came after the
+// node's last read of that key.
 func unconditionalWrite(first, second *request, accesses []*stores.Access) []claim.Claim {
 	for i, w := range accesses {
 		for _, pair := range [][2]*request{{second, first}, {first, second}} {
@@ -152,11 +153,15 @@ func unconditionalWrite(first, second *request, accesses []*stores.Access) []cla
 				continue
 			}
 			for _, r := range slices.Backward(accesses[:i]) {
-				if r.Type == "read" && send.made(r) && place(r) == place(w) && r.Value != w.Held.Value {
-					return []claim.Claim{{Mechanism: claim.LostUpdate, Events: eventOf(w), Text: fmt.Sprintf(
-						" Key %s changed between a read of %s and its write at %s. Unlike a cas, a write succeeds even then.",
-						clip(w.Key), w.Node, report.Seconds(w.At))}}
+				if r.Type != "read" || !send.made(r) || place(r) != place(w) {
+					continue
 				}
+				if held(r) == w.Held.Value {
+					break
+				}
+				return []claim.Claim{{Mechanism: claim.LostUpdate, Events: eventOf(w), Text: fmt.Sprintf(
+					" Key %s changed between a read of %s and its write at %s. Unlike a cas, a write succeeds even then.",
+					clip(w.Key), w.Node, report.Seconds(w.At))}}
 			}
 		}
 	}
@@ -207,4 +212,28 @@ func (t *traffic) notWritten(first, second *request, accesses []*stores.Access) 
 		return nil
 	}
 	return []claim.Claim{{Mechanism: claim.NotKept, Text: " No node changed a store from the first request until the second."}}
+}
+
+// neverWritten proposes a key that is named after the log and was read during both sends, but that no node ever wrote.
+func (t *traffic) neverWritten(first, second *request, accesses []*stores.Access) []claim.Claim {
+	var reads []*stores.Access
+	for _, a := range accesses {
+		if a.Type == "read" && a.Held == nil && second.made(a) && roleOf(a.Key, second) == ofKey &&
+			slices.ContainsFunc(accesses, func(b *stores.Access) bool { return b != a && first.made(b) && place(b) == place(a) }) {
+			reads = append(reads, a)
+		}
+	}
+	if len(reads) == 0 || t.Run.Sampled > 0 {
+		return nil
+	}
+	t.replay(0, claim.Forever, func(w *stores.Access) {
+		if w.Wrote {
+			reads = slices.DeleteFunc(reads, func(r *stores.Access) bool { return r.Store == w.Store && r.Key == w.Key })
+		}
+	})
+	if len(reads) == 0 {
+		return nil
+	}
+	return []claim.Claim{{Mechanism: claim.NotKept, Events: eventOf(reads[0]),
+		Text: fmt.Sprintf(" During both sends, %s was read and did not exist. No node wrote that key in the whole run.", place(reads[0]))}}
 }

@@ -16,8 +16,8 @@ import (
 // logNode is a kafka node that combines a way to choose offsets with a way to keep entries. The zero value is correct: it
 // takes offsets from a counter in lin-kv, and keeps each entry in a key of its own.
 type logNode struct {
-	offsets string // "memory", "write" (without a cas), "no retry" (of a rejected cas), or "commits" (overwrite the counter)
-	entries string // "memory", "joined" (a key without a separator), "last" (only one for each log), or "late"
+	offsets string // "memory", "write" (without a cas), "no retry" (of a rejected cas), "commits" (overwrite the counter), or "unset" (never write it)
+	entries string // "memory", "joined" (a key without a separator), "last" (only one for each log), "late", or "after reply"
 	polls   string // "reversed", "gaps" (continue after a missing entry), "from 0", or "shifted" (offsets are one too high)
 }
 
@@ -41,6 +41,10 @@ func (c logNode) program(n *node) func(*message) {
 		}
 		n.read("next/"+key, func(old *message) {
 			offset := decode[int](old.Value)
+			if c.offsets == "unset" {
+				done(offset)
+				return
+			}
 			if c.offsets == "write" {
 				n.write("next/"+key, offset+1, nil, func() { done(offset) })
 				return
@@ -62,6 +66,9 @@ func (c logNode) program(n *node) func(*message) {
 			done()
 		case "last":
 			n.write(name(key, offset), [][2]int{{offset, msg}}, nil, done)
+		case "after reply":
+			done()
+			n.after(time.Duration(1-offset%2)*300*time.Millisecond, func() { n.write(name(key, offset), msg, nil, func() {}) })
 		case "late":
 			n.after(time.Duration(1-offset%2)*300*time.Millisecond, func() { n.write(name(key, offset), msg, nil, done) })
 		default:
@@ -141,7 +148,7 @@ var logCauses = map[string]string{
 	"rejected cas":     `rejected (a|the) cas`,
 	"collision":        `It was handling .* and no send to key|has the same name in the store|had asked it to commit`,
 	"overwritten":      `That removed|stored it in .* overwrote .* of lin-kv at [\d.]+ s\.$`,
-	"not stored":       `wrote only single numbers|No node wrote to a store|No node changed a store`,
+	"not stored":       `wrote only single numbers|No node wrote to a store|No node changed a store|No node wrote that key`,
 	"stored late":      `stored it in .* only at`,
 	"left out":         `left the entry out|did not read that key`,
 	"unsorted":         `must increase`,
@@ -167,6 +174,8 @@ func TestClassicKafkaMistakesAreNamed(t *testing.T) {
 		{logNode{entries: "joined"}, 2, "", "collision"},
 		{logNode{entries: "last"}, 2, "", "overwritten"},
 		{logNode{entries: "late", polls: "gaps"}, 2, "", "stored late"},
+		{logNode{entries: "after reply", polls: "gaps"}, 2, "", "stored late"},
+		{logNode{offsets: "unset"}, 2, "", "not stored"},
 		{logNode{polls: "reversed"}, 1, "", "unsorted"},
 		{logNode{polls: "from 0"}, 1, "", "too early"},
 		{logNode{polls: "shifted"}, 1, "", "other offset"},

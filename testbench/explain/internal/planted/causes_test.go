@@ -1,0 +1,139 @@
+package planted
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+)
+
+// floatIDs counts upwards from a large number, and sends each ID as a float64.
+func floatIDs(n *node) func(*message) {
+	id := int64(1) << 56
+	return func(m *message) {
+		id += 12
+		n.reply(m, object{"id": float64(id)})
+	}
+}
+
+// missingTotal reads a key that nobody creates, and passes the store's error on.
+func missingTotal(n *node) func(*message) {
+	return func(m *message) {
+		n.read("total", func(*message) { n.fail(m, 20) })
+	}
+}
+
+// eagerRegisters applies each operation of a transaction to lin-kv on its own, slowly.
+func eagerRegisters(n *node) func(*message) {
+	var apply func(m *message, i int)
+	apply = func(m *message, i int) {
+		next := func() { n.after(100*time.Millisecond, func() { apply(m, i+1) }) }
+		switch {
+		case i == len(m.Txn):
+			n.reply(m, object{"txn": m.Txn})
+		case m.Txn[i][0] == "w":
+			n.write(fmt.Sprint(m.Txn[i][1]), m.Txn[i][2], nil, next)
+		default:
+			n.read(fmt.Sprint(m.Txn[i][1]), func(reply *message) {
+				if reply.Value != nil {
+					m.Txn[i][2] = reply.Value
+				}
+				next()
+			})
+		}
+	}
+	return func(m *message) { apply(m, 0) }
+}
+
+// forgetfulLog gives every message the offset 0. One send at a time, it appends the entry to a list in lin-kv.
+func forgetfulLog(n *node) func(*message) {
+	var queue []*message
+	var appendNext func()
+	appendNext = func() {
+		m := queue[0]
+		key := decode[string](m.Key)
+		n.read(key, func(old *message) {
+			n.write(key, append(decode[[][2]int](old.Value), [2]int{0, m.Msg}), nil, func() {
+				n.reply(m, object{"offset": 0})
+				if queue = queue[1:]; len(queue) > 0 {
+					appendNext()
+				}
+			})
+		})
+	}
+	return func(m *message) {
+		switch m.Type {
+		case "send":
+			if queue = append(queue, m); len(queue) == 1 {
+				n.after(300*time.Millisecond, appendNext)
+			}
+		case "poll":
+			n.reply(m, object{"msgs": object{}})
+		default:
+			n.reply(m, object{"offsets": object{}})
+		}
+	}
+}
+
+// twiceTold sends each value to its peers, and once more in a message of another type with the given form.
+func twiceTold(form func(value int) any) program {
+	return func(n *node) func(*message) {
+		values := []int{}
+		return func(m *message) {
+			switch m.Type {
+			case "broadcast":
+				values = append(values, m.Message)
+				n.reply(m, object{})
+				for _, peer := range n.peers() {
+					n.send(peer, object{"type": "copy", "message": m.Message})
+					n.after(time.Millisecond, func() { n.send(peer, object{"type": "again", "extra": form(m.Message)}) })
+				}
+			case "copy":
+				values = append(values, m.Message)
+			case "read":
+				n.reply(m, object{"messages": values})
+			case "topology":
+				n.reply(m, object{})
+			}
+		}
+	}
+}
+
+func TestExplanationsFollowTheMessages(t *testing.T) {
+	inList := twiceTold(func(v int) any { return []int{v} })
+	alone := twiceTold(func(v int) any { return v })
+	for name, c := range map[string]struct {
+		scenario
+		want, never string
+	}{
+		"rounded IDs": {scenario{workload: "unique-ids", program: floatIDs, nodes: 1}, `16 apart .* were rounded`, "could not"},
+		"error of a store": {scenario{workload: "g-counter", program: missingTotal},
+			`lin-kv rejected a read of key "total" by n\d with the same error.* No node wrote that key`, "could not"},
+		"read before each write": {scenario{workload: "kafka", program: forgetfulLog, nodes: 1}, `given to two messages`, "changed between"},
+		"value in another list":  {scenario{workload: "broadcast", program: inList, faults: "partition"}, `retransmission at .* was lost too`, "never retransmitted"},
+		"value in another field": {scenario{workload: "broadcast", program: alone, faults: "partition"}, `again in the same field`, "never retransmitted"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			for _, texts := range c.failures(t, 2) {
+				if !regexp.MustCompile(c.want).MatchString(texts[0]) || strings.Contains(texts[0], c.never) {
+					t.Error(texts[0])
+				}
+			}
+		})
+	}
+}
+
+func TestIntermediateReadIsFollowedThroughTheStore(t *testing.T) {
+	s, found := scenario{workload: "txn-rw-register", program: eagerRegisters}, 0
+	for _, texts := range s.failures(t, 4) {
+		if strings.Contains(texts[0], "an intermediate value") {
+			if found++; !strings.Contains(texts[0], "while T2 was open") {
+				t.Error(texts[0])
+			}
+		}
+	}
+	if found == 0 {
+		t.Error("no run has an intermediate read")
+	}
+}

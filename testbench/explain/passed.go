@@ -1,0 +1,98 @@
+package explain
+
+import (
+	"fmt"
+	"slices"
+
+	"eddy/internal/jsontext"
+	"eddy/internal/lazy"
+	"eddy/testbench/explain/internal/claim"
+	"eddy/testbench/explain/internal/payload"
+	"eddy/testbench/explain/stores"
+	"eddy/trace"
+	"eddy/workload/checker"
+	"eddy/workload/report"
+)
+
+// This file explains replies to clients that repeat what a store had replied: an error, or an uncommitted value.
+
+// passedOnError proposes that a request failed with the error that a store had just sent to its node.
+func (d *diagnosis) passedOnError() []claim.Claim {
+	if len(d.requests) == 0 || d.requests[0].errorCode == "" || d.witness != nil && d.witness.Kind != checker.Unreadable {
+		return nil
+	}
+	x := &d.requests[0]
+	same := make(map[string]bool) // the names of the messages with that error to the node
+	err := d.Run.EachMessage(func(m *trace.Message) error {
+		if m.Kind == trace.MessageSent && m.Dest == x.node && x.sent <= m.At && m.At <= x.replied && errorCode(m.Body) == x.errorCode {
+			same[m.Name()] = true
+		}
+		return nil
+	})
+	if err != nil || len(same) == 0 {
+		return nil
+	}
+	var rejected *stores.Access
+	written := make(map[[2]string]bool) // by store and key
+	err = stores.Replay(d.Run, func(a *stores.Access) {
+		if a.Wrote {
+			written[[2]string{a.Store, a.Key}] = true
+		} else if a.Failed && same[a.Reply] {
+			rejected = a
+		}
+	})
+	if err != nil || rejected == nil {
+		return nil
+	}
+	text := fmt.Sprintf("%s While that request was open, %s rejected a %s of key %s by %s with the same error, at %s.",
+		d.facts(""), rejected.Store, rejected.Type, report.Clip(rejected.Key), x.node, report.Seconds(rejected.At))
+	if !written[[2]string{rejected.Store, rejected.Key}] && d.Run.Sampled == 0 {
+		text += " No node wrote that key in the whole run."
+	}
+	return []claim.Claim{{Mechanism: claim.WrongReply, Text: text}}
+}
+
+// errorCode returns the code of an error message, or "" for other messages.
+func errorCode(body []byte) string {
+	if string(jsontext.Field(body, "type")) != `"error"` {
+		return ""
+	}
+	return string(jsontext.Field(body, "code"))
+}
+
+// dirtyValue matches the value and the key in the checker's description of an aborted or intermediate read.
+var dirtyValue = lazy.Regexp(`^T1 read (\S+) from key ([^\s,]+),`)
+
+// dirtyRead proposes that the value of an aborted or intermediate read (G1a, G1b) passed through a store while the
+// transaction that wrote it was open.
+func (d *diagnosis) dirtyRead() (all []claim.Claim) {
+	w := d.witness
+	if d.Run == nil || d.NodeOf == nil || w.Kind != "G1a" && w.Kind != "G1b" || len(w.Events) != 2 || len(w.Because) == 0 {
+		return nil
+	}
+	match := dirtyValue().FindStringSubmatch(w.Because[0])
+	if match == nil {
+		return nil
+	}
+	reader, writer, value, key := w.Events[0], w.Events[1], match[1], match[2]
+	during := func(a *stores.Access, txn checker.Event) bool {
+		return a.Node == d.NodeOf(txn.Process) && txn.Time <= a.At && a.At <= txn.Answered
+	}
+	var write *stores.Access
+	err := stores.ReplayUntil(d.Run, reader.Answered, func(a *stores.Access) {
+		switch {
+		case all != nil || !hasToken(a.Key, key) || !slices.Contains(payload.Scalars([]byte(a.Value)), value):
+		case a.Wrote && during(a, writer):
+			write = a
+		case a.Type == "read" && write != nil && during(a, reader) && a.Store == write.Store && a.Key == write.Key && a.Value == write.Value:
+			text := fmt.Sprintf("%s %s stored %s in key %s of %s at %s, while T2 was open, and %s read it from there at %s, during T1. T2 ended at %s.",
+				d.failure, write.Node, report.Clip(a.Value), report.Clip(a.Key), a.Store, report.Seconds(write.At, a.At), a.Node,
+				report.Seconds(a.At, write.At, writer.Answered), report.Seconds(writer.Answered, a.At))
+			all = []claim.Claim{{Mechanism: claim.WrongReply, Text: text, Events: []claim.Event{storeReply(write), storeReply(a)}}}
+		}
+	})
+	if err != nil {
+		d.warn(err)
+	}
+	return all
+}

@@ -1,0 +1,45 @@
+package explain
+
+import (
+	"fmt"
+	"math"
+	"strconv"
+
+	"eddy/workload/history"
+	"eddy/workload/report"
+)
+
+// roundedIDsMin is the number of different IDs that must look rounded. At most every second integer above 2^53 does.
+const roundedIDsMin = 16
+
+// roundedIDs returns sentences about a duplicated ID above 2^53, if all such IDs of the run have exactly the digits with
+// which a float64 is printed. Otherwise it returns "".
+func roundedIDs(h history.History, duplicate string) string {
+	id, large := largeNumber(duplicate)
+	if !large {
+		return ""
+	}
+	ids := make(map[float64]bool)
+	for i := range h {
+		text := string(h[i].Value)
+		if f, large := largeNumber(text); large && h[i].Type == history.OK {
+			if text != strconv.FormatFloat(f, 'f', -1, 64) && text != strconv.FormatFloat(f, 'e', -1, 64) {
+				return ""
+			}
+			ids[f] = true
+		}
+	}
+	if len(ids) < roundedIDsMin {
+		return ""
+	}
+	gap := math.Nextafter(math.Abs(id), math.Inf(1)) - math.Abs(id)
+	return fmt.Sprintf(" All %s different IDs above 2^53 have the digits of a float64, whose values are %.0f apart at this size."+
+		" Eddy infers that the IDs were rounded, as happens when a JSON number is decoded into a float64. A string keeps all digits.",
+		report.Grouped(len(ids)), gap)
+}
+
+// largeNumber parses a number, and reports whether it is beyond the range in which a float64 holds every integer.
+func largeNumber(text string) (f float64, large bool) {
+	f, err := strconv.ParseFloat(text, 64)
+	return f, err == nil && math.Abs(f) > 1<<53
+}
