@@ -210,3 +210,17 @@ func TestPartitionIsNamedOnlyIfAMessageWasLost(t *testing.T) {
 		}
 	}
 }
+
+func TestErrorOfAStoreIsNamedIfTheReplyHasItsCode(t *testing.T) {
+	for code, named := range map[string]bool{"20": true, "13": false} {
+		h, messages := echoed(`{"type":"error","code":` + code + `,"in_reply_to":1}`)
+		out := outcomeOf(t, checker.Results{}, h, slices.Insert(messages, 2,
+			`1 send 5 n0 lin-kv {"type":"read","key":"total","msg_id":1}`,
+			`1 send 6 lin-kv n0 {"type":"error","code":20,"in_reply_to":1}`)...)
+		Of(out.Meta.Dir, out)
+		want := `lin-kv rejected a read of key "total" by n0 with the same error, at 0.001 s. No node wrote that key in the whole run.`
+		if strings.HasSuffix(out.Meta.Cause, want) != named {
+			t.Errorf("code %s: %s", code, out.Meta.Cause)
+		}
+	}
+}

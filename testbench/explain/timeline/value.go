@@ -109,10 +109,14 @@ func TraceWrite(r *trace.Run, key, value string) (*ValueTrace, error) {
 }
 
 // sortOutOtherFields keeps the transfers in other lists only if they add to those in the usual fields. Nodes that log
-// what they learn use no other fields.
+// what they learn use no other fields. A list may also hold counters, so it does not prove that its receiver had the
+// value unless a reply of that node confirms it.
 func (v *ValueTrace) sortOutOtherFields() {
 	lists := !v.hasStates && slices.ContainsFunc(v.Transfers, func(t Transfer) bool { return t.field == usualField })
 	v.Transfers = slices.DeleteFunc(v.Transfers, func(t Transfer) bool {
+		if t.field == otherList && t.Delivered && !slices.ContainsFunc(v.replies, func(a Arrival) bool { return a.Node == t.Dest }) {
+			t.field = otherField
+		}
 		if lists && t.field == otherField {
 			v.mentions = append(v.mentions, t)
 		}

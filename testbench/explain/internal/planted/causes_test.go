@@ -3,6 +3,7 @@ package planted
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -14,13 +15,6 @@ func floatIDs(n *node) func(*message) {
 	return func(m *message) {
 		id += 12
 		n.reply(m, object{"id": float64(id)})
-	}
-}
-
-// missingTotal reads a key that nobody creates, and passes the store's error on.
-func missingTotal(n *node) func(*message) {
-	return func(m *message) {
-		n.read("total", func(*message) { n.fail(m, 20) })
 	}
 }
 
@@ -87,12 +81,16 @@ func twiceTold(form func(value int) any) program {
 				n.reply(m, object{})
 				for _, peer := range n.peers() {
 					n.send(peer, object{"type": "copy", "message": m.Message})
-					n.after(time.Millisecond, func() { n.send(peer, object{"type": "again", "extra": form(m.Message)}) })
+					n.after(time.Millisecond, func() { n.send(peer, object{"type": "again", "key": form(m.Message)}) })
 				}
 			case "copy":
 				values = append(values, m.Message)
+			case "again":
+				if m.Key[0] == '[' {
+					values = append(values, decode[[]int](m.Key)...)
+				}
 			case "read":
-				n.reply(m, object{"messages": values})
+				n.reply(m, object{"messages": append([]int{}, slices.Compact(slices.Sorted(slices.Values(values)))...)})
 			case "topology":
 				n.reply(m, object{})
 			}
@@ -107,9 +105,7 @@ func TestExplanationsFollowTheMessages(t *testing.T) {
 		scenario
 		want, never string
 	}{
-		"rounded IDs": {scenario{workload: "unique-ids", program: floatIDs, nodes: 1}, `16 apart .* were rounded`, "could not"},
-		"error of a store": {scenario{workload: "g-counter", program: missingTotal},
-			`lin-kv rejected a read of key "total" by n\d with the same error.* No node wrote that key`, "could not"},
+		"rounded IDs":            {scenario{workload: "unique-ids", program: floatIDs, nodes: 1}, `16 apart .* were rounded`, "could not"},
 		"read before each write": {scenario{workload: "kafka", program: forgetfulLog, nodes: 1}, `given to two messages`, "changed between"},
 		"value in another list":  {scenario{workload: "broadcast", program: inList, faults: "partition"}, `retransmission at .* was lost too`, "never retransmitted"},
 		"value in another field": {scenario{workload: "broadcast", program: alone, faults: "partition"}, `again in the same field`, "never retransmitted"},
