@@ -3,6 +3,7 @@ package logs
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"eddy/actor/node/wire"
 	"eddy/testbench/explain/internal/claim"
@@ -92,12 +93,15 @@ func (t *traffic) whyMissing(send *request, p *poll) []claim.Claim {
 	return all
 }
 
+// storeDelayMax is how long after the replies a late write is looked for. It saves reading the rest of a long run.
+const storeDelayMax = 2 * time.Second
+
 // storedAfterPoll proposes that a key which a poll had read received the message of a send only after the poll's reply.
 func (t *traffic) storedAfterPoll(s *storage, send *request, p *poll) (all []claim.Claim) {
 	if len(s.reads) == 0 {
 		return nil
 	}
-	t.replay(p.replied, claim.Forever, func(w *stores.Access) {
+	t.replay(p.replied, max(p.replied, send.replied)+storeDelayMax, func(w *stores.Access) {
 		if all != nil || !w.Wrote || !holds(w.Key, w.Value, send) || holds(w.Key, held(w), send) {
 			return
 		}
