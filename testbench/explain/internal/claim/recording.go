@@ -88,7 +88,7 @@ func Stops(problems []checker.Problem) (all []Stop) {
 }
 
 // endlessLoop matches the description of an exit that the simulator has forced.
-var endlessLoop = lazy.Regexp(`^exited [a-z ]*with (a [a-z ]+ never waits)`)
+var endlessLoop = lazy.Regexp(`^exited [a-z ]*with (a (?:goroutine|loop) that [a-z ]+)`)
 
 func stopOf(p *checker.Problem, node string, at time.Duration) Stop {
 	s, when := Stop{Node: node, At: at, Exited: p.Kind == checker.Exit}, report.Seconds(at)
