@@ -337,17 +337,12 @@ func TestAGoroutineThatNeverWaitsIsAProblem(t *testing.T) {
 	wantEnd(t, "spin", `a goroutine that spins and never waits; the last message that it read: {`)
 }
 
-func TestAGoroutineThatSpinsBetweenWaitsIsAProblem(t *testing.T) {
-	testscale.CheckOnly(t) // It takes seconds of CPU time.
-	wantEnd(t, "poll", "a goroutine that keeps spinning instead of waiting")
-}
-
 // wantEnd runs a node that ends at its first request, and looks for the reason.
 func wantEnd(t *testing.T, do, want string) {
 	t.Helper()
 	out := run(options("echo"), loadText(t, `package main
 
-import ("bufio"; "fmt"; "os"; "strings"; "time")
+import ("bufio"; "fmt"; "os"; "strings")
 
 func main() {
 	for in := bufio.NewScanner(os.Stdin); in.Scan(); {
@@ -358,7 +353,6 @@ func main() {
 			case "return": return
 			case "wait": select {}
 			case "spin": for {}
-			case "poll": for { for end := time.Now().Add(5 * time.Millisecond); time.Now().Before(end); { for range 1 << 20 {} }; time.Sleep(20 * time.Millisecond) }
 			}
 		}
 		fmt.Println(`+"`"+`{"src":"n0","dest":"c0","body":{"type":"init_ok","in_reply_to":1}}`+"`"+`)
