@@ -179,3 +179,48 @@ func isolationText(out *testbench.Outcome) string {
 	}
 	return ""
 }
+
+func TestCrashComesBeforeTheMessagesThatItLeftUnpolled(t *testing.T) {
+	w := checker.Witness{Kind: "unseen", Note: "key 8: 1 message acknowledged but never polled: 1", Events: []checker.Event{{Index: 1}}}
+	exit := checker.Problem{Node: "n0", Kind: checker.Exit, First: time.Second}
+	dir, out := kafkaRun(t, w, exit)
+	Of(dir, out)
+	if want := "n0 exited at 1.000 s. Eddy infers that this led to the failure: " + w.Note + "."; out.Meta.Cause != want {
+		t.Error(out.Meta.Cause)
+	}
+	exit.Node = "n1"
+	dir, out = kafkaRun(t, w, exit)
+	if Of(dir, out); strings.Contains(out.Meta.Cause, "led to") {
+		t.Errorf("the exit of another node is blamed: %s", out.Meta.Cause)
+	}
+}
+
+func TestPartitionIsNamedOnlyIfAMessageWasLost(t *testing.T) {
+	h, messages := echoed(`{"type":"echo_ok","echo":"b","in_reply_to":1}`)
+	h = append(h, history.Op{Index: 2, Process: history.Nemesis, Type: history.Info, F: "start-partition"})
+	passes := func(testbench.Options, testbench.Recorder) testbench.Outcome {
+		return testbench.Outcome{Results: checker.Results{Valid: checker.Valid}}
+	}
+	for _, lost := range [][]string{nil, {`4 send 2 n0 n1 {"type":"copy"}`, `4 lost 2 n0 n1 "partition"`}} {
+		out := outcomeOf(t, checker.Results{Net: &checker.Net{}}, h, slices.Concat(messages, lost)...)
+		out.Options.Nemesis = []string{"partition"}
+		OfSimulated(func() (*trace.Run, error) { return trace.Open(out.Meta.Dir) }, passes, out)
+		if strings.Contains(out.Meta.Cause, "without --nemesis partition") != (lost != nil) {
+			t.Errorf("lost %q: %s", lost, out.Meta.Cause)
+		}
+	}
+}
+
+func TestErrorOfAStoreIsNamedIfTheReplyHasItsCode(t *testing.T) {
+	for code, named := range map[string]bool{"20": true, "13": false} {
+		h, messages := echoed(`{"type":"error","code":` + code + `,"in_reply_to":1}`)
+		out := outcomeOf(t, checker.Results{}, h, slices.Insert(messages, 2,
+			`1 send 5 n0 lin-kv {"type":"read","key":"total","msg_id":1}`,
+			`1 send 6 lin-kv n0 {"type":"error","code":20,"in_reply_to":1}`)...)
+		Of(out.Meta.Dir, out)
+		want := `lin-kv rejected a read of key "total" by n0 with the same error, at 0.001 s. No node wrote that key in the whole run.`
+		if strings.HasSuffix(out.Meta.Cause, want) != named {
+			t.Errorf("code %s: %s", code, out.Meta.Cause)
+		}
+	}
+}
