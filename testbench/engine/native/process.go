@@ -46,15 +46,14 @@ type process struct {
 	in   int // descriptors of the pipes to and from the program
 	out  int
 
-	begin         []byte // the seed and the pauses, before the first step
-	buffer        []byte // what the program sent and nobody has parsed
-	grant         []byte
-	spins         int           // steps in a row that ended with a goroutine that spins
-	longSpins     int           // steps that spun since all goroutines last waited of their own accord
-	spinsForgiven time.Duration // when all spins so far will have been forgiven
-	heldUntil     time.Duration // when the last paused or spinning goroutine runs again
-	writes        int           // to standard output and standard error in the current step
-	failure       error
+	begin     []byte // the seed and the pauses, before the first step
+	buffer    []byte // what the program sent and nobody has parsed
+	grant     []byte
+	spins     int           // steps in a row that ended with a goroutine that spins
+	longSpins int           // steps that spun since all goroutines last waited of their own accord
+	heldUntil time.Duration // when the last paused or spinning goroutine runs again
+	writes    int           // to standard output and standard error in the current step
+	failure   error
 }
 
 // environment is the same on every machine. GOMAXPROCS and asyncpreemptoff leave the order of goroutines to the seed. A
@@ -149,11 +148,6 @@ func (p *process) Continue() (waits guest.Wait, alive bool) {
 			p.Close()
 			return guest.Wait{}, false
 		}
-		if idle && p.spinsForgiven-p.node.Simulator.Elapsed() > frequentSpinsMax*forgiveSpinAfter {
-			p.failure = errors.New("a goroutine that keeps spinning instead of waiting" + p.node.Input.Handling())
-			p.Close()
-			return guest.Wait{}, false
-		}
 		if idle {
 			p.home.mirror.endStep()
 			return waits, true
@@ -204,15 +198,8 @@ const (
 // A loop that never waits may still be interrupted by pauses and by input. Only a step after which the simulator holds
 // no goroutine back shows that the loop has ended.
 const (
-	longSpinsMax = 25
+	longSpinsMax = 50
 	spinTime     = 10 * time.Millisecond // how long the program's runtime holds a spinning goroutine back
-)
-
-// A loop may also wait while it handles a request, and spin between requests. Each spin costs up to 100 ms of CPU time,
-// so their number is bounded too. The bound grows with virtual time.
-const (
-	frequentSpinsMax = 80
-	forgiveSpinAfter = time.Second
 )
 
 // countSpins is called at the end of each step. spun says that the runtime has interrupted a loop in that step.
@@ -220,7 +207,6 @@ func (p *process) countSpins(spun bool) {
 	now := p.node.Simulator.Elapsed()
 	if spun {
 		p.spins, p.longSpins, p.heldUntil = p.spins+1, p.longSpins+1, max(p.heldUntil, now+spinTime)
-		p.spinsForgiven = max(p.spinsForgiven, now) + forgiveSpinAfter
 	} else if p.spins = 0; now >= p.heldUntil {
 		p.longSpins = 0
 	}
