@@ -337,10 +337,22 @@ func TestAGoroutineThatNeverWaitsIsAProblem(t *testing.T) {
 	wantEnd(t, "spin", `a goroutine that spins and never waits; the last message that it read: {`)
 }
 
+func TestInputDoesNotHideAGoroutineThatNeverWaits(t *testing.T) {
+	testscale.CheckOnly(t)
+	o := options("echo")
+	o.Rate, o.Concurrency = 500, "1000"
+	wantEndOf(t, o, "background", "a goroutine that spins and never waits")
+}
+
 // wantEnd runs a node that ends at its first request, and looks for the reason.
 func wantEnd(t *testing.T, do, want string) {
 	t.Helper()
-	out := run(options("echo"), loadText(t, `package main
+	wantEndOf(t, options("echo"), do, want)
+}
+
+func wantEndOf(t *testing.T, o testbench.Options, do, want string) {
+	t.Helper()
+	out := run(o, loadText(t, `package main
 
 import ("bufio"; "fmt"; "os"; "strings")
 
@@ -353,6 +365,7 @@ func main() {
 			case "return": return
 			case "wait": select {}
 			case "spin": for {}
+			case "background": go func() { for {} }(); for in.Scan() {}
 			}
 		}
 		fmt.Println(`+"`"+`{"src":"n0","dest":"c0","body":{"type":"init_ok","in_reply_to":1}}`+"`"+`)
