@@ -37,6 +37,7 @@ func faultyOptions(seed uint64) testbench.Options {
 	o := testbench.Defaults(eddy.Workloads)
 	o.Workload, o.NodeCount, o.Rate, o.TimeLimit, o.Seed = "broadcast", 5, 20, 10*time.Second, seed
 	o.LatencyMs, o.Nemesis, o.NemesisInterval = 50, []string{"partition", "loss"}, 2*time.Second
+	o.NoActorChecks = true // An invariant would stop the run before a value is lost.
 	return o
 }
 

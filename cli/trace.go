@@ -392,7 +392,12 @@ func nodesWithoutLog(run *trace.Run) []string {
 	if !known {
 		return nil
 	}
-	return slices.DeleteFunc(made.Layout().Nodes(), func(node string) bool {
+	nodes := made.Layout().Nodes()
+	missing := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool {
 		return slices.ContainsFunc(run.Logs, func(log string) bool { return strings.HasPrefix(filepath.Base(log), node+".") })
 	})
+	if len(missing) == len(nodes) { // The manifest does not describe these logs.
+		return nil
+	}
+	return missing
 }

@@ -45,7 +45,7 @@ func (r *Runs) checkPatterns(c *Configuration, v *many.Verdict) {
 		return
 	}
 	if r.patterns == nil {
-		r.patterns = make(patternChecks)
+		r.patterns = &patternChecks{}
 	}
 	r.patterns.take(c, v)
 	if err := r.patterns.err(); err != nil && r.Of.Processes && !r.warned {

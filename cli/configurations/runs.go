@@ -33,7 +33,7 @@ type Runs struct {
 	longest  time.Duration // of a run of processes
 	spent    time.Duration // by all runs of processes
 	finished int           // the number of these runs
-	patterns patternChecks
+	patterns *patternChecks
 	warned   bool // about a pattern that has not matched
 	resolved bool // the goal has the figures that the runs measure
 }
@@ -103,7 +103,12 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 }
 
 // Failure returns the error that has ended the runs, or else that of a pattern that has matched in none of them.
-func (r *Runs) Failure() error { return cmp.Or(r.Err, r.patterns.err()) }
+func (r *Runs) Failure() error {
+	if r.Err != nil || r.patterns == nil {
+		return r.Err
+	}
+	return r.patterns.err()
+}
 
 // oneByOne returns the pool for processes, which would compete for the CPU if they ran concurrently. Consecutive jobs
 // belong to different configurations, so that changes in the machine's speed affect all of them. Before each job, the

@@ -18,7 +18,7 @@ var benchUnits = [figures]struct {
 	RequestMedianMs: {"request-median-sec", 1e-3}, RequestP99Ms: {"request-p99-sec", 1e-3}, PerSecond: {"ops/s", 1},
 	CPUPerThousand: {"cpu-sec/op", 1e-3}, PeakMiB: {"peak-B", 1 << 20}, ExcessP95Ms: {"excess-p95-sec", 1e-3},
 	ExcessMedianMs: {"excess-median-sec", 1e-3}, ExcessMaxMs: {"excess-max-sec", 1e-3}, DeepestMailbox: {"deepest-mailbox", 1},
-	RefusedMessages: {"rejected-msgs", 1}, HandlerUs: {"cpu-sec/msg", 1e-6}, BytesPerOp: {"net-B/op", 1},
+	RefusedMessages: {"rejected-msgs", 1}, HandlerUs: {"cpu-sec/msg", 1e-6},
 }
 
 // WriteBenchstat writes each valid run as a line of Go's benchmark format, which benchstat reads. The name of a line has

@@ -46,9 +46,6 @@ var runColumns = []string{"runs", "invalid", "note"}
 
 const figuresBeforeRuns = 3
 
-// firstAppended is the first metric whose columns follow all those that are not metrics, in both files.
-const firstAppended = BytesPerOp
-
 // header returns the names of the columns.
 func (s Sweep) header() (names []string) {
 	for _, axis := range s.Axes {
@@ -58,12 +55,9 @@ func (s Sweep) header() (names []string) {
 		if i == figuresBeforeRuns {
 			names = append(names, runColumns...)
 		}
-		if f == firstAppended {
-			names = append(names, formatColumn, hottestColumn, "busy_share")
-		}
 		names = append(names, about[f].column, about[f].column+intervalSuffix)
 	}
-	return names
+	return append(names, formatColumn, hottestColumn, "busy_share")
 }
 
 // record returns the cells of a row.
@@ -73,13 +67,10 @@ func (r *Row) record() []string {
 		if i == figuresBeforeRuns {
 			cells = append(cells, strconv.Itoa(r.Runs), strconv.Itoa(r.Failed), r.Failure+r.Skipped)
 		}
-		if f == firstAppended {
-			hottest, share := r.hottest()
-			cells = append(cells, strconv.Itoa(csvFormat), hottest, cell(share, 1, 1))
-		}
 		cells = append(cells, cell(r.typical(f), r.Figures[f].N, 1), cell(r.Figures[f].Half, r.Figures[f].N, 2))
 	}
-	return cells
+	hottest, share := r.hottest()
+	return append(cells, strconv.Itoa(csvFormat), hottest, cell(share, 1, 1))
 }
 
 // WriteCSV writes the file.
@@ -146,15 +137,14 @@ func (s Sweep) WriteSeeds(w io.Writer) error {
 	for _, a := range about {
 		header = append(header, a.column)
 	}
-	invalidAt := len(s.Axes) + 1 + int(firstAppended)
-	_ = out.Write(slices.Insert(header, invalidAt, invalidColumn)) // Flush keeps the error
+	_ = out.Write(append(header, invalidColumn)) // Flush keeps the error
 	for _, r := range s.Rows {
 		for _, run := range r.Seeds {
 			record := append(slices.Clone(r.Values), strconv.FormatUint(run.Seed, 10))
 			for _, x := range run.Figures {
 				record = append(record, cell(x, 1, 1))
 			}
-			_ = out.Write(asText(slices.Insert(record, invalidAt, run.Failure)))
+			_ = out.Write(asText(append(record, run.Failure)))
 		}
 	}
 	out.Flush()

@@ -114,7 +114,6 @@ var wording = [figures]struct{ noun, heading string }{
 	ExcessMaxMs:     {"maximum excess latency", "max\nexcess ms"},
 	DeepestMailbox:  {"deepest mailbox", "most msgs\nqueued"},
 	RefusedMessages: {"rejected messages", "rejected\nmsgs"},
-	BytesPerOp:      {"bytes per op", "bytes/op"},
 	HandlerUs:       {"CPU time per message", "CPU µs\nper msg"},
 }
 

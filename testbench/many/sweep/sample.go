@@ -30,7 +30,6 @@ const (
 	DeepestMailbox                // most messages in a mailbox of an actor at once
 	RefusedMessages               // messages that full mailboxes refused or dropped
 	HandlerUs                     // CPU time of a process for each message that its actors handle
-	BytesPerOp                    // bytes in the bodies of messages between nodes, per client operation
 	figures
 )
 
@@ -57,7 +56,6 @@ var about = [figures]struct {
 	DeepestMailbox:  {name: "deepest mailbox", short: "deepest-mailbox", heading: "mailbox", column: "deepest_mailbox", step: 1},
 	RefusedMessages: {name: "refused messages", short: "refused", heading: "rejected", column: "refused_messages", step: 1},
 	HandlerUs:       {name: "handler time", short: "handler-time", heading: "handler", column: "handler_us", step: 0.01, unit: "µs"},
-	BytesPerOp:      {name: "bytes per op", short: "bytes-per-op", heading: "bytes/op", column: "bytes_per_op", step: 0.01},
 }
 
 // Figures lists all figures.
@@ -99,9 +97,6 @@ func Measure(o *testbench.Outcome) Sample {
 	}
 	if net := o.Results.Net; net != nil && net.Servers.MsgsPerOp != nil {
 		s[MessagesPerOp] = float64(*net.Servers.MsgsPerOp)
-		if net.ServerBytes > 0 || net.Servers.MsgCount == 0 { // Maelstrom does not count bytes.
-			s[BytesPerOp] = float64(net.ServerBytesPerOp)
-		}
 	}
 	settles := false
 	if settling, ok := o.Results.Workload.(checker.StableLatencies); ok {
@@ -190,13 +185,13 @@ func (s *Sample) UnmarshalJSON(text []byte) error {
 	if err := json.Unmarshal(text, &values); err != nil {
 		return err
 	}
-	if len(values) < int(BytesPerOp) || len(values) > len(s) { // Earlier versions stop before BytesPerOp.
+	if len(values) != len(s) {
 		return fmt.Errorf("a run has %d metrics: expected %d", len(values), len(s))
 	}
-	for f := range s {
+	for f, value := range values {
 		s[f] = math.NaN()
-		if f < len(values) && values[f] != nil {
-			s[f] = *values[f]
+		if value != nil {
+			s[f] = *value
 		}
 	}
 	return nil

@@ -82,7 +82,7 @@ func (s Sweep) differing() (all []Figure) {
 		}
 	}
 	limit, _ := holm(chances, chance)
-	return slices.DeleteFunc(distinct(slices.Concat(costs, []Figure{BytesPerOp}, Figures())), func(f Figure) bool { return !s.has(f) || lowest[f] > limit })
+	return slices.DeleteFunc(distinct(slices.Concat(costs, Figures())), func(f Figure) bool { return !s.has(f) || lowest[f] > limit })
 }
 
 // important returns all measured metrics, the most important first: those of the goal, then the latencies by which rows
@@ -97,7 +97,7 @@ func (s Sweep) important() []Figure {
 	if slices.ContainsFunc(s.Rows, func(r Row) bool { return r.rejects() }) {
 		rest = append(rest, RefusedMessages)
 	}
-	return slices.DeleteFunc(distinct(slices.Concat(first, rest, []Figure{BytesPerOp}, s.measured())), func(f Figure) bool {
+	return slices.DeleteFunc(distinct(slices.Concat(first, rest, s.measured())), func(f Figure) bool {
 		return f != s.Goal.Objective && !s.has(f)
 	})
 }
