@@ -37,10 +37,26 @@ type recordID struct {
 type record struct {
 	at   journal.Position
 	size int
+	sum  byte
+}
+
+// recordOf describes a record with the given position and text.
+//
+// The journal's own checksums cover whole batches, which are verified at a start and during cleaning. A poll reads
+// single records, so each is verified against a checksum that is kept in memory. It is the sum of the
+// bytes, which changes whenever a single byte does, and misses one in 256 larger faults.
+func recordOf(at journal.Position, text []byte) record {
+	r := record{at: at, size: len(text)}
+	for _, b := range text {
+		r.sum += b
+	}
+	return r
 }
 
 // entry returns an entry that refers to the record.
-func (r record) entry(offset int64) entry { return entry{offset: offset, at: r.at, size: r.size} }
+func (r record) entry(offset int64) entry {
+	return entry{offset: offset, at: r.at, size: r.size, sum: r.sum}
+}
 
 // entryOr is like entry, but returns an entry that holds the value itself if there is no journal.
 func (r record) entryOr(offset int64, value []byte) entry {
@@ -85,8 +101,9 @@ func openDisk(n *node.Node, config Config) (*disk, *restoredState, error) {
 			return err
 		}
 		s.records++
-		d.track(&m, record{at, len(text)})
-		s.apply(d, &m, record{at, len(text)})
+		r := recordOf(at, text)
+		d.track(&m, r)
+		s.apply(d, &m, r)
 		return nil
 	})
 	d.journal.OnWrite(d.clean)
@@ -125,7 +142,7 @@ func (d *disk) save(c *actor.Context[message], m item, done func(r record, err e
 	text := m.encode()
 	m.Value = nil
 	d.journal.AppendAt(c, text, func(at journal.Position, err error) {
-		r := record{at, len(text)}
+		r := recordOf(at, text)
 		if err == nil {
 			d.track(&m, r)
 		}
@@ -185,7 +202,7 @@ func (d *disk) clean(c *actor.Context[message]) {
 			}
 			return d.newest[m.recordID()].at == at
 		}, func(from, to journal.Position, text []byte) {
-			m, r := mustDecodeHeader(text), record{to, len(text)}
+			m, r := mustDecodeHeader(text), recordOf(to, text)
 			d.liveBytes[from.Segment()] -= int64(r.size)
 			d.liveBytes[to.Segment()] += int64(r.size)
 			if m.Type == itemEntry {

@@ -22,7 +22,8 @@ type log struct {
 }
 
 // block holds encoded entries. Each consists of its offset relative to origin, its size with a bit that is set if the
-// value is in the journal, and then either the value or its position relative to base.
+// value is in the journal, and then either the value, or the position of its record relative to base and
+// the record's checksum.
 type block struct {
 	first, last int64            // lower and upper bound of the entries' offsets, inclusive
 	origin      int64            // offsets are encoded relative to origin
@@ -33,9 +34,9 @@ type block struct {
 
 const (
 	minBlockBytes       = 256
-	maxBlockBytes       = 8 << 10 // small enough that a half-empty block wastes little
-	maxIndexBlockBytes  = 1 << 10 // limit for blocks of journal positions; small, because lookups scan a block
-	maxEntryHeaderBytes = 3 * binary.MaxVarintLen64
+	maxBlockBytes       = 8 << 10                   // small enough that a half-empty block wastes little
+	maxIndexBlockBytes  = 1 << 10                   // limit for blocks of journal positions; small, because lookups scan a block
+	maxEntryHeaderBytes = 3 * binary.MaxVarintLen64 // A size is far shorter, which leaves room for the checksum.
 )
 
 // logs holds the logs of a node, by key.
@@ -57,6 +58,7 @@ type entry struct {
 	value  []byte           // compact JSON; nil if it is in the journal
 	at     journal.Position // position of its record in the journal; 0 if value is set
 	size   int              // size of the value or of the record
+	sum    byte             // checksum of the record
 }
 
 // memoryEntry returns an entry that holds its value in memory.
@@ -70,7 +72,8 @@ func compareOffset(e entry, offset int64) int { return cmp.Compare(e.offset, off
 func (b *block) encode(dst []byte, e entry) []byte {
 	dst = binary.AppendUvarint(dst, uint64(e.offset-b.origin))
 	if e.at != 0 {
-		return binary.AppendVarint(binary.AppendUvarint(dst, uint64(e.size)<<1|1), int64(e.at-b.base))
+		dst = binary.AppendVarint(binary.AppendUvarint(dst, uint64(e.size)<<1|1), int64(e.at-b.base))
+		return append(dst, e.sum)
 	}
 	return append(binary.AppendUvarint(dst, uint64(len(e.value))<<1), e.value...)
 }
@@ -85,7 +88,8 @@ func (b *block) decode(at int) (e entry, next int) {
 	if size&1 != 0 {
 		back, n := binary.Varint(b.data[at:])
 		e.at = b.base + journal.Position(back)
-		return e, at + n
+		e.sum = b.data[at+n]
+		return e, at + n + 1
 	}
 	next = at + e.size
 	e.value = b.data[at:next:next]
@@ -150,6 +154,9 @@ func (l *log) put(e entry) bool {
 			size = min(2*cap(l.blocks[i].data), maxIndexBlockBytes)
 		} else if i >= 0 {
 			size = min(2*cap(l.blocks[i].data), maxBlockBytes)
+		}
+		if i >= 0 {
+			l.blocks[i].last = min(l.blocks[i].last, e.offset-1) // The bounds of blocks must not overlap.
 		}
 		i++
 		data := make([]byte, 0, max(size, maxEntryHeaderBytes+len(e.value)))

@@ -125,3 +125,21 @@ func TestLogReadRespectsBudget(t *testing.T) {
 		t.Errorf("unexpected encoding of two entries: %s", page)
 	}
 }
+
+func TestFlippedBitInAFetchedRecordIsAnError(t *testing.T) {
+	m := item{Type: itemEntry, Key: "7", Offset: 44, Value: []byte("2")}
+	text := m.encode()
+	var l log
+	l.put(recordOf(1, text).entry(m.Offset))
+	entries := l.read(0, m.Offset, budget{1, 1})
+	if err := fillValues(entries, [][]byte{text}, nil); err != nil || string(entries[0].value) != "2" {
+		t.Fatalf("the intact record gives %q, %v", entries[0].value, err)
+	}
+	for bit := range 8 * len(text) {
+		damaged := slices.Clone(text)
+		damaged[bit/8] ^= 1 << (bit % 8)
+		if err := fillValues(entries, [][]byte{damaged}, nil); err == nil {
+			t.Errorf("%q was accepted for %q", damaged, text)
+		}
+	}
+}

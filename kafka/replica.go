@@ -2,9 +2,12 @@ package kafka
 
 import (
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
+
+	"go.uber.org/zap"
 
 	"eddy/actor"
 	"eddy/actor/node/journal"
@@ -12,7 +15,8 @@ import (
 
 // replica is this node's copy of every log and every committed offset. It serves polls and lists.
 type replica struct {
-	config    Config `eddy:"-"`
+	config    Config      `eddy:"-"`
+	logger    *zap.Logger `eddy:"-"`
 	logs      logs
 	offsets   *offsets
 	disk      *disk
@@ -27,9 +31,9 @@ type replica struct {
 	reads      map[int64]pendingRead // journal reads in flight, by ID
 }
 
-func newReplica(config Config, d *disk, restored *restoredState) *replica {
+func newReplica(config Config, logger *zap.Logger, d *disk, restored *restoredState) *replica {
 	return &replica{
-		config: config, logs: restored.logs, offsets: restored.offsets, disk: d, forwarded: restored.seen,
+		config: config, logger: logger, logs: restored.logs, offsets: restored.offsets, disk: d, forwarded: restored.seen,
 		late: make(map[string]int), reads: make(map[int64]pendingRead),
 	}
 }
@@ -87,7 +91,9 @@ func (r *replica) poll(c *actor.Context[message], m poll, bound func(key string)
 	for i, key := range keys {
 		l := r.logs[key]
 		r.read(c, l, offsets[key], max(bound(key), l.maxPolled), limit, func(entries []entry, err error) {
-			if err == nil && len(entries) > 0 {
+			if err != nil {
+				r.logger.Warn("cannot read entries for a poll", zap.String("key", key), zap.Error(err))
+			} else if len(entries) > 0 {
 				l.maxPolled = max(l.maxPolled, entries[len(entries)-1].offset)
 				pages[i] = keyValue{key, encodePage(entries)}
 			}
@@ -150,11 +156,15 @@ func (r *replica) finishRead(c *actor.Context[message], m fetched) {
 }
 
 // fillValues decodes records into the values of the entries that are stored in the journal. If err is not nil, it
-// returns err.
+// returns err. It also fails if a record is damaged.
 func fillValues(entries []entry, records [][]byte, err error) error {
 	for i := range entries {
 		if err != nil || entries[i].at == 0 {
 			continue
+		}
+		if e := entries[i]; recordOf(e.at, records[0]).sum != e.sum {
+			return fmt.Errorf("the record of offset %d in segment %d of the journal is damaged: its checksum has changed "+
+				"since it was written", e.offset, e.at.Segment())
 		}
 		var s item
 		err = itemShape.Unmarshal(records[0], &s)

@@ -57,7 +57,7 @@ func newReplicated(
 ) *replicated {
 	r := &replicated{
 		config: config, node: n, peers: p, forwarder: f, disk: d, offsets: restored.offsets,
-		replica: newReplica(config, d, restored), saveFailed: make([]bool, len(p.all)),
+		replica: newReplica(config, n.Log(), d, restored), saveFailed: make([]bool, len(p.all)),
 	}
 	r.replica.declareInvariants(c)
 	switch config.Strategy {

@@ -27,6 +27,9 @@ var ErrGone = errors.New("the segment of this record was dropped")
 
 // Fetch reads the records at the given positions. When the read completes, Fetch passes the result to wrap, and
 // delivers the returned message to the calling actor. Reads do not wait for writes.
+//
+// Checksums cover whole batches, so Fetch does not verify them. A caller that must notice damage between two starts
+// keeps a checksum of each record beside its position.
 func Fetch[M any](c *actor.Context[M], from Records, at []Position, wrap func(records [][]byte, err error) M) {
 	from.fetch(actor.ToMessage(c, func(a actor.Answer[[][]byte]) M { return wrap(a.Value, a.Err) }), at)
 }
