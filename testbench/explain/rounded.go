@@ -12,8 +12,8 @@ import (
 // roundedIDsMin is the number of different IDs that must look rounded. At most every second integer above 2^53 does.
 const roundedIDsMin = 16
 
-// roundedIDs returns sentences about a duplicated ID above 2^53, if all such IDs of the run have exactly the digits with
-// which a float64 is printed. Otherwise it returns "".
+// roundedIDs returns sentences about a duplicated ID above 2^53, if all such IDs of the run have exactly the digits
+// with which a float64 is printed. Otherwise it returns "".
 func roundedIDs(h history.History, duplicate string) string {
 	id, large := largeNumber(duplicate)
 	if !large {
