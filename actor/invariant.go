@@ -129,7 +129,7 @@ type invariant struct {
 	check       func() error
 	sys         *System
 	owner       *core // nil if the system has declared it
-	incarnation int32 // that of the owner
+	incarnation int32 // the owner's incarnation
 	reads       map[address]*reading
 	checks      int // the number of calls of check so far
 	isDue       bool

@@ -115,7 +115,7 @@ type crdtLink struct {
 	pinged     bool          // it was set for a ping
 	silent     bool          // the link has reported peerSilent, and no pong has arrived since
 	pingedAt   time.Duration // when the last ping was sent
-	roundTrip  time.Duration // of the last ping; 0 if unknown
+	roundTrip  time.Duration // round-trip time of the last ping; 0 if unknown
 }
 
 func newCRDTLink(env link.Env[linkCommand, peerSilent], config linkConfig) *crdtLink {

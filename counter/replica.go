@@ -32,7 +32,7 @@ type replica struct {
 	sum        *big.Int      // the sum of all shards; nil if it is out of date
 
 	usualNeighbours []int        // node indices of the neighbours when there are no faults, in ascending order
-	awaited         map[int]bool // those of them that have not sent this incarnation their state yet
+	awaited         map[int]bool // peers that have not sent this incarnation their state yet
 
 	router       *route.Router // chooses the neighbours in a star; nil in a mesh
 	incarnations map[int]int64 // by peer, the incarnation that sent the last message

@@ -150,7 +150,7 @@ type ordered struct {
 	burst   int            // how many operations in a row prefer the same node; 0 without bursts
 	search  *orders.Search // may be nil
 	depths  []int          // for each number of steps, the depth of the search at the last of them
-	length  int            // of the history before the current step
+	length  int            // length of the history before the current step
 
 	open                      bool // the first operation has ended
 	begun                     int

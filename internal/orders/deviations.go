@@ -49,7 +49,7 @@ func ParseOrder(text string) (o Order, err error) {
 	return o, nil
 }
 
-// At returns the choice at a step, of so many choices. If the order names one that does not exist, it returns 0.
+// At returns the choice to make at a step. It returns 0 if the order names a choice that the step does not have.
 func (o Order) At(step, choices int) int {
 	if i, found := slices.BinarySearchFunc(o, step, func(d Deviation, step int) int { return d.Step - step }); found && o[i].Choice < choices {
 		return o[i].Choice
