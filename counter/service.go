@@ -2,6 +2,7 @@ package counter
 
 import (
 	"math/big"
+	"strconv"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 
@@ -17,6 +18,11 @@ type addBody struct {
 
 type readReply struct {
 	Value int64 `json:"value"`
+}
+
+// AppendFields encodes the reply without reflection.
+func (r readReply) AppendFields(dst []byte) []byte {
+	return strconv.AppendInt(append(dst, `"value":`...), r.Value, 10)
 }
 
 // The messages that both strategies handle. Each strategy declares additional message types, in crdt.go and store.go.

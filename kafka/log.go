@@ -118,6 +118,11 @@ func (l *log) blockOf(offset int64) int {
 	return i - 1
 }
 
+// reaches reports whether the log may have an entry at or above an offset.
+func (l *log) reaches(offset int64) bool {
+	return len(l.unsaved) > 0 || len(l.blocks) > 0 && l.blocks[len(l.blocks)-1].last >= offset
+}
+
 // put adds an entry. It reports false if the log already has an entry at that offset, or has dropped the offset.
 func (l *log) put(e entry) bool {
 	if e.offset < l.start {
@@ -259,9 +264,13 @@ func (l *log) scan(from int64, yield func(entry) bool) {
 // budget limits the size of a read. A read always returns its first entry, even if it exceeds the limit.
 type budget struct{ count, bytes int }
 
+// usualPageEntries is the number of entries for which a read allocates memory in advance.
+const usualPageEntries = 16
+
 // read returns the entries with offsets in [from, bound], as many as limit allows.
 func (l *log) read(from, bound int64, limit budget) (entries []entry) {
 	var digits [20]byte
+	entries = make([]entry, 0, min(l.count, limit.count, usualPageEntries))
 	l.scan(from, func(e entry) bool {
 		if e.offset > bound || len(entries) > 0 && (len(entries) >= limit.count || e.size > limit.bytes) {
 			return false
@@ -275,6 +284,11 @@ func (l *log) read(from, bound int64, limit budget) (entries []entry) {
 
 // encodePage encodes entries as [[offset,value],...].
 func encodePage(entries []entry) (page []byte) {
+	size := 0
+	for _, e := range entries {
+		size += len("[123456,],") + len(e.value)
+	}
+	page = slices.Grow(page, size)
 	for i, e := range entries {
 		page = strconv.AppendInt(append(page, "[,"[min(i, 1)], '['), e.offset, 10)
 		page = append(append(append(page, ','), e.value...), ']')

@@ -1,7 +1,6 @@
 package kafka
 
 import (
-	"maps"
 	"slices"
 	"strconv"
 
@@ -49,13 +48,18 @@ const peerType = "kafka"
 
 // check rejects negative offsets.
 func (b *offsetsBody) check() error {
-	for _, key := range slices.Sorted(maps.Keys(b.Offsets)) {
-		if o := b.Offsets[key]; o < 0 {
-			return node.Errorf(maelstrom.MalformedRequest, "offsets: the offset of key %q is %d, expected a "+
-				"non-negative integer", key, o)
+	var negative []string
+	for key, offset := range b.Offsets {
+		if offset < 0 {
+			negative = append(negative, key)
 		}
 	}
-	return nil
+	if len(negative) == 0 {
+		return nil
+	}
+	slices.Sort(negative)
+	return node.Errorf(maelstrom.MalformedRequest, "offsets: the offset of key %q is %d, expected a "+
+		"non-negative integer", negative[0], b.Offsets[negative[0]])
 }
 
 func (m send) reply(offset wire.Appender, err error) {

@@ -79,11 +79,12 @@ func (r *replica) drop(c *actor.Context[message], key string, below int64, keep 
 func (r *replica) poll(c *actor.Context[message], m poll, bound func(key string) int64) {
 	offsets, limit := m.Body.Offsets, r.config.pollBudget(len(m.Body.Offsets))
 	var keys []string
-	for _, key := range slices.Sorted(maps.Keys(offsets)) {
-		if r.logs[key] != nil {
+	for key, from := range offsets {
+		if l := r.logs[key]; l != nil && l.reaches(from) { // Most logs have nothing new.
 			keys = append(keys, key)
 		}
 	}
+	slices.Sort(keys)
 	pages, left := make([]keyValue, len(keys)), len(keys)
 	if left == 0 {
 		m.reply(nil, nil)

@@ -62,6 +62,9 @@ type Environment struct {
 	OnFate func(at time.Duration, m *network.Message, which int, f network.Fate)
 	// Steps, if not nil, is told what the steps of an ordered run touch, as far as that is known only afterwards.
 	Steps *orders.Search
+	// OnLoad, if not nil, is called before the first operation of a run with [Options.OpenLoop], and again when its main
+	// phase is over.
+	OnLoad func(begins bool)
 }
 
 // initTimeout is the default of [Environment.InitTimeout].
@@ -113,9 +116,10 @@ func New(options Options, env Environment) (*Conductor, error) {
 	}
 	c := &Conductor{
 		clock: env.Clock, options: options, workload: w,
-		random: newRandomSources(&options, env.Rand), ended: env.Ended,
+		random: newRandomSources(&options, env.Rand), ended: env.Ended, loadMeter: loadMeter{notify: env.OnLoad},
 		threads: newThreads(options.Workers(), &options), rate: rateMeter{jepsen: env.JepsenPace}, bursts: newBurster(&options),
 	}
+	_, discards := env.Recorder.(Discard)
 	c.network = network.New(network.Config{
 		Latency:       network.Latency{MeanMs: options.LatencyMs, Distribution: options.LatencyDist, Jitter: options.Jitter},
 		Loss:          options.Loss,
@@ -123,6 +127,7 @@ func New(options Options, env Environment) (*Conductor, error) {
 		Preemptions:   options.preemptions(),
 		Spared:        options.Spared,
 		OnFate:        env.OnFate,
+		Recycle:       discards,
 	}, env.Clock, env.Rand, counted{env.Recorder, &c.traffic, &c.work})
 	c.connectParts(env)
 	c.random.reseed(options.Seed, c.network)
@@ -206,7 +211,7 @@ func (c *Conductor) end() {
 		return
 	}
 	if c.phase == phaseMain {
-		c.rate.stop(c.clock.Now())
+		c.stopMeters(c.clock.Now())
 	}
 	c.phase, c.cluster.Ending.Over = phaseOver, true
 	c.ended()
@@ -227,6 +232,15 @@ func (c *Conductor) reporting(id string) *cluster.Node {
 func (c *Conductor) FromNode(id string, line []byte) {
 	if n := c.reporting(id); n != nil {
 		c.cluster.Inspector.Line(n, line)
+		c.endIfMute(n)
+	}
+}
+
+// FromNodeBorrowed is like [Conductor.FromNode], but the caller may reuse line afterwards. Of a long list that repeats
+// an earlier one, only the new elements are copied.
+func (c *Conductor) FromNodeBorrowed(id string, line []byte) {
+	if n := c.reporting(id); n != nil {
+		c.cluster.Inspector.BorrowedLine(n, line)
 		c.endIfMute(n)
 	}
 }

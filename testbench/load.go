@@ -33,8 +33,9 @@ type loadMeter struct {
 	due       []time.Duration // by worker, when its open operation was due; negative if it has none of the main phase
 	latencies histogram.Histogram
 	unserved  int64
-	warm      time.Duration // the end of the warm-up; 0 before the first operation
-	early     int64         // the number of served operations that were due in the warm-up
+	warm      time.Duration     // the end of the warm-up; 0 before the first operation
+	early     int64             // the number of served operations that were due in the warm-up
+	notify    func(begins bool) // see [Environment.OnLoad]
 }
 
 const warmUpMax = 200 * time.Millisecond
@@ -69,12 +70,33 @@ func (m *loadMeter) ended(worker int, done workload.Completion, now, timeout tim
 // reservedOpsMax bounds the entries of the history for which an open-loop run allocates memory in advance.
 const reservedOpsMax = 1 << 20
 
-// reserveHistory allocates the history of an open-loop run, and returns the time after that. Growing it under load would
-// pause the generator for milliseconds, which would count as latency.
-func (c *Conductor) reserveHistory() (now time.Duration) {
+// prepareLoad allocates the history of an open-loop run, and writes to it so that the kernel maps its pages. Doing
+// either under load would pause the generator, which would count as latency.
+func (c *Conductor) prepareLoad() {
 	expected := 2.1 * c.options.Rate * c.options.TimeLimit.Seconds() // An operation has two entries.
-	c.entries.history = slices.Grow(c.entries.history, int(min(expected, reservedOpsMax)))
-	return c.clock.Now()
+	h := slices.Grow(c.entries.history, int(min(expected, reservedOpsMax)))
+	for i, free := 0, h[len(h):cap(h)]; i < len(free); i++ {
+		free[i].Index = 0
+	}
+	if c.entries.history = h; c.loadMeter.notify != nil {
+		c.loadMeter.notify(true)
+	}
+}
+
+// stopMeters ends the measurements of the main phase.
+func (c *Conductor) stopMeters(now time.Duration) {
+	if c.rate.stop(now); c.options.OpenLoop && c.loadMeter.notify != nil {
+		c.loadMeter.notify(false)
+	}
+}
+
+// finalWorkers returns how many workers take part in the final phase. In an open-loop run that is two per node: its
+// hundreds of clients would each read everything that was written, which takes longer than the load.
+func (c *Conductor) finalWorkers() int {
+	if c.options.OpenLoop {
+		return min(c.threads.workers, 2*len(c.cluster.Nodes))
+	}
+	return c.threads.workers
 }
 
 // load returns the measurements of a run that is over, or nil if it was not open-loop.

@@ -123,7 +123,7 @@ type Options struct {
 	NoProgressCheck bool
 	// OpenLoop generates open-loop load: operations are scheduled regardless of how fast the nodes reply. An operation
 	// that is due while all clients are busy starts as soon as one is free. The run measures [Run.Load], and stores
-	// neither history nor messages.
+	// neither history nor messages. Only two clients per node make final reads.
 	OpenLoop bool
 }
 

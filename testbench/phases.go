@@ -47,6 +47,18 @@ type finalPhase struct {
 
 // startMain starts the main phase. The first operation and the first fault are due at once.
 func (c *Conductor) startMain() {
+	if !c.options.OpenLoop {
+		c.startOperations()
+		return
+	}
+	c.prepareLoad()
+	c.clock.At(c.clock.Now(), c.startOperations) // A real clock may stand still during a callback.
+}
+
+func (c *Conductor) startOperations() {
+	if c.phase == phaseOver {
+		return
+	}
 	c.phase = phaseMain
 	now := c.clock.Now()
 	if err := c.workers.begin(); err != nil {
@@ -58,10 +70,6 @@ func (c *Conductor) startMain() {
 		c.main.faults = now + 1 // the first operation must not depend on the faults
 	}
 	c.main.healing = c.nemesis.Final()
-	if c.options.OpenLoop {
-		now = c.reserveHistory()
-		c.main.cutoff = now + c.options.TimeLimit
-	}
 	c.rate.start(now)
 	for _, a := range c.asked {
 		c.runAction(a)
@@ -95,33 +103,45 @@ func (c *Conductor) stepMain() (more bool) {
 		return c.stepOrdered()
 	}
 	now := c.clock.Now()
-	at, start := c.soonest(now)
+	at, next := c.soonest(now)
 	switch {
-	case start == nil && c.options.Rate > 0:
+	case next == startNothing && c.options.Rate > 0:
 		return false // the next thread that becomes free calls step
-	case start == nil || at >= c.main.cutoff:
+	case next == startNothing || at >= c.main.cutoff:
 		return c.leaveMain(now)
 	case at > now:
 		c.wakeAt(at)
 		return false
+	case next == startFault:
+		c.injectFault(c.nemesis.Take(now))
+	default:
+		c.startOperation(now)
 	}
-	start(now)
 	return true
 }
 
+// start is a kind of event that the main phase starts.
+type start int
+
+const (
+	startNothing start = iota
+	startOperation
+	startFault
+)
+
 // soonest returns what is due first: an operation, if a worker is free, or a fault. As in Jepsen's generators, one of
 // two that are due together is chosen at random.
-func (c *Conductor) soonest(now time.Duration) (at time.Duration, start func(now time.Duration)) {
+func (c *Conductor) soonest(now time.Duration) (at time.Duration, next start) {
 	if c.threads.idle > 0 && c.options.Rate > 0 {
-		at, start = max(now, c.main.next), c.startOperation
+		at, next = max(now, c.main.next), startOperation
 	}
 	if c.threads.isFree(c.threads.nemesis()) {
 		due, any := c.nemesis.Due(max(now, c.main.faults))
-		if any && (start == nil || due < at || due == at && c.random.coin()) {
-			at, start = due, func(now time.Duration) { c.injectFault(c.nemesis.Take(now)) }
+		if any && (next == startNothing || due < at || due == at && c.random.coin()) {
+			at, next = due, startFault
 		}
 	}
-	return at, start
+	return at, next
 }
 
 // startOperation gives the next operation to a worker and schedules the one after it.
@@ -211,7 +231,7 @@ func (c *Conductor) leaveMain(now time.Duration) (more bool) {
 	if !c.threads.allFree() {
 		return false
 	}
-	c.rate.stop(now)
+	c.stopMeters(now)
 	if c.workload.Final == nil {
 		c.traffic.noRecovery = true
 		c.finish()
@@ -250,14 +270,14 @@ func (c *Conductor) startFinal() {
 	c.phase = phaseFinal
 	c.traffic.quietTo = c.clock.Now()
 	c.cluster.Clients.StartFinal()
-	c.final = finalPhase{open: c.threads.workers}
+	c.final = finalPhase{open: c.finalWorkers()}
 	if c.workload.FinalLimit > 0 {
 		c.final.cutoff = c.clock.Now() + c.workload.FinalLimit
 	}
-	for range c.threads.workers {
+	for range c.finalWorkers() {
 		c.final.scripts = append(c.final.scripts, c.workload.Final(c.workers.generator))
 	}
-	for _, thread := range c.random.operations.Perm(c.threads.workers) {
+	for _, thread := range c.random.operations.Perm(c.finalWorkers()) {
 		c.nextFinal(thread)
 	}
 	c.step()

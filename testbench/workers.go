@@ -26,6 +26,10 @@ type worker struct {
 	logic         workload.Client // what the process sends over it
 	clientProcess int             // the process that both belong to
 	invocation    workload.Invocation
+
+	request func(msgID int64) []byte              // the body of the open request
+	sent    time.Duration                         // when that request was sent
+	replied func(r workload.Reply, answered bool) // calls [workers.replied]; bound once, so that requests allocate less
 }
 
 // workers perform the operations of a run, which the workload's generator makes.
@@ -143,24 +147,30 @@ func (ws *workers) follow(w *worker, step workload.Step) {
 		ws.complete(w, step.Done)
 		return
 	}
-	sent := ws.clock.Now()
-	ws.lastEvent = sent
-	w.client.Request(w.node, step.Request, ws.cluster.Silence.Timeout, func(r workload.Reply, answered bool) {
-		ws.progress.observe(w.node, w.invocation.F, step.Request, sent, r, answered)
-		ws.measureBlocking(w.client)
-		switch {
-		case answered:
-			ws.follow(w, ws.answered(w, r))
-			return
-		case w.client.WasReset():
-			ws.follow(w, asReset(w.logic.TimedOut()))
-			return
-		}
-		ws.cluster.Unanswered.TimedOut(ws.cluster.ByID[w.node], w.client, w.invocation.F)
-		if !ws.cluster.Silence.TimedOut(ws.cluster.ByID[w.node]) || !ws.silent() {
-			ws.follow(w, w.logic.TimedOut())
-		}
-	})
+	w.request, w.sent = step.Request, ws.clock.Now()
+	ws.lastEvent = w.sent
+	if w.replied == nil {
+		w.replied = func(r workload.Reply, answered bool) { ws.replied(w, r, answered) }
+	}
+	w.client.Request(w.node, w.request, ws.cluster.Silence.Timeout, w.replied)
+}
+
+// replied continues a worker's operation after its request has got a reply, or has timed out.
+func (ws *workers) replied(w *worker, r workload.Reply, answered bool) {
+	ws.progress.observe(w.node, w.invocation.F, w.request, w.sent, r, answered)
+	ws.measureBlocking(w.client)
+	switch {
+	case answered:
+		ws.follow(w, ws.answered(w, r))
+		return
+	case w.client.WasReset():
+		ws.follow(w, asReset(w.logic.TimedOut()))
+		return
+	}
+	ws.cluster.Unanswered.TimedOut(ws.cluster.ByID[w.node], w.client, w.invocation.F)
+	if !ws.cluster.Silence.TimedOut(ws.cluster.ByID[w.node]) || !ws.silent() {
+		ws.follow(w, w.logic.TimedOut())
+	}
 }
 
 // measureBlocking is called when a client's request has ended. If that client and all others were waiting for killed

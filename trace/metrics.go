@@ -18,6 +18,8 @@ type MetricsLine struct {
 	At       time.Duration   `json:"-"` // the end of the interval, since the run began
 	Interval time.Duration   `json:"interval_ns"`
 	Actors   []actor.Metrics `json:"actors"`
+	// ReaderBusy is the time in which the node's stdin reader decoded messages or waited for space in a mailbox.
+	ReaderBusy time.Duration `json:"reader_busy_ns,omitempty"`
 }
 
 // metricsKey occurs in every metrics line. Searching for it is much faster than parsing the other lines.

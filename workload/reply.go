@@ -106,7 +106,8 @@ func (e *MalformedError) Error() string {
 // [*MalformedError].
 func (s Schema) Take(r Reply) (json.RawMessage, error) {
 	var field json.RawMessage
-	var faults, seen []string
+	var faults []string
+	seen := make([]string, 0, 4)
 	jsontext.EachField(r.body, func(name string, value []byte) {
 		seen = append(seen, name)
 		switch {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/actor/node/wire"
 	"eddy/internal/jsontext"
 	"eddy/workload/checker"
 	"eddy/workload/history"
@@ -167,13 +168,17 @@ func (l Workloads) Check(name string, h history.History, options checker.Options
 // Request returns the body of the request for an operation.
 func (w *Workload) Request(inv Invocation, msgID int64) []byte {
 	c := w.Call(inv.F)
-	body := append([]byte(`{"type":`), strconv.Quote(requestType(c))...)
+	body := make([]byte, 0, len(`{"type":"","":`)+len(c.Reply.Type)+len(c.Argument)+len(inv.Value)+requestEndBytes)
+	body = jsontext.AppendString(append(body, `{"type":`...), requestType(c))
 	if c.Argument != "" {
-		body = append(append(body, ','), strconv.Quote(c.Argument)...)
+		body = jsontext.AppendString(append(body, ','), c.Argument)
 		body = append(append(body, ':'), inv.Value...)
 	}
 	return finishRequest(body, msgID)
 }
+
+// requestEndBytes is the usual size of the text that finishRequest appends.
+const requestEndBytes = len(`,"msg_id":12345}`)
 
 func finishRequest(body []byte, msgID int64) []byte {
 	body = append(body, `,"msg_id":`...)
@@ -185,11 +190,12 @@ func requestType(c *Call) string { return strings.TrimSuffix(c.Reply.Type, "_ok"
 
 // Call returns the entry of w.Calls for the operation f. It panics if there is none.
 func (w *Workload) Call(f string) *Call {
-	i := slices.IndexFunc(w.Calls, func(c Call) bool { return c.F == f })
-	if i < 0 {
-		panic(fmt.Sprintf("workload %s has no operation %q", w.Name, f)) // a bug in the generator
+	for i := range w.Calls {
+		if w.Calls[i].F == f {
+			return &w.Calls[i]
+		}
 	}
-	return &w.Calls[i]
+	panic(fmt.Sprintf("workload %s has no operation %q", w.Name, f)) // a bug in the generator
 }
 
 // Validate returns an error if the workload is incomplete.
@@ -238,7 +244,7 @@ func (w *Workload) CheckInvocation(inv Invocation) error {
 	switch {
 	case !slices.Contains(w.Checker.Fs, inv.F):
 		return fmt.Errorf("the generator of workload %s produced the operation %q, which is not in Checker.Fs: %s", w.Name, inv.F, strings.Join(w.Checker.Fs, ", "))
-	case inv.Value != nil && !json.Valid(inv.Value):
+	case inv.Value != nil && !wire.Valid(inv.Value) && !json.Valid(inv.Value): // wire is faster, and stricter
 		return fmt.Errorf("the generator of workload %s produced an operation %q whose Value is not JSON: %s", w.Name, inv.F, jsontext.Abbreviate(inv.Value, 40))
 	}
 	return nil

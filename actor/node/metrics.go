@@ -22,6 +22,7 @@ type instruments struct {
 	id       string          // the node's id; written once, before idSet is closed
 	idSet    chan struct{}   // closed when init has arrived
 	metering *actor.Metering // nil if metrics are disabled
+	reader   *readerMeter    // nil if metrics are disabled
 	profiler *profiler       // nil before init, or if profiling is disabled
 	log      *zap.Logger
 }
@@ -41,10 +42,11 @@ func newInstruments(o Options) *instruments {
 		to = linesWriter(o.Trace.To)
 	}
 	log := newJSONLog(zapcore.AddSync(to), zapcore.InfoLevel)
+	inst.reader = newReaderMeter(interval)
 	inst.metering = actor.MeterTo(interval, func(interval time.Duration, actors []actor.Metrics) {
 		if id := inst.nodeID(); id != "" {
 			log.Info("metrics", zap.String("node", id), zap.Int64("interval_ns", int64(interval)),
-				zap.Reflect("actors", actors))
+				zap.Int64("reader_busy_ns", int64(inst.reader.take())), zap.Reflect("actors", actors))
 		}
 	})
 	return inst

@@ -36,7 +36,7 @@ type Node struct {
 	rpc                rpcTable         // tracks outstanding RPCs
 	routes             map[string]route // keyed by message type
 	tracer             *tracer          // nil if the node is not traced
-	minSharedListBytes int              // 0 unless set by [Simulated.ShareLists]
+	minSharedListBytes int              // size from which a list is passed in Line.List; 0 means never
 	owner              actorContext     // the actor that uses this copy of the Node; set by For
 
 	// now reads the same clock as Elapsed, but its results are not recorded for replay. Use it only where the time does
@@ -139,7 +139,9 @@ func (n *Node) write(h wire.Header, fields any, from *actor.Source) actor.Delive
 		panic("node: message of type " + h.Type + " has no destination") // Maelstrom would stop reading from this node.
 	}
 	var list, elements []byte
-	if l, ok := fields.(wire.Lister); ok && n.minSharedListBytes > 0 {
+	if _, empty := fields.(None); empty {
+		fields = nil // This is encoded without reflection.
+	} else if l, ok := fields.(wire.Lister); ok && n.minSharedListBytes > 0 {
 		if name, encoded := l.List(); len(encoded) >= n.minSharedListBytes {
 			if list = encoded; n.tracer == nil { // A trace needs the whole line.
 				elements, fields = encoded, wire.Encoded(`"`+name+`":[]`)

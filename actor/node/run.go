@@ -69,7 +69,7 @@ func Run(service Service, o Options) error {
 	read, stop := make(chan error, 1), make(chan struct{})
 	defer close(stop)
 	go func() {
-		lines := newLineReader(in.node.tracer.wrapInput(o.In), o.LineMax)
+		lines := newLineReader(in.node.tracer.wrapInput(instruments.reader.wrap(o.In)), o.LineMax)
 		read <- callRecovering("stdin", func() error { return in.readAll(lines, input, stop) })
 	}()
 	var err error
@@ -98,6 +98,9 @@ func newLive(on actor.Executor, service Service, o Options, instruments *instrum
 	in.node.now, in.node.recorded, in.node.disk = now, o.Record.Dir != "", o.Disk
 	if in.node.recorded && o.Disk != nil {
 		in.node.disk = recordedDisk{sys, o.Disk.Name(), o.Disk}
+	}
+	if !in.node.recorded { // A recording needs the hash of each whole line.
+		in.node.minSharedListBytes = minWriterListBytes
 	}
 	return in, output
 }

@@ -19,6 +19,9 @@ type writer struct {
 const (
 	writerCapacity      = 1024      // mailbox capacity of the writer
 	flushThresholdBytes = 256 << 10 // flush when the buffer reaches this size
+	// minWriterListBytes is the size from which the writer copies a [wire.Lister]'s elements straight from the service's
+	// memory, so that a queued reply takes no memory of its own.
+	minWriterListBytes = 128
 )
 
 // spawnWriter spawns the stdout actor, which writes lines to the given writer.
@@ -31,6 +34,11 @@ func spawnWriter(s actor.Scope, to io.Writer, tracer *tracer, now func() time.Du
 func (w *writer) Receive(_ *actor.Context[Line], line Line) {
 	if line.departure != nil {
 		w.sends.recordSend(&line, w.now)
+	}
+	if line.List != nil {
+		at := len(line.Data) - len("]}}\n")
+		w.buffer = append(append(w.buffer, line.Data[:at]...), line.List...)
+		line.Data = line.Data[at:]
 	}
 	w.buffer = append(w.buffer, line.Data...)
 	if len(w.buffer) >= flushThresholdBytes {

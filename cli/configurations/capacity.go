@@ -76,8 +76,9 @@ const (
 	stepLater     = 1.3  // from the result of its previous search
 	resolution    = 1.16 // the search ends when a kept and a broken rate are this close
 	recoveryFirst = 200 * time.Millisecond
-	saturated     = 0.75 // the busy share from which on a goroutine counts as the limit
-	disturbed     = 0.25 // the share of the CPU time from which on other processes count as the limit
+	// sharedListBytes replaces the default of [testbench.Options.ShareLists]. Parsing the shorter lists in full would
+	// take most of the generator's time.
+	sharedListBytes = 256
 )
 
 // capacitySearch finds the capacity of one configuration, once for each seed.
@@ -119,6 +120,7 @@ func (s *capacitySearch) find(seed uint64, interrupts <-chan os.Signal) testbenc
 			low, kept = rate, out
 		} else {
 			high, broken = rate, out
+			broken.History, broken.Run.History = nil, nil // It may take hundreds of megabytes.
 		}
 		switch {
 		case low == 0:
@@ -130,7 +132,7 @@ func (s *capacitySearch) find(seed uint64, interrupts <-chan os.Signal) testbenc
 		}
 		step = min(step*step, stepFirst)
 	}
-	if s.limit, s.generator = s.limitOf(&broken); low == 0 {
+	if s.limit, s.generator = limitOf(&broken.Run, s.goal.tightest()); low == 0 {
 		broken.Err = fmt.Errorf("the bound is exceeded even at %d operations per second: %s", rateMin, s.limit)
 		return broken
 	}
@@ -146,7 +148,7 @@ func isInvalid(out *testbench.Outcome) bool {
 
 func (s *capacitySearch) probe(seed uint64, rate float64, interrupts <-chan os.Signal) testbench.Outcome {
 	o := s.options
-	o.Seed, o.Rate, o.OpenLoop = seed, rate, true
+	o.Seed, o.Rate, o.OpenLoop, o.ShareLists = seed, rate, true, sharedListBytes
 	for s.recovery = max(s.recovery, recoveryFirst); ; s.recovery *= 4 {
 		o.Recovery = min(s.recovery, s.goal.RecoveryMax)
 		out := s.run(o, interrupts)
@@ -158,31 +160,4 @@ func (s *capacitySearch) probe(seed uint64, rate float64, interrupts <-chan os.S
 		}
 		return out
 	}
-}
-
-// limitOf says what has limited a run that broke the bound.
-func (s *capacitySearch) limitOf(out *testbench.Outcome) (limit string, generator bool) {
-	a, l, late := out.Run.Actors, out.Run.Load, max(out.Run.Late.P99, out.Run.Delivery.P99)
-	switch {
-	case l == nil:
-		return "the load generator, which cannot generate a higher rate", true
-	case a.Refused > 0 && l.Unserved > 0:
-		return fmt.Sprintf("full mailboxes, which rejected %d messages, most often at %s", a.Refused, a.Rejecting), false
-	case a.BusyShare >= saturated || a.BusyShare >= 0.5 && a.BusyShare > l.GeneratorBusy:
-		return fmt.Sprintf("actor %s, which was busy %.0f %% of the time", a.Hottest, 100*a.BusyShare), false
-	case l.OtherCPU > disturbed:
-		return fmt.Sprintf("other processes, which used %.0f %% of the CPU time", 100*l.OtherCPU), true
-	case l.GeneratorBusy >= saturated:
-		return fmt.Sprintf("the load generator, which was busy %.0f %% of the time", 100*l.GeneratorBusy), true
-	case l.GeneratorCPU+l.NodesCPU >= saturated && l.GeneratorCPU > l.NodesCPU:
-		return fmt.Sprintf("the load generator, which used %.0f %% of the machine's CPU time, and the nodes %.0f %%", 100*l.GeneratorCPU, 100*l.NodesCPU), true
-	case l.GeneratorCPU+l.NodesCPU >= saturated:
-		return fmt.Sprintf("the machine's CPU time, of which the nodes used %.0f %%; the busiest actor, %s, was busy %.0f %% of the time",
-			100*l.NodesCPU, a.Hottest, 100*a.BusyShare), false
-	case late > s.goal.tightest()/2:
-		return fmt.Sprintf("the load generator, which was up to %v late because the machine was busy", late.Round(time.Millisecond)), true
-	case a.Hottest == "":
-		return "unknown, because the nodes log no metrics", false
-	}
-	return fmt.Sprintf("no single actor; the busiest, %s, was busy %.0f %% of the time", a.Hottest, 100*a.BusyShare), false
 }

@@ -63,5 +63,10 @@ func Abbreviate(text []byte, limit int) string {
 // IsWhole reports whether a JSON value is a number without fraction and exponent.
 func IsWhole(value []byte) bool {
 	digits := bytes.TrimPrefix(value, []byte("-"))
-	return len(digits) > 0 && len(bytes.Trim(digits, "0123456789")) == 0
+	for _, c := range digits {
+		if c < '0' || c > '9' {
+			return false
+		}
+	}
+	return len(digits) > 0
 }

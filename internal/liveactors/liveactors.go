@@ -35,7 +35,12 @@ func Read(out *testbench.Outcome, actorFlags []string) {
 		if len(out.History) > 0 {
 			from = out.History[0].Time
 		}
-		if loaded, _ := run.Metrics(from, from+out.Options.TimeLimit); len(loaded) > 0 {
+		to := from + out.Options.TimeLimit
+		if out.Options.OpenLoop {
+			from += out.Options.TimeLimit / 4 // The first intervals may have begun before the load.
+			out.Run.Actors.ReaderBusy = readerBusy(run, from, to)
+		}
+		if loaded, _ := run.Metrics(from, to); len(loaded) > 0 {
 			most := slices.MaxFunc(loaded, func(a, b trace.ActorMetrics) int { return cmp.Compare(a.BusyShare(), b.BusyShare()) })
 			out.Run.Actors.Hottest, out.Run.Actors.BusyShare = most.Path, most.BusyShare()
 		}
@@ -46,6 +51,22 @@ func Read(out *testbench.Outcome, actorFlags []string) {
 		}
 	}
 	out.NoteOverrides(seen.Check(actorFlags))
+}
+
+// readerBusy returns the utilisation of the busiest stdin reader, in the intervals that end in the range (from, to].
+func readerBusy(run *trace.Run, from, to time.Duration) (share float64) {
+	busy, span := make(map[string]time.Duration), make(map[string]time.Duration)
+	_ = run.EachMetricsLine(func(m *trace.MetricsLine) error { // A log that cannot be read has no metrics.
+		if m.At > from && m.At <= to {
+			busy[m.Node] += m.ReaderBusy
+			span[m.Node] += m.Interval
+		}
+		return nil
+	})
+	for node := range span {
+		share = max(share, float64(busy[node])/float64(span[node]))
+	}
+	return min(share, 1)
 }
 
 // rejections returns the reasons for the rejected overrides at the beginning of a log, where the actors are spawned.

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"bytes"
 	"fmt"
 	"strings"
 	"time"
@@ -69,7 +70,7 @@ func (l *findings) Add(n *Node, f Finding) {
 	if l.byKey == nil {
 		l.byKey = make(map[string]*Finding)
 	}
-	f.first, f.count = l.clock.Now(), 1
+	f.first, f.count, f.Line = l.clock.Now(), 1, bytes.Clone(f.Line) // The line may be borrowed.
 	l.byKey[key] = &f
 	l.List = append(l.List, &f)
 }

@@ -40,13 +40,19 @@ type inspector struct {
 	Errors errorCounts
 }
 
-func (i *inspector) Line(n *Node, line []byte) {
+// Line handles a line of a node's output, and takes ownership of it.
+func (i *inspector) Line(n *Node, line []byte) { i.line(n, line, false) }
+
+// BorrowedLine is like Line, but copies the parts of the line that it keeps.
+func (i *inspector) BorrowedLine(n *Node, line []byte) { i.line(n, line, true) }
+
+func (i *inspector) line(n *Node, line []byte, borrowed bool) {
 	n.output.printed = true
 	if n.output.ignoring {
 		n.output.ignored++
 		return
 	}
-	parsed, lacks, err := i.parse(n, line)
+	parsed, lacks, err := i.parse(n, line, borrowed)
 	if err != nil {
 		i.ignoreOutput(n, Finding{Kind: kindMalformedLine, Line: line, Expected: network.LineForm,
 			What: "printed a line to stdout that is not a message: " + err.Error()})
@@ -93,13 +99,17 @@ func (i *inspector) mayBeLate(client string) string {
 }
 
 // parse parses a line. If it is a reply to a client with a long list, it parses only what the node has not sent before.
-func (i *inspector) parse(n *Node, line []byte) (m network.Parsed, lacks history.Shortened, err error) {
+// The results do not share memory with a borrowed line.
+func (i *inspector) parse(n *Node, line []byte, borrowed bool) (m network.Parsed, lacks history.Shortened, err error) {
 	if i.Lists != nil && len(line) >= i.Lists.BytesMin && n.Ready {
 		if lacks = i.Lists.Shorten(n.ID, line); lacks.Bytes > 0 {
 			if m, err = network.ParseLine(lacks.Text); err == nil && m.Tolerated == "" && i.cluster.Clients.open[m.Dest] != nil {
 				return m, lacks, nil
 			}
 		}
+	}
+	if borrowed {
+		line = bytes.Clone(line)
 	}
 	m, err = network.ParseLine(line)
 	return m, history.Shortened{}, err

@@ -234,7 +234,7 @@ func (s *Lists) Shorten(source string, text []byte) Shortened {
 		}
 		end++
 	}
-	return Shortened{Text: append(bytes.Clone(text[:at+1]), list[end:]...), First: s.sources[number].last.first(n), Bytes: end, at: at}
+	return Shortened{Text: slices.Concat(text[:at+1], list[end:]), First: s.sources[number].last.first(n), Bytes: end, at: at}
 }
 
 // Insert is like [Lists.Shorten], but the elements of the first list are passed separately; they belong in text at the
@@ -304,13 +304,11 @@ func (s *Lists) Add(name string, first List, value json.RawMessage) List {
 
 // commonLength returns the length of the longest common prefix of a and b.
 func commonLength(a, b []byte) int {
-	const step = 4 << 10
 	n, i := min(len(a), len(b)), 0
-	for i+step <= n && bytes.Equal(a[i:i+step], b[i:i+step]) {
-		i += step
-	}
-	for i < n && a[i] == b[i] {
-		i++
+	for step := 4 << 10; step > 0; step /= 8 {
+		for i+step <= n && bytes.Equal(a[i:i+step], b[i:i+step]) {
+			i += step
+		}
 	}
 	return i
 }

@@ -1,7 +1,6 @@
 package kafka
 
 import (
-	"encoding/json"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -24,8 +23,11 @@ type finalScript struct {
 const finalPollMean = 200 * time.Millisecond
 
 func finalPolls(of workload.Generator) workload.Script {
-	known := &of.(*generator).known
-	return &finalScript{keys: slices.SortedFunc(slices.Values(known.keys), compareKeys), awaited: maps.Clone(known.of)}
+	awaited := make(map[string]int64)
+	for _, known := range of.(*generator).known.all {
+		awaited[known.key] = known.offset
+	}
+	return &finalScript{keys: slices.SortedFunc(maps.Keys(awaited), compareKeys), awaited: awaited}
 }
 
 // Next returns the crash, the assign, and then polls every 0.2 s on average.
@@ -42,7 +44,7 @@ func (s *finalScript) Next(now time.Duration, rng *rand.Rand) (inv workload.Invo
 	}
 	due = max(now, s.pollDue)
 	s.pollDue = due + workload.Stagger(rng, finalPollMean)
-	return workload.Invocation{F: "poll", Value: json.RawMessage(`[["poll"]]`), Final: true}, due, true
+	return workload.Invocation{F: "poll", Value: pollValue, Final: true}, due, true
 }
 
 // Ended removes the keys that have been polled to their end. After a poll with an unknown outcome it assigns the keys

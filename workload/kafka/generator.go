@@ -21,7 +21,7 @@ import (
 type generator struct {
 	pool      *workload.KeyPool
 	now       func() time.Duration
-	drawn     *keyed // operation that an assign has delayed
+	drawn     keyed // operation that an assign has delayed; zero if there is none
 	crashMean time.Duration
 	crashDue  time.Duration
 
@@ -59,10 +59,10 @@ func (g *generator) Next(rng *rand.Rand) workload.Invocation {
 		return workload.Invocation{F: "crash"}
 	}
 	op := g.drawn
-	if op == nil {
+	if op.key == "" {
 		op = g.draw(rng)
 	}
-	g.drawn = nil
+	g.drawn = keyed{}
 	if rng.IntN(assignOneIn) > 0 {
 		return op.inv
 	}
@@ -77,13 +77,13 @@ func (g *generator) Next(rng *rand.Rand) workload.Invocation {
 	return workload.Invocation{F: "assign", Value: keyList(keys)}
 }
 
-func (g *generator) draw(rng *rand.Rand) *keyed {
+func (g *generator) draw(rng *rand.Rand) keyed {
 	number, value, write := g.pool.Draw(rng)
 	key := strconv.Itoa(number)
 	if !write {
-		return &keyed{key, workload.Invocation{F: "poll", Value: json.RawMessage(`[["poll"]]`)}}
+		return keyed{key, workload.Invocation{F: "poll", Value: pollValue}}
 	}
-	return &keyed{key, workload.Invocation{F: "send", Value: sendValue(key, strconv.AppendInt(nil, int64(value), 10))}}
+	return keyed{key, workload.Invocation{F: "send", Value: sendValue(key, strconv.AppendInt(make([]byte, 0, 20), int64(value), 10))}}
 }
 
 // Ended records the offsets of sends and polls.
@@ -147,13 +147,4 @@ func sentOffset(value json.RawMessage) (key string, offset int64) {
 	pair := jsontext.In(sent)
 	pair.Next()
 	return key, parseOffset(pair.Value)
-}
-
-// polledOf returns the messages of a completed poll.
-func polledOf(value json.RawMessage) (messages json.RawMessage) {
-	history.EachElement(value, func(op json.RawMessage) bool {
-		history.EachElement(op, func(part json.RawMessage) bool { messages = part; return true })
-		return true
-	})
-	return messages
 }

@@ -4,7 +4,6 @@ package kafka
 
 import (
 	"encoding/json"
-	"math"
 	"slices"
 	"strconv"
 	"time"
@@ -58,6 +57,15 @@ var (
 	messagesKind = &workload.Kind{Form: "{key: [[offset, message], ...], ...}", Not: "an object of lists of [offset, message] pairs with 64-bit offsets", Admits: isMessages}
 )
 
+// requestBytes is enough for a usual request with its msg_id, apart from its offsets.
+const requestBytes = 64
+
+// The values of a poll when it is invoked, and when it has returned no messages.
+var (
+	pollValue      = json.RawMessage(`[["poll"]]`)
+	emptyPollValue = json.RawMessage(`[["poll",{}]]`)
+)
+
 var commitReply = workload.Schema{Type: "commit_offsets_ok"}
 
 // client keeps the position of the next poll for each of its assigned keys.
@@ -66,6 +74,8 @@ type client struct {
 	positions offsets // the offset to poll next
 
 	inv        workload.Invocation
+	key        string          // the key of a send
+	message    json.RawMessage // the message of a send
 	committing bool            // a poll succeeded, and the commit of its offsets is in flight
 	polled     json.RawMessage // the messages that this poll returned
 	next       offsets         // the positions after this poll
@@ -87,11 +97,12 @@ func (c *client) Invoke(inv workload.Invocation) workload.Step {
 	case inv.F == "assign":
 		return workload.Ask(append([]byte(`{"type":"list_committed_offsets","keys":`), inv.Value...))
 	case inv.F == "poll":
-		return workload.Ask(c.positions.appendTo([]byte(`{"type":"poll","offsets":`)))
+		return workload.Ask(c.positions.request("poll"))
 	}
-	key, message := sendOf(inv.Value)
-	body := append(jsontext.AppendString([]byte(`{"type":"send","key":`), key), `,"msg":`...)
-	return workload.Ask(append(body, message...))
+	c.key, c.message = sendOf(inv.Value)
+	body := append(make([]byte, 0, requestBytes), `{"type":"send","key":`...)
+	body = append(jsontext.AppendString(body, c.key), `,"msg":`...)
+	return workload.Ask(append(body, c.message...))
 }
 
 // Answered handles a reply. A poll that returned messages goes on to commit their offsets.
@@ -117,9 +128,9 @@ func (c *client) Answered(r workload.Reply) workload.Step {
 	case c.inv.F == "poll":
 		return c.advance(field)
 	}
-	key, message := sendOf(c.inv.Value)
-	sent := slices.Concat([]byte("["), field, []byte(","), message, []byte("]"))
-	return workload.Step{Done: workload.Completion{Type: history.OK, Value: sendValue(key, sent)}}
+	sent := append(append(make([]byte, 0, 32), '['), field...)
+	sent = append(append(append(sent, ','), c.message...), ']')
+	return workload.Step{Done: workload.Completion{Type: history.OK, Value: sendValue(c.key, sent)}}
 }
 
 // TimedOut completes the operation, regardless of which of its requests timed out.
@@ -153,25 +164,28 @@ func (c *client) advance(messages json.RawMessage) workload.Step {
 		}
 		c.next.raise(key, next)
 	})
-	if len(highest.keys) == 0 {
+	if len(highest.all) == 0 {
 		return c.showPolled()
 	}
 	c.committing = true
-	return workload.Ask(highest.appendTo([]byte(`{"type":"commit_offsets","offsets":`)))
+	return workload.Ask(highest.request("commit_offsets"))
 }
 
 func (c *client) showPolled() workload.Step {
-	for _, key := range c.next.keys {
-		at, _ := c.next.get(key)
-		c.positions.raise(key, at)
+	for _, e := range c.next.all {
+		c.positions.raise(e.key, e.offset)
 	}
-	value := append(append([]byte(`[["poll",`), c.polled...), "]]"...)
+	value := emptyPollValue
+	if string(c.polled) != "{}" {
+		value = slices.Concat([]byte(`[["poll",`), c.polled, []byte("]]"))
+	}
 	return workload.Step{Done: workload.Completion{Type: history.OK, Value: value}}
 }
 
 // sendValue returns the value of a send: the message, or after the acknowledgement a pair of offset and message.
 func sendValue(key string, message []byte) json.RawMessage {
-	value := append(jsontext.AppendString([]byte(`[["send",`), key), ',')
+	value := append(make([]byte, 0, len(`[["send","",]]`)+len(key)+len(message)), `[["send",`...)
+	value = append(jsontext.AppendString(value, key), ',')
 	return append(append(value, message...), "]]"...)
 }
 
@@ -192,21 +206,6 @@ func eachKey(list json.RawMessage, f func(key string)) {
 	})
 }
 
-// eachPolled calls f for each key in the messages of a poll, with its highest offset. any is false without messages.
-func eachPolled(messages json.RawMessage, f func(key string, offset int64, any bool)) {
-	jsontext.EachField(messages, func(key string, pairs []byte) {
-		highest, any := int64(-1), false
-		history.EachElement(pairs, func(pair json.RawMessage) bool {
-			history.EachElement(pair, func(offset json.RawMessage) bool {
-				highest, any = max(highest, parseOffset(offset)), true
-				return false
-			})
-			return true
-		})
-		f(key, highest, any)
-	})
-}
-
 func parseOffset(text []byte) int64 {
 	n, err := strconv.ParseInt(string(text), 10, 64)
 	if err != nil {
@@ -217,32 +216,11 @@ func parseOffset(text []byte) int64 {
 
 // isOffset reports whether a value is an int64 other than math.MaxInt64.
 func isOffset(value []byte) bool {
-	n, err := strconv.ParseInt(string(value), 10, 64)
-	return err == nil && n < math.MaxInt64
+	_, ok := offsetOf(value)
+	return ok
 }
 
 func isOffsets(value []byte) bool {
 	good := true
 	return jsontext.EachField(value, func(_ string, offset []byte) { good = good && isOffset(offset) }) && good
-}
-
-func isMessages(value []byte) bool {
-	good := true
-	pair := func(raw json.RawMessage) bool {
-		n := 0
-		isPair := raw[0] == '[' && history.EachElement(raw, func(part json.RawMessage) bool {
-			n++
-			good = good && (n > 1 || isOffset(part))
-			return good
-		})
-		good = good && isPair && n == 2
-		return good
-	}
-	isObject := jsontext.EachField(value, func(_ string, pairs []byte) {
-		good = good && workload.IsList(pairs)
-		if good && pairs[0] == '[' {
-			history.EachElement(pairs, pair)
-		}
-	})
-	return isObject && good
 }

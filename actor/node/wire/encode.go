@@ -17,8 +17,8 @@ type Appender interface {
 	AppendFields(dst []byte) []byte
 }
 
-// Lister is an Appender with a single field, which is an append-only list. The simulator uses its elements without
-// copying them.
+// Lister is an Appender with a single field, which is an append-only list. Nodes pass its elements to
+// their output without copying them, and another goroutine may read them later.
 type Lister interface {
 	Appender
 	// List returns the field's name and its comma-separated elements. The returned bytes must never change.

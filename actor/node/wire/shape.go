@@ -47,6 +47,7 @@ const (
 	byLibrary placement = iota
 	asRaw
 	asRaws
+	asIntegers
 	asString
 	asBool
 	asInt
@@ -155,8 +156,9 @@ func requiredTag(t reflect.Type, f reflect.StructField) (bool, error) {
 }
 
 var (
-	rawType  = reflect.TypeFor[Raw]()
-	rawsType = reflect.TypeFor[[]Raw]()
+	rawType      = reflect.TypeFor[Raw]()
+	rawsType     = reflect.TypeFor[[]Raw]()
+	integersType = reflect.TypeFor[map[string]int64]()
 )
 
 // placementOf returns how a value is decoded into a field of type t.
@@ -166,6 +168,8 @@ func placementOf(t reflect.Type) placement {
 		return asRaw
 	case t == rawsType:
 		return asRaws
+	case t == integersType:
+		return asIntegers
 	case decodesItself(t):
 		return byLibrary
 	}

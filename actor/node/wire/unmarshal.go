@@ -105,6 +105,12 @@ func (f *field) place(value []byte, into reflect.Value) error {
 			v.SetBool(value[0] == 't')
 			return nil
 		}
+	case asIntegers:
+		if integers, ok := parseIntegers(value); ok {
+			v.Set(reflect.ValueOf(integers))
+			return nil
+		}
+		fallthrough // The library handles nulls, and describes errors.
 	default:
 		v.SetZero()
 		return unmarshalWithLibrary(f.name, value, v)
@@ -142,6 +148,18 @@ func (f *field) placeRaws(value []byte, v reflect.Value) error {
 	}
 	v.Set(reflect.ValueOf(raws))
 	return nil
+}
+
+// parseIntegers decodes a validated value, if it is an object of integers whose keys are valid strings.
+func parseIntegers(value []byte) (map[string]int64, bool) {
+	const reservedMax = 1024 // The colons may be inside keys.
+	integers := make(map[string]int64, min(bytes.Count(value, []byte{':'}), reservedMax))
+	return integers, jsontext.Fields(value, func(quoted, number []byte) bool {
+		key := jsontext.Unquote(quoted)
+		n, ok := parseInteger(number)
+		integers[key] = n
+		return ok && utf8.ValidString(key)
+	})
 }
 
 // wholeString is the value of FieldError.Expected if a string that is decoded into a Go string contains an unpaired

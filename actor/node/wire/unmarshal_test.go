@@ -266,3 +266,19 @@ func ExampleShape() {
 	// <nil> {"any": [1]}
 	// field "message" is missing, expected a JSON value
 }
+
+func TestMapOfIntegersIsDecodedAsByTheLibrary(t *testing.T) {
+	type byLibrary map[string]int64
+	for _, value := range []string{
+		`{}`, `{ "a" : 1 , "b:":-2 }`, `{"a":1,"a":2}`, `{"\u00e9\n":-0}`, `{"a":9223372036854775807}`, `{"a":9223372036854775808}`,
+		`{"a":null}`, `{"a":1.0}`, `{"a":1e2}`, `{"a":"1"}`, `{"a":{}}`, `{"\ud800":1}`, `[]`, `[1]`, `7`, `null`,
+	} {
+		var got struct{ M map[string]int64 }
+		var want struct{ M byLibrary }
+		body := []byte(`{"M":` + value + `}`)
+		gotErr, wantErr := Unmarshal(body, &got), Unmarshal(body, &want)
+		if fmt.Sprint(gotErr) != fmt.Sprint(wantErr) || !reflect.DeepEqual(byLibrary(got.M), want.M) {
+			t.Errorf("%s: got %v and %v, want %v and %v", value, got.M, gotErr, want.M, wantErr)
+		}
+	}
+}

@@ -13,8 +13,8 @@ import (
 // Drop loses all copies of a message in flight, and reports whether there was one.
 func (n *Network) Drop(id int64) bool {
 	e, found := n.takeOut(id)
-	for i := range found {
-		n.lose(&found[i], trace.LostOnTheWay)
+	for _, m := range found {
+		n.lose(m, trace.LostOnTheWay)
 	}
 	return e != nil
 }
@@ -34,18 +34,18 @@ func (n *Network) Delay(id int64, by time.Duration) bool {
 
 // takeOut removes all copies of a message from the queue of its receiver. The receiver is nil if there are none. Its
 // callback stays scheduled, and finds another message or nothing.
-func (n *Network) takeOut(id int64) (of *endpoint, found []Message) {
+func (n *Network) takeOut(id int64) (of *endpoint, found []*Message) {
 	for _, e := range n.endpoints {
 		if e.holding && e.held.ID == id {
 			e.holding = false
 			of, found = e, append(found, e.held)
 		}
-		isIt := func(q eventqueue.Event[Message]) bool { return q.Value.ID == id }
+		isIt := func(q eventqueue.Event[*Message]) bool { return q.Value.ID == id }
 		if !slices.ContainsFunc(e.queue, isIt) {
 			continue
 		}
 		of = e
-		eventqueue.DeleteFunc(&e.queue, func(q eventqueue.Event[Message]) bool {
+		eventqueue.DeleteFunc(&e.queue, func(q eventqueue.Event[*Message]) bool {
 			if isIt(q) {
 				found = append(found, q.Value)
 			}

@@ -35,6 +35,39 @@ const LineForm = `one JSON object a line, {"src": "n1", "dest": "n2", "body": {.
 // accepts control characters in strings, and ignores what follows the object. The error says why the line is not a message. Nesting deeper
 // than 10,000 is an error, too.
 func ParseLine(line []byte) (Parsed, error) {
+	if p, ok := parseUsual(line); ok {
+		return p, nil
+	}
+	return parseAny(line)
+}
+
+// parseUsual is a fast path that reads a line only once. It accepts valid lines of the form that most nodes print:
+// {"src":"n1","dest":"c1","body":{...}}.
+func parseUsual(line []byte) (p Parsed, ok bool) {
+	src, rest := cutPlain(line, `{"src":"`)
+	dest, rest := cutPlain(rest, `","dest":"`)
+	const before = `","body":`
+	if !bytes.HasPrefix(rest, []byte(before+"{")) || !bytes.HasSuffix(rest, []byte("}}")) {
+		return p, false
+	}
+	body := rest[len(before) : len(rest)-1]
+	return Parsed{Src: string(src), Dest: string(dest), Body: body}, wire.Valid(body)
+}
+
+// cutPlain returns the characters after a prefix that a JSON string holds without escapes, and the text after them. Both
+// are nil if the prefix is missing.
+func cutPlain(text []byte, prefix string) (plain, rest []byte) {
+	if len(text) < len(prefix) || string(text[:len(prefix)]) != prefix {
+		return nil, nil
+	}
+	end := len(prefix)
+	for end < len(text) && text[end] >= ' ' && text[end] <= '~' && text[end] != '"' && text[end] != '\\' {
+		end++
+	}
+	return text[len(prefix):end], text[end:]
+}
+
+func parseAny(line []byte) (Parsed, error) {
 	if len(bytes.TrimSpace(line)) == 0 {
 		return Parsed{}, &lineError{"the line is empty"}
 	}
@@ -88,7 +121,11 @@ func (p *Parsed) take(name string, value []byte, seen *[4]bool) error {
 
 // Line returns the line that a node reads, with its line feed.
 func Line(m *Message) []byte {
-	line := make([]byte, 0, len(m.Body)+len(m.Src)+len(m.Dest)+64)
+	return AppendLine(make([]byte, 0, len(m.Body)+len(m.Src)+len(m.Dest)+64), m)
+}
+
+// AppendLine appends the result of [Line] to a buffer.
+func AppendLine(line []byte, m *Message) []byte {
 	line = append(line, `{"id":`...)
 	line = strconv.AppendInt(line, m.ID, 10)
 	line = append(line, `,"src":`...)
@@ -109,14 +146,29 @@ type Output struct {
 // Split takes more output and returns the lines that it completes, without their line ends. If the next line is too long,
 // its beginning is the rest, and what follows is of no use.
 func (o *Output) Split(text []byte) (lines [][]byte, tooLong bool) {
+	tooLong = o.Each(text, func(line []byte) { lines = append(lines, bytes.Clone(line)) })
+	return lines, tooLong
+}
+
+// reusedBytesMax is the size of the largest buffer that an [Output] keeps for the next unfinished line.
+const reusedBytesMax = 4 << 20
+
+// Each is like [Output.Split], but passes each line to f instead of copying it. The line is valid until f returns.
+func (o *Output) Each(text []byte, f func(line []byte)) (tooLong bool) {
 	for {
 		line, more, ended := bytes.Cut(text, []byte("\n"))
-		o.Rest = append(o.Rest, line...)
-		if tooLong = len(o.Rest) > o.LineMax; tooLong || !ended {
-			return lines, tooLong
+		tooLong = len(o.Rest)+len(line) > o.LineMax
+		if len(o.Rest) > 0 || tooLong || !ended {
+			o.Rest = append(o.Rest, line...)
+			line = o.Rest
 		}
-		lines = append(lines, bytes.TrimSuffix(o.Rest, []byte("\r")))
-		o.Rest, text = nil, more
+		if tooLong || !ended {
+			return tooLong
+		}
+		f(bytes.TrimSuffix(line, []byte("\r")))
+		if o.Rest, text = o.Rest[:0], more; cap(o.Rest) > reusedBytesMax {
+			o.Rest = nil
+		}
 	}
 }
 

@@ -2,6 +2,7 @@ package network
 
 import (
 	"encoding/json"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -83,6 +84,24 @@ func FuzzFieldsAgreeWithTheStandardLibrary(f *testing.F) {
 		}
 		if len(got) != len(want) {
 			t.Fatalf("%q: %d fields, want %d", text, len(got), len(want))
+		}
+	})
+}
+
+func FuzzFastPathAgreesWithTheGeneralParser(f *testing.F) {
+	for _, line := range []string{
+		`{"src":"n1","dest":"c1","body":{"type":"read_ok","messages":[1,{}]}}`, `{"src":"","dest":"","body":{}}`,
+		`{"src":"n1","dest":"c1","body":{},"body":{"a":1}}`, `{"src":"n1","dest":"c1","body":{}}{"a":{}}`,
+		`{"src":"n\u0031","dest":"c1","body":{}}`, `{"src":"n1","dest":"c1","body":{"a":{}}`, `{"src":"n1","dest":"c1","body":{} }`,
+		`{"src":"n1","body":{}}`, `","dest":"c1","body":{}}`, `{"src":"n1","dest":"c1","body":{"a":01}}`,
+	} {
+		f.Add([]byte(line))
+	}
+	f.Fuzz(func(t *testing.T, line []byte) {
+		got, gotErr := ParseLine(line)
+		want, wantErr := parseAny(line)
+		if !reflect.DeepEqual(got, want) || !reflect.DeepEqual(gotErr, wantErr) {
+			t.Errorf("got %q and %v, want %q and %v", got, gotErr, want, wantErr)
 		}
 	})
 }

@@ -129,7 +129,8 @@ type engine struct {
 	starter   child.Starter
 	starting  int // number of restarts in progress
 	watch     *watch
-	cpu       []cpuSample // only in an open-loop run
+	line      []byte      // reused for encoding each message to a node
+	load      loadMonitor // only in an open-loop run
 }
 
 // run starts the nodes, conducts the run and kills the nodes. It returns an error if the run could not start.
@@ -146,10 +147,8 @@ func (e *engine) run(bin string) (testbench.Run, error) {
 		e.repeat(e.console.statusInterval(), func() { e.console.update(e.conductor.Status()) })
 	}
 	e.repeat(time.Second, e.recording.Flush)
-	if e.options.OpenLoop {
-		e.repeat(cpuSampleEvery, e.sampleCPU)
-	}
 	e.loop.run()
+	e.monitorLoad(false) // if the run was stopped before its first operation
 	measured := e.conductor.Run()
 	measured.Started = e.loop.start
 	for _, p := range e.processes {
@@ -162,9 +161,8 @@ func (e *engine) run(bin string) (testbench.Run, error) {
 	measured.Delivery = late.Figures()
 	measured.Warnings = append(measured.Warnings, e.warnings(measured.Delivery)...)
 	measured.Warnings = append(measured.Warnings, e.cutLogs()...)
-	if l := measured.Load; l != nil { // The loop has little to do outside the main phase.
-		l.GeneratorBusy = min(1, float64(measured.Elapsed-e.loop.idle)/float64(e.options.TimeLimit))
-		l.GeneratorCPU, l.NodesCPU, l.OtherCPU = e.cpuShares()
+	if measured.Load != nil {
+		e.load.report(measured.Load)
 	}
 	measured.Races = goroutines.RacesIn(e.dir)
 	return measured, nil
@@ -194,6 +192,7 @@ func (e *engine) prepare(bin string) error {
 		Nodes:    nodes,
 		Recorder: netlog.Wrap(recorder, &e.options, e.console.tryLine),
 		Ended:    e.loop.stop,
+		OnLoad:   e.monitorLoad,
 
 		InitTimeout:   initTimeout,
 		JepsenPace:    true,
@@ -300,23 +299,23 @@ func (e *engine) stop() delays.Collection {
 	}
 	deadline := time.After(stopTimeout)
 	for _, p := range e.processes {
-		e.join(p, deadline, &late)
+		e.join(p, deadline)
+		late.Merge(&p.input.late)
 		p.program.Release()
 	}
 	return late
 }
 
 // join waits for a process and its goroutines. It discards the events that they still send, since the run is over.
-func (e *engine) join(p *process, deadline <-chan time.Time, late *delays.Collection) {
-	ended, result := p.ended, p.input.result
-	for ended != nil || result != nil {
+func (e *engine) join(p *process, deadline <-chan time.Time) {
+	ended, written := p.ended, p.input.done
+	for ended != nil || written != nil {
 		select {
 		case <-e.loop.events:
 		case <-ended:
 			ended = nil
-		case part := <-result:
-			result = nil
-			late.Merge(&part)
+		case <-written:
+			written = nil
 		case <-deadline:
 			return
 		}

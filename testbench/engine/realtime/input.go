@@ -1,34 +1,42 @@
 package realtime
 
 import (
-	"bufio"
 	"io"
 	"time"
 
 	"eddy/testbench/delays"
 )
 
-// input writes messages to a node's stdin without blocking the loop. A goroutine writes some lines at once, and then
-// asks the loop for those that have come meanwhile. The loop owns all fields.
+// input writes messages to a node's stdin without blocking the loop. It collects the lines of one turn of the loop in a
+// batch. The loop writes as much of it as fits into the pipe, which is usually all, and leaves the rest to a goroutine.
+// The loop owns all fields.
 type input struct {
-	loop   *loop
-	lines  chan []timedLine
-	result chan delays.Collection
+	loop     *loop
+	tryWrite func(text []byte) (written int) // never blocks
+	rest     chan []byte                     // to the goroutine
+	done     chan struct{}                   // closed when the goroutine has exited
 
 	stalled func(waiting int, since time.Duration) // called once if the node does not read
 	dropped func()                                 // called for each line that is dropped
 
-	waiting      []timedLine
+	waiting      []*batch
+	waitingLines int
 	waitingBytes int
-	writing      bool
-	since        time.Duration // when the goroutine got its last lines
-	reported     bool          // stalled has been called
+	spare        *batch // an empty batch, for reuse
+	flushDue     bool   // a call of flush is scheduled
+	writing      bool   // the goroutine is writing
+	since        time.Duration
+	reported     bool // stalled has been called
 	ended        bool
+
+	late delays.Collection // how late each line was written, not counting the time in which the pipe was full
+	open time.Duration     // when the pipe last became writable
 }
 
-type timedLine struct {
-	line    []byte
-	planned time.Duration // when the node should receive it
+// batch holds lines that are written together.
+type batch struct {
+	text    []byte
+	planned []time.Duration // for each line, when the node should receive it
 }
 
 const (
@@ -39,15 +47,17 @@ const (
 	// A node is stalled if it has read nothing for stallAfter although stallLines wait.
 	stallAfter = time.Second
 	stallLines = 1024
+	// writeTimeMax is the longest time that a write takes while the pipe has space. A longer write waited for the node.
+	writeTimeMax = 2 * time.Millisecond
 )
 
 func newInput(l *loop, to io.Writer) *input {
-	in := &input{loop: l, lines: make(chan []timedLine, 1), result: make(chan delays.Collection, 1)}
+	in := &input{loop: l, tryWrite: nonblockingWriter(to), rest: make(chan []byte, 1), done: make(chan struct{})}
 	go in.write(to)
 	return in
 }
 
-// put sends a line to the node. It never blocks.
+// put sends a copy of a line to the node. It never blocks.
 func (in *input) put(line []byte, planned time.Duration) {
 	if in.ended {
 		return
@@ -56,63 +66,83 @@ func (in *input) put(line []byte, planned time.Duration) {
 		in.dropped()
 		return
 	}
-	in.waiting = append(in.waiting, timedLine{line, planned})
+	b := in.lastBatch()
+	b.text, b.planned = append(b.text, line...), append(b.planned, planned)
+	in.waitingLines++
 	in.waitingBytes += len(line)
-	if !in.writing {
-		in.next()
-	} else if since := in.loop.Now() - in.since; since > stallAfter && len(in.waiting) > stallLines && !in.reported {
-		in.reported = true
-		in.stalled(len(in.waiting), since)
+	switch since := in.loop.Now() - in.since; {
+	case in.writing:
+		if since > stallAfter && in.waitingLines > stallLines && !in.reported {
+			in.reported = true
+			in.stalled(in.waitingLines, since)
+		}
+	case len(b.planned) == batchLinesMax:
+		in.flush()
+	case !in.flushDue:
+		in.flushDue = true
+		in.loop.At(in.loop.Now(), func() {
+			in.flushDue = false
+			in.flush()
+		})
 	}
 }
 
-// next gives the goroutine, which is idle, the next lines.
-func (in *input) next() {
-	n := min(len(in.waiting), batchLinesMax)
-	if in.writing = n > 0; !in.writing || in.ended {
-		return
+// lastBatch returns the batch to which the next line is added.
+func (in *input) lastBatch() *batch {
+	if n := len(in.waiting); n > 0 && len(in.waiting[n-1].planned) < batchLinesMax {
+		return in.waiting[n-1]
 	}
-	in.since = in.loop.Now()
-	in.lines <- in.waiting[:n:n]
-	for _, l := range in.waiting[:n] {
-		in.waitingBytes -= len(l.line)
+	b := in.spare
+	if in.spare = nil; b == nil {
+		b = new(batch)
 	}
-	if in.waiting = in.waiting[n:]; len(in.waiting) == 0 {
-		in.waiting = nil
+	in.waiting = append(in.waiting, b)
+	return b
+}
+
+// flush writes the waiting batches until the pipe is full.
+func (in *input) flush() {
+	for len(in.waiting) > 0 && !in.writing && !in.ended {
+		b := in.waiting[0]
+		in.waiting[0], in.waiting = nil, in.waiting[1:]
+		in.waitingLines -= len(b.planned)
+		in.waitingBytes -= len(b.text)
+		in.since = in.loop.elapsed()
+		for _, planned := range b.planned {
+			in.late.Add(in.since - max(planned, in.open))
+		}
+		if n := in.tryWrite(b.text); n < len(b.text) {
+			in.writing = true
+			in.rest <- b.text[n:]
+		} else {
+			b.text, b.planned, in.spare = b.text[:0], b.planned[:0], b
+		}
 	}
 }
 
-// end makes the goroutine finish and send its measurements to result. Lines that wait are dropped.
+// written continues after the goroutine has finished a write at the given time.
+func (in *input) written(at time.Duration) {
+	if in.writing = false; at-in.since > writeTimeMax {
+		in.open = at
+	}
+	in.flush()
+}
+
+// end makes the goroutine exit. Lines that wait are dropped.
 func (in *input) end() {
 	if !in.ended {
 		in.ended = true
-		close(in.lines)
+		close(in.rest)
 	}
 }
 
-// writeTimeMax is the longest time that a write takes while the pipe has room. A longer write waited for the node.
-const writeTimeMax = 2 * time.Millisecond
-
-// write writes lines from the channel. It measures how late each line was written, not counting the time in which the
-// node kept the pipe full. After the node has ended, write discards lines.
+// write is the goroutine that waits for space in the pipe. It ignores errors, so lines for a node that has exited are
+// discarded.
 func (in *input) write(to io.Writer) {
-	var late delays.Collection
-	var open time.Duration // when the pipe last became writable
-	w := bufio.NewWriterSize(to, 64<<10)
-	gone := false
-	for lines := range in.lines {
-		began := in.loop.Now()
-		for _, l := range lines {
-			if !gone {
-				late.Add(began - max(l.planned, open))
-				_, _ = w.Write(l.line) // Flush returns the error, too
-			}
-		}
-		gone = w.Flush() != nil
-		if done := in.loop.Now(); done-began > writeTimeMax {
-			open = done
-		}
-		in.loop.events <- in.next
+	defer close(in.done)
+	for text := range in.rest {
+		_, _ = to.Write(text)
+		at := in.loop.elapsed()
+		in.loop.events <- func() { in.written(at) }
 	}
-	in.result <- late
 }

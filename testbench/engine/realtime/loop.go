@@ -14,6 +14,7 @@ type loop struct {
 	due     eventqueue.Queue[func()]
 	calls   uint64
 	stopped bool
+	now     time.Duration // when the current callback began; 0 outside callbacks
 	idle    time.Duration // the time spent waiting for something to do
 }
 
@@ -27,7 +28,23 @@ func newLoop() *loop {
 	return &loop{start: time.Now(), events: make(chan func(), eventsMax)}
 }
 
-func (l *loop) Now() time.Duration { return time.Since(l.start) }
+// Now returns the time at which the current callback began, which saves a dozen readings of the clock per operation.
+// Only the loop's own goroutine may call it.
+func (l *loop) Now() time.Duration {
+	if l.now == 0 {
+		return l.elapsed()
+	}
+	return l.now
+}
+
+// elapsed reads the clock. Any goroutine may call it.
+func (l *loop) elapsed() time.Duration { return time.Since(l.start) }
+
+func (l *loop) call(f func(), now time.Duration) {
+	l.now = now
+	f()
+	l.now = 0
+}
 
 // At runs f at time t. Callbacks of the same time run in the order of the calls. Only the loop's own goroutine may call
 // it.
@@ -53,20 +70,25 @@ func (l *loop) run() {
 			continue
 		}
 		timer.Reset(wait)
-		since := l.Now()
+		since := l.elapsed()
 		select {
 		case event := <-l.events:
-			l.idle += l.Now() - since
-			event()
+			now := l.elapsed()
+			l.idle += now - since
+			l.call(event, now)
 		case <-timer.C:
-			l.idle += l.Now() - since
+			l.idle += l.elapsed() - since
 		}
 	}
 }
 
 func (l *loop) runDue() {
-	for n := 0; n < turnMax && !l.stopped && len(l.due) > 0 && l.due[0].At <= l.Now(); n++ {
-		eventqueue.Pop(&l.due).Value()
+	for n := 0; n < turnMax && !l.stopped && len(l.due) > 0; n++ {
+		now := l.elapsed()
+		if l.due[0].At > now {
+			return
+		}
+		l.call(eventqueue.Pop(&l.due).Value, now)
 	}
 }
 
@@ -74,7 +96,7 @@ func (l *loop) takeEvents() {
 	for n := 0; n < turnMax && !l.stopped; n++ {
 		select {
 		case event := <-l.events:
-			event()
+			l.call(event, l.elapsed())
 		default:
 			return
 		}
@@ -85,5 +107,5 @@ func (l *loop) untilNext() time.Duration {
 	if len(l.due) == 0 {
 		return time.Hour
 	}
-	return max(0, l.due[0].At-l.Now())
+	return max(0, l.due[0].At-l.elapsed())
 }

@@ -1,26 +1,62 @@
 package realtime
 
 import (
-	"cmp"
 	"os"
-	"slices"
+	"runtime"
+	"runtime/debug"
 	"strconv"
 	"strings"
 	"time"
+
+	"eddy/testbench"
 )
 
-// cpuSample holds CPU times in the kernel's ticks. They are zero on systems without /proc.
-type cpuSample struct {
+// loadMonitor measures who uses the machine during the main phase of an open-loop run.
+type loadMonitor struct {
+	running     bool
+	first, last usage
+	gcPercent   int // the garbage collector's setting outside the main phase
+}
+
+// usage holds cumulative times. The CPU times are in the kernel's ticks, and zero on systems without /proc.
+type usage struct {
+	elapsed, loopIdle time.Duration
+
 	all, idle int64 // the total and idle CPU time of the machine
 	bench     int64 // the CPU time of this process
 	nodes     int64 // the CPU time of the nodes' processes
 }
 
-// cpuSampleEvery is the time between two samples of an open-loop run.
-const cpuSampleEvery = 100 * time.Millisecond
+// gcPercentUnderLoad makes garbage collections rare in the main phase. Each scans the whole history, and the delay
+// would count as the nodes' latency.
+const gcPercentUnderLoad = 400
 
-func (e *engine) sampleCPU() {
-	s := cpuSample{bench: ticksOf("self")}
+// monitorLoad is called when the load of an open-loop run begins, and when it is over. Further calls do nothing.
+func (e *engine) monitorLoad(begins bool) {
+	switch m := &e.load; {
+	case begins:
+		if m.gcPercent = debug.SetGCPercent(gcPercentUnderLoad); m.gcPercent < 0 || m.gcPercent > gcPercentUnderLoad {
+			debug.SetGCPercent(m.gcPercent)
+		}
+		runtime.GC()
+		m.running, m.first = true, e.usage()
+	case m.running:
+		m.running, m.last = false, e.usage()
+		debug.SetGCPercent(m.gcPercent)
+	}
+}
+
+// report adds the utilisation of the load generator and of the machine to l.
+func (m *loadMonitor) report(l *testbench.Load) {
+	a, b := m.first, m.last
+	l.GeneratorBusy = 1 - float64(b.loopIdle-a.loopIdle)/float64(max(1, b.elapsed-a.elapsed))
+	all, bench, nodes := b.all-a.all, b.bench-a.bench, max(0, b.nodes-a.nodes)
+	share := func(ticks int64) float64 { return float64(max(0, ticks)) / float64(max(1, all)) }
+	l.GeneratorCPU, l.NodesCPU, l.OtherCPU = share(bench), share(nodes), share(all-(b.idle-a.idle)-bench-nodes)
+}
+
+func (e *engine) usage() usage {
+	s := usage{elapsed: e.loop.elapsed(), loopIdle: e.loop.idle, bench: ticksOf("self")}
 	text, _ := os.ReadFile("/proc/stat")
 	line, _, _ := strings.Cut(string(text), "\n")
 	for i, field := range strings.Fields(line) {
@@ -37,7 +73,7 @@ func (e *engine) sampleCPU() {
 			s.nodes += ticksOf(strconv.Itoa(local.PID()))
 		}
 	}
-	e.cpu = append(e.cpu, s)
+	return s
 }
 
 // ticksOf returns the user and system time of a process.
@@ -50,21 +86,4 @@ func ticksOf(pid string) int64 {
 	user, _ := strconv.ParseInt(fields[11], 10, 64)
 	system, _ := strconv.ParseInt(fields[12], 10, 64)
 	return user + system
-}
-
-// cpuShares returns the shares of the machine's CPU time that went to the test bench, the nodes and other processes. They
-// cover the main phase, which is taken to be the intervals in which the bench and the nodes worked most.
-func (e *engine) cpuShares() (bench, nodes, others float64) {
-	var intervals []cpuSample
-	for i := 1; i < len(e.cpu); i++ {
-		a, b := e.cpu[i-1], e.cpu[i]
-		intervals = append(intervals, cpuSample{b.all - a.all, b.idle - a.idle, b.bench - a.bench, max(0, b.nodes-a.nodes)})
-	}
-	slices.SortFunc(intervals, func(a, b cpuSample) int { return cmp.Compare(b.bench+b.nodes, a.bench+a.nodes) })
-	var sum cpuSample
-	for _, s := range intervals[:min(len(intervals), max(1, int(e.options.TimeLimit/cpuSampleEvery)))] {
-		sum = cpuSample{sum.all + s.all, sum.idle + s.idle, sum.bench + s.bench, sum.nodes + s.nodes}
-	}
-	share := func(ticks int64) float64 { return float64(max(0, ticks)) / float64(max(1, sum.all)) }
-	return share(sum.bench), share(sum.nodes), share(sum.all - sum.idle - sum.bench - sum.nodes)
 }

@@ -25,7 +25,9 @@ var (
 
 // Deliver writes a message to the node's standard input, without waiting for the node.
 func (n *node) Deliver(m *network.Message, planned time.Duration) {
-	n.process.input.put(network.Line(m), planned)
+	e := n.engine
+	e.line = network.AppendLine(e.line[:0], m)
+	n.process.input.put(e.line, planned)
 }
 
 // Kill sends SIGKILL to the process and everything it has started. Output that has not been read yet is discarded,

@@ -2,7 +2,7 @@ package realtime
 
 import (
 	"bytes"
-	"io"
+	"os"
 
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/network"
@@ -12,36 +12,65 @@ import (
 // never ends its line from using up the memory.
 const LineBytesMax = 256 << 20
 
-// readOutput passes on what a node prints, until its stdout ends. The last line may lack its line feed; a node that forgets
-// line feeds sends messages that never arrive, and the report shows why. After a line over the limit, readOutput discards
-// the rest, so that the node does not block.
+// The goroutine that reads a node's stdout keeps up to spareBuffers buffers for reuse.
+const (
+	spareBuffers      = 16
+	outputBufferBytes = 64 << 10
+)
+
+// output splits what a process prints into lines, and passes them to the conductor. The loop owns it.
+type output struct {
+	engine  *engine
+	id      string
+	printed network.Output
+	tooLong bool // a line has exceeded the limit, and the rest of the output is discarded
+}
+
+// readOutput passes on what a node prints, until its stdout ends. It reuses its buffers, because a node can print
+// hundreds of megabytes per second, of which little is kept.
 func (e *engine) readOutput(p *process) {
-	from, printed, buffer := p.program.Stdout(), network.Output{LineMax: LineBytesMax}, make([]byte, 64<<10)
-	for waiting := 0; ; {
+	out := &output{engine: e, id: p.id, printed: network.Output{LineMax: LineBytesMax}}
+	from, spare, buffer := p.program.Stdout(), make(chan []byte, spareBuffers), make([]byte, outputBufferBytes)
+	if os.Getenv("BIG") != "" {
+		enlargePipe(from, 1<<20)
+	}
+	for {
 		n, err := from.Read(buffer)
-		lines, tooLong := printed.Split(buffer[:n])
-		if err != nil && len(printed.Rest) > 0 {
-			lines = append(lines, printed.Rest)
+		text, lent := buffer[:n], n > outputBufferBytes/16
+		if !lent { // Many short texts may wait for the loop, and should not occupy a buffer each.
+			text = bytes.Clone(text)
+		} else if len(spare) > 0 {
+			buffer = <-spare
+		} else {
+			buffer = make([]byte, outputBufferBytes)
 		}
-		unfinished := n > 0 && waiting+len(printed.Rest) > 0
-		waiting = len(printed.Rest)
-		start, size := bytes.Clone(printed.Rest[:min(waiting, cluster.UnfinishedBytesMax)]), waiting
 		e.post(p, func() {
-			for _, line := range lines {
-				e.conductor.FromNode(p.id, line)
-			}
-			if tooLong {
-				e.conductor.LineTooLong(p.id, start[:tooLongShown], LineBytesMax)
-			} else if unfinished {
-				e.conductor.Unfinished(p.id, size, start)
+			if out.take(text, err != nil); lent && len(spare) < spareBuffers {
+				spare <- text[:outputBufferBytes]
 			}
 		})
-		if tooLong {
-			_, _ = io.Copy(io.Discard, from)
-		}
-		if tooLong || err != nil {
+		if err != nil {
 			return
 		}
+	}
+}
+
+// take handles more output. The last line may lack its line feed; a node that forgets line feeds sends messages that
+// never arrive, and the report shows why.
+func (o *output) take(text []byte, last bool) {
+	if o.tooLong {
+		return
+	}
+	c, before := o.engine.conductor, len(o.printed.Rest)
+	o.tooLong = o.printed.Each(text, func(line []byte) { c.FromNodeBorrowed(o.id, line) })
+	switch rest := o.printed.Rest; {
+	case o.tooLong:
+		c.LineTooLong(o.id, bytes.Clone(rest[:tooLongShown]), LineBytesMax)
+		o.printed.Rest = nil
+	case last && len(rest) > 0:
+		c.FromNode(o.id, rest)
+	case len(text) > 0 && before+len(rest) > 0:
+		c.Unfinished(o.id, len(rest), bytes.Clone(rest[:min(len(rest), cluster.UnfinishedBytesMax)]))
 	}
 }
 

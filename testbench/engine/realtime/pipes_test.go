@@ -29,7 +29,7 @@ func TestUnreadInputDoesNotBlockTheLoop(t *testing.T) {
 	go read(t, from, lines, l)
 	l.run() // until the reader has seen the last line
 	in.end()
-	<-in.result
+	<-in.done
 	if stalls != 1 {
 		t.Errorf("%d reports of a stalled node, want 1", stalls)
 	}
@@ -61,7 +61,7 @@ func TestInputOverTheLimitIsDropped(t *testing.T) {
 	}
 	from.Close()
 	in.end()
-	<-in.result
+	<-in.done
 }
 
 func TestLoopRunsCallbacksInOrderOfTime(t *testing.T) {

@@ -1,0 +1,83 @@
+package configurations
+
+import (
+	"fmt"
+	"time"
+
+	"eddy/testbench"
+)
+
+// Thresholds for naming the limit of a run. A goroutine that is the limit may still be idle at times, because a limited
+// number of clients sends requests in bursts.
+const (
+	loaded     = 0.5  // the busy share from which on the busiest goroutine is the limit
+	overloaded = 0.9  // the busy share from which on a goroutine is the limit, even if the machine has no CPU time left
+	saturated  = 0.75 // the share of the machine's CPU time from which on that is the limit
+	disturbed  = 0.25 // the share of the machine's CPU time from which on other processes are the limit
+)
+
+// nodePart is a goroutine of a node: an actor of the service, the stdin reader or the stdout writer.
+type nodePart struct {
+	name    string
+	busy    float64 // the share of the time
+	blocked string  // what else than its work counts as busy time; empty for an actor of the service
+}
+
+const writerName = "stdout writer"
+
+// busiestPart returns the part of the nodes that was busy for the largest share of the time. The reader also waits for
+// an overloaded actor, which then takes precedence.
+func busiestPart(a *testbench.Actors) nodePart {
+	switch {
+	case a.ReaderBusy > a.BusyShare && a.BusyShare < overloaded:
+		return nodePart{"stdin reader", a.ReaderBusy, " or blocked by a mailbox"}
+	case a.Hottest == "stdout":
+		return nodePart{writerName, a.BusyShare, " or blocked by the pipe"}
+	}
+	return nodePart{"actor " + a.Hottest, a.BusyShare, ""}
+}
+
+func (p nodePart) String() string {
+	return fmt.Sprintf("the node's %s, which was busy%s %.0f %% of the time", p.name, p.blocked, 100*p.busy)
+}
+
+// limitOf describes what has limited a run that broke the latency bound. generator reports whether that was the load
+// generator or the machine, and not the nodes.
+func limitOf(run *testbench.Run, bound time.Duration) (limit string, generator bool) {
+	a, l, late := &run.Actors, run.Load, max(run.Late.P99, run.Delivery.P99)
+	if l == nil {
+		return "the load generator, which cannot generate a higher rate", true
+	}
+	part, used := busiestPart(a), l.GeneratorCPU+l.NodesCPU
+	busiest := part.busy >= loaded && part.busy > l.GeneratorBusy
+	generatorBusy := fmt.Sprintf("the load generator, which was busy %.0f %% of the time", 100*l.GeneratorBusy)
+	generatorCPU := fmt.Sprintf("used %.0f %% of the machine's CPU time, and the nodes %.0f %%", 100*l.GeneratorCPU, 100*l.NodesCPU)
+	switch {
+	case a.Refused > 0 && l.Unserved > 0:
+		return fmt.Sprintf("full mailboxes, which rejected %d messages, most often at %s", a.Refused, a.Rejecting), false
+	case busiest && part.busy >= overloaded && part.blocked == "":
+		return part.String(), false
+	case l.OtherCPU > disturbed: // They also make every goroutine look busier than it is.
+		return fmt.Sprintf("other processes, which used %.0f %% of the CPU time", 100*l.OtherCPU), true
+	case busiest && part.name == writerName && l.GeneratorCPU > l.NodesCPU: // Of a pipe's two ends, the slower one does more work.
+		return "the load generator, which read the replies too slowly; it " + generatorCPU, true
+	case busiest:
+		return part.String(), false
+	case l.GeneratorBusy >= overloaded:
+		return generatorBusy, true
+	case used >= saturated && l.GeneratorCPU > l.NodesCPU:
+		return "the load generator, which " + generatorCPU, true
+	case used >= saturated:
+		if limit = "the nodes' CPU time"; a.Hottest != "" {
+			limit += " (busiest: " + part.name + ")"
+		}
+		return fmt.Sprintf("%s, which was %.0f %% of the machine's; the load generator used %.0f %%", limit, 100*l.NodesCPU, 100*l.GeneratorCPU), false
+	case l.GeneratorBusy >= loaded && l.GeneratorCPU >= l.NodesCPU:
+		return generatorBusy, true
+	case late > bound/2:
+		return fmt.Sprintf("the load generator, which was up to %v late because the machine was busy", late.Round(time.Millisecond)), true
+	case a.Hottest == "":
+		return "unknown, because the nodes log no metrics", false
+	}
+	return "no single part; the busiest was " + part.String(), false
+}

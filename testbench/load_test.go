@@ -1,0 +1,67 @@
+package testbench
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/workload/checker"
+	"eddy/workload/history"
+)
+
+func TestOpenLoopRunHasTwoFinalReadsPerNode(t *testing.T) {
+	o := floodOptions()
+	o.NodeCount, o.Concurrency, o.TimeLimit, o.OpenLoop = 3, "50n", time.Second, true
+	var notified []bool
+	s := simulateWith(t, o, nil, func(c *Conductor, _ *virtualClock) {
+		c.loadMeter.notify = func(begins bool) {
+			if notified = append(notified, begins); begins != (len(c.entries.history) == 0) || c.phase > phaseMain {
+				t.Errorf("notified of %v in the phase %q, after %d entries", begins, c.phase, len(c.entries.history))
+			}
+		}
+	})
+	reads := make([]int, o.NodeCount)
+	for _, op := range s.History {
+		if op.Final && op.Type == history.OK {
+			reads[op.Process%o.NodeCount]++
+		}
+	}
+	if !slices.Equal(reads, []int{2, 2, 2}) || !slices.Equal(notified, []bool{true, false}) || s.judge(t, o).Results.Valid != checker.Valid {
+		t.Errorf("final reads by node: %v; notifications: %v", reads, notified)
+	}
+}
+
+// The node answers each read twice, so that a finding quotes a line too.
+func TestBorrowedLinesMayBeOverwritten(t *testing.T) {
+	o := floodOptions()
+	o.NodeCount, o.TimeLimit, o.ShareLists = 1, time.Second, 20
+	run := func(borrowed bool) (all []string) {
+		s := simulate(t, o, func(n *fakeNode, src string, b body) bool {
+			if b.Type != "read" {
+				return false
+			}
+			for range min(2, 1+len(n.seen)/20) {
+				line := fmt.Appendf(nil, `{"src":%q,"dest":%q,"body":{"type":"read_ok","in_reply_to":%d,"messages":[%s]}}`, n.id, src, b.MsgID, strings.Join(n.seen, ","))
+				if !borrowed {
+					n.run.FromNode(n.id, line)
+					continue
+				}
+				n.run.FromNodeBorrowed(n.id, line)
+				clear(line)
+			}
+			return true
+		})
+		if !s.History.HasLists() || len(s.Tolerated) == 0 {
+			t.Fatalf("the run has no shared lists, or no findings: %v", s.Tolerated)
+		}
+		for _, op := range s.History {
+			all = append(all, string(op.AppendJSON(nil)))
+		}
+		return append(all, s.Warnings...)
+	}
+	if got, want := run(true), run(false); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
