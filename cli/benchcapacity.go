@@ -17,9 +17,9 @@ import (
 const (
 	seedsOfCapacity     = 3
 	timeLimitOfCapacity = time.Second
-	// clientsOfCapacity is the number of clients per node. Requests wait for a free client, and that time counts as
-	// latency, so more clients only move the queue into the node.
-	clientsOfCapacity = "128n"
+	// clientsOfCapacity is the number of clients per node. Each has one request in flight, and with fewer, the generator
+	// and the node would often wait for each other instead of working concurrently.
+	clientsOfCapacity = "512n"
 )
 
 // settleCapacity handles the goal throughput. Each run of the comparison is then a search for the highest rate.

@@ -124,8 +124,8 @@ type Actors struct {
 	// share, from 0 to 1. They are measured only for real processes.
 	Hottest   string
 	BusyShare float64
-	// ReaderBusy is the largest share of the time in which a node's stdin reader decoded messages or waited for space in
-	// a mailbox. It is measured only for real processes, with [Options.OpenLoop].
+	// ReaderBusy is the largest share of the time in which a node's stdin reader decoded and routed messages. It
+	// is measured only for real processes, with [Options.OpenLoop].
 	ReaderBusy float64
 	// Rejecting is the path of the actor whose mailbox has rejected the most messages.
 	Rejecting string

@@ -18,7 +18,7 @@ type MetricsLine struct {
 	At       time.Duration   `json:"-"` // the end of the interval, since the run began
 	Interval time.Duration   `json:"interval_ns"`
 	Actors   []actor.Metrics `json:"actors"`
-	// ReaderBusy is the time in which the node's stdin reader decoded messages or waited for space in a mailbox.
+	// ReaderBusy is the time in which the node's stdin reader decoded and routed messages.
 	ReaderBusy time.Duration `json:"reader_busy_ns,omitempty"`
 }
 

@@ -36,6 +36,7 @@ type Node struct {
 	rpc                rpcTable         // tracks outstanding RPCs
 	routes             map[string]route // keyed by message type
 	tracer             *tracer          // nil if the node is not traced
+	readerMeter        *readerMeter     // nil unless the node is live and logs metrics
 	minSharedListBytes int              // size from which a list is passed in Line.List; 0 means never
 	owner              actorContext     // the actor that uses this copy of the Node; set by For
 

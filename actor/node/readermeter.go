@@ -5,17 +5,18 @@ import (
 	"time"
 )
 
-// readerMeter measures for how long the goroutine that reads the input is busy, which is all the time between two
-// reads: it decodes and routes messages then, or waits for space in a mailbox. That goroutine is not an actor, so the
-// actors' metrics do not cover it.
+// readerMeter measures for how long the goroutine that reads the input is busy, which is the time between two
+// reads, except for that in which it passes requests to mailboxes, which may be full. That goroutine is not an actor, so
+// the actors' metrics do not cover it.
 type readerMeter struct {
 	unit    time.Duration      // the least busy time that is worth a report
 	reports chan time.Duration // to the goroutine that logs the metrics
 
 	// The reading goroutine owns these fields.
-	src      io.Reader
-	returned time.Time     // when the last read returned
-	busy     time.Duration // not reported yet
+	src     io.Reader
+	began   time.Time
+	resumed time.Duration // when the goroutine last became busy, since began
+	busy    time.Duration // not reported yet
 }
 
 // readerReportsMax is the number of reports that a fully busy reader sends in one metrics interval.
@@ -30,12 +31,12 @@ func (m *readerMeter) wrap(src io.Reader) io.Reader {
 	if m == nil {
 		return src
 	}
-	m.src, m.returned = src, time.Now()
+	m.src, m.began = src, time.Now()
 	return m
 }
 
 func (m *readerMeter) Read(p []byte) (int, error) {
-	if m.busy += time.Since(m.returned); m.busy >= m.unit {
+	if m.pause(); m.busy >= m.unit {
 		select {
 		case m.reports <- m.busy:
 			m.busy = 0
@@ -43,8 +44,21 @@ func (m *readerMeter) Read(p []byte) (int, error) {
 		}
 	}
 	n, err := m.src.Read(p)
-	m.returned = time.Now()
+	m.resume()
 	return n, err
+}
+
+// pause and resume enclose a call that may block. They do nothing on a nil meter.
+func (m *readerMeter) pause() {
+	if m != nil {
+		m.busy += time.Since(m.began) - m.resumed
+	}
+}
+
+func (m *readerMeter) resume() {
+	if m != nil {
+		m.resumed = time.Since(m.began)
+	}
 }
 
 // take returns the busy time that was reported since the last call. Only one goroutine may call it.

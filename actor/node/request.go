@@ -106,7 +106,10 @@ func Handle[Q, R, M any](n *Node, typ string, to actor.Ref[M], wrap func(Request
 		}
 		r.source = n.tracer.source()
 		n.observations.addRequest(&m, to.Path(), arrived)
-		to.SendFrom(wrap(r), r.source) // If the actor has terminated, this rejects the request.
+		wrapped := wrap(r)
+		n.readerMeter.pause()
+		to.SendFrom(wrapped, r.source) // If the actor has terminated, this rejects the request.
+		n.readerMeter.resume()
 		return nil
 	}
 }

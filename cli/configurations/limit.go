@@ -12,33 +12,31 @@ import (
 const (
 	loaded     = 0.5  // the busy share from which on the busiest goroutine is the limit
 	overloaded = 0.9  // the busy share from which on a goroutine is the limit, even if the machine has no CPU time left
-	saturated  = 0.75 // the share of the machine's CPU time from which on that is the limit
+	saturated  = 0.7  // the share of the machine's CPU time from which on that is the limit
 	disturbed  = 0.25 // the share of the machine's CPU time from which on other processes are the limit
 )
 
 // nodePart is a goroutine of a node: an actor of the service, the stdin reader or the stdout writer.
 type nodePart struct {
-	name    string
-	busy    float64 // the share of the time
-	blocked string  // what else than its work counts as busy time; empty for an actor of the service
+	name string
+	busy float64 // the share of the time
 }
 
 const writerName = "stdout writer"
 
-// busiestPart returns the part of the nodes that was busy for the largest share of the time. The reader also waits for
-// an overloaded actor, which then takes precedence.
+// busiestPart returns the part of the nodes that was busy for the largest share of the time.
 func busiestPart(a *testbench.Actors) nodePart {
 	switch {
-	case a.ReaderBusy > a.BusyShare && a.BusyShare < overloaded:
-		return nodePart{"stdin reader", a.ReaderBusy, " or blocked by a mailbox"}
+	case a.ReaderBusy > a.BusyShare:
+		return nodePart{"stdin reader", a.ReaderBusy}
 	case a.Hottest == "stdout":
-		return nodePart{writerName, a.BusyShare, " or blocked by the pipe"}
+		return nodePart{writerName, a.BusyShare}
 	}
-	return nodePart{"actor " + a.Hottest, a.BusyShare, ""}
+	return nodePart{"actor " + a.Hottest, a.BusyShare}
 }
 
 func (p nodePart) String() string {
-	return fmt.Sprintf("the node's %s, which was busy%s %.0f %% of the time", p.name, p.blocked, 100*p.busy)
+	return fmt.Sprintf("the node's %s, which was busy %.0f %% of the time", p.name, 100*p.busy)
 }
 
 // limitOf describes what has limited a run that broke the latency bound. generator reports whether that was the load
@@ -55,11 +53,12 @@ func limitOf(run *testbench.Run, bound time.Duration) (limit string, generator b
 	switch {
 	case a.Refused > 0 && l.Unserved > 0:
 		return fmt.Sprintf("full mailboxes, which rejected %d messages, most often at %s", a.Refused, a.Rejecting), false
-	case busiest && part.busy >= overloaded && part.blocked == "":
+	case busiest && part.busy >= overloaded && part.name != writerName:
 		return part.String(), false
 	case l.OtherCPU > disturbed: // They also make every goroutine look busier than it is.
 		return fmt.Sprintf("other processes, which used %.0f %% of the CPU time", 100*l.OtherCPU), true
-	case busiest && part.name == writerName && l.GeneratorCPU > l.NodesCPU: // Of a pipe's two ends, the slower one does more work.
+	case busiest && part.name == writerName && l.GeneratorCPU > l.NodesCPU:
+		// The writer's busy time includes waiting for the pipe. Of its two ends, the slower one does more work.
 		return "the load generator, which read the replies too slowly; it " + generatorCPU, true
 	case busiest:
 		return part.String(), false

@@ -20,7 +20,7 @@ func TestLimitNamesThePartThatWasSaturated(t *testing.T) {
 		generator bool
 	}{
 		{actors{Hottest: "kafka", BusyShare: 0.7}, load{GeneratorBusy: 0.5}, "the node's actor kafka,", false},
-		{actors{Hottest: "slow", BusyShare: 0.98, ReaderBusy: 0.99}, load{OtherCPU: 0.6}, "the node's actor slow,", false},
+		{actors{Hottest: "slow", BusyShare: 0.98, ReaderBusy: 0.1}, load{OtherCPU: 0.6}, "the node's actor slow,", false},
 		{actors{Hottest: "kafka", BusyShare: 0.4, ReaderBusy: 0.8}, load{GeneratorBusy: 0.5}, "the node's stdin reader,", false},
 		{actors{Hottest: "stdout", BusyShare: 0.9}, load{GeneratorCPU: 0.2, NodesCPU: 0.4}, "the node's stdout writer,", false},
 		{actors{Hottest: "stdout", BusyShare: 0.9}, load{GeneratorCPU: 0.4, NodesCPU: 0.2}, "the load generator, which read the replies too slowly", true},

@@ -8,7 +8,7 @@ import (
 )
 
 // input writes messages to a node's stdin without blocking the loop. It collects the lines of one turn of the loop in a
-// batch. The loop writes as much of it as fits into the pipe, which is usually all, and leaves the rest to a goroutine.
+// batch. The loop writes as much of it as fits into the pipe, which is usually all on Linux, and leaves the rest to a goroutine.
 // The loop owns all fields.
 type input struct {
 	loop     *loop
@@ -22,11 +22,11 @@ type input struct {
 	waiting      []*batch
 	waitingLines int
 	waitingBytes int
-	spare        *batch // an empty batch, for reuse
-	flushDue     bool   // a call of flush is scheduled
-	writing      bool   // the goroutine is writing
-	since        time.Duration
-	reported     bool // stalled has been called
+	spare        *batch        // an empty batch, for reuse
+	flushDue     bool          // a call of flush is scheduled
+	writing      bool          // the goroutine is writing
+	since        time.Duration // when the last write began
+	reported     bool          // stalled has been called
 	ended        bool
 
 	late delays.Collection // how late each line was written, not counting the time in which the pipe was full

@@ -1,6 +1,8 @@
 package realtime
 
 import (
+	"cmp"
+	"slices"
 	"time"
 
 	"eddy/internal/eventqueue"
@@ -12,6 +14,8 @@ type loop struct {
 	start   time.Time
 	events  chan func()
 	due     eventqueue.Queue[func()]
+	soon    []eventqueue.Event[func()] // callbacks that were due when they were scheduled, in order; most are
+	first   int                        // the index of the next one in soon
 	calls   uint64
 	stopped bool
 	now     time.Duration // when the current callback began; 0 outside callbacks
@@ -50,7 +54,29 @@ func (l *loop) call(f func(), now time.Duration) {
 // it.
 func (l *loop) At(t time.Duration, f func()) {
 	l.calls++
-	eventqueue.Push(&l.due, eventqueue.Event[func()]{At: t, Order: l.calls, Value: f})
+	e := eventqueue.Event[func()]{At: t, Order: l.calls, Value: f}
+	if t != l.now || t == 0 {
+		eventqueue.Push(&l.due, e)
+		return
+	}
+	if l.first > len(l.soon)/2 {
+		l.soon, l.first = slices.Delete(l.soon, 0, l.first), 0
+	}
+	l.soon = append(l.soon, e)
+}
+
+// next removes the earliest callback that is due, or returns nil.
+func (l *loop) next(now time.Duration) func() {
+	if l.first < len(l.soon) {
+		if e := l.soon[l.first]; len(l.due) == 0 || cmp.Or(cmp.Compare(e.At, l.due[0].At), cmp.Compare(e.Order, l.due[0].Order)) < 0 {
+			l.first++
+			return e.Value
+		}
+	}
+	if len(l.due) > 0 && l.due[0].At <= now {
+		return eventqueue.Pop(&l.due).Value
+	}
+	return nil
 }
 
 // stop makes run return after the current callback.
@@ -83,12 +109,13 @@ func (l *loop) run() {
 }
 
 func (l *loop) runDue() {
-	for n := 0; n < turnMax && !l.stopped && len(l.due) > 0; n++ {
+	for n := 0; n < turnMax && !l.stopped; n++ {
 		now := l.elapsed()
-		if l.due[0].At > now {
+		f := l.next(now)
+		if f == nil {
 			return
 		}
-		l.call(eventqueue.Pop(&l.due).Value, now)
+		l.call(f, now)
 	}
 }
 
@@ -104,6 +131,9 @@ func (l *loop) takeEvents() {
 }
 
 func (l *loop) untilNext() time.Duration {
+	if l.first < len(l.soon) {
+		return 0
+	}
 	if len(l.due) == 0 {
 		return time.Hour
 	}

@@ -2,7 +2,6 @@ package realtime
 
 import (
 	"bytes"
-	"os"
 
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/network"
@@ -18,6 +17,13 @@ const (
 	outputBufferBytes = 64 << 10
 )
 
+// Under an open-loop load, stdout is a large pipe, so that a node with long replies waits only if the test bench falls
+// behind. Linux limits the total size of a user's pipes, so large clusters keep the default.
+const (
+	largePipeBytes = 1 << 20
+	largePipesMax  = 16
+)
+
 // output splits what a process prints into lines, and passes them to the conductor. The loop owns it.
 type output struct {
 	engine  *engine
@@ -31,8 +37,8 @@ type output struct {
 func (e *engine) readOutput(p *process) {
 	out := &output{engine: e, id: p.id, printed: network.Output{LineMax: LineBytesMax}}
 	from, spare, buffer := p.program.Stdout(), make(chan []byte, spareBuffers), make([]byte, outputBufferBytes)
-	if os.Getenv("BIG") != "" {
-		enlargePipe(from, 1<<20)
+	if e.options.OpenLoop && len(e.options.Nodes()) <= largePipesMax {
+		resizePipe(from, largePipeBytes)
 	}
 	for {
 		n, err := from.Read(buffer)

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"testing"
 	"time"
@@ -13,7 +14,12 @@ import (
 // Lines for a node that does not read wait in order, and put does not block. The stall is reported once.
 func TestUnreadInputDoesNotBlockTheLoop(t *testing.T) {
 	t.Parallel()
-	from, to := io.Pipe()
+	from, to, err := os.Pipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer from.Close()
+	defer to.Close()
 	l := newLoop()
 	in := newInput(l, to)
 	stalls := 0
@@ -21,7 +27,7 @@ func TestUnreadInputDoesNotBlockTheLoop(t *testing.T) {
 	in.dropped = func() { t.Error("a line was dropped") }
 	lines := 0
 	for ; lines < 3*stallLines || stalls == 0; lines++ {
-		in.put(fmt.Appendf(nil, "%d\n", lines), 0)
+		in.put(fmt.Appendf(nil, "%0999d\n", lines), 0)
 		if lines > 3*stallLines {
 			time.Sleep(time.Millisecond)
 		}
@@ -38,7 +44,7 @@ func TestUnreadInputDoesNotBlockTheLoop(t *testing.T) {
 func read(t *testing.T, from io.Reader, count int, l *loop) {
 	lines := bufio.NewScanner(from)
 	for i := range count {
-		if !lines.Scan() || lines.Text() != fmt.Sprint(i) {
+		if !lines.Scan() || lines.Text() != fmt.Sprintf("%0999d", i) {
 			t.Errorf("line %d is %q", i, lines.Text())
 			break
 		}
@@ -62,6 +68,21 @@ func TestInputOverTheLimitIsDropped(t *testing.T) {
 	from.Close()
 	in.end()
 	<-in.done
+}
+
+func TestLoopOrdersImmediateCallbacksWithOverdueOnes(t *testing.T) {
+	l := newLoop()
+	var order []int
+	note := func(i int) func() { return func() { order = append(order, i) } }
+	l.At(time.Millisecond, func() {
+		l.At(l.Now()+1, func() { l.At(l.Now(), note(4)); l.At(l.Now(), l.stop) })
+		l.At(l.Now(), note(2))
+		l.At(l.Now()-1, note(1))
+		l.At(l.Now(), note(3))
+	})
+	if l.run(); !slices.Equal(order, []int{1, 2, 3, 4}) {
+		t.Error(order)
+	}
 }
 
 func TestLoopRunsCallbacksInOrderOfTime(t *testing.T) {
