@@ -30,8 +30,8 @@ func TestWrongActorOptionsAreRejected(t *testing.T) {
 	t.Parallel()
 	run := inShell(t)
 	for command, want := range map[string]string{
-		"sim broadcast --time-limit 1 --no-store --actor 'gosip:mailbox=1'":                               "matched no actor on any node. The actors are: gossip,",
-		"sim g-counter --time-limit 1 --no-store -- --actor 'x/*:on-demand'":                              "The actors are: counter,",
+		"sim broadcast --seed 1 --time-limit 1 --no-store --actor 'gosip:mailbox=1'":                      "matched no actor on any node. The actors are: gossip,",
+		"sim g-counter --seed 1 --time-limit 1 --no-store -- --actor 'x/*:on-demand'":                     "The actors are: counter,",
 		"test echo --engine builtin --node-count 1 --time-limit 1 --metrics=50ms --actor 'ech:mailbox=2'": "--actor ech:mailbox=2: ",
 		"sim echo --actor 'stdout:overflow=reject'":                                                       "the overflow policy of stdout is fixed",
 		"sim echo --actor 'echo:mailbox=0'":                                                               "from 1 to",

@@ -27,9 +27,9 @@ func TestAPatternFailsASweepOnlyIfItMatchesInNoRun(t *testing.T) {
 	run := inShell(t)
 	const links = " --time-limit 1 --seeds 2 --quiet --actor 'gossip/link/*:mailbox=8'"
 	for command, want := range map[string]int{
-		"bench broadcast --vary node-count=1,2" + links:   0,
-		"bench broadcast --node-count 1" + links:          2,
-		"sim broadcast --no-store --node-count 1" + links: 2,
+		"bench broadcast --vary node-count=1,2" + links:            0,
+		"bench broadcast --node-count 1" + links:                   2,
+		"sim broadcast --seed 1 --no-store --node-count 1" + links: 2,
 	} {
 		if text, status := run("'my tools/eddy' " + command); status != want || strings.Contains(text, "matched no actor") != (want == 2) {
 			t.Errorf("%s: exit status %d\n%s", command, status, text)

@@ -78,7 +78,7 @@ func main() {
 			t.Fatal(err)
 		}
 	}
-	cmd := exec.Command(eddyProgram(t), "sim", "echo", "--bin", dir, "--node-count", "1", "--no-store", "--log-stderr", "--quiet")
+	cmd := exec.Command(eddyProgram(t), "sim", "echo", "--seed", "1", "--bin", dir, "--node-count", "1", "--no-store", "--log-stderr", "--quiet")
 	stderr, err := cmd.StderrPipe()
 	if err == nil {
 		err = cmd.Start()
