@@ -22,7 +22,7 @@ type hook interface {
 	// end is called when a handler has returned or failed. It is also called for each timer in a round, and after a
 	// failure outside a handler.
 	end(failed bool)
-	// idle is called before the actor waits for an entry, and when it has terminated.
+	// idle is called before the actor waits for an entry, when it has terminated, and before its goroutine exits.
 	idle()
 	// event is called with each record of the actor's life cycle.
 	event(r Record)
@@ -43,7 +43,7 @@ type note struct {
 	sig    signal        // the signal that is queued: a copy of the original, which refers to this note
 	sentAt time.Duration // when the entry was sent, since the executor started; valid if timed is set
 	timed  bool
-	tag    tag              // for a trace
+	tag    *tag             // nil unless the entry is traced
 	ticket recording.Ticket // for a recording
 }
 
@@ -52,7 +52,11 @@ func withNote(sig *signal) *note {
 	if n := sig.getNote(); n != nil {
 		return n
 	}
-	n := &note{}
+	return new(note).attachTo(sig)
+}
+
+// attachTo makes an empty note stand for a signal, which may be nil, and returns the note.
+func (n *note) attachTo(sig *signal) *note {
 	if sig != nil {
 		n.sig = *sig
 	}

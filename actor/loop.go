@@ -210,7 +210,10 @@ func (l *loop) failStep(value any, p parcel) {
 	if l.phase == finishing {
 		err = fmt.Errorf("while stopping: %w", err)
 	}
-	if l.fail(err); value == nil && isLive(l.id.sys.exec) {
+	if l.fail(err); value != nil {
+		return
+	}
+	if l.hooks.idle(); isLive(l.id.sys.exec) { // This goroutine is exiting.
 		go l.resume()
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"eddy/internal/histogram"
 )
 
-// meter counts what one actor does. Except for stamp, its methods belong to the actor.
+// meter counts what one actor does. Except for stamp and collect, its methods belong to the actor.
 //
 // Reading the clock for every message would slow a saturated actor down by several percent. So the meter reads it, and
 // times the wait of a message, only once per stride. The stride is 1 at the start of each interval, and grows with the
@@ -15,10 +15,11 @@ type meter struct {
 	actor    *loop
 	interval time.Duration
 	stamps   chan struct{} // a sender that gets a token from here adds the time to its message
+	resting  chan *sample  // holds the sample of an idle actor, so that the collector need not wake it
 	types    typeTimer
-	sample
+	progress
+	sample *sample // nil while the actor is idle
 
-	requested  bool          // the collector has asked for the sample
 	takenAt    time.Duration // the time of the last sample
 	lastTimed  uint64        // the value of loop.received at the last timed message
 	inInterval int           // messages handled since the collector last requested a sample
@@ -48,7 +49,8 @@ const (
 )
 
 func newMeter(l *loop, interval time.Duration) *meter {
-	m := &meter{actor: l, interval: interval, stamps: make(chan struct{}, maxStamps), types: typeTimer{actor: l}}
+	m := &meter{actor: l, interval: interval, stamps: make(chan struct{}, maxStamps), resting: make(chan *sample, 1)}
+	m.types.meter, m.sample = m, &sample{}
 	m.offerStamps(maxStamps)
 	return m
 }
@@ -61,7 +63,7 @@ func (m *meter) stride() int { return min(1+m.inInterval/maxStride, maxStride) }
 // offerStamps adds up to n tokens to m.stamps.
 func (m *meter) offerStamps(n int) {
 	for range min(n, cap(m.stamps)-len(m.stamps)) {
-		m.stamps <- struct{}{} // Only the actor adds tokens, so there is space.
+		counter(m.stamps).increment()
 	}
 }
 
@@ -84,23 +86,51 @@ func (m *meter) stamp(sig *signal) *signal {
 	return &n.sig
 }
 
+// wake is called before the first entry after an idle period. It takes the sample back, or begins a new interval if the
+// collector has taken it.
+func (m *meter) wake() {
+	if m.sample != nil { // This is the actor's first step.
+		return
+	}
+	select {
+	case m.sample = <-m.resting:
+	default:
+		m.sample, m.takenAt = &sample{}, m.busyUntil
+		m.beginInterval()
+	}
+}
+
+// rest is called when the actor has found its mailbox empty, and leaves the sample where the collector can take it.
+func (m *meter) rest() {
+	m.count()
+	m.resting <- m.sample
+	m.sample = nil
+}
+
+// collect returns the sample of an idle actor, or nil if it has been collected already or the actor is awake.
+func (m *meter) collect() *sample {
+	select {
+	case s := <-m.resting:
+		m.offerStamps(maxStamps)
+		return s
+	default:
+		return nil
+	}
+}
+
 // begin is called before each entry. It adds the wait of a timed message to the histogram, weighted by the number of
 // messages since the previous one.
-func (m *meter) begin(sig *signal, awake bool) {
-	if !awake {
-		m.busyUntil = m.now()
-	}
-	m.requested = m.requested || sig == pokeSignal
+func (m *meter) begin(sig *signal) {
 	depth := m.actor.typed.len()
-	if sig != pokeSignal && sig != startSignal {
+	if sig != startSignal {
 		depth++
 	}
-	m.maxDepth = max(m.maxDepth, depth)
+	m.sample.maxDepth = max(m.sample.maxDepth, depth)
 	if n := sig.getNote(); n != nil && n.timed {
 		weight := int(m.actor.received + 1 - m.lastTimed)
-		if !n.tag.valid || weight >= m.stride() { // A trace times every message, so skip those between samples.
+		if n.tag == nil || weight >= m.stride() { // A trace times every message, so skip those between samples.
 			m.lastTimed = m.actor.received + 1
-			m.waits.AddN(m.now()-n.sentAt, min(max(weight, 1), m.stride()+maxStamps))
+			m.sample.waits.AddN(m.now()-n.sentAt, min(max(weight, 1), m.stride()+maxStamps))
 		}
 	}
 }
@@ -109,19 +139,11 @@ func (m *meter) begin(sig *signal, awake bool) {
 // collector has found the actor busy. An actor that stays busy sends samples unprompted, so that they arrive in the
 // right interval even if a later handler takes long.
 func (m *meter) end(watched bool) bool {
-	m.requested = m.requested || watched
-	if !m.requested && (int(m.actor.received-m.handled) < m.stride() || m.actor.typed.len() == 0) {
+	if !watched && (int(m.actor.received-m.handled) < m.stride() || m.actor.typed.len() == 0) {
 		return false
 	}
 	m.count()
-	return m.requested || m.busyUntil-m.takenAt > m.interval/20
-}
-
-// idle is like end, but is called when the actor has found its mailbox empty.
-func (m *meter) idle(watched bool) bool {
-	m.count()
-	m.requested = watched
-	return watched
+	return watched || m.busyUntil-m.takenAt > m.interval/20
 }
 
 // count adds the messages handled and the busy time since the previous call to the progress.
@@ -129,20 +151,26 @@ func (m *meter) count() {
 	now, handled := m.now(), int(m.actor.received-m.handled)
 	m.busy += now - m.busyUntil
 	m.busyUntil, m.handled = now, m.actor.received
+	m.sample.progress, m.sample.restarts = m.progress, m.actor.restarts
 	m.inInterval += handled
 	m.unstamped += handled
 	m.offerStamps(m.unstamped / m.stride())
 	m.unstamped %= m.stride()
 }
 
-// take returns the current sample, and starts a new one.
-func (m *meter) take() *sample {
+// take returns the sample of an actor that is awake, and starts a new one. requested is set if the collector waits for
+// it, which means that an interval ends.
+func (m *meter) take(requested bool) *sample {
 	s := m.sample
-	s.restarts, s.byType = m.actor.restarts, m.types.take(m.requested)
-	m.sample, m.takenAt = sample{progress: s.progress}, m.busyUntil
-	if m.requested {
-		m.requested, m.inInterval = false, 0
-		m.offerStamps(maxStamps)
+	m.sample, m.takenAt = &sample{progress: m.progress}, m.busyUntil
+	if requested {
+		m.beginInterval()
 	}
-	return &s
+	return s
+}
+
+// beginInterval makes the meter time every message again.
+func (m *meter) beginInterval() {
+	m.inInterval, m.types.inInterval = 0, 0
+	m.offerStamps(maxStamps)
 }

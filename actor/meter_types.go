@@ -27,8 +27,7 @@ const (
 
 // typeTimer times the handlers of one actor by the type of their message. It belongs to the actor.
 type typeTimer struct {
-	actor      *loop
-	totals     typeTotals
+	meter      *meter
 	last       uint64        // the value of loop.received at the last timed handler
 	next       uint64        // the value of loop.received at which a handler is timed again
 	inInterval uint64        // messages handled since the collector last requested a sample
@@ -38,36 +37,27 @@ type typeTimer struct {
 }
 
 // isDue reports whether the next handler is to be timed. It accepts a nil typeTimer.
-func (t *typeTimer) isDue() bool { return t != nil && t.actor.received >= t.next }
+func (t *typeTimer) isDue() bool { return t != nil && t.meter.actor.received >= t.next }
 
 // start is called before a handler that is to be timed.
 func (t *typeTimer) start(message any) {
-	skipped := t.actor.received - t.last
-	t.last, t.inInterval = t.actor.received, t.inInterval+skipped
+	skipped := t.meter.actor.received - t.last
+	t.last, t.inInterval = t.meter.actor.received, t.inInterval+skipped
 	if t.next = t.last + 1; t.inInterval >= exactTimings {
 		stride := min(8*t.inInterval/exactTimings, maxStride)
 		t.next += rand.Uint64N(2*stride - 1) // A fixed stride could always hit the same type.
 	}
-	t.current, t.weight = t.totals.of(t.actor.safeMessageName(message)), int64(skipped)
-	t.startedAt = t.actor.id.sys.exec.elapsed()
+	t.current, t.weight = t.meter.sample.byType.of(t.meter.actor.safeMessageName(message)), int64(skipped)
+	t.startedAt = t.meter.now()
 }
 
 // stop is called after each handler.
 func (t *typeTimer) stop() {
 	if t.current != nil {
 		t.current.Handled += t.weight
-		t.current.Busy += (t.actor.id.sys.exec.elapsed() - t.startedAt) * time.Duration(t.weight)
+		t.current.Busy += (t.meter.now() - t.startedAt) * time.Duration(t.weight)
 		t.current = nil
 	}
-}
-
-// take returns the totals since the previous call. It is called between handlers.
-func (t *typeTimer) take(endOfInterval bool) typeTotals {
-	totals := t.totals
-	if t.totals = nil; endOfInterval {
-		t.inInterval = 0
-	}
-	return totals
 }
 
 // typeTotals holds one entry for each type of message.

@@ -34,23 +34,24 @@ type Metrics struct {
 
 // Metering reports the [Metrics] of the actors of one or more live systems at regular intervals; see [WithMetering].
 //
-// Each actor keeps its own counts. Once per interval the Metering's goroutine requests the counts of all actors, waits
-// briefly, and reports those that have arrived. An actor that is in the same handler for a whole interval is reported
-// as stuck.
+// Each actor keeps its own counts. Once per interval the Metering's goroutine takes the counts of the idle actors
+// without waking them, waits briefly for those of the busy ones, and reports what it has. An actor that is in the same
+// handler for a whole interval is reported as stuck.
 type Metering struct {
 	monitor  *monitor
 	closing  chan struct{} // receives a value when Close is called
 	closed   chan struct{} // closed after the last report
 	interval time.Duration
+	start    time.Time // when the first interval began
 }
 
 // MeterTo starts a Metering that calls report once per interval, from one goroutine, with the metrics of all actors
 // sorted by path. If report is still running when the next call is due, that call covers both intervals.
 func MeterTo(every time.Duration, report func(interval time.Duration, actors []Metrics)) *Metering {
-	m := &Metering{closing: make(chan struct{}, 1), closed: make(chan struct{}), interval: max(every, time.Millisecond)}
+	m := &Metering{closing: make(chan struct{}, 1), closed: make(chan struct{}), interval: max(every, time.Millisecond), start: time.Now()}
 	m.monitor = newMonitor(m.closed)
-	c := &collector{Metering: m, totals: make(map[string]*pathTotals), since: time.Now()}
-	go c.run(report)
+	c := &collector{Metering: m, totals: make(map[string]*pathTotals), since: m.start}
+	go c.run(time.NewTicker(m.interval), report)
 	return m
 }
 
@@ -58,6 +59,7 @@ func MeterTo(every time.Duration, report func(interval time.Duration, actors []M
 func WithMetering(m *Metering) SystemOption {
 	return func(s *System) {
 		if m != nil {
+			s.extras.roundsFrom = m.start
 			s.observeLive("metrics", func(l *loop) hook {
 				p := m.monitor.newProbe(l)
 				p.meter = newMeter(l, m.interval)
@@ -112,7 +114,7 @@ type intervalReport struct {
 
 // run collects samples until the Metering is closed. It never blocks for long, because actors wait for it when they
 // send samples. Another goroutine calls report.
-func (c *collector) run(report func(time.Duration, []Metrics)) {
+func (c *collector) run(ticker *time.Ticker, report func(time.Duration, []Metrics)) {
 	reports, idle := make(chan intervalReport), make(chan struct{}, 1)
 	idle <- struct{}{}
 	go func() {
@@ -123,62 +125,77 @@ func (c *collector) run(report func(time.Duration, []Metrics)) {
 		}
 	}()
 	defer close(reports)
-	ticker := time.NewTicker(c.interval)
 	defer ticker.Stop()
 	var replyDeadline <-chan time.Time
 	var requestedAt time.Time
+	finish := func() {
+		if len(idle) > 0 {
+			<-idle
+			reports <- c.finishInterval(requestedAt)
+		}
+	}
 	for {
 		select {
 		case u := <-c.monitor.updates:
 			c.add(u)
 		case <-ticker.C:
-			requestedAt, replyDeadline = c.requestSamples(true), time.After(c.interval/10)
-		case <-replyDeadline:
-			if len(idle) > 0 {
-				<-idle
-				reports <- c.finishInterval(requestedAt)
+			if requestedAt, replyDeadline = time.Now(), nil; c.requestSamples(requestedAt) {
+				replyDeadline = time.After(c.interval / 10)
+			} else {
+				finish()
 			}
+		case <-replyDeadline:
+			finish()
 		case <-c.closing:
 			<-idle
-			c.drainUpdates()
-			reports <- c.finishInterval(c.requestSamples(false))
+			now := time.Now()
+			c.requestSamples(now)
+			reports <- c.finishInterval(now)
 			return
 		}
 	}
 }
 
-// requestSamples requests a sample from each actor, and returns the current time. An actor that is busy notices that
-// its sensor has been read. One that is idle is poked, if poke is set.
-func (c *collector) requestSamples(poke bool) time.Time {
-	now := time.Now()
+// requestSamples takes the samples of the idle actors, and reports whether any actor is busy. Such an actor notices
+// that its sensor has been read, and sends its sample after the handler.
+func (c *collector) requestSamples(now time.Time) (anyBusy bool) {
+	c.drainUpdates()
 	for p := range c.monitor.probes {
 		p.depth = p.actor.box.queue.messages()
 		woke, rounds := p.sensor.Sample()
+		if p.running = false; rounds == 0 {
+			if s := p.meter.collect(); s != nil {
+				c.add(update{from: p, sample: s})
+			} else { // The actor may just have woken up.
+				woke, rounds = p.sensor.Sample()
+			}
+		}
 		if rounds <= 1 {
 			p.stuckSince = now
 		}
 		if p.running = rounds > 0; p.running { // The actor has been busy ever since it published its progress.
 			p.known.handled = max(p.known.handled, woke.handled)
 			p.known.busy = max(p.known.busy, woke.busy+p.actor.id.sys.exec.elapsed()-woke.busyUntil)
-		} else if poke {
-			p.actor.deliver(pokeSignal)
+			anyBusy = true
 		}
 	}
-	return now
+	return anyBusy
 }
 
 // add adds an actor's sample to the totals of the current interval.
 func (c *collector) add(u update) {
-	c.monitor.apply(u)
+	if c.monitor.apply(u); u.sample == nil {
+		return
+	}
 	p, s, t := u.from, u.sample, c.totalsFor(u.from.actor)
 	if p.known.handled = max(p.known.handled, s.handled); !p.running || u.final {
 		p.known.busy = max(p.known.busy, s.busy)
 	}
 	t.Deepest = max(t.Deepest, s.maxDepth)
-	t.Restarts += int64(s.restarts - p.restarts)
+	t.Restarts += int64(max(s.restarts-p.restarts, 0))
 	t.waits.Merge(&s.waits)
 	t.byType.merge(s.byType)
-	if p.restarts = s.restarts; u.final {
+	if p.restarts = max(p.restarts, s.restarts); u.final {
 		p.credit(t)
 	}
 }
@@ -222,7 +239,7 @@ func (c *collector) finishInterval(end time.Time) intervalReport {
 	r := intervalReport{interval: end.Sub(c.since), actors: make([]Metrics, 0, len(c.totals))}
 	for _, t := range c.totals {
 		if t.Handled == 0 && t.Busy < r.interval/1000 {
-			t.Busy, t.Deepest = 0, 0 // the only activity was replying to the collector
+			t.Busy, t.Deepest = 0, 0 // The actor has only handled signals of the runtime.
 		}
 		t.Deepest, t.Types = max(t.Deepest, t.Depth), t.byType.sorted()
 		t.WaitP50, t.WaitP99, t.WaitMax = t.waits.Quantile(0.5), t.waits.Quantile(0.99), t.waits.Max

@@ -17,7 +17,7 @@ type monitor struct {
 // update registers an actor with a monitor, carries its counts, or reports its termination.
 type update struct {
 	from   *probe
-	sample *sample // nil without metrics
+	sample *sample // nil without metrics, and when an actor registers
 	final  bool
 }
 
@@ -67,33 +67,42 @@ func (p *probe) sending(sig *signal, _ *core) *signal {
 
 func (p *probe) begin(sig *signal) {
 	if sig == startSignal {
-		p.update(false)
-	}
-	if p.meter != nil {
-		p.meter.begin(sig, p.awake)
+		p.send(update{})
 	}
 	if !p.awake {
-		p.awake = true
-		p.sensor.Begin(p.progress())
+		p.wake()
+	}
+	if p.meter != nil {
+		p.meter.begin(sig)
 	}
 }
 
-func (p *probe) progress() progress {
-	if p.meter == nil {
-		return progress{}
+// wake begins a period in which the actor is awake. Such a period starts before the actor takes its sample back, and
+// ends after it has left it again. So the collector always finds the actor awake or its sample at rest.
+func (p *probe) wake() {
+	if p.awake = true; p.meter == nil {
+		p.sensor.Begin(progress{})
+		return
 	}
-	return p.meter.progress
+	p.meter.busyUntil = p.meter.now()
+	p.sensor.Begin(p.meter.progress)
+	p.meter.wake()
 }
 
 func (p *probe) end(bool) {
-	watched := p.sensor.IsWatched()
-	sampleIsDue := p.meter != nil && p.meter.end(watched)
+	if !p.awake { // The actor has failed after its goroutine had exited.
+		return
+	}
+	watched, current := p.sensor.IsWatched(), progress{}
+	if p.meter != nil {
+		if p.meter.end(watched) {
+			p.send(update{sample: p.meter.take(watched)})
+		}
+		current = p.meter.progress
+	}
 	if watched {
 		p.sensor.End()
-		p.sensor.Begin(p.progress())
-	}
-	if sampleIsDue {
-		p.update(false)
+		p.sensor.Begin(current)
 	}
 }
 
@@ -101,27 +110,34 @@ func (p *probe) idle() {
 	if !p.awake {
 		return
 	}
-	p.awake = false
-	if watched := p.sensor.End(); p.meter != nil && p.meter.idle(watched) && p.actor.phase != ended {
-		p.update(false)
+	if p.awake = false; p.meter == nil || p.actor.phase == ended {
+		p.sensor.End()
+		return
+	}
+	if p.meter.rest(); p.sensor.End() {
+		if s := p.meter.collect(); s != nil {
+			p.send(update{sample: s})
+		}
 	}
 }
 
 func (p *probe) event(r Record) {
-	if r.Kind == RecordStop {
-		if p.meter != nil {
-			p.meter.count()
-		}
-		p.update(true)
+	if r.Kind != RecordStop {
+		return
 	}
+	u := update{final: true}
+	if p.meter != nil {
+		if !p.awake {
+			p.wake()
+		}
+		p.meter.count()
+		u.sample = p.meter.take(false)
+	}
+	p.send(u)
 }
 
-// update sends the monitor the actor's counts, if it has a meter.
-func (p *probe) update(final bool) {
-	u := update{from: p, final: final}
-	if p.meter != nil {
-		u.sample = p.meter.take()
-	}
+func (p *probe) send(u update) {
+	u.from = p
 	select {
 	case p.monitor.updates <- u:
 	case <-p.monitor.closed:

@@ -46,8 +46,8 @@ func StartRecording(to io.Writer, program Program, o RecordingOptions) *Recordin
 	header := func() recording.Header {
 		return recording.Header{Began: r.start, Program: recording.Self(mainFile), Note: o.Note}
 	}
-	r.log = recording.NewWriter(to, header, cmp.Or(o.BytesMax, recording.DefaultSize), o.Ended)
-	r.log.Begin(recording.Input, &recording.Ticket{}, 0, false)
+	r.log = recording.NewWriter(to, header, r.elapsed, cmp.Or(o.BytesMax, recording.DefaultSize), o.Ended)
+	r.log.BeginInput(nil)
 	defer r.log.End()
 	return &Recording{r, program(r)}
 }
@@ -55,7 +55,7 @@ func StartRecording(to io.Writer, program Program, o RecordingOptions) *Recordin
 // Input records an input and passes it to the program, in the calling goroutine. Any goroutine other than an actor may
 // call it. The caller must not modify data afterwards.
 func (r *Recording) Input(data []byte) {
-	r.recorder.log.Begin(recording.Input, &recording.Ticket{Data: data}, r.recorder.elapsed(), false)
+	r.recorder.log.BeginInput(data)
 	defer r.recorder.log.End()
 	r.input(data)
 }
@@ -83,11 +83,11 @@ func (r *recorder) prepare(l *loop, o options) {
 	r.live.prepare(l, o)
 	a := &recordedActor{recorder: r, actor: recording.Actor{Path: l.id.path}}
 	a.self.To = &a.actor
-	r.log.LogTicket(recording.Spawn, &a.self)
+	r.log.LogSend(recording.Spawn, &a.self, false)
 	l.addHook(a)
 }
 
-// isSpontaneous reports whether a signal is sent from outside any actor's step: by a timer, by a [Metering], or as a
+// isSpontaneous reports whether a signal is sent from outside any actor's step: by a timer, by the [relay], or as a
 // request for statistics.
 func (s *signal) isSpontaneous() bool {
 	if s != nil {
@@ -105,8 +105,8 @@ func (a *recordedActor) sending(sig *signal, _ *core) *signal {
 	}
 	n := withNote(sig)
 	_, stops := n.sig.action.(stopRequest)
-	n.ticket = recording.Ticket{To: &a.actor, Stops: stops}
-	a.recorder.log.LogTicket(recording.Send, &n.ticket)
+	n.ticket = recording.Ticket{To: &a.actor}
+	a.recorder.log.LogSend(recording.Send, &n.ticket, stops)
 	return &n.sig
 }
 
@@ -120,7 +120,7 @@ func (a *recordedActor) begin(sig *signal) {
 	case !sig.isSpontaneous():
 		op, ticket = recording.Receive, &sig.note.ticket
 	}
-	a.recorder.log.Begin(op, ticket, a.recorder.elapsed(), false)
+	a.recorder.log.Begin(op, ticket)
 }
 
 func (a *recordedActor) idle() { a.recorder.log.End() }
@@ -143,7 +143,7 @@ func (r *recorder) send(to *loop, p parcel, s sender) Delivery {
 // current step of the calling goroutine may have begun before p was sent.
 func (r *recorder) discard(l *loop, p parcel, cause error) {
 	if !p.sig.isSpontaneous() {
-		r.log.Begin(recording.Reject, &p.sig.note.ticket, r.elapsed(), cause == ErrFull)
+		r.log.BeginReject(&p.sig.note.ticket, cause == ErrFull)
 		defer r.log.End()
 	}
 	l.discard(p, cause)
@@ -177,7 +177,7 @@ func (r *recorder) external(result any, f func()) {
 		r.log.Abort(fmt.Sprintf("a result of actor.Do or actor.External cannot be recorded: %v; return plain data, or declare the work Pure", err))
 		return
 	}
-	r.log.LogTicket(recording.Data, &recording.Ticket{Data: data})
+	r.log.LogData(data)
 }
 
 func (r *recorder) output(line []byte) { r.log.Log(recording.Output, int64(recording.Checksum(line))) }
@@ -202,6 +202,7 @@ func (r *recorder) adopt(root *loop, child *core) error {
 	} else if err != nil {
 		result = nameRejected
 	}
+	r.log.Resume()
 	r.log.Log(recording.Value, int64(result))
 	return err
 }
@@ -209,6 +210,7 @@ func (r *recorder) adopt(root *loop, child *core) error {
 // await records whether a [Call] has completed or expired.
 func (r *recorder) await(c *caller) *signal {
 	outcome := r.live.await(c)
+	r.log.Resume()
 	decide(r, func() bool { return outcome != nil })
 	return outcome
 }

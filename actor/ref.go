@@ -79,8 +79,8 @@ func (r Ref[M]) Send(m M) Delivery {
 	return r.to.send(m, nil, nil, nil)
 }
 
-// SendBy is like [Ref.Send], but is for use in handlers. Pass the handler's [Context] as from, so that a trace can
-// record which actor sent m, and which message that actor was handling.
+// SendBy is [Ref.Send] with the sending actor named: from is the handler's [Context]. A trace finds the sender of a
+// plain Send too, so SendBy only saves that lookup, which is slow on processors other than amd64 and arm64.
 func (r Ref[M]) SendBy(from Scope, m M) Delivery {
 	if r.to == nil {
 		return Stopped

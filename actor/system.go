@@ -29,7 +29,8 @@ type systemExtras struct {
 	overrides   []override
 	rootOptions []Option
 	hooks       []hookOption
-	checksCalls bool // see [loop.checkCall]
+	checksCalls bool      // see [loop.checkCall]
+	roundsFrom  time.Time // the start of the [Metering], whose rounds the watchdog joins so that one wake-up serves both
 
 	// These are used only on a [Simulator].
 	invariants []*invariant // those that the system itself has declared

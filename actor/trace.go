@@ -46,8 +46,7 @@ type BodyTrail interface {
 // tracing.
 //
 // Each actor numbers the messages that it handles. A message carries the ID of its cause, which is the message that its
-// sender was handling. The cause is known for messages that come from [Ref.SendBy], [Ask], a timer or a [Reply]. It is
-// unknown for [Ref.Send], which cannot determine the calling actor.
+// sender was handling. A message has no cause if it comes from outside the actors or from an actor that is not traced.
 type Tracing struct {
 	tracer         Tracer
 	sampleInterval int    // one in this many messages without a traced cause is traced

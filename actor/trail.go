@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/actor/internal/active"
 	"eddy/internal/fact"
 )
 
@@ -29,6 +30,10 @@ type trail struct {
 	tag       *tag          // the tag of the message that is being handled, or nil
 	record    Record        // the record of the message that is being handled
 	idleSince time.Duration // when the previous handler returned
+
+	context active.Actor  // the actor's Context
+	awake   bool          // package active names this actor for the goroutine that runs it
+	outer   *active.Actor // the actor that it named before; a simulation can nest steps
 }
 
 // tag is the part of a [note] that belongs to a trace.
@@ -36,7 +41,6 @@ type tag struct {
 	id          MessageID // ID of the message; zero until it is assigned
 	source      Source    // origin of the message; source.ID is its cause
 	replySource *Source   // for [Ref.SendFrom]: where the receiver stores the origin of its reply
-	valid       bool      // the entry is traced
 }
 
 func newTrail(l *loop) *trail {
@@ -44,7 +48,7 @@ func newTrail(l *loop) *trail {
 	to := tracing.tracer.Trail(l.id.path)
 	bodies, _ := to.(BodyTrail)
 	return &trail{
-		actor: l, tracing: tracing, out: to, bodies: bodies, typeName: shortTypeName(messages),
+		actor: l, context: l.typed.(active.Actor), tracing: tracing, out: to, bodies: bodies, typeName: shortTypeName(messages),
 		dynamicType: messages.Kind() == reflect.Interface || messages.Implements(reflect.TypeFor[MessageTyper]()),
 	}
 }
@@ -60,6 +64,9 @@ func (tr *trail) sending(sig *signal, from *core) *signal {
 	case sig.isMessage():
 		if from != nil {
 			return tr.tagged(sig, tag{source: from.hooks.tracer().source()})
+		}
+		if sender, known := active.Current().(Scope); known {
+			return tr.tagged(sig, tag{source: sender.owner().hooks.tracer().source()})
 		}
 	case sig.request != nil:
 		source = sig.request.replySource
@@ -80,9 +87,12 @@ func (tr *trail) sending(sig *signal, from *core) *signal {
 }
 
 func (tr *trail) tagged(sig *signal, t tag) *signal {
-	n := withNote(sig)
-	n.tag, n.sentAt = t, tr.now()
-	n.tag.valid, n.timed = true, true
+	both := &struct { // The trail is the first hook, so the entry has no note yet.
+		note
+		own tag
+	}{own: t}
+	n := both.attachTo(sig)
+	n.tag, n.sentAt, n.timed = &both.own, tr.now(), true
 	return &n.sig
 }
 
@@ -103,12 +113,15 @@ func (tr *trail) entering(from interface{ origin() *Source }) *signal {
 
 // begin opens the record of a signal. That of a message waits for receive, because the actor may reject it instead.
 func (tr *trail) begin(sig *signal) {
+	if !tr.awake {
+		tr.awake, tr.outer = true, active.Swap(&tr.context)
+	}
 	switch n := sig.getNote(); {
-	case n == nil || !n.tag.valid:
+	case n == nil || n.tag == nil:
 	case sig.isMessage():
 		tr.next = n
 	case tr.actor.phase.active():
-		tr.open(&n.tag, RecordReceive, sig.action.name(), n.sentAt)
+		tr.open(n.tag, RecordReceive, sig.action.name(), n.sentAt)
 	}
 }
 
@@ -116,7 +129,7 @@ func (tr *trail) begin(sig *signal) {
 func (tr *trail) receive(message any) {
 	switch n, due := tr.next, tr.due; {
 	case n != nil:
-		tr.open(&n.tag, RecordReceive, tr.typeName, n.sentAt)
+		tr.open(n.tag, RecordReceive, tr.typeName, n.sentAt)
 		switch source := tr.current(); { // This step is the origin of the reply.
 		case n.tag.replySource != nil:
 			*n.tag.replySource = source
@@ -201,7 +214,13 @@ func (tr *trail) end(failed bool) {
 	}
 }
 
-func (tr *trail) idle() { tr.out.Flush() }
+func (tr *trail) idle() {
+	if tr.awake {
+		active.Swap(tr.outer)
+		tr.awake, tr.outer = false, nil
+	}
+	tr.out.Flush()
+}
 
 // event records something other than a message, such as a restart or a [Fact].
 func (tr *trail) event(r Record) {
@@ -238,7 +257,7 @@ func (tr *trail) trace(kind RecordKind, what any) {
 
 // dropped records a message that will never be handled. Any goroutine may call it, so it uses a separate Trail.
 func (tr *trail) dropped(p parcel, reason string) {
-	l, lost := tr.actor, &p.sig.note.tag
+	l, lost := tr.actor, p.sig.note.tag
 	known := lost.id.Of != "" || lost.source.ID.Of != ""
 	if l.box.overflow == Wait || lost.source.Skipped || !known && tr.tracing.sampleInterval > 1 {
 		return

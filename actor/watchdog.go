@@ -30,16 +30,23 @@ func WithWatchdog(timeout time.Duration) SystemOption {
 			}
 			return m.newProbe(l)
 		})
-		go s.runWatchdog(m, max(timeout, time.Millisecond)/roundsPerTimeout)
+		go s.runWatchdog(m, s.extras.roundsFrom, max(timeout, time.Millisecond)/roundsPerTimeout)
 	}
 }
 
 // roundsPerTimeout is the number of intervals for which a handler must run before it is reported.
 const roundsPerTimeout = 3
 
-// runWatchdog is the watchdog's goroutine. It returns when the system has terminated.
-func (s *System) runWatchdog(m *monitor, interval time.Duration) {
-	for timer := time.NewTimer(interval); ; {
+// runWatchdog is the watchdog's goroutine. It returns when the system has terminated. A round that is on time takes
+// place a whole number of intervals after origin, unless that is zero.
+func (s *System) runWatchdog(m *monitor, origin time.Time, interval time.Duration) {
+	untilRound := func() time.Duration {
+		if late := time.Since(origin) % interval; !origin.IsZero() && late < interval/10 {
+			return interval - late
+		}
+		return interval
+	}
+	for timer := time.NewTimer(untilRound()); ; {
 		select {
 		case <-m.closed:
 			return
@@ -49,7 +56,7 @@ func (s *System) runWatchdog(m *monitor, interval time.Duration) {
 			}
 		case <-timer.C:
 			s.watchRound(m)
-			timer.Reset(interval)
+			timer.Reset(untilRound())
 		}
 	}
 }

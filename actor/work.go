@@ -155,7 +155,7 @@ type jobWait struct{ noHook }
 func (jobWait) sending(sig *signal, from *core) *signal {
 	if n := sig.getNote(); n != nil && n.timed && from != nil && sig.isMessage() {
 		j := &from.family.workers.queue[0]
-		if n.sentAt = j.queuedAt; j.cause != nil {
+		if n.sentAt = j.queuedAt; j.cause != nil && n.tag != nil {
 			n.tag.source.ID, n.tag.source.Skipped = j.cause.ID, j.cause.Skipped
 		}
 	}

@@ -164,7 +164,7 @@ func (c actorCore) Check(e zapcore.Entry, to *zapcore.CheckedEntry) *zapcore.Che
 
 func (c actorCore) Write(e zapcore.Entry, fields []zapcore.Field) error {
 	var prefix []zapcore.Field
-	if ctx, ok := c.node.owner.(interface {
+	if ctx, ok := c.node.actor().(interface {
 		Path() string
 		Message() actor.MessageID
 	}); ok {

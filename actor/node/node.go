@@ -7,6 +7,7 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
+	"eddy/actor/internal/active"
 	"eddy/actor/node/wire"
 )
 
@@ -85,8 +86,8 @@ func (n *Node) HoldInit() (reply func()) {
 	}
 }
 
-// Log returns the node's logger. On a Node returned by [Node.For], each line names the node, the actor and, in a full
-// trace, the message that the actor is handling, so that eddy trace can show the line next to that message.
+// Log returns the node's logger. Each line names the node. In a full trace it also names the actor and the message that
+// the actor is handling, so that eddy trace can show the line next to that message. See also [Node.For].
 func (n *Node) Log() *zap.Logger { return n.log }
 
 // AnswerWithin sets the reply timeout, which should be how long clients wait for a reply. The default is 5 s. The node
@@ -108,25 +109,41 @@ const (
 // Send panics if dest is empty or the fields cannot be encoded.
 func (n *Node) Send(dest, typ string, fields any) actor.Delivery {
 	var from *actor.Source
-	if n.tracer != nil && n.owner != nil {
-		source := n.owner.Source()
-		from = &source
+	if n.tracer != nil {
+		if sender := n.actor(); sender != nil {
+			source := sender.Source()
+			from = &source
+		}
 	}
 	return n.write(wire.Header{Src: n.id, Dest: dest, Type: typ}, fields, from)
 }
 
-// For returns a copy of the node for use by one actor. Call it in the actor's constructor, with its Context. A trace
-// then records the cause of each message that the actor sends, and the actor's log lines name the actor.
+// For returns a copy of the node whose log lines name one actor even if the node is not traced. Call it in the actor's
+// constructor, with its Context. A full trace does not need it: it finds the actor behind each message and log line.
 func (n *Node) For(c interface{ Source() actor.Source }) *Node {
 	clone := *n
 	clone.owner = c
-	clone.log = n.log.WithOptions(zap.WrapCore(func(core zapcore.Core) zapcore.Core {
-		if wrapped, ok := core.(actorCore); ok {
-			core = wrapped.Core // Unwrap the previous actor's logger.
-		}
-		return actorCore{core, &clone}
-	}))
+	clone.nameActorInLog()
 	return &clone
+}
+
+// nameActorInLog makes the node's log lines name the actor that [Node.actor] returns.
+func (n *Node) nameActorInLog() {
+	n.log = n.log.WithOptions(zap.WrapCore(func(core zapcore.Core) zapcore.Core {
+		if wrapped, ok := core.(actorCore); ok {
+			core = wrapped.Core // Unwrap the logger of the node that this one was copied from.
+		}
+		return actorCore{core, n}
+	}))
+}
+
+// actor returns the actor that is using the node, or nil if that is unknown.
+func (n *Node) actor() actorContext {
+	if n.owner != nil {
+		return n.owner
+	}
+	c, _ := active.Current().(actorContext)
+	return c
 }
 
 // actorContext is the context of an actor that uses the node.

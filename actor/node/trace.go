@@ -152,6 +152,7 @@ func (t *tracer) setNode(n *Node) {
 	t.idPrefix = n.id + incarnation + "/"
 	if t.tracing != nil {
 		t.tracing.Name(n.id + incarnation + ":")
+		n.nameActorInLog()
 	}
 }
 

@@ -9,9 +9,9 @@
 // its sends, a checksum of each output, and every value that it read from the world: the clock, the results of sends, seeds
 // and the results of I/O.
 //
-// All goroutines log into one channel, and log a send before they make it. So the order of the file is consistent with
-// causality, every prefix of it is a valid recording, and a replay can run the steps one after the other in the order in
-// which they began.
+// Each actor appends to a log of its own, and an encoder merges the logs by the times at which the steps began. It never
+// writes a step before the send of that step's message. So the order of the file is consistent with causality, every
+// prefix of it is a valid recording, and a replay can run the steps one after the other.
 //
 // # Format, version 1
 //

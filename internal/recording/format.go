@@ -45,9 +45,7 @@ const (
 	WallClock           // the same for the time of day, whose origin is Header.Began
 	opClose             // ends the recording; a reason of arg bytes follows, which is empty for an orderly end
 
-	// These exist only between the loggers and the encoder.
-	opSuspend // what the goroutine does from now on is not part of its step
-	opResume
+	opResume // exists only in memory: the step continues after it has waited for another step
 )
 
 func zigzag(v int64) uint64   { return uint64(v<<1) ^ uint64(v>>63) }

@@ -24,7 +24,7 @@ type Limited struct {
 // WithLimits returns a destination for which [NewWriter] uses the given limits.
 func WithLimits(to io.Writer, l Limits) *Limited {
 	return &Limited{Writer: to, stopped: make(chan struct{}), limits: Limits{
-		Events:     cmp.Or(l.Events, 1<<16), // At full load, the encoder may be held up for some 25 ms.
+		Events:     cmp.Or(l.Events, 1<<18), // At full load, the encoder may be held up for some 100 ms.
 		Flushes:    cmp.Or(l.Flushes, 256),
 		FlushBytes: cmp.Or(l.FlushBytes, 256<<10),
 	}}

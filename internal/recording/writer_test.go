@@ -16,6 +16,16 @@ func (f writerFunc) Write(p []byte) (int, error) { return f(p) }
 
 func emptyHeader() Header { return Header{} }
 
+var start = time.Now()
+
+func clock() time.Duration { return time.Since(start) }
+
+// input logs a step of two events.
+func input(w *Writer, data []byte) {
+	w.BeginInput(data)
+	w.End()
+}
+
 func inBackground(f func() error) <-chan error {
 	result := make(chan error, 1)
 	go func() { result <- f() }()
@@ -58,24 +68,24 @@ func readAll(t *testing.T, file io.Reader) (r *Reader, steps int) {
 
 // A recording with a gap would replay wrongly, so even one dropped event must end it.
 func TestOneDroppedEventEndsTheRecording(t *testing.T) {
-	const capacity = 8
-	for _, events := range []int{capacity - 1, capacity + 1} {
+	const capacity = 4 * maxChunkEvents
+	for _, inputs := range []int{capacity / 2, capacity} {
 		var file bytes.Buffer
-		w := newWriter(WithLimits(&file, Limits{Events: capacity}), DefaultSize)
+		w := newWriter(WithLimits(&file, Limits{Events: capacity}), clock, DefaultSize)
 		await(t, "logging without an encoder", inBackground(func() error {
-			for range events {
-				w.Begin(Input, &Ticket{}, 0, false)
+			for range inputs {
+				input(w, nil)
 			}
 			return nil
 		}))
 		w.start(&file, emptyHeader, nil)
 		err := w.Close()
 		r, steps := readAll(t, &file)
-		if events > capacity {
+		if 2*inputs > capacity {
 			expectReason(t, err, "the recorder could not keep up")
 			expectReason(t, errors.New(r.Reason), "the recorder could not keep up")
-		} else if err != nil || steps != events || !r.Closed {
-			t.Errorf("%d of %d steps were recorded; closed: %t, %v", steps, events, r.Closed, err)
+		} else if err != nil || steps != inputs || !r.Closed {
+			t.Errorf("%d of %d steps were recorded; closed: %t, %v", steps, inputs, r.Closed, err)
 		}
 	}
 }
@@ -85,7 +95,7 @@ func TestCallbackMayCloseAfterEveryKindOfEnd(t *testing.T) {
 		to  io.Writer
 		log func(*Writer)
 	}{
-		"size limit": {io.Discard, func(w *Writer) { w.Begin(Input, &Ticket{Data: make([]byte, 4096)}, 0, false) }},
+		"size limit": {io.Discard, func(w *Writer) { input(w, make([]byte, 4096)) }},
 		"on purpose": {io.Discard, func(w *Writer) { w.Abort("on purpose") }},
 		// A failed write is reported even if no further event is logged.
 		"disk full": {writerFunc(func([]byte) (int, error) { return 0, errors.New("disk full") }), func(*Writer) {}},
@@ -93,7 +103,7 @@ func TestCallbackMayCloseAfterEveryKindOfEnd(t *testing.T) {
 	} {
 		t.Run(want, func(t *testing.T) {
 			started, results := make(chan *Writer, 1), make(chan error, 2)
-			w := NewWriter(c.to, emptyHeader, 1024, func(reason error) {
+			w := NewWriter(c.to, emptyHeader, clock, 1024, func(reason error) {
 				results <- reason
 				results <- (<-started).Close()
 			})
@@ -108,7 +118,7 @@ func TestCallbackMayCloseAfterEveryKindOfEnd(t *testing.T) {
 
 func TestCallbackMayWaitForTheCallerOfClose(t *testing.T) {
 	reasons := make(chan error)
-	w := NewWriter(io.Discard, emptyHeader, DefaultSize, func(reason error) { reasons <- reason })
+	w := NewWriter(io.Discard, emptyHeader, clock, DefaultSize, func(reason error) { reasons <- reason })
 	w.Abort("on purpose")
 	expectReason(t, await(t, "Close", inBackground(w.Close)), "on purpose")
 	expectReason(t, await(t, "the callback", reasons), "on purpose")
@@ -117,7 +127,7 @@ func TestCallbackMayWaitForTheCallerOfClose(t *testing.T) {
 // A node logs the reason in the callback, and exits after Close.
 func TestCloseWaitsForTheCallback(t *testing.T) {
 	entered, returning := make(chan struct{}), make(chan struct{}, 1)
-	w := NewWriter(io.Discard, emptyHeader, DefaultSize, func(error) {
+	w := NewWriter(io.Discard, emptyHeader, clock, DefaultSize, func(error) {
 		close(entered)
 		time.Sleep(20 * time.Millisecond)
 		returning <- struct{}{}
@@ -139,8 +149,8 @@ func TestDestinationMayClose(t *testing.T) {
 			closed <- (<-started).Close()
 		}
 		return file.Write(p)
-	}), emptyHeader, DefaultSize, nil)
-	w.Begin(Input, &Ticket{}, 0, false)
+	}), emptyHeader, clock, DefaultSize, nil)
+	input(w, nil)
 	started <- w
 	if err := errors.Join(await(t, "Close in Write", closed), w.Close()); err != nil {
 		t.Fatal(err)
