@@ -33,10 +33,10 @@ type bootstrap struct {
 	accepted proposal
 	decided  []uint64 // raft IDs of the initial members; nil until known
 
-	// State that only the proposer uses.
+	// Only the proposer uses the following fields.
 	ballot    ballot
-	promises  map[int]promise // by node index
-	proposed  []uint64        // nil until every member has promised
+	promises  map[int]promise // promises received, by node index
+	proposed  []uint64        // the members that were proposed; nil until every member has promised
 	earlier   []uint64        // members that an earlier incarnation of the proposer may have decided on
 	acceptors map[int]bool    // members that accepted the proposal, by node index
 
@@ -44,7 +44,7 @@ type bootstrap struct {
 	out                 []bootstrapMessage
 }
 
-// ballot orders proposals.
+// ballot is a Paxos ballot number, which totally orders proposals.
 type ballot struct {
 	Round    uint64 `json:"round,omitzero"`
 	Proposer uint64 `json:"proposer,omitzero"` // raft ID of the proposer
@@ -65,14 +65,14 @@ type promise struct {
 	accepted proposal
 }
 
-// Values of bootstrapBody.Kind.
+// These are the values of bootstrapBody.Kind.
 const (
-	bootstrapHello    = "hello"    // an incarnation without a vote asks to join
+	bootstrapHello    = "hello"    // an incarnation that is not a voter asks to join
 	bootstrapPrepare  = "prepare"  // the proposer requests a promise
 	bootstrapPromise  = "promise"  // reply to prepare, with the last accepted proposal
 	bootstrapPropose  = "propose"  // the proposer proposes members
 	bootstrapAccepted = "accepted" // reply to propose
-	bootstrapRejected = "rejected" // a higher ballot was promised, or the proposal omits the replier
+	bootstrapRejected = "rejected" // a higher ballot was promised, or the proposal omits the sender
 	bootstrapDecided  = "decided"  // announces the decision
 )
 
@@ -96,8 +96,8 @@ func newBootstrap(members []int, nodes int) *bootstrap {
 	return &bootstrap{members: members, nodes: nodes, retriesMax: helloRetries}
 }
 
-// The number of retries between two hellos doubles up to a limit, because a node that is not a member may never become
-// one.
+// A node waits helloRetries retry periods between its first two hello messages. The wait then doubles up to
+// helloRetriesMax, because a node that is not a member may never become one.
 const (
 	helloRetries    = 2
 	helloRetriesMax = 32
@@ -185,7 +185,7 @@ func (b *bootstrap) advance() {
 		accepted, alive = accepted+1, alive+1
 	}
 	if accepted < min(alive, len(b.proposed)/2+1) {
-		return // the quorum shrinks if most of an earlier proposer's members are dead
+		return // the quorum shrinks if most of the proposed incarnations have been killed
 	}
 	b.decided = b.proposed
 	for _, place := range b.members {
@@ -219,7 +219,7 @@ func (b *bootstrap) choose() {
 
 func (b *bootstrap) step(place int, m bootstrapBody) {
 	if m.To != 0 && m.To != b.self {
-		return // addressed to an earlier incarnation
+		return // the message is addressed to an earlier incarnation
 	}
 	reply := func(body bootstrapBody) {
 		body.To = m.ID

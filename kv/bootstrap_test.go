@@ -13,7 +13,7 @@ import (
 // bootstraps holds the bootstrap state machines of a cluster, and the messages in flight between them.
 type bootstraps struct {
 	at    []*bootstrap
-	next  uint64 // incarnation
+	next  uint64 // number of the most recent incarnation
 	queue []posted
 }
 
@@ -30,7 +30,7 @@ func newBootstraps(size int) *bootstraps {
 	return b
 }
 
-// restart begins an incarnation without memory.
+// restart replaces a node's state machine with a new incarnation that remembers nothing.
 func (b *bootstraps) restart(place int) {
 	b.next++
 	members := make([]int, len(b.at))
@@ -151,7 +151,7 @@ func TestNodeKilledWithoutADiskRejoinsAndCountsAgain(t *testing.T) {
 			t.Fatalf("%s reads %s after its kill, want 1", id, got.Value)
 		}
 	}
-	c.Kill("n2") // two of three suffice, both were killed before
+	c.Kill("n2") // the other two nodes form a majority, although both have rejoined after a kill
 	c.Simulator.Run(time.Second)
 	c.must("n1", write(`"last"`, "2"))
 }

@@ -12,7 +12,7 @@ import (
 // Bug names a deliberate bug, which tests are expected to detect.
 type Bug string
 
-// The deliberate bugs. Bugs that would belong in the Raft library are injected at its call sites.
+// These are the deliberate bugs. Those that would belong in the Raft library are injected at its call sites.
 const (
 	// StaleLocalRead serves reads from the node's own copy without consulting any other node.
 	StaleLocalRead Bug = "stale-local-read"
@@ -76,8 +76,8 @@ func (u untruncated) Append(entries []*pb.Entry) error {
 	return u.memoryLog.Append(entries)
 }
 
-// hold delays the first entry of a leader's term, as a network might, to give commitByCounting time to act. On its own
-// it is harmless.
+// hold supports the bug OlderTermByCounting. It delays the entries of a new leader's own term, as a network might, to
+// give commitByCounting time to act. The delay is harmless by itself.
 func (r *replica) hold(m *pb.Message) *pb.Message {
 	if r.config.Bug != OlderTermByCounting || m.GetType() != pb.MsgApp || r.ticks-r.leader.since > holdTicks {
 		return m
@@ -89,7 +89,8 @@ func (r *replica) hold(m *pb.Message) *pb.Message {
 
 const holdTicks = 40
 
-// commitByCounting applies entries from older terms as soon as a majority has them in its log.
+// commitByCounting implements the bug OlderTermByCounting. It applies entries from older terms as soon as a majority
+// has them in its log.
 func (r *replica) commitByCounting() {
 	if r.config.Bug != OlderTermByCounting || r.leader == nil {
 		return

@@ -78,7 +78,7 @@ func (c *cluster) inspect(line *nodetest.Message) []time.Duration {
 	return nil
 }
 
-// isolate cuts a node off from all others, both ways.
+// isolate cuts the links between a node and all other nodes, in both directions.
 func (c *cluster) isolate(id string) {
 	for _, other := range c.IDs {
 		c.cut[id+" "+other], c.cut[other+" "+id] = true, true
@@ -87,14 +87,14 @@ func (c *cluster) isolate(id string) {
 
 func (c *cluster) heal() { clear(c.cut) }
 
-// ask sends a request from a new client, and returns its number.
+// ask sends a request from a new client, and returns the request's msg_id.
 func (c *cluster) ask(id, body string) int64 {
 	c.asked++
 	c.AskAs(fmt.Sprint("c", c.asked), id, c.asked, body)
 	return c.asked
 }
 
-// replied returns the reply to a request; it is empty if there is none.
+// replied returns the reply to the request with the given msg_id, or the zero value if there is none yet.
 func (c *cluster) replied(number int64) reply { return c.replyOf(c.Reply(number)) }
 
 func (c *cluster) replyOf(m *nodetest.Message) (r reply) {
@@ -213,7 +213,7 @@ func TestMessagesBetweenReplicasAreBoundedInBytes(t *testing.T) {
 	c := newCluster(t, 1, 3, Config{BatchBytes: 10_000, Batch: 100 * time.Millisecond})
 	longest := 0
 	c.OnMessage = func(m *nodetest.Message) { longest = max(longest, len(m.Data)) }
-	c.Simulator.Run(time.Second) // clients come when every node has replied to init
+	c.Simulator.Run(time.Second) // clients start only after every node has replied to init
 	c.must("n1", write("0", "1"))
 	value := `"` + strings.Repeat("x", 1000) + `"`
 	var all []int64
@@ -226,7 +226,7 @@ func TestMessagesBetweenReplicasAreBoundedInBytes(t *testing.T) {
 			t.Fatalf("%+v", c.replied(number))
 		}
 	}
-	if bound := 2*10_000*4/3 + 1000; longest > bound || longest < 5000 { // an entry more than the bound, in base64
+	if bound := 2*10_000*4/3 + 1000; longest > bound || longest < 5000 { // allow for one extra entry, and for base64
 		t.Errorf("the longest message has %d bytes, want at most %d", longest, bound)
 	}
 }

@@ -18,7 +18,7 @@ type compaction struct {
 	at       uint64 // index of the last snapshot
 	bytes    int    // size of the last snapshot's data
 	since    int    // size of the entries applied since the last snapshot
-	due      bool   // the membership changed, and a new member rejects snapshots from before it joined
+	due      bool   // a snapshot is needed now, because new members reject snapshots from before they joined
 	underWay bool   // the snapshotter is building a snapshot
 }
 
@@ -142,7 +142,7 @@ func (m snapshotMade) handle(r *replica, _ *actor.Context[message]) {
 	s := &r.state
 	must("make a snapshot", m.Err)
 	s.compaction.underWay = false
-	if m.index > s.compaction.at { // otherwise a leader has sent a newer snapshot in the meantime
+	if m.index > s.compaction.at { // otherwise a newer snapshot has arrived from the leader in the meantime
 		s.replaceLog(r.storage.log, m.index, m.conf, m.Value, m.bytes)
 	}
 }

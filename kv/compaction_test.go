@@ -66,7 +66,7 @@ func TestFollowerCatchesUpWithALargeStore(t *testing.T) {
 	value := `"` + strings.Repeat("x", 15_000) + `"`
 	for i := range 200 {
 		c.ask(c.leads, write(fmt.Sprint(i), value))
-		c.Run(11 * time.Millisecond) // an entry each
+		c.Run(11 * time.Millisecond) // wait long enough for each write to get its own entry
 	}
 	c.Start(away)
 	c.Run(3 * time.Second)

@@ -11,7 +11,7 @@ import (
 // Reads selects how a node ensures that a read is not stale.
 type Reads string
 
-// The read modes. All of them are linearizable, but ReadLease only while its assumption about clocks holds.
+// These are the read modes. All of them are linearizable, but ReadLease only while its assumption about clocks holds.
 const (
 	// ReadIndex asks the leader for its commit index. The leader first confirms with a round of heartbeats that it is
 	// still the leader (Ongaro's thesis, section 6.4). The node that received the read replies once it has applied the
@@ -98,12 +98,12 @@ func (c Config) Check() error {
 }
 
 const (
-	// electionMax catches typos that would leave a cluster without a leader for hours.
+	// electionMax limits Election and Silence, to catch typos that would leave a cluster without a leader for hours.
 	electionMax = 100_000
 	// answerMargin is the part of a client's timeout that is reserved for delivering the reply.
 	answerMargin = 150 * time.Millisecond
 )
 
-// quorumCheck returns the number of ticks between the library's checks that the leader is in contact with a majority.
-// It exceeds the longest silence plus the wait for the reply that follows it.
+// quorumCheck returns the number of ticks between the Raft library's checks that the leader is in contact with a
+// majority. The interval is longer than the leader's longest idle period plus the wait for the next reply.
 func (c Config) quorumCheck() int { return c.Election + 3*c.Silence }

@@ -62,7 +62,7 @@ func readDatabase(path string) (records [][]byte, err error) {
 // checkMetas verifies the database's two meta pages. If one is corrupt, bbolt silently uses the other, which may be
 // missing the latest records.
 func checkMetas(path string) error {
-	const head, size, sum = 16, 64, 56 // offset of the meta in its page, its size, and the offset of its checksum
+	const head, size, sum = 16, 64, 56 // offset of the meta in its page, its size, and its checksum's offset
 	file, err := os.Open(path)
 	if err != nil {
 		return err

@@ -14,22 +14,23 @@ import (
 type election struct {
 	rng        *rand.Rand
 	timeout    int  // minimum timeout, in ticks
-	silence    int  // ticks beyond a heartbeat for which the leader announced that it may be silent
+	silence    int  // extra idle time that the leader announced, in ticks beyond one heartbeat
 	elapsed    int  // ticks since the last reset
 	campaignAt int  // value of elapsed at which to campaign
 	attempts   int  // campaigns since the last reset
-	noVotes    int  // remaining ticks during which no vote is granted; see lease
+	noVotes    int  // ticks left during which this replica grants no votes; see lease
 	yields     bool // another candidate has priority, so pre-votes for this replica are ignored
 }
 
-// reset restarts the timeout. It is called when the leader sends a message, when this replica grants a vote, and when a
-// term starts. The timeout starts after the silence that the leader announced.
+// reset restarts the election timeout. It is called when the leader sends a message, when this replica grants a vote,
+// and when a term starts. The timeout begins only after the idle period that the leader announced, which is silence
+// ticks long.
 func (e *election) reset(silence int) {
 	e.silence, e.elapsed, e.attempts = silence, 0, 0
 	e.campaignAt = silence + e.timeout + e.rng.IntN(e.timeout)
 }
 
-// ignores reports whether a message must be withheld from the library.
+// ignores reports whether a message must be dropped instead of being passed to the Raft library.
 func (e *election) ignores(m *pb.Message) bool {
 	switch m.GetType() {
 	case pb.MsgVote, pb.MsgPreVote:

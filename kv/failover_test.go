@@ -26,7 +26,7 @@ func untilNextWrite(t *testing.T, seed uint64, config Config) time.Duration {
 	killed := c.leads
 	c.Kill(killed)
 	at, next := c.Simulator.Elapsed(), time.Duration(0)
-	c.Simulator.Run(2 * nodetest.HopUsual) // messages that the leader had sent before
+	c.Simulator.Run(2 * nodetest.HopUsual) // deliver the messages that the leader sent before it was killed
 	c.answer = func(_ int64, s reply) {
 		if s.Type == "write_ok" && next == 0 {
 			next = c.Simulator.Elapsed() - at
@@ -53,11 +53,10 @@ func TestNextWriteComesWithinTwoElectionTimeoutsOfTheLeadersEnd(t *testing.T) {
 	}
 }
 
-// untilNextLeader kills the leader of a cluster that has done nothing for a while, and returns the time until another
-// leads.
+// untilNextLeader kills the leader of an idle cluster, and returns the time until another node becomes the leader.
 func untilNextLeader(t *testing.T, seed uint64, size int) time.Duration {
 	c := newCluster(t, seed, size, Config{})
-	c.Simulator.Run(time.Second) // clients come when every node has replied to init
+	c.Simulator.Run(time.Second) // clients start only after every node has replied to init
 	c.must("n1", write("1", "1"))
 	c.Simulator.Run(3*time.Second + time.Duration(seed%100)*7*time.Millisecond)
 	killed, at := c.leads, c.Simulator.Elapsed()
@@ -87,7 +86,7 @@ func TestIdleLeaderSendsLittle(t *testing.T) {
 	c.Simulator.Run(3 * time.Second)
 	before, leads := c.Sent, c.leads
 	c.Simulator.Run(10 * time.Second)
-	// Expect a heartbeat to each of the two followers every 300 ms, and a reply to every second or third.
+	// Expect a heartbeat to each of the two followers every 300 ms, and a reply to every second or third heartbeat.
 	if n := c.Sent - before; n > 110 || c.leads != leads {
 		t.Errorf("%d messages in ten seconds in which nothing happens, led by %s after %s", n, c.leads, leads)
 	}

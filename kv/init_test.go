@@ -9,7 +9,8 @@ import (
 	"eddy/actor/node"
 )
 
-// Maelstrom stops reading from a node that sends to a peer which is not up yet.
+// A node must wait before it contacts its peers, because Maelstrom stops reading from a node that sends to a peer
+// which has not started yet.
 func TestNodeWithoutADiskIsQuietFirstAndRepliesToInitInTime(t *testing.T) {
 	w := actor.NewSimulator(1)
 	config := Config{}.filled()
@@ -20,7 +21,7 @@ func TestNodeWithoutADiskIsQuietFirstAndRepliesToInitInTime(t *testing.T) {
 		wrote, at = append(wrote, string(l.Data)), append(at, w.Elapsed())
 	}, node.Options{})
 	n.Feed([]byte(`{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0","n1","n2"]}}`))
-	w.Run(9 * time.Second) // its peers are never there
+	w.Run(9 * time.Second) // the node's peers never start
 	if len(wrote) == 0 || at[0] < quiet {
 		t.Fatalf("it wrote first at %v: %q", at, wrote)
 	}

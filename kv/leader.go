@@ -13,18 +13,18 @@ import (
 type leader struct {
 	config    Config
 	since     int        // tick at which this replica became the leader
-	followers []follower // by node index
+	followers []follower // indexed by node index
 	snapshots []sentSnapshot
-	round     *round // nil while nothing is waiting for a majority
+	round     *round // the current wait for a majority; nil if there is none
 	lease     lease
 }
 
 // follower holds a leader's state about one other node.
 type follower struct {
 	silence   silence
-	heardAt   int  // tick at which its last message arrived
-	owesReply bool // it has not yet replied to a message that required a reply
-	requested bool // it just sent a proposal or a read index request, so it will get a message soon anyway
+	heardAt   int  // tick at which the follower's last message arrived
+	owesReply bool // the follower has yet to reply to a message that required a reply
+	requested bool // it just sent a proposal or a read index request, so it will get a message soon
 }
 
 type sentSnapshot struct {
@@ -66,9 +66,9 @@ func (l *leader) send(place, tick int, wantsReply bool) raftBody {
 	return raftBody{Silence: f.silence.send(tick) - l.config.Heartbeat, ReplyNow: f.owesReply}
 }
 
-// expedite marks for immediate sending the messages that need replies from a majority. The argument waits is true if
-// entries or reads are waiting for a majority, and quorum is the number of peers that form one together with the
-// leader.
+// expedite marks the messages that need replies from a majority, so that they are sent immediately. The argument waits
+// is true if entries or reads are waiting for a majority, and quorum is the number of peers that form a majority
+// together with the leader.
 func (l *leader) expedite(tick int, waits bool, peers []int, quorum int, out *outbox) {
 	switch {
 	case !waits:
@@ -97,7 +97,7 @@ func (l *leader) fastest(peers []int, quorum int) []int {
 		f := &l.followers[place]
 		switch {
 		case f.owesReply:
-			return l.config.Silence + f.silence.due() // after all others
+			return l.config.Silence + f.silence.due() // rank unresponsive followers last
 		case f.requested:
 			return 0
 		}
@@ -108,8 +108,8 @@ func (l *leader) fastest(peers []int, quorum int) []int {
 	return sorted[:quorum]
 }
 
-// lostQuorum reports whether the leader has waited a whole election timeout without replies from a majority. The
-// library checks this too, but only after the longest possible silence.
+// lostQuorum reports whether the leader has waited a whole election timeout without replies from a majority. The Raft
+// library checks this too, but much later, because it must allow for the leader's longest idle period.
 func (l *leader) lostQuorum(tick int, peers []int, quorum int) bool {
 	if l.round == nil || tick-l.round.since < l.config.Election {
 		return false
@@ -178,7 +178,7 @@ func (s *silence) isShort() bool { return s.announced <= 2*s.least }
 // shortcut is safe only while no other request is pending.
 type readIndexRequests struct {
 	term    uint64
-	pending map[string]int // number of times each request was received, by context
+	pending map[string]int // number of times each request was received, by request context
 	last    *pb.Message    // the latest request, if its sender was in this term
 }
 

@@ -16,11 +16,11 @@ func TestAnnouncedSilenceFollowsTheGapBetweenMessages(t *testing.T) {
 		return s.send(tick)
 	}
 	var story []int
-	for range 8 { // nothing but heartbeats
+	for range 8 { // an idle leader sends only heartbeats
 		story = append(story, after(s.announced))
 	}
 	story = append(story, 0)
-	for range 10 { // something each tick
+	for range 10 { // a busy leader sends a message on every tick
 		story = append(story, after(1))
 	}
 	if got, want := fmt.Sprint(story), "[5 6 9 13 19 29 30 30 0 30 30 25 19 15 12 10 8 7 6]"; got != want {
@@ -62,7 +62,7 @@ func TestReadIndexRequestStandsForAHeartbeatReplyOnlyWhileThereIsNoOther(t *test
 	}
 }
 
-// The leader n1 of five nodes has an entry for everybody: two followers make a majority with it.
+// The leader n1 of a five-node cluster has an entry for every follower. It needs only two of them for a majority.
 func TestIdleLeaderAsksAMajorityFirstAndTheOthersWhenItDoesNotReply(t *testing.T) {
 	config := Config{}.filled()
 	l, out, peers := newLeader(config, 5, 0), newOutbox(5, 1), []int{1, 2, 3, 4}

@@ -6,8 +6,8 @@ import (
 	"go.uber.org/zap"
 )
 
-// logger forwards the library's log output to the node's log. Info messages are demoted to debug level, because they
-// are useful only for debugging elections. A fatal error in the library stops the actor, and with it the node.
+// logger forwards the Raft library's log output to the node's log. Info messages are demoted to debug level, because
+// they are useful only for debugging elections. A fatal error in the library stops the actor, and with it the node.
 type logger struct{ *zap.SugaredLogger }
 
 func newLogger(log *zap.Logger) logger { return logger{log.Named("raft").Sugar()} }

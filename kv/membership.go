@@ -11,7 +11,7 @@ import (
 // 0. Without one, each start draws a new number, because the node has forgotten its votes and its log. From Raft's
 // point of view, the old ID has then failed permanently, and the new ID is a different replica.
 
-const placeBits = 20 // over a million nodes; 44 bits are left for the incarnation
+const placeBits = 20 // enough for a million nodes, and leaves 44 bits for the incarnation
 
 func raftID(place int, incarnation uint64) uint64 { return incarnation<<placeBits | uint64(place+1) }
 
@@ -42,7 +42,7 @@ func newMembership(nodes int) *membership {
 	return &membership{nodes: nodes, conf: &pb.ConfState{}, latest: map[int]uint64{}, joining: map[int]uint64{}, notified: map[int]int{}}
 }
 
-// set adopts a configuration that has taken effect.
+// set records a cluster configuration that has taken effect.
 func (m *membership) set(conf *pb.ConfState) {
 	m.conf = proto.CloneOf(conf)
 	m.know(conf.GetVoters())
@@ -55,7 +55,7 @@ func (m *membership) know(ids []uint64) {
 	}
 }
 
-// join records that an incarnation without a vote has asked to join.
+// join records that an incarnation which is not a voter has asked to join the cluster.
 func (m *membership) join(id uint64) {
 	place := placeOf(id)
 	m.joining[place] = id
@@ -144,7 +144,7 @@ func (m *membership) allows(change *pb.ConfChangeV2) bool {
 // A node that has no incarnation among the members is not admitted automatically; that requires add_member.
 func (m *membership) admission(caughtUp func(id uint64) bool) *pb.ConfChangeV2 {
 	if m.isJoint() {
-		return nil // one change at a time
+		return nil // only one configuration change may be in progress
 	}
 	for place := range m.nodes {
 		voters, learners := idsAt(m.conf.GetVoters(), place), idsAt(m.conf.GetLearners(), place)

@@ -24,7 +24,7 @@ func TestRestartedNodeIsALearnerBeforeItReplacesTheKilledVoter(t *testing.T) {
 		{"the learner has caught up", &pb.ConfState{Voters: both, Learners: []uint64{next}}, caughtUp,
 			fmt.Sprint("ConfChangeAddNode ", next, ";ConfChangeRemoveNode ", killed, ";")},
 		{"a change is under way", &pb.ConfState{Voters: both, Learners: []uint64{next}, VotersOutgoing: []uint64{killed}}, caughtUp, ""},
-		{"its node was removed", &pb.ConfState{Voters: []uint64{other}}, never, ""}, // that takes add_member
+		{"its node was removed", &pb.ConfState{Voters: []uint64{other}}, never, ""}, // needs add_member
 	} {
 		m := newMembership(2)
 		m.set(c.conf)
@@ -57,7 +57,7 @@ func TestNodesAreAddedAndRemovedWhileRunning(t *testing.T) {
 	}
 	c.Kill("n1")
 	c.Kill("n2")
-	c.must("n5", write(`"new"`, "2")) // three of five are enough, two of them new
+	c.must("n5", write(`"new"`, "2")) // three of the five members are a majority, and two of them are new
 	c.must("n4", `"type":"remove_member","node":"n1"`)
 	c.must("n4", `"type":"remove_member","node":"n2"`)
 	c.Kill("n3")
@@ -86,7 +86,7 @@ func TestARemovedNodeRefusesAsNoMemberUntilItIsAddedAgain(t *testing.T) {
 	c := newCluster(t, 3, 5, Config{})
 	c.must("n1", write("1", "1"))
 	c.must("n1", `"type":"remove_member","node":"n5"`)
-	c.do("n5", write("1", "5")) // this shows the others that n5 does not know of its removal
+	c.do("n5", write("1", "5")) // this prompts the members to tell n5 that it was removed
 	c.Simulator.Run(time.Second)
 	for _, request := range []string{read("1"), write("1", "2"), cas("1", "1", "2")} {
 		if got := c.do("n5", request); got.Code != 40 {

@@ -45,14 +45,15 @@ func migrate(path string, config Config) ([][]byte, error) {
 	return append(records, migratedRecord), err
 }
 
-// The services that stored their data in databases.
+// These are the two services that stored their data in bbolt databases.
 const (
 	ownerDefault        = "lin-kv"
 	ownerOfTransactions = "txn-list-append"
 )
 
-// kindOf infers from the client requests in a log whether it belongs to a transaction service. Among the results stored
-// in sessions, only those of transactions have values.
+// kindOf infers from the client requests in a log whether the log belongs to a transaction service. It first examines
+// the results stored in the snapshot's sessions, where only transactions have a value, and then the entries that
+// follow the snapshot. It returns known = false if neither reveals the answer.
 func kindOf(log raftLog) (isOfTransactions, known bool) {
 	snapshot, err := log.Snapshot()
 	must("read the in-memory log", err)

@@ -21,7 +21,7 @@ import (
 	"eddy/internal/testscale"
 )
 
-// database returns a database that a node of release c4817e2 has saved.
+// database returns the contents of a database file that was written by a node of release c4817e2.
 func database(t *testing.T, name string) []byte {
 	t.Helper()
 	file, err := os.Open("testdata/c4817e2/" + name + ".db.gz")
@@ -49,7 +49,7 @@ func put(t *testing.T, dir, name string, data []byte) string {
 	return path
 }
 
-// savingCluster has nodes n0, n1 and n2 in virtual time that save their data in files.
+// savingCluster runs the nodes n0, n1 and n2 in virtual time. They save their data in real files.
 type savingCluster struct {
 	t         *testing.T
 	simulator *actor.Simulator
@@ -141,7 +141,8 @@ func (c *savingCluster) expect(id, body, want string) {
 	}
 }
 
-// The databases are those of a cluster that has written k1 to k30, changed k1, removed n2 and written last.
+// The databases come from a cluster that wrote the keys k1 to k30, changed k1, removed the node n2, and finally wrote
+// the key "last".
 func TestClusterContinuesWithTheDatabasesOfTheFirstRelease(t *testing.T) {
 	c := newSavingCluster(t, Config{SnapshotEvery: 5, SnapshotBehind: 1}, "n0", "n1", "n2")
 	c.expect("n0", read(`"k1"`), `[1,{"a":2}]`)
@@ -174,7 +175,8 @@ func TestNodeWithoutADatabaseGetsTheDataFromTheOthers(t *testing.T) {
 	c.expect("n1", read(`"new"`), `1`)
 }
 
-// Two different clusters both include n0. No order of the entries preserves everything that both have acknowledged.
+// The node n0 gets the database of a different cluster. No order of the entries preserves everything that both
+// clusters have acknowledged, so a node must exit and report the reason.
 func TestNodesWhoseDataContradictsEndWithTheReason(t *testing.T) {
 	c := newSavingCluster(t, Config{})
 	c.expect("n1", write(`"new"`, "1"), "write_ok")

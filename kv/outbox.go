@@ -13,9 +13,9 @@ const raftType = "raft"
 // raftBody is the body of a message between replicas. It carries the Raft library's messages for one peer, in order.
 type raftBody struct {
 	Messages [][]byte `json:"m,omitempty"`
-	// Part is a fragment of a message that exceeds the line limit.
+	// Part is a fragment of a Raft message that is too long to be sent as one line.
 	Part *part `json:"part,omitempty"`
-	// Silence is the number of ticks beyond a heartbeat for which the leader may stay silent after this message.
+	// Silence is how long the leader may stay idle after this message, in ticks beyond one heartbeat interval.
 	Silence int `json:"silence,omitzero"`
 	// ReplyNow is set if the leader is waiting for the reply. Otherwise the reply may be piggybacked on the next
 	// message.
@@ -40,7 +40,7 @@ type outbox struct {
 type peerQueue struct {
 	messages  []*pb.Message
 	due       int  // tick at which the messages must be sent
-	expedited bool // send them with the next flush, even if they are not due
+	expedited bool // send the messages with the next flush, even if they are not due
 	replyNow  bool // the sender is waiting for the replies
 }
 
@@ -53,7 +53,7 @@ func newOutbox(peers, bytesMax int) outbox {
 func (o *outbox) add(m *pb.Message, due int) {
 	place := placeOf(m.GetTo())
 	if place < 0 || place >= len(o.peers) {
-		return // a member of an earlier cluster that had more nodes
+		return // the receiver belonged to an earlier cluster that had more nodes
 	}
 	q := &o.peers[place]
 	if len(q.messages) == 0 || due < q.due {
@@ -74,7 +74,7 @@ func (o *outbox) expedite(place int, replyNow bool) {
 
 func (o *outbox) clear() { clear(o.peers) }
 
-// isDue reports whether there is anything to send.
+// isDue reports whether any peer has queued messages that must be sent at the given tick.
 func (o *outbox) isDue(tick int) bool {
 	return slices.ContainsFunc(o.peers, func(q peerQueue) bool { return q.isDue(tick) })
 }

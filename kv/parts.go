@@ -10,7 +10,8 @@ import (
 // All other messages are sent whole, so that nodes from releases without parts can understand them.
 
 const (
-	// wholeBytesMax is the largest message that fits in one line, where base64 makes it a third longer.
+	// wholeBytesMax is the size of the largest message that fits in one line, given that base64 encoding makes it a
+	// third longer.
 	wholeBytesMax = node.LineMaxDefault/4*3 - 1<<20
 	partBytes     = 8 << 20
 )
@@ -37,7 +38,7 @@ func split(message []byte, size int) []part {
 type assembly struct {
 	sum     uint32
 	size    int
-	parts   map[int][]byte // by offset
+	parts   map[int][]byte // data of the parts received so far, by offset
 	missing int            // number of bytes still missing
 }
 
@@ -64,7 +65,7 @@ func (a *assembly) add(p *part) []byte {
 	sum := a.sum
 	*a = assembly{}
 	if crc32.ChecksumIEEE(message) != sum {
-		return nil // the leader will retransmit it
+		return nil // the message is corrupt; the leader will retransmit it
 	}
 	return message
 }

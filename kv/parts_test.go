@@ -45,10 +45,10 @@ func TestOnlyLongMessagesTravelInParts(t *testing.T) {
 	}
 }
 
-// The store is longer than a line between nodes.
+// The store is too large for its snapshot to fit in one message between nodes, so the snapshot must be split.
 func TestFollowerGetsASnapshotThatIsLongerThanALine(t *testing.T) {
 	config, size := Config{SnapshotEvery: 5, SnapshotBehind: 1, wholeMax: wholeBytesMax / 100}, 6<<20/100
-	if testscale.Seeds(0, 0, 1) == 1 { // as long as in production
+	if testscale.Seeds(0, 0, 1) == 1 { // at the largest test scale, use the real size limit
 		config.wholeMax, size = 0, 6<<20
 	}
 	c := newCluster(t, 1, 3, config)

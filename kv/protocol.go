@@ -15,8 +15,8 @@ type message interface {
 	handle(*replica, *actor.Context[message])
 }
 
-// Client requests, as specified in Maelstrom's doc/workloads.md for lin-kv and, for txn, the transactional workloads.
-// Keys and values may be any JSON.
+// These are the client requests, as specified in Maelstrom's doc/workloads.md for lin-kv and the transactional
+// workloads. Keys and values may be any JSON.
 type (
 	readRequest struct {
 		node.Request[readBody, valueBody]

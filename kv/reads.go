@@ -20,7 +20,7 @@ type reads struct {
 type pendingRead struct {
 	command  command
 	answer   func(result)
-	deadline time.Duration // relative to the node's start
+	deadline time.Duration // time since the node's start at which the read fails
 }
 
 // readBatch is a group of reads that wait for the same read index.
@@ -80,8 +80,8 @@ func (q *reads) serve(applied uint64, s *store) {
 	q.batches = left
 }
 
-// tick fails reads whose deadline has passed. It requeues unconfirmed batches that have waited for patience ticks, or
-// that were requested in another term.
+// tick fails the reads whose deadline has passed. It also requeues each unconfirmed batch that was requested in
+// another term, or that has waited for the number of ticks given by patience.
 func (q *reads) tick(now time.Duration, tick, patience int, term uint64) {
 	var left []*readBatch
 	var again []pendingRead
@@ -124,7 +124,7 @@ func inTime(all []pendingRead, now time.Duration) []pendingRead {
 // has expired.
 type lease struct {
 	length  time.Duration
-	until   time.Duration // expiry, relative to the node's start
+	until   time.Duration // expiry time, relative to the node's start
 	context string        // identifies the read index request that renews the lease
 	asked   time.Duration // when that request was sent
 }

@@ -12,7 +12,8 @@ func TestReadsCostWhatTheirModePromises(t *testing.T) {
 		c.Simulator.Run(3 * time.Second)
 		id := at(c.leads, c)
 		c.must(id, read("1"))
-		c.Simulator.Run(500*time.Millisecond - c.Simulator.Elapsed()%(500*time.Millisecond) + 20*time.Millisecond) // after a heartbeat
+		// Run until just after a heartbeat, so that the next one is not counted.
+		c.Simulator.Run(500*time.Millisecond - c.Simulator.Elapsed()%(500*time.Millisecond) + 20*time.Millisecond)
 		before := c.Sent
 		c.must(id, read("1"))
 		return c.Sent - before
@@ -26,11 +27,11 @@ func TestReadsCostWhatTheirModePromises(t *testing.T) {
 		min, max int
 	}{
 		{"index at the leader", ReadIndex, leader, 4, 4}, // heartbeats to a majority, and their replies
-		// a request, which replaces its heartbeat, and one heartbeat; each with a reply
+		// The follower's request replaces the heartbeat to it, so the leader sends only one. Each gets a reply.
 		{"index at a follower", ReadIndex, follower, 4, 4},
-		{"lease at the leader", ReadLease, leader, 0, 0},          // nothing
+		{"lease at the leader", ReadLease, leader, 0, 0},          // no messages
 		{"lease at a follower", ReadLease, follower, 2, 2},        // a request and its reply
-		{"through the log, at the leader", ReadLog, leader, 4, 4}, // as a write
+		{"through the log, at the leader", ReadLog, leader, 4, 4}, // the same cost as a write
 	} {
 		if n := cost(c.mode, c.at); n < c.min || n > c.max {
 			t.Errorf("%s: %d messages, want %d to %d", c.name, n, c.min, c.max)
@@ -67,8 +68,8 @@ func TestLeaseOfAPausedLeaderIsOver(t *testing.T) {
 	}
 }
 
-// A follower restarts, forgets that it has just heard from the leader, and must not elect another one while the leader
-// still reads under its lease.
+// A follower that restarts forgets that it has just replied to the leader. It must still not help to elect another
+// leader while the old one serves reads under its lease.
 func TestVotesOfARestartedNodeWaitForTheLease(t *testing.T) {
 	elected := 0
 	for seed := range uint64(20) {

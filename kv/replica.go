@@ -17,7 +17,7 @@ import (
 	"eddy/actor/node"
 )
 
-// Messages from peers and timers. Client requests are in protocol.go.
+// These are the messages that the replica receives from peers and timers. Client requests are in protocol.go.
 type (
 	raftMessage struct {
 		node.Request[raftBody, node.None]
@@ -26,20 +26,21 @@ type (
 		node.Request[bootstrapBody, node.None]
 	}
 
-	timerTick  struct{} // the unit of all timeouts
+	timerTick  struct{} // one tick has passed; all timeouts are measured in ticks
 	timerFlush struct{} // the batching interval has passed, so messages to peers may be sent again
 )
 
-// replica is the actor that owns a node's copy of the store and its Raft state. It drives the library's RawNode and the
-// state machines in this package: it feeds them messages and ticks, and carries out the actions that they request.
+// replica is the actor that owns a node's copy of the store and its Raft state. It drives the Raft library's RawNode
+// and the state machines in this package: it feeds them messages and ticks, and carries out the actions that they
+// request.
 type replica struct {
 	config Config
 	node   *node.Node
-	id     uint64 // raft ID
-	ticks  int    // ticks since the start
+	id     uint64 // this replica's raft ID
+	ticks  int    // number of ticks since the replica started
 
 	raft    *raft.RawNode
-	role    raft.StateType // role, lead and term come from the last Ready
+	role    raft.StateType // role, lead and term are copied from the last raft.Ready
 	lead    uint64
 	term    uint64
 	storage storage
@@ -48,10 +49,10 @@ type replica struct {
 	snapshotter    actor.Ref[snapshotOrder]
 	hasSnapshotter bool
 
-	bootstrap    *bootstrap // nil with a disk
+	bootstrap    *bootstrap // nil if the node has a disk
 	bootstrapped bool
-	replyToInit  func()      // only the first call has an effect
-	members      *membership // same as state.members
+	replyToInit  func()      // sends the reply to init; only the first call has an effect
+	members      *membership // the same value as state.members
 	election     election
 	leader       *leader // nil unless this replica is the leader
 	readIndex    readIndexRequests
@@ -126,7 +127,7 @@ func (r *replica) changeMembers(c *actor.Context[message], m node.Request[member
 	r.requests.add(&request{change: &memberChange{place, add}, answer: replyTo(m, noFields), deadline: r.deadline(c)})
 }
 
-// handle passes the messages from a peer to the library.
+// handle decodes the Raft messages from a peer and passes them to the Raft library.
 func (m raftMessage) handle(r *replica, c *actor.Context[message]) {
 	place, known := r.node.Place(m.From)
 	if !known || r.bootstrap != nil && r.bootstrap.decided == nil {
@@ -159,7 +160,7 @@ func (m raftMessage) handle(r *replica, c *actor.Context[message]) {
 			continue
 		}
 		if message.GetTo() != r.id {
-			continue // addressed to an earlier incarnation
+			continue // the message is addressed to an earlier incarnation
 		}
 		r.step(c, message, m.Body)
 		for _, forged := range r.config.Bug.forge(message, r.members.conf.GetVoters()) {
@@ -168,7 +169,7 @@ func (m raftMessage) handle(r *replica, c *actor.Context[message]) {
 	}
 }
 
-// step passes one message to the library, unless this package ignores it or replies to it directly.
+// step passes one message to the Raft library, unless the replica ignores the message or replies to it directly.
 func (r *replica) step(c *actor.Context[message], m *pb.Message, in raftBody) {
 	if r.election.ignores(m) {
 		return
@@ -202,7 +203,7 @@ func (r *replica) step(c *actor.Context[message], m *pb.Message, in raftBody) {
 		}
 	}
 	if err := r.raft.Step(m); err != nil {
-		return // for example, a proposal while there is no leader; its node will retry it
+		return // for example, a proposal arrived while there is no leader; its sender will retry
 	}
 	switch m.GetType() {
 	case pb.MsgApp, pb.MsgHeartbeat, pb.MsgSnap:
@@ -229,7 +230,7 @@ func (r *replica) checkOrigin(m *pb.Message, migrated bool) {
 	}
 }
 
-// handle advances all timers. The library's own clock advances only on the leader; see election.
+// handle advances all timers by one tick. The Raft library's own clock advances only on the leader; see election.
 func (timerTick) handle(r *replica, c *actor.Context[message]) {
 	r.ticks++
 	r.storage.retry(c)
@@ -242,7 +243,7 @@ func (timerTick) handle(r *replica, c *actor.Context[message]) {
 		case r.members.isVoter(r.id):
 			_ = r.raft.Campaign()
 		case r.bootstrap == nil && !r.members.isMember(r.id):
-			r.members.excluded = true // members notify only nodes that send them messages
+			r.members.excluded = true // no member would tell this node, because it sends them no messages
 		}
 	case r.election.leaderLost():
 		_ = r.raft.ForgetLeader()
@@ -266,7 +267,8 @@ func (r *replica) tickLeader(c *actor.Context[message]) {
 		}
 		peers := r.members.peers(r.id)
 		if !r.members.isJoint() && r.leader.lostQuorum(r.ticks, peers, r.members.quorum(peers)) {
-			// The library steps down only at its second check, because the first still counts earlier replies.
+			// Tick through two quorum checks to make the Raft library step down. The first check still counts replies
+			// that arrived earlier.
 			for range 2 * r.config.quorumCheck() {
 				if leads() {
 					r.raft.Tick()
@@ -288,12 +290,13 @@ func (r *replica) tickLeader(c *actor.Context[message]) {
 	}
 }
 
-// handleReady processes the library's Ready values until there are none left or it must wait for the disk.
+// handleReady processes the Raft library's Ready values until there are none left or the replica must wait for the
+// disk.
 func (r *replica) handleReady(c *actor.Context[message]) {
 	for !r.storage.isBusy() && r.raft.HasReady() {
 		rd := r.raft.Ready()
 		r.observe(c, &rd)
-		// A commit index alone is not worth a sync.
+		// Skip the disk if only the commit index changed, which is not worth a sync.
 		if r.storage.journal != nil && (rd.MustSync || !raft.IsEmptySnap(rd.Snapshot)) {
 			r.storage.save(c, recordOf(&rd), func() { r.finish(&rd) })
 			return
@@ -324,7 +327,7 @@ func (r *replica) observe(c *actor.Context[message], rd *raft.Ready) {
 			r.outbox.clear()
 		}
 		for place := range r.outbox.peers {
-			r.outbox.expedite(place, false) // for example, the commit of its own removal
+			r.outbox.expedite(place, false) // queued messages may include the commit of its own removal
 		}
 		r.leader, r.replyNow = nil, false
 		if leads {
@@ -386,13 +389,15 @@ func (r *replica) apply(e *pb.Entry) {
 	commands, results := r.state.apply(e, r.raft.ApplyConfChange)
 	for i := range commands {
 		if place := placeOf(commands[i].Origin); r.leader != nil && e.GetType() == pb.EntryNormal && place >= 0 && place < len(r.outbox.peers) {
-			r.outbox.expedite(place, false) // the origin cannot reply to its client until it has applied the entry too
+			// Send the commit immediately, because the node that proposed the command cannot reply to its client until
+			// it has applied the entry too.
+			r.outbox.expedite(place, false)
 		}
 		r.requests.applied(&commands[i], results[i])
 	}
 }
 
-// enqueue adds a message from the library to the outbox, and decides when it is due.
+// enqueue adds a message from the Raft library to the outbox, and decides when the message is due.
 func (r *replica) enqueue(m *pb.Message) {
 	due := r.ticks
 	switch m.GetType() {
@@ -413,7 +418,7 @@ func (r *replica) enqueue(m *pb.Message) {
 		}
 	case pb.MsgApp, pb.MsgHeartbeat:
 		if r.leader == nil {
-			return // no longer the leader
+			return // this replica is no longer the leader
 		}
 		m = r.hold(m)
 		if place := placeOf(m.GetTo()); place < len(r.leader.followers) {
@@ -452,7 +457,7 @@ func (r *replica) flush(c *actor.Context[message]) {
 	}
 }
 
-// expedite marks those of a leader's messages that must be sent immediately.
+// expedite marks the leader's queued messages that must be sent immediately. It does nothing on other replicas.
 func (r *replica) expedite() {
 	if r.leader == nil {
 		return

@@ -24,7 +24,7 @@ type request struct {
 	command  command
 	change   *memberChange // if not nil, proposed instead of the command
 	answer   func(result)
-	deadline time.Duration // relative to the node's start
+	deadline time.Duration // time since the node's start at which the request fails
 	done     bool
 
 	queued     bool
@@ -71,8 +71,9 @@ func (q *requests) applied(c *command, res result) {
 	}
 }
 
-// tick fails requests whose deadline has passed, giving trouble as the reason if it is not empty. It requeues requests
-// that were proposed at least patience ticks ago, or in another term.
+// tick fails the requests whose deadline has passed. If trouble is not empty, it is given as the reason. It also
+// requeues each request that was proposed in another term, or that has waited for the number of ticks given by
+// patience.
 func (q *requests) tick(now time.Duration, tick, patience int, term uint64, trouble string) {
 	for len(q.order) > 0 && (q.order[0].done || q.order[0].deadline <= now) {
 		r := q.order[0]

@@ -17,7 +17,7 @@ func TestLinKVIsLinearizableThroughEveryFault(t *testing.T) {
 	for read, faults := range map[kv.Reads][]string{
 		kv.ReadIndex: append([]string{"skew"}, every...),
 		kv.ReadLog:   append([]string{"skew"}, every...),
-		kv.ReadLease: every, // a lease trusts clocks
+		kv.ReadLease: every, // no clock skew, because leases assume that clocks run at similar rates
 	} {
 		t.Run(string(read), func(t *testing.T) {
 			t.Parallel()

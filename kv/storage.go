@@ -22,8 +22,8 @@ import (
 // library reads it from memory. With a disk, it is written to the journal first.
 type storage struct {
 	log     raftLog
-	journal *journal.Journal[message] // nil without a disk
-	first   [][]byte                  // records to save before the next one, such as the initial members
+	journal *journal.Journal[message] // nil if the node has no disk
+	first   [][]byte                  // records to save ahead of the next write, such as the initial members
 
 	migrated bool // the log was imported from a database; see migrate.go
 
@@ -63,8 +63,8 @@ func (s *storage) open(n *node.Node, config Config) (found bool, err error) {
 	return found, err
 }
 
-// found initialises the log with the initial members, identically on each of them. The caller must not have saved
-// anything before.
+// found creates the log of a new cluster with the given initial members. Every member creates an identical log. The
+// caller must not have saved anything before.
 func (s *storage) found(conf *pb.ConfState) error {
 	first := &pb.SnapshotMetadata{Index: proto.Uint64(1), Term: proto.Uint64(1), ConfState: conf}
 	r := record{snapshot: &pb.Snapshot{Metadata: first}, hard: &pb.HardState{Term: proto.Uint64(1), Commit: proto.Uint64(1)}}
@@ -93,7 +93,8 @@ func (s *storage) retry(c *actor.Context[message]) {
 	}
 }
 
-// trouble explains why this replica currently cannot take part in the cluster. It returns "" if it can.
+// trouble describes the disk problem that keeps this replica from taking part in the cluster. It returns "" if there
+// is none.
 func (s *storage) trouble() string {
 	switch {
 	case !s.refused:
@@ -132,7 +133,7 @@ func (s *storage) tryToSave(c *actor.Context[message]) {
 	})
 }
 
-// raftLog is the in-memory log that the library reads.
+// raftLog is the in-memory log that the Raft library reads.
 type raftLog interface {
 	raft.Storage
 	Append([]*pb.Entry) error
@@ -142,8 +143,8 @@ type raftLog interface {
 	Compact(index uint64) error
 }
 
-// memoryLog wraps the library's MemoryStorage. It keeps the snapshot's data separately, because the library would copy
-// it on every use.
+// memoryLog wraps the Raft library's MemoryStorage. It keeps the snapshot's data separately, because the library would
+// copy it on every use.
 type memoryLog struct {
 	*raft.MemoryStorage
 	data []byte

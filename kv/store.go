@@ -17,15 +17,15 @@ import (
 // store is the replicated state machine. It holds the value of each key and the recent results of each client. Only
 // commands change it, so it is identical on all replicas that have applied the log up to the same index.
 type store struct {
-	values       map[string]wire.Raw // by the key's canonical form
-	sessions     map[string]*session // by client
+	values       map[string]wire.Raw // indexed by the key's canonical form
+	sessions     map[string]*session // indexed by client name
 	stateMachine StateMachine        // executes transactions; not part of the state
 }
 
 // session holds a client's recent requests and their results, to deduplicate commands. A command can appear in the log
 // twice if its node did not know that the first proposal had succeeded.
 type session struct {
-	last  []completed // in the order of application
+	last  []completed // the most recent requests, in the order in which they were applied
 	floor int64       // the highest request ID that was evicted from last
 }
 
@@ -44,7 +44,7 @@ type command struct {
 	Client string   `json:"client,omitempty"`
 	ID     int64    `json:"id,omitempty"`
 	Op     op       `json:"op"`
-	Key    string   `json:"key"` // in canonical form
+	Key    string   `json:"key"` // the key in canonical form
 	From   wire.Raw `json:"from,omitempty"`
 	To     wire.Raw `json:"to,omitempty"`
 	Create bool     `json:"create,omitempty"`
@@ -155,7 +155,7 @@ func (s *store) perform(c *command) result {
 	return result{}
 }
 
-// equal compares values as JSON, not as text.
+// equal reports whether a and b are the same JSON value, even if they are spelled differently.
 func equal(a, b wire.Raw) bool {
 	x, errX := wire.Canonical(a)
 	y, errY := wire.Canonical(b)

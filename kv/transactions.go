@@ -63,8 +63,8 @@ type Transaction struct {
 	Body   wire.Raw // passed to [StateMachine.Execute]
 }
 
-// Execute submits a transaction to the log. When it completes, or when the timeout within expires, the calling actor
-// receives the message that then builds from the result.
+// Execute submits a transaction to the log. When the transaction completes, or when the timeout given by within
+// expires, the function then is called with the result, and the calling actor receives the message that it returns.
 //
 // The transaction observes all transactions that completed before the call. If [node.Definite] reports true for the
 // error, the transaction was not executed and never will be. After any other error, including [actor.ErrTimeout], it
