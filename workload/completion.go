@@ -12,11 +12,11 @@ import (
 
 // Completion is the result of an operation.
 type Completion struct {
-	Type  history.Type // OK, Fail or Info
+	Type  history.Type // one of history.OK, history.Fail and history.Info
 	Value json.RawMessage
 	List  history.List    // replaces Value for long lists; see [history.Op]
-	Error json.RawMessage // nil if OK
-	Extra json.RawMessage // see [history.Op]
+	Error json.RawMessage // the error as recorded in the history; nil if Type is OK
+	Extra json.RawMessage // additional data from the reply; see [history.Op]
 	// Malformed is set if the outcome is unknown because of a malformed reply.
 	Malformed *MalformedError
 	// Remark describes a reply that is unusual but accepted. It is printed after the node's name, so it starts with a
@@ -87,15 +87,15 @@ func (w *Workload) TimedOut(inv Invocation) Completion {
 	return done
 }
 
-// indeterminate returns the error of an operation with an unknown outcome, as in Jepsen's histories.
+// indeterminate formats the error of an operation with an unknown outcome, in the style of Jepsen's histories.
 func indeterminate(why string) json.RawMessage {
 	return jsontext.AppendString(nil, "indeterminate: "+why)
 }
 
 // RPCError is a reply of type "error".
 type RPCError struct {
-	Code json.RawMessage // nil if missing
-	Text json.RawMessage // nil if missing
+	Code json.RawMessage // the error code; nil if the reply has none
+	Text json.RawMessage // the error message; nil if the reply has none
 }
 
 // ParseError parses a reply of type "error". All of its fields are optional.

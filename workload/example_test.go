@@ -64,7 +64,7 @@ func ExampleMix() {
 	// Output: true true
 }
 
-// After recovery every worker reads once.
+// In this workload, every worker performs one read after the recovery period.
 func ExampleOnce() {
 	w := workload.Workload{Final: workload.Once(workload.Invocation{F: "read", Final: true})}
 	fmt.Println(w.Final != nil)

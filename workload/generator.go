@@ -8,16 +8,16 @@ import (
 
 // Options holds the flags that shape the generated operations, as in Maelstrom.
 type Options struct {
-	KeyCount        int // keys in use at a time; 0 means the workload's default
-	MinTxnLength    int // minimum operations in a transaction; Maelstrom has no such flag
-	MaxTxnLength    int // maximum operations in a transaction
+	KeyCount        int // number of keys in use at a time; 0 means the workload's default
+	MinTxnLength    int // minimum number of operations in a transaction; Maelstrom has no such flag
+	MaxTxnLength    int // maximum number of operations in a transaction
 	MaxWritesPerKey int // number of writes to a key before a new key replaces it
 }
 
 // DefaultOptions returns the options that apply when no flags are given.
 func DefaultOptions() Options { return Options{MinTxnLength: 1, MaxTxnLength: 4, MaxWritesPerKey: 16} }
 
-// Upper limits for [Options], which catch typos before they exhaust the machine's memory.
+// These upper limits for [Options] reject mistyped values that would exhaust the machine's memory.
 const (
 	KeyCountMax  = 100_000
 	TxnLengthMax = 10_000

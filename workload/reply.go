@@ -18,7 +18,7 @@ type Kind struct {
 	Admits func(value []byte) bool
 }
 
-// Common kinds. As in Maelstrom, a List may be null, which means an empty list.
+// These are the most common kinds of field. As in Maelstrom, a List may be null, which means an empty list.
 var (
 	Any     = &Kind{"...", "", func([]byte) bool { return true }}
 	List    = &Kind{"[...]", "a list", IsList}

@@ -63,8 +63,8 @@ func line(i, n int) []int {
 	return within(n, i-1, i+1)
 }
 
-// grid arranges the nodes row by row in the smallest square that holds them. The last rows may be incomplete.
-// Neighbours are below, above, right, left.
+// grid arranges the nodes row by row in the smallest square that holds them. The last rows may be incomplete. A node's
+// neighbours are listed in the order below, above, right, left.
 func grid(i, n int) []int {
 	side := 1
 	for side*side < n {
@@ -80,7 +80,8 @@ func grid(i, n int) []int {
 	return peers
 }
 
-// tree gives every node up to b children, level by level. Neighbours are the parent, then the children.
+// tree returns a topology in which every node has up to b children, filled level by level. A node's neighbours are its
+// parent, followed by its children.
 func tree(b int) func(i, n int) []int {
 	return func(i, n int) []int {
 		var peers []int

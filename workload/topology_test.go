@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// The expected neighbourhoods are worked out by hand from Maelstrom's definitions.
+// The expected neighbours were worked out by hand from Maelstrom's definitions of the topologies.
 func TestTopologiesAreMaelstroms(t *testing.T) {
 	cases := []struct {
 		name  string

@@ -26,7 +26,7 @@ type Invocation struct {
 // Workload defines the operations of a test and how they are checked. For most workloads, the optional fields can be
 // left at their zero values.
 type Workload struct {
-	Name string // such as "g-set"
+	Name string // name of the workload, such as "g-set"
 	// EddyOnly is set if Maelstrom does not have this workload.
 	EddyOnly bool
 	// Checker checks the histories of the workload.
@@ -73,7 +73,7 @@ type Workload struct {
 // Challenge is an official test with fixed flags and performance targets, such as one of the Gossip Glomers challenges
 // (https://fly.io/dist-sys).
 type Challenge struct {
-	Number  string   // such as "3d"
+	Number  string   // identifier of the challenge, such as "3d"
 	Flags   []string // Maelstrom flags, each as name=value
 	Targets []report.Target
 	// Lenient is set if the challenge applies only Maelstrom's checks. Other challenges are checked strictly; see
@@ -139,7 +139,7 @@ func (l Workloads) Models() []string {
 	return slices.Compact(all)
 }
 
-// likelyMax bounds how many workloads an error suggests.
+// likelyMax limits the number of workloads that an error message suggests.
 const likelyMax = 3
 
 // Check checks a history with the named workload. If the history belongs to another workload, the error suggests which
@@ -187,7 +187,7 @@ func requestType(c *Call) string { return strings.TrimSuffix(c.Reply.Type, "_ok"
 func (w *Workload) Call(f string) *Call {
 	i := slices.IndexFunc(w.Calls, func(c Call) bool { return c.F == f })
 	if i < 0 {
-		panic(fmt.Sprintf("workload %s has no operation %q", w.Name, f)) // a bug in the generator
+		panic(fmt.Sprintf("workload %s has no operation %q", w.Name, f)) // only a bug in the generator can cause this
 	}
 	return &w.Calls[i]
 }
