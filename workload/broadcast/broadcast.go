@@ -10,7 +10,7 @@ import (
 	"eddy/workload/set"
 )
 
-// New returns the workload. Clients send values to nodes, and read the values that a node has seen.
+// New returns the broadcast workload. Clients send values to nodes, and read the values that a node has seen.
 func New() workload.Workload {
 	return workload.Workload{
 		Name:    "broadcast",
