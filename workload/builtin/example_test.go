@@ -11,7 +11,7 @@ import (
 	"eddy/workload/set"
 )
 
-// A value that was acknowledged and that a later read misses is lost.
+// The checker reports a value as lost if it was acknowledged but is missing from the last read.
 func ExampleWorkloads() {
 	h, err := history.Read(strings.NewReader(`
 		{"index":0,"time":0,       "type":"invoke","process":0,"f":"add", "value":7}

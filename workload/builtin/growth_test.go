@@ -44,7 +44,7 @@ func BenchmarkCheck(b *testing.B) {
 	}
 }
 
-// madeRun is a correct run of a workload. One request in a thousand is lost.
+// madeRun generates the history of a correct run of a workload, in which one request in a thousand times out.
 type madeRun struct {
 	w       workload.Workload
 	rng     *rand.Rand
@@ -136,7 +136,7 @@ func (r *madeRun) write(worker int, op history.Op) {
 	_, _ = r.out.Write(append(op.AppendJSON(nil), '\n'))
 }
 
-// complete completes the open operation of a worker.
+// complete performs a worker's open operation against the in-memory service, and records its completion.
 func (r *madeRun) complete(worker int, observer any) {
 	c := r.clients[worker]
 	if c.inv == nil {
@@ -163,7 +163,7 @@ func (r *madeRun) complete(worker int, observer any) {
 	}
 }
 
-// memory is a service with all its state in one place.
+// memory is a correct, single-node implementation of every workload that keeps its state in memory.
 type memory struct {
 	sum       int
 	set       []byte

@@ -34,17 +34,17 @@ func TestVerdictsAndFiguresAreMaelstroms(t *testing.T) {
 	}
 }
 
-// ownKeys are the keys that only our results have.
+// ownKeys lists the JSON keys that Eddy's results have and Maelstrom's do not.
 var ownKeys = map[string]bool{"repeated": true, "messages": true, "realtime-lags": true, "answered-fraction": true}
 
-// knossosKeys are the keys that describe the search in Maelstrom's checker.
+// knossosKeys lists the JSON keys that describe the search by Knossos, Maelstrom's linearizability checker.
 var knossosKeys = map[string]bool{"configs": true, "final-paths": true, "last-op": true}
 
-// compareTrees reports every key under which two trees differ.
+// compareTrees compares two JSON values recursively, and reports a test error for every key at which they differ.
 func compareTrees(t *testing.T, path string, theirs, mine json.RawMessage) {
 	t.Helper()
 	if strings.HasPrefix(path, "workload ") && strings.HasSuffix(path, " errs") {
-		return // which cases are listed depends on how Clojure hashes keys: see TestCasesThatMaelstromListsAreFound
+		return // the cases listed depend on Clojure's hash order; see TestCasesThatMaelstromListsAreFound
 	}
 	if path == "workload anomalies" && string(theirs) != "null" || path == "workload anomaly-types" && bytes.Contains(theirs, []byte("cycle-search-timeout")) {
 		return // the cycles shown depend on the search; package txn compares their types
@@ -72,8 +72,8 @@ func compareTrees(t *testing.T, path string, theirs, mine json.RawMessage) {
 	}
 }
 
-// canonicalFigure makes texts comparable. The ok fraction is a Clojure float, which prints 1.0 where JSON has 1, and so
-// is a lag.
+// canonicalFigure returns the canonical form of a metric, for comparison. Clojure prints the ok fraction and the lag
+// as floats, such as 1.0 where Eddy writes 1, so both are converted to floats.
 func canonicalFigure(path string, raw json.RawMessage) string {
 	if strings.HasSuffix(path, "ok-fraction") || strings.HasSuffix(path, "worst-realtime-lag lag") {
 		raw = json.RawMessage(string(raw) + "e0")
@@ -116,7 +116,7 @@ func TestMessagesPerOperationAreMaelstroms(t *testing.T) {
 	}
 }
 
-// equalNumbers compares objects of numbers by value, 0 being 0.0.
+// equalNumbers reports whether two JSON values are equal when numbers are compared by value, so that 0 equals 0.0.
 func equalNumbers(t *testing.T, a, b json.RawMessage) bool {
 	t.Helper()
 	var x, y any
@@ -155,11 +155,11 @@ func TestMaelstromsResultsAreReadInOurForm(t *testing.T) {
 	}
 }
 
-// history.txt has neither times nor marks of the final reads.
+// A history.txt file has no timestamps and does not mark final reads, so the reader must infer which reads are final.
 func TestFinalReadsOfHistoryTxtAreThoseOfTheRun(t *testing.T) {
 	for _, r := range workloadtest.Recordings(t) {
 		if !slices.ContainsFunc(r.History, func(op history.Op) bool { return op.Final }) || r.Workload == "kafka" {
-			continue // Maelstrom does not mark those of g-set either
+			continue // there is nothing to compare; for example, Maelstrom does not mark g-set's final reads
 		}
 		var text bytes.Buffer
 		for _, op := range r.History {

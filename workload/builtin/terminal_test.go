@@ -18,7 +18,7 @@ import (
 
 var update = flag.Bool("update", false, "write the golden files anew")
 
-// golden compares text with testdata/name, or writes it there under -update.
+// golden compares text with the golden file testdata/name. With the -update flag, it rewrites the file instead.
 func golden(t *testing.T, name, text string) {
 	t.Helper()
 	path := filepath.Join("testdata", name)
@@ -40,7 +40,7 @@ func golden(t *testing.T, name, text string) {
 	}
 }
 
-// recorded checks one of the recordings of the real Maelstrom.
+// recorded reads a history recorded by the real Maelstrom, and returns it with the results of checking it.
 func recorded(t *testing.T, workload, name string, options checker.Options) (history.History, checker.Results) {
 	t.Helper()
 	dir := filepath.Join("../workloadtest/testdata/recordings", workload, name)

@@ -16,7 +16,7 @@ func transactionsOf(t *testing.T, workload string, lines ...string) (checker.Res
 	return r, r.Workload.(*txn.Results)
 }
 
-// jepsen.tests.long-fork calls its transactions read and write.
+// Jepsen's long-fork test names its transactions "read" and "write" instead of "txn". They must still be accepted.
 func TestTransactionIsOneUnderAnyName(t *testing.T) {
 	_, w := transactionsOf(t, "txn-rw-register", compactLines([]string{
 		`0 0 invoke write [["w",1,1]]`, `1 0 ok write [["w",1,1]]`, `2 1 invoke read [["r",1,null]]`, `3 1 ok read [["r",1,1]]`,
@@ -159,7 +159,8 @@ func TestAnomaliesAreWrittenUnderMaelstromsNames(t *testing.T) {
 	}
 }
 
-// compactLines sorts lines by time, as in a history.
+// compactLines takes alternating invocation and completion lines and puts them in history order. Invocations with the
+// same time are moved ahead of their completions.
 func compactLines(lines []string) []string {
 	var starts, ends []string
 	var all []string
@@ -181,8 +182,8 @@ func compactLines(lines []string) []string {
 	return all
 }
 
-// Real time orders a transaction before all that begin after it, so the transactions in between do not lengthen the
-// witness.
+// In real-time order, a transaction precedes every transaction that begins after it completes. Unrelated transactions
+// in between must therefore not appear in the witness.
 func TestWitnessInRealTimeIsTheShortest(t *testing.T) {
 	h := compactLines([]string{
 		`0 0 invoke txn [["append",1,1]]`, `1 0 ok txn [["append",1,1]]`,
@@ -204,7 +205,7 @@ func TestWitnessInRealTimeIsTheShortest(t *testing.T) {
 	t.Errorf("%v: no G-single-item-realtime in %+v", r.Valid, r.Witnesses)
 }
 
-// A node that answers 0 for a key that was never written, as a Go map does.
+// The node in this history returns 0 for a key that was never written, as a lookup in a Go map would.
 func TestReadOfWhatNobodyWroteIsNamedAndProvesSomething(t *testing.T) {
 	h := compactLines([]string{
 		`0 0 invoke txn [["r",1,null],["w",1,7]]`, `1 0 ok txn [["r",1,0],["w",1,7]]`,

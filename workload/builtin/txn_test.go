@@ -9,7 +9,7 @@ import (
 	"eddy/workload/history"
 )
 
-// readsMax bounds the reads of one transaction after recovery.
+// readsMax is the maximum number of reads in one transaction of the final phase.
 const readsMax = 500
 
 func drawTransactions(t *testing.T, name string, o workload.Options, n int) (workload.Generator, [][][3]any) {

@@ -23,7 +23,7 @@ func named(t *testing.T, name string) *workload.Workload {
 	return w
 }
 
-// decode decodes the results of a workload, which need not be a known one.
+// decode decodes the stored results of the named workload, which need not be a built-in one.
 func decode(name string, text json.RawMessage) (checker.Results, error) {
 	w, err := Workloads().Named(name)
 	if err != nil {
@@ -32,7 +32,7 @@ func decode(name string, text json.RawMessage) (checker.Results, error) {
 	return w.Decode(text)
 }
 
-// checked checks a history that is given as lines.
+// checked runs the named workload's checker on a history given in the line format of workloadtest.RunOf.
 func checked(t *testing.T, name string, o checker.Options, lines ...string) checker.Results {
 	t.Helper()
 	r, err := Workloads().Check(name, workloadtest.RunOf(t, lines...), o)

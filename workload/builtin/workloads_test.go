@@ -55,7 +55,7 @@ func TestIDsAreComparedAsValues(t *testing.T) {
 
 func TestTheMostFrequentDuplicatesAreListed(t *testing.T) {
 	var ids []string
-	for v := range 60 { // 0 to 59 twice, 3 and 5 three times
+	for v := range 60 { // generate each ID from 0 to 59 twice; 3 and 5 get a third copy below
 		ids = append(ids, fmt.Sprint(v), fmt.Sprint(v))
 	}
 	r := uniqueOf(t, append(ids, "3", "5")...)
@@ -70,7 +70,8 @@ func TestTheMostFrequentDuplicatesAreListed(t *testing.T) {
 	if want := "3×3 5×3 14×2 15×2"; strings.Join(got, " ") != want {
 		t.Errorf("list starts %s, want %s", got, want)
 	}
-	if w := r.Witnesses; len(w) != checker.WitnessesMax || w[0].Kind != checker.Duplicated || len(w[0].Events) != 2 || w[0].Events[0].Index != 1 { // the first in time
+	// The first witness must be the earliest duplicate.
+	if w := r.Witnesses; len(w) != checker.WitnessesMax || w[0].Kind != checker.Duplicated || len(w[0].Events) != 2 || w[0].Events[0].Index != 1 {
 		t.Errorf("witnesses %+v", w)
 	}
 }
@@ -148,13 +149,13 @@ func TestAvailabilityIsHeldToItsGoal(t *testing.T) {
 		{"", nineOfTen, checker.Valid},
 		{"0", nineOfTen, checker.Valid},
 		{"0.89", nineOfTen, checker.Valid},
-		{"0.9", nineOfTen, checker.Invalid}, // as a float, nine tenths are a little less
+		{"0.9", nineOfTen, checker.Invalid}, // in single precision, 9/10 is slightly less than 0.9
 		{"1", nineOfTen, checker.Invalid},
 		{"total", nineOfTen, checker.Invalid},
 		{"1", nineOfTen[2:], checker.Valid},
 		{"total", nineOfTen[2:], checker.Valid},
 		{"total", nil, checker.Valid},
-		{"total", nineOfTen[2:5], checker.Invalid}, // the third was invoked and never answered
+		{"total", nineOfTen[2:5], checker.Invalid}, // the third operation was invoked but never completed
 	}
 	for _, c := range cases {
 		goal, err := checker.ParseAvailability(c.goal)
