@@ -28,9 +28,9 @@ type Options struct {
 	// Interrupted is set if the run was stopped early. Its metrics are computed, but it gets no verdict.
 	Interrupted bool
 
-	// Stopped is the reason why the test bench stopped the run, if it did. Such a run is never valid. Unfinished is set
-	// if its operations were not complete by then. It is then invalid only for a violation that no later operation
-	// could have repaired.
+	// Stopped is the reason why the test bench stopped the run, or "" if it did not. A stopped run is never valid.
+	// Unfinished is set if the run was stopped before its operations were complete. An unfinished run is invalid only
+	// if it has a violation that no later operation could have repaired.
 	Stopped    string
 	Unfinished bool
 
@@ -107,7 +107,8 @@ func (c *Checker) Results(workload string, h history.History, options Options) (
 	return r, nil
 }
 
-// markStopped removes from the results of a stopped run all that the rest of the run could have changed.
+// markStopped marks the results as those of a run that the test bench stopped. If the run was unfinished, it discards
+// every verdict that later operations could have changed.
 func (c *Checker) markStopped(r *Results, options Options) {
 	if options.Unfinished {
 		r.Stats.Valid, r.Availability.Valid = Unknown, Unknown
@@ -120,7 +121,7 @@ func (c *Checker) markStopped(r *Results, options Options) {
 	r.Valid, r.Stopped, r.Unjudged = Merge(r.Valid, Unknown), true, options.Stopped
 }
 
-// figures returns the results that do not depend on the workload's check.
+// figures computes the metrics that all workloads share: statistics, availability, latencies and message counts.
 func (c *Checker) figures(h history.History, pairs history.Pairing, options Options) Results {
 	r := Results{Latencies: latenciesOf(h, pairs), Problems: options.Problems, MayFail: c.MayFail}
 	if c.OwnFinals {
@@ -213,7 +214,7 @@ func (c *Checker) Decode(workload string, data json.RawMessage) (Results, error)
 	return r, nil
 }
 
-// expectFs returns an error for the history of another workload.
+// expectFs returns an error if the history contains an operation that does not belong to this workload.
 func (c *Checker) expectFs(workload string, h history.History) error {
 	for _, op := range h {
 		if op.Process != history.Nemesis && !slices.Contains(c.Fs, op.F) && (c.Admits == nil || len(op.Value) == 0 || !c.Admits(op.Value)) {
@@ -255,7 +256,7 @@ func either(names []string) string {
 	return strings.Join(names[:last], ", ") + " or " + names[last]
 }
 
-// article adds a or an before a name.
+// article prefixes name with the indefinite article "a" or "an".
 func article(name string) string {
 	if strings.ContainsAny(name[:1], "aeio") {
 		return "an " + name

@@ -13,7 +13,7 @@ func TestRatesOmitMaelstromsUnmarkedFinalPolls(t *testing.T) {
 	for operations, want := range map[string]float64{
 		"0 send, 1 crash, 2 poll, 13 crash, 14 assign, 15 poll": 0.5,
 		"0 send, 1 crash, 2 poll":                               0.5,
-		"0 send, 12 crash, 13 poll, 20 send":                    0.1, // a low rate
+		"0 send, 12 crash, 13 poll, 20 send":                    0.1, // this gap is due to a low rate, not to recovery
 		"0 send, 20 poll":                                       0.05,
 	} {
 		var h history.History

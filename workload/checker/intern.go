@@ -25,12 +25,12 @@ func (t *Interner) ID(raw json.RawMessage) int32 {
 		return id
 	}
 	text := history.Canonical(raw)
-	if text != string(raw) { // another notation, such as -0
+	if text != string(raw) { // raw is a non-canonical spelling, such as -0
 		return t.ID(json.RawMessage(text))
 	}
 	id := int32(len(t.Texts))
 	t.Texts = append(t.Texts, text)
-	if small && n < 2*len(t.Texts)+denseMin { // generators count from 0
+	if small && n < 2*len(t.Texts)+denseMin { // generated values count up from 0, so the table stays dense
 		if n >= len(t.dense) {
 			t.dense = slices.Grow(t.dense, n+1-len(t.dense))[:n+1]
 		}

@@ -45,7 +45,7 @@ func latenciesOf(h history.History, pairs history.Pairing) Latencies {
 		}
 	}
 	if last == 0 {
-		return nil // a history without times
+		return nil // the history has no timestamps
 	}
 	all := make(Latencies)
 	for f, of := range waits {
@@ -58,7 +58,8 @@ func latenciesOf(h history.History, pairs history.Pairing) Latencies {
 const maelstromRecovery = 10 * time.Second
 
 // finalPolls returns the index at which the final phase of Maelstrom's kafka workload begins, or len(h) if there is
-// none. Maelstrom does not mark that phase. It follows the recovery, begins with a crash of each client, and has no sends.
+// none. Maelstrom does not mark that phase, so it is recognised by its shape: it follows the recovery period, begins
+// with a crash of each client, and contains no sends.
 func finalPolls(h history.History) int {
 	next := -1 // index of the client operation after the current one
 	for i := len(h) - 1; i >= 0; i-- {
@@ -92,7 +93,7 @@ func latencyOf(waits []time.Duration, within time.Duration) Latency {
 
 // Combined summarises all kinds of operations. It takes the maximum of each quantile, and sums the counts and rates.
 func (l Latencies) Combined() (all Latency, any bool) {
-	for _, f := range slices.Sorted(maps.Keys(l)) { // a sum of floats depends on their order
+	for _, f := range slices.Sorted(maps.Keys(l)) { // sorted, because floating-point sums depend on the order
 		each := l[f]
 		any = true
 		all.Count += each.Count

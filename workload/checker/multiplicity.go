@@ -9,7 +9,7 @@ import (
 
 // Multiplicity is a value and its number of occurrences.
 type Multiplicity struct {
-	Value json.RawMessage // in canonical form; see [history.Canonical]
+	Value json.RawMessage // the value in canonical form; see [history.Canonical]
 	Times int
 }
 

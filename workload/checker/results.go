@@ -27,7 +27,8 @@ type Results struct {
 	// Interrupted is set if the run was stopped early, in which case pending operations look like failures.
 	Interrupted bool `json:"interrupted,omitempty"`
 
-	// Stopped is set if the test bench stopped the run because the nodes did too much work. Unjudged then describes it.
+	// Stopped is set if the test bench stopped the run because the nodes did too much work. Unjudged then holds the
+	// reason.
 	Stopped bool `json:"stopped,omitempty"`
 
 	// StrictFindings lists findings that Maelstrom does not check and that did not affect the verdict. Each is a short
@@ -37,7 +38,7 @@ type Results struct {
 	// Cause is a sentence that describes the first thing that went wrong, if it is known.
 	Cause string `json:"cause,omitempty"`
 
-	MayFail []string `json:"-"` // see [Checker]
+	MayFail []string `json:"-"` // operations that need not succeed; see [Checker]
 }
 
 // WorkloadResults is the result of a workload's own checker. It may also implement optional interfaces such as
@@ -106,7 +107,7 @@ const Exit = "exit"
 // NoProgress is the kind of [Problem] in which requests kept failing after all faults had ended.
 const NoProgress = "no progress"
 
-// Kinds of [Problem] in which a node's actors violate the actor model.
+// These are the kinds of [Problem] in which a node's actors violate the actor model.
 const (
 	NotDeterministic  = "not deterministic"  // one seed gave two different runs
 	UnansweredRequest = "unanswered request" // an actor received a request and never replied
@@ -129,18 +130,18 @@ func (p Problem) BreaksActorRule() bool {
 type Witness struct {
 	Kind    string          `json:"kind"` // a constant such as [Lost], or the name of an anomaly
 	Value   json.RawMessage `json:"value"`
-	Got     json.RawMessage `json:"got,omitempty"`     // WrongEcho: the reply
-	Invoked *Event          `json:"invoked,omitempty"` // Lost, WrongEcho: the invocation
+	Got     json.RawMessage `json:"got,omitempty"`     // for WrongEcho, the reply
+	Invoked *Event          `json:"invoked,omitempty"` // for Lost and WrongEcho, the invocation
 	// For a Lost witness, Known is the first proof that the value was stored: its acknowledgement or a read that
 	// returned it, whichever came first.
 	Known      *Event `json:"known,omitempty"`
-	LastSeen   *Event `json:"last-seen,omitempty"`   // Lost: the last read with the value
-	LastMissed *Event `json:"last-missed,omitempty"` // Lost: the last read without the value
+	LastSeen   *Event `json:"last-seen,omitempty"`   // for Lost, the last read that returned the value
+	LastMissed *Event `json:"last-missed,omitempty"` // for Lost, the last read that missed the value
 	// Events lists the operations involved. For Duplicated, they are the completions that contain the value. For
 	// NotLinearizable, they form a valid linearization, followed by the operation that cannot extend it. For kafka,
 	// they show the anomaly.
 	Events []Event `json:"events,omitempty"`
-	Count  int     `json:"count,omitempty"` // AddsOf: number of adds
+	Count  int     `json:"count,omitempty"` // for AddsOf, the number of adds
 	// Because explains why the transactions in Events form an anomaly. It refers to them as T1, T2 and so on.
 	Because []string `json:"because,omitempty"`
 	Note    string   `json:"note,omitempty"` // human-readable explanation of the failure
@@ -151,11 +152,11 @@ type Witness struct {
 // operation's node.
 type Missed struct {
 	Key, Value json.RawMessage
-	Writer     *Event // nil if it is not known
+	Writer     *Event // the operation that wrote the value; nil if it is not known
 	Reader     *Event
 }
 
-// Kinds of witnesses.
+// These are the values of Witness.Kind that the built-in workloads use.
 const (
 	Lost       = "lost"
 	Duplicated = "duplicated"
@@ -166,9 +167,9 @@ const (
 	AddsOf     = "adds"
 	AddInDoubt = "add-in-doubt" // Known is an add with an unknown outcome, and Value is its delta
 
-	NotLinearizable = "not-linearizable" // Value is the key, Got the first impossible result
+	NotLinearizable = "not-linearizable" // Value is the key, and Got is the first impossible result
 
-	Diverged   = "diverged"   // Value is the key, Events are final reads with different values
+	Diverged   = "diverged"   // Value is the key, and Events holds final reads that disagree
 	Unreadable = "unreadable" // Count is the number of failed final reads, and Known is the last of them
 )
 
@@ -179,7 +180,7 @@ const WitnessesMax = 8
 type Event struct {
 	Index   int           `json:"index"`
 	Process int           `json:"process"`
-	Time    time.Duration `json:"time"` // since the start of the run
+	Time    time.Duration `json:"time"` // time since the start of the run
 	F       string        `json:"f"`
 	Final   bool          `json:"final?,omitempty"`
 
@@ -187,7 +188,7 @@ type Event struct {
 	// set Did and Answered.
 	Did      string        `json:"did,omitempty"`      // description of the operation, such as "cas 3 to 1"
 	Answered time.Duration `json:"answered,omitempty"` // time of the completion; 0 if it never completed
-	Then     string        `json:"then,omitempty"`     // value of the key afterwards
+	Then     string        `json:"then,omitempty"`     // value of the key after the operation
 }
 
 // EventOf returns an Event that refers to op.

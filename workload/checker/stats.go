@@ -132,7 +132,8 @@ type Net struct {
 	Clients NetFigures `json:"clients"`
 	Servers NetFigures `json:"servers"`
 	Packets int        `json:"packets,omitempty"` // data packets on the nodes' own connections; see [NetStats]
-	// ServerBytes is as in [NetStats], and ServerBytesPerOp is that per invoked operation. Both are 0 if unknown.
+	// ServerBytes is the total size of the messages between nodes (see [NetStats]), and ServerBytesPerOp is that size
+	// divided by the number of invoked operations. Both are 0 if the size is unknown.
 	ServerBytes      int64   `json:"server-bytes,omitempty"`
 	ServerBytesPerOp float32 `json:"server-bytes-per-op,omitempty"`
 	Valid            Verdict `json:"valid?"`

@@ -7,7 +7,7 @@ import (
 // Verdict states whether a history is valid.
 type Verdict uint8
 
-// The verdicts, by increasing precedence. NotJudged is the zero value.
+// The verdicts are listed in order of increasing precedence; see [Merge]. NotJudged is the zero value.
 const (
 	NotJudged Verdict = iota
 	Valid
