@@ -19,10 +19,10 @@ type Results struct {
 	FinalReads []json.RawMessage `json:"final-reads"` // values of the final reads
 	Acceptable sumSet            `json:"acceptable"`  // possible sums, as ranges [lowest, highest]
 
-	// Error is set if Maelstrom's checker failed.
+	// Error holds the error from Maelstrom's checker, if that checker failed.
 	Error json.RawMessage `json:"error,omitempty"`
 
-	unmarked bool // there are reads, but none is final
+	unmarked bool // the history has reads, but none is marked as final
 }
 
 // Verdict returns Invalid if a final read returned an impossible sum. It returns Unknown if there are no final reads, a
@@ -60,7 +60,8 @@ func (c *Results) Off(sum *big.Int) *big.Int {
 	return least
 }
 
-// check follows Maelstrom's src/maelstrom/workload/pn_counter.clj. An open add has an unknown outcome.
+// check verifies that every final read returned a possible sum, using the same rules as Maelstrom's
+// src/maelstrom/workload/pn_counter.clj. An add that never completed has an unknown outcome.
 func check(h history.History, pairs history.Pairing, _ checker.Options) (checker.WorkloadResults, []checker.Witness, error) {
 	fold := counterFold{sum: new(big.Int), byProcess: map[int]*addsOf{}}
 	c := &Results{FinalReads: []json.RawMessage{}}
@@ -104,7 +105,7 @@ func check(h history.History, pairs history.Pairing, _ checker.Options) (checker
 	return c, fold.witnesses(c.Errors), nil
 }
 
-// integerOf parses the value of an operation.
+// integerOf parses the value of an operation as an integer of any size.
 func integerOf(op history.Op) (*big.Int, error) {
 	n, ok := new(big.Int).SetString(string(op.Value), 10)
 	if !ok {
@@ -123,7 +124,7 @@ type counterFold struct {
 	doubtful  []*big.Int
 	unknown   []history.Op // the adds with an unknown outcome
 	byProcess map[int]*addsOf
-	processes []int // in order of their first add
+	processes []int // processes in the order of their first acknowledged add
 }
 
 // addsOf summarises the acknowledged adds of one process.

@@ -13,8 +13,8 @@ import (
 	"eddy/workload/history"
 )
 
-// counted makes the history of a counter from lines of "process type f value", such as "0 ok add -3". A trailing !
-// marks a final read; reads are invoked on their own.
+// counted builds the history of a counter from lines of the form "process type f value", such as "0 ok add -3". A
+// trailing "!" marks a final read. The invocation of each operation is added automatically.
 func counted(t *testing.T, lines ...string) history.History {
 	t.Helper()
 	var h history.History

@@ -50,7 +50,7 @@ func (adding) Next(rng *rand.Rand) workload.Invocation {
 	return workload.Invocation{F: "add", Value: strconv.AppendInt(nil, int64(rng.IntN(10))-5, 10)}
 }
 
-// growing filters out negative deltas.
+// growing wraps a generator and discards its adds with a negative delta.
 type growing struct{ of workload.Generator }
 
 func (g growing) Next(rng *rand.Rand) workload.Invocation {

@@ -9,12 +9,13 @@ import (
 
 // sumSet is the set of possible sums. It is stored as ranges, because small adds with an unknown outcome make long runs
 // of consecutive sums possible.
-type sumSet []sumRange // ascending and not adjacent
+type sumSet []sumRange // the ranges are sorted, and neither overlap nor touch
 
 // sumRange is a range of integers, including its bounds.
 type sumRange struct{ low, high *big.Int }
 
-// sumRangesMax limits the number of ranges, of which n adds with an unknown outcome can produce 2^n.
+// sumRangesMax limits the number of ranges in a sumSet. Without a limit, n adds with an unknown outcome could produce
+// 2^n ranges.
 const sumRangesMax = 1 << 16
 
 // sumsOf returns the possible sums if each of the doubtful adds may or may not have happened.
@@ -29,7 +30,7 @@ func sumsOf(certain *big.Int, doubtful []*big.Int) (sumSet, error) {
 	return sums, nil
 }
 
-// withOrWithout returns the sums of s with and without delta.
+// withOrWithout returns the union of s and a copy of s in which delta is added to every sum.
 func (s sumSet) withOrWithout(delta *big.Int) sumSet {
 	all := make(sumSet, 0, 2*len(s))
 	for _, r := range s {
@@ -55,7 +56,7 @@ func (s sumSet) holds(n *big.Int) bool {
 // MarshalJSON encodes the range like Maelstrom: [lowest, highest].
 func (r sumRange) MarshalJSON() ([]byte, error) { return json.Marshal([2]*big.Int{r.low, r.high}) }
 
-// UnmarshalJSON decodes the form of MarshalJSON.
+// UnmarshalJSON decodes the output of MarshalJSON.
 func (r *sumRange) UnmarshalJSON(data []byte) error {
 	var ends [2]*big.Int
 	if err := json.Unmarshal(data, &ends); err != nil || ends[0] == nil || ends[1] == nil {
@@ -65,7 +66,7 @@ func (r *sumRange) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-// String formats the range.
+// String formats the range as "low to high", or as a single number if the bounds are equal.
 func (r sumRange) String() string {
 	if r.low.Cmp(r.high) == 0 {
 		return r.low.String()

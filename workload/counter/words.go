@@ -31,7 +31,8 @@ func (c *Results) FailureKind() string { return "wrong sums" }
 // WitnessTitle returns a heading but no count, because the witnesses also include the adds.
 func (c *Results) WitnessTitle() (string, int) { return "Wrong reads, and the adds of each process", 0 }
 
-// WriteWitnesses writes the wrong reads and the adds.
+// WriteWitnesses writes one paragraph for each wrong read, for each process's sum of adds, and for each add with an
+// unknown outcome.
 func (c *Results) WriteWitnesses(p *report.Page, loc report.Locator, witnesses []checker.Witness) {
 	for _, w := range witnesses {
 		p.Paragraph("", "", story(loc, w), "    ")
