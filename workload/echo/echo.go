@@ -53,7 +53,7 @@ type Results struct {
 	// Refused counts the error replies among Errors. Maelstrom's results do not have this field.
 	Refused int `json:"refused,omitempty"`
 
-	// Error is set if Maelstrom's checker failed.
+	// Error holds the error from Maelstrom's checker, if that checker failed.
 	Error json.RawMessage `json:"error,omitempty"`
 }
 
@@ -92,7 +92,7 @@ func check(h history.History, pairs history.Pairing, _ checker.Options) (checker
 	return result, witnesses, nil
 }
 
-// errorWords formats the error of a failed operation: temporarily-unavailable, "busy".
+// errorWords formats the error of a failed operation as its name and text, such as: temporarily-unavailable, "busy".
 func errorWords(e json.RawMessage) string {
 	var parts []json.RawMessage
 	var name string
