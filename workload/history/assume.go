@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// unplaced is the process number of an operation that has none, until place assigns one.
+// unplaced is the temporary process number of an operation that names no process. The function place replaces it.
 const unplaced = -2
 
 // parts records which optional fields an operation has.
@@ -24,10 +24,10 @@ type assumptions struct {
 	unindexed bool // no operation has an index
 	untimed   bool // no operation has a time
 	unsorted  bool // the operations are not in the order of their indices
-	unplaced  bool // no client operation has a process
+	unplaced  bool // no client operation names its process
 	clients   int
-	unnamed   int  // operations without an f
-	skipped   int  // lines of a log that are not operations
+	unnamed   int  // number of operations that have no f field
+	skipped   int  // number of log lines that are not operations
 	only      bool // the history has only completions
 	shifted   bool // the times did not count from the start of the run, and were shifted
 }
@@ -65,7 +65,8 @@ func (a *assumptions) complete(op *Op, has parts) error {
 	return nil
 }
 
-// spaced returns the assumed time of an operation: they are a millisecond apart.
+// spaced returns the time to assume for the operation at the given position, in a history without timestamps.
+// Consecutive operations are one millisecond apart.
 func spaced(position int) time.Duration { return time.Duration(position) * time.Millisecond }
 
 // sort puts the operations in the order of their indices.
@@ -112,7 +113,7 @@ func (a *assumptions) whole(h History, name string) (History, []string, error) {
 	return h, a.sentences(), nil
 }
 
-// sentences describes the assumptions in sentences.
+// sentences returns one sentence for the user about each assumption that was made.
 func (a *assumptions) sentences() []string {
 	var all []string
 	if a.skipped > 0 {
@@ -153,7 +154,7 @@ func (a *assumptions) sentences() []string {
 // place assigns a process to every client operation. The argument only is true if the history has no invocations.
 func place(h History, only bool) error {
 	clients := 0
-	var open []int // positions of invocations
+	var open []int // positions of the invocations that have not completed yet
 	for i := range h {
 		op := &h[i]
 		switch {
@@ -224,7 +225,9 @@ func fitting(invoked, completed json.RawMessage) bool {
 // begun adds an invocation for every completion, immediately after the previous operation of its process or at the
 // start of the history. The invocation gets the same index as its completion.
 func begun(h History) History {
-	next := map[int][]int{} // completions by the position of their predecessor, or -1 if they have none
+	// next maps a position to the completions whose process had its previous operation there. The key -1 holds the
+	// first completion of each process.
+	next := map[int][]int{}
 	last := map[int]int{}
 	for i, op := range h {
 		if op.Process == Nemesis {

@@ -16,7 +16,7 @@ import (
 func readLines(src *bufio.Reader, size int64, name string, toJSON lineDecoder, share bool) (h History, assumed []string, err error) {
 	var a assumptions
 	var continued, long Lists
-	var rest []byte // the start of the next block
+	var rest []byte // a partial line that belongs to the next block
 	var read int64
 	lines, begun := 0, 0
 	blocks := make([]block, runtime.GOMAXPROCS(0)+1)
@@ -66,13 +66,13 @@ func expected(n int, read, size int64) int {
 	return 1024 + max(n/4, min(rest, n))
 }
 
-// lineDecoder returns the JSON of the operation on a line.
+// A lineDecoder converts the operation on one line to JSON.
 type lineDecoder func(line []byte) (json.RawMessage, error)
 
 // block is a part of a history that ends at a line boundary. Lines may have any length, and blank lines are skipped.
 type block struct {
 	text   []byte
-	last   bool  // no text follows
+	last   bool  // this is the last block of the history
 	broken error // the read error that cut the text short, if any
 
 	parsed chan struct{} // receives a value when a parse has finished
@@ -120,7 +120,7 @@ func (b *block) parse(toJSON lineDecoder) {
 		var line []byte
 		line, rest, _ = bytes.Cut(rest, []byte{'\n'})
 		b.line++
-		// a trailing comma is left over from a JSON list
+		// Ignore a trailing comma, which is left over if the line was part of a JSON array.
 		if line = bytes.TrimRight(line, " \t\r,"); len(bytes.TrimSpace(line)) == 0 {
 			continue
 		}
@@ -151,7 +151,7 @@ type keeper struct{ free []byte }
 
 const keeperBytes = 1 << 16
 
-// own copies the parts of an operation that alias its line.
+// own replaces the fields of op that alias its input line with copies.
 func (k *keeper) own(op *Op) {
 	op.Key, op.Value, op.Error, op.Extra = k.copy(op.Key), k.copy(op.Value), k.copy(op.Error), k.copy(op.Extra)
 }

@@ -97,8 +97,8 @@ func compareNumbers(a, b string) int {
 	return 1
 }
 
-// compareStrings orders by UTF-16 code unit, like Java. This differs from the order of code points in that those beyond
-// the first plane, which need surrogates, precede U+E000 to U+FFFF.
+// compareStrings orders strings by UTF-16 code unit, as Java does. This differs from code point order in one way:
+// characters outside the Basic Multilingual Plane are encoded as surrogates, and so sort before U+E000 to U+FFFF.
 func compareStrings(a, b string) int {
 	ra, rb := []rune(a), []rune(b)
 	for i := 0; i < len(ra) && i < len(rb); i++ {
@@ -116,7 +116,7 @@ func compareStrings(a, b string) int {
 	if len(ra) != len(rb) {
 		return cmp.Compare(len(ra), len(rb))
 	}
-	return strings.Compare(a, b) // they differ only in lone surrogates
+	return strings.Compare(a, b) // the strings differ only in unpaired surrogates
 }
 
 func compareArrays(a, b string) int {

@@ -135,5 +135,6 @@ func FuzzCanonical(f *testing.F) {
 	})
 }
 
-// longExponent spares the fuzzer exponents of thousands of digits, which are handled but slow.
+// longExponent reports whether text is long enough to hold an exponent with thousands of digits. Such inputs are
+// handled correctly, but they would slow down the fuzzer.
 func longExponent(text string) bool { return len(text) > 1000 }

@@ -7,6 +7,7 @@
 // The package also defines equality and order for values, which may be any JSON. Two values are equal if they have the
 // same [Canonical] form, and [Compare] orders them. Like Clojure, and therefore Maelstrom, it distinguishes 1 from "1"
 // and from 1.0, and ignores the order of an object's keys. Numbers are never rounded.
+//
 // # Large runs
 //
 // Each broadcast or g-set read returns all values, so history.jsonl stores reads of 16 KiB or more incrementally. With

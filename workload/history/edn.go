@@ -31,7 +31,7 @@ type ednReader struct {
 // ednDepthMax limits nesting to the same depth as encoding/json.
 const ednDepthMax = 10_000
 
-// next appends the JSON of the next form to dst. more is false at the end of the text.
+// next reads the next form and appends its JSON equivalent to dst. It returns more = false at the end of the input.
 func (r *ednReader) next(dst []byte) (out []byte, more bool, err error) {
 	if err := r.skipBlank(); err != nil || r.pos == len(r.src) {
 		return dst, false, err
@@ -40,7 +40,7 @@ func (r *ednReader) next(dst []byte) (out []byte, more bool, err error) {
 	return out, err == nil, err
 }
 
-// line returns the current line number, from 1.
+// line returns the current line number, counting from 1.
 func (r *ednReader) line() int {
 	return 1 + bytes.Count(r.src[:min(r.pos, len(r.src))], []byte{'\n'})
 }
@@ -70,7 +70,7 @@ func (r *ednReader) skipBlank() error {
 	return nil
 }
 
-// required reads the next form, which must exist.
+// required reads the next form. At the end of the input, it returns an error that names what was expected.
 func (r *ednReader) required(dst []byte, what string) ([]byte, error) {
 	if err := r.skipBlank(); err != nil {
 		return dst, err
@@ -81,7 +81,7 @@ func (r *ednReader) required(dst []byte, what string) ([]byte, error) {
 	return r.form(dst)
 }
 
-// peek returns the byte ahead of the current one, or 0 past the end.
+// peek returns the byte at the given distance from the current position, or 0 if that is past the end of the input.
 func (r *ednReader) peek(ahead int) byte {
 	if r.pos+ahead < len(r.src) {
 		return r.src[r.pos+ahead]
@@ -146,9 +146,10 @@ func (r *ednReader) sequence(dst []byte, closing byte) ([]byte, error) {
 	})
 }
 
-// until calls item for every form up to and including the closing delimiter, and appends the JSON delimiter end.
+// until reads the forms of a collection by calling item for each one. When it reaches the EDN delimiter closing, it
+// consumes that delimiter and appends the JSON delimiter end.
 func (r *ednReader) until(dst []byte, end, closing byte, item func([]byte) ([]byte, error)) ([]byte, error) {
-	r.pos++ // the opening delimiter
+	r.pos++ // skip the opening delimiter
 	for {
 		if err := r.skipBlank(); err != nil {
 			return dst, err
@@ -266,7 +267,7 @@ func (r *ednReader) dispatch(dst []byte) ([]byte, error) {
 	return r.required(dst, "a form after the tag #"+tag)
 }
 
-// stringForm copies a string. EDN has the same escapes as JSON, apart from the octal one.
+// stringForm copies a string literal to dst. Apart from octal escapes, EDN has the same escape sequences as JSON.
 func (r *ednReader) stringForm(dst []byte) ([]byte, error) {
 	start := r.pos
 	dst = append(dst, '"')
@@ -293,7 +294,7 @@ func (r *ednReader) stringForm(dst []byte) ([]byte, error) {
 	return dst, fmt.Errorf("a string is never closed: expected a quote before the end of the text")
 }
 
-// escapeSize returns the length of the escape at the start of b, 0 if there is none.
+// escapeSize returns the length of the escape sequence at the start of b, or 0 if there is no valid one.
 func escapeSize(b []byte) int {
 	if _, ok := jsontext.ReadUnicodeEscape(b, 0); ok {
 		return 6
@@ -304,7 +305,7 @@ func escapeSize(b []byte) int {
 	return 0
 }
 
-// regex reads #"…", in which backslashes are kept literally.
+// regex reads a regular expression literal, #"…", and converts it to a string. Backslashes are kept literally.
 func (r *ednReader) regex(dst []byte) ([]byte, error) {
 	start := r.pos
 	end := jsontext.SkipString(r.src, start)
@@ -319,7 +320,7 @@ var namedCharacters = map[string]string{
 	"newline": "\n", "space": " ", "tab": "\t", "return": "\r", "backspace": "\b", "formfeed": "\f",
 }
 
-// character reads \a, \newline or A.
+// character reads a character literal, such as \a, \newline or \uXXXX, and converts it to a string.
 func (r *ednReader) character(dst []byte) ([]byte, error) {
 	r.pos++
 	_, size := utf8.DecodeRune(r.src[r.pos:])
@@ -341,7 +342,7 @@ func (r *ednReader) character(dst []byte) ([]byte, error) {
 	return jsontext.Requote(dst, name), nil
 }
 
-// ednToJSON reads a text that holds exactly one form.
+// ednToJSON converts a text that contains exactly one EDN form to JSON.
 func ednToJSON(src []byte) (json.RawMessage, *ednReader, error) {
 	r := &ednReader{src: src}
 	form, more, err := r.next(nil)

@@ -147,7 +147,7 @@ func TestRecordedHistoriesSurviveEddysFormat(t *testing.T) {
 	}
 }
 
-// FuzzEDN checks that whatever is read as EDN has become JSON.
+// FuzzEDN checks that any input that is accepted as EDN is converted to valid JSON.
 func FuzzEDN(f *testing.F) {
 	for _, seed := range []string{`{:a [1 #{2} "x"]}`, `#t{1N 2}`, `\u0041`, `#:a{:b ##Inf}`, `"\ud800"`, `#_1 2`} {
 		f.Add(seed)

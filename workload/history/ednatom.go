@@ -20,7 +20,8 @@ var (
 	ednHex     = lazy.Regexp(`^[+-]?0[xX][0-9a-fA-F]+N?$`)
 )
 
-// appendAtom appends the JSON of a token without delimiters: nil, a boolean, a number, a keyword or a symbol.
+// appendAtom converts an atom to JSON and appends it to dst. An atom is nil, a boolean, a number, a keyword or a
+// symbol.
 func appendAtom(dst, token []byte) ([]byte, error) {
 	if jsontext.IsPlainInteger(token) { // fast path for the most common token
 		return append(dst, token...), nil

@@ -7,7 +7,7 @@ import (
 	"eddy/workload/history"
 )
 
-// A history is read the same whether Eddy or Maelstrom wrote it.
+// Read returns the same history whether the file is in Eddy's format or in Maelstrom's.
 func ExampleRead() {
 	eddys := `{"index":0,"time":1000000,"type":"invoke","process":0,"f":"add","value":{"b":1,"a":2}}`
 	maelstroms := `{:index 0, :time 1000000, :type :invoke, :process 0, :f :add, :value {:a 2, :b 1}}`

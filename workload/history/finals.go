@@ -5,7 +5,7 @@ import "slices"
 // waitingForRecovery is what Maelstrom logs between the main phase and the final reads.
 const waitingForRecovery = "Waiting for recovery"
 
-// setOps are the operations of workloads that end with a read by every worker.
+// setOps lists the operations of the workloads that end with a final read by every worker.
 var setOps = []string{"add", "broadcast", "read"}
 
 // markFinals marks the final reads in a history whose format does not mark them, relying on the fact that every worker
@@ -38,7 +38,7 @@ func (h History) markFinals(partial bool) (marked int, applies bool) {
 	if len(last) == 0 || len(last) < workers && !partial {
 		return 0, true
 	}
-	invoked := map[int]bool{} // by process
+	invoked := map[int]bool{} // whether each process has invoked its final read
 	for i := start; i < len(h); i++ {
 		op := &h[i]
 		invoked[op.Process] = invoked[op.Process] || op.Type == Invoke

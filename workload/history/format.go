@@ -19,7 +19,7 @@ import (
 // its value. The combined list becomes the new list 3. Histories from other programs have no fields with these names.
 const FormatVersion = 2
 
-// formatField begins the line that names the version.
+// formatField is the prefix of the line that announces the format version.
 const formatField = `{"eddy:format":`
 
 // Encoder encodes a history as lines of history.jsonl. It encodes each [List] as the difference from the previous list
@@ -61,7 +61,8 @@ func (d *Decoder) Decode(line []byte) (op Op, any bool, err error) {
 	return op, true, err
 }
 
-// checkFormat returns an error if a line names a version that this program cannot read. named is false for other lines.
+// checkFormat reports whether a line announces a format version. If this program cannot read that version, it also
+// returns an error.
 func checkFormat(line []byte) (named bool, err error) {
 	if !bytes.HasPrefix(line, []byte(formatField)) {
 		return false, nil

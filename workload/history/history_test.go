@@ -316,7 +316,7 @@ func TestPastedHistoriesAreTheSame(t *testing.T) {
 		h, err := Read(strings.NewReader(text), "h")
 		for i := range h {
 			if strings.Contains(text, "\t") || strings.Contains(text, "\u00a0") {
-				h[i].Time = want[i].Time // the form has none
+				h[i].Time = want[i].Time // this format has no timestamps
 			}
 		}
 		if err != nil || !reflect.DeepEqual(h, want) {
@@ -352,7 +352,7 @@ func TestFinalReadsAreFoundWhereTheFormatDoesNotMarkThem(t *testing.T) {
 	const clock = "INFO [2026-03-01 10:00:00,100] jepsen worker 0 - jepsen.util "
 	cases := map[string]struct {
 		text string
-		want []int // positions of final entries
+		want []int // positions of the entries that must be marked as final
 	}{
 		"every client reads last": {"0 :invoke :add 1\n0 :ok :add 1\n1 :invoke :read nil\n1 :ok :read 0\n1 :invoke :read nil\n0 :invoke :read nil\n0 :ok :read 1\n1 :ok :read 1\n", []int{4, 5, 6, 7}},
 		"a crashed client reads under its next number": {"0 :invoke :add 1\n1 :invoke :read nil\n1 :info :read :timeout\n0 :ok :add 1\n0 :invoke :read nil\n0 :ok :read 0\n" +

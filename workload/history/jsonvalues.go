@@ -10,8 +10,8 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// readJSONValues reads operations that are JSON objects over any number of lines, in sequence or in arrays. An error
-// names the line where the object begins.
+// readJSONValues reads a history whose operations are JSON objects that may span several lines. The objects may simply
+// follow each other, or be elements of arrays. An error gives the line on which the faulty object begins.
 func readJSONValues(src io.Reader, name string) (h History, assumed []string, err error) {
 	text, err := io.ReadAll(src)
 	if err != nil {

@@ -19,14 +19,14 @@ var opLine = lazy.Regexp(`^[ \t]*(.*\bjepsen\.(?:util|print)\s*[-:]?\s+)?(\d+|:?
 // logStamp matches the timestamp of a log line.
 var logStamp = lazy.Regexp(`\b(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d:\d\d)[,.](\d{3})`)
 
-// lineNumber matches a line number as printed by cat -n, nl and grep -n. numbered matches a text whose first line is a
-// numbered operation.
+// lineNumber matches a line number as printed by cat -n, nl and grep -n. The pattern numbered matches a text whose
+// first line is an operation with such a number.
 var (
 	lineNumber = lazy.Regexp(`(?m)^[ \t]*\d+[\t:][ \t]*`)
 	numbered   = lazy.Regexp(`^\s*\d+[\t:][ \t]*([\[({#;]|\d+\s+:|:?nemesis\s|[A-Z]+\s.*\bjepsen\.)`)
 )
 
-// heading matches the comments and the fence above a history.
+// heading matches the comment lines and the Markdown code fence that may precede a pasted history.
 var heading = lazy.Regexp("^(?:\\s*(?:# |//|```).*\n)+")
 
 var fence = []byte("```")
@@ -68,19 +68,20 @@ func readOpLines(src *bufio.Reader, name string) (h History, assumed []string, e
 	}
 }
 
-// opLines holds the operations read so far from lines.
+// opLines holds the state of readOpLines, including the operations that it has read so far.
 type opLines struct {
 	assumptions
 	h       History
-	open    map[int]json.RawMessage // values of open invocations by process
+	open    map[int]json.RawMessage // value of each process's open invocation
 	log     bool
 	final   bool      // the log has announced the start of the recovery
 	started time.Time // the first timestamp in a log
-	failure []byte    // the error of the last operation as printed, nil if it has none
+	failure []byte    // the last operation's error as printed; nil if it has none
 	longer  bool      // failure has more than one line
 }
 
-// finalReads marks the final reads, which only a log shows, and describes what it assumed.
+// finalReads infers which reads are final, unless a log has already announced the recovery period. It returns a
+// description of what it assumed.
 func (r *opLines) finalReads() []string {
 	if r.final {
 		return nil
@@ -125,7 +126,8 @@ func (r *opLines) add(line [][]byte) error {
 			r.started = at
 		}
 		op.Time, has.time = at.Sub(r.started), true
-		if len(r.h) > 0 { // threads may log in a different order from the one in which they read the clock
+		// Threads may log in a different order than they read the clock, so keep times from decreasing.
+		if len(r.h) > 0 {
 			op.Time = max(op.Time, r.h[len(r.h)-1].Time)
 		}
 	}
@@ -154,8 +156,9 @@ func timeOfLine(logger []byte) (at time.Time, ok bool) {
 	return at, err == nil
 }
 
-// opOfLine converts the groups of a line. If an operation did not succeed, a keyword as its value is the error, and the
-// value comes from the invocation. failure is the error as printed after the value.
+// opOfLine builds an operation from the submatches of opLine. If an operation did not succeed and has a keyword in
+// place of its value, the keyword is its error, and the value is taken from the invocation. The result failure is the
+// error text that was printed after the value.
 func opOfLine(line [][]byte, open map[int]json.RawMessage) (op Op, has parts, failure []byte, err error) {
 	has = parts{process: true, f: true}
 	op.Type, _ = parseType(string(line[3]))
@@ -187,7 +190,7 @@ func opOfLine(line [][]byte, open map[int]json.RawMessage) (op Op, has parts, fa
 	return op, has, failure, nil
 }
 
-// errorOf converts an error printed by Jepsen, which may not be EDN.
+// errorOf converts an error printed by Jepsen to JSON. Text that is not valid EDN becomes a string.
 func errorOf(text []byte) json.RawMessage {
 	if form, _, err := ednToJSON(text); err == nil {
 		return form

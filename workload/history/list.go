@@ -23,7 +23,7 @@ type List struct {
 type Piece struct {
 	source int
 	before List   // the elements that precede this piece
-	depth  int    // number of pieces before it
+	depth  int    // number of pieces that precede this one
 	text   []byte // the elements as the node sent them, separated by commas
 	ends   []uint32
 }
@@ -45,7 +45,7 @@ func (l List) IsZero() bool { return l.of == nil }
 // own returns the comma-separated elements of l that are in its last piece. There is at least one.
 func (l List) own() []byte { return l.of.text[:l.of.ends[l.n-l.of.before.n-1]] }
 
-// bytes returns the length of the elements with their commas.
+// bytes returns the total size of the list's elements, including the commas between them.
 func (l List) bytes() int {
 	if l.of == nil {
 		return 0
@@ -123,7 +123,7 @@ func (l List) extended(source int, more []byte) List {
 	for at < len(p.text) {
 		at = jsontext.SkipSpace(p.text, jsontext.SkipValue(p.text, jsontext.SkipSpace(p.text, at)))
 		p.ends = append(p.ends, uint32(at))
-		at++ // the comma
+		at++ // skip the comma
 	}
 	return List{p, p.before.n + len(p.ends)}
 }
@@ -174,7 +174,7 @@ func (p *Piece) begins(from, to int, text []byte) (n, end int) {
 type Lists struct {
 	BytesMin int            // size in bytes below which callers should store a list in full
 	numbers  map[string]int // number of each source, by name
-	sources  []source       // by number
+	sources  []source       // indexed by source number
 }
 
 // source holds the last list from one source. Many sources never return two lists with a common prefix, for example a
@@ -230,7 +230,7 @@ func (s *Lists) Shorten(source string, text []byte) Shortened {
 	}
 	if list[end] == ',' {
 		if next := jsontext.SkipSpace(list, end+1); next < len(list) && list[next] == ']' {
-			return whole // a comma without an element
+			return whole // a trailing comma is invalid JSON, and must stay invalid
 		}
 		end++
 	}
@@ -296,7 +296,7 @@ func (s *Lists) Add(name string, first List, value json.RawMessage) List {
 	}
 	last := first.extended(number, value)
 	if newest := s.sources[number].last; newest.of == last.of && newest.n >= last.n {
-		return last // see Insert
+		return last // keep the longer list that Insert has already recorded
 	}
 	s.sources[number] = source{last: last, bytes: last.bytes()}
 	return last

@@ -36,7 +36,7 @@ func TestListsKeepTheirText(t *testing.T) {
 			file = encoder.Append(file, op)
 		}
 		read, err := Read(bytes.NewReader(file), "file")
-		read = slices.DeleteFunc(read, func(op Op) bool { return op.Type == Invoke }) // which Read adds
+		read = slices.DeleteFunc(read, func(op Op) bool { return op.Type == Invoke }) // Read adds the invocations
 		if err != nil || len(read) != len(whole) {
 			t.Fatalf("seed %d: %d operations, %v", seed, len(read), err)
 		}
@@ -65,7 +65,8 @@ func TestListsKeepTheirText(t *testing.T) {
 	}
 }
 
-// grown returns what a node has after some time.
+// grown simulates the next state of a node's list. It adds a few values, and occasionally truncates or shuffles the
+// list.
 func grown(random *rand.Rand, values []string) []string {
 	for range random.IntN(4) {
 		value := []string{fmt.Sprint(random.IntN(2000)), fmt.Sprintf(`"a,]%d"`, random.IntN(10)), `[1,[2]]`, `{"k": "]"}`}[max(0, random.IntN(8)-4)]
@@ -93,7 +94,7 @@ func TestAShortenedTextIsWholeAgain(t *testing.T) {
 		{`{"a":[1, 2, 12]}`, `{"a":[]}`},
 		{`{"a":[1, 2, 123]}`, `{"a":[ 123]}`},
 		{`{"a":[1, 2]}`, `{"a":[]}`},
-		{`{"a":[1]}`, `{"a":[1]}`}, // too little
+		{`{"a":[1]}`, `{"a":[1]}`}, // the shared prefix is too short to remove
 		{`{"a":[1, 2, 12,]}`, `{"a":[1, 2, 12,]}`},
 		{`{"a":[1, 2`, `{"a":[1, 2`},
 		{`{"a":1}`, `{"a":1}`},
@@ -109,8 +110,9 @@ func TestAShortenedTextIsWholeAgain(t *testing.T) {
 func TestALaterFormatIsRefusedByName(t *testing.T) {
 	const op = `{"index":0,"time":0,"type":"ok","process":0,"f":"read","value":[3],"eddy:list":0,"eddy:from":%d}`
 	for text, want := range map[string]string{
-		`{"eddy:format":2,"type":"x"}` + "\n" + fmt.Sprintf(op, 0):                                   "",
-		`{"index":0,"time":0,"type":"ok","process":0,"f":"read","value":[3],"list":"a","from":"n1"}`: "", // another program's
+		`{"eddy:format":2,"type":"x"}` + "\n" + fmt.Sprintf(op, 0): "",
+		// Another program's fields named "list" and "from" must be ignored.
+		`{"index":0,"time":0,"type":"ok","process":0,"f":"read","value":[3],"list":"a","from":"n1"}`: "",
 		`{"eddy:format":9,"type":"x"}` + "\n" + fmt.Sprintf(op, 0):                                   "version 9",
 		fmt.Sprintf(op, 5): "is part of the file missing",
 	} {

@@ -71,7 +71,7 @@ func (o *Op) Killed() (nodes []string) {
 	}
 	var states map[string]string
 	if json.Unmarshal(o.Value, &states) != nil {
-		return nil // an invocation
+		return nil // this entry only requests the kill, and lists no outcome
 	}
 	for node, state := range states {
 		if state == "killed" {
@@ -174,14 +174,14 @@ func (o *Op) unmarshal(data []byte) (has parts, err error) {
 	return has, nil
 }
 
-// opFields are the fields that parseOp reads.
+// opFields lists the names of the JSON fields that parseOp recognises.
 var opFields = []string{"index", "time", "type", "process", "f", "key", "value", "error", "extra", "final?", "eddy:list", "eddy:from"}
 
 // parseOp parses an operation from a valid JSON object, and reports in has which optional fields were present. Key,
 // Value, Error and Extra alias the line.
 func parseOp(line []byte, known names) (op Op, has parts, err error) {
 	op.Process = unplaced
-	var seen uint16 // fields, by position in opFields
+	var seen uint16 // bit i is set once opFields[i] has been seen
 	for field := jsontext.In(line); err == nil && field.Next(); {
 		raw := field.Value
 		if i := slices.Index(opFields, string(field.Name)); i >= 0 {
@@ -205,7 +205,7 @@ func parseOp(line []byte, known names) (op Op, has parts, err error) {
 			has.process = true
 		case "f":
 			if name, plain := plainString(raw); plain {
-				op.F = known.name(bytes.TrimPrefix(name, []byte(":"))) // a keyword, printed as a string
+				op.F = known.name(bytes.TrimPrefix(name, []byte(":"))) // keywords may keep their colon
 			} else {
 				err = json.Unmarshal(raw, &op.F) // null leaves F empty
 			}
@@ -260,7 +260,7 @@ var (
 	errNoProcess = errors.New("the operation has no process: expected a client's number or nemesis")
 )
 
-// present returns nil for null.
+// present returns raw, or nil if raw is the JSON literal null.
 func present(raw []byte) json.RawMessage {
 	if string(raw) == "null" {
 		return nil
@@ -280,7 +280,7 @@ func parseInt[T int | int64](key string, raw []byte) (T, error) {
 	return T(x), nil
 }
 
-// plainString returns the text of a JSON string without escapes.
+// plainString returns the contents of a JSON string. It returns ok = false if raw is not a string or contains escapes.
 func plainString(raw []byte) (text []byte, ok bool) {
 	if len(raw) < 2 || raw[0] != '"' || bytes.IndexByte(raw, '\\') >= 0 {
 		return nil, false
@@ -313,7 +313,7 @@ func parseProcess(raw []byte) (int, error) {
 	return 0, fmt.Errorf("process is %s: expected a non-negative client number, or nemesis", excerpt(raw))
 }
 
-// excerptBytesMax bounds how much input an error quotes.
+// excerptBytesMax limits the number of input bytes that an error message quotes.
 const excerptBytesMax = 60
 
 func excerpt(raw []byte) string {

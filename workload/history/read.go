@@ -103,11 +103,12 @@ const (
 	formatJSONLines  format = iota
 	formatJSONValues        // an array of objects, or objects that span several lines
 	formatEDN
-	formatOpLines // as Jepsen prints operations
+	formatOpLines // the text format in which Jepsen prints operations
 )
 
-// formatOf recognises the format by the start of the first operation, without consuming it. The keys of JSON objects
-// are strings, those of Clojure maps keywords. An empty file is an empty history.
+// formatOf detects the format of a history from the start of its first operation, without consuming any input. It
+// tells JSON from EDN by the first key, which is a string in JSON and a keyword in EDN. An empty file is an empty
+// history.
 func formatOf(src *bufio.Reader) (format, error) {
 	start, err := src.Peek(1 << 16)
 	if err != nil && !errors.Is(err, io.EOF) {
@@ -137,10 +138,10 @@ func formatOf(src *bufio.Reader) (format, error) {
 		"as JSON ({\"index\":0,...}) or as Maelstrom's EDN ({:index 0, ...}); docs/verdicts.md lists the other formats", excerpt(firstLine(text)))
 }
 
-// blanks are the characters between forms.
+// blanks lists the characters that may separate operations.
 const blanks = " \t\r\n,"
 
-// isJSONObject reports whether a text starts with a brace and a string.
+// isJSONObject reports whether text starts with an opening brace followed by a string.
 func isJSONObject(text []byte) bool {
 	return len(text) > 0 && text[0] == '{' && bytes.HasPrefix(bytes.TrimLeft(text[1:], blanks), []byte{'"'})
 }
@@ -150,8 +151,8 @@ func firstLine(text []byte) []byte {
 	return bytes.TrimRight(line, "\r")
 }
 
-// readEDN reads Maelstrom's history: maps, usually one on each line, or vectors or lists of maps. An error names the
-// line where the operation begins.
+// readEDN reads a history in Maelstrom's EDN format. Each operation is a map, usually on its own line, and the maps
+// may be enclosed in vectors or lists. An error gives the line on which the faulty operation begins.
 func readEDN(src io.Reader, name string, share bool) (h History, assumed []string, err error) {
 	text, err := io.ReadAll(src)
 	if err != nil {
@@ -162,7 +163,7 @@ func readEDN(src io.Reader, name string, share bool) (h History, assumed []strin
 	}
 	r := &ednReader{src: text}
 	var a assumptions
-	open := 0 // open vectors and lists
+	open := 0 // number of vectors and lists that are still open
 	for {
 		if err := r.skipBlank(); err != nil {
 			return h, nil, fmt.Errorf("%s, line %d: %w", name, r.line(), err)
@@ -180,7 +181,7 @@ func readEDN(src io.Reader, name string, share bool) (h History, assumed []strin
 			r.pos++
 			continue
 		}
-		start := *r // its line number is computed only on error, because that scans the text
+		start := *r // save the position; computing its line number is slow, so that is done only on error
 		form, err := r.required(nil, "an operation or the end of the vector")
 		if err != nil && r.line() != start.line() {
 			err = fmt.Errorf("the operation that begins here has an error in line %d: %w", r.line(), err)
@@ -219,8 +220,8 @@ func appendOp(h *History, form json.RawMessage, a *assumptions) error {
 	return nil
 }
 
-// ReadResults converts Maelstrom's results.edn to JSON with the same keys: :valid? becomes "valid?", the quantile 0.5
-// "0.5", and :unknown "unknown".
+// ReadResults converts Maelstrom's results.edn to JSON with the same keys. For example, :valid? becomes "valid?", the
+// quantile key 0.5 becomes "0.5", and :unknown becomes "unknown".
 func ReadResults(src io.Reader, name string) (json.RawMessage, error) {
 	text, err := textfile.Unzip(src, textfile.ReportBytesMax)
 	if err != nil {
