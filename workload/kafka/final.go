@@ -15,7 +15,7 @@ import (
 // case the client's state is wrong, and assigns all keys to the new client.
 type finalScript struct {
 	keys     []string
-	awaited  map[string]int64 // the highest offset of each key, until it has been polled
+	awaited  map[string]int64 // the highest offset of each key that has not been polled to its end
 	assigned bool
 	crashed  bool
 	pollDue  time.Duration
@@ -28,7 +28,7 @@ func finalPolls(of workload.Generator) workload.Script {
 	return &finalScript{keys: slices.SortedFunc(slices.Values(known.keys), compareKeys), awaited: maps.Clone(known.of)}
 }
 
-// Next returns the crash, the assign, and then polls every 0.2 s on average.
+// Next returns a crash, then an assign, and then polls at an average interval of 0.2 s.
 func (s *finalScript) Next(now time.Duration, rng *rand.Rand) (inv workload.Invocation, due time.Duration, more bool) {
 	switch {
 	case len(s.awaited) == 0:
@@ -45,8 +45,9 @@ func (s *finalScript) Next(now time.Duration, rng *rand.Rand) (inv workload.Invo
 	return workload.Invocation{F: "poll", Value: json.RawMessage(`[["poll"]]`), Final: true}, due, true
 }
 
-// Ended removes the keys that have been polled to their end. After a poll with an unknown outcome it assigns the keys
-// again, because the new process has none. Jepsen's script instead polls without keys.
+// Ended stops waiting for the keys that have been polled to their end. After a poll with an unknown outcome, it
+// arranges for the keys to be assigned again, because the new process has none. Jepsen's script instead continues to
+// poll without any keys.
 func (s *finalScript) Ended(inv workload.Invocation, done workload.Completion) {
 	switch {
 	case inv.F != "poll":

@@ -15,9 +15,9 @@ import (
 	"eddy/workload/history"
 )
 
-// generator follows Jepsen's generator. Sends and polls are equally likely. One operation in 64 is deferred in favour
-// of an assign of its key, and a third of these assigns also include all keys that have unpolled messages. Each client
-// crashes about twice a minute.
+// generator produces the same mix of operations as Jepsen's kafka generator. Sends and polls are equally likely. One
+// operation in 64 is deferred in favour of an assign of its key, and a third of these assigns also include all keys
+// that have unpolled messages. Each client crashes about twice a minute.
 type generator struct {
 	pool      *workload.KeyPool
 	now       func() time.Duration
@@ -35,7 +35,8 @@ type keyed struct {
 	inv workload.Invocation
 }
 
-// seen has the highest offsets sent to and polled from a key, or -1.
+// seen holds the highest offset that was sent to a key and the highest that was polled from it. Each is -1 if there is
+// none.
 type seen struct{ sent, polled int64 }
 
 const (
@@ -52,7 +53,7 @@ func newGenerator(s workload.Setting, _ *rand.Rand) workload.Generator {
 	}
 }
 
-// Next returns the next operation. If a crash is due, it comes with a probability of 1/2.
+// Next returns the next operation. Once a crash is due, each call returns it with a probability of 1/2.
 func (g *generator) Next(rng *rand.Rand) workload.Invocation {
 	if now := g.now(); g.crashDue <= now && rng.IntN(2) == 0 {
 		g.crashDue = now + workload.Stagger(rng, g.crashMean)
@@ -127,7 +128,7 @@ func (g *generator) follow(key string, s seen) {
 	}
 }
 
-// compareKeys compares keys that are numbers.
+// compareKeys compares two keys, which are decimal numbers, in numerical order.
 func compareKeys(a, b string) int { return cmp.Or(len(a)-len(b), strings.Compare(a, b)) }
 
 func keyList(keys []string) json.RawMessage {
@@ -141,7 +142,7 @@ func keyList(keys []string) json.RawMessage {
 	return append(list, ']')
 }
 
-// sentOffset returns key and offset of an acknowledged send.
+// sentOffset returns the key and the offset of an acknowledged send.
 func sentOffset(value json.RawMessage) (key string, offset int64) {
 	key, sent := sendOf(value)
 	pair := jsontext.In(sent)

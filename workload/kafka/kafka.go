@@ -16,8 +16,9 @@ import (
 	"eddy/workload/report"
 )
 
-// New returns the workload. Clients send messages to logs and poll them; sometimes a client is assigned other logs, or
-// crashes. In the final phase every worker polls all logs from the beginning, until it has seen all known messages.
+// New returns the kafka workload. Clients send messages to logs and poll them; sometimes a client is assigned other
+// logs, or crashes. In the final phase every worker polls all logs from the beginning, until it has seen all known
+// messages.
 func New() workload.Workload {
 	return workload.Workload{
 		Name: "kafka",
@@ -51,7 +52,7 @@ func New() workload.Workload {
 	}
 }
 
-// Kinds of fields in replies.
+// These kinds validate the fields of replies.
 var (
 	offsetKind   = &workload.Kind{Form: "an integer", Not: "a 64-bit integer", Admits: isOffset}
 	offsetsKind  = &workload.Kind{Form: "{key: offset, ...}", Not: "an object of 64-bit integers", Admits: isOffsets}
@@ -63,12 +64,12 @@ var commitReply = workload.Schema{Type: "commit_offsets_ok"}
 // client keeps the position of the next poll for each of its assigned keys.
 type client struct {
 	workload  *workload.Workload
-	positions offsets // the offset to poll next
+	positions offsets // the next offset to poll for each key
 
 	inv        workload.Invocation
 	committing bool            // a poll succeeded, and the commit of its offsets is in flight
-	polled     json.RawMessage // the messages that this poll returned
-	next       offsets         // the positions after this poll
+	polled     json.RawMessage // the messages returned by the poll that is being committed
+	next       offsets         // the positions to adopt once the commit succeeds
 }
 
 func newClient(w *workload.Workload) workload.Client { return &client{workload: w} }
@@ -140,8 +141,8 @@ func (c *client) assign(committed json.RawMessage) {
 	c.positions = next
 }
 
-// advance commits the offsets of a poll. The positions change only when the commit succeeds: otherwise the history does
-// not have the messages, and they must be polled again.
+// advance handles the reply to a poll by committing the offsets that it returned. The client's positions change only
+// if the commit succeeds. Otherwise the messages do not appear in the history, so they must be polled again.
 func (c *client) advance(messages json.RawMessage) workload.Step {
 	c.polled, c.next = messages, offsets{}
 	var highest offsets
@@ -169,13 +170,14 @@ func (c *client) showPolled() workload.Step {
 	return workload.Step{Done: workload.Completion{Type: history.OK, Value: value}}
 }
 
-// sendValue returns the value of a send: the message, or after the acknowledgement a pair of offset and message.
+// sendValue builds the value of a send operation. In an invocation, message is the message itself. In a completion, it
+// is the pair [offset, message].
 func sendValue(key string, message []byte) json.RawMessage {
 	value := append(jsontext.AppendString([]byte(`[["send",`), key), ',')
 	return append(append(value, message...), "]]"...)
 }
 
-// sendOf returns key and message of a send's value.
+// sendOf extracts the key and the message from the value of a send operation.
 func sendOf(value json.RawMessage) (key string, message json.RawMessage) {
 	op := jsontext.In(value)
 	op.Next()
@@ -192,7 +194,8 @@ func eachKey(list json.RawMessage, f func(key string)) {
 	})
 }
 
-// eachPolled calls f for each key in the messages of a poll, with its highest offset. any is false without messages.
+// eachPolled calls f for each key in the result of a poll, passing the highest offset returned for that key. The
+// argument any is false if the poll returned no messages for the key.
 func eachPolled(messages json.RawMessage, f func(key string, offset int64, any bool)) {
 	jsontext.EachField(messages, func(key string, pairs []byte) {
 		highest, any := int64(-1), false

@@ -144,7 +144,7 @@ func TestMalformedRepliesToKafkasRequests(t *testing.T) {
 	}
 }
 
-// setting describes a run with four workers, whose clock the test controls.
+// setting returns the configuration of a run with four workers, whose clock the test controls.
 func setting(now *time.Duration) workload.Setting {
 	return workload.Setting{Options: workload.DefaultOptions(), Workers: 4, Now: func() time.Duration { return *now }}
 }
@@ -171,7 +171,7 @@ func TestKafkaMixesAsJepsenDoes(t *testing.T) {
 	if n := count["assign"]; n < 900 || n > 1100 {
 		t.Errorf("%d assigns of %d operations, want one in 64", n, ops)
 	}
-	// One send in 17 finds its key used up, and is drawn anew.
+	// One send in 17 picks a key that has reached its write limit, so another operation is drawn instead.
 	if ratio := float64(count["send"]) / float64(count["poll"]); ratio < 0.92 || ratio > 0.96 {
 		t.Errorf("%d sends and %d polls, want 16 to 17", count["send"], count["poll"])
 	}

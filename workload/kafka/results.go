@@ -17,20 +17,21 @@ import (
 type Results struct {
 	Valid            checker.Verdict   `json:"valid?"`
 	WorstRealtimeLag Lag               `json:"worst-realtime-lag"`
-	BadErrorTypes    []string          `json:"bad-error-types"` // anomalies that make the run invalid, sorted
+	BadErrorTypes    []string          `json:"bad-error-types"` // sorted anomalies that make the run invalid
 	ErrorTypes       []string          `json:"error-types"`     // all anomalies, sorted
-	InfoTxnCauses    []json.RawMessage `json:"info-txn-causes"` // distinct errors of sends and polls with an unknown outcome
+	InfoTxnCauses    []json.RawMessage `json:"info-txn-causes"` // distinct errors of indeterminate sends and polls
 
 	Anomalies map[string]Anomaly `json:"-"` // by anomaly type; unseen messages are in Unseen instead
 	Unseen    *Unseen            `json:"unseen,omitempty"`
 
-	// Maelstrom's results do not have these fields: message counts, and the lag of polls before the recovery phase.
+	// Messages counts the messages, and RealtimeLags summarises the lag of the polls before the recovery phase.
+	// Maelstrom's results have neither field.
 	Messages     *Messages          `json:"messages,omitempty"`
 	RealtimeLags *checker.Quantiles `json:"realtime-lags,omitempty"`
 	// Lags holds the lag of each poll, for charts. It is not part of the stored results.
 	Lags []analysis.Lag `json:"-"`
 
-	// Error is set if Maelstrom's checker failed.
+	// Error holds the error from Maelstrom's checker, if that checker failed.
 	Error json.RawMessage `json:"error,omitempty"`
 
 	strictFindings []string
@@ -71,7 +72,8 @@ type Messages struct {
 	Polled       int `json:"polled"` // acknowledged messages that were polled
 }
 
-// allowedAnomalies do not make a run invalid, as in Maelstrom. They occur only in results that Maelstrom stored.
+// allowedAnomalies lists the anomalies that, as in Maelstrom, do not make a run invalid. Eddy's analysis never reports
+// them, so they occur only in results that Maelstrom stored.
 var allowedAnomalies = []string{"int-send-skip", "G0", "G0-process", "G0-realtime", "PL-1-cycle-exists", "strong-PL-1-cycle-exists"}
 
 func check(h history.History, pairs history.Pairing, options checker.Options) (checker.WorkloadResults, []checker.Witness, error) {
@@ -79,7 +81,7 @@ func check(h history.History, pairs history.Pairing, options checker.Options) (c
 	if err != nil {
 		return nil, nil, err
 	}
-	if options.Unfinished { // A later poll could have returned these messages.
+	if options.Unfinished { // The run was cut short, and a later poll could still have returned these messages.
 		found.Unseen = nil
 		delete(found.Cases, analysis.LostWrite)
 	}

@@ -65,7 +65,7 @@ func judge(h history.History, o checker.Options) (checker.Results, error) {
 	return w.Check(h, o)
 }
 
-// ack is a send and its acknowledgement with an offset.
+// ack returns the history lines for a send that is acknowledged with the given offset.
 func ack(ms, process int, key string, offset, message int) []string {
 	return []string{
 		fmt.Sprintf(`%d %d invoke send [["send",%q,%d]]`, ms, process, key, message),
@@ -73,7 +73,7 @@ func ack(ms, process int, key string, offset, message int) []string {
 	}
 }
 
-// polls is a poll of one key that shows pairs of offset and message.
+// polls returns the history lines for a poll of one key that returns the given [offset, message] pairs.
 func polls(ms, process int, key, pairs string) []string {
 	return []string{
 		fmt.Sprintf(`%d %d invoke poll [["poll"]]`, ms, process),
@@ -89,7 +89,7 @@ func ended(ms, process int, how, f, value string) []string {
 	return []string{fmt.Sprintf(`%d %d invoke %s %s`, ms, process, f, value), fmt.Sprintf(`%d %d %s %s %s`, ms+1, process, how, f, value)}
 }
 
-// three is three messages at offsets 0, 1 and 2 of the key a.
+// three returns the history lines for three acknowledged sends to the key "a", at offsets 0, 1 and 2.
 func three() []string {
 	return slices.Concat(ack(0, 0, "a", 0, 1), ack(2, 0, "a", 1, 2), ack(4, 0, "a", 2, 3))
 }
@@ -142,7 +142,7 @@ func TestEverythingPolledInOrderIsValid(t *testing.T) {
 	}
 }
 
-// Offsets may have gaps: what counts is the order.
+// Offsets may have gaps. Only their order matters, so a gap is not a skipped message.
 func TestGapsInOffsetsAreNoSkips(t *testing.T) {
 	k, _ := kafkaOf(t, ack(0, 0, "a", 3, 1), ack(2, 0, "a", 90, 2), polls(4, 1, "a", "[3,1]"), polls(6, 1, "a", "[90,2]"))
 	expectKafka(t, k)
@@ -294,7 +294,7 @@ func TestWorstRealtimeLagIsSinceTheNextMessageWasKnown(t *testing.T) {
 	if lag := k.WorstRealtimeLag; lag.LagS != 0.017 || lag.TimeS != 0.020 || *lag.Process != 1 || string(lag.Key) != `"a"` {
 		t.Errorf("%+v", k.WorstRealtimeLag)
 	}
-	// Three polls: the first began 7 ms after more was known, and the last was not behind at all.
+	// Of the three polls, the first lags by 7 ms, the second by 17 ms, and the last not at all.
 	if want := (checker.Quantiles{MinMs: 0, MedianMs: 7, P95Ms: 17, P99Ms: 17, MaxMs: 17}); k.RealtimeLags == nil || *k.RealtimeLags != want {
 		t.Errorf("%+v", k.RealtimeLags)
 	}
@@ -358,8 +358,8 @@ func TestOperationsThatAreNoSendsAndPollsAreRefused(t *testing.T) {
 	}
 }
 
-// longRun is a correct run: processes send to keys in turn, poll them, and at the end each polls all of them from the
-// start.
+// longRun returns the history of a correct run. The processes take turns to send to and poll random keys. At the end,
+// each process polls all keys from the beginning.
 func longRun(sends int) history.History {
 	rng := rand.New(rand.NewPCG(5, 5))
 	const keys, workers = 20, 8
@@ -408,7 +408,7 @@ func TestLongRunWithoutAnomaliesIsValid(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The polls at the end start over without an assign, which is the only thing to find.
+	// The final polls restart from the beginning without an assign, which is the only anomaly in this history.
 	if k := r.Workload.(*Results); !slices.Equal(k.ErrorTypes, []string{"nonmonotonic-poll"}) || k.Messages.Polled != 2000 {
 		t.Errorf("%v, %+v", k.ErrorTypes, k.Messages)
 	}

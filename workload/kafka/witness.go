@@ -41,7 +41,7 @@ func jepsenCases(h history.History, kind string, cases []analysis.Case) []json.R
 	for _, c := range cases {
 		raw, err := json.Marshal(jepsenCaseOf(h, kind, c))
 		if err != nil {
-			panic("checker: " + err.Error()) // its parts are valid JSON
+			panic("checker: " + err.Error()) // cannot happen: every part is valid JSON
 		}
 		all = append(all, raw)
 	}
@@ -107,8 +107,8 @@ func witnessesOf(h history.History, kinds []string, found *analysis.Analysis) []
 	return all
 }
 
-// earliest returns up to most of the cases that became evident first. A case becomes evident at the later of its two
-// wrong operations. Cases without operations sort last.
+// earliest returns the cases that became evident first, limited to the number most. A case becomes evident at the
+// later of its two conflicting operations. Cases without operations sort last.
 func earliest[T any](cases []T, most int, ops func(T) []int) []T {
 	shownBy := func(c T) int {
 		if wrong := ops(c); len(wrong) > 0 {
@@ -148,7 +148,7 @@ func showing(op history.Op, c analysis.Case) checker.Event {
 	return *e
 }
 
-// describe describes a case in a sentence.
+// describe returns a one-sentence explanation of a case.
 func describe(kind string, c analysis.Case) string {
 	key := "key " + c.Key + ": "
 	value := string(c.Value)
@@ -192,7 +192,7 @@ var nonmonotonic = map[string]string{
 	analysis.NonmonotonicSend:         "a process sent",
 }
 
-// listed formats the first values of a list.
+// listed formats the first few values as a comma-separated list, followed by the number of values omitted.
 func listed(values []json.RawMessage) string {
 	var all []string
 	for _, v := range values[:min(checker.WitnessesMax, len(values))] {

@@ -59,7 +59,7 @@ func casesOf(k *Results, kind string) int {
 	return n
 }
 
-// FailureKind names the anomalies.
+// FailureKind returns the names of the anomalies that make the run invalid.
 func (k *Results) FailureKind() string { return strings.Join(k.BadErrorTypes, ", ") }
 
 // WitnessTitle returns a heading and the number of cases that make the run invalid.
@@ -87,7 +87,7 @@ func (k *Results) WriteWitnesses(p *report.Page, loc report.Locator, witnesses [
 	}
 }
 
-// clipped shortens each word of a text, since messages can be long.
+// clipped truncates each overlong word in text, because messages can be arbitrarily long.
 func clipped(text string) string {
 	words := strings.Fields(text)
 	for i, word := range words {
