@@ -6,35 +6,38 @@ import (
 	"eddy/workload/history"
 )
 
-// Names of the anomalies. They are Jepsen's names, except for Unsent, on which Jepsen's checker fails, and
-// CommitWentBack, which Jepsen does not look for.
+// These constants name the anomalies. The names are Jepsen's, except for Unsent, which makes Jepsen's checker fail,
+// and CommitWentBack, which Jepsen does not look for.
 const (
-	// CommitWentBack: a node lists a lower committed offset than it has listed or acknowledged since its start.
+	// CommitWentBack means that a node listed a committed offset lower than one that it had already listed or
+	// acknowledged since it last started.
 	CommitWentBack = "commit-went-back"
-	// Duplicate: a message has several offsets.
+	// Duplicate means that the same message appears at several offsets.
 	Duplicate = "duplicate"
-	// AbortedRead: a poll returns a message whose send failed.
+	// AbortedRead means that a poll returned a message whose send failed.
 	AbortedRead = "G1a"
-	// FutureRead: a poll returns a message and completes before its send was invoked.
+	// FutureRead means that a poll returned a message, but completed before the message's send was invoked.
 	FutureRead = "G1c-realtime"
-	// InconsistentOffsets: an offset of a key has different messages.
+	// InconsistentOffsets means that different messages were seen at the same offset of a key.
 	InconsistentOffsets = "inconsistent-offsets"
-	// InternalNonmonotonicPoll: a poll returns a message of a key after the same or a later one.
+	// InternalNonmonotonicPoll means that a single poll returned a key's messages out of order, or repeated one.
 	InternalNonmonotonicPoll = "int-nonmonotonic-poll"
-	// InternalPollSkip: a poll returns two consecutive messages of a key, but the log has others between them.
+	// InternalPollSkip means that a single poll returned two messages in a row, although the log has others between
+	// them.
 	InternalPollSkip = "int-poll-skip"
-	// LostWrite: an acknowledged message is never polled, although a later one of its key is.
+	// LostWrite means that an acknowledged message was never polled, although a later message of the same key was.
 	LostWrite = "lost-write"
-	// NonmonotonicPoll: the first message of a process's poll is not after the last one of its previous poll of the
-	// key.
+	// NonmonotonicPoll means that a process's poll of a key started at or before the last message of its previous
+	// poll.
 	NonmonotonicPoll = "nonmonotonic-poll"
-	// NonmonotonicSend: a process's send to a key gets a lower offset than its previous one.
+	// NonmonotonicSend means that a process's send to a key got a lower offset than its previous send.
 	NonmonotonicSend = "nonmonotonic-send"
-	// PollSkip: a process's poll of a key does not continue where its previous one ended, but skips messages.
+	// PollSkip means that a process's poll of a key skipped messages, instead of continuing where its previous poll
+	// ended.
 	PollSkip = "poll-skip"
-	// Unseen: an acknowledged message is never polled.
+	// Unseen means that an acknowledged message was never polled.
 	Unseen = "unseen"
-	// Unsent: a poll returns a message that no client sent to the key.
+	// Unsent means that a poll returned a message that no client sent to the key.
 	Unsent = "unsent"
 )
 
@@ -45,23 +48,23 @@ type Case struct {
 	Values  []json.RawMessage // the messages at one offset, or two that were polled or sent consecutively
 	Delta   int               // distance between those two messages in the log, ignoring gaps in the offsets
 	Skipped []json.RawMessage // the messages between those two
-	Offset  int64             // set for InconsistentOffsets
+	Offset  int64             // for InconsistentOffsets, the offset concerned
 	// Offsets holds the sorted offsets of a Duplicate. For CommitWentBack it holds the old and the new offset, with -1
 	// for none.
 	Offsets []int64
 	Index   int // zero-based position of the offset or message in the log
 	// MaxReadIndex is the index of the last polled message of the key.
 	MaxReadIndex int
-	// Ops holds the positions in the history of the operations that prove the case: first the one or two that are
-	// wrong, then the ones that they contradict.
+	// Ops holds the history positions of the operations that prove the case. The one or two faulty operations come
+	// first, followed by the operations that they contradict.
 	Ops []int
 }
 
 // UnseenMessages lists the [Unseen] messages of one key.
 type UnseenMessages struct {
 	Key      string
-	Messages []json.RawMessage // sorted
-	Ops      []int             // positions in the history of the first sends
+	Messages []json.RawMessage // the messages, in sorted order
+	Ops      []int             // history positions of the sends of the first few messages
 }
 
 // Lag measures how far a poll is behind. For one key, it is the age, at the poll's invocation, of the oldest message
@@ -77,11 +80,11 @@ type Lag struct {
 
 // Analysis is the result of [Analyze].
 type Analysis struct {
-	Cases   map[string][]Case // by anomaly, without Unseen
+	Cases   map[string][]Case // cases of each anomaly, except Unseen
 	Unseen  []UnseenMessages
 	EndNs   int64        // time of the last send or poll that succeeded
 	Lag     *Lag         // the largest lag; nil if no key was polled
-	Lags    []Lag        // the lag of each poll by a process that has keys
+	Lags    []Lag        // the lag of each poll by a process that has assigned or polled keys
 	Unknown []history.Op // sends and polls with an unknown outcome
 	Sent    int          // number of acknowledged messages
 	Polled  int          // number of acknowledged messages that were polled
@@ -136,7 +139,8 @@ func (a *analyzer) at(ops ...int32) []int {
 	return all
 }
 
-// gather records the send, the first poll and the offsets of each message, and how each log grows.
+// gather makes one pass over the operations. It records each message's send, first poll and offsets, and how each log
+// grows over time.
 func (a *analyzer) gather() {
 	for i := range a.ops {
 		o := &a.ops[i]

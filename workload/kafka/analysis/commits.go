@@ -14,7 +14,8 @@ type committed struct {
 	offset int64
 }
 
-// assign parses the keys of an assign and their committed offsets. Histories of Maelstrom have only the keys.
+// assign parses the keys of an assign operation and their committed offsets. Maelstrom's histories contain only the
+// keys.
 func (r *reader) assign(o *operation, op history.Op) (fault string) {
 	place := map[*log]int{}
 	if len(op.Value) > 0 && !jsontext.Elements(op.Value, func(key []byte) bool {
@@ -46,8 +47,9 @@ type commit struct {
 	op     int32
 }
 
-// commits compares the committed offsets that a node lists with the ones that it listed or acknowledged earlier. A
-// killed node is allowed to forget them, because some exist only in its memory.
+// commits finds [CommitWentBack] anomalies, by comparing the committed offsets that a node lists with the ones that it
+// listed or acknowledged earlier. A killed node is allowed to forget committed offsets, because some exist only in its
+// memory.
 func (a *analyzer) commits(nodeOf func(process int) string) {
 	if nodeOf == nil || !slices.ContainsFunc(a.ops, func(o operation) bool { return o.listed }) {
 		return
@@ -79,7 +81,7 @@ func (a *analyzer) commits(nodeOf func(process int) string) {
 				commits[at] = append(known, commit{offset, int32(i)})
 			}
 		}
-		for l, polled := range a.polled(o) { // the client has committed what it polled
+		for l, polled := range a.polled(o) { // a successful poll also commits its offsets
 			if len(polled) > 0 {
 				raise(l, highest(polled))
 			}
@@ -100,7 +102,7 @@ func (a *analyzer) commits(nodeOf func(process int) string) {
 	}
 }
 
-// killsOf returns the positions in the history of the kills of each node.
+// killsOf returns, for each node, the history positions at which it was killed.
 func killsOf(h history.History) map[string][]int {
 	kills := map[string][]int{}
 	for i := range h {

@@ -54,13 +54,13 @@ func TestAnalysisAgreesWithTheDefinitions(t *testing.T) {
 	}
 }
 
-// plain is an operation decoded the slow way.
+// plain is an operation decoded into simple fields for the naive implementation.
 type plain struct {
 	history.Op
 	invoked int
 	key     string
 	message int
-	offset  int // -1: none
+	offset  int // -1 if the offset is unknown
 	polls   map[string][][2]int
 	keys    []string
 }
@@ -126,7 +126,7 @@ func definitionsOf(t *testing.T, h history.History, pairs history.Pairing) defin
 
 // key counts the anomalies of one log.
 func (d *definitions) key(key string, ops []plain) {
-	at := map[int]map[int]bool{} // messages by offset
+	at := map[int]map[int]bool{} // the set of messages at each offset
 	put := func(offset, message int) {
 		if at[offset] == nil {
 			at[offset] = map[int]bool{}
@@ -204,7 +204,7 @@ func (d *definitions) key(key string, ops []plain) {
 	d.processes(key, ops, delta)
 }
 
-// earliest is the index of the first poll that shows a message.
+// earliest returns the index of the first poll that returned the given message.
 func earliest(key string, message int, ops []plain) int {
 	for _, op := range ops {
 		for _, pair := range op.polls[key] {
@@ -238,7 +238,7 @@ func (d *definitions) neighbours(key string, ops []plain, writer map[int]plain, 
 	}
 }
 
-// processes walks through the operations of each process alone.
+// processes counts the anomalies between consecutive operations of the same process, examining one process at a time.
 func (d *definitions) processes(key string, ops []plain, delta func(from, to int) int) {
 	for process := range 200 {
 		var lastPoll [][2]int
@@ -266,7 +266,8 @@ func (d *definitions) processes(key string, ops []plain, delta func(from, to int
 	}
 }
 
-// worstLag keeps for every offset the time from which it was known that the log reaches it.
+// worstLag computes the largest lag of any poll. It first records, for every offset, the earliest time at which the
+// log was known to have reached it.
 func (d *definitions) worstLag(h history.History, ops []plain) {
 	const never = int64(1) << 62
 	known := map[string]*[300]int64{}

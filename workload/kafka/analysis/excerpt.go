@@ -10,7 +10,8 @@ import (
 	"eddy/workload/history"
 )
 
-// An excerpt of a poll shows up to shownMax of the case's messages, with around messages of context on each side.
+// An excerpt of a poll shows at most shownMax of the case's messages. The constant around is the number of
+// neighbouring messages that are shown on each side for context.
 const (
 	around   = 1
 	shownMax = 8
@@ -62,8 +63,8 @@ func (c *Case) Describe(op history.Op) string {
 	return "polled " + strings.Join(pairs, " ")
 }
 
-// pairs returns the offsets and messages of the key in a poll, with "..." for omitted ones, or nil for another
-// operation.
+// pairs returns the [offset, message] pairs of a poll that are relevant to the case, with "..." in place of the
+// omitted ones. It returns nil if op is not a poll.
 func (c *Case) pairs(op history.Op) (shown []string) {
 	parts, n := elements(only(op.Value), "poll")
 	if n != 1 {

@@ -12,8 +12,8 @@ import (
 )
 
 // TestCountsAreJepsens compares the analysis with the counts from jepsen.tests.kafka in Jepsen 0.3.7, for 175 random
-// runs of varying length. No run polls a message that was not sent, because Jepsen's checker fails on that, and on keys
-// whose polls were all empty.
+// runs of varying length. The runs avoid two cases that make Jepsen's checker fail: a polled message that was never
+// sent, and a key whose polls were all empty.
 func TestCountsAreJepsens(t *testing.T) {
 	file, err := os.Open("testdata/jepsen.edn.gz")
 	if err != nil {
@@ -63,11 +63,11 @@ func TestCountsAreJepsens(t *testing.T) {
 		for kind, n := range c.Errors {
 			met[kind]++
 			switch {
-			case kind == "strong-PL-2-cycle-exists": // only repeats that there is a G1c-realtime
+			case kind == "strong-PL-2-cycle-exists": // Jepsen adds this whenever it finds a G1c-realtime
 				if ours[FutureRead] == 0 {
 					t.Errorf("run %d: %s, and no %s", runs, kind, FutureRead)
 				}
-			case kind == FutureRead: // counted a tangle there
+			case kind == FutureRead: // Jepsen counts components rather than messages, so the counts may differ
 				if ours[kind] == 0 {
 					t.Errorf("run %d: no %s", runs, kind)
 				}

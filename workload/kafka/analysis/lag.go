@@ -8,7 +8,7 @@ import (
 // tail records how the highest known offset of a log grows over time.
 type tail struct{ steps []step }
 
-// step records the time from which a message with the offset is known to exist.
+// step records the earliest time at which a log is known to have reached an offset.
 type step struct {
 	offset int64
 	ns     int64
@@ -29,7 +29,7 @@ func (t *tail) since(offset int64) int64 {
 	return t.steps[i].ns
 }
 
-// highest returns the highest offset, or -1.
+// highest returns the highest offset among the messages, or -1 if there are none.
 func highest(messages []message) int64 {
 	top := int64(-1)
 	for _, m := range messages {
@@ -38,7 +38,7 @@ func highest(messages []message) int64 {
 	return top
 }
 
-// measure computes the lag of a poll from the progress of its process after the poll.
+// measure computes the lag of a poll. The argument keys holds the process's progress on each key after the poll.
 func (a *analyzer) measure(poll int32, keys []progress) {
 	if len(keys) == 0 {
 		return
@@ -53,7 +53,7 @@ func (a *analyzer) measure(poll int32, keys []progress) {
 	}
 }
 
-// lags lists the measured lags.
+// lags copies the lag of each poll into the results, and finds the largest.
 func (a *analyzer) lags() {
 	worst := -1
 	for i := range a.ops {

@@ -28,11 +28,11 @@ const none = -1
 
 // fact holds the operations that involve a message, and its position in the log.
 type fact struct {
-	sent   history.Type // the outcome of its send, or 0
-	writer int32        // its send, or none
-	reader int32        // the first successful poll that returned it, or none
-	index  int32        // its position in the log, or none
-	first  int32        // the first and last slots that hold it, or none
+	sent   history.Type // the outcome of the message's send, or 0 if it was never sent
+	writer int32        // the operation that sent the message, or none
+	reader int32        // the first successful poll that returned the message, or none
+	index  int32        // the message's position in the log, or none
+	first  int32        // first and last are the lowest and highest slots that hold the message, or none
 	last   int32
 }
 
@@ -47,7 +47,7 @@ func newLog(key string, number int32) *log {
 	return &log{key: key, number: number, at: map[int64]int32{}}
 }
 
-// id returns the number of a message.
+// id returns the number of a message, assigning a new number if necessary.
 func (l *log) id(raw []byte) int32 {
 	id := l.messages.ID(raw)
 	if int(id) == len(l.facts) {
@@ -83,8 +83,8 @@ func (l *log) place(offset int64, value int32) {
 	f.index = i
 }
 
-// order sorts the log once all messages are placed. If an offset has several messages, the smallest one gets the
-// position.
+// order sorts the log by offset. It must be called after all messages have been placed. If an offset has several
+// messages, the smallest one is treated as the message at that position.
 func (l *log) order() {
 	slices.SortFunc(l.slots, func(a, b slot) int { return cmp.Compare(a.offset, b.offset) })
 	for v := range l.facts {
@@ -112,7 +112,7 @@ func (l *log) order() {
 // values returns all messages at the offset.
 func (s *slot) values() []int32 { return append([]int32{s.value}, s.others...) }
 
-// delta returns the distance between two messages in the log, and 1 if it is not known.
+// delta returns the distance between two messages in the log, or 1 if either position is unknown.
 func (l *log) delta(from, to int32) int {
 	if from == none || to == none || l.facts[from].index == none || l.facts[to].index == none {
 		return 1
@@ -120,7 +120,7 @@ func (l *log) delta(from, to int32) int {
 	return int(l.facts[to].index - l.facts[from].index)
 }
 
-// between returns the messages between two others.
+// between returns the messages that lie strictly between from and to in the log.
 func (l *log) between(from, to int32) []int32 {
 	var all []int32
 	for i := l.facts[from].index + 1; i < l.facts[to].index; i++ {
@@ -129,7 +129,7 @@ func (l *log) between(from, to int32) []int32 {
 	return all
 }
 
-// repeated returns the messages with several offsets.
+// repeated returns the messages that appear at more than one offset.
 func (l *log) repeated() []int32 {
 	var all []int32
 	for v, f := range l.facts {

@@ -12,7 +12,7 @@ import (
 	"eddy/workload/history"
 )
 
-// operation is a completion, or an open send, in parsed form.
+// operation is the parsed form of a completion, or of a send that never completed.
 type operation struct {
 	at     int32 // position in the history
 	ended  history.Type
@@ -27,11 +27,12 @@ type operation struct {
 	assigned []committed // the keys of an assign
 }
 
-// message is a message at an offset. A history has many times more of them than operations.
+// message is one occurrence of a message at an offset. It is kept small, because a history has many times more of
+// these than operations.
 type message struct {
 	offset int64
-	log    int32 // the number of its log
-	value  int32 // none in a poll that returned the key without messages
+	log    int32 // index of the message's log
+	value  int32 // message number, or none if a poll returned the key without messages
 }
 
 // polled iterates over the keys of a poll and their messages.
@@ -60,7 +61,7 @@ func (a *analyzer) polled(o *operation) iter.Seq2[*log, []message] {
 // reader parses the operations of a history.
 type reader struct {
 	logs map[string]*log
-	all  []*log // in the order of their first operation
+	all  []*log // the logs, in order of first use
 	last *log   // the log that was looked up last
 	ops  []operation
 	poll []message // messages of the poll being parsed
@@ -76,7 +77,7 @@ type answer struct {
 }
 
 func (r *reader) log(key []byte) *log {
-	if l := r.last.next; l != nil && l.key == string(key) { // polls have their keys in the same order
+	if l := r.last.next; l != nil && l.key == string(key) { // fast path: polls list keys in the same order
 		r.last = l
 		return l
 	}
@@ -90,7 +91,7 @@ func (r *reader) log(key []byte) *log {
 	return l
 }
 
-// read parses the completions, and open sends, whose messages may be in the log.
+// read parses all completions. It also parses sends that never completed, because their messages may be in the log.
 func (r *reader) read(h history.History, pairs history.Pairing) error {
 	for i, op := range h {
 		if op.Process == history.Nemesis {
@@ -179,7 +180,8 @@ func (r *reader) readPoll(o *operation, op history.Op) string {
 	return ""
 }
 
-// readPair adds a pair of offset and message to the poll.
+// readPair parses an [offset, message] pair and adds it to the current poll. It reports whether the pair is well
+// formed.
 func (r *reader) readPair(l *log, pair []byte) bool {
 	parts := jsontext.In(pair)
 	if !parts.Next() || parts.Name != nil {
@@ -209,8 +211,9 @@ func only(list []byte) (element []byte) {
 	return nil
 }
 
-// elements returns the first two elements and their number n after a name in a list such as ["send", key, message], or
-// in the whole list if name is empty. n is -1 for another text.
+// elements parses a list such as ["send", key, message] that starts with the given name. It returns the first two
+// elements after the name, and the total number n of elements after the name. If name is empty, all elements count.
+// For any other input, n is -1.
 func elements(list []byte, name string) (parts [2][]byte, n int) {
 	all := jsontext.In(list)
 	if name != "" && (!all.Next() || string(keyText(all.Value)) != name) {
@@ -221,7 +224,7 @@ func elements(list []byte, name string) (parts [2][]byte, n int) {
 			parts[n] = all.Value
 		}
 	}
-	if all.Name != nil { // an object
+	if all.Name != nil { // the input is an object, not a list
 		return parts, -1
 	}
 	return parts, n

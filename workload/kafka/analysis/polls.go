@@ -11,7 +11,7 @@ import (
 // comparison compares each operation in a group of processes with the earlier operations of the same process.
 type comparison struct {
 	a     *analyzer
-	cases []comparedCase // in the order of the operations
+	cases []comparedCase // the cases found, in the order of their operations
 }
 
 type comparedCase struct {
@@ -39,7 +39,8 @@ func (c *comparison) jump(skip, back string, l *log, last, next int32, ops ...in
 	c.add(op, skip, of)
 }
 
-// proof returns an operation that proves that a message exists: its acknowledged send, or the first poll with it.
+// proof returns an operation that proves that a message exists: its acknowledged send, or else the first poll that
+// returned it.
 func (a *analyzer) proof(l *log, value int32) []int {
 	f := l.facts[value]
 	if f.sent == history.OK {
@@ -52,15 +53,17 @@ func (a *analyzer) proof(l *log, value int32) []int {
 type process struct {
 	keys  []progress     // the assigned keys, followed by any other keys that it polled
 	of    map[*log]int   // index in keys for each log
-	sends map[*log]int32 // its last send to each key
+	sends map[*log]int32 // the process's last send to each key
 }
 
-// progress is how far a process has polled a key.
+// progress records how far a process has polled one key.
 type progress struct {
 	log    *log
 	offset int64 // the highest offset polled, or -1
 	op     int32 // the last successful poll with the key, or none
-	last   int32 // the last message of the key in that poll, or none; as in Jepsen, anything may follow none
+	// last is the key's last message in that poll, or none if the poll had no messages for the key. As in Jepsen, any
+	// message may follow an empty poll.
+	last int32
 }
 
 // processes compares each operation with the earlier ones of its process. Groups of processes are checked concurrently.
@@ -84,7 +87,7 @@ func (a *analyzer) processes() {
 	a.lags()
 }
 
-// run compares the operations of a group of processes.
+// run checks the operations of one group of processes, namely those whose number modulo groups equals group.
 func (c *comparison) run(group, groups int) {
 	all := map[int]*process{}
 	for i := range c.a.ops {
@@ -138,7 +141,8 @@ func (p *process) assign(keys []committed) {
 	*p = next
 }
 
-// poll compares the messages of each key with each other and with those of the last poll.
+// poll checks that the messages that a poll returned for each key are consecutive, and that they continue where the
+// process's previous poll ended.
 func (c *comparison) poll(p *process, op int32) {
 	a := c.a
 	ended := a.ops[op].ended

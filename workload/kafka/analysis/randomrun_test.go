@@ -12,14 +12,14 @@ import (
 	"eddy/workload/history"
 )
 
-// randomRun lets three workers use two logs that are mostly right.
+// randomRun returns a random history in which three workers use two logs that occasionally misbehave.
 func randomRun(r *rand.Rand) history.History {
 	var h history.History
 	logs := map[string][][2]int{}
 	sent := map[string]int{}
 	process := []int{0, 1, 2}
 	open := map[int]history.Op{}
-	slips := r.IntN(4) * 4 // percentage
+	slips := r.IntN(4) * 4 // probability of each kind of misbehaviour, in percent
 	slip := func() bool { return r.IntN(100) < slips }
 	for range 90 {
 		worker := r.IntN(3)
