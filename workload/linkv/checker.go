@@ -34,7 +34,7 @@ type Results struct {
 // KeyResult is the result of checking one key for linearizability.
 type KeyResult struct {
 	Linearizable Linearizable    `json:"linearizable"`
-	Timeline     Part            `json:"timeline"` // placeholder for Maelstrom's timeline diagram
+	Timeline     Part            `json:"timeline"` // placeholder for Maelstrom's timeline
 	Valid        checker.Verdict `json:"valid?"`
 }
 
@@ -49,7 +49,8 @@ type Linearizable struct {
 	PreviousOK *Completed      `json:"previous-ok,omitempty"` // the last completion before Op
 	Op         *Completed      `json:"op,omitempty"`          // the first completion that no linearization explains
 
-	// Details of Knossos's search; present only in Maelstrom's results.
+	// These fields describe the search by Knossos, Maelstrom's linearizability checker. They are present only in
+	// Maelstrom's results.
 	Configs    json.RawMessage `json:"configs,omitempty"`
 	FinalPaths json.RawMessage `json:"final-paths,omitempty"`
 	LastOp     json.RawMessage `json:"last-op,omitempty"`
@@ -62,7 +63,7 @@ type Completed struct {
 	F       string          `json:"f"`
 	Value   json.RawMessage `json:"value"`
 	Index   int             `json:"index"`
-	Time    int64           `json:"time"` // in nanoseconds
+	Time    int64           `json:"time"` // nanoseconds since the start of the run
 }
 
 // Verdict returns the worst verdict of any key.
@@ -131,7 +132,7 @@ func check(h history.History, pairs history.Pairing, options checker.Options) (c
 // register holds the operations on one key.
 type register struct {
 	actions []action
-	missed  []action // operations that found no key
+	missed  []action // operations that failed because the key did not exist
 	values  checker.Interner
 	limits  limits
 }
@@ -236,8 +237,8 @@ func withNamedKeys(h history.History, pairs history.Pairing) (history.History, e
 	return named, nil
 }
 
-// underKeys adds the key null to a history of a single register, such as Knossos uses. It recognises such a history by
-// a read or write whose value is not a pair.
+// underKeys converts a history of a single register, such as those in Knossos's tests, by giving every operation the
+// key null. It recognises such a history by a read or write whose value is not a pair.
 func underKeys(h history.History) (keyed history.History, single bool) {
 	single = slices.ContainsFunc(h, func(op history.Op) bool {
 		_, pair := pairOf(op.Value)
@@ -260,8 +261,8 @@ func underKeys(h history.History) (keyed history.History, single bool) {
 	return one, true
 }
 
-// keyed splits an operation's value into the key, in canonical form, and the argument. The values of a cas may follow
-// the key without brackets of their own.
+// keyed splits an operation's value into the key, in canonical form, and the argument. For a cas, it accepts both
+// [key, [from, to]] and [key, from, to].
 func keyed(op *history.Op) (key string, argument json.RawMessage, err error) {
 	pair, ok := pairOf(op.Value)
 	if ok {
@@ -307,7 +308,7 @@ func (r *register) culprit() (action, *explanation) {
 	ends := slices.Clone(r.actions)
 	ends = slices.DeleteFunc(ends, func(d action) bool { return d.unknown })
 	slices.SortFunc(ends, func(a, b action) int { return cmp.Compare(a.returned, b.returned) })
-	// A prefix that is not linearizable stays so when it is extended.
+	// Binary search works because a prefix that is not linearizable cannot become linearizable when it is extended.
 	first, _ := slices.BinarySearchFunc(ends, checker.Invalid, func(d action, wanted checker.Verdict) int {
 		if linearizable(r.limits, pendingAt(r.actions, d.returned)) == wanted {
 			return 1
@@ -343,7 +344,7 @@ func (r *register) witness(key string, culprit action) checker.Witness {
 	before := r.explain(pendingAt(r.actions, culprit.returned-1))
 	order := before.longest()
 	for len(order) > 0 && order[len(order)-1].unknown {
-		order = order[:len(order)-1] // it may also take effect later, or never
+		order = order[:len(order)-1] // an operation with an unknown outcome may take effect later, or never
 	}
 	w := checker.Witness{Kind: checker.NotLinearizable, Value: json.RawMessage(key), Got: json.RawMessage(history.Canonical(culprit.outcome))}
 	holds := absent
@@ -379,7 +380,7 @@ const noKey = `"key-does-not-exist"`
 // refusals are the errors that report a failed precondition.
 var refusals = map[string]bool{noKey: true, `"precondition-failed"`: true}
 
-// errorName returns the first element of an operation's error.
+// errorName returns the name of an operation's error as a quoted JSON string. The name is the error's first element.
 func errorName(op *history.Op) (name string) {
 	history.EachElement(op.Error, func(first json.RawMessage) bool {
 		name = string(first)

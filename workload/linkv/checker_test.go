@@ -36,7 +36,7 @@ func linKVOf(t *testing.T, lines ...string) (*Results, checker.Results) {
 func TestRegistersAreJudgedByTheirOrder(t *testing.T) {
 	cases := []struct {
 		name  string
-		lines string // process, type, f, value
+		lines string // operations separated by "; ", each as "process type f value"
 		want  checker.Verdict
 	}{
 		{"nothing", ``, checker.Valid},
@@ -97,7 +97,8 @@ func TestOperationsThatProveItAreNamed(t *testing.T) {
 	}
 }
 
-// With fifty concurrent writes of one value and a read of another, every subset of the writes would have to be tried.
+// With fifty concurrent writes and a read of a value that none of them wrote, the search would have to try every
+// subset of the writes.
 func TestSearchThatGrowsBeyondItsBoundIsUnknown(t *testing.T) {
 	var h history.History
 	add := func(typ history.Type, process int, f, value string) {

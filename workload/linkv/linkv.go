@@ -16,9 +16,9 @@ import (
 	"eddy/workload/report"
 )
 
-// New returns the workload. Like Jepsen's linearizable-register test, it divides the workers into groups with two
-// workers per node. Each group works on one key, and half of its workers only read. A group moves on to a new key once
-// a certain number of processes have used the current one, because more would make the history hard to check. An
+// New returns the lin-kv workload. Like Jepsen's linearizable-register test, it divides the workers into groups with
+// two workers per node. Each group works on one key, and half of its workers only read. A group moves on to a new key
+// once a certain number of processes have used the current one, because more would make the history hard to check. An
 // operation's value is a pair of key and argument.
 func New() workload.Workload {
 	return workload.Workload{
@@ -72,7 +72,7 @@ var _ workload.Assigner = (*registers)(nil)
 
 func newRegisters(s workload.Setting) *registers {
 	r := &registers{size: 2 * s.Nodes}
-	r.most = max(processesMax, r.size) // with fewer, Jepsen would search for a new key forever
+	r.most = max(processesMax, r.size) // with a lower limit, no key would ever fit a group
 	for range s.Workers / r.size {
 		r.groups = append(r.groups, r.newGroup())
 	}
@@ -85,7 +85,7 @@ func (r *registers) newGroup() registerGroup {
 	return registerGroup{key: r.nextKey - 1, seen: map[int]bool{}}
 }
 
-// Next is never called, because Assign replaces it.
+// Next is never called, because the test bench calls Assign instead.
 func (r *registers) Next(*rand.Rand) workload.Invocation {
 	panic("workload: Next called on the lin-kv generator; use Assign")
 }
@@ -132,7 +132,8 @@ func keyAnd(key int, value string) json.RawMessage {
 	return json.RawMessage(fmt.Sprintf("[%d,%s]", key, value))
 }
 
-// registerClient separates the key from the operation's value, and adds it to the result of a read.
+// registerClient is the lin-kv client. It splits an operation's value into the request's key and argument, and pairs
+// the result of a read with its key.
 type registerClient struct {
 	workload *workload.Workload
 	inv      workload.Invocation

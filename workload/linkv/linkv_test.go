@@ -82,7 +82,7 @@ func TestLinKVGoesOnToTheNextKeyAfterTwentyProcesses(t *testing.T) {
 	crashes := map[int]int{}
 	for crash := range 40 {
 		_, inv := g.Assign(everybody{workers: 6, crashes: crashes}, rng)
-		if want := crash / 15; keyOf(t, inv) != want { // 6 processes and 14 more, then 6 of which each has been seen
+		if want := crash / 15; keyOf(t, inv) != want { // a key starts with 6 processes, and the 15th crash exceeds 20
 			t.Fatalf("after %d crashes key %d, want %d", crash, keyOf(t, inv), want)
 		}
 		crashes[crash%6]++

@@ -14,24 +14,24 @@ import (
 	"eddy/workload/history"
 )
 
-// action is an operation on a register that spans two positions in the history. If its outcome is unknown, it may take
+// action is an operation on a register, from its invocation to its completion. If its outcome is unknown, it may take
 // effect at any time after its invocation, or never.
 type action struct {
-	op       *history.Op // its invocation
+	op       *history.Op // the invocation
 	outcome  json.RawMessage
 	f        string
-	from, to int // IDs of values; only a cas has from, and to is 0 for a read of null
+	from, to int // value IDs; from is set only for a cas, and to is 0 for a read of null
 	unknown  bool
 	called   int // position of the invocation in the history
 	returned int // position of the completion, or endless
 	answer   *history.Op
 }
 
-// endless is the end of an operation with an unknown outcome.
+// endless is the completion position of an operation with an unknown outcome. It is later than every real position.
 const endless = math.MaxInt
 
-// pendingAt returns the operations of a prefix of the history, up to a position. Open ones have an unknown outcome, and
-// open reads are omitted.
+// pendingAt returns the operations as they would appear if the history ended at the given position. Writes and
+// compare-and-sets that are still open then have an unknown outcome, and open reads are omitted.
 func pendingAt(all []action, position int) []action {
 	var some []action
 	for _, d := range all {
@@ -74,7 +74,7 @@ type state struct {
 	unread bool  // an operation with an unknown outcome set holds, and no operation has observed it yet
 }
 
-// startOf returns the state before any of the operations.
+// startOf returns the initial state of a search, in which none of the operations has taken effect.
 func startOf(actions []action) state {
 	start := state{holds: absent}
 	for i := range actions {
@@ -107,7 +107,7 @@ func (s state) after(d *action) (ok bool, then state) {
 
 // limits holds the resource limits of a search.
 type limits struct {
-	bytes int           // memory limit, which gives the same verdict on every machine
+	bytes int           // memory limit; unlike a time limit, it gives the same verdict on every machine
 	time  time.Duration // time limit; 0 for none
 }
 
@@ -122,8 +122,8 @@ func limitsOf(o checker.Options) limits {
 	return l
 }
 
-// explanation has the longest partial linearizations of a register, as Porcupine finds and draws them (Athalye,
-// https://github.com/anishathalye/porcupine).
+// explanation holds the longest partial linearizations of a register's operations. They are computed and drawn by
+// Porcupine (Athalye, https://github.com/anishathalye/porcupine).
 type explanation struct {
 	actions []action
 	values  *checker.Interner
@@ -131,7 +131,7 @@ type explanation struct {
 }
 
 // explain runs Porcupine's search until it finishes or reaches a limit. Each step of that search stores a set of
-// operations.
+// operations, so the memory limit is enforced by limiting the number of steps.
 func (r *register) explain(actions []action) *explanation {
 	e := &explanation{actions: actions, values: &r.values}
 	left := r.limits.bytes / (len(actions)/8 + 64)
@@ -158,7 +158,7 @@ func (e *explanation) model(allow func(ok bool) bool) porcupine.Model {
 	}
 }
 
-// text formats a state.
+// text formats the register value with the given ID.
 func (e *explanation) text(value int) string {
 	if value == absent {
 		return "nothing"
@@ -166,7 +166,8 @@ func (e *explanation) text(value int) string {
 	return string(e.values.Value(int32(value - 1)))
 }
 
-// operations converts the actions for Porcupine. Positions in the history replace times, which can be equal.
+// operations converts the actions to Porcupine's format. It uses history positions instead of timestamps, because
+// timestamps can be equal.
 func (e *explanation) operations() []porcupine.Operation {
 	rows := map[int]int{}
 	all := make([]porcupine.Operation, len(e.actions))

@@ -8,7 +8,7 @@ import (
 	"eddy/workload/history"
 )
 
-// Histories of one register, as Knossos' tests have them.
+// The checker accepts histories of a single register without keys, like those in Knossos's tests.
 func TestRegisterWithoutKeysIsJudged(t *testing.T) {
 	const written = `[{:process 0, :type :invoke, :f :write, :value 1}
  {:process 0, :type :ok, :f :write, :value 1}

@@ -11,7 +11,7 @@ import (
 // operations and state twice (Lowe, "Testing for Linearizability", 2017). Sets of operations are compared by a 128-bit
 // hash, so that the cost of a step does not depend on the length of the history.
 type search struct {
-	actions []action // in the order of their invocations
+	actions []action // the operations, in order of invocation
 	// next and previous link the operations that have not taken effect yet into two lists, one for known outcomes and
 	// one for unknown outcomes. The heads of the lists are stored after the actions.
 	next, previous []int32
@@ -22,7 +22,8 @@ type search struct {
 // hash identifies a set of operations.
 type hash [2]uint64
 
-// reached is the memoisation key. It determines the rest of a search.
+// reached is the memoisation key: the remaining operations and the register's state. Together they determine the rest
+// of a search.
 type reached struct {
 	left  hash
 	state state
@@ -78,13 +79,13 @@ func newSearch(actions []action) *search {
 	return s
 }
 
-// known and unknown return the heads of the lists.
+// known and unknown return the indexes of the heads of the two lists.
 func (s *search) known() int32   { return int32(len(s.actions)) }
 func (s *search) unknown() int32 { return int32(len(s.actions)) + 1 }
 
-// choose returns the first operation following after that can take effect next and leads to an unexplored state,
-// together with that state. Operations with an unknown outcome are tried last, because most of them never need to take
-// effect.
+// choose returns the next candidate operation and the state that it leads to. A candidate must be able to take effect
+// next, and must lead to an unexplored state. The scan resumes behind the operation after, which was tried last.
+// Operations with an unknown outcome are tried last, because most of them never need to take effect.
 func (s *search) choose(now state, after int32) (taken int32, then state, found bool) {
 	end := endless // an operation can be next only if it was invoked before any remaining one completed
 	behind := after == s.known()
@@ -127,7 +128,8 @@ func (h hash) with(i int32) hash {
 	return hash{h[0] ^ mixed(2*uint64(i)+1), h[1] ^ mixed(2*uint64(i)+2)}
 }
 
-// mixed is the function splitmix64 (Steele, Lea and Flood, "Fast Splittable Pseudorandom Number Generators", 2014).
+// mixed scrambles the bits of x with the SplitMix64 function (Steele, Lea and Flood, "Fast Splittable Pseudorandom
+// Number Generators", 2014).
 func mixed(x uint64) uint64 {
 	x *= 0x9e3779b97f4a7c15
 	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9

@@ -11,7 +11,8 @@ import (
 	"eddy/workload/history"
 )
 
-// Each read sees another of the writes with an unknown outcome.
+// Each read returns the value of a different write with an unknown outcome. The search must finish within a small
+// memory limit, which rules out trying every subset of the writes.
 func TestOpenWritesCostNoSearchOfTheirSubsets(t *testing.T) {
 	const writes = 200
 	var h history.History
@@ -29,7 +30,7 @@ func TestOpenWritesCostNoSearchOfTheirSubsets(t *testing.T) {
 		t.Errorf("%v, %v", r.Valid, err)
 	}
 	add(history.Invoke, writes, "read", "[0,null]")
-	add(history.OK, writes, "read", "[0,0]") // seen and overwritten before
+	add(history.OK, writes, "read", "[0,0]") // this value was already read and then overwritten
 	if r, err := judge(h, checker.Options{SearchBytes: 8 << 20}); err != nil || r.Valid != checker.Invalid {
 		t.Errorf("with an impossible read: %v, %v", r.Valid, err)
 	}
@@ -68,8 +69,8 @@ func randomActions(rng *rand.Rand) []action {
 	return all
 }
 
-// anyOrder reports whether the operations that are not done can take effect in some order, those with an unknown
-// outcome perhaps never.
+// anyOrder reports, by brute force, whether the remaining operations can take effect in some order. Operations with an
+// unknown outcome need not take effect at all.
 func anyOrder(all []action, done []bool, holds int) bool {
 	first, finished := endless, true
 	for i, d := range all {

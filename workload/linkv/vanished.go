@@ -8,9 +8,9 @@ import (
 	"eddy/workload/history"
 )
 
-// vanished returns the first operation that found no key although the key had existed (missed), and the last earlier
-// operation that proves its existence (seen). No request removes a key, but Knossos ignores failed operations, so
-// Maelstrom accepts a store that forgets everything.
+// vanished detects a key that disappeared. It returns as missed the first operation that found no key although the key
+// had existed, and as seen the last earlier operation that proves that it existed. No request removes a key, so this
+// is always a bug. Knossos ignores failed operations, however, so Maelstrom accepts a store that forgets everything.
 func (r *register) vanished() (seen, missed *action) {
 	exists := endless
 	for i := range r.actions {
