@@ -22,9 +22,9 @@ type Results struct {
 	RenewCount   int             `json:"renew-count"`   // successful renews
 	ReleaseCount int             `json:"release-count"` // successful releases
 
-	// Counts of anomalies.
+	// The following fields count the anomalies of each kind.
 	OverlapCount int `json:"overlap-count"` // leases that started during another lease on the same lock
-	OrderCount   int `json:"order-count"`   // tokens lower than one granted before their acquire was invoked
+	OrderCount   int `json:"order-count"`   // tokens lower than one that was granted earlier
 	RepeatCount  int `json:"repeat-count"`  // tokens granted more than once
 	StaleCount   int `json:"stale-count"`   // renews and releases that succeeded with a superseded token
 	// Stuck lists the locks that no client could acquire in the final phase.
@@ -34,7 +34,7 @@ type Results struct {
 // Verdict returns Invalid if there is any anomaly.
 func (r *Results) Verdict() checker.Verdict { return r.Valid }
 
-// The kinds of witnesses.
+// These are the values of Witness.Kind that the lock checker uses.
 const (
 	kindOverlap = "overlap"
 	kindOrder   = "order"
@@ -43,8 +43,8 @@ const (
 	kindStuck   = "stuck"
 )
 
-// grant is a successful acquire. The client holds the lock from its completion until the lease ends or a release is
-// invoked.
+// grant is a successful acquire. The client holds the lock from the completion of the acquire until the lease expires
+// or a release is invoked.
 type grant struct {
 	token         int64
 	invoked, done *history.Op
@@ -137,8 +137,8 @@ func (c *collection) take(invoke, end *history.Op) error {
 	return nil
 }
 
-// leases computes the end of each grant. A successful renew extends it; the invocation of a release ends it, whatever
-// the outcome.
+// leases computes when each grant ends. A successful renew extends the lease. The invocation of a release ends it,
+// whatever the release's outcome.
 func (c *collection) leases(h history.History) {
 	type held struct {
 		lock  string
@@ -150,7 +150,8 @@ func (c *collection) leases(h history.History) {
 			by[held{l.name, g.token}] = g
 		}
 		for _, u := range l.uses {
-			// a late renew proves that nobody else took the lock in the meantime
+			// Even a late renew extends the lease, because its success proves that no other client took the lock in
+			// the meantime.
 			if g := by[held{l.name, u.token}]; g != nil && u.done.F == fRenew {
 				g.until = max(g.until, u.invoked.Time+leaseMs*time.Millisecond)
 			}
@@ -188,8 +189,8 @@ func (l *lock) highest() func(before time.Duration) *grant {
 	}
 }
 
-// judgeOrder finds repeated tokens, and tokens out of order: it compares each grant with the highest token granted
-// before its invocation.
+// judgeOrder finds tokens that were granted twice or out of order. A grant is out of order if a higher token had been
+// granted before its acquire was invoked.
 func (c *collection) judgeOrder(l *lock) {
 	first := map[int64]*grant{}
 	for _, g := range l.grants {
@@ -211,10 +212,10 @@ func (c *collection) judgeOrder(l *lock) {
 
 // judgeOverlap finds overlapping leases.
 func (c *collection) judgeOverlap(l *lock) {
-	var longest *grant // the earlier grant with the latest end
+	var longest *grant // among the earlier grants, the one that ends last
 	for _, g := range slices.SortedStableFunc(slices.Values(l.grants), byAnswer) {
 		if g.until <= g.done.Time {
-			continue // the lease had ended before the reply came
+			continue // the lease expired before the reply arrived
 		}
 		if longest != nil && g.done.Time < longest.until && g.token != longest.token {
 			c.results.OverlapCount++
@@ -240,7 +241,7 @@ func (c *collection) judgeUses(l *lock) {
 	}
 }
 
-// judgeLiveness finds a lock whose final acquires all failed.
+// judgeLiveness reports the lock as stuck if all of its final acquires failed.
 func (c *collection) judgeLiveness(l *lock) {
 	if l.final != nil && !l.usable {
 		c.results.Stuck = append(c.results.Stuck, l.name)

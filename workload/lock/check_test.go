@@ -35,7 +35,7 @@ func TestEachAnomalyOfLocksIsFound(t *testing.T) {
 	for _, c := range []struct {
 		name  string
 		lines []string
-		want  string // the reason; empty for a valid history
+		want  string // the expected reason; empty for a valid history
 	}{
 		{"released, then acquired", []string{
 			"0 0 invoke acquire a 0", "10 0 ok acquire a 1", "20 0 invoke release a 1", "30 0 ok release a 1",

@@ -38,7 +38,7 @@ func New() workload.Workload {
 			Fs:        []string{fAcquire, fRenew, fRelease},
 			Check:     check,
 			Empty:     func() checker.WorkloadResults { return &Results{} },
-			// Other clients may hold a lock for the whole run.
+			// Renews and releases need not succeed, because other clients may hold a lock for the whole run.
 			MayFail: []string{fRenew, fRelease},
 		},
 		KeepsClients: true,
@@ -59,11 +59,11 @@ const (
 	fRenew   = "renew"
 	fRelease = "release"
 
-	// leaseMs is the duration of a lease.
+	// leaseMs is the duration of a lease in milliseconds.
 	leaseMs = 2000
 	// locksUsual is the default number of locks.
 	locksUsual = 3
-	// In the final phase a worker retries an acquire after retryPause, until finalLimit.
+	// In the final phase, a worker waits for retryPause before it retries an acquire, and gives up after finalLimit.
 	retryPause = 500 * time.Millisecond
 	finalLimit = 20 * time.Second
 )
@@ -72,13 +72,13 @@ const (
 type value struct {
 	Lock  string `json:"lock"`
 	Token int64  `json:"token,omitempty"`
-	TTLMs int64  `json:"ttl_ms,omitempty"` // acquire only
+	TTLMs int64  `json:"ttl_ms,omitempty"` // lease duration; set only in an acquire
 }
 
 func (v value) text() json.RawMessage {
 	text, err := json.Marshal(v)
 	if err != nil {
-		panic("workload lock: cannot encode: " + err.Error()) // cannot happen: a string and two numbers
+		panic("workload lock: cannot encode: " + err.Error()) // cannot happen: v is just a string and two numbers
 	}
 	return text
 }
@@ -88,7 +88,7 @@ func readValue(text json.RawMessage) (v value, err error) {
 	return v, err
 }
 
-// generator draws a lock, and an operation that suits what it knows about the lock's holder.
+// generator picks a random lock, and an operation that makes sense given the last known holder of that lock.
 type generator struct {
 	locks []string
 	held  []int64 // for each lock, the token that is known to hold it, or 0
@@ -104,10 +104,11 @@ func newGenerator(s workload.Setting) *generator {
 	return g
 }
 
-// One in pastShare operations uses a superseded token.
+// One operation in pastShare deliberately uses a superseded token.
 const pastShare = 10
 
-// Next usually acquires a free lock, and renews or releases a held one.
+// Next returns an operation on a random lock. A lock with no known holder is usually acquired. A held lock may also be
+// renewed or released.
 func (g *generator) Next(rng *rand.Rand) workload.Invocation {
 	i := rng.IntN(len(g.locks))
 	v := value{Lock: g.locks[i], Token: g.held[i]}
@@ -121,7 +122,7 @@ func (g *generator) Next(rng *rand.Rand) workload.Invocation {
 	return workload.Invocation{F: f, Value: v.text()}
 }
 
-// Ended records the holder of a lock.
+// Ended updates the known holder of a lock from the result of an operation.
 func (g *generator) Ended(inv workload.Invocation, done workload.Completion) {
 	v, err := readValue(done.Value)
 	if err != nil {
@@ -143,7 +144,7 @@ func (g *generator) Ended(inv workload.Invocation, done workload.Completion) {
 	}
 }
 
-// finalScript acquires and releases each lock once, with retries while it is held.
+// finalScript acquires and releases each lock once. It retries an acquire until it succeeds.
 type finalScript struct {
 	locks   []string
 	at      int
@@ -166,7 +167,7 @@ func (s *finalScript) Next(now time.Duration, _ *rand.Rand) (inv workload.Invoca
 	return workload.Invocation{F: fAcquire, Value: v.text(), Final: true}, now, true
 }
 
-// Ended moves to the next lock after a release.
+// Ended schedules a release after a successful acquire, and moves on to the next lock after a release.
 func (s *finalScript) Ended(inv workload.Invocation, done workload.Completion) {
 	v, _ := readValue(done.Value)
 	s.pause = done.Type != history.OK
@@ -179,7 +180,8 @@ func (s *finalScript) Ended(inv workload.Invocation, done workload.Completion) {
 	}
 }
 
-// client converts the value of an operation to a request, and adds the token of the reply.
+// client converts an operation's value to a request. After a successful acquire, it adds the granted token to the
+// value.
 type client struct {
 	workload *workload.Workload
 	inv      workload.Invocation

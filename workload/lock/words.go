@@ -36,7 +36,7 @@ func (r *Results) Reason() string {
 	return strings.Join(parts, "; ")
 }
 
-// FailureKind names the worst anomaly.
+// FailureKind names the most serious kind of anomaly that was found.
 func (r *Results) FailureKind() string {
 	switch {
 	case r.OverlapCount > 0:
