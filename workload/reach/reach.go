@@ -19,7 +19,7 @@ import (
 	"eddy/workload/history"
 )
 
-// Operations of the nemesis.
+// These are the names of the nemesis operations that start and stop a partition.
 const (
 	beginsPartition = "start-partition"
 	endsPartition   = "stop-partition"
@@ -35,21 +35,23 @@ type Cuts struct {
 // epoch is a period during which the set of cut links does not change.
 type epoch struct {
 	from  time.Duration
-	hears [][]bool // by source and destination: whether messages arrive; nil without a partition
+	hears [][]bool // hears[src][dest] reports whether messages arrive; nil if there is no partition
 }
 
 type start struct{ node, epoch int }
 
-// end is the epoch by which every node is reached. It is the starting epoch if no partition is in the way.
+// end is the result of spreading information from one node: the epoch in which the last node is reached, unless never
+// is set. If no partition is in the way, that is the starting epoch.
 type end struct {
 	epoch int
 	never bool
 }
 
-// Of reads the partitions of a history. It returns nil if there are none, or if they are not listed pair by pair.
+// Of extracts the partitions from a history. It returns nil if there are none, or if the history does not list the
+// individual links that they cut.
 func Of(h history.History) *Cuts {
 	c := &Cuts{nodes: map[string]int{}, epochs: []epoch{{}}, known: map[start]end{}}
-	var all []map[string][]string // for each epoch and node, the senders whose messages it does not receive
+	var all []map[string][]string // for each epoch and node, the senders that the node is cut off from
 	for _, op := range h {
 		if op.Process != history.Nemesis {
 			continue
@@ -58,7 +60,7 @@ func Of(h history.History) *Cuts {
 			var done []json.RawMessage
 			deaf := map[string][]string{}
 			if json.Unmarshal(op.Value, &done) != nil || len(done) != 2 {
-				continue // the invocation
+				continue // this entry only requests the partition
 			}
 			if json.Unmarshal(done[1], &deaf) != nil {
 				return nil

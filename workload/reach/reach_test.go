@@ -26,12 +26,12 @@ func acts(values ...string) history.History {
 const (
 	whole = ""
 	asked = `"one"`
-	// Partitions that isolate n0, and n2, in a cluster of three.
+	// These partitions of a three-node cluster isolate n0 and n2, respectively.
 	without0 = `["isolated",{"n0":["n1","n2"],"n1":["n0"],"n2":["n0"]}]`
 	without2 = `["isolated",{"n2":["n0","n1"],"n0":["n2"],"n1":["n2"]}]`
-	deaf0    = `["isolated",{"n0":["n1","n2"],"n1":[],"n2":[]}]`                   // n0 can still send
-	chain    = `["isolated",{"n0":["n2"],"n1":[],"n2":["n0"]}]`                    // n0 to n1 to n2
-	away     = `["isolated",{"n0":["n1","n2"],"n1":["n0","n2"],"n2":["n0","n1"]}]` // each alone
+	deaf0    = `["isolated",{"n0":["n1","n2"],"n1":[],"n2":[]}]`                   // n0 can send but not receive
+	chain    = `["isolated",{"n0":["n2"],"n1":[],"n2":["n0"]}]`                    // n0 reaches n2 only through n1
+	away     = `["isolated",{"n0":["n1","n2"],"n1":["n0","n2"],"n2":["n0","n1"]}]` // every node is isolated
 )
 
 func TestEverywhereIsTheEndOfTheCutThatKeepsAValueFromANode(t *testing.T) {
@@ -40,7 +40,7 @@ func TestEverywhereIsTheEndOfTheCutThatKeepsAValueFromANode(t *testing.T) {
 		h    history.History
 		node string
 		from time.Duration
-		want time.Duration // 0: never
+		want time.Duration // 0 if the value never reaches every node
 	}{
 		{"before any cut", acts(without0, whole), "n0", 500 * time.Millisecond, 500 * time.Millisecond},
 		{"cut off", acts(without0, whole), "n0", 1500 * time.Millisecond, 2 * time.Second},
