@@ -11,7 +11,7 @@ import (
 // Meta holds the information about a run that a report shows in addition to the results.
 type Meta struct {
 	Workload string
-	Engine   string   // such as "built-in bench" or "Maelstrom"; empty for a stored history
+	Engine   string   // what ran the test, such as "built-in bench" or "Maelstrom"; empty for a stored history
 	Flags    []string // flags as the user gave them, such as "--node-count", "25"
 	Strategy []string // node flags that a challenge selected
 	Replay   []string // arguments for eddy sim that reproduce a simulated run
@@ -20,9 +20,9 @@ type Meta struct {
 	// ChangedFlags lists the flags that differ from the challenge's official flags. If there are any, the targets do
 	// not apply.
 	ChangedFlags  []string
-	Warnings      []string // one sentence each
+	Warnings      []string // warnings for the user, one sentence each
 	Errors        []string // summaries of the error replies to clients, one for each code
-	MessageFaults []string // such as "12 lost in partitions"
+	MessageFaults []string // summaries of network faults, such as "12 lost in partitions"
 	Stalls        string   // describes the stalls of actors and the bursts of requests; empty if there were none
 
 	// PowerCuts holds a summary of the power cuts, followed by lines that list the lost writes. Disks is the directory
@@ -58,9 +58,9 @@ func (m Meta) flagLine() string { return strings.Join(m.Flags, " ") }
 
 // Target is an upper bound for a metric. A missed target does not make a run invalid.
 type Target struct {
-	Name    string  // such as "server messages per op"
+	Name    string  // name of the metric, such as "server messages per op"
 	Below   float64 // exclusive upper bound
-	Unit    string  // "ms", for example; may be empty
+	Unit    string  // unit of the metric, such as "ms"; may be empty
 	Measure func(checker.Results) (figure float64, measured bool)
 }
 

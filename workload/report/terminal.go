@@ -96,7 +96,8 @@ type Page struct {
 	text    strings.Builder
 }
 
-// newPage returns a page with colours if w is a terminal, unless the user has disabled them (https://no-color.org).
+// newPage returns an empty page. The page uses colours if w is a terminal and the user has not disabled them
+// (https://no-color.org).
 func newPage(w io.Writer) *Page {
 	file, ok := w.(*os.File)
 	return &Page{colours: ok && isatty.IsTerminal(file.Fd()) && Colours()}
@@ -172,7 +173,8 @@ func (p *Page) headline(r checker.Results, meta Meta) {
 	p.Line(p.Faint(run))
 }
 
-// beyond qualifies a valid verdict where Eddy found something that Maelstrom does not check.
+// beyond returns a clause to append to a valid verdict if Eddy found something that Maelstrom does not check.
+// Otherwise it returns "".
 func beyond(r checker.Results) string {
 	if r.Valid != checker.Valid || len(r.StrictFindings) == 0 {
 		return ""
@@ -357,7 +359,7 @@ func (p *Page) problems(heading string, problems []checker.Problem) {
 	}
 }
 
-// stderrRunesMax bounds how much of a line of stderr is shown.
+// stderrRunesMax limits the number of runes shown from each line of stderr.
 const stderrRunesMax = 160
 
 func (p *Page) files(dir string) {
@@ -367,7 +369,8 @@ func (p *Page) files(dir string) {
 	}
 }
 
-// lastLine repeats the verdict. Unknown counts as invalid: a run that proves nothing has not passed.
+// lastLine writes the last line of the report, which repeats the verdict. It shows an unknown verdict as invalid,
+// because a run that proves nothing has not passed.
 func (p *Page) lastLine(r checker.Results, meta Meta) {
 	p.section()
 	if meta.Interrupted {
@@ -386,7 +389,7 @@ func (p *Page) lastLine(r checker.Results, meta Meta) {
 	}
 }
 
-// missedTargets qualifies a valid verdict if targets were missed.
+// missedTargets returns a clause to append to a valid verdict if the run missed any targets. Otherwise it returns "".
 func missedTargets(r checker.Results, meta Meta) string {
 	missed := MissedTargets(r, meta)
 	if missed == 0 {
@@ -440,7 +443,7 @@ func (p *Page) paint(code, text string) string {
 // painted matches the escape codes that paint adds.
 var painted = lazy.Regexp(`\x1b\[(?:[012]|1;3[123])m`)
 
-// printable is [Printable] for a text with colours.
+// printable is like [Printable], but preserves the page's own colour codes.
 func (p *Page) printable(text string) string {
 	if !p.colours {
 		return Printable(text)

@@ -109,7 +109,7 @@ func inSeconds(d time.Duration, decimals int) string {
 	return fmt.Sprintf("%.*f s", max(decimals, decimalsMin), d.Seconds())
 }
 
-// Times have at least decimalsMin decimals. With decimalsMax they are exact.
+// Times are shown with at least decimalsMin decimal places. With decimalsMax places, they are exact to the nanosecond.
 const decimalsMin, decimalsMax = 3, 9
 
 // decimals returns the number of decimal places needed to distinguish the times. It sorts them in place.
@@ -140,7 +140,7 @@ func (p *Page) Table(indent string, header []string, rows [][]string) {
 	}
 }
 
-// Aligned formats a table with aligned columns.
+// Aligned formats a table as lines of text, one per row, with the columns aligned.
 func Aligned(table [][]string) []string {
 	var widths []int
 	for _, row := range table {

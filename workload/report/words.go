@@ -145,7 +145,7 @@ func Percent(fraction float32) string {
 	return strconv.FormatFloat(p, 'f', -1, 64) + " %"
 }
 
-// clipRunesMax bounds how much of a value is shown.
+// clipRunesMax is the number of runes to which [Clip] truncates text.
 const clipRunesMax = 60
 
 // Printable escapes the characters that a terminal would interpret: control characters other than newline and tab, and
@@ -214,7 +214,7 @@ func ClipRunes(text string, runesMax int) string {
 // Tail is an [io.Writer] that keeps only the last bytes of a program's output, for use in a report.
 type Tail struct{ text []byte }
 
-// tailBytes is enough for the stack trace of a stack overflow in Java.
+// tailBytes is the amount of output that a [Tail] keeps. It is enough for the stack trace of a stack overflow in Java.
 const tailBytes = 128 << 10
 
 // Write appends text, and may discard all but the last 128 KiB. It never fails.

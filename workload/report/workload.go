@@ -43,7 +43,7 @@ type Mark struct {
 // MarkKind determines the position and shape of a mark.
 type MarkKind int
 
-// Kinds of marks, in the order in which they are drawn.
+// The kinds of marks are listed in the order in which they are drawn.
 const (
 	Plain  MarkKind = iota // a dot whose y coordinate is Mark.Ms
 	Absent                 // a diamond along the lower edge
