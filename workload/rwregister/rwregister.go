@@ -11,8 +11,8 @@ import (
 	"eddy/workload/txn/analysis"
 )
 
-// New returns the workload. In the final phase, every worker reads every key. Maelstrom has no such phase, and so
-// accepts nodes that never replicate a write.
+// New returns the txn-rw-register workload. In the final phase, every worker reads every key. Maelstrom has no such
+// phase, and so accepts nodes that never replicate a write.
 func New() workload.Workload {
 	w := txn.New("txn-rw-register", "w", txn.Registers)
 	w.Final = txn.ReadEveryKey
@@ -30,7 +30,7 @@ func check(h history.History, _ history.Pairing, options checker.Options) (check
 	if err != nil {
 		return nil, nil, err
 	}
-	if t.AnomalyTypes == nil { // as Maelstrom does in this workload
+	if t.AnomalyTypes == nil { // match Maelstrom, which includes these fields even if they are empty
 		t.AnomalyTypes, t.Anomalies = []string{}, json.RawMessage("null")
 	}
 	return t, witnesses, nil
