@@ -44,22 +44,22 @@ func check(addF string, h history.History, pairs history.Pairing, o checker.Opti
 const none = -1
 
 // setFold collects the operations for each value. Values and operations are represented by integers, and most fields
-// are slices indexed by value. With a hundred thousand values and thousands of reads, each pair of value and read then
-// costs one sequential memory access.
+// are slices indexed by value. Comparing one value with one read then costs only a sequential memory access, which
+// matters with a hundred thousand values and thousands of reads.
 type setFold struct {
 	values   checker.Interner
-	elements []int32 // added values, in order
+	elements []int32 // IDs of the added values, in order
 
-	added   []int32 // last invocation of its add
-	known   []int32 // first completion that proves it exists
-	present []int32 // invocation of the last read with it
-	absent  []int32 // invocation of the last read without it
+	added   []int32 // for each value, the last invocation of an add
+	known   []int32 // for each value, the first completion that proves that it exists
+	present []int32 // for each value, the invocation of the last read that returned it
+	absent  []int32 // for each value, the invocation of the last read that missed it
 
 	reads     int32           // number of reads completed so far
-	seenIn    []int32         // number of the last completed read with the value
-	firstSeen []int32         // first completed read with the value
-	repeated  map[int32]int32 // maximum occurrences in a single read, if more than 1
-	lists     lists           // the reads that share their elements
+	seenIn    []int32         // for each value, the number of the last completed read that returned it
+	firstSeen []int32         // for each value, the first completed read that returned it
+	repeated  map[int32]int32 // highest count in a single read, for values that a read repeated
+	lists     lists           // the reads whose results are stored as a history.List
 }
 
 func foldSet(addF string, h history.History, pairs history.Pairing) (*setFold, error) {
@@ -88,7 +88,7 @@ func foldSet(addF string, h history.History, pairs history.Pairing) (*setFold, e
 	return f, nil
 }
 
-// intern returns the number of a value and extends the slices for it.
+// intern returns the ID of a value. For a new value, it also extends the slices that are indexed by ID.
 func (f *setFold) intern(raw json.RawMessage) int32 {
 	id := f.values.ID(raw)
 	for int(id) >= len(f.added) {
@@ -125,7 +125,7 @@ func (f *setFold) completeAdd(position int32, op history.Op) error {
 
 func (f *setFold) completeRead(invocation, completion int32, op history.Op) error {
 	f.reads++
-	var times map[int32]int32 // occurrences after the first
+	var times map[int32]int32 // number of extra occurrences of each value in this read
 	isList := history.EachElement(op.Value, func(raw json.RawMessage) bool {
 		id := f.intern(raw)
 		if f.firstSeen[id] == none {

@@ -30,8 +30,8 @@ func setOf(t *testing.T, lines ...string) *Results {
 	return checked(t, checker.Options{}, lines...).Workload.(*Results)
 }
 
-// Each case is a run of a set with its expected results: the verdict, and the values that are lost, stale or never
-// read.
+// Each case is a history of adds and reads with its expected results: the verdict, and the values that are lost, stale
+// or never read.
 func TestFateOfValues(t *testing.T) {
 	cases := []struct {
 		name                   string

@@ -24,10 +24,10 @@ type Partial struct {
 	strict bool              // the finding determines the verdict
 }
 
-// partialShown bounds the length of Some.
+// partialShown limits the length of Partial.Some.
 const partialShown = 5
 
-// partial compares the final reads. It returns nil if they agree.
+// partial finds the values that some final reads returned and others did not. It returns nil if the final reads agree.
 func (f *setFold) partial(h history.History, pairs history.Pairing, o checker.Options, s *Results) (*Partial, []checker.Witness) {
 	finals, showing := 0, make([]int, len(f.added)) // how many final reads return each value
 	lastShown, counted := make([]int32, len(f.added)), make([]int, len(f.added))

@@ -9,7 +9,8 @@ import (
 	"eddy/workload/workloadtest"
 )
 
-// A value that the last read shows is not lost, even if another node never gets it.
+// A value that the last read returns does not count as lost, even if another node never receives it. It is reported as
+// a separate finding, which makes the run invalid only in a strict check.
 func TestValuesThatSomeFinalReadsMissAreAFinding(t *testing.T) {
 	h := workloadtest.RunOf(t,
 		"0 0 invoke add 1", "1 0 ok add 1", "2 0 invoke add 2", "3 0 ok add 2",

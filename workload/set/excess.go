@@ -28,10 +28,11 @@ func (f *setFold) excess(
 			continue
 		}
 		add := h[f.added[e.id]]
-		// The node had the value when it became known, or at the latest after the request's head-of-line wait,
-		// which is at most one latency. A history does not show that wait itself.
+		// The node had received the value by the time it became known. It had also received it one latency after the
+		// invocation, because a request waits at most that long behind earlier messages. The history does not show the
+		// actual wait, so use the earlier of the two times.
 		received := min(h[f.known[e.id]].Time, add.Time+latency)
-		// A partition drops a message when it arrives, so the partitions that count are those of one latency later.
+		// A partition drops a message on arrival, so what matters is the state of the network one latency later.
 		earliest, could := cuts.Everywhere(nodeOf(add.Process), received+latency)
 		if !could {
 			continue

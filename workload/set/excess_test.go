@@ -11,9 +11,9 @@ func TestExcessCountsFromWhenTheCutsLetAValueBeEverywhere(t *testing.T) {
 	lines := []string{
 		`0 nemesis info start-partition ["isolated",{"n0":["n1"],"n1":["n0"]}]`,
 		"10 0 invoke add 1", "20 0 ok add 1",
-		"50 1 invoke read -", "60 1 ok read []", // no strategy could have done better
+		"50 1 invoke read -", "60 1 ok read []", // the partition makes this miss unavoidable
 		`100 nemesis info stop-partition -`,
-		"130 1 invoke read -", "140 1 ok read []", // 30 ms after it could have been there
+		"130 1 invoke read -", "140 1 ok read []", // the value is still missing 30 ms after the partition ended
 		"200 1 invoke read -", "210 1 ok read [1]",
 	}
 	nodeOf := func(process int) string { return []string{"n0", "n1"}[process] }
@@ -27,7 +27,8 @@ func TestExcessCountsFromWhenTheCutsLetAValueBeEverywhere(t *testing.T) {
 }
 
 func TestHeadOfLineWaitIsNotExcess(t *testing.T) {
-	// The request reaches n0 at 60 ms. A message that n0 sends immediately is due at 160 ms, in the partition.
+	// The request reaches n0 at 60 ms. Even if n0 forwards the value immediately, its message arrives at 160 ms,
+	// during the partition.
 	lines := []string{
 		"10 0 invoke add 1", "60 0 ok add 1",
 		`150 nemesis info start-partition ["isolated",{"n0":["n1"],"n1":["n0"]}]`,

@@ -16,10 +16,10 @@ import (
 // holder is a node that had a value.
 type holder struct {
 	node string
-	last time.Duration // invocation of its last operation with the value
+	last time.Duration // time at which the node's last operation with the value was invoked
 }
 
-// forgive marks lost values as forgotten if killed nodes explain the loss.
+// forgive reclassifies a lost value as forgotten if the kills of the nodes that had it explain the loss.
 func (f *setFold) forgive(addF string, h history.History, nodeOf func(process int) string, s *Results) {
 	if nodeOf == nil || s.LostCount == 0 {
 		return

@@ -16,7 +16,7 @@ import (
 // lists holds the reads that returned a [history.List].
 type lists struct {
 	ids  map[*history.Piece][]int32 // value IDs of the elements in each piece
-	runs []*growth                  // in the order of their first reads
+	runs []*growth                  // the growths, in the order of their first reads
 	last map[*history.Piece]*growth // the latest growth whose lists end in each piece
 }
 
@@ -93,7 +93,7 @@ func (l *lists) fold(f *setFold) {
 	}
 }
 
-// countRepeated counts the values that a list has more than once.
+// countRepeated records the values that occur more than once in a list.
 func (f *setFold) countRepeated(ids, places []int32) {
 	var times map[int32]int32
 	for place, id := range ids {
@@ -123,7 +123,8 @@ func (g *growth) fold(f *setFold, places []int32) {
 		after[i] = max(after[i+1], r.invocation)
 	}
 	for id, place := range places {
-		with := sort.Search(len(reads), func(i int) bool { return reads[i].length > place }) // the first read with the value
+		// The index with is that of the first read that returned the value.
+		with := sort.Search(len(reads), func(i int) bool { return reads[i].length > place })
 		if with < len(reads) {
 			f.firstSeen[id] = earlier(f.firstSeen[id], reads[with].completion)
 		}
@@ -131,7 +132,8 @@ func (g *growth) fold(f *setFold, places []int32) {
 		if added == none {
 			continue
 		}
-		since := sort.Search(len(reads), func(i int) bool { return reads[i].completion > added }) // the first read that counts
+		// The index since is that of the first read that completed after the add was invoked.
+		since := sort.Search(len(reads), func(i int) bool { return reads[i].completion > added })
 		if first := max(with, since); first < len(reads) {
 			f.known[id] = earlier(f.known[id], reads[first].completion)
 			f.present[id] = max(f.present[id], after[first])
@@ -154,7 +156,7 @@ func (g *growth) lastOf(from, to int, latest []int32) int32 {
 	return last
 }
 
-// earlier returns the earlier of two operations, of which a may be missing.
+// earlier returns the earlier of two history positions. The position a may be none.
 func earlier(a, b int32) int32 {
 	if a == none {
 		return b

@@ -52,7 +52,8 @@ func TestSharedListsChangeNoResult(t *testing.T) {
 	}
 }
 
-// growingRun lets six processes add values to three nodes, which tell each other, and read what they have.
+// growingRun returns a random history in which six processes add values to three nodes and read them. The nodes copy
+// values from each other.
 func growingRun(random *rand.Rand) history.History {
 	var h history.History
 	var nodes [3][]string
@@ -87,7 +88,7 @@ func growingRun(random *rand.Rand) history.History {
 		h = append(h, op)
 		if from := nodes[random.IntN(3)]; len(from) > 0 {
 			*node = append(*node, from[random.IntN(len(from))])
-			if random.IntN(3) > 0 && len(*node) > 1 { // mostly without a value twice
+			if random.IntN(3) > 0 && len(*node) > 1 { // usually drop the value if it is a duplicate
 				last := len(*node) - 1
 				for _, value := range (*node)[:last] {
 					if value == (*node)[last] {

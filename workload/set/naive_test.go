@@ -31,7 +31,8 @@ func TestAnalysisAgreesWithTheDefinition(t *testing.T) {
 	}
 }
 
-// randomRun lets five processes add ten values, again and again, and read random sets of them.
+// randomRun returns a random history in which five processes repeatedly add the same ten values, and reads return
+// random subsets of them.
 func randomRun(random *rand.Rand) history.History {
 	var h history.History
 	busy := map[int]history.Op{}

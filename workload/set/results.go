@@ -25,15 +25,16 @@ type Results struct {
 	NeverRead      []json.RawMessage `json:"never-read"`
 	StaleCount     int               `json:"stale-count"`
 	Stale          []json.RawMessage `json:"stale"`
-	WorstStale     []StaleElement    `json:"worst-stale"` // the 8 with the longest latencies, longest first
-	// Values known only to killed nodes; see checker.Options.KillsForget.
+	WorstStale     []StaleElement    `json:"worst-stale"` // the 8 stalest values, worst first
+	// Forgotten lists the missing values that only killed nodes had, and ForgottenCount is their number; see
+	// [checker.Options.KillsForget].
 	ForgottenCount int               `json:"forgotten-count,omitempty"`
 	Forgotten      []json.RawMessage `json:"forgotten,omitempty"`
 
 	StableLatencies *checker.Quantiles `json:"stable-latencies,omitempty"`
 	LostLatencies   *checker.Quantiles `json:"lost-latencies,omitempty"`
-	// ExcessLatencies are the stable latencies, measured from the time when the partitions could have let the value
-	// reach every node.
+	// ExcessLatencies is like StableLatencies, but is measured from the earliest time at which the partitions allowed
+	// each value to reach every node.
 	ExcessLatencies *checker.Quantiles `json:"excess-latencies,omitempty"`
 
 	// Maelstrom intends Duplicated to hold the values that a single read returns twice, but it tests for fewer than one
@@ -42,27 +43,27 @@ type Results struct {
 	Duplicated      checker.Multiplicities `json:"duplicated"`
 	Repeated        checker.Multiplicities `json:"repeated,omitempty"`
 
-	// Unknown describes values that no client added; nil if there are none.
+	// Unknown describes values that reads returned although no client added them. It is nil if there are none.
 	Unknown *Unknown `json:"strange,omitempty"`
 
-	// Partial describes values that only some nodes have at the end; nil if there are none.
+	// Partial describes values that only some nodes have at the end of the run. It is nil if there are none.
 	Partial *Partial `json:"not-everywhere,omitempty"`
 
-	// Error is set if Maelstrom's checker failed.
+	// Error holds the error from Maelstrom's checker, if that checker failed.
 	Error json.RawMessage `json:"error,omitempty"`
 
 	// Elements holds every added value, for charts. It is not part of the stored results.
 	Elements []Element `json:"-"`
 }
 
-// Verdict returns Invalid if a value was lost.
+// Verdict returns Invalid if a value was lost or, in a strict check, if the final reads disagree.
 func (s *Results) Verdict() checker.Verdict { return s.Valid }
 
 // StaleElement is a stale value, with the operation that made it known and the last read without it.
 type StaleElement struct {
 	Element         json.RawMessage `json:"element"`
-	Outcome         string          `json:"outcome"`        // always stable
-	StableLatencyMs int64           `json:"stable-latency"` // whole milliseconds
+	Outcome         string          `json:"outcome"`        // always "stable"
+	StableLatencyMs int64           `json:"stable-latency"` // in whole milliseconds
 	LostLatencyMs   *int64          `json:"lost-latency"`   // always null
 	Known           history.Op      `json:"known"`
 	LastAbsent      history.Op      `json:"last-absent"`
@@ -71,18 +72,18 @@ type StaleElement struct {
 // Outcome classifies what became of an added value.
 type Outcome uint8
 
-// The outcomes; see [Results].
+// These are the possible outcomes of a value. [Results] defines them.
 const (
 	NeverRead Outcome = iota
 	Stable
 	LostElement
-	ForgottenElement // known only to killed nodes
+	ForgottenElement // the value is missing, but only killed nodes had it
 )
 
-// Element is an added value.
+// Element describes an added value and its outcome.
 type Element struct {
-	Value     json.RawMessage // in canonical form
-	Added     time.Duration   // time of the invocation
+	Value     json.RawMessage // the value in canonical form
+	Added     time.Duration   // time at which the add was invoked
 	Outcome   Outcome
 	LatencyMs int64 // time until it became stable or was lost; 0 if it was never read
 
@@ -105,8 +106,8 @@ func (f *setFold) element(h history.History, id int32) Element {
 	return e
 }
 
-// latencyMs returns the time from the operation at known to just after the one at last, and at least 0. It is 0 without
-// a last operation.
+// latencyMs returns the time in milliseconds from the operation at position known until just after the operation at
+// position last. It returns 0 if that time is negative, or if last is none.
 func latencyMs(h history.History, known, last int32) int64 {
 	if last == none {
 		return 0
@@ -151,7 +152,7 @@ func (f *setFold) result(h history.History) *Results {
 	return s
 }
 
-// judge sets the verdict.
+// judge sets the verdict from the numbers of lost and stable values.
 func (s *Results) judge() {
 	switch {
 	case s.LostCount > 0:
@@ -195,7 +196,7 @@ func (f *setFold) repetitions() checker.Multiplicities {
 	return all
 }
 
-// witnesses returns the evidence for the first lost values.
+// witnesses returns a witness for each of the first few lost values.
 func (f *setFold) witnesses(h history.History, elements []Element) []checker.Witness {
 	var all []checker.Witness
 	for _, e := range elements {

@@ -13,17 +13,18 @@ import (
 // Unknown describes values that reads returned although no client added them. Maelstrom ignores them.
 type Unknown struct {
 	Count int               `json:"count"`
-	Some  []json.RawMessage `json:"some"` // the first few
+	Some  []json.RawMessage `json:"some"` // the first few of these values
 	First *checker.Event    `json:"first"`
 	// Altered is set if Some[0] differs from an added value only in its type, such as "7" and 7. It holds the added
 	// value.
 	Altered json.RawMessage `json:"altered,omitempty"`
 }
 
-// unknownShown bounds the length of Some.
+// unknownShown limits the length of Unknown.Some.
 const unknownShown = 5
 
-// unknown returns the values that no client added, in the order of the reads, or nil.
+// unknown collects the values that reads returned although no client added them, in order of first appearance. It
+// returns nil if there are none.
 func (f *setFold) unknown(h history.History) *Unknown {
 	var s *Unknown
 	for id, at := range f.firstSeen {
@@ -41,7 +42,8 @@ func (f *setFold) unknown(h history.History) *Unknown {
 	return s
 }
 
-// alteredFrom returns the added value that equals value except for its type: 7 for "7", "7" for 7.
+// alteredFrom returns an added value that differs from value only in its JSON type, such as 7 for "7" or "7" for 7. It
+// returns nil if there is none.
 func (f *setFold) alteredFrom(value json.RawMessage) json.RawMessage {
 	for _, id := range f.elements {
 		added := f.values.Value(id)
@@ -52,7 +54,7 @@ func (f *setFold) alteredFrom(value json.RawMessage) json.RawMessage {
 	return nil
 }
 
-// text returns the warning.
+// text formats the finding as a warning for the report.
 func (s *Unknown) text(loc report.Locator) string {
 	text := fmt.Sprintf("Reads returned %s that no client added: %s, first to %s.", report.Plural(s.Count, "value", "values"), examples(s.Some), loc.Operation(s.First))
 	if s.Altered != nil {

@@ -46,10 +46,10 @@ func (s *Results) FailureKind() string {
 	return "values lost"
 }
 
-// StableLatency returns the stable latencies.
+// StableLatency returns the quantiles of the time that values took to reach every node.
 func (s *Results) StableLatency() *checker.Quantiles { return s.StableLatencies }
 
-// ExcessLatency returns the latencies beyond what partitions made inevitable.
+// ExcessLatency returns the quantiles of the delay beyond the minimum that partitions forced.
 func (s *Results) ExcessLatency() *checker.Quantiles { return s.ExcessLatencies }
 
 // WitnessTitle returns a heading and the number of values that were lost, or that only some nodes have.
@@ -101,7 +101,7 @@ func (s *Results) repeatedText() string {
 		report.Plural(len(s.Repeated), "value", "values"), strings.Join(examples, ", "))
 }
 
-// examples formats the first values of a list.
+// examples formats the first few values as a comma-separated list.
 func examples(values []json.RawMessage) string {
 	const examplesMax = 5
 	var all []string
