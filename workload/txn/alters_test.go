@@ -20,7 +20,7 @@ func TestReplyMustRepeatTheWritesThatWereAskedFor(t *testing.T) {
 	}
 }
 
-// A node may answer the reads of a transaction first.
+// A node may list a transaction's reads before its writes in the reply.
 func TestReplyInAnotherOrderIsAcceptedWithARemark(t *testing.T) {
 	const asked = `[["w",9,4],["r",1,null]]`
 	const want = `replied to a transaction with its operations in a different order: operation 1 is ["w", 9, 4] in the request, but ["r", 1, 7] in the reply`

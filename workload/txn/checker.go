@@ -13,16 +13,16 @@ import (
 // Results holds the anomalies in a history that the requested consistency models forbid. Package analysis defines them.
 type Results struct {
 	Valid        checker.Verdict `json:"valid?"`
-	AnomalyTypes []string        `json:"anomaly-types,omitzero"` // sorted
-	Anomalies    json.RawMessage `json:"anomalies,omitzero"`     // up to checker.WitnessesMax findings of each type
+	AnomalyTypes []string        `json:"anomaly-types,omitzero"` // sorted names of the anomalies
+	Anomalies    json.RawMessage `json:"anomalies,omitzero"`     // up to checker.WitnessesMax findings per type
 
-	// Not lists the weakest consistency models that the anomalies violate, AlsoNot the stronger ones.
+	// Not lists the weakest consistency models that the anomalies violate, and AlsoNot lists the stronger ones.
 	Not     []string `json:"not,omitempty"`
 	AlsoNot []string `json:"also-not,omitempty"`
 	asked   []string // the requested models
 
-	// Diverged lists keys with different values on different nodes in the final reads, sorted. Maelstrom does not check
-	// this.
+	// Diverged lists, in sorted order, the keys for which the final reads returned different values on different
+	// nodes. Maelstrom does not check this.
 	Diverged      []Divergence `json:"diverged,omitempty"` // at most checker.WitnessesMax keys
 	DivergedCount int          `json:"diverged-count,omitempty"`
 	// ConvergedKeys counts the keys on which all final reads agree. It is nil if there were no final reads.
@@ -35,32 +35,33 @@ type Results struct {
 	// does not check this.
 	LostWrites int `json:"lost-writes,omitempty"`
 
-	// unwritten describes a read of an unwritten value, if the models allow it.
+	// unwritten describes a read of a value that no transaction wrote. It is set only if the models allow such reads.
 	unwritten string
 	// strictFindings are findings that Maelstrom does not check.
 	strictFindings []string
 
-	// Error is set if Maelstrom's checker failed.
+	// Error holds the error from Maelstrom's checker, if that checker failed.
 	Error json.RawMessage `json:"error,omitempty"`
 }
 
-// Verdict returns Invalid if there is a forbidden anomaly or, in a strict check, a key that did not converge.
+// Verdict returns Invalid if there is a forbidden anomaly or, in a strict check, a problem with the final reads.
 func (t *Results) Verdict() checker.Verdict { return t.Valid }
 
-// Maelstrom's names for an incomplete check.
+// These are the names that Maelstrom reports as anomalies when a check is inconclusive.
 const (
 	unrelatedAnomaly = "empty-transaction-graph"
 	undecidedAnomaly = "cycle-search-timeout"
 )
 
-// Check checks a history of transactions.
+// Check checks a history of transactions on the given kind of data against the consistency models in options. It also
+// compares the final reads, if there are any.
 func Check(h history.History, data analysis.Data, options checker.Options) (*Results, []checker.Witness, error) {
 	models, err := analysis.ParseModels(options.ConsistencyModels)
 	if err != nil {
 		return nil, nil, err
 	}
 	h, finals := checker.SplitFinals(h)
-	if options.Unfinished { // The verdict on the final reads needs all of them.
+	if options.Unfinished { // The final reads can be checked only if all of them were performed.
 		finals = nil
 	}
 	pairs, err := h.Pair()
@@ -127,7 +128,7 @@ func reasonOf(found *analysis.Analysis, kind string) string {
 	return ""
 }
 
-// byType returns the forbidden findings by type.
+// byType groups the forbidden findings by anomaly type, in the layout of Maelstrom's results.
 func byType(found *analysis.Analysis) map[string]any {
 	all := map[string]any{}
 	if len(found.Undecided) > 0 {

@@ -13,7 +13,7 @@ import (
 // Divergence is a key with different values on different nodes after the recovery.
 type Divergence struct {
 	Key    json.RawMessage   `json:"key"`
-	Values []json.RawMessage `json:"values"` // in the order of the reads
+	Values []json.RawMessage `json:"values"` // the distinct values, in the order in which they were read
 	Events []checker.Event   `json:"events"` // the first read of each value
 }
 
@@ -25,7 +25,7 @@ func (t *Results) converge(finals history.History) []checker.Witness {
 	if len(finals) == 0 {
 		return nil
 	}
-	shown := map[string]*Divergence{} // by key
+	shown := map[string]*Divergence{} // the values that were read for each key
 	var unanswered *history.Op
 	for i, op := range finals {
 		switch {
@@ -63,7 +63,8 @@ func (t *Results) converge(finals history.History) []checker.Witness {
 	return witnesses
 }
 
-// missed returns, for each of the first two reads, the last write that it returned and the other read did not.
+// missed compares the first two distinct values that were read. For each one, it returns the last write that the value
+// includes and the other value is missing.
 func (d *Divergence) missed() (all []checker.Missed) {
 	for i, value := range d.Values[:2] {
 		other := d.Values[1-i]
@@ -100,7 +101,7 @@ func show(shown map[string]*Divergence, key, value json.RawMessage, op history.O
 	}
 }
 
-// eachMop calls do for each operation of a transaction.
+// eachMop calls do for each micro-operation (a read or a write) of a transaction.
 func eachMop(txn json.RawMessage, do func(f, key, value json.RawMessage)) {
 	for mops := jsontext.In(txn); mops.Next(); {
 		if f, key, value, ok := history.Mop(mops.Value); ok {

@@ -12,15 +12,15 @@ import (
 // lostWrite is the kind of witness for the keys that [Results.LostWrites] counts.
 const lostWrite = "lost-write"
 
-// lost finds keys whose final value is one that an acknowledged transaction had read and overwritten, which means that
-// its write was lost. Values are unique per key, so no later write can have restored the old value, unless the
-// transaction had read a value that it went on to write itself.
+// lost finds lost writes. A write is lost if an acknowledged transaction read a value and overwrote it, but a final
+// read returned the old value. Values are unique per key, so no later write can have restored the old value. The only
+// exception is a transaction that read a value and then wrote that same value itself.
 func (t *Results) lost(h, finals history.History) (witnesses []checker.Witness) {
 	type final struct {
 		value string
 		read  history.Op
 	}
-	found := map[string][]final{} // by key
+	found := map[string][]final{} // the distinct final values of each key
 	for _, op := range finals {
 		if op.Type != history.OK {
 			continue

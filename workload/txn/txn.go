@@ -18,7 +18,7 @@ import (
 	"eddy/workload/txn/analysis"
 )
 
-// Kinds that validate the "txn" field of a reply, for registers and for lists.
+// Registers and Lists validate the "txn" field of a reply in the register and list workloads, respectively.
 var (
 	Registers = &workload.Kind{Form: `[["r", key, value], ["w", key, value], ...]`, Not: "a list of reads and writes", Admits: isRegisterTxn}
 	Lists     = &workload.Kind{Form: `[["r", key, [...]], ["append", key, element], ...]`, Not: "a list of reads of lists and appends", Admits: isListTxn}
@@ -33,7 +33,7 @@ func New(name, write string, kind *workload.Kind) workload.Workload {
 		Models:       analysis.Models(),
 		KeepsClients: true,
 		Uses:         []string{"key-count", "min-txn-length", "max-txn-length", "max-writes-per-key"},
-		// reads nothing; as in Maelstrom, it only waits for the recovery
+		// The default final phase reads nothing. As in Maelstrom, it only waits for the nodes to recover.
 		Final: func(workload.Generator) workload.Script { return &everyKey{} },
 		NewGenerator: func(s workload.Setting, _ *rand.Rand) workload.Generator {
 			return &generator{pool: workload.NewKeyPool(s.Options), write: write, least: s.Options.MinTxnLength, most: s.Options.MaxTxnLength}
@@ -44,7 +44,7 @@ func New(name, write string, kind *workload.Kind) workload.Workload {
 	}
 }
 
-// generator draws transactions. All lengths between least and most are equally likely.
+// generator produces random transactions. All lengths from least to most are equally likely.
 type generator struct {
 	pool        *workload.KeyPool
 	write       string // name of the write operation
@@ -82,7 +82,7 @@ func ReadEveryKey(of workload.Generator) workload.Script {
 	return &everyKey{keys: of.(*generator).keys}
 }
 
-// everyKey reads the keys below a number, readsMax per transaction.
+// everyKey is a script that reads all keys from 0 to keys-1, at most readsMax of them per transaction.
 type everyKey struct{ next, keys int }
 
 // readsMax limits the number of reads in one final transaction.
@@ -153,7 +153,7 @@ func written(parts mop) string {
 	return fmt.Sprintf("[%s, %s, %s]", parts[0], parts[1], jsontext.Abbreviate(parts[2], 40))
 }
 
-// mop has the name, the key and the value of an operation of a transaction.
+// mop is a micro-operation, which is one read or write in a transaction. It holds the name, the key and the value.
 type mop [3]json.RawMessage
 
 func operations(txn json.RawMessage) (all []mop) {
@@ -161,7 +161,8 @@ func operations(txn json.RawMessage) (all []mop) {
 	return all
 }
 
-// isTxn reports whether a value is a completed transaction.
+// isTxn reports whether value is a well-formed result of a transaction. The function readable validates each value
+// that was read.
 func isTxn(value []byte, write string, readable func(value []byte) bool) bool {
 	if value[0] != '[' {
 		return false

@@ -65,10 +65,10 @@ func (t *Results) afterRecovery() (all []string) {
 // StrictFindings returns the anomalies that Elle does not report, and any problems with the final reads.
 func (t *Results) StrictFindings() []string { return t.strictFindings }
 
-// mopsRunesMax bounds how much of a transaction is shown.
+// mopsRunesMax limits the number of runes shown for a transaction.
 const mopsRunesMax = 240
 
-// FailureKind names the anomalies.
+// FailureKind returns the names of the anomalies or, if there are none, the kind of problem with the final reads.
 func (t *Results) FailureKind() string {
 	switch {
 	case len(t.AnomalyTypes) > 0:

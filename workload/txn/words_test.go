@@ -10,7 +10,8 @@ import (
 	"eddy/workload/txn/analysis"
 )
 
-// Write skew violates repeatable-read, which a user who asked for serializable need not know.
+// The weakest model that write skew violates is repeatable-read. A user who asked for serializable may not know how
+// the two are related, so the reason must name both.
 func TestTheReasonNamesTheModelThatWasAskedFor(t *testing.T) {
 	var h history.History
 	for i, value := range []string{`[["w",1,1],["r",2,null]]`, `[["w",2,1],["r",1,null]]`, `[["w",1,1],["r",2,null]]`, `[["w",2,1],["r",1,null]]`} {
