@@ -77,13 +77,14 @@ type analysis struct {
 	writes   writes
 	edges    edgeList
 	related  bool   // some transaction depends on another, or on a version that it wrote itself
-	own      []edge // registers: transactions that read their own later write
+	own      []edge // for registers, self-loops of transactions that read their own later write
 	findings []Finding
 }
 
 func (a *analysis) find(f Finding) { a.findings = append(a.findings, f) }
 
-// link adds a dependency. As in Elle, a register that only one transaction uses counts as a dependency.
+// link adds a dependency to the graph, unless it is a self-loop. As in Elle, a self-loop on a register still counts as
+// a dependency when deciding whether the history proves anything.
 func (a *analysis) link(e edge) {
 	a.related = a.related || e.from != e.to || a.data == Registers
 	if e.from != e.to {
@@ -139,7 +140,7 @@ func (g *graph) has(k kind) bool {
 	return slices.ContainsFunc(g.edges, func(e edge) bool { return e.kind&k != 0 })
 }
 
-// conclude compares the findings with the models.
+// conclude builds the result of the check, by determining which findings the models forbid.
 func (a *analysis) conclude(models, undecided []string) *Analysis {
 	forbidden := forbiddenBy(models)
 	r := &Analysis{Unrelated: !a.related}
@@ -177,7 +178,8 @@ func (a *analysis) conclude(models, undecided []string) *Analysis {
 	return r
 }
 
-// sorted sorts the findings: those without a cycle, then cycles by form and length.
+// sorted sorts the findings and returns them. Findings without a cycle come first, followed by cycles ordered by form
+// and length.
 func (a *analysis) sorted() []Finding {
 	rank := func(f *Finding) int {
 		return 1 + slices.IndexFunc(forms, func(x form) bool { return x.name == f.Kind })

@@ -36,7 +36,8 @@ const (
 	inRealtime = "-realtime"
 )
 
-// A process runs one operation at a time, so a violation of process order also violates real time.
+// init adds the process and realtime variants of each cycle anomaly to alsoIs. A process runs one operation at a time,
+// so a violation of process order is also a violation of real-time order.
 func init() {
 	plain := map[string][]string{}
 	for _, name := range cycleAnomalies {
@@ -69,7 +70,7 @@ func closure(next func(string) []string, from ...string) map[string]bool {
 	return reached
 }
 
-// implied returns the anomalies and all more general ones.
+// implied returns the given anomalies together with all the more general anomalies that they imply.
 func implied(anomalies ...string) map[string]bool {
 	return closure(func(name string) []string { return alsoIs[name] }, anomalies...)
 }
@@ -108,7 +109,8 @@ func asksForProcess(names []string) bool {
 	})
 }
 
-// ruledOut returns the models that the anomalies violate: the weakest, and those that include them. Both are sorted.
+// ruledOut returns the models that the anomalies violate, split into the weakest such models and the stronger ones
+// that include them. Both lists are sorted.
 func ruledOut(anomalies []string) (weakest, stronger []string) {
 	found := implied(anomalies...)
 	broken := map[string]bool{}

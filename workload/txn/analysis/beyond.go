@@ -96,7 +96,7 @@ func (a *analysis) furtherEdges(models []string) (more edgeList) {
 				more.add(edge{from: writer, to: int32(t), kind: wr, before: m.value, after: m.value})
 			}
 			if a.txns[writer].outcome != history.OK {
-				continue // its end is unknown, so it precedes no write
+				continue // the writer's end time is unknown, so no write is known to follow it
 			}
 			replaced := func(v int32, by kind) {
 				if next := a.writes.by[v]; next != int32(t) && next != writer {
@@ -109,8 +109,8 @@ func (a *analysis) furtherEdges(models []string) (more edgeList) {
 			})
 			later = later[from:]
 			if realtimeAsked {
-				// Writes that began after the read ended already follow it, and a write that began after another had
-				// completed already follows that one.
+				// Two kinds of write need no edge, because real-time order already implies one: writes that began
+				// after the reader completed, and writes that began after another of these writes had completed.
 				end := reader.completed
 				for _, v := range later {
 					next := &a.txns[a.writes.by[v]]

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 )
 
-// PartsOf returns the three parts of a micro-operation, and false if it is not a list of three values.
+// PartsOf returns the three parts of a micro-operation. It returns ok = false if mop is not a list of three values.
 //
 // Deprecated: Use encoding/json.
 func PartsOf(mop json.RawMessage) (f, key, value json.RawMessage, ok bool) {

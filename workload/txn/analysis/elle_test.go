@@ -20,9 +20,9 @@ type elleCase struct {
 	Verdicts map[string][3]json.RawMessage
 }
 
-// elleCases reads testdata/elle.edn.gz: transactions of one to four operations on one to three keys, some of them
-// failed or of unknown outcome, in databases that show stale, torn, aborted, repeated, reordered values, null or
-// nothing.
+// elleCases reads the cases in testdata/elle.edn.gz. Their transactions have one to four operations on one to three
+// keys, and some fail or have an unknown outcome. The simulated databases return stale, torn, aborted, repeated or
+// reordered values, null, or nothing.
 func elleCases(t *testing.T) []elleCase {
 	t.Helper()
 	file, err := os.Open("testdata/elle.edn.gz")

@@ -21,10 +21,10 @@ type Finding struct {
 	Transactions []Transaction
 	// Because explains the anomaly. For a cycle, it has one sentence for each dependency.
 	Because []string
-	// Missed is a write that one of the transactions should have seen, nil if there is none.
+	// Missed is a write that one of the transactions should have seen, or nil if there is none.
 	Missed *Missed
 
-	strictOnly bool    // Elle does not report it
+	strictOnly bool    // Elle does not report this anomaly
 	ops        []int32 // indexes of the transactions
 	steps      []edge  // the edges, if the anomaly is a cycle
 	reason     string  // the explanation, if the anomaly is not a cycle
@@ -32,8 +32,8 @@ type Finding struct {
 	mop        *mop
 	version    int32
 	list       []int32
-	expected   string // JSON
-	state      string // JSON
+	expected   string // the value that the read should have returned, as JSON
+	state      string // the value that was read, as JSON
 	data       []byte // the JSON encoding of the whole finding
 }
 
@@ -44,7 +44,7 @@ type Transaction struct {
 	Outcome history.Type
 	Began   time.Duration // Began and Ended are relative to the start of the run
 	Ended   time.Duration
-	Value   json.RawMessage // its operations
+	Value   json.RawMessage // the transaction's reads and writes
 }
 
 // Missed is a write that another transaction did not see.
@@ -78,7 +78,7 @@ func (a *analysis) cycleFinding(name string, cycle []edge, component []int32) Fi
 	return f
 }
 
-// complete sets the exported fields and the JSON of a finding.
+// complete fills in the exported fields and the JSON encoding of a finding.
 func (a *analysis) complete(f *Finding) {
 	for _, t := range f.ops[:min(len(f.ops), partiesMax)] {
 		of := &a.txns[t]
@@ -119,7 +119,7 @@ func (a *analysis) missed(f *Finding) *Missed {
 	return m
 }
 
-// because explains why a transaction of a cycle precedes the next.
+// because returns a sentence that explains why transaction i of a cycle must precede the next one.
 func (a *analysis) because(f *Finding, i int) string {
 	e := &f.steps[i]
 	from, to := fmt.Sprintf("T%d", i+1), fmt.Sprintf("T%d", (i+1)%len(f.steps)+1)

@@ -30,13 +30,13 @@ func (k kind) String() string {
 	return "realtime"
 }
 
-// edge records that transaction to depends on transaction from. The versions before and after prove it; for wr, after
-// is the version that was read.
+// edge records that the transaction to depends on the transaction from. The fields before and after are the two
+// versions of a key that prove the dependency. In a wr edge, after is the version that was read.
 type edge struct {
 	from, to      int32
 	before, after int32
 	kind          kind
-	by            kind // the order of transactions that proves an rw dependency, 0 if reads and writes do
+	by            kind // process or realtime if an rw edge was inferred from that order; otherwise 0
 }
 
 // graph is a directed graph on the vertices 0 to n-1. The edges out of vertex v are edges[start[v]:start[v+1]].
@@ -81,15 +81,16 @@ func (g *graph) size() int { return len(g.start) - 1 }
 
 func (g *graph) out(v int32) []edge { return g.edges[g.start[v]:g.start[v+1]] }
 
-// walk restricts which edges may follow each other. It has two nodes for each vertex v: 2v for v itself, and 2v+1 for v
-// reached by an rw edge. The second is used only if rw edges must not be adjacent.
+// walk is a view of a graph that restricts which edges may follow each other. It has two nodes for each vertex v: node
+// 2v stands for v itself, and node 2v+1 for v when it was reached by an rw edge. The second node is used only if rw
+// edges must not be adjacent.
 type walk struct {
 	*graph
 	allowed     kind
 	nonadjacent bool
 }
 
-// step returns the node that edge e leads to, if it is allowed at a node.
+// step returns the node that edge e leads to, and reports whether the walk may take e from the given node.
 func (w walk) step(node int32, e *edge) (to int32, allowed bool) {
 	if e.kind&w.allowed == 0 {
 		return 0, false
@@ -182,8 +183,8 @@ func (a arcs) components() (of []int32, sizes []int32) {
 	return of, sizes
 }
 
-// cyclic returns the components that have more than one node, outside of which there can be no cycle. The nodes of each
-// component are sorted, and the components are ordered by their first node.
+// cyclic returns the strongly connected components that have more than one node. Every cycle lies within one of them.
+// The nodes of each component are sorted, and the components are ordered by their first node.
 func (a arcs) cyclic() [][]int32 {
 	of, sizes := a.components()
 	at := slices.Repeat([]int32{none}, len(sizes))
@@ -213,7 +214,7 @@ func (l *edgeList) add(e edge) {
 	(*l)[last] = append((*l)[last], e)
 }
 
-// arcs returns the edges of the vertices 0 to n-1 without their kinds.
+// arcs converts the edges to an unlabelled graph on the vertices 0 to n-1.
 func (l edgeList) arcs(n int) arcs {
 	return arcsOf(n, func(yield func(from, to int32) bool) {
 		for _, part := range l {
@@ -226,8 +227,8 @@ func (l edgeList) arcs(n int) arcs {
 	})
 }
 
-// within returns the subgraph induced by each of the disjoint sets of the vertices 0 to n-1. The vertices of each
-// subgraph are renumbered from 0, in order.
+// within returns the subgraph induced by each set. The sets must be disjoint subsets of the vertices 0 to n-1. The
+// vertices of each subgraph are renumbered from 0, in order.
 func (l edgeList) within(sets [][]int32, n int) []*graph {
 	if len(sets) == 0 {
 		return nil

@@ -51,7 +51,8 @@ func ms(t *testing.T, text string) time.Duration {
 	return d
 }
 
-// anomaly is a history and the anomalies in it, whichever model is asked for.
+// anomaly is a test case: a history, the model to check, and all anomalies that the check must find, including those
+// that the model allows.
 type anomaly struct {
 	name  string
 	model string
@@ -225,7 +226,8 @@ func TestModelsForbidWhatTheyAreKnownToForbid(t *testing.T) {
 	}
 }
 
-// A cycle in the order of processes is no cycle in real time that strong-read-uncommitted forbids.
+// This history has a cycle in process order, which strong-session-serializable forbids and strong-read-uncommitted
+// allows. Requesting both models must not hide the cycle.
 func TestTwoModelsFindWhatEachOfThemFinds(t *testing.T) {
 	h := runOf(t, `0 1 ok 0 [["w",1,1]]`, `2 3 ok 1 [["r",1,1],["w",1,2]]`, `4 5 ok 1 [["r",1,1]]`)
 	for _, models := range [][]string{{"strong-session-serializable"}, {"strong-session-serializable", "strong-read-uncommitted"}, {"strong-read-uncommitted", "strong-session-serializable"}} {

@@ -7,8 +7,9 @@ import (
 	"eddy/workload/history"
 )
 
-// lists finds the anomalies and dependencies of lists. A list shows the order of its elements, so the longest list read
-// from a key gives the order of the key, and all others must be prefixes of it.
+// lists finds the anomalies and dependencies in a history of list appends. Reading a list reveals the order of its
+// elements, so the longest list read from a key gives that key's version order. Every other list read from the key
+// must be a prefix of it.
 func (a *analysis) lists() {
 	known, appended := newMarks[listState](len(a.names.Texts)), newMarks[bool](len(a.versions))
 	for t := range a.txns {
@@ -27,18 +28,19 @@ func (a *analysis) lists() {
 	a.listEdges(order)
 }
 
-// listState is a transaction's knowledge of a list, from its own reads and appends.
+// listState holds what a transaction can infer about a list from its own reads and appends.
 type listState struct {
 	any   bool
 	list  []int32
-	own   bool // list was copied, so appending to it changes no read
+	own   bool // list is a private copy, so it is safe to append to it
 	whole bool // the whole list is known; otherwise only its end is
 	empty bool // the last operation read an empty list that was not null
 	null  bool // the last operation read null
 }
 
-// listInternal finds internal anomalies: reads that contradict the transaction's earlier reads and appends. As in Elle,
-// null differs from an empty list, and reads after a read of null count only with strict.
+// listInternal finds internal anomalies, which are reads that contradict the transaction's earlier reads and appends.
+// As in Elle, null differs from an empty list. A read that contradicts an earlier read of null counts only in a strict
+// check.
 func (a *analysis) listInternal(t int32, expected *marks[listState]) {
 	for i := range a.txns[t].mops {
 		m := &a.txns[t].mops[i]
@@ -78,7 +80,7 @@ func (a *analysis) shown(m *mop) string {
 
 // futureRead finds reads of an element that the transaction itself appends later.
 func (a *analysis) futureRead(t int32, appended *marks[bool]) {
-	var early map[int32]*mop // the first read of each element that was not appended yet
+	var early map[int32]*mop // the first read of each element that the transaction has yet to append
 	for i := range a.txns[t].mops {
 		m := &a.txns[t].mops[i]
 		if !m.read {
@@ -102,7 +104,7 @@ func (a *analysis) futureRead(t int32, appended *marks[bool]) {
 	}
 }
 
-// duplicateElements finds lists with a duplicate element.
+// duplicateElements finds reads by transaction t that returned the same element more than once.
 func (a *analysis) duplicateElements(t int32) {
 	for i := range a.txns[t].mops {
 		m := &a.txns[t].mops[i]
@@ -157,12 +159,12 @@ func (a *analysis) incompatibleOrders(reads [][]listRead) {
 
 // listOrders holds the observed order of the elements of each key.
 type listOrders struct {
-	elements [][]int32 // by key
+	elements [][]int32 // the elements of each key, in order
 	place    []int32   // each version's index in elements, or none
 }
 
-// listOrders takes the order of each key from the longest list read. If a key was never read but has a single append,
-// its order is that append.
+// listOrders derives the order of each key's elements from the longest list that was read. If a key was never read but
+// has a single append, its order consists of that element.
 func (a *analysis) listOrders(reads [][]listRead) *listOrders {
 	o := &listOrders{elements: make([][]int32, len(a.names.Texts)), place: slices.Repeat([]int32{none}, len(a.versions))}
 	appends := make([][]int32, len(a.names.Texts))
@@ -188,7 +190,7 @@ func (a *analysis) listOrders(reads [][]listRead) *listOrders {
 	return o
 }
 
-// dirtyUpdates finds committed appends after aborted ones.
+// dirtyUpdates finds committed appends that follow an element appended by a failed transaction.
 func (a *analysis) dirtyUpdates(orders *listOrders) {
 	for key, elements := range orders.elements {
 		aborted := none
@@ -214,7 +216,7 @@ func (a *analysis) dirtyUpdates(orders *listOrders) {
 // listEdges adds the dependencies between list transactions. An element that was never read follows all elements that
 // were.
 func (a *analysis) listEdges(orders *listOrders) {
-	readers := make([][]int32, len(a.versions)) // by the last element they saw
+	readers := make([][]int32, len(a.versions)) // for each version, the transactions whose read ended with it
 	untouched := make([][]int32, len(a.names.Texts))
 	for t := range a.txns {
 		for i := range a.txns[t].mops {

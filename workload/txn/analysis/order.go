@@ -9,7 +9,7 @@ import (
 // order holds the dependencies that follow from when transactions ran.
 type order struct {
 	edges   edgeList
-	related bool // there is at least one such dependency
+	related bool // at least one transaction is ordered after another
 }
 
 // realtimeOrder returns the realtime dependencies. Their total number is quadratic, so it returns only the transitive
@@ -37,7 +37,7 @@ func realtimeOrder(h history.History, txns []transaction) (o order) {
 			continue
 		}
 		if txns[t].outcome != history.OK {
-			continue // its end is unknown
+			continue // the time at which it ended is unknown
 		}
 		for _, earlier := range before[t] {
 			over[earlier] = t
@@ -54,7 +54,8 @@ func realtimeOrder(h history.History, txns []transaction) (o order) {
 	return o
 }
 
-// processOrder returns the process dependencies.
+// processOrder returns the process dependencies, which link each committed transaction to the next one of the same
+// process.
 func processOrder(txns []transaction) (o order) {
 	last := map[int]int32{}
 	for t := range txns {
@@ -71,7 +72,8 @@ func processOrder(txns []transaction) (o order) {
 	return o
 }
 
-// events returns the transaction of each entry of the history, or none if the transaction failed.
+// events maps each of the n positions in a history to the transaction that is invoked or completed there. All other
+// positions, including those of failed transactions, map to none.
 func events(n int, txns []transaction) []int32 {
 	at := slices.Repeat([]int32{none}, n)
 	for t := range txns {

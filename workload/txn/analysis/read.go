@@ -13,7 +13,7 @@ import (
 // Data is the kind of data that the transactions of a history operate on.
 type Data uint8
 
-// The kinds of data.
+// These are the kinds of data that [Check] supports.
 const (
 	Registers Data = iota + 1 // "w" replaces a key's value
 	Lists                     // "append" adds to the end of a key's list
@@ -27,25 +27,25 @@ func (d Data) writeName() string {
 	return "w"
 }
 
-// transaction is a transaction of a history.
+// transaction is the parsed form of one transaction in a history.
 type transaction struct {
-	op        *history.Op // its completion; its invocation if it never completed
+	op        *history.Op // the completion, or the invocation if it never completed
 	outcome   history.Type
 	began     time.Duration
 	invoked   int // position of the invocation in the history
-	completed int // position of the completion, -1 if there is none
+	completed int // position of the completion, or -1 if there is none
 	mops      []mop
 }
 
 // happened reports whether the transaction may have taken effect.
 func (t *transaction) happened() bool { return t.outcome != history.Fail }
 
-// mop is one read or write of a transaction.
+// mop is a micro-operation, which is one read or write in a transaction.
 type mop struct {
 	read  bool
 	known bool    // for a read, whether its result is known
 	null  bool    // a read returned null rather than an empty list
-	key   int32   // see values
+	key   int32   // key number; see the type values
 	value int32   // the version written, or read from a register; initial if there is none
 	list  []int32 // the versions that a read of a list returned
 }
@@ -64,15 +64,16 @@ func (m *mop) last(d Data) int32 {
 // initial is the version of a key before the first write.
 const initial = int32(-1)
 
-// values assigns numbers to keys and to versions. A version is one value of one key. Equality is by canonical form.
+// values assigns numbers to keys and to versions. A version is one value of one key. Keys and values are compared by
+// their canonical form.
 type values struct {
 	names    checker.Interner // the keys
 	texts    checker.Interner // the values of all keys
 	versions []version
 
-	// dense and others map a key and a text to a version number, and are needed only while the history is read. dense
-	// holds the number plus 1, or 0 if there is none. others is used where dense would take much more space than the
-	// key has versions.
+	// dense and others map a key and a value to a version number. They are needed only while the history is parsed. An
+	// entry in dense holds the version number plus 1, or 0 if there is none. The map others holds the versions that
+	// would make a key's slice in dense much longer than its number of versions.
 	dense  [][]int32
 	others map[version]int32
 }
@@ -206,7 +207,7 @@ func (r *reader) mop(raw json.RawMessage, ok bool) (mop, error) {
 		return mop{}, fmt.Errorf(`%.60s is neither a read nor a write: expected ["r",key,value] or [%q,key,value]`, raw, r.data.writeName())
 	}
 	m := mop{key: r.key(key), value: initial}
-	switch f := strings.Replace(string(name), `":`, `"`, 1); { // a keyword, printed as a string
+	switch f := strings.Replace(string(name), `":`, `"`, 1); { // keywords may keep their colon
 	case f == `"r"`:
 		m.read, m.known = true, ok
 		return m, r.result(&m, value)

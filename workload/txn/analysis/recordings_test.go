@@ -8,7 +8,7 @@ import (
 	"eddy/workload/history"
 )
 
-// recorded is what the real Maelstrom, with Elle 0.2.2, concluded from a history.
+// recorded holds the results that the real Maelstrom, with Elle 0.2.2, produced for a history.
 type recorded struct {
 	Valid   bool     `json:"valid?"`
 	Types   []string `json:"anomaly-types"`
@@ -36,7 +36,7 @@ func judgeRecording(t *testing.T, name string, data Data, strict bool, models ..
 	return theirs.Workload, judge(t, h, data, strict, models...)
 }
 
-// analyse looks for everything, also for what Elle does not report.
+// analyse runs a strict check, which also finds the anomalies that Elle does not report.
 func analyse(t *testing.T, h history.History, data Data, models ...string) *Analysis {
 	t.Helper()
 	return judge(t, h, data, true, models...)

@@ -7,11 +7,13 @@ import (
 	"eddy/workload/history"
 )
 
-// registers finds the anomalies and dependencies of registers. Only external reads and writes matter to other
-// transactions: the first read of a key before any write, and the last write.
+// registers finds the anomalies and dependencies in a history of register operations. Only a transaction's external
+// reads and writes matter to other transactions. These are its first read of a key before any write, and its last
+// write to the key.
 //
-// The order of a register's values follows from two rules: the initial state, null, precedes all; and if a transaction
-// reads a key and then writes it, its value follows the one it read (writes follow reads).
+// The order of a register's values follows from two rules. First, the initial state, null, precedes every value.
+// Second, if a transaction reads a key and then writes it, the written value follows the value that was read (writes
+// follow reads).
 func (a *analysis) registers() {
 	known := newMarks[registerState](len(a.names.Texts))
 	for t := range a.txns {
@@ -26,8 +28,8 @@ func (a *analysis) registers() {
 	a.cyclicVersions(follows)
 	for v := range a.versions {
 		writer := a.writes.by[v]
-		// A version that was read has readers even if it was never committed or written, and its overwriter comes after
-		// them.
+		// A version can have readers even if it was never committed or written. The transaction that overwrote it
+		// still comes after those readers.
 		committed := writer != none && a.txns[writer].outcome == history.OK && !a.writes.intermediate[v]
 		for _, reader := range x.readers[v] {
 			if committed {
@@ -76,8 +78,8 @@ func (a *analysis) registerInternal(t int32, expected *marks[registerState]) {
 	}
 }
 
-// ownReads finds transactions that read a value before they write it themselves. Elle has no name for this in
-// registers, but finds a cycle if there are other readers.
+// ownReads finds transactions that read a value before they write it themselves. Elle has no name for this anomaly in
+// registers, but it finds a cycle if the value has other readers.
 func (a *analysis) ownReads(x *externals) {
 	for v, readers := range x.readers {
 		for _, t := range readers {
@@ -96,7 +98,7 @@ func (a *analysis) ownReads(x *externals) {
 type externals struct {
 	readers   [][]int32 // for each version, the transactions that read it
 	untouched [][]int32 // for each key, the transactions that read it as unwritten
-	written   [][]int32 // for each key, its versions
+	written   [][]int32 // for each key, the versions that were written
 	updates   [][2]int32
 }
 

@@ -2,7 +2,7 @@ package analysis
 
 import "slices"
 
-// form defines a kind of cycle by its edges.
+// form defines a kind of cycle, such as G0 or G1c, by the kinds of edge that it consists of.
 type form struct {
 	name  string
 	deps  kind // kinds of edge that may occur any number of times
@@ -16,12 +16,13 @@ type rwRule uint8
 
 const (
 	noRW          rwRule = iota
-	oneRW                // exactly one
-	nonadjacentRW        // several, no two of them adjacent
-	adjacentRW           // several, at least two of them adjacent
+	oneRW                // exactly one rw edge
+	nonadjacentRW        // several rw edges, no two of them adjacent
+	adjacentRW           // several rw edges, at least two of them adjacent
 )
 
-// forms lists the kinds of cycles, worst first, each before its variants.
+// forms lists the kinds of cycle from most to least severe. The plain kinds come first, followed by their process and
+// realtime variants.
 var forms = func() []form {
 	plain := []form{
 		{name: "G0", deps: ww, first: ww},
@@ -53,7 +54,7 @@ type search struct {
 	*graph
 	form
 	walk  walk
-	deps  []int32 // components without rw, for forms with one rw; else nil
+	deps  []int32 // components of the graph without its rw edges; nil unless rws is oneRW
 	steps int     // number of edges examined
 	best  []edge  // the shortest cycle so far
 
@@ -66,10 +67,10 @@ type search struct {
 
 // A search state is a vertex plus these flags, which record the parts of the form that the path has satisfied.
 const (
-	hasNeeded   = 1 << iota // the edge that the form needs was taken
+	hasNeeded   = 1 << iota // the path includes an edge of the kind form.needs
 	afterRW                 // the last edge was rw
 	severalRW               // at least two rw edges were taken
-	afterNeeded             // the last edge was one that the form needs
+	afterNeeded             // the last edge was of the kind form.needs
 	stateCount  = 1 << iota
 )
 
@@ -115,14 +116,15 @@ func (f form) least() int {
 	return 2
 }
 
-// leadsBack returns false if there is no path without rw from one vertex to another, and the form allows no further rw.
-// Components are numbered against the direction of edges.
+// leadsBack prunes the search for forms that allow only one rw edge. It returns false if the vertex to is certainly
+// unreachable from the vertex from without another rw edge. This relies on the components being numbered in reverse
+// topological order.
 func (s *search) leadsBack(from, to int32) bool {
 	return s.deps == nil || s.deps[2*from] >= s.deps[2*to]
 }
 
-// begin searches breadth first for a path from the end of an edge back to its start that forms a shorter cycle than the
-// best so far.
+// begin runs a breadth-first search for a cycle that starts with the edge first and is shorter than the best cycle so
+// far.
 func (s *search) begin(first int32) {
 	home := s.edges[first].from
 	flags := int32(0)
@@ -137,7 +139,7 @@ func (s *search) begin(first int32) {
 	s.reach(state, first, none, 1)
 	layer := []int32{state}
 	for length := 2; len(layer) > 0 && s.steps <= stepsMax && (s.best == nil || length <= len(s.best)); length++ {
-		// Follow the edges that add no length first, or the paths would not be the shortest.
+		// Follow the zero-length edges first. Otherwise the paths found would not be the shortest.
 		for i := 0; i < len(layer); i++ {
 			var found bool
 			if layer, found = s.extend(layer, layer[i], home, length, true); found {
@@ -190,14 +192,16 @@ func (s *search) extend(to []int32, state, home int32, length int, free bool) (r
 	return to, false
 }
 
-// free reports whether an edge only continues the one before it.
+// free reports whether e adds nothing to the length of a path, because it continues a run of process or realtime
+// edges.
 func (s *search) free(flags int32, e *edge) bool { return flags&afterNeeded != 0 && e.kind == s.needs }
 
 func (s *search) reach(state, by, previous int32, length int) {
 	s.seen[state], s.by[state], s.previous[state], s.length[state] = s.stamp, by, previous, int32(length)
 }
 
-// mayTake reports whether the form allows an edge next, for a path of this length.
+// mayTake reports whether the form allows e as the next edge of a path. The argument length is the length of the path
+// including e.
 func (s *search) mayTake(e *edge, flags int32, length int) bool {
 	switch {
 	case e.kind&s.walk.allowed == 0:
@@ -212,7 +216,7 @@ func (s *search) mayTake(e *edge, flags int32, length int) bool {
 	return true
 }
 
-// taken returns the flags after an edge.
+// taken returns the flags of a path after it has been extended by e.
 func (s *search) taken(flags int32, e *edge) int32 {
 	flags &^= afterNeeded
 	if e.kind&s.needs != 0 {
@@ -228,7 +232,7 @@ func (s *search) taken(flags int32, e *edge) int32 {
 	return flags
 }
 
-// complete reports whether a path back to the start is a cycle of the form.
+// complete reports whether a path that has returned to its start with the given flags is a cycle of the required form.
 func (s *search) complete(flags int32) bool {
 	if s.needs != 0 && flags&hasNeeded == 0 {
 		return false
@@ -236,8 +240,8 @@ func (s *search) complete(flags int32) bool {
 	return s.rws != nonadjacentRW || flags&(afterRW|severalRW) == severalRW
 }
 
-// keep records the path that ends with the edge last out of state as the best cycle. A path that visits a vertex twice
-// is ignored, because it consists of several cycles, each of which is found under its own name.
+// keep records a new best cycle, which consists of the path to state followed by the edge last. A path that visits a
+// vertex twice is ignored, because it consists of several cycles, each of which is found under its own name.
 func (s *search) keep(state, last int32) {
 	way := []int32{last}
 	for ; state != none; state = s.previous[state] {

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// randomGraph draws edges among a few vertices. Real time does not run in cycles.
+// randomGraph returns a small graph with random edges. The realtime edges never form a cycle by themselves.
 func randomGraph(rng *rand.Rand) *graph {
 	n := 2 + rng.IntN(5)
 	var edges []edge
@@ -22,7 +22,7 @@ func randomGraph(rng *rand.Rand) *graph {
 	return newGraph(n, edges)
 }
 
-// closed adds the transitive closure of the realtime edges.
+// closed returns a copy of g that also has the transitive closure of its realtime edges.
 func closed(g *graph) *graph {
 	n := int32(g.size())
 	before := make([][]bool, n)
@@ -52,7 +52,7 @@ func closed(g *graph) *graph {
 	return newGraph(int(n), edges)
 }
 
-// circlesOf returns the length of the shortest cycle of each form, by looking at every cycle there is.
+// circlesOf returns the length of the shortest cycle of each form, which it finds by enumerating all cycles.
 func circlesOf(g *graph) map[string]int {
 	shortest := map[string]int{}
 	var way []edge

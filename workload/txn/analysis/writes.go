@@ -10,8 +10,8 @@ import (
 
 // writes records the writer of each version.
 type writes struct {
-	by           []int32 // the transaction, or none
-	intermediate []bool  // the writer overwrote it itself
+	by           []int32 // for each version, the transaction that wrote it, or none
+	intermediate []bool  // for each version, whether the same transaction overwrote it
 }
 
 const none = int32(-1)
@@ -88,7 +88,7 @@ func (a *analysis) eachSeen(m *mop, do func(version int32) bool) {
 	}
 }
 
-// seen is a key and the state in which a transaction read it.
+// seen identifies a key and the value that a transaction read from it.
 type seen struct {
 	key   int32
 	state string
@@ -99,7 +99,7 @@ type seen struct {
 func (a *analysis) lostUpdates() {
 	type firstRead struct {
 		read    *mop // the transaction's first read of the key
-		updated bool // it wrote the key after that
+		updated bool // the transaction wrote the key after that read
 	}
 	reads := newMarks[firstRead](len(a.names.Texts))
 	updates := map[seen][]int32{}
