@@ -41,12 +41,12 @@ type Results struct {
 	AttemptedCount    int                    `json:"attempted-count"`
 	AcknowledgedCount int                    `json:"acknowledged-count"`
 	DuplicatedCount   int                    `json:"duplicated-count"`
-	Duplicated        checker.Multiplicities `json:"duplicated"` // the most frequent duplicates, at most DuplicatedMax
+	Duplicated        checker.Multiplicities `json:"duplicated"` // at most DuplicatedMax of the most frequent
 
 	// Range holds the lowest and the highest ID according to [history.Compare], or nulls if there are no IDs.
 	Range [2]json.RawMessage `json:"range"`
 
-	// Error is set if Maelstrom's checker failed.
+	// Error holds the error from Maelstrom's checker, if that checker failed.
 	Error json.RawMessage `json:"error,omitempty"`
 }
 
@@ -90,7 +90,8 @@ func check(h history.History, _ history.Pairing, _ checker.Options) (checker.Wor
 	return u, duplicateWitnesses(h, repeated), nil
 }
 
-// mostFrequent returns the duplicates that Jepsen lists, sorted by value.
+// mostFrequent returns the DuplicatedMax most frequent duplicates, sorted by value. It selects the same ones as
+// Jepsen.
 func mostFrequent(all checker.Multiplicities) checker.Multiplicities {
 	all.Sort()
 	slices.SortStableFunc(all, func(a, b checker.Multiplicity) int { return a.Times - b.Times })
@@ -100,7 +101,7 @@ func mostFrequent(all checker.Multiplicities) checker.Multiplicities {
 	return top
 }
 
-// rangeOf returns the lowest and the highest of canonical values, ignoring null.
+// rangeOf returns the lowest and the highest of the given values, which must be in canonical form. It ignores null.
 func rangeOf(texts []string) [2]json.RawMessage {
 	low, high := "null", "null"
 	for _, text := range texts {
