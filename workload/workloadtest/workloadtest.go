@@ -56,7 +56,7 @@ func Texts(values []json.RawMessage) string {
 
 // Recording is one run of the real Maelstrom, with its history and the results of its checkers.
 type Recording struct {
-	Name     string // such as broadcast/lost
+	Name     string // workload and case, such as "broadcast/lost"
 	Workload string
 	History  history.History
 	Results  json.RawMessage
