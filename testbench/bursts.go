@@ -12,11 +12,12 @@ import (
 	"eddy/testbench/cluster"
 )
 
-// This file holds the test bench's part of [Options.Stalls]: the option's default, and the bursts of requests. The
-// simulator stalls the actors; see package stalls.
+// This file implements the test bench's part of [Options.Stalls]: the option's default value and the bursts of
+// requests. The stalls themselves are injected by the simulator; see package stalls.
 
-// DefaultStalls returns the value that eddy sim and package simtest give to [Options.Stalls] if the user gives none. It
-// is "off" if the options measure or assert timing, or script the run, and otherwise "on".
+// DefaultStalls returns the value that eddy sim and package simtest use for [Options.Stalls] if the user does not
+// set it. The value is "off" if the options measure or check timing, script the run, or run an external program,
+// and "on" otherwise.
 func (o *Options) DefaultStalls() string {
 	d := Defaults(o.Workloads)
 	timed := o.Availability != "" || o.Jitter > 0 || o.ServiceTime > 0 || o.ClientTimeout != d.ClientTimeout || o.Recovery < d.Recovery ||
@@ -33,7 +34,7 @@ func (o *Options) stallPlan() stalls.Plan {
 	return plan
 }
 
-// checkStalls returns an error if [Options.Stalls] is malformed, or does not fit the other options.
+// checkStalls returns an error if [Options.Stalls] is malformed or conflicts with the other options.
 func (o *Options) checkStalls() error {
 	plan, err := stalls.Parse(o.Stalls, o.Seed)
 	switch {
@@ -47,11 +48,11 @@ func (o *Options) checkStalls() error {
 	return nil
 }
 
-// maxBurstClients limits the clients that bursts add to a large cluster.
+// maxBurstClients limits the number of clients that bursts add to a large cluster.
 const maxBurstClients = 400
 
-// clients returns the layout of the run. A client has only one request at a time, so if each node has only one, bursts
-// get more.
+// clients returns the layout of the run's nodes and clients. A client has only one request in flight at a time, so
+// a run with bursts gets extra clients if it would otherwise have only one per node.
 func (o *Options) clients() cluster.Layout {
 	layout := o.layout()
 	if burst := o.stallPlan().Burst; burst > 0 && o.Concurrency == "1n" {
@@ -62,9 +63,9 @@ func (o *Options) clients() cluster.Layout {
 
 // burster groups operations into bursts, without changing their mean rate.
 type burster struct {
-	largest int // 0 if the run has no bursts
-	left    int // operations that are still to start in the current burst
-	size    int // operations in the current burst
+	largest int // maximum size of a burst; 0 if the run has no bursts
+	left    int // number of operations in the current burst that have not started
+	size    int // number of operations in the current burst
 	spreads bool
 }
 
@@ -76,8 +77,9 @@ func newBurster(o *Options) burster {
 	return burster{largest: largest}
 }
 
-// next is called when an operation starts, and returns by how many mean intervals the next one follows it. One group in
-// three is a burst. In two of three bursts, all operations go to the same node while it has a free client.
+// next is called when an operation starts. It returns the delay until the next operation, as a multiple of the mean
+// interval. One group of operations in three is a burst. In two bursts out of three, all operations go to the same
+// node for as long as that node has a free client.
 func (b *burster) next(rng *rand.Rand) (intervals time.Duration, sameNode bool) {
 	if b.largest == 0 {
 		return 1, false
@@ -97,7 +99,7 @@ func (b *burster) next(rng *rand.Rand) (intervals time.Duration, sameNode bool) 
 // LongestStall returns the longest random stall that leaves a correct node time to reply to its client.
 func (c *Conductor) LongestStall() time.Duration { return c.cluster.Silence.Timeout / 5 }
 
-// StallsFor returns for how much longer actors may be stalled. Like faults, stalls end with the operations.
+// StallsFor returns how much longer actors may be stalled. Like faults, stalls stop at the end of the main phase.
 func (c *Conductor) StallsFor() time.Duration {
 	switch {
 	case c.phase < phaseMain:
@@ -108,8 +110,8 @@ func (c *Conductor) StallsFor() time.Duration {
 	return 0
 }
 
-// Stalled tells the conductor that an actor is stalled from now on. A stall that could contribute to a timeout counts
-// as a fault, so that the node is not blamed for it.
+// Stalled reports that an actor has just been stalled for the duration d. A stall that could contribute to a
+// timeout counts as a fault, so that the node is not blamed for the timeout.
 func (c *Conductor) Stalled(d time.Duration) {
 	if d >= c.LongestStall()/10 {
 		c.cluster.Silence.Disturbed(c.clock.Now() + d)

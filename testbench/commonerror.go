@@ -1,14 +1,14 @@
 package testbench
 
-// CommonError is the error reply that most of the unsuccessful operations of a run got.
+// CommonError is the error reply that most of a run's unsuccessful operations received.
 type CommonError struct {
-	Text string `json:"text"` // its row of [Run.Errors]
+	Text string `json:"text"` // the error's row in [Run.Errors]
 	// Persistent is set if neither faults nor chance account for the error, so that a longer run is unlikely to help.
 	Persistent bool `json:"persistent,omitempty"`
 }
 
-// The numbers of equal errors that are too many for chance. Most compare-and-sets of random values fail, so that error
-// needs more.
+// These are the numbers of identical errors that can no longer be attributed to chance. Most compare-and-set
+// operations with random values fail, so the threshold for that error is higher.
 const (
 	persistentErrorsMin = 10
 	persistentCASesMin  = 50
@@ -20,7 +20,7 @@ func (c *Conductor) commonError() CommonError {
 		return CommonError{}
 	}
 	switch name {
-	case "temporarily-unavailable", "timeout": // These are the proper replies during a fault.
+	case "temporarily-unavailable", "timeout": // These errors are legitimate during a fault.
 		return CommonError{Text: row}
 	case "precondition-failed":
 		return CommonError{Text: row, Persistent: count >= persistentCASesMin}

@@ -21,13 +21,14 @@ type Clock = network.Clock
 // Node is the engine's handle for a node.
 type Node = cluster.Port
 
-// Recorder records a run while it happens.
+// Recorder records the messages and operations of a run as they happen.
 type Recorder interface {
 	network.Observer
 	Op(op history.Op)
 }
 
-// listRecorder is a [Recorder] that knows replies and operations with a [history.List]. Others get whole lists.
+// listRecorder is a [Recorder] that supports replies and operations that contain a [history.List]. Other recorders
+// receive every list in full.
 type listRecorder interface{ KnowsLists() }
 
 // Discard is a [Recorder] that discards everything.
@@ -53,18 +54,19 @@ type Environment struct {
 	// ProgressLimit is how long the nodes may take to serve requests again after the faults have ended, unless
 	// [Options.Recovery] is longer. If it is 0, progress is not checked.
 	ProgressLimit time.Duration
-	// Speed is how many messages the engine handles in the CPU time that a separate program needs for one. It scales the
-	// bound on the work of a run; see [Options.MaxWork]. If it is 0, as for real processes, only the work at a single
-	// instant is bounded.
+	// Speed is the number of messages that the engine handles in the CPU time that a separate program needs for
+	// one. It scales the limit on the work that a run may do; see [Options.MaxWork]. If it is 0, as it is for real
+	// processes, only the work done at a single instant is limited.
 	Speed float64
 	// OnFate, if not nil, is called to report the fate of a message in transit, such as loss, delay or duplication; see
 	// [network.Config].
 	OnFate func(at time.Duration, m *network.Message, which int, f network.Fate)
-	// Steps, if not nil, is told what the steps of an ordered run touch, as far as that is known only afterwards.
+	// Steps, if not nil, is notified of the state that a step of an ordered run touches, in cases where this is
+	// known only after the step has been taken.
 	Steps *orders.Search
 }
 
-// initTimeout is the default of [Environment.InitTimeout].
+// initTimeout is the default value of [Environment.InitTimeout].
 const initTimeout = 10 * time.Second
 
 // Conductor runs one test. All methods must be called on the goroutine that runs the callbacks of its clock.
@@ -85,7 +87,7 @@ type Conductor struct {
 	workers workers
 	nemesis *nemesis.Nemesis
 	hands   action.Hands
-	asked   []action.Action // that were due before the main phase
+	asked   []action.Action // actions that became due before the main phase
 	ordered ordered
 
 	phase       phase
@@ -94,8 +96,8 @@ type Conductor struct {
 	rate        rateMeter
 	bursts      burster
 	progress    progress
-	measured    *Run // the metrics, if they were taken before an epilogue; see [progress]
-	silent      bool // the run ended because no node replied any more
+	measured    *Run // metrics taken before the epilogue, if there is one; see [progress]
+	silent      bool // the run ended because all nodes had stopped replying
 	interrupted bool
 }
 
@@ -141,7 +143,7 @@ func New(options Options, env Environment) (*Conductor, error) {
 	return c, c.addFaults()
 }
 
-// connectParts creates the parts of the run and tells each which others it needs.
+// connectParts creates the components of the run and wires them together.
 func (c *Conductor) connectParts(env Environment) {
 	clock, options := c.clock, &c.options
 	c.cluster = cluster.New(cluster.Config{
@@ -173,7 +175,7 @@ func (c *Conductor) connectParts(env Environment) {
 	}
 }
 
-// expectedEntries estimates the length of the history, up to a limit: most runs of a sweep are short.
+// expectedEntries estimates the length of the history. The estimate is capped because most runs in a sweep are short.
 func expectedEntries(o *Options) int {
 	const limit = 4096
 	operations := float64(o.OperationCount)
@@ -212,10 +214,10 @@ func (c *Conductor) end() {
 	c.ended()
 }
 
-// The engine reports what nodes do with the methods below. Reports about a node that the nemesis has killed, and those
-// after the end of the run, are ignored.
+// The engine calls the methods below to report what the nodes do. A report is ignored if the nemesis has killed the
+// node or the run has ended.
 
-// reporting returns the node of a report, or nil if the report is to be ignored.
+// reporting returns the node with the given ID, or nil if reports about that node must be ignored.
 func (c *Conductor) reporting(id string) *cluster.Node {
 	if n := c.cluster.ByID[id]; n != nil && n.State != cluster.NodeKilled && !c.cluster.Ending.Over {
 		return n
@@ -231,8 +233,8 @@ func (c *Conductor) FromNode(id string, line []byte) {
 	}
 }
 
-// SharesLists returns the size in bytes from which a list in a read reply is stored as a [history.List] instead of in
-// full, or 0 if all lists are stored in full; see [Options.ShareLists].
+// SharesLists returns the minimum size in bytes at which a list in a read reply is stored as a [history.List]
+// instead of in full. It returns 0 if all lists are stored in full; see [Options.ShareLists].
 func (c *Conductor) SharesLists() int {
 	if c.workers.lists == nil {
 		return 0
@@ -313,7 +315,7 @@ func (c *Conductor) IsCut(from, to int) bool {
 // Changes returns a counter that increases whenever the result of [Conductor.NodeState] or [Conductor.IsCut] changes.
 func (c *Conductor) Changes() int { return c.cluster.Changes + c.network.Changes() }
 
-// Status is the progress of a run.
+// Status describes the progress of a run.
 type Status struct {
 	Phase                        string
 	Elapsed                      time.Duration

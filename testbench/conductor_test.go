@@ -30,7 +30,7 @@ func TestDroppedValueInvalidatesRun(t *testing.T) {
 	}
 }
 
-// A flood on a tree sends each value over each of the n-1 edges once.
+// Flooding over a tree sends each value exactly once over each of the n-1 edges.
 func TestFloodOnATreeCountsItsEdges(t *testing.T) {
 	o := floodOptions()
 	s := simulate(t, o, nil)
@@ -54,8 +54,8 @@ func TestFloodOnATreeCountsItsEdges(t *testing.T) {
 	}
 }
 
-// Operations are 10 ms apart in the mean, drawn evenly from 0 to 20 ms: 1000 in 10 s, with a standard deviation of
-// sqrt(1000) * 5.8 ms / 10 ms = 18.
+// The interval between operations is drawn uniformly from 0 to 20 ms, with a mean of 10 ms. That gives 1000
+// operations in 10 s, with a standard deviation of sqrt(1000) * 5.8 ms / 10 ms = 18.
 func TestRateIsKept(t *testing.T) {
 	o := floodOptions()
 	s := simulate(t, o, nil)
@@ -88,8 +88,8 @@ func TestNobodyCatchesUpWhenAllWorkersAreBusy(t *testing.T) {
 	}
 }
 
-// As recordings of Maelstrom show: the nemesis has a place in the round of threads, so that the first worker has two
-// turns in a row.
+// Recordings of Maelstrom show that the nemesis takes part in the rotation of threads, which gives the first worker
+// two turns in a row.
 func TestWorkersTakeTurns(t *testing.T) {
 	o := Defaults(builtin.Workloads())
 	o.NodeCount, o.Rate, o.TimeLimit = 3, 10, 3*time.Second
@@ -195,7 +195,7 @@ func TestRateZeroIsSilentUntilTheTimeLimit(t *testing.T) {
 }
 
 // The real Maelstrom measured 460, 683, 768 and 797 ms for a flood of acknowledged messages over a grid of 25 nodes
-// (recordings, broadcast/valid-25-nodes); its own overhead, some milliseconds a hop, is in that.
+// (the recording broadcast/valid-25-nodes). These values include its own overhead of a few milliseconds per hop.
 func TestStableLatenciesAgreeWithARecordingOfMaelstrom(t *testing.T) {
 	o := floodOptions()
 	o.Topology, o.TimeLimit = "grid", 20*time.Second
@@ -219,8 +219,9 @@ func TestStableLatenciesAgreeWithARecordingOfMaelstrom(t *testing.T) {
 	}
 }
 
-// With a message in flight to every node at nearly all times, reads wait for up to a hop, and see what came meanwhile:
-// what is measured lies below the time that dissemination takes.
+// When a message is in flight to every node almost all the time, a read waits behind it for up to one hop, and sees
+// the values that arrived in the meantime. The measured latency is therefore lower than the real dissemination
+// time.
 func TestWaitingBehindMessagesHidesPartOfAHop(t *testing.T) {
 	o := floodOptions()
 	o.Topology, o.TimeLimit = "grid", 3*time.Second

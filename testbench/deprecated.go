@@ -16,7 +16,7 @@ import (
 // Deprecated: use [Killable].
 type Mortal = nemesis.Killable
 
-// FaultOptions are the options of all faults.
+// FaultOptions holds the options for all faults.
 //
 // Deprecated: use eddy/testbench/cluster/nemesis.Options.
 type FaultOptions = nemesis.Options
@@ -26,7 +26,7 @@ type FaultOptions = nemesis.Options
 // Deprecated: use eddy/testbench/cluster/nemesis.Defaults.
 func DefaultFaults() FaultOptions { return nemesis.Defaults() }
 
-// Limits and defaults of a run.
+// These constants are limits and defaults for a run.
 //
 // Deprecated: Use [Options.Validate] to check the limits, and [Environment.InitTimeout] to set the init timeout.
 const (
@@ -43,7 +43,7 @@ type (
 	Figures  = delays.Figures
 )
 
-// Names of the files and directories of a stored run.
+// These constants are the names of the files and directories of a stored run.
 //
 // Deprecated: use eddy/testbench/stored.
 const (
@@ -55,12 +55,12 @@ const (
 	DefaultStore = stored.DefaultStore
 )
 
-// Recording writes a run to its files while it happens.
+// Recording writes a run to its files while the run is in progress.
 //
 // Deprecated: use eddy/testbench/stored.
 type Recording = stored.Recording
 
-// NewRunDir creates the directory of a run.
+// NewRunDir creates the directory for a run.
 //
 // Deprecated: use eddy/testbench/stored.
 func NewRunDir(dir, workload string, start time.Time) (string, error) {

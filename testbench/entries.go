@@ -7,18 +7,18 @@ import (
 	"eddy/workload/history"
 )
 
-// entries is the history of a run while it grows, and its counts.
+// entries accumulates the history of a run and counts its operations by outcome.
 type entries struct {
 	clock    Clock
 	recorder Recorder
-	silence  *cluster.SilenceDetector // hears of the faults
-	traffic  *traffic                 // counts the operations of each second
-	work     *workBound               // grants an allowance for each operation
+	silence  *cluster.SilenceDetector // is notified of faults
+	traffic  *traffic                 // counts the operations in each second
+	work     *workBound               // allows more work for each operation
 	history  history.History
 	counts   opCounts
 }
 
-// record appends an entry to the history, with the current time.
+// record stamps op with its index and the current time, and appends it to the history.
 func (e *entries) record(op history.Op) {
 	op.Index, op.Time = len(e.history), e.clock.Now()
 	e.history = append(e.history, op)
@@ -30,7 +30,7 @@ func (e *entries) record(op history.Op) {
 	e.recorder.Op(op)
 }
 
-// recordNemesis records the invocation or the completion of an operation of the nemesis.
+// recordNemesis records the invocation or completion of a nemesis operation.
 func (e *entries) recordNemesis(f string, value json.RawMessage) {
 	e.silence.FaultChanged(f, e.clock.Now())
 	e.record(history.Op{Type: history.Info, Process: history.Nemesis, F: f, Value: value})

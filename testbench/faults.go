@@ -24,7 +24,7 @@ type (
 
 func (c *Conductor) addFaults() error {
 	if c.options.Ordered() {
-		return nil // faults are among the choices
+		return nil // In an ordered run, faults are chosen as steps.
 	}
 	for _, f := range c.options.Faults.All() {
 		if !c.options.hasFault(f.Name) {
@@ -48,7 +48,7 @@ func (c *Conductor) injectFault(op nemesis.Op) {
 	c.nemesis.Aim(op, c.clock.Now, func() { c.applyFault(op) })
 }
 
-// applyFault performs an operation of the nemesis, and then releases its thread.
+// applyFault performs a nemesis operation and then releases the nemesis thread.
 func (c *Conductor) applyFault(op nemesis.Op) {
 	c.entries.recordNemesis(op.F, op.Value)
 	c.clock.At(c.clock.Now(), func() {
@@ -66,7 +66,7 @@ func (c *Conductor) applyFault(op nemesis.Op) {
 	})
 }
 
-// faultTarget is the run as the injectors of package nemesis see it.
+// faultTarget adapts a Conductor to the interface that the injectors in package nemesis use.
 type faultTarget struct{ run *Conductor }
 
 var _ nemesis.Cluster = faultTarget{}
@@ -118,7 +118,7 @@ func (t faultTarget) Request(node, request, about string, done func(reply string
 	}
 	cl.Request(node, body, membershipTimeout, func(r workload.Reply, answered bool) {
 		if answered {
-			cl.Close() // else it stays open: a late reply to a closed client would be a protocol violation
+			cl.Close() // After a timeout the client stays open, because a late reply would otherwise be a violation.
 		}
 		switch {
 		case !answered:

@@ -12,19 +12,19 @@ import (
 	"eddy/workload/history"
 )
 
-// Kill makes the fake node forget everything.
+// Kill discards the fake node's state.
 func (n *fakeNode) Kill() {
 	n.seen, n.neighbours, n.waiting, n.dead, n.paused = nil, nil, nil, true, false
 }
 
-// Start makes it a new node, which waits for init.
+// Start restarts the fake node, which then waits for init.
 func (n *fakeNode) Start(started func(error)) {
 	n.dead = false
 	n.restarts++
 	n.run.clock.At(n.run.clock.Now()+50*time.Millisecond, func() { started(nil) })
 }
 
-// Pause keeps lines from the fake node until Resume.
+// Pause queues the fake node's input until Resume is called.
 func (n *fakeNode) Pause()  { n.paused = true }
 func (n *fakeNode) Resume() { n.paused = false; n.readOn() }
 
@@ -41,7 +41,7 @@ func (n *fakeNode) RepairDisk() (restart bool) {
 	return restart
 }
 
-// readOn reads what came during a pause.
+// readOn handles the lines that arrived during a pause.
 func (n *fakeNode) readOn() {
 	waiting := n.waiting
 	n.waiting = nil
@@ -140,7 +140,7 @@ func TestKilledNodesGetInitAgainAndNoTopology(t *testing.T) {
 	}
 }
 
-// The first thing that reaches a node in a new incarnation is init, and nothing else before it is answered.
+// A restarted node receives init first, and receives nothing else until it has replied.
 func TestNobodyReachesANodeBeforeItIsInitialisedAgain(t *testing.T) {
 	o := faultyOptions("kill")
 	first := map[int]bool{}
@@ -223,7 +223,7 @@ type plainNode struct{}
 
 func (plainNode) Deliver(*network.Message, time.Duration) {}
 
-// A flood that is not acknowledged anywhere loses what the network loses: faults are no decoration.
+// Flooding without acknowledgements loses the values that the network drops, which shows that the fault has an effect.
 func TestFloodWithoutAcknowledgementDoesNotSurviveLoss(t *testing.T) {
 	o := faultyOptions("loss")
 	if out := simulate(t, o, nil).judge(t, o); out.Results.Valid != checker.Invalid {

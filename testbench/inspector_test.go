@@ -51,7 +51,7 @@ func TestReplyThatAnswersNoRequestIsToldWithItsLineOncePerKind(t *testing.T) {
 	}
 }
 
-// starting returns the texts with a prefix.
+// starting returns the texts that have the given prefix.
 func starting(texts []string, start string) []string {
 	var found []string
 	for _, text := range texts {

@@ -19,7 +19,7 @@ func TestATargetThatABusyMachineMissesIsTold(t *testing.T) {
 		want    bool
 	}{{599, 50 * time.Millisecond, false}, {620, 50 * time.Millisecond, true}, {620, 5 * time.Millisecond, false}, {620, time.Second, false}} {
 		target := report.Target{Name: "max stable latency", Below: 600, Unit: "ms", Measure: func(checker.Results) (float64, bool) { return c.latency, true }}
-		run := Run{Delivery: delays.Figures{Count: 1, Max: c.late}} // a second has a warning of its own
+		run := Run{Delivery: delays.Figures{Count: 1, Max: c.late}} // A delay of a second triggers a different warning.
 		if got := run.busy(checker.Results{}, report.Meta{Targets: []report.Target{target}}); (got != "") != c.want {
 			t.Errorf("%v ms, %v late: %q", c.latency, c.late, got)
 		}
@@ -48,7 +48,8 @@ func TestJepsensPaceDoesNotMakeUpForLateStarts(t *testing.T) {
 	}
 }
 
-// Operations before the final reads: of Maelstrom's recordings, and of two results that others published.
+// The expected numbers of operations before the final reads come from recordings of Maelstrom and from two
+// published results.
 func TestAsManyOperationsAsInMaelstrom(t *testing.T) {
 	for _, c := range []struct {
 		rate          float64

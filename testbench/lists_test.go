@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestSharedListsChangeNoMessage compares runs with whole lists to the same runs with shared ones. The nodes also make
-// mistakes in their replies.
+// TestSharedListsChangeNoMessage compares runs that store lists in full with the same runs using shared lists. Some
+// of the nodes' replies are deliberately wrong.
 func TestSharedListsChangeNoMessage(t *testing.T) {
 	reads := 0
 	answer := func(n *fakeNode, src string, b body) bool {
@@ -29,7 +29,7 @@ func TestSharedListsChangeNoMessage(t *testing.T) {
 		case 17:
 			fields = strings.Replace(fields, "read_ok", "reed_ok", 1)
 		}
-		if reads == 80 { // the end of what this node is heard to say
+		if reads == 80 { // Send malformed JSON.
 			fields = strings.Replace(fields, "]", ",]", 1)
 		}
 		n.send(src, fmt.Sprintf(`%s,"msg_id":%d`, fields, reads/2))

@@ -12,29 +12,31 @@ import (
 
 // Load holds the measurements of a run with [Options.OpenLoop]. Latency is measured from the time at which the
 // operation was due, not from when a client was free to send it. Otherwise a node that stalls would hide the stall,
-// because its clients would send nothing meanwhile (coordinated omission). The latencies exclude the operations that
-// were served in the warm-up, which is the first fifth of the time limit, and at most 200 ms. Nodes may still be
-// finding their peers then.
+// because its clients would send nothing in the meantime (coordinated omission). The latencies exclude operations
+// that were served during the warm-up, when nodes may still be discovering their peers. The warm-up lasts for a
+// fifth of the time limit or 200 ms, whichever is shorter.
 type Load struct {
-	PerSecond        float64 // operations that were served, per second
+	PerSecond        float64 // number of operations served per second
 	Median, P99, Max time.Duration
 	// Unserved counts the operations that timed out, were rejected as temporarily unavailable, or were never started.
 	// Each is recorded with a latency equal to the client timeout.
 	Unserved int64
 	// GeneratorBusy is the utilisation of the load generator (the test bench's event loop), from 0 to 1.
 	GeneratorBusy float64
-	// These are the shares of the machine's CPU time that the test bench, the nodes and other processes have used. They
-	// are measured on Linux only.
+	// These fields are the fractions of the machine's CPU time used by the test bench, the nodes and other
+	// processes. They are measured only on Linux.
 	GeneratorCPU, NodesCPU, OtherCPU float64
 }
 
 // loadMeter measures a [Load].
 type loadMeter struct {
-	due       []time.Duration // by worker, when its open operation was due; negative if it has none of the main phase
+	// due holds, for each worker, the time at which its current operation was due. The entry is negative if the
+	// worker has no main-phase operation in flight.
+	due       []time.Duration
 	latencies histogram.Histogram
 	unserved  int64
-	warm      time.Duration // the end of the warm-up; 0 before the first operation
-	early     int64         // the number of served operations that were due in the warm-up
+	warm      time.Duration // time at which the warm-up ends; 0 before the first operation
+	early     int64         // number of served operations that were due during the warm-up
 }
 
 const warmUpMax = 200 * time.Millisecond
@@ -55,7 +57,7 @@ func (m *loadMeter) ended(worker int, done workload.Completion, now, timeout tim
 	}
 	due := m.due[worker]
 	m.due[worker] = -1
-	switch { // An unknown outcome without an error is a client that crashes on purpose, as kafka's do.
+	switch { // An unknown outcome without an error means that the client crashed on purpose, as kafka clients do.
 	case done.Type == history.Info && done.Error != nil || done.Type == history.Fail && bytes.Contains(done.Error, []byte("temporarily-unavailable")):
 		m.unserved++
 		m.latencies.Add(max(now-due, timeout))
@@ -66,25 +68,25 @@ func (m *loadMeter) ended(worker int, done workload.Completion, now, timeout tim
 	}
 }
 
-// reservedOpsMax bounds the entries of the history for which an open-loop run allocates memory in advance.
+// reservedOpsMax limits the number of history entries that an open-loop run preallocates.
 const reservedOpsMax = 1 << 20
 
-// reserveHistory allocates the history of an open-loop run, and returns the time after that. Growing it under load would
-// pause the generator for milliseconds, which would count as latency.
+// reserveHistory preallocates the history of an open-loop run and returns the time at which it finished doing so.
+// Growing the history under load would pause the generator for milliseconds, which would be counted as latency.
 func (c *Conductor) reserveHistory() (now time.Duration) {
 	expected := 2.1 * c.options.Rate * c.options.TimeLimit.Seconds() // An operation has two entries.
 	c.entries.history = slices.Grow(c.entries.history, int(min(expected, reservedOpsMax)))
 	return c.clock.Now()
 }
 
-// load returns the measurements of a run that is over, or nil if it was not open-loop.
+// load returns the measurements of a finished run, or nil if the run was not open-loop.
 func (c *Conductor) load() *Load {
 	m := &c.loadMeter
 	if !c.options.OpenLoop || c.rate.stopped <= c.rate.started {
 		return nil
 	}
 	served := m.latencies.Count - m.unserved + m.early
-	// The operations that were due before the cutoff and were never started have waited at least until then.
+	// Operations that were due before the cutoff but never started have waited at least until the cutoff.
 	if behind := c.main.cutoff - c.main.next; behind > 0 && c.main.next >= 0 {
 		const parts = 16
 		each := int(behind.Seconds() * c.options.Rate / parts)

@@ -8,7 +8,7 @@ import (
 	"eddy/workload"
 )
 
-// requestRetry is how often a manual operation looks for a free client.
+// requestRetry is the interval at which a manually requested operation polls for a free client.
 const requestRetry = time.Millisecond
 
 func (c *Conductor) runAction(a action.Action) {
@@ -43,7 +43,7 @@ func (c *Conductor) lastAction() time.Duration {
 	return last
 }
 
-// requestOperation has a client of the node invoke an operation, as soon as one is free.
+// requestOperation invokes the operation described by a, as soon as one of the target node's clients is free.
 func (c *Conductor) requestOperation(a action.Action) {
 	if c.phase != phaseMain || c.clock.Now() >= c.main.cutoff {
 		c.hands.Refuse(a, "the node's clients were all busy until the workload finished")
@@ -58,12 +58,13 @@ func (c *Conductor) requestOperation(a action.Action) {
 	c.clock.At(c.clock.Now()+requestRetry, func() { c.requestOperation(a) })
 }
 
-// endManualFaults adds the operations that end the faults of actions to those that end the faults of the nemesis.
+// endManualFaults schedules the nemesis operations that end the faults started by actions. They run before the
+// operations that end the nemesis's own faults.
 func (c *Conductor) endManualFaults() {
 	var last []nemesis.Op
 	for _, f := range c.options.Faults.Named(c.hands.Open) {
 		if c.options.hasFault(f.Name) && !c.options.Ordered() {
-			continue // the nemesis ends them all
+			continue // The nemesis already ends all faults of this kind.
 		}
 		injector, err := f.New(faultTarget{c})
 		if err != nil {

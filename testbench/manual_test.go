@@ -13,7 +13,7 @@ import (
 	"eddy/workload/builtin"
 )
 
-// obedientNode answers each request with its type and _ok, and can be paused.
+// obedientNode replies to each request with the request's type followed by _ok. It can be paused.
 type obedientNode struct {
 	id      string
 	network *network.Network
@@ -28,7 +28,7 @@ func (n *obedientNode) Deliver(m *network.Message, _ time.Duration) {
 	}
 }
 
-// twoNodes returns a run with two nodes that has not started.
+// twoNodes returns a two-node run that has not been started.
 func twoNodes(t *testing.T, clock *virtualClock) *Conductor {
 	o := Defaults(builtin.Workloads())
 	o.NodeCount = 2
@@ -70,7 +70,7 @@ func TestManualFaultsEndTogether(t *testing.T) {
 	run.phase = phaseHeal
 	run.step()
 	ended := false
-	clock.At(time.Second, func() { ended = true }) // the recovery takes longer
+	clock.At(time.Second, func() { ended = true }) // Stop before the recovery period is over.
 	clock.run(&ended)
 	var fs []string
 	for _, op := range run.entries.history {

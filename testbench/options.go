@@ -57,8 +57,8 @@ type Options struct {
 	// by the same amount.
 	Jitter        time.Duration
 	ClientTimeout time.Duration // timeout for a request; the default lets the workload choose
-	// StoreBytesMax is the approximate size of the recorded files beyond which messages.jsonl holds only a sample of
-	// the messages. Zero means no limit.
+	// StoreBytesMax is the approximate limit on the size of the recorded files. Beyond it, messages.jsonl holds
+	// only a sample of the messages. Zero means no limit.
 	StoreBytesMax int64
 	ServiceTime   time.Duration // virtual time that a step of a simulated program takes
 	WASM          bool          // build simulated Go programs as WebAssembly
@@ -66,9 +66,9 @@ type Options struct {
 	Race          bool          // build simulated Go programs with the race detector
 	Loss          float64       // probability that a message between nodes is lost, during the whole run
 	Faults        nemesis.Options
-	Actions       []action.Action // simulator only
-	// IndependentStreams gives each message, the operations and the faults their own streams of random numbers. It
-	// applies only to the simulator.
+	Actions       []action.Action // faults and requests at given times; simulator only
+	// IndependentStreams gives each message, the operations and the faults their own streams of random numbers. It is
+	// optional in the simulator; the real-time engine always enables it.
 	IndependentStreams bool
 	// SameWorld makes the operations, faults and latencies depend only on the seed, not on how the nodes are
 	// configured, so that configurations can be compared. It implies IndependentStreams.
@@ -91,9 +91,9 @@ type Options struct {
 	// MaxWork multiplies the bound on the messages, bytes and steps of a simulated run. A run that exceeds the bound is
 	// stopped; see [Run.Storm]. Zero means 1.
 	MaxWork int
-	// ShareLists is the size in bytes from which a list that a client reads is stored as a [history.List]; a typical
-	// value is [history.ListBytesMin]. If it is 0, the history stores every list in full and grows quadratically with
-	// the number of operations.
+	// ShareLists is the minimum size in bytes at which a list that a client reads is stored as a [history.List]; a
+	// typical value is [history.ListBytesMin]. If it is 0, the history stores every list in full and grows
+	// quadratically with the number of operations.
 	ShareLists int
 	// KillsForget tolerates the loss of values that only killed nodes held: they are reported as forgotten, not lost;
 	// see [checker.Options].
@@ -108,9 +108,9 @@ type Options struct {
 	Record bool
 	// NoActorChecks disables the simulator's checks of the rules for actors and of their invariants.
 	NoActorChecks bool
-	// Stalls varies the speed of simulated actors. With "on", half of the seeds stall single actors for a while and
-	// start requests in bursts; such runs have independent streams. The empty string means "off". docs/sim.md describes
-	// the other values, and [Options.DefaultStalls] returns the default of eddy sim.
+	// Stalls varies the speed of simulated actors. With "on", half of the seeds stall individual actors for a while
+	// and start requests in bursts; such runs use independent random streams. The empty string means "off".
+	// docs/sim.md describes the other values, and [Options.DefaultStalls] returns the default that eddy sim uses.
 	Stalls string
 	// Overrides change the options of the nodes' actors; see [eddy/actor/node.Options.Actors].
 	Overrides []string
@@ -118,8 +118,8 @@ type Options struct {
 	PauseModules []string
 	// SkipOperations lists operations of the workload that clients do not perform, such as "cas".
 	SkipOperations []string
-	// NoProgressCheck ends a run when its operations are complete, as Maelstrom does, even if requests are still failing.
-	// Otherwise the test bench ends the faults and repeats such requests; see [Run.Stall].
+	// NoProgressCheck ends a run when its operations are complete, as Maelstrom does, even if requests are still
+	// failing. Otherwise the test bench ends the faults and retries those requests; see [Run.Stall].
 	NoProgressCheck bool
 	// OpenLoop generates open-loop load: operations are scheduled regardless of how fast the nodes reply. An operation
 	// that is due while all clients are busy starts as soon as one is free. The run measures [Run.Load], and stores
@@ -199,13 +199,13 @@ func (o *Options) Settings() setting.List {
 
 func oneOf(names []string) string { return "expected one of " + strings.Join(names, ", ") }
 
-// clientTimeoutDefault is the timeout of a request unless the workload has its own.
+// clientTimeoutDefault is the request timeout for workloads that do not specify their own.
 const clientTimeoutDefault = 5 * time.Second
 
-// storeBytesMaxDefault is enough for about 1.5 million messages.
+// storeBytesMaxDefault is the default value of [Options.StoreBytesMax]. It is enough for about 1.5 million messages.
 const storeBytesMaxDefault int64 = 512 << 20
 
-// Upper bounds on options, so that a mistyped value is rejected instead of exhausting the machine's resources.
+// These upper bounds ensure that a mistyped option is rejected instead of exhausting the machine's resources.
 const (
 	NodesMax  = cluster.NodesMax
 	jitterMax = time.Second
@@ -340,7 +340,7 @@ func (o *Options) Ineffective() (names []string) {
 	return names
 }
 
-// without returns the names that are not among others.
+// without returns the elements of names that are not in others.
 func without(names, others []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(others, name) })
 }

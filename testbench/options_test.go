@@ -37,7 +37,7 @@ func TestNodesMayHaveNames(t *testing.T) {
 	if err := o.Validate(); err != nil || !slices.Equal(o.Nodes(), o.NodeNames) || o.Workers() != 3 {
 		t.Errorf("%v, %v", o.Nodes(), err)
 	}
-	o.NodeCount = 2 // overrides them, as in Maelstrom
+	o.NodeCount = 2 // NodeCount overrides NodeNames, as in Maelstrom.
 	if got := o.Nodes(); !slices.Equal(got, []string{"n0", "n1"}) {
 		t.Error(got)
 	}

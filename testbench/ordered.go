@@ -16,11 +16,12 @@ import (
 	"eddy/workload"
 )
 
-// In an ordered run messages have no latency. Whenever the nodes are idle, the next step is chosen from those that are
-// possible. So all runs within small bounds can be enumerated, and a list of choices repeats a run.
+// In an ordered run, messages have no latency. Whenever the nodes are idle, the next step is chosen from the set of
+// possible steps. This makes it possible to enumerate all runs within small bounds, and to reproduce a run from its
+// list of choices.
 //
-// One operation completes before the choices start, so that a cluster has a leader. The choices end at the time limit;
-// after that, messages arrive in the order in which they were sent.
+// One operation completes before the first choice is made, which lets a cluster elect a leader. No choices are made
+// after the time limit; from then on, messages arrive in the order in which they were sent.
 
 // Order lists the choices of an ordered run. Each element is the index of the choice to make at one step. Beyond the
 // end of the list, the index is 0.
@@ -128,41 +129,42 @@ func (c *Choice) Compare(d *Choice) int {
 	return 0
 }
 
-// restMax is the longest rest: nodes without timers would rest until the end of the run.
+// restMax limits how long a rest or wait step lasts. Without it, nodes that have no timers would rest until the end
+// of the run.
 const restMax = 500 * time.Millisecond
 
-// What a step touches besides single nodes.
+// These constants define the bits of [Choice.Touches] that do not belong to an individual node.
 const (
 	touchesHistory uint64 = 1 << 63
 	touchesAll            = ^uint64(0)
-	endpointsMax          = 62 // nodes and services of an ordered run
+	endpointsMax          = 62 // maximum number of nodes and services in an ordered run
 )
 
 // ordered finds the possible steps of an ordered run and performs the chosen ones.
 type ordered struct {
 	clock   Clock
 	options *Options
-	hold    *network.Hold // nil in other runs
+	hold    *network.Hold // nil unless the run is ordered
 	cluster *cluster.Cluster
 	workers *workers
 	entries *entries
 	hands   *action.Hands
-	burst   int            // how many operations in a row prefer the same node; 0 without bursts
+	burst   int            // number of consecutive operations that prefer the same node; 0 without bursts
 	search  *orders.Search // may be nil
-	depths  []int          // for each number of steps, the depth of the search at the last of them
+	depths  []int          // depths[n] is the depth of the search when the nth step was taken
 	length  int            // length of the history before the current step
 
-	open                      bool // the first operation has ended
+	open                      bool // whether the initial operation has completed, so that choices may begin
 	begun                     int
 	offered                   *offer
 	steps                     int
-	resting                   bool // until restMax has passed, or one of the next two numbers changes
-	heldBefore, historyBefore int  // held messages, and the length of the history
+	resting                   bool // a rest is in progress, until restEnds or a count below changes
+	heldBefore, historyBefore int  // number of held messages and length of the history when the rest began
 	restEnds                  time.Duration
-	known                     map[string]int // by endpoint, its bit
+	known                     map[string]int // maps each endpoint to the index of its bit in Choice.Touches
 }
 
-// offer is the operation that is to begin next.
+// offer is the next operation, which has been generated but not yet started.
 type offer struct {
 	thread     int
 	invocation workload.Invocation
@@ -178,7 +180,7 @@ func OrderedFaults() []string {
 	return []string{nemesis.FaultLoss, nemesis.FaultDuplicate, nemesis.FaultKill, nemesis.FaultLatency}
 }
 
-// stepOrdered is [Conductor.stepMain] of an ordered run.
+// stepOrdered is the equivalent of [Conductor.stepMain] for an ordered run.
 func (c *Conductor) stepOrdered() (more bool) {
 	now, s := c.clock.Now(), &c.ordered
 	switch {
@@ -201,9 +203,9 @@ func (c *Conductor) Choices() (all []Choice, open bool) {
 	return c.ordered.choices(c.phase != phaseMain || c.clock.Now() >= c.main.cutoff)
 }
 
-// ChoicesWith is like [Conductor.Choices] for a run in which the steps of actors are chosen too. It puts the given
-// steps first. The nodes need not be idle, but time passes only if they are. The caller must take a chosen step of an
-// actor itself, after it has called [Conductor.Choose].
+// ChoicesWith is like [Conductor.Choices], but for a run in which the steps of actors are also chosen. The given
+// actor steps come first in the result. The nodes need not be idle, but time advances only if they are. If an actor
+// step is chosen, the caller must perform it after calling [Conductor.Choose].
 func (c *Conductor) ChoicesWith(actors []Choice) (all []Choice, open bool) {
 	s := &c.ordered
 	if len(s.entries.history) > s.length {
@@ -221,7 +223,8 @@ func (c *Conductor) ChoicesWith(actors []Choice) (all []Choice, open bool) {
 // Choose performs a step that [Conductor.Choices] returned.
 func (c *Conductor) Choose(d Choice) { c.ordered.choose(d) }
 
-// offer draws the next operation, if a worker is free for it.
+// offer generates the next operation if none is pending and a worker is free. It reports whether an operation is
+// ready to start.
 func (s *ordered) offer() bool {
 	if s.offered != nil {
 		return true
@@ -246,7 +249,7 @@ func (s *ordered) beginOffered() {
 	s.workers.invoke(next.thread, next.invocation)
 }
 
-// choices implements [Conductor.Choices]. ended says that the time for choices is over.
+// choices implements [Conductor.Choices]. The argument ended is true outside the period in which steps are chosen.
 func (s *ordered) choices(ended bool) (all []Choice, open bool) {
 	held := s.hold.Messages()
 	if !s.open || ended {
@@ -258,7 +261,7 @@ func (s *ordered) choices(ended bool) (all []Choice, open bool) {
 	if s.resting = s.resting && s.clock.Now() < s.restEnds && len(held) == s.heldBefore && len(s.entries.history) == s.historyBefore; s.resting {
 		return nil, true
 	}
-	all = make([]Choice, 0, 3*len(held)+2+len(s.cluster.Nodes)) // also for losses, copies and kills
+	all = make([]Choice, 0, 3*len(held)+2+len(s.cluster.Nodes)) // includes capacity for losses, duplicates and kills
 	for i := range held {
 		all = append(all, s.delivery(&held[i]))
 	}
@@ -276,7 +279,7 @@ func (s *ordered) choices(ended bool) (all []Choice, open bool) {
 	case s.options.hasFault(nemesis.FaultLatency):
 		all = append(all, Choice{Step: StepWait, Touches: touchesAll})
 	}
-	for _, d := range all[:len(held)] { // appending does not change these
+	for _, d := range all[:len(held)] { // The appends below do not affect the deliveries being iterated over.
 		if s.options.hasFault(nemesis.FaultLoss) {
 			lost := d
 			lost.Step, lost.Touches = StepLose, 0
@@ -319,7 +322,7 @@ func (s *ordered) choose(d Choice) {
 	case StepRest, StepWait:
 		s.resting, s.heldBefore, s.historyBefore = true, len(s.hold.Messages()), len(s.entries.history)
 		s.restEnds = s.clock.Now() + restMax
-		s.clock.At(s.restEnds, func() {}) // time passes from event to event
+		s.clock.At(s.restEnds, func() {}) // The clock only advances to scheduled events, so schedule one.
 	case StepKill:
 		for _, do := range []string{action.DoKill, action.DoRestart} {
 			s.hands.Do(action.Action{Do: do, Nodes: []string{d.Dest}})
@@ -327,7 +330,8 @@ func (s *ordered) choose(d Choice) {
 	}
 }
 
-// delivery returns the choice to deliver a held message. That may end an operation if a client waits for the node.
+// delivery returns the choice that delivers the held message m. If a client is waiting for the destination node,
+// the delivery may complete an operation, so it also touches the history.
 func (s *ordered) delivery(m *network.Held) Choice {
 	d := Choice{Step: StepDeliver, Src: m.Src, Dest: m.Dest, Number: m.Number, Copy: m.Copy, What: m.What, Touches: s.bit(m.Dest), Since: m.Since, message: m.ID}
 	for i := range s.workers.all {
@@ -347,14 +351,14 @@ func (s *ordered) bit(endpoint string) uint64 {
 	return 1 << (i % endpointsMax)
 }
 
-// copied reports whether a copy of a message waits.
+// copied reports whether held contains a duplicate of the message that the given choice delivers.
 func copied(held []network.Held, of *Choice) bool {
 	return slices.ContainsFunc(held, func(m network.Held) bool {
 		return m.Copy > 0 && m.Src == of.Src && m.Dest == of.Dest && m.Number == of.Number
 	})
 }
 
-// checkOrdered checks the options of an ordered run with Validate's own function.
+// checkOrdered validates the options of an ordered run, using the check function supplied by [Options.Validate].
 func (o *Options) checkOrdered(check func(ok bool, name string, value any, allowed string, args ...any)) {
 	check(o.Ordered() || len(o.Order) == 0, "order", o.Order, "{operations} as well: an order applies only to an ordered run")
 	if !o.Ordered() {
@@ -364,6 +368,6 @@ func (o *Options) checkOrdered(check func(ok bool, name string, value any, allow
 		timed := without(o.Nemesis, OrderedFaults())
 		check(len(timed) == 0, "nemesis", strings.Join(timed, ","), "some of "+strings.Join(OrderedFaults(), ", ")+" in an ordered run")
 	}
-	const nodesMax = endpointsMax - 8 // the rest is for services
+	const nodesMax = endpointsMax - 8 // The remaining endpoints are reserved for services.
 	check(len(o.Nodes()) <= nodesMax, "node-count", len(o.Nodes()), "at most %d nodes in an ordered run", nodesMax)
 }

@@ -25,14 +25,14 @@ type Outcome struct {
 	Results     checker.Results
 	History     history.History
 	Interrupted bool // the run was stopped early
-	Run         Run  // zero under Maelstrom
+	Run         Run  // zero if the test ran under Maelstrom
 	// Meta holds the metadata for the report, such as the engine, the run's directory and the warnings.
 	Meta report.Meta
 	// Untested describes, in one sentence each, the faults and operations that the run did not exercise. These
 	// sentences are also included in Meta.Warnings.
 	Untested []string
-	// Err is the reason why the run could not be executed or checked. In that case, Results is empty, unless
-	// the reason is a pattern of --actor that matched no actor.
+	// Err is the reason why the run could not be executed or checked. If it is set, Results is empty, unless the
+	// error is that an --actor pattern matched no actor.
 	Err error
 }
 
@@ -118,7 +118,8 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 	if err != nil {
 		out.Err = fmt.Errorf("the run cannot be checked: %w", err)
 	}
-	if run.Broken != nil { // The problem says why the run has ended. In results, Stopped means too much work.
+	// The problem already explains why the run ended. In the results, Stopped means that there was too much work.
+	if run.Broken != nil {
 		out.Results.Stopped, out.Results.Unjudged = false, ""
 	}
 	if out.Err == nil {
@@ -154,8 +155,9 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 	return out
 }
 
-// NoteOverrides sets Err to an error about the values of --actor, which may be nil. A pattern that matched no actor is
-// only a warning in a run that has failed: it must not hide the failure when one seed of a sweep is repeated.
+// NoteOverrides sets o.Err to err, an error about the --actor values, which may be nil. If the run has failed, a
+// pattern that matched no actor produces only a warning, so that it does not hide the failure when a single seed
+// from a sweep is rerun.
 func (o *Outcome) NoteOverrides(err error) {
 	var unmatched *overrides.UnmatchedError
 	if errors.As(err, &unmatched) && o.Results.Valid != checker.Valid {
@@ -165,7 +167,7 @@ func (o *Outcome) NoteOverrides(err error) {
 	o.Err = err
 }
 
-// describeStalls returns the line of a report about stalls and bursts. It is empty if the run has none.
+// describeStalls returns the report line that describes stalls and bursts, or "" if the run had none.
 func describeStalls(o *Options, made Stalls) string {
 	var parts []string
 	if made.Count > 0 {
@@ -183,7 +185,7 @@ func describeStalls(o *Options, made Stalls) string {
 	return strings.Join(parts, ", and ") + "; to measure latencies, add --stalls off"
 }
 
-// partitionsOf counts the partitions of a history by their completions.
+// partitionsOf returns the number of partitions in h. It counts the completions of the operations that start them.
 func partitionsOf(h history.History) int {
 	n := 0
 	for _, op := range h {
@@ -197,7 +199,7 @@ func partitionsOf(h history.History) int {
 	return n
 }
 
-// silentFinally warns of final reads without a reply, if others had one.
+// silentFinally returns a warning if some, but not all, of the final reads received a reply.
 func silentFinally(h history.History, nodeOf func(process int) string) string {
 	type reads struct{ asked, answered int }
 	all, of := reads{}, map[string]*reads{}
@@ -258,7 +260,7 @@ func killsOf(h history.History) (n int) {
 	return n
 }
 
-// killed says what the kills of a run were.
+// killed describes n kills for the report, either as killed processes or as power cuts.
 func killed(n int, process bool) string {
 	if process {
 		return report.Plural(n, "process", "processes") + " killed, with no loss of written data"

@@ -23,29 +23,29 @@ const (
 	phaseOver
 )
 
-// String names the phase for the status line.
+// String returns the name of the phase as shown in the status line.
 func (p phase) String() string {
 	return [...]string{"starting", "starting nodes", "sending the topology", "running", "ending faults",
 		"waiting for recovery", "final reads", "checking progress", "finished"}[p]
 }
 
-// mainPhase is the state of the phase with the workload's operations and the faults.
+// mainPhase holds the state of the main phase, in which the workload's operations run and faults are injected.
 type mainPhase struct {
-	next    time.Duration // when the next operation is due; negative: at once
-	cutoff  time.Duration // no operation starts from then on
-	faults  time.Duration // no fault starts before then
-	wake    time.Duration // when the next call of step is scheduled; negative: not
-	healing []nemesis.Op  // operations that end the faults and are still to be done
+	next    time.Duration // when the next operation is due; negative means immediately
+	cutoff  time.Duration // no operation starts at or after this time
+	faults  time.Duration // no fault starts before this time
+	wake    time.Duration // when the next call to step is scheduled; negative if none is
+	healing []nemesis.Op  // remaining nemesis operations that end the faults
 }
 
-// finalPhase is the state of the phase after the recovery, in which every worker performs its script.
+// finalPhase holds the state of the phase that follows recovery, in which every worker runs its final script.
 type finalPhase struct {
 	scripts []workload.Script
-	open    int           // workers that have not finished
-	cutoff  time.Duration // no operation starts from then on; 0: no limit
+	open    int           // number of workers that have not finished
+	cutoff  time.Duration // no operation starts at or after this time; 0 means no limit
 }
 
-// startMain starts the main phase. The first operation and the first fault are due at once.
+// startMain starts the main phase. The first operation and the first fault are due immediately.
 func (c *Conductor) startMain() {
 	c.phase = phaseMain
 	now := c.clock.Now()
@@ -55,7 +55,7 @@ func (c *Conductor) startMain() {
 	}
 	c.main = mainPhase{next: -1, cutoff: now + c.options.TimeLimit, wake: -1}
 	if c.options.Independent() {
-		c.main.faults = now + 1 // the first operation must not depend on the faults
+		c.main.faults = now + 1 // The first operation must not depend on the faults.
 	}
 	c.main.healing = c.nemesis.Final()
 	if c.options.OpenLoop {
@@ -69,7 +69,8 @@ func (c *Conductor) startMain() {
 	c.step()
 }
 
-// step starts everything that is due. It runs whenever a thread becomes free or something is due.
+// step starts all operations and faults that are due. It is called whenever a thread becomes free or one of them
+// becomes due.
 func (c *Conductor) step() {
 	for more := true; more; {
 		switch c.phase {
@@ -89,7 +90,7 @@ func (c *Conductor) step() {
 	}
 }
 
-// stepMain starts the operation or fault that is due first, and reports whether there may be another.
+// stepMain starts the earliest operation or fault if it is due, and reports whether step should continue.
 func (c *Conductor) stepMain() (more bool) {
 	if c.options.Ordered() {
 		return c.stepOrdered()
@@ -98,7 +99,7 @@ func (c *Conductor) stepMain() (more bool) {
 	at, start := c.soonest(now)
 	switch {
 	case start == nil && c.options.Rate > 0:
-		return false // the next thread that becomes free calls step
+		return false // step is called again when a thread becomes free.
 	case start == nil || at >= c.main.cutoff:
 		return c.leaveMain(now)
 	case at > now:
@@ -109,8 +110,8 @@ func (c *Conductor) stepMain() (more bool) {
 	return true
 }
 
-// soonest returns what is due first: an operation, if a worker is free, or a fault. As in Jepsen's generators, one of
-// two that are due together is chosen at random.
+// soonest returns the due time of the next operation or fault, whichever is earlier, and a function that starts it.
+// Operations are considered only if a worker is free. As in Jepsen's generators, ties are broken at random.
 func (c *Conductor) soonest(now time.Duration) (at time.Duration, start func(now time.Duration)) {
 	if c.threads.idle > 0 && c.options.Rate > 0 {
 		at, start = max(now, c.main.next), c.startOperation
@@ -124,7 +125,7 @@ func (c *Conductor) soonest(now time.Duration) (at time.Duration, start func(now
 	return at, start
 }
 
-// startOperation gives the next operation to a worker and schedules the one after it.
+// startOperation assigns the next operation to a worker and schedules the following one.
 func (c *Conductor) startOperation(now time.Duration) {
 	mean := time.Duration(float64(time.Second) / c.options.Rate)
 	due := c.main.next
@@ -149,7 +150,7 @@ func (c *Conductor) startOperation(now time.Duration) {
 	c.workers.invoke(thread, inv)
 }
 
-// operationEnded starts what follows an operation of a worker.
+// operationEnded records that w has completed an operation, and starts any work that was waiting for it.
 func (c *Conductor) operationEnded(w *worker, done workload.Completion) {
 	now := c.clock.Now()
 	c.rate.freed(now, c.threads.idle)
@@ -167,7 +168,8 @@ func (c *Conductor) operationEnded(w *worker, done workload.Completion) {
 	c.step()
 }
 
-// endSilent ends a main phase in which no node replies any more, unless it is nearly over.
+// endSilent ends the run because all nodes have stopped replying, and reports whether it did so. It does nothing
+// outside the main phase or if that phase is nearly over.
 func (c *Conductor) endSilent() (over bool) {
 	if c.phase != phaseMain || c.main.cutoff-c.clock.Now() < c.cluster.Silence.Timeout {
 		return false
@@ -177,7 +179,7 @@ func (c *Conductor) endSilent() (over bool) {
 	return true
 }
 
-// endIfMute ends the main phase when no node can reply any more, and no fault will restart one.
+// endIfMute ends the run during the main phase if no node is able to reply and no fault will restart one.
 func (c *Conductor) endIfMute(last *cluster.Node) {
 	restarts := func(fault string) bool { return fault == nemesis.FaultKill || fault == nemesis.FaultDisk }
 	if last.Mute() && len(c.options.Actions) == 0 && !slices.ContainsFunc(c.options.Nemesis, restarts) && c.cluster.Silence.AllMute(c.cluster.Nodes) {
@@ -185,7 +187,7 @@ func (c *Conductor) endIfMute(last *cluster.Node) {
 	}
 }
 
-// wakeAt schedules a call of step, unless an earlier one is scheduled.
+// wakeAt schedules a call to step at the given time, unless an earlier call is already scheduled.
 func (c *Conductor) wakeAt(at time.Duration) {
 	if c.main.wake >= 0 && c.main.wake <= at && c.main.wake > c.clock.Now() {
 		return
@@ -201,7 +203,7 @@ func (c *Conductor) wakeAt(at time.Duration) {
 
 func (c *Conductor) leaveMain(now time.Duration) (more bool) {
 	if c.options.Rate == 0 && now < c.main.cutoff {
-		c.wakeAt(c.main.cutoff) // without operations the run still lasts until the time limit
+		c.wakeAt(c.main.cutoff) // Even without operations, the run lasts until the time limit.
 		return false
 	}
 	if last := c.lastAction(); now <= last {
@@ -221,7 +223,7 @@ func (c *Conductor) leaveMain(now time.Duration) (more bool) {
 	return true
 }
 
-// stepHeal ends the faults one after the other, then waits for the recovery.
+// stepHeal ends the faults one at a time, and then waits for the nodes to recover.
 func (c *Conductor) stepHeal() {
 	switch {
 	case !c.threads.allFree():
@@ -242,7 +244,7 @@ func (c *Conductor) stepHeal() {
 	}
 }
 
-// startFinal starts the final phase, with the workers in random order.
+// startFinal begins the final phase, starting the workers in random order.
 func (c *Conductor) startFinal() {
 	if c.phase != phaseRecovery {
 		return
@@ -263,7 +265,7 @@ func (c *Conductor) startFinal() {
 	c.step()
 }
 
-// nextFinal has a free worker start the next operation of its script when that is due.
+// nextFinal starts or schedules the next operation in the final script of a free worker.
 func (c *Conductor) nextFinal(thread int) {
 	now := c.clock.Now()
 	inv, due, more := c.final.scripts[thread].Next(now, c.random.operations)

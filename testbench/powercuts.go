@@ -21,7 +21,7 @@ type PowerCut struct {
 	NamesUndone bool
 }
 
-// Limits on the losses that a report lists. A stored run has all of them in a file.
+// These constants limit the number of losses that a report lists. A stored run has the complete list in a file.
 const (
 	cutsShown   = 5
 	lossesShown = 3
@@ -57,7 +57,7 @@ func describePowerCuts(cuts []PowerCut, model string, failed bool) []string {
 	return lines
 }
 
-// namesRemedy advises what to do if a failed run has lost a change of names.
+// namesRemedy returns advice for a failed run in which a power cut undid the creation, renaming or removal of a file.
 func namesRemedy(model crashmodel.Model) string {
 	const remedy = "To make the creation, renaming or removal of a file durable, sync its directory afterwards."
 	if model == crashmodel.Ext4 {

@@ -14,16 +14,17 @@ import (
 
 // progress checks that every node serves requests again once the faults have ended.
 //
-// During the run it only watches the replies. If requests of some kind are still failing on a node at the end, the run
-// gets an epilogue: the faults end, and new clients repeat the request that failed last until the node serves it or the
-// time for recovery is over. These probes are not operations of the history, and the metrics of the run exclude them.
+// During the run it only observes the replies. If requests of some kind are still failing on a node at the end, the
+// run is extended by an epilogue: the faults end, and new clients retry the most recently failed request until the
+// node serves it or the time allowed for recovery runs out. These retries, called probes, do not appear in the
+// history and are excluded from the run's metrics.
 type progress struct {
 	clock   Clock
 	cluster *cluster.Cluster
-	limit   time.Duration // how long probes are repeated; 0 disables the check
+	limit   time.Duration // how long to keep probing; 0 disables the check
 
 	streams map[streamKey]*requestStream
-	order   []*requestStream         // in the order of their first request
+	order   []*requestStream         // the streams, in the order of their first requests
 	served  map[string]time.Duration // when each node last served a request
 
 	stalled []*requestStream // streams whose probes have not been served yet
@@ -32,23 +33,24 @@ type progress struct {
 
 type streamKey struct{ node, f string }
 
-// requestStream is the state of the requests of one kind to one node.
+// requestStream tracks the requests of one kind that are sent to one node.
 type requestStream struct {
 	streamKey
-	served time.Duration // when the node last served one; 0 if it never has
+	served time.Duration // when the node last served such a request; 0 if it never has
 
-	// The remaining fields describe the requests that have failed since then.
-	failed       time.Duration            // when the last one failed
-	calmFailures int                      // how many failed although no fault was active
-	request      func(msgID int64) []byte // the last one; nil if none has failed
-	failure      workload.RPCError        // the last error; its code is nil after a timeout
+	// The remaining fields describe the requests that have failed since the last success.
+	failed       time.Duration            // when the most recent failure occurred
+	calmFailures int                      // number of failures while no fault was active
+	request      func(msgID int64) []byte // builds the most recently failed request; nil if none has failed
+	failure      workload.RPCError        // most recent error; its code is nil after a timeout
 }
 
-// calmFailuresMin is how many requests of one kind must fail in a row without a fault before they are probed on a node
-// that serves other requests.
+// calmFailuresMin applies to a node that still serves other kinds of requests. It is the number of consecutive
+// requests of one kind that must fail, with no fault active, before that kind is probed.
 const calmFailuresMin = 3
 
-// Error codes that do not show a lack of progress. Codes from 1000 on are defined by the application.
+// These errors do not indicate a lack of progress. "unknown" includes codes from 1000 up, which are defined by
+// the application.
 var (
 	servedErrors  = []string{"key-does-not-exist", "key-already-exists", "precondition-failed", "unknown"}
 	ignoredErrors = []string{"not-supported", "malformed-request"}
@@ -77,7 +79,7 @@ func (p *progress) observe(node, f string, request func(int64) []byte, sent time
 	}
 }
 
-// failureOf reports whether a node has served a request, and returns the error that it replied with.
+// failureOf returns the error in reply r, if any, and reports whether the request counts as served.
 func failureOf(r workload.Reply, answered bool) (failure workload.RPCError, served bool) {
 	if !answered || r.Type != "error" {
 		return failure, answered
@@ -86,8 +88,8 @@ func failureOf(r workload.Reply, answered bool) (failure workload.RPCError, serv
 	return failure, slices.Contains(servedErrors, failure.Name())
 }
 
-// begin starts the epilogue and returns true if any requests are still failing. Requests of a kind that no node has ever
-// served are left out, because the statistics of the run already report them.
+// begin selects the streams to probe in the epilogue, and reports whether there are any. It skips kinds of requests
+// that no node has ever served, because the run's statistics already report them.
 func (p *progress) begin() bool {
 	everServed := make(map[string]bool)
 	for _, s := range p.order {
@@ -101,14 +103,15 @@ func (p *progress) begin() bool {
 	return len(p.stalled) > 0
 }
 
-// The time between two probes doubles from probeGapMin to probeGapMax. The latter is not a round number, because every
-// probe would then arrive in the same phase of a node's periodic work, and could meet a full mailbox each time.
+// The interval between probes doubles from probeGapMin up to probeGapMax. The maximum is deliberately not a round
+// number: otherwise every probe would arrive at the same point in a node's periodic work, and could find a full
+// mailbox each time.
 const (
 	probeGapMin = 100 * time.Millisecond
 	probeGapMax = 1_983_700 * time.Microsecond
 )
 
-// probe repeats the failed requests, and calls done when all have been served or the limit has passed.
+// probe retries the failed requests, and calls done when all of them have been served or the time limit has expired.
 func (p *progress) probe(done func()) {
 	p.since = p.clock.Now()
 	var round func(gap time.Duration)
@@ -147,7 +150,8 @@ type Stall struct {
 	Stack  []string // where the goroutines of the stalled nodes are blocked, if the engine reports it
 }
 
-// stall returns the result of the check. Nodes that have exited or are down have other findings.
+// stall returns the result of the progress check. It ignores nodes that have exited or are down, because other
+// findings cover them.
 func (p *progress) stall() (stall Stall) {
 	stalled := slices.DeleteFunc(slices.Clone(p.stalled), func(s *requestStream) bool {
 		n := p.cluster.ByID[s.node]
@@ -187,8 +191,8 @@ func (p *progress) stall() (stall Stall) {
 	return stall
 }
 
-// finish ends a run whose operations are complete, after an epilogue if requests are still failing; see [progress]. A
-// run that is already invalid because of a node gets no epilogue.
+// finish ends a run whose operations are complete. If requests are still failing, it runs an epilogue first; see
+// [progress]. The epilogue is skipped if a node has already made the run invalid.
 func (c *Conductor) finish() {
 	silent := func(n *cluster.Node) bool { _, found := c.cluster.Silence.Finding(n, false); return found }
 	if !c.progress.begin() || len(c.cluster.Findings.Problems(false)) > 0 || c.cluster.Any(silent) {
@@ -201,6 +205,6 @@ func (c *Conductor) finish() {
 	c.step()
 }
 
-// Probing reports whether the operations of the run are complete, and the test bench is only repeating failed requests
-// to see whether the nodes recover.
+// Probing reports whether the run's operations are complete and the test bench is only retrying failed requests to
+// see whether the nodes recover.
 func (c *Conductor) Probing() bool { return c.measured != nil }

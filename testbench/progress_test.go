@@ -13,14 +13,14 @@ import (
 
 const unavailable = `"type":"error","code":11,"text":"stuck"`
 
-// idOptions returns a run of a workload without final reads.
+// idOptions returns the options for a workload that has no final reads.
 func idOptions() Options {
 	o := smallOptions()
 	o.Workload, o.TimeLimit, o.Rate = "unique-ids", 10*time.Second, 20
 	return o
 }
 
-// idsUnless generates ids, but replies with an error while fails returns true.
+// idsUnless returns a handler that generates IDs, but replies with an error whenever fails returns true.
 func idsUnless(fails func(n *fakeNode, now time.Duration) bool) func(*fakeNode, string, body) bool {
 	last := 0
 	return func(n *fakeNode, src string, b body) bool {

@@ -19,7 +19,7 @@ func smallOptions() Options {
 	return o
 }
 
-// once makes a node do something wrong at its first read, before it answers.
+// once returns a handler that calls wrong on the first read request, before the node replies.
 func once(wrong func(n *fakeNode, src string, b body)) func(n *fakeNode, src string, b body) bool {
 	done := false
 	return func(n *fakeNode, src string, b body) bool {
@@ -100,7 +100,7 @@ func TestLateAnswerToAClosedClientIsAProblem(t *testing.T) {
 	}
 }
 
-// As in Maelstrom: a kafka node that takes 6 s to return its whole log is slow, not wrong.
+// As in Maelstrom, a kafka node that takes 6 s to return its whole log is slow but not incorrect.
 func TestLateAnswerToAFinalPollIsNoProblem(t *testing.T) {
 	o := smallOptions()
 	o.Workload, o.NodeCount = "kafka", 1
@@ -129,7 +129,7 @@ func TestLateAnswerToAFinalPollIsNoProblem(t *testing.T) {
 	}
 }
 
-// A read that timed out has failed, so its client lives on and passes a late answer over.
+// A read that times out counts as failed, so its client stays open and ignores a late reply.
 func TestLateAnswerToALivingClientIsPassedOver(t *testing.T) {
 	o := smallOptions()
 	o.TimeLimit = 12 * time.Second
@@ -248,7 +248,7 @@ func TestNodeThatDoesNotJoinIsNamed(t *testing.T) {
 			}
 			return false
 		}, []string{`node n1 exited with exit status 3 before it answered init`, "no such flag: -x"}},
-		{"no handler", func(n *fakeNode, src string, b body) bool { // as a node on Maelstrom's library for Go
+		{"no handler", func(n *fakeNode, src string, b body) bool { // This imitates Maelstrom's Go library.
 			if b.Type == "topology" {
 				n.run.Exited(n.id, "exit status 1", []string{"No handler for topology"})
 			}

@@ -10,15 +10,15 @@ import (
 	"eddy/testbench/cluster/network"
 )
 
-// randomSources are the random generators of a run. Usually they are one, that of the engine, so that an additional
-// draw changes everything after it. With [Options.IndependentStreams], operations, faults, services and each message
-// have their own: leaving out a fault or a message then changes nothing else.
+// randomSources holds the random number generators of a run. Normally all of them are the engine's generator, so
+// one extra draw changes every later one. With [Options.IndependentStreams], the operations, the faults, the
+// services and each message have separate generators, so omitting a fault or a message changes nothing else.
 type randomSources struct {
 	operations, faults, services *rand.Rand
-	independent                  []*rand.PCG // the sources of these, in this order; nil if there is only one
+	independent                  []*rand.PCG // sources of the generators above, in order; nil if they are shared
 }
 
-// Streams of the sources that share a seed.
+// These constants identify the random streams that are derived from one seed.
 const (
 	streamOperations uint64 = 0xc4a9ce_01 + iota
 	streamFaults
@@ -44,7 +44,7 @@ func newRandomSources(o *Options, engine *rand.Rand) randomSources {
 	return r
 }
 
-// reseed restarts independent sources from another seed. The engine reseeds its own.
+// reseed restarts the independent sources from a new seed. The engine is responsible for reseeding its own generator.
 func (r *randomSources) reseed(seed uint64, n *network.Network) {
 	if r.independent == nil {
 		return
@@ -55,12 +55,12 @@ func (r *randomSources) reseed(seed uint64, n *network.Network) {
 	n.SetApart(seed ^ streamNetwork)
 }
 
-// coin decides between a fault and an operation that are due together. With independent sources the operation comes
-// first: whether they are due together may depend on the timing of processes, which must not change the faults after
-// it.
+// coin breaks the tie between a fault and an operation that are due at the same time; true means that the fault
+// goes first. With independent sources the operation always goes first, because whether a tie occurs may depend on
+// the timing of processes, and that must not affect later faults.
 func (r *randomSources) coin() bool { return r.independent == nil && r.faults.IntN(2) == 0 }
 
-// Reseed restarts the random sources from another seed, for a [Branch].
+// Reseed restarts the random sources from a new seed, as required by a [Branch].
 func (c *Conductor) Reseed(seed uint64) { c.random.reseed(seed, c.network) }
 
 // A Branch reseeds a simulated run at a given time. The run is unaffected before that time.
@@ -83,24 +83,24 @@ func ParseBranch(text string) (Branch, error) {
 	return Branch{At: d, Seed: n}, nil
 }
 
-// preemptionsMax catches typing errors that would stop all messages.
+// preemptionsMax limits [Options.Preempt], so that a mistyped value cannot stall all messages.
 const preemptionsMax = 1000
 
-// Durations of a preemption: from preemptionMin up, uniform in the logarithm.
+// The duration of a preemption is roughly log-uniform, from preemptionMin to preemptionMin << preemptionDoublings.
 const (
 	preemptionMin       = 8 * time.Millisecond
 	preemptionDoublings = 10
 )
 
-// preemptions draws the periods during which links are held up. They have their own generator, so that the rest of the
-// run draws the same numbers with and without them.
+// preemptions randomly chooses the periods during which links are stalled. It uses a separate generator, so that
+// the rest of the run draws the same numbers with or without preemptions.
 func (o *Options) preemptions() []network.Preemption {
 	rng := rand.New(rand.NewPCG(o.Seed, uint64(o.Preempt)))
 	nodes := o.Nodes()
 	var all []network.Preemption
 	for range o.Preempt {
 		p := network.Preemption{From: time.Duration(rng.Float64() * float64(o.TimeLimit)).Truncate(time.Millisecond)}
-		whole := rng.IntN(3) == 0 // all links from a node, or all links to it
+		whole := rng.IntN(3) == 0 // whether to stall all links from a node, or all links to it
 		a, b := nodes[rng.IntN(len(nodes))], nodes[rng.IntN(len(nodes))]
 		switch {
 		case !whole && a != b:

@@ -10,40 +10,44 @@ import (
 	"eddy/workload/report"
 )
 
-// rateMeter measures whether operations start when they are due. There are two reasons for a delay: the test bench was
-// late, or no worker was free.
+// rateMeter measures whether operations start when they are due. An operation can be delayed for two reasons: the
+// test bench was late, or no worker was free.
 type rateMeter struct {
 	started, stopped time.Duration
-	freeSince        time.Duration     // since when at least one worker has been free
-	late             delays.Collection // delays of the test bench
-	held             delays.Collection // delays because no worker was free
-	unscheduled      int               // operations without a due time
+	freeSince        time.Duration     // time since which at least one worker has been free
+	late             delays.Collection // delays caused by the test bench
+	held             delays.Collection // delays caused by the lack of a free worker
+	unscheduled      int               // number of operations that had no due time
 	jepsen           bool              // see [Environment.JepsenPace]
 }
 
-// jepsenLate returns how late an operation of Jepsen starts, on average, by the mean time between two. Its thread sleeps
-// between them, and wakes up the later the longer it slept: 0.13 ms at 1000 operations a second in published results, 0.25
-// ms at 200 and 0.4 ms at 100 in recordings.
+// jepsenLate returns the average delay with which Jepsen starts an operation, given the mean interval between
+// operations. Jepsen's thread sleeps between operations, and the longer it sleeps, the later it wakes up: by 0.13
+// ms at 1000 operations per second (from published results), and by 0.25 ms at 200 and 0.4 ms at 100 (from
+// recordings).
 func jepsenLate(mean time.Duration) time.Duration {
 	return time.Duration(0.13 * math.Sqrt(mean.Seconds()*1000) * float64(time.Millisecond))
 }
 
-// timerLateMax is how late timers of Go are on an idle machine. Those of the JVM are more exact.
+// timerLateMax is how late Go's timers can fire on an idle machine. The JVM's timers are more precise.
 const timerLateMax = time.Millisecond
 
 func (m *rateMeter) start(now time.Duration) { m.started, m.freeSince = now, now }
 func (m *rateMeter) stop(now time.Duration)  { m.stopped = now }
 
-// freed records that a worker became free, after which idle workers are.
+// freed records that a worker has become free. idle is the number of free workers, including that one.
 func (m *rateMeter) freed(now time.Duration, idle int) {
 	if idle == 1 {
 		m.freeSince = now
 	}
 }
 
-// begun records the start of an operation that was due at a time, or at once if that is negative. It returns the time
-// from which the next one is scheduled, a mean time later. If a worker was free, that is the due time: else every late
-// wake-up would lower the rate. At Jepsen's pace it does. If none was free, it is now: the rate is not made up.
+// begun records the start of an operation that was due at the given time; a negative time means immediately. It
+// returns the base time from which the next operation is scheduled.
+//
+// If a worker was free, the base time is the due time, so that late wake-ups do not lower the rate. At Jepsen's
+// pace they do lower it, as they do in Jepsen. If no worker was free, the base time is now, and the run does not
+// catch up.
 func (m *rateMeter) begun(now, due, mean time.Duration) time.Duration {
 	switch {
 	case due < 0:
@@ -67,10 +71,11 @@ func (m *rateMeter) perSecond() float64 {
 	return float64(m.late.Figures().Count+m.held.Figures().Count+int64(m.unscheduled)) / (m.stopped - m.started).Seconds()
 }
 
-// heldShareMax is the share of the time that operations may wait for a free worker without a warning.
+// heldShareMax is the fraction of the run that operations may spend waiting for a free worker before a warning is
+// issued.
 const heldShareMax = 0.05
 
-// warnings reports delays that affect the measured figures.
+// warnings returns warnings about delays that affect the run's metrics.
 func (m *rateMeter) warnings(o *Options) []string {
 	var warnings []string
 	if late := m.late.Figures(); late.Excessive() {
@@ -84,8 +89,8 @@ func (m *rateMeter) warnings(o *Options) []string {
 	return warnings
 }
 
-// busy warns that a latency misses its target by less than the test bench was late, unless there is a warning about
-// this already.
+// busy returns a warning if a latency misses its target by less than the test bench's own scheduling delay. It
+// returns "" if the run already has a warning about that delay.
 func (r *Run) busy(results checker.Results, meta report.Meta) string {
 	if r.Late.Excessive() || r.Delivery.Excessive() || report.MissedTargets(results, meta) == 0 {
 		return ""
@@ -101,10 +106,12 @@ func (r *Run) busy(results checker.Results, meta report.Meta) string {
 	return ""
 }
 
-// fewerShareMax is how many operations fewer Maelstrom has had on a laptop than the rate asks for.
+// fewerShareMax is the largest fraction by which Maelstrom has been seen to fall short of the requested rate on a
+// laptop.
 const fewerShareMax = 0.18
 
-// near warns that messages per operation meet their target here, but might miss it in Maelstrom.
+// near returns a warning if the number of messages per operation meets its target in this run but might miss it
+// under Maelstrom.
 func near(results checker.Results, meta report.Meta) string {
 	for _, t := range meta.Targets {
 		if figure, measured := t.Measure(results); measured && t.Unit == "" && figure < t.Below && figure >= t.Below*(1-fewerShareMax) {

@@ -36,8 +36,8 @@ type Run struct {
 	Usage       Usage            // resources that the node processes used
 	Types       map[string]int64 // counts by type for a sample of the messages between nodes
 	Actors      Actors           // statistics of the nodes' actors
-	// Convergence measures how long values took to spread from the first node to the last. It is nil if the workload's
-	// checker already reports this metric.
+	// Convergence measures how long values took to spread from the first node to the last. It is nil if the
+	// workload's checker already reports this metric.
 	Convergence *checker.Quantiles
 	// Runaway describes the message traffic if the nodes never stop sending. It is empty otherwise.
 	Runaway string
@@ -51,11 +51,11 @@ type Run struct {
 	Unanswered string
 	// Stalls describes the stalls of actors; see [Options.Stalls].
 	Stalls Stalls
-	// Broken is the invariant of an actor that has ended the run. It is nil if there is none.
+	// Broken is the actor invariant whose violation ended the run, or nil if there is none.
 	Broken *actor.InvariantError
 	// Stall describes the nodes that did not serve requests again after the faults had ended.
 	Stall Stall
-	// Storm says why the run was stopped, if its nodes did too much work.
+	// Storm explains why the run was stopped, if it was stopped because its nodes did too much work.
 	Storm Storm
 	// Load holds the throughput and latency of a run with [Options.OpenLoop]. It is nil for other runs.
 	Load *Load
@@ -69,15 +69,16 @@ type Run struct {
 	// Nondeterminism describes how a second run with the same seed differed from this one. It is empty if no difference
 	// was found.
 	Nondeterminism string
-	// CommonError is the error reply that most of the unsuccessful operations got. It is zero if there is none.
+	// CommonError is the error reply that most of the unsuccessful operations received. It is zero if there is none.
 	CommonError CommonError
 	// Err is the reason why the run could not be executed, such as a node that did not reply to init.
 	Err error
 
-	blockedByKills time.Duration // for how long all clients were waiting for killed nodes
+	blockedByKills time.Duration // how long all clients were waiting for killed nodes
 }
 
-// stopped returns why the test bench has stopped the run, if it has, and whether operations were still open then.
+// stopped returns the reason why the test bench stopped the run, or "" if it did not. It also reports whether the
+// run's operations were incomplete at that point.
 func (r *Run) stopped() (reason string, unfinished bool) {
 	if r.Broken != nil {
 		return fmt.Sprintf("the run was stopped at %.3f s, when the invariant %q broke", r.Broken.At.Seconds(), r.Broken.Name), true
@@ -85,7 +86,7 @@ func (r *Run) stopped() (reason string, unfinished bool) {
 	return r.Storm.Text, r.Storm.unfinished
 }
 
-// beyond returns what Maelstrom does not check, as problems without a node.
+// beyond returns the problems that Maelstrom does not check for. They are not attributed to any node.
 func (r *Run) beyond() (all []checker.Problem) {
 	all = goroutines.Problem(r.Races)
 	if r.Runaway != "" {
@@ -102,7 +103,7 @@ func (r *Run) beyond() (all []checker.Problem) {
 
 // Stalls describes the stalls of the actors in a run.
 type Stalls struct {
-	Made    []stalls.Stall // in the order in which they began; it omits the later ones of a very long run
+	Made    []stalls.Stall // the stalls in order of start time; truncated in a very long run
 	Count   int
 	Longest time.Duration
 }
@@ -128,14 +129,15 @@ type Actors struct {
 	Rejecting string
 	// Waited is set if a message from the network was ever queued behind another one in a simulated node.
 	Waited bool
-	// DeepestWatched is like Deepest, but only for the actors that [Actors.Watch] has selected, if it has selected any.
+	// DeepestWatched is like Deepest, but covers only the actors selected by [Actors.Watch]. If no actors are
+	// selected, it covers all of them.
 	DeepestWatched int
 
-	rejected int    // by the actor Rejecting
+	rejected int    // number of messages rejected by the actor named in Rejecting
 	watched  string // patterns, joined by [overrides.Separator]; a slice would make Actors incomparable
 }
 
-// Watch selects the actors whose mailboxes are changed by the given values of --actor. Call it before [Actors.Add].
+// Watch selects the actors whose mailboxes are changed by the given --actor values. Call it before [Actors.Add].
 func (a *Actors) Watch(actorFlags []string) {
 	all, _ := overrides.ParseAll(actorFlags) // Options.Validate reports errors.
 	var patterns []string

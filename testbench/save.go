@@ -20,8 +20,8 @@ import (
 // disk. The run counts as interrupted until [Outcome.Save] replaces the file.
 func Begin(options Options, meta report.Meta) error { return BeginAt(options, meta, time.Now()) }
 
-// BeginAt is like [Begin] for a run whose history counts from the given time. If that is not known yet, pass the zero
-// time, and call BeginAt again once it is known.
+// BeginAt is like [Begin], but takes the start time to which the times in the history are relative. If that time is
+// not yet known, pass the zero time, and call BeginAt again later.
 func BeginAt(options Options, meta report.Meta, started time.Time) error {
 	o := Outcome{Options: options, Meta: meta, Interrupted: true, Run: Run{Started: started}}
 	return o.saveManifest()
@@ -81,7 +81,7 @@ func (o *Outcome) Save() error {
 	return errors.Join(err, o.savePictures())
 }
 
-// savePictures writes the pictures of the workload's checker, such as a history that is not linearizable.
+// savePictures writes the diagrams that the workload's checker produced, such as one of a non-linearizable history.
 func (o *Outcome) savePictures() error {
 	results, has := o.Results.Workload.(checker.PictureSource)
 	if !has {

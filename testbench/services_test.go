@@ -8,8 +8,8 @@ import (
 	"eddy/workload/checker"
 )
 
-// timestamps makes nodes ask lin-tso for a timestamp at each echo, and counts what comes back and how long it took. The
-// run ends with the last echo: what was asked just before is not answered any more.
+// timestamps makes nodes request a timestamp from lin-tso on each echo, and records the replies and their
+// latencies. The run ends with the last echo, so requests sent just before that get no reply.
 type timestamps struct {
 	asked, answered int
 	roundTrip       time.Duration
@@ -48,7 +48,7 @@ func TestServicesHaveLatencyAndCountAsServers(t *testing.T) {
 }
 
 func TestPartitionsNeverCutServicesOff(t *testing.T) {
-	for _, nodes := range []int{3, 300} { // pair by pair, and by a rule
+	for _, nodes := range []int{3, 300} { // Small partitions are listed pair by pair, and large ones by a rule.
 		o, s := echoOptions(), &timestamps{sent: map[string]time.Duration{}}
 		o.NodeCount, o.Concurrency, o.TimeLimit, o.LatencyMs = nodes, "3", 10*time.Second, 0
 		o.Nemesis, o.NemesisInterval = []string{"partition"}, time.Second

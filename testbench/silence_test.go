@@ -9,7 +9,7 @@ import (
 	"eddy/workload/checker"
 )
 
-// deafAfter makes some nodes do nothing more after a number of requests each.
+// deafAfter returns a handler that makes each of the given nodes stop responding after the given number of requests.
 func deafAfter(requests int, nodes ...string) func(n *fakeNode, src string, b body) bool {
 	seen := make(map[string]int)
 	return func(n *fakeNode, src string, b body) bool {
@@ -46,7 +46,7 @@ func TestClusterThatAnswersNothingEndsTheRunEarlyAndIsInvalid(t *testing.T) {
 	}
 }
 
-// People who look for a mistake wait for each run.
+// The run ends early because a user who is debugging has to wait for every run.
 func TestARunEndsWithItsLastNode(t *testing.T) {
 	o := smallOptions()
 	o.TimeLimit = 20 * time.Second
@@ -62,7 +62,7 @@ func TestARunEndsWithItsLastNode(t *testing.T) {
 	}
 }
 
-// What a fault does to a node is for the checker to judge: a node may have to wait for its peers.
+// Silence during a fault is left to the checker, because a node may have to wait for its peers.
 func TestSilenceDuringFaultsIsNoFinding(t *testing.T) {
 	o := smallOptions()
 	o.TimeLimit, o.Nemesis, o.NemesisInterval = 20*time.Second, []string{"partition"}, 100*time.Second

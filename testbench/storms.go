@@ -10,22 +10,22 @@ import (
 	"eddy/workload/report"
 )
 
-// A Storm is the reason why a simulated run was stopped: its nodes did too much work; see [Options.MaxWork].
+// A Storm describes a simulated run that was stopped because its nodes did too much work; see [Options.MaxWork].
 type Storm struct {
-	Text  string   // says when the run was stopped and what was observed; empty if it was not stopped
-	Nodes []string // the node that exchanged the most messages, or all nodes if there were hardly any
-	Stack []string // where the goroutines of these nodes were, if the engine reports it
+	Text  string   // when the run was stopped and what was observed; empty if it was not stopped
+	Nodes []string // the node that exchanged the most messages, or all nodes if there were hardly any messages
+	Stack []string // stack locations of these nodes' goroutines, if the engine reports them
 
-	example      string // the message that repeats, if one does
+	example      string // the message that was sent repeatedly, if any
 	perOperation bool   // no message was sent more than about once for each operation
-	unfinished   bool   // the operations of the run are not complete
+	unfinished   bool   // the run's operations had not completed
 }
 
 // workBound stops a run whose nodes do too much work.
 type workBound struct {
 	conductor *Conductor
 	detector  *storm.Detector
-	phase     phase // the phase that the detector is in
+	phase     phase // the last phase reported to the detector
 	found     Storm
 }
 
@@ -35,7 +35,7 @@ func newWorkBound(c *Conductor, speed float64) workBound {
 	})}
 }
 
-// remaining estimates the virtual time until the end of the run. Requests that are stuck take a timeout.
+// remaining estimates the virtual time left until the end of the run. It allows one client timeout for stuck requests.
 func (c *Conductor) remaining() time.Duration {
 	left := c.cluster.Silence.Timeout
 	switch {
@@ -55,7 +55,7 @@ func (c *Conductor) remaining() time.Duration {
 	return left
 }
 
-// current returns the detector, after telling it of a new phase.
+// current returns the detector, first notifying it if the run has entered a new phase.
 func (b *workBound) current() *storm.Detector {
 	if c := b.conductor; c.phase != b.phase {
 		b.phase = c.phase
@@ -66,10 +66,10 @@ func (b *workBound) current() *storm.Detector {
 
 func (b *workBound) sent(at time.Duration, m *network.Message) { b.stop(b.current().Sent(at, m)) }
 
-// Stepped reports that the simulator has made n more steps. It ends the run if the nodes have done too much work.
+// Stepped reports that the simulator has taken n more steps. It ends the run if the nodes have done too much work.
 func (c *Conductor) Stepped(n int) { c.work.stop(c.work.current().Stepped(c.clock.Now(), n)) }
 
-// stop ends the run, unless s is nil.
+// stop records the storm s and ends the run. It does nothing if s is nil.
 func (b *workBound) stop(s *storm.Storm) {
 	c := b.conductor
 	if s == nil || c.phase == phaseOver {
@@ -89,7 +89,7 @@ func (b *workBound) stop(s *storm.Storm) {
 	c.end()
 }
 
-// warning gives the details of a storm, and says how to let the run continue.
+// warning returns a warning that describes the storm and explains how to let the run continue.
 func (s *Storm) warning(o *Options) string {
 	text := "The nodes did too much work for the simulator to finish the run."
 	if s.example != "" {

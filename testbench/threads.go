@@ -5,19 +5,22 @@ import (
 	"math/rand/v2"
 )
 
-// threads says which workers are free and whose turn it is, like Jepsen's generators. The nemesis is the last thread
-// and takes part in the turns, so that after the last worker the first may come twice, as recordings of Maelstrom show.
-// With independent random streams it does not. In the same world for all, the turn of an operation depends only on the
-// number of operations before it: if its worker is busy, one far away replaces it, whose own turn is not soon.
+// threads tracks which workers are free and which one is next in the rotation, as Jepsen's generators do. The
+// nemesis is the last thread and takes part in the rotation, so the first worker may be chosen twice in a row after
+// the last one, as recordings of Maelstrom show. With independent random streams, the nemesis is left out of the
+// rotation.
+//
+// With [Options.SameWorld], the worker for an operation depends only on the number of preceding operations. If that
+// worker is busy, it is replaced by one from the opposite side of the rotation, whose own turn will not come soon.
 type threads struct {
-	free        []byte // of each thread: 1 if it is free
+	free        []byte // indexed by thread; 1 if the thread is free
 	workers     int
 	next        int
-	idle        int // free workers
+	idle        int // number of free workers
 	skipNemesis bool
 	sameWorld   bool
 	nodes       int
-	node        int // during a burst, the index of the node whose workers come first; otherwise -1
+	node        int // during a burst, the index of the node whose workers are preferred; otherwise -1
 }
 
 func newThreads(workers int, o *Options) *threads {
@@ -25,14 +28,14 @@ func newThreads(workers int, o *Options) *threads {
 		nodes: len(o.Nodes()), node: -1}
 }
 
-// keepNode sets whether the next operation prefers a worker of the same node as the given one.
+// keepNode sets whether the next operation prefers a worker on the same node as the given worker.
 func (t *threads) keepNode(worker int, keep bool) {
 	if t.node = -1; keep {
 		t.node = worker % t.nodes
 	}
 }
 
-// ofKeptNode returns a free worker of the preferred node, from one number up to, but without, another.
+// ofKeptNode returns a free worker in the range [from, to) that belongs to the preferred node, if there is one.
 func (t *threads) ofKeptNode(from, to int) (worker int, any bool) {
 	for w := t.node; w >= 0 && w < min(to, t.workers); w += t.nodes {
 		if w >= from && t.isFree(w) {
@@ -46,7 +49,7 @@ func (t *threads) nemesis() int           { return t.workers }
 func (t *threads) isFree(thread int) bool { return t.free[thread] == 1 }
 func (t *threads) allFree() bool          { return t.idle == t.workers && t.isFree(t.nemesis()) }
 
-// acquire takes a free thread and passes the turn on.
+// acquire marks a free thread as busy and advances the rotation.
 func (t *threads) acquire(thread int) {
 	t.free[thread] = 0
 	if thread < t.workers {
@@ -66,7 +69,7 @@ func (t *threads) release(thread int) {
 	}
 }
 
-// inTurn returns the free worker whose turn it is. At least one must be free.
+// inTurn returns the next free worker in the rotation. At least one worker must be free.
 func (t *threads) inTurn() int {
 	if w, any := t.ofKeptNode(0, t.workers); any {
 		return w
@@ -82,7 +85,7 @@ func (t *threads) inTurn() int {
 	return t.firstFree(0)
 }
 
-// inTurnOf is inTurn for the workers from one number up to, but without, another.
+// inTurnOf is like inTurn, but considers only the workers in the range [from, to).
 func (t *threads) inTurnOf(from, to int) (worker int, any bool) {
 	if w, any := t.ofKeptNode(from, to); any {
 		return w, true
@@ -96,7 +99,7 @@ func (t *threads) inTurnOf(from, to int) (worker int, any bool) {
 	return w, w < to
 }
 
-// firstFree returns the first free thread from start on, or a number past the nemesis.
+// firstFree returns the first free thread at or after start. If there is none, it returns the number of threads.
 func (t *threads) firstFree(start int) int {
 	if i := bytes.IndexByte(t.free[start:], 1); i >= 0 {
 		return start + i
@@ -104,7 +107,7 @@ func (t *threads) firstFree(start int) int {
 	return t.workers + 1
 }
 
-// anyFree returns a random free worker. At least one must be free.
+// anyFree returns a random free worker. At least one worker must be free.
 func (t *threads) anyFree(rng *rand.Rand) int {
 	if w, any := t.ofKeptNode(0, t.workers); any {
 		return w
@@ -118,7 +121,7 @@ func (t *threads) anyFree(rng *rand.Rand) int {
 	return t.firstFree(0)
 }
 
-// freeWorker returns the k-th free worker, counted from 0.
+// freeWorker returns the kth free worker, counting from 0.
 func (t *threads) freeWorker(k int) int {
 	w := t.firstFree(0)
 	for ; k > 0; k-- {

@@ -8,39 +8,45 @@ import (
 	"eddy/workload"
 )
 
-// traffic counts messages per second of the run, and finds clusters that never stop sending.
+// traffic counts the messages in each second of the run, and detects clusters that never stop sending.
 type traffic struct {
 	seconds []second
-	sent    int64 // in total
+	sent    int64 // total number of messages between nodes
 
-	quietFrom time.Duration // start and end of the recovery, without client requests; 0: not yet
+	// quietFrom and quietTo delimit the recovery period, in which there are no client requests. Each is 0 until
+	// that time is reached.
+	quietFrom time.Duration
 	quietTo   time.Duration
 
-	noRecovery bool // the run ended with the last client requests
+	noRecovery bool // the run ended without a recovery period
 }
 
-// second counts the messages between nodes and the operations in one second of the run.
+// second counts the inter-node messages and the operations in one second of the run.
 type second struct {
 	messages   int64
 	operations int64
-	types      map[string]int64 // of sampled messages
+	types      map[string]int64 // number of sampled messages of each type
 }
 
-// One in trafficSampled messages is parsed for its type. It is a prime: where nodes answer every message, an even number
-// would always meet requests, or always replies.
+// One message in every trafficSampled is parsed to find its type. The number is prime because, if nodes reply to
+// every message, an even number would sample only requests or only replies.
 const trafficSampled = 61
 
-// A cluster never stops sending if it sent more than runawayPerOp messages per operation, and either each node still
-// sends more than runawayPerSecond messages per second runawayQuiet after the last client request, or the messages per
-// operation in the last quarter of the run are runawayGrowth times those of the first, and more than runawayPerOp and
-// 10 per node. Workloads without a recovery, such as echo, need few messages between nodes: there, half of
-// runawayPerSecond over the whole run is enough.
+// A cluster is considered never to stop sending if it has sent more than runawayPerOp messages per operation and
+// one of the following holds:
+//
+//   - After runawayQuiet without client requests, it still sends more than runawayPerSecond messages per second per
+//     node.
+//   - The number of messages per operation in the last quarter of the run is at least runawayGrowth times the number in
+//     the first quarter, at least runawayPerOp, and at least 10 per node.
+//   - The workload has no recovery period, and the cluster averages more than half of runawayPerSecond per node over
+//     the whole run. Such workloads, for example echo, need few messages between nodes.
 const (
 	runawayPerOp     = 100
 	runawayPerSecond = 500
 	runawayQuiet     = time.Second
 	runawayGrowth    = 4
-	runawayOpsMin    = 8 // operations in a quarter that counts
+	runawayOpsMin    = 8 // minimum number of operations for a quarter to be considered
 )
 
 func (t *traffic) at(now time.Duration) *second {
@@ -63,7 +69,7 @@ func (t *traffic) message(now time.Duration, body []byte) {
 	t.sent++
 }
 
-// types counts the types of the sampled messages.
+// types returns the number of sampled messages of each type.
 func (t *traffic) types() map[string]int64 {
 	all := make(map[string]int64)
 	for _, s := range t.seconds {
@@ -74,7 +80,7 @@ func (t *traffic) types() map[string]int64 {
 	return all
 }
 
-// finding describes a cluster that never stops sending, in a clause. It is empty for others.
+// finding returns a clause that describes the traffic if the cluster never stops sending, and "" otherwise.
 func (t *traffic) finding(nodes int, started, stopped time.Duration) string {
 	_, operations, kind := total(t.seconds)
 	if operations == 0 || t.sent <= runawayPerOp*operations {
@@ -93,7 +99,7 @@ func (t *traffic) finding(nodes int, started, stopped time.Duration) string {
 	return fmt.Sprintf("nodes never stop sending: %d messages per second, and %d per operation, most of type %s", rate, t.sent/operations, kind)
 }
 
-// withoutEnd describes nodes that send although there are no client requests.
+// withoutEnd returns a description of the traffic if the nodes keep sending in the absence of client requests.
 func (t *traffic) withoutEnd(nodes int) string {
 	from, to := int((t.quietFrom+runawayQuiet)/time.Second)+1, int(t.quietTo/time.Second)
 	if t.quietFrom == 0 || from >= to || to > len(t.seconds) {
@@ -112,7 +118,7 @@ func (t *traffic) withoutEnd(nodes int) string {
 		rate, runawayQuiet, kind, began)
 }
 
-// growing describes messages per operation that grow over time.
+// growing returns a description of the traffic if the number of messages per operation grows over time.
 func (t *traffic) growing(nodes int, started, stopped time.Duration) string {
 	first, last := int(started/time.Second), int(stopped/time.Second)
 	quarter := (last - first) / 4
@@ -135,7 +141,7 @@ func (t *traffic) growing(nodes int, started, stopped time.Duration) string {
 		before, after, kind)
 }
 
-// total returns the sums of some seconds, and the most frequent type of message.
+// total returns the numbers of messages and operations in the given seconds, and the most frequent message type.
 func total(seconds []second) (messages, operations int64, kind string) {
 	kinds, best := make(map[string]int64), ""
 	for _, s := range seconds {
@@ -152,7 +158,7 @@ func total(seconds []second) (messages, operations int64, kind string) {
 	return messages, operations, fmt.Sprintf("%q", best)
 }
 
-// counted counts messages on their way to another observer.
+// counted is a network observer that counts inter-node messages and forwards all events to another observer.
 type counted struct {
 	network.Observer
 	traffic *traffic

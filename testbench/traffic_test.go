@@ -8,7 +8,7 @@ import (
 	"eddy/workload/checker"
 )
 
-// floodAgain makes nodes that send what they hear back to where it came from, so that no message ever ends.
+// floodAgain returns a handler that sends every message back to its sender, so that messages circulate forever.
 func floodAgain() func(n *fakeNode, src string, b body) bool {
 	return func(n *fakeNode, src string, b body) bool {
 		if b.Type == "flood" && len(n.seen) > 3 {
@@ -41,7 +41,7 @@ func TestClusterThatSendsWithoutEndIsTold(t *testing.T) {
 func TestNodesThatAnswerEachOtherForEverAreToldWithoutARecovery(t *testing.T) {
 	for perSecond, told := range map[int]string{
 		600: `nodes never stop sending: 600 messages per second, and 600 per operation, most of type "ping"`,
-		400: "", // such as heartbeats
+		400: "", // plausible for heartbeats
 	} {
 		traffic := traffic{noRecovery: true}
 		for s := range 3 {

@@ -63,7 +63,9 @@ func (t *Transcript) Written(o Options, h history.History) (bare Options, groups
 // WithActions returns a copy of o whose Actions are the actions in groups, sorted by time.
 func (o Options) WithActions(groups [][]action.Action) Options {
 	o.Actions = slices.Concat(groups...)
-	later := func(d action.Action) int { // a fault comes after the fates of the messages that it causes at the same moment
+	// At equal times, a fault sorts after the actions on individual messages, because it may cause those messages
+	// to be sent.
+	later := func(d action.Action) int {
 		if d.ToCome() {
 			return 0
 		}
@@ -84,9 +86,10 @@ func FaultsOfMessages(faults []string) (some []string) {
 	return some
 }
 
-// writtenFaults translates the nemesis's operations in the history, each with an invocation and a completion.
+// writtenFaults converts the nemesis operations in h into groups of actions. Each operation appears in the history
+// twice, as an invocation and as a completion.
 func writtenFaults(o *Options, h history.History) (groups [][]action.Action, err error) {
-	open := make(map[string][]int) // groups without an end, by fault
+	open := make(map[string][]int) // for each fault, the indices of the groups that have no ending action yet
 	var asked *history.Op
 	for i := range h {
 		op := &h[i]
@@ -122,7 +125,7 @@ func writtenFaults(o *Options, h history.History) (groups [][]action.Action, err
 	return groups, nil
 }
 
-// mainEnd returns the end of the operations. All faults end after that.
+// mainEnd returns the time of the last client entry in the main phase. After that time, the run itself ends all faults.
 func mainEnd(h history.History) time.Duration {
 	var end time.Duration
 	for _, op := range h {
@@ -133,12 +136,13 @@ func mainEnd(h history.History) time.Duration {
 	return end
 }
 
-// begun returns the actions that begin a fault, given the value of its completion; none for a fault of messages.
+// begun returns the actions that start a fault, given the value of the nemesis operation's completion. It returns
+// no actions for a fault that affects only individual messages.
 func begun(o *Options, fault string, at time.Duration, value json.RawMessage) (actions []action.Action, err error) {
 	if fault == nemesis.FaultPartition {
 		return partitionActions(at, value)
 	}
-	var states map[string]json.RawMessage // of the nodes that it affects
+	var states map[string]json.RawMessage // state of each affected node
 	if len(FaultsOfMessages([]string{fault})) > 0 || json.Unmarshal(value, &states) == nil && len(states) == 0 {
 		return nil, nil
 	}
@@ -160,10 +164,10 @@ func begun(o *Options, fault string, at time.Duration, value json.RawMessage) (a
 	return actions, nil
 }
 
-// partitionActions returns an action for each pair of sides that do not hear each other.
+// partitionActions returns one action for each pair of node groups between which the partition blocks messages.
 func partitionActions(at time.Duration, value json.RawMessage) (actions []action.Action, err error) {
 	var parts []json.RawMessage
-	deaf := make(map[string][]string) // the nodes that a node does not hear
+	deaf := make(map[string][]string) // for each node, the nodes from which it cannot receive messages
 	if json.Unmarshal(value, &parts) != nil || len(parts) != 2 || json.Unmarshal(parts[1], &deaf) != nil || deaf["apart"] != nil || deaf["ring"] != nil {
 		return nil, fmt.Errorf("the partition %s cannot be written as actions", jsontext.Abbreviate(value, 80))
 	}

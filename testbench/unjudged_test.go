@@ -27,7 +27,7 @@ func TestRunWithoutAnOperationIsNeverValid(t *testing.T) {
 func TestFinalReadsThatNobodyAnsweredAreNeverValid(t *testing.T) {
 	for _, c := range []struct {
 		name  string
-		mute  string // the nodes that answer no read after recovery
+		mute  string // the nodes that do not reply to reads after recovery
 		valid checker.Verdict
 		want  string
 	}{

@@ -23,14 +23,14 @@ func untested(o *Options, run *Run) []string {
 	return slices.DeleteFunc(all, func(text string) bool { return text == "" })
 }
 
-// membersKept warns if no node was ever removed from the cluster, although the nemesis has tried.
+// membersKept returns a warning if the nemesis tried to remove nodes from the cluster but never succeeded.
 func membersKept(h history.History) string {
 	replies, tried := make(map[string]bool), 0
 	for _, op := range h {
 		if op.Process != history.Nemesis {
 			continue
 		}
-		var states map[string]string // Only the completion has them.
+		var states map[string]string // Only the completion contains the nodes' states.
 		if fault, _, begins := nemesis.Begins(op.F); !begins || fault != nemesis.FaultMembership || json.Unmarshal(op.Value, &states) != nil {
 			continue
 		}
@@ -49,10 +49,10 @@ func membersKept(h history.History) string {
 		tried, strings.Join(slices.Sorted(maps.Keys(replies)), ", "))
 }
 
-// blockedShareMax is the share of the time limit for which kills may block all clients without a warning.
+// blockedShareMax is the fraction of the time limit for which kills may block all clients before a warning is issued.
 const blockedShareMax = 0.25
 
-// blockedByKills warns if all clients spent much of the run waiting for replies from nodes that had been killed.
+// blockedByKills returns a warning if all clients spent much of the run waiting for replies from killed nodes.
 func blockedByKills(o *Options, run *Run) string {
 	blocked := min(run.blockedByKills, o.TimeLimit)
 	if blocked.Seconds() <= blockedShareMax*o.TimeLimit.Seconds() {
@@ -62,7 +62,7 @@ func blockedByKills(o *Options, run *Run) string {
 		"Raise --concurrency, or use --kill-process in the simulator, which fails such requests immediately.", report.Brief(blocked), o.TimeLimit)
 }
 
-// unsupported suggests --skip-operations for operations that always failed with error 10.
+// unsupported returns a warning that suggests --skip-operations if some operations always failed with error 10.
 func unsupported(h history.History) string {
 	supported := make(map[string]bool)
 	for i := range h {
@@ -78,8 +78,8 @@ func unsupported(h history.History) string {
 		strings.Join(names, " and "), strings.Join(names, ","))
 }
 
-// pausesCost warns that a run with pauses of goroutines has missed a latency target, because the pauses may be the
-// reason.
+// pausesCost returns a warning if a run with goroutine pauses missed a latency target, because the pauses may be
+// the cause.
 func pausesCost(o *Options, run *Run, results checker.Results, meta report.Meta) string {
 	missed := func(t report.Target) bool {
 		_, measured := t.Measure(results)

@@ -40,7 +40,7 @@ func (c *virtualClock) run(over *bool) {
 	}
 }
 
-// transcript keeps what a recorder hears as lines.
+// transcript is a recorder that stores each event as a line of text.
 type transcript struct{ lines []string }
 
 func (r *transcript) Op(op history.Op) { r.lines = append(r.lines, string(op.AppendJSON(nil))) }
@@ -60,7 +60,7 @@ func (r *transcript) note(at time.Duration, what string, m *network.Message, mor
 	r.lines = append(r.lines, fmt.Sprintf("%d %s %d %s>%s %s", at, what, m.ID, m.Src, m.Dest, more))
 }
 
-// body is what fake nodes read of a message.
+// body holds the fields of a message that fake nodes read.
 type body struct {
 	Type      string              `json:"type"`
 	MsgID     int                 `json:"msg_id,omitempty"`
@@ -72,7 +72,7 @@ type body struct {
 	Element   json.RawMessage     `json:"element,omitempty"`
 }
 
-// fakeNode is a node inside the test: a flood, unless on answers in its place.
+// fakeNode is an in-process node. It implements broadcast by flooding, unless its on function handles a message.
 type fakeNode struct {
 	run        *Conductor
 	id         string
@@ -82,11 +82,11 @@ type fakeNode struct {
 
 	dead, paused bool
 	ahead        time.Duration
-	disk         string   // what is wrong with it
-	waiting      [][]byte // lines that came during a pause
-	restarts     int      // starts after a kill
-	queued       int      // lines that had to wait
-	met          int      // lines that came while it was dead
+	disk         string   // the current disk fault
+	waiting      [][]byte // lines that arrived during a pause
+	restarts     int      // number of restarts after a kill
+	queued       int      // number of lines that were queued
+	met          int      // number of lines that arrived while the node was dead
 }
 
 func (n *fakeNode) Deliver(m *network.Message, _ time.Duration) { n.read(network.Line(m)) }
@@ -161,7 +161,7 @@ type simulation struct {
 	nodes      []*fakeNode
 }
 
-// simulate makes a run; on, if not nil, answers in place of the nodes.
+// simulate executes a run. If on is not nil, it can handle messages in place of the nodes.
 func simulate(t *testing.T, o Options, on func(n *fakeNode, src string, b body) bool) simulation {
 	t.Helper()
 	return simulateWith(t, o, on, func(*Conductor, *virtualClock) {})
@@ -169,7 +169,7 @@ func simulate(t *testing.T, o Options, on func(n *fakeNode, src string, b body) 
 
 func simulateWith(t *testing.T, o Options, on func(n *fakeNode, src string, b body) bool, prepare func(*Conductor, *virtualClock)) simulation {
 	t.Helper()
-	debug.SetGCPercent(400) // runs are short and produce much garbage
+	debug.SetGCPercent(400) // Runs are short and produce a lot of garbage.
 	clock, recorder, over := &virtualClock{}, &transcript{}, false
 	var s simulation
 	var ports []Node

@@ -15,20 +15,20 @@ import (
 	"eddy/workload/history"
 )
 
-// worker is a thread of Jepsen's: it is bound to a node, has at most one open operation, and runs a process whose
-// number changes after an operation with an unknown outcome.
+// worker corresponds to a worker thread in Jepsen. It is bound to one node and has at most one operation in flight.
+// It runs a logical process, whose number changes after an operation with an unknown outcome.
 type worker struct {
 	thread  int
 	process int
 	node    string
 
 	client        *cluster.Client // the process's connection
-	logic         workload.Client // what the process sends over it
-	clientProcess int             // the process that both belong to
+	logic         workload.Client // turns the process's operations into requests
+	clientProcess int             // the process that client and logic belong to
 	invocation    workload.Invocation
 }
 
-// workers perform the operations of a run, which the workload's generator makes.
+// workers performs the operations that the workload's generator produces.
 type workers struct {
 	clock     Clock
 	options   *Options
@@ -38,22 +38,22 @@ type workers struct {
 	entries   *entries
 	progress  *progress
 	generator workload.Generator // nil before the main phase
-	random    *rand.Rand         // for the generator
+	random    *rand.Rand         // source of randomness for the generator
 	all       []worker
-	ended     func(w *worker, done workload.Completion) // called after an operation, when its worker is free
-	silent    func() (over bool)                        // called when no node replies any more; it may end the run
-	lists     *history.Lists                            // of long reads; nil if the history has whole values
+	ended     func(w *worker, done workload.Completion) // called after an operation, once its worker is free
+	silent    func() (over bool)                        // called when all nodes have stopped replying; may end the run
+	lists     *history.Lists                            // stores long lists from reads; nil if they are stored in full
 
-	// blocked is the time for which every worker was waiting for a reply from a killed node, up to lastEvent.
+	// blocked is the total time, up to lastEvent, during which every worker was waiting for a reply from a killed node.
 	blocked   time.Duration
 	lastEvent time.Duration // when a request was last sent or completed
 }
 
-// Free and Process show the workers to a [workload.Assigner].
+// Free and Process give a [workload.Assigner] access to the workers' state.
 func (ws *workers) Free(from, to int) (worker int, any bool) { return ws.threads.inTurnOf(from, to) }
 func (ws *workers) Process(worker int) int                   { return ws.all[worker].process }
 
-// begin creates the workload's generator, before the first operation.
+// begin creates the workload's generator. It must be called before the first operation.
 func (ws *workers) begin() (err error) {
 	defer ws.recoverGenerator(&err)
 	setting := workload.Setting{Options: ws.options.Operations, Workers: ws.threads.workers, Nodes: len(ws.cluster.Nodes), Now: ws.clock.Now}
@@ -63,8 +63,8 @@ func (ws *workers) begin() (err error) {
 	return nil
 }
 
-// skipsMax bounds the operations that are drawn in search of one that is not skipped. The free workers may have no
-// other operations, as the readers of lin-kv do.
+// skipsMax limits the number of attempts to generate an operation that is not skipped. The limit is needed because
+// the free workers may be able to perform only skipped operations, as can happen with the readers in lin-kv.
 const skipsMax = 20
 
 // skips reports whether an operation is one of [Options.SkipOperations].
@@ -72,8 +72,8 @@ func (ws *workers) skips(inv workload.Invocation) bool {
 	return slices.Contains(ws.options.SkipOperations, inv.F)
 }
 
-// next returns the generator's next operation and the free worker that performs it. There must be a free worker. The
-// operation is a skipped one only if the generator offers no other.
+// next returns the generator's next operation and the free worker that is to perform it. At least one worker must
+// be free. The result is a skipped operation only if the generator offers no other.
 func (ws *workers) next() (thread int, inv workload.Invocation, err error) {
 	defer ws.recoverGenerator(&err)
 	for range skipsMax {
@@ -108,7 +108,7 @@ func (ws *workers) recoverGenerator(err *error) {
 	}
 }
 
-// invoke has a free worker perform an operation.
+// invoke starts an operation on a free worker.
 func (ws *workers) invoke(thread int, inv workload.Invocation) {
 	ws.threads.acquire(thread)
 	w := &ws.all[thread]
@@ -120,14 +120,15 @@ func (ws *workers) invoke(thread int, inv workload.Invocation) {
 		ws.follow(w, step)
 		return
 	}
-	ws.clock.At(ws.clock.Now(), func() { // completions never come within the call that invokes
+	ws.clock.At(ws.clock.Now(), func() { // An operation must never complete synchronously, within invoke.
 		if !ws.cluster.Ending.Over {
 			ws.complete(w, step.Done)
 		}
 	})
 }
 
-// invokeUnchecked invokes an operation whose value the workload's client may not be able to handle.
+// invokeUnchecked is like invoke, but for an operation whose value the workload's client may be unable to handle.
+// If the client panics, the run fails with an error.
 func (ws *workers) invokeUnchecked(thread int, inv workload.Invocation) {
 	defer func() {
 		if value := recover(); value != nil {
@@ -163,8 +164,8 @@ func (ws *workers) follow(w *worker, step workload.Step) {
 	})
 }
 
-// measureBlocking is called when a client's request has ended. If that client and all others were waiting for killed
-// nodes, nothing has happened since the previous event.
+// measureBlocking is called when cl's request has finished. If cl and all other clients were waiting for killed
+// nodes, the run has been blocked since the previous event, and that time is added to ws.blocked.
 func (ws *workers) measureBlocking(cl *cluster.Client) {
 	now := ws.clock.Now()
 	if cl.NodeWasKilled() && ws.cluster.Clients.WaitingForKilled() >= len(ws.all)-1 {
@@ -173,21 +174,22 @@ func (ws *workers) measureBlocking(cl *cluster.Client) {
 	ws.lastEvent = now
 }
 
-// asReset corrects the error of an operation that a client treats as a timeout, but that ended with a connection reset.
+// asReset rewrites the timeout error in step for an operation that actually ended with a connection reset.
 func asReset(step workload.Step) workload.Step {
 	step.Done.Error = bytes.Replace(step.Done.Error, []byte("net-timeout"), []byte("connection-reset"), 1)
 	step.Done.Error = bytes.Replace(step.Done.Error, []byte("no reply within the client's timeout"), []byte("connection reset"), 1)
 	return step
 }
 
-// answered gives the client of a worker a reply. A long list that it read becomes a [history.List].
+// answered passes a reply to the worker's client logic. If the operation read a long list, the list is stored as a
+// [history.List].
 func (ws *workers) answered(w *worker, r workload.Reply) workload.Step {
 	step := w.logic.Answered(r)
 	if ws.lists == nil {
 		return step
 	}
 	done := &step.Done
-	if r.Lacks.Bytes > 0 && !r.Lacks.Misses(done.Value) { // it is not what was read
+	if r.Lacks.Bytes > 0 && !r.Lacks.Misses(done.Value) { // The shared list is not the value that was read.
 		r = r.Whole()
 		step = w.logic.Answered(r)
 	}
@@ -200,7 +202,7 @@ func (ws *workers) answered(w *worker, r workload.Reply) workload.Step {
 	return step
 }
 
-// clientTimeout is how long clients wait for a reply: as set by the options, else by the workload.
+// clientTimeout returns how long clients wait for a reply. A timeout set in the options overrides the workload's.
 func (o *Options) clientTimeout(w *workload.Workload) time.Duration {
 	if w.Timeout == nil || o.ClientTimeout != clientTimeoutDefault {
 		return o.ClientTimeout
@@ -208,8 +210,8 @@ func (o *Options) clientTimeout(w *workload.Workload) time.Duration {
 	return w.Timeout(o.LatencyMs)
 }
 
-// connect gives the worker's process its own client. As in Jepsen, the client of the previous process closes only when
-// the next operation begins.
+// connect ensures that the worker's current process has its own client. As in Jepsen, the previous process's client
+// is not closed until the next operation begins.
 func (ws *workers) connect(w *worker) {
 	if w.client != nil && (w.clientProcess == w.process || ws.workload.KeepsClients) {
 		return
@@ -220,8 +222,8 @@ func (ws *workers) connect(w *worker) {
 	w.client, w.logic, w.clientProcess = ws.cluster.Clients.Add(), ws.workload.Client(), w.process
 }
 
-// complete ends a worker's operation. After an unknown outcome the worker continues as a new process, as in Jepsen,
-// since the operation may still take effect.
+// complete records the completion of a worker's operation. After an unknown outcome the worker continues as a new
+// process, as in Jepsen, because the operation may still take effect.
 func (ws *workers) complete(w *worker, done workload.Completion) {
 	ws.entries.record(history.Op{
 		Type: done.Type, Process: w.process, F: w.invocation.F,
@@ -241,13 +243,13 @@ func (ws *workers) complete(w *worker, done workload.Completion) {
 	ws.ended(w, done)
 }
 
-// malformedReply describes a reply of the wrong form, or with operations that differ from those requested.
+// malformedReply returns a finding for a reply that is malformed or contains operations other than those requested.
 func malformedReply(f string, m *workload.MalformedError) cluster.Finding {
 	if m.Altered {
 		return cluster.Finding{Kind: cluster.KindAlteredReply, About: "altered", Line: m.Body, Expected: "a reply that repeats the requested operations, with the reads filled in",
 			What: fmt.Sprintf("answered a %s with operations that differ from those requested, so the outcome is unknown: %s", f, strings.Join(m.Faults, "; "))}
 	}
-	// Replies with the same faults are one finding, whatever values they quote.
+	// Replies with the same defects are grouped into one finding, regardless of the values they contain.
 	kind := f + " "
 	for _, fault := range m.Faults {
 		field, quoted, _ := strings.Cut(fault, " is ")
