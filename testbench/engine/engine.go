@@ -21,33 +21,33 @@ import (
 	"eddy/workload/report"
 )
 
-// Engine makes runs.
+// An Engine executes test runs.
 type Engine struct {
-	Name    string // as in --engine
-	Says    string // a sentence for the user
-	Virtual bool   // time is the simulator's, and a seed determines the run
-	Missing error  // why it cannot run here; nil if it can
+	Name    string // name used with --engine
+	Says    string // sentence that tells the user which engine is running
+	Virtual bool   // whether the engine uses virtual time, so that a seed determines the run
+	Missing error  // why the engine is unavailable on this machine; nil if it is available
 	Run     func(job Job) testbench.Outcome
 }
 
-// Job is a run that an engine is to make.
+// Job describes a run for an engine to execute.
 type Job struct {
 	Options    testbench.Options
 	Meta       report.Meta
-	Store      string           // directory for the files of runs
-	Interrupts <-chan os.Signal // end the run
-	Progress   io.Writer        // nil for no reports
-	Terminal   bool             // Progress is a terminal
-	Quiet      bool             // it receives only the logs that the options ask for
+	Store      string           // directory in which runs are stored
+	Interrupts <-chan os.Signal // signals that stop the run
+	Progress   io.Writer        // receives progress reports; may be nil
+	Terminal   bool             // whether Progress is a terminal
+	Quiet      bool             // if set, Progress receives only the logs that the options request
 }
 
-// Names of engines.
+// These are the names of the engines.
 const (
 	NameMaelstrom = "maelstrom"
 	NameBuiltin   = "builtin"
 )
 
-// Builtin runs nodes as processes, on this machine if host is nil.
+// Builtin returns the engine that runs nodes as processes on host, or on this machine if host is nil.
 func Builtin(host realtime.Host) Engine {
 	return Engine{Name: NameBuiltin, Says: "Running on the built-in bench.", Run: func(job Job) testbench.Outcome {
 		if job.Options.Seed == 0 {
@@ -59,11 +59,11 @@ func Builtin(host realtime.Host) Engine {
 	}}
 }
 
-// DrawSeed draws a seed that is easy to type.
+// DrawSeed returns a random seed that is short enough to type.
 func DrawSeed() uint64 { return rand.Uint64N(1_000_000_000) }
 
-// Maelstrom runs the real Maelstrom. Its output goes to the directory of the run. Progress gets all of it with log,
-// and else the progress of the run.
+// Maelstrom returns the engine that runs the real Maelstrom. Maelstrom's output is saved in the run's directory. If
+// log is true, [Job.Progress] receives all of that output; otherwise it receives only status updates.
 func Maelstrom(log bool) Engine {
 	program, err := maelstrom.Find()
 	return Engine{Name: NameMaelstrom, Says: "Running under Maelstrom, " + program + ".", Missing: err, Run: func(job Job) testbench.Outcome {
@@ -78,7 +78,7 @@ func Maelstrom(log bool) Engine {
 	}}
 }
 
-// Pick returns the engine with a name, if it can run here.
+// Pick returns the engine with the given name. It returns an error if the engine is unknown or unavailable.
 func Pick(name string, all ...Engine) (Engine, error) {
 	var names []string
 	for _, e := range all {
@@ -91,7 +91,8 @@ func Pick(name string, all ...Engine) (Engine, error) {
 	return Engine{}, fmt.Errorf("--engine %s: no such engine; choose %s or %s", name, strings.Join(names[:last], ", "), names[last])
 }
 
-// ForWorkload is [Pick] for one workload. Without a name it takes Maelstrom, if that is installed and has the workload.
+// ForWorkload is like [Pick], but selects an engine for workload w. If name is empty, it chooses Maelstrom if that
+// is installed and supports the workload, and the built-in engine otherwise.
 func ForWorkload(w *workload.Workload, name string, all ...Engine) (Engine, error) {
 	switch {
 	case w.EddyOnly && name == NameMaelstrom:
