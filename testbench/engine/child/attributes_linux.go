@@ -2,8 +2,8 @@ package child
 
 import "syscall"
 
-// attributes gives a child its own process group, which the terminal's Ctrl-C does not reach, and makes the kernel kill
-// the child when the thread that started it ends.
+// attributes puts a child in its own process group, so that Ctrl-C in the terminal does not reach it, and makes the
+// kernel kill the child when the thread that started it exits.
 func attributes() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 }

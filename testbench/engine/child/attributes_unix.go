@@ -4,5 +4,5 @@ package child
 
 import "syscall"
 
-// attributes gives a child its own process group, which the terminal's Ctrl-C does not reach.
+// attributes puts a child in its own process group, so that Ctrl-C in the terminal does not reach it.
 func attributes() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }

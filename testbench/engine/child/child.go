@@ -15,24 +15,24 @@ import (
 	"time"
 )
 
-// Starter starts processes, from a thread of its own: on Linux the kernel kills a process when the thread that started it
-// ends.
+// Starter starts processes from a dedicated OS thread, because on Linux the kernel kills a child when the thread
+// that started it exits.
 type Starter struct {
 	commands chan *exec.Cmd
 	results  chan error
 }
 
-// Process is a process and our ends of its pipes. Several goroutines may call its methods at the same time.
+// Process is a child process together with the parent's ends of its pipes. It is safe for concurrent use.
 type Process struct {
 	command               *exec.Cmd
-	stdin, stdout, stderr *os.File // nil without pipes
+	stdin, stdout, stderr *os.File // nil if the process was started without pipes
 }
 
-// NewStarter returns a starter, which the caller must end.
+// NewStarter returns a new Starter. The caller must call [Starter.End] when it is no longer needed.
 func NewStarter() Starter {
 	s := Starter{commands: make(chan *exec.Cmd), results: make(chan error)}
 	go func() {
-		runtime.LockOSThread() // never unlocked, so that the thread ends with the goroutine
+		runtime.LockOSThread() // The thread is never unlocked, so that it exits with the goroutine.
 		for command := range s.commands {
 			command.SysProcAttr = attributes()
 			s.results <- command.Start()
@@ -57,21 +57,21 @@ func (s Starter) StartPiped(command *exec.Cmd) (*Process, error) {
 		_, err = s.Start(command)
 	}
 	p := &Process{command, stdin, stdout, stderr}
-	closeAll(in, out, complaints) // the process has inherited them
+	closeAll(in, out, complaints) // The child has inherited these ends of the pipes.
 	if err != nil {
 		p.Release()
 	}
 	return p, err
 }
 
-// closeAll closes files, and ignores those that are nil or closed already.
+// closeAll closes the files, ignoring any that are nil or already closed.
 func closeAll(files ...*os.File) {
 	for _, f := range files {
 		_ = f.Close()
 	}
 }
 
-// Release closes our ends of the pipes.
+// Release closes the parent's ends of the pipes.
 func (p *Process) Release() { closeAll(p.stdin, p.stdout, p.stderr) }
 
 func (p *Process) Stdin() io.WriteCloser { return p.stdin }
@@ -81,8 +81,9 @@ func (p *Process) Stderr() io.ReadCloser { return p.stderr }
 // PID returns the ID of the process.
 func (p *Process) PID() int { return p.command.Process.Pid }
 
-// Wait waits until the process has ended, kills the processes that it left behind, and returns its status. The other
-// result is nil: it is for processes that can get lost.
+// Wait waits for the process to exit, kills any processes that it left behind, and returns its exit status. The
+// error is always nil; it exists because other implementations, for remote machines, can lose contact with a
+// process.
 func (p *Process) Wait() (status string, lost error) {
 	err := p.command.Wait()
 	p.Kill()
@@ -92,10 +93,10 @@ func (p *Process) Wait() (status string, lost error) {
 	return p.command.ProcessState.String(), nil
 }
 
-// End ends the thread, and on Linux the processes that still run.
+// End terminates the starter's thread. On Linux, this also kills any children that are still running.
 func (s Starter) End() { close(s.commands) }
 
-// CPU returns the processor time, user and system, of a process that has been waited for.
+// CPU returns the user and system CPU time of the process. It returns 0 until the process has been waited for.
 func (p *Process) CPU() time.Duration {
 	if p.command.ProcessState == nil {
 		return 0
@@ -104,7 +105,7 @@ func (p *Process) CPU() time.Duration {
 }
 
 // PeakBytes returns the peak resident memory of a running process on Linux, and 0 on other systems. It does not use
-// rusage, because the value there starts from the memory of the parent.
+// rusage, whose value starts at the parent's memory usage.
 func (p *Process) PeakBytes() int64 {
 	text, err := os.ReadFile("/proc/" + strconv.Itoa(p.command.Process.Pid) + "/status")
 	if err != nil {

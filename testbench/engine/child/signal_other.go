@@ -10,7 +10,7 @@ import (
 // CanPause reports whether processes can be paused on this operating system.
 const CanPause = false
 
-// Kill and Interrupt signal a process, not a group, since there are none.
+// Kill and Interrupt signal only the process itself, because this system has no process groups.
 func (p *Process) Kill()      { _ = p.command.Process.Kill() }
 func (p *Process) Interrupt() { _ = p.command.Process.Signal(os.Interrupt) }
 func (p *Process) Pause()     {}
