@@ -17,45 +17,47 @@ import (
 	"eddy/workload/report"
 )
 
-// Config is what the nodes of a run have in common.
+// Config holds the settings that all nodes of a run share.
 type Config struct {
 	Args        []string      // passed to every program
 	ServiceTime time.Duration // virtual time that a step takes
-	Pauses      string        // as in testbench.Options
-	// Hold stops the run at a time, for a debugger of one node's program; see [Holds].
+	Pauses      string        // see testbench.Options.Pauses
+	// Hold suspends the run at a given time, so that a debugger can attach to one node's program; see [Holds].
 	Hold Hold
 	// Log receives what a node writes to its standard error. It may be nil.
 	Log func(id string, text []byte)
 }
 
-// Hold is when a node's program is held for a debugger. Say receives the command that attaches one.
+// Hold specifies which node's program is suspended for a debugger, and when. Say is called with the command that
+// attaches the debugger.
 type Hold struct {
 	Node string
 	At   time.Duration
 	Say  func(command string)
 }
 
-// Program is one running program. A guest calls its methods one at a time.
+// Program is a running program. A guest never calls its methods concurrently.
 type Program interface {
-	// Continue runs the program until it waits, and returns what it waits for. alive is false if it has ended.
+	// Continue runs the program until it blocks, and returns what it is waiting for. If the program has exited,
+	// alive is false.
 	Continue() (waits Wait, alive bool)
-	// Failure says how the program ended. It is not nil then.
+	// Failure describes how the program exited. Once the program has exited, the result is never nil.
 	Failure() error
-	// Close ends the program at once, and frees its resources.
+	// Close terminates the program immediately and frees its resources.
 	Close()
 }
 
-// Holds is a program that a debugger can attach to.
+// Holds is implemented by programs that a debugger can attach to.
 type Holds interface {
-	// Hold calls say with the command that attaches a debugger, and returns when the debugger continues the program.
+	// Hold calls say with the command that attaches a debugger, and returns when the debugger resumes the program.
 	Hold(say func(command string))
 }
 
-// Wait describes what a program waits for: input, a time, or the first of both.
+// Wait describes what a program is waiting for: input, a deadline, or whichever of the two comes first.
 type Wait struct {
 	Input bool
 	Timed bool
-	Due   time.Duration // in the simulator's time
+	Due   time.Duration // the deadline, in virtual time
 }
 
 // Guest is one incarnation of a node. Only the simulator's goroutine may use it.
@@ -66,7 +68,7 @@ type Guest struct {
 
 	id          string
 	incarnation int
-	offset      time.Duration // of its time of day from that of other nodes
+	offset      time.Duration // small constant offset of this node's wall clock
 
 	cluster *Cluster
 	home    Home
@@ -75,21 +77,21 @@ type Guest struct {
 	bench   sim.Bench
 
 	waiting Wait
-	armed   int           // counts planned steps; only the last one runs
-	busy    time.Duration // end of the last step, with a service time
+	armed   int           // number of steps scheduled so far; only the latest one runs
+	busy    time.Duration // when the last step finishes, if there is a service time
 	began   bool
 	paused  bool
 	killed  bool
 	ended   bool
-	ahead   time.Duration // offset of its time of day
+	ahead   time.Duration // clock skew set by SetClock
 
-	printed  [][]byte // lines of this step
+	printed  [][]byte // lines printed during the current step
 	output   network.Output
-	overlong bool // it has printed a line that is too long
+	overlong bool // the program has printed a line that is too long
 	errors   report.Tail
 }
 
-// Attach sets the bench that the guest reports to.
+// Attach sets the test bench that the guest reports to.
 func (g *Guest) Attach(b sim.Bench) {
 	g.bench = b
 	if links, ok := b.(sockets.Links); ok {
@@ -97,7 +99,7 @@ func (g *Guest) Attach(b sim.Bench) {
 	}
 }
 
-// Err returns why the program exited or crashed, nil while it runs.
+// Err returns the reason why the program exited or crashed, or nil if it has not.
 func (g *Guest) Err() error {
 	if !g.ended {
 		return nil
@@ -116,7 +118,7 @@ func (g *Guest) Feed(line []byte) {
 	}
 }
 
-// Kill cuts the power of the node: the program ends at once, and its peers hear nothing more.
+// Kill cuts the node's power: the program stops immediately, and its peers receive nothing more from it.
 func (g *Guest) Kill() {
 	if !g.killed {
 		g.cluster.network.CutPower(g.id)
@@ -124,7 +126,7 @@ func (g *Guest) Kill() {
 	}
 }
 
-// KillProcess ends the program at once, and the kernel closes its sockets.
+// KillProcess terminates the program immediately. The simulated kernel closes its sockets.
 func (g *Guest) KillProcess() {
 	if !g.killed {
 		g.Sockets.End()
@@ -137,7 +139,7 @@ func (g *Guest) stop() {
 	g.program.Close()
 }
 
-// Close ends the program, and frees its resources and its files.
+// Close terminates the program, frees its resources and removes its files.
 func (g *Guest) Close() {
 	if !g.killed {
 		g.stop()
@@ -145,37 +147,37 @@ func (g *Guest) Close() {
 	g.home.Remove()
 }
 
-// Pause stops the program until Resume. Its clocks run on, as they do for a stopped process.
+// Pause suspends the program until Resume is called. Its clocks keep running, as they do for a stopped process.
 func (g *Guest) Pause() { g.paused = true }
 
-// Resume ends a pause.
+// Resume lets a paused program continue.
 func (g *Guest) Resume() {
 	g.paused = false
 	g.arm()
 }
 
-// SetClock sets how far the program's time of day is ahead of the simulator's.
+// SetClock sets how far the program's wall clock is ahead of the simulator's.
 func (g *Guest) SetClock(ahead time.Duration) { g.ahead = ahead }
 
-// Now is the program's time of day.
+// Now returns the program's wall-clock time.
 func (g *Guest) Now() time.Time { return g.Simulator.Now().Add(g.ahead + g.offset) }
 
-// Pauses returns when goroutines of the program pause: a value of testbench.Options.Pauses, and those that it lists for
-// this incarnation.
+// Pauses returns the value of testbench.Options.Pauses, which determines when the program's goroutines pause, and
+// the pauses that the value lists explicitly for this incarnation.
 func (g *Guest) Pauses() (how string, listed []goroutines.Pause) {
 	all, err := goroutines.ParsePauses(g.cluster.config.Pauses)
 	if err != nil {
-		panic("guest: " + err.Error()) // the options were checked
+		panic("guest: " + err.Error()) // The options have already been validated.
 	}
 	return g.cluster.config.Pauses, slices.DeleteFunc(all, func(p goroutines.Pause) bool { return p.Node != g.id || p.Incarnation != g.incarnation })
 }
 
-// Paused records a pause that begins.
+// Paused records the start of a goroutine pause.
 func (g *Guest) Paused(place string, visit int, span time.Duration) {
 	g.cluster.pauses = append(g.cluster.pauses, goroutines.Pause{Node: g.id, Incarnation: g.incarnation, Place: place, Visit: visit, For: span, At: g.Simulator.Elapsed()})
 }
 
-// WarnOnce adds a warning to the report, the first one of a run that is about a subject.
+// WarnOnce adds a warning to the report, unless the run already has a warning about the same subject.
 func (g *Guest) WarnOnce(kind, subject, what string) {
 	if !g.cluster.warned[subject] && g.bench != nil {
 		g.cluster.warned[subject] = true
@@ -183,7 +185,7 @@ func (g *Guest) WarnOnce(kind, subject, what string) {
 	}
 }
 
-// arm plans the next step: now if the program is ready, else when its timer is due.
+// arm schedules the next step: immediately if the program is ready to run, and otherwise when its timer is due.
 func (g *Guest) arm() {
 	if g.killed || g.ended || g.paused {
 		return
@@ -192,7 +194,7 @@ func (g *Guest) arm() {
 	at := max(now, g.busy)
 	if g.began && !g.ready(at) {
 		if !g.waiting.Timed {
-			return // Feed arms it
+			return // Feed schedules the step when input arrives.
 		}
 		at = max(at, g.waiting.Due)
 	}
@@ -209,7 +211,7 @@ func (g *Guest) ready(at time.Duration) bool {
 	return g.Sockets.Any() || g.waiting.Input && g.Input.any() || g.waiting.Timed && g.waiting.Due <= at
 }
 
-// step runs the program until it waits, and then sends the lines that it printed.
+// step runs the program until it blocks, and then sends the lines that it printed.
 func (g *Guest) step() {
 	service := g.cluster.config.ServiceTime
 	first := !g.began
@@ -250,7 +252,7 @@ func (g *Guest) end() {
 	}
 }
 
-// Print takes what the program writes to its standard output.
+// Print handles text that the program writes to its standard output.
 func (g *Guest) Print(text []byte) {
 	if g.overlong {
 		return
@@ -269,7 +271,7 @@ func (g *Guest) Print(text []byte) {
 	})
 }
 
-// Complain takes what the program writes to its standard error.
+// Complain handles text that the program writes to its standard error.
 func (g *Guest) Complain(text []byte) {
 	_, _ = g.errors.Write(text)
 	if g.cluster.config.Log != nil {
@@ -277,20 +279,20 @@ func (g *Guest) Complain(text []byte) {
 	}
 }
 
-// Executable is what a node runs: a module, or a file of this machine. It is safe for concurrent use.
+// Executable is the code that a node runs: a WebAssembly module or a native binary. It is safe for concurrent use.
 type Executable interface {
-	// Home returns the home of a node in one run.
+	// Home returns a new Home for one node in one run.
 	Home(args []string) Home
 }
 
-// Home is what a node's program finds again after a kill: its files.
+// Home holds a node's files, which persist when its program is killed and restarted.
 type Home interface {
-	// Start starts the program on the node's files. The seed fixes its random numbers.
+	// Start starts the program with the node's files. The seed determines the program's random numbers.
 	Start(g *Guest, seed [32]byte) Program
 	sim.Disk
-	// Races returns what the race detector has written about the node's incarnations.
+	// Races returns the race detector's output for all incarnations of the node.
 	Races() []byte
-	// Remove frees the files at the end of the run.
+	// Remove deletes the files at the end of the run.
 	Remove()
 }
 
@@ -298,18 +300,18 @@ type Home interface {
 type Cluster struct {
 	config      Config
 	ids         []string
-	network     *sockets.Network      // begins with the first node
-	executables map[string]Executable // by node
+	network     *sockets.Network      // created when the first node starts
+	executables map[string]Executable // keyed by node ID
 	homes       map[string]Home
-	warned      map[string]bool // what the report says already
+	warned      map[string]bool // subjects that have already been warned about
 	starts      map[string]int
 	offsets     map[string]time.Duration
 	pauses      []goroutines.Pause
-	guests      map[string]*Guest // the last incarnations
+	guests      map[string]*Guest // latest incarnation of each node
 }
 
-// NewCluster returns the nodes of a run. ids are their names. The first runs the first executable, and so on; with more
-// nodes than executables, the list repeats.
+// NewCluster returns a cluster of nodes with the given IDs. The first node runs the first executable, and so on. If
+// there are more nodes than executables, the executables are assigned round-robin.
 func NewCluster(ids []string, executables []Executable, config Config) *Cluster {
 	c := &Cluster{config: config, ids: ids, executables: make(map[string]Executable), homes: make(map[string]Home), warned: make(map[string]bool), starts: make(map[string]int), offsets: make(map[string]time.Duration), guests: make(map[string]*Guest)}
 	for i, id := range ids {
@@ -323,11 +325,11 @@ func (c *Cluster) Config() sim.Config {
 	return sim.Config{Start: c.Start, Disk: func(id string) sim.Disk { return c.homes[id] }, Nodes: c.findings, Simulator: c.hold}
 }
 
-// offsetMax bounds how far the clocks of the nodes are apart without a fault. No two machines have the same time, to the
-// nanosecond.
+// offsetMax is the largest difference between the nodes' clocks in the absence of a fault. The clocks differ
+// slightly because no two real machines agree on the time to the nanosecond.
 const offsetMax = time.Millisecond
 
-// Start starts an incarnation of a node, as [sim.Start].
+// Start starts a new incarnation of a node. It implements [sim.Start].
 func (c *Cluster) Start(w *actor.Simulator, id string, out func(line []byte)) sim.Process {
 	if c.homes[id] == nil {
 		c.homes[id] = c.executables[id].Home(c.config.Args)
@@ -353,7 +355,7 @@ func (c *Cluster) Start(w *actor.Simulator, id string, out func(line []byte)) si
 	return g
 }
 
-// findings adds what the nodes say about themselves to a run.
+// findings adds the nodes' pauses, goroutine stacks and data races to run.
 func (c *Cluster) findings(run *testbench.Run) {
 	run.Pauses = c.pauses
 	for i, p := range run.Problems {
@@ -374,13 +376,13 @@ func (c *Cluster) findings(run *testbench.Run) {
 	}
 }
 
-// waitingNodesMax bounds the nodes whose goroutines a report describes.
+// waitingNodesMax limits the number of nodes whose goroutines are described in a report.
 const waitingNodesMax = 3
 
-// waiting describes where the goroutines of nodes wait at the end of a run, if their programs can report it.
+// waiting describes where the given nodes' goroutines are blocked at the end of a run, if their programs support that.
 func (c *Cluster) waiting(ids []string) (lines []string) {
 	for _, id := range ids[:min(len(ids), waitingNodesMax)] {
-		if c.guests[id] == nil { // A node can send a message with a service as its src.
+		if c.guests[id] == nil { // The ID may name a service, because a node can use one as a message's src.
 			continue
 		}
 		if p, can := c.guests[id].program.(interface{ Waiting() []string }); can && !c.guests[id].killed {
@@ -392,7 +394,7 @@ func (c *Cluster) waiting(ids []string) (lines []string) {
 	return lines
 }
 
-// hold plans the stop for a debugger.
+// hold schedules the point at which the run is suspended for a debugger.
 func (c *Cluster) hold(w *actor.Simulator) {
 	if hold := c.config.Hold; hold.Node != "" {
 		w.At(hold.At, func() {

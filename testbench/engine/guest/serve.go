@@ -13,9 +13,9 @@ import (
 	"eddy/testbench/engine/sim"
 )
 
-// Serve runs a program as a node in real time, in a simulator whose clock follows the real one.
-// The program reaches these streams and a disk in memory, and nothing else of the machine. Serve returns at the end of
-// the input or when the program ends, with an error unless its exit status is 0.
+// Serve runs a program as a node in real time, using a simulator whose clock follows the real one. The program has
+// access only to the given streams and an in-memory disk. Serve returns when the input ends or the program exits.
+// It returns an error if the program exits with a non-zero status.
 func Serve(program Executable, config Config, in io.Reader, out, errs io.Writer) error {
 	const id = "node"
 	config.Log = func(_ string, text []byte) { _, _ = errs.Write(text) }
@@ -37,7 +37,7 @@ func Serve(program Executable, config Config, in io.Reader, out, errs io.Writer)
 			if !more {
 				return <-failed
 			}
-			advance() // timers that are due come first
+			advance() // Fire any timers that are due before delivering the line.
 			node.Feed(line)
 		case <-timer.C:
 		}
@@ -73,7 +73,7 @@ func readLines(in io.Reader) (lines <-chan []byte, failed <-chan error) {
 	return to, end
 }
 
-// watcher learns how the program ends.
+// watcher records how the program exits.
 type watcher struct {
 	errs    io.Writer
 	ended   bool

@@ -7,9 +7,9 @@ import (
 
 // Input is the standard input of a program.
 type Input struct {
-	lines    [][]byte // not yet read
-	open     []byte   // the rest of a partly read line
-	admitted int      // lines that this step may read: one with a service time, else all
+	lines    [][]byte // lines that have not been read yet
+	open     []byte   // the remainder of a partially read line
+	admitted int      // number of lines that this step may read: one if there is a service time, otherwise all
 	last     []byte   // the last line read
 }
 
@@ -25,7 +25,7 @@ func (in *Input) admit(each bool) {
 
 func (in *Input) any() bool { return len(in.open) > 0 || len(in.lines) > 0 }
 
-// Size returns how many bytes the program can read now, of one line only.
+// Size returns the number of bytes that the program can read now, up to the end of the current line.
 func (in *Input) Size() int {
 	if len(in.open) > 0 || !in.There() {
 		return len(in.open)
@@ -33,10 +33,10 @@ func (in *Input) Size() int {
 	return len(in.lines[0]) + 1
 }
 
-// There reports whether the program may read in this step.
+// There reports whether input is available to the program in this step.
 func (in *Input) There() bool { return len(in.open) > 0 || in.admitted > 0 && len(in.lines) > 0 }
 
-// Read copies input into to and returns the number of bytes.
+// Read copies the available input into the buffer and returns the number of bytes copied.
 func (in *Input) Read(to []byte) int {
 	n := 0
 	for n < len(to) && in.There() {
@@ -51,7 +51,7 @@ func (in *Input) Read(to []byte) int {
 	return n
 }
 
-// Handling describes the message that the program read last, for the report of a crash.
+// Handling describes the last message that the program read, for use in a crash report.
 func (in *Input) Handling() string {
 	if in.last == nil {
 		return "; it had read no message yet"
@@ -64,5 +64,5 @@ func (in *Input) Handling() string {
 	return fmt.Sprintf("; the last message that it read: %s", line)
 }
 
-// LineBytesMax is the longest line that a program may print.
+// LineBytesMax is the maximum length of a line that a program may print.
 const LineBytesMax = 64 << 20
