@@ -1,5 +1,5 @@
-// Package drive is the disk of a simulated program, native or WebAssembly: its files, the time that a sync takes, and
-// the faults that the nemesis injects. Package crashmodel decides what survives a power cut.
+// Package drive implements the disk of a simulated native or WebAssembly program: its files, the time that a sync
+// takes, and the faults that the nemesis injects. Package crashmodel decides what survives a power cut.
 package drive
 
 import (
@@ -14,7 +14,7 @@ import (
 const (
 	// syncTime is the virtual time that a sync takes on a healthy disk.
 	syncTime = 100 * time.Microsecond
-	// slowSyncTime is the time that a sync takes on a slow disk, divided by the factor of the slowdown.
+	// slowSyncTime, multiplied by the slowdown factor, is the time that a sync takes on a slow disk.
 	slowSyncTime = time.Millisecond
 )
 
@@ -34,12 +34,12 @@ func New() *Drive { return &Drive{files: crashmodel.New()} }
 // Files returns the files of the drive.
 func (d *Drive) Files() *crashmodel.Disk { return d.files }
 
-// Seed seeds the choice of the syncs that fail. It must be called before a program starts on the drive.
+// Seed seeds the random choice of which syncs fail. It must be called before a program starts on the drive.
 func (d *Drive) Seed(seed [32]byte) {
 	d.rng = rand.New(rand.NewPCG(binary.LittleEndian.Uint64(seed[16:]), binary.LittleEndian.Uint64(seed[24:])))
 }
 
-// Full reports whether writes fail, after the part that [crashmodel.Accepted] gives.
+// Full reports whether the disk is full. If so, a write stores only the bytes that [crashmodel.Accepted] allows.
 func (d *Drive) Full() bool { return d.full }
 
 // SyncTime returns the virtual time that a sync takes.
@@ -47,12 +47,13 @@ func (d *Drive) SyncTime() time.Duration {
 	return max(syncTime, time.Duration(d.slowdown)*slowSyncTime)
 }
 
-// SyncFails draws whether a sync of data fails. While the disk has that fault, the first one does, and half of the
-// later ones, so that a program that retries will see a sync succeed. Syncs of directories never fail.
+// SyncFails randomly decides whether a sync of file data fails. While the fault is active, the first sync fails,
+// and so do half of the later ones, so a program that retries will eventually succeed. Syncs of directories never
+// fail.
 func (d *Drive) SyncFails() bool { return d.failing && (!d.failed || d.rng.IntN(2) == 0) }
 
-// FailSync applies a failed sync to a range of a file, whose unsynced data is lost immediately. It returns the ranges
-// that have their earlier contents again.
+// FailSync applies a failed sync to a range of a file, whose unsynced data is lost immediately. It returns the
+// ranges that have reverted to their earlier contents.
 func (d *Drive) FailSync(f *crashmodel.File, s crashmodel.Span) []crashmodel.Span {
 	d.failed = true
 	f.FailSync(s)
