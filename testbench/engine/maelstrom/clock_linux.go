@@ -6,7 +6,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// jvmOrigin returns the time of day at which the JVM's System.nanoTime was 0. On Linux that is CLOCK_MONOTONIC.
+// jvmOrigin returns the wall-clock time at which the JVM's System.nanoTime, which is CLOCK_MONOTONIC on Linux, was 0.
 func jvmOrigin() time.Time {
 	var now unix.Timespec
 	if unix.ClockGettime(unix.CLOCK_MONOTONIC, &now) != nil {

@@ -4,5 +4,5 @@ package maelstrom
 
 import "time"
 
-// jvmOrigin returns the zero time, because the clock of System.nanoTime is only known on Linux.
+// jvmOrigin returns the zero time, because the clock behind System.nanoTime is known only on Linux.
 func jvmOrigin() time.Time { return time.Time{} }

@@ -12,16 +12,16 @@ import (
 	"eddy/workload/report"
 )
 
-// nodeCrash matches the exception with which Maelstrom abandons a test after a node has exited. Its groups are the
-// node, the exit status, the node's last lines on stderr, and the path of its log.
+// nodeCrash matches the exception that Maelstrom throws when it aborts a test because a node has exited. Its groups
+// capture the node, the exit status, the last lines of the node's stderr, and the path of the node's log.
 var nodeCrash = lazy.Regexp(`(?s)Node (\S+) crashed with exit status (-?\d+)\. .*?\nAnd to STDERR:\n(.*?)` +
 	`\nFull STDERR logs are available in ([^\n]+)`)
 
-// noResults returns the error of a run for which Maelstrom stored no results. Maelstrom's output ends with a long stack
-// trace, so its last lines are shown only if the cause cannot be found.
+// noResults returns the error for a run in which Maelstrom stored no results. Maelstrom's output ends with a long
+// stack trace, so the error includes the last lines of output only if the cause cannot be found.
 func noResults(dir string, e ending) error {
 	path := filepath.Join(dir, OutputFile)
-	log, _ := textfile.ReadFile(path, textfile.ReportBytesMax) // Without the log, the last lines remain.
+	log, _ := textfile.ReadFile(path, textfile.ReportBytesMax) // If the log is unreadable, the last lines are used.
 	if cause := causeOfFailure(string(log)); cause != "" {
 		return fmt.Errorf("maelstrom exited with %s and left no results (its log is %s):\n%s", e.status, path, cause)
 	}
@@ -39,7 +39,7 @@ func causeOfFailure(log string) string {
 		return strings.Join(lines[:min(len(lines), outputLines)], "\n")
 	}
 	cause := fmt.Sprintf("%s exited during the run with exit status %s", found[1], found[2])
-	// Maelstrom quotes only the last 32 lines, and the reason may precede a longer stack trace.
+	// Maelstrom quotes only the last 32 lines, but the cause may precede a stack trace that is longer than that.
 	stderr := found[3]
 	if whole, err := textfile.ReadFile(found[4], textfile.ReportBytesMax); err == nil {
 		if stderr = string(whole); len(stderr) > stderrBytesMax {
@@ -53,5 +53,5 @@ func causeOfFailure(log string) string {
 	return cause + ". Its stderr is in " + found[4]
 }
 
-// stderrBytesMax is how much of the end of a node's log is searched for the reason of its exit.
+// stderrBytesMax is the number of bytes at the end of a node's log that are searched for the cause of its exit.
 const stderrBytesMax = 256 << 10

@@ -12,16 +12,16 @@ import (
 	"eddy/internal/textfile"
 )
 
-// Variable is the environment variable that holds the path of Maelstrom's program or of its directory.
+// Variable is the environment variable that holds the path of the Maelstrom executable or its directory.
 const Variable = "MAELSTROM"
 
-// ErrNotFound means that Maelstrom is not installed, or not where [Find] looks.
+// ErrNotFound means that Maelstrom is not installed in any of the places that [Find] searches.
 var ErrNotFound = errors.New("no Maelstrom found: set $" + Variable + " to its program or directory, or add maelstrom to the PATH (https://github.com/jepsen-io/maelstrom)")
 
-// Find returns the absolute path of Maelstrom's program: the one that $MAELSTROM names, or else maelstrom on the PATH.
-// It returns [ErrNotFound] if $MAELSTROM is not set and the PATH has no maelstrom, or if what it finds is Eddy, which
-// stands in for Maelstrom under that name. A wrong $MAELSTROM is a different error, so that a typing error does not
-// silently select another engine.
+// Find returns the absolute path of the Maelstrom executable: the one that $MAELSTROM names, or otherwise maelstrom
+// on the PATH. It returns [ErrNotFound] if $MAELSTROM is unset and maelstrom is not on the PATH, or if the
+// executable is really Eddy standing in for Maelstrom. An invalid $MAELSTROM causes a different error, so that a
+// typo does not silently select another engine.
 func Find() (string, error) {
 	program, err := find()
 	if err == nil && isEddy(program) {
@@ -30,8 +30,9 @@ func Find() (string, error) {
 	return program, err
 }
 
-// isEddy reports whether a program has the command of this module: a program in Go lists its modules, one a line.
-// Maelstrom's own program is a shell script. Package debug/buildinfo would add a second to the first build of eddy.
+// isEddy reports whether the program was built from this module. It searches for the list of modules that every Go
+// binary contains, one per line; the real Maelstrom is a shell script. Using package debug/buildinfo instead would
+// add a second to the first build of eddy.
 func isEddy(program string) bool {
 	text, err := textfile.ReadBinary(program, textfile.ProgramBytesMax)
 	return err == nil && (bytes.Contains(text, []byte("\nmod\teddy\t")) || bytes.Contains(text, []byte("\ndep\teddy\t")))

@@ -41,7 +41,8 @@ func arguments(o testbench.Options, bin string) ([]string, error) {
 	add(o.NemesisInterval != d.NemesisInterval, "--nemesis-interval", seconds(o.NemesisInterval))
 	add(o.Topology != d.Topology, "--topology", o.Topology)
 	add(o.Availability != "", "--availability", clojureNumber(o.Availability))
-	add(len(o.ConsistencyModels) > 0, "--consistency-models", strings.Join(o.ConsistencyModels, " , ")) // it splits at a comma with spaces
+	// Maelstrom splits this list only at commas that are surrounded by spaces.
+	add(len(o.ConsistencyModels) > 0, "--consistency-models", strings.Join(o.ConsistencyModels, " , "))
 	add(o.Operations.KeyCount != d.Operations.KeyCount, "--key-count", strconv.Itoa(o.Operations.KeyCount))
 	add(o.Operations.MaxTxnLength != d.Operations.MaxTxnLength, "--max-txn-length", strconv.Itoa(o.Operations.MaxTxnLength))
 	add(o.Operations.MaxWritesPerKey != d.Operations.MaxWritesPerKey, "--max-writes-per-key", strconv.Itoa(o.Operations.MaxWritesPerKey))
@@ -82,7 +83,8 @@ func CheckOptions(o testbench.Options) error {
 		setting.Errorf("Remove them, or use {engine} builtin or eddy sim."))...))
 }
 
-// clojureNumber returns a number as Clojure reads it: .99 is none there. Other words stay as they are.
+// clojureNumber formats a number so that Clojure can parse it; Clojure rejects .99, for example. Text that is not a
+// number is returned unchanged.
 func clojureNumber(text string) string {
 	if x, err := strconv.ParseFloat(text, 64); err == nil {
 		return strconv.FormatFloat(x, 'f', -1, 64)
@@ -92,21 +94,21 @@ func clojureNumber(text string) string {
 
 func seconds(d time.Duration) string { return strconv.FormatFloat(d.Seconds(), 'f', -1, 64) }
 
-// Faults that Maelstrom injects: in every version, and since July 2026. The later versions send init again to a node
-// that was killed.
+// These are the faults that every version of Maelstrom can inject, and those that were added in July 2026. The
+// newer versions send init again to a node that was killed.
 var (
 	everyVersion = []string{nemesis.FaultPartition}
 	later        = []string{nemesis.FaultKill, nemesis.FaultPause}
 )
 
-// helpTimeout limits the time in which Maelstrom prints its help. It has to start a JVM.
+// helpTimeout is how long to wait for Maelstrom to print its help, which requires starting a JVM.
 const helpTimeout = time.Minute
 
 // nemesisHelp matches the help text of --nemesis, up to the next option.
 var nemesisHelp = lazy.Regexp(`(?s)--nemesis FAULTS(.*?)(?:\n\s*-|$)`)
 
-// checkFaults returns an error if this version of Maelstrom cannot inject the faults. It reads Maelstrom's help, which
-// is slow, only if some versions lack one of the faults.
+// checkFaults returns an error if the installed version of Maelstrom cannot inject the requested faults. Reading
+// Maelstrom's help is slow, so it does that only for faults that some versions do not support.
 func checkFaults(program string, o testbench.Options) error {
 	beyond := func(fault string) bool { return !slices.Contains(everyVersion, fault) }
 	if !slices.ContainsFunc(o.Nemesis, beyond) {

@@ -16,11 +16,11 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// Codes of Fressian, the binary format of Maelstrom's journal (https://github.com/Datomic/fressian/wiki). It lacks the
-// codes that a journal of JSON messages does not use.
+// These are the type codes of Fressian, the binary format of Maelstrom's journal
+// (https://github.com/Datomic/fressian/wiki). Codes that a journal of JSON messages does not use are omitted.
 const (
-	codeCached       = 0x80 // to 0x9f: a cached object
-	codeKnownStruct  = 0xa0 // to 0xaf: a struct of a known type
+	codeCached       = 0x80 // 0x80 to 0x9f: a cached object
+	codeKnownStruct  = 0xa0 // 0xa0 to 0xaf: a struct of a known type
 	codeMap          = 0xc0
 	codeSet          = 0xc1
 	codeBigInt       = 0xc6
@@ -30,13 +30,13 @@ const (
 	codePutCached    = 0xcd
 	codePrecache     = 0xce
 	codeFooter       = 0xcf
-	codeShortBytes   = 0xd0 // to 0xd7
+	codeShortBytes   = 0xd0 // 0xd0 to 0xd7: up to 7 bytes
 	codeBytesChunk   = 0xd8
 	codeBytes        = 0xd9
-	codeShortString  = 0xda // to 0xe1
+	codeShortString  = 0xda // 0xda to 0xe1: a string of up to 7 bytes
 	codeStringChunk  = 0xe2
 	codeString       = 0xe3
-	codeShortList    = 0xe4 // to 0xeb
+	codeShortList    = 0xe4 // 0xe4 to 0xeb: a list of up to 7 elements
 	codeList         = 0xec
 	codeClosedList   = 0xed
 	codeOpenList     = 0xee
@@ -53,11 +53,11 @@ const (
 	codeEnd          = 0xfd
 	codeResetCaches  = 0xfe
 	codeMinusOne     = 0xff
-	fressianBytesMax = 64 << 20 // of one string
+	fressianBytesMax = 64 << 20 // maximum size of a single string
 )
 
-// fressian decodes objects: nil, bool, int64, float64, string (keywords too), *big.Int, []byte, []any, fields and
-// record.
+// fressian is a Fressian decoder. It produces values of type bool, int64, float64, string (also used for keywords),
+// *big.Int, []byte, []any, fields and record, as well as nil.
 type fressian struct {
 	in      *bufio.Reader
 	cache   []any
@@ -69,18 +69,18 @@ type structType struct {
 	parts int64
 }
 
-// record is a struct of a type that Maelstrom defined.
+// record is a decoded struct of a type that Maelstrom defines.
 type record struct {
 	tag   string
 	parts []any
 }
 
-// fields is a map: its keys and values in turn.
+// fields is a decoded map, stored as alternating keys and values.
 type fields []any
 
 func newFressian(in io.Reader) *fressian { return &fressian{in: bufio.NewReader(in)} }
 
-// read reads the next object. At the end of the file the error is [io.EOF].
+// read reads the next object. It returns [io.EOF] at the end of the file.
 func (f *fressian) read() (object any, err error) {
 	switch next, err := f.in.Peek(1); {
 	case err != nil:
@@ -125,7 +125,7 @@ func (f *fressian) object() any {
 		return float64(math.Float32frombits(binary.BigEndian.Uint32(f.bytes(4))))
 	case codeBigInt:
 		return bigInt(f.object())
-	case codeKeyword, codeSymbol: // a namespace and a name
+	case codeKeyword, codeSymbol: // Both consist of a namespace and a name.
 		space, name := f.object(), f.object()
 		if within, ok := space.(string); ok && within != "" {
 			return fmt.Sprintf("%s/%v", within, name)
@@ -162,10 +162,10 @@ func (f *fressian) object() any {
 	panic(damage.Errorf("unknown code %#x", code))
 }
 
-// packed reads the rest of an integer whose highest bits are in its code, below codeCached.
+// packed reads a packed integer. Its most significant bits are stored in the code, which is less than codeCached.
 func (f *fressian) packed(code byte) (n int64) {
 	forms := []struct{ end, zero byte }{{0x40, 0}, {0x60, 0x50}, {0x70, 0x68}, {0x74, 0x72}, {0x78, 0x76}, {0x7c, 0x7a}, {0x80, 0x7e}}
-	for more, of := range forms { // more bytes follow the code
+	for more, of := range forms { // The index is the number of bytes that follow the code.
 		if code < of.end {
 			n = int64(code) - int64(of.zero)
 			for range more {
@@ -187,7 +187,7 @@ func (f *fressian) number() int64 {
 	return n
 }
 
-// remember reads an object into the cache. The object gets its index before its parts do.
+// remember reads an object and adds it to the cache. The object is assigned its index before any nested objects are.
 func (f *fressian) remember() any {
 	i := len(f.cache)
 	f.cache = append(f.cache, nil)
@@ -209,7 +209,7 @@ func (f *fressian) known(i int64) any {
 	return record{f.structs[i].tag, f.list(f.structs[i].parts)}
 }
 
-// list reads up to n objects. One may end with codeEnd.
+// list reads up to n objects, stopping early at codeEnd.
 func (f *fressian) list(n int64) []any {
 	all := []any{}
 	for range n {
@@ -238,7 +238,7 @@ func (f *fressian) byte() byte {
 	return b
 }
 
-// check panics with an error. An end of the file is unexpected within an object.
+// check panics if err is not nil. It treats EOF as unexpected, because it is called in the middle of an object.
 func check(err error) {
 	if errors.Is(err, io.EOF) {
 		err = io.ErrUnexpectedEOF
@@ -248,7 +248,8 @@ func check(err error) {
 	}
 }
 
-// text reads a string of UTF-16 code units, each encoded like a code point in UTF-8. A long one has several parts.
+// text reads a string, which is a sequence of UTF-16 code units, each encoded like a UTF-8 code point. A long
+// string is split into several chunks.
 func (f *fressian) text(code byte) string {
 	var raw []byte
 	for more := true; more; {
@@ -280,7 +281,7 @@ func (f *fressian) text(code byte) string {
 	return string(utf16.Decode(units))
 }
 
-// bigInt decodes a number in two's complement.
+// bigInt decodes a big-endian two's complement integer.
 func bigInt(digits any) *big.Int {
 	raw, _ := digits.([]byte)
 	n := new(big.Int).SetBytes(raw)

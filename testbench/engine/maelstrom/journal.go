@@ -18,25 +18,26 @@ import (
 	"eddy/workload/history"
 )
 
-// Maelstrom records each message when it is sent and when it is received, in the directory net-journal. Each thread
-// writes its own file, and event numbers are unique across all files. Times come from a clock of the JVM.
+// journalEvent is an event in Maelstrom's journal. Maelstrom records each message when it is sent and when it is
+// received, in the directory net-journal. Each thread writes its own file, and event numbers are unique across
+// files.
 
 type journalEvent struct {
 	number   int64
-	at       time.Duration // by the clock of the JVM
+	at       time.Duration // time on the JVM's clock
 	received bool
 	message  network.Message
 }
 
 // recordTest converts the history and the journal files of a test into the records that the other engines write. It
-// writes both in the order of time, so that the size limit takes effect when the run reached it.
+// interleaves both in time order, so that the size limit takes effect at the point where the run reached it.
 //
 // The journal does not mark lost messages. A message between nodes counts as lost if it was not received within the
-// longest time that any other message took. recordTest returns the start of the history, which is announced unless the
-// journal corrects it.
+// longest delivery time of any other message. recordTest returns the start time of the history, which is the
+// announced time unless the journal contradicts it.
 func recordTest(to *stored.Recording, paths []string, h history.History, latency time.Duration,
 	announced time.Time) (started time.Time, err error) {
-	ops := h // not recorded yet
+	ops := h // operations that have not been recorded yet
 	recordOps := func(until time.Duration) {
 		for ; len(ops) > 0 && ops[0].Time <= until; ops = ops[1:] {
 			to.Op(ops[0])
@@ -50,7 +51,7 @@ func recordTest(to *stored.Recording, paths []string, h history.History, latency
 	start := originOf(announced, j.latestStart(h), jvmOrigin())
 	partitions := partitionsOf(h)
 	latency = max(latency, time.Millisecond)
-	var lost []journalEvent // not recorded as lost yet
+	var lost []journalEvent // lost messages whose loss has not been recorded yet
 	recordLosses := func(until time.Duration) {
 		for len(lost) > 0 && lost[0].at+latency <= until {
 			sent, due := lost[0].at, lost[0].at+latency
@@ -64,7 +65,7 @@ func recordTest(to *stored.Recording, paths []string, h history.History, latency
 	}
 	err = eachEvent(paths, func(e *journalEvent) error {
 		isLost := !e.received && j.isLost(e)
-		e.at -= start.journal // negative during the setup
+		e.at -= start.journal // The result is negative for events during setup.
 		recordOps(e.at)
 		recordLosses(e.at)
 		if e.received {
@@ -81,11 +82,12 @@ func recordTest(to *stored.Recording, paths []string, h history.History, latency
 	return start.wall, err
 }
 
-// latestStart returns the latest time on the journal's clock at which the history can have begun, given that no request
-// is sent before its invocation. An operation sends at most one request of its own name, so the nth such request cannot
-// precede the nth such invocation. The JVM is slow to send its first requests, so the smallest difference counts.
+// latestStart returns the latest time on the journal's clock at which the history can have started, given that no
+// request is sent before its invocation. An operation sends at most one request whose type is the operation's name,
+// so the nth such request cannot precede the nth such invocation. The JVM is slow to send its first requests, so
+// latestStart uses the smallest difference between a request and its invocation.
 func (j *journal) latestStart(h history.History) time.Duration {
-	invoked := make(map[string][]time.Duration) // by operation
+	invoked := make(map[string][]time.Duration) // invocation times, by operation name
 	latest := j.firstRequest
 	for _, op := range h {
 		if op.Process == history.Nemesis || op.Type != history.Invoke {
@@ -105,12 +107,12 @@ func (j *journal) latestStart(h history.History) time.Duration {
 	return latest
 }
 
-// journal holds what the first pass over the files collects for the second.
+// journal holds the information that the first pass over the files collects for the second pass.
 type journal struct {
 	firstRequest time.Duration              // when the first operation was sent to a node
 	requests     map[string][]time.Duration // send times of the clients' requests, by type
 	unread       map[int64]time.Duration    // send times of messages between nodes that were not received, by message ID
-	longest      time.Duration              // longest time that a message between nodes took
+	longest      time.Duration              // longest delivery time of a message between nodes
 	end          time.Duration
 }
 
@@ -148,7 +150,7 @@ func isSetup(body []byte) bool {
 
 type span struct{ from, to time.Duration }
 
-// partitionsOf returns the times during which there was a partition.
+// partitionsOf returns the intervals during which the network was partitioned.
 func partitionsOf(h history.History) []span {
 	var all []span
 	for _, op := range h {
@@ -166,7 +168,7 @@ func partitionsOf(h history.History) []span {
 	return all
 }
 
-// eachEvent calls each for the events of all files, in the order of their numbers.
+// eachEvent merges the events of all files in order of event number, and calls the given function for each one.
 func eachEvent(paths []string, each func(*journalEvent) error) error {
 	var open []*journalFile
 	defer func() {
@@ -204,7 +206,7 @@ func eachEvent(paths []string, each func(*journalEvent) error) error {
 	}
 }
 
-// journalFile reads one file of the journal. next is the event after the last one that was used.
+// journalFile reads one file of the journal. Its field next holds the first event that has not been consumed.
 type journalFile struct {
 	file   *os.File
 	events *fressian
@@ -212,7 +214,7 @@ type journalFile struct {
 	ended  bool
 }
 
-// advance reads the next event. It ignores an incomplete last event, which a killed Maelstrom leaves.
+// advance reads the next event. It ignores a truncated final event, which Maelstrom leaves behind if it is killed.
 func (f *journalFile) advance() error {
 	object, err := f.events.read()
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {

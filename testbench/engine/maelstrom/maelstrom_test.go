@@ -203,7 +203,7 @@ func TestUnsupportedOptionsAreRefused(t *testing.T) {
 func TestMaelstromIsFoundByTheVariableThenOnThePath(t *testing.T) {
 	program := fake(t)
 	empty, eddy := t.TempDir(), filepath.Join(t.TempDir(), "maelstrom")
-	self, err := os.Executable() // a program of this module
+	self, err := os.Executable() // The test binary is built from this module.
 	if err = errors.Join(err, os.Symlink(self, eddy)); err != nil {
 		t.Fatal(err)
 	}
@@ -281,7 +281,8 @@ func TestMessagesComeFromTheJournal(t *testing.T) {
 	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
 	for _, want := range []string{
 		`"type":"send","id":0,"src":"c0","dest":"n0","body":{"type":"init","node_id":"n0","node_ids":["n0","n1","n2","n3","n4"],"msg_id":1}}`,
-		`{"time":71264350,"type":"send","id":20,"src":"c6","dest":"n1","body":{"type":"broadcast","message":0,"msg_id":3}}`, // when the history invokes it
+		// This message is sent at the time of its invocation in the history.
+		`{"time":71264350,"type":"send","id":20,"src":"c6","dest":"n1","body":{"type":"broadcast","message":0,"msg_id":3}}`,
 		`"type":"lost","id":`, `"why":"partition"}`,
 	} {
 		if !slices.ContainsFunc(lines, func(line string) bool { return strings.Contains(line, want) }) {

@@ -13,8 +13,8 @@ import (
 	"eddy/workload/report"
 )
 
-// progress is a writer for Maelstrom's output, which has a line for each operation. It prints a status instead, and the
-// lines that a user wants to see: warnings, and what --log-stderr, --log-net-send and --log-net-recv add.
+// progress is a writer that condenses Maelstrom's output, which has a line for each operation, into a status line.
+// It passes through only warnings and the lines requested by --log-stderr, --log-net-send and --log-net-recv.
 type progress struct {
 	to       io.Writer
 	status   testbench.Status
@@ -23,7 +23,7 @@ type progress struct {
 	began    time.Time
 	shown    time.Time
 	partial  []byte
-	warning  bool // the last entry was one; its text is on the following lines
+	warning  bool // the last log entry was a warning, whose text may continue on the following lines
 }
 
 // Progress returns a writer for [Config.Output] that prints the progress of a run.
@@ -48,7 +48,8 @@ func (p *progress) Write(text []byte) (int, error) {
 	}
 }
 
-// Entries of Jepsen's log, such as "INFO [jepsen worker 0] jepsen.util: 0 :invoke :read nil", with tabs.
+// These patterns match entries in Jepsen's log, such as "INFO [jepsen worker 0] jepsen.util: 0 :invoke :read nil",
+// in which the fields of the operation are separated by tabs.
 var (
 	operation = lazy.Regexp(`jepsen\.util:? +-?\d+\t:(invoke|ok|fail|info)\t`)
 	entry     = lazy.Regexp(`^(?:[-0-9]+ [0-9:,]+\{GMT\}\t)?(INFO|WARN|ERROR)\b`)
@@ -60,7 +61,7 @@ const (
 	phaseRecovery = "waiting for recovery"
 )
 
-// afterInvoke maps a phase to the one that begins with the next operation.
+// afterInvoke maps a phase to the phase that begins when the next operation is invoked.
 var afterInvoke = map[string]string{phaseStarting: "running", phaseRecovery: "final operations"}
 
 func (p *progress) read(line string) {
@@ -86,11 +87,11 @@ func (p *progress) read(line string) {
 		p.print(line)
 	case level != nil:
 		p.warning = false
-	case p.warning && line != "" && !strings.HasPrefix(strings.TrimSpace(line), "at "): // not the calls
+	case p.warning && line != "" && !strings.HasPrefix(strings.TrimSpace(line), "at "): // Skip stack frames.
 		p.print(line)
 	}
 	switch {
-	case level == nil: // Jepsen also prints the test's generator, which contains the texts below
+	case level == nil: // Skip other lines: Jepsen also prints the test's generator, which contains the strings below.
 	case strings.HasSuffix(line, " Waiting for recovery..."):
 		phase = phaseRecovery
 	case strings.HasSuffix(line, " Analyzing..."):
@@ -102,7 +103,7 @@ func (p *progress) read(line string) {
 	p.refresh()
 }
 
-// refresh shows the status if it is due.
+// refresh updates the status line if an update is due.
 func (p *progress) refresh() {
 	if now := time.Now(); now.Sub(p.shown) >= p.interval {
 		p.status.Elapsed, p.shown = now.Sub(p.began), now
@@ -110,8 +111,9 @@ func (p *progress) refresh() {
 	}
 }
 
-// animate returns a writer that passes Maelstrom's output to out. If out is from [Progress], a goroutine owns it until
-// stop is called, and advances its clock while Maelstrom is silent. stop erases the status line.
+// animate returns a writer that passes Maelstrom's output to out. If out was created by [Progress], a goroutine
+// owns it until stop is called, and keeps its clock ticking while Maelstrom is silent. Calling stop erases the
+// status line.
 func animate(out io.Writer) (_ io.Writer, stop func()) {
 	p, ok := out.(*progress)
 	if !ok {
@@ -128,7 +130,7 @@ func animate(out io.Writer) (_ io.Writer, stop func()) {
 				if !open {
 					return
 				}
-				_, _ = p.Write(text) // It cannot fail.
+				_, _ = p.Write(text) // Write never fails.
 			case <-time.After(p.interval - time.Since(p.shown)):
 			}
 		}

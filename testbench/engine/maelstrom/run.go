@@ -23,19 +23,19 @@ import (
 	"eddy/workload/report"
 )
 
-// Config configures the engine: everything that is not an option of the test.
+// Config holds the engine's settings, as opposed to the options of the test.
 type Config struct {
-	Program    string           // path of Maelstrom's program, from [Find]
-	Meta       report.Meta      // the caller's part of the report: flags and targets
-	Store      string           // directory for the files of runs; empty means testbench.DefaultStore
+	Program    string           // path of the Maelstrom executable, as returned by [Find]
+	Meta       report.Meta      // report metadata supplied by the caller: flags and targets
+	Store      string           // directory in which runs are stored; empty means stored.DefaultStore
 	Output     io.Writer        // receives Maelstrom's output; may be nil
-	Interrupts <-chan os.Signal // the first interrupts Maelstrom, the second kills it; may be nil
+	Interrupts <-chan os.Signal // the first signal interrupts Maelstrom and the second kills it; may be nil
 }
 
-// OutputFile is the file with Maelstrom's output, in the directory of the run.
+// OutputFile is the name of the file in the run's directory that holds Maelstrom's output.
 const OutputFile = "maelstrom.log"
 
-// Run runs a test under Maelstrom and reads its results. If that fails, Err of the outcome says why.
+// Run runs a test under Maelstrom and reads its results. If that fails, the outcome's Err field holds the reason.
 func Run(options testbench.Options, config Config) testbench.Outcome {
 	out := testbench.Outcome{Options: options, Meta: config.Meta}
 	out.Meta.Workload, out.Meta.Engine = options.Workload, "Maelstrom"
@@ -47,7 +47,7 @@ func run(out *testbench.Outcome, config Config) error {
 	if err := out.Options.Validate(); err != nil {
 		return err
 	}
-	if err := CheckOptions(out.Options); err != nil { // before FindProgram, which may have to build the program
+	if err := CheckOptions(out.Options); err != nil { // Check before FindProgram, which may have to build the program.
 		return err
 	}
 	bin, err := realtime.FindProgram(out.Options.Bin)
@@ -68,7 +68,8 @@ func run(out *testbench.Outcome, config Config) error {
 	if err != nil {
 		return err
 	}
-	// Jepsen points store/current at the running test, so that the logs can be watched, and read after a crash.
+	// Jepsen points store/current at the running test. Link to it, so that the logs can be followed during the run
+	// and read after a crash.
 	if err := errors.Join(linkLogs(out.Meta.Dir, "current"), testbench.BeginAt(out.Options, out.Meta, time.Time{})); err != nil {
 		return err
 	}
@@ -91,17 +92,17 @@ func run(out *testbench.Outcome, config Config) error {
 	return read(out, ended)
 }
 
-// outputLines is how much of its output the error of a run without results shows.
+// outputLines is the number of lines of Maelstrom's output to include in the error for a run without results.
 const outputLines = 20
 
 type ending struct {
-	code        int // exit status; 0 valid, 1 invalid, 2 unknown, 254 wrong flags, 255 crashed
+	code        int // exit status: 0 valid, 1 invalid, 2 unknown, 254 invalid flags, 255 crashed
 	status      string
 	interrupted bool
 	lastLines   string
 }
 
-// execute runs Maelstrom in a directory and forwards its output.
+// execute runs Maelstrom in dir and forwards its output.
 func execute(args, env []string, dir string, config Config) (ending, error) {
 	log, err := os.Create(filepath.Join(dir, OutputFile))
 	if err != nil {
@@ -120,7 +121,7 @@ func execute(args, env []string, dir string, config Config) (ending, error) {
 	}
 	output := io.MultiWriter(writers...)
 	command.Stdout, command.Stderr = output, output
-	command.WaitDelay = time.Second // its nodes may hold the output open
+	command.WaitDelay = time.Second // Maelstrom's nodes may keep the output pipe open.
 	starter := child.NewStarter()
 	defer starter.End()
 	process, err := starter.Start(command)
@@ -129,7 +130,7 @@ func execute(args, env []string, dir string, config Config) (ending, error) {
 	}
 	var e ending
 	e.interrupted, err = await(command, process, config.Interrupts)
-	process.Kill() // nodes that it left running
+	process.Kill() // Kill any nodes that Maelstrom left running.
 	if command.ProcessState == nil {
 		return e, fmt.Errorf("wait for maelstrom: %w", err)
 	}
@@ -137,7 +138,7 @@ func execute(args, env []string, dir string, config Config) (ending, error) {
 	return e, nil
 }
 
-// await waits for Maelstrom to end. It forwards the first interrupt and kills Maelstrom at the second.
+// await waits for Maelstrom to exit. It forwards the first interrupt, and kills Maelstrom on the second.
 func await(command *exec.Cmd, process *child.Process, interrupts <-chan os.Signal) (interrupted bool, err error) {
 	done := make(chan error, 1)
 	go func() { done <- command.Wait() }()
@@ -178,7 +179,7 @@ func read(out *testbench.Outcome, e ending) error {
 		return err
 	}
 	out.Results.Latencies = checker.LatenciesOf(out.History)
-	if out.Results.Valid == checker.Invalid { // Maelstrom says what is wrong, but not by which operations
+	if out.Results.Valid == checker.Invalid { // Maelstrom reports the anomaly, but not the operations that cause it.
 		options := checker.Options{ConsistencyModels: out.Options.ConsistencyModels, NodeOf: out.Options.NodeOf()}
 		if checked, err := w.Check(out.History, options); err == nil {
 			out.Results.Witnesses = checked.Witnesses
@@ -196,7 +197,7 @@ func read(out *testbench.Outcome, e ending) error {
 func readUnfinished(out *testbench.Outcome) (err error) {
 	out.Interrupted, out.Meta.Interrupted = true, true
 	store := currentDir(out.Meta.Dir)
-	// Maelstrom writes the history after it has closed the journal. Until then, most of the journal is in its buffers.
+	// Maelstrom writes the history after it has closed the journal. Until then, most of the journal is still buffered.
 	out.History, err = history.ReadFile(filepath.Join(store, "history.edn"))
 	hasJournal := err == nil
 	if !hasJournal {
@@ -217,7 +218,7 @@ func readUnfinished(out *testbench.Outcome) (err error) {
 	return nil
 }
 
-// loggedHistory returns the operations in the log of a run in Maelstrom's store.
+// loggedHistory reconstructs the history from the log of a run in Maelstrom's store.
 func loggedHistory(dir string) (history.History, error) {
 	entries, first, err := jepsenlog.Operations(dir)
 	if errors.Is(err, os.ErrNotExist) || err == nil && first.IsZero() {
@@ -234,13 +235,13 @@ func loggedHistory(dir string) (history.History, error) {
 	return h, err
 }
 
-// currentDir returns the directory of the test that Maelstrom is running or ran last, below the directory of a run.
+// currentDir returns the directory of Maelstrom's current or most recent test, within the run directory dir.
 func currentDir(dir string) string { return filepath.Join(dir, "store", "current") }
 
-// resultsDir returns the directory in which Maelstrom has stored its results, below the directory of a run.
+// resultsDir returns the directory that holds Maelstrom's results, within the run directory dir.
 func resultsDir(dir string) string { return filepath.Join(dir, "store", "latest") }
 
-// linkLogs makes the log directory of a run a link to the logs of one test in Maelstrom's store.
+// linkLogs replaces the run's log directory with a symlink to the logs of the given test in Maelstrom's store.
 func linkLogs(dir, test string) error {
 	logs := filepath.Join(dir, stored.LogDir)
 	if err := os.Remove(logs); err != nil {
@@ -249,7 +250,8 @@ func linkLogs(dir, test string) error {
 	return os.Symlink(filepath.Join("store", test, stored.LogDir), logs)
 }
 
-// keep writes the files that every engine writes, for one test in Maelstrom's store. An error becomes a warning.
+// keep writes the files that are common to all engines for the given test in Maelstrom's store. It reports an error
+// as a warning.
 func keep(out *testbench.Outcome, test string, hasJournal bool) {
 	if err := writeFiles(out, test, hasJournal); err != nil {
 		out.Meta.Warnings = append(out.Meta.Warnings, "Some of the run's files could not be written: "+err.Error()+".")
@@ -286,7 +288,7 @@ func writeFiles(out *testbench.Outcome, test string, hasJournal bool) error {
 	return errors.Join(err, out.Save())
 }
 
-// endedTraces returns a warning for each node that has ended its trace at the limit of its log.
+// endedTraces returns a warning for each node that stopped tracing because its log reached the size limit.
 func endedTraces(out *testbench.Outcome) (warnings []string) {
 	for _, node := range out.Options.Nodes() {
 		limit := loggap.Limit{BytesMax: out.Options.StoreBytesMax}
@@ -296,8 +298,8 @@ func endedTraces(out *testbench.Outcome) (warnings []string) {
 	return warnings
 }
 
-// linkMessages removes the empty message file of a run without a journal. If the program was `eddy maelstrom`, which
-// writes such a file instead of a journal, it links to that.
+// linkMessages removes the empty message file of a run that has no journal. If the executable was `eddy maelstrom`,
+// which writes a message file instead of a journal, linkMessages creates a symlink to that file.
 func linkMessages(dir, test string) error {
 	path := filepath.Join(dir, stored.MessagesFile)
 	if err := os.Remove(path); err != nil {
@@ -309,9 +311,9 @@ func linkMessages(dir, test string) error {
 	return os.Symlink(filepath.Join("store", test, stored.MessagesFile), path)
 }
 
-// Import writes the files that Eddy's commands read into a new directory, for a run in Maelstrom's own store. It leaves
-// that run as it is. The options are those of the run, as far as they are known. A run without results, which
-// was interrupted or is still in progress, is imported as an interrupted one.
+// Import converts a run in Maelstrom's own store into the files that Eddy's commands read, and writes them to a new
+// directory. It does not modify the original. The options should match the run's, as far as they are known. A run
+// that has no results, because it was interrupted or is still in progress, is imported as an interrupted run.
 func Import(from, to string, options testbench.Options, meta report.Meta) testbench.Outcome {
 	out := testbench.Outcome{Options: options, Meta: meta}
 	out.Meta.Workload, out.Meta.Engine, out.Meta.Dir = options.Workload, "Maelstrom", to

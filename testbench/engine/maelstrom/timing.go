@@ -16,8 +16,8 @@ import (
 	"eddy/workload/report"
 )
 
-// announcedStart returns the time of day from which the history of a run in Maelstrom's store counts, or the zero time
-// if the history has not begun.
+// announcedStart returns the wall-clock time at which the history of a run in Maelstrom's store starts, or the zero
+// time if the history has not started.
 func announcedStart(dir string) time.Time {
 	if inner, ok, err := stored.ReadManifest(dir); ok && err == nil {
 		return inner.Started // The program is `eddy maelstrom`.
@@ -28,8 +28,8 @@ func announcedStart(dir string) time.Time {
 // startPollInterval is how often a running Maelstrom's store is checked for the start of the history.
 const startPollInterval = 100 * time.Millisecond
 
-// publishStart writes the start of the history to run.json as soon as Maelstrom announces it, so that commands that
-// watch the run show the same times as those that read it later. It works in the background until stop is called.
+// publishStart writes the history's start time to run.json as soon as Maelstrom announces it, so that commands that
+// watch the run show the same times as commands that read it later. It runs in the background until stop is called.
 func publishStart(options testbench.Options, meta report.Meta) (stop func()) {
 	stopping, stopped := make(chan struct{}), make(chan struct{})
 	go func() {
@@ -49,15 +49,15 @@ func publishStart(options testbench.Options, meta report.Meta) (stop func()) {
 	return func() { close(stopping); <-stopped }
 }
 
-// origin is the start of a history on the two clocks that a run uses.
+// origin is the start time of a history on each of the two clocks that a run uses.
 type origin struct {
-	wall    time.Time     // for the nodes' logs; zero if unknown
-	journal time.Duration // for Maelstrom's message journal
+	wall    time.Time     // on the clock of the nodes' logs; zero if unknown
+	journal time.Duration // on the clock of Maelstrom's message journal
 }
 
-// originOf combines the announced start with latest, the latest possible start on the journal's clock. The announcement
-// stands unless a request would then precede its invocation, which happens if the JVM was slow to log it. zero is the
-// time of day at which the journal's clock was 0.
+// originOf combines the announced start time with latest, the latest possible start on the journal's clock. It uses
+// the announced time unless a request would then precede its invocation, which happens if the JVM was slow to log
+// the start. The argument zero is the wall-clock time at which the journal's clock was 0.
 func originOf(announced time.Time, latest time.Duration, zero time.Time) origin {
 	early := zero.Add(latest).Sub(announced)
 	switch {
@@ -69,16 +69,16 @@ func originOf(announced time.Time, latest time.Duration, zero time.Time) origin 
 	return origin{zero.Add(latest), latest}
 }
 
-// lateP99Max is the 99th percentile of late deliveries above which latencies are not meaningful. It is higher than the
-// limit of the built-in engine, because the JVM is slow for the first seconds on any machine.
+// lateP99Max is the 99th-percentile delivery delay above which measured latencies are not meaningful. It is higher
+// than the built-in engine's limit, because the JVM is slow for the first few seconds on any machine.
 const lateP99Max = 50 * time.Millisecond
 
-// busyWarning returns a warning if Maelstrom delivered messages much later than the options ask for, or late enough to
-// explain a missed target.
+// busyWarning returns a warning if Maelstrom delivered messages much later than the options specify, or late enough
+// to explain a missed target.
 func busyWarning(out *testbench.Outcome) string {
 	if slices.Contains(out.Options.Nemesis, nemesis.FaultKill) ||
 		slices.Contains(out.Options.Nemesis, nemesis.FaultPause) {
-		return "" // messages wait for the node
+		return "" // Messages are expected to wait while a node is killed or paused.
 	}
 	late, err := lateDeliveries(out.Meta.Dir, &out.Options)
 	if err != nil || late.P99 <= lateP99Max && !(late.Excessive() && report.MissedTargets(out.Results, out.Meta) > 0) {
@@ -88,8 +88,9 @@ func busyWarning(out *testbench.Outcome) string {
 		"and measured latencies may be too high by the same amount. Run the test again when the machine is idle.", late)
 }
 
-// lateDeliveries measures how much longer than their latency the messages of a run were in flight. Messages of clients
-// have no latency, and their head-of-line wait is not late. Other messages count only if their latency is constant.
+// lateDeliveries measures by how much the messages of a run exceeded their configured latency. Client messages have
+// no latency, and head-of-line blocking does not count as lateness. Other messages are included only if the latency
+// is constant.
 func lateDeliveries(dir string, o *testbench.Options) (delays.Figures, error) {
 	run, err := trace.Open(dir)
 	if err != nil {
@@ -98,7 +99,7 @@ func lateDeliveries(dir string, o *testbench.Options) (delays.Figures, error) {
 	constant := o.LatencyDist == testbench.Defaults(o.Workloads).LatencyDist
 	var late delays.Collection
 	var waits headofline.Tracker
-	due := make(map[int64]time.Duration) // by the ID of each message in flight
+	due := make(map[int64]time.Duration) // due time of each message in flight, by ID
 	err = run.EachMessage(func(m *trace.Message) error {
 		at, inFlight := due[m.ID]
 		wait := waits.Add(m)
@@ -107,7 +108,7 @@ func lateDeliveries(dir string, o *testbench.Options) (delays.Figures, error) {
 			if delete(due, m.ID); inFlight && m.Kind == trace.MessageReceived {
 				late.Add(m.At - at - wait.Took)
 			}
-		case isSetup(m.Body): // the node may still be starting
+		case isSetup(m.Body): // The node may still be starting.
 		case wire.IsClient(m.Src) || wire.IsClient(m.Dest):
 			due[m.ID] = m.At
 		case constant:

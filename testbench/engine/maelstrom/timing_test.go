@@ -21,7 +21,7 @@ func TestAnnouncedStartStandsUnlessARequestWouldPrecedeItsInvocation(t *testing.
 	for latest, want := range map[time.Duration]origin{
 		time.Hour + 2*ms: {announced, time.Hour},
 		time.Hour - 7*ms: {announced.Add(-7 * ms), time.Hour - 7*ms},
-		5 * time.Hour:    {announced, 5 * time.Hour}, // The journal has another clock.
+		5 * time.Hour:    {announced, 5 * time.Hour}, // The journal uses a different clock.
 	} {
 		if got := originOf(announced, latest, zero); got != want {
 			t.Errorf("latest %v: %v, want %v", latest, got, want)
