@@ -13,8 +13,8 @@ import (
 	"eddy/workload/builtin"
 )
 
-// BenchmarkMessage runs five nodes that pass each value on once, and reports the processor time of a message: that of
-// the test bench and that of the nodes.
+// BenchmarkMessage runs five nodes that forward each value once, and reports the CPU time per message for both the
+// test bench and the nodes.
 func BenchmarkMessage(b *testing.B) {
 	p, _ := habits(b)
 	o := testbench.Defaults(builtin.Workloads())

@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// Hold implements [guest.Holds]. The program waits for its next step, and so does the whole cluster, until a debugger
-// has attached to it and continues it, or has left.
+// Hold implements [guest.Holds]. It blocks the program, and with it the whole cluster, until a debugger has
+// attached to the program and then either resumed it or detached.
 func (p *process) Hold(say func(command string)) {
 	say(fmt.Sprintf("dlv attach %d", p.pid))
 	const every = 20 * time.Millisecond
@@ -23,7 +23,7 @@ func (p *process) Hold(say func(command string)) {
 	wait(func(traced, stopped bool) bool { return traced && stopped })
 }
 
-// tracing reports whether a debugger is attached to a process, and whether it has stopped it.
+// tracing reports whether a debugger is attached to a process, and whether the process is stopped.
 func tracing(pid int) (traced, stopped bool) {
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	traced = err == nil && !bytes.Contains(status, []byte("TracerPid:\t0\n"))

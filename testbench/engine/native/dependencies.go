@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// module is a module as go list describes it.
+// module is a Go module as described by go list.
 type module struct {
 	Path     string
 	Version  string
@@ -64,7 +64,7 @@ func (d *dependencies) pathOf(m *module, file string) string {
 	return d.link(m) + strings.TrimPrefix(file, m.Dir)
 }
 
-// redirect creates the links, and adds the go.mod files that refer to them to the changed files.
+// redirect creates the symbolic links, and adds the go.mod files that refer to them to changed.
 func (d *dependencies) redirect(main *module, changed map[string][]byte) error {
 	var directives []byte
 	for _, path := range d.selected {

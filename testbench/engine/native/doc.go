@@ -16,11 +16,11 @@
 //     select, are seeded by the simulator and shared by all threads (runtime/random.go).
 //   - Pauses. Channel operations, locks and map writes may pause a goroutine, to explore other interleavings
 //     (runtime/pauses.go). points.go inserts further pause points into the program's own statements.
-//   - Files. Changes of files are reported and syncs are simulated (syscall/disk.go). mirror.go repeats them on a disk
-//     of package crashmodel, and realfiles.go applies what a power cut has lost to the real files.
-//   - System calls. Those on sockets, and those that read the clock, wait or signal the own process, are executed by
-//     the runtime (syscall/calls.go, runtime/calls.go). TCP and UDP use the simulated network (runtime/net.go). A
-//     feature that is not simulated fails through hostUnsupported, which names it in the report.
+//   - Files. File changes are reported and syncs are simulated (syscall/disk.go). mirror.go replays them on a disk
+//     from package crashmodel, and realfiles.go applies the losses from a power cut to the real files.
+//   - System calls. The runtime executes socket calls, and calls that read the clock, wait, or signal the process
+//     itself (syscall/calls.go, runtime/calls.go). TCP and UDP use the simulated network (runtime/net.go). A feature
+//     that is not simulated fails through hostUnsupported, which names it in the report.
 //
 // # The protocol
 //

@@ -13,8 +13,8 @@ import (
 	"eddy/testbench/engine/internal/drive"
 )
 
-// home is the directory of a node, which outlives kills. It is the program's working directory and its $HOME, and it
-// contains $TMPDIR.
+// home is a node's directory, which persists across kills. It is the program's working directory and its $HOME, and
+// it contains $TMPDIR.
 type home struct {
 	*drive.Drive
 	program *Program
@@ -43,10 +43,10 @@ func (h *home) begin(seed [32]byte) {
 	}
 }
 
-// appendDiskState appends the fields sync and full of the runtime's hostGrant.
+// appendDiskState appends the sync and full fields of the runtime's hostGrant to b.
 func (h *home) appendDiskState(b []byte) []byte {
 	takes, full := h.SyncTime(), uint32(0)
-	// A failed sync discards data, which must not be data that a successful sync in progress is writing.
+	// A failed sync discards data, so it must not overlap with a successful sync that is still writing that data.
 	if h.mirror.syncing == 0 && h.SyncFails() {
 		takes = -takes
 	}
@@ -56,18 +56,19 @@ func (h *home) appendDiskState(b []byte) []byte {
 	return binary.LittleEndian.AppendUint32(binary.LittleEndian.AppendUint64(b, uint64(takes)), full)
 }
 
-// Killed cuts the power of the disk. The process must have exited.
+// Killed simulates a power cut on the disk. The process must have exited.
 func (h *home) Killed(rng *rand.Rand) { h.mirror.powerCut(rng) }
 
-// Remove removes the real files. The copy in memory remains.
+// Remove removes the real files. The in-memory copy remains.
 func (h *home) Remove() {
 	h.mirror.endProcess()
 	_ = os.RemoveAll(h.dir)
 	_ = os.Remove(h.dir + racesSuffix)
-	_ = os.Remove(filepath.Dir(h.dir)) // if it was the last
+	_ = os.Remove(filepath.Dir(h.dir)) // This succeeds only if no other home remains.
 }
 
-// racesSuffix is added to a home's path for the file of the race detector. The detector adds a process id.
+// racesSuffix is appended to a home's path to name the race detector's log file. The detector also appends a
+// process ID.
 const racesSuffix = "-races"
 
 // Races implements [guest.Home].

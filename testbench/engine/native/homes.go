@@ -13,10 +13,11 @@ import (
 	"syscall"
 )
 
-// homes is the directory with the homes of a program's nodes. It does not outlive this process, however that ends.
+// homes is the directory that contains the homes of a program's nodes. It is removed when this process exits, even
+// if the process is killed.
 type homes struct {
 	dir  string
-	open *os.File // its end tells the janitor that this process has ended
+	open *os.File // write end of the janitor's stdin, which closes when this process exits
 }
 
 // janitor is a shell script that removes a directory when its stdin is closed. It retries once, because nodes that are
@@ -35,14 +36,15 @@ func newHomes() (h homes, err error) {
 	h.open = out
 	clean := exec.Command("sh", "-c", janitor, h.dir)
 	clean.Stdin, clean.Dir = in, "/"
-	clean.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // no signal of the terminal reaches it
-	_ = clean.Start()                                      // without a shell, a killed process leaves its files
+	// A separate session keeps signals from the terminal from reaching the janitor.
+	clean.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+	_ = clean.Start() // If there is no shell, a killed process leaves its files behind.
 	return h, nil
 }
 
-// add makes a home.
+// add creates a new home directory.
 func (h homes) add() (dir string, err error) {
-	for range 100 { // the last home of another run may just take the directory along
+	for range 100 { // Retry, because another run removes the parent directory along with its last home.
 		if err = os.MkdirAll(h.dir, 0o700); err != nil {
 			return "", err
 		}
@@ -53,8 +55,9 @@ func (h homes) add() (dir string, err error) {
 	return dir, err
 }
 
-// makeUnique is [os.MkdirTemp] with names of one length. They are in the environment of a node, and one byte more can
-// change when it collects garbage, and so the order of its goroutines.
+// makeUnique is like [os.MkdirTemp], but its names have a fixed length. The names appear in a node's environment,
+// where one extra byte can change when the node collects garbage, and therefore the order in which its goroutines
+// run.
 func makeUnique(parent, prefix string) (dir string, err error) {
 	for range 100 {
 		dir = filepath.Join(parent, fmt.Sprintf("%s%010d", prefix, rand.Uint32()))

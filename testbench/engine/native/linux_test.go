@@ -18,8 +18,8 @@ import (
 	"eddy/testbench/engine/sim"
 )
 
-// knownDifferences holds the cases of testdata/linux whose outcome in the simulator is not the one on Linux. For a
-// feature that is not simulated, it also holds the text with which the report names it. docs/server.md lists them all.
+// knownDifferences lists the cases in testdata/linux whose outcome in the simulator differs from that on Linux. For
+// a feature that is not simulated, it also holds the name that the report uses. docs/server.md lists all of them.
 var knownDifferences = map[string]struct{ outcome, feature string }{
 	"differs/gomaxprocs":  {outcome: "1"},
 	"differs/file-time":   {outcome: "false"},

@@ -16,17 +16,17 @@ import (
 	"eddy/testbench/engine/internal/drive"
 )
 
-// mirror repeats the changes that a program makes to its real files on a disk in memory, which knows what is durable.
-// It ignores files outside the node's directory, sockets, pipes, and files that C code creates: no power cut affects
-// them.
+// mirror replays the changes that a program makes to its real files on an in-memory disk, which tracks what is
+// durable. It ignores sockets, pipes, files outside the node's directory, and files that C code creates, so power
+// cuts do not affect them.
 //
-// The program runs while its reports arrive, so the mirror accesses real files only between two steps.
+// The program is still running while its reports arrive, so the mirror accesses real files only between steps.
 type mirror struct {
 	drive *drive.Drive
 	dir   string
 	files map[fileID]*crashmodel.File
 	next  change // the change whose data arrives next
-	err   error  // the first failure to access a real file
+	err   error  // the first error in accessing a real file
 
 	mappings []mapping          // shared mappings of the current process, oldest first
 	stale    []*crashmodel.File // files that must be read from the real disk at the end of the step
@@ -39,14 +39,15 @@ type mirror struct {
 // fileID identifies a real file.
 type fileID struct{ device, inode uint64 }
 
-// change is the overlay's hostChange; see overlay/syscall/disk.go, which describes the fields for each kind.
+// change corresponds to the overlay's hostChange. See overlay/syscall/disk.go for the meaning of the fields for
+// each kind.
 type change struct {
 	kind, mode        uint64
 	at, size, address int64
 	file, dir, toDir  fileID
 }
 
-// Kinds of changes.
+// These are the kinds of changes.
 const (
 	fileWritten = 1 + iota
 	fileResized
@@ -87,7 +88,7 @@ func newMirror(d *drive.Drive, dir string) *mirror {
 	return m
 }
 
-// apply repeats the change m.next, which has the given data.
+// apply replays the change m.next with the given data.
 func (m *mirror) apply(data []byte) {
 	c, f := m.next, m.files[m.next.file]
 	switch c.kind {
@@ -120,7 +121,7 @@ func (m *mirror) apply(data []byte) {
 	}
 }
 
-// changeName repeats a change of a directory. other is the new name of a rename, or the target of a symbolic link.
+// changeName replays a change to a directory. other is the new name in a rename, or the target of a symbolic link.
 func (m *mirror) changeName(c change, name, other string) {
 	dir, toDir := m.directory(c.dir), m.directory(c.toDir)
 	if c.kind == fileCreated {
@@ -128,7 +129,7 @@ func (m *mirror) changeName(c change, name, other string) {
 		if dir != nil || c.dir == (fileID{}) {
 			f := m.drive.Files().NewFile(fileMode(uint32(c.mode)))
 			f.Write([]byte(other), 0)
-			if other != "" { // The target of a symbolic link is a part of its creation.
+			if other != "" { // A symbolic link's target becomes durable together with the link.
 				f.Sync()
 			}
 			m.files[c.file] = f
@@ -152,7 +153,7 @@ func (m *mirror) changeName(c change, name, other string) {
 	}
 }
 
-// directory returns a directory of the node, or nil.
+// directory returns the directory with the given ID, or nil if it is not one of the node's directories.
 func (m *mirror) directory(id fileID) *crashmodel.File {
 	if f := m.files[id]; f != nil && f.IsDir() {
 		return f
@@ -166,7 +167,8 @@ func fileMode(mode uint32) fs.FileMode {
 	return types[mode&syscall.S_IFMT] | fs.FileMode(mode).Perm()
 }
 
-// addMapping records a mapping, and forgets those that it replaces. Their files are read once more.
+// addMapping records a mapping and removes those that it replaces. The files of replaced writable mappings are read
+// once more.
 func (m *mirror) addMapping(added mapping) {
 	m.mappings = slices.DeleteFunc(m.mappings, func(old mapping) bool {
 		replaced := old.address < added.address+added.size && added.address < old.address+old.size
@@ -237,7 +239,7 @@ func (m *mirror) endSync(c change) {
 	}
 }
 
-// endStep does the work that needs the real files. The process must be waiting, or have exited.
+// endStep performs the work that needs access to the real files. The process must be waiting or have exited.
 func (m *mirror) endStep() {
 	for _, f := range m.stale {
 		m.read(f)
@@ -250,7 +252,7 @@ func (m *mirror) endStep() {
 	m.stale, m.failing = nil, nil
 }
 
-// endProcess brings the disk in memory up to date after the process has exited.
+// endProcess brings the in-memory disk up to date after the process has exited.
 func (m *mirror) endProcess() {
 	for _, each := range m.mappings {
 		if each.writable {

@@ -56,7 +56,8 @@ func options(workload string) testbench.Options {
 	return o
 }
 
-// keeper is a broadcast node that keeps its values in a file, synced or not. It refuses to start on a damaged one.
+// keeper is a broadcast node that stores its values in a file, with or without syncing. It fails to start if the
+// file is damaged.
 const keeper = `package main
 
 import ("bufio"; "encoding/json"; "fmt"; "os"; "strings")
@@ -119,7 +120,7 @@ func TestKillsSpareWhatWasSynced(t *testing.T) {
 	}
 }
 
-// A sync takes time, in which a reply may leave and the power may fail.
+// A sync takes time, during which a reply may be sent and the power may fail.
 func TestARequestAcknowledgedBeforeItsSyncIsLost(t *testing.T) {
 	p := loadText(t, strings.Replace(keeper, `if err == nil && os.Args[1] == "sync" { err = file.Sync() }`, `go file.Sync()`, 1))
 	for seed := range uint64(60) {
@@ -134,7 +135,7 @@ func TestARequestAcknowledgedBeforeItsSyncIsLost(t *testing.T) {
 	t.Error("no kill came before the sync")
 }
 
-// SQLite, in pure Go, makes its system calls by itself, and badger writes through memory.
+// The pure Go port of SQLite makes system calls directly, and badger writes through memory mappings.
 func TestKillsTakeOnlyUnsyncedChangesWithinAFile(t *testing.T) {
 	p := loadText(t, strings.NewReplacer(
 		"O_APPEND|os.", "", `"strings")`, `"strings"; "syscall")`,
@@ -178,7 +179,7 @@ func TestKillsTakeOnlyUnsyncedChangesWithinAFile(t *testing.T) {
 	}
 }
 
-// What was synced says nothing about a file that replaces it, not even if that has the same inode.
+// Syncing a file does not make a file that later replaces it durable, even if the new file has the same inode.
 func TestKillsTakeWhatReplacedASyncedFile(t *testing.T) {
 	for name, replace := range map[string]string{"truncated": "", "removed": `os.Remove("values"); `} {
 		t.Run(name, func(t *testing.T) {
@@ -207,7 +208,7 @@ func TestKillsTakeWhatReplacedASyncedFile(t *testing.T) {
 	}
 }
 
-// How much memory and processor time a process uses differs in each run.
+// A process's memory and CPU usage differ in every run, so programs must not be able to read them.
 func TestProgramsDoNotSeeWhatTheyUse(t *testing.T) {
 	const look = `if _, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", os.Getpid())); !os.IsNotExist(err) { panic(err) }`
 	out := run(options("broadcast"), loadText(t, strings.Replace(keeper, "values := []int{}\n", "values := []int{}\n"+look+"\n", 1)), "write")
@@ -216,7 +217,7 @@ func TestProgramsDoNotSeeWhatTheyUse(t *testing.T) {
 	}
 }
 
-// A server must not go on after a failed sync. Most end, and are started again.
+// A server must not continue after a failed sync. Most servers exit and are restarted.
 func TestANodeMayEndWhileItsDiskFails(t *testing.T) {
 	o := options("broadcast")
 	o.Actions, _ = action.Parse("500ms disk n0 sync; 1s mend n0")
@@ -226,7 +227,7 @@ func TestANodeMayEndWhileItsDiskFails(t *testing.T) {
 	}
 }
 
-// The simulated clock begins before the day on which most people make their certificates.
+// The simulated clock starts before the date on which most users' certificates were issued.
 func TestACertificateOfTodayIsValid(t *testing.T) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -270,8 +271,8 @@ func TestAFileOutsideOfTheNodesDirectoryIsNamed(t *testing.T) {
 	}
 }
 
-// A terminal sends Ctrl-C to the whole process group of eddy. A node that died of it would make the run invalid. What
-// eddy has open differs between terminals and tests, and must not change the run.
+// A terminal sends Ctrl-C to eddy's whole process group, and a node that was killed by it would make the run
+// invalid. The files that eddy has open differ between terminals and tests, and must not affect the run.
 func TestNodesShareNeitherGroupNorFilesWithEddy(t *testing.T) {
 	p := loadText(t, `package main
 
@@ -283,7 +284,7 @@ func main() {
 	if strconv.Itoa(syscall.Getpgrp()) == self && syscall.Fstat(fd, new(syscall.Stat_t)) != nil { os.Exit(7) }
 }
 `)
-	inherited, err := unix.FcntlInt(0, unix.F_DUPFD, 100) // open in each program that this one starts
+	inherited, err := unix.FcntlInt(0, unix.F_DUPFD, 100) // Every child process inherits this descriptor.
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -333,7 +334,7 @@ func TestEndOfAProgramIsAProblemWithItsReason(t *testing.T) {
 }
 
 func TestAGoroutineThatNeverWaitsIsAProblem(t *testing.T) {
-	testscale.CheckOnly(t) // it takes seconds of processor time to be sure
+	testscale.CheckOnly(t) // Detection takes several seconds of CPU time.
 	wantEnd(t, "spin", `a goroutine that spins and never waits; the last message that it read: {`)
 }
 
@@ -381,7 +382,7 @@ func main() {
 	}
 }
 
-// A goroutine that spins until another has done something gets its turn, as on several processors.
+// When a goroutine busy-waits for another, the other goroutine still gets to run, as it would on several CPUs.
 func TestGoroutinesThatSpinDoNotKeepOthersFromRunning(t *testing.T) {
 	p := loadText(t, `package main
 
@@ -407,8 +408,8 @@ func main() {
 	}
 }
 
-// A goroutine that pauses for the first time allocates its timer. If that needs memory while the goroutine begins a
-// garbage collection, it would wait for itself.
+// A goroutine allocates its timer when it first pauses. If that allocation happened while the same goroutine was
+// starting a garbage collection, it would deadlock.
 func TestAPauseDoesNotStopAGarbageCollectionThatBegins(t *testing.T) {
 	testscale.CheckOnly(t)
 	p := loadText(t, `package main

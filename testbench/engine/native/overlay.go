@@ -13,21 +13,21 @@ import (
 	"strings"
 )
 
-// edit replaces a text in a file of Go's standard library. The text must occur exactly once, or in each place if old
-// ends with [everywhere].
+// edit is a text replacement in a file of the Go standard library. The old text must occur exactly once, unless it
+// ends with [everywhere], in which case every occurrence is replaced.
 type edit struct{ file, old, new string }
 
 const everywhere = "\x00"
 
-// edits hand the clock, the random numbers and the standard streams of a program to the simulator. host.go of each
-// package has the functions that they call.
+// edits gives the simulator control of a program's clock, random numbers and standard streams. The functions that
+// the edits call are in host.go in each overlay package.
 var edits = []edit{
-	// When no goroutine can run, the scheduler asks the simulator.
+	// When no goroutine can run, the scheduler waits for the simulator.
 	{"runtime/lock_futex.go", "func beforeIdle(int64, int64) (*g, bool) {\n\treturn nil, false", "func beforeIdle(_, next int64) (*g, bool) {\n\treturn hostIdle(next)"},
-	// No thread acts by the clock on the wall, and no goroutine runs beside another.
+	// No thread is driven by real time, and goroutines never run in parallel.
 	{"runtime/proc.go", `const haveSysmon = GOARCH != "wasm"`, "const haveSysmon = false"},
 	{"runtime/debug.go", `if GOARCH == "wasm" && n > 1 {`, "if n > 1 {"},
-	// Only the simulator's signals preempt, and only a goroutine that does not end its step.
+	// Only the simulator's signals cause preemption, and only of a goroutine that keeps a step from finishing.
 	{"runtime/signal_unix.go", "if sig == sigPreempt && debug.asyncpreemptoff == 0 && !delayedSignal {", "if sig == sigPreempt && hostPreempts(gp) && !delayedSignal {"},
 	{"runtime/proc.go", "\tif mainStarted {\n\t\twakep()\n\t}\n\n\tschedule()\n", "\thostSpun()\n\tschedule()\n"},
 	{"runtime/rand.go", "\tglobalRand.state.Init(*seed)", "\thostSeed(seed)\n\tglobalRand.state.Init(*seed)"},
@@ -46,17 +46,17 @@ var edits = []edit{
 	{"syscall/zsyscall_linux_GOARCH.go", "func read(fd int, p []byte) (n int, err error) {\n", "func read(fd int, p []byte) (n int, err error) {\n\thostAwait(fd, pollIn)\n"},
 	{"syscall/syscall_linux.go", "func Syscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {\n", "func Syscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {\n\tif done, r, err := hostFileCall(trap, a1, a2, a3, 0, 0, 0); done {\n\t\treturn r, 0, err\n\t}\n"},
 	{"syscall/syscall_linux.go", "func Syscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {\n", "func Syscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {\n\tif done, r, err := hostFileCall(trap, a1, a2, a3, a4, a5, a6); done {\n\t\treturn r, 0, err\n\t}\n"},
-	// A process has the same id in each run.
+	// A process has the same ID in every run.
 	{"syscall/zsyscall_linux_GOARCH.go", "func Getpid() (pid int) {\n", "func Getpid() (pid int) {\n\treturn hostPid()\n}\n\nfunc kernelPid() (pid int) {\n"},
 	{"syscall/zsyscall_linux_GOARCH.go", "func Getppid() (ppid int) {\n", "func Getppid() (ppid int) {\n\treturn hostParent\n}\n\nfunc kernelParent() (ppid int) {\n"},
 	{"syscall/syscall_linux.go", "func RawSyscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {\n", "func RawSyscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {\n\ta1 = hostKnown(trap, a1)\n"},
-	// Time passes for a program that looks at the clock, and the machine has the same processors everywhere.
+	// Reading the clock advances time, and the number of CPUs is the same on every machine.
 	{"runtime/time.go", "func time_runtimeNano() int64 {\n", "func time_runtimeNano() int64 {\n\thostLook()\n"},
 	{"runtime/debug.go", "func NumCPU() int {\n", "func NumCPU() int {\n\treturn hostProcessors\n}\n\nfunc machineCPU() int {\n"},
-	// The clock begins in the past. Certificates of later days, which came with the program, are valid; those that it
-	// makes for a later time are not.
+	// The virtual clock starts in the past. Accept certificates that are dated days later, which were shipped with
+	// the program, but not those that the program itself issues for a time in the near future.
 	{"crypto/x509/verify.go", "if now.Before(c.NotBefore) {", "if now.Before(c.NotBefore) && c.NotBefore.Sub(now) < 24*time.Hour {"},
-	// Goroutines pause where others may get in their way; see overlay/runtime/pauses.go.
+	// Goroutines may pause at points where they can interact with other goroutines; see overlay/runtime/pauses.go.
 	{"runtime/runtime2.go", "\tparentGoid ", "\thostPlace  uint32\n\thostLow    bool\n\tparentGoid "},
 	{"runtime/proc.go", "\tnewg.goid = pp.goidcache\n", "\tnewg.goid = pp.goidcache\n\thostBorn(callergp, newg)\n"},
 	{"runtime/chan.go", "func chansend(c *hchan, ep unsafe.Pointer, block bool, callerpc uintptr) bool {\n", "func chansend(c *hchan, ep unsafe.Pointer, block bool, callerpc uintptr) bool {\n\tif block {\n\t\thostMeets(hostLockWeight)\n\t}\n"},
@@ -71,17 +71,18 @@ var edits = []edit{
 	{"internal/runtime/maps/runtime_fast32SWISS.go", mapIsWritten + everywhere, mapIsWritten + "\thostMeets()\n"},
 	{"internal/runtime/maps/runtime_fast64SWISS.go", mapIsWritten + everywhere, mapIsWritten + "\thostMeets()\n"},
 	{"internal/runtime/maps/runtime_faststrSWISS.go", mapIsWritten + everywhere, mapIsWritten + "\thostMeets()\n"},
-	// A goroutine that polls lets time pass.
+	// A goroutine that polls with Gosched lets time advance.
 	{"runtime/proc.go", "func Gosched() {\n", "func Gosched() {\n\tif hostPolls(sys.GetCallerPC()) {\n\t\treturn\n\t}\n"},
 	// The race detector does not change the order of goroutines.
 	{"runtime/proc.go", "const randomizeScheduler = raceenabled", "const randomizeScheduler = false"},
 	{"sync/pool.go", "if runtime_randn(4) == 0 {", "if false && runtime_randn(4) == 0 {"},
 }
 
-// mapIsWritten is the line from which on a map refuses other goroutines: "concurrent map writes".
+// mapIsWritten is the line that marks a map as being written. After it, a write by another goroutine fails with
+// "concurrent map writes".
 const mapIsWritten = "\tm.writing ^= 1 // toggle, see comment on writing\n"
 
-// replaced are the files of the standard library that files of ours take the place of, or that are new.
+// replaced maps each standard library file that the overlay replaces or adds to the overlay file that provides it.
 var replaced = map[string]string{
 	"runtime/time_fake.go":        "overlay/runtime/host.go",
 	"runtime/vgetrandom_linux.go": "overlay/runtime/random.go",
@@ -94,13 +95,14 @@ var replaced = map[string]string{
 //go:embed overlay
 var ours embed.FS
 
-// library has changed files of the standard library, by their path in GOROOT/src.
+// library holds the contents of the patched standard library files, keyed by their paths in GOROOT/src.
 type library map[string]string
 
-// changedLibrary returns the changed files for the Go in root. The error says what this Go lacks.
+// changedLibrary returns the patched files for the Go installation in root. If an edit does not apply, the error
+// names the missing line.
 func changedLibrary(root, arch string) (library, error) {
 	changed := make(library)
-	swiss := "" // in the names of files about maps, up to Go 1.25
+	swiss := "" // suffix of the map implementation's file names, up to Go 1.25
 	if _, err := os.Stat(filepath.Join(root, "src/internal/runtime/maps/runtime_swiss.go")); err == nil {
 		swiss = "_swiss"
 	}
@@ -141,7 +143,7 @@ func changedLibrary(root, arch string) (library, error) {
 	return changed, nil
 }
 
-// hash depends on the files and on the toolchain.
+// hash returns a hash of the patched files and the toolchain's path.
 func (l library) hash(root string) string {
 	hash := sha256.New()
 	fmt.Fprintln(hash, root)
@@ -151,7 +153,8 @@ func (l library) hash(root string) string {
 	return hex.EncodeToString(hash.Sum(nil)[:8])
 }
 
-// write writes the files to a directory, once, and returns which files of a toolchain they replace.
+// write writes the files to dir unless they already exist there. It returns a map from each toolchain file's path
+// to the path of its replacement.
 func (l library) write(dir, root string) (replace map[string]string, err error) {
 	replace = make(map[string]string)
 	for file, text := range l {
@@ -167,7 +170,8 @@ func (l library) write(dir, root string) (replace map[string]string, err error) 
 	return replace, nil
 }
 
-// atomically writes a file whole or not at all. Others may write the same.
+// atomically writes a file so that it appears complete or not at all.
+// Other processes may be writing the same file concurrently.
 func atomically(path string, text []byte) error {
 	file, err := os.CreateTemp(filepath.Dir(path), "new-")
 	if err != nil {

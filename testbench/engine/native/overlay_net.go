@@ -1,7 +1,7 @@
 package native
 
-// netEdits give the sockets of a program to the simulator, together with the system calls that read the clock, wait or
-// send a signal. They call functions in the files of netFiles.
+// netEdits gives the simulator control of a program's sockets, and of the system calls that read the clock, wait or
+// send a signal. The functions that the edits call are in the files listed in netFiles.
 var netEdits = []edit{
 	{"syscall/syscall_linux.go", "func RawSyscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {\n", "func RawSyscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {\n\tif op := hostIntercept(trap, a1, a2, a3); op != 0 {\n\t\treturn hostCall(op, trap, a1, a2, a3, a4, a5, a6)\n\t}\n"},
 	{"syscall/syscall_linux.go", "func Syscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {\n", "func Syscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {\n\tif op := hostIntercept(trap, a1, a2, a3); op != 0 {\n\t\treturn hostCall(op, trap, a1, a2, a3, 0, 0, 0)\n\t}\n"},
@@ -22,7 +22,8 @@ var netEdits = []edit{
 		"return 0, false, nil"),
 	{"syscall/asm_linux_amd64.s", "TEXT ·gettimeofday(SB),NOSPLIT,$0-16\n",
 		"TEXT ·gettimeofday(SB),NOSPLIT,$0-16\n\tJMP ·hostGettimeofday(SB)\n\nTEXT ·kernelGettimeofday(SB),NOSPLIT,$0-16\n"},
-	// A process signals itself with kill, and the goroutine of package os/signal waits without a thread.
+	// Make a process signal itself with kill, and make the goroutine in package os/signal wait without holding a
+	// thread.
 	prefix("os/pidfd_linux.go", "func pidfdWorks() bool {\n", "return false"),
 	{"runtime/sigqueue.go", "notetsleepg(&sig.note, -1)", "hostAwaitSignal()"},
 	{"runtime/sigqueue.go", "notewakeup(&sig.note)", ""},

@@ -11,10 +11,10 @@ import (
 	"eddy/testbench/goroutines"
 )
 
-// pausing is how often and for how long goroutines pause; see overlay/runtime/pauses.go, hostPauses.
+// pausing specifies how often and for how long goroutines pause; see hostPauses in overlay/runtime/pauses.go.
 type pausing struct {
-	gap         uint32 // average weight between two pauses
-	low         uint32 // one new goroutine in so many lets others run first
+	gap         uint32 // mean total weight of the pause points between two pauses
+	low         uint32 // one in this many new goroutines has low priority
 	short, long time.Duration
 }
 
@@ -24,13 +24,13 @@ var pausings = map[string]pausing{
 	goroutines.PausesByPriority: {gap: 5000, low: 4, short: 2 * time.Millisecond, long: 100 * time.Millisecond},
 }
 
-// lookTime is what a look at the clock takes, in a program that may pause.
+// lookTime is the virtual time that reading the clock takes when pauses are enabled.
 const lookTime = 50 * time.Nanosecond
 
-// syncSuffix tells the place of a sync from the statement that led there.
+// syncSuffix distinguishes the pause point before a file sync from the statement that performs the sync.
 const syncSuffix = " sync"
 
-// place returns the name of a place by its number in the program.
+// place returns the name of the pause point with the given number.
 func (p *Program) place(number uint32) string {
 	if number >= placesMax {
 		return p.places[number-placesMax] + syncSuffix
@@ -38,7 +38,7 @@ func (p *Program) place(number uint32) string {
 	return p.places[number]
 }
 
-// pauses returns what the runtime of a program reads after its seed.
+// pauses returns the encoded pause settings, which the program's runtime reads after its seed.
 func (p *Program) pauses(node *guest.Guest) []byte {
 	how, listed := node.Pauses()
 	own := pausings[how]

@@ -12,11 +12,11 @@ import (
 	"eddy/testbench/goroutines"
 )
 
-// mistakes are those of testdata/mistakes, with the workload and the number of nodes that show them.
+// mistakes lists the bugs in testdata/mistakes, with the workload and the number of nodes that expose each one.
 var mistakes = []struct {
 	workload, name string
 	nodes          int
-	rare           bool // only few seeds show it
+	rare           bool // only a few seeds expose the bug
 }{
 	{"g-counter", "counter-shared-sum", 3, false},
 	{"g-counter", "counter-flush", 3, false},
@@ -49,7 +49,7 @@ func TestMistakesWithGoroutinesAreFound(t *testing.T) {
 	// rare.
 	seeds, tried := testscale.Seeds(50, 50, 100), ""
 	for _, m := range mistakes {
-		if seeds < 100 && (m.rare || m.workload == tried) { // a developer waits for one of each workload
+		if seeds < 100 && (m.rare || m.workload == tried) { // In a quick run, test only one bug per workload.
 			continue
 		}
 		tried = m.workload

@@ -16,24 +16,25 @@ import (
 	"strings"
 )
 
-// Weights of the points at which a goroutine may pause: a statement that calls a function, or passes something through
-// a channel, and any other. See overlay/runtime/pauses.go.
+// These are the weights of the points at which a goroutine may pause. callWeight applies to a statement that calls
+// a function or uses a channel, and plainWeight to all other statements. See overlay/runtime/pauses.go.
 const (
 	callWeight  = 16
 	plainWeight = 1
 )
 
-// placesMax is how many lines can have points. Later files of a larger program have none.
+// placesMax is the maximum number of lines that can have pause points. In a larger program, the later files have none.
 const placesMax = 1 << 20
 
-// points puts a call of runtime.HostPoint before each statement of a program's own packages, on the same line.
+// points inserts a call to runtime.HostPoint before each statement in a program's own packages. Each call is on the
+// same line as its statement.
 type points struct {
-	places  []string          // "main.go:31"; the index is the place's number in the program
-	changed map[string][]byte // files, by path
+	places  []string          // positions such as "main.go:31", indexed by the number passed to HostPoint
+	changed map[string][]byte // contents of the instrumented files, by path
 	module  string            // path of the module that contains package main
 }
 
-// own is a package as go list describes it.
+// own is a Go package as described by go list.
 type own struct {
 	Dir        string
 	GoFiles    []string
@@ -42,10 +43,11 @@ type own struct {
 	ImportPath string
 }
 
-// pointsIn reads the output of go list -deps -json.
+// pointsIn inserts pause points into the packages in list, which is the output of go list -deps -json.
 func pointsIn(list []byte, deps *dependencies) (points, error) {
 	var main *module
-	p := points{places: []string{""}, changed: make(map[string][]byte)} // place 0 is before main
+	// Place 0 stands for code that runs before main.
+	p := points{places: []string{""}, changed: make(map[string][]byte)}
 	for in := json.NewDecoder(bytes.NewReader(list)); ; {
 		var pkg own
 		if err := in.Decode(&pkg); errors.Is(err, io.EOF) {
@@ -81,14 +83,14 @@ func pointsIn(list []byte, deps *dependencies) (points, error) {
 	}
 }
 
-// insertion is a text to put at an offset of a file.
+// insertion is text to be inserted at an offset in a file.
 type insertion struct {
 	at   int
 	text string
 }
 
-// insert returns the file with points, nil if it has none: generated code, and code that does not parse, which the
-// compiler reports better.
+// insert returns the file's text with pause points added, or nil if it adds none. It skips generated code, and
+// leaves code that does not parse to the compiler, which reports errors better.
 func (p *points) insert(name string, text []byte) []byte {
 	files := token.NewFileSet()
 	file, err := parser.ParseFile(files, name, text, parser.ParseComments|parser.SkipObjectResolution)
@@ -96,7 +98,7 @@ func (p *points) insert(name string, text []byte) []byte {
 		return nil
 	}
 	var all []insertion
-	numbers := make(map[int]int) // of the places, by line
+	numbers := make(map[int]int) // place numbers, by line
 	offset := func(at token.Pos) int { return files.PositionFor(at, false).Offset }
 	point := func(at token.Pos, weight int) {
 		line := files.PositionFor(at, false).Line
@@ -126,7 +128,7 @@ func (p *points) insert(name string, text []byte) []byte {
 		case *ast.CommClause:
 			statements(n.Body)
 		case *ast.ForStmt:
-			if len(n.Body.List) == 0 { // it waits for another goroutine
+			if len(n.Body.List) == 0 { // An empty loop is waiting for another goroutine.
 				point(n.Body.Rbrace, plainWeight)
 			}
 		}
@@ -156,10 +158,10 @@ func isClause(s ast.Stmt) bool {
 	return false
 }
 
-// builtins are functions that take no lock and send nothing.
+// builtins lists the built-in functions and conversions, which neither take a lock nor use a channel.
 var builtins = []string{"append", "cap", "clear", "copy", "delete", "len", "make", "max", "min", "new", "string", "int", "int64", "float64", "byte"}
 
-// weightOf looks at a statement without the blocks in it, which have points of their own.
+// weightOf returns the weight of a statement. It ignores nested blocks, which have their own pause points.
 func weightOf(s ast.Stmt) int {
 	weight := plainWeight
 	ast.Inspect(s, func(n ast.Node) bool {

@@ -14,8 +14,8 @@ import (
 	"eddy/testbench/engine/sim"
 )
 
-// This keeper rewrites its file for each value, so only a power cut during the sync loses acknowledged values. Without
-// pauses, a kill at a random time would hit one in 500 tries.
+// This variant of keeper rewrites its file for each value, so only a power cut during the sync loses acknowledged
+// values. Without pauses, a kill at a random time would hit a sync only once in 500 attempts.
 func TestKillsAreAimedAtSyncsAndTheirLossesAreStored(t *testing.T) {
 	p := loadText(t, strings.Replace(keeper, `_, err := fmt.Fprintf(file, "\n%d.\n", m.Body.Message)`, `file.Truncate(0)
 			for _, v := range values { fmt.Fprintf(file, "%d.\n", v) }

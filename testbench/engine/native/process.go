@@ -21,7 +21,7 @@ import (
 // set".
 const clockOrigin = time.Second
 
-// Kinds of records that a program sends; see overlay/runtime/host.go.
+// These are the kinds of records that a program sends; see overlay/runtime/host.go.
 const (
 	recordStdout   = 1
 	recordStderr   = 2
@@ -38,31 +38,32 @@ const (
 	waitSpins = 2
 )
 
-// process is one running program, as a [guest.Program].
+// process is a running native program. It implements [guest.Program].
 type process struct {
 	node *guest.Guest
 	home *home
 	pid  int
-	in   int // descriptors of the pipes to and from the program
+	in   int // descriptor of the pipe to the program; out is the pipe from it
 	out  int
 
-	begin     []byte // the seed and the pauses, before the first step
-	buffer    []byte // what the program sent and nobody has parsed
+	begin     []byte // the seed and pause settings, which are sent with the first step
+	buffer    []byte // data from the program that has not been parsed yet
 	grant     []byte
-	spins     int           // steps in a row that ended with a goroutine that spins
-	longSpins int           // steps that spun since all goroutines last waited of their own accord
+	spins     int           // number of consecutive steps that ended with a spinning goroutine
+	longSpins int           // number of steps with a spinning goroutine since all goroutines last blocked voluntarily
 	heldUntil time.Duration // when the last paused or spinning goroutine runs again
-	writes    int           // to standard output and standard error in the current step
+	writes    int           // number of writes to standard output and standard error in the current step
 	failure   error
 }
 
-// environment is the same on every machine. GOMAXPROCS and asyncpreemptoff leave the order of goroutines to the seed. A
-// memory profile would draw random numbers by the bytes that a program has allocated, and so change all later ones.
+// environment returns a program's environment, which is the same on every machine. GOMAXPROCS and asyncpreemptoff
+// ensure that only the seed determines the order of goroutines. Memory profiling is disabled because it draws
+// random numbers depending on how many bytes the program has allocated, which would change all later draws.
 func environment(dir string) []string {
 	return []string{"GOMAXPROCS=1", "GODEBUG=asyncpreemptoff=1,netdns=go,memprofilerate=0", "HOME=" + dir, "TMPDIR=" + dir + "/tmp", "PATH=/usr/local/bin:/usr/bin:/bin", "TZ=UTC"}
 }
 
-// Start implements [guest.Home]. The program waits for its seed.
+// Start implements [guest.Home]. The new process blocks until the first step sends it its seed.
 func (h *home) Start(node *guest.Guest, seed [32]byte) guest.Program {
 	h.begin(seed)
 	p := &process{node: node, home: h, begin: append(seed[:], h.program.pauses(node)...), in: -1, out: -1, failure: h.failure}
@@ -73,7 +74,8 @@ func (h *home) Start(node *guest.Guest, seed [32]byte) guest.Program {
 }
 
 func (p *process) spawn() error {
-	var toProgram, fromProgram, unused, stderr [2]int // the last two only tell the standard streams apart
+	// The pipes unused and stderr carry no data. They only give the standard streams distinct identities.
+	var toProgram, fromProgram, unused, stderr [2]int
 	for _, pair := range []*[2]int{&toProgram, &fromProgram, &unused, &stderr} {
 		if err := syscall.Pipe2(pair[:], syscall.O_CLOEXEC); err != nil {
 			return fmt.Errorf("no start: create pipe: %w", err)
@@ -84,11 +86,12 @@ func (p *process) spawn() error {
 	if p.home.program.race {
 		env = append(env, "GORACE=exitcode=0 log_path="+p.home.dir+racesSuffix)
 	}
-	// The program's own descriptors have the same numbers in each run, whatever eddy has inherited.
+	// Ensure that the program's descriptors have the same numbers in every run, whatever eddy itself has inherited.
 	_ = unix.CloseRange(3, math.MaxInt32, unix.CLOSE_RANGE_CLOEXEC)
 	pid, err := syscall.ForkExec(p.home.program.file, append([]string{p.home.program.name}, p.home.args...), &syscall.ProcAttr{
 		Dir: p.home.dir, Env: env,
-		Sys:   &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Setpgid: true}, // Ctrl-C is for eddy, which ends its nodes
+		// Setpgid keeps Ctrl-C from reaching the node. Eddy handles the signal and stops its nodes itself.
+		Sys:   &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Setpgid: true},
 		Files: []uintptr{uintptr(unused[0]), uintptr(unused[1]), uintptr(stderr[1]), uintptr(toProgram[0]), uintptr(fromProgram[1])},
 	})
 	for _, fd := range []int{toProgram[0], fromProgram[1], unused[0], unused[1], stderr[0], stderr[1]} {
@@ -127,7 +130,7 @@ func (p *process) reap() syscall.WaitStatus {
 	return status
 }
 
-// Continue sends the program the time and its input, and handles what it sends until it waits again.
+// Continue sends the program the current time and its input, and handles its output until it blocks again.
 func (p *process) Continue() (waits guest.Wait, alive bool) {
 	if p.failure != nil {
 		return guest.Wait{}, false
@@ -186,23 +189,25 @@ func (p *process) resumeAt(now time.Duration) error {
 	return nil
 }
 
-// A step takes microseconds. One that takes long computes much, waits for another goroutine in a loop, or never ends.
+// A step normally takes microseconds. A long step means that the program is computing heavily, is busy-waiting for
+// another goroutine, or is in an infinite loop.
 const (
 	lookEvery    = 50 * time.Millisecond
-	preemptAfter = 100 * time.Millisecond // of processor time; other goroutines run then, too
+	preemptAfter = 100 * time.Millisecond // CPU time after which other goroutines get to run
 	spinsMax     = 20
-	stepMax      = 10 * time.Second // of processor time
-	blockedMax   = time.Minute      // without processor time, in a system call
+	stepMax      = 10 * time.Second // CPU time after which a step is considered endless
+	blockedMax   = time.Minute      // time that a program may block in a system call without using the CPU
 )
 
-// A loop that never waits may still be interrupted by pauses and by input. Only a step after which the simulator holds
-// no goroutine back shows that the loop has ended.
+// A loop that never blocks may still be interrupted by pauses and by input. The loop is known to have ended only
+// after a step in which the simulator is not holding back any goroutine.
 const (
 	longSpinsMax = 50
-	spinTime     = 10 * time.Millisecond // how long the program's runtime holds a spinning goroutine back
+	spinTime     = 10 * time.Millisecond // how long the program's runtime suspends a spinning goroutine
 )
 
-// countSpins is called at the end of each step. spun says that the runtime has interrupted a loop in that step.
+// countSpins is called at the end of each step. spun is true if the runtime interrupted a spinning goroutine in
+// that step.
 func (p *process) countSpins(spun bool) {
 	now := p.node.Simulator.Elapsed()
 	if spun {
@@ -212,10 +217,12 @@ func (p *process) countSpins(spun bool) {
 	}
 }
 
-// stepWritesMax bounds the output of one step. The limits on CPU time above apply only while a program is silent.
+// stepWritesMax limits the number of writes in one step. It is needed because the CPU time limits above apply only
+// while a program produces no output.
 const stepWritesMax = 1_000_000
 
-// receive reads more of what the program sends. If the program has ended or must end, it sets failure and returns false.
+// receive reads more data from the program. If the program has exited or must be terminated, receive sets p.failure
+// and returns false.
 func (p *process) receive() bool {
 	var long longStep
 	for {
@@ -249,15 +256,16 @@ func (p *process) receive() bool {
 
 type longStep struct {
 	began bool
-	first time.Duration // processor time when the step was noticed
+	first time.Duration // CPU time when the long step was first noticed
 	last  time.Duration
-	moved time.Time // when the processor time last grew
+	moved time.Time // when the CPU time last increased
 }
 
-// look preempts a goroutine that keeps the others from running, and returns why the step must end, if it must.
+// look checks on a long step. It preempts a goroutine that is starving the others, and returns an error if the step
+// must be aborted.
 func (l *longStep) look(pid int) error {
 	used, now := processorTime(pid), time.Now()
-	if traced, _ := tracing(pid); traced { // a person looks at it
+	if traced, _ := tracing(pid); traced { // The process is being debugged.
 		*l = longStep{}
 		return nil
 	}
@@ -278,7 +286,7 @@ func (l *longStep) look(pid int) error {
 	return nil
 }
 
-// processorTime returns what a process has used, 0 if it has ended.
+// processorTime returns the CPU time that a process has used, or 0 if it has exited.
 func processorTime(pid int) time.Duration {
 	const scheduled = 2 // the kind of clock, as in clock_getcpuclockid(3)
 	var used unix.Timespec
@@ -286,7 +294,7 @@ func processorTime(pid int) time.Duration {
 	return time.Duration(used.Nano())
 }
 
-// ended sets failure to how the process ended. It returns false.
+// ended reaps the process and records its exit status in p.failure. It always returns false.
 func (p *process) ended() bool {
 	status := p.reap()
 	p.failure = fmt.Errorf("exit status %d", status.ExitStatus())
@@ -298,7 +306,7 @@ func (p *process) ended() bool {
 	return false
 }
 
-// take handles the complete records in the buffer, up to the one that says that the program waits.
+// take handles the complete records in the buffer, stopping after a record that reports that the program is idle.
 func (p *process) take() (waits guest.Wait, idle bool) {
 	b := p.buffer
 	for len(b) >= recordHeadBytes && !idle {
@@ -341,8 +349,8 @@ func (p *process) take() (waits guest.Wait, idle bool) {
 	return waits, idle
 }
 
-// warn adds a warning to the report. The record consists of a key of refusals and a name, or of the word "unsupported",
-// an error number and the feature that failed with it. Each key and each feature is reported once.
+// warn adds a warning to the report. The record consists either of a key in refusals and a file name, or of the
+// word "unsupported", an error number and the feature that failed. Each key and each feature is reported only once.
 func (p *process) warn(record string) {
 	what, name, _ := strings.Cut(record, " ")
 	if what != "unsupported" {
@@ -355,7 +363,7 @@ func (p *process) warn(record string) {
 	p.node.WarnOnce("native", feature, fmt.Sprintf(format, feature, syscall.Errno(errno)))
 }
 
-// refusals say what a program did and should not do in the simulator, with the name of the file.
+// refusals holds the warning formats for things that a program must not do in the simulator. Each takes a file name.
 var refusals = map[string]string{
 	"file": "wrote to a file outside of its directory (%s), where it is visible to other nodes and later runs: use a relative path, $HOME or $TMPDIR",
 	"exec": "started another program (%s), which the simulator cannot control, so this failed with \"permission denied\"",

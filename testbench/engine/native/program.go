@@ -22,8 +22,8 @@ import (
 type Program struct {
 	name   string
 	file   string
-	places []string // where goroutines may pause; see points
-	race   bool     // it has the race detector
+	places []string // positions at which goroutines may pause; see points
+	race   bool     // whether the program was built with the race detector
 	homes  homes
 	note   string
 
@@ -31,29 +31,29 @@ type Program struct {
 	dependencies []string // see [Program.Dependencies]
 }
 
-// Hash identifies the program: its sources, dependencies and toolchain.
+// Hash returns a hash of the program's sources, dependencies and toolchain.
 func (p *Program) Hash() string { return filepath.Base(p.file) }
 
 // ToolchainNote explains why the program was not built with the user's own Go. It is empty if it was.
 func (p *Program) ToolchainNote() string { return p.note }
 
-// ErrUnsupported says that Go programs cannot run natively in the simulator here. The error around it has the reason.
-// Programs without sockets can still run as WebAssembly.
+// ErrUnsupported means that Go programs cannot run natively in the simulator on this machine. The error that wraps
+// it gives the reason. Programs that do not use sockets can still run as WebAssembly.
 var ErrUnsupported = errors.New("this machine cannot run Go programs natively in the simulator")
 
-// Build says how a program is built. The same seed gives the same run in each way.
+// Build specifies how a program is built. A given seed produces the same run with or without Race and Debug.
 type Build struct {
-	Race  bool // with the race detector
-	Debug bool // without optimisations, for a debugger
+	Race  bool // enable the race detector
+	Debug bool // disable optimisations, for use with a debugger
 	// PauseModules lists downloaded modules, separated by commas, in which goroutines may pause at every statement, as
 	// they do in the program's own code. In other modules they pause only at locks and channels.
 	PauseModules string
 }
 
-// Load builds the Go package main in a directory. cache is the directory of what was built before.
+// Load builds the Go main package in dir. Build output is cached in the directory cache.
 func Load(dir, cache string) (*Program, error) { return Build{}.Load(dir, cache) }
 
-// Load is [Load] for a build of this kind.
+// Load is like the function [Load], but uses the settings in b.
 func (b Build) Load(dir, cache string) (*Program, error) {
 	if runtime.GOOS != "linux" {
 		return nil, fmt.Errorf("%w: this works only on Linux", ErrUnsupported)
@@ -107,11 +107,13 @@ func (b Build) Load(dir, cache string) (*Program, error) {
 	return p, err
 }
 
-// changes are the changed standard library of a toolchain, on disk.
+// changes is the on-disk copy of a toolchain's patched standard library.
 type changes struct {
-	dir     string
-	root    string            // a link to the toolchain: go refuses to replace files of one that it has downloaded, by their path
-	replace map[string]string // by path
+	dir string
+	// root is a symbolic link to the toolchain. The go command refuses to overlay the files of a toolchain that it
+	// has downloaded, which it recognises by their paths.
+	root    string
+	replace map[string]string // maps each original path to its replacement
 }
 
 func (t toolchain) changes(cache string) (changes, error) {
@@ -128,7 +130,8 @@ func (t toolchain) changes(cache string) (changes, error) {
 	return c, err
 }
 
-// with returns the list for go build -overlay: the standard library, and changed files of the program.
+// with returns the path of a file for go build -overlay that lists the patched standard library and the given files
+// of the program.
 func (c changes) with(files map[string][]byte) (list string, err error) {
 	replace, hash := maps.Clone(c.replace), sha256.New()
 	for _, path := range slices.Sorted(maps.Keys(files)) {
@@ -153,5 +156,5 @@ func (c changes) with(files map[string][]byte) (list string, err error) {
 	if err != nil {
 		return "", err
 	}
-	return list, atomically(list, text) // last: its presence says that all files are there
+	return list, atomically(list, text) // The list is written last, so its presence means that all files exist.
 }

@@ -19,11 +19,11 @@ import (
 	"eddy/internal/crashmodel"
 )
 
-// This file copies between a node's real directory and its mirror in memory, while the program does not run.
+// This file copies data between a node's real directory and its in-memory mirror, while the program is not running.
 
 func (m *mirror) fail(err error) { m.err = cmp.Or(m.err, err) }
 
-// load replaces the disk in memory with the real files, all of which it regards as durable.
+// load replaces the contents of the in-memory disk with the real files, and treats all of them as durable.
 func (m *mirror) load() {
 	disk := m.drive.Files()
 	for _, name := range disk.Root().Names() {
@@ -36,7 +36,7 @@ func (m *mirror) load() {
 }
 
 func (m *mirror) loadDirectory(dir *crashmodel.File, path string) {
-	entries, _ := os.ReadDir(path) // What cannot be read stays as it is.
+	entries, _ := os.ReadDir(path) // Files that cannot be read are left alone.
 	for _, entry := range entries {
 		info, err := entry.Info()
 		if err != nil || info.Mode().Type()&^(fs.ModeDir|fs.ModeSymlink) != 0 {
@@ -64,7 +64,7 @@ func idOf(info fs.FileInfo) fileID {
 	return fileID{uint64(s.Dev), s.Ino}
 }
 
-// identify finds the real file of each file in memory.
+// identify rebuilds the map from real files to in-memory files.
 func (m *mirror) identify() {
 	clear(m.files)
 	bind := func(path string, f *crashmodel.File) {
@@ -78,7 +78,7 @@ func (m *mirror) identify() {
 	}
 }
 
-// open opens the real file of f, whatever its permissions are. It returns nil if the file has no name any more.
+// open opens the real file that corresponds to f, regardless of its permissions. It returns nil if f has been unlinked.
 func (m *mirror) open(f *crashmodel.File) *os.File {
 	path, named := f.Path()
 	if !named {
@@ -86,7 +86,7 @@ func (m *mirror) open(f *crashmodel.File) *os.File {
 	}
 	path = filepath.Join(m.dir, path)
 	info, err := os.Lstat(path)
-	if err != nil || !info.Mode().IsRegular() { // The program has changed the name without a report.
+	if err != nil || !info.Mode().IsRegular() { // The program changed the name without reporting it.
 		return nil
 	}
 	if mode := info.Mode(); mode&0o600 != 0o600 && os.Chmod(path, mode|0o600) == nil {
@@ -97,10 +97,10 @@ func (m *mirror) open(f *crashmodel.File) *os.File {
 	return file
 }
 
-// readBytes is the size of the reads from a real file.
+// readBytes is the size of each read from a real file.
 const readBytes = 64 << 10
 
-// read updates a file in memory from the real file. It skips the ranges that are holes in both.
+// read updates an in-memory file from the real file. It skips ranges that are holes in both.
 func (m *mirror) read(f *crashmodel.File) {
 	file := m.open(f)
 	if file == nil {
@@ -143,14 +143,14 @@ func dataSpans(file *os.File, size int64) (all []crashmodel.Span) {
 	return all
 }
 
-// write updates the length of a real file, and its contents in some ranges.
+// write copies the length of f, and its contents in the given spans, to the real file.
 func (m *mirror) write(f *crashmodel.File, spans []crashmodel.Span) {
 	if file := m.open(f); file != nil {
 		m.fail(errors.Join(f.CopyTo(file, spans), file.Close()))
 	}
 }
 
-// powerCut cuts the power of the disk in memory, and then makes the real files equal to what has survived.
+// powerCut simulates a power cut on the in-memory disk, and then updates the real files to match what survived.
 func (m *mirror) powerCut(rng *rand.Rand) {
 	m.endProcess()
 	disk := m.drive.Files()
@@ -167,7 +167,7 @@ func (m *mirror) powerCut(rng *rand.Rand) {
 	m.identify()
 }
 
-// restoreNames changes the real tree, which has the files in before, into the tree in memory.
+// restoreNames changes the real directory tree, whose current files are listed in before, to match the in-memory tree.
 func (m *mirror) restoreNames(before map[string]*crashmodel.File) {
 	after := maps.Collect(m.drive.Files().All())
 	paths := slices.Sorted(maps.Keys(before))
@@ -180,7 +180,7 @@ func (m *mirror) restoreNames(before map[string]*crashmodel.File) {
 	existing := make(map[*crashmodel.File]string) // a real path for each file that has one
 	for _, path := range paths {
 		switch parent := filepath.Dir(path); {
-		case parent != "." && !intact[parent]: // removed with its directory
+		case parent != "." && !intact[parent]: // The file was removed along with its directory.
 		case after[path] == before[path]:
 			intact[path], existing[after[path]] = true, filepath.Join(m.dir, path)
 		default:

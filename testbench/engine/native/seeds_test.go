@@ -20,7 +20,7 @@ import (
 	"eddy/workload/builtin"
 )
 
-// cacheDir is where a user's programs are kept, too.
+// cacheDir returns the build cache directory, which is the same one that users' programs use.
 func cacheDir() string {
 	cache, err := os.UserCacheDir()
 	if err != nil {
@@ -31,7 +31,7 @@ func cacheDir() string {
 
 var load = sync.OnceValues(func() (*Program, error) { return Load("testdata/habits", cacheDir()) })
 
-// habits returns the program with all habits, and their names.
+// habits returns the program in testdata/habits and the names of its habits.
 func habits(t testing.TB) (p *Program, names []string) {
 	t.Helper()
 	p, err := load()
@@ -51,7 +51,7 @@ func habits(t testing.TB) (p *Program, names []string) {
 	return p, names
 }
 
-// record makes a run and returns its messages.
+// record executes a run and returns its messages.
 func record(t *testing.T, o testbench.Options, p *Program, args ...string) []byte {
 	t.Helper()
 	dir := t.TempDir()
@@ -69,8 +69,8 @@ func record(t *testing.T, o testbench.Options, p *Program, args ...string) []byt
 	return messages
 }
 
-// TestSameSeedGivesTheSameMessages runs each habit twice with each seed, beside the runs of others, so that nothing may
-// depend on how busy the machine is.
+// TestSameSeedGivesTheSameMessages runs each habit twice with each seed. The runs are concurrent with other runs,
+// to check that nothing depends on the machine's load.
 func TestSameSeedGivesTheSameMessages(t *testing.T) {
 	p, names := habits(t)
 	o := testbench.Defaults(builtin.Workloads())
@@ -96,7 +96,7 @@ func TestSameSeedGivesTheSameMessages(t *testing.T) {
 	}
 }
 
-// firstDifference shows the first message in which two runs differ.
+// firstDifference describes the first message that differs between two runs.
 func firstDifference(a, b []byte) string {
 	x, y := strings.Split(string(a), "\n"), strings.Split(string(b), "\n")
 	for i := range min(len(x), len(y)) {

@@ -14,8 +14,8 @@ import (
 	"eddy/workload/report"
 )
 
-// Waiting describes where the goroutines of the program wait, with one line for each place. It terminates the program,
-// and appends the full stacks to its log.
+// Waiting describes where the program's goroutines are blocked, with one line for each location. It terminates the
+// program, and appends the full stacks to its log.
 func (p *process) Waiting() []string {
 	if p.failure != nil {
 		return nil
@@ -28,7 +28,8 @@ func (p *process) Waiting() []string {
 	return waitingPlaces(goroutine.Parse(dump), p.home.program.module)
 }
 
-// dumpStacks returns the stacks of all goroutines. A negative time makes the program print them and exit.
+// dumpStacks returns the stacks of all goroutines. It sends the program a negative time, which makes the program
+// print the stacks and exit.
 func (p *process) dumpStacks() string {
 	if p.resumeAt(-1) != nil {
 		return ""
@@ -46,13 +47,13 @@ func (p *process) dumpStacks() string {
 	return dump.String()
 }
 
-// waitingPlacesMax bounds the lines that describe one node.
+// waitingPlacesMax limits the number of locations that are listed for one node.
 const waitingPlacesMax = 6
 
-// waitingPlace is a line of source code at which goroutines wait.
+// waitingPlace is a line of source code at which goroutines are blocked.
 type waitingPlace struct {
 	position string // FILE:LINE
-	call     string // the function that the line has called; empty if the state says enough
+	call     string // the function that the line called; empty if state is sufficient
 	state    string // such as "chan send" or "sync.Mutex.Lock"
 	own      bool   // the line is in the program's own module
 }
@@ -69,7 +70,7 @@ func (w waitingPlace) rank() (rank int) {
 	return rank
 }
 
-// waitingPlaces groups goroutines by the place at which they wait.
+// waitingPlaces groups goroutines by the location at which they are blocked, and returns a line for each group.
 func waitingPlaces(stacks []goroutine.Stack, module string) (lines []string) {
 	counts := make(map[waitingPlace]int)
 	var places []waitingPlace
@@ -110,7 +111,7 @@ func placeOf(stack goroutine.Stack, module string) (place waitingPlace, found bo
 	place.position, place.state = strings.TrimPrefix(frames[i].Position, module+"/"), stack.State
 	if slices.ContainsFunc(frames[:i], isPoint) {
 		place.state = "paused by the simulator"
-	} else if i > 0 && !strings.HasPrefix(stack.State, "sync.") { // Otherwise the state names the call.
+	} else if i > 0 && !strings.HasPrefix(stack.State, "sync.") { // A sync state already names the call.
 		_, place.call, _ = strings.Cut(path.Base(frames[i-1].Function), ".")
 	}
 	return place, true

@@ -39,7 +39,7 @@ func chooseToolchain(dir string) (toolchain, error) {
 	}
 	var env []string
 	if own.GOTOOLCHAIN == "local" || strings.HasSuffix(own.GOTOOLCHAIN, "path") {
-		env = append(env, "GOPROXY=off") // the user does not allow the go command to download toolchains
+		env = append(env, "GOPROXY=off") // The user does not allow the go command to download toolchains.
 	}
 	var failure error
 	for _, name := range fallbackToolchains {
@@ -61,7 +61,7 @@ func fallback(dir, name string, env []string) (toolchain, error) {
 	if err != nil {
 		return toolchain{}, err
 	}
-	// Other errors of the module are left to the build, which explains them.
+	// Leave other errors in the module to the build, which explains them.
 	if _, err := goOutput(dir, env, "list", "-m"); err != nil && strings.Contains(err.Error(), "requires go") {
 		return toolchain{}, err
 	}
@@ -70,7 +70,7 @@ func fallback(dir, name string, env []string) (toolchain, error) {
 
 // patched applies the overlay to the standard library of a Go installation.
 func patched(root, goVersion string) (toolchain, error) {
-	release, _, _ := strings.Cut(goVersion, " ") // experiments may follow the version
+	release, _, _ := strings.Cut(goVersion, " ") // A list of experiments may follow the version.
 	if !slices.Contains(supportedVersions, version.Lang(release)) {
 		return toolchain{}, fmt.Errorf("the simulator supports %s to %s, not %s",
 			supportedVersions[0], supportedVersions[len(supportedVersions)-1], goVersion)
@@ -91,7 +91,8 @@ func goEnv(dir string, env []string) (settings struct{ GOROOT, GOVERSION, GOTOOL
 	return settings, err
 }
 
-// goOutput runs the go command in dir and returns its output. The error is the last line of its standard error.
+// goOutput runs the go command in dir and returns its output. On failure, the error text is the last line of the
+// command's standard error.
 func goOutput(dir string, env []string, args ...string) ([]byte, error) {
 	command := exec.Command("go", args...)
 	command.Dir, command.Env = dir, append(os.Environ(), env...)

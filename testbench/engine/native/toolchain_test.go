@@ -17,7 +17,7 @@ import (
 )
 
 func TestOverlayAppliesToEverySupportedGo(t *testing.T) {
-	testscale.CheckOnly(t) // it downloads toolchains
+	testscale.CheckOnly(t) // This test downloads toolchains.
 	untested := slices.Clone(supportedVersions)
 	for _, name := range append([]string{"go1.25.0", "go1.25.5", "go1.26.0", "go1.27.0"}, fallbackToolchains...) {
 		if _, err := fallback(t.TempDir(), name, nil); err != nil {

@@ -1,11 +1,11 @@
 //go:build faketime
 
-// This file executes the system calls that package syscall's calls.go intercepts: those on sockets, and those that read
-// the clock, wait or send a signal.
+// This file executes the system calls that calls.go in package syscall intercepts: socket calls, and calls that
+// read the clock, wait or send a signal.
 //
-// A call is a series of attempts. An attempt never blocks, and runs on the system stack, because the arguments may
-// point into the caller's stack, which must not move meanwhile. If the call has to block, its goroutine parks until a
-// socket changes or a deadline passes, and then makes another attempt.
+// A call consists of a series of attempts. An attempt never blocks. It runs on the system stack, because the
+// arguments may point into the caller's stack, which must not move during the attempt. If the call has to block,
+// its goroutine parks until a socket changes state or a deadline passes, and then makes another attempt.
 
 package runtime
 
@@ -15,7 +15,7 @@ import (
 	"unsafe"
 )
 
-// The intercepted calls. Package syscall's calls.go has the same list.
+// These constants identify the intercepted calls. calls.go in package syscall has the same list.
 const (
 	hostCallSocket = 1 + iota
 	hostCallSocketPair
@@ -61,7 +61,7 @@ const (
 	hostCallIoctl
 )
 
-// Numbers of system calls on amd64 and arm64.
+// These are system call numbers on amd64 and arm64.
 const (
 	hostSysSocket  = 41*goarch.IsAmd64 + 198*goarch.IsArm64
 	hostSysClose   = 3*goarch.IsAmd64 + 57*goarch.IsArm64
@@ -71,7 +71,7 @@ const (
 	hostSysGetgid  = 104*goarch.IsAmd64 + 176*goarch.IsArm64
 )
 
-// Error numbers that package runtime does not define.
+// These are the error numbers that package runtime does not define.
 const (
 	hostEPERM, hostENOENT, hostEBADF                  = 1, 2, 9
 	hostEINVAL, hostENOTTY, hostEPIPE, hostENOSYS     = 22, 25, 32, 38
@@ -87,14 +87,14 @@ const (
 type hostCall struct {
 	op, trap uintptr
 	a        [6]uintptr
-	stack    stack // where the caller's stack was when a was last valid
+	stack    stack // bounds of the caller's stack when the arguments in a were last adjusted
 	result   int   // a negative result is an error number
 
 	retried  bool        // this is not the first attempt
 	done     int         // bytes that earlier attempts transferred
-	deadline int64       // when the call stops blocking; 0 for never
+	deadline int64       // when the call times out; 0 means never
 	socket   *hostSocket // the socket that the first argument referred to when the call began
-	waiter   *hostWaiter // set by an attempt after which the call blocks
+	waiter   *hostWaiter // set by an attempt that needs to block
 }
 
 //go:linkname syscall_hostCall syscall.hostCall
@@ -128,14 +128,15 @@ func (c *hostCall) run() {
 		c.waiter.park()
 		c.waiter, c.retried = nil, true
 	}
-	// Received data is allocated on the system stack, where no garbage collection can start.
+	// Received data is allocated on the system stack, where a garbage collection cannot start, so start one here if
+	// it is due.
 	if t := (gcTrigger{kind: gcTriggerHeap}); t.test() {
 		gcStart(t)
 	}
 }
 
-// followStack corrects the arguments that point into the caller's stack, if that has moved. The runtime does not adjust
-// them, because they are integers. No size or flag is as large as the address of a stack.
+// followStack adjusts the arguments that point into the caller's stack if that stack has moved. The runtime does
+// not adjust them, because they are integers. No size or flag is large enough to be mistaken for a stack address.
 func (c *hostCall) followStack() {
 	old, now := c.stack, getg().m.curg.stack
 	for i, a := range c.a {
@@ -171,7 +172,7 @@ func (c *hostCall) attempt() int {
 		return hostSignalSelf(a[1])
 	case hostCallTgkill:
 		return hostSignalSelf(a[2])
-	case hostCallEpoll: // Linux returns the same error for regular files
+	case hostCallEpoll: // Linux returns the same error for regular files.
 		return hostUnsupported("epoll on a socket (an event loop such as gnet's, instead of package net)", hostEPERM)
 	case hostCallSplice:
 		return hostUnsupported("sendfile or splice on a socket (instead of io.Copy)", hostEINVAL)
@@ -183,7 +184,7 @@ func (c *hostCall) attempt() int {
 	if !c.retried {
 		c.socket = hostSocketOf(a[0])
 	}
-	if c.socket == nil || c.socket != hostSocketOf(a[0]) { // another goroutine closed the descriptor
+	if c.socket == nil || c.socket != hostSocketOf(a[0]) { // Another goroutine closed the descriptor.
 		return -hostEBADF
 	}
 	return c.socket.call(c)
@@ -198,8 +199,8 @@ func hostKernel(trap, a1, a2, a3, a4 uintptr) int {
 	return int(r)
 }
 
-// hostUnsupported is how every call that is not simulated fails. It names the feature in the report of the run, and
-// returns the negated error number.
+// hostUnsupported fails a call that is not simulated. It names the feature in the run's report, and returns the
+// negated error number.
 func hostUnsupported(feature string, errno int) int {
 	text := "unsupported " + hostDecimal(uintptr(errno)) + " " + feature
 	hostSend(hostRecordWarn, noescape(unsafe.Pointer(unsafe.StringData(text))), int32(len(text)))
@@ -213,11 +214,11 @@ func hostDecimal(n uintptr) string {
 
 // Blocking.
 
-// hostWaiter is a goroutine that is blocked in a call. It is used for one wait only.
+// hostWaiter represents a goroutine that is blocked in a call. Each waiter is used for only one wait.
 type hostWaiter struct {
 	g     guintptr // set once the goroutine has parked
 	woken bool
-	until int64 // when it wakes by itself; 0 for never
+	until int64 // when the wait times out; 0 means never
 	timer timer
 }
 
@@ -228,7 +229,8 @@ func (c *hostCall) setTimeout(nanoseconds int64) {
 	}
 }
 
-// block makes the call wait after this attempt, at most until its deadline. It returns false if that has passed.
+// block makes the call wait after this attempt, until its deadline at the latest. It returns false if the deadline
+// has already passed.
 func (c *hostCall) block() bool {
 	if c.deadline != 0 && faketime >= c.deadline {
 		return false
@@ -246,7 +248,7 @@ func (w *hostWaiter) park() {
 		w.timer.init(hostWaiterExpired, w)
 		w.timer.reset(w.until, 0)
 	}
-	netpollAdjustWaiters(1) // so that the wait is not taken for a deadlock
+	netpollAdjustWaiters(1) // This keeps the runtime from mistaking the wait for a deadlock.
 	gopark(hostWaiterCommit, unsafe.Pointer(w), waitReasonIOWait, traceBlockNet, 1)
 	netpollAdjustWaiters(-1)
 	if w.until != 0 {
@@ -275,7 +277,7 @@ func (w *hostWaiter) wake() {
 // hostWoken collects the goroutines that an attempt, a timer or a batch of events wakes.
 var hostWoken gList
 
-// hostRunWoken makes the goroutines of hostWoken runnable.
+// hostRunWoken makes the goroutines in hostWoken runnable.
 func hostRunWoken() {
 	if !hostWoken.empty() {
 		injectglist(&hostWoken)

@@ -1,12 +1,12 @@
 //go:build faketime
 
-// This file gives system calls the virtual clock, for programs that bypass package time.
+// This file makes system calls use the virtual clock, for programs that bypass package time.
 
 package runtime
 
 import "unsafe"
 
-// Clocks of clock_gettime(2).
+// These are the clock IDs of clock_gettime(2).
 const (
 	hostClockRealtime        = 0
 	hostClockMonotonic       = 1
@@ -17,10 +17,10 @@ const (
 	hostClockTAI             = 11
 )
 
-// hostTime is a timespec or a timeval. The functions that use it take the unit of its fraction, in nanoseconds.
+// hostTime is a timespec or a timeval. Functions that use it take the unit of the fraction field, in nanoseconds.
 type hostTime struct{ seconds, fraction int64 }
 
-// hostDuration returns the nanoseconds of the hostTime at an address, or -1 if it is invalid.
+// hostDuration converts the hostTime at the given address to nanoseconds. It returns -1 if the value is invalid.
 func hostDuration(at uintptr, unit int64) int64 {
 	t := (*hostTime)(unsafe.Pointer(at))
 	if t == nil || t.seconds < 0 || t.fraction < 0 || t.fraction >= 1e9 {

@@ -1,62 +1,63 @@
 //go:build faketime
 
-// This file takes the place of time_fake.go in the runtime of a simulated program. The simulator owns the program's
+// This file replaces time_fake.go in the runtime of a simulated program. The simulator controls the program's
 // clock, its random numbers and its standard streams.
 //
-// The program runs until no goroutine can. Then it sends the simulator what it has printed and when its next timer is
-// due, and waits for the time at which it continues, with new input or without.
+// The program runs until no goroutine is runnable. It then sends the simulator its output and the time of its next
+// timer, and waits until the simulator resumes it with a new time and any new input.
 
 package runtime
 
 import "unsafe"
 
-// Descriptors of the simulator's pipes.
+// These are the descriptors of the pipes from and to the simulator.
 const (
 	hostIn  = 3
 	hostOut = 4
 )
 
-// Kinds of records that the program sends. Each has the kind, the size of its content in four bytes, and the content.
+// These are the kinds of records that the program sends. A record consists of its kind, the size of its content in
+// four bytes, and the content.
 const (
 	hostRecordStdout = 1
 	hostRecordStderr = 2
-	hostRecordIdle   = 3 // eight bytes: the time of the next timer, 0 for none; one byte: see hostWaitReads
-	hostRecordWarn   = 4 // what the program tried and cannot have
+	hostRecordIdle   = 3 // the time of the next timer (eight bytes, 0 for none) and flags (one byte; see hostWaitReads)
+	hostRecordWarn   = 4 // an unsupported operation that the program attempted
 )
 
 const hostRecordHead = 5
 
-// faketime is the monotonic time, hostAhead what the time of day has beyond it, both in nanoseconds.
+// faketime is the monotonic time, and hostAhead is the offset of the wall clock from it. Both are in nanoseconds.
 var (
 	faketime  int64 = 1
 	hostAhead int64
 )
 
-// hostGrant is what the simulator sends before each step. Input follows it.
+// hostGrant is the header that the simulator sends before each step. It is followed by the input.
 var hostGrant struct {
 	now, ahead int64
 	sync       int64  // the time that a sync takes; negated if syncs that begin in this step fail
 	full       uint32 // 1 if the disk is full
-	size       uint32 // of the input
-	net        uint32 // bytes of network events
+	size       uint32 // size of the input in bytes
+	net        uint32 // size of the network events in bytes
 	_          uint32
 }
 
 // hostWait is the content of the last hostRecordIdle.
 var hostWait [9]byte
 
-// hostBuffer is what the program has printed since it last waited.
+// hostBuffer holds the records that have not been sent to the simulator yet.
 var hostBuffer struct {
 	bytes [64 << 10]byte
 	size  int
 }
 
-// hostInput is the input that no goroutine has read yet. The memory is outside of the heap.
+// hostInput holds the input that no goroutine has read yet. Its memory is allocated outside the heap.
 var hostInput struct {
 	at         uintptr
 	size       uintptr
 	start, end uintptr
-	reader     guintptr // the goroutine that waits for input
+	reader     guintptr // the goroutine that is waiting for input
 }
 
 //go:linkname nanotime
@@ -70,7 +71,8 @@ func time_now() (sec int64, nsec int32, mono int64) {
 	return now / 1e9, int32(now % 1e9), faketime
 }
 
-// write is the runtime's own way to print: panics, fatal errors and println. The process may end right after it.
+// write is the function that the runtime itself uses to print panics, fatal errors and println output. It flushes
+// immediately, because the process may exit right afterwards.
 //
 //go:nowritebarrierrec
 func write(fd uintptr, p unsafe.Pointer, n int32) int32 {
@@ -104,7 +106,7 @@ func hostSend(kind byte, p unsafe.Pointer, n int32) {
 	b.size += int(n)
 }
 
-// hostFlush sends the buffer.
+// hostFlush sends the buffered records to the simulator.
 //
 //go:nowritebarrierrec
 func hostFlush() {
@@ -120,19 +122,19 @@ func hostWrite(p unsafe.Pointer, n int) {
 			continue
 		}
 		if k <= 0 {
-			exit(0) // the simulator has ended
+			exit(0) // The simulator has exited.
 		}
 		p, n = add(p, uintptr(k)), n-int(k)
 	}
 }
 
-// hostPipe is what was read from the simulator and not yet used.
+// hostPipe buffers data that has been read from the simulator but not yet consumed.
 var hostPipe struct {
 	bytes      [64 << 10]byte
 	start, end uintptr
 }
 
-// hostReceive reads exactly n bytes.
+// hostReceive reads exactly n bytes from the simulator.
 func hostReceive(p unsafe.Pointer, n uintptr) {
 	b := &hostPipe
 	for n > 0 {
@@ -152,15 +154,16 @@ func hostReceive(p unsafe.Pointer, n uintptr) {
 	}
 }
 
-// hostPid is the process id that the program sees. The kernel's differs in each run, and programs draw from it. No
-// process has one above 1<<22, so a system call that [syscall.RawSyscall6] does not translate meets nobody.
+// hostPid is the process ID that the program sees. The real ID differs in every run, and some programs derive
+// random values from it. Real IDs never exceed 1<<22, so a system call whose argument [syscall.RawSyscall6] does
+// not translate cannot affect another process.
 var hostPid int
 
 //go:linkname syscall_hostPid syscall.hostPid
 //go:nosplit
 func syscall_hostPid() int { return hostPid }
 
-// hostSeed reads the seed of all random numbers, and the first time.
+// hostSeed reads the seed for all random numbers and the pause settings, and then waits for the first step.
 func hostSeed(seed *[32]byte) {
 	hostReceive(unsafe.Pointer(seed), unsafe.Sizeof(*seed))
 	hostPid = 1<<22 + 1 + int(seed[0]) + int(seed[1])<<8 + int(seed[2])<<16
@@ -168,11 +171,11 @@ func hostSeed(seed *[32]byte) {
 	hostResume()
 }
 
-// hostResume waits for the simulator, and takes the time and the input.
+// hostResume waits for the simulator to grant the next step, and reads the new time and input.
 func hostResume() {
 	grant := &hostGrant
 	hostReceive(unsafe.Pointer(grant), unsafe.Sizeof(*grant))
-	if grant.now < 0 { // The run is over, and the simulator wants to know where the goroutines wait.
+	if grant.now < 0 { // The run is over, and the simulator has requested the goroutines' stacks.
 		tracebackothers(getg())
 		exit(0)
 	}
@@ -185,7 +188,7 @@ func hostResume() {
 	hostReceiveNet(uintptr(grant.net))
 }
 
-// hostMakeRoom makes room for more input behind the rest of the old.
+// hostMakeRoom ensures that the input buffer has space for size more bytes after the unread input.
 func hostMakeRoom(size uintptr) {
 	in := &hostInput
 	rest := in.end - in.start
@@ -210,23 +213,24 @@ func hostMakeRoom(size uintptr) {
 	in.start, in.end = 0, rest
 }
 
-// hostIdle is called by the scheduler when no goroutine can run. next is the time of the next timer, 0 for none. It
-// returns the goroutine that can read new input, or true if the scheduler should look again.
+// hostIdle is called by the scheduler when no goroutine is runnable. next is the time of the next timer, or 0 if
+// there is none. It returns the goroutine that can read new input, or true if the scheduler should look for work
+// again.
 func hostIdle(next int64) (*g, bool) {
 	in := &hostInput
 	if next == 0 && in.reader == 0 && !netpollAnyWaiters() && mcount()-sched.nmidle-sched.nmidlelocked-sched.nmsys == 1 {
-		return nil, false // a deadlock, which the runtime reports
+		return nil, false // This is a deadlock, which the runtime reports.
 	}
 	return hostWaits(next, 0)
 }
 
-// Bits of the last byte of a hostRecordIdle.
+// These are the flags in the last byte of a hostRecordIdle.
 const (
-	hostWaitReads = 1 // a goroutine reads input
-	hostWaitSpins = 2 // a goroutine spins, and runs again at the given time
+	hostWaitReads = 1 // a goroutine is waiting for input
+	hostWaitSpins = 2 // a goroutine is spinning, and will run again at the given time
 )
 
-// hostWaits is hostIdle without the check for a deadlock.
+// hostWaits is like hostIdle, but does not check for a deadlock.
 func hostWaits(next int64, how byte) (*g, bool) {
 	in := &hostInput
 	for i := range 8 {
@@ -252,7 +256,7 @@ func hostWaits(next int64, how byte) (*g, bool) {
 	return nil, true
 }
 
-// syscall_hostRead reads standard input. It waits as a channel does, without a thread.
+// syscall_hostRead reads from standard input. Like a channel receive, it blocks without holding a thread.
 //
 //go:linkname syscall_hostRead syscall.hostRead
 func syscall_hostRead(p []byte) int {
@@ -269,7 +273,7 @@ func syscall_hostRead(p []byte) int {
 	return int(n)
 }
 
-// syscall_hostSend sends a record: what the program prints, and warnings.
+// syscall_hostSend sends a record that holds program output, a warning or a file change.
 //
 //go:linkname syscall_hostSend syscall.hostSend
 func syscall_hostSend(kind byte, p unsafe.Pointer, n int) {
@@ -283,19 +287,20 @@ func syscall_hostSend(kind byte, p unsafe.Pointer, n int) {
 	hostSend(kind, p, int32(n))
 }
 
-// A goroutine that passes points is seen to spin by their number, which does not depend on the machine. The simulator's
-// signals are for other loops, such as those of dependencies.
+// A spinning goroutine is normally detected by the number of pause points that it passes, which does not depend on
+// the machine. The simulator's signals handle loops that have no pause points, such as those in dependencies.
 var (
-	hostSpins   bool  // a signal has interrupted a goroutine that does not end its step
-	hostLoops   bool  // a goroutine has passed too many points
-	hostSignals int   // since a point was passed
-	hostSeen    int64 // hostPassed at the last signal
+	hostSpins   bool  // a signal has interrupted a goroutine that keeps the step from finishing
+	hostLoops   bool  // a goroutine has passed too many pause points
+	hostSignals int   // number of signals since a pause point was last passed
+	hostSeen    int64 // value of hostPassed at the last signal
 )
 
-// hostSignalsMax is how many signals, 50 ms apart, interrupt a goroutine.
+// hostSignalsMax is the number of signals, sent 50 ms apart, after which a goroutine is preempted.
 const hostSignalsMax = 10
 
-// hostPreempts has the scheduler run other goroutines, after a signal of the simulator.
+// hostPreempts handles a signal from the simulator. After hostSignalsMax signals during which no pause point was
+// passed, it preempts the goroutine so that others can run.
 //
 //go:nosplit
 //go:nowritebarrierrec
@@ -312,11 +317,11 @@ func hostPreempts(gp *g) bool {
 	return true
 }
 
-// hostSpinTime is how much time passes for a goroutine that spins before it runs again.
+// hostSpinTime is the virtual time, in nanoseconds, that passes before a spinning goroutine runs again.
 const hostSpinTime = 10e6
 
-// hostSpun is called when a goroutine has given up its turn. If it spins, and no other can run, it waits for input or
-// for time to pass.
+// hostSpun is called after a goroutine has yielded. If that goroutine is spinning and no other is runnable,
+// hostSpun waits for input or for time to pass.
 func hostSpun() {
 	if !hostSpins {
 		return

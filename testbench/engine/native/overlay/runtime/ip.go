@@ -16,13 +16,13 @@ const (
 	hostTimeWait = 60e9 // nanoseconds
 )
 
-// hostIPSocket is the state that only TCP and UDP sockets have.
+// hostIPSocket holds the state that is specific to TCP and UDP sockets.
 type hostIPSocket struct {
 	id           uint32 // identifies the socket in operations and events
 	ticket       uint32 // identifies a connection to the simulator until it is accepted
 	implicit     bool   // connect chose the port
 	ended        bool   // the peer's FIN has arrived
-	closedSecond bool   // that FIN arrived before this side sent its own
+	closedSecond bool   // the peer's FIN arrived before this side sent its own
 	aborted      bool   // the connection was reset or timed out
 }
 
@@ -39,7 +39,7 @@ var hostTimeWaits [1 << 16]struct {
 	reusable bool
 }
 
-// register gives the socket its id.
+// register assigns an ID to the socket.
 func (s *hostSocket) register() {
 	for s.id = hostFreeID; int(s.id) < len(hostSockets) && hostSockets[s.id] != nil; s.id++ {
 	}
@@ -107,8 +107,9 @@ func hostOverlap(a *hostAddress, aDualStack bool, b *hostAddress, bDualStack boo
 	return a.ip == b.ip || covers(a, aDualStack, b) || covers(b, bDualStack, a)
 }
 
-// inUse reports whether another socket or a connection in TIME_WAIT keeps s from binding an address. Ports that connect
-// chose are ignored, so that a server whose port lies in their range does not fail by chance.
+// inUse reports whether another socket or a connection in TIME_WAIT prevents s from binding to an address. It
+// ignores ports that were chosen by connect, so that a server whose port lies in the ephemeral range does not fail
+// by chance.
 func (s *hostSocket) inUse(n *hostAddress) bool {
 	reuseAddress := s.option(hostLevelSocket, hostReuseAddress) != 0
 	reusePort := s.option(hostLevelSocket, hostReusePort) != 0
@@ -211,7 +212,7 @@ func (s *hostSocket) connectIP(c *hostCall) int {
 func (s *hostSocket) shutdownIP(read, write bool) int {
 	switch {
 	case s.listens:
-		if read { // stops listening
+		if read { // Shutting down reads stops the socket from listening.
 			s.listens, s.pending = false, nil
 			s.submit(hostNetClose, []byte{0})
 		}
@@ -261,8 +262,8 @@ func (s *hostSocket) sendTCP(t *hostTransfer) int {
 	return size
 }
 
-// awaitRoom asks for an event as soon as a full TCP send buffer has room. Otherwise, the simulator reports acknowledged
-// bytes only in large batches.
+// awaitRoom requests an event as soon as a full TCP send buffer has free space. Without this request, the simulator
+// reports acknowledged bytes only in large batches.
 func (s *hostSocket) awaitRoom() {
 	if s.isTCP() && s.queued >= s.sendBuffer {
 		s.submit(hostNetFull, nil)
@@ -301,7 +302,7 @@ func (s *hostSocket) sendUDP(t *hostTransfer) int {
 	return size
 }
 
-// Control messages of UDP.
+// UDP control messages.
 
 // applyIPControl applies the control messages of an outgoing datagram, which may choose its source address. The network
 // has no routers and clears the traffic class, so the hop limit and the class have no effect.

@@ -1,7 +1,8 @@
 //go:build faketime
 
-// This file replaces time_nofake.go in the runtime of a simulated program. It connects TCP and UDP sockets with the
-// simulator's network (package sockets): the program sends operations, and receives events when it continues.
+// This file replaces time_nofake.go in the runtime of a simulated program. It connects TCP and UDP sockets to the
+// simulator's network (package sockets): the program sends operations, and receives events at the start of each
+// step.
 
 package runtime
 
@@ -9,7 +10,7 @@ import "unsafe"
 
 const hostRecordNet = 6
 
-// Operations that the program sends.
+// These are the operations that the program sends.
 const (
 	hostNetListen = 1 + iota
 	hostNetConnect
@@ -24,7 +25,7 @@ const (
 	hostNetOption
 )
 
-// Events that the simulator sends.
+// These are the events that the simulator sends.
 const (
 	hostEventHost = 1 + iota // the addresses of this host, and its /etc/hosts
 	hostEventData
@@ -36,10 +37,10 @@ const (
 	hostEventRoom
 )
 
-// This host.
+// These variables describe the simulated host.
 var (
 	hostIP4, hostIP6 [16]byte
-	hostHosts        []byte // its /etc/hosts
+	hostHosts        []byte // contents of /etc/hosts
 )
 
 // syscall_hostHosts returns the content of /etc/hosts.
@@ -52,7 +53,7 @@ func syscall_hostHosts() (text []byte, ip4, ip6 [16]byte) {
 
 // Events.
 
-// hostBatch holds the events that the program has not handled yet. The memory is outside of the heap.
+// hostBatch holds the events that the program has not handled yet. Its memory is allocated outside the heap.
 var hostBatch struct{ at, size, end uintptr }
 
 // hostReceiveNet receives size bytes of events.
@@ -74,10 +75,10 @@ func hostReceiveNet(size uintptr) {
 	b.end += size
 }
 
-// hostTakeEvents hands the events to the sockets, and signals from other processes to package os/signal.
+// hostTakeEvents delivers pending events to their sockets, and signals from other processes to package os/signal.
 //
-// The scheduler calls it from code in which the compiler prohibits write barriers, because there might be no P. Here
-// there always is one, so the indirect call hides the barriers from the compiler.
+// The scheduler calls it from code in which the compiler prohibits write barriers, because there might be no P. At
+// this point there always is a P, so an indirect call is used to hide the barriers from the compiler.
 func hostTakeEvents() {
 	if (hostBatch.end > 0 || hostSignalQueued()) && hostTakeAll != nil {
 		hostTakeAll()

@@ -1,23 +1,25 @@
 //go:build faketime
 
-// This file lets the goroutines of a simulated program meet. Code takes no virtual time by itself, so a goroutine would
-// always finish what it does before the next message arrives. Here it pauses at some of the points that it passes:
-// statements of the program's own packages (see points.go of package native), locks, channels, writes to maps, output.
+// This file interleaves the goroutines of a simulated program. Running code takes no virtual time, so a goroutine
+// would otherwise always finish its work before the next message arrives. To prevent that, a goroutine pauses at
+// some of the pause points that it passes: statements in the program's own packages (see points.go in package
+// native), lock and channel operations, map writes, and output.
 
 package runtime
 
 import "unsafe"
 
-// hostRecordPaused reports a pause: four bytes each for its place and visit, eight for its time.
+// hostRecordPaused reports a pause. It holds the place and visit number (four bytes each) and the duration (eight
+// bytes).
 const hostRecordPaused = 10
 
-// hostPauses is what the simulator sends after the seed. The listed pauses follow it.
+// hostPauses holds the settings that the simulator sends after the seed. They are followed by the listed pauses.
 var hostPauses struct {
-	gap    uint32 // average weight of the points between two pauses; 0: none but the listed
-	low    uint32 // one new goroutine in so many has a low priority: it lets others run first; 0: none
-	short  uint32 // most nanoseconds of one pause in two, twice as many of one in four, and so on
-	long   uint32 // most nanoseconds of any pause
-	clock  uint32 // nanoseconds that a look at the clock takes
+	gap    uint32 // mean total weight of the points between two pauses; if 0, only listed pauses occur
+	low    uint32 // one in this many new goroutines has low priority and lets others run first; 0 for none
+	short  uint32 // maximum nanoseconds for half of the pauses; doubled for a quarter of them, and so on
+	long   uint32 // maximum nanoseconds for any pause
+	clock  uint32 // nanoseconds that reading the clock takes
 	listed uint32
 }
 
@@ -29,11 +31,12 @@ type hostPause struct {
 const (
 	hostPlaces = 1 << 20
 
-	// A goroutine that has passed so much without a wait of all goroutines spins. An empty loop takes 100 ms for it.
+	// A goroutine is considered to be spinning if this much weight is passed without all goroutines blocking. An
+	// empty loop takes 100 ms to reach it.
 	hostSpinWeight = 50e6
 	hostLockWeight = 8
 	hostMapWeight  = 2
-	hostSyncWeight = 256 // a disk takes time
+	hostSyncWeight = 256 // high because a disk sync is slow
 
 	hostNewVisits = 4
 	hostNewWeight = 8
@@ -47,19 +50,19 @@ const (
 const hostProcessors = 4
 
 var (
-	hostPassed int64                  // weight of all points so far
-	hostNext   int64                  // when to look at the following
-	hostPlan   int64                  // hostPassed of the next pause
-	hostSpinAt int64                  // hostPassed at which a goroutine spins
-	hostRandom uint64                 // of the pauses alone
-	hostUntil  int64                  // end of the last pause
+	hostPassed int64                  // total weight of all points passed so far
+	hostNext   int64                  // the smaller of hostPlan and hostSpinAt
+	hostPlan   int64                  // value of hostPassed at which the next pause is due
+	hostSpinAt int64                  // value of hostPassed at which a goroutine counts as spinning
+	hostRandom uint64                 // state of the random generator that is used only for pauses
+	hostUntil  int64                  // time at which the last pause ends
 	hostStreak uint8                  // pauses drawn since the program was last idle; each doubles the gap to the next
 	hostPaused [2 * hostPlaces]uint16 // number of pauses so far, by place
-	hostVisits [2 * hostPlaces]uint32 // of statements, then of the syncs in them
-	hostListed uintptr                // array of hostPause, by place and visit
+	hostVisits [2 * hostPlaces]uint32 // number of visits to each statement, followed by those to its sync
+	hostListed uintptr                // address of an array of hostPause, sorted by place and visit
 )
 
-// hostReceivePauses is called once, after the seed.
+// hostReceivePauses reads the pause settings. It is called once, after the seed has been read.
 func hostReceivePauses(seed *[32]byte) {
 	h := &hostPauses
 	hostReceive(unsafe.Pointer(h), unsafe.Sizeof(*h))
@@ -78,7 +81,7 @@ func hostReceivePauses(seed *[32]byte) {
 	hostRested()
 }
 
-// hostDraw returns a number from 1 to most. The generator is SplitMix64 (Steele, Lea, Flood, 2014).
+// hostDraw returns a random number from 1 to most. The generator is SplitMix64 (Steele, Lea, Flood, 2014).
 func hostDraw(most uint32) int64 {
 	hostRandom += 0x9e3779b97f4a7c15
 	z := hostRandom
@@ -91,14 +94,14 @@ func hostPlanPause() {
 	hostPlan = 1 << 62
 	switch h := &hostPauses; {
 	case h.listed > 0:
-		hostPlan = 0 // each point is looked up
+		hostPlan = 0 // Look up every point in the list.
 	case h.gap > 0:
 		hostPlan = hostPassed + hostDraw(2*h.gap)<<(max(hostStreak, 1)-1)
 	}
 	hostNext = min(hostPlan, hostSpinAt)
 }
 
-// hostRested is called at the start of each step. All goroutines were waiting, so none of them spins.
+// hostRested is called at the start of each step. All goroutines were blocked, so it resets the detection of spinning.
 func hostRested() {
 	hostSpinAt, hostYields = hostPassed+hostSpinWeight, 0
 	if hostStreak > 0 && faketime > hostUntil+2*hostAheadMax {
@@ -108,7 +111,7 @@ func hostRested() {
 	hostNext = min(hostPlan, hostSpinAt)
 }
 
-// hostBorn gives a new goroutine the place at which it was made, and a priority.
+// hostBorn initialises a new goroutine's place to where it was created, and chooses its priority.
 func hostBorn(parent, gp *g) {
 	gp.hostPlace, gp.hostLow = parent.hostPlace, false
 	if low := hostPauses.low; low > 0 && mainStarted && !isSystemGoroutine(gp, false) {
@@ -128,7 +131,7 @@ func HostPoint(place uint32, weight int64) {
 func hostPass(gp *g, weight int64) {
 	visits := &hostVisits[gp.hostPlace%(2*hostPlaces)]
 	if *visits++; *visits <= hostNewVisits {
-		weight *= hostNewWeight // what is done once, such as the making of a map, has few chances
+		weight *= hostNewWeight // Code that runs only once, such as initialisation, has few chances to pause.
 	}
 	hostPassed += weight
 	if hostPassed >= hostNext || gp.hostLow {
@@ -136,15 +139,15 @@ func hostPass(gp *g, weight int64) {
 	}
 }
 
-// hostMeets is a point in the standard library. Its place is the statement that led there.
+// hostMeets is a pause point in the standard library. It is attributed to the calling statement in the program.
 func hostMeets(weight int64) {
 	if gp := getg(); gp == gp.m.curg {
 		hostPass(gp, weight)
 	}
 }
 
-// hostSyncs is a point before the sync of a file. It has a place of its own, so that the visits of the statement that
-// led there are the same as in versions in which a sync took no time.
+// hostSyncs is the pause point before a file sync. It has its own place, so that it does not add to the visit count
+// of the calling statement. Stored lists of pauses depend on those counts.
 func hostSyncs() {
 	gp := getg()
 	place := gp.hostPlace
@@ -159,8 +162,8 @@ func sync_hostMeets() { hostMeets(hostLockWeight) }
 //go:linkname maps_hostMeets internal/runtime/maps.hostMeets
 func maps_hostMeets() { hostMeets(hostMapWeight) }
 
-// hostMayWait reports whether a goroutine can give up its turn here. While a garbage collection begins, the first sleep
-// of a goroutine would allocate its timer, and that would wait for this very beginning.
+// hostMayWait reports whether a goroutine can sleep here. It cannot while a garbage collection is starting: its
+// first sleep allocates a timer, and that allocation would wait for the collection to finish starting.
 func hostMayWait(gp *g) bool { return hostMayYield(gp) && work.startSema != 0 }
 
 // hostMayYield reports whether a goroutine can be rescheduled here.
@@ -168,7 +171,7 @@ func hostMayYield(gp *g) bool {
 	return gp == gp.m.curg && gp.m.locks == 0 && gp.m.mallocing == 0 && gp.m.preemptoff == "" && mainStarted
 }
 
-// hostConsider has a goroutine pause, if it is time for it.
+// hostConsider pauses the goroutine if a pause is due.
 func hostConsider(gp *g) {
 	if !hostMayWait(gp) {
 		if hostPassed >= hostSpinAt && hostMayYield(gp) {
@@ -178,7 +181,7 @@ func hostConsider(gp *g) {
 	}
 	h, place := &hostPauses, gp.hostPlace
 	if hostPassed >= hostSpinAt {
-		hostSpinAt = hostPassed + hostSpinWeight/64 // others that spin follow soon
+		hostSpinAt = hostPassed + hostSpinWeight/64 // Detect any other spinning goroutines sooner.
 		hostNext = min(hostPlan, hostSpinAt)
 		hostLoops = true
 		timeSleep(hostSpinTime)
@@ -229,10 +232,10 @@ const (
 	hostPollTime  = 1e6
 )
 
-var hostYields int // calls of Gosched in this step
+var hostYields int // number of calls to Gosched in this step
 
-// hostPolls is called by Gosched with its return address, and reports whether the goroutine has slept. The runtime's own
-// calls never sleep, so the restrictions on write barriers that some of them have do not apply.
+// hostPolls is called by Gosched with its return address, and reports whether it put the goroutine to sleep. Calls
+// from the runtime itself never sleep, so the write barrier restrictions of some of those callers do not apply.
 //
 //go:yeswritebarrierrec
 func hostPolls(caller uintptr) bool {
@@ -243,7 +246,7 @@ func hostPolls(caller uintptr) bool {
 	return true
 }
 
-// hostFind returns the time of a listed pause, 0 if it is not in the list.
+// hostFind returns the duration of a listed pause, or 0 if p is not in the list.
 func hostFind(p hostPause) int64 {
 	low, high := uint32(0), hostPauses.listed
 	for low < high {
@@ -261,11 +264,11 @@ func hostFind(p hostPause) int64 {
 	return 0
 }
 
-// A program that looks at its clock again and again sees time pass. When it is hostAheadMax ahead of the simulator, it
-// waits for it, so that others can run.
+// A program that reads its clock repeatedly sees time advance. Once the program's clock is hostAheadMax ahead of
+// the simulator's, the goroutine sleeps until the simulator catches up, so that others can run.
 const (
 	hostAheadMax = 100e3
-	hostLooksMax = 1000 // looks in one step that take no time, if hostPauses.clock is 0
+	hostLooksMax = 1000 // clock reads per step that take no time, if hostPauses.clock is 0
 	hostLookTime = 50
 )
 

@@ -1,13 +1,13 @@
 //go:build faketime
 
-// This file tells goroutines when sockets are ready: through Go's network poller, poll(2) and select(2), and by
-// resuming blocked calls.
+// This file notifies goroutines when sockets become ready: through Go's network poller, through poll(2) and
+// select(2), and by resuming blocked calls.
 
 package runtime
 
 import "unsafe"
 
-// Events of poll(2).
+// These are the events of poll(2).
 const (
 	hostPollIn         = 0x1
 	hostPollPriority   = 0x2
@@ -48,7 +48,8 @@ func (s *hostSocket) readiness() (events int16) {
 	return events
 }
 
-// notify wakes the goroutines that wait for the given events, as far as the socket is ready for them.
+// notify wakes the calls that are blocked on the socket, and notifies the network poller of those of the given
+// events for which the socket is ready.
 func (s *hostSocket) notify(events int16) {
 	for _, w := range s.waiters {
 		w.wake()
@@ -75,7 +76,7 @@ func hostPollReady(pd *pollDesc, events int16) {
 	}
 }
 
-// addWaiter has the next change of the socket wake w. It also forgets the waiters that something else has woken.
+// addWaiter arranges for the next change in the socket to wake w. It also removes waiters that have already been woken.
 func (s *hostSocket) addWaiter(w *hostWaiter) {
 	waiting := s.waiters[:0]
 	for _, other := range s.waiters {
@@ -99,7 +100,7 @@ func hostPollOpen(fd uintptr, pd *pollDesc) bool {
 		return false
 	}
 	hostFDs[fd].poll = pd
-	hostPollReady(pd, s.readiness()) // no goroutine waits yet
+	hostPollReady(pd, s.readiness()) // No goroutine is waiting yet.
 	return true
 }
 
@@ -141,7 +142,7 @@ func (p *hostPollFD) check() {
 	}
 }
 
-// watch has a blocked call make another attempt when the descriptor may have become ready.
+// watch arranges for a blocked call to make another attempt when the descriptor may have become ready.
 func (c *hostCall) watch(p hostPollFD) {
 	w := c.waiter
 	if s := hostSocketOf(uintptr(p.fd)); s != nil {
@@ -154,7 +155,7 @@ func (c *hostCall) watch(p hostPollFD) {
 	}
 }
 
-// setTimeoutAt takes the call's timeout from an optional hostTime, and reports whether that is valid.
+// setTimeoutAt sets the call's timeout from an optional hostTime, and reports whether the argument is valid.
 func (c *hostCall) setTimeoutAt(at uintptr, unit int64) bool {
 	timeout := hostDuration(at, unit)
 	if timeout >= 0 {
@@ -186,10 +187,10 @@ func (c *hostCall) poll() (ready int) {
 // hostFDSet is the kernel's fd_set.
 type hostFDSet [16]uint64
 
-// hostSelectEvents has the events that make a descriptor ready in each of the three sets of select(2).
+// hostSelectEvents lists the events that make a descriptor ready in each of the three sets of select(2).
 var hostSelectEvents = [3]int16{hostPollIn | hostPollAlways, hostPollOut | hostPollError, hostPollPriority}
 
-// selected returns the events for which the sets of a select call contain a descriptor.
+// selected returns the events that a select call requests for fd, and which of the three sets contain fd.
 func (c *hostCall) selected(fd int32) (p hostPollFD, inSet [3]bool) {
 	p.fd = -1
 	for i, events := range hostSelectEvents {

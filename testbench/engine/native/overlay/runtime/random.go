@@ -1,7 +1,7 @@
 //go:build faketime
 
-// This file takes the place of vgetrandom_linux.go: what the operating system would draw comes from the program's seed.
-// So does the choice of threads: how fast they start must not matter.
+// This file replaces vgetrandom_linux.go, so that random numbers that would come from the operating system are
+// derived from the program's seed. It also makes the choice of threads independent of how quickly they start.
 
 package runtime
 
@@ -17,17 +17,17 @@ func vgetrandom(p []byte, _ uint32) (ret int, supported bool) {
 	return len(p), true
 }
 
-// hostDraws has the states of all random numbers that are drawn with the processor. The runtime has one for each
-// thread, but which thread runs a goroutine may depend on the machine.
+// hostDraws holds the state of all random number generators that are used while holding the P. The runtime normally
+// keeps this state per thread, but which thread runs a goroutine may depend on the machine.
 //
-// cheaprandu64 (Go 1.27) keeps its state in each thread. It only selects profile samples, and it is called when threads
-// contend for a lock, which depends on the machine and must not change the shared state.
+// cheaprandu64 (Go 1.27) still keeps its state per thread. It only selects profile samples, and it is called when
+// threads contend for a lock, which depends on the machine and must not change the shared state.
 var hostDraws m
 
 // hostDrawsReady reports whether hostDraws is seeded.
 var hostDrawsReady bool
 
-// hostDrawer returns the thread with the states for this thread.
+// hostDrawer returns the m whose random state the current thread should use.
 //
 //go:nosplit
 func hostDrawer() *m {
@@ -38,13 +38,14 @@ func hostDrawer() *m {
 	return &hostDraws
 }
 
-// hostThreadDraw returns a number below n for a thread that waits for the lock of another. How often threads wait depends
-// on the machine, so this must not change the numbers that follow.
+// hostThreadDraw returns a number less than n for a thread that is waiting for a lock held by another thread. How
+// often threads wait depends on the machine, so this must not affect later random numbers.
 //
 //go:nosplit
 func hostThreadDraw(n uint32) uint32 { return uint32(cputicks()) % n }
 
-// hostBeginDraws is called when a thread has its states. It takes those of the first for all.
+// hostBeginDraws is called when a thread's random state has been initialised. It copies the first thread's state
+// into hostDraws, which all threads share.
 func hostBeginDraws(mp *m) {
 	if mp == &m0 {
 		hostDraws.chacha8, hostDraws.cheaprand = mp.chacha8, mp.cheaprand|1
@@ -52,8 +53,8 @@ func hostBeginDraws(mp *m) {
 	}
 }
 
-// hostHandOff gives the processor to the thread that a goroutine is locked to. The present thread is among those that
-// wait before the other runs, which may need it.
+// hostHandOff passes the P to the thread that a goroutine is locked to. It puts the current thread on the idle list
+// before waking the other thread, which may need it.
 func hostHandOff(to *m) {
 	mp := getg().m
 	lock(&sched.lock)

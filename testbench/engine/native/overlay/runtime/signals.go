@@ -1,11 +1,11 @@
 //go:build faketime
 
-// This file delivers the signals that a program sends to itself without a second thread, whose timing would depend on
-// the machine.
+// This file delivers the signals that a program sends to itself. It avoids using a second thread, whose timing
+// would depend on the machine.
 
 package runtime
 
-// hostSignalWaiter is the goroutine of package os/signal, while it waits.
+// hostSignalWaiter represents the goroutine of package os/signal while it is waiting, and is nil otherwise.
 var hostSignalWaiter *hostWaiter
 
 // hostAwaitSignal blocks until sigsend has queued a signal.
@@ -27,7 +27,7 @@ func hostSignalSelf(signal uintptr) int {
 		return -hostEINVAL
 	}
 	if signal != 0 && (signal == _SIGKILL || signal == _SIGSTOP || !sigsend(uint32(signal))) {
-		hostFlush() // the signal may terminate the process
+		hostFlush() // The signal may terminate the process.
 		raise(uint32(signal))
 	}
 	if hostSignalQueued() {

@@ -28,7 +28,8 @@ func (n *hostAddress) isLoopback() bool { return n.is4() && n.ip[12] == 127 || n
 
 func (n *hostAddress) isLocal() bool { return n.isLoopback() || n.ip == hostIP4 || n.ip == hostIP6 }
 
-// isGroup reports whether n is a multicast address, or the broadcast address of all networks or of 10.0.0.0/8.
+// isGroup reports whether n is a multicast address, the limited broadcast address, or the broadcast address of
+// 10.0.0.0/8.
 func (n *hostAddress) isGroup() bool {
 	if !n.is4() {
 		return n.ip[0] == 0xff
@@ -84,7 +85,7 @@ func (n *hostAddress) store(family, at, sizeAt uintptr) {
 		copy(b[8:24], n.ip[:])
 		size = 28
 	default:
-		size += copy(b[2:], n.path) + bool2int(n.isFile()) // a path is terminated by a zero byte
+		size += copy(b[2:], n.path) + bool2int(n.isFile()) // A path is terminated by a zero byte.
 	}
 	hostStore(at, sizeAt, b[:size])
 	*(*uint32)(unsafe.Pointer(sizeAt)) = uint32(size)

@@ -1,10 +1,10 @@
 //go:build faketime
 
-// This file defines the sockets of a simulated program and their descriptors, and dispatches the system calls on them.
-// ip.go and unix.go implement what differs between the address families.
+// This file defines the sockets of a simulated program and their descriptors, and dispatches the system calls on
+// them. ip.go and unix.go implement the parts that differ between address families.
 //
-// Each descriptor is that of a real, unconnected Unix socket. This placeholder reserves the number, and lets calls that
-// are not intercepted, such as fstat, see a socket.
+// Each descriptor refers to a real, unconnected Unix socket. This placeholder reserves the descriptor number, and
+// makes calls that are not intercepted, such as fstat, see a socket.
 
 package runtime
 
@@ -13,7 +13,7 @@ import (
 	"unsafe"
 )
 
-// Constants of socket(2) and fcntl(2).
+// These are constants of socket(2) and fcntl(2).
 const (
 	hostAFUnix, hostAFInet, hostAFInet6     = 1, 2, 10
 	hostStream, hostDatagram, hostSeqPacket = 1, 2, 5
@@ -35,12 +35,12 @@ type hostSocket struct {
 
 	bound, listens        bool
 	connecting, connected bool
-	shutRead, shutWrite   bool // by this side, by the peer or by an error
+	shutRead, shutWrite   bool // shut down by this side, by the peer or by an error
 	failure               int  // an error that the program has not received yet
 
-	pending []*hostSocket // connections that wait for accept
+	pending []*hostSocket // connections that are waiting to be accepted
 	in      []hostPacket  // received data that the program has not read
-	unread  int           // bytes in in
+	unread  int           // total size of the unread data in bytes
 	waiters []*hostWaiter // calls that are blocked on this socket
 
 	queued, sendBuffer int // used and total bytes of the send buffer
@@ -49,7 +49,7 @@ type hostSocket struct {
 	hostUnixSocket
 }
 
-// hostFDs is indexed by descriptor.
+// hostFDs holds the state of each socket descriptor, indexed by descriptor number.
 var hostFDs []hostFD
 
 type hostFD struct {
@@ -57,7 +57,7 @@ type hostFD struct {
 	poll   *pollDesc
 }
 
-// hostSocketOf returns the socket with a descriptor, or nil if that is no socket.
+// hostSocketOf returns the socket that fd refers to, or nil if fd is not a socket.
 //
 //go:nosplit
 func hostSocketOf(fd uintptr) *hostSocket {
@@ -113,8 +113,8 @@ func (s *hostSocket) call(c *hostCall) int {
 	return s.transferCall(c)
 }
 
-// wouldBlock returns the negated error of a call that cannot proceed. If the socket is in blocking mode, the call is
-// instead attempted again when the socket named on changes, until the timeout in the given socket option expires.
+// wouldBlock returns the negated errno for a call that cannot proceed. If s is in blocking mode, the call is
+// instead retried whenever the socket on changes state, until the timeout in the given socket option expires.
 func (s *hostSocket) wouldBlock(c *hostCall, on *hostSocket, timeoutOption uintptr, errno int) int {
 	if !s.nonblocking {
 		if timeout := s.timeout(timeoutOption); timeout > 0 {
@@ -142,7 +142,7 @@ func hostMakeSocket(family, kindAndFlags, protocol uintptr) int {
 	switch {
 	case family != hostAFUnix && family != hostAFInet && family != hostAFInet6:
 		return hostUnsupported("a socket of address family "+hostDecimal(family), hostEAFNOSUPPORT)
-	case protocol == multipathTCP: // package net tries it for every listener, and falls back to TCP
+	case protocol == multipathTCP: // Package net tries this for every listener, and falls back to TCP.
 		return -hostEPROTONOSUPPORT
 	case family == hostAFUnix && (kind == hostStream || kind == hostDatagram || kind == hostSeqPacket):
 	case kind == hostStream && (protocol == 0 || protocol == hostLevelTCP):
@@ -166,7 +166,7 @@ func hostNewSocket(family, kind uintptr) *hostSocket {
 
 func (s *hostSocket) isTCP() bool { return s.family != hostAFUnix && s.kind == hostStream }
 
-// open gives the socket its first descriptor, and returns that.
+// open allocates the socket's first descriptor and returns it.
 func (s *hostSocket) open(flags uintptr) int {
 	fd := hostKernel(hostSysSocket, hostAFUnix, s.kind|flags, 0, 0)
 	if fd < 0 {
@@ -207,7 +207,7 @@ func (s *hostSocket) listen(backlog int) int {
 	return 0
 }
 
-// incoming adds a connection to those that wait for accept. It inherits the listener's options.
+// incoming adds a connection to the listener's accept queue. The connection inherits the listener's options.
 func (s *hostSocket) incoming() *hostSocket {
 	c := hostNewSocket(s.family, s.kind)
 	c.local, c.bound, c.connected, c.sendBuffer = s.local, true, true, s.sendBuffer
@@ -232,7 +232,7 @@ func (s *hostSocket) accept(c *hostCall, flags uintptr) int {
 	s.pending = s.pending[1:]
 	accepted.remote.store(s.family, c.a[1], c.a[2])
 	if s.family == hostAFUnix {
-		s.notify(0) // a blocked connect may proceed
+		s.notify(0) // A blocked connect may now proceed.
 	} else {
 		accepted.submitNumber(hostNetAccept, accepted.ticket)
 	}
@@ -249,7 +249,7 @@ func (s *hostSocket) attach(fd uintptr) {
 	s.fds = append(s.fds, fd)
 }
 
-// hostDetach takes a descriptor from its socket, if it has one, and closes the socket if that was its last.
+// hostDetach detaches fd from its socket, if it has one, and closes the socket if that was its last descriptor.
 func hostDetach(fd uintptr) {
 	s := hostSocketOf(fd)
 	if s == nil {
@@ -280,13 +280,13 @@ func hostWithout[T comparable](list []T, element T) []T {
 	return list
 }
 
-// hostClose closes any descriptor.
+// hostClose closes a descriptor, which need not be a socket.
 func hostClose(fd uintptr) int {
 	hostDetach(fd)
 	return hostKernel(hostSysClose, fd, 0, 0, 0)
 }
 
-// hostDuplicate makes a system call that duplicates any descriptor: dup, dup2, dup3 or fcntl.
+// hostDuplicate duplicates a descriptor, which need not be a socket, by calling dup, dup2, dup3 or fcntl.
 func hostDuplicate(trap, fd, a2, a3 uintptr) int {
 	duplicate := hostKernel(trap, fd, a2, a3, 0)
 	if duplicate < 0 || uintptr(duplicate) == fd {

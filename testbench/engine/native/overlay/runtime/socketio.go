@@ -6,7 +6,7 @@ package runtime
 
 import "unsafe"
 
-// Flags of send(2) and recv(2).
+// These are the flags of send(2) and recv(2).
 const (
 	hostOutOfBand        = 0x1
 	hostPeek             = 0x2
@@ -21,7 +21,7 @@ const (
 // hostPacket is a received datagram, or a piece of a received stream.
 type hostPacket struct {
 	data     []byte
-	from, to hostAddress // of a datagram
+	from, to hostAddress // set only for datagrams
 
 	// The remaining fields are used by Unix sockets only.
 	sender   *hostSocket
@@ -51,7 +51,7 @@ func (s *hostSocket) dequeue() {
 // hostPart is the kernel's iovec.
 type hostPart struct{ at, size uintptr }
 
-// hostBuffers is a cursor in the buffers that the program passes to a call.
+// hostBuffers is a cursor into the buffers that the program passes to a call.
 type hostBuffers struct {
 	part hostPart // the rest of the current buffer
 	more uintptr  // address of the next hostPart
@@ -174,7 +174,7 @@ func (s *hostSocket) transferMessage(c *hostCall, m *hostMessage, sends bool, fl
 func (s *hostSocket) transferBatch(c *hostCall) int {
 	messages, flags := unsafe.Slice((*hostBatchedMessage)(unsafe.Pointer(c.a[1])), c.a[2]), c.a[3]
 	for i := range messages {
-		if i > 0 && s.failure != 0 { // the next call reports it
+		if i > 0 && s.failure != 0 { // The next call reports the error.
 			return i
 		}
 		n := s.transferMessage(c, &messages[i].hostMessage, c.op == hostCallSendMmsg, flags)
@@ -189,8 +189,8 @@ func (s *hostSocket) transferBatch(c *hostCall) int {
 	return len(messages)
 }
 
-// transfer sends or receives. On a blocking stream, a send and a receive with MSG_WAITALL continue, over several
-// attempts if necessary, until all buffers are done.
+// transfer sends or receives data. On a blocking stream socket, a send, or a receive with MSG_WAITALL, continues
+// until all buffers have been transferred, over several attempts if necessary.
 func (s *hostSocket) transfer(c *hostCall, t *hostTransfer) int {
 	if t.flags&(hostOutOfBand|hostErrorQueue|hostFastOpen) != 0 || s.isTCP() && t.flags&hostTruncated != 0 {
 		return hostUnsupported("MSG_OOB, MSG_ERRQUEUE, MSG_FASTOPEN, or MSG_TRUNC on TCP", hostENOTSUP)
@@ -198,9 +198,9 @@ func (s *hostSocket) transfer(c *hostCall, t *hostTransfer) int {
 	blocks := !s.nonblocking && t.flags&hostDontWait == 0
 	whole := blocks && s.kind == hostStream && (t.sends || t.flags&(hostWaitAll|hostPeek) == hostWaitAll)
 	t.skip(c.done)
-	for c.done == 0 || s.failure == 0 { // after a partial transfer, the next call reports the error
+	for c.done == 0 || s.failure == 0 { // After a partial transfer, the next call reports the error.
 		if t.sends && c.done > 0 {
-			t.control = nil // sent with the first byte
+			t.control = nil // The control messages were sent with the first byte.
 		}
 		n := s.transferOnce(t)
 		if n == -_EAGAIN && blocks {
@@ -303,7 +303,7 @@ func (s *hostSocket) receiveDatagram(t *hostTransfer) int {
 	return n
 }
 
-// setSource gives the program the sender's address, if it wants it. Streams and unnamed Unix sockets have none.
+// setSource stores the sender's address if the program asked for it. Streams and unnamed Unix sockets have no address.
 func (t *hostTransfer) setSource(family uintptr, from *hostAddress) {
 	switch {
 	case t.name == 0 || t.nameSize == 0:

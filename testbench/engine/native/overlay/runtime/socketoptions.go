@@ -6,10 +6,10 @@ package runtime
 
 import "unsafe"
 
-// Levels of options and control messages.
+// These are the protocol levels of options and control messages.
 const hostLevelIP, hostLevelSocket, hostLevelTCP, hostLevelUDP, hostLevelIPv6 = 0, 1, 6, 17, 41
 
-// Names of the options and control messages that other code refers to.
+// These are the options and control message types that other code refers to by name.
 const (
 	hostReuseAddress, hostReusePort     = 2, 15
 	hostSendBuffer, hostReceiveBuffer   = 7, 8
@@ -26,7 +26,7 @@ const (
 	hostIPv6Class, hostIPv6ReceiveClass           = 67, 66
 )
 
-// Defaults of Linux.
+// These are Linux's default values.
 const (
 	hostDefaultHops      = 64
 	hostDefaultBuffer    = 212992    // net.core.rmem_default and wmem_default
@@ -43,9 +43,9 @@ type hostOptionRule struct {
 	initial     int32
 }
 
-// hostOptionRules lists all options that can be set. Any other one is reported as unsupported.
+// hostOptionRules lists all options that can be set. Any other option is reported as unsupported.
 var hostOptionRules = [...]hostOptionRule{
-	// These are simulated.
+	// These options are simulated.
 	{hostLevelSocket, hostReuseAddress, 4, 0},
 	{hostLevelSocket, hostReusePort, 4, 0},
 	{hostLevelSocket, hostSendBuffer, 4, hostDefaultBuffer},
@@ -66,7 +66,7 @@ var hostOptionRules = [...]hostOptionRule{
 	{hostLevelIPv6, hostIPv6ReceiveHops, 4, 0},
 	{hostLevelIPv6, hostIPv6ReceiveClass, 4, 0},
 
-	// These only tune performance or routing, so they are stored and have no other effect.
+	// These options only tune performance or routing, so they are stored but have no other effect.
 	{hostLevelSocket, 6, 4, 0},  // SO_BROADCAST, which package net sets on every UDP socket
 	{hostLevelSocket, 12, 4, 0}, // SO_PRIORITY
 	{hostLevelSocket, 36, 4, 0}, // SO_MARK
@@ -154,7 +154,7 @@ func (s *hostSocket) optionRule(level, name uintptr) (rule hostOptionRule, faile
 func (s *hostSocket) setOption(level, name uintptr, value []byte) int {
 	const forceSendBuffer, forceReceiveBuffer = 32, 33
 	if level == hostLevelSocket && (name == forceSendBuffer || name == forceReceiveBuffer) {
-		return -hostEPERM // as for any process without CAP_NET_ADMIN
+		return -hostEPERM // Linux returns this to any process without CAP_NET_ADMIN.
 	}
 	rule, failed := s.optionRule(level, name)
 	if failed != 0 {
@@ -213,7 +213,7 @@ func (s *hostSocket) status(level, name uintptr) (value [4]int32, size int) {
 	const kind, failure, credentials, listens, protocol, family, tcpInfo = 3, 4, 17, 30, 38, 39, 11
 	switch {
 	case level == hostLevelTCP && name == tcpInfo && s.isTCP():
-		return [4]int32{s.tcpState()}, 1 // the size shows that only the first field of tcp_info is valid
+		return [4]int32{s.tcpState()}, 1 // The size shows that only the first field of tcp_info is valid.
 	case level != hostLevelSocket:
 		return value, 0
 	}

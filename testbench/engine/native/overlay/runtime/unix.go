@@ -11,27 +11,27 @@ import (
 )
 
 const (
-	// hostUnixLatency is how many nanoseconds the other end takes to wake up. Without it, a program that talks to
-	// itself forever would stop the virtual clock.
+	// hostUnixLatency is the time in nanoseconds that the other end takes to wake up. Without it, a program that
+	// communicates with itself forever would stop the virtual clock.
 	hostUnixLatency = 50e3
 
 	hostUnixPacketMax = 36 << 10 // Linux splits larger writes to a stream
-	hostUnixOverhead  = 768      // what each packet takes from the send buffer in addition to its data
+	hostUnixOverhead  = 768      // send buffer space that each packet uses in addition to its data
 
 	hostRights    = 1   // SCM_RIGHTS
-	hostRightsMax = 253 // descriptors in one message
+	hostRightsMax = 253 // maximum number of descriptors in one message
 )
 
-// hostUnixSocket is the state that only Unix sockets have.
+// hostUnixSocket holds the state that is specific to Unix sockets.
 type hostUnixSocket struct {
 	peer    *hostSocket
-	file    hostFileID // of a socket that is bound to a path
+	file    hostFileID // the socket file, if the socket is bound to a path
 	backlog int
 	closed  bool
-	delayed int16 // events that wait for hostDelayTimer
+	delayed int16 // events to be delivered when hostDelayTimer fires
 }
 
-// hostFileID is a device and an inode. It identifies a socket file however its path is spelled.
+// hostFileID is a device and inode number. It identifies a socket file regardless of how its path is spelled.
 type hostFileID [2]uint64
 
 var (
@@ -185,7 +185,8 @@ func (s *hostSocket) shutdownUnix(read, write bool) {
 	}
 }
 
-// closeUnix closes the socket. If that discards data, or a connection that was never accepted, the peer is reset.
+// closeUnix closes the socket. If that discards unread data or a connection that was never accepted, the affected
+// peer gets a connection reset.
 func (s *hostSocket) closeUnix() {
 	s.closed = true
 	hostNamedSockets = hostWithout(hostNamedSockets, s)
@@ -252,7 +253,7 @@ func (s *hostSocket) sendUnix(t *hostTransfer) int {
 	}
 }
 
-// release returns the memory of a packet that was read or discarded to its sender's buffer.
+// release frees the space that a packet occupied in its sender's buffer, once the packet has been read or discarded.
 func (s *hostSocket) release(p *hostPacket) {
 	s.queued -= p.charge
 	if s.queued <= s.sendBuffer/4 && s.queued+p.charge > s.sendBuffer/4 {

@@ -1,13 +1,13 @@
 //go:build faketime
 
-// This file selects the system calls that the runtime's calls.go executes instead of the kernel, including those that
-// golang.org/x/sys/unix makes. So the real network and the real clock are out of reach.
+// This file selects the system calls that the runtime's calls.go executes instead of the kernel, including those
+// made through golang.org/x/sys/unix. As a result, the program cannot reach the real network or the real clock.
 
 package syscall
 
 import "unsafe"
 
-// The intercepted calls. The runtime's calls.go has the same list.
+// These constants identify the intercepted calls. The runtime's calls.go has the same list.
 const (
 	hostCallSocket = 1 + iota
 	hostCallSocketPair
@@ -56,9 +56,9 @@ const (
 // hostArm is 1 on arm64 and 0 on amd64.
 const hostArm = SYS_READ / 63
 
-// Numbers of system calls that this package does not define on both architectures.
+// These are the system call numbers that this package does not define on both architectures.
 const (
-	hostAbsent = hostArm << 20 // moves a call that arm64 does not have beyond all valid numbers
+	hostAbsent = hostArm << 20 // added to calls that arm64 does not have, so that they match no valid number
 
 	hostSysPoll         = 7 + hostAbsent
 	hostSysSelect       = 23 + hostAbsent

@@ -11,25 +11,27 @@ package syscall
 
 import "unsafe"
 
-// Kinds of records. Each hostRecordFile is followed by one hostRecordFileData.
+// These are the kinds of records. Each hostRecordFile is followed by one hostRecordFileData.
 const (
 	hostRecordFile     = 5 // a hostChange
-	hostRecordFileData = 7 // the data of a write, or names that each end with a zero byte
+	hostRecordFileData = 7 // the data of a write, or a list of NUL-terminated names
 )
 
-// Kinds of changes. The comments name the fields of hostChange that are set in addition to file.
+// These are the kinds of changes. The comments name the fields of hostChange that are set in addition to file.
 const (
-	hostWrote     = 1 + iota // at, and the data
-	hostResized              // size
-	hostAltered              // size; the file has changed in an unknown way
-	hostCreated              // mode, dir and a name; dir is zero for O_TMPFILE
-	hostLinked               // dir and a name
-	hostRemoved              // dir and a name
-	hostRenamed              // dir, toDir and two names; mode holds the flags of renameat2
-	hostMapped               // address, size, at; mode is the protection
-	hostRemapped             // address and size; at is the previous address
-	hostSyncBegan            // at and size, or address and size; neither file nor address for all files; mode is 1 if it fails
-	hostSyncEnded            // the same
+	hostWrote    = 1 + iota // at, and the data
+	hostResized             // size
+	hostAltered             // size; the file has changed in an unknown way
+	hostCreated             // mode, dir and a name; dir is zero for O_TMPFILE
+	hostLinked              // dir and a name
+	hostRemoved             // dir and a name
+	hostRenamed             // dir, toDir and two names; mode holds the flags of renameat2
+	hostMapped              // address, size, at; mode is the protection
+	hostRemapped            // address and size; at is the previous address
+	// hostSyncBegan has at and size, or address and size. If neither file nor address is set, the sync covers all
+	// files. mode is 1 if the sync fails.
+	hostSyncBegan
+	hostSyncEnded // same fields as hostSyncBegan
 )
 
 type hostFileID struct{ device, inode uint64 }
@@ -53,7 +55,7 @@ func hostBeginSync() (fails bool)
 
 func hostAwaitSync()
 
-// Numbers of system calls that this package does not define on both amd64 and arm64.
+// These are the system call numbers that this package does not define on both amd64 and arm64.
 const (
 	hostStatCall      = 262 - 183*hostArm
 	hostSyncfs        = 306 - 39*hostArm
@@ -62,7 +64,7 @@ const (
 	hostPwritev2      = 328 - 41*hostArm
 	hostOpenat2       = 437
 
-	// Only amd64 has these, which translated C libraries use. On arm64 the numbers match no call.
+	// These calls exist only on amd64, where C libraries translated to Go use them. On arm64 the numbers match no call.
 	hostOldOpen    = 2 + 1000*hostArm
 	hostOldRename  = 82 + 1000*hostArm
 	hostOldMkdir   = 83 + 1000*hostArm
@@ -88,8 +90,8 @@ const (
 	hostWholeFile  = 1 << 62
 )
 
-// hostFileCall is called at the start of [Syscall] and [Syscall6], which other packages use too. It makes the calls
-// that change files or could block, and reports whether it has made the call.
+// hostFileCall is called at the start of [Syscall] and [Syscall6], which other packages also use. It handles the
+// calls that change files or could block, and reports whether it has handled this one.
 //
 //go:nosplit
 //go:norace
@@ -172,7 +174,7 @@ func hostStat(dir uintptr, path unsafe.Pointer, s *Stat_t, flags uintptr) bool {
 	return err == 0
 }
 
-// hostWriteCall makes a call of the write family. p and n are the buffer, or the vector of buffers.
+// hostWriteCall performs write or one of its variants. p and n describe the buffer, or the vector of buffers.
 func hostWriteCall(trap, fd uintptr, p unsafe.Pointer, n, at, flags uintptr) (r uintptr, err Errno) {
 	var s Stat_t
 	if n == 0 || hostFstat(fd, &s) != S_IFREG {
@@ -199,7 +201,7 @@ func hostWriteCall(trap, fd uintptr, p unsafe.Pointer, n, at, flags uintptr) (r 
 	return hostWriteFile(fd, &s, data, at, flags)
 }
 
-// hostWriteFile writes to a regular file, whose status is s. at and flags are those of pwritev2.
+// hostWriteFile writes to a regular file whose status is s. The arguments at and flags are as for pwritev2.
 func hostWriteFile(fd uintptr, s *Stat_t, data []byte, at, flags uintptr) (n uintptr, err Errno) {
 	mode, _, _ := RawSyscall(SYS_FCNTL, fd, F_GETFL, 0)
 	offset := at
@@ -208,7 +210,7 @@ func hostWriteFile(fd uintptr, s *Stat_t, data []byte, at, flags uintptr) (n uin
 	} else if at == hostOwnOffset {
 		offset, _, _ = RawSyscall(SYS_LSEEK, fd, 0, 1)
 	}
-	if hostDiskFull() && len(data) > 0 { // This is crashmodel.Accepted.
+	if hostDiskFull() && len(data) > 0 { // This must match crashmodel.Accepted.
 		end := (offset + uintptr(len(data)) - 1) &^ (hostSector - 1)
 		if end <= offset {
 			return 0, ENOSPC
@@ -227,7 +229,7 @@ func hostWriteFile(fd uintptr, s *Stat_t, data []byte, at, flags uintptr) (n uin
 	return n, err
 }
 
-// hostReportSize reports a change of an open file together with its new size.
+// hostReportSize reports a change to an open file, together with the file's new size.
 func hostReportSize(kind uint64, fd uintptr) {
 	var s Stat_t
 	if hostFstat(fd, &s) == S_IFREG {
@@ -289,7 +291,7 @@ func hostCopied(fd uintptr) (err Errno) {
 	return err
 }
 
-// hostSyncCall simulates a call of the sync family.
+// hostSyncCall simulates sync, fsync and the related system calls.
 func hostSyncCall(trap, a1, a2, a3 uintptr) (r uintptr, err Errno) {
 	var s Stat_t
 	c, canFail := hostChange{size: hostWholeFile}, trap != SYS_SYNC
@@ -314,7 +316,7 @@ func hostSyncCall(trap, a1, a2, a3 uintptr) (r uintptr, err Errno) {
 	return 0, hostSync(&c, canFail)
 }
 
-// hostSync takes the time of a sync. The sync takes effect at the end of that time.
+// hostSync blocks for the duration of a sync. The sync takes effect at the end of that time.
 func hostSync(c *hostChange, canFail bool) (err Errno) {
 	if c.mode = 0; hostBeginSync() && canFail {
 		c.mode, err = 1, EIO
@@ -345,7 +347,7 @@ func hostMap(trap, a1, a2, a3, a4, a5, a6 uintptr) (address uintptr, err Errno) 
 // hostPathMax is PATH_MAX. A longer path makes a system call fail.
 const hostPathMax = 4096
 
-// hostText returns the bytes of a path, including the zero at its end.
+// hostText returns the bytes of a path, including its terminating NUL.
 func hostText(path unsafe.Pointer) []byte {
 	n := 0
 	for *(*byte)(unsafe.Add(path, n)) != 0 {
@@ -354,7 +356,7 @@ func hostText(path unsafe.Pointer) []byte {
 	return unsafe.Slice((*byte)(path), n+1)
 }
 
-// hostSplit returns the directory that contains a path, and appends the path's last element and a zero to names. It
+// hostSplit returns the ID of a path's parent directory, and appends the path's last element and a NUL to names. It
 // does not allocate, because that could let another goroutine change the same name before this change is reported.
 func hostSplit(dir uintptr, path unsafe.Pointer, names []byte) (hostFileID, []byte) {
 	if path == nil {
@@ -431,7 +433,7 @@ func hostSymlink(target unsafe.Pointer, dir uintptr, path unsafe.Pointer) Errno 
 func hostTwoNames(trap, dir uintptr, path unsafe.Pointer, toDir uintptr, toPath unsafe.Pointer, flags uintptr) Errno {
 	var buffer [hostNamesBytes]byte
 	c, names := hostChange{kind: hostRenamed}, buffer[:0]
-	c.dir, names = hostSplit(dir, path, names) // A rename may change what these paths lead to.
+	c.dir, names = hostSplit(dir, path, names) // Resolve the paths first, because a rename may change their targets.
 	c.toDir, names = hostSplit(toDir, toPath, names)
 	if _, _, err := RawSyscall6(trap, dir, uintptr(path), toDir, uintptr(toPath), flags, 0); err != 0 {
 		return err

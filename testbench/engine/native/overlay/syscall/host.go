@@ -21,10 +21,11 @@ func hostPause(time int64)
 
 func hostPid() int
 
-// hostParent is the process id of the parent. No real process has this id.
+// hostParent is the parent process ID that the program sees. No real process has this ID.
 const hostParent = 1 << 22
 
-// hostKnown returns the kernel's process id if a system call is given the program's own.
+// hostKnown translates a system call argument that is the program's simulated process ID into the real process ID.
+// It returns other arguments unchanged.
 //
 //go:nosplit
 func hostKnown(trap, pid uintptr) uintptr {
@@ -35,7 +36,7 @@ func hostKnown(trap, pid uintptr) uintptr {
 	return pid
 }
 
-// A debugger may attach to a simulated program, although it did not start it.
+// init allows any process to trace this one, so that a debugger can attach even though it did not start the program.
 func init() {
 	const setPtracer, any = 0x59616d61, ^uintptr(0)
 	RawSyscall(SYS_PRCTL, setPtracer, any, 0)
@@ -55,7 +56,8 @@ func hostReports(what, name string) bool {
 	return true
 }
 
-// hostOpens reports a program that writes outside of its directory: other nodes and runs see such a file, too.
+// hostOpens reports a warning if the program opens a file for writing outside its directory, because other nodes
+// and runs can see such a file.
 func hostOpens(path string, mode int) {
 	home, _ := Getenv("HOME")
 	begins := func(with string) bool { return len(path) >= len(with) && path[:len(with)] == with }
@@ -64,7 +66,7 @@ func hostOpens(path string, mode int) {
 	}
 }
 
-// hostWrite writes to a file, a pipe or a device. do makes the system call.
+// hostWrite writes to a file, a pipe or a device. The function do performs the actual system call.
 func hostWrite(fd int, p []byte, do func() (int, error)) (n int, err error) {
 	var s Stat_t
 	if hostIsSocket(uintptr(fd)) || Fstat(fd, &s) != nil {
@@ -82,8 +84,8 @@ func hostWrite(fd int, p []byte, do func() (int, error)) (n int, err error) {
 	return do()
 }
 
-// hostStreams are the inodes of standard output and standard error. The program may open them once more, as
-// /dev/stderr, or duplicate their descriptors.
+// hostStreams holds the inodes of standard output and standard error. They identify these streams even if the
+// program reopens them, for example as /dev/stderr, or duplicates their descriptors.
 var hostStreams [3]uint64
 
 func hostStream(s *Stat_t) int {
@@ -104,8 +106,8 @@ const (
 	pollOut = 4
 )
 
-// hostRetry is the time in nanoseconds between two attempts of a system call that would block. A blocked thread would
-// keep all other goroutines from running.
+// hostRetry is the interval in nanoseconds between attempts at a system call that would block. Actually blocking
+// the thread would keep all other goroutines from running.
 const hostRetry = 100e3
 
 // hostAwait waits until a blocking descriptor is ready.
@@ -115,7 +117,7 @@ func hostAwait(fd int, events int16) {
 			fd              int32
 			events, revents int16
 		}{int32(fd), events, 0}
-		var look Timespec // does not wait
+		var look Timespec // a zero timeout, so that ppoll does not block
 		ready, _, err := RawSyscall6(SYS_PPOLL, uintptr(unsafe.Pointer(&wanted)), 1, uintptr(unsafe.Pointer(&look)), 0, 0, 0)
 		if err != 0 || ready != 0 {
 			return
@@ -127,7 +129,7 @@ func hostAwait(fd int, events int16) {
 	}
 }
 
-// hostOpen opens a file. do makes the system call.
+// hostOpen opens a file. The function do performs the actual system call.
 func hostOpen(path string, mode int, do func(mode int) (int, error)) (fd int, err error) {
 	if hostIsUsage(path) {
 		return -1, ENOENT
@@ -135,14 +137,15 @@ func hostOpen(path string, mode int, do func(mode int) (int, error)) (fd int, er
 	return hostOpenPipe(path, mode, do)
 }
 
-// hostIsUsage reports whether a file is /proc/PID/stat, which shows the memory and CPU time that a process uses. These
-// differ in each run. Servers send them to each other, and continue if the file does not exist.
+// hostIsUsage reports whether path is /proc/PID/stat, which shows a process's memory and CPU usage. These values
+// differ in every run, and some servers send them to each other. Those servers carry on if the file does not exist.
 func hostIsUsage(path string) bool {
 	const dir, name = "/proc/", "/stat"
 	return len(path) > len(dir)+len(name) && path[:len(dir)] == dir && path[len(path)-len(name):] == name
 }
 
-// hostOpenPipe opens a file without blocking if it is a named pipe, whose other end another goroutine may open later.
+// hostOpenPipe opens a file. If it is a named pipe, hostOpenPipe polls instead of blocking, because another
+// goroutine may open the other end later.
 func hostOpenPipe(path string, mode int, do func(mode int) (int, error)) (fd int, err error) {
 	var s Stat_t
 	if mode&O_NONBLOCK != 0 || Stat(path, &s) != nil || s.Mode&S_IFMT != S_IFIFO || hostStream(&s) != 0 {

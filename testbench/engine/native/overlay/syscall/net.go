@@ -55,7 +55,7 @@ func hostOpenText(text []byte) (fd int, err error) {
 	if err := Pipe2(pair[:], O_CLOEXEC); err != nil {
 		return -1, err
 	}
-	_, err = Write(pair[1], text) // fits into the pipe: see hostNamesMax of package sockets
+	_, err = Write(pair[1], text) // The text fits in the pipe's buffer; see hostNamesMax in package sockets.
 	Close(pair[1])
 	return pair[0], err
 }
