@@ -10,7 +10,7 @@ import (
 	"eddy/workload/report"
 )
 
-// Wrap returns a recorder that also shows the messages for which the options ask, a line each.
+// Wrap returns a recorder that also calls show with one line for each message that the options ask to log.
 func Wrap(to testbench.Recorder, o *testbench.Options, show func(line string)) testbench.Recorder {
 	if !o.LogNetSend && !o.LogNetRecv {
 		return to
