@@ -9,7 +9,7 @@ import (
 	"eddy/testbench/engine/wasi"
 )
 
-// moduleRequest asks for a program as WebAssembly.
+// moduleRequest is a request to load a program as WebAssembly.
 type moduleRequest struct {
 	path  string
 	check func(code []byte) error // may reject the module before it is compiled; may be nil
@@ -21,7 +21,7 @@ type moduleReply struct {
 	err     error
 }
 
-// serveModules owns the WebAssembly host, which it creates for the first request. It loads one module at a time.
+// serveModules owns the WebAssembly host, which it creates on the first request. It loads one module at a time.
 func (b builder) serveModules() {
 	var host *wasi.Host
 	load := func(r moduleRequest) (_ guest.Executable, err error) {
