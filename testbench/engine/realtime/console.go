@@ -9,25 +9,25 @@ import (
 	"eddy/workload/report"
 )
 
-// console prints the status and the log lines of a run. It writes on its own goroutine, so that a blocked terminal does
-// not block the run. On a terminal the status is one line that is updated; elsewhere it is a new line every few
-// seconds.
+// console prints the status and the log lines of a run. It writes from its own goroutine, so that a blocked
+// terminal does not block the run. On a terminal, the status is a single line that is updated in place; otherwise a
+// new line is printed every few seconds.
 type console struct {
 	terminal bool
 	lines    chan string
 	status   chan string
 	quit     chan struct{}
 	closed   chan struct{}
-	dropped  int // number of lines that tryLine dropped; the loop owns it
+	dropped  int // number of lines that tryLine dropped; owned by the event loop
 }
 
-// Time between two updates of the status.
+// These are the intervals between status updates.
 const (
 	statusIntervalTerminal = 250 * time.Millisecond
 	statusIntervalPlain    = 5 * time.Second
 )
 
-// consoleLinesMax is the number of lines that may wait to be printed.
+// consoleLinesMax is the maximum number of lines that can be queued for printing.
 const consoleLinesMax = 4096
 
 // newConsole starts a console. If the writer is nil, the console prints nothing.
@@ -56,7 +56,7 @@ func (c *console) update(s testbench.Status) {
 	}
 }
 
-// line prints a line. It blocks while too many lines wait. Any goroutine but the loop's may call it.
+// line prints a line, blocking while the queue is full. It may be called from any goroutine except the event loop's.
 func (c *console) line(text string) {
 	select {
 	case c.lines <- text:
@@ -64,7 +64,7 @@ func (c *console) line(text string) {
 	}
 }
 
-// tryLine prints a line, or drops and counts it if too many lines wait. It never blocks.
+// tryLine prints a line, or drops and counts it if the queue is full. It never blocks.
 func (c *console) tryLine(text string) {
 	select {
 	case c.lines <- text:
@@ -73,7 +73,7 @@ func (c *console) tryLine(text string) {
 	}
 }
 
-// close prints the waiting lines, removes the status line, and returns when both are done.
+// close prints the queued lines, removes the status line, and returns when both are done.
 func (c *console) close() {
 	close(c.quit)
 	<-c.closed

@@ -22,15 +22,15 @@ import (
 	"eddy/workload/report"
 )
 
-// Config configures the engine: everything that is not an option of the test.
+// Config holds the engine's settings, as opposed to the options of the test.
 type Config struct {
-	Meta       report.Meta      // the caller's part of the report: flags and targets
-	Store      string           // directory for the files of runs; empty means testbench.DefaultStore
+	Meta       report.Meta      // report metadata supplied by the caller: flags and targets
+	Store      string           // directory in which runs are stored; empty means stored.DefaultStore
 	Progress   io.Writer        // receives status lines and logs; nil discards them
 	Terminal   bool             // whether Progress is a terminal
-	Quiet      bool             // Progress receives no status lines
-	Interrupts <-chan os.Signal // the first stops the run early, the second calls Abort; may be nil
-	Abort      func()           // ends the program at once; nil means os.Exit(2)
+	Quiet      bool             // if set, Progress receives no status lines
+	Interrupts <-chan os.Signal // the first signal stops the run early and the second calls Abort; may be nil
+	Abort      func()           // terminates the program immediately; nil means os.Exit(2)
 	Host       Host             // where the nodes run; nil means this machine
 }
 
@@ -40,8 +40,8 @@ type Host interface {
 	Start(id string) (Process, error)
 }
 
-// Run runs a test and checks its history. If the test could not run, Err of the outcome says why; Meta.Warnings lists
-// lesser problems. All nodes have ended when Run returns.
+// Run runs a test and checks its history. If the test could not be run, the outcome's Err field holds the reason;
+// Meta.Warnings lists less serious problems. All nodes have exited by the time Run returns.
 func Run(options testbench.Options, config Config) testbench.Outcome {
 	meta := config.Meta
 	meta.Workload, meta.Engine = options.Workload, "built-in bench"
@@ -55,7 +55,7 @@ func Run(options testbench.Options, config Config) testbench.Outcome {
 	return out
 }
 
-// run does the work of [Run]. If it returns an error, only Meta of the outcome is valid.
+// run implements [Run]. If it returns an error, only the outcome's Meta field is valid.
 func run(options testbench.Options, config Config, meta report.Meta) (testbench.Outcome, error) {
 	out := testbench.Outcome{Meta: meta}
 	if err := options.Validate(); err != nil {
@@ -92,7 +92,7 @@ func run(options testbench.Options, config Config, meta report.Meta) (testbench.
 		console: newConsole(config.Progress, config.Terminal)}
 	measured, err := e.run(bin)
 	if e.watch != nil {
-		defer e.watch.end() // a second interrupt must also end a slow checker
+		defer e.watch.end() // Keep watching, so that a second interrupt can also abort a slow checker.
 	}
 	e.console.close()
 	if err != nil {
@@ -116,7 +116,7 @@ func checkFaults(options testbench.Options, remote bool) error {
 	return nil
 }
 
-// engine is the state of one run. The loop owns it.
+// engine holds the state of one run. It is owned by the event loop.
 type engine struct {
 	options   testbench.Options
 	config    Config
@@ -125,11 +125,11 @@ type engine struct {
 	console   *console
 	recording *stored.Recording
 	conductor *testbench.Conductor
-	processes []*process // all processes of the run, killed ones included
+	processes []*process // all processes of the run, including killed ones
 	starter   child.Starter
 	starting  int // number of restarts in progress
 	watch     *watch
-	cpu       []cpuSample // only in an open-loop run
+	cpu       []cpuSample // collected only in an open-loop run
 }
 
 // run starts the nodes, conducts the run and kills the nodes. It returns an error if the run could not start.
@@ -182,7 +182,7 @@ func (e *engine) prepare(bin string) error {
 		e.processes, nodes = append(e.processes, n.process), append(nodes, n)
 	}
 	options := e.options
-	options.IndependentStreams = true // the timing of processes then changes no operation and no fault of a seed
+	options.IndependentStreams = true // This keeps process timing from affecting a seed's operations and faults.
 	recorder := testbench.Recorder(e.recording)
 	if options.OpenLoop { // Writing the files would take about as long as generating the load.
 		recorder = testbench.Discard{}
@@ -202,16 +202,16 @@ func (e *engine) prepare(bin string) error {
 	return err
 }
 
-// initTimeout is longer than the default: on a busy machine many interpreters take a while to start.
+// initTimeout is longer than the default, because starting many interpreters on a busy machine takes a while.
 const initTimeout = 30 * time.Second
 
-// repeat calls f now and then at every interval, while the loop runs.
+// repeat calls f immediately and then at the given interval, for as long as the loop runs.
 func (e *engine) repeat(every time.Duration, f func()) {
 	f()
 	e.loop.At(e.loop.Now()+every, func() { e.repeat(every, f) })
 }
 
-// connect starts the goroutines that serve the pipes of a running process. The loop gets their events once it runs.
+// connect starts the goroutines that serve the pipes of a running process. Their events are queued until the loop runs.
 func (e *engine) connect(p *process) {
 	p.input = newInput(e.loop, p.program.Stdin())
 	p.input.stalled = func(waiting int, since time.Duration) {
@@ -225,7 +225,7 @@ func (e *engine) connect(p *process) {
 		e.conductor.Warn(p.id, "stalled stdin", fmt.Sprintf("does not read stdin: messages to it are lost, because more than %d MiB are already waiting", waitingBytesMax>>20),
 			"a node that keeps reading stdin while it handles requests")
 	}
-	copied := make(chan struct{}, 2) // stdout and stderr
+	copied := make(chan struct{}, 2) // receives one value each for stdout and stderr
 	go func() {
 		e.readOutput(p)
 		select {
@@ -251,11 +251,11 @@ func (e *engine) connect(p *process) {
 // progressLimit is how long nodes may take to recover from faults, unless --recovery is longer.
 const progressLimit = 10 * time.Second
 
-// exitGrace limits the wait for the remaining output of a process that has ended. The pipe may stay open, because a
-// child of the process can have inherited it. On a busy machine the last output takes a while.
+// exitGrace limits how long to wait for the remaining output of a process that has exited. The pipe may stay open
+// if a child of the process has inherited it. On a busy machine, the last output can take a while to arrive.
 const exitGrace = 2 * time.Second
 
-// await waits for a process to end and for the rest of its output, and tells the conductor.
+// await waits for a process to exit and for the rest of its output, and then notifies the conductor.
 func (e *engine) await(p *process, copied <-chan struct{}) {
 	status, lost := p.program.Wait()
 	close(p.exited)
@@ -263,7 +263,7 @@ func (e *engine) await(p *process, copied <-chan struct{}) {
 	<-copied
 	<-copied
 	grace.Stop()
-	p.program.Release() // or a run with many kills would run out of file descriptors
+	p.program.Release() // Otherwise a run with many kills would run out of file descriptors.
 	close(p.ended)
 	lastLines := p.log.last.Lines(math.MaxInt)
 	e.post(p, func() {
@@ -285,13 +285,13 @@ func (e *engine) post(p *process, f func()) {
 	}
 }
 
-// stopTimeout limits the wait for killed processes and the goroutines that serve their pipes.
+// stopTimeout limits how long to wait for killed processes and for the goroutines that serve their pipes.
 const stopTimeout = 5 * time.Second
 
-// stop kills all processes, waits for them, and returns how late messages were delivered.
+// stop kills all processes, waits for them to exit, and returns the delays with which messages were delivered.
 func (e *engine) stop() delays.Collection {
 	var late delays.Collection
-	for e.starting > 0 { // a process that starts after the kills would outlive the run
+	for e.starting > 0 { // Wait for pending restarts: a process that started after the kills would outlive the run.
 		(<-e.loop.events)()
 	}
 	for _, p := range e.processes {
@@ -306,7 +306,7 @@ func (e *engine) stop() delays.Collection {
 	return late
 }
 
-// join waits for a process and its goroutines. It discards the events that they still send, since the run is over.
+// join waits for a process and its goroutines to exit. It discards any events that they send, because the run is over.
 func (e *engine) join(p *process, deadline <-chan time.Time, late *delays.Collection) {
 	ended, result := p.ended, p.input.result
 	for ended != nil || result != nil {
@@ -323,7 +323,7 @@ func (e *engine) join(p *process, deadline <-chan time.Time, late *delays.Collec
 	}
 }
 
-// warnings reports late deliveries and lines that the console dropped.
+// warnings returns warnings about late deliveries and about lines that the console dropped.
 func (e *engine) warnings(delivery delays.Figures) []string {
 	var warnings []string
 	if delivery.Excessive() {

@@ -23,7 +23,7 @@ func withFaults(workload string, faults ...string) testbench.Options {
 	return o
 }
 
-// countFates counts what the nemesis did to nodes.
+// countFates counts the effects that the nemesis had on nodes, by kind.
 func countFates(h history.History) map[string]int {
 	count := map[string]int{}
 	for _, op := range h {
@@ -49,7 +49,7 @@ func TestKilledNodesRestartAndServeAgain(t *testing.T) {
 	if len(out.Results.Problems) != 0 {
 		t.Errorf("problems %+v", out.Results.Problems)
 	}
-	for process := range 6 { // workers of all nodes
+	for process := range 6 { // Check the workers of all nodes.
 		if !slices.ContainsFunc(out.History, func(op history.Op) bool {
 			return op.Type == history.OK && op.Process%6 == process && op.Time > out.Options.TimeLimit
 		}) {
@@ -61,7 +61,7 @@ func TestKilledNodesRestartAndServeAgain(t *testing.T) {
 func TestPausedNodesResumeWithTheirState(t *testing.T) {
 	t.Parallel()
 	options := withFaults("g-set", "pause")
-	// The last of these faults pauses no node, so that no client waits for one at the end.
+	// With these settings the last fault pauses no node, so no client is left waiting at the end.
 	options.TimeLimit, options.NemesisInterval, options.ClientTimeout, options.Recovery = 1300*time.Millisecond, 100*time.Millisecond, 5*time.Second, recovery
 	out := measure(t, options)
 	if count := countFates(out.History); count["paused"] < 3 || count["paused"] != count["resumed"] {
@@ -72,7 +72,7 @@ func TestPausedNodesResumeWithTheirState(t *testing.T) {
 	}
 }
 
-// Processes take different times in each run, and that must not change what a seed does to them.
+// Process timing varies between runs, but must not affect the operations and faults that a seed produces.
 func TestSeedRepeatsOperationsAndFaults(t *testing.T) {
 	t.Parallel()
 	var operations, faults [2][]string
@@ -89,7 +89,7 @@ func TestSeedRepeatsOperationsAndFaults(t *testing.T) {
 		}
 	}
 	for _, runs := range [][2][]string{operations, faults} {
-		n := min(len(runs[0]), len(runs[1]), 10) // later ones depend on how much happened in time
+		n := min(len(runs[0]), len(runs[1]), 10) // Later entries depend on how much fitted into the time limit.
 		if n < 5 || !slices.Equal(runs[0][:n], runs[1][:n]) {
 			t.Errorf("one run began with %q, the other with %q", runs[0][:n], runs[1][:n])
 		}
@@ -123,7 +123,8 @@ func TestAllIncarnationsAppendToOneLog(t *testing.T) {
 	t.Parallel()
 	options := withFaults("echo", "kill")
 	options.Args, options.Faults.Kill.Targets = []string{"child"}, []string{"all"}
-	options.TimeLimit, options.NemesisInterval = 5*time.Second, time.Second // each lives long enough to write
+	// Each incarnation must live long enough to write.
+	options.TimeLimit, options.NemesisInterval = 5*time.Second, time.Second
 	out := measure(t, options)
 	text, err := os.ReadFile(filepath.Join(out.Meta.Dir, stored.LogDir, "n0.log"))
 	if incarnations := strings.Count(string(text), "child "); err != nil || incarnations != 1+strings.Count(killsOf(out.History), `"n0":"started"`) {

@@ -8,20 +8,20 @@ import (
 	"eddy/testbench/delays"
 )
 
-// input writes messages to a node's stdin without blocking the loop. A goroutine writes some lines at once, and then
-// asks the loop for those that have come meanwhile. The loop owns all fields.
+// input writes messages to a node's stdin without blocking the loop. A goroutine writes a batch of lines, and then
+// asks the loop for the lines that have arrived in the meantime. The loop owns all fields.
 type input struct {
 	loop   *loop
 	lines  chan []timedLine
 	result chan delays.Collection
 
-	stalled func(waiting int, since time.Duration) // called once if the node does not read
+	stalled func(waiting int, since time.Duration) // called once if the node stops reading
 	dropped func()                                 // called for each line that is dropped
 
 	waiting      []timedLine
 	waitingBytes int
 	writing      bool
-	since        time.Duration // when the goroutine got its last lines
+	since        time.Duration // when the goroutine received its last batch
 	reported     bool          // stalled has been called
 	ended        bool
 }
@@ -32,11 +32,11 @@ type timedLine struct {
 }
 
 const (
-	// batchLinesMax limits the lines that are written at once.
+	// batchLinesMax is the maximum number of lines in a batch.
 	batchLinesMax = 64
-	// waitingBytesMax limits what waits for one node. Maelstrom has no limit.
+	// waitingBytesMax limits the number of bytes queued for one node. Maelstrom has no such limit.
 	waitingBytesMax = 256 << 20
-	// A node is stalled if it has read nothing for stallAfter although stallLines wait.
+	// A node is stalled if it has read nothing for stallAfter while more than stallLines lines are queued.
 	stallAfter = time.Second
 	stallLines = 1024
 )
@@ -66,7 +66,7 @@ func (in *input) put(line []byte, planned time.Duration) {
 	}
 }
 
-// next gives the goroutine, which is idle, the next lines.
+// next passes the next batch of lines to the writer goroutine, which must be idle.
 func (in *input) next() {
 	n := min(len(in.waiting), batchLinesMax)
 	if in.writing = n > 0; !in.writing || in.ended {
@@ -82,7 +82,7 @@ func (in *input) next() {
 	}
 }
 
-// end makes the goroutine finish and send its measurements to result. Lines that wait are dropped.
+// end makes the writer goroutine send its measurements to in.result and exit. Queued lines are dropped.
 func (in *input) end() {
 	if !in.ended {
 		in.ended = true
@@ -90,11 +90,12 @@ func (in *input) end() {
 	}
 }
 
-// writeTimeMax is the longest time that a write takes while the pipe has room. A longer write waited for the node.
+// writeTimeMax is the longest that a write takes when the pipe is not full. A longer write is assumed to have
+// blocked on the node.
 const writeTimeMax = 2 * time.Millisecond
 
-// write writes lines from the channel. It measures how late each line was written, not counting the time in which the
-// node kept the pipe full. After the node has ended, write discards lines.
+// write writes the batches that it receives from in.lines. It measures how late each line was written, excluding
+// the time during which the node kept the pipe full. After the node has exited, write discards all lines.
 func (in *input) write(to io.Writer) {
 	var late delays.Collection
 	var open time.Duration // when the pipe last became writable
@@ -105,7 +106,7 @@ func (in *input) write(to io.Writer) {
 		for _, l := range lines {
 			if !gone {
 				late.Add(began - max(l.planned, open))
-				_, _ = w.Write(l.line) // Flush returns the error, too
+				_, _ = w.Write(l.line) // Any error is also returned by Flush.
 			}
 		}
 		gone = w.Flush() != nil

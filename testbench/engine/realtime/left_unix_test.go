@@ -31,7 +31,7 @@ func TestNoProcessIsLeftBehind(t *testing.T) {
 	}
 }
 
-// awaitEnd waits until a process has ended. A zombie counts as ended.
+// awaitEnd waits until a process has exited. A zombie counts as having exited.
 func awaitEnd(t *testing.T, pid int) {
 	t.Helper()
 	for range 3000 {

@@ -12,7 +12,7 @@ import (
 	"eddy/workload/report"
 )
 
-// nodeLog takes what one incarnation of a node writes to its stderr. All incarnations append to one file.
+// nodeLog receives the stderr of one incarnation of a node. All incarnations append to the same file.
 type nodeLog struct {
 	file  *os.File
 	limit loggap.Limit
@@ -34,13 +34,13 @@ func isTraced(o *testbench.Options) bool {
 	})
 }
 
-// Write never fails: a node runs on when the disk is full.
+// Write never fails, so that a node keeps running when the disk is full.
 func (l *nodeLog) Write(text []byte) (int, error) {
 	_ = l.limit.Append(l.file, l.limit.Filter(text))
 	return l.last.Write(text)
 }
 
-// copy copies the stderr of a node. It calls show for each line, unless show is nil.
+// copy copies a node's stderr to the log. If show is not nil, it is called for each line.
 func (l *nodeLog) copy(from io.Reader, show func(line string)) {
 	defer l.file.Close()
 	defer func() { _ = l.limit.Append(l.file, l.limit.Rest()) }()
@@ -61,7 +61,7 @@ func (l *nodeLog) copy(from io.Reader, show func(line string)) {
 	}
 }
 
-// cutLogs returns a warning for each node whose log was cut.
+// cutLogs returns a warning for each node whose log was truncated.
 func (e *engine) cutLogs() (warnings []string) {
 	for _, id := range e.options.Nodes() {
 		all := loggap.Limit{BytesMax: e.options.StoreBytesMax}
@@ -71,7 +71,7 @@ func (e *engine) cutLogs() (warnings []string) {
 				if p.id == id {
 					all.Cut, all.TraceEnded = all.Cut+p.log.limit.Cut, all.TraceEnded || p.log.limit.TraceEnded
 				}
-			default: // it did not end in time
+			default: // The process did not exit in time.
 			}
 		}
 		warnings = append(warnings, all.Warnings(id)...)

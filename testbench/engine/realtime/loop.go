@@ -6,21 +6,21 @@ import (
 	"eddy/internal/eventqueue"
 )
 
-// loop is the event loop that owns the state of a run. On one goroutine it calls the callbacks of the run's clock when
-// they are due, and the functions that other goroutines send to events.
+// loop is the event loop that owns the state of a run. On a single goroutine, it runs the clock's callbacks when
+// they are due, and the functions that other goroutines send on the events channel.
 type loop struct {
 	start   time.Time
 	events  chan func()
 	due     eventqueue.Queue[func()]
 	calls   uint64
 	stopped bool
-	idle    time.Duration // the time spent waiting for something to do
+	idle    time.Duration // total time spent waiting for work
 }
 
-// eventsMax is the number of events that may wait for the loop. Further senders block.
+// eventsMax is the maximum number of events that can be queued for the loop. Further senders block.
 const eventsMax = 4096
 
-// turnMax is the number of callbacks that the loop runs before it turns to events, and the reverse.
+// turnMax is the maximum number of callbacks that the loop runs before it switches to events, and vice versa.
 const turnMax = 128
 
 func newLoop() *loop {
@@ -29,8 +29,8 @@ func newLoop() *loop {
 
 func (l *loop) Now() time.Duration { return time.Since(l.start) }
 
-// At runs f at time t. Callbacks of the same time run in the order of the calls. Only the loop's own goroutine may call
-// it.
+// At schedules f to run at time t. Callbacks with the same time run in the order in which they were scheduled. At
+// must be called only from the loop's goroutine.
 func (l *loop) At(t time.Duration, f func()) {
 	l.calls++
 	eventqueue.Push(&l.due, eventqueue.Event[func()]{At: t, Order: l.calls, Value: f})

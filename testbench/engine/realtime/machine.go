@@ -9,14 +9,14 @@ import (
 	"time"
 )
 
-// cpuSample holds CPU times in the kernel's ticks. They are zero on systems without /proc.
+// cpuSample holds CPU times in kernel clock ticks. They are zero on systems without /proc.
 type cpuSample struct {
 	all, idle int64 // the total and idle CPU time of the machine
 	bench     int64 // the CPU time of this process
 	nodes     int64 // the CPU time of the nodes' processes
 }
 
-// cpuSampleEvery is the time between two samples of an open-loop run.
+// cpuSampleEvery is the interval between CPU samples in an open-loop run.
 const cpuSampleEvery = 100 * time.Millisecond
 
 func (e *engine) sampleCPU() {
@@ -25,7 +25,7 @@ func (e *engine) sampleCPU() {
 	line, _, _ := strings.Cut(string(text), "\n")
 	for i, field := range strings.Fields(line) {
 		ticks, _ := strconv.ParseInt(field, 10, 64)
-		if i >= 1 && i <= 8 { // The further fields are included in these.
+		if i >= 1 && i <= 8 { // The remaining fields are already included in these.
 			s.all += ticks
 		}
 		if i == 4 || i == 5 {
@@ -40,7 +40,7 @@ func (e *engine) sampleCPU() {
 	e.cpu = append(e.cpu, s)
 }
 
-// ticksOf returns the user and system time of a process.
+// ticksOf returns the user and system CPU time of a process, in clock ticks.
 func ticksOf(pid string) int64 {
 	text, _ := os.ReadFile("/proc/" + pid + "/stat")
 	fields := strings.Fields(string(text[strings.LastIndexByte(string(text), ')')+1:]))
@@ -52,8 +52,9 @@ func ticksOf(pid string) int64 {
 	return user + system
 }
 
-// cpuShares returns the shares of the machine's CPU time that went to the test bench, the nodes and other processes. They
-// cover the main phase, which is taken to be the intervals in which the bench and the nodes worked most.
+// cpuShares returns the fractions of the machine's CPU time used by the test bench, the nodes and other processes.
+// They cover the main phase, which is approximated by the intervals in which the test bench and the nodes were
+// busiest.
 func (e *engine) cpuShares() (bench, nodes, others float64) {
 	var intervals []cpuSample
 	for i := 1; i < len(e.cpu); i++ {

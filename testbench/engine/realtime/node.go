@@ -8,14 +8,14 @@ import (
 	"eddy/testbench/cluster/network"
 )
 
-// node is a member of the cluster. The nemesis can kill its process and start another one, so a node has one process
-// for each incarnation. The loop owns it.
+// node is a member of the cluster. The nemesis can kill its process and start another, so a node has one process
+// for each incarnation. It is owned by the event loop.
 type node struct {
 	engine  *engine
 	id      string
 	bin     string
 	logPath string
-	process *process // the current one; between a kill and the restart, the killed one
+	process *process // the current process, or the killed one until the node restarts
 }
 
 var (
@@ -36,8 +36,8 @@ func (n *node) Kill() {
 	n.process.input.end()
 }
 
-// Start starts a new process for a node that was killed, and then calls started. The process appends to the node's log.
-// It waits until the killed one has ended, which may still hold a lock on the node's files.
+// Start starts a new process for a killed node, and then calls started. The new process appends to the node's log.
+// Start first waits for the killed process to exit, because that process may still hold a lock on the node's files.
 func (n *node) Start(started func(error)) {
 	e := n.engine
 	e.starting++
@@ -62,7 +62,7 @@ func (n *node) Start(started func(error)) {
 	}()
 }
 
-// start starts a process for the node, here or on another machine. Any goroutine may call it.
+// start starts a process for the node, locally or on another machine. It may be called from any goroutine.
 func (n *node) start() (*process, error) {
 	e := n.engine
 	p := &process{id: n.id, exited: make(chan struct{}), ended: make(chan struct{})}
@@ -83,7 +83,7 @@ func (n *node) start() (*process, error) {
 	return p, nil
 }
 
-// Pause sends SIGSTOP to the process and everything it has started. Messages to it wait in its pipe.
+// Pause sends SIGSTOP to the process and everything it has started. Messages to the node queue up in its pipe.
 func (n *node) Pause() {
 	n.process.paused = true
 	n.process.ifRunning(n.process.program.Pause)

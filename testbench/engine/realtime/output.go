@@ -8,13 +8,13 @@ import (
 	"eddy/testbench/cluster/network"
 )
 
-// LineBytesMax is the longest line that a node may print. No sensible message is as long; the limit keeps a node that
-// never ends its line from using up the memory.
+// LineBytesMax is the maximum length of a line that a node may print. No reasonable message comes close to it; the
+// limit keeps a node that never terminates its line from exhausting memory.
 const LineBytesMax = 256 << 20
 
-// readOutput passes on what a node prints, until its stdout ends. The last line may lack its line feed; a node that forgets
-// line feeds sends messages that never arrive, and the report shows why. After a line over the limit, readOutput discards
-// the rest, so that the node does not block.
+// readOutput forwards a node's output to the conductor until its stdout is closed. The last line does not need a
+// trailing newline. A node that omits newlines sends messages that never arrive, so readOutput reports unterminated
+// lines. After a line that exceeds the limit, it discards all further output, so that the node does not block.
 func (e *engine) readOutput(p *process) {
 	from, printed, buffer := p.program.Stdout(), network.Output{LineMax: LineBytesMax}, make([]byte, 64<<10)
 	for waiting := 0; ; {
@@ -45,5 +45,5 @@ func (e *engine) readOutput(p *process) {
 	}
 }
 
-// tooLongShown is how many bytes of a line over the limit are shown.
+// tooLongShown is the number of bytes of an overlong line that a report shows.
 const tooLongShown = 300

@@ -10,7 +10,8 @@ import (
 	"time"
 )
 
-// Lines for a node that does not read wait in order, and put does not block. The stall is reported once.
+// Lines for a node that does not read its input are queued in order, and put does not block. The stall is reported
+// once.
 func TestUnreadInputDoesNotBlockTheLoop(t *testing.T) {
 	t.Parallel()
 	from, to := io.Pipe()
@@ -27,7 +28,7 @@ func TestUnreadInputDoesNotBlockTheLoop(t *testing.T) {
 		}
 	}
 	go read(t, from, lines, l)
-	l.run() // until the reader has seen the last line
+	l.run() // This returns when the reader has seen the last line.
 	in.end()
 	<-in.result
 	if stalls != 1 {

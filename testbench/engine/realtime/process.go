@@ -17,19 +17,19 @@ import (
 	"eddy/internal/setting"
 )
 
-// Process is a running program, on this machine or another, with the test bench's ends of its pipes. Several goroutines
-// may call its methods at the same time. All methods but Wait return at once.
+// Process is a program running on this or another machine, together with the test bench's ends of its pipes. It is
+// safe for concurrent use. All methods except Wait return immediately.
 type Process interface {
 	Stdin() io.WriteCloser
 	Stdout() io.ReadCloser
 	Stderr() io.ReadCloser
-	Wait() (status string, lost error) // how it ended; lost says why if that is unknown
+	Wait() (status string, lost error) // returns the exit status, or an error if the process was lost
 	Kill()
 	Pause()
 	Resume()
-	PeakBytes() int64   // peak memory; only while the process runs
-	CPU() time.Duration // processor time; only after the process has ended
-	Release()           // frees its resources; it may be called several times
+	PeakBytes() int64   // peak memory; valid only while the process is running
+	CPU() time.Duration // CPU time; valid only after the process has exited
+	Release()           // frees the process's resources; may be called more than once
 }
 
 // process is one incarnation of a node: a running program and the goroutines that serve its pipes.
@@ -38,17 +38,18 @@ type process struct {
 	id      string
 	log     *nodeLog
 	input   *input
-	exited  chan struct{} // closed when the process has ended
-	ended   chan struct{} // closed when its output has been read as well
+	exited  chan struct{} // closed when the process has exited
+	ended   chan struct{} // closed when all of its output has also been read
 
-	// The loop owns these.
-	killed bool // by the nemesis: later output is ignored
+	// The following fields are owned by the event loop.
+	killed bool // the nemesis has killed the process, so further output is ignored
 	paused bool
 }
 
 // startLocal starts a program on this machine.
 func (e *engine) startLocal(bin string) (Process, error) {
-	command := exec.Command(bin, e.options.Args...) // in the current directory, so that relative paths among the arguments work
+	// The program runs in the current directory, so that relative paths in its arguments work.
+	command := exec.Command(bin, e.options.Args...)
 	if env := e.options.NodeEnv(e.dir); len(env) > 0 {
 		command.Env = append(os.Environ(), env...)
 	}
@@ -59,7 +60,7 @@ func (e *engine) startLocal(bin string) (Process, error) {
 	return p, nil
 }
 
-// startError explains why a program did not start, and what to do.
+// startError returns an error that explains why a program did not start and how to fix the problem.
 func startError(bin string, err error) error {
 	switch {
 	case errors.Is(err, syscall.ENOEXEC):
@@ -70,7 +71,7 @@ func startError(bin string, err error) error {
 	return err
 }
 
-// ifRunning calls f if the process has not ended. After that, another process may have its process ID.
+// ifRunning calls f unless the process has exited, in which case its process ID may have been reused.
 func (p *process) ifRunning(f func()) {
 	select {
 	case <-p.exited:
@@ -81,14 +82,15 @@ func (p *process) ifRunning(f func()) {
 
 func (p *process) kill() { p.ifRunning(p.program.Kill) }
 
-// peakBytes returns the peak memory of the process, or 0 if it has ended.
+// peakBytes returns the peak memory of the process, or 0 if it has exited.
 func (p *process) peakBytes() (peak int64) {
 	p.ifRunning(func() { peak = p.program.PeakBytes() })
 	return peak
 }
 
-// FindProgram returns the absolute path of a node's program. If bin has no directory and is not a file in the current
-// directory, FindProgram searches the PATH. It builds a directory with a Go package.
+// FindProgram returns the absolute path of a node's program. If bin is a bare name that is not a file in the
+// current directory, FindProgram searches the PATH. If bin is a directory that contains a Go package, FindProgram
+// builds it.
 func FindProgram(bin string) (string, error) {
 	if bin == "" {
 		return "", setting.Errorf("{bin}: expected the path of a program that runs a node")
@@ -118,10 +120,10 @@ func FindProgram(bin string) (string, error) {
 	return filepath.Abs(bin)
 }
 
-// interpreters are those of scripts that students write, by the end of their names.
+// interpreters maps the file extensions of common scripting languages to their interpreters.
 var interpreters = map[string]string{".py": "python3", ".js": "node", ".mjs": "node", ".rb": "ruby"}
 
-// build builds a directory, and returns the path of the program.
+// build builds the Go package in dir and returns the path of the executable.
 func build(dir string) (string, error) {
 	sources, _ := filepath.Glob(filepath.Join(dir, "*.go"))
 	if _, err := exec.LookPath("go"); err != nil || len(sources) == 0 {

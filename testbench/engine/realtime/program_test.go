@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// The test binary is also the node of these tests, if its name is node: a broadcast by flooding. Without an argument it
-// is correct; the argument selects a bug. It uses no library, like the nodes of many users.
+// When the test binary is run under the name node, it acts as the node for these tests, and implements broadcast by
+// flooding. It is correct unless an argument selects a bug. Like many users' nodes, it uses no library.
 
 type programMessage struct {
 	Src  string         `json:"src"`
@@ -51,7 +51,7 @@ func runProgram() {
 	}
 }
 
-// begin runs the bugs that appear before the node reads its first message.
+// begin triggers the bugs that occur before the node reads its first message.
 func (n *program) begin() {
 	switch n.mode {
 	case "exit-at-once":
@@ -65,7 +65,7 @@ func (n *program) begin() {
 				fmt.Fprintln(os.Stderr, i, strings.Repeat("x", 200))
 			}
 		}()
-	case "child": // it inherits the node's stdout and would outlive the node
+	case "child": // The child inherits the node's stdout and would outlive the node.
 		sleep := exec.Command("sleep", "1000")
 		sleep.Stdout = os.Stdout
 		if err := sleep.Start(); err != nil {
@@ -134,7 +134,7 @@ func (n *program) take(from string, values ...any) {
 	}
 }
 
-// misbehave runs the selected bug. It returns true if the message needs no further handling.
+// misbehave triggers the selected bug. It returns true if the message needs no further handling.
 func (n *program) misbehave(m programMessage) bool {
 	first := len(n.ids) > 0 && n.id == n.ids[0]
 	kind, _ := m.Body["type"].(string)

@@ -25,7 +25,7 @@ func TestMain(m *testing.M) {
 		return
 	}
 	flag.Parse()
-	if err := flag.Set("test.parallel", "16"); err != nil { // most tests wait for nodes and hardly use the processor
+	if err := flag.Set("test.parallel", "16"); err != nil { // Most tests wait for nodes and use little CPU.
 		panic(err)
 	}
 	os.Exit(withNode(m.Run))
@@ -48,7 +48,7 @@ func withNode(run func() int) int {
 	return run()
 }
 
-// recovery is long enough for every value to reach all nodes on a busy machine, for they never send one again.
+// recovery is long enough for every value to reach all nodes on a busy machine, since the nodes never retransmit.
 const recovery = 3 * time.Second
 
 // quick returns options for a run of less than a second. mode selects what the test node does wrong.
@@ -171,7 +171,7 @@ func TestProblemsOfNodesAreExplained(t *testing.T) {
 		t.Run(c.mode, func(t *testing.T) {
 			t.Parallel()
 			o := quick(c.mode)
-			o.ClientTimeout = 2 * time.Second // a busy machine needs a while for the setup
+			o.ClientTimeout = 2 * time.Second // Setup can be slow on a busy machine.
 			out := measure(t, o)
 			if out.Results.Valid != checker.Invalid || out.ExitStatus() != 1 {
 				t.Errorf("verdict %v, exit status %d", out.Results.Valid, out.ExitStatus())
@@ -234,13 +234,14 @@ func TestStderrAndMessagesAreShownOnRequest(t *testing.T) {
 		t.Fatal(out.Err)
 	}
 	for _, want := range []string{"\nn1: child ", `send {"id":0,"src":"c0","dest":"n0","body":{"type":"init",`, `recv {"id":`} {
-		if !strings.Contains("\n"+seen.String(), want) { // the first line may be a node's
+		if !strings.Contains("\n"+seen.String(), want) { // The first line may come from a node.
 			t.Errorf("%q is not shown", want)
 		}
 	}
 }
 
-// Not parallel: a program cannot be run while a process that another test starts has inherited the open file.
+// This test is not parallel, because a program cannot be executed while a process started by another test holds an
+// inherited descriptor for its file.
 func TestProgramThatCannotRunIsExplained(t *testing.T) {
 	dir := t.TempDir()
 	file := func(name, text string, mode os.FileMode) string {
@@ -270,7 +271,7 @@ func TestProgramThatCannotRunIsExplained(t *testing.T) {
 	}
 }
 
-// Most people who write Go name the directory, as they do for the simulator.
+// Most Go users pass the package's directory, as they do for the simulator.
 func TestAGoPackageIsBuilt(t *testing.T) {
 	dir := t.TempDir()
 	write := func(main string) {

@@ -11,10 +11,10 @@ import (
 	"eddy/testbench"
 )
 
-// Interrupts returns a channel for [Config.Interrupts] that receives SIGINT (Ctrl-C), SIGTERM and SIGHUP (the terminal
-// closed), and a function that restores their default behaviour. Under nohup, SIGHUP stays ignored. A run receives from
-// the channel between its steps. If the first signal is still in the channel when the second arrives, a step hangs, and
-// Interrupts ends the program.
+// Interrupts returns a channel for [Config.Interrupts] that receives SIGINT (Ctrl-C), SIGTERM and SIGHUP (terminal
+// closed), and a function that restores the default behaviour of these signals. Under nohup, SIGHUP remains
+// ignored. A run receives from the channel between steps, so if the first signal is still pending when the second
+// arrives, a step is stuck. In that case Interrupts terminates the program.
 func Interrupts() (signals <-chan os.Signal, release func()) {
 	raw, c, over := make(chan os.Signal, 2), make(chan os.Signal, 1), make(chan struct{})
 	signal.Notify(raw, os.Interrupt, syscall.SIGTERM)
@@ -29,15 +29,15 @@ func Interrupts() (signals <-chan os.Signal, release func()) {
 	return c, func() { signal.Stop(raw); close(over) }
 }
 
-// sameSignal is the time in which a second signal is the first one again: timeout(1) sends it to its command, and then to
-// the whole group.
+// sameSignal is the interval within which a repeated signal is treated as a duplicate. timeout(1) sends its signal
+// first to its command and then to the whole process group.
 const sameSignal = 100 * time.Millisecond
 
 // stepTimeout is how long a step may last after the second interrupt.
 const stepTimeout = time.Second
 
-// forward forwards signals until over is closed, and drops those that repeat the last one within the time same. If the
-// receiver does not take them, forward calls hung.
+// forward forwards signals until over is closed. It drops a signal that repeats the previous one within the
+// interval given by same. If the receiver does not accept a signal within stepTimeout, forward calls hung.
 func forward(from <-chan os.Signal, to chan<- os.Signal, over <-chan struct{}, same time.Duration, hung func()) {
 	var last os.Signal
 	var at time.Time
@@ -67,8 +67,8 @@ func forward(from <-chan os.Signal, to chan<- os.Signal, over <-chan struct{}, s
 	}
 }
 
-// watch handles interrupts: the first stops the run, the second kills the nodes and ends the program. It stays active
-// after the run, while the history is checked.
+// watch handles interrupts: the first stops the run, and the second kills the nodes and terminates the program. It
+// remains active after the run, while the history is being checked.
 type watch struct {
 	quit    chan struct{}
 	started chan *process
@@ -83,7 +83,7 @@ func (w *watch) add(p *process) {
 	}
 }
 
-// watchInterrupts starts a watch, which calls first on its own goroutine.
+// watchInterrupts starts a watch. On the first interrupt, the watch calls first from its own goroutine.
 func watchInterrupts(config Config, processes []*process, first func()) *watch {
 	w := &watch{quit: make(chan struct{}), started: make(chan *process, 1024)}
 	processes = slices.Clone(processes)

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// A step that hangs does not receive interrupts.
+// A step that hangs never receives from the interrupt channel.
 func TestSecondInterruptDetectsAStepThatHangs(t *testing.T) {
 	t.Parallel()
 	from, to, over, hung := make(chan os.Signal), make(chan os.Signal, 1), make(chan struct{}), make(chan struct{})

@@ -13,7 +13,7 @@ func TestCtrlCTerminationAndAClosedTerminalEndARunAlike(t *testing.T) {
 	defer release()
 	for _, s := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP} {
 		if signal.Ignored(s) {
-			t.Skipf("%v is ignored here", s) // under nohup
+			t.Skipf("%v is ignored here", s) // This happens under nohup.
 		}
 		if err := syscall.Kill(syscall.Getpid(), s); err != nil {
 			t.Fatal(err)
