@@ -14,17 +14,17 @@ import (
 	"eddy/workload/report"
 )
 
-// Actors are nodes made of actors, with a simulated disk each.
+// Actors describes nodes that are built from actors. Each node has its own simulated disk.
 type Actors struct {
 	Service   node.Service
 	LineMax   int               // see [node.Options]
 	LogLevel  zapcore.Level     // the log level for [Simulation.Watched]
-	Trace     node.TraceOptions // what is recorded in Logs
+	Trace     node.TraceOptions // selects what is traced to Logs
 	Overrides []string          // see [node.Options.Actors]
-	Logs      *Logs             // nil for nowhere
+	Logs      *Logs             // destination for logs; nil discards them
 }
 
-// Config returns the configuration of one run. Each run needs its own.
+// Config returns the configuration for one run. Each run needs its own.
 func (a Actors) Config(meta report.Meta) Config {
 	reader := &node.Reader{}
 	disks := make(map[string]*actorDisk)
@@ -57,7 +57,7 @@ func (d *actorDisk) Killed(rng *rand.Rand)   { d.files.Kill(rng) }
 func (d *actorDisk) Files() *crashmodel.Disk { return d.files.Files() }
 func (d *actorDisk) Unsynced() bool          { return d.files.Unsynced() }
 
-// BreakDisk makes the disk fail, and reports whether the node uses one.
+// BreakDisk injects a disk fault and reports whether it did so. It returns false if the node does not use its disk.
 func (d *actorDisk) BreakDisk(harm string, slowdown int) bool {
 	if !d.files.Used() {
 		return false

@@ -12,8 +12,8 @@ import (
 	"eddy/workload/checker"
 )
 
-// Convergence is a recorder that measures how long values take from the first node to the last one, by the messages
-// that nodes receive.
+// Convergence is a recorder that measures how long values take to spread from the first node to the last, based on
+// the messages that the nodes receive.
 type Convergence struct {
 	testbench.Recorder
 	fields []string
@@ -21,14 +21,14 @@ type Convergence struct {
 	spread map[string]*spread
 }
 
-// spread is how a value has reached nodes.
+// spread records which nodes a value has reached, and when it reached the first and the last of them.
 type spread struct {
 	first, last time.Duration
 	nodes       map[string]bool
 }
 
-// Converging returns a recorder for a workload whose messages have values, but whose results do not tell how long these
-// take. For other workloads it returns nil.
+// Converging returns a Convergence recorder for a workload whose messages carry values, but whose checker does not
+// report how long they take to spread. For other workloads it returns nil.
 func Converging(w *workload.Workload, nodes int) *Convergence {
 	if len(w.Values) == 0 {
 		return nil
@@ -41,7 +41,7 @@ func Converging(w *workload.Workload, nodes int) *Convergence {
 	return &Convergence{Recorder: testbench.Discard{}, fields: w.Values, nodes: nodes, spread: make(map[string]*spread)}
 }
 
-// Received notes the values that a node receives.
+// Received records the values in a message that a node has received.
 func (c *Convergence) Received(at time.Duration, m *network.Message) {
 	if wire.IsClient(m.Dest) {
 		return
@@ -75,7 +75,7 @@ func (c *Convergence) add(at time.Duration, node, value string) {
 	}
 }
 
-// Latencies returns the quantiles over the values that reached every node, or nil if none did.
+// Latencies returns the quantiles of the spreading times of the values that reached every node, or nil if none did.
 func (c *Convergence) Latencies() *checker.Quantiles {
 	var all []int64
 	for _, s := range c.spread {

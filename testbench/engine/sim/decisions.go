@@ -9,17 +9,21 @@ import (
 	"eddy/testbench/cluster/action"
 )
 
-// decisionsMax is the most decisions that a report lists. A run with more is better described by its seed.
+// decisionsMax is the maximum number of decisions that a report lists. A run with more is better described by its seed.
 const decisionsMax = 20
 
-// independentTriesMax is how many seeds independent tries.
+// independentTriesMax is the number of seeds that the function independent tries.
 const independentTriesMax = 40
 
-// Decide looks for the decisions that make a run fail. It returns a run with these as its actions and no other faults.
-// It calls fails at most triesMax times, and config before each run of its own, because nodes of one run must not find
-// the disks of another. A run with independent random streams is transcribed as it is. For any other run, Decide
-// transcribes the faults of nodes and links, and looks for a seed with which the run still fails. found is false if
-// there is no such run, or if it has too many decisions.
+// Decide searches for the decisions, such as faults and message losses, that make a run fail. It returns options
+// that have these decisions as explicit actions and no other faults. found is false if there is no such run, or if
+// it has too many decisions.
+//
+// A run with independent random streams is transcribed directly. For any other run, Decide transcribes the node and
+// link faults, and searches for a seed with which the run still fails.
+//
+// Decide calls fails at most triesMax times. It calls config before each run that it executes itself, so that runs
+// do not share disks.
 func Decide(o testbench.Options, config func() Config, triesMax int, fails func(testbench.Options) bool) (decided testbench.Options, found bool) {
 	tries := 0
 	asked := limited(triesMax, &tries, fails)
@@ -44,12 +48,12 @@ func Decide(o testbench.Options, config func() Config, triesMax int, fails func(
 	ended := decided
 	ended.Actions = slices.DeleteFunc(slices.Clone(decided.Actions), func(d action.Action) bool { return d.At > decided.TimeLimit })
 	if len(ended.Actions) < len(decided.Actions) && fails(ended) {
-		decided = ended // the end of the run repairs these faults anyway
+		decided = ended // The end of the run repairs these faults anyway.
 	}
 	return decided, true
 }
 
-// independent looks for a failing run with independent random streams and the same faults of nodes and links.
+// independent searches for a failing run that has independent random streams and the same node and link faults as o.
 func independent(o testbench.Options, config Config, fails func(testbench.Options) bool) (apart testbench.Options, found bool) {
 	out := Run(o, config)
 	var faults testbench.Transcript
@@ -60,7 +64,8 @@ func independent(o testbench.Options, config Config, fails func(testbench.Option
 	apart = bare.WithActions(groups)
 	apart.Nemesis, apart.NemesisInterval, apart.Faults = testbench.FaultsOfMessages(o.Nemesis), o.NemesisInterval, o.Faults
 	apart.Loss, apart.Preempt, apart.IndependentStreams = o.Loss, o.Preempt, true
-	if o.Stalls == stalls.On { // This seed has no stalls, or its streams would be independent. Another seed must not add any.
+	// This seed has no stalls, or its streams would already be independent. Other seeds must not add any.
+	if o.Stalls == stalls.On {
 		apart.Stalls = stalls.Off
 	}
 	for i := range uint64(independentTriesMax) {
@@ -71,9 +76,9 @@ func independent(o testbench.Options, config Config, fails func(testbench.Option
 	return o, false
 }
 
-// shrinkDecisions looks for fewer and smaller decisions with which a run still fails: by delta debugging (Zeller,
-// Hildebrandt: Simplifying and isolating failure-inducing input, 2002), then fewer nodes and links in each fault,
-// shorter faults, and rounder times.
+// shrinkDecisions searches for fewer and smaller decisions with which a run still fails. It first applies delta
+// debugging (Zeller, Hildebrandt: Simplifying and isolating failure-inducing input, 2002), and then tries fewer
+// nodes and links in each fault, shorter faults, and rounder times.
 func shrinkDecisions(bare testbench.Options, groups [][]action.Action, fails func(testbench.Options) bool) [][]action.Action {
 	ask := func(some [][]action.Action) bool { return fails(bare.WithActions(some)) }
 	groups = minimal(fewerKinds(groups, ask), ask)
@@ -94,7 +99,8 @@ func shrinkDecisions(bare testbench.Options, groups [][]action.Action, fails fun
 	return minimal(groups, ask)
 }
 
-// fewerKinds removes all decisions of a kind at once, if the run still fails.
+// fewerKinds tries removing all decisions of each kind together, and keeps each removal after which the run still
+// fails.
 func fewerKinds(groups [][]action.Action, fails func([][]action.Action) bool) [][]action.Action {
 	for _, kind := range []string{action.DoLate, action.DoTwice, action.DoLose, action.DoSkew, action.DoPause, action.DoDeafen, action.DoCut, action.DoDisk, action.DoKill} {
 		rest := slices.DeleteFunc(slices.Clone(groups), func(g []action.Action) bool { return g[0].Do == kind })
@@ -105,12 +111,12 @@ func fewerKinds(groups [][]action.Action, fails func([][]action.Action) bool) []
 	return groups
 }
 
-// minimal removes elements as long as the rest still fails.
+// minimal removes elements from all for as long as the remainder still fails, and returns the remainder.
 func minimal[T any](all []T, fails func([]T) bool) []T {
 	if len(all) > 0 && fails(nil) {
 		return nil
 	}
-	for parts := 2; len(all) >= 2; { // as halves, quarters and so on
+	for parts := 2; len(all) >= 2; { // Try removing halves, then quarters, and so on.
 		size := (len(all) + parts - 1) / parts
 		smaller := false
 		for begin := 0; begin < len(all); begin += size {
@@ -165,10 +171,10 @@ func fewerTargets(g []action.Action) (all [][]action.Action) {
 	return all
 }
 
-// spanMin is the shortest duration of a fault that is tried.
+// spanMin is the shortest fault duration that shrinking tries.
 const spanMin = 10 * time.Millisecond
 
-// sooner returns variants of a fault that end sooner, or of a late message with less delay.
+// sooner returns variants of g in which a fault ends sooner, or a late message is delayed less.
 func sooner(g []action.Action) (all [][]action.Action) {
 	if d := g[0]; len(g) == 1 && d.Do == action.DoLate && d.For > spanMin {
 		d.For = (d.For / 2).Truncate(time.Millisecond)
@@ -187,7 +193,7 @@ func sooner(g []action.Action) (all [][]action.Action) {
 	return all
 }
 
-// rounder returns variants of a group at rounder times.
+// rounder returns variants of g with its times rounded down, coarsest first.
 func rounder(g []action.Action) (all [][]action.Action) {
 	for _, to := range []time.Duration{100 * time.Millisecond, spanMin, time.Millisecond} {
 		next := slices.Clone(g)

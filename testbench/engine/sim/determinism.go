@@ -9,9 +9,9 @@ import (
 	"eddy/workload/checker"
 )
 
-// Recheck makes a run again and compares it with an earlier one, whose [testbench.Run.Digest] is given. It returns the
-// description of [Nondeterminism] if they differ, and otherwise the empty string. The function config must return a new
-// configuration of the run each time.
+// Recheck repeats a run and compares the result with digest, the [testbench.Run.Digest] of an earlier run. If they
+// differ, it returns the description from [Nondeterminism]; otherwise it returns "". The function config must
+// return a new configuration on each call.
 func Recheck(digest uint64, o testbench.Options, config func() Config) string {
 	if again := Run(o, config()); !Differs(digest, &again) {
 		return ""
@@ -19,14 +19,14 @@ func Recheck(digest uint64, o testbench.Options, config func() Config) string {
 	return Nondeterminism(o, config)
 }
 
-// Differs reports whether a repeated run differs from the one with the given digest. Runs that did not reach their end
-// have no digest, and differ from none.
+// Differs reports whether a repeated run differs from the one with the given digest. It returns false if either run
+// did not finish, because such runs have no digest.
 func Differs(digest uint64, again *testbench.Outcome) bool {
 	return digest != 0 && again.Run.Digest != 0 && again.Run.Digest != digest
 }
 
-// Nondeterminism describes, in sentences, a run that is known to give different results with the same seed. For nodes
-// that are made of actors, it repeats the run a few times to find the first step that differs.
+// Nondeterminism returns an explanation for a run that is known to give different results with the same seed. For
+// nodes that are built from actors, it repeats the run a few times to find the first step that differs.
 func Nondeterminism(o testbench.Options, config func() Config) string {
 	text := fmt.Sprintf("seed %d gave two different runs.", o.Seed)
 	if !config().Actors {
@@ -40,7 +40,7 @@ func Nondeterminism(o testbench.Options, config func() Config) string {
 		"Context.Rand, a goroutine, and a package-level variable."
 }
 
-// Limits on the search for the first difference.
+// These constants limit the search for the first step that differs.
 const (
 	repeatsToLocate = 4
 	stepsToLocate   = 4_000_000

@@ -11,10 +11,10 @@ import (
 	"eddy/testbench"
 )
 
-// modelled is a [Disk] that follows a crash model. All of Eddy's own disks do.
+// modelled is a [Disk] that is backed by a crash model, as all of Eddy's own disks are.
 type modelled interface{ Files() *crashmodel.Disk }
 
-// filesOf returns the files of a node, or nil if its disk is not modelled.
+// filesOf returns the files of a node, or nil if the node has no disk with a crash model.
 func (c *Config) filesOf(node string) *crashmodel.Disk {
 	if c.Disk == nil {
 		return nil
@@ -30,7 +30,8 @@ func (n *host) files() *crashmodel.Disk { return n.run.config.filesOf(n.id) }
 // Syncs reports whether the node has ever synced a file.
 func (n *host) Syncs() bool { return n.files() != nil && n.files().Syncs() }
 
-// DuringSync calls do once: in the middle of the node's next sync but skip, or after the timeout.
+// DuringSync calls do exactly once: in the middle of a sync, after letting skip syncs pass, or when the timeout
+// expires if that is sooner.
 func (n *host) DuringSync(skip int, timeout time.Duration, do func()) {
 	files, simulator, waiting := n.files(), n.run.simulator, true
 	stop := func() { waiting, files.OnSync = false, nil }
@@ -48,7 +49,7 @@ func (n *host) DuringSync(skip int, timeout time.Duration, do func()) {
 	})
 }
 
-// notePowerCut records what the node's files have just lost.
+// notePowerCut records what the node's files lost in the power cut that has just occurred.
 func (n *host) notePowerCut() {
 	files := n.files()
 	if files == nil || len(files.Lost) == 0 && !files.Used() {
@@ -62,13 +63,13 @@ func (n *host) notePowerCut() {
 	n.run.powerCuts = append(n.run.powerCuts, cut)
 }
 
-// Names in the directory of a stored run that has failed.
+// These are the names of additional entries in the directory of a failed run.
 const (
 	disksDir      = "disks"          // holds a directory for each node
 	powerCutsFile = "power-cuts.txt" // lists all losses
 )
 
-// keepDisks stores the nodes' files as they were at the end of a failed run, and what each power cut has lost.
+// keepDisks saves the nodes' files as they were at the end of a failed run, and a list of the losses in each power cut.
 func keepDisks(out *testbench.Outcome, config *Config) {
 	if out.ExitStatus() == 0 || out.Interrupted {
 		return

@@ -15,11 +15,12 @@ import (
 	"eddy/workload/history"
 )
 
-// CouldNotRun is the [Failure] of a run that could not be made, for example because a node did not answer init. Smaller
-// runs of the same nodes fail like it, so there is nothing to shrink.
+// CouldNotRun is the [Failure] of a run that could not be executed, for example because a node did not reply to
+// init. Smaller runs of the same nodes fail in the same way, so there is nothing to shrink.
 const CouldNotRun = "could not run"
 
-// TooMuchWork is the [Failure] of a run that was stopped, and had not failed in another way; see [testbench.Storm].
+// TooMuchWork is the [Failure] of a run that was stopped for doing too much work and had not failed in any other
+// way; see [testbench.Storm].
 const TooMuchWork = "the nodes did too much work"
 
 // Failure describes in a few words the most serious problem of a run. It is empty for a valid run. Runs with the same
@@ -53,8 +54,9 @@ func Failure(o *testbench.Outcome) string {
 	return "nothing to judge"
 }
 
-// Origin tells failures of one [Failure] apart, so that shrinking keeps to the one it began with: by the crash of a
-// node before it, and by whether a sum is too high or too low.
+// Origin distinguishes between failures that have the same [Failure] description, so that shrinking stays with the
+// failure that it started from. The result is based on the reason for any node crash, and on whether a wrong sum is
+// too high or too low.
 func Origin(o *testbench.Outcome) string {
 	origin := ""
 	for _, p := range o.Results.Problems {
@@ -62,7 +64,7 @@ func Origin(o *testbench.Outcome) string {
 			what, where, _ := strings.Cut(crash.Reason(p.Stderr), ", at ")
 			origin = strings.Map(func(r rune) rune {
 				if r >= '0' && r <= '9' {
-					return -1 // a value has many lengths
+					return -1 // Drop digits, because the values in the message vary between runs.
 				}
 				return r
 			}, what) + where
@@ -75,9 +77,9 @@ func Origin(o *testbench.Outcome) string {
 	return origin
 }
 
-// Vacuous reports whether a run proved nothing: no check failed, but no operation of some kind succeeded, or the
-// successful ones are not enough for a verdict. This happens in short runs whose nodes are down or paused most of the
-// time, in ordered runs, which have few operations, and in other runs with too few.
+// Vacuous reports whether a run proved nothing: no check failed, but some kind of operation never succeeded, or too
+// few operations succeeded for a verdict. This happens in short runs whose nodes are down or paused most of the
+// time, and in runs that have few operations, such as ordered runs.
 func Vacuous(o *testbench.Outcome) bool {
 	r := o.Results
 	return o.Err == nil && !o.Interrupted && !r.Stopped && r.Valid != checker.Valid &&
@@ -86,12 +88,12 @@ func Vacuous(o *testbench.Outcome) bool {
 		r.Availability.Valid != checker.Invalid && len(r.Problems) == 0
 }
 
-// fewMax is how many operations of a kind are too few for a verdict. Of 50 compare-and-sets of random values that
-// lin-kv makes, all fail once in 100,000 runs.
+// fewMax is the largest number of operations of one kind that is still considered too few for a verdict. In lin-kv,
+// 50 compare-and-set operations with random values all fail in only one run in 100,000.
 const fewMax = 50
 
-// tooFew reports whether the run has no verdict, or an operation never succeeded, only because there were few
-// operations.
+// tooFew reports whether a small number of operations is the only reason why the run has no verdict or why some
+// kind of operation never succeeded.
 func tooFew(r *checker.Results) bool {
 	w, knows := r.Workload.(interface{ TooFew() bool })
 	if !knows || !w.TooFew() || r.Unjudged != "" {
@@ -114,8 +116,8 @@ func stuck(r *checker.Results) string {
 	return "an operation never succeeded"
 }
 
-// LastMoment returns the time of the last operation or fault before the final reads. Final reads show what is lost, but
-// cannot cause it.
+// LastMoment returns the time of the last operation or fault before the final reads. Final reads can reveal data
+// loss, but cannot cause it.
 func LastMoment(h history.History) time.Duration {
 	var last time.Duration
 	for _, op := range h {
@@ -126,8 +128,8 @@ func LastMoment(h history.History) time.Duration {
 	return last
 }
 
-// finalReads returns the index of the first final read. If the workload marks none as final, these are the reads after
-// the last operation of another kind.
+// finalReads returns the index of the first final read. If the workload marks no operation as final, the final
+// reads are taken to be the reads that follow the last operation of any other kind.
 func finalReads(h history.History) int {
 	if first := slices.IndexFunc(h, func(op history.Op) bool { return op.Final }); first >= 0 {
 		return first
@@ -139,8 +141,8 @@ func finalReads(h history.History) int {
 	return end
 }
 
-// misses reports whether a value is missing from the last read of any client. A checker's verdict is not enough: it may
-// depend on which node is read last.
+// misses reports whether value is missing from the last read of any client. The checker's verdict is not sufficient
+// for this, because it may depend on which node is read last.
 func misses(h history.History, value json.RawMessage) bool {
 	missing := make(map[int]bool)
 	for _, op := range h[finalReads(h):] {
@@ -152,9 +154,9 @@ func misses(h history.History, value json.RawMessage) bool {
 	return slices.Contains(slices.Collect(maps.Values(missing)), true)
 }
 
-// SameFailure returns a function that reports whether an outcome fails like the first, and a description of the
-// failure. If the first run lost a value, the same value must be missing at the end. Otherwise [Failure] must be the
-// same.
+// SameFailure returns a function that reports whether an outcome fails in the same way as first, and a description
+// of that failure. If first lost a value, the same value must be missing at the end. Otherwise both outcomes must
+// have the same [Failure].
 func SameFailure(first *testbench.Outcome) (same func(*testbench.Outcome) bool, said string) {
 	failure := Failure(first)
 	w := first.Results.FirstLost()

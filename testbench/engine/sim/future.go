@@ -14,27 +14,28 @@ import (
 	"eddy/workload/history"
 )
 
-// Futures makes futures of a failed run. Up to a time they are the same run; then they continue with other random
-// numbers. It makes no run whose result it knows, and ends one as soon as its failure is certain.
+// Futures explores alternative continuations, or futures, of a failed run. A future is identical to the original
+// run up to a given time, and then continues with different random numbers. Futures skips runs whose results it
+// already knows, and stops a run as soon as it is certain to fail.
 type Futures struct {
 	options testbench.Options
 	config  func() Config
 	same    func(*testbench.Outcome) bool
-	events  []time.Duration // when something happens in the run; between two of them all futures are the same
-	known   map[future]bool // whether they fail
+	events  []time.Duration // times of the run's events; all branch points between two events give the same futures
+	known   map[future]bool // whether each future that has been run failed
 
-	lasting  *workload.Workload // nil if only a whole run tells whether it fails
-	provenAt time.Duration      // when the failed run had failed for certain
+	lasting  *workload.Workload // the workload, if a prefix of the history can prove the failure; otherwise nil
+	provenAt time.Duration      // when the original run's failure became certain
 }
 
-// future is the nth future from an event on.
+// future identifies the nth future that branches off at a given time.
 type future struct {
 	at  time.Duration
 	nth int
 }
 
-// FuturesOf takes the outcome of the failed run, and a function that returns a configuration for each run. It also
-// returns a description of the failure.
+// FuturesOf returns the futures of the failed run first, and a description of its failure. The function config must
+// return a new configuration on each call.
 func FuturesOf(first *testbench.Outcome, config func() Config) (f *Futures, said string) {
 	f = &Futures{options: first.Options, config: config, known: make(map[future]bool)}
 	f.same, said = SameFailure(first)
@@ -45,17 +46,18 @@ func FuturesOf(first *testbench.Outcome, config func() Config) (f *Futures, said
 	f.lasting = w
 	n := sort.Search(len(first.History)+1, func(n int) bool { return f.failed(first.History[:n]) })
 	if n > len(first.History) {
-		f.lasting = nil // the operations alone do not prove it
+		f.lasting = nil // The history alone does not prove the failure.
 		return f, said
 	}
 	f.provenAt = first.History[n-1].Time
 	return f, said
 }
 
-// CertainFrom is a time from which every future fails, 0 if that is not known.
+// CertainFrom returns a time after which every future fails, or 0 if no such time is known.
 func (f *Futures) CertainFrom() time.Duration { return f.provenAt }
 
-// From tells of up to n futures from a time on whether they fail in the same way, until tell returns false.
+// From evaluates up to n futures that branch off at the given time. For each one, it calls tell with whether the
+// future fails in the same way as the original run. It stops early if tell returns false.
 func (f *Futures) From(at time.Duration, n int, tell func(fails bool) (goOn bool)) {
 	at = f.nextEvent(at)
 	var open []int
@@ -76,9 +78,10 @@ func (f *Futures) From(at time.Duration, n int, tell func(fails bool) (goOn bool
 	})
 }
 
-// nextEvent returns the time of the first event of the run at a time or later.
+// nextEvent returns the time of the run's first event at or after the given time.
 func (f *Futures) nextEvent(at time.Duration) time.Duration {
-	if f.options.Jitter > 0 || !planOf(&f.options).IsZero() || f.options.Ordered() { // there, an event can change what happens before it
+	// In these runs, an event can affect what happens before it.
+	if f.options.Jitter > 0 || !planOf(&f.options).IsZero() || f.options.Ordered() {
 		return at
 	}
 	if f.events == nil {
@@ -115,20 +118,20 @@ func (f *Futures) fails(at time.Duration, nth int) bool {
 	return w.failed || f.same(&out)
 }
 
-// failed reports whether a history has failed, however it continues.
+// failed reports whether h is invalid regardless of how it continues.
 func (f *Futures) failed(h history.History) bool {
 	nodeOf := f.options.NodeOf()
 	r, err := f.lasting.Check(h, checker.Options{NodeOf: nodeOf, ConsistencyModels: f.options.ConsistencyModels, Strict: f.options.Strict})
 	return err == nil && r.Workload.Verdict() == checker.Invalid
 }
 
-// watch ends a run that has failed.
+// watch is a recorder that stops a run as soon as its failure is certain.
 type watch struct {
 	testbench.Discard
 	futures *Futures
 	from    time.Duration
 	history history.History
-	due     int // the length of the history at the next check
+	due     int // length of the history at which the next check is due
 	failed  bool
 }
 
@@ -137,7 +140,7 @@ func (w *watch) Op(op history.Op) {
 		return
 	}
 	w.failed = w.futures.failed(w.history)
-	w.due = len(w.history) + max(4, len(w.history)/8) // all checks together cost a few times what the last one does
+	w.due = len(w.history) + max(4, len(w.history)/8) // This keeps the total cost to a few times the last check's.
 }
 
 var errFailed = errors.New("the run is already certain to fail")

@@ -14,7 +14,7 @@ import (
 	"eddy/workload/linkv"
 )
 
-// g-set marks no read as final: a client's last one after the last add is.
+// The g-set workload marks no read as final, so each client's last read after the last add is used instead.
 func TestAValueIsMissingFromWhatAClientReadLast(t *testing.T) {
 	read := func(process int, value string) history.Op {
 		return history.Op{Type: history.OK, Process: process, F: "read", Value: json.RawMessage(value)}
@@ -31,7 +31,7 @@ func TestAValueIsMissingFromWhatAClientReadLast(t *testing.T) {
 	}
 }
 
-// forgetful is a node with registers, which now and then shows the value before the last write.
+// forgetful is a register node that occasionally returns the value from before the last write.
 type forgetful struct {
 	simulator *actor.Simulator
 	id        string
@@ -81,7 +81,7 @@ func (n *forgetful) Pause()                 {}
 func (n *forgetful) Resume()                {}
 func (n *forgetful) SetClock(time.Duration) {}
 
-// Futures end early, or are not made at all: they fail like those that are made whole.
+// Futures that are stopped early or skipped must give the same result as running them in full.
 func TestAFutureFailsAsItsWholeRunDoes(t *testing.T) {
 	o := testbench.Defaults(workload.Workloads{linkv.New()})
 	o.NodeCount, o.Concurrency, o.Rate, o.TimeLimit = 1, "2n", 10, 8*time.Second

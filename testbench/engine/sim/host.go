@@ -12,17 +12,17 @@ import (
 	"eddy/testbench/cluster/network"
 )
 
-// host connects the conductor to the process of one node, reports when the process ends, and carries out the faults of
-// the nemesis.
+// host connects the conductor to the process of one node. It reports when the process exits, and applies the
+// nemesis's faults to it.
 type host struct {
 	run     *Session
 	id      string
 	process Process
 	ended   bool
-	ahead   time.Duration // of its clock, kept through restarts
+	ahead   time.Duration // clock skew, which persists across restarts
 
 	disturbed bool   // the node has been killed or paused
-	written   uint64 // a checksum of the output, except that of a current process that computes its own
+	written   uint64 // checksum of the node's output, excluding a current process that computes its own
 }
 
 var (
@@ -56,7 +56,7 @@ func (n *host) begin() {
 	}
 }
 
-// noteActors adds the actors of the node's current process to those that the run has had.
+// noteActors adds the actors of the node's current process to the set of actors seen in the run.
 func (n *host) noteActors() {
 	if p, ok := n.process.(*node.Simulated); ok {
 		paths, rejected := p.Overridden()
@@ -64,7 +64,7 @@ func (n *host) noteActors() {
 	}
 }
 
-// digest returns a checksum of what all incarnations of the node have written.
+// digest returns a checksum of the output of all incarnations of the node.
 func (n *host) digest() uint64 {
 	if p, ok := n.process.(*node.Simulated); ok && n.run.config.Actors {
 		return fold(n.written, p.Digest())
@@ -72,15 +72,15 @@ func (n *host) digest() uint64 {
 	return n.written
 }
 
-// sharing is a process that can hand over the elements of its lists without copying them.
+// sharing is implemented by processes that can pass the elements of a list without copying them.
 type sharing interface {
 	ShareLists(bytesMin int, out func(node.Line))
 }
 
-// parsing is a process that can read messages without parsing whole lines.
+// parsing is implemented by processes that accept already parsed messages instead of lines.
 type parsing interface{ FeedMessage(node.Parsed) }
 
-// Deliver gives the process a message, as a line unless the process takes it parsed.
+// Deliver passes a message to the process: in parsed form if the process supports that, and otherwise as a line.
 func (n *host) Deliver(m *network.Message, _ time.Duration) {
 	if n.ended {
 		return
@@ -97,7 +97,7 @@ func (n *host) Deliver(m *network.Message, _ time.Duration) {
 	n.process.Feed(parsed{*m}.Line())
 }
 
-// parsed is a message as a [node.Parsed].
+// parsed adapts a message to the [node.Parsed] interface.
 type parsed struct{ network.Message }
 
 func (p parsed) Parts() (src, dest string, body []byte) { return p.Src, p.Dest, p.Body }
@@ -111,7 +111,7 @@ func (n *host) disk() Disk {
 	return n.run.config.Disk(n.id)
 }
 
-// Kill ends the process, and reports unsynced writes.
+// Kill simulates a power cut: it terminates the process and reports any unsynced writes, which may be lost.
 func (n *host) Kill() {
 	n.disturbed = true
 	disk := n.disk()
@@ -125,7 +125,7 @@ func (n *host) Kill() {
 	}
 }
 
-// KillProcess ends the process. Its disk keeps what was written.
+// KillProcess terminates only the process. Its disk keeps everything that was written.
 func (n *host) KillProcess() {
 	n.disturbed = true
 	if process, knows := n.process.(interface{ KillProcess() }); knows {
@@ -153,13 +153,13 @@ func (n *host) SetClock(ahead time.Duration) {
 	n.process.SetClock(ahead)
 }
 
-// BreakDisk makes the disk fail, if there is one that can.
+// BreakDisk injects a disk fault if the node has a disk that supports it, and reports whether it did so.
 func (n *host) BreakDisk(harm string, slowdown int) bool {
 	d, can := n.disk().(testbench.DiskFaulty)
 	return can && d.BreakDisk(harm, slowdown)
 }
 
-// RepairDisk is called after [host.BreakDisk] has returned true.
+// RepairDisk ends the disk fault. It must be called only after [host.BreakDisk] has returned true.
 func (n *host) RepairDisk() (restart bool) { return n.disk().(testbench.DiskFaulty).RepairDisk() }
 
 func (n *host) close() {
@@ -168,7 +168,7 @@ func (n *host) close() {
 	}
 }
 
-// The process reports about itself with the methods of [Bench].
+// The following methods implement [Bench], through which the process reports its own events.
 
 func (n *host) Exited(status string, lastStderr []string) {
 	n.ended = true
@@ -179,7 +179,7 @@ func (n *host) Warn(kind, what, expected string) { n.run.conductor.Warn(n.id, ki
 
 func (n *host) LineTooLong(start []byte, limit int) { n.run.conductor.LineTooLong(n.id, start, limit) }
 
-// Carry carries a packet of the nodes' own connections.
+// Carry sends a packet of a socket connection between two nodes through the simulated network.
 func (n *host) Carry(src, dest string, shown []byte, after time.Duration, arrive func()) time.Duration {
 	return n.run.conductor.Carry(src, dest, shown, after, arrive)
 }

@@ -9,7 +9,7 @@ import (
 	"eddy/testbench"
 )
 
-// checkInvariants makes a broken [actor.Invariant] end the session, unless the checks of actors are off.
+// checkInvariants arranges for a violated [actor.Invariant] to end the session, unless actor checks are disabled.
 func (s *Session) checkInvariants() {
 	if !s.config.Actors || s.unchecked {
 		s.simulator.CheckInvariants(nil)
@@ -18,8 +18,8 @@ func (s *Session) checkInvariants() {
 	s.simulator.CheckInvariants(func(e *actor.InvariantError) { s.invariant, s.broken, s.ofActors = e.Name, e.Err, e })
 }
 
-// ExplainInvariant sets the cause of a run that has broken an [actor.Invariant], and reports whether the run is one. It
-// repeats the run, with a new configuration, to find the fields that the last step has changed.
+// ExplainInvariant reports whether the run violated an [actor.Invariant] and, if so, sets out.Meta.Cause. It
+// repeats the run, with a new configuration, to find the fields that the last step changed.
 func ExplainInvariant(out *testbench.Outcome, config func() Config) bool {
 	e := out.Run.Broken
 	if e == nil {

@@ -11,7 +11,7 @@ import (
 	"eddy/workload/builtin"
 )
 
-// sink is a node that accepts messages, and shows none.
+// sink is a node that accepts messages but never returns any.
 type sink struct {
 	simulator *actor.Simulator
 	id        string

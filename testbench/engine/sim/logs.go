@@ -15,25 +15,25 @@ import (
 	"eddy/workload/report"
 )
 
-// Logs are the logs of a simulated cluster: a file for each node, stderr, or both. Logs have the simulator's time and
-// are written in its goroutine, so they replay with the seed.
+// Logs writes the logs of a simulated cluster to a file for each node, to stderr, or to both. The logs use virtual
+// time and are written on the simulator's goroutine, so the same seed reproduces them.
 type Logs struct {
-	dir    string // empty for no files
+	dir    string // if empty, no files are written
 	stderr bool
 	level  zapcore.Level
-	limit  loggap.Limit                  // the initial limit of each file
-	to     func(id string, lines []byte) // in place of files; nil for none
+	limit  loggap.Limit                  // initial size limit for each file
+	to     func(id string, lines []byte) // if not nil, receives the lines instead of files
 	byID   map[string]*nodeLog
-	all    []*nodeLog // in the order in which nodes began
+	all    []*nodeLog // in the order in which the nodes started
 }
 
-// LogsIn returns logs of a level and above in an existing directory, none if dir is empty, and on stderr if that is
-// true.
+// LogsIn returns Logs that record entries at or above the given level. They are written to files in the existing
+// directory dir, unless dir is empty, and to standard error if stderr is true.
 func LogsIn(dir string, stderr bool, level zapcore.Level) *Logs {
 	return &Logs{dir: dir, stderr: stderr, level: level, byID: make(map[string]*nodeLog)}
 }
 
-// LogsTo returns logs that call to with whole lines.
+// LogsTo returns Logs that pass complete lines to the given function.
 func LogsTo(to func(id string, lines []byte), level zapcore.Level) *Logs {
 	return &Logs{to: to, level: level, byID: make(map[string]*nodeLog)}
 }
@@ -45,7 +45,7 @@ func (l *Logs) of(id string) *nodeLog {
 		log = &nodeLog{logs: l, id: id, limit: l.limit}
 		if l.dir != "" {
 			log.path = filepath.Join(l.dir, id+".log")
-			_ = os.WriteFile(log.path, nil, 0o644) // an error here does not stop the run
+			_ = os.WriteFile(log.path, nil, 0o644) // An error here must not stop the run.
 		}
 		l.byID[id] = log
 		l.all = append(l.all, log)
@@ -53,10 +53,10 @@ func (l *Logs) of(id string) *nodeLog {
 	return log
 }
 
-// Records returns the function that appends whole lines to a node's log.
+// Records returns a function that appends complete lines to a node's log.
 func (l *Logs) Records(id string) func(lines []byte) { return l.of(id).records }
 
-// logger returns a logger that writes to a node's log, nil if logs are off.
+// logger returns a logger that writes to a node's log, or nil if logging is disabled.
 func (l *Logs) logger(id string) *zap.Logger {
 	if l.dir == "" && !l.stderr && l.to == nil {
 		return nil
@@ -66,7 +66,7 @@ func (l *Logs) logger(id string) *zap.Logger {
 	return zap.New(zapcore.NewCore(zapcore.NewJSONEncoder(config), l.of(id), l.level))
 }
 
-// Close writes the buffered lines.
+// Close flushes any buffered lines.
 func (l *Logs) Close() {
 	for _, log := range l.all {
 		if len(log.begun) > 0 {
@@ -79,7 +79,7 @@ func (l *Logs) Close() {
 	}
 }
 
-// warnings returns a warning for each file that its limit has shortened. Call it after Close.
+// warnings returns a warning for each file that was truncated at its size limit. Call it after Close.
 func (l *Logs) warnings() (all []string) {
 	for _, log := range l.all {
 		all = append(all, log.limit.Warnings(log.id)...)
@@ -87,21 +87,21 @@ func (l *Logs) warnings() (all []string) {
 	return all
 }
 
-// nodeLog appends to a node's log. It opens the file for each block, because a cluster may have more nodes than a
-// process may have open files.
+// nodeLog appends to a node's log. It reopens the file for each block that it writes, because the number of nodes
+// may exceed the process's limit on open files.
 type nodeLog struct {
 	logs   *Logs
 	id     string
-	path   string // empty for no file
+	path   string // empty if there is no file
 	buffer []byte
 	limit  loggap.Limit
-	begun  []byte // a line that is still to be shown on standard error: programs print a trace in pieces
+	begun  []byte // partial line not yet shown on standard error; programs print a stack trace in pieces
 }
 
-// nodeLogBytes is the size at which buffered lines are written.
+// nodeLogBytes is the buffer size at which lines are flushed to the file.
 const nodeLogBytes = 256 << 10
 
-// records takes lines of a trace, or parts of lines that a program prints.
+// records appends trace lines, or a program's output, which may contain partial lines.
 func (l *nodeLog) records(lines []byte) {
 	if l.logs.stderr {
 		l.begun = append(l.begun, lines...)
@@ -129,7 +129,7 @@ func (l *nodeLog) show(line string) {
 	fmt.Fprintf(os.Stderr, "%s: %s\n", l.id, report.NodeLine(strings.TrimRight(line, "\r\n"), colours))
 }
 
-// Write takes a line of zap's.
+// Write appends a line from the zap logger, and flushes it immediately.
 func (l *nodeLog) Write(line []byte) (int, error) {
 	l.records(line)
 	return len(line), l.flush()

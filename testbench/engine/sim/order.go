@@ -9,8 +9,8 @@ import (
 	"eddy/testbench"
 )
 
-// orderOf returns the function that chooses the steps of an ordered run: from its order or, without one, at random from
-// its seed.
+// orderOf returns the function that chooses the steps of an ordered run. The function follows o.Order or, if that
+// is empty, chooses at random based on the seed.
 func orderOf(o *testbench.Options) func([]testbench.Choice) int {
 	if len(o.Order) == 0 {
 		return drawnOrder(o.Seed)
@@ -26,12 +26,12 @@ func orderOf(o *testbench.Options) func([]testbench.Choice) int {
 	}
 }
 
-// orderStream selects the random stream of orders.
+// orderStream identifies the random stream from which orders are drawn.
 const orderStream = 0x07de7
 
-// drawnOrder chooses at random. Runs differ in how many choices are faults, how soon operations follow each other, and
-// whether some links are slower than others for a while (after Burckhardt, Kothari, Musuvathi, Nagarakatte: A
-// randomized scheduler with probabilistic guarantees, 2010).
+// drawnOrder returns a function that chooses steps at random. The seed also determines how often faults are chosen,
+// how closely operations follow each other, and whether some links are temporarily slower than others (after
+// Burckhardt, Kothari, Musuvathi, Nagarakatte: A randomized scheduler with probabilistic guarantees, 2010).
 func drawnOrder(seed uint64) func([]testbench.Choice) int {
 	rng := rand.New(rand.NewPCG(seed, orderStream))
 	d := drawn{rng: rng, faults: 1 / float64(int(4)<<rng.IntN(5)), begins: 1 / float64(int(2)<<rng.IntN(4))}
@@ -45,11 +45,11 @@ func drawnOrder(seed uint64) func([]testbench.Choice) int {
 // drawn holds the parameters of a random order.
 type drawn struct {
 	rng     *rand.Rand
-	faults  float64 // probability that a step is a fault, if one can be
-	begins  float64 // probability that an operation begins, if one can
-	redraws float64 // probability that priorities change; 0: links have none
-	epoch   uint64  // of the priorities
-	cuts    bool    // messages of links with a low priority are lost, as in a partition
+	faults  float64 // probability of choosing a fault, if one is available
+	begins  float64 // probability of starting an operation, if one is available
+	redraws float64 // probability per step that link priorities change; 0 disables priorities
+	epoch   uint64  // seeds the current priorities
+	cuts    bool    // whether low-priority links lose their messages, as in a partition
 }
 
 func (d *drawn) choose(choices []testbench.Choice) int {
@@ -70,7 +70,7 @@ func (d *drawn) choose(choices []testbench.Choice) int {
 	switch {
 	case len(faults) > 0 && d.rng.Float64() < d.faults:
 		return d.fault(choices, faults)
-	case rest >= 0: // no message is in flight
+	case rest >= 0: // No message is in flight.
 		return []int{begin, rest}[d.rng.IntN(2)]
 	case d.redraws > 0:
 		return d.first(choices)
@@ -80,7 +80,7 @@ func (d *drawn) choose(choices []testbench.Choice) int {
 	return deliveries[d.rng.IntN(len(deliveries))]
 }
 
-// starved is the priority below which a message waits even if there is nothing else to do but let time pass.
+// starved is the priority below which a message is held back even if the only alternative is to let time pass.
 const starved = 0.3
 
 // first returns the step with the highest priority.
@@ -122,7 +122,8 @@ func (d *drawn) fault(choices []testbench.Choice, faults []int) int {
 	return faults[d.rng.IntN(len(faults))]
 }
 
-// priority returns the priority of a message's link in the present epoch, from 0 to 1. All operations share one.
+// priority returns the priority of a message's link in the current epoch, from 0 to 1. All operations share a
+// single priority.
 func (d *drawn) priority(c *testbench.Choice) float64 {
 	link := c.Src + ">" + c.Dest
 	if c.Step == testbench.StepBegin {
@@ -133,7 +134,7 @@ func (d *drawn) priority(c *testbench.Choice) float64 {
 	return rand.New(rand.NewPCG(h.Sum64(), 0)).Float64()
 }
 
-// Ordered returns an ordered run with an explicit order, which no longer depends on the seed.
+// Ordered returns o with an explicit Order that lists the choices of the run, so that they do not depend on the seed.
 func Ordered(o testbench.Options, config Config) testbench.Options {
 	o.Order, _ = stepsOf(o, config)
 	if len(o.Order) == 0 {

@@ -16,7 +16,7 @@ import (
 	"eddy/workload/report"
 )
 
-// ticket is a workload that does not come with Eddy: clients take numbers, each of which may be given out once.
+// ticket returns a user-defined workload, in which clients request numbers and each number may be issued only once.
 func ticket() workload.Workload {
 	return workload.Workload{
 		Name: "ticket",
@@ -32,7 +32,7 @@ func ticket() workload.Workload {
 	}
 }
 
-// tickets are the results.
+// tickets holds the results of the ticket workload.
 type tickets struct {
 	Valid checker.Verdict `json:"valid?"`
 	Given int             `json:"given"`
@@ -68,7 +68,7 @@ func checkTickets(h history.History, _ history.Pairing, _ checker.Options) (chec
 	return t, witnesses, nil
 }
 
-// office is a node that counts from a first number in steps.
+// office is a node that issues numbers, starting from a given value and increasing by a fixed step.
 type office struct {
 	simulator  *actor.Simulator
 	id         string

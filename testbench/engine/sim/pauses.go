@@ -8,10 +8,11 @@ import (
 	"eddy/testbench/goroutines"
 )
 
-// pausesMax is how many pauses a shrunk run may list. With more, its seed says where they are.
+// pausesMax is the maximum number of pauses that a shrunk run lists. A run with more is described by its seed instead.
 const pausesMax = 12
 
-// WithoutPauses returns the run without pauses of goroutines if it still fails, and else the run.
+// WithoutPauses returns o with goroutine pauses disabled if the run still fails without them, and o unchanged
+// otherwise.
 func WithoutPauses(o testbench.Options, fails func(testbench.Options) bool) testbench.Options {
 	without := o
 	without.Pauses = goroutines.PausesNever
@@ -21,8 +22,8 @@ func WithoutPauses(o testbench.Options, fails func(testbench.Options) bool) test
 	return o
 }
 
-// ShrinkPauses looks for the fewest pauses of goroutines with which a run of programs still fails. config is called for
-// each run that ShrinkPauses makes itself.
+// ShrinkPauses searches for the smallest set of goroutine pauses with which a run of external programs still fails.
+// It calls config for each run that it executes itself.
 func ShrinkPauses(o testbench.Options, config func() Config, triesMax int, fails func(testbench.Options) bool) testbench.Options {
 	if o.Pauses == "" || o.Pauses == goroutines.PausesNever {
 		return o

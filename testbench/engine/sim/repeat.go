@@ -14,26 +14,28 @@ import (
 	"eddy/testbench/cluster/network"
 )
 
-// RepeatFile is the file of a run whose nodes are programs with an identity. A program that depends on more than its
-// seed, such as on its process id, makes a run that its command does not repeat. The file shows that.
+// RepeatFile is the name of a file that is stored with runs whose programs have an identity; see [Programs]. If a
+// program depends on more than its seed, for example on its process ID, the same command does not reproduce the
+// run. The file is used to detect this.
 const RepeatFile = "repeat.json"
 
-// repeatedRun identifies a run and what its nodes sent.
+// repeatedRun identifies a run and the messages that its nodes sent.
 type repeatedRun struct {
 	Run      string `json:"run"`      // hash of the command and the programs
-	Messages string `json:"messages"` // hash of all messages; empty if the run did not come to its end
+	Messages string `json:"messages"` // hash of all messages; empty if the run did not finish
 }
 
-// repeatsMax is how many of the newest runs are compared.
+// repeatsMax is the number of most recent runs that are considered for comparison.
 const repeatsMax = 100
 
-// sums is a recorder that also hashes what is sent.
+// sums is a recorder that also hashes every message that is sent.
 type sums struct {
 	testbench.Recorder
 	sent hash.Hash64
 }
 
-// KnowsLists says that it suffices to hash what a long list adds to the one before it.
+// KnowsLists marks the recorder as supporting shared lists: it is enough to hash the elements that a long list adds
+// to the previous one.
 func (s sums) KnowsLists() {}
 
 func (s sums) Sent(at time.Duration, m *network.Message) {
@@ -42,8 +44,8 @@ func (s sums) Sent(at time.Duration, m *network.Message) {
 	_, _ = s.sent.Write(m.Body)
 }
 
-// compare stores what a run in dir sent, and returns a warning if an earlier run of the same command and programs sent
-// something else. whole is false for a run that did not come to its end.
+// compare stores the hash of the messages sent by the run in dir. It returns a warning if an earlier run with the
+// same command and programs sent different messages. whole is false if the run did not finish.
 func compare(dir, commandAndPrograms string, sent hash.Hash64, whole bool) (warning string) {
 	same := fnv.New64a()
 	fmt.Fprint(same, commandAndPrograms)
@@ -55,12 +57,14 @@ func compare(dir, commandAndPrograms string, sent hash.Hash64, whole bool) (warn
 		}
 	}
 	if text, err := json.Marshal(now); err == nil {
-		_ = os.WriteFile(filepath.Join(dir, RepeatFile), append(text, '\n'), 0o644) // without it, only this warning is missing
+		// A write error is ignored, because it only suppresses this warning in a later run.
+		_ = os.WriteFile(filepath.Join(dir, RepeatFile), append(text, '\n'), 0o644)
 	}
 	return warning
 }
 
-// before returns the directory of the last whole run of the same command if its messages were others.
+// before finds the most recent complete run with the same command and programs. It returns that run's directory if
+// its messages differed from r's, and "" otherwise.
 func (r repeatedRun) before(workload string) (dir string) {
 	others, err := filepath.Glob(filepath.Join(workload, "*", RepeatFile))
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 	"eddy/workload/report"
 )
 
-// violations returns the breaches of the actor rules in a run that is over.
+// violations returns the violations of the rules for actors in a finished run.
 func (s *Session) violations(run *testbench.Run) (all []checker.Problem) {
 	for _, v := range s.simulator.Violations() {
 		all = append(all, checker.Problem{Node: v.System, Kind: v.Rule, Text: v.Text})
@@ -42,8 +42,8 @@ type openRequest struct {
 	node string
 }
 
-// openRequests returns the oldest of the requests that nodes should have answered by now, and their number. A node has
-// had its chance when a client's timeout has passed since both the request and the last fault.
+// openRequests returns the oldest overdue request and the total number of overdue requests. A request is overdue if
+// it has had no reply, and the client timeout has elapsed since both the request and the last fault.
 func (s *Session) openRequests() (first openRequest, count int) {
 	if !s.config.Actors || s.unchecked {
 		return first, 0
@@ -65,7 +65,8 @@ func (s *Session) openRequests() (first openRequest, count int) {
 	return first, count
 }
 
-// stepAll steps the session to its end. For nodes that are made of actors, it returns an error if a handler blocks.
+// stepAll runs the session to completion. For nodes that are built from actors, it returns an error if a handler
+// blocks.
 func (s *Session) stepAll() error {
 	steps := func() {
 		for s.Step() {

@@ -20,32 +20,32 @@ import (
 	"eddy/workload/report"
 )
 
-// Process is a node in the simulator, as its engine sees it.
+// Process is the engine's interface to a node in the simulator.
 type Process interface {
-	// Feed hands the node a line, without its line feed.
+	// Feed passes the node a line of input, without the trailing newline.
 	Feed(line []byte)
-	// Err returns why the node exited or crashed, nil while it runs.
+	// Err returns the reason why the node exited or crashed, or nil if it is still running.
 	Err() error
 
-	// The nemesis calls the rest between steps of the simulator, at any time from start to kill.
+	// The nemesis may call the remaining methods between any two steps of the simulator, until the node is killed.
 
-	// Kill ends the node at once. It prints nothing more.
+	// Kill terminates the node immediately. The node prints nothing more.
 	Kill()
-	// Pause stops the node until Resume. Its input waits.
+	// Pause suspends the node until Resume is called. Its input is queued in the meantime.
 	Pause()
 	Resume()
-	// SetClock sets the node's time of day ahead of the simulator's, or behind it if ahead is negative.
+	// SetClock sets the node's wall clock ahead of the simulator's, or behind it if ahead is negative.
 	SetClock(ahead time.Duration)
 }
 
-// Bench takes what a process reports about itself.
+// Bench receives the events that a process reports about itself.
 type Bench interface {
-	// Exited reports that the process ended by itself, with a status such as "exit status 1" and the last lines of its
-	// standard error.
+	// Exited reports that the process exited without being killed, with a status such as "exit status 1" and the
+	// last lines of its standard error.
 	Exited(status string, lastStderr []string)
 	// Warn adds a warning about the node to the report: what it did, and what was expected.
 	Warn(kind, what, expected string)
-	// LineTooLong reports a printed line of more than limit bytes that begins with start.
+	// LineTooLong reports that the process printed a line longer than limit bytes. start is a prefix of the line.
 	LineTooLong(start []byte, limit int)
 }
 
@@ -56,52 +56,54 @@ type Attached interface {
 	Close()
 }
 
-// Start starts an incarnation of a node. The node calls out with each line that it prints, without the line feed, in
-// the simulator's goroutine.
+// Start starts an incarnation of a node. The node calls out on the simulator's goroutine for each line that it
+// prints, without the trailing newline.
 type Start func(w *actor.Simulator, id string, out func(line []byte)) Process
 
-// Disk is what a node finds again after a kill. One that can fail is a [testbench.DiskFaulty].
+// Disk is a node's storage, which persists across kills. A disk that supports faults also implements
+// [testbench.DiskFaulty].
 type Disk interface {
-	// Killed is called after a kill: what the node had not synced may be lost.
+	// Killed is called after the node has been killed. Any data that the node had not synced may be lost.
 	Killed(rng *rand.Rand)
 }
 
-// Config is what the engine needs beyond the options of the test.
+// Config holds the engine's settings, as opposed to the options of the test.
 type Config struct {
 	Start Start
-	// Actors says that the nodes are made of actors in this process. The run then checks the rules for actors, and ends
-	// if a handler blocks.
+	// Actors indicates that the nodes are built from actors in this process. The run then checks the rules for
+	// actors, and stops if a handler blocks.
 	Actors    bool
-	Disk      func(node string) Disk // nil if nodes have none
+	Disk      func(node string) Disk // nil if the nodes have no disks
 	Meta      report.Meta
 	Recorder  testbench.Recorder     // records the run as it happens; may be nil
-	Simulator func(*actor.Simulator) // called with the empty simulator; may be nil
-	// OnFate is called for each message that a fault affects, Unsynced for each node that is killed with unsynced
-	// writes. Both may be nil.
+	Simulator func(*actor.Simulator) // called with the new simulator before any node starts; may be nil
+	// OnFate is called for each message that a fault affects, and Unsynced is called for each node that is killed
+	// with unsynced writes. Either may be nil.
 	OnFate   func(at time.Duration, m *network.Message, which int, f network.Fate)
 	Unsynced func(at time.Duration, node string)
-	// Always is called after every step of the simulator, and returns the name of a broken invariant and the error.
-	// That ends the run as invalid. It may be nil.
+	// Always, if not nil, is called after every step of the simulator. If an invariant is violated, it returns the
+	// invariant's name and an error, which ends the run and makes it invalid.
 	Always func() (invariant string, broken error)
-	// Nodes adds what the nodes found to a run that is over, such as data races; it may be nil.
+	// Nodes, if not nil, adds the nodes' own findings, such as data races, to a finished run.
 	Nodes func(*testbench.Run)
-	// Choose returns the index of what happens next in an ordered run; a negative one interrupts the run. Nil has
-	// [testbench.Options.Order] choose.
+	// Choose returns the index of the next step in an ordered run. A negative index interrupts the run. If Choose
+	// is nil, the steps are chosen by [testbench.Options.Order].
 	Choose func([]testbench.Choice) int
-	// Steps is told what the steps of actors touch, if Choose is part of a search; see [testbench.StepActor]. It may be
-	// nil.
+	// Steps, if not nil, is notified of the state that each actor step touches. It is used when Choose is part of a
+	// search; see [testbench.StepActor].
 	Steps *orders.Search
-	// PrintedMax bounds the bytes that all nodes print. Beyond it the run is interrupted. 0 is no bound.
+	// PrintedMax limits the total number of bytes that the nodes print. The run is interrupted when it exceeds the
+	// limit. Zero means no limit.
 	PrintedMax int64
-	// Attend is called every few thousand steps of the simulator, to show progress or to interrupt the run. It may be
-	// nil.
+	// Attend, if not nil, is called every few thousand steps of the simulator, to show progress or to interrupt the
+	// run.
 	Attend func(*testbench.Conductor)
 
 	overrides []string // the values of --actor; each must match an actor by the end of the run
-	inProcess bool     // the nodes are made of actors, even if Actors has been cleared to skip its checks
+	inProcess bool     // the nodes are built from actors, even if Actors was cleared to skip its checks
 }
 
-// Run makes a run and judges it. If it could not be made, the outcome's Err says why.
+// Run executes a run and checks it. If the run could not be executed, the outcome's Err field holds the reason.
 func Run(options testbench.Options, config Config) testbench.Outcome {
 	config.Meta.Workload, config.Meta.Engine = options.Workload, "simulator"
 	run, err := conduct(options, config)
@@ -124,32 +126,34 @@ func conduct(options testbench.Options, config Config) (testbench.Run, error) {
 	return s.Run()
 }
 
-// clock is a simulator's time as the conductor knows it.
+// clock adapts a simulator to the conductor's [testbench.Clock] interface.
 type clock struct{ simulator *actor.Simulator }
 
 func (c clock) Now() time.Duration           { return c.simulator.Elapsed() }
 func (c clock) At(t time.Duration, f func()) { c.simulator.At(t, f) }
 
-// Simulated runs are short and produce much garbage. Letting the heap grow to five times the live memory saves a sixth
-// of their time. Large clusters keep the default, since they need the memory.
+// Simulated runs are short and produce a lot of garbage. Letting the heap grow to five times the live memory
+// reduces their running time by a sixth. Large clusters keep the default, because they need the memory.
 const (
 	gcPercent      = 400
 	gcRoomyNodes   = 1000
-	gcPercentOfEnv = "GOGC" // takes precedence
+	gcPercentOfEnv = "GOGC" // if set, this variable takes precedence
 )
 
-// CollectLess makes garbage collections of the process less frequent, for runs of small clusters.
+// CollectLess reduces the frequency of garbage collection for the whole process, unless the cluster is large or
+// GOGC is set.
 func CollectLess(o *testbench.Options) {
 	if _, chosen := os.LookupEnv(gcPercentOfEnv); !chosen && len(o.Nodes()) <= gcRoomyNodes {
 		debug.SetGCPercent(gcPercent)
 	}
 }
 
-// Record is Run, and writes history, messages, results and picture to a directory made by [stored.NewRunDir]. It
-// ignores the recorder of config; wrap, if not nil, may put one in front of the files.
+// Record is like [Run], but also writes the history, messages, results and latency chart to dir, which must have
+// been created by [stored.NewRunDir]. It ignores config.Recorder. If wrap is not nil, it is used to wrap the
+// recorder that writes the files.
 //
-// The files contain no real time. A goroutine writes each file, from one channel, so the bytes do not depend on how
-// goroutines are scheduled.
+// The files contain no real timestamps. Each file is written by one goroutine from one channel, so its contents do
+// not depend on goroutine scheduling.
 func Record(dir string, options testbench.Options, config Config, wrap func(testbench.Recorder) testbench.Recorder) testbench.Outcome {
 	config.Meta.Dir = dir
 	recording, err := stored.NewRecording(dir, options.StoreBytesMax)

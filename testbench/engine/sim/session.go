@@ -15,7 +15,8 @@ import (
 	"eddy/workload/checker"
 )
 
-// Session is a run that the caller steps and may inspect between steps. The result is the same as that of [Run].
+// Session is a run that the caller advances step by step and may inspect between steps. It gives the same result as
+// [Run].
 type Session struct {
 	config    Config
 	simulator *actor.Simulator
@@ -27,32 +28,33 @@ type Session struct {
 	skews     int
 	powerCuts []testbench.PowerCut
 	seed      uint64
-	turns     map[string]uint64 // by node, its steps in an ordered run
+	turns     map[string]uint64 // number of steps that each node has taken in an ordered run
 
 	control     schedule.Control
-	staller     *stalls.Staller    // nil unless the run has stalls or bursts, and is not ordered
-	ordersSteps bool               // the run is ordered, and the steps of actors are among its choices
-	actorSteps  []testbench.Choice // reused for each choice
-	unchosen    bool               // the latest step was not a choice
+	staller     *stalls.Staller    // nil unless the run has stalls or bursts and is not ordered
+	ordersSteps bool               // the run is ordered, and its choices include the steps of actors
+	actorSteps  []testbench.Choice // buffer that is reused for each choice
+	unchosen    bool               // the most recent step was not a choice
 
 	steps     int
-	printed   int64 // bytes of all nodes
+	printed   int64 // total number of bytes printed by all nodes
 	invariant string
 	broken    error
 	ofActors  *actor.InvariantError // set if the broken invariant is an [actor.Invariant]
 }
 
-// progressLimit is how long nodes may take to recover from faults. It is generous, because virtual time is cheap and TCP
-// retransmits ever more rarely during a long partition.
+// progressLimit is how long nodes may take to recover from faults. It is generous, because virtual time is cheap
+// and TCP retransmissions back off during a long partition.
 const progressLimit = time.Minute
 
-// attendEvery is the number of steps between calls of Attend: some milliseconds of real time.
+// attendEvery is the number of steps between calls to Attend, which corresponds to a few milliseconds of real time.
 const attendEvery = 4096
 
-// actorSpeed is how many messages nodes that are made of actors handle in the CPU time that a program needs for one.
+// actorSpeed is the number of messages that a node built from actors handles in the CPU time that an external
+// program needs for one.
 const actorSpeed = 8
 
-// Begin starts a run without stepping it. The caller must close the session.
+// Begin starts a run without taking any steps. The caller must close the session.
 func Begin(options testbench.Options, config Config) (*Session, error) {
 	if options.NodeCount < 0 || options.NodeCount > testbench.NodesMax {
 		return nil, options.Validate() // testbench.New validates the other options
@@ -116,7 +118,7 @@ func Begin(options testbench.Options, config Config) (*Session, error) {
 	return s, nil
 }
 
-// Step makes the next step, and reports whether the run continues.
+// Step takes the next step and reports whether the run continues.
 func (s *Session) Step() bool {
 	if !s.continues() {
 		return false
@@ -136,7 +138,7 @@ func (s *Session) Step() bool {
 	return s.simulator.Step()
 }
 
-// stepAmongActors makes the next step of an ordered run in which the steps of actors are chosen too.
+// stepAmongActors takes the next step of an ordered run in which the steps of actors are also chosen.
 func (s *Session) stepAmongActors() bool {
 	s.actorSteps = s.actorSteps[:0]
 	for _, step := range s.control.Steps() {
@@ -157,13 +159,13 @@ func (s *Session) stepAmongActors() bool {
 	return s.control.PassTime()
 }
 
-// quiet reports whether all that happens by itself at this moment has happened.
+// quiet reports whether the simulator has no more events at the current instant.
 func (s *Session) quiet() bool {
 	at, any := s.simulator.Next()
 	return !any || at > s.simulator.Elapsed()
 }
 
-// choose does one of the things that can happen next in an ordered run.
+// choose selects and performs one of the possible next steps of an ordered run.
 func (s *Session) choose(choices []testbench.Choice, open bool) bool {
 	i := 0
 	if open {
@@ -188,7 +190,7 @@ func (s *Session) choose(choices []testbench.Choice, open bool) bool {
 	return !s.over
 }
 
-// continues checks, before each step, whether the run is over or must end.
+// continues reports whether the run should take another step. It is called before each step.
 func (s *Session) continues() bool {
 	if s.steps++; s.steps%attendEvery == 0 {
 		s.conductor.Stepped(attendEvery)
@@ -199,13 +201,14 @@ func (s *Session) continues() bool {
 	if most := s.config.PrintedMax; most > 0 && s.printed > most && !s.over {
 		s.conductor.Interrupt()
 	}
-	if s.config.Always != nil && s.broken == nil && !s.conductor.Probing() { // Probes repeat requests, which an invariant may not expect.
+	// Probes retry requests, which an invariant may not expect.
+	if s.config.Always != nil && s.broken == nil && !s.conductor.Probing() {
 		s.invariant, s.broken = s.config.Always()
 	}
 	return !s.over && s.broken == nil
 }
 
-// To steps the run up to a time, and reports whether it continues.
+// To advances the run to time t and reports whether the run continues.
 func (s *Session) To(t time.Duration) bool {
 	for {
 		if at, more := s.simulator.Next(); !more || at > t {
@@ -217,7 +220,7 @@ func (s *Session) To(t time.Duration) bool {
 	}
 }
 
-// Nodes are the names of the nodes.
+// Nodes returns the names of the nodes.
 func (s *Session) Nodes() []string {
 	names := make([]string, len(s.nodes))
 	for i, n := range s.nodes {
@@ -226,19 +229,19 @@ func (s *Session) Nodes() []string {
 	return names
 }
 
-// Now is the virtual time since the start.
+// Now returns the virtual time since the start of the run.
 func (s *Session) Now() time.Duration { return s.simulator.Elapsed() }
 
-// Conductor is the run's conductor.
+// Conductor returns the run's conductor.
 func (s *Session) Conductor() *testbench.Conductor { return s.conductor }
 
-// Ahead is how far a node's time of day is ahead of the simulator's.
+// Ahead returns how far a node's wall clock is ahead of the simulator's.
 func (s *Session) Ahead(node int) time.Duration { return s.nodes[node].ahead }
 
-// Changes counts the changes of node states, partitions and clocks.
+// Changes returns a counter that increases whenever a node's state, a partition or a clock changes.
 func (s *Session) Changes() int { return s.conductor.Changes() + s.skews }
 
-// Stats are the counters and views of a node's actors; ok is false for a program that is not made of actors.
+// Stats returns the counters and views of a node's actors. If the node is not built from actors, ok is false.
 func (s *Session) Stats(node int) (all []actor.Stats, ok bool) {
 	process, ok := s.nodes[node].process.(interface{ Stats() []actor.Stats })
 	if !ok {
@@ -247,7 +250,7 @@ func (s *Session) Stats(node int) (all []actor.Stats, ok bool) {
 	return process.Stats(), true
 }
 
-// States returns the states of a node's actors. It returns nil for a program that is not made of actors.
+// States returns the states of a node's actors, or nil if the node is not built from actors.
 func (s *Session) States(node int) []actor.State {
 	if process, ok := s.nodes[node].process.(interface{ States() []actor.State }); ok {
 		return process.States()
@@ -255,7 +258,7 @@ func (s *Session) States(node int) []actor.State {
 	return nil
 }
 
-// Run returns the measurements of a run that is over, or the reason why there are none.
+// Run returns the result of a finished run. It returns an error if the run has not finished.
 func (s *Session) Run() (testbench.Run, error) {
 	switch {
 	case s.broken != nil:
@@ -297,7 +300,7 @@ func (s *Session) result() testbench.Run {
 	return run
 }
 
-// digest returns a checksum of a run that is over. It is never 0.
+// digest returns a checksum of a finished run. The checksum is never 0.
 func (s *Session) digest(run *testbench.Run) uint64 {
 	sum := uint64(run.Net.All.Sends)
 	for i := range run.History {

@@ -7,10 +7,11 @@ import (
 	"eddy/testbench"
 )
 
-// Shrink looks for a smaller run that still fails: a shorter time limit, no stalls, fewer faults, fewer nodes, a lower
-// rate. It continues from the first smaller run that fails, until none does or it has called fails triesMax times. The
-// seed stays. A shorter run begins exactly as the longer one, so a lower time limit rarely loses the failure; it is
-// tried first because it makes all later tries cheaper.
+// Shrink searches for a smaller run that still fails, by trying a shorter time limit, no stalls, fewer faults,
+// fewer nodes and a lower rate. It continues from the first smaller run that fails, until none does or it has
+// called fails triesMax times. The seed is not changed. A shorter run starts in exactly the same way as a longer
+// one, so lowering the time limit rarely loses the failure; it is tried first because it makes all later attempts
+// cheaper.
 //
 // fails must run the options and report whether they fail in the same way.
 func Shrink(o testbench.Options, triesMax int, fails func(testbench.Options) bool) (smallest testbench.Options, tries int) {
@@ -28,7 +29,8 @@ func Shrink(o testbench.Options, triesMax int, fails func(testbench.Options) boo
 	return o, tries
 }
 
-// limited returns fails for valid options only, and for at most so many calls, which it counts.
+// limited wraps fails so that it returns false for invalid options and after triesMax calls. It counts the calls in
+// tries.
 func limited(triesMax int, tries *int, fails func(testbench.Options) bool) func(testbench.Options) bool {
 	return func(o testbench.Options) bool {
 		if *tries >= triesMax || o.Validate() != nil {
@@ -39,11 +41,11 @@ func limited(triesMax int, tries *int, fails func(testbench.Options) bool) func(
 	}
 }
 
-// reductions give smaller runs, the boldest first.
+// reductions lists the functions that return smaller variants of a run, with the most aggressive variant first.
 var reductions = []func(testbench.Options) []testbench.Options{shorter, fewerStalls, fewerFaults, fewerNodes, slower}
 
-// timeLimitMin is the shortest time limit that is tried; limits are whole multiples of it, so that commands stay
-// readable.
+// timeLimitMin is the shortest time limit that shrinking tries. All limits are multiples of it, so that the
+// resulting commands stay readable.
 const timeLimitMin = 100 * time.Millisecond
 
 func shorter(o testbench.Options) []testbench.Options {
@@ -90,7 +92,7 @@ func fewerNodes(o testbench.Options) []testbench.Options {
 	return all
 }
 
-// rateMin is the lowest rate that is tried.
+// rateMin is the lowest rate that shrinking tries.
 const rateMin = 1
 
 func slower(o testbench.Options) []testbench.Options {

@@ -15,48 +15,48 @@ import (
 	"eddy/workload/report"
 )
 
-// Simulation is a run that can be made any number of times, also concurrently: each time has its own simulator. Its
-// methods return changed copies.
+// Simulation describes a run that can be executed any number of times, including concurrently, because each
+// execution has its own simulator. Its methods never modify it; they return modified copies instead.
 type Simulation struct {
 	Options  testbench.Options
 	Meta     report.Meta
-	NodeArgs []string // arguments of the nodes
-	Actors   Actors   // the nodes, unless Programs are
-	Programs Programs // nil for actors
-	// Written returns the command that makes a run with these options, and with more flags: its arguments, and the
-	// line that a shell takes.
+	NodeArgs []string // arguments passed to the nodes
+	Actors   Actors   // the nodes, if Programs is nil
+	Programs Programs // nil if the nodes are built from actors
+	// Written returns the command that executes a run with the given options and additional flags, both as a list
+	// of arguments and as a shell command line.
 	Written func(o testbench.Options, nodeArgs, more []string) (arguments []string, line string)
 }
 
-// Programs are the nodes of a run that are programs, not actors.
+// Programs provides the nodes of a run when they are external programs rather than actors.
 type Programs interface {
-	// Config returns the configuration of one run. log takes what nodes write to their standard error. It may be nil.
+	// Config returns the configuration for one run. If log is not nil, it receives the nodes' standard error.
 	Config(o *testbench.Options, args []string, log func(id string, text []byte)) Config
-	// Identity is the same for the same programs. It is empty for programs that depend on nothing but the seed.
+	// Identity returns a string that identifies the programs. It is empty for programs that depend only on the seed.
 	Identity() string
 }
 
-// With returns the simulation with other options.
+// With returns a copy of the simulation with the given options.
 func (s Simulation) With(o testbench.Options) Simulation {
 	s.Options = o
 	s.Meta.NodeOf = o.NodeOf()
 	return s
 }
 
-// Seeded returns the simulation with another seed.
+// Seeded returns a copy of the simulation with the given seed.
 func (s Simulation) Seeded(seed uint64) Simulation {
 	o := s.Options
 	o.Seed = seed
 	return s.With(o)
 }
 
-// Command returns the command line that makes this run, with more flags.
+// Command returns the command line that executes this run, with the given additional flags.
 func (s Simulation) Command(more ...string) string {
 	_, line := s.Written(s.Options, s.NodeArgs, more)
 	return line
 }
 
-// Config returns the configuration of one run. Nodes log to logs, or nowhere if it is nil.
+// Config returns the configuration for one run. The nodes log to logs; if it is nil, their logs are discarded.
 func (s Simulation) Config(logs *Logs) Config {
 	if s.Programs == nil {
 		s.Actors.Logs, s.Actors.Overrides = logs, slices.Concat(s.Actors.Overrides, s.Options.Overrides)
@@ -71,7 +71,7 @@ func (s Simulation) Config(logs *Logs) Config {
 	return c
 }
 
-// Run makes the run without files.
+// Run executes the run without writing any files.
 func (s Simulation) Run() testbench.Outcome {
 	c := s.Config(nil)
 	w, err := s.Options.Workloads.Named(s.Options.Workload)
@@ -88,14 +88,14 @@ func (s Simulation) Run() testbench.Outcome {
 	return out
 }
 
-// Observed makes the run without files, with other options and a recorder.
+// Observed executes the run with the given options and recorder, without writing any files.
 func (s Simulation) Observed(o testbench.Options, to testbench.Recorder) testbench.Outcome {
 	c := s.With(o).Config(nil)
 	c.Recorder = to
 	return Run(o, c)
 }
 
-// Record makes the run and writes its files to a new directory in store. attend may be nil; see [Config].
+// Record executes the run and writes its files to a new directory in store. attend may be nil; see [Config.Attend].
 func (s Simulation) Record(store string, attend func(*testbench.Conductor)) (out testbench.Outcome) {
 	dir, err := stored.NewRunDir(store, s.Options.Workload, time.Now())
 	if err == nil {
@@ -117,7 +117,7 @@ func (s Simulation) Record(store string, attend func(*testbench.Conductor)) (out
 	sent := fnv.New64a()
 	out = Record(dir, s.Options, c, func(to testbench.Recorder) testbench.Recorder { return s.netLog(sums{to, sent}) })
 	if command += s.Programs.Identity(); out.History.HasLists() {
-		command += " lists" // earlier versions hashed them whole
+		command += " lists" // Do not compare with stored runs that hashed their lists in full.
 	}
 	if warning := compare(dir, command, sent, out.Err == nil && !out.Interrupted); warning != "" {
 		out.Meta.Warnings = append(out.Meta.Warnings, warning)
@@ -125,7 +125,7 @@ func (s Simulation) Record(store string, attend func(*testbench.Conductor)) (out
 	return out
 }
 
-// Show makes the run without files, but with the output that the options ask for on standard error.
+// Show executes the run without writing any files, and prints the logs that the options request to standard error.
 func (s Simulation) Show(attend func(*testbench.Conductor)) testbench.Outcome {
 	c, logs := s.Watched(attend, "")
 	defer logs.Close()
@@ -133,7 +133,8 @@ func (s Simulation) Show(attend func(*testbench.Conductor)) testbench.Outcome {
 	return Run(s.Options, c)
 }
 
-// Watched returns the configuration of a run that attend follows, and its logs, which the caller closes.
+// Watched returns the configuration for a run that calls attend periodically, and the run's logs. The caller must
+// close the logs.
 func (s Simulation) Watched(attend func(*testbench.Conductor), logDir string) (Config, *Logs) {
 	logs := LogsIn(logDir, s.Options.LogStderr, s.Actors.LogLevel)
 	logs.limit = loggap.Limit{BytesMax: s.Options.StoreBytesMax, Traced: s.Actors.Trace.On()}
@@ -142,7 +143,7 @@ func (s Simulation) Watched(attend func(*testbench.Conductor), logDir string) (C
 	return c, logs
 }
 
-// netLog wraps a recorder to print messages as the options ask.
+// netLog wraps a recorder so that it also prints the messages that the options ask to log.
 func (s Simulation) netLog(to testbench.Recorder) testbench.Recorder {
 	return netlog.Wrap(to, &s.Options, func(line string) { fmt.Fprintln(os.Stderr, line) })
 }

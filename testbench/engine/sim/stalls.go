@@ -9,7 +9,7 @@ import (
 	"eddy/testbench"
 )
 
-// stall makes the session's simulator stall its actors, as the plan says.
+// stall makes the session's simulator stall its actors according to plan.
 func (s *Session) stall(plan stalls.Plan) {
 	s.staller = stalls.NewStaller(plan, s.seed, s.conductor.LongestStall())
 	s.control.Stall(func(node, path string) time.Duration {
@@ -43,19 +43,19 @@ func (s *Session) noteStalls(run *testbench.Run) {
 	}
 }
 
-// planOf returns the stalls and bursts of valid options.
+// planOf returns the plan of stalls and bursts for o, which must be valid.
 func planOf(o *testbench.Options) stalls.Plan {
 	plan, _ := stalls.Parse(o.Stalls, o.Seed)
 	return plan
 }
 
-// withPlan returns the options with other stalls and bursts. The operations and faults keep their random numbers.
+// withPlan returns o with a different plan of stalls and bursts. The operations and faults keep their random numbers.
 func withPlan(o testbench.Options, plan stalls.Plan) testbench.Options {
 	o.Stalls, o.IndependentStreams = plan.String(), o.IndependentStreams || plan.IsZero()
 	return o
 }
 
-// fewerStalls returns the run without stalls and bursts, without one of the two, and with smaller bursts.
+// fewerStalls returns variants of o with neither stalls nor bursts, with only one of the two, and with smaller bursts.
 func fewerStalls(o testbench.Options) (all []testbench.Options) {
 	plan := planOf(&o)
 	if plan.IsZero() {
@@ -73,11 +73,11 @@ func fewerStalls(o testbench.Options) (all []testbench.Options) {
 	return all
 }
 
-// stallsMax is how many stalls a shrunk run may list. With more, its seed says where they are.
+// stallsMax is the maximum number of stalls that a shrunk run lists. A run with more is described by its seed instead.
 const stallsMax = 12
 
-// ShrinkStalls looks for the fewest stalls of actors with which a run still fails, and lists them in its options. It
-// calls fails at most triesMax times, and config for each run that it makes itself.
+// ShrinkStalls searches for the smallest set of actor stalls with which a run still fails, and lists them in the
+// returned options. It calls fails at most triesMax times, and calls config for each run that it executes itself.
 func ShrinkStalls(o testbench.Options, config func() Config, triesMax int, fails func(testbench.Options) bool) testbench.Options {
 	plan := planOf(&o)
 	if !plan.Random && len(plan.Listed) == 0 || o.Ordered() {
@@ -94,7 +94,8 @@ func ShrinkStalls(o testbench.Options, config func() Config, triesMax int, fails
 		return o
 	}
 	kept = minimal(kept, ask)
-	for i := 0; i < len(kept) && len(kept) <= 2*stallsMax; i++ { // A stall may matter only because it delays the later ones.
+	// A stall may matter only because it delays the later ones.
+	for i := 0; i < len(kept) && len(kept) <= 2*stallsMax; i++ {
 		rest := slices.Delete(slices.Clone(kept), i, i+1)
 		for j := i; j < len(rest); j++ {
 			if rest[j].From > kept[i].From {

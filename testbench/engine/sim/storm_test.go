@@ -15,7 +15,7 @@ import (
 	"eddy/workload/report"
 )
 
-// scripted is a node that answers init and topology, and passes other messages to a function.
+// scripted is a node that replies to init and topology, and passes all other messages to a function.
 type scripted struct {
 	Process
 	simulator *actor.Simulator
@@ -88,7 +88,7 @@ func expectStopped(t *testing.T, out *testbench.Outcome, verdict checker.Verdict
 
 const failingCAS = `"type":"cas","key":"sum","from":1,"to":2`
 
-// retrying repeats a cas that lin-kv rejects, the given number of times, and otherwise echoes.
+// retrying returns a handler that retries a cas, which lin-kv rejects, the given number of times and otherwise echoes.
 func retrying(times int) func(*scripted, *received) {
 	return func(n *scripted, m *received) {
 		if m.Body.Type == "echo" {
@@ -102,7 +102,8 @@ func retrying(times int) func(*scripted, *received) {
 }
 
 func TestEndlessRetryIsStoppedAndNamed(t *testing.T) {
-	partitioned := func(o *testbench.Options) { o.Nemesis = []string{"partition"} } // which could make it vacuous
+	// A run with a fault could be mistaken for a vacuous one.
+	partitioned := func(o *testbench.Options) { o.Nemesis = []string{"partition"} }
 	out := runScripted("echo", partitioned, retrying(1<<30))
 	expectStopped(t, &out, checker.Unknown,
 		`^the run was stopped at .*: n0 sent the same cas to lin-kv 50,000 times in .*, and each was rejected with error 20`)
@@ -118,7 +119,8 @@ func TestMaxWorkLetsALongRetryFinish(t *testing.T) {
 	}
 }
 
-// chatter answers every message of a node with another one, after serving clients with the given fields.
+// chatter returns a handler that replies to clients with the given fields, and responds to every message from a
+// node with another message.
 func chatter(fields func(*received) string) func(*scripted, *received) {
 	served := 0
 	return func(n *scripted, m *received) {

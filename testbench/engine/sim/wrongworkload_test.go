@@ -17,12 +17,12 @@ import (
 	"eddy/workload/report"
 )
 
-// drawn is a generator by a function.
+// drawn adapts a function to the generator interface.
 type drawn func() workload.Invocation
 
 func (d drawn) Next(*rand.Rand) workload.Invocation { return d() }
 
-// A workload that is wrong ends the run with a sentence that names the workload and what it did, not the program.
+// A faulty workload ends the run, rather than the whole program, with an error that names the workload and its mistake.
 func TestAWorkloadThatIsWrongIsNamed(t *testing.T) {
 	judge := func(check func() (checker.WorkloadResults, error)) func(*workload.Workload) {
 		return func(w *workload.Workload) {
@@ -60,7 +60,7 @@ func TestAWorkloadThatIsWrongIsNamed(t *testing.T) {
 	}
 }
 
-// A service that does not start is told in its own words, once for all nodes.
+// If a service fails to start, its own error is reported once rather than once per node.
 func TestARouteThatIsThereTwiceIsNamed(t *testing.T) {
 	type request = node.Request[node.None, node.None]
 	twice := func(n *node.Node) error {
