@@ -11,7 +11,7 @@ import (
 	"eddy/workload/builtin"
 )
 
-// BenchmarkRun is a run of five nodes at 50 operations a second for 10 seconds, with five faults.
+// BenchmarkRun measures a 10-second run of five nodes at 50 operations per second, with five kinds of faults.
 func BenchmarkRun(b *testing.B) {
 	o := testbench.Defaults(builtin.Workloads())
 	o.Workload, o.NodeCount, o.Rate, o.TimeLimit, o.LatencyMs = "broadcast", 5, 50, 10*time.Second, 20
@@ -26,12 +26,12 @@ func BenchmarkRun(b *testing.B) {
 		}
 		messages += out.Results.Net.All.MsgCount
 	}
-	// The time of the wall clock says little on a machine that does other work, too.
+	// Wall-clock time is unreliable on a machine that is also doing other work.
 	b.ReportMetric((userTime(b)-before).Seconds()/float64(b.N), "user-s/op")
 	b.ReportMetric(float64(messages)/float64(b.N), "messages/op")
 }
 
-// userTime is the processor time that this process has spent in its own code.
+// userTime returns the user CPU time of this process.
 func userTime(b *testing.B) time.Duration {
 	var usage syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {

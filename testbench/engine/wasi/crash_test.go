@@ -13,7 +13,7 @@ import (
 	"eddy/workload/history"
 )
 
-// misbehave runs a cluster whose nodes do what they should not.
+// misbehave runs a cluster whose nodes misbehave in the way that do selects.
 func misbehave(t *testing.T, do string) testbench.Outcome {
 	t.Helper()
 	o := options("echo")
@@ -37,7 +37,7 @@ func TestCrashIsReportedWithItsText(t *testing.T) {
 	}
 }
 
-// problem is the first one of a run, as the report has it.
+// problem returns the first problem of a run, as it appears in the report.
 func problem(out testbench.Outcome) string {
 	if len(out.Results.Problems) == 0 {
 		return ""

@@ -11,7 +11,7 @@ import (
 	"eddy/testbench/engine/internal/drive"
 )
 
-// disk is the file system of one node. It is in memory, starts empty and outlives the node's incarnations.
+// disk is the in-memory file system of one node. It starts empty and persists across the node's incarnations.
 type disk struct {
 	*drive.Drive
 	root  *file
@@ -20,7 +20,7 @@ type disk struct {
 
 type file = crashmodel.File
 
-// Limits of a disk.
+// These are the limits on the total size of a disk and on the number of entries in a directory.
 const (
 	diskBytesMax = 256 << 20
 	diskNamesMax = 100_000
@@ -31,12 +31,12 @@ func newDisk() *disk {
 	return &disk{Drive: d, root: d.Files().Root()}
 }
 
-// isBelow reports whether the directory dir is other or inside of it.
+// isBelow reports whether the directory dir is the same as other or is a descendant of it.
 func isBelow(dir, other *file) bool {
 	return dir == other || dir != dir.Parent() && isBelow(dir.Parent(), other)
 }
 
-// create creates a file or a directory under a name that does not exist.
+// create creates a file or directory at the given location, which must not already exist.
 func (d *disk) create(at place, mode fs.FileMode, now time.Duration) *file {
 	if at.in.Len() >= diskNamesMax {
 		panic(errNoSpace)
@@ -47,7 +47,8 @@ func (d *disk) create(at place, mode fs.FileMode, now time.Duration) *file {
 	return f
 }
 
-// write writes data at an offset, and returns the number of bytes written, which is smaller if the disk is full.
+// write writes data to f at the given offset. It returns the number of bytes written, which may be less than
+// len(data) if the disk is full.
 func (d *disk) write(f *file, at int64, data []byte, now time.Duration) int {
 	if at < 0 || at > diskBytesMax {
 		panic(errNoSpace)
@@ -69,7 +70,8 @@ func (d *disk) resize(f *file, size int64, now time.Duration) {
 	f.Modified = now
 }
 
-// reserve accounts for a new size of a file.
+// reserve updates the disk usage for a file that is about to be resized. It panics with errNoSpace if the file will
+// not fit.
 func (d *disk) reserve(f *file, size int64) {
 	if size < 0 || size > diskBytesMax || d.bytes+size-f.Size() > diskBytesMax {
 		panic(errNoSpace)
@@ -77,7 +79,7 @@ func (d *disk) reserve(f *file, size int64) {
 	d.bytes += size - f.Size()
 }
 
-// Killed cuts the power of the disk.
+// Killed simulates a power cut on the disk.
 func (d *disk) Killed(rng *rand.Rand) {
 	d.Files().PowerCut(rng)
 	d.bytes = 0
@@ -86,7 +88,7 @@ func (d *disk) Killed(rng *rand.Rand) {
 	}
 }
 
-// place is the result of resolving a path: the file, or nil if there is none, its directory, and its name there.
+// place is the result of resolving a path: the file (nil if it does not exist), its parent directory, and its name.
 type place struct {
 	file, in *file
 	name     string
@@ -114,7 +116,7 @@ func (d *disk) find(dir *file, path string) place {
 	return place{lookup(at, parts[last]), at, parts[last]}
 }
 
-// lookup returns the entry of a directory that has a name, or nil.
+// lookup returns the entry with the given name in dir, or nil if there is none.
 func lookup(dir *file, name string) *file {
 	switch {
 	case !dir.IsDir():
@@ -131,7 +133,7 @@ func (d *disk) remove(at place, now time.Duration) {
 	at.in.Modified = now
 }
 
-// rename moves a file, and replaces any file that has the new name.
+// rename moves a file, replacing any existing file at the destination.
 func (d *disk) rename(from, to place, now time.Duration) {
 	if to.file != nil {
 		d.bytes -= to.file.Size()

@@ -1,42 +1,43 @@
 package wasi
 
-// dispatch finds jumps that can be direct. Go's compiler writes a function as one loop, which starts with a table of
-// its basic blocks:
+// dispatch finds jumps that can be replaced by direct branches. The Go compiler emits each function as a single
+// loop that starts with a jump table of its basic blocks:
 //
 //	loop
 //	  block block block
 //	    local.get $next
 //	    br_table 0 1 2
-//	  end                   ;; here starts basic block 0
+//	  end                   ;; basic block 0 starts here
 //	  end                   ;; basic block 1
 //	  end                   ;; basic block 2
 //
-// Every jump sets $next and branches to the loop: i32.const 2, local.set $next, br $loop. A jump forward has the same
-// effect as a branch to the end before its basic block, which saves the way through the table.
+// Every jump sets $next and branches to the loop: i32.const 2, local.set $next, br $loop. A forward jump is
+// equivalent to a branch to the end instruction that precedes its basic block, which avoids going through the
+// table.
 type dispatch struct {
 	state  dispatchState
-	loop   int      // index of the loop in the open blocks
+	loop   int      // index of the loop in the stack of open blocks
 	blocks int      // number of blocks before the table
 	next   uint64   // the local variable that selects the basic block
-	table  []uint64 // labels by the value of next
-	intact int      // so many open blocks are the same as at the table
+	table  []uint64 // the table's labels, indexed by the value of next
+	intact int      // number of blocks that have remained open since the table
 	target int32    // operand of the last i32.const
 }
 
-// dispatchState is what the last instructions were.
+// dispatchState records which instructions were seen most recently.
 type dispatchState int
 
 const (
-	outside    dispatchState = iota // no loop with a table is open
-	afterLoop                       // the loop, then blocks only
-	afterGet                        // local.get before the table
+	outside    dispatchState = iota // not inside a loop that has a table
+	afterLoop                       // after the loop instruction and any block instructions
+	afterGet                        // after the local.get that precedes the table
 	inside                          // after the table
-	afterConst                      // i32.const
-	afterSet                        // i32.const, local.set next
+	afterConst                      // after i32.const
+	afterSet                        // after i32.const and local.set $next
 )
 
-// direct observes the next instruction of a function. If it is a jump forward, direct returns the label of a br with
-// the same effect. r is after the opcode.
+// direct examines the next instruction of a function. If the instruction is a forward jump, direct returns the
+// label of an equivalent br. The reader r must be positioned just after the opcode.
 func (d *dispatch) direct(r reader, op byte, open []bool) (label uint64, forward bool) {
 	was := d.state
 	d.state = min(was, inside)

@@ -1,5 +1,5 @@
-// Package wasi runs programs that were built for WASI (preview 1) as nodes in the simulator: a Go program built with
-// GOOS=wasip1, a Rust or a C program, unchanged.
+// Package wasi runs programs built for WASI (preview 1) as nodes in the simulator. These can be unmodified Rust or
+// C programs, or Go programs built with GOOS=wasip1.
 //
 // A [Host] compiles each program once for all runs. A [Program] gives each node of a run a disk, which survives kills,
 // and starts the node's incarnations, called guests. A guest is a coroutine of the simulator: the simulator resumes it

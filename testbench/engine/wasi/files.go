@@ -41,7 +41,7 @@ func (c call) fdStat() {
 	var b [24]byte
 	b[0] = f.kind()
 	binary.LittleEndian.PutUint16(b[2:], f.flags)
-	binary.LittleEndian.PutUint64(b[8:], math.MaxUint64>>35) // every right
+	binary.LittleEndian.PutUint64(b[8:], math.MaxUint64>>35) // all rights
 	binary.LittleEndian.PutUint64(b[16:], math.MaxUint64>>35)
 	c.put(c.arg(1), b[:])
 }
@@ -67,7 +67,7 @@ func (c call) putFileStat(at uint32, f *openFile) {
 	if f.file != nil {
 		binary.LittleEndian.PutUint64(b[8:], f.file.ID())
 		binary.LittleEndian.PutUint64(b[32:], uint64(f.file.Size()))
-		// File times are in the simulator's time: the node's clock may be skewed.
+		// File times use the simulator's clock, because the node's clock may be skewed.
 		modified := uint64(c.instance.node.Simulator.Now().Add(f.file.Modified - c.now()).UnixNano())
 		for _, offset := range []int{40, 48, 56} {
 			binary.LittleEndian.PutUint64(b[offset:], modified)
@@ -94,7 +94,8 @@ func (c call) fdRead() {
 	c.put32(c.arg(3), n)
 }
 
-// readStandard reads standard input. Unless the input is non-blocking, as for Go programs, the guest waits here.
+// readStandard reads from standard input. It blocks until input is available, unless the descriptor is
+// non-blocking, as it is for Go programs.
 func (c call) readStandard(f *openFile) {
 	if c.arg(0) != stdin {
 		panic(errBadFile)
@@ -118,7 +119,7 @@ func (c call) readAt(f *file, at int64) uint32 {
 		if at < 0 || at >= f.Size() {
 			break
 		}
-		m, _ := f.ReadAt(b, at) // The error only says that the file has ended.
+		m, _ := f.ReadAt(b, at) // The only possible error is EOF.
 		n, at = n+m, at+int64(m)
 	}
 	return uint32(n)
@@ -179,7 +180,7 @@ func (c call) writeAt(f *openFile, at int64) (n uint32) {
 
 func (c call) fdPwrite() { c.put32(c.arg(4), c.writeAt(c.files.data(c.arg(0)), int64(c.args[3]))) }
 
-// Values of whence for fd_seek.
+// These are the values of the whence argument of fd_seek.
 const (
 	fromStart   = 0
 	fromCurrent = 1
@@ -224,7 +225,7 @@ func (c call) fdReadDir() {
 			entry = f.file.Parent()
 		default:
 			if entry = f.file.Lookup(name); entry == nil {
-				continue // removed since the listing began
+				continue // The entry was removed after the listing began.
 			}
 		}
 		var head [24]byte
@@ -239,10 +240,10 @@ func (c call) fdReadDir() {
 	c.put32(c.arg(4), uint32(len(out)))
 }
 
-// rootName is the path of the disk in the guest.
+// rootName is the path at which the guest sees the disk.
 const rootName = "/"
 
-// checkRoot checks that the first argument is the directory that is open from the start.
+// checkRoot checks that the call's first argument is the descriptor of the preopened root directory.
 func (c call) checkRoot() {
 	if !c.files.get(c.arg(0)).preopen {
 		panic(errBadFile)
@@ -263,13 +264,14 @@ func (c call) prestatName() {
 	c.put(c.arg(1), []byte(rootName))
 }
 
-// place resolves a path among the arguments, from text on. The argument dir has the directory that it begins in.
+// place resolves a path given in the call's arguments. dir is the index of the argument that holds the base
+// directory, and text is the index of the two arguments that hold the path's address and length.
 func (c call) place(dir, text int) place {
 	path := string(c.read(c.arg(text), c.arg(text+1)))
 	return c.files.disk.find(c.files.dir(c.arg(dir)).file, path)
 }
 
-// existing is place for a path that must lead to a file or a directory.
+// existing is like place, but fails with errNoEntry if the path does not exist.
 func (c call) existing(dir, text int) place {
 	p := c.place(dir, text)
 	if p.file == nil {
@@ -278,7 +280,7 @@ func (c call) existing(dir, text int) place {
 	return p
 }
 
-// Flags of path_open.
+// These are the flags of path_open.
 const (
 	openCreate    = 1
 	openDirectory = 2

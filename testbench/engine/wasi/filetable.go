@@ -2,7 +2,8 @@ package wasi
 
 import "slices"
 
-// errno is an error code of WASI. A function of the host panics with it, and the guest's call returns it.
+// errno is a WASI error code. A host function fails by panicking with an errno, which the guest receives as the
+// result of its call.
 type errno uint32
 
 const (
@@ -24,14 +25,14 @@ const (
 	errTooManyOpen errno = 33
 )
 
-// File types of WASI.
+// These are the WASI file types.
 const (
 	typeCharacter = 2
 	typeDirectory = 3
 	typeRegular   = 4
 )
 
-// Flags of file descriptors.
+// These are the file descriptor flags.
 const (
 	flagAppend   = 1
 	flagDataSync = 2
@@ -39,7 +40,7 @@ const (
 	flagSync     = 16
 )
 
-// The file descriptors that are open when a guest starts.
+// These file descriptors are open when a guest starts.
 const (
 	stdin  = 0
 	stdout = 1
@@ -51,17 +52,17 @@ type openFile struct {
 	file    *file // nil for the standard streams
 	at      int64
 	flags   uint16
-	listed  []string // names in a directory when the guest began to list it
+	listed  []string // snapshot of a directory's names, taken when the guest began to list it
 	preopen bool
 }
 
 // fileTable holds the file descriptors of a guest.
 type fileTable struct {
 	disk *disk
-	open []*openFile // by number; nil if closed
+	open []*openFile // indexed by file descriptor; nil if closed
 }
 
-// filesOpenMax is the limit of open files in a guest.
+// filesOpenMax is the maximum number of files that a guest can have open.
 const filesOpenMax = 1024
 
 func newFileTable(d *disk, nonblock bool) *fileTable {
@@ -81,7 +82,7 @@ func (t *fileTable) get(fd uint32) *openFile {
 	return t.open[fd]
 }
 
-// data returns an open regular file.
+// data returns the open file for fd, which must be a regular file.
 func (t *fileTable) data(fd uint32) *openFile {
 	f := t.get(fd)
 	switch f.kind() {
@@ -93,7 +94,7 @@ func (t *fileTable) data(fd uint32) *openFile {
 	return f
 }
 
-// dir returns an open directory.
+// dir returns the open file for fd, which must be a directory.
 func (t *fileTable) dir(fd uint32) *openFile {
 	f := t.get(fd)
 	if f.kind() != typeDirectory {

@@ -17,10 +17,10 @@ import (
 // moduleName is the name under which programs import WASI's functions.
 const moduleName = "wasi_snapshot_preview1"
 
-// guestKey is the context key of the guest that calls.
+// guestKey is the context key for the calling guest.
 type guestKey struct{}
 
-// call is a guest's call of a host function.
+// call is a call from a guest to a host function.
 type call struct {
 	instance *instance
 	files    *fileTable
@@ -28,15 +28,15 @@ type call struct {
 	args     []uint64
 }
 
-// function is a function of WASI. params has a letter for each parameter: i for 32 bits, I for 64. If do is nil, the
-// function returns ENOSYS and the report names it.
+// function describes a WASI function. params has one letter for each parameter: i for 32 bits and I for 64 bits. If
+// do is nil, the function returns ENOSYS and the report warns that it was called.
 type function struct {
 	name   string
 	params string
 	do     func(c call)
 }
 
-// functions are all functions of WASI preview 1 except proc_exit, which has no result.
+// functions lists all WASI preview 1 functions except proc_exit, which has no result.
 var functions = []function{
 	{"args_get", "ii", call.argsGet},
 	{"args_sizes_get", "ii", call.argsSizesGet},
@@ -85,7 +85,7 @@ var functions = []function{
 	{"sock_shutdown", "ii", nil},
 }
 
-// instantiate creates the host module that programs import. All guests share it; the context of a call holds the guest.
+// instantiate creates the host module that programs import. All guests share it; a call's context identifies the guest.
 func instantiate(ctx context.Context, r wazero.Runtime) error {
 	module := r.NewHostModuleBuilder(moduleName)
 	for _, f := range functions {
@@ -100,7 +100,7 @@ func instantiate(ctx context.Context, r wazero.Runtime) error {
 		module.NewFunctionBuilder().WithGoModuleFunction(api.GoModuleFunc(func(ctx context.Context, m api.Module, stack []uint64) {
 			g := ctx.Value(guestKey{}).(*instance)
 			g.spend()
-			if f.name != "sched_yield" && f.name != "clock_time_get" { // a scheduler with timers reads the clock
+			if f.name != "sched_yield" && f.name != "clock_time_get" { // A scheduler with timers also reads the clock.
 				g.yields = 0
 			}
 			if f.do == nil {
@@ -120,10 +120,10 @@ func instantiate(ctx context.Context, r wazero.Runtime) error {
 
 func (c call) arg(i int) uint32 { return uint32(c.args[i]) }
 
-// now is the simulator's time.
+// now returns the current virtual time.
 func (c call) now() time.Duration { return c.instance.node.Simulator.Elapsed() }
 
-// result returns the error code with which a function panics, or 0.
+// result calls do and returns the error code that it panics with, or 0 if it returns normally.
 func (c call) result(do func(c call)) (e errno) {
 	defer func() {
 		switch value := recover().(type) {
@@ -131,7 +131,7 @@ func (c call) result(do func(c call)) (e errno) {
 		case errno:
 			e = value
 		default:
-			panic(value) // it ends the guest
+			panic(value) // Any other panic terminates the guest.
 		}
 	}()
 	do(c)
@@ -142,7 +142,7 @@ func (c call) put32(at, value uint32)        { inMemory(c.memory.WriteUint32Le(a
 func (c call) put64(at uint32, value uint64) { inMemory(c.memory.WriteUint64Le(at, value)) }
 func (c call) put(at uint32, data []byte)    { inMemory(c.memory.Write(at, data)) }
 
-// read returns a part of the guest's memory, not a copy.
+// read returns a slice that aliases the guest's memory.
 func (c call) read(at, size uint32) []byte {
 	b, there := c.memory.Read(at, size)
 	inMemory(there)
@@ -155,8 +155,8 @@ func inMemory(there bool) {
 	}
 }
 
-// buffers returns the buffers to read to or to write from. The second argument has an array of iovec, the third its
-// length.
+// buffers returns the buffers to read into or write from. The call's second argument is the address of an iovec
+// array, and its third argument is the array's length.
 func (c call) buffers() [][]byte {
 	count := c.arg(2)
 	if count > math.MaxUint16 {
@@ -169,8 +169,8 @@ func (c call) buffers() [][]byte {
 	return all
 }
 
-// yieldsMax is how often a program may yield without calling another function. Go's runtime waits for signals in such a
-// loop, which keeps it from ever waiting for input.
+// yieldsMax is the number of times that a program may yield without calling any other function. The Go runtime
+// waits for signals in such a loop, which prevents it from ever blocking on input.
 const yieldsMax = 100_000
 
 // errSignals is the error with which a program is terminated if it waits for signals.
@@ -182,7 +182,7 @@ func (c call) yield() {
 	}
 }
 
-// arguments returns the program's name and its arguments, each with a zero at its end.
+// arguments returns the program's name and its arguments as NUL-terminated strings.
 func (c call) arguments() (all []string) {
 	for _, arg := range append([]string{c.instance.program.name}, c.instance.args...) {
 		all = append(all, arg+"\x00")
@@ -209,7 +209,7 @@ func (c call) environSizesGet() {
 	c.put32(c.arg(1), 0)
 }
 
-// Clock ids.
+// These are the WASI clock IDs.
 const (
 	clockRealtime  = 0
 	clockMonotonic = 1
@@ -234,10 +234,10 @@ func (c call) clock(id uint32) uint64 {
 func (c call) clockTime() { c.put64(c.arg(2), c.clock(c.arg(0))) }
 
 func (c call) clockResolution() {
-	c.clock(c.arg(0)) // fails for an unknown one
+	c.clock(c.arg(0)) // This panics if the clock is unknown.
 	c.put64(c.arg(1), 1)
 }
 
 func (c call) randomGet() {
-	_, _ = c.instance.random.Read(c.read(c.arg(0), c.arg(1))) // it never fails
+	_, _ = c.instance.random.Read(c.read(c.arg(0), c.arg(1))) // Read never fails.
 }

@@ -15,7 +15,7 @@ import (
 	"eddy/testbench/engine/guest"
 )
 
-// instance is one running module, as a [guest.Program]. It runs as a coroutine of the simulator.
+// instance is a running module. It implements [guest.Program] and runs as a coroutine of the simulator.
 type instance struct {
 	node    *guest.Guest
 	args    []string
@@ -23,17 +23,17 @@ type instance struct {
 	files   *fileTable
 	random  *rand.ChaCha8
 
-	next    func() (guest.Wait, bool) // runs the module until it waits again
-	stop    func()                    // unwinds its stack
+	next    func() (guest.Wait, bool) // runs the module until it blocks again
+	stop    func()                    // unwinds the module's stack
 	yield   func(guest.Wait) bool
-	failure error // why it exited or crashed
+	failure error // why the module exited or crashed
 
-	fuel   api.MutableGlobal // loop iterations left in this step; nil before the first
-	calls  int               // of host functions in this step
-	yields int               // calls of sched_yield since the last other one
+	fuel   api.MutableGlobal // loop iterations left in this step; nil before the first step
+	calls  int               // number of host function calls in this step
+	yields int               // number of sched_yield calls since the last call to another function
 }
 
-// home is the disk of a node, as a [guest.Home].
+// home holds the disk of a node. It implements [guest.Home].
 type home struct {
 	program *Program
 	args    []string
@@ -45,7 +45,7 @@ func (p *Program) Home(args []string) guest.Home { return &home{p, args, newDisk
 
 func (h *home) Start(node *guest.Guest, seed [32]byte) guest.Program {
 	h.Seed(seed)
-	node.Sockets.Take() // its addresses: these programs open no sockets
+	node.Sockets.Take() // Discard the pending socket events, because WASI programs open no sockets.
 	g := &instance{node: node, args: h.args, program: h.program, random: rand.NewChaCha8(seed), files: newFileTable(h.disk, h.program.nonblock)}
 	g.next, g.stop = iter.Pull(func(yield func(guest.Wait) bool) {
 		g.yield = yield
@@ -69,7 +69,7 @@ func (g *instance) Failure() error { return g.failure }
 
 func (g *instance) Close() { g.stop() }
 
-// run runs the program to its end and returns why it ended. The error is never nil.
+// run runs the program until it exits, and returns the reason. The error is never nil.
 func (g *instance) run() error {
 	ctx := context.WithValue(context.Background(), guestKey{}, g)
 	module, err := g.program.host.runtime.InstantiateModule(ctx, g.program.module, wazero.NewModuleConfig().WithName("").WithStartFunctions())
@@ -104,21 +104,21 @@ func firstLine(text string) string {
 // await yields to the simulator until the next step.
 func (g *instance) await(w guest.Wait) {
 	if !g.yield(w) {
-		panic(sys.NewExitError(0)) // killed: unwinds the guest
+		panic(sys.NewExitError(0)) // The guest was killed, so unwind its stack.
 	}
 }
 
 // errEndless is the error with which a program is terminated if a single step exceeds its limits.
 var errEndless = errors.New("a step that does not end")
 
-// Limits of one step, far above what handling a message takes. They count the guest's work, so that they do not depend
-// on the speed of the machine.
+// These limits on a single step are far above what handling a message requires. They count the guest's work rather
+// than time, so that they do not depend on the speed of the machine.
 const (
-	stepLoopsMax = 200_000_000 // loop iterations: a few seconds
-	stepCallsMax = 20_000_000  // calls of host functions
+	stepLoopsMax = 200_000_000 // loop iterations; equivalent to a few seconds
+	stepCallsMax = 20_000_000  // host function calls
 )
 
-// spend counts a call of a host function.
+// spend counts a host function call, and terminates the guest if the step has exceeded its limit.
 func (g *instance) spend() {
 	if g.calls++; g.calls > g.program.callsMax {
 		panic(errEndless)

@@ -11,7 +11,8 @@ import (
 	"eddy/testbench/engine/sim"
 )
 
-// module is a hand-made module: a function without effect, exported as name, after an import if from is not empty.
+// module returns a handwritten module that exports an empty function under the name export. If from is not empty,
+// the module also imports the function name from it.
 func module(export, from, name string) string {
 	vector := func(parts ...string) string { return string(uleb(uint64(len(parts)))) + strings.Join(parts, "") }
 	text := func(s string) string { return string(uleb(uint64(len(s)))) + s }
@@ -44,7 +45,7 @@ func TestInvalidModulesAreRefusedWithARemedy(t *testing.T) {
 		"browser":           {module("_start", "gojs", "runtime.wasmExit"), "a Go program for browsers (GOOS=js)"},
 		"unstable":          {module("_start", "wasi_unstable", "fd_write"), "an obsolete version of WASI"},
 		"unknown function":  {module("_start", moduleName, "thread_spawn"), "not a WASI preview 1 function"},
-		"another signature": {module("_start", moduleName, "fd_sync"), ""}, // found at the start of a node
+		"another signature": {module("_start", moduleName, "fd_sync"), ""}, // This is detected only when a node starts.
 	} {
 		t.Run(name, func(t *testing.T) {
 			path := filepath.Join(t.TempDir(), "node.wasm")
@@ -126,7 +127,7 @@ func TestClusterMayMixPrograms(t *testing.T) {
 	o := options("broadcast")
 	nodes := guest.NewCluster(o.Nodes(), []guest.Executable{program(t, "flood"), program(t, "echo")}, guest.Config{})
 	out := sim.Run(o, nodes.Config())
-	if out.Err == nil { // the second node is no broadcast node, so it does not answer topology
+	if out.Err == nil { // The second node does not implement broadcast, so it does not reply to topology.
 		t.Fatal("every node was of the first program")
 	}
 	if !strings.HasPrefix(out.Err.Error(), "node n1 exited") {

@@ -8,7 +8,7 @@ import (
 	"eddy/internal/damage"
 )
 
-// fuelExport is the name of the global with the loop iterations left.
+// fuelExport is the name of the exported global that holds the number of loop iterations left.
 const fuelExport = "eddy.fuel"
 
 // prepare rewrites a module for the simulator: it adds the loop counter, shortens jumps, joins the data segments and
@@ -23,15 +23,17 @@ func prepare(code []byte) (prepared []byte, err error) {
 	return m.bytes(), nil
 }
 
-// meter makes every branch to the head of a loop decrement a global, and trap when the global is zero. This limits a
-// step by the guest's work: with a limit in real time, a run would depend on the machine, and a limit on calls would
-// miss a loop without any. It takes a tenth of a message's time. [BenchmarkMeter] compares it with wazero's own check
-// of a context, which takes several times as much.
+// meter instruments every branch to the head of a loop to decrement a global, and to trap when the global reaches
+// zero. This limits a step by the amount of work that the guest does. A real-time limit would make runs depend on
+// the machine, and a limit on host calls would miss loops that make none. Metering accounts for a tenth of the time
+// taken to handle a message. [BenchmarkMeter] compares it with wazero's own context check, which costs several
+// times as much.
 func (s *sections) meter() {
 	globals := s.reader(sectionGlobal)
 	defined := globals.uleb()
 	fuel := s.importedGlobals() + defined
-	// A mutable i64 that starts at the limit, because a start function runs before the first step sets it.
+	// The global is a mutable i64. It is initialised to the limit, because a start function runs before the first
+	// step sets it.
 	global := append([]byte{valueI64, 1, opI64Const}, leb(stepLoopsMax)...)
 	s.set(sectionGlobal, join(uleb(defined+1), globals.rest(), global, []byte{opEnd}))
 
@@ -44,9 +46,9 @@ func (s *sections) meter() {
 	}
 }
 
-// meterBodies inserts the check before each branch that may lead to the head of a loop. The head would be the simpler
-// place, but Go's compiler starts nearly every function with a loop, and a call is not an iteration. Jumps forward
-// become direct, see [dispatch].
+// meterBodies inserts the fuel check before each branch that may lead to the head of a loop. Checking at the head
+// would be simpler, but the Go compiler starts nearly every function with a loop, and a call is not an iteration.
+// meterBodies also turns forward jumps into direct branches; see [dispatch].
 func meterBodies(r reader, fuel uint64) []byte {
 	get := append([]byte{opGlobalGet}, uleb(fuel)...)
 	check := join(get, []byte{opI64Eqz, opIf, blockEmpty, opUnreachable, opEnd},
@@ -63,7 +65,7 @@ func meterBodies(r reader, fuel uint64) []byte {
 
 func meterBody(out, body, check []byte) []byte {
 	r := reader{data: body}
-	for range r.uleb() { // groups of locals
+	for range r.uleb() { // Skip the declarations of locals.
 		r.uleb()
 		r.uleb()
 	}
@@ -87,7 +89,7 @@ func meterBody(out, body, check []byte) []byte {
 				loops++
 			}
 		case opEnd:
-			if last := len(open) - 1; last >= 0 { // else it ends the function
+			if last := len(open) - 1; last >= 0 { // With no open block, this is the end of the function.
 				if open[last] {
 					loops--
 				}
@@ -120,9 +122,9 @@ func (r *reader) leadsBack(op byte, open []bool) bool {
 	return back
 }
 
-// joinData joins the data segments into one. Go's linker writes thousands of segments, and copying them takes wazero as
-// long as the rest of the program's start. joinData leaves modules alone whose segments are far apart or whose
-// instructions refer to segments.
+// joinData merges the data segments into one. The Go linker emits thousands of segments, and wazero takes as long
+// to copy them as it does to perform the rest of the program's start-up. A module is left unchanged if its segments
+// are far apart or its instructions refer to segments.
 func (s *sections) joinData() {
 	r := s.reader(sectionData)
 	pieces := r.uleb()
@@ -133,7 +135,7 @@ func (s *sections) joinData() {
 	each := func(do func(at uint64, data []byte)) bool {
 		r = first
 		for range pieces {
-			if r.byte() != 0 || r.byte() != opI32Const { // an active segment of memory 0 at a constant offset
+			if r.byte() != 0 || r.byte() != opI32Const { // Expect an active segment of memory 0 at a constant offset.
 				return false
 			}
 			at := uint64(uint32(r.sleb()))
@@ -156,8 +158,8 @@ func (s *sections) joinData() {
 	s.set(sectionData, join(uleb(1), []byte{0, opI32Const}, leb(int64(low)), []byte{opEnd}, uleb(uint64(len(image))), image))
 }
 
-// isGo reports whether the module, which is not damaged, was built by the Go toolchain. Go programs poll for input,
-// others block.
+// isGo reports whether the module, which must be well formed, was built by the Go toolchain. Go programs poll for
+// input, whereas other programs block.
 func isGo(code []byte) bool {
 	const name = "go:buildid"
 	return slices.ContainsFunc(readSections(code), func(s section) bool {

@@ -11,8 +11,8 @@ import (
 	"github.com/tetratelabs/wazero/imports/wasi_snapshot_preview1"
 )
 
-// BenchmarkMeter tells what counting turns of loops costs: a program that computes, as it is, with the count, and with
-// wazero's own check of a context.
+// BenchmarkMeter measures the cost of counting loop iterations. It runs a CPU-bound program unmodified, with the
+// counter, and with wazero's own context check.
 func BenchmarkMeter(b *testing.B) {
 	h, err := host()
 	if err != nil {
@@ -46,7 +46,7 @@ func BenchmarkMeter(b *testing.B) {
 				if m != nil {
 					_ = m.Close(ctx)
 				}
-				_ = err // the exit
+				_ = err // The error only reports that the program exited.
 			}
 		})
 	}
@@ -58,7 +58,7 @@ func TestDataInOnePieceIsTheSameMemory(t *testing.T) {
 	}
 	code := []byte(module("_start", "", ""))
 	all := readSections(code)
-	// Out of order, one over another, and with nothing in between.
+	// These segments are out of order, and include overlapping and empty ones.
 	pieces := [][]byte{piece(140, "third"), piece(100, "first"), piece(103, "over"), piece(120, ""), piece(130, "second")}
 	all.set(sectionData, join(append([][]byte{uleb(uint64(len(pieces)))}, pieces...)...))
 	joined := slices.Clone(all)

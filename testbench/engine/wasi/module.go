@@ -7,7 +7,7 @@ import (
 	"eddy/internal/damage"
 )
 
-// Parts of the binary format, which https://webassembly.github.io/spec/core/binary/ specifies.
+// These constants come from the binary format specification at https://webassembly.github.io/spec/core/binary/.
 const (
 	sectionCustom = 0
 	sectionImport = 2
@@ -15,7 +15,7 @@ const (
 	sectionExport = 7
 	sectionCode   = 10
 	sectionData   = 11
-	sectionCount  = 12 // number of data segments; stands before the code
+	sectionCount  = 12 // holds the number of data segments; precedes the code section
 
 	valueI64     = 0x7e
 	exportGlobal = 3
@@ -39,7 +39,7 @@ const (
 	blockEmpty    = 0x40
 )
 
-// reader decodes a part of a module. Its methods panic with a [damage.Errorf].
+// reader decodes part of a module. On malformed input, its methods panic with an error from [damage.Errorf].
 type reader struct {
 	data []byte
 	at   int
@@ -57,7 +57,7 @@ func (r *reader) byte() byte {
 	return r.data[r.at-1]
 }
 
-// bytes reads a length and so many bytes.
+// bytes reads a length-prefixed byte string.
 func (r *reader) bytes() []byte {
 	n := r.uleb()
 	from := r.at
@@ -67,13 +67,13 @@ func (r *reader) bytes() []byte {
 
 func (r *reader) rest() []byte { return r.data[r.at:] }
 
-// leb skips an integer, signed or not.
+// leb skips a signed or unsigned LEB128 integer.
 func (r *reader) leb() {
 	for r.byte() >= 0x80 {
 	}
 }
 
-// sleb reads a signed integer of 32 bits.
+// sleb reads a signed 32-bit LEB128 integer.
 func (r *reader) sleb() int32 {
 	value, shift := uint64(0), 0
 	for {
@@ -88,7 +88,7 @@ func (r *reader) sleb() int32 {
 	}
 }
 
-// uleb reads an unsigned integer.
+// uleb reads an unsigned LEB128 integer.
 func (r *reader) uleb() uint64 {
 	value, n := binary.Uvarint(r.data[r.at:])
 	if n <= 0 {
@@ -116,7 +116,7 @@ func (r *reader) immediates(op byte) {
 		op >= 0x20 && op <= 0x26, op == 0x3f, op == 0x40, op == 0x41, op == 0x42, // variables, memory, constants
 		op == 0xd0, op == 0xd2: // references
 		r.leb()
-	case op == 0x11, op == 0x13, op >= 0x28 && op <= 0x3e: // calls by table, loads and stores
+	case op == 0x11, op == 0x13, op >= 0x28 && op <= 0x3e: // indirect calls, loads and stores
 		r.ulebs(2)
 	case op == 0x43:
 		r.skip(4)
@@ -158,7 +158,7 @@ func (r *reader) vector(op uint64) {
 	}
 }
 
-// sections are the sections of a module in order.
+// sections lists the sections of a module in order.
 type sections []section
 
 type section struct {
@@ -180,7 +180,8 @@ func (s sections) find(id byte) []byte {
 	return nil
 }
 
-// reader reads a section, which begins with the length of a vector. A missing one is empty.
+// reader returns a reader for a section that begins with the length of a vector. A missing section is treated as an
+// empty vector.
 func (s sections) reader(id byte) reader {
 	if data := s.find(id); data != nil {
 		return reader{data: data}
@@ -188,7 +189,7 @@ func (s sections) reader(id byte) reader {
 	return reader{data: []byte{0}}
 }
 
-// set replaces a section, or inserts it at its place in the order.
+// set replaces a section, or inserts it at the position that the format requires.
 func (s *sections) set(id byte, data []byte) {
 	at := len(*s)
 	for i, section := range *s {
@@ -211,12 +212,12 @@ func (s sections) bytes() []byte {
 	return out
 }
 
-// importedGlobals counts the imported globals. They come before the module's own in the index.
+// importedGlobals returns the number of imported globals. They precede the module's own globals in the index space.
 func (s sections) importedGlobals() (globals uint64) {
 	r := s.reader(sectionImport)
 	for range r.uleb() {
-		r.bytes() // the module
-		r.bytes() // the name
+		r.bytes() // module name
+		r.bytes() // import name
 		switch kind := r.byte(); kind {
 		case 0: // function
 			r.uleb()
@@ -244,7 +245,7 @@ func (r *reader) limits() {
 
 func uleb(n uint64) []byte { return binary.AppendUvarint(nil, n) }
 
-// leb encodes a number that is not negative as a signed integer.
+// leb encodes a non-negative number as a signed LEB128 integer.
 func leb(n int64) []byte {
 	var out []byte
 	for n >= 0x40 {

@@ -9,7 +9,7 @@ import (
 	"eddy/testbench/engine/guest"
 )
 
-// Types of subscriptions of poll_oneoff, and the sizes of its records.
+// These constants are the subscription types of poll_oneoff and the sizes of its records.
 const (
 	waitClock = 0
 	waitRead  = 1
@@ -20,14 +20,14 @@ const (
 	subscriptionsMax  = 1024
 )
 
-// subscription is one event that poll_oneoff waits for. The due time is kept here and not in the guest's memory: Go
-// reuses the subscription, so its relative time must not change.
+// subscription is an event that poll_oneoff waits for. The due time is stored here rather than in the guest's
+// memory, because Go reuses its subscription, so the relative timeout in it must not be modified.
 type subscription struct {
 	userdata uint64
 	kind     byte
 	fd       uint32
-	due      time.Duration // for a clock, in the simulator's time
-	failed   errno         // why it cannot be waited for
+	due      time.Duration // for a clock subscription, the deadline in virtual time
+	failed   errno         // non-zero if the subscription is invalid
 }
 
 // ready reports whether the event has occurred, and how many bytes can be read.
@@ -40,7 +40,7 @@ func (c call) ready(s *subscription) (ready bool, size int) {
 	case s.kind == waitRead && s.fd == stdin:
 		return c.instance.node.Input.There(), c.instance.node.Input.Size()
 	}
-	return true, 1 // everything else is always ready
+	return true, 1 // All other descriptors are always ready.
 }
 
 func (c call) poll() {
@@ -65,7 +65,7 @@ func (c call) poll() {
 	for !slices.ContainsFunc(subscriptions, isReady) {
 		c.instance.await(w)
 	}
-	// The guest's memory may have moved while it waited, so in is no longer valid.
+	// The guest's memory may have moved during the wait, so the input slice is no longer valid.
 	out := c.read(c.arg(1), count*eventBytes)
 	events := uint32(0)
 	for i := range subscriptions {
@@ -85,7 +85,7 @@ func (c call) poll() {
 	c.put32(c.arg(3), events)
 }
 
-// subscribe reads a subscription.
+// subscribe decodes the subscription in b into s.
 func (c call) subscribe(s *subscription, b []byte) {
 	s.userdata, s.kind = binary.LittleEndian.Uint64(b), b[8]
 	if s.kind != waitClock {

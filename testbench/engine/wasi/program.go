@@ -29,8 +29,8 @@ const MemoryBytesMax = 512 << 20
 
 const wasmPageBytes = 64 << 10
 
-// NewHost returns a host that caches compiled and built programs below a directory. If it cannot use the directory, it
-// works without a cache.
+// NewHost returns a host that caches built and compiled programs under cacheDir. If that directory is unusable, the
+// host works without a cache.
 func NewHost(cacheDir string) (*Host, error) {
 	ctx := context.Background()
 	config := wazero.NewRuntimeConfig().WithMemoryLimitPages(MemoryBytesMax / wasmPageBytes)
@@ -44,7 +44,7 @@ func NewHost(cacheDir string) (*Host, error) {
 	return h, nil
 }
 
-// target builds Go packages for WASI.
+// target returns the build target for compiling Go packages to WASI.
 func target(cache string) gobuild.Target {
 	return gobuild.Target{
 		Name: "with GOOS=wasip1 GOARCH=wasm", Env: []string{"GOOS=wasip1", "GOARCH=wasm", "CGO_ENABLED=0"}, Cache: cache,
@@ -61,13 +61,13 @@ type Program struct {
 	host     *Host
 	name     string
 	module   wazero.CompiledModule
-	nonblock bool // its standard input starts non-blocking
+	nonblock bool // whether standard input is initially non-blocking
 
-	loopsMax, callsMax int // limits of a step; lower in tests
+	loopsMax, callsMax int // limits on a single step; tests lower them
 }
 
-// Load compiles the program at path: a WASI module, or the directory of a Go package main, which it builds first. An
-// error names the remedy.
+// Load compiles the program at path, which is either a WASI module or the directory of a Go main package. A package
+// is built first. Errors explain how to fix the problem.
 func (h *Host) Load(path string) (*Program, error) {
 	code, err := h.Code(path)
 	if err != nil {
@@ -96,7 +96,7 @@ func (h *Host) Code(path string) ([]byte, error) {
 	return code, nil
 }
 
-// Compile compiles a module. path is for error messages; its last element is the program's name.
+// Compile compiles a module. The path is used in error messages, and its last element becomes the program's name.
 func (h *Host) Compile(path string, code []byte) (*Program, error) {
 	if err := checkMagic(code); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
@@ -125,7 +125,7 @@ var (
 	moduleVersion = []byte{1, 0, 0, 0}
 )
 
-// checkMagic returns an error if code is not a WebAssembly module, and names the kind of file if it knows it.
+// checkMagic returns an error if code is not a WebAssembly module. The error names the file type if it is recognised.
 func checkMagic(code []byte) error {
 	switch {
 	case bytes.HasPrefix(code, wasmMagic) && len(code) >= 8:

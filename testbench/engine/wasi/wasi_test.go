@@ -17,7 +17,7 @@ import (
 	"eddy/workload/checker"
 )
 
-// host is the tests' own; programs are built and compiled once, and kept where a user's are.
+// host returns the Host that all tests share. Programs are built and compiled once, and stored in the user's cache.
 var host = sync.OnceValues(func() (*Host, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
@@ -31,7 +31,7 @@ var (
 	loaded  = map[string]*Program{}
 )
 
-// program builds and compiles a node of testdata.
+// program builds and compiles one of the nodes in testdata.
 func program(t testing.TB, name string) *Program {
 	t.Helper()
 	h, err := host()
@@ -50,7 +50,7 @@ func program(t testing.TB, name string) *Program {
 	return loaded[name]
 }
 
-// options are those of a short run.
+// options returns the options for a short run.
 func options(workload string) testbench.Options {
 	o := testbench.Defaults(builtin.Workloads())
 	o.Workload, o.NodeCount, o.Rate, o.TimeLimit, o.Seed = workload, 3, 20, 3*time.Second, 1
@@ -58,7 +58,7 @@ func options(workload string) testbench.Options {
 	return o
 }
 
-// config runs programs as nodes.
+// config returns a configuration that runs p on every node.
 func config(o testbench.Options, p *Program, args ...string) sim.Config {
 	return guest.NewCluster(o.Nodes(), []guest.Executable{p}, guest.Config{Args: args}).Config()
 }
@@ -93,7 +93,7 @@ func TestNodeThatSendsOnceLosesWhatTheNetworkLoses(t *testing.T) {
 	}
 }
 
-// record makes a run and returns what its nodes and clients sent, as bytes.
+// record executes a run and returns the encoded messages that its nodes and clients sent.
 func record(t *testing.T, o testbench.Options, p *Program) []byte {
 	t.Helper()
 	dir := t.TempDir()
@@ -131,7 +131,7 @@ func TestSameSeedGivesTheSameMessages(t *testing.T) {
 	}
 }
 
-// firstDifference shows the first message in which two runs differ.
+// firstDifference describes the first message that differs between two runs.
 func firstDifference(got, want []byte) string {
 	g, w := strings.Split(string(got), "\n"), strings.Split(string(want), "\n")
 	for i := range min(len(g), len(w)) {
