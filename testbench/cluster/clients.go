@@ -10,20 +10,21 @@ import (
 	"eddy/workload"
 )
 
-// clients are the clients of a run, c0, c1 and so on, as endpoints of the network.
+// clients holds the clients of a run (c0, c1 and so on), each of which is a
+// network endpoint.
 type clients struct {
 	network *network.Network
 	clock   network.Clock
 	opened  int
-	finals  int // clients before this one were opened before the final reads; 0 until those begin
+	finals  int // number of clients opened before the final reads; 0 until those begin
 	open    map[string]*Client
 	nodes   map[string]*Node
-	resets  bool // a kill resets the connections to the node, instead of leaving its clients to time out
+	resets  bool // if set, a kill resets the node's connections instead of leaving its clients to time out
 
 	doomed int // number of clients that are waiting for a reply from a killed node
 }
 
-// killed notes that the requests to a node will get no reply.
+// killed records that the pending requests to node will get no reply.
 func (all *clients) killed(node string) {
 	var waiting []*Client
 	for _, cl := range all.open {
@@ -40,7 +41,8 @@ func (all *clients) killed(node string) {
 // WaitingForKilled returns the number of clients that are waiting for a reply from a killed node.
 func (all *clients) WaitingForKilled() int { return all.doomed }
 
-// StartFinal begins the final reads. Each client that is opened from now on makes some.
+// StartFinal begins the final reads. All clients opened after this call count
+// as final readers.
 func (all *clients) StartFinal() { all.finals = all.opened }
 
 func (all *clients) Add() *Client {
@@ -52,7 +54,8 @@ func (all *clients) Add() *Client {
 	return cl
 }
 
-// had reports whether a client of this run has or had this id.
+// had reports whether id belongs to a client of this run, whether open or
+// closed.
 func (all *clients) had(id string) bool {
 	number, err := strconv.Atoi(strings.TrimPrefix(id, "c"))
 	return err == nil && number >= 0 && number < all.opened && id == "c"+strconv.Itoa(number)
@@ -64,7 +67,9 @@ func (all *clients) readsFinally(id string) bool {
 	return all.finals > 0 && number >= all.finals
 }
 
-// waiting returns the first client other than except that waits for the node's reply to its request id, or nil.
+// waiting returns the lowest-numbered client, other than except, that is
+// waiting for node's reply to the request with the given msg_id. It returns nil
+// if there is none.
 func (all *clients) waiting(node string, id int64, except *Client) *Client {
 	var found *Client
 	for _, cl := range all.open {
@@ -82,15 +87,15 @@ type Client struct {
 	of     *clients
 	id     string
 	lastID int64   // msg_id of the last request
-	node   string  // always the same for a client
-	open   []int64 // msg_ids of requests to which no reply was sent, including those that timed out
+	node   string  // the node that this client sends all its requests to
+	open   []int64 // msg_ids of unanswered requests, including those that timed out
 
 	waiting  bool
 	deadline time.Duration
-	timer    bool // a call of expire is scheduled
+	timer    bool // whether a call to expire is scheduled
 	done     func(r workload.Reply, answered bool)
 
-	doomed bool // the node was killed before it replied to the last request
+	doomed bool // whether the node was killed before it replied to the last request
 }
 
 // NodeWasKilled reports whether the last request went to a node that was down, or that was killed before it replied.
@@ -99,8 +104,10 @@ func (cl *Client) NodeWasKilled() bool { return cl.doomed }
 // WasReset reports whether the last request ended because the node's process was killed or was not running.
 func (cl *Client) WasReset() bool { return cl.doomed && cl.of.resets }
 
-// doom notes that the current request will get no reply. If kills reset connections, the request ends after the other
-// events of this instant, among which may be a reply that the node has already sent.
+// doom records that the current request will get no reply. If kills reset
+// connections, the request fails only after the other events scheduled for this
+// instant, because one of them may deliver a reply that the node has already
+// sent.
 func (cl *Client) doom() {
 	if cl.doomed {
 		return
@@ -116,14 +123,16 @@ func (cl *Client) doom() {
 	}
 }
 
-// Close disconnects the client. A reply that comes later is a message to an unknown client.
+// Close disconnects the client. A reply that arrives later is treated as a
+// message to an unknown client.
 func (cl *Client) Close() {
 	cl.waiting = false
 	cl.of.network.Remove(cl.id)
 	delete(cl.of.open, cl.id)
 }
 
-// Request sends a request to a node. It calls done once, with the reply, or with answered false after the timeout.
+// Request sends a request to a node. It calls done exactly once: with the
+// reply, or with answered set to false if the request times out.
 func (cl *Client) Request(node string, body func(msgID int64) []byte, timeout time.Duration, done func(r workload.Reply, answered bool)) {
 	cl.lastID++
 	cl.open = append(cl.open, cl.lastID)
@@ -145,7 +154,7 @@ func (cl *Client) Request(node string, body func(msgID int64) []byte, timeout ti
 
 func (cl *Client) receive(m *network.Message, _ time.Duration) {
 	r := m.Reply
-	if r == nil { // a service answers a request that a node sent in the client's name
+	if r == nil { // A service is replying to a request that a node sent with this client as its src.
 		parsed := workload.ParseReply(m.Body)
 		r = &parsed
 	}
@@ -154,8 +163,9 @@ func (cl *Client) receive(m *network.Message, _ time.Duration) {
 	}
 }
 
-// expire ends the wait at its deadline. A client has at most one scheduled call, which moves on to the deadline of a
-// later request if there is one.
+// expire times out the pending request at its deadline. At most one call is
+// scheduled per client; if a newer request is pending by then, expire
+// reschedules itself for that request's deadline.
 func (cl *Client) expire() {
 	cl.timer = false
 	switch {

@@ -13,20 +13,23 @@ import (
 	"eddy/workload/report"
 )
 
-// Port is the engine's handle of a node.
+// Port is the handle through which the cluster reaches a node in an engine.
 type Port interface {
-	// Deliver hands the node one message, which was planned to be there at a time of the run; a process reads it as
-	// [network.Line]. Deliver must not block, and must not keep m. Nothing may change the body.
+	// Deliver passes one message to the node. planned is the time in the run at
+	// which the message was scheduled to arrive. A process reads the message in
+	// the format of [network.Line]. Deliver must not block or retain m, and the
+	// body must not be modified.
 	Deliver(m *network.Message, planned time.Duration)
 }
 
-// Cluster is the nodes of a run with their state, the clients, and what is found out about both.
+// Cluster holds the nodes and clients of a run, their state, and the findings
+// about them.
 type Cluster struct {
 	clock   network.Clock
 	Network *network.Network
 	Nodes   []*Node
 	ByID    map[string]*Node
-	Changes int // of the states of nodes
+	Changes int // number of times that a node has changed state
 
 	killProcess bool
 
@@ -39,19 +42,19 @@ type Cluster struct {
 	Ending     ending
 }
 
-// Config is what a run says of its cluster.
+// Config holds the settings for a run's cluster.
 type Config struct {
 	Clock        network.Clock
 	Network      *network.Network
-	Names        []string // of the nodes
+	Names        []string // node names
 	Topology     string
-	Timeout      time.Duration // of the requests of clients
-	SetupTimeout time.Duration // of the request with the topology
+	Timeout      time.Duration // timeout for client requests
+	SetupTimeout time.Duration // timeout for the topology request
 	InitTimeout  time.Duration
-	Lossy        bool   // any message may be lost
-	KillProcess  bool   // a kill ends the process, not the power; only in the simulator
-	LateReplies  bool   // a fault may delay replies past the timeout of their client
-	End          func() // ends the run, after other events of the same moment
+	Lossy        bool   // whether any message may be lost
+	KillProcess  bool   // whether a kill ends only the process rather than cutting the power (simulator only)
+	LateReplies  bool   // whether a fault may delay replies past the client timeout
+	End          func() // ends the run after the other events scheduled for the same instant
 }
 
 func New(o Config) *Cluster {
@@ -66,30 +69,30 @@ func New(o Config) *Cluster {
 	return c
 }
 
-// Node is what the test bench knows about a node.
+// Node holds the test bench's state for one node.
 type Node struct {
 	ID     string
 	Port   Port
 	State  nodeState
-	Ready  bool // has answered init
-	exited bool // by itself
+	Ready  bool // whether the node has replied to init
+	exited bool // whether the node exited on its own
 	Paused bool
 	kills  int
-	Ahead  time.Duration // of its clock
-	Harmed bool          // its disk
+	Ahead  time.Duration // how far the node's clock is ahead of the true time
+	Harmed bool          // whether the node's disk has an active fault
 
-	asksTopology               bool          // it has not answered topology yet
-	initClient, topologyClient string        // the clients that send these requests
+	asksTopology               bool          // whether the topology request is still pending
+	initClient, topologyClient string        // IDs of the clients that send init and topology
 	admitted                   string        // the client that sends init after a restart
-	initReply                  []byte        // body
+	initReply                  []byte        // body of the reply to init
 	initAt                     time.Duration // when the run's first init was sent
 
 	output     output
 	unanswered unanswered
-	awaited    []peerRequest // its requests to other nodes that have had no reply, oldest first
+	awaited    []peerRequest // this node's unanswered requests to other nodes, oldest first
 }
 
-// nodeState says whether the nemesis has killed a node.
+// nodeState records whether a node is up, killed by the nemesis, or restarting.
 type nodeState int
 
 const (
@@ -98,20 +101,20 @@ const (
 	nodeStarting           // restarted, but has not answered init yet
 )
 
-// output is what the test bench knows about a node's stdout.
+// output tracks the state of a node's stdout.
 type output struct {
-	printed  bool // any line
-	ignoring bool // further output is ignored
+	printed  bool // whether the node has printed any line
+	ignoring bool // whether further output is ignored
 	ignored  int  // number of ignored lines
 
-	unfinished      int    // bytes after the last line feed
-	unfinishedStart []byte // the first of them
+	unfinished      int    // number of bytes after the last line feed
+	unfinishedStart []byte // a prefix of those bytes
 	unfinishedAt    time.Duration
 
 	usedIDs usedIDs
 }
 
-// States of a node in the history.
+// These are the node states that are recorded in the history.
 var (
 	stateKilled  = json.RawMessage(`"killed"`)
 	stateStarted = json.RawMessage(`"started"`)
@@ -153,7 +156,8 @@ func (c *Cluster) Kill(id string) (state json.RawMessage) {
 	return stateKilled
 }
 
-// restarted records that a killed node runs again. Until it has answered init, only one client reaches it.
+// restarted records that a killed node is running again. Only the given client
+// can reach the node until it has replied to init.
 func (c *Cluster) restarted(n *Node, client string) {
 	n.State, n.exited, n.output.ignoring = nodeStarting, false, false
 	c.Changes++
@@ -161,7 +165,8 @@ func (c *Cluster) restarted(n *Node, client string) {
 	c.Network.Admit(n.ID, client)
 }
 
-// joined records that a restarted node has answered init, and connects it to all others.
+// joined records that a restarted node has replied to init, and reconnects it
+// to the rest of the network.
 func (c *Cluster) joined(n *Node) {
 	n.State, n.Ready, n.unanswered = NodeUp, true, unanswered{}
 	c.Changes++
@@ -191,7 +196,8 @@ func (c *Cluster) Resume(id string) (state json.RawMessage) {
 	return stateResumed
 }
 
-// Skew sets a node's clock ahead of the right time. The state is its error in seconds.
+// Skew sets a node's clock ahead of the true time by the given duration. The
+// returned state is the clock's offset in seconds.
 func (c *Cluster) Skew(id string, ahead time.Duration) (state json.RawMessage) {
 	n := c.ByID[id]
 	n.Ahead = ahead
@@ -199,7 +205,8 @@ func (c *Cluster) Skew(id string, ahead time.Duration) (state json.RawMessage) {
 	return strconv.AppendFloat(nil, float64(ahead)/float64(time.Second), 'f', -1, 64)
 }
 
-// BreakDisk makes the disk of a node fail, if it has one that can.
+// BreakDisk injects a fault into a node's disk. It returns nil if the node has
+// no disk that supports faults.
 func (c *Cluster) BreakDisk(id, harm string, slowdown int) (state json.RawMessage) {
 	n := c.ByID[id]
 	port, can := n.Port.(nemesis.DiskFaulty)
@@ -210,7 +217,9 @@ func (c *Cluster) BreakDisk(id, harm string, slowdown int) (state json.RawMessag
 	return json.RawMessage(strconv.Quote(harm))
 }
 
-// RepairDisks repairs the disks of nodes. It kills the nodes that must restart to use them, and those that have ended.
+// RepairDisks repairs the disks of the given nodes. It kills the nodes that
+// must restart before they can use their disks again, as well as those that
+// have exited.
 func (c *Cluster) RepairDisks(nodes []string) (states map[string]json.RawMessage, killed []string) {
 	return ChangeEach(nodes, func(id string) json.RawMessage {
 		n := c.ByID[id]
@@ -226,10 +235,11 @@ func (c *Cluster) RepairDisks(nodes []string) (states map[string]json.RawMessage
 	}), killed
 }
 
-// Any reports whether a node is in some state.
+// Any reports whether at least one node satisfies the predicate.
 func (c *Cluster) Any(is func(n *Node) bool) bool { return slices.ContainsFunc(c.Nodes, is) }
 
-// ChangeEach applies a change to nodes and returns the new states of those that changed.
+// ChangeEach calls change for each of the nodes and returns the new states of
+// those that changed.
 func ChangeEach(nodes []string, change func(node string) json.RawMessage) map[string]json.RawMessage {
 	states := make(map[string]json.RawMessage)
 	for _, node := range nodes {
@@ -240,7 +250,7 @@ func ChangeEach(nodes []string, change func(node string) json.RawMessage) map[st
 	return states
 }
 
-// States of a node, as returned by [eddy/testbench.Conductor.NodeState].
+// These are the node states that [eddy/testbench.Conductor.NodeState] returns.
 const (
 	NodeRunning  = "running"
 	NodePaused   = "paused"
@@ -260,7 +270,8 @@ func (n *Node) Text() string {
 	return NodeRunning
 }
 
-// IgnoredText says how many lines of output were ignored; it is empty if none were.
+// IgnoredText returns a sentence that reports how many lines of output were
+// ignored, or "" if none were.
 func (c *Cluster) IgnoredText() string {
 	sum, nodes := 0, []string(nil)
 	for _, n := range c.Nodes {

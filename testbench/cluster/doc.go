@@ -6,8 +6,9 @@
 //   - Clients: the connections, each with at most one pending request
 //   - Setup: the init and topology requests, which are also sent after a restart
 //   - Inspector: validates the nodes' output and passes it to the network
-//   - Findings: errors made by nodes; Silence: nodes that stopped replying; Unanswered: individual requests that got no
-//     reply
+//   - Findings: errors made by nodes
+//   - Silence: nodes that stopped replying
+//   - Unanswered: individual requests that got no reply
 //   - Ending: whether the run is over, and the reason if it could not be completed
 //
 // The network, Maelstrom's services and the faults are in subpackages that do not depend on this package. This package

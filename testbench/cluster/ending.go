@@ -5,27 +5,31 @@ import (
 	"strings"
 )
 
-// ending says whether a run is over, and keeps the reasons why it could not be made.
+// ending records whether a run is over and, if it could not be completed, the
+// reasons.
 type ending struct {
 	Over     bool
 	failures []failure
-	end      func() // ends the run, after other events of the same moment
+	end      func() // ends the run after the other events scheduled for the same instant
 }
 
-// failure is one such reason.
+// failure is one reason why a run could not be completed.
 type failure struct {
-	node   string // empty if no node is the cause
+	node   string // the node that caused the failure, if any
 	what   string
 	others []string // nodes with the same failure
 }
 
-// Fail ends the run with an error. Errors at the same moment are collected.
+// Fail ends the run with an error. All errors reported at the same instant are
+// kept.
 func (e *ending) Fail(err error) { e.add(failure{what: err.Error()}) }
 
-// abort ends the run because of what a node did, a clause such as "exited with status 2".
+// abort ends the run because a node misbehaved. what describes the behaviour in
+// a clause such as "exited with status 2".
 func (e *ending) abort(n *Node, what string) { e.add(failure{node: n.ID, what: what}) }
 
-// add adds a reason. The first ends the run. Equal ones of several nodes are merged, even if each names itself.
+// add records a failure. The first failure ends the run. Identical failures of
+// several nodes are merged, even if each text contains its own node's name.
 func (e *ending) add(f failure) {
 	if len(e.failures) == 0 {
 		e.end()

@@ -9,23 +9,24 @@ import (
 	"eddy/workload"
 )
 
-// errorCounts are the error replies to clients by code, in the order of their first.
+// errorCounts counts the error replies to clients by error code, in order of
+// first occurrence.
 type errorCounts []*errorCount
 
 type errorCount struct {
 	code    string
 	name    string
-	text    string // of the first
+	text    string // text of the first reply with this code
 	count   int
 	byNode  map[string]int
-	nodes   []string // in the order of their first such reply
+	nodes   []string // nodes that sent this code, in order of first occurrence
 	firstAt time.Duration
 }
 
 // errorCodesMax bounds how many different codes are counted.
 const errorCodesMax = 32
 
-// count counts an error that a client got as a reply.
+// count records an error reply that node n sent to a client.
 func (all *errorCounts) count(n *Node, r workload.Reply, now time.Duration) {
 	e := workload.ParseError(r)
 	code := jsontext.Abbreviate(e.Code, 20)
@@ -49,7 +50,8 @@ func (all *errorCounts) count(n *Node, r workload.Reply, now time.Duration) {
 	}
 }
 
-// Rows describes the error replies: code, count, nodes, and the text of the first.
+// Rows returns one line for each error code, with its count, the nodes that
+// sent it, and the text of its first reply.
 func (all errorCounts) Rows() []string {
 	var rows []string
 	for _, e := range all {

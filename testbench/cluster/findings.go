@@ -10,7 +10,7 @@ import (
 	"eddy/workload/checker"
 )
 
-// Kinds of findings about nodes.
+// These are the kinds of findings about nodes.
 const (
 	kindMalformedLine  = "malformed line"
 	kindUnknownAddress = "unknown address"
@@ -21,20 +21,22 @@ const (
 	KindRemark         = "unusual reply"
 )
 
-// KindAlteredReply is the kind of problem where a reply repeats other operations than requested.
+// KindAlteredReply is the kind of problem in which a reply echoes operations
+// that differ from the requested ones.
 const KindAlteredReply = "altered reply"
 
-// Finding is a mistake of a node. It is a problem, which makes the run invalid, or a warning if Maelstrom tolerates it.
+// Finding describes a mistake that a node made. It is either a problem, which
+// makes the run invalid, or a warning, if Maelstrom tolerates the mistake.
 type Finding struct {
 	Kind     string
-	About    string // distinguishes findings of one kind about a node; empty: what does
+	About    string // distinguishes a node's findings of the same kind; if empty, What is used instead
 	node     string
-	What     string // a clause about the node: "printed ..."
+	What     string // a clause whose subject is the node, such as "printed ..."
 	Line     []byte
 	Expected string
 	Warning  bool
-	Ignored  bool     // by Maelstrom, without a message
-	stderr   []string // last lines before the node exited
+	Ignored  bool     // whether Maelstrom silently ignores the mistake
+	stderr   []string // last lines of stderr before the node exited
 	others   []string // nodes with the same finding
 
 	first       time.Duration
@@ -43,11 +45,12 @@ type Finding struct {
 }
 
 const (
-	findingLineBytesMax = 300  // of a node's line in a finding
-	findingsMax         = 1000 // further ones are only counted
+	findingLineBytesMax = 300  // maximum length of an output line that a finding quotes
+	findingsMax         = 1000 // findings beyond this limit are counted but not stored
 )
 
-// findings collects findings. Repetitions are counted.
+// findings collects the findings of a run. A repeated finding is stored once,
+// with a count.
 type findings struct {
 	clock   network.Clock
 	List    []*Finding
@@ -74,7 +77,8 @@ func (l *findings) Add(n *Node, f Finding) {
 	l.List = append(l.List, &f)
 }
 
-// key is the same for equal findings about different nodes.
+// key returns a string that is the same for equivalent findings, even if they
+// concern different nodes.
 func (f *Finding) key() string {
 	if f.About != "" {
 		return f.Kind + " " + f.About
@@ -82,7 +86,8 @@ func (f *Finding) key() string {
 	return f.Kind + " " + f.What
 }
 
-// merged returns the findings, with equal ones of several nodes merged into the first.
+// merged returns the findings, merging those that are equivalent across nodes
+// into the first of them.
 func (l *findings) merged() []*Finding {
 	var all []*Finding
 	first := make(map[string]*Finding)
@@ -98,7 +103,7 @@ func (l *findings) merged() []*Finding {
 	return all
 }
 
-// text is the finding as a sentence without its subject, the node.
+// text formats the finding as a sentence that omits its subject, the node.
 func (f *Finding) text() string {
 	text := fmt.Sprintf("%s (at %.3f s)", f.What, f.first.Seconds())
 	if f.count > 1 {
@@ -121,7 +126,8 @@ func nodeList(nodes []string) string {
 
 func (f *Finding) shownLine() string { return jsontext.Abbreviate(f.Line, findingLineBytesMax) }
 
-// Problems returns the findings that make the run invalid, or those that Maelstrom tolerates.
+// Problems returns the findings that make the run invalid or, if tolerated is
+// true, the findings that Maelstrom tolerates.
 func (l *findings) Problems(tolerated bool) []checker.Problem {
 	var problems []checker.Problem
 	for _, f := range l.merged() {
@@ -134,7 +140,7 @@ func (l *findings) Problems(tolerated bool) []checker.Problem {
 	return problems
 }
 
-// Warnings returns the other findings as text.
+// Warnings returns the findings that Maelstrom tolerates, as text.
 func (l *findings) Warnings() []string {
 	var warnings []string
 	for _, f := range l.merged() {
@@ -148,7 +154,7 @@ func (l *findings) Warnings() []string {
 	return warnings
 }
 
-// paragraph is the finding with all details.
+// paragraph formats the finding with all its details.
 func (f *Finding) paragraph(subject string) string {
 	text := subject + " " + f.text()
 	if f.Ignored {
@@ -166,7 +172,8 @@ func (f *Finding) paragraph(subject string) string {
 	return text
 }
 
-// last returns the latest finding about a node, which it calls "it", or nothing.
+// last describes the latest finding about node, referring to the node as "it".
+// It returns "" if there is none.
 func (l *findings) last(node string) string {
 	for i := len(l.List) - 1; i >= 0; i-- {
 		if l.List[i].node == node {

@@ -21,7 +21,7 @@ import (
 	"eddy/workload/history"
 )
 
-// Kinds of findings about messages that are valid lines.
+// These are the kinds of findings about well-formed messages.
 const (
 	kindReplyID     = "reply id"
 	kindSecondReply = "second reply"
@@ -30,12 +30,13 @@ const (
 	kindEarly       = "early message"
 )
 
-// inspector takes what nodes print, checks it and puts it on the network.
+// inspector validates the output of nodes and passes it to the network.
 type inspector struct {
 	cluster     *Cluster
-	lateReplies bool // a fault may delay replies past the timeout of their client
-	// Lists has the long lists that nodes have sent to clients. Replies lack what they share with these. Nil if replies must
-	// be whole.
+	lateReplies bool // whether a fault may delay replies past the client timeout
+	// Lists stores the long lists that nodes have sent to clients, so that a
+	// reply can omit the part that it shares with an earlier one. It is nil if
+	// replies must be kept whole.
 	Lists  *history.Lists
 	Errors errorCounts
 }
@@ -79,7 +80,8 @@ func (i *inspector) Line(n *Node, line []byte) {
 // AllowLateReplies stops treating a reply after a client's timeout as a protocol violation.
 func (i *inspector) AllowLateReplies() { i.lateReplies = true }
 
-// mayBeLate says why a reply after the timeout of a client is no mistake. It is empty if it is one.
+// mayBeLate returns the reason why a reply that arrives after the client's
+// timeout is acceptable, or "" if it is a mistake.
 func (i *inspector) mayBeLate(client string) string {
 	switch {
 	case !i.cluster.Clients.had(client):
@@ -92,7 +94,8 @@ func (i *inspector) mayBeLate(client string) string {
 	return ""
 }
 
-// parse parses a line. If it is a reply to a client with a long list, it parses only what the node has not sent before.
+// parse parses a line of output. If the line is a reply to a client and
+// contains a long list, parse skips the part that the node has sent before.
 func (i *inspector) parse(n *Node, line []byte) (m network.Parsed, lacks history.Shortened, err error) {
 	if i.Lists != nil && len(line) >= i.Lists.BytesMin && n.Ready {
 		if lacks = i.Lists.Shorten(n.ID, line); lacks.Bytes > 0 {
@@ -105,26 +108,27 @@ func (i *inspector) parse(n *Node, line []byte) (m network.Parsed, lacks history
 	return m, history.Shortened{}, err
 }
 
-// LineSharing is Line for a line without the elements of the list that ends its body.
+// LineSharing is like Line, but the list at the end of the body is left empty
+// in line, and its elements are passed separately.
 func (i *inspector) LineSharing(n *Node, line, elements []byte) {
 	lacks := i.Lists.Insert(n.ID, line, len(line)-len("]}}"), elements)
 	m, err := network.ParseLine(lacks.Text)
 	cl, r := i.cluster.Clients.open[m.Dest], workload.ParseReply(m.Body)
 	expected := err == nil && m.Src == n.ID && cl != nil && cl.node == n.ID && r.MsgID == nil && slices.Contains(cl.open, r.InReplyTo)
 	if lacks.Bytes == 0 || !expected || !n.Ready || n.output.ignoring {
-		i.Line(n, lacks.Whole()) // a finding quotes the line
+		i.Line(n, lacks.Whole()) // A finding would have to quote the whole line.
 		return
 	}
 	n.output.printed = true
 	if err := i.pass(n, m, lacks, nil); err != nil {
-		panic("testbench: " + err.Error()) // both ends are in the network
+		panic("testbench: " + err.Error()) // Both endpoints are known to be in the network.
 	}
 }
 
-// pass checks the ids of a message, and puts it on the network.
+// pass checks a message's IDs and sends it over the network.
 func (i *inspector) pass(n *Node, m network.Parsed, lacks history.Shortened, line []byte) error {
 	toClient, starts := wire.IsClient(m.Dest), n.State == NodeUp && !n.Ready
-	if !toClient && !starts { // most messages: nothing else of them matters
+	if !toClient && !starts { // Most messages take this path and need no further parsing.
 		msgID := jsontext.Field(m.Body, "msg_id")
 		i.checkID(n, line, m.Body, msgID)
 		i.cluster.trackPeerRequest(n, m, msgID)
@@ -136,7 +140,7 @@ func (i *inspector) pass(n *Node, m network.Parsed, lacks history.Shortened, lin
 		i.cluster.Silence.replied(n)
 	}
 	body := m.Body
-	if r.MsgID != nil && lacks.Bytes > 0 { // whether a message is sent again, only its whole body tells
+	if r.MsgID != nil && lacks.Bytes > 0 { // Recognising a retransmission requires the whole body.
 		at := bytes.Index(lacks.Text, body)
 		body = line[at : at+len(body)+lacks.Bytes]
 	}
@@ -150,11 +154,13 @@ func (i *inspector) pass(n *Node, m network.Parsed, lacks history.Shortened, lin
 	return i.cluster.Network.SendReply(m.Src, m.Dest, &r)
 }
 
-// startSpread is how far apart Maelstrom may start two nodes. It starts them side by side, and sends each its init as
-// soon as it runs.
+// startSpread is the longest expected gap between the start times of two nodes
+// under Maelstrom, which starts nodes concurrently and sends init to each as
+// soon as it is running.
 const startSpread = 100 * time.Millisecond
 
-// checkUp warns of a message to a node that Maelstrom may not have started by then.
+// checkUp warns if n sends a message to a node that Maelstrom might not have
+// started yet.
 func (i *inspector) checkUp(n *Node, dest string) {
 	if peer := i.cluster.ByID[dest]; peer != nil && peer != n && peer.State == NodeUp && !peer.Ready && i.cluster.clock.Now()-n.initAt < startSpread {
 		i.cluster.Findings.Add(n, Finding{Kind: kindEarly, About: "early", Warning: true,
@@ -170,8 +176,8 @@ func (i *inspector) LineTooLong(n *Node, start []byte, limit int) {
 	}
 }
 
-// ignoreOutput reports a problem after which Maelstrom ignores the node's output for the rest of the test, and does the
-// same.
+// ignoreOutput reports a problem that makes Maelstrom ignore the node's output
+// for the rest of the test, and likewise ignores that output from here on.
 func (i *inspector) ignoreOutput(n *Node, f Finding) {
 	n.output.ignoring = true
 	f.What += "; all its further output is ignored, as in Maelstrom"
@@ -205,7 +211,7 @@ func sourceForm(n *Node) string {
 	return fmt.Sprintf(`"src": %q, the node_id it got with init`, n.ID)
 }
 
-// ClosedOutput handles a node that runs on without stdout.
+// ClosedOutput handles a node that has closed its stdout but is still running.
 func (i *inspector) ClosedOutput(n *Node) {
 	if n.exited || n.output.ignoring {
 		return
@@ -215,11 +221,12 @@ func (i *inspector) ClosedOutput(n *Node) {
 		What: "closed its stdout but keeps running, so it can no longer reply"})
 }
 
-// stderrLines is how much of a node's stderr a report shows.
+// stderrLines is the number of lines of a node's stderr that a report shows.
 const stderrLines = 10
 
-// Exited handles a node whose process exited by itself. lastStderr is the end of what it wrote to stderr, long enough for
-// the reason, which may stand before a long trace of calls.
+// Exited handles a node whose process exited on its own. lastStderr holds the
+// last lines of its stderr. There must be enough of them to include the reason
+// for the exit, which may precede a long stack trace.
 func (i *inspector) Exited(n *Node, status string, lastStderr []string) {
 	if n.exited {
 		return
@@ -241,7 +248,7 @@ func (i *inspector) Exited(n *Node, status string, lastStderr []string) {
 	} else if silent {
 		f.What += "; it wrote nothing to stderr"
 	}
-	if n.Harmed { // to end is right when the disk fails; see [Cluster.RepairDisks]
+	if n.Harmed { // Exiting is a correct response to a disk failure; see [Cluster.RepairDisks].
 		f.Warning, f.Expected = true, "a node that may exit during a disk fault, and restarts when the disk is repaired"
 	}
 	i.cluster.Findings.Add(n, f)
@@ -253,7 +260,8 @@ func (i *inspector) Exited(n *Node, status string, lastStderr []string) {
 	}
 }
 
-// LineBegun notes how much of a line a node has printed without its line feed.
+// LineBegun records that a node has printed part of a line. waiting is the
+// number of bytes printed so far, and start is a prefix of them.
 func (i *inspector) LineBegun(n *Node, waiting int, start []byte) {
 	out := &n.output
 	out.unfinished, out.unfinishedStart, out.unfinishedAt = waiting, start, i.cluster.clock.Now()
@@ -268,7 +276,8 @@ func (i *inspector) LineBegun(n *Node, waiting int, start []byte) {
 	})
 }
 
-// checkInitReply ends the run if a node's reply to init cannot reach its client: there will be no other.
+// checkInitReply ends the run if a node's reply to init has the wrong dest or
+// in_reply_to, because the node will not send another.
 func (i *inspector) checkInitReply(n *Node, dest string, r *workload.Reply) {
 	const expected = `expected the request's src as "dest" and its msg_id, 1, as "in_reply_to"`
 	switch {
@@ -279,8 +288,8 @@ func (i *inspector) checkInitReply(n *Node, dest string, r *workload.Reply) {
 	}
 }
 
-// reply checks a message to an open client. Maelstrom ignores messages that answer no request: the client keeps
-// waiting.
+// reply checks a message to an open client. Maelstrom ignores a message that
+// does not match a request, so the client keeps waiting.
 func (i *inspector) reply(n *Node, cl *Client, line []byte, r *workload.Reply) {
 	f := Finding{Line: line, Warning: true, Ignored: true,
 		Expected: `"in_reply_to": the integer that the request had as "msg_id", and one reply to each request`}
@@ -311,7 +320,8 @@ func (i *inspector) reply(n *Node, cl *Client, line []byte, r *workload.Reply) {
 	i.cluster.Findings.Add(n, f)
 }
 
-// meantFor names another client that waits for the node's reply to a request with the same id, as a clause.
+// meantFor returns a clause that names another client that is waiting for n's
+// reply to a request with the same msg_id, or "" if there is no such client.
 func (i *inspector) meantFor(n *Node, got *Client, id int64) string {
 	if other := i.cluster.Clients.waiting(n.ID, id, got); other != nil {
 		return fmt.Sprintf("; %s is waiting for a reply to its own request %d, so this reply may have the wrong dest", other.id, id)
@@ -319,7 +329,8 @@ func (i *inspector) meantFor(n *Node, got *Client, id int64) string {
 	return ""
 }
 
-// repeatedSetup recognises a second reply to a request of the setup, whose client has closed.
+// repeatedSetup detects a duplicate reply to init or topology, sent after the
+// requesting client has closed.
 func repeatedSetup(n *Node, line []byte, client string, body []byte) (Finding, bool) {
 	request := ""
 	switch client {
@@ -340,10 +351,12 @@ func repeatedSetup(n *Node, line []byte, client string, body []byte) (Finding, b
 	return f, true
 }
 
-// unfinishedPatience is how long a message may lack its line feed before that is a finding.
+// unfinishedPatience is how long a line may remain unterminated before it is
+// reported.
 const unfinishedPatience = 2 * time.Second
 
-// UnfinishedBytesMax is how much of an unfinished line [eddy/testbench.Conductor.Unfinished] needs.
+// UnfinishedBytesMax is the number of bytes of an unterminated line that
+// [eddy/testbench.Conductor.Unfinished] needs.
 const UnfinishedBytesMax = 4096
 
 func (o *output) unfinishedText() string {
@@ -351,14 +364,16 @@ func (o *output) unfinishedText() string {
 		o.unfinished, jsontext.Abbreviate(o.unfinishedStart, findingLineBytesMax))
 }
 
-// Unfinished reports, at the end of a run, that a node's last line has no line feed.
+// Unfinished adds a finding if a node's last line is still unterminated at the
+// end of the run.
 func (i *inspector) Unfinished(n *Node) {
 	if n.output.unfinished > 0 && n.Ready && n.State == NodeUp && i.cluster.clock.Now()-n.output.unfinishedAt > unfinishedPatience {
 		i.cluster.Findings.Add(n, Finding{Kind: kindMalformedLine, Warning: true, What: "printed an unterminated line: " + n.output.unfinishedText()})
 	}
 }
 
-// usedIDs holds the latest msg_ids of a node, each with a checksum of the body.
+// usedIDs holds a node's most recent msg_ids, each with a checksum of the
+// message body.
 type usedIDs struct {
 	used     map[string]uint64
 	order    []string
@@ -395,9 +410,10 @@ func (i *inspector) checkID(n *Node, line, body, raw []byte) {
 	}
 }
 
-// AddServices adds Maelstrom's services to the network. As in Maelstrom, their messages have latency, count as messages
-// between servers, wait for each other, and are subject to message faults. Partitions, kills and pauses affect only
-// nodes.
+// AddServices adds Maelstrom's services to the network. As in Maelstrom, their
+// messages have latency, count as messages between servers, queue behind one
+// another, and are subject to message faults. Partitions, kills and pauses
+// affect only nodes.
 func (i *inspector) AddServices(random *rand.Rand) {
 	for _, name := range service.Names() {
 		s := service.New(name)
@@ -405,8 +421,8 @@ func (i *inspector) AddServices(random *rand.Rand) {
 	}
 }
 
-// serve has a service answer a message. An unknown request gets no reply: in Maelstrom it causes an error that appears
-// only in the log.
+// serve passes a request to a service and sends the reply. An unknown request
+// gets no reply, because in Maelstrom it only causes an error in the log.
 func (i *inspector) serve(name string, s service.Service, m *network.Message, random *rand.Rand) {
 	reply, err := s.Handle(m.Src, m.Body, random)
 	if err != nil {

@@ -9,18 +9,19 @@ import (
 	"eddy/internal/setting"
 )
 
-// Limits that catch typing errors before they exhaust the machine.
+// These limits catch mistyped values before they exhaust the machine's
+// resources.
 const (
 	NodesMax   = 100_000
 	WorkersMax = 1_000_000
-	// LatencyMsMax is a day.
+	// LatencyMsMax is the maximum latency in milliseconds: one day.
 	LatencyMsMax = 24 * 60 * 60 * 1000
 )
 
-// Layout says which nodes a run has, and which of them each client talks to.
+// Layout determines the nodes of a run and assigns each client to one of them.
 type Layout struct {
-	Count       int      // of the nodes; 0: Maelstrom's default of n1 to n5; 5 gives n0 to n4
-	Names       []string // of the nodes if Count is 0
+	Count       int      // number of nodes, named from n0; 0 selects Maelstrom's default, n1 to n5
+	Names       []string // node names, used only if Count is 0
 	Concurrency string   // number of workers; 2n means two per node
 }
 
@@ -58,7 +59,8 @@ func (l Layout) Workers() (int, error) {
 	return workers, nil
 }
 
-// NodeOf returns a function that names the node of a client process. The layout must be valid.
+// NodeOf returns a function that maps a client process to the name of its node.
+// The layout must be valid.
 func (l Layout) NodeOf() func(process int) string {
 	workers, err := l.Workers()
 	if err != nil {

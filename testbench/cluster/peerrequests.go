@@ -51,8 +51,9 @@ func (c *Cluster) trackPeerRequest(n *Node, m network.Parsed, msgID []byte) {
 	n.awaited = append(n.awaited, r)
 }
 
-// UnansweredBetweenNodes describes the requests from or to the given nodes that have waited for longer than the clients'
-// timeout, as a sentence. It is empty if there are none. For each pair of nodes it names the oldest request.
+// UnansweredBetweenNodes returns a sentence that describes the requests from or
+// to the given nodes that have been pending for longer than the client timeout,
+// or "" if there are none. It names the oldest request for each pair of nodes.
 func (c *Cluster) UnansweredBetweenNodes(nodes map[*Node]bool) string {
 	var oldest []peerRequest
 	for _, n := range c.Nodes {

@@ -13,18 +13,20 @@ import (
 // setup sends init and topology to all nodes when the run starts, and init to nodes that restart after a kill.
 type setup struct {
 	cluster     *Cluster
-	names       []string // of the nodes
+	names       []string // node names
 	topology    string
-	timeout     time.Duration // of a request, but for init
+	timeout     time.Duration // timeout for setup requests other than init
 	initTimeout time.Duration
-	unready     int // nodes that have not answered the current request
+	unready     int // number of nodes that have not replied to the current request
 }
 
-// setupBatch is how many nodes get a request of the setup before the first of them handle it. Each request names every
-// node, so in a large cluster requests in flight to all nodes would fill the memory.
+// setupBatch is the number of setup requests that are sent before the nodes get
+// a chance to handle them. Each request lists every node, so in a large
+// cluster, having a request in flight to every node would exhaust memory.
 const setupBatch = 256
 
-// requestAll calls request for every node, by index, at the present time of the run.
+// requestAll calls request with the index of each node, in batches that are all
+// scheduled for the current instant.
 func (s *setup) requestAll(request func(i int)) {
 	s.unready = len(s.cluster.Nodes)
 	next := 0
@@ -59,15 +61,17 @@ func (s *setup) SendInit(next func()) {
 	})
 }
 
-// nodeReady counts a node that has answered a request of the setup, and calls next after the last one.
+// nodeReady records that a node has replied to a setup request, and calls next
+// once all nodes have.
 func (s *setup) nodeReady(next func()) {
 	if s.unready--; s.unready == 0 && len(s.cluster.Ending.failures) == 0 {
 		next()
 	}
 }
 
-// SendTopology tells every node its neighbours, if the workload has a topology, and calls next when all have answered.
-// The clients for it are created in any case, so that client ids are the same as in Maelstrom.
+// SendTopology sends the topology to every node if wanted is true, and calls
+// next when all have replied. It creates the clients for these requests either
+// way, so that client IDs match Maelstrom's.
 func (s *setup) SendTopology(wanted bool, next func()) {
 	var clients []*Client
 	for range s.cluster.Nodes {
@@ -85,7 +89,7 @@ func (s *setup) SendTopology(wanted bool, next func()) {
 		s.cluster.Ending.Fail(err)
 		return
 	}
-	var request []byte // the same for all nodes, since each client sends its first request
+	var request []byte // shared by all nodes, because every client uses the same first msg_id
 	body := func(msgID int64) []byte {
 		if request == nil {
 			request = workload.TopologyRequest(topology, msgID)
@@ -107,7 +111,8 @@ func (s *setup) SendTopology(wanted bool, next func()) {
 	})
 }
 
-// checkSetup returns an error, a clause about the node, if its reply to a request of the setup is missing or wrong.
+// checkSetup returns an error if a node's reply to a setup request is missing
+// or wrong. The error text is a clause whose subject is the node.
 func (s *setup) checkSetup(request string, n *Node, r workload.Reply, answered bool, want workload.Schema, limit string) error {
 	expected := fmt.Sprintf("expected %s", want)
 	switch {
@@ -156,8 +161,9 @@ func (s *setup) RestartKilled(done func(map[string]json.RawMessage)) {
 	finish()
 }
 
-// Restart restarts a killed node and sends it init before any other message. As in Maelstrom, it gets no topology. A
-// node that does not answer init stays unreachable.
+// Restart restarts a killed node and sends it init before any other message. As
+// in Maelstrom, the node is not sent the topology again. A node that does not
+// reply to init stays unreachable.
 func (s *setup) Restart(n *Node, done func(state json.RawMessage)) {
 	n.Port.(nemesis.Killable).Start(func(err error) {
 		if s.cluster.Ending.Over {
@@ -173,7 +179,7 @@ func (s *setup) Restart(n *Node, done func(state json.RawMessage)) {
 		body := func(msgID int64) []byte { return workload.InitRequest(n.ID, s.names, msgID) }
 		cl.Request(n.ID, body, s.initTimeout, func(r workload.Reply, answered bool) {
 			cl.Close()
-			if n.kills > kills { // killed again before it answered
+			if n.kills > kills { // The node was killed again before it replied.
 				done(stateKilled)
 				return
 			}

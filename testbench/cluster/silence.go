@@ -14,26 +14,29 @@ import (
 // KindSilence is the kind of problem where a node stops answering.
 const KindSilence = "silence"
 
-// silenceMin is how long no node may reply before the run ends early: that, or two client timeouts if they are longer.
+// silenceMin is how long all nodes must be silent before the run ends early.
+// Two client timeouts are used instead if that is longer.
 const silenceMin = 10 * time.Second
 
-// SilenceDetector finds nodes that stopped replying through no fault of the nemesis. A request counts only if no fault
-// was active while its client waited; with --p-loss none counts.
+// SilenceDetector finds nodes that stopped replying for a reason other than an
+// injected fault. A request counts only if no fault was active while its client
+// was waiting. With --p-loss, no request counts.
 type SilenceDetector struct {
 	clock   network.Clock
-	Timeout time.Duration // of clients
-	lossy   bool          // any message may be lost
+	Timeout time.Duration // client timeout
+	lossy   bool          // whether any message may be lost
 
 	active    map[string]bool // active faults
 	calmSince time.Duration   // when the last fault ended
-	lastReply time.Duration   // of any node to any client
-	mute      bool            // no node can reply any more
+	lastReply time.Duration   // when any node last replied to a client
+	mute      bool            // whether every node is unable to reply
 }
 
-// unanswered describes the requests without a reply since a node last sent anything to a client.
+// unanswered summarises the requests that have timed out since a node last sent
+// anything to a client.
 type unanswered struct {
 	requests    int
-	calm        bool          // no fault was active during the latest of them
+	calm        bool          // whether no fault was active during the latest request
 	since, last time.Duration // when the first was sent, and when the latest timed out
 }
 
@@ -52,7 +55,7 @@ func (s *SilenceDetector) FaultChanged(f string, now time.Duration) {
 // Disturbed records that a fault lasts until the given time.
 func (s *SilenceDetector) Disturbed(until time.Duration) { s.calmSince = max(s.calmSince, until) }
 
-// Calm reports whether no fault has been active since a time.
+// Calm reports whether no fault has been active since the given time.
 func (s *SilenceDetector) Calm(since time.Duration) bool {
 	return !s.lossy && len(s.active) == 0 && s.calmSince <= since
 }
@@ -69,7 +72,8 @@ func (s *SilenceDetector) replied(n *Node) {
 	s.lastReply = s.clock.Now()
 }
 
-// TimedOut records a request without a reply. It returns true if no node replies any more.
+// TimedOut records that a request to n timed out. It reports whether all nodes
+// have stopped replying.
 func (s *SilenceDetector) TimedOut(n *Node) (all bool) {
 	now := s.clock.Now()
 	sent := now - s.Timeout
@@ -89,14 +93,16 @@ func (s *SilenceDetector) TimedOut(n *Node) (all bool) {
 // Mute reports whether a node can never reply again: it has exited, or its output is ignored.
 func (n *Node) Mute() bool { return n.exited || n.output.ignoring }
 
-// AllMute reports whether this holds for all nodes.
+// AllMute reports whether none of the nodes can ever reply again.
 func (s *SilenceDetector) AllMute(nodes []*Node) bool {
 	s.mute = !slices.ContainsFunc(nodes, func(n *Node) bool { return !n.Mute() })
 	return s.mute
 }
 
-// Finding reports, at the end of a run, that a node stopped replying. allSilent says that the run ended for that
-// reason. A node that exited or whose output is ignored has another finding.
+// Finding returns a finding if n had stopped replying by the end of the run.
+// allSilent indicates that the run ended early because all nodes were silent. A
+// node that exited or whose output is ignored is skipped, because it already
+// has a finding.
 func (s *SilenceDetector) Finding(n *Node, allSilent bool) (f Finding, found bool) {
 	u := n.unanswered
 	long := allSilent && u.requests > 0 || u.requests > 1 && u.last-u.since >= 2*s.Timeout

@@ -9,7 +9,8 @@ import (
 	"eddy/workload/report"
 )
 
-// unansweredRequests has the requests that timed out though no fault could have delayed the reply.
+// unansweredRequests holds the requests that timed out although no fault could
+// have delayed their replies.
 type unansweredRequests struct {
 	silence *SilenceDetector
 	all     map[requestID]unansweredRequest
@@ -26,7 +27,8 @@ type unansweredRequest struct {
 	sent time.Duration
 }
 
-// TimedOut records the last request of a client to a node. After a fault, nodes have the time of a timeout to recover.
+// TimedOut records that the client's last request to n timed out. After a
+// fault, nodes are given one client timeout to recover.
 func (u *unansweredRequests) TimedOut(n *Node, cl *Client, f string) {
 	s := u.silence
 	sent := s.clock.Now() - s.Timeout
@@ -45,7 +47,8 @@ func (u *unansweredRequests) answered(cl *Client, msgID int64) {
 	delete(u.all, requestID{cl.id, msgID})
 }
 
-// Finding describes the requests as a clause, except those to nodes that another finding says are silent.
+// Finding returns a clause that describes the unanswered requests. It leaves
+// out requests to the nodes in silent, which already have a finding.
 func (u *unansweredRequests) Finding(silent map[*Node]bool) string {
 	count := 0
 	var id requestID

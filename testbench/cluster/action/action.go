@@ -18,26 +18,31 @@ import (
 	"eddy/testbench/cluster/service"
 )
 
-// Action is a manual fault or change at a given time of the run. With the same options, seed and actions the simulator
-// makes the same run.
+// Action is a manually scheduled fault or change that happens at a given time
+// in the run. The simulator reproduces a run from the same options, seed and
+// actions.
 //
-// Actions happen in the main phase; earlier ones happen at its start. Their faults end before the recovery, like those
-// of the nemesis, so the usual rules apply to the verdict.
+// Actions happen in the main phase; those scheduled earlier happen at its
+// start. Like faults injected by the nemesis, their faults end before the
+// recovery phase, so the usual rules apply to the verdict.
 type Action struct {
 	At time.Duration
-	Do string // a constant below, such as DoCut
-	// Nodes are the affected nodes. For links, Nodes and Others are the two sides; a heal without nodes heals all
-	// links. For future messages, Nodes has the sender and Others the receiver.
+	Do string // one of the Do constants, such as DoCut
+	// Nodes are the affected nodes. For actions on links, Nodes and Others are
+	// the two sides, and a heal without nodes heals all links. For actions on
+	// future messages, Nodes holds the sender and Others the receiver.
 	Nodes, Others []string
-	Message       int64         // for drop and delay: its number in the network; for lose, late and twice: which future message, from 1
-	For           time.Duration // for delay, late, twice and skew
-	Harm          string        // for disk: one of [nemesis.DiskHarms]
-	F             string        // for ask: the operation, and its value
-	Value         json.RawMessage
-	Number        float64 // for rate and latency
+	// For drop and delay, Message is the message's ID in the network. For lose,
+	// late and twice, it selects a future message, where 1 is the next.
+	Message int64
+	For     time.Duration // duration for delay, late, twice and skew
+	Harm    string        // for disk: one of [nemesis.DiskHarms]
+	F       string        // for ask: the name of the operation, whose argument is in Value
+	Value   json.RawMessage
+	Number  float64 // argument of rate and latency, or the slowdown for disk
 }
 
-// The actions.
+// These are the values of Action.Do.
 const (
 	DoCut     = "cut"
 	DoHeal    = "heal"
@@ -80,8 +85,8 @@ func Format(actions []Action) string {
 	return strings.Join(all, "; ")
 }
 
-// Parse parses actions separated by semicolons, such as "1.5s cut n0 n1,n2; 4s heal". The error names the first
-// wrong one and the right form.
+// Parse parses actions separated by semicolons, such as "1.5s cut n0 n1,n2; 4s
+// heal". An error names the first invalid action and shows the expected syntax.
 func Parse(text string) ([]Action, error) {
 	var actions []Action
 	for _, one := range splitActions(text) {
@@ -98,7 +103,7 @@ func Parse(text string) ([]Action, error) {
 	return actions, nil
 }
 
-// splitActions splits a text at semicolons outside of JSON strings.
+// splitActions splits text at the semicolons that are outside JSON strings.
 func splitActions(text string) []string {
 	var all []string
 	begin, quoted := 0, false
@@ -142,7 +147,7 @@ func parseAction(text string) (Action, error) {
 	return d, fmt.Errorf("unknown action %q%s", d.Do, suggest.Among(d.Do, names))
 }
 
-// End returns the action that ends this one at a time.
+// End returns the action that ends d at the given time.
 func (d Action) End(at time.Duration) Action {
 	return Action{At: at, Do: d.kind().endedBy, Nodes: d.Nodes, Others: d.Others}
 }
@@ -155,7 +160,8 @@ func (d Action) EndedBy(later Action) bool {
 // ToCome reports whether the action affects future messages.
 func (d Action) ToCome() bool { return d.kind().toCome }
 
-// Check reports the first action that names a node or an operation that is not there.
+// Check returns an error for the first action whose nodes or operation are
+// unknown or invalid.
 func Check(all []Action, nodes, operations []string) error {
 	for _, d := range all {
 		for _, name := range slices.Concat(d.Nodes, d.Others) {

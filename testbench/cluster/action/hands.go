@@ -9,24 +9,27 @@ import (
 	"eddy/testbench/cluster/nemesis"
 )
 
-// Hands inject and end the faults that actions ask for, in a cluster.
+// Hands applies manually scheduled actions to a cluster, injecting and ending
+// their faults.
 type Hands struct {
 	Cluster *cluster.Cluster
-	Record  func(f string, value json.RawMessage) // takes an operation of the nemesis
+	Record  func(f string, value json.RawMessage) // records a nemesis operation in the history
 
 	Open        []string // faults that must end before the recovery
-	Ineffective []string // a sentence for each action without effect
+	Ineffective []string // one sentence for each action that had no effect
 }
 
-// Do does an action on the cluster, and returns why it had no effect, if it had none.
+// Do applies an action to the cluster. If the action has no effect, Do returns
+// the reason.
 func (m *Hands) Do(a Action) (reason string) { return a.kind().inject(m, a) }
 
-// Refuse notes why an action had no effect.
+// Refuse records the reason why an action had no effect.
 func (m *Hands) Refuse(a Action, reason string) {
 	m.Ineffective = append(m.Ineffective, fmt.Sprintf("The action %q had no effect: %s.", a, reason))
 }
 
-// record records an action as an operation of the nemesis, with invocation and completion.
+// record adds an action to the history as a nemesis operation, with an
+// invocation and a completion.
 func (m *Hands) record(f string, value any) {
 	if m.Cluster.Ending.Over {
 		return
@@ -47,7 +50,7 @@ func (m *Hands) record(f string, value any) {
 	}
 }
 
-// skew sets clocks.
+// skew sets the clock offset of the action's nodes.
 func (m *Hands) skew(a Action) (reason string) {
 	f, states := "stop-skew", cluster.ChangeEach(a.Nodes, func(node string) json.RawMessage { return m.Cluster.Skew(node, a.For) })
 	if m.Cluster.Any(func(n *cluster.Node) bool { return n.Ahead != 0 }) {
@@ -57,7 +60,8 @@ func (m *Hands) skew(a Action) (reason string) {
 	return ""
 }
 
-// change injects a fault into nodes and records it as an operation f of the nemesis.
+// change injects a fault into nodes and records it as the nemesis operation f.
+// It returns noEffect if no node changed.
 func (m *Hands) change(f string, nodes []string, noEffect string, inject func(node string) json.RawMessage) (reason string) {
 	states := cluster.ChangeEach(nodes, inject)
 	if len(states) == 0 {
@@ -100,7 +104,8 @@ func (m *Hands) changeLinks(a Action) (reason string) {
 	return ""
 }
 
-// slowdownDefault is the factor of a slow disk if the action gives none.
+// slowdownDefault is the slowdown factor of a slow disk if the action does not
+// specify one.
 const slowdownDefault = 100
 
 // repairDisks repairs the disks of nodes and restarts the nodes that need it.

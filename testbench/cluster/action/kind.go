@@ -18,36 +18,39 @@ import (
 	"eddy/testbench/cluster/network"
 )
 
-// actionKind is all that the test bench knows of a kind of action. A new one is a value in [actionKinds].
+// actionKind defines the syntax and behaviour of one kind of action. To add a
+// kind, add a value to [actionKinds].
 type actionKind struct {
 	do      string
 	args    []argument
-	endedBy string // the action that ends it, if one does
+	endedBy string // name of the action that ends this one, if any
 	weight  Weight
-	// inject does it, and returns why it had no effect. The conductor itself does the actions without.
+	// inject applies the action and, if it has no effect, returns the reason.
+	// It is nil for actions that the conductor performs itself.
 	inject func(m *Hands, a Action) (reason string)
-	// words describes it as a cause of a failure. began and span say when.
+	// words describes the action as the cause of a failure. began and span are
+	// phrases for its start time and its time span.
 	words func(a Action, began, span string) string
 
-	toCome        bool // it affects future messages
-	delaysReplies bool // past the client's timeout
+	toCome        bool // whether it affects future messages
+	delaysReplies bool // whether it may delay replies past the client timeout
 
-	// fromState sets the arguments of the action that does to a node what the nemesis did. The history has the node's
-	// new state.
+	// fromState sets the arguments of a so that it reproduces what the nemesis
+	// did to a node. state is the node's new state, as recorded in the history.
 	fromState func(a *Action, state json.RawMessage, faults *nemesis.Options) error
-	together  bool // one action does it to all nodes
+	together  bool // whether a single action covers all affected nodes
 }
 
-// Weight orders actions by how much they say about a failure.
+// Weight ranks actions by how useful they are in explaining a failure.
 type Weight int
 
-// Weights, the heaviest first.
+// These are the weights, from most to least significant.
 const (
 	WeighsFault Weight = iota
 	WeighsLoss
 	WeighsDelay
 	WeighsLittle
-	WeighsNothing // it ends another action
+	WeighsNothing // for actions that only end another action
 )
 
 var actionKinds = lazy.Of(func() []actionKind {
@@ -160,11 +163,12 @@ func (d Action) kind() actionKind {
 	return actionKind{do: d.Do}
 }
 
-// Together reports whether one action does this to all nodes that it affects.
+// Together reports whether a single action of this kind can cover all affected
+// nodes, rather than one action per node.
 func (d Action) Together() bool { return d.kind().together }
 
-// SetState sets the arguments of the action that does to a node what the nemesis did, from the node's new state in the
-// history.
+// SetState sets the arguments of d so that it reproduces what the nemesis did
+// to a node. state is the node's new state, as recorded in the history.
 func (d *Action) SetState(state json.RawMessage, faults *nemesis.Options) error {
 	switch kind := d.kind(); {
 	case kind.fromState != nil:
@@ -175,11 +179,13 @@ func (d *Action) SetState(state json.RawMessage, faults *nemesis.Options) error 
 	return nil
 }
 
-// Weight returns how much the action says about a failure.
+// Weight returns how useful the action is in explaining a failure.
 func (d Action) Weight() Weight { return d.kind().weight }
 
-// Words describes the action as a cause of a failure, in a clause without a verb; empty if it has no effect. end is when
-// another action ends it, 0 if none does. more follows the time at which it began.
+// Words returns a phrase that describes the action as the cause of a failure,
+// or "" if the action has no effect. end is the time at which another action
+// ends this one, or 0 if none does. more is inserted after the action's time or
+// time span.
 func (d Action) Words(end time.Duration, more string) string {
 	began := fmt.Sprintf("%.3f s", d.At.Seconds())
 	words := d.kind().words
@@ -211,12 +217,12 @@ func inFlight(is bool) (reason string) {
 	return "the message was not in flight"
 }
 
-// argument is a word after the name of an action.
+// argument describes one of the words that follow the name of an action.
 type argument struct {
 	name     string
 	optional bool
-	together bool // optional, but if one is given, all must be
-	rest     bool // it takes all words that are left
+	together bool // whether the arguments must be either all given or all omitted
+	rest     bool // whether the argument consumes all remaining words
 	text     func(a *Action) string
 	parse    func(a *Action, word string) error
 }
@@ -226,7 +232,7 @@ func together(arg argument) argument {
 	return arg
 }
 
-// form shows the arguments: NODES HARM [SLOWDOWN].
+// form returns the syntax of the arguments, such as "NODES HARM [SLOWDOWN]".
 func (k *actionKind) form() string {
 	var words []string
 	for _, arg := range k.args {
@@ -243,7 +249,8 @@ func (k *actionKind) form() string {
 	}
 }
 
-// parse sets the arguments. rest is the text after the name of the action.
+// parse parses words into the arguments of a. rest is the text that follows the
+// action's name.
 func (k *actionKind) parse(a *Action, words []string, rest string) error {
 	least, most := 0, len(k.args)
 	for _, arg := range k.args {
@@ -287,7 +294,7 @@ var (
 	nodeArg   = namesArg("NODE", func(a *Action) *[]string { return &a.Nodes })
 	fromArg   = namesArg("FROM", func(a *Action) *[]string { return &a.Nodes })
 
-	// toArg also sets the number of the message, which may be left out.
+	// toArg also sets the message index to 1, the default if WHICH is omitted.
 	toArg = argument{
 		name: "TO", text: othersArg.text,
 		parse: func(a *Action, word string) error {

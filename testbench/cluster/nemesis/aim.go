@@ -5,20 +5,24 @@ import (
 	"time"
 )
 
-// A power cut does the most harm while a node syncs, because everything that it has changed since its previous sync can
-// then be lost. Syncs are short, so a kill at a random time would rarely hit one. Most kills therefore wait for one.
+// A power cut does the most harm while a node is syncing, because everything
+// that it has changed since its previous sync can then be lost. Syncs are
+// short, so a kill at a random time would rarely hit one. Most kills therefore
+// wait for a sync.
 
 // syncing is the port of a simulated node, which can report its syncs.
 type syncing interface {
 	// Syncs reports whether the node has ever synced a file.
 	Syncs() bool
-	// DuringSync calls do once: in the middle of the node's next sync but skip, or after the timeout.
+	// DuringSync skips the given number of syncs and calls do in the middle of
+	// the next one, or after the timeout if that comes first. It calls do only
+	// once.
 	DuringSync(skip int, timeout time.Duration, do func())
 }
 
 const (
-	unaimedOneIn = 4 // one kill in this many does not wait
-	aimSkipsMax  = 3 // an update often takes several syncs, and each of them should be hit
+	unaimedOneIn = 4 // one in this many kills does not wait for a sync
+	aimSkipsMax  = 3 // maximum number of syncs to skip; an update often takes several, and any may be hit
 	aimTimeout   = 250 * time.Millisecond
 )
 
@@ -42,8 +46,10 @@ func aimAtSync(c Cluster, nodes []string, inject func()) {
 	one(c.Rand(), ports).DuringSync(c.Rand().IntN(aimSkipsMax+1), aimTimeout, inject)
 }
 
-// Aim calls inject at the best moment for an operation that [Nemesis.Take] has just returned, which is now for most.
-// If it waits, it postpones the next operation of that fault by the same time. now returns the current time.
+// Aim calls inject at the most harmful moment for an operation that
+// [Nemesis.Take] has just returned. For most operations it does so immediately.
+// If it waits, it postpones the fault's next operation by the same amount. now
+// returns the current time.
 func (n *Nemesis) Aim(op Op, now func() time.Duration, inject func()) {
 	i := slices.IndexFunc(n.faults, func(f schedule) bool {
 		t, ok := f.Injector.(*toggle)

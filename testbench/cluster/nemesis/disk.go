@@ -11,22 +11,23 @@ import (
 // FaultDisk injects faults into the disks of nodes.
 const FaultDisk = "disk"
 
-// The faults of a disk.
+// These are the kinds of disk fault.
 const (
 	DiskFull = "full" // writes fail
-	DiskSlow = "slow" // syncs take long
-	// DiskSync makes syncs fail and lose their data. The node restarts when the fault ends, since no later sync makes
-	// up for one that failed.
+	DiskSlow = "slow" // syncs are slow
+	// DiskSync makes syncs fail and lose their data. The node restarts when the
+	// fault ends, because a later sync cannot recover the data of a failed one.
 	DiskSync = "sync"
-	// DiskFlip flips a bit of synced data. The node finds it at its next start and refuses to run, so this is injected
-	// only on request.
+	// DiskFlip flips a bit in synced data. The node detects the corruption at
+	// its next start and refuses to run, so this fault is injected only on
+	// request.
 	DiskFlip = "flip"
 )
 
-// DiskHarms lists the faults of a disk.
+// DiskHarms returns all kinds of disk fault.
 func DiskHarms() []string { return []string{DiskFull, DiskSlow, DiskSync, DiskFlip} }
 
-// diskHarmsUsual are those that are injected by default.
+// diskHarmsUsual returns the kinds of disk fault that are injected by default.
 func diskHarmsUsual() []string { return []string{DiskFull, DiskSlow, DiskSync} }
 
 // DiskFaulty is the port of a node whose disk can fail.
@@ -40,9 +41,9 @@ type DiskFaulty interface {
 
 // DiskOptions are the options of [FaultDisk].
 type DiskOptions struct {
-	Targets  []string // none means all of [Targets]
-	Harms    []string // none means full, slow and sync
-	Slowdown float64  // factor for the syncs of a slow disk
+	Targets  []string // if empty, all of [Targets] are used
+	Harms    []string // if empty, full, slow and sync are used
+	Slowdown float64  // factor by which a slow disk slows down syncs
 	Duration time.Duration
 }
 

@@ -13,81 +13,99 @@ import (
 	"eddy/testbench/cluster/network"
 )
 
-// Fault describes one kind of fault: its options, how to create its injector, and how pictures show it.
+// Fault describes one kind of fault: its options, how to create its injector,
+// and how it appears in diagrams.
 type Fault struct {
-	Name string // as in --nemesis
-	// Begins and Ends are the F of its operations, start-x and stop-x unless set.
+	Name string // name used with --nemesis
+	// Begins and Ends name the operations that begin and end the fault. They
+	// default to "start-" and "stop-" followed by Name.
 	Begins, Ends string
-	// Duration points to the option that says how long the fault lasts each time. 0 means until the nemesis acts again,
-	// as Maelstrom's partitions do.
+	// Duration points to the option that sets how long each occurrence of the
+	// fault lasts. If the option is 0, the fault lasts until the nemesis acts
+	// again, as Maelstrom's partitions do.
 	Duration *time.Duration
 	Settings setting.List
 	// New creates the injector for a run. It returns an error if the engine cannot inject the fault.
 	New func(c Cluster) (Injector, error)
 
-	// DelaysReplies says that a reply may come after the client's timeout through no fault of the node.
+	// DelaysReplies indicates that the fault can delay even a correct node's
+	// reply past the client's timeout.
 	DelaysReplies bool
-	// NeedsLatency says that the fault has no effect if messages between nodes take no time.
+	// NeedsLatency indicates that the fault has no effect if the latency
+	// between nodes is zero.
 	NeedsLatency bool
 
-	// Label names the fault in pictures, given the value of its completion; nil for name and value.
+	// Label returns the fault's label in diagrams, given the completion value
+	// of the operation that began it. If Label is nil, diagrams show the
+	// fault's name and that value.
 	Label func(value json.RawMessage) string
-	// PerNode says that this value is an object with a field for each affected node.
+	// PerNode indicates that the completion value is an object with a field for
+	// each affected node.
 	PerNode bool
-	Colours [2]string // in latency.svg, in light and dark mode
+	Colours [2]string // colours in latency.svg, for light and dark mode
 
-	// Rate is the probability that the fault affects a message, and Delay the longest delay of one. Nil if the fault
-	// has no such option. Searches change both from their defaults.
+	// Rate points to the probability that the fault affects a message, and
+	// Delay to the maximum delay that it adds. Each is nil if the fault has no
+	// such option. Searches vary both from their defaults.
 	Rate  *float64
 	Delay *time.Duration
-	// Vary draws values for other options that have their defaults, for searches. It may be nil.
+	// Vary chooses random values for the fault's other options, if they still
+	// have their defaults. Searches call it. It may be nil.
 	Vary func(rng *rand.Rand)
-	// Ordered lists the faults of ordered runs that have the effects of this one.
+	// Ordered lists the faults that produce the same effects as this one in an
+	// ordered run.
 	Ordered []string
 
-	// OfMessages says that the fault only changes what happens to single messages.
+	// OfMessages indicates that the fault affects only individual messages.
 	OfMessages bool
 }
 
-// Cluster is the cluster as injectors see it. It must be used on its owner's goroutine only.
+// Cluster is the interface through which injectors act on a cluster. It must be
+// used only on its owner's goroutine.
 type Cluster interface {
 	Network() *network.Network
 	Nodes() []string
 	Rand() *rand.Rand
-	// Port returns the engine's handle of a node. Its type says which faults the engine supports, such as [Killable].
+	// Port returns the engine's handle for a node. The interfaces that the
+	// handle implements, such as [Killable], determine which faults the engine
+	// supports.
 	Port(node string) any
 
-	// Kill and the others inject a fault into a node. They return its new state as JSON, or nil if nothing changed.
+	// Kill, Pause, Skew and BreakDisk inject a fault into a node. They return
+	// its new state as JSON, or nil if nothing changed.
 	Kill(node string) json.RawMessage
 	Pause(node string) json.RawMessage
 	Skew(node string, ahead time.Duration) json.RawMessage
 	BreakDisk(node, harm string, slowdown int) json.RawMessage
-	// Restart starts all killed nodes, and the others end their fault on all nodes. They call done, now or later, with
-	// the new state of each that changed.
+	// Restart, Resume, SetClocks and RepairDisks end the corresponding fault on
+	// all nodes. They call done, immediately or later, with the new state of
+	// each node that changed.
 	Restart(done func(states map[string]json.RawMessage))
 	Resume(done func(states map[string]json.RawMessage))
 	SetClocks(done func(states map[string]json.RawMessage))
 	RepairDisks(done func(states map[string]json.RawMessage))
 
-	// Request sends a node a client request of a type whose field node names another node. It calls done with the type
-	// of the reply, the name of the error, or [NoReply].
+	// Request sends node a client request of the given type, with its "node"
+	// field set to about. It calls done with the type of the reply, the name of
+	// the error, or [NoReply].
 	Request(node, request, about string, done func(reply string))
 }
 
-// Results of [Cluster.Request] besides types of replies.
+// These are results that [Cluster.Request] can report instead of a reply type.
 const (
 	NotSupported = "not-supported" // the name of error 10
 	NoReply      = "no reply"
 )
 
-// known are all faults with their default options.
+// known returns all faults with their default options.
 var known = lazy.Of(func() []Fault {
 	o := Defaults()
 	return o.All()
 })
 
-// Begins returns the fault that an operation begins, and the operation that ends it. Unknown faults follow the rule of
-// start-x and stop-x.
+// Begins returns the fault that the operation f begins, and the operation that
+// ends that fault. For an unknown fault x, the operations are assumed to be
+// named start-x and stop-x.
 func Begins(f string) (fault, end string, ok bool) {
 	for _, k := range known() {
 		if k.Begins == f {
@@ -108,8 +126,8 @@ func Ends(f string) (fault string, ok bool) {
 	return strings.CutPrefix(f, "stop-")
 }
 
-// Label returns the text that pictures show for an active fault, and the affected nodes, none if it affects the whole
-// cluster.
+// Label returns the text that diagrams show for an active fault, and the
+// affected nodes. nodes is empty if the fault affects the whole cluster.
 func Label(fault string, value json.RawMessage) (label string, nodes []string) {
 	all := known()
 	i := slices.IndexFunc(all, func(k Fault) bool { return k.Name == fault })
@@ -172,7 +190,9 @@ func targetsSetting(fault string, value *[]string) setting.Setting {
 
 func one[T any](rng *rand.Rand, of []T) T { return of[rng.IntN(len(of))] }
 
-// some draws one or more of all, in order, unless some were chosen. Half of the time it leaves the choice to the fault.
+// some sets *chosen to a random, non-empty subset of all, preserving the order.
+// It does nothing if *chosen is already set. Half of the time it leaves *chosen
+// empty, so that the fault uses its default.
 func some(rng *rand.Rand, chosen *[]string, all []string) {
 	if len(*chosen) > 0 || rng.IntN(2) == 0 {
 		return

@@ -8,18 +8,21 @@ import (
 	"eddy/internal/setting"
 )
 
-// FaultMembership removes nodes from the membership of the cluster and adds them again. They keep running.
+// FaultMembership removes nodes from the cluster's membership and adds them
+// back. Removed nodes keep running.
 const FaultMembership = "membership"
 
-// The requests that change the membership, from a proposal for Maelstrom (its pull request 101, and Kyle Kingsbury's
-// wish there that it be a nemesis for any workload). The field node names the node. A node that is not a member answers
-// clients with error 40, not-a-member.
+// These are the requests that change the membership. They come from a proposal
+// for Maelstrom (its pull request 101, where Kyle Kingsbury asks that it be a
+// nemesis for any workload). The "node" field names the node to add or remove.
+// A node that is not a member replies to clients with error 40, not-a-member.
 const (
 	addMember    = "add_member"
 	removeMember = "remove_member"
 )
 
-// membershipTargets are the targets that leave a majority of the nodes.
+// membershipTargets returns the targets whose removal still leaves a majority
+// of the nodes.
 func membershipTargets() []string { return []string{TargetOne, TargetMinorityThird, TargetMinority} }
 
 func membershipFault(o *NodeOptions) Fault {
@@ -41,24 +44,27 @@ func membershipFault(o *NodeOptions) Fault {
 	}
 }
 
-// membership requests each change from a random member. If that one rejects it, all other nodes are asked in turn,
-// because only the leader may be able to make the change.
+// membership is the injector for [FaultMembership]. It requests each change
+// from a random member. If that member rejects the change, it tries all other
+// nodes in turn, because only the leader may be able to make it.
 type membership struct {
 	cluster Cluster
 	rng     *rand.Rand
 	nodes   []string
 	targets []string
-	removed []string // nodes that may not be members now
+	removed []string // nodes that may have been removed
 }
 
-// How many times a change is requested. While the nemesis waits it does nothing else, such as restarting the nodes that
-// the change needs.
+// These constants limit the attempts at a change, during the run and at its
+// end. While the nemesis waits for a change, it can do nothing else, not even
+// restart the nodes that the change needs.
 const (
 	attemptsMax      = 1
 	attemptsFinalMax = 20
 )
 
-// Next adds the removed nodes, or removes some if all are members.
+// Next returns an operation that adds the removed nodes back or, if all nodes
+// are members, removes some.
 func (m *membership) Next() Op {
 	if len(m.removed) > 0 {
 		return Op{F: "add-members"}
@@ -66,7 +72,8 @@ func (m *membership) Next() Op {
 	return Op{F: "remove-members", Value: quote(m.targets[m.rng.IntN(len(m.targets))])}
 }
 
-// Final adds all nodes, with more attempts.
+// Final returns an operation that adds all removed nodes back, with a higher
+// limit on attempts.
 func (m *membership) Final() []Op { return []Op{{F: "add-members", Value: quote(TargetAll)}} }
 
 // Apply changes the membership node by node. The history shows the result for each node.
@@ -102,10 +109,11 @@ func (m *membership) Apply(op Op, done func(json.RawMessage)) bool {
 	return true
 }
 
-// change requests a change until a member reports that it is in force or not supported.
+// change requests a membership change until it succeeds, is reported as
+// unsupported, or runs out of attempts.
 func (m *membership) change(request, node string, attempts int, done func(result string)) {
 	if request == removeMember && !slices.Contains(m.removed, node) {
-		m.removed = append(m.removed, node) // whatever the reply, the request may take effect
+		m.removed = append(m.removed, node) // The request may take effect whatever the reply.
 	}
 	var members []string
 	for _, n := range m.nodes {

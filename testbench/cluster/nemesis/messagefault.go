@@ -10,8 +10,10 @@ import (
 	"eddy/testbench/cluster/network"
 )
 
-// newMessageFault returns the constructor of a fault of all messages between nodes, such as loss: a setting of the
-// network that is above 0 while the fault is active. set changes the network's faults for a setting.
+// newMessageFault returns the constructor for a fault that affects all messages
+// between nodes, such as loss. Such a fault is a network setting that is
+// positive while the fault is active and 0 otherwise. set stores the setting in
+// the network's faults.
 func newMessageFault(name string, setting float64, set func(f *network.Faults, setting float64)) func(Cluster) (Injector, error) {
 	return func(c Cluster) (Injector, error) {
 		shown, err := json.Marshal(setting)
@@ -36,7 +38,8 @@ type RateOptions struct {
 	Duration time.Duration
 }
 
-// fault returns one of the faults that happen to a message or not. does says what happens to it.
+// fault returns a fault that affects each message with a fixed probability.
+// does describes the effect for the help text, for example "is lost".
 func (o *RateOptions) fault(name, does string, colours [2]string, set func(f *network.Faults, rate float64)) Fault {
 	return Fault{
 		Name: name, Duration: &o.Duration, Rate: &o.Rate, Colours: colours,
@@ -47,7 +50,7 @@ func (o *RateOptions) fault(name, does string, colours [2]string, set func(f *ne
 	}
 }
 
-// FaultLoss loses messages between nodes.
+// FaultLoss drops messages between nodes.
 const FaultLoss = "loss"
 
 func lossFault(o *RateOptions) Fault {

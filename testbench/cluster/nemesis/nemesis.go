@@ -9,33 +9,37 @@ import (
 	"eddy/workload"
 )
 
-// Op is an operation of the nemesis, as in the history.
+// Op is a nemesis operation, in the form in which the history records it.
 type Op struct {
 	F     string          // such as "start-partition"
-	Value json.RawMessage // the argument; nil is null
+	Value json.RawMessage // the argument; nil stands for JSON null
 }
 
 // Injector injects one kind of fault.
 type Injector interface {
-	// Next returns the next operation: the start of a fault and its end in turn.
+	// Next returns the next operation, alternating between starting and ending
+	// the fault.
 	Next() Op
 	// Final returns the operations that end the fault, whether or not it is active.
 	Final() []Op
-	// Apply performs an operation of this injector and calls done once, now or later, with the value of its completion.
-	// It returns false, and does nothing, for the operation of another injector.
+	// Apply performs an operation and calls done once, immediately or later,
+	// with its completion value. If the operation belongs to another injector,
+	// Apply does nothing and returns false.
 	Apply(op Op, done func(value json.RawMessage)) bool
 }
 
-// toggle is the injector of a fault that begins and ends in turn.
+// toggle is an injector that alternately begins and ends a fault.
 type toggle struct {
 	begins string
 	ends   Op
 	active bool
-	draw   func() json.RawMessage // the value of the next beginning
-	// begin and end perform the operations. They call done once, now or later, with the value of the completion.
+	draw   func() json.RawMessage // returns the argument for the next operation that begins the fault
+	// begin and end perform the operations. They call done once, immediately or
+	// later, with the completion value.
 	begin func(value json.RawMessage, done func(json.RawMessage))
 	end   func(done func(json.RawMessage))
-	// aim, if not nil, calls inject at the best moment to begin the fault with a value.
+	// aim, if not nil, calls inject at the most harmful moment to begin the
+	// fault with the given argument.
 	aim func(value json.RawMessage, inject func())
 }
 
@@ -69,8 +73,8 @@ type Nemesis struct {
 
 type schedule struct {
 	Injector
-	duration time.Duration // of the fault; 0 leaves it to the interval
-	next     time.Duration // when the next operation is due; negative: at once
+	duration time.Duration // how long the fault lasts; if 0, this is drawn from the interval
+	next     time.Duration // when the next operation is due; negative means immediately
 }
 
 // New returns a nemesis without faults. Each fault that is added acts once per interval on average.
@@ -78,12 +82,14 @@ func New(interval time.Duration, rng *rand.Rand) *Nemesis {
 	return &Nemesis{interval: interval, rng: rng}
 }
 
-// Add adds a fault that lasts for a fixed duration each time, or until its next operation if that is 0.
+// Add adds a fault. Each occurrence lasts for the given duration or, if that is
+// 0, until the fault's next randomly scheduled operation.
 func (n *Nemesis) Add(i Injector, duration time.Duration) {
 	n.faults = append(n.faults, schedule{Injector: i, duration: duration, next: -1})
 }
 
-// Due returns the time of the next operation, or now if one is overdue. ok is false without faults.
+// Due returns the time of the next operation, or now if one is overdue. ok is
+// false if there are no faults.
 func (n *Nemesis) Due(now time.Duration) (at time.Duration, ok bool) {
 	for i := range n.faults {
 		if t := max(now, n.faults[i].next); !ok || t < at {
@@ -93,8 +99,9 @@ func (n *Nemesis) Due(now time.Duration) (at time.Duration, ok bool) {
 	return at, ok
 }
 
-// Take returns the operation that is due first, a random one if several are, and schedules the next one of that fault.
-// It must not be called before the time that [Nemesis.Due] gives.
+// Take returns the operation that is due first, breaking ties at random, and
+// schedules the next operation of the same fault. It must not be called before
+// the time that [Nemesis.Due] returns.
 func (n *Nemesis) Take(now time.Duration) Op {
 	first, ties := -1, 0
 	for i := range n.faults {
@@ -116,7 +123,8 @@ func (n *Nemesis) Take(now time.Duration) Op {
 	return op
 }
 
-// Apply performs an operation and calls done once, now or later, with the value of its completion.
+// Apply performs an operation and calls done once, immediately or later, with
+// its completion value.
 func (n *Nemesis) Apply(op Op, done func(value json.RawMessage)) {
 	for i := range n.faults {
 		if n.faults[i].Apply(op, done) {

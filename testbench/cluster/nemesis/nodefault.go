@@ -9,37 +9,40 @@ import (
 	"eddy/internal/setting"
 )
 
-// Sets of nodes that a fault affects together, named as in Jepsen's histories.
+// A target specifies the set of nodes that a fault affects. The names are the
+// same as in Jepsen's histories.
 const (
 	TargetOne           = "one"
-	TargetMinorityThird = "minority-third" // fewer than a third: none of three nodes
-	TargetMinority      = "minority"       // as many as leave a majority
+	TargetMinorityThird = "minority-third" // fewer than a third of the nodes, so none in a cluster of three
+	TargetMinority      = "minority"       // the largest set that leaves a majority unaffected
 	TargetMajority      = "majority"
 	TargetAll           = "all"
 )
 
-// Targets lists the targets that a fault of nodes draws from by default.
+// Targets returns the targets that a node fault chooses from by default.
 func Targets() []string {
 	return []string{TargetOne, TargetMinorityThird, TargetMinority, TargetMajority, TargetAll}
 }
 
 // NodeOptions are the options of [FaultKill], [FaultPause] and [FaultMembership].
 type NodeOptions struct {
-	Targets  []string // none means all that the fault has
+	Targets  []string // if empty, all targets that the fault supports are used
 	Duration time.Duration
 }
 
-// newNodeFault creates the injector of a fault that affects a random set of nodes, and later ends for all of them
-// together: kill and start, pause and resume, clocks set wrong and right. Without targets it draws from [Targets]. The
-// history shows the new state of each node that has changed.
+// newNodeFault creates the injector for a fault that affects a random set of
+// nodes and later ends for all of them together, such as a kill, a pause or
+// clock skew. If targets is empty, it chooses from [Targets]. The history shows
+// the new state of each node that changed.
 //
-// inject injects the fault into a node and returns the node's new state as JSON, nil if nothing changed. repair ends
-// the fault on all nodes, and calls done, now or later, with their new states.
+// inject injects the fault into a node and returns the node's new state as
+// JSON, or nil if nothing changed. repair ends the fault on all nodes and calls
+// done, immediately or later, with their new states.
 func newNodeFault(c Cluster, begins, ends string, targets []string, inject func(string) json.RawMessage, repair func(func(map[string]json.RawMessage))) *toggle {
 	if len(targets) == 0 {
 		targets = Targets()
 	}
-	var aimed []string // the nodes that aim has picked for the next beginning, or nil
+	var aimed []string // the nodes that aim has picked for the next injection, or nil
 	t := &toggle{
 		begins: begins, ends: Op{F: ends, Value: quote(TargetAll)},
 		draw: func() json.RawMessage { return quote(one(c.Rand(), targets)) },
@@ -69,7 +72,7 @@ func newNodeFault(c Cluster, begins, ends string, targets []string, inject func(
 	return t
 }
 
-// pick draws the nodes of a target, in the order of the cluster.
+// pick chooses random nodes for a target and returns them in cluster order.
 func pick(rng *rand.Rand, cluster []string, target string) []string {
 	n := len(cluster)
 	order := rng.Perm(n)
@@ -91,7 +94,8 @@ func pick(rng *rand.Rand, cluster []string, target string) []string {
 	return nodes
 }
 
-// stateObject returns a JSON object of the states of nodes, in the order of the cluster.
+// stateObject returns a JSON object that maps nodes to their states, in cluster
+// order.
 func stateObject(cluster []string, states map[string]json.RawMessage) json.RawMessage {
 	out := []byte{'{'}
 	for _, node := range cluster {
@@ -111,20 +115,21 @@ const FaultKill = "kill"
 
 // Killable is the port of a node that can be killed.
 type Killable interface {
-	// Kill stops the node at once, and its memory is lost. The run hears nothing more from it, neither output nor its
-	// exit.
+	// Kill stops the node immediately and discards its memory. The run receives
+	// no further output from the node and is not notified of its exit.
 	Kill()
-	// Start restarts the node after a Kill. It calls started once, on the goroutine of the run, when the node accepts
-	// lines, or with the reason why it cannot start.
+	// Start restarts the node after a Kill. It calls started once, on the run's
+	// goroutine, either with nil when the node is ready for input or with the
+	// reason why it cannot start.
 	Start(started func(error))
 }
 
-// ProcessKillable is the port of a simulated node, whose Kill is a power cut: unsynced writes are lost, and peers hear
-// nothing.
+// ProcessKillable is the port of a simulated node. Its Kill method is a power
+// cut: unsynced writes are lost, and peers are not notified.
 type ProcessKillable interface {
 	Killable
-	// KillProcess ends only the node's process, as kill -9 does: files keep what was written, and the kernel resets the
-	// connections.
+	// KillProcess terminates only the node's process, as kill -9 does: files
+	// keep what was written, and the kernel resets the connections.
 	KillProcess()
 }
 
@@ -146,7 +151,8 @@ func killFault(o *NodeOptions) Fault {
 // FaultPause pauses nodes and resumes them.
 const FaultPause = "pause"
 
-// Pausable is the port of a node that can be paused. Lines delivered meanwhile wait for it.
+// Pausable is the port of a node that can be paused. Lines delivered during a
+// pause are queued until the node resumes.
 type Pausable interface {
 	Pause()
 	Resume()

@@ -5,9 +5,11 @@ import (
 	"slices"
 )
 
-// Options holds the options of all faults. docs/testing.md says what each fault does.
+// Options holds the options of all faults. docs/testing.md describes what each
+// fault does.
 //
-// A new fault is a type of options with a method fault, a field here and a line in [Options.All].
+// To add a fault, define an options type with a fault method, add a field here,
+// and add an entry to [Options.All].
 type Options struct {
 	Partition  PartitionOptions
 	Loss       RateOptions
@@ -46,7 +48,7 @@ func (o *Options) Named(names []string) (some []Fault) {
 	return some
 }
 
-// Defaults returns the options of a run without flags.
+// Defaults returns the options that apply if no flags are given.
 func Defaults() Options {
 	var o Options
 	for _, f := range o.All() {

@@ -19,22 +19,24 @@ const FaultPartition = "partition"
 type Links interface {
 	// Cut makes dest drop messages from src, in that direction only.
 	Cut(dest, src string)
-	// Divide cuts all links for which cut returns true. links is their number.
+	// Divide cuts all links for which cut returns true. links is the number of
+	// such links.
 	Divide(cut func(dest, src string) bool, links int)
 	// Heal restores all links.
 	Heal()
 }
 
-// Shapes of a partition, named as in Maelstrom's histories. Maelstrom has no one-way.
+// These are the shapes of a partition, named as in Maelstrom's histories.
+// Maelstrom does not have the one-way shape.
 const (
 	One            = "one"             // isolates one node
 	MinorityThird  = "minority-third"  // isolates fewer than a third of the nodes
 	Majority       = "majority"        // splits the cluster in half; the odd node joins the larger half
 	MajoritiesRing = "majorities-ring" // every node sees a majority, but no two see the same one
-	OneWay         = "one-way"         // one half does not hear the other, but is heard
+	OneWay         = "one-way"         // cuts the links between two halves in one direction only
 )
 
-// Shapes lists the default shapes, those of Maelstrom.
+// Shapes returns the default shapes, which are the ones that Maelstrom uses.
 func Shapes() []string {
 	return []string{One, MinorityThird, Majority, MajoritiesRing}
 }
@@ -44,7 +46,7 @@ func AllShapes() []string { return append(Shapes(), OneWay) }
 
 // PartitionOptions are the options of [FaultPartition].
 type PartitionOptions struct {
-	Shapes   []string // none means those of [Shapes]
+	Shapes   []string // if empty, the defaults from [Shapes] are used
 	Duration time.Duration
 }
 
@@ -58,15 +60,19 @@ func (o *PartitionOptions) fault() Fault {
 		New: func(c Cluster) (Injector, error) {
 			return newPartition(c.Nodes(), c.Network(), c.Rand(), o.Shapes...), nil
 		},
-		Vary:    func(rng *rand.Rand) { some(rng, &o.Shapes, Shapes()) },
-		Ordered: []string{FaultLoss, FaultLatency}, // messages are lost, and timers fire before others arrive
+		Vary: func(rng *rand.Rand) { some(rng, &o.Shapes, Shapes()) },
+		// A partition loses messages, and makes timers fire before other
+		// messages arrive.
+		Ordered: []string{FaultLoss, FaultLatency},
 		Label:   partitionLabel,
 	}
 }
 
-// PairsNodesMax is the largest cluster whose partitions are cut and recorded link by link, as in Maelstrom. Up to this
-// size a ring of majorities, which takes cubic time, takes some milliseconds, and its entry in the history stays below
-// a few hundred kB. Larger clusters are divided by a rule.
+// PairsNodesMax is the size of the largest cluster whose partitions are cut and
+// recorded link by link, as in Maelstrom. Up to this size, computing a
+// majorities ring takes a few milliseconds despite its cubic cost, and its
+// history entry stays below a few hundred kB. Larger clusters are partitioned
+// by a rule instead.
 const PairsNodesMax = 256
 
 type partition struct {
@@ -75,9 +81,11 @@ type partition struct {
 	rng   *rand.Rand
 }
 
-// newPartition creates the injector. It cuts the links of a shape, with the result ["isolated", {node: [senders that it
-// does not hear]}], or in large clusters ["isolated", {"apart": [nodes]}] or {"ring": [nodes]}; or it heals all links,
-// with the result "network-healed".
+// newPartition creates the injector for partitions. Starting a partition
+// completes with ["isolated", {node: [senders whose messages it drops]}] or, in
+// a large cluster, with {"apart": [nodes]} or {"ring": [nodes]} as the second
+// element. Stopping a partition heals all links and completes with
+// "network-healed".
 func newPartition(nodes []string, links Links, rng *rand.Rand, shapes ...string) *toggle {
 	if len(shapes) == 0 {
 		shapes = Shapes()
@@ -131,7 +139,8 @@ func (p *partition) cutPairs(shape string) json.RawMessage {
 	return append(out, "}]"...)
 }
 
-// cuts returns a function that says which links a shape cuts, by index into the cluster.
+// cuts returns a function that reports whether the shape cuts a link, given the
+// indices of its two nodes.
 func (p *partition) cuts(shape string) func(dest, src int) bool {
 	n := len(p.nodes)
 	order := p.rng.Perm(n)
@@ -151,12 +160,14 @@ func (p *partition) cuts(shape string) func(dest, src int) bool {
 	return func(dest, src int) bool { return side[dest] != side[src] && (shape != OneWay || side[dest]) }
 }
 
-// divide cuts the links of a large cluster by a rule, in time and memory linear in the nodes. A ring of majorities is
-// always a perfect one: in a random circle, each node hears the nodes at most half a majority away on either side.
+// divide partitions a large cluster by a rule, using time and memory linear in
+// the number of nodes. A majorities ring is always perfect here: the nodes form
+// a random circle, and each receives from the nodes up to half a majority away
+// on either side.
 func (p *partition) divide(shape string) json.RawMessage {
 	n := len(p.nodes)
 	order := p.rng.Perm(n)
-	place := make(map[string]int, n) // in the random order; clients and services have none
+	place := make(map[string]int, n) // index in the random order; clients and services have no entry
 	names := make([]string, n)
 	for at, i := range order {
 		names[at] = p.nodes[i]
@@ -202,10 +213,10 @@ func quoteList(names []string) json.RawMessage {
 	return append(out, ']')
 }
 
-// quote returns a name, which is plain ASCII here, as a JSON string.
+// quote returns name, which must be plain ASCII, as a JSON string.
 func quote(name string) json.RawMessage { return json.RawMessage(strconv.Quote(name)) }
 
-// unquote returns the name that quote made a JSON string.
+// unquote is the inverse of quote.
 func unquote(value json.RawMessage) string { return strings.Trim(string(value), `"`) }
 
 // partitionLabel names the nodes that are cut off from the most others, if they are few.
@@ -232,7 +243,8 @@ func partitionLabel(value json.RawMessage) string {
 	return FaultPartition + ": cut off " + strings.Join(nodes, ", ")
 }
 
-// links says which links are intact: links[a][b] means that a hears b.
+// links records which links are intact: links[a][b] is true if a receives
+// messages from b.
 type links [][]bool
 
 func newLinks(n int) links {
@@ -244,11 +256,12 @@ func newLinks(n int) links {
 	return l
 }
 
-// majority is the smallest number of nodes that is more than half.
+// majority returns the smallest number that is more than half of n.
 func majority(n int) int { return n/2 + 1 }
 
-// perfectRing arranges the nodes in a ring, in the given order. Each node hears the majority around it. Jepsen uses it
-// for up to five nodes.
+// perfectRing arranges the nodes in a ring, in the given order. Each node
+// receives from the majority that is centred on it. Jepsen uses this method for
+// up to five nodes.
 func perfectRing(order []int) links {
 	n, m := len(order), majority(len(order))
 	l := newLinks(n)
@@ -261,9 +274,10 @@ func perfectRing(order []int) links {
 	return l
 }
 
-// stochasticRing repeatedly links the least connected node to the least connected node that it does not hear yet,
-// breaking ties at random, until every node hears a majority. Jepsen uses it for more than five nodes, since exact
-// rings exist only for some sizes.
+// stochasticRing repeatedly links the least connected node to the least
+// connected node that it is not yet linked to, breaking ties at random, until
+// every node is linked to a majority. Jepsen uses this method for more than
+// five nodes, since exact rings exist only for some sizes.
 func stochasticRing(n int, rng *rand.Rand) links {
 	l := newLinks(n)
 	degree := make([]int, n)
@@ -282,7 +296,8 @@ func stochasticRing(n int, rng *rand.Rand) links {
 	}
 }
 
-// leastConnected returns a random one of the eligible nodes with the smallest degree.
+// leastConnected returns the eligible node with the smallest degree, breaking
+// ties at random.
 func leastConnected(degree []int, rng *rand.Rand, eligible func(int) bool) int {
 	best, ties := -1, 0
 	for i, d := range degree {

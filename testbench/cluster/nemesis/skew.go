@@ -8,19 +8,20 @@ import (
 	"eddy/internal/setting"
 )
 
-// FaultSkew sets the clocks of nodes wrong.
+// FaultSkew offsets the clocks of nodes from the true time.
 const FaultSkew = "skew"
 
 // Skewable is the port of a node whose clock can be set.
 type Skewable interface {
-	// SetClock sets the node's time of day ahead of the right one, or behind if ahead is negative.
+	// SetClock sets the node's wall clock ahead of the true time, or behind it
+	// if ahead is negative.
 	SetClock(ahead time.Duration)
 }
 
 // SkewOptions are the options of [FaultSkew].
 type SkewOptions struct {
-	Targets  []string      // none means all of [Targets]
-	Max      time.Duration // largest error, ahead or behind
+	Targets  []string      // if empty, all of [Targets] are used
+	Max      time.Duration // maximum clock offset in either direction
 	Duration time.Duration
 }
 

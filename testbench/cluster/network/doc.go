@@ -26,8 +26,8 @@
 //   - Messages in flight to a node that goes down ([Network.Down]) are lost, and so are those that
 //     arrive before it is up again, including the requests of clients.
 //
-// A message from or to an unknown id is an [UnknownEndpointError]. The caller decides what that means for the node that
-// sent it.
+// Sending a message from or to an unknown id returns an [UnknownEndpointError].
+// The caller decides what that means for the node that sent it.
 //
 // [ParseLine] parses a line that a node printed. [Line] returns the line that a node reads.
 package network

@@ -5,15 +5,15 @@ import (
 	"time"
 )
 
-// Fate says what faults do to a message.
+// Fate describes what faults do to a message.
 type Fate struct {
 	Lost  bool
-	Late  time.Duration // added to its latency
-	Twice bool          // it arrives a second time
+	Late  time.Duration // extra latency
+	Twice bool          // whether the message is delivered twice
 	Again time.Duration // the latency of the second copy
 }
 
-// add adds what another fault does to the message.
+// add combines f with the effects of another fault.
 func (f *Fate) add(by Fate) {
 	f.Lost = f.Lost || by.Lost
 	f.Late += by.Late
@@ -25,19 +25,21 @@ func (f *Fate) add(by Fate) {
 // None reports whether no fault affects the message.
 func (f Fate) None() bool { return f == Fate{} }
 
-// order is the fate that an action sets for a future message of a link.
+// order is a fate that an action has assigned to a future message on a link.
 type order struct {
 	src, dest string
-	after     int // messages that come before it
+	after     int // number of messages on the link to skip first
 	fate      Fate
 }
 
-// SetFate sets the fate of a future message from src to dest: the which-th from now on, counted from 1.
+// SetFate sets the fate of a future message from src to dest. which selects the
+// message: 1 is the next one, 2 the one after it, and so on.
 func (n *Network) SetFate(src, dest string, which int, f Fate) {
 	n.orders = append(n.orders, order{src: src, dest: dest, after: which - 1, fate: f})
 }
 
-// addOrdered adds the fates that actions set for a message, and forgets them.
+// addOrdered adds to f the fates that actions have assigned to m, and removes
+// those orders.
 func (n *Network) addOrdered(f *Fate, m *Message) {
 	left := n.orders[:0]
 	for _, o := range n.orders {
@@ -54,20 +56,22 @@ func (n *Network) addOrdered(f *Fate, m *Message) {
 	n.orders = left
 }
 
-// moment says when a link was last used, and how often at that time.
+// moment records when a link was last used, and how many messages were sent on
+// it at that instant.
 type moment struct {
 	at    time.Duration
 	times uint64
 }
 
-// apart draws the fate of a message from the seed, the link and the time only. So no message affects the fate of
-// another.
+// apart derives the fate of a message from only the seed, the link and the
+// time, so that no message affects the fate of another.
 type apart struct {
 	source *rand.PCG
 	seed   uint64
 }
 
-// count numbers the messages of a link at one moment, from 1.
+// count records a message from src and returns its index, starting at 1, among
+// the messages sent on that link at the same instant.
 func (e *endpoint) count(src string, now time.Duration) uint64 {
 	if e.used == nil {
 		e.used = make(map[string]moment)
@@ -86,7 +90,7 @@ func (a *apart) begin(m *Message, now time.Duration, which uint64) {
 	a.source.Seed(spread(a.seed^link), spread(uint64(now))+which)
 }
 
-// Hash returns the FNV-1a hash of a text.
+// Hash returns the FNV-1a hash of text.
 func Hash[T string | []byte](text T) uint64 {
 	h := uint64(14695981039346656037)
 	for i := range len(text) {
@@ -102,7 +106,8 @@ func spread(x uint64) uint64 {
 	return x ^ x>>31
 }
 
-// SetApart makes the fates of messages independent of each other from now on, drawn from a seed.
+// SetApart makes the fates of future messages independent of each other,
+// deriving each from seed.
 func (n *Network) SetApart(seed uint64) {
 	source := rand.NewPCG(seed, seed)
 	n.apart, n.rng = &apart{source: source, seed: seed}, rand.New(source)

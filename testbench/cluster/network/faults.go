@@ -4,20 +4,21 @@ import (
 	"time"
 )
 
-// Faults are temporary faults of messages between servers. They add to those of the [Config]. The zero value has no
-// faults and draws no random numbers, so a run is the same as one without faults until the first fault.
+// Faults are temporary faults that affect messages between servers, in addition
+// to those set in [Config]. The zero value has no faults and draws no random
+// numbers, so until its first fault a run is identical to a run without faults.
 type Faults struct {
 	Loss          float64       // probability that a message is lost
-	Duplicate     float64       // probability that a message arrives a second time, with a latency of its own
+	Duplicate     float64       // probability that a message arrives a second time, with an independent latency
 	Reorder       float64       // probability that later messages overtake a message
-	ReorderDelay  time.Duration // longest delay of such a message
+	ReorderDelay  time.Duration // maximum delay of a reordered message
 	LatencyFactor float64       // multiplies latencies; 0 means 1
 }
 
-// Faults returns the present faults.
+// Faults returns the currently active faults.
 func (n *Network) Faults() Faults { return n.faults }
 
-// SetFaults changes the faults of future messages.
+// SetFaults sets the faults that apply to future messages.
 func (n *Network) SetFaults(f Faults) { n.faults = f }
 
 // travel draws the fate of a message between servers, and sets the time at which it is due.
@@ -60,14 +61,15 @@ func (n *Network) drawFate(m *Message, usual time.Duration) Fate {
 	return f
 }
 
-// Preemption is a period in which the messages of a link wait. An empty Src or Dest stands for all nodes. The messages
-// leave at its end, so that messages of other links overtake them.
+// Preemption is a period during which the messages on a link are held back.
+// They leave at the end of the period, so messages on other links overtake
+// them. An empty Src or Dest matches all nodes.
 type Preemption struct {
 	Src, Dest   string
 	From, Until time.Duration
 }
 
-// heldUp returns how long a message waits before it leaves.
+// heldUp returns how long preemptions delay the departure of m.
 func (n *Network) heldUp(m *Message) (wait time.Duration) {
 	now := n.clock.Now()
 	for i := range n.config.Preemptions {
@@ -79,7 +81,8 @@ func (n *Network) heldUp(m *Message) (wait time.Duration) {
 	return wait
 }
 
-// slowed returns a latency under the present faults, in whole milliseconds.
+// slowed applies the current latency factor to a latency and truncates the
+// result to whole milliseconds.
 func (n *Network) slowed(usual time.Duration) time.Duration {
 	if f := n.faults.LatencyFactor; f != 0 {
 		return time.Duration(float64(usual) * f).Truncate(time.Millisecond)
@@ -90,7 +93,8 @@ func (n *Network) slowed(usual time.Duration) time.Duration {
 // chance returns true with probability p. It draws no number if p is 0.
 func (n *Network) chance(p float64) bool { return p > 0 && n.rng.Float64() < p }
 
-// Down loses all messages to a node until [Network.Up], also those in flight. It ignores unknown ids.
+// Down drops all messages to a node, including those in flight, until
+// [Network.Up] is called. It ignores unknown ids.
 func (n *Network) Down(id string) {
 	if e := n.endpoints[id]; e != nil {
 		e.fall()

@@ -8,9 +8,11 @@ import (
 	"eddy/trace"
 )
 
-// Actions use the methods below. They change messages in flight; faults change future ones.
+// The methods below implement actions. Unlike faults, which affect future
+// messages, Drop and Delay affect messages that are already in flight.
 
-// Drop loses all copies of a message in flight, and reports whether there was one.
+// Drop discards all copies of a message in flight, and reports whether there
+// were any.
 func (n *Network) Drop(id int64) bool {
 	e, found := n.takeOut(id)
 	for i := range found {
@@ -19,7 +21,8 @@ func (n *Network) Drop(id int64) bool {
 	return e != nil
 }
 
-// Delay delays all copies of a message in flight, and reports whether there was one.
+// Delay delays all copies of a message in flight, and reports whether there
+// were any.
 func (n *Network) Delay(id int64, by time.Duration) bool {
 	e, found := n.takeOut(id)
 	for _, m := range found {
@@ -32,8 +35,10 @@ func (n *Network) Delay(id int64, by time.Duration) bool {
 	return e != nil
 }
 
-// takeOut removes all copies of a message from the queue of its receiver. The receiver is nil if there are none. Its
-// callback stays scheduled, and finds another message or nothing.
+// takeOut removes all copies of a message from its receiver's queue, and
+// returns the receiver and the copies. The receiver is nil if there are none.
+// Its callback stays scheduled and will find either another message or an empty
+// queue.
 func (n *Network) takeOut(id int64) (of *endpoint, found []Message) {
 	for _, e := range n.endpoints {
 		if e.holding && e.held.ID == id {

@@ -6,33 +6,34 @@ import (
 	"eddy/trace"
 )
 
-// Hold keeps the messages between servers: they have no latency, and each waits until the caller delivers or loses it.
-// See [Network.Hold].
+// Hold intercepts the messages between servers. They have no latency; instead,
+// each waits until the caller delivers or drops it. See [Network.Hold].
 type Hold struct {
-	Step int // the caller's present step; see [Held]
+	Step int // the caller's current step; see [Held]
 
 	network  *Network
 	messages []Held
-	sent     map[[2]string]int // by sender and receiver
+	sent     map[[2]string]int // number of messages sent, by sender and receiver
 	describe func(body []byte) string
 }
 
-// Held is a message that waits.
+// Held is a message that is waiting in a [Hold].
 type Held struct {
 	Message
-	What   string // what describe says of it
-	Number int    // among the messages of its link, from 1
-	Copy   int    // 0 for the original
+	What   string // description returned by the describe function
+	Number int    // position among the messages on its link, starting at 1
+	Copy   int    // copy number; 0 for the original
 	Since  int    // the step in which it was sent
 }
 
-// Hold makes messages between servers wait from now on.
+// Hold makes all future messages between servers wait in the returned [Hold].
 func (n *Network) Hold(describe func(body []byte) string) *Hold {
 	n.hold = &Hold{network: n, sent: make(map[[2]string]int), describe: describe}
 	return n.hold
 }
 
-// Messages returns the messages that wait, in the order in which they were sent. The caller must not change it.
+// Messages returns the waiting messages in the order in which they were sent.
+// The caller must not modify the slice.
 func (h *Hold) Messages() []Held { return h.messages }
 
 func (h *Hold) add(m Message) {
@@ -50,14 +51,15 @@ func (h *Hold) Deliver(id int64) {
 	}
 }
 
-// Lose loses a message.
+// Lose drops a waiting message.
 func (h *Hold) Lose(id int64) {
 	if m, found := h.take(id); found {
 		h.network.lose(&m, trace.LostOnTheWay)
 	}
 }
 
-// Copy makes a copy of a message, with an id of its own, which waits too.
+// Copy adds a duplicate of a waiting message to the hold. The duplicate gets
+// its own id.
 func (h *Hold) Copy(id int64) {
 	i := h.index(id)
 	if i < 0 {

@@ -6,24 +6,27 @@ import (
 	"time"
 )
 
-// Distribution is the shape of the latencies between servers.
+// Distribution is the probability distribution of the latencies between
+// servers.
 type Distribution string
 
-// The distributions of Maelstrom's --latency-dist.
+// These are the distributions that Maelstrom's --latency-dist accepts.
 const (
 	Constant    Distribution = "constant"    // always the mean
-	Uniform     Distribution = "uniform"     // each whole millisecond from 0 to below twice the mean, equally often
-	Exponential Distribution = "exponential" // cut to whole milliseconds
+	Uniform     Distribution = "uniform"     // whole milliseconds, uniform in [0, 2*mean)
+	Exponential Distribution = "exponential" // truncated to whole milliseconds
 )
 
 // Distributions returns all distributions.
 func Distributions() []Distribution { return []Distribution{Constant, Uniform, Exponential} }
 
-// Latency describes how long messages between servers take. The zero value means no time.
+// Latency describes how long messages between servers take. The zero value
+// means no delay.
 type Latency struct {
 	MeanMs       int64
 	Distribution Distribution // empty means Constant
-	// Jitter is the median of the time that processes and the operating system add to each latency.
+	// Jitter is the median delay that processes and the operating system add to
+	// each latency.
 	Jitter time.Duration
 }
 
@@ -43,11 +46,13 @@ func (l Latency) draw(rng *rand.Rand) time.Duration {
 	return time.Duration(ms) * time.Millisecond
 }
 
-// jitterSigma is the shape of the jitter, a log-normal distribution: one message in 100 has 20 times the median or
-// more, as between processes on a busy machine (docs/sim.md).
+// jitterSigma is the shape parameter of the jitter's log-normal distribution.
+// With this value, one message in 100 is delayed by at least 20 times the
+// median, as happens between processes on a busy machine (see docs/sim.md).
 const jitterSigma = 1.3
 
-// drawJitter returns a jitter. Without jitter it draws no random number.
+// drawJitter returns a random extra delay. If Jitter is 0, it draws no random
+// number.
 func (l Latency) drawJitter(rng *rand.Rand) time.Duration {
 	if l.Jitter <= 0 {
 		return 0

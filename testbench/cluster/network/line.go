@@ -10,14 +10,16 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// Parsed is a parsed line of a node. Src and Dest are decoded. Body is the text of the line, with which it shares memory.
+// Parsed is a parsed line of a node's output. Src and Dest are decoded. Body is
+// raw JSON that shares memory with the line.
 type Parsed struct {
 	Src, Dest string
 	Body      []byte
-	Tolerated string // why the line is not JSON, as a clause, although Maelstrom accepts it; else empty
+	Tolerated string // if Maelstrom accepts the line although it is invalid JSON, a clause describing the flaw
 }
 
-// SecondMessage is [Parsed.Tolerated] for a line with several messages, of which only the first is delivered.
+// SecondMessage is the value of [Parsed.Tolerated] for a line with several
+// messages, of which only the first is delivered.
 const SecondMessage = "a second message stands on the same line and is lost; each message ends with a line feed"
 
 type lineError struct {
@@ -30,16 +32,18 @@ func (e *lineError) Error() string { return e.Reason }
 const LineForm = `one JSON object a line, {"src": "n1", "dest": "n2", "body": {...}}, with an optional integer "id" and nothing else; ` +
 	`anything meant for people belongs on stderr`
 
-// ParseLine parses one line of a node's stdout, without its line end. It expects what Maelstrom expects: an object with
-// the strings src and dest, the object body, at most an integer id, and nothing else. Like Maelstrom's JSON reader, it
-// accepts control characters in strings, and ignores what follows the object. The error says why the line is not a message. Nesting deeper
-// than 10,000 is an error, too.
+// ParseLine parses one line of a node's stdout, without its line ending. Like
+// Maelstrom, it expects an object with the strings src and dest, the object
+// body, an optional integer id, and nothing else. Like Maelstrom's JSON reader,
+// it accepts control characters in strings and ignores whatever follows the
+// object. The error explains why the line is not a message. Nesting deeper than
+// 10,000 levels is also an error.
 func ParseLine(line []byte) (Parsed, error) {
 	if len(bytes.TrimSpace(line)) == 0 {
 		return Parsed{}, &lineError{"the line is empty"}
 	}
 	var p Parsed
-	if !wire.Valid(line) && !json.Valid(line) { // wire is several times faster, and stricter
+	if !wire.Valid(line) && !json.Valid(line) { // wire.Valid is several times faster, but stricter.
 		if line, p.Tolerated = tolerate(line); p.Tolerated == "" {
 			return Parsed{}, &lineError{"the line is not JSON: " + syntaxReason(line)}
 		}
@@ -86,7 +90,7 @@ func (p *Parsed) take(name string, value []byte, seen *[4]bool) error {
 	return nil
 }
 
-// Line returns the line that a node reads, with its line feed.
+// Line formats m as the line that a node reads, including the line feed.
 func Line(m *Message) []byte {
 	line := make([]byte, 0, len(m.Body)+len(m.Src)+len(m.Dest)+64)
 	line = append(line, `{"id":`...)
@@ -102,12 +106,13 @@ func Line(m *Message) []byte {
 
 // Output splits what a node prints into lines.
 type Output struct {
-	LineMax int    // bytes of a line
-	Rest    []byte // what follows the last line feed
+	LineMax int    // maximum length of a line, in bytes
+	Rest    []byte // the output after the last line feed
 }
 
-// Split takes more output and returns the lines that it completes, without their line ends. If the next line is too long,
-// its beginning is the rest, and what follows is of no use.
+// Split consumes more output and returns the lines that it completes, without
+// their line endings. If a line exceeds LineMax, Split sets tooLong, leaves the
+// start of that line in Rest, and discards the remaining text.
 func (o *Output) Split(text []byte) (lines [][]byte, tooLong bool) {
 	for {
 		line, more, ended := bytes.Cut(text, []byte("\n"))
@@ -120,8 +125,9 @@ func (o *Output) Split(text []byte) (lines [][]byte, tooLong bool) {
 	}
 }
 
-// tolerate returns the first value of a line as JSON, and what is wrong with the line. Without such a value it returns
-// the line, and no reason.
+// tolerate extracts the first JSON value from a malformed line, and returns it
+// with a description of the flaw. If there is no such value, it returns the
+// line itself and an empty reason.
 func tolerate(line []byte) (value []byte, reason string) {
 	escaped := escapeControls(line)
 	first := json.NewDecoder(bytes.NewReader(escaped))

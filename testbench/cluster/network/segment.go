@@ -6,14 +6,18 @@ import (
 	"eddy/trace"
 )
 
-// packetJitter is the most that a packet takes beyond its latency. Without it, servers that start together would stay in
-// step, and for example open and close connections to each other for ever.
+// packetJitter is the maximum random delay that is added to a packet's latency.
+// Without it, servers that start together would stay in lockstep and could, for
+// example, open and close connections to each other forever.
 const packetJitter = 200 * time.Microsecond
 
-// Carry sends a packet of a connection between two nodes, on the link that their messages take and with the same faults.
-// It arrives no earlier than after, and arrive is called for each copy. Carry returns when the first one would arrive.
+// Carry sends a packet of a connection between two nodes. The packet uses the
+// same link as their messages and is subject to the same faults. It arrives no
+// earlier than after, and arrive is called for each copy. Carry returns the
+// time at which the first copy is due.
 //
-// shown is the body that the journal records; nil leaves the packet out. Packets count in [Stats.Packets] only.
+// shown is the body that the journal records; if it is nil, the packet is not
+// recorded. Packets are counted only in [Stats.Packets].
 func (n *Network) Carry(src, dest string, shown []byte, after time.Duration, arrive func()) time.Duration {
 	now := n.clock.Now()
 	m := &Message{ID: -1, Src: src, Dest: dest, Body: shown, Due: now, Packet: true}

@@ -1,5 +1,6 @@
-// Package service implements the services that Maelstrom offers to nodes: lin-kv, seq-kv, lww-kv and lin-tso, with the
-// same semantics and the same anomalies (see doc/services.md and src/maelstrom/service.clj there).
+// Package service implements the services that Maelstrom offers to nodes:
+// lin-kv, seq-kv, lww-kv and lin-tso, with the same semantics and the same
+// anomalies (see Maelstrom's doc/services.md and src/maelstrom/service.clj).
 //
 //	s := service.New("seq-kv")
 //	reply, err := s.Handle("n1", []byte(`{"type":"read","key":"x","msg_id":7}`), rng)
@@ -18,9 +19,10 @@
 //     any of the last 32 states that is not older than the last state this client saw. A request that changes something
 //     uses the latest state, and the client sees that state from then on. A client that is more than 31 states behind
 //     may see the store go back in time, as under Maelstrom.
-//   - lww-kv: there are two replicas. Each request goes to a random one, after a random replica was
-//     merged into a random one. An acknowledged write may lose to an earlier one.
-//     create_if_not_exists is ignored.
+//   - lww-kv: there are two replicas. Before each request, one randomly chosen
+//     replica is merged into another, which may be the same one. The request
+//     then goes to a random replica. An acknowledged write may lose to an
+//     earlier one. create_if_not_exists is ignored.
 //   - lin-tso: the timestamps are 0, 1, 2 and so on.
 //
 // A request of an unknown type gets no reply, as under Maelstrom.

@@ -2,11 +2,13 @@ package service
 
 import "math/rand/v2"
 
-// replicas is the number of replicas of lww-kv. Maelstrom's documentation says five, its code creates two.
+// replicas is the number of replicas of lww-kv. Maelstrom's documentation says
+// five, but its code creates two.
 const replicas = 2
 
-// eventual is lww-kv. Before each request, a random replica is merged into a random one, which may be itself. Then a
-// random replica executes the request alone.
+// eventual implements lww-kv. Before each request, one randomly chosen replica
+// is merged into another, which may be the same one. A random replica then
+// executes the request on its own.
 type eventual struct{ replicas [replicas]replica }
 
 // replica is a copy of the store. Its Lamport clock is the time of its next write.
@@ -48,9 +50,11 @@ func (p *replica) set(key string, v stamped) {
 	p.changed[key] = true
 }
 
-// merge copies the values of another replica that are newer or equally old. It looks only at the keys that changed
-// there since its last merge. With two replicas that is enough: where they differ, the one with the newer value has the
-// key in changed, and with equal times both have.
+// merge copies the values from another replica that are at least as new as p's.
+// It examines only the keys that have changed in from since it was last merged.
+// With two replicas that is sufficient: if they differ on a key, the replica
+// with the newer value has the key in changed, and if the timestamps are equal,
+// both do.
 func (p *replica) merge(from *replica) {
 	p.clock = max(p.clock, from.clock)
 	for key := range from.changed {

@@ -7,15 +7,17 @@ import (
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 )
 
-// Outcome is the result of a request to a key-value store in one of its states.
+// Outcome is the result of applying a request to one state of a key-value
+// store.
 type Outcome struct {
 	Reply []byte
-	Write bool // set the key to Value
+	Write bool // whether to set the key to Value
 	Value Value
 }
 
-// CarryOut returns the outcome of a request for a key with the value found, if there is one. Unless creates is true, a
-// compare-and-set never creates a key.
+// CarryOut returns the outcome of the request. there reports whether the key
+// exists, and found is its value if so. A compare-and-set can create a key only
+// if creates is true.
 func (r *Request) CarryOut(found Value, there, creates bool) Outcome {
 	switch {
 	case r.Kind == "write":
@@ -27,14 +29,15 @@ func (r *Request) CarryOut(found Value, there, creates bool) Outcome {
 	case !there:
 		return Outcome{Reply: r.Fail(maelstrom.KeyDoesNotExist, "key does not exist")}
 	}
-	// Like Maelstrom's, the text has both values in full. Long ones make a line that some clients cannot read.
+	// As in Maelstrom, the error text includes both values in full. Long values
+	// produce a line that some clients cannot read.
 	return Outcome{Reply: r.Fail(maelstrom.PreconditionFailed, fmt.Sprintf("current value %s is not %s", found.Text, r.from.Text))}
 }
 
 // ParseKV parses a request to a key-value store.
 func ParseKV(body []byte) (Request, error) { return Parse(body, "read", "write", "cas") }
 
-// linearizable is lin-kv.
+// linearizable implements lin-kv.
 type linearizable struct{ keys map[string]Value }
 
 func (s *linearizable) Handle(_ string, body []byte, _ *rand.Rand) ([]byte, error) {
@@ -53,7 +56,7 @@ func (s *linearizable) Handle(_ string, body []byte, _ *rand.Rand) ([]byte, erro
 	return out.Reply, nil
 }
 
-// oracle is lin-tso.
+// oracle implements lin-tso.
 type oracle struct{ next int64 }
 
 func (s *oracle) Handle(_ string, body []byte, _ *rand.Rand) ([]byte, error) {

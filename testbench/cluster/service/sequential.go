@@ -5,20 +5,22 @@ import "math/rand/v2"
 // statesKept is the number of states that seq-kv keeps, including the latest.
 const statesKept = 32
 
-// sequential is seq-kv, a store that keeps past states. States are numbered from 0, and each differs from the one
-// before in at most one key.
+// sequential implements seq-kv, a store that keeps past states. States are
+// numbered from 0, and each differs from the previous one in at most one key.
 //
-// The store notes the number of the last state that each client saw, and draws a number from there to the latest for
-// the next request. Maelstrom keeps the last 32 states in a ring and finds a state by its distance from the latest,
-// modulo 32. So a client that is further behind sees another state than the one noted, and its next state may be an
-// older one. This store does the same, because nodes must cope with it.
+// The store records the number of the last state that each client saw. For the
+// client's next request, it draws a number between that one and the latest.
+// Maelstrom keeps the last 32 states in a ring and looks up a state by its
+// distance from the latest, modulo 32. A client that is further behind
+// therefore sees a different state from the recorded one, and its next state
+// may be older. This store does the same, because nodes must cope with it.
 type sequential struct {
 	latest int
-	seen   map[string]int       // by client
-	keys   map[string][]version // ascending by since; enough to rebuild the states kept
+	seen   map[string]int       // number of the last state that each client saw
+	keys   map[string][]version // sorted by since; just enough versions to rebuild the retained states
 }
 
-// version is the value of a key since a state.
+// version is the value that a key holds from state number since onwards.
 type version struct {
 	since int
 	value Value
@@ -41,7 +43,8 @@ func (s *sequential) Handle(src string, body []byte, rng *rand.Rand) ([]byte, er
 	}
 	found, there = s.at(r.Key, s.latest)
 	out = r.CarryOut(found, there, true)
-	// Maelstrom counts a new state even if the request turns out to change nothing on the latest one.
+	// Maelstrom creates a new state even if the request turns out to change
+	// nothing in the latest one.
 	s.latest++
 	s.seen[src] = s.latest
 	if out.Write {
@@ -50,12 +53,13 @@ func (s *sequential) Handle(src string, body []byte, rng *rand.Rand) ([]byte, er
 	return out.Reply, nil
 }
 
-// shown returns the state that a client sees for the number drawn.
+// shown returns the state that a client actually sees when the given state
+// number is drawn.
 func (s *sequential) shown(number int) int {
 	return s.latest - (s.latest-number)%min(statesKept, s.latest+1)
 }
 
-// at returns the value of a key in one of the states kept.
+// at returns the value of a key in one of the retained states.
 func (s *sequential) at(key string, state int) (v Value, there bool) {
 	versions := s.keys[key]
 	for i := len(versions) - 1; i >= 0; i-- {
@@ -66,7 +70,8 @@ func (s *sequential) at(key string, state int) (v Value, there bool) {
 	return Value{}, false
 }
 
-// put adds a version of a key for the latest state, and drops the versions that no kept state needs.
+// put adds a version of a key for the latest state, and drops the versions that
+// no retained state needs.
 func (s *sequential) put(key string, v Value) {
 	versions := append(s.keys[key], version{s.latest, v})
 	oldest := max(0, s.latest-statesKept+1)

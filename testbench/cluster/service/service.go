@@ -13,12 +13,13 @@ import (
 
 // Service answers the requests of nodes. It is not safe for concurrent use.
 type Service interface {
-	// Handle executes a request of the node src and returns the body of the reply. body must be a valid JSON object. An
-	// error means that the service has no such request; then there is no reply.
+	// Handle executes a request from the node src and returns the body of the
+	// reply. body must be a valid JSON object. An error means that the service
+	// does not support the request type, in which case there is no reply.
 	Handle(src string, body []byte, rng *rand.Rand) (reply []byte, err error)
 }
 
-// constructors make the services, by name.
+// constructors maps each service name to its constructor.
 var constructors = map[string]func() Service{
 	"lin-kv":  func() Service { return &linearizable{} },
 	"lin-tso": func() Service { return &oracle{} },
@@ -35,23 +36,25 @@ func Is(id string) bool { return constructors[id] != nil }
 // New returns a new service. It panics if name is not one of [Names].
 func New(name string) Service { return constructors[name]() }
 
-// unknownTypeError is the error for a request type that a service does not have.
+// unknownTypeError reports a request type that a service does not support.
 type unknownTypeError struct {
-	Type  string   // empty if the body has no string as type
-	Known []string // the types that the service has
+	Type  string   // empty if the body's type is missing or not a string
+	Known []string // the types that the service supports
 }
 
 func (e *unknownTypeError) Error() string {
 	return fmt.Sprintf("a request of type %q: expected %s", e.Type, strings.Join(e.Known, ", "))
 }
 
-// Value is a JSON value: its text, and the canonical text that it shares with all equal values.
+// Value is a JSON value. It holds the original text and a canonical form that
+// is the same for all equal values.
 type Value struct {
 	Text      []byte
 	canonical string
 }
 
-// ValueOf copies the text, so that the value does not keep the whole message in memory.
+// ValueOf returns the Value for text. It copies the text, so that the value
+// does not keep the whole message in memory.
 func ValueOf(text []byte) Value {
 	if len(text) == 0 {
 		text = []byte("null")
@@ -61,16 +64,17 @@ func ValueOf(text []byte) Value {
 
 func (v Value) equals(other Value) bool { return v.canonical == other.canonical }
 
-// Request is a request of a node.
+// Request is a request from a node to a service.
 type Request struct {
-	Kind            string // its type
-	Key             string // canonical
+	Kind            string // the request's type
+	Key             string // the key in canonical form
 	value, from, to Value
 	create          bool
 	id              []byte // msg_id as received; nil if missing
 }
 
-// Parse parses a request. known are the valid types. It decodes only the fields that the type needs.
+// Parse parses a request whose type must be one of known. It decodes only the
+// fields that the type needs.
 func Parse(body []byte, known ...string) (Request, error) {
 	fields := make(map[string][]byte, 8)
 	jsontext.EachField(body, func(name string, value []byte) { fields[name] = value })
@@ -89,13 +93,15 @@ func Parse(body []byte, known ...string) (Request, error) {
 	return r, nil
 }
 
-// truth reports whether Clojure takes a value for true: everything but false and null.
+// truth reports whether Clojure treats a JSON value as true, which it does for
+// everything except false and null.
 func truth(text []byte) bool {
 	return len(text) > 0 && string(text) != "false" && string(text) != "null"
 }
 
-// Reply returns the body of a reply to r. fields are additional fields, each after a comma. If the request has no
-// msg_id, in_reply_to is null.
+// Reply returns the body of a reply to r. fields holds any additional JSON
+// fields, each preceded by a comma. If the request has no msg_id, in_reply_to
+// is null.
 func (r *Request) Reply(kind, fields string) []byte {
 	id := r.id
 	if id == nil {

@@ -13,8 +13,9 @@ type Address struct {
 	Path string
 }
 
-// parseAddress reads an address from an operation, and returns the remaining bytes. An address consists of 16 bytes of
-// IPv6, to which IPv4 is mapped, and two bytes of the port.
+// parseAddress reads an address from an operation, and returns the remaining
+// bytes. An address is encoded as a 16-byte IPv6 address (IPv4-mapped for
+// IPv4), followed by a two-byte port.
 func parseAddress(b []byte) (a Address, rest []byte) {
 	ip := netip.AddrFrom16([16]byte(b)).Unmap()
 	return Address{AddrPort: netip.AddrPortFrom(ip, binary.LittleEndian.Uint16(b[16:]))}, b[18:]

@@ -2,24 +2,27 @@ package sockets
 
 import "slices"
 
-// headers decodes the compressed header fields that one side of HTTP/2 sends (RFC 7541). It has no library: the modules
-// that users build against a clone of Eddy would have to require it, too.
+// headers decodes the HPACK-compressed header fields that one side of an HTTP/2
+// connection sends (RFC 7541). It does not use a library, because the modules
+// that users build against a clone of Eddy would have to require that library
+// too.
 type headers struct {
-	recent     []field // that later ones may repeat by number, the last one first in number
+	recent     []field // the dynamic table, oldest first; the newest entry has the lowest index
 	recentMax  int
-	characters [huffmanMax + 1][]byte // by the length of their codes, in the order of these
+	characters [huffmanMax + 1][]byte // characters grouped by code length, in order of their codes
 }
 
 type field struct{ name, value string }
 
-// fixedFields have the numbers from 1 on. The others up to fixed have names that [names] does not need.
+// fixedFields is the start of HPACK's static table, whose indices run from 1 to
+// fixed. The remaining entries are omitted because [names] does not need them.
 var fixedFields = []field{{}, {":method", "GET"}, {":method", "POST"}, {":path", "/"}, {":path", "/index.html"}, {}, {},
 	{":status", "200"}, {":status", "204"}, {":status", "206"}, {":status", "304"}, {":status", "400"}, {":status", "404"}, {":status", "500"}}
 
 const (
 	fixed         = 61
-	fieldBytesMin = 32   // what a field counts at least towards the size of the table
-	tableBytes    = 4096 // unless the other side allows more
+	fieldBytesMin = 32   // minimum size of an entry in the dynamic table
+	tableBytes    = 4096 // size of the dynamic table, unless the peer allows more
 )
 
 func newHeaders() *headers {
@@ -31,7 +34,8 @@ func newHeaders() *headers {
 	return h
 }
 
-// decode calls f with the fields of a block. It ends at the first that it cannot read.
+// decode calls f for each field in a header block. It stops at the first field
+// that it cannot read.
 func (h *headers) decode(block []byte, f func(name, value string)) {
 	r := reader{block, h}
 	for len(r.rest) > 0 {
@@ -43,7 +47,7 @@ func (h *headers) decode(block []byte, f func(name, value string)) {
 			found = r.literal(6)
 			h.recent = append(h.recent, found)
 			h.recent = slices.Delete(h.recent, 0, max(0, len(h.recent)-h.recentMax))
-		case first&0x20 != 0: // a new size of the table
+		case first&0x20 != 0: // dynamic table size update
 			h.recentMax = max(h.recentMax, r.number(5)/fieldBytesMin)
 			continue
 		default:
@@ -53,7 +57,7 @@ func (h *headers) decode(block []byte, f func(name, value string)) {
 	}
 }
 
-// numbered returns the field with a number.
+// numbered returns the field at index n of the static or dynamic table.
 func (h *headers) numbered(n int) field {
 	last := len(h.recent) + fixed
 	switch {
@@ -65,13 +69,15 @@ func (h *headers) numbered(n int) field {
 	return field{}
 }
 
-// reader reads the values of a block. After its end, or a value that is cut off, nothing is left.
+// reader reads values from a header block. After the end of the block or a
+// truncated value, rest is empty.
 type reader struct {
 	rest    []byte
 	headers *headers
 }
 
-// number reads an integer that begins in the last bits of a byte.
+// number reads an HPACK integer whose prefix occupies the given number of low
+// bits of the first byte.
 func (r *reader) number(bits int) int {
 	if len(r.rest) == 0 {
 		return 0
@@ -118,8 +124,9 @@ func (r *reader) text() string {
 	return string(text)
 }
 
-// huffmanLengths has the number of bits in the code of each character, from a for 5 to z for 30. Codes are consecutive
-// numbers, the shorter ones first, and those of one length in the order of their characters.
+// huffmanLengths encodes the bit length of each character's Huffman code as a
+// letter, from a for 5 to z for 30. The code is canonical: codes are assigned
+// consecutively, ordered by length and then by character.
 const (
 	huffmanMin, huffmanMax = 5, 30
 	huffmanLengths         = "isxxxxxxxtzxxzxxxxxxxxzxxxxxxxxxbffhibdgffdgdbbbaaabbbbbbbcdkbhf" +
@@ -128,7 +135,8 @@ const (
 		"vvporsruvvvwwvtuoqvwwvwtqqvvxwwwptpqrqqsrruuttvsvwvvwwwwwxwwwwwv"
 )
 
-// expand decodes a text in Huffman's code. Bits after its last character are ones.
+// expand decodes Huffman-coded text. The bits after the last character are
+// padding and consist of ones.
 func (h *headers) expand(text []byte) (expanded []byte) {
 	code, first, length := 0, 0, 0 // first is the lowest code of this length
 	for _, b := range text {

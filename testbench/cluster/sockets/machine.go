@@ -7,7 +7,8 @@ import (
 	"slices"
 )
 
-// Operations of the program; see overlay/runtime/net.go of package native.
+// These are the operations that the program submits; see overlay/runtime/net.go
+// in package native.
 const (
 	opListen = 1 + iota
 	opConnect
@@ -22,7 +23,7 @@ const (
 	opOption
 )
 
-// Events for the program.
+// These are the events that the program receives.
 const (
 	eventHost = 1 + iota
 	eventData
@@ -37,7 +38,7 @@ const (
 // eventHeadBytes is the size of an event's header: the socket's id, the kind of event and the size of its content.
 const eventHeadBytes = 9
 
-// Error numbers of Linux.
+// These are Linux error numbers.
 const (
 	errPipe        = 32
 	errAddress     = 99  // cannot assign requested address
@@ -103,7 +104,7 @@ func (m *Machine) End() {
 	}
 }
 
-// post adds an event for a socket. The caller wakes the program.
+// post adds an event for a socket. The caller must wake the program.
 func (m *Machine) post(id uint32, event byte, parts ...[]byte) {
 	size := 0
 	for _, p := range parts {
@@ -221,8 +222,9 @@ func (m *Machine) forget(id uint32) {
 	}
 }
 
-// receiver returns the listener or the datagram socket that receives a packet, or nil. A socket that is bound to the
-// exact address takes precedence. Among sockets that share a port, it chooses by the sender's port.
+// receiver returns the listener or the datagram socket that receives a packet,
+// or nil. A socket that is bound to the exact address takes precedence. If
+// several sockets share the port, a hash of the sender's port selects one.
 func (m *Machine) receiver(to Address, listens bool, from Address) *socket {
 	var candidates [4]*socket
 	found, exact := candidates[:0], false

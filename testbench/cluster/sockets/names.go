@@ -45,10 +45,12 @@ func (n *names) of(b []byte) []string {
 	return []string{name}
 }
 
-// headMax is how much of an HTTP/1 message is searched.
+// headMax is the number of bytes at the start of an HTTP/1 message that are
+// searched.
 const headMax = 1 << 10
 
-// route returns a path without its query, and with a * for numbers and ids, so that similar requests have one name.
+// route strips the query from a path and replaces numbers and ids with *, so
+// that similar requests get the same name.
 func route(path string) string {
 	path, _, _ = strings.Cut(path, "?")
 	parts := strings.Split(path, "/")
@@ -60,7 +62,8 @@ func route(path string) string {
 	return strings.Join(parts, "/")
 }
 
-// http1 returns the first words of a request or response.
+// http1 returns the method and route of an HTTP/1 request or the status of a
+// response, or "" if b is neither.
 func http1(b []byte) string {
 	line, _, _ := bytes.Cut(b[:min(len(b), headMax)], []byte("\r\n"))
 	words := bytes.Fields(line)
@@ -73,8 +76,10 @@ func http1(b []byte) string {
 	return ""
 }
 
-// etcdMessage names a message of etcd's package rafthttp. An HTTP/1 chunk holds its size in eight bytes, and then a
-// protocol buffer. On the stream of appends, a byte that identifies the encoding comes first.
+// etcdMessage returns the name of a message sent by etcd's package rafthttp.
+// Each HTTP/1 chunk holds an eight-byte message size followed by a protocol
+// buffer. On the stream for appends, these are preceded by a byte that
+// identifies the encoding.
 func etcdMessage(b []byte) string {
 	size, b, _ := bytes.Cut(b, []byte("\r\n"))
 	n, err := strconv.ParseUint(string(size), 16, 31)
@@ -91,7 +96,8 @@ func etcdMessage(b []byte) string {
 	return raftMessage(b[min(len(b), 8):])
 }
 
-// raftMessage returns the type of a message of etcd's package raft: its first field.
+// raftMessage returns the type of a message from etcd's package raft, which is
+// stored in the message's first field.
 func raftMessage(b []byte) string {
 	const typeField = 1 << 3
 	if len(b) < 2 || b[0] != typeField {
@@ -100,7 +106,8 @@ func raftMessage(b []byte) string {
 	return raftpb.MessageType(b[1]).String()
 }
 
-// hashicorpMessage names a message of hashicorp/raft: its kind or an error string, followed by a MessagePack map.
+// hashicorpMessage returns the name of a hashicorp/raft message. Such a message
+// consists of its kind or an error string, followed by a MessagePack map.
 func hashicorpMessage(b []byte) string {
 	kinds := []string{"AppendEntries", "RequestVote", "InstallSnapshot", "TimeoutNow", "RequestPreVote"}
 	const noError = 0xa0 // the empty string

@@ -9,10 +9,11 @@ import (
 	"time"
 )
 
-// Clock is the simulator's time.
+// Clock provides the simulator's virtual time.
 type Clock interface {
 	Elapsed() time.Duration
-	// At calls f at time t, never before At returns. Calls of the same time keep their order.
+	// At calls f at time t, but never before At returns. Callbacks for the same
+	// time run in the order in which they were scheduled.
 	At(t time.Duration, f func())
 }
 
@@ -40,22 +41,26 @@ func New(names []string, clock Clock) *Network {
 // to itself forever would stop the virtual clock.
 const loopbackLatency = 50 * time.Microsecond
 
-// hostNamesMax bounds /etc/hosts, which the program reads from a pipe.
+// hostNamesMax limits the size of /etc/hosts in bytes, because the program
+// reads the file from a pipe.
 const hostNamesMax = 60 << 10
 
-// IP returns the IPv4 address of a node, by index: 10.0.0.1 for n0.
+// IP returns the IPv4 address of the node with the given index, such as
+// 10.0.0.1 for n0.
 func IP(node int) netip.Addr {
 	n := node + 1
 	return netip.AddrFrom4([4]byte{10, byte(n >> 16), byte(n >> 8), byte(n)})
 }
 
-// IP6 returns the IPv6 address of a node, by index: fd00::1 for n0.
+// IP6 returns the IPv6 address of the node with the given index, such as
+// fd00::1 for n0.
 func IP6(node int) netip.Addr {
 	n := node + 1
 	return netip.AddrFrom16([16]byte{0: 0xfd, 13: byte(n >> 16), 14: byte(n >> 8), 15: byte(n)})
 }
 
-// node returns the index of the node with an address, -1 if there is none.
+// node returns the index of the node that has the address ip, or -1 if there is
+// none.
 func (n *Network) node(ip netip.Addr) int {
 	b := ip.As16()
 	i := int(b[13])<<16 | int(b[14])<<8 | int(b[15]) - 1
@@ -105,8 +110,9 @@ func (m *Machine) isLocal(ip netip.Addr) bool {
 	return ip.IsLoopback() || m.network.node(ip) == m.index
 }
 
-// send carries a packet to an address, and returns the time of its arrival, which is not before after. arrive is called
-// with the receiving machine, unless one of the two has lost power.
+// send sends a packet to an address and returns its arrival time, which is no
+// earlier than after. It calls arrive with the receiving machine, unless either
+// machine has lost power.
 func (m *Machine) send(to netip.Addr, shown func() []byte, after time.Duration, arrive func(*Machine)) time.Duration {
 	n := m.network
 	dest := n.node(to)

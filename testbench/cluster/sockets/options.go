@@ -13,7 +13,8 @@ type options struct {
 	keepAliveProbes             int
 }
 
-// defaultOptions are the defaults of Linux. The send buffer is hostTCPSendBuffer in the overlay of package native.
+// defaultOptions are the Linux defaults. The send buffer size matches
+// hostTCPSendBuffer in the overlay of package native.
 var defaultOptions = options{
 	sendBuffer: 4 << 20, keepAliveIdle: 2 * time.Hour, keepAliveGap: 75 * time.Second, keepAliveProbes: 9,
 }
@@ -63,9 +64,9 @@ func (c *connection) scheduleKeepAlive(timer int) {
 			return
 		}
 		switch now, limit := c.now(), c.options.userTimeout; {
-		case len(c.out) > 0: // the retransmission timer is in charge
+		case len(c.out) > 0: // The retransmission timer handles connections with unacknowledged data.
 			c.lastProbe = now
-		case now < max(c.lastReceived, c.lastProbe)+wait: // a packet has arrived meanwhile
+		case now < max(c.lastReceived, c.lastProbe)+wait: // A packet has arrived in the meantime.
 		case limit == 0 && c.probes >= c.options.keepAliveProbes,
 			limit > 0 && c.probes > 0 && now-c.lastReceived >= limit:
 			c.fail(errTimedOut)

@@ -33,7 +33,8 @@ func (c *connection) advertise() uint64 {
 	return c.advertised
 }
 
-// read notes that the program has read n bytes. It sends a window update if the peer may be waiting for one.
+// read records that the program has read n bytes. It sends a window update if
+// the peer may be waiting for one.
 func (c *connection) read(n int) {
 	c.unread -= n
 	c.growth = min(c.growth+n, windowMax-initialWindow)
@@ -43,7 +44,8 @@ func (c *connection) read(n int) {
 	}
 }
 
-// receiveSegment delivers a segment, and the early ones that follow it. If it comes after a gap, it is kept for later.
+// receiveSegment delivers a segment, together with any buffered segments that
+// directly follow it. A segment that arrives after a gap is buffered instead.
 func (c *connection) receiveSegment(s segment) {
 	if s.at > c.expected {
 		byPosition := func(e segment, at uint64) int { return cmp.Compare(e.at, at) }

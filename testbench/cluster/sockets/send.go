@@ -5,12 +5,12 @@ import (
 	"time"
 )
 
-// Defaults of Linux; see tcp(7).
+// These are the Linux defaults; see tcp(7).
 const (
 	retryMin      = 200 * time.Millisecond // added to the round-trip time
 	retryMax      = 2 * time.Minute
 	retriesMax    = 15 // net.ipv4.tcp_retries2
-	duplicateAcks = 3  // trigger a fast retransmission
+	duplicateAcks = 3  // number of duplicate ACKs that trigger a fast retransmit
 )
 
 // sender is the state of a connection's outgoing stream. Positions count bytes from the start of the stream.
@@ -180,7 +180,8 @@ func (c *connection) retry() {
 	c.startRetryTimer()
 }
 
-// receiveAck forgets the segments that the peer has received, and sends more if its window allows.
+// receiveAck discards the segments that the peer has acknowledged, and sends
+// more if its window allows.
 func (c *connection) receiveAck(p packet) {
 	n := 0
 	for ; n < len(c.out) && c.out[n].end() <= p.ack; n++ {
@@ -211,8 +212,9 @@ func (c *connection) receiveAck(p packet) {
 	}
 }
 
-// reportRoom tells the program how many bytes have left its send buffer. Each event costs a step of the program, so
-// unless it is blocked, this waits until a quarter of the buffer is free.
+// reportRoom notifies the program of how many bytes have left its send buffer.
+// Each event costs the program a step, so unless the program is blocked,
+// reportRoom waits until a quarter of the buffer has been freed.
 func (c *connection) reportRoom() {
 	if c.freed == 0 || c.socket == nil || !c.blocked && c.freed < c.options.sendBuffer/4 {
 		return

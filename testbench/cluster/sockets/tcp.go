@@ -2,9 +2,9 @@ package sockets
 
 import "time"
 
-// Defaults of Linux; see tcp(7).
+// These are the Linux defaults; see tcp(7).
 const (
-	connectTimeout    = time.Second // until the first SYN is retransmitted
+	connectTimeout    = time.Second // delay before the first SYN is retransmitted
 	connectRetriesMax = 6           // net.ipv4.tcp_syn_retries
 	arpTimeout        = 3 * time.Second
 	finTimeout        = time.Minute // net.ipv4.tcp_fin_timeout
@@ -32,7 +32,7 @@ type connection struct {
 
 	socket   *socket  // nil before the program accepts the connection, and after it closes it
 	listener *socket  // set until the program accepts the connection
-	held     []func() // posts the events that occurred before the program accepted the connection
+	held     []func() // functions that post the events that occurred before the connection was accepted
 	orphan   bool     // the program has closed the socket
 
 	timer       int           // generation of the retransmission timer; earlier timers are ignored
@@ -62,7 +62,7 @@ func (m *Machine) newConnection(p pair, port uint16, o options) *connection {
 
 func (c *connection) now() time.Duration { return c.machine.network.clock.Elapsed() }
 
-// setTimer calls f after d, unless the timer is set again or stopped before.
+// setTimer calls f after d, unless the timer is set again or stopped first.
 func (c *connection) setTimer(d time.Duration, f func()) {
 	c.stopTimer()
 	timer := c.timer
@@ -86,7 +86,7 @@ func (c *connection) notify(event byte, content []byte) {
 	}
 }
 
-// Packets.
+// Sending and receiving packets.
 
 // transmit sends a packet to the peer.
 func (c *connection) transmit(p packet) {
@@ -142,7 +142,7 @@ func (c *connection) receive(p packet) {
 	c.retire()
 }
 
-// Opening.
+// Opening connections.
 
 func (m *Machine) connect(s *socket, local, remote Address) {
 	c := m.newConnection(pair{local, remote}, remote.Port(), s.options)
@@ -228,7 +228,7 @@ func (m *Machine) accept(s *socket, ticket uint32) {
 	c.held = nil
 }
 
-// Closing.
+// Closing connections.
 
 // close handles the closing of the program's socket. As in Linux, unread data resets the connection.
 func (c *connection) close(reset bool) {
@@ -245,7 +245,8 @@ func (c *connection) close(reset bool) {
 	}
 }
 
-// retire drops an orphan whose FIN was acknowledged: immediately if the peer has finished too, and otherwise later.
+// retire drops an orphaned connection whose FIN was acknowledged. It does so
+// immediately if the peer has also finished, and after finTimeout otherwise.
 func (c *connection) retire() {
 	switch {
 	case !c.orphan || len(c.out) > 0 || !c.finished || c.state == closed:
