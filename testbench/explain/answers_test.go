@@ -17,8 +17,8 @@ import (
 	"eddy/workload/report"
 )
 
-// outcomeOf is an invalid run of one node, n0, of which there is a history and a journal of messages, each line "ms
-// kind id src dest body".
+// outcomeOf returns an invalid run of a single node, n0, with the given history
+// and message journal. Each message has the form "ms kind id src dest body".
 func outcomeOf(t *testing.T, r checker.Results, h history.History, messages ...string) *testbench.Outcome {
 	t.Helper()
 	var text strings.Builder
@@ -97,7 +97,7 @@ func TestOrdinaryLogLineIsNotTheCauseOfAnExit(t *testing.T) {
 	}
 }
 
-// n0 acknowledges 19 and dies of 20; n1 is read last.
+// n0 acknowledges 19 and then crashes. The last read goes to n1.
 func TestAValueThatWasOnlyInTheMemoryOfADeadNodeIsLostByItsCrash(t *testing.T) {
 	known, missed := checker.Event{Process: 0, Time: 2 * time.Millisecond, F: "broadcast"}, checker.Event{Process: 1, Time: 90 * time.Millisecond, F: "read"}
 	r := checker.Results{
@@ -203,7 +203,8 @@ func TestAValueThatAnotherWriteRemovedFromASetIsLostByThat(t *testing.T) {
 	}
 }
 
-// n0 reads 26 from seq-kv, which held 30, after adds of 15 or of 30.
+// n0 reads 26 from seq-kv while the latest value is 30. The correct sum is 15
+// in one case and 30 in the other.
 func TestAnOldStateIsTheReasonOnlyIfTheLatestMakesTheAnswerRight(t *testing.T) {
 	for sum, blamed := range map[int64]bool{15: false, 30: true} {
 		read := history.Op{Index: 0, Type: history.OK, F: "read", Value: json.RawMessage(`26`), Time: 5 * time.Millisecond}
@@ -213,7 +214,7 @@ func TestAnOldStateIsTheReasonOnlyIfTheLatestMakesTheAnswerRight(t *testing.T) {
 			`1 send 0 n1 seq-kv {"type":"write","key":"x","value":26,"msg_id":1}`, `1 recv 0 n1 seq-kv`, `2 send 1 seq-kv n1 {"type":"write_ok","in_reply_to":1}`,
 			`3 send 2 n1 seq-kv {"type":"write","key":"x","value":30,"msg_id":2}`, `3 recv 2 n1 seq-kv`, `4 send 3 seq-kv n1 {"type":"write_ok","in_reply_to":2}`,
 			`5 send 4 c1 n0 {"type":"read","msg_id":1}`, `5 recv 4 c1 n0`, `6 send 5 n0 seq-kv {"type":"read","key":"x","msg_id":1}`, `6 recv 5 n0 seq-kv`,
-			`6 send 8 n0 seq-kv {"type":"read","key":"x","msg_id":2}`, `6 recv 8 n0 seq-kv`, // for another client
+			`6 send 8 n0 seq-kv {"type":"read","key":"x","msg_id":2}`, `6 recv 8 n0 seq-kv`, // a read for another client
 			`7 send 6 seq-kv n0 {"type":"read_ok","value":26,"in_reply_to":1}`, `8 recv 6 seq-kv n0`, `8 send 9 seq-kv n0 {"type":"read_ok","value":26,"in_reply_to":2}`, `9 send 7 n0 c1 {"type":"read_ok","value":26,"in_reply_to":1}`)
 		Of(out.Meta.Dir, out)
 		if got := strings.Contains(out.Meta.Cause, "n0 read 26 from seq-kv at 0.007 s, although the key had held 30"); got != blamed {
@@ -222,7 +223,7 @@ func TestAnOldStateIsTheReasonOnlyIfTheLatestMakesTheAnswerRight(t *testing.T) {
 	}
 }
 
-// sumOf is the results of a counter with one possible sum.
+// sumOf is a counter workload's result with exactly one possible sum.
 type sumOf int64
 
 func (s sumOf) Off(sum *big.Int) *big.Int {
@@ -234,12 +235,12 @@ func (sumOf) Reason() string              { return "" }
 func (sumOf) FailureKind() string         { return "" }
 func (sumOf) WitnessTitle() (string, int) { return "", 0 }
 
-// A node compares, pauses while another writes, and writes.
+// A node compares the value, pauses while another node writes, and then writes.
 func TestACompareAndSetInTwoStepsIsTheCause(t *testing.T) {
 	op := func(i int, typ history.Type, process int, f, value string, ms int) history.Op {
 		return history.Op{Index: i, Type: typ, F: f, Process: process, Value: json.RawMessage(value), Time: time.Duration(ms) * time.Millisecond}
 	}
-	for _, f := range []string{"cas", "write"} { // clients of a write want it to replace whatever there is
+	for _, f := range []string{"cas", "write"} { // A plain write is meant to replace any value.
 		swap := map[string]string{"cas": `[7,[0,1]]`, "write": `[7,1]`}[f]
 		h := history.History{
 			op(0, history.Invoke, 0, f, swap, 1), op(1, history.Invoke, 1, "write", `[7,3]`, 3), op(2, history.OK, 1, "write", `[7,3]`, 5),
@@ -283,7 +284,7 @@ func TestAnEchoOfAnotherRequestNamesThat(t *testing.T) {
 	}
 }
 
-// Another transaction of the same node has appended 4 meanwhile.
+// Another transaction on the same node has appended 4 in the meantime.
 func TestAWriteThatDropsAnAppendedValueIsTheCause(t *testing.T) {
 	w := checker.Witness{Kind: "incompatible-order", Because: []string{"T1 read key 13 = [1,3] and T2 read it as [1,4]: neither is a prefix of the other"}}
 	out := outcomeOf(t, checker.Results{Witnesses: []checker.Witness{w}}, nil,

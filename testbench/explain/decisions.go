@@ -20,10 +20,11 @@ import (
 type Decisions struct {
 	testbench.Discard
 	all  []Decision
-	acts int // entries of the nemesis in the history
+	acts int // number of nemesis entries seen in the history
 }
 
-// Received records a delivery: the order of deliveries is a decision.
+// Received records a delivery. Deliveries count as decisions because their
+// order can vary.
 func (d *Decisions) Received(at time.Duration, m *network.Message) {
 	d.add(at, action.WeighsLittle, "%s received %s", m.Dest, messageText(m))
 }
@@ -63,7 +64,8 @@ func messageText(m *network.Message) string {
 
 const decisionsShown = 3
 
-// Last returns the last decisions before a moment, latest first, and the most severe first of those at the same time.
+// Last returns the last few decisions before the given time, latest first.
+// Simultaneous decisions are ordered by severity, most severe first.
 func (d *Decisions) Last(before time.Duration) []Decision {
 	n := slices.IndexFunc(d.all, func(of Decision) bool { return of.At >= before })
 	if n < 0 {
@@ -76,12 +78,14 @@ func (d *Decisions) Last(before time.Duration) []Decision {
 	return some[:min(decisionsShown, len(some))]
 }
 
-// lookedAt is how many decisions before the moment last considers. It is larger than decisionsShown because decisions
-// at the same time are recorded in no particular order.
+// lookedAt is the number of recent decisions that [Decisions.Last] considers.
+// It is larger than decisionsShown because simultaneous decisions are recorded
+// in no particular order.
 const lookedAt = 64
 
-// Decided describes actions in words, the most severe first, each with the time at which it ends. unsynced has the
-// kills, by node and time, between an append of the node and its sync.
+// Decided describes actions in words, most severe first, including the time at
+// which each ends. unsynced is the set of kills, keyed by node and time, that
+// hit a node between an append and the following sync.
 func Decided(actions []action.Action, unsynced map[string]bool) (all []Decision) {
 	for i, a := range actions {
 		end, more := time.Duration(0), ""

@@ -17,31 +17,34 @@ import (
 	"eddy/workload/kafka/analysis"
 )
 
-// Of explains an invalid run whose files are in dir, and stores the text in out.Meta.Cause. It returns what `eddy trace
-// --follow` should show: a value, the name of a message, or nothing.
+// Of explains an invalid run whose files are in dir, and stores the text in
+// out.Meta.Cause. It returns a suitable argument for `eddy trace --follow`: a
+// value, the name of a message, or "".
 func Of(dir string, out *testbench.Outcome) (follow string) {
 	return OfRun(func() (*trace.Run, error) { return trace.Open(dir) }, out)
 }
 
-// OfRun is [Of] for a run that open returns.
+// OfRun is like [Of], but calls open to obtain the run.
 func OfRun(open func() (*trace.Run, error), out *testbench.Outcome) (follow string) {
 	return OfSimulated(open, nil, out)
 }
 
-// Again repeats a run with other options, and records it. The same options give the same run.
+// Again repeats a run with the given options and records it. It is
+// deterministic: the same options give the same run.
 type Again func(o testbench.Options, to testbench.Recorder) testbench.Outcome
 
-// OfSimulated is [OfRun] for a run that can be repeated. It uses further runs to test whether a fault is to blame, and
-// to find the adds that make a sum wrong.
+// OfSimulated is like [OfRun] for a run that can be repeated. It uses
+// additional runs to test whether a fault is to blame, and to find the adds
+// that make a sum wrong.
 func OfSimulated(open func() (*trace.Run, error), again Again, out *testbench.Outcome) (follow string) {
-	run, _ := open() // Without files, the results and the history remain.
+	run, _ := open() // Even without the files, the results and the history are available.
 	d := diagnose(run, again, out)
 	cause := d.cause()
 	out.Meta.Cause = capitalized(d.withPrelude(cause, d.withUnreadWrite(cause, d.text(cause)))) + d.faultRemark(cause)
 	return d.follow()
 }
 
-// diagnosis is the search for the cause of one failure.
+// diagnosis holds the state of the search for the cause of one failure.
 type diagnosis struct {
 	*claim.Checker
 	out      *testbench.Outcome
@@ -74,7 +77,7 @@ func (d *diagnosis) describe() {
 	d.failure, ops = describeFailure(d.out)
 	if polls := d.out.Results.Stats.ByF["poll"]; polls.Valid == checker.Invalid && polls.InfoCount > 0 &&
 		d.witness != nil {
-		var stuck string // Without successful polls, a message that no poll returned need not be lost.
+		var stuck string // If no poll succeeded, a message that was never polled is not necessarily lost.
 		stuck, ops = firstUnsuccessful(d.out)
 		d.failure, d.witness = stuck+" In addition, "+d.failure, nil
 	}
@@ -98,7 +101,8 @@ func (d *diagnosis) describe() {
 	}
 }
 
-// mentioned matches the numbers in a checker's description, together with the word that marks one as a name.
+// mentioned matches the numbers in a checker's description, along with any
+// prefix that marks a number as a transaction, key or offset.
 var mentioned = lazy.Regexp(`(T|key |offset )?-?\d+`)
 
 func (d *diagnosis) describeWitness(pairs history.Pairing) {
@@ -148,7 +152,8 @@ func (d *diagnosis) warn(err error) {
 		"Could not read the files of the run to explain it: "+err.Error()+".")
 }
 
-// cause returns the first claim that passes the check, or nil. Its text is a whole explanation.
+// cause returns the first claim that passes the check, or nil. The claim's text
+// is a complete explanation.
 func (d *diagnosis) cause() *claim.Claim {
 	if d.witness == nil {
 		return d.First(slices.Values(d.passedOnError()))
@@ -169,7 +174,7 @@ func (d *diagnosis) cause() *claim.Claim {
 	return nil
 }
 
-// undetermined follows the facts if no claim passes the check.
+// undetermined is appended to the facts if no claim passes the check.
 const undetermined = " Eddy could not determine the cause."
 
 func (d *diagnosis) text(cause *claim.Claim) string {
@@ -186,23 +191,26 @@ func (d *diagnosis) text(cause *claim.Claim) string {
 	return d.facts("") + undetermined
 }
 
-// facts describes the symptom, a remark about it, and the requests and replies that show it.
+// facts describes the symptom, followed by remark and by the requests and
+// replies that show the symptom.
 func (d *diagnosis) facts(remark string) string {
 	text := d.failure + remark
 	shared := len(d.out.Options.Nodes()) > 1 && d.witness != nil && d.witness.Kind == checker.NotLinearizable
 	for _, x := range d.requests {
-		x.alone = x.alone && shared // It matters only where a node cannot know the latest value by itself.
+		x.alone = x.alone && shared // This matters only if a node cannot know the latest value on its own.
 		text += " " + x.String()
 	}
 	return text
 }
 
-// inferredLink joins a cause to a symptom if the recording shows both, but not that one led to the other.
+// inferredLink joins a cause to a symptom when the recording shows both but
+// does not prove that one led to the other.
 const inferredLink = ". Eddy infers that this led to the failure: "
 
-// leadingToSymptom completes the texts of claims with the symptom. It states the connection as a fact only if the check
-// compares the claim's effect with the symptom: the amount by which a sum is wrong, or the element that is missing. A
-// wrong sum comes before its cause, because it is the simpler fact.
+// leadingToSymptom adds the symptom to the text of each claim. It states the
+// connection as a fact only if the check compares the claim's effect with the
+// symptom, that is, with the error in a sum or with the missing element. A
+// wrong sum is stated before its cause, because it is easier to understand.
 func (d *diagnosis) leadingToSymptom(claims ...claim.Claim) []claim.Claim {
 	for i := range claims {
 		switch c := &claims[i]; {
@@ -217,7 +225,8 @@ func (d *diagnosis) leadingToSymptom(claims ...claim.Claim) []claim.Claim {
 	return claims
 }
 
-// shareOfError says how much of the error of a sum a claim accounts for.
+// shareOfError returns a sentence that states how much of a sum's error the
+// claim accounts for.
 func shareOfError(sum *claim.WrongSum, c *claim.Claim) string {
 	switch fit := sum.Fit(c.Effect); {
 	case c.Mechanism == claim.Isolation || fit == claim.Contradicts:
@@ -230,7 +239,8 @@ func shareOfError(sum *claim.WrongSum, c *claim.Claim) string {
 	return "Eddy infers that this contributes to the wrong sum"
 }
 
-// follow returns the message or the value that shows the failure in `eddy trace --follow`, or nothing.
+// follow returns the message name or value that shows the failure when passed
+// to `eddy trace --follow`, or "" if there is none.
 func (d *diagnosis) follow() string {
 	var candidates []string
 	if len(d.requests) > 0 {
@@ -252,7 +262,8 @@ func (d *diagnosis) follow() string {
 
 var leadingArticle = lazy.Regexp(`^(the|an?|offset|judging) `)
 
-// capitalized capitalizes the first word of a text, unless that may be a name.
+// capitalized capitalizes the first word of text, unless that word may be a
+// name.
 func capitalized(text string) string {
 	return leadingArticle().ReplaceAllStringFunc(text,
 		func(word string) string { return strings.ToUpper(word[:1]) + word[1:] })

@@ -17,7 +17,8 @@ import (
 	"eddy/workload/history"
 )
 
-// kafkaRun is a run of one poll, which its client follows with a commit, in the files of a directory and as an outcome.
+// kafkaRun returns the directory and the outcome of a run in which a client
+// polls once and then commits.
 func kafkaRun(t *testing.T, w checker.Witness, problems ...checker.Problem) (dir string, out *testbench.Outcome) {
 	t.Helper()
 	dir = t.TempDir()
@@ -129,7 +130,8 @@ func TestReadsAfterRecoveryThatFailAsAllTransactionsDidAreNotTheFirstThing(t *te
 	}
 }
 
-// In virtual time a busy client sends its next request when the reply to the last one comes.
+// In virtual time, a busy client sends its next request at the instant when the
+// previous reply arrives.
 func TestTheRequestOfAnOperationIsNotTheNextOneOfItsClient(t *testing.T) {
 	dir := t.TempDir()
 	messages := `{"time":1000000,"type":"send","id":1,"src":"c3","dest":"n0","body":{"type":"read","key":5,"msg_id":1}}

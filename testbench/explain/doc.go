@@ -1,8 +1,10 @@
 // Package explain explains why a run failed, in a few sentences that begin with the first thing that went wrong.
 //
-//   - [Of] explains an invalid run from its results and files. The cause may be a node that died, a dropped message
-//     that carried a value, a write that overwrote another, or a request to a node and its reply. For kafka it is the first
-//     wrong reply, with the accesses to a store behind it; see package internal/logs.
+//   - [Of] explains an invalid run from its results and files. The cause may be
+//     a node that died, a dropped message that carried a value, a write that
+//     overwrote another, or a request to a node and its reply. For kafka, it is
+//     the first wrong reply, together with the store accesses that led to it;
+//     see package internal/logs.
 //   - [OfSimulated] also reruns a counter workload with marked adds, to find the add that is missing from a sum or
 //     counted twice.
 //   - [FindInevitable] and [Decisions] find the moment after which a simulated run was bound to fail, and the events
@@ -12,8 +14,9 @@
 // a seed, against a second run without that fault; see package internal/claim. If no claim passes, the text gives the
 // facts and says that the cause is unknown. Package internal/planted tests this with nodes whose mistakes are known.
 //
-// A sentence states only what was observed, or says that it is inferred. docs/explanations.md lists what each sentence
-// needs to be true; a new sentence gets a row there.
+// Each sentence of an explanation either states what was observed or says that
+// it is inferred. docs/explanations.md lists the conditions under which each
+// sentence is true; add a row there for every new sentence.
 //
 // The subpackages read the records of a run, whatever its verdict, and depend on neither specific workloads nor the
 // test bench:

@@ -10,16 +10,18 @@ import (
 	"eddy/workload/report"
 )
 
-// ExaminationFile is the file in a run's directory that holds the result of eddy cause, for the diagram of the run.
+// ExaminationFile is the file in a run's directory that holds the result of
+// `eddy cause`. The diagram of the run reads it.
 const ExaminationFile = "cause.json"
 
 type Examination struct {
 	Failure string `json:"failure"`
 	Inevitable
-	Decisions []Decision `json:"decisions"` // the last before the moment, latest first
+	Decisions []Decision `json:"decisions"` // the last decisions before the failure became inevitable, latest first
 }
 
-// Decision is an event of a run that another seed might change.
+// Decision is an event in a run that could turn out differently with another
+// seed.
 type Decision struct {
 	At   time.Duration `json:"at_ns"`
 	Text string        `json:"text"`

@@ -26,7 +26,8 @@ func firstWitness(r checker.Results) *checker.Witness {
 	return nil
 }
 
-// shownAt returns when a failure showed: at the last operation that proves it, or at the end of the run.
+// shownAt returns the time at which a failure became visible: the time of the
+// last operation that proves it, or the end of the run.
 func shownAt(out *testbench.Outcome) time.Duration {
 	w := firstWitness(out.Results)
 	if w == nil {
@@ -55,7 +56,8 @@ func describeProblem(p *checker.Problem) string {
 	return strings.TrimSpace(p.Node + " " + p.Text)
 }
 
-// knownValue begins a sentence about a lost value with how it is known that the cluster had it.
+// knownValue returns the start of a sentence about a lost value. It names the
+// acknowledgement or read that proves that the cluster once had the value.
 func knownValue(w *checker.Witness, nodeOf func(int) string) string {
 	done, where := "acknowledged", ""
 	if w.Known.F == "read" {
@@ -74,7 +76,7 @@ func describeFailure(out *testbench.Outcome) (text string, ops []int) {
 	w := firstWitness(r)
 	if w != nil && w.Kind == checker.Unreadable {
 		if r.Stats.Valid == checker.Invalid {
-			return firstUnsuccessful(out) // every operation of this kind failed, not only the final reads
+			return firstUnsuccessful(out) // Every operation of this kind failed, not only the final reads.
 		}
 		text := report.Plural(w.Count, "read", "reads") + " after recovery failed."
 		if w.Known != nil {
@@ -119,8 +121,8 @@ func describeFailure(out *testbench.Outcome) (text string, ops []int) {
 	return firstUnsuccessful(out)
 }
 
-// whoseEcho names the last request before a wrong echo whose text that has, in a sentence. It is empty if there is
-// none.
+// whoseEcho returns a sentence that names the most recent other request whose
+// text matches a wrong echo, or "" if there is none.
 func whoseEcho(out *testbench.Outcome, w *checker.Witness) string {
 	echo := string(jsontext.Field(w.Got, "echo"))
 	pairs, err := out.History.Pair()
@@ -140,7 +142,8 @@ func whoseEcho(out *testbench.Outcome, w *checker.Witness) string {
 	return ""
 }
 
-// describeNotLinearizable names the operation that fits into no order, and what the key held before it.
+// describeNotLinearizable names the operation that cannot be linearized, and
+// the value that the key held before it.
 func describeNotLinearizable(w *checker.Witness, nodeOf func(int) string) string {
 	culprit := w.Events[len(w.Events)-1]
 	by := report.Locator{NodeOf: nodeOf}.Node(&culprit)
@@ -156,8 +159,9 @@ func describeNotLinearizable(w *checker.Witness, nodeOf func(int) string) string
 	return text + "."
 }
 
-// firstUnsuccessful describes the first operation that did not succeed: its node, its time and its outcome. If no
-// operation of some kind succeeded, it takes the first of that kind.
+// firstUnsuccessful describes the node, time and outcome of the first operation
+// that did not succeed. If some kind of operation never succeeded, it describes
+// the first operation of that kind.
 func firstUnsuccessful(out *testbench.Outcome) (text string, ops []int) {
 	stuck := func(f string) bool {
 		return out.Results.Stats.ByF[f].Valid == checker.Invalid && !slices.Contains(out.Results.MayFail, f)

@@ -15,16 +15,20 @@ import (
 	"eddy/workload/report"
 )
 
-// Limits on the runs that test whether a failure needs a kind of fault. Removing a fault changes all later random
-// choices, so one run could pass by chance. The text of the remark names the number of seeds.
+// These constants limit the reruns that test whether a failure depends on a
+// kind of fault. Removing a fault changes all later random choices, so a single
+// run could pass by chance. The text in faultRemark assumes the value of
+// seedsWithoutFault.
 const (
 	seedsWithoutFault    = 3
 	faultRunsMax         = 8
 	faultRunsMessagesMax = 200_000
 )
 
-// faultRemark names the kinds of faults without which the run passes, unless the cause blames one of that kind. If the
-// run cannot be repeated, it names the last kill. The result is empty, or begins with " Faults: ".
+// faultRemark names each kind of fault whose removal makes the run pass, except
+// for a kind that the cause already blames. It also names the last kill, unless
+// a rerun shows that kills are irrelevant. The result is either empty or begins
+// with " Faults: ".
 func (d *diagnosis) faultRemark(cause *claim.Claim) string {
 	o, budget := d.out.Options, 0
 	if net := d.out.Results.Net; net != nil && d.again != nil && !o.Ordered() && !d.out.Results.Stopped {
@@ -88,7 +92,7 @@ func blames(cause *claim.Claim, fault string) bool {
 	return cause.Mechanism == claim.LostMessage && (fault == nemesis.FaultPartition || fault == nemesis.FaultLoss)
 }
 
-// shownBy returns the time at which the failure showed.
+// shownBy returns the time at which the failure became visible.
 func (d *diagnosis) shownBy() time.Duration {
 	if problems := d.out.Results.Problems; d.witness == nil && len(problems) > 0 && problems[0].First > 0 {
 		return problems[0].First
@@ -96,7 +100,8 @@ func (d *diagnosis) shownBy() time.Duration {
 	return d.Symptom.At
 }
 
-// injected reports whether a fault of a kind began before the failure showed.
+// injected reports whether a fault of the given kind began before the failure
+// became visible.
 func (d *diagnosis) injected(fault string) bool {
 	until := d.shownBy()
 	return slices.ContainsFunc(d.History, func(op history.Op) bool {
@@ -108,8 +113,9 @@ func (d *diagnosis) injected(fault string) bool {
 	})
 }
 
-// mayHaveLostMessage is false if the recording shows that no message was lost before the failure showed. Partitions
-// have then had no effect, and runs without them can pass only by chance.
+// mayHaveLostMessage returns false if the recording proves that no message was
+// lost before the failure became visible. In that case partitions had no
+// effect, and a run without them could pass only by chance.
 func (d *diagnosis) mayHaveLostMessage() bool {
 	until := d.shownBy()
 	if d.Run == nil || d.Run.Messages == "" || d.out.Results.Net.Packets > 0 || d.Run.Sampled > 0 && d.Run.Sampled < until {
@@ -123,7 +129,8 @@ func (d *diagnosis) mayHaveLostMessage() bool {
 	return lost || err != nil
 }
 
-// passes reports whether the seed of the options and the following ones give valid runs.
+// passes reports whether the runs with o's seed and the next few seeds are all
+// valid. It deducts each run from budget.
 func (d *diagnosis) passes(o testbench.Options, budget *int) bool {
 	for range seedsWithoutFault {
 		*budget--

@@ -5,8 +5,9 @@ import (
 	"time"
 )
 
-// Moment counts the futures of a failing run that fail in the same way. Up to the moment they are the same run; then
-// they continue with other random choices.
+// Moment counts how many futures of a failing run fail in the same way as the
+// run itself. A future is a rerun that is identical up to time At and then
+// continues with different random choices.
 type Moment struct {
 	At      time.Duration `json:"at_ns"`
 	Failing int           `json:"failing"`
@@ -18,15 +19,17 @@ func (m Moment) all() bool { return m.Failing == m.Futures }
 
 // Inevitable describes when a failure became inevitable.
 type Inevitable struct {
-	Curve []Moment `json:"curve"` // by time, over the whole run
-	// From is the earliest known moment from which every future fails. Before is a millisecond earlier, where one did
-	// not fail. Both are at 0 if every future from the start fails.
+	Curve []Moment `json:"curve"` // samples across the whole run, ordered by time
+	// From is the earliest known moment from which every future fails. Before
+	// is the moment one millisecond earlier, from which at least one future did
+	// not fail. Both are at time 0 if every future fails from the start.
 	From   Moment `json:"from"`
 	Before Moment `json:"before"`
 }
 
-// The search tries a grid of moments, then halves the interval between two of them. There it makes more futures, since
-// those that do not fail may be rare.
+// The search samples a grid of moments and then bisects the interval between
+// two of them. It runs more futures while bisecting, because futures that pass
+// may be rare there.
 const (
 	gridMoments  = 12
 	futuresGrid  = 8
@@ -34,15 +37,17 @@ const (
 	moment       = time.Millisecond
 )
 
-// Futures makes up to n futures of a run from a moment on, and tells of each whether it fails in the same way as the run.
-// After tell returns false, it may stop.
+// Futures runs up to n futures that diverge from a run at the given time. For
+// each, it calls tell with whether the future fails in the same way as the run.
+// It may stop once tell returns false.
 type Futures func(at time.Duration, n int, tell func(fails bool) (goOn bool))
 
-// FindInevitable finds when the failure of a run that ends at end became inevitable. The result is an estimate: more
-// futures might show one that does not fail. A quick search makes a quarter of the futures. Its curve has only the start
-// and the end.
+// FindInevitable finds the time at which a run's failure became inevitable. end
+// is the time at which the run ends. The result is an estimate, because more
+// futures might include one that passes. A quick search runs about a quarter as
+// many futures, and its curve covers only the start and the end.
 func FindInevitable(end time.Duration, quick bool, futures Futures) Inevitable {
-	// try stops at the first future that does not fail, unless whole.
+	// try stops at the first future that does not fail, unless whole is true.
 	try := func(at time.Duration, n int, whole bool) Moment {
 		m := Moment{At: at}
 		futures(at, n, func(fails bool) bool {
@@ -63,7 +68,7 @@ func FindInevitable(end time.Duration, quick bool, futures Futures) Inevitable {
 		at := (end * time.Duration(i) / time.Duration(moments)).Truncate(moment)
 		found.Curve = append(found.Curve, try(at, futuresGrid, !quick))
 	}
-	first := len(found.Curve) // of the last moments, from which all futures fail
+	first := len(found.Curve) // start of the curve's final stretch, in which all futures fail
 	for first > 0 && found.Curve[first-1].all() {
 		first--
 	}
@@ -71,7 +76,7 @@ func FindInevitable(end time.Duration, quick bool, futures Futures) Inevitable {
 	case 0:
 		found.From, found.Before = found.Curve[0], found.Curve[0]
 		return found
-	case len(found.Curve): // a future from the end does not fail
+	case len(found.Curve): // Even at the end of the run, some future does not fail.
 		last := found.Curve[first-1]
 		found.Before, found.From = last, Moment{At: last.At + moment, Failing: 1, Futures: 1}
 	default:

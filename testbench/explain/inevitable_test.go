@@ -5,8 +5,9 @@ import (
 	"time"
 )
 
-// chance is a run in which the failure is inevitable from a moment on, and before it comes in all futures but every so
-// many.
+// chance returns the futures of a run whose failure is inevitable once the time
+// reaches from. Before that, the fraction of futures that pass is 1/every, or
+// all of them if every is 0.
 func chance(from time.Duration, every int) Futures {
 	return func(at time.Duration, n int, tell func(bool) bool) {
 		for i := range n {

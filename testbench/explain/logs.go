@@ -8,7 +8,8 @@ import (
 	"eddy/workload/history"
 )
 
-// wrongLogs proposes the first wrong reply of a kafka run, and the events behind it.
+// wrongLogs proposes the first wrong reply in a kafka run as the cause, with
+// the events that led to it.
 func (d *diagnosis) wrongLogs() []claim.Claim {
 	if d.Run == nil || !slices.ContainsFunc(d.History, func(op history.Op) bool { return op.F == "send" }) {
 		return nil
@@ -21,7 +22,7 @@ func (d *diagnosis) wrongLogs() []claim.Claim {
 	if err != nil {
 		d.warn(err)
 	}
-	if len(claims) > 0 { // The reply may be another one than that of the first witness.
+	if len(claims) > 0 { // The claim may concern a different reply than the first witness does.
 		d.Symptom.At = claims[0].Events[len(claims[0].Events)-1].At
 	}
 	return claims

@@ -14,7 +14,8 @@ import (
 	"eddy/workload/report"
 )
 
-// isolation proposes that the nodes never communicated, for workloads whose nodes must share state.
+// isolation proposes that the nodes never communicated. It applies only to
+// workloads whose nodes must share state.
 func (d *diagnosis) isolation() []claim.Claim {
 	r, nodes, kind := &d.out.Results, d.out.Options.Nodes(), d.witness.Kind
 	if len(nodes) < 2 || r.Net == nil || r.Net.Servers.MsgCount > 0 || r.Net.Packets > 0 || len(r.Problems) > 0 ||
@@ -43,7 +44,8 @@ func (d *diagnosis) onReader() string {
 	return fmt.Sprintf(" from a read of %s at %s", d.reader(), report.Seconds(d.witness.LastMissed.Time))
 }
 
-// overwrittenValue proposes the last write that removed the lost value from a set in a store.
+// overwrittenValue proposes as the cause the last write that removed the lost
+// value from a set in a store.
 func (d *diagnosis) overwrittenValue() []claim.Claim {
 	if d.Run == nil {
 		return nil
@@ -59,7 +61,8 @@ func (d *diagnosis) overwrittenValue() []claim.Claim {
 	return nil
 }
 
-// lostValue proposes what happened to the lost value on its way to the node that is missing it.
+// lostValue proposes explanations of why the lost value did not reach the node
+// that is missing it.
 func (d *diagnosis) lostValue() (all []claim.Claim) {
 	if d.Run == nil {
 		return nil
@@ -111,7 +114,7 @@ func (d *diagnosis) otherForm() []claim.Claim {
 	return nil
 }
 
-// listed joins names as in a sentence: n0, n1 and n2.
+// listed joins names into an English list, such as "n0, n1 and n2".
 func listed(names []string) string {
 	if last := len(names) - 1; last > 0 {
 		return strings.Join(names[:last], ", ") + " and " + names[last]

@@ -11,9 +11,12 @@ import (
 	"eddy/workload/history"
 )
 
-// marking finds out how often a sum contains an add. The sum does not tell, since many adds have the same value. So the
-// run is made again with marks: the value v of an add becomes v<<shift plus its mark, and a sum s becomes s<<shift plus
-// the marks of all adds in it. Sums keep their order, so that a node that compares them decides as before.
+// marking determines how many times a sum includes a particular add. The sum
+// alone does not reveal this, because many adds have the same value. The run is
+// therefore repeated with marks: the value v of an add becomes v<<shift plus
+// its mark, so a sum s becomes s<<shift plus the marks of all adds that it
+// includes. This preserves the order of sums, so a node that compares them
+// behaves as before.
 type marking struct {
 	out   *testbench.Outcome
 	again Again
@@ -21,20 +24,22 @@ type marking struct {
 	shift int
 }
 
-// add is an acknowledged add. Those of 0 are not marked: no sum shows them.
+// add is an acknowledged add operation. Adds of 0 are not marked, because they
+// do not affect any sum.
 type add struct {
-	nth     int // among all adds of the run, in the order in which they were invoked
+	nth     int // index among all adds of the run, in order of invocation
 	value   int64
-	invoked int // its index in the history
+	invoked int // index of its invocation in the history
 	acked   int
 }
 
 const (
-	sumBits  = 52 // that a node which computes with floating point numbers keeps
-	shiftMin = 36 // smaller marks could be mistaken for the number of a message
+	sumBits  = 52 // bits of a sum that survive in a node that uses floating-point numbers
+	shiftMin = 36 // smaller marks could be mistaken for a message ID
 )
 
-// markingOf returns false if the run has no adds to mark, or too large ones.
+// markingOf returns the marking for a run. It returns false if the run has no
+// adds to mark or if their values are too large.
 func markingOf(out *testbench.Outcome, again Again) (marking, bool) {
 	m := marking{out: out, again: again}
 	pairs, err := out.History.Pair()
@@ -59,7 +64,8 @@ func markingOf(out *testbench.Outcome, again Again) (marking, bool) {
 	return m, len(m.adds) > 0
 }
 
-// fit makes the marks as large as the sums allow that reads returned up to an index of the history.
+// fit chooses the largest shift that leaves room for every sum that was read up
+// to history index until. It reports whether that shift is large enough.
 func (m *marking) fit(until int) bool {
 	longest := 0
 	for _, op := range m.out.History[:until+1] {
@@ -75,9 +81,10 @@ func (m *marking) fit(until int) bool {
 	return m.shift >= shiftMin
 }
 
-// run makes the run with marks for some adds. It returns the sum of the marks in each read, by its index in the
-// history. It returns false if the nodes did something else than before until the read at an index. After that, it may
-// miss some.
+// run repeats the run with marks on some adds. It returns the total of the
+// marks in each read, keyed by the read's index in the history. It returns
+// false if the rerun diverges from the original at or before index until. Reads
+// after that index may be missing from the result.
 func (m *marking) run(until int, marks map[int]int64, to testbench.Recorder) (map[int]int64, bool) {
 	o, ok := m.options(marks)
 	if !ok {
@@ -101,7 +108,7 @@ func (m *marking) run(until int, marks map[int]int64, to testbench.Recorder) (ma
 	return found, len(found) > 0
 }
 
-// options returns the options of the run with marks for some adds.
+// options returns the run's options, modified to apply the given marks to adds.
 func (m *marking) options(marks map[int]int64) (testbench.Options, bool) {
 	o := m.out.Options
 	o.Workloads = slices.Clone(o.Workloads)
@@ -123,7 +130,7 @@ func (m *marking) options(marks map[int]int64) (testbench.Options, bool) {
 	return o, true
 }
 
-// markingClient is a client that changes what is invoked.
+// markingClient is a client that rewrites each invocation before it is sent.
 type markingClient struct {
 	workload.Client
 	marked func(workload.Invocation) workload.Invocation
@@ -133,20 +140,24 @@ func (c markingClient) Invoke(inv workload.Invocation) workload.Step {
 	return c.Client.Invoke(c.marked(inv))
 }
 
-// before counts the adds that were invoked before an index of the history.
+// before returns the number of adds that were invoked before the given history
+// index.
 func (m *marking) before(index int) int {
 	n, _ := slices.BinarySearchFunc(m.adds, index, func(a add, at int) int { return a.invoked - at })
 	return n
 }
 
-// search finds one of the adds that a read includes too often, or not at all: the first one, unless others make up for
-// it. It marks parts of the adds with digits of one number, and continues in the first part with a wrong count.
+// search finds an add that a read includes too many times (if tooMany is true)
+// or not at all. It finds the first such add, unless other errors cancel it
+// out. In each round it splits the adds into groups, counts each group in a
+// separate bit field of the mark, and continues with the first group whose
+// count is wrong.
 func (m *marking) search(read int, adds []add, tooMany bool) (add, bool) {
 	if len(adds) == 0 {
 		return add{}, false
 	}
 	for len(adds) > 1 {
-		width := bits.Len(uint(len(adds))) + 2 // of a digit: it holds several times as many adds as there are
+		width := bits.Len(uint(len(adds))) + 2 // bits per field, enough to count every add several times
 		parts := min(len(adds), max(2, (m.shift-1)/width))
 		width = (m.shift - 1) / parts
 		size := (len(adds) + parts - 1) / parts
@@ -174,13 +185,15 @@ func (m *marking) search(read int, adds []add, tooMany bool) (add, bool) {
 	return adds[0], true
 }
 
-// mark is the mark of a single add. A number is hardly ever a multiple of it by chance.
+// mark returns the mark used to track a single add. Other numbers are very
+// unlikely to be multiples of it by chance.
 func (m *marking) mark() int64 { return 1<<(m.shift/2) - 1 }
 
-// timesMax is how often an add is looked for in a message.
+// timesMax is the largest multiple of the mark that is recognised in a message.
 const timesMax = 1 << 7
 
-// times returns how often a message has the marked add: the most that one number in it has.
+// times returns how many times a message includes the marked add. It takes the
+// maximum over all numbers in the body.
 func (m *marking) times(body []byte) (most int64) {
 	for len(body) > 0 {
 		from := bytes.IndexAny(body, "0123456789")

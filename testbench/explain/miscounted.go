@@ -15,11 +15,13 @@ import (
 	"eddy/workload/report"
 )
 
-// miscountedMessagesMax limits the runs that are made several times to find an add.
+// miscountedMessagesMax is the size, in messages, of the largest run that is
+// repeated to find a miscounted add.
 const miscountedMessagesMax = 30_000
 
-// miscounted proposes an add that a wrong sum lacks, or includes more than once. It considers only adds that change the
-// sum in the direction of its error, and needs a run that can be repeated.
+// miscounted proposes an add that a wrong sum omits or includes more than once.
+// It considers only adds that would change the sum in the direction of its
+// error. The run must be repeatable.
 func (d *diagnosis) miscounted() (all []claim.Claim) {
 	w, sum := d.witness, d.Symptom.Sum
 	if net := d.out.Results.Net; d.again == nil || w.Known == nil || d.NodeOf == nil || net != nil &&
@@ -31,7 +33,7 @@ func (d *diagnosis) miscounted() (all []claim.Claim) {
 	if !ok || !m.fit(read) {
 		return nil
 	}
-	for _, tooMany := range []bool{excess > 0, excess < 0} { // positive adds first
+	for _, tooMany := range []bool{excess > 0, excess < 0} { // Try positive adds first.
 		adds := slices.DeleteFunc(slices.Clone(m.adds[:m.before(read)]),
 			func(a add) bool { return (a.value > 0 == tooMany) != (excess > 0) })
 		wrong, found := m.search(read, adds, tooMany)
@@ -58,12 +60,13 @@ func (d *diagnosis) miscounted() (all []claim.Claim) {
 type miscount struct {
 	*diagnosis
 	seen        *sightings
-	counts      map[int]int64 // the marks in each read, by its index in the history
+	counts      map[int]int64 // total of the marks in each read, keyed by history index
 	add         add
-	acker, node string // the nodes that acknowledged the add and that answered the read
+	acker, node string // the node that acknowledged the add, and the node that answered the read
 }
 
-// missing claims that the node lacks the add, with the reason if one passes the check.
+// missing claims that the add is missing from the node's sum, and includes a
+// reason if one passes the check.
 func (c *miscount) missing() claim.Claim {
 	acked := c.History[c.add.acked].Time
 	found := claim.Claim{Mechanism: claim.Miscounted, Events: []claim.Event{c.answered(c.acker, acked)},
@@ -76,7 +79,9 @@ func (c *miscount) missing() claim.Claim {
 	return found
 }
 
-// whyMissing treats the add as a lost value of the run with its mark, and checks the claims against that run.
+// whyMissing looks for the reason why the add is missing. It treats the marked
+// add as a lost value in the rerun with marks, and checks the claims against
+// that rerun.
 func (c *miscount) whyMissing() *claim.Claim {
 	run, err := trace.Held(c.seen.files.Texts(), nil)
 	if err != nil {
@@ -105,7 +110,7 @@ func (c *miscount) whyMissing() *claim.Claim {
 				(added || from > c.History[c.add.acked].Time), len(reads) > 0
 		}}
 	}
-	if c.seen.usesStore { // The add may travel through the store, where it cannot be followed.
+	if c.seen.usesStore { // The add may travel through the store, where it cannot be traced.
 		return nil
 	}
 	why := k.First(slices.Values(c.claimsOf(v, k, c.node)))
@@ -115,7 +120,8 @@ func (c *miscount) whyMissing() *claim.Claim {
 	return why
 }
 
-// repeated claims that the node counted the add several times, and names the messages that brought it.
+// repeated claims that the node counted the add several times, and names the
+// messages that delivered it.
 func (c *miscount) repeated(times int64) claim.Claim {
 	acked, often := c.History[c.add.acked].Time, "twice"
 	if times > 2 {
@@ -151,7 +157,8 @@ func (c *miscount) repeated(times int64) claim.Claim {
 	return found
 }
 
-// lostReply says that the reply to a message was lost, as a clause.
+// lostReply returns a clause stating that the reply to d was lost, or "" if it
+// was not.
 func (c *miscount) lostReply(d delivery) string {
 	if d.request != "" && slices.ContainsFunc(c.seen.lost, func(r delivery) bool { return r.src == d.dest && r.dest == d.src && r.answeredTo == d.request }) {
 		return "; its reply to the first message was lost"
@@ -159,10 +166,12 @@ func (c *miscount) lostReply(d delivery) string {
 	return ""
 }
 
-// betweenShown is how many messages are named that may have changed a sum.
+// betweenShown is the maximum number of messages that are listed as possibly
+// having changed a sum.
 const betweenShown = 4
 
-// between names the messages that a node received between two times, if they are few.
+// between returns a sentence that lists the messages that a node received
+// between two times. It returns "" if there are none or too many.
 func (c *miscount) between(node string, from, to time.Duration) string {
 	var all []string
 	for _, d := range c.seen.received {

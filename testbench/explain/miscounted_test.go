@@ -19,12 +19,13 @@ import (
 	"eddy/workload/report"
 )
 
-// tally is a counter without a store: a node sends each add to all others. It notes which adds each node has counted.
+// tally is a counter without a store, in which a node sends each add to all
+// other nodes. It records which adds each node has counted.
 type tally struct {
 	wrong   string
 	nodes   []string
-	acked   map[string]string         // adds by acknowledging node and time, as a report names them
-	counted map[string]map[string]int // by node and add
+	acked   map[string]string         // keyed by acknowledging node and time, as in a report
+	counted map[string]map[string]int // keyed by node and add
 }
 
 type tallyNode struct {
@@ -33,7 +34,7 @@ type tallyNode struct {
 	id        string
 	out       func([]byte)
 	sum, sent int
-	open      map[int]func() // sends a message again
+	open      map[int]func() // retransmit functions, keyed by msg_id
 	killed    bool
 }
 
@@ -92,7 +93,7 @@ func (n *tallyNode) count(add string, delta int) {
 	n.sum += delta
 }
 
-// send sends a message until it is acknowledged.
+// send sends a message and retransmits it until it is acknowledged.
 func (n *tallyNode) send(to string, id int, body string) {
 	line := fmt.Appendf(nil, `{"src":%q,"dest":%q,"body":%s}`, n.id, to, body)
 	n.open[id] = func() {
@@ -167,7 +168,8 @@ func TestTheAddThatAWrongSumLacksOrRepeatsIsNamed(t *testing.T) {
 	}
 }
 
-// Of a run of processes, only the files tell which messages with adds were lost, or came again.
+// A run of real processes cannot be repeated, so only its files show which
+// messages with adds were lost or delivered twice.
 func TestLostAndRepeatedMessagesWithAddsAreNamedIfTheyMakeTheDifference(t *testing.T) {
 	for wrong, want := range map[string]string{"once": "never retransmitted", "repeats": " was lost, and ", "forgets": ""} {
 		named := 0

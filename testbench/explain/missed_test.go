@@ -17,8 +17,9 @@ import (
 	"eddy/workload/txn/analysis"
 )
 
-// twoUpdates is a run in which n0 and n1 both read key 9 as null and write it. fate is the line that ends the message
-// by which n0 passes its write on.
+// twoUpdates returns a run in which n0 and n1 both read key 9 as null and then
+// write it. fate is the journal line that delivers or loses the message with
+// which n0 replicates its write.
 func twoUpdates(t *testing.T, fate string) *testbench.Outcome {
 	t.Helper()
 	op := func(index int, at time.Duration, kind history.Type, process int, value string) history.Op {

@@ -14,7 +14,8 @@ import (
 	"eddy/workload/report"
 )
 
-// This file explains replies to clients that repeat what a store had replied: an error, or an uncommitted value.
+// This file explains replies in which a node passed on to a client what a store
+// had returned: an error or an uncommitted value.
 
 // passedOnError proposes that a request failed with the error that a store had just sent to its node.
 func (d *diagnosis) passedOnError() []claim.Claim {
@@ -22,7 +23,7 @@ func (d *diagnosis) passedOnError() []claim.Claim {
 		return nil
 	}
 	x := &d.requests[0]
-	same := make(map[string]bool) // the names of the messages with that error to the node
+	same := make(map[string]bool) // names of the messages that delivered the same error to the node
 	err := d.Run.EachMessage(func(m *trace.Message) error {
 		if m.Kind == trace.MessageSent && m.Dest == x.node && x.sent <= m.At && m.At <= x.replied && errorCode(m.Body) == x.errorCode {
 			same[m.Name()] = true

@@ -21,18 +21,20 @@ type exchange struct {
 	isReply bool
 }
 
-// Exchanges records the messages of each node, as a [testbench.Recorder], to say between which of them a goroutine
-// paused.
+// Exchanges is a [testbench.Recorder] that records each node's messages, so
+// that a goroutine's pause can be described by the messages before and after
+// it.
 type Exchanges struct {
 	testbench.Discard
 	of map[string][]exchange
 }
 
-// Paused describes pauses, a clause each: "n0 paused for 1.2 ms at main.go:31, between its read and its write".
+// Paused returns a clause for each pause, such as "n0 paused for 1.2 ms at
+// main.go:31, between its read and its write".
 func (e *Exchanges) Paused(all []goroutines.Pause) (texts []string) {
 	for _, p := range all {
 		at := ""
-		if p.Place != "" { // the code of a library may have none
+		if p.Place != "" { // A pause in library code may have no source position.
 			at = " at " + p.Place
 		}
 		texts = append(texts, fmt.Sprintf("%s paused for %v%s%s", p.Node, p.For.Round(10*time.Microsecond), at, e.around(p)))
@@ -45,7 +47,7 @@ func (e *Exchanges) add(node, other string, at time.Duration, m *network.Message
 		e.of = make(map[string][]exchange)
 	}
 	r := workload.ParseReply(m.Body)
-	if !sent && r.Answers && r.Type == "error" { // it is named after what the node asked last
+	if !sent && r.Answers && r.Type == "error" { // Name an error reply after the node's last request to its sender.
 		for _, x := range slices.Backward(e.of[node]) {
 			if x.sent && x.other == other {
 				r.Type = x.typ
@@ -56,16 +58,18 @@ func (e *Exchanges) add(node, other string, at time.Duration, m *network.Message
 	e.of[node] = append(e.of[node], exchange{at: at, sent: sent, other: other, typ: r.Type, isReply: r.Answers})
 }
 
-// Sent records a message.
+// Sent records that a message was sent.
 func (e *Exchanges) Sent(at time.Duration, m *network.Message) { e.add(m.Src, m.Dest, at, m, true) }
 
-// Received records a message.
+// Received records that a message was received.
 func (e *Exchanges) Received(at time.Duration, m *network.Message) {
 	e.add(m.Dest, m.Src, at, m, false)
 }
 
-// around says between which messages of its node a pause was. After it, the goroutine sent the next one. If that is a reply,
-// its request came before the pause; others belong to other goroutines.
+// around returns a phrase that names the node's messages before and after a
+// pause. It assumes that the paused goroutine sent the node's next message. If
+// that message is a reply, its request must have arrived before the pause;
+// otherwise the reply belongs to another goroutine.
 func (e *Exchanges) around(p goroutines.Pause) (text string) {
 	all := e.of[p.Node]
 	for i, after := range all {
@@ -88,7 +92,8 @@ func (e *Exchanges) around(p goroutines.Pause) (text string) {
 	return text
 }
 
-// words names a message as the author of the node thinks of it: what it asked others, or what a client asked.
+// words names a message from the point of view of the node's author. The node's
+// own request and the reply to it get the same name, such as "its read".
 func (x exchange) words() string {
 	asked := strings.TrimSuffix(x.typ, "_ok")
 	switch {

@@ -9,14 +9,16 @@ import (
 	"eddy/testbench/explain/internal/claim"
 )
 
-// incident is something that went wrong before the failure showed, whether or not it caused the failure.
+// incident is something that went wrong before the failure became visible,
+// whether or not it caused the failure.
 type incident struct {
 	at   time.Duration
 	text string
 }
 
-// withPrelude adds the incidents that an explanation does not mention: before it if they happened first, and after it
-// otherwise.
+// withPrelude adds the incidents that an explanation does not already mention.
+// They go before the explanation if they happened before its events, and after
+// it otherwise.
 func (d *diagnosis) withPrelude(cause *claim.Claim, text string) string {
 	began := d.Symptom.At
 	if w := d.witness; w != nil {

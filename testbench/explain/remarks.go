@@ -14,7 +14,8 @@ import (
 	"eddy/workload/report"
 )
 
-// remarks proposes the causes that the operations of the witness suggest by themselves.
+// remarks proposes the causes that can be inferred directly from the witness's
+// operations.
 func (d *diagnosis) remarks() (all []claim.Claim) {
 	w := d.witness
 	remark := func(c claim.Claim) {
@@ -48,8 +49,9 @@ func (d *diagnosis) remarks() (all []claim.Claim) {
 	return all
 }
 
-// exitedNode proposes the exit of a node, for a failure that consists only of replies that are missing from then on:
-// messages that it had acknowledged and no poll returned, or final reads that it did not answer.
+// exitedNode proposes a node's exit as the cause of a failure that consists
+// only of missing replies: messages that the node acknowledged but that no poll
+// returned, or final reads that it did not answer.
 func (d *diagnosis) exitedNode() []claim.Claim {
 	if kind := d.witness.Kind; d.NodeOf == nil || kind != analysis.Unseen && kind != checker.Unreadable {
 		return nil
@@ -62,7 +64,8 @@ func (d *diagnosis) exitedNode() []claim.Claim {
 	return nil
 }
 
-// killedBetween proposes the last kill of a node between two of its operations.
+// killedBetween proposes as the cause the last kill of a node between two of
+// its operations.
 func (d *diagnosis) killedBetween(before, after checker.Event) claim.Claim {
 	if d.NodeOf == nil || d.NodeOf(before.Process) != d.NodeOf(after.Process) {
 		return claim.Claim{}
@@ -79,7 +82,8 @@ func (d *diagnosis) killedBetween(before, after checker.Event) claim.Claim {
 	}
 }
 
-// staleReply proposes a stale value of a store that a node passed on to its client.
+// staleReply proposes that a node read a stale value from a store and passed it
+// on to its client.
 func (d *diagnosis) staleReply() claim.Claim {
 	for _, x := range d.requests {
 		if during := d.staleDuring(&x); len(during) > 0 &&
@@ -99,7 +103,8 @@ func (d *diagnosis) staleDuring(x *request) []*stores.Access {
 	})
 }
 
-// alteredReply proposes a reply that repeated the requested operations with changes.
+// alteredReply proposes as the cause a reply that echoed the requested
+// operations incorrectly.
 func (d *diagnosis) alteredReply() []claim.Claim {
 	for i := range d.out.Results.Problems {
 		if p := &d.out.Results.Problems[i]; p.Kind == cluster.KindAlteredReply && p.First <= d.Symptom.At {
@@ -110,7 +115,8 @@ func (d *diagnosis) alteredReply() []claim.Claim {
 	return nil
 }
 
-// missedWrites proposes the writes of the witness that reached the node of their reader too late or never.
+// missedWrites proposes that a write named by the witness reached the reader's
+// node too late or not at all.
 func (d *diagnosis) missedWrites() (all []claim.Claim) {
 	if d.Run == nil || d.NodeOf == nil {
 		return nil

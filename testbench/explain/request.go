@@ -17,20 +17,20 @@ import (
 
 // request is a client's request and the node's reply.
 type request struct {
-	name    string // of the message
+	name    string // name of the request message
 	node    string
 	body    string
 	sent    time.Duration
 	reply   string // empty if there was none
-	id      string // the msg_id, if in_reply_to has it in another form than as an integer
+	id      string // the msg_id, if the reply's in_reply_to gives it as a string or a float
 	replied time.Duration
-	lost    string // why it did not arrive; empty if it did
-	alone   bool   // the node sent nothing to another node or service before it replied
+	lost    string // why the request was lost; empty if it arrived
+	alone   bool   // whether the node replied without contacting another node or service
 
 	errorCode string // empty unless the reply is an error
 }
 
-// bodyBytesMax is the length to which bodies are cut.
+// bodyBytesMax is the length to which quoted message bodies are truncated.
 const bodyBytesMax = 160
 
 func (x *request) String() string {
@@ -51,8 +51,10 @@ func (x *request) String() string {
 	return text + "."
 }
 
-// operation selects the request of an operation: one that a client sent to the node when the operation began. If
-// several did, it is the one with the operation's type and values, whose reply ended the operation.
+// operation holds the details needed to find the request for an operation in
+// the history. That request is one that a client sent to the node when the
+// operation began. If there are several, it is the one that has the operation's
+// type and values and whose reply completed the operation.
 type operation struct {
 	node       string
 	f          string
@@ -60,20 +62,22 @@ type operation struct {
 	began, end time.Duration
 }
 
-// requestSlack is how long after its operation began a request may be recorded.
+// requestSlack is the maximum delay between the start of an operation and the
+// record of its request.
 const requestSlack = 2 * time.Millisecond
 
 // candidate is a request that may belong to an operation.
 type candidate struct {
 	request
 	client, msgID string
-	number        int64 // the network's, of the message
-	fits          int   // the higher, the better
+	number        int64 // ID of the message in the network
+	fits          int   // how well it matches the operation; higher is better
 }
 
 const candidatesMax = 1000
 
-// requestsOf finds the requests of operations, in the same order. Without a journal of messages there are none.
+// requestsOf finds the requests for the given operations, in the same order. It
+// finds none if the run has no message journal.
 func requestsOf(run *trace.Run, all []operation) ([]request, error) {
 	candidates := make([][]candidate, len(all))
 	err := run.EachMessage(func(m *trace.Message) error {
@@ -120,7 +124,7 @@ func requestsOf(run *trace.Run, all []operation) ([]request, error) {
 	return found, nil
 }
 
-// answer takes a message of the node if it is the reply to the request.
+// answer records m as the reply to the request, if it is one.
 func (c *candidate) answer(m *trace.Message) {
 	if c.reply != "" || m.Dest != c.client || !answers(m.Body, c.msgID) {
 		return
@@ -132,7 +136,7 @@ func (c *candidate) answer(m *trace.Message) {
 	c.reply, c.replied = jsontext.Abbreviate(trace.WithoutMark(m.Body), bodyBytesMax), m.At
 }
 
-// fits counts what a request has in common with the operation.
+// fits returns a score for how well a request body matches the operation.
 func (w *operation) fits(body []byte) int {
 	fits := 0
 	if workload.ParseReply(body).Type == w.f {
@@ -146,7 +150,8 @@ func (w *operation) fits(body []byte) int {
 	return fits
 }
 
-// best returns the candidate that fits best. Of equal ones it is the one that was answered when the operation ended.
+// best returns the candidate that matches best. It breaks ties in favour of the
+// candidate whose reply is closest to the end of the operation.
 func (w *operation) best(candidates []candidate) *candidate {
 	var best *candidate
 	for i := range candidates {
@@ -160,12 +165,13 @@ func (w *operation) best(candidates []candidate) *candidate {
 
 func (w *operation) untilEnd(c *candidate) time.Duration {
 	if c.reply == "" {
-		return w.end - w.began // it may have ended by itself
+		return w.end - w.began // The operation may have ended without a reply.
 	}
 	return (w.end - c.replied).Abs()
 }
 
-// answers reports whether a body is a reply to a request, even if its in_reply_to is a string or a float.
+// answers reports whether body is a reply to the request with the given msg_id,
+// even if its in_reply_to is a string or a float.
 func answers(body []byte, id string) bool {
 	to := strings.Trim(string(jsontext.Field(body, "in_reply_to")), `"`)
 	whole, _, _ := strings.Cut(to, ".")
@@ -188,7 +194,8 @@ func operationAt(h history.History, pairs history.Pairing, index int, nodeOf fun
 	return w, true
 }
 
-// scalars returns the numbers, strings and words in a JSON value, in canonical form and without nulls.
+// scalars returns the elements of a JSON value in canonical form, flattening
+// nested lists and omitting nulls.
 func scalars(raw json.RawMessage) []string {
 	var parts []json.RawMessage
 	if len(raw) == 0 || string(raw) == "null" {
@@ -204,7 +211,8 @@ func scalars(raw json.RawMessage) []string {
 	return all
 }
 
-// decisiveEvents returns up to requestsMax events that prove a witness, the most telling one last.
+// decisiveEvents returns up to requestsMax events that prove a witness. The
+// most significant event usually comes last.
 func decisiveEvents(w *checker.Witness) []checker.Event {
 	var all []checker.Event
 	for _, e := range []*checker.Event{w.Invoked, w.Known} {
@@ -215,7 +223,7 @@ func decisiveEvents(w *checker.Witness) []checker.Event {
 	if len(w.Events) > 0 {
 		all = w.Events
 	}
-	if strings.HasPrefix(w.Note, "key ") { // kafka: what is wrong comes before the evidence
+	if strings.HasPrefix(w.Note, "key ") { // Kafka witnesses list the wrong operation before the evidence.
 		return all[:min(requestsMax, len(all))]
 	}
 	return all[max(0, len(all)-requestsMax):]

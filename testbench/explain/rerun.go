@@ -13,15 +13,17 @@ import (
 	"eddy/workload/report"
 )
 
-// Limits on the runs that test the faults of one failure. They count messages rather than time, so that the explanation
-// is deterministic.
+// These constants limit the reruns that test which faults a failure depends on.
+// They count messages rather than time, so that the explanation is
+// deterministic.
 const (
 	rerunsMax        = 8
 	rerunsMin        = 3 // enough for one claim
 	rerunMessagesMax = 600_000
 )
 
-// newRerun returns the means to repeat the run without some faults, or nil if that is impossible or too expensive.
+// newRerun returns a [claim.Rerun] that repeats the run without some of its
+// faults, or nil if that is impossible or too expensive.
 func (d *diagnosis) newRerun() *claim.Rerun {
 	budget := rerunsMax
 	if net := d.out.Results.Net; net != nil {
@@ -39,7 +41,8 @@ func (d *diagnosis) newRerun() *claim.Rerun {
 	}}
 }
 
-// spared returns the options of a run without message losses and kills in a period.
+// spared returns o with message losses and kills suspended during the given
+// period.
 func spared(o testbench.Options, from, until time.Duration) testbench.Options {
 	o.Spared = func(at time.Duration) bool { return from <= at && at <= until }
 	return o
@@ -51,7 +54,8 @@ func (d *diagnosis) showsIn(second *testbench.Outcome) (shows, ok bool) {
 	if d.isLoss() {
 		r := claim.Recording{History: second.History, NodeOf: d.NodeOf}
 		reads := r.SetReads(d.reader(), string(w.Value))
-		// A fault before the value was added changes the operations, so the second run may not have the value at all.
+		// Removing a fault that came before the add changes the operations, so
+		// the second run may never add the value.
 		added := wasAdded(second.History, string(w.Value))
 		return added && len(reads) > 0 && !reads[len(reads)-1].Has, len(reads) > 0
 	}
@@ -70,8 +74,9 @@ func (d *diagnosis) showsIn(second *testbench.Outcome) (shows, ok bool) {
 	}), true
 }
 
-// neededKill searches for the first kill after which the failure is certain. It needs no messages, so it also works for
-// servers with their own sockets.
+// neededKill searches for the first kill after which the failure is certain. It
+// does not rely on recorded messages, so it also works for servers that use
+// their own sockets.
 func (d *diagnosis) neededKill() []claim.Claim {
 	events := decisiveEvents(d.witness)
 	if d.Rerun == nil || len(events) == 0 || d.Symptom.Sum != nil {

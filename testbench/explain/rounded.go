@@ -9,11 +9,14 @@ import (
 	"eddy/workload/report"
 )
 
-// roundedIDsMin is the number of different IDs that must look rounded. At most every second integer above 2^53 does.
+// roundedIDsMin is the number of distinct IDs that must look rounded before
+// rounding is blamed. At most half of the integers above 2^53 look rounded by
+// chance.
 const roundedIDsMin = 16
 
-// roundedIDs returns sentences about a duplicated ID above 2^53, if all such IDs of the run have exactly the digits
-// with which a float64 is printed. Otherwise it returns "".
+// roundedIDs explains a duplicated ID above 2^53 as a rounding error, provided
+// that every ID of that size in the run is exactly the printed form of a
+// float64. Otherwise it returns "".
 func roundedIDs(h history.History, duplicate string) string {
 	id, large := largeNumber(duplicate)
 	if !large {

@@ -8,9 +8,11 @@ import (
 	"eddy/trace"
 )
 
-// SameCause makes the failing run with options first, and returns a function for shrinking it. That function makes a
-// run with other options, and reports whether fails accepts its outcome and it has the same class of cause, such as a
-// lost update or a stale read. If the cause of the first run is unknown, only [sim.Origin] is compared.
+// SameCause runs the failing simulation with the options first, and returns a
+// predicate for shrinking it. The predicate runs the simulation with other
+// options. It reports whether fails accepts the outcome and the failure has the
+// same class of cause, such as a lost update or a stale read. If the cause of
+// the first run is unknown, only [sim.Origin] is compared.
 func SameCause(first testbench.Options, run Again) func(o testbench.Options, fails func(*testbench.Outcome) bool) bool {
 	out, mechanismOf := recorded(first, run)
 	origin, mechanism := sim.Origin(&out), mechanismOf()
@@ -27,7 +29,8 @@ func SameCause(first testbench.Options, run Again) func(o testbench.Options, fai
 // recordedBytesMax limits the memory for the messages of one run.
 const recordedBytesMax = 64 << 20
 
-// recorded makes a run with its messages in memory. mechanism determines the class of its cause from them.
+// recorded performs a run and keeps its messages in memory. The returned
+// function uses them to determine the class of the failure's cause.
 func recorded(o testbench.Options, run Again) (out testbench.Outcome, mechanism func() claim.Mechanism) {
 	files := make(stored.Memory)
 	recording, err := stored.NewRecordingTo(files.Create, recordedBytesMax)

@@ -18,24 +18,26 @@ import (
 	"eddy/workload/report"
 )
 
-// share is what a message between nodes says that a node has added, as counters without a store tell each other:
-// {"inc": {"n0": 7, "n1": 3}, "dec": {"n1": 2}}.
+// share is one node's total, as reported in a message between nodes. Counters
+// that do not use a store exchange such totals, for example {"inc": {"n0": 7,
+// "n1": 3}, "dec": {"n1": 2}}.
 type share struct {
 	at       time.Duration
 	by, of   string
-	field    string // such as inc
+	field    string // the enclosing field, such as "inc"
 	value    int64
 	typ, msg string // type and name of the message
 }
 
-// ownAdd is an add that a client asked of a node.
+// ownAdd is an add that a client sent to a node.
 type ownAdd struct {
 	node         string
 	value        int64
-	asked, acked time.Duration // acked is negative for an unknown outcome
+	asked, acked time.Duration // acked is negative if the outcome is unknown
 }
 
-// sharing compares the shares in the messages of a run with the adds of its clients.
+// sharing compares the shares in a run's messages with the adds that its
+// clients made.
 type sharing struct {
 	run       *trace.Run
 	out       *testbench.Outcome
@@ -43,10 +45,11 @@ type sharing struct {
 	byNode    map[string][]ownAdd
 	shares    []share
 	usesStore bool
-	sentTo    map[string]bool // nodes that another sent a message
+	sentTo    map[string]bool // nodes to which another node sent a message
 }
 
-// wrongShares proposes the messages in which nodes tell each other wrong totals, or lose or repeat adds.
+// wrongShares proposes as causes the messages in which nodes report wrong
+// totals to each other, or lose or repeat adds.
 func (d *diagnosis) wrongShares() []claim.Claim {
 	if d.Run == nil {
 		return nil
@@ -92,13 +95,15 @@ func wrongShares(run *trace.Run, out *testbench.Outcome) []claim.Claim {
 	return wrong
 }
 
-// Longer runs are not explained by shares: it would take too long to compare each with the adds before it.
+// Runs that exceed these limits are not explained by shares, because comparing
+// each share with all earlier adds would take too long.
 const (
 	sharesMax      = 1 << 18
 	comparisonsMax = 1 << 27
 )
 
-// claim returns a claim that the share is too high or too low, by the sign of excess.
+// claim returns a claim that the share is too high if excess is positive, or
+// too low if it is negative.
 func (x *share) claim(text string, excess int64, counts counting) claim.Claim {
 	sign := cmp.Compare(excess, 0)
 	if counts(-1) > 0 { // The field counts decrements.
@@ -141,7 +146,8 @@ func (s *sharing) readShares() error {
 	})
 }
 
-// find adds the numbers in fields that are named after nodes, at any depth.
+// find records a share for each integer field, at any depth, that is named
+// after a node.
 func (s *sharing) find(body []byte, x share) {
 	nodes := s.out.Options.Nodes()
 	for part := jsontext.In(body); part.Next() && len(s.shares) < sharesMax; {
@@ -156,11 +162,13 @@ func (s *sharing) find(body []byte, x share) {
 	}
 }
 
-// counting returns what a share counts of an add: all of it, or only what increases or decreases the sum.
+// counting returns how much an add contributes to a share: its whole value,
+// only an increment, or only a decrement.
 type counting func(value int64) int64
 
-// meaning finds out what a field counts. It is not known if no node began with right values of its own: the field may
-// tell only what is new.
+// meaning infers what a field counts. It returns false if no node started out
+// by reporting correct totals for itself, because the field may then hold only
+// deltas.
 func (s *sharing) meaning(field string) (counting, bool) {
 	all := []counting{func(v int64) int64 { return v }}
 	if slices.ContainsFunc(s.adds, func(a ownAdd) bool { return a.value < 0 }) {
@@ -169,7 +177,7 @@ func (s *sharing) meaning(field string) (counting, bool) {
 	var best counting
 	most, tied := 0, false
 	for _, counts := range all {
-		right, begun := 0, make(map[string][]int64) // by node, its first values while they are right
+		right, begun := 0, make(map[string][]int64) // begun holds each node's first correct values
 		for _, x := range s.shares {
 			if x.field != field || x.of != x.by || x.value == 0 {
 				continue
@@ -194,11 +202,13 @@ func (s *sharing) meaning(field string) (counting, bool) {
 	return best, most > 0 && !tied
 }
 
-// valuesFirst is how many different values of a node must be right to know what they count.
+// valuesFirst is the number of distinct values that a node must report
+// correctly before their meaning is considered known.
 const valuesFirst = 3
 
-// added returns the sum of what clients of a node had added for certain by a time, and the least and the most with the
-// adds that it may have carried out.
+// added returns the total of the adds that a node had acknowledged by the given
+// time. It also returns the lowest and highest totals that are possible given
+// the adds whose outcome was still unknown.
 func (s *sharing) added(node string, at time.Duration, counts counting) (sum, least, most int64) {
 	for _, a := range s.byNode[node] {
 		v := counts(a.value)
@@ -218,7 +228,8 @@ func (s *sharing) right(x share, counts counting) bool {
 	return x.value >= least && x.value <= most
 }
 
-// wrongOwn explains why the last share that a node tells of itself is wrong: by the first one that is, and stays so.
+// wrongOwn explains why the last share that a node reports for itself is wrong.
+// It points to the wrong share from which the node never recovered.
 func (s *sharing) wrongOwn(field, node string, counts counting) []claim.Claim {
 	var wrong *share
 	lastRight := time.Duration(0)
@@ -245,7 +256,7 @@ func (s *sharing) wrongOwn(field, node string, counts counting) []claim.Claim {
 		c.Mechanism, c.Fault, c.Events = claim.Kill, &kills[0], []claim.Event{kills[0], c.Events[0]}
 		all = append(all, c)
 	}
-	var equal []ownAdd // to the difference
+	var equal []ownAdd // adds whose value equals the error
 	for _, a := range s.byNode[node] {
 		if a.acked > lastRight && a.acked <= wrong.at && max(sum-wrong.value, wrong.value-sum) == max(counts(a.value), -counts(a.value)) {
 			equal = append(equal, a)
@@ -258,7 +269,8 @@ func (s *sharing) wrongOwn(field, node string, counts counting) []claim.Claim {
 	return append(all, wrong.claim(text, wrong.value-sum, counts))
 }
 
-// tooMuch names the first message that says more of another node than that had added.
+// tooMuch names the first message that reports a higher total for a node than
+// that node could have added.
 func (s *sharing) tooMuch(field string, counts counting) []claim.Claim {
 	for _, x := range s.shares {
 		if x.field != field {

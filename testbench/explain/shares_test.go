@@ -19,7 +19,7 @@ import (
 	"eddy/workload/report"
 )
 
-// sharer is a counter whose nodes send each other what every node has added.
+// sharer is a counter node that gossips every node's totals to its peers.
 type sharer struct {
 	simulator *actor.Simulator
 	id, wrong string
@@ -92,7 +92,7 @@ func (n *sharer) gossip() {
 			n.out(fmt.Appendf(nil, `{"src":%q,"dest":%q,"body":{"type":"gossip","inc":%s,"dec":%s}}`, n.id, peer, inc, dec))
 		}
 	}
-	if n.wrong == "news" { // tells only what is new
+	if n.wrong == "news" { // This variant sends only deltas.
 		clear(n.inc)
 		clear(n.dec)
 	}
@@ -105,7 +105,8 @@ func (n *sharer) Pause()                 {}
 func (n *sharer) Resume()                {}
 func (n *sharer) SetClock(time.Duration) {}
 
-// The files of a run of processes tell only what the nodes sent. The node at fault is n1, or none by its messages.
+// The files of a run of real processes show only what the nodes sent. Either n1
+// is at fault, or the messages implicate no node.
 func TestTheNodeWhoseMessagesMiscountIsNamed(t *testing.T) {
 	seeds := testscale.Seeds(4, 4, 20)
 	for wrong, want := range map[string]string{"forgets": "n1 miscounted its own adds from ", "sums": "n1 reported in its gossip at ", "reads": "", "news": ""} {

@@ -11,13 +11,14 @@ import (
 	"eddy/workload/report"
 )
 
-// shownInOtherForm explains a lost value if the read that misses it returned it in another form: inside a list or an
-// object, or as text. The result is empty otherwise.
+// shownInOtherForm explains a lost value that the read did return, but in
+// another form: nested in a list or an object, or as a string. It returns "" if
+// that is not the case.
 func shownInOtherForm(w *checker.Witness, h history.History, nodeOf func(int) string) string {
 	if w.LastMissed == nil || nodeOf == nil || w.LastMissed.Index < 0 || w.LastMissed.Index >= len(h) {
 		return ""
 	}
-	at := w.LastMissed.Index // of the invocation
+	at := w.LastMissed.Index // index of the invocation
 	if pairs, err := h.Pair(); err == nil && h[at].Type == history.Invoke {
 		if end, ended := pairs.Of(at); ended {
 			at = end
@@ -40,7 +41,8 @@ func shownInOtherForm(w *checker.Witness, h history.History, nodeOf func(int) st
 	return ""
 }
 
-// contains reports whether raw is a list or an object with the value at any depth, or the value as text.
+// contains reports whether raw is a list or an object that contains the value
+// at any depth, or is a string whose text is the value.
 func contains(raw json.RawMessage, value string) bool {
 	raw = bytes.TrimSpace(raw)
 	if len(raw) == 0 {

@@ -14,7 +14,8 @@ import (
 	"eddy/workload"
 )
 
-// follow marks one add, and returns what nodes showed and sent of it up to a read.
+// follow repeats the run with one add marked, and returns where the mark
+// appeared in reads and messages up to the given read.
 func (m *marking) follow(read int, a add) (*sightings, map[int]int64, bool) {
 	s := &sightings{marking: m, files: make(stored.Memory), carriers: make(map[int64]bool)}
 	recording, err := stored.NewRecordingTo(s.files.Create, 0)
@@ -35,24 +36,25 @@ func (m *marking) follow(read int, a add) (*sightings, map[int]int64, bool) {
 	return s, counts, true
 }
 
-// sightings are what a run with one marked add tells of it.
+// sightings records where a marked add appears during a run.
 type sightings struct {
 	testbench.Recorder
 	marking   *marking
 	files     stored.Memory
-	shown     []sighting     // by time
-	usesStore bool           // a node sent a request to a store
+	shown     []sighting     // ordered by time
+	usesStore bool           // whether any node sent a request to a store
 	received  []delivery     // deliveries to all nodes
-	carriers  map[int64]bool // messages to nodes that have the add, by the network's number
-	lost      []delivery     // replies
+	carriers  map[int64]bool // network IDs of the messages that carry the add, except those to clients
+	lost      []delivery     // replies that were lost
 }
 
-// sighting is a time at which a node showed how often it has the add.
+// sighting is a read or message that reveals how many times a node has counted
+// the add.
 type sighting struct {
 	at    time.Duration
 	node  string
 	times int64
-	read  bool // else a message showed it
+	read  bool // true for a read, false for a message
 }
 
 // delivery is a message that a node received, or that was lost.
@@ -69,8 +71,9 @@ func (s *sightings) delivery(at time.Duration, m *network.Message) delivery {
 		string(jsontext.Field(m.Body, "msg_id")), string(jsontext.Field(m.Body, "in_reply_to")), s.carriers[m.ID]}
 }
 
-// has is the value of a field that a message with the marked add gets in the recording, where package timeline finds
-// it.
+// has is the value of a field that is added to each recorded message that
+// carries the marked add, so that package timeline can trace the add like any
+// other value.
 const has = `"the add"`
 
 func (s *sightings) Sent(at time.Duration, m *network.Message) {
@@ -103,7 +106,7 @@ func (s *sightings) Lost(at time.Duration, m *network.Message, why string) {
 	s.Recorder.Lost(at, m, why)
 }
 
-// words names a message: gossip from n1 (n1:17).
+// words describes a message, as in "gossip from n1 (message n1:17)".
 func words(d delivery) string {
 	if wire.IsNode(d.src) {
 		return fmt.Sprintf("%s from %s (message %s:%d)", d.typ, d.src, d.src, d.id)

@@ -14,25 +14,27 @@ import (
 	"eddy/workload/report"
 )
 
-// told is what became of the messages that told a node of others' adds, one each.
+// told records what happened to the messages that informed one node of other
+// nodes' adds, with one add per message.
 type told struct {
 	count       int
-	lost        []string // in words
+	lost        []string // descriptions of the lost messages
 	firstLoss   claim.Event
 	lostSum     int64
-	repeated    []string // that came again after their reply was lost
+	repeated    []string // descriptions of the messages that were retransmitted after their reply was lost
 	repeatedSum int64
-	adds        int64 // of other nodes
+	adds        int64 // number of adds made on other nodes
 }
 
-// telling is such a message.
+// telling is a message that informs another node of one add.
 type telling struct {
-	name, content string // content is all but the msg_id
+	name, content string // content is the message without its msg_id
 	value         int64
 }
 
-// toldAdds explains a wrong sum by the messages that told nodes of others' adds: those that were lost, or those that
-// came twice. It is empty if these are not exactly what is wrong with the final reads of all nodes.
+// toldAdds explains a wrong sum by messages that informed nodes of other nodes'
+// adds and were either lost or delivered twice. It returns nil unless those
+// messages exactly account for the errors in the final reads of all nodes.
 func (s *sharing) toldAdds(reader string) []claim.Claim {
 	nodes := make(map[string]*told)
 	for _, node := range s.out.Options.Nodes() {
@@ -52,14 +54,14 @@ func (s *sharing) toldAdds(reader string) []claim.Claim {
 			sum += a.value
 		}
 	}
-	lost, repeated := true, true // what explains all final reads
+	lost, repeated := true, true // whether losses or repeats explain all final reads
 	for _, op := range s.out.History {
 		if value, err := strconv.ParseInt(string(op.Value), 10, 64); op.Final && op.Type == history.OK && err == nil {
 			t := nodes[s.out.Meta.NodeOf(op.Process)]
 			if t == nil {
-				return nil // the options of the run name other nodes
+				return nil // The run's options do not list this node.
 			}
-			lost = lost && sum-value == t.lostSum && int64(t.count) == t.adds // none was sent again
+			lost = lost && sum-value == t.lostSum && int64(t.count) == t.adds // No message was retransmitted.
 			repeated = repeated && value-sum == t.repeatedSum
 		}
 	}
@@ -84,11 +86,11 @@ func (s *sharing) toldAdds(reader string) []claim.Claim {
 }
 
 func (s *sharing) readTellings(nodes map[string]*told) error {
-	tellings := make(map[int64]telling)   // by the network's number
-	replies := make(map[int64]string)     // the requests that they answer, by the network's number
-	arrived := make(map[string]telling)   // by request
-	unanswered := make(map[string]string) // by receiver and content, the name of the message whose reply was lost
-	asked := make(map[string]ownAdd)      // the first add of a value, by node and value
+	tellings := make(map[int64]telling)   // keyed by network ID
+	replies := make(map[int64]string)     // the request that each reply answers, keyed by network ID
+	arrived := make(map[string]telling)   // keyed by request
+	unanswered := make(map[string]string) // messages whose reply was lost, keyed by receiver and content
+	asked := make(map[string]ownAdd)      // the first add of each value, keyed by node and value
 	for _, a := range slices.Backward(s.adds) {
 		asked[fmt.Sprint(a.node, " ", a.value)] = a
 	}
@@ -127,7 +129,8 @@ func (s *sharing) readTellings(nodes map[string]*told) error {
 	})
 }
 
-// tellingOf returns what a message of a node tells of an add, the zero value if nothing.
+// tellingOf returns the telling for a node's message. Its value is 0 if the
+// message does not mention an add.
 func tellingOf(m *trace.Message, asked map[string]ownAdd) telling {
 	t := telling{name: m.Name(), content: m.Src}
 	for part := jsontext.In(m.Body); part.Next(); {

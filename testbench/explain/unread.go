@@ -12,8 +12,10 @@ import (
 	"eddy/workload/report"
 )
 
-// withUnreadWrite starts the explanation of a transactional anomaly with a simpler fact about the same key, if there is
-// one: an acknowledged write that no later read shows. A cause that follows a write between nodes starts that way already.
+// withUnreadWrite prefixes the explanation of a transactional anomaly with a
+// simpler fact about the same key, if there is one: an acknowledged write that
+// no later read returns. It skips causes that trace a write between nodes,
+// because their text already starts that way.
 func (d *diagnosis) withUnreadWrite(cause *claim.Claim, text string) string {
 	if d.witness == nil || d.NodeOf == nil || cause != nil && cause.Holder {
 		return text
@@ -32,8 +34,9 @@ type access struct {
 	began, ended time.Duration
 }
 
-// unreadWrite describes the first acknowledged write to a key that is in none of the reads which began after it. A
-// register may have been overwritten, so there all these reads must have returned null.
+// unreadWrite describes the first acknowledged write to a key that no later
+// read returns. A register may have been overwritten, so for a register all
+// later reads must have returned null.
 func unreadWrite(h history.History, key string, nodeOf func(int) string) string {
 	pairs, err := h.Pair()
 	if err != nil || key == "" {

@@ -15,7 +15,8 @@ import (
 	"eddy/workload/history"
 )
 
-// summed is a workload's results that know how far a sum is from the nearest possible one.
+// summed is implemented by workload results that can compute how far a sum is
+// from the nearest possible one.
 type summed interface{ Off(sum *big.Int) *big.Int }
 
 // storeReply returns the reply of a store to an access, as an event.
@@ -23,7 +24,8 @@ func storeReply(a *stores.Access) claim.Event {
 	return claim.Event{Kind: claim.Sent, At: a.At, Src: a.Store, Dest: a.Node}
 }
 
-// storedSum proposes the accesses to a store that changed a sum wrongly.
+// storedSum proposes as causes the store accesses that changed a sum
+// incorrectly.
 func (d *diagnosis) storedSum() []claim.Claim {
 	if d.Run == nil {
 		return nil
@@ -35,8 +37,9 @@ func (d *diagnosis) storedSum() []claim.Claim {
 	return d.leadingToSymptom(claims...)
 }
 
-// lostUpdates proposes the writes to a store that replaced a value which their node had not read, for workloads with
-// keys. Writes that dropped an element of a list come first.
+// lostUpdates proposes as causes the writes to a store that replaced a value
+// that the writing node had not read. It applies to workloads with keys. Writes
+// that dropped a list element come first.
 func (d *diagnosis) lostUpdates() []claim.Claim {
 	w, key := d.witness, keyOf(d.witness)
 	if d.Run == nil || w.Kind == checker.Unreadable {
@@ -51,7 +54,7 @@ func (d *diagnosis) lostUpdates() []claim.Claim {
 		c := claim.Claim{Mechanism: claim.LostUpdate, Events: []claim.Event{storeReply(a)}}
 		if a.LosesUpdate() {
 			c.Text = a.LostText()
-		} else if d.out.Options.Workload == "txn-list-append" { // Its clients only append.
+		} else if d.out.Options.Workload == "txn-list-append" { // In this workload, clients only append.
 			c.Text = a.DropsText()
 		}
 		if c.Text == "" {
@@ -96,8 +99,9 @@ func droppedBy(a *stores.Access, key string) []string {
 	return slices.DeleteFunc(payload.Scalars(before), func(element string) bool { return kept[element] })
 }
 
-// mayLoseUpdate reports whether a write had to be based on the current value. The writes of registers may replace any
-// value, unless they carry out a compare-and-set.
+// mayLoseUpdate reports whether a write had to be based on the current value. A
+// write to a register may replace any value, unless it implements a
+// compare-and-set.
 func (d *diagnosis) mayLoseUpdate(a *stores.Access) bool {
 	w := d.witness
 	if w.Kind != checker.NotLinearizable {
@@ -122,7 +126,8 @@ func (d *diagnosis) mayLoseUpdate(a *stores.Access) bool {
 	return swaps
 }
 
-// keyOf is the key that a witness is about; empty for workloads without keys.
+// keyOf returns the key that a witness is about, or "" for workloads without
+// keys.
 func keyOf(w *checker.Witness) string {
 	if len(w.Missed) > 0 {
 		return strings.Trim(history.Canonical(w.Missed[0].Key), `"`)
@@ -143,7 +148,8 @@ func keyOf(w *checker.Witness) string {
 
 func hasDigit(text string) bool { return strings.ContainsAny(text, "0123456789") }
 
-// hasToken reports whether a text contains a key that is no part of a longer number.
+// hasToken reports whether text contains key and its first occurrence is not
+// part of a longer number.
 func hasToken(text, key string) bool {
 	before, after, found := strings.Cut(text, key)
 	return found && !hasDigit(lastByte(before)) && !hasDigit(after[:min(1, len(after))])
@@ -151,8 +157,8 @@ func hasToken(text, key string) bool {
 
 func lastByte(text string) string { return text[max(0, len(text)-1):] }
 
-// staleSum proposes the stale values that a node read from a store while it computed a sum, if the latest values would
-// have made the sum right.
+// staleSum proposes as causes the stale values that a node read from a store
+// while computing a sum, if the latest values would have given the right sum.
 func (d *diagnosis) staleSum() (all []claim.Claim) {
 	for _, x := range d.requests {
 		total := new(big.Int)
@@ -168,7 +174,7 @@ func (d *diagnosis) staleSum() (all []claim.Claim) {
 				Events: []claim.Event{storeReply(a)}, Effect: effect})
 		}
 	}
-	// The node may have made the other reads for other requests.
+	// The other reads may belong to other requests.
 	all = slices.DeleteFunc(all, func(c claim.Claim) bool { return d.Symptom.Sum.Fit(c.Effect) != claim.Exactly })
 	return d.leadingToSymptom(all...)
 }

@@ -16,8 +16,10 @@ import (
 	"eddy/workload/report"
 )
 
-// whereFrom names the write whose value a wrong read of lin-kv returned, as a sentence: one that had been replaced, or
-// one that its client was told had failed. It is empty if neither explains the value.
+// whereFrom returns a sentence that names the write whose value a wrong lin-kv
+// read returned. That is either a write that had since been overwritten, or one
+// that was reported to its client as failed. It returns "" if neither explains
+// the value.
 func whereFrom(out *testbench.Outcome, w *checker.Witness) string {
 	h, by := out.History, report.Locator{NodeOf: out.Meta.NodeOf}
 	read := w.Events[len(w.Events)-1]
@@ -52,7 +54,8 @@ func whereFrom(out *testbench.Outcome, w *checker.Witness) string {
 	return ""
 }
 
-// lateWrite proposes that the write which a read of lin-kv missed reached the reader's node too late, or was lost.
+// lateWrite proposes that the write missed by a lin-kv read was lost or reached
+// the reader's node too late.
 func (d *diagnosis) lateWrite() claim.Claim {
 	w := d.witness
 	if len(w.Events) < 2 || d.NodeOf == nil || d.Run == nil {
@@ -100,7 +103,8 @@ func writes(op *history.Op, key, value string) bool {
 	return history.Canonical(parts[1]) == value
 }
 
-// keptWrites proposes, for final reads that differ, that both nodes received both writes and kept different ones.
+// keptWrites explains final reads that differ by proposing that both nodes
+// received both writes but kept different ones.
 func (d *diagnosis) keptWrites() []claim.Claim {
 	if text := keptWritesText(d.Run, d.witness, d.NodeOf); text != "" {
 		return d.leadingToSymptom(claim.Claim{Mechanism: claim.NotKept, Text: text, Holder: true})
@@ -119,7 +123,7 @@ func keptWritesText(run *trace.Run, w *checker.Witness, nodeOf func(int) string)
 	var all []string
 	lastKept := true
 	for i, kept := range w.Missed {
-		node := nodeOf(w.Missed[1-i].Reader.Process) // which does not show the other value
+		node := nodeOf(w.Missed[1-i].Reader.Process) // the node that does not return the other value
 		var came []arrival
 		for _, m := range w.Missed {
 			v, err := timeline.TraceWrite(run, string(m.Key), string(m.Value))

@@ -20,14 +20,18 @@ import (
 	"eddy/workload/report"
 )
 
-// Follow returns the commands that follow a value or a message through the trace of a run; none if what is empty.
+// Follow returns the commands that follow a value or a message through the
+// trace of a run. It returns none if what is empty.
 type Follow func(out *testbench.Outcome, what string) []string
 
-// retracedMessagesMax limits the runs that are repeated with a full trace to find out why they failed.
+// retracedMessagesMax is the size, in messages, of the largest run that is
+// repeated with a full trace to find out why it failed.
 const retracedMessagesMax = 2_000_000
 
-// Run adds to a failed run of the simulator what went wrong first. It repeats a run that was not fully traced from its
-// seed. If the run has files, the logs and messages of the repetition replace them, so that eddy trace can show more.
+// Run adds the cause of the failure to the outcome of a simulated run. If the
+// run was not fully traced, Run repeats it from its seed with a full trace. If
+// the run has files, the rerun's logs and messages replace the original ones,
+// so that `eddy trace` can show more.
 func Run(s sim.Simulation, out *testbench.Outcome, follow Follow) {
 	if inLockstep(s, out) {
 		out.Meta.Warnings = append(out.Meta.Warnings, fmt.Sprintf("The nodes block each other only because all latencies are exactly equal, so that their retries meet every time. With --jitter %v, as between processes, the nodes of the same run answer every request.", LockstepJitter))
@@ -39,14 +43,16 @@ func Run(s sim.Simulation, out *testbench.Outcome, follow Follow) {
 	Keep(out)
 }
 
-// onlyBreaksRules reports whether a run failed for nothing but the rules for actors, whose problems name their causes.
+// onlyBreaksRules reports whether a run failed only because it broke the rules
+// for actors. Such problems already name their causes.
 func onlyBreaksRules(out *testbench.Outcome) bool {
 	r := &out.Results
 	return len(r.Problems) > 0 && r.Problems[0].BreaksActorRule() && (r.Workload == nil || r.Workload.Verdict() != checker.Invalid)
 }
 
-// Recheck repeats a run, and reports whether the repetition is the same. If not, it adds that to the run's results and
-// files. attend may be nil; see [sim.Config].
+// Recheck repeats a run and reports whether the rerun is identical. If it is
+// not, Recheck notes the nondeterminism in the run's results and files. attend
+// may be nil; see [sim.Config].
 func Recheck(s sim.Simulation, out *testbench.Outcome, attend func(*testbench.Conductor)) (same bool) {
 	text := sim.Recheck(out.Run.Digest, s.Options, func() sim.Config {
 		c := s.Config(nil)
@@ -68,10 +74,11 @@ func noteNondeterminism(out *testbench.Outcome, text string) {
 	storeResults(out)
 }
 
-// LockstepJitter is enough to end a lockstep.
+// LockstepJitter is enough jitter to stop nodes from running in lockstep.
 const LockstepJitter = time.Millisecond
 
-// inLockstep reports whether requests of a run without faults stay open for ever, but not with jitter.
+// inLockstep reports whether a run without faults has requests that never
+// complete, but that do complete once jitter is added.
 func inLockstep(s sim.Simulation, out *testbench.Outcome) bool {
 	o := s.Options
 	equal := o.Jitter == 0 && o.LatencyDist == network.Constant && o.LatencyMs > 0 && !o.Ordered()
@@ -85,7 +92,8 @@ func inLockstep(s sim.Simulation, out *testbench.Outcome) bool {
 	return sim.Failure(&again) == "" && again.Results.Stats.InfoCount == 0
 }
 
-// Keep stores the cause with the results of the run, so that eddy trace --html can show it later.
+// Keep stores the cause with the results of the run, so that `eddy trace
+// --html` can show it later.
 func Keep(out *testbench.Outcome) {
 	out.Results.Cause = out.Meta.Cause
 	if out.Results.Cause != "" {
@@ -106,16 +114,16 @@ func findCause(s sim.Simulation, out *testbench.Outcome, follow Follow) {
 	if sim.ExplainInvariant(out, func() sim.Config { return s.Config(nil) }) {
 		return
 	}
-	if out.Results.Stopped { // Repeating it would be as expensive as the bound on work allows.
+	if out.Results.Stopped { // A rerun would use up the whole limit on work again.
 		if out.Meta.Dir != "" {
 			out.Meta.Commands = follow(out, explain.Of(out.Meta.Dir, out))
 		}
 		return
 	}
-	// Guests write no trace: their messages are all there is.
+	// Guest programs write no trace, so only their messages are available.
 	traced := (s.Programs != nil || s.Actors.Trace.Mode == node.TraceFull && s.Actors.Trace.Sample <= 1) && out.Meta.Dir != ""
 	if traced {
-		if s.Programs != nil || Recheck(s, out, nil) { // An explanation may repeat the run.
+		if s.Programs != nil || Recheck(s, out, nil) { // Explaining the failure may repeat the run.
 			out.Meta.Commands = follow(out, because(s, out.Meta.Dir, out))
 		}
 		return
@@ -164,7 +172,8 @@ func retraced(s sim.Simulation, out *testbench.Outcome, follow Follow) error {
 	return nil
 }
 
-// because explains the run from the files in dir, and by making it again where they do not tell.
+// because explains the run from the files in dir, repeating the run where the
+// files are not enough.
 func because(s sim.Simulation, dir string, out *testbench.Outcome) (follow string) {
 	return explain.OfSimulated(func() (*trace.Run, error) { return trace.Open(dir) }, s.Observed, out)
 }
@@ -192,7 +201,7 @@ func retrace(s sim.Simulation, below string) (dir string, again testbench.Outcom
 	return dir, again, again.Err
 }
 
-// Failed reports whether a run was judged and found invalid.
+// Failed reports whether a run was checked and found invalid.
 func Failed(out *testbench.Outcome) bool {
 	return out.Err == nil && !out.Interrupted && out.Results.Valid == checker.Invalid
 }

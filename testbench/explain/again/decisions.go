@@ -17,8 +17,9 @@ import (
 
 const decisionsNamed = 3
 
-// Decisions names the actions, pauses and stalls without which the run does not fail. It is empty if the run was not
-// shrunk to those.
+// Decisions returns a phrase that names the actions, pauses and stalls that the
+// failure depends on. It returns "" if the run has not been shrunk to an
+// explicit list of them.
 func Decisions(s sim.Simulation) string {
 	o := s.Options
 	if o.Ordered() {
@@ -42,7 +43,7 @@ func Decisions(s sim.Simulation) string {
 	if len(o.Actions) == 0 {
 		return " without any fault"
 	}
-	unsynced := make(map[string]bool) // by node and time: nodes killed with unsynced writes
+	unsynced := make(map[string]bool) // kills that lost unsynced writes, keyed by node and time
 	c := s.Config(nil)
 	c.Unsynced = func(at time.Duration, node string) { unsynced[fmt.Sprint(node, at)] = true }
 	sim.Run(o, c)
@@ -75,7 +76,8 @@ func causeText(decisions []string) string {
 	return ". Cause: " + strings.Join(decisions, "; ") + more
 }
 
-// pausesText names the pauses of goroutines that a run lists, a clause each.
+// pausesText returns a clause for each goroutine pause that the run lists and
+// that the failure depends on.
 func pausesText(s sim.Simulation, needs func(without testbench.Options) bool) []string {
 	listed, err := goroutines.ParsePauses(s.Options.Pauses)
 	if err != nil || len(listed) == 0 {
@@ -94,7 +96,8 @@ func pausesText(s sim.Simulation, needs func(without testbench.Options) bool) []
 	}))
 }
 
-// stallsText names the stalls of actors that a run lists and needs, a clause each.
+// stallsText returns a clause for each actor stall that the run lists and that
+// the failure depends on.
 func stallsText(s sim.Simulation, plan stalls.Plan, needs func(without testbench.Options) bool) (clauses []string) {
 	if len(plan.Listed) == 0 {
 		return nil
@@ -110,11 +113,14 @@ func stallsText(s sim.Simulation, plan stalls.Plan, needs func(without testbench
 	return clauses
 }
 
-// testsMax limits the runs that test whether a failure needs its faults and pauses. A shrunk run lists fewer.
+// testsMax limits the reruns that test whether a failure depends on its faults
+// and pauses. A shrunk run lists fewer faults and pauses than this.
 const testsMax = 32
 
-// necessity returns a function that reports whether the failure of s disappears with other options. Shrinking does not
-// guarantee that: it may have run out of time, and a later step may have made a fault unnecessary.
+// necessity returns a function that reports whether the failure of s disappears
+// with other options. Shrinking does not guarantee that every remaining fault
+// is necessary: it may have run out of time, or a later step may have made a
+// fault redundant.
 func necessity(s sim.Simulation) func(without testbench.Options) bool {
 	failure, tests := "", 0
 	return func(without testbench.Options) bool {
@@ -130,7 +136,8 @@ func necessity(s sim.Simulation) func(without testbench.Options) bool {
 	}
 }
 
-// neededActions returns the actions without those faults that the failure does not need.
+// neededActions returns the run's actions, omitting the faults that the failure
+// does not depend on.
 func neededActions(o testbench.Options, needs func(without testbench.Options) bool) []action.Action {
 	for i := 0; i < len(o.Actions); i++ {
 		if o.Actions[i].Weight() == action.WeighsNothing {

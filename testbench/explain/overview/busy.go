@@ -13,12 +13,13 @@ import (
 // busyTime is the time that one actor spent in its handlers.
 type busyTime struct {
 	total  time.Duration
-	peak   float64       // the largest share of one second
+	peak   float64       // highest fraction of any one second spent in handlers
 	second int           // the second that is being counted
-	within time.Duration // the time in that second
+	within time.Duration // busy time so far in that second
 }
 
-// add counts a handler. The handlers of one actor arrive in the order of time.
+// add records one handler call. The calls of an actor must be added in
+// chronological order.
 func (b *busyTime) add(at, took time.Duration) {
 	b.total += took
 	for second, part := range histogram.BySecond(at, took) {
@@ -30,9 +31,11 @@ func (b *busyTime) add(at, took time.Duration) {
 	}
 }
 
-// useMetrics raises the busy times from the records to those of the nodes' metrics lines. Either may be incomplete: a
-// node that is killed logs no last line, and the records omit the actor stdout, a handler that never returns, and the
-// messages that a sampled trace leaves out.
+// useMetrics raises the busy times computed from the records to the values in
+// the nodes' metrics lines, where those are higher. Either source may be
+// incomplete. A killed node logs no final line, and the records omit the stdout
+// actor, handlers that never return, and the messages that a sampled trace
+// leaves out.
 func (c *counting) useMetrics(r *trace.Run) error {
 	totals := make(map[*actorCount]time.Duration)
 	return r.EachMetricsLine(func(line *trace.MetricsLine) error {
@@ -44,7 +47,7 @@ func (c *counting) useMetrics(r *trace.Run) error {
 			totals[a] += m.Busy
 			one := trace.ActorMetrics{Span: max(line.Interval, time.Second), Metrics: m}
 			a.busy.total, a.busy.peak = max(a.busy.total, totals[a]), max(a.busy.peak, one.BusyShare())
-			if m.Stuck > 0 { // The run went on, although the handler has no record.
+			if m.Stuck > 0 { // The run continued, although the stuck handler has no record.
 				c.to = max(c.to, line.At)
 			}
 		}
@@ -52,7 +55,8 @@ func (c *counting) useMetrics(r *trace.Run) error {
 	})
 }
 
-// An actor is a bottleneck if it is busy for this share of the run, or of one second.
+// An actor is a bottleneck if it is busy for at least bottleneckShare of the
+// run or bottleneckPeak of any one second.
 const (
 	bottleneckShare = 0.3
 	bottleneckPeak  = 0.8

@@ -16,38 +16,39 @@ import (
 	"eddy/workload/report"
 )
 
-// Comparison lists the differences between two runs in real time. Their records never have equal times, so it compares
-// counts, waits and the order of message types.
+// Comparison lists the differences between two real-time runs. Their timestamps
+// never match, so it compares counts, waits and the order of message types.
 type Comparison struct {
-	Same  bool              `json:"same"`  // the counts and the order are equal; waits always differ
-	Types []TypeComparison  `json:"types"` // the largest difference in counts first
-	Order []OrderDifference `json:"order"` // the earliest difference first
+	Same  bool              `json:"same"`  // whether the counts and the order are equal; waits always differ
+	Types []TypeComparison  `json:"types"` // sorted by difference in counts, largest first
+	Order []OrderDifference `json:"order"` // sorted by time, earliest first
 }
 
-// TypeComparison compares the messages of one type at the actors with one path. Each pair holds the values of both
-// runs.
+// TypeComparison compares the messages of one type that were handled by the
+// actors with a given path. Each array holds one value per run.
 type TypeComparison struct {
-	Actor   string           `json:"actor"` // with * for the name of a node
+	Actor   string           `json:"actor"` // the actor's path, with node names replaced by *
 	Type    string           `json:"type"`
 	Count   [2]int64         `json:"count"`
 	WaitP50 [2]time.Duration `json:"wait_p50_ns"`
 	WaitP99 [2]time.Duration `json:"wait_p99_ns"`
 }
 
-// OrderDifference is the first position at which the actors with one path handled messages of different types.
+// OrderDifference describes the first position at which the actors with a given
+// path handled different message types in the two runs.
 type OrderDifference struct {
-	Actor     string    `json:"actor"` // with * for the name of a node
+	Actor     string    `json:"actor"` // the actor's path, with node names replaced by *
 	Differing int       `json:"differing"`
 	Actors    int       `json:"actors"`
 	Node      string    `json:"node"` // the node and the path of the actor that differs first
 	Path      string    `json:"path"`
-	After     int       `json:"after"` // the number of messages whose types are equal
-	Types     [2]string `json:"types"` // empty if the actor handled nothing more
+	After     int       `json:"after"` // number of messages before the first difference
+	Types     [2]string `json:"types"` // the next type in each run; empty if the actor handled nothing more
 
 	at time.Duration
 }
 
-// sequence is the messages of one actor in one run.
+// sequence holds the messages that one actor handled in one run.
 type sequence struct {
 	types []uint32 // indexes into comparing.names
 	times []time.Duration
@@ -61,7 +62,7 @@ type comparing struct {
 	index  map[string]uint32
 }
 
-// Compare compares two runs. It needs 12 bytes for each message.
+// Compare compares two runs. It uses 12 bytes of memory per message.
 func Compare(a, b *trace.Run) (*Comparison, error) {
 	c := &comparing{actors: make(map[actorKey]*[2]sequence), nodes: make(map[string]bool),
 		index: make(map[string]uint32)}
@@ -141,7 +142,8 @@ func (c *comparing) types(path string, group []actorKey) (all []TypeComparison) 
 	return all
 }
 
-// order finds the actor of a group whose sequences of types differ earliest.
+// order finds the actor in a group whose sequence of message types diverges
+// first between the two runs.
 func (c *comparing) order(path string, group []actorKey) OrderDifference {
 	d := OrderDifference{Actor: path, Actors: len(group), at: math.MaxInt64}
 	for _, key := range group {
@@ -165,10 +167,10 @@ func (c *comparing) order(path string, group []actorKey) OrderDifference {
 	return d
 }
 
-// typesShown is the number of rows of the printed table.
+// typesShown is the maximum number of rows in the printed table.
 const typesShown = 30
 
-// WriteText writes the comparison for people.
+// WriteText writes the comparison in human-readable form.
 func (c *Comparison) WriteText(w io.Writer) error {
 	p := timeline.NewPrinter(w)
 	p.Line("Runs in real time never have equal times, so this compares counts, waits and order: A is the first run, B the second.")

@@ -10,22 +10,24 @@ import (
 	"eddy/testbench/explain/timeline"
 )
 
-// HandlerSummary describes the handlers of one type of message in the actors of one path.
+// HandlerSummary describes the time that the actors with a given path spent
+// handling one type of message.
 type HandlerSummary struct {
 	Path    string        `json:"path"`
 	Type    string        `json:"type"`
 	Handled int64         `json:"handled"`
-	Took    time.Duration `json:"took_ns"` // the total
-	Share   float64       `json:"share"`   // the total as a fraction of the time in all handlers of these actors
+	Took    time.Duration `json:"took_ns"` // total handler time
+	Share   float64       `json:"share"`   // Took as a fraction of these actors' time in all handlers
 	TookP50 time.Duration `json:"took_p50_ns"`
 	TookP99 time.Duration `json:"took_p99_ns"`
 	TookMax time.Duration `json:"took_max_ns"`
 }
 
-// handlerTimes holds the durations of an actor's handlers by the type of their message.
+// handlerTimes holds an actor's handler durations, keyed by message type.
 type handlerTimes map[string]*histogram.Histogram
 
-// typesMax limits the number of types of one actor, because a peer or a client may choose their names.
+// typesMax limits the number of message types tracked per actor, because peers
+// and clients can choose arbitrary type names.
 const typesMax = 64
 
 func (h *handlerTimes) of(messageType string) *histogram.Histogram {
@@ -42,7 +44,8 @@ func (h *handlerTimes) of(messageType string) *histogram.Histogram {
 	return times
 }
 
-// summaries returns the types whose handlers took time, in the order of [compareHandlers].
+// summaries returns a summary for each message type whose handlers took any
+// time, sorted by [compareHandlers].
 func (h handlerTimes) summaries(path string) (all []HandlerSummary) {
 	var total time.Duration
 	for _, times := range h {
@@ -60,7 +63,7 @@ func (h handlerTimes) summaries(path string) (all []HandlerSummary) {
 	return all
 }
 
-// compareHandlers puts the larger total first.
+// compareHandlers orders summaries by total time, longest first.
 func compareHandlers(a, b HandlerSummary) int {
 	return cmp.Or(cmp.Compare(b.Took, a.Took), strings.Compare(a.Path, b.Path), strings.Compare(a.Type, b.Type))
 }

@@ -10,25 +10,26 @@ import (
 	"eddy/trace"
 )
 
-// spreads is when each node learned each value, in little memory.
+// spreads is a compact record of when each node learned each value.
 type spreads struct {
 	nodes    []string
-	node     map[string]int32 // by name, its index in nodes
+	node     map[string]int32 // maps a node's name to its index in nodes
 	values   []string
-	value    map[string]int32 // by text, its index in values
+	value    map[string]int32 // maps a value's text to its index in values
 	arrivals [][]spreadArrival
-	kept     int                 // arrivals of all values
-	omitted  map[string]struct{} // values beyond the bound
+	kept     int                 // number of arrivals stored, across all values
+	omitted  map[string]struct{} // values that were not stored because arrivalsMax was reached
 }
 
-// spreadArrival is when one node learned one value.
+// spreadArrival records when one node learned one value.
 type spreadArrival struct {
 	at   time.Duration
 	node int32
-	from int32 // the node whose message brought it; -1 for a client's
+	from int32 // the node that sent the value, or -1 if it came from a client
 }
 
-// arrivalsMax bounds the arrivals that are kept: 16 bytes each.
+// arrivalsMax limits the number of stored arrivals, each of which takes 16
+// bytes.
 const arrivalsMax = 8 << 20
 
 func newSpreads() *spreads {
@@ -66,7 +67,8 @@ func (s *spreads) add(value string, e *trace.Record) {
 	s.kept++
 }
 
-// senderOf is the node that sent a message, by the message's id, without the tag of its incarnation.
+// senderOf extracts the sender's name from a message ID, without its
+// incarnation tag.
 func senderOf(id []byte) string {
 	if at := bytes.LastIndexAny(id, "/:"); at >= 0 {
 		id = id[:at]
@@ -75,7 +77,8 @@ func senderOf(id []byte) string {
 	return string(node)
 }
 
-// conclude picks the values that took longest, and those that some node never learned.
+// conclude adds to the summary the values that spread most slowly and the
+// values that some node never learned.
 func (s *spreads) conclude(to *Summary) {
 	to.Values, to.Unseen = len(s.values), len(s.omitted)
 	type span struct {
@@ -83,7 +86,7 @@ func (s *spreads) conclude(to *Summary) {
 		first, took time.Duration
 	}
 	var spans, missing []span
-	last := make([]int, len(s.nodes)) // by node, one more than the last value that it has
+	last := make([]int, len(s.nodes)) // for each node, 1 + the index of the last value seen on it
 	for i, all := range s.arrivals {
 		from, until, nodes := all[0].at, all[0].at, 0
 		for _, a := range all {
@@ -109,11 +112,12 @@ func (s *spreads) conclude(to *Summary) {
 	}
 }
 
-// spread is how one value reached the nodes, with its path to the last of them.
+// spread describes how one value reached the nodes, including its path to the
+// last of them.
 func (s *spreads) spread(value int, nodes []NodeSummary) Spread {
 	all := slices.Clone(s.arrivals[value])
 	slices.SortStableFunc(all, func(a, b spreadArrival) int { return cmp.Compare(a.at, b.at) })
-	first := make(map[int32]spreadArrival) // by node; a restarted node learns a value again
+	first := make(map[int32]spreadArrival) // each node's first arrival; a restarted node learns a value again
 	for _, a := range all {
 		if _, known := first[a.node]; !known {
 			first[a.node] = a

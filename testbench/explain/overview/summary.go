@@ -16,56 +16,62 @@ import (
 	"eddy/trace"
 )
 
-// Summary is a run in figures.
+// Summary holds the metrics of a run.
 type Summary struct {
 	trace.Tally
-	Untraced bool             `json:"untraced,omitempty"` // no node recorded anything: the records are made from the network's journal
+	// Untraced is set if no node recorded anything, so that the records were
+	// derived from the network's journal.
+	Untraced bool             `json:"untraced,omitempty"`
 	From     time.Duration    `json:"from_ns"`
-	To       time.Duration    `json:"to_ns"` // of the records
+	To       time.Duration    `json:"to_ns"` // time of the last record
 	Nodes    []NodeSummary    `json:"nodes"`
-	Actors   []ActorSummary   `json:"actors"`            // those of one path on all nodes together
-	Ops      int64            `json:"ops"`               // what clients invoked
-	Messages int64            `json:"messages"`          // between nodes
-	Packets  int64            `json:"packets,omitempty"` // of the nodes' own connections
+	Actors   []ActorSummary   `json:"actors"`            // actors with the same path, combined across nodes
+	Ops      int64            `json:"ops"`               // number of operations that clients invoked
+	Messages int64            `json:"messages"`          // number of messages between nodes
+	Packets  int64            `json:"packets,omitempty"` // number of packets on the nodes' own connections
 	Lost     map[string]int64 `json:"lost"`
-	Types    []Traffic        `json:"types"` // of messages between nodes, the most first
-	Links    []Traffic        `json:"links"` // the busiest first
+	Types    []Traffic        `json:"types"` // messages between nodes by type, most frequent first
+	Links    []Traffic        `json:"links"` // messages by link, busiest first
 
-	Slowest  []Spread        `json:"slowest"`           // values that took longest to reach the last node
-	Missing  []Spread        `json:"missing"`           // values that some node does not have
-	Missed   int             `json:"missed"`            // how many those are
-	Values   int             `json:"values"`            // how many values were followed
-	Unseen   int             `json:"unseen"`            // values beyond the bound, which were not
-	Cause    *timeline.Cause `json:"cause,omitempty"`   // why the first of them is missing; not for logs beyond explainBytesMax
+	Slowest []Spread `json:"slowest"` // values that took longest to reach the last node
+	Missing []Spread `json:"missing"` // values that some node does not have
+	Missed  int      `json:"missed"`  // total number of such values
+	Values  int      `json:"values"`  // number of values that were followed
+	Unseen  int      `json:"unseen"`  // number of values not followed because of the limit
+	// Cause explains why the first value in Missing is missing. It is nil if
+	// the logs exceed explainBytesMax.
+	Cause    *timeline.Cause `json:"cause,omitempty"`
 	Retriers []Traffic       `json:"retriers"`          // the links with the most retries
-	Behind   []ActorSummary  `json:"behind"`            // the actors of single nodes for which messages waited longest
-	Busiest  *ActorSummary   `json:"busiest,omitempty"` // the bottleneck, if there is one; nil if handlers took no time
+	Behind   []ActorSummary  `json:"behind"`            // the individual actors whose messages waited longest
+	Busiest  *ActorSummary   `json:"busiest,omitempty"` // the busiest actor; nil if handlers took no time
 	Panics   []trace.Failure `json:"panics,omitempty"`
-	Crashes  []trace.Failure `json:"crashes,omitempty"` // of whole nodes, by the results of the run
+	Crashes  []trace.Failure `json:"crashes,omitempty"` // crashes of whole nodes, from the run's results
 
-	// Handlers divide the time in handlers by actor and type of message, with the largest total first. BusiestType is
-	// the type that took most of the time of Busiest.
+	// Handlers breaks down handler time by actor and message type, largest
+	// total first. BusiestType is the message type on which Busiest spent the
+	// most time.
 	Handlers    []HandlerSummary `json:"handlers,omitempty"`
 	BusiestType *HandlerSummary  `json:"busiest_type,omitempty"`
 }
 
-// NodeSummary is one node in figures.
+// NodeSummary holds the metrics of one node.
 type NodeSummary struct {
 	Node         string `json:"node"`
 	Records      int64  `json:"records"`
 	Handled      int64  `json:"handled"`
 	In           int64  `json:"in"`
-	Out          int64  `json:"out"` // messages at the edge
+	Out          int64  `json:"out"` // messages sent; In counts the messages received
 	Drops        int64  `json:"drops"`
 	Retries      int64  `json:"retries"`
 	Deaths       int64  `json:"deaths"`
 	Incarnations int    `json:"incarnations"`
 }
 
-// ActorSummary is one actor, or several with one path, in figures. Quantiles are right within 12 %.
+// ActorSummary holds the metrics of one actor, or of a group of actors with the
+// same path. Quantiles are accurate to within 12 %.
 type ActorSummary struct {
-	Node    string `json:"node"` // empty for several
-	Path    string `json:"path"` // of several with a * for each name of a node
+	Node    string `json:"node"` // empty for a group
+	Path    string `json:"path"` // for a group, node names are replaced by *
 	Actors  int    `json:"actors"`
 	Handled int64  `json:"handled"`
 
@@ -76,8 +82,9 @@ type ActorSummary struct {
 	TookP99 time.Duration `json:"took_p99_ns"`
 	TookMax time.Duration `json:"took_max_ns"`
 
-	// Busy is the share of the run that the actor spent in its handlers, and BusyPeak the share of its busiest second.
-	// For several actors they are the maxima.
+	// Busy is the fraction of the run that the actor spent in its handlers, and
+	// BusyPeak is the same fraction for its busiest second. For a group, both
+	// are the maximum over its actors.
 	Busy     float64 `json:"busy_share"`
 	BusyPeak float64 `json:"busy_peak_share"`
 
@@ -88,7 +95,7 @@ type ActorSummary struct {
 	Timeouts int64 `json:"timeouts"`
 }
 
-// Traffic is messages of one type, or on one link.
+// Traffic counts the messages of one type or on one link.
 type Traffic struct {
 	Type     string  `json:"type,omitempty"`
 	Src      string  `json:"src,omitempty"`
@@ -99,12 +106,12 @@ type Traffic struct {
 	Retries  int64   `json:"retries"`
 }
 
-// Spread is how a value reached the nodes.
+// Spread describes how a value reached the nodes.
 type Spread struct {
-	Value   string        `json:"value"` // JSON
+	Value   string        `json:"value"` // the value as JSON
 	Took    time.Duration `json:"took_ns"`
-	Nodes   int           `json:"nodes"`   // that learned it
-	Path    []Hop         `json:"path"`    // from the first node to the last that learned it
+	Nodes   int           `json:"nodes"`   // number of nodes that learned it
+	Path    []Hop         `json:"path"`    // the route from the first node that learned it to the last
 	Without []string      `json:"without"` // nodes that never learned it
 }
 
@@ -114,7 +121,7 @@ type Hop struct {
 	At   time.Duration `json:"at_ns"`
 }
 
-// standOut is how many of each kind are listed.
+// standOut is the number of entries in each list of notable items.
 const standOut = 5
 
 type actorKey struct{ node, path string }
@@ -130,7 +137,7 @@ type actorCount struct {
 
 type linkKey struct{ src, dest string }
 
-// counting collects what a summary needs.
+// counting accumulates the data for a summary.
 type counting struct {
 	from, to  time.Duration
 	nodes     map[string]*NodeSummary
@@ -139,8 +146,8 @@ type counting struct {
 	lastCount *actorCount
 	types     map[string]int64
 	links     map[linkKey]*Traffic
-	clientOps int64 // requests of clients in the records
-	requests  int64 // requests of clients that the network delivered
+	clientOps int64 // client requests that appear in the records
+	requests  int64 // client requests that the network delivered
 	values    *spreads
 }
 
@@ -169,7 +176,7 @@ func Summarise(r *trace.Run) (*Summary, error) {
 	}
 	if gaps, err := c.hasGaps(r); err != nil {
 		return nil, err
-	} else if gaps { // A node without a record of a value may have it all the same.
+	} else if gaps { // A node may have a value even though the trace has no record of it.
 		c.values = newSpreads()
 	}
 	if len(c.values.values) == 0 && r.Messages != "" && !r.Untraced() {
@@ -207,7 +214,8 @@ func Summarise(r *trace.Run) (*Summary, error) {
 	return s, err
 }
 
-// explainBytesMax bounds the logs that are read several times more to explain why a value is missing.
+// explainBytesMax is the maximum size of the logs for which a missing value is
+// explained. The explanation reads the logs several more times.
 const explainBytesMax = 512 << 20
 
 func (c *counting) node(name string) *NodeSummary {
@@ -308,8 +316,9 @@ func (c *counting) addSent(e *trace.Record, n *NodeSummary, a *actorCount) {
 	}
 }
 
-// hasGaps reports whether the trace is sampled or has lost records. A sample has at most half of the requests, apart
-// from the init and the topology of each node.
+// hasGaps reports whether the trace is sampled or has lost records. A sampled
+// trace contains at most half of the requests, apart from each node's init and
+// topology requests.
 func (c *counting) hasGaps(r *trace.Run) (bool, error) {
 	if len(c.values.values) == 0 {
 		return false, nil
@@ -318,7 +327,8 @@ func (c *counting) hasGaps(r *trace.Run) (bool, error) {
 	return len(logs) > 0 || 4*c.clientOps < 3*(c.requests-2*int64(len(c.nodes))), err
 }
 
-// countLosses counts the messages that the network did not deliver, and the requests that it did.
+// countLosses counts the messages that the network lost and the client requests
+// that it delivered.
 func (c *counting) countLosses(r *trace.Run, s *Summary) error {
 	return r.EachMessage(func(m *trace.Message) error {
 		if m.Kind == trace.MessageReceived && wire.IsClient(m.Src) {
@@ -369,7 +379,8 @@ func (c *counting) conclude(s *Summary) {
 	c.values.conclude(s)
 }
 
-// summariseActors adds up the actors of one path on all nodes, and picks the single ones that fell behind.
+// summariseActors combines the actors with the same path across all nodes, and
+// picks out the individual actors that fell behind.
 func (c *counting) summariseActors(s *Summary) {
 	keys, span := slices.SortedFunc(maps.Keys(c.actors), compareKeys), c.to-s.From
 	groups := make(map[string]*actorCount)

@@ -11,7 +11,7 @@ import (
 	"eddy/workload/report"
 )
 
-// WriteText writes the summary for people.
+// WriteText writes the summary in human-readable form.
 func (s *Summary) WriteText(w io.Writer) error {
 	p := timeline.NewPrinter(w)
 	p.Line("%s records of %s, %s to %s%s", grouped(s.Records), report.Plural(len(s.Nodes), "node", "nodes"), report.Seconds(s.From), report.Seconds(s.To), s.notes())
@@ -31,14 +31,16 @@ func (s *Summary) WriteText(w io.Writer) error {
 		p.Line("The nodes recorded nothing, so this summary is based on the network's messages.")
 	}
 	s.actorTable(p)
-	if slices.ContainsFunc(s.Nodes, func(n NodeSummary) bool { return n.In+n.Out > 0 }) { // a program without a node has no network
+	// A program that does not run as a node has no network traffic.
+	if slices.ContainsFunc(s.Nodes, func(n NodeSummary) bool { return n.In+n.Out > 0 }) {
 		s.trafficTables(p)
 	}
 	s.standsOut(p)
 	return p.Err()
 }
 
-// notes says which lines were no records.
+// notes returns a suffix that reports the log lines that were not records, and
+// the nodes that logged nothing.
 func (s *Summary) notes() string {
 	var parts []string
 	add := func(n int64, what string) {
@@ -60,7 +62,7 @@ func (s *Summary) notes() string {
 
 func (s *Summary) actorTable(p *timeline.Printer) {
 	p.Line("")
-	if !s.Untraced { // the journal knows no actors
+	if !s.Untraced { // The journal has no information about actors.
 		s.actorRows(p)
 	}
 	if len(s.Nodes) <= nodesShown {
@@ -89,7 +91,8 @@ func (s *Summary) actorRows(p *timeline.Printer) {
 	}
 }
 
-// nodesShown is the largest cluster in which each node has a line.
+// nodesShown is the size of the largest cluster for which the per-node table is
+// printed.
 const nodesShown = 30
 
 func (s *Summary) trafficTables(p *timeline.Printer) {
@@ -136,7 +139,7 @@ func (s *Summary) standsOut(p *timeline.Printer) {
 	}
 	for _, j := range s.Missing {
 		if s.Cause != nil && s.Cause.Value == j.Value && len(j.Without) == 1 {
-			continue // said already
+			continue // The cause above already covers this value.
 		}
 		p.Line("  value %s never reached %s", report.Clip(j.Value), strings.Join(j.Without[:min(len(j.Without), 8)], ", "))
 	}
@@ -188,7 +191,7 @@ func pathWords(path []Hop) string {
 	return strings.Join(words, " -> ")
 }
 
-// count is a number, or - for 0.
+// count formats n, printing "-" for 0.
 func count(n int64) string {
 	if n == 0 {
 		return "-"

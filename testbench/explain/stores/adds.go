@@ -14,18 +14,19 @@ import (
 	"eddy/workload/report"
 )
 
-// add is a client's request with a field delta. Nodes keep the sum of all in a store.
+// add is a client request with a "delta" field. Nodes keep the sum of all
+// deltas in a store.
 type add struct {
 	node     string
 	delta    *big.Int
 	at       time.Duration
 	answered bool
 	until    time.Duration // when it was answered
-	written  bool          // a write was attributed to it
+	written  bool          // whether a write has been attributed to it
 }
 
 func addsOf(r *trace.Run) (all []*add, err error) {
-	open := make(map[string]*add) // by client and msg_id
+	open := make(map[string]*add) // keyed by client and msg_id
 	err = r.EachMessage(func(m *trace.Message) error {
 		switch {
 		case m.Kind != trace.MessageSent:
@@ -45,7 +46,8 @@ func addsOf(r *trace.Run) (all []*add, err error) {
 	return all, err
 }
 
-// change is by how much an access changed a sum, or would have.
+// change returns the number that an access started from and the amount by which
+// it changed that number, or would have if it had succeeded.
 func (a *Access) change() (from, by *big.Int, ok bool) {
 	after, whole := integer(a.Value)
 	if !whole {
@@ -63,8 +65,10 @@ func (a *Access) change() (from, by *big.Int, ok bool) {
 	return from, new(big.Int).Sub(after, from), true
 }
 
-// Dropped names the first add that a node answered but never wrote to its store, which had refused its cas, as a
-// clause. It is empty if there is none, and if nodes write other sums than those that they are asked to add.
+// Dropped returns a clause that names the first add that a node acknowledged
+// but never wrote to its store, because the store rejected its cas. It returns
+// "" if there is no such add, or if the nodes' writes do not correspond to
+// individual adds.
 func Dropped(r *trace.Run) (string, error) { return firstText(dropped(r)) }
 
 func dropped(r *trace.Run) ([]claim.Claim, error) {
@@ -74,7 +78,7 @@ func dropped(r *trace.Run) ([]claim.Claim, error) {
 	}
 	inOrder := adds
 	refused := make(map[*add]*Access)
-	open := make(map[string][]*add) // by node
+	open := make(map[string][]*add) // adds that have not been written yet, keyed by node
 	err = Replay(r, func(a *Access) {
 		for ; len(adds) > 0 && adds[0].at <= a.At; adds = adds[1:] {
 			open[adds[0].node] = append(open[adds[0].node], adds[0])
@@ -96,7 +100,7 @@ func dropped(r *trace.Run) ([]claim.Claim, error) {
 			return
 		}
 		if a.Wrote {
-			open[a.Node] = nil // several at once
+			open[a.Node] = nil // Assume that the write combined several adds.
 		}
 	})
 	var claims []claim.Claim

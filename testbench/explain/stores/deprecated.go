@@ -8,8 +8,9 @@ import (
 	"eddy/workload/report"
 )
 
-// Excess names the first write that gives a key of a store a greater number than all that clients had asked to add, as a
-// clause. It is empty if there is none.
+// Excess returns a clause that names the first write that sets a store key to
+// more than the total that clients had asked to add. It returns "" if there is
+// no such write.
 //
 // Deprecated: Such a write need not be a mistake, because a key may hold something other than a sum.
 func Excess(r *trace.Run) (text string, err error) {

@@ -18,50 +18,53 @@ import (
 	"eddy/workload/history"
 )
 
-// Version is a value that a key had.
+// Version is a value that a key held at some time.
 type Version struct {
-	Value string // empty: there was no such key
-	Node  string // that wrote it
+	Value string // empty if the key did not exist
+	Node  string // the node that wrote it
 	Since time.Duration
 }
 
 // Access is a request that a store has answered.
 type Access struct {
-	At     time.Duration // of the reply
+	At     time.Duration // time of the reply
 	Node   string
 	Store  string
 	Key    string
 	Type   string   // read, write or cas
-	Reply  string   // the message's name
-	Value  string   // that was read or written; empty: there is no such key
-	Wrote  bool     // a write that succeeded, or a cas that changed the value
-	Held   *Version // what the key had before; nil if nothing was written yet
-	Knew   *Version // what the node had last read or written; nil if nothing
-	From   string   // what a cas compares
-	Failed bool     // the store replied with an error
+	Reply  string   // name of the reply message
+	Value  string   // the value read or written; empty if the key does not exist
+	Wrote  bool     // whether this is a successful write, or a cas that changed the value
+	Held   *Version // the key's value before the access; nil if it had never been written
+	Knew   *Version // the value that the node had last read or written; nil if none
+	From   string   // the value that a cas expects
+	Failed bool     // whether the store replied with an error
 }
 
 type key struct{ store, name string }
 
-// knowledge is what a node knows of a key.
+// knowledge identifies one node's view of one key.
 type knowledge struct {
 	node string
 	key
 }
 
 type replay struct {
-	held  map[key][]*Version // the latest last
+	held  map[key][]*Version // recent versions of each key, oldest first
 	knows map[knowledge]*Version
-	open  map[string]*Access   // requests without a reply, by their node and msg_id
-	reads map[int64]*knowledge // replies to reads on their way, by the network's number
+	open  map[string]*Access   // unanswered requests, keyed by node and msg_id
+	reads map[int64]*knowledge // read replies in flight, keyed by network ID
 	saw   map[int64]*Version
 }
 
-// versionsMax is how many versions of a key are kept. seq-kv answers from one of the last 32 states.
+// versionsMax is the number of versions that are kept for each key. seq-kv
+// answers from one of its last 32 states.
 const versionsMax = 32
 
-// Replay calls each for every request to a key-value store, in the order in which the store answered. That is the order in
-// which it carried them out. Where only some messages are recorded, the replay ends.
+// Replay calls each for every request to a key-value store, in the order of the
+// store's replies, which is also the order in which the store executed them.
+// The replay stops at the point from which only a sample of the messages was
+// recorded.
 func Replay(r *trace.Run, each func(a *Access)) error {
 	return ReplayUntil(r, claim.Forever, each)
 }
@@ -69,7 +72,8 @@ func Replay(r *trace.Run, each func(a *Access)) error {
 // errUntil ends a replay at its time limit.
 var errUntil = errors.New("the replay has reached its time")
 
-// ReplayUntil is [Replay] for the replies up to and including a time.
+// ReplayUntil is like [Replay], but includes only the replies up to and
+// including the given time.
 func ReplayUntil(r *trace.Run, until time.Duration, each func(a *Access)) error {
 	p := replay{
 		held: make(map[key][]*Version), knows: make(map[knowledge]*Version), open: make(map[string]*Access),
@@ -111,14 +115,16 @@ func (p *replay) request(m *trace.Message) {
 	switch a.Type {
 	case "write":
 		a.Value = canonical(m.Body, "value")
-		p.knows[who] = &Version{Value: a.Value, Node: a.Node, Since: m.At} // before the store has it: the next may follow at once
+		// Record the write before the store applies it, because the node's next
+		// write may follow immediately.
+		p.knows[who] = &Version{Value: a.Value, Node: a.Node, Since: m.At}
 	case "cas":
 		a.From, a.Value = canonical(m.Body, "from"), canonical(m.Body, "to")
 	}
 	p.open[m.Src+"/"+string(jsontext.Field(m.Body, "msg_id"))] = a
 }
 
-// reply returns the request that a message of a store answers, or nil.
+// reply returns the access that a store's message replies to, or nil.
 func (p *replay) reply(m *trace.Message) *Access {
 	id := m.Dest + "/" + string(jsontext.Field(m.Body, "in_reply_to"))
 	a := p.open[id]
@@ -135,7 +141,8 @@ func (p *replay) reply(m *trace.Message) *Access {
 	typ, _ := jsontext.Text(jsontext.Field(m.Body, "type"))
 	switch a.Failed = typ == "error"; {
 	case typ == "write_ok" || typ == "cas_ok":
-		// A cas between equal values changes nothing unless it creates the key: seq-kv may compare with an old state.
+		// A cas from a value to the same value changes nothing unless it
+		// creates the key, because seq-kv may compare it with an old state.
 		a.Wrote = a.Type == "write" || a.From != a.Value || a.Held == nil
 		if a.Wrote && (a.Held == nil || a.Held.Value != a.Value) {
 			versions = append(versions, &Version{a.Value, a.Node, m.At})

@@ -11,8 +11,9 @@ import (
 	"eddy/trace/tracetest"
 )
 
-// asked is a run in which nodes read and write key x of lin-kv, each line "node request reply". A request without a reply
-// is open until a line "node - reply".
+// asked returns a run in which nodes read and write key x of lin-kv. Each line
+// has the form "node request reply". A request without a reply stays open until
+// a line of the form "node - reply".
 func asked(t *testing.T, lines ...string) *trace.Run {
 	var journal []string
 	id, at, open := 0, 0, make(map[string]int)

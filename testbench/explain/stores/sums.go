@@ -11,8 +11,8 @@ import (
 	"eddy/workload/report"
 )
 
-// SumClaims proposes the accesses to a store that may have made a sum wrong. It is for package explain, which checks
-// them.
+// SumClaims proposes the store accesses that may have made a sum wrong. It is
+// intended for package explain, which checks the claims.
 func SumClaims(r *trace.Run) ([]claim.Claim, error) {
 	lost, err1 := lostAdds(r)
 	rejected, err2 := dropped(r)
@@ -44,16 +44,18 @@ func withTotal(claims []claim.Claim) []claim.Claim {
 	return claims
 }
 
-// write is a write of a number, and the earlier write from whose value the node computed it.
+// write is a write of a number, linked to the earlier write from whose value
+// the node computed it.
 type write struct {
 	*Access
 	value, replaced *big.Int
-	base            *write // nil for a missing key
+	base            *write // nil if the node started from a missing key
 }
 
-// lostAdds returns the writes that lost adds for good. It follows the ancestry of each key's final value backwards. A
-// write in that ancestry lost the difference between the value that it replaced and the value that it was based on.
-// Other writes are harmless, however stale they were.
+// lostAdds returns the writes that lost adds permanently. It follows the
+// ancestry of each key's final value backwards. A write in that ancestry lost
+// the difference between the value that it replaced and the value that it was
+// based on. Other writes are harmless, however stale they were.
 func lostAdds(r *trace.Run) ([]claim.Claim, error) {
 	adds, err := addsOf(r)
 	if err != nil || len(adds) == 0 {
@@ -121,7 +123,8 @@ func (w *write) findBase(earlier []*write, adds []*add) *write {
 	if w.Type == "write" && w.Knew != nil {
 		known = max(0, withValue(w.Knew.Value))
 	}
-	// forAdd reports whether the write adds to base what a waiting client asked for.
+	// forAdd reports whether the write equals base plus the delta of a pending
+	// add, and if so marks that add as written.
 	forAdd := func(base *write) bool {
 		delta := new(big.Int).Sub(w.value, base.number())
 		i := slices.IndexFunc(adds, func(a *add) bool {

@@ -10,8 +10,9 @@ import (
 	"eddy/workload/report"
 )
 
-// Words is what a message to or from a store reads or writes: `"sum" = 3`, `"sum": 2 -> 3`, `"sum"`, or the value of a
-// reply.
+// Words summarises what a message to or from a store reads or writes. It
+// returns `"sum" = 3` for a write, `"sum": 2 -> 3` for a cas, `"sum"` for a
+// read, and the value or error text for a reply.
 func Words(body []byte) string {
 	of, from, to := canonical(body, "key"), canonical(body, "from"), canonical(body, "to")
 	value := canonical(body, "value")
@@ -38,18 +39,19 @@ func clip(value string) string {
 	return jsontext.Abbreviate([]byte(value), bytesMax)
 }
 
-// Stale reports whether a read was answered from an old state. seq-kv and lww-kv may do that.
+// Stale reports whether a read was answered from an old state, which seq-kv and
+// lww-kv are allowed to do.
 func (a *Access) Stale() bool {
 	return a.Type == "read" && a.Held != nil && a.Value != a.Held.Value
 }
 
-// StaleText is a stale reply as a clause.
+// StaleText returns a clause that describes a stale read.
 func (a *Access) StaleText() string {
 	return fmt.Sprintf("%s read %s from %s at %s, although the key had held %s since %s; %[3]s may return stale values",
 		a.Node, clip(a.Value), a.Store, report.Seconds(a.At), clip(a.Held.Value), report.Seconds(a.Held.Since))
 }
 
-// StaleReplies returns the replies from an old state.
+// StaleReplies returns the reads that were answered from an old state.
 func StaleReplies(r *trace.Run) (all []*Access, err error) {
 	err = Replay(r, func(a *Access) {
 		if a.Stale() {
@@ -59,17 +61,19 @@ func StaleReplies(r *trace.Run) (all []*Access, err error) {
 	return all, err
 }
 
-// LosesUpdate reports whether a write replaced one that its node had not read, though it had read or written the key
-// before. A cas does not: the store has compared the value.
+// LosesUpdate reports whether a write replaced a value that its node had not
+// seen, although the node had read or written the key before. A cas never loses
+// an update, because the store compares the value.
 func (a *Access) LosesUpdate() bool {
 	if !a.Wrote || a.Type != "write" || a.Held == nil || a.Knew == nil {
 		return false
 	}
-	unchanged := a.Store == "seq-kv" && a.Value == a.Knew.Value // after an add of 0: the store may write that to an old state
+	// After an add of 0, seq-kv may apply the write to an old state.
+	unchanged := a.Store == "seq-kv" && a.Value == a.Knew.Value
 	return !unchanged && a.Knew != a.Held && a.Knew.Value != a.Held.Value
 }
 
-// LostText names the write that a write lost, as a clause.
+// LostText returns a clause that describes the update that the write overwrote.
 func (a *Access) LostText() string {
 	if a.Knew.Value == "" {
 		return a.over() + ", after it had found the key empty"
@@ -86,7 +90,8 @@ func (a *Access) over() string {
 		a.Node, whose, clip(a.Held.Value), clip(a.Value), clip(a.Key), a.Store, report.Seconds(a.At))
 }
 
-// DropsText names a write without an element of the list that it replaces, as a clause. It is empty for others.
+// DropsText returns a clause that describes a write that dropped an element
+// from the list that it replaced. It returns "" for any other access.
 func (a *Access) DropsText() string {
 	if !a.Wrote || a.Type != "write" || a.Held == nil {
 		return ""
@@ -103,7 +108,7 @@ func (a *Access) DropsText() string {
 	return ""
 }
 
-// LostUpdates returns the writes until a time that lose an update.
+// LostUpdates returns the writes up to the given time that lost an update.
 func LostUpdates(r *trace.Run, until time.Duration) (all []*Access, err error) {
 	err = Replay(r, func(a *Access) {
 		if a.At <= until && a.LosesUpdate() {

@@ -15,28 +15,29 @@ import (
 	"eddy/workload/report"
 )
 
-// Divergence is where two runs begin to differ.
+// Divergence describes where two runs begin to differ.
 type Divergence struct {
-	Same    bool  `json:"same"`    // they do not
-	Records int64 `json:"records"` // of the node that are the same, before they differ
+	Same    bool  `json:"same"`    // whether the runs are identical
+	Records int64 `json:"records"` // number of identical records on Node before the difference
 
 	Node   string        `json:"node,omitempty"`
 	At     time.Duration `json:"at_ns"`
-	Before []Step        `json:"before,omitempty"` // the last records that are the same
-	A      []Step        `json:"a,omitempty"`      // what follows in the first run
+	Before []Step        `json:"before,omitempty"` // the last identical records
+	A      []Step        `json:"a,omitempty"`      // the next records in the first run
 	B      []Step        `json:"b,omitempty"`
-	OnlyA  []string      `json:"only_a,omitempty"` // nodes of which only one run has a log
+	OnlyA  []string      `json:"only_a,omitempty"` // nodes that have a log only in the first run
 	OnlyB  []string      `json:"only_b,omitempty"`
 }
 
-// How much is shown around the first difference.
+// These constants set how many records are shown around the first difference.
 const (
 	stepsBefore = 6
 	stepsAfter  = 4
 )
 
-// Diff finds the first record, in the order of time, in which two runs differ, such as two builds with one seed. Runs
-// in real time differ from their first record on.
+// Diff finds the earliest record in which two runs differ, for example runs of
+// two builds with the same seed. Real-time runs always differ from their first
+// record.
 func Diff(a, b *trace.Run) (*Divergence, error) {
 	if a.Untraced() && b.Untraced() {
 		return diffReadings(a.Merged, b.Merged)
@@ -78,10 +79,12 @@ func logsByNode(r *trace.Run) map[string]string {
 	return logs
 }
 
-// source returns the records of a run one after the other. text is all of a record, valid until the next call.
+// source returns the next record of a run each time it is called. text is the
+// complete record, and is valid until the next call.
 type source func() (step Step, text []byte, more bool, err error)
 
-// pulled returns the records that a reading of a run calls its argument with.
+// pulled converts read, which passes each record to a callback, into a source.
+// It also returns a function that stops the reading.
 func pulled(read func(each func(e *trace.Record) error) error) (source, func()) {
 	type kept struct {
 		step Step
@@ -91,7 +94,7 @@ func pulled(read func(each func(e *trace.Record) error) error) (source, func()) 
 	next, stop := iter.Pull(func(yield func(kept) bool) {
 		err := read(func(e *trace.Record) error {
 			step, text := stepOf(e), e.Raw
-			if text == nil { // it comes from the journal
+			if text == nil { // The record comes from the journal.
 				text = append([]byte(step.String()), e.Body...)
 			}
 			if !yield(kept{step, text}) {
@@ -111,7 +114,7 @@ func pulled(read func(each func(e *trace.Record) error) error) (source, func()) 
 
 var errStopped = errors.New("stopped")
 
-// diffReadings compares two readings, of which each calls its argument with every record.
+// diffReadings compares the records that a and b pass to their callbacks.
 func diffReadings(a, b func(each func(e *trace.Record) error) error) (*Divergence, error) {
 	one, stopOne := pulled(a)
 	defer stopOne()
@@ -151,7 +154,7 @@ func diverge(a, b source) (*Divergence, error) {
 	}
 }
 
-// some is a step and a few that follow it.
+// some returns step and the next few steps from s.
 func (s source) some(step Step, more bool) (steps []Step, err error) {
 	for more && err == nil && len(steps) < stepsAfter {
 		steps = append(steps, step)
@@ -160,7 +163,7 @@ func (s source) some(step Step, more bool) (steps []Step, err error) {
 	return steps, err
 }
 
-// WriteText describes the difference for people.
+// WriteText describes the difference in human-readable form.
 func (p *Divergence) WriteText(w io.Writer) error {
 	out := NewPrinter(w)
 	for _, only := range []struct {

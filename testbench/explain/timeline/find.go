@@ -9,7 +9,8 @@ import (
 	"eddy/trace"
 )
 
-// findInFields looks for a value in some fields of a body. index is its place if it stands in a list.
+// findInFields looks for a value in the given fields of a body. If the value is
+// in a list, index is its position.
 func findInFields(body, value []byte, fields []string) (index int, found bool) {
 	if !bytes.Contains(body, value) {
 		return 0, false
@@ -24,8 +25,9 @@ func findInFields(body, value []byte, fields []string) (index int, found bool) {
 	return 0, false
 }
 
-// findAnywhere looks for a value in all fields of a body but the protocol's: alone, in lists, in objects at any depth,
-// or as the key of one. index is its place in the innermost list.
+// findAnywhere looks for a value in all fields of a body except the protocol's
+// own. The value may stand alone, be nested in lists and objects at any depth,
+// or be an object key. index is its position in the innermost list.
 func findAnywhere(body, value []byte) (index int, found bool) {
 	if !bytes.Contains(body, bytes.Trim(value, `"`)) {
 		return 0, false
@@ -54,11 +56,12 @@ func findWithin(text, value []byte, top bool) (index int, found bool) {
 	return 0, false
 }
 
-// hasWrite looks for a key with a value, at any depth: {"9":5}, {"9":[4,5]}, {"key":9,"value":5}, ["w",9,5] or, with
-// other keys, [8,1,9,5].
+// hasWrite reports whether text pairs key with value at any depth. For key 9
+// and value 5, it recognises {"9":5}, {"9":[4,5]}, {"key":9,"value":5},
+// ["w",9,5] and flat lists of pairs such as [8,1,9,5].
 func hasWrite(text, key, value []byte) bool {
 	var items [][]byte
-	named := false // a field such as "key" has the key
+	named := false // whether a field such as "key" holds the key
 	for part := jsontext.In(text); part.Next(); {
 		if part.Name == nil {
 			items = append(items, part.Value)
@@ -66,7 +69,8 @@ func hasWrite(text, key, value []byte) bool {
 			return true
 		}
 		named = named || bytes.HasPrefix(part.Name, []byte("k")) && bytes.Equal(part.Value, key)
-		if !isNumber(string(part.Name)) && hasWrite(part.Value, key, value) { // else it is the list of another key
+		// A field with a numeric name belongs to another key.
+		if !isNumber(string(part.Name)) && hasWrite(part.Value, key, value) {
 			return true
 		}
 	}
@@ -78,7 +82,8 @@ func hasWrite(text, key, value []byte) bool {
 	return false
 }
 
-// equalOrListed reports whether a field is a value, or a list that has it.
+// equalOrListed reports whether field equals value or is a list that contains
+// it.
 func equalOrListed(field, value []byte) (index int, found bool) {
 	if bytes.Equal(field, value) {
 		return 0, true
@@ -91,7 +96,8 @@ func equalOrListed(field, value []byte) (index int, found bool) {
 	return 0, false
 }
 
-// mentions reports whether a text contains a JSON value or a word as a whole, not as a part of a longer one.
+// mentions reports whether text contains word as a whole token, rather than as
+// part of a longer one.
 func mentions(text []byte, word string) bool {
 	for from := 0; ; {
 		at := bytes.Index(text[from:], []byte(word))
@@ -111,7 +117,8 @@ func wordByte(c byte) bool {
 	return c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c == '_' || c == '-' || c == '.' || c == '/' || c == ':'
 }
 
-// isMessageID reports whether a text is the id of a message, such as n1/17 or n1:2.1.88, and not a value or a key.
+// isMessageID reports whether text is a message ID, such as n1/17 or n1:2.1.88,
+// rather than a value or a key.
 func isMessageID(text string) bool {
 	at := strings.LastIndexAny(text, "/:")
 	if at <= 0 || at == len(text)-1 || strings.ContainsAny(text, "\"{[ ") {

@@ -29,15 +29,15 @@ type Step struct {
 	ID     string        `json:"id,omitempty"`
 	Cause  string        `json:"cause,omitempty"`
 	From   string        `json:"from,omitempty"`
-	Peer   string        `json:"peer,omitempty"` // of a message at the node's edge
+	Peer   string        `json:"peer,omitempty"` // the other endpoint, if the message enters or leaves the node
 	Depth  int           `json:"depth,omitempty"`
 	Waited time.Duration `json:"waited_ns,omitempty"`
 	Took   time.Duration `json:"took_ns,omitempty"`
-	Flight time.Duration `json:"flight_ns,omitempty"` // of a message that came from another node
-	Fate   string        `json:"fate,omitempty"`      // of a message that was sent and did not arrive
+	Flight time.Duration `json:"flight_ns,omitempty"` // time in flight, if the message came from another node
+	Fate   string        `json:"fate,omitempty"`      // why the message did not arrive, if it did not
 	Clock  uint64        `json:"clock"`
 	Text   string        `json:"text,omitempty"`
-	Body   string        `json:"body,omitempty"` // the fields of a message between actors, as JSON
+	Body   string        `json:"body,omitempty"` // fields of a message between actors, as JSON
 }
 
 func stepOf(e *trace.Record) Step {
@@ -57,26 +57,27 @@ func stepOf(e *trace.Record) Step {
 	return s
 }
 
-// isInternal reports whether the message of a record was made inside its node. The body of any other message is in the
-// record of stdin too.
+// isInternal reports whether a record's message was created inside its node.
+// The body of any other message also appears in the stdin actor's record.
 func isInternal(e *trace.Record) bool { return !bytes.Contains(e.ID, []byte("/")) }
 
-// Timeline is what happened to a message, a value or a key, in the order of time.
+// Timeline lists what happened to a message, a value or a key, in chronological
+// order.
 type Timeline struct {
 	Of       string  `json:"of"`
 	Steps    []Step  `json:"steps"`
-	More     int     `json:"more,omitempty"`  // steps beyond stepsMax
-	Requests int     `json:"given,omitempty"` // requests of clients that brought the value
-	Has      int     `json:"has,omitempty"`   // nodes that have the value at the end
+	More     int     `json:"more,omitempty"`  // number of steps omitted because of stepsMax
+	Requests int     `json:"given,omitempty"` // number of client requests that contained the value
+	Has      int     `json:"has,omitempty"`   // number of nodes that have the value at the end
 	Nodes    int     `json:"nodes,omitempty"`
-	Missing  []Cause `json:"missing,omitempty"` // why the others do not
-	Held     []Hold  `json:"held,omitempty"`    // which nodes kept it longest before they sent it on
+	Missing  []Cause `json:"missing,omitempty"` // why the other nodes do not have it
+	Held     []Hold  `json:"held,omitempty"`    // the nodes that held it longest before forwarding it
 }
 
-// stepsMax is how many steps are kept.
+// stepsMax is the maximum number of steps in a timeline.
 const stepsMax = 2000
 
-// Follow finds what happened to a value, to a message by its id, or to a key.
+// Follow returns the timeline of a value, a message ID or a key.
 func Follow(r *trace.Run, of string) (*Timeline, error) {
 	if isMessageID(of) {
 		return followMessage(r, of)
@@ -86,7 +87,7 @@ func Follow(r *trace.Run, of string) (*Timeline, error) {
 		return nil, err
 	}
 	if d.isEmpty() && !strings.HasPrefix(of, `"`) {
-		quoted, err := TraceValue(r, quote(of)) // quotes are hard to type in a shell
+		quoted, err := TraceValue(r, quote(of)) // Try the value as a string, since quotes are hard to type in a shell.
 		if err != nil {
 			return nil, err
 		}
@@ -102,8 +103,9 @@ func Follow(r *trace.Run, of string) (*Timeline, error) {
 
 func quote(text string) string { return `"` + strings.ReplaceAll(text, `"`, `\"`) + `"` }
 
-// timeline collects the requests that brought a value, the messages that transferred it, when nodes learned it, and why
-// the others did not.
+// timeline collects the requests that introduced a value, the messages that
+// transferred it, the times at which nodes learned it, and the reasons why the
+// remaining nodes did not.
 func (d *ValueTrace) timeline(r *trace.Run) (*Timeline, error) {
 	s := &Timeline{Of: d.Value, Requests: len(d.Requests), Nodes: len(d.Nodes)}
 	ids := make(map[string]*Transfer)
@@ -120,7 +122,8 @@ func (d *ValueTrace) timeline(r *trace.Run) (*Timeline, error) {
 		replies[a.Cause] = true
 	}
 	for _, l := range d.Learned {
-		if _, known := ids[l.Cause]; !known && (!replies[l.Cause] || !shown[l.Node]) { // each later reply with the value says nothing new
+		// Later replies that contain the value add no information.
+		if _, known := ids[l.Cause]; !known && (!replies[l.Cause] || !shown[l.Node]) {
 			ids[l.Cause] = nil
 		}
 		shown[l.Node] = true
@@ -201,8 +204,9 @@ func (s *Timeline) addUnrecorded(d *ValueTrace) {
 	}
 }
 
-// missedByLastRead returns the nodes that received the value but never returned it: it arrived only after their final
-// read had begun, or that read returned a set without it.
+// missedByLastRead returns the nodes that received the value but never returned
+// it, either because it arrived after their final read had begun or because
+// that read omitted it.
 func (d *ValueTrace) missedByLastRead(r *claim.Recording) (nodes []string) {
 	began, lacks := make(map[string]time.Duration), make(map[string]bool)
 	added := slices.ContainsFunc(r.History, func(op history.Op) bool { return string(op.Value) == d.Value })
@@ -228,14 +232,15 @@ func (d *ValueTrace) missedByLastRead(r *claim.Recording) (nodes []string) {
 	return nodes
 }
 
-// missingShown is for how many nodes the cause of a missing value is explained.
+// missingShown is the maximum number of nodes for which a missing value is
+// explained.
 const missingShown = 8
 
-// addFlight adds how long a message took, or why it did not arrive.
+// addFlight records how long a message was in flight, or why it did not arrive.
 func (s *Step) addFlight(c *Transfer) {
 	switch {
 	case s.Actor == trace.Stdin && c.Delivered:
-		s.Flight = c.Received - c.Sent // both by one clock: the node's may be another than the bench's
+		s.Flight = c.Received - c.Sent // Use one clock for both times; the node's clock may differ from the bench's.
 	case s.Actor == trace.Stdout && c.Lost != "":
 		s.Fate = trace.LossWords(c.Lost)
 	case s.Actor == trace.Stdout && !c.Delivered:
@@ -251,7 +256,7 @@ func (s *Timeline) add(step Step) {
 	s.Steps = append(s.Steps, step)
 }
 
-// order sorts the steps by time, and those of one time by their Lamport clocks.
+// order sorts the steps by time, breaking ties by Lamport clock.
 func (s *Timeline) order() {
 	slices.SortStableFunc(s.Steps, func(a, b Step) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Clock, b.Clock)) })
 }
@@ -269,7 +274,8 @@ func followWord(r *trace.Run, of string) (*Timeline, error) {
 	return s, err
 }
 
-// followMessage collects the causes and the effects of a message, up to a tick: each tick causes all later ones.
+// followMessage collects the causes and effects of a message. It stops at
+// ticks, because each tick causes all later ones.
 func followMessage(r *trace.Run, id string) (*Timeline, error) {
 	family, err := familyOf(r, id)
 	if err != nil {
@@ -299,7 +305,7 @@ func followMessage(r *trace.Run, id string) (*Timeline, error) {
 	return s, errors.Join(err, s.addLosses(r), s.addStale(r))
 }
 
-// family is the set of a message, its causes and its effects.
+// family is the set that consists of a message, its causes and its effects.
 type family struct {
 	seed    maphash.Seed
 	members map[uint64]bool // hashes of IDs
@@ -320,7 +326,7 @@ func (f *family) includes(e *trace.Record) bool {
 	return f.has(e.ID) || len(e.ID) == 0 && f.has(e.Cause)
 }
 
-// relatives are a message, its causes and its effects.
+// relatives returns the ID hashes of a message, its causes and its effects.
 func relatives(all []trace.Relation, of uint64) map[uint64]bool {
 	slices.SortFunc(all, func(a, b trace.Relation) int { return cmp.Compare(a.ID, b.ID) })
 	family := map[uint64]bool{of: true}
@@ -347,7 +353,7 @@ func relatives(all []trace.Relation, of uint64) map[uint64]bool {
 	return family
 }
 
-// addLosses adds why messages were not received.
+// addLosses annotates the steps whose messages were lost with the reason.
 func (s *Timeline) addLosses(r *trace.Run) error {
 	open := make(map[string]*Step)
 	for i := range s.Steps {
@@ -378,7 +384,7 @@ func (s *Timeline) addLosses(r *trace.Run) error {
 	})
 }
 
-// addStale notes which replies of a store were from an old state.
+// addStale annotates the steps in which a store replied from an old state.
 func (s *Timeline) addStale(r *trace.Run) error {
 	replies := make(map[string]*Step)
 	for i := range s.Steps {

@@ -12,32 +12,35 @@ import (
 	"eddy/workload/report"
 )
 
-// Hold is a time for which a node had a value before it sent the message that first brought it to a neighbour.
+// Hold is a period during which a node had a value but had not yet sent the
+// message that first delivered it to a neighbour.
 type Hold struct {
 	Node  string        `json:"node"`
-	Actor string        `json:"actor,omitempty"` // that sent it; empty if the nodes recorded nothing
+	Actor string        `json:"actor,omitempty"` // the sending actor; empty if the nodes recorded nothing
 	To    string        `json:"to"`
 	From  time.Duration `json:"from_ns"`
 	Until time.Duration `json:"until_ns"`
-	Lost  int           `json:"lost,omitempty"` // messages from Node to To that were lost meanwhile
-	Why   string        `json:"why,omitempty"`  // of the first of them
+	Lost  int           `json:"lost,omitempty"` // messages from Node to To that were lost during the hold
+	Why   string        `json:"why,omitempty"`  // why the first of them was lost
 
-	// Partitions is the number of partitions that cut the link from Node to To meanwhile. The first began at CutFrom,
-	// and the last ended at CutUntil.
+	// Partitions is the number of partitions that cut the link from Node to To
+	// during the hold. The first began at CutFrom, and the last ended at
+	// CutUntil.
 	Partitions int           `json:"partitions,omitempty"`
 	CutFrom    time.Duration `json:"cut_from_ns,omitempty"`
 	CutUntil   time.Duration `json:"cut_until_ns,omitempty"`
 
-	cause string // the message that the actor handled when it sent the value
+	cause string // the message that the actor was handling when it sent the value
 }
 
-// Of all holds, the longest are kept. Shorter ones than holdMin say nothing: each message waits a moment.
+// Only the holdsShown longest holds are reported. Holds shorter than holdMin
+// are ignored, because every message waits briefly.
 const (
 	holdsShown = 5
 	holdMin    = 10 * time.Millisecond
 )
 
-// holds finds which nodes kept the value longest, in the order of time.
+// holds returns the longest holds of the value, in chronological order.
 func (v *ValueTrace) holds(recording *claim.Recording) ([]Hold, error) {
 	r := recording.Run
 	var all []Hold
@@ -77,10 +80,11 @@ func (v *ValueTrace) holds(recording *claim.Recording) ([]Hold, error) {
 	return all, err
 }
 
-// rpcActor is the actor of a node that sends requests for others.
+// rpcActor is the actor that sends requests on behalf of a node's other actors.
 const rpcActor = "rpc"
 
-// nameCallers names the actors that had the requests sent, in place of the one that sends them all.
+// nameCallers replaces the rpc actor in each hold with the actor on whose
+// behalf it sent the request.
 func nameCallers(r *trace.Run, all []Hold) error {
 	if !slices.ContainsFunc(all, func(h Hold) bool { return h.Actor == rpcActor }) {
 		return nil
@@ -96,7 +100,7 @@ func nameCallers(r *trace.Run, all []Hold) error {
 	return err
 }
 
-// String is the hold as a line.
+// String describes the hold in one line.
 func (h *Hold) String() string {
 	text := fmt.Sprintf("%s held it for %s before sending it to %s at %s",
 		strings.TrimSpace(h.Node+" "+h.Actor), Short(h.Until-h.From), h.To, report.Seconds(h.Until))

@@ -12,25 +12,26 @@ import (
 	"eddy/workload/report"
 )
 
-// link is what is known of a link whose sender has a value that its receiver does not have.
+// link holds the evidence about a link whose sender has a value that its
+// receiver is missing.
 type link struct {
 	*absence
 	src, dest string
 	transfers []Transfer
-	retries   []numbers     // that src sent again
-	acked     []numbers     // that src took for acknowledged
-	received  []numbers     // that dest took for received
-	failures  []string      // of the actors concerned
-	reset     time.Duration // when one of the two forgot the other: numbers from before mean nothing
+	retries   []numbers     // ranges that src retransmitted
+	acked     []numbers     // ranges that src considered acknowledged
+	received  []numbers     // ranges that dest considered received
+	failures  []string      // failures of the actors involved
+	reset     time.Duration // when one end last forgot the other, which invalidates earlier sequence numbers
 }
 
-// numbers is what a record says of the numbered values of a link.
+// numbers is a range of a link's sequence numbers, as reported by a record.
 type numbers struct {
 	at          time.Duration
 	first, last int64
 }
 
-// linkRecordsMax bounds what is kept of a link.
+// linkRecordsMax limits the number of records that are kept for a link.
 const linkRecordsMax = 1 << 18
 
 func readLink(r *trace.Run, v *absence, src, dest string) (*link, error) {
@@ -58,7 +59,8 @@ func readLink(r *trace.Run, v *absence, src, dest string) (*link, error) {
 	return l, err
 }
 
-// addState takes what the two ends recorded of the link.
+// addState adds a record in which one of the two ends reports the state of the
+// link.
 func (l *link) addState(e *trace.Record) {
 	bySrc, byDest := e.Node == l.src && e.Peer == l.dest, e.Node == l.dest && e.Peer == l.src
 	if !bySrc && !byDest || len(l.retries)+len(l.acked)+len(l.received) > linkRecordsMax {
@@ -79,10 +81,11 @@ func (l *link) addState(e *trace.Record) {
 	}
 }
 
-// failuresShown is how many failures of actors are named.
+// failuresShown is the maximum number of actor failures that are listed.
 const failuresShown = 4
 
-// addFailure takes a failure of an actor of the two nodes, but for those of other links.
+// addFailure records the failure of an actor on either node, unless the actor
+// serves a different link.
 func (l *link) addFailure(e *trace.Record) {
 	other := l.dest
 	if e.Node == l.dest {
@@ -136,8 +139,9 @@ func (l *link) inFlight(had Arrival) claim.Claim {
 	}
 }
 
-// interruptions proposes the stop and the kill of the sender as reasons why it did not take an action. before holds the
-// earlier events, and text describes them.
+// interruptions proposes a stop or a kill of the sender as the reason why it
+// did not take an action. before holds the earlier events, and text describes
+// them.
 func (l *link) interruptions(a *claim.Action, before []claim.Event, text, action string) (all []claim.Claim) {
 	if stop := l.checker.StopOf(l.src, a.From, l.readBegan); stop != nil {
 		c := claim.Claim{Mechanism: claim.NodeStopped, Detail: string(LostInCrash), Prevented: a}
@@ -174,7 +178,8 @@ func (l *link) neverSent(had Arrival) []claim.Claim {
 	case (!l.hasStates || l.unlearned) && l.neverShown(l.src) && l.readLater(had):
 		c.Mechanism, c.Detail = claim.NotKept, string(NotKept)
 		c.Text = received + ", but did not include it in any later message or read"
-	case len(l.reads) > 0 && l.readBegan > had.At: // A message after the last read may be missing from the recording.
+	// A message sent after the last read may be missing from the recording.
+	case len(l.reads) > 0 && l.readBegan > had.At:
 		c.Text += fmt.Sprintf(" in the %s before the last read", Short(l.readBegan-had.At))
 	}
 	return append(l.interruptions(send, events, received, "sent it to "+l.dest), c)
@@ -186,7 +191,8 @@ func (l *link) readLater(had Arrival) bool {
 		slices.ContainsFunc(l.checker.Reads(had.Node), func(r claim.Read) bool { return r.Began >= had.At+claim.Slack })
 }
 
-// ignored explains a transfer that arrived, although the receiver did not learn the value.
+// ignored explains the case in which a transfer arrived but the receiver did
+// not learn the value.
 func (l *link) ignored(t *Transfer) claim.Claim {
 	c := claim.Claim{Mechanism: claim.NotKept,
 		Events: []claim.Event{{Kind: claim.Delivered, At: t.Received, Src: l.src, Dest: l.dest}}}
@@ -238,13 +244,16 @@ func (l *link) lost() []claim.Claim {
 	return append(l.interruptions(retransmit, []claim.Event{sent}, text, "retransmitted it"), c)
 }
 
-// whyNotRetransmitted finds the mistake by which a lost value was not retransmitted, using the sequence numbers that
-// the two nodes recorded, if any.
+// whyNotRetransmitted finds the mistake that kept a lost value from being
+// retransmitted. It uses the sequence numbers that the two nodes recorded, if
+// there are any.
 func (l *link) whyNotRetransmitted(first, last Transfer) (Kind, string) {
 	covers := func(n numbers) bool { return first.Number != 0 && n.last >= first.Number && n.at >= first.Sent }
 	skips := func(n numbers) bool { return first.Number != 0 && n.at > first.Sent && n.first > first.Number }
 	number := fmt.Sprintf("Its sequence number was %d, and", first.Number)
-	if i := slices.IndexFunc(l.received, covers); i >= 0 { // This comes first, because the sender's belief follows from it.
+	// Check the receiver first, because the sender relies on its
+	// acknowledgements.
+	if i := slices.IndexFunc(l.received, covers); i >= 0 {
 		n := l.received[i]
 		return WronglyAcked, fmt.Sprintf("%s %s acknowledged everything up to number %d at %s without having received it",
 			number, l.dest, n.last, report.Seconds(n.at))
@@ -271,7 +280,8 @@ func (l *link) whyNotRetransmitted(first, last Transfer) (Kind, string) {
 	return NotRepeated, l.src + " never retransmitted it"
 }
 
-// lastRetryBefore is the link's last retry, if it came before a loss and was never acknowledged.
+// lastRetryBefore returns the link's last retransmission if it preceded the
+// lost transfer and was never acknowledged. Otherwise it returns nil.
 func (l *link) lastRetryBefore(lost Transfer) *numbers {
 	if len(l.retries) == 0 {
 		return nil
@@ -283,7 +293,8 @@ func (l *link) lastRetryBefore(lost Transfer) *numbers {
 	return last
 }
 
-// receivedBy says what the receiver had at a time.
+// receivedBy describes which sequence numbers the receiver had received by the
+// given time.
 func (l *link) receivedBy(at time.Duration) string {
 	last := int64(0)
 	for _, n := range l.received {

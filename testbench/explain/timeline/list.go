@@ -11,8 +11,10 @@ import (
 	"eddy/workload/report"
 )
 
-// List writes the records that pass a filter in the order of time, at most limit of them (0: all): raw as in the logs,
-// else a line each for people.
+// List writes the records that match a filter, in chronological order. It
+// writes at most limit records, or all of them if limit is 0. If raw is true,
+// it writes them as they appear in the logs; otherwise it writes one
+// human-readable line for each.
 func List(w io.Writer, r *trace.Run, f trace.Filter, limit int, raw bool) error {
 	p := NewPrinter(w)
 	shown, more := 0, 0
@@ -49,20 +51,22 @@ func List(w io.Writer, r *trace.Run, f trace.Filter, limit int, raw bool) error 
 	return err
 }
 
-// listed returns the line that shows a record with its body, or an ordinary log line.
+// listed formats a record with its body, or an ordinary log entry, as one line.
 func listed(e *trace.Record) string {
 	step := stepOf(e)
 	step.Body = string(trace.WithoutMark(e.BodyText()))
 	if e.Level != "" {
 		step = Step{At: e.At, Node: e.Node, Actor: e.Actor, Event: Logged, Cause: step.Cause, Text: e.LogText()}
 	}
-	if e.Raw == nil { // the network's journal has whole bodies
+	if e.Raw == nil { // The record comes from the network's journal, which has untruncated bodies.
 		step.Body = report.ClipRunes(step.Body, loggedBytesMax)
 	}
 	return step.String()
 }
 
-// unknown names what the filter asks for and the run does not have, and what there is; empty if there is all of it.
+// unknown reports the nodes, message types and actors that the filter names but
+// the run does not have, and lists those that it does have. It returns "" if
+// all names are known.
 func unknown(f trace.Filter, r *trace.Run) string {
 	nodes, actors, types := make(map[string]bool), make(map[string]bool), make(map[string]bool)
 	if _, err := r.Records(func(e *trace.Record) error {
@@ -74,7 +78,7 @@ func unknown(f trace.Filter, r *trace.Run) string {
 	delete(types, "")
 	text := missing("node", f.Node, nodes) + missing("message type", f.Type, types)
 	if !r.Untraced() && !f.LetsAny(actors) {
-		patterns := make(map[string]bool) // one for the links to all nodes
+		patterns := make(map[string]bool) // with node names replaced by *, so that links share one entry
 		for path := range actors {
 			parts := strings.Split(path, "/")
 			for i, part := range parts {
@@ -89,7 +93,8 @@ func unknown(f trace.Filter, r *trace.Run) string {
 	return text
 }
 
-// missing says which of the names in a list are not known, as a sentence.
+// missing returns a sentence that reports the unknown names in a
+// comma-separated list, or "" if all are known.
 func missing(what, list string, known map[string]bool) string {
 	if list == "" {
 		return ""

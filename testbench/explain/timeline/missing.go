@@ -12,11 +12,13 @@ import (
 	"eddy/workload/report"
 )
 
-// Kind says in what way a value was lost.
+// Kind classifies how a value was lost.
 type Kind string
 
-// Ways in which a value is lost on a link, or before it is sent on one. They classify what the recording shows, not what
-// a program intended: GaveUp means only that retransmissions were seen, but none after the last loss.
+// These are the ways in which a value can be lost on a link or before it is
+// sent. They classify what the recording shows, not what a program intended.
+// For example, GaveUp means only that retransmissions were seen, but none after
+// the last loss.
 const (
 	NotRepeated    Kind = "sent once, and never again"
 	GaveUp         Kind = "given up after some tries"
@@ -38,15 +40,15 @@ const (
 	undetermined  Kind = "unknown"
 )
 
-// Cause is why a value is missing on a node.
+// Cause explains why a value is missing on a node.
 type Cause struct {
 	Value string        `json:"value"`
-	Node  string        `json:"node"` // that does not have it
+	Node  string        `json:"node"` // the node that is missing the value
 	Kind  Kind          `json:"kind"`
-	Src   string        `json:"src"`   // the link that failed, if one did
-	Dest  string        `json:"dest"`  // which may lie on the way to Node
-	At    time.Duration `json:"at_ns"` // when it first went wrong
-	Text  string        `json:"text"`  // for people
+	Src   string        `json:"src"`   // sender on the link that failed, if any
+	Dest  string        `json:"dest"`  // receiver on that link: Node, or a node on the way to it
+	At    time.Duration `json:"at_ns"` // when the failure occurred
+	Text  string        `json:"text"`  // human-readable explanation
 }
 
 // Explain finds out why a value is missing on a node. If no cause passes the check against the run's files, the result
@@ -86,8 +88,9 @@ func (v *ValueTrace) explain(r *claim.Recording, node string) (Cause, error) {
 	return Cause{Value: v.Value, Node: node, Kind: undetermined, Text: "the recording does not show why"}, nil
 }
 
-// Claims proposes the reasons why a node is missing the value, the most likely one first. It is for package explain,
-// which checks them; other callers use [Explain].
+// Claims proposes the reasons why a node is missing the value, the most likely
+// one first. It is intended for package explain, which checks the claims; other
+// callers should use [Explain].
 func (v *ValueTrace) Claims(k *claim.Checker, node string) iter.Seq2[claim.Claim, error] {
 	return func(yield func(claim.Claim, error) bool) {
 		if len(v.Learned) == 0 {
@@ -125,7 +128,7 @@ func (v *ValueTrace) Claims(k *claim.Checker, node string) iter.Seq2[claim.Claim
 	}
 }
 
-// absence is a value that is missing on a node.
+// absence holds the state for explaining why a value is missing on one node.
 type absence struct {
 	*ValueTrace
 	checker   *claim.Checker
@@ -135,7 +138,8 @@ type absence struct {
 	readBegan time.Duration // when the last of them began
 }
 
-// killsMax limits the number of kills of one node that are suspected.
+// killsMax is the maximum number of one node's kills that are proposed as
+// causes.
 const killsMax = 3
 
 // afterArrival explains why a node is missing a value that it had received.
@@ -177,14 +181,16 @@ func (m *absence) afterArrival(arrival Arrival) (all []claim.Claim) {
 	})
 }
 
-// tooLate reports whether a value arrived somewhere too late for the last read of the node that is missing it.
+// tooLate reports whether an arrival, on any node, came too late for the last
+// read of the node that is missing the value.
 func (m *absence) tooLate(a Arrival) bool {
 	return len(m.reads) > 0 && a.At > m.readBegan-claim.Slack &&
 		!slices.ContainsFunc(m.reads, func(r claim.Read) bool { return r.Has })
 }
 
-// eventOf returns the message that brought the value to a node. If the node's log or reply is the only evidence, it
-// returns the client's request instead.
+// eventOf returns the delivery of the value to a node, as an event. If the
+// node's log or reply is the only evidence, it returns the delivery of the
+// client's request instead.
 func (m *absence) eventOf(a Arrival) claim.Event {
 	if t := m.firstDelivery(a.Node); t != nil && a.Node != m.origin {
 		return claim.Event{Kind: claim.Delivered, At: t.Received, Src: t.Src, Dest: t.Dest}
@@ -195,7 +201,8 @@ func (m *absence) eventOf(a Arrival) claim.Event {
 	return claim.Event{Kind: claim.Delivered, At: a.At, Dest: a.Node}
 }
 
-// late names the longest delay on the path by which the value reached a node too late.
+// late explains why the value reached a node too late, by naming the longest
+// delay on its path.
 func (m *absence) late(node string) claim.Claim {
 	arrival, _ := m.LearnedBy(node)
 	c := claim.Claim{Mechanism: claim.Late, Detail: string(late)}
@@ -220,7 +227,8 @@ func (m *absence) late(node string) claim.Claim {
 	return c
 }
 
-// delayText describes the time between the arrival of a value at a node and a message that passed it on.
+// delayText describes the delay between a value's arrival at a node and the
+// message that forwarded it.
 func (m *absence) delayText(had Arrival, t *Transfer) string {
 	lost := 0
 	for _, earlier := range m.Transfers {
@@ -243,11 +251,13 @@ func (m *absence) delayText(had Arrival, t *Transfer) string {
 // linkEnds is a link from a node that had the value to one that never did.
 type linkEnds struct{ src, dest string }
 
-// linksMax limits the number of links that are suspected.
+// linksMax is the maximum number of links that are proposed as causes.
 const linksMax = 8
 
-// brokenLinks returns the links on which the value may have stopped. Those that tried to transfer it come first. Then
-// the links nearest to the node that is missing it come first, and then those whose sender had it first.
+// brokenLinks returns the links on which the value may have got stuck. Links
+// that attempted a transfer come first. Ties are broken by distance from the
+// node that is missing the value, and then by how early the sender had the
+// value.
 func (m *absence) brokenLinks() (all []linkEnds) {
 	depth, tried := map[string]int{m.node: 0}, make(map[linkEnds]time.Duration)
 	for _, t := range slices.Backward(m.Transfers) {

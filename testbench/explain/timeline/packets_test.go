@@ -13,7 +13,8 @@ import (
 	"eddy/trace/tracetest"
 )
 
-// Records of a packet have its size and not its content: a packet of 98 bytes says nothing about the value 98.
+// A packet's record holds its size but not its content, so a packet of 98 bytes
+// is no evidence about the value 98.
 func TestPacketsDoNotBringTheirSizeAsAValue(t *testing.T) {
 	r := tracetest.Untraced(t, `1 send 0 n0 n1 {"type":"tcp 6222","bytes":98}`, `2 recv 0 n0 n1`,
 		`3 send 1 c1 n0 {"type":"add","element":98,"msg_id":1}`, `3 recv 1 c1 n0`)
@@ -27,7 +28,7 @@ func TestPacketsDoNotBringTheirSizeAsAValue(t *testing.T) {
 	}
 }
 
-// A filter finds packets by the port or by a message in them.
+// A filter matches packets by their port or by a message that they contain.
 func TestFilterFindsWordsOfAType(t *testing.T) {
 	r := tracetest.Untraced(t, `1 send 0 n0 n1 {"type":"tcp 2380 MsgVote+MsgApp","bytes":98}`, `2 recv 0 n0 n1`, `3 send 1 n0 n1 {"type":"tcp 2380 MsgAppResp","bytes":9}`)
 	for filter, want := range map[string]int{"tcp 2380": 3, "MsgApp": 2, "tcp 2380 MsgVote+MsgApp": 2, "MsgVote,MsgAppResp": 3, "Msg": 0, "tcp": 3} {

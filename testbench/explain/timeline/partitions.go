@@ -39,7 +39,8 @@ func partitionsOf(h history.History) (all partitions) {
 	return all
 }
 
-// addLoss notes the link of a message that a partition dropped. The history of a large cluster does not list the links.
+// addLoss records that the link of m was cut, if a partition dropped m. This is
+// needed because the history of a large cluster does not list the cut links.
 func (all partitions) addLoss(m *trace.Message) {
 	for _, c := range all {
 		if m.Why == "partition" && c.from <= m.At && m.At <= c.until && !slices.Contains(c.senders[m.Dest], m.Src) {
@@ -48,7 +49,8 @@ func (all partitions) addLoss(m *trace.Message) {
 	}
 }
 
-// addTo names the partitions that cut the link of a hold during any part of it.
+// addTo records in h the partitions that cut its link at any time during the
+// hold.
 func (all partitions) addTo(h *Hold) {
 	for _, c := range all {
 		if c.from < h.Until && h.From < c.until && slices.Contains(c.senders[h.To], h.Node) {

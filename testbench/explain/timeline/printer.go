@@ -9,7 +9,7 @@ import (
 	"eddy/workload/report"
 )
 
-// Printer writes lines for people, and remembers the first error.
+// Printer writes human-readable lines and remembers the first write error.
 type Printer struct {
 	to    io.Writer
 	err   error
@@ -18,10 +18,10 @@ type Printer struct {
 
 func NewPrinter(to io.Writer) *Printer { return &Printer{to: to} }
 
-// Err is the first error of writing.
+// Err returns the first write error, if any.
 func (p *Printer) Err() error { return p.err }
 
-// Lines is how many lines were written.
+// Lines returns the number of lines written so far.
 func (p *Printer) Lines() int { return p.lines }
 
 func (p *Printer) Line(format string, args ...any) {
@@ -31,7 +31,8 @@ func (p *Printer) Line(format string, args ...any) {
 	}
 }
 
-// Table writes rows with columns of one width, the first left-aligned.
+// Table writes rows in aligned columns. The first column is left-aligned, and
+// the others are right-aligned.
 func (p *Printer) Table(rows [][]string) {
 	var widths []int
 	for _, row := range rows {
@@ -52,7 +53,8 @@ func (p *Printer) Table(rows [][]string) {
 	}
 }
 
-// Short is a duration with three digits.
+// Short formats d with three significant digits, or with three decimal places
+// if it is a second or longer.
 func Short(d time.Duration) string {
 	switch {
 	case d == 0:

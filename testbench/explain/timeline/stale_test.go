@@ -10,7 +10,8 @@ import (
 	"eddy/trace/tracetest"
 )
 
-// n0 writes 1 and 3 to seq-kv, which then shows 1 to n1.
+// In staleJournal, n0 writes 1 and then 3 to seq-kv, which then returns 1 to
+// n1.
 const staleJournal = `{"time":1000000,"type":"send","id":1,"src":"n0","dest":"seq-kv","body":{"type":"write","key":"sum","value":1,"msg_id":1}}
 {"time":2000000,"type":"send","id":2,"src":"seq-kv","dest":"n0","body":{"type":"write_ok","in_reply_to":1}}
 {"time":3000000,"type":"send","id":3,"src":"n0","dest":"seq-kv","body":{"type":"cas","key":"sum","from":1,"to":3,"msg_id":2}}

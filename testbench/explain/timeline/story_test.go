@@ -41,7 +41,8 @@ func TestValueIsFollowedAcrossNodesInTheOrderOfClocks(t *testing.T) {
 func TestTimeInFlightIsByOneClock(t *testing.T) {
 	late := make(map[string]string)
 	for node, text := range tracetest.StoryRecords {
-		late[node] = strings.ReplaceAll(text, `"time":2100,`, `"time":2078,`) // n2's clock is 22 ns behind the journal's
+		// Put n2's clock 22 ns behind the journal's.
+		late[node] = strings.ReplaceAll(text, `"time":2100,`, `"time":2078,`)
 	}
 	s, err := timeline.Follow(tracetest.Told(t, late, tracetest.StoryJournal), "7")
 	if err != nil {
@@ -84,7 +85,9 @@ func TestValueIsFollowedWithoutTheNetworksJournal(t *testing.T) {
 	}
 }
 
-// onLink is a run of two nodes in which n1 sends n2 the value 7, number 2, in vain, and says more of it.
+// onLink returns a run of two nodes in which n1 sends n2 the value 7 with
+// sequence number 2, and the message is lost. ofN1 and ofN2 are further records
+// for each node.
 func onLink(t *testing.T, ofN1, ofN2 string) *trace.Run {
 	head := func(node, client string) string {
 		return fmt.Sprintf(`{"time":1000,"event":"receive","node":%q,"actor":"stdin","type":"init","id":"%s/1","src":%q,"clock":1,"body":{}}`+"\n", node, client, client)

@@ -10,15 +10,16 @@ import (
 	"eddy/trace"
 )
 
-// Parameters of Tail.
+// These constants configure [Tail].
 const (
 	tailEvery   = 200 * time.Millisecond
-	tailBacklog = 10 // lines that are shown of what the logs held before
+	tailBacklog = 10 // number of existing lines that are shown at the start
 )
 
-// Tail writes the records and log lines that pass a filter as the nodes write them, beginning with the last few that
-// exist. raw selects the JSON lines themselves. Tail returns the number of lines when the run has finished or ctx is
-// cancelled.
+// Tail writes the records and log lines that match a filter as the nodes
+// produce them, starting with the last few that already exist. If raw is true,
+// it writes the original JSON lines. Tail returns when the run finishes or ctx
+// is cancelled, and reports the number of lines written.
 func Tail(ctx context.Context, w io.Writer, logs *trace.Watcher, f trace.Filter, raw bool) (lines int, err error) {
 	type line struct {
 		at    time.Duration
@@ -49,7 +50,7 @@ func Tail(ctx context.Context, w io.Writer, logs *trace.Watcher, f trace.Filter,
 		}
 	}
 	for {
-		finished := logs.Finished() // checked first, so that the last lines are read
+		finished := logs.Finished() // Check before polling, so that the last lines are not missed.
 		if err := logs.Poll(add, func(*trace.MetricsLine) {}); err != nil {
 			return lines, err
 		}

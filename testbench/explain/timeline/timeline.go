@@ -11,10 +11,11 @@ import (
 	"eddy/workload/report"
 )
 
-// Empty reports whether the run has no records of what was followed.
+// Empty reports whether the run has no records of the value, message or key
+// that was followed.
 func (s *Timeline) Empty() bool { return len(s.Steps) == 0 && len(s.Missing) == 0 }
 
-// WriteText writes the steps for people.
+// WriteText writes the timeline in human-readable form.
 func (s *Timeline) WriteText(w io.Writer) error {
 	p := NewPrinter(w)
 	if s.Empty() {
@@ -54,10 +55,10 @@ func (s *Timeline) WriteText(w io.Writer) error {
 	return p.Err()
 }
 
-// loggedBytesMax is how much of a line of the log is shown.
+// loggedBytesMax is the length to which log lines are truncated.
 const loggedBytesMax = 300
 
-// String is a step as one line.
+// String formats the step as one line.
 func (s *Step) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%12s  %-4s %-18s ", report.Seconds(s.At), s.Node, s.Actor)
@@ -102,10 +103,11 @@ func (s *Step) String() string {
 	return b.String()
 }
 
-// Logged is the event of a [Step] that a service wrote into its log.
+// Logged is the event of a [Step] that represents a line in a service's log.
 const Logged = "log"
 
-// addLogged adds the lines that services logged while they handled certain messages, each after its message.
+// addLogged adds the lines that services logged while handling the wanted
+// messages. Each line is ordered after its message.
 func (s *Timeline) addLogged(r *trace.Run, wanted func(cause string) bool) error {
 	clocks := make(map[string]uint64)
 	for i := range s.Steps {

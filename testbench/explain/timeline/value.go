@@ -15,68 +15,71 @@ import (
 	"eddy/trace"
 )
 
-// Transfer is a message between nodes that contained a value, and whether it arrived.
+// Transfer describes a message between nodes that contained a value, and
+// whether it arrived.
 type Transfer struct {
-	Name      string // as its sender's record has it, if that was traced
+	Name      string // the message's name in the sender's trace, if it was traced
 	Src, Dest string
 	Sent      time.Duration
-	Received  time.Duration // of one that was delivered
+	Received  time.Duration // valid only if Delivered is true
 	Delivered bool
 	LostAt    time.Duration
 	Lost      string // why it was lost; empty if it was not
-	Number    int64  // of the value on its link, by its sender's record; else 0
-	As        string // the value in the message, if its type was changed: "7" for 7
+	Number    int64  // the value's sequence number on the link; 0 if the sender recorded none
+	As        string // the value as it appears in the message, if its type changed, such as "7" for 7
 
-	index int    // of the value in the message's list
-	actor string // that sent it
-	cause string // the message that this actor handled then
+	index int    // position of the value in the message's list
+	actor string // the actor that sent the message
+	cause string // the message that the actor was handling at the time
 	field fieldKind
 }
 
-// fieldKind says where in a message a value was found.
+// fieldKind indicates where in a message a value was found.
 type fieldKind uint8
 
 const (
 	usualField fieldKind = iota // a field in which the workload's values are expected
 	otherList                   // a list in another field
-	otherField                  // another field, in which an equal number may also be a counter
+	otherField                  // any other field, where an equal number might just be a counter
 )
 
-// Arrival is the first time that a node had a value.
+// Arrival records when a value reached a node.
 type Arrival struct {
 	Node  string
 	At    time.Duration
-	Cause string // the message that brought it
+	Cause string // the message that delivered it
 	Clock uint64
 }
 
-// ValueTrace is everything that a run's files tell about one value.
+// ValueTrace holds everything that a run's files record about one value.
 type ValueTrace struct {
 	Value     string
-	Requests  []Arrival // of clients that brought it, by the node that received them
+	Requests  []Arrival // client requests that contained the value, as received by nodes
 	Learned   []Arrival
 	Transfers []Transfer
-	Nodes     []string // of the run, in order
+	Nodes     []string // all nodes of the run, sorted
 
-	key        string                     // a write's key as JSON; a message counts only if it has both key and value
-	unreceived []Arrival                  // requests of clients that no node has received, by their receiver and the time of their sending
+	key        string                     // for a write, its key as JSON; a message must contain both key and value
+	unreceived []Arrival                  // client requests that never arrived, with their destination and send time
 	mentions   []Transfer                 // messages between nodes that have the value only in an [otherField]
-	replies    []Arrival                  // to clients that contained the value
-	links      map[string]map[string]bool // by sender and receiver
+	replies    []Arrival                  // replies to clients that contained the value
+	links      map[string]map[string]bool // links in use, keyed by sender and receiver
 	starts     map[string][]time.Duration // start times of the incarnations, by node
-	hasStates  bool                       // nodes recorded what they learned
-	unlearned  bool                       // every node that received the value was traced, but none recorded that it learned it
-	handled    map[string]bool            // the messages with the value for which the trace shows an actor's handler
+	hasStates  bool                       // whether the nodes recorded what they learned
+	unlearned  bool                       // whether all nodes that received the value were traced, but none learned it
+	handled    map[string]bool            // messages with the value that the trace shows an actor handling
 	fields     []string                   // message fields that contain values; empty if they are not known
-	anyField   bool                       // the value is looked for in any field: a program names them as it likes
-	changed    string                     // the value with another type, which is looked for too
-	open       map[string]bool            // requests with the value that have no reply, by client and msg_id
+	anyField   bool                       // whether to search all fields, since a program may choose its own names
+	changed    string                     // the value converted to another type, which is also searched for
+	open       map[string]bool            // unanswered requests with the value, keyed by client and msg_id
 }
 
-// TraceValue reads what there is about a value.
+// TraceValue collects everything that a run's files record about a value.
 func TraceValue(r *trace.Run, value string) (*ValueTrace, error) { return TraceWrite(r, "", value) }
 
-// TraceWrite reads what there is about a write of a value to a key, both as JSON. Without a key it is [TraceValue].
+// TraceWrite collects everything that a run's files record about a write of
+// value to key, both given as JSON. If key is empty, it is equivalent to
+// [TraceValue].
 func TraceWrite(r *trace.Run, key, value string) (*ValueTrace, error) {
 	v := &ValueTrace{Value: value, key: key, fields: r.Values, open: make(map[string]bool), handled: make(map[string]bool),
 		links: make(map[string]map[string]bool), starts: make(map[string][]time.Duration)}
@@ -108,9 +111,11 @@ func TraceWrite(r *trace.Run, key, value string) (*ValueTrace, error) {
 	return v, v.completeLearned(r)
 }
 
-// sortOutOtherFields keeps the transfers in other lists only if they add to those in the usual fields. Nodes that log
-// what they learn use no other fields. A list may also hold counters, so it does not prove that its receiver had the
-// value unless a reply of that node confirms it.
+// sortOutOtherFields removes doubtful transfers that were found outside the
+// usual fields. It keeps a transfer in another list only if the usual fields
+// carry the value too and the nodes do not log what they learn; nodes that do
+// so use no other fields. A list may also hold counters, so it proves that its
+// receiver had the value only if a reply from that node confirms it.
 func (v *ValueTrace) sortOutOtherFields() {
 	lists := !v.hasStates && slices.ContainsFunc(v.Transfers, func(t Transfer) bool { return t.field == usualField })
 	v.Transfers = slices.DeleteFunc(v.Transfers, func(t Transfer) bool {
@@ -124,7 +129,8 @@ func (v *ValueTrace) sortOutOtherFields() {
 	})
 }
 
-// findInOtherFields looks for the value in all fields of a message but the protocol's.
+// findInOtherFields looks for the value in all fields of a message except the
+// protocol's own.
 func (v *ValueTrace) findInOtherFields(body []byte) (kind fieldKind, found bool) {
 	if _, found = findAnywhere(body, []byte(v.Value)); !found {
 		return usualField, false
@@ -141,14 +147,16 @@ func sortArrivals(all []Arrival) {
 	slices.SortStableFunc(all, func(a, b Arrival) int { return cmp.Compare(a.At, b.At) })
 }
 
-// searchAnyField reads the journal again and looks for the value, and for changed unless it is empty, in all fields.
+// searchAnyField reads the journal again, looking for the value in all fields.
+// It also looks for changed, unless that is empty.
 func (v *ValueTrace) searchAnyField(r *trace.Run, changed string) error {
 	v.anyField, v.changed, v.Nodes, v.Requests, v.unreceived, v.replies = true, changed, nil, nil, nil, nil
 	clear(v.starts)
 	return v.readJournal(r)
 }
 
-// withOtherType is a number as a string, or a string that holds a number as that number; empty for anything else.
+// withOtherType converts a JSON number to a string, or a numeric string to a
+// number. It returns "" for any other value.
 func withOtherType(value string) string {
 	if text, quoted := jsontext.Text([]byte(value)); quoted {
 		if isNumber(text) {
@@ -166,9 +174,9 @@ func isNumber(text string) bool {
 	return text != "" && strings.Trim(text, "-0123456789") == ""
 }
 
-// readJournal takes the transfers from the network's journal.
+// readJournal collects the transfers from the network's journal.
 func (v *ValueTrace) readJournal(r *trace.Run) error {
-	transfers := make(map[int64]int) // by the network's number
+	transfers := make(map[int64]int) // index in v.Transfers, keyed by network ID
 	requests := make(map[int64]Arrival)
 	inits := make(map[int64]bool)
 	seen := make(map[string]bool)
@@ -188,7 +196,7 @@ func (v *ValueTrace) readJournal(r *trace.Run) error {
 			}
 			kind, _ := jsontext.Text(jsontext.Field(m.Body, "type"))
 			if sockets.IsPacket(kind) {
-				return nil // only its size is recorded, not what it brought
+				return nil // Only a packet's size is recorded, not its content.
 			}
 			if kind == "init" {
 				inits[m.ID] = true
@@ -248,7 +256,8 @@ func (v *ValueTrace) addReply(m *trace.Message) {
 	}
 }
 
-// findIn looks for the value in a message to a node. as is the value with another type, if the message has it so.
+// findIn looks for the value in a message to a node. If the message contains
+// the value with a different type, as is the form in which it appears.
 func (v *ValueTrace) findIn(m *trace.Message, isInit bool) (index int, as string, found bool) {
 	if index, found = v.find(m.Body); found {
 		return index, "", true
@@ -265,7 +274,8 @@ func (v *ValueTrace) findIn(m *trace.Message, isInit bool) (index int, as string
 	return index, as, found
 }
 
-// find looks for the value in the fields that have values, and tells its index in a list.
+// find looks for the value in the fields that are expected to hold values. If
+// the value is in a list, index is its position.
 func (v *ValueTrace) find(body []byte) (index int, found bool) {
 	switch {
 	case v.key != "":
@@ -284,7 +294,8 @@ func newTransfer(m *trace.Message, index int) Transfer {
 	return t
 }
 
-// setNumber takes the number that the value has on its link from the sender's record.
+// setNumber sets the value's sequence number on the link from the sender's
+// record.
 func (t *Transfer) setNumber(e *trace.Record) {
 	if t.Number = e.Last; e.First != 0 {
 		t.Number = e.First + int64(t.index)
@@ -300,10 +311,11 @@ func (v *ValueTrace) addLink(src, dest string) {
 	to[dest] = true
 }
 
-// readRecords takes from the nodes' logs when each learned the value and, without a journal, the transfers.
+// readRecords reads from the nodes' logs when each node learned the value. If
+// the run has no journal, it also collects the transfers from the logs.
 func (v *ValueTrace) readRecords(r *trace.Run) error {
 	seen := make(map[string]bool)
-	transfers := make(map[string]int) // by name
+	transfers := make(map[string]int) // index in v.Transfers, keyed by message name
 	for i, t := range v.Transfers {
 		if _, known := transfers[t.Name]; !known && t.Name != "" {
 			transfers[t.Name] = i
@@ -349,7 +361,7 @@ func (v *ValueTrace) readRecords(r *trace.Run) error {
 	return err
 }
 
-// addCrossing takes a message that a node recorded at its edge.
+// addCrossing processes the record of a message that entered or left a node.
 func (v *ValueTrace) addCrossing(e *trace.Record, transfers map[string]int) {
 	src, dest := e.Node, e.Dest
 	if e.Actor == trace.Stdin {
@@ -378,7 +390,8 @@ func (v *ValueTrace) addCrossing(e *trace.Record, transfers map[string]int) {
 	}
 }
 
-// linkPeer is the node that an actor is the link to: what follows link/ in its path.
+// linkPeer returns the peer that a link actor serves, which is the part of its
+// path after "link/". It returns "" for other actors.
 func linkPeer(path string) string {
 	_, peer, _ := strings.Cut(path, "link/")
 	if strings.Contains(peer, "/") {
@@ -387,8 +400,10 @@ func linkPeer(path string) string {
 	return peer
 }
 
-// inferLearned stands in for records of state: a node has learned the value when it received or sent a message with it.
-// Of the messages that nodes received, it uses those for which counts returns true.
+// inferLearned infers when nodes learned the value, for use when there are no
+// state records. A node is taken to know the value once it has received a
+// message with it or returned it to a client. A received message is used only
+// if counts returns true for it.
 func (v *ValueTrace) inferLearned(counts func(received Arrival) bool) []Arrival {
 	all := slices.Clone(v.Requests)
 	for _, t := range v.Transfers {
@@ -402,9 +417,11 @@ func (v *ValueTrace) inferLearned(counts func(received Arrival) bool) []Arrival 
 	return all
 }
 
-// completeLearned adds the evidence of the network's messages for the nodes without a record of the value, so that a
-// trace never gives a poorer answer than no trace. A missing record means that a node did not learn the value only if
-// the trace shows how the node handled it. A trace that is sampled, or has lost records, does not show that.
+// completeLearned uses the network's messages as evidence for the nodes that
+// have no record of the value, so that a trace never gives a worse answer than
+// no trace. A missing record means that a node did not learn the value only if
+// the trace shows how the node handled it. A trace that is sampled or has lost
+// records does not show that.
 func (v *ValueTrace) completeLearned(r *trace.Run) error {
 	recorded := make(map[string]bool)
 	for _, a := range v.Learned {
@@ -422,14 +439,17 @@ func (v *ValueTrace) completeLearned(r *trace.Run) error {
 	inferred := slices.DeleteFunc(v.inferLearned(uncovered), func(a Arrival) bool { return recorded[a.Node] })
 	v.Learned = append(v.Learned, inferred...)
 	sortArrivals(v.Learned)
-	if v.unlearned = len(v.Learned) == 0; v.unlearned { // The explanations begin where the value was received.
+	// If no node learned the value, explanations start from where it was
+	// received.
+	if v.unlearned = len(v.Learned) == 0; v.unlearned {
 		v.Learned = v.inferLearned(func(Arrival) bool { return true })
 		v.unlearned = len(v.Learned) > 0
 	}
 	return err
 }
 
-// LearnedBy tells when a node first learned the value.
+// LearnedBy returns the arrival at which a node first learned the value, and
+// whether there was one.
 func (v *ValueTrace) LearnedBy(node string) (Arrival, bool) {
 	i := slices.IndexFunc(v.Learned, func(a Arrival) bool { return a.Node == node })
 	if i < 0 {
@@ -438,7 +458,8 @@ func (v *ValueTrace) LearnedBy(node string) (Arrival, bool) {
 	return v.Learned[i], true
 }
 
-// firstDelivery returns the first message of another node that brought the value to a node, or nil.
+// firstDelivery returns the first message from another node that delivered the
+// value to node, or nil.
 func (v *ValueTrace) firstDelivery(node string) (first *Transfer) {
 	for i := range v.Transfers {
 		if t := &v.Transfers[i]; t.Dest == node && t.Delivered && (first == nil || t.Received < first.Received) {
@@ -451,14 +472,16 @@ func (v *ValueTrace) firstDelivery(node string) (first *Transfer) {
 // awaitsReply reports whether a client's request with the value was never answered.
 func (v *ValueTrace) awaitsReply() bool { return len(v.open) > 0 }
 
-// neverShown reports whether a node received the value from a client, and no message of the node ever contained it.
+// neverShown reports whether a node received the value from a client but never
+// included it in a message of its own.
 func (v *ValueTrace) neverShown(node string) bool {
 	of := func(a Arrival) bool { return a.Node == node }
 	sent := func(t Transfer) bool { return t.Src == node }
 	return slices.ContainsFunc(v.Requests, of) && !slices.ContainsFunc(v.replies, of) && !slices.ContainsFunc(v.Transfers, sent)
 }
 
-// has reports whether a node has the value at the end: it learned it in its last incarnation.
+// has reports whether a node has the value at the end, that is, whether it
+// learned the value in its last incarnation.
 func (v *ValueTrace) has(node string) bool {
 	start := time.Duration(math.MinInt64)
 	if all := v.starts[node]; len(all) > 0 {
@@ -467,17 +490,17 @@ func (v *ValueTrace) has(node string) bool {
 	return !v.unlearned && slices.ContainsFunc(v.Learned, func(a Arrival) bool { return a.Node == node && a.At >= start })
 }
 
-// isEmpty reports whether the run's files say nothing about the value.
+// isEmpty reports whether the run's files contain no trace of the value.
 func (v *ValueTrace) isEmpty() bool {
 	return len(v.Learned)+len(v.Transfers)+len(v.Requests)+len(v.unreceived) == 0
 }
 
-// Only reports whether a node had the value, and no other node ever did.
+// Only reports whether node is the only node that ever had the value.
 func (v *ValueTrace) Only(node string) bool {
 	return len(v.Learned) > 0 && !slices.ContainsFunc(v.Learned, func(a Arrival) bool { return a.Node != node })
 }
 
-// Without are the nodes that do not have the value at the end.
+// Without returns the nodes that do not have the value at the end.
 func (v *ValueTrace) Without() []string {
 	return slices.DeleteFunc(slices.Clone(v.Nodes), v.has)
 }

@@ -17,12 +17,13 @@ const Slack = 10 * time.Millisecond
 type Checker struct {
 	*Recording
 	Symptom Symptom
-	// Reads returns the reads of a node, for a symptom that is about one value or one add. It is nil for others.
+	// Reads returns a node's reads if the symptom concerns a single value or
+	// add. It is nil for other symptoms.
 	Reads func(node string) []Read
 	// Rerun is nil if the run cannot be repeated.
 	Rerun *Rerun
 
-	harmless []Event // faults that a second run has cleared
+	harmless []Event // faults that a rerun has shown to be harmless
 }
 
 // First returns the first claim that passes the check, or nil.
@@ -35,7 +36,8 @@ func (k *Checker) First(claims iter.Seq[Claim]) *Claim {
 	return nil
 }
 
-// Check returns the reason why a claim must not be printed, or nil. It makes the cheap checks first.
+// Check returns the reason why a claim must not be printed, or nil if the claim
+// holds. It runs the cheap checks first.
 func (k *Checker) Check(c *Claim) error {
 	for _, check := range []func(*Claim) error{k.checkOrder, k.checkEffect, k.checkBlame, k.checkEvents, k.checkFault} {
 		if err := check(c); err != nil {
@@ -78,7 +80,8 @@ func (k *Checker) checkEffect(c *Claim) error {
 	return nil
 }
 
-// checkForgot requires that the reads of a node had the value until the blamed kill, and lacked it afterwards.
+// checkForgot requires that the node's reads include the value before the
+// blamed kill and omit it afterwards.
 func (k *Checker) checkForgot(c *Claim) error {
 	if k.Reads == nil {
 		return nil
@@ -97,7 +100,8 @@ func (k *Checker) checkForgot(c *Claim) error {
 	return nil
 }
 
-// checkBlame checks the statements about what nodes held, and what they did not do.
+// checkBlame checks a claim's statements about which values nodes held and
+// which actions they failed to take.
 func (k *Checker) checkBlame(c *Claim) error {
 	if !c.Holder && c.Omission == nil && c.Prevented == nil {
 		return nil
@@ -152,7 +156,8 @@ func (k *Checker) checkOmission(a *Action, usual *traffic) error {
 	return nil
 }
 
-// checkEvents looks up the events in the history, the problems and the network's journal.
+// checkEvents looks up the claim's events in the history, the problems and the
+// network's journal.
 func (k *Checker) checkEvents(c *Claim) error {
 	var messages []Event
 	for _, e := range c.Events {
@@ -162,7 +167,8 @@ func (k *Checker) checkEvents(c *Claim) error {
 			return fmt.Errorf("event %+v is not in the recording", e)
 		}
 	}
-	if len(messages) == 0 || k.Run == nil || k.Run.Messages == "" { // Without a journal, they are from the nodes' logs.
+	// Without a journal, message events come from the nodes' logs.
+	if len(messages) == 0 || k.Run == nil || k.Run.Messages == "" {
 		return nil
 	}
 	kinds := [...]trace.MessageKind{Sent: trace.MessageSent, Delivered: trace.MessageReceived, Lost: trace.MessageLost}
@@ -185,7 +191,8 @@ func (k *Checker) checkEvents(c *Claim) error {
 	return fmt.Errorf("event %+v is not in the recording", messages[0])
 }
 
-// happened reports whether the recording has an event that is not about a message.
+// happened reports whether the recording contains e, which must not be a
+// message event.
 func (r *Recording) happened(e Event) bool {
 	switch e.Kind {
 	case Killed:

@@ -1,7 +1,8 @@
 // Package claim represents an explanation as a claim about a run, and checks it.
 //
-// The packages of explain propose a [Claim] for each cause that they suspect, the most specific one first. None of them
-// prints a cause itself. [Checker.Check] is the final check for all of them, and it requires that:
+// The packages under explain propose a [Claim] for each cause that they
+// suspect, the most specific one first. None of them prints a cause itself.
+// Every claim must pass [Checker.Check], which requires that:
 //
 //   - the events of the claim are in the recording, in the stated order, and begin before the symptom;
 //   - the effect of the claim accounts for the symptom, in direction and size;
@@ -24,7 +25,7 @@ const Forever = time.Duration(math.MaxInt64)
 // Mechanism is a class of causes. Shrinking preserves it.
 type Mechanism string
 
-// The mechanisms.
+// These are the mechanisms that a claim can name.
 const (
 	LostMessage  Mechanism = "lost message"
 	Kill         Mechanism = "kill"
@@ -34,7 +35,7 @@ const (
 	Late         Mechanism = "late"
 	Isolation    Mechanism = "isolation"
 	LostUpdate   Mechanism = "lost update"
-	KeyCollision Mechanism = "key collision" // a key of a store is used for two purposes
+	KeyCollision Mechanism = "key collision" // a key in a store is used for two purposes
 	RejectedCAS  Mechanism = "rejected cas"
 	StaleRead    Mechanism = "stale read"
 	Miscounted   Mechanism = "miscounted"
@@ -54,20 +55,25 @@ type Claim struct {
 	// the claim.
 	Unproven bool
 
-	// Holder is set if the claim depends on which nodes held a value. That is known only if messages show the values.
+	// Holder is set if the claim depends on which nodes held a value. That is
+	// known only if the values are visible in messages.
 	Holder bool
 	// Omission is the action that a node is blamed for not taking, if any.
 	Omission *Action
-	// Prevented is the action that a node could not take because of the last of Events, if any.
+	// Prevented is the action, if any, that a node could not take because of
+	// the last event in Events.
 	Prevented *Action
-	// Forgot is the node that lost the value in the kill Fault, if any.
+	// Forgot is the node, if any, that lost the value when it was killed. The
+	// kill is in Fault.
 	Forgot string
 
-	// Detail is the kind of a lost value's cause in package timeline, and Src and Dest are the link that failed.
+	// Detail is package timeline's classification of why a value was lost. Src
+	// and Dest identify the link that failed.
 	Detail, Src, Dest string
 }
 
-// Action is something that a node should have done with a value in a period: keep it, send it, or retransmit it.
+// Action is something that a node should have done with a value during a
+// period: keep it, send it, or retransmit it.
 type Action struct {
 	Node        string // empty for all nodes
 	Peer        string // the node to send the value to; empty if the action is to keep it
@@ -79,7 +85,8 @@ type Action struct {
 // EventKind is the kind of an [Event].
 type EventKind uint8
 
-// The kinds of events. The first three are about a message from Src to Dest. The others are about the node Src.
+// These are the kinds of events. The first three concern a message from Src to
+// Dest. The others concern the node Src.
 const (
 	Sent EventKind = iota
 	Delivered
@@ -99,14 +106,16 @@ type Event struct {
 // Effect describes how a cause produces the symptom. It is zero for a claim that was derived from the symptom's own
 // value or operations, unless the symptom is a wrong sum.
 type Effect struct {
-	// Sign is the direction in which the cause changes a sum. Change is the amount, or nil if it is unknown. Total
-	// includes the other events of the same kind, and is nil if it is unknown.
+	// Sign is the direction in which the cause changes a sum, and Change is the
+	// amount. Total is the combined amount of this and the other events of the
+	// same kind. Change and Total are nil if they are unknown.
 	Sign          int
 	Change, Total *big.Int
 
 	// Dropped lists the elements that a write removed from a list. The symptom must involve one of them.
 	Dropped []string
-	// During lists the writes of the claim. Each must be part of an operation that shows the symptom.
+	// During lists the writes that the claim names. Each must be part of an
+	// operation that shows the symptom.
 	During []Event
 }
 

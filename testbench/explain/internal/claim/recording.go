@@ -27,7 +27,7 @@ type Recording struct {
 	NodeOf  func(process int) string // nil if it is unknown
 	Stops   []Stop
 
-	traffic *traffic // read on first use
+	traffic *traffic // computed on first use
 }
 
 // Open reads the recording of a stored run. It omits the parts whose files are missing or damaged.
@@ -60,16 +60,18 @@ func readJSON(run *trace.Run, name string, into any) bool {
 	return err == nil && json.Unmarshal(text, into) == nil
 }
 
-// Stop is the moment from which a node's output is missing from the recording, because the node exited or because the
-// test bench ignores its output after a protocol violation. A restart ends it.
+// Stop marks the moment from which a node's output is missing from the
+// recording, either because the node exited or because the test bench ignores
+// its output after a protocol violation. It lasts until the node restarts.
 type Stop struct {
 	Node   string
 	At     time.Duration
 	Exited bool
-	Text   string // a sentence without its full stop
+	Text   string // a description, as a sentence without the final full stop
 }
 
-// muting lists the kinds of problems after which the test bench reads no more output of the node.
+// muting lists the kinds of problems after which the test bench ignores the
+// node's output.
 var muting = []string{"malformed line", "unknown address", "closed stdout", "second reply"}
 
 // Stops returns the stops among the problems of a run, in chronological order.
@@ -79,7 +81,7 @@ func Stops(problems []checker.Problem) (all []Stop) {
 			continue
 		}
 		all = append(all, stopOf(&p, p.Node, p.First))
-		for i, at := range p.OthersFirst { // Runs that earlier releases stored have none.
+		for i, at := range p.OthersFirst { // OthersFirst is empty in runs stored by earlier releases.
 			all = append(all, stopOf(&p, p.Others[i], at))
 		}
 	}
@@ -118,8 +120,8 @@ func stopOf(p *checker.Problem, node string, at time.Duration) Stop {
 // Event returns the stop as an event.
 func (s *Stop) Event() Event { return Event{Kind: Stopped, At: s.At, Src: s.Node} }
 
-// StopOf returns the first stop of a node that is in effect during a part of a period, or nil. An empty node matches
-// all nodes.
+// StopOf returns the first stop of a node that is in effect at any time during
+// the given period, or nil. An empty node matches all nodes.
 func (r *Recording) StopOf(node string, from, until time.Duration) *Stop {
 	for i := range r.Stops {
 		s := &r.Stops[i]
@@ -130,7 +132,8 @@ func (r *Recording) StopOf(node string, from, until time.Duration) *Stop {
 	return nil
 }
 
-// Kills returns the kills of a node in a period, including its ends. An empty node matches all nodes.
+// Kills returns the kills of a node between from and until, inclusive. An empty
+// node matches all nodes.
 func (r *Recording) Kills(node string, from, until time.Duration) (all []Event) {
 	for i := range r.History {
 		op := &r.History[i]
@@ -150,14 +153,16 @@ func (r *Recording) Kills(node string, from, until time.Duration) (all []Event) 
 
 func matches(pattern, name string) bool { return pattern == "" || pattern == name }
 
-// Read is a successful read of a node, and whether its result included the value in question.
+// Read describes a successful read from a node, and whether its result included
+// the value in question.
 type Read struct {
 	Began, Ended time.Duration
 	Has          bool
 }
 
-// Reads returns the successful reads of a node, in the order of their completion. has examines the completion at an
-// index of the history.
+// Reads returns the successful reads from a node, in order of completion. has
+// reports whether the completion at a given history index includes the value in
+// question.
 func (r *Recording) Reads(node string, has func(index int) bool) (all []Read) {
 	pairs, err := r.History.Pair()
 	if err != nil || r.NodeOf == nil {
@@ -175,7 +180,8 @@ func (r *Recording) Reads(node string, has func(index int) bool) (all []Read) {
 	return all
 }
 
-// SetReads is [Recording.Reads] for an element of a set.
+// SetReads is like [Recording.Reads], and checks whether each read includes the
+// given element of a set.
 func (r *Recording) SetReads(node, value string) []Read {
 	return r.Reads(node, func(i int) bool { return payload.Lists(r.History[i].Whole(), []byte(value)) })
 }

@@ -5,18 +5,22 @@ import (
 	"time"
 )
 
-// Rerun repeats a run with some of its faults suspended. It makes a bounded number of runs, and none twice.
+// Rerun repeats a run with some of its faults suspended. It limits the number
+// of reruns and caches their results.
 type Rerun struct {
-	// Persists repeats the run without message losses and kills in a period, including its ends. It reports whether the
-	// symptom still shows. ok is false if the run does not tell.
+	// Persists repeats the run with message losses and kills suspended between
+	// from and until, inclusive. It reports whether the symptom still appears.
+	// ok is false if the rerun is inconclusive.
 	Persists func(from, until time.Duration) (persists, ok bool)
-	// Budget is the number of runs that may still be made. Several symptoms of one run may share it.
+	// Budget is the number of reruns that remain. Several symptoms of one run
+	// may share it.
 	Budget *int
 
 	known map[[2]time.Duration][2]bool
 }
 
-// Without is [Rerun.Persists] within the budget.
+// Without calls [Rerun.Persists] and caches the result. ok is false if the
+// budget is exhausted.
 func (r *Rerun) Without(from, until time.Duration) (persists, ok bool) {
 	period := [2]time.Duration{from, until}
 	result, known := r.known[period]
@@ -33,10 +37,13 @@ func (r *Rerun) Without(from, until time.Duration) (persists, ok bool) {
 
 // checkFault tests whether the symptom depends on the blamed fault.
 //
-// Removing one fault changes all later random choices, so a single run without it could pass or fail by chance. The
-// test therefore compares two runs that have no later faults at all: one ends the faults just before the blamed one,
-// and the other just after the claim's last event. The first must pass and the second must fail. If the symptom needs a
-// later fault too, the second run passes, and a run without only the blamed fault decides.
+// Removing one fault changes all later random choices, so a single run without
+// it could pass or fail by chance. The test therefore compares two runs that
+// have no later faults at all: one ends the faults just before the blamed one,
+// and the other just after the claim's last event. The first must pass and the
+// second must fail. If the symptom also depends on a later fault, the second
+// run passes, and the test falls back on a run that omits only the blamed
+// fault.
 func (k *Checker) checkFault(c *Claim) error {
 	if c.Fault == nil || k.Rerun == nil && !c.Unproven {
 		return nil
@@ -72,7 +79,8 @@ func (k *Checker) checkFault(c *Claim) error {
 	return errors.New("a later fault causes the symptom")
 }
 
-// hasFaultAfter reports whether a node was killed or a message was lost after a time.
+// hasFaultAfter reports whether a node was killed or a message was lost after
+// the given time.
 func (r *Recording) hasFaultAfter(at time.Duration) bool {
 	usual, err := r.usualTraffic()
 	return err != nil || usual.lastLoss > at || len(r.Kills("", at+1, Forever)) > 0

@@ -7,19 +7,19 @@ import (
 
 // Symptom is the failure that a claim must account for.
 type Symptom struct {
-	At       time.Duration // when it showed
+	At       time.Duration // when the failure became visible
 	Sum      *WrongSum     // nil for other failures
 	Elements []string      // the values that the checker's description of the failure mentions
 	Writes   []Span        // the operations that show the failure and may have changed state
 }
 
-// Span is the duration of an operation on a node.
+// Span is the period during which an operation was in progress on a node.
 type Span struct {
 	Node        string
 	From, Until time.Duration
 }
 
-// WrongSum is a read of a counter that returned an impossible sum.
+// WrongSum describes a counter read that returned an impossible sum.
 type WrongSum struct {
 	Got, Acknowledged *big.Int
 	// Possible reports whether the checker would have accepted a sum.
@@ -31,7 +31,7 @@ type WrongSum struct {
 // Fit is how well an effect accounts for a wrong sum.
 type Fit uint8
 
-// The degrees of fit.
+// These are the degrees of fit, from worst to best.
 const (
 	Contradicts Fit = iota // the direction is wrong, or the effect is too large
 	Contributes            // the direction is right, but the size is unknown or offset by other errors

@@ -12,25 +12,27 @@ import (
 	"eddy/trace"
 )
 
-// traffic describes how the nodes usually pass values on. It is the control group for claims about a single value: a
-// node can be blamed for not sending a value only if the recording shows how the others were sent.
+// traffic describes how the nodes usually propagate values. It is the baseline
+// for claims about a single value: a node can be blamed for not sending a value
+// only if the recording shows how other values were sent.
 type traffic struct {
 	sockets  bool
 	lastLoss time.Duration       // when the last message was lost
 	values   map[string]*control // the first values that clients added
 }
 
-// control is what happened to one value.
+// control records how one of the baseline values was propagated.
 type control struct {
 	origin string
 	added  time.Duration
-	spread bool                     // a node other than origin returned it to a client
+	spread bool                     // whether a node other than origin returned it to a client
 	sent   map[link][]time.Duration // the first transmissions on each link
 }
 
 type link struct{ src, dest string }
 
-// Limits that keep the size of a traffic independent of the length of the run.
+// These limits keep the size of the traffic summary independent of the length
+// of the run.
 const (
 	controlsMax      = 500
 	transmissionsMax = 3
@@ -50,7 +52,8 @@ func (r *Recording) usualTraffic() (*traffic, error) {
 	return t, nil
 }
 
-// add adds a message. fields names the fields in which clients send values.
+// add updates the summary with a message. fields names the fields in which
+// clients send values.
 func (t *traffic) add(m *trace.Message, fields []string) {
 	if m.Kind == trace.MessageLost {
 		t.lastLoss = m.At
@@ -78,7 +81,7 @@ func (t *traffic) add(m *trace.Message, fields []string) {
 	payload.EachScalar(m.Body, func(value []byte) {
 		c := t.values[string(value)]
 		if c == nil {
-			c = t.values[string(bytes.Trim(value, `"`))] // a number as a string, or as the name of a field
+			c = t.values[string(bytes.Trim(value, `"`))] // The number may be quoted or used as a field name.
 		}
 		switch {
 		case c == nil:
@@ -103,8 +106,9 @@ func (t *traffic) opaque() bool {
 	return t.sockets || 2*seen < spread
 }
 
-// routine reports whether the action is part of the node's usual work. It is not if other values of the same origin
-// reach the peer, but never from this node.
+// routine reports whether the action is part of the node's usual work. It
+// returns false if other values with the same origin reach the peer, but never
+// from this node.
 func (t *traffic) routine(a *Action) bool {
 	others := false
 	for _, c := range t.values {
@@ -121,11 +125,13 @@ func (t *traffic) routine(a *Action) bool {
 	return !others
 }
 
-// samplesMin is the number of values that it takes to tell how soon a node usually sends one.
+// samplesMin is the number of samples needed to estimate how soon a node
+// usually sends a value.
 const samplesMin = 3
 
-// due returns the time by which a node that behaves as usual would have sent the value. It returns [Forever] if that is
-// unknown, and a time before the action's period if the action is a retransmission and nodes never retransmit.
+// due returns the time by which a node that behaves as usual would have sent
+// the value, or [Forever] if that is unknown. If the action is a retransmission
+// and nodes never retransmit, it returns a time before the action's period.
 func (t *traffic) due(a *Action) time.Duration {
 	var delays []time.Duration
 	for _, c := range t.values {
@@ -145,5 +151,5 @@ func (t *traffic) due(a *Action) time.Duration {
 		return Forever
 	}
 	slices.Sort(delays)
-	return a.From + 2*delays[len(delays)*9/10] + Slack // The longest delays may include a restart.
+	return a.From + 2*delays[len(delays)*9/10] + Slack // Ignore the longest delays, which may include a restart.
 }

@@ -20,7 +20,7 @@ func held(a *stores.Access) string {
 	return a.Held.Value
 }
 
-// replay calls each for the accesses to the stores in a period, including its ends.
+// replay calls each for every store access between from and until, inclusive.
 func (t *traffic) replay(from, until time.Duration, each func(a *stores.Access)) {
 	if !t.usesStore {
 		return
@@ -81,8 +81,9 @@ func describeAccesses(all []*stores.Access) string {
 	return strings.Join(parts, "; ")
 }
 
-// overwrite proposes a write that replaced a value which a send had stored. If the node had no send to that log open, two
-// kinds of data share the key.
+// overwrite proposes as the cause a write that replaced a value stored by a
+// send. If the writing node was not handling a send to that log, the claim is
+// that two kinds of data share the key.
 func (t *traffic) overwrite(a *stores.Access, send *request) claim.Claim {
 	whose := a.Held.Node + "'s"
 	if a.Held.Node == a.Node {
@@ -105,7 +106,8 @@ func (t *traffic) overwrite(a *stores.Access, send *request) claim.Claim {
 	return c
 }
 
-// entryOwner returns the send to another log than key whose entry a write stores under a name of its own, or nil.
+// entryOwner returns the send whose entry w stores under a per-entry store key,
+// provided that the send is to a log other than key. Otherwise it returns nil.
 func (t *traffic) entryOwner(w *stores.Access, key string) *request {
 	for _, r := range t.handling(w.Node, w.At) {
 		if r.typ == "send" && r.ok && r.key != key && roleOf(w.Key, r) == ofEntry && holds(w.Key, w.Value, r) {
@@ -119,8 +121,9 @@ func (r *request) sameName() string {
 	return fmt.Sprintf("That is message %s of key %s at offset %d, whose entry has the same name in the store", r.message, r.key, r.offset)
 }
 
-// commitOf returns the commit whose offset for a key a write stores, or nil. The node must
-// have had no send to the key open that accounts for the value.
+// commitOf returns the commit request whose offset for key is the value that w
+// stores, or nil. It also returns nil if the node was handling a send to that
+// key that could account for the value.
 func (t *traffic) commitOf(w *stores.Access, key string) (last *request) {
 	for _, r := range t.requests {
 		switch {
@@ -134,8 +137,9 @@ func (t *traffic) commitOf(w *stores.Access, key string) (last *request) {
 	return last
 }
 
-// otherRequests names the requests that a node had open during an access. It returns "" if there were none, or if any
-// node had a send to the given log open, since a node may act on behalf of another.
+// otherRequests names the requests that a node was handling during an access.
+// It returns "" if there were none, or if any node was handling a send to the
+// given log, since a node may act on behalf of another.
 func (t *traffic) otherRequests(a *stores.Access, send *request) string {
 	if slices.ContainsFunc(t.requests, func(r *request) bool { return r.typ == "send" && r.key == send.key && r.open(a.At) }) {
 		return ""

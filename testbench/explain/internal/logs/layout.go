@@ -10,17 +10,18 @@ import (
 	"eddy/testbench/explain/internal/payload"
 )
 
-// This file recognises the usual ways to keep logs in a store. Messages, offsets and keys are all small numbers, so a
-// number that merely occurs in a value proves nothing.
+// This file recognises the usual ways to keep logs in a store. Messages,
+// offsets and keys are all small numbers, so the mere occurrence of a number in
+// a value proves nothing.
 
-// role is what a key of a store may hold for one entry of a log, judging by its name.
+// role classifies a store key by how its name relates to a given log entry.
 type role int
 
 const (
 	unrelated role = iota
-	ofAllKeys      // the name has no number: "logs"
-	ofKey          // the name has the log's key: "log-9", "next-9"
-	ofEntry        // the name has the log's key and the entry's offset: "9-17", "917"
+	ofAllKeys      // the name contains no number, as in "logs"
+	ofKey          // the name contains the log's key, as in "log-9" or "next-9"
+	ofEntry        // the name contains the log's key and the entry's offset, as in "9-17" or "917"
 )
 
 var (
@@ -28,7 +29,8 @@ var (
 	nodeName = lazy.Regexp(`(^|[^A-Za-z])n[0-9]+`)
 )
 
-// numbersIn returns the numbers in the name of a key, except those of nodes.
+// numbersIn returns the numbers in a store key, except those that are part of
+// node names.
 func numbersIn(storeKey string) []string {
 	return number().FindAllString(nodeName().ReplaceAllString(storeKey, "$1"), -1)
 }
@@ -47,7 +49,8 @@ func roleOf(storeKey string, send *request) role {
 
 func (r *request) offsetText() string { return strconv.FormatInt(r.offset, 10) }
 
-// part returns the part of a value that is about the log of a send, with JSON in a string decoded.
+// part returns the part of a stored value that concerns the log of a send. If
+// the value is a JSON string, it is decoded first.
 func part(storeKey, value string, send *request) string {
 	if text, isText := jsontext.Text([]byte(value)); isText {
 		value = text
@@ -58,8 +61,9 @@ func part(storeKey, value string, send *request) string {
 	return value
 }
 
-// holds reports whether a value of a store has the entry of a send. A single number under the log's key does not count,
-// because it cannot be told from a counter of offsets.
+// holds reports whether a stored value contains the entry of a send. A single
+// number under the log's key does not count, because it is indistinguishable
+// from an offset counter.
 func holds(storeKey, value string, send *request) bool {
 	r := roleOf(storeKey, send)
 	if r == unrelated || r == ofAllKeys && !strings.Contains(value[:min(2, len(value))], "{") {
@@ -80,8 +84,9 @@ func holds(storeKey, value string, send *request) bool {
 	})
 }
 
-// lists reports whether a list of messages or of records, or an object by offset, has an entry. It also looks into the
-// fields of an object that wraps them.
+// lists reports whether value contains the entry of a send. value may be a list
+// of messages, a list of records, or an object keyed by offset, and any of
+// these may be nested in another object.
 func lists(value []byte, send *request) bool {
 	for item := jsontext.In(value); item.Next(); {
 		_, notOffset := strconv.Atoi(string(item.Name))
@@ -95,8 +100,9 @@ func lists(value []byte, send *request) bool {
 	return false
 }
 
-// isRecord reports whether a value is the message of a send, a pair of its offset and message, or an object with the
-// message and no other offset.
+// isRecord reports whether value represents the entry of a send. It may be the
+// message itself, an [offset, message] pair, or an object that has the message
+// and no conflicting offset.
 func isRecord(value []byte, send *request) bool {
 	if !payload.IsContainer(value) {
 		return string(value) == send.message
@@ -117,7 +123,8 @@ func isRecord(value []byte, send *request) bool {
 
 func namesOffset(field []byte) bool { return strings.Contains(strings.ToLower(string(field)), "off") }
 
-// counts reports whether a value of a store is the offset of a send or the next one, as in a counter of offsets.
+// counts reports whether a stored value looks like an offset counter that holds
+// the send's offset or the next one.
 func counts(storeKey, value string, send *request) bool {
 	r, value := roleOf(storeKey, send), part(storeKey, value, send)
 	return (r == ofKey || r == ofAllKeys) && (value == send.offsetText() || value == strconv.FormatInt(send.offset+1, 10))

@@ -1,9 +1,11 @@
 // Package logs explains failed runs of the kafka workload from their messages.
 //
-// It first finds the earliest reply to a client that is wrong: a second send with the same offset, or a poll that
-// contradicts the sends. A user can check that without knowing the checker. It then looks at what the nodes read from and
-// wrote to the key-value stores for the sends concerned. Messages do not say on behalf of which request a node accesses a
-// store, so the text only says what a node did while a request was open.
+// It first finds the earliest wrong reply to a client: a second send with the
+// same offset, or a poll that contradicts the sends. A user can verify such a
+// reply without understanding the checker. It then looks at what the nodes read
+// from and wrote to the key-value stores for the sends concerned. Messages do
+// not show which request a store access belongs to, so the text states only
+// what a node did while a request was open.
 package logs
 
 import (
@@ -17,11 +19,12 @@ import (
 
 // finding is a wrong reply, and what the messages show about its cause.
 type finding struct {
-	text  string // sentences with their full stops
+	text  string // one or more complete sentences
 	reply *request
 	// causes holds the possible continuations of text, the most specific one first.
 	causes []claim.Claim
-	// evident is set if the wrong reply names the mistake by itself, as a poll that is not sorted does.
+	// evident is set if the wrong reply makes the mistake obvious by itself, as
+	// an unsorted poll does.
 	evident bool
 }
 
@@ -55,7 +58,7 @@ func (t *traffic) found(anomalies ...string) bool {
 	return slices.ContainsFunc(anomalies, func(a string) bool { return slices.Contains(t.anomalies, a) })
 }
 
-// killOf proposes the last kill of a node in a period.
+// killOf proposes as the cause the last kill of a node in the given period.
 func (t *traffic) killOf(node string, from, until time.Duration) []claim.Claim {
 	kills := t.Kills(node, from, until)
 	if len(kills) == 0 {

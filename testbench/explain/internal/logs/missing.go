@@ -13,16 +13,19 @@ import (
 	"eddy/workload/report"
 )
 
-// storage is what the stores show about one message, from its send until the reply to a later request.
+// storage summarises the store accesses for one message, from its send until
+// the reply to a later request.
 type storage struct {
-	during  []*stores.Access // the accesses of the sender while it handled the send, except reads
+	during  []*stores.Access // the sender's writes, successful or not, while it handled the send
 	stored  *stores.Access   // the first write that added the message
 	removed *stores.Access   // the write that removed it, unless a later one added it again
-	reads   []*stores.Access // the reads of the polled node during the poll
-	writes  int              // the successful writes of all nodes
-	// readsBefore is the number of reads that came before stored. Their times may be equal.
+	reads   []*stores.Access // the polled node's reads during the poll
+	writes  int              // number of successful writes by all nodes
+	// readsBefore is the number of reads that preceded stored. Timestamps
+	// cannot establish this, because they may be equal.
 	readsBefore int
-	// otherValues is set if one of these writes may have stored more than a number for each log.
+	// otherValues is set if any successful write may have stored more than a
+	// single number per log.
 	otherValues bool
 }
 
@@ -75,7 +78,8 @@ func (t *traffic) whyMissing(send *request, p *poll) []claim.Claim {
 	switch {
 	case len(s.during) > 0:
 		c := claim.Claim{Text: fmt.Sprintf(" While that send was open, %s.", describeAccesses(lastRelated(s.during, send)))}
-		// Any other value may have the message in a form that Eddy does not recognise.
+		// Any other value may contain the message in a form that Eddy does not
+		// recognise.
 		if !s.otherValues {
 			c.Mechanism, c.Text = claim.NotKept, c.Text+" Until the poll, the nodes wrote only single numbers, and no key for this entry."
 		}
@@ -93,10 +97,12 @@ func (t *traffic) whyMissing(send *request, p *poll) []claim.Claim {
 	return all
 }
 
-// storeDelayMax is how long after the replies a late write is looked for. It saves reading the rest of a long run.
+// storeDelayMax limits how far past the replies the search for a late write
+// goes. It avoids reading the rest of a long run.
 const storeDelayMax = 2 * time.Second
 
-// storedAfterPoll proposes that a key which a poll had read received the message of a send only after the poll's reply.
+// storedAfterPoll proposes that the message of a send was written to a key that
+// the poll had read, but only after the poll's reply.
 func (t *traffic) storedAfterPoll(s *storage, send *request, p *poll) (all []claim.Claim) {
 	if len(s.reads) == 0 {
 		return nil
@@ -124,7 +130,8 @@ func readTooEarly(read, w *stores.Access, send *request) claim.Claim {
 	return claim.Claim{Mechanism: claim.Late, Events: eventOf(read), Text: text}
 }
 
-// lastRelated returns the last few accesses. It prefers those to keys whose names fit a send.
+// lastRelated returns the last few accesses, preferring those whose store keys
+// are related to the send.
 func lastRelated(all []*stores.Access, send *request) []*stores.Access {
 	related := slices.DeleteFunc(slices.Clone(all), func(a *stores.Access) bool { return roleOf(a.Key, send) == unrelated })
 	if len(related) > 0 {
@@ -133,11 +140,12 @@ func lastRelated(all []*stores.Access, send *request) []*stores.Access {
 	return all[max(0, len(all)-accessesShown):]
 }
 
-// missingFromStore explains a poll that missed a message which was written to a store.
+// missingFromStore explains why a poll missed a message that had been written
+// to a store.
 func (t *traffic) missingFromStore(s *storage, send *request, p *poll) []claim.Claim {
 	w := s.stored
 	stored := fmt.Sprintf(" %s stored it in %s at %s", w.Node, place(w), report.Seconds(w.At))
-	var read *stores.Access // the last one of that key
+	var read *stores.Access // the poll's last read of that key
 	for _, a := range s.reads {
 		if place(a) == place(w) {
 			read = a
@@ -169,7 +177,8 @@ func (t *traffic) missingFromStore(s *storage, send *request, p *poll) []claim.C
 	return append(t.killOf(p.node, send.replied, p.sent), c)
 }
 
-// lostOnTheWay proposes that the messages which carried an entry to the polled node were lost, or arrived after the poll.
+// lostOnTheWay proposes that the messages that carried an entry to the polled
+// node were lost or arrived after the poll.
 func (t *traffic) lostOnTheWay(send *request, p *poll) []claim.Claim {
 	wanted := []string{send.key, send.offsetText(), send.message}
 	carriers := make(map[int64]bool)
@@ -210,7 +219,8 @@ func (t *traffic) lostOnTheWay(send *request, p *poll) []claim.Claim {
 	return []claim.Claim{{Mechanism: claim.LostMessage, Text: text, Events: []claim.Event{loss}, Fault: &loss}}
 }
 
-// carries reports whether a message has all the wanted values, each in a place of its own.
+// carries reports whether a message contains all the wanted values, each as a
+// separate scalar.
 func carries(body []byte, wanted []string) bool {
 	missing := slices.Clone(wanted)
 	payload.EachScalar(body, func(value []byte) {
@@ -224,10 +234,11 @@ func carries(body []byte, wanted []string) bool {
 	return len(missing) == 0
 }
 
-// foreignEntry proposes that a poll read an entry from a key of the store in which a send to another log had stored it.
+// foreignEntry proposes that a poll read an entry that a send to a different
+// log had stored under the same store key.
 func (t *traffic) foreignEntry(p *poll, e entry) (all []claim.Claim) {
 	wanted := &request{key: p.key, offset: e.offset, message: e.message}
-	owners := make(map[string]*request) // by the key of the store
+	owners := make(map[string]*request) // keyed by store and key
 	t.replay(0, p.replied, func(a *stores.Access) {
 		if roleOf(a.Key, wanted) != ofEntry {
 			return

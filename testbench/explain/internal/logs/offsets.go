@@ -13,7 +13,8 @@ import (
 // accessesShown is the number of accesses that are listed for each send.
 const accessesShown = 4
 
-// wrongOffset describes a send whose offset is not above that of an earlier send.
+// wrongOffset describes a send whose offset is not higher than an earlier
+// send's.
 func (t *traffic) wrongOffset(first, second *request) *finding {
 	f := &finding{reply: second, text: fmt.Sprintf(
 		"offset %d of key %s was given to two messages: %s acknowledged message %s at %s, and %s message %s at %s.",
@@ -66,10 +67,11 @@ func chosenAlone(first, second *request) []claim.Claim {
 	return nil
 }
 
-// accessesOf returns the accesses that may belong to two sends, and the last write between them to a key that the second
-// one read. It prefers a write that lowered a number.
+// accessesOf returns the accesses that may belong to two sends. It also returns
+// the last write between the sends to a key that the second send read,
+// preferring a write that lowered a number.
 func (t *traffic) accessesOf(first, second *request) (all []*stores.Access, between *stores.Access) {
-	writes := make(map[string]*stores.Access) // the last one to each key that changed its value
+	writes := make(map[string]*stores.Access) // for each key, the last write that changed its value
 	t.replay(min(first.sent, second.sent), second.replied, func(a *stores.Access) {
 		if roleOf(a.Key, second) == unrelated {
 			return
@@ -95,11 +97,13 @@ func (t *traffic) accessesOf(first, second *request) (all []*stores.Access, betw
 	return slices.DeleteFunc(all, func(a *stores.Access) bool { return !first.made(a) && !second.made(a) }), between
 }
 
-// made reports whether the node of a request made an access while the request was open.
+// made reports whether the access was made by the request's node while the
+// request was open.
 func (r *request) made(a *stores.Access) bool { return a.Node == r.node && r.open(a.At) }
 
-// lastOfEach returns the last few accesses during each of two sends. It prefers keys that were written. If the
-// sends were appended to a list, it leaves out the accesses that came after the append.
+// lastOfEach returns the last few accesses during each of two sends, preferring
+// accesses to keys that were written. If the sends were appended to a list, it
+// leaves out the accesses that came after the append.
 func lastOfEach(all []*stores.Access, first, second *request) []*stores.Access {
 	adds := func(a *stores.Access, send *request) bool {
 		return a.Type != "read" && roleOf(a.Key, send) != ofEntry && holds(a.Key, a.Value, send) && !holds(a.Key, held(a), send)
@@ -127,8 +131,9 @@ func lastOfEach(all []*stores.Access, first, second *request) []*stores.Access {
 	return slices.DeleteFunc(slices.Clone(all), func(a *stores.Access) bool { return !shown[a] })
 }
 
-// staleRead proposes the last read of a key during a send, if it returned an old value and the node did not then confirm
-// that value with a cas.
+// staleRead proposes as the cause the last read of a key during a send, if it
+// returned a stale value and the node did not then confirm that value with a
+// cas.
 func staleRead(send *request, accesses []*stores.Access) []claim.Claim {
 	checked := make(map[string]bool)
 	for _, a := range slices.Backward(accesses) {
@@ -142,8 +147,8 @@ func staleRead(send *request, accesses []*stores.Access) []claim.Claim {
 	return nil
 }
 
-// unconditionalWrite proposes a write for one send that replaced the write for the other, which came after the
-// node's last read of that key.
+// unconditionalWrite proposes that the write for one send overwrote the write
+// for the other, which had happened after the node last read that key.
 func unconditionalWrite(first, second *request, accesses []*stores.Access) []claim.Claim {
 	for i, w := range accesses {
 		for _, pair := range [][2]*request{{second, first}, {first, second}} {
@@ -168,13 +173,14 @@ func unconditionalWrite(first, second *request, accesses []*stores.Access) []cla
 	return nil
 }
 
-// rejectedOffset proposes that a node gave out an offset although its cas of the counter had been rejected.
+// rejectedOffset proposes that a node assigned an offset although its cas on
+// the counter had been rejected.
 func rejectedOffset(first, second *request, accesses []*stores.Access) []claim.Claim {
 	for _, a := range slices.Backward(accesses) {
 		if !a.Failed || a.Type != "cas" || !counts(a.Key, a.Value, second) || !first.made(a) && !second.made(a) {
 			continue
 		}
-		successes, most := make(map[string]int), 0 // by the value written
+		successes, most := make(map[string]int), 0 // number of successful writes of each value
 		for _, b := range accesses {
 			if b.Type != "read" && !b.Failed && place(b) == place(a) {
 				successes[b.Value]++
@@ -190,7 +196,8 @@ func rejectedOffset(first, second *request, accesses []*stores.Access) []claim.C
 	return nil
 }
 
-// removedFromLog proposes the write that removed the message of the first send from a log before the second was complete.
+// removedFromLog proposes as the cause the write that removed the first send's
+// message from a log before the second send completed.
 func (t *traffic) removedFromLog(first, second *request) []claim.Claim {
 	s := t.storageOf(first, second)
 	if s.removed == nil || roleOf(s.removed.Key, first) == ofEntry {
@@ -201,7 +208,8 @@ func (t *traffic) removedFromLog(first, second *request) []claim.Claim {
 	return []claim.Claim{c}
 }
 
-// notWritten proposes that no store was changed from the first send until the second.
+// notWritten proposes that no store was changed between the first send and the
+// second.
 func (t *traffic) notWritten(first, second *request, accesses []*stores.Access) []claim.Claim {
 	if second.sent <= first.replied || !slices.ContainsFunc(accesses, second.made) {
 		return nil
@@ -214,7 +222,8 @@ func (t *traffic) notWritten(first, second *request, accesses []*stores.Access) 
 	return []claim.Claim{{Mechanism: claim.NotKept, Text: " No node changed a store from the first request until the second."}}
 }
 
-// neverWritten proposes a key that is named after the log and was read during both sends, but that no node ever wrote.
+// neverWritten proposes as the cause a key that is named after the log and was
+// read during both sends, but that no node ever wrote.
 func (t *traffic) neverWritten(first, second *request, accesses []*stores.Access) []claim.Claim {
 	var reads []*stores.Access
 	for _, a := range accesses {

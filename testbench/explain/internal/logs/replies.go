@@ -15,7 +15,7 @@ import (
 	"eddy/workload/report"
 )
 
-// poll is the part of a poll and its reply that is about one key.
+// poll holds the part of a poll request and its reply that concerns one key.
 type poll struct {
 	*request
 	key     string
@@ -28,14 +28,15 @@ type entry struct {
 	message string
 }
 
-// firstWrongReply returns the earliest wrong reply, or nil. A message that no poll returns shows only at the end of the
-// run, so it comes last.
+// firstWrongReply returns the earliest wrong reply, or nil. A message that no
+// poll returns becomes evident only at the end of the run, so that case is
+// considered last.
 func (t *traffic) firstWrongReply() (*finding, error) {
 	first, second := t.collision[0], t.collision[1]
 	if second == nil || !t.found(analysis.InconsistentOffsets) {
 		first, second = t.firstDecrease()
 	}
-	var describe func() *finding // It may read the messages again, so it is called after this pass.
+	var describe func() *finding // called after this pass, because it may read the messages again
 	err := t.each(func(m *trace.Message) bool {
 		if second != nil && m.ID == second.replyID {
 			return false
@@ -62,7 +63,8 @@ func (t *traffic) firstWrongReply() (*finding, error) {
 	return nil, nil
 }
 
-// firstDecrease returns the first send whose offset is below that of a send which had been acknowledged before it began.
+// firstDecrease returns the first pair of sends in which the later send got a
+// lower offset, although it began after the earlier one was acknowledged.
 func (t *traffic) firstDecrease() (earlier, later *request) {
 	if !t.found(analysis.NonmonotonicSend) {
 		return nil, nil
@@ -104,7 +106,8 @@ func pollsOf(r *request, reply []byte) (all []*poll) {
 	return all
 }
 
-// check returns a function that describes what is wrong with a poll, or nil if nothing is.
+// check returns a function that describes what is wrong with a poll, or nil if
+// the poll is correct.
 func (t *traffic) check(p *poll) func() *finding {
 	evident := func(format string, args ...any) func() *finding {
 		return func() *finding {
@@ -145,8 +148,9 @@ func (t *traffic) check(p *poll) func() *finding {
 		if send.replied < p.sent {
 			send.missedBy = p
 		}
-		// A poll may end anywhere, so it is evidence only for the next message. If it is empty although that message has
-		// been polled before, the log has lost its end.
+		// A poll may end anywhere, so it is evidence only about the next
+		// message. If the poll is empty although an earlier poll returned that
+		// message, the log has lost its tail.
 		if len(rest) == 0 && (len(p.entries) > 0 || !send.polled) {
 			break
 		}
@@ -154,7 +158,8 @@ func (t *traffic) check(p *poll) func() *finding {
 	return nil
 }
 
-// contradicts reports whether an entry of a poll differs from what the sends say.
+// contradicts reports whether an entry in a poll's reply is inconsistent with
+// the sends.
 func contradicts(l *log, p *poll, e entry) bool {
 	send := l.byMessage[e.message]
 	if send != nil && send.ok && send.sent <= p.replied {
@@ -167,7 +172,7 @@ func (p *poll) asked() string {
 	return fmt.Sprintf("%s was polled for key %s from offset %d at %s", p.node, p.key, p.from, report.Seconds(p.sent))
 }
 
-// returned lists the offsets of a poll around a given one.
+// returned describes the offsets that the poll returned near the given offset.
 func (p *poll) returned(around int64) string {
 	const before, after = 2, 2
 	if len(p.entries) == 0 {
@@ -204,7 +209,8 @@ func (t *traffic) skipped(p *poll, send *request) *finding {
 	return &finding{text: text, reply: p.request, causes: t.whyMissing(send, p), evident: true}
 }
 
-// neverPolled describes the first acknowledged message that no poll returned, although one should have.
+// neverPolled describes the first acknowledged message that no poll returned,
+// although a poll should have.
 func (t *traffic) neverPolled() *finding {
 	i := slices.IndexFunc(t.requests, func(r *request) bool { return r.missedBy != nil && !r.polled })
 	if i < 0 {

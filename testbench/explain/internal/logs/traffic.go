@@ -19,19 +19,19 @@ import (
 type request struct {
 	typ, node     string
 	sent, replied time.Duration // replied is [claim.Forever] if there was no reply
-	replyID       int64         // the network's number of the reply
-	ok            bool          // the reply is not an error
-	failed        bool          // the reply is a definite error
+	replyID       int64         // ID of the reply in the network
+	ok            bool          // whether the request succeeded
+	failed        bool          // whether the reply is a definite error
 
 	key, message string // set only for a send
 	offset       int64  // set only for a send that succeeded
-	polled       bool   // a poll has returned the message
+	polled       bool   // whether a poll has returned the message
 	missedBy     *poll  // the last poll that should have returned the message
 
-	offsets string // the field of that name in a poll or a commit
+	offsets string // the "offsets" field of a poll or a commit
 }
 
-// open reports whether the node was handling the request at a time.
+// open reports whether the node was handling the request at the given time.
 func (r *request) open(at time.Duration) bool { return r.sent <= at && at <= r.replied }
 
 // log holds the sends to one key.
@@ -46,18 +46,19 @@ type traffic struct {
 	*claim.Recording
 	anomalies []string
 	requests  []*request
-	polls     map[int64]*request // by the network's number of the reply
+	polls     map[int64]*request // keyed by the network ID of the reply
 	logs      map[string]*log
 	contacts  map[string][]time.Duration // when each node sent a message to a node or a service
 	usesStore bool
-	collision [2]*request // the first two sends that were acknowledged with one offset
-	err       error       // the first error in reading the run after the requests
+	collision [2]*request // the first two sends that were acknowledged with the same offset
+	err       error       // the first error from replaying the store accesses
 }
 
 // errDone ends a pass over the messages.
 var errDone = errors.New("done")
 
-// each calls f for the messages up to the point from which only a sample was recorded, until f returns false.
+// each calls f for each message until f returns false. It stops at the point
+// from which only a sample was recorded.
 func (t *traffic) each(f func(m *trace.Message) bool) error {
 	err := t.Run.EachMessage(func(m *trace.Message) error {
 		if t.Run.Sampled > 0 && m.At >= t.Run.Sampled || !f(m) {
@@ -74,7 +75,7 @@ func (t *traffic) each(f func(m *trace.Message) bool) error {
 func readTraffic(r *claim.Recording) (*traffic, error) {
 	t := &traffic{Recording: r, polls: make(map[int64]*request), logs: make(map[string]*log),
 		contacts: make(map[string][]time.Duration)}
-	open := make(map[string]*request) // by client and msg_id
+	open := make(map[string]*request) // keyed by client and msg_id
 	err := t.each(func(m *trace.Message) bool {
 		switch {
 		case m.Kind != trace.MessageSent:
@@ -147,7 +148,7 @@ func (t *traffic) alone(r *request) bool {
 	return i == len(times) || times[i] > r.replied
 }
 
-// handling returns the requests that a node had open at a time.
+// handling returns the requests that a node was handling at the given time.
 func (t *traffic) handling(node string, at time.Duration) (all []*request) {
 	for _, r := range t.requests {
 		if r.node == node && r.open(at) {

@@ -1,4 +1,5 @@
-// Package payload finds the values of clients in JSON texts whose structure is unknown.
+// Package payload finds clients' values in JSON text whose structure is
+// unknown.
 package payload
 
 import (
@@ -45,7 +46,7 @@ func IsContainer[T string | []byte](value T) bool {
 	return len(value) > 0 && (value[0] == '[' || value[0] == '{')
 }
 
-// Lists reports whether a list has a value as an element.
+// Lists reports whether value is an element of the JSON list.
 func Lists(list, value []byte) bool {
 	if !bytes.Contains(list, value) {
 		return false

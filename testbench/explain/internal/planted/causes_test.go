@@ -40,7 +40,8 @@ func eagerRegisters(n *node) func(*message) {
 	return func(m *message) { apply(m, 0) }
 }
 
-// forgetfulLog gives every message the offset 0. One send at a time, it appends the entry to a list in lin-kv.
+// forgetfulLog gives every message the offset 0. It handles one send at a time,
+// appending the entry to a list in lin-kv.
 func forgetfulLog(n *node) func(*message) {
 	var queue []*message
 	var appendNext func()
@@ -70,7 +71,8 @@ func forgetfulLog(n *node) func(*message) {
 	}
 }
 
-// twiceTold sends each value to its peers, and once more in a message of another type with the given form.
+// twiceTold sends each value to its peers twice. The second message has a
+// different type and encodes the value with form.
 func twiceTold(form func(value int) any) program {
 	return func(n *node) func(*message) {
 		values := []int{}

@@ -10,8 +10,8 @@ import (
 	"eddy/workload/report"
 )
 
-// addName returns a unique name. Up to the # it identifies an add as a report does: by the node that acknowledged it,
-// and the time.
+// addName returns a unique name for an add. The part before the # identifies
+// the add as a report does, by the acknowledging node and the time.
 func addName(n *node) string {
 	n.lastID++
 	return fmt.Sprint(n.id, " ", report.Seconds(n.now()), "#", n.lastID)
@@ -29,13 +29,13 @@ type counterState struct {
 	sum     int64
 	adds    int
 	counted map[string]int
-	pending map[[2]string]int64 // by peer and add
+	pending map[[2]string]int64 // keyed by peer and add
 }
 
 func (c counter) program(n *node) func(*message) {
 	s := &counterState{counted: map[string]int{}, pending: map[[2]string]int64{}}
 	if c.volatile {
-		n.disks[n.id] = s // only for noteUncounted
+		n.disks[n.id] = s // used only by noteUncounted
 		n.onKill = func() {
 			for add := range s.counted {
 				n.note(killed, "", add)
@@ -129,8 +129,9 @@ func (n *node) add(key string, old, request *message) {
 	})
 }
 
-// copyingCounter has a key for each node. Nodes tell each other their totals, and the receiver writes the total to the
-// sender's key. Most of these writes change nothing, but one that comes late loses an add.
+// copyingCounter has a key for each node. Nodes send each other their totals,
+// and the receiver writes the total to the sender's key. Most of these writes
+// change nothing, but a late one loses an add.
 func copyingCounter(n *node) func(*message) {
 	n.every(100*time.Millisecond, func() {
 		n.read(n.id, func(mine *message) {
@@ -161,8 +162,9 @@ func copyingCounter(n *node) func(*message) {
 	}
 }
 
-// casCounter returns a counter that is updated with compare-and-set. If it does not retry, it loses adds. If it
-// retries, it is wrong only in that it trusts the reads of seq-kv.
+// casCounter returns a counter that is updated with compare-and-set. If it does
+// not retry, it loses adds. If it retries, its only mistake is to trust the
+// reads of seq-kv.
 func casCounter(store string, retry bool) program {
 	return func(n *node) func(*message) {
 		var handle func(m *message)

@@ -13,12 +13,20 @@ import (
 	"eddy/internal/testscale"
 )
 
-// logNode is a kafka node that combines a way to choose offsets with a way to keep entries. The zero value is correct: it
-// takes offsets from a counter in lin-kv, and keeps each entry in a key of its own.
+// logNode is a kafka node with configurable ways to choose offsets, store
+// entries and answer polls. The zero value is correct: it takes offsets from a
+// counter in lin-kv, and stores each entry under its own key.
 type logNode struct {
-	offsets string // "memory", "write" (without a cas), "no retry" (of a rejected cas), "commits" (overwrite the counter), or "unset" (never write it)
-	entries string // "memory", "joined" (a key without a separator), "last" (only one for each log), "late", or "after reply"
-	polls   string // "reversed", "gaps" (continue after a missing entry), "from 0", or "shifted" (offsets are one too high)
+	// offsets is "memory", "write" (without a cas), "no retry" (of a rejected
+	// cas), "commits" (commits overwrite the counter), or "unset" (the counter
+	// is never written).
+	offsets string
+	// entries is "memory", "joined" (store keys have no separator), "last"
+	// (only one entry per log is kept), "late", or "after reply".
+	entries string
+	// polls is "reversed", "gaps" (continue after a missing entry), "from 0",
+	// or "shifted" (offsets are one too high).
+	polls string
 }
 
 func (c logNode) program(n *node) func(*message) {
@@ -186,7 +194,7 @@ func TestClassicKafkaMistakesAreNamed(t *testing.T) {
 			for seed := range testscale.Seeds(3, 3, 3) {
 				o := s.options(seed + 1)
 				o.LatencyMs, o.TimeLimit = 5, 3*time.Second
-				if c.node.entries == "joined" { // Key 1 at offset 10 must meet key 11 at offset 0.
+				if c.node.entries == "joined" { // Key 1 at offset 10 must collide with key 11 at offset 0.
 					o.Rate, o.Concurrency, o.LatencyMs, o.Operations.MaxWritesPerKey = 200, "4n", 0, 12
 				}
 				texts, _, failed := s.explanations(t, o)

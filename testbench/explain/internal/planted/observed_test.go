@@ -7,7 +7,8 @@ import (
 	"time"
 )
 
-// replicatedTotal keeps the whole total under a key of each node, and applies a retransmitted add again.
+// replicatedTotal stores the whole total under a separate key for each node,
+// and applies a retransmitted add again.
 func replicatedTotal(n *node) func(*message) {
 	var total int64
 	var tell func(peer string, delta int64)
@@ -51,7 +52,8 @@ func forgetfulLists(n *node) func(*message) {
 	}
 }
 
-// failures returns the explanations of the first runs that fail, with a seed and from files alone.
+// failures returns the explanations of the first count runs that fail. Each run
+// is explained twice: with its seed, and from its files alone.
 func (s scenario) failures(t *testing.T, count int) (all [][2]string) {
 	t.Helper()
 	for seed := uint64(1); len(all) < count; seed++ {

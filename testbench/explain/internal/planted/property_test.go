@@ -23,9 +23,10 @@ import (
 type scenario struct {
 	workload, name string
 	program        program
-	faults         string // separated by commas
+	faults         string // comma-separated list
 	nodes          int    // 3 if zero
-	// explained is the least percentage of failures that must get a true explanation, with a seed and from files alone.
+	// explained is the minimum percentage of failures that must get a true
+	// explanation, first with a seed and then from files alone.
 	explained [2]int
 }
 
@@ -104,8 +105,9 @@ func (s *scenario) options(seed uint64) testbench.Options {
 	return o
 }
 
-// explanations makes a run, and returns its explanation with a seed and from its files alone. failed is false if the
-// workload's checker found nothing.
+// explanations performs a run and returns two explanations: one that uses the
+// seed, and one from the files alone. failed is false if the workload's checker
+// found nothing.
 func (s *scenario) explanations(t *testing.T, o testbench.Options) (texts [2]string, truth truth, failed bool) {
 	t.Helper()
 	files := make(stored.Memory)
@@ -167,7 +169,7 @@ func TestNoExplanationIsFalse(t *testing.T) {
 	}
 }
 
-// count judges the explanations of the first runs that fail.
+// count checks and tallies the explanations of the first runs that fail.
 func (s *scenario) count(t *testing.T, runs int) (counts [2]tally) {
 	for seed, found := uint64(1), 0; found < runs; seed++ {
 		if seed > uint64(20*runs) {
@@ -305,7 +307,8 @@ func group(pattern *regexp.Regexp, text, name string) string {
 
 var afterThat = regexp.MustCompile(`(\d+\.\d+) s\D*After that, .*?(\d+\.\d+) s`)
 
-// inOrder reports whether what follows "After that" is not earlier than what precedes it.
+// inOrder reports whether the event after the words "After that" is no earlier
+// than the event before them.
 func inOrder(text string) bool {
 	times := afterThat.FindStringSubmatch(text)
 	return times == nil || seconds(times[1]) <= seconds(times[2])

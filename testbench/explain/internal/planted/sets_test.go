@@ -9,21 +9,21 @@ import (
 // set configures a node for broadcast and g-set. With the zero value the node is correct: it sends each value to its
 // peers until they acknowledge it, and its state survives kills.
 type set struct {
-	line     bool          // nodes relay values along a line, instead of sending them to everybody
+	line     bool          // relay values along a line of nodes, instead of sending them to all
 	batch    bool          // values wait for the next tick
 	opaque   bool          // messages encode their values
 	once     bool          // mistake: no retransmission
 	volatile bool          // mistake: a kill loses the state
-	withhold bool          // mistake: every fifth value of a client is not sent
-	discard  bool          // mistake: n1 acknowledges every fifth value of a peer without keeping it
-	noTimer  bool          // mistake: values wait for the next request of a client
+	withhold bool          // mistake: every fifth value from a client is not sent
+	discard  bool          // mistake: n1 acknowledges but drops every fifth value from a peer
+	noTimer  bool          // mistake: values wait for the next client request
 	garbage  time.Duration // mistake: from this time on, n0 prints a debug line to stdout after a request
 	crash    time.Duration // mistake: from this time on, n0 panics after a request
 }
 
 type setState struct {
 	values  []int
-	pending map[string][]int // by peer
+	pending map[string][]int // keyed by peer
 }
 
 type setNode struct {

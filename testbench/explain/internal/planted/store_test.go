@@ -12,7 +12,7 @@ import (
 // store tracks the provenance of the values in lin-kv. A value consists of parts, such as the adds that make up a sum.
 // A node declares the parts of each value that it writes, so the store knows exactly which write dropped which part.
 type store struct {
-	requests map[string]storeRequest // by node and msg_id
+	requests map[string]storeRequest // keyed by node and msg_id
 	declared []string                // parts of the write that is being sent
 	parts    map[string][]string     // current parts, by key
 	seen     map[string][]string     // parts that a read returned, by node and msg_id
@@ -57,8 +57,9 @@ func (s *store) observe(at time.Duration, m *network.Message) {
 	}
 }
 
-// lostUpdates returns the writes that dropped a part. Sets and counters are judged by their final state, so their parts
-// count only if no later write restored them. The parts of other workloads have the form key/name.
+// lostUpdates returns the writes that dropped a part. Sets and counters are
+// checked by their final state, so their parts count only if no later write
+// restored them. The parts of other workloads have the form key/name.
 func (s *store) lostUpdates() (all []entry) {
 	for _, d := range s.dropped {
 		if key, _, keyed := strings.Cut(d.subject, "/"); keyed {
@@ -71,7 +72,7 @@ func (s *store) lostUpdates() (all []entry) {
 	return all
 }
 
-// read reads a key of lin-kv. The reply has the parts of the value.
+// read reads a key from lin-kv. The reply includes the parts of the value.
 func (n *node) read(key string, done func(reply *message)) {
 	n.call("lin-kv", object{"type": "read", "key": key}, func(reply *message) {
 		reply.Parts = n.store.seen[fmt.Sprint(n.id, "/", reply.InReplyTo)]
@@ -85,7 +86,7 @@ func (n *node) write(key string, value any, parts []string, done func()) {
 	n.call("lin-kv", object{"type": "write", "key": key, "value": value}, func(*message) { done() })
 }
 
-// with returns parts with one more.
+// with returns a copy of parts with part appended.
 func with(parts []string, part any) []string {
 	return append(slices.Clone(parts), fmt.Sprint(part))
 }

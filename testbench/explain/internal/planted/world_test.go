@@ -13,11 +13,11 @@ import (
 	"eddy/workload/report"
 )
 
-// cause is a kind of thing that can make a run fail.
+// cause is a kind of mistake or fault that can make a run fail.
 type cause string
 
 const (
-	lostMessage cause = "lost message" // the only message with the subject was lost
+	lostMessage cause = "lost message" // the only message that carried the subject was lost
 	killed      cause = "kill"
 	crashed     cause = "crash"
 	violation   cause = "protocol violation"
@@ -39,7 +39,7 @@ const (
 type entry struct {
 	cause   cause
 	node    string // the node that is responsible, or that was hit by the fault
-	victim  string // the node that suffers from it; empty for all nodes
+	victim  string // the affected node; empty means all nodes
 	subject string // the value or the add that is affected
 	at      time.Duration
 	change  int64 // effect on a sum
@@ -52,10 +52,10 @@ type world struct {
 	nodes    []string
 	ledger   []entry
 	disks    map[string]any    // state that survives a kill, by node
-	sending  []entry           // what goes wrong if the message that is being sent is lost
+	sending  []entry           // ledger entries to add if the message being sent is lost
 	ifLost   map[int64][]entry // the same for earlier messages, by ID
 	store    store
-	atEnd    []func() // complete the ledger
+	atEnd    []func() // functions that complete the ledger after the run
 }
 
 // program sets up an incarnation of a node, and returns its message handler.
@@ -86,7 +86,7 @@ func (p program) run(o testbench.Options, to testbench.Recorder) (testbench.Outc
 	return out, w
 }
 
-// Config and Identity make a program a [sim.Programs].
+// Config and Identity implement [sim.Programs].
 func (p program) Config(o *testbench.Options, _ []string, _ func(string, []byte)) sim.Config {
 	c, _ := p.config(*o, nil)
 	return c
@@ -247,7 +247,8 @@ func encode(v any) []byte {
 	return text
 }
 
-// decode returns the zero value for a key that does not exist.
+// decode unmarshals raw. It returns the zero value if raw is empty, as it is
+// for a key that does not exist.
 func decode[T any](raw json.RawMessage) (v T) {
 	if len(raw) > 0 {
 		if err := json.Unmarshal(raw, &v); err != nil {
