@@ -13,24 +13,26 @@ import (
 	"eddy/workload/report"
 )
 
-// Row is the result of one challenge, with the keys of --json.
+// Row is the result of one challenge. Its JSON encoding is the output of
+// --json.
 type Row struct {
 	Challenge string             `json:"challenge"`
 	Workload  string             `json:"workload"`
 	Valid     checker.Verdict    `json:"valid?"`
-	Met       bool               `json:"met"`     // every target; true where there are none
+	Met       bool               `json:"met"`     // whether every target was met; true if there are none
 	Targets   map[string]float64 `json:"targets"` // exclusive upper bounds
 	Measured  map[string]float64 `json:"measured"`
 	Failure   string             `json:"failure,omitempty"`
 
-	Line   string `json:"-"` // as printed
+	Line   string `json:"-"` // the formatted table row
 	Status int    `json:"-"`
 }
 
-// Head names the columns.
+// Head returns the table's header line.
 func Head() string { return fmt.Sprintf(form, "", "workload", "target", "measured", "verdict") }
 
-// Of returns the row of a challenge of a workload, which a run has tried.
+// Of returns the row for a run that attempted challenge c of the named
+// workload.
 func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 	row := Row{
 		Challenge: c.Number, Workload: name, Valid: o.Results.Valid, Met: o.Err == nil,
@@ -68,7 +70,7 @@ func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 	return row
 }
 
-// form has the columns of a row.
+// form is the format string for a table row.
 const form = "%-11s %-15s %-53s %-24s %s"
 
 func (r *Row) words() string {
@@ -86,13 +88,14 @@ func shortName(t report.Target) string {
 	return strings.NewReplacer("server ", "", " stable latency", "").Replace(t.Name)
 }
 
-// figuresShown are the figures that --json has for every run.
+// figuresShown are the metrics that --json reports for every run.
 var figuresShown = []report.Target{
 	report.ServerMessagesPerOp(0), report.MedianStableLatency(0), report.MaxStableLatency(0), report.NotOK(0),
 	{Name: "ok fraction", Measure: func(r checker.Results) (float64, bool) { return float64(r.Availability.OKFraction), true }},
 }
 
-// oldKeys has the keys that an earlier release used. --json has both.
+// oldKeys maps JSON keys to the names that an earlier release used for them.
+// --json reports both.
 var oldKeys = map[string]string{"server-messages-per-op": "server-messages-an-op"}
 
 func setFigure(figures map[string]float64, t report.Target, value float64) {
@@ -103,7 +106,8 @@ func setFigure(figures map[string]float64, t report.Target, value float64) {
 	}
 }
 
-// Summary says how many of all challenges are met.
+// Summary returns a line that reports how many challenges were met. all is the
+// total number of challenges.
 func Summary(rows []Row, all int) string {
 	var wanting []string
 	for _, r := range rows {

@@ -15,42 +15,45 @@ import (
 	"eddy/workload/report"
 )
 
-// Options are what the pages need of the command that serves them.
+// Options holds what the dashboard needs from the command that serves it.
 type Options struct {
 	Store *stored.Store
-	First string                               // the command that the page of an empty store suggests
-	Quote func(args []string) string           // writes arguments for a shell
-	Draw  func(to io.Writer, dir string) error // writes the page with the messages of a run
-	Play  func(dir string) (Player, error)     // shows a run in eddy play
+	First string                               // the command to suggest if the store is empty
+	Quote func(args []string) string           // quotes arguments for a shell
+	Draw  func(to io.Writer, dir string) error // writes the page with a run's message diagram
+	Play  func(dir string) (Player, error)     // opens a run in eddy play
 
-	// Import returns a directory with Eddy's files for a run of Maelstrom, or nothing if they cannot be made. It ends
-	// in the name of the run.
+	// Import converts a Maelstrom run into Eddy's files and returns their
+	// directory, whose path ends in the run's name. It returns "" if the run
+	// cannot be converted.
 	Import func(stored.Entry) (dir string)
 }
 
-// Player is the page of a run in eddy play. Close ends the nodes of the run.
+// Player serves the `eddy play` page for a run. Close stops the run's nodes.
 type Player interface {
 	http.Handler
 	Close()
 }
 
-// dashboard answers requests, each on a goroutine of its own. A request takes what it uses from a channel, and puts it
-// back.
+// dashboard serves HTTP requests, each on its own goroutine. Shared state is
+// kept in channels: a handler receives the value that it needs and sends it
+// back when it is done.
 type dashboard struct {
 	Options
 	store    chan *stored.Store
-	dir      string                 // of the store
-	imported chan map[string]string // directories by the names of the runs
-	plays    chan []*openPlay       // the latest last
+	dir      string                 // the store's directory
+	imported chan map[string]string // directories of imported runs, keyed by run name
+	plays    chan []*openPlay       // least recently used first
 	pages    *template.Template
 }
 
-// The script is written in TypeScript, in page/src. Its bundle is committed, so that a build needs Go only.
+// The script is written in TypeScript, in page/src. Its bundle is committed, so
+// that building Eddy requires only Go.
 //
 //go:embed pages.html page.js page.css
 var pageFiles embed.FS
 
-// New returns the pages.
+// New returns the handler that serves the dashboard.
 func New(o Options) Player {
 	d := &dashboard{Options: o, store: make(chan *stored.Store, 1), dir: o.Store.Dir(), plays: make(chan []*openPlay, 1), imported: make(chan map[string]string, 1)}
 	d.store <- o.Store
@@ -94,7 +97,7 @@ func (s served) Close() {
 	}
 }
 
-// escaped joins names to the path of an address.
+// escaped joins names into a URL path, escaping each segment.
 func escaped(names ...string) string {
 	parts := strings.Split(strings.Join(names, "/"), "/")
 	for i := range parts {
@@ -103,7 +106,8 @@ func escaped(names ...string) string {
 	return strings.Join(parts, "/")
 }
 
-// when is the start of a run, or the name of its directory if that is no time.
+// when formats the start time of a run. If the time is unknown, it returns the
+// name of the run's directory.
 func when(run stored.Entry) string {
 	if run.Began.IsZero() {
 		return path.Base(run.Name)
@@ -115,7 +119,8 @@ func when(run stored.Entry) string {
 	return began.Format("2 Jan 15:04:05")
 }
 
-// figure is a figure of a run as in its report; empty if the run lacks it.
+// figure formats one of a run's metrics as its report does. It returns "" if
+// the run does not have that metric.
 func figure(run stored.Entry, name string) string {
 	value, known := run.Figures[name]
 	if !known {
@@ -124,10 +129,11 @@ func figure(run stored.Entry, name string) string {
 	return report.Figure(value)
 }
 
-// unreadable is the kind of a run whose results cannot be read. Its verdict says why.
+// unreadable is the kind of a run whose results cannot be read. The run's
+// Verdict field gives the reason.
 const unreadable = "unreadable"
 
-// kind is the verdict of a run in a word or two.
+// kind returns the verdict of a run in a word or two.
 func kind(run stored.Entry) string {
 	if run.Judged || run.Verdict == stored.Running || run.Verdict == stored.NotJudged {
 		return run.Verdict
@@ -141,7 +147,8 @@ func (d *dashboard) named(name string) (stored.Entry, error) {
 	return store.Named(name)
 }
 
-// ofRun returns a handler that gets the run in the address of a request.
+// ofRun returns a handler that looks up the run named in the request's URL and
+// passes it to answer.
 func (d *dashboard) ofRun(answer func(http.ResponseWriter, *http.Request, stored.Entry)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		run, err := d.named(r.PathValue("workload") + "/" + r.PathValue("time"))
@@ -153,7 +160,8 @@ func (d *dashboard) ofRun(answer func(http.ResponseWriter, *http.Request, stored
 	}
 }
 
-// withFiles returns the run as Eddy's commands read it. A run of Maelstrom gets the files for that at its first use.
+// withFiles returns the run in the form that Eddy's commands can read. A
+// Maelstrom run is imported on first use.
 func (d *dashboard) withFiles(run stored.Entry) stored.Entry {
 	if !run.Foreign {
 		return run
@@ -166,17 +174,19 @@ func (d *dashboard) withFiles(run stored.Entry) stored.Entry {
 		imported[run.Name] = dir
 	}
 	if dir == "" {
-		return run // its own files are all there is
+		return run // The import failed, so only Maelstrom's own files are available.
 	}
 	store := <-d.store
 	defer func() { d.store <- store }()
 	return store.At(dir)
 }
 
-// pagePolicy allows a page to load and to send nothing beyond its own origin, and forbids frames around it.
+// pagePolicy is the Content-Security-Policy for the dashboard's pages. It
+// restricts a page to its own origin and forbids embedding it in a frame.
 const pagePolicy = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
 
-// show writes a page. An error of the writing means that the browser has gone.
+// show renders a page. It ignores write errors, which only mean that the
+// browser has disconnected.
 func (d *dashboard) show(w http.ResponseWriter, status int, page string, data any) {
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.Header().Set("Content-Security-Policy", pagePolicy)

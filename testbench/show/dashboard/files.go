@@ -18,14 +18,15 @@ import (
 	"eddy/testbench/stored"
 )
 
-// sandbox is the policy of files that are no pages of the dashboard. Their scripts have no origin: they reach neither
-// this server nor another one.
+// sandbox is the Content-Security-Policy for files that are not dashboard
+// pages. Their scripts have no origin, so they can reach neither this server
+// nor any other.
 const sandbox = "sandbox allow-scripts; default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:; frame-ancestors 'none'"
 
 type file struct {
-	Name  string // below the directory of the run
+	Name  string // path relative to the run's directory
 	Base  string
-	Path  string // in the store
+	Path  string // path relative to the store
 	Bytes int64
 }
 
@@ -52,7 +53,7 @@ func filesOf(store, run string) ([]file, error) {
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return nil, err
 		}
-		if dir == stored.LogDir { // n2 before n10
+		if dir == stored.LogDir { // Sort n2 before n10.
 			slices.SortStableFunc(entries, func(a, b fs.DirEntry) int { return cmp.Compare(len(a.Name()), len(b.Name())) })
 		}
 		for _, e := range entries {
@@ -65,7 +66,8 @@ func filesOf(store, run string) ([]file, error) {
 	return all, nil
 }
 
-// open opens a file of the store. Links that lead out of the store are errors.
+// open opens a file in the store. It returns an error for symbolic links that
+// lead outside the store.
 func (d *dashboard) open(name string) (*os.File, error) {
 	root, err := os.OpenRoot(d.dir)
 	if err != nil {
@@ -75,8 +77,9 @@ func (d *dashboard) open(name string) (*os.File, error) {
 	return root.Open(name)
 }
 
-// directory returns the page for a directory in the store, or for its archive, under the address that it has in
-// Jepsen's server: /files/echo/TIME and /files/echo/TIME.zip.
+// directory maps the paths that Jepsen's server uses for a run's directory and
+// archive, /files/echo/TIME and /files/echo/TIME.zip, to the corresponding
+// dashboard URLs.
 func directory(name string) string {
 	parts := strings.Split(strings.Trim(name, "/"), "/")
 	if len(parts) < 2 {
@@ -130,7 +133,7 @@ func (d *dashboard) archive(w http.ResponseWriter, _ *http.Request, run stored.E
 	out := zip.NewWriter(w)
 	for _, f := range files {
 		if err := d.pack(out, f); err != nil {
-			return // without its end the browser calls the file damaged
+			return // Leave the archive unfinished, so that it is recognised as damaged.
 		}
 	}
 	_ = out.Close()
@@ -156,7 +159,7 @@ type logPage struct {
 	Live bool
 	Node string
 	Path string
-	Cut  string // how much is shown, of a long log
+	Cut  string // describes the part that is shown, if the log is truncated
 	Text string
 }
 

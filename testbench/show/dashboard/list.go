@@ -18,15 +18,16 @@ const rowsMax = 100
 
 type listPage struct {
 	Store, First string
-	Missing      bool // there is no store yet
+	Missing      bool // whether the store does not exist yet
 	Runs         []stored.Entry
 	Workloads    []filter
 	Failed       filter
-	Older, Newer string // addresses; empty if there are none
+	Older, Newer string // URLs of the older and newer runs; empty if there are none
 	Columns      []column
 }
 
-// column is a figure of the list. Its heading is short below that of its group.
+// column describes a metric in the list of runs. Heading can be short because
+// it appears below the heading of its group.
 type column struct{ Name, Heading, Label, Unit string }
 
 var columns = []column{
@@ -38,13 +39,14 @@ var columns = []column{
 	{stored.RequestP99Ms, "p99 ms", "request, p99", "ms"},
 }
 
-// filter is a link that shows some of the runs.
+// filter is a link that restricts the list to some of the runs.
 type filter struct {
 	Name, Address string
 	On            bool
 }
 
-// list shows the runs, the latest first. Its address may choose a workload, failed runs, and those before a run.
+// list serves the list of runs, latest first. Query parameters can restrict it
+// to one workload, to failed runs, or to the runs before a given one.
 func (d *dashboard) list(w http.ResponseWriter, r *http.Request) {
 	p, err := d.listed(r.URL.Query())
 	if err != nil {
@@ -71,7 +73,8 @@ func (d *dashboard) listed(asked url.Values) (p listPage, err error) {
 	return p, err
 }
 
-// choose selects the runs of the page from the names of all, the latest first.
+// choose selects the runs to show on the page. names lists all runs, latest
+// first.
 func (p *listPage) choose(store *stored.Store, names []string, asked url.Values) {
 	workload, failed := asked.Get("workload"), asked.Get("failed") != ""
 	address := func(workload string, failed bool, before string) string {

@@ -15,7 +15,8 @@ type player struct {
 
 func (p player) Close() { p.closed <- p.name }
 
-// Pages with nodes behind them must not pile up, and one that takes long to open must not keep others waiting.
+// Pages with running nodes must not accumulate, and a page that is slow to open
+// must not block the others.
 func TestRunsThatAreNoLongerPlayedAreClosed(t *testing.T) {
 	d := &dashboard{plays: make(chan []*openPlay, 1)}
 	d.plays <- nil

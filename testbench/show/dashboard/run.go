@@ -11,9 +11,9 @@ import (
 
 type runPage struct {
 	Run       stored.Entry
-	Live      bool   // it goes on
-	Previous  string // the run of the same workload before it
-	Latencies string // the path of their picture, in the store
+	Live      bool   // whether the run is still in progress
+	Previous  string // the previous run of the same workload
+	Latencies string // path of the latency plot, relative to the store
 	Report    string
 	Logs      []file
 	Pictures  []file
@@ -56,10 +56,11 @@ func (d *dashboard) run(w http.ResponseWriter, _ *http.Request, run stored.Entry
 	d.show(w, http.StatusOK, "run", p)
 }
 
-// draw sends the picture of a run, a page of its own whose script is part of it.
+// draw serves the diagram of a run as a self-contained page with an inline
+// script.
 func (d *dashboard) draw(w http.ResponseWriter, _ *http.Request, run stored.Entry) {
 	run = d.withFiles(run)
-	var page bytes.Buffer // whole, or an error
+	var page bytes.Buffer // buffered so that a failure gives an error page rather than a partial one
 	if err := d.Draw(&page, run.Dir); err != nil {
 		d.fail(w, http.StatusInternalServerError, err)
 		return
@@ -69,13 +70,14 @@ func (d *dashboard) draw(w http.ResponseWriter, _ *http.Request, run stored.Entr
 	_, _ = page.WriteTo(w)
 }
 
-// playsMax is how many runs are kept open in eddy play.
+// playsMax is the number of runs that are kept open in `eddy play`.
 const playsMax = 4
 
-// openPlay is a run that is open in eddy play, or will be: the first request opens it, and others of this run wait.
+// openPlay is a run that is open in `eddy play`, or about to be. The first
+// request opens it, while other requests for the same run wait.
 type openPlay struct {
 	name string
-	page chan Player // nil until it is open
+	page chan Player // holds nil until the run is open
 }
 
 func (o *openPlay) opened(open func() (Player, error)) (page Player, err error) {
@@ -93,13 +95,15 @@ func (o *openPlay) close() {
 		if page != nil {
 			page.Close()
 		}
-		o.page <- nil // for a request that has just found this run
-	default: // it is being opened, and has no nodes yet
+		o.page <- nil // Unblock any request that has already looked up this run.
+	default: // The run is still being opened and has no nodes yet.
 	}
 }
 
-// openPlay returns the open run, and closes the one that was not used for longest if there are too many. It leaves
-// alone those that are being opened: somebody waits for them, and they would get their nodes after they were closed.
+// openPlay returns the entry for the named run, creating it if necessary. If
+// too many runs are open, it closes the least recently used one. It skips runs
+// that are still being opened, because a request is waiting for them and their
+// nodes would start after they were closed.
 func (d *dashboard) openPlay(name string) *openPlay {
 	all := <-d.plays
 	defer func() { d.plays <- all }()

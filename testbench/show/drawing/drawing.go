@@ -12,12 +12,14 @@ import (
 	"eddy/trace"
 )
 
-// Span is a part of a run. A To of 0 is its end.
+// Span is a time range within a run. If To is 0, the range extends to the end
+// of the run.
 type Span struct{ From, To time.Duration }
 
 func (s Span) holds(at time.Duration) bool { return at >= s.From && (s.To == 0 || at <= s.To) }
 
-// Draw makes the picture of a part of a run. Its memory holds the messages that are under way, and the page.
+// Draw builds the diagram for part of a run. It keeps only the page and the
+// messages in flight in memory.
 func Draw(run *trace.Run, part Span) (*picture.Page, error) {
 	d := &drawing{page: &picture.Page{}, part: part, journal: run.Messages != "", run: run, sent: make(map[int64]picture.Hop), left: make(map[string]picture.Hop)}
 	if err := run.Together(d.message, d.record); err != nil {
@@ -39,20 +41,20 @@ func (d *drawing) hop(h picture.Hop) {
 	}
 }
 
-// drawing collects what a picture needs.
+// drawing holds the state for building a diagram.
 type drawing struct {
 	page *picture.Page
 	part Span
 	run  *trace.Run
 
 	journal bool
-	sent    map[int64]picture.Hop // messages under way, by the network's number
+	sent    map[int64]picture.Hop // messages in flight, keyed by network ID
 
-	left     map[string]picture.Hop // without a journal: messages that no node has read yet, by name
-	departed []string               // their names in order
+	left     map[string]picture.Hop // messages that no node has read yet, keyed by name; used if there is no journal
+	departed []string               // names of the messages added to left, in order
 }
 
-// message draws a line of the journal.
+// message draws an entry of the network's journal.
 func (d *drawing) message(m *trace.Message) error {
 	if m.Kind == trace.MessageSent {
 		name := m.Name()
@@ -66,7 +68,7 @@ func (d *drawing) message(m *trace.Message) error {
 		return nil
 	}
 	h, known := d.sent[m.ID]
-	if !known { // a copy
+	if !known { // This is the second copy of a duplicated message.
 		return nil
 	}
 	delete(d.sent, m.ID)
@@ -79,10 +81,12 @@ func (d *drawing) message(m *trace.Message) error {
 	return nil
 }
 
-// replyBytesMax is how much of a reply to a client is shown: a read may return all that there is.
+// replyBytesMax is the length to which replies to clients are truncated,
+// because a read may return the entire state.
 const replyBytesMax = 4 << 10
 
-// body is a message's body without the field that tracing adds.
+// body returns a message's body for display, without the field that tracing
+// adds.
 func body(text []byte, dest string) string {
 	if wire.IsClient(dest) && len(text) > replyBytesMax {
 		return fmt.Sprintf("%s … (%d bytes)", text[:replyBytesMax], len(text))
@@ -90,7 +94,8 @@ func body(text []byte, dest string) string {
 	return string(trace.WithoutMark(text))
 }
 
-// bodyOf is the body of a record's message; empty if the journal has it.
+// bodyOf returns the body of a record's message, or "" if the journal already
+// provides it.
 func (d *drawing) bodyOf(e *trace.Record) string {
 	if d.journal && d.run.Sampled == 0 {
 		return ""
@@ -98,7 +103,8 @@ func (d *drawing) bodyOf(e *trace.Record) string {
 	return body(e.BodyText(), e.Dest)
 }
 
-// outer is the lane where a node, a client or a service sends or receives.
+// outer returns the lane on which a node, a client or a service sends or
+// receives network messages.
 func outer(id, edge string) picture.Lane {
 	switch {
 	case wire.IsClient(id):
@@ -109,7 +115,7 @@ func outer(id, edge string) picture.Lane {
 	return picture.Lane{Node: id, Actor: edge}
 }
 
-// record draws what a node recorded.
+// record draws one record from a node's trace.
 func (d *drawing) record(e *trace.Record) error {
 	if !d.part.holds(e.At) {
 		return nil
@@ -140,7 +146,7 @@ func (d *drawing) addReceived(e *trace.Record, here picture.Lane) {
 		return
 	}
 	h, known := d.left[name]
-	if !known { // from a client or a service, which record nothing
+	if !known { // The message is from a client or a service, and those record nothing.
 		h = picture.Hop{Message: name, From: outer(e.Src, trace.Stdout), To: here, Sent: e.At}
 	}
 	delete(d.left, name)
@@ -172,7 +178,7 @@ func (d *drawing) addHandled(e *trace.Record, here picture.Lane) {
 	id := string(e.ID)
 	m := picture.Message{ID: id, Type: e.Type}
 	if e.Kind == trace.Receive {
-		m.Cause = string(e.Cause) // a tick is caused by the tick before it, in an endless chain
+		m.Cause = string(e.Cause) // Ticks are excluded, because each is caused by the previous one in an endless chain.
 	}
 	d.page.Message(m)
 	d.page.Event(picture.Event{At: e.At, Took: e.Took, Lane: here, Kind: e.Kind, Message: id, Depth: e.Depth, Text: e.Words()})

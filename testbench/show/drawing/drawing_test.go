@@ -16,8 +16,8 @@ import (
 	"eddy/trace"
 )
 
-// The records' clock is 7 s ahead of the run's. A client gives n1 a value, which sends it to n2 and n3; what goes to n3
-// is lost in a partition.
+// The records' clock is 7 s ahead of the run's. A client sends a value to n1,
+// which forwards it to n2 and n3. The message to n3 is lost in a partition.
 const (
 	logN1 = `{"time":7000000000,"event":"receive","node":"n1","actor":"stdin","type":"init","id":"c0/1","src":"c0","clock":1,"body":{"type":"init","msg_id":1}}
 {"time":8000000000,"event":"receive","node":"n1","actor":"stdin","type":"broadcast","id":"c5/1","src":"c5","clock":1,"body":{"type":"broadcast","message":42,"msg_id":1}}
@@ -47,7 +47,8 @@ const (
 `
 )
 
-// drawn is the picture of a run with these files, as the page holds it.
+// drawn draws a run with the given files and returns the data embedded in the
+// page.
 func drawn(t *testing.T, files map[string]string, part Span) map[string]any {
 	t.Helper()
 	dir := t.TempDir()
@@ -86,7 +87,8 @@ func drawn(t *testing.T, files map[string]string, part Span) map[string]any {
 	return packed
 }
 
-// hops writes a picture's arrows, one a line: message, from, to, how it ended.
+// hops formats a diagram's arrows, one per line, with the message, source,
+// destination and outcome.
 func hops(p map[string]any) string {
 	if p["hops"] == nil {
 		return ""

@@ -11,14 +11,14 @@ import (
 	"eddy/workload/history"
 )
 
-// faults shades the time of each fault. Each operation of the nemesis is in the history twice: when it was requested
-// and when it was done.
+// faults shades the period of each fault. Each nemesis operation appears in the
+// history twice: once when it was invoked and once when it completed.
 func (d *drawing) faults(run *trace.Run) error {
 	ops, err := run.Faults()
 	if err != nil {
 		return err
 	}
-	open := make(map[string][]picture.Shade) // by the operation that ends the fault
+	open := make(map[string][]picture.Shade) // keyed by the operation that ends the fault
 	asked := true
 	for _, op := range ops {
 		if asked = !asked; !asked {
@@ -45,7 +45,7 @@ func (d *drawing) end(all []picture.Shade, at time.Duration) {
 	}
 }
 
-// shade is the shade of the fault that an operation started.
+// shade returns the shaded region for the fault that an operation started.
 func shade(kind string, op history.Op) picture.Shade {
 	label, nodes := nemesis.Label(kind, op.Value)
 	return picture.Shade{Kind: kind, From: op.Time, Label: label, Nodes: nodes}

@@ -20,7 +20,7 @@ import (
 	"eddy/workload/report"
 )
 
-// Of draws a run, with its verdict and what eddy cause found.
+// Of draws a run, including its verdict and the findings of `eddy cause`.
 func Of(run *trace.Run, part Span, workloads workload.Workloads) (*picture.Page, error) {
 	page, err := Draw(run, part)
 	if err != nil {
@@ -36,7 +36,8 @@ func Of(run *trace.Run, part Span, workloads workload.Workloads) (*picture.Page,
 	return page, err
 }
 
-// VerdictOf is the title of a run, from its place in the store, and its verdict.
+// VerdictOf returns a run's title, which is derived from its path in the store,
+// and its verdict.
 func VerdictOf(run *trace.Run, workloads workload.Workloads) (title string, v picture.Verdict) {
 	if run.Dir == "" {
 		return strings.Join(run.Logs, " "), v
@@ -64,13 +65,15 @@ func VerdictOf(run *trace.Run, workloads workload.Workloads) (title string, v pi
 	return title, v
 }
 
-// Limits of the values that a picture lists.
+// These constants limit the number and the length of the values that a diagram
+// lists.
 const (
 	concernedMax      = 1000
 	concernedBytesMax = 60
 )
 
-// concerned are the values that a failure is about: those that the workload names, or else those of the witnesses.
+// concerned returns the values involved in a failure. It uses the values that
+// the workload names or, if there are none, the witnesses' values.
 func concerned(r checker.Results) []json.RawMessage {
 	if naming, names := r.Workload.(checker.FailedValuer); names {
 		if values := naming.FailedValues(); len(values) > 0 {
@@ -87,8 +90,9 @@ func concerned(r checker.Results) []json.RawMessage {
 // futuresShade is the kind of shade that marks failing futures in a diagram.
 const futuresShade = "futures"
 
-// MarkFutures marks in the diagram of a run how many futures fail at each time, and from when on all do. It does
-// nothing if eddy cause has not examined the run.
+// MarkFutures annotates a run's diagram with the number of futures that fail at
+// each time, and with the time from which all of them fail. It does nothing if
+// `eddy cause` has not examined the run.
 func MarkFutures(page *picture.Page, dir string, part Span) error {
 	text, err := textfile.ReadFile(filepath.Join(dir, explain.ExaminationFile), textfile.ReportBytesMax)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -14,7 +14,8 @@ import (
 	"golang.org/x/image/vector"
 )
 
-// canvas is a picture. Shapes that were added take the colour of the next fill.
+// canvas is a raster image to draw on. Shapes are collected until the next call
+// to fill, which paints them.
 type canvas struct {
 	picture *image.RGBA
 	shapes  *vector.Rasterizer
@@ -31,7 +32,7 @@ func (c *canvas) fill(colour color.Color) {
 	c.shapes.Reset(c.picture.Rect.Dx(), c.picture.Rect.Dy())
 }
 
-// point is a place in pixels, from the top left.
+// point is a position in pixels, measured from the top left.
 type point struct{ x, y float64 }
 
 func (c *canvas) shape(corners ...point) {
@@ -52,7 +53,7 @@ func (c *canvas) dot(at point, radius float64) {
 		point{at.x - r, at.y}, point{at.x - s, at.y - s}, point{at.x, at.y - r}, point{at.x + s, at.y - s})
 }
 
-// line adds a line through points, whose x grows.
+// line adds a polyline through points, which must be in order of increasing x.
 func (c *canvas) line(points []point, width float64) {
 	for i, to := range points[1:] {
 		from := points[i]
@@ -65,7 +66,8 @@ func (c *canvas) line(points []point, width float64) {
 // glyphPx is the width of a character.
 const glyphPx = 8
 
-// text writes text that begins at a place, on the line y, and returns where it ends.
+// text draws text with its baseline starting at the given point, and returns
+// the x coordinate at which it ends.
 func (c *canvas) text(text string, at point, colour color.Color) (end float64) {
 	d := font.Drawer{Dst: c.picture, Src: image.NewUniform(colour), Face: inconsolata.Regular8x16, Dot: fixed.P(int(at.x), int(at.y))}
 	d.DrawString(text)

@@ -15,7 +15,8 @@ import (
 	"eddy/workload/history"
 )
 
-// Size of the charts, and the place of the plot in them, in pixels.
+// These constants give the size of a chart and the position of its plot area,
+// in pixels.
 const (
 	widthPx  = 900
 	heightPx = 400
@@ -26,18 +27,19 @@ const (
 )
 
 type plots struct {
-	lines  []*line // by function and outcome
-	end    float64 // of the time axis, in seconds
+	lines  []*line // one for each combination of function and outcome
+	end    float64 // end of the time axis, in seconds
 	faulty []float64
 }
 
-// line has the completed operations of a function with the same outcome, by their start.
+// line holds the completed operations with the same function and outcome,
+// ordered by start time.
 type line struct {
 	f       string
 	outcome history.Type
 	colour  color.Color
-	seconds []float64 // when they began
-	ms      []float64 // how long they took
+	seconds []float64 // start times
+	ms      []float64 // latencies
 }
 
 func (l *line) label() string { return l.f + " " + l.outcome.String() }
@@ -48,14 +50,15 @@ var colours = map[history.Type][]string{
 	history.Info: {"#eb6834", "#eda100", "#8a5a00", "#c9b458"},
 }
 
-// rgb returns a colour such as #2a78d6.
+// rgb parses a colour such as #2a78d6.
 func rgb(hex string) color.Color {
 	c := color.RGBA{A: 255}
 	_, _ = fmt.Sscanf(hex, "#%02x%02x%02x", &c.R, &c.G, &c.B)
 	return c
 }
 
-// series is drawn as a line of a width, if it has one, with a dot at each point. Values are heights from 0 to 1.
+// series is a sequence of points, each drawn as a dot. If width is positive, a
+// line connects them. The values are heights from 0 to 1.
 type series struct {
 	colour          color.Color
 	width, dot      float64
@@ -100,7 +103,9 @@ func (p *plots) line(f string, outcome history.Type) *line {
 	return p.lines[i]
 }
 
-// fault notes in turn when faults begin and end. Faults that overlap count as one.
+// fault appends to p.faulty, which holds the times at which faults alternately
+// begin and end. Overlapping faults count as one, which ends with the next
+// nemesis operation that does not begin a fault.
 func (p *plots) fault(op history.Op) {
 	_, _, begins := nemesis.Begins(op.F)
 	if active := len(p.faulty)%2 == 1; begins != active {
@@ -113,7 +118,7 @@ func (p *plots) latencies(w io.Writer) error {
 	var all []series
 	for _, l := range p.lines {
 		s := series{colour: l.colour, dot: 1.5}
-		drawn := map[[2]int]bool{} // one dot for those at the same place
+		drawn := map[[2]int]bool{} // pixels that already have a dot
 		for i, ms := range l.ms {
 			y := scale.At(ms)
 			if place := [2]int{int(l.seconds[i] / p.end * widthPx), int(y * heightPx)}; !drawn[place] {
@@ -126,7 +131,8 @@ func (p *plots) latencies(w io.Writer) error {
 	return p.draw(w, "latency (ms)", scale, all, p.lines, "")
 }
 
-// quantiles are those of Jepsen's chart, with the width of their lines.
+// quantiles lists the quantiles in Jepsen's chart, each with the width of its
+// line.
 var quantiles = []struct{ share, width float64 }{{0.5, 3}, {0.95, 2}, {0.99, 1.3}, {1, 0.6}}
 
 // latencyQuantiles draws quantiles of the latencies of successful operations over time.
@@ -177,7 +183,8 @@ func (p *plots) rates(w io.Writer) error {
 	return p.draw(w, "operations per second", scale, all, p.lines, "")
 }
 
-// windows is the number of parts of the time axis: a second each, or longer in long runs.
+// windows returns the number of intervals into which the time axis is divided.
+// Each is about a second long, or longer in long runs.
 func (p *plots) windows() int { return min(int(math.Ceil(p.end)), 60) }
 
 func (p *plots) window(seconds float64) int {
@@ -191,7 +198,7 @@ func (p *plots) middle(window int) float64 {
 // latencyFloorMs is the lowest latency on the logarithmic scale.
 const latencyFloorMs = 0.01
 
-// latencyScale maps latencies to heights from 0 to 1.
+// latencyScale returns a scale that maps latencies to heights from 0 to 1.
 func (p *plots) latencyScale() chart.Scale {
 	low, high := math.Inf(1), latencyFloorMs
 	for _, l := range p.lines {
@@ -202,7 +209,8 @@ func (p *plots) latencyScale() chart.Scale {
 	return chart.LogScale(min(low, high), high, 0, 1)
 }
 
-// draw draws series on a scale, as a PNG. The legend has the names of lines, and a note.
+// draw plots the series on the given scale and writes the chart as a PNG. The
+// legend shows the labels of lines, followed by note.
 func (p *plots) draw(w io.Writer, unit string, scale chart.Scale, all []series, lines []*line, note string) error {
 	c, grid := newCanvas(widthPx, heightPx), rgb("#dddddd")
 	place := func(seconds, height float64) point {

@@ -9,7 +9,8 @@ import (
 	"eddy/internal/jsontext"
 )
 
-// Names of fields whose values have another type in EDN than in JSON.
+// These lists name the fields whose values have a different type in EDN than in
+// JSON.
 var (
 	keywordFields = []string{"type", "f", "process", "outcome", "valid?", "error", "anomaly-types", "error-types", "bad-error-types", "not", "also-not"}
 	setFields     = []string{"not", "also-not", offsetsField + "/errs/values"}
@@ -19,25 +20,28 @@ var (
 		offsetsField + "/errs",
 	}
 	floatFields   = []string{"ok-fraction", "msgs-per-op", "server-bytes-per-op", "lag"}
-	byValueFields = []string{"duplicated", "repeated", "results"} // maps from values of the run
+	byValueFields = []string{"duplicated", "repeated", "results"} // maps whose keys are values from the run
 	byTextFields  = []string{mopField, "unseen/unseen", "unseen/messages"}
 )
 
-// offsetsField is an anomaly of kafka. Its values are a set, and those of other anomalies a list.
+// offsetsField names a kafka anomaly. Its values form a set, whereas the values
+// of other anomalies form a list.
 const offsetsField = "inconsistent-offsets"
 
-// mopField stands for the arguments of an operation in a transaction, and bodyField for the fields of a message's body,
-// whose strings stay strings.
+// mopField is a pseudo field name for the arguments of a micro-operation in a
+// transaction. bodyField is one for the fields of a message body, whose strings
+// are never converted to keywords.
 const (
 	mopField  = "mop/arguments"
 	bodyField = "body"
 )
 
-// mops are the operations of transactions, and of kafka.
+// mops lists the micro-operations of the transaction and kafka workloads.
 var mops = []string{`"r"`, `"w"`, `"append"`, `"send"`, `"poll"`}
 
-// appendValue appends a JSON value as EDN. The name of its field decides what EDN distinguishes and JSON does not:
-// keywords from strings, and the types of keys.
+// appendValue appends a JSON value as EDN. The field name settles the
+// distinctions that EDN makes and JSON does not, such as keywords versus
+// strings and the types of map keys.
 func appendValue(dst, value []byte, field string) []byte {
 	if len(value) == 0 {
 		return append(dst, "nil"...)
@@ -86,8 +90,8 @@ func appendList(dst, list []byte, field string) []byte {
 			dst = appendMop(dst, element)
 		case field == "info-txn-causes":
 			dst = appendValue(dst, element, "error")
-		case field == "error" && !first, // [:precondition-failed "expected 3"]
-			open != "[" && element[0] == '[': // in a list are vectors
+		case field == "error" && !first, // as in [:precondition-failed "expected 3"]
+			open != "[" && element[0] == '[': // Arrays nested in a list or a set are vectors.
 			dst = appendValue(dst, element, "")
 		default:
 			dst = appendValue(dst, element, field)
@@ -96,7 +100,8 @@ func appendList(dst, list []byte, field string) []byte {
 	return append(dst, end)
 }
 
-// isMop reports whether a value is an operation of a transaction, such as ["append", 3, 1].
+// isMop reports whether a value is a micro-operation of a transaction, such as
+// ["append", 3, 1].
 func isMop(value []byte) bool {
 	if value[0] != '[' {
 		return false
@@ -145,7 +150,7 @@ func appendKey(dst []byte, name, field string) []byte {
 	switch {
 	case slices.Contains(byTextFields, field):
 		return jsontext.AppendString(dst, name)
-	case json.Valid([]byte(name)): // the text of a value, or a quantile such as 0.95
+	case json.Valid([]byte(name)): // The key is a JSON value, or a quantile such as 0.95.
 		return appendValue(dst, []byte(name), "")
 	case slices.Contains(byValueFields, field) || !isKeyword(name):
 		return jsontext.AppendString(dst, name)
@@ -157,8 +162,8 @@ func isKeyword(name string) bool {
 	return name != "" && strings.Trim(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_?!.*+'/") == ""
 }
 
-// pretty breaks EDN that fits on one line into lines as Jepsen does: a collection that does not fit into widthMax
-// columns has an element on each line.
+// pretty formats single-line EDN as Jepsen does: a collection that does not fit
+// in widthMax columns is printed with one element per line.
 func pretty(edn []byte) []byte {
 	p := printer{src: edn}
 	root := p.form()
@@ -168,10 +173,11 @@ func pretty(edn []byte) []byte {
 
 const widthMax = 70
 
-// form is a part of the text: an atom, or a collection with its elements. The elements of a map are its keys and values.
+// form is a parsed piece of EDN: an atom, or a collection with its elements.
+// The elements of a map are its keys and values, alternating.
 type form struct {
 	text     string
-	open     string // with the tag, such as #{ or #jepsen.history.Op{
+	open     string // the opening bracket with any tag, such as #{ or #jepsen.history.Op{
 	elements []form
 	isMap    bool
 }
@@ -205,7 +211,8 @@ func (p *printer) form() form {
 	return form{text: string(p.src[start:])}
 }
 
-// elements reads up to and including the closing bracket.
+// elements parses the elements of a collection, up to and including its closing
+// bracket.
 func (p *printer) elements() []form {
 	var all []form
 	for p.at < len(p.src) {

@@ -7,7 +7,7 @@ import (
 	"eddy/workload/history"
 )
 
-// The forms are those of Maelstrom's files in the recordings.
+// The expected forms are taken from the recorded Maelstrom files.
 func TestFormsAreThoseOfMaelstrom(t *testing.T) {
 	for _, c := range []struct{ field, value, want string }{
 		{"value", `{"echo":"hi","type":"echo_ok","all":[{"type":"x"}]}`, `{:echo "hi", :type "echo_ok", :all [{:type "x"}]}`},

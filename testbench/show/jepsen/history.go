@@ -49,7 +49,8 @@ func appendPrinted(dst []byte, op *history.Op) []byte {
 	return dst
 }
 
-// appendColumns appends an operation as in an entry of the log.
+// appendColumns appends an operation as tab-separated columns, as it appears in
+// jepsen.log.
 func appendColumns(dst []byte, op *history.Op) []byte {
 	dst = append(appendProcess(dst, op.Process), "\t:"...)
 	dst = append(append(dst, op.Type.String()...), "\t:"...)
@@ -74,8 +75,9 @@ func appendOpValue(dst []byte, op *history.Op) []byte {
 	return appendValue(dst, op.Whole(), "value")
 }
 
-// appendFault appends the value of an operation of the nemesis: words are keywords, and names of nodes are strings. A
-// partition is [:isolated {"n1" #{"n2"}}], a kill {"n1" :killed}.
+// appendFault appends the value of a nemesis operation. Words become keywords,
+// and node names stay strings. For example, a partition is [:isolated {"n1"
+// #{"n2"}}] and a kill is {"n1" :killed}.
 func appendFault(dst, value []byte) []byte {
 	if len(value) == 0 {
 		return append(dst, "nil"...)
@@ -126,7 +128,8 @@ func writeLines(to io.Writer, h history.History, form func([]byte, *history.Op) 
 	return nil
 }
 
-// log writes jepsen.log: an entry for each operation, the command line before them and the results after them.
+// log writes jepsen.log, which consists of the command line, an entry for each
+// operation, and the results.
 type log struct {
 	to      io.Writer
 	started time.Time
@@ -134,7 +137,8 @@ type log struct {
 	err     error
 }
 
-// entry begins an entry. The time zone is part of the format, whatever the zone is.
+// entry starts a log entry. The text {GMT} is a fixed part of the format,
+// whatever the actual time zone.
 func (l *log) entry(at time.Duration, thread, logger string) {
 	l.line = l.started.Add(at).AppendFormat(l.line[:0], "2006-01-02 15:04:05,000")
 	for _, part := range []string{"{GMT}\tINFO\t[jepsen ", thread, "] jepsen.", logger, ": "} {
@@ -163,7 +167,8 @@ func writeLog(w io.Writer, out *testbench.Outcome, results []byte) error {
 	return l.err
 }
 
-// writeFailedLog writes the log of a run that has failed before it could be judged.
+// writeFailedLog writes the log of a run that failed before it could be
+// checked.
 func writeFailedLog(w io.Writer, out *testbench.Outcome, failure string) error {
 	l, last := logRun(w, out)
 	l.say(last, "Test crashed!\n"+failure)

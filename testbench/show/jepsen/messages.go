@@ -18,28 +18,30 @@ import (
 	"eddy/workload"
 )
 
-// eventsMax is the number of sends and receives that messages.svg shows: the first ones, as in Maelstrom.
+// eventsMax is the maximum number of sends and receives that messages.svg
+// shows. As in Maelstrom, it shows the first ones.
 const eventsMax = 10_000
 
-// Dimensions of messages.svg, in pixels. Each event has a row.
+// These are the dimensions of messages.svg, in pixels or rows. Each event has
+// its own row.
 const (
 	diagramPx = 1200.0
 	rowPx     = 20.0
 	topRows   = 3
-	namesRows = 50 // between rows that repeat the names of the nodes
+	namesRows = 50 // number of rows after which the node names are repeated
 )
 
 type arrow struct {
 	src, dest string
-	sent      int // row
-	received  int // row; 0 if it was not received
+	sent      int // row in which the message was sent
+	received  int // row in which it was received; 0 if it was not
 	body      string
 }
 
 var errEnough = errors.New("enough events")
 
-// writeMessages writes messages.svg: the nodes side by side, and arrows for the first messages of the run, from top to
-// bottom.
+// writeMessages writes messages.svg, which has a column for each node and
+// arrows for the first messages of the run. Time runs from top to bottom.
 func writeMessages(w io.Writer, dir string) error {
 	run, err := trace.Open(dir)
 	if err != nil {
@@ -93,7 +95,8 @@ func writeMessages(w io.Writer, dir string) error {
 //go:embed messages.css
 var messagesStyle string
 
-// Colours of messages, as classes of the style sheet. Those between nodes have none.
+// These style sheet classes set the colours of messages. Messages between nodes
+// have no class.
 const (
 	ofClients = "k5"
 	ofErrors  = "k3"
@@ -116,7 +119,7 @@ func (d *diagram) x(node string) float64 {
 
 func (d *diagram) y(row int) float64 { return rowPx * float64(row+topRows) }
 
-// Limits of the text of an arrow and of its tooltip.
+// These constants limit the length of an arrow's label and tooltip.
 const (
 	labelBytesMax  = 48
 	bubbleBytesMax = 400
@@ -133,13 +136,13 @@ func (d *diagram) draw(a *arrow) {
 		class = ofClients
 	}
 	x1, y1, x2, y2 := d.x(a.src), d.y(a.sent), d.x(a.dest), d.y(a.received)
-	if a.received == 0 { // lost, or on its way at the end
+	if a.received == 0 { // The message was lost, or still in flight at the end.
 		class, x2, y2 = class+" lost", (x1+x2)/2, y1+rowPx/2
 	}
 	label := clipped(typ+" "+fieldsOf(a.body), max(len(typ), min(labelBytesMax, int(math.Hypot(x2-x1, y2-y1)/letterPx))))
 	angle := math.Atan2(y2-y1, x2-x1) * 180 / math.Pi
 	if angle > 90 {
-		angle -= 180 // so that the text is not upside down
+		angle -= 180 // Keep the text from being upside down.
 	}
 	d.page.Printf("<g class=\"%s\"><title>%s</title><path d=\"M%s %sL%s %s\" marker-end=\"url(#head)\"/>", strings.TrimSpace(class),
 		chart.Escaped(a.src+" → "+a.dest+" "+clipped(a.body, bubbleBytesMax)), chart.Px(x1), chart.Px(y1), chart.Px(x2), chart.Px(y2))
@@ -147,7 +150,8 @@ func (d *diagram) draw(a *arrow) {
 		chart.Px((x1+x2)/2), chart.Px((y1+y2)/2), chart.Px(angle), chart.Escaped(label))
 }
 
-// fieldsOf returns the fields of a message that are its own, as text.
+// fieldsOf formats the first few fields of a message body, omitting type,
+// msg_id and in_reply_to.
 func fieldsOf(body string) string {
 	var own []string
 	jsontext.Fields([]byte(body), func(name, value []byte) bool {
@@ -161,7 +165,8 @@ func fieldsOf(body string) string {
 
 var numberedName = lazy.Regexp(`^(\D+)(\d+)$`)
 
-// compareNodes orders clients and nodes by number, and services after them.
+// compareNodes orders clients and nodes by number, and puts services after
+// them.
 func compareNodes(a, b string) int {
 	x, y := numberedName().FindStringSubmatch(a), numberedName().FindStringSubmatch(b)
 	if x == nil || y == nil {

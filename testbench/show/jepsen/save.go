@@ -15,7 +15,8 @@ import (
 	"eddy/workload/checker"
 )
 
-// Current makes store/current the name of the run that is going on, as in Jepsen: the latest one.
+// Current points the link store/current at the latest run, which is how Jepsen
+// names the run in progress.
 func Current(store string) error {
 	if err := os.MkdirAll(store, 0o755); err != nil {
 		return err
@@ -36,8 +37,8 @@ func link(target, path string) error {
 	return os.Symlink(target, path)
 }
 
-// Save writes the files into the directory of a run that has been judged. It returns the text of results.edn, also if a
-// file could not be written.
+// Save writes Jepsen's files into the directory of a run that has been checked.
+// It returns the text of results.edn, even if a file could not be written.
 func Save(out *testbench.Outcome) (results []byte, err error) {
 	results, err = Results(out.Results)
 	if err != nil {
@@ -58,8 +59,8 @@ func Save(out *testbench.Outcome) (results []byte, err error) {
 	))
 }
 
-// SaveHistory writes the files that Jepsen leaves if a run fails before it is judged: the history, and a log that ends
-// with the failure.
+// SaveHistory writes the files that Jepsen leaves behind if a run fails before
+// it is checked: the history, and a log that ends with the failure.
 func SaveHistory(out *testbench.Outcome, failure string) error {
 	log := file{"jepsen.log", func(w io.Writer) error { return writeFailedLog(w, out, failure) }}
 	return writeFiles(out.Meta.Dir, append(historyFiles(out), log))
@@ -77,7 +78,8 @@ func historyFiles(out *testbench.Outcome) []file {
 	}
 }
 
-// writeFiles writes the files concurrently, and makes their run the latest of its workload.
+// writeFiles writes the files concurrently, and points the workload's "latest"
+// link at their directory.
 func writeFiles(dir string, files []file) (err error) {
 	done := make(chan error, len(files))
 	for _, f := range files {
@@ -112,7 +114,9 @@ func LastLine(v checker.Verdict) string {
 // drawings holds the results of the Jepsen checkers that only produce plots or listings, and are always valid.
 const drawings = `"perf":{"latency-graph":{"valid?":true},"rate-graph":{"valid?":true},"valid?":true},"timeline":{"valid?":true},"exceptions":{"valid?":true}`
 
-// resultsOrder is the order of Maelstrom's results. The last ones are Eddy's: why a run is invalid beyond its workload.
+// resultsOrder lists the result fields in Maelstrom's order. Eddy adds
+// "problems" and "cause", which explain why a run is invalid beyond what the
+// workload's checker reports.
 var resultsOrder = []string{"stats", "availability", "net", "workload", "problems", "cause", "valid?"}
 
 // Results returns the results as Jepsen prints them and stores them in results.edn.

@@ -17,7 +17,8 @@ const timelineMax = 10_000
 //go:embed timeline.html
 var timelineHead string
 
-// writeTimeline writes timeline.html: the operations of each process, from top to bottom.
+// writeTimeline writes timeline.html, which has a column of operations for each
+// process. Time runs from top to bottom.
 func writeTimeline(w io.Writer, workload string, h history.History) error {
 	pairs, err := h.Pair()
 	if err != nil {
@@ -66,7 +67,7 @@ func writeTimeline(w io.Writer, workload string, h history.History) error {
 	return err
 }
 
-// Limits of the text of a box and of its tooltip.
+// These constants limit the length of a box's text and tooltip.
 const (
 	boxBytesMax     = 80
 	tooltipBytesMax = 1000
@@ -91,7 +92,8 @@ func writeBox(w io.Writer, column, row, rows int, op, done *history.Op) error {
 	return err
 }
 
-// clipped shortens a text to about so many bytes.
+// clipped truncates text to at most bytesMax bytes, and adds an ellipsis if it
+// did so.
 func clipped(text string, bytesMax int) string {
 	if len(text) <= bytesMax {
 		return text

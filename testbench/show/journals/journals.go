@@ -15,7 +15,8 @@ import (
 	"eddy/workload/report"
 )
 
-// Files returns the files in args and, sorted by name, those in the directories in args.
+// Files expands args into a list of journal files. Each directory is replaced
+// by the journals in it, sorted by name.
 func Files(args []string) (files []string, err error) {
 	for _, arg := range args {
 		info, err := os.Stat(arg)
@@ -38,8 +39,9 @@ func Files(args []string) (files []string, err error) {
 	return files, nil
 }
 
-// Print prints a journal, with its segments if it has some. It is not sound if its node would refuse it. With quiet, it
-// prints no records. record returns a function that prints those of a service.
+// Print prints a journal and its segments, if it has any. sound is false if the
+// node would reject the journal. If quiet is true, the records are omitted.
+// record returns the function that formats the records of a given service.
 func Print(out io.Writer, file string, quiet bool, record func(service string) func([]byte) string) (sound bool, err error) {
 	all, err := textfile.ReadBinary(file, textfile.JournalBytesMax)
 	if err != nil {
@@ -81,7 +83,7 @@ func Print(out io.Writer, file string, quiet bool, record func(service string) f
 	for _, number := range held.Segments {
 		segment := fmt.Sprintf("%s.%d", file, number)
 		if info, err := os.Stat(segment); err == nil && info.Size() == 0 {
-			continue // the node was about to delete it
+			continue // The node was about to delete this segment.
 		}
 		whole, err := Print(out, segment, quiet, record)
 		if err != nil {
@@ -92,7 +94,8 @@ func Print(out io.Writer, file string, quiet bool, record func(service string) f
 	return sound, nil
 }
 
-// recordText returns a function that prints records of a service. Records in JSON are printed as they are.
+// recordText returns a function that formats the records of a service. JSON
+// records are printed unchanged.
 func recordText(holds string, record func(service string) func([]byte) string) func([]byte) string {
 	name, _, _ := strings.Cut(holds, " ")
 	own := record(name)

@@ -13,7 +13,8 @@ import (
 	"eddy/testbench/show/play"
 )
 
-// Export writes the page of a run to a directory, for any file server. It compiles the simulator from Eddy's source in
+// Export writes the page for a run to a directory, from which any static file
+// server can serve it. It compiles the simulator from Eddy's source in
 // checkout.
 func Export(dir, checkout string, start play.Start) error {
 	if _, err := exec.LookPath("go"); err != nil {

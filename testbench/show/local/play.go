@@ -12,16 +12,18 @@ import (
 	"eddy/testbench/show/play"
 )
 
-// Page is the page of a bench.
+// Page serves the `eddy play` page for a [play.Bench].
 type Page struct {
-	bench chan *play.Bench // holds the bench, except while it answers
+	bench chan *play.Bench // holds the bench, except while it is handling a request
 	idle  *time.Timer      // calls Close
 }
 
-// idleMax is how long the nodes of a page run without a request. A page does not say when its browser closes it.
+// idleMax is how long a page's nodes keep running without a request. A timeout
+// is needed because the server is not notified when the browser closes the
+// page.
 const idleMax = time.Minute
 
-// NewPage returns the page of a bench, which belongs to it from now on.
+// NewPage returns a page that is served by bench. It takes ownership of bench.
 func NewPage(bench *play.Bench) *Page {
 	p := &Page{bench: make(chan *play.Bench, 1)}
 	p.idle = time.AfterFunc(idleMax, p.Close)
@@ -29,29 +31,31 @@ func NewPage(bench *play.Bench) *Page {
 	return p
 }
 
-// closePatience is how long Close waits for a request. The end of Eddy ends its nodes too.
+// closePatience is how long Close waits for a request in progress. Giving up is
+// safe, because the nodes also stop when Eddy exits.
 const closePatience = time.Second
 
-// Close ends the nodes of the page. A later request starts them again.
+// Close stops the page's nodes. A later request starts them again.
 func (p *Page) Close() {
 	select {
 	case bench := <-p.bench:
 		bench.Close()
 		p.bench <- bench
-	case <-time.After(closePatience): // the end of the request sets the timer
+	case <-time.After(closePatience): // The request restarts the idle timer when it finishes.
 	}
 }
 
-// RequestBytesMax is the size of the largest request.
+// RequestBytesMax is the maximum size of a request body.
 const RequestBytesMax = 1 << 20
 
-// askPatience is how long a request may wait for earlier ones.
+// askPatience is how long a request may wait for earlier requests to finish.
 const askPatience = 10 * time.Minute
 
-// playPolicy allows the page to load and to send nothing beyond its own origin, and forbids frames around it.
+// playPolicy is the page's Content-Security-Policy. It restricts the page to
+// its own origin and forbids embedding it in a frame.
 const playPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
-// ServeHTTP is part of [http.Handler].
+// ServeHTTP implements [http.Handler].
 func (p *Page) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Security-Policy", playPolicy)
 	switch name := strings.TrimPrefix(r.URL.Path, "/"); {

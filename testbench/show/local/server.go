@@ -1,4 +1,5 @@
-// Package local serves the dashboard of stored runs and the page of eddy play, to browsers on this machine only.
+// Package local serves the dashboard of stored runs and the `eddy play` page to
+// browsers on this machine only.
 package local
 
 import (
@@ -15,15 +16,17 @@ import (
 	"eddy/testbench/engine/realtime"
 )
 
-// Server serves pages to browsers on this machine, and only to its own pages.
+// Server serves pages to browsers on this machine. It rejects cross-origin
+// requests.
 type Server struct {
 	listener net.Listener
-	hosts    []string // names of this server in requests
-	token    string   // the first part of each path; empty if none is needed
+	hosts    []string // accepted values of the Host header
+	token    string   // required first segment of each path; empty if none is required
 	pages    http.Handler
 }
 
-// Listen listens on a port of the loopback interface; 0 is any free port.
+// Listen listens on the given port of the loopback interface. If port is 0, it
+// chooses a free port.
 func Listen(port int) (net.Listener, error) {
 	l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
 	switch {
@@ -40,7 +43,7 @@ func New(l net.Listener, token string, pages http.Handler) *Server {
 	return &Server{listener: l, hosts: []string{"127.0.0.1:" + port, "localhost:" + port}, token: token, pages: pages}
 }
 
-// Address is that of the first page.
+// Address returns the URL of the start page.
 func (s *Server) Address() string {
 	if s.token == "" {
 		return "http://" + s.hosts[0] + "/"
@@ -48,7 +51,8 @@ func (s *Server) Address() string {
 	return "http://" + s.hosts[0] + "/" + s.token + "/"
 }
 
-// Serve serves until Ctrl-C, and then closes the pages if they have a Close.
+// Serve serves requests until it is interrupted by Ctrl-C. It then calls the
+// page handler's Close method, if there is one.
 func (s *Server) Serve() error {
 	interrupts, release := realtime.Interrupts()
 	defer release()
@@ -68,10 +72,10 @@ func (s *Server) Serve() error {
 	}
 }
 
-// ServeHTTP is part of [http.Handler].
+// ServeHTTP implements [http.Handler].
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h := w.Header()
-	h.Set("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'") // pages set their own
+	h.Set("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'") // Pages override this default.
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("Referrer-Policy", "no-referrer")
 	h.Set("Cross-Origin-Resource-Policy", "same-origin")
@@ -92,8 +96,10 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	http.StripPrefix("/"+s.token, s.pages).ServeHTTP(w, r)
 }
 
-// refuses says why a request is refused; empty if it is not. The host must be a loopback name, against DNS rebinding.
-// The origin, which browsers add to requests of other pages, must be this server's.
+// refuses returns the reason for rejecting a request, or "" if the request is
+// allowed. The host must be a loopback name, which prevents DNS rebinding. The
+// Origin header, which browsers add to requests from other pages, must match
+// this server.
 func (s *Server) refuses(r *http.Request) string {
 	token, _, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, "/"), "/")
 	origin := r.Header.Get("Origin")

@@ -15,14 +15,15 @@ import (
 	"github.com/klauspost/compress/gzip"
 )
 
-// overview is what the page shows before it reads a part, as page/src/run.ts reads it. Times are in µs. Lists without
-// elements are empty there, not null.
+// overview is the data that the page shows before it loads any part.
+// page/src/run.ts reads it. Times are in µs. Empty lists are encoded as [], not
+// null.
 type overview struct {
 	Title   string        `json:"title"`
 	Verdict Verdict       `json:"verdict"`
 	End     int64         `json:"end"`
 	Nodes   []packedNode  `json:"nodes"`
-	Lanes   []int         `json:"lanes"` // by the number of a lane in the parts, its place among the actors of all nodes
+	Lanes   []int         `json:"lanes"` // maps a lane's number in the parts to its display position
 	Shades  []packedShade `json:"shades"`
 	Traffic packedTraffic `json:"traffic"`
 	Values  packedValues  `json:"values"`
@@ -42,15 +43,17 @@ type packedShade struct {
 	Label string `json:"label"`
 }
 
-// partInfo is the time of a part's arrows and ticks, and their number.
+// partInfo holds the time range and the number of a part's arrows and ticks.
 type partInfo struct {
 	From   int64 `json:"from"`
 	To     int64 `json:"to"`
 	Events int   `json:"events"`
 }
 
-// packedPart has messages, arrows and ticks in columns, as page/src/picture.ts reads them. Strings are indices, and a
-// message's cause is in the same part, if only by its id.
+// packedPart stores messages, arrows and ticks in columns, for
+// page/src/picture.ts to read. Strings are stored as indices into Strings. A
+// message's cause always has an entry in the same part, even if only its ID is
+// known.
 type packedPart struct {
 	Strings  []string `json:"strings"`
 	Messages struct {
@@ -78,19 +81,19 @@ type packedPart struct {
 	} `json:"events"`
 }
 
-// part is a packed part of the page, compressed.
+// part is a packed and compressed part of the page's data.
 type part struct {
 	partInfo
 	data   []byte
 	failed error
 }
 
-// String is the part as the page holds it.
+// String returns the part in base64, as it is embedded in the page.
 func (p part) String() string { return base64.StdEncoding.EncodeToString(p.data) }
 
 const (
-	partEvents  = 50_000 // arrows and ticks in a part
-	packedAside = 2      // parts that are packed at the same time
+	partEvents  = 50_000 // number of arrows and ticks in a part
+	packedAside = 2      // number of parts that may be packed concurrently
 )
 
 func (p *Page) packFull() {
@@ -99,7 +102,8 @@ func (p *Page) packFull() {
 	}
 }
 
-// packPart has packed what was added since the last part, while more is added.
+// packPart packs everything that was added since the previous part. It does so
+// in the background, so that the caller can keep adding.
 func (p *Page) packPart() {
 	if len(p.messages)+len(p.hops)+len(p.events) == 0 {
 		return
@@ -122,7 +126,8 @@ func (p *Page) packPart() {
 	go func() { done <- k.pack() }()
 }
 
-// step orders hops of one moment as a message's way: over the network to stdin, from actor to actor, to stdout.
+// step returns a sort key that orders simultaneous hops along a message's path:
+// over the network to stdin, from actor to actor, and then to stdout.
 func (h *Hop) step() int {
 	switch {
 	case h.From.Actor == actorsLast[0]:
@@ -150,7 +155,7 @@ func compressed(content any) ([]byte, error) {
 
 func us(d time.Duration) int64 { return int64(d / time.Microsecond) }
 
-// lane is the number of a lane.
+// lane returns the number of a lane, assigning one if the lane is new.
 func (p *Page) lane(l Lane) int {
 	i, known := p.lanes[l]
 	if !known {
@@ -164,16 +169,16 @@ func (p *Page) lane(l Lane) int {
 	return i
 }
 
-// packer packs a part.
+// packer holds the state for packing one part.
 type packer struct {
 	messages []Message
 	hops     []Hop
 	events   []Event
-	lanes    []int // two for each hop, then one for each event
+	lanes    []int // lane numbers: two for each hop, then one for each event
 
 	out     packedPart
 	strings map[string]int
-	ids     map[string]int // of messages
+	ids     map[string]int // maps a message's ID to its number
 }
 
 func (k *packer) pack() part {
@@ -194,7 +199,7 @@ func (k *packer) pack() part {
 	return p
 }
 
-// sorted are the indices of a list in order.
+// sorted returns the indices of all in sorted order.
 func sorted[T any](all []T, compare func(a, b *T) int) []int {
 	order := make([]int, len(all))
 	for i := range order {
@@ -204,7 +209,7 @@ func sorted[T any](all []T, compare func(a, b *T) int) []int {
 	return order
 }
 
-// text is the index of a string, -1 of the empty one.
+// text interns a string and returns its index, or -1 if it is empty.
 func (k *packer) text(s string) int {
 	if s == "" {
 		return -1
@@ -218,17 +223,19 @@ func (k *packer) text(s string) int {
 	return i
 }
 
-// name is text for what must have an index.
+// name is like text, but substitutes "?" for an empty string so that the index
+// is always valid.
 func (k *packer) name(s string) int { return k.text(cmp.Or(s, "?")) }
 
-// packMessages numbers the messages; one that is only spoken of gets a number, too.
+// packMessages assigns a number to each message, including those that appear
+// only as the cause of another.
 func (k *packer) packMessages() {
 	into := &k.out.Messages
 	unknown := k.name("")
 	for _, m := range k.messages {
 		i := k.message(m.ID)
 		if i < 0 {
-			continue // an untraced run: it has no id, and nothing refers to it
+			continue // In an untraced run the message has no ID, so nothing can refer to it.
 		}
 		if into.Type[i] == unknown && m.Type != "" {
 			into.Type[i] = k.text(m.Type)
@@ -243,7 +250,8 @@ func (k *packer) packMessages() {
 	}
 }
 
-// message is the number of the message with that id, -1 for none.
+// message returns the number of the message with the given ID, assigning one if
+// it is new. It returns -1 if id is empty.
 func (k *packer) message(id string) int {
 	if id == "" {
 		return -1
@@ -253,7 +261,7 @@ func (k *packer) message(id string) int {
 		into := &k.out.Messages
 		i = len(into.ID)
 		k.ids[id] = i
-		into.ID = append(into.ID, len(k.out.Strings)) // no other string is like it
+		into.ID = append(into.ID, len(k.out.Strings)) // IDs are unique, so interning them would not help.
 		k.out.Strings = append(k.out.Strings, id)
 		into.Type = append(into.Type, k.name(""))
 		into.Body = append(into.Body, -1)
@@ -287,7 +295,8 @@ func (k *packer) packEvent(e *Event, lane int) {
 	into.Text = append(into.Text, k.text(e.Text))
 }
 
-// Lines that come before all others, and after them: where messages come from is on top.
+// These lists name the lanes that are drawn first and last, so that the sources
+// of messages are at the top.
 var (
 	nodesFirst  = []string{Clients}
 	nodesLast   = []string{"lin-kv", "seq-kv", "lww-kv", "lin-tso"}
@@ -298,10 +307,10 @@ var (
 // Clients is the name of the node whose lanes are the clients.
 const Clients = "clients"
 
-// isNode tells nodes from the clients and the services.
+// isNode reports whether name is a node, rather than the clients or a service.
 func isNode(name string) bool { return name != Clients && !slices.Contains(nodesLast, name) }
 
-// overview packs what the page shows at first.
+// overview returns the data that the page shows initially.
 func (p *Page) overview(parts []part) overview {
 	out := overview{
 		Title: p.Title, Verdict: p.Verdict, End: max(1, us(p.End)),

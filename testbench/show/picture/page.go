@@ -7,54 +7,59 @@ import (
 	"time"
 )
 
-// Page is the content of a page. Times count from the start of the picture, with a precision of a microsecond.
+// Page holds the content of a diagram. Times are measured from the start of the
+// diagram, with microsecond precision.
 type Page struct {
 	Title   string
 	Verdict Verdict
-	End     time.Duration // of the picture; it grows with what is added
+	End     time.Duration // end of the diagram; grows as items are added
 
-	// What is added last. A full part is packed, so that a long run takes little memory.
+	// These fields hold the most recently added items. Once there are enough
+	// for a part, they are packed, so that a long run takes little memory.
 	messages []Message
 	hops     []Hop
 	events   []Event
 
-	packed  int          // arrows and ticks in parts
-	parts   []chan part  // each comes when it is packed
-	lanes   map[Lane]int // their numbers, in the order in which they came
+	packed  int          // number of arrows and ticks that have been packed
+	parts   []chan part  // each channel delivers its part once it is packed
+	lanes   map[Lane]int // lane numbers, assigned in order of first appearance
 	order   []Lane
 	shades  []Shade
 	traffic traffic
 	values  values
 }
 
-// Verdict is the checker's verdict on a run; empty if there is none.
+// Verdict is the checker's verdict on a run. It is the zero value if there is
+// none.
 type Verdict struct {
-	Word    string   `json:"word"`    // valid, invalid, unknown
-	Reason  string   `json:"reason"`  // in a few words
-	Cause   string   `json:"cause"`   // what went wrong first, in a sentence; ids of messages in it can be clicked
-	Heading string   `json:"heading"` // of the values
-	Total   int      `json:"total"`   // how many values there are; Values may be fewer
+	Word    string   `json:"word"`    // "valid", "invalid" or "unknown"
+	Reason  string   `json:"reason"`  // a short summary of the reason
+	Cause   string   `json:"cause"`   // a sentence on what went wrong first; message IDs in it become links
+	Heading string   `json:"heading"` // heading for the list of values
+	Total   int      `json:"total"`   // total number of values; Values may hold fewer
 	Values  []string `json:"values"`
 }
 
-// Lane is the line of an actor in the diagram. Actor is empty if the node has no actors.
+// Lane is the line that represents an actor in the diagram. Actor is empty if
+// the node has no actors.
 type Lane struct{ Node, Actor string }
 
-// Message is a message. It may take several hops.
+// Message describes a message in the diagram. One message may take several
+// hops.
 type Message struct {
-	ID    string // unique
+	ID    string // identifies the message within the page
 	Type  string
 	Body  string
-	Cause string // ID of the message that led to it; may be empty, or not shown
+	Cause string // ID of the message that caused this one; may be empty or not in the diagram
 }
 
-// Hop is a message's way from one lane to another: an arrow.
+// Hop is one step of a message from one lane to another, drawn as an arrow.
 type Hop struct {
-	Message  string // its ID
+	Message  string // ID of the message
 	From, To Lane
 	Sent     time.Duration
 	Got      time.Duration
-	Lost     bool // it was never received: Got is ignored
+	Lost     bool // whether the message was never received; if so, Got is ignored
 	Why      string
 }
 
@@ -62,22 +67,23 @@ type Hop struct {
 type Event struct {
 	At, Took time.Duration
 	Lane     Lane
-	Kind     string // receive, state, drop, ...
+	Kind     string // such as "receive", "state" or "drop"
 	Message  string // ID of the message that was being handled; may be empty
-	Depth    int    // of the mailbox
+	Depth    int    // depth of the mailbox
 	Text     string
-	Learned  string // the value that the node has from here on; empty for none
+	Learned  string // the value that the node learned in this event, if any
 }
 
-// Shade is the time of a fault.
+// Shade is a shaded region that marks the period of a fault.
 type Shade struct {
-	Kind     string // partition, pause or kill, which have colours
+	Kind     string // selects the colour, such as "partition", "pause" or "kill"
 	From, To time.Duration
-	Nodes    []string // concerned; none for all
+	Nodes    []string // the affected nodes; empty means all
 	Label    string
 }
 
-// Message adds a message. Another one with the same ID only fills fields that are still empty.
+// Message adds a message. Adding another message with the same ID only fills in
+// the fields that are still empty.
 func (p *Page) Message(m Message) {
 	if last := len(p.messages) - 1; last >= 0 && p.messages[last].ID == m.ID {
 		known := &p.messages[last]
@@ -87,7 +93,7 @@ func (p *Page) Message(m Message) {
 	p.messages = append(p.messages, m)
 }
 
-// Hop adds an arrow. Its message may be added later, or never.
+// Hop adds an arrow. Its message may be added later, or not at all.
 func (p *Page) Hop(h Hop) {
 	p.hops = append(p.hops, h)
 	p.stretch(h.Sent)
@@ -111,10 +117,11 @@ func (p *Page) Event(e Event) {
 	p.packFull()
 }
 
-// Restart begins an incarnation of a node, in which it has no values.
+// Restart records that a node began a new incarnation, which starts without any
+// values.
 func (p *Page) Restart(node string, at time.Duration) { p.values.restarted(node, at) }
 
-// Shade adds a shade.
+// Shade adds a shaded region.
 func (p *Page) Shade(s Shade) {
 	p.shades = append(p.shades, s)
 	p.stretch(s.From)
@@ -122,10 +129,12 @@ func (p *Page) Shade(s Shade) {
 
 func (p *Page) stretch(at time.Duration) { p.End = max(p.End, at) }
 
-// Events is the number of arrows and ticks.
+// Events returns the number of arrows and ticks.
 func (p *Page) Events() int { return p.packed + len(p.hops) + len(p.events) }
 
-// byName sorts names with n2 before n10. Names in first come first, in that order, names in last come last.
+// byName returns a comparison function that sorts names naturally, with n2
+// before n10. The names in first and last are placed at the start and the end,
+// in the order given.
 func byName(first, last []string) func(a, b string) int {
 	rank := func(name string) int {
 		if i := slices.Index(first, name); i >= 0 {
@@ -138,7 +147,7 @@ func byName(first, last []string) func(a, b string) int {
 	}
 }
 
-// natural compares digits in names as numbers.
+// natural compares two names, treating runs of digits as numbers.
 func natural(a, b string) int {
 	for a != "" && b != "" {
 		x, y := digits(a), digits(b)
@@ -158,7 +167,7 @@ func natural(a, b string) int {
 	return cmp.Compare(len(a), len(b))
 }
 
-// digits is the number of digits that s begins with.
+// digits returns the number of leading digits in s.
 func digits(s string) int {
 	return len(s) - len(strings.TrimLeft(s, "0123456789"))
 }

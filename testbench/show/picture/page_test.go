@@ -15,8 +15,8 @@ import (
 
 const ms = time.Millisecond
 
-// relayed is a page of three nodes: n1 gets a value from a client, sends it to n2 and to n10; what goes to n10 is lost
-// in a partition.
+// relayed returns a page with three nodes. n1 gets a value from a client and
+// forwards it to n2 and n10. The message to n10 is lost in a partition.
 func relayed() *Page {
 	p := &Page{Title: "a <b> & c", Verdict: Verdict{Word: "invalid", Reason: "1 value lost"}, End: time.Second}
 	p.Hop(Hop{Message: "n1/2", From: Lane{"n1", "stdout"}, To: Lane{"n10", "stdin"}, Sent: 11 * ms, Lost: true, Why: "partition"})
@@ -31,7 +31,7 @@ func relayed() *Page {
 	return p
 }
 
-// read reads what a page holds: its overview, and its parts.
+// read decodes the overview and the parts that are embedded in a page.
 func read(t *testing.T, html string) (o overview, parts []packedPart) {
 	t.Helper()
 	for i, data := range strings.Split(html, ` type="text/plain">`)[1:] {
@@ -142,7 +142,7 @@ func TestLostAndLateValuesComeFirst(t *testing.T) {
 		}
 	}
 	p.Restart("n2", 40*ms)
-	for _, value := range []string{"quick", "late"} { // from its disk
+	for _, value := range []string{"quick", "late"} { // n2 recovers these values from its disk.
 		learn(value, "n2", 40*ms)
 	}
 	p.Verdict.Values = []string{"killed"}

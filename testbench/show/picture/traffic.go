@@ -2,14 +2,16 @@ package picture
 
 import "time"
 
-// traffic counts the messages between nodes, and finds the longest mailbox, in spans of equal length.
+// traffic divides the run into spans of equal length. For each span, it records
+// the number of messages between nodes and the maximum mailbox depth.
 type traffic struct {
 	every time.Duration
 	sent  []int
 	depth []int
 }
 
-// spansMax is how many spans the traffic has. Their length doubles when a run becomes longer.
+// spansMax is the number of spans. Their length doubles whenever the run
+// outgrows them.
 const spansMax = 4096
 
 type packedTraffic struct {
@@ -40,7 +42,7 @@ func (t *traffic) add(at time.Duration, sent, depth int) {
 func (t *traffic) packed() packedTraffic {
 	out := packedTraffic{Every: max(1, us(t.every))}
 	for i := range t.sent {
-		if t.sent[i]+t.depth[i] > 0 { // up to the last span in which something happened
+		if t.sent[i]+t.depth[i] > 0 { // Omit the empty spans at the end.
 			out.Sent, out.Depth = t.sent[:i+1], t.depth[:i+1]
 		}
 	}

@@ -6,14 +6,14 @@ import (
 	"time"
 )
 
-// values is when each node learned each value.
+// values records when each node learned each value.
 type values struct {
 	number   map[string]int
 	names    []string
-	learns   [][]learning // by value
-	cut      bool         // there are more
+	learns   [][]learning // indexed by value number
+	cut      bool         // whether values were omitted because of valuesMax
 	nodes    map[string]int32
-	restarts [][]time.Duration // by node
+	restarts [][]time.Duration // indexed by node number
 }
 
 // learning is the moment at which a node learned a value.
@@ -23,21 +23,24 @@ type learning struct {
 }
 
 const (
-	valuesMax   = 200_000 // that are followed: 16 bytes for each node
+	valuesMax   = 200_000 // maximum number of values tracked; each takes 16 bytes per node
 	valuesShown = 2000
-	stepsShown  = 50 // of a value's way to all nodes
+	stepsShown  = 50 // approximate limit on the number of steps shown for one value
 )
 
-// packedValues is how many nodes have each value over time, the lost and the late ones first.
+// packedValues describes how many nodes have each value over time. Lost and
+// slow values come first.
 type packedValues struct {
 	Total int           `json:"total"`
-	Cut   bool          `json:"cut"` // later ones are not followed
+	Cut   bool          `json:"cut"` // whether later values were omitted
 	Rows  []packedValue `json:"rows"`
-	// Times says of the values without a row when the first node learned each, and the last one.
+	// Times holds, for each value without a row, the times at which the first
+	// and the last node learned it.
 	Times map[string][2]int64 `json:"times"`
 }
 
-// packedValue is a value: from each of the times on, so many nodes have it.
+// packedValue describes the spread of one value: from time At[i] onwards,
+// Has[i] nodes have it.
 type packedValue struct {
 	Value string  `json:"value"`
 	Lost  bool    `json:"lost"`
@@ -80,8 +83,9 @@ func (v *values) learned(value, node string, at time.Duration) {
 	v.learns[i] = append(v.learns[i], learning{at, v.node(node)})
 }
 
-// packed sorts the values: those that the verdict names, others that some node does not have at the end, and the rest
-// by how long they took. all is how many nodes there are.
+// packed returns the values in display order: first those that the verdict
+// names, then others that some node is missing at the end, and then the rest,
+// slowest first. all is the number of nodes.
 func (v *values) packed(all int, named []string) packedValues {
 	out := packedValues{Total: len(v.names), Cut: v.cut, Times: map[string][2]int64{}}
 	type way struct {
@@ -133,13 +137,14 @@ func (v *values) packed(all int, named []string) packedValues {
 	return out
 }
 
-// step is a moment from which on so many nodes have a value.
+// step records the number of nodes that have a value from a given time onwards.
 type step struct {
 	at  time.Duration
 	has int
 }
 
-// steps counts the nodes that have a value. A node that restarts has it no more until it learns it again.
+// steps returns the number of nodes that have a value over time. A node that
+// restarts loses the value until it learns it again.
 func (v *values) steps(learned []learning) []step {
 	slices.SortStableFunc(learned, func(a, b learning) int { return cmp.Compare(a.at, b.at) })
 	type change struct {

@@ -16,7 +16,8 @@ var (
 	script string
 )
 
-// Write writes the page. A million arrows take some 20 megabytes. Nothing can be added later.
+// Write writes the page. A million arrows take about 20 megabytes. Nothing may
+// be added to the page afterwards.
 func (p *Page) Write(w io.Writer) error {
 	p.packPart()
 	var parts []part

@@ -15,23 +15,23 @@ import (
 	"eddy/testbench/engine/sim"
 )
 
-// Bench answers requests. It has one owner.
+// Bench handles the page's requests. It is not safe for concurrent use.
 type Bench struct {
 	Workloads []WorkloadInfo
-	// Make makes a simulation from the arguments of eddy sim: a workload, flags as --name=value and, after --, the
-	// nodes' flags.
+	// Make creates a simulation from `eddy sim` arguments: a workload, flags in
+	// the form --name=value and, after --, the nodes' flags.
 	Make    func(arguments []string) (sim.Simulation, error)
 	Start   Start
 	Lessons []Lesson
 	Local   bool
-	Stored  *Stored // the stored run that the page shows; nil for none
+	Stored  *Stored // the stored run that the page shows, or nil
 
-	runs   []cachedRun // the last used first
+	runs   []cachedRun // most recently used first
 	paused []*pausedRun
 	search causeSearch
 }
 
-// Close ends the nodes of the runs that are paused. A later request makes them again.
+// Close stops the nodes of all paused runs. A later request recreates the runs.
 func (b *Bench) Close() {
 	for _, m := range b.paused {
 		m.session.Close()
@@ -39,7 +39,8 @@ func (b *Bench) Close() {
 	b.paused = nil
 }
 
-// Answer answers a request. If that fails, the answer is a [Failed].
+// Answer handles a JSON request and returns the JSON reply. If the request
+// fails, the reply is a [Failed].
 func (b *Bench) Answer(request []byte) []byte {
 	answer, err := b.answer(request)
 	if err != nil {
@@ -52,7 +53,7 @@ func (b *Bench) Answer(request []byte) []byte {
 	return text
 }
 
-// sentence is an error for the page: a full sentence.
+// sentence formats an error as a full sentence for the page.
 func sentence(err error) string {
 	text := setting.Flags(err).Error()
 	if text != "" && !bytes.ContainsAny([]byte(text[len(text)-1:]), ".!?") {
@@ -96,7 +97,7 @@ func quoted(version string) string {
 	return strconv.Quote(version)
 }
 
-// arguments are those of eddy sim that make a request's run.
+// arguments returns the `eddy sim` arguments that produce the request's run.
 func (r *Request) arguments() []string {
 	args := []string{r.Scene.Workload, "--seed=" + strconv.FormatUint(r.Seed, 10)}
 	for _, name := range sortedKeys(r.Scene.Flags) {
@@ -120,7 +121,7 @@ func (b *Bench) simulation(r *Request) (sim.Simulation, error) {
 	return b.Make(r.arguments())
 }
 
-// cacheKey tells one command line from another.
+// cacheKey returns a string that uniquely identifies a command line.
 func cacheKey(args []string) string { return strings.Join(args, "\x00") }
 
 func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }

@@ -17,43 +17,47 @@ import (
 	"eddy/workload/history"
 )
 
-// messagesMax is how many messages one answer holds.
+// messagesMax is the maximum number of messages in one reply.
 const messagesMax = 200_000
 
-// runMessagesMax is how many messages a run may have: all are kept.
+// runMessagesMax is the maximum number of messages in a run, since all of them
+// are kept in memory.
 const runMessagesMax = 4_000_000
 
 const nodesMax = 2_000
 
-// valueMax is how many bytes of an operation's value a film shows.
+// valueMax is the length to which an operation's value is truncated in a
+// [Film].
 const valueMax = 80
 
-// cutsMax bounds the changes of links in a film: partitions of thousands of nodes have millions.
+// cutsMax limits the number of link changes in a [Film]. A partition of
+// thousands of nodes changes millions of links.
 const cutsMax = 20_000
 
-// recordedRun is a run with everything that happened in it.
+// recordedRun is a completed run together with a record of everything that
+// happened in it.
 type recordedRun struct {
 	simulation sim.Simulation
 	outcome    testbench.Outcome
 	film       Film
 	bodies     map[int64][]byte
-	failure    Cause             // the state of the search for its cause
-	trace      *trace.Run        // nil until it is asked for
-	cause      map[int64]int64   // of a message the one that led to it; nil until it is asked for
-	effects    map[int64][]int64 // the other way round
+	failure    Cause             // progress of the search for the failure's cause
+	trace      *trace.Run        // nil until first needed
+	cause      map[int64]int64   // maps a message to the message that caused it; nil until first needed
+	effects    map[int64][]int64 // the inverse of cause
 }
 
-// cachedRun is a run by the command line that made it.
+// cachedRun is a cache entry for a run, keyed by the run's command line.
 type cachedRun struct {
 	key string
 	run *recordedRun
 }
 
-// runsCached is how many runs are remembered: the one that is shown, and those around it as actions are added and
-// undone.
+// runsCached is the number of runs in the cache. It allows for the displayed
+// run and for its variants as the user adds and undoes actions.
 const runsCached = 4
 
-// run makes the run of a request, or remembers it.
+// run returns the request's run from the cache, or simulates it.
 func (b *Bench) run(r *Request) (*recordedRun, error) {
 	key := cacheKey(r.arguments())
 	for i, cached := range b.runs {
@@ -78,7 +82,7 @@ func (b *Bench) run(r *Request) (*recordedRun, error) {
 	return made, nil
 }
 
-// CheckSize refuses a run that is certainly too large to play.
+// CheckSize returns an error if a run is certain to be too large to play.
 func CheckSize(o *testbench.Options) error {
 	nodes, operations := len(o.Nodes()), o.Rate*o.TimeLimit.Seconds()
 	switch {
@@ -150,8 +154,9 @@ func record(s sim.Simulation) (*recordedRun, error) {
 	return made, nil
 }
 
-// conclude adds the verdict, and where the film opens: at the operation that proves a failure, else at the first
-// message between nodes that is lost, else at the first one that takes time.
+// conclude adds the verdict and chooses the time at which playback starts. That
+// is the time of the operation that proves a failure or, failing that, of the
+// first lost message between nodes, or else of the first one with any latency.
 func (made *recordedRun) conclude() {
 	film := &made.film
 	film.Verdict = verdictOf(&made.outcome)
@@ -169,18 +174,19 @@ func (made *recordedRun) conclude() {
 	}
 }
 
-// recorder makes the film of a run. It is the run's [testbench.Recorder], and reads the state of nodes and links after
-// each step that changed it.
+// recorder builds the [Film] of a run. It acts as the run's
+// [testbench.Recorder], and also reads the state of nodes and links after each
+// step that changes it.
 type recorder struct {
-	testbench.Discard // of operations, which come from the history when the run is over
+	testbench.Discard // ignores operations, which are read from the history after the run
 
 	run      *recordedRun
 	film     *Film
 	places   map[string]int64
 	types    map[string]int64
 	why      map[string]int64
-	underWay map[int64]int // the rows of messages that are under way, by id
-	changes  int           // as of the last look
+	underWay map[int64]int // maps a message's ID to its row
+	changes  int           // the session's change count at the last call to watch
 	states   []string
 	ahead    []time.Duration
 	cut      map[[2]int]bool
@@ -200,7 +206,8 @@ func newRecorder(made *recordedRun) *recorder {
 	return c
 }
 
-// index is the place of a name in a list, which it is added to if it is new.
+// index returns the position of name in list, offset by before. It appends name
+// if it is new.
 func index(of map[string]int64, list *[]string, before int, name string) int64 {
 	i, known := of[name]
 	if !known {
@@ -239,7 +246,7 @@ func (c *recorder) arrived(at time.Duration, m *network.Message, lost int64) {
 	c.film.Messages[row][colArrives], c.film.Messages[row][colLost] = int64(at), lost
 }
 
-// watch adds what a step changed of nodes, clocks and links.
+// watch records any changes that the last step made to nodes, clocks and links.
 func (c *recorder) watch(s *sim.Session) {
 	if s.Changes() == c.changes {
 		return
@@ -277,7 +284,7 @@ func (c *recorder) watch(s *sim.Session) {
 	}
 }
 
-// finish adds the operations of a run that is over.
+// finish adds the run's operations once the run is over.
 func (c *recorder) finish(run testbench.Run) {
 	c.film.End = int64(run.Elapsed)
 	slices.SortStableFunc(c.film.Messages, func(a, b MessageRow) int { return cmp.Compare(a[colID], b[colID]) })

@@ -10,14 +10,16 @@ import (
 	"eddy/testbench/engine/sim"
 )
 
-// Lesson is a scene with a task, and the check whether a run fulfils it.
+// Lesson is a scene with a task, and a check of whether a run completes the
+// task.
 type Lesson struct {
 	LessonInfo
-	// Met reports whether a run fulfils the task. If it does not, missing says in a sentence what to do.
+	// Met reports whether a run completes the task. If it does not, missing is
+	// a sentence that describes what remains to be done.
 	Met func(*Played) (done bool, missing string)
 }
 
-// Played is a run for the check of a lesson.
+// Played is the run that a lesson's check examines.
 type Played struct {
 	Actions []action.Action
 	Film    *Film
@@ -26,7 +28,7 @@ type Played struct {
 	simulation sim.Simulation
 }
 
-// Count is the number of actions of some kinds.
+// Count returns the number of actions of the given kinds.
 func (p *Played) Count(do ...string) int {
 	n := 0
 	for _, d := range p.Actions {
@@ -39,11 +41,12 @@ func (p *Played) Count(do ...string) int {
 	return n
 }
 
-// lookEvery is the time between two looks at the nodes of a run.
+// lookEvery is the interval at which [Played.Ever] samples the nodes' state.
 const lookEvery = 50 * time.Millisecond
 
-// Ever reports whether a condition holds at some moment of the run. It gets the state that the actors of each node
-// show.
+// Ever reports whether a condition holds at any sampled moment of the run. The
+// condition receives one string per node, with the state that the node's actors
+// report.
 func (p *Played) Ever(are func(views []string) bool) (bool, error) {
 	session, err := sim.Begin(p.simulation.Options, p.simulation.Config(nil))
 	if err != nil {
@@ -62,7 +65,8 @@ func (p *Played) Ever(are func(views []string) bool) (bool, error) {
 	return false, nil
 }
 
-// viewsOf is the state that a node's actors show; empty if the node is down.
+// viewsOf returns the state that a node's actors report, or "" if the node is
+// down.
 func viewsOf(s *sim.Session, node int) string {
 	if s.Conductor().NodeState(node) == cluster.NodeDown {
 		return ""

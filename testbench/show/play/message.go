@@ -17,7 +17,7 @@ type MessageView struct {
 	Sent    int64           `json:"sent"`
 	Arrives int64           `json:"arrives"`
 	Lost    string          `json:"lost"`
-	Causes  []int64         `json:"causes"`  // the messages that led to it, the nearest first
+	Causes  []int64         `json:"causes"`  // the chain of messages that led to it, nearest first
 	Effects []int64         `json:"effects"` // the messages that it caused directly
 }
 
@@ -61,7 +61,8 @@ func (f *Film) name(place int64) string {
 	return f.Nodes[place]
 }
 
-// findCauses finds the cause of each message, through the messages between the actors of a node.
+// findCauses finds the network message that caused each other one, by following
+// the chain of messages between a node's actors.
 func (r *recordedRun) findCauses() error {
 	if r.cause != nil {
 		return nil
@@ -71,7 +72,7 @@ func (r *recordedRun) findCauses() error {
 		return err
 	}
 	r.cause, r.effects = make(map[int64]int64), make(map[int64][]int64)
-	numbers := make(map[string]int64) // of messages by name
+	numbers := make(map[string]int64) // maps a message's name to its network ID
 	if err := run.EachMessage(func(m *trace.Message) error {
 		if m.Kind == trace.MessageSent {
 			if name := m.Name(); name != "" {
@@ -82,7 +83,7 @@ func (r *recordedRun) findCauses() error {
 	}); err != nil {
 		return err
 	}
-	because := make(map[string]string) // causes of messages between actors
+	because := make(map[string]string) // maps each message between actors to its cause
 	type sent struct {
 		id    int64
 		cause string

@@ -14,22 +14,25 @@ import (
 	"eddy/testbench/engine/sim"
 )
 
-// pausedRun is a run that was stepped to a moment, so that its nodes can be inspected.
+// pausedRun is a run that has been advanced to a given moment, so that its
+// nodes can be inspected.
 type pausedRun struct {
 	key     string
 	at      time.Duration // everything up to this time has happened
 	session *sim.Session
-	logs    map[string][]LogLine // the last of each node
+	logs    map[string][]LogLine // the most recent log lines of each node
 }
 
-// logLinesShown is how many lines of a node's log are shown.
+// logLinesShown is the number of lines of a node's log that are shown.
 const logLinesShown = 50
 
-// pausedKept is how many paused runs are kept, for moments that the user returns to.
+// pausedKept is the number of paused runs that are kept, in case the user
+// returns to their moments.
 const pausedKept = 3
 
-// pausedAt is the run of a request at a moment: the nearest run that is paused before it is stepped on, or a new one.
-// The state is the same either way.
+// pausedAt returns the request's run, paused at the given time. It advances the
+// closest cached run that is paused at or before that time, or starts a new
+// one. The state is the same either way.
 func (b *Bench) pausedAt(r *Request, at time.Duration) (*pausedRun, error) {
 	key := cacheKey(r.arguments())
 	best := -1
@@ -64,7 +67,7 @@ func (b *Bench) pausedAt(r *Request, at time.Duration) (*pausedRun, error) {
 
 func begin(s sim.Simulation, key string) (*pausedRun, error) {
 	m := &pausedRun{key: key, logs: make(map[string][]LogLine)}
-	s.Actors.Trace = node.TraceOptions{} // the page shows logs only
+	s.Actors.Trace = node.TraceOptions{} // The page shows only logs, so disable tracing.
 	var err error
 	m.session, err = sim.Begin(s.Options, s.Config(sim.LogsTo(m.log, zapcore.InfoLevel)))
 	return m, err
@@ -75,11 +78,12 @@ func (m *pausedRun) to(at time.Duration) {
 	m.at = at
 }
 
-// log takes lines of a node's log. Lines of other programs are shown as they are.
+// log records lines from a node's log. Lines that are not JSON, which other
+// programs may write, are kept unchanged.
 func (m *pausedRun) log(id string, lines []byte) {
 	for text := range bytes.Lines(lines) {
 		line := LogLine{Text: string(bytes.TrimSpace(text))}
-		if m.session != nil { // nil while the run starts
+		if m.session != nil { // The session is nil while the run is starting.
 			line.At = int64(m.session.Now())
 		}
 		var fields map[string]any
@@ -92,7 +96,7 @@ func (m *pausedRun) log(id string, lines []byte) {
 	}
 }
 
-// logText is a line of a log for people: the event, then its fields.
+// logText formats a structured log line as its event followed by its fields.
 func logText(fields map[string]any) string {
 	event, _ := fields["event"].(string)
 	text := event

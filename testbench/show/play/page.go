@@ -5,18 +5,20 @@ import (
 	"embed"
 )
 
-// The page is written in TypeScript, in page/src. Its bundles are committed, so that a build needs Go only.
+// The page is written in TypeScript, in page/src. Its bundles are committed, so
+// that building Eddy requires only Go.
 //
 //go:embed page.html page.js page.css worker.js
 var pageFiles embed.FS
 
-// PageFile is one of the files of the page.
+// PageFile returns the content of one of the page's files.
 func PageFile(name string) (text []byte, ok bool) {
 	text, err := pageFiles.ReadFile(name)
 	return text, err == nil
 }
 
-// Site are the files of an exported page, in which a worker runs the simulator.
+// Site returns the files of an exported page, which runs the simulator in a web
+// worker.
 func Site() map[string][]byte {
 	files := make(map[string][]byte)
 	for _, name := range []string{"page.js", "page.css", "worker.js"} {

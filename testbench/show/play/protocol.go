@@ -2,36 +2,38 @@ package play
 
 import "encoding/json"
 
-// Version is the version of the protocol and of the page's addresses.
+// Version is the version of the protocol and of the page's URL format.
 const Version = "1"
 
-// Request is a request of the page. Do selects it; the comments say which requests use a field.
+// Request is a request from the page. Do selects the kind of request. A field's
+// comment names the kinds that use it.
 type Request struct {
 	Do      string `json:"do"`
 	Scene   Scene  `json:"scene"`
-	Seed    uint64 `json:"seed,string"` // as text: numbers of a page are exact up to 2^53 only
-	Actions string `json:"actions"`     // as eddy sim --actions takes them
+	Seed    uint64 `json:"seed,string"` // a string, because JavaScript numbers are exact only up to 2^53
+	Actions string `json:"actions"`     // in the syntax of eddy sim --actions
 
-	At     *int64 `json:"at,omitempty"`   // look, verdict: the moment, in ns; of the whole run without
-	Node   string `json:"node,omitempty"` // look
-	ID     int64  `json:"id,omitempty"`   // message
+	At     *int64 `json:"at,omitempty"`   // for look and verdict: the time in ns; nil means the whole run
+	Node   string `json:"node,omitempty"` // for look: the node to inspect
+	ID     int64  `json:"id,omitempty"`   // for message: the message's ID
 	Lesson string `json:"lesson,omitempty"`
 
-	From  int64 `json:"from,omitempty"`  // film: ns
-	To    int64 `json:"to,omitempty"`    // film: ns; 0 for the end
-	Count int   `json:"count,omitempty"` // seek: seeds, that of the request the first
+	From  int64 `json:"from,omitempty"`  // for film: start of the range, in ns
+	To    int64 `json:"to,omitempty"`    // for film: end of the range, in ns; 0 means the end of the run
+	Count int   `json:"count,omitempty"` // for seek: number of seeds to try, starting at Seed
 }
 
-// Scene is a run without its seed and actions, as flags of the command line.
+// Scene describes a run, apart from its seed and actions, in terms of
+// command-line flags.
 type Scene struct {
 	Version  string            `json:"version"`
 	Workload string            `json:"workload"`
-	Flags    map[string]string `json:"flags,omitempty"` // of eddy sim, by name
-	Args     []string          `json:"args,omitempty"`  // of the nodes: what comes after --
-	Run      string            `json:"run,omitempty"`   // instead: a stored run that cannot be made again
+	Flags    map[string]string `json:"flags,omitempty"` // flags for eddy sim, keyed by name
+	Args     []string          `json:"args,omitempty"`  // the nodes' arguments, which follow --
+	Run      string            `json:"run,omitempty"`   // if set, names a stored run that cannot be reproduced
 }
 
-// The requests.
+// These are the values of Request.Do.
 const (
 	DoHello   = "hello"
 	DoFilm    = "film"
@@ -42,69 +44,73 @@ const (
 	DoCause   = "cause"
 )
 
-// Failed is the answer to a request that failed.
+// Failed is the reply to a request that failed.
 type Failed struct {
-	Error string `json:"error"` // a sentence with the remedy
+	Error string `json:"error"` // a sentence that describes the problem and its remedy
 }
 
-// Hello says what the page can play.
+// Hello is the reply to the page's first request. It lists the workloads and
+// lessons that the page can play.
 type Hello struct {
 	Version   string         `json:"version"`
 	Workloads []WorkloadInfo `json:"workloads"`
-	Start     Start          `json:"start"` // what the page opens first
+	Start     Start          `json:"start"` // the run that the page opens first
 	Lessons   []LessonInfo   `json:"lessons"`
-	Local     bool           `json:"local"` // answered by a program on this machine
+	Local     bool           `json:"local"` // whether a local server handles the requests
 }
 
-// Start is a run and a moment of it.
+// Start identifies a run and the moment at which to open it.
 type Start struct {
 	Scene   Scene  `json:"scene"`
 	Seed    uint64 `json:"seed,string"`
 	Actions string `json:"actions"`
-	At      int64  `json:"at"` // ns; 0 for where its film opens
+	At      int64  `json:"at"` // in ns; 0 means the time given by Film.Opens
 }
 
 // WorkloadInfo describes a workload.
 type WorkloadInfo struct {
 	Name     string            `json:"name"`
 	Title    string            `json:"title"`
-	Help     string            `json:"help"`  // the flags of its nodes
-	Fs       []string          `json:"fs"`    // what clients do
-	Flags    map[string]string `json:"flags"` // of a run that the eye can follow
+	Help     string            `json:"help"`  // help text for the nodes' flags
+	Fs       []string          `json:"fs"`    // the operations that clients perform
+	Flags    map[string]string `json:"flags"` // flags for a run that is easy to follow by eye
 	AskHints map[string]string `json:"askHints"`
 }
 
-// LessonInfo is a lesson.
+// LessonInfo describes a lesson to the page.
 type LessonInfo struct {
 	ID    string   `json:"id"`
 	Title string   `json:"title"`
-	Text  []string `json:"text"` // paragraphs
+	Text  []string `json:"text"` // one element per paragraph
 	Start Start    `json:"start"`
 	Task  string   `json:"task"`
 }
 
-// Film is a whole run. Times are in ns. Places are indices: a node below len(Nodes), else len(Nodes) plus one into
-// Ends.
+// Film is the timeline of a whole run. Times are in ns. Endpoints are given as
+// indices: i refers to Nodes[i] if i < len(Nodes), and to Ends[i-len(Nodes)]
+// otherwise.
 type Film struct {
 	End      int64        `json:"end"`
-	Opens    int64        `json:"opens"` // the first moment that is worth a look
+	Opens    int64        `json:"opens"` // the first moment of interest
 	Nodes    []string     `json:"nodes"`
 	Ends     []string     `json:"ends"` // clients and services
 	Messages []MessageRow `json:"messages"`
-	Left     int          `json:"left"`  // how many messages between from and to are left out
-	Types    []string     `json:"types"` // of messages
-	Lost     []string     `json:"lost"`  // why messages were lost
+	Left     int          `json:"left"`  // number of messages in the requested range that were omitted
+	Types    []string     `json:"types"` // message types
+	Lost     []string     `json:"lost"`  // reasons why messages were lost
 	States   []State      `json:"states"`
-	Cuts     [][4]int64   `json:"cuts"` // ns, source, destination, and 1 for cut or 0 for mended
+	Cuts     [][4]int64   `json:"cuts"` // time, source, destination, and 1 for cut or 0 for healed
 	Ops      []Operation  `json:"ops"`
-	Idle     []string     `json:"idle"` // actions that did nothing, and why
+	Idle     []string     `json:"idle"` // actions that had no effect, each with the reason
 	Verdict  Verdict      `json:"verdict"`
-	Command  string       `json:"command"` // makes the same run on the command line
+	Command  string       `json:"command"` // the command line that reproduces the run
 }
 
-// MessageRow is a message, or one copy of it, on its way: id, source, destination, sent, arrives, type, why it was
-// lost. Of one that was lost, arrives is when the receiver would have taken it. Of one that is still on its way when
-// the run ends, arrives is -1; of one that was not lost, why is -1.
+// MessageRow describes the delivery of a message, or of one copy of it. Its
+// columns are the ID, source, destination, send time, arrival time, type and
+// loss reason. For a lost message, the arrival time is when the receiver would
+// have taken it. The arrival time is -1 if the message is still in flight when
+// the run ends, and the loss reason is -1 if it was not lost.
 type MessageRow [7]int64
 
 const (
@@ -117,10 +123,13 @@ const (
 	colLost
 )
 
-// Lost is the index of why it was lost; -1 if it was not.
+// Lost returns the index in Film.Lost of the reason why the message was lost,
+// or -1 if it was not.
 func (h MessageRow) Lost() int64 { return h[colLost] }
 
-// State is that of a node from a moment on: running, down, starting, paused, or skewed by so many ns.
+// State records that a node entered a state at time At. The state is running,
+// down, starting, paused or skewed. For skewed, Extra is the clock offset in
+// ns.
 type State struct {
 	At    int64
 	Node  int
@@ -128,13 +137,14 @@ type State struct {
 	Extra int64
 }
 
-// MarshalJSON writes a row.
+// MarshalJSON encodes the state as an array.
 func (s State) MarshalJSON() ([]byte, error) {
 	return json.Marshal([]any{s.At, s.Node, s.State, s.Extra})
 }
 
-// Operation is one that a client performed: from when to when, or -1 for one that has no end, by which process at which
-// node, what with which value, and how it ended.
+// Operation describes a client operation. Invoked and Done are its start and
+// end times; Done is -1 if it never completed. F is the kind of operation, and
+// End is its outcome.
 type Operation struct {
 	Invoked, Done int64
 	Process, Node int
@@ -142,49 +152,50 @@ type Operation struct {
 	End           string // ok, fail or info
 }
 
-// MarshalJSON writes a row.
+// MarshalJSON encodes the operation as an array.
 func (o Operation) MarshalJSON() ([]byte, error) {
 	return json.Marshal([]any{o.Invoked, o.Done, o.Process, o.Node, o.F, o.Value, o.End})
 }
 
-// Verdict is what the checker says.
+// Verdict is the checker's result for a run.
 type Verdict struct {
 	Valid   string   `json:"valid"` // true, false or unknown
 	Reasons []string `json:"reasons"`
-	Lost    []string `json:"lost"`  // values that the failure is about
+	Lost    []string `json:"lost"`  // the values involved in the failure
 	First   string   `json:"first"` // what went wrong first
 	Figures Figures  `json:"figures"`
-	Task    *Task    `json:"task,omitempty"` // of the lesson that the request names
+	Task    *Task    `json:"task,omitempty"` // progress on the lesson that the request names, if any
 }
 
-// Figures are measures by name.
+// Figures maps the names of metrics to their values.
 type Figures map[string]float64
 
-// Task says whether the task of a lesson is done, and if not, what to do.
+// Task reports whether a lesson's task is done and, if it is not, what remains
+// to be done.
 type Task struct {
 	Done bool   `json:"done"`
 	Text string `json:"text"`
 }
 
-// NodeView is a node at a moment.
+// NodeView is a snapshot of a node at one moment.
 type NodeView struct {
 	At         int64       `json:"at"`
 	State      string      `json:"state"`
-	ClockAhead int64       `json:"clockAhead"` // ns
+	ClockAhead int64       `json:"clockAhead"` // clock offset in ns
 	Actors     []ActorView `json:"actors"`
 	Log        []LogLine   `json:"log"`
-	Program    bool        `json:"program"` // not made of actors
+	Program    bool        `json:"program"` // whether the node is a program that does not use actors
 }
 
-// ActorView is an actor at a moment.
+// ActorView is a snapshot of an actor at one moment.
 type ActorView struct {
 	Name    string `json:"name"`
-	Mailbox int    `json:"mailbox"` // messages waiting
+	Mailbox int    `json:"mailbox"` // number of waiting messages
 	Handled uint64 `json:"handled"`
-	View    string `json:"view"` // lines
+	View    string `json:"view"` // the actor's state, as lines of text
 }
 
-// LogLine is one of a node's log.
+// LogLine is one line of a node's log.
 type LogLine struct {
 	At    int64  `json:"at"`
 	Level string `json:"level"`

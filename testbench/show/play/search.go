@@ -11,19 +11,20 @@ import (
 	"eddy/workload/report"
 )
 
-// SeekResult is how far a search for a seed that fails is.
+// SeekResult reports the progress of a search for a failing seed.
 type SeekResult struct {
 	Tried   int      `json:"tried"`
-	Seed    *uint64  `json:"seed,omitempty,string"` // the first that fails; absent if none of these does
-	At      int64    `json:"at"`                    // when it went wrong, as far as that is known
+	Seed    *uint64  `json:"seed,omitempty,string"` // the first failing seed; omitted if none was found
+	At      int64    `json:"at"`                    // when the failure occurred; 0 if unknown
 	Reasons []string `json:"reasons"`
 }
 
-// searchFor is how long one answer searches. The page asks again until the search is over, and can do other things
-// between.
+// searchFor is how long a search runs before it replies. The page repeats the
+// request until the search is over, and can do other work in between.
 const searchFor = time.Second
 
-// seek tries seeds from one on, with the actions of the request, until one fails, all are tried or time is up.
+// seek tries consecutive seeds with the request's actions, starting at r.Seed,
+// until one fails, all have been tried, or time runs out.
 func (b *Bench) seek(r *Request) (any, error) {
 	if r.Count < 1 {
 		return nil, errors.New("a search needs a number of seeds: give a count of at least 1")
@@ -49,8 +50,8 @@ func (b *Bench) seek(r *Request) (any, error) {
 	return found, nil
 }
 
-// wrongFrom is the time of the first operation that proves a failure, such as the acknowledgement of a value that is
-// lost; 0 if it is not known.
+// wrongFrom returns the time of the first operation that proves a failure, such
+// as the acknowledgement of a lost value, or 0 if that is unknown.
 func wrongFrom(r checker.Results) time.Duration {
 	var first time.Duration
 	for i := range r.Witnesses {
@@ -70,22 +71,25 @@ func wrongFrom(r checker.Results) time.Duration {
 	return first
 }
 
-// Cause is the moment from which every future of a failed run fails. While Text is empty the search is not over: the
-// same request continues it.
+// Cause reports the moment from which every future of a failed run fails. Text
+// is empty while the search is in progress; repeating the request continues the
+// search.
 type Cause struct {
-	At      int64  `json:"at"` // the earliest that is known, 0 for none
+	At      int64  `json:"at"` // the earliest such moment found so far, or 0
 	Text    string `json:"text"`
-	Futures int    `json:"futures"` // that were tried so far
+	Futures int    `json:"futures"` // number of futures tried so far
 }
 
-// causeSearch is a search for the cause of a run's failure, which takes several answers.
+// causeSearch is a search for the cause of a run's failure. It may span several
+// requests.
 type causeSearch struct {
 	run  *recordedRun
 	next func() (Cause, bool)
 	stop func()
 }
 
-// cause finds the moment from which every future of a failed run fails, as eddy cause does.
+// cause finds the moment from which every future of a failed run fails, as
+// `eddy cause` does.
 func (b *Bench) cause(r *Request) (any, error) {
 	made, err := b.run(r)
 	if err != nil {
@@ -117,7 +121,8 @@ func (b *Bench) cause(r *Request) (any, error) {
 	}
 }
 
-// searchCause starts the search. It returns how far it is after each future, and the moment that it found last.
+// searchCause starts the search. The search yields its progress after each
+// future, and finally the moment that it found.
 func (r *recordedRun) searchCause() causeSearch {
 	futures, failure := sim.FuturesOf(&r.outcome, func() sim.Config { return r.simulation.Config(nil) })
 	next, stop := iter.Pull(func(yield func(Cause) bool) {

@@ -24,7 +24,8 @@ import (
 	"eddy/workload/history"
 )
 
-// Stored is a run that cannot be made again, such as one of processes. The page only shows what is in its files.
+// Stored is a run that cannot be reproduced, such as a run of real processes.
+// The page can show only what is in the run's files.
 type Stored struct {
 	Recordings Recordings // nil if the run has none
 
@@ -35,12 +36,13 @@ type Stored struct {
 
 // Recordings provides the states of a live run's actors.
 type Recordings interface {
-	// Actors returns the actors of a node at a time of the run.
+	// Actors returns the state of a node's actors at the given time in the run.
 	Actors(node string, at time.Duration) ([]ActorView, error)
 }
 
-// OpenStored reads the files of a run. The page's address calls it name. A run without messages.jsonl shows its
-// operations and its faults.
+// OpenStored reads the files of a run. name identifies the run in the page's
+// URL. If the run has no messages.jsonl, the page shows only its operations,
+// faults and logs.
 func OpenStored(name, dir string, o testbench.Options, results checker.Results) (*Stored, error) {
 	files, err := trace.Open(dir)
 	if err != nil {
@@ -60,14 +62,14 @@ func OpenStored(name, dir string, o testbench.Options, results checker.Results) 
 	var end time.Duration
 	err = files.EachMessage(func(m *trace.Message) error {
 		end = m.At
-		at := max(0, m.At) // Maelstrom sets nodes up before the run begins
+		at := max(0, m.At) // Maelstrom sets nodes up before the run begins.
 		sent := &network.Message{ID: m.ID, Src: m.Src, Dest: m.Dest, Body: bytes.Clone(m.Body)}
 		switch _, known := c.underWay[m.ID]; {
 		case m.Kind == trace.MessageSent && len(run.film.Messages) >= runMessagesMax:
 			return fmt.Errorf("%s has more than %d messages, too many to play back", dir, runMessagesMax)
 		case m.Kind == trace.MessageSent:
 			c.Sent(at, sent)
-		case !known: // its sending was not recorded: the journal was sampled
+		case !known: // The journal was sampled and has no record of the send.
 		case m.Kind == trace.MessageReceived:
 			c.Received(at, sent)
 		case m.Kind == trace.MessageLost:
@@ -87,13 +89,14 @@ func OpenStored(name, dir string, o testbench.Options, results checker.Results) 
 	return &Stored{name: name, dir: dir, run: run}, nil
 }
 
-// Start is the run as the page opens it.
+// Start returns the scene with which the page opens the stored run.
 func (s *Stored) Start() Start {
 	return Start{Scene: Scene{Version: Version, Workload: s.run.simulation.Options.Workload, Run: s.name}}
 }
 
-// addFaults notes what the nemesis did to nodes and links. Each act is in the history twice: as it was asked for, and
-// as it was done.
+// addFaults records what the nemesis did to nodes and links. Each nemesis
+// operation appears in the history twice: once when it was invoked and once
+// when it completed.
 func (c *recorder) addFaults(h history.History) {
 	asked := true
 	for _, op := range h {
@@ -120,7 +123,8 @@ func (c *recorder) addFaults(h history.History) {
 	}
 }
 
-// setStates takes an act on nodes. Its value has the result by node.
+// setStates records the new state of the nodes that a nemesis operation
+// affected. The operation's value has a field for each of them.
 func (c *recorder) setStates(op history.Op, state string) {
 	var results map[string]json.RawMessage
 	if json.Unmarshal(op.Value, &results) != nil {
@@ -133,7 +137,8 @@ func (c *recorder) setStates(op history.Op, state string) {
 	}
 }
 
-// cutLinks takes a partition. Its value has, by receiver, the nodes from which nothing arrives.
+// cutLinks records a partition. The operation's value maps each receiver to the
+// senders whose messages it drops.
 func (c *recorder) cutLinks(op history.Op) {
 	var value [2]json.RawMessage
 	var from map[string][]string
@@ -161,7 +166,7 @@ func (c *recorder) healLinks(at time.Duration) {
 
 var errOnlyShown = errors.New("this run cannot be reproduced, changed or searched, because it used real processes or a different version of the simulator: create a run with eddy sim")
 
-// stored answers a request about the stored run that was opened.
+// stored handles a request about the stored run in b.Stored.
 func (b *Bench) stored(r *Request) (any, error) {
 	switch s := b.Stored; {
 	case s == nil || r.Scene.Run != s.name:
@@ -180,10 +185,11 @@ func (b *Bench) stored(r *Request) (any, error) {
 	return nil, errOnlyShown
 }
 
-// logLineMax is the longest line of a log that is shown.
+// logLineMax is the maximum length of a log line that can be shown.
 const logLineMax = 8 << 20
 
-// look is what the files tell of a node at a moment: whether it runs, and its log.
+// look returns what the run's files show about a node at the given time: its
+// state and its log.
 func (s *Stored) look(node string, at int64) (any, error) {
 	i := slices.Index(s.run.film.Nodes, node)
 	if i < 0 {
@@ -204,12 +210,12 @@ func (s *Stored) look(node string, at int64) (any, error) {
 	}
 	file, err := os.Open(filepath.Join(s.dir, stored.LogDir, node+".log"))
 	if err != nil {
-		return view, nil // it has logged nothing
+		return view, nil // The node logged nothing.
 	}
 	defer file.Close()
 	lines := bufio.NewScanner(file)
 	lines.Buffer(nil, logLineMax)
-	for lines.Scan() { // up to a line that is longer
+	for lines.Scan() { // Scanning stops at the first line longer than logLineMax.
 		if line, isLog := s.logLine(lines.Bytes()); isLog && line.At <= at {
 			view.Log = append(view.Log, line)
 		}
@@ -218,8 +224,8 @@ func (s *Stored) look(node string, at int64) (any, error) {
 	return view, nil
 }
 
-// logLine reads a line of a log; isLog is false for a record of a trace, and for metrics. The time of a line is -1
-// if it is not known.
+// logLine parses a line of a log. isLog is false for trace records and metrics
+// lines. The line's time is -1 if it is unknown.
 func (s *Stored) logLine(text []byte) (line LogLine, isLog bool) {
 	var fields map[string]any
 	if json.Unmarshal(text, &fields) != nil {

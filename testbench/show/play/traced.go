@@ -14,10 +14,12 @@ import (
 	"eddy/workload/checker"
 )
 
-// tracedMessagesMax is how many messages a run may have that is made again with a full trace, to find causes.
+// tracedMessagesMax is the size, in messages, of the largest run that is
+// repeated with a full trace to find causes.
 const tracedMessagesMax = 300_000
 
-// traced makes the run again with a full trace; nil if the run is too long.
+// traced repeats the run with a full trace and returns the trace, or nil if the
+// run is too long.
 func (r *recordedRun) traced() (*trace.Run, error) {
 	if r.trace != nil || len(r.film.Messages) > tracedMessagesMax {
 		return r.trace, nil
@@ -26,7 +28,7 @@ func (r *recordedRun) traced() (*trace.Run, error) {
 	logs := sim.LogsTo(func(id string, lines []byte) {
 		files[path.Join(stored.LogDir, id+".log")].Write(lines)
 	}, zapcore.ErrorLevel)
-	for _, id := range r.film.Nodes { // also of those that log nothing
+	for _, id := range r.film.Nodes { // Create a log even for nodes that write nothing.
 		files[path.Join(stored.LogDir, id+".log")] = &bytes.Buffer{}
 	}
 	recording, err := stored.NewRecordingTo(files.Create, 0)
@@ -53,7 +55,8 @@ func (r *recordedRun) traced() (*trace.Run, error) {
 	return r.trace, err
 }
 
-// explain finds out what went wrong first in an invalid run, as eddy sim does.
+// explain finds out what went wrong first in an invalid run, as `eddy sim`
+// does.
 func (r *recordedRun) explain() {
 	out := &r.outcome
 	if out.Results.Valid != checker.Invalid {

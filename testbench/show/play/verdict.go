@@ -12,9 +12,9 @@ import (
 
 const concernedMax = 1000
 
-// word is a verdict as in results.json.
+// word returns a verdict as it is spelled in results.json.
 func word(v checker.Verdict) string {
-	text, _ := v.MarshalJSON() // writes a word, and no error
+	text, _ := v.MarshalJSON() // Marshalling a verdict cannot fail.
 	return strings.Trim(string(text), `"`)
 }
 
@@ -43,7 +43,8 @@ func verdictOf(out *testbench.Outcome) Verdict {
 	return v
 }
 
-// verdict answers with the verdict on the whole run, or on the run if its operations ended at a moment.
+// verdict returns the verdict on the whole run or, if r.At is set, on the run
+// as if its operations had stopped at that time.
 func (b *Bench) verdict(r *Request) (any, error) {
 	if r.At != nil {
 		var err error
@@ -64,7 +65,8 @@ func (b *Bench) verdict(r *Request) (any, error) {
 	return v, nil
 }
 
-// endedAt are the actions up to a moment, and then the end of the operations.
+// endedAt returns the actions in text up to the given time, followed by an
+// action that ends the operations.
 func endedAt(text string, at time.Duration) (string, error) {
 	actions, err := action.Parse(text)
 	if err != nil {
