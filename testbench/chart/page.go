@@ -10,7 +10,8 @@ import (
 	"unicode"
 )
 
-// Page is an SVG image under construction. Coordinates are pixels of its natural size.
+// Page is an SVG image under construction. Coordinates are in pixels at the
+// image's natural size.
 type Page struct{ out bytes.Buffer }
 
 // Open begins the image with its title for screen readers, its style sheet and the background.
@@ -26,13 +27,13 @@ func (p *Page) WriteTo(w io.Writer) (int64, error) {
 	return p.out.WriteTo(w)
 }
 
-// Print adds elements.
+// Print appends raw SVG elements.
 func (p *Page) Print(elements string) { p.out.WriteString(elements) }
 
-// Printf adds elements with a format.
+// Printf appends raw SVG elements, formatted as by [fmt.Printf].
 func (p *Page) Printf(format string, args ...any) { fmt.Fprintf(&p.out, format, args...) }
 
-// Text writes a text at a position of its baseline.
+// Text draws text with its baseline at the given position.
 func (p *Page) Text(class string, x, y float64, text string) {
 	p.Printf("<text class=\"%s\" x=\"%s\" y=\"%s\">%s</text>\n", class, Px(x), Px(y), Escaped(text))
 }
@@ -47,7 +48,8 @@ func (p *Page) Panel(x, y, width, height float64) {
 	p.Printf("<rect class=\"panel\" x=\"%s\" y=\"%s\" width=\"%s\" height=\"%s\"/>\n", Px(x), Px(y), Px(width), Px(height))
 }
 
-// labelShift is from the middle of small text down to its baseline.
+// labelShift is the distance from the vertical centre of small text to its
+// baseline.
 const labelShift = 4.0
 
 // Rows draws the horizontal grid lines of a vertical scale from left to right, with labels on the left.
@@ -69,11 +71,11 @@ func Px(v float64) string {
 	return text
 }
 
-// Escaped returns a text for SVG or HTML.
+// Escaped escapes text for use in SVG or HTML.
 func Escaped(text string) string {
 	return html.EscapeString(strings.Map(func(r rune) rune {
 		if r < ' ' && !strings.ContainsRune("\t\n\r", r) || r == 0xFFFE || r == 0xFFFF {
-			return unicode.ReplacementChar // XML has no such characters, not even escaped
+			return unicode.ReplacementChar // XML does not allow these characters, even when escaped.
 		}
 		return r
 	}, text))

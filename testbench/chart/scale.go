@@ -27,7 +27,8 @@ func (s Scale) At(v float64) float64 {
 // Shows reports whether a value lies on the scale.
 func (s Scale) Shows(v float64) bool { return v >= s.Low && v <= s.High }
 
-// headroom is the margin above the highest value of a logarithmic scale.
+// headroom is the factor by which a logarithmic scale must extend beyond the
+// highest value.
 const headroom = 1.1
 
 // LogScale returns a logarithmic scale whose bounds and ticks are 1, 2 or 5 times a power of ten.
@@ -47,7 +48,8 @@ func (s Scale) Labelled(tick float64) bool {
 	return !s.Log || math.Log10(s.High/s.Low) <= 3.5 || mantissa(tick) == 1
 }
 
-// LinearScale returns a scale from 0 to at least a value, with at most so many steps.
+// LinearScale returns a linear scale from 0 to at least high, divided into at
+// most the given number of steps.
 func LinearScale(high float64, steps int, from, to float64) Scale {
 	high = max(high, 1)
 	step := Step(high, steps)
@@ -58,14 +60,16 @@ func LinearScale(high float64, steps int, from, to float64) Scale {
 	return s
 }
 
-// logSpan is the ratio of the highest to the lowest value from which a scale that fits values is logarithmic.
+// logSpan is the ratio of highest to lowest value at which [ScaleFor] switches
+// to a logarithmic scale.
 const logSpan = 6
 
 // targetReach limits how far a linear scale extends to show a target, as a multiple of the highest value.
 const targetReach = 1.6
 
-// ScaleFor returns a scale that fits values: logarithmic if they span a wide range. It shows the target, 0 for none, if
-// that is near enough.
+// ScaleFor returns a scale that fits values. The scale is logarithmic if they
+// span a wide range. It is extended to include target if that is close enough;
+// a target of 0 means none.
 func ScaleFor(values []float64, target, from, to float64) Scale {
 	low, high := slices.Min(values), slices.Max(values)
 	s := Scale{Log: low > 0 && high/low >= logSpan, From: from, To: to}
@@ -97,7 +101,8 @@ func (s *Scale) addTick(v float64) {
 	}
 }
 
-// Step returns the smallest 1, 2 or 5 times a power of ten that divides span into at most parts parts.
+// Step returns the smallest round step (1, 2 or 5 times a power of ten) that
+// divides span into at most the given number of parts.
 func Step(span float64, parts int) float64 {
 	step := roundBelow(span / float64(parts))
 	for step*float64(parts) < span*(1-1e-9) {
@@ -106,10 +111,11 @@ func Step(span float64, parts int) float64 {
 	return step
 }
 
-// Number formats the number at a tick.
+// Number formats a value as a tick label.
 func Number(v float64) string { return strconv.FormatFloat(math.Round(v*1e6)/1e6, 'f', -1, 64) }
 
-// roundBelow returns the largest 1, 2 or 5 times a power of ten up to v.
+// roundBelow returns the largest round number (1, 2 or 5 times a power of ten)
+// that does not exceed v.
 func roundBelow(v float64) float64 {
 	power := math.Pow(10, math.Floor(math.Log10(v)+1e-9))
 	for _, m := range []float64{5, 2} {

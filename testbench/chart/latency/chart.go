@@ -8,7 +8,8 @@ import (
 	"eddy/workload/report"
 )
 
-// chartOf returns the chart of the workload's results, or nil.
+// chartOf returns the workload-specific chart for the results, or nil if there
+// is none.
 func chartOf(h history.History, r checker.Results, check func(history.History) (checker.Results, error)) *report.Chart {
 	source, has := r.Workload.(report.ChartSource)
 	if !has {

@@ -13,8 +13,8 @@ import (
 
 // interval is the time during which a fault was active.
 type interval struct {
-	what     string // "partition"
-	how      string // "majority", if the history says
+	what     string // the kind of fault, such as "partition"
+	how      string // its variant, such as "majority", if the history gives one
 	from, to time.Duration
 }
 
@@ -60,7 +60,8 @@ func faultsOf(h history.History, end time.Duration) ([]interval, []moment) {
 	return all, moments
 }
 
-// asText returns a value that is a string. Others are too long for a label.
+// asText returns raw as text if it is a JSON string, and "" otherwise. Other
+// values are too long for a label.
 func asText(raw json.RawMessage) string {
 	var text string
 	if json.Unmarshal(raw, &text) != nil {
@@ -76,10 +77,11 @@ func (i interval) label() string {
 	return i.what + ": " + i.how
 }
 
-// otherOps is the line of the moments.
+// otherOps labels the row that shows the moments.
 const otherOps = "other"
 
-// linesOf returns the lines of the picture, one per kind of fault, known ones first.
+// linesOf returns the names of the chart's fault rows, one per kind of fault,
+// with known kinds first.
 func linesOf(faulty []interval, moments []moment) []string {
 	var lines []string
 	for _, name := range nemesis.Known() {
@@ -98,11 +100,11 @@ func linesOf(faulty []interval, moments []moment) []string {
 	return lines
 }
 
-// faults shades the panels during each fault, and draws a bar above them on the line of the fault, with a label if
-// there is room.
+// faults shades the panels during each fault. It also draws a bar in the
+// fault's row above the panels, with a label if there is room.
 func (d *drawing) faults() {
 	bottom := d.lastPanel().bottom()
-	shade := 0.26 / float64(1+len(d.lines)) // many that lie over each other are fainter
+	shade := 0.26 / float64(1+len(d.lines)) // Use fainter shades if more of them can overlap.
 	lineTop := func(what string) float64 {
 		return d.main.top - faultGapPx - faultLinePx*float64(len(d.lines)-slices.Index(d.lines, what))
 	}
@@ -130,8 +132,8 @@ func (d *drawing) faults() {
 	}
 }
 
-// faultRunesMax is the longest name beside a line.
+// faultRunesMax is the maximum length of the name next to a fault row.
 const faultRunesMax = 11
 
-// labelPx estimates the width of text in the size of labels.
+// labelPx estimates the width of text in the label font size.
 func labelPx(text string) float64 { return 0.88 * textPx(text) }

@@ -9,13 +9,14 @@ import (
 )
 
 type point struct {
-	at      time.Duration // when it was invoked
+	at      time.Duration // when the operation was invoked
 	took    time.Duration
 	kind    int // position in drawing.kinds
 	outcome history.Type
 }
 
-// pointsOf returns the operations of a history. An open operation has an unknown outcome and lasts until the end.
+// pointsOf returns a point for each client operation in a history. An operation
+// that never completed has an unknown outcome and lasts until the end.
 func pointsOf(h history.History, pairs history.Pairing, kinds []string, end time.Duration) []point {
 	var all []point
 	for i, op := range h {
@@ -35,11 +36,11 @@ func pointsOf(h history.History, pairs history.Pairing, kinds []string, end time
 type dot struct {
 	x, y   float64
 	group  int // points of different groups are never merged
-	weight int // number of points
-	layer  int // see layers
+	weight int // number of points that the dot represents
+	layer  int // drawing pass; see layers
 }
 
-// dotsMax bounds the marks of a panel.
+// dotsMax is the maximum number of marks in a panel.
 const dotsMax = 5000
 
 // thin merges dots that are close to each other until at most dotsMax are left.
@@ -50,7 +51,8 @@ func thin(dots []dot) []dot {
 	return dots
 }
 
-// merged divides the page into cells and keeps one dot of each group in a cell, which stands for all of them there.
+// merged divides the page into square cells and merges all dots of the same
+// group in a cell into one.
 func merged(dots []dot, cellPx float64) []dot {
 	type cell struct{ x, y, group int }
 	at := map[cell]int{}
@@ -73,13 +75,14 @@ var weightClasses = []struct {
 	opacity string
 }{{1, ".55"}, {3, ".75"}, {10, ".9"}, {40, "1"}}
 
-// With few marks, opacity need not show overlaps.
+// A chart with fewer than fewPoints points uses a fixed opacity, because it has
+// few overlaps to show.
 const (
 	fewPoints  = 1000
 	fewOpacity = ".85"
 )
 
-// opacity returns the opacity of marks with a weight.
+// opacity returns the opacity of a mark with the given weight.
 func (d *drawing) opacity(weight int) string {
 	if len(d.points) < fewPoints {
 		return fewOpacity
@@ -134,10 +137,12 @@ func (d *drawing) operations() {
 // outcomes is the number of values of history.Type. A group combines kind and outcome.
 const outcomes = int(history.Info) + 1
 
-// layers is the number of passes in which the kinds are drawn in turn, so that none covers another.
+// layers is the number of drawing passes. Each pass draws some marks of every
+// kind, so that no kind hides another.
 const layers = 4
 
-// drawOrder orders dots by outcome, layer, kind and weight.
+// drawOrder returns a sort key that orders dots by outcome, layer, kind and
+// weight.
 func drawOrder(d dot) int {
 	return (d.group%outcomes)<<24 | d.layer<<16 | d.group/outcomes<<8 | weightClass(d.weight)
 }

@@ -45,7 +45,7 @@ func TestThinningKeepsOutliersAndLosesNobody(t *testing.T) {
 		dots = append(dots, dot{x: float64(i % 300), y: float64(i % 200), weight: 1})
 	}
 	outlier := dot{x: 1000, y: 5, weight: 1}
-	failure := dot{x: 10, y: 10, group: 1, weight: 1} // amid the others, but of its own group
+	failure := dot{x: 10, y: 10, group: 1, weight: 1} // among the other dots, but in its own group
 	thinned := thin(append(dots, outlier, failure))
 	if !slices.Contains(thinned, outlier) || !slices.Contains(thinned, failure) {
 		t.Error("a dot that stands alone was left out")
@@ -86,7 +86,8 @@ func TestEveryFaultHasAColourOfItsOwn(t *testing.T) {
 	}
 }
 
-// drawnFaults is the picture of a run with all faults at once, as XML.
+// drawnFaults returns the SVG chart of a run in which all faults are active at
+// the same time.
 func drawnFaults(t *testing.T) string {
 	t.Helper()
 	var h history.History
@@ -117,7 +118,8 @@ func drawnFaults(t *testing.T) string {
 	return svg.String()
 }
 
-// No label may lie over another: their boxes, by the estimated width of text, must not meet.
+// Labels must not overlap. Their bounding boxes are computed from the estimated
+// text width.
 func TestLabelsOfManyFaultsDoNotOverlap(t *testing.T) {
 	svg := drawnFaults(t)
 	type box struct {
@@ -155,7 +157,8 @@ func TestLabelsOfManyFaultsDoNotOverlap(t *testing.T) {
 	}
 }
 
-// In virtual time most operations take none; what takes some is not pressed together above them.
+// In virtual time, most operations have zero latency. They must not compress
+// the scale for the others.
 func TestLatenciesOfNoneStandInABandOfTheirOwn(t *testing.T) {
 	d := drawing{kinds: []string{"broadcast", "read"}, main: panel{100, 300}}
 	for kind, took := range []time.Duration{0, 0} {

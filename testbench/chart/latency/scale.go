@@ -13,17 +13,18 @@ func ms(d time.Duration) float64 { return float64(d) / float64(time.Millisecond)
 // latencyFloorMs is the lowest latency on the logarithmic scale. In virtual time, latencies can be 0.
 const latencyFloorMs = 0.01
 
-// latencyScale is logarithmic, with a band at the bottom for latencies below the floor. The band has a line for each
-// kind of operation.
+// latencyScale is a logarithmic scale with a band at the bottom for latencies
+// below the floor. The band has a row for each kind of operation.
 type latencyScale struct {
 	above chart.Scale
 	foot  panel // the band; its height is 0 if no latency is below the floor
 	kinds int
-	none  bool // all latencies in the band are 0
-	alone bool // all latencies are in the band
+	none  bool // whether all latencies in the band are 0
+	alone bool // whether all latencies are in the band
 }
 
-// footLinePx is the height of a line in the band, and footMinPx the least height of the band, for its label.
+// footLinePx is the height of a row in the band. footMinPx is the band's
+// minimum height, which leaves room for its label.
 const (
 	footLinePx = 12.0
 	footMinPx  = 30.0
@@ -79,7 +80,8 @@ func (s latencyScale) footLabel() string {
 	return "< " + latencyLabel(latencyFloorMs)
 }
 
-// latencyLabel formats milliseconds, as seconds from one second up.
+// latencyLabel formats a latency given in milliseconds. It uses seconds for
+// latencies of one second or more.
 func latencyLabel(latencyMs float64) string {
 	if latencyMs >= 1000 {
 		return chart.Number(latencyMs/1000) + " s"

@@ -19,12 +19,14 @@ import (
 	"eddy/workload/report"
 )
 
-// SVG draws a run: the latency of each operation over its start, with a colour for its kind and a shape for its
-// outcome; the rate of operations; the workload's chart, if it has one; and the faults as shaded areas. The picture
-// needs no scripts, supports light and dark mode, and stays below a megabyte, since overlapping marks are merged (see
-// thin).
+// SVG draws a chart of a run. It plots the latency of each operation against
+// its start time, with a colour for its kind and a shape for its outcome. Below
+// that, it shows the rate of operations and the workload's own chart, if there
+// is one. Faults appear as shaded areas. The image needs no scripts, supports
+// light and dark mode, and stays below a megabyte, since overlapping marks are
+// merged (see thin).
 //
-// It returns an error if the history contradicts itself, or if writing to w fails.
+// It returns an error if the history is inconsistent, or if writing to w fails.
 func SVG(w io.Writer, h history.History, r checker.Results, meta report.Meta) error {
 	d, err := newDrawing(h, r, meta)
 	if err != nil {
@@ -44,27 +46,27 @@ func SVG(w io.Writer, h history.History, r checker.Results, meta report.Meta) er
 	return nil
 }
 
-// Dimensions of the page, in pixels.
+// These are the dimensions of the page, in pixels.
 const (
 	pagePx       = 1200.0
-	leftPx       = 90.0 // for the labels of the vertical axes
+	leftPx       = 90.0 // left margin, for the labels of the vertical axes
 	rightPx      = 24.0
 	plotPx       = pagePx - leftPx - rightPx
 	legendPx     = 114.0
 	mainTopPx    = 132.0
-	faultLinePx  = 16.0 // height of the line of a fault, above the first panel
-	faultGapPx   = 6.0  // below them
+	faultLinePx  = 16.0 // height of a fault row, above the first panel
+	faultGapPx   = 6.0  // gap below the fault rows
 	mainPx       = 380.0
-	gapPx        = 36.0 // between panels, with the title of the lower one
+	gapPx        = 36.0 // gap between panels, which holds the lower panel's title
 	ratesPx      = 90.0
 	stabilityPx  = 170.0
-	footPx       = 48.0 // below the last panel, with the time axis
+	footPx       = 48.0 // space below the last panel, for the time axis
 	dotRadiusPx  = 2.2
-	crossPx      = 3.0 // half the width of the marks for failed and unknown
-	labelShiftPx = 4.0 // from the middle of text down to its baseline
+	crossPx      = 3.0 // half the width of the marks for failed and unknown outcomes
+	labelShiftPx = 4.0 // distance from the vertical centre of text to its baseline
 )
 
-// panel is one of the plots above a common time axis.
+// panel is one of the stacked plots that share the time axis.
 type panel struct{ top, height float64 }
 
 func (p panel) bottom() float64 { return p.top + p.height }
@@ -73,11 +75,11 @@ type drawing struct {
 	page    chart.Page
 	kinds   []string // kinds of operations, sorted; the index selects the colour
 	points  []point
-	chart   *report.Chart // of the workload, if it has one
+	chart   *report.Chart // the workload's own chart, or nil
 	faulty  []interval
 	moments []moment
 	lines   []string      // kinds of faults, from top to bottom
-	end     time.Duration // of the time axis
+	end     time.Duration // end of the time axis
 
 	main, rate, third panel
 }
@@ -97,7 +99,7 @@ func newDrawing(h history.History, r checker.Results, meta report.Meta) (*drawin
 			d.kinds = append(d.kinds, op.F)
 		}
 	}
-	d.end += d.end / 60 // margin after the final reads
+	d.end += d.end / 60 // Leave a margin after the final reads.
 	slices.Sort(d.kinds)
 	d.points = pointsOf(h, pairs, d.kinds, d.end)
 	d.faulty, d.moments = faultsOf(h, d.end)
@@ -151,7 +153,7 @@ func (d *drawing) header(r checker.Results, meta report.Meta) {
 	}
 }
 
-// headerRunesMax is the length of a line of the page.
+// headerRunesMax is the number of characters that fit in a header line.
 const headerRunesMax = 165
 
 func clipTo(text string, runesMax int) string {
@@ -207,10 +209,11 @@ func (d *drawing) legend() {
 	}
 }
 
-// textPx estimates the width of text in the normal size, with a margin for different fonts.
+// textPx estimates the width of text in the normal font size, allowing for
+// differences between fonts.
 func textPx(text string) float64 { return 7.4 * float64(len([]rune(text))) }
 
-// otherFault is the class of unknown faults.
+// otherFault is the CSS class for unknown faults.
 const otherFault = "f-other"
 
 func faultClass(name string) string {
@@ -232,7 +235,7 @@ func style() string {
 	return chart.Style(styleSheet, classes...)
 }
 
-// timeTicksMax bounds the labels of the time axis.
+// timeTicksMax limits the number of labels on the time axis.
 const timeTicksMax = 14
 
 func (d *drawing) frames() {
@@ -264,7 +267,8 @@ func (d *drawing) frames() {
 	}
 }
 
-// axis draws a panel with a scale from 0, its horizontal lines and its title.
+// axis draws a panel's linear scale, grid lines and title, and returns the
+// scale.
 func (d *drawing) axis(p panel, high float64, steps int, title string, label func(float64) string) chart.Scale {
 	s := chart.LinearScale(high, steps, p.bottom(), p.top)
 	d.page.Rows(s, leftPx, leftPx+plotPx, label)
@@ -273,7 +277,7 @@ func (d *drawing) axis(p panel, high float64, steps int, title string, label fun
 	return s
 }
 
-// rateBinsMax bounds the intervals of the rates.
+// rateBinsMax limits the number of time intervals in the rate plot.
 const rateBinsMax = 50
 
 func (d *drawing) rates() {

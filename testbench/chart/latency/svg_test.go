@@ -29,8 +29,8 @@ func picture(t *testing.T, h history.History, r checker.Results, meta report.Met
 	return svg.String()
 }
 
-// elementsIn reads a picture as XML, which fails the test if it is none, and returns each element's name and class,
-// such as "rect.shade".
+// elementsIn parses a chart as XML, failing the test if it is malformed. It
+// returns each element's name and class, such as "rect.shade".
 func elementsIn(t *testing.T, svg string) []string {
 	t.Helper()
 	var all []string
@@ -60,7 +60,8 @@ func elementsIn(t *testing.T, svg string) []string {
 	}
 }
 
-// recorded judges one of the recordings of the real Maelstrom.
+// recorded loads and checks one of the runs that were recorded with the real
+// Maelstrom.
 func recorded(t *testing.T, workload, name string) (history.History, checker.Results) {
 	t.Helper()
 	paths, err := filepath.Glob("../../../workload/workloadtest/testdata/recordings/" + workload + "/" + name + "/history.edn*")
@@ -105,7 +106,8 @@ func count(all []string, what string) int {
 	return n
 }
 
-// legendMarks are the marks that every picture has to explain them: a circle for ok, a path for failed and for unknown.
+// legendCircles and legendPaths count the marks in every chart's legend: a
+// circle for ok, and a path each for failed and unknown.
 const legendCircles, legendPaths = 1, 2
 
 func TestEveryPartitionHasItsShade(t *testing.T) {
@@ -162,7 +164,7 @@ func TestOutcomesHaveShapesAndKindsColours(t *testing.T) {
 	}
 }
 
-// judgedAs judges histories of a workload again.
+// judgedAs returns a function that checks a history of the given workload.
 func judgedAs(workload string) func(history.History) (checker.Results, error) {
 	return func(h history.History) (checker.Results, error) {
 		return builtin.Workloads().Check(workload, h, checker.Options{})
@@ -178,7 +180,8 @@ func TestPictureOfResultsThatWereReadShowsValuesToo(t *testing.T) {
 	}
 }
 
-// manyOps is a run of n generated ids that all take about a millisecond, but for one that takes ten seconds.
+// manyOps returns a history of n generate operations. Each takes about a
+// millisecond, except for one that takes ten seconds.
 func manyOps(n int) history.History {
 	var h history.History
 	for i := range n {
@@ -252,7 +255,8 @@ func TestLagOfEachPollIsDrawn(t *testing.T) {
 	if !strings.Contains(svg, "realtime lag of each poll") || !strings.Contains(svg, "99 % within ") {
 		t.Error("the lag has no title, or no quantile")
 	}
-	// Results that were read hold no single lags; they are worked out again.
+	// Decoded results do not include the individual lags, so they must be
+	// recomputed.
 	read := decode(t, "kafka", r)
 	if again := picture(t, h, read, meta); again != svg {
 		t.Error("results that were read are drawn otherwise")
