@@ -11,7 +11,7 @@ import (
 	"eddy/testbench/cluster/network"
 )
 
-// rules is a network of which only the rule of its division is known.
+// rules is a fake network that records only the rule passed to Divide.
 type rules struct {
 	cut   func(dest, src string) bool
 	links int
@@ -26,7 +26,9 @@ func (r *rules) Divide(cut func(dest, src string) bool, links int) {
 func TestLargeClustersAreDividedInTheSameShapes(t *testing.T) {
 	nodes := cluster(PairsNodesMax + 1)
 	n := len(nodes)
-	for shape, hears := range map[string][2]int{ // fewest and most others that a node hears
+	// Each entry gives the minimum and maximum number of peers that a node
+	// receives from.
+	for shape, hears := range map[string][2]int{
 		One: {0, n - 2}, MinorityThird: {84, n - 86}, Majority: {n/2 - 1, n / 2}, OneWay: {n/2 - 1, n - 1}, MajoritiesRing: {128, 128},
 	} {
 		r := &rules{}
@@ -69,7 +71,7 @@ func TestPartitionDrawsFromTheShapesAskedFor(t *testing.T) {
 	}
 }
 
-// on is a cluster of which only the network's faults matter.
+// on is a fake cluster that provides only a network.
 type on struct {
 	Cluster
 	network *network.Network
@@ -140,7 +142,8 @@ func TestNodeFaultHitsItsTargetAndEndsForAll(t *testing.T) {
 	}
 }
 
-// alternating is an injector without effect.
+// alternating is an injector that alternates between start and stop but has no
+// effect.
 type alternating struct {
 	Injector
 	name   string
@@ -171,7 +174,8 @@ func TestFaultsWithADurationLastForIt(t *testing.T) {
 	}
 }
 
-// Each fault has its own schedule: their operations interleave in many ways.
+// Each fault has its own schedule, so the operations of two faults interleave
+// in many ways.
 func TestEachFaultHasItsOwnSchedule(t *testing.T) {
 	n := New(time.Second, rand.New(rand.NewPCG(9, 9)))
 	n.Add(&alternating{name: "a"}, 0)
@@ -192,7 +196,7 @@ func TestEachFaultHasItsOwnSchedule(t *testing.T) {
 	}
 }
 
-// asked is a cluster whose members answer as they are told to.
+// asked is a fake cluster whose replies come from the answers function.
 type asked struct {
 	Cluster
 	nodes   []string

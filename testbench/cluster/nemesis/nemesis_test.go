@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// cuts is a network of which only the cut links are known.
+// cuts is a fake network that records only which links are cut.
 type cuts map[[2]string]bool
 
 func (c cuts) Cut(dest, src string) { c[[2]string{dest, src}] = true }
@@ -19,7 +19,7 @@ func (c cuts) Divide(cut func(dest, src string) bool, links int) {
 	panic("a small cluster is divided by a rule")
 }
 
-// done returns the outcome of an operation.
+// done applies an operation and returns its completion value.
 func done(t *testing.T, p Injector, a Op) json.RawMessage {
 	t.Helper()
 	var value json.RawMessage
@@ -30,7 +30,8 @@ func done(t *testing.T, p Injector, a Op) json.RawMessage {
 	return value
 }
 
-// hears counts the other nodes that a node still hears.
+// hears returns the number of other nodes from which node still receives
+// messages.
 func (c cuts) hears(node string, nodes []string) int {
 	n := 0
 	for _, other := range nodes {
@@ -49,7 +50,8 @@ func cluster(n int) []string {
 	return nodes
 }
 
-// isolate makes a partition of a shape and returns its links and how many others each node hears, sorted.
+// isolate creates a partition of the given shape. It returns the cut links and,
+// in sorted order, the number of peers that each node receives from.
 func isolate(t *testing.T, shape string, nodes []string, seed uint64) (cuts, []int) {
 	t.Helper()
 	links := cuts{}
@@ -90,7 +92,7 @@ func TestShapesOfPartitions(t *testing.T) {
 		{One, 1, []int{0}},
 		{MinorityThird, 5, []int{0, 3, 3, 3, 3}},
 		{MinorityThird, 7, []int{1, 1, 4, 4, 4, 4, 4}},
-		{MinorityThird, 3, []int{2, 2, 2}}, // no node is less than a third of three: nothing is cut
+		{MinorityThird, 3, []int{2, 2, 2}}, // With three nodes, the minority is empty and nothing is cut.
 		{Majority, 5, []int{1, 1, 2, 2, 2}},
 		{Majority, 4, []int{1, 1, 1, 1}},
 		{OneWay, 5, []int{1, 1, 4, 4, 4}},

@@ -56,7 +56,7 @@ func TestPicturesNameFaultsAndWhomTheyConcern(t *testing.T) {
 		{"pause", `{"n3":"paused"}`, "paused", "n3"},
 		{"loss", `0.2`, "loss 0.2", ""},
 		{"partition", `["isolated",{"n1":["n2","n3"],"n2":["n1"],"n3":["n1"]}]`, "partition: cut off n1", ""},
-		{"flood", `7`, "flood 7", ""}, // of a history that somebody else made
+		{"flood", `7`, "flood 7", ""}, // an unknown fault, as in another tool's history
 	} {
 		label, nodes := Label(c.fault, json.RawMessage(c.value))
 		if label != c.label || strings.Join(nodes, " ") != c.nodes {

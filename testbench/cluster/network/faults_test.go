@@ -55,7 +55,7 @@ func TestLatencySpikeIsOfMessagesSentDuringIt(t *testing.T) {
 	}
 }
 
-// One message is held by the receiver's loop, the others are in its queue.
+// One message is held by the receiver's loop, and the others are in its queue.
 func TestWhatIsOnItsWayToAKilledNodeIsLost(t *testing.T) {
 	for _, ideal := range []bool{false, true} {
 		w := newWorld(Config{Latency: Latency{MeanMs: 100}, IdealDelivery: ideal})

@@ -4,7 +4,8 @@ import (
 	"testing"
 )
 
-// Of three messages the first is waited for by the receiver's loop, the others are in its queue.
+// The first of the three messages is held by the receiver's loop, and the
+// others are in its queue.
 func TestMessagesOnTheirWayAreDroppedAndDelayed(t *testing.T) {
 	for _, ideal := range []bool{false, true} {
 		w := newWorld(Config{Latency: Latency{MeanMs: 100}, IdealDelivery: ideal})

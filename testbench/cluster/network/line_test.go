@@ -56,7 +56,8 @@ func TestOfARepeatedFieldTheLastCounts(t *testing.T) {
 	}
 }
 
-// The fields of any valid object are those that encoding/json finds.
+// For any valid object, the fields must match the ones that encoding/json
+// finds.
 func FuzzFieldsAgreeWithTheStandardLibrary(f *testing.F) {
 	for _, seed := range []string{
 		`{}`, `{"a":1}`, ` { "a" : [1,{"b":"]"}] , "c\"d" : "}\\" } `, `[1]`, `1`, `{"a":-1.5e3,"b":null}`, `{"\u00e4":"\ud800"}`,

@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// BenchmarkMessage is one message from the line that a node printed to the line that another reads.
+// BenchmarkMessage measures the path of one message, from the line that a node
+// prints to the line that another node reads.
 func BenchmarkMessage(b *testing.B) {
 	clock := &testClock{}
 	n := New(Config{}, clock, rand.New(rand.NewPCG(1, 1)), nil)

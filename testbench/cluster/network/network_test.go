@@ -12,7 +12,8 @@ import (
 
 const ms = time.Millisecond
 
-// testClock runs callbacks in the order of their times; late makes each come that much later.
+// testClock runs callbacks in time order. late delays each callback by a fixed
+// amount.
 type testClock struct {
 	now   time.Duration
 	late  time.Duration
@@ -35,7 +36,7 @@ func (c *testClock) At(t time.Duration, f func()) {
 	c.calls = slices.Insert(c.calls, i, testCall{at, f})
 }
 
-// until runs everything that is to come by t.
+// until runs all callbacks that are scheduled at or before t.
 func (c *testClock) until(t time.Duration) {
 	for len(c.calls) > 0 && c.calls[0].at <= t {
 		next := c.calls[0]
@@ -46,7 +47,8 @@ func (c *testClock) until(t time.Duration) {
 	c.now = max(c.now, t)
 }
 
-// simulator is a network of n0, n1, n2, c0 that notes every delivery as "time src>dest body".
+// simulator is a network with the endpoints n0, n1, n2 and c0. It records every
+// delivery as "time src>dest body".
 type simulator struct {
 	*Network
 	clock *testClock
@@ -100,8 +102,9 @@ func TestMessagesOfClientsTakeNoTime(t *testing.T) {
 	w.expect(t, "0s c0>n1 ask", "0s n1>c0 answer")
 }
 
-// The receiver takes one message and waits for it: what a client sends meanwhile comes after it, and what became due
-// meanwhile follows at once.
+// The receiver takes one message and waits until it is due. A client request
+// that is sent in the meantime arrives after it, and any message that became
+// due in the meantime follows immediately.
 func TestRequestWaitsBehindAMessageInFlight(t *testing.T) {
 	w := newWorld(constant(100))
 	w.send(t, "n0", "n1", "first")
@@ -201,7 +204,8 @@ func TestRemovedEndpointGetsNothingMore(t *testing.T) {
 	w.expect(t)
 }
 
-// A node that sends to itself within its own delivery must not start a second loop.
+// A node that sends to itself while it handles a delivery must not start a
+// second loop.
 func TestReceiverMaySendToItself(t *testing.T) {
 	w := newWorld(constant(10))
 	left := 3
@@ -228,7 +232,8 @@ func TestEqualDueTimesKeepTheOrderOfSending(t *testing.T) {
 	w.expect(t, want...)
 }
 
-// Overtaking leaves callbacks behind; they must not multiply with every message.
+// A message that overtakes another leaves a redundant callback behind. Such
+// callbacks must not accumulate.
 func TestOvertakenCallbacksDoNotMultiply(t *testing.T) {
 	w := newWorld(Config{Latency: Latency{MeanMs: 50, Distribution: Uniform}, IdealDelivery: true})
 	for i := range 1000 {
@@ -244,7 +249,8 @@ func TestOvertakenCallbacksDoNotMultiply(t *testing.T) {
 	}
 }
 
-// A late clock is not the network's plan: the receiver is told when it should have had the message.
+// Even if the clock calls back late, the receiver gets the time at which the
+// message was scheduled to arrive.
 func TestPlannedTimeIsThatOfAPunctualClock(t *testing.T) {
 	for _, ideal := range []bool{false, true} {
 		w := newWorld(Config{Latency: Latency{MeanMs: 100}, IdealDelivery: ideal})

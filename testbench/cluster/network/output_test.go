@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// split reads an input in small parts.
+// split feeds input to an Output in small chunks.
 func split(input string, limit int) (lines []string, rest string, tooLong bool) {
 	out := Output{LineMax: limit}
 	for part := range slices.Chunk([]byte(input), 16) {

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// session asks one service.
+// session sends requests to one service.
 type session struct {
 	t *testing.T
 	s Service
@@ -20,7 +20,8 @@ func open(t *testing.T, name string, seed uint64) session {
 	return session{t, New(name), rand.New(rand.NewPCG(seed, 0))}
 }
 
-// ask sends a body without its msg_id, and returns the reply without its in_reply_to.
+// ask adds a msg_id to body and sends it. It returns the reply with in_reply_to
+// removed.
 func (s session) ask(src, body string) string {
 	s.t.Helper()
 	reply, err := s.s.Handle(src, []byte(strings.TrimSuffix(body, "}")+`,"msg_id":7}`), s.Rand)
@@ -44,7 +45,7 @@ func (s session) write(src, key, value string) {
 	}
 }
 
-// read returns the value that a client reads, empty if there is none.
+// read returns the value that a client reads, or "" if the key does not exist.
 func (s session) read(src, key string) string {
 	s.t.Helper()
 	got := s.ask(src, fmt.Sprintf(`{"type":"read","key":%s}`, key))
@@ -58,7 +59,8 @@ func (s session) read(src, key string) string {
 	return strings.TrimSuffix(value, "}")
 }
 
-// readMany returns the values of n reads, without repetition, in the order of their first coming.
+// readMany performs n reads and returns the distinct values in order of first
+// appearance.
 func (s session) readMany(n int, src, key string) string {
 	s.t.Helper()
 	var values []string
@@ -89,7 +91,8 @@ func TestStoresAnswerInMaelstromsForm(t *testing.T) {
 			{`{"type":"write","key":"x"}`, `{"type":"write_ok"}`},
 			{`{"type":"read","key":"x"}`, `{"type":"read_ok","value":null}`},
 		} {
-			// The client of seq-kv has just changed what it reads, so that it sees the present.
+			// The client reads only what it has just written, so even seq-kv
+			// returns the latest state.
 			if got := s.ask("n0", c.ask); got != c.want {
 				t.Errorf("%s: %s gave %s, want %s", name, c.ask, got, c.want)
 			}
@@ -108,7 +111,7 @@ func TestKeysAndValuesAreAnyJSONComparedByValue(t *testing.T) {
 		} {
 			s := open(t, name, 2)
 			s.write("n0", pair[0], pair[0])
-			for range 50 { // until both replicas of lww-kv have it
+			for range 50 { // Repeat until both replicas of lww-kv have the value.
 				s.read("n0", pair[0])
 			}
 			if got := s.read("n0", pair[1]); got != pair[0] {
@@ -138,7 +141,8 @@ func TestLinKVShowsEveryClientTheLatestState(t *testing.T) {
 	}
 }
 
-// Maelstrom's documentation has it as an example: the second write of 1 happens in the past.
+// This example comes from Maelstrom's documentation: the second write of 1
+// takes effect in the past.
 func TestSeqKVsWriteThatChangesNothingMayHappenInThePast(t *testing.T) {
 	passed := 0
 	for seed := range uint64(40) {
@@ -146,7 +150,7 @@ func TestSeqKVsWriteThatChangesNothingMayHappenInThePast(t *testing.T) {
 		s.write("n1", `"x"`, "1")
 		s.read("n2", `"x"`)
 		if s.ask("n2", `{"type":"cas","key":"x","from":1,"to":2}`) != `{"type":"cas_ok"}` {
-			continue // n2 still saw the state before the first write
+			continue // n2 still saw the state before the first write.
 		}
 		s.write("n1", `"x"`, "1")
 		if s.read("n2", `"x"`) == "2" {
@@ -203,7 +207,8 @@ func TestSeqKVClientThatWritesSomethingNewSeesThePresent(t *testing.T) {
 	}
 }
 
-// What may be seen is one of the last 32 states, even by a client that saw none for longer.
+// Every read sees one of the last 32 states, even if the client is further
+// behind than that.
 func TestSeqKVShowsOneOfTheLast32States(t *testing.T) {
 	seen := map[string]bool{}
 	for seed := range uint64(600) {
@@ -218,7 +223,8 @@ func TestSeqKVShowsOneOfTheLast32States(t *testing.T) {
 	}
 }
 
-// Maelstrom finds a state by its distance modulo 32: the one place where a client's view goes back.
+// Maelstrom looks up a state by its distance from the latest, modulo 32. This
+// is the only case in which a client's view can move backwards.
 func TestSeqKVGoesBackForAClientMoreThan32StatesBehind(t *testing.T) {
 	back := 0
 	for seed := range uint64(200) {
@@ -259,7 +265,7 @@ func TestLWWKVLosesWritesToOlderOnes(t *testing.T) {
 	lost := 0
 	for seed := range uint64(200) {
 		s := open(t, "lww-kv", seed)
-		for i := range 8 { // one replica gets a later clock than the other
+		for i := range 8 { // Advance one replica's clock past the other's.
 			s.write("n0", "9", fmt.Sprint(i))
 		}
 		s.write("n0", "1", `"first"`)

@@ -7,8 +7,9 @@ import (
 	"testing"
 )
 
-// The examples of RFC 7541, C.3 to C.6: requests and responses, each three on one connection, with and without Huffman's
-// code. The names that nothing needs are left out.
+// These are the examples from RFC 7541, C.3 to C.6: sequences of requests and
+// responses on one connection, with and without Huffman coding. Header names
+// that the decoder does not need are omitted.
 func TestHeadersAreDecodedAsInTheirRFC(t *testing.T) {
 	requests := "[:method GET :path /] [:method GET :path / cache] [:method GET :path /index.html custom-key custom-value]"
 	for _, c := range []struct{ blocks, want string }{
@@ -33,7 +34,7 @@ func TestHeadersAreDecodedAsInTheirRFC(t *testing.T) {
 				}
 			})
 			said = append(said, fmt.Sprint(fields))
-			for cut := range block { // a broken block does no harm
+			for cut := range block { // A truncated block must not cause a panic.
 				newHeaders().decode(block[:cut], func(string, string) {})
 			}
 		}

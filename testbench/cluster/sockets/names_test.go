@@ -22,7 +22,7 @@ func TestPacketsAreNamedAfterTheMessagesInThem(t *testing.T) {
 		{[]string{"GET /v1/orders/17/items/5aa594b5-d9b6 HTTP/1.1\r\n"}, "[GET /v1/orders/*/items/*]"},
 		{[]string{response, "1\r\n\x00\r\n", "19\r\n\x01\x00\x00\x00\x00\x00\x00\x00\x01", "c\r\n\x00\x00\x00\x00\x00\x00\x00\x04\x08\x05\x10\x01\r\n"}, "[HTTP 200] [MsgHeartbeat] [MsgApp] [MsgVote]"},
 		{[]string{response, "", "\r\n", "1", "zz\r\n", "5\r\n\x02\x00"}, "[HTTP 200] [] [] [] [] []"},
-		{[]string{"1\r\n\x00\r\n"}, "[]"}, // not etcd's
+		{[]string{"1\r\n\x00\r\n"}, "[]"}, // not preceded by a response from etcd
 		{[]string{"POST /raft HTTP/1.1\r\nHost: n1:2380\r\n\r\n\x08\x04\x10\x01", "POST /raft HTTP/1.1\r\n\r\n"}, "[MsgAppResp] [POST /raft]"},
 		{[]string{"\x01\x88\xa4Addr\xc0", "\xa0\x86\xa4Addr\xc0", "\x09\x88\xa4Addr"}, "[RequestVote] [response] []"},
 	} {
@@ -37,7 +37,8 @@ func TestPacketsAreNamedAfterTheMessagesInThem(t *testing.T) {
 	}
 }
 
-// tapped is a connection whose two directions are named.
+// tapped is a connection that reports the names of the messages in both
+// directions.
 type tapped struct {
 	net.Conn
 	sent, received names
@@ -55,7 +56,8 @@ func (c *tapped) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// gRPC names its methods in the headers of HTTP/2, where later requests repeat earlier ones by number.
+// gRPC puts method names in HTTP/2 headers, where later requests refer to
+// earlier fields by index.
 func TestHeadersOfHTTP2AreRead(t *testing.T) {
 	protocols := new(http.Protocols)
 	protocols.SetUnencryptedHTTP2(true)
