@@ -30,8 +30,8 @@ var common string
 
 // Style returns a style sheet for light and dark mode. It combines the rules
 // that all charts share with the chart-specific rules in own. In own, the rules
-// after the line /* dark */ apply to dark mode. The rules after the line /*
-// colours */ are repeated for each of the [Colours], with NUMBER and COLOUR
+// after the line /* dark */ apply to dark mode. The rules after the line
+// /* colours */ are repeated for each of the [Colours], with NUMBER and COLOUR
 // replaced by its index and value. The style sheet uses no CSS variables, since
 // some viewers do not support them.
 func Style(own string, classes ...Class) string {

@@ -214,7 +214,7 @@ func TestAnOldStateIsTheReasonOnlyIfTheLatestMakesTheAnswerRight(t *testing.T) {
 			`1 send 0 n1 seq-kv {"type":"write","key":"x","value":26,"msg_id":1}`, `1 recv 0 n1 seq-kv`, `2 send 1 seq-kv n1 {"type":"write_ok","in_reply_to":1}`,
 			`3 send 2 n1 seq-kv {"type":"write","key":"x","value":30,"msg_id":2}`, `3 recv 2 n1 seq-kv`, `4 send 3 seq-kv n1 {"type":"write_ok","in_reply_to":2}`,
 			`5 send 4 c1 n0 {"type":"read","msg_id":1}`, `5 recv 4 c1 n0`, `6 send 5 n0 seq-kv {"type":"read","key":"x","msg_id":1}`, `6 recv 5 n0 seq-kv`,
-			`6 send 8 n0 seq-kv {"type":"read","key":"x","msg_id":2}`, `6 recv 8 n0 seq-kv`, // a read for another client
+			`6 send 8 n0 seq-kv {"type":"read","key":"x","msg_id":2}`, `6 recv 8 n0 seq-kv`, // for another client
 			`7 send 6 seq-kv n0 {"type":"read_ok","value":26,"in_reply_to":1}`, `8 recv 6 seq-kv n0`, `8 send 9 seq-kv n0 {"type":"read_ok","value":26,"in_reply_to":2}`, `9 send 7 n0 c1 {"type":"read_ok","value":26,"in_reply_to":1}`)
 		Of(out.Meta.Dir, out)
 		if got := strings.Contains(out.Meta.Cause, "n0 read 26 from seq-kv at 0.007 s, although the key had held 30"); got != blamed {

@@ -85,8 +85,9 @@ func Format(actions []Action) string {
 	return strings.Join(all, "; ")
 }
 
-// Parse parses actions separated by semicolons, such as "1.5s cut n0 n1,n2; 4s
-// heal". An error names the first invalid action and shows the expected syntax.
+// Parse parses actions separated by semicolons, such as
+// "1.5s cut n0 n1,n2; 4s heal". An error names the first invalid action and
+// shows the expected syntax.
 func Parse(text string) ([]Action, error) {
 	var actions []Action
 	for _, one := range splitActions(text) {

@@ -92,8 +92,8 @@ func inLockstep(s sim.Simulation, out *testbench.Outcome) bool {
 	return sim.Failure(&again) == "" && again.Results.Stats.InfoCount == 0
 }
 
-// Keep stores the cause with the results of the run, so that `eddy trace
-// --html` can show it later.
+// Keep stores the cause with the results of the run, so that
+// `eddy trace --html` can show it later.
 func Keep(out *testbench.Outcome) {
 	out.Results.Cause = out.Meta.Cause
 	if out.Results.Cause != "" {
