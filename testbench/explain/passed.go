@@ -34,7 +34,7 @@ func (d *diagnosis) passedOnError() []claim.Claim {
 		return nil
 	}
 	var rejected *stores.Access
-	written := make(map[[2]string]bool) // by store and key
+	written := make(map[[2]string]bool) // keyed by store and key
 	err = stores.Replay(d.Run, func(a *stores.Access) {
 		if a.Wrote {
 			written[[2]string{a.Store, a.Key}] = true
