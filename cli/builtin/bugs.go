@@ -20,22 +20,22 @@ import (
 	"eddy/uniqueids"
 )
 
-// This file lists the deliberate bugs of all services. They are used to evaluate searches, so no search may depend on
-// them. All bugs of a service are hunted with the flags of its soak test. A bug adds flags only if it is harmless
-// without them.
+// This file lists the deliberate bugs of all services. They are used to evaluate search strategies, so no strategy may
+// depend on them. All of a service's bugs are hunted with the flags of its soak test. A bug adds further flags only if
+// it has no effect without them.
 
 // bug describes a bug, together with service flags under which it has an effect.
 func bug[B ~string](name B, breaks, flags string) service.Bug {
 	return service.Bug{Name: string(name), Breaks: breaks, Flags: strings.Fields(flags)}
 }
 
-// under overrides run flags for a bug that is harmless under the usual ones.
+// under overrides the run flags for a bug that has no effect with the service's usual flags.
 func under(b service.Bug, run string) service.Bug {
 	b.Run = strings.Fields(run)
 	return b
 }
 
-// slow selects a disk that is slow enough for kills to often interrupt a sync.
+// slow selects a disk that is so slow that kills often interrupt a sync.
 const slow = "--data d --disk-latency 50ms"
 
 var gossipHunt = strings.Fields("--node-count 5 --rate 20 --time-limit 15 --latency 50 --latency-dist exponential --nemesis partition,loss,duplicate,reorder,pause,kill --nemesis-interval 3 --recovery 20s")
@@ -139,7 +139,7 @@ var listAppendBugs = []service.Bug{
 	bug(kv.CASTwice, "a transaction that is in the log twice is executed twice", "--data d"),
 }
 
-// bugFlag declares the hidden flag --bug, which sets all these fields.
+// bugFlag declares the hidden flag --bug, which stores the name of the bug in each of the given fields.
 func bugFlag(flags *pflag.FlagSet, bugs []service.Bug, fields ...*string) {
 	flags.Var(&bugName{bugs, fields}, "bug", "")
 	_ = flags.MarkHidden("bug")

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// bugsMin is how many bugs the collection holds at least: a search that finds a few favourites proves little.
+// bugsMin is the minimum size of the collection of bugs. A search that finds only a few hand-picked bugs proves little.
 const bugsMin = 30
 
 func TestEveryBugOfTheCollectionIsSwitchedOnByItsFlag(t *testing.T) {

@@ -11,8 +11,8 @@ import (
 	"eddy/internal/setting"
 )
 
-// configuration configures a service. It may have a method Unused() error, which joins an error for each setting that
-// changes nothing.
+// configuration is the interface of a service's configuration. An implementation may also have a method Unused() error,
+// which returns one joined error for all the settings that have no effect.
 type configuration interface {
 	Settings() setting.List
 	Check() error
@@ -32,8 +32,8 @@ func flagsOf[C any, P interface {
 	}
 }
 
-// configFlags declares the settings of a configuration as flags. The returned function checks the configuration after
-// the flags are parsed, and returns a [service.Warning] if some of them change nothing.
+// configFlags declares the settings of a configuration as flags. The returned function validates the configuration
+// after the flags are parsed, and returns a [service.Warning] if any of them has no effect.
 func configFlags(flags *pflag.FlagSet, c configuration) (check func() error) {
 	all := c.Settings()
 	for _, s := range all {

@@ -16,7 +16,8 @@ func Kafka() service.Service {
 	}
 }
 
-// acceptedKafkaBugs also has a released value of --bug that eddy hunt no longer looks for.
+// acceptedKafkaBugs lists the values that --bug accepts. In addition to kafkaBugs, it has one value that is kept for
+// compatibility and that eddy hunt does not look for.
 var acceptedKafkaBugs = append(slices.Clip(kafkaBugs), service.Bug{Name: string(kafka.MissedInTransfer)})
 
 var kafkaFlags = flagsOf(kafka.Service, acceptedKafkaBugs, func(c *kafka.Config) []*string { return []*string{(*string)(&c.Bug), (*string)(&c.Journal.Bug)} })

@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// served is a node as a process, on Linux.
+// served is a node that runs as a separate process. It works only on Linux.
 type served struct {
 	b      *testing.B
 	cmd    *exec.Cmd
@@ -39,7 +39,7 @@ func serve(b *testing.B, service string) *served {
 	return s
 }
 
-// request sends so many requests at once and waits for all replies.
+// request sends count requests in one write and waits for all the replies.
 func (s *served) request(count int, body func(i int) string) {
 	var lines []byte
 	for i := range count {
@@ -56,7 +56,7 @@ func (s *served) request(count int, body func(i int) string) {
 	}
 }
 
-// processor returns the processor time so far.
+// processor returns the CPU time that the node has used so far.
 func (s *served) processor() time.Duration {
 	all, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", s.cmd.Process.Pid))
 	fields := strings.Fields(string(all[strings.LastIndexByte(string(all), ')')+1:]))
@@ -65,7 +65,8 @@ func (s *served) processor() time.Duration {
 	return time.Duration(user+system) * 10 * time.Millisecond
 }
 
-// BenchmarkNewKeys reports the processor time of a write to a new key, in the second half of 50,000 and of 1,000,000.
+// BenchmarkNewKeys reports the CPU time of a write to a new key, averaged over the second half of the first 50,000 keys
+// and over the second half of 1,000,000 keys.
 func BenchmarkNewKeys(b *testing.B) {
 	for _, service := range [][2]string{
 		{"lin-kv", `"type":"write","key":%d,"value":1`},
