@@ -8,14 +8,14 @@ import (
 	"eddy/internal/overrides"
 )
 
-// actorFlags are the flags with which a user configures the actors of any service.
+// actorFlags holds the flags that configure the actors of any service.
 type actorFlags struct {
 	mailbox  int
 	overflow string
 	given    []string
 }
 
-// declareActorFlags declares those of --actor, --mailbox and --overflow that the service has not declared itself.
+// declareActorFlags declares --actor, --mailbox and --overflow, skipping any that the service has already declared.
 func declareActorFlags(flags *pflag.FlagSet) *actorFlags {
 	f := &actorFlags{}
 	if flags.Lookup("actor") == nil {
@@ -31,7 +31,7 @@ func declareActorFlags(flags *pflag.FlagSet) *actorFlags {
 	return f
 }
 
-// overrides returns the flags as values of --actor.
+// overrides converts the flags to the equivalent values of --actor.
 func (f *actorFlags) overrides() (all []string, err error) {
 	if f.mailbox < 0 || f.mailbox > overrides.MailboxMax {
 		return nil, fmt.Errorf("--mailbox %d: expected a number of messages from 1 to %d", f.mailbox, overrides.MailboxMax)

@@ -15,8 +15,8 @@ import (
 	"eddy/workload"
 )
 
-// Axes collects --vary and --vary-test in the order of the command line, which is also the order of the table's
-// columns.
+// Axes is a flag value that collects --vary and --vary-test in command-line order, which is also the order of the
+// table's columns.
 type Axes struct {
 	To     *[]sweep.Axis
 	OfTest bool
@@ -49,10 +49,10 @@ func (a Axes) Set(text string) error {
 	return nil
 }
 
-// isOfActors reports whether the name of an axis is a pattern of actors with a setting, such as gossip/link/*:mailbox.
+// isOfActors reports whether an axis name is an actor pattern followed by a setting, such as gossip/link/*:mailbox.
 func isOfActors(flag string) bool { return strings.Contains(flag, ":") }
 
-// TestFlag returns the flag of the test, and its value, that a value of an axis stands for.
+// TestFlag returns the name and value of the test flag that corresponds to a value of the axis.
 func TestFlag(a sweep.Axis, value string) (name, text string) {
 	if isOfActors(a.Flag) {
 		return "actor", a.Flag + "=" + value
@@ -79,11 +79,11 @@ func AxisFlags(a sweep.Axis) []string {
 	return []string{flag, a.Flag + "=" + strings.Join(a.Values, ",")}
 }
 
-// Configurations collects --config. Each value is a set of strategy flags; together they form one axis, to compare
-// configurations that do not form a grid.
+// Configurations is a flag value that collects --config. Each value is a set of strategy flags. Together the values
+// form one axis, which allows comparing configurations that do not form a grid.
 type Configurations struct{ To *[]sweep.Axis }
 
-// defaultConfiguration stands for an empty set of flags.
+// defaultConfiguration is the label of the configuration that has no flags.
 const defaultConfiguration = "(default)"
 
 func (c Configurations) String() string { return "" }
@@ -116,13 +116,13 @@ func AxisArguments(a sweep.Axis, value string) []string {
 	return strings.Fields(value)
 }
 
-// notVaried are flags of the test that make no sense on an axis.
+// notVaried lists the test flags that cannot be used as an axis.
 var notVaried = []string{"actor", "bin", "seed", "log-stderr", "log-net-send", "log-net-recv"}
 
-// PlaceAxes decides for each axis whether it is a flag of the strategy or of the test. If both have a flag of that
-// name, such as topology, --vary means the strategy's and --vary-test the test's.
+// PlaceAxes decides for each axis whether it varies a strategy flag or a test flag. If both have a flag of that name,
+// such as topology, --vary refers to the strategy flag and --vary-test to the test flag.
 func PlaceAxes(services Services, workloads workload.Workloads, of *testbench.Options, all []sweep.Axis) ([]sweep.Axis, error) {
-	strategy := Strategy{Set: NewFlagSet("program")} // the flags of --bin are not known
+	strategy := Strategy{Set: NewFlagSet("program")} // The flags of a program given with --bin are unknown.
 	if of.Bin == "" {
 		var err error
 		if strategy, err = services.Strategy(of.Workload); err != nil {
@@ -145,7 +145,7 @@ func PlaceAxes(services Services, workloads workload.Workloads, of *testbench.Op
 				hint = "; did you mean " + near + "?"
 			}
 			return nil, fmt.Errorf("--vary-test %s: this is not a test flag that can vary%s", a.Flag, hint)
-		case of.Bin != "" && !slices.Contains(notVaried, a.Flag): // a flag of the program
+		case of.Bin != "" && !slices.Contains(notVaried, a.Flag): // Assume that it is one of the program's flags.
 			if near := suggest.Misspelt(a.Flag, FlagNames(Without(test, notVaried))); near != "" {
 				return nil, fmt.Errorf("--vary %s: did you mean the test flag %s? To set the strategy flag --%s of %s, use --config '--%s %s'", a.Flag, near, a.Flag, of.Bin, a.Flag, a.Values[0])
 			}
@@ -161,7 +161,8 @@ func PlaceAxes(services Services, workloads workload.Workloads, of *testbench.Op
 	return placed, nil
 }
 
-// UnusedOfAxes is [UnusedOfFaults] for the options of faults that no point of the grid has.
+// UnusedOfAxes is like [UnusedOfFaults] for a sweep. It reports the options of faults that are not enabled at any point
+// of the grid.
 func UnusedOfAxes(flags *pflag.FlagSet, placed []sweep.Axis, o *testbench.Options) []string {
 	asked, varied := slices.Clone(o.Nemesis), map[string]bool{}
 	for _, a := range placed {
@@ -174,12 +175,12 @@ func UnusedOfAxes(flags *pflag.FlagSet, placed []sweep.Axis, o *testbench.Option
 	}
 	at := *o
 	if varied["operations"] {
-		at.OperationCount = 1 // all points are ordered runs
+		at.OperationCount = 1 // Every point of the grid is an ordered run.
 	}
 	return UnusedOfFaults(&at, asked, func(flag string) bool { return flags.Changed(flag) || varied[flag] })
 }
 
-// Without returns the flags except those with these names.
+// Without returns a copy of the flag set that omits the named flags.
 func Without(flags *pflag.FlagSet, names []string) *pflag.FlagSet {
 	rest := NewFlagSet("")
 	flags.VisitAll(func(f *pflag.Flag) {

@@ -15,7 +15,8 @@ import (
 	"eddy/workload"
 )
 
-// Check reports what is wrong with a service that joins others. Its author reads the error.
+// Check validates a service that is being added to a program that already has the workloads in others. The error is
+// meant for the author of the service.
 func Check(s service.Service, others workload.Workloads) error {
 	w := s.Workload
 	if err := w.Validate(); err != nil {
@@ -32,7 +33,7 @@ func Check(s service.Service, others workload.Workloads) error {
 	return nil
 }
 
-// CheckFlags reports what is wrong with the flags of a service. more declares those that all services have besides.
+// CheckFlags validates the flags of a service. The function more declares any additional flags that all services share.
 func CheckFlags(s service.Service, more func(*pflag.FlagSet)) error {
 	w := s.Workload
 	if s.Flags == nil {
@@ -58,7 +59,8 @@ func CheckFlags(s service.Service, more func(*pflag.FlagSet)) error {
 	return nil
 }
 
-// declared calls the Flags function of a service, and recovers from the panic of pflag if a flag exists twice.
+// declared calls the Flags function of a service. If that panics, as pflag does when a flag is declared twice, declared
+// returns an error.
 func declared(s service.Service, flags *pflag.FlagSet) (build service.Build, err error) {
 	defer func() {
 		if value := recover(); value != nil {
@@ -68,8 +70,8 @@ func declared(s service.Service, flags *pflag.FlagSet) (build service.Build, err
 	return s.Flags(flags), nil
 }
 
-// CheckDashes refuses flags that begin with the typographic dashes into which web pages turn hyphens. Arguments after
-// -- belong to the nodes.
+// CheckDashes rejects flags that begin with a typographic dash, which web pages often substitute for hyphens. Arguments
+// after "--" belong to the nodes and are not checked.
 func CheckDashes(args []string) error {
 	for _, arg := range args {
 		if arg == "--" {
@@ -83,7 +85,7 @@ func CheckDashes(args []string) error {
 	return nil
 }
 
-// CheckProcesses refuses the options that only the simulator can honour.
+// CheckProcesses rejects options that only the simulator supports.
 func CheckProcesses(o *testbench.Options) error {
 	switch {
 	case o.ServiceTime != 0:

@@ -11,7 +11,7 @@ import (
 	"eddy/testbench/engine/guest"
 )
 
-// ParseHold reads the value of --debug.
+// ParseHold parses the value of --debug.
 func ParseHold(text string, o *testbench.Options) (h guest.Hold, err error) {
 	if text == "" {
 		return h, nil

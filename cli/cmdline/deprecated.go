@@ -5,7 +5,7 @@ import (
 	"eddy/workload/report"
 )
 
-// Config returns the configuration of a simulated run of the nodes.
+// Config returns the configuration for running the nodes in the simulator.
 //
 // Deprecated: Use [sim.Actors.Config].
 func (n Nodes) Config(meta report.Meta, logs *sim.Logs) sim.Config {

@@ -13,9 +13,10 @@ import (
 	"eddy/workload"
 )
 
-// CheckValues returns an error for a given flag whose value means that it is not given.
+// CheckValues rejects flags that were explicitly set to a value that would be mistaken for "not set", such as
+// --node-count 0, and flags that conflict.
 func CheckValues(flags *pflag.FlagSet, o *testbench.Options) error {
-	count, _ := flags.GetInt("test-count") // not every command has it
+	count, _ := flags.GetInt("test-count") // Not every command has this flag.
 	switch {
 	case flags.Changed("node-count") && o.NodeCount == 0:
 		return fmt.Errorf("--node-count 0: expected an integer from 1 to %d", testbench.NodesMax)
@@ -33,7 +34,8 @@ func CheckValues(flags *pflag.FlagSet, o *testbench.Options) error {
 	return nil
 }
 
-// Unused returns a sentence for each given flag that changes nothing in the run: what it would need.
+// Unused returns a warning for each flag that was set but has no effect on the run. The warning explains when the flag
+// applies.
 func Unused(all workload.Workloads, flags *pflag.FlagSet, o *testbench.Options) []string {
 	w, err := all.Named(o.Workload)
 	if err != nil {
@@ -41,17 +43,17 @@ func Unused(all workload.Workloads, flags *pflag.FlagSet, o *testbench.Options) 
 	}
 	unused := unusedByWorkload(all, flags, w)
 	if flags.Lookup("vary-test") != nil {
-		return unused // a comparison may vary the faults: it looks at them itself
+		return unused // A comparison may vary the faults, so it checks their flags itself.
 	}
 	return append(unused, UnusedOfFaults(o, o.Nemesis, flags.Changed)...)
 }
 
-// historyWarned is the size of a history above which [Growing] warns.
+// historyWarned is the history size in bytes above which [Growing] warns.
 const historyWarned = 1 << 30
 
-// Growing warns of a run whose history may need much memory. Where each read returns all values, it is small only if a
-// node returns them in the same order each time, as Eddy's own do. Else it grows with the square of the operations:
-// half of them are reads, and they have a quarter as many values on average as there are operations.
+// Growing returns a warning if the history of a run may need a lot of memory. In a workload where each read returns all
+// values, the history stays small only if a node returns the values in the same order every time, as Eddy's own nodes
+// do. Otherwise it grows quadratically: of n operations, half are reads, and each read returns n/4 values on average.
 func Growing(o *testbench.Options) []string {
 	w, err := o.Workloads.Named(o.Workload)
 	if err != nil || len(w.Values) == 0 || o.Ordered() || w.Checker.Lists && o.Bin == "" {
@@ -70,14 +72,14 @@ func Growing(o *testbench.Options) []string {
 		the, math.Ceil(size/(1<<30)))}
 }
 
-// FitConcurrency makes the default number of clients fit a workload whose clients work in groups.
+// FitConcurrency adjusts the default number of clients for a workload whose clients work in groups.
 func FitConcurrency(flags *pflag.FlagSet, o *testbench.Options) {
 	if w, err := o.Workloads.Named(o.Workload); err == nil && w.GroupsOf != nil && !flags.Changed("concurrency") {
 		o.Concurrency = fmt.Sprintf("%dn", w.GroupsOf(1))
 	}
 }
 
-// unusedByWorkload is [Unused] for the flags that only some workloads have.
+// unusedByWorkload is like [Unused] for the flags that apply only to some workloads.
 func unusedByWorkload(all workload.Workloads, flags *pflag.FlagSet, w *workload.Workload) (unused []string) {
 	uses := map[string]func(*workload.Workload) bool{
 		"consistency-models": func(w *workload.Workload) bool { return len(w.Models) > 0 },
@@ -106,8 +108,9 @@ func unusedByWorkload(all workload.Workloads, flags *pflag.FlagSet, w *workload.
 	return unused
 }
 
-// UnusedOfFaults is [Unused] for the options of faults that are not among those asked for, and of all faults in ordered
-// runs, where a fault is a single step. given reports whether a flag is given.
+// UnusedOfFaults is like [Unused] for the options of faults that are not listed in asked. In an ordered run, where a
+// fault is a single step, it also covers the options that such a run ignores. The function given reports whether a flag
+// was set.
 func UnusedOfFaults(o *testbench.Options, asked []string, given func(flag string) bool) (unused []string) {
 	ineffective := o.Ineffective()
 	if o.Ordered() {

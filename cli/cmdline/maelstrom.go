@@ -18,16 +18,17 @@ import (
 	"eddy/workload"
 )
 
-// MaelstromTest is a command line of `maelstrom test`.
+// MaelstromTest is a parsed `maelstrom test` command line.
 type MaelstromTest struct {
 	Options  testbench.Options
 	Flags    *pflag.FlagSet
-	Count    int // --test-count
+	Count    int // the value of --test-count
 	Help     bool
 	Warnings []string
 }
 
-// withoutJVM are the flags that Jepsen needs for SSH, for databases and for its logger.
+// withoutJVM lists the flags that configure Jepsen's SSH connections, databases and logger. Eddy accepts and ignores
+// them.
 var withoutJVM = []struct {
 	name string
 	bool
@@ -36,10 +37,11 @@ var withoutJVM = []struct {
 	{"no-ssh", true}, {"leave-db-running", true}, {"logging-json", true},
 }
 
-// defaultMaelstromWorkload is what Maelstrom runs without -w.
+// defaultMaelstromWorkload is the workload that Maelstrom runs if -w is not given.
 const defaultMaelstromWorkload = "lin-kv"
 
-// ParseMaelstromTest parses the arguments after `maelstrom test`. They are those of Maelstrom, and the flags of eddy test.
+// ParseMaelstromTest parses the arguments that follow `maelstrom test`. It accepts both Maelstrom's flags and the flags
+// of eddy test.
 func ParseMaelstromTest(all workload.Workloads, args []string) (*MaelstromTest, error) {
 	t := &MaelstromTest{Options: testbench.Defaults(all), Flags: NewFlagSet("test")}
 	o, flags := &t.Options, t.Flags
@@ -70,7 +72,8 @@ func ParseMaelstromTest(all workload.Workloads, args []string) (*MaelstromTest, 
 	}
 	err := flags.Parse(args)
 	switch {
-	case t.Help || errors.Is(err, pflag.ErrHelp) || err != nil && slices.Contains(args, "--help"): // despite mistakes
+	// --help works even if other arguments are invalid.
+	case t.Help || errors.Is(err, pflag.ErrHelp) || err != nil && slices.Contains(args, "--help"):
 		t.Help = true
 		return t, nil
 	case err != nil:
@@ -104,8 +107,8 @@ func ParseMaelstromTest(all workload.Workloads, args []string) (*MaelstromTest, 
 	return t, nil
 }
 
-// skipRecovery removes the final phase of the transaction workloads, which Maelstrom does not have, unless a flag of
-// Eddy asks for it. The messages that nodes send meanwhile would count as part of the run.
+// skipRecovery removes the final phase from the transaction workloads, because Maelstrom has no such phase and the
+// messages sent during it would count towards the run. The phase is kept if --strict or --recovery is given.
 func (t *MaelstromTest) skipRecovery() {
 	o := &t.Options
 	if o.Strict || t.Flags.Changed("recovery") || o.Workload != "txn-list-append" && o.Workload != "txn-rw-register" {
@@ -119,7 +122,7 @@ func (t *MaelstromTest) skipRecovery() {
 	}
 }
 
-// nameNodes combines the flags that name nodes as Jepsen does. --node-count overrides all of them.
+// nameNodes combines the flags that name nodes, in the same way as Jepsen. --node-count overrides all of them.
 func (t *MaelstromTest) nameNodes(each []string, file string) error {
 	o := &t.Options
 	var listed []string
@@ -138,14 +141,14 @@ func (t *MaelstromTest) nameNodes(each []string, file string) error {
 	return nil
 }
 
-// HideJVM leaves the flags that only Jepsen needs out of the help.
+// HideJVM removes the flags that only Jepsen needs from the help.
 func (t *MaelstromTest) HideJVM() {
 	for _, f := range withoutJVM {
 		t.Flags.Lookup(f.name).Hidden = true
 	}
 }
 
-// unusedWithoutJVM returns a sentence that names the given flags without effect.
+// unusedWithoutJVM returns a warning that names the Jepsen-only flags that were set, or nil if there are none.
 func (t *MaelstromTest) unusedWithoutJVM() []string {
 	var given []string
 	for _, f := range withoutJVM {
@@ -159,7 +162,7 @@ func (t *MaelstromTest) unusedWithoutJVM() []string {
 	return []string{strings.Join(given, ", ") + " has no effect: Eddy does not use SSH, a database or a JVM."}
 }
 
-// lastList is a flag with a list that replaces that of an earlier one, as in Maelstrom.
+// lastList is a list flag in which each occurrence replaces the previous one, as in Maelstrom.
 type lastList struct {
 	pflag.Value
 	list pflag.SliceValue
@@ -172,7 +175,8 @@ func (l lastList) Set(text string) error {
 	return l.Value.Set(text)
 }
 
-// AsLogged returns what the log of a run by Maelstrom itself says of its options.
+// AsLogged reconstructs the options of a run that was started directly with Maelstrom, from the command line in its
+// log.
 func AsLogged(workloads workload.Workloads, dir string) (made stored.Manifest, known bool) {
 	args := stored.LoggedFlags(dir)
 	if len(args) == 0 {
@@ -189,7 +193,7 @@ func AsLogged(workloads workload.Workloads, dir string) (made stored.Manifest, k
 	}, true
 }
 
-// clojureNumber is a flag that also takes numbers as Clojure writes them: 1/2, 10N, 0.5M.
+// clojureNumber is a flag value that also accepts numbers in Clojure's syntax, such as 1/2, 10N and 0.5M.
 type clojureNumber struct{ pflag.Value }
 
 var clojureForm = lazy.Regexp(`^([+-]?[0-9]+/[0-9]+|[+-]?[0-9.]+(?:[eE][+-]?[0-9]+)?)([NM]?)$`)

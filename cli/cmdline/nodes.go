@@ -15,19 +15,19 @@ import (
 	"eddy/testbench/engine/sim"
 )
 
-// Nodes is what the flags after -- say about the nodes of a cluster.
+// Nodes describes the nodes of a cluster, as configured by the flags after "--".
 type Nodes struct {
 	Service   node.Service
 	LogLevel  zapcore.Level
 	LineMax   int
 	Trace     node.TraceOptions
-	Data      string   // directory of their journals; empty for none
-	Warnings  []string // sentences on flags that change nothing
-	Members   []string // nodes that form the cluster at first; empty for all
+	Data      string   // directory of the nodes' journals; empty if they have none
+	Warnings  []string // warnings about flags that have no effect
+	Members   []string // initial members of the cluster; empty means all nodes
 	Overrides []string // see [node.Options.Actors]
 }
 
-// Actors returns the nodes for the simulator.
+// Actors returns the description of the nodes that the simulator needs.
 func (n Nodes) Actors() sim.Actors {
 	return sim.Actors{Service: n.Service, LineMax: n.LineMax, LogLevel: n.LogLevel, Trace: n.Trace, Overrides: n.Overrides}
 }
@@ -41,7 +41,8 @@ func (n Nodes) CheckDisks(o *testbench.Options) error {
 }
 
 func (n Nodes) checkMembers(o *testbench.Options) error {
-	if len(n.Members) == 0 || o.NodeCount < 0 || o.NodeCount > testbench.NodesMax { // Validate refuses such a number
+	// Validate rejects a node count that is out of range.
+	if len(n.Members) == 0 || o.NodeCount < 0 || o.NodeCount > testbench.NodesMax {
 		return nil
 	}
 	all := o.Nodes()
@@ -53,7 +54,7 @@ func (n Nodes) checkMembers(o *testbench.Options) error {
 	return nil
 }
 
-// Strategy has the flags of `eddy serve` for a service.
+// Strategy holds the `eddy serve` flags of one service.
 type Strategy struct {
 	Set     *pflag.FlagSet
 	name    string
@@ -64,7 +65,7 @@ type Strategy struct {
 	actors  *actorFlags
 }
 
-// DeclareStrategy declares the flags of a service, and those that every service has.
+// DeclareStrategy declares the service's own flags and the flags that all services share.
 func DeclareStrategy(flags *pflag.FlagSet, s service.Service) Strategy {
 	f := Strategy{name: s.Workload.Name, Set: flags, build: s.Flags(flags)}
 	f.level, f.lineMax, f.trace = DeclareNode(flags)
@@ -90,7 +91,7 @@ func (f Strategy) Parse(args []string) (Nodes, error) {
 	return f.Build()
 }
 
-// Build builds the service from flags that are parsed.
+// Build builds the service from flags that have already been parsed.
 func (f Strategy) Build() (n Nodes, err error) {
 	if n.Service, n.Warnings, err = service.BuildWith(f.build); err != nil {
 		return n, err
@@ -110,11 +111,11 @@ func (f Strategy) Build() (n Nodes, err error) {
 	if data := f.Set.Lookup("data"); data != nil {
 		n.Data = data.Value.String()
 	}
-	n.Members, _ = f.Set.GetStringSlice("members") // not every service has it
+	n.Members, _ = f.Set.GetStringSlice("members") // Not every service has this flag.
 	return n, nil
 }
 
-// Trace holds the flags that choose what nodes record.
+// Trace holds the flags that control what nodes write to their traces.
 type Trace struct{ node.TraceOptions }
 
 // DeclareTrace declares the flags of [Trace].
@@ -127,17 +128,17 @@ func DeclareTrace(flags *pflag.FlagSet) *Trace {
 	return t
 }
 
-// Options returns the options that the flags ask for, or what is wrong with them.
+// Options validates the flags and returns the trace options that they specify.
 func (t *Trace) Options() (node.TraceOptions, error) {
 	for _, s := range t.Settings() {
-		if err := s.Check(); err != nil { // also for 0, which stands for the default elsewhere
+		if err := s.Check(); err != nil { // This also rejects 0, which elsewhere selects the default.
 			return t.TraceOptions, err
 		}
 	}
 	return t.TraceOptions, t.Check()
 }
 
-// Arguments returns the trace flags that were given, to pass them on to a node.
+// Arguments returns the trace flags that were set, so that they can be passed on to a node.
 func (t *Trace) Arguments(flags *pflag.FlagSet) []string {
 	var args []string
 	for _, name := range []string{"trace", "trace-body", "trace-sample"} {

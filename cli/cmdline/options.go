@@ -15,11 +15,12 @@ import (
 	"eddy/workload/history"
 )
 
-// Declare declares the flags of a run: Maelstrom's, with its names and defaults, and those of the built-in bench and
-// the simulator. The run will share long lists: all commands know them.
+// Declare declares the flags of a run: Maelstrom's flags, with the same names and defaults, and the flags of the
+// built-in bench and the simulator. It also enables the sharing of long lists in the history, because all commands can
+// read such histories.
 func Declare(flags *pflag.FlagSet, o *testbench.Options) {
 	o.ShareLists = history.ListBytesMin
-	own := map[string]pflag.Value{ // flags with a format of their own
+	own := map[string]pflag.Value{ // flags that have a custom syntax
 		"time-limit": Seconds(&o.TimeLimit), "nemesis-interval": Seconds(&o.NemesisInterval), "latency": Milliseconds(&o.LatencyMs),
 		"latency-dist": distribution(&o.LatencyDist), "store-max": mebibytes(&o.StoreBytesMax),
 		"actor": actorOverrides(&o.Overrides), "actions": actions(&o.Actions), "branch": branches(&o.Branches), "order": order(&o.Order),
@@ -33,13 +34,13 @@ func Declare(flags *pflag.FlagSet, o *testbench.Options) {
 	}
 	flags.SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 		if name == "deeds" {
-			name = "actions" // stored runs of older versions have the old name
+			name = "actions" // Runs stored by older versions use the old name.
 		}
 		return pflag.NormalizedName(name)
 	})
 }
 
-// Arguments returns the workload and the flags that repeat a simulated run, without the seed.
+// Arguments returns the workload and the flags that reproduce a simulated run, except for the seed.
 func Arguments(o testbench.Options, nodeArgs []string) []string {
 	args := append([]string{o.Workload}, Flags(o, "seed")...)
 	if len(nodeArgs) > 0 {
@@ -48,7 +49,7 @@ func Arguments(o testbench.Options, nodeArgs []string) []string {
 	return args
 }
 
-// Flags returns the flags that turn the defaults into these options, without those named in but.
+// Flags returns the flags for all options that differ from their defaults, except for the flags named in but.
 func Flags(o testbench.Options, but ...string) []string {
 	var args []string
 	for _, f := range flagValues(o, but...) {
@@ -70,7 +71,7 @@ type flagValue struct {
 func flagValues(o testbench.Options, but ...string) []flagValue {
 	shown, set := testbench.Defaults(o.Workloads), pflag.NewFlagSet("", pflag.ContinueOnError)
 	Declare(set, &shown)
-	shown = o // the flags point into it
+	shown = o // The flags point into shown, so they take on the values of o.
 	var all []flagValue
 	ineffective := o.Ineffective()
 	set.VisitAll(func(f *pflag.Flag) {
@@ -82,7 +83,7 @@ func flagValues(o testbench.Options, but ...string) []flagValue {
 	return all
 }
 
-// ValueOf returns the value of a flag as the command line takes it.
+// ValueOf returns the value of a flag in command-line syntax.
 func ValueOf(f *pflag.Flag) string {
 	if list, ok := f.Value.(pflag.SliceValue); ok {
 		return strings.Join(list.GetSlice(), ",")
@@ -90,13 +91,15 @@ func ValueOf(f *pflag.Flag) string {
 	return f.Value.String()
 }
 
-// Parse parses arguments as [Arguments] writes them. They may include a seed. It does not validate the options.
+// Parse parses arguments in the form that [Arguments] returns. They may also include a seed. Parse does not validate
+// the options.
 func Parse(all workload.Workloads, args []string) (o testbench.Options, nodeArgs []string, err error) {
 	o, nodeArgs, _, err = parse(all, args)
 	return o, nodeArgs, err
 }
 
-// ParseGiven is [Parse] for arguments that a person may have written. It returns the errors of the command.
+// ParseGiven is like [Parse] for arguments that a person may have written. It checks them and returns the same errors
+// as the command line would.
 func ParseGiven(all workload.Workloads, args []string) (o testbench.Options, nodeArgs []string, err error) {
 	o, nodeArgs, flags, err := parse(all, args)
 	if err != nil {

@@ -11,11 +11,11 @@ import (
 	"slices"
 )
 
-// ToStdout is the name of an output file that stands for standard output.
+// ToStdout is the output file name that stands for standard output.
 const ToStdout = "-"
 
-// TryOutputs checks that the output files that these flags name can be written, before anything runs: a wrong name
-// should not cost a run. It does not change existing files.
+// TryOutputs checks that the output files given by the named flags are writable. Commands call it before they run
+// anything, so that a bad file name does not waste a run. It does not modify existing files.
 func TryOutputs(flags *pflag.FlagSet, names ...string) error {
 	flagOf := map[string]string{}
 	for _, name := range names {
@@ -46,8 +46,8 @@ func TryOutputs(flags *pflag.FlagSet, names ...string) error {
 	return nil
 }
 
-// PrepareOutputs calls [TryOutputs], and returns where reports go: to standard error if one of the files is standard
-// output, so that another program can read the file.
+// PrepareOutputs calls [TryOutputs] and returns the writer for reports. This is normally standard output. If one of the
+// output files goes to standard output, reports go to standard error, so that another program can parse that output.
 func PrepareOutputs(flags *pflag.FlagSet, names ...string) (reports io.Writer, err error) {
 	reports = os.Stdout
 	if slices.ContainsFunc(names, func(name string) bool { return flags.Lookup(name).Value.String() == ToStdout }) {
@@ -56,7 +56,8 @@ func PrepareOutputs(flags *pflag.FlagSet, names ...string) (reports io.Writer, e
 	return reports, TryOutputs(flags, names...)
 }
 
-// WriteOutput writes a file, or standard output. It does nothing without a path, that is without the flag for it.
+// WriteOutput calls write with the file at path, or with standard output if path is [ToStdout]. It does nothing if path
+// is empty, which means that the output was not requested.
 func WriteOutput(path string, write func(io.Writer) error) error {
 	switch path {
 	case "":
@@ -74,7 +75,7 @@ func WriteOutput(path string, write func(io.Writer) error) error {
 	return nil
 }
 
-// WriteJSONFile writes a value as indented JSON, as [WriteOutput] does.
+// WriteJSONFile writes a value as indented JSON. It interprets path in the same way as [WriteOutput].
 func WriteJSONFile(path string, v any) error {
 	return WriteOutput(path, func(to io.Writer) error { return WriteJSON(to, v) })
 }

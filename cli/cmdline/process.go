@@ -7,10 +7,10 @@ import (
 	"time"
 )
 
-// version is the release; a build from a checkout adds its commit.
+// version is the release number. [Version] appends the commit for a build from a checkout.
 const version = "0.1.0"
 
-// Version returns the release, with the commit of a build from a checkout.
+// Version returns the release number, followed by the commit if the program was built from a checkout.
 func Version() string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
@@ -31,8 +31,8 @@ func Version() string {
 	return version + " (" + commit + changed + ")"
 }
 
-// MessagesOnStdin reports whether stdin is a pipe with a message. Other programs start this one with an open pipe, too,
-// so it does not wait long for the first byte.
+// MessagesOnStdin reports whether stdin is a pipe that contains a message. It waits only briefly for the first byte,
+// because programs other than test benches may also leave an open pipe on stdin.
 func MessagesOnStdin() bool {
 	if runtime.GOOS == "wasip1" {
 		return true

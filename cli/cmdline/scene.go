@@ -11,7 +11,7 @@ import (
 	"eddy/workload"
 )
 
-// Scene returns a run in the form that the address of the page has.
+// Scene converts the options of a run to the form that is stored in the URL of the eddy play page.
 func Scene(o testbench.Options, nodeArgs []string) play.Scene {
 	scene := play.Scene{Version: play.Version, Workload: o.Workload, Flags: make(map[string]string), Args: nodeArgs}
 	for _, f := range flagValues(o, "seed", "actions") {
@@ -20,7 +20,7 @@ func Scene(o testbench.Options, nodeArgs []string) play.Scene {
 	return scene
 }
 
-// PlayWorkloads describes the workloads of services for the page.
+// PlayWorkloads describes the services' workloads for the eddy play page.
 func PlayWorkloads(services Services) []play.WorkloadInfo {
 	all := []play.WorkloadInfo{}
 	for _, s := range services {
@@ -42,13 +42,14 @@ func PlayWorkloads(services Services) []play.WorkloadInfo {
 // watchedNodes is the default number of nodes in eddy play.
 const watchedNodes = 5
 
-// WatchedFlags returns the default flags of eddy play: a small cluster with latencies, so that messages are visible.
+// WatchedFlags returns the default flags of eddy play. They select a small cluster with enough latency to make the
+// messages visible.
 func WatchedFlags(w workload.Workload) map[string]string {
 	flags := map[string]string{"node-count": strconv.Itoa(watchedNodes), "rate": "10", "latency": "50", "time-limit": "20"}
 	if w.GroupsOf != nil {
 		flags["concurrency"] = fmt.Sprintf("%dn", w.GroupsOf(watchedNodes)/watchedNodes)
 	}
-	for _, c := range w.Challenges { // such as the consistency models that the default strategy keeps
+	for _, c := range w.Challenges { // Use the consistency models that the default strategy guarantees.
 		for _, flag := range c.Flags {
 			if name, value, _ := strings.Cut(flag, "="); name == "consistency-models" {
 				flags[name] = value
@@ -58,7 +59,7 @@ func WatchedFlags(w workload.Workload) map[string]string {
 	return flags
 }
 
-// flagUsages returns the help for the flags that only this service has.
+// flagUsages returns the help text for the service's own flags.
 func flagUsages(s service.Service) string {
 	flags := NewFlagSet(s.Workload.Name)
 	s.Flags(flags)

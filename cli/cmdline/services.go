@@ -18,7 +18,7 @@ import (
 	"eddy/workload/report"
 )
 
-// Services are the services of a program, and its workloads without a service.
+// Services lists the services of a program, including entries for workloads that have no service.
 type Services []service.Service
 
 // Workloads returns the workloads of all services.
@@ -29,7 +29,7 @@ func (all Services) Workloads() (workloads workload.Workloads) {
 	return workloads
 }
 
-// Names lists the services that can run.
+// Names returns the names of the runnable services, omitting workloads that have no service.
 func (all Services) Names() (names []string) {
 	for _, s := range all {
 		if s.Flags != nil {
@@ -62,7 +62,7 @@ func (all Services) Strategy(workload string) (Strategy, error) {
 	return DeclareStrategy(NewFlagSet("serve "+workload), s), nil
 }
 
-// Parse returns the nodes that the flags after -- describe, or says which flag is wrong.
+// Parse returns the nodes that the flags after "--" describe. If a flag is invalid, the error names it.
 func (all Services) Parse(workload string, args []string) (Nodes, error) {
 	strategy, err := all.Strategy(workload)
 	if err != nil {
@@ -71,7 +71,7 @@ func (all Services) Parse(workload string, args []string) (Nodes, error) {
 	return strategy.Parse(args)
 }
 
-// Nodes is [Services.Parse] for a run.
+// Nodes is like [Services.Parse], but also checks the initial members against the nodes of the run.
 func (all Services) Nodes(o *testbench.Options, args []string) (Nodes, error) {
 	nodes, err := all.Parse(o.Workload, args)
 	if err != nil {
@@ -80,8 +80,8 @@ func (all Services) Nodes(o *testbench.Options, args []string) (Nodes, error) {
 	return nodes, nodes.checkMembers(o)
 }
 
-// Simulation returns the simulation of a service that options and node arguments describe, or what is wrong with them.
-// program is how the user calls this program.
+// Simulation validates the options and node arguments, and returns the simulation of a service that they describe.
+// program is the name by which the user invoked this program.
 func (all Services) Simulation(program string, o testbench.Options, nodeArgs []string, meta report.Meta) (sim.Simulation, error) {
 	if err := o.Validate(); err != nil {
 		return sim.Simulation{}, err
@@ -98,13 +98,13 @@ func (all Services) Simulation(program string, o testbench.Options, nodeArgs []s
 	return sim.Simulation{NodeArgs: nodeArgs, Meta: meta, Written: Written(program), Actors: nodes.Actors()}.With(o), nodes.CheckDisks(&o)
 }
 
-// checkTimers rejects the intervals among valid flags of the nodes that are too short to be simulated.
+// checkTimers rejects node flags that set an interval too short to simulate. The flags in args must be valid.
 func (all Services) checkTimers(o *testbench.Options, args []string) (err error) {
 	strategy, err := all.Strategy(o.Workload)
 	if err != nil {
 		return err
 	}
-	_ = strategy.Set.Parse(args) // they have been parsed before
+	_ = strategy.Set.Parse(args) // The caller has already validated args.
 	strategy.Set.Visit(func(f *pflag.Flag) {
 		if period, invalid := time.ParseDuration(f.Value.String()); invalid == nil && strings.HasSuffix(f.Name, "interval") {
 			err = cmp.Or(err, runsize.CheckTimer(o, f.Name, period))
@@ -113,7 +113,7 @@ func (all Services) checkTimers(o *testbench.Options, args []string) (err error)
 	return err
 }
 
-// Written returns the Written of a [sim.Simulation] for eddy sim.
+// Written returns the function for the Written field of a [sim.Simulation]. It formats a run as an eddy sim command.
 func Written(program string) func(o testbench.Options, nodeArgs, more []string) (arguments []string, line string) {
 	return func(o testbench.Options, nodeArgs, more []string) ([]string, string) {
 		arguments := Repeat(o, nodeArgs)

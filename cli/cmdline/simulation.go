@@ -9,7 +9,7 @@ import (
 	"eddy/testbench"
 )
 
-// Repeat returns the arguments that repeat a simulated run: its seed, and every flag that differs from its default.
+// Repeat returns the arguments that reproduce a simulated run: its seed, and every flag that differs from its default.
 func Repeat(o testbench.Options, nodeArgs []string) []string {
 	if o.Stalls == stalls.On && !stalls.HasStalls(o.Seed) || o.Stalls == stalls.Off {
 		o.Stalls = ""
@@ -17,9 +17,9 @@ func Repeat(o testbench.Options, nodeArgs []string) []string {
 	return repeatFrom(o, nodeArgs, stalls.HasStalls(o.Seed))
 }
 
-// repeatFrom returns the arguments of a run or a sweep that begins at the seed of o. Without --stalls, eddy sim chooses
-// a value, whereas a stored run has none. So a run with stalls always says so, and a run without them says so if eddy
-// sim could add them.
+// repeatFrom returns the arguments of a run or a sweep that starts at o.Seed. If --stalls is omitted, eddy sim chooses
+// a value for it, whereas in a stored run its absence means no stalls. The arguments therefore always include --stalls
+// for a run with stalls, and include it for a run without stalls if eddy sim might otherwise add them.
 func repeatFrom(o testbench.Options, nodeArgs []string, couldStall bool) []string {
 	if o.Stalls == "" && couldStall && o.DefaultStalls() == stalls.On {
 		o.Stalls = stalls.Off
@@ -27,7 +27,8 @@ func repeatFrom(o testbench.Options, nodeArgs []string, couldStall bool) []strin
 	return slices.Concat([]string{"sim", o.Workload, "--seed", strconv.FormatUint(o.Seed, 10)}, Arguments(o, nodeArgs)[1:])
 }
 
-// With returns arguments with more flags, before those for the nodes.
+// With returns a copy of args with flags inserted before the "--" that precedes the node arguments, or at the end if
+// there is none.
 func With(args []string, flags ...string) []string {
 	dash := slices.Index(args, "--")
 	if dash < 0 {
@@ -36,7 +37,7 @@ func With(args []string, flags ...string) []string {
 	return slices.Concat(args[:dash], flags, args[dash:])
 }
 
-// LastOfEach removes flags that a later one of the same name replaces.
+// LastOfEach returns args without the flags that are overridden by a later flag of the same name.
 func LastOfEach(args []string) (kept []string) {
 	name := func(arg string) string {
 		flag, _, _ := strings.Cut(arg, "=")

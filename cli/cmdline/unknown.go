@@ -12,14 +12,16 @@ import (
 	"eddy/internal/suggest"
 )
 
-// ExplainUnknown adds a similar known flag to the error of an unknown one.
+// ExplainUnknown extends an error about an unknown flag by suggesting a similar flag. It passes other errors to
+// [ExplainInvalid].
 func ExplainUnknown(err error, flags *pflag.FlagSet) error {
 	var missing *pflag.NotExistError
 	if !errors.As(err, &missing) {
 		return ExplainInvalid(err)
 	}
 	name := missing.GetSpecifiedName()
-	if letters := missing.GetSpecifiedShortnames(); letters != "" { // a name after one dash, unless it is a single letter
+	// Several letters after a single dash are treated as a long name with a missing dash.
+	if letters := missing.GetSpecifiedShortnames(); letters != "" {
 		if name, _, _ = strings.Cut(letters, "="); len(name) == 1 {
 			return err
 		}
@@ -30,7 +32,8 @@ func ExplainUnknown(err error, flags *pflag.FlagSet) error {
 	return err
 }
 
-// expected describes the values of flags whose own error is that of a parser, by the type of the flag.
+// expected maps a flag type to a description of its valid values. It covers the types for which pflag reports only a
+// raw parser error.
 var expected = map[string]string{
 	"int":      "a whole number, such as 5",
 	"int64":    "a whole number, such as 5",
@@ -40,7 +43,7 @@ var expected = map[string]string{
 	"duration": "a duration with a unit, such as 5s or 200ms",
 }
 
-// ExplainInvalid turns the error of an invalid value into one that says what the flag expects.
+// ExplainInvalid rewrites an error about an invalid flag value to state what the flag expects.
 func ExplainInvalid(err error) error {
 	var invalid *pflag.InvalidValueError
 	if !errors.As(err, &invalid) {
@@ -61,7 +64,7 @@ func FlagNames(set *pflag.FlagSet) []string {
 	return names
 }
 
-// NewFlagSet returns a set that prints nothing.
+// NewFlagSet returns a flag set that returns its errors and prints nothing.
 func NewFlagSet(name string) *pflag.FlagSet {
 	flags := pflag.NewFlagSet(name, pflag.ContinueOnError)
 	flags.SetOutput(io.Discard)

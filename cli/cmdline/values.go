@@ -18,7 +18,7 @@ import (
 	"eddy/testbench/cluster/network"
 )
 
-// value is a flag with a form of its own.
+// value is a [pflag.Value] with custom functions for parsing and formatting.
 type value[T any] struct {
 	to    *T
 	kind  string
@@ -37,10 +37,11 @@ func (v value[T]) Set(text string) error {
 	return err
 }
 
-// secondsEnd is more than any number of seconds that a flag takes.
+// secondsEnd is the exclusive upper limit of a flag value that is given in seconds.
 const secondsEnd = 1e9
 
-// Seconds is a flag for a duration: a number of seconds, as in Maelstrom, or a time with a unit.
+// Seconds returns a flag value for a duration. It accepts a number of seconds, as Maelstrom does, or a duration with a
+// unit.
 func Seconds(to *time.Duration) pflag.Value {
 	return value[time.Duration]{to, "seconds", func(text string) (time.Duration, error) {
 		if n, err := strconv.ParseFloat(text, 64); err == nil && n >= secondsEnd {
@@ -56,7 +57,8 @@ func Seconds(to *time.Duration) pflag.Value {
 	}, func(d time.Duration) string { return strconv.FormatFloat(d.Seconds(), 'g', -1, 64) }}
 }
 
-// Milliseconds is a flag for a latency: a number of milliseconds, as in Maelstrom, or a time with a unit.
+// Milliseconds returns a flag value for a latency. It accepts a number of milliseconds, as Maelstrom does, or a
+// duration with a unit.
 func Milliseconds(to *int64) pflag.Value {
 	return value[int64]{to, "ms", func(text string) (int64, error) {
 		if n, err := strconv.ParseInt(text, 10, 64); err == nil {
@@ -93,8 +95,7 @@ func order(to *testbench.Order) pflag.Value {
 	return value[testbench.Order]{to, "0.2.1", testbench.ParseOrder, testbench.Order.String}
 }
 
-// branches is the flag --branch, which can be repeated.
-// actorOverrides is the value of --actor, which may be repeated.
+// actorOverrides returns the flag value for --actor, which may be repeated.
 func actorOverrides(to *[]string) pflag.Value {
 	return value[[]string]{to, "pattern:key=value", func(text string) ([]string, error) {
 		return slices.Concat(*to, strings.Split(text, overrides.Separator)), nil
@@ -121,7 +122,7 @@ func branches(to *[]testbench.Branch) pflag.Value {
 	}}
 }
 
-// plain reports whether a shell reads the character as itself.
+// plain reports whether c can appear in a shell word without quoting.
 func plain(c rune) bool {
 	return 'A' <= c && c <= 'Z' || 'a' <= c && c <= 'z' || '0' <= c && c <= '9' || strings.ContainsRune("_@%+=:,./-", c)
 }
@@ -140,11 +141,11 @@ func Shell(args []string) string {
 	return strings.Join(words, " ")
 }
 
-// unprintable reports whether a report or a terminal would change the character.
+// unprintable reports whether c would be altered when it is printed in a report or on a terminal.
 func unprintable(c rune) bool { return !unicode.IsPrint(c) || c == utf8.RuneError }
 
-// escaped quotes an argument as $'...', which bash, zsh and POSIX.1-2024 read, with octal escapes for its unprintable
-// bytes.
+// escaped quotes an argument as $'...', with octal escapes for its unprintable bytes. Bash, zsh and POSIX.1-2024 shells
+// support this syntax.
 func escaped(arg string) string {
 	text := []byte("$'")
 	for len(arg) > 0 {
