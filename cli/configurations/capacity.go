@@ -14,12 +14,12 @@ import (
 	"eddy/workload/checker"
 )
 
-// Capacity is the goal "throughput": the highest rate of operations at which a configuration keeps bounds on the latency
-// of requests. A bound of 0 does not apply.
+// Capacity describes the throughput goal, which is to find the highest rate of operations at which a configuration
+// stays within bounds on request latency. A bound of 0 is ignored.
 type Capacity struct {
 	Median, P99, Max time.Duration
-	// RecoveryMax is the longest time between the load and the final reads. A search begins with less, to save time, and
-	// repeats a run with more if it was invalid.
+	// RecoveryMax is the longest wait between the end of the load and the final reads. To save time, a search starts
+	// with a shorter wait, and reruns an invalid run with a longer one.
 	RecoveryMax time.Duration
 }
 
@@ -51,7 +51,8 @@ func (c *Capacity) keptBy(l *testbench.Load) bool {
 	return l != nil && within(l.Median, c.Median) && within(l.P99, c.P99) && within(l.Max, c.Max)
 }
 
-// brokenByTail reports whether a run has broken a bound although it has served all requests, and most of them in time.
+// brokenByTail reports whether a run exceeded a bound only because of its tail latency: it served all requests, and
+// most of them within the bounds.
 func (c *Capacity) brokenByTail(out *testbench.Outcome) bool {
 	l := out.Run.Load
 	return out.Err == nil && !out.Interrupted && !isInvalid(out) && l != nil && !c.keptBy(l) && l.Unserved == 0 && l.Median < c.tightest()
@@ -67,17 +68,17 @@ func (c *Capacity) tightest() time.Duration {
 	return bound
 }
 
-// Parameters of the search, in operations per second and in ratios of rates.
+// These are the parameters of the search. Rates are in operations per second, and steps are ratios between rates.
 const (
 	rateFirst     = 1000
 	rateMin       = 20
 	rateMax       = 1e6
-	stepFirst     = 3    // while nothing is known about a configuration
-	stepLater     = 1.3  // from the result of its previous search
-	resolution    = 1.16 // the search ends when a kept and a broken rate are this close
+	stepFirst     = 3    // step for the first search of a configuration
+	stepLater     = 1.3  // initial step when starting from the previous search's result
+	resolution    = 1.16 // the search stops when a passing and a failing rate are within this ratio
 	recoveryFirst = 200 * time.Millisecond
-	saturated     = 0.75 // the busy share from which on a goroutine counts as the limit
-	disturbed     = 0.25 // the share of the CPU time from which on other processes count as the limit
+	saturated     = 0.75 // utilisation above which a goroutine is the bottleneck
+	disturbed     = 0.25 // share of CPU time above which other processes are the bottleneck
 )
 
 // capacitySearch finds the capacity of one configuration, once for each seed.
@@ -90,25 +91,25 @@ type capacitySearch struct {
 
 	curve     []sweep.LoadPoint // the rates and latencies that the latest search has measured
 	limit     string
-	generator bool // the limit is the load generator or the machine
+	generator bool // the bottleneck is the load generator or the machine, not the nodes
 }
 
-// find raises the rate until a bound breaks, and then bisects. It returns the run with the highest rate that kept the
-// bounds, or the first run that was invalid.
+// find raises the rate until a bound is exceeded, and then bisects. It returns the run with the highest rate that
+// stayed within the bounds, or the first invalid run.
 func (s *capacitySearch) find(seed uint64, interrupts <-chan os.Signal) testbench.Outcome {
 	rate, step := float64(rateFirst), float64(stepFirst)
 	if s.previous > 0 {
 		rate, step = s.previous, stepLater
 	}
-	// A random offset keeps the results of different searches off a common grid, on which equal configurations could
-	// differ by one step every time.
+	// A random offset prevents different searches from probing the same set of rates. Otherwise two equivalent
+	// configurations could differ by exactly one step every time.
 	rate *= math.Pow(resolution, rand.Float64()-0.5)
 	var kept, broken testbench.Outcome
 	low, high := 0.0, math.Inf(1)
 	for s.curve = nil; high/low > resolution && low < rateMax && high > rateMin; {
 		rate = math.Round(min(max(rate, rateMin), rateMax))
 		out := s.probe(seed, rate, interrupts)
-		if s.goal.brokenByTail(&out) { // One pause of the machine can do that, so it must happen twice.
+		if s.goal.brokenByTail(&out) { // A single pause of the machine can cause this, so confirm it with a second run.
 			s.curve = s.curve[:len(s.curve)-1]
 			out = s.probe(seed, rate, interrupts)
 		}
@@ -138,7 +139,8 @@ func (s *capacitySearch) find(seed uint64, interrupts <-chan os.Signal) testbenc
 	return kept
 }
 
-// isInvalid reports whether a run has found a mistake. An overloaded cluster whose requests fail has made none.
+// isInvalid reports whether a run found a correctness violation. Requests that fail because the cluster is overloaded
+// are not violations.
 func isInvalid(out *testbench.Outcome) bool {
 	r := &out.Results
 	return r.Workload != nil && r.Workload.Verdict() == checker.Invalid || len(r.Problems) > 0
@@ -160,7 +162,7 @@ func (s *capacitySearch) probe(seed uint64, rate float64, interrupts <-chan os.S
 	}
 }
 
-// limitOf says what has limited a run that broke the bound.
+// limitOf describes the bottleneck of a run that exceeded a bound.
 func (s *capacitySearch) limitOf(out *testbench.Outcome) (limit string, generator bool) {
 	a, l, late := out.Run.Actors, out.Run.Load, max(out.Run.Late.P99, out.Run.Delivery.P99)
 	switch {

@@ -10,7 +10,8 @@ import (
 	"eddy/workload/checker"
 )
 
-// searchOf returns a search on a model of a cluster whose latency jumps above a rate. overload completes such a run.
+// searchOf returns a capacity search on a model of a cluster whose latency jumps when the rate exceeds capacity. The
+// function overload fills in the rest of the outcome of such a run.
 func searchOf(capacity float64, overload func(*testbench.Outcome)) *capacitySearch {
 	goal := &Capacity{P99: 20 * time.Millisecond, RecoveryMax: 10 * time.Second}
 	return &capacitySearch{goal: goal, run: func(o testbench.Options, _ <-chan os.Signal) (out testbench.Outcome) {

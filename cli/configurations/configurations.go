@@ -29,30 +29,30 @@ import (
 	"eddy/workload/report"
 )
 
-// Set has the configurations of a sweep.
+// Set holds the configurations of a sweep.
 type Set struct {
 	Program   *program.Program
-	Options   testbench.Options // where no axis sets others
-	NodeArgs  []string          // flags of the nodes, to which the axes add theirs
-	Processes bool              // the nodes are processes, not simulated
+	Options   testbench.Options // base options, which the axes override
+	NodeArgs  []string          // base node flags, to which the axes add their own
+	Processes bool              // the nodes are real processes rather than simulated
 	Maelstrom bool              // the processes run under Maelstrom, not on the built-in bench
 	Axes      []sweep.Axis
 	Capacity  *Capacity // if it is not nil, each run is a search for the highest rate
 
-	known map[string]Configuration // by their values
+	known map[string]Configuration // cache of configurations, keyed by their axis values
 }
 
-// Configuration is a combination of values.
+// Configuration is one combination of axis values.
 type Configuration struct {
 	Options  testbench.Options
 	NodeArgs []string
-	Wrong    string // why it cannot run
+	Wrong    string // why the configuration cannot run; empty if it can
 	Run      func(seed uint64, interrupts <-chan os.Signal) testbench.Outcome
 
-	search *capacitySearch // nil without [Set.Capacity]
+	search *capacitySearch // nil unless [Set.Capacity] is set
 }
 
-// At returns the configuration with these values of the axes.
+// At returns the configuration that has the given value on each axis.
 func (s *Set) At(values []string) Configuration {
 	key := strings.Join(values, "\x00")
 	if c, known := s.known[key]; known {
@@ -76,7 +76,7 @@ func (s *Set) settled(values []string) (c Configuration, err error) {
 	c.Options = testbench.Defaults(s.Program.Workloads)
 	set := pflag.NewFlagSet("point", pflag.ContinueOnError)
 	cmdline.Declare(set, &c.Options)
-	c.Options = s.Options // the flags point into it
+	c.Options = s.Options // The flags point into c.Options, so setting them modifies this copy.
 	c.NodeArgs = slices.Clone(s.NodeArgs)
 	for i, a := range s.Axes {
 		if values[i] == sweep.NotApplicable {
@@ -93,7 +93,7 @@ func (s *Set) settled(values []string) (c Configuration, err error) {
 	return c, cmdline.CheckValues(set, &c.Options)
 }
 
-// makeRunnable sets the function that makes the runs. An error says why the combination is not valid.
+// makeRunnable sets c.Run. It returns an error if the combination of values is invalid.
 func (s *Set) makeRunnable(c *Configuration) error {
 	if s.Processes {
 		return s.runProcesses(c)
@@ -103,7 +103,7 @@ func (s *Set) makeRunnable(c *Configuration) error {
 	return err
 }
 
-// runProcesses is [Set.makeRunnable] for processes. It deletes their files after each run.
+// runProcesses implements [Set.makeRunnable] for real processes. The files of each run are deleted when it finishes.
 func (s *Set) runProcesses(c *Configuration) error {
 	o := c.Options
 	if err := errors.Join(o.Validate(), cmdline.CheckProcesses(&o)); err != nil {
@@ -112,7 +112,8 @@ func (s *Set) runProcesses(c *Configuration) error {
 	if _, err := runsize.Check(&o, runsize.Processes); err != nil {
 		return err
 	}
-	chosen := engine.Engine{Run: func(job engine.Job) testbench.Outcome { // Unlike engine.Builtin, it keeps the seed 0.
+	// Unlike engine.Builtin, this engine does not replace a seed of 0.
+	chosen := engine.Engine{Run: func(job engine.Job) testbench.Outcome {
 		return realtime.Run(job.Options, realtime.Config{Store: job.Store, Interrupts: job.Interrupts})
 	}}
 	if s.Maelstrom {
@@ -153,5 +154,6 @@ func (s *Set) runProcesses(c *Configuration) error {
 	return err
 }
 
-// metricsEvery is how often nodes log their metrics. They are killed at the end of a run, and lose the last interval.
+// metricsEvery is the interval at which nodes log their metrics. The last interval is lost, because the nodes are
+// killed at the end of a run.
 const metricsEvery = 250 * time.Millisecond

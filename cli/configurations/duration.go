@@ -7,13 +7,13 @@ import (
 	"eddy/workload/report"
 )
 
-// Estimates of the time that a run of processes needs to start and to be checked.
+// These are estimates of the time needed to start a run with real processes and to check its results.
 const (
 	overheadBuiltin   = 200 * time.Millisecond
 	overheadMaelstrom = 10 * time.Second
 )
 
-// Expected estimates how long one run of a configuration of processes takes.
+// Expected estimates how long one run of a configuration takes with real processes.
 func (s *Set) Expected(values []string) time.Duration {
 	o := s.At(values).Options
 	expected := o.TimeLimit + overheadBuiltin
@@ -26,7 +26,7 @@ func (s *Set) Expected(values []string) time.Duration {
 	return expected
 }
 
-// About returns an estimate in words, such as "about 3 minutes".
+// About formats d as a rough estimate, such as "about 3 minutes".
 func About(d time.Duration) string {
 	if d < 90*time.Second {
 		return "about " + report.Plural(max(1, int(math.Round(d.Seconds()))), "second", "seconds")

@@ -14,21 +14,21 @@ import (
 	"eddy/testbench/many/sweep"
 )
 
-// Limits of the loads that [Set.HeavierLoad] tries, so that each takes only seconds.
+// These limit the loads that [Set.HeavierLoad] tries, so that each attempt takes only a few seconds.
 const (
-	heavierClientsMax       = 512 // per node
+	heavierClientsMax       = 512 // clients per node
 	heavierSimulatedRateMax = 2500
 )
 
-// HeavierLoad looks for a load that fills the mailboxes, for a comparison whose own load was too light. It makes one
-// short run with each of a few loads, and returns the flags of the first that is valid and fills a mailbox. neverFills
-// is true if all of them were valid, and none did.
+// HeavierLoad looks for a load that fills the mailboxes, for a comparison whose own load was too light. It tries a few
+// loads with one short run each, and returns the flags of the first load whose run is valid and fills a mailbox.
+// neverFills is true if all the runs were valid and none of them filled a mailbox.
 func (s *Set) HeavierLoad(light *sweep.LightLoad, interrupts <-chan os.Signal) (flags []string, neverFills bool) {
 	neverFills = true
 	for _, load := range s.heavierLoads(light) {
 		trial := Set{Program: s.Program, Options: s.Options, NodeArgs: s.NodeArgs, Processes: s.Processes, Axes: slices.Concat(s.Axes, load)}
 		values, flags := slices.Clone(light.Values), []string(nil)
-		if s.Maelstrom { // It is slow to start, and cannot generate such a load.
+		if s.Maelstrom { // Maelstrom is slow to start and cannot generate such a load.
 			flags = append(flags, "--engine="+engine.NameBuiltin)
 		}
 		for _, a := range load {
@@ -51,7 +51,8 @@ func (s *Set) HeavierLoad(light *sweep.LightLoad, interrupts <-chan os.Signal) (
 	return nil, neverFills
 }
 
-// heavierLoads returns the loads to try, the lightest first. Each is a list of test flags with one value.
+// heavierLoads returns the loads to try, lightest first. Each load is a list of test flags, represented as axes with a
+// single value.
 func (s *Set) heavierLoads(light *sweep.LightLoad) (loads [][]sweep.Axis) {
 	o := s.At(light.Values).Options
 	flag := func(name string, value any) sweep.Axis {
@@ -60,10 +61,10 @@ func (s *Set) heavierLoads(light *sweep.LightLoad) (loads [][]sweep.Axis) {
 	rate := func(least float64) sweep.Axis {
 		return flag("rate", strconv.FormatFloat(max(o.Rate, least), 'f', -1, 64))
 	}
-	// Each client has one request in flight, so a mailbox fills only if there are more clients than it has space for.
+	// Each client has one request in flight, so a mailbox fills only if the number of clients exceeds its capacity.
 	clients := max(32, min(2*light.Size, heavierClientsMax), clientsPerNode(&o))
 	common := []sweep.Axis{flag("concurrency", fmt.Sprint(clients+clients%2, "n"))}
-	if light.Size == 0 { // An overflow policy applies soonest to a small mailbox.
+	if light.Size == 0 { // A small mailbox triggers the overflow policy sooner.
 		common = append(common, flag(light.Pattern+":mailbox", 2))
 	}
 	if s.Processes {

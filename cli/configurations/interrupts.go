@@ -6,8 +6,9 @@ import (
 	"eddy/testbench"
 )
 
-// notingInterrupts passes interrupts on to a run, and marks its outcome as interrupted if there was one. A run that is
-// already being checked takes an interrupt and finishes normally, but the benchmark must still end.
+// notingInterrupts forwards interrupts to a run, and marks the outcome as interrupted if there was one. This is needed
+// because a run that is already being checked consumes the interrupt and finishes normally, but the benchmark must
+// still stop.
 func notingInterrupts(interrupts <-chan os.Signal, run func(<-chan os.Signal) testbench.Outcome) testbench.Outcome {
 	passed, result := make(chan os.Signal, 2), make(chan bool)
 	go func() {
@@ -18,7 +19,7 @@ func notingInterrupts(interrupts <-chan os.Signal, run func(<-chan os.Signal) te
 			case signal := <-interrupts:
 				select {
 				case passed <- signal:
-				default: // The second interrupt has already ended the run.
+				default: // The second interrupt has already terminated the run.
 				}
 			}
 		}

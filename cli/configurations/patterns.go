@@ -10,7 +10,8 @@ import (
 	"eddy/testbench/many"
 )
 
-// patternChecks checks the patterns of --actor over all runs of the configurations that have the same patterns.
+// patternChecks tracks whether the patterns of --actor have matched any actor. Configurations that have the same
+// patterns share one entry, which covers all their runs.
 type patternChecks map[string]*many.Patterns
 
 // take passes a verdict to [many.Patterns.Take].
@@ -38,10 +39,11 @@ func (p patternChecks) err() error {
 	return nil
 }
 
-// checkPatterns makes a verdict valid if it has failed only because a pattern matched no actor, since the pattern may
-// match in another run. Runs of processes are slow, so it warns as soon as a pattern has not matched.
+// checkPatterns marks a verdict as valid if its only failure is that a pattern matched no actor, because the pattern
+// may match in another run. Runs with real processes are slow, so for them it warns as soon as a pattern fails to
+// match.
 func (r *Runs) checkPatterns(c *Configuration, v *many.Verdict) {
-	if r.Of.Capacity != nil { // The error has ended the search, so there is no result to keep.
+	if r.Of.Capacity != nil { // The error has stopped the capacity search, so there is no result to keep.
 		return
 	}
 	if r.patterns == nil {

@@ -16,29 +16,29 @@ import (
 	"eddy/workload/report"
 )
 
-// Runs makes the runs of a trial.
+// Runs executes the runs of a trial.
 type Runs struct {
 	Of         *Set
 	For        *sweep.Trial
 	On         *workers.Sweep
 	Interrupts <-chan os.Signal
 	Shown      *progress.Line
-	Budget     time.Duration // from now on; 0 for none
+	Budget     time.Duration // time limit, measured from the first call to Make; 0 means no limit
 	Searches   bool          // the trial has a goal
 
-	Ended string // why no more runs are made; empty while they are
+	Ended string // why the runs stopped early; empty while they continue
 	Err   error
 
-	until    time.Time     // when the budget ends
-	longest  time.Duration // of a run of processes
-	spent    time.Duration // by all runs of processes
-	finished int           // the number of these runs
+	until    time.Time     // when the budget runs out
+	longest  time.Duration // duration of the longest run with real processes
+	spent    time.Duration // total duration of the runs with real processes
+	finished int           // number of finished runs with real processes
 	patterns *patternChecks
-	warned   bool // about a pattern that has not matched
-	resolved bool // the goal has the figures that the runs measure
+	warned   bool // a warning about an unmatched pattern has been printed
+	resolved bool // the goal has been resolved against the metrics that the runs measure
 }
 
-// Interrupted is why runs ended after Ctrl-C.
+// Interrupted is the value of [Runs.Ended] after Ctrl-C.
 const Interrupted = "interrupted"
 
 func (r *Runs) stopped() bool {
@@ -53,7 +53,8 @@ func (r *Runs) stopped() bool {
 	return r.Ended != "" || r.Err != nil
 }
 
-// Make makes runs of rows of the trial, as [sweep.Trial] asks.
+// Make runs the given rows of the trial with count seeds each, starting at seed index first, and reports whether the
+// trial should continue. It is the Run function of a [sweep.Trial].
 func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 	if r.until.IsZero() {
 		r.until = time.Now().Add(r.Budget)
@@ -75,7 +76,7 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 		return false
 	}
 	jobs, done := len(rows)*count, 0
-	searches := make([]capacitySearch, jobs) // their states at the end of each job
+	searches := make([]capacitySearch, jobs) // the state of the capacity search at the end of each job
 	failed := makes(jobs, func(job int) many.Verdict {
 		row, _ := work.Job(job)
 		seed := work.Seed(job)
@@ -102,7 +103,8 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 	return !r.stopped()
 }
 
-// Failure returns the error that has ended the runs, or else that of a pattern that has matched in none of them.
+// Failure returns the error that stopped the runs, if any. Otherwise it returns an error if a pattern matched no actor
+// in any run.
 func (r *Runs) Failure() error {
 	if r.Err != nil || r.patterns == nil {
 		return r.Err
@@ -110,9 +112,9 @@ func (r *Runs) Failure() error {
 	return r.patterns.err()
 }
 
-// oneByOne returns the pool for processes, which would compete for the CPU if they ran concurrently. Consecutive jobs
-// belong to different configurations, so that changes in the machine's speed affect all of them. Before each job, the
-// pool shows how long the rest will take. valuesOf returns the configuration of a job.
+// oneByOne returns a pool that executes jobs sequentially, because real processes would compete for the CPU if they ran
+// concurrently. Consecutive jobs belong to different configurations, so that changes in the machine's speed affect all
+// of them. Before each job, the pool shows the estimated remaining time. valuesOf returns the axis values of a job.
 func (r *Runs) oneByOne(valuesOf func(job int) []string) many.Pool {
 	return func(jobs int, work func(int) many.Verdict, take func(int, many.Verdict) bool) error {
 		return many.InOrder(jobs, func(job int) many.Verdict {
@@ -138,7 +140,8 @@ func (r *Runs) take(row int, v many.Verdict, search *capacitySearch) {
 	run.Hottest, run.BusyShare = v.Hottest, v.BusyShare
 	run.Rejecting, run.DeepestWatched = v.Rejecting, new(v.DeepestWatched)
 	run.Curve, run.Limit, run.GeneratorLimit = search.curve, search.limit, search.generator
-	if strings.HasPrefix(v.Trouble, "--actor") || strings.HasPrefix(v.Trouble, "the Maelstrom engine does not support") { // The same mistake would spoil every further run.
+	// These errors would recur in every further run.
+	if strings.HasPrefix(v.Trouble, "--actor") || strings.HasPrefix(v.Trouble, "the Maelstrom engine does not support") {
 		r.Err = cmp.Or(r.Err, errors.New(v.Trouble))
 	}
 	if r.Searches && !r.resolved && run.Failure == "" {
