@@ -14,17 +14,17 @@ import (
 	"eddy/testbench/show/play"
 )
 
-// For returns the lessons of some workloads.
+// For returns the lessons that use one of the given workloads.
 func For(workloads []string) []play.Lesson {
 	return slices.DeleteFunc(All(), func(l play.Lesson) bool { return !slices.Contains(workloads, l.Start.Scene.Workload) })
 }
 
-// All returns all lessons in their order.
+// All returns all lessons in order.
 func All() []play.Lesson {
 	return []play.Lesson{lostValue(), healedPartition(), silentHub(), staleLeader(), blindWrite(), lostWrite()}
 }
 
-// scene is a cluster whose messages the eye can follow.
+// scene returns the scene of a cluster that is small and slow enough to follow on screen.
 func scene(workload, nodes, rate, latency, seconds string, args ...string) play.Scene {
 	return play.Scene{Version: play.Version, Workload: workload, Args: args, Flags: map[string]string{
 		"node-count": nodes, "rate": rate, "latency": latency, "time-limit": seconds,
@@ -34,7 +34,8 @@ func scene(workload, nodes, rate, latency, seconds string, args ...string) play.
 //go:embed texts
 var texts embed.FS
 
-// lesson returns a lesson. Its file of texts has the title, the task and, after a blank line, the paragraphs.
+// lesson builds the lesson with the given ID. Its text file contains the title, the task, a blank line, and then the
+// paragraphs of the explanation.
 func lesson(id string, start play.Scene, seed uint64, met func(*play.Played) (bool, string)) play.Lesson {
 	text, _ := texts.ReadFile("texts/" + id + ".txt")
 	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
@@ -55,7 +56,7 @@ func lostValue() play.Lesson {
 	})
 }
 
-// cutFor is how long a link must be cut in the lesson of the healed partition.
+// cutFor is how long a link must stay cut in the healed-partition lesson.
 const cutFor = 2 * time.Second
 
 func healedPartition() play.Lesson {
@@ -79,7 +80,7 @@ func lostInPartition(f *play.Film) bool {
 	return i >= 0 && slices.ContainsFunc(f.Messages, func(m play.MessageRow) bool { return m.Lost() == i })
 }
 
-// longestCut is the longest time for which a link was cut.
+// longestCut returns the longest time for which any link was cut.
 func longestCut(f *play.Film) time.Duration {
 	since, longest := make(map[[2]int64]int64), int64(0)
 	for _, c := range f.Cuts {
@@ -99,7 +100,7 @@ func silentHub() play.Lesson {
 		if len(p.Actions) == 0 {
 			return false, "Pause n0, or cut it off from the others."
 		}
-		hubShown := regexp.MustCompile(`(?m)^hub: (\S+)$`) // in a node's state
+		hubShown := regexp.MustCompile(`(?m)^hub: (\S+)$`) // matches a line in a node's state view
 		moved, err := p.Ever(func(views []string) bool {
 			elsewhere := 0
 			for _, view := range views {
@@ -128,7 +129,7 @@ func staleLeader() play.Lesson {
 		if len(p.Actions) == 0 {
 			return false, "Pause the leader, or cut it off from the others."
 		}
-		leadsIn := regexp.MustCompile(`(?m)^Leader in term (\d+)`) // in a node's state
+		leadsIn := regexp.MustCompile(`(?m)^Leader in term (\d+)`) // matches a line in a node's state view
 		two, err := p.Ever(func(views []string) bool {
 			terms := make(map[string]bool)
 			for _, view := range views {
