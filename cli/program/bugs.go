@@ -13,7 +13,8 @@ import (
 	"eddy/workload/report"
 )
 
-// bugs returns the bugs of the named services, or of all services if names is empty.
+// Bugs returns the deliberate bugs of the named services, or of all services if names is empty. If only is not empty,
+// the result is restricted to the bugs that it lists.
 func (p *Program) Bugs(names, only []string) ([]many.Bug, error) {
 	for _, name := range names {
 		if _, err := p.Services.Named(name); err != nil {
@@ -68,7 +69,8 @@ func (p *Program) withBug(s service.Service, b service.Bug) (sim.Simulation, err
 	return p.NewSimulation(o, nodeArgs, report.Meta{})
 }
 
-// replaced returns flags with the given ones in place of those of the same name. Parsing both would join their lists.
+// replaced merges two lists of flags, with the flags in given replacing those of the same name. Parsing both lists
+// would instead concatenate the values of list flags.
 func replaced(flags, given []string) []string {
 	var kept []string
 	keep := true

@@ -15,15 +15,16 @@ import (
 	"eddy/workload"
 )
 
-// Challenge is a challenge of a workload, with the best strategy of Eddy's own service for it.
+// Challenge pairs one of a workload's challenges with the best strategy that Eddy's own service has for it.
 type Challenge struct {
 	workload.Challenge
 	Workload string
 	Best     service.Strategy
 }
 
-// StrategyOn returns the flags of the nodes for an engine whose nodes are processes, or simulated. The given flags come
-// last, so that they override those of the challenge's strategy. A given --strategy replaces all of them.
+// StrategyOn returns the node flags for the challenge. processes specifies whether the nodes are real processes or
+// simulated. The given flags come last, so that they override the challenge's strategy. If they include --strategy,
+// they replace the challenge's flags entirely.
 func (c Challenge) StrategyOn(processes bool, given ...string) []string {
 	isStrategy := func(arg string) bool { return arg == "--strategy" || strings.HasPrefix(arg, "--strategy=") }
 	if slices.ContainsFunc(given, isStrategy) || c.Best.Default && len(given) > 0 {
@@ -36,7 +37,7 @@ func (c Challenge) StrategyOn(processes bool, given ...string) []string {
 	return slices.Concat(best, given)
 }
 
-// Challenge returns the challenge with a number.
+// Challenge returns the challenge with the given number.
 func (p *Program) Challenge(number string) (Challenge, error) {
 	i := slices.IndexFunc(p.Challenges, func(c Challenge) bool { return c.Number == number })
 	if i < 0 {
@@ -54,9 +55,9 @@ func (p *Program) ChallengeNumbers() []string {
 	return numbers
 }
 
-// Apply sets the flags of the challenge, except those that the command line sets. Eddy's own services are also held to
-// what Maelstrom does not check, unless the challenge is lenient: --strict. A program of the user gets Maelstrom's
-// verdict on every engine.
+// Apply sets the flags of the challenge, except for those already set on the command line. For Eddy's own services it
+// also sets --strict, which enforces properties that Maelstrom does not check, unless the challenge is lenient. A
+// user's program gets Maelstrom's verdict on every engine.
 func (c Challenge) Apply(flags *pflag.FlagSet) error {
 	strict := !c.Lenient && !flags.Changed("bin")
 	for _, flag := range append([]string{fmt.Sprintf("strict=%v", strict)}, c.Flags...) {
@@ -71,10 +72,11 @@ func (c Challenge) Apply(flags *pflag.FlagSet) error {
 	return nil
 }
 
-// neutral lists the flags that do not change the task of a challenge.
+// neutral lists the flags that can be changed without making a challenge unofficial.
 var neutral = []string{"seed", "pauses", "pause-modules", "race", "actor", "strict", "strict-actors", "no-actor-checks", "bin", "log-stderr", "log-net-send", "log-net-recv", "store-max"}
 
-// ApplyTo is [Challenge.Apply]. It returns the given flags that deviate from the official ones.
+// ApplyTo is like [Challenge.Apply], but also returns the flags that the user set to values other than the official
+// ones.
 func (c Challenge) ApplyTo(flags *pflag.FlagSet, workloads workload.Workloads) (unofficial []string, err error) {
 	o, official := testbench.Defaults(workloads), pflag.NewFlagSet("official", pflag.ContinueOnError)
 	cmdline.Declare(official, &o)

@@ -11,8 +11,8 @@ import (
 	"eddy/testbench/engine/wasi"
 )
 
-// ServeItself makes every node run this program. It checks their flags first, so that a mistake gives one error and not
-// one per node.
+// ServeItself configures o so that every node runs this program. It validates the node flags first, so that a mistake
+// produces a single error rather than one per node.
 func (p *Program) ServeItself(o *testbench.Options, flags []string) (nodes cmdline.Nodes, err error) {
 	if nodes, err = p.Services.Nodes(o, flags); err != nil {
 		return nodes, err
@@ -31,7 +31,8 @@ func (p *Program) ServeItself(o *testbench.Options, flags []string) (nodes cmdli
 	return nodes, CheckUnused(nodes.Data)
 }
 
-// CheckUnused refuses a directory with journals: the checker would take the data of an earlier run for errors.
+// CheckUnused returns an error if the data directory already contains journals, because the checker would report the
+// data of an earlier run as errors.
 func CheckUnused(data string) error {
 	if data == "" {
 		return nil
@@ -43,11 +44,11 @@ func CheckUnused(data string) error {
 	return fmt.Errorf("--data %s contains journals from an earlier run, but a test must start without data. Use a new directory", data)
 }
 
-// RunWASIName is the name of the hidden command that runs a program built for WASI as a node in real time.
+// RunWASIName is the name of the hidden command that runs a WASI program as a node in real time.
 const RunWASIName = "run-wasi"
 
-// WASICommand returns the command line that runs a program built for WASI. It compiles the program, so that the nodes
-// find it in the cache: init has a timeout.
+// WASICommand returns the command line that runs a WASI program. It compiles the program in advance, so that the nodes
+// find it in the cache and can reply to init before it times out.
 func WASICommand(path string, args []string) (bin string, all []string, err error) {
 	host, err := NewWASIHost()
 	if err != nil {
@@ -66,7 +67,7 @@ func WASICommand(path string, args []string) (bin string, all []string, err erro
 	return self, append([]string{RunWASIName, path}, args...), nil
 }
 
-// CacheDir is where programs are kept that were built or compiled.
+// CacheDir returns the directory in which built and compiled programs are cached.
 func CacheDir() string {
 	cache, err := os.UserCacheDir()
 	if err != nil {

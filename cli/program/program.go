@@ -21,17 +21,17 @@ import (
 	"eddy/workload"
 )
 
-// Program is a command line for a set of services.
+// Program holds the services, workloads and challenges that a command offers.
 type Program struct {
 	Services   cmdline.Services
-	Workloads  workload.Workloads // of the services, in their order
-	Challenges []Challenge        // of the workloads, by number
-	Loader     programs.Loader    // of --bin
+	Workloads  workload.Workloads // the services' workloads, in the same order
+	Challenges []Challenge        // the workloads' challenges, sorted by number
+	Loader     programs.Loader    // loads the programs given with --bin
 }
 
-// New returns the program for the services, or says which of them are wrong and why. It checks the flags of a single
-// service if the program only runs a node of it, which must start quickly. more declares the flags that all services
-// have besides.
+// New returns the program for the given services, with an error that describes any invalid ones. If serves names a
+// service, the program only runs a node of that service and must start quickly, so New checks only that service's
+// flags. The function more declares any additional flags that all services share.
 func New(services []service.Service, serves string, more func(*pflag.FlagSet)) (*Program, error) {
 	if len(services) == 0 {
 		return nil, errors.New("cli.Main needs at least one service")
@@ -57,7 +57,7 @@ func New(services []service.Service, serves string, more func(*pflag.FlagSet)) (
 	return p, errors.Join(wrong...)
 }
 
-// CompleteWorkload completes the first argument of a command.
+// CompleteWorkload offers the workload names as shell completions for a command's first argument.
 func (p *Program) CompleteWorkload(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 	if len(args) == 0 {
 		return p.Workloads.Names(), cobra.ShellCompDirectiveNoFileComp
@@ -65,13 +65,13 @@ func (p *Program) CompleteWorkload(_ *cobra.Command, args []string, _ string) ([
 	return nil, cobra.ShellCompDirectiveDefault
 }
 
-// Name returns the name under which the user called this program.
+// Name returns the name by which the user invoked this program.
 func Name() string {
-	if strings.HasSuffix(filepath.Base(os.Args[0]), ".test") { // in go test
+	if strings.HasSuffix(filepath.Base(os.Args[0]), ".test") { // running under go test
 		return "eddy"
 	}
 	return os.Args[0]
 }
 
-// Command returns the command of this program with these arguments, for a shell.
+// Command returns a shell command line that runs this program with the given arguments.
 func Command(args []string) string { return cmdline.Shell(append([]string{Name()}, args...)) }

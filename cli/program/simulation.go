@@ -23,12 +23,12 @@ import (
 	"eddy/workload/report"
 )
 
-// NewSimulation returns the simulation that options and node arguments describe, or what is wrong with them.
+// NewSimulation validates the options and node arguments, and returns the simulation that they describe.
 func (p *Program) NewSimulation(o testbench.Options, nodeArgs []string, meta report.Meta) (sim.Simulation, error) {
 	return p.SimulationWith(o, nodeArgs, meta, p.Loader.Load)
 }
 
-// SimulationWith is [Program.NewSimulation] with a function that loads the programs of --bin.
+// SimulationWith is like [Program.NewSimulation], but calls load to load the programs given with --bin.
 func (p *Program) SimulationWith(o testbench.Options, nodeArgs []string, meta report.Meta, load func(bin string, how programs.Build) (programs.Programs, error)) (sim.Simulation, error) {
 	if o.Bin == "" {
 		return p.Services.Simulation(Name(), o, nodeArgs, meta)
@@ -57,13 +57,13 @@ func (p *Program) SimulationWith(o testbench.Options, nodeArgs []string, meta re
 	return sim.Simulation{NodeArgs: nodeArgs, Meta: meta, Written: cmdline.Written(Name()), Programs: loaded}.With(o), nil
 }
 
-// StoredSimulation returns the simulation that made the run in a directory. It returns an error if the run names a
-// program that could have come with it.
+// StoredSimulation returns the simulation that produced the run in dir. It returns an error if the run names an
+// untrusted program, that is, one that may have been supplied together with the run.
 func (p *Program) StoredSimulation(dir string) (sim.Simulation, error) {
 	return p.StoredSimulationOf(dir, "")
 }
 
-// StoredSimulationOf is like [Program.StoredSimulation], but runs bin, unless it is empty, in place of the program that
+// StoredSimulationOf is like [Program.StoredSimulation]. If bin is not empty, it runs bin instead of the program that
 // the run names.
 func (p *Program) StoredSimulationOf(dir, bin string) (sim.Simulation, error) {
 	made, ok, err := stored.ReadManifest(dir)
@@ -92,15 +92,16 @@ func (p *Program) StoredSimulationOf(dir, bin string) (sim.Simulation, error) {
 		}
 	}
 	if _, err := os.Stat(filepath.Join(dir, sim.RepeatFile)); err != nil && o.Bin != "" {
-		o.WASM = true // every program was one when this run was made
+		o.WASM = true // The run comes from a release that built all programs as WebAssembly.
 	}
 	return p.NewSimulation(o, nodeArgs, report.Meta{})
 }
 
-// ErrOtherRun says that a stored run cannot be made again.
+// ErrOtherRun indicates that a stored run cannot be reproduced.
 var ErrOtherRun = errors.New("this version of the simulator gives a different run for the same seed")
 
-// CheckSame returns [ErrOtherRun] unless the operations and faults of a simulated run are those of a stored one.
+// CheckSame returns [ErrOtherRun] if the operations and faults in the simulated history differ from the run that is
+// stored in dir.
 func CheckSame(dir string, made history.History) error {
 	files, err := trace.Open(dir)
 	if err != nil {
@@ -110,7 +111,7 @@ func CheckSame(dir string, made history.History) error {
 	if err != nil {
 		return err
 	}
-	// An interrupted run has fewer.
+	// The stored history is shorter if its run was interrupted.
 	if !slices.EqualFunc(made[:min(len(made), len(h))], h, func(a, b history.Op) bool {
 		return a.Time == b.Time && a.Type == b.Type && a.Process == b.Process && a.F == b.F
 	}) {
