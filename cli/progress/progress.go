@@ -18,16 +18,17 @@ import (
 	"eddy/workload/report"
 )
 
-// Line is one line that changes on a terminal, a new line every few seconds elsewhere. It belongs to one goroutine, but
-// any may call [Line.Interrupted].
+// Line displays progress. On a terminal it updates a single line in place; otherwise it prints a new line every few
+// seconds. A Line belongs to one goroutine, but any goroutine may call [Line.Interrupted].
 type Line struct {
-	Context context.Context   // ends with an interrupt, if the command asked for it: see [Watched]
-	line    report.StatusLine // to nobody with --quiet
+	Context context.Context   // cancelled by an interrupt if the Line was created by [Watched]
+	line    report.StatusLine // has no writer if --quiet is set
 	last    time.Time
 	suffix  string // added to every line
 }
 
-// New returns the progress of a command, which --quiet hides. A terminal shows the first line at once.
+// New returns a progress line, which shows nothing if quiet is set. On a terminal, the first update appears
+// immediately.
 func New(quiet bool) *Line {
 	if quiet {
 		return &Line{Context: context.Background()}
@@ -39,23 +40,24 @@ func New(quiet bool) *Line {
 	return p
 }
 
-// Watched is the progress of a command that Ctrl-C interrupts. release restores the default handling of Ctrl-C.
+// Watched returns a progress line whose context is cancelled by Ctrl-C. Calling release restores the default handling
+// of Ctrl-C.
 func Watched(quiet bool) (p *Line, release func()) {
 	p = New(quiet)
 	p.Context, release = UntilInterrupt()
 	return p, release
 }
 
-// Interrupted reports whether Ctrl-C has ended the command.
+// Interrupted reports whether the user has pressed Ctrl-C.
 func (p *Line) Interrupted() bool { return p.Context.Err() != nil }
 
-// The time between two reports.
+// These are the minimum intervals between updates.
 const (
 	everyOnTerminal = 100 * time.Millisecond
 	everyElsewhere  = 5 * time.Second
 )
 
-// Due reports whether it is time for another line.
+// Due reports whether it is time for another update.
 func (p *Line) Due() bool {
 	every := everyElsewhere
 	if p.line.Terminal {
@@ -64,7 +66,7 @@ func (p *Line) Due() bool {
 	return p.line.To != nil && time.Since(p.last) >= every
 }
 
-// Show writes a line if one is due.
+// Show displays text if an update is due.
 func (p *Line) Show(text string) {
 	if p.Due() {
 		p.last = time.Now()
@@ -75,7 +77,7 @@ func (p *Line) Show(text string) {
 // Clear removes the line from the terminal, to make room for other output.
 func (p *Line) Clear() { p.line.Clear() }
 
-// Above returns a writer to the same place that clears the line first.
+// Above returns a writer that clears the progress line before each write to the given writer.
 func (p *Line) Above(to io.Writer) io.Writer { return above{p, to} }
 
 type above struct {
@@ -88,9 +90,10 @@ func (a above) Write(text []byte) (int, error) {
 	return a.to.Write(text)
 }
 
-// OfWorkers shows the progress of a sweep on workers until stopped returns true.
+// OfWorkers returns callbacks that display the progress of a sweep on workers. They stop the sweep when stopped returns
+// true.
 func (p *Line) OfWorkers(stopped func() bool) workers.Watch {
-	say := func(text string) { // a sentence that later progress does not overwrite
+	say := func(text string) { // prints a message that later updates do not overwrite
 		p.Clear()
 		fmt.Fprintln(os.Stderr, text)
 	}
@@ -105,13 +108,13 @@ func (p *Line) OfWorkers(stopped func() bool) workers.Watch {
 
 const barWidth = 30
 
-// Bar returns a bar that says how many things are done.
+// Bar formats a progress bar, followed by a count such as "3 of 10 runs".
 func Bar(done, of int, what string) string {
 	full := barWidth * done / max(of, 1)
 	return fmt.Sprintf("[%s%s] %d of %d %s", strings.Repeat("#", full), strings.Repeat(".", barWidth-full), done, of, what)
 }
 
-// UntilInterrupt returns a context that Ctrl-C cancels.
+// UntilInterrupt returns a context that is cancelled by Ctrl-C. A second Ctrl-C exits the process.
 func UntilInterrupt() (ctx context.Context, release func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	interrupts, restore := realtime.Interrupts()
