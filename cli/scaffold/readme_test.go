@@ -14,18 +14,18 @@ import (
 	"eddy/internal/testscale"
 )
 
-// needs are the programs that nodes of a language are built and run with.
+// needs lists, for each language, the programs that are required to build and run its nodes.
 var needs = map[string][]string{
 	"python": {"python3"}, "javascript": {"node"}, "rust": {"cargo"},
 }
 
-// shorter ends every test's command line: flags given twice count as given last.
+// shorter is appended to every test command to shorten the run. If a flag is given twice, the last value wins.
 const shorter = " --time-limit 2 --recovery 6s --nemesis-interval 1 --engine builtin --quiet"
 
-// fewer does the same for a sweep.
+// fewer is appended to every sweep command for the same reason.
 const fewer = " --seeds 3 --time-limit 3 --quiet"
 
-// Every command of every README is run as it is printed, but for the length of a run.
+// Every command in every README is run exactly as printed, except that the runs are shortened.
 func TestEveryCommandOfEveryREADMEWorks(t *testing.T) {
 	testscale.CheckOnly(t)
 	bin := t.TempDir()
@@ -46,14 +46,14 @@ func TestEveryCommandOfEveryREADMEWorks(t *testing.T) {
 	})
 }
 
-// linked are the workloads whose tests in Go are run. Those of the others are the same but for a name: they are
-// compiled, and the seeds run by the command that the README has.
+// linked lists the workloads whose Go tests are run. The tests of the other workloads differ only in a name, so they
+// are merely compiled, and their seeds are run by the command in the README.
 var linked = []string{"broadcast", "lin-kv"}
 
-// reader is somebody who reads a README and types what it says.
+// reader models a user who reads a README and types its commands.
 type reader struct {
-	path   string // to find eddy
-	crates string // where all crates are built, so that what they depend on is built once
+	path   string // a PATH that contains eddy
+	crates string // shared build directory for all crates, so that their dependencies are built once
 }
 
 func (r reader) follow(t *testing.T, lang, workload string) {
@@ -69,14 +69,15 @@ func (r reader) follow(t *testing.T, lang, workload string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var seen []string // what kind of commands there were
+	var seen []string // the kinds of command that were run
 	for _, block := range strings.Split(string(readme), "```sh\n")[1:] {
 		block, _, _ = strings.Cut(block, "```")
 		for command := range strings.Lines(block) {
 			command = strings.TrimSpace(command)
 			switch {
-			case strings.HasPrefix(command, "maelstrom "): // is not here
-			case inSimulator(command) && (workload != "broadcast" || !r.simulates(lang)): // builds for WASI, which takes its time: one stands for all
+			case strings.HasPrefix(command, "maelstrom "): // Maelstrom is not installed.
+			// Building for WASI is slow, so one workload stands for all.
+			case inSimulator(command) && (workload != "broadcast" || !r.simulates(lang)):
 			case command == "go test ./...":
 				r.run(t, dir, "go vet ./...")
 				if slices.Contains(linked, workload) {
@@ -90,7 +91,7 @@ func (r reader) follow(t *testing.T, lang, workload string) {
 				answers := strings.Count(out, `_ok"`)
 				want := strings.Count(command, `"msg_id"`)
 				if strings.Contains(out, `"lin-kv"`) {
-					want-- // the service is not here, and the node says so
+					want-- // The lin-kv service is not running, so the node does not reply to that request.
 				}
 				if answers != want {
 					t.Errorf("%s\n%d answers to %d messages:\n%s", command, answers, want, out)
@@ -116,13 +117,13 @@ func inSimulator(command string) bool {
 	return strings.HasPrefix(command, "eddy sim ") || strings.HasPrefix(command, "rustup ") || strings.Contains(command, "wasm32")
 }
 
-// simulates reports whether nodes in the language can be built for the simulator here: Debian's cargo comes without
-// rustup, and rustup needs a network for a new target.
+// simulates reports whether nodes in the language can be built for the simulator on this machine. Debian's cargo comes
+// without rustup, and rustup needs network access to add a target.
 func (r reader) simulates(lang string) bool {
 	return lang != "rust" || exec.Command("rustup", "target", "add", "wasm32-wasip1").Run() == nil
 }
 
-// run runs a command line in a directory, which must succeed.
+// run runs a command line in dir and fails the test if the command fails.
 func (r reader) run(t *testing.T, dir, line string) string {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Minute) // compilers take minutes on a busy machine

@@ -36,27 +36,28 @@ import (
 //go:embed templates
 var templates embed.FS
 
-// Project says what to write.
+// Project describes the project to generate.
 type Project struct {
-	Dir      string // made if it is not there; otherwise it must be empty
+	Dir      string // created if it does not exist; otherwise it must be empty
 	Lang     string // one of Languages, or Server
 	Workload string // one of Workloads
-	Eddy     Source // a node in go needs the release or the checkout
+	Eddy     Source // a Go node needs either a release or a checkout
 }
 
-// Source says where a project finds Eddy.
+// Source describes where a project finds Eddy.
 type Source struct {
 	Module   string // the path of Eddy's module
-	Version  string // a release, or empty
-	Checkout string // where there is no release: the directory of the module, or empty where that is unknown
-	Command  string // what calls the command
-	Setup    string // what is to be done first for Command to work; empty for nothing
+	Version  string // the release version, or empty
+	Checkout string // the module's directory if there is no release; empty if it is unknown
+	Command  string // the shell command that runs eddy
+	Setup    string // a shell command that must run before Command works; may be empty
 }
 
 // Languages returns the languages of the templates.
 func Languages() []string { return []string{"go", "go-library", "python", "javascript", "rust"} }
 
-// Server is the language of a project that tests a server in Go with sockets of its own. It has the workload lin-kv.
+// Server is the template language for a project that tests a Go server that opens its own sockets. It supports only the
+// lin-kv workload.
 const Server = "go-server"
 
 // Workloads returns the workloads that have a template in every language.
@@ -70,35 +71,36 @@ func Workloads() []string {
 
 type workload struct {
 	Name      string
-	Template  string            // file of the handlers and of the text about them, without extension
-	GoPackage string            // package of the workload, under workload/
-	New       string            // its constructor; empty means New
+	Template  string            // base name of the files that hold the handlers and their description
+	GoPackage string            // the workload's package, under workload/
+	New       string            // the workload's constructor; empty means New
 	Options   string            // Go code that changes the options of the test
-	Flags     string            // additional flags of the test: clients of lin-kv come in groups of two per node
-	Rate      int               // operations a second; 0 means 20. Few cas of lin-kv succeed, so it has more
+	Flags     string            // additional test flags; lin-kv, for example, needs two clients per node
+	Rate      int               // operations per second; 0 means 20. lin-kv needs more, as few cas succeed
 	Short     string            // what the node does, in one line
-	Forgets   bool              // the node keeps its state in memory
-	Hand      []json.RawMessage // example requests, after init
+	Forgets   bool              // the node keeps its state only in memory
+	Hand      []json.RawMessage // example requests to send after init
 }
 
 var workloads = lazy.Of(func() []workload { return decoded[[]workload]("workloads.json") })
 
-// language describes the projects in one language. Its texts are templates.
+// language describes the projects in one language. Its strings are templates.
 type language struct {
-	Title     string // in the README
-	NeedsEddy bool   // to build the node, which then has eddy's commands itself
+	Title     string // the language's name in the README
+	NeedsEddy bool   // the node is built with Eddy, and so offers eddy's commands itself
 	Files     []File
 
 	Building, Build string
-	Vet             string // builds and runs the static checker
-	Run             string // calls the node by hand
-	HandNote        string // more about that
+	Vet             string // command that builds and runs the static checker
+	Run             string // command that starts the node, for sending it messages by hand
+	HandNote        string // additional note on running the node by hand
 	Test            string
 	Seeding, Seeds  string
 	Maelstrom       string
 }
 
-// decoded returns the content of a file of templates. A test reads all of them.
+// decoded returns the decoded contents of a JSON file in the templates directory. It panics on error; a test reads
+// every such file.
 func decoded[T any](name string) (content T) {
 	text, err := templates.ReadFile(path.Join("templates", name))
 	if err = errors.Join(err, json.Unmarshal(text, &content)); err != nil {
@@ -109,11 +111,11 @@ func decoded[T any](name string) (content T) {
 
 // Writing is the result of [Write].
 type Writing struct {
-	Files []string // paths inside of the directory
-	Next  []string // commands that build, run and test it, from inside of the directory
+	Files []string // paths relative to the project's directory
+	Next  []string // commands that build, run and test the project from its directory
 }
 
-// Write makes the project's directory and files.
+// Write creates the project's directory and files.
 func Write(p Project) (Writing, error) {
 	if err := makeEmpty(p.Dir); err != nil {
 		return Writing{}, err
@@ -144,7 +146,7 @@ func Write(p Project) (Writing, error) {
 	return done, nil
 }
 
-// makeEmpty makes a directory, unless there is one that is empty or has only .git.
+// makeEmpty creates a directory. An existing directory is accepted only if it is empty or contains nothing but .git.
 func makeEmpty(dir string) error {
 	if dir == "" {
 		return errors.New("the directory name is empty")
@@ -165,31 +167,31 @@ func makeEmpty(dir string) error {
 	return nil
 }
 
-// page is the data of the templates.
+// page holds the data that is passed to the templates.
 type page struct {
 	Project
 	language
 	workload
 	Source
-	Name, Module, Package string // of the project; Package is a crate's or npm's name
-	Eddy                  string // what calls the command
-	Flags                 string // of the test
+	Name, Module, Package string // the project's names; Package is the crate or npm package name
+	Eddy                  string // the shell command that runs eddy
+	Flags                 string // the test flags
 	About                 string // how the node works, and its limits
 	Files                 []File
-	Messages              []json.RawMessage // to send by hand
+	Messages              []json.RawMessage // example messages to send by hand
 	GoVersion             string
 	BuildVet              string // the command that builds ./eddyvet
 }
 
 // File is one file of a project.
 type File struct {
-	From     string // in the language's folder of templates
+	From     string // path in the language's template directory
 	To       string
-	Says     string // what it is, for the README
-	Reliable bool   // only for workloads whose nodes use an outbox
+	Says     string // description of the file, for the README
+	Reliable bool   // include the file only for workloads whose nodes use an outbox
 }
 
-// reliable are the workloads whose nodes use an outbox.
+// reliable lists the workloads whose nodes use an outbox.
 var reliable = []string{"broadcast", "txn-rw-register"}
 
 func newPage(p Project) (*page, error) {
@@ -200,7 +202,7 @@ func newPage(p Project) (*page, error) {
 	notInNames := regexp.MustCompile(`[^a-z0-9_-]+`)
 	name := strings.Trim(notInNames.ReplaceAllString(strings.ToLower(filepath.Base(abs)), "-"), "-_")
 	if name == "" || name[0] >= '0' && name[0] <= '9' {
-		name = "node-" + name // crates and binaries begin with a letter
+		name = "node-" + name // The names of crates and binaries must begin with a letter.
 	}
 	w := workloads()[slices.Index(Workloads(), p.Workload)]
 	w.New = cmp.Or(w.New, "New")
@@ -237,11 +239,12 @@ func newPage(p Project) (*page, error) {
 	return s, nil
 }
 
-// goOfReleases is the version of Go in the go.mod of a node that is built with a release of Eddy; go mod tidy raises it.
+// goOfReleases is the Go version in the go.mod of a node that depends on a release of Eddy. Running go mod tidy raises
+// it if necessary.
 const goOfReleases = "1.26.0"
 
-// requireEddy says where the node finds Eddy. With a checkout it builds in a workspace, which has the requirements and
-// checksums of the checkout. With a release, go mod tidy adds them.
+// requireEddy sets up the node's dependency on Eddy. With a checkout, the node builds in a workspace and so uses the
+// checkout's requirements and checksums. With a release, go mod tidy adds them.
 func (s *page) requireEddy() error {
 	if s.Version != "" {
 		s.GoVersion = goOfReleases
@@ -260,7 +263,7 @@ func (s *page) requireEddy() error {
 	s.GoVersion = string(version[1])
 	s.BuildVet = "go build -C " + cmdline.Shell([]string{filepath.Join(s.Checkout, "cmd", "eddyvet")}) + ` -o "$PWD/eddyvet" .`
 	if strings.ContainsAny(s.Checkout, " \t'`,()[]{}") || strings.Contains(s.Checkout, "//") {
-		s.Checkout = strconv.Quote(s.Checkout) // as go.mod wants it
+		s.Checkout = strconv.Quote(s.Checkout) // go.mod requires such paths to be quoted.
 	}
 	return nil
 }

@@ -19,7 +19,7 @@ func everyProject(f func(lang, workload string)) {
 	}
 }
 
-// here is Eddy as these tests find it.
+// here describes where these tests find Eddy.
 var here = Source{Module: "eddy", Checkout: "../..", Command: "eddy"}
 
 func TestEveryLanguageHasEveryWorkload(t *testing.T) {
@@ -113,7 +113,7 @@ func TestGoIsFormatted(t *testing.T) {
 	})
 }
 
-// A project names the version of Maelstrom's library that Eddy itself is built with.
+// A generated project requires the same version of Maelstrom's library as Eddy itself.
 func TestLibraryIsTheOneOfEddy(t *testing.T) {
 	for _, name := range []string{"go.mod", "go.sum"} {
 		ours, err := os.ReadFile(filepath.Join("../..", name))
@@ -133,7 +133,7 @@ func TestLibraryIsTheOneOfEddy(t *testing.T) {
 	}
 }
 
-// With a release go.mod names it, and go mod tidy finds out the rest.
+// For a release, go.mod requires that release, and go mod tidy adds the other requirements.
 func TestNodeOfAReleaseNamesIt(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "node")
 	released := Source{Module: "example.org/eddy", Version: "v1.2.3", Command: "eddy"}
@@ -161,7 +161,7 @@ func TestNodeOfAReleaseNamesIt(t *testing.T) {
 	}
 }
 
-// A command that is not on the PATH is built first, and then called where it is.
+// If eddy is not on the PATH, the README first builds it and then runs it by its path.
 func TestREADMESaysHowToComeByEddy(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "node")
 	from := here

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// The adapter is short because it is the same for every server: only server.go differs.
+// The adapter is short and is the same for every server; only server.go differs.
 func TestExamplesHaveTheAdapterOfServers(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "mine")
 	if _, err := Write(Project{Dir: dir, Lang: Server, Workload: "lin-kv", Eddy: Source{Command: "eddy"}}); err != nil {

@@ -14,8 +14,8 @@ import (
 	"eddy/cli/cmdline"
 )
 
-// FindSource returns where a new node finds Eddy: the checkout that was given, else the release that this program was
-// built from, else the checkout or the archive.
+// FindSource determines where a new node finds Eddy. In order of preference, it uses the given checkout, the release
+// that this program was built from, the checkout that it was built from, or the source in the release archive.
 func FindSource(given string) (Source, error) {
 	s := Source{Module: strings.TrimSuffix(reflect.TypeFor[Source]().PkgPath(), "/cli/scaffold")}
 	switch _, file, _, ok := runtime.Caller(0); {
@@ -44,7 +44,7 @@ func FindSource(given string) (Source, error) {
 	return s, nil
 }
 
-// archived is where the archive of a release has Eddy's source: beside the program.
+// archived returns the directory in which a release archive keeps Eddy's source, next to the executable.
 func archived() string {
 	self, err := os.Executable()
 	if err == nil {
@@ -56,8 +56,8 @@ func archived() string {
 	return filepath.Join(filepath.Dir(self), "source")
 }
 
-// released is the release of Eddy's module that this program was built from; empty for a checkout. A module whose path
-// does not begin with a domain has none.
+// released returns the release version of Eddy's module that this program was built from, or "" for a build from a
+// checkout. A module whose path does not begin with a domain has no releases.
 func released(module string) string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok || !strings.Contains(strings.Split(module, "/")[0], ".") {
@@ -76,8 +76,9 @@ func holdsModule(dir, module string) bool {
 	return err == nil && slices.Contains(strings.Split(string(data), "\n"), "module "+module)
 }
 
-// callsEddy is how a README calls the command: by its name where the PATH leads to this very program; else it is built
-// first, or called by its path.
+// callsEddy returns the command that a README uses to run eddy, and any setup command that must precede it. If this
+// executable is on the PATH, the README uses its name. Otherwise it builds eddy first or, failing that, uses the
+// executable's full path.
 func callsEddy(s Source) (command, setup string) {
 	self, err := os.Executable()
 	if err != nil {
