@@ -10,7 +10,7 @@ import (
 	workload "eddy/workload/echo"
 )
 
-// A service without flags of its own.
+// This example describes a service that has no flags of its own.
 func ExampleFixed() {
 	s := service.Service{Workload: workload.New(), Short: "Answers with what it is sent", Flags: service.Fixed(echo.Service)}
 	build := s.Flags(pflag.NewFlagSet("echo", pflag.ContinueOnError))

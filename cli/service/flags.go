@@ -28,7 +28,7 @@ func DeclareFlag(flags *pflag.FlagSet, s setting.Setting) {
 		flag := flags.Lookup(s.Name)
 		flag.Value = names{flag.Value.(listValue)}
 	default:
-		// the field may have any string type
+		// The field may be of any string type.
 		text := reflect.ValueOf(field).Convert(reflect.TypeFor[*string]()).Interface().(*string)
 		flags.StringVar(text, s.Name, *text, s.Usage())
 	}

@@ -76,7 +76,8 @@ type Strategy struct {
 	// Processes holds the flags to use when the nodes are real processes, whose message latency is higher and more
 	// variable than in the simulator. If it is nil, Flags is used.
 	Processes []string
-	// Default limits the strategy to runs without strategy flags. Otherwise the given flags are added to it.
+	// Default restricts the strategy to runs in which the user gives no strategy flags. If it is false, the user's
+	// flags are added to the strategy's.
 	Default bool
 }
 
