@@ -18,16 +18,16 @@ import (
 	"eddy/workload/report"
 )
 
-// Cluster has the flags of eddy serve for a node of a cluster over NATS.
+// Cluster holds the eddy serve flags that make a node join a cluster over NATS.
 type Cluster struct {
 	name  string
 	id    string
 	nodes []string
 	nats  Server
-	names []string // of all these flags
+	names []string // the names of all these flags
 }
 
-// DeclareCluster declares the flags.
+// DeclareCluster declares the flags of a [Cluster].
 func DeclareCluster(flags *pflag.FlagSet) *Cluster {
 	c := &Cluster{}
 	own := cmdline.NewFlagSet("cluster")
@@ -40,12 +40,12 @@ func DeclareCluster(flags *pflag.FlagSet) *Cluster {
 	return c
 }
 
-// Given reports whether one of the flags was given.
+// Given reports whether any of the cluster flags was set.
 func (c *Cluster) Given(flags *pflag.FlagSet) bool {
 	return slices.ContainsFunc(c.names, flags.Changed)
 }
 
-// Serve runs a node of the cluster until ctx ends.
+// Serve runs a node of the cluster until ctx is done.
 func (c *Cluster) Serve(ctx context.Context, flags *pflag.FlagSet, s service.Service, built node.Service, options node.Options) error {
 	if c.name == "" {
 		return errors.New("--cluster is required to run a node over NATS, as in --cluster demo --id n1 --nodes n1,n2,n3")
@@ -81,7 +81,7 @@ func (c *Cluster) Serve(ctx context.Context, flags *pflag.FlagSet, s service.Ser
 	return nil
 }
 
-// SetupOf returns the bodies of init and topology, as the test bench sends them.
+// SetupOf returns the bodies of the init and topology messages, in the form in which the test bench sends them.
 func SetupOf(w workload.Workload, id string, nodes []string) ([][]byte, error) {
 	setup := [][]byte{workload.InitRequest(id, nodes, 1)}
 	if w.Topology {

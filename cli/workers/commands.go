@@ -12,17 +12,17 @@ import (
 	"eddy/cli/program"
 )
 
-// Commands decides which nodes a worker runs for the tests of others. Commands, paths and environments never come
-// over the network. It belongs to the goroutine of the runner.
+// Commands decides which nodes a worker is willing to run for remote tests. It never accepts commands, paths or
+// arbitrary environment variables from the network. A Commands belongs to the runner's goroutine.
 type Commands struct {
 	Program    *program.Program
-	AllowBin   string // directory of further programs; empty for none
+	AllowBin   string // directory of additional programs that may run; empty if there is none
 	AllowWASM  bool
 	Fetch      func(hash string) ([]byte, error)
 	downloaded map[string]string // paths of uploaded programs, by hash
 }
 
-// Command returns the command of a node. dir is for uploaded programs.
+// Command returns the command that starts the node described by work. Uploaded programs are stored in dir.
 func (n *Commands) Command(work json.RawMessage, dir string) (*exec.Cmd, error) {
 	var node nodeWork
 	if err := json.Unmarshal(work, &node); err != nil {
@@ -61,7 +61,8 @@ func (n *Commands) service(node nodeWork) (*exec.Cmd, error) {
 	return nodeCommand(self, node), nil
 }
 
-// allowed returns the command of a program in the --allow-bin directory. Links there are not followed.
+// allowed returns the command for a program in the --allow-bin directory. It does not follow symbolic links in that
+// directory.
 func (n *Commands) allowed(node nodeWork) (*exec.Cmd, error) {
 	switch {
 	case n.AllowBin == "":
@@ -83,15 +84,14 @@ func (n *Commands) allowed(node nodeWork) (*exec.Cmd, error) {
 	return nodeCommand(path, node), nil
 }
 
-// uploaded downloads a program built for WASI, once, and returns the command that runs it without access to this
-// machine.
+// uploaded downloads a WASI program, unless it has already done so, and returns the command that runs it in a sandbox.
 func (n *Commands) uploaded(node nodeWork, dir string) (*exec.Cmd, error) {
 	if !n.AllowWASM {
 		return nil, errors.New("it requests an uploaded program, which this worker runs only with --allow-wasm")
 	}
 	path := n.downloaded[node.Program]
-	if path == "" { // other nodes may run the file, so it is written once
-		code, err := n.Fetch(node.Program) // refuses what is not a hash
+	if path == "" { // Other nodes may be running the file, so it is written only once.
+		code, err := n.Fetch(node.Program) // Fetch rejects anything that is not a hash.
 		if err != nil {
 			return nil, err
 		}

@@ -23,20 +23,20 @@ import (
 	"eddy/testbench/engine/realtime"
 )
 
-// EngineNATS runs nodes on the workers of a NATS server.
+// EngineNATS is the name of the engine that runs nodes on the workers of a NATS server.
 const EngineNATS = "nats"
 
 // Nodes runs the nodes of eddy test --engine nats on the workers of a NATS server.
 type Nodes struct {
-	on      string // URL of the server, or embedded
+	on      string // URL of the server, or "embedded"
 	access  *remote.Access
 	node    nodeWork
-	program string // path of a program built for WASI, which is uploaded
+	program string // path of a WASI program to upload
 	log     func(string)
 }
 
-// nodeWork says what a worker runs as a node: a service of its own build, a program of its --allow-bin directory, or an
-// uploaded program built for WASI.
+// nodeWork describes what a worker runs as a node: one of its built-in services, a program in its --allow-bin
+// directory, or an uploaded WASI program.
 type nodeWork struct {
 	Workload string   `json:"workload,omitempty"`
 	Bin      string   `json:"bin,omitempty"`
@@ -45,14 +45,14 @@ type nodeWork struct {
 	Env      []string `json:"env,omitempty"`
 }
 
-// DeclareNodes declares the flags of a test whose nodes run on workers. Their reports go to log.
+// DeclareNodes declares the flags of a test whose nodes run on workers. Status messages about the workers go to log.
 func DeclareNodes(flags *pflag.FlagSet, log func(string)) *Nodes {
 	r := &Nodes{access: DeclareAccess(flags), log: log}
 	flags.StringVar(&r.on, "on", "", "with --engine nats: run the nodes on the workers of the NATS server at this URL (default: embedded, which starts a server and a worker in this process)")
 	return r
 }
 
-// Check reports wrong combinations of the flags.
+// Check returns an error for an invalid combination of flags.
 func (r *Nodes) Check(flags *pflag.FlagSet, engine string) error {
 	if engine == EngineNATS {
 		r.on = cmp.Or(r.on, Embedded)
@@ -66,7 +66,8 @@ func (r *Nodes) Check(flags *pflag.FlagSet, engine string) error {
 	return nil
 }
 
-// Settle decides what the workers run. bin and args are as the user gave them; o has the command for this machine.
+// Settle determines what the workers run. bin and args are the values that the user gave, and o holds the command that
+// would start a node on this machine.
 func (r *Nodes) Settle(bin string, args []string, o *testbench.Options) error {
 	switch {
 	case r.on == Embedded:
@@ -85,7 +86,7 @@ func (r *Nodes) Settle(bin string, args []string, o *testbench.Options) error {
 	return nil
 }
 
-// Engine runs the nodes on workers.
+// Engine returns an engine that runs the nodes on workers.
 func (r *Nodes) Engine() engine.Engine {
 	return engine.Engine{Name: EngineNATS, Says: "Running on the built-in bench, with nodes on workers over NATS.", Run: func(job engine.Job) testbench.Outcome {
 		bench, work, closeBench, err := r.openBench()
@@ -104,7 +105,7 @@ func (r *Nodes) openBench() (bench *remote.Bench, work json.RawMessage, end func
 		return nil, nil, nil, err
 	}
 	conn, end, err := reachWorkers(r.on, r.access, "eddy test", func(ctx context.Context, conn *remote.Conn) {
-		_, _ = conn.RunProcesses(ctx, r.embedded(build)) // its errors reach the test
+		_, _ = conn.RunProcesses(ctx, r.embedded(build)) // The test receives any errors.
 	})
 	if err != nil {
 		return nil, nil, nil, err
@@ -120,7 +121,7 @@ func (r *Nodes) openBench() (bench *remote.Bench, work json.RawMessage, end func
 	return bench, work, func() { bench.Close(); leave() }, nil
 }
 
-// upload stores the program on the server, if there is one, and returns the work of a node.
+// upload stores the WASI program, if there is one, on the server. It returns the encoded [nodeWork].
 func (r *Nodes) upload(conn *remote.Conn) (json.RawMessage, error) {
 	node := r.node
 	if r.program != "" {
@@ -135,7 +136,7 @@ func (r *Nodes) upload(conn *remote.Conn) (json.RawMessage, error) {
 	return json.Marshal(node)
 }
 
-// workerHost starts the nodes of a run on workers, in turn.
+// workerHost starts the nodes of a run on workers, in round-robin order.
 type workerHost struct {
 	bench *remote.Bench
 	work  json.RawMessage
@@ -154,7 +155,7 @@ func (h workerHost) Start(id string) (realtime.Process, error) {
 	return p, nil
 }
 
-// embedded is the runner in this program, which runs nothing but the nodes of this test.
+// embedded returns an in-process runner that accepts only the nodes of this test.
 func (r *Nodes) embedded(build string) remote.Runner {
 	wanted, _ := json.Marshal(r.node) // cannot fail
 	return remote.Runner{Name: "this machine", Build: build, Cores: runtime.GOMAXPROCS(0), Log: func(string) {},

@@ -20,14 +20,14 @@ import (
 	"eddy/workload/report"
 )
 
-// textMax bounds the texts of a verdict, so that the results of a range fit into one message.
+// textMax limits the length of the strings in a verdict, so that the results of a range of jobs fit in one message.
 const textMax = 4 << 10
 
-// verdictText is a verdict as workers send it.
+// verdictText encodes a verdict in the form in which workers send it.
 func verdictText(v many.Verdict) json.RawMessage {
 	v.Failure, v.Trouble = v.Failure[:min(len(v.Failure), textMax)], v.Trouble[:min(len(v.Trouble), textMax)]
 	text, err := json.Marshal(v)
-	if err != nil { // an infinite figure
+	if err != nil { // JSON cannot represent an infinite metric.
 		text, _ = json.Marshal(many.Verdict{Seed: v.Seed, Failure: "could not run", Trouble: err.Error(), Status: testbench.ExitCouldNot})
 	}
 	return text
@@ -38,7 +38,7 @@ func SweepWorker(p *program.Program, conn *remote.Conn, name, build string, core
 	return remote.Worker{Name: name, Build: build, Cores: cores, Programs: allowWASM, Log: log, Prepare: prepare.Jobs}
 }
 
-// Preparer turns the work of sweeps into simulations. It belongs to the goroutine of the worker.
+// Preparer converts sweep descriptions into simulations. It belongs to the worker's goroutine.
 type Preparer struct {
 	Program   *program.Program
 	AllowWASM bool
@@ -46,7 +46,8 @@ type Preparer struct {
 	host      *wasi.Host
 }
 
-// Jobs accepts only flags of eddy sim, and programs for its simulator by their hashes.
+// Jobs parses a sweep description and returns its jobs. It accepts only the flags of eddy sim, and WASI programs that
+// are identified by their hashes.
 func (p *Preparer) Jobs(text json.RawMessage) (remote.Jobs, error) {
 	var work Work
 	if err := json.Unmarshal(text, &work); err != nil {
@@ -56,7 +57,7 @@ func (p *Preparer) Jobs(text json.RawMessage) (remote.Jobs, error) {
 		return nil, errors.New("it has no runs")
 	}
 	all := jobs{work: work}
-	loaded := make(map[string]programs.Programs) // by the value of --bin
+	loaded := make(map[string]programs.Programs) // keyed by the value of --bin
 	for _, args := range work.Runs {
 		s, err := p.simulation(args, &work, loaded)
 		if err != nil {
@@ -73,8 +74,8 @@ func (p *Preparer) Jobs(text json.RawMessage) (remote.Jobs, error) {
 	return all, nil
 }
 
-// simulation parses arguments as [cmdline.Arguments] writes them. Writing them again must give the same, or they mean
-// something else in this build.
+// simulation parses arguments in the form that [cmdline.Arguments] returns. Formatting the result must yield the same
+// arguments; otherwise they have a different meaning in this build.
 func (p *Preparer) simulation(args []string, work *Work, loaded map[string]programs.Programs) (sim.Simulation, error) {
 	o, nodeArgs, err := cmdline.Parse(p.Program.Workloads, args)
 	if err != nil {
@@ -99,7 +100,8 @@ func (p *Preparer) simulation(args []string, work *Work, loaded map[string]progr
 	return p.Program.SimulationWith(o, nodeArgs, meta, func(bin string, _ programs.Build) (programs.Programs, error) { return loaded[bin], nil })
 }
 
-// guests compiles the programs of a --bin. Its paths only name them: no file is opened.
+// guests fetches and compiles the programs listed in a --bin value. The paths serve only as names, and no local file is
+// opened.
 func (p *Preparer) guests(bin string, hashes map[string]string) (all programs.Programs, err error) {
 	if !p.AllowWASM {
 		return nil, errors.New("--bin: this worker runs only its own services; --allow-wasm lets it run programs built for WASI")
@@ -126,7 +128,7 @@ func (p *Preparer) guests(bin string, hashes map[string]string) (all programs.Pr
 type jobs struct {
 	work        Work
 	simulations []sim.Simulation
-	plans       []*search.Search // of each simulation
+	plans       []*search.Search // one for each simulation
 }
 
 func (s jobs) Do(job int) json.RawMessage {

@@ -16,7 +16,8 @@ import (
 // AccessFlags are the names of the flags that [DeclareAccess] declares.
 var AccessFlags = []string{"nats-token", "nats-user", "nats-password", "nats-creds", "nats-nkey", "nats-ca", "nats-cert", "nats-key"}
 
-// Other users of the machine can read the flags of a program, but not its environment.
+// Secrets can be passed in these environment variables, because other users of a machine can read a process's flags but
+// not its environment.
 const (
 	tokenVariable    = "EDDY_NATS_TOKEN"
 	passwordVariable = "EDDY_NATS_PASSWORD"
@@ -36,7 +37,7 @@ func DeclareAccess(flags *pflag.FlagSet) *remote.Access {
 	return a
 }
 
-// accessArguments returns the flags that repeat an access, without secrets.
+// accessArguments returns the flags that reproduce the access settings, omitting secrets.
 func accessArguments(a *remote.Access) []string {
 	var args []string
 	for _, f := range []struct{ name, value string }{
@@ -49,7 +50,7 @@ func accessArguments(a *remote.Access) []string {
 	return args
 }
 
-// withEnvironment adds secrets from the environment, unless flags gave them.
+// withEnvironment fills in secrets from the environment, unless flags have already supplied credentials.
 func withEnvironment(a remote.Access) remote.Access {
 	if a.Token == "" && a.User == "" && a.Creds == "" && a.NKey == "" {
 		a.Token = os.Getenv(tokenVariable)
@@ -60,14 +61,14 @@ func withEnvironment(a remote.Access) remote.Access {
 	return a
 }
 
-// Dial connects to a server under a name, with the access that flags and the environment give.
+// Dial connects to a NATS server with the given client name, using the credentials from the flags and the environment.
 func Dial(url, name string, given *remote.Access) (*remote.Conn, error) {
 	access := withEnvironment(*given)
 	access.URL, access.Name = url, name
 	return remote.Connect(access)
 }
 
-// Server is the NATS server that flags choose a NATS server: one that runs elsewhere, or an embedded one.
+// Server holds the flags that select a NATS server, which is either external or embedded in this process.
 type Server struct {
 	url    string
 	listen string
@@ -76,7 +77,7 @@ type Server struct {
 	own    []string // names of the flags for the embedded server
 }
 
-// Declare declares the flags. dataFlag is the name of the one for the embedded server's directory.
+// Declare declares the flags. dataFlag is the name of the flag that sets the embedded server's data directory.
 func (n *Server) Declare(flags *pflag.FlagSet, dataFlag string) {
 	flags.StringVar(&n.url, "nats", "", "URL of the NATS server, or of several in a cluster, separated by commas (default: an embedded server)")
 	flags.StringVar(&n.listen, "listen", remote.ListenDefault, "address of the embedded server; if other machines can reach it, it needs credentials")
@@ -91,8 +92,8 @@ func (n *Server) check(flags *pflag.FlagSet) error {
 	return nil
 }
 
-// Connect connects to the server, after starting the embedded one if --nats is missing. others is the start of the
-// sentence that says how to reach the embedded one.
+// Connect connects to the server. If --nats is not set, it first starts the embedded server and prints a sentence that
+// explains how to reach it; others is the beginning of that sentence.
 func (n *Server) Connect(flags *pflag.FlagSet, name, others string) (conn *remote.Conn, end func(), err error) {
 	if err := n.check(flags); err != nil {
 		return nil, nil, err
@@ -107,7 +108,7 @@ func (n *Server) Connect(flags *pflag.FlagSet, name, others string) (conn *remot
 		}
 		end = server.Close
 		access.URL = server.URL()
-		access.Cert, access.Key = "", "" // they belong to the server
+		access.Cert, access.Key = "", "" // The certificate and key belong to the server.
 		host, _, _ := net.SplitHostPort(n.listen)
 		fmt.Fprintf(os.Stdout, "NATS server at %s, on %s. %s %s.\n", server.URL(), host, others, server.URL())
 	}
@@ -122,8 +123,8 @@ func (n *Server) Connect(flags *pflag.FlagSet, name, others string) (conn *remot
 // Embedded is the value of --on for a server that this program starts.
 const Embedded = "embedded"
 
-// reachWorkers connects to the NATS server of --on. An embedded one begins now, with a worker in this program: work
-// runs on a goroutine until end is called.
+// reachWorkers connects to the NATS server given by --on. For an embedded server, it first starts the server and an
+// in-process worker, which runs work in a goroutine until end is called.
 func reachWorkers(on string, given *remote.Access, name string, work func(context.Context, *remote.Conn)) (conn *remote.Conn, end func(), err error) {
 	if on != Embedded {
 		if conn, err = Dial(on, name, given); err != nil {

@@ -23,10 +23,10 @@ import (
 // Sweep runs a sweep on the workers of a NATS server.
 type Sweep struct {
 	program *program.Program
-	on      string // URL of the server, or embedded; empty to run the sweep here
+	on      string // URL of the server, or "embedded"; empty to run the sweep locally
 	resume  string
 	access  *remote.Access
-	id      string // of the running sweep
+	id      string // ID of the running sweep
 }
 
 var SweepFlags = append([]string{"on", "resume"}, AccessFlags...)
@@ -39,16 +39,16 @@ func DeclareSweep(p *program.Program, flags *pflag.FlagSet) *Sweep {
 	return r
 }
 
-// Enabled reports whether --on was given. It is false for nil.
+// Enabled reports whether --on was given. It returns false for a nil receiver.
 func (r *Sweep) Enabled() bool { return r != nil && r.on != "" }
 
 // Resumes reports whether --resume was given.
 func (r *Sweep) Resumes() bool { return r.resume != "" }
 
-// BuildWASM has the programs of a sweep on workers built as WebAssembly, the only kind that workers run.
+// BuildWASM sets o.WASM if the sweep runs on workers and uses --bin, because workers run only WebAssembly programs.
 func (r *Sweep) BuildWASM(o *testbench.Options) { o.WASM = o.WASM || r.Enabled() && o.Bin != "" }
 
-// Where completes the sentence "Running ... in the simulator".
+// Where returns the phrase that follows "Running ... in the simulator" and names the workers, or "" for a local sweep.
 func (r *Sweep) Where() string {
 	switch {
 	case !r.Enabled():
@@ -59,7 +59,7 @@ func (r *Sweep) Where() string {
 	return ", on the workers of " + remote.WithoutSecrets(r.on)
 }
 
-// Check reports wrong combinations of the flags.
+// Check returns an error for an invalid combination of flags.
 func (r *Sweep) Check(flags *pflag.FlagSet) error {
 	switch {
 	case !r.Enabled():
@@ -74,8 +74,8 @@ func (r *Sweep) Check(flags *pflag.FlagSet) error {
 	return nil
 }
 
-// Resume returns the arguments that resume an interrupted sweep, given those that began it. It returns nil if nothing
-// can be resumed.
+// Resume returns the arguments that resume an interrupted sweep, given the arguments that started it. It returns nil if
+// the sweep cannot be resumed.
 func (r *Sweep) Resume(args []string) []string {
 	if !r.Enabled() || r.on == Embedded || r.id == "" {
 		return nil
@@ -86,19 +86,19 @@ func (r *Sweep) Resume(args []string) []string {
 
 // Work describes the jobs of a sweep to the workers: seeds First to First+Seeds-1 of each run.
 type Work struct {
-	Runs  [][]string `json:"runs"` // arguments as [cmdline.Arguments] writes them
+	Runs  [][]string `json:"runs"` // each run's arguments, as [cmdline.Arguments] returns them
 	First uint64     `json:"first"`
 	Seeds int        `json:"seeds"`
 	// Search is the strategy that plans the runs; empty for consecutive seeds with the given options.
 	Search string `json:"search,omitempty"`
-	// Challenge is the one whose targets judge the runs; empty for none.
+	// Challenge is the challenge whose targets the runs must meet. It may be empty.
 	Challenge string `json:"challenge,omitempty"`
 	// Programs maps the paths in --bin to the hashes under which the server stores the programs.
 	Programs map[string]string `json:"programs,omitempty"`
 }
 
-// Job returns which run a job makes, and with which of its seeds, from 0 on. All runs get a seed before any gets the
-// next one, so a sweep that ends early has as many seeds of each.
+// Job returns the indices of the run and the seed that a job executes. Every run gets a seed before any run gets the
+// next one, so a sweep that stops early has about the same number of seeds for each run.
 func (w *Work) Job(job int) (run, seed int) { return job % len(w.Runs), job / len(w.Runs) }
 
 // Seed returns the seed of a job.
@@ -107,13 +107,13 @@ func (w *Work) Seed(job int) uint64 {
 	return w.First + uint64(seed)
 }
 
-// Watch follows a sweep.
+// Watch holds the callbacks that observe a sweep.
 type Watch struct {
 	Status func(remote.SweepStatus) (goOn bool)
 	Log    func(string)
 }
 
-// Pool returns the workers as a pool that does the jobs of a sweep.
+// Pool returns a pool that executes the jobs of a sweep on the workers.
 func (r *Sweep) Pool(work Work, watch Watch) many.Pool {
 	return func(jobs int, _ func(int) many.Verdict, take func(int, many.Verdict) bool) error {
 		build, err := remote.Build()
@@ -155,7 +155,7 @@ func (r *Sweep) Pool(work Work, watch Watch) many.Pool {
 			Started:  func(id string) { r.id = id },
 		})
 		if errors.Is(err, remote.ErrStopped) {
-			return nil // the caller reports the interrupt
+			return nil // The caller reports the interrupt.
 		}
 		return err
 	}
