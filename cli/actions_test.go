@@ -14,7 +14,7 @@ import (
 	"eddy/workload/history"
 )
 
-// byHand is a short run of five nodes with actions.
+// byHand returns a short simulation of five nodes with the given scripted actions.
 func byHand(t *testing.T, workload, strategy, actions string) sim.Simulation {
 	t.Helper()
 	o := testbench.Defaults(eddy.Workloads)
@@ -99,8 +99,8 @@ func TestAActionThatDoesNothingIsTold(t *testing.T) {
 	}
 }
 
-// The hub of a star of counters was killed when its last client had come. It greeted nobody, and its neighbours took it
-// to have what its earlier incarnation had.
+// The hub of a star of counters is killed after its last client request. Unless it starts the handshake itself, its
+// neighbours assume that it still has the state of its earlier incarnation.
 func TestAHubThatNoClientComesToGreetsItsNeighbours(t *testing.T) {
 	s := byHand(t, "g-counter", "--data simulated", "0s kill n0; 0s restart n0; 900ms kill n1; 900ms restart n1; 1.1s kill n0; 1.1s restart n0")
 	o := &s.Options

@@ -34,14 +34,14 @@ type benchCommand struct {
 	task        task
 	quiet       bool
 	vary        []sweep.Axis
-	recommended bool // vary has what the service recommends
+	recommended bool // vary holds the service's recommended configurations
 	seeds       int
 	json        string
 	csv         string
 	html        string
 	svg         string
 	benchstat   string
-	capacity    *configurations.Capacity // the bounds of a throughput goal; goal is empty if this is set
+	capacity    *configurations.Capacity // the latency bounds of a throughput goal; goal is empty if this is set
 	against     string
 	baseline    string
 	goal        string
@@ -57,14 +57,14 @@ type benchCommand struct {
 	all   configurations.Set
 	trial sweep.Trial
 
-	heavier []string // the flags of a load that fills the mailboxes, if the given load does not
-	oneNode bool     // the goal throughput has chosen the number of nodes
+	heavier []string // flags for a load that fills the mailboxes, if the given load does not
+	oneNode bool     // the throughput goal has defaulted the cluster to one node
 }
 
 // seedsOfBudget limits the seeds that --budget adds to a comparison without a goal.
 const seedsOfBudget = 10_000
 
-// The defaults of --seeds, without and with --goal, and of --budget with --goal.
+// These are the defaults of --seeds (without and with --goal) and of --budget (with --goal).
 const (
 	seedsPerPoint = 5
 	seedsOfGoal   = 128
@@ -138,10 +138,11 @@ func showFiles(args []string) error {
 	return err
 }
 
-// addable are the flags that do not change which runs a sweep makes.
+// addable lists the flags that may be added to --replay, because they do not change which runs a sweep performs.
 var addable = append([]string{"json", "csv", "html", "svg", "benchstat", "against", "replay", "quiet"}, workers.SweepFlags...)
 
-// runReplay repeats a stored sweep: with the arguments from its file and the outputs of this command line.
+// runReplay reruns a stored sweep. It takes the arguments from the sweep's file and the output flags from the current
+// command line.
 func (c *benchCommand) runReplay(cmd *cobra.Command, args []string) error {
 	if foreign := givenFlags(cmd.Flags(), func(name string) bool { return !slices.Contains(addable, name) }); len(foreign) > 0 {
 		flag, _, _ := strings.Cut(foreign[0], "=")
@@ -176,9 +177,9 @@ func (c *benchCommand) run(cmd *cobra.Command, args []string) error {
 		}
 	}
 	if ranMixed(earlier) && !flags.Changed("mixed") && !c.replaying && len(programs.Paths(c.options.Bin)) > 1 {
-		_ = flags.Set("mixed", "true") // a valid value
+		_ = flags.Set("mixed", "true") // cannot fail, because the value is valid
 	}
-	settings := c.settings(flags) // before a challenge adds its own
+	settings := c.settings(flags) // must be read before a challenge sets its own flags
 	if err := c.settle(flags, args, given); err != nil {
 		return err
 	}
@@ -215,7 +216,7 @@ func (c *benchCommand) run(cmd *cobra.Command, args []string) error {
 	return keepVerdict(statusError(status), err)
 }
 
-// sameFiles returns the arguments of a comparison that writes the same files as the given flags.
+// sameFiles returns the command line of a comparison, extended by the output flags that are set in flags.
 func sameFiles(flags *pflag.FlagSet, comparison []string) []string {
 	files := givenFlags(flags, func(name string) bool {
 		return slices.Contains([]string{"against", "benchstat", "csv", "html", "json", "quiet", "svg"}, name)
@@ -223,7 +224,7 @@ func sameFiles(flags *pflag.FlagSet, comparison []string) []string {
 	return append([]string{"bench"}, cmdline.With(comparison, files...)...)
 }
 
-// givenFlags returns the flags of a command line that keep accepts, as arguments.
+// givenFlags returns, as command-line arguments, the flags that were set and for which keep returns true.
 func givenFlags(flags *pflag.FlagSet, keep func(name string) bool) (given []string) {
 	flags.Visit(func(f *pflag.Flag) {
 		if keep(f.Name) {
@@ -286,7 +287,7 @@ func (c *benchCommand) settle(flags *pflag.FlagSet, args, given []string) (err e
 	return cmp.Or(c.checkEngine(), c.remote.Check(flags))
 }
 
-// place determines what varies.
+// place determines the axes of the sweep, that is, the flags that vary and their values.
 func (c *benchCommand) place(flags *pflag.FlagSet, given []string) error {
 	if c.goal != "" && len(c.vary) == 0 {
 		if err := c.varySearched(given); err != nil {
@@ -303,7 +304,8 @@ func (c *benchCommand) place(flags *pflag.FlagSet, given []string) error {
 	return c.checkSize()
 }
 
-// The limits of a comparison, which checks all its configurations before it starts, and keeps the metrics of all runs.
+// The size of a comparison is limited because it validates all its configurations before it starts, and keeps the
+// metrics of all runs in memory.
 const (
 	benchConfigurationsMax = 100_000
 	benchRunsMax           = 10_000_000
@@ -319,14 +321,14 @@ func (c *benchCommand) checkSize() error {
 	case combinations > benchConfigurationsMax:
 		return fmt.Errorf("the values of --vary, --vary-test and --config give %.0f configurations, but the limit is %d: "+
 			"vary fewer flags or values", combinations, benchConfigurationsMax)
-	case c.goal == "" && runs > benchRunsMax: // A search makes only the runs that it needs.
+	case c.goal == "" && runs > benchRunsMax: // A search performs only the runs that it needs.
 		return fmt.Errorf("--seeds %d gives %.0f runs in all, but the limit is %d: choose fewer seeds or configurations",
 			c.seeds, runs, benchRunsMax)
 	}
 	return nil
 }
 
-// grid sets the rows of the trial. A given value that is wrong in every combination is an error.
+// grid builds the rows of the trial. It returns an error if the user gave a value that is invalid in every combination.
 func (c *benchCommand) grid() (err error) {
 	t := &c.trial
 	t.Rows = sweep.Grid(t.Axes, func(values []string) string { return c.all.At(values).Wrong })
@@ -361,7 +363,7 @@ func (c *benchCommand) grid() (err error) {
 	return nil
 }
 
-// make makes the runs. ended says why it ended early, or is empty.
+// make performs the runs. If it stops early, ended is the reason; otherwise ended is empty.
 func (c *benchCommand) make() (ended string, err error) {
 	runs := configurations.Runs{Of: &c.all, For: &c.trial, On: c.remote, Shown: progress.New(c.quiet), Budget: c.budget, Searches: c.goal != ""}
 	var release func()
@@ -388,7 +390,8 @@ func (c *benchCommand) make() (ended string, err error) {
 	return runs.Ended, runs.Failure()
 }
 
-// settings returns the flags of the command line, except the outputs and those that [benchCommand.arguments] adds.
+// settings returns the flags that were set on the command line, except for the output flags and the flags that
+// [benchCommand.arguments] adds.
 func (c *benchCommand) settings(flags *pflag.FlagSet) []string {
 	elsewhere := append(slices.Clone(addable), "seed", "seeds", "vary", "vary-test", "config")
 	if c.goal == "" {
@@ -397,12 +400,12 @@ func (c *benchCommand) settings(flags *pflag.FlagSet) []string {
 	return givenFlags(flags, func(name string) bool { return !slices.Contains(elsewhere, name) })
 }
 
-// arguments returns the arguments that repeat the sweep: the given ones without the outputs, and always the seeds,
-// since their defaults may change.
+// arguments returns the arguments that reproduce the sweep. They omit the output flags, and always include --seed and
+// --seeds, because the defaults of those flags may change.
 func (c *benchCommand) arguments(args, settings []string, axes []sweep.Axis, nodeArgs []string) []string {
 	seeds := c.seeds
 	if c.goal == "" {
-		seeds = max(seeds, c.trial.Seeds()) // that the budget allowed
+		seeds = max(seeds, c.trial.Seeds()) // The budget may have allowed additional seeds.
 	}
 	all := slices.Concat(args, []string{fmt.Sprintf("--seed=%d", c.options.Seed), fmt.Sprintf("--seeds=%d", seeds)}, settings)
 	for _, a := range axes {
@@ -416,8 +419,8 @@ func (c *benchCommand) arguments(args, settings []string, axes []sweep.Axis, nod
 	return all
 }
 
-// tell prints the sweep and writes its files. That of --csv also has the rows that a search gave up. command
-// is the command line for the files.
+// tell prints the sweep and writes its output files, which record command as their command line. The --csv file also
+// includes the rows that a search abandoned.
 func (c *benchCommand) tell(earlier sweep.Sweep, command []string) (status int, err error) {
 	made, all := c.withHeavierLoad(redactedSweep(c.trial.Result(), command)), redactedSweep(c.trial.All(), command)
 	targets := sweep.TargetsOf(c.meta.Targets)
@@ -442,7 +445,7 @@ func (c *benchCommand) tell(earlier sweep.Sweep, command []string) (status int, 
 	)
 }
 
-// varySearched makes the search vary what the service recommends, except the flags that the command line sets.
+// varySearched makes the search vary the flags that the service recommends, except for any that the command line sets.
 func (c *benchCommand) varySearched(given []string) error {
 	c.recommended = true
 	of, err := c.program.Services.Named(c.options.Workload)
@@ -459,7 +462,7 @@ func (c *benchCommand) varySearched(given []string) error {
 	return err
 }
 
-// tellBest prints the end of a search: what it did not try, and the command of the best configuration.
+// tellBest prints the conclusion of a search: what was left untried, and the command that runs the best configuration.
 func (c *benchCommand) tellBest() {
 	if best := c.trial.Best(); best != nil {
 		fmt.Fprintf(c.reports, "\n%s\n%s\n", c.trial.Scope(), c.repeat(c.all.At(best)))

@@ -14,7 +14,7 @@ import (
 	"eddy/testbench/many/sweep"
 )
 
-// swept runs `eddy bench` with arguments and returns the file it writes.
+// swept runs `eddy bench` with the given arguments and returns the contents of the CSV file that it writes.
 func swept(t *testing.T, args ...string) (sweep.Sweep, string) {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "sweep.csv")
@@ -93,7 +93,7 @@ func TestComparisonsOfTheManualHaveValidConfigurations(t *testing.T) {
 	}
 }
 
-// compared returns a comparison before its first run.
+// compared sets up a comparison from the given arguments, without running it.
 func compared(args ...string) (*benchCommand, error) {
 	c := &benchCommand{program: eddy}
 	cmd := c.cobra()

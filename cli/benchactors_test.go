@@ -55,7 +55,7 @@ func TestABudgetAddsSeedsWithoutAGoal(t *testing.T) {
 func TestBenchAlternatesUnderMaelstromAndKeepsFinishedRunsAfterAnInterrupt(t *testing.T) {
 	dir := standIn(t)
 	calls, file := filepath.Join(dir, "calls"), filepath.Join(dir, "sweep.csv")
-	// The fourth run interrupts bench, and waits until bench has passed the interrupt on.
+	// The fourth run interrupts bench, and then waits until bench forwards the interrupt to it.
 	script := "#!/bin/sh\necho \"$*\" >>'" + calls + "'\nif [ $(wc -l <'" + calls + "') = 4 ]; then\n" +
 		"trap 'exit 130' INT; kill -INT $(cat '" + dir + "/pid'); while :; do sleep 0.1; done; fi\n" +
 		"exec '" + os.Getenv(maelstrom.Variable) + "' \"$@\"\n"

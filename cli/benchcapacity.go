@@ -13,7 +13,7 @@ import (
 	"eddy/testbench/many/sweep"
 )
 
-// The defaults for the goal throughput.
+// These are the defaults for --goal throughput.
 const (
 	seedsOfCapacity     = 3
 	timeLimitOfCapacity = time.Second
@@ -22,7 +22,8 @@ const (
 	clientsOfCapacity = "128n"
 )
 
-// settleCapacity handles the goal throughput. Each run of the comparison is then a search for the highest rate.
+// settleCapacity handles --goal throughput. With that goal, each run of the comparison is a search for the highest
+// sustainable request rate.
 func (c *benchCommand) settleCapacity(flags *pflag.FlagSet) (err error) {
 	if c.capacity, err = configurations.ParseCapacity(c.goal); err != nil {
 		return fmt.Errorf("--goal: %w", err)
@@ -45,7 +46,7 @@ func (c *benchCommand) settleCapacity(flags *pflag.FlagSet) (err error) {
 	return nil
 }
 
-// loadDefaults sets the options that the command line leaves open to values that suit a load test.
+// loadDefaults chooses values that suit a load test for the options that the command line does not set.
 func (c *benchCommand) loadDefaults(flags *pflag.FlagSet) {
 	o := &c.options
 	if !flags.Changed("time-limit") {
@@ -59,8 +60,8 @@ func (c *benchCommand) loadDefaults(flags *pflag.FlagSet) {
 	}
 }
 
-// explainPattern adds the likely cause to the error of a pattern that matched no actor, if the goal has chosen one
-// node.
+// explainPattern adds the likely cause to an error about a pattern that matched no actor, if the throughput goal has
+// defaulted the cluster to one node.
 func (c *benchCommand) explainPattern(err error) error {
 	if err == nil || !c.oneNode || !strings.Contains(err.Error(), "matched no actor") {
 		return err

@@ -41,7 +41,7 @@ func (c *benchCommand) checkEngine() error {
 	return fmt.Errorf("--engine %s: expected sim, builtin or maelstrom", c.engine)
 }
 
-// where returns the words for the engine that follow "Running".
+// where returns the phrase that follows "Running" and names the engine, such as "under Maelstrom".
 func (c *benchCommand) where() string {
 	switch c.engine {
 	case engine.NameBuiltin:
@@ -52,7 +52,7 @@ func (c *benchCommand) where() string {
 	return "in the simulator" + c.remote.Where()
 }
 
-// announcement returns the line that precedes the runs of a comparison without a goal.
+// announcement returns the line that is printed before a comparison starts, if there is no --goal.
 func (c *benchCommand) announcement() string {
 	each, details := report.Plural(c.seeds, "run", "runs"), fmt.Sprint("from seed ", c.options.Seed)
 	if c.capacity != nil {
@@ -64,7 +64,7 @@ func (c *benchCommand) announcement() string {
 	return fmt.Sprintf("Running %s, %s of each configuration, %s.", c.where(), each, details)
 }
 
-// round returns the number of configurations, and the sum of the times that one run of each takes.
+// round returns the number of valid configurations and the total time needed to run each of them once.
 func (c *benchCommand) round(timeOf func(values []string) time.Duration) (runs int, all time.Duration) {
 	for _, r := range c.trial.Rows {
 		if r.Skipped == "" {
@@ -74,7 +74,8 @@ func (c *benchCommand) round(timeOf func(values []string) time.Duration) (runs i
 	return runs, all
 }
 
-// affordable returns an error if the budget is certain to end before every configuration has had a run of processes.
+// affordable returns an error if the nodes are real processes and the budget is too short to run every configuration
+// once.
 func (c *benchCommand) affordable() error {
 	runs, all := c.round(func(values []string) time.Duration { return c.all.At(values).Options.TimeLimit })
 	if !c.onProcesses() || c.budget == 0 || all <= c.budget {
@@ -91,7 +92,7 @@ func (c *benchCommand) findHeavierLoad(interrupts <-chan os.Signal) {
 	}
 }
 
-// withHeavierLoad adds the command that repeats a sweep with the heavier load, if there is one.
+// withHeavierLoad adds to s the command that reruns the sweep with a heavier load, if such a load was found.
 func (c *benchCommand) withHeavierLoad(s sweep.Sweep) sweep.Sweep {
 	if c.heavier == nil {
 		return s

@@ -11,7 +11,7 @@ import (
 
 func TestBenchRunsProgramsTogetherWithMixedOrAnOldFile(t *testing.T) {
 	t.Parallel()
-	testscale.CheckOnly(t) // builds a program for the simulator
+	testscale.CheckOnly(t) // The test is slow because it builds a program for the simulator.
 	program, _ := maelstromProgram(t, "echo")
 	program = filepath.Join(filepath.Dir(program), "eddy")
 	node, err := filepath.Abs("../examples/nodes/go")

@@ -10,8 +10,8 @@ import (
 	"eddy/testbench/many/sweep"
 )
 
-// redactedAxis returns an axis without the credentials in its values. Their marks are numbered, so that the values stay
-// distinct.
+// redactedAxis returns a copy of a with the credentials in its values replaced by placeholders. The placeholders are
+// numbered so that the values stay distinct.
 func redactedAxis(a sweep.Axis) sweep.Axis {
 	values := slices.Clone(a.Values)
 	for i, value := range values {
@@ -34,7 +34,8 @@ func redactedValue(a sweep.Axis, value string) string {
 	return strings.ReplaceAll(text, redact.Mark, fmt.Sprint(redact.Mark, slices.Index(a.Values, value)+1))
 }
 
-// redactedSweep returns a copy of a sweep that can be stored. command is its command line without credentials.
+// redactedSweep returns a copy of s that contains no credentials and is safe to store. command is the sweep's command
+// line, already redacted.
 func redactedSweep(s sweep.Sweep, command []string) sweep.Sweep {
 	s.Command, s.Axes, s.Rows = command, slices.Clone(s.Axes), slices.Clone(s.Rows)
 	for i := range s.Rows {
@@ -50,7 +51,7 @@ func redactedSweep(s sweep.Sweep, command []string) sweep.Sweep {
 	return s
 }
 
-// redactedArguments is [benchCommand.arguments] without credentials.
+// redactedArguments is like [benchCommand.arguments], but redacts credentials.
 func (c *benchCommand) redactedArguments(args, settings, nodeArgs []string) []string {
 	axes := slices.Clone(c.vary)
 	for i := range axes {
@@ -59,7 +60,8 @@ func (c *benchCommand) redactedArguments(args, settings, nodeArgs []string) []st
 	return c.arguments(args, redact.Args(settings), axes, redact.Args(nodeArgs))
 }
 
-// warnOfRedaction warns that a stored command cannot give the nodes the credentials that they had.
+// warnOfRedaction prints a warning if credentials were redacted from a stored command, because the nodes will not
+// receive the original values.
 func warnOfRedaction(path string, command []string) {
 	if slices.ContainsFunc(command, func(arg string) bool { return strings.Contains(arg, redact.Mark) }) {
 		warn([]string{fmt.Sprintf("%s holds no credentials, so the nodes get %s instead. If they need them, run the command "+

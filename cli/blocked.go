@@ -29,9 +29,9 @@ type watchdogLine struct {
 	Stack string           `json:"stack"`
 }
 
-// noteBlocked adds what the watchdogs of the nodes have logged to the results of a run of processes. A handler that
-// never returned makes the run invalid, unless it was in a system call, which a slow disk can explain. It reports
-// whether there is such a handler.
+// noteBlocked adds the reports of the nodes' watchdogs to the results of a live run. A handler that never returned
+// makes the run invalid, unless it was in a system call, which a slow disk can explain. noteBlocked reports whether it
+// found a handler that makes the run invalid.
 func noteBlocked(out *testbench.Outcome) (blocked bool) {
 	if out.Err != nil || out.Meta.Dir == "" {
 		return false

@@ -105,7 +105,7 @@ func (c *causeCommand) run(dir string) error {
 	return errors.Join(cmdline.WriteJSONFile(filepath.Join(dir, explain.ExaminationFile), cause), cmdline.WriteJSONFile(c.to.json, cause))
 }
 
-// fromFiles explains a run that cannot be made again, by its history and its messages.
+// fromFiles explains a run that cannot be reproduced, using only its stored history and messages.
 func (c *causeCommand) fromFiles(dir string, o testbench.Options, why error) error {
 	files, err := trace.Open(dir)
 	if err != nil {

@@ -25,7 +25,7 @@ import (
 	"eddy/workload/report"
 )
 
-// searchMiBMax bounds --search-memory: 1 TiB.
+// searchMiBMax is the largest allowed value of --search-memory, 1 TiB.
 const searchMiBMax = 1 << 20
 
 type checkCommand struct {
@@ -89,7 +89,7 @@ func (c *checkCommand) run(flags *pflag.FlagSet, args []string) error {
 	return outputs{json: c.json}.keep(statusError(report.ExitStatus(results)), results)
 }
 
-// asChecked takes the options with which the run was checked, except for given flags.
+// asChecked restores the options with which the run was originally checked. Flags on the command line take precedence.
 func (c *checkCommand) asChecked(flags *pflag.FlagSet, made *stored.Manifest) {
 	if !flags.Changed("consistency-models") {
 		c.options.ConsistencyModels = made.ConsistencyModels
@@ -109,7 +109,7 @@ func (c *checkCommand) asChecked(flags *pflag.FlagSet, made *stored.Manifest) {
 	}
 }
 
-// toCheck returns the workload and the history that the arguments name.
+// toCheck returns the workload and the path of the history file that the arguments specify.
 func (c *checkCommand) toCheck(args []string) (workload, path string, err error) {
 	if len(args) == 0 || len(args) > 2 {
 		return "", "", fmt.Errorf("expected a workload and a history, such as broadcast history.edn, or the directory of a run; found %d arguments", len(args))
@@ -118,7 +118,7 @@ func (c *checkCommand) toCheck(args []string) (workload, path string, err error)
 	info, err := os.Stat(path)
 	switch {
 	case err != nil && len(args) == 2:
-		return args[0], path, nil // reading it says what is wrong
+		return args[0], path, nil // The error is reported when the file is read.
 	case err != nil:
 		return "", "", fmt.Errorf("there is no run or history %s: eddy runs lists the stored runs", path)
 	case !info.IsDir() && len(args) == 1:
@@ -158,7 +158,8 @@ func (c *checkCommand) toCheck(args []string) (workload, path string, err error)
 	return "", "", fmt.Errorf("check %s: no history in this directory: expected history.jsonl, history.edn or history.txt", path)
 }
 
-// workloadOf returns the workload of a run: that of its run.json, or the name of its parent directory.
+// workloadOf returns the workload that is recorded in a run's run.json. If there is no such file, it returns the name
+// of the run's parent directory.
 func workloadOf(dir string) (string, error) {
 	made, known, err := stored.ReadManifest(dir)
 	if err != nil || known {
@@ -171,7 +172,8 @@ func workloadOf(dir string) (string, error) {
 // operations.
 const memoryMin = 960 << 20
 
-// limitMemory keeps the peak of a check near what a history of this size needs, unless GOMEMLIMIT sets another limit.
+// limitMemory sets a soft memory limit in proportion to the size of the history file, to keep the check's peak memory
+// low. It does nothing if GOMEMLIMIT has already set a limit.
 func limitMemory(path string) {
 	if info, err := os.Stat(path); err == nil && debug.SetMemoryLimit(-1) == math.MaxInt64 {
 		debug.SetMemoryLimit(max(memoryMin, 3*info.Size()-memoryMin/2))
@@ -190,7 +192,7 @@ func (c *checkCommand) checkHistory(workload, path string, options checker.Optio
 	limitMemory(path)
 	h, assumed, err := history.ReadFileSharing(path)
 	if cut := (*history.TruncatedError)(nil); errors.As(err, &cut) && cut.Last && len(h) > 0 {
-		// A full disk or a kill ended the file. What comes before is sound, but more may have happened.
+		// A full disk or a kill truncated the file. The earlier lines are intact, but later operations may be missing.
 		assumed, err = append(assumed, "The last line of the history is truncated, so the run is treated as interrupted at that point."), nil
 		options.Interrupted = true
 	}

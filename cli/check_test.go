@@ -61,7 +61,8 @@ func TestCheckFindsTheHistoryAndTheWorkloadOfADirectory(t *testing.T) {
 	}
 }
 
-// The table of docs/verdicts.md is the list of what is read: each command gives the verdict beside it.
+// The table in docs/verdicts.md lists the supported input formats. Each of its commands must give the verdict shown
+// next to it.
 func TestEveryFormOfThePageIsReadAndJudged(t *testing.T) {
 	page, err := os.ReadFile("../docs/verdicts.md")
 	if err != nil {
@@ -84,7 +85,7 @@ func TestEveryFormOfThePageIsReadAndJudged(t *testing.T) {
 			t.Errorf("%s: %s, the page says %s", row[1], verdict, row[2])
 		}
 	}
-	// Every example has its row.
+	// Every example file must have a row in the table.
 	err = filepath.WalkDir("../docs/examples/histories", func(path string, d fs.DirEntry, err error) error {
 		file := strings.TrimPrefix(filepath.ToSlash(path), "../")
 		if err == nil && !d.IsDir() && !strings.Contains(string(page), file+"`") && !strings.Contains(string(page), filepath.ToSlash(filepath.Dir(file))+"`") {

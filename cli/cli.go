@@ -59,12 +59,12 @@ func Run(args []string, services ...Service) int {
 	return testbench.ExitCouldNot
 }
 
-// newProgram is [program.New] with the flags that let a node of any service join a cluster.
+// newProgram calls [program.New], adding the flags that let a node of any service join a cluster.
 func newProgram(services []Service, serves string) (*program.Program, error) {
 	return program.New(services, serves, func(flags *pflag.FlagSet) { workers.DeclareCluster(flags) })
 }
 
-// servedBy returns the service of which the arguments run a node, or "".
+// servedBy returns the name of the service if args are a serve command, and "" otherwise.
 func servedBy(args []string) string {
 	if len(args) > 1 && args[0] == "serve" {
 		return args[1]
@@ -97,7 +97,7 @@ func (l commandLine) execute() error {
 	return err
 }
 
-// unknownCommand returns an error that names similar commands, or nil if the arguments begin with a command.
+// unknownCommand returns an error that suggests similar commands, or nil if the arguments begin with a known command.
 func unknownCommand(root *cobra.Command, args []string) error {
 	_, rest, err := root.Find(args)
 	if err == nil {
@@ -113,7 +113,8 @@ func unknownCommand(root *cobra.Command, args []string) error {
 	return fmt.Errorf("unknown command %q%s", name, suggest.Among(name, names))
 }
 
-// unknownFlag explains an unknown flag: it may be misspelled, or belong to the nodes and so after --.
+// unknownFlag improves the error for an unknown flag. The flag may be misspelled, or it may be a node flag, which
+// belongs after "--".
 func (l commandLine) unknownFlag(cmd *cobra.Command, err error) error {
 	var missing *pflag.NotExistError
 	if !errors.As(err, &missing) || missing.GetSpecifiedShortnames() != "" {
@@ -130,8 +131,8 @@ func (l commandLine) unknownFlag(cmd *cobra.Command, err error) error {
 	return cmdline.ExplainUnknown(err, cmd.Flags())
 }
 
-// checkNode returns an error if a test bench runs this program as a node without saying which one: without arguments,
-// and with messages on stdin. The help would be no valid output of a node.
+// checkNode returns an error if a test bench has started this program as a node without naming a service, that is, with
+// no arguments and with messages on stdin. Printing the help in that case would produce invalid node output.
 func (l commandLine) checkNode() error {
 	if len(l.args) > 0 || !cmdline.MessagesOnStdin() {
 		return nil
@@ -143,15 +144,16 @@ func (l commandLine) checkNode() error {
 	return fmt.Errorf("no arguments: to run a node, add -- serve SERVICE after --bin and the other flags, with one of %s", strings.Join(services, ", "))
 }
 
-// exitStatus is the status of a command that has already reported its error.
+// exitStatus is an error that carries the exit status of a command that has already printed its own message.
 type exitStatus int
 
 func (s exitStatus) Error() string { return fmt.Sprintf("exit status %d", int(s)) }
 
-// subcommand is a subcommand, with the title under which help lists it; "" hides it.
+// subcommand describes one of eddy's subcommands. The help lists it under the heading group; a subcommand with an empty
+// group is not listed under any of these headings.
 type subcommand struct {
 	group, name string
-	cobra       func() *cobra.Command // declares the flags
+	cobra       func() *cobra.Command // builds the command and declares its flags
 }
 
 func (l commandLine) subcommands() []subcommand {
@@ -181,11 +183,13 @@ func (l commandLine) subcommands() []subcommand {
 		{"", program.RunWASIName, runWASICommand},
 	}
 	return slices.DeleteFunc(all, func(c subcommand) bool {
-		return c.name == "new" && servedBy(l.args) == "" && !offersNew(p) // a node starts quickly: it reads no templates
+		// A node must start quickly, so serve does not call offersNew, which reads the templates.
+		return c.name == "new" && servedBy(l.args) == "" && !offersNew(p)
 	})
 }
 
-// rootCommand returns the command with those subcommands that the arguments need: the one that they begin with, or all.
+// rootCommand builds the root command. If the arguments begin with the name of a subcommand, only that subcommand is
+// added; otherwise all of them are.
 func (l commandLine) rootCommand() *cobra.Command {
 	root := described("eddy", &cobra.Command{Version: cmdline.Version(), SilenceUsage: true, SilenceErrors: true})
 	root.Use = filepath.Base(program.Name())

@@ -17,7 +17,8 @@ import (
 	"eddy/workload/checker"
 )
 
-// clusterRun runs a test of eddy's own nodes in virtual time. A strategy is written as on the command line, after the --.
+// clusterRun simulates a test of eddy's own nodes. strategy holds the node flags, as they would appear after "--" on
+// the command line.
 func clusterRun(t *testing.T, o testbench.Options, strategy string) testbench.Outcome {
 	t.Helper()
 	outcome := simulated(t, o, strategy).Run()
@@ -27,7 +28,7 @@ func clusterRun(t *testing.T, o testbench.Options, strategy string) testbench.Ou
 	return outcome
 }
 
-// challengeOptions are a challenge's flags as options.
+// challengeOptions returns the options that correspond to a challenge's flags, and the challenge itself.
 func challengeOptions(t *testing.T, number string, seed uint64) (testbench.Options, program.Challenge) {
 	t.Helper()
 	c, err := eddy.Challenge(number)
@@ -51,9 +52,9 @@ func TestEveryChallengeIsMetInVirtualTime(t *testing.T) {
 	for _, number := range eddy.ChallengeNumbers() {
 		for seed := range seeds {
 			o, c := challengeOptions(t, number, seed)
-			processes := seed == 0 // the strategy for processes must meet the same targets
+			processes := seed == 0 // The strategy for real processes must meet the same targets.
 			if seeds == 1 && c.Best.Processes == nil {
-				continue // TestEveryChallengeHasARowAndMeetsItsTargets runs it
+				continue // TestEveryChallengeHasARowAndMeetsItsTargets covers this case.
 			}
 			outcome := clusterRun(t, o, strings.Join(c.StrategyOn(processes), " "))
 			if outcome.Results.Valid != checker.Valid {
@@ -73,7 +74,8 @@ func TestEveryChallengeIsMetInVirtualTime(t *testing.T) {
 func TestSharedListsChangeNoRun(t *testing.T) {
 	o := testbench.Defaults(eddy.Workloads)
 	o.Workload, o.Seed, o.NodeCount, o.Rate, o.TimeLimit, o.LatencyMs = "broadcast", 3, 3, 50, 10*time.Second, 10
-	o.Nemesis, o.NemesisInterval = []string{"kill"}, 3*time.Second // a restarted node has its values in another order
+	// Kills matter here because a restarted node returns its values in a different order.
+	o.Nemesis, o.NemesisInterval = []string{"kill"}, 3*time.Second
 	whole := clusterRun(t, o, "")
 	o.ShareLists = 20
 	shared := clusterRun(t, o, "")

@@ -24,13 +24,13 @@ import (
 	"eddy/workload/report"
 )
 
-// isCollector reports whether --otlp names a collector, and not a file.
+// isCollector reports whether the value of --otlp is the URL of a collector rather than a file name.
 func isCollector(to string) bool {
 	return strings.HasPrefix(to, "http://") || strings.HasPrefix(to, "https://")
 }
 
-// sendSpans sends a run as OpenTelemetry spans by OTLP over HTTP, and returns their number. An address without a path
-// gets that of OTLP, /v1/traces.
+// sendSpans sends a run to a collector as OpenTelemetry spans, using OTLP over HTTP, and returns the number of spans.
+// If the address has no path, OTLP's default path /v1/traces is used.
 func sendSpans(address string, r *trace.Run, f trace.Filter) (spans int, err error) {
 	shown := redact.Args([]string{address})[0]
 	to, err := url.Parse(address)
@@ -58,8 +58,8 @@ func sendSpans(address string, r *trace.Run, f trace.Filter) (spans int, err err
 	return spans, nil
 }
 
-// otlpHeaders returns the HTTP headers that OpenTelemetry's environment variables ask for. Their format is
-// key=value,key=value with percent-encoded values.
+// otlpHeaders returns the HTTP headers that are configured in OpenTelemetry's environment variables. The variables have
+// the format key=value,key=value, with percent-encoded values.
 func otlpHeaders() (http.Header, error) {
 	variable := "OTEL_EXPORTER_OTLP_TRACES_HEADERS"
 	if os.Getenv(variable) == "" {
@@ -86,19 +86,20 @@ const (
 	collectorReplyMax = 1 << 16
 	redirectsMax      = 10
 
-	// A batch is retried with exponential backoff until its waits would add up to more than retriesWaitMax.
+	// A batch is retried with exponential backoff until the total waiting time would exceed retriesWaitMax.
 	retryFirst     = 500 * time.Millisecond
 	retriesWaitMax = time.Minute
 	attemptsMax    = 7
 )
 
-// retryable lists the statuses after which OTLP/HTTP asks a client to retry. It forbids a retry after any other.
+// retryable lists the HTTP status codes after which OTLP/HTTP requires a client to retry. The specification forbids
+// retrying after any other status.
 var retryable = []int{http.StatusTooManyRequests, http.StatusBadGateway, http.StatusServiceUnavailable,
 	http.StatusGatewayTimeout}
 
-// keepsSpans follows only the redirects that repeat the POST with its body, 307 and 308. After the others the client
-// would send a GET without the spans, and its success would mean nothing. The headers may hold credentials, so another
-// host does not get them.
+// keepsSpans is a redirect policy that follows only 307 and 308 redirects, which resend the POST with its body. After
+// any other redirect the client would send a GET without the spans, so a successful reply would be meaningless. The
+// headers may hold credentials and are not forwarded to another host.
 func keepsSpans(next *http.Request, via []*http.Request) error {
 	if next.Method != http.MethodPost || len(via) >= redirectsMax {
 		return http.ErrUseLastResponse
@@ -109,15 +110,15 @@ func keepsSpans(next *http.Request, via []*http.Request) error {
 	return nil
 }
 
-// collector sends each line that is written to it.
+// collector is an [io.Writer] that posts each line written to it to an OpenTelemetry collector.
 type collector struct {
 	address string
 	client  *http.Client
 	header  http.Header
 
-	replied  bool     // the server has replied to a request
-	rejected int64    // spans that it has rejected
-	messages []string // the first distinct messages of its partial successes
+	replied  bool     // the server has replied to at least one request
+	rejected int64    // number of spans that the server has rejected
+	messages []string // the first few distinct messages from the server's partial-success replies
 }
 
 func (c *collector) Write(line []byte) (int, error) {
@@ -131,7 +132,7 @@ func (c *collector) Write(line []byte) (int, error) {
 				err = fmt.Errorf("%w (expected OTLP over HTTP, usually on port 4318; 4317 is for gRPC)", err)
 			}
 			return 0, err
-		case err != nil: // OTLP/HTTP asks for a retry after a disconnect.
+		case err != nil: // OTLP/HTTP requires a retry after a disconnect.
 		case reply.StatusCode/100 == 2:
 			return len(line), c.accepted(reply, body)
 		case reply.StatusCode/100 == 3:
@@ -151,8 +152,8 @@ func (c *collector) Write(line []byte) (int, error) {
 	}
 }
 
-// retryDelay returns the wait that a Retry-After header asks for, in seconds or as a date. Without one it returns an
-// exponential backoff with jitter.
+// retryDelay returns the delay that a Retry-After header specifies, either in seconds or as a date. If the header is
+// missing or invalid, retryDelay returns an exponential backoff with jitter.
 func retryDelay(header string, attempt int) time.Duration {
 	if seconds, err := strconv.ParseUint(header, 10, 32); err == nil {
 		return time.Duration(seconds) * time.Second
@@ -176,7 +177,7 @@ func (c *collector) post(line []byte) (reply *http.Response, body []byte, err er
 	maps.Copy(request.Header, c.header)
 	request.Header.Set("Content-Type", "application/json")
 	if reply, err = c.client.Do(request); err != nil {
-		return nil, nil, cmp.Or(errors.Unwrap(err), err) // without the URL, whose user name may be a token
+		return nil, nil, cmp.Or(errors.Unwrap(err), err) // Omit the URL, whose user name may be a token.
 	}
 	defer reply.Body.Close()
 	c.replied = true
@@ -184,11 +185,11 @@ func (c *collector) post(line []byte) (reply *http.Response, body []byte, err er
 	return reply, body, nil
 }
 
-// messagesMax is how many different messages of a collector are shown.
+// messagesMax is the maximum number of distinct collector messages that are shown.
 const messagesMax = 3
 
-// accepted takes note of a successful reply, which may say that some spans were rejected. It returns an error if the
-// reply does not come from a collector.
+// accepted processes a successful reply, which may still report that some spans were rejected. It returns an error if
+// the reply does not come from a collector.
 func (c *collector) accepted(reply *http.Response, body []byte) error {
 	var result struct {
 		Partial struct {
@@ -197,7 +198,7 @@ func (c *collector) accepted(reply *http.Response, body []byte) error {
 		} `json:"partialSuccess"`
 	}
 	kind := reply.Header.Get("Content-Type")
-	// Some collectors reply with nothing, or in Protocol Buffers.
+	// Some collectors reply with an empty body, or in Protocol Buffers.
 	if json.Unmarshal(body, &result) != nil && len(bytes.TrimSpace(body)) > 0 && !strings.Contains(kind, "protobuf") {
 		return fmt.Errorf("the reply is not an OTLP response, but %q: use the collector's own address", report.Clip(string(body)))
 	}

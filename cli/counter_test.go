@@ -9,8 +9,8 @@ import (
 	"eddy/workload/counter"
 )
 
-// What the tests of package counter claim can fail: what only the memory of a node held goes with it, and the checker
-// says so.
+// This test shows that the properties tested in package counter can fail. Adds that are held only in a node's memory
+// are lost when the node is killed, and the checker reports that.
 func TestCountersInMemoryLoseAddsToKills(t *testing.T) {
 	for _, strategy := range []string{"", "--strategy seq-kv --write behind"} {
 		wrong := 0
@@ -26,8 +26,8 @@ func TestCountersInMemoryLoseAddsToKills(t *testing.T) {
 	}
 }
 
-// Kills take adds away that no other node has. The nodes that are left still have to agree, although messages of
-// earlier incarnations arrive late.
+// Kills lose the adds that no other node has received. The nodes must still converge, even though messages from earlier
+// incarnations arrive late.
 func TestCountersAgreeAfterKills(t *testing.T) {
 	t.Parallel()
 	for _, strategy := range []string{"", "--topology mesh"} {
@@ -44,7 +44,7 @@ func TestCountersAgreeAfterKills(t *testing.T) {
 	}
 }
 
-// Bars of the project: messages between servers for each operation, at challenge 4's flags.
+// This test enforces the project's limits on server messages per operation, with the flags of challenge 4.
 func TestCountersKeepToTheirCost(t *testing.T) {
 	for strategy, most := range map[string]float64{
 		"": 0.05, "--strategy seq-kv --write behind": 0.25, "--strategy seq-kv --write behind --read owners": 0.25,

@@ -20,14 +20,14 @@ import (
 	"eddy/trace"
 )
 
-// runsServer is `eddy runs --web` and `maelstrom serve`: pages of the stored runs.
+// runsServer implements `eddy runs --web` and `maelstrom serve`, which serve web pages about the stored runs.
 type runsServer struct {
 	program *program.Program
 	store   string
 	port    int
 	host    string
-	first   string // the command that an empty store suggests
-	scratch string // directory for the files of Eddy of runs of Maelstrom
+	first   string // the command that the page suggests if the store is empty
+	scratch string // temporary directory for Maelstrom runs that are converted to Eddy's format
 }
 
 func (c *runsServer) declare(flags *pflag.FlagSet) {
@@ -59,7 +59,7 @@ func (c *runsServer) pages() http.Handler {
 	})
 }
 
-// draw writes the page of eddy trace --html.
+// draw writes the same page as eddy trace --html.
 func (c *runsServer) draw(to io.Writer, dir string) error {
 	run, err := trace.Open(dir)
 	if err != nil {
@@ -82,7 +82,8 @@ func (c *runsServer) play(dir string) (dashboard.Player, error) {
 	return local.NewPage(player.bench(open)), nil
 }
 
-// imported writes the files of Eddy for a run of Maelstrom, with the cause of a failure.
+// imported converts a Maelstrom run to Eddy's files, including the cause of any failure. It returns their directory, or
+// "" if the conversion fails.
 func (c *runsServer) imported(run stored.Entry) (dir string) {
 	dir = filepath.Join(c.scratch, filepath.FromSlash(run.Name))
 	if importRun(c.program, run, dir).Err != nil {
@@ -91,7 +92,7 @@ func (c *runsServer) imported(run stored.Entry) (dir string) {
 	return dir
 }
 
-// serveRuns is `maelstrom serve`.
+// serveRuns implements `maelstrom serve`.
 func serveRuns(p *program.Program, args []string) error {
 	c := runsServer{program: p, first: program.Name() + " test -w echo --bin NODE"}
 	flags := cmdline.NewFlagSet("serve")

@@ -16,7 +16,8 @@ import (
 	"eddy/testbench/stored"
 )
 
-// browse serves the pages of a store, and returns what fetches one. A path with a text after a space posts it.
+// browse serves the pages of a store and returns a function that fetches one. If the path is followed by a space and
+// more text, the function posts that text.
 func browse(t *testing.T, store string) func(path string, headers ...string) (status int, text string) {
 	t.Helper()
 	l, err := local.Listen(0)
@@ -60,7 +61,7 @@ func want(t *testing.T, page string, status int, text string, wanted ...string) 
 	}
 }
 
-// writeRun writes files of a run.
+// writeRun creates a run in the store that consists of the given files.
 func writeRun(t *testing.T, store, run string, files map[string]string) {
 	t.Helper()
 	for name, text := range files {
@@ -199,7 +200,7 @@ func TestThePagesOfRunsShowNothingElseAndNobodyElse(t *testing.T) {
 		{"/", []string{"Sec-Fetch-Site", "cross-site"}, 403},
 		{"/files/echo/out.txt", nil, 404},
 		{"/files/..%2f..%2f..%2fetc/passwd", nil, 404},
-		{"/files//etc/passwd", nil, 307}, // to a path below the store
+		{"/files//etc/passwd", nil, 307}, // redirects to a path inside the store
 		{"/runs/..%2f..%2f/x/", nil, 404},
 		{"/runs/echo/never/", nil, 404},
 	} {

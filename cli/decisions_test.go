@@ -19,7 +19,7 @@ import (
 	"eddy/workload/history"
 )
 
-// clients are the entries of a history that are not the nemesis's, as text, up to a moment.
+// clients returns the client operations in h that precede the given time, formatted as text.
 func clients(h history.History, until time.Duration) (all []string) {
 	for _, op := range h {
 		if op.Process != history.Nemesis && op.Time < until {
@@ -29,7 +29,8 @@ func clients(h history.History, until time.Duration) (all []string) {
 	return all
 }
 
-// transcribed is a run of options with chance apart, and the one whose actions are what befell it.
+// transcribed returns the outcomes of two runs. The first uses independent random streams, and the second replays the
+// faults of the first as scripted actions.
 func transcribed(t *testing.T, s sim.Simulation) (first, second testbench.Outcome) {
 	t.Helper()
 	var tr testbench.Transcript
@@ -73,7 +74,7 @@ func TestARunWithChanceApartIsTheSameRunWithItsFaultsAsActions(t *testing.T) {
 	}
 }
 
-// decisionsOf is a run that fails, and what it was shrunk to.
+// decisionsOf tries seeds until a run fails. It returns the failure and the shrunk run.
 func decisionsOf(t *testing.T, o testbench.Options, strategy string) (failure string, smallest sim.Simulation) {
 	t.Helper()
 	s := simulated(t, o, strategy)

@@ -19,7 +19,7 @@ import (
 	"eddy/workload/checker"
 )
 
-// durable are the services and strategies that keep acknowledged data on a disk.
+// durable lists the services and strategies that keep acknowledged data on disk.
 var durable = []struct{ workload, strategy string }{
 	{"g-counter", ""},
 	{"pn-counter", "--topology mesh"},
@@ -41,18 +41,19 @@ var durable = []struct{ workload, strategy string }{
 	{"lock", ""},
 }
 
-// killed are options of a run in which all nodes are killed at once, again and again, and disks are full, slow or fail,
-// among other faults.
+// killed returns the options of a run in which all nodes, or a majority, are repeatedly killed at the same time. Its
+// other faults include full, slow and failing disks.
 func killed(workload string, seed uint64) testbench.Options {
 	o := faulty(workload, seed, "kill", "disk", "partition", "loss", "duplicate", "reorder", "pause")
 	o.Faults.Kill.Targets = []string{"all", "majority"}
 	return asPromised(o)
 }
 
-// asPromised has a run judged by what the service promises during kills.
+// asPromised adjusts the options so that the run is checked against the guarantees that the service gives under kills.
 func asPromised(o testbench.Options) testbench.Options {
 	if o.Workload == "txn-rw-register" {
-		o.ConsistencyModels = []string{"read-committed", "read-atomic"} // which says little of lost writes: see package txn
+		// These models detect few lost writes; see package txn.
+		o.ConsistencyModels = []string{"read-committed", "read-atomic"}
 	}
 	return o
 }
@@ -63,12 +64,14 @@ func TestKillOfAllNodesLosesNothingThatIsOnADisk(t *testing.T) {
 		t.Run(s.workload+" "+s.strategy, func(t *testing.T) {
 			valid, lost := 0, int64(0)
 			few := testscale.Seeds(1, 1, 16)
-			for seed := uint64(0); seed < few || (valid == 0 || lost == 0) && seed < 40; seed++ { // most of some services' runs have no verdict
+			// For some services most runs are vacuous, so try more seeds if necessary.
+			for seed := uint64(0); seed < few || (valid == 0 || lost == 0) && seed < 40; seed++ {
 				out := simulated(t, killed(s.workload, seed), s.strategy+" --data simulated").Run()
 				switch {
 				case out.Results.Valid == checker.Valid:
 					valid++
-				case len(out.Results.Witnesses) > 0 || len(out.Results.Problems) > 0: // else the nodes were down for too long for a verdict
+				// Without witnesses or problems, the nodes were merely down for too long to reach a verdict.
+				case len(out.Results.Witnesses) > 0 || len(out.Results.Problems) > 0:
 					t.Errorf("seed %d: %s, %+v, %+v", seed, sim.Failure(&out), out.Results.Witnesses, out.Results.Problems)
 				}
 				lost += out.Run.Net.Harm.LostWithNode
@@ -80,7 +83,7 @@ func TestKillOfAllNodesLosesNothingThatIsOnADisk(t *testing.T) {
 	}
 }
 
-// A journal delays replies by a sync and costs no messages.
+// A journal delays replies by one sync, but adds no messages.
 func TestJournalsCostNoMessages(t *testing.T) {
 	t.Parallel()
 	testscale.CheckOnly(t)
@@ -102,8 +105,8 @@ func TestJournalsCostNoMessages(t *testing.T) {
 	}
 }
 
-// In these seeds an owner was killed when it had appended what another node had forwarded, and its next incarnation was
-// forwarded the same.
+// In these seeds, an owner is killed after it has appended a message that another node forwarded. The same message is
+// then forwarded to its next incarnation.
 func TestForwardedMessageIsAppendedOnceThoughItsOwnerIsKilled(t *testing.T) {
 	t.Parallel()
 	for _, seed := range []uint64{359175962, 672681388} {
@@ -116,9 +119,10 @@ func TestForwardedMessageIsAppendedOnceThoughItsOwnerIsKilled(t *testing.T) {
 	}
 }
 
-// A reader that is not further behind than what is kept misses nothing, also on nodes that were killed and have other
-// parts of a log on their disks than the others kept. In seed 25 a poll of such a node skipped entries. In a few seeds no
-// send succeeds, because the owners of both keys are down or without a disk whenever a client asks.
+// A reader that stays within the retention limit misses nothing. This holds even on nodes that were killed and whose
+// disks hold different parts of a log than the other nodes have retained; seed 25 checks that a poll of such a node
+// skips no entries. In a few seeds no send succeeds, because the owners of both keys are down or have no working disk
+// whenever a client sends a request.
 func TestRetentionLosesNothingToReadersThatKeepUp(t *testing.T) {
 	t.Parallel()
 	for strategy, faults := range map[string][]string{
@@ -149,8 +153,8 @@ func TestRetentionLosesNothingToReadersThatKeepUp(t *testing.T) {
 	}
 }
 
-// In these seeds a node was killed whose disk did not have a value, while another one, killed too, took it for granted
-// that it had: the value had come from there.
+// In these seeds, a node is killed before a value has reached its disk. Another node, which is also killed, must not
+// assume that the first node has the value merely because it received the value from that node.
 func TestValueThatAPeersDiskLostIsGivenBack(t *testing.T) {
 	t.Parallel()
 	for _, seed := range []uint64{271058058, 374876775} {
@@ -163,7 +167,7 @@ func TestValueThatAPeersDiskLostIsGivenBack(t *testing.T) {
 	}
 }
 
-// Nodes that all restart together need few messages to agree on what each of them has.
+// Nodes that all restart together need only a few messages to agree on what each of them has.
 func TestRestartOfAllNodesCostsFewMessages(t *testing.T) {
 	t.Parallel()
 	o := journal.Options{Dir: "simulated"}
@@ -197,7 +201,7 @@ func TestRestartOfAllNodesCostsFewMessages(t *testing.T) {
 	}
 }
 
-// breakable are services whose journal a test can break.
+// breakable lists the services whose journal options a test can set.
 var breakable = []struct {
 	workload string
 	service  func(journal.Options) node.Service
@@ -213,7 +217,7 @@ var breakable = []struct {
 	}},
 }
 
-// Journals this short are replaced again and again.
+// The snapshot threshold is so low that the journals are replaced many times.
 func TestJournalsAreReplacedWithoutLoss(t *testing.T) {
 	t.Parallel()
 	for _, s := range breakable {
@@ -227,7 +231,8 @@ func TestJournalsAreReplacedWithoutLoss(t *testing.T) {
 	}
 }
 
-// A flipped bit never shows as a wrong value: a node that finds one refuses to start, and says where it is.
+// A flipped bit never results in a wrong value. A node that detects one refuses to start, and reports the position of
+// the damage.
 func TestFlippedBitsOnDisksEndNodesAndChangeNoValue(t *testing.T) {
 	t.Parallel()
 	refused := 0

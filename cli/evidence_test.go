@@ -52,13 +52,13 @@ func evidence(t *testing.T, simulate func(flags string) (dir string)) (names []s
 	return names, runs
 }
 
-// answer is what --follow says about a value, in a form that does not depend on the IDs of messages.
+// answer holds what --follow reports about a value, in a form that does not depend on message IDs.
 type answer struct {
 	has, requests int
 	missing       []string // the nodes that are missing the value
-	explained     int      // the number of those for which a cause is named
-	partitions    int      // the number of partitions that are named for delays
-	crossings     []string // the messages with the value between nodes
+	explained     int      // the number of missing nodes for which a cause is given
+	partitions    int      // the number of partitions that are given as causes of delays
+	crossings     []string // the messages that carried the value between nodes
 }
 
 func answerOf(t *testing.T, run *trace.Run, value string) (a answer) {
@@ -84,7 +84,8 @@ func answerOf(t *testing.T, run *trace.Run, value string) (a answer) {
 	return a
 }
 
-// checkEvidence compares the answers for the first values of a run, and returns those without a trace.
+// checkEvidence compares the --follow results for the first values of a run across the kinds of trace. It returns the
+// results for the run without a trace.
 func checkEvidence(t *testing.T, values int, simulate func(flags string) (dir string)) (all []answer) {
 	t.Helper()
 	names, runs := evidence(t, simulate)
@@ -227,7 +228,7 @@ func TestFollowShowsAValueThatANodeReceivedButNeverLearned(t *testing.T) {
 	}
 }
 
-// quietly calls f without its standard output.
+// quietly calls f and discards its standard output.
 func quietly(t *testing.T, f func()) {
 	t.Helper()
 	file, err := os.Create(filepath.Join(t.TempDir(), "stdout"))

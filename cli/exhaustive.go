@@ -18,7 +18,7 @@ import (
 	"eddy/workload/report"
 )
 
-// The scope of an exhaustive search, where flags do not say.
+// These are the default bounds of an exhaustive search.
 const (
 	scopeNodes      = 3
 	scopeOperations = 2
@@ -27,7 +27,7 @@ const (
 	scopeRunsMax    = 100_000
 )
 
-// setScope gives flags that were not set the values of a small scope.
+// setScope applies the default bounds of an exhaustive search to the flags that were not set.
 func (c *simCommand) setScope(flags *pflag.FlagSet, o *testbench.Options) error {
 	if c.keepGoing || c.remote.Enabled() {
 		return errors.New("--search exhaustive cannot be used with --keep-going or --on: it runs locally and stops at the first failure")
@@ -51,7 +51,8 @@ func (c *simCommand) setScope(flags *pflag.FlagSet, o *testbench.Options) error 
 	return nil
 }
 
-// exhaust makes all runs of a scope, those with few faults first, until one fails.
+// exhaust performs every possible run within the bounds, starting with the runs that have the fewest faults. It stops
+// at the first failure.
 func (c *simCommand) exhaust(s sim.Simulation) error {
 	o := s.Options
 	orders := many.Orders{Base: s, FaultsMax: c.faultsMax, RunsMax: c.seeds}
@@ -101,7 +102,7 @@ func faultsText(faults []string, most int) string {
 	return fmt.Sprintf(", at most %s (%s)", report.Plural(most, "fault", "faults"), strings.Join(faults, ", "))
 }
 
-// reportOrder shrinks the order of a run that failed, and reports what is left.
+// reportOrder shrinks the event order of a failed run and reports the smallest run that still fails.
 func (c *simCommand) reportOrder(s sim.Simulation, order testbench.Order, failure string, shown *progress.Line) error {
 	o := s.Options
 	o.Order = order

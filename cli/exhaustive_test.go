@@ -11,14 +11,14 @@ import (
 	"eddy/testbench/many/search"
 )
 
-// scope is a small one of a workload.
+// scope returns the options for a small exhaustive search of a workload.
 func scope(workload string, faults ...string) testbench.Options {
 	o := testbench.Defaults(eddy.Workloads)
 	o.Workload, o.Seed, o.NodeCount, o.OperationCount, o.TimeLimit, o.Nemesis = workload, 1, scopeNodes, scopeOperations, scopeTime, faults
 	return o
 }
 
-// firstFailure makes all runs of a scope until one fails. Only `task check` has time for more than 200.
+// firstFailure performs an exhaustive search until a run fails. It stops after 200 runs, except under `task check`.
 func firstFailure(s sim.Simulation, faults int) (failure string, e *search.Exhaustive, runs int) {
 	e = search.NewExhaustive(faults)
 	most := int(testscale.Seeds(200, 200, math.MaxInt64))
@@ -31,7 +31,8 @@ func firstFailure(s sim.Simulation, faults int) (failure string, e *search.Exhau
 	return "", e, runs
 }
 
-// failureOf makes the present run of a search, and returns its failure in a few words.
+// failureOf executes the current run of a search and returns a short description of its failure, or "" if it did not
+// fail.
 func failureOf(s sim.Simulation, e *search.Exhaustive) string {
 	c := s.Config(nil)
 	c.Choose = e.Choose

@@ -15,10 +15,11 @@ import (
 	"eddy/testbench/stored"
 )
 
-// explainRun adds to a failed run of the simulator what went wrong first.
+// explainRun adds an explanation of what went wrong first to the outcome of a failed simulation.
 func explainRun(s sim.Simulation, out *testbench.Outcome) { again.Run(s, out, followCommands) }
 
-// explainTest adds to a failed run of eddy test what went wrong first, as far as its files show it.
+// explainTest adds an explanation of what went wrong first to the outcome of a failed eddy test run, as far as the
+// run's files show it.
 func explainTest(out *testbench.Outcome, traced bool) {
 	if !again.Failed(out) || out.Meta.Dir == "" {
 		return
@@ -36,8 +37,8 @@ func explainTest(out *testbench.Outcome, traced bool) {
 	again.Keep(out)
 }
 
-// withSeed sets --seed in the arguments of a run, whose operations and faults it repeats. Maelstrom has no seed, which
-// is 0 then.
+// withSeed sets --seed in a run's arguments, so that they reproduce its operations and faults. A seed of 0 stands for a
+// Maelstrom run, which has no seed, and leaves the arguments unchanged.
 func withSeed(args []string, seed uint64) []string {
 	if seed == 0 {
 		return args
@@ -55,8 +56,7 @@ func withSeed(args []string, seed uint64) []string {
 	return cmdline.With(kept, "--seed", strconv.FormatUint(seed, 10))
 }
 
-// followCommands returns the command that follows a value or a message through the trace, or nothing if follow is
-// empty.
+// followCommands returns the command that follows a value or a message through the trace, or nil if follow is empty.
 func followCommands(out *testbench.Outcome, follow string) []string {
 	if follow == "" {
 		return nil

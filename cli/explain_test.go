@@ -20,7 +20,7 @@ import (
 	"eddy/workload/checker"
 )
 
-// brokenWays are ways in which retransmission can be broken, and what each lost value must be put down to.
+// brokenWays lists retransmission bugs, each with the cause to which a lost value must be attributed.
 var brokenWays = []struct {
 	name   string
 	config gossip.Config
@@ -60,8 +60,8 @@ func TestEveryKindOfLostValueIsNamedRightly(t *testing.T) {
 	}
 }
 
-// checkCauses makes a run and has every lost value that is told of explained, on the first and the last node that have
-// not got it.
+// checkCauses executes a run and checks the explanation of every lost value that it reports, for the first and the last
+// node that are missing the value.
 func checkCauses(t *testing.T, o testbench.Options, config gossip.Config, topology string, want timeline.Kind) (found int) {
 	t.Helper()
 	s := simulated(t, o, "")
@@ -157,7 +157,7 @@ func TestValidRunIsNotExplained(t *testing.T) {
 	}
 }
 
-// firstLost is the lost value that was acknowledged first.
+// firstLost returns the witness of the lost value that was acknowledged first.
 func firstLost(r checker.Results) *checker.Witness {
 	var first *checker.Witness
 	for i := range r.Witnesses {

@@ -15,7 +15,8 @@ import (
 	"eddy/workload/uniqueids"
 )
 
-// faulty are options of a run of 15 s under faults, whose size and latencies the seed decides.
+// faulty returns the options of a 15 s run with the given faults. The seed determines the cluster size and the
+// latencies.
 func faulty(workload string, seed uint64, faults ...string) testbench.Options {
 	o := testbench.Defaults(eddy.Workloads)
 	o.Workload, o.Seed, o.Nemesis = workload, seed, faults
@@ -33,8 +34,8 @@ func long(t *testing.T) {
 
 func faultySeeds() uint64 { return testscale.Seeds(1, 1, 4) }
 
-// What --ack cumulative is for: a node that comes back without memory is given everything again, so that only what
-// nobody else had is gone.
+// This is the purpose of --ack cumulative: a node that restarts with no state is sent everything again, so the only
+// values that are lost are those that no other node had.
 func TestCumulativeAcknowledgementKeepsWhatOutlivesAKill(t *testing.T) {
 	t.Parallel()
 	forgotten, killed := 0, int64(0)
@@ -63,8 +64,8 @@ func TestCumulativeAcknowledgementKeepsWhatOutlivesAKill(t *testing.T) {
 	}
 }
 
-// A node that comes back when there is no client to ask it anything and no neighbour with something new must speak
-// first, or what it had is never given back to it. These seeds end so.
+// A node may restart when no client will send it a request and no neighbour has anything new. It must then send the
+// first message itself, or it never gets its values back. The runs with these seeds end in that situation.
 func TestANodeThatComesBackToSilenceIsGivenEverything(t *testing.T) {
 	for _, seed := range []uint64{195, 201, 208, 211, 271} {
 		o := testbench.Defaults(eddy.Workloads)
@@ -80,8 +81,8 @@ func TestANodeThatComesBackToSilenceIsGivenEverything(t *testing.T) {
 	}
 }
 
-// Each acknowledges to nobody in particular who it was: it does not survive a neighbour that forgets what it has
-// acknowledged, and the faults show it.
+// With --ack each, acknowledgements do not identify the sender's incarnation. The strategy therefore cannot cope with a
+// neighbour that forgets what it has acknowledged, and kills must reveal that.
 func TestAcknowledgingEachMessageDoesNotSurviveKills(t *testing.T) {
 	for seed := range uint64(20) {
 		o := faulty("broadcast", seed, "kill")
@@ -110,7 +111,7 @@ func TestUniqueIDsSurviveWrongClocksAndKills(t *testing.T) {
 			outcome := simulated(t, o, c.strategy).Run()
 			ids := outcome.Results.Workload.(*uniqueids.Results)
 			if slices.Contains(c.faults, nemesis.FaultDisk) && sim.Vacuous(&outcome) && ids.DuplicatedCount == 0 {
-				vacuous++ // a disk that failed holds a node up until it is killed
+				vacuous++ // A failed disk blocks a node until it is killed.
 				continue
 			}
 			if outcome.Results.Valid != checker.Valid || ids.AcknowledgedCount < 50 {
@@ -123,7 +124,7 @@ func TestUniqueIDsSurviveWrongClocksAndKills(t *testing.T) {
 	}
 }
 
-// A strategy that does not acknowledge is found out by every fault that loses.
+// Every fault that loses messages must expose a strategy that has no acknowledgements.
 func TestFaultsFindWhatDoesNotRetransmit(t *testing.T) {
 	for _, fault := range []string{"partition", "loss", "kill"} {
 		found := false

@@ -27,8 +27,8 @@ type glomersCommand struct {
 	program  *program.Program
 	engine   string
 	bins     []string            // values of --bin: a program, or workload=program
-	programs map[string][]string // command line by workload; under "" that for all workloads
-	args     []string            // after --: arguments of the program for all workloads
+	programs map[string][]string // command line for each workload; the key "" applies to all workloads
+	args     []string            // the arguments after "--", for the program that serves all workloads
 	only     []string
 	to       outputs
 	seed     uint64
@@ -102,7 +102,7 @@ func (c *glomersCommand) run() error {
 	return keepVerdict(statusError(status), cmdline.WriteJSONFile(c.to.json, map[string]any{"rows": rows}))
 }
 
-// placeBins sorts the programs of --bin by workload.
+// placeBins parses the values of --bin and assigns each program to its workload.
 func (c *glomersCommand) placeBins() error {
 	c.programs = make(map[string][]string)
 	for _, given := range c.bins {
@@ -131,7 +131,7 @@ func (c *glomersCommand) placeBins() error {
 	return nil
 }
 
-// programOf returns the command line of the nodes of a challenge, or nil for eddy's own nodes.
+// programOf returns the command line that starts a node for the challenge, or nil if eddy's own nodes are used.
 func (c *glomersCommand) programOf(of program.Challenge) []string {
 	if words := c.programs[of.Workload]; words != nil {
 		return words
@@ -139,7 +139,7 @@ func (c *glomersCommand) programOf(of program.Challenge) []string {
 	return c.programs[""]
 }
 
-// chosen returns the challenges to run: those of --only, or all for which there is a program.
+// chosen returns the challenges to run: all that have a program, restricted to the list in --only if that flag is set.
 func (c *glomersCommand) chosen() (chosen []program.Challenge, err error) {
 	numbers := c.program.ChallengeNumbers()
 	if len(numbers) == 0 {
@@ -174,14 +174,15 @@ func (c *glomersCommand) optionsOf(of program.Challenge) (testbench.Options, err
 	return o, err
 }
 
-// runner returns the function that runs a challenge on the engine of --engine, and a sentence that names the engine.
+// runner returns a function that runs a challenge on the engine selected by --engine, and a sentence that names that
+// engine.
 func (c *glomersCommand) runner(interrupts <-chan os.Signal) (run func(program.Challenge, testbench.Options) testbench.Outcome, says string, err error) {
 	simulator := engine.Engine{Name: "sim", Says: "Running in the simulator.", Virtual: true}
 	chosen, err := engine.Pick(c.engine, simulator, engine.Builtin(nil), engine.Maelstrom(c.log))
 	if err != nil {
 		return nil, "", err
 	}
-	if chosen.Name != engine.NameMaelstrom { // it has no seed
+	if chosen.Name != engine.NameMaelstrom { // Maelstrom does not take a seed.
 		chosen.Says = fmt.Sprintf("%s from seed %d.", strings.TrimSuffix(chosen.Says, "."), c.seed)
 	}
 	return func(of program.Challenge, o testbench.Options) testbench.Outcome {

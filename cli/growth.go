@@ -19,23 +19,23 @@ import (
 	"eddy/workload/report"
 )
 
-// growthSamples is the number of moments at which eddy trace --growth measures the states.
+// growthSamples is the number of points in time at which eddy trace --growth measures the actors' states.
 const growthSamples = 6
 
 // stateGrowth is the size of each actor's state over a run, as --json prints it.
 type stateGrowth struct {
 	Node   string          `json:"node"`
 	At     []time.Duration `json:"at_ns"`
-	Actors []actorGrowth   `json:"actors"` // those that have grown most come first
+	Actors []actorGrowth   `json:"actors"` // sorted by growth, largest first
 }
 
 type actorGrowth struct {
 	Path  string `json:"actor"`
-	Sizes []int  `json:"values"`          // for each time; 0 if the actor did not exist
-	Field string `json:"field,omitempty"` // that has grown most
+	Sizes []int  `json:"values"`          // one size for each sample time; 0 if the actor did not exist
+	Field string `json:"field,omitempty"` // the field that has grown most
 }
 
-// runGrowth answers eddy trace --state NODE --growth.
+// runGrowth implements eddy trace --state NODE --growth.
 func (c *traceCommand) runGrowth(to io.Writer, dir string, simulated bool) error {
 	sample := c.replayedSamples
 	if simulated {
@@ -46,7 +46,7 @@ func (c *traceCommand) runGrowth(to io.Writer, dir string, simulated bool) error
 		return err
 	}
 	result := stateGrowth{Node: c.state, At: times, Actors: []actorGrowth{}}
-	fieldsOf := make(map[string][][]byte) // by actor, its fields at each time
+	fieldsOf := make(map[string][][]byte) // each actor's fields at each sample time
 	for i, actors := range states {
 		for _, a := range actors {
 			if c.filter.Actor != "" && !trace.MatchesActor(c.filter.Actor, a.Path) {
@@ -75,11 +75,13 @@ func (c *traceCommand) runGrowth(to io.Writer, dir string, simulated bool) error
 	return c.print(to, &result)
 }
 
-// sampleTimes divides a period of the run in dir evenly. It leaves out the start, at which a node has no actors. If the
-// run has a recovery, in which little changes, only the last time is after the clients' load.
+// sampleTimes returns evenly spaced times within a period of the run in dir. It omits the start of the period, when a
+// node has no actors yet. If the run ends with a recovery phase, in which little changes, only the last sample is taken
+// after the client load has stopped.
 func sampleTimes(dir string, from, to time.Duration) (times []time.Duration) {
 	until, parts := to, time.Duration(growthSamples)
-	h, _, _ := history.ReadFileSharing(filepath.Join(dir, stored.HistoryFile)) // Recordings alone have no history.
+	// The error is ignored because a directory that holds only recordings has no history.
+	h, _, _ := history.ReadFileSharing(filepath.Join(dir, stored.HistoryFile))
 	if final := slices.IndexFunc(h, func(op history.Op) bool { return op.Final }); final > 0 && from < h[final-1].Time && h[final-1].Time < to {
 		until, parts = h[final-1].Time, parts-1
 	}

@@ -18,7 +18,7 @@ import (
 
 const floodNode = "../testbench/engine/wasi/testdata/flood"
 
-// guestOptions are those of a short run of nodes that send each value once, through a lossy network.
+// guestOptions returns the options of a short run on a lossy network, with nodes that send each value only once.
 func guestOptions() testbench.Options {
 	o := testbench.Defaults(eddy.Workloads)
 	o.Workload, o.Bin, o.NodeCount, o.Rate, o.TimeLimit, o.Seed = "broadcast", floodNode, 3, 20, 2*time.Second, 1
@@ -40,7 +40,8 @@ func TestReplayOfAProgramNamesIt(t *testing.T) {
 }
 
 func TestFailureOfAProgramIsShrunk(t *testing.T) {
-	for _, nodeCount := range testscale.Cases([]int{3, 0}, 1) { // 0: five nodes n1 to n5; smaller clusters begin with n0
+	// A count of 0 means the five nodes n1 to n5, whereas the names in smaller clusters begin with n0.
+	for _, nodeCount := range testscale.Cases([]int{3, 0}, 1) {
 		o := guestOptions()
 		o.NodeCount = nodeCount
 		s, err := eddy.NewSimulation(o, []string{"-once"}, report.Meta{})
@@ -96,8 +97,8 @@ func TestChallengesRunWithAProgram(t *testing.T) {
 	}
 }
 
-// writeNode writes a Go program that answers init and echo. With an argument, its replies have the time at
-// which its directory was made, on this machine's clock.
+// writeNode writes a Go program that replies to init and echo. If the program is given an argument, its replies include
+// the real time at which its working directory was created.
 func writeNode(t *testing.T) (dir string) {
 	t.Helper()
 	dir = t.TempDir()
@@ -135,7 +136,8 @@ func TestARunThatDiffersFromItsFirstTimeIsNamed(t *testing.T) {
 		}
 		store := t.TempDir()
 		s.Record(store, nil)
-		s.Record(store, func(c *testbench.Conductor) { c.Interrupt() }) // not to be compared with
+		// An interrupted run must not be used for the comparison.
+		s.Record(store, func(c *testbench.Conductor) { c.Interrupt() })
 		out := s.Record(store, nil)
 		if got := strings.Contains(strings.Join(out.Meta.Warnings, "\n"), "This run differs from "+store); got != differs {
 			t.Errorf("a node with the argument %q: named is %v, want %v; err %v, warnings %q", argument, got, differs, out.Err, out.Meta.Warnings)
@@ -156,7 +158,7 @@ func TestCompileErrorNamesTheUsersFileAndColumn(t *testing.T) {
 	}
 }
 
-// The node divides by the time that its code has taken, so it fails only without pauses.
+// The node divides by the time that its own code has taken, so it fails only if there are no pauses.
 func TestSingleSeedUsesTheDefaultPauses(t *testing.T) {
 	bin := writeNode(t)
 	main := filepath.Join(bin, "main.go")

@@ -5,7 +5,7 @@ import (
 	"eddy/cli/program"
 )
 
-// eddy is the program with the services that come with it.
+// eddy is the program with all built-in services.
 var eddy = func() *program.Program {
 	p, err := newProgram(builtin.Services(), "")
 	if err != nil {

@@ -24,7 +24,7 @@ const helpWidth = 79
 //go:embed help
 var helpPages embed.FS
 
-// exactly refuses another number of arguments.
+// exactly returns a validator that requires exactly n positional arguments.
 func exactly(n int, expected, hint string) cobra.PositionalArgs {
 	return func(_ *cobra.Command, args []string) error {
 		if len(args) != n {
@@ -34,8 +34,8 @@ func exactly(n int, expected, hint string) cobra.PositionalArgs {
 	}
 }
 
-// described adds what a page of the folder help says about a command: the usage in its first line, a summary in the
-// second, and the rest.
+// described fills in the help texts of cmd from a page in the help directory. The page's first line is the usage, its
+// second line is the summary, and the rest is the long description.
 func described(page string, cmd *cobra.Command) *cobra.Command {
 	text, err := helpPages.ReadFile("help/" + page + ".txt")
 	if err != nil {
@@ -46,8 +46,8 @@ func described(page string, cmd *cobra.Command) *cobra.Command {
 	return cmd
 }
 
-// setHelp makes the help of all commands list their flags by subject, with examples that suit the program. It does not
-// use cobra's templates: with them, the linker keeps all methods of all packages, and the program starts slowly.
+// setHelp makes the help of every command group its flags by topic and adapt its examples to the program. It avoids
+// cobra's templates, because they make the linker keep every method of every package, which slows down start-up.
 func setHelp(p *program.Program, root *cobra.Command) {
 	usage := root.UsageFunc()
 	root.SetUsageFunc(func(cmd *cobra.Command) error {
@@ -74,14 +74,14 @@ func setHelp(p *program.Program, root *cobra.Command) {
 	})
 }
 
-// mostUsed are the flags that -h lists, of those that a command has. --help has them all.
+// mostUsed names the flags that -h lists, if the command has them. --help lists all flags.
 var mostUsed = []string{
 	"challenge", "bin", "node-count", "rate", "time-limit", "latency", "nemesis", "engine", "seed", "seeds", "goal", "vary", "strategy", "data",
 	"cluster", "html", "trace",
 }
 
-// shortHelp is the answer to -h for a command with many flags: its first paragraph, its first examples, and the flags
-// that people need most.
+// shortHelp returns the output of -h for a command with many flags: the first paragraph of its description, its first
+// examples, and the most commonly used flags.
 func shortHelp(cmd *cobra.Command, flags *pflag.FlagSet) string {
 	paragraphs := strings.Split(strings.TrimSpace(cmd.Long), "\n\n")
 	text := paragraphs[0]
@@ -98,13 +98,13 @@ func shortHelp(cmd *cobra.Command, flags *pflag.FlagSet) string {
 	return fmt.Sprintf("%s\n\nUsage:\n  %s%s\n\nAll %d flags: %s --help\n", text, cmd.UseLine(), flagSection("Flags", shown), len(cmdline.FlagNames(flags)), cmd.CommandPath())
 }
 
-// flagGroup is the flags of one subject, in the order in which help lists them.
+// flagGroup holds the flags of one help topic, in the order in which they are listed.
 type flagGroup struct {
 	title string
 	flags []string
 }
 
-// flagGroups are the subjects of the commands that make runs.
+// flagGroups returns the flag groups of the commands that run a cluster.
 func flagGroups() (groups []flagGroup) {
 	var faults []string
 	options := testbench.Defaults(nil)
@@ -121,7 +121,7 @@ func flagGroups() (groups []flagGroup) {
 	return groups
 }
 
-// serveGroups are the subjects of the flags of a node.
+// serveGroups returns the flag groups of the serve command.
 func serveGroups(flags *pflag.FlagSet) []flagGroup {
 	cluster, node := cmdline.NewFlagSet(""), cmdline.NewFlagSet("")
 	workers.DeclareCluster(cluster)
@@ -131,7 +131,7 @@ func serveGroups(flags *pflag.FlagSet) []flagGroup {
 	return []flagGroup{{"Strategy", cmdline.FlagNames(strategy)}, {"Cluster over NATS (docs/many-machines.md)", overNATS}}
 }
 
-// groupedFlags is the number of flags from which on help groups them.
+// groupedFlags is the minimum number of flags for which the help groups them by topic.
 const groupedFlags = 30
 
 func flagHelp(flags *pflag.FlagSet) string {
@@ -169,7 +169,7 @@ func flagSection(title string, flags *pflag.FlagSet) string {
 	shown := cmdline.NewFlagSet("")
 	shown.SortFlags = flags.SortFlags
 	flags.VisitAll(func(f *pflag.Flag) {
-		if f.DefValue == "[]" { // an empty list is no default to speak of
+		if f.DefValue == "[]" { // Do not print an empty list as a default.
 			copied := *f
 			copied.DefValue, f = "", &copied
 		}
@@ -178,17 +178,18 @@ func flagSection(title string, flags *pflag.FlagSet) string {
 	return fmt.Sprintf("\n\n%s:\n%s", title, strings.TrimRight(shown.FlagUsagesWrapped(helpWidth), "\n"))
 }
 
-// onlySimulated are the flags of a run that only the simulator can honour.
+// onlySimulated lists the run flags that only the simulator supports.
 var onlySimulated = []string{"actions", "apart", "branch", "crash-model", "kill-process", "max-work", "no-actor-checks", "operations", "order", "pause-modules", "pauses", "preempt", "race", "service-time", "strict-actors", "wasm"}
 
-// hide leaves flags out of a command's help. They are still parsed, so that their use gets an error that explains them.
+// hide omits flags from a command's help. They are still parsed, so that using one produces a helpful error.
 func hide(flags *pflag.FlagSet, names ...string) {
 	for _, name := range names {
 		flags.Lookup(name).Hidden = true
 	}
 }
 
-// suited adapts a help text to the program: it lists its workloads, and the examples have its name and a service of it.
+// suited adapts a help text to the program. It fills in the program's workloads, and rewrites the examples to use the
+// program's name and one of its services.
 func suited(p *program.Program, text, program string) string {
 	text = strings.ReplaceAll(text, "{workloads}", strings.Join(p.Workloads.Names(), ", "))
 	if program != "eddy" {
@@ -204,7 +205,7 @@ func suited(p *program.Program, text, program string) string {
 // reflowed wraps the paragraphs of a help text. Indented lines stay as they are.
 func reflowed(text string) string {
 	var lines []string
-	open := false // the last line may be continued
+	open := false // more words may be appended to the last line
 	for _, line := range strings.Split(text, "\n") {
 		if line == "" || line[0] == ' ' {
 			lines, open = append(lines, line), false
@@ -222,7 +223,7 @@ func reflowed(text string) string {
 	return strings.Join(lines, "\n")
 }
 
-// align puts the comments of examples into one column.
+// align lines up the descriptions that follow the example commands in one column.
 func align(long, program string) string {
 	lines := strings.Split(long, "\n")
 	width := 0

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// helpOf returns what --help prints.
+// helpOf returns the output of --help for a command.
 func helpOf(t *testing.T, cmd *cobra.Command) string {
 	t.Helper()
 	var text bytes.Buffer

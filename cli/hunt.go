@@ -26,7 +26,7 @@ type huntCommand struct {
 	bugs        []string
 	repetitions int
 	seeds       int
-	limit       time.Duration // of processor time
+	limit       time.Duration // CPU time limit for each hunt
 	seed        uint64
 	csv, read   string
 	quiet       bool

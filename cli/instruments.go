@@ -17,15 +17,15 @@ import (
 	"eddy/workload/report"
 )
 
-// instruments are the flags of eddy test that make nodes log metrics, write CPU profiles and record themselves. They reach the nodes through
-// the environment, which programs that are not built on Eddy ignore.
+// instruments holds the flags of eddy test that make nodes log metrics, write CPU profiles and record their execution.
+// The settings reach the nodes through environment variables, which programs that are not built on Eddy ignore.
 type instruments struct {
 	metrics  time.Duration
 	profile  bool
 	noRecord bool
 }
 
-// profileDir is the directory of a run that holds the CPU profiles.
+// profileDir is the subdirectory of a run that holds the CPU profiles.
 const profileDir = "profiles"
 
 func (in *instruments) declare(flags *pflag.FlagSet) {
@@ -34,7 +34,7 @@ func (in *instruments) declare(flags *pflag.FlagSet) {
 	flags.BoolVar(&in.profile, "profile", false, "store CPU profiles of the nodes, with a pprof label for each actor")
 }
 
-// declareMetrics declares --metrics, which means one second if it has no value.
+// declareMetrics declares the flag --metrics. If it is given without a value, the interval is one second.
 func declareMetrics(flags *pflag.FlagSet, to *time.Duration, usual time.Duration) {
 	flags.DurationVar(to, "metrics", usual,
 		"log the metrics of all actors for eddy top at this `interval`; 0 turns them off")
@@ -48,9 +48,9 @@ func checkMetrics(every time.Duration) error {
 	return nil
 }
 
-// settle checks the flags, and adds the variable for metrics to the options.
+// settle validates the flags and adds the environment variable that enables metrics to the options.
 func (in *instruments) settle(flags *pflag.FlagSet, engine string, noStore bool, o *testbench.Options) error {
-	remote := engine == workers.EngineNATS // workers accept no further variables
+	remote := engine == workers.EngineNATS // Workers do not accept additional environment variables.
 	switch {
 	case remote && (in.profile || flags.Changed("metrics") && in.metrics != 0):
 		return errors.New("--profile and --metrics need nodes on this machine: remove --engine nats")
@@ -58,7 +58,7 @@ func (in *instruments) settle(flags *pflag.FlagSet, engine string, noStore bool,
 		return errors.New("--profile stores files with the run: remove --no-store")
 	case remote:
 		return nil
-	case o.LogStderr && !flags.Changed("metrics"): // they would flood the terminal
+	case o.LogStderr && !flags.Changed("metrics"): // Metrics would flood the terminal.
 		in.metrics = 0
 	}
 	o.Record = !in.noRecord && !noStore
@@ -66,8 +66,8 @@ func (in *instruments) settle(flags *pflag.FlagSet, engine string, noStore bool,
 	return checkMetrics(in.metrics)
 }
 
-// profiled calls run with options that make the nodes write CPU profiles, if the flags ask for that, and moves the
-// profiles into the directory of the run. That directory does not exist before the engine starts.
+// profiled calls run. If --profile is set, it makes the nodes write CPU profiles to a temporary directory and then
+// moves them into the run's directory, which does not exist until the engine has started.
 func (in *instruments) profiled(store string, o testbench.Options,
 	run func(testbench.Options) testbench.Outcome) testbench.Outcome {
 	if !in.profile {

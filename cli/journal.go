@@ -51,7 +51,7 @@ func (c *journalCommand) cobra() *cobra.Command {
 	return cmd
 }
 
-// records returns what prints the records of a service; nil if nothing does.
+// records returns the function that formats a service's journal records, or nil if the service has none.
 func (c *journalCommand) records(service string) func([]byte) string {
 	if s, err := c.program.Services.Named(service); err == nil {
 		return s.Record

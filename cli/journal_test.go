@@ -18,7 +18,7 @@ import (
 	"eddy/testbench/show/journals"
 )
 
-// serveLines has a node with a journal on a real disk handle some lines, and returns what it replied.
+// serveLines sends requests to a node whose journal is on a real disk, and returns the node's replies.
 func serveLines(t *testing.T, s node.Service, bodies ...string) string {
 	t.Helper()
 	in := `{"src":"c1","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}` + "\n"

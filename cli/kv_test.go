@@ -13,7 +13,7 @@ import (
 	"eddy/workload/report"
 )
 
-// registers are options of a run of lin-kv with Maelstrom's concurrency.
+// registers returns the options of a lin-kv run with Maelstrom's concurrency.
 func registers(seed uint64, nodes int, rate float64, faults ...string) testbench.Options {
 	o := testbench.Defaults(eddy.Workloads)
 	o.Workload, o.Seed, o.NodeCount, o.Concurrency = "lin-kv", seed, nodes, "4n"
@@ -47,8 +47,8 @@ func TestLinKVAnswersEverythingWithoutFaultsAndMostUnderPartitions(t *testing.T)
 				if l, _ := judged(t, registers(1, nodes, rate), ""); *l.AnsweredFraction != 1 {
 					t.Errorf("answered %v of all operations, want all", *l.AnsweredFraction)
 				}
-				// On a disk: without one, the partition that begins with the test keeps the cluster from being founded
-				// until it heals.
+				// This relies on a disk. Without one, the partition at the start of the test prevents the cluster from
+				// forming until it heals.
 				if l, _ := judged(t, registers(1, nodes, rate, "partition"), ""); *l.AnsweredFraction < 0.7 {
 					t.Errorf("answered %v of all operations under partitions, want 0.7", *l.AnsweredFraction)
 				}
@@ -57,8 +57,8 @@ func TestLinKVAnswersEverythingWithoutFaultsAndMostUnderPartitions(t *testing.T)
 	}
 }
 
-// Before nodes without a disk rejoined under a new raft id, most of these seeds ended in a panic of Raft ("tocommit is
-// out of range") or in acknowledged writes that were gone.
+// A node without a disk must rejoin under a new Raft ID. Otherwise most of these seeds end in a Raft panic ("tocommit
+// is out of range") or lose acknowledged writes.
 func TestKillsOfAMinorityWithoutADiskLoseNothing(t *testing.T) {
 	t.Parallel()
 	for i := range testscale.Seeds(1, 1, 12) {
@@ -102,8 +102,8 @@ func TestLinKVIsLinearizableWhileMembersComeAndGo(t *testing.T) {
 	}
 }
 
-// Of this seed a replica that started again counted votes among the members of two changes ago, and two leaders
-// committed different entries. The messages by which they tried to agree then doubled every 10 ms.
+// In this seed, a restarted replica must not count votes among the members from two changes earlier. If it does, two
+// leaders commit different entries, and the messages with which they try to agree double every 10 ms.
 func TestARestartedReplicaKnowsTheMembersOfTheLastChange(t *testing.T) {
 	t.Parallel()
 	o := registers(187, 5, 50, "membership", "partition", "loss", "duplicate", "reorder", "pause", "kill")

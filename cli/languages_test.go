@@ -18,8 +18,9 @@ import (
 	"eddy/workload/report"
 )
 
-// wrongNodes are the nodes of examples/nodes, each without a bug and with three. If the run is invalid, says must be in
-// the cause that the report gives; if it is valid, anywhere in the report.
+// wrongNodes lists the nodes in examples/nodes, each once without a bug and with each of three bugs. If the run is
+// invalid, the text in says must appear in the cause that the report gives. If it is valid, the text may appear
+// anywhere in the report.
 var wrongNodes = []struct {
 	language, wrong string
 	valid           checker.Verdict
@@ -43,7 +44,8 @@ var wrongNodes = []struct {
 	{"rust", "no-newline", anyVerdict, "a second message stands on the same line and is lost; each message ends with a line feed"},
 }
 
-// anyVerdict is for a node whose messages get lost at random: whether one of them matters depends on the run.
+// anyVerdict accepts every verdict. It is used for a node whose messages are lost at random, because whether a loss
+// matters depends on the run.
 const anyVerdict = checker.NotJudged
 
 // nodeIn returns the command that runs the node of examples/nodes in a language, and builds it if necessary. It skips
@@ -102,7 +104,7 @@ func checkNode(t *testing.T, bin string, args []string, wrong string, valid chec
 	case "once":
 		o.Nemesis, o.NemesisInterval = []string{"partition"}, time.Second
 	case "silent", "string-ids":
-		o.ClientTimeout = time.Second // or too few requests would get no reply
+		o.ClientTimeout = time.Second // With a longer timeout, too few requests would time out.
 	}
 	o.Bin, o.Args = bin, args
 	if wrong != "" {

@@ -13,7 +13,8 @@ import (
 	"eddy/workload/set"
 )
 
-// large are options of a short run of more nodes than a star is the default of, and than the bench sets up at once.
+// large returns the options of a short run with 300 nodes. That is too many for the default topology to be a star, and
+// more than the bench initialises at one time.
 func large(seed uint64) testbench.Options {
 	o := testbench.Defaults(eddy.Workloads)
 	o.Workload, o.Seed, o.NodeCount = "broadcast", seed, 300
@@ -21,9 +22,9 @@ func large(seed uint64) testbench.Options {
 	return o
 }
 
-// Each of 300 nodes is sent a batch every 500 ms and acknowledges every third: some 800 messages a second, for 100
-// operations; the values, their hops between the 17 hubs and the acknowledgements of those come on top. The 300 last
-// reads are operations, too.
+// Each of the 300 nodes is sent a batch every 500 ms and acknowledges every third one. That is about 800 messages per
+// second, for 100 operations. The values themselves, their hops between the 17 hubs, and the acknowledgements of those
+// hops add more messages. The 300 final reads also count as operations.
 func TestAClusterOfHundredsTakesFewMessagesByDefault(t *testing.T) {
 	long(t)
 	for seed := range testscale.Seeds(1, 1, 2) {
@@ -64,8 +65,8 @@ func TestClustersOfHubsLoseNothingToFaultsThatSpareMemory(t *testing.T) {
 	}
 }
 
-// A hub that has lost its memory is told everything again, by its own nodes and by the other hubs, and its nodes lose
-// nothing over it.
+// A hub that has lost its state is sent everything again, by its own nodes and by the other hubs, and its nodes lose
+// nothing.
 func TestAHubThatWasKilledIsToldWhatAnybodyHas(t *testing.T) {
 	for seed := range faultySeeds() {
 		o := faulty("broadcast", seed, "kill", "partition")

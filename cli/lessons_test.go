@@ -7,8 +7,8 @@ import (
 	"eddy/testbench/show/play"
 )
 
-// Each lesson begins with a run that is fine and does not meet the task. Of its actions the first list meets the task,
-// the others fall short.
+// Each lesson starts with a valid run that does not complete the task. For each lesson, the first list of actions
+// completes the task and the others do not.
 func TestTheTaskOfEachLessonIsMetByItsActionsAndByNoLess(t *testing.T) {
 	actions := map[string][]string{
 		"lost-value":       {"2s cut n1 n2; 4s heal", "2s cut n1 n2; 2.01s heal", "2s kill n1; 4s restart n1", "2s cut n1 n2; 3s heal; 4s cut n1 n2; 5s heal"},

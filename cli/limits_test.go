@@ -66,7 +66,8 @@ func TestTraceOfTheSimulatorEndsAtTheStoreLimit(t *testing.T) {
 	checkTraceEnded(t, filepath.Join(store, "latest"), out)
 }
 
-// Maelstrom writes the logs itself, so the node must end its trace. The stand-in's own limit is its default.
+// Maelstrom writes the logs itself, so the node must stop its own trace at the limit. The stand-in for Maelstrom keeps
+// its default limit.
 func TestTraceUnderMaelstromEndsAtTheStoreLimit(t *testing.T) {
 	t.Parallel()
 	run, store := inShell(t), t.TempDir()

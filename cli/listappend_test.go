@@ -14,7 +14,7 @@ import (
 	"eddy/workload/txn"
 )
 
-// appends are options of a run of txn-list-append that is held to strict serializability.
+// appends returns the options of a txn-list-append run that is checked for strict serializability.
 func appends(seed uint64, nodes int, faults ...string) testbench.Options {
 	o := testbench.Defaults(eddy.Workloads)
 	o.Workload, o.Seed, o.NodeCount, o.Concurrency = "txn-list-append", seed, nodes, "4n"
@@ -24,7 +24,7 @@ func appends(seed uint64, nodes int, faults ...string) testbench.Options {
 	return o
 }
 
-// serializable runs a test and wants it valid.
+// serializable executes a run and fails the test unless it is valid.
 func serializable(t *testing.T, o testbench.Options, strategy string) testbench.Outcome {
 	t.Helper()
 	s := simulated(t, o, strategy)
@@ -74,7 +74,7 @@ func TestListsAreServedWithoutFaultsAndThroughPartitions(t *testing.T) {
 		least    float64
 	}{
 		{"raft", nil, 1}, {"raft", []string{"partition"}, 0.7},
-		{"chunks", []string{"partition"}, 1}, // no store is ever cut off
+		{"chunks", []string{"partition"}, 1}, // partitions never cut off a store
 	} {
 		o := appends(1, 5, c.faults...)
 		o.TimeLimit = 10 * time.Second
@@ -84,7 +84,8 @@ func TestListsAreServedWithoutFaultsAndThroughPartitions(t *testing.T) {
 	}
 }
 
-// Where the last to commit went on at once, with constant latencies no other node ever committed.
+// With constant latencies, a node that started its next commit immediately after the previous one would starve all
+// other nodes.
 func TestEveryNodeCommits(t *testing.T) {
 	o := appends(1, 5)
 	o.LatencyDist, o.Rate, o.Concurrency = "constant", 100, "10n"
@@ -97,7 +98,7 @@ func TestEveryNodeCommits(t *testing.T) {
 	}
 }
 
-// Each deliberate mistake is found, and by an anomaly that it is known to cause.
+// Each deliberate bug must be detected, through an anomaly that it is known to cause.
 func TestMistakesInTransactionsAreFoundByName(t *testing.T) {
 	t.Parallel()
 	testscale.CheckOnly(t)

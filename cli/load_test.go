@@ -24,7 +24,7 @@ func TestOpenLoopLatencyIncludesTheWaitForAFreeClient(t *testing.T) {
 	}
 }
 
-// Kafka's first sends wait until the node has heard from its peers.
+// Kafka's first sends wait until the node has received a message from its peers.
 func TestOpenLoopLatencyLeavesOutTheWarmUp(t *testing.T) {
 	o := testbench.Defaults(eddy.Workloads)
 	o.Workload, o.NodeCount, o.Concurrency, o.Rate, o.TimeLimit, o.OpenLoop = "kafka", 3, "30", 500, time.Second, true
@@ -42,7 +42,7 @@ func TestOpenLoopLatencyLeavesOutTheWarmUp(t *testing.T) {
 	}
 }
 
-// BenchmarkLoadGenerator reports how many requests per second the test bench can have one echo node serve.
+// BenchmarkLoadGenerator reports how many requests per second the test bench can drive through one echo node.
 func BenchmarkLoadGenerator(b *testing.B) {
 	o := testbench.Defaults(eddy.Workloads)
 	o.Workload, o.NodeCount, o.Concurrency, o.Rate, o.TimeLimit, o.OpenLoop = "echo", 1, clientsOfCapacity, 1e6, 2*time.Second, true

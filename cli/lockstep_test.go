@@ -14,8 +14,8 @@ import (
 	"eddy/workload/report"
 )
 
-// polite answers an echo only after the other node has agreed. Two nodes that ask at the same time refuse each other, and
-// ask again after the same pause.
+// polite is an actor that replies to an echo only after the other node has agreed. If both nodes ask at the same time,
+// they reject each other's requests, and retry after the same pause.
 type polite struct {
 	node    *node.Node
 	waiting []politeEcho
@@ -104,7 +104,7 @@ func TestNodesThatBlockEachOtherOnlyWithoutJitterAreToldSo(t *testing.T) {
 	}
 	o := testbench.Defaults(p.Workloads)
 	o.NodeCount, o.Rate, o.LatencyMs, o.TimeLimit, o.Seed = 2, 100, 2, 10*time.Second, 1
-	o.IdealDelivery = true // else a request of a client waits for the message of the other node
+	o.IdealDelivery = true // Otherwise a client request would wait behind the other node's message.
 	made, err := p.NewSimulation(o, nil, report.Meta{})
 	if err != nil {
 		t.Fatal(err)

@@ -26,12 +26,14 @@ import (
 	"eddy/workload/report"
 )
 
-// maelstromName is the command that stands in for Maelstrom, and the name of a link to eddy that does the same.
+// maelstromName is the name of the subcommand that emulates Maelstrom. Running eddy through a link with this name has
+// the same effect as the subcommand.
 const maelstromName = "maelstrom"
 
 var maelstromCommands = []string{"analyze", "demo", "doc", "serve", "test"}
 
-// calledAs returns the arguments of a program that was started under this name.
+// calledAs returns the effective arguments of a program that was started under the given name. If the name is
+// maelstromName, it prepends that subcommand.
 func calledAs(name string, args []string) []string {
 	if strings.TrimSuffix(filepath.Base(name), ".exe") == maelstromName {
 		return append([]string{maelstromName}, args...)
@@ -39,22 +41,22 @@ func calledAs(name string, args []string) []string {
 	return args
 }
 
-// Exit statuses of Jepsen; see jepsen.cli/run! and single-test-cmd.
+// These are Jepsen's exit statuses; see jepsen.cli/run! and single-test-cmd.
 const (
 	jepsenValid        = 0
 	jepsenInvalid      = 1
 	jepsenUnknown      = 2
-	jepsenInterrupted  = 130 // the JVM's after Ctrl-C
+	jepsenInterrupted  = 130 // the JVM's exit status after Ctrl-C
 	jepsenBadArguments = 254
 	jepsenError        = 255
 )
 
-// maelstromCommand is `eddy maelstrom`: Maelstrom's command line, without the JVM.
+// maelstromCommand implements `eddy maelstrom`, which offers Maelstrom's command line without needing a JVM.
 type maelstromCommand struct{ program *program.Program }
 
 func (c *maelstromCommand) cobra() *cobra.Command {
 	return described("maelstrom", &cobra.Command{
-		DisableFlagParsing: true, // Maelstrom's flags have exit statuses of their own
+		DisableFlagParsing: true, // Errors in Maelstrom's flags must produce Jepsen's exit statuses.
 		RunE:               func(cmd *cobra.Command, args []string) error { return c.run(cmd, args) },
 	})
 }
@@ -84,8 +86,9 @@ func (c *maelstromCommand) run(cmd *cobra.Command, args []string) error {
 	return failMaelstrom(jepsenBadArguments, fmt.Errorf("there is no command %q%s", args[0], suggest.Among(args[0], maelstromCommands)))
 }
 
-// isEddys reports whether the arguments begin with a command that eddy has and Maelstrom lacks. Reports name such
-// commands under the name of the program. One is the start of a node: serve with a service.
+// isEddys reports whether the arguments begin with a command that eddy has but Maelstrom does not. Such commands must
+// work here too, because reports suggest them under the name by which the program was started. "serve" followed by a
+// service, which starts a node, is one of them.
 func (c *maelstromCommand) isEddys(args []string) bool {
 	if slices.Contains(maelstromCommands, args[0]) {
 		return args[0] == "serve" && slices.Contains(c.program.Services.Names(), servedBy(args))
@@ -94,7 +97,7 @@ func (c *maelstromCommand) isEddys(args []string) bool {
 	return args[0] != maelstromName && slices.ContainsFunc(own, func(c subcommand) bool { return c.name == args[0] })
 }
 
-// analyze is `maelstrom analyze`: it checks a stored run again, as eddy check does.
+// analyze implements `maelstrom analyze`. Like eddy check, it checks a stored run again.
 func (c *maelstromCommand) analyze(args []string) error {
 	flags := cmdline.NewFlagSet("analyze")
 	run := flags.StringP("test", "t", "-1", "`run` to check again: its directory, or its index in the store (0 is the first, -1 the latest)")
@@ -124,7 +127,7 @@ func (c *maelstromCommand) analyze(args []string) error {
 	return commandLine{c.program, []string{"check", dir}}.execute()
 }
 
-// failMaelstrom reports an error, if there is one, and returns the status with which Jepsen ends.
+// failMaelstrom prints err and returns the given Jepsen exit status. If err is nil, it returns nil.
 func failMaelstrom(status exitStatus, err error) error {
 	if err == nil {
 		return nil
@@ -166,8 +169,8 @@ func (c *maelstromCommand) test(args []string) error {
 	})
 }
 
-// reportAsJepsen writes the files of Jepsen, and prints the results as Jepsen does. Eddy's own report goes to standard
-// error, before the last line.
+// reportAsJepsen writes Jepsen's files and prints the results in Jepsen's format. Eddy's own report goes to standard
+// error, before Jepsen's final line.
 func reportAsJepsen(outcome *testbench.Outcome) error {
 	if outcome.Err != nil {
 		if err := report.CouldNotRun(os.Stderr, setting.Flags(outcome.Err), outcome.Meta); err != nil {
@@ -200,8 +203,8 @@ func reportAsJepsen(outcome *testbench.Outcome) error {
 	return statusError(jepsenStatus(outcome.Results.Valid))
 }
 
-// crashed returns what Maelstrom says about the first node that exited during the run. It then has no results, because
-// it fails to stop the node.
+// crashed returns Maelstrom's message for the first node that exited during the run, or "" if none did. Maelstrom
+// produces no results in that case, because it fails to stop the node.
 func crashed(problems []checker.Problem) string {
 	for _, p := range problems {
 		if p.Kind == checker.Exit {

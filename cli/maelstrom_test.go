@@ -19,7 +19,8 @@ import (
 	"eddy/workload/report"
 )
 
-// maelstromProgram returns a link named maelstrom to the command eddy, and a node of a workload, in one directory.
+// maelstromProgram creates a directory that holds a link to eddy named maelstrom, and a node for the workload. It
+// returns their paths.
 func maelstromProgram(t *testing.T, workload string) (program, node string) {
 	t.Helper()
 	eddy := eddyProgram(t)
@@ -145,7 +146,7 @@ func TestWrongArgumentsOfMaelstromSayWhatIsWrong(t *testing.T) {
 }
 
 func TestANodeThatExitsLeavesNoResults(t *testing.T) {
-	testscale.CheckOnly(t) // a client waits for the node's reply
+	testscale.CheckOnly(t) // The test is slow because a client waits for the node's reply.
 	t.Parallel()
 	program, _ := maelstromProgram(t, "echo")
 	dir := filepath.Dir(program)
@@ -188,7 +189,8 @@ func TestStandInHasNoRecoveryAfterTransactionsUnlessAFlagAsks(t *testing.T) {
 	}
 }
 
-// publicLines returns command lines of public projects after `maelstrom test`, with node for the path of the program.
+// publicLines returns the arguments that public projects pass to `maelstrom test`, with the program's path replaced by
+// "node".
 func publicLines(t *testing.T) []string {
 	t.Helper()
 	text, err := os.ReadFile("testdata/maelstrom-test.txt")
@@ -210,11 +212,12 @@ func TestCommandLinesOfPublicProjectsAreAccepted(t *testing.T) {
 	}
 }
 
-// TestCommandLinesOfPublicProjectsRun runs them with correct nodes, for a shorter time, and in virtual time, which no busy
-// machine delays. The EDN files must say the same as Eddy's own.
+// TestCommandLinesOfPublicProjectsRun runs the command lines with correct nodes and a shorter time limit. It uses
+// virtual time, so that a busy machine cannot delay the runs. The EDN files must agree with Eddy's own files.
 func TestCommandLinesOfPublicProjectsRun(t *testing.T) {
 	testscale.CheckOnly(t)
-	tried := make(map[string]bool) // many lines differ only in the rate, the time limit, names of nodes and what is logged
+	// Many command lines differ only in the rate, the time limit, the node names and the logging flags.
+	tried := make(map[string]bool)
 	for _, line := range publicLines(t) {
 		parsed, err := cmdline.ParseMaelstromTest(eddy.Workloads, strings.Fields(line))
 		if err != nil {
@@ -247,7 +250,7 @@ func TestCommandLinesOfPublicProjectsRun(t *testing.T) {
 			for i, op := range outcome.History {
 				op.Extra = nil
 				if op.Process == history.Nemesis {
-					op.Value, again[i].Value = nil, nil // a set of nodes has no order
+					op.Value, again[i].Value = nil, nil // The order of a set of nodes is unspecified.
 				}
 				if got, want := history.Canonical(again[i].AppendJSON(nil)), history.Canonical(op.AppendJSON(nil)); got != want {
 					t.Fatalf("history.edn has %s, want %s", got, want)

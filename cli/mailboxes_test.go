@@ -70,7 +70,8 @@ func TestNoMailboxSettingMakesAServiceWrong(t *testing.T) {
 	}
 }
 
-// In this run, probes at a round interval would always be evicted from the replica's mailbox by its tick.
+// In this run, probes sent at a round interval would always be evicted from the replica's mailbox by its ticker's
+// messages.
 func TestProgressProbesDoNotKeepInStepWithATicker(t *testing.T) {
 	t.Parallel()
 	o := testbench.Defaults(eddy.Workloads)

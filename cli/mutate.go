@@ -21,7 +21,8 @@ type mutateCommand struct {
 	quiet   bool
 }
 
-// mutateSeedsMax keeps the number of runs of a bug within an int. The table appears only after the last of them.
+// mutateSeedsMax limits --seeds so that the number of runs per bug fits in an int. The table is printed only after the
+// last run.
 const mutateSeedsMax = 10_000_000
 
 func (c *mutateCommand) cobra() *cobra.Command {

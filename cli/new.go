@@ -13,8 +13,8 @@ import (
 	"eddy/internal/suggest"
 )
 
-// offersNew reports whether the program has every workload that there are templates for, so that the nodes it writes
-// can be tested with it.
+// offersNew reports whether the program supports every workload that has a template, so that it can test any node that
+// it generates.
 func offersNew(p *program.Program) bool {
 	known := p.Workloads.Names()
 	return !slices.ContainsFunc(scaffold.Workloads(), func(w string) bool { return !slices.Contains(known, w) })
@@ -73,7 +73,7 @@ func (c *newCommand) cobra() *cobra.Command {
 	return cmd
 }
 
-// serverOnly sets the language and the workload of --server, and refuses others.
+// serverOnly sets the language and the workload that --server requires, and rejects any other values.
 func (c *newCommand) serverOnly(given func(flag string) bool) error {
 	if given("lang") && c.lang != "go" || given("workload") && c.workload != "lin-kv" {
 		return errors.New("--server supports only --lang go and --workload lin-kv: remove the other values")

@@ -37,7 +37,7 @@ func TestNewSaysWhatIsWrong(t *testing.T) {
 	}
 }
 
-// The checkout that a node in Go is built from is the one that this program was built from.
+// A Go node is built against the checkout that this program was built from.
 func TestNewFindsEddysSource(t *testing.T) {
 	root, err := filepath.Abs("..")
 	if err != nil {
@@ -54,7 +54,7 @@ func TestNewFindsEddysSource(t *testing.T) {
 	}
 }
 
-// A program of other services could not test what it writes.
+// A program with other services does not offer eddy new, because it could not test the nodes that it generates.
 func TestNewIsForProgramsWithAllWorkloads(t *testing.T) {
 	if !offersNew(eddy) {
 		t.Error("eddy has no new")

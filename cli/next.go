@@ -13,8 +13,8 @@ import (
 	"eddy/workload/report"
 )
 
-// nextSteps returns the commands that inspect a stored run of eddy test. For a run of Eddy's own nodes without a trace,
-// it says how to get one.
+// nextSteps returns suggested commands for inspecting a stored run of eddy test. If the run used Eddy's own nodes
+// without tracing, they include the command that produces a trace.
 func nextSteps(out *testbench.Outcome, store string, traced, ownNodes bool) []report.Step {
 	if out.Meta.Dir == "" || out.Err != nil {
 		return nil
@@ -42,7 +42,8 @@ func nextSteps(out *testbench.Outcome, store string, traced, ownNodes bool) []re
 	}
 	log := filepath.Join(latest, stored.LogDir, out.Options.Nodes()[0]+".log")
 	var slow []report.Step
-	if _, err := os.Stat(filepath.Join(out.Meta.Dir, stored.MessagesFile)); err == nil { // An interrupted Maelstrom leaves none.
+	// Maelstrom does not leave a messages file if it is interrupted.
+	if _, err := os.Stat(filepath.Join(out.Meta.Dir, stored.MessagesFile)); err == nil {
 		slow = []report.Step{{Purpose: "slow requests", Command: command("trace", "--slowest", "5")}}
 	}
 	return slices.Concat([]report.Step{{Purpose: "actors", Command: command("trace")}}, replayed, slow, []report.Step{

@@ -19,14 +19,14 @@ import (
 	"eddy/workload/report"
 )
 
-// outputs are the flags that say where the results of a run go.
+// outputs holds the flags that control where the results of a run are written.
 type outputs struct {
 	json    string
 	html    string
 	store   string
 	noStore bool
 	quiet   bool
-	reports io.Writer // of [cmdline.PrepareOutputs]; nil for standard output
+	reports io.Writer // the writer returned by [cmdline.PrepareOutputs]; nil means standard output
 }
 
 func (to *outputs) declare(flags *pflag.FlagSet) {
@@ -60,12 +60,12 @@ func (to outputs) finish(outcome *testbench.Outcome) error {
 	return to.keep(statusError(status), outcome.Results)
 }
 
-// keep writes the results to the file of --json, if there is one, and returns the verdict.
+// keep writes the results to the --json file, if there is one, and returns the verdict.
 func (to outputs) keep(verdict error, r checker.Results) error {
 	return keepVerdict(verdict, cmdline.WriteJSONFile(to.json, r))
 }
 
-// job returns what an engine needs for a run of processes.
+// job returns the engine's job description for a run with real processes.
 func (to outputs) job(o testbench.Options, meta report.Meta) engine.Job {
 	job := engine.Job{Options: o, Meta: meta, Store: to.store, Terminal: isatty.IsTerminal(os.Stderr.Fd()), Quiet: to.quiet}
 	if !to.quiet || o.LogStderr || o.LogNetSend || o.LogNetRecv {
@@ -74,7 +74,7 @@ func (to outputs) job(o testbench.Options, meta report.Meta) engine.Job {
 	return job
 }
 
-// out is where reports go.
+// out returns the writer for reports.
 func (to outputs) out() io.Writer {
 	if to.reports == nil {
 		return os.Stdout
@@ -82,7 +82,7 @@ func (to outputs) out() io.Writer {
 	return to.reports
 }
 
-// warn prints the warnings of a run before it begins. Its report has them too.
+// warn prints a run's warnings before the run begins. They also appear in its report.
 func warn(warnings []string) {
 	for _, text := range warnings {
 		fmt.Fprintln(os.Stderr, "warning: "+text)

@@ -16,8 +16,8 @@ import (
 	"eddy/testbench/stored"
 )
 
-// maelstromRun creates a run as Maelstrom leaves it in its own store while the test is in progress, and points
-// store/current at it. The log is that of a machine in another time zone, and covers the given times.
+// maelstromRun creates a run in the state in which Maelstrom keeps it while the test is in progress, and points
+// store/current at it. Its log covers the given times, and is written as if by a machine in another time zone.
 func maelstromRun(t *testing.T, store string, start, end time.Time, nodeArgs string) (dir string) {
 	t.Helper()
 	zone := time.FixedZone("", -7*60*60)
@@ -28,7 +28,7 @@ func maelstromRun(t *testing.T, store string, start, end time.Time, nodeArgs str
 	writeRun(t, store, name, map[string]string{"jepsen.log": entry(start, "Command line:\nlein run test -w broadcast --bin ./eddy -- serve broadcast "+nodeArgs) +
 		entry(start, "Relative time begins now") + entry(end, "Run complete")})
 	dir = filepath.Join(store, name)
-	_ = os.Remove(filepath.Join(store, "current")) // There is none before the first run.
+	_ = os.Remove(filepath.Join(store, "current")) // The link does not exist before the first run.
 	record := fmt.Sprintf(`{"time":%d,"event":"receive","node":"n0","actor":"stdin","type":"read","id":"c1/%d","src":"c1"}`+"\n",
 		start.Truncate(time.Millisecond).Add(2500*time.Millisecond).UnixNano(), start.Unix())
 	for _, err := range []error{
@@ -88,7 +88,7 @@ func TestRunOfMaelstromHasOnlyItsOwnRecordings(t *testing.T) {
 		if out, status := run("echo '" + init + "' | 'my tools/eddy' serve broadcast --record " + dir); status != 0 {
 			t.Fatal(out)
 		}
-		time.Sleep(2 * time.Millisecond) // The log has whole milliseconds.
+		time.Sleep(2 * time.Millisecond) // The log's timestamps have millisecond resolution.
 		runs = append(runs, maelstromRun(t, store, start, time.Now(), "--record "+dir))
 	}
 	for _, path := range runs {
@@ -101,7 +101,7 @@ func TestRunOfMaelstromHasOnlyItsOwnRecordings(t *testing.T) {
 	}
 }
 
-// A command of the manual that names no engine runs under Maelstrom if that is installed.
+// A command in the manual that does not specify an engine runs under Maelstrom if Maelstrom is installed.
 func TestCommandsOfTheManualWorkUnderMaelstromOrNameTheirEngine(t *testing.T) {
 	pages, _ := filepath.Glob("../docs/*.md")
 	steps, _ := filepath.Glob("../docs/tutorial/*/README.md")

@@ -19,8 +19,8 @@ func TestTraceSaysThatALogIsMissing(t *testing.T) {
 	}
 }
 
-// This test starts with runs of both kinds, and executes every command that their reports and the commands that read
-// them print. It passes every message ID that they print to --follow.
+// This test starts with a simulated run and a live run. It executes every command that appears in their reports, or in
+// the output of the commands that inspect them, and passes every printed message ID to --follow.
 func TestEveryPrintedCommandAndIDWorksWhenPasted(t *testing.T) {
 	const self = "'my tools/eddy' "
 	const flags = " broadcast --node-count 3 --rate 20 --time-limit 1 --recovery 500ms --latency 20 --p-loss 0.5 --seed 1 --trace full --quiet" +
@@ -44,7 +44,8 @@ func TestEveryPrintedCommandAndIDWorksWhenPasted(t *testing.T) {
 			commands := 0
 			for line := range strings.Lines(printed) {
 				if at := strings.Index(line, self); at >= 0 {
-					// A command that repeats the run fails as the run did, with status 1. It must not replace the latest run.
+					// A command that reproduces the run fails as the run did, with status 1. It must not replace the
+					// latest run.
 					command := strings.Replace(strings.TrimSpace(line[at:]), " broadcast ", " broadcast --no-store ", 1)
 					if out, status := run(command); status > 1 || status == 1 && !strings.Contains(out, "broadcast: invalid") {
 						t.Errorf("%s: exit status %d:\n%s", command, status, out)

@@ -13,7 +13,7 @@ import (
 	"eddy/workload"
 )
 
-// traceForPicture turns the full trace on if --html needs it and --trace was not given.
+// traceForPicture enables full tracing if --html needs it for the diagram and --trace was not given.
 func (to outputs) traceForPicture(flags *pflag.FlagSet) error {
 	if to.html == "" || flags.Changed("trace") {
 		return nil
@@ -21,7 +21,8 @@ func (to outputs) traceForPicture(flags *pflag.FlagSet) error {
 	return flags.Set("trace", string(node.TraceFull))
 }
 
-// draw draws a run if --html is set. Its error counts unless the verdict already is one.
+// draw writes the diagram of a run if --html is set. It returns verdict if that is not nil, and otherwise any error
+// from drawing.
 func (to outputs) draw(workloads workload.Workloads, dir string, verdict error) error {
 	if to.html == "" || dir == "" {
 		return verdict

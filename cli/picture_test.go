@@ -34,7 +34,8 @@ func TestThePictureOfAFailedRunSaysWhyAndNamesTheLostValues(t *testing.T) {
 		}
 	}
 
-	// Moved out of the store, what a run was under is no longer known; how it was judged is.
+	// After a run is moved out of the store, its parent directory no longer names the workload, but its verdict must
+	// still be available.
 	moved := filepath.Join(t.TempDir(), "kept")
 	if err := os.Rename(out.Meta.Dir, moved); err != nil {
 		t.Fatal(err)

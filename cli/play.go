@@ -80,7 +80,7 @@ func (c *playCommand) run(cmd *cobra.Command, args []string) error {
 	return server.Serve()
 }
 
-// bench answers requests about runs of the program's services, and of the program that --bin named.
+// bench returns the back end of the page. It can run the program's services and the program given with --bin.
 func (c *playCommand) bench(open opened) *play.Bench {
 	return &play.Bench{
 		Workloads: cmdline.PlayWorkloads(c.program.Services), Start: open.start, Stored: open.stored, Local: true, Lessons: lessons.For(c.program.Services.Names()),
@@ -88,8 +88,8 @@ func (c *playCommand) bench(open opened) *play.Bench {
 	}
 }
 
-// played makes a simulation of a scene. The scene may come from a link, so it may name no program but that of this
-// command line.
+// played creates a simulation from the arguments of a scene. The scene may come from an untrusted link, so the only
+// program that it may name is the one given on this command line.
 func (c *playCommand) played(arguments []string, bin string) (sim.Simulation, error) {
 	o, nodeArgs, err := cmdline.ParseGiven(c.program.Workloads, arguments)
 	if err != nil {
@@ -101,11 +101,11 @@ func (c *playCommand) played(arguments []string, bin string) (sim.Simulation, er
 	return c.program.NewSimulation(o, nodeArgs, report.Meta{})
 }
 
-// opened is what the page shows first.
+// opened describes the run that the page shows first.
 type opened struct {
 	start  play.Start
-	bin    string       // of the command line
-	stored *play.Stored // a run that cannot be made again
+	bin    string       // the value of --bin on the command line
+	stored *play.Stored // set if the run cannot be reproduced and is shown from its files
 }
 
 func (c *playCommand) open(flags *pflag.FlagSet, args, nodeArgs []string) (opened, error) {
@@ -149,7 +149,7 @@ func (c *playCommand) open(flags *pflag.FlagSet, args, nodeArgs []string) (opene
 	return opened{start: start(s), bin: o.Bin}, nil
 }
 
-// watchable sets the flags that were not given to those of a run that the eye can follow.
+// watchable gives the flags that were not set defaults that make the run easy to follow on screen.
 func (c *playCommand) watchable(flags *pflag.FlagSet) error {
 	w, err := c.program.Workloads.Named(c.options.Workload)
 	if err != nil {
@@ -168,7 +168,7 @@ func (c *playCommand) watchable(flags *pflag.FlagSet) error {
 	return nil
 }
 
-// openStored opens a stored run: one of eddy sim is made again, any other is shown from its files.
+// openStored opens a stored run. A run of eddy sim is simulated again; any other run is shown from its files.
 func (c *playCommand) openStored(flags *pflag.FlagSet, dir string) (opened, error) {
 	given := ""
 	flags.Visit(func(f *pflag.Flag) {
@@ -228,13 +228,14 @@ func (c *playCommand) openStored(flags *pflag.FlagSet, dir string) (opened, erro
 	return opened{start: stored.Start(), stored: stored}, nil
 }
 
-// recordingsIn is a live run that has recordings.
+// recordingsIn gives access to the recordings of a live run.
 type recordingsIn struct {
 	dir string
-	bin string // replays them in place of the recorded program; may be empty
+	bin string // program that replays the recordings instead of the recorded one; may be empty
 }
 
-// Actors returns the actors of a live run's node at some time. An actor without a view shows its fields.
+// Actors returns the actors of a node at the given time of the live run. An actor that has no view is described by its
+// fields.
 func (r recordingsIn) Actors(node string, at time.Duration) (views []play.ActorView, err error) {
 	states, err := replayedStates(r.dir, r.bin, stateQuestion{node: node, at: at})
 	for _, a := range states.Actors {

@@ -30,7 +30,7 @@ import (
 	"eddy/workload/checker"
 )
 
-// flooded is a small scene that loses values when a link is cut.
+// flooded returns a small scene that loses values when a link is cut.
 func flooded() play.Scene {
 	return play.Scene{Version: play.Version, Workload: "broadcast", Args: []string{"--strategy", "flood", "--ack", "none"},
 		Flags: map[string]string{"node-count": "5", "rate": "10", "time-limit": "10", "latency": "50"}}
@@ -38,7 +38,7 @@ func flooded() play.Scene {
 
 const floodedActions = "2s cut n0 n1,n2,n3,n4; 4s heal; 5s kill n3; 5500ms restart n3; 6s pause n1; 7s resume n1; 7s skew n2 -3s"
 
-// asking asks a bench, and fails on a refusal.
+// asking sends a request to a bench and decodes the reply. It fails the test if the request is rejected.
 func asking[A any](t *testing.T, b *play.Bench, r play.Request) (answer A) {
 	t.Helper()
 	request, err := json.Marshal(r)
@@ -55,7 +55,7 @@ func asking[A any](t *testing.T, b *play.Bench, r play.Request) (answer A) {
 	return answer
 }
 
-// filmed is a film as its rows are in JSON.
+// filmed mirrors the JSON form of a [play.Film].
 type filmed struct {
 	End      int64
 	Nodes    []string
@@ -72,8 +72,8 @@ type filmed struct {
 	Command  string
 }
 
-// What the page shows is the run of the command line, for the same seed and actions: each message, its times and its
-// fate, the operations and the results.
+// For the same seed and actions, the page shows the same run as the command line: the same messages with their times
+// and outcomes, the same operations, and the same results.
 func TestAFilmIsTheRunOfTheCommandLine(t *testing.T) {
 	b := (&playCommand{program: eddy}).bench(opened{})
 	film := asking[filmed](t, b, play.Request{Do: play.DoFilm, Scene: flooded(), Seed: 3, Actions: floodedActions})
@@ -168,8 +168,8 @@ func TestAFilmIsTheRunOfTheCommandLine(t *testing.T) {
 	}
 }
 
-// However a run came to a moment, in one go or by steps to and fro, it is the same there, and its end is that of a run
-// that is never looked at.
+// The state of a run at a given time is the same whether the run got there directly or by stepping back and forth.
+// Inspecting a run does not change how it ends.
 func TestAMomentIsTheSameHoweverOneGotThere(t *testing.T) {
 	ask := func(b *play.Bench, ms int64, node string) string {
 		at := ms * int64(time.Millisecond)
@@ -318,7 +318,7 @@ func TestWhatCannotBeAnsweredIsASentenceWithTheRemedy(t *testing.T) {
 	}
 }
 
-// served is a server, and what fetches from it with the headers of a browser's page.
+// served returns a server, and a function that fetches from it with the headers that a browser page would send.
 func served(t *testing.T) (*local.Server, func(method, path, body string, headers ...string) *http.Response) {
 	t.Helper()
 	l, err := local.Listen(0)
@@ -422,8 +422,8 @@ func TestAStoredRunIsOpenedWithItsFlags(t *testing.T) {
 	}
 }
 
-// asksOnce has Node.js run the page's simulator as a browser would, and ask it what standard input has, a request a
-// line.
+// asksOnce is a Node.js script that runs the page's simulator as a browser would. It reads one request per line from
+// standard input.
 const asksOnce = `
 const fs = require("fs"), vm = require("vm"), dir = process.argv[2];
 vm.runInThisContext(fs.readFileSync(dir + "/wasm_exec.js", "utf8"));
@@ -435,7 +435,7 @@ const go = new Go();
 WebAssembly.instantiate(fs.readFileSync(dir + "/eddy.wasm"), go.importObject).then(({instance}) => go.run(instance));
 `
 
-// The simulator in the browser gives the answers that the one on this machine gives, byte for byte.
+// The simulator in the browser gives the same replies as the native one, byte for byte.
 func TestThePageAloneAnswersAsTheServerDoes(t *testing.T) {
 	t.Parallel()
 	testscale.CheckOnly(t)
@@ -483,7 +483,7 @@ func TestThePageAloneAnswersAsTheServerDoes(t *testing.T) {
 	}
 }
 
-// A run of processes has left its files, and that is all there is: it is shown as they have it.
+// A run with real processes cannot be reproduced, so the page shows it from its stored files.
 func TestARunOfProcessesIsShownAsItsFilesHaveIt(t *testing.T) {
 	s := byHand(t, "broadcast", "--strategy flood --ack none", "2s cut n0 n1,n2,n3,n4; 4s heal; 5s kill n3; 5500ms restart n3; 6s pause n1; 7s resume n1")
 	out := s.Record(t.TempDir(), nil)
@@ -497,7 +497,7 @@ func TestARunOfProcessesIsShownAsItsFilesHaveIt(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	text = bytes.Replace(text, []byte(`"again"`), []byte(`"was"`), 1) // as if it were one of processes
+	text = bytes.Replace(text, []byte(`"again"`), []byte(`"was"`), 1) // Make it look like a run with real processes.
 	if err := os.WriteFile(made, text, 0o644); err != nil {
 		t.Fatal(err)
 	}
@@ -536,7 +536,8 @@ func TestARunOfProcessesIsShownAsItsFilesHaveIt(t *testing.T) {
 	}
 }
 
-// The processor time of going back in time, with a node chosen: its state comes from a replay.
+// BenchmarkJumpBack measures the CPU time of jumping back in time while a node is selected. That node's state has to be
+// obtained from a replay.
 func BenchmarkJumpBack(b *testing.B) {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()

@@ -11,7 +11,8 @@ import (
 	"eddy/testbench"
 )
 
-// inShell runs the command eddy, from a path with a space, in a folder of its own.
+// inShell returns a function that runs shell commands in a new directory. That directory holds eddy under a path that
+// contains a space.
 func inShell(t *testing.T) (run func(command string) (output string, status int)) {
 	t.Helper()
 	dir := t.TempDir()
@@ -33,7 +34,7 @@ func inShell(t *testing.T) (run func(command string) (output string, status int)
 	}
 }
 
-// commandIn returns the line of a report that calls the program with a subcommand.
+// commandIn returns the command in a report that invokes the given subcommand.
 func commandIn(t *testing.T, text, subcommand string) string {
 	t.Helper()
 	for line := range strings.Lines(text) {

@@ -17,7 +17,7 @@ import (
 	"eddy/workload/report"
 )
 
-// TestMain runs the command eddy instead of the tests if the test binary is called eddy or maelstrom, see eddyProgram.
+// TestMain runs the eddy command instead of the tests if the test binary is named eddy or maelstrom; see eddyProgram.
 func TestMain(m *testing.M) {
 	if name := filepath.Base(os.Args[0]); name == "eddy" || name == maelstromName {
 		Main(builtin.Services()...)
@@ -26,8 +26,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// eddyProgram returns the path of the command eddy. It is a link to the test binary: a build would take up to half a
-// minute.
+// eddyProgram returns the path of an eddy executable. It is a link to the test binary, because a build would take up to
+// half a minute.
 func eddyProgram(t testing.TB) string {
 	t.Helper()
 	self, err := os.Executable()
@@ -38,8 +38,9 @@ func eddyProgram(t testing.TB) string {
 	if os.Link(self, path) == nil {
 		return path
 	}
-	// The two are on different file systems. cp writes the copy, not this process: a program cannot be run while a
-	// process that another test starts has inherited the open file.
+	// The two paths are on different file systems. The copy is written by cp rather than by this process, because a
+	// child process of another test could inherit the open file, and a file that is open for writing cannot be
+	// executed.
 	if out, err := exec.Command("cp", self, path).CombinedOutput(); err != nil {
 		t.Fatalf("copy the test binary: %v\n%s", err, out)
 	}
@@ -55,7 +56,7 @@ func TestNodeWithoutArgumentsSaysWhatToAdd(t *testing.T) {
 	}
 }
 
-// killedProcesses are the services that must survive the repeated kill of all five of their processes, with journals in
+// killedProcesses lists the services that must survive repeated kills of all five of their processes, with journals in
 // real files.
 var killedProcesses = []struct{ workload, strategy string }{
 	{"g-counter", ""},
@@ -80,7 +81,7 @@ func TestKillsOfAllProcessesLoseNothingThatIsOnDisk(t *testing.T) {
 			o.Workload, o.Seed, o.NodeCount, o.Rate, o.Concurrency = c.workload, 1, 5, 100, "100"
 			o.TimeLimit, o.Recovery = 2*kills*time.Second, 10*time.Second
 			o.Nemesis, o.NemesisInterval, o.Faults.Kill.Targets, o.Faults.Kill.Duration = []string{"kill"}, 1300*time.Millisecond, []string{"all"}, 100*time.Millisecond
-			// One run is enough, unless the machine is busy. Then the cluster needs more time between two kills.
+			// One run is enough unless the machine is busy, in which case the cluster needs more time between kills.
 			for killed, succeeded := 0, 0; killed < kills || succeeded < 30*kills; o.Seed, o.NemesisInterval = o.Seed+1, o.NemesisInterval*3/2 {
 				data := t.TempDir()
 				o.Bin, o.Args = bin, append([]string{"serve", c.workload, "--data", data}, strings.Fields(c.strategy)...)

@@ -81,7 +81,7 @@ func TestAProgramKnowsOnlyTheServicesThatItWasGiven(t *testing.T) {
 	}
 }
 
-// Examples in help are commands that work.
+// The examples in the help must be commands that work with this program.
 func TestHelpNamesServicesThatTheProgramHas(t *testing.T) {
 	p, err := newProgram([]Service{builtin.Echo()}, "")
 	if err != nil {

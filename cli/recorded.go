@@ -24,11 +24,11 @@ import (
 type recordedRun struct {
 	path       string
 	recordings []runner.Recording
-	started    time.Time // the origin of the run's times
-	whole      bool      // the recordings are those of one run, rather than whatever a directory holds
+	started    time.Time // the start of the run, from which its times are measured
+	whole      bool      // the recordings belong to one run, rather than to an arbitrary directory
 }
 
-// openRecorded opens a run of Eddy or of Maelstrom, a directory of recordings, or one recording.
+// openRecorded opens an Eddy run, a Maelstrom run, a directory of recordings, or a single recording.
 func openRecorded(path string) (*recordedRun, error) {
 	all, err := runner.Find(path)
 	if err != nil {
@@ -66,7 +66,7 @@ func openRecorded(path string) (*recordedRun, error) {
 	return r, nil
 }
 
-// inNodeDir resolves a path as the nodes of Maelstrom do, which run in the system's temporary directory.
+// inNodeDir resolves a path relative to the system's temporary directory, in which Maelstrom runs its nodes.
 func inNodeDir(path string) string {
 	if filepath.IsAbs(path) {
 		return path
@@ -74,8 +74,8 @@ func inNodeDir(path string) string {
 	return filepath.Join(os.TempDir(), path)
 }
 
-// recordingsOfMaelstrom returns the recordings of a run that Maelstrom's own command has started. They are in the
-// directory that the nodes' --record names, possibly among those of other runs.
+// recordingsOfMaelstrom returns the recordings of a run that was started directly with Maelstrom. They are in the
+// directory given by the nodes' --record flag, which may also hold recordings from other runs.
 func recordingsOfMaelstrom(run string) ([]runner.Recording, error) {
 	dir, flags := "", stored.LoggedFlags(run)
 	for i, flag := range flags {
@@ -111,7 +111,8 @@ func (r *recordedRun) of(node string) (own []runner.Recording, err error) {
 	return own, nil
 }
 
-// at returns the recording of the node's last incarnation that began before a time of the run, or of its first one.
+// at returns the recording of the node's latest incarnation that had started by the given time of the run. If none had
+// started, it returns the first recording.
 func (r *recordedRun) at(node string, at time.Duration) (found runner.Recording, err error) {
 	own, err := r.of(node)
 	for i, rec := range own {
@@ -144,8 +145,8 @@ func (r *recordedRun) unrecorded() []string {
 	})
 }
 
-// sendTimes returns, by the file of each recording, when the network received lines from that incarnation of the node.
-// It returns nil if the run has no journal of messages.
+// sendTimes returns the times at which the network received each incarnation's output lines, keyed by the file name of
+// the incarnation's recording. It returns nil if the run has no message journal.
 func (r *recordedRun) sendTimes() map[string][]time.Duration {
 	if !r.whole {
 		return nil
@@ -154,12 +155,14 @@ func (r *recordedRun) sendTimes() map[string][]time.Duration {
 	if err != nil {
 		return nil
 	}
-	later := make(map[string][]runner.Recording) // by node: its current incarnation and those after it
+	// later holds the recordings of each node's current incarnation and of all later ones.
+	later := make(map[string][]runner.Recording)
 	for _, rec := range r.recordings {
 		later[rec.Node] = append(later[rec.Node], rec)
 	}
 	sent := make(map[string][]time.Duration)
-	_ = files.EachMessage(func(m *trace.Message) error { // A damaged journal is only less evidence.
+	// The error is ignored because a damaged journal merely provides less evidence.
+	_ = files.EachMessage(func(m *trace.Message) error {
 		own := later[m.Src]
 		if m.Kind != trace.MessageSent || len(own) == 0 {
 			return nil
@@ -173,12 +176,13 @@ func (r *recordedRun) sendTimes() map[string][]time.Duration {
 	return sent
 }
 
-// unflushedMax is how much of its end a recording may lose when the node is killed. It is flushed five times as often.
+// unflushedMax is the longest period that may be missing from the end of a recording when the node is killed.
+// Recordings are flushed five times within this period.
 const unflushedMax = 250 * time.Millisecond
 
-// cut returns the evidence that the end of a recording is missing, or "". The recording has the given number of lines of
-// output, and sent is from [recordedRun.sendTimes]. Tests end by killing their nodes, so in a run it is no evidence
-// that the node has not closed the recording.
+// cut describes the evidence that the end of a recording is missing, or returns "" if there is none. lines is the
+// number of output lines in the recording, and sent comes from [recordedRun.sendTimes]. A test ends by killing its
+// nodes, so within a run an unclosed recording does not count as evidence.
 func (r *recordedRun) cut(rec runner.Recording, lines int, sent []time.Duration) string {
 	if last := len(sent) - 1; lines < last && sent[last]-sent[lines] > unflushedMax {
 		return fmt.Sprintf("it has %s of the %s lines that the node wrote until %s", report.Grouped(lines), report.Grouped(len(sent)), report.Seconds(sent[last]))
@@ -193,8 +197,8 @@ func (r *recordedRun) cut(rec runner.Recording, lines int, sent []time.Duration)
 	return ""
 }
 
-// suggestBin completes an error about a program that a run names with the command that runs the program anyway. args
-// are the arguments of the command that has failed. Other errors are returned unchanged.
+// suggestBin extends an error about an untrusted program in a stored run with the command that runs the program anyway.
+// args are the arguments of the command that failed. Other errors are returned unchanged.
 func suggestBin(err error, args []string) error {
 	var rejected *trust.Error
 	if !errors.As(err, &rejected) {

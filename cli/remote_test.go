@@ -23,7 +23,7 @@ import (
 	"eddy/remote"
 )
 
-// captured runs a command and returns what it writes to one of the standard files.
+// captured runs a command and returns what it writes to the given standard stream.
 func captured(t *testing.T, standard **os.File, args ...string) string {
 	t.Helper()
 	was := *standard
@@ -42,7 +42,8 @@ func captured(t *testing.T, standard **os.File, args ...string) string {
 	return string(text)
 }
 
-// writtenBy returns what a command writes to the terminal and to FILE, without the place where its runs were made.
+// writtenBy returns what a command writes to standard output and to FILE, without the phrase that states where its runs
+// were executed.
 func writtenBy(t *testing.T, line string) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "file")
@@ -151,8 +152,9 @@ func TestWorkerFetchesProgramsByTheirHash(t *testing.T) {
 		t.Error(text)
 	}
 	for want, text := range map[string]json.RawMessage{
-		"the server does not have it":  work("/elsewhere/flood", "/elsewhere/flood", "other"),
-		"the server does not have it ": work("/bin/sh", "/elsewhere/flood", "good"), // the worker does not read its own files
+		"the server does not have it": work("/elsewhere/flood", "/elsewhere/flood", "other"),
+		// The worker must not read its own files.
+		"the server does not have it ": work("/bin/sh", "/elsewhere/flood", "good"),
 		"this is a script":             work("/bin/sh", "/bin/sh", "none"),
 	} {
 		if _, err := preparing.Jobs(text); err == nil || !strings.Contains(err.Error(), strings.TrimSpace(want)) {
@@ -318,7 +320,7 @@ func TestWorkerStartsOnlyItsOwnServicesAndAllowedPrograms(t *testing.T) {
 	}
 }
 
-// awaitWorkers waits until so many workers reply, or tests would start without some of them.
+// awaitWorkers waits until the given number of workers reply. Otherwise tests could start without some of them.
 func awaitWorkers(t *testing.T, url string, workers int) {
 	t.Helper()
 	build, err := remote.Build()
@@ -403,7 +405,7 @@ func TestNodesOnWorkersGetTheVerdictsOfLocalProcesses(t *testing.T) {
 	for _, c := range cases {
 		test := exec.Command(bin, strings.Fields("test --quiet --seed 3 "+c.engine+" "+c.line)...)
 		test.Dir = t.TempDir()
-		go func() { // they mostly wait
+		go func() { // The tests run concurrently because they mostly wait.
 			out, _ := test.CombinedOutput()
 			ended <- func() {
 				if status := test.ProcessState.ExitCode(); status != c.status || !strings.Contains(string(out), c.says) {

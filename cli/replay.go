@@ -61,7 +61,7 @@ type nodeReplay struct {
 	Identical   bool          `json:"identical"`
 	Steps       int           `json:"steps"`
 	Lines       int           `json:"lines"`
-	Reached     time.Duration `json:"reached_ns"` // the time of the last step, in the run
+	Reached     time.Duration `json:"reached_ns"` // time of the last step, from the start of the run
 	Difference  string        `json:"difference,omitempty"`
 	Ended       string        `json:"ended,omitempty"` // why the recording ended early
 	Cut         string        `json:"cut,omitempty"`   // the evidence that the end of the recording is missing
@@ -185,7 +185,8 @@ func replayStatus(results []nodeReplay) (status int) {
 	return status
 }
 
-// replaysShown is how many differences, errors and early ends are printed of each.
+// replaysShown is the maximum number of lines printed for each category: differences, errors and recordings that end
+// early.
 const replaysShown = 3
 
 func writeReplays(to io.Writer, results []nodeReplay) {

@@ -66,7 +66,7 @@ func (c *runsCommand) cobra() *cobra.Command {
 	return cmd
 }
 
-// stored returns the runs of the store, the oldest first.
+// stored returns the runs in the store, oldest first.
 func (c *runsCommand) stored() ([]stored.Entry, error) {
 	store := stored.New(c.store, c.program.Workloads)
 	names, err := store.Names()
@@ -158,7 +158,8 @@ func compareRuns(to io.Writer, a, b *stored.Entry) error {
 	return nil
 }
 
-// faultTimeSlack is how much the times of equal faults may differ. Runs in real time never have equal times.
+// faultTimeSlack is the largest time difference at which two faults still count as the same. Real-time runs never have
+// exactly equal times.
 const faultTimeSlack = 100 * time.Millisecond
 
 // faultsDiffer describes the first difference between the faults of two runs. It returns "" if there is none, or if a

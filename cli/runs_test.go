@@ -12,7 +12,7 @@ import (
 	"eddy/testbench/stored"
 )
 
-// storeOf makes runs in a store of its own.
+// storeOf creates a new store with one run for each of the given workloads.
 func storeOf(t *testing.T, workloads ...string) string {
 	t.Helper()
 	store := t.TempDir()

@@ -21,7 +21,7 @@ import (
 	"eddy/workload/history"
 )
 
-// soaked are options with every fault of messages and nodes.
+// soaked returns options with partitions, pauses, and lost, duplicated and reordered messages.
 func soaked() testbench.Options {
 	o := testbench.Defaults(eddy.Workloads)
 	o.Workload, o.Seed, o.NodeCount, o.Rate, o.TimeLimit, o.LatencyMs = "broadcast", 1, 5, 20, 5*time.Second, 20
@@ -32,7 +32,7 @@ func soaked() testbench.Options {
 
 func TestWhatASearchPlansIsACommandLine(t *testing.T) {
 	asked := soaked()
-	asked.Faults.Reorder.Rate = 0.3 // an ordered run has no such rate
+	asked.Faults.Reorder.Rate = 0.3 // An ordered run does not use this rate.
 	for _, name := range search.Names() {
 		found, err := search.New(name, asked)
 		if err != nil {
@@ -60,7 +60,7 @@ func TestWhatASearchPlansIsACommandLine(t *testing.T) {
 	}
 }
 
-// before are the entries of a history up to a moment.
+// before returns the entries of a history that precede the given time.
 func before(h history.History, at time.Duration) history.History {
 	n := slices.IndexFunc(h, func(op history.Op) bool { return op.Time >= at })
 	return h[:max(n, 0)]
@@ -132,7 +132,7 @@ func TestASearchOverManyRunsDoesNotDependOnTheNumberOfCores(t *testing.T) {
 	}
 }
 
-// Without the deliberate bugs the other tests of a service prove less than they seem to.
+// If the deliberate bugs went undetected, a service's other tests would prove less than they appear to.
 func TestConsecutiveSeedsFindEveryDeliberateBug(t *testing.T) {
 	t.Parallel()
 	testscale.CheckOnly(t)

@@ -25,7 +25,8 @@ import (
 	"eddy/workload/report"
 )
 
-// outcomeOf describes the failures: "could not run" if that is true of all of them, otherwise "invalid".
+// outcomeOf summarises the failures of a sweep. It returns "could not run" if none of the failed runs could run, and
+// "invalid" otherwise.
 func outcomeOf(r *many.Result) string {
 	if slices.ContainsFunc(r.Failures, func(f many.Verdict) bool { return f.Status != testbench.ExitCouldNot }) {
 		return "invalid"
@@ -33,7 +34,7 @@ func outcomeOf(r *many.Result) string {
 	return "could not run"
 }
 
-// tellRuns lists a few runs that have not failed, each with what was found.
+// tellRuns lists the first few of the given runs, which did not fail, each with its finding.
 func tellRuns(to io.Writer, kind string, runs []many.Verdict) {
 	const most = 5
 	for _, v := range runs[:min(most, len(runs))] {
@@ -44,7 +45,7 @@ func tellRuns(to io.Writer, kind string, runs []many.Verdict) {
 	}
 }
 
-// tellMissed prints each target that runs missed, how many did, and the first of them.
+// tellMissed prints each missed target, the number of runs that missed it, and the first seed that did.
 func tellMissed(to io.Writer, r *many.Result) {
 	first, times := map[string]uint64{}, map[string]int{}
 	for _, v := range r.Missed {
@@ -59,7 +60,8 @@ func tellMissed(to io.Writer, r *many.Result) {
 	}
 }
 
-// tellUntested prints what at least half of the runs of a sweep did not test, in the words of the first such run.
+// tellUntested prints the "not tested" notes that apply to at least half of a sweep's runs. It uses the wording of the
+// first run that has each note.
 func tellUntested(to io.Writer, r *many.Result) {
 	var firsts []string
 	counts := make(map[string]int)
@@ -78,8 +80,8 @@ func tellUntested(to io.Writer, r *many.Result) {
 	}
 }
 
-// tellRanges prints the ranges of the figures of the valid runs. Runs with stalls would distort them, so they count
-// only if there are no others.
+// tellRanges prints the range of each metric over the valid runs. Runs with stalls would distort the ranges, so they
+// are included only if there are no other valid runs.
 func tellRanges(to io.Writer, r *many.Result) {
 	var plain []sweep.Sample
 	for _, v := range r.All {
@@ -97,7 +99,8 @@ func tellRanges(to io.Writer, r *many.Result) {
 	}
 }
 
-// tellNoWaiting points out that a sweep has not tested what actors do with a backlog.
+// tellNoWaiting prints a note if no request ever waited in a mailbox, because the sweep has then not tested how actors
+// handle a backlog.
 func tellNoWaiting(to io.Writer, s sim.Simulation, r *many.Result) {
 	if s.Programs != nil || len(r.Valid) == 0 || slices.ContainsFunc(r.All, func(v many.Verdict) bool { return v.Waited }) {
 		return
@@ -130,7 +133,7 @@ func (c *simCommand) runSeeds(s sim.Simulation) error {
 		return err
 	}
 	b.KeepGoing = c.keepGoing
-	var before []many.Group // nil without an earlier sweep
+	var before []many.Group // nil if there is no earlier sweep to compare with
 	if c.against != "" {
 		if before, err = many.ReadGroups(c.against, s.Options.Workload); err != nil {
 			return fmt.Errorf("--against %w", err)
@@ -158,7 +161,8 @@ func (c *simCommand) runSeeds(s sim.Simulation) error {
 	}
 	status, failures := made.Status(), made.Failures
 	why, err := c.report(b, &made)
-	err = errors.Join(err, cmdline.WriteJSONFile(c.to.json, b.File(&made, why))) // before the shrinking, which may take minutes
+	// Write the file before shrinking, which may take minutes.
+	err = errors.Join(err, cmdline.WriteJSONFile(c.to.json, b.File(&made, why)))
 	if c.keepGoing && (len(failures) > 1 || before != nil) {
 		c.triage(b, &made, why, before, shown)
 	} else if len(failures) > 0 && failures[0].Nondeterminism == "" && !c.noShrink && !shown.Interrupted() {
@@ -172,7 +176,8 @@ func (c *simCommand) runSeeds(s sim.Simulation) error {
 	return keepVerdict(statusError(status), err)
 }
 
-// officially returns the challenge, and nothing if other flags than its own make its targets meaningless.
+// officially returns challenge, or "" if the user has changed the challenge's flags, which makes its targets
+// meaningless.
 func officially(challenge string, meta report.Meta) string {
 	if len(meta.ChangedFlags) > 0 {
 		return ""
@@ -181,7 +186,7 @@ func officially(challenge string, meta report.Meta) string {
 }
 
 // report prints the first failure in full and, for each other failure, the command that replays it. It returns the
-// reasons of the first [reasonsMax] failures by seed.
+// reasons for the first [reasonsMax] failures, keyed by seed.
 func (c *simCommand) report(b many.Sweep, r *many.Result) (why map[uint64]string, err error) {
 	why = map[uint64]string{}
 	failures := r.Failures
@@ -236,7 +241,8 @@ func (c *simCommand) report(b many.Sweep, r *many.Result) (why map[uint64]string
 	return why, nil
 }
 
-// tellNondeterminism reports a failure that cannot be reproduced. dir is the directory of its repetition, if any.
+// tellNondeterminism reports a failure that cannot be reproduced. dir is the directory of the second run, if that run
+// was stored.
 func tellNondeterminism(to io.Writer, text, dir string) {
 	fmt.Fprintf(to, "  %s: %s\n  Eddy does not explain or shrink a run that it cannot reproduce.\n", checker.NotDeterministic, report.OneLine(text))
 	if dir != "" {
@@ -269,7 +275,7 @@ func summaryOf(r *many.Result, planned int) string {
 	return fmt.Sprintf("valid, %d of %d seeds", made, planned) + beyond
 }
 
-// runForFiles repeats a run to store its files, unless --no-store is set.
+// runForFiles reruns a simulation and stores its files, unless --no-store is set.
 func (c *simCommand) runForFiles(s sim.Simulation) testbench.Outcome {
 	if c.to.noStore {
 		return s.Run()
@@ -277,7 +283,7 @@ func (c *simCommand) runForFiles(s sim.Simulation) testbench.Outcome {
 	return s.Record(c.to.store, nil)
 }
 
-// shrink is [many.Shrink], whose progress it shows.
+// shrink calls [many.Shrink] and displays its progress.
 func shrink(s sim.Simulation, failure string, shown *progress.Line) (smallest sim.Simulation, tries int) {
 	defer shown.Clear()
 	return many.Shrink(shown.Context, s, failure, func(tries int, o *testbench.Options) {

@@ -18,7 +18,8 @@ import (
 	"eddy/internal/replay"
 )
 
-// serveCommand is `eddy serve`, with a subcommand for each service. If only names a service, the others are left out.
+// serveCommand implements `eddy serve`, which has a subcommand for each service. If the field only names a service, the
+// subcommands for the other services are omitted.
 type serveCommand struct {
 	program *program.Program
 	only    string
@@ -27,7 +28,7 @@ type serveCommand struct {
 func (c *serveCommand) cobra() *cobra.Command {
 	serve := described("serve", &cobra.Command{
 		Args: cobra.ArbitraryArgs,
-		// Flags belong to services. Without a service, say that first.
+		// The flags belong to the services. If the service is missing, report that rather than an unknown flag.
 		FParseErrWhitelist: cobra.FParseErrWhitelist{UnknownFlags: true},
 		RunE: func(_ *cobra.Command, args []string) error {
 			if len(args) == 0 {
@@ -63,7 +64,7 @@ func serveOne(s Service) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if os.Getenv(replay.Variable) != "" { // The recording takes the place of the input, wherever that came from.
+		if os.Getenv(replay.Variable) != "" { // A replay reads the recording instead of the node's usual input.
 			return node.Run(made.Service, node.Options{})
 		}
 		recorded, err := record()
@@ -86,7 +87,7 @@ func serveOne(s Service) *cobra.Command {
 			fmt.Fprintf(os.Stderr, "This node reads messages from stdin, one JSON object per line, starting with init. To run a cluster, use %s test %s.\n", program.Name(), s.Workload.Name)
 		}
 		if err := node.Run(made.Service, options); err != nil {
-			return exitStatus(1) // the node has logged why
+			return exitStatus(1) // The node has already logged the error.
 		}
 		return nil
 	}

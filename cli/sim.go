@@ -32,14 +32,14 @@ type simCommand struct {
 	options   testbench.Options
 	task      task
 	to        outputs
-	times     int // --test-count
+	times     int // the value of --test-count
 	seeds     int
 	search    string
 	faultsMax int
 	keepGoing bool
 	noShrink  bool
 	against   string
-	debug     string // a node and a time
+	debug     string // --debug: a node and a time, such as n1@0.9s
 	trace     *cmdline.Trace
 	remote    *workers.Sweep
 }
@@ -58,7 +58,7 @@ func (c *simCommand) cobra() *cobra.Command {
 	return cmd
 }
 
-// simulatedBin is the help of --bin where the simulator runs the nodes.
+// simulatedBin is the help text of --bin for the commands that use the simulator.
 const simulatedBin = "comma-separated `programs` to run: Go package directories or WASI modules (default: eddy's own nodes)"
 
 func (c *simCommand) declare(flags *pflag.FlagSet) {
@@ -77,7 +77,7 @@ func (c *simCommand) run(cmd *cobra.Command, args []string) error {
 	flags, o := cmd.Flags(), &c.options
 	meta := report.Meta{Flags: os.Args[1:]}
 	if !flags.Changed("strict-actors") {
-		o.StrictActors = o.Strict && o.Bin == "" // A challenge has not set --strict yet.
+		o.StrictActors = o.Strict && o.Bin == "" // This must happen before a challenge sets --strict.
 	}
 	args, nodeArgs := splitAtDash(cmd, args)
 	nodeArgs, err := c.task.settle(flags, args, nodeArgs, o, &meta)
@@ -123,7 +123,7 @@ func (c *simCommand) run(cmd *cobra.Command, args []string) error {
 	if c.debug != "" {
 		made.Programs = programs.Held{Programs: made.Programs.(programs.Programs), Hold: held}
 	}
-	if len(c.trace.Arguments(flags)) > 0 { // these do not change the run
+	if len(c.trace.Arguments(flags)) > 0 { // The trace flags do not affect the course of the run.
 		if made.Actors.Trace, err = c.trace.Options(); err != nil {
 			return err
 		}
@@ -140,8 +140,8 @@ func (c *simCommand) run(cmd *cobra.Command, args []string) error {
 	return c.runOnce(made)
 }
 
-// defaultStalls returns the value of --stalls if none is given. Targets measure timing, and bursts would add clients to
-// an explicit --concurrency 1n.
+// defaultStalls returns the default value of --stalls. Stalls are off if the run has targets, because those measure
+// timing. They are also off with an explicit --concurrency 1n, because bursts would add more clients.
 func defaultStalls(flags *pflag.FlagSet, o *testbench.Options, meta report.Meta) string {
 	if len(meta.Targets) > 0 || flags.Changed("concurrency") && o.Concurrency == "1n" {
 		return stalls.Off
@@ -187,7 +187,7 @@ func (c *simCommand) check(flags *pflag.FlagSet) error {
 	return c.remote.Check(flags)
 }
 
-// unused returns a sentence for each given flag that changes nothing in the run.
+// unused returns a warning for each flag that was set but has no effect on the run.
 func (c *simCommand) unused(flags *pflag.FlagSet) []string {
 	all := cmdline.Unused(c.program.Workloads, flags, &c.options)
 	if o := c.options; o.Race && o.Bin == "" {
@@ -206,7 +206,7 @@ func (c *simCommand) unused(flags *pflag.FlagSet) []string {
 	return all
 }
 
-// ofSweeps returns the first given flag that only a sweep can honour.
+// ofSweeps returns the first flag that was set although it applies only to sweeps.
 func (c *simCommand) ofSweeps(flags *pflag.FlagSet) string {
 	given := slices.DeleteFunc([]string{"keep-going", "no-shrink", "on"}, func(name string) bool { return !flags.Changed(name) })
 	return "--" + given[0]
@@ -232,7 +232,8 @@ func exitSoonAfterInterrupt() (release func()) {
 	return func() { close(finished); stop() }
 }
 
-// interruptible returns a function that ends a run when a signal arrives, and each later one.
+// interruptible returns a callback that interrupts the current run when a signal arrives. From then on, it also
+// interrupts every later run.
 func interruptible(interrupts <-chan os.Signal) func(*testbench.Conductor) {
 	interrupted := false
 	return func(c *testbench.Conductor) {
@@ -266,7 +267,7 @@ func (c *simCommand) runOnce(s sim.Simulation) error {
 		outcome = s.Record(c.to.store, attend)
 	}
 	if held, ok := s.Programs.(programs.Held); ok {
-		s.Programs = held.Programs // the explanation repeats the run
+		s.Programs = held.Programs // The explanation reruns the simulation, and must not pause for the debugger.
 	}
 	if s.Options.StrictActors && !s.Options.NoActorChecks && outcome.ExitStatus() == 0 {
 		again.Recheck(s, &outcome, end)

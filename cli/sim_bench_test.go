@@ -11,7 +11,8 @@ import (
 	"eddy/workload/report"
 )
 
-// BenchmarkSimulation reports how much faster than time itself a run goes: the flags of challenge 3d, on one core.
+// BenchmarkSimulation reports how much faster than real time a simulation runs, with the flags of challenge 3d on one
+// core.
 //
 //	go test -run '^$' -bench Simulation -cpu 1 ./cli
 func BenchmarkSimulation(b *testing.B) {

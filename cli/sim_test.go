@@ -27,7 +27,7 @@ import (
 	"eddy/workload/report"
 )
 
-// simulated is a simulation as a command line makes it.
+// simulated returns the simulation that a command line with these options and strategy flags would create.
 func simulated(t *testing.T, o testbench.Options, strategy string) sim.Simulation {
 	t.Helper()
 	sim.CollectLess(&o)
@@ -41,7 +41,7 @@ func simulated(t *testing.T, o testbench.Options, strategy string) sim.Simulatio
 	return s
 }
 
-// files are what a run, traced in full, leaves that must be the same for the same seed.
+// files executes a fully traced run and returns the outputs that must be identical for the same seed.
 func files(t *testing.T, s sim.Simulation) map[string][]byte {
 	t.Helper()
 	dir := t.TempDir()
@@ -74,7 +74,7 @@ func files(t *testing.T, s sim.Simulation) map[string][]byte {
 	return found
 }
 
-// seedCases are runs of every workload and of strategies of each kind.
+// seedCases covers every workload and every kind of strategy.
 var seedCases = []struct{ workload, strategy string }{
 	{"echo", ""},
 	{"unique-ids", ""},
@@ -161,10 +161,10 @@ func TestArgumentsSurviveTheShell(t *testing.T) {
 	}
 }
 
-// quiet shows nothing and is never interrupted.
+// quiet is a progress line that shows nothing and is never interrupted.
 var quiet = progress.New(true)
 
-// forgetful are nodes that send nothing twice: what seeds must find.
+// forgetful returns a simulation of nodes that never retransmit, which is a bug that a sweep must find.
 func forgetful(t *testing.T, o testbench.Options) sim.Simulation {
 	t.Helper()
 	s := simulated(t, o, "")

@@ -20,8 +20,8 @@ import (
 	"eddy/workload/checker"
 )
 
-// What a disk holds follows what the service holds, not how long it runs: over a virtual hour with kills of all nodes
-// the longest journal of the last half is about as long as that of the first.
+// Disk usage depends on how much data the service holds, not on how long it runs. Over a virtual hour with kills of all
+// nodes, the longest journal in the second half is about as long as the longest in the first half.
 func TestDisksStayShortOverAVirtualHour(t *testing.T) {
 	t.Parallel()
 	testscale.CheckOnly(t)
@@ -79,9 +79,9 @@ func TestDisksStayShortOverAVirtualHour(t *testing.T) {
 	}
 }
 
-// Memory and disks follow what a service holds, not how long it runs: a virtual hour at rate 25, in which all nodes
-// are killed every minute. No client records anything here, so the heap is that of the nodes. The test must not run
-// beside others, which have heaps of their own.
+// Memory and disk usage depend on how much data a service holds, not on how long it runs. The test simulates an hour at
+// 25 operations per second, and kills all nodes every minute. The clients record nothing, so the heap belongs to the
+// nodes. The test must not run in parallel with others, which would add to the heap.
 func TestMemoryStaysFlatOverAVirtualHour(t *testing.T) {
 	testscale.CheckOnly(t)
 	const minutes = 60
@@ -107,7 +107,7 @@ func TestMemoryStaysFlatOverAVirtualHour(t *testing.T) {
 			c := nodetest.Empty(t, 1, s.service)
 			c.IDs = []string{"n0", "n1", "n2"}
 			c.StartAll()
-			var heaps, journals []int // in KiB, by the minute
+			var heaps, journals []int // in KiB, one entry per minute
 			for minute := range minutes {
 				for i := range 1500 {
 					c.AskAs("c1", c.IDs[i%3], 0, s.request(1500*minute+i))

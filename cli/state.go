@@ -26,29 +26,30 @@ import (
 	"eddy/workload/report"
 )
 
-// stateQuestion is what eddy trace --state asks for: the states of a node's actors at a time, or around a message.
+// stateQuestion is the query of eddy trace --state. It selects the states of a node's actors either at a given time, or
+// before and after a given message.
 type stateQuestion struct {
 	node    string
 	at      time.Duration
-	message string // the id of a message; empty if at applies
+	message string // the ID of the message; empty if the query is for the time at
 }
 
-// endOfRun is later than any step.
+// endOfRun is a time that is later than any step of a run.
 const endOfRun = 1_000_000 * time.Hour
 
-// nodeStates is the answer, as --json prints it.
+// nodeStates is the result of a [stateQuestion], in the form that --json prints.
 type nodeStates struct {
 	Node    string        `json:"node"`
 	At      time.Duration `json:"at_ns"`
 	Message string        `json:"message,omitempty"`
 	Type    string        `json:"type,omitempty"`  // the type of the message
-	Handler string        `json:"actor,omitempty"` // that handled the message
+	Handler string        `json:"actor,omitempty"` // the actor that handled the message
 	Note    string        `json:"note,omitempty"`
-	Before  []actor.State `json:"before,omitempty"` // only around a message
+	Before  []actor.State `json:"before,omitempty"` // the states before the message, if the query names one
 	Actors  []actor.State `json:"actors"`
 }
 
-// runState answers eddy trace --state.
+// runState implements eddy trace --state.
 func (c *traceCommand) runState(to io.Writer, dir string) error {
 	q := stateQuestion{node: c.state, at: endOfRun}
 	if strings.ContainsAny(c.at, "/:") {
@@ -81,8 +82,8 @@ func (c *traceCommand) runState(to io.Writer, dir string) error {
 	return c.print(to, &states)
 }
 
-// receiverOf returns the node to which the given one has sent a message, according to its log. For any other message it
-// returns the node itself.
+// receiverOf looks up a message in the sender's log and returns its destination. If the log does not show that sender
+// sent the message, receiverOf returns sender.
 func receiverOf(dir, sender, id string) (receiver string) {
 	receiver = sender
 	_ = eachLineOf(filepath.Join(dir, stored.LogDir, filepath.Base(sender)+".log"), func(line []byte) {
@@ -181,7 +182,7 @@ func simulatedStates(p *program.Program, dir string, q stateQuestion) (states no
 		states.At, states.Note = session.Now(), "the run ends here"
 	}
 	states.Actors = session.States(index)
-	// The states are those of the stored run only if the seed still gives that run.
+	// The states belong to the stored run only if the seed still reproduces that run.
 	for session.Step() {
 	}
 	run, err := session.Run()
@@ -191,7 +192,8 @@ func simulatedStates(p *program.Program, dir string, q stateQuestion) (states no
 	return states, err
 }
 
-// stepsToMessage returns the number of steps up to the one that handles states.Message, and fills in its handler.
+// stepsToMessage returns the number of steps up to and including the one that handles states.Message. It also sets
+// states.Handler and states.Type.
 func stepsToMessage(s sim.Simulation, states *nodeStates) (steps int, err error) {
 	found := false
 	s.Actors.Trace = node.TraceOptions{Mode: node.TraceFull, BodyMax: 1}
@@ -210,7 +212,8 @@ func stepsToMessage(s sim.Simulation, states *nodeStates) (steps int, err error)
 	return steps, nil
 }
 
-// keep drops the actors whose paths do not match a pattern. Around a message, the empty pattern selects its handler.
+// keep removes the actors whose paths do not match pattern. If the query names a message, an empty pattern selects the
+// actor that handled it.
 func (s *nodeStates) keep(pattern string) error {
 	var paths []string
 	for _, a := range s.Actors {
@@ -229,7 +232,8 @@ func (s *nodeStates) keep(pattern string) error {
 	return nil
 }
 
-// WriteText prints each actor with its view and its fields. Around a message it prints only the fields that changed.
+// WriteText prints each actor with its view and its fields. If the query names a message, it prints only the fields
+// that the message changed.
 func (s *nodeStates) WriteText(to io.Writer) error {
 	var text strings.Builder
 	line := func(format string, args ...any) {

@@ -31,13 +31,14 @@ func chosenRuns(store string, args []string) []string {
 	return args
 }
 
-// isMaelstromRun reports whether dir is a run that Maelstrom's own command has started, which has none of Eddy's files.
+// isMaelstromRun reports whether dir holds a run that was started directly with Maelstrom, and so has none of Eddy's
+// files.
 func isMaelstromRun(dir string) bool {
 	_, known, err := stored.ReadManifest(dir)
 	return !known && err == nil && jepsenlog.Exists(dir)
 }
 
-// importRun writes Eddy's files for a run in Maelstrom's store to the new directory to.
+// importRun converts a run in Maelstrom's store to Eddy's files, and writes them to the new directory named by to.
 func importRun(p *program.Program, run stored.Entry, to string) testbench.Outcome {
 	options := testbench.Defaults(p.Workloads)
 	options.Workload = run.Workload
@@ -51,8 +52,8 @@ func importRun(p *program.Program, run stored.Entry, to string) testbench.Outcom
 	return out
 }
 
-// withEddyFiles returns a directory that has Eddy's files for the run in dir. That is dir itself, unless the run is
-// Maelstrom's own: then it is a temporary directory, which remove deletes.
+// withEddyFiles returns a directory that holds Eddy's files for the run in dir. This is usually dir itself. A run that
+// was started directly with Maelstrom is converted into a temporary directory, which remove deletes.
 func withEddyFiles(p *program.Program, dir string) (files string, remove func(), err error) {
 	if !isMaelstromRun(dir) {
 		return dir, func() {}, nil

@@ -11,19 +11,21 @@ import (
 
 const (
 	largeStoreBytes = 1 << 30
-	storeFilesMax   = 20_000 // bounds the time that measuring a store takes
+	storeFilesMax   = 20_000 // limits the time spent measuring a store
 )
 
-// largeStoreWarning returns a warning that says how to prune a store, or "" if its runs take little space. The run in
-// the directory except does not count, because pruning would keep it.
+// largeStoreWarning returns a warning that explains how to prune the store, or "" if its runs take up little space. The
+// run whose directory is passed as except is not counted, because pruning would keep it.
 func largeStoreWarning(store, except string) string {
 	var bytes, files int64
-	runs, _ := filepath.Glob(filepath.Join(store, "*", "[0-9]*T*")) // The store may be a directory with other files.
+	// The pattern matches only runs, because the store's directory may also hold other files.
+	runs, _ := filepath.Glob(filepath.Join(store, "*", "[0-9]*T*"))
 	for _, run := range runs {
 		if link := filepath.Base(filepath.Dir(run)); run == filepath.Clean(except) || link == "latest" || link == "current" {
 			continue
 		}
-		_ = filepath.WalkDir(run, func(_ string, d fs.DirEntry, err error) error { // What cannot be read does not count.
+		// Files that cannot be read are not counted.
+		_ = filepath.WalkDir(run, func(_ string, d fs.DirEntry, err error) error {
 			if err != nil {
 				return nil
 			}

@@ -16,15 +16,16 @@ import (
 	"eddy/workload/report"
 )
 
-// task is what a command runs: a workload, or a challenge with its official flags.
+// task specifies what a command runs: either a workload, or a challenge with its official flags.
 type task struct {
 	program   *program.Program
 	workload  string
 	challenge string
-	processes bool // nodes are processes
+	processes bool // the nodes run as real processes
 }
 
-// declare declares the flags of a run, with their defaults in o, and those that say which one.
+// declare declares the flags of a run, binding them to o with their default values, and the flags that select the
+// workload or the challenge.
 func (t *task) declare(p *program.Program, cmd *cobra.Command, o *testbench.Options) {
 	flags := cmd.Flags()
 	t.program, *o = p, testbench.Defaults(p.Workloads)
@@ -95,7 +96,7 @@ func (t *task) settle(flags *pflag.FlagSet, args, nodeArgs []string, o *testbenc
 	return nodeArgs, cmdline.CheckValues(flags, o)
 }
 
-// ignoresTopology reports whether the nodes have a topology of their own, so that they ignore the one of the test.
+// ignoresTopology reports whether the nodes choose their own topology and ignore the one that the test sends.
 func (t *task) ignoresTopology(nodeArgs []string) bool {
 	strategy, err := t.program.Services.Strategy(t.workload)
 	if err != nil {
@@ -109,7 +110,8 @@ func (t *task) ignoresTopology(nodeArgs []string) bool {
 	return err == nil && own.Value.String() != "given"
 }
 
-// combine returns the flags of the nodes with the given ones, or an error if those only fit another strategy.
+// combine merges the challenge's node flags with the flags that the user gave. It returns an error if the result is
+// invalid, for example because the user's flags belong to another strategy.
 func (t *task) combine(c program.Challenge, given []string) ([]string, error) {
 	all := c.StrategyOn(t.processes, given...)
 	if _, err := t.program.Services.Parse(c.Workload, all); err != nil {

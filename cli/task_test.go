@@ -10,8 +10,8 @@ import (
 	"eddy/testbench/engine/maelstrom"
 )
 
-// standIn has a program be found as Maelstrom that leaves a recorded run, and returns the directory for the files of
-// runs, where what that program was called with is kept.
+// standIn installs a stand-in for Maelstrom that produces a recorded run. It returns a store directory, in whose runs
+// the stand-in saves its command line.
 func standIn(t *testing.T) (store string) {
 	t.Helper()
 	for variable, path := range map[string]string{
@@ -27,7 +27,7 @@ func standIn(t *testing.T) (store string) {
 	return t.TempDir()
 }
 
-// calledWith is the command line of the last run under Maelstrom.
+// calledWith returns the command line of the latest Maelstrom run in the store.
 func calledWith(t *testing.T, store string) string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join(store, "latest", maelstrom.OutputFile))
@@ -47,7 +47,7 @@ func TestAChallengeUnderMaelstromTakesItsStrategyForMaelstrom(t *testing.T) {
 		store := standIn(t)
 		cmd := (&testCommand{program: eddy}).cobra()
 		cmd.SetArgs([]string{"--challenge", number, "--store", store, "--quiet"})
-		_ = cmd.Execute() // what was recorded need not meet the targets
+		_ = cmd.Execute() // The recorded run need not meet the targets.
 		if line := calledWith(t, store); !strings.HasSuffix(line, strategy) {
 			t.Errorf("eddy test --challenge %s called Maelstrom so: %s, want it to end in %s", number, line, strategy)
 		}

@@ -32,8 +32,8 @@ type testCommand struct {
 	options     testbench.Options
 	task        task
 	to          outputs
-	engine      string // --engine
-	times       int    // --test-count
+	engine      string // the value of --engine
+	times       int    // the value of --test-count
 	trace       *cmdline.Trace
 	remote      *workers.Nodes
 	instruments instruments
@@ -93,7 +93,7 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 	case len(o.Overrides) > 0 && c.engine == workers.EngineNATS:
 		return errors.New("--actor cannot be used with --engine nats: pass it to the nodes instead, after --")
 	case len(actorFlags) > 0 && c.instruments.metrics == 0 && c.engine != workers.EngineNATS:
-		o.Env = append(o.Env, node.MetricsVariable+"=1s") // The metrics tell which actors there are.
+		o.Env = append(o.Env, node.MetricsVariable+"=1s") // The metrics reveal which actors exist.
 	}
 	if err := errors.Join(o.Validate(), overrides.CheckLive(nodes.Overrides)); err != nil {
 		return err
@@ -106,7 +106,7 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 	if c.to.reports, err = cmdline.PrepareOutputs(flags, "json", "html"); err != nil {
 		return err
 	}
-	if c.to.noStore { // the engine writes files all the same
+	if c.to.noStore { // The engine writes files even with --no-store.
 		var remove func()
 		if c.to.store, remove, err = scratch.New("test"); err != nil {
 			return err
@@ -139,7 +139,7 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 		if len(actorFlags) > 0 && c.engine != workers.EngineNATS {
 			liveactors.Read(&outcome, actorFlags)
 		}
-		if !noteBlocked(&outcome) { // A blocked handler explains whatever follows from it.
+		if !noteBlocked(&outcome) { // A blocked handler already explains any failures that follow from it.
 			explainTest(&outcome, traced)
 		}
 		dir := outcome.Meta.Dir
@@ -152,18 +152,18 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 	})
 }
 
-// place decides what runs the nodes, and returns what the flags of Eddy's own nodes say.
+// place determines which program runs the nodes. For Eddy's own nodes, it also returns their parsed flags.
 func (c *testCommand) place(flags *pflag.FlagSet, nodeArgs []string) (nodes cmdline.Nodes, err error) {
 	o, bin := &c.options, c.options.Bin
 	if bin == "" {
-		// The picture of other programs is drawn from the network's journal, and needs no trace.
+		// Only Eddy's own nodes are traced for the diagram. For other programs, it is drawn from the network's journal.
 		if err := c.to.traceForPicture(flags); err != nil {
 			return nodes, err
 		}
 		nodeArgs = append(slices.Clone(nodeArgs), c.trace.Arguments(flags)...)
 		nodes, err = c.program.ServeItself(o, nodeArgs)
 	} else {
-		if len(c.trace.Arguments(flags)) > 0 { // nodes built on actor/node read it, others ignore it
+		if len(c.trace.Arguments(flags)) > 0 { // Nodes built on actor/node read the variable; others ignore it.
 			asked, err := c.trace.Options()
 			if err != nil {
 				return nodes, err
@@ -180,7 +180,7 @@ func (c *testCommand) place(flags *pflag.FlagSet, nodeArgs []string) (nodes cmdl
 	return nodes, err
 }
 
-// repeated makes runs until one fails, at most the given number of times.
+// repeated calls run up to the given number of times, and stops at the first failure.
 func repeated(to io.Writer, times int, run func(i int) error) error {
 	for i := range times {
 		if times > 1 {

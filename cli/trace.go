@@ -46,7 +46,7 @@ type traceCommand struct {
 	tail     bool
 	growth   bool
 	perfetto string
-	state    string // the node of --state
+	state    string // the node named by --state
 	at       string
 	bin      string
 }
@@ -82,7 +82,7 @@ func (c *traceCommand) cobra() *cobra.Command {
 	return cmd
 }
 
-// checkTraceModes rejects flags that ask for different outputs, of which one would be ignored.
+// checkTraceModes rejects combinations of flags that select different outputs, because one of them would be ignored.
 func checkTraceModes(flags *pflag.FlagSet) error {
 	for _, mode := range []string{"slowest", "tail", "perfetto", "state"} {
 		for _, other := range []string{"slowest", "tail", "perfetto", "follow", "diff", "otlp", "html", "state"} {
@@ -180,7 +180,8 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 	}
 	switch {
 	case c.otlp != "":
-		if len(args) == 1 && isMaelstromRun(args[0]) { // The IDs of spans depend on the directory, so it must not be temporary.
+		// Span IDs are derived from the directory, so use the run's own directory rather than the temporary copy.
+		if len(args) == 1 && isMaelstromRun(args[0]) {
 			run.Dir, _ = filepath.EvalSymlinks(args[0])
 		}
 		return c.writeOTLP(to, run)
@@ -213,7 +214,7 @@ func (c *traceCommand) print(to io.Writer, result interface{ WriteText(io.Writer
 	return result.WriteText(to)
 }
 
-// checkEvents refuses events that no node records.
+// checkEvents rejects values of --event that no node ever records.
 func (c *traceCommand) checkEvents() error {
 	if c.filter.Event == "" {
 		return nil
@@ -226,7 +227,7 @@ func (c *traceCommand) checkEvents() error {
 	return nil
 }
 
-// parseBetween reads from..to; either may be missing.
+// parseBetween parses the value of --between, which has the form FROM..TO. Either end may be omitted.
 func (c *traceCommand) parseBetween() error {
 	if c.between == "" {
 		return nil
@@ -326,8 +327,8 @@ func (c *traceCommand) runDiff(to io.Writer, args []string) error {
 	return err
 }
 
-// liveDifference is the result of --diff for runs in real time. Its JSON also has the keys that it has for simulated
-// runs.
+// liveDifference is the result of --diff for real-time runs. Its JSON form includes all the keys of the result for
+// simulated runs.
 type liveDifference struct {
 	*timeline.Divergence
 	*overview.Comparison
@@ -368,10 +369,11 @@ func (c *traceCommand) writeOTLP(to io.Writer, run *trace.Run) error {
 	return err
 }
 
-// pictureGCPercent saves a tenth of the time of a large picture. Two million messages take 700 MiB.
+// pictureGCPercent is the GOGC value used while drawing a diagram. It makes a large diagram about 10% faster; at this
+// setting, two million messages take 700 MiB.
 const pictureGCPercent = 200
 
-// writeHTML writes the picture of a run, or of the part that --between asks for.
+// writeHTML writes the diagram of a run, or of the part that --between selects.
 func (c *traceCommand) writeHTML(to io.Writer, run *trace.Run) error {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(pictureGCPercent)

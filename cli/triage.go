@@ -14,7 +14,8 @@ import (
 	"eddy/workload/report"
 )
 
-// isNew says whether a group is new since an earlier sweep, if there is one.
+// isNew returns a phrase that states whether a group of failures is new or also occurred in the earlier sweep. It
+// returns "" if there is no earlier sweep.
 func isNew(g many.Group, earlier []many.Group) string {
 	if earlier == nil {
 		return ""
@@ -27,9 +28,10 @@ func isNew(g many.Group, earlier []many.Group) string {
 
 const (
 	seedsShown = 8
-	// reasonsMax limits for how many failures a sweep determines the reason: each needs a run with a full trace.
+	// reasonsMax is the maximum number of failures for which a sweep determines the reason. Each of them needs another
+	// run with a full trace.
 	reasonsMax = 50
-	// groupsShrunk is how many groups get a shrunk run.
+	// groupsShrunk is the maximum number of failure groups for which a run is shrunk.
 	groupsShrunk = 5
 )
 
@@ -63,7 +65,7 @@ func tellGroups(to io.Writer, groups, earlier []many.Group, shrunk func(many.Gro
 
 // triage prints the failures of a --keep-going sweep by group, each with the command of a shrunk run.
 func (c *simCommand) triage(b many.Sweep, r *many.Result, why map[uint64]string, earlier []many.Group, shown *progress.Line) {
-	ctx, cancel := context.WithTimeout(shown.Context, many.ShrinkTimeMax) // for all groups together
+	ctx, cancel := context.WithTimeout(shown.Context, many.ShrinkTimeMax) // one deadline for all groups
 	defer cancel()
 	tellGroups(c.to.out(), many.Grouped(r.Failures, why), earlier, func(g many.Group) string {
 		s := b.Planned(g.Seeds[0])

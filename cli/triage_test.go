@@ -110,7 +110,7 @@ func TestTheMomentOfNoReturnOfALostValueIsWhenItsLastCopyIsLost(t *testing.T) {
 	}
 }
 
-// shownBy is what a page shows, unpacked.
+// shownBy returns the contents of a page with its compressed data unpacked.
 func shownBy(t *testing.T, page string) string {
 	t.Helper()
 	for _, packed := range regexp.MustCompile(`H4sI[A-Za-z0-9+/=]+`).FindAllString(page, -1) {

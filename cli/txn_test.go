@@ -9,7 +9,7 @@ import (
 	"eddy/workload/txn"
 )
 
-// faultyTransactions are options of a run under faults that spare memory.
+// faultyTransactions returns the options of a run with faults that do not erase a node's memory.
 func faultyTransactions(seed uint64, models ...string) testbench.Options {
 	o := faulty("txn-rw-register", seed, "partition", "loss", "duplicate", "reorder", "pause")
 	o.ConsistencyModels, o.Rate, o.Strict = models, 60, true
@@ -27,8 +27,8 @@ func TestTransactionsAreServedThroughPartitions(t *testing.T) {
 	}
 }
 
-// Writes that are applied one by one are read uncommitted. That they are not read committed is found, by name, and
-// Maelstrom's official level for challenge 6b does not mind.
+// Applying writes one by one provides read uncommitted isolation. The checker must report the anomaly that violates
+// read committed (G1b), whereas the level that Maelstrom officially checks in challenge 6b allows it.
 func TestSingleWritesAreCaughtAsIntermediateReads(t *testing.T) {
 	caught := 0
 	for seed := range uint64(3) {
@@ -58,7 +58,7 @@ func TestSingleWritesAreCaughtAsIntermediateReads(t *testing.T) {
 	}
 }
 
-// Two nodes that never tell each other of anything keep every promise that Maelstrom looks for in challenges 6a and 6b.
+// Nodes that never communicate with each other pass all of Maelstrom's checks in challenges 6a and 6b.
 func TestNodesThatKeepWritesToThemselvesAreFoundAfterRecovery(t *testing.T) {
 	o := faultyTransactions(1, "read-uncommitted")
 	outcome := clusterRun(t, o, "--strategy local")
@@ -72,7 +72,8 @@ func TestNodesThatKeepWritesToThemselvesAreFoundAfterRecovery(t *testing.T) {
 	}
 }
 
-// Nothing is stored, so what a killed node had told nobody is gone; but the nodes agree on what is left.
+// Without a journal, a killed node loses the writes that it had not yet sent to any peer, but the nodes still agree on
+// the remaining writes.
 func TestNodesAgreeAfterKills(t *testing.T) {
 	for seed := range faultySeeds() {
 		o := faulty("txn-rw-register", seed, "kill", "partition", "loss", "duplicate", "reorder")

@@ -54,7 +54,7 @@ func TestValuesThatMakeNoSenseAreToldWithoutTheParsersWords(t *testing.T) {
 	}
 }
 
-// Every type that a flag has must have words of its own for a bad value.
+// Every flag type must have its own error message for an invalid value, rather than a raw parser error.
 func TestEveryTypeOfFlagHasItsWords(t *testing.T) {
 	checked := 0
 	for _, cmd := range (commandLine{program: eddy}).rootCommand().Commands() {

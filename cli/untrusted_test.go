@@ -14,7 +14,7 @@ import (
 	"eddy/testbench/stored"
 )
 
-// shortEchoRun makes a run of one node in a new store, and returns the store and the node's recording.
+// shortEchoRun executes a run with one node in a new store, and returns the store and the node's recording.
 func shortEchoRun(t *testing.T, run func(string) (string, int), flags string) (store, file string) {
 	t.Helper()
 	store = t.TempDir()
@@ -131,7 +131,8 @@ func TestStoredSimulationBuildsNoProgramThatCouldHaveComeWithTheRun(t *testing.T
 func TestStoredFilesHaveNoCredentials(t *testing.T) {
 	t.Parallel()
 	run := inShell(t)
-	store, _ := shortEchoRun(t, run, "--bin sh -- -c 'exec \"my tools/eddy\" serve echo' sh --nats-password hunter2") // sh ignores the flag.
+	// The shell ignores the --nats-password flag.
+	store, _ := shortEchoRun(t, run, "--bin sh -- -c 'exec \"my tools/eddy\" serve echo' sh --nats-password hunter2")
 	err := filepath.WalkDir(store, func(path string, d fs.DirEntry, err error) error {
 		if err != nil || !d.Type().IsRegular() {
 			return err

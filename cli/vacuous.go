@@ -11,11 +11,12 @@ import (
 	"eddy/workload/report"
 )
 
-// vacuousShareMax is the share of vacuous runs above which a sweep describes one of them.
+// vacuousShareMax is the fraction of vacuous runs above which a sweep describes one of them in detail.
 const vacuousShareMax = 0.1
 
-// tellVacuous lists the vacuous runs. If there are many, it shows the error and the command of one, and says what can
-// help. Other strategies than random make short runs on purpose, so there it does this only if no run is valid.
+// tellVacuous lists the vacuous runs. If there are many, it also prints the error and the command of one of them, with
+// advice. Search strategies other than random generate short runs on purpose, so for them it prints these details only
+// if no run is valid.
 func tellVacuous(to io.Writer, b many.Sweep, r *many.Result, strategy string) {
 	tellRuns(to, "vacuous", r.Vacuous)
 	if float64(len(r.Vacuous)) <= vacuousShareMax*float64(len(r.All)) || strategy != search.Random && len(r.Valid) > 0 {
@@ -33,7 +34,7 @@ func tellVacuous(to io.Writer, b many.Sweep, r *many.Result, strategy string) {
 	fmt.Fprintf(to, "  %s\n", vacuousAdvice(&b.Base.Options, example.Error, len(r.Valid) > 0))
 }
 
-// vacuousAdvice names only the flags that can make more requests succeed.
+// vacuousAdvice returns advice on avoiding vacuous runs. It mentions only flags that can make more requests succeed.
 func vacuousAdvice(o *testbench.Options, e testbench.CommonError, anyValid bool) string {
 	if e.Persistent && !anyValid {
 		return "No run is valid, and the nodes keep replying with this error. Replay the run to see the first such request."

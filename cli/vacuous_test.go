@@ -18,7 +18,7 @@ import (
 	"eddy/workload/report"
 )
 
-// Every client waits for a paused node in some of these seeds.
+// In some of these seeds, every client is waiting for a paused node.
 func TestVacuousSeedsAreCountedApart(t *testing.T) {
 	o := testbench.Defaults(eddy.Workloads)
 	o.Workload, o.NodeCount, o.Rate, o.TimeLimit = "broadcast", 1, 1, 2*time.Second
@@ -46,7 +46,8 @@ func TestVacuousSeedsAreCountedApart(t *testing.T) {
 	}
 }
 
-// In a second, lin-kv has no time to compare and set a value that is there, and others may add nothing.
+// Within one second, lin-kv is unlikely to compare and set an existing value, and the other workloads may not add
+// anything.
 func TestShortRunsWithoutFaultsAreVacuous(t *testing.T) {
 	for _, workload := range []string{"lin-kv", "broadcast", "txn-rw-register", "txn-list-append"} {
 		o := testbench.Defaults(eddy.Workloads)

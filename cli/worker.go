@@ -78,7 +78,7 @@ func (c *workerCommand) run(flags *pflag.FlagSet) error {
 	runner := remote.Runner{Name: c.name, Build: build, Cores: c.cores, Log: logToStderr, Command: commands.Command}
 	nodes, stopNodes := context.WithCancel(ctx)
 	defer stopNodes()
-	var tests remote.RunnerStats // the goroutine's, until it sends
+	var tests remote.RunnerStats // owned by the goroutine below until it sends on ended
 	ended := make(chan error)
 	go func() {
 		var err error
@@ -86,7 +86,7 @@ func (c *workerCommand) run(flags *pflag.FlagSet) error {
 		ended <- err
 	}()
 	sweeps, err := conn.Work(ctx, workers.SweepWorker(c.program, conn, c.name, build, c.cores, c.allowWASM, logToStderr))
-	stopNodes() // also after an error
+	stopNodes() // Stop the nodes even if Work has failed.
 	if err = errors.Join(err, <-ended); err != nil {
 		return err
 	}
