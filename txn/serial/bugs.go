@@ -5,7 +5,7 @@ import "eddy/actor/node/wire"
 // Bug names a deliberate bug, which tests are expected to detect.
 type Bug string
 
-// The deliberate bugs.
+// These are the deliberate bugs.
 const (
 	// StaleRead serves read-only transactions from the last state that the node saw.
 	StaleRead Bug = "stale-read"

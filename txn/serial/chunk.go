@@ -14,8 +14,8 @@ import (
 // stored under a single key in lww-kv, so a commit takes one write however many keys it changes, and other nodes need
 // one read to fetch it.
 type chunk struct {
-	// commits maps each cluster node to the ID of its last chunk in the history that leads to this one. A node that got
-	// no reply to a compare-and-set uses it to find out whether it committed.
+	// commits maps each cluster node to the ID of the last chunk that it committed, up to and including this one. A
+	// node that got no reply to a compare-and-set uses the map to find out whether its commit succeeded.
 	commits map[string]string
 	nodes   []*treeNode
 }

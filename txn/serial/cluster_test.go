@@ -12,8 +12,8 @@ import (
 type cluster struct {
 	*nodetest.Cluster
 	t    *testing.T
-	sent map[string]int // requests to a store, by type
-	last int64          // the number of the last request
+	sent map[string]int // number of requests to the stores, by type
+	last int64          // the msg_id of the last request
 }
 
 func newCluster(t *testing.T, config Config, nodes int) *cluster {
@@ -29,7 +29,7 @@ func newCluster(t *testing.T, config Config, nodes int) *cluster {
 	return c
 }
 
-// lose drops the messages to and from the stores whose type the function selects.
+// lose drops each message to or from a store if lost returns true for its type.
 func (c *cluster) lose(lost func(typ string) bool) {
 	c.Route = func(m *nodetest.Message) []time.Duration {
 		if (c.Stores[m.Dest] != nil || c.Stores[m.Src] != nil) && lost(m.Type()) {
@@ -42,7 +42,7 @@ func (c *cluster) lose(lost func(typ string) bool) {
 // loseNothing stops dropping messages to the stores.
 func (c *cluster) loseNothing() { c.Route = nil }
 
-// send has a node execute a transaction, and does not wait.
+// send sends a transaction to a node without waiting for the reply.
 func (c *cluster) send(id, txn string) int64 {
 	c.last = c.Ask(id, `"type":"txn","txn":`+txn)
 	return c.last
@@ -59,7 +59,7 @@ func (c *cluster) call(id, txn string) string {
 	return string(m.Data)
 }
 
-// expect calls, and compares the completed transaction.
+// expect sends a transaction to a node and checks that the completed transaction equals want.
 func (c *cluster) expect(id, txn, want string) {
 	c.t.Helper()
 	got := c.call(id, txn)

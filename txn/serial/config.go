@@ -12,7 +12,7 @@ import (
 // Strategy selects how transactions are put into a total order.
 type Strategy string
 
-// The strategies, which the package comment describes.
+// These are the strategies, which the package comment describes.
 const (
 	Raft   Strategy = "raft"
 	Chunks Strategy = "chunks"
@@ -22,9 +22,9 @@ const (
 // describes each field's meaning, default and limits.
 type Config struct {
 	Strategy Strategy
-	Raft     kv.Config // its Latency and ClientTimeout apply to both strategies
+	Raft     kv.Config // Raft.Latency and Raft.ClientTimeout apply to both strategies
 
-	// Parameters of the Chunks strategy.
+	// These are the parameters of the Chunks strategy.
 	Retry       time.Duration
 	Pause       time.Duration
 	ChunkBytes  int
@@ -52,8 +52,8 @@ func (c *Config) chunkSettings() setting.List {
 			return 10 * c.Raft.Latency // a round trip to a store, with a margin for variation
 		})},
 		{Name: "pause", Field: &c.Pause, Help: "chunks: pause between commits, multiplied by the number of other nodes that have committed in the meantime", Default: setting.Rule("8 latencies", func() time.Duration {
-			// Long enough for a node that had a conflict to commit first. It must read the root and a chunk, write a
-			// chunk, and move the root.
+			// The pause is long enough for a node that had a conflict to commit first. That node must read the root and
+			// a chunk, write a chunk, and move the root.
 			return 8 * c.Raft.Latency
 		})},
 		{Name: "chunk-bytes", Field: &c.ChunkBytes, Default: 4096, Help: "chunks: size at which a leaf of the tree is split"},

@@ -71,7 +71,7 @@ func TestTransactionsThatWaitShareACommit(t *testing.T) {
 	c.Healthy()
 }
 
-// A read asks for the root only.
+// A read-only transaction whose chunks are cached needs to read only the root.
 func TestReadOfCachedChunksTakesOneRequest(t *testing.T) {
 	c := newCluster(t, Config{Strategy: Chunks}, 2)
 	c.call("n0", `[["append",1,1]]`)
@@ -83,7 +83,7 @@ func TestReadOfCachedChunksTakesOneRequest(t *testing.T) {
 	}
 }
 
-// lww-kv may not show a chunk of the tree yet.
+// A chunk of the tree may not be visible in lww-kv yet.
 func TestChunkThatHasNotSpreadIsAskedForAgain(t *testing.T) {
 	c := newCluster(t, Config{Strategy: Chunks}, 2)
 	c.call("n0", `[["append",1,1]]`)
