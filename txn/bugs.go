@@ -5,7 +5,7 @@ import "eddy/internal/link"
 // Bug names a deliberate bug, which tests are expected to detect.
 type Bug string
 
-// The deliberate bugs.
+// These are the deliberate bugs.
 const (
 	SkipRetries    Bug = Bug(link.SkipRetries) // nothing is ever retransmitted
 	LastComeStays  Bug = "last-come-stays"     // the write that arrives last wins, whatever its timestamp

@@ -13,7 +13,7 @@ import (
 type cluster struct {
 	*nodetest.Cluster
 	t      *testing.T
-	states int // items of more than one transaction in messages between nodes: the whole state
+	states int // number of items sent that hold several transactions, that is, a whole state
 }
 
 func newCluster(t *testing.T, config Config, nodes int) *cluster {
@@ -34,7 +34,7 @@ func newCluster(t *testing.T, config Config, nodes int) *cluster {
 	return c
 }
 
-// ask has a node execute a transaction, and returns the line of its reply.
+// ask sends a transaction to a node and returns the line that holds its reply.
 func (c *cluster) ask(id, txn string) string {
 	c.t.Helper()
 	m := c.Call(id, `"type":"txn","txn":`+txn)
@@ -44,7 +44,7 @@ func (c *cluster) ask(id, txn string) string {
 	return string(m.Data)
 }
 
-// expect asks, and compares the completed transaction.
+// expect sends a transaction to a node and checks that the completed transaction equals want.
 func (c *cluster) expect(id, txn, want string) {
 	c.t.Helper()
 	if m := c.Must(id, `"type":"txn","txn":`+txn); string(m.Body["txn"]) != want {

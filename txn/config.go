@@ -13,7 +13,7 @@ import (
 // Strategy selects how writes are replicated between nodes.
 type Strategy string
 
-// The strategies, which the package comment describes.
+// These are the strategies, which the package comment describes.
 const (
 	Transactions Strategy = "transactions"
 	Writes       Strategy = "writes"

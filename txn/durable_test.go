@@ -105,7 +105,7 @@ func TestRestartedNodesResumeWhereTheyWere(t *testing.T) {
 				}
 				c.Run(10 * time.Second)
 			}
-			sent := 0 // writes that nodes send each other
+			sent := 0 // number of writes that the nodes send to each other
 			c.OnMessage = func(m *nodetest.Message) { sent += strings.Count(string(m.Data), `"w":[`) }
 			for _, id := range killed {
 				c.Start(id)

@@ -16,16 +16,16 @@ const replicateType = "replicate"
 type recordBody struct {
 	Groups []groupBody `json:"groups"`
 
-	// Fields of link items.
+	// These fields are used in link items.
 	Kind int   `json:"kind"`
 	Next int64 `json:"next"` // the sender's transactions before this time are in this item or in earlier ones
 
-	// Fields of journal records.
+	// These fields are used in journal records.
 	Disk     int64   `json:"disk"`     // random disk ID, chosen when the journal was created
 	Received []int64 `json:"received"` // a peer's node index, its disk ID, and the last Next received from it
 }
 
-// Kinds of items other than writes. They are used only with a journal.
+// These are the kinds of items other than writes. They are used only with a journal.
 const (
 	itemAsk = 1 + iota // asks which of the sender's transactions the receiver has
 	itemHas            // replies to itemAsk: all transactions before Next, or none if Next is 0

@@ -9,9 +9,10 @@ import (
 // replies, and sends it to peers. Writes from peers are saved too, but nothing waits for that, because the peers have
 // them on their own disks.
 //
-// The journal also records, for each peer, a time on that peer's clock before which it has all of the peer's
-// transactions. When two nodes reconnect after a restart, each asks the other for that time. A node that is behind is
-// sent all registers written since then, by any node, in a single item, so that it never applies part of a transaction.
+// For each peer, the journal also records a time on that peer's clock; this node has all of the peer's transactions
+// from before that time. When two nodes reconnect after a restart, each asks the other for that time. A node that is
+// behind is sent all registers written since then, by any node, in a single item, so that it never applies part of a
+// transaction.
 
 // resume holds the state that a store with a journal needs to resume replication after a restart.
 type resume struct {
@@ -53,7 +54,7 @@ func (s *store) restore(c *actor.Context[message], records []recordBody) {
 	}
 	if s.resume.disk == 0 {
 		s.resume.disk = 1 + c.Rand().Int64N(link.IncarnationMax)
-		// on failure, the next start treats the disk as new
+		// If this write fails, the next start treats the disk as new.
 		s.journal.Append(c, record{disk: s.resume.disk}.encode(), func(error) {})
 	}
 	if len(records) > 0 {

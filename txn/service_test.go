@@ -142,7 +142,7 @@ func TestWhatAPartitionHeldBackIsSentAgain(t *testing.T) {
 	}
 }
 
-// If only acknowledgements are lost, the peer already has more than the sender probes it with.
+// If only the acknowledgements are lost, the peer already has more items than the sender's probe contains.
 func TestLostAcknowledgementsDoNotStopALink(t *testing.T) {
 	for _, strategy := range []Strategy{Transactions, Writes} {
 		c := newCluster(t, Config{Strategy: strategy, BatchBytes: 1}, 2)
@@ -215,7 +215,7 @@ func TestKilledNodeGetsBackWhatItsPeersKnow(t *testing.T) {
 	c.Run(3 * time.Second)
 	c.Restart("n0")
 	c.Run(time.Millisecond)
-	// the first message since the restart, so no handshake has happened yet
+	// This is the first message since the restart, so no handshake has happened yet.
 	c.expect("n0", `[["r",1,null]]`, `[["r",1,null]]`)
 	c.Run(3 * time.Second)
 	c.expect("n0", `[["r",1,null],["r",2,null]]`, `[["r",1,1],["r",2,2]]`)

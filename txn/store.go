@@ -21,7 +21,7 @@ type (
 		handle(*store, *actor.Context[message])
 	}
 
-	// txn comes from a client, replicate from a peer.
+	// txn is a request from a client, and replicate is a message from a peer.
 	txn struct {
 		node.Request[txnBody, node.None]
 	}
