@@ -14,16 +14,16 @@ import (
 	"eddy/workload/history"
 )
 
-// generation is the number of runs that are planned with the same knowledge.
+// generation is the number of runs that are planned before the search learns from their results.
 const generation = 8
 
-// Seen records the states that a run reaches, as far as messages and operations show them: pairs of kinds of messages
-// that a node receives one after the other, and outcomes of operations, each with the active faults. It does not
-// distinguish nodes.
+// Seen records the abstract states that a run reaches, as far as its messages and operations reveal them. A state is
+// either a pair of message kinds that a node receives consecutively, or the outcome of an operation, combined in both
+// cases with the set of active faults. States do not distinguish between nodes.
 type Seen struct {
-	testbench.Discard                   // of what changes no state
-	before            map[string]uint64 // by node, the kind of the last message
-	counts            map[uint64]uint32 // by state
+	testbench.Discard                   // ignores the events that do not affect the state
+	before            map[string]uint64 // the kind of the last message that each node received
+	counts            map[uint64]uint32 // how often each state was reached
 	faults            uint64            // a bit for each active fault
 }
 
@@ -61,7 +61,8 @@ func (s *Seen) count(state uint64) { s.counts[state]++ }
 
 func bit(fault string) uint64 { return 1 << (max(0, slices.Index(nemesis.Known(), fault)) % 64) }
 
-// kindOf returns the kind of a message: its type, its approximate length, and whether a client sends it.
+// kindOf returns the kind of a message, which is a hash of its type, its approximate length, and whether a client sent
+// it.
 func kindOf(m *network.Message) uint64 {
 	name := m.Body
 	if _, rest, found := bytes.Cut(m.Body, []byte(`"type":"`)); found {
@@ -78,13 +79,13 @@ func mix(a, b uint64) uint64 { return (bits.RotateLeft64(a, 23) ^ b) * 0x9e3779b
 
 // corpus holds the runs that reached new states.
 type corpus struct {
-	known map[uint64]bool // states, each with its approximate count in a run
+	known map[uint64]bool // states seen so far, each hashed with its approximate count in a run
 	kept  []testbench.Options
 }
 
 func newCorpus() *corpus { return &corpus{known: make(map[uint64]bool)} }
 
-// learn keeps a run that reached a new state.
+// learn adds a run to the corpus if it reached a new state.
 func (c *corpus) learn(o testbench.Options, seen *Seen) {
 	isNew := false
 	for state, n := range seen.counts {
@@ -97,13 +98,14 @@ func (c *corpus) learn(o testbench.Options, seen *Seen) {
 	}
 }
 
-// freshShare is how many of ten plans are new runs of swarm. The others vary a kept run.
+// freshShare is the number of plans out of ten that are new swarm runs. The others are variations of a run in the
+// corpus.
 const freshShare = 4
 
-// recent is the number of the latest kept runs, which are varied more often.
+// recent is the number of most recently kept runs that are chosen for variation more often than the rest.
 const recent = 16
 
-// plan returns a new run or a variation of a kept one.
+// plan returns either a new run or a variation of a run in the corpus.
 func (c *corpus) plan(o testbench.Options, i int) testbench.Options {
 	rng := draws(&o, ofCoverage)
 	if len(c.kept) == 0 || rng.IntN(10) < freshShare {
@@ -124,7 +126,7 @@ func (c *corpus) plan(o testbench.Options, i int) testbench.Options {
 	return branched(kept, time.Duration(rng.Float64()*float64(kept.TimeLimit)), o.Seed)
 }
 
-// branched returns the run that continues with another seed from a moment on.
+// branched returns a run that matches o up to the given time, and then continues with another seed.
 func branched(o testbench.Options, at time.Duration, seed uint64) testbench.Options {
 	at = at.Truncate(time.Millisecond)
 	before := slices.DeleteFunc(slices.Clone(o.Branches), func(b testbench.Branch) bool { return b.At >= at })

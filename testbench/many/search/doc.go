@@ -1,8 +1,8 @@
-// Package search chooses the runs of a sweep, within the options that the caller gives, to find one that fails.
+// Package search chooses the runs of a sweep so as to find a failure, staying within the options that the caller gives.
 //
 // A plan consists only of the options of a run, so a command line can reproduce any run that a strategy finds.
-// Strategies know nothing about the services. They see only the options and, for coverage, the messages that nodes
-// receive.
+// Strategies have no knowledge of the services. They see only the options and, in the case of coverage, the messages
+// that nodes receive.
 //
 //	random      consecutive seeds with the given options
 //	mixed       ten runs that are short or have few operations, then such runs alternating with random ones

@@ -9,11 +9,13 @@ import (
 )
 
 // Exhaustive enumerates the ordered runs within bounds, depth first. Each run starts from the beginning. Orders that
-// differ only in swapped independent steps lead to the same states, so it makes only one of them; see package orders.
+// differ only by swapping independent steps lead to the same states, so only one of them is executed; see package
+// orders.
 //
-// What the delivery of a message or a fault touches is known beforehand, and each is tried wherever it is possible.
-// Losing and copying a message are independent of everything and are tried first, so they come right after it was sent.
-// What the step of an actor touches is known only afterwards, so the run must report it to [Exhaustive.Steps].
+// The state that a message delivery or a fault touches is known in advance, and each such step is tried at every point
+// where it is possible. Dropping and duplicating a message are independent of all other steps and are tried first, so
+// they come directly after the message is sent. The state that an actor's step touches is known only afterwards, so the
+// run must report it to [Exhaustive.Steps].
 type Exhaustive struct {
 	faultsMax int
 	steps     orders.Search
@@ -26,22 +28,22 @@ type Exhaustive struct {
 	offers  []orders.Choice
 }
 
-// choiceName identifies a choice in all runs.
+// choiceName identifies a choice across runs.
 type choiceName struct {
 	step         testbench.Step
 	src, dest    string
 	number, copy int
 }
 
-// NewExhaustive returns the search through all runs with at most faultsMax faults.
+// NewExhaustive returns a search over all runs that have at most faultsMax faults.
 func NewExhaustive(faultsMax int) *Exhaustive {
 	return &Exhaustive{faultsMax: faultsMax, names: make(map[choiceName]orders.ID)}
 }
 
-// Steps is the Steps of [eddy/testbench/engine/sim.Config] for the current run.
+// Steps returns the value for the Steps field of the current run's [eddy/testbench/engine/sim.Config].
 func (e *Exhaustive) Steps() *orders.Search { return &e.steps }
 
-// Choose is the Choose of [eddy/testbench/engine/sim.Config] for the current run.
+// Choose is the function for the Choose field of the current run's [eddy/testbench/engine/sim.Config].
 func (e *Exhaustive) Choose(choices []testbench.Choice) int {
 	e.allowed, e.offers = e.allowed[:0], e.offers[:0]
 	for i := range choices {
@@ -74,7 +76,7 @@ func (e *Exhaustive) offer(c *testbench.Choice) orders.Choice {
 	name := choiceName{c.Step, c.Src, c.Dest, c.Number, c.Copy}
 	id, known := e.names[name]
 	if !known {
-		id = ^orders.ID(len(e.names)) // The IDs of actors count up from 1.
+		id = ^orders.ID(len(e.names)) // Actor IDs count up from 1, so these cannot collide with them.
 		e.names[name] = id
 	}
 	return orders.Choice{ID: id, Eager: true, Mask: c.Touches}
@@ -83,7 +85,7 @@ func (e *Exhaustive) offer(c *testbench.Choice) orders.Choice {
 // Blocked reports whether the current run was interrupted because every continuation is equivalent to another run.
 func (e *Exhaustive) Blocked() bool { return e.steps.Blocked() }
 
-// Order returns the order of the current run. It is never empty, since an empty one means a random order.
+// Order returns the order of the current run. It is never empty, because an empty order selects a random one.
 func (e *Exhaustive) Order() testbench.Order {
 	if order := e.order.Trimmed(); len(order) > 0 {
 		return slices.Clone(order)
@@ -91,18 +93,18 @@ func (e *Exhaustive) Order() testbench.Order {
 	return testbench.Order{0}
 }
 
-// Next moves to the next run, and reports whether there is one.
+// Next advances to the next run and reports whether there is one.
 func (e *Exhaustive) Next() bool {
 	e.faults, e.order = 0, e.order[:0]
 	return e.steps.Next()
 }
 
-// Probe moves to a random run.
+// Probe makes the next run a randomly chosen one.
 func (e *Exhaustive) Probe(random *rand.Rand) {
 	e.faults, e.order = 0, e.order[:0]
 	e.steps.Probe(random)
 }
 
-// Estimate returns an estimate of the number of runs after a probe. The mean over many probes converges to that number,
-// unless the steps of actors are among the choices.
+// Estimate returns the total number of runs, as estimated by the latest probe. The mean over many probes converges to
+// the true number, unless the choices include the steps of actors.
 func (e *Exhaustive) Estimate() float64 { return e.steps.Estimate() }

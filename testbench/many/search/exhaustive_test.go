@@ -12,12 +12,12 @@ import (
 	"eddy/testbench"
 )
 
-// model is a cluster whose nodes send messages that depend on all that has happened to them.
+// model is a cluster in which the messages that a node sends depend on its entire history.
 type model struct {
 	nodes   int
-	sends   int // how many messages are still sent
+	sends   int // a node sends messages only while its history is at most this long
 	ticks   int
-	history [][]string // by node
+	history [][]string // the events at each node
 	pending []testbench.Choice
 	sent    map[[2]string]int
 	steps   int
@@ -38,7 +38,7 @@ func (m *model) send(from, to int) {
 		Touches: 1 << to, Since: m.steps})
 }
 
-// happens adds to a node's history, and has the node react to it.
+// happens appends an event to a node's history, and lets the node react to it.
 func (m *model) happens(node int, what string) {
 	m.history[node] = append(m.history[node], what)
 	h := fnv.New32a()
@@ -50,7 +50,7 @@ func (m *model) happens(node int, what string) {
 	}
 }
 
-// choices are those that a run has next; none at its end.
+// choices returns the possible next steps of a run, or nothing if the run has finished.
 func (m *model) choices(faults bool) []testbench.Choice {
 	for len(m.pending) == 0 && m.ticks > 0 {
 		m.tick()
@@ -93,7 +93,7 @@ func (m *model) do(c testbench.Choice) {
 	}
 }
 
-// outcome is what happened to each node, in its order.
+// outcome returns the sequence of events at each node, as text.
 func (m *model) outcome() string {
 	var all []string
 	for _, h := range m.history {
@@ -102,7 +102,7 @@ func (m *model) outcome() string {
 	return strings.Join(all, "; ")
 }
 
-// everyOutcome tries all orders, without leaving any out.
+// everyOutcome collects the outcomes of all orders by brute force, without pruning any.
 func everyOutcome(make func() *model, path []testbench.Choice, faults int, found map[string]int) {
 	m := make()
 	left := faults
@@ -124,7 +124,7 @@ func everyOutcome(make func() *model, path []testbench.Choice, faults int, found
 	}
 }
 
-// explored are the outcomes of the runs of an exhaustive search.
+// explored returns the outcomes that an exhaustive search finds, and the number of its runs.
 func explored(make func() *model, faults int) (found map[string]int, runs int) {
 	found = map[string]int{}
 	e := NewExhaustive(faults)

@@ -9,9 +9,10 @@ import (
 	"eddy/testbench/cluster/nemesis"
 )
 
-// mixed begins with ten runs that are cheap, since they are short or have few nodes and operations. These find most
-// failures in the least processor time. From then on it alternates them with seeds as given, which take most of the
-// time: failures that need much time or many nodes should not take much longer than with random.
+// mixed starts with ten runs that are cheap because they are short or have few nodes and operations. Such runs find
+// most failures in the least CPU time. After that it alternates cheap runs with runs that use the given options. The
+// latter take most of the time, so a failure that needs a long run or many nodes is not found much later than by random
+// search.
 func mixed(o testbench.Options, i int) testbench.Options {
 	cheap := []kind{calm, brief, ordered, eventful, sparse}
 	if i >= 2*len(cheap) {
@@ -23,30 +24,30 @@ func mixed(o testbench.Options, i int) testbench.Options {
 	if next := cheap[i%len(cheap)](o); next.Validate() == nil {
 		return next
 	}
-	return o // for example, the workload does not allow this number of clients for fewer nodes
+	return o // For example, the workload may not allow this number of clients with fewer nodes.
 }
 
-// kind returns the options of a run of some kind within the given ones.
+// kind derives the options for one kind of run from the given options, staying within their limits.
 type kind func(testbench.Options) testbench.Options
 
 func calm(o testbench.Options) testbench.Options     { return short(o, 8, 4, 0.15) }
 func brief(o testbench.Options) testbench.Options    { return short(delayedLess(o), 3, 3, 0.5) }
 func eventful(o testbench.Options) testbench.Options { return short(delayedLess(o), 8, 8, 0.15) }
 
-// sparse is a run with few nodes and operations.
+// sparse returns a run with few nodes and few operations.
 func sparse(o testbench.Options) testbench.Options {
 	limitNodes(&o, mixedNodes)
 	limitRate(&o, 0.25)
 	return o
 }
 
-// limitRate reduces the rate to a share, in whole operations.
+// limitRate reduces the request rate to the given fraction, rounded up to a whole number of operations per second.
 func limitRate(o *testbench.Options, share float64) {
 	o.Rate = min(o.Rate, math.Ceil(o.Rate*share))
 }
 
-// delayedLess has reordered messages delayed by less than the usual half second, so that others overtake them that were
-// sent soon after.
+// delayedLess shortens the delay of reordered messages from the default of half a second, so that they are overtaken by
+// messages sent shortly after them.
 func delayedLess(o testbench.Options) testbench.Options {
 	faults, usual := asked(&o)
 	for i, f := range faults {
@@ -59,13 +60,14 @@ func delayedLess(o testbench.Options) testbench.Options {
 
 const (
 	mixedNodes = 3
-	// strongRate is the share of messages that a fault affects in short runs.
+	// strongRate is the fraction of messages that a fault affects in short runs.
 	strongRate = 0.5
-	// The unit of time of short runs is a second, or latenciesMin latencies if that is longer.
+	// Short runs measure time in units of one second, or of latenciesMin times the network latency if that is longer.
 	latenciesMin = 20
 )
 
-// short returns a run of some units of time, with a number of fault intervals and a share of the operations.
+// short returns a run that lasts at most the given number of time units, is divided into at least the given number of
+// fault intervals, and has the given fraction of the request rate.
 func short(o testbench.Options, units, intervals time.Duration, rate float64) testbench.Options {
 	unit := max(time.Second, latenciesMin*time.Duration(o.LatencyMs)*time.Millisecond)
 	o.TimeLimit = min(o.TimeLimit, units*unit)
@@ -81,7 +83,7 @@ func short(o testbench.Options, units, intervals time.Duration, rate float64) te
 	return o
 }
 
-// ordered returns an ordered run whose faults are like those that the options ask for.
+// ordered returns an ordered run whose faults resemble the faults that the options request.
 func ordered(o testbench.Options) testbench.Options {
 	if o.Rate == 0 || o.Loss > 0 || len(o.Actions) > 0 || len(o.Branches) > 0 {
 		return o
@@ -94,7 +96,7 @@ func ordered(o testbench.Options) testbench.Options {
 	return o
 }
 
-// orderedFaults are those of an ordered run that do what the faults of other runs do.
+// orderedFaults returns the faults of an ordered run that have the same effects as the faults in o.
 func orderedFaults(o *testbench.Options) []string {
 	var effects []string
 	if o.LatencyMs > 0 {

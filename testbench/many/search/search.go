@@ -9,28 +9,28 @@ import (
 	"eddy/testbench/goroutines"
 )
 
-// Search plans the runs of a sweep. A nil Search does not learn.
+// Search plans the runs of a sweep. A nil *Search behaves like a strategy that does not learn.
 type Search struct {
-	options testbench.Options // with the first seed
+	options testbench.Options // the base options, including the first seed
 	plan    func(i int) testbench.Options
 	learns  *corpus // nil if the strategy does not learn
 }
 
-// The strategies.
+// These are the names of the strategies.
 const (
 	Mixed      = "mixed"
 	Random     = "random"
 	Swarm      = "swarm"
 	Priorities = "priorities"
 	Coverage   = "coverage"
-	// AllOrders is not a strategy of [New]: see [Exhaustive].
+	// AllOrders names the exhaustive search, which [New] does not accept; see [Exhaustive].
 	AllOrders = "exhaustive"
 )
 
-// Names lists the strategies of [New].
+// Names returns the names of the strategies that [New] accepts.
 func Names() []string { return []string{Mixed, Random, Swarm, Priorities, Coverage} }
 
-// New returns the strategy with that name. The seed of the options is the first one.
+// New returns the strategy with the given name. Its first run uses o.Seed.
 func New(name string, o testbench.Options) (*Search, error) {
 	s := &Search{options: o}
 	switch name {
@@ -51,11 +51,13 @@ func New(name string, o testbench.Options) (*Search, error) {
 	return s, nil
 }
 
-// Plan returns the options of run i. A strategy that learns must have learned from all runs of earlier generations.
+// Plan returns the options of run i. If the strategy learns, [Search.Learn] must already have been called for all runs
+// of earlier generations.
 func (s *Search) Plan(i int) testbench.Options { return s.plan(i) }
 
-// Generation returns how many runs are planned with the same knowledge, or 0 if the strategy does not learn. If it
-// learned from runs in the order in which they end, its plans would depend on the machine.
+// Generation returns the number of runs that are planned before the strategy learns from their results, or 0 if it does
+// not learn. Learning in batches keeps the plans deterministic; learning from each run as it finishes would make them
+// depend on the machine.
 func (s *Search) Generation() int {
 	if s == nil || s.learns == nil {
 		return 0
@@ -63,7 +65,7 @@ func (s *Search) Generation() int {
 	return generation
 }
 
-// Watch returns a recorder of a run for [Search.Learn], or nil if the strategy does not learn.
+// Watch returns a recorder that observes one run for [Search.Learn], or nil if the strategy does not learn.
 func (s *Search) Watch() *Seen {
 	if s == nil || s.learns == nil {
 		return nil
@@ -71,7 +73,8 @@ func (s *Search) Watch() *Seen {
 	return newSeen()
 }
 
-// Learn learns from a recorded run. The caller passes runs in the order of their plans.
+// Learn updates the strategy with the observations of a run. The caller must pass runs in the order in which they were
+// planned.
 func (s *Search) Learn(o testbench.Options, seen *Seen) {
 	if s != nil && s.learns != nil {
 		s.learns.learn(o, seen)
@@ -84,7 +87,8 @@ func (s *Search) seeded(i int) testbench.Options {
 	return o
 }
 
-// draws returns the random source of a plan. stream keeps it apart from that of the run and of other strategies.
+// draws returns the source of randomness for planning a run. stream makes it independent of the sources that the run
+// itself and other strategies use.
 func draws(o *testbench.Options, stream uint64) *rand.Rand {
 	return rand.New(rand.NewPCG(o.Seed, stream))
 }
@@ -96,16 +100,17 @@ const (
 	ofPauses
 )
 
-// preemptionsMax bounds the links that a run delays. Most failures of order need one or two.
+// preemptionsMax is the maximum number of links that a run delays. Most ordering bugs need only one or two.
 const preemptionsMax = 4
 
-// preempted draws how many links are delayed.
+// preempted chooses a random number of links to delay.
 func preempted(o testbench.Options) testbench.Options {
 	o.Preempt = 1 + draws(&o, ofPriorities).IntN(preemptionsMax)
 	return o
 }
 
-// paused draws how goroutines of programs pause, unless the user chose it. Eddy's own nodes have no pauses.
+// paused randomly chooses how the goroutines of simulated programs are paused, unless the user has changed the default.
+// Eddy's own nodes are never paused in this way.
 func paused(o testbench.Options) testbench.Options {
 	if o.Pauses == goroutines.PausesOften {
 		ways := [...]string{goroutines.PausesOften, goroutines.PausesRarely, goroutines.PausesByPriority}

@@ -31,7 +31,7 @@ func named(t *testing.T, name string, o testbench.Options) *Search {
 	return s
 }
 
-// same compares options but for the workloads, which are functions.
+// same reports whether two sets of options are equal, ignoring the workloads, which contain functions.
 func same(a, b testbench.Options) bool {
 	a.Workloads, b.Workloads = nil, nil
 	return reflect.DeepEqual(a, b)
@@ -121,7 +121,7 @@ func TestMixedStaysWithinTheOptionsAndMakesSomeSeedsAsGiven(t *testing.T) {
 	}
 }
 
-// reached is a run in which a node was sent messages of these types.
+// reached returns the record of a run in which one node received messages of the given types.
 func reached(types ...string) *Seen {
 	s := newSeen()
 	for _, name := range types {

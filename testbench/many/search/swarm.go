@@ -12,30 +12,32 @@ import (
 	"eddy/workload"
 )
 
-// swarm draws a run within the options: some of their faults, at most their nodes and at most their time. Of the
-// options of faults, such as the share of lost messages, it draws those at their default and keeps the others.
+// swarm generates a random run within the given options: it has a subset of their faults, and at most their node count
+// and time limit. Fault options, such as the fraction of lost messages, are randomised if they have their default
+// values, and kept otherwise.
 //
-// Most runs are short, since many failures show early. The durations follow the sequence of Luby, Sinclair and
+// Most runs are short, because many failures appear early. The durations follow the sequence of Luby, Sinclair and
 // Zuckerman (Optimal speedup of Las Vegas algorithms, 1993), which costs little more than the best fixed duration
 // would.
 func swarm(o testbench.Options, i int) testbench.Options {
 	rng := draws(&o, ofSwarm)
-	o.IndependentStreams = true // so that the faults of a failure can be listed exactly
+	o.IndependentStreams = true // This lets the faults of a failed run be listed exactly.
 	o.TimeLimit = min(o.TimeLimit, max(timeLimitMin, (o.TimeLimit/shortest).Truncate(timeLimitStep))*time.Duration(luby(i+1)))
 	for _, change := range dimensions {
 		next := o
 		change(&next, rng)
-		if next.Validate() == nil { // a workload may want a number of workers that fewer nodes do not have
+		if next.Validate() == nil { // The workload may require a number of clients that fewer nodes cannot provide.
 			o = next
 		}
 	}
 	return o
 }
 
-// dimensions are the independent changes that swarm makes.
+// dimensions lists the independent changes that swarm makes.
 var dimensions = []func(o *testbench.Options, rng *rand.Rand){fewerFaults, faultPace, faultOptions, fewerNodes, otherRate, otherTopology, delays}
 
-// fewerFaults keeps each fault with a probability of 1/2, and at least one: a fault may hide what another one reveals.
+// fewerFaults removes faults from half of the runs, because one fault may mask a bug that another reveals. In those
+// runs it keeps each fault with probability 1/2, and always at least one.
 func fewerFaults(o *testbench.Options, rng *rand.Rand) {
 	if len(o.Nemesis) == 0 || rng.IntN(2) == 0 {
 		return
@@ -51,7 +53,7 @@ func faultPace(o *testbench.Options, rng *rand.Rand) {
 	o.NemesisInterval = min(scaled(rng, o.NemesisInterval, 0.2, 1.5), scaled(rng, o.TimeLimit, 0.04, 0.4))
 }
 
-// scaled draws a duration between two multiples of d, in whole milliseconds. Its logarithm is evenly distributed.
+// scaled returns a random duration between from*d and to*d, in whole milliseconds. The distribution is log-uniform.
 func scaled(rng *rand.Rand, d time.Duration, from, to float64) time.Duration {
 	factor := from * math.Exp(rng.Float64()*math.Log(to/from))
 	return max(time.Millisecond, time.Duration(float64(d)*factor).Truncate(time.Millisecond))
@@ -75,21 +77,22 @@ func faultOptions(o *testbench.Options, rng *rand.Rand) {
 	}
 }
 
-// asked returns the faults of a run, bound to its options, and the same faults with the default options.
+// asked returns the faults that o requests, bound to the options in o, and the same faults with their default options.
 func asked(o *testbench.Options) (faults, usual []nemesis.Fault) {
 	d := nemesis.Defaults()
 	return o.Faults.Named(o.Nemesis), d.Named(o.Nemesis)
 }
 
-// atDefault reports whether a fault has an option, and its value is the usual one.
+// atDefault reports whether a fault has the given option and it is set to its default value.
 func atDefault[T comparable](option, usual *T) bool { return option != nil && *option == *usual }
 
 func one[T any](rng *rand.Rand, of []T) T { return of[rng.IntN(len(of))] }
 
-// nodesFew is the size of the smallest clusters: of two nodes, none can fail without losing the majority.
+// nodesFew is the smallest cluster size. In a cluster of two nodes, neither can fail without losing the majority.
 const nodesFew = 3
 
-// fewerNodes draws the cluster size. Small clusters are cheap, and a fault affects a larger part of them.
+// fewerNodes chooses a random cluster size. Small clusters are cheap to simulate, and a fault affects a larger part of
+// them.
 func fewerNodes(o *testbench.Options, rng *rand.Rand) {
 	n := len(o.Nodes())
 	if n <= nodesFew || rng.IntN(3) == 0 {
@@ -108,14 +111,14 @@ func limitNodes(o *testbench.Options, most int) {
 	}
 }
 
-// The shortest runs take the time limit divided by shortest, but at least timeLimitMin.
+// The shortest runs last for the time limit divided by shortest, but at least timeLimitMin.
 const (
 	shortest      = 12
 	timeLimitMin  = time.Second
 	timeLimitStep = 100 * time.Millisecond
 )
 
-// luby returns element i, from 1, of the sequence 1, 1, 2, 1, 1, 2, 4, 1, 1, 2, 1, 1, 2, 4, 8 ...
+// luby returns element i, counting from 1, of the sequence 1, 1, 2, 1, 1, 2, 4, 1, 1, 2, 1, 1, 2, 4, 8, ...
 func luby(i int) int {
 	for k := bits.Len(uint(i)); ; k = bits.Len(uint(i)) {
 		if i == 1<<k-1 {
@@ -135,7 +138,7 @@ func otherTopology(o *testbench.Options, rng *rand.Rand) {
 	}
 }
 
-// delays delays some links in every third run.
+// delays delays some links, with probability 1/3.
 func delays(o *testbench.Options, rng *rand.Rand) {
 	if o.Preempt == 0 && rng.IntN(3) == 0 {
 		o.Preempt = 1 + rng.IntN(preemptionsMax)
