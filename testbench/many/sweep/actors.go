@@ -12,7 +12,8 @@ import (
 
 // This file finds the actor settings among the values of a row, and determines whether they can have had an effect.
 
-// The keys of actor settings. The key service-time is not among them: it describes the load, and is nothing to choose.
+// These are the keys of actor settings. The key service-time is excluded, because it describes the load rather than a
+// setting that a user would choose.
 const (
 	keyMailbox  = "mailbox"
 	keyOverflow = "overflow"
@@ -22,7 +23,8 @@ const (
 // actorSetting is one option for the actors whose paths match a pattern.
 type actorSetting struct{ pattern, key, value string }
 
-// names reports whether the setting's pattern selects an actor, and is specific enough to identify it for a reader.
+// names reports whether the setting's pattern matches the actor at path and is specific enough to identify it to a
+// reader.
 func (x actorSetting) names(path string) bool {
 	return x.pattern != overrides.Everything && overrides.Override{Pattern: x.pattern}.Matches(path)
 }
@@ -110,12 +112,12 @@ func (s Sweep) simpler(i, j int) int {
 	}))
 }
 
-// exercise describes which actor settings differ among some rows, and how much the runs have exercised them.
+// exercise describes which actor settings differ among a set of rows, and how much the runs exercised those settings.
 type exercise struct {
-	varied    map[string]bool // by key
+	varied    map[string]bool // the keys of the settings that differ
 	pattern   string          // selects the actors whose mailboxes differ
 	smallest  int             // the smallest of the mailbox sizes, or 0 if no row sets one
-	deepest   int             // the most messages that one of those mailboxes held, or -1 if that is unknown
+	deepest   int             // the greatest depth that any of those mailboxes reached, or -1 if unknown
 	rejected  bool            // some mailbox rejected or dropped a message
 	processes bool
 }
@@ -146,7 +148,7 @@ func (s Sweep) exercised(rows []int) exercise {
 	return e
 }
 
-// light reports whether mailbox settings differ, but the load has filled none of the mailboxes.
+// light reports whether the mailbox settings differ but the load was too light to fill any of the mailboxes.
 func (e exercise) light() bool {
 	if e.rejected || e.deepest < 0 {
 		return false
@@ -162,13 +164,14 @@ func (e exercise) effective() bool {
 	return e.varied[keyOnDemand] && e.processes || (e.varied[keyMailbox] || e.varied[keyOverflow]) && !e.light()
 }
 
-// onProcesses reports whether the nodes were real processes. Only these have a throughput.
+// onProcesses reports whether the nodes were real processes. It relies on the fact that only real processes have a
+// throughput metric.
 func (s Sweep) onProcesses() bool { return s.has(PerSecond) }
 
 // rejects reports whether a mailbox rejected or dropped a message in any valid run.
 func (r *Row) rejects() bool { return r.Figures[RefusedMessages].Mean > 0 }
 
-// deepest returns the most messages that a configured mailbox held in any run, or -1 if that is unknown.
+// deepest returns the greatest depth that a configured mailbox reached in any run, or -1 if that is unknown.
 func (r *Row) deepest() int {
 	most := -1
 	if e := r.Figures[DeepestMailbox]; len(r.Seeds) == 0 && e.N > 0 {
@@ -188,12 +191,13 @@ func (r *Row) deepest() int {
 
 // LightLoad describes a comparison of mailbox settings whose load filled no mailbox.
 type LightLoad struct {
-	Values  []string // identify the row with the largest mailboxes
+	Values  []string // axis values of the row with the largest mailboxes
 	Pattern string   // selects the actors whose settings were compared
 	Size    int      // the smallest mailbox size, which a load must exceed; 0 if only overflow policies were compared
 }
 
-// LightLoad returns nil unless the rows differ only in actor settings, and the load was too light to compare them.
+// LightLoad describes the sweep if its rows differ only in actor settings and the load was too light to compare them.
+// Otherwise it returns nil.
 func (s Sweep) LightLoad() *LightLoad {
 	groups := s.actorGroups()
 	if len(groups) != 1 || slices.ContainsFunc(s.Rows, func(r Row) bool { return r.Failed > 0 }) {

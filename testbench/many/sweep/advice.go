@@ -13,8 +13,9 @@ import (
 // groupsAdvised limits the number of groups for which the headline recommends a setting.
 const groupsAdvised = 4
 
-// advice is the headline of a sweep that compares actor settings. If the rows also differ in the conditions of the
-// test, it has a line for each condition. If they differ in protocol settings, it names the best of these first.
+// advice returns the headline of a sweep that compares actor settings. If the rows also differ in test conditions, the
+// headline has a line for each condition. If they differ in protocol settings, it first names the best protocol
+// setting.
 func (s Sweep) advice(all []preference) string {
 	if len(all) == 1 {
 		return s.recommend(&all[0])
@@ -42,7 +43,7 @@ func (s Sweep) advice(all []preference) string {
 	return strings.Join(lines, "\n")
 }
 
-// recommend says which row of a group to use, and why.
+// recommend returns a recommendation of which row of a group to use, and why.
 func (s Sweep) recommend(p *preference) string {
 	best := &s.Rows[p.order[0]]
 	if best.Failed > 0 {
@@ -131,10 +132,10 @@ func (s Sweep) noDifference(p *preference, names rowNames) string {
 	return text + " Any of them will do: " + choice + "."
 }
 
-// drawbacksMax is the number of drawbacks of a row that the headline names.
+// drawbacksMax is the maximum number of drawbacks that the headline names for a row.
 const drawbacksMax = 2
 
-// drawbacks says why a row ranks below the best one of its group.
+// drawbacks explains why a row ranks below the best row of its group.
 func (s Sweep) drawbacks(p *preference, row int) string {
 	best, r := &s.Rows[p.order[0]], &s.Rows[row]
 	if r.Failed > 0 {

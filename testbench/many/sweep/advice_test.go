@@ -14,7 +14,7 @@ import (
 
 const linkMailbox = "gossip/link/*:mailbox"
 
-// metrics are the true values of a configuration. The others are those of [usualMetrics].
+// metrics holds the true values of a configuration's metrics. Missing metrics take their values from [usualMetrics].
 type metrics map[Figure]float64
 
 var usualMetrics = metrics{
@@ -22,7 +22,7 @@ var usualMetrics = metrics{
 	PeakMiB: 30, DeepestMailbox: 40, RefusedMessages: 0,
 }
 
-// onProcesses returns a sweep of one axis with five runs for each value, whose metrics vary by a relative noise.
+// onProcesses returns a sweep with one axis and five runs for each value. The metrics vary by the given relative noise.
 func onProcesses(rng *rand.Rand, noise float64, flag string, values []string, truths ...metrics) Sweep {
 	s := Sweep{Axes: []Axis{{Flag: flag, Values: values}}}
 	for i, value := range values {

@@ -9,7 +9,7 @@ import (
 	"unicode"
 )
 
-// benchUnits are the units of the figures in Go's benchmark format, and the factors that convert the figures to them.
+// benchUnits gives each metric's unit in Go's benchmark format, and the factor that converts the metric to that unit.
 var benchUnits = [figures]struct {
 	unit   string
 	factor float64
@@ -21,8 +21,9 @@ var benchUnits = [figures]struct {
 	RefusedMessages: {"rejected-msgs", 1}, HandlerUs: {"cpu-sec/msg", 1e-6},
 }
 
-// WriteBenchstat writes each valid run as a line of Go's benchmark format, which benchstat reads. The name of a line has
-// the workload, and a key for each axis, so `benchstat -col /mailbox FILE` compares the values of that axis.
+// WriteBenchstat writes each valid run as a line in Go's benchmark format, which benchstat reads. Each benchmark name
+// consists of the workload and a key=value part for each axis, so `benchstat -col /mailbox FILE` compares the values of
+// the mailbox axis.
 func (s Sweep) WriteBenchstat(w io.Writer, workload string) error {
 	var text bytes.Buffer
 	fmt.Fprintln(&text, "Unit ops/s better=higher")
@@ -48,8 +49,8 @@ func (s Sweep) WriteBenchstat(w io.Writer, workload string) error {
 	return err
 }
 
-// benchName replaces the characters that have a meaning in the name of a benchmark or in benchstat's flags. A hyphen
-// before a final number would be taken for the number of CPUs.
+// benchName replaces the characters that have a special meaning in a benchmark name or in benchstat's flags. For
+// example, a hyphen before a final number would be read as the number of CPUs.
 func benchName(text string) string {
 	return strings.Map(func(c rune) rune {
 		if unicode.IsLetter(c) || unicode.IsDigit(c) || c == '.' {

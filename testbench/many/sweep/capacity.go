@@ -10,16 +10,16 @@ import (
 	"eddy/testbench/chart"
 )
 
-// LoadPoint is one run of a search for a configuration's capacity.
+// LoadPoint holds the measurements of one run in a capacity search.
 type LoadPoint struct {
-	Offered     float64 // operations per second that were due
-	PerSecond   float64 // and that were served
+	Offered     float64 // operations per second that were offered
+	PerSecond   float64 // operations per second that were served
 	Median, P99 time.Duration
 	Max         time.Duration
 }
 
-// limiting returns the run of a capacity search whose limit describes the row: the one with the median capacity. It
-// returns nil for other sweeps.
+// limiting returns the capacity search whose bottleneck represents the row, namely the search that found the median
+// capacity. It returns nil for other kinds of sweep.
 func (r *Row) limiting() *Run {
 	runs := slices.DeleteFunc(slices.Clone(r.Seeds), func(run Run) bool { return run.Limit == "" || run.Failure != "" })
 	if len(runs) == 0 {
@@ -29,8 +29,8 @@ func (r *Row) limiting() *Run {
 	return &runs[len(runs)/2]
 }
 
-// unranked returns the sentence that takes the place of a ranking if the load generator has limited a configuration, and
-// otherwise the empty string.
+// unranked returns the sentence that replaces the ranking if the load generator was the bottleneck for any
+// configuration. Otherwise it returns "".
 func (s Sweep) unranked() string {
 	var limited []string
 	names := s.namesIn(s.made())
@@ -46,7 +46,8 @@ func (s Sweep) unranked() string {
 		listed(limited, "and"))
 }
 
-// curveLatency returns the latency that the curves show, and its name: the p99, unless only another is bounded.
+// curveLatency returns the name of the latency that the curves show, and a function that extracts it. This is the p99
+// latency, unless the goal bounds only the median or the maximum.
 func (s Sweep) curveLatency() (name string, of func(LoadPoint) time.Duration) {
 	switch b := s.LoadBounds; {
 	case b.P99 == 0 && b.Median > 0:
@@ -57,8 +58,8 @@ func (s Sweep) curveLatency() (name string, of func(LoadPoint) time.Duration) {
 	return "p99", func(p LoadPoint) time.Duration { return p.P99 }
 }
 
-// curves returns a panel of the request latency against the throughput, with a curve for each configuration. drawn is
-// false for a sweep that is not a capacity search.
+// curves returns a panel that plots request latency against throughput, with a curve for each configuration. drawn is
+// false if the sweep is not a capacity search.
 func (d *drawing) curves() (p panel, drawn bool) {
 	name, latency := d.curveLatency()
 	milliseconds := func(p LoadPoint) float64 { return max(latency(p).Seconds()*1000, 0.01) }

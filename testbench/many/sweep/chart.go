@@ -13,7 +13,8 @@ import (
 	"eddy/testbench/chart"
 )
 
-// The size of a panel, in pixels at its natural size, which fits a telephone, and the position of the plot in it.
+// These constants give the size of a panel and the position of the plot within it, in pixels. At its natural size, a
+// panel fits on a phone screen.
 const (
 	panelWidth  = 380.0
 	panelHeight = 270.0
@@ -23,23 +24,23 @@ const (
 	plotBottom  = 204.0
 	pointRadius = 4.0
 	lineHeight  = 16.0
-	runeWidth   = 7.0 // an estimate for the labels of the axes
-	lineRunes   = 105 // the most that fit beside each other under two panels
+	runeWidth   = 7.0 // estimated width of a character in an axis label
+	lineRunes   = 105 // maximum length of a line of text that spans two panels
 )
 
 const (
 	panelsMax  = 6
-	logSpan    = 20 // the ratio of the highest to the lowest value from which a scale is logarithmic
-	labelLines = 2  // the most lines of a label on the x axis
+	logSpan    = 20 // a scale is logarithmic if its highest value is at least this many times its lowest
+	labelLines = 2  // maximum number of lines in an x-axis label
 	scaleSpan  = 3  // confidence intervals and bounds extend a scale to at most this multiple of the highest value
 )
 
 //go:embed chart.css
 var styleSheet string
 
-// SVG draws a panel for each metric in which the rows differ, against the setting that was varied, with confidence
-// intervals and bounds. A search for the capacity also gets its curves of latency against throughput. The image needs
-// no script or other file, and supports light and dark mode.
+// SVG draws a panel for each metric in which the rows differ. Each panel plots the metric against the varied setting,
+// with confidence intervals and bounds. For a capacity search, SVG also draws the curves of latency against throughput.
+// The image is self-contained, uses no scripts, and supports light and dark mode.
 func (s Sweep) SVG(w io.Writer, title string, targets Targets) error {
 	d := s.drawing(targets)
 	panels, legend := d.panels(), d.legend()
@@ -74,14 +75,14 @@ func abbreviated(text string) string {
 type drawing struct {
 	Sweep
 	targets  Targets
-	order    []int // indices of the rows, the best first
+	order    []int // row indices, best first
 	xName    string
 	xValues  []string // from left to right
 	numeric  bool     // the values are quantities, so lines connect the points of a series
 	lettered bool     // the values are too long for the axis, so letters stand for them
 	series   []string
-	position map[int]struct{ x, series int } // by the index of the row
-	winner   int                             // the index of the only row with rank 1, or the recommended one; or -1
+	position map[int]struct{ x, series int } // keyed by row index
+	winner   int                             // index of the clear winner or the recommended row, or -1
 }
 
 func (s Sweep) drawing(targets Targets) *drawing {
@@ -114,8 +115,8 @@ func (s Sweep) drawing(targets Targets) *drawing {
 
 func isBreak(c rune) bool { return c == ' ' || c == '-' }
 
-// chooseAxis makes the axis with the most values the x axis, and returns its index, or -1 if the sweep has no axes.
-// Among equals, it prefers quantities.
+// chooseAxis makes the axis with the most values the x axis, and returns its index, or -1 if the sweep has no axes. In
+// a tie, it prefers an axis with numeric values.
 func (d *drawing) chooseAxis() (chosen int) {
 	chosen, d.xValues = -1, []string{""}
 	for a, axis := range d.Axes {
@@ -203,7 +204,8 @@ func (d *drawing) legend() (all []legendEntry) {
 	return all
 }
 
-// interval returns the 95 % confidence interval of the geometric mean of a metric. With one run, it is a single value.
+// interval returns the 95% confidence interval of the geometric mean of a metric. With only one run, low and high are
+// equal.
 func (r *Row) interval(f Figure) (low, high float64) {
 	var logs []float64
 	for _, x := range r.measured(f) {
@@ -217,7 +219,8 @@ func (r *Row) interval(f Figure) (low, high float64) {
 	return max(0, math.Exp(e.Mean-e.Half)-about[f].step), math.Exp(e.Mean+e.Half) - about[f].step
 }
 
-// bound returns the limit that the goal or the challenge sets for a metric, and its label, which is empty without one.
+// bound returns the limit that the goal or the challenge sets for a metric, and its label. The label is empty if there
+// is no limit.
 func (d *drawing) bound(f Figure) (limit float64, label string) {
 	b := Bound{Figure: f, Limit: d.targets[f]}
 	if n := slices.IndexFunc(d.Goal.Bounds, func(b Bound) bool { return b.Figure == f }); n >= 0 {
@@ -279,7 +282,7 @@ func boundLine(page *chart.Page, y float64, label string) {
 	page.Text("bound-label", plotLeft+4, max(y-4, plotTop+10), label)
 }
 
-// tick formats the number at a tick, with a suffix if it would be too wide.
+// tick formats a tick label, abbreviating large numbers with the suffix k or M.
 func tick(v float64) string {
 	switch {
 	case v >= 1e6:
@@ -290,7 +293,7 @@ func tick(v float64) string {
 	return chart.Number(v)
 }
 
-// labelX writes the values under the x axis. If they do not fit beside each other, it leaves some out.
+// labelX writes the values under the x axis, skipping labels that would overlap.
 func (d *drawing) labelX(page *chart.Page) {
 	free := math.Inf(-1) // where the previous label ends
 	for n, value := range d.xValues {
@@ -311,8 +314,8 @@ func (d *drawing) labelX(page *chart.Page) {
 	}
 }
 
-// points draws the value and the confidence interval of each row. Series are shifted, so that their bars do not
-// overlap.
+// points draws the value and the confidence interval of each row. The series are offset horizontally so that their bars
+// do not overlap.
 func (d *drawing) points(page *chart.Page, f Figure, y chart.Scale) {
 	rows := slices.SortedFunc(slices.Values(d.order), func(i, j int) int { return cmp.Compare(d.position[i].x, d.position[j].x) })
 	shift := min(3*pointRadius, 0.6*d.slot()/float64(len(d.series)))
@@ -363,7 +366,7 @@ func (d *drawing) tooltip(r *Row, f Figure) string {
 // shapes are the outlines of markers, relative to their centres: a circle, a square and a triangle.
 var shapes = []string{"m-4,0a4,4 0 1,0 8,0a4,4 0 1,0 -8,0", "m-4,-4h8v8h-8z", "m0,-5l5,9h-10z"}
 
-// marker draws the symbol of a series. Shapes tell series apart when the colours are used up.
+// marker draws the symbol of a series. When there are more series than colours, the shape distinguishes them.
 func marker(page *chart.Page, series int, class string, x, y float64, tooltip string) {
 	page.Printf(`<path class="%s fill%d" d="M%.1f,%.1f%s"><title>%s</title></path>`+"\n",
 		class, series%chart.Colours, x, y, shapes[series/chart.Colours%len(shapes)], chart.Escaped(tooltip))

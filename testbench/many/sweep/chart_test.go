@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// textsOf returns the texts of a sweep's chart.
+// textsOf returns a sweep's chart as SVG, and the text labels in it.
 func textsOf(t *testing.T, s Sweep) (image string, texts []string) {
 	t.Helper()
 	var svg strings.Builder

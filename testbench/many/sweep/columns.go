@@ -6,14 +6,14 @@ import (
 	"unicode/utf8"
 )
 
-// tableWidth is the width of a terminal.
+// tableWidth is the assumed width of a terminal, in characters.
 const tableWidth = 80
 
 type column struct {
 	heading string
 	cells   []string
-	left    bool // aligned to the left
-	wraps   bool // if the table is too wide
+	left    bool // the column is left-aligned
+	wraps   bool // the column may wrap if the table is too wide
 }
 
 func (c column) width() int {
@@ -24,7 +24,8 @@ func (c column) width() int {
 	return width
 }
 
-// aligned returns the columns as text of at most [tableWidth] characters, if those that wrap can be made narrow enough.
+// aligned formats the columns as text. It narrows the columns that can wrap until the lines fit in [tableWidth]
+// characters, if that is possible.
 func aligned(columns []column) string {
 	widths, all := make([]int, len(columns)), -2
 	for i, c := range columns {
@@ -76,7 +77,7 @@ func aligned(columns []column) string {
 	return text.String()
 }
 
-// folded breaks a text into lines of at most width characters, at spaces and after hyphens if there are any.
+// folded breaks text into lines of at most width characters. Where possible, it breaks at a space or after a hyphen.
 func folded(text string, width int) (lines []string) {
 	for rest := []rune(text); ; {
 		if len(rest) <= width {
@@ -97,12 +98,12 @@ func folded(text string, width int) (lines []string) {
 	}
 }
 
-// hyphenBefore reports whether a hyphen that joins two parts of a word ends at an index.
+// hyphenBefore reports whether the character before index at is a hyphen that joins two parts of a word.
 func hyphenBefore(text []rune, at int) bool {
 	return at > 1 && text[at-1] == '-' && unicode.IsLetter(text[at-2])
 }
 
-// wrapped returns a text as lines for a terminal. All but the first begin with indent.
+// wrapped wraps text to the width of a terminal, and prefixes every line but the first with indent.
 func wrapped(text, indent string) string {
 	lines := folded(text, tableWidth-len(indent))
 	return strings.Join(lines, "\n"+indent) + "\n"

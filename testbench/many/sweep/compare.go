@@ -7,8 +7,9 @@ import (
 	"strings"
 )
 
-// change compares a row with the same one of an earlier sweep: seed by seed if the seeds of both are known, or else by
-// Welch's t test, with the fewer degrees of freedom of the two.
+// change compares one metric of two rows, such as the same row in an earlier and a later sweep. If the runs of both
+// rows are known, it compares them seed by seed. Otherwise it uses Welch's t test, with the smaller of the two rows'
+// degrees of freedom.
 func change(before, now *Row, f Figure) contrast {
 	if len(before.Seeds) > 0 && len(now.Seeds) > 0 {
 		if c := compared(before, now, f); c.n > 0 {
@@ -35,8 +36,9 @@ func change(before, now *Row, f Figure) contrast {
 	return c
 }
 
-// Against compares each point with that of an earlier sweep, in a line: the figures before and now, and whether they
-// surely differ. The probability that any of these statements is wrong is at most 5 %.
+// Against returns a table that compares each row with the same row of an earlier sweep. Each line shows the metrics
+// before and after, and whether the difference is significant. The probability that any of the reported differences is
+// spurious is at most 5%.
 func (s Sweep) Against(earlier Sweep) string {
 	points := make(map[string]*Row)
 	for _, i := range earlier.made() {
@@ -93,7 +95,7 @@ func (s Sweep) Against(earlier Sweep) string {
 	return text
 }
 
-// changed describes a change that is sure if its chance is within a limit.
+// changed describes a change in a metric. The change is significant if its p-value is at most limit.
 func changed(f Figure, before, now float64, c contrast, limit float64) string {
 	switch {
 	case c.n == 0 || math.IsNaN(before) || math.IsNaN(now):
@@ -121,8 +123,8 @@ func validity(before, now *Row) []note {
 	return now.mistakes()
 }
 
-// key identifies a point by its flags, whatever the order of the axes. The test and the strategy may have flags of the
-// same name: these keep their order.
+// key identifies a row by its flags, regardless of the order of the axes. If the test and the strategy have flags of
+// the same name, those flags keep their relative order.
 func (s Sweep) key(r Row) string {
 	var flags []string
 	for i, axis := range s.Axes {

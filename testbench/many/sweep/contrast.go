@@ -5,26 +5,27 @@ import (
 	"slices"
 )
 
-// contrast is a ratio of figures that many seeds have measured, on a logarithmic scale. So it says as much of 0.7 and
-// 0.8 messages as of 70 and 80, and a configuration is not noisier for sending more.
+// contrast is the ratio between two values of a metric, measured over many seeds and held on a logarithmic scale. It
+// therefore treats 0.7 versus 0.8 messages the same as 70 versus 80, and a configuration does not appear noisier merely
+// because it sends more.
 type contrast struct {
 	n    int
-	mean float64 // of the logarithms
-	err  float64 // its standard error
+	mean float64 // mean of the log ratios
+	err  float64 // standard error of the mean
 }
 
-// alike is the ratio within which two configurations are the same for all practical purposes.
+// alike is the ratio within which two configurations are considered practically equivalent.
 const alike = 1.01
 
-// log returns the logarithm of a figure, and by how much its rounding can change that. Figures can be 0, so a step is
-// added to all (Tukey's started logarithm).
+// log returns the logarithm of a metric's value, and the largest error that the value's rounding can cause in it.
+// Because values can be 0, the metric's step is added first (Tukey's started logarithm).
 func (f Figure) log(x float64) (log, rounding float64) {
 	step := about[f].step
 	return math.Log(x + step), step / (x + step) / 2
 }
 
-// contrasted summarizes logarithms of ratios that are rounded with a variance. Whole milliseconds often agree by
-// chance, so the variance of few of them is at least that of their rounding.
+// contrasted summarizes a sample of log ratios. rounding is the variance that rounding introduces into each of them. It
+// serves as a lower bound on the sample's variance, because a few values in whole milliseconds often agree by chance.
 func contrasted(logs []float64, rounding float64) contrast {
 	c := contrast{n: len(logs), mean: math.NaN(), err: math.NaN()}
 	if c.n == 0 {
@@ -41,14 +42,15 @@ func contrasted(logs []float64, rounding float64) contrast {
 	return c
 }
 
-// varies is by how much seeds are assumed to vary, relative to a figure, where one seed can't show it.
+// varies is the relative variation between seeds that is assumed when there is only one seed.
 const varies = 0.3
 
-// negligible is the relative difference below which two figures are equal: less than rounding shows.
+// negligible is the relative difference below which two values are considered equal. It is too small to be visible
+// after rounding.
 const negligible = 1e-9
 
-// compared returns the ratio of a figure of b to that of a. All configurations meet the same operations and faults with
-// a seed, so it takes the seeds whose runs are valid in both.
+// compared returns the ratio of b's value of a metric to a's. A seed gives every configuration the same operations and
+// faults, so the comparison pairs the runs by seed, and uses the seeds that are valid in both rows.
 func compared(a, b *Row, f Figure) contrast {
 	if a.of == nil {
 		a.index()
@@ -67,7 +69,7 @@ func compared(a, b *Row, f Figure) contrast {
 	return contrasted(logs, noise/float64(max(1, len(logs))))
 }
 
-// index prepares the row for comparisons.
+// index builds the map from seeds to valid samples that comparisons use.
 func (r *Row) index() {
 	r.of = make(map[uint64]*Sample, len(r.Seeds))
 	for i := range r.Seeds {
@@ -77,11 +79,11 @@ func (r *Row) index() {
 	}
 }
 
-// same reports whether all seeds measured the same.
+// same reports whether the two values were equal for every seed.
 func (c contrast) same() bool { return c.n > 0 && c.mean == 0 && c.err == 0 }
 
-// chance returns the probability of such a ratio, or one further from 1, if the true ratio is 1: Student's t test, or a
-// normal distribution for one seed.
+// chance returns the two-sided p-value: the probability of observing a ratio at least this far from 1 if the true ratio
+// is 1. It uses Student's t test, or a normal distribution if there is only one seed.
 func (c contrast) chance() float64 {
 	switch {
 	case c.n == 0 || c.same():
@@ -92,7 +94,7 @@ func (c contrast) chance() float64 {
 	return tail(c.mean/c.err, c.n-1)
 }
 
-// half returns half the width of the interval that misses the true value with a probability.
+// half returns the half-width of the confidence interval that misses the true value with the given probability.
 func (c contrast) half(chance float64) float64 {
 	if c.n < 2 {
 		return math.Inf(1)
@@ -100,15 +102,16 @@ func (c contrast) half(chance float64) float64 {
 	return studentT(c.n-1, chance) * c.err
 }
 
-// alike reports whether the ratio is surely so close to 1 that the difference does not matter.
+// alike reports whether the ratio is, with confidence, so close to 1 that the difference does not matter.
 func (c contrast) alike(chance float64) bool {
 	return c.same() || math.Abs(c.mean)+c.half(chance) < math.Log(alike)
 }
 
-// seedsMax bounds the estimates of how many seeds decide.
+// seedsMax caps the estimates of how many seeds are needed to decide a comparison.
 const seedsMax = 10_000
 
-// seeds estimates how many seeds would show that the ratio is not 1, or that the difference does not matter.
+// seeds estimates how many seeds would be needed to show either that the ratio is not 1, or that the difference does
+// not matter.
 func (c contrast) seeds(chance float64) int {
 	if c.n < 2 {
 		return seedsFirst
@@ -121,7 +124,7 @@ func (c contrast) seeds(chance float64) int {
 	return int(needed)
 }
 
-// String returns the ratio with its 95 % interval, such as "1.20 ± 0.04".
+// String returns the ratio with its 95% confidence interval, such as "1.20 ± 0.04".
 func (c contrast) String() string {
 	switch {
 	case c.n == 0:
@@ -135,12 +138,13 @@ func (c contrast) String() string {
 	return number(toDigits(ratio, 3)) + " ± " + number(rounded(ratio*math.Expm1(min(c.half(chance), 7))))
 }
 
-// typical returns the geometric mean of a figure over the valid runs, and NaN without any. Long partitions make the
-// latencies of some seeds a hundred times as long for every configuration; they would decide an arithmetic mean alone.
+// typical returns the geometric mean of a metric over the valid runs, or NaN if there are none. An arithmetic mean
+// would be dominated by the few seeds in which long partitions increase the latencies of every configuration a
+// hundredfold.
 func (r *Row) typical(f Figure) float64 {
 	values := r.measured(f)
 	if len(r.Seeds) == 0 {
-		return r.Figures[f].Mean // the row was read from a file
+		return r.Figures[f].Mean // The row was read from a file.
 	}
 	sum := 0.0
 	for _, x := range values {
@@ -149,7 +153,7 @@ func (r *Row) typical(f Figure) float64 {
 	}
 	mean := math.Exp(sum/float64(len(values))) - about[f].step
 	if mean < negligible*about[f].step {
-		return 0 // what rounding leaves
+		return 0 // Anything this small is a rounding error.
 	}
 	return toDigits(mean, 9)
 }

@@ -18,30 +18,32 @@ import (
 	"eddy/internal/textfile"
 )
 
-// The file of a sweep is CSV after a comment line. The comment holds the arguments that repeat the sweep, as a JSON
-// array:
+// A sweep file consists of one comment line followed by CSV. The comment holds the arguments that reproduce the sweep,
+// as a JSON array:
 //
 //	# eddy bench ["broadcast","--vary","interval=50ms,100ms","--seed","1"]
 //	interval,messages_per_op,messages_per_op_ci95,median_ms,median_ms_ci95,max_ms,max_ms_ci95,runs,invalid,note
 //	50ms,2.31,0.04,122,1.2,301,4.1,5,0,
 //
-// A figure is the geometric mean of the valid runs, as in the table. A ci95 is half the width of the 95 % interval of
-// their mean. Figures that were not measured are empty. A skipped point has 0 runs, and
-// the reason as its note. The other figures follow the note: programs may read the columns above by their position, so
-// new ones come last, after format, the version of the format.
+// Each metric is the geometric mean over the valid runs, as in the table. A _ci95 column holds the half-width of the
+// 95% confidence interval of the runs' mean. Metrics that were not measured are empty. A skipped row has 0 runs, and
+// its note gives the reason. The remaining metrics follow the note, and then comes the column "format", which holds the
+// version of the file format. New columns are added at the end, because programs may read the existing ones by
+// position.
 
 const commandPrefix = "# eddy bench "
 
 const intervalSuffix = "_ci95"
 
-// csvFormat is the version of the file, in the column format. Files without that column have version 1.
+// csvFormat is the version of the file format, which is stored in the column "format". Files without that column have
+// version 1.
 const (
 	csvFormat     = 1
 	formatColumn  = "format"
 	hottestColumn = "busiest_actor"
 )
 
-// The columns of the runs follow the first figures.
+// runColumns names the columns that describe a row's runs. They follow the first figuresBeforeRuns metrics.
 var runColumns = []string{"runs", "invalid", "note"}
 
 const figuresBeforeRuns = 3
@@ -73,7 +75,7 @@ func (r *Row) record() []string {
 	return append(cells, strconv.Itoa(csvFormat), hottest, cell(share, 1, 1))
 }
 
-// WriteCSV writes the file.
+// WriteCSV writes the sweep as CSV, preceded by a comment line that holds its command.
 func (s Sweep) WriteCSV(w io.Writer) error {
 	command, err := json.Marshal(s.Command)
 	if err != nil {
@@ -91,8 +93,8 @@ func (s Sweep) WriteCSV(w io.Writer) error {
 	return err
 }
 
-// WriteJSON writes {"command": [...], "answer": "...", "rows": [...]}. The rows stand as in the table, the best first,
-// with the columns of the file as their keys. A figure that was not measured is null.
+// WriteJSON writes {"command": [...], "answer": "...", "rows": [...]}. The rows are ordered as in the table, best
+// first, and their keys are the column names of the CSV file. A metric that was not measured is null.
 func (s Sweep) WriteJSON(w io.Writer) error {
 	names := s.header()
 	var rows []json.RawMessage
@@ -101,9 +103,9 @@ func (s Sweep) WriteJSON(w io.Writer) error {
 		for n, text := range s.Rows[i].record() {
 			name := names[n]
 			if slices.Contains(names[:n], name) {
-				name += "_2" // the test and the strategy have a flag of this name
+				name += "_2" // The test and the strategy both have a flag of this name.
 			}
-			value, _ := json.Marshal(text) // a string is never refused
+			value, _ := json.Marshal(text) // Marshalling a string cannot fail.
 			if n >= len(s.Axes) && name != "note" && name != hottestColumn {
 				value = []byte(cmp.Or(text, "null"))
 			}
@@ -121,23 +123,25 @@ func (s Sweep) WriteJSON(w io.Writer) error {
 	}{s.Command, s.Headline(), rows})
 }
 
-// SeedsFile returns the file for the figures of each seed beside that of a sweep: sweep-seeds.csv beside sweep.csv.
+// SeedsFile returns the path of the file that holds the per-seed metrics for the sweep at path. For sweep.csv it is
+// sweep-seeds.csv.
 func SeedsFile(path string) string {
 	kind := filepath.Ext(path)
 	return strings.TrimSuffix(path, kind) + "-seeds" + kind
 }
 
-// The columns of the file for the seeds that are no figures.
+// These are the columns of the seeds file that are neither flags nor metrics.
 const seedColumn, invalidColumn = "seed", "invalid"
 
-// WriteSeeds writes a CSV file with a row for each run: the flags, the seed, the figures, and why it is invalid.
+// WriteSeeds writes a CSV file with a row for each run. The row holds the flags, the seed, the metrics and, for an
+// invalid run, the reason.
 func (s Sweep) WriteSeeds(w io.Writer) error {
 	out := csv.NewWriter(w)
 	header := append(s.header()[:len(s.Axes)], seedColumn)
 	for _, a := range about {
 		header = append(header, a.column)
 	}
-	_ = out.Write(append(header, invalidColumn)) // Flush keeps the error
+	_ = out.Write(append(header, invalidColumn)) // out.Error reports any error below.
 	for _, r := range s.Rows {
 		for _, run := range r.Seeds {
 			record := append(slices.Clone(r.Values), strconv.FormatUint(run.Seed, 10))
@@ -151,7 +155,8 @@ func (s Sweep) WriteSeeds(w io.Writer) error {
 	return out.Error()
 }
 
-// addSeeds reads what WriteSeeds writes. Rows for which the file has other runs stay as they are.
+// addSeeds reads the output of WriteSeeds and attaches the runs to the rows. A row is left unchanged if the file has a
+// different number of runs for it.
 func (s *Sweep) addSeeds(r io.Reader) error {
 	text, err := io.ReadAll(r)
 	if err != nil {
@@ -190,7 +195,8 @@ func (s *Sweep) addSeeds(r io.Reader) error {
 	return nil
 }
 
-// asText makes text of the cells that a spreadsheet would calculate, such as a note that begins with a node's "=1+1".
+// asText escapes the cells that a spreadsheet would evaluate as formulas, such as a note that begins with "=1+1"
+// because a node printed that text.
 func asText(cells []string) []string {
 	for i, cell := range cells {
 		if isFormula(cell) {
@@ -200,7 +206,7 @@ func asText(cells []string) []string {
 	return cells
 }
 
-// isFormula reports whether a cell is a formula, maybe behind apostrophes.
+// isFormula reports whether a cell looks like a formula, ignoring any leading apostrophes.
 func isFormula(cell string) bool {
 	if _, err := strconv.ParseFloat(cell, 64); err == nil {
 		return false
@@ -217,7 +223,7 @@ func cell(x float64, n, atLeast int) string {
 	return strconv.FormatFloat(x, 'g', -1, 64)
 }
 
-// ReadFile reads the file of a sweep, and that of its seeds if it lies beside it.
+// ReadFile reads a sweep file, together with its seeds file if that is in the same directory.
 func ReadFile(path string) (Sweep, error) {
 	file, err := textfile.Open(path, textfile.ReportBytesMax)
 	if err != nil {
@@ -230,7 +236,7 @@ func ReadFile(path string) (Sweep, error) {
 	}
 	seeds, err := textfile.Open(SeedsFile(path), textfile.ReportBytesMax)
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) {
-		return s, nil // the file was moved alone
+		return s, nil // The sweep file was moved without its seeds file.
 	}
 	if err == nil {
 		defer seeds.Close()
@@ -242,7 +248,7 @@ func ReadFile(path string) (Sweep, error) {
 	return s, nil
 }
 
-// Read reads what WriteCSV writes. An axis gets only the values that occur in some row.
+// Read reads the output of WriteCSV. Each axis gets only the values that occur in some row.
 func Read(r io.Reader) (Sweep, error) {
 	var s Sweep
 	text, err := io.ReadAll(textfile.NewReader(textfile.Limit(r, textfile.ReportBytesMax)))
@@ -270,7 +276,7 @@ func Read(r io.Reader) (Sweep, error) {
 		s.Axes = append(s.Axes, Axis{Flag: flag})
 	}
 	for i, record := range records[1:] {
-		cells := make(map[string]string) // by the names of their columns, some of which older files lack
+		cells := make(map[string]string) // keyed by column name; some columns are missing from older files
 		for at, name := range header[axes:] {
 			cells[name] = record[axes+at]
 		}
@@ -321,7 +327,7 @@ func parseRow(values []string, cells map[string]string) (row Row, err error) {
 	return row, nil
 }
 
-// figure parses a cell. The file has no NaN and no infinity.
+// figure parses a cell that holds a metric. It rejects NaN and infinities, which a valid file never contains.
 func figure(column, text string) (float64, error) {
 	x, err := strconv.ParseFloat(text, 64)
 	if err != nil || math.IsNaN(x) || math.IsInf(x, 0) {

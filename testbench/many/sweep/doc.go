@@ -16,7 +16,7 @@
 // Rows that differ only in the size or overflow policy of mailboxes, or in on-demand goroutines, send about the same
 // messages. Unless the user has chosen a goal, they are ranked by these criteria, in this order: valid runs, the bounds
 // of a challenge, rejected or dropped messages, request latency, CPU time, memory, and then stable latency, throughput
-// and messages per operation. A metric decides only if the same tests find a difference, and it is at least 5 %. Any
-// rejected message decides against a row if another row has none. Among equals, the default or the smaller setting is
-// first. If the settings cannot have had an effect, because no mailbox filled, all differences count as noise.
+// and messages per operation. A metric is decisive only if the tests above find a difference, and the difference is at
+// least 5 %. A row with any rejected messages ranks below a row with none. In a tie, the default or the smaller setting
+// comes first. If the settings cannot have had an effect, because no mailbox filled, all differences count as noise.
 package sweep

@@ -6,15 +6,16 @@ import (
 	"strconv"
 )
 
-// Estimate is the mean of some measurements, with its confidence interval.
+// Estimate is the mean of a set of measurements, with its confidence interval.
 type Estimate struct {
 	N    int
 	Mean float64
-	// Half is half the width of the 95 % confidence interval by Student's t. It is NaN for fewer than two measurements.
+	// Half is the half-width of the 95% confidence interval, based on Student's t distribution. It is NaN if there are
+	// fewer than two measurements.
 	Half float64
 }
 
-// chance is the probability of a wrong statement that a comparison accepts.
+// chance is the significance level of comparisons: the accepted probability of a wrong conclusion.
 const chance = 0.05
 
 func estimated(values []float64) Estimate {
@@ -44,7 +45,7 @@ func (e Estimate) err() float64 {
 	return e.Half / studentT(e.N-1, chance)
 }
 
-// Median returns the median, and NaN without any value. It sorts them.
+// Median returns the median of values, or NaN if there are none. It sorts values in place.
 func Median(values []float64) float64 {
 	if len(values) == 0 {
 		return math.NaN()
@@ -64,7 +65,7 @@ func (e Estimate) String() string {
 	return number(e.Mean) + " ± " + number(rounded(e.Half))
 }
 
-// rounded rounds to two significant digits: the width of an interval is an estimate itself.
+// rounded rounds x to two significant digits. That suffices for the width of an interval, which is itself an estimate.
 func rounded(x float64) float64 { return toDigits(x, 2) }
 
 func toDigits(x float64, digits int) float64 {
@@ -87,8 +88,8 @@ func number(x float64) string {
 	return strconv.FormatFloat(x, 'g', 2, 64)
 }
 
-// tail returns the probability that a variable with Student's t distribution is further from 0 than t: the series for
-// whole degrees of freedom in Abramowitz and Stegun, 26.7.3 and 26.7.4.
+// tail returns the probability that a variable with Student's t distribution is further from 0 than t. It uses the
+// series for integer degrees of freedom in Abramowitz and Stegun, 26.7.3 and 26.7.4.
 func tail(t float64, freedom int) float64 {
 	angle := math.Atan(math.Abs(t) / math.Sqrt(float64(freedom)))
 	sin, cos := math.Sincos(angle)
@@ -107,7 +108,8 @@ func tail(t float64, freedom int) float64 {
 	return max(0, 1-within)
 }
 
-// studentT returns the distance from 0 that a variable with Student's t distribution exceeds with a probability.
+// studentT returns the two-sided critical value of Student's t distribution: the distance from 0 that is exceeded with
+// the given probability.
 func studentT(freedom int, probability float64) float64 {
 	low, high := 0.0, 1.0
 	for tail(high, freedom) > probability {

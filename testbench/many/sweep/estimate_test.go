@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// The values are those of the tables in textbooks.
+// The expected values come from the tables in statistics textbooks.
 func TestStudentTIsThatOfTheTables(t *testing.T) {
 	for freedom, want := range map[int]float64{1: 12.706, 2: 4.303, 4: 2.776, 9: 2.262, 30: 2.042, 1000: 1.962} {
 		if got := studentT(freedom, chance); math.Abs(got-want) > 0.0006 {
@@ -15,7 +15,7 @@ func TestStudentTIsThatOfTheTables(t *testing.T) {
 }
 
 func TestIntervalOfKnownMeasurements(t *testing.T) {
-	// Mean 3, deviation √2.5: half the width is 2.776·√2.5/√5.
+	// The mean is 3 and the standard deviation is √2.5, so the half-width is 2.776·√2.5/√5.
 	e := estimated([]float64{1, 2, 3, 4, 5})
 	if e.N != 5 || e.Mean != 3 || math.Abs(e.Half-1.9632) > 0.0005 {
 		t.Errorf("the estimate is %+v", e)

@@ -13,8 +13,8 @@ import (
 	"eddy/workload/report"
 )
 
-// Goal says what makes a configuration the best: the lowest objective, or the highest where more is better, among those
-// whose runs are all valid and keep the bounds.
+// Goal defines which configuration is best. Among the configurations whose runs are all valid and that meet the bounds,
+// it is the one with the lowest value of the objective, or the highest if higher values are better.
 type Goal struct {
 	Objective Figure
 	Bounds    []Bound
@@ -23,7 +23,7 @@ type Goal struct {
 	Chosen bool
 }
 
-// Targets are the upper limits that a challenge sets, exclusive; 0 means no limit.
+// Targets holds the exclusive upper limit that a challenge sets for each metric. A value of 0 means no limit.
 type Targets [figures]float64
 
 // Goal returns the goal of the challenge: the fewest messages per operation within its other limits.
@@ -36,7 +36,7 @@ func (t Targets) Goal() (g Goal) {
 	return g
 }
 
-// TargetsOf returns the targets of a challenge as limits for the chart.
+// TargetsOf converts the targets of a challenge to limits on metrics.
 func TargetsOf(all []report.Target) Targets {
 	var bounds Targets
 	for _, t := range all {
@@ -52,16 +52,16 @@ func TargetsOf(all []report.Target) Targets {
 	return bounds
 }
 
-// Bound is a limit for a figure, in the figure's unit.
+// Bound is a limit on a metric, in the metric's unit.
 type Bound struct {
 	Figure
-	Above bool // the figure must be above the limit, not below
-	Equal bool // or equal to it
+	Above bool // the metric must be above the limit rather than below it
+	Equal bool // the metric may also equal the limit
 	Limit float64
 }
 
-// ParseGoal parses a goal such as "messages-per-op, median < 300ms, lost = 0": a figure to minimise, and bounds for
-// others. Figures may also have the names that tables and files give them.
+// ParseGoal parses a goal such as "messages-per-op, median < 300ms, lost = 0", which consists of a metric to minimise
+// and bounds on other metrics. Metrics may also be given by the names that they have in tables and files.
 func ParseGoal(text string) (g Goal, err error) {
 	g.Objective, g.Chosen = -1, true
 	for part := range strings.SplitSeq(text, ",") {
@@ -98,10 +98,10 @@ func ParseGoal(text string) (g Goal, err error) {
 	return g, nil
 }
 
-// neverLost are names for what no valid run has. A goal may ask for 0 of it.
+// neverLost lists the names of counts that are 0 in every valid run. A goal may require them to be 0.
 var neverLost = []string{"lost", "invalid", "failed"}
 
-// parseBound parses a bound whose operator is at an index. always is true for a bound that every valid run keeps.
+// parseBound parses a bound whose operator starts at index at. always is true if every valid run meets the bound.
 func parseBound(text string, at int) (b Bound, always bool, err error) {
 	name, rest := strings.TrimSpace(text[:at]), text[at:]
 	value := strings.TrimLeft(rest, "<>=≤≥ ")
@@ -129,7 +129,7 @@ func parseBound(text string, at int) (b Bound, always bool, err error) {
 	return b, false, nil
 }
 
-// parseValue parses a value of the figure: a number in its unit, or for latencies a time.
+// parseValue parses a value of the metric, which is a number in the metric's unit or, for a latency, a duration.
 func (f Figure) parseValue(text string) (float64, error) {
 	unit, expected := about[f].unit, "expected a number, such as 2.5"
 	if n, err := strconv.ParseFloat(strings.TrimSpace(strings.TrimSuffix(text, unit)), 64); err == nil && n >= 0 && n < 1e15 {
@@ -167,7 +167,7 @@ func shortNames(all []Figure) (names []string) {
 	return names
 }
 
-// String returns the bound as a goal has it.
+// String formats the bound as it appears in a goal.
 func (b Bound) String() string { return about[b.Figure].short + b.limit() }
 
 func (b Bound) limit() string {
@@ -178,7 +178,7 @@ func (b Bound) limit() string {
 	return operator + strconv.FormatFloat(b.Limit, 'g', -1, 64) + about[b.Figure].unit
 }
 
-// String returns the goal in the form that [ParseGoal] reads.
+// String formats the goal in the syntax that [ParseGoal] accepts.
 func (g Goal) String() string {
 	parts := []string{about[g.Objective].short}
 	for _, b := range g.Bounds {
@@ -187,8 +187,9 @@ func (g Goal) String() string {
 	return strings.Join(parts, ", ")
 }
 
-// On returns the goal for runs that measured these figures. With partitions, a latency means what exceeds the latency
-// that they made inevitable: no configuration can change the rest. The error lists the figures if one is missing.
+// On adapts the goal to the metrics that were measured in s. If the run had partitions, each stable latency is replaced
+// by its excess over the latency that the partitions made unavoidable, because no configuration can affect the rest. If
+// a metric of the goal was not measured, the error lists the metrics that were.
 func (g Goal) On(s Sample) (Goal, error) {
 	has := func(f Figure) bool { return !math.IsNaN(s[f]) }
 	resolved := func(f Figure) (Figure, error) {
@@ -214,10 +215,11 @@ func (g Goal) On(s Sample) (Goal, error) {
 	return g, nil
 }
 
-// beyondPartitions has the excess of each latency.
+// beyondPartitions maps each stable latency to the corresponding excess latency.
 var beyondPartitions = map[Figure]Figure{MedianMs: ExcessMedianMs, MaxMs: ExcessMaxMs}
 
-// room returns how far a row is below the bound, or above it if the bound is a lower limit: a mean above 0 keeps it.
+// room returns the margin by which a row meets the bound. The mean of the result is positive if the row meets the
+// bound, and negative if it misses it.
 func (b Bound) room(r *Row) contrast {
 	limit, _ := b.log(b.Limit)
 	var logs []float64
@@ -231,7 +233,7 @@ func (b Bound) room(r *Row) contrast {
 	return contrasted(logs, noise/float64(max(1, len(logs))))
 }
 
-// beyond returns by how much the typical value misses the bound, and 0 if it keeps it.
+// beyond returns the amount by which the row's typical value misses the bound, or 0 if it meets the bound.
 func (b Bound) beyond(r *Row) float64 {
 	switch room := b.room(r); {
 	case room.n == 0:
@@ -244,7 +246,7 @@ func (b Bound) beyond(r *Row) float64 {
 	return negligible
 }
 
-// beyond is [Bound.beyond] for all bounds together.
+// beyond returns the sum of [Bound.beyond] over all bounds.
 func (g Goal) beyond(r *Row) (sum float64) {
 	for _, b := range g.Bounds {
 		sum += b.beyond(r)
@@ -252,12 +254,13 @@ func (g Goal) beyond(r *Row) (sum float64) {
 	return sum
 }
 
-// missed returns the bound that a row misses most.
+// missed returns the bound that a row misses by the widest margin.
 func (g Goal) missed(r *Row) Bound {
 	return slices.MaxFunc(g.Bounds, func(a, b Bound) int { return cmp.Compare(a.beyond(r), b.beyond(r)) })
 }
 
-// surely returns 1 if the typical value surely keeps the bound, -1 if it surely misses it, and else 0.
+// surely returns 1 if the row's typical value meets the bound with confidence, -1 if it misses the bound with
+// confidence, and 0 if the result is not significant.
 func (b Bound) surely(r *Row) int {
 	if room := b.room(r); room.chance() <= chance {
 		return cmp.Compare(room.mean, 0)
@@ -265,7 +268,7 @@ func (b Bound) surely(r *Row) int {
 	return 0
 }
 
-// figures returns the objective and the figures of the bounds.
+// figures returns the objective, followed by the metrics that have bounds.
 func (g Goal) figures() []Figure {
 	all := []Figure{g.Objective}
 	for _, b := range g.Bounds {

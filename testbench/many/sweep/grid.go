@@ -9,26 +9,26 @@ import (
 	"unicode"
 )
 
-// Axis is a flag that varies, with its values.
+// Axis is a flag that a sweep varies, together with its values.
 type Axis struct {
-	Flag   string // without dashes
+	Flag   string // the flag's name, without leading dashes
 	Values []string
-	OfTest bool // a flag of the test, not of the strategy
+	OfTest bool // the flag belongs to the test rather than to the strategy
 }
 
 // Configurations is the name of an axis whose values are sets of flags.
 const Configurations = "configuration"
 
-// ofStrategy reports whether the axis is a flag of the strategy. A search may try values between, and a configuration
-// with another strategy may lack the flag.
+// ofStrategy reports whether the axis is a flag of the strategy. For such an axis a search may try intermediate values,
+// and the flag may not apply to configurations with another strategy.
 func (a Axis) ofStrategy() bool { return !a.OfTest && a.Flag != Configurations && a.Flag != "strategy" }
 
-// NotApplicable stands for the value of a flag that a configuration lacks.
+// NotApplicable is the axis value for a flag that does not apply to a configuration.
 const NotApplicable = "-"
 
-// Grid returns a row for each combination of the axes' values. wrong returns why a configuration cannot run, or nothing
-// if it can. Where that names a flag of the strategy, and no value of the axis is right, one row without the flag
-// stands for all its values.
+// Grid returns a row for each combination of the axes' values. The function wrong returns the reason why a
+// configuration cannot run, or "" if it can. If the reason names a strategy flag and none of that flag's values is
+// valid, Grid replaces the affected rows with a single row that omits the flag.
 func Grid(axes []Axis, wrong func(values []string) string) []Row {
 	var rows []Row
 	for _, values := range Points(axes) {
@@ -62,7 +62,8 @@ func Grid(axes []Axis, wrong func(values []string) string) []Row {
 	})
 }
 
-// named returns the axis of the strategy whose flag an error names first, or -1.
+// named returns the index of the first strategy axis whose flag is mentioned in an error message, or -1 if there is
+// none.
 func named(axes []Axis, why string) int {
 	for _, word := range strings.FieldsFunc(why, func(c rune) bool { return c != '-' && !unicode.IsLetter(c) && !unicode.IsDigit(c) }) {
 		if a := slices.IndexFunc(axes, func(a Axis) bool { return a.ofStrategy() && word == "--"+a.Flag }); a >= 0 {
@@ -87,45 +88,47 @@ func Points(axes []Axis) [][]string {
 	return points
 }
 
-// Row holds the results of a point.
+// Row holds the results for one point of the grid.
 type Row struct {
-	Values  []string // of each axis
+	Values  []string // one value for each axis
 	Skipped string   // why the point was not run; empty if it was
 	Runs    int
 	Failed  int      // number of invalid runs
-	Failure string   // the failure of the first of them
+	Failure string   // the failure of the first invalid run
 	Found   []uint64 // seeds of valid runs with a finding that Maelstrom does not check
-	Finding string   // of the first of them
+	Finding string   // the finding of the first such run
 	Figures [figures]Estimate
 	Seeds   []Run // all runs, if they are known
 	of      map[uint64]*Sample
 }
 
-// Run is a run of a point.
+// Run holds the results of one run at a point of the grid.
 type Run struct {
 	Seed    uint64
 	Figures Sample
 	Failure string           // empty for a valid run
-	Finding string           // of a valid run: what Maelstrom does not check
-	Busiest string           // the node and the actor of the deepest mailbox
-	Types   map[string]int64 // how often each type of message is in a sample of those between nodes
+	Finding string           // a problem in a valid run that Maelstrom does not check for
+	Busiest string           // the node and the actor that had the deepest mailbox
+	Types   map[string]int64 // count of each message type in a sample of the messages between nodes
 
-	// Hottest is the actor that was busy for the largest share of the run, and BusyShare is that share. Only processes
-	// have them.
+	// Hottest is the actor that was busy for the largest share of the run, and BusyShare is that share. They are set
+	// only for runs with real processes.
 	Hottest   string
 	BusyShare float64
 
 	Rejecting string // the path of the actor whose mailbox rejected the most messages
-	// DeepestWatched is the most messages in a mailbox that the configuration changes. It is nil if that is unknown.
+	// DeepestWatched is the greatest depth reached by a mailbox whose settings the configuration changes. It is nil if
+	// that is unknown.
 	DeepestWatched *int
 
-	// A search for the capacity has these too. Its Figures are those of the run with the highest rate that kept the bounds.
+	// These fields are set only by a capacity search. In that case Figures comes from the run with the highest rate
+	// that stayed within the bounds.
 	Curve          []LoadPoint
-	Limit          string // what prevented a higher rate
-	GeneratorLimit bool   // that was the load generator, not the nodes
+	Limit          string // the bottleneck that prevented a higher rate
+	GeneratorLimit bool   // the bottleneck was the load generator rather than the nodes
 }
 
-// Collect summarizes the runs of a point. Only valid runs count for the figures.
+// Collect summarizes the runs at one point of the grid. Only valid runs contribute to the metrics.
 func Collect(values []string, runs []Run) Row {
 	slices.SortFunc(runs, func(a, b Run) int { return cmp.Compare(a.Seed, b.Seed) })
 	row := Row{Values: values, Runs: len(runs), Seeds: runs}
@@ -145,7 +148,7 @@ func Collect(values []string, runs []Run) Row {
 	return row
 }
 
-// measured returns a figure of the valid runs that have it.
+// measured returns the values of a metric in the valid runs that measured it.
 func (r Row) measured(f Figure) (values []float64) {
 	for _, run := range r.Seeds {
 		if x := run.Figures[f]; run.Failure == "" && !math.IsNaN(x) {
@@ -169,7 +172,8 @@ func (r *Row) hottest() (path string, share float64) {
 	return path, Median(shares[path])
 }
 
-// perOp returns the messages between nodes per operation, by type. Replies count as their requests.
+// perOp returns the number of messages between nodes per operation, by message type. Replies are counted under the type
+// of their request.
 func (r Row) perOp() map[string]float64 {
 	means := make(map[string]float64)
 	valid := float64(r.Runs - r.Failed)
@@ -187,31 +191,31 @@ func (r Row) perOp() map[string]float64 {
 	return means
 }
 
-// Measured reports whether the point has the figures that the chart shows.
+// Measured reports whether the row was run and measured both messages per operation and a median latency.
 func (r Row) Measured() bool {
 	return r.Skipped == "" && r.Figures[MessagesPerOp].N > 0 && (r.Figures[MedianMs].N > 0 || r.Figures[RequestMedianMs].N > 0)
 }
 
 // Sweep is a grid and its results, in the order of [Points].
 type Sweep struct {
-	Command []string // the arguments of eddy bench that repeat it
+	Command []string // the eddy bench arguments that reproduce the sweep
 	Axes    []Axis
 	Rows    []Row
-	Goal    Goal // by which rows are ranked; the zero value ranks them by messages per op
-	Looks   int  // how often a look at the ranks has decided, or will, whether to make more runs
+	Goal    Goal // ranks the rows; the zero value ranks them by messages per op
+	Looks   int  // number of times that the ranks are examined to decide whether to add runs
 	// Baseline is the index of the row with which the table compares the others.
 	Baseline int
 
-	// HeavierCommand and NeverFills complete the headline of a sweep with a [Sweep.LightLoad]. The first is a command
-	// whose load fills the mailboxes. The second is set if much heavier loads were tried, and did not fill them.
+	// HeavierCommand and NeverFills complete the headline of a sweep with a [Sweep.LightLoad]. HeavierCommand is a
+	// command whose load fills the mailboxes. NeverFills is set if much heavier loads were tried and did not fill them.
 	HeavierCommand string
 	NeverFills     bool
 
-	LoadBounds LoadPoint // the bounds on the latencies of a search for the capacity; 0 for none
+	LoadBounds LoadPoint // the latency bounds of a capacity search; 0 means no bound
 }
 
-// Find returns the index of the first row that has all of the given values, each as flag=value or alone. Without any it
-// is the first row that was run.
+// Find returns the index of the first row that was run and has all the values in text. Each value is written either as
+// flag=value or by itself. An empty text matches any row.
 func (s Sweep) Find(text string) (int, error) {
 	for i, r := range s.Rows {
 		known := slices.Concat(r.Values, strings.Fields(s.label(&r)))
@@ -236,8 +240,8 @@ func (s Sweep) made() (rows []int) {
 	return rows
 }
 
-// onFrontier marks the rows on the Pareto frontier: no other row has both fewer messages per op and a lower latency.
-// Points with an invalid run are not on it.
+// onFrontier reports for each row whether it is on the Pareto frontier, that is, whether no other row dominates it in
+// messages per op and latency. Rows with an invalid run are never on the frontier.
 func onFrontier(rows []Row, latency Figure) []bool {
 	on := make([]bool, len(rows))
 	eligible := func(r Row) bool { return r.Measured() && r.Failed == 0 }
@@ -252,7 +256,7 @@ func onFrontier(rows []Row, latency Figure) []bool {
 	return on
 }
 
-// dominates reports whether a is better than b in one figure and not worse in the other.
+// dominates reports whether a is better than b in either messages per op or latency, and no worse in the other.
 func dominates(a, b Row, latency Figure) bool {
 	x, y := a.typical(MessagesPerOp), b.typical(MessagesPerOp)
 	s, t := a.typical(latency), b.typical(latency)

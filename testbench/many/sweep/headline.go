@@ -10,10 +10,11 @@ import (
 	"eddy/workload/report"
 )
 
-// Headline says which configuration to use, why, and how certain that is. It is empty for a single row.
+// Headline returns a summary of which configuration to use, why, and how certain the result is. It is empty if there is
+// only one row.
 func (s Sweep) Headline() string { return strings.TrimSpace(s.summary() + " " + s.HeavierCommand) }
 
-// summary is the headline without the command that may follow it.
+// summary returns the headline without the command that may follow it.
 func (s Sweep) summary() string {
 	if preferences := s.preferences(); preferences != nil {
 		return s.advice(preferences)
@@ -71,9 +72,9 @@ func (s Sweep) summary() string {
 	return text
 }
 
-// tie describes valid rows that cannot be told apart by the goal, and names the most important metric in which they do
-// differ. It applies to runs of processes, whose noise would otherwise pick a winner, and to simulated runs that differ
-// in nothing, or only in other metrics of which one is rejected messages.
+// tie describes valid rows that the goal cannot distinguish, and names the most important metric in which they do
+// differ. It applies to runs with real processes, where noise would otherwise pick a winner. It also applies to
+// simulated runs that do not differ at all, or that have the same objective but differ in rejected messages.
 func (s Sweep) tie(order []int) (text string, tied bool) {
 	objective, best := s.Goal.Objective, &s.Rows[order[0]]
 	standings, _ := s.Standings()
@@ -104,7 +105,7 @@ func (s Sweep) tie(order []int) (text string, tied bool) {
 		names.full(good), f.amount(s.Rows[good].typical(f)), f.amount(s.Rows[bad].typical(f)), names.short(bad)), true
 }
 
-// behind says why the next row is worse than the best.
+// behind explains why the runner-up is worse than the best row.
 func (s Sweep) behind(best, next *Row, name string) string {
 	text := fmt.Sprintf("The runner-up, %s, ", name)
 	if next.Failed > 0 {
@@ -128,9 +129,9 @@ func (s Sweep) misses(r *Row) string {
 	return fmt.Sprintf("misses %s with %s%s.", b, number(r.typical(b.Figure)), b.unit())
 }
 
-// apart names the type of message of which the next row sends more than the best, if that is most of their difference.
-// Strategies may name the same messages differently, so both rows must send that type, and it must not exceed the whole
-// difference by much.
+// apart names the message type that accounts for most of the additional messages that next sends compared with best. It
+// returns "" if there is no such type. Different strategies may use different names for equivalent messages, so both
+// rows must send the type, and its difference must not be much larger than the total difference.
 func apart(best, next *Row) string {
 	less, more, kind := best.perOp(), next.perOp(), ""
 	for _, k := range slices.Sorted(maps.Keys(more)) {
@@ -147,7 +148,7 @@ func apart(best, next *Row) string {
 		kind, number(toDigits(more[kind], 2)), number(toDigits(less[kind], 2)))
 }
 
-// equal reports whether all rows measured the same with every seed.
+// equal reports whether all rows have identical metrics for every seed.
 func (s Sweep) equal(order []int) bool {
 	for _, i := range order[1:] {
 		if s.Rows[i].Failed > 0 {

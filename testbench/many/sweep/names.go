@@ -8,7 +8,7 @@ import (
 	"eddy/internal/overrides"
 )
 
-// This file names rows and metrics for readers.
+// This file formats the names of rows and metrics for reports.
 
 // label returns all flags of a row.
 func (s Sweep) label(r *Row) string {
@@ -98,8 +98,8 @@ func (n rowNames) noBetter(rows []int) string {
 	return fmt.Sprintf("The other %d with rank 1 are no better.", len(rows))
 }
 
-// wording has the words for each metric: its noun in sentences, and its column heading, which includes the unit.
-// Metrics that it lacks use their names.
+// wording gives each metric the noun that is used in sentences, and its column heading, which includes the unit. A
+// metric that has no entry falls back to its name.
 var wording = [figures]struct{ noun, heading string }{
 	MessagesPerOp:   {"number of messages per op", "msgs/op"},
 	MedianMs:        {"median latency", "median\nlatency ms"},

@@ -17,7 +17,7 @@ type note struct {
 	whole bool
 }
 
-// mistakes describes the invalid runs of a row and those with findings.
+// mistakes returns notes about a row's invalid runs and about its runs with findings.
 func (r *Row) mistakes() (notes []note) {
 	if r.Failed > 0 {
 		text := fmt.Sprintf("%d of %d invalid: %s", r.Failed, r.Runs, r.Failure)
@@ -32,7 +32,8 @@ func (r *Row) mistakes() (notes []note) {
 	return notes
 }
 
-// notesOn returns the mistakes of a row, and what limited its throughput or which actor rejected its messages.
+// notesOn returns the notes about a row: its invalid runs and findings, followed by either its bottleneck or the actor
+// that rejected the most messages.
 func (s Sweep) notesOn(r *Row) []note {
 	notes := r.mistakes()
 	if run := r.limiting(); run != nil {
@@ -61,10 +62,11 @@ func (r *Row) refusing() (most *Run) {
 	return most
 }
 
-// nameWidthMax is the length of the longest name of a row that leaves space for a note on its line.
+// nameWidthMax is the maximum length of a row name that still leaves space for a note on the same line.
 const nameWidthMax = 28
 
-// notes returns the lines below a table whose rows have the given order. They are shortened to a width.
+// notes returns the lines that appear below a table whose rows are in the given order. The lines are shortened to fit
+// width.
 func (s Sweep) notes(order []int, width int) (lines []string) {
 	names := s.namesIn(order)
 	for n, i := range order {
@@ -79,9 +81,11 @@ func (s Sweep) notes(order []int, width int) (lines []string) {
 	return lines
 }
 
-// line returns the note after the name of its row. If it is too long, it ends after its first clause, or else with "…".
+// line formats the note, prefixed by the name of its row. A line that is too long is cut at a clause boundary or,
+// failing that, truncated with "…".
 func (n note) line(name string, width int) string {
-	text := report.OneLine(strings.TrimPrefix(name+": "+n.text, ": ")) // Actors may have any name.
+	// Actor names may contain any character, including newlines.
+	text := report.OneLine(strings.TrimPrefix(name+": "+n.text, ": "))
 	if n.whole || utf8.RuneCountInString(text) <= width {
 		return text
 	}

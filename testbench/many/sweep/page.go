@@ -18,7 +18,7 @@ var htmlPage string
 
 // HTML writes a self-contained page with the headline, the charts of [Sweep.SVG], and the table.
 func (s Sweep) HTML(w io.Writer, title string, targets Targets) error {
-	var charts, legend bytes.Buffer // Writes to them never fail.
+	var charts, legend bytes.Buffer // Writes to a bytes.Buffer never fail.
 	d := s.drawing(targets)
 	for _, p := range d.panels() {
 		var page chart.Page

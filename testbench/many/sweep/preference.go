@@ -6,10 +6,10 @@ import (
 	"slices"
 )
 
-// matters is the smallest ratio of a metric for which one actor setting is preferred to another.
+// matters is the smallest ratio between two values of a metric that makes one actor setting preferable to another.
 const matters = 1.05
 
-// costs are the metrics that rank actor settings, the most important first.
+// costs lists the metrics that rank actor settings, most important first.
 var costs = []Figure{
 	RefusedMessages, RequestP99Ms, RequestMedianMs, CPUPerThousand, PeakMiB, MaxMs, MedianMs, PerSecond, MessagesPerOp,
 }
@@ -21,14 +21,14 @@ var costs = []Figure{
 // procedure is repeated for the others.
 type preference struct {
 	exercise
-	order []int       // indices of the rows, the best first
-	rank  map[int]int // by the index of the row
+	order []int       // row indices, best first
+	rank  map[int]int // keyed by row index
 	worse map[comparison]bool
 	seeds int  // an estimate of how many seeds would decide all comparisons, or 0 if they are decided
 	vague bool // some metric differs by a factor of two or more, but that may be noise
 }
 
-// comparison stands for the statement that a row is worse than another in a metric.
+// comparison represents the claim that one row is worse than another in a metric.
 type comparison struct {
 	row, other int
 	figure     Figure
@@ -77,8 +77,9 @@ func (s Sweep) prefer(rows []int, allowed float64) preference {
 	return p
 }
 
-// test finds the metrics in which a row is clearly worse than another: the difference is statistically significant, and
-// large enough to matter. A rejected message is a fact and needs no test, if the other row has none.
+// test finds the metrics in which one row is clearly worse than another, meaning that the difference is both
+// statistically significant and large enough to matter. If only one of the two rows has rejected messages, that row is
+// worse and no statistical test is needed.
 func (p *preference) test(s Sweep, rows []int, allowed float64) {
 	type result struct {
 		comparison
@@ -127,7 +128,7 @@ func (p *preference) decides(f Figure) bool {
 
 func (r *Row) invalidShare() float64 { return float64(r.Failed) / float64(cmp.Or(r.Runs, 1)) }
 
-// missesSurely reports whether a row misses a bound of the goal by more than noise explains.
+// missesSurely reports whether a row misses a bound of the goal by more than noise can explain.
 func (s Sweep) missesSurely(row int) bool {
 	return slices.ContainsFunc(s.Goal.Bounds, func(b Bound) bool { return b.surely(&s.Rows[row]) < 0 })
 }

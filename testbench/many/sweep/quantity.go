@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// quantity returns the number that a value is, in nanoseconds if it is a time.
+// quantity parses an axis value as a number, or as a duration in nanoseconds.
 func quantity(value string) (x float64, ok bool) {
 	if d, err := time.ParseDuration(value); err == nil {
 		return float64(d), true
@@ -16,11 +16,12 @@ func quantity(value string) (x float64, ok bool) {
 	return x, err == nil && !math.IsNaN(x) && !math.IsInf(x, 0)
 }
 
-// stepMin is the least ratio of two values between which another is tried.
+// stepMin is the smallest ratio between two values for which a search tries an intermediate value.
 const stepMin = 1.2
 
-// part returns the value at a fraction of the way from a to b on a logarithmic scale, of two significant digits. ok is
-// false if they are no positive numbers or times, or too close to each other.
+// part interpolates between a and b on a logarithmic scale, and returns the value at the given fraction of the way,
+// rounded to two significant digits. ok is false if a and b are not positive numbers or durations, or if they are too
+// close together.
 func part(a, b string, fraction float64) (value string, ok bool) {
 	x, one := quantity(a)
 	y, two := quantity(b)
@@ -39,10 +40,10 @@ func part(a, b string, fraction float64) (value string, ok bool) {
 	return value, middle != x && middle != y
 }
 
-// rangeValues is how many values stand for a range at first.
+// rangeValues is the number of values that initially represent a range.
 const rangeValues = 5
 
-// Between returns values from a to b, at equal steps of a logarithmic scale.
+// Between returns values from a to b that are evenly spaced on a logarithmic scale.
 func Between(a, b string) (values []string, ok bool) {
 	if x, _ := quantity(a); x <= 0 {
 		return nil, false
@@ -59,10 +60,10 @@ func Between(a, b string) (values []string, ok bool) {
 	return append(values, b), true
 }
 
-// farthest is how many times the last value of an axis a search tries beyond it.
+// farthest limits how far a search goes beyond the ends of an axis, as a ratio to the nearest value on the axis.
 const farthest = 10
 
-// near reports whether a value is not too far from those of an axis.
+// near reports whether value is within a factor of farthest of any of the given values.
 func near(value string, values []string) bool {
 	x, _ := quantity(value)
 	return slices.ContainsFunc(values, func(other string) bool {

@@ -6,22 +6,22 @@ import (
 	"slices"
 )
 
-// Standing is how a configuration compares with the others.
+// Standing describes how a configuration compares with the others.
 type Standing struct {
-	// First and Last are the best and the worst rank that the seeds leave possible. They are equal once there are enough
-	// seeds. Configurations that are surely alike share a rank.
+	// First and Last are the best and the worst rank that are consistent with the measurements. They are equal once
+	// there are enough seeds. Configurations that are shown to be equivalent share a rank.
 	First, Last int
 	// Star marks a configuration that no other beats in both messages per operation and latency.
 	Star bool
-	// Against the baseline, the ratio of each figure.
+	// Against holds the ratio of each metric to its value in the baseline row.
 	Against [figures]contrast
 }
 
-// Standings compares all rows, by their index, with each other and with the baseline. The probability that any of the
-// ranks is wrong is at most 5 %: that is Holm's correction (1979) for as many comparisons as there are pairs. A sweep
-// that looked at its ranks before to decide whether it needs more seeds allows half as many errors at each further look.
+// Standings compares all rows with each other and with the baseline, and returns their standings by row index. It
+// applies Holm's correction (1979) over all pairs of rows, so the probability that any rank is wrong is at most 5%.
+// That probability is halved for each time that the sweep has examined its ranks to decide whether it needs more seeds.
 //
-// seeds estimates how many seeds would decide all ranks. It is 0 if they are decided.
+// The result seeds estimates how many seeds would decide all ranks. It is 0 if they are already decided.
 //
 // Rows that differ only in actor settings are ranked among themselves, unless the user has chosen a goal.
 func (s Sweep) Standings() (all []Standing, seeds int) {
@@ -73,7 +73,7 @@ func (s Sweep) ranksByGoal() (all []Standing, seeds int) {
 	limit, each := holm(chances, chance/math.Pow(2, float64(s.Looks)))
 	for _, p := range pairs {
 		if p.n == 1 {
-			seeds = max(seeds, seedsFirst) // it only assumes how much seeds vary
+			seeds = max(seeds, seedsFirst) // With one seed, the variation between seeds is only an assumption.
 		}
 		switch {
 		case p.alike(each):
@@ -85,7 +85,7 @@ func (s Sweep) ranksByGoal() (all []Standing, seeds int) {
 			seeds = max(seeds, p.seeds(each))
 		}
 	}
-	// A row that the table lists later cannot have a better worst rank than an earlier one.
+	// A row's worst possible rank cannot be better than that of any row listed above it.
 	worst := 0
 	for _, i := range s.ranked() {
 		worst = max(worst, all[i].First+all[i].Last)
@@ -94,8 +94,9 @@ func (s Sweep) ranksByGoal() (all []Standing, seeds int) {
 	return all, seeds
 }
 
-// holm returns up to which probability tests reject their hypotheses, so that any of them is wrong with at most the
-// allowed probability (Holm, 1979), and what is left for each of the others.
+// holm applies Holm's method (1979) to the p-values in chances. Rejecting the hypotheses whose p-values are at most
+// limit keeps the probability of any false rejection within allowed. The result each is the significance level that
+// remains for each of the other tests.
 func holm(chances []float64, allowed float64) (limit, each float64) {
 	slices.Sort(chances)
 	limit = -1
@@ -108,7 +109,7 @@ func holm(chances []float64, allowed float64) (limit, each float64) {
 	return limit, each
 }
 
-// ranked returns the indices of the rows that have runs, the best first.
+// ranked returns the indices of the rows that have runs, best first.
 func (s Sweep) ranked() (order []int) {
 	for _, p := range s.preferences() {
 		order = append(order, p.order...)
@@ -121,9 +122,9 @@ func (s Sweep) ranked() (order []int) {
 	return order
 }
 
-// Compare orders rows by the goal: rows without invalid runs first, then those whose typical values keep the bounds,
-// then the lowest objective, then the fewest rejected messages and the fewest messages.
-// Of rows that miss bounds, the closest comes first.
+// Compare orders two rows by the goal. It prefers, in this order, a smaller share of invalid runs, typical values that
+// meet the bounds or come closest to them, a better objective, fewer rejected messages, and fewer messages per
+// operation.
 func (g Goal) Compare(a, b *Row) int {
 	value := func(r *Row) float64 {
 		x := r.typical(g.Objective)
@@ -139,12 +140,13 @@ func (g Goal) Compare(a, b *Row) int {
 		cmp.Compare(a.typical(RefusedMessages), b.typical(RefusedMessages)), cmp.Compare(a.typical(MessagesPerOp), b.typical(MessagesPerOp)))
 }
 
-// evidence returns the contrast on which it depends that a row is worse than another, which [Goal.Compare] puts before
-// it. Invalid runs are evidence enough. Fewer messages are none if the row with fewer may miss a bound.
+// evidence returns the contrast that determines how certain it is that worse ranks below better, where [Goal.Compare]
+// has put better first. Invalid runs are sufficient evidence. A better objective is not sufficient if the better row
+// may miss a bound.
 func (g Goal) evidence(better, worse *Row) contrast {
 	switch {
 	case better.Failed > 0:
-		return contrast{n: 1} // both are useless
+		return contrast{n: 1} // Both rows have invalid runs, so neither is usable.
 	case worse.Failed > 0:
 		return contrast{n: 2, mean: 1}
 	}

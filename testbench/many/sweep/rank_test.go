@@ -9,8 +9,9 @@ import (
 	"unicode/utf8"
 )
 
-// worlds is a sweep of configurations with known messages per operation, which the world of each seed and some noise
-// multiply, and with latencies that are their inverse.
+// worlds returns a sweep of configurations whose true messages per operation are given by base. Each run multiplies
+// that value by random noise and by a factor that is shared by all runs with its seed. The latencies are inversely
+// proportional to base.
 func worlds(rng *rand.Rand, seeds int, noise float64, base ...float64) Sweep {
 	s := Sweep{Axes: []Axis{{Flag: "interval"}}}
 	costs := make([]float64, seeds)
@@ -41,7 +42,8 @@ func ranks(s Sweep) string {
 	return fmt.Sprint(all)
 }
 
-// misjudged returns the share of sweeps of which any rank is wrong, and the share of different pairs that are ranked.
+// misjudged returns the fraction of sweeps that contain a wrong rank, and the fraction of truly different pairs that
+// the ranks separate.
 func misjudged(tries, seeds int, noise float64, objective Figure, base ...float64) (wrong, power float64) {
 	rng := random()
 	different := 0.0
@@ -73,7 +75,7 @@ func TestAtMostOneSweepInTwentyHasAWrongRank(t *testing.T) {
 		noise     float64
 		objective Figure
 		base      []float64
-		power     float64 // at least
+		power     float64 // minimum fraction of the differences that must be detected
 	}{
 		{1, 0.1, MessagesPerOp, []float64{1, 1, 4}, 0.9},
 		{2, 0.03, MessagesPerOp, []float64{1, 1}, 0},
@@ -103,7 +105,7 @@ func TestRanksFollowEffects(t *testing.T) {
 	}{
 		{6, []float64{1, 1.2, 2, 100}, "[1 2 3 4]"},
 		{8, []float64{100, 0.01, 1}, "[3 1 2]"},
-		{1, []float64{1, 1.2, 100}, "[1–2 1–2 3]"}, // one seed shows what is far apart
+		{1, []float64{1, 1.2, 100}, "[1–2 1–2 3]"}, // one seed separates only rows that are far apart
 	} {
 		if got := ranks(worlds(random(), c.seeds, 0.02, c.base...)); got != c.want {
 			t.Errorf("%v: the ranks are %s", c.base, got)
@@ -138,7 +140,7 @@ func TestTheNextRowSaysWhichMessagesItSendsMore(t *testing.T) {
 		!strings.Contains(text, " per op, including replies, against the winner's 0.8") {
 		t.Error(text)
 	}
-	for n := range s.Rows[1].Seeds { // Another strategy has other names for its messages.
+	for n := range s.Rows[1].Seeds { // Another strategy may use different names for its messages.
 		s.Rows[1].Seeds[n].Types = map[string]int64{"relay": 170, "hello": 10}
 	}
 	if text := s.Headline(); strings.Contains(text, "Most of the difference") {

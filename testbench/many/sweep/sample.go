@@ -11,25 +11,25 @@ import (
 	"eddy/workload/checker"
 )
 
-// Figure is one of the figures that a sweep compares.
+// Figure identifies one of the metrics that a sweep compares.
 type Figure int
 
-// The figures, in the order of files. New ones come last.
+// These are the metrics, in the order in which they appear in files. New metrics must be added at the end.
 const (
 	MessagesPerOp   Figure = iota // messages between nodes per client operation
 	MedianMs                      // median stable latency
 	MaxMs                         // maximum stable latency
 	RequestMedianMs               // median request latency of the slowest kind of operation
-	RequestP99Ms                  // 99th percentile of the same
+	RequestP99Ms                  // 99th percentile of that request latency
 	PerSecond                     // successful operations per second
 	CPUPerThousand                // CPU seconds of all nodes per thousand operations
 	PeakMiB                       // peak memory of the largest node
-	ExcessP95Ms                   // 95th percentile of stable latencies, less what partitions made inevitable
-	ExcessMedianMs                // median of the same
-	ExcessMaxMs                   // maximum of the same
-	DeepestMailbox                // most messages in a mailbox of an actor at once
-	RefusedMessages               // messages that full mailboxes refused or dropped
-	HandlerUs                     // CPU time of a process for each message that its actors handle
+	ExcessP95Ms                   // 95th percentile of stable latency in excess of what partitions made unavoidable
+	ExcessMedianMs                // median of that excess latency
+	ExcessMaxMs                   // maximum of that excess latency
+	DeepestMailbox                // greatest depth that any actor's mailbox reached
+	RefusedMessages               // messages that full mailboxes rejected or dropped
+	HandlerUs                     // CPU time of the nodes per message that their actors handle
 	figures
 )
 
@@ -58,7 +58,7 @@ var about = [figures]struct {
 	HandlerUs:       {name: "handler time", short: "handler-time", heading: "handler", column: "handler_us", step: 0.01, unit: "µs"},
 }
 
-// Figures lists all figures.
+// Figures returns all metrics.
 func Figures() []Figure {
 	var all []Figure
 	for f := range figures {
@@ -67,7 +67,7 @@ func Figures() []Figure {
 	return all
 }
 
-// String returns the name of the figure.
+// String returns the name of the metric.
 func (f Figure) String() string { return about[f].name }
 
 // label returns the name of the metric in reports. It differs from String where the JSON key is hard to read.
@@ -85,10 +85,10 @@ func (f Figure) label() string {
 	return about[f].name
 }
 
-// Sample holds the figures of one run. Those that it did not measure are NaN.
+// Sample holds the metrics of one run. Metrics that were not measured are NaN.
 type Sample [figures]float64
 
-// Measure returns the figures of a run. A run in virtual time has no throughput, CPU time or memory, and has request
+// Measure returns the metrics of a run. A simulated run has no throughput, CPU time or memory, and has request
 // latencies only if its workload has no stable latencies.
 func Measure(o *testbench.Outcome) Sample {
 	var s Sample
@@ -140,7 +140,7 @@ func Measure(o *testbench.Outcome) Sample {
 	return s
 }
 
-// Ranges returns a line for each measured figure: its minimum, mean and maximum.
+// Ranges returns a line for each measured metric, with its minimum, mean and maximum.
 func Ranges(samples []Sample) string {
 	var text strings.Builder
 	for _, f := range Figures() {
@@ -167,8 +167,8 @@ func (f Figure) unit() string {
 	return " " + about[f].unit
 }
 
-// MarshalJSON writes the figures in order, with null for those not measured. UnmarshalJSON restores exactly the same
-// numbers.
+// MarshalJSON encodes the metrics as an array, with null for any that were not measured. UnmarshalJSON restores exactly
+// the same numbers.
 func (s Sample) MarshalJSON() ([]byte, error) {
 	var values [figures]*float64
 	for f, value := range s {
@@ -179,7 +179,7 @@ func (s Sample) MarshalJSON() ([]byte, error) {
 	return json.Marshal(values)
 }
 
-// UnmarshalJSON reads what MarshalJSON writes.
+// UnmarshalJSON decodes the output of MarshalJSON.
 func (s *Sample) UnmarshalJSON(text []byte) error {
 	var values []*float64
 	if err := json.Unmarshal(text, &values); err != nil {

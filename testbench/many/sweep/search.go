@@ -8,34 +8,36 @@ import (
 	"strings"
 )
 
-// Trial makes the runs of a sweep: as many as its ranks need, or as the search for a goal needs.
+// Trial schedules the runs of a sweep. It adds runs until the ranks are decided, or until the search for a goal is
+// finished.
 type Trial struct {
 	Sweep
 	SeedsMax int
-	// Admit adds a row with new values to what can be run, and reports whether they are valid.
+	// Admit prepares a row with new values for running, and reports whether the values are valid.
 	Admit func(values []string) bool
-	// Run makes the runs of some rows for count seeds, after the first of them, and passes each to Add. It returns false
-	// if the trial must end.
+	// Run executes count runs of each of the given rows, starting at seed index first, and passes each result to Add.
+	// It returns false if the trial must stop.
 	Run func(rows []int, first, count int) (goOn bool)
 	// Open lets a search try values beyond the ends of the axes.
 	Open bool
 
 	searching bool
-	field     []int // rows that are still compared
-	seeds     int   // that all of them have
+	field     []int // the rows that are still being compared
+	seeds     int   // number of seeds that every row in field has run
 }
 
 const (
-	seedsFirst = 4 // with fewer, a search may be led astray
-	fieldMin   = 4 // rows that a search compares to the end
-	hopeless   = 2 // times the messages of the best, or the bound
-	growthMax  = 4 // times as many seeds at the next look
+	seedsFirst = 4 // with fewer seeds, noise may mislead a search
+	fieldMin   = 4 // number of rows that a search keeps until the end
+	hopeless   = 2 // a row is dropped if it is this many times worse than the best row or a bound
+	growthMax  = 4 // maximum factor by which the number of seeds grows in one round
 )
 
 // Add adds a run to a row.
 func (t *Trial) Add(row int, r Run) { t.Rows[row].Seeds = append(t.Rows[row].Seeds, r) }
 
-// Compare makes runs of all rows: seeds of each and, if more is set, then as many as decide all ranks.
+// Compare runs every row with the given number of seeds. If more is set, it then adds seeds until all ranks are
+// decided.
 func (t *Trial) Compare(seeds int, more bool) {
 	t.field = t.made()
 	for t.take(seeds) && more && t.seeds < t.SeedsMax {
@@ -48,8 +50,8 @@ func (t *Trial) Compare(seeds int, more bool) {
 	}
 }
 
-// take gives every row of the field so many seeds. If the trial ends before, it keeps those that all of them have, and
-// the rows that have any.
+// take runs every row in the field until it has the given number of seeds. If the trial stops early, take keeps the
+// rows that have at least one run, and counts only the seeds that all of them have completed.
 func (t *Trial) take(seeds int) (goOn bool) {
 	goOn = t.Run(t.field, t.seeds, seeds-t.seeds)
 	t.field = slices.DeleteFunc(t.field, func(i int) bool {
@@ -74,10 +76,11 @@ func (t *Trial) take(seeds int) (goOn bool) {
 // notRun is the skip reason of a configuration that was never run.
 const notRun = "bench stopped before its first run"
 
-// Find searches for the best row of the goal. It makes one run of every row, and then tries values between neighbours
-// until no better row can lie between them, if the figures between two neighbours lie between theirs. Only then do the
-// promising rows get more seeds, until the first is surely the best, and values between are tried where these change
-// the picture. So more time makes the answer more certain, and not another one.
+// Find searches for the row that best meets the goal. It runs every row once, and then tries values between
+// neighbouring rows until no better row can lie between them, assuming that each metric is monotonic between
+// neighbours. Only then does it give the promising rows more seeds, until the leader is the best with confidence. If
+// the additional seeds change the results, it tries further intermediate values. More time therefore makes the result
+// more certain, rather than changing it.
 func (t *Trial) Find() {
 	t.searching, t.field = true, t.made()
 	slices.SortStableFunc(t.field, func(i, j int) int { return cmp.Compare(t.eccentric(i), t.eccentric(j)) })
@@ -105,8 +108,8 @@ func (t *Trial) Find() {
 	}
 }
 
-// eccentric returns how far a row is from the middle values of the flags. The middle is the first to try: the time may
-// not suffice for the rest.
+// eccentric returns the distance of a row from the middle values of the axes. Rows near the middle are tried first,
+// because there may not be enough time for the rest.
 func (t *Trial) eccentric(row int) (distance int) {
 	for a, axis := range t.Axes {
 		if _, numeric := quantity(t.Rows[row].Values[a]); axis.ofStrategy() && numeric {
@@ -126,10 +129,11 @@ func (g Goal) hopeless(r, best *Row) bool {
 	return r.Failed > 0 || g.beyond(best) == 0 && max(cost, g.beyond(r)) > math.Log(hopeless)
 }
 
-// Seeds returns how many seeds all compared rows have.
+// Seeds returns the number of seeds that all compared rows have completed.
 func (t *Trial) Seeds() int { return t.seeds }
 
-// Result returns the sweep with the seeds that all compared rows have. A search leaves out the rows that it gave up.
+// Result returns the sweep, restricted to the seeds that all compared rows have completed. After a search, it omits the
+// rows that the search abandoned.
 func (t *Trial) Result() Sweep {
 	final := t.Sweep
 	final.Rows = slices.Clone(t.Rows)
@@ -150,7 +154,7 @@ func (t *Trial) Result() Sweep {
 	return final
 }
 
-// All returns the sweep of all rows, with the figures of all their runs.
+// All returns the sweep with all its rows, and with metrics computed from all their runs.
 func (t *Trial) All() Sweep {
 	all := t.Sweep
 	all.Rows = slices.Clone(t.Rows)
@@ -162,7 +166,7 @@ func (t *Trial) All() Sweep {
 	return all
 }
 
-// collected summarizes the first runs of a row, by seed.
+// collected summarizes the given number of a row's runs, taking the lowest seeds first.
 func (t *Trial) collected(row, seeds int) Row {
 	runs := t.Rows[row].Seeds
 	slices.SortFunc(runs, func(a, b Run) int { return cmp.Compare(a.Seed, b.Seed) })
@@ -171,7 +175,7 @@ func (t *Trial) collected(row, seeds int) Row {
 
 func (t *Trial) row(i int) *Row { r := t.collected(i, max(1, t.seeds)); return &r }
 
-// Best returns the values of the best row, and nil before any run.
+// Best returns the axis values of the best row, or nil if nothing has run yet.
 func (t *Trial) Best() []string {
 	if t.seeds == 0 {
 		return nil
@@ -179,17 +183,20 @@ func (t *Trial) Best() []string {
 	return t.best().Values
 }
 
-// best returns the best row of the field.
+// best returns the best of the rows that are still being compared.
 func (t *Trial) best() *Row {
 	final := t.Result()
 	return &final.Rows[final.ranked()[0]]
 }
 
-// between adds rows with values between those of neighbours, where a better row than the best may lie: if one of them
-// keeps the bounds and the other, which misses them, is cheaper than the best; or around the best, if it is better than
-// both of its neighbours. If the best is the last of an axis, a better one may lie beyond it.
+// between adds rows with intermediate values wherever a better row than the current best may lie, and returns their
+// indices. It adds a row in three cases:
+//   - between two neighbours, if one meets the bounds, and the other misses them but has a better objective than the
+//     best row;
+//   - on both sides of the best row, if it is better than both its neighbours;
+//   - beyond the best row, if it is at the end of an axis and [Trial.Open] is set.
 func (t *Trial) between() (added []int) {
-	const halfway, beyond = 0.5, -1 // on the way to a neighbour, and away from it
+	const halfway, beyond = 0.5, -1 // fractions of the way to a neighbour; -1 steps away from it
 	best := t.best()
 	try := func(r, other *Row, axis int, fraction float64) {
 		value, ok := part(r.Values[axis], other.Values[axis], fraction)
@@ -234,7 +241,7 @@ func (t *Trial) between() (added []int) {
 	return added
 }
 
-// saves reports whether a has a better objective than b, by more than what does not matter.
+// saves reports whether a's objective is better than b's by a margin that matters in practice.
 func (g Goal) saves(a, b *Row) bool {
 	x, y := a.typical(g.Objective), b.typical(g.Objective)
 	if about[g.Objective].rises {
@@ -243,14 +250,16 @@ func (g Goal) saves(a, b *Row) bool {
 	return x*alike < y
 }
 
-// trades reports whether a saves compared to b at the expense of a bound, which ends the savings at some value.
+// trades reports whether a has a better objective than b but is closer to a bound. If so, that bound limits how far the
+// objective can improve in this direction.
 func (g Goal) trades(a, b *Row) bool {
 	return g.saves(a, b) && slices.ContainsFunc(g.Bounds, func(bound Bound) bool {
 		return bound.room(a).mean < bound.room(b).mean-math.Log(alike)
 	})
 }
 
-// neighbours returns the rows with the next lower and the next higher value of an axis, and the same others.
+// neighbours returns the rows that have the next lower and the next higher value on an axis, and the same values on all
+// other axes.
 func (t *Trial) neighbours(row, axis int) (found []*Row) {
 	own, _ := quantity(t.Rows[row].Values[axis])
 	below, above := -1, -1
@@ -275,7 +284,7 @@ func (t *Trial) neighbours(row, axis int) (found []*Row) {
 	return found
 }
 
-// Scope says what a search tried: how many configurations, and which values around the best.
+// Scope describes what a search has tried: the number of configurations, and the values around the best one.
 func (t *Trial) Scope() string {
 	tried := len(t.made())
 	text := fmt.Sprintf("Tried %d configurations", tried)

@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// simulated is a search over runs that cost little: more messages for short intervals, more latency for long ones, and a
-// world for each seed that makes all of them slower. It ends after runsMax runs.
+// simulated returns a search over a cheap model of runs. Short intervals cost more messages, long intervals cost more
+// latency, and each seed adds the same delay to all configurations. The search stops after runsMax runs.
 func simulated(t *testing.T, first uint64, goal string, runsMax int) *Trial {
 	t.Helper()
 	between, _ := Between("50ms", "1s")
@@ -43,7 +43,8 @@ func simulated(t *testing.T, first uint64, goal string, runsMax int) *Trial {
 	return s
 }
 
-// Latencies are 10 ms above the interval, so 290 ms is the longest that keeps the bound. A step is a tenth.
+// Latencies are 10 ms more than the interval, so 290 ms is the longest interval that meets the bound. The search's
+// resolution is about 10%.
 func TestTheAnswerOfASearchDependsNeitherOnTheBudgetNorOnTheSeeds(t *testing.T) {
 	for first := uint64(1); first < 1000; first += 100 {
 		for _, runsMax := range []int{60, 200, 5000} {
@@ -60,7 +61,7 @@ func TestTheAnswerOfASearchDependsNeitherOnTheBudgetNorOnTheSeeds(t *testing.T) 
 func TestASearchGoesBeyondRecommendedValuesAndNotBeyondGivenOnes(t *testing.T) {
 	for _, c := range []struct {
 		open       bool
-		least, max float64 // of the interval, in seconds
+		least, max float64 // bounds on the best interval, in seconds
 		says       string
 	}{
 		{true, 2.5, 3, " and none above"},

@@ -7,9 +7,9 @@ import (
 
 // This file selects the metrics that tables and charts show.
 
-// shown returns the metrics to show, the most important first: those that rank the rows, and those in which the rows
-// clearly differ. With all set, it adds those that differ only by noise. clear lists the metrics whose differences the
-// reader may rely on, or which have their own measure of certainty.
+// shown returns the metrics to show, most important first. These are the metrics that rank the rows, and the metrics in
+// which the rows clearly differ. If all is set, it adds the metrics that differ only by noise. The result clear lists
+// the metrics whose differences are reliable, or that have their own measure of certainty.
 func (s Sweep) shown(all bool) (shown, clear []Figure) {
 	if len(s.made()) < 2 {
 		return s.important(), s.important()
@@ -34,7 +34,7 @@ func (s Sweep) shown(all bool) (shown, clear []Figure) {
 		}
 		clear = slices.Concat(decisive, clear)
 		shown = slices.Concat(decisive, always, usual[:1], clear, usual)
-		if len(preferences) > 1 && s.spread(MessagesPerOp) >= matters { // It orders the groups.
+		if len(preferences) > 1 && s.spread(MessagesPerOp) >= matters { // This metric orders the groups.
 			shown = slices.Insert(shown, 0, MessagesPerOp)
 		}
 	} else if s.onProcesses() {
@@ -63,8 +63,8 @@ func (s Sweep) spread(f Figure) float64 {
 	return math.Exp(high - low)
 }
 
-// differing returns the figures in which some two rows surely differ. The probability that any of them is listed by
-// chance is at most 5 %. Rejected messages differ whenever one row has some and another has none.
+// differing returns the metrics in which at least two rows differ significantly. The probability that any metric is
+// listed by chance is at most 5%. Rejected messages count as differing whenever one row has some and another has none.
 func (s Sweep) differing() (all []Figure) {
 	rows, lowest := s.made(), make(map[Figure]float64)
 	var chances []float64
@@ -85,12 +85,12 @@ func (s Sweep) differing() (all []Figure) {
 	return slices.DeleteFunc(distinct(slices.Concat(costs, Figures())), func(f Figure) bool { return !s.has(f) || lowest[f] > limit })
 }
 
-// important returns all measured metrics, the most important first: those of the goal, then the latencies by which rows
-// are compared.
+// important returns all measured metrics, most important first. The goal's metrics come first, followed by the
+// latencies by which rows are compared.
 func (s Sweep) important() []Figure {
 	median, most := s.latencies()
 	first := s.Goal.figures()
-	if s.onProcesses() { // Processes have more figures than fit, so those that differ come first.
+	if s.onProcesses() { // Real processes have more metrics than fit, so list the differing ones first.
 		first = slices.Concat(first, s.differing(), []Figure{RequestP99Ms, CPUPerThousand})
 	}
 	rest := []Figure{median, most}
@@ -102,7 +102,7 @@ func (s Sweep) important() []Figure {
 	})
 }
 
-// distinct returns the figures without repetitions.
+// distinct returns the metrics with duplicates removed.
 func distinct(all []Figure) (once []Figure) {
 	for _, f := range all {
 		if !slices.Contains(once, f) {
@@ -112,7 +112,7 @@ func distinct(all []Figure) (once []Figure) {
 	return once
 }
 
-// measured returns the figures that some point has, and always messages per op.
+// measured returns the metrics that at least one row has measured. It always includes messages per op.
 func (s Sweep) measured() []Figure {
 	return slices.DeleteFunc(Figures(), func(f Figure) bool { return f != MessagesPerOp && !s.has(f) })
 }
@@ -121,8 +121,8 @@ func (s Sweep) has(f Figure) bool {
 	return slices.ContainsFunc(s.Rows, func(r Row) bool { return r.Figures[f].N > 0 })
 }
 
-// latencies returns the figures by which points are compared: stable latencies, less what partitions made inevitable,
-// or request latencies if there are none.
+// latencies returns the latency metrics by which rows are compared. These are the stable latencies, minus any delay
+// that partitions made unavoidable. If there are no stable latencies, they are the request latencies.
 func (s Sweep) latencies() (median, most Figure) {
 	switch {
 	case s.has(ExcessMedianMs):

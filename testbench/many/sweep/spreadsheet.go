@@ -10,9 +10,10 @@ import (
 	"strings"
 )
 
-// This file undoes what spreadsheets do to a CSV file when they save it.
+// This file undoes the changes that spreadsheet programs make when they save a CSV file.
 
-// separatorOf returns the separator of the cells: the character after the name of the first figure in the header.
+// separatorOf returns the cell separator, which is the character that follows the name of the first metric in the
+// header.
 func separatorOf(text string) rune {
 	name := regexp.MustCompile(`(?i)` + about[0].column + `"? *([,;\t])`)
 	if found := name.FindStringSubmatch(text); found != nil {
@@ -23,7 +24,8 @@ func separatorOf(text string) rune {
 
 var decimalComma = regexp.MustCompile(`^-?\d+,\d+([eE][-+]?\d+)?$`)
 
-// restorePoints replaces decimal commas by points, if the figures have any. The values of flags may be numbers, too.
+// restorePoints replaces decimal commas with points, if any metric uses a decimal comma. It converts all columns,
+// because flag values may also be numbers.
 func restorePoints(records [][]string) {
 	if len(records) == 0 {
 		return
@@ -75,7 +77,7 @@ func recordsOf(text string) (records [][]string, err error) {
 	in := csv.NewReader(strings.NewReader(text))
 	in.Comma = separatorOf(text)
 	in.TrimLeadingSpace = in.Comma != '\t'
-	in.FieldsPerRecord = -1 // the number is checked below, for the cells that count
+	in.FieldsPerRecord = -1 // The number of fields is checked below, ignoring trailing empty cells.
 	for {
 		record, err := in.Read()
 		for i := range record {
@@ -83,7 +85,7 @@ func recordsOf(text string) (records [][]string, err error) {
 			if isFormula(record[i]) {
 				record[i] = strings.TrimPrefix(record[i], "'")
 			}
-			if len(records) == 0 { // a spreadsheet may capitalise the names of columns
+			if len(records) == 0 { // A spreadsheet may capitalise the column names.
 				record[i] = strings.ToLower(record[i])
 			}
 		}

@@ -25,12 +25,12 @@ func TestPointsAreEveryCombination(t *testing.T) {
 	}
 }
 
-// sampled is a point of runs that measured so many messages, and latencies.
+// sampled returns a row of valid runs with the given samples.
 func sampled(values []string, samples ...Sample) Row {
 	return Collect(values, runsOf(samples, make([]string, len(samples))))
 }
 
-// figured is a run that measured the first figures only.
+// figured returns a sample in which the first metrics have the given values, and the rest were not measured.
 func figured(first ...float64) (s Sample) {
 	for f := range s {
 		s[f] = math.NaN()
@@ -59,7 +59,7 @@ func TestFrontierIsWhatNothingBeats(t *testing.T) {
 	}
 }
 
-// fileOf is the file of a sweep.
+// fileOf returns the CSV file of a sweep.
 func fileOf(t *testing.T, s Sweep) string {
 	t.Helper()
 	var text bytes.Buffer
@@ -261,7 +261,7 @@ func TestATableNamesTheSeedsOfFindings(t *testing.T) {
 	}
 }
 
-// Programs read the columns by their position: new ones come after these.
+// Programs read the columns by position, so new columns must come after these.
 func TestColumnsKeepTheirPlaces(t *testing.T) {
 	var text strings.Builder
 	if err := (Sweep{}).WriteCSV(&text); err != nil {
@@ -295,8 +295,8 @@ func TestNoCellIsAFormula(t *testing.T) {
 	}
 }
 
-// resaved returns the file of [example], whose lines after the first are given, as a spreadsheet saves it in a
-// country that writes decimal commas.
+// resaved takes the CSV lines of [example], without the first line of the file, and returns them as a spreadsheet would
+// save them in a locale that uses decimal commas.
 func resaved(t *testing.T, text string, separator rune) string {
 	records, err := csv.NewReader(strings.NewReader(text)).ReadAll()
 	if err != nil {

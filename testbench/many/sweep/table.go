@@ -9,8 +9,8 @@ import (
 	"eddy/workload/report"
 )
 
-// Table returns the sweep as text for a terminal: the headline, a row for each configuration with the best first, the
-// legend, and notes on single rows.
+// Table formats the sweep for a terminal. The text consists of the headline, a row for each configuration with the best
+// first, the legend, and notes on individual rows.
 func (s Sweep) Table() string {
 	if len(s.made()) == 0 {
 		return "No run has finished.\n"
@@ -33,9 +33,9 @@ func (s Sweep) Table() string {
 	return text.String() + s.skipped()
 }
 
-// table is what terminals and pages show of a sweep.
+// table is the layout of a sweep's table, shared by the terminal and HTML output.
 type table struct {
-	order   []int // indices of the rows, the best first
+	order   []int // row indices, best first
 	columns []column
 	legend  []string // a line for each mark that appears
 }
@@ -48,10 +48,11 @@ func (t *table) add(c column, cell func(row int) string) {
 	t.columns = append(t.columns, c)
 }
 
-// axesWidth is how much of a table's width the flags get, if they need it, before less important figures.
+// axesWidth is the width that is reserved for the flag columns, if they need it, before less important metrics are
+// added.
 const axesWidth = 26
 
-// The marks in a table.
+// These are the marks that can appear in a table.
 const (
 	markStar    = "*"
 	markRange   = "–"
@@ -61,8 +62,8 @@ const (
 	markInvalid = "invalid"
 )
 
-// table returns the ranks, the flags, and as many metrics as fit beside them, the most important first. Metrics with
-// bounds always appear. With all set, it also has the less important metrics that differ only by noise.
+// table returns a table with the ranks, the flags, and as many metrics as fit in width, most important first. Metrics
+// with bounds always appear. If all is set, the table also has the less important metrics that differ only by noise.
 func (s Sweep) table(width int, all bool) table {
 	standings, _ := s.Standings()
 	t := table{order: s.ranked()}
@@ -116,11 +117,13 @@ func (s Sweep) table(width int, all bool) table {
 	return t
 }
 
-// addFigure appends the column of a metric. If the metric has a bound, the cells show which rows miss it, or may.
+// addFigure appends the column for a metric. If the metric has a bound, the cells show which rows miss it or may miss
+// it.
 func (s Sweep) addFigure(t *table, f Figure, noise bool) {
 	heading, mark := f.heading(), func(int) string { return "" }
 	if b := slices.IndexFunc(s.Goal.Bounds, func(b Bound) bool { return b.Figure == f }); b >= 0 {
-		heading = strings.TrimSuffix(heading, f.unit()) + "\n" + strings.TrimSpace(s.Goal.Bounds[b].limit()) // The bound has the unit.
+		// The bound already includes the unit.
+		heading = strings.TrimSuffix(heading, f.unit()) + "\n" + strings.TrimSpace(s.Goal.Bounds[b].limit())
 		mark = func(i int) string {
 			return map[int]string{-1: markMissed, 0: markUnsure}[s.Goal.Bounds[b].surely(&s.Rows[i])]
 		}
@@ -143,10 +146,11 @@ func (s Sweep) addFigure(t *table, f Figure, noise bool) {
 	})
 }
 
-// busyShown is the busy share from which an actor may be a bottleneck, so that every table shows it.
+// busyShown is the utilisation at which an actor may be a bottleneck. At or above it, every table shows the busiest
+// actor.
 const busyShown = 0.25
 
-// busiest returns the column of each row's busiest actor. It has no cells if the table does not show it.
+// busiest returns the column that shows each row's busiest actor. The column has no cells if the table should omit it.
 func (s Sweep) busiest(order []int, always bool) column {
 	c, most := column{heading: "busiest actor,\nshare of time", left: true}, 0.0
 	for _, i := range order {
@@ -195,7 +199,7 @@ func (t *table) explain(ranked, grouped bool, ratio string, omitted []string) {
 	}
 }
 
-// uniform reports whether the table would show the same value of a figure in every row.
+// uniform reports whether the table would show the same value of a metric in every row.
 func (s Sweep) uniform(f Figure) bool {
 	var values []string
 	for _, i := range s.made() {
@@ -206,7 +210,7 @@ func (s Sweep) uniform(f Figure) bool {
 	return len(slices.Compact(values)) < 2
 }
 
-// least returns the width of columns if those with flags wrap.
+// least returns the minimum width of the columns, assuming that the flag columns wrap.
 func least(columns []column) (width int) {
 	flags := 0
 	for _, c := range columns {
@@ -219,7 +223,7 @@ func least(columns []column) (width int) {
 	return width - 2 + min(flags, axesWidth)
 }
 
-// text returns the rank, or the ranks that are possible, and the star.
+// text formats the rank, or the range of possible ranks, followed by a star if the row has one and starred is set.
 func (s Standing) text(starred bool) string {
 	text := fmt.Sprint(s.First)
 	if s.Last > s.First {
