@@ -14,16 +14,18 @@ import (
 	"eddy/testbench/many/sweep"
 )
 
-// Group holds the runs of a sweep that failed for the same reason or, where that is unknown, in the same way.
+// Group holds the runs of a sweep that failed for the same reason. Runs whose reason is unknown are grouped by the kind
+// of failure.
 type Group struct {
-	Kind  string   // of the first run, in the words of [sim.Failure]
-	Why   string   // what went wrong first, without names and numbers; empty if unknown
-	Seeds []uint64 // in order
+	Kind  string   // the first run's kind of failure, as [sim.Failure] describes it
+	Why   string   // what went wrong first, with names and numbers removed; empty if unknown
+	Seeds []uint64 // in ascending order
 
 	oldWording bool // Why is from a release that worded causes differently
 }
 
-// Is reports whether both groups have the same failures. One reason can break several checks.
+// Is reports whether two groups describe the same failure. Groups with the same reason match even if their kinds
+// differ, because one cause can violate several checks.
 func (g Group) Is(other Group) bool {
 	if g.oldWording || other.oldWording {
 		return g.Kind == other.Kind
@@ -39,13 +41,14 @@ func (g Group) String() string {
 	return g.Kind + ": " + g.Why
 }
 
-// Reason replaces the names and numbers in the cause of a failure, so that equal reasons give equal texts.
+// Reason replaces the names and numbers in the cause of a failure with placeholders, so that failures with the same
+// reason yield the same text.
 func Reason(cause string) string {
 	var (
-		// What differs between failures that have the same reason.
+		// These patterns match the details that differ between failures with the same reason.
 		namesAndNumbers = regexp.MustCompile(`\b[nc]?[0-9]+(\.[0-9]+)?(/[0-9]+)?\b`)
-		bodies          = regexp.MustCompile(`\{.*?"type":"([^"]+)".*?( at [0-9.]+ s)`) // of requests and replies
-		lists           = regexp.MustCompile(`_(, _)+`)                                 // of values
+		bodies          = regexp.MustCompile(`\{.*?"type":"([^"]+)".*?( at [0-9.]+ s)`) // requests and replies
+		lists           = regexp.MustCompile(`_(, _)+`)                                 // lists of values
 	)
 	cause, _, _ = strings.Cut(cause, " Faults: ") // Runs with the same cause may differ in the faults that were tested.
 	cause = bodies.ReplaceAllString(cause, "$1$2")
@@ -61,7 +64,8 @@ func Reason(cause string) string {
 	return lists.ReplaceAllString(strings.Join(strings.Fields(text), " "), "_")
 }
 
-// Grouped groups failures, the largest group first. why has their reasons by seed.
+// Grouped sorts failures into groups and returns the largest group first. why maps each seed to the reason for its
+// failure.
 func Grouped(failures []Verdict, why map[uint64]string) []Group {
 	var groups []Group
 	for _, f := range failures {
@@ -76,35 +80,37 @@ func Grouped(failures []Verdict, why map[uint64]string) []Group {
 	return groups
 }
 
-// File is a sweep as --json writes it.
+// File is the JSON form of a sweep, as written by --json.
 type File struct {
 	Workload string    `json:"workload"`
-	Seeds    int       `json:"seeds"` // as requested
+	Seeds    int       `json:"seeds"` // the number of seeds requested
 	Made     int       `json:"made"`
 	Valid    int       `json:"valid"`
 	Vacuous  int       `json:"vacuous"`
 	Failed   int       `json:"failed"`
 	Runs     []FileRun `json:"runs"`
-	// Wording is the version of the sentences in the reasons. Groups of different versions are compared by kind alone.
+	// Wording is the version of the wording used in the reasons. Groups from different versions are compared only by
+	// kind.
 	Wording int `json:"wording,omitempty"`
 }
 
 const currentWording = 2
 
-// FileRun is a run in a [File].
+// FileRun describes one run in a [File].
 type FileRun struct {
 	Seed    uint64             `json:"seed"`
-	Verdict string             `json:"verdict"` // valid, vacuous, failed
+	Verdict string             `json:"verdict"` // "valid", "vacuous" or "failed"
 	Cause   string             `json:"cause,omitempty"`
 	Reason  string             `json:"reason,omitempty"` // what went wrong first, without names and numbers
-	Missed  []string           `json:"missed,omitempty"` // targets of the challenge
+	Missed  []string           `json:"missed,omitempty"` // the challenge's targets that the run missed
 	Figures map[string]float64 `json:"figures,omitempty"`
-	Command string             `json:"command"` // repeats this run
+	Command string             `json:"command"` // the command that reproduces this run
 }
 
 const failedRun = "failed"
 
-// File returns every seed with its verdict, its figures and the command that replays it.
+// File returns the JSON form of a sweep, which lists every seed with its verdict, its metrics and the command that
+// replays it.
 func (s Sweep) File(r *Result, why map[uint64]string) File {
 	file := File{
 		Workload: s.Base.Options.Workload, Seeds: s.Count, Runs: []FileRun{}, Wording: currentWording,
@@ -132,7 +138,8 @@ func (s Sweep) File(r *Result, why map[uint64]string) File {
 	return file
 }
 
-// ReadGroups returns the groups of failures in a [File] of a workload. They are not nil.
+// ReadGroups reads a [File] for the given workload and returns its groups of failures. On success the slice is never
+// nil, even if no run failed.
 func ReadGroups(path, workload string) ([]Group, error) {
 	text, err := textfile.ReadFile(path, textfile.ReportBytesMax)
 	if err != nil {

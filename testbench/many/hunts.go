@@ -13,39 +13,41 @@ import (
 	"eddy/testbench/engine/sim"
 )
 
-// Bug is a service with one of its deliberate bugs, or with none.
+// Bug is a service with one of its deliberate bugs enabled, or with none.
 type Bug struct {
 	Service, Name string
 	Run           sim.Simulation
 }
 
-// NoBug is the name of a service without a bug.
+// NoBug is the [Bug] name that stands for the correct service.
 const NoBug = "(none)"
 
-// Hunts look for bugs with several search strategies. Each hunt makes runs until one fails or a limit is reached.
+// Hunts configures a comparison of how quickly several search strategies find bugs. Each hunt executes runs until one
+// fails or a limit is reached.
 type Hunts struct {
 	Searches    []string
-	Repetitions int           // hunts for each bug and strategy
-	Seeds       int           // most runs of a hunt; 0 for no limit
-	Limit       time.Duration // of a hunt's processor time
+	Repetitions int           // number of hunts for each bug and strategy
+	Seeds       int           // maximum number of runs per hunt; 0 means no limit
+	Limit       time.Duration // maximum CPU time per hunt
 	First       uint64        // seed of the first hunt
 }
 
-// Hunt is one search for one bug.
+// Hunt is the result of one search for one bug.
 type Hunt struct {
 	Service, Bug, Search string
 	Repetition           int
 	Found                bool
-	Seeds                int     // runs made
-	CPU, Virtual         float64 // seconds
-	Failure, Command     string  // of the failed run
+	Seeds                int     // number of runs executed
+	CPU, Virtual         float64 // CPU time and virtual time, in seconds
+	Failure, Command     string  // the failure that was found, and the command that reproduces it
 }
 
 // repetitionSeeds is the distance between the first seeds of two repetitions.
 const repetitionSeeds = 1_000_000
 
-// Make makes the hunts until ctx ends, one at a time for each pair of bug and strategy, and calls took after each pair.
-// Once more than half of a pair's hunts have found nothing, their median is known and the rest are skipped.
+// Make executes the hunts, stopping early if ctx is done. The hunts for one pair of bug and strategy run sequentially,
+// and took is called after each pair. Once more than half of a pair's hunts have found nothing, their median is known
+// and the rest are skipped.
 func (h Hunts) Make(ctx context.Context, bugs []Bug, took func(pairs, of int)) []Hunt {
 	pairs, done := len(bugs)*len(h.Searches), 0
 	results := make([][]Hunt, pairs)
@@ -54,7 +56,7 @@ func (h Hunts) Make(ctx context.Context, bugs []Bug, took func(pairs, of int)) [
 		for r := 0; r < h.Repetitions && 2*never <= h.Repetitions && ctx.Err() == nil; r++ {
 			one := h.one(ctx, bug, h.Searches[pair%len(h.Searches)], r)
 			if !one.Found && ctx.Err() != nil {
-				break // this hunt is incomplete
+				break // The hunt was interrupted, so its result is discarded.
 			}
 			if made = append(made, one); !one.Found {
 				never++
@@ -78,14 +80,15 @@ func (h Hunts) one(ctx context.Context, bug Bug, strategy string, repetition int
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	made := Hunt{Service: bug.Service, Bug: bug.Name, Search: strategy, Repetition: repetition}
-	// Broken nodes may exceed the bounds of a run while its progress is checked, and the run would then lose its verdict.
+	// Buggy nodes may exceed the limits of a bounded run during the progress check, which would leave the run without a
+	// verdict.
 	bug.Run.Options.NoProgressCheck = true
 	s, err := NewSweep(bug.Run.Seeded(h.First+uint64(repetition)*repetitionSeeds), cmp.Or(h.Seeds, math.MaxInt), strategy)
 	if err != nil {
 		return made
 	}
 	s.Alone, s.Bounded = true, true
-	result, _ := s.Make(ctx, func(int, int) { // it does not fail here
+	result, _ := s.Make(ctx, func(int, int) { // A local sweep cannot fail.
 		if cputime.OfThread()-began >= h.Limit {
 			stop()
 		}

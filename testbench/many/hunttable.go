@@ -33,7 +33,7 @@ func WriteHunts(to io.Writer, hunts []Hunt) error {
 	return w.Error()
 }
 
-// ReadHunts reads the file that [WriteHunts] wrote.
+// ReadHunts reads a file written by [WriteHunts].
 func ReadHunts(path string) ([]Hunt, error) {
 	file, err := textfile.Open(path, textfile.ReportBytesMax)
 	if err != nil {
@@ -64,9 +64,9 @@ func ReadHunts(path string) ([]Hunt, error) {
 type found struct {
 	hunts int
 	never bool    // the median hunt found nothing
-	once  bool    // at least one found something
-	seeds float64 // median; a hunt that found nothing counts with all its runs
-	cpu   float64 // median, in seconds
+	once  bool    // at least one hunt found the bug
+	seeds float64 // median number of runs, including those of hunts that found nothing
+	cpu   float64 // median CPU time, in seconds
 }
 
 func foundBy(hunts []Hunt) found {
@@ -123,8 +123,8 @@ func tabulate(hunts []Hunt) huntTable {
 	return t
 }
 
-// against compares a strategy with random. It returns the geometric mean of the ratios of their CPU times, over the
-// bugs that either of them finds, and the bugs that only random finds.
+// against compares a strategy with random search. It returns the geometric mean of the ratios of their CPU times, taken
+// over the bugs that either of them finds. It also returns the bugs that only random search finds.
 func (t huntTable) against(name string) (ratio float64, missed []string) {
 	sum, n := 0.0, 0
 	for _, r := range t.rows {
@@ -141,7 +141,7 @@ func (t huntTable) against(name string) (ratio float64, missed []string) {
 	return math.Exp(sum / float64(max(n, 1))), missed
 }
 
-// TellHunts prints which strategy finds which bugs, and how soon.
+// TellHunts prints a table that shows which strategy finds which bugs, and how quickly.
 func TellHunts(to io.Writer, hunts []Hunt) {
 	t := tabulate(hunts)
 	w := tabwriter.NewWriter(to, 0, 0, 3, ' ', 0)

@@ -21,7 +21,7 @@ func TestATableOfHuntsComparesWithRandom(t *testing.T) {
 	add("odd", search.Random, 1, true, 1)
 	add("odd", search.Swarm, 100, false, 64)
 	ratio, missed := tabulate(hunts).against(search.Swarm)
-	if ratio < 0.99 || ratio > 1.01 { // of 1/4, 1/16 and 64
+	if ratio < 0.99 || ratio > 1.01 { // the geometric mean of 1/4, 1/16 and 64
 		t.Errorf("swarm takes %.3f of random's time, want 1", ratio)
 	}
 	if !slices.Equal(missed, []string{"s odd"}) {

@@ -11,29 +11,31 @@ import (
 	"eddy/testbench/engine/sim"
 )
 
-// Mutations are runs of a bug without faults, with each fault alone, and with all.
+// Mutations configures an experiment that runs a buggy service without faults, with each fault alone, and with all
+// faults together.
 type Mutations struct {
-	Seeds int    // runs with each
-	First uint64 // seed
+	Seeds int    // number of runs for each choice of faults
+	First uint64 // the first seed
 }
 
-// The names of runs that do not have a single fault.
+// These labels stand for runs with no faults and with all faults.
 const (
 	NoFault   = "no fault"
 	AllFaults = "all"
 )
 
-// Noticed counts the failed runs of a bug, by fault. Faults that were not tried are absent.
+// Noticed counts the failed runs of a bug for each fault. Faults that were not tried are absent from the map.
 type Noticed struct {
 	Bug     string
 	Failed  map[string]int
-	Failure string // of the first run that failed
+	Failure string // the failure of the first run that failed
 }
 
-// Any reports whether a run failed.
+// Any reports whether any run failed.
 func (n *Noticed) Any() bool { return n.Failure != "" }
 
-// Faults returns what the runs of bugs can have: no fault, each of their faults, and all.
+// Faults returns the choices of faults to try for the given bugs: [NoFault], each fault that any of the bugs uses, and
+// [AllFaults].
 func Faults(bugs []Bug) []string {
 	all := []string{NoFault}
 	for _, b := range bugs {
@@ -46,7 +48,7 @@ func Faults(bugs []Bug) []string {
 	return append(all, AllFaults)
 }
 
-// Notice makes the runs of a bug until ctx ends, and counts those that failed.
+// Notice executes the runs for a bug and counts the failures. It stops early if ctx is done.
 func (m Mutations) Notice(ctx context.Context, b Bug, faults []string) Noticed {
 	noticed := Noticed{Bug: b.Name, Failed: make(map[string]int)}
 	var tried []string
@@ -64,9 +66,10 @@ func (m Mutations) Notice(ctx context.Context, b Bug, faults []string) Noticed {
 		noticed.Failed[fault] = 0
 		tried, runs = append(tried, fault), append(runs, b.Run.With(o))
 	}
-	first := len(runs) * m.Seeds // run that failed
+	first := len(runs) * m.Seeds // index of the first failed run; initially the number of runs
 	plan := func(run int) sim.Simulation { return runs[run/m.Seeds].Seeded(m.First + uint64(run%m.Seeds)) }
-	_ = Runs{Count: first, Plan: plan, Bounded: true}.Make(func(run int, v Verdict) bool { // it does not fail here
+	// Local runs cannot return an error.
+	_ = Runs{Count: first, Plan: plan, Bounded: true}.Make(func(run int, v Verdict) bool {
 		if v.Failed() {
 			noticed.Failed[tried[run/m.Seeds]]++
 			if run < first {
@@ -78,7 +81,7 @@ func (m Mutations) Notice(ctx context.Context, b Bug, faults []string) Noticed {
 	return noticed
 }
 
-// Tell prints what was noticed, with a fault for each of faults.
+// Tell prints a table of the failed runs, with a row for each bug and a column for each fault.
 func (m Mutations) Tell(to io.Writer, faults []string, rows []Noticed) {
 	w := tabwriter.NewWriter(to, 0, 0, 3, ' ', 0)
 	fmt.Fprintf(w, "bug\t%s\tfirst failure\n", strings.Join(faults, "\t"))

@@ -15,45 +15,48 @@ import (
 	"eddy/workload/report"
 )
 
-// Orders makes every order of messages of an ordered run, those with few faults first, until one fails. If the run has
-// [testbench.Options.Stalls], it also makes every order of the steps of its actors.
+// Orders is an exhaustive search over the message orders of an ordered run. It tries the orders with the fewest faults
+// first, and stops at the first failure. If [testbench.Options.Stalls] is set, it also tries every order of the actors'
+// steps.
 type Orders struct {
 	Base      sim.Simulation
-	FaultsMax int // in a run
+	FaultsMax int // maximum number of faults in a run
 	RunsMax   int
-	// Run, if not nil, makes and judges each run in place of Base. It must take the Choose and Steps of its
-	// configuration from the search.
+	// Run, if not nil, executes and checks each run instead of Base. It must take the Choose and Steps fields of its
+	// configuration from the given search.
 	Run func(*search.Exhaustive) Verdict
 }
 
-// Tried is how far a search through all orders came.
+// Tried describes the progress or the result of an exhaustive search.
 type Tried struct {
-	Failure  string          // of the run that failed; empty if none did
-	Order    testbench.Order // of the run that failed
+	Failure  string          // the failure that was found; empty if there was none
+	Order    testbench.Order // the order of the failed run
 	Runs     int
-	Faults   int     // most in one of these runs
-	Differ   int     // orders that differ, of those with all faults
-	Estimate float64 // of the number of runs that there are
-	Whole    bool    // all runs were made
-	Diverged bool    // the same choices have given two different runs, so the search could not continue
+	Faults   int     // the highest limit on faults that the search has reached
+	Differ   int     // number of distinct orders found at the full limit on faults
+	Estimate float64 // estimated total number of runs
+	Whole    bool    // every run within the bounds was executed
+	Diverged bool    // the same choices gave two different runs, so the search could not continue
 }
 
-// Probes is how many runs are drawn first, to estimate how many there are.
+// Probes is the number of random runs that are executed first, to estimate the total number of runs.
 const Probes = 100
 
-// TooMany reports whether the search made no runs but the probes, because there are far more than it may make.
+// TooMany reports whether the estimated number of runs is so far above RunsMax that the search stops after the probes.
 func (o Orders) TooMany(estimate float64) bool {
-	const margin = 10 // estimates of large scopes are rough
+	const margin = 10 // Estimates for large searches are rough.
 	return !o.OfActors() && estimate > margin*float64(o.RunsMax)
 }
 
-// OfActors reports whether the search includes the steps of actors. The number of its runs cannot be estimated then.
+// OfActors reports whether the search also varies the order of the actors' steps. In that case the number of runs
+// cannot be estimated.
 func (o Orders) OfActors() bool {
 	plan, _ := stalls.Parse(o.Base.Options.Stalls, o.Base.Options.Seed)
 	return plan.Random
 }
 
-// NotVaried names the operations of the search, which its seed has fixed. run makes one run with the given options.
+// NotVaried returns a note that lists the client operations, which the seed fixes and the search does not vary. It
+// calls run to execute one run with the given options.
 func (o Orders) NotVaried(run explain.Again) string {
 	options := o.Base.Options
 	options.Order = testbench.Order{0}
@@ -66,7 +69,7 @@ func (o Orders) NotVaried(run explain.Again) string {
 	return fmt.Sprintf("Seed %d chose the operations %s. Other seeds choose others.", options.Seed, strings.Join(names, ", "))
 }
 
-// Make makes the runs until ctx ends, and calls took after each.
+// Make performs the search and calls took after each run. It stops early if ctx is done.
 func (o Orders) Make(ctx context.Context, took func(*Tried)) (t Tried) {
 	e := search.NewExhaustive(o.FaultsMax)
 	random := rand.New(rand.NewPCG(o.Base.Options.Seed, 0))
@@ -103,7 +106,8 @@ func (o Orders) Make(ctx context.Context, took func(*Tried)) (t Tried) {
 	return t
 }
 
-// each makes runs in the orders that e chooses until one fails, and calls next after each valid one.
+// each executes up to count runs in the orders that e chooses. It stops at the first failure, and calls next after
+// every other run.
 func (o Orders) each(e *search.Exhaustive, count int, t *Tried, next func() (goOn bool)) {
 	runs := Runs{Plan: func(int) sim.Simulation { return o.Base }, Choose: e.Choose, Steps: e.Steps()}
 	for range count {

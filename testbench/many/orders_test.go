@@ -13,7 +13,7 @@ import (
 	workloadecho "eddy/workload/echo"
 )
 
-// Runs of real servers take a second each, so an interrupted search must not draw all its probes first.
+// Runs of real servers take a second each, so an interrupted search must not finish all its probes before it stops.
 func TestAnInterruptedSearchThroughOrdersStops(t *testing.T) {
 	o := testbench.Defaults(workload.Workloads{workloadecho.New()})
 	o.NodeCount, o.OperationCount = 1, 1

@@ -25,16 +25,16 @@ func unmatchedOf(err error) *Unmatched {
 	return u
 }
 
-// Patterns checks the patterns of --actor over many runs that all have the same patterns. Some actors are spawned only
-// when they are needed, so a pattern is wrong only if it matches in none of the runs. The zero value is ready for use.
+// Patterns checks the patterns of --actor across many runs that use the same patterns. Some actors are spawned only on
+// demand, so a pattern is an error only if it matches in none of the runs. The zero value is ready to use.
 type Patterns struct {
 	overrides []string // the values that matched no actor in the first valid run
 	paths     []string // the actors of all runs, sorted
-	matched   bool     // all patterns have matched in one run
+	matched   bool     // some run matched all the patterns
 }
 
-// Take notes the patterns that a run has not matched. If they are the only reason for its failure, it makes the verdict
-// valid.
+// Take records the patterns that matched no actor in a run. If they are the only reason why the run failed, Take
+// changes the verdict to valid.
 func (p *Patterns) Take(v *Verdict) {
 	u := v.Unmatched
 	if u == nil {

@@ -9,7 +9,7 @@ import (
 	"eddy/workload/checker"
 )
 
-// withActors returns the verdict on a run that has two patterns, and has spawned the given actors.
+// withActors returns the verdict of a run that has two patterns and has spawned the given actors.
 func withActors(valid checker.Verdict, paths ...string) Verdict {
 	var out testbench.Outcome
 	out.Results.Valid = valid

@@ -18,21 +18,22 @@ import (
 	"eddy/workload/report"
 )
 
-// Verdict is what is kept of a run. Its JSON travels between machines of the same build.
+// Verdict is the summary that is kept of a run. Its JSON form is exchanged only between machines that run the same
+// build.
 type Verdict struct {
 	Seed        uint64           `json:"seed"`
 	Failure     string           `json:"failure,omitempty"`  // empty for a valid run
-	Trouble     string           `json:"trouble,omitempty"`  // why the run could not be made
+	Trouble     string           `json:"trouble,omitempty"`  // why the run could not be executed
 	Vacuous     bool             `json:"vacuous,omitempty"`  // too few requests succeeded for a verdict
 	Finding     string           `json:"finding,omitempty"`  // first finding of a valid run
-	Missed      []string         `json:"missed,omitempty"`   // targets that a valid run has missed
+	Missed      []string         `json:"missed,omitempty"`   // targets that a valid run missed
 	Untested    []string         `json:"untested,omitempty"` // see [testbench.Outcome]
 	Status      int              `json:"status,omitempty"`
-	Busiest     string           `json:"busiest,omitempty"` // of a run in which mailboxes were full: see [sweep.Run]
+	Busiest     string           `json:"busiest,omitempty"` // set if any mailbox overflowed; see [sweep.Run]
 	Figures     sweep.Sample     `json:"figures"`
 	Types       map[string]int64 `json:"types,omitempty"` // see [testbench.Run]
 	Interrupted bool             `json:"-"`
-	Elapsed     time.Duration    `json:"-"` // virtual time, unless processes ran
+	Elapsed     time.Duration    `json:"-"` // virtual time, or real time for processes
 
 	Error testbench.CommonError `json:"error,omitzero"` // set only for a vacuous run
 
@@ -42,21 +43,20 @@ type Verdict struct {
 	Rejecting      string `json:"rejecting,omitempty"` // see [testbench.Actors]
 	DeepestWatched int    `json:"deepest_watched,omitempty"`
 
-	// Unmatched is set if the run is valid, but has failed because patterns of --actor matched no actor. See
-	// [Patterns].
+	// Unmatched is set if the run failed only because patterns of --actor matched no actor. See [Patterns].
 	Unmatched *Unmatched `json:"unmatched,omitempty"`
 
 	Stalled bool `json:"stalled,omitempty"` // the run had stalls of actors or bursts of requests
 	Waited  bool `json:"waited,omitempty"`  // see [testbench.Actors]
 
 	Digest uint64 `json:"digest,omitempty"` // see [testbench.Run]
-	// Nondeterminism describes how a repetition of the run differed from it; see [Sweep.Recheck].
+	// Nondeterminism describes how a second run with the same seed differed from this one; see [Sweep.Recheck].
 	Nondeterminism string `json:"-"`
 
-	seen *search.Seen // nil unless a search learns
+	seen *search.Seen // nil unless the search learns from its runs
 }
 
-// Judge returns the verdict on the run of a seed.
+// Judge summarises the outcome of the run with the given seed.
 func Judge(seed uint64, out *testbench.Outcome) Verdict {
 	v := Verdict{
 		Seed: seed, Failure: sim.Failure(out), Vacuous: sim.Vacuous(out), Status: out.ExitStatus(), Figures: sweep.Measure(out), Types: out.Run.Types,
@@ -83,8 +83,8 @@ func Judge(seed uint64, out *testbench.Outcome) Verdict {
 	return v
 }
 
-// Recheck makes a run again, and describes the difference if it is not the one with the given digest. With a digest of
-// 0 it makes the run twice. It returns the empty string if the runs are equal, or if ctx is cancelled.
+// Recheck reruns a simulation and describes the difference if the run does not have the given digest. If digest is 0,
+// it runs the simulation twice and compares the two runs. It returns "" if the runs are equal or if ctx is cancelled.
 func Recheck(ctx context.Context, s sim.Simulation, digest uint64) string {
 	config := func() sim.Config {
 		c := s.Config(nil)
@@ -101,10 +101,10 @@ func Recheck(ctx context.Context, s sim.Simulation, digest uint64) string {
 	return sim.Recheck(digest, s.Options, config)
 }
 
-// Failed reports whether the run came to its end, is not vacuous, and failed.
+// Failed reports whether the run failed. Vacuous and interrupted runs do not count as failures.
 func (v Verdict) Failed() bool { return v.Failure != "" && !v.Vacuous && !v.Interrupted }
 
-// Pool does jobs, here or on other machines, and passes their verdicts to take as [pool.Do] does.
+// Pool executes jobs, locally or on other machines, and passes their verdicts to take in the same way as [pool.Do].
 type Pool func(jobs int, work func(job int) Verdict, take func(job int, v Verdict) (goOn bool)) error
 
 // Cores returns a pool that uses the given number of cores of this machine, or all if n is 0.
@@ -116,28 +116,28 @@ func Cores(n int) Pool {
 	}
 }
 
-// InOrder is a pool that does one job after the other, on the caller's goroutine.
+// InOrder is a [Pool] that executes jobs sequentially on the caller's goroutine.
 func InOrder(jobs int, work func(int) Verdict, take func(int, Verdict) bool) error {
 	for job := 0; job < jobs && take(job, work(job)); job++ {
 	}
 	return nil
 }
 
-// Runs are simulated runs, numbered from 0 on.
+// Runs describes a batch of simulated runs, numbered from 0.
 type Runs struct {
 	Count int
 	Plan  func(run int) sim.Simulation
-	On    Pool // nil for all cores of this machine
+	On    Pool // nil means all cores of this machine
 
 	Choose  func([]testbench.Choice) int // decides the order of messages; see [sim.Config]
 	Steps   *orders.Search               // see [sim.Config]; may be nil
 	Learner *search.Search               // learns from the runs; may be nil
-	// Bounded interrupts runs that do not end: nodes with a bug may send each other messages forever.
+	// Bounded interrupts runs that do not finish, because buggy nodes may exchange messages forever.
 	Bounded bool
-	Until   context.Context // interrupts runs when it ends; nil for never
+	Until   context.Context // interrupts the runs when it is done; may be nil
 }
 
-// Make makes the runs, and passes each verdict to take until that returns false.
+// Make executes the runs and passes each verdict to take. It stops when take returns false.
 func (r Runs) Make(take func(run int, v Verdict) (goOn bool)) error {
 	if r.On == nil {
 		r.On = Cores(0)
@@ -160,7 +160,8 @@ func (r Runs) one(run int) Verdict {
 	}
 	if r.Bounded {
 		c.PrintedMax = PrintedMax
-		c.Actors = false // The checks of actors would move the run off the thread whose CPU time a hunt measures.
+		// The actor checks would move the run off the thread whose CPU time a hunt measures.
+		c.Actors = false
 	}
 	out := sim.Run(s.Options, c)
 	if r.Bounded && out.Interrupted {
@@ -171,8 +172,8 @@ func (r Runs) one(run int) Verdict {
 	return v
 }
 
-// judgePrefix returns the outcome of an interrupted run with a verdict, if its history is already invalid however it
-// would have continued. Otherwise it returns the outcome unchanged.
+// judgePrefix checks the partial history of an interrupted run. If the history is invalid no matter how the run would
+// have continued, it returns an outcome with that verdict. Otherwise it returns out unchanged.
 func judgePrefix(out testbench.Outcome) testbench.Outcome {
 	if w, err := out.Options.Workloads.Named(out.Options.Workload); err != nil || !w.Checker.Lasting {
 		return out
@@ -186,9 +187,9 @@ func judgePrefix(out testbench.Outcome) testbench.Outcome {
 	return judged
 }
 
-// Limits of a bounded run. Both are several times what a run of a soak test needs. looksMax counts calls of Attend, one
-// every few thousand steps. PrintedMax limits the bytes that nodes print: two leaders of the same term send each other
-// ever longer logs.
+// These are the limits of a bounded run. Both are several times what a soak test run needs. looksMax limits the calls
+// of Attend, which occur every few thousand steps. PrintedMax limits the bytes that nodes print, because two leaders of
+// the same term send each other ever longer logs.
 const (
 	looksMax   = 100
 	PrintedMax = 64 << 20

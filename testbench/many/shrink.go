@@ -9,7 +9,7 @@ import (
 	"eddy/testbench/explain"
 )
 
-// Limits on shrinking, which should be cheap.
+// These limits keep shrinking cheap.
 const (
 	shrinkTriesMax = 200
 	decideTriesMax = 600
@@ -20,9 +20,10 @@ const (
 // it rewrites the faults as actions, if that is possible, and removes the stalls, actions and pauses that the failure
 // does not need. It also returns the number of runs tried, and calls trying before each of them.
 //
-// Shrink stops after [ShrinkTimeMax] or when ctx ends, and interrupts the run in progress.
+// Shrink stops after [ShrinkTimeMax] or when ctx is done, interrupting the run in progress.
 func Shrink(ctx context.Context, s sim.Simulation, failure string, trying func(tries int, o *testbench.Options)) (smallest sim.Simulation, tries int) {
-	if failure == sim.CouldNotRun || failure == sim.TooMuchWork { // Each try would be as expensive as the bound allows.
+	// Every attempt would run until it reached the work limit.
+	if failure == sim.CouldNotRun || failure == sim.TooMuchWork {
 		return s, 0
 	}
 	ctx, cancel := context.WithTimeout(ctx, ShrinkTimeMax)
@@ -58,7 +59,7 @@ func Shrink(ctx context.Context, s sim.Simulation, failure string, trying func(t
 	if s.Options.Ordered() {
 		return s.With(sim.ShrinkOrder(s.Options, config(s.Options), decideTriesMax, fails)), tries
 	}
-	// Each phase leaves a part of the remaining time to the later ones.
+	// Each phase leaves part of the remaining time for the later phases.
 	until = deadline.Add(-time.Until(deadline) / 2)
 	smaller, _ := sim.Shrink(sim.WithoutPauses(s.Options, fails), shrinkTriesMax, fails)
 	if until = deadline; s.Programs != nil {

@@ -13,28 +13,31 @@ import (
 	"eddy/workload/checker"
 )
 
-// Sweep is a simulation with consecutive seeds, until one fails.
+// Sweep runs a simulation with consecutive seeds, by default until one run fails.
 type Sweep struct {
 	Base      sim.Simulation
-	First     uint64 // seed
+	First     uint64 // the first seed
 	Count     int
-	KeepGoing bool // after a failure
+	KeepGoing bool // continue after a failure
 	Bounded   bool // see [Runs]
-	On        Pool // nil for all cores of this machine
-	// Alone makes one run after the other on the caller's goroutine, and a search learns from each at once.
+	On        Pool // nil means all cores of this machine
+	// Alone executes the runs sequentially on the caller's goroutine, and lets the search learn from each run
+	// immediately.
 	Alone bool
 
-	search *search.Search               // nil for runs that differ in their seed only
-	plans  map[uint64]testbench.Options // by seed; kept because a search that learns would plan another run now
+	search *search.Search // nil if the runs differ only in their seeds
+	// plans holds the options that were used for each seed. They are kept because a search that learns would plan a
+	// different run if it were asked again.
+	plans map[uint64]testbench.Options
 }
 
-// NewSweep returns a sweep of count runs that a search strategy plans, starting at the simulation's seed.
+// NewSweep returns a sweep of count runs, planned by the named search strategy and starting at the simulation's seed.
 func NewSweep(s sim.Simulation, count int, strategy string) (Sweep, error) {
 	chosen, err := search.New(strategy, s.Options)
 	return Sweep{Base: s, First: s.Options.Seed, Count: count, search: chosen, plans: make(map[uint64]testbench.Options)}, err
 }
 
-// Planned returns the run of a seed.
+// Planned returns the simulation that the sweep runs for a seed.
 func (s Sweep) Planned(seed uint64) sim.Simulation {
 	if o, kept := s.plans[seed]; kept {
 		return s.Base.With(o)
@@ -45,20 +48,21 @@ func (s Sweep) Planned(seed uint64) sim.Simulation {
 	return s.Base.With(s.search.Plan(int(seed - s.First)))
 }
 
-// Result has the verdicts of a sweep, each list in the order of seeds.
+// Result holds the verdicts of a sweep. Each list is sorted by seed.
 type Result struct {
 	All         []Verdict
 	Failures    []Verdict
 	Vacuous     []Verdict
 	Found       []Verdict // valid runs with a finding that Maelstrom does not check
-	Missed      []Verdict // valid runs that miss a target of the challenge
+	Missed      []Verdict // valid runs that missed a target of the challenge
 	Valid       []sweep.Sample
-	Interrupted bool // before all runs were made
+	Interrupted bool // the sweep was interrupted before all runs had finished
 }
 
-// Make makes the runs until ctx ends, and calls took after each. The result depends on the seeds only, not on the order
-// in which runs end: a sweep that stops at the first failure has the runs up to the lowest seed that fails. If no run
-// has failed, a pattern of --actor that matched no actor in any run is an error.
+// Make executes the runs and calls took after each one. It stops early if ctx is done. The result depends only on the
+// seeds, not on the order in which the runs finish: a sweep that stops at the first failure contains the runs up to the
+// lowest failing seed. If no run failed, Make returns an error for a pattern of --actor that matched no actor in any
+// run.
 func (s Sweep) Make(ctx context.Context, took func(made, failed int)) (r Result, err error) {
 	failed := 0
 	var patterns Patterns
@@ -86,8 +90,8 @@ func (s Sweep) Make(ctx context.Context, took func(made, failed int)) (r Result,
 	return r, err
 }
 
-// Recheck repeats the first run of a sweep in which no run has failed. If the repetition differs, the run gets a finding
-// or, with [testbench.Options.StrictActors], becomes a failure.
+// Recheck tests a sweep without failures for determinism by rerunning its first valid run. If the second run differs,
+// the run gets a finding or, with [testbench.Options.StrictActors], becomes a failure.
 func (s Sweep) Recheck(ctx context.Context, r *Result) {
 	i := slices.IndexFunc(r.All, func(v Verdict) bool { return v.Failure == "" })
 	if i < 0 || len(r.Failures) > 0 || r.Interrupted || s.Base.Options.NoActorChecks {
@@ -126,7 +130,8 @@ func (r *Result) classify() {
 	}
 }
 
-// Status returns the exit status of the worst failure. It is 1 if a run misses a target, or if all are vacuous.
+// Status returns the exit status of the worst failure. It is at least 1 if a run missed a target, or if all runs are
+// vacuous.
 func (r *Result) Status() int {
 	status := 0
 	for _, f := range r.Failures {
@@ -140,7 +145,7 @@ func (r *Result) Status() int {
 
 func bySeed(a, b Verdict) int { return cmp.Compare(a.Seed, b.Seed) }
 
-// generations makes the runs: all at once or, if the search learns, one generation after the other.
+// generations executes the runs in a single batch or, if the search learns, one generation at a time.
 func (s Sweep) generations(ctx context.Context, r *Result, take func(Verdict) (goOn bool)) error {
 	size := cmp.Or(s.search.Generation(), s.Count)
 	if s.Alone {
@@ -153,7 +158,7 @@ func (s Sweep) generations(ctx context.Context, r *Result, take func(Verdict) (g
 			Plan: func(run int) sim.Simulation { return s.Planned(s.First + uint64(begun+run)) },
 		}
 		err := runs.Make(func(run int, v Verdict) bool {
-			v.Seed = s.First + uint64(begun+run) // a plan may have another one
+			v.Seed = s.First + uint64(begun+run) // The planned run may use a different seed.
 			goOn = take(v)
 			return goOn
 		})
