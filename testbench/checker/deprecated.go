@@ -1,5 +1,5 @@
-// Package checker forwards to package eddy/workload/checker, and keeps the names from its first release, for programs
-// that import the old path.
+// Package checker forwards to package eddy/workload/checker. It keeps the names from its first release, so that
+// programs that import the old path continue to work.
 //
 // Deprecated: use eddy/workload/checker.
 package checker
@@ -120,9 +120,9 @@ func Decode(workload string, data json.RawMessage) (Results, error) {
 	return w.Decode(data)
 }
 
-// The results of single workloads.
+// These types hold the results of individual workloads.
 //
-// Deprecated: use the types of the packages that they are in now.
+// Deprecated: use the types that these aliases refer to.
 type (
 	Workload      = checker.WorkloadResults
 	SetFull       = set.Results
@@ -147,7 +147,7 @@ type (
 	Divergence    = txn.Divergence
 )
 
-// What became of an element.
+// These are the possible outcomes for an element of a set.
 //
 // Deprecated: use the constants of the same names in eddy/workload/set.
 const (
