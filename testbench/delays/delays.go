@@ -11,7 +11,7 @@ import (
 )
 
 // Collection collects delays. The zero value is empty.
-type Collection struct{ counts *histogram.Histogram } // nil before the first
+type Collection struct{ counts *histogram.Histogram } // counts is nil until it is first used
 
 func (l *Collection) delays() *histogram.Histogram {
 	if l.counts == nil {
@@ -20,36 +20,36 @@ func (l *Collection) delays() *histogram.Histogram {
 	return l.counts
 }
 
-// Add adds a delay. A negative one counts as 0.
+// Add records a delay. A negative delay counts as 0.
 func (l *Collection) Add(late time.Duration) { l.delays().Add(late) }
 
 // Merge adds the delays of another collection.
 func (l *Collection) Merge(other *Collection) { l.delays().Merge(other.delays()) }
 
-// Figures summarises delays. P50 and P99 are right within 6 %.
+// Figures summarises a collection of delays. P50 and P99 are accurate to within 6%.
 type Figures struct {
 	Count              int64
 	Sum, P50, P99, Max time.Duration
 }
 
-// Delays above these bounds affect the figures of a network with latencies of milliseconds.
+// Delays above these bounds distort the metrics of a network whose latencies are in the range of milliseconds.
 const (
 	latenessP99Max = 10 * time.Millisecond
 	latenessMaxMax = 100 * time.Millisecond
 )
 
-// Excessive reports whether the delays affect measured figures.
+// Excessive reports whether the delays are large enough to distort the metrics of a run.
 func (f Figures) Excessive() bool {
 	return f.Count > 0 && (f.P99 > latenessP99Max || f.Max > latenessMaxMax)
 }
 
-// String formats the figures for a warning.
+// String formats the summary for use in a warning.
 func (f Figures) String() string {
 	return fmt.Sprintf("median %v, p99 %v, max %v, of %d",
 		report.Brief(f.P50), report.Brief(f.P99), report.Brief(f.Max), f.Count)
 }
 
-// Figures returns the summary.
+// Figures returns a summary of the delays.
 func (l *Collection) Figures() Figures {
 	d := l.delays()
 	return Figures{Count: d.Count, Sum: d.Sum, P50: d.Quantile(0.5), P99: d.Quantile(0.99), Max: d.Max}
