@@ -11,7 +11,8 @@ import (
 	"eddy/internal/setting"
 )
 
-// Values of the flag --pauses, besides a list of pauses. Without one, a program runs as in versions that had no pauses.
+// These are the named values of the --pauses flag, which also accepts a list of pauses. If the value is empty, a
+// program runs as it did in the versions that had no pauses.
 const (
 	PausesNever      = "never"
 	PausesRarely     = "rarely"
@@ -19,18 +20,20 @@ const (
 	PausesByPriority = "priorities"
 )
 
-// Pause is a time during which a goroutine of a simulated program stands still, while the rest of the cluster goes on.
+// Pause is a period during which one goroutine of a simulated program is suspended while the rest of the cluster keeps
+// running.
 type Pause struct {
 	Node        string
 	Incarnation int    // 1 until the first restart
-	Place       string // of the source, such as main.go:31
-	Visit       int    // how often the node had come to Place
+	Place       string // source position, such as main.go:31
+	Visit       int    // number of times that the node had reached Place
 	For         time.Duration
 
-	At time.Duration // when it began; not part of the text
+	At time.Duration // when the pause began; not included in the text form
 }
 
-// String returns the form that [ParsePauses] reads: n0 main.go:31#4 1.2ms, with n0/2 after a restart.
+// String formats the pause in the syntax that [ParsePauses] accepts, such as "n0 main.go:31#4 1.2ms". After a restart
+// the node is followed by its incarnation, as in "n0/2".
 func (p Pause) String() string {
 	node := p.Node
 	if p.Incarnation > 1 {
@@ -39,7 +42,7 @@ func (p Pause) String() string {
 	return fmt.Sprintf("%s %s#%d %v", node, p.Place, p.Visit, p.For)
 }
 
-// ListPauses returns pauses as a value of the flag --pauses.
+// ListPauses formats pauses as a value of the --pauses flag.
 func ListPauses(all []Pause) string {
 	if len(all) == 0 {
 		return PausesNever
@@ -51,7 +54,7 @@ func ListPauses(all []Pause) string {
 	return strings.Join(text, "; ")
 }
 
-// ParsePauses returns the pauses of a list. It returns none for the other values of the flag --pauses.
+// ParsePauses parses a list of pauses. It returns nil for the named values of the --pauses flag.
 func ParsePauses(text string) (all []Pause, err error) {
 	switch text {
 	case "", PausesNever, PausesRarely, PausesOften, PausesByPriority:

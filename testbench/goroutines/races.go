@@ -13,8 +13,8 @@ import (
 	"eddy/workload/checker"
 )
 
-// Races returns the data races that Go's race detector has reported in a log, a clause each, without repetitions:
-// "main.go:30 (add) writes what main.go:28 (sum) reads".
+// Races returns the distinct data races that Go's race detector has reported in a log. Each is described by a clause
+// such as "main.go:30 (add) writes what main.go:28 (sum) reads".
 func Races(log []byte) (races []string) {
 	_, rest, found := strings.Cut(string(log), "WARNING: DATA RACE\n")
 	for found {
@@ -47,10 +47,12 @@ func RacesIn(dir string) (races []string) {
 	return races
 }
 
-// logBytesRead is how much of a node's log RacesIn looks at. The detector reports each race once, most of them early.
+// logBytesRead is the number of bytes that RacesIn reads from each node's log. This suffices because the detector
+// reports each race only once, and most of them early.
 const logBytesRead = 16 << 20
 
-// race describes a report: two accesses, each with the frames of its stack, separated by empty lines.
+// race summarises one report of the race detector. The report lists two accesses, each with its stack trace, separated
+// by blank lines.
 func race(text string) string {
 	var places, verbs []string
 	for access := range strings.SplitSeq(text, "\n\n") {
@@ -67,7 +69,7 @@ func race(text string) string {
 	if len(places) < 2 {
 		return "a data race, which is described in the log"
 	}
-	first, second := 0, 1 // the detector reports a pair in each order
+	first, second := 0, 1 // Normalise the order, because the detector may report a pair either way round.
 	if verbs[1] > verbs[0] || verbs[1] == verbs[0] && places[1] < places[0] {
 		first, second = 1, 0
 	}
@@ -77,8 +79,8 @@ func race(text string) string {
 // shortName shortens a function's name from "main.(*server).learn()" to "server.learn".
 var shortName = strings.NewReplacer("main.", "", "(*", "", ")", "", "(", "")
 
-// ownFrame returns the place of the first function that is not of Go's standard library: "main.go:28 (server.learn)".
-// Functions and files alternate.
+// ownFrame returns the position of the first stack frame outside Go's standard library, such as "main.go:28
+// (server.learn)". The lines alternate between function names and file positions.
 func ownFrame(lines []string) string {
 	place := func(i int) string {
 		file, _, _ := strings.Cut(strings.TrimSpace(lines[i+1]), " ")
@@ -97,13 +99,13 @@ func ownFrame(lines []string) string {
 	return "an unnamed function"
 }
 
-// DataRace is the kind of a problem.
+// DataRace is the [checker.Problem] kind for data races.
 const DataRace = "data race"
 
-// racesShown is how many data races a report describes.
+// racesShown is the maximum number of data races that a report describes.
 const racesShown = 5
 
-// Problem describes data races as a problem; there is none without races.
+// Problem returns a single problem that describes the races, or nil if there are none.
 func Problem(races []string) []checker.Problem {
 	n := len(races)
 	if n == 0 {

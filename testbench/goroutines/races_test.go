@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// raceLog has the form in which Go's race detector reports. It names a pair of places once in each order.
+// raceLog is in the format of Go's race detector. It reports the same pair of accesses once in each order.
 const raceLog = `2025/01/01 00:00:00 started
 ==================
 WARNING: DATA RACE
