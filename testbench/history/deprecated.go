@@ -13,7 +13,7 @@ import (
 	"eddy/workload/history"
 )
 
-// The types of a history.
+// These types represent a history.
 //
 // Deprecated: use eddy/workload/history.
 type (
@@ -24,7 +24,7 @@ type (
 	Type           = history.Type
 )
 
-// Types of operations, and the process of the nemesis.
+// These are the operation types, and the process ID of the nemesis.
 //
 // Deprecated: use eddy/workload/history.
 const (
@@ -40,7 +40,7 @@ const (
 // Deprecated: use eddy/workload/history.
 func Canonical(raw json.RawMessage) string { return history.Canonical(raw) }
 
-// Compare is a total order of values in canonical form.
+// Compare defines a total order on values in canonical form.
 //
 // Deprecated: use eddy/workload/history.
 func Compare(a, b string) int { return history.Compare(a, b) }
@@ -52,17 +52,17 @@ func EachElement(raw json.RawMessage, f func(element json.RawMessage) bool) bool
 	return history.EachElement(raw, f)
 }
 
-// Read reads a history in any form.
+// Read reads a history in any supported format.
 //
 // Deprecated: use eddy/workload/history.
 func Read(src io.Reader, name string) (History, error) { return history.Read(src, name) }
 
-// ReadFile is [Read] for a file.
+// ReadFile is like [Read], but reads the file at path.
 //
 // Deprecated: use eddy/workload/history.
 func ReadFile(path string) (History, error) { return history.ReadFile(path) }
 
-// ReadFileAssuming is [ReadFile] that also returns its assumptions.
+// ReadFileAssuming is like [ReadFile], but also returns the assumptions that it made while reading.
 //
 // Deprecated: use eddy/workload/history.
 func ReadFileAssuming(path string) (h History, assumed []string, err error) {
@@ -76,14 +76,14 @@ func ReadResults(src io.Reader, name string) (json.RawMessage, error) {
 	return history.ReadResults(src, name)
 }
 
-// ReadResultsFile is [ReadResults] for a file.
+// ReadResultsFile is like [ReadResults], but reads the file at path.
 //
 // Deprecated: use eddy/workload/history.
 func ReadResultsFile(path string) (json.RawMessage, error) { return history.ReadResultsFile(path) }
 
 // Reader reads history.jsonl one operation at a time.
 //
-// Deprecated: use [Read], which takes all forms of histories.
+// Deprecated: use [Read], which accepts every history format.
 type Reader struct {
 	src   *bufio.Reader
 	name  string
@@ -91,7 +91,7 @@ type Reader struct {
 	lines *history.Decoder
 }
 
-// NewReader returns a reader of src. Errors mention name, usually a path.
+// NewReader returns a Reader that reads from src. Error messages mention name, which is usually a path.
 //
 // Deprecated: use [Read].
 func NewReader(src io.Reader, name string) *Reader {
@@ -124,12 +124,12 @@ func (r *Reader) Next() (op Op, err error) {
 
 // Writer writes history.jsonl one operation at a time.
 //
-// Deprecated: write the lines of [eddy/workload/history.Op.AppendJSON].
+// Deprecated: format each line with [eddy/workload/history.Op.AppendJSON].
 type Writer struct{ to *bufio.Writer }
 
-// NewWriter returns a writer to dst. Flush must follow the last operation.
+// NewWriter returns a Writer that writes to dst. The caller must call Flush after the last operation.
 //
-// Deprecated: write the lines of [eddy/workload/history.Op.AppendJSON].
+// Deprecated: format each line with [eddy/workload/history.Op.AppendJSON].
 func NewWriter(dst io.Writer) *Writer { return &Writer{bufio.NewWriterSize(dst, 1<<16)} }
 
 // Write writes an operation. Its Value and Error must be valid JSON.
@@ -149,7 +149,7 @@ func (w *Writer) Write(op Op) error {
 	return nil
 }
 
-// Flush writes what is buffered.
+// Flush writes any buffered data.
 func (w *Writer) Flush() error {
 	if err := w.to.Flush(); err != nil {
 		return fmt.Errorf("write history: %w", err)
