@@ -1,12 +1,13 @@
 // Package storm stops simulated runs that would take too long to finish. It counts work rather than CPU time, so a seed
 // always stops at the same message.
 //
-// Work has three measures: messages between nodes and services, their bytes, and steps of the simulator. Each phase of a
-// run may use a reserve of each, plus an allowance for every operation and every second of virtual time. The allowances
-// grow with the number of links, so that a flood over a full mesh stays within them.
+// Work is measured in three ways: the number of messages between nodes and services, their size in bytes, and the
+// number of simulator steps. For each measure, a phase of a run has a fixed reserve, plus an allowance for every
+// operation and every second of virtual time. The allowances grow with the number of links, so that flooding a full
+// mesh stays within them.
 //
-// While a run spends more than its allowance, the [Detector] also looks at the messages. If they only repeat, at a rate
-// that would use up the reserve before the run is over, it stops the run without waiting for that.
+// While a run is exceeding its allowance, the [Detector] also examines the messages. If they are merely repetitions,
+// and their rate would use up the reserve before the end of the run, it stops the run immediately.
 package storm
 
 import (
@@ -17,34 +18,34 @@ import (
 	"eddy/workload/report"
 )
 
-// The measures of work.
+// These constants index the measures of work.
 const (
 	messages   = iota
-	extraBytes // beyond plainBytes per message
+	extraBytes // bytes in excess of plainBytes per message
 	steps
 )
 
 type work [steps + 1]float64
 
-// The reserve of a phase, and the constants of the allowances. docs/sim.md lists them.
+// These constants define the reserve of a phase and the allowances. They are documented in docs/sim.md.
 const (
 	reserveMessages = 600_000
 	reserveBytes    = 256 << 20
 	reserveSteps    = 2_000_000
 
-	plainBytes      = 256 // the size up to which a message counts only as a message
-	stateBytesPerOp = 32  // how much an operation may add to a message that holds a node's whole state
+	plainBytes      = 256 // bytes per message that do not count towards extraBytes
+	stateBytesPerOp = 32  // bytes that an operation may add to a message that holds a node's whole state
 	stepsPerMessage = 4
 
-	// watchFrom is the share of a reserve that a run must overspend before its messages are examined.
+	// watchFrom is the fraction of a reserve by which a run must exceed its allowance before its messages are examined.
 	watchFrom = 0.005
 )
 
 // Config describes a run.
 type Config struct {
 	Nodes int
-	// Speed is how many messages and steps the engine handles in the time that a separate program needs for one. If it
-	// is 0, the detector stops only runs in which time stands still.
+	// Speed is the number of messages or steps that the engine handles in the time that a separate program needs for
+	// one. If it is 0, the detector stops only runs in which virtual time does not advance.
 	Speed float64
 	// Factor multiplies all bounds.
 	Factor float64
@@ -54,9 +55,9 @@ type Config struct {
 
 // Storm describes why a run must stop.
 type Storm struct {
-	Text    string // a clause that says what was observed
+	Text    string // a clause that describes what was observed
 	Node    string // the node that exchanged the most messages; empty if there were hardly any messages
-	Example string // the message that repeats, if one does
+	Example string // the repeated message, if there is one
 	// PerOperation is set if no message was sent more than about once for each operation.
 	PerOperation bool
 }
@@ -67,19 +68,19 @@ type Detector struct {
 	reserve work
 
 	now        time.Duration
-	operations float64 // in all phases
+	operations float64 // number of operations in all phases
 
 	began  time.Duration // when the phase began
-	used   work          // in this phase
+	used   work          // work done in this phase
 	excess work          // used minus the allowances of this phase
-	recent work          // like excess, but unused allowances are not saved up
+	recent work          // like excess, but unused allowances do not accumulate
 	tally  *tally        // nil unless the run is overspending
 }
 
 // New returns a detector for a run that is in its first phase.
 func New(c Config) *Detector {
 	n, scale := float64(c.Nodes), c.Factor*max(1, c.Speed)
-	greetings := 4 * n * n // At the start, or after a fault, all nodes may contact each other.
+	greetings := 4 * n * n // At the start, or after a fault, every node may contact every other node.
 	return &Detector{config: c, reserve: work{
 		messages:   scale * (reserveMessages + greetings),
 		extraBytes: c.Factor * reserveBytes,
@@ -103,8 +104,8 @@ func (d *Detector) Operation() {
 	d.grant(200+4*links, 16+4*links)
 }
 
-// messagesPerSecond is the allowance for timers: a message and a reply on every link every 10 ms, and on every node
-// every millisecond.
+// messagesPerSecond returns the allowance for timers. It covers a message and a reply on every link every 10 ms, and
+// another pair on every node every millisecond.
 func (d *Detector) messagesPerSecond() float64 {
 	n := float64(d.config.Nodes)
 	return 200*n*n + 2000*n
@@ -123,7 +124,7 @@ func (d *Detector) advance(now time.Duration) {
 	d.grant(seconds*messages, seconds*messages/10)
 }
 
-// grant allows a number of messages, and a number of transfers of the whole state.
+// grant adds an allowance for the given numbers of ordinary messages and of transfers of a node's whole state.
 func (d *Detector) grant(plain, states float64) {
 	plain *= max(1, d.config.Speed)
 	allowed := work{plain, states * (plainBytes + stateBytesPerOp*d.operations), plain * stepsPerMessage}
@@ -147,7 +148,7 @@ func (d *Detector) spend(measure int, amount float64) (exhausted bool) {
 	return d.excess[measure] > d.reserve[measure]
 }
 
-// Sent accounts for a message that involves no client. It returns nil if the run may continue.
+// Sent accounts for a message that is neither from nor to a client. It returns nil if the run may continue.
 func (d *Detector) Sent(now time.Duration, m *network.Message) *Storm {
 	d.advance(now)
 	tooMany, tooLarge := d.spend(messages, 1), d.spend(extraBytes, float64(max(0, len(m.Body)-plainBytes)))
@@ -178,7 +179,8 @@ func (d *Detector) Stepped(now time.Duration, n int) *Storm {
 		report.Plural(int(d.used[messages]), "message", "messages")), steps)
 }
 
-// willExhaust reports whether the reserve would be used up if messages kept their rate until the end of the run.
+// willExhaust reports whether the reserve would be used up if messages continued at their current rate until the end of
+// the run.
 func (d *Detector) willExhaust() bool {
 	seconds := (d.now - d.tally.since).Seconds()
 	if seconds == 0 {

@@ -82,7 +82,8 @@ func TestEachPhaseHasItsOwnReserve(t *testing.T) {
 }
 
 func TestStormWithAServiceIsAttributedToTheNode(t *testing.T) {
-	for _, padding := range []string{"", strings.Repeat("x", 1000)} { // The bound on messages, and that on bytes.
+	// The two cases reach the limit on messages and the limit on bytes, respectively.
+	for _, padding := range []string{"", strings.Repeat("x", 1000)} {
 		d := detector(1, 1, time.Minute)
 		d.reserve[messages], d.reserve[extraBytes] = 1000, 100_000
 		var s *Storm

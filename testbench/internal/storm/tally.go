@@ -14,17 +14,17 @@ import (
 	"eddy/workload/report"
 )
 
-// Messages only repeat if repeatsMin of them, and at least three in four, are copies of a message that was sent
-// copiesMin times or more. Replies to these copies do not count.
+// Traffic counts as mere repetition if at least repeatsMin messages, and at least three quarters of all messages, are
+// copies of a message that was sent copiesMin times or more. Replies to these copies are not counted.
 const (
 	repeatsMin = 50_000
 	copiesMin  = 50
 )
 
-// openMax allows for the operations that were already open when a tally began.
+// openMax is a margin for the operations that were already in flight when a tally began.
 const openMax = copiesMin / 2
 
-// Limits on the memory of a tally, and on the text that it quotes.
+// These constants limit the memory that a tally uses and the length of the text that it quotes.
 const (
 	entriesMax      = 1 << 16
 	nameBytesMax    = 40
@@ -35,15 +35,15 @@ const (
 type tally struct {
 	since       time.Duration
 	sent, bytes int
-	operations  int // that clients have begun
+	operations  int // number of operations that clients have started
 	flows       map[flowKey]*flow
 
 	seed      maphash.Seed // Only the equality of hashes matters, so a random seed does not affect the result.
 	contents  map[uint64]*content
 	awaited   map[requestKey]*content // requests without a reply
 	forgotten bool                    // awaited has overflowed, so the counts of replies are too low
-	compared  int                     // messages other than replies to awaited requests
-	repeats   int                     // those of them whose content was sent at least copiesMin times
+	compared  int                     // number of messages, excluding replies to awaited requests
+	repeats   int                     // number of compared messages whose content was sent at least copiesMin times
 	top       *content                // the most frequent content
 }
 
@@ -60,7 +60,7 @@ func (k flowKey) node() string {
 // flow counts the messages of one type on one link.
 type flow struct {
 	flowKey
-	order                 int // the number of earlier flows, which breaks ties
+	order                 int // the number of flows created before this one; used to break ties
 	count, bytes, largest int
 }
 
@@ -103,7 +103,7 @@ func (t *tally) add(m *network.Message) {
 	name, _ := jsontext.Text(typ)
 	key := flowKey{m.Src, m.Dest, cmp.Or(jsontext.Abbreviate([]byte(name), nameBytesMax), "message")}
 	t.addToFlow(key, len(m.Body))
-	if m.Packet { // Its body does not show its data.
+	if m.Packet { // The body of a packet does not show the data that it carries.
 		return
 	}
 	request := requestKey{m.Dest, m.Src, string(inReplyTo)}
@@ -172,8 +172,8 @@ func (t *tally) onlyRepeats(factor float64) bool {
 	return float64(t.repeats) >= factor*repeatsMin && 4*t.repeats >= 3*t.compared
 }
 
-// repetition describes the most frequent message and its replies. If there are no more copies of it than operations,
-// each copy may serve another client, so it describes the work per operation instead.
+// repetition describes the most frequent message and its replies. If that message has no more copies than there were
+// operations, each copy may serve a different request, so repetition describes the work per operation instead.
 func (t *tally) repetition(now time.Duration) *Storm {
 	c := t.top
 	if c.count <= t.operations+openMax {
@@ -206,7 +206,7 @@ func (t *tally) busiest(byBytes bool) (top *flow) {
 		switch {
 		case byBytes:
 			return f.bytes
-		case wire.IsService(f.src): // It only replies, and the requests are more telling.
+		case wire.IsService(f.src): // A service only sends replies, and the requests are more informative.
 			return 0
 		}
 		return f.count
