@@ -1,6 +1,7 @@
-// Package nemesis keeps the names that tests written against earlier releases import from this path.
+// Package nemesis keeps the names that earlier releases exported from this path, so that existing tests continue to
+// work.
 //
-// Deprecated: use eddy/simtest, which has the names of faults, targets and shapes.
+// Deprecated: use eddy/simtest, which defines the names of faults, targets and partition shapes.
 package nemesis
 
 import (
@@ -12,7 +13,7 @@ import (
 	"eddy/workload"
 )
 
-// The faults.
+// These are the names of the faults.
 //
 // Deprecated: use eddy/simtest.
 const (
@@ -28,7 +29,7 @@ const (
 	FaultMembership = nemesis.FaultMembership
 )
 
-// Targets of kill, pause and membership.
+// These are the targets of the kill, pause and membership faults.
 //
 // Deprecated: use eddy/simtest.
 const (
@@ -39,7 +40,7 @@ const (
 	TargetAll           = nemesis.TargetAll
 )
 
-// Shapes of partitions.
+// These are the shapes of partitions.
 //
 // Deprecated: use eddy/simtest.
 const (
@@ -50,7 +51,7 @@ const (
 	OneWay         = nemesis.OneWay
 )
 
-// Harms of a disk.
+// These are the kinds of disk fault.
 //
 // Deprecated: use eddy/simtest.
 const (
@@ -60,9 +61,9 @@ const (
 	DiskFlip = nemesis.DiskFlip
 )
 
-// Options of faults.
+// These types hold the options of the faults.
 //
-// Deprecated: set the fields of the options, which need no name.
+// Deprecated: set the fields of the options directly; there is no need to name these types.
 type (
 	Options           = nemesis.Options
 	PartitionOptions  = nemesis.PartitionOptions
