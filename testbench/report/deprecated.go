@@ -1,4 +1,5 @@
-// Package report keeps the names that workloads written against earlier releases import from this path.
+// Package report keeps the names that earlier releases exported from this path, so that existing workloads continue to
+// work.
 //
 // Deprecated: use eddy/workload/report.
 package report
@@ -13,7 +14,7 @@ import (
 	"eddy/workload/report"
 )
 
-// What a workload adds to a report.
+// These types let a workload add to a report.
 //
 // Deprecated: use eddy/workload/report.
 type (
@@ -30,7 +31,7 @@ type (
 	WitnessWriter = report.WitnessWriter
 )
 
-// Kinds of marks.
+// These are the kinds of marks.
 //
 // Deprecated: use eddy/workload/report.
 const (
@@ -39,27 +40,27 @@ const (
 	Bad    = report.Bad
 )
 
-// ServerMessagesPerOp is a target for the messages between nodes per operation.
+// ServerMessagesPerOp returns a target for the number of messages between nodes per operation.
 //
 // Deprecated: use eddy/workload/report.
 func ServerMessagesPerOp(below float64) Target { return report.ServerMessagesPerOp(below) }
 
-// MedianStableLatency is a target for the median stable latency.
+// MedianStableLatency returns a target for the median stable latency.
 //
 // Deprecated: use eddy/workload/report.
 func MedianStableLatency(below time.Duration) Target { return report.MedianStableLatency(below) }
 
-// MaxStableLatency is a target for the longest stable latency.
+// MaxStableLatency returns a target for the maximum stable latency.
 //
 // Deprecated: use eddy/workload/report.
 func MaxStableLatency(below time.Duration) Target { return report.MaxStableLatency(below) }
 
-// NotOK is a target for the share of operations that did not succeed.
+// NotOK returns a target for the fraction of operations that did not succeed.
 //
 // Deprecated: use eddy/workload/report.
 func NotOK(belowPPM float64) Target { return report.NotOK(belowPPM) }
 
-// Plural formats a count: "1 key", "2,000 keys".
+// Plural formats a count with its noun, such as "1 key" or "2,000 keys".
 //
 // Deprecated: use eddy/workload/report.
 func Plural(n int, one, many string) string { return report.Plural(n, one, many) }
@@ -69,7 +70,7 @@ func Plural(n int, one, many string) string { return report.Plural(n, one, many)
 // Deprecated: use eddy/workload/report.
 func Grouped(n int) string { return report.Grouped(n) }
 
-// Clip shortens a value to a part of a line.
+// Clip shortens text so that it fits within a line of a report.
 //
 // Deprecated: use eddy/workload/report.
 func Clip(text string) string { return report.Clip(text) }
