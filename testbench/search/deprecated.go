@@ -55,8 +55,8 @@ type (
 	Moment     = explain.Moment
 )
 
-// FindInevitable finds the moment from which every future of a run fails. failing simulates a number of futures from
-// a moment, and returns how many of them fail.
+// FindInevitable finds the time after which every possible continuation of a run fails. The function failing simulates
+// the given number of continuations from a given time, and returns how many of them fail.
 //
 // Deprecated: Use [explain.FindInevitable].
 func FindInevitable(end time.Duration, failing func(at time.Duration, futures int) int) Inevitable {
