@@ -1,4 +1,4 @@
-// Package sim keeps the names that tests written against earlier releases import from this path.
+// Package sim keeps the names that earlier releases exported from this path, so that existing tests continue to work.
 //
 // Deprecated: use eddy/testbench/engine/sim.
 package sim
@@ -14,7 +14,7 @@ import (
 	"eddy/workload/history"
 )
 
-// What a simulated run needs.
+// These types configure a simulated run.
 //
 // Deprecated: use eddy/testbench/engine/sim.
 type (
@@ -23,7 +23,7 @@ type (
 	Start   = sim.Start
 )
 
-// Run makes a simulated run.
+// Run executes a simulated run.
 //
 // Deprecated: use eddy/testbench/engine/sim.
 func Run(options testbench.Options, config Config) testbench.Outcome { return sim.Run(options, config) }
@@ -149,7 +149,8 @@ func UnusualSteps(o testbench.Options, config sim.Config) []string {
 // Deprecated: Use [sim.Vacuous].
 func Vacuous(o *testbench.Outcome) bool { return sim.Vacuous(o) }
 
-// FailingFutures runs a number of futures of a run from a moment on, and returns how many of them same accepts.
+// FailingFutures simulates the given number of random continuations of a run from time at, and returns the number for
+// which same returns true.
 //
 // Deprecated: Use [sim.FuturesOf].
 func FailingFutures(
