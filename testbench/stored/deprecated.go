@@ -5,7 +5,7 @@ package stored
 // Deprecated: Use [Entry].
 type Run = Entry
 
-// NodeOf returns a function that gives the node of a client process.
+// NodeOf returns a function that maps a client process to its node.
 //
-// Deprecated: Use the method of [Manifest.Layout].
+// Deprecated: Call NodeOf on the result of [Manifest.Layout].
 func (m *Manifest) NodeOf() func(process int) string { return m.Layout().NodeOf() }

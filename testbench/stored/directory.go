@@ -11,7 +11,7 @@ import (
 	"eddy/internal/setting"
 )
 
-// DefaultStore is the default directory for the files of runs.
+// DefaultStore is the default directory in which runs are stored.
 const DefaultStore = "store"
 
 // NewRunDir creates the directory of a run, store/<workload>/<time>, with a subdirectory for node logs, and returns its
@@ -38,7 +38,7 @@ func NewRunDir(store, workload string, start time.Time) (string, error) {
 	}
 }
 
-// PointLatest atomically makes store/latest a link to the directory of a run.
+// PointLatest atomically points the symbolic link store/latest at the directory of a run.
 func PointLatest(store, dir string) error {
 	target, err := filepath.Rel(store, dir)
 	if err != nil {
@@ -61,8 +61,9 @@ func PointLatest(store, dir string) error {
 	return nil
 }
 
-// Newest returns the link to the newest run of a store. That is store/latest, unless Maelstrom has begun a test since:
-// it points store/current at a test when it starts, and may leave store/latest alone until the test ends.
+// Newest returns the path of the link to the newest run in a store. This is store/latest, unless Maelstrom has started
+// a test more recently. Maelstrom points store/current at a test when the test starts, and may not update store/latest
+// until it finishes.
 func Newest(store string) string {
 	latest, current := filepath.Join(store, "latest"), filepath.Join(store, "current")
 	running, err := filepath.EvalSymlinks(current)
@@ -76,5 +77,5 @@ func Newest(store string) string {
 	return latest
 }
 
-// RecordingDir is the directory of a live run in which nodes store their recordings for eddy replay.
+// RecordingDir is the subdirectory of a live run in which the nodes store their recordings for eddy replay.
 const RecordingDir = "recordings"

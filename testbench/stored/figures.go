@@ -9,7 +9,7 @@ import (
 	"eddy/workload/report"
 )
 
-// Names of the figures of a run.
+// These are the names of a run's metrics.
 const (
 	Operations      = "operations"
 	OKFraction      = "ok fraction"
@@ -21,7 +21,7 @@ const (
 	PerSecond       = "succeeded a second"
 )
 
-// figureNames are in the order of a comparison.
+// figureNames lists the metrics in the order in which a comparison shows them.
 var figureNames = []string{Operations, OKFraction, MessagesPerOp, StableMedianMs, StableMaxMs, RequestMedianMs, RequestP99Ms, PerSecond}
 
 func figuresOf(r checker.Results) map[string]float64 {
@@ -43,22 +43,22 @@ func figuresOf(r checker.Results) map[string]float64 {
 	return values
 }
 
-// Figure returns a figure as text, or "-" if the run lacks it.
+// Figure formats the named metric, or returns "-" if the run does not have it.
 func (r *Entry) Figure(name string) string {
 	value, known := r.Figures[name]
 	if !known {
 		return "-"
 	}
 	if value >= 1000 || value <= -1000 {
-		return strconv.FormatFloat(value, 'f', 0, 64) // 'g' would write 1.002e+04
+		return strconv.FormatFloat(value, 'f', 0, 64) // The 'g' format would give 1.002e+04.
 	}
 	return strconv.FormatFloat(value, 'g', 4, 64)
 }
 
-// Change is a figure of two runs.
+// Change holds one metric's formatted values in two runs, and the percentage by which it changed.
 type Change struct{ Name, Before, After, Percent string }
 
-// Compare returns the figures that at least one of two runs has.
+// Compare returns a [Change] for each metric that at least one of the two runs has.
 func Compare(a, b *Entry) []Change {
 	var all []Change
 	for _, name := range figureNames {

@@ -14,21 +14,22 @@ import (
 	"eddy/trace"
 )
 
-// RunFile is the file with the [Manifest] of a run.
+// RunFile is the name of the file that holds a run's [Manifest].
 const RunFile = trace.RunFile
 
-// Manifest holds the options of a run that are needed to judge it again.
+// Manifest holds the options that are needed to check a run again.
 type Manifest struct {
 	Version  int      `json:"version,omitempty"` // see [trace.FormatVersion]
 	Workload string   `json:"workload"`
 	Engine   string   `json:"engine"`
-	Flags    []string `json:"flags,omitempty"` // of the command
-	Again    []string `json:"again,omitempty"` // of a simulated run: the arguments of eddy sim that repeat it
+	Flags    []string `json:"flags,omitempty"` // the command line that started the run
+	Again    []string `json:"again,omitempty"` // the eddy sim arguments that reproduce a simulated run
 	Seed     uint64   `json:"seed,omitempty"`
-	// Started is when the run began, in the time of the nodes' logs: their times minus this are those of the history.
+	// Started is the time at which the run began, on the clock of the nodes' logs. Subtracting it from a log timestamp
+	// gives the corresponding time in the history.
 	Started           time.Time `json:"started,omitzero"`
-	Nodes             int       `json:"nodes"`                // 0: Maelstrom's default of five
-	NodeNames         []string  `json:"node-names,omitempty"` // if given
+	Nodes             int       `json:"nodes"`                // 0 means Maelstrom's default of five
+	NodeNames         []string  `json:"node-names,omitempty"` // set if the user named the nodes
 	Concurrency       string    `json:"concurrency"`
 	Availability      string    `json:"availability,omitempty"`
 	ConsistencyModels []string  `json:"consistency-models,omitempty"`
@@ -36,17 +37,17 @@ type Manifest struct {
 	KillsForget       bool      `json:"kills-forget,omitempty"`
 	LatencyMs         int64     `json:"latency-ms,omitempty"`
 	Interrupted       bool      `json:"interrupted,omitempty"`
-	Stopped           string    `json:"stopped,omitempty"` // this and Unfinished are the checker's options
+	Stopped           string    `json:"stopped,omitempty"` // like Unfinished, a copy of the checker's option
 	Unfinished        bool      `json:"unfinished,omitempty"`
 	Values            []string  `json:"values,omitempty"` // see [workload.Workload]
 }
 
-// Layout returns the nodes of the run, and which of them each client talks to.
+// Layout returns the nodes of the run and the assignment of clients to nodes.
 func (m *Manifest) Layout() cluster.Layout {
 	return cluster.Layout{Count: m.Nodes, Names: m.NodeNames, Concurrency: m.Concurrency}
 }
 
-// Write writes the manifest to the directory of its run, whole or not at all.
+// Write atomically writes the manifest to the directory of its run.
 func (m *Manifest) Write(dir string) error {
 	m.Version = max(m.Version, 1)
 	text, err := json.MarshalIndent(m, "", "  ")

@@ -5,16 +5,16 @@ import (
 	"io"
 )
 
-// Memory holds the files of a run that are not written to disk, by their names in its directory.
+// Memory holds a run's files in memory instead of on disk, keyed by file name.
 type Memory map[string]*bytes.Buffer
 
-// Create is for [NewRecordingTo].
+// Create creates a file in memory. It can be passed to [NewRecordingTo].
 func (m Memory) Create(name string) (io.WriteCloser, error) {
 	m[name] = &bytes.Buffer{}
 	return unclosed{m[name]}, nil
 }
 
-// Texts returns what the files contain.
+// Texts returns the contents of the files, keyed by file name.
 func (m Memory) Texts() map[string][]byte {
 	texts := make(map[string][]byte)
 	for name, text := range m {

@@ -11,7 +11,8 @@ import (
 	"eddy/workload/report"
 )
 
-// Prune deletes all runs of a store but the last ones, and says so. A dry run only lists them.
+// Prune deletes all but the last keep runs of a store, and prints a summary. If dry is set, it only lists the runs that
+// it would delete.
 func Prune(to io.Writer, store string, all []Entry, keep int, dry bool) error {
 	old := all[:max(0, len(all)-keep)]
 	for _, r := range old {
@@ -25,7 +26,7 @@ func Prune(to io.Writer, store string, all []Entry, keep int, dry bool) error {
 	}
 	latest := filepath.Join(store, "latest")
 	if _, err := os.Stat(latest); errors.Is(err, fs.ErrNotExist) {
-		_ = os.Remove(latest) // it points to a run that is gone
+		_ = os.Remove(latest) // The link points to a run that was deleted.
 	}
 	done := "deleted"
 	if dry {

@@ -18,7 +18,7 @@ import (
 	"eddy/workload/history"
 )
 
-// Files of a run, in its directory.
+// These are the names of the files in a run's directory.
 const (
 	HistoryFile  = trace.HistoryFile
 	MessagesFile = trace.MessagesFile
@@ -27,49 +27,51 @@ const (
 	LogDir       = trace.LogDir
 )
 
-// Recording writes a run to its files while it happens. history.jsonl has the entries of the history, and
-// messages.jsonl an object for each event of a message:
+// Recording writes a run to its files while the run is in progress. The file history.jsonl holds the entries of the
+// history, and messages.jsonl holds an object for each time that a message is sent, received or lost:
 //
 //	{"time":1000,"type":"send","id":0,"src":"c0","dest":"n0","body":{"type":"init",...}}
 //	{"time":1200,"type":"recv","id":0,"src":"c0","dest":"n0"}
 //	{"time":1300,"type":"lost","id":9,"src":"n0","dest":"n1","why":"partition"}
 //
-// Times are nanoseconds since the start of the run. In clusters of thousands of nodes, init and topology would take
-// gigabytes. So of client requests above wholeBytesMax, only the first of each type has its body, and the others only
-// type and length:
+// Times are in nanoseconds since the start of the run. In clusters with thousands of nodes, the init and topology
+// messages would take up gigabytes. Therefore, among the client requests that are longer than [WholeBytesMax], only the
+// first of each type is recorded with its body. For the others, only the type and the length are recorded:
 //
 //	{"time":1000,"type":"send","id":7,"src":"c7","dest":"n7","body":{"type":"init"},"body_bytes":98912}
 //
-// A reply with a long list has only what the node has not sent to a client before. The history has the rest.
+// A reply that contains a long list is recorded with only the elements that the node has not previously sent to a
+// client. The history has the rest.
 type Recording struct {
 	ops, messages *stream
 	encoder       history.Encoder
-	whole         []string // first bytes of the long requests recorded whole
+	whole         []string // the type prefixes of the long requests that have been recorded in full
 	sample        sampling
 }
 
-// sampling limits the recorded messages. When the files of the run have bytesMax, only one in sampledOneIn follows, and
-// from 1.25 times that on none.
+// sampling limits how many messages are recorded. Once the run's files reach bytesMax, only one message in sampledOneIn
+// is recorded. Once they reach 1.25 times bytesMax, no new messages are recorded.
 type sampling struct {
-	bytesMax int64         // 0: no limit
-	from     time.Duration // start of the sampling
-	lastID   int64         // of the messages sent so far
-	fromID   int64         // of the first message after from
-	omitted  int64         // messages without any record
+	bytesMax int64         // 0 means no limit
+	from     time.Duration // when sampling began
+	lastID   int64         // ID of the most recently sent message
+	fromID   int64         // ID of the first message that is subject to sampling
+	omitted  int64         // number of messages that were not recorded at all
 }
 
 const sampledOneIn = 1000
 
-// WholeBytesMax is the length of the longest request that is always recorded whole. It suffices for a thousand nodes.
+// WholeBytesMax is the maximum length of a request that is always recorded in full. It is enough for a cluster of a
+// thousand nodes.
 const WholeBytesMax = 64 << 10
 
-// NewRecording creates the files in a directory. They get about bytesMax bytes, or more if the history alone has them: it
-// is always whole. 0 is no limit.
+// NewRecording creates a run's files in dir. Their total size is limited to about bytesMax bytes, but may be larger
+// because the history is always recorded in full. A bytesMax of 0 means no limit.
 func NewRecording(dir string, bytesMax int64) (*Recording, error) {
 	return NewRecordingTo(func(name string) (io.WriteCloser, error) { return os.Create(filepath.Join(dir, name)) }, bytesMax)
 }
 
-// NewRecordingTo is [NewRecording] with a function that creates the files.
+// NewRecordingTo is like [NewRecording], but calls create to create the files.
 func NewRecordingTo(create func(name string) (io.WriteCloser, error), bytesMax int64) (*Recording, error) {
 	ops, err := openStream(create, HistoryFile)
 	if err != nil {
@@ -88,7 +90,8 @@ func (r *Recording) Op(op history.Op) {
 	r.ops.line()
 }
 
-// KnowsLists says that a Recording records what the elements of a [history.List] add to those before.
+// KnowsLists is a marker method. It indicates that a Recording understands a [history.List], and records only the
+// elements that the list adds to earlier ones.
 func (r *Recording) KnowsLists() {}
 
 // Sent records that a message was sent.
@@ -113,8 +116,8 @@ func (r *Recording) Sent(at time.Duration, m *network.Message) {
 	r.endMessage()
 }
 
-// recordedWhole reports whether a long request with the same type was recorded whole, and returns the start of both:
-// their type, as the test bench writes it.
+// recordedWhole reports whether m is a long client request and another long request of the same type has already been
+// recorded in full. It also returns the prefix that the two share, which is the type field as the test bench writes it.
 func (r *Recording) recordedWhole(m *network.Message) (begin string, again bool) {
 	if len(m.Body) <= WholeBytesMax || !wire.IsClient(m.Src) {
 		return "", false
@@ -164,7 +167,7 @@ func (r *Recording) endMessage() {
 	r.messages.line()
 }
 
-// bytes returns how many bytes the files have.
+// bytes returns the total size of the files.
 func (r *Recording) bytes() int64 { return r.ops.bytes + r.messages.bytes }
 
 // wanted reports whether to record a message. Where the sampling begins it writes a line:
@@ -182,11 +185,12 @@ func (r *Recording) wanted(at time.Duration, m *network.Message) bool {
 		r.messages.buffer = b
 		r.endMessage()
 	}
-	before := m.ID < r.sample.fromID // messages that were in flight are recorded to their end
+	// Messages that were already in flight are recorded until they are delivered or lost.
+	before := m.ID < r.sample.fromID
 	return before || m.ID%sampledOneIn == 0 && r.bytes() < r.sample.bytesMax+r.sample.bytesMax/4
 }
 
-// Warning says that not all messages were recorded. It is empty if they were.
+// Warning returns a warning if some messages were not recorded, and "" otherwise.
 func (r *Recording) Warning() string {
 	if r.sample.from == 0 {
 		return ""
@@ -201,17 +205,18 @@ func (r *Recording) Flush() {
 	r.messages.flush()
 }
 
-// Close completes the files. The error says which of them is not complete.
+// Close writes any buffered records and closes the files. The error identifies any file that is incomplete.
 func (r *Recording) Close() error {
 	return errors.Join(r.ops.close(HistoryFile), r.messages.close(MessagesFile))
 }
 
-// stream writes lines to a file on its own goroutine, so that the owner does not wait for the disk. The owner appends
-// to buffer, which goes to the goroutine in chunks. It waits only if streamChunksMax chunks are queued.
+// stream writes lines to a file from a separate goroutine, so that its owner does not wait for the disk. The owner
+// appends to buffer, which is passed to the goroutine in chunks. The owner blocks only if streamChunksMax chunks are
+// already queued.
 type stream struct {
 	buffer []byte
-	bytes  int64 // of all complete lines
-	ended  int   // bytes of complete lines in buffer
+	bytes  int64 // total size of all complete lines
+	ended  int   // length of the complete lines in buffer
 	chunks chan []byte
 	result chan error
 }
@@ -245,7 +250,8 @@ func (s *stream) write(file io.WriteCloser) {
 	s.result <- failed
 }
 
-// line completes a line that the owner has appended to buffer, with its line feed.
+// line accounts for a line that the owner has appended to buffer, including its line feed. It queues the buffer once
+// that holds a full chunk.
 func (s *stream) line() {
 	s.bytes += int64(len(s.buffer) - s.ended)
 	s.ended = len(s.buffer)
@@ -271,7 +277,7 @@ func (s *stream) flush() {
 	}
 }
 
-// close writes the rest and returns the first error.
+// close writes the remaining data, closes the file, and returns the first error.
 func (s *stream) close(name string) error {
 	if len(s.buffer) > 0 {
 		s.chunks <- s.buffer

@@ -18,36 +18,37 @@ import (
 	"eddy/workload/report"
 )
 
-// Entry is what a list tells of a stored run.
+// Entry summarises a stored run for a listing.
 type Entry struct {
-	Name     string // workload/time, its place in the store
+	Name     string // the run's path within the store, in the form workload/time
 	Dir      string
 	Workload string
-	Began    time.Time // zero if the name of the directory has no time
-	Engine   string    // empty for a run of Maelstrom itself
-	Flags    []string  // of the command that made it; none if that is not known
-	Foreign  bool      // it has the results of Maelstrom, and not those of Eddy
+	Began    time.Time // zero if the directory's name does not contain a time
+	Engine   string    // empty for a run that was started directly with Maelstrom
+	Flags    []string  // the command line that started the run; nil if unknown
+	Foreign  bool      // the run has Maelstrom's results file, but not Eddy's
 
-	Judged  bool   // there are results
-	Verdict string // valid, invalid, unknown or interrupted; else running, or why there are no results
+	Judged  bool   // the run has results
+	Verdict string // valid, invalid, unknown, interrupted, running, or why there are no results
 	Reason  string // explains the verdict in a few words
-	Cause   string // what went wrong first, in a sentence, if that is known
+	Cause   string // a sentence that describes what went wrong first; empty if unknown
 	Figures map[string]float64
 
 	Reached time.Duration // time of the last recorded operation of a run that is [Running]
 }
 
-// Verdicts of runs without results. Other reasons are errors.
+// These are the verdicts of runs that have no results. If the results cannot be read, the verdict is the error message
+// instead.
 const (
 	Running   = "running"
 	NotJudged = "not judged"
 )
 
-// runningWithin is how recently a file of a run without results was written if the run goes on. A test writes once a
-// second, but not while idle nodes recover from the last fault.
+// runningWithin is how recently a run without results must have written to a file to count as still running. A test
+// writes once a second, except while idle nodes are recovering from the last fault.
 const runningWithin = 30 * time.Second
 
-// At reads the run in a directory, of any store.
+// At reads the run in dir, which need not belong to this store.
 func (s *Store) At(dir string) Entry {
 	run, results, err := s.read(dir)
 	switch {
@@ -64,7 +65,7 @@ func (s *Store) At(dir string) Entry {
 	return run
 }
 
-// Results reads the results of the run in a directory, of any store.
+// Results reads the results of the run in dir, which may belong to any store.
 func Results(dir string, workloads workload.Workloads) (checker.Results, error) {
 	_, results, err := New("", workloads).read(dir)
 	return results, err
@@ -109,7 +110,7 @@ func (r *Entry) judged(results checker.Results) {
 	r.Figures = figuresOf(results)
 }
 
-// Report writes the report of a run, as it was printed at its end.
+// Report writes the report of a run, in the form in which it was printed when the run finished.
 func (s *Store) Report(to io.Writer, dir string) error {
 	run, results, err := s.read(dir)
 	if err != nil {
@@ -122,8 +123,8 @@ func (s *Store) Report(to io.Writer, dir string) error {
 	return report.Terminal(to, results, meta)
 }
 
-// goesOn reports whether the run in a directory without results is still written. Until its end, it counts as
-// interrupted.
+// goesOn reports whether the run in dir, which has no results, is still being written. A run's manifest marks it as
+// interrupted until it finishes.
 func (s *Store) goesOn(dir string) bool {
 	if made, known, err := ReadManifest(dir); err != nil || known && !made.Interrupted {
 		return false
@@ -136,7 +137,7 @@ func (s *Store) goesOn(dir string) bool {
 	return false
 }
 
-// reached returns the time of the last whole line of a history, or 0 if that is not known.
+// reached returns the time of the last complete line in the run's history, or 0 if it is unknown.
 func reached(dir string) time.Duration {
 	lines := bytes.Split(end(filepath.Join(dir, HistoryFile), 64<<10), []byte("\n"))
 	var last struct {

@@ -21,19 +21,19 @@ import (
 type Store struct {
 	dir       string
 	workloads workload.Workloads
-	runs      map[string]remembered // by name
+	runs      map[string]remembered // cache of runs, keyed by name
 }
 
-// New returns the store in a directory, which need not exist yet.
+// New returns the store in dir, which need not exist yet.
 func New(dir string, workloads workload.Workloads) *Store {
 	return &Store{dir: dir, workloads: workloads, runs: make(map[string]remembered)}
 }
 
-// Dir is the directory of the store.
+// Dir returns the store's directory.
 func (s *Store) Dir() string { return s.dir }
 
-// Names returns the names of all runs, workload/time, the oldest first. It ignores other files. If the directory does
-// not exist, the error is [os.ErrNotExist].
+// Names returns the names of all runs, in the form workload/time, oldest first. It ignores files that are not runs. If
+// the directory does not exist, the error wraps [os.ErrNotExist].
 func (s *Store) Names() ([]string, error) {
 	workloads, err := os.ReadDir(s.dir)
 	if err != nil {
@@ -74,25 +74,25 @@ func (s *Store) Names() ([]string, error) {
 	return names, nil
 }
 
-// startOf returns when a run began, from the name of its directory: Maelstrom's names have the same form as those of
-// [testbench.NewRunDir]. It is zero for other names.
+// startOf parses the start time of a run from the name of its directory. Maelstrom uses the same format as [NewRunDir].
+// For any other name, startOf returns the zero time.
 func startOf(name string) time.Time {
 	const form = "20060102T150405.000Z0700"
 	at, err := time.Parse(form, name)
-	if err != nil { // it may end in -2, for the second run of that millisecond
+	if err != nil { // The name may have a suffix, such as -2 for the second run in that millisecond.
 		at, _ = time.Parse(form, name[:max(0, strings.LastIndexByte(name, '-'))])
 	}
 	return at
 }
 
-// Files that Jepsen writes.
+// These are the names of the files that Jepsen writes.
 const (
 	jepsenResults = "results.edn"
 	jepsenHistory = "history.edn"
 	jepsenLog     = "jepsen.log"
 )
 
-// IsRun reports whether a directory has files of a run.
+// IsRun reports whether dir contains any of the files of a run.
 func IsRun(dir string) bool {
 	return slices.ContainsFunc([]string{HistoryFile, LogDir, ResultsFile, jepsenHistory, jepsenLog, jepsenResults}, func(name string) bool {
 		_, err := os.Stat(filepath.Join(dir, name))
@@ -100,13 +100,13 @@ func IsRun(dir string) bool {
 	})
 }
 
-// remembered is a run as it was read, and what its files were then.
+// remembered is a cached run, together with the state of its files at the time when it was read.
 type remembered struct {
 	run   Entry
 	files [3]stamp
 }
 
-// stamp tells whether a file has changed.
+// stamp holds the file attributes that are used to detect a change.
 type stamp struct {
 	changed time.Time
 	bytes   int64
@@ -121,7 +121,7 @@ func stamps(dir string) (files [3]stamp) {
 	return files
 }
 
-// Run reads a run by its name. A run whose files are missing or damaged has the reason as its verdict.
+// Run reads the run with the given name. If the run's files are missing or damaged, its verdict describes the problem.
 func (s *Store) Run(name string) Entry {
 	dir := filepath.Join(s.dir, filepath.FromSlash(name))
 	files := stamps(dir)
@@ -138,7 +138,7 @@ func nameOf(dir string) string {
 	return path.Join(filepath.Base(filepath.Dir(dir)), filepath.Base(dir))
 }
 
-// Named is [Store.Run] for a name that a user gives.
+// Named is like [Store.Run] for a name supplied by a user. It returns an error if the store has no such run.
 func (s *Store) Named(name string) (Entry, error) {
 	names, err := s.Names()
 	if err != nil {
