@@ -22,14 +22,14 @@ type Process = sim.Process
 // Deprecated: use sim.Start.
 type Start = sim.Start
 
-// Config is what the engine needs beyond the options of the test.
+// Config holds the settings that the engine needs in addition to the test options.
 //
 // Deprecated: use sim.Config.
 type Config struct {
 	Start    Start
 	Meta     report.Meta
 	Recorder testbench.Recorder
-	World    func(*actor.Simulator) // called with the empty simulator
+	World    func(*actor.Simulator) // called with the simulator before any node is started
 	Attend   func(*testbench.Conductor)
 }
 
@@ -37,7 +37,7 @@ func (c Config) current() sim.Config {
 	return sim.Config{Start: c.Start, Meta: c.Meta, Recorder: c.Recorder, Simulator: c.World, Attend: c.Attend}
 }
 
-// ofEddy adds Eddy's workloads to options that name none.
+// ofEddy sets o.Workloads to Eddy's built-in workloads if it is nil.
 func ofEddy(o testbench.Options) testbench.Options {
 	if o.Workloads == nil {
 		o.Workloads = builtin.Workloads()
@@ -45,24 +45,24 @@ func ofEddy(o testbench.Options) testbench.Options {
 	return o
 }
 
-// Nobody is the recorder that keeps nothing.
+// Nobody is a recorder that discards everything.
 //
 // Deprecated: use eddy/testbench.Discard.
 var Nobody testbench.Recorder = testbench.Discard{}
 
-// Run makes a run and judges it.
+// Run executes a simulated run and checks its results.
 //
 // Deprecated: use sim.Run.
 func Run(o testbench.Options, c Config) testbench.Outcome { return sim.Run(ofEddy(o), c.current()) }
 
-// Record is Run that also writes the files of a run.
+// Record is like [Run], but also writes the run's files.
 //
 // Deprecated: use sim.Record.
 func Record(dir string, o testbench.Options, c Config, wrap func(testbench.Recorder) testbench.Recorder) testbench.Outcome {
 	return sim.Record(dir, ofEddy(o), c.current(), wrap)
 }
 
-// Failure says in a few words what is wrong with a run.
+// Failure returns a short description of why a run failed.
 //
 // Deprecated: use sim.Failure.
 func Failure(o *testbench.Outcome) string { return sim.Failure(o) }
