@@ -1,9 +1,9 @@
-// Keeps a page up with the store: it asks for the page again, and puts in what has changed. Pages of runs that have ended
-// stay as they are.
+// This script keeps a page in sync with the store by fetching the page again and applying the changes. Pages
+// of finished runs are not refreshed.
 
 const everyMs = 2000;
 
-/** Makes an element equal to a later version of itself. What has not changed stays, with its focus and its marks. */
+/** Updates an element to match a newer version of itself. Unchanged parts are kept, with their focus and selection. */
 function update(here: Element, there: Element): void {
   if (here.isEqualNode(there)) return;
   const parts = [...there.children];

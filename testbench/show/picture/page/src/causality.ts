@@ -2,13 +2,16 @@ import type { Picture } from "./picture";
 
 /** The causes and effects of a message. */
 export interface Light {
-  message: number; // -1: none
-  past: number[]; // the nearest first
-  future: number[]; // in the order of causes
-  lit: Uint8Array; // by message: 1 a cause, 2 the message itself, 3 an effect, 4 contains the same value
+  message: number; // the selected message, or -1
+  past: number[]; // its causes, nearest first
+  future: number[]; // its effects, in breadth-first order
+  lit: Uint8Array; // per message: 1 = cause, 2 = the message itself, 3 = effect, 4 = carries the same value
 }
 
-/** Finds the causes and effects of a message. No cause leads past a timer, so other messages with the same value may be given. */
+/**
+ * Finds the causes and effects of a message. Causal chains stop at timers, so the caller may pass other
+ * messages that carry the same value in carriers.
+ */
 export function light(p: Picture, message: number, carriers: readonly number[]): Light {
   const lit = new Uint8Array(p.messages.id.length);
   const past = causesOf(p, message);
@@ -28,14 +31,14 @@ export function light(p: Picture, message: number, carriers: readonly number[]):
   return { message, past, future, lit };
 }
 
-/** The messages that led to another, the nearest first. */
+/** Returns the messages that led to a message, nearest first. */
 export function causesOf(p: Picture, message: number): number[] {
   const causes = new Set<number>();
   for (let m = p.messages.cause[message]; m >= 0 && !causes.has(m); m = p.messages.cause[m]) causes.add(m);
   return [...causes];
 }
 
-/** Highlights the search results and one message, or none (-1). */
+/** Highlights the search results and, unless it is -1, the given message. */
 export function spotlight(p: Picture, message: number, found: readonly number[]): Light {
   const lit = new Uint8Array(p.messages.id.length);
   for (const m of found) lit[m] = 4;

@@ -14,7 +14,7 @@ export function drawDiagram(c: CanvasRenderingContext2D, s: State, theme: Theme)
   drawUnread(c, s, theme);
 }
 
-/** Says where messages are not read: there are too many for one picture. */
+/** Marks the time range whose messages were not loaded because there are too many to show at once. */
 function drawUnread(c: CanvasRenderingContext2D, s: State, theme: Theme): void {
   const left = Math.max(0, s.x(s.loaded[1]));
   if (left >= s.width || s.loaded[1] >= s.picture.end) return;
@@ -38,7 +38,7 @@ function drawLanes(c: CanvasRenderingContext2D, s: State, theme: Theme): void {
   }
 }
 
-/** Shades the nodes that a fault affects, or all values; drawFaults writes its name. */
+/** Shades the nodes that a fault affects or, in the values view, all rows. drawFaults writes the fault's name. */
 export function drawShades(c: CanvasRenderingContext2D, s: State, theme: Theme): void {
   for (const shade of s.picture.shades) {
     const left = Math.max(0, s.x(shade.from));
@@ -53,7 +53,7 @@ export function drawShades(c: CanvasRenderingContext2D, s: State, theme: Theme):
   }
 }
 
-/** A hop in pixels. A lost one ends where it is drawn to. */
+/** A hop in pixel coordinates. For a lost hop, (x2, y2) is where its cross is drawn. */
 export interface Segment {
   x1: number;
   y1: number;
@@ -62,7 +62,7 @@ export interface Segment {
   lost: boolean;
 }
 
-/** The visible hops. */
+/** Returns the visible hops. */
 function hopsInSight(s: State): number[] {
   const { sent, got, from, to, message } = s.picture.hops;
   const type = s.picture.messages.type;
@@ -83,8 +83,9 @@ function hopsInSight(s: State): number[] {
   return inSight;
 }
 
-// What a client sends and gets is drawn in full where it is lit or the clients are opened, else as a short stroke above the
-// node: hundreds of lines across all lanes would hide what passes between nodes.
+// Messages from and to clients are drawn in full only if they are highlighted or the clients' lanes are
+// expanded. Otherwise they are short strokes above the node, because hundreds of lines across all lanes would
+// hide the traffic between nodes.
 const stubWidth = 5;
 
 function isStub(s: State, hop: number): boolean {
@@ -107,7 +108,7 @@ function stub(s: State, hop: number): Segment {
   return { x1: x, y1: y, x2: x + stubWidth, y2: y - height, lost };
 }
 
-/** Where a hop is drawn. */
+/** Returns the segment along which a hop is drawn. */
 function segment(s: State, hop: number): Segment {
   if (isStub(s, hop)) return stub(s, hop);
   const { hops } = s.picture;
@@ -116,17 +117,21 @@ function segment(s: State, hop: number): Segment {
   const x1 = s.x(hops.sent[hop]);
   const lost = hops.got[hop] < 0;
   if (!lost) return { x1, y1, x2: s.x(hops.got[hop]), y2, lost };
-  // It stays beside its sender's line: when it would have arrived is unknown, and the cross must not stand at another node.
+  // A lost hop ends next to its sender's lane, because its arrival time is unknown and its cross must not
+  // appear on another node.
   const away = Math.min(14, s.lanes.nodeHeight * 0.4, Math.abs(y2 - y1));
   return { x1, y1, x2: x1 + 9, y2: y1 + Math.sign(y2 - y1) * away, lost };
 }
 
-// The greatest number of hops that are drawn: more cover each other and take long. While the diagram moves, fewer are drawn.
+// These are the maximum numbers of hops to draw. More would overlap and take too long. The limit is lower
+// while the diagram is moving.
 const crowd = 6000;
 const crowdMoving = 1200;
 
-/** The hops to draw. Where there are too many, those that are alike count once: from one lane to another, and sent
- * within some pixels of each other. Lit ones are drawn all. */
+/**
+ * Returns the hops to draw. If there are too many, it keeps only one of the hops that connect the same lanes
+ * and were sent within a few pixels of each other. Highlighted hops are always drawn.
+ */
 function chooseHops(s: State): { hops: number[]; crowded: boolean } {
   const { from, to, message, sent } = s.picture.hops;
   let hops = hopsInSight(s);
@@ -147,7 +152,10 @@ function chooseHops(s: State): { hops: number[]; crowded: boolean } {
   return { hops, crowded };
 }
 
-/** Draws the hops. The function that it returns writes the reasons beside the lost ones, after everything else is drawn. */
+/**
+ * Draws the hops. It returns a function that labels the lost ones with the reason; call it after everything
+ * else is drawn.
+ */
 function drawHops(c: CanvasRenderingContext2D, s: State, theme: Theme): () => void {
   const { messages, rankOf } = s.picture;
   const { hops, crowded } = chooseHops(s);
@@ -204,9 +212,9 @@ function drawHops(c: CanvasRenderingContext2D, s: State, theme: Theme): () => vo
   };
 }
 
-const reasonsMax = 40; // if none is highlighted; there is no room for more
+const reasonsMax = 40; // maximum number of loss labels when nothing is highlighted; more would not fit
 
-/** Writes labels that do not cover each other. */
+/** Draws labels so that they do not overlap. */
 class Labels {
   private readonly taken: Box[] = [];
   private written = 0;
@@ -221,17 +229,17 @@ class Labels {
     if (this.written >= labelsMax) return;
     let width = this.widths.get(text);
     if (width === undefined) this.widths.set(text, (width = this.c.measureText(text).width));
-    if (x + width > this.right) x -= width + crossWidth; // on the other side of the cross
+    if (x + width > this.right) x -= width + crossWidth; // Move the label to the other side of the cross.
     const box = { left: x - 2, top: y - labelHeight / 2, right: x + width + 2, bottom: y + labelHeight / 2 };
     if (this.taken.some((t) => box.left < t.right && t.left < box.right && box.top < t.bottom && t.top < box.bottom)) return;
     this.taken.push(box);
     this.written++;
-    this.c.lineWidth = 3; // so that lines beneath do not cross it
+    this.c.lineWidth = 3; // An outline keeps the lines underneath from crossing the text.
     this.c.strokeText(text, x, y);
     this.c.fillText(text, x, y);
   }
 
-  /** Keeps labels off the cross at a point. */
+  /** Prevents labels from covering the cross at a point. */
   keepOff(x: number, y: number): void {
     if (this.taken.length < crossesKept) this.taken.push({ left: x - 5, top: y - 5, right: x + 5, bottom: y + 5 });
   }
@@ -245,7 +253,7 @@ interface Box {
 }
 
 const labelHeight = 13;
-const crossWidth = 16; // with a gap on both sides
+const crossWidth = 16; // including a gap on both sides
 const labelsMax = 100;
 const crossesKept = 1000;
 
@@ -310,7 +318,7 @@ function drawFound(c: CanvasRenderingContext2D, s: State, theme: Theme): void {
   c.stroke();
 }
 
-/** The message whose hop is nearest to a point; -1 if none is near. */
+/** Returns the message whose hop is nearest to a point, or -1 if none is close. */
 export function messageAt(s: State, x: number, y: number): number {
   let nearest = -1;
   let best = 7; // pixels

@@ -2,7 +2,7 @@ import type { State } from "./state";
 import { endOf, inSight, valueHeight } from "./values";
 import { seconds } from "./words";
 
-/** The names of the lanes, with buttons that show the actors of a node, or hide the node. */
+/** The column of lane names, with buttons that show a node's actors or hide the node. */
 export class Gutter {
   private shown = "";
   private readonly head = document.getElementById("head")!;
@@ -68,7 +68,7 @@ export class Gutter {
     if (focused !== undefined) this.home.querySelector<HTMLElement>(`[data-value=${JSON.stringify(focused)}]`)?.focus();
   }
 
-  /** When a node learned the value that is followed. */
+  /** Returns a label with the time at which a node learned the value being followed. */
   private learned(node: number): HTMLElement | null {
     const { picture, found: { path } } = this.state;
     if (!path || !picture.isServer[node]) return null;

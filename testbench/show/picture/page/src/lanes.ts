@@ -1,19 +1,19 @@
 import type { Run } from "./run";
 
-// The height of a node's line is chosen between these, so that all nodes are visible.
+// A node's row height is chosen within this range so that, if possible, all nodes are visible.
 const nodeHeightMin = 15;
 const nodeHeightMax = 60;
 const actorHeight = 16;
 
-/** One line of the diagram: a node, or an actor of an opened node. */
+/** One row of the diagram: a node, or an actor of an expanded node. */
 export interface Row {
   node: number;
-  lane: number; // -1: the node as a whole
+  lane: number; // -1 for the node as a whole
   top: number;
   height: number;
 }
 
-/** The lines of the diagram: which nodes are opened or hidden, and where each line is. */
+/** The rows of the diagram. It tracks which nodes are expanded or hidden, and the position of each row. */
 export class Lanes {
   rows: Row[] = [];
   height = 0;
@@ -27,12 +27,12 @@ export class Lanes {
     this.arrange();
   }
 
-  /** The middle of a lane's line; NaN if its node is hidden. */
+  /** Returns the vertical centre of a lane's row, or NaN if its node is hidden. */
   y(lane: number): number {
     return this.laneY[lane];
   }
 
-  /** Chooses the height of the lines so that all are visible in a window of this height. */
+  /** Chooses the row height so that all nodes fit in a window of the given height. */
   fit(height: number): void {
     const shown = this.picture.nodes.length - this.hidden.size;
     const wanted = Math.max(nodeHeightMin, Math.min(nodeHeightMax, Math.floor(height / Math.max(1, shown))));

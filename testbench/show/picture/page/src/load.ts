@@ -3,13 +3,13 @@ import { join, type Part, pick, type Picture, readPart } from "./picture";
 import type { Run } from "./run";
 import { search } from "./search";
 
-const eventsMax = 250_000; // arrows and ticks in view at the same time
+const eventsMax = 250_000; // maximum number of arrows and ticks in view at the same time
 
-/** Reads the parts of a run that are needed: all of a run that is not too large. */
+/** Loads the parts of a run as they are needed. A run that is small enough is loaded whole. */
 export class Loader {
   readonly whole: boolean;
   picture: Picture;
-  from = 0; // the picture has the messages between these times
+  from = 0; // the picture contains the messages in the time range [from, to]
   to: number;
   private shown = "";
   private searches = 0;
@@ -20,7 +20,10 @@ export class Loader {
     this.picture = join(run, []);
   }
 
-  /** Reads the messages of a time span, from its start as far as there is room. Returns whether the picture has changed. */
+  /**
+   * Loads the messages in a time range, from its start until eventsMax is reached. Returns whether the
+   * picture changed.
+   */
   async show(from: number, to: number): Promise<boolean> {
     const begun = ++this.searches;
     const { parts } = this.run;
@@ -44,7 +47,10 @@ export class Loader {
     return true;
   }
 
-  /** Finds a text in the whole run, or a value while it spreads. The picture has only what is found, and what led to it. Returns whether no other search came. */
+  /**
+   * Searches the whole run for a text or, for a value, the period in which it spread. The resulting picture
+   * contains only the matches and their causes. Returns false if a newer request superseded this one.
+   */
   async find(text: string, progress: (part: number) => void): Promise<boolean> {
     const begun = ++this.searches;
     const found: Part[] = [];
@@ -70,4 +76,4 @@ export class Loader {
   }
 }
 
-const foundMax = 2000; // in one part
+const foundMax = 2000; // maximum number of matches in one part

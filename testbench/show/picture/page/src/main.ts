@@ -19,10 +19,10 @@ import { element, seconds } from "./words";
 
 const byId = <T extends HTMLElement>(id: string) => document.getElementById(id) as T;
 const restMs = 120;
-const neverNamed = 5; // nodes; beside the lanes are all
-const scaleMax = 1e6; // of the zoom: 30 s become 30 µs
+const neverNamed = 5; // maximum number of nodes named in the status line; the gutter shows them all
+const scaleMax = 1e6; // maximum zoom factor, which magnifies 30 µs to the width of 30 s
 
-/** The page, with its mouse and keyboard. */
+/** The page, including its mouse and keyboard handling. */
 class Page {
   private readonly diagram = byId<HTMLCanvasElement>("diagram");
   private readonly strip = byId<HTMLCanvasElement>("strip");
@@ -35,8 +35,8 @@ class Page {
   private readonly zoom = zoom<HTMLCanvasElement, unknown>();
   private readonly stripHeight: number;
   private theme = readTheme();
-  private asked = false; // whether a frame is requested
-  private rest = 0; // timer for the complete frame when the diagram no longer moves
+  private asked = false; // whether an animation frame has been requested
+  private rest = 0; // timer for the full redraw after the diagram stops moving
 
   constructor(private readonly run: Run) {
     const whole = scaleLinear().domain([0, run.end]);
@@ -64,7 +64,7 @@ class Page {
     return this.state.picture;
   }
 
-  /** Reads the messages that are in view, if they are not there yet. */
+  /** Loads the messages that are in view, unless they are already loaded. */
   async load(): Promise<void> {
     const { state, loader } = this;
     if (state.follow || (state.values && !loader.whole)) return;
@@ -74,7 +74,7 @@ class Page {
     this.redraw();
   }
 
-  /** Shows the picture that was read. Nothing is selected in it. */
+  /** Shows the picture that was just loaded, with nothing selected. */
   private use(): void {
     this.state.picture = this.loader.picture;
     this.state.found = nothingFound;
@@ -180,7 +180,7 @@ class Page {
       }
     });
     document.addEventListener("keydown", (e) => {
-      if (byId<HTMLDialogElement>("help").open) return; // Esc closes it
+      if (byId<HTMLDialogElement>("help").open) return; // Esc closes the dialog.
       if (e.target === this.query || e.ctrlKey || e.metaKey || e.altKey) return;
       const act = this.keys[e.key];
       if (!act) return;
@@ -257,7 +257,7 @@ class Page {
     void this.load();
   }
 
-  /** Follows a value: shows its path through the nodes, without the rest. */
+  /** Follows a value, showing only its path through the nodes. */
   private async follow(value: string): Promise<void> {
     this.query.value = value;
     if (!(await this.find(value))) return;
@@ -272,7 +272,7 @@ class Page {
     this.diagram.focus({ preventScroll: true });
   }
 
-  /** Shows the time from the first search result to the last. */
+  /** Shows the time range from the first search result to the last. */
   private showFound(): void {
     const { messages } = this.state.found;
     const begin = timeOf(this.picture, messages[0]);
@@ -283,7 +283,7 @@ class Page {
     this.scrollTo(messages[0]);
   }
 
-  /** Shows the search results only, or everything again. */
+  /** Toggles between showing only the search results and showing everything. */
   private toggleFollow(): void {
     const { state } = this;
     if (!state.follow && state.found.messages.length === 0) {
@@ -301,7 +301,7 @@ class Page {
     if (to !== undefined) this.reveal(to);
   }
 
-  /** Finds a text. Returns whether no other search came in between. */
+  /** Searches for a text. Returns false if a newer request superseded this one. */
   private async find(text: string): Promise<boolean> {
     const { state, loader } = this;
     if (!loader.whole && text.trim() !== "") {
@@ -320,7 +320,7 @@ class Page {
     return true;
   }
 
-  /** Goes to the next result, and looks for it first if a large run was not searched yet. */
+  /** Moves to the next result. In a large run that has not been searched yet, it runs the search first. */
   private async findNext(by: number): Promise<void> {
     if (this.loader.whole || this.state.found.messages.length > 0 || (await this.find(this.query.value))) this.next(by);
   }
@@ -367,7 +367,7 @@ class Page {
     this.redraw();
   }
 
-  /** Says where the value that was found arrived. */
+  /** Describes which nodes the found value reached. */
   private pathInWords(): string {
     const { found: { messages, path } } = this.state;
     if (!path) return "";
@@ -377,7 +377,7 @@ class Page {
       `, ${path.learned.size} of ${this.run.servers} nodes learned it` + (never && `, ${never} never`);
   }
 
-  /** Clears the selection, but not what is followed. */
+  /** Clears the selection, but keeps following the current value. */
   private deselect(): void {
     const { state } = this;
     state.light = state.follow ? spotlight(this.picture, -1, state.found.messages) : null;

@@ -3,7 +3,7 @@ import type { Picture } from "./picture";
 import { timeOf } from "./search";
 import { duration, element, seconds } from "./words";
 
-const listed = 40; // causes, and effects
+const listed = 40; // maximum number of causes, and of effects, that are listed
 
 /** Shows one message: its body, its hops, its causes and its effects. */
 export function showMessage(panel: HTMLElement, p: Picture, light: Light, select: (message: number) => void): void {

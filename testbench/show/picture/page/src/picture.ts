@@ -1,49 +1,50 @@
 import { type Run, unpacked } from "./run";
 
-// The messages that are in view: columns and indices instead of objects and names, for hundreds of thousands of messages. An index
-// of -1 is none.
+// Part holds the messages that are in view. To scale to hundreds of thousands of messages, it uses columns
+// and indices instead of objects and names. An index of -1 means none.
 
 export interface Part {
   strings: string[];
   messages: {
-    id: number[]; // of strings, as the rest
+    id: number[]; // index into strings, as are type and body
     type: number[];
     body: number[];
     cause: number[]; // index of the message that led to this one
   };
-  // A message takes several hops: between the actors of a node, and over the network. They are sorted by sent.
+  // A message takes several hops, between the actors of a node and over the network. Hops are sorted by send
+  // time.
   hops: {
     message: number[];
-    from: number[]; // of lanes
+    from: number[]; // lane index
     to: number[];
     sent: number[];
-    got: number[]; // -1: never
-    why: number[]; // of strings: why it was lost
+    got: number[]; // -1 if the message never arrived
+    why: number[]; // index into strings of the reason why it was lost
   };
-  // What happened on a lane, sorted by at.
+  // Events on the lanes, sorted by time.
   events: {
     at: number[];
     took: number[];
     lane: number[];
-    kind: number[]; // of strings
-    message: number[]; // that was being handled
-    depth: number[]; // of the mailbox
-    text: number[]; // of strings
+    kind: number[]; // index into strings
+    message: number[]; // the message that was being handled
+    depth: number[]; // depth of the mailbox
+    text: number[]; // index into strings
   };
 }
 
-/** Some parts of a run, or what was found in them. */
+/** Some parts of a run, or the search results from them, with derived indices. */
 export interface Picture extends Run, Part {
-  types: number[]; // strings, the most frequent first
-  rankOf: Map<number, number>; // of a type among them
-  effects: Int32Array; // messages by their cause: those of m are from effectsFrom[m] to effectsFrom[m + 1]
+  types: number[]; // message types as indices into strings, most frequent first
+  rankOf: Map<number, number>; // maps a type to its position in types
+  effects: Int32Array; // messages grouped by cause; the effects of m are at effectsFrom[m] up to effectsFrom[m + 1]
   effectsFrom: Int32Array;
-  hopsOf: Int32Array; // hops by their message, in the same form
+  hopsOf: Int32Array; // hops grouped by message, in the same form
   hopsFrom: Int32Array;
-  flightMax: number; // of a hop
+  flightMax: number; // longest flight time of any hop
 }
 
-/** Reads a part of the page. Its lanes get their places. */
+/** Reads one part from the page and maps its lane numbers to display positions. */
 export async function readPart(run: Run, i: number): Promise<Part> {
   const part = await unpacked<Part>(document.querySelectorAll("script.part")[i]);
   for (const lanes of [part.hops.from, part.hops.to, part.events.lane]) lanes.forEach((lane, k) => (lanes[k] = run.lanes[lane]));
@@ -55,7 +56,7 @@ const empty = (): Part => ({
   events: { at: [], took: [], lane: [], kind: [], message: [], depth: [], text: [] },
 });
 
-/** Makes one picture of several parts. types are the names of types whose colours are kept. */
+/** Combines several parts into one picture. types lists the message types that must keep their colours. */
 export function join(run: Run, parts: readonly Part[], types: readonly string[] = []): Picture {
   const all = parts.length === 1 ? parts[0] : empty();
   if (parts.length > 1) {
@@ -68,7 +69,7 @@ export function join(run: Run, parts: readonly Part[], types: readonly string[] 
   return complete(run, all, types);
 }
 
-/** Appends a part. A message that is in several has one index. */
+/** Appends a part. A message that appears in several parts gets a single index. */
 function append(all: Part, part: Part, strings: Map<string, number>, byId: Map<number, number>): void {
   const text = part.strings.map((s) => {
     let i = strings.get(s);
@@ -112,7 +113,7 @@ function sort(columns: object, by: readonly number[]): void {
   for (const [name, column] of Object.entries(columns as Record<string, number[]>)) (columns as Record<string, number[]>)[name] = order.map((i) => column[i]);
 }
 
-/** Only some messages of a picture, with their hops and events. */
+/** Returns a part that contains only the given messages, with their hops and events. */
 export function pick(p: Picture, messages: ReadonlySet<number>): Part {
   const kept = [...messages];
   const number = new Map(kept.map((m, i) => [m, i]));
@@ -159,7 +160,7 @@ function complete(run: Run, p: Part, colours: readonly string[]): Picture {
   return { ...run, ...p, types, effects, effectsFrom, hopsOf, hopsFrom, flightMax, rankOf: new Map(types.map((type, rank) => [type, rank])) };
 }
 
-/** Sorts indices of keys by their key: those of k are from starts[k] to starts[k + 1]. */
+/** Groups the indices of keys by key. The members of group k are at positions starts[k] up to starts[k + 1]. */
 function grouped(keys: number[], groups: number): [Int32Array, Int32Array] {
   const starts = new Int32Array(groups + 1);
   for (const k of keys) if (k >= 0) starts[k + 1]++;
@@ -172,7 +173,7 @@ function grouped(keys: number[], groups: number): [Int32Array, Int32Array] {
   return [members, starts];
 }
 
-/** The first index of a sorted column whose value is at least x. */
+/** Returns the first index in a sorted column whose value is at least x. */
 export function lowerBound(column: ArrayLike<number>, x: number): number {
   let low = 0;
   let high = column.length;

@@ -1,28 +1,28 @@
-// The whole run, as package picture packs it: what is known of it without its messages. Those are in parts, which are read when
-// they are needed. Times are in µs since the start of the run.
+// This file reads the overview of a run that package picture has packed. The messages are stored separately,
+// in parts that are loaded on demand. Times are in µs since the start of the run.
 
 /** The verdict on the run; empty if there is none. */
 export interface Verdict {
   word: string; // valid, invalid, unknown
   reason: string;
   cause: string; // what went wrong first, in a sentence
-  heading: string; // of the values that a failure is about
-  total: number; // how many they are; values may be fewer
+  heading: string; // heading for the values involved in the failure
+  total: number; // total number of such values; values may hold fewer
   values: string[];
 }
 
 export interface Shade {
-  kind: string; // the fault
+  kind: string; // the kind of fault
   from: number;
   to: number;
-  nodes: number[]; // of a pause or a kill; empty where all are concerned
+  nodes: number[]; // the nodes that were paused or killed; empty if all are affected
   label: string;
 }
 
-/** A value: from each of the times on, so many nodes have it. */
+/** The spread of one value: from time at[i] onwards, has[i] nodes have it. */
 export interface Value {
   value: string;
-  lost: boolean; // some node does not have it at the end
+  lost: boolean; // whether some node is missing it at the end
   at: number[];
   has: number[];
 }
@@ -32,22 +32,26 @@ interface Overview {
   verdict: Verdict;
   end: number;
   nodes: { name: string; actors: string[] }[];
-  lanes: number[]; // the place of a part's lane among the actors of all nodes
+  lanes: number[]; // maps a lane's number in the parts to its display position
   shades: Shade[];
-  traffic: { every: number; sent: number[]; depth: number[] }; // messages between nodes and the longest mailbox, in spans of every µs
-  values: { total: number; cut: boolean; rows: Value[]; times: Record<string, [from: number, to: number]> }; // the lost and the late ones first; of the others, only the times
+  // traffic holds the number of messages between nodes and the maximum mailbox
+  // depth for each span. every is the length of a span in µs.
+  traffic: { every: number; sent: number[]; depth: number[] };
+  // rows lists the lost and slow values first. For values without a row, only
+  // their times are kept.
+  values: { total: number; cut: boolean; rows: Value[]; times: Record<string, [from: number, to: number]> };
   parts: { from: number; to: number; events: number }[];
 }
 
 /** A run with derived indices. A lane is an actor; lanes are numbered across all nodes. */
 export interface Run extends Overview {
   clients: number; // the node whose lanes are the clients
-  isServer: boolean[]; // by node: neither the clients nor a service
-  servers: number; // how many of them there are
+  isServer: boolean[]; // per node: true unless it stands for the clients or a service
+  servers: number; // number of such nodes
   laneNode: number[];
   laneName: string[];
-  firstLane: number[]; // of each node
-  shadeSlots: number[]; // lines for the names of faults, so that they do not overlap
+  firstLane: number[]; // index of each node's first lane
+  shadeSlots: number[]; // the row for each fault's name, chosen so that names do not overlap
 }
 
 const services = ["clients", "lin-kv", "seq-kv", "lww-kv", "lin-tso"];
@@ -72,9 +76,9 @@ export async function unpacked<Content>(from: Element): Promise<Content> {
   return (await new Response(stream).json()) as Content;
 }
 
-/** Chooses lines for faults: faults of a kind share a line unless they overlap. */
+/** Assigns a row to each fault. Faults of the same kind share a row unless they overlap. */
 function slots(shades: Shade[]): number[] {
-  const until: { kind: string; end: number }[] = []; // by line
+  const until: { kind: string; end: number }[] = []; // indexed by row
   const kinds = [...new Set(shades.map((shade) => shade.kind))];
   const order = shades.map((_, i) => i)
     .sort((a, b) => kinds.indexOf(shades[a].kind) - kinds.indexOf(shades[b].kind) || shades[a].from - shades[b].from);

@@ -1,25 +1,30 @@
 import type { Picture } from "./picture";
 
 export interface Found {
-  messages: number[]; // by their time
+  messages: number[]; // sorted by time
   set: ReadonlySet<number>;
-  /** Where a value was sought that nodes learned: its messages are those that carry it, whether they arrived or not. */
+  /**
+   * Set if the search was for a value that nodes learned. messages then holds the messages that carry the
+   * value, whether or not they arrived.
+   */
   path: Path | null;
 }
 
 /** The path of a value. */
 export interface Path {
   value: string;
-  learned: Map<number, number>; // when, in µs, by node
-  lost: number; // of the messages that carry it, how many never arrived
+  learned: Map<number, number>; // maps a node to the time at which it learned the value, in µs
+  lost: number; // number of messages with the value that never arrived
 }
 
 export const nothingFound: Found = { messages: [], set: new Set(), path: null };
 
-/** Messages that a text is found in, by their time. A value that nodes learned is found in the messages that carry it: those
- * that a node had in hand when it learned it, and those that were to bring it to others. Any other number is
- * found where it is a value in a body. The rest is sought in ids, types, bodies and in what actors said of themselves; a word is
- * found as a word: 42 is not in 1421. */
+/**
+ * Returns the messages that match a text, sorted by time. A value that nodes learned matches the messages
+ * that carry it: those that a node was handling when it learned the value, and those that were sent to pass
+ * it on. Any other number matches where it appears as a value in a body. Other text is looked for in IDs,
+ * types, bodies and the actors' own records. Only whole words match, so 42 is not found in 1421.
+ */
 export function search(p: Picture, text: string): Found {
   const sought = text.trim();
   if (sought === "") return nothingFound;
@@ -36,7 +41,7 @@ export function search(p: Picture, text: string): Found {
   return { messages, set: found, path };
 }
 
-/** When each node first learned a value. */
+/** Returns the time at which each node first learned a value. */
 function learned(p: Picture, value: string): Map<number, number> {
   const text = p.strings.indexOf(`+value ${value}`);
   const at = new Map<number, number>();
@@ -47,7 +52,7 @@ function learned(p: Picture, value: string): Map<number, number> {
   return at;
 }
 
-/** Messages whose handling recorded a text. */
+/** Returns the messages whose handlers recorded a matching text. */
 function told(p: Picture, wanted: (said: string) => boolean): Set<number> {
   const matches = p.strings.map(wanted);
   const found = new Set<number>();
@@ -57,8 +62,11 @@ function told(p: Picture, wanted: (said: string) => boolean): Set<number> {
   return found;
 }
 
-/** Messages to nodes that have a value in their body. Replies to clients bring nobody a value. It is looked for in the fields
- * that usually hold values, or in all, where a node learned it from another field. */
+/**
+ * Returns the messages to nodes whose bodies contain a value. Replies to clients are excluded, because they
+ * deliver the value to no node. It searches the fields that usually hold values, or all fields if a node
+ * learned the value from another field.
+ */
 function carriers(p: Picture, value: string, learnedFrom: ReadonlySet<number>): number[] {
   const bodyOf = (m: number) => (p.messages.body[m] >= 0 ? p.strings[p.messages.body[m]] : "");
   const usual = [...learnedFrom].every((m) => !bodyOf(m) || holds(bodyOf(m), value, isValueField));
@@ -76,7 +84,7 @@ function carriers(p: Picture, value: string, learnedFrom: ReadonlySet<number>): 
 
 const protocolFields = new Set(["type", "msg_id", "in_reply_to", "topology"]);
 
-/** Messages that have a number as a value in their body: 2 is not the msg_id of one. */
+/** Returns the messages whose bodies contain a number as a value. Protocol fields such as msg_id do not count. */
 function held(p: Picture, number: string): number[] {
   const bodies = p.strings.map((text) => text.startsWith("{") && holds(text, number, (field) => !protocolFields.has(field)));
   return [...p.messages.body.keys()].filter((m) => p.messages.body[m] >= 0 && bodies[p.messages.body[m]]);
@@ -84,7 +92,7 @@ function held(p: Picture, number: string): number[] {
 
 const isValueField = (field: string) => ["values", "message", "element", "value"].includes(field);
 
-/** Whether a body contains a value, at any depth of some fields. */
+/** Reports whether a body contains a value, at any depth within the wanted fields. */
 function holds(body: string, value: string, wanted: (field: string) => boolean): boolean {
   if (!body.includes(value)) return false;
   const within = (part: unknown, top: boolean): boolean => {
@@ -94,12 +102,12 @@ function holds(body: string, value: string, wanted: (field: string) => boolean):
   };
   try {
     return within(JSON.parse(body), true);
-  } catch { // it was cut
+  } catch { // The body was truncated.
     return word(value).test(body.replace(/"(type|msg_id|in_reply_to)":("[^"]*"|\d+)/g, ""));
   }
 }
 
-/** Finds a text as a word, ignoring case. */
+/** Returns a pattern that matches text as a whole word, ignoring case. */
 function word(text: string): RegExp {
   const escaped = text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
   return new RegExp((/^\w/.test(text) ? "(?<![\\w.])" : "") + escaped + (/\w$/.test(text) ? "(?![\\w])" : ""), "i");
@@ -116,19 +124,19 @@ function mentioned(p: Picture, sought: string): Set<number> {
   return found;
 }
 
-/** Whether a message was lost. */
+/** Reports whether a message was lost. */
 function isLost(p: Picture, message: number): boolean {
   for (let i = p.hopsFrom[message]; i < p.hopsFrom[message + 1]; i++) if (p.hops.got[p.hopsOf[i]] < 0) return true;
   return false;
 }
 
-/** When a message was first sent. */
+/** Returns the time at which a message was first sent. */
 export function timeOf(p: Picture, message: number): number {
   const first = p.hopsFrom[message];
   return first < p.hopsFrom[message + 1] ? p.hops.sent[p.hopsOf[first]] : Infinity;
 }
 
-/** The time of a message's last hop. */
+/** Returns the time of a message's last hop. */
 export function endOf(p: Picture, message: number): number {
   let end = -Infinity;
   for (let i = p.hopsFrom[message]; i < p.hopsFrom[message + 1]; i++) {

@@ -8,16 +8,16 @@ import type { Found } from "./search";
 export interface State {
   picture: Picture;
   readonly lanes: Lanes;
-  x: ScaleLinear<number, number>; // µs to pixels of the diagram
-  top: number; // pixels that are scrolled
+  x: ScaleLinear<number, number>; // maps µs to pixels in the diagram
+  top: number; // vertical scroll offset in pixels
   width: number;
   height: number;
   readonly hiddenTypes: Set<number>;
   light: Light | null;
   found: Found;
   at: number; // index of the search result that is shown
-  follow: boolean; // only the search results are shown
-  values: boolean; // the diagram shows the values, not the messages
-  loaded: [number, number]; // the picture has the messages between these times
-  moving: boolean; // a frame must be quick
+  follow: boolean; // whether only the search results are shown
+  values: boolean; // whether the diagram shows values instead of messages
+  loaded: [number, number]; // the time range whose messages are loaded
+  moving: boolean; // whether the view is moving, so that frames must be drawn quickly
 }

@@ -3,14 +3,14 @@ import type { Run } from "./run";
 import type { State } from "./state";
 import type { Theme } from "./theme";
 
-const wordsHeight = 16; // above the chart
-const chartHeight = 72; // with the words and the axis
+const wordsHeight = 16; // height of the caption above the chart
+const chartHeight = 72; // including the caption and the axis
 const axisHeight = 16;
-const depthTold = 3; // of a mailbox: a shorter one is not mentioned
+const depthTold = 3; // minimum mailbox depth for which the depth line is drawn
 const faultHeight = 15;
 const barWidth = 3; // pixels
 
-/** The height of the strip, with a line for each fault that overlaps others. */
+/** Returns the height of the strip, including the rows for faults. */
 export function stripHeight(p: Run): number {
   return chartHeight + faultHeight * (p.shades.length > 0 ? 1 + Math.max(...p.shadeSlots) : 0);
 }
@@ -52,14 +52,14 @@ export function drawStrip(c: CanvasRenderingContext2D, s: State, theme: Theme): 
   drawFaults(c, s, theme);
 }
 
-/** Texts for a fault, the longest first. */
+/** Returns alternative labels for a fault, longest first. */
 function faultWords(p: Run, i: number): string[] {
   const shade = p.shades[i];
   const names = shade.nodes.map((n) => p.nodes[n].name).join(", ");
   return [`${names} ${shade.label}`.trim(), shade.label, shade.kind];
 }
 
-/** The name of the fault at a point of the strip; empty if there is none. */
+/** Returns the name of the fault at a point in the strip, or "" if there is none. */
 export function faultAt(s: State, x: number, y: number): string {
   const { shades, shadeSlots } = s.picture;
   const slot = Math.floor((y - chartHeight) / faultHeight);
@@ -94,7 +94,7 @@ function drawAxis(c: CanvasRenderingContext2D, s: State, theme: Theme): void {
   }
 }
 
-/** The sum of the values between two places, of which the first and the last value may count in part. */
+/** Returns the sum of the values between two fractional indices. The first and last values may count only in part. */
 function sumBetween(values: number[], from: number, to: number): number {
   let sum = 0;
   for (let i = Math.floor(from); i < to && i < values.length; i++) sum += values[i] * (Math.min(i + 1, to) - Math.max(i, from));

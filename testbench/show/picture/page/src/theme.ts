@@ -1,11 +1,11 @@
-/** Colours, as the style sheet has them for light and dark. */
+/** The colours that the style sheet defines for the current light or dark mode. */
 export interface Theme {
   text: string;
   page: string;
   faint: string;
   line: string;
   band: string;
-  shade: Record<string, string>; // of faults
+  shade: Record<string, string>; // keyed by kind of fault
   otherShade: string;
   lost: string;
   ring: string;

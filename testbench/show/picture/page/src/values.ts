@@ -4,10 +4,13 @@ import type { State } from "./state";
 import type { Theme } from "./theme";
 import { seconds } from "./words";
 
-/** The height of a value's line. */
+/** The height of a value's row. */
 export const valueHeight = 18;
 
-/** Draws a line for each value: how many nodes have it, until all do. The lost ones go on to the end. */
+/**
+ * Draws a row for each value that shows how many nodes have it, until all do. The rows of lost values extend
+ * to the end.
+ */
 export function drawValues(c: CanvasRenderingContext2D, s: State, theme: Theme): void {
   const { values, end, servers } = s.picture;
   c.clearRect(0, 0, s.width, s.height);
@@ -36,18 +39,18 @@ export function drawValues(c: CanvasRenderingContext2D, s: State, theme: Theme):
   if (total > rows.length) c.fillText(more, 4, rows.length * valueHeight - s.top + valueHeight / 2);
 }
 
-/** The values whose lines are visible. */
+/** Returns the values whose rows are visible. */
 export function inSight(s: State): [number, Value][] {
   const first = Math.max(0, Math.floor(s.top / valueHeight));
   return s.picture.values.rows.slice(first, first + Math.ceil(s.height / valueHeight) + 1).map((value, i) => [first + i, value]);
 }
 
-/** The value at a height of the diagram. */
+/** Returns the value at a vertical position in the diagram. */
 export function valueAt(s: State, y: number): Value | undefined {
   return s.picture.values.rows[Math.floor((y + s.top) / valueHeight)];
 }
 
-/** How a value ended, in words. */
+/** Returns how many nodes have a lost value at the end, as text, or "" if the value is not lost. */
 export function endOf(s: State, value: Value): string {
   return value.lost ? `${value.has[value.has.length - 1]} of ${s.picture.servers}` : "";
 }

@@ -1,13 +1,13 @@
 import type { Run } from "./run";
 import { element } from "./words";
 
-/** Called for clicks in the head of the page. */
+/** Handlers for clicks in the page's header. */
 export interface Acts {
   follow(value: string): void;
   find(id: string): void;
 }
 
-/** Shows the verdict, what went wrong first, and the values that the failure is about. */
+/** Shows the verdict, what went wrong first, and the values involved in the failure. */
 export function showVerdict(p: Run, acts: Acts): void {
   const { word, reason, cause, heading, total, values } = p.verdict;
   const home = document.getElementById("verdict")!;
@@ -17,7 +17,7 @@ export function showVerdict(p: Run, acts: Acts): void {
   told.hidden = cause === "";
   told.replaceChildren(element("b", "What went wrong first:"), " ", ...linked(p, cause, acts));
   const list = document.getElementById("values")!;
-  list.hidden = values.length === 0 || p.values.rows.length > 0; // the diagram has them
+  list.hidden = values.length === 0 || p.values.rows.length > 0; // The diagram already shows them.
   list.setAttribute("aria-label", heading);
   list.replaceChildren(element("b", `${heading}${total > 1 ? `, ${total}` : ""}`), ...values.map((value) => {
     const button = element("button", value);
@@ -31,10 +31,11 @@ export function showVerdict(p: Run, acts: Acts): void {
 
 const messageID = /^[a-z][\w.-]*[\/:][\w.>-]+$/; // such as n1/17 or n1:2.1.88
 
-/** A sentence in which messages and values can be clicked. */
+/** Splits a sentence into text and buttons, so that its messages and values can be clicked. */
 function linked(p: Run, sentence: string, acts: Acts): (string | HTMLElement)[] {
   const values = new Set(p.verdict.values);
-  // The ID of a live node's message has dots, as in n2.cjj7/23 or n2.cjj7:2.1.88, but a sentence's last dot is not part of it.
+  // The ID of a live node's message contains dots, as in n2.cjj7/23 or n2.cjj7:2.1.88, but a sentence's final
+  // dot is not part of it.
   const parts = sentence.split(/([\w>"-]+(?:(?:\.\w+)?[/:][\w>-]+(?:\.\d+)*)*)/);
   return parts.map((part, i) => {
     const isMessage = messageID.test(part);

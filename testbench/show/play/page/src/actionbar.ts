@@ -6,10 +6,10 @@ import type { State } from "./state";
 
 const buttons = () => document.querySelectorAll<HTMLButtonElement>("[data-action]");
 
-/** The buttons and fields that do something to the run at this moment. */
+/** The buttons and fields that apply an action to the run at the current moment. */
 export class ActionBar {
   private workload: Workload | undefined;
-  private recorded = false; // the run cannot be changed
+  private recorded = false; // whether the run was recorded and so cannot be changed
 
   constructor(private readonly state: State, private readonly runs: Runs) {
     for (const button of buttons()) button.addEventListener("click", () => this.act(button.dataset.action!));
@@ -29,7 +29,7 @@ export class ActionBar {
     else this.runs.do(action.text);
   }
 
-  /** Offers the operations and the flags of another run. */
+  /** Updates the bar with the operations and flags of a different run. */
   use(workload: Workload | undefined, { flags, run }: Scene): void {
     this.recorded = run !== undefined;
     const fs = byId<HTMLSelectElement>("f");
@@ -44,13 +44,13 @@ export class ActionBar {
     byId<HTMLInputElement>("value").placeholder = this.workload?.askHints?.[byId<HTMLSelectElement>("f").value] ?? "";
   }
 
-  /** Shows what is chosen, and which buttons can act on it. The others say why not when they are pressed. */
+  /** Shows the selection and marks the buttons that cannot act on it. Those explain why when they are pressed. */
   show(s: View): void {
     setText(byId("chosen"), chosenWords(s));
     for (const button of buttons()) button.setAttribute("aria-disabled", String("needs" in this.action(button.dataset.action!, s)));
   }
 
-  /** The action that a button stands for, or what it needs first. */
+  /** Returns the action for a button, or a message about what the user must do first. */
   private action(what: string, s: View): { text: string } | { needs: string } {
     const nodes = namesOf(s);
     if (this.recorded) return { needs: "This run was recorded and cannot be changed: choose one of the simulator (press s)." };
@@ -86,7 +86,7 @@ export class ActionBar {
   }
 }
 
-/** The text of a field, or its placeholder. */
+/** Returns the text of a field, or its placeholder if the field is empty. */
 function value(id: string): string {
   const field = byId<HTMLInputElement>(id);
   return field.value.trim() || field.placeholder;
@@ -96,7 +96,7 @@ export function namesOf(s: View): string[] {
   return [...s.chosen].sort((a, b) => a - b).map((i) => s.film.names[i]);
 }
 
-/** What is chosen, in a few words. */
+/** Describes the selection in a few words. */
 export function chosenWords(s: View): string {
   if (s.message >= 0) return `message ${s.film.id[s.message]}`;
   const names = namesOf(s);

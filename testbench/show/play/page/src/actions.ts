@@ -1,12 +1,12 @@
 /** An action and its time. */
 export interface Action {
   at: number;
-  text: string; // without the time
+  text: string; // the action without its time
 }
 
 const units: Record<string, number> = { h: 3600e9, m: 60e9, s: 1e9, ms: 1e6, us: 1e3, µs: 1e3, ns: 1 };
 
-/** Parses a duration of Go, such as 1m2.5s, in nanoseconds; NaN if it is invalid. */
+/** Parses a Go duration, such as 1m2.5s, into nanoseconds. Returns NaN if it is invalid. */
 export function parseTime(text: string): number {
   if (!/^-?(?:\d+(?:\.\d*)?(?:h|ms|m|s|us|µs|ns))+$|^0$/.test(text)) return NaN;
   let ns = 0;
@@ -14,7 +14,7 @@ export function parseTime(text: string): number {
   return Math.round(text.startsWith("-") ? -ns : ns);
 }
 
-/** A time in seconds that parseTime reads back exactly. */
+/** Formats a time in seconds, so that parseTime reads it back exactly. */
 export function timeText(ns: number): string {
   const whole = Math.floor(ns / 1e9);
   const rest = String(Math.round(ns - whole * 1e9)).padStart(9, "0").replace(/0+$/, "");
@@ -23,7 +23,7 @@ export function timeText(ns: number): string {
 
 /** Parses actions that are separated by semicolons, and sorts them by time. */
 export function parseActions(text: string): Action[] {
-  const parts = text.match(/(?:"(?:\\.|[^"\\])*"|[^;"])+/g) ?? []; // not at a semicolon in a JSON string
+  const parts = text.match(/(?:"(?:\\.|[^"\\])*"|[^;"])+/g) ?? []; // Ignore semicolons inside JSON strings.
   const actions = parts.map((part) => part.trim()).filter((part) => part !== "").map((part) => {
     const space = part.indexOf(" ");
     return { at: parseTime(space < 0 ? part : part.slice(0, space)), text: space < 0 ? "" : part.slice(space + 1).trim() };
@@ -35,7 +35,7 @@ export function actionsText(actions: readonly Action[]): string {
   return actions.map((d) => `${timeText(d.at)} ${d.text}`).join("; ");
 }
 
-/** Adds actions at a moment, and removes those that come later: they belong to another future. */
+/** Adds actions at a moment, and removes any later ones, because they belong to a different future. */
 export function branch(actions: string, at: number, ...texts: string[]): string {
   const past = parseActions(actions).filter((d) => d.at <= at);
   return actionsText([...past, ...texts.map((text) => ({ at, text }))]);

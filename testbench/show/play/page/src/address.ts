@@ -1,17 +1,17 @@
 import { parseTime, timeText } from "./actions";
 import type { Moment, Run, Start } from "./protocol";
 
-/** A moment that nobody chose: the run plays from where its film opens. */
+/** The time used if the user has not chosen one. Playback then starts at the run's first moment of interest. */
 export const opening = -1;
 
-/** What the address of the page holds. */
+/** The state that is stored in the page's URL. */
 export interface Place extends Moment {
-  lesson: string; // its id; empty for none
+  lesson: string; // the lesson's ID, or "" for none
 }
 
 const own = new Set(["seed", "args", "actions", "deeds", "at", "v", "lesson", "run"]);
 
-/** The address of a moment, such as #broadcast?seed=1&node-count=5&actions=2s+cut+n0+n1&at=2.5s&v=1. */
+/** Returns the URL fragment for a moment, such as #broadcast?seed=1&node-count=5&actions=2s+cut+n0+n1&at=2.5s&v=1. */
 export function addressOf(p: Place): string {
   const fields: [string, string][] = [["seed", p.seed]];
   for (const [flag, value] of Object.entries(p.scene.flags)) if (value !== "") fields.push([flag, value]);
@@ -27,7 +27,7 @@ export function startOf(start: Start): Place {
   return { ...start, at: start.at || opening, lesson: "" };
 }
 
-/** Reads an address. A seed that it leaves out is the start's. Older addresses call the actions deeds. */
+/** Parses a URL fragment. If it has no seed, the seed of start is used. Older URLs use "deeds" instead of "actions". */
 export function placeOf(hash: string, start: Start): Place {
   const text = hash.replace(/^#/, "");
   if (text === "") return startOf(start);
@@ -64,11 +64,11 @@ function decoded(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
-    return text; // an invalid name, which eddy will refuse
+    return text; // The name is invalid, and eddy will reject it.
   }
 }
 
-/** Percent-encodes only what an address needs, so that it stays readable. */
+/** Percent-encodes only the characters that a URL requires, so that it stays readable. */
 function readable(text: string): string {
   return encodeURIComponent(text).replace(/%20/g, "+").replace(/%(?:2C|3A|3B|2F|40|24|5B|5D|22)/g, decodeURIComponent);
 }

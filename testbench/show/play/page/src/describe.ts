@@ -1,9 +1,9 @@
 import type { Film } from "./film";
 import { seconds } from "./lists";
 
-// A moment in sentences, for the status line that a screen reader speaks.
+// These functions describe a moment in sentences for the status line, which screen readers announce.
 
-/** How the cluster is at a moment. */
+/** Describes the state of the cluster at a moment. */
 export function summary(film: Film, at: number): string {
   let [flying, lost] = [0, 0];
   film.inFlight(at, (i) => {
@@ -25,7 +25,7 @@ export function summary(film: Film, at: number): string {
   return `${seconds(at)}: ${words.join("; ")}.`;
 }
 
-/** A node at a moment. */
+/** Describes the state of a node at a moment. */
 export function nodeWords(film: Film, at: number, node: number): string {
   const standing = film.standingOf(at);
   let coming = 0;
@@ -37,7 +37,7 @@ export function nodeWords(film: Film, at: number, node: number): string {
   return words.join(", ");
 }
 
-/** The faults that began or ended after one moment and up to another; empty for none. */
+/** Describes the faults that began or ended in the interval (from, to]. Returns "" if there are none. */
 export function faultsBetween(film: Film, from: number, to: number): string {
   const words: string[] = [];
   for (const [at, node, state, ahead] of film.states) {

@@ -9,14 +9,18 @@ import type { Selection } from "./selection";
 import type { State } from "./state";
 import { showVerdict } from "./verdict";
 
-const askEvery = 700; // ms at least between two verdicts while the run plays
+const askEvery = 700; // minimum time in ms between verdict requests during playback
 
-/** Asks eddy what the film does not tell of a moment: the verdict if the run ended there, and what is inside of the chosen node or message. One request of each kind is under way at a time. */
+/**
+ * Requests from eddy the details of a moment that the film does not contain: the verdict if the run ended
+ * there, and the contents of the selected node or message. At most one request of each kind is in flight at a
+ * time.
+ */
 export class Details {
   private verdict: Verdict | null = null;
-  private verdictOf = ""; // the moment of the verdict that is shown or asked for
+  private verdictOf = ""; // identifies the verdict that is shown or has been requested
   private verdictAsked = false;
-  private notBefore = 0; // while the run plays
+  private notBefore = 0; // earliest time for the next request during playback
   private detailsOf = "";
   private detailsAsked = false;
   private readonly verdictHome = byId("now");
@@ -24,7 +28,7 @@ export class Details {
 
   constructor(private readonly state: State, private readonly selection: Selection, private readonly judged: (verdict: Verdict) => void) {}
 
-  /** Forgets what was shown: another run has come. */
+  /** Forgets what was shown, because a different run has been loaded. */
   forget(): void {
     this.verdictOf = this.detailsOf = "";
   }
@@ -35,7 +39,8 @@ export class Details {
     if (!view || this.verdictAsked || (state.playing && performance.now() < this.notBefore)) return;
     const run = runOf(place);
     const at = Math.round(view.at);
-    this.verdictHome.hidden = run.scene.run !== undefined; // nobody knows what else these processes would have done
+    // A recorded run cannot be ended early, so it has no verdict for a moment.
+    this.verdictHome.hidden = run.scene.run !== undefined;
     if (this.verdictHome.hidden) return;
     const atEnd = at >= view.film.end;
     const of = JSON.stringify([run, place.lesson, atEnd ? -1 : at]);
@@ -59,7 +64,7 @@ export class Details {
     }
     this.verdictAsked = false;
     this.notBefore = performance.now() + Math.max(askEvery, performance.now() - began);
-    if (!state.playing) void this.askVerdict(); // the moment may have changed
+    if (!state.playing) void this.askVerdict(); // The moment may have changed.
   }
 
   async askDetails(): Promise<void> {
@@ -82,7 +87,7 @@ export class Details {
       this.home.replaceChildren(element("p", messageOf(why)));
     }
     this.detailsAsked = false;
-    if (!state.playing && state.tab === "details") void this.askDetails(); // the moment may have changed
+    if (!state.playing && state.tab === "details") void this.askDetails(); // The moment may have changed.
   }
 
   private async askNode(view: View, run: Run, at: number): Promise<void> {
@@ -100,7 +105,7 @@ export class Details {
     this.state.tell("picture");
   }
 
-  /** Shows what is known of the selection without asking. */
+  /** Shows the information about the selection that needs no request. */
   showChosen(): void {
     const { view } = this.state;
     if (view && view.chosen.size > 1) inspector.showNodes(this.home, namesOf(view));

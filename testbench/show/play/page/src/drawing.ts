@@ -2,7 +2,7 @@ import { type Theme, typeColour } from "../../../picture/page/src/theme";
 import type { Film, Standing } from "./film";
 import type { Group, Layout } from "./layout";
 
-/** What the picture of the cluster shows. */
+/** The state that the cluster diagram displays. */
 export interface View {
   film: Film;
   layout: Layout;
@@ -10,21 +10,21 @@ export interface View {
   width: number;
   height: number;
   zoom: { k: number; x: number; y: number };
-  chosen: ReadonlySet<number>; // nodes
-  message: number; // the chosen one, or -1
-  related: ReadonlySet<number>; // the causes and effects of the chosen message
-  hidden: Set<number>; // types of messages
-  drag: { from: number; x: number; y: number } | null; // from a node to the pointer
-  box: { x1: number; y1: number; x2: number; y2: number } | null; // a selection with the mouse
-  hover: number; // a node, or -1
+  chosen: ReadonlySet<number>; // the selected nodes
+  message: number; // the selected message, or -1
+  related: ReadonlySet<number>; // the causes and effects of the selected message
+  hidden: Set<number>; // the message types that are hidden
+  drag: { from: number; x: number; y: number } | null; // a drag in progress, from a node to the pointer
+  box: { x1: number; y1: number; x2: number; y2: number } | null; // the selection rectangle being dragged
+  hover: number; // the node under the pointer, or -1
   shown: number; // how long the result of an operation stays visible, in ns
 }
 
 const margin = 26;
 const perpendicular = 4; // pixels between the two directions of a link
-const labelled = 9; // the radius from which on a node shows its name
+const labelled = 9; // minimum radius at which a node shows its name
 
-const stretch = 1.6; // the greatest ratio of the picture's sides
+const stretch = 1.6; // maximum aspect ratio of the diagram
 
 function unitOf(s: View): number {
   return Math.max(20, Math.min(s.width, s.height) / 2 - margin);
@@ -45,14 +45,14 @@ export function radiusOf(s: View): number {
   return Math.max(1.5, Math.min(s.layout.radius * unitOf(s) * s.zoom.k, 30));
 }
 
-/** Visits the messages that the picture shows. */
+/** Visits the messages that the diagram shows. */
 export function eachVisible(s: View, visit: (i: number) => void): void {
   s.film.inFlight(s.at, (i) => {
     if (s.film.sent[i] < s.film.arrives[i] && !s.hidden.has(s.film.type[i])) visit(i);
   });
 }
 
-/** Where a message is, and whether it was lost there. */
+/** Returns the position of a message, and whether it was lost there. */
 export function placeOf(s: View, i: number): { x: number; y: number; lost: boolean } {
   const { film, at } = s;
   const [x1, y1] = place(s, film.src[i]);
@@ -72,7 +72,10 @@ export function placeOf(s: View, i: number): { x: number; y: number; lost: boole
   };
 }
 
-/** Where on its way a lost message stops: in the middle of a cut link, at a node that is down, or in between. */
+/**
+ * Returns the fraction of its path at which a lost message stops: the middle of a cut link, the node that is
+ * down, or a point in between.
+ */
 function stopOf(film: Film, i: number): number {
   const why = film.lostWords[film.why[i]] ?? "";
   if (/partition|cut/.test(why)) return 0.5;
@@ -115,7 +118,7 @@ function drawGroups(c: CanvasRenderingContext2D, s: View, theme: Theme): void {
   }
 }
 
-/** Names the groups that are wide enough for it, on top of the nodes. */
+/** Labels the groups that are wide enough, drawing the labels on top of the nodes. */
 function drawGroupNames(c: CanvasRenderingContext2D, s: View, theme: Theme): void {
   c.font = "11px system-ui, sans-serif";
   c.textAlign = "center";
@@ -152,7 +155,7 @@ function drawLinks(c: CanvasRenderingContext2D, s: View, theme: Theme, standing:
     c.stroke();
   }
   if (standing.cut.size === 0) return;
-  // Cuts of unused links are faint: in a large partition nearly all are.
+  // Cuts of unused links are drawn faintly, because in a large partition nearly all cut links are unused.
   for (const used of [false, true]) {
     c.strokeStyle = theme.lost;
     c.globalAlpha = used ? 0.9 : 0.25;
@@ -233,7 +236,7 @@ function drawServices(c: CanvasRenderingContext2D, s: View, theme: Theme): void 
   }
 }
 
-/** Draws the small running nodes in one path: a thousand single ones would take too long. */
+/** Draws all small running nodes as one path, because drawing a thousand of them separately would take too long. */
 function drawDots(c: CanvasRenderingContext2D, s: View, theme: Theme, standing: Standing, r: number): void {
   c.beginPath();
   for (let i = 0; i < s.film.nodes; i++) {
@@ -321,7 +324,7 @@ function drawClock(c: CanvasRenderingContext2D, x: number, y: number, r: number,
   c.stroke();
 }
 
-/** Writes the last operations beside each node, and for a while their results. */
+/** Writes the latest operations next to each node. Their results stay visible for a short time. */
 function drawOps(c: CanvasRenderingContext2D, s: View, theme: Theme): void {
   const { film } = s;
   const r = radiusOf(s);
@@ -385,7 +388,7 @@ export function nodeAt(s: View, x: number, y: number): number {
   return nearest;
 }
 
-/** The nodes in a rectangle. */
+/** Returns the nodes inside a rectangle. */
 export function nodesIn(s: View, box: NonNullable<View["box"]>): number[] {
   const [left, right] = [Math.min(box.x1, box.x2), Math.max(box.x1, box.x2)];
   const [top, bottom] = [Math.min(box.y1, box.y2), Math.max(box.y1, box.y2)];
@@ -395,7 +398,7 @@ export function nodesIn(s: View, box: NonNullable<View["box"]>): number[] {
   });
 }
 
-/** The group at a point, if its nodes are too small to be clicked. */
+/** Returns the group at a point if its nodes are too small to be clicked, and null otherwise. */
 export function groupAt(s: View, x: number, y: number): Group | null {
   if (radiusOf(s) >= 5) return null;
   const reach = unitOf(s) * s.zoom.k * stretch;
@@ -415,7 +418,7 @@ export function messageAt(s: View, x: number, y: number): number {
   return nearest;
 }
 
-/** The two nodes of the link at a point, or null. */
+/** Returns the two nodes of the link at a point, or null. */
 export function linkAt(s: View, x: number, y: number): [number, number] | null {
   let link: [number, number] | null = null;
   let best = 6;

@@ -6,28 +6,28 @@ export interface Happening {
   text: string;
 }
 
-/** The nodes and links at a moment. */
+/** The state of the nodes and links at a moment. */
 export interface Standing {
-  state: string[]; // by node: running, down, starting, paused
-  ahead: number[]; // by node: how far its clock is ahead
-  cut: Set<number>; // links, by linkKey
+  state: string[]; // per node: running, down, starting or paused
+  ahead: number[]; // per node: how far its clock is ahead
+  cut: Set<number>; // the cut links, identified by linkKey
 }
 
 const bucketsMax = 4096;
-const flightDefault = 50e6; // if no message between nodes takes time
+const flightDefault = 50e6; // flight time in ns to assume if no message between nodes has any latency
 
-/** A whole run. Every moment is computed from it, so going back and forward is exact. */
+/** The timeline of a whole run. Every moment is computed from it, so moving backwards and forwards is exact. */
 export class Film {
   readonly end: number;
-  readonly opens: number; // the first moment that is worth a look
-  readonly nodes: number; // how many of names are nodes
+  readonly opens: number; // the first moment of interest
+  readonly nodes: number; // number of entries in names that are nodes
   readonly names: string[]; // nodes, then clients and services
   readonly types: string[];
   readonly verdict: Verdict;
   readonly command: string;
   readonly idle: string[];
-  readonly from: number; // the messages under way after this moment are here
-  readonly covered: number; // up to this moment
+  readonly from: number; // start of the time range whose messages are loaded
+  readonly covered: number; // end of that range
   readonly ops: OpRow[];
   readonly cuts: CutRow[];
   readonly states: FilmData["states"];
@@ -38,27 +38,32 @@ export class Film {
   readonly src: Int32Array;
   readonly dst: Int32Array;
   readonly sent: Float64Array;
-  readonly arrives: Float64Array; // of a lost message, when it would have arrived; Infinity: not before the end
+  // For a lost message, arrives is when it would have arrived. It is Infinity
+  // for a message that is still in flight at the end.
+  readonly arrives: Float64Array;
   readonly type: Uint16Array;
-  readonly why: Int16Array; // index in lostWords; -1: it was not lost
-  readonly gone: Float64Array; // when it disappears from the picture
+  readonly why: Int16Array; // index in lostWords, or -1 if the message was not lost
+  readonly gone: Float64Array; // when the message disappears from the diagram
   readonly lostWords: string[];
 
-  readonly flight: number; // the median between nodes
-  readonly typeRank: number[]; // by type: 0 is the most frequent one
+  readonly flight: number; // median flight time between nodes
+  readonly typeRank: number[]; // rank of each type by frequency; 0 is the most frequent
   readonly used: Set<number>; // links that carry messages
-  readonly home: Int32Array; // by name: the node that a client talks to; itself for a node, -1 for a service
+  readonly home: Int32Array; // per name: a client's node, a node's own index, or -1 for a service
 
   private readonly byId = new Map<number, number>();
-  private readonly bucket: number; // length in ns
+  private readonly bucket: number; // length of a bucket in ns
   private readonly bucketFrom: Int32Array;
-  private readonly inBucket: Int32Array; // messages that are under way when a bucket begins
+  private readonly inBucket: Int32Array; // messages that are in flight at the start of each bucket
   private standing: Standing | null = null;
-  private standingAt = -1; // the number of changes that it includes
+  private standingAt = -1; // number of changes that standing includes
   private readonly changes: { at: number; state?: FilmData["states"][number]; cut?: CutRow }[];
   private moments: Float64Array | null = null;
 
-  /** A film of a run with very many messages has a part of them. other is another part, whose colours are kept. */
+  /**
+   * For a run with very many messages, a film holds only some of them. other is another part of the same run,
+   * whose colours are kept.
+   */
   constructor(data: FilmData, from = 0, other?: Film) {
     this.nodes = data.nodes.length;
     this.names = [...data.nodes, ...(data.ends ?? [])];
@@ -152,7 +157,10 @@ export class Film {
     return this.byId.get(id) ?? -1;
   }
 
-  /** Visits the messages that are under way at a moment, or were lost just before, in the order in which they were sent. */
+  /**
+   * Visits the messages that are in flight at a moment or were lost just before it, in the order in which
+   * they were sent.
+   */
   inFlight(at: number, visit: (i: number) => void): void {
     const b = Math.min(this.bucketFrom.length - 2, Math.max(0, Math.floor(at / this.bucket)));
     for (let k = this.bucketFrom[b]; k < this.bucketFrom[b + 1]; k++) {
@@ -168,7 +176,7 @@ export class Film {
     return this.why[i] >= 0;
   }
 
-  /** Nodes and links at a moment. */
+  /** Returns the state of the nodes and links at a moment. */
   standingOf(at: number): Standing {
     let k = this.standingAt;
     if (!this.standing || (k > 0 && this.changes[k - 1].at > at)) {
@@ -190,20 +198,20 @@ export class Film {
     return s.cut.has(this.linkKey(a, b)) || s.cut.has(this.linkKey(b, a));
   }
 
-  /** The number of links that are cut in one or both directions. */
+  /** Returns the number of links that are cut in one or both directions. */
   cutLinks(s: Standing): number {
     let links = 0;
     for (const key of s.cut) if (!this.isOtherWay(s, key)) links++;
     return links;
   }
 
-  /** Whether a cut is the second direction of a link that is cut in both. */
+  /** Reports whether a cut is the second direction of a link that is cut in both directions. */
   isOtherWay(s: Standing, key: number): boolean {
     const [a, b] = this.endsOf(key);
     return a > b && s.cut.has(this.linkKey(b, a));
   }
 
-  /** The last operation of each process, if it is open, or ended at most shown ns ago. */
+  /** Returns the last operation of each process, if it is still open or ended within the last `shown` ns. */
   opsNear(at: number, shown: number): OpRow[] {
     const near: OpRow[] = [];
     const seen = new Set<number>();
@@ -218,7 +226,7 @@ export class Film {
     return near;
   }
 
-  /** The moment of the next event, or of the previous one; null if there is none. */
+  /** Returns the time of the next or previous event, or null if there is none. */
   next(at: number, way: 1 | -1): number | null {
     if (!this.moments) {
       const all = [...this.ops.flatMap((o) => [o[0], o[1]]), ...this.changes.map((c) => c.at), ...this.arrives, ...this.sent].filter((t) => t >= 0 && t <= this.end);
@@ -228,7 +236,7 @@ export class Film {
     return this.moments[i] ?? null;
   }
 
-  /** The events of a time span in words, at most so many. */
+  /** Describes up to `most` events in a time range. */
   happenings(from: number, to: number, most: number): string[] {
     const all: Happening[] = [];
     const name = (i: number) => this.names[i];
@@ -260,7 +268,7 @@ export class Film {
   }
 }
 
-/** The index of the first sorted row whose key is at least x. */
+/** Returns the index of the first sorted row whose key is at least x. */
 export function lowerBound<Row>(rows: ArrayLike<Row>, x: number, key: (row: Row) => number = Number): number {
   let low = 0;
   let high = rows.length;

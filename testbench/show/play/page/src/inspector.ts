@@ -4,9 +4,9 @@ import { seconds } from "./lists";
 import type { MessageView, NodeView, Verdict } from "./protocol";
 import { figure } from "./verdict";
 
-// The details of the selection.
+// These functions show the details of the selection.
 
-/** Without a selection: what went wrong first, the figures of this moment, and how to select. */
+/** Shows the panel for an empty selection: what went wrong first, the metrics at this moment, and how to select. */
 export function showNothing(home: HTMLElement, verdict: Verdict | undefined, now: Verdict | null): void {
   const wrong: HTMLElement[] = [];
   if (verdict?.first) wrong.push(element("h2", "What went wrong first"), element("p", verdict.first));

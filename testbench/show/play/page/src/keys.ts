@@ -9,10 +9,10 @@ import type { Search } from "./search";
 import type { Selection } from "./selection";
 import type { State } from "./state";
 
-const smallJump = 1 / 200; // of the run
+const smallJump = 1 / 200; // as a fraction of the run
 const largeJump = 1 / 20;
 
-/** What keys act on. */
+/** The parts of the page that the keys control. */
 interface Parts {
   state: State;
   selection: Selection;
@@ -25,7 +25,7 @@ interface Parts {
   pointer: Pointer;
 }
 
-/** Wires the keyboard: keys that work everywhere, and those that move among the nodes of the picture. */
+/** Sets up the keyboard: the global shortcuts, and the keys that move between nodes in the diagram. */
 export function wireKeys({ state, selection, playback, runs, actionBar, panel, search, lessons, pointer }: Parts, cluster: HTMLCanvasElement): void {
   const zoom = (factor: number) => pointer.zoomBy(factor, state.view?.chosen.size ? selection.cursor : -1);
   const keys: Record<string, (shift: boolean) => void> = {
@@ -64,7 +64,7 @@ export function wireKeys({ state, selection, playback, runs, actionBar, panel, s
     "0": () => pointer.showAll(),
     Escape: () => selection.chooseNodes([]),
   };
-  const withoutRun = ["s", "l", "?"]; // that work before there is a run
+  const withoutRun = ["s", "l", "?"]; // keys that work before a run is loaded
   document.addEventListener("keydown", (e) => {
     const target = e.target as HTMLElement;
     if (e.ctrlKey || e.metaKey || e.altKey || document.querySelector("dialog[open]")) return;
@@ -72,7 +72,7 @@ export function wireKeys({ state, selection, playback, runs, actionBar, panel, s
       if (e.key === "Escape") cluster.focus();
       return;
     }
-    if (target.closest("button") && (e.key === " " || e.key === "Enter")) return; // they press it
+    if (target.closest("button") && (e.key === " " || e.key === "Enter")) return; // These keys press the button.
     if (!keys[e.key] || (!state.view && !withoutRun.includes(e.key))) return;
     e.preventDefault();
     keys[e.key](e.shiftKey);

@@ -1,20 +1,20 @@
 import type { Film } from "./film";
 
-export const circleMax = 60; // nodes on one circle; more are in groups
+export const circleMax = 60; // maximum number of nodes on one circle; larger clusters are drawn in groups
 
 export interface Group {
   x: number;
   y: number;
   radius: number;
-  from: number; // the first of its nodes
-  to: number; // after the last
+  from: number; // index of its first node
+  to: number; // index after its last node
 }
 
-/** The positions of everything, in a square from -1 to 1. */
+/** The positions of all nodes, clients and services, in a square from -1 to 1. */
 export interface Layout {
-  x: Float64Array; // by name: nodes, clients, services
+  x: Float64Array; // indexed like Film.names: nodes, then clients and services
   y: Float64Array;
-  radius: number; // of a node
+  radius: number; // radius of a node
   groups: Group[]; // empty if the nodes are on a circle
 }
 
@@ -61,7 +61,7 @@ function seed(i: number, of: number, radius: number): [number, number] {
   return [far * Math.cos(turn), far * Math.sin(turn)];
 }
 
-/** Puts clients outside of their node, and services into the middle. */
+/** Places each client just outside its node, and the services in the middle. */
 function placeOthers(film: Film, l: Layout): void {
   const services: number[] = [];
   for (let i = film.nodes; i < film.names.length; i++) {

@@ -4,7 +4,7 @@ import type { View } from "./drawing";
 
 const typesShown = 11;
 
-/** Lists the types of messages with their colours. A box hides the messages of a type. */
+/** Lists the message types with their colours. Each has a checkbox that shows or hides its messages. */
 export function showLegend(home: HTMLElement, view: View, theme: Theme, changed: () => void): void {
   const { film, hidden } = view;
   const used = new Set<number>();

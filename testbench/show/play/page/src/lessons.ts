@@ -4,12 +4,12 @@ import type { Lesson, Verdict } from "./protocol";
 import type { Runs } from "./runs";
 import type { State } from "./state";
 
-/** The panel of lessons: the one that is open, with its task, and a list of all. */
+/** The lessons panel, which shows the current lesson with its task and a list of all lessons. */
 export class Lessons {
   private readonly home = byId("lesson");
-  private readonly done = new Set<string>(); // ids
+  private readonly done = new Set<string>(); // IDs of the completed lessons
 
-  /** judge asks for the verdict on the task again. */
+  /** judge requests a new verdict on the task. */
   constructor(private readonly state: State, private readonly runs: Runs, private readonly judge: () => void) {}
 
   get shown(): boolean {
@@ -64,7 +64,7 @@ export class Lessons {
     this.judge();
   }
 
-  /** Shows how the task stands, as a verdict has it. */
+  /** Shows the status of the task, as reported in a verdict. */
   judged({ task }: Verdict): void {
     if (!task) return;
     const { lesson } = this.state.place;

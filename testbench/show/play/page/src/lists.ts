@@ -6,21 +6,21 @@ import { eachVisible, type View } from "./drawing";
 import type { Film } from "./film";
 import { element } from "../../../picture/page/src/words";
 
-// The picture in words: tables of nodes, messages, operations and actions. Rows are kept from one moment to the next, so
-// that the focus stays where it is.
+// This file presents the diagram as text, in tables of nodes, messages, operations and actions. Rows are
+// reused from one moment to the next, so that they keep the keyboard focus.
 
 const rowsMax = 200;
 
 export interface Row {
   key: string;
-  cells: string[]; // the first is a button
-  label: string; // what the button does
+  cells: string[]; // the first cell is a button
+  label: string; // accessible label that describes what the button does
   pressed?: boolean;
   press(): void;
-  remove?: () => void; // a second button
+  remove?: () => void; // if set, handles a second button that removes the row
 }
 
-/** Fills a table: a button in the first cell of each row. */
+/** Fills a table, putting a button in the first cell of each row. */
 export function fill(table: HTMLTableElement, head: string[], rows: readonly Row[], empty: string): void {
   const shown = rows.slice(0, rowsMax);
   if (!table.tHead) {
@@ -51,7 +51,10 @@ export function fill(table: HTMLTableElement, head: string[], rows: readonly Row
   setText(table.caption!, rows.length === 0 ? empty : rows.length > rowsMax ? `The first ${rowsMax} of ${rows.length}` : "");
 }
 
-/** The nodes whose name begins with a text. Of too many, those come first that are chosen, or do not run normally. */
+/**
+ * Returns rows for the nodes whose names start with the given text. If there are too many, the nodes that are
+ * selected or not running normally come first.
+ */
 export function nodeRows(film: Film, at: number, chosen: ReadonlySet<number>, name: string, choose: (node: number) => void): Row[] {
   const standing = film.standingOf(at);
   const coming = new Int32Array(film.nodes);
@@ -81,7 +84,7 @@ export function nodeRows(film: Film, at: number, chosen: ReadonlySet<number>, na
   });
 }
 
-/** The visible messages: those of the chosen nodes, or all. */
+/** Returns rows for the visible messages of the selected nodes, or of all nodes if none is selected. */
 export function messageRows(s: View, choose: (message: number) => void): Row[] {
   const { film } = s;
   const rows: Row[] = [];

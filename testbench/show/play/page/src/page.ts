@@ -23,7 +23,7 @@ import { drawTimeline, Timeline } from "./timeline";
 import type { Ask } from "./transport";
 import { showVerdict } from "./verdict";
 
-/** Puts the parts of the page together, and draws what the state holds. No part imports this file. */
+/** Assembles the parts of the page and draws the current state. None of the parts imports this file. */
 export class Page {
   private readonly cluster = byId<HTMLCanvasElement>("cluster");
   private readonly state: State;
@@ -75,7 +75,7 @@ export class Page {
     if (place) this.lessons.show(place.lesson !== "" || this.lessons.shown);
   }
 
-  /** Shows another run. What was chosen stays chosen, as far as the run has it. */
+  /** Shows a different run. The selection is kept where it still applies. */
   private show(film: Film, place: Place): void {
     const { state } = this;
     const before = state.view;
@@ -127,7 +127,7 @@ export class Page {
     const { view } = this.state;
     if (view) [view.width, view.height] = [this.cluster.clientWidth, this.cluster.clientHeight];
     this.pointer.resize();
-    this.drawFrame(performance.now()); // at once: a canvas that gets another size is empty
+    this.drawFrame(performance.now()); // Draw immediately, because resizing clears a canvas.
   }
 
   private redraw(): void {
@@ -155,7 +155,7 @@ export class Page {
     this.showWords();
   }
 
-  /** Brings up to date what tells the moment in words. */
+  /** Updates the parts of the page that describe the current moment as text. */
   private showWords(): void {
     const { view, tab, playing } = this.state;
     if (!view) return;

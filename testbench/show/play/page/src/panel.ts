@@ -6,7 +6,7 @@ import type { Runs } from "./runs";
 import type { Selection } from "./selection";
 import { type State, type Tab, tabs } from "./state";
 
-/** The tabs beside the picture: the same in words. */
+/** The tabs next to the diagram, which present the same information as text. */
 export class Panel {
   constructor(private readonly state: State, private readonly selection: Selection, private readonly runs: Runs) {
     state.on("tab", () => this.showTab());

@@ -6,13 +6,13 @@ import { seconds } from "./lists";
 import type { State } from "./state";
 
 const speeds = [0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2, 5, 10];
-const wordsEvery = 250; // ms between changes of the words while the run plays
-const flightShown = 0.5e9; // ns for which a message is seen at least, at the first speed
-const frameMax = 250; // ms that one frame may go on: a page in the background gets none
+const wordsEvery = 250; // ms between updates of the text during playback
+const flightShown = 0.5e9; // minimum real time, in ns, for which a typical message is visible at the initial speed
+const frameMax = 250; // maximum time step per frame, in ms, since a background page gets no frames
 
-/** Moves through the time of a run: plays it, steps from event to event, jumps. */
+/** Controls the current time in a run: it plays the run, steps from event to event, and jumps. */
 export class Playback {
-  private chosen = 4; // of speeds
+  private chosen = 4; // index into speeds
   private lastFrame = 0;
   private lastWords = 0;
   private toldUntil = 0; // the moment up to which faults were announced
@@ -23,7 +23,7 @@ export class Playback {
     return speeds[this.chosen];
   }
 
-  /** Chooses a speed at which the messages of a run can be followed. */
+  /** Chooses a speed at which the run's messages are easy to follow. */
   suit(film: Film): void {
     this.chosen = Math.max(0, speeds.findLastIndex((s) => film.flight / s >= flightShown));
   }
@@ -45,7 +45,7 @@ export class Playback {
     else this.play();
   }
 
-  /** Moves on by the time that has passed since the last frame. */
+  /** Advances playback by the time that has passed since the last frame. */
   advance(now: number, view: View): void {
     if (!this.state.playing) return;
     const passed = Math.max(0, Math.min(frameMax, now - this.lastFrame));
@@ -61,7 +61,7 @@ export class Playback {
     if (view.at >= view.film.end) this.state.stop();
   }
 
-  /** Goes to the next event, or to the one before. */
+  /** Moves to the next or the previous event. */
   step(way: 1 | -1): void {
     const { view } = this.state;
     if (!view) return;
@@ -73,7 +73,7 @@ export class Playback {
     say(`${seconds(at)}: ${view.film.happenings(at, at, 5).join("; ") || "nothing between nodes"}.`);
   }
 
-  /** Goes forward or back by a part of the run. */
+  /** Moves forwards or backwards by a fraction of the run. */
   jump(part: number): void {
     const { view } = this.state;
     if (view) this.state.goAndRest(view.at + part * view.film.end);

@@ -5,9 +5,9 @@ import type { Runs } from "./runs";
 import type { Selection } from "./selection";
 import type { State } from "./state";
 
-const clickMovesMax = 6; // pixels
+const clickMovesMax = 6; // maximum movement, in pixels, that still counts as a click
 
-/** Handles the mouse and touches on the picture: clicks, drags from node to node, zoom. */
+/** Handles mouse and touch input on the diagram: clicks, drags from node to node, and zooming. */
 export class Pointer {
   private readonly zoom = zoom<HTMLCanvasElement, unknown>();
   private down: { x: number; y: number; node: number; shift: boolean } | null = null;
@@ -34,7 +34,7 @@ export class Pointer {
     select(this.canvas).call(this.zoom.transform, zoomIdentity);
   }
 
-  /** Zooms in or out around a node, or the middle. */
+  /** Zooms in or out around a node, or around the centre if node is negative. */
   zoomBy(factor: number, node: number): void {
     const s = this.state.view;
     if (s) select(this.canvas).call(this.zoom.scaleBy, factor, node >= 0 ? place(s, node) : undefined);
@@ -45,12 +45,12 @@ export class Pointer {
     return [e.clientX - box.left, e.clientY - box.top];
   }
 
-  /** Whether an event zooms or moves the picture. A drag that begins on a node does not. */
+  /** Reports whether an event zooms or pans the diagram. A drag that begins on a node does neither. */
   private zooms(e: Event): boolean {
     const s = this.state.view;
     if (!s) return false;
     if (e.type === "wheel" || e.type === "dblclick") return true;
-    if ((e as MouseEvent).shiftKey) return false; // selects nodes in a box
+    if ((e as MouseEvent).shiftKey) return false; // Shift-dragging selects the nodes in a rectangle.
     const touches = (e as TouchEvent).touches;
     if (touches?.length > 1) return true;
     return nodeAt(s, ...this.inside(touches ? touches[0] : (e as MouseEvent))) < 0;

@@ -1,22 +1,26 @@
-// The requests of the page and eddy's answers: see package play. Times are in ns since the start of a run.
+// These types describe the page's requests and eddy's replies; see package play. Times are in ns since the
+// start of a run.
 
-/** A run without its seed and actions: flags of eddy sim, and those of the nodes, after --. */
+/**
+ * A run without its seed and actions. It consists of the flags for eddy sim and the nodes' arguments, which
+ * follow --.
+ */
 export interface Scene {
-  version: string; // of the protocol
+  version: string; // protocol version
   workload: string;
   flags: Record<string, string>;
   args: string[];
-  run?: string; // instead: a stored run that cannot be made again
+  run?: string; // if set, names a stored run that cannot be reproduced
 }
 
-/** A run: the same scene, seed and actions make it again. */
+/** A run. The same scene, seed and actions reproduce it. */
 export interface Run {
   scene: Scene;
-  seed: string; // up to 2^64-1, which a number cannot represent
+  seed: string; // a string, because a number cannot represent values up to 2^64-1
   actions: string;
 }
 
-/** Only the run of an object that has more fields. */
+/** Returns only the Run fields of an object that has more. */
 export function runOf(p: Run): Run {
   return { scene: p.scene, seed: p.seed, actions: p.actions };
 }
@@ -26,18 +30,18 @@ export interface Moment extends Run {
   at: number;
 }
 
-/** What the page opens: a run, and a moment of it. */
+/** The run that the page opens, and the moment at which to open it. */
 export interface Start extends Run {
-  at?: number; // without one, where its film opens
+  at?: number; // defaults to the run's first moment of interest
 }
 
 export interface Workload {
   name: string;
   title: string;
-  fs: string[]; // its operations
+  fs: string[]; // the operations that clients perform
   askHints?: Record<string, string> | null; // example values, by operation
-  help: string; // flags of its node program
-  flags: Record<string, string>; // of a run that the eye can follow
+  help: string; // help text for the node program's flags
+  flags: Record<string, string>; // flags for a run that is easy to follow by eye
 }
 
 export interface Lesson {
@@ -56,7 +60,7 @@ export interface Hello {
   local: boolean;
 }
 
-/** Adds the flags and arguments that the answer leaves out if they are empty. */
+/** Fills in the flags and arguments that the reply omits when they are empty. */
 export function wholeHello(h: Hello): Hello {
   const whole = <R extends Run>(r: R): R => ({ ...r, scene: { ...r.scene, flags: r.scene.flags ?? {}, args: r.scene.args ?? [] } });
   return { ...h, start: whole(h.start), lessons: h.lessons.map((l) => ({ ...l, start: whole(l.start) })) };
@@ -72,31 +76,35 @@ export interface Verdict {
 }
 
 /**
- * id, from, to, sent, arrives, type, why it was lost or -1. Of one that is lost, arrives is when it would have been taken; of one
- * that is on its way when the run ends, -1.
+ * The columns are the ID, source, destination, send time, arrival time, type and loss reason (-1 if the
+ * message was not lost). For a lost message, the arrival time is when the receiver would have taken it. It is
+ * -1 for a message that is still in flight when the run ends.
  */
 export type MessageRow = [number, number, number, number, number, number, number];
-/** when, node, state, how far a skewed clock is ahead. */
+/** The columns are the time, the node, its state and, for a skewed clock, its offset. */
 export type StateRow = [number, number, string, number?];
-/** when, from, to, 1 for cut and 0 for healed: one way of a link. */
+/**
+ * A change to one direction of a link. The columns are the time, source, destination, and 1 for cut or 0 for
+ * healed.
+ */
 export type CutRow = [number, number, number, number];
-/** invoked, done or -1, process, node, operation, value, ok, fail or info. */
+/** The columns are the start time, end time (or -1), process, node, operation, value and outcome (ok, fail or info). */
 export type OpRow = [number, number, number, number, string, string, string];
 
 export interface FilmData {
   end: number;
-  opens: number; // the first moment that is worth a look
+  opens: number; // the first moment of interest
   nodes: string[];
-  ends?: string[]; // clients and services: indices after those of the nodes
+  ends?: string[]; // clients and services, whose indices follow the nodes' indices
   messages: MessageRow[];
   types: string[];
   lost: string[];
   states: StateRow[];
   cuts: CutRow[];
   ops: OpRow[];
-  idle?: string[]; // actions that did nothing
+  idle?: string[]; // actions that had no effect
   verdict: Verdict;
-  command: string; // that makes the same run
+  command: string; // the command line that reproduces the run
   left?: number; // the number of messages that are left out
 }
 
@@ -106,7 +114,7 @@ export interface NodeView {
   clockAhead: number;
   actors: { name: string; mailbox: number; handled: number; view: string }[];
   log: { at: number; level: string; text: string }[];
-  program?: boolean; // not made of actors: its state is unknown
+  program?: boolean; // whether the node does not use actors, so that its state is unknown
 }
 
 export interface MessageView {
@@ -128,9 +136,12 @@ export interface SeekResult {
   reasons?: string[];
 }
 
-/** The moment from which every future fails. Without a text the search is not over: the same request continues it. */
+/**
+ * The moment from which every future fails. text is empty while the search is in progress; repeating the
+ * request continues the search.
+ */
 export interface Cause {
   at: number;
   text: string;
-  futures: number; // that were tried so far
+  futures: number; // number of futures tried so far
 }

@@ -8,7 +8,7 @@ import { type FilmData, runOf } from "./protocol";
 import { sceneWords } from "./scene";
 import type { State } from "./state";
 
-/** Gets the runs that the page shows, and keeps its address. */
+/** Loads the runs that the page shows, and keeps the page's URL up to date. */
 export class Runs {
   private loads = 0;
   private fetching = false;
@@ -20,7 +20,7 @@ export class Runs {
     });
   }
 
-  /** Goes to where the address leads. Returns null if it leads nowhere. */
+  /** Navigates to the run and moment in the URL. Returns null if the URL is invalid. */
   async followAddress(): Promise<Place | null> {
     const { state } = this;
     try {
@@ -38,7 +38,7 @@ export class Runs {
     }
   }
 
-  /** Makes a run and goes to a moment of it. The run before stays in view until it is there. */
+  /** Loads a run and moves to a moment in it. The previous run stays visible until the new one is ready. */
   private async load(place: Place): Promise<boolean> {
     const load = ++this.loads;
     const { state } = this;
@@ -63,7 +63,7 @@ export class Runs {
     }
   }
 
-  /** Of a run with very many messages, gets those around the moment. */
+  /** For a run with very many messages, fetches the messages around the current moment. */
   private async fetchPart(): Promise<void> {
     const { state } = this;
     const v = state.view!;
@@ -83,10 +83,10 @@ export class Runs {
     } finally {
       this.fetching = false;
     }
-    if (state.view === v && v.film.from === from) void this.fetchPart(); // the moment may have moved on
+    if (state.view === v && v.film.from === from) void this.fetchPart(); // The moment may have changed.
   }
 
-  /** Goes to another run as a link does: Back returns to this one. */
+  /** Navigates to another run as a link would, so that the Back button returns to this one. */
   async visit(place: Place): Promise<void> {
     this.keepAddress();
     const here = this.state.place;
@@ -115,7 +115,7 @@ export class Runs {
     if (!this.state.view) home.append(" ", start);
   }
 
-  /** Does something at this moment: from here on it is another run. */
+  /** Applies an action at the current moment, which produces a different run from here on. */
   do(text: string): void {
     const at = Math.round(this.state.at);
     const { place } = this.state;

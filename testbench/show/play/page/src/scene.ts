@@ -11,7 +11,7 @@ const fields: [flag: string, words: string, hint: string][] = [
   ["nemesis-interval", "A fault every, s", "10"],
 ];
 
-/** The run in a few words. */
+/** Describes a run in a few words. */
 export function sceneWords(r: Run): string {
   const { workload, flags, args } = r.scene;
   const words = [workload];
@@ -56,7 +56,7 @@ export function chooseScene(home: HTMLElement, dialog: HTMLDialogElement, worklo
   };
   helps();
   workload.onchange = () => {
-    // Another workload has flags of its own.
+    // Each workload has its own flags.
     args.value = "";
     const { flags } = workloads.find((w) => w.name === workload.value)!;
     further.value = others(flags);

@@ -5,14 +5,17 @@ import { type Cause, runOf, type SeekResult } from "./protocol";
 import type { Runs } from "./runs";
 import type { State } from "./state";
 
-const seedsAtOnce = 1000; // that one answer tries at most: it takes about a second
+const seedsAtOnce = 1000; // maximum number of seeds per request; a request takes about a second
 const labels = { find: "Find a failure", cause: "Moment of the cause" };
 
-/** Looks for a seed that fails, or for the moment of a failure's cause. One search runs at a time; pressing its button again stops it. */
+/**
+ * Searches for a failing seed, or for the moment at which a failure became inevitable. Only one search runs
+ * at a time, and pressing its button again stops it.
+ */
 export class Search {
   private running: keyof typeof labels | null = null;
   private count = 0;
-  private known = ""; // about the cause, while the search for it runs
+  private known = ""; // what the search for the cause has found so far
 
   constructor(private readonly state: State, private readonly runs: Runs) {
     state.on("run", () => this.stop());
@@ -24,7 +27,10 @@ export class Search {
     this.count++;
   }
 
-  /** Starts a search, and returns what tells whether it still runs; null if it ran already, and is stopped. */
+  /**
+   * Starts a search and returns a function that reports whether it is still running. If the same search was
+   * already running, it stops that search and returns null.
+   */
   private start(id: keyof typeof labels): (() => boolean) | null {
     const again = this.running === id;
     this.stop();

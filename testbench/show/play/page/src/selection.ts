@@ -3,13 +3,13 @@ import { nodeWords } from "./describe";
 import { say } from "./dom";
 import type { State } from "./state";
 
-/** The nodes or the message that are chosen: details are about them, and actions act on them. */
+/** The selected nodes or message. The details panel describes the selection, and actions apply to it. */
 export class Selection {
   cursor = 0; // the node that arrow keys start from
 
   constructor(private readonly state: State) {}
 
-  /** Chooses a node: alone, or added to those that are chosen, or taken from them. */
+  /** Selects a node on its own or, if add is true, toggles it in the current selection. */
   chooseNode(node: number, add: boolean): void {
     const { chosen } = this.state.view!;
     const nodes = new Set(add ? chosen : []);
@@ -37,7 +37,7 @@ export class Selection {
     this.state.tell("picture");
   }
 
-  /** Chooses a message, at a moment at which it is on its way. */
+  /** Selects a message and moves to a moment at which it is in flight. */
   reveal(message: number): void {
     const { film, at } = this.state.view!;
     this.state.stop();

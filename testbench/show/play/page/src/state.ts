@@ -8,23 +8,26 @@ import type { Ask } from "./transport";
 export const tabs = ["details", "nodes", "messages", "ops", "actions"] as const;
 export type Tab = (typeof tabs)[number];
 
-/** What the parts of the page listen to. */
+/** The events that the parts of the page can listen for. */
 export type Change =
   | "run" // another run is about to replace this one
-  | "moment" // the time has moved
-  | "rest" // the time stays where it is
-  | "picture" // the picture shows something else of the same moment
-  | "words" // so do the lists and details
-  | "tab"; // another tab is open
+  | "moment" // the current time has changed
+  | "rest" // the current time has stopped changing
+  | "picture" // the diagram must be redrawn for the same moment
+  | "words" // the lists and details must be updated
+  | "tab"; // a different tab was opened
 
-/** What the page shows: one moment of one run, and what is chosen there. Every part of the page reads it here and changes it here. */
+/**
+ * The state of the page: one moment of one run, and the selection. All parts of the page read and change it
+ * through this class.
+ */
 export class State {
-  view: View | null = null; // null until there is a run
+  view: View | null = null; // null until a run is loaded
   place: Place;
   playing = false;
-  causeAt = -1; // the moment from which every future fails; -1: not known
+  causeAt = -1; // the moment from which every future fails, or -1 if it is unknown
   tab: Tab = "details";
-  next: { cause?: number; effect?: number } = {}; // messages that are related to the chosen one
+  next: { cause?: number; effect?: number } = {}; // messages that are related to the selected one
 
   private readonly listeners: [Change, () => void][] = [];
 
@@ -51,7 +54,7 @@ export class State {
     this.tell("moment");
   }
 
-  /** Stays at a moment: the address holds it, and eddy is asked about it. */
+  /** Settles on the current moment, which updates the URL and requests its details from eddy. */
   rest(speak: boolean): void {
     this.tell("rest");
     if (speak && this.view) say(this.playing ? "" : summary(this.view.film, this.at));
@@ -69,7 +72,7 @@ export class State {
     this.rest(true);
   }
 
-  /** Stops where the run is about to change. Returns whether it played. */
+  /** Pauses playback because the run is about to change. Returns whether it was playing. */
   pause(): boolean {
     const { playing } = this;
     this.playing = false;

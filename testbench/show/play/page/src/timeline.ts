@@ -7,7 +7,7 @@ import type { Film } from "./film";
 import { seconds } from "./lists";
 import type { State } from "./state";
 
-/** What the timeline shows: operations as bars, faults as bands, actions as marks, and the moment in view. */
+/** The content of the timeline: operations as bars, faults as bands, actions as marks, and the current moment. */
 interface Content {
   film: Film;
   at: number;
@@ -17,7 +17,7 @@ interface Content {
   cause: number; // the moment from which all futures fail, or -1
 }
 
-/** The slider under the picture. A drag on it goes to any moment. */
+/** The slider below the diagram. Dragging it moves to any moment. */
 export class Timeline {
   readonly canvas = byId<HTMLCanvasElement>("timeline");
 
@@ -52,7 +52,7 @@ export class Timeline {
     return { film, at, width: this.canvas.clientWidth, height: this.canvas.clientHeight, actions: parseActions(place.actions), cause: causeAt };
   }
 
-  /** Tells a screen reader the moment. */
+  /** Reports the current moment to screen readers. */
   describe({ film, at }: View): void {
     this.canvas.setAttribute("aria-valuemax", String(film.end / 1e9));
     this.canvas.setAttribute("aria-valuenow", String(at / 1e9));
@@ -112,7 +112,7 @@ export function drawTimeline(c: CanvasRenderingContext2D, l: Content, theme: The
 
 type Scale = (t: number) => number;
 
-/** Shades the times in which a link is cut, with a strip each for nodes that are down, paused or skewed. */
+/** Shades the periods in which any link is cut, and draws one strip each for nodes that are down, paused or skewed. */
 function drawFaults(c: CanvasRenderingContext2D, l: Content, theme: Theme, x: Scale): void {
   const { film, height } = l;
   const whole = height - axis;
@@ -131,7 +131,7 @@ function drawFaults(c: CanvasRenderingContext2D, l: Content, theme: Theme, x: Sc
   });
 }
 
-/** Visits the spans in which at least one of several things is on. */
+/** Visits the periods in which at least one of several conditions is on. */
 function spans(changes: readonly { at: number; of: number; on: boolean }[], end: number, visit: (from: number, to: number) => void): void {
   const on = new Set<number>();
   let since = 0;
@@ -145,7 +145,7 @@ function spans(changes: readonly { at: number; of: number; on: boolean }[], end:
   if (on.size > 0) visit(since, end);
 }
 
-/** Draws the number of operations that ended in each span, failed and unknown ones on top. */
+/** Draws the number of operations that ended in each interval, with failed and unknown ones on top. */
 function drawOperations(c: CanvasRenderingContext2D, l: Content, theme: Theme, x: Scale): void {
   const { film, height } = l;
   const wide = 4;
@@ -155,7 +155,7 @@ function drawOperations(c: CanvasRenderingContext2D, l: Content, theme: Theme, x
     const b = Math.min(many - 1, Math.floor(x(op[1] >= 0 ? op[1] : op[0]) / wide));
     (counts[op[6] as "ok"] ?? counts.info)[b]++;
   }
-  // The final reads come all at once: they must not flatten everything else.
+  // The final reads all arrive together, so cap the scale to keep them from flattening everything else.
   const sums = counts.ok.map((ok, b) => ok + counts.fail[b] + counts.info[b]);
   const some = sums.filter((sum) => sum > 0).sort();
   const top = some[Math.floor(some.length * 0.97)] ?? 1;

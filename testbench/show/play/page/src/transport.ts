@@ -1,7 +1,7 @@
-/** Sends a request to eddy and returns the answer. If eddy refuses it, this throws an error with the reason. */
+/** Sends a request to eddy and returns the reply. If eddy rejects the request, it throws an error with the reason. */
 export type Ask = <Answer>(request: object) => Promise<Answer>;
 
-/** Connects to eddy: to the page's server, or in an exported page to a Web Worker. */
+/** Connects to eddy through the page's server or, in an exported page, through a Web Worker. */
 export function transport(): Ask {
   const send = document.documentElement.dataset.transport === "worker" ? toWorker() : toServer;
   return async <Answer>(request: object) => {
@@ -20,7 +20,7 @@ async function toServer(request: string): Promise<string> {
   return text;
 }
 
-/** A message of the worker: an answer, or why it cannot answer anything. */
+/** A message from the worker: either a reply, or the reason why it cannot handle any request. */
 export type Said = { number: number; answer: string } | { broken: string };
 
 function toWorker(): (request: string) => Promise<string> {

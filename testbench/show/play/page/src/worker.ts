@@ -1,13 +1,14 @@
-// The Web Worker of an exported page: it loads the simulator and answers one request after the other.
+// This is the Web Worker of an exported page. It loads the simulator and handles requests one at a time.
 import type { Said } from "./transport";
 
 interface Scope {
   importScripts(name: string): void;
   postMessage(said: Said): void;
   onmessage: (e: MessageEvent<{ number: number; request: string }>) => void;
-  Go: new () => { importObject: WebAssembly.Imports; run(instance: WebAssembly.Instance): Promise<void> }; // of wasm_exec.js
-  eddyReady(): void; // eddy.wasm calls it once it can answer
-  eddyAnswer(request: string): string; // that eddy.wasm sets
+  // wasm_exec.js defines Go.
+  Go: new () => { importObject: WebAssembly.Imports; run(instance: WebAssembly.Instance): Promise<void> };
+  eddyReady(): void; // called by eddy.wasm once it can handle requests
+  eddyAnswer(request: string): string; // set by eddy.wasm
 }
 
 const scope = globalThis as unknown as Scope;
@@ -26,7 +27,7 @@ async function start(): Promise<void> {
   const go = new scope.Go();
   const file = await fetch("eddy.wasm");
   if (!file.ok) throw new Error(`eddy.wasm cannot be loaded: ${file.status}`);
-  // Compiles while it loads, if the server sends the right type.
+  // Compile while downloading, if the server sends the right content type.
   const streams = file.headers.get("Content-Type") === "application/wasm";
   const program = streams ? await WebAssembly.compileStreaming(file) : await WebAssembly.compile(await file.arrayBuffer());
   await go.run(await WebAssembly.instantiate(program, go.importObject));
