@@ -15,8 +15,9 @@ import (
 	"eddy/workload/report"
 )
 
-// New returns the workload. Clients send messages to logs and poll them; sometimes a client is assigned other logs, or
-// crashes. In the final phase every worker polls all logs from the beginning, until it has seen all known messages.
+// New returns the kafka workload. Clients send messages to logs and poll them; sometimes a client is assigned other
+// logs, or crashes. In the final phase every worker polls all logs from the beginning, until it has seen all known
+// messages.
 func New() workload.Workload {
 	return workload.Workload{
 		Name: "kafka",
@@ -50,7 +51,7 @@ func New() workload.Workload {
 	}
 }
 
-// Kinds of fields in replies.
+// These kinds validate the fields of replies.
 var (
 	offsetKind   = &workload.Kind{Form: "an integer", Not: "a 64-bit integer", Admits: isOffset}
 	offsetsKind  = &workload.Kind{Form: "{key: offset, ...}", Not: "an object of 64-bit integers", Admits: isOffsets}
@@ -71,14 +72,14 @@ var commitReply = workload.Schema{Type: "commit_offsets_ok"}
 // client keeps the position of the next poll for each of its assigned keys.
 type client struct {
 	workload  *workload.Workload
-	positions offsets // the offset to poll next
+	positions offsets // the next offset to poll for each key
 
 	inv        workload.Invocation
 	key        string          // the key of a send
 	message    json.RawMessage // the message of a send
 	committing bool            // a poll succeeded, and the commit of its offsets is in flight
-	polled     json.RawMessage // the messages that this poll returned
-	next       offsets         // the positions after this poll
+	polled     json.RawMessage // the messages returned by the poll that is being committed
+	next       offsets         // the positions to adopt once the commit succeeds
 }
 
 func newClient(w *workload.Workload) workload.Client { return &client{workload: w} }
@@ -151,8 +152,8 @@ func (c *client) assign(committed json.RawMessage) {
 	c.positions = next
 }
 
-// advance commits the offsets of a poll. The positions change only when the commit succeeds: otherwise the history does
-// not have the messages, and they must be polled again.
+// advance handles the reply to a poll by committing the offsets that it returned. The client's positions change only
+// if the commit succeeds. Otherwise the messages do not appear in the history, so they must be polled again.
 func (c *client) advance(messages json.RawMessage) workload.Step {
 	c.polled, c.next = messages, offsets{}
 	var highest offsets
@@ -182,14 +183,15 @@ func (c *client) showPolled() workload.Step {
 	return workload.Step{Done: workload.Completion{Type: history.OK, Value: value}}
 }
 
-// sendValue returns the value of a send: the message, or after the acknowledgement a pair of offset and message.
+// sendValue builds the value of a send operation. In an invocation, message is the message itself. In a completion, it
+// is the pair [offset, message].
 func sendValue(key string, message []byte) json.RawMessage {
 	value := append(make([]byte, 0, len(`[["send","",]]`)+len(key)+len(message)), `[["send",`...)
 	value = append(jsontext.AppendString(value, key), ',')
 	return append(append(value, message...), "]]"...)
 }
 
-// sendOf returns key and message of a send's value.
+// sendOf extracts the key and the message from the value of a send operation.
 func sendOf(value json.RawMessage) (key string, message json.RawMessage) {
 	op := jsontext.In(value)
 	op.Next()

@@ -16,7 +16,7 @@ type input struct {
 	rest     chan []byte                     // to the goroutine
 	done     chan struct{}                   // closed when the goroutine has exited
 
-	stalled func(waiting int, since time.Duration) // called once if the node does not read
+	stalled func(waiting int, since time.Duration) // called once if the node stops reading
 	dropped func()                                 // called for each line that is dropped
 
 	waiting      []*batch
@@ -40,14 +40,15 @@ type batch struct {
 }
 
 const (
-	// batchLinesMax limits the lines that are written at once.
+	// batchLinesMax is the maximum number of lines in a batch.
 	batchLinesMax = 64
-	// waitingBytesMax limits what waits for one node. Maelstrom has no limit.
+	// waitingBytesMax limits the number of bytes queued for one node. Maelstrom has no such limit.
 	waitingBytesMax = 256 << 20
-	// A node is stalled if it has read nothing for stallAfter although stallLines wait.
+	// A node is stalled if it has read nothing for stallAfter while more than stallLines lines are queued.
 	stallAfter = time.Second
 	stallLines = 1024
-	// writeTimeMax is the longest time that a write takes while the pipe has space. A longer write waited for the node.
+	// writeTimeMax is the longest that a write takes when the pipe is not full. A longer write is assumed to have blocked
+	// on the node.
 	writeTimeMax = 2 * time.Millisecond
 )
 
@@ -128,7 +129,7 @@ func (in *input) written(at time.Duration) {
 	in.flush()
 }
 
-// end makes the goroutine exit. Lines that wait are dropped.
+// end makes the goroutine exit. Queued lines are dropped.
 func (in *input) end() {
 	if !in.ended {
 		in.ended = true

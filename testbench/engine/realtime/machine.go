@@ -61,7 +61,7 @@ func (e *engine) usage() usage {
 	line, _, _ := strings.Cut(string(text), "\n")
 	for i, field := range strings.Fields(line) {
 		ticks, _ := strconv.ParseInt(field, 10, 64)
-		if i >= 1 && i <= 8 { // The further fields are included in these.
+		if i >= 1 && i <= 8 { // The remaining fields are already included in these.
 			s.all += ticks
 		}
 		if i == 4 || i == 5 {
@@ -76,7 +76,7 @@ func (e *engine) usage() usage {
 	return s
 }
 
-// ticksOf returns the user and system time of a process.
+// ticksOf returns the user and system CPU time of a process, in clock ticks.
 func ticksOf(pid string) int64 {
 	text, _ := os.ReadFile("/proc/" + pid + "/stat")
 	fields := strings.Fields(string(text[strings.LastIndexByte(string(text), ')')+1:]))

@@ -7,8 +7,8 @@ import (
 	"eddy/testbench/cluster/network"
 )
 
-// LineBytesMax is the longest line that a node may print. No sensible message is as long; the limit keeps a node that
-// never ends its line from using up the memory.
+// LineBytesMax is the maximum length of a line that a node may print. No reasonable message comes close to it; the
+// limit keeps a node that never terminates its line from exhausting memory.
 const LineBytesMax = 256 << 20
 
 // The goroutine that reads a node's stdout keeps up to spareBuffers buffers for reuse.
@@ -32,8 +32,8 @@ type output struct {
 	tooLong bool // a line has exceeded the limit, and the rest of the output is discarded
 }
 
-// readOutput passes on what a node prints, until its stdout ends. It reuses its buffers, because a node can print
-// hundreds of megabytes per second, of which little is kept.
+// readOutput forwards a node's output to the loop until its stdout is closed. It reuses its buffers, because a node can
+// print hundreds of megabytes per second, of which little is kept.
 func (e *engine) readOutput(p *process) {
 	out := &output{engine: e, id: p.id, printed: network.Output{LineMax: LineBytesMax}}
 	from, spare, buffer := p.program.Stdout(), make(chan []byte, spareBuffers), make([]byte, outputBufferBytes)
@@ -61,8 +61,8 @@ func (e *engine) readOutput(p *process) {
 	}
 }
 
-// take handles more output. The last line may lack its line feed; a node that forgets line feeds sends messages that
-// never arrive, and the report shows why.
+// take handles more output. The last line does not need a trailing newline. A node that omits newlines sends messages
+// that never arrive, so take reports unterminated lines.
 func (o *output) take(text []byte, last bool) {
 	if o.tooLong {
 		return
@@ -80,5 +80,5 @@ func (o *output) take(text []byte, last bool) {
 	}
 }
 
-// tooLongShown is how many bytes of a line over the limit are shown.
+// tooLongShown is the number of bytes of an overlong line that a report shows.
 const tooLongShown = 300
