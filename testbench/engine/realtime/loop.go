@@ -119,8 +119,15 @@ func (l *loop) runDue() {
 	}
 }
 
+// yield runs the callbacks that are due, in the middle of a long event.
+func (l *loop) yield() {
+	l.runDue()
+	l.now = l.elapsed()
+}
+
+// takeEvents handles waiting events, until they have scheduled enough callbacks for a turn.
 func (l *loop) takeEvents() {
-	for n := 0; n < turnMax && !l.stopped; n++ {
+	for n := 0; n < turnMax && !l.stopped && len(l.soon)-l.first < turnMax/2; n++ {
 		select {
 		case event := <-l.events:
 			l.call(event, l.elapsed())

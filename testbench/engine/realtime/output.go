@@ -67,8 +67,15 @@ func (o *output) take(text []byte, last bool) {
 	if o.tooLong {
 		return
 	}
-	c, before := o.engine.conductor, len(o.printed.Rest)
-	o.tooLong = o.printed.Each(text, func(line []byte) { c.FromNodeBorrowed(o.id, line) })
+	c, before, lines := o.engine.conductor, len(o.printed.Rest), 0
+	o.tooLong = o.printed.Each(text, func(line []byte) {
+		c.FromNodeBorrowed(o.id, line)
+		// The next requests go out while later replies are still being read. Otherwise all requests would travel as one
+		// batch, and the node and the test bench would take turns instead of working concurrently.
+		if lines++; lines%batchLinesMax == 0 {
+			o.engine.loop.yield()
+		}
+	})
 	switch rest := o.printed.Rest; {
 	case o.tooLong:
 		c.LineTooLong(o.id, bytes.Clone(rest[:tooLongShown]), LineBytesMax)
