@@ -62,13 +62,11 @@
 //
 // With long intervals, batch and paced send the same messages once a leaf knows when its hub sends. With paced, the
 // first batch tells it when the next one leaves. With batch, a leaf compares the times of three batches to find out
-// whether latencies vary, and until then it sends each value immediately. This is why batch needs 0.41 messages per
-// operation in challenge 3e with an interval of 1.8 s, and paced 0.33:
+// whether latencies vary, and until then it sends each value immediately. This is why batch needs more messages than
+// paced; docs/performance.md compares them.
 //
-//	eddy bench broadcast --challenge 3e --vary strategy=batch,paced --vary interval=1800ms
-//
-// A leaf that compared only two batches would save 0.04. But it would too often mistake varying latencies for steady
-// ones, and then its values would miss a batch and arrive a whole interval later.
+// A leaf that compared only two batches would save a few messages. But it would too often mistake varying latencies for
+// steady ones, and then its values would miss a batch and arrive a whole interval later.
 //
 // # Guarantees
 //
