@@ -16,6 +16,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/program"
 	"eddy/cli/workers"
+	"eddy/internal/textfile"
 	"eddy/testbench"
 )
 
@@ -37,11 +38,8 @@ func exactly(n int, expected, hint string) cobra.PositionalArgs {
 // described fills in the help texts of cmd from a page in the help directory. The page's first line is the usage, its
 // second line is the summary, and the rest is the long description.
 func described(page string, cmd *cobra.Command) *cobra.Command {
-	text, err := helpPages.ReadFile("help/" + page + ".txt")
-	if err != nil {
-		panic(err)
-	}
-	cmd.Use, cmd.Long, _ = strings.Cut(strings.TrimSpace(string(text)), "\n")
+	text := textfile.Embedded(helpPages, "help/"+page+".txt")
+	cmd.Use, cmd.Long, _ = strings.Cut(strings.TrimSpace(text), "\n")
 	cmd.Short, cmd.Long, _ = strings.Cut(cmd.Long, "\n\n")
 	return cmd
 }
@@ -113,8 +111,8 @@ func flagGroups() (groups []flagGroup) {
 			faults = append(faults, s.Name)
 		}
 	}
-	text, _ := helpPages.ReadFile("help/flags.txt")
-	for line := range strings.Lines(strings.Replace(string(text), "{faults}", strings.Join(faults, " "), 1)) {
+	text := textfile.Embedded(helpPages, "help/flags.txt")
+	for line := range strings.Lines(strings.Replace(text, "{faults}", strings.Join(faults, " "), 1)) {
 		title, flags, _ := strings.Cut(line, ": ")
 		groups = append(groups, flagGroup{title, strings.Fields(flags)})
 	}

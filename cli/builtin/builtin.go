@@ -10,6 +10,7 @@ import (
 
 	"eddy/cli/service"
 	"eddy/echo"
+	"eddy/internal/textfile"
 	workloads "eddy/workload/builtin"
 	workload "eddy/workload/echo"
 )
@@ -33,11 +34,7 @@ var helpPages embed.FS
 
 // help returns the page that explains the strategies of a service.
 func help(page string) string {
-	text, err := helpPages.ReadFile("help/" + page + ".txt")
-	if err != nil {
-		panic(err)
-	}
-	return strings.TrimSpace(string(text))
+	return strings.TrimSpace(textfile.Embedded(helpPages, "help/"+page+".txt"))
 }
 
 // Echo returns the echo service.

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/textfile"
 	"eddy/testbench/cluster/action"
 	"eddy/testbench/show/play"
 )
@@ -37,8 +38,7 @@ var texts embed.FS
 // lesson builds the lesson with the given ID. Its text file contains the title, the task, a blank line, and then the
 // paragraphs of the explanation.
 func lesson(id string, start play.Scene, seed uint64, met func(*play.Played) (bool, string)) play.Lesson {
-	text, _ := texts.ReadFile("texts/" + id + ".txt")
-	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
+	lines := strings.Split(strings.TrimSpace(textfile.Embedded(texts, "texts/"+id+".txt")), "\n")
 	return play.Lesson{LessonInfo: play.LessonInfo{ID: id, Title: lines[0], Task: lines[1], Text: lines[3:], Start: play.Start{Scene: start, Seed: seed}}, Met: met}
 }
 

@@ -31,6 +31,7 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/internal/lazy"
+	"eddy/internal/textfile"
 )
 
 //go:embed templates
@@ -212,11 +213,7 @@ func newPage(p Project) (*page, error) {
 		Flags:    fmt.Sprintf("--node-count 5 --rate %d --time-limit 10 --latency 20 --nemesis partition --nemesis-interval 3%s", cmp.Or(w.Rate, 20), w.Flags),
 		Messages: append([]json.RawMessage{[]byte(`{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}`)}, w.Hand...),
 	}
-	about, err := templates.ReadFile("templates/about/" + w.Template + ".txt")
-	if err != nil {
-		return nil, err
-	}
-	s.About = strings.TrimSpace(string(about))
+	s.About = strings.TrimSpace(textfile.Embedded(templates, "templates/about/"+w.Template+".txt"))
 	for _, f := range s.language.Files {
 		if !f.Reliable || slices.Contains(reliable, w.Name) {
 			f.From = strings.ReplaceAll(f.From, "WORKLOAD", w.Template)
@@ -256,11 +253,9 @@ func (s *page) requireEddy() error {
 	if err != nil {
 		return err
 	}
-	version := regexp.MustCompile(`(?m)^go (\S+)$`).FindSubmatch(mod)
-	if version == nil {
+	if s.GoVersion = directive(mod, "go"); s.GoVersion == "" {
 		return fmt.Errorf("%s: the go directive is missing", filepath.Join(s.Checkout, "go.mod"))
 	}
-	s.GoVersion = string(version[1])
 	s.BuildVet = "go build -C " + cmdline.Shell([]string{filepath.Join(s.Checkout, "cmd", "eddyvet")}) + ` -o "$PWD/eddyvet" .`
 	if strings.ContainsAny(s.Checkout, " \t'`,()[]{}") || strings.Contains(s.Checkout, "//") {
 		s.Checkout = strconv.Quote(s.Checkout) // go.mod requires such paths to be quoted.
@@ -284,11 +279,7 @@ func (s *page) render(f File) ([]byte, error) {
 	if f.To == "README.md" && s.Lang != Server {
 		from = path.Join("templates", f.From)
 	}
-	text, err := templates.ReadFile(from)
-	if err != nil {
-		return nil, err
-	}
-	return s.fill(string(text))
+	return s.fill(textfile.Embedded(templates, from))
 }
 
 func (s *page) fill(text string) ([]byte, error) {

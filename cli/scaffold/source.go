@@ -8,7 +8,6 @@ import (
 	"reflect"
 	"runtime"
 	"runtime/debug"
-	"slices"
 	"strings"
 
 	"eddy/cli/cmdline"
@@ -73,7 +72,19 @@ func released(module string) string {
 
 func holdsModule(dir, module string) bool {
 	data, err := os.ReadFile(filepath.Join(dir, "go.mod"))
-	return err == nil && slices.Contains(strings.Split(string(data), "\n"), "module "+module)
+	return err == nil && directive(data, "module") == module
+}
+
+// directive returns the argument of a one-line directive in a go.mod file, or "" if there is none. Like the go command,
+// it ignores comments, quotes and white space, which includes the carriage return of a CRLF line ending.
+func directive(mod []byte, name string) string {
+	for line := range strings.Lines(string(mod)) {
+		line, _, _ = strings.Cut(line, "//")
+		if words := strings.Fields(line); len(words) == 2 && words[0] == name {
+			return strings.Trim(words[1], `"`)
+		}
+	}
+	return ""
 }
 
 // callsEddy returns the command that a README uses to run eddy, and any setup command that must precede it. If this

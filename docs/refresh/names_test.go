@@ -32,7 +32,8 @@ func indexGoNames(t *testing.T, files map[string]string) *goNames {
 			}
 			t.Fatal(err)
 		}
-		if !strings.Contains(name, "/overlay/") { // These files extend packages of the standard library.
+		// The packages of overlays and test programs have names that belong to others.
+		if !strings.Contains(name, "/overlay/") && !strings.Contains(name, "/testdata/") {
 			n.addDeclarations(file)
 		}
 		ast.Inspect(file, func(node ast.Node) bool {
