@@ -156,29 +156,38 @@ type subcommand struct {
 	cobra       func() *cobra.Command // builds the command and declares its flags
 }
 
+// The headings under which the help lists the subcommands.
+const (
+	groupRun        = "Run a cluster:"
+	groupInspect    = "Inspect its actors:"
+	groupBench      = "Benchmark configurations:"
+	groupWrite      = "Write a node:"
+	groupOthers     = "Other commands:"
+	groupDevelopers = "Tools for Eddy's own developers:"
+)
+
 func (l commandLine) subcommands() []subcommand {
-	const runs, results, node, work = "Run a cluster:", "See what happened:", "Run or write a node:", "Work on a service or a large sweep:"
 	p := l.program
 	all := []subcommand{
-		{runs, "test", (&testCommand{program: p}).cobra},
-		{runs, "sim", (&simCommand{program: p}).cobra},
-		{runs, "glomers", (&glomersCommand{program: p}).cobra},
-		{runs, "bench", (&benchCommand{program: p}).cobra},
-		{runs, "play", (&playCommand{program: p}).cobra},
-		{runs, maelstromName, (&maelstromCommand{program: p}).cobra},
-		{results, "trace", (&traceCommand{program: p}).cobra},
-		{results, "top", (&topCommand{}).cobra},
-		{results, "replay", (&replayCommand{}).cobra},
-		{results, "cause", (&causeCommand{program: p}).cobra},
-		{results, "runs", (&runsCommand{program: p}).cobra},
-		{results, "check", (&checkCommand{program: p}).cobra},
-		{results, "journal", (&journalCommand{program: p}).cobra},
-		{node, "serve", (&serveCommand{program: p, only: servedBy(l.args)}).cobra},
-		{node, "call", callCommand},
-		{node, "new", (&newCommand{}).cobra},
-		{work, "hunt", (&huntCommand{program: p}).cobra},
-		{work, "mutate", (&mutateCommand{program: p}).cobra},
-		{work, "worker", (&workerCommand{program: p}).cobra},
+		{groupRun, "test", (&testCommand{program: p}).cobra},
+		{groupRun, "sim", (&simCommand{program: p}).cobra},
+		{groupInspect, "trace", (&traceCommand{program: p}).cobra},
+		{groupInspect, "top", (&topCommand{}).cobra},
+		{groupInspect, "replay", (&replayCommand{}).cobra},
+		{groupBench, "bench", (&benchCommand{program: p}).cobra},
+		{groupWrite, "new", (&newCommand{}).cobra},
+		{groupWrite, "serve", (&serveCommand{program: p, only: servedBy(l.args)}).cobra},
+		{groupOthers, "glomers", (&glomersCommand{program: p}).cobra},
+		{groupOthers, "play", (&playCommand{program: p}).cobra},
+		{groupOthers, maelstromName, (&maelstromCommand{program: p}).cobra},
+		{groupOthers, "cause", (&causeCommand{program: p}).cobra},
+		{groupOthers, "runs", (&runsCommand{program: p}).cobra},
+		{groupOthers, "check", (&checkCommand{program: p}).cobra},
+		{groupOthers, "journal", (&journalCommand{program: p}).cobra},
+		{groupOthers, "call", callCommand},
+		{groupOthers, "worker", (&workerCommand{program: p}).cobra},
+		{groupDevelopers, "hunt", (&huntCommand{program: p}).cobra},
+		{groupDevelopers, "mutate", (&mutateCommand{program: p}).cobra},
 		{"", "version", versionCommand},
 		{"", program.RunWASIName, runWASICommand},
 	}
@@ -194,12 +203,13 @@ func (l commandLine) rootCommand() *cobra.Command {
 	root := described("eddy", &cobra.Command{Version: cmdline.Version(), SilenceUsage: true, SilenceErrors: true})
 	root.Use = filepath.Base(program.Name())
 	root.SetFlagErrorFunc(l.unknownFlag)
-	setHelp(l.program, root)
 	all := l.subcommands()
+	help := &helper{program: l.program, commands: all}
 	for _, c := range all {
 		if len(l.args) > 0 && c.name == l.args[0] {
 			root.AddCommand(c.cobra())
 			root.CompletionOptions.DisableDefaultCmd = true
+			help.install(root)
 			return root
 		}
 	}
@@ -211,6 +221,7 @@ func (l commandLine) rootCommand() *cobra.Command {
 		cmd.GroupID = c.group
 		root.AddCommand(cmd)
 	}
+	help.install(root)
 	return root
 }
 

@@ -9,7 +9,6 @@ import (
 	"unicode"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
 	"eddy/cli/program"
@@ -31,18 +30,48 @@ func exactly(n int, expected, hint string) cobra.PositionalArgs {
 	}
 }
 
-// described fills in the help texts of cmd from a page in the help directory. The page's first line is the usage, its
-// second line is the summary, and the rest is the long description.
-func described(page string, cmd *cobra.Command) *cobra.Command {
-	text := textfile.Embedded(helpPages, "help/"+page+".txt")
-	cmd.Use, cmd.Long, _ = strings.Cut(strings.TrimSpace(text), "\n")
-	cmd.Short, cmd.Long, _ = strings.Cut(cmd.Long, "\n\n")
+// helpPage is a file in the help directory, which describes a command or a topic. Its first line is the usage and its
+// second line is the summary. The text follows after an empty line.
+//
+// A line that begins with "--- " divides the text into two levels, and names the flags to list with the first one.
+// --help prints the first level, and --help-all prints both. A line "{topic NAME}" includes the text of a topic.
+type helpPage struct {
+	use, summary string
+	text         string   // the first level, or the whole text if there is only one
+	flags        []string // the flags of the first level; empty if there is only one level
+	details      string   // the second level
+}
+
+func readHelpPage(name string) (p helpPage) {
+	p.use, p.text, _ = strings.Cut(strings.TrimSpace(textfile.Embedded(helpPages, "help/"+name+".txt")), "\n")
+	p.summary, p.text, _ = strings.Cut(p.text, "\n\n")
+	p.text, p.details, _ = strings.Cut(p.text, "\n\n--- ")
+	flags, details, _ := strings.Cut(p.details, "\n\n")
+	p.flags, p.details = strings.Fields(flags), details
+	return p
+}
+
+// pageAnnotation is the key under which a command's annotations hold the name of its help page.
+const pageAnnotation = "page"
+
+// described fills in the help texts of cmd from a page in the help directory.
+func described(name string, cmd *cobra.Command) *cobra.Command {
+	page := readHelpPage(name)
+	cmd.Use, cmd.Short, cmd.Long = page.use, page.summary, strings.TrimSpace(page.text+"\n\n"+page.details)
+	cmd.Annotations = map[string]string{pageAnnotation: name}
 	return cmd
 }
 
-// setHelp makes the help of every command group its flags by topic and adapt its examples to the program. It avoids
-// cobra's templates, because they make the linker keep every method of every package, which slows down start-up.
-func setHelp(p *program.Program, root *cobra.Command) {
+// helper prints the help of a program's commands. It avoids cobra's templates, because they make the linker keep every
+// method of every package, which slows down start-up.
+type helper struct {
+	program  *program.Program
+	commands []subcommand // in the order in which the overview lists them
+	all      bool         // whether --help-all was given
+}
+
+// install sets up the help of root and its subcommands, which must already have been added.
+func (h *helper) install(root *cobra.Command) {
 	usage := root.UsageFunc()
 	root.SetUsageFunc(func(cmd *cobra.Command) error {
 		out := cmd.OutOrStderr()
@@ -57,37 +86,105 @@ func setHelp(p *program.Program, root *cobra.Command) {
 		_, err := io.WriteString(out, strings.Replace(text.String(), listed, flagHelp(flags), 1))
 		return err
 	})
-	help := root.HelpFunc()
+	full := root.HelpFunc()
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
-		cmd.Long = suited(p, cmd.Long, root.Name())
-		if flags := cmd.LocalFlags(); slices.Contains(args, "-h") && len(cmdline.FlagNames(flags)) >= groupedFlags {
-			_, _ = io.WriteString(cmd.OutOrStdout(), shortHelp(cmd, flags))
+		if text := h.firstLevel(cmd, slices.Contains(args, "-h")); text != "" && !h.all {
+			_, _ = io.WriteString(cmd.OutOrStdout(), text)
 			return
 		}
-		help(cmd, args)
+		cmd.Long = suited(h.program, withTopics(cmd.Long), root.Name())
+		full(cmd, args)
+		if cmd == root {
+			_, _ = io.WriteString(cmd.OutOrStdout(), topicList(root.Name()))
+		}
 	})
+	root.SetHelpCommand(h.helpCommand())
+	h.declareHelpAll(root)
 }
 
-// mostUsed names the flags that -h lists, if the command has them. --help lists all flags.
-var mostUsed = []string{
-	"challenge", "bin", "node-count", "rate", "time-limit", "latency", "nemesis", "engine", "seed", "seeds", "goal", "vary", "strategy", "data",
-	"cluster", "html", "trace",
-}
+const helpAll = "help-all"
 
-// shortHelp returns the output of -h for a command with many flags: the first paragraph of its description, its first
-// examples, and the most commonly used flags.
-func shortHelp(cmd *cobra.Command, flags *pflag.FlagSet) string {
-	paragraphs := strings.Split(strings.TrimSpace(cmd.Long), "\n\n")
-	text := paragraphs[0]
-	if i := slices.IndexFunc(paragraphs, func(p string) bool { return strings.HasPrefix(p, "  ") }); i > 0 {
-		text += "\n\n" + paragraphs[i]
+// declareHelpAll adds --help-all to cmd and its subcommands. The flag also sets --help, so that cobra prints the help
+// instead of running the command.
+func (h *helper) declareHelpAll(cmd *cobra.Command) {
+	if flags := cmd.Flags(); !cmd.DisableFlagParsing && flags.Lookup(helpAll) == nil { // A service may have its own flag.
+		flags.BoolFunc(helpAll, "print the complete help", func(string) error {
+			h.all = true
+			return flags.Set("help", "true")
+		})
+		flags.Lookup(helpAll).Hidden = cmd.HasParent() && len(cmdline.FlagNames(flags)) < groupedFlags
 	}
-	shown := cmdline.NewFlagSet("")
-	shown.SortFlags = false
-	for _, name := range mostUsed {
-		if f := flags.Lookup(name); f != nil {
-			shown.AddFlag(f)
+	for _, sub := range cmd.Commands() {
+		h.declareHelpAll(sub)
+	}
+}
+
+// firstLevel returns the short help of a command, or "" if the command has only its complete help. The description of a
+// service has no levels, so it is shortened only if the user asked with -h.
+func (h *helper) firstLevel(cmd *cobra.Command, dashH bool) string {
+	var page helpPage
+	switch name := cmd.Annotations[pageAnnotation]; {
+	case name != "":
+		page = readHelpPage(name)
+	case dashH && len(cmdline.FlagNames(cmd.LocalFlags())) >= groupedFlags:
+		page = servicePage(cmd.Long)
+	}
+	program := cmd.Root().Name()
+	text := suited(h.program, page.text, program)
+	switch {
+	case !cmd.HasParent():
+		return text + h.overview(cmd)
+	case len(page.flags) == 0:
+		return ""
+	}
+	return fmt.Sprintf("%s\n\nUsage:\n  %s%s\n\nMore help:\n%s", text, cmd.UseLine(), flagSection("Common flags", selected(cmd.LocalFlags(), page.flags)),
+		columns([][2]string{
+			{cmd.CommandPath() + " --" + helpAll, "all flags and details"},
+			{program + " help TOPIC", strings.Join(helpTopics, ", ")},
+		}))
+}
+
+// servicePage returns the first level for the description of a service: its first paragraph and its first examples.
+func servicePage(description string) helpPage {
+	paragraphs := strings.Split(strings.TrimSpace(description), "\n\n")
+	page := helpPage{text: paragraphs[0], flags: []string{"strategy", "data", "cluster", "trace"}}
+	if i := slices.IndexFunc(paragraphs, func(p string) bool { return strings.HasPrefix(p, "  ") }); i > 0 {
+		page.text += "\n\n" + paragraphs[i]
+	}
+	return page
+}
+
+// overview lists the commands that most people need with their summaries, and only the names of the others.
+func (h *helper) overview(root *cobra.Command) string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "\n\nUsage:\n  %s COMMAND [flags]\n", root.Name())
+	summaries := map[string]string{}
+	var others []string
+	for _, c := range root.Commands() {
+		summaries[c.Name()] = c.Short
+		if !c.Hidden && (c.GroupID == "" || c.GroupID == groupOthers) {
+			others = append(others, c.Name())
 		}
 	}
-	return fmt.Sprintf("%s\n\nUsage:\n  %s%s\n\nAll %d flags: %s --help\n", text, cmd.UseLine(), flagSection("Flags", shown), len(cmdline.FlagNames(flags)), cmd.CommandPath())
+	members := map[string][]string{}
+	for _, c := range h.commands {
+		members[c.group] = append(members[c.group], c.name)
+	}
+	for _, group := range []string{groupRun, groupInspect, groupBench, groupWrite} {
+		fmt.Fprintf(&b, "\n%s\n", group)
+		for _, name := range members[group] {
+			fmt.Fprintf(&b, "  %-8s %s\n", name, summaries[name])
+		}
+	}
+	fmt.Fprintf(&b, "\n%s\n", groupOthers)
+	for line := range strings.Lines(wrapped(strings.Join(others, ", "), helpWidth-2)) {
+		b.WriteString("  " + line)
+	}
+	fmt.Fprintf(&b, "\n  For Eddy's own developers: %s\n", strings.Join(members[groupDevelopers], ", "))
+	b.WriteString("\nMore help:\n" + columns([][2]string{
+		{root.Name() + " COMMAND --help", "a command's examples and flags"},
+		{root.Name() + " help TOPIC", strings.Join(helpTopics, ", ")},
+		{root.Name() + " --" + helpAll, "what each of the other commands does"},
+	}))
+	return b.String()
 }

@@ -2,12 +2,18 @@ package cli
 
 import (
 	"bytes"
+	"io"
 	"slices"
 	"strings"
 	"testing"
 	"unicode/utf8"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"eddy/cli/builtin"
+	"eddy/cli/program"
+	"eddy/testbench"
 )
 
 // helpOf returns the output of --help for a command.
@@ -23,19 +29,26 @@ func helpOf(t *testing.T, cmd *cobra.Command) string {
 
 func TestHelpFitsATerminalOf80Columns(t *testing.T) {
 	lines := 0
-	var look func(cmd *cobra.Command)
-	look = func(cmd *cobra.Command) {
-		for line := range strings.Lines(helpOf(t, cmd)) {
+	check := func(args string) {
+		for line := range strings.Lines(printedBy(t, eddy, args)) {
 			lines++
 			if line = strings.TrimRight(line, "\n"); utf8.RuneCountInString(line) > 80 {
-				t.Errorf("%s: %q has %d columns", cmd.CommandPath(), line, utf8.RuneCountInString(line))
+				t.Errorf("%s: %q has %d columns", args, line, utf8.RuneCountInString(line))
 			}
 		}
+	}
+	var look func(path string, cmd *cobra.Command)
+	look = func(path string, cmd *cobra.Command) {
+		check("help " + path)
+		check("help --help-all " + path)
 		for _, c := range cmd.Commands() {
-			look(c)
+			look(path+" "+c.Name(), c)
 		}
 	}
-	look(commandLine{program: eddy}.rootCommand())
+	look("", commandLine{program: eddy}.rootCommand())
+	for _, topic := range helpTopics {
+		check("help " + topic)
+	}
 	if lines < 500 {
 		t.Errorf("only %d lines of help were looked at", lines)
 	}
@@ -70,22 +83,119 @@ func TestHelpOfAServiceBeginsWithItsStrategy(t *testing.T) {
 	}
 }
 
-func TestShortHelpHasTheFlagsThatPeopleNeedMost(t *testing.T) {
-	for _, arguments := range [][]string{{"test"}, {"sim"}, {"bench"}, {"serve", "kafka"}} {
-		printed := map[string]string{}
-		for _, flag := range []string{"-h", "--help"} {
-			var text bytes.Buffer
-			root := commandLine{program: eddy}.rootCommand()
-			root.SetOut(&text)
-			root.SetArgs(append(slices.Clone(arguments), flag))
-			if err := root.Execute(); err != nil {
-				t.Fatal(err)
+// printedBy returns what a program prints for a command line that asks for help or for completions.
+func printedBy(t *testing.T, p *program.Program, line string) string {
+	t.Helper()
+	var text bytes.Buffer
+	args := strings.Fields(line)
+	root := commandLine{p, args}.rootCommand()
+	root.SetOut(&text)
+	root.SetErr(io.Discard)
+	root.SetArgs(args)
+	if err := root.Execute(); err != nil {
+		t.Fatalf("%s: %v", line, err)
+	}
+	return text.String()
+}
+
+func TestFirstLevelOfHelpFitsIn60Lines(t *testing.T) {
+	for _, name := range []string{"test", "sim", "bench", "play"} {
+		help := printedBy(t, eddy, name+" --help")
+		if lines := strings.Count(help, "\n"); lines > 60 || !strings.Contains(help, "eddy "+name+" --help-all") {
+			t.Errorf("%s: %d lines:\n%s", name, lines, help)
+		}
+		if help != printedBy(t, eddy, name+" -h") || help != printedBy(t, eddy, "help "+name) {
+			t.Errorf("%s: -h, --help and the help command differ", name)
+		}
+		for _, flag := range readHelpPage(name).flags {
+			if !strings.Contains(help, "      --"+flag+" ") {
+				t.Errorf("%s: the page names --%s, which the help does not list", name, flag)
 			}
-			printed[flag] = text.String()
 		}
-		short, whole := len(strings.Fields(printed["-h"])), len(strings.Fields(printed["--help"]))
-		if short < 50 || short > 330 || whole < 2*short || !strings.Contains(printed["-h"], "--help") || strings.Contains(printed["--help"], "default [])") {
-			t.Errorf("%q: %d words with -h, %d with --help:\n%s", arguments, short, whole, printed["-h"])
+	}
+}
+
+func TestCompleteHelpAndCompletionKnowEveryFlag(t *testing.T) {
+	for _, line := range []string{"test", "sim", "bench", "play", "trace", "serve kafka"} {
+		cmd, _, err := commandLine{program: eddy}.rootCommand().Find(strings.Fields(line))
+		if err != nil {
+			t.Fatal(err)
 		}
+		help, completions := printedBy(t, eddy, line+" --help-all"), printedBy(t, eddy, "__complete "+line+" --")
+		cmd.Flags().VisitAll(func(f *pflag.Flag) {
+			if !f.Hidden && (!strings.Contains(help, " --"+f.Name+" ") || !strings.Contains(completions, "--"+f.Name+"\t")) {
+				t.Errorf("%s: --%s is missing from the help or the completions", line, f.Name)
+			}
+		})
+		if strings.Contains(help, "{topic") || strings.Contains(help, "\n--- ") || strings.Contains(help, "default [])") {
+			t.Errorf("%s: the help has markup:\n%s", line, help)
+		}
+	}
+}
+
+func TestShortHelpOfAServiceNeedsDashH(t *testing.T) {
+	short, whole := printedBy(t, eddy, "serve kafka -h"), printedBy(t, eddy, "serve kafka --help")
+	if n := len(strings.Fields(short)); n < 50 || n > 330 || len(strings.Fields(whole)) < 2*n || !strings.Contains(short, "--strategy") {
+		t.Errorf("-h:\n%s\n--help:\n%s", short, whole)
+	}
+}
+
+func TestOverviewNamesEveryCommand(t *testing.T) {
+	help := printedBy(t, eddy, "--help")
+	_, list, _ := strings.Cut(help, "Usage:")
+	words := strings.Fields(strings.ReplaceAll(list, ",", ""))
+	for _, c := range (commandLine{program: eddy}).rootCommand().Commands() {
+		if slices.Contains(words, c.Name()) == c.Hidden {
+			t.Errorf("%s, hidden %t:\n%s", c.Name(), c.Hidden, help)
+		}
+	}
+}
+
+func TestOverviewHasExamplesThatSuitTheProgram(t *testing.T) {
+	own, err := newProgram([]Service{builtin.Echo()}, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer own.Loader.Close()
+	for p, examples := range map[*program.Program][]string{
+		eddy: {"test broadcast --time-limit 20 --nemesis partition", "trace --state n1 --at 4s", "'gossip/link/*:mailbox=1,256'"},
+		own:  {"test echo --time-limit 20 --nemesis partition", "trace --state n1 --at 4s", "'**:mailbox=1,256'"},
+	} {
+		help := printedBy(t, p, "--help")
+		for _, example := range examples {
+			if !strings.Contains(help, example) {
+				t.Errorf("%q is missing:\n%s", example, help)
+			}
+		}
+		if p == own && strings.Contains(help, "challenge") {
+			t.Errorf("a program without broadcast shows its challenge:\n%s", help)
+		}
+	}
+}
+
+func TestTopicsListTheirFlags(t *testing.T) {
+	for _, name := range helpTopics {
+		help := printedBy(t, eddy, "help "+name)
+		for _, flag := range withFaultFlags(readTopic(name).flags) {
+			if !strings.Contains(help, "      --"+flag+" ") {
+				t.Errorf("%s: --%s is missing", name, flag)
+			}
+		}
+		if !strings.Contains(printedBy(t, eddy, "__complete help "+name[:3]), name+"\t") {
+			t.Errorf("%s is not completed", name)
+		}
+	}
+	options := testbench.Defaults(nil)
+	for _, f := range options.Faults.All() {
+		if !strings.Contains(readTopic("faults").text, "\n  "+f.Name+" ") {
+			t.Errorf("the topic faults does not describe %s", f.Name)
+		}
+	}
+}
+
+func TestMistypedTopicGetsASuggestion(t *testing.T) {
+	err := commandLine{eddy, []string{"help", "fualts"}}.execute()
+	if err == nil || !strings.Contains(err.Error(), "did you mean faults?") {
+		t.Errorf("error %v", err)
 	}
 }

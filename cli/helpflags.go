@@ -21,6 +21,19 @@ type flagGroup struct {
 
 // flagGroups returns the flag groups of the commands that run a cluster.
 func flagGroups() (groups []flagGroup) {
+	for line := range strings.Lines(textfile.Embedded(helpPages, "help/flags.txt")) {
+		title, flags, _ := strings.Cut(line, ": ")
+		groups = append(groups, flagGroup{title, withFaultFlags(strings.Fields(flags))})
+	}
+	return groups
+}
+
+// withFaultFlags replaces "{faults}" in a list of flag names with the flags of all faults.
+func withFaultFlags(names []string) []string {
+	i := slices.Index(names, "{faults}")
+	if i < 0 {
+		return names
+	}
 	var faults []string
 	options := testbench.Defaults(nil)
 	for _, f := range options.Faults.All() {
@@ -28,12 +41,19 @@ func flagGroups() (groups []flagGroup) {
 			faults = append(faults, s.Name)
 		}
 	}
-	text := textfile.Embedded(helpPages, "help/flags.txt")
-	for line := range strings.Lines(strings.Replace(text, "{faults}", strings.Join(faults, " "), 1)) {
-		title, flags, _ := strings.Cut(line, ": ")
-		groups = append(groups, flagGroup{title, strings.Fields(flags)})
+	return slices.Concat(names[:i], faults, names[i+1:])
+}
+
+// selected returns those of the named flags that exist, in the order of the names.
+func selected(flags *pflag.FlagSet, names []string) *pflag.FlagSet {
+	set := cmdline.NewFlagSet("")
+	set.SortFlags = false
+	for _, name := range names {
+		if f := flags.Lookup(name); f != nil {
+			set.AddFlag(f)
+		}
 	}
-	return groups
+	return set
 }
 
 // serveGroups returns the flag groups of the serve command.
@@ -42,7 +62,7 @@ func serveGroups(flags *pflag.FlagSet) []flagGroup {
 	workers.DeclareCluster(cluster)
 	cmdline.DeclareNode(node)
 	overNATS := cmdline.FlagNames(cluster)
-	strategy := cmdline.Without(flags, slices.Concat(overNATS, cmdline.FlagNames(node), []string{"help", "metrics"}))
+	strategy := cmdline.Without(flags, slices.Concat(overNATS, cmdline.FlagNames(node), []string{"help", helpAll, "metrics"}))
 	return []flagGroup{{"Strategy", cmdline.FlagNames(strategy)}, {"Cluster over NATS (docs/many-machines.md)", overNATS}}
 }
 
@@ -63,14 +83,7 @@ func flagHelp(flags *pflag.FlagSet) string {
 	}
 	var b strings.Builder
 	for _, group := range groups {
-		set := cmdline.NewFlagSet("")
-		set.SortFlags = false
-		for _, name := range group.flags {
-			if f := flags.Lookup(name); f != nil {
-				set.AddFlag(f)
-			}
-		}
-		b.WriteString(flagSection(group.title, set))
+		b.WriteString(flagSection(group.title, selected(flags, group.flags)))
 		rest = cmdline.Without(rest, group.flags)
 	}
 	b.WriteString(flagSection("Output and help", rest))

@@ -14,18 +14,24 @@ import (
 // program's name and one of its services.
 func suited(p *program.Program, text, program string) string {
 	text = strings.ReplaceAll(text, "{workloads}", strings.Join(p.Workloads.Names(), ", "))
-	if program != "eddy" {
-		text = strings.ReplaceAll(text, "  eddy ", "  "+program+" ")
+	names := p.Workloads.Names()
+	hasBroadcast := slices.Contains(names, "broadcast")
+	if program != "eddy" || !hasBroadcast {
+		// Another program has its own actors, so only the pattern for all actors is sure to match.
+		text = strings.NewReplacer("  eddy ", "  "+program+" ", "gossip/link/*", "**").Replace(text)
 	}
-	if names := p.Workloads.Names(); !slices.Contains(names, "broadcast") {
-		ofChallenge := regexp.MustCompile(`(?m)^  .* --(challenge|only) .*\n`)
+	if !hasBroadcast {
+		ofChallenge := regexp.MustCompile(`(?m)^(  #.*\n)?  .* --(challenge|only) .*\n`)
 		text = align(strings.ReplaceAll(ofChallenge.ReplaceAllString(text, ""), " broadcast", " "+names[0]), program)
 	}
 	return reflowed(text)
 }
 
 // reflowed wraps the paragraphs of a help text. Indented lines stay as they are.
-func reflowed(text string) string {
+func reflowed(text string) string { return wrapped(text, helpWidth) }
+
+// wrapped is like [reflowed] for lines of the given width.
+func wrapped(text string, width int) string {
 	var lines []string
 	open := false // more words may be appended to the last line
 	for _, line := range strings.Split(text, "\n") {
@@ -35,7 +41,7 @@ func reflowed(text string) string {
 		}
 		for _, word := range strings.Fields(line) {
 			last := len(lines) - 1
-			if open && utf8.RuneCountInString(lines[last])+1+utf8.RuneCountInString(word) <= helpWidth {
+			if open && utf8.RuneCountInString(lines[last])+1+utf8.RuneCountInString(word) <= width {
 				lines[last] += " " + word
 				continue
 			}
@@ -67,4 +73,17 @@ func align(long, program string) string {
 		}
 	}
 	return strings.Join(lines, "\n")
+}
+
+// columns returns an indented line for each command and its description, with the descriptions lined up.
+func columns(rows [][2]string) string {
+	width := 0
+	for _, row := range rows {
+		width = max(width, utf8.RuneCountInString(row[0]))
+	}
+	var b strings.Builder
+	for _, row := range rows {
+		fmt.Fprintf(&b, "  %-*s   %s\n", width, row[0], row[1])
+	}
+	return b.String()
 }

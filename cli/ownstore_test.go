@@ -106,6 +106,8 @@ func TestCommandsOfTheManualWorkUnderMaelstromOrNameTheirEngine(t *testing.T) {
 	pages, _ := filepath.Glob("../docs/*.md")
 	steps, _ := filepath.Glob("../docs/tutorial/*/README.md")
 	help, _ := filepath.Glob("help/*.txt")
+	topics, _ := filepath.Glob("help/topics/*.txt")
+	help = append(help, topics...)
 	command := regexp.MustCompile("(?m)(?:^\\s*(?:\\$ )?|`)(?:(?:\\./)?eddy test|task test-([a-z-]+)(?: --)?)((?: [^ `\n|>#]+)*)")
 	found := map[string]string{}
 	for _, page := range append(append(append(pages, steps...), help...), "../README.md", "../examples/README.md") {

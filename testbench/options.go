@@ -183,12 +183,12 @@ func (o *Options) Settings() setting.List {
 		{Name: "pauses", Field: &o.Pauses, Help: "with {bin}: `how` goroutines pause: often (default), rarely, priorities, never, or a list printed by shrinking (docs/sim.md)"},
 		{Name: "pause-modules", Field: &o.PauseModules, Help: "with {bin}: Go `modules` in which goroutines pause at every statement, comma-separated; other dependencies pause only at locks and channels"},
 		{Name: "race", Field: &o.Race, Help: "with {bin}: build Go packages with the race detector, and report data races"},
-		{Name: "actions", Field: &o.Actions, Help: "faults and requests at given times, such as '1.5s cut n1 n2; 4s heal' (see eddy sim --help)"},
+		{Name: "actions", Field: &o.Actions, Help: "faults and requests at given times, such as '1.5s cut n1 n2; 4s heal' (see eddy help actions)"},
 		{Name: "apart", Field: &o.IndependentStreams, Help: "draw the random choices of each message, operation and fault separately, so that removing one leaves the others as they are"},
 		{Name: "same-world", Field: &o.SameWorld, Help: "with one seed, give every configuration the same operations, faults and latencies, as eddy bench does"},
 		{Name: "preempt", Field: &o.Preempt, Max: preemptionsMax, Help: "`number` of times that a node's messages are stalled", Refusal: fmt.Sprintf("expected an integer from 0 to %d", preemptionsMax)},
 		{Name: "branch", Field: &o.Branches, Help: "reseed all random choices at a time, such as 1.5s=7; repeatable"},
-		{Name: "operations", Field: &o.OperationCount, Help: "make an ordered run with `n` operations: each step is chosen, not timed (see eddy sim --help)", Refusal: "expected a positive integer"},
+		{Name: "operations", Field: &o.OperationCount, Help: "make an ordered run with `n` operations: each step is chosen, not timed (see eddy help seeds)", Refusal: "expected a positive integer"},
 		{Name: "order", Field: &o.Order, Help: "with {operations}: the choices of the run, as a search prints them"},
 	}
 	for _, f := range o.Faults.All() {

@@ -1,0 +1,96 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"eddy/internal/suggest"
+)
+
+// helpTopics names the pages in help/topics. Their flags are those of the sim command.
+var helpTopics = []string{"faults", "actors", "seeds", "actions"}
+
+func readTopic(name string) helpPage { return readHelpPage("topics/" + name) }
+
+// withTopics replaces each "{topic NAME}" in a help text with the text of that topic.
+func withTopics(text string) string {
+	for _, name := range helpTopics {
+		text = strings.ReplaceAll(text, "{topic "+name+"}", readTopic(name).text)
+	}
+	return text
+}
+
+// topicList returns the section of the complete help that lists the topics.
+func topicList(program string) string {
+	var rows [][2]string
+	for _, name := range helpTopics {
+		rows = append(rows, [2]string{program + " help " + name, readTopic(name).summary})
+	}
+	return "\nHelp topics:\n" + columns(rows)
+}
+
+// helpCommand returns the help command, which prints the help of a command or a topic.
+func (h *helper) helpCommand() *cobra.Command {
+	help := &cobra.Command{
+		Use:   "help [command | topic]",
+		Short: "Print the help of a command or a topic",
+		Long:  "Help prints the help of a command, or one of these topics: " + strings.Join(helpTopics, ", ") + ".",
+		ValidArgsFunction: func(help *cobra.Command, args []string, typed string) ([]cobra.Completion, cobra.ShellCompDirective) {
+			var matches []cobra.Completion
+			if cmd, rest, err := help.Root().Find(args); err == nil && len(rest) == 0 {
+				for _, s := range helpSubjects(cmd) {
+					if strings.HasPrefix(s.name, typed) {
+						matches = append(matches, cobra.CompletionWithDesc(s.name, s.summary))
+					}
+				}
+			}
+			return matches, cobra.ShellCompDirectiveNoFileComp
+		},
+		RunE: h.runHelp,
+	}
+	help.Flags().BoolVar(&h.all, helpAll, false, "print the complete help")
+	return help
+}
+
+func (h *helper) runHelp(help *cobra.Command, args []string) error {
+	root := help.Root()
+	if len(args) > 0 && slices.Contains(helpTopics, args[0]) {
+		page := readTopic(args[0])
+		flags := selected((&simCommand{program: h.program}).cobra().Flags(), withFaultFlags(page.flags))
+		_, err := io.WriteString(help.OutOrStdout(), suited(h.program, page.text, root.Name())+flagSection("Flags", flags)+"\n")
+		return err
+	}
+	cmd, _, err := root.Find(args)
+	if err != nil {
+		var names []string
+		for _, s := range helpSubjects(root) {
+			names = append(names, s.name)
+		}
+		return fmt.Errorf("unknown command or help topic %q%s", args[0], suggest.Among(args[0], names))
+	}
+	cmd.InitDefaultHelpFlag()
+	cmd.InitDefaultVersionFlag()
+	return cmd.Help()
+}
+
+// helpSubject is a command or a topic that the help command accepts as an argument.
+type helpSubject struct{ name, summary string }
+
+// helpSubjects returns the subcommands of cmd and, if it is the root command, the topics.
+func helpSubjects(cmd *cobra.Command) (subjects []helpSubject) {
+	for _, c := range cmd.Commands() {
+		if !c.Hidden {
+			subjects = append(subjects, helpSubject{c.Name(), c.Short})
+		}
+	}
+	if !cmd.HasParent() {
+		for _, name := range helpTopics {
+			subjects = append(subjects, helpSubject{name, readTopic(name).summary})
+		}
+	}
+	return subjects
+}
