@@ -17,6 +17,12 @@ type recordWriter struct {
 	buffer    []byte         // encoded records that have not been flushed
 	bodies    inspect.Bodies // renders messages as JSON
 	body      []byte         // the message that is being handled, rendered as JSON
+
+	// Consecutive records mostly begin alike, except for the last six digits of the time.
+	head       []byte           // the fields of the previous record up to the actor
+	headMillis int64            // its time, in milliseconds
+	headEvent  actor.RecordKind // its event
+	timeEnd    int              // the position in head after the time
 }
 
 // Trail returns a writer for the trace records of the actor with the given path.
@@ -33,31 +39,41 @@ func (w *recordWriter) Body(message any) {
 
 // Record encodes the trace record r and appends it to the buffer.
 func (w *recordWriter) Record(r *actor.Record) {
-	o := withID(withID(w.begin(r.At, r.Kind).Text("type", r.Type), "id", r.ID), "cause", r.Cause)
-	o = o.Text("from", r.From).Int("depth", int64(r.Depth)).Int("waited_ns", int64(r.Waited)).
-		Int("took_ns", int64(r.Took)).
-		Int("clock", int64(r.Clock)).Int("count", int64(r.Count)).Text("text", truncate(r.Text)).
-		Text("about", r.About).Text("peer", r.Peer).Int("first", r.First).Int("last", r.Last).
-		Text("value", truncate(r.Value))
+	o := w.begin(r.At, r.Kind).text(`,"type":`, r.Type).id(`,"id":"`, r.ID).id(`,"cause":"`, r.Cause).text(`,"from":`, r.From).
+		int(`,"depth":`, int64(r.Depth)).int(`,"waited_ns":`, int64(r.Waited)).int(`,"took_ns":`, int64(r.Took)).
+		int(`,"clock":`, int64(r.Clock))
+	if r.Count != 0 || r.Text != "" || r.Fact != (actor.Fact{}) {
+		o = o.int(`,"count":`, int64(r.Count)).text(`,"text":`, truncate(r.Text)).text(`,"about":`, r.About).
+			text(`,"peer":`, r.Peer).int(`,"first":`, r.First).int(`,"last":`, r.Last).text(`,"value":`, truncate(r.Value))
+	}
 	if len(w.body) > 0 && (r.ID.Of != "" || r.Kind == actor.RecordDrop) {
-		o, w.body = append(o.Name("body"), w.body...), w.body[:0]
+		o, w.body = append(append(o, `,"body":`...), w.body...), w.body[:0]
 	}
 	w.end(o)
 }
 
 // begin appends the first fields of a record to the buffer, and returns the unfinished record.
-func (w *recordWriter) begin(at time.Duration, event actor.RecordKind) jsontext.Object {
+func (w *recordWriter) begin(at time.Duration, event actor.RecordKind) openRecord {
 	if w.buffer == nil {
 		w.buffer = make([]byte, 0, recordBatchBytes)
 	}
-	b := append(w.buffer, `{"time":`...)
-	b = strconv.AppendInt(b, w.tracer.startNanos+int64(at), 10)
-	b = append(append(append(b, `,"event":"`...), event...), `","node":`...)
-	return append(append(append(b, w.tracer.nodeJSON...), `,"actor":`...), w.actorJSON...)
+	nanos := w.tracer.startNanos + int64(at)
+	if w.headMillis != nanos/1e6 || w.headEvent != event || len(w.head) == 0 || nanos < 1e6 {
+		w.head = strconv.AppendInt(append(w.head[:0], `{"time":`...), nanos, 10)
+		w.headMillis, w.headEvent, w.timeEnd = nanos/1e6, event, len(w.head)
+		w.head = append(append(append(w.head, `,"event":"`...), event...), `","node":`...)
+		w.head = append(append(append(w.head, w.tracer.nodeJSON...), `,"actor":`...), w.actorJSON...)
+		return append(w.buffer, w.head...)
+	}
+	b := append(w.buffer, w.head...)
+	for digits, i := uint32(nanos%1e6), 1; i <= 6; digits, i = digits/10, i+1 {
+		b[len(w.buffer)+w.timeEnd-i] = byte('0' + digits%10)
+	}
+	return b
 }
 
 // end appends a completed record, and flushes the buffer if it is nearly full.
-func (w *recordWriter) end(record jsontext.Object) {
+func (w *recordWriter) end(record openRecord) {
 	w.buffer = append(record, "}\n"...)
 	if len(w.buffer) >= recordBatchBytes-recordBatchBytes/8 {
 		w.Flush()
@@ -81,18 +97,35 @@ func (w *recordWriter) Flush() {
 	w.buffer = nil
 }
 
-// withID adds a field with a message ID, unless the ID is zero.
-func withID(o jsontext.Object, name string, id actor.MessageID) jsontext.Object {
+// openRecord is a buffer that ends with an unfinished record. Its methods append a field unless the value is zero. Their
+// first argument is all the text that precedes the value, because one copy is much faster than four.
+type openRecord []byte
+
+func (o openRecord) int(prefix string, value int64) openRecord {
+	if value == 0 {
+		return o
+	}
+	return strconv.AppendInt(append(o, prefix...), value, 10)
+}
+
+func (o openRecord) text(prefix, value string) openRecord {
+	if value == "" {
+		return o
+	}
+	return jsontext.AppendString(append(o, prefix...), value)
+}
+
+func (o openRecord) id(prefix string, id actor.MessageID) openRecord {
 	if id.Of == "" {
 		return o
 	}
-	return append(id.AppendText(append(o.Name(name), '"')), '"')
+	return append(id.AppendText(append(o, prefix...)), '"')
 }
 
-// withBody adds a message body to the trace record o. A long body is truncated and written as a string.
-func (w *recordWriter) withBody(o jsontext.Object, body []byte) jsontext.Object {
+// withBody adds a message body to a record. A long body is truncated and written as a string.
+func (w *recordWriter) withBody(o openRecord, body []byte) openRecord {
 	if len(body) <= w.tracer.BodyMax {
-		return append(o.Name("body"), body...)
+		return append(append(o, `,"body":`...), body...)
 	}
-	return o.Text("body", string(body[:w.tracer.BodyMax]))
+	return o.text(`,"body":`, string(body[:w.tracer.BodyMax]))
 }

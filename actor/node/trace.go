@@ -182,7 +182,8 @@ func (t *tracer) recordReceive(m *wire.Message, at time.Duration) {
 	t.clock = max(t.clock, t.arriving.Clock) + 1
 	t.arriving.Clock = t.clock
 	s := t.stdin
-	o := withID(s.begin(at, actor.RecordReceive).Text("type", m.Type), "id", t.arriving.ID).Text("src", m.Src).Int("clock", int64(t.clock))
+	o := s.begin(at, actor.RecordReceive).text(`,"type":`, m.Type).id(`,"id":"`, t.arriving.ID).text(`,"src":`, m.Src).
+		int(`,"clock":`, int64(t.clock))
 	s.end(s.withBody(o, m.Body))
 	if t.sinceRead++; !t.batching || t.sinceRead <= unbatchedLines {
 		s.Flush()
@@ -240,6 +241,9 @@ const markField = `"eddy":"`
 
 // findMark parses the trace context in the body of m (see markField), and reports whether it is present and valid.
 func findMark(m *wire.Message) (actor.Source, bool) {
+	if !bytes.Contains(m.Body, []byte(markField[1:])) { // This search is much faster than the one from the end.
+		return actor.Source{}, false
+	}
 	i := bytes.LastIndex(m.Body, []byte(markField))
 	if i < 0 {
 		return actor.Source{}, false
@@ -329,10 +333,10 @@ func (st *sendTracer) recordSend(l *Line, elapsed func() time.Duration) {
 		id = t.derived.idFor(t.nodeID, l.Dest, bodyOf(l.Data))
 	}
 	s, now := st.records, elapsed()
-	r := withID(withID(s.begin(now, actor.RecordSend).Text("type", d.typ), "id", id), "cause", d.cause.ID).
-		Text("from", d.cause.From).Text("dest", l.Dest).Int("first", d.first).Int("last", d.last).
-		Int("waited_ns", int64(now-d.at)).Int("took_ns", int64(min(t.serviceTime, now-d.at))).
-		Int("clock", int64(st.clock))
+	r := s.begin(now, actor.RecordSend).text(`,"type":`, d.typ).id(`,"id":"`, id).id(`,"cause":"`, d.cause.ID).
+		text(`,"from":`, d.cause.From).text(`,"dest":`, l.Dest).int(`,"first":`, d.first).int(`,"last":`, d.last).
+		int(`,"waited_ns":`, int64(now-d.at)).int(`,"took_ns":`, int64(min(t.serviceTime, now-d.at))).
+		int(`,"clock":`, int64(st.clock))
 	s.end(s.withBody(r, bodyOf(l.Data)))
 	if peer {
 		l.Data = appendMark(l.Data, id, st.clock)

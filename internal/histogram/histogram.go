@@ -36,6 +36,13 @@ func floorOf(bucket int) time.Duration {
 	return time.Duration((1<<subBits + bucket&(1<<subBits-1)) << shift)
 }
 
+// grow makes sure that there are at least n buckets.
+func (h *Histogram) grow(n int) {
+	if n > len(h.buckets) {
+		h.buckets = append(h.buckets, make([]uint32, n-len(h.buckets))...)
+	}
+}
+
 // Add counts a duration. A negative one counts as 0.
 func (h *Histogram) Add(d time.Duration) { h.AddN(d, 1) }
 
@@ -43,9 +50,7 @@ func (h *Histogram) Add(d time.Duration) { h.AddN(d, 1) }
 func (h *Histogram) AddN(d time.Duration, n int) {
 	d = max(d, 0)
 	b := bucketOf(d)
-	for b >= len(h.buckets) {
-		h.buckets = append(h.buckets, 0)
-	}
+	h.grow(b + 1)
 	h.buckets[b] += uint32(n)
 	h.Count += int64(n)
 	h.Sum += d * time.Duration(n)
@@ -54,10 +59,8 @@ func (h *Histogram) AddN(d time.Duration, n int) {
 
 // Merge adds the durations of another histogram.
 func (h *Histogram) Merge(other *Histogram) {
+	h.grow(len(other.buckets))
 	for b, n := range other.buckets {
-		for b >= len(h.buckets) {
-			h.buckets = append(h.buckets, 0)
-		}
 		h.buckets[b] += n
 	}
 	h.Count += other.Count

@@ -69,10 +69,19 @@ func (r *renderer) text(s string) {
 }
 
 func (r *renderer) value(v reflect.Value, depth int) {
-	switch kind := v.Kind(); {
-	case !v.IsValid() || r.omits(v):
+	if v.IsValid() {
+		r.shaped(v, r.shapes.of(v.Type()), depth)
+	} else {
 		r.out = append(r.out, "null"...)
-	case v.Type() == reflect.TypeFor[time.Duration]():
+	}
+}
+
+// shaped renders a value whose shape is known.
+func (r *renderer) shaped(v reflect.Value, s *shape, depth int) {
+	switch kind := v.Kind(); {
+	case s.omitted:
+		r.out = append(r.out, "null"...)
+	case s.of == reflect.TypeFor[time.Duration]():
 		r.text(time.Duration(v.Int()).String())
 	case kind == reflect.Bool:
 		r.out = strconv.AppendBool(r.out, v.Bool())
@@ -90,30 +99,21 @@ func (r *renderer) value(v reflect.Value, depth int) {
 		r.value(v.Elem(), depth)
 	case kind == reflect.Pointer:
 		r.pointer(v, depth)
-	case kind == reflect.Struct && r.shapes.of(v.Type()).special && r.special(v):
-	case kind == reflect.Struct && r.shapes.of(v.Type()).shared && !(r.limits.Once && depth == 0):
+	case s.special && r.special(v):
+	case s.shared && !(r.limits.Once && depth == 0):
 		r.text("… (shared)")
 	case kind == reflect.Slice && v.Type().Elem().Kind() == reflect.Uint8 && r.bytes(v.Bytes()):
 	case depth >= r.limits.Depth:
 		r.text("…")
 	case kind == reflect.Struct:
 		r.out = append(r.out, '{')
-		r.fields(v, depth)
+		r.fields(v, s, depth)
 		r.out = append(r.out, '}')
 	case kind == reflect.Map:
 		r.entries(v, depth)
 	default:
 		r.list(v, depth)
 	}
-}
-
-// omits reports whether a value is left out.
-func (r *renderer) omits(v reflect.Value) bool {
-	switch v.Kind() {
-	case reflect.Struct, reflect.Pointer, reflect.Func, reflect.Chan, reflect.UnsafePointer:
-		return r.shapes.of(v.Type()).omitted
-	}
-	return false
 }
 
 func (r *renderer) float(f float64, bits int) {
@@ -149,7 +149,7 @@ func (r *renderer) pointer(v reflect.Value, depth int) {
 // binary data, which is rendered as a list of numbers.
 func (r *renderer) bytes(b []byte) bool {
 	space := max(r.end-len(r.out), 16)
-	if len(b) <= space && json.Valid(b) && utf8.Valid(b) && !slices.Contains(b, '\n') && !slices.Contains(b, '\r') {
+	if len(b) <= space && isOneLineOfJSON(b) {
 		r.out = append(r.out, b...)
 		return true
 	}
@@ -161,6 +161,16 @@ func (r *renderer) bytes(b []byte) bool {
 	}
 	r.text(string(head))
 	return true
+}
+
+// isOneLineOfJSON reports whether b is valid JSON without a line break. It recognises plain strings and integers by
+// itself, because json.Valid would take a third of the time of a typical message.
+func isOneLineOfJSON(b []byte) bool {
+	needsCare := func(c byte) bool { return c < ' ' || c >= utf8.RuneSelf || c == '"' || c == '\\' }
+	if last := len(b) - 1; last > 0 && b[0] == '"' && b[last] == '"' && !slices.ContainsFunc(b[1:last], needsCare) {
+		return true
+	}
+	return jsontext.IsPlainInteger(b) || json.Valid(b) && utf8.Valid(b) && !slices.Contains(b, '\n') && !slices.Contains(b, '\r')
 }
 
 const diskPackage = "eddy/internal/disk"
@@ -209,16 +219,18 @@ func (r *renderer) separate() {
 }
 
 // fields appends the fields of a struct. An embedded request is flattened, because it is all that most messages hold.
-func (r *renderer) fields(v reflect.Value, depth int) {
-	for _, field := range r.shapes.of(v.Type()).fields {
-		value := v.Field(field.index)
+func (r *renderer) fields(v reflect.Value, s *shape, depth int) {
+	for i := range s.fields {
+		field := &s.fields[i]
+		value, shape := v.Field(field.index), field.shape
 		if value.Kind() == reflect.Interface && !value.IsNil() {
-			if value = value.Elem(); r.omits(value) {
+			value = value.Elem()
+			if shape = r.shapes.of(value.Type()); shape.omitted {
 				continue
 			}
 		}
 		if field.flat {
-			r.fields(value, depth)
+			r.fields(value, shape, depth)
 			continue
 		}
 		r.separate()
@@ -227,19 +239,20 @@ func (r *renderer) fields(v reflect.Value, depth int) {
 			return
 		}
 		r.out = append(r.out, field.key...)
-		r.value(value, depth+1)
+		r.shaped(value, shape, depth+1)
 	}
 }
 
 func (r *renderer) list(v reflect.Value, depth int) {
 	r.out = append(r.out, '[')
+	elements := r.shapes.of(v.Type().Elem())
 	for i := range v.Len() {
 		r.separate()
 		if i >= r.limits.Elements || r.full() {
 			r.out = jsontext.AppendString(r.out, more(v.Len()-i))
 			break
 		}
-		r.value(v.Index(i), depth+1)
+		r.shaped(v.Index(i), elements, depth+1)
 	}
 	r.out = append(r.out, ']')
 }

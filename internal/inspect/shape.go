@@ -11,6 +11,7 @@ import (
 // shape is what the renderer needs to know about a type. Asking package reflect for it takes longer than rendering a
 // value, so a trace keeps the shapes of the messages that it has seen.
 type shape struct {
+	of      reflect.Type
 	omitted bool
 	shared  bool // see [shared]
 	special bool // the type may be one that renderer.special knows
@@ -20,6 +21,7 @@ type shape struct {
 // fieldShape describes a visible field of a struct.
 type fieldShape struct {
 	index int
+	shape *shape
 	key   []byte // the name as JSON, with its colon
 	flat  bool   // an embedded request, whose fields take its place
 }
@@ -30,7 +32,7 @@ func (s shapes) of(t reflect.Type) *shape {
 	if known := s[t]; known != nil {
 		return known
 	}
-	made := &shape{omitted: omitted(t)}
+	made := &shape{of: t, omitted: omitted(t)}
 	if s[t] = made; t.Kind() != reflect.Struct {
 		return made
 	}
@@ -46,7 +48,7 @@ func (s shapes) of(t reflect.Type) *shape {
 		}
 		flat := field.Anonymous && t.NumField() == 1 && field.Type.Kind() == reflect.Struct &&
 			strings.HasPrefix(field.Type.Name(), "Request[")
-		made.fields = append(made.fields, fieldShape{i, append(jsontext.AppendString(nil, field.Name), ':'), flat})
+		made.fields = append(made.fields, fieldShape{i, s.of(field.Type), append(jsontext.AppendString(nil, field.Name), ':'), flat})
 	}
 	return made
 }
