@@ -22,7 +22,7 @@ func suited(p *program.Program, text, program string) string {
 	}
 	if !hasBroadcast {
 		ofChallenge := regexp.MustCompile(`(?m)^(  #.*\n)?  .* --(challenge|only) .*\n`)
-		text = align(strings.ReplaceAll(ofChallenge.ReplaceAllString(text, ""), " broadcast", " "+names[0]), program)
+		text = strings.ReplaceAll(ofChallenge.ReplaceAllString(text, ""), " broadcast", " "+names[0])
 	}
 	return reflowed(text)
 }
@@ -46,30 +46,6 @@ func wrapped(text string, width int) string {
 				continue
 			}
 			lines, open = append(lines, word), true
-		}
-	}
-	return strings.Join(lines, "\n")
-}
-
-// align lines up the descriptions that follow the example commands in one column.
-func align(long, program string) string {
-	lines := strings.Split(long, "\n")
-	width := 0
-	split := func(line string) (example, comment string, ok bool) {
-		if !strings.HasPrefix(line, "  "+program+" ") {
-			return "", "", false
-		}
-		example, comment, ok = strings.Cut(line[2:], "  ")
-		return example, strings.TrimSpace(comment), ok
-	}
-	for _, line := range lines {
-		if example, _, ok := split(line); ok {
-			width = max(width, len(example))
-		}
-	}
-	for i, line := range lines {
-		if example, comment, ok := split(line); ok {
-			lines[i] = fmt.Sprintf("  %-*s  %s", width, example, comment)
 		}
 	}
 	return strings.Join(lines, "\n")

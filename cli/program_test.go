@@ -89,15 +89,10 @@ func TestHelpNamesServicesThatTheProgramHas(t *testing.T) {
 	}
 	root := (commandLine{program: p}).rootCommand()
 	for _, c := range root.Commands() {
-		for line := range strings.Lines(helpOf(t, c)) {
+		for line := range strings.Lines(printedBy(t, p, "help --help-all "+c.Name())) {
 			if strings.HasPrefix(line, "  eddy ") && (strings.Contains(line, "broadcast") || strings.Contains(line, "3d")) {
 				t.Errorf("%s: %s", c.Name(), line)
 			}
-		}
-	}
-	for _, want := range []string{"\n  eddy sim echo --seeds 100  run it 100 times"} {
-		if help := helpOf(t, root); !strings.Contains(help, want) {
-			t.Errorf("help lacks %q:\n%s", want, help)
 		}
 	}
 }
