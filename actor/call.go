@@ -52,7 +52,7 @@ type caller struct {
 	// These fields belong to the executor.
 	ctx        context.Context
 	sim        *Simulator // nil unless the call is simulated
-	timer      *time.Timer
+	alarm      callAlarm
 	disarm     func() bool // cancels the expiry of the current call
 	unregister func() bool // cancels the expiry at the end of the system
 }
@@ -134,7 +134,15 @@ func (c *caller) expire() {
 }
 
 // hasGivenUp reports whether the call has expired. It is false for a nil caller.
-func (c *caller) hasGivenUp() bool { return c != nil && len(c.expired) > 0 }
+func (c *caller) hasGivenUp() bool {
+	if c == nil {
+		return false
+	}
+	if len(c.alarm.rang) > 0 && c.alarm.isDue(c.sys.exec.elapsed()) {
+		c.expire()
+	}
+	return len(c.expired) > 0
+}
 
 // wakeUps returns the channel that receives when the call expires, or nil for a nil caller.
 func (c *caller) wakeUps() <-chan *signal {

@@ -9,8 +9,7 @@ import (
 // live is the executor that [Live] returns.
 type live struct {
 	unrecorded
-	start     time.Time
-	adoptions chan *adoption // free list of adoption requests for reuse by [Spawn]
+	start time.Time
 }
 
 // Live returns an executor that runs each actor in a goroutine of its own, on the wall clock, with randomness seeded by
@@ -23,19 +22,26 @@ func isLive(e Executor) bool {
 	return ok
 }
 
-func newLive() *live { return &live{start: time.Now(), adoptions: make(chan *adoption, 1)} }
+func newLive() *live { return &live{start: time.Now()} }
 
 func (*live) runsLive()                  {}
 func (l *live) elapsed() time.Duration   { return time.Since(l.start) }
 func (l *live) clock() time.Duration     { return time.Since(l.start) }
 func (*live) now() time.Time             { return time.Now() }
 func (l *live) startTime() time.Time     { return l.start }
-func (*live) launch(a *loop)             { go a.run() }
 func (l *live) newWaker() waker          { return &liveWaker{live: l} }
 func (*live) nextIncarnation(string) int { return 0 }
 
 func (*live) seeds(*identity, int) (uint64, uint64) { return rand.Uint64(), rand.Uint64() }
 func (*live) awaitDone(done <-chan struct{})        { <-done }
+
+func (*live) launch(a *loop) {
+	if a.parent == nil {
+		go a.runRoot()
+	} else {
+		go a.run()
+	}
+}
 
 func (*live) prepare(a *loop, o options) {
 	if o.capacity > maxChannelSlots {
@@ -50,20 +56,16 @@ func (*live) prepare(a *loop, o options) {
 
 // beginCall reuses the caller of an earlier call, if there is one. That saves creating its timer, and registering it
 // for the end of the system.
-func (*live) beginCall(ctx context.Context, s *System, timeout time.Duration) (c *caller) {
+func (l *live) beginCall(ctx context.Context, s *System, timeout time.Duration) (c *caller) {
 	select {
 	case c = <-s.callers:
 	default:
-		c = newCaller(s)
-		c.unregister = context.AfterFunc(s.extras.lifetime, c.expire)
+		c = newLiveCaller(s)
 	}
-	switch {
-	case ctx.Done() != nil:
-		c.disarm = context.AfterFunc(ctx, c.expire)
-	case c.timer == nil:
-		c.timer = time.AfterFunc(timeout, c.expire)
-	default:
-		c.timer.Reset(timeout)
+	if ctx.Done() != nil {
+		c.disarm, c.alarm.deadline = context.AfterFunc(ctx, c.expire), never
+	} else {
+		c.alarm.set(l.elapsed(), timeout)
 	}
 	return c
 }
@@ -79,7 +81,7 @@ func (*live) await(c *caller) *signal {
 
 // endCall keeps the caller for reuse, unless it has expired or is about to.
 func (*live) endCall(c *caller) {
-	reusable := c.disarm != nil && c.disarm() || c.disarm == nil && c.timer.Stop()
+	reusable := (c.disarm == nil || c.disarm()) && len(c.expired) == 0
 	if c.disarm = nil; reusable {
 		select {
 		case c.sys.callers <- c:
@@ -88,25 +90,77 @@ func (*live) endCall(c *caller) {
 		}
 	}
 	c.unregister()
+	c.alarm.timer.Stop()
 }
 
-// adopt asks the root to add a child, and waits for the result.
-func (l *live) adopt(root *loop, child *core) error {
-	var a *adoption
-	select {
-	case a = <-l.adoptions:
-	default:
-		a = newAdoption()
+func newLiveCaller(s *System) *caller {
+	c := newCaller(s)
+	c.alarm = callAlarm{rang: newCounter(), ringsAt: never}
+	c.alarm.timer = time.AfterFunc(never, func() {
+		c.alarm.rang.increment()
+		c.receive(nil)
+	})
+	c.unregister = context.AfterFunc(s.extras.lifetime, func() {
+		c.expire()
+		c.alarm.timer.Stop()
+	})
+	return c
+}
+
+// callAlarm wakes a live [caller] no later than its deadline. Setting and stopping a timer for each call would take a
+// sixth of the call's time. So the timer of an earlier call keeps running, and the caller sets it again when it rings.
+type callAlarm struct {
+	timer    *time.Timer
+	rang     counter       // the number of times that the timer has fired without the caller noticing
+	ringsAt  time.Duration // when the timer is due, since the executor started
+	deadline time.Duration // the deadline of the current call
+}
+
+// set sets the deadline of a call that begins now.
+func (a *callAlarm) set(now, timeout time.Duration) {
+	if a.deadline = later(now, timeout); a.deadline < a.ringsAt {
+		a.ringsAt = a.deadline
+		a.timer.Reset(timeout)
 	}
-	a.child = child
-	root.deliver(&a.sig)
-	err := <-a.done
-	a.child = nil
-	select {
-	case l.adoptions <- a:
-	default:
+}
+
+// isDue is called when the timer has fired. It reports whether the deadline has passed, and otherwise sets the timer.
+func (a *callAlarm) isDue(now time.Duration) bool {
+	a.rang.decrement()
+	a.ringsAt = never
+	if now >= a.deadline {
+		return true
 	}
-	return err
+	a.set(now, a.deadline-now)
+	return false
+}
+
+// runRoot is [loop.run] for the root of a system. While the root waits for a signal, it lends its family to whoever
+// spawns a top-level actor, which saves that goroutine a round trip.
+func (l *loop) runRoot() {
+	idle := l.id.sys.idleRoot
+	for l.attach(); l.phase != finishing; {
+		idle <- &l.core
+		p, from := l.typed.pump()
+		<-idle
+		l.afterPump(p, from)
+	}
+	l.finish()
+}
+
+// adopt adds a top-level actor. If it cannot borrow the root, or the root must send signals for the child, it asks the
+// root and waits for the result.
+func (*live) adopt(root *loop, child *core) error {
+	if idle := root.id.sys.idleRoot; !child.isOneForAll() {
+		select {
+		case borrowed := <-idle:
+			err := borrowed.adopt(child)
+			idle <- borrowed
+			return err
+		default:
+		}
+	}
+	return <-requestAdoption(root, child)
 }
 
 // adoption is a request to a system's root to add a top-level actor as its child.
@@ -116,10 +170,12 @@ type adoption struct {
 	done  chan error // receives the result; buffered, so the root never blocks
 }
 
-func newAdoption() *adoption {
-	a := &adoption{done: make(chan error, 1)}
+// requestAdoption sends an adoption to a root, and returns the channel of its result.
+func requestAdoption(root *loop, child *core) <-chan error {
+	a := &adoption{child: child, done: make(chan error, 1)}
 	a.sig.action = a
-	return a
+	root.deliver(&a.sig)
+	return a.done
 }
 
 func (*adoption) name() string        { return "adopt" }

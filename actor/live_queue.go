@@ -172,26 +172,12 @@ const (
 	fromBacklog
 )
 
-// next is called by the actor before it receives from its channel. It returns the next entry if that is in the backlog.
-// If there is none at all, the actor becomes idle.
-func (q liveQueue) next() (parcel, source) {
-	if q.atMarker || q.hasKept {
-		q.noteDepth(q.len())
-		p, found := q.relay().take(q)
-		q.hasKept, q.atMarker = q.phase == restarting || found && q.hasKept, q.atMarker && p.sig != boundarySignal
-		if found {
-			return p, fromBacklog
-		}
-	}
-	for q.typed.len() == 0 {
-		if q.hooks.idle(); !q.box.onDemand {
-			break
-		}
-		if q.park(); q.typed.len() == 0 || !q.reclaim() {
-			return parcel{}, fromParking
-		}
-	}
-	return parcel{}, fromChannel
+// takeFromBacklog returns the actor's next entry if that is in the backlog.
+func (q liveQueue) takeFromBacklog() (p parcel, found bool) {
+	q.noteDepth(q.len())
+	p, found = q.relay().take(q)
+	q.hasKept, q.atMarker = q.phase == restarting || found && q.hasKept, q.atMarker && p.sig != boundarySignal
+	return p, found
 }
 
 // burst is called with the length of the channel after the actor has received from it. It returns how many further

@@ -47,28 +47,29 @@ func (l *loop) noteDepth(depth int) {
 // run is the main function of a live actor's goroutine. It returns when the actor has terminated, or when an [OnDemand]
 // actor becomes idle and is parked.
 func (l *loop) run() {
-	l.attach()
+	if l.hooks != nil || l.phase == starting {
+		l.attach()
+	}
 	for l.phase != finishing {
-		if parked := l.afterPump(l.typed.pump()); parked {
+		p, from := l.typed.pump()
+		if from == fromParking {
 			return
 		}
+		l.afterPump(p, from)
 	}
 	l.finish()
 }
 
 // afterPump handles the entry that the typed loop has returned, if any. It is separate from run because an idle actor
 // waits below run's stack frame, and a larger frame would make its stack grow.
-func (l *loop) afterPump(p parcel, from source) (parked bool) {
-	switch {
-	case from == fromParking:
-		return true
-	case from == fromChannel && !(liveQueue{l}).received(p):
-		return false
-	case from != fromNowhere:
+func (l *loop) afterPump(p parcel, from source) {
+	if from == fromChannel && !(liveQueue{l}).received(p) {
+		return
+	}
+	if from != fromNowhere {
 		l.handle(p)
 	}
 	l.settle()
-	return false
 }
 
 // attach is called when a goroutine begins to run a live actor, and starts the actor if it is new.

@@ -195,8 +195,9 @@ const (
 	nameRejected
 )
 
+// adopt always asks the root, so that a change of its children is one of its recorded steps.
 func (r *recorder) adopt(root *loop, child *core) error {
-	err, result := r.live.adopt(root, child), adopted
+	err, result := <-requestAdoption(root, child), adopted
 	if errors.Is(err, ErrStopped) {
 		result = parentStopped
 	} else if err != nil {

@@ -376,9 +376,7 @@ func (p *player) seeds(*identity, int) (uint64, uint64) {
 // adopt asks the root to add child, and returns the recorded result. The root handles the request in a separate
 // recorded step.
 func (p *player) adopt(root *loop, child *core) error {
-	a := newAdoption()
-	a.child = child
-	root.deliver(&a.sig)
+	requestAdoption(root, child)
 	switch p.value(nil) {
 	case parentStopped:
 		return ErrStopped

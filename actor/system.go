@@ -19,7 +19,8 @@ type System struct {
 	relay        *relay       // nil unless the system is live
 	callers      chan *caller // free list of callers for reuse by a live [Call]
 	root         *loop
-	err          error // valid once the system has stopped
+	idleRoot     chan *core // holds the root of a live system while it waits for a signal; see [loop.runRoot]
+	err          error      // valid once the system has stopped
 }
 
 // systemExtras holds the fields that would keep a System from being comparable.
@@ -60,7 +61,7 @@ func NewSystem(name string, on Executor, opts ...SystemOption) *System {
 	extras.lifetime, extras.terminate = context.WithCancel(context.Background())
 	s := &System{name: name, incarnation: on.nextIncarnation(name), exec: on, observer: newFailureReporter(), failuresOnly: true, extras: extras}
 	if isLive(on) {
-		s.relay, s.callers = newRelay(), make(chan *caller, maxIdleCallers)
+		s.relay, s.callers, s.idleRoot = newRelay(), make(chan *caller, maxIdleCallers), make(chan *core, 1)
 	}
 	for _, opt := range opts {
 		opt(s)

@@ -96,9 +96,17 @@ func (c *Context[M]) pump() (parcel, source) {
 		}
 	}()
 	for q := (liveQueue{l}); ; env = (envelope[M]{}) { // An idle actor must not retain its last message.
-		if l.atMarker || l.hasKept || l.box.onDemand || l.hooks != nil {
-			if p, from := q.next(); from != fromChannel {
-				return p, from
+		if l.atMarker || l.hasKept {
+			if p, found := q.takeFromBacklog(); found {
+				return p, fromBacklog
+			}
+		}
+		for (l.box.onDemand || l.hooks != nil) && len(c.channel) == 0 {
+			if l.hooks.idle(); !l.box.onDemand {
+				break
+			}
+			if l.park(); len(c.channel) == 0 || !l.reclaim() {
+				return parcel{}, fromParking
 			}
 		}
 		env = <-c.channel

@@ -40,6 +40,10 @@ func (r *channels) spawn(capacity int, handle func(*message)) address {
 	return c
 }
 
+func (r *channels) parent(capacity int, handle func(*message)) address {
+	return r.spawn(mailboxRoom, func(m *message) { _ = r.spawn(capacity, handle).tell(m) })
+}
+
 func (c *channel) tell(m *message) error { c.queue <- m; return nil }
 func (c *channel) pour(m *message)       { c.queue <- m }
 func (c *channel) stop()                 { close(c.queue); <-c.drained }

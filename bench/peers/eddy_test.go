@@ -33,6 +33,15 @@ func (r *eddy) spawn(capacity int, handle func(*message)) address {
 	}, r.with(capacity)...)}
 }
 
+func (r *eddy) parent(capacity int, handle func(*message)) address {
+	child := func(*actor.Context[*message]) actor.Actor[*message] { return eddyActor(handle) }
+	return eddyAddress{actor.Spawn(r.system, r.name(), func(*actor.Context[*message]) actor.Actor[*message] {
+		return actor.Func[*message](func(c *actor.Context[*message], m *message) {
+			actor.Spawn(c, r.name(), child, r.with(capacity)...).Send(m)
+		})
+	}, r.with(mailboxRoom)...)}
+}
+
 type eddyActor func(*message)
 
 func (handle eddyActor) Receive(_ *actor.Context[*message], m *message) {

@@ -15,6 +15,8 @@ type peer struct {
 type runtime interface {
 	// spawn starts an actor whose mailbox has room for so many messages, where the peer bounds one.
 	spawn(capacity int, handle func(*message)) address
+	// parent starts an actor that spawns a child for each message, and passes the message on to it.
+	parent(capacity int, handle func(*message)) address
 	// responder starts an actor that answers every request with the request, and returns the way to ask it.
 	responder() func(m *message, within time.Duration) (*message, error)
 	// close ends all actors, as fast as the peer can.

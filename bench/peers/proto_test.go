@@ -16,12 +16,24 @@ func openProto() runtime {
 
 // spawn takes the library's own mailbox, which has no bound: its bounded one makes a sender spin.
 func (r *protoactor) spawn(_ int, handle func(*message)) address {
-	pid := r.system.Root.Spawn(proto.PropsFromFunc(func(c proto.Context) {
+	return protoAddress{r.system.Root, r.system.Root.Spawn(protoProps(handle))}
+}
+
+func protoProps(handle func(*message)) *proto.Props {
+	return proto.PropsFromFunc(func(c proto.Context) {
 		if m, ok := c.Message().(*message); ok {
 			handle(m)
 		}
-	}))
-	return protoAddress{r.system.Root, pid}
+	})
+}
+
+func (r *protoactor) parent(_ int, handle func(*message)) address {
+	child := protoProps(handle)
+	return protoAddress{r.system.Root, r.system.Root.Spawn(proto.PropsFromFunc(func(c proto.Context) {
+		if m, ok := c.Message().(*message); ok {
+			c.Send(c.Spawn(child), m)
+		}
+	}))}
 }
 
 type protoAddress struct {

@@ -25,6 +25,7 @@ func BenchmarkWork(b *testing.B) {
 		{"ping-pong", pingPong},
 		{"ring-1000", ring},
 		{"spawn", spawn},
+		{"spawn-child", spawnChild},
 	} {
 		for _, p := range peers {
 			b.Run(work.name+"/"+p.name, func(b *testing.B) {
@@ -119,6 +120,22 @@ func spawn(b *testing.B, r runtime) {
 		r.spawn(16, func(*message) { done <- struct{}{} }).pour(m)
 		<-done
 	}
+}
+
+// spawnChild has an actor start children one after another. Each child tells its parent to start the next.
+func spawnChild(b *testing.B, r runtime) {
+	left, done := b.N, make(chan struct{})
+	var parent address
+	parent = r.parent(16, func(m *message) {
+		if left--; left == 0 {
+			close(done)
+			return
+		}
+		_ = parent.tell(m)
+	})
+	b.ResetTimer()
+	parent.pour(&message{})
+	<-done
 }
 
 // BenchmarkIdle reports the memory of an actor that waits, one of 100,000, each with a mailbox of 16 where the peer

@@ -1,0 +1,118 @@
+package actor_test
+
+import (
+	"errors"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"eddy/actor"
+)
+
+// Consecutive calls share a timer, which may be set for an earlier or a later time than the current deadline.
+func TestEachCallHasItsOwnDeadline(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sys := actor.NewSystem("s", actor.Live())
+		type request struct {
+			answers bool
+			reply   actor.Reply[int]
+		}
+		ref := actor.Spawn(sys, "a", func(*actor.Context[request]) actor.Actor[request] {
+			return actor.Func[request](func(_ *actor.Context[request], r request) {
+				if r.answers {
+					r.reply.Send(1)
+				}
+			})
+		})
+		call := func(within time.Duration, answers bool) error {
+			_, err := actor.Call(ref, within, func(reply actor.Reply[int]) request { return request{answers, reply} })
+			return err
+		}
+		const timeout = time.Minute
+		for _, earlier := range []time.Duration{time.Second, timeout, time.Hour} {
+			for _, pause := range []time.Duration{0, 2 * time.Second} {
+				if err := call(earlier, true); err != nil {
+					t.Fatal(err)
+				}
+				time.Sleep(pause)
+				began := time.Now()
+				if err := call(timeout, false); !errors.Is(err, actor.ErrTimeout) || time.Since(began) != timeout {
+					t.Errorf("%v after a call within %v: got %v after %v", pause, earlier, err, time.Since(began))
+				}
+			}
+		}
+		if err := sys.Stop(time.Second); err != nil {
+			t.Fatal(err)
+		}
+	})
+}
+
+func spawnIdle(sys *actor.System, name string) actor.Ref[int] {
+	return actor.Spawn(sys, name, func(*actor.Context[int]) actor.Actor[int] {
+		return actor.Func[int](func(*actor.Context[int], int) {})
+	})
+}
+
+func TestActorThatIsSpawnedDuringAStopDoesNotOutliveItsSystem(t *testing.T) {
+	for range 200 {
+		sys := actor.NewSystem("s", actor.Live())
+		spawnIdle(sys, "first")
+		sys.BeginStop(testTimeout)
+		late := spawnIdle(sys, "late")
+		<-sys.Done()
+		if delivery := late.Send(1); delivery != actor.Stopped || sys.Err() != nil {
+			t.Fatalf("after the stop, a message is %v, and the system's error is %v", delivery, sys.Err())
+		}
+	}
+}
+
+func TestOnlyOneConcurrentSpawnGetsAName(t *testing.T) {
+	for range 100 {
+		sys := actor.NewSystem("s", actor.Live())
+		var spawners sync.WaitGroup
+		var spawned atomic.Int32
+		for range 8 {
+			spawners.Go(func() {
+				defer func() { _ = recover() }()
+				spawnIdle(sys, "same")
+				spawned.Add(1)
+			})
+		}
+		spawners.Wait()
+		if err := sys.Stop(testTimeout); err != nil || spawned.Load() != 1 {
+			t.Fatalf("%d actors got the name; Stop returned %v", spawned.Load(), err)
+		}
+	}
+}
+
+// sleeper counts how often it becomes idle.
+type sleeper struct{ idled *atomic.Int32 }
+
+func (sleeper) Receive(*actor.Context[int], int) {}
+func (s sleeper) Idle()                          { s.idled.Add(1) }
+
+func TestMetricsDoNotWakeAnIdleActor(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var handled []int64
+		metering := actor.MeterTo(time.Second, func(_ time.Duration, all []actor.Metrics) {
+			handled = append(handled, all[0].Handled)
+		})
+		sys, idled := actor.NewSystem("s", actor.Live(), actor.WithMetering(metering)), new(atomic.Int32)
+		ref := actor.Spawn(sys, "a", func(*actor.Context[int]) actor.Actor[int] { return sleeper{idled} })
+		time.Sleep(1500 * time.Millisecond)
+		ref.Send(1)
+		time.Sleep(3 * time.Second)
+		if n := idled.Load(); n != 2 {
+			t.Errorf("the actor became idle %d times, expected once after its start and once after the message", n)
+		}
+		if err := sys.Stop(time.Second); err != nil {
+			t.Fatal(err)
+		}
+		if metering.Close(); !slices.Equal(handled, []int64{0, 1, 0, 0, 0}) {
+			t.Errorf("the intervals have %v messages, expected one in the second", handled)
+		}
+	})
+}
