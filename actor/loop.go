@@ -186,6 +186,7 @@ func (l *loop) protect(f func()) {
 			l.failStep(recover(), parcel{sig: pokeSignal})
 		}
 	}()
+	l.hooks.tracer().activate() // No entry precedes f after runtime.Goexit, or in a simulated step that only terminates.
 	f()
 	returned = true
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/schedule"
 )
 
 // traceLog is a tracer that keeps all records. They pass through a channel, because in a live system they come from
@@ -107,7 +108,7 @@ func chain(sys *actor.System) actor.Ref[hopMessage] {
 	for _, name := range []string{"c", "b", "a"} {
 		to := next
 		next = actor.Spawn(sys, name, func(*actor.Context[hopMessage]) actor.Actor[hopMessage] {
-			return actor.Func[hopMessage](func(c *actor.Context[hopMessage], l hopMessage) { to.SendBy(c, hopMessage{l.hops + 1}) })
+			return actor.Func[hopMessage](func(c *actor.Context[hopMessage], l hopMessage) { to.Send(hopMessage{l.hops + 1}) })
 		}, actor.Capacity(256))
 	}
 	return next
@@ -417,4 +418,30 @@ func TestUntracedRequestCostsOneAllocation(t *testing.T) {
 		t.Errorf("a request costs %.2f allocations", each)
 	}
 	_ = sys.Stop(time.Second)
+}
+
+// lastWords is an actor that sends two messages and stops, and then sends another one from Stopped.
+type lastWords struct{ to actor.Ref[int] }
+
+func (w lastWords) Stopped() { w.to.Send(2) }
+
+func (w lastWords) Receive(c *actor.Context[int], _ int) {
+	w.to.Send(0)
+	w.to.Send(1)
+	c.Stop()
+}
+
+// If a stall holds back a send of the last handler, a simulation calls Stopped in a step of its own.
+func TestTraceNamesSenderInStoppedAfterStall(t *testing.T) {
+	sys, end := traced(t, false, 1)
+	schedule.Of(sys.Executor()).Stall(func(string, string) time.Duration { return time.Millisecond })
+	sink := spawnFunc(sys, "sink", func(*actor.Context[int], int) {})
+	actor.Spawn(sys, "speaker", func(*actor.Context[int]) actor.Actor[int] { return lastWords{sink} }).Send(0)
+	var senders []string
+	for _, r := range of(end(), actor.RecordReceive, "sink") {
+		senders = append(senders, r.From)
+	}
+	if !slices.Equal(senders, []string{"speaker", "speaker", "speaker"}) {
+		t.Errorf("the senders are %q", senders)
+	}
 }

@@ -111,11 +111,16 @@ func (tr *trail) entering(from interface{ origin() *Source }) *signal {
 	return tr.tagged(nil, tag{id: source.ID, source: Source{Clock: source.Clock, Skipped: source.Skipped}, replySource: source})
 }
 
-// begin opens the record of a signal. That of a message waits for receive, because the actor may reject it instead.
-func (tr *trail) begin(sig *signal) {
-	if !tr.awake {
+// activate makes the actor the sender of whatever the calling goroutine sends, until idle is called.
+func (tr *trail) activate() {
+	if tr != nil && !tr.awake {
 		tr.awake, tr.outer = true, active.Swap(&tr.context)
 	}
+}
+
+// begin opens the record of a signal. That of a message waits for receive, because the actor may reject it instead.
+func (tr *trail) begin(sig *signal) {
+	tr.activate()
 	switch n := sig.getNote(); {
 	case n == nil || n.tag == nil:
 	case sig.isMessage():

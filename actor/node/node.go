@@ -139,11 +139,10 @@ func (n *Node) nameActorInLog() {
 
 // actor returns the actor that is using the node, or nil if that is unknown.
 func (n *Node) actor() actorContext {
-	if n.owner != nil {
-		return n.owner
+	if c, ok := active.Current().(actorContext); ok { // It precedes the owner, which may have shared its copy.
+		return c
 	}
-	c, _ := active.Current().(actorContext)
-	return c
+	return n.owner
 }
 
 // actorContext is the context of an actor that uses the node.
