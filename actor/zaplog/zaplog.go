@@ -15,6 +15,7 @@ package zaplog
 
 import (
 	"encoding/json"
+	"errors"
 	"time"
 
 	"go.uber.org/zap"
@@ -27,7 +28,8 @@ import (
 // bodyMax is the number of bytes recorded of each message.
 const bodyMax = 256
 
-// Trace logs a record for every message, with its cause and its fields. It also enables [Metrics].
+// Trace logs a record for every message, with its cause and its fields, and for every panic, with its stack. It also
+// enables [Metrics].
 func Trace(log *zap.Logger) actor.SystemOption {
 	return func(s *actor.System) {
 		Metrics(log)(s)
@@ -112,6 +114,9 @@ func (t *trail) Record(r *actor.Record) {
 		text("value", r.Value)
 	if len(t.body) > 0 && (r.ID.Of != "" || r.Kind == actor.RecordDrop) {
 		f, t.body = append(f, zap.Reflect("body", json.RawMessage(t.body))), nil
+	}
+	if panicked, ok := errors.AsType[*actor.PanicError](r.Err); ok && r.Kind == actor.RecordPanic {
+		f = f.text("stack", string(panicked.Stack))
 	}
 	write(t.core, at, string(r.Kind), f)
 }

@@ -1,12 +1,15 @@
 package zaplog
 
 import (
+	"strings"
 	"testing"
 	"time"
 
 	"go.uber.org/zap"
 	"go.uber.org/zap/zapcore"
 	"go.uber.org/zap/zaptest/observer"
+
+	"eddy/actor"
 )
 
 func TestRecordsPassSamplersAndRespectLevels(t *testing.T) {
@@ -37,5 +40,22 @@ func TestRecordsPassSamplersAndRespectLevels(t *testing.T) {
 		if own := lines.Len() - 100; own != 2 {
 			t.Errorf("%s: the sampler passed %d of the program's own lines, want 2", name, own)
 		}
+	}
+}
+
+func explode(*actor.Context[int], int) { panic("boom") }
+
+func TestOnlyPanicRecordHasStack(t *testing.T) {
+	core, lines := observer.New(zap.InfoLevel)
+	simulator := actor.NewSimulator(1)
+	sys := actor.NewSystem("shop", simulator, Trace(zap.New(core)), actor.WithObserver(nil))
+	actor.Spawn(sys, "till", func(*actor.Context[int]) actor.Actor[int] { return actor.Func[int](explode) }).Send(1)
+	simulator.Run(time.Second)
+	withStack := lines.FilterFieldKey("stack").All()
+	if len(withStack) != 1 || withStack[0].Message != "panic" || lines.FilterMessage("restart").Len() != 1 {
+		t.Fatalf("logged %v", lines.All())
+	}
+	if stack := withStack[0].ContextMap()["stack"].(string); !strings.Contains(stack, "zaplog.explode") {
+		t.Errorf("the stack does not name the handler:\n%s", stack)
 	}
 }
