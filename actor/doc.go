@@ -61,6 +61,18 @@
 // as a message too. [SpawnTicker] sends a message periodically. An actor supervises the actors that it spawns on its
 // Context. [Func] turns a function into an actor. Each of these has an example.
 //
+// # Other ways to send and ask
+//
+// [Ref.Send], [Ask] and [Call] cover nearly every program, and a trace finds their senders and causes by itself. Each
+// of the other functions is for one situation:
+//
+//   - [Ref.SendWait]: code outside actors should wait while the mailbox is full.
+//   - [CallContext]: the caller has a context instead of a timeout, as an HTTP handler does.
+//   - [AskFor]: a component of an actor handles the reply in a callback, without a message type for it.
+//   - [AskBy], with [ToMessage]: a library sends a request for an actor whose message type it does not know.
+//   - [Ref.SendFrom]: a transport passes on a message that already has an ID in a trace.
+//   - [Ref.SendBy]: a traced program on a processor other than amd64 and arm64 must avoid the slow lookup of the sender.
+//
 // # Guarantees
 //
 // These hold on every executor. docs/actors.md has the complete list.

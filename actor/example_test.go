@@ -262,6 +262,17 @@ func ExampleSpawnTicker() {
 	// 12s tick
 }
 
+// If the receiver's message type is an interface, SpawnTicker needs it as a type argument.
+func ExampleSpawnTicker_interface() {
+	simulator := actor.NewSimulator(1)
+	sys := actor.NewSystem("house", simulator)
+	ref := actor.Spawn(sys, "thermostat", newThermostat)
+	actor.SpawnTicker[message](sys, "ticker", time.Second, cool{}, ref)
+	simulator.Run(3 * time.Second)
+	fmt.Println(actor.Call(ref, time.Second, func(r actor.Reply[int]) message { return current{r} }))
+	// Output: -3 <nil>
+}
+
 // A live system runs actors in goroutines, on the wall clock. Stop lets the actors handle their queued messages,
 // terminates them, and returns an error that names any that hang.
 func ExampleLive() {
@@ -456,6 +467,18 @@ func ExampleRef_Send() {
 	// Output:
 	// accepted
 	// stopped
+}
+
+// SendBy has the same effect as Send. In a traced system, it saves the lookup of the sending actor.
+func ExampleRef_SendBy() {
+	simulator := actor.NewSimulator(1)
+	sys := actor.NewSystem("house", simulator)
+	ref := actor.Spawn(sys, "thermostat", newThermostat)
+	actor.Spawn(sys, "dial", func(*actor.Context[int]) actor.Actor[int] {
+		return actor.Func[int](func(c *actor.Context[int], degrees int) { fmt.Println(ref.SendBy(c, set{degrees})) })
+	}).Send(21)
+	simulator.Run(0)
+	// Output: accepted
 }
 
 func ExampleReply_Fail() {

@@ -390,7 +390,7 @@ func ExampleWithStopInReverse() {
 	sys := actor.NewSystem("shop", actor.NewSimulator(1), actor.WithStopInReverse())
 	saved := 0
 	store := spawnFunc(sys, "store", func(*actor.Context[int], int) { saved++ })
-	writer := spawnFunc(sys, "writer", func(c *actor.Context[int], n int) { store.SendBy(c, n) })
+	writer := spawnFunc(sys, "writer", func(_ *actor.Context[int], n int) { store.Send(n) })
 	for n := range 10 {
 		writer.Send(n)
 	}

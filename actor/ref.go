@@ -71,7 +71,8 @@ func (r Ref[M]) Path() string {
 // IsZero reports whether r is the zero Ref.
 func (r Ref[M]) IsZero() bool { return r.to == nil }
 
-// Send puts m into the mailbox. It never blocks, unless the mailbox has the policy [Wait].
+// Send puts m into the mailbox. It never blocks, unless the mailbox has the policy [Wait]. A trace records the actor
+// that calls Send as the sender, and the message that this actor is handling as the cause.
 func (r Ref[M]) Send(m M) Delivery {
 	if r.to == nil {
 		return Stopped

@@ -237,7 +237,7 @@ func (sim *Simulator) addSystem(s *System) {
 
 func (sim *Simulator) send(to *loop, p parcel, s sender) Delivery {
 	if s.blocks && to.box.overflow != Wait {
-		sim.checkBlocking("SendWait", "Use SendBy, and retry later if the message is rejected")
+		sim.checkBlocking("SendWait", "Use Send, and retry later if the message is rejected")
 	}
 	if sim.invariants != nil && sim.invariants.checking != nil {
 		panic("it has sent a message, but may only read")

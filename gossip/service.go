@@ -47,9 +47,9 @@ func serve(n *node.Node, config Config, service, replyField string, build constr
 	}
 	to := actor.Spawn(n, "gossip", func(c *actor.Context[message]) actor.Actor[message] {
 		if config.Dissemination == Paced {
-			return build(c, newPacedStar(c, n.For(c), config, saved), replyField)
+			return build(c, newPacedStar(c, n, config, saved), replyField)
 		}
-		return build(c, newRelay(c, n.For(c), config, saved), replyField)
+		return build(c, newRelay(c, n, config, saved), replyField)
 	}, append(config.mailboxOptions(), saved.journal.Restarts())...)
 
 	node.Route[readRequest](n, "read", to)

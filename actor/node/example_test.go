@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"go.uber.org/zap"
+
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
@@ -36,6 +38,25 @@ func ExampleRun() {
 	// {"src":"n1","dest":"c0","body":{"type":"init_ok","in_reply_to":1}}
 	// {"src":"n1","dest":"c1","body":{"type":"echo_ok","in_reply_to":1,"echo":{"any":"JSON"}}}
 	// <nil>
+}
+
+// On a node that is not traced, only a logger from For names the actor.
+func ExampleNode_For() {
+	service := func(n *node.Node) error {
+		actor.Spawn(n, "store", func(c *actor.Context[int]) actor.Actor[int] {
+			n.Log().Warn("plain")
+			n.For(c).Log().Warn("named")
+			return actor.Func[int](func(*actor.Context[int], int) {})
+		})
+		return nil
+	}
+	simulator := actor.NewSimulator(1)
+	n := node.Simulate(simulator, "n1", service, func(node.Line) {}, node.Options{Log: zap.NewExample(zap.IncreaseLevel(zap.WarnLevel))})
+	n.Feed([]byte(`{"src":"c0","dest":"n1","body":{"type":"init","node_id":"n1","node_ids":["n1"]}}`))
+	simulator.Run(0)
+	// Output:
+	// {"level":"warn","msg":"plain","node":"n1"}
+	// {"level":"warn","msg":"named","node":"n1","actor":"store"}
 }
 
 // Two nodes run in one Simulator. n1 pings n2 once a second, over a network with a latency of 100 ms.

@@ -87,7 +87,8 @@ func (n *Node) HoldInit() (reply func()) {
 }
 
 // Log returns the node's logger. Each line names the node. In a full trace it also names the actor and the message that
-// the actor is handling, so that eddy trace can show the line next to that message. See also [Node.For].
+// the actor is handling, so that eddy trace can show the line next to that message. Without a full trace, a line names
+// the actor only if the node comes from [Node.For].
 func (n *Node) Log() *zap.Logger { return n.log }
 
 // AnswerWithin sets the reply timeout, which should be how long clients wait for a reply. The default is 5 s. The node

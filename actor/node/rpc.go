@@ -11,7 +11,7 @@ import (
 type Call struct {
 	Dest   string
 	Type   string
-	Fields any           // fields of the body, as for [wire.AppendMessage]
+	Fields any           // the request's body, such as a struct with JSON tags; see [wire.AppendMessage]
 	Within time.Duration // timeout of the call; if zero, WithinDefault is used
 	Retry  Retry
 }

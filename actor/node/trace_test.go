@@ -72,8 +72,7 @@ func (g gathered) all() []byte {
 
 // relayService passes numbers on from node to node.
 func relayService(n *node.Node) error {
-	to := actor.Spawn(n, "teller", func(c *actor.Context[numberRequest]) actor.Actor[numberRequest] {
-		n := n.For(c)
+	to := actor.Spawn(n, "teller", func(*actor.Context[numberRequest]) actor.Actor[numberRequest] {
 		return actor.Func[numberRequest](func(c *actor.Context[numberRequest], r numberRequest) {
 			r.Reply(r.Body)
 			if r.Body.N > 0 {

@@ -34,7 +34,7 @@ func Example_refusedSend() {
 	shop := actor.Spawn(sys, "shop", func(*actor.Context[[]string]) actor.Actor[[]string] {
 		return actor.Func[[]string](func(c *actor.Context[[]string], jobs []string) {
 			for i, job := range jobs {
-				if printer.SendBy(c, job) == actor.Rejected {
+				if printer.Send(job) == actor.Rejected {
 					c.After(10*time.Millisecond, jobs[i:]) // to itself
 					return
 				}

@@ -29,26 +29,26 @@ type room struct{ guests []join }
 func (r *room) Receive(c *actor.Context[message], m message) { m.handle(r, c) }
 
 func (m join) handle(r *room, c *actor.Context[message]) {
-	r.tell(c, line(m.name+" joins"))
+	r.tell(line(m.name + " joins"))
 	r.guests = append(r.guests, m)
 	actor.Watch(c, m.guest, func(actor.Ended) message { return left{m.name} })
 }
 
-func (m say) handle(r *room, c *actor.Context[message]) { r.tell(c, line(m.name+": "+m.text)) }
+func (m say) handle(r *room, _ *actor.Context[message]) { r.tell(line(m.name + ": " + m.text)) }
 
-func (m left) handle(r *room, c *actor.Context[message]) {
+func (m left) handle(r *room, _ *actor.Context[message]) {
 	for i, g := range r.guests {
 		if g.name == m.name {
 			r.guests = append(r.guests[:i], r.guests[i+1:]...)
 			break
 		}
 	}
-	r.tell(c, line(m.name+" leaves"))
+	r.tell(line(m.name + " leaves"))
 }
 
-func (r *room) tell(c *actor.Context[message], l line) {
+func (r *room) tell(l line) {
 	for _, g := range r.guests {
-		g.guest.SendBy(c, l)
+		g.guest.Send(l)
 	}
 }
 

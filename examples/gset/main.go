@@ -58,8 +58,8 @@ func (o *owner) learn(v ...int64) {
 }
 
 func serve(n *node.Node) error {
-	to := actor.Spawn(n, "set", func(c *actor.Context[message]) actor.Actor[message] {
-		return &owner{node: n.For(c)} // with For, a trace knows who sends
+	to := actor.Spawn(n, "set", func(*actor.Context[message]) actor.Actor[message] {
+		return &owner{node: n}
 	})
 	node.Route[add](n, "add", to)
 	node.Route[read](n, "read", to)

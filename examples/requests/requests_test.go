@@ -18,9 +18,9 @@ type (
 		handle(*library, *actor.Context[message])
 	}
 
-	count  struct{ node.Request[node.None, books] } // how many books has this node?
-	total  struct{ node.Request[node.None, books] } // how many have all nodes?
-	lookup struct{ node.Request[shelf, found] }     // which value does lin-kv have for a key?
+	count  struct{ node.Request[query, books] } // how many books by an author does this node have?
+	total  struct{ node.Request[query, books] } // how many do all nodes have?
+	lookup struct{ node.Request[shelf, found] } // which value does lin-kv have for a key?
 
 	counted struct { // one node's answer to total's question
 		asked *sum
@@ -31,6 +31,10 @@ type (
 		actor.Answer[wire.Raw]
 	}
 )
+
+type query struct {
+	Author string `json:"author" wire:"required"`
+}
 
 type books struct {
 	Books int64 `json:"books" wire:"required"`
@@ -54,17 +58,17 @@ type sum struct {
 // library is the actor. It never waits: questions go out, answers come in.
 type library struct {
 	node  *node.Node
-	books int64
+	books map[string]int64 // number of books by each author
 }
 
 func (l *library) Receive(c *actor.Context[message], m message) { m.handle(l, c) }
 
-func (m count) handle(l *library, _ *actor.Context[message]) { m.Reply(books{l.books}) }
+func (m count) handle(l *library, _ *actor.Context[message]) { m.Reply(books{l.books[m.Body.Author]}) }
 
 func (m total) handle(l *library, c *actor.Context[message]) {
 	asked := &sum{request: m, missing: len(l.node.IDs())}
 	for _, id := range l.node.IDs() {
-		call := node.Call{Dest: id, Type: "count", Within: 3 * time.Second, Retry: node.DefaultRetry}
+		call := node.Call{Dest: id, Type: "count", Fields: query{Author: m.Body.Author}, Within: 3 * time.Second, Retry: node.DefaultRetry}
 		node.RPC(c, l.node, call, func(a actor.Answer[books]) message { return counted{asked, a} })
 	}
 }
@@ -101,7 +105,7 @@ func (s *sum) add(a actor.Answer[books]) {
 
 func serve(n *node.Node) error {
 	to := actor.Spawn(n, "library", func(*actor.Context[message]) actor.Actor[message] {
-		return &library{node: n, books: int64(100 * len(n.ID()))}
+		return &library{node: n, books: map[string]int64{"Eliot": int64(100 * len(n.ID()))}}
 	})
 	node.Route[count](n, "count", to)
 	node.Route[total](n, "total", to)
@@ -128,7 +132,7 @@ func Example() {
 		nodes[id].Feed(fmt.Appendf(nil, `{"src":"c0","dest":%q,"body":{"type":"init","node_id":%q,"node_ids":["n1","n22"]}}`, id, id))
 	}
 	for _, body := range []string{
-		`{"type":"total","msg_id":1}`,
+		`{"type":"total","msg_id":1,"author":"Eliot"}`,
 		`{"type":"lookup","msg_id":2,"key":["any","JSON"]}`,
 		`{"type":"lookup","msg_id":3,"key":"nothing"}`,
 		`{"type":"lookup","msg_id":4}`,

@@ -67,7 +67,7 @@ type Start struct {
 func newLinkActor[C, R any](
 	c *actor.Context[envelope[C, R]], n *node.Node, peer string, newMachine Constructor[C, R], ownerRestarts int,
 ) *linkActor[C, R] {
-	a := &linkActor[C, R]{c: c, node: n.For(c), peer: peer, timers: make(map[any]actor.Timer)}
+	a := &linkActor[C, R]{c: c, node: n, peer: peer, timers: make(map[any]actor.Timer)}
 	a.next.missed = c.Restarts() > 0
 	// The link of a restarted owner has the path of its predecessor, and therefore the same random numbers.
 	incarnation := func() int64 { return 1 + (c.Rand().Int64N(IncarnationMax)+int64(ownerRestarts)<<32)%IncarnationMax }

@@ -77,7 +77,7 @@ func (s *Set[M, C, R]) Send(key int, command C) {
 	}
 	// A request for reports that did not fit into the mailbox has priority, so that reports cannot pile up in the link.
 	yields := h.blocked && !h.watching
-	if yields || h.ref.SendBy(s.c, envelope[C, R]{kind: kindCommand, command: command, after: h.sent}) != actor.Accepted {
+	if yields || h.ref.Send(envelope[C, R]{kind: kindCommand, command: command, after: h.sent}) != actor.Accepted {
 		h.stale = true
 		s.block(h)
 		return

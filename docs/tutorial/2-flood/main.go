@@ -84,8 +84,8 @@ func (s *store) send(neighbour string, v int64) {
 // serve spawns the actor and routes messages to it.
 func serve(copies int) node.Service {
 	return func(n *node.Node) error {
-		to := actor.Spawn(n, "store", func(c *actor.Context[message]) actor.Actor[message] {
-			return &store{node: n.For(c), copies: copies, seen: map[int64]bool{}}
+		to := actor.Spawn(n, "store", func(*actor.Context[message]) actor.Actor[message] {
+			return &store{node: n, copies: copies, seen: map[int64]bool{}}
 		})
 		node.Route[topology](n, "topology", to)
 		node.Route[broadcast](n, "broadcast", to)
