@@ -381,7 +381,7 @@ func (c *benchCommand) make() (ended string, err error) {
 	if err := c.affordable(); err != nil {
 		return "", err
 	}
-	fmt.Fprintf(c.reports, "Running %s, up to %d seeds from %d for each configuration.\n\n", c.where(), c.seeds, c.options.Seed)
+	fmt.Fprintf(c.reports, "Running %s, up to %d seeds from %d for each configuration.%s\n\n", c.where(), c.seeds, c.options.Seed, c.unmeasured())
 	c.trial.SeedsMax, c.trial.Open = c.seeds, c.recommended
 	c.trial.Admit = func(values []string) bool { return c.all.At(values).Wrong == "" }
 	c.trial.Find()

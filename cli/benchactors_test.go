@@ -68,6 +68,9 @@ func TestBenchAlternatesUnderMaelstromAndKeepsFinishedRunsAfterAnInterrupt(t *te
 	if status != 2 || !strings.Contains(text, "Running under Maelstrom, 5 runs of each configuration, about") || !strings.Contains(text, "interrupted after 1 run") {
 		t.Fatalf("exit status %d\n%s", status, text)
 	}
+	if !strings.Contains(text, "bytes/op is unknown") {
+		t.Errorf("nothing explains the missing bytes:\n%s", text)
+	}
 	called, _ := os.ReadFile(calls)
 	var order []string
 	for line := range strings.Lines(string(called)) {
@@ -79,6 +82,9 @@ func TestBenchAlternatesUnderMaelstromAndKeepsFinishedRunsAfterAnInterrupt(t *te
 		t.Errorf("Maelstrom ran %q, and the file has %+v: %v", order, s.Rows, err)
 	}
 	if text, status := run("'my tools/eddy' bench broadcast --engine maelstrom --recovery 1s"); status != 2 || !strings.Contains(text, "Maelstrom always waits") {
+		t.Errorf("exit status %d\n%s", status, text)
+	}
+	if text, status := run("'my tools/eddy' bench broadcast --engine maelstrom --goal bytes/op"); status != 2 || !strings.Contains(text, "--goal: "+noBytesUnderMaelstrom) {
 		t.Errorf("exit status %d\n%s", status, text)
 	}
 }

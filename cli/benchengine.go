@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"strings"
 	"time"
 
 	"eddy/cli/cmdline"
@@ -35,6 +36,9 @@ func (c *benchCommand) checkEngine() error {
 		if w.EddyOnly {
 			return fmt.Errorf("--engine maelstrom: Maelstrom has no workload %s; use --engine builtin", w.Name)
 		}
+		if strings.Contains(c.trial.Goal.String(), "bytes-per-op") {
+			return fmt.Errorf("--goal: %s; use --engine builtin or the simulator", noBytesUnderMaelstrom)
+		}
 		_, err = maelstrom.Find()
 		return errors.Join(err, maelstrom.CheckOptions(c.options))
 	}
@@ -61,7 +65,17 @@ func (c *benchCommand) announcement() string {
 		_, round := c.round(c.all.Expected)
 		details = configurations.About(round * time.Duration(c.seeds))
 	}
-	return fmt.Sprintf("Running %s, %s of each configuration, %s.", c.where(), each, details)
+	return fmt.Sprintf("Running %s, %s of each configuration, %s.", c.where(), each, details) + c.unmeasured()
+}
+
+const noBytesUnderMaelstrom = "Maelstrom does not count the bytes between nodes"
+
+// unmeasured returns a further line for an announcement if the table will lack a column because of the engine.
+func (c *benchCommand) unmeasured() string {
+	if c.engine != engine.NameMaelstrom {
+		return ""
+	}
+	return "\n" + noBytesUnderMaelstrom + ", so bytes/op is unknown."
 }
 
 // round returns the number of configurations, and the sum of the times that one run of each takes.

@@ -135,14 +135,14 @@ func (r *Runs) oneByOne(valuesOf func(job int) []string) many.Pool {
 
 func (r *Runs) take(row int, v many.Verdict, search *capacitySearch) {
 	run := sweep.Run{Seed: v.Seed, Figures: v.Figures, Failure: cmp.Or(v.Trouble, v.Failure), Finding: v.Finding, Busiest: v.Busiest, Types: v.Types}
-	run.Hottest, run.BusyShare = v.Hottest, v.BusyShare
+	run.Extra, run.Hottest, run.BusyShare = v.Extra, v.Hottest, v.BusyShare
 	run.Rejecting, run.DeepestWatched = v.Rejecting, new(v.DeepestWatched)
 	run.Curve, run.Limit, run.GeneratorLimit = search.curve, search.limit, search.generator
 	if strings.HasPrefix(v.Trouble, "--actor") || strings.HasPrefix(v.Trouble, "the Maelstrom engine does not support") { // The same mistake would spoil every further run.
 		r.Err = cmp.Or(r.Err, errors.New(v.Trouble))
 	}
 	if r.Searches && !r.resolved && run.Failure == "" {
-		r.For.Goal, r.Err = r.For.Goal.On(run.Figures)
+		r.For.Goal, r.Err = r.For.Goal.OnRun(run)
 		r.resolved = true
 	}
 	r.For.Add(row, run)

@@ -3,6 +3,7 @@ package many
 import (
 	"cmp"
 	"encoding/json"
+	"maps"
 	"math"
 	"regexp"
 	"slices"
@@ -127,6 +128,7 @@ func (s Sweep) File(r *Result, why map[uint64]string) File {
 				run.Figures[f.String()] = value
 			}
 		}
+		maps.Copy(run.Figures, v.Extra)
 		file.Runs = append(file.Runs, run)
 	}
 	return file

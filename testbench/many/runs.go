@@ -30,6 +30,7 @@ type Verdict struct {
 	Status      int              `json:"status,omitempty"`
 	Busiest     string           `json:"busiest,omitempty"` // of a run in which mailboxes were full: see [sweep.Run]
 	Figures     sweep.Sample     `json:"figures"`
+	Extra       sweep.Extra      `json:"extra,omitempty"`
 	Types       map[string]int64 `json:"types,omitempty"` // see [testbench.Run]
 	Interrupted bool             `json:"-"`
 	Elapsed     time.Duration    `json:"-"` // virtual time, unless processes ran
@@ -59,7 +60,8 @@ type Verdict struct {
 // Judge returns the verdict on the run of a seed.
 func Judge(seed uint64, out *testbench.Outcome) Verdict {
 	v := Verdict{
-		Seed: seed, Failure: sim.Failure(out), Vacuous: sim.Vacuous(out), Status: out.ExitStatus(), Figures: sweep.Measure(out), Types: out.Run.Types,
+		Seed: seed, Failure: sim.Failure(out), Vacuous: sim.Vacuous(out), Status: out.ExitStatus(), Types: out.Run.Types,
+		Figures: sweep.Measure(out), Extra: sweep.MeasureExtra(out),
 		Interrupted: out.Interrupted, Elapsed: out.Run.Elapsed, Digest: out.Run.Digest, Untested: out.Untested,
 		Stalled: out.Meta.Stalls != "", Waited: out.Run.Actors.Waited,
 	}

@@ -18,7 +18,7 @@ var benchUnits = [figures]struct {
 	RequestMedianMs: {"request-median-sec", 1e-3}, RequestP99Ms: {"request-p99-sec", 1e-3}, PerSecond: {"ops/s", 1},
 	CPUPerThousand: {"cpu-sec/op", 1e-3}, PeakMiB: {"peak-B", 1 << 20}, ExcessP95Ms: {"excess-p95-sec", 1e-3},
 	ExcessMedianMs: {"excess-median-sec", 1e-3}, ExcessMaxMs: {"excess-max-sec", 1e-3}, DeepestMailbox: {"deepest-mailbox", 1},
-	RefusedMessages: {"rejected-msgs", 1}, HandlerUs: {"cpu-sec/msg", 1e-6},
+	RefusedMessages: {"rejected-msgs", 1}, HandlerUs: {"cpu-sec/msg", 1e-6}, bytesPerOp: {"net-B/op", 1},
 }
 
 // WriteBenchstat writes each valid run as a line of Go's benchmark format, which benchstat reads. The name of a line has
@@ -36,8 +36,8 @@ func (s Sweep) WriteBenchstat(w io.Writer, workload string) error {
 				continue
 			}
 			fmt.Fprint(&text, name, " 1")
-			for f, value := range run.Figures {
-				if !math.IsNaN(value) {
+			for f := range figures {
+				if value := run.value(f); !math.IsNaN(value) {
 					fmt.Fprintf(&text, " %.6g %s", value*benchUnits[f].factor, benchUnits[f].unit)
 				}
 			}

@@ -219,13 +219,16 @@ func (r *Row) interval(f Figure) (low, high float64) {
 
 // bound returns the limit that the goal or the challenge sets for a metric, and its label, which is empty without one.
 func (d *drawing) bound(f Figure) (limit float64, label string) {
-	b := Bound{Figure: f, Limit: d.targets[f]}
-	if n := slices.IndexFunc(d.Goal.Bounds, func(b Bound) bool { return b.Figure == f }); n >= 0 {
-		b = d.Goal.Bounds[n]
-	} else if b.Limit == 0 {
-		return 0, ""
+	bounds := slices.Clone(d.Goal.Bounds)
+	for figure, target := range d.targets {
+		if target != 0 {
+			bounds = append(bounds, Bound{Figure: Figure(figure), Limit: target})
+		}
 	}
-	return b.Limit, "bound:" + b.limit()
+	if n := slices.IndexFunc(bounds, func(b Bound) bool { return b.Figure == f }); n >= 0 {
+		return bounds[n].Limit, "bound:" + bounds[n].limit()
+	}
+	return 0, ""
 }
 
 // plot draws one metric against the x axis.

@@ -15,7 +15,7 @@ func change(before, now *Row, f Figure) contrast {
 			return c
 		}
 	}
-	x, y := before.Figures[f], now.Figures[f]
+	x, y := *before.estimate(f), *now.estimate(f)
 	if x.N == 0 || y.N == 0 {
 		return contrast{}
 	}

@@ -57,11 +57,11 @@ func compared(a, b *Row, f Figure) contrast {
 	noise := 0.0
 	for _, r := range b.Seeds {
 		before, both := a.of[r.Seed]
-		if !both || r.Failure != "" || math.IsNaN(r.Figures[f]-before[f]) {
+		if !both || r.Failure != "" || math.IsNaN(r.value(f)-before.value(f)) {
 			continue
 		}
-		x, u := f.log(before[f])
-		y, v := f.log(r.Figures[f])
+		x, u := f.log(before.value(f))
+		y, v := f.log(r.value(f))
 		logs, noise = append(logs, y-x), noise+u*u+v*v
 	}
 	return contrasted(logs, noise/float64(max(1, len(logs))))
@@ -69,10 +69,10 @@ func compared(a, b *Row, f Figure) contrast {
 
 // index prepares the row for comparisons.
 func (r *Row) index() {
-	r.of = make(map[uint64]*Sample, len(r.Seeds))
+	r.of = make(map[uint64]*Run, len(r.Seeds))
 	for i := range r.Seeds {
 		if r.Seeds[i].Failure == "" {
-			r.of[r.Seeds[i].Seed] = &r.Seeds[i].Figures
+			r.of[r.Seeds[i].Seed] = &r.Seeds[i]
 		}
 	}
 }
@@ -140,7 +140,7 @@ func (c contrast) String() string {
 func (r *Row) typical(f Figure) float64 {
 	values := r.measured(f)
 	if len(r.Seeds) == 0 {
-		return r.Figures[f].Mean // the row was read from a file
+		return r.estimate(f).Mean // the row was read from a file
 	}
 	sum := 0.0
 	for _, x := range values {

@@ -51,26 +51,33 @@ func (s Sweep) header() (names []string) {
 	for _, axis := range s.Axes {
 		names = append(names, axis.Flag)
 	}
-	for i, f := range Figures() {
-		if i == figuresBeforeRuns {
+	for f := range figures {
+		switch f {
+		case figuresBeforeRuns:
 			names = append(names, runColumns...)
+		case indexed:
+			names = append(names, formatColumn, hottestColumn, "busy_share")
 		}
 		names = append(names, about[f].column, about[f].column+intervalSuffix)
 	}
-	return append(names, formatColumn, hottestColumn, "busy_share")
+	return names
 }
 
 // record returns the cells of a row.
 func (r *Row) record() []string {
 	cells := slices.Clone(r.Values)
-	for i, f := range Figures() {
-		if i == figuresBeforeRuns {
+	for f := range figures {
+		switch f {
+		case figuresBeforeRuns:
 			cells = append(cells, strconv.Itoa(r.Runs), strconv.Itoa(r.Failed), r.Failure+r.Skipped)
+		case indexed:
+			hottest, share := r.hottest()
+			cells = append(cells, strconv.Itoa(csvFormat), hottest, cell(share, 1, 1))
 		}
-		cells = append(cells, cell(r.typical(f), r.Figures[f].N, 1), cell(r.Figures[f].Half, r.Figures[f].N, 2))
+		e := r.estimate(f)
+		cells = append(cells, cell(r.typical(f), e.N, 1), cell(e.Half, e.N, 2))
 	}
-	hottest, share := r.hottest()
-	return append(cells, strconv.Itoa(csvFormat), hottest, cell(share, 1, 1))
+	return cells
 }
 
 // WriteCSV writes the file.
@@ -137,14 +144,15 @@ func (s Sweep) WriteSeeds(w io.Writer) error {
 	for _, a := range about {
 		header = append(header, a.column)
 	}
-	_ = out.Write(append(header, invalidColumn)) // Flush keeps the error
+	invalidAt := len(s.Axes) + 1 + int(indexed)                    // Released columns keep their positions.
+	_ = out.Write(slices.Insert(header, invalidAt, invalidColumn)) // Flush keeps the error
 	for _, r := range s.Rows {
 		for _, run := range r.Seeds {
 			record := append(slices.Clone(r.Values), strconv.FormatUint(run.Seed, 10))
-			for _, x := range run.Figures {
-				record = append(record, cell(x, 1, 1))
+			for f := range figures {
+				record = append(record, cell(run.value(f), 1, 1))
 			}
-			_ = out.Write(asText(append(record, run.Failure)))
+			_ = out.Write(asText(slices.Insert(record, invalidAt, run.Failure)))
 		}
 	}
 	out.Flush()
@@ -172,12 +180,13 @@ func (s *Sweep) addSeeds(r io.Reader) error {
 		}
 		run.Failure = cells[invalidColumn]
 		for f, a := range about {
-			run.Figures[f] = math.NaN()
+			x := math.NaN()
 			if text := cells[a.column]; text != "" {
-				if run.Figures[f], err = figure(a.column, text); err != nil {
+				if x, err = figure(a.column, text); err != nil {
 					return err
 				}
 			}
+			run.setValue(Figure(f), x)
 		}
 		key := strings.Join(record[:len(s.Axes)], "\x00")
 		runs[key] = append(runs[key], run)
@@ -316,7 +325,7 @@ func parseRow(values []string, cells map[string]string) (row Row, err error) {
 				return row, err
 			}
 		}
-		row.Figures[f] = e
+		*row.estimate(Figure(f)) = e
 	}
 	return row, nil
 }

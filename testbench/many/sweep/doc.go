@@ -4,6 +4,11 @@
 // It extracts the metrics of a run ([Sample]), estimates means with confidence intervals ([Estimate]), and writes the
 // table, the CSV file and the chart for a sweep. The caller passes the function that executes a run.
 //
+// # Adding a metric
+//
+// The exported arrays keep their lengths, so a new metric belongs to [Extra]. Add its constant, its entries in the
+// tables about, wording and benchUnits, and its value in [MeasureExtra]. Goals, tables, charts and files then have it.
+//
 // # Ranks
 //
 // Ranks come from paired t tests on the logarithms of a metric, with Holm's correction, so at most one table in twenty

@@ -24,7 +24,7 @@ type Goal struct {
 }
 
 // Targets are the upper limits that a challenge sets, exclusive; 0 means no limit.
-type Targets [figures]float64
+type Targets [indexed]float64
 
 // Goal returns the goal of the challenge: the fewest messages per operation within its other limits.
 func (t Targets) Goal() (g Goal) {
@@ -154,10 +154,10 @@ func figureNamed(text string) (Figure, error) {
 		}
 	}
 	hint := ""
-	if near := suggest.Nearest(name, shortNames(Figures())); near != "" {
+	if near := suggest.Nearest(name, shortNames(allFigures())); near != "" {
 		hint = "; did you mean " + near + "?"
 	}
-	return 0, fmt.Errorf("unknown metric %s: expected one of %s%s", text, strings.Join(shortNames(Figures()), ", "), hint)
+	return 0, fmt.Errorf("unknown metric %s: expected one of %s%s", text, strings.Join(shortNames(allFigures()), ", "), hint)
 }
 
 func shortNames(all []Figure) (names []string) {
@@ -189,8 +189,11 @@ func (g Goal) String() string {
 
 // On returns the goal for runs that measured these figures. With partitions, a latency means what exceeds the latency
 // that they made inevitable: no configuration can change the rest. The error lists the figures if one is missing.
-func (g Goal) On(s Sample) (Goal, error) {
-	has := func(f Figure) bool { return !math.IsNaN(s[f]) }
+func (g Goal) On(s Sample) (Goal, error) { return g.OnRun(Run{Figures: s}) }
+
+// OnRun is like [Goal.On], but also accepts goals that name the run's [Extra] figures.
+func (g Goal) OnRun(r Run) (Goal, error) {
+	has := func(f Figure) bool { return !math.IsNaN(r.value(f)) }
 	resolved := func(f Figure) (Figure, error) {
 		if excess, latency := beyondPartitions[f]; latency && has(excess) {
 			return excess, nil
@@ -199,7 +202,7 @@ func (g Goal) On(s Sample) (Goal, error) {
 			return f, nil
 		}
 		return f, fmt.Errorf("--goal: these runs do not measure %s; they measure %s", about[f].short,
-			strings.Join(shortNames(slices.DeleteFunc(Figures(), func(f Figure) bool { return !has(f) })), ", "))
+			strings.Join(shortNames(slices.DeleteFunc(allFigures(), func(f Figure) bool { return !has(f) })), ", "))
 	}
 	var err error
 	if g.Objective, err = resolved(g.Objective); err != nil {

@@ -96,15 +96,26 @@ type Row struct {
 	Failure string   // the failure of the first of them
 	Found   []uint64 // seeds of valid runs with a finding that Maelstrom does not check
 	Finding string   // of the first of them
-	Figures [figures]Estimate
+	Figures [indexed]Estimate
 	Seeds   []Run // all runs, if they are known
-	of      map[uint64]*Sample
+
+	extra [figures - indexed]Estimate // continues Figures
+	of    map[uint64]*Run
+}
+
+// estimate returns the address of the row's estimate of any figure.
+func (r *Row) estimate(f Figure) *Estimate {
+	if f < indexed {
+		return &r.Figures[f]
+	}
+	return &r.extra[f-indexed]
 }
 
 // Run is a run of a point.
 type Run struct {
 	Seed    uint64
 	Figures Sample
+	Extra   Extra
 	Failure string           // empty for a valid run
 	Finding string           // of a valid run: what Maelstrom does not check
 	Busiest string           // the node and the actor of the deepest mailbox
@@ -125,6 +136,31 @@ type Run struct {
 	GeneratorLimit bool   // that was the load generator, not the nodes
 }
 
+// value returns any figure of the run, or NaN if the run did not measure it.
+func (r *Run) value(f Figure) float64 {
+	if f < indexed {
+		return r.Figures[f]
+	}
+	if x, measured := r.Extra[f.String()]; measured {
+		return x
+	}
+	return math.NaN()
+}
+
+// setValue sets any figure of the run. NaN means that the run did not measure it.
+func (r *Run) setValue(f Figure, x float64) {
+	switch {
+	case f < indexed:
+		r.Figures[f] = x
+	case math.IsNaN(x):
+		delete(r.Extra, f.String())
+	case r.Extra == nil:
+		r.Extra = Extra{f.String(): x}
+	default:
+		r.Extra[f.String()] = x
+	}
+}
+
 // Collect summarizes the runs of a point. Only valid runs count for the figures.
 func Collect(values []string, runs []Run) Row {
 	slices.SortFunc(runs, func(a, b Run) int { return cmp.Compare(a.Seed, b.Seed) })
@@ -139,8 +175,8 @@ func Collect(values []string, runs []Run) Row {
 			row.Finding = cmp.Or(row.Finding, r.Finding)
 		}
 	}
-	for _, f := range Figures() {
-		row.Figures[f] = estimated(row.measured(f))
+	for _, f := range allFigures() {
+		*row.estimate(f) = estimated(row.measured(f))
 	}
 	return row
 }
@@ -148,7 +184,7 @@ func Collect(values []string, runs []Run) Row {
 // measured returns a figure of the valid runs that have it.
 func (r Row) measured(f Figure) (values []float64) {
 	for _, run := range r.Seeds {
-		if x := run.Figures[f]; run.Failure == "" && !math.IsNaN(x) {
+		if x := run.value(f); run.Failure == "" && !math.IsNaN(x) {
 			values = append(values, x)
 		}
 	}

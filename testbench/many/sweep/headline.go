@@ -176,7 +176,7 @@ func superlative(f Figure) string {
 	if about[f].rises {
 		return "Most " + f.label()
 	}
-	if f == MessagesPerOp || f == RefusedMessages {
+	if f == MessagesPerOp || f == bytesPerOp || f == RefusedMessages {
 		return "Fewest " + f.label()
 	}
 	if f == CPUPerThousand {

@@ -13,8 +13,8 @@ type Standing struct {
 	First, Last int
 	// Star marks a configuration that no other beats in both messages per operation and latency.
 	Star bool
-	// Against the baseline, the ratio of each figure.
-	Against [figures]contrast
+	// Against the baseline, the ratio of each of the [Figures].
+	Against [indexed]contrast
 }
 
 // Standings compares all rows, by their index, with each other and with the baseline. The probability that any of the

@@ -220,6 +220,7 @@ func TestGoalsAreReadAsPeopleWriteThem(t *testing.T) {
 		"messages-per-op, median < 300ms, lost = 0":   "messages-per-op, median < 300ms",
 		"Messages per op,median_ms<0.3s":              "messages-per-op, median < 300ms",
 		"median < 300, messages_per_op":               "messages-per-op, median < 300ms",
+		"messages-per-op, bytes/op < 500":             "messages-per-op, bytes-per-op < 500",
 		"median <= 300ms":                             "median, median <= 300ms",
 		"ops-per-second, peak memory < 64 MiB":        "ops-per-second, peak-memory < 64MiB",
 		"ops a second, p99 request ≤ 1.5 s":           "ops-per-second, request-p99 <= 1500ms",

@@ -30,8 +30,14 @@ const (
 	DeepestMailbox                // most messages in a mailbox of an actor at once
 	RefusedMessages               // messages that full mailboxes refused or dropped
 	HandlerUs                     // CPU time of a process for each message that its actors handle
+
+	bytesPerOp // bytes in the bodies of messages between nodes, per client operation
 	figures
 )
+
+// indexed is the number of figures that index the exported arrays, such as [Sample]. The length of an array is part of
+// its type, so it never changes. The values of later figures are kept in [Extra].
+const indexed = HandlerUs + 1
 
 var about = [figures]struct {
 	name    string // key in the JSON of sweeps; also the default label
@@ -56,10 +62,13 @@ var about = [figures]struct {
 	DeepestMailbox:  {name: "deepest mailbox", short: "deepest-mailbox", heading: "mailbox", column: "deepest_mailbox", step: 1},
 	RefusedMessages: {name: "refused messages", short: "refused", heading: "rejected", column: "refused_messages", step: 1},
 	HandlerUs:       {name: "handler time", short: "handler-time", heading: "handler", column: "handler_us", step: 0.01, unit: "µs"},
+	bytesPerOp:      {name: "bytes per op", short: "bytes-per-op", heading: "bytes/op", column: "bytes_per_op", step: 0.01},
 }
 
-// Figures lists all figures.
-func Figures() []Figure {
+// Figures lists the figures of a [Sample]. Goals, tables and files also have those of [Extra].
+func Figures() []Figure { return allFigures()[:indexed] }
+
+func allFigures() []Figure {
 	var all []Figure
 	for f := range figures {
 		all = append(all, f)
@@ -86,7 +95,21 @@ func (f Figure) label() string {
 }
 
 // Sample holds the figures of one run. Those that it did not measure are NaN.
-type Sample [figures]float64
+type Sample [indexed]float64
+
+// Extra holds the figures of one run that are not in a [Sample], by their names, such as "bytes per op". Those that the
+// run did not measure are missing.
+type Extra map[string]float64
+
+// MeasureExtra returns the figures of a run that [Measure] does not.
+func MeasureExtra(o *testbench.Outcome) Extra {
+	e := make(Extra)
+	// Maelstrom counts messages, but not their bytes.
+	if net := o.Results.Net; net != nil && net.Servers.MsgsPerOp != nil && (net.ServerBytes > 0 || net.Servers.MsgCount == 0) {
+		e[bytesPerOp.String()] = float64(net.ServerBytesPerOp)
+	}
+	return e
+}
 
 // Measure returns the figures of a run. A run in virtual time has no throughput, CPU time or memory, and has request
 // latencies only if its workload has no stable latencies.
@@ -170,7 +193,7 @@ func (f Figure) unit() string {
 // MarshalJSON writes the figures in order, with null for those not measured. UnmarshalJSON restores exactly the same
 // numbers.
 func (s Sample) MarshalJSON() ([]byte, error) {
-	var values [figures]*float64
+	var values [indexed]*float64
 	for f, value := range s {
 		if !math.IsNaN(value) {
 			values[f] = &value

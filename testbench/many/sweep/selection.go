@@ -38,9 +38,9 @@ func (s Sweep) shown(all bool) (shown, clear []Figure) {
 			shown = slices.Insert(shown, 0, MessagesPerOp)
 		}
 	} else if s.onProcesses() {
-		shown = slices.Concat(always, clear, usual)
+		shown = slices.Concat(always, clear, usual, []Figure{bytesPerOp})
 	} else {
-		shown = slices.Concat(always, usual, clear)
+		shown = slices.Concat(always, usual, []Figure{bytesPerOp}, clear)
 	}
 	if all {
 		shown = append(shown, s.measured()...)
@@ -82,7 +82,7 @@ func (s Sweep) differing() (all []Figure) {
 		}
 	}
 	limit, _ := holm(chances, chance)
-	return slices.DeleteFunc(distinct(slices.Concat(costs, Figures())), func(f Figure) bool { return !s.has(f) || lowest[f] > limit })
+	return slices.DeleteFunc(distinct(slices.Concat(costs, []Figure{bytesPerOp}, allFigures())), func(f Figure) bool { return !s.has(f) || lowest[f] > limit })
 }
 
 // important returns all measured metrics, the most important first: those of the goal, then the latencies by which rows
@@ -97,7 +97,7 @@ func (s Sweep) important() []Figure {
 	if slices.ContainsFunc(s.Rows, func(r Row) bool { return r.rejects() }) {
 		rest = append(rest, RefusedMessages)
 	}
-	return slices.DeleteFunc(distinct(slices.Concat(first, rest, s.measured())), func(f Figure) bool {
+	return slices.DeleteFunc(distinct(slices.Concat(first, rest, []Figure{bytesPerOp}, s.measured())), func(f Figure) bool {
 		return f != s.Goal.Objective && !s.has(f)
 	})
 }
@@ -114,11 +114,11 @@ func distinct(all []Figure) (once []Figure) {
 
 // measured returns the figures that some point has, and always messages per op.
 func (s Sweep) measured() []Figure {
-	return slices.DeleteFunc(Figures(), func(f Figure) bool { return f != MessagesPerOp && !s.has(f) })
+	return slices.DeleteFunc(allFigures(), func(f Figure) bool { return f != MessagesPerOp && !s.has(f) })
 }
 
 func (s Sweep) has(f Figure) bool {
-	return slices.ContainsFunc(s.Rows, func(r Row) bool { return r.Figures[f].N > 0 })
+	return slices.ContainsFunc(s.Rows, func(r Row) bool { return r.estimate(f).N > 0 })
 }
 
 // latencies returns the figures by which points are compared: stable latencies, less what partitions made inevitable,

@@ -125,11 +125,11 @@ func TestNewerFileIsRefusedAndAnOlderOneIsRead(t *testing.T) {
 	if err := s.WriteCSV(&text); err != nil {
 		t.Fatal(err)
 	}
-	newer := strings.ReplaceAll(text.String(), ",1,,\n", ",2,,\n")
+	newer := strings.ReplaceAll(text.String(), ",1,,,,\n", ",2,,,,\n")
 	if _, err := Read(strings.NewReader(newer)); err == nil || !strings.Contains(err.Error(), `format "2"`) {
 		t.Errorf("a newer file: %v", err)
 	}
-	older := strings.ReplaceAll(strings.ReplaceAll(text.String(), ",format,busiest_actor,busy_share\n", "\n"), ",1,,\n", "\n")
+	older := strings.ReplaceAll(strings.ReplaceAll(text.String(), ",format,busiest_actor,busy_share,bytes_per_op,bytes_per_op_ci95\n", "\n"), ",1,,,,\n", "\n")
 	if again, err := Read(strings.NewReader(older)); err != nil || fileOf(t, again) != fileOf(t, s) {
 		t.Errorf("a file without a format: %v\n%s", err, again.Table())
 	}
@@ -237,7 +237,7 @@ func TestChartIsSoundXMLAndTellsEveryPoint(t *testing.T) {
 }
 
 func TestChartOfNothingMeasuredSaysSo(t *testing.T) {
-	s := Sweep{Rows: []Row{{Figures: [figures]Estimate{{Mean: math.NaN()}}}}}
+	s := Sweep{Rows: []Row{{Figures: [indexed]Estimate{{Mean: math.NaN()}}}}}
 	var picture bytes.Buffer
 	if err := s.SVG(&picture, "", Targets{}); err != nil || !strings.Contains(picture.String(), "nothing measured") {
 		t.Errorf("%v: %s", err, picture.String())

@@ -94,13 +94,13 @@ func (s Sweep) table(width int, all bool) table {
 	for n, f := range shown {
 		before := len(t.columns)
 		s.addFigure(&t, f, len(t.order) > 1 && !slices.Contains(clear, f) && !s.uniform(f))
-		if n == 0 && ranked && s.Rows[s.Baseline].Figures[f].N > 0 && (groups == nil || s.Baseline != s.made()[0]) {
+		if n == 0 && ranked && s.Rows[s.Baseline].estimate(f).N > 0 && (groups == nil || s.Baseline != s.made()[0]) {
 			ratio = strings.ReplaceAll(f.heading(), "\n", " ")
 			t.add(column{heading: "ratio"}, func(i int) string {
 				if i == s.Baseline {
 					return "baseline"
 				}
-				return standings[i].Against[f].String()
+				return compared(&s.Rows[s.Baseline], &s.Rows[i], f).String()
 			})
 		}
 		if n > 0 && !slices.Contains(s.Goal.figures()[1:], f) && least(t.columns) > width {
@@ -132,7 +132,7 @@ func (s Sweep) addFigure(t *table, f Figure, noise bool) {
 		widest = max(widest, len(mark(i)))
 	}
 	t.add(column{heading: heading}, func(i int) string {
-		switch e := s.Rows[i].Figures[f]; {
+		switch e := *s.Rows[i].estimate(f); {
 		case e.N == 0:
 			return "-"
 		case len(t.order) == 1:
