@@ -168,6 +168,35 @@ func (s Sweep) onProcesses() bool { return s.has(PerSecond) }
 // rejects reports whether a mailbox rejected or dropped a message in any valid run.
 func (r *Row) rejects() bool { return r.Figures[RefusedMessages].Mean > 0 }
 
+// overflowVerb says what the full mailboxes of a row do with messages. Actors count rejected and dropped messages
+// together, so it follows from the policy that the row selects, or else the command.
+func (s Sweep) overflowVerb(r *Row) string {
+	var policies []string
+	settings, _ := s.split(r)
+	for _, x := range settings {
+		if x.key == keyOverflow {
+			policies = append(policies, x.value)
+		}
+	}
+	if policies == nil { // The arguments that vary are those of other rows.
+		for i, arg := range s.Command {
+			isAxis := func(arg string) bool { return strings.HasPrefix(arg, "--vary") || strings.HasPrefix(arg, "--config") }
+			isValue := i > 0 && isAxis(s.Command[i-1]) && !strings.Contains(s.Command[i-1], "=")
+			if !isAxis(arg) && !isValue && strings.Contains(arg, "drop-") {
+				return "dropped"
+			}
+		}
+	}
+	drops := slices.ContainsFunc(policies, func(policy string) bool { return policy != "reject" })
+	switch {
+	case drops && slices.Contains(policies, "reject"):
+		return "rejected or dropped"
+	case drops:
+		return "dropped"
+	}
+	return "rejected"
+}
+
 // deepest returns the most messages that a configured mailbox held in any run, or -1 if that is unknown.
 func (r *Row) deepest() int {
 	most := -1

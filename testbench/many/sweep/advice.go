@@ -114,7 +114,10 @@ func (s Sweep) noEffect(p *preference) string {
 // noDifference describes a group whose settings were exercised, but performed equally.
 func (s Sweep) noDifference(p *preference, names rowNames) string {
 	measured := []string{"latency"}
-	for _, f := range []Figure{RefusedMessages, CPUPerThousand, PeakMiB} {
+	if s.has(RefusedMessages) {
+		measured = append(measured, s.overflowVerb(&s.Rows[p.order[0]])+" messages")
+	}
+	for _, f := range []Figure{CPUPerThousand, PeakMiB} {
 		if s.has(f) {
 			measured = append(measured, f.noun())
 		}
@@ -124,11 +127,7 @@ func (s Sweep) noDifference(p *preference, names rowNames) string {
 	if p.vague {
 		text += " The runs vary widely, so more --seeds may find one."
 	}
-	choice := "keep the default"
-	if settings, _ := s.split(&s.Rows[p.order[0]]); len(settings) > 0 && p.varied[keyMailbox] {
-		choice += ", or use the smallest, " + names.keyed(p.order[0])
-	}
-	return text + " Any of them will do: " + choice + "."
+	return text + " Any of them will do; the simplest is " + names.full(p.order[0]) + "."
 }
 
 // drawbacksMax is the number of drawbacks of a row that the headline names.
@@ -159,7 +158,7 @@ func (s Sweep) drawbacks(p *preference, row int) string {
 	return listed(found[:min(len(found), drawbacksMax)], "and")
 }
 
-// rejections describes how many messages the mailboxes of a row rejected, compared with a better row.
+// rejections describes how many messages the mailboxes of a row rejected or dropped, compared with a better row.
 func (s Sweep) rejections(r, better *Row) string {
 	counts := r.measured(RefusedMessages)
 	total, runs := 0.0, 0
@@ -168,12 +167,12 @@ func (s Sweep) rejections(r, better *Row) string {
 			runs++
 		}
 	}
-	text := "full mailboxes rejected "
-	if settings, _ := s.split(r); slices.ContainsFunc(settings, func(x actorSetting) bool { return strings.HasPrefix(x.value, "drop") }) {
-		text = "full mailboxes dropped "
-	}
+	verb := s.overflowVerb(r)
+	text := "full mailboxes " + verb + " "
 	typical := text + report.Plural(int(max(1, r.typical(RefusedMessages)+0.5)), "message", "messages") + " per run"
 	switch {
+	case better.rejects() && s.overflowVerb(better) != verb:
+		return fmt.Sprintf("%s (with the best setting, they %s %s)", typical, s.overflowVerb(better), RefusedMessages.format(better.typical(RefusedMessages)))
 	case better.rejects():
 		return typical + " instead of " + RefusedMessages.format(better.typical(RefusedMessages))
 	case runs < len(counts):

@@ -132,9 +132,9 @@ func TestTheTableShowsWhatDiffersAndExplainsItsMarks(t *testing.T) {
 		s            Sweep
 		has, missing []string
 	}{
-		{actors, []string{"rejected", "369", "\n~: "}, []string{"msgs/op", "ratio", "*:", "\nno: ", "range of ranks"}},
+		{actors, []string{"rejected", "369", "\nThe differences in p99 request latency, CPU time and memory may be noise.\n"}, []string{"msgs/op", "ratio", "*:", "\nno: ", "range of ranks"}},
 		{bounded, []string{"\nno: ", "\nmaybe: ", "\na range of ranks: ", "\nratio: "}, []string{"*", "max"}},
-		{worlds(random(), 5, 0.01, 1, 2), []string{"1*", "\n*: "}, []string{"maybe", "~"}},
+		{worlds(random(), 5, 0.01, 1, 2), []string{"1*", "\n*: "}, []string{"maybe", "noise"}},
 	} {
 		text := c.s.Table()
 		for _, part := range slices.Concat(c.has, c.missing) {
@@ -161,5 +161,44 @@ func TestANoteFitsOnALine(t *testing.T) {
 	}
 	if got := (note{text: strings.Repeat("word ", 30)}).line("a", tableWidth); utf8.RuneCountInString(got) > tableWidth || !strings.HasSuffix(got, "…") {
 		t.Errorf("the note is %q", got)
+	}
+}
+
+func TestNoDifferenceNamesASetting(t *testing.T) {
+	s := onProcesses(random(), 0.002, "gossip/ticker:on-demand", []string{"true", "false"})
+	if text := s.Headline(); !strings.HasSuffix(text, "the simplest is on-demand=false for gossip/ticker.") {
+		t.Error(text)
+	}
+}
+
+func TestDroppedMessagesAreNotCalledRejected(t *testing.T) {
+	few, many := metrics{RefusedMessages: 9}, metrics{RefusedMessages: 90}
+	for _, c := range []struct{ flag, values, command, want, note string }{
+		{"overflow", "drop-oldest,reject", "", "rejected 90 messages per run (with the best setting, they dropped 9)", "dropped"},
+		{"mailbox", "2,1", "--actor=**:overflow=drop-newest", "dropped 90 messages per run instead of 9", "dropped"},
+		{"mailbox", "2,1", "-- --overflow drop-oldest", "dropped 90 messages per run instead of 9", "dropped"},
+		{Configurations, "--mailbox 2,--mailbox 1 --overflow drop-oldest", "--config --overflow=drop-oldest", "they rejected 9)", "rejected"},
+	} {
+		s := onProcesses(random(), 0.002, c.flag, strings.Split(c.values, ","), few, many)
+		s.Command, s.Rows[0].Seeds[0].Rejecting = strings.Fields(c.command), "rpc"
+		if !strings.Contains(s.Headline(), c.want) || !strings.Contains(s.Table(), ": rpc "+c.note+" the most messages") {
+			t.Errorf("%s=%s %s:\n%s", c.flag, c.values, c.command, s.Table())
+		}
+	}
+}
+
+func TestAWinnerThatMayMissABoundComesWithASafeChoice(t *testing.T) {
+	s := Sweep{Axes: []Axis{{Flag: "interval"}}, Rows: []Row{
+		sampled([]string{"400ms"}, figured(1, 180), figured(1, 195), figured(1, 210)),
+		sampled([]string{"390ms"}, figured(2, 175), figured(2, 190), figured(2, 205)),
+		sampled([]string{"300ms"}, figured(3, 140), figured(3, 141), figured(3, 142)),
+	}}
+	s.Goal, _ = ParseGoal("messages-per-op, median < 200ms")
+	const doubt = "But it may miss median < 200ms: its 195 ms is too close to tell. "
+	if text := s.Headline(); !strings.Contains(text, doubt+"To be sure of the bounds, use interval=300ms, with 3.") {
+		t.Error(text)
+	}
+	if s.Rows = s.Rows[:2]; !strings.Contains(s.Headline(), doubt+"No configuration is sure") {
+		t.Error(s.Headline())
 	}
 }

@@ -24,7 +24,7 @@ func textsOf(t *testing.T, s Sweep) (image string, texts []string) {
 func TestChartPlotsWhatDiffersAgainstTheSetting(t *testing.T) {
 	image, texts := textsOf(t, onProcesses(random(), 0.05, linkMailbox, []string{"256", "7", "33"}, nil, metrics{RefusedMessages: 369}))
 	x := slices.Index(texts, "7")
-	if texts[0] != "rejected msgs" || texts[1] != linkMailbox || x < 0 || !slices.Equal(texts[x:x+3], []string{"7", "33", "256"}) {
+	if texts[0] != "rejected or dropped msgs" || texts[1] != linkMailbox || x < 0 || !slices.Equal(texts[x:x+3], []string{"7", "33", "256"}) {
 		t.Errorf("the texts are %q", texts)
 	}
 	if slices.Contains(texts, "msgs/op") || !strings.Contains(image, `class="interval`) || !strings.Contains(image, `class="ring"`) {

@@ -59,16 +59,39 @@ func (s Sweep) summary() string {
 	if s.Goal.beyond(best) > 0 {
 		text += " It " + s.misses(best)
 	}
-	if next < len(order) {
+	doubt := s.doubt(order)
+	if doubt != "" {
+		text += " " + doubt
+	} else if next < len(order) {
 		text += " " + s.behind(best, &s.Rows[order[next]], cmp.Or(s.namesIn(order).keyed(order[next]), s.label(&s.Rows[order[next]])))
 	}
-	if standings[order[0]].Last > 1 || best.Runs == 1 {
+	if doubt == "" && standings[order[0]].Last > 1 || best.Runs == 1 {
 		text += fmt.Sprintf(" With %s, this is not certain.", map[bool]string{true: "one seed", false: fmt.Sprintf("%d seeds", best.Runs)}[best.Runs == 1])
 	}
 	if seeds > 0 {
 		text += fmt.Sprintf(" About %d seeds would decide all ranks (set --seeds, or a time limit with --budget).", seeds)
 	}
 	return text
+}
+
+// doubt returns a warning if the best row keeps a bound only by less than the seeds vary, and names the best row that
+// surely keeps all bounds. Otherwise, it returns the empty string.
+func (s Sweep) doubt(order []int) string {
+	unsure := func(r *Row) int {
+		return slices.IndexFunc(s.Goal.Bounds, func(b Bound) bool { return b.surely(r) <= 0 && !b.room(r).same() })
+	}
+	best := &s.Rows[order[0]]
+	if s.Goal.beyond(best) > 0 || unsure(best) < 0 {
+		return ""
+	}
+	b := s.Goal.Bounds[unsure(best)]
+	text := fmt.Sprintf("But it may miss %s: its %s is too close to tell.", b, b.amount(best.typical(b.Figure)))
+	for _, i := range order[1:] {
+		if r := &s.Rows[i]; r.Failed == 0 && s.Goal.beyond(r) == 0 && unsure(r) < 0 {
+			return text + fmt.Sprintf(" To be sure of the bounds, use %s, with %s%s.", s.label(r), number(r.typical(s.Goal.Objective)), s.Goal.Objective.unit())
+		}
+	}
+	return text + " No configuration is sure to keep the bounds."
 }
 
 // tie describes valid rows that cannot be told apart by the goal, and names the most important metric in which they do

@@ -113,7 +113,7 @@ var wording = [figures]struct{ noun, heading string }{
 	ExcessMedianMs:  {"median excess latency", "median\nexcess ms"},
 	ExcessMaxMs:     {"maximum excess latency", "max\nexcess ms"},
 	DeepestMailbox:  {"deepest mailbox", "most msgs\nqueued"},
-	RefusedMessages: {"rejected messages", "rejected\nmsgs"},
+	RefusedMessages: {"rejected or dropped messages", "rejected or\ndropped msgs"},
 	HandlerUs:       {"CPU time per message", "CPU µs\nper msg"},
 	bytesPerOp:      {"number of bytes per op", "bytes/op"},
 }

@@ -32,7 +32,7 @@ func (r *Row) mistakes() (notes []note) {
 	return notes
 }
 
-// notesOn returns the mistakes of a row, and what limited its throughput or which actor rejected its messages.
+// notesOn returns the mistakes of a row, and what limited its throughput or which mailbox overflowed most.
 func (s Sweep) notesOn(r *Row) []note {
 	notes := r.mistakes()
 	if run := r.limiting(); run != nil {
@@ -45,7 +45,7 @@ func (s Sweep) notesOn(r *Row) []note {
 	// The table already shows the actor if the row's pattern names it.
 	settings, _ := s.split(r)
 	if !slices.ContainsFunc(settings, func(x actorSetting) bool { return x.names(run.Rejecting) }) {
-		notes = append(notes, note{text: "most rejections were at " + run.Rejecting})
+		notes = append(notes, note{text: run.Rejecting + " " + s.overflowVerb(r) + " the most messages"})
 	}
 	return notes
 }

@@ -55,7 +55,6 @@ const axesWidth = 26
 const (
 	markStar    = "*"
 	markRange   = "–"
-	markNoise   = "~"
 	markMissed  = " no"
 	markUnsure  = " maybe"
 	markInvalid = "invalid"
@@ -89,11 +88,11 @@ func (s Sweep) table(width int, all bool) table {
 		width -= busiest.width() + 2
 	}
 	shown, clear := s.shown(all)
-	var omitted []string
+	var omitted, noisy []string
 	var ratio string
 	for n, f := range shown {
 		before := len(t.columns)
-		s.addFigure(&t, f, len(t.order) > 1 && !slices.Contains(clear, f) && !s.uniform(f))
+		s.addFigure(&t, f)
 		if n == 0 && ranked && s.Rows[s.Baseline].estimate(f).N > 0 && (groups == nil || s.Baseline != s.made()[0]) {
 			ratio = strings.ReplaceAll(f.heading(), "\n", " ")
 			t.add(column{heading: "ratio"}, func(i int) string {
@@ -107,25 +106,25 @@ func (s Sweep) table(width int, all bool) table {
 			if t.columns = t.columns[:before]; slices.Contains(clear, f) {
 				omitted = append(omitted, f.noun())
 			}
+		} else if len(t.order) > 1 && !slices.Contains(clear, f) && !s.uniform(f) {
+			noisy = append(noisy, f.noun())
 		}
 	}
 	if busiest.cells != nil {
 		t.columns = append(t.columns, busiest)
 	}
-	t.explain(ranked, len(groups) > 1, ratio, omitted)
+	t.explain(ranked, len(groups) > 1, ratio, noisy, omitted)
 	return t
 }
 
 // addFigure appends the column of a metric. If the metric has a bound, the cells show which rows miss it, or may.
-func (s Sweep) addFigure(t *table, f Figure, noise bool) {
+func (s Sweep) addFigure(t *table, f Figure) {
 	heading, mark := f.heading(), func(int) string { return "" }
 	if b := slices.IndexFunc(s.Goal.Bounds, func(b Bound) bool { return b.Figure == f }); b >= 0 {
 		heading = strings.TrimSuffix(heading, f.unit()) + "\n" + strings.TrimSpace(s.Goal.Bounds[b].limit()) // The bound has the unit.
 		mark = func(i int) string {
 			return map[int]string{-1: markMissed, 0: markUnsure}[s.Goal.Bounds[b].surely(&s.Rows[i])]
 		}
-	} else if noise {
-		heading = markNoise + heading
 	}
 	widest := 0
 	for _, i := range t.order {
@@ -160,14 +159,15 @@ func (s Sweep) busiest(order []int, always bool) column {
 	return c
 }
 
-// explain sets the legend. ratio names the metric of the column "ratio", if there is one.
-func (t *table) explain(ranked, grouped bool, ratio string, omitted []string) {
-	var ranks, figures, headings string
+// explain sets the legend. ratio names the metric of the column "ratio", if there is one. noisy names the columns in
+// which no two rows clearly differ.
+func (t *table) explain(ranked, grouped bool, ratio string, noisy, omitted []string) {
+	var ranks, figures string
 	for n, c := range t.columns {
 		if n == 0 && ranked {
 			ranks = strings.Join(c.cells, "\n")
 		} else if !c.left {
-			figures, headings = figures+strings.Join(c.cells, "\n")+"\n", headings+c.heading
+			figures += strings.Join(c.cells, "\n") + "\n"
 		}
 	}
 	hasInterval := strings.Contains(figures, "±")
@@ -186,7 +186,7 @@ func (t *table) explain(ranked, grouped bool, ratio string, omitted []string) {
 		{hasInterval && !hasRatio, "±: the 95 % confidence interval"},
 		{strings.Contains(figures, markMissed), "no: the row misses the bound in the heading"},
 		{strings.Contains(figures, markUnsure), "maybe: more seeds are needed to tell whether the row keeps the bound"},
-		{strings.Contains(headings, markNoise), markNoise + ": no clear difference between the rows; it may be noise"},
+		{len(noisy) > 0, "The differences in " + listed(noisy, "and") + " may be noise."},
 		{len(omitted) > 0, "Also in --csv and --html: " + strings.Join(omitted, ", ")},
 	} {
 		if entry.appears {
