@@ -26,7 +26,7 @@ func (r *Run) Crashes() (all []Failure) {
 	}
 	for _, p := range results.Problems {
 		if p.Kind == checker.Exit {
-			all = append(all, Failure{At: p.First, Node: p.Node, Text: exitText(p.Stderr)})
+			all = append(all, Failure{At: p.First, Node: p.Node, Text: exitText(p.Stderr), earliest: p.AfterFirst})
 			for i, at := range p.OthersFirst {
 				all = append(all, Failure{At: at, Node: p.Others[i], Text: exitText(p.Stderr)})
 			}

@@ -41,11 +41,17 @@ type Failure struct {
 	Type  string        `json:"type,omitempty"`  // the type of the message that caused the panic
 	Text  string        `json:"text"`            // the error message
 	Count int           `json:"count,omitempty"` // how often this actor panicked with this error
+
+	earliest bool // the time is unknown, and At is the earliest that is possible
 }
 
 // String describes the panic in a sentence without a trailing period.
 func (f *Failure) String() string {
-	text := fmt.Sprintf("%s at %s: %s", f.Node, report.Seconds(f.At), jsontext.Abbreviate([]byte(f.Text), loggedBytesMax))
+	when := "at"
+	if f.earliest {
+		when = "some time after"
+	}
+	text := fmt.Sprintf("%s %s %s: %s", f.Node, when, report.Seconds(f.At), jsontext.Abbreviate([]byte(f.Text), loggedBytesMax))
 	if f.Type != "" {
 		text += ", while handling " + f.Type
 	}

@@ -98,6 +98,8 @@ type Problem struct {
 
 	First       time.Duration   `json:"first_ns,omitempty"`        // time of the first occurrence
 	OthersFirst []time.Duration `json:"others_first_ns,omitempty"` // time of the first occurrence on each of Others
+	// AfterFirst is set if the time of the problem is unknown, and First is only the earliest that is possible.
+	AfterFirst bool `json:"after_first,omitempty"`
 }
 
 // Exit is the kind of [Problem] in which a node exited on its own.

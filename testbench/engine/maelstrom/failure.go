@@ -5,10 +5,16 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"eddy/internal/crash"
+	"eddy/internal/jepsenlog"
 	"eddy/internal/lazy"
 	"eddy/internal/textfile"
+	"eddy/testbench"
+	"eddy/testbench/stored"
+	"eddy/workload/checker"
+	"eddy/workload/history"
 	"eddy/workload/report"
 )
 
@@ -32,26 +38,76 @@ func noResults(dir string, e ending) error {
 // causeOfFailure describes the exception that ended a test, or returns "" if Maelstrom's output has none.
 func causeOfFailure(log string) string {
 	_, exception, _ := strings.Cut(log, "Jepsen broke. Here's why:\n")
-	found := nodeCrash().FindStringSubmatch(exception)
-	if found == nil {
-		message, _, _ := strings.Cut(exception, "\n\tat ")
-		lines := strings.Split(strings.TrimSpace(message), "\n")
-		return strings.Join(lines[:min(len(lines), outputLines)], "\n")
+	if found := nodeCrash().FindStringSubmatch(exception); found != nil {
+		return found[1] + " " + exitProblem(found, found[4]).Text + " Its stderr is in " + found[4]
 	}
-	cause := fmt.Sprintf("%s exited during the run with exit status %s", found[1], found[2])
+	message, _, _ := strings.Cut(exception, "\n\tat ")
+	lines := strings.Split(strings.TrimSpace(message), "\n")
+	return strings.Join(lines[:min(len(lines), outputLines)], "\n")
+}
+
+// exitProblem describes a match of nodeCrash. log is the path of the node's stderr.
+func exitProblem(found []string, log string) checker.Problem {
 	// Maelstrom quotes only the last 32 lines, and the reason may precede a longer stack trace.
 	stderr := found[3]
-	if whole, err := textfile.ReadFile(found[4], textfile.ReportBytesMax); err == nil {
+	if whole, err := textfile.ReadFile(log, textfile.ReportBytesMax); err == nil {
 		if stderr = string(whole); len(stderr) > stderrBytesMax {
 			_, stderr, _ = strings.Cut(stderr[len(stderr)-stderrBytesMax:], "\n")
 		}
 	}
-	lines := slices.DeleteFunc(strings.Split(stderr, "\n"), func(line string) bool { return strings.TrimSpace(line) == "" })
-	if reason := crash.Error(crash.WithoutTrace(lines)); reason != "" {
-		cause += " (" + report.OneLine(reason) + ")"
+	lines := crash.WithoutTrace(slices.DeleteFunc(strings.Split(stderr, "\n"), func(line string) bool { return strings.TrimSpace(line) == "" }))
+	text := "exited during the run with exit status " + found[2]
+	if reason := crash.Error(lines); reason != "" {
+		text += " (" + report.OneLine(reason) + ")"
 	}
-	return cause + ". Its stderr is in " + found[4]
+	return checker.Problem{Node: found[1], Kind: checker.Exit, Text: text + ".", Stderr: crash.Excerpt(lines, stderrLines)}
 }
 
-// stderrBytesMax is how much of the end of a node's log is searched for the reason of its exit.
-const stderrBytesMax = 256 << 10
+const (
+	stderrBytesMax = 256 << 10 // how much of the end of a node's log is searched for the reason of its exit
+	stderrLines    = 10        // how many of its lines a report shows
+)
+
+// readCrashed reads a test that Maelstrom has run to its end, but has not checked because a node had exited. Eddy's
+// checker takes its place, and the exit makes the run invalid, as on the other engines. isCrash is false for any other
+// test.
+func readCrashed(out *testbench.Outcome) (isCrash bool, err error) {
+	store := currentDir(out.Meta.Dir)
+	log, _ := textfile.ReadFile(filepath.Join(store, jepsenlog.File), textfile.ReportBytesMax) // A missing log names no crash.
+	_, exception, _ := strings.Cut(string(log), "Test crashed!\n")
+	found := nodeCrash().FindStringSubmatch(exception)
+	if found == nil {
+		return false, nil
+	}
+	h, err := history.ReadFile(filepath.Join(store, "history.edn"))
+	if err != nil { // The node exited during the setup, so the test could not run.
+		return false, nil
+	}
+	exit := exitProblem(found, filepath.Join(store, stored.LogDir, filepath.Base(found[1])+".log"))
+	exit.First, exit.AfterFirst = lastServed(h, exit.Node, out.Options.NodeOf()), true
+	out.History = h
+	out.Results, err = out.Options.Workloads.Check(out.Options.Workload, h, checker.Options{
+		ConsistencyModels: out.Options.ConsistencyModels, NodeOf: out.Options.NodeOf(), Problems: []checker.Problem{exit},
+		Latency: time.Duration(out.Options.LatencyMs) * time.Millisecond,
+	})
+	if err != nil {
+		return true, fmt.Errorf("%s %s The run cannot be checked: %w", exit.Node, exit.Text, err)
+	}
+	out.Meta.Warnings = append(out.Meta.Warnings, "Maelstrom checks nothing after a node has exited, so these results are from Eddy's checker.")
+	keep(out, "current", true)
+	return true, nil
+}
+
+// lastServed returns when the last successful operation at a node was invoked, or 0 if there is none. The node was
+// running then.
+func lastServed(h history.History, node string, nodeOf func(process int) string) (last time.Duration) {
+	invoked := make(map[int]time.Duration) // by process
+	for _, op := range h {
+		if op.Type == history.Invoke {
+			invoked[op.Process] = op.Time
+		} else if op.Type == history.OK && op.Process != history.Nemesis && nodeOf(op.Process) == node {
+			last = max(last, invoked[op.Process])
+		}
+	}
+	return last
+}

@@ -5,6 +5,11 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
+
+	"eddy/testbench"
+	"eddy/workload/checker"
+	"eddy/workload/report"
 )
 
 func TestRunWithoutResultsNamesItsCause(t *testing.T) {
@@ -29,6 +34,43 @@ func TestRunWithoutResultsNamesItsCause(t *testing.T) {
 		got := noResults(dir, ending{status: "exit status 255", lastLines: "the last lines"}).Error()
 		if !strings.Contains(got, want) || strings.Contains(got, "core.clj") {
 			t.Errorf("got %q, want %q without the stack", got, want)
+		}
+	}
+}
+
+// crashingMaelstrom leaves what Maelstrom does after a node has exited. Without HISTORY, it has exited during the setup.
+const crashingMaelstrom = `#!/bin/sh
+mkdir -p store/echo/1/node-logs && ln -s echo/1 store/current && cd store/current || exit 1
+[ -z "$HISTORY" ] || echo "$HISTORY" >history.edn
+printf 'panic: full\n\ngoroutine 1 [running]:\nmain.add()\n\t/src/store.go:44 +0x2\n' >node-logs/n1.log
+printf '%s\n' 'WARN jepsen.core Test crashed!' 'ExceptionInfo: Node n1 crashed with exit status 2. Before crashing:' \
+    'And to STDERR:' '' 'Full STDERR logs are available in /elsewhere/n1.log' >jepsen.log
+exit 255
+`
+
+func TestNodeThatExitsMakesTheRunInvalid(t *testing.T) {
+	program := filepath.Join(t.TempDir(), "maelstrom")
+	if err := os.WriteFile(program, []byte(crashingMaelstrom), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	o := options("echo")
+	o.NodeCount = 2
+	if out := Run(o, Config{Program: program, Store: t.TempDir()}); out.ExitStatus() != 2 {
+		t.Errorf("without a history, the exit status is %d", out.ExitStatus())
+	}
+	t.Setenv("HISTORY", `{:type :invoke, :f :echo, :value "a", :time 1000000000, :process 1, :index 0}
+{:type :ok, :f :echo, :value {:type "echo_ok", :echo "a"}, :time 1100000000, :process 1, :index 1}
+{:type :invoke, :f :echo, :value "b", :time 2000000000, :process 1, :index 2}
+{:type :info, :f :echo, :value "b", :time 7000000000, :process 1, :error :net-timeout, :index 3}`)
+	ran := Run(o, Config{Program: program, Store: t.TempDir()})
+	imported := Import(currentDir(ran.Meta.Dir), t.TempDir(), o, report.Meta{})
+	for _, out := range []testbench.Outcome{ran, imported} {
+		if out.ExitStatus() != 1 || len(out.Results.Problems) != 1 {
+			t.Fatalf("exit status %d, %v, %+v", out.ExitStatus(), out.Err, out.Results.Problems)
+		}
+		p := out.Results.Problems[0]
+		if p.Kind != checker.Exit || p.Node != "n1" || !strings.Contains(p.Text, "panic: full") || p.First != time.Second || !p.AfterFirst {
+			t.Errorf("the problem is %+v", p)
 		}
 	}
 }

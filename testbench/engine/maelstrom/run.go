@@ -161,6 +161,9 @@ func read(out *testbench.Outcome, e ending) error {
 	store := resultsDir(out.Meta.Dir)
 	results, err := history.ReadResultsFile(filepath.Join(store, "results.edn"))
 	if errors.Is(err, os.ErrNotExist) {
+		if isCrash, err := readCrashed(out); isCrash {
+			return err
+		}
 		return noResults(out.Meta.Dir, e)
 	}
 	if err != nil {
@@ -322,10 +325,12 @@ func Import(from, to string, options testbench.Options, meta report.Meta) testbe
 	if out.Err != nil {
 		return out
 	}
-	if _, err := os.Stat(filepath.Join(from, "results.edn")); err != nil {
-		out.Err = readUnfinished(&out)
-	} else {
+	if _, err := os.Stat(filepath.Join(from, "results.edn")); err == nil {
 		out.Err = read(&out, ending{})
+	} else if isCrash, err := readCrashed(&out); isCrash {
+		out.Err = err
+	} else {
+		out.Err = readUnfinished(&out)
 	}
 	return out
 }

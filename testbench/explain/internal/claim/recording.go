@@ -91,26 +91,29 @@ func Stops(problems []checker.Problem) (all []Stop) {
 var endlessLoop = lazy.Regexp(`^exited [a-z ]*with (a (?:goroutine|loop) that [a-z ]+)`)
 
 func stopOf(p *checker.Problem, node string, at time.Duration) Stop {
-	s, when := Stop{Node: node, At: at, Exited: p.Kind == checker.Exit}, report.Seconds(at)
+	s, when := Stop{Node: node, At: at, Exited: p.Kind == checker.Exit}, "at "+report.Seconds(at)
+	if p.AfterFirst {
+		when = "some time after " + report.Seconds(at)
+	}
 	reason := crash.Report(p.Stderr)
 	switch text, panicked := strings.CutPrefix(reason, "panic: "); {
 	case !s.Exited:
-		s.Text = fmt.Sprintf("%s violated the protocol at %s (%s), and its output was ignored from then on",
+		s.Text = fmt.Sprintf("%s violated the protocol %s (%s), and its output was ignored from then on",
 			node, when, p.Kind)
 	case endlessLoop().MatchString(p.Text):
-		s.Text = fmt.Sprintf("%s was stopped by the simulator at %s, because it had %s", node, when,
+		s.Text = fmt.Sprintf("%s was stopped by the simulator %s, because it had %s", node, when,
 			endlessLoop().FindStringSubmatch(p.Text)[1])
 	case panicked:
-		s.Text = fmt.Sprintf("%s panicked at %s (%s)", node, when, text)
+		s.Text = fmt.Sprintf("%s panicked %s (%s)", node, when, text)
 	case reason != "":
-		s.Text = fmt.Sprintf("%s crashed at %s (%s)", node, when, strings.TrimSuffix(reason, "."))
+		s.Text = fmt.Sprintf("%s crashed %s (%s)", node, when, strings.TrimSuffix(reason, "."))
 	case crash.Error(p.Stderr) != "": // The program may have handled that error.
-		s.Text = fmt.Sprintf("%s exited at %s (the last error in its log was %q)", node, when, crash.Error(p.Stderr))
+		s.Text = fmt.Sprintf("%s exited %s (the last error in its log was %q)", node, when, crash.Error(p.Stderr))
 	case len(p.Stderr) > 0: // The line may have nothing to do with the exit.
-		s.Text = fmt.Sprintf("%s exited at %s (the last line of its log was %q)", node, when,
+		s.Text = fmt.Sprintf("%s exited %s (the last line of its log was %q)", node, when,
 			strings.TrimSpace(p.Stderr[len(p.Stderr)-1]))
 	default:
-		s.Text = fmt.Sprintf("%s exited at %s", node, when)
+		s.Text = fmt.Sprintf("%s exited %s", node, when)
 	}
 	return s
 }
