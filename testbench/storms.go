@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/setting"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/internal/storm"
 	"eddy/workload/report"
@@ -27,6 +28,8 @@ type workBound struct {
 	detector  *storm.Detector
 	phase     phase // the phase that the detector is in
 	found     Storm
+
+	recoverySteps int // since the nodes have settled; see checkRecovery
 }
 
 func newWorkBound(c *Conductor, speed float64) workBound {
@@ -67,7 +70,34 @@ func (b *workBound) current() *storm.Detector {
 func (b *workBound) sent(at time.Duration, m *network.Message) { b.stop(b.current().Sent(at, m)) }
 
 // Stepped reports that the simulator has made n more steps. It ends the run if the nodes have done too much work.
-func (c *Conductor) Stepped(n int) { c.work.stop(c.work.current().Stepped(c.clock.Now(), n)) }
+func (c *Conductor) Stepped(n int) {
+	c.work.stop(c.work.current().Stepped(c.clock.Now(), n))
+	c.work.checkRecovery(n)
+}
+
+// A recovery is rejected if the nodes' timers would need more than recoveryStepsMax steps for it. Their rate is measured
+// over recoveryStepsSample steps, after the nodes have had recoverySettling to catch up.
+const (
+	recoveryStepsMax    = 1e9
+	recoveryStepsSample = 100_000
+	recoverySettling    = time.Minute
+)
+
+// checkRecovery counts n steps, and fails the run if its recovery is too long to simulate. The length alone does not
+// decide that, because nodes without timers need no steps for any length.
+func (b *workBound) checkRecovery(n int) {
+	c := b.conductor
+	settled := c.clock.Now() - c.traffic.quietFrom - recoverySettling
+	if c.phase != phaseRecovery || settled <= 0 {
+		return
+	}
+	b.recoverySteps += n
+	needed := float64(b.recoverySteps) / settled.Seconds() * c.options.Recovery.Seconds()
+	if limit := recoveryStepsMax * float64(max(1, c.options.MaxWork)); b.recoverySteps >= recoveryStepsSample && needed > limit {
+		c.cluster.Ending.Fail(setting.Flags(setting.Errorf("{recovery} %v is too long: the nodes' timers would take about %.2g "+
+			"steps, but the limit is %.2g. Choose a shorter recovery, or raise {max-work}", c.options.Recovery, needed, limit)))
+	}
+}
 
 // stop ends the run, unless s is nil.
 func (b *workBound) stop(s *storm.Storm) {

@@ -2,6 +2,7 @@ package testbench
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"eddy/testbench/cluster/network"
@@ -10,8 +11,8 @@ import (
 
 // traffic counts messages per second of the run, and finds clusters that never stop sending.
 type traffic struct {
-	seconds []second
-	sent    int64 // in total
+	seconds []second // only those with a message or an operation, because a recovery may last for years
+	sent    int64    // in total
 
 	quietFrom time.Duration // start and end of the recovery, without client requests; 0: not yet
 	quietTo   time.Duration
@@ -21,6 +22,7 @@ type traffic struct {
 
 // second counts the messages between nodes and the operations in one second of the run.
 type second struct {
+	number     int // from 0 on
 	messages   int64
 	operations int64
 	types      map[string]int64 // of sampled messages
@@ -44,11 +46,27 @@ const (
 )
 
 func (t *traffic) at(now time.Duration) *second {
-	i := int(now / time.Second)
-	for len(t.seconds) <= i {
-		t.seconds = append(t.seconds, second{})
+	if number := int(now / time.Second); number >= t.length() {
+		t.seconds = append(t.seconds, second{number: number})
 	}
-	return &t.seconds[i]
+	return &t.seconds[len(t.seconds)-1]
+}
+
+// length returns the number of seconds up to the last message or operation.
+func (t *traffic) length() int {
+	if len(t.seconds) == 0 {
+		return 0
+	}
+	return t.seconds[len(t.seconds)-1].number + 1
+}
+
+// between returns the seconds whose numbers are at least from, and less than to.
+func (t *traffic) between(from, to int) []second {
+	index := func(number int) int {
+		i, _ := slices.BinarySearchFunc(t.seconds, number, func(s second, number int) int { return s.number - number })
+		return i
+	}
+	return t.seconds[index(from):index(to)]
 }
 
 func (t *traffic) message(now time.Duration, body []byte) {
@@ -86,7 +104,7 @@ func (t *traffic) finding(nodes int, started, stopped time.Duration) string {
 	if text := t.growing(nodes, started, stopped); text != "" || !t.noRecovery {
 		return text
 	}
-	rate := t.sent / int64(len(t.seconds))
+	rate := t.sent / int64(t.length())
 	if rate <= int64(nodes)*runawayPerSecond/2 {
 		return ""
 	}
@@ -96,16 +114,19 @@ func (t *traffic) finding(nodes int, started, stopped time.Duration) string {
 // withoutEnd describes nodes that send although there are no client requests.
 func (t *traffic) withoutEnd(nodes int) string {
 	from, to := int((t.quietFrom+runawayQuiet)/time.Second)+1, int(t.quietTo/time.Second)
-	if t.quietFrom == 0 || from >= to || to > len(t.seconds) {
+	if t.quietFrom == 0 || from >= to || to > t.length() {
 		return ""
 	}
-	sum, _, kind := total(t.seconds[from:to])
+	sum, _, kind := total(t.between(from, to))
 	rate := sum / int64(to-from)
 	if rate <= int64(nodes)*runawayPerSecond {
 		return ""
 	}
 	began := to
-	for began > 0 && t.seconds[began-1].messages >= rate/2 {
+	for _, s := range slices.Backward(t.between(0, to)) {
+		if s.number != began-1 || s.messages < rate/2 {
+			break
+		}
 		began--
 	}
 	return fmt.Sprintf("nodes never stop sending: %d messages per second without a client request for %v, most of type %s, and at least half that rate since second %d of the run",
@@ -116,7 +137,7 @@ func (t *traffic) withoutEnd(nodes int) string {
 func (t *traffic) growing(nodes int, started, stopped time.Duration) string {
 	first, last := int(started/time.Second), int(stopped/time.Second)
 	quarter := (last - first) / 4
-	if quarter < 1 || last > len(t.seconds) {
+	if quarter < 1 || last > t.length() {
 		return ""
 	}
 	perOp := func(seconds []second) (ratio float64, kind string) {
@@ -126,8 +147,8 @@ func (t *traffic) growing(nodes int, started, stopped time.Duration) string {
 		}
 		return float64(messages) / float64(operations), kind
 	}
-	before, _ := perOp(t.seconds[first : first+quarter])
-	after, kind := perOp(t.seconds[last-quarter : last])
+	before, _ := perOp(t.between(first, first+quarter))
+	after, kind := perOp(t.between(last-quarter, last))
 	if before == 0 || after < runawayGrowth*before || after < runawayPerOp || after < float64(10*nodes) {
 		return ""
 	}

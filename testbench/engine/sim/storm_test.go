@@ -159,3 +159,20 @@ func TestEndlessTimersAreStopped(t *testing.T) {
 	})
 	expectStopped(t, &out, checker.Unknown, `the nodes took [\d,]+ steps and sent 0 messages`)
 }
+
+func TestRecoveryOfYearsEndsQuickly(t *testing.T) {
+	long := func(o *testbench.Options) { o.Recovery = 100_000 * time.Hour }
+	reply := func(n *scripted, m *received) { n.reply(m, `,"value":[]`) }
+	if out := runScripted("g-set", long, reply); out.Err != nil || out.Run.Elapsed < 100_000*time.Hour {
+		t.Errorf("without timers, the run ended at %v: %v", out.Run.Elapsed, out.Err)
+	}
+	out := runScripted("g-set", long, func(n *scripted, m *received) {
+		var tick func()
+		tick = func() { n.after(time.Second, tick) }
+		tick()
+		reply(n, m)
+	})
+	if out.Err == nil || !strings.Contains(out.Err.Error(), "--recovery 100000h0m0s is too long") {
+		t.Errorf("with timers, the error is %v", out.Err)
+	}
+}
