@@ -1,9 +1,11 @@
 // Package slowest finds the slowest client requests of a run, and splits the latency of each into its parts.
 //
 // The latency of a request lasts from the moment its client sent it until the client received the reply, according to
-// the network's journal. The parts come from the critical path: starting at the reply, the analysis goes back to the
-// handler that sent it, then to the message that this handler received, and so on, across nodes, until it reaches the
-// time at which the request arrived. Each moment belongs to exactly one part, so the parts add up to the latency.
+// the network's journal. Under Maelstrom, it also has the time inside the client, as the run's report does.
+//
+// The parts come from the critical path: starting at the reply, the analysis goes back to the handler that sent it,
+// then to the message that this handler received, and so on, across nodes, until it reaches the time at which the
+// request arrived. Each moment belongs to exactly one part, so the parts add up to the latency.
 package slowest
 
 import (
@@ -57,6 +59,8 @@ type Request struct {
 	wait      headofline.Wait
 	delivered time.Duration // when the network passed the request to the node
 	replied   time.Duration // when the network took the reply from the node
+
+	beforeSend, afterReply time.Duration // the time inside the client; see [addClientTimes]
 }
 
 // Segment is one step of a critical path.
@@ -89,6 +93,7 @@ func Find(r *trace.Run, n int, f trace.Filter) (*Report, error) {
 	report.Traced = len(events.byID) > 0
 	for _, request := range report.Requests {
 		events.explain(request)
+		request.includeClient()
 	}
 	return report, nil
 }
@@ -99,19 +104,29 @@ func findRequests(r *trace.Run, n int, f trace.Filter) (*Report, error) {
 	inFlight := make(map[int64]*Request) // requests and replies, by the network's number
 	open := make(map[string]*Request)    // by ID
 	trim := func() {
-		slices.SortStableFunc(report.Requests, func(a, b *Request) int { return cmp.Compare(b.Latency, a.Latency) })
+		slices.SortStableFunc(report.Requests, func(a, b *Request) int { return cmp.Compare(b.total(), a.total()) })
 		report.Requests = report.Requests[:min(len(report.Requests), n)]
 	}
+	threads, err := threadsOf(r)
+	if err != nil {
+		return nil, err
+	}
+	var all []*Request // kept only to be matched with the operations of the threads
+	selected := func(request *Request) bool {
+		return f.Lets(&trace.Record{At: request.At, Node: request.Node, Type: request.Type})
+	}
 	var waits headofline.Tracker
-	err := r.EachMessage(func(m *trace.Message) error {
+	err = r.EachMessage(func(m *trace.Message) error {
 		wait := waits.Add(m)
 		switch request := inFlight[m.ID]; {
 		case m.Kind == trace.MessageSent && wire.IsClient(m.Src):
 			typ := string(jsontext.Field(m.Body, "type"))
 			typ = typ[min(len(typ), 1):max(len(typ)-1, min(len(typ), 1))]
-			if typ != "init" && typ != "topology" && f.Lets(&trace.Record{At: m.At, Node: m.Dest, Type: typ}) {
+			if typ != "init" && typ != "topology" {
 				request = &Request{ID: m.Name(), Type: typ, Node: m.Dest, At: m.At}
-				inFlight[m.ID], open[request.ID] = request, request
+				if inFlight[m.ID], open[request.ID] = request, request; threads != nil {
+					all = append(all, request)
+				}
 			}
 		case m.Kind == trace.MessageSent && wire.IsClient(m.Dest):
 			if request = open[m.Dest+"/"+string(jsontext.Field(m.Body, "in_reply_to"))]; request != nil &&
@@ -123,8 +138,11 @@ func findRequests(r *trace.Run, n int, f trace.Filter) (*Report, error) {
 			request.Latency = m.At - request.At
 			delete(open, request.ID)
 			delete(inFlight, m.ID)
+			if !selected(request) {
+				break
+			}
 			report.Answered++
-			if report.Requests = append(report.Requests, request); len(report.Requests) > 2*n+64 {
+			if report.Requests = append(report.Requests, request); threads == nil && len(report.Requests) > 2*n+64 {
 				trim()
 			}
 		default:
@@ -133,7 +151,12 @@ func findRequests(r *trace.Run, n int, f trace.Filter) (*Report, error) {
 		}
 		return nil
 	})
+	addClientTimes(threads, all)
 	trim()
-	report.Unanswered = len(open)
+	for _, request := range open {
+		if selected(request) {
+			report.Unanswered++
+		}
+	}
 	return report, err
 }
