@@ -6,7 +6,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"strings"
 	"time"
 
 	"eddy/cli/cmdline"

@@ -82,6 +82,40 @@ func TestSlowestRequestsAreExplainedByTheRightParts(t *testing.T) {
 	}
 }
 
+func TestLinesRemovedFromALogAreNoticed(t *testing.T) {
+	for _, flags := range []string{"echo", "broadcast --trace-sample 3", "kafka --nemesis kill --nemesis-interval 1 --kills-forget"} {
+		run, err := trace.Open(tracedRun(t, flags, ""))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if logs, err := run.Incomplete(); err != nil || logs != nil {
+			t.Errorf("%s: the whole logs %v are incomplete: %v", flags, logs, err)
+		}
+		whole, _ := os.ReadFile(run.Logs[1])
+		lines := strings.SplitAfter(string(whole), "\n")
+		if err := os.WriteFile(run.Logs[1], []byte(strings.Join(slices.Delete(lines, 30, 45), "")), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		if logs, err := run.Incomplete(); err != nil || !slices.Equal(logs, run.Logs[1:2]) {
+			t.Errorf("%s: the incomplete logs are %v: %v", flags, logs, err)
+		}
+	}
+}
+
+func TestTruncatedMessagesAreNoticed(t *testing.T) {
+	run := tracedRun(t, "echo", "")
+	path := filepath.Join(run, trace.MessagesFile)
+	whole, _ := os.ReadFile(path)
+	for _, cut := range []int{0, 10} {
+		if err := os.Truncate(path, int64(len(whole)-cut)); err != nil {
+			t.Fatal(err)
+		}
+		if text := captured(t, &os.Stderr, "trace", "--slowest", "1", run); strings.Contains(text, "later messages are missing") != (cut > 0) {
+			t.Errorf("without the last %d bytes, the warnings are %q", cut, text)
+		}
+	}
+}
+
 func TestServiceTimeShowsAsBusyTimeAndNamesTheBottleneck(t *testing.T) {
 	run := tracedRun(t, "echo --node-count 1 --concurrency 10 --rate 200 --service-time 4ms", "")
 	summary := decoded[overview.Summary](t, eddyOutput(t, "trace --json", run))
@@ -306,8 +340,11 @@ func TestSummaryAndTopMatchAProgramWithKnownTimes(t *testing.T) {
 		!regexp.MustCompile(`mixed cli.fast +2 +450 ms +20.0 %`).MatchString(text) {
 		t.Errorf("the summary:\n%s", text)
 	}
+	if text := eddyOutput(t, "trace", path); s.Actors[2].Deepest != 0 || !strings.Contains(text, "pool/work/1: jobs waited up to 1.200 s for this worker\n") {
+		t.Errorf("the worker has a depth, although its jobs wait elsewhere:\n%s", text)
+	}
 	// The last line of metrics covers half a second, and is written before Stop returns.
-	if text := eddyOutput(t, "top --once", path); !regexp.MustCompile(`mixed +1 +1.6 +90.0% .* 80% cli.slow\n.*work/\* +1 +1.6 +64.0% `).MatchString(text) {
+	if text := eddyOutput(t, "top --once", path); !regexp.MustCompile(`mixed +1 +1.6 +90.0% .* 80% cli.slow\n.*work/\* +1 +1.6 +64.0% +- +- `).MatchString(text) {
 		t.Errorf("top:\n%s", text)
 	}
 }

@@ -16,9 +16,11 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
 	"eddy/cli/program"
+	"eddy/internal/loggap"
 	"eddy/internal/pool"
 	"eddy/internal/replay"
 	"eddy/internal/replay/runner"
@@ -35,17 +37,24 @@ type replayCommand struct {
 	otherBuild bool
 	debug      string
 	trace      string
+	storeMax   *pflag.Flag
+	options    testbench.Options // holds the value of storeMax
 	json       bool
 }
 
 func (c *replayCommand) cobra() *cobra.Command {
 	cmd := described("replay", &cobra.Command{Args: cobra.MaximumNArgs(1)})
 	flags := cmd.Flags()
+	c.options = testbench.Defaults()
 	flags.StringSliceVar(&c.nodes, "node", nil, "replay only these `nodes`, such as n1,n2")
 	flags.BoolVar(&c.otherBuild, "other-build", false, "accept a program whose sources have changed since the recording")
 	flags.StringVar(&c.bin, "bin", "", "the nodes' `program`, or its Go package (default: this program, or the recorded one)")
 	flags.StringVar(&c.debug, "debug", "", "pause a `node` for a debugger at a given time, such as n3@4.2s (docs/debug.md)")
 	flags.StringVar(&c.trace, "trace", "", "with `full`: write the full trace of the replay to the run's node logs")
+	ofTests := pflag.NewFlagSet("test", pflag.ContinueOnError)
+	cmdline.Declare(ofTests, &c.options)
+	c.storeMax = flags.VarPF(ofTests.Lookup("store-max").Value, "store-max", "", "with --trace: size limit of each log; 0 means no limit (default: that of the run)")
+	c.storeMax.DefValue = "0" // The help omits it.
 	flags.BoolVar(&c.json, "json", false, "print JSON")
 	flags.StringVar(&c.store, "store", stored.DefaultStore, "`directory` in which runs are stored")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
@@ -132,7 +141,7 @@ func (c *replayCommand) run(to io.Writer, path string) error {
 		writeReplays(to, results)
 	}
 	if traces != "" && status == 0 && err == nil {
-		if err = storeTraces(path, traces, chosen); err == nil && !c.json {
+		if err = storeTraces(path, traces, chosen, c.logBytesMax(path)); err == nil && !c.json {
 			fmt.Fprintf(to, "The node logs now have a full trace: %s\n", program.Command([]string{"trace", path}))
 		}
 		if originals := filepath.Join(path, stored.LogDir, filepath.Base(chosen[0].Node)+".log.original"); exists(originals) {
@@ -153,7 +162,7 @@ func (c *replayCommand) choose(run *recordedRun) (chosen []runner.Recording, req
 	case c.debug != "":
 		node, text, _ := strings.Cut(c.debug, "@")
 		at, err := time.ParseDuration(text)
-		if err != nil || at < 0 {
+		if err != nil {
 			return nil, request, fmt.Errorf("--debug %s: expected a node and a time with its unit, such as %s@4.2s", c.debug, run.recordings[0].Node)
 		}
 		if runtime.GOOS != "linux" {
@@ -222,9 +231,25 @@ func writeReplays(to io.Writer, results []nodeReplay) {
 	}
 }
 
+// logBytesMax returns the size limit of a node's log: that of --store-max, or else that with which the run was made.
+func (c *replayCommand) logBytesMax(run string) int64 {
+	made, _, _ := stored.ReadManifest(run) // Without a manifest, the default applies.
+	for i, arg := range made.Flags {
+		if arg == "--" || c.storeMax.Changed {
+			break
+		}
+		if value, found := strings.CutPrefix(arg, "--store-max="); found {
+			_ = c.storeMax.Value.Set(value) // The run has accepted it.
+		} else if i > 0 && made.Flags[i-1] == "--store-max" {
+			_ = c.storeMax.Value.Set(arg)
+		}
+	}
+	return c.options.StoreBytesMax
+}
+
 // storeTraces puts the traces of a replay into the run's node logs, which keep their other lines. A log that had trace
 // records is kept as NODE.log.original, because only the original records have the times that handlers took.
-func storeTraces(dir, traces string, recordings []runner.Recording) error {
+func storeTraces(dir, traces string, recordings []runner.Recording, bytesMax int64) error {
 	for i, rec := range recordings {
 		if rec.Incarnation > 1 {
 			continue
@@ -235,14 +260,16 @@ func storeTraces(dir, traces string, recordings []runner.Recording) error {
 				parts = append(parts, filepath.Join(traces, filepath.Base(later.File)))
 			}
 		}
-		if err := storeTrace(filepath.Join(dir, stored.LogDir, filepath.Base(rec.Node)+".log"), parts); err != nil {
+		limit := loggap.Limit{BytesMax: bytesMax, Traced: true}
+		if err := storeTrace(filepath.Join(dir, stored.LogDir, filepath.Base(rec.Node)+".log"), parts, &limit); err != nil {
 			return fmt.Errorf("the trace of %s cannot be stored: %w", rec.Node, err)
 		}
+		warn(limit.Warnings(report.OneLine(rec.Node)))
 	}
 	return nil
 }
 
-func storeTrace(log string, parts []string) error {
+func storeTrace(log string, parts []string, limit *loggap.Limit) error {
 	if err := os.MkdirAll(filepath.Dir(log), 0o755); err != nil {
 		return err
 	}
@@ -259,7 +286,11 @@ func storeTrace(log string, parts []string) error {
 				hadRecords = true
 				return
 			}
-			_, _ = out.Write(append(bytes.TrimSuffix(line, []byte("\n")), '\n'))
+			if fields.Event == loggap.Event { // It describes the records that are being replaced.
+				return
+			}
+			n, _ := out.Write(limit.Filter(append(bytes.TrimSuffix(line, []byte("\n")), '\n')))
+			limit.Bytes += int64(n)
 		}))
 	}
 	if err = errors.Join(err, out.Flush(), file.Close()); err != nil {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"eddy/internal/testscale"
 )
@@ -112,5 +113,50 @@ func TestStatesOfASimulatedRun(t *testing.T) {
 	if around.Node != "n0" || around.Handler != "gossip" || len(around.Before) != 1 || around.Actors[0].Handled != around.Before[0].Handled+1 ||
 		slices.Equal(around.Actors[0].Fields, around.Before[0].Fields) {
 		t.Errorf("%s: %+v", id, around)
+	}
+}
+
+func TestTheTraceOfAReplayKeepsTheLimitOfTheRun(t *testing.T) {
+	t.Parallel()
+	run, dir := inShell(t), t.TempDir()
+	requests := []string{`{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]}}`}
+	for i := range 3000 {
+		requests = append(requests, fmt.Sprintf(`{"src":"c1","dest":"n0","body":{"type":"echo","msg_id":%d,"echo":"hello"}}`, i+1))
+	}
+	manifest := `{"engine":"builtin","nodes":1,"concurrency":"1n","flags":["test","echo","--store-max","1"]}`
+	for name, text := range map[string]string{"input": strings.Join(requests, "\n") + "\n", "run.json": manifest} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if text, status := run(fmt.Sprintf("'my tools/eddy' serve echo --mailbox 4096 --record '%s/recordings' <'%[1]s/input' >/dev/null", dir)); status != 0 {
+		t.Fatal(text)
+	}
+	for _, c := range []struct {
+		flags   string
+		limited bool
+	}{{"", true}, {"--store-max 0", false}} {
+		text, status := run(fmt.Sprintf("'my tools/eddy' replay '%s' --trace full %s && 'my tools/eddy' trace '%[1]s'", dir, c.flags))
+		log, _ := os.ReadFile(filepath.Join(dir, "node-logs", "n0.log"))
+		if status != 0 || len(log) <= 1<<20 != c.limited || strings.Contains(text, "ends early") != c.limited ||
+			strings.Contains(text, "Records are missing") != c.limited {
+			t.Errorf("%q: status %d, and a log of %d bytes\n%s", c.flags, status, len(log), text)
+		}
+	}
+}
+
+func TestStateIsShownAtANegativeTime(t *testing.T) {
+	t.Parallel()
+	run, dir := inShell(t), t.TempDir()
+	// As under Maelstrom, the node is set up before the run's time 0.
+	manifest := fmt.Sprintf(`{"nodes":1,"concurrency":"1n","started":%q}`, time.Now().Add(time.Hour).Format(time.RFC3339))
+	if err := os.WriteFile(filepath.Join(dir, "run.json"), []byte(manifest), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	text, status := run(fmt.Sprintf(`'my tools/eddy' serve broadcast --record '%s/recordings' <<END && 'my tools/eddy' trace '%[1]s' --state n0 --at -1s
+{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]}}
+END`, dir))
+	if status != 0 || !strings.Contains(text, "n0 at -") {
+		t.Errorf("status %d\n%s", status, text)
 	}
 }

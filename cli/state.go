@@ -53,8 +53,11 @@ func (c *traceCommand) runState(to io.Writer, dir string) error {
 	q := stateQuestion{node: c.state, at: endOfRun}
 	if strings.ContainsAny(c.at, "/:") {
 		q.message, q.node = c.at, receiverOf(dir, c.state, c.at)
-	} else if c.at != "" && (cmdline.Seconds(&q.at).Set(c.at) != nil || q.at < 0) {
-		return fmt.Errorf("--at %s: expected a time, such as 4.2s, or a message ID, such as n4/17", c.at)
+	} else if c.at != "" {
+		var err error
+		if q.at, err = parseRunTime(c.at); err != nil {
+			return fmt.Errorf("--at %s: expected a time, such as 4.2s, or a message ID, such as n4/17", c.at)
+		}
 	}
 	var states nodeStates
 	made, _, err := stored.ReadManifest(dir)
@@ -148,6 +151,9 @@ func replayedStates(dir, bin string, q stateQuestion) (states nodeStates, err er
 }
 
 func simulatedStates(p *program.Program, dir string, q stateQuestion) (states nodeStates, err error) {
+	if q.at < 0 {
+		return states, fmt.Errorf("--at %v: a simulated run begins at 0s", q.at)
+	}
 	s, err := p.StoredSimulation(dir)
 	if err != nil {
 		return states, err

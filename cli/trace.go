@@ -172,11 +172,15 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 		}
 		shown.Clear()
 		warn([]string{"Records are missing from " + report.Clip(strings.Join(logs, ", ")) + ", so counts are too low and causes may be " +
-			`wrong. The line "` + loggap.Event + `" in the log has the reason.`})
+			`wrong. Unless another tool has removed them, the line "` + loggap.Event + `" in the log has the reason.`})
 	}
 	if nodes := nodesWithoutLog(run); len(nodes) > 0 {
 		shown.Clear()
 		warn([]string{"The run has no log of " + report.Clip(strings.Join(nodes, ", ")) + ", so counts are too low and causes may be wrong."})
+	}
+	if endsInMidLine(run.Messages) {
+		shown.Clear()
+		warn([]string{trace.MessagesFile + " ends in the middle of a line, so later messages are missing, and their requests seem to have no reply."})
 	}
 	switch {
 	case c.otlp != "":
@@ -244,18 +248,24 @@ func (c *traceCommand) parseBetween() error {
 		if end.text == "" {
 			continue
 		}
-		text, negative := strings.CutPrefix(end.text, "-") // Maelstrom sets up the nodes before time 0.
-		if err := cmdline.Seconds(end.to).Set(text); err != nil {
+		var err error
+		if *end.to, err = parseRunTime(end.text); err != nil {
 			return wrong
-		}
-		if negative {
-			*end.to = -*end.to
 		}
 	}
 	if c.filter.From > c.filter.To {
 		return fmt.Errorf("--between %s: the start is after the end", c.between)
 	}
 	return nil
+}
+
+// parseRunTime parses a time of a run. It may be negative, because Maelstrom sets up the nodes before time 0.
+func parseRunTime(text string) (at time.Duration, err error) {
+	text, negative := strings.CutPrefix(text, "-")
+	if err = cmdline.Seconds(&at).Set(text); negative {
+		at = -at
+	}
+	return at, err
 }
 
 func (c *traceCommand) runFilter(to io.Writer, run *trace.Run) error {
@@ -381,6 +391,20 @@ func (c *traceCommand) writeHTML(to io.Writer, run *trace.Run) error {
 		part = drawing.Span{From: c.filter.From, To: c.filter.To}
 	}
 	return writePicture(to, run, part, c.html, c.program.Workloads)
+}
+
+// endsInMidLine reports whether a file lacks its final line feed. It is false for a file that is empty or cannot be read.
+func endsInMidLine(path string) bool {
+	file, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+	var last [1]byte
+	if _, err = file.Seek(-1, io.SeekEnd); err == nil {
+		_, err = file.Read(last[:])
+	}
+	return err == nil && last[0] != '\n'
 }
 
 // nodesWithoutLog returns the nodes of a traced run whose log file is missing.

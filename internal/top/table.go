@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"eddy/actor"
+	"eddy/internal/actorpath"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 	"eddy/workload/report"
@@ -136,7 +137,9 @@ func (r *Row) add(a *trace.ActorMetrics) {
 	r.PerSecond += a.PerSecond()
 	r.Rejected += a.Rejected
 	r.Restarts += a.Restarts
-	r.Depth, r.Deepest = max(r.Depth, a.Depth), max(r.Deepest, a.Deepest)
+	if !actorpath.IsWorker(a.Path) {
+		r.Depth, r.Deepest = max(r.Depth, a.Depth), max(r.Deepest, a.Deepest)
+	}
 	r.Busy, r.WaitP99, r.Stuck = max(r.Busy, a.BusyShare()), max(r.WaitP99, a.WaitP99), max(r.Stuck, a.Stuck)
 	r.total.Add(&a.Metrics, 0)
 	if r.total.Types != nil {

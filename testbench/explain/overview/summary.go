@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/actorpath"
 	"eddy/internal/histogram"
 	"eddy/testbench/cluster/sockets"
 	"eddy/testbench/explain/timeline"
@@ -252,7 +253,9 @@ func (c *counting) add(e *trace.Record) {
 		return
 	}
 	a := c.actor(e)
-	a.deepest = max(a.deepest, e.Depth)
+	if e.Depth > a.deepest && !actorpath.IsWorker(e.Actor) {
+		a.deepest = e.Depth
+	}
 	if e.Handled() {
 		n.Handled++
 		a.handled++

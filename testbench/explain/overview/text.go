@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"eddy/internal/actorpath"
 	"eddy/testbench/explain/timeline"
 	"eddy/workload/report"
 )
@@ -25,6 +26,7 @@ func (s *Summary) WriteText(w io.Writer) error {
 			return p.Err()
 		}
 		p.Line("Nothing was traced; enable tracing with --trace messages or --trace full.")
+		p.Line("A program without a node needs zaplog.Trace, and a logger that accepts the level info.")
 		return p.Err()
 	}
 	if s.Untraced {
@@ -152,7 +154,9 @@ func (s *Summary) standsOut(p *timeline.Printer) {
 		p.Line("  link %s -> %s retransmitted %s", l.Src, l.Dest, times(l.Retries))
 	}
 	for _, a := range s.Behind {
-		if a.WaitMax > 0 {
+		if a.WaitMax > 0 && actorpath.IsWorker(a.Path) {
+			p.Line("  %s %s: jobs waited up to %s for this worker", a.Node, a.Path, timeline.Short(a.WaitMax))
+		} else if a.WaitMax > 0 {
 			depth := ""
 			if a.Deepest > 0 {
 				depth = fmt.Sprintf(", %d deep", a.Deepest)

@@ -1,0 +1,14 @@
+// Package actorpath recognises the actors that the runtime spawns by their paths.
+package actorpath
+
+import (
+	"path"
+	"strings"
+)
+
+// IsWorker reports whether a path is that of a worker of actor.Do, such as store/work/1, or the pattern store/work/*.
+// Jobs wait in a queue of the worker's parent, so the depth of a worker's mailbox says nothing about them.
+func IsWorker(actor string) bool {
+	parent, name := path.Split(actor)
+	return strings.HasSuffix(parent, "/work/") && (name == "*" || name != "" && strings.Trim(name, "0123456789") == "")
+}
