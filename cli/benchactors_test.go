@@ -27,9 +27,9 @@ func TestAPatternFailsASweepOnlyIfItMatchesInNoRun(t *testing.T) {
 	run := inShell(t)
 	const links = " --time-limit 1 --seeds 2 --quiet --actor 'gossip/link/*:mailbox=8'"
 	for command, want := range map[string]int{
-		"bench broadcast --vary node-count=1,2" + links:   0,
-		"bench broadcast --node-count 1" + links:          2,
-		"sim broadcast --no-store --node-count 1" + links: 2,
+		"bench broadcast --vary node-count=1,2" + links:            0,
+		"bench broadcast --node-count 1" + links:                   2,
+		"sim broadcast --seed 1 --no-store --node-count 1" + links: 2,
 	} {
 		if text, status := run("'my tools/eddy' " + command); status != want || strings.Contains(text, "matched no actor") != (want == 2) {
 			t.Errorf("%s: exit status %d\n%s", command, status, text)
@@ -55,7 +55,7 @@ func TestABudgetAddsSeedsWithoutAGoal(t *testing.T) {
 func TestBenchAlternatesUnderMaelstromAndKeepsFinishedRunsAfterAnInterrupt(t *testing.T) {
 	dir := standIn(t)
 	calls, file := filepath.Join(dir, "calls"), filepath.Join(dir, "sweep.csv")
-	// The fourth run interrupts bench, and waits until bench has passed the interrupt on.
+	// The fourth run interrupts bench, and then waits until bench forwards the interrupt to it.
 	script := "#!/bin/sh\necho \"$*\" >>'" + calls + "'\nif [ $(wc -l <'" + calls + "') = 4 ]; then\n" +
 		"trap 'exit 130' INT; kill -INT $(cat '" + dir + "/pid'); while :; do sleep 0.1; done; fi\n" +
 		"exec '" + os.Getenv(maelstrom.Variable) + "' \"$@\"\n"

@@ -18,16 +18,16 @@ import (
 	"eddy/workload/report"
 )
 
-// nodeCrash matches the exception with which Maelstrom abandons a test after a node has exited. Its groups are the
-// node, the exit status, the node's last lines on stderr, and the path of its log.
+// nodeCrash matches the exception that Maelstrom throws when it aborts a test because a node has exited. Its groups
+// capture the node, the exit status, the last lines of the node's stderr, and the path of the node's log.
 var nodeCrash = lazy.Regexp(`(?s)Node (\S+) crashed with exit status (-?\d+)\. .*?\nAnd to STDERR:\n(.*?)` +
 	`\nFull STDERR logs are available in ([^\n]+)`)
 
-// noResults returns the error of a run for which Maelstrom stored no results. Maelstrom's output ends with a long stack
-// trace, so its last lines are shown only if the cause cannot be found.
+// noResults returns the error for a run in which Maelstrom stored no results. Maelstrom's output ends with a long
+// stack trace, so the error includes the last lines of output only if the cause cannot be found.
 func noResults(dir string, e ending) error {
 	path := filepath.Join(dir, OutputFile)
-	log, _ := textfile.ReadFile(path, textfile.ReportBytesMax) // Without the log, the last lines remain.
+	log, _ := textfile.ReadFile(path, textfile.ReportBytesMax) // If the log is unreadable, the last lines are used.
 	if cause := causeOfFailure(string(log)); cause != "" {
 		return fmt.Errorf("maelstrom exited with %s and left no results (its log is %s):\n%s", e.status, path, cause)
 	}
@@ -48,7 +48,7 @@ func causeOfFailure(log string) string {
 
 // exitProblem describes a match of nodeCrash. log is the path of the node's stderr.
 func exitProblem(found []string, log string) checker.Problem {
-	// Maelstrom quotes only the last 32 lines, and the reason may precede a longer stack trace.
+	// Maelstrom quotes only the last 32 lines, but the cause may precede a stack trace that is longer than that.
 	stderr := found[3]
 	if whole, err := textfile.ReadFile(log, textfile.ReportBytesMax); err == nil {
 		if stderr = string(whole); len(stderr) > stderrBytesMax {
@@ -64,8 +64,8 @@ func exitProblem(found []string, log string) checker.Problem {
 }
 
 const (
-	stderrBytesMax = 256 << 10 // how much of the end of a node's log is searched for the reason of its exit
-	stderrLines    = 10        // how many of its lines a report shows
+	stderrBytesMax = 256 << 10 // bytes at the end of a node's log that are searched for the cause of its exit
+	stderrLines    = 10        // number of lines of a node's log that a report shows
 )
 
 // readCrashed reads a test that Maelstrom has run to its end, but has not checked because a node had exited. Eddy's
