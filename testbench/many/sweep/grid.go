@@ -164,7 +164,7 @@ func (r *Run) setValue(f Figure, x float64) {
 	}
 }
 
-// Collect summarizes the runs of a point. Only valid runs count for the figures.
+// Collect summarizes the runs at one point of the grid. Only valid runs contribute to the metrics.
 func Collect(values []string, runs []Run) Row {
 	slices.SortFunc(runs, func(a, b Run) int { return cmp.Compare(a.Seed, b.Seed) })
 	row := Row{Values: values, Runs: len(runs), Seeds: runs}

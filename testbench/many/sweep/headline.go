@@ -95,9 +95,9 @@ func (s Sweep) doubt(order []int) string {
 	return text + " No configuration is sure to keep the bounds."
 }
 
-// tie describes valid rows that cannot be told apart by the goal, and names the most important metric in which they do
-// differ. It applies to runs of processes, whose noise would otherwise pick a winner, and to simulated runs that differ
-// in nothing, or only in other metrics of which one is rejected messages.
+// tie describes valid rows that the goal cannot distinguish, and names the most important metric in which they do
+// differ. It applies to runs with real processes, where noise would otherwise pick a winner. It also applies to
+// simulated runs that do not differ at all, or that have the same objective but differ in rejected messages.
 func (s Sweep) tie(order []int) (text string, tied bool) {
 	objective, best := s.Goal.Objective, &s.Rows[order[0]]
 	standings, _ := s.Standings()

@@ -32,7 +32,8 @@ func (r *Row) mistakes() (notes []note) {
 	return notes
 }
 
-// notesOn returns the mistakes of a row, and what limited its throughput or which mailbox overflowed most.
+// notesOn returns the notes about a row: its invalid runs and findings, followed by either its bottleneck or the actor
+// that rejected or dropped the most messages.
 func (s Sweep) notesOn(r *Row) []note {
 	notes := r.mistakes()
 	if run := r.limiting(); run != nil {
