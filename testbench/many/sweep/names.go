@@ -115,7 +115,7 @@ var wording = [figures]struct{ noun, heading string }{
 	DeepestMailbox:  {"deepest mailbox", "most msgs\nqueued"},
 	RefusedMessages: {"rejected or dropped messages", "rejected or\ndropped msgs"},
 	HandlerUs:       {"CPU time per message", "CPU µs\nper msg"},
-	bytesPerOp:      {"number of bytes per op", "bytes/op"},
+	bytesPerOp:      {"bytes per op", "bytes/op"},
 }
 
 func (f Figure) noun() string {
