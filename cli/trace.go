@@ -395,7 +395,7 @@ func (c *traceCommand) writeHTML(to io.Writer, run *trace.Run) error {
 	return writePicture(to, run, part, c.html, c.program.Workloads)
 }
 
-// endsInMidLine reports whether a file lacks its final line feed. It is false for a file that is empty or cannot be read.
+// endsInMidLine reports whether a file lacks its final line feed. It is false for an empty or unreadable file.
 func endsInMidLine(path string) bool {
 	file, err := os.Open(path)
 	if err != nil {

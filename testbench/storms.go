@@ -75,8 +75,8 @@ func (c *Conductor) Stepped(n int) {
 	c.work.checkRecovery(n)
 }
 
-// A recovery is rejected if the nodes' timers would need more than recoveryStepsMax steps for it. Their rate is measured
-// over recoveryStepsSample steps, after the nodes have had recoverySettling to catch up.
+// A recovery is rejected if the nodes' timers would need more than recoveryStepsMax steps for it. Their rate is
+// measured over recoveryStepsSample steps, after the nodes have had recoverySettling to catch up.
 const (
 	recoveryStepsMax    = 1e9
 	recoveryStepsSample = 100_000

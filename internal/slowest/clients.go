@@ -12,9 +12,9 @@ import (
 	"eddy/workload/history"
 )
 
-// Maelstrom's history, from which reports take their latencies, begins an operation before the client sends its request,
-// and completes it after the reply has arrived. This file adds that time to the requests. The history does not name
-// clients or messages, so requests are matched with operations by their times.
+// Maelstrom's history, from which reports take their latencies, begins an operation before the client sends its
+// request, and completes it after the reply has arrived. This file adds that time to the requests. The history does not
+// name clients or messages, so requests are matched with operations by their times.
 
 // operation is an operation of the history.
 type operation struct {

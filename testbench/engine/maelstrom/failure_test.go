@@ -38,7 +38,8 @@ func TestRunWithoutResultsNamesItsCause(t *testing.T) {
 	}
 }
 
-// crashingMaelstrom leaves what Maelstrom does after a node has exited. Without HISTORY, it has exited during the setup.
+// crashingMaelstrom writes the files that Maelstrom leaves after a node has exited. Without HISTORY, the node has
+// exited during the setup.
 const crashingMaelstrom = `#!/bin/sh
 mkdir -p store/echo/1/node-logs && ln -s echo/1 store/current && cd store/current || exit 1
 [ -z "$HISTORY" ] || echo "$HISTORY" >history.edn
