@@ -4,19 +4,15 @@ import (
 	"embed"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
-	"unicode/utf8"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
 	"eddy/cli/program"
-	"eddy/cli/workers"
-	"eddy/testbench"
+	"eddy/internal/textfile"
 )
 
 const helpWidth = 79
@@ -34,21 +30,48 @@ func exactly(n int, expected, hint string) cobra.PositionalArgs {
 	}
 }
 
-// described fills in the help texts of cmd from a page in the help directory. The page's first line is the usage, its
-// second line is the summary, and the rest is the long description.
-func described(page string, cmd *cobra.Command) *cobra.Command {
-	text, err := helpPages.ReadFile("help/" + page + ".txt")
-	if err != nil {
-		panic(err)
-	}
-	cmd.Use, cmd.Long, _ = strings.Cut(strings.TrimSpace(string(text)), "\n")
-	cmd.Short, cmd.Long, _ = strings.Cut(cmd.Long, "\n\n")
+// helpPage is a file in the help directory, which describes a command or a topic. Its first line is the usage and its
+// second line is the summary. The text follows after an empty line.
+//
+// A line that begins with "--- " divides the text into two levels, and names the flags to list with the first one.
+// --help prints the first level, and --help-all prints both. A line "{topic NAME}" includes the text of a topic.
+type helpPage struct {
+	use, summary string
+	text         string   // the first level, or the whole text if there is only one
+	flags        []string // the flags of the first level; empty if there is only one level
+	details      string   // the second level
+}
+
+func readHelpPage(name string) (p helpPage) {
+	p.use, p.text, _ = strings.Cut(strings.TrimSpace(textfile.Embedded(helpPages, "help/"+name+".txt")), "\n")
+	p.summary, p.text, _ = strings.Cut(p.text, "\n\n")
+	p.text, p.details, _ = strings.Cut(p.text, "\n\n--- ")
+	flags, details, _ := strings.Cut(p.details, "\n\n")
+	p.flags, p.details = strings.Fields(flags), details
+	return p
+}
+
+// pageAnnotation is the key under which a command's annotations hold the name of its help page.
+const pageAnnotation = "page"
+
+// described fills in the help texts of cmd from a page in the help directory.
+func described(name string, cmd *cobra.Command) *cobra.Command {
+	page := readHelpPage(name)
+	cmd.Use, cmd.Short, cmd.Long = page.use, page.summary, strings.TrimSpace(page.text+"\n\n"+page.details)
+	cmd.Annotations = map[string]string{pageAnnotation: name}
 	return cmd
 }
 
-// setHelp makes the help of every command group its flags by topic and adapt its examples to the program. It avoids
-// cobra's templates, because they make the linker keep every method of every package, which slows down start-up.
-func setHelp(p *program.Program, root *cobra.Command) {
+// helper prints the help of a program's commands. It avoids cobra's templates, because they make the linker keep every
+// method of every package, which slows down start-up.
+type helper struct {
+	program  *program.Program
+	commands []subcommand // in the order in which the overview lists them
+	all      bool         // whether --help-all was given
+}
+
+// install sets up the help of root and its subcommands, which must already have been added.
+func (h *helper) install(root *cobra.Command) {
 	usage := root.UsageFunc()
 	root.SetUsageFunc(func(cmd *cobra.Command) error {
 		out := cmd.OutOrStderr()
@@ -63,186 +86,105 @@ func setHelp(p *program.Program, root *cobra.Command) {
 		_, err := io.WriteString(out, strings.Replace(text.String(), listed, flagHelp(flags), 1))
 		return err
 	})
-	help := root.HelpFunc()
+	full := root.HelpFunc()
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
-		cmd.Long = suited(p, cmd.Long, root.Name())
-		if flags := cmd.LocalFlags(); slices.Contains(args, "-h") && len(cmdline.FlagNames(flags)) >= groupedFlags {
-			_, _ = io.WriteString(cmd.OutOrStdout(), shortHelp(cmd, flags))
+		if text := h.firstLevel(cmd, slices.Contains(args, "-h")); text != "" && !h.all {
+			_, _ = io.WriteString(cmd.OutOrStdout(), text)
 			return
 		}
-		help(cmd, args)
+		cmd.Long = suited(h.program, withTopics(cmd.Long), root.Name())
+		full(cmd, args)
+		if cmd == root {
+			_, _ = io.WriteString(cmd.OutOrStdout(), topicList(root.Name()))
+		}
 	})
+	root.SetHelpCommand(h.helpCommand())
+	h.declareHelpAll(root)
 }
 
-// mostUsed names the flags that -h lists, if the command has them. --help lists all flags.
-var mostUsed = []string{
-	"challenge", "bin", "node-count", "rate", "time-limit", "latency", "nemesis", "engine", "seed", "seeds", "goal", "vary", "strategy", "data",
-	"cluster", "html", "trace",
-}
+const helpAll = "help-all"
 
-// shortHelp returns the output of -h for a command with many flags: the first paragraph of its description, its first
-// examples, and the most commonly used flags.
-func shortHelp(cmd *cobra.Command, flags *pflag.FlagSet) string {
-	paragraphs := strings.Split(strings.TrimSpace(cmd.Long), "\n\n")
-	text := paragraphs[0]
-	if i := slices.IndexFunc(paragraphs, func(p string) bool { return strings.HasPrefix(p, "  ") }); i > 0 {
-		text += "\n\n" + paragraphs[i]
+// declareHelpAll adds --help-all to cmd and its subcommands. The flag also sets --help, so that cobra prints the help
+// instead of running the command.
+func (h *helper) declareHelpAll(cmd *cobra.Command) {
+	if flags := cmd.Flags(); !cmd.DisableFlagParsing && flags.Lookup(helpAll) == nil { // A service may have its own flag.
+		flags.BoolFunc(helpAll, "print the complete help", func(string) error {
+			h.all = true
+			return flags.Set("help", "true")
+		})
+		flags.Lookup(helpAll).Hidden = cmd.HasParent() && len(cmdline.FlagNames(flags)) < groupedFlags
 	}
-	shown := cmdline.NewFlagSet("")
-	shown.SortFlags = false
-	for _, name := range mostUsed {
-		if f := flags.Lookup(name); f != nil {
-			shown.AddFlag(f)
-		}
+	for _, sub := range cmd.Commands() {
+		h.declareHelpAll(sub)
 	}
-	return fmt.Sprintf("%s\n\nUsage:\n  %s%s\n\nAll %d flags: %s --help\n", text, cmd.UseLine(), flagSection("Flags", shown), len(cmdline.FlagNames(flags)), cmd.CommandPath())
 }
 
-// flagGroup holds the flags of one help topic, in the order in which they are listed.
-type flagGroup struct {
-	title string
-	flags []string
-}
-
-// flagGroups returns the flag groups of the commands that run a cluster.
-func flagGroups() (groups []flagGroup) {
-	var faults []string
-	options := testbench.Defaults(nil)
-	for _, f := range options.Faults.All() {
-		for _, s := range f.Settings {
-			faults = append(faults, s.Name)
-		}
+// firstLevel returns the short help of a command, or "" if the command has only its complete help. The description of a
+// service has no levels, so it is shortened only if the user asked with -h.
+func (h *helper) firstLevel(cmd *cobra.Command, dashH bool) string {
+	var page helpPage
+	switch name := cmd.Annotations[pageAnnotation]; {
+	case name != "":
+		page = readHelpPage(name)
+	case dashH && len(cmdline.FlagNames(cmd.LocalFlags())) >= groupedFlags:
+		page = servicePage(cmd.Long)
 	}
-	text, _ := helpPages.ReadFile("help/flags.txt")
-	for line := range strings.Lines(strings.Replace(string(text), "{faults}", strings.Join(faults, " "), 1)) {
-		title, flags, _ := strings.Cut(line, ": ")
-		groups = append(groups, flagGroup{title, strings.Fields(flags)})
-	}
-	return groups
-}
-
-// serveGroups returns the flag groups of the serve command.
-func serveGroups(flags *pflag.FlagSet) []flagGroup {
-	cluster, node := cmdline.NewFlagSet(""), cmdline.NewFlagSet("")
-	workers.DeclareCluster(cluster)
-	cmdline.DeclareNode(node)
-	overNATS := cmdline.FlagNames(cluster)
-	strategy := cmdline.Without(flags, slices.Concat(overNATS, cmdline.FlagNames(node), []string{"help", "metrics"}))
-	return []flagGroup{{"Strategy", cmdline.FlagNames(strategy)}, {"Cluster over NATS (docs/many-machines.md)", overNATS}}
-}
-
-// groupedFlags is the minimum number of flags for which the help groups them by topic.
-const groupedFlags = 30
-
-func flagHelp(flags *pflag.FlagSet) string {
-	rest := cmdline.NewFlagSet("")
-	rest.AddFlagSet(flags)
-	var groups []flagGroup
+	program := cmd.Root().Name()
+	text := suited(h.program, page.text, program)
 	switch {
-	case flags.Lookup("cluster") != nil:
-		groups = serveGroups(flags)
-	case len(cmdline.FlagNames(flags)) < groupedFlags:
-		return flagSection("Flags", rest)
-	default:
-		groups = flagGroups()
-	}
-	var b strings.Builder
-	for _, group := range groups {
-		set := cmdline.NewFlagSet("")
-		set.SortFlags = false
-		for _, name := range group.flags {
-			if f := flags.Lookup(name); f != nil {
-				set.AddFlag(f)
-			}
-		}
-		b.WriteString(flagSection(group.title, set))
-		rest = cmdline.Without(rest, group.flags)
-	}
-	b.WriteString(flagSection("Output and help", rest))
-	return b.String()
-}
-
-func flagSection(title string, flags *pflag.FlagSet) string {
-	if !flags.HasAvailableFlags() {
+	case !cmd.HasParent():
+		return text + h.overview(cmd)
+	case len(page.flags) == 0:
 		return ""
 	}
-	shown := cmdline.NewFlagSet("")
-	shown.SortFlags = flags.SortFlags
-	flags.VisitAll(func(f *pflag.Flag) {
-		if f.DefValue == "[]" { // Do not print an empty list as a default.
-			copied := *f
-			copied.DefValue, f = "", &copied
-		}
-		shown.AddFlag(f)
-	})
-	return fmt.Sprintf("\n\n%s:\n%s", title, strings.TrimRight(shown.FlagUsagesWrapped(helpWidth), "\n"))
+	return fmt.Sprintf("%s\n\nUsage:\n  %s%s\n\nMore help:\n%s", text, cmd.UseLine(), flagSection("Common flags", selected(cmd.LocalFlags(), page.flags)),
+		columns([][2]string{
+			{cmd.CommandPath() + " --" + helpAll, "all flags and details"},
+			{program + " help TOPIC", strings.Join(helpTopics, ", ")},
+		}))
 }
 
-// onlySimulated lists the run flags that only the simulator supports.
-var onlySimulated = []string{"actions", "apart", "branch", "crash-model", "kill-process", "max-work", "no-actor-checks", "operations", "order", "pause-modules", "pauses", "preempt", "race", "service-time", "strict-actors", "wasm"}
-
-// hide omits flags from a command's help. They are still parsed, so that using one produces a helpful error.
-func hide(flags *pflag.FlagSet, names ...string) {
-	for _, name := range names {
-		flags.Lookup(name).Hidden = true
+// servicePage returns the first level for the description of a service: its first paragraph and its first examples.
+func servicePage(description string) helpPage {
+	paragraphs := strings.Split(strings.TrimSpace(description), "\n\n")
+	page := helpPage{text: paragraphs[0], flags: []string{"strategy", "data", "cluster", "trace"}}
+	if i := slices.IndexFunc(paragraphs, func(p string) bool { return strings.HasPrefix(p, "  ") }); i > 0 {
+		page.text += "\n\n" + paragraphs[i]
 	}
+	return page
 }
 
-// suited adapts a help text to the program. It fills in the program's workloads, and rewrites the examples to use the
-// program's name and one of its services.
-func suited(p *program.Program, text, program string) string {
-	text = strings.ReplaceAll(text, "{workloads}", strings.Join(p.Workloads.Names(), ", "))
-	if program != "eddy" {
-		text = strings.ReplaceAll(text, "  eddy ", "  "+program+" ")
-	}
-	if names := p.Workloads.Names(); !slices.Contains(names, "broadcast") {
-		ofChallenge := regexp.MustCompile(`(?m)^  .* --(challenge|only) .*\n`)
-		text = align(strings.ReplaceAll(ofChallenge.ReplaceAllString(text, ""), " broadcast", " "+names[0]), program)
-	}
-	return reflowed(text)
-}
-
-// reflowed wraps the paragraphs of a help text. Indented lines stay as they are.
-func reflowed(text string) string {
-	var lines []string
-	open := false // more words may be appended to the last line
-	for _, line := range strings.Split(text, "\n") {
-		if line == "" || line[0] == ' ' {
-			lines, open = append(lines, line), false
-			continue
-		}
-		for _, word := range strings.Fields(line) {
-			last := len(lines) - 1
-			if open && utf8.RuneCountInString(lines[last])+1+utf8.RuneCountInString(word) <= helpWidth {
-				lines[last] += " " + word
-				continue
-			}
-			lines, open = append(lines, word), true
+// overview lists the commands that most people need with their summaries, and only the names of the others.
+func (h *helper) overview(root *cobra.Command) string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "\n\nUsage:\n  %s COMMAND [flags]\n", root.Name())
+	summaries := map[string]string{}
+	var others []string
+	for _, c := range root.Commands() {
+		summaries[c.Name()] = c.Short
+		if !c.Hidden && (c.GroupID == "" || c.GroupID == groupOthers) {
+			others = append(others, c.Name())
 		}
 	}
-	return strings.Join(lines, "\n")
-}
-
-// align lines up the descriptions that follow the example commands in one column.
-func align(long, program string) string {
-	lines := strings.Split(long, "\n")
-	width := 0
-	split := func(line string) (example, comment string, ok bool) {
-		if !strings.HasPrefix(line, "  "+program+" ") {
-			return "", "", false
-		}
-		example, comment, ok = strings.Cut(line[2:], "  ")
-		return example, strings.TrimSpace(comment), ok
+	members := map[string][]string{}
+	for _, c := range h.commands {
+		members[c.group] = append(members[c.group], c.name)
 	}
-	for _, line := range lines {
-		if example, _, ok := split(line); ok {
-			width = max(width, len(example))
+	for _, group := range []string{groupRun, groupInspect, groupBench, groupWrite} {
+		fmt.Fprintf(&b, "\n%s\n", group)
+		for _, name := range members[group] {
+			fmt.Fprintf(&b, "  %-8s %s\n", name, summaries[name])
 		}
 	}
-	for i, line := range lines {
-		if example, comment, ok := split(line); ok {
-			lines[i] = fmt.Sprintf("  %-*s  %s", width, example, comment)
-		}
+	fmt.Fprintf(&b, "\n%s\n", groupOthers)
+	for line := range strings.Lines(wrapped(strings.Join(others, ", "), helpWidth-2)) {
+		b.WriteString("  " + line)
 	}
-	return strings.Join(lines, "\n")
+	fmt.Fprintf(&b, "\n  For Eddy's own developers: %s\n", strings.Join(members[groupDevelopers], ", "))
+	b.WriteString("\nMore help:\n" + columns([][2]string{
+		{root.Name() + " COMMAND --help", "a command's examples and flags"},
+		{root.Name() + " help TOPIC", strings.Join(helpTopics, ", ")},
+		{root.Name() + " --" + helpAll, "what each of the other commands does"},
+	}))
+	return b.String()
 }

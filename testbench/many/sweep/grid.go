@@ -97,15 +97,26 @@ type Row struct {
 	Failure string   // the failure of the first invalid run
 	Found   []uint64 // seeds of valid runs with a finding that Maelstrom does not check
 	Finding string   // the finding of the first such run
-	Figures [figures]Estimate
+	Figures [indexed]Estimate
 	Seeds   []Run // all runs, if they are known
-	of      map[uint64]*Sample
+
+	extra [figures - indexed]Estimate // continues Figures
+	of    map[uint64]*Run
+}
+
+// estimate returns the address of the row's estimate of any metric.
+func (r *Row) estimate(f Figure) *Estimate {
+	if f < indexed {
+		return &r.Figures[f]
+	}
+	return &r.extra[f-indexed]
 }
 
 // Run holds the results of one run at a point of the grid.
 type Run struct {
 	Seed    uint64
 	Figures Sample
+	Extra   Extra
 	Failure string           // empty for a valid run
 	Finding string           // a problem in a valid run that Maelstrom does not check for
 	Busiest string           // the node and the actor that had the deepest mailbox
@@ -128,6 +139,31 @@ type Run struct {
 	GeneratorLimit bool   // the bottleneck was the load generator rather than the nodes
 }
 
+// value returns any metric of the run, or NaN if the run did not measure it.
+func (r *Run) value(f Figure) float64 {
+	if f < indexed {
+		return r.Figures[f]
+	}
+	if x, measured := r.Extra[f.String()]; measured {
+		return x
+	}
+	return math.NaN()
+}
+
+// setValue sets any metric of the run. NaN means that the run did not measure it.
+func (r *Run) setValue(f Figure, x float64) {
+	switch {
+	case f < indexed:
+		r.Figures[f] = x
+	case math.IsNaN(x):
+		delete(r.Extra, f.String())
+	case r.Extra == nil:
+		r.Extra = Extra{f.String(): x}
+	default:
+		r.Extra[f.String()] = x
+	}
+}
+
 // Collect summarizes the runs at one point of the grid. Only valid runs contribute to the metrics.
 func Collect(values []string, runs []Run) Row {
 	slices.SortFunc(runs, func(a, b Run) int { return cmp.Compare(a.Seed, b.Seed) })
@@ -142,8 +178,8 @@ func Collect(values []string, runs []Run) Row {
 			row.Finding = cmp.Or(row.Finding, r.Finding)
 		}
 	}
-	for _, f := range Figures() {
-		row.Figures[f] = estimated(row.measured(f))
+	for _, f := range allFigures() {
+		*row.estimate(f) = estimated(row.measured(f))
 	}
 	return row
 }
@@ -151,7 +187,7 @@ func Collect(values []string, runs []Run) Row {
 // measured returns the values of a metric in the valid runs that measured it.
 func (r Row) measured(f Figure) (values []float64) {
 	for _, run := range r.Seeds {
-		if x := run.Figures[f]; run.Failure == "" && !math.IsNaN(x) {
+		if x := run.value(f); run.Failure == "" && !math.IsNaN(x) {
 			values = append(values, x)
 		}
 	}

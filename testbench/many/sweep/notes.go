@@ -33,7 +33,7 @@ func (r *Row) mistakes() (notes []note) {
 }
 
 // notesOn returns the notes about a row: its invalid runs and findings, followed by either its bottleneck or the actor
-// that rejected the most messages.
+// that rejected or dropped the most messages.
 func (s Sweep) notesOn(r *Row) []note {
 	notes := r.mistakes()
 	if run := r.limiting(); run != nil {
@@ -46,7 +46,7 @@ func (s Sweep) notesOn(r *Row) []note {
 	// The table already shows the actor if the row's pattern names it.
 	settings, _ := s.split(r)
 	if !slices.ContainsFunc(settings, func(x actorSetting) bool { return x.names(run.Rejecting) }) {
-		notes = append(notes, note{text: "most rejections were at " + run.Rejecting})
+		notes = append(notes, note{text: run.Rejecting + " " + s.overflowVerb(r) + " the most messages"})
 	}
 	return notes
 }
