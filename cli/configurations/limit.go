@@ -10,16 +10,16 @@ import (
 // Thresholds for naming the limit of a run. A goroutine that is the limit may still be idle at times, because a limited
 // number of clients sends requests in bursts.
 const (
-	loaded     = 0.5  // the busy share from which on the busiest goroutine is the limit
-	overloaded = 0.9  // the busy share from which on a goroutine is the limit, even if the machine has no CPU time left
-	saturated  = 0.7  // the share of the machine's CPU time from which on that is the limit
-	disturbed  = 0.25 // the share of the machine's CPU time from which on other processes are the limit
+	loaded     = 0.5  // utilisation above which the busiest goroutine is the limit
+	overloaded = 0.9  // utilisation above which a goroutine is the limit, even if the machine has no CPU time left
+	saturated  = 0.7  // utilisation above which the machine's CPU time, or else the load generator, is the limit
+	disturbed  = 0.25 // share of the machine's CPU time above which other processes are the limit
 )
 
 // nodePart is a goroutine of a node: an actor of the service, the stdin reader or the stdout writer.
 type nodePart struct {
 	name string
-	busy float64 // the share of the time
+	busy float64 // its utilisation, from 0 to 1
 }
 
 const writerName = "stdout writer"
@@ -71,7 +71,7 @@ func limitOf(run *testbench.Run, bound time.Duration) (limit string, generator b
 			limit += " (busiest: " + part.name + ")"
 		}
 		return fmt.Sprintf("%s, which was %.0f %% of the machine's; the load generator used %.0f %%", limit, 100*l.NodesCPU, 100*l.GeneratorCPU), false
-	case l.GeneratorBusy >= loaded && l.GeneratorCPU >= l.NodesCPU:
+	case l.GeneratorBusy >= saturated || l.GeneratorBusy >= loaded && l.GeneratorCPU >= l.NodesCPU:
 		return generatorBusy, true
 	case late > bound/2:
 		return fmt.Sprintf("the load generator, which was up to %v late because the machine was busy", late.Round(time.Millisecond)), true

@@ -30,6 +30,7 @@ func TestLimitNamesThePartThatWasSaturated(t *testing.T) {
 		{actors{Hottest: "kafka", BusyShare: 0.6}, load{GeneratorBusy: 0.95, GeneratorCPU: 0.45, NodesCPU: 0.5}, "the load generator, which was busy", true},
 		{actors{Hottest: "kafka", BusyShare: 0.3}, load{GeneratorBusy: 0.7, GeneratorCPU: 0.5, NodesCPU: 0.4}, "the load generator, which used", true},
 		{actors{Hottest: "kafka", BusyShare: 0.3}, load{GeneratorBusy: 0.6, GeneratorCPU: 0.3, NodesCPU: 0.2}, "the load generator, which was busy", true},
+		{actors{Hottest: "kafka", BusyShare: 0.4}, load{GeneratorBusy: 0.8, GeneratorCPU: 0.1, NodesCPU: 0.15}, "the load generator, which was busy", true},
 		{actors{Hottest: "kafka", BusyShare: 0.1}, load{GeneratorBusy: 0.2}, "no single part", false},
 		{actors{}, load{GeneratorBusy: 0.2}, "unknown", false},
 	} {

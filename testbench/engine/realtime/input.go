@@ -8,8 +8,8 @@ import (
 )
 
 // input writes messages to a node's stdin without blocking the loop. It collects the lines of one turn of the loop in a
-// batch. The loop writes as much of it as fits into the pipe, which is usually all on Linux, and leaves the rest to a goroutine.
-// The loop owns all fields.
+// batch. The loop writes as much of it as fits into the pipe, which is usually all on Linux, and leaves the rest to
+// a goroutine. The loop owns all fields.
 type input struct {
 	loop     *loop
 	tryWrite func(text []byte) (written int) // never blocks

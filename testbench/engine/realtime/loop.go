@@ -11,11 +11,13 @@ import (
 // loop is the event loop that owns the state of a run. On a single goroutine, it runs the clock's callbacks when
 // they are due, and the functions that other goroutines send on the events channel.
 type loop struct {
-	start   time.Time
-	events  chan func()
-	due     eventqueue.Queue[func()]
-	soon    []eventqueue.Event[func()] // callbacks that were due when they were scheduled, in order; most are
-	first   int                        // the index of the next one in soon
+	start  time.Time
+	events chan func()
+	due    eventqueue.Queue[func()]
+	// soon[first:] holds the callbacks that were scheduled for the current time, in order. Most callbacks are, and this
+	// queue is cheaper than the heap.
+	soon    []eventqueue.Event[func()]
+	first   int
 	calls   uint64
 	stopped bool
 	now     time.Duration // when the current callback began; 0 outside callbacks

@@ -11,7 +11,7 @@ import (
 	"eddy/testbench"
 )
 
-// loadMonitor measures who uses the machine during the main phase of an open-loop run.
+// loadMonitor measures how busy the load generator and the machine are during the main phase of an open-loop run.
 type loadMonitor struct {
 	running     bool
 	first, last usage
