@@ -162,7 +162,7 @@ func TellHunts(to io.Writer, hunts []Hunt) {
 		fmt.Fprintln(w)
 	}
 	_ = w.Flush()
-	fmt.Fprintf(to, "\nMedian number of seeds until a run failed, and median CPU time. Never means that more than half of the searches found no failure.\n\n")
+	fmt.Fprintf(to, "\nMedian number of seeds until a run failed, and median CPU time. \"never\" means that more than half of the searches found no failure.\n\n")
 	for _, name := range t.searches {
 		n := 0
 		for _, r := range t.rows {
@@ -173,7 +173,7 @@ func TellHunts(to io.Writer, hunts []Hunt) {
 		said := fmt.Sprintf("%-10s finds %d of %d bugs, %.0f virtual seconds per CPU second", name, n, bugs, t.pace[name])
 		if slices.Contains(t.searches, search.Random) && name != search.Random {
 			ratio, missed := t.against(name)
-			said += fmt.Sprintf(", %.2f of random's CPU time", ratio)
+			said += fmt.Sprintf(", %.2f times the CPU time of random search", ratio)
 			if len(missed) > 0 {
 				said += "; misses bugs that random search finds: " + strings.Join(missed, ", ")
 			}

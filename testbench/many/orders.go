@@ -66,7 +66,7 @@ func (o Orders) NotVaried(run explain.Again) string {
 			names = append(names, report.OneLine(op.F))
 		}
 	}
-	return fmt.Sprintf("Seed %d chose the operations %s. Other seeds choose others.", options.Seed, strings.Join(names, ", "))
+	return fmt.Sprintf("Seed %d chose the operations %s. Other seeds choose different operations.", options.Seed, strings.Join(names, ", "))
 }
 
 // Make performs the search and calls took after each run. It stops early if ctx is done.

@@ -32,7 +32,7 @@ func NewRunDir(store, workload string, start time.Time) (string, error) {
 		case err == nil:
 			return dir, nil
 		case !errors.Is(err, fs.ErrExist) || attempt > 1000:
-			return "", fmt.Errorf("create the directory of the run: %w", err)
+			return "", fmt.Errorf("create the run directory: %w", err)
 		}
 		name = fmt.Sprintf("%s-%d", start.Format("20060102T150405.000Z0700"), attempt)
 	}
@@ -42,7 +42,7 @@ func NewRunDir(store, workload string, start time.Time) (string, error) {
 func PointLatest(store, dir string) error {
 	target, err := filepath.Rel(store, dir)
 	if err != nil {
-		return fmt.Errorf("point store/latest to the run: %w", err)
+		return fmt.Errorf("update the link store/latest: %w", err)
 	}
 	link := filepath.Join(store, "latest")
 	if info, err := os.Lstat(link); err == nil && info.Mode()&fs.ModeSymlink == 0 {
@@ -50,13 +50,13 @@ func PointLatest(store, dir string) error {
 	}
 	fresh := fmt.Sprintf("%s.%d", link, os.Getpid())
 	if err := os.Remove(fresh); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("point store/latest to the run: %w", err)
+		return fmt.Errorf("update the link store/latest: %w", err)
 	}
 	if err := os.Symlink(target, fresh); err != nil {
-		return fmt.Errorf("point store/latest to the run: %w", err)
+		return fmt.Errorf("update the link store/latest: %w", err)
 	}
 	if err := os.Rename(fresh, link); err != nil {
-		return fmt.Errorf("point store/latest to the run: %w", err)
+		return fmt.Errorf("update the link store/latest: %w", err)
 	}
 	return nil
 }

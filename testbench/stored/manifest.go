@@ -74,7 +74,7 @@ func ReadManifest(dir string) (made Manifest, ok bool, err error) {
 		err = fmt.Errorf("the file has format version %d, but this program reads only up to %d: use a newer eddy", made.Version, trace.FormatVersion)
 	}
 	if err == nil && (made.Nodes < 0 || made.Nodes > cluster.NodesMax) {
-		err = fmt.Errorf("nodes is %d", made.Nodes)
+		err = fmt.Errorf("invalid node count %d", made.Nodes)
 	}
 	if err == nil {
 		_, err = made.Layout().Workers()

@@ -54,11 +54,11 @@ func find() (string, error) {
 	}
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return "", fmt.Errorf("$%s is %q: there is no %s: expected Maelstrom's program or the directory that holds it", Variable, os.Getenv(Variable), named)
+		return "", fmt.Errorf("$%s is %q: there is no %s: expected the maelstrom executable or the directory that contains it", Variable, os.Getenv(Variable), named)
 	case err != nil:
 		return "", fmt.Errorf("$%s is %q: %w", Variable, os.Getenv(Variable), err)
 	case info.IsDir() || info.Mode()&0o111 == 0:
-		return "", fmt.Errorf("$%s is %q: %s cannot be executed: expected Maelstrom's program or the directory that holds it", Variable, os.Getenv(Variable), named)
+		return "", fmt.Errorf("$%s is %q: %s cannot be executed: expected the maelstrom executable or the directory that contains it", Variable, os.Getenv(Variable), named)
 	}
 	return filepath.Abs(named)
 }

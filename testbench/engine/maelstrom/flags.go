@@ -63,11 +63,11 @@ func CheckOptions(o testbench.Options) error {
 			unsupported = append(unsupported, setting.Errorf(format, args...))
 		}
 	}
-	check(o.TimeLimit%time.Second == 0, "{time-limit} %v: Maelstrom takes whole seconds", o.TimeLimit)
+	check(o.TimeLimit%time.Second == 0, "{time-limit} %v: Maelstrom accepts only whole seconds", o.TimeLimit)
 	check(o.Recovery == d.Recovery, "{recovery} %v: Maelstrom always waits %v", o.Recovery, d.Recovery)
 	check(o.Operations.MinTxnLength == d.Operations.MinTxnLength, "{min-txn-length} %d: Maelstrom's transactions have at least 1 operation", o.Operations.MinTxnLength)
 	check(o.ClientTimeout == d.ClientTimeout, "{client-timeout} %v: Maelstrom's clients always wait %v", o.ClientTimeout, d.ClientTimeout)
-	check(len(o.SkipOperations) == 0, "{skip-operations} %s: Maelstrom performs all operations", strings.Join(o.SkipOperations, ","))
+	check(len(o.SkipOperations) == 0, "{skip-operations} %s: Maelstrom cannot skip operations", strings.Join(o.SkipOperations, ","))
 	check(!o.IdealDelivery, "{ideal-delivery} true: Maelstrom delivers each node's messages one at a time")
 	check(o.Jitter == 0, "{jitter} %v: Maelstrom runs processes, which have their own jitter", o.Jitter)
 	check(o.Loss == 0, "{p-loss} %v: Maelstrom loses messages only in partitions", o.Loss)

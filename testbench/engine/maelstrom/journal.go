@@ -234,11 +234,11 @@ func (f *journalFile) advance() error {
 func eventOf(object any) (e journalEvent, err error) {
 	event, _ := object.(record)
 	if event.tag != "ev" || len(event.parts) != 4 {
-		return e, fmt.Errorf("%v is not an event: this version of Maelstrom uses another journal format", object)
+		return e, fmt.Errorf("%v is not an event: this version of Maelstrom uses a different journal format", object)
 	}
 	m, _ := event.parts[3].(record)
 	if m.tag != "msg" || len(m.parts) != 4 {
-		return e, fmt.Errorf("%v is not a message: this version of Maelstrom uses another journal format", event.parts[3])
+		return e, fmt.Errorf("%v is not a message: this version of Maelstrom uses a different journal format", event.parts[3])
 	}
 	number, _ := event.parts[0].(int64)
 	at, _ := event.parts[1].(int64)

@@ -182,7 +182,7 @@ func TestUnsupportedOptionsAreRefused(t *testing.T) {
 		change func(o *testbench.Options)
 		want   string
 	}{
-		{func(o *testbench.Options) { o.TimeLimit = 1500 * time.Millisecond }, "time-limit 1.5s: Maelstrom takes whole seconds"},
+		{func(o *testbench.Options) { o.TimeLimit = 1500 * time.Millisecond }, "time-limit 1.5s: Maelstrom accepts only whole seconds"},
 		{func(o *testbench.Options) { o.Recovery = time.Second }, "recovery 1s: Maelstrom always waits 10s"},
 		{func(o *testbench.Options) { o.ClientTimeout = time.Second }, "client-timeout 1s"},
 		{func(o *testbench.Options) { o.IdealDelivery = true }, "ideal-delivery true"},
@@ -219,7 +219,7 @@ func TestMaelstromIsFoundByTheVariableThenOnThePath(t *testing.T) {
 		{"", filepath.Dir(eddy), "", "no Maelstrom found"},
 		{eddy, "", "", "no Maelstrom found"},
 		{"/no/such", filepath.Dir(program), "", `$MAELSTROM is "/no/such": there is no /no/such`},
-		{empty, filepath.Dir(program), "", "expected Maelstrom's program or the directory that holds it"},
+		{empty, filepath.Dir(program), "", "expected the maelstrom executable or the directory that contains it"},
 	}
 	for _, c := range cases {
 		t.Setenv(Variable, c.variable)

@@ -208,7 +208,7 @@ func readUnfinished(out *testbench.Outcome) (err error) {
 			return err
 		}
 		out.Meta.Warnings = append(out.Meta.Warnings, "Maelstrom did not finish, so the operations are from its log, with times "+
-			"in whole milliseconds, and the messages are missing. Operations were still open, so values may look lost.")
+			"in whole milliseconds, and the messages are missing. Some operations were still pending, so values may appear to be lost.")
 	}
 	out.Results, err = out.Options.Workloads.Check(out.Options.Workload, out.History, checker.Options{
 		ConsistencyModels: out.Options.ConsistencyModels, NodeOf: out.Options.NodeOf(), Interrupted: true,

@@ -26,11 +26,11 @@ const janitor = `read x; rm -rf "$0" || { sleep 1; rm -rf "$0"; }`
 
 func newHomes() (h homes, err error) {
 	if h.dir, err = makeUnique(os.TempDir(), "eddy-nodes-"); err != nil {
-		return h, fmt.Errorf("make a directory for the nodes: %w", err)
+		return h, fmt.Errorf("create a directory for the nodes: %w", err)
 	}
 	in, out, err := os.Pipe()
 	if err != nil {
-		return h, fmt.Errorf("make a directory for the nodes: %w", err)
+		return h, fmt.Errorf("create a directory for the nodes: %w", err)
 	}
 	defer in.Close()
 	h.open = out

@@ -445,7 +445,7 @@ func main() {
 
 func TestAnUnknownRuntimeIsNamed(t *testing.T) {
 	root := write(t, map[string]string{"src/runtime/lock_futex.go": "package runtime\n"})
-	if _, err := changedLibrary(root, "amd64"); err == nil || !strings.Contains(err.Error(), "runtime/lock_futex.go has no line") {
+	if _, err := changedLibrary(root, "amd64"); err == nil || !strings.Contains(err.Error(), "runtime/lock_futex.go does not contain the line") {
 		t.Errorf("error %v", err)
 	}
 }

@@ -127,7 +127,7 @@ func changedLibrary(root, arch string) (library, error) {
 		old, each := strings.CutSuffix(names.Replace(e.old), everywhere)
 		if count := strings.Count(changed[file], old); count == 0 || count > 1 && !each {
 			line, _, _ := strings.Cut(strings.TrimSpace(old), "\n")
-			return nil, fmt.Errorf("its %s has no line %q", file, line)
+			return nil, fmt.Errorf("its file %s does not contain the line %q", file, line)
 		}
 		changed[file] = strings.ReplaceAll(changed[file], old, names.Replace(e.new))
 	}
@@ -175,7 +175,7 @@ func (l library) write(dir, root string) (replace map[string]string, err error) 
 func atomically(path string, text []byte) error {
 	file, err := os.CreateTemp(filepath.Dir(path), "new-")
 	if err != nil {
-		return fmt.Errorf("keep what the simulator changes: %w", err)
+		return fmt.Errorf("cache a patched source file: %w", err)
 	}
 	_, err = file.Write(text)
 	if err = errors.Join(err, file.Close()); err == nil {
@@ -183,7 +183,7 @@ func atomically(path string, text []byte) error {
 	}
 	if err != nil {
 		_ = os.Remove(file.Name())
-		return fmt.Errorf("keep what the simulator changes: %w", err)
+		return fmt.Errorf("cache a patched source file: %w", err)
 	}
 	return nil
 }

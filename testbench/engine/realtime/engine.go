@@ -222,7 +222,7 @@ func (e *engine) connect(p *process) {
 			"a node that keeps reading stdin while it handles requests")
 	}
 	p.input.dropped = func() {
-		e.conductor.Warn(p.id, "stalled stdin", fmt.Sprintf("does not read stdin: messages to it are lost, because more than %d MiB are already waiting", waitingBytesMax>>20),
+		e.conductor.Warn(p.id, "stalled stdin", fmt.Sprintf("is not reading stdin: messages to it are dropped, because more than %d MiB are already waiting", waitingBytesMax>>20),
 			"a node that keeps reading stdin while it handles requests")
 	}
 	copied := make(chan struct{}, 2) // receives one value each for stdout and stderr

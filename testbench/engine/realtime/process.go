@@ -64,7 +64,7 @@ func (e *engine) startLocal(bin string) (Process, error) {
 func startError(bin string, err error) error {
 	switch {
 	case errors.Is(err, syscall.ENOEXEC):
-		return fmt.Errorf("%s is not a program for this machine: expected an executable for %s/%s, or a script whose first line names its interpreter, such as #!/usr/bin/env python3", bin, runtime.GOOS, runtime.GOARCH)
+		return fmt.Errorf("%s cannot run on this machine: expected an executable for %s/%s, or a script whose first line names its interpreter, such as #!/usr/bin/env python3", bin, runtime.GOOS, runtime.GOARCH)
 	case errors.Is(err, fs.ErrNotExist):
 		return fmt.Errorf("%s exists, but the interpreter named in its first line (#!) or a library it needs does not", bin)
 	}
@@ -127,7 +127,7 @@ var interpreters = map[string]string{".py": "python3", ".js": "node", ".mjs": "n
 func build(dir string) (string, error) {
 	sources, _ := filepath.Glob(filepath.Join(dir, "*.go"))
 	if _, err := exec.LookPath("go"); err != nil || len(sources) == 0 {
-		return "", setting.Errorf("{bin} %s: this is a directory: expected a program that runs a node, or a Go package and the Go toolchain", dir)
+		return "", setting.Errorf("{bin} %s: this is a directory: expected a program that runs a node, or a Go package (which requires the Go toolchain)", dir)
 	}
 	cache, err := os.UserCacheDir()
 	if err != nil {

@@ -259,7 +259,7 @@ func TestProgramThatCannotRunIsExplained(t *testing.T) {
 		{"source", file("node.txt.go", "", 0o644), "node.txt.go: this is a source file: specify its directory, " + dir},
 		{"script", file("node.py", "", 0o644), "is not executable: run it with bin python3 -- " + dir + "/node.py"},
 		{"not executable", file("plain", "#!/bin/sh\n", 0o644), "is not executable: run chmod +x"},
-		{"wrong format", file("noise", "\x01\x02\x03\x04", 0o755), "is not a program for this machine"},
+		{"wrong format", file("noise", "\x01\x02\x03\x04", 0o755), "cannot run on this machine"},
 		{"no interpreter", file("script", "#!/no/such/interpreter\n", 0o755), "the interpreter named in its first line (#!)"},
 	}
 	for _, c := range cases {

@@ -36,7 +36,7 @@ func Nondeterminism(o testbench.Options, config func() Config) string {
 	if step, found := firstDifference(o, config); found {
 		text += fmt.Sprintf(" They first differ at %.3f s, where actor %s of %s handles %s.", step.At.Seconds(), step.Path, step.System, step.Message)
 	}
-	return text + " The usual reasons are the iteration order of a map, time.Now instead of Context.Now, math/rand instead of " +
+	return text + " The usual causes are the iteration order of a map, time.Now instead of Context.Now, math/rand instead of " +
 		"Context.Rand, a goroutine, and a package-level variable."
 }
 

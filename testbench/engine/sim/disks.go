@@ -76,7 +76,7 @@ func keepDisks(out *testbench.Outcome, config *Config) {
 	}
 	warn := func(err error) {
 		if err != nil {
-			out.Meta.Warnings = append(out.Meta.Warnings, fmt.Sprintf("Not all files of the nodes were stored: %v.", err))
+			out.Meta.Warnings = append(out.Meta.Warnings, fmt.Sprintf("Some of the nodes' files were not stored: %v.", err))
 		}
 	}
 	var lines strings.Builder

@@ -32,10 +32,10 @@ func ExplainInvariant(out *testbench.Outcome, config func() Config) bool {
 	if same {
 		e = again
 	}
-	out.Meta.Cause = fmt.Sprintf("The invariant broke at %.3f s, when %s of %s handled %s.", e.At.Seconds(), e.Path, e.System, strings.TrimSpace(e.Message+" "+e.Contents))
+	out.Meta.Cause = fmt.Sprintf("The invariant was violated at %.3f s, when %s of %s handled %s.", e.At.Seconds(), e.Path, e.System, strings.TrimSpace(e.Message+" "+e.Contents))
 	switch {
 	case !same:
-		out.Meta.Cause += " A second run with the same seed did not break it there, so the nodes are not deterministic."
+		out.Meta.Cause += " A second run with the same seed did not violate it at that step, so the nodes are not deterministic."
 	case len(again.Changes) == 0:
 		out.Meta.Cause += " That step changed no visible field of the actor."
 	default:

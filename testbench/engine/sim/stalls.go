@@ -38,7 +38,7 @@ func (s *Session) noteStalls(run *testbench.Run) {
 	run.Stalls = testbench.Stalls{Made: s.staller.Made, Count: s.staller.Count, Longest: s.staller.Longest}
 	for _, unused := range s.staller.Unused() {
 		if !run.Interrupted && s.broken == nil {
-			run.Warnings = append(run.Warnings, fmt.Sprintf("The stall of %s on %s had no effect: no such actor took enough steps after %v.", unused.Path, unused.Node, unused.From))
+			run.Warnings = append(run.Warnings, fmt.Sprintf("The stall of %s on %s had no effect: no matching actor ran enough steps after %v.", unused.Path, unused.Node, unused.From))
 		}
 	}
 }

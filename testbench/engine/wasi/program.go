@@ -103,12 +103,12 @@ func (h *Host) Compile(path string, code []byte) (*Program, error) {
 	}
 	prepared, err := prepare(code)
 	if err != nil {
-		return nil, fmt.Errorf("%s: this is a damaged WebAssembly module: %w; build it again", path, err)
+		return nil, fmt.Errorf("%s: this WebAssembly module is corrupt: %w; rebuild it", path, err)
 	}
 	ctx := experimental.WithCompilationWorkers(context.Background(), runtime.GOMAXPROCS(0))
 	module, err := h.runtime.CompileModule(ctx, prepared)
 	if err != nil {
-		return nil, fmt.Errorf("%s: this WebAssembly module cannot be compiled: %s; build it again, for WASI preview 1 and without proposals that are not in WebAssembly 2.0", path, firstLine(err.Error()))
+		return nil, fmt.Errorf("%s: this WebAssembly module cannot be compiled: %s; rebuild it for WASI preview 1 and without proposals that are not in WebAssembly 2.0", path, firstLine(err.Error()))
 	}
 	if err := checkModule(module); err != nil {
 		_ = module.Close(ctx)
@@ -135,7 +135,7 @@ func checkMagic(code []byte) error {
 		return nil
 	case bytes.HasPrefix(code, []byte("#!")):
 		interpreter, _, _ := strings.Cut(string(code[2:]), "\n")
-		return fmt.Errorf("this is a script (%s), which cannot be built for WASI: the simulator runs programs built for WASI; use eddy test --bin for this one", strings.TrimSpace(interpreter))
+		return fmt.Errorf("this is a script (%s), which cannot be built for WASI: the simulator cannot run it; use eddy test --bin instead", strings.TrimSpace(interpreter))
 	case bytes.HasPrefix(code, []byte("\x7fELF")), bytes.HasPrefix(code, []byte("MZ")), bytes.HasPrefix(code, []byte("\xcf\xfa\xed\xfe")):
 		return fmt.Errorf("this is a native executable, not a WASI program: %s; or run it unchanged with eddy test --bin", howToBuild)
 	case len(code) == 0:
@@ -161,7 +161,7 @@ func checkModule(module wazero.CompiledModule) error {
 		case from == "wasi_unstable":
 			return errors.New("the module was built for an obsolete version of WASI (wasi_unstable): build it with a newer compiler, for preview 1 (wasm32-wasip1)")
 		default:
-			return fmt.Errorf("the module imports %s.%s, a function of another host: the simulator supports only WASI preview 1 (%s); build the node with the target wasm32-wasip1", from, name, moduleName)
+			return fmt.Errorf("the module imports %s.%s, which belongs to a different host environment: the simulator supports only WASI preview 1 (%s); build the node with the target wasm32-wasip1", from, name, moduleName)
 		}
 	}
 	if len(module.ImportedMemories()) > 0 {

@@ -38,7 +38,7 @@ func (s Sweep) advice(all []preference) string {
 		lines = append(lines, fmt.Sprintf("For %s: %s", cmp.Or(others, "the default flags"), s.recommend(&p)))
 	}
 	if more := len(all) - groupsAdvised; more > 0 {
-		lines = append(lines, fmt.Sprintf("The table ranks the settings for %d more.", more))
+		lines = append(lines, fmt.Sprintf("The table ranks the settings for %d more combinations of flags.", more))
 	}
 	return strings.Join(lines, "\n")
 }

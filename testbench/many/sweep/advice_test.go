@@ -194,11 +194,11 @@ func TestAWinnerThatMayMissABoundComesWithASafeChoice(t *testing.T) {
 		sampled([]string{"300ms"}, figured(3, 140), figured(3, 141), figured(3, 142)),
 	}}
 	s.Goal, _ = ParseGoal("messages-per-op, median < 200ms")
-	const doubt = "But it may miss median < 200ms: its 195 ms is too close to tell. "
-	if text := s.Headline(); !strings.Contains(text, doubt+"To be sure of the bounds, use interval=300ms, with 3.") {
+	const doubt = "However, it may miss median < 200ms: its result of 195 ms is too close to the bound. "
+	if text := s.Headline(); !strings.Contains(text, doubt+"To be sure of meeting the bounds, use interval=300ms, with 3.") {
 		t.Error(text)
 	}
-	if s.Rows = s.Rows[:2]; !strings.Contains(s.Headline(), doubt+"No configuration is sure") {
+	if s.Rows = s.Rows[:2]; !strings.Contains(s.Headline(), doubt+"No configuration is certain") {
 		t.Error(s.Headline())
 	}
 }

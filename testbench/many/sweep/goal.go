@@ -93,7 +93,7 @@ func ParseGoal(text string) (g Goal, err error) {
 	case len(g.Bounds) > 0:
 		g.Objective = g.Bounds[0].Figure
 	default:
-		return g, fmt.Errorf("%q names no metric: expected one to minimise, such as messages-per-op, followed by bounds, such as median < 300ms", text)
+		return g, fmt.Errorf("%q has no metric: expected a metric to minimise, such as messages-per-op, followed by bounds, such as median < 300ms", text)
 	}
 	return g, nil
 }

@@ -70,7 +70,7 @@ func (s Sweep) summary() string {
 		text += fmt.Sprintf(" With %s, this is not certain.", map[bool]string{true: "one seed", false: fmt.Sprintf("%d seeds", best.Runs)}[best.Runs == 1])
 	}
 	if seeds > 0 {
-		text += fmt.Sprintf(" About %d seeds would decide all ranks (set --seeds, or a time limit with --budget).", seeds)
+		text += fmt.Sprintf(" About %d seeds would settle the ranking (set --seeds, or a time limit with --budget).", seeds)
 	}
 	return text
 }
@@ -86,13 +86,13 @@ func (s Sweep) doubt(order []int) string {
 		return ""
 	}
 	b := s.Goal.Bounds[unsure(best)]
-	text := fmt.Sprintf("But it may miss %s: its %s is too close to tell.", b, b.amount(best.typical(b.Figure)))
+	text := fmt.Sprintf("However, it may miss %s: its result of %s is too close to the bound.", b, b.amount(best.typical(b.Figure)))
 	for _, i := range order[1:] {
 		if r := &s.Rows[i]; r.Failed == 0 && s.Goal.beyond(r) == 0 && unsure(r) < 0 {
-			return text + fmt.Sprintf(" To be sure of the bounds, use %s, with %s%s.", s.label(r), number(r.typical(s.Goal.Objective)), s.Goal.Objective.unit())
+			return text + fmt.Sprintf(" To be sure of meeting the bounds, use %s, with %s%s.", s.label(r), number(r.typical(s.Goal.Objective)), s.Goal.Objective.unit())
 		}
 	}
-	return text + " No configuration is sure to keep the bounds."
+	return text + " No configuration is certain to meet the bounds."
 }
 
 // tie describes valid rows that the goal cannot distinguish, and names the most important metric in which they do
@@ -124,7 +124,7 @@ func (s Sweep) tie(order []int) (text string, tied bool) {
 	if about[f].rises {
 		good, bad = bad, good
 	}
-	return fmt.Sprintf("No difference found in %s. %s: %s, with %s, against %s with %s.", objective.label(), superlative(f),
+	return fmt.Sprintf("No difference found in %s. %s: %s, with %s, compared to %s with %s.", objective.label(), superlative(f),
 		names.full(good), f.amount(s.Rows[good].typical(f)), f.amount(s.Rows[bad].typical(f)), names.short(bad)), true
 }
 
@@ -167,7 +167,7 @@ func apart(best, next *Row) string {
 		difference < whole/2 || difference > 1.25*whole {
 		return ""
 	}
-	return fmt.Sprintf(" Most of the difference is in %s messages: %s per op, including replies, against the winner's %s.",
+	return fmt.Sprintf(" Most of the difference is in %s messages: %s per op, including replies, compared to the winner's %s.",
 		kind, number(toDigits(more[kind], 2)), number(toDigits(less[kind], 2)))
 }
 

@@ -137,7 +137,7 @@ func TestTheNextRowSaysWhichMessagesItSendsMore(t *testing.T) {
 		}
 	}
 	if text := s.Headline(); !strings.Contains(text, "Most of the difference is in gossip messages: ") ||
-		!strings.Contains(text, " per op, including replies, against the winner's 0.8") {
+		!strings.Contains(text, " per op, including replies, compared to the winner's 0.8") {
 		t.Error(text)
 	}
 	for n := range s.Rows[1].Seeds { // Another strategy may use different names for its messages.
@@ -238,7 +238,7 @@ func TestGoalsAreReadAsPeopleWriteThem(t *testing.T) {
 		}
 	}
 	for text, want := range map[string]string{
-		"":                           "names no metric",
+		"":                           "has no metric",
 		"messages-per-op, median":    "only one metric",
 		"messages-per-op, lost < 5":  "only lost = 0",
 		"median < abc":               "expected a duration, such as 300ms",

@@ -189,7 +189,7 @@ func (t *table) explain(ranked, grouped bool, ratio string, noisy, omitted []str
 		{hasRatio, ratio},
 		{hasInterval && !hasRatio, "±: the 95 % confidence interval"},
 		{strings.Contains(figures, markMissed), "no: the row misses the bound in the heading"},
-		{strings.Contains(figures, markUnsure), "maybe: more seeds are needed to tell whether the row keeps the bound"},
+		{strings.Contains(figures, markUnsure), "maybe: more seeds are needed to tell whether the row meets the bound"},
 		{len(noisy) > 0, "The differences in " + listed(noisy, "and") + " may be noise."},
 		{len(omitted) > 0, "Also in --csv and --html: " + strings.Join(omitted, ", ")},
 	} {

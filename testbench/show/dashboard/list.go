@@ -125,7 +125,7 @@ type comparePage struct {
 func (d *dashboard) compare(w http.ResponseWriter, r *http.Request) {
 	names := r.URL.Query()["run"]
 	if len(names) != 2 {
-		d.fail(w, http.StatusBadRequest, fmt.Errorf("a comparison needs two runs, and %s chosen: go back, and choose two", report.Plural(len(names), "is", "are")))
+		d.fail(w, http.StatusBadRequest, fmt.Errorf("a comparison needs two runs, but %s selected: go back and select two", report.Plural(len(names), "is", "are")))
 		return
 	}
 	var p comparePage

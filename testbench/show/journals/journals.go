@@ -73,7 +73,7 @@ func Print(out io.Writer, file string, quiet bool, record func(service string) f
 		fmt.Fprintln(out, report.Printable(damage.Error()))
 		return false, nil
 	case held.Torn > 0:
-		fmt.Fprintf(out, "%d bytes after the last batch belong to a torn write: the next start truncates them\n", held.Torn)
+		fmt.Fprintf(out, "%d bytes after the last batch belong to a torn write: they will be truncated when the node next starts\n", held.Torn)
 	}
 	if owner, _, _ := strings.Cut(filepath.Base(file), disk.Suffix); owner != held.Header.Node {
 		fmt.Fprintf(out, "%s would reject this file, which holds the data of %s\n", owner, held.Header.Node)

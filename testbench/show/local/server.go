@@ -110,7 +110,7 @@ func (s *Server) refuses(r *http.Request) string {
 	case origin != "" && origin != "http://"+r.Host, site != "" && site != "same-origin" && site != "none":
 		return "cross-origin requests are not allowed: open the address that eddy printed"
 	case s.token != "" && subtle.ConstantTimeCompare([]byte(token), []byte(s.token)) != 1:
-		return "the token in the address is missing, or belongs to an eddy that has exited: open the address that eddy printed"
+		return "the token in the address is missing, or belongs to an eddy process that has exited: open the address that eddy printed"
 	}
 	return ""
 }

@@ -82,7 +82,7 @@ func (b *Bench) answer(text []byte) (any, error) {
 		return nil, fmt.Errorf("unknown request %q: reload the page, which may come from a different version", r.Do)
 	}
 	if r.Scene.Version != Version {
-		return nil, fmt.Errorf("this address comes from version %s, but the page is version %s: choose the run again here, or open the address with the eddy that made it", quoted(r.Scene.Version), Version)
+		return nil, fmt.Errorf("this address comes from version %s, but the page is version %s: choose the run again here, or open the address with the version of eddy that created it", quoted(r.Scene.Version), Version)
 	}
 	if r.Scene.Run != "" {
 		return b.stored(&r)

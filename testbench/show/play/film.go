@@ -87,7 +87,7 @@ func CheckSize(o *testbench.Options) error {
 	nodes, operations := len(o.Nodes()), o.Rate*o.TimeLimit.Seconds()
 	switch {
 	case nodes > nodesMax:
-		return setting.Errorf("%d nodes are too many to play: choose a {node-count} up to %d", nodes, nodesMax)
+		return setting.Errorf("%d nodes are too many to play: choose a {node-count} of at most %d", nodes, nodesMax)
 	case nodes > 1 && operations*float64(nodes) > runMessagesMax:
 		return setting.Errorf("%.0f operations among %d nodes produce more than %d messages, which are too many to play: choose a lower {rate}, {time-limit} or {node-count}",
 			operations, nodes, runMessagesMax)

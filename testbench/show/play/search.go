@@ -27,7 +27,7 @@ const searchFor = time.Second
 // until one fails, all have been tried, or time runs out.
 func (b *Bench) seek(r *Request) (any, error) {
 	if r.Count < 1 {
-		return nil, errors.New("a search needs a number of seeds: give a count of at least 1")
+		return nil, errors.New("a search needs a number of seeds: specify a count of at least 1")
 	}
 	found := SeekResult{Reasons: []string{}}
 	for begun := time.Now(); found.Tried < r.Count && (found.Tried == 0 || time.Since(begun) < searchFor); found.Tried++ {
@@ -97,9 +97,9 @@ func (b *Bench) cause(r *Request) (any, error) {
 	}
 	switch {
 	case made.outcome.Results.Valid != checker.Invalid:
-		return nil, errors.New("this run does not fail, so there is no cause to find: find a failure first")
+		return nil, errors.New("this run does not fail, so there is nothing to explain: find a failing run first")
 	case sim.Vacuous(&made.outcome):
-		return nil, errors.New("this run is vacuous (it had nothing to check), and did not fail: find a failure first")
+		return nil, errors.New("this run is vacuous (it had nothing to check), and did not fail: find a failing run first")
 	}
 	if made.failure.Text != "" {
 		return made.failure, nil
