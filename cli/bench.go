@@ -103,7 +103,7 @@ func (c *benchCommand) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&c.engine, "engine", "sim", "sim, or real processes, one run at a time: builtin or maelstrom")
 	flags.IntVar(&c.seeds, "seeds", seedsPerPoint, "runs per combination")
 	flags.StringVar(&c.json, "json", "", "write the table to this `file`, with the columns of --csv as keys; use - for standard output")
-	flags.StringVar(&c.csv, "csv", "", "write the metrics to this `file`, and each seed's metrics to a second file; --replay can rerun the sweep from it")
+	flags.StringVar(&c.csv, "csv", "", "write the metrics to this `file`, and each seed's metrics to a second file; --replay can rerun the sweep from this file")
 	flags.StringVar(&c.html, "html", "", "write a page with a chart and the table to this `file`")
 	flags.StringVar(&c.svg, "svg", "", "write the chart to this `file`")
 	flags.StringVar(&c.benchstat, "benchstat", "", "write each run to this `file` in Go's benchmark format, for benchstat")
@@ -322,7 +322,7 @@ func (c *benchCommand) checkSize() error {
 		return fmt.Errorf("the values of --vary, --vary-test and --config give %.0f configurations, but the limit is %d: "+
 			"vary fewer flags or values", combinations, benchConfigurationsMax)
 	case c.goal == "" && runs > benchRunsMax: // A search performs only the runs that it needs.
-		return fmt.Errorf("--seeds %d gives %.0f runs in all, but the limit is %d: choose fewer seeds or configurations",
+		return fmt.Errorf("--seeds %d gives %.0f runs in total, but the limit is %d: use fewer seeds or configurations",
 			c.seeds, runs, benchRunsMax)
 	}
 	return nil

@@ -165,8 +165,8 @@ func TestFlagsToVaryAreFoundByName(t *testing.T) {
 		{flag: "topology", value: "star"},
 		{flag: "topology", value: "line", ofTest: true, wantOfTest: true},
 		{flag: "node-count", value: "5", wantOfTest: true},
-		{flag: "intervall", wantMistaken: "--vary intervall: this is neither"},
-		{flag: "seed", wantMistaken: "--vary seed: this is neither"},
+		{flag: "intervall", wantMistaken: "--vary intervall: neither a strategy flag"},
+		{flag: "seed", wantMistaken: "--vary seed: neither a strategy flag"},
 		{flag: "interval", ofTest: true, wantMistaken: "--vary-test interval"},
 	} {
 		placed, err := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, &of.options, []sweep.Axis{{Flag: c.flag, Values: []string{c.value}, OfTest: c.ofTest}})

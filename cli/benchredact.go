@@ -64,7 +64,7 @@ func (c *benchCommand) redactedArguments(args, settings, nodeArgs []string) []st
 // receive the original values.
 func warnOfRedaction(path string, command []string) {
 	if slices.ContainsFunc(command, func(arg string) bool { return strings.Contains(arg, redact.Mark) }) {
-		warn([]string{fmt.Sprintf("%s holds no credentials, so the nodes get %s instead. If they need them, run the command "+
-			"in its first line with the real values.", path, redact.Mark)})
+		warn([]string{fmt.Sprintf("Credentials were removed from %s, so the nodes receive %s instead. If the nodes need them, run the command "+
+			"in the file's first line with the real values.", path, redact.Mark)})
 	}
 }

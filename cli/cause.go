@@ -30,10 +30,10 @@ func (c *causeCommand) cobra() *cobra.Command {
 	cmd := described("cause", &cobra.Command{
 		Args: cobra.MaximumNArgs(1),
 	})
-	cmd.Flags().StringVar(&c.to.store, "store", stored.DefaultStore, "`directory` for the files of runs")
-	cmd.Flags().StringVar(&c.to.json, "json", "", "write the result to this `file` too; - is standard output")
-	cmd.Flags().BoolVar(&c.to.quiet, "quiet", false, "show no progress")
-	cmd.Flags().StringVar(&c.bin, "bin", "", "simulate this `program` in place of the one that the run names")
+	cmd.Flags().StringVar(&c.to.store, "store", stored.DefaultStore, "`directory` in which runs are stored")
+	cmd.Flags().StringVar(&c.to.json, "json", "", "also write the result to this `file`; use - for standard output")
+	cmd.Flags().BoolVar(&c.to.quiet, "quiet", false, "do not show progress")
+	cmd.Flags().StringVar(&c.bin, "bin", "", "simulate this `program` instead of the one that the run used")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		dir := filepath.Join(c.to.store, "latest")
 		if len(args) == 1 {
@@ -60,7 +60,7 @@ func (c *causeCommand) run(dir string) error {
 	repeated := progress.New(c.to.quiet)
 	config.Attend = func(run *testbench.Conductor) {
 		if repeated.Due() {
-			repeated.Show("repeating the run: " + run.Status().String())
+			repeated.Show("reproducing the run: " + run.Status().String())
 		}
 	}
 	out := sim.Run(s.Options, config)
@@ -70,7 +70,7 @@ func (c *causeCommand) run(dir string) error {
 		return out.Err
 	}
 	if text := sim.Recheck(out.Run.Digest, s.Options, func() sim.Config { return s.Config(nil) }); text != "" {
-		return fmt.Errorf("%s is %s, so repeating it would explain another run: %s", dir, checker.NotDeterministic, text)
+		return fmt.Errorf("%s is %s, so it cannot be reproduced and explained: %s", dir, checker.NotDeterministic, text)
 	}
 	if err := program.CheckSame(dir, out.History); errors.Is(err, program.ErrOtherRun) {
 		return c.fromFiles(dir, s.Options, err)
@@ -79,23 +79,23 @@ func (c *causeCommand) run(dir string) error {
 	}
 	switch {
 	case failure == "":
-		return fmt.Errorf("%s is valid: name a run that failed", dir)
+		return fmt.Errorf("%s is valid: specify a failed run", dir)
 	case sim.Vacuous(&out):
-		return fmt.Errorf("%s is vacuous (%s): name a run that failed", dir, failure)
+		return fmt.Errorf("%s is vacuous (%s): specify a failed run", dir, failure)
 	}
 	futures, said := sim.FuturesOf(&out, func() sim.Config { return s.Config(nil) })
 	fmt.Fprintf(c.to.out(), "%s: %s\n", s.Options.Workload, report.OneLine(said))
 	shown, release := progress.Watched(c.to.quiet)
 	defer release()
 	found := explain.FindInevitable(sim.LastMoment(out.History), false, func(at time.Duration, n int, tell func(bool) bool) {
-		shown.Show(fmt.Sprintf("%d futures from %.3f s on", n, at.Seconds()))
+		shown.Show(fmt.Sprintf("simulating %d futures from %.3f s", n, at.Seconds()))
 		if !shown.Interrupted() {
 			futures.From(at, n, func(fails bool) bool { return tell(fails) && !shown.Interrupted() })
 		}
 	})
 	shown.Clear()
 	if shown.Interrupted() {
-		return errors.New("interrupted before it found the moment")
+		return errors.New("interrupted before finding when the failure became inevitable")
 	}
 	cause := explain.Examination{Failure: said, Inevitable: found, Decisions: d.Last(found.From.At)}
 	cause.Tell(c.to.out())
@@ -123,10 +123,10 @@ func (c *causeCommand) fromFiles(dir string, o testbench.Options, why error) err
 		return err
 	}
 	if out.Results.Valid == checker.Valid {
-		return fmt.Errorf("%s is valid: name a run that failed", dir)
+		return fmt.Errorf("%s is valid: specify a failed run", dir)
 	}
 	explain.Of(dir, &out)
-	fmt.Fprintf(c.to.out(), "%s: %s\nThis is from the files of the run, which do not tell when the failure became inevitable: %v.\n\nWhat went wrong first: %s\n",
+	fmt.Fprintf(c.to.out(), "%s: %s\nThis analysis uses only the run's stored files, which do not show when the failure became inevitable: %v.\n\nWhat went wrong first: %s\n",
 		o.Workload, report.OneLine(sim.Failure(&out)), why, report.OneLine(out.Meta.Cause))
 	return nil
 }

@@ -53,7 +53,7 @@ func sendSpans(address string, r *trace.Run, f trace.Filter) (spans int, err err
 			report.Plural(int(c.rejected), "span was rejected", "spans were rejected"), strings.Join(c.messages, "; "))
 	}
 	for _, text := range c.messages {
-		warn([]string{"The collector says: " + text})
+		warn([]string{"The collector replied: " + text})
 	}
 	return spans, nil
 }
@@ -200,7 +200,7 @@ func (c *collector) accepted(reply *http.Response, body []byte) error {
 	kind := reply.Header.Get("Content-Type")
 	// Some collectors reply with an empty body, or in Protocol Buffers.
 	if json.Unmarshal(body, &result) != nil && len(bytes.TrimSpace(body)) > 0 && !strings.Contains(kind, "protobuf") {
-		return fmt.Errorf("the reply is not an OTLP response, but %q: use the collector's own address", report.Clip(string(body)))
+		return fmt.Errorf("expected an OTLP response, but got %q: use the collector's own address", report.Clip(string(body)))
 	}
 	rejected, _ := result.Partial.Rejected.Int64() // The field is usually absent.
 	c.rejected += max(rejected, 0)

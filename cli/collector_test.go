@@ -126,7 +126,7 @@ func TestCollectorGetsAllBatchesDespiteHiccups(t *testing.T) {
 	if err != nil || c.rejected != 3 || strings.Join(c.messages, ",") != "too old,cut" {
 		t.Errorf("%v, %d rejected, messages %q", err, c.rejected, c.messages)
 	}
-	if _, err := c.Write([]byte("spans")); err == nil || !strings.Contains(err.Error(), "not an OTLP response") {
+	if _, err := c.Write([]byte("spans")); err == nil || !strings.Contains(err.Error(), "expected an OTLP response, but got") {
 		t.Errorf("a web page: %v", err)
 	}
 	address := strings.Replace(server.URL, "://", "://me:hunter2@", 1)

@@ -116,7 +116,7 @@ func TestThePagesLeadFromTheListToAllOfARun(t *testing.T) {
 	if strings.Index(text, names[0]) > strings.Index(text, names[2]) {
 		t.Error("a comparison begins with the later run")
 	}
-	if status, text := fetch("/compare?run=" + names[2]); status != http.StatusBadRequest || !strings.Contains(text, "needs two runs, and 1 is chosen") {
+	if status, text := fetch("/compare?run=" + names[2]); status != http.StatusBadRequest || !strings.Contains(text, "needs two runs, but 1 is selected") {
 		t.Errorf("a comparison of one run: %d, %s", status, text)
 	}
 }

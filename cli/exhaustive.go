@@ -56,9 +56,9 @@ func (c *simCommand) setScope(flags *pflag.FlagSet, o *testbench.Options) error 
 func (c *simCommand) exhaust(s sim.Simulation) error {
 	o := s.Options
 	orders := many.Orders{Base: s, FaultsMax: c.faultsMax, RunsMax: c.seeds}
-	what, about := "messages", func(estimate float64) string { return fmt.Sprintf(", of about %.1g", estimate) }
+	what, about := "messages", func(estimate float64) string { return fmt.Sprintf(" (out of about %.1g)", estimate) }
 	if orders.OfActors() {
-		what, about = "messages and of the steps of actors", func(float64) string { return "" }
+		what, about = "messages and actor steps", func(float64) string { return "" }
 	}
 	fmt.Fprintf(c.to.out(), "Running every order of %s: %s, %s after the first, %v%s.\n", what, report.Plural(len(o.Nodes()), "node", "nodes"),
 		report.Plural(o.OperationCount, "operation", "operations"), o.TimeLimit, faultsText(o.Nemesis, c.faultsMax))
@@ -82,7 +82,7 @@ func (c *simCommand) exhaust(s sim.Simulation) error {
 			fmt.Fprintf(c.to.out(), "  %-15s Each node handled one message at a time. To vary the order of its actors too, add --stalls on.\n", "not tested")
 		}
 		fmt.Fprintf(c.to.out(), "\n%s: valid, nothing fails within these bounds: %s, in %s\n", o.Workload,
-			report.Plural(tried.Differ, "order that differs", "orders that differ"), report.Plural(tried.Runs, "run", "runs"))
+			report.Plural(tried.Differ, "distinct order", "distinct orders"), report.Plural(tried.Runs, "run", "runs"))
 		return nil
 	case orders.TooMany(tried.Estimate):
 		return fmt.Errorf("these bounds allow about %.1g runs, but --seeds limits the search to %d; %d randomly chosen runs are valid. "+
@@ -90,7 +90,7 @@ func (c *simCommand) exhaust(s sim.Simulation) error {
 	}
 	fmt.Fprintf(c.to.out(), "\n%s: no failure in %d runs%s within these bounds\n", o.Workload, tried.Runs, about(max(tried.Estimate, float64(tried.Runs))))
 	if orders.OfActors() {
-		fmt.Fprintln(c.to.out(), "The search is not complete. Each timer multiplies the orders, so reduce --time-limit first, and then --operations or --node-count.")
+		fmt.Fprintln(c.to.out(), "The search is not complete. Each timer multiplies the number of orders, so reduce --time-limit first, and then --operations or --node-count.")
 	}
 	return exitStatus(testbench.ExitCouldNot)
 }
@@ -110,6 +110,6 @@ func (c *simCommand) reportOrder(s sim.Simulation, order testbench.Order, failur
 	outcome := c.runForFiles(smallest)
 	explainRun(smallest, &outcome)
 	err := (outputs{reports: c.to.reports}).finish(&outcome)
-	fmt.Fprintf(c.to.out(), "\nIt fails (%s)%s. %d runs were tried to find the smallest:\n  %s\n", failure, again.Decisions(smallest), tries, smallest.Command())
+	fmt.Fprintf(c.to.out(), "\nThe run fails (%s)%s. Smallest failing run found in %d attempts:\n  %s\n", failure, again.Decisions(smallest), tries, smallest.Command())
 	return err
 }

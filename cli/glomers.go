@@ -143,7 +143,7 @@ func (c *glomersCommand) programOf(of program.Challenge) []string {
 func (c *glomersCommand) chosen() (chosen []program.Challenge, err error) {
 	numbers := c.program.ChallengeNumbers()
 	if len(numbers) == 0 {
-		return nil, fmt.Errorf("no challenges: none of the workloads %s has any; see Challenges in go doc eddy/workload.Workload", strings.Join(c.program.Workloads.Names(), ", "))
+		return nil, fmt.Errorf("no challenges: none of the workloads %s defines any; see Challenges in go doc eddy/workload.Workload", strings.Join(c.program.Workloads.Names(), ", "))
 	}
 	for i, number := range c.only {
 		if c.only[i] = strings.TrimSpace(number); !slices.Contains(numbers, c.only[i]) {

@@ -153,7 +153,7 @@ func (g *stateGrowth) WriteText(to io.Writer) error {
 	for _, at := range g.At {
 		table[0] = append(table[0], report.Seconds(at))
 	}
-	table[0] = append(table[0], "grows most")
+	table[0] = append(table[0], "fastest-growing field")
 	for _, a := range g.Actors {
 		row := []string{report.OneLine(a.Path)}
 		for _, size := range a.Sizes {
@@ -161,7 +161,7 @@ func (g *stateGrowth) WriteText(to io.Writer) error {
 		}
 		table = append(table, append(row, cmp.Or(report.OneLine(a.Field), "-")))
 	}
-	text := "Values in the state of each actor of " + report.OneLine(g.Node) + "\n\n"
+	text := "Number of values in each actor's state on " + report.OneLine(g.Node) + "\n\n"
 	for _, line := range report.Aligned(table) {
 		text += "  " + line + "\n"
 	}

@@ -85,7 +85,7 @@ func (in *instruments) profiled(store string, o testbench.Options,
 	out := run(o)
 	kept := filepath.Join(out.Meta.Dir, profileDir)
 	if files, _ := os.ReadDir(dir); len(files) == 0 || out.Meta.Dir == "" {
-		err = errors.New("the nodes wrote none; they must be built on Eddy and run for more than a second")
+		err = errors.New("the nodes did not write any; they must be built on Eddy and run for more than a second")
 	} else {
 		err = errors.Join(os.Chmod(dir, 0o755), os.Rename(dir, kept))
 	}

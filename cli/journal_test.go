@@ -72,7 +72,7 @@ func TestJournalsArePrintedAndVerified(t *testing.T) {
 		}
 	}
 	write(all[:182])
-	if got, sound := printed(t, file, true); !sound || !strings.HasSuffix(got, ": 1 record in 1 batch, 141 bytes\n41 bytes after the last batch belong to a torn write: the next start truncates them\n") {
+	if got, sound := printed(t, file, true); !sound || !strings.HasSuffix(got, ": 1 record in 1 batch, 141 bytes\n41 bytes after the last batch belong to a torn write: they will be truncated when the node next starts\n") {
 		t.Errorf("a torn end: sound %v:\n%s", sound, got)
 	}
 	flipped := bytes.Clone(all)

@@ -89,8 +89,8 @@ func TestCommandsRejectWorkThatCannotFit(t *testing.T) {
 	const huge, values = " 1000000000", "=1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16,17,18,19,20"
 	for line, want := range map[string]string{
 		"bench broadcast --node-count" + huge:                     "from 1 to 100000",
-		"bench broadcast --seeds 100000000":                       "choose fewer seeds",
-		"bench broadcast --seeds 1000000 --vary mailbox" + values: "choose fewer seeds",
+		"bench broadcast --seeds 100000000":                       "use fewer seeds",
+		"bench broadcast --seeds 1000000 --vary mailbox" + values: "use fewer seeds",
 		"bench broadcast --vary mailbox" + values + " --vary-test rate" + values + " --vary-test latency" + values +
 			" --vary-test node-count" + values: "160000 configurations",
 		"bench broadcast --time-limit 100000000 --rate 100000":            "choose a smaller run",

@@ -83,7 +83,7 @@ func (c *maelstromCommand) run(cmd *cobra.Command, args []string) error {
 	case name == "demo":
 		return failMaelstrom(jepsenBadArguments, errors.New("demo is not supported, because it runs Maelstrom's example programs: use eddy glomers to run Eddy's services"))
 	}
-	return failMaelstrom(jepsenBadArguments, fmt.Errorf("there is no command %q%s", args[0], suggest.Among(args[0], maelstromCommands)))
+	return failMaelstrom(jepsenBadArguments, fmt.Errorf("unknown command %q%s", args[0], suggest.Among(args[0], maelstromCommands)))
 }
 
 // isEddys reports whether the arguments begin with a command that eddy has but Maelstrom does not. Such commands must
@@ -154,7 +154,7 @@ func (c *maelstromCommand) test(args []string) error {
 	}
 	t.Warnings = append(t.Warnings, large...)
 	if err := jepsen.Current(stored.DefaultStore); err != nil {
-		t.Warnings = append(t.Warnings, "store/current could not be set: "+err.Error()+".")
+		t.Warnings = append(t.Warnings, "The link store/current could not be updated: "+err.Error()+".")
 	}
 	warn(t.Warnings)
 	t.Options.NoProgressCheck = true

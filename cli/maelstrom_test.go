@@ -122,7 +122,7 @@ func TestWrongArgumentsOfMaelstromSayWhatIsWrong(t *testing.T) {
 		want   string
 	}{
 		{"", 254, "The commands are analyze, demo, doc,"},
-		{"tset", 254, `there is no command "tset"; did you mean test?`},
+		{"tset", 254, `unknown command "tset"; did you mean test?`},
 		{"test -w echo", 254, "--bin is missing"},
 		{"test -w ehco --bin ./node", 254, "did you mean echo?"},
 		{"test -w echo --bin ./node --rate abc", 254, "--rate abc: expected a number"},

@@ -299,7 +299,7 @@ func TestWhatCannotBeAnsweredIsASentenceWithTheRemedy(t *testing.T) {
 		{`{"do":"film","scene":{"version":"0","workload":"broadcast"}}`, `this address comes from version "0", but the page is version`},
 		{`{"do":"film","scene":{"version":"1","workload":"brodcast"}}`, "did you mean broadcast?"},
 		{`{"do":"film","scene":{"version":"1","workload":"broadcast","flags":{"node-cuont":"3"}}}`, "did you mean --node-count?"},
-		{`{"do":"film","scene":{"version":"1","workload":"broadcast","flags":{"node-count":"100000"}}}`, "choose a --node-count up to"},
+		{`{"do":"film","scene":{"version":"1","workload":"broadcast","flags":{"node-count":"100000"}}}`, "choose a --node-count of at most"},
 		{`{"do":"film","scene":{"version":"1","workload":"broadcast","flags":{"seed":"3"}}}`, "a separate field"},
 		{`{"do":"film","scene":{"version":"1","workload":"broadcast","flags":{"bin":"/bin/true"}}}`, "is not the program that eddy play was started with"},
 		{`{"do":"film","scene":{"version":"1","workload":"broadcast"},"actions":"2s cut n0"}`, "expected TIME cut NODES NODES"},
@@ -308,7 +308,7 @@ func TestWhatCannotBeAnsweredIsASentenceWithTheRemedy(t *testing.T) {
 		{`{"do":"look","scene":{"version":"1","workload":"echo"},"at":5,"node":"n17"}`, `unknown node "n17"`},
 		{`{"do":"message","scene":{"version":"1","workload":"echo"},"id":-5}`, "no message -5"},
 		{`{"do":"cause","scene":{"version":"1","workload":"echo"}}`, "this run does not fail"},
-		{`{"do":"seek","scene":{"version":"1","workload":"echo"}}`, "give a count"},
+		{`{"do":"seek","scene":{"version":"1","workload":"echo"}}`, "specify a count"},
 		{`{"do":"verdict","scene":{"version":"1","workload":"echo"},"lesson":"algebra"}`, `unknown lesson "algebra"`},
 	} {
 		var failed play.Failed

@@ -89,7 +89,7 @@ func TestASweepOfSeedsJudgesTheTargetsOfItsChallenge(t *testing.T) {
 		{"--time-limit 5 -- --interval 3s", "valid, 2 of 2 seeds\n", 0},
 	} {
 		report, status := run(`'my tools/eddy' sim --challenge 3e --seed 1 --seeds 2 --no-store --quiet ` + c.flags)
-		if status != c.status || !strings.Contains(report, c.says) || c.status == 1 != strings.Contains(report, "max stable latency < 2,000 ms: by 2 of 2 seeds, first by seed 1\n") {
+		if status != c.status || !strings.Contains(report, c.says) || c.status == 1 != strings.Contains(report, "max stable latency < 2,000 ms: in 2 of 2 seeds, first in seed 1\n") {
 			t.Errorf("%q: exit status %d:\n%s", c.flags, status, report)
 		}
 	}

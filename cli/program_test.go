@@ -43,9 +43,9 @@ func TestServicesThatNoCommandCanBeMadeOfAreRefusedByName(t *testing.T) {
 		{"no type of reply", func(s *Service) { s.Workload.Calls[0].Reply = workload.Schema{} }, `workload "echo": the call for "echo" has no reply type: set Reply.Type, such as "echo_ok"`},
 		{"no kind of field", func(s *Service) { s.Workload.Calls[0].Reply.Kind = nil }, `the kind of the reply field "echo": set Reply.Kind`},
 		{"a flag twice", func(s *Service) { s.Flags = twice }, "service echo cannot declare its flags: echo flag redefined: size"},
-		{"nil for a service", func(s *Service) { s.Flags = service.Fixed(nil) }, "service echo: the function that Flags returns builds a nil service"},
+		{"nil for a service", func(s *Service) { s.Flags = service.Fixed(nil) }, "service echo: the function returned by Flags returned a nil service"},
 		{"bad defaults", func(s *Service) { s.Flags = refusing }, "service echo does not accept its own defaults: --size 0: must be above 0"},
-		{"no build", func(s *Service) { s.Flags = func(*pflag.FlagSet) service.Build { return nil } }, "service echo: Flags returns nil"},
+		{"no build", func(s *Service) { s.Flags = func(*pflag.FlagSet) service.Build { return nil } }, "service echo: Flags returned nil"},
 		{"a challenge of others", func(s *Service) { s.Best = map[string]service.Strategy{"3d": {}} }, "service echo: Best names the challenge 3d"},
 	} {
 		s := builtin.Echo()

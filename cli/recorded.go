@@ -34,7 +34,7 @@ func openRecorded(path string) (*recordedRun, error) {
 	if err != nil {
 		if elsewhere := inNodeDir(path); elsewhere != path {
 			if found, _ := runner.Find(elsewhere); len(found) > 0 {
-				return nil, fmt.Errorf("there is no run %s, but Maelstrom starts its nodes in the temporary directory, and that has recordings: %s",
+				return nil, fmt.Errorf("there is no run %s, but there are recordings in the temporary directory, where Maelstrom starts its nodes. To replay them, run: %s",
 					path, program.Command([]string{"replay", elsewhere}))
 			}
 		}
@@ -185,7 +185,7 @@ const unflushedMax = 250 * time.Millisecond
 // nodes, so within a run an unclosed recording does not count as evidence.
 func (r *recordedRun) cut(rec runner.Recording, lines int, sent []time.Duration) string {
 	if last := len(sent) - 1; lines < last && sent[last]-sent[lines] > unflushedMax {
-		return fmt.Sprintf("it has %s of the %s lines that the node wrote until %s", report.Grouped(lines), report.Grouped(len(sent)), report.Seconds(sent[last]))
+		return fmt.Sprintf("it contains only %s of the %s lines that the node had written by %s", report.Grouped(lines), report.Grouped(len(sent)), report.Seconds(sent[last]))
 	}
 	switch closed, truncated, err := rec.Ending(); {
 	case err != nil || closed:
@@ -204,6 +204,6 @@ func suggestBin(err error, args []string) error {
 	if !errors.As(err, &rejected) {
 		return err
 	}
-	return fmt.Errorf("%w\nIf you trust that program, or have your own build of it, name it: %s", err,
+	return fmt.Errorf("%w\nIf you trust that program, or have your own build of it, specify it with --bin: %s", err,
 		program.Command(append(slices.Clone(args), "--bin", rejected.Program)))
 }

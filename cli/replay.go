@@ -146,7 +146,7 @@ func (c *replayCommand) run(to io.Writer, path string) error {
 		}
 		if originals := filepath.Join(path, stored.LogDir, filepath.Base(chosen[0].Node)+".log.original"); exists(originals) {
 			warn([]string{"This trace replaces the one that the nodes wrote. In it, handlers take no time, and messages between " +
-				"nodes have other IDs than in the run's report. Each original log is kept, such as " + report.OneLine(originals) + "."})
+				"nodes have different IDs from those in the run's report. The original logs are kept; for example, see " + report.OneLine(originals) + "."})
 		}
 	}
 	return keepVerdict(statusError(status), err)
@@ -217,7 +217,7 @@ func writeReplays(to io.Writer, results []nodeReplay) {
 			fmt.Fprintln(to, report.OneLine(text))
 		}
 		if more := len(sentences) - replaysShown; more > 0 {
-			fmt.Fprintf(to, "… and %d more like this; --json lists all.\n", more)
+			fmt.Fprintf(to, "… and %d more like this; use --json to list them all.\n", more)
 		}
 	}
 	all := report.Plural(len(results), "recording", "recordings")

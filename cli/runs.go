@@ -148,7 +148,7 @@ func compareRuns(to io.Writer, a, b *stored.Entry) error {
 	lines := append(flags, report.Aligned(table)...)
 	if difference := faultsDiffer(a.Dir, b.Dir); difference != "" {
 		lines = append(lines, "", "warning: The runs had different faults, which may explain the changes: "+difference+".",
-			"With one seed, eddy sim --same-world gives two configurations the same faults.")
+			"To give two configurations the same faults, run eddy sim --same-world with the same seed.")
 	}
 	for _, line := range lines {
 		if _, err := fmt.Fprintln(to, line); err != nil {
@@ -190,7 +190,7 @@ func faultsDiffer(dirA, dirB string) string {
 	if i == len(a) && i == len(b) {
 		return ""
 	}
-	return "the first has " + describe(a) + ", the second " + describe(b)
+	return "the first has " + describe(a) + ", but the second has " + describe(b)
 }
 
 func (c *runsCommand) prune() *cobra.Command {

@@ -56,7 +56,7 @@ func tellMissed(to io.Writer, r *many.Result) {
 		}
 	}
 	for _, target := range slices.Sorted(maps.Keys(times)) {
-		fmt.Fprintf(to, "  missed target    %s: by %d of %d seeds, first by seed %d\n", target, times[target], len(r.All), first[target])
+		fmt.Fprintf(to, "  missed target    %s: in %d of %d seeds, first in seed %d\n", target, times[target], len(r.All), first[target])
 	}
 }
 
@@ -95,7 +95,7 @@ func tellRanges(to io.Writer, r *many.Result) {
 	case len(plain) == 0:
 		fmt.Fprintf(to, "%s  %-15s in all of these runs, so their latencies are higher than usual\n", sweep.Ranges(r.Valid), "stalls")
 	default:
-		fmt.Fprintf(to, "%s  %-15s in %s, which the figures above leave out\n", sweep.Ranges(plain), "stalls", report.Plural(stalled, "run", "runs"))
+		fmt.Fprintf(to, "%s  %-15s in %s, excluded from the metrics above\n", sweep.Ranges(plain), "stalls", report.Plural(stalled, "run", "runs"))
 	}
 }
 
@@ -257,7 +257,7 @@ func summaryOf(r *many.Result, planned int) string {
 	}
 	beyond := ""
 	if n := len(r.Found); n > 0 {
-		beyond = fmt.Sprintf(", %d of the valid with findings that Maelstrom does not check", n)
+		beyond = fmt.Sprintf(", %d of the valid runs with findings that Maelstrom does not check for", n)
 	}
 	if n := len(r.Missed); n > 0 {
 		beyond += fmt.Sprintf(", but %d missed a target", n)
@@ -266,9 +266,9 @@ func summaryOf(r *many.Result, planned int) string {
 	case r.Interrupted:
 		return fmt.Sprintf("interrupted after %d of %d seeds: %d failed, %d valid%s", made, planned, failed, len(r.Valid), vacuous) + beyond
 	case failed > 0 && made < planned:
-		return fmt.Sprintf("%s, %d failed of %s until the first failure; --keep-going runs all %d%s", outcomeOf(r), failed, report.Plural(made, "seed", "seeds"), planned, vacuous) + beyond
+		return fmt.Sprintf("%s, %d of %s failed (stopped at the first failure); --keep-going runs all %d%s", outcomeOf(r), failed, report.Plural(made, "seed", "seeds"), planned, vacuous) + beyond
 	case failed > 0:
-		return fmt.Sprintf("%s, %d failed of all %d seeds%s", outcomeOf(r), failed, planned, vacuous) + beyond
+		return fmt.Sprintf("%s, %d of %d seeds failed%s", outcomeOf(r), failed, planned, vacuous) + beyond
 	case vacuous != "":
 		return fmt.Sprintf("%d seeds: %d valid%s", made, len(r.Valid), vacuous) + beyond
 	}
@@ -287,7 +287,7 @@ func (c *simCommand) runForFiles(s sim.Simulation) testbench.Outcome {
 func shrink(s sim.Simulation, failure string, shown *progress.Line) (smallest sim.Simulation, tries int) {
 	defer shown.Clear()
 	return many.Shrink(shown.Context, s, failure, func(tries int, o *testbench.Options) {
-		shown.Show(fmt.Sprintf("shrinking the failed run: %d tried, at %s and %v", tries, report.Plural(len(o.Nodes()), "node", "nodes"), o.TimeLimit))
+		shown.Show(fmt.Sprintf("shrinking the failed run: %d runs tried, now at %s and %v", tries, report.Plural(len(o.Nodes()), "node", "nodes"), o.TimeLimit))
 	})
 }
 
@@ -303,16 +303,16 @@ func shrinkAndTell(to io.Writer, s sim.Simulation, failure string, shown *progre
 		return
 	}
 	if smallest.Command() == s.Command() {
-		fmt.Fprintf(to, "\nFound no smaller run that fails in the same way; %d were tried.\n", tries)
+		fmt.Fprintf(to, "\nFound no smaller run that fails in the same way; %d runs were tried.\n", tries)
 		return
 	}
 	size := func(o testbench.Options) string {
 		return fmt.Sprintf("%s, %v and %v", report.Plural(len(o.Nodes()), "node", "nodes"), o.TimeLimit, o.Rate)
 	}
-	was, is := size(s.Options)+" operations a second", size(smallest.Options)
+	was, is := size(s.Options)+" operations per second", size(smallest.Options)
 	shrunk := "Shrunk from " + was + " to " + is
 	if strings.HasPrefix(was, is+" ") {
-		shrunk = "Found a simpler run, also of " + was
+		shrunk = "Found a simpler run, also with " + was
 	}
 	fmt.Fprintf(to, "\n%s; %d runs were tried. It still fails (%s)%s:\n", shrunk, tries, failure, again.Decisions(smallest))
 	fmt.Fprintln(to, "  "+smallest.Command())

@@ -41,8 +41,8 @@ func TestSummaryOfASweepStatesFirstHowItEnded(t *testing.T) {
 	}{
 		{runs(20, 0, 0, false), "valid, 20 of 20 seeds"},
 		{runs(18, 2, 0, false), "20 seeds: 18 valid, 2 vacuous"},
-		{runs(4, 0, 1, false), "invalid, 1 failed of 5 seeds until the first failure; --keep-going runs all 20"},
-		{runs(17, 1, 2, false), "invalid, 2 failed of all 20 seeds, 1 vacuous"},
+		{runs(4, 0, 1, false), "invalid, 1 of 5 seeds failed (stopped at the first failure); --keep-going runs all 20"},
+		{runs(17, 1, 2, false), "invalid, 2 of 20 seeds failed, 1 vacuous"},
 		{runs(7, 0, 0, true), "interrupted after 7 of 20 seeds: 0 failed, 7 valid"},
 		{runs(5, 1, 1, true), "interrupted after 7 of 20 seeds: 1 failed, 5 valid, 1 vacuous"},
 	} {

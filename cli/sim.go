@@ -172,17 +172,17 @@ func (c *simCommand) check(flags *pflag.FlagSet) error {
 	case c.debug != "" && (c.seeds > 0 || c.search == search.AllOrders):
 		return fmt.Errorf("--debug %s needs a single run: select it with --seed", c.debug)
 	case c.seeds == 0 && flags.Changed("search") && c.search != search.AllOrders:
-		return fmt.Errorf("--search %s without --seeds: a search needs many runs; add --seeds 100", c.search)
+		return fmt.Errorf("--search %s requires --seeds: a search needs many runs; add --seeds 100", c.search)
 	case c.remote.Enabled() && c.search == search.Coverage:
 		return fmt.Errorf("--search %s cannot be used with --on: it learns from messages, which workers do not send back; use another strategy", c.search)
 	case flags.Changed("max-faults") && c.search != search.AllOrders:
-		return fmt.Errorf("--max-faults %d without --search exhaustive: in other runs --nemesis-interval sets how many faults there are", c.faultsMax)
+		return fmt.Errorf("--max-faults %d requires --search exhaustive: in other runs, --nemesis-interval controls the number of faults", c.faultsMax)
 	case c.faultsMax < 0:
 		return fmt.Errorf("--max-faults %d: expected 0 or more", c.faultsMax)
 	case c.against != "" && !c.keepGoing:
-		return fmt.Errorf("--against %s without --keep-going: a sweep that stops at its first failure cannot tell which failures are gone", c.against)
+		return fmt.Errorf("--against %s requires --keep-going: a sweep that stops at its first failure cannot tell which failures are gone", c.against)
 	case c.seeds == 0 && c.search != search.AllOrders && (c.keepGoing || c.noShrink || c.remote.Enabled()):
-		return fmt.Errorf("%s without --seeds: it is for many runs; add --seeds 100", c.ofSweeps(flags))
+		return fmt.Errorf("%s requires --seeds: it applies only to a sweep of many runs; add --seeds 100", c.ofSweeps(flags))
 	}
 	return c.remote.Check(flags)
 }

@@ -116,7 +116,7 @@ func replayedStates(dir, bin string, q stateQuestion) (states nodeStates, err er
 		rec, _ := run.at(q.node, q.at)
 		if !run.whole && len(candidates) > 1 {
 			warn([]string{fmt.Sprintf("%s has %d recordings of %s, which may come from different runs. Times count from the "+
-				"first recording in the directory, and this state is from %s. To choose another, name its file or its run.",
+				"first recording in the directory, and this state is from %s. To choose another recording, specify its file or its run.",
 				dir, len(candidates), report.OneLine(q.node), report.OneLine(filepath.Base(rec.File)))})
 		}
 		candidates, request.StatesAt = append(candidates[:0], rec), []time.Time{run.started.Add(q.at)}

@@ -25,7 +25,7 @@ func chosenRuns(store string, args []string) []string {
 	for _, path := range args {
 		path = filepath.Clean(path)
 		if newest := stored.Newest(filepath.Dir(path)); filepath.Base(path) == "latest" && newest != path {
-			warn([]string{fmt.Sprintf("%s is not the newest run: Maelstrom has begun %s since.", path, newest)})
+			warn([]string{fmt.Sprintf("%s is not the newest run: Maelstrom has since started %s.", path, newest)})
 		}
 	}
 	return args

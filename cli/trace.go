@@ -98,7 +98,7 @@ func checkTraceModes(flags *pflag.FlagSet) error {
 		return errors.New("--growth needs --state with a node, and covers the whole run, as in --state n0 --growth")
 	}
 	if flags.Changed("bin") && !flags.Changed("state") {
-		return errors.New("--bin needs --state: nothing else runs the nodes' program")
+		return errors.New("--bin needs --state: only --state runs the nodes' program")
 	}
 	if flags.Changed("state") && slices.ContainsFunc([]string{"node", "event", "type", "between"}, flags.Changed) {
 		return errors.New("--state already specifies the node, and accepts only the filters --at and --actor")
@@ -120,7 +120,7 @@ func (c *traceCommand) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&c.state, "state", "", "print the states of this `node`'s actors, by replaying or simulating the run")
 	flags.StringVar(&c.at, "at", "", "with --state: a time, such as 4.2s, or a message ID, to see what that message changed (default: the end of the run)")
 	flags.BoolVar(&c.growth, "growth", false, "with --state: show the size of each actor's state over the run, and the field that grows")
-	flags.StringVar(&c.bin, "bin", "", "with --state: replay with this `program`, or Go package, in place of the recorded one")
+	flags.StringVar(&c.bin, "bin", "", "with --state: replay with this `program`, or Go package, instead of the recorded one")
 	flags.BoolVar(&c.tail, "tail", false, "print records and log lines as the nodes write them, until the run ends")
 	flags.StringVar(&c.perfetto, "perfetto", "", "write a timeline of all actors to this `file`, for ui.perfetto.dev")
 	flags.BoolVar(&c.diff, "diff", false, "show how two runs differ")
@@ -172,7 +172,7 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 		}
 		shown.Clear()
 		warn([]string{"Records are missing from " + report.Clip(strings.Join(logs, ", ")) + ", so counts are too low and causes may be " +
-			`wrong. Unless another tool has removed them, the line "` + loggap.Event + `" in the log has the reason.`})
+			`wrong. Unless another tool has removed them, the line "` + loggap.Event + `" in the log gives the reason.`})
 	}
 	if nodes := nodesWithoutLog(run); len(nodes) > 0 {
 		shown.Clear()
@@ -225,7 +225,7 @@ func (c *traceCommand) checkEvents() error {
 	}
 	for kind := range strings.SplitSeq(c.filter.Event, ",") {
 		if !slices.Contains(trace.Kinds(), kind) {
-			return fmt.Errorf("--event %s: no node records such an event%s", kind, suggest.Among(kind, trace.Kinds()))
+			return fmt.Errorf("--event %s: unknown event%s", kind, suggest.Among(kind, trace.Kinds()))
 		}
 	}
 	return nil

@@ -21,7 +21,7 @@ func isNew(g many.Group, earlier []many.Group) string {
 		return ""
 	}
 	if i := slices.IndexFunc(earlier, g.Is); i >= 0 {
-		return fmt.Sprintf(", still there (%d before)", len(earlier[i].Seeds))
+		return fmt.Sprintf(", still failing (%d before)", len(earlier[i].Seeds))
 	}
 	return ", new"
 }
@@ -79,6 +79,6 @@ func (c *simCommand) triage(b many.Sweep, r *many.Result, why map[uint64]string,
 		return smallest.Command()
 	})
 	if len(r.Failures) > reasonsMax {
-		fmt.Fprintf(c.to.out(), "  Only the first %d failures were examined for what went wrong.\n", reasonsMax)
+		fmt.Fprintf(c.to.out(), "  Only the first %d failures were analysed to find their cause.\n", reasonsMax)
 	}
 }

@@ -35,7 +35,7 @@ func TestFailuresOfOneReasonAreOneGroup(t *testing.T) {
 	before := []many.Group{{Kind: "values lost", Why: why[7], Seeds: make([]uint64, 4)}, {Kind: "values lost", Why: "it was forgotten", Seeds: make([]uint64, 2)}}
 	var told bytes.Buffer
 	tellGroups(&told, groups, before, func(many.Group) string { return "eddy sim" })
-	for _, want := range []string{"2 runs, new: values lost: value _, acknowledged by n_", "seeds 3, 5", "1 run, still there (4 before): values lost", "gone: values lost: it was forgotten (2 before)", "      eddy sim"} {
+	for _, want := range []string{"2 runs, new: values lost: value _, acknowledged by n_", "seeds 3, 5", "1 run, still failing (4 before): values lost", "gone: values lost: it was forgotten (2 before)", "      eddy sim"} {
 		if !strings.Contains(told.String(), want) {
 			t.Errorf("no %q in\n%s", want, &told)
 		}

@@ -21,7 +21,7 @@ func TestNamesThatAreNearlyRightAreCorrected(t *testing.T) {
 		{"sim broadcast --keep-going", "--keep-going without --seeds"},
 		{"bench broadcast --vary-test kill-target=one", "did you mean kill-targets?"},
 		{"bench --replay /no/such", "--replay: "},
-		{"sim broadcast -- --log-level foo", "there is no such level"},
+		{"sim broadcast -- --log-level foo", "unknown level"},
 		{"runs prune --keep -1", "--keep -1: expected 0 or more"},
 		{"runs diff a b", "runs diff: unknown command; choose one of compare, prune"},
 		{"sim broadcast --search exhaustive --json x", "--search exhaustive cannot be used with --json or --html: "},

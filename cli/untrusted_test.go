@@ -176,7 +176,7 @@ func TestReplaySaysWhatIsMissingOrReplaced(t *testing.T) {
 	cutAt(ends[len(ends)-1] - 1)
 	expect("", 0, "The recording of n0 ends early, at ", "IDENTICAL")
 	cutAt(ends[1])
-	expect("", 0, "lines that the node wrote", "IDENTICAL")
+	expect("", 0, "lines that the node had written", "IDENTICAL")
 	expect(file, 0, "the node was killed", "IDENTICAL")
 	cutAt(ends[0])
 	expect("", 2, "nothing to compare", "COULD NOT REPLAY")
@@ -207,7 +207,7 @@ func TestFilesOfAComparisonHaveNoCredentials(t *testing.T) {
 		t.Errorf("the nodes got %s of 5 credentials", given)
 	}
 	out, status = run("'my tools/eddy' bench --replay out/a.csv --against out/a.csv")
-	if status != 0 || !strings.Contains(out, "holds no credentials") || !strings.Contains(out, "REDACTED2") || !strings.Contains(out, "--fast") {
+	if status != 0 || !strings.Contains(out, "Credentials were removed from") || !strings.Contains(out, "REDACTED2") || !strings.Contains(out, "--fast") {
 		t.Errorf("exit status %d:\n%s", status, out)
 	}
 }

@@ -65,7 +65,7 @@ func (c *workerCommand) run(flags *pflag.FlagSet) error {
 	if err != nil {
 		return err
 	}
-	conn, end, err := c.nats.Connect(flags, "eddy worker "+c.name, "Sweeps and tests use it with --on")
+	conn, end, err := c.nats.Connect(flags, "eddy worker "+c.name, "To use it for sweeps and tests, pass --on")
 	if err != nil {
 		return err
 	}
@@ -90,7 +90,7 @@ func (c *workerCommand) run(flags *pflag.FlagSet) error {
 	if err = errors.Join(err, <-ended); err != nil {
 		return err
 	}
-	fmt.Fprintf(os.Stdout, "Worker %s stopped: %s in %s, %s of tests, %s rejected.\n", c.name, report.Plural(sweeps.Jobs, "run", "runs"),
+	fmt.Fprintf(os.Stdout, "Worker %s stopped: %s in %s, %s started for tests, %s rejected.\n", c.name, report.Plural(sweeps.Jobs, "run", "runs"),
 		report.Plural(sweeps.Ranges, "range", "ranges"), report.Plural(tests.Processes, "node", "nodes"), report.Plural(sweeps.Refused+tests.Refused, "message", "messages"))
 	return nil
 }

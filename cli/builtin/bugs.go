@@ -84,9 +84,9 @@ var txnHunt = strings.Fields("--node-count 5 --concurrency 2n --rate 50 --time-l
 var txnBugs = []service.Bug{
 	bug(txn.SkipRetries, "a lost message is not retransmitted", "--data d"),
 	bug(txn.LastComeStays, "a delayed write replaces a later one", "--data d"),
-	bug(txn.TiesStay, "of two writes with the same time, each node keeps the first that it receives", "--data d"),
+	bug(txn.TiesStay, "when two writes have the same timestamp, each node keeps the one that arrives first", "--data d"),
 	bug(txn.ForgetsTheRest, "only the first write of another node's transaction is applied", "--data d"),
-	bug(txn.ClockStays, "a node's clock ignores the times of received messages", "--data d"),
+	bug(txn.ClockStays, "a node's clock ignores the timestamps of received messages", "--data d"),
 	bug(journal.AckBeforeSync, "a transaction is acknowledged before it is on disk", slow),
 	bug(journal.SkipLast, "a restart loses the last record", slow),
 }
@@ -118,14 +118,14 @@ var kvBugs = []service.Bug{
 	bug(kv.AnswersForEarlierIncarnations, "an entry from before a restart is mistaken for a later request", small),
 	bug(journal.AckBeforeSync, "votes and entries are acknowledged before they are on disk", small+" "+slow),
 	bug(journal.SkipLast, "a restart loses the last record", small),
-	under(bug(journal.IgnoreSyncError, "a failed sync counts as a successful one", small+" "+slow), "--nemesis partition,disk,kill"),
+	under(bug(journal.IgnoreSyncError, "a failed sync is treated as successful", small+" "+slow), "--nemesis partition,disk,kill"),
 }
 
 var lockHunt = strings.Fields("--node-count 5 --concurrency 2n --rate 50 --time-limit 10 --latency 10 --latency-dist exponential --nemesis partition,loss,duplicate,reorder,pause,kill --nemesis-interval 2")
 
 var lockBugs = []service.Bug{
 	under(bug(lock.ImpatientLease, "a lease expires after half its time", "--data d"), "--node-count 3 --rate 5 --time-limit 20 --nemesis partition --nemesis-interval 5"),
-	bug(lock.StaleSighting, "a lock is taken over although its holder has renewed it", "--data d"),
+	bug(lock.StaleSighting, "a lock is taken over even though its holder has renewed it", "--data d"),
 	bug(lock.AnyToken, "any client may release a lock", "--data d"),
 	bug(lock.TokensRepeat, "a token is used twice", "--data d"),
 }
@@ -165,7 +165,7 @@ func (b *bugName) Set(name string) error {
 		known = append(known, bug.Name)
 	}
 	if !slices.Contains(known, name) {
-		return fmt.Errorf("there is no bug %q%s", name, suggest.Among(name, known))
+		return fmt.Errorf("unknown bug %q%s", name, suggest.Among(name, known))
 	}
 	for _, field := range b.fields {
 		*field = name

@@ -144,13 +144,13 @@ func PlaceAxes(services Services, workloads workload.Workloads, of *testbench.Op
 			if near := suggest.Nearest(a.Flag, FlagNames(Without(test, notVaried))); near != "" {
 				hint = "; did you mean " + near + "?"
 			}
-			return nil, fmt.Errorf("--vary-test %s: this is not a test flag that can vary%s", a.Flag, hint)
+			return nil, fmt.Errorf("--vary-test %s: not a test flag that can be varied%s", a.Flag, hint)
 		case of.Bin != "" && !slices.Contains(notVaried, a.Flag): // Assume that it is one of the program's flags.
 			if near := suggest.Misspelt(a.Flag, FlagNames(Without(test, notVaried))); near != "" {
 				return nil, fmt.Errorf("--vary %s: did you mean the test flag %s? To set the strategy flag --%s of %s, use --config '--%s %s'", a.Flag, near, a.Flag, of.Bin, a.Flag, a.Values[0])
 			}
 		default:
-			return nil, fmt.Errorf("--vary %s: this is neither a strategy flag of %s nor a test flag that can vary; the strategy flags are %s",
+			return nil, fmt.Errorf("--vary %s: neither a strategy flag of %s nor a test flag that can be varied; the strategy flags are %s",
 				a.Flag, of.Workload, strings.Join(FlagNames(strategy.Set), ", "))
 		}
 		if slices.ContainsFunc(placed, func(b sweep.Axis) bool { return b.Flag == a.Flag && b.OfTest == a.OfTest }) {

@@ -23,7 +23,7 @@ func Check(s service.Service, others workload.Workloads) error {
 		return err
 	}
 	if slices.Contains(others.Names(), w.Name) {
-		return fmt.Errorf("two services have a workload named %q: names must differ", w.Name)
+		return fmt.Errorf("two services have a workload named %q: workload names must be unique", w.Name)
 	}
 	for number := range s.Best {
 		if !slices.ContainsFunc(w.Challenges, func(c workload.Challenge) bool { return c.Number == number }) {
@@ -45,7 +45,7 @@ func CheckFlags(s service.Service, more func(*pflag.FlagSet)) error {
 		return err
 	}
 	if build == nil {
-		return fmt.Errorf("service %s: Flags returns nil: return the function that builds the service", w.Name)
+		return fmt.Errorf("service %s: Flags returned nil: it must return the function that builds the service", w.Name)
 	}
 	DeclareNode(flags)
 	more(flags)
@@ -54,7 +54,7 @@ func CheckFlags(s service.Service, more func(*pflag.FlagSet)) error {
 	case err != nil:
 		return fmt.Errorf("service %s does not accept its own defaults: %w", w.Name, err)
 	case made == nil:
-		return fmt.Errorf("service %s: the function that Flags returns builds a nil service", w.Name)
+		return fmt.Errorf("service %s: the function returned by Flags returned a nil service", w.Name)
 	}
 	return nil
 }

@@ -76,7 +76,7 @@ func DeclareStrategy(flags *pflag.FlagSet, s service.Service) Strategy {
 // DeclareNode declares the flags that every service has.
 func DeclareNode(flags *pflag.FlagSet) (level *string, lineMax *int, trace *Trace) {
 	return flags.String("log-level", "warn", "lowest level to log: debug, info, warn or error"),
-		flags.Int("line-max", node.LineMaxDefault, "longest line to accept, in `bytes`"),
+		flags.Int("line-max", node.LineMaxDefault, "maximum length of an input line, in `bytes`"),
 		DeclareTrace(flags)
 }
 
@@ -103,7 +103,7 @@ func (f Strategy) Build() (n Nodes, err error) {
 		return n, err
 	}
 	if n.LogLevel, err = zapcore.ParseLevel(*f.level); err != nil {
-		return n, fmt.Errorf("--log-level %s: there is no such level; choose one of debug, info, warn, error", *f.level)
+		return n, fmt.Errorf("--log-level %s: unknown level; choose one of debug, info, warn, error", *f.level)
 	}
 	if n.LineMax = *f.lineMax; n.LineMax < 1 {
 		return n, fmt.Errorf("--line-max %d: must be at least 1", n.LineMax)

@@ -67,10 +67,10 @@ func WriteOutput(path string, write func(io.Writer) error) error {
 	}
 	file, err := os.Create(path)
 	if err != nil {
-		return fmt.Errorf("write the output: %w", err)
+		return fmt.Errorf("cannot write the output: %w", err)
 	}
 	if err := errors.Join(write(file), file.Close()); err != nil {
-		return fmt.Errorf("write the output %s: %w", path, err)
+		return fmt.Errorf("cannot write the output %s: %w", path, err)
 	}
 	return nil
 }

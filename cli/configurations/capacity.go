@@ -177,7 +177,7 @@ func (s *capacitySearch) limitOf(out *testbench.Outcome) (limit string, generato
 	case l.GeneratorBusy >= saturated:
 		return fmt.Sprintf("the load generator, which was busy %.0f %% of the time", 100*l.GeneratorBusy), true
 	case l.GeneratorCPU+l.NodesCPU >= saturated && l.GeneratorCPU > l.NodesCPU:
-		return fmt.Sprintf("the load generator, which used %.0f %% of the machine's CPU time, and the nodes %.0f %%", 100*l.GeneratorCPU, 100*l.NodesCPU), true
+		return fmt.Sprintf("the load generator, which used %.0f %% of the machine's CPU time, while the nodes used %.0f %%", 100*l.GeneratorCPU, 100*l.NodesCPU), true
 	case l.GeneratorCPU+l.NodesCPU >= saturated:
 		return fmt.Sprintf("the machine's CPU time, of which the nodes used %.0f %%; the busiest actor, %s, was busy %.0f %% of the time",
 			100*l.NodesCPU, a.Hottest, 100*a.BusyShare), false

@@ -53,6 +53,6 @@ func (r *Runs) checkPatterns(c *Configuration, v *many.Verdict) {
 	if err := r.patterns.err(); err != nil && r.Of.Processes && !r.warned {
 		r.warned = true
 		r.Shown.Clear()
-		fmt.Fprintf(os.Stderr, "warning: in the first run, %v. Bench continues, because a later run may spawn the actor.\n", err)
+		fmt.Fprintf(os.Stderr, "warning: in the first run, %v. The benchmark continues, because a later run may spawn the actor.\n", err)
 	}
 }

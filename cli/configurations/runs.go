@@ -48,7 +48,7 @@ func (r *Runs) stopped() bool {
 	default:
 	}
 	if r.Ended == "" && r.Budget > 0 && time.Now().Add(r.longest).After(r.until) {
-		r.Ended = fmt.Sprintf("the budget of %v is used up", r.Budget)
+		r.Ended = fmt.Sprintf("the time budget of %v ran out", r.Budget)
 	}
 	return r.Ended != "" || r.Err != nil
 }

@@ -48,9 +48,9 @@ func lostValue() play.Lesson {
 		case p.Count(action.DoCut) == 0:
 			return false, "Cut a link while values are in flight."
 		case p.Count(action.DoCut) > 1 || p.Count(action.DoKill, action.DoDrop, action.DoLose, action.DoDeafen) > 0:
-			return false, "Use a single cut, and nothing else that loses messages."
+			return false, "Cut only one link, and use no other fault that loses messages."
 		case p.Verdict.Valid != "false" || len(p.Verdict.Lost) == 0:
-			return false, "No value is lost yet: keep the link cut until a new value has to cross it."
+			return false, "No value has been lost yet: keep the link cut until a new value has to cross it."
 		}
 		return true, ""
 	})
@@ -63,7 +63,7 @@ func healedPartition() play.Lesson {
 	return lesson("healed-partition", scene("broadcast", "5", "5", "100", "10", "--strategy", "flood", "--ack", "each", "--topology", "line"), 1, func(p *play.Played) (bool, string) {
 		switch {
 		case !lostInPartition(p.Film):
-			return false, "No message is lost in a partition yet: cut a link that values have to cross."
+			return false, "No message has been lost in a partition yet: cut a link that values have to cross."
 		case longestCut(p.Film) < cutFor:
 			return false, fmt.Sprintf("Keep the link cut for %d seconds.", int(cutFor.Seconds()))
 		case p.Count(action.DoHeal) == 0:
@@ -116,7 +116,7 @@ func silentHub() play.Lesson {
 		case !moved:
 			return false, "Most nodes still use n0 as the hub: keep it silent for longer."
 		case p.Verdict.Valid != "true":
-			return false, "Another node is the hub, but the verdict is not valid: resume or heal n0 before the run ends, and kill nothing: a killed node loses its values."
+			return false, "Another node is the hub, but the verdict is not valid: resume or heal n0 before the run ends, and do not kill any node: a killed node loses its values."
 		}
 		return true, ""
 	})
@@ -143,7 +143,7 @@ func staleLeader() play.Lesson {
 		case err != nil:
 			return false, err.Error()
 		case !two:
-			return false, "There is never more than one leader yet: pause it until the others have elected another."
+			return false, "There has been only one leader at a time so far: pause it until the other nodes elect a new one."
 		case p.Verdict.Valid != "true":
 			return false, "There were two leaders, but the verdict is not valid: resume or heal what you paused or cut, so that the cluster replies again."
 		}
@@ -157,7 +157,7 @@ func blindWrite() play.Lesson {
 		case p.Count(action.DoDrop) == 0:
 			return false, "Drop a message between a node and seq-kv."
 		case p.Count(action.DoDrop) > 1 || p.Count(action.DoCut, action.DoKill, action.DoLose, action.DoTwice) > 0:
-			return false, "Drop one message, and break nothing else."
+			return false, "Drop one message, without injecting any other fault."
 		case p.Verdict.Valid != "false":
 			return false, "The sum is correct, so losing that message did no harm. Drop the reply to a cas."
 		}

@@ -19,7 +19,7 @@ func (p *Program) ServeItself(o *testbench.Options, flags []string) (nodes cmdli
 	}
 	self, err := os.Executable()
 	if err != nil {
-		return nodes, fmt.Errorf("find the node program: %w", err)
+		return nodes, fmt.Errorf("cannot find the node program: %w", err)
 	}
 	o.Bin, o.Args = self, append([]string{"serve", o.Workload}, flags...)
 	if nodes.Data != "" { // Maelstrom runs nodes in another directory
@@ -59,7 +59,7 @@ func WASICommand(path string, args []string) (bin string, all []string, err erro
 	}
 	self, err := os.Executable()
 	if err != nil {
-		return "", nil, fmt.Errorf("find the node program: %w", err)
+		return "", nil, fmt.Errorf("cannot find the node program: %w", err)
 	}
 	if path, err = filepath.Abs(path); err != nil {
 		return "", nil, err

@@ -55,7 +55,7 @@ func (n *Commands) service(node nodeWork) (*exec.Cmd, error) {
 	}
 	self, err := os.Executable()
 	if err != nil {
-		return nil, fmt.Errorf("find the node program: %w", err)
+		return nil, fmt.Errorf("cannot find the node program: %w", err)
 	}
 	node.Args = append([]string{"serve", node.Workload}, node.Args...)
 	return nodeCommand(self, node), nil

@@ -146,7 +146,7 @@ func (r *Sweep) Pool(work Work, watch Watch) many.Pool {
 					return true, err
 				}
 				if want := work.Seed(job); v.Seed != want {
-					return true, fmt.Errorf("it is for seed %d, not %d", v.Seed, want)
+					return true, fmt.Errorf("the result is for seed %d, not %d", v.Seed, want)
 				}
 				return take(job, v), nil
 			},
