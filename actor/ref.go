@@ -81,7 +81,7 @@ func (r Ref[M]) Send(m M) Delivery {
 }
 
 // SendBy is [Ref.Send] with the sending actor named: from is the handler's [Context]. A trace finds the sender of a
-// plain Send too, so SendBy only saves that lookup, which is slow on processors other than amd64 and arm64.
+// plain Send too, so SendBy only saves that lookup, which is slow on architectures other than amd64, arm64 and wasm.
 func (r Ref[M]) SendBy(from Scope, m M) Delivery {
 	if r.to == nil {
 		return Stopped

@@ -1,4 +1,4 @@
-//go:build !gc || !(amd64 || arm64)
+//go:build !gc || !(amd64 || arm64 || wasm)
 
 package goroutine
 
