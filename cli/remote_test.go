@@ -169,7 +169,7 @@ func TestWorkerFetchesProgramsByTheirHash(t *testing.T) {
 
 func TestWrongFlagsOfRemoteSweepsAreExplained(t *testing.T) {
 	for line, want := range map[string]string{
-		"sim broadcast --on nats://127.0.0.1:1 --seed 1":                            "--on without --seeds",
+		"sim broadcast --on nats://127.0.0.1:1 --seed 1":                            "--on requires --seeds",
 		"sim broadcast --seeds 2 --nats-token x":                                    "needs --on",
 		"sim broadcast --seeds 2 --on embedded --resume abcdefgh":                   "use a server that keeps running",
 		"sim broadcast --seeds 2 --on nats://127.0.0.1:1 --bin x.wasm":              "no such file",
