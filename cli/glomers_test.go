@@ -96,7 +96,7 @@ func TestGlomersOfWorkloadsWithoutChallengesSaysSo(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := (&glomersCommand{program: p}).chosen(); err == nil || !strings.Contains(err.Error(), "no challenges: none of the workloads echo has any") {
+	if _, err := (&glomersCommand{program: p}).chosen(); err == nil || !strings.Contains(err.Error(), "no challenges: none of the workloads echo defines any") {
 		t.Error(err)
 	}
 }
