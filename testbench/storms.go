@@ -13,11 +13,12 @@ import (
 // A Storm is the reason why a simulated run was stopped: its nodes did too much work; see [Options.MaxWork].
 type Storm struct {
 	Text  string   // says when the run was stopped and what was observed; empty if it was not stopped
-	Nodes []string // the node that exchanged the most messages, or all nodes if there were hardly any
+	Nodes []string // the node that did the most work or that spun last, or all nodes if none stands out
 	Stack []string // where the goroutines of these nodes were, if the engine reports it
 
 	example      string // the message that repeats, if one does
 	perOperation bool   // no message was sent more than about once for each operation
+	spins        bool   // the work consisted of loops that did not wait
 	unfinished   bool   // the operations of the run are not complete
 }
 
@@ -69,6 +70,10 @@ func (b *workBound) sent(at time.Duration, m *network.Message) { b.stop(b.curren
 // Stepped reports that the simulator has made n more steps. It ends the run if the nodes have done too much work.
 func (c *Conductor) Stepped(n int) { c.work.stop(c.work.current().Stepped(c.clock.Now(), n)) }
 
+// Spun reports that the simulator has interrupted a loop of a node that did not wait. It ends the run if the nodes have
+// done too much work.
+func (c *Conductor) Spun(node string) { c.work.stop(c.work.current().Spun(c.clock.Now(), node)) }
+
 // stop ends the run, unless s is nil.
 func (b *workBound) stop(s *storm.Storm) {
 	c := b.conductor
@@ -81,7 +86,7 @@ func (b *workBound) stop(s *storm.Storm) {
 	}
 	b.found = Storm{
 		Text: fmt.Sprintf("the run was stopped at %s: %s", when, s.Text), Nodes: []string{s.Node},
-		example: s.Example, perOperation: s.PerOperation, unfinished: !c.Probing(),
+		example: s.Example, perOperation: s.PerOperation, spins: s.Spins, unfinished: !c.Probing(),
 	}
 	if s.Node == "" {
 		b.found.Nodes = c.options.Nodes()
@@ -98,6 +103,9 @@ func (s *Storm) warning(o *Options) string {
 			text += " With --latency 0, an exchange of messages takes no virtual time; --latency 10 slows it down."
 			text += " Try that first if the node waits in a loop, as for a lock in a store."
 		}
+	}
+	if s.spins {
+		text += " If a loop polls, as a select with an empty default case does, make it block or sleep."
 	}
 	if s.perOperation {
 		text += " No message was sent more than about once for each operation, so a shorter --time-limit may give a verdict."

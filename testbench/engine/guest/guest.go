@@ -175,6 +175,13 @@ func (g *Guest) Paused(place string, visit int, span time.Duration) {
 	g.cluster.pauses = append(g.cluster.pauses, goroutines.Pause{Node: g.id, Incarnation: g.incarnation, Place: place, Visit: visit, For: span, At: g.Simulator.Elapsed()})
 }
 
+// Spun counts a loop that had to be interrupted towards the bound on the run's work.
+func (g *Guest) Spun() {
+	if bench, can := g.bench.(interface{ Spun() }); can {
+		bench.Spun()
+	}
+}
+
 // WarnOnce adds a warning to the report, the first one of a run that is about a subject.
 func (g *Guest) WarnOnce(kind, subject, what string) {
 	if !g.cluster.warned[subject] && g.bench != nil {

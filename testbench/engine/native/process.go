@@ -207,6 +207,7 @@ func (p *process) countSpins(spun bool) {
 	now := p.node.Simulator.Elapsed()
 	if spun {
 		p.spins, p.longSpins, p.heldUntil = p.spins+1, p.longSpins+1, max(p.heldUntil, now+spinTime)
+		p.node.Spun()
 	} else if p.spins = 0; now >= p.heldUntil {
 		p.longSpins = 0
 	}

@@ -179,6 +179,9 @@ func (n *host) Warn(kind, what, expected string) { n.run.conductor.Warn(n.id, ki
 
 func (n *host) LineTooLong(start []byte, limit int) { n.run.conductor.LineTooLong(n.id, start, limit) }
 
+// Spun accounts for a loop of the node that the engine had to interrupt.
+func (n *host) Spun() { n.run.conductor.Spun(n.id) }
+
 // Carry carries a packet of the nodes' own connections.
 func (n *host) Carry(src, dest string, shown []byte, after time.Duration, arrive func()) time.Duration {
 	return n.run.conductor.Carry(src, dest, shown, after, arrive)

@@ -1,9 +1,10 @@
 // Package storm stops simulated runs that would take too long to finish. It counts work rather than CPU time, so a seed
 // always stops at the same message.
 //
-// Work has three measures: messages between nodes and services, their bytes, and steps of the simulator. Each phase of a
-// run may use a reserve of each, plus an allowance for every operation and every second of virtual time. The allowances
-// grow with the number of links, so that a flood over a full mesh stays within them.
+// Work has four measures: messages between nodes and services, their bytes, steps of the simulator, and spins, which
+// are loops that the simulator had to interrupt. Each phase of a run may use a reserve of each, plus an allowance for
+// every operation and every second of virtual time. The allowances grow with the number of links, so that a flood over a
+// full mesh stays within them.
 //
 // While a run spends more than its allowance, the [Detector] also looks at the messages. If they only repeat, at a rate
 // that would use up the reserve before the run is over, it stops the run without waiting for that.
@@ -22,15 +23,21 @@ const (
 	messages   = iota
 	extraBytes // beyond plainBytes per message
 	steps
+	spins
 )
 
-type work [steps + 1]float64
+type work [spins + 1]float64
 
 // The reserve of a phase, and the constants of the allowances. docs/sim.md lists them.
 const (
 	reserveMessages = 600_000
 	reserveBytes    = 256 << 20
 	reserveSteps    = 2_000_000
+	reserveSpins    = 100
+
+	// spinsPerNode adds to the reserve what an engine needs to tell that a node's loop never waits, which is a verdict.
+	spinsPerNode   = 50
+	spinsPerSecond = 1
 
 	plainBytes      = 256 // the size up to which a message counts only as a message
 	stateBytesPerOp = 32  // how much an operation may add to a message that holds a node's whole state
@@ -59,6 +66,8 @@ type Storm struct {
 	Example string // the message that repeats, if one does
 	// PerOperation is set if no message was sent more than about once for each operation.
 	PerOperation bool
+	// Spins is set if the work consisted of loops that did not wait. Node is then the node that ran the last one.
+	Spins bool
 }
 
 // Detector accounts for the work of one run.
@@ -84,6 +93,7 @@ func New(c Config) *Detector {
 		messages:   scale * (reserveMessages + greetings),
 		extraBytes: c.Factor * reserveBytes,
 		steps:      scale * (reserveSteps + stepsPerMessage*greetings),
+		spins:      c.Factor * (reserveSpins + spinsPerNode*n),
 	}}
 }
 
@@ -100,7 +110,7 @@ func (d *Detector) Operation() {
 		d.tally.operations++
 	}
 	links := float64(d.config.Nodes) * float64(d.config.Nodes)
-	d.grant(200+4*links, 16+4*links)
+	d.grant(200+4*links, 16+4*links, 0)
 }
 
 // messagesPerSecond is the allowance for timers: a message and a reply on every link every 10 ms, and on every node
@@ -120,13 +130,13 @@ func (d *Detector) advance(now time.Duration) {
 		d.began, d.used, d.excess, d.recent, d.tally = now, work{}, work{}, work{}, nil
 		return
 	}
-	d.grant(seconds*messages, seconds*messages/10)
+	d.grant(seconds*messages, seconds*messages/10, seconds*spinsPerSecond)
 }
 
-// grant allows a number of messages, and a number of transfers of the whole state.
-func (d *Detector) grant(plain, states float64) {
+// grant allows a number of messages, of transfers of the whole state, and of spins.
+func (d *Detector) grant(plain, states, loops float64) {
 	plain *= max(1, d.config.Speed)
-	allowed := work{plain, states * (plainBytes + stateBytesPerOp*d.operations), plain * stepsPerMessage}
+	allowed := work{plain, states * (plainBytes + stateBytesPerOp*d.operations), plain * stepsPerMessage, loops}
 	for i, amount := range allowed {
 		d.excess[i] -= d.config.Factor * amount
 		d.recent[i] = max(0, d.recent[i]-d.config.Factor*amount)
@@ -176,6 +186,18 @@ func (d *Detector) Stepped(now time.Duration, n int) *Storm {
 	}
 	return d.exhausted(fmt.Sprintf("took %s steps and sent %s", report.Grouped(int(d.used[steps])),
 		report.Plural(int(d.used[messages]), "message", "messages")), steps)
+}
+
+// Spun accounts for a loop of a node that ran until the simulator interrupted it. It returns nil if the run may
+// continue.
+func (d *Detector) Spun(now time.Duration, node string) *Storm {
+	d.advance(now)
+	if !d.spend(spins, 1) {
+		return nil
+	}
+	return &Storm{Node: node, Spins: true, Text: fmt.Sprintf(
+		"a goroutine of %s kept running without waiting. The simulator interrupted such a loop %s times %s",
+		node, report.Grouped(int(d.used[spins])), period(now-d.began))}
 }
 
 // willExhaust reports whether the reserve would be used up if messages kept their rate until the end of the run.

@@ -114,3 +114,17 @@ func TestOneCopyForEachOperationIsNotCalledARepetition(t *testing.T) {
 	}
 	t.Error("the run was not stopped")
 }
+
+func TestOnlyFrequentSpinsAreStopped(t *testing.T) {
+	for gap, stopped := range map[time.Duration]bool{10 * time.Millisecond: true, time.Second: false} {
+		d := detector(2, 1, time.Minute)
+		var s *Storm
+		for i := 0; i < 1000 && s == nil; i++ {
+			d.Operation() // A node that spins between requests still serves them.
+			s = d.Spun(time.Duration(i)*gap, "n1")
+		}
+		if (s != nil) != stopped || stopped && (s.Node != "n1" || !strings.Contains(s.Text, "203 times in 2.020 s")) {
+			t.Errorf("a spin every %v: %+v", gap, s)
+		}
+	}
+}
