@@ -159,3 +159,29 @@ func TestEndlessTimersAreStopped(t *testing.T) {
 	})
 	expectStopped(t, &out, checker.Unknown, `the nodes took [\d,]+ steps and sent 0 messages`)
 }
+
+// spinning is a node that serves requests, and reports an interrupted loop every 10 ms, as a program that polls does.
+type spinning struct{ *scripted }
+
+func (n spinning) Close() {}
+
+func (n spinning) Attach(b Bench) {
+	n.after(10*time.Millisecond, func() {
+		b.(interface{ Spun() }).Spun()
+		n.Attach(b)
+	})
+}
+
+func TestNodeThatSpinsBetweenRequestsIsStopped(t *testing.T) {
+	o := testbench.Defaults(builtin.Workloads())
+	o.Workload, o.NodeCount, o.TimeLimit, o.Seed = "echo", 1, 5*time.Second, 1
+	config := Config{Start: func(w *actor.Simulator, id string, out func([]byte)) Process {
+		return spinning{&scripted{simulator: w, id: id, out: out, handle: retrying(0)}}
+	}}
+	out := Run(o, config)
+	expectStopped(t, &out, checker.Unknown, `a goroutine of n0 kept running without waiting.* 152 times`)
+	o.MaxWork = 10
+	if out := Run(o, config); out.Results.Valid != checker.Valid {
+		t.Errorf("with a higher bound: %s", report.Reasons(out.Results))
+	}
+}

@@ -128,3 +128,21 @@ func TestOnlyFrequentSpinsAreStopped(t *testing.T) {
 		}
 	}
 }
+
+func TestRepliesToAReusedIDDoNotHideARepetition(t *testing.T) {
+	d := detector(2, 1, time.Minute)
+	for round := range repeatsMin {
+		for value := range 3 {
+			if s := d.Sent(0, message(0, 1, `{"type":"copy","value":%d,"msg_id":1}`, value)); s != nil {
+				if !strings.Contains(s.Text, "n0 sent the same copy to n1") {
+					t.Error(s.Text)
+				}
+				return
+			}
+		}
+		for range 3 {
+			d.Sent(0, message(1, 0, `{"type":"copy_ok","round":%d,"in_reply_to":1}`, round))
+		}
+	}
+	t.Error("the run was not stopped")
+}

@@ -40,11 +40,12 @@ type tally struct {
 
 	seed      maphash.Seed // Only the equality of hashes matters, so a random seed does not affect the result.
 	contents  map[uint64]*content
-	awaited   map[requestKey]*content // requests without a reply
-	forgotten bool                    // awaited has overflowed, so the counts of replies are too low
-	compared  int                     // messages other than replies to awaited requests
-	repeats   int                     // those of them whose content was sent at least copiesMin times
-	top       *content                // the most frequent content
+	awaited   map[requestKey][]*content // requests without a reply; a node that forwards a body reuses its msg_id
+	open      int                       // the number of requests in awaited
+	forgotten bool                      // awaited has overflowed, so the counts of replies are too low
+	compared  int                       // messages other than replies to awaited requests
+	repeats   int                       // those of them whose content was sent at least copiesMin times
+	top       *content                  // the most frequent content
 }
 
 type flowKey struct{ src, dest, typ string }
@@ -79,7 +80,7 @@ type content struct {
 
 func newTally(now time.Duration) *tally {
 	return &tally{since: now, seed: maphash.MakeSeed(), flows: make(map[flowKey]*flow),
-		contents: make(map[uint64]*content), awaited: make(map[requestKey]*content)}
+		contents: make(map[uint64]*content), awaited: make(map[requestKey][]*content)}
 }
 
 func (t *tally) add(m *network.Message) {
@@ -106,21 +107,32 @@ func (t *tally) add(m *network.Message) {
 	if m.Packet { // Its body does not show its data.
 		return
 	}
-	request := requestKey{m.Dest, m.Src, string(inReplyTo)}
-	if c := t.awaited[request]; c != nil {
-		delete(t.awaited, request)
+	if c := t.answered(requestKey{m.Dest, m.Src, string(inReplyTo)}); c != nil {
 		c.addReply(key.typ, m.Body)
 		return
 	}
 	h.WriteString(m.Src + " " + m.Dest)
 	c := t.addContent(h.Sum64(), key, m.Body)
 	if msgID != nil {
-		if len(t.awaited) == entriesMax {
+		if t.open == entriesMax {
 			clear(t.awaited)
-			t.forgotten = true
+			t.open, t.forgotten = 0, true
 		}
-		t.awaited[requestKey{m.Src, m.Dest, string(msgID)}] = c
+		request := requestKey{m.Src, m.Dest, string(msgID)}
+		t.awaited[request], t.open = append(t.awaited[request], c), t.open+1
 	}
+}
+
+// answered removes the oldest awaited request with a key and returns its content, or nil if there is none.
+func (t *tally) answered(request requestKey) *content {
+	queue := t.awaited[request]
+	if len(queue) == 0 {
+		return nil
+	}
+	if t.awaited[request], t.open = queue[1:], t.open-1; len(queue) == 1 {
+		delete(t.awaited, request)
+	}
+	return queue[0]
 }
 
 func (t *tally) addToFlow(key flowKey, bytes int) {
