@@ -151,15 +151,16 @@ func (d *diagnosis) warn(err error) {
 // cause returns the first claim that passes the check, or nil. Its text is a whole explanation.
 func (d *diagnosis) cause() *claim.Claim {
 	if d.witness == nil {
-		return d.First(slices.Values(d.passedOnError()))
+		return d.First(slices.Values(append(d.passedOnError(), d.stuckCAS()...)))
 	}
-	sources := []func() []claim.Claim{d.alteredReply, d.wrongLogs, d.exitedNode, d.passedOnError, d.isolation,
-		d.dirtyRead, d.keptWrites, d.missedWrites, d.lostUpdates, d.remarks}
+	sources := []func() []claim.Claim{d.alteredReply, d.wrongLogs, d.exitedNode, d.passedOnError, d.stuckCAS,
+		d.isolation, d.dirtyRead, d.keptWrites, d.missedWrites, d.lostUpdates, d.remarks}
 	switch {
 	case d.isLoss():
 		sources = []func() []claim.Claim{d.isolation, d.overwrittenValue, d.lostValue, d.otherForm}
 	case d.Symptom.Sum != nil:
-		sources = []func() []claim.Claim{d.isolation, d.staleSum, d.storedSum, d.miscounted, d.wrongShares}
+		sources = []func() []claim.Claim{d.isolation, d.staleSum, d.storedSum, d.strandedAdds, d.miscounted,
+			d.wrongShares}
 	}
 	for _, propose := range append(sources, d.neededKill) {
 		if c := d.First(slices.Values(propose())); c != nil {

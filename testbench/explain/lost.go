@@ -19,13 +19,27 @@ func (d *diagnosis) isolation() []claim.Claim {
 	r, nodes, kind := &d.out.Results, d.out.Options.Nodes(), d.witness.Kind
 	if len(nodes) < 2 || r.Net == nil || r.Net.Servers.MsgCount > 0 || r.Net.Packets > 0 || len(r.Problems) > 0 ||
 		r.Workload == nil || r.Workload.Verdict() != checker.Invalid || kind == checker.WrongEcho ||
-		kind == checker.Duplicated {
+		kind == checker.Duplicated || d.onlyNode() != "" {
 		return nil
 	}
 	return []claim.Claim{{
 		Mechanism: claim.Isolation, Omission: &claim.Action{Until: claim.Forever},
 		Text: fmt.Sprintf("%s The %d nodes never sent each other a message, and used no store.", d.failure, len(nodes)),
 	}}
+}
+
+// onlyNode returns the node that handled all operations of an anomaly between transactions, or "" if there is none.
+// Such an anomaly needs no second node, so a lack of communication does not explain it.
+func (d *diagnosis) onlyNode() string {
+	w := d.witness
+	if d.NodeOf == nil || len(w.Because) == 0 || len(w.Events) < 2 {
+		return ""
+	}
+	node := d.NodeOf(w.Events[0].Process)
+	if slices.ContainsFunc(w.Events, func(e checker.Event) bool { return d.NodeOf(e.Process) != node }) {
+		return ""
+	}
+	return node
 }
 
 // reader returns the node whose read missed the lost value last, or "" if that is unknown.

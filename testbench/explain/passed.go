@@ -14,7 +14,7 @@ import (
 	"eddy/workload/report"
 )
 
-// This file explains replies to clients that repeat what a store had replied: an error, or an uncommitted value.
+// This file explains requests by what a store replied while they were open: an error, or an uncommitted value.
 
 // passedOnError proposes that a request failed with the error that a store had just sent to its node.
 func (d *diagnosis) passedOnError() []claim.Claim {
@@ -51,6 +51,42 @@ func (d *diagnosis) passedOnError() []claim.Claim {
 	}
 	return []claim.Claim{{Mechanism: claim.WrongReply, Text: text}}
 }
+
+// stuckCAS proposes that a request failed while its node retried a cas of a key which never changed again, as happens
+// with a lock that is not released.
+func (d *diagnosis) stuckCAS() []claim.Claim {
+	if len(d.requests) == 0 || d.Run.Sampled > 0 || d.witness != nil && d.witness.Kind != checker.Unreadable {
+		return nil
+	}
+	x := &d.requests[0]
+	var rejected []*stores.Access // while the request was open, since the last change of their key
+	err := stores.Replay(d.Run, func(a *stores.Access) {
+		switch {
+		case a.Wrote:
+			rejected = slices.DeleteFunc(rejected, func(r *stores.Access) bool { return r.Store == a.Store && r.Key == a.Key })
+		case a.Type == "cas" && a.Failed && a.Held != nil && a.Node == x.node && x.sent <= a.At &&
+			(x.reply == "" || a.At <= x.replied) && len(rejected) < rejectionsMax:
+			rejected = append(rejected, a)
+		}
+	})
+	if err != nil {
+		d.warn(err)
+		return nil
+	}
+	for i, a := range rejected {
+		retries := func(b *stores.Access) bool { return b.Store == a.Store && b.Key == a.Key && b.From == a.From }
+		if slices.ContainsFunc(rejected[i+1:], retries) {
+			return []claim.Claim{{Mechanism: claim.RejectedCAS, Text: fmt.Sprintf(
+				"%s While that request was open, %s repeatedly rejected a cas of key %s from %s by %s. %s had set that key to %s at %s, and no node changed it again.",
+				d.facts(""), a.Store, report.Clip(a.Key), report.Clip(a.From), x.node, a.Held.Node, report.Clip(a.Held.Value),
+				report.Seconds(a.Held.Since))}}
+		}
+	}
+	return nil
+}
+
+// rejectionsMax bounds the rejections that stuckCAS compares.
+const rejectionsMax = 100
 
 // errorCode returns the code of an error message, or "" for other messages.
 func errorCode(body []byte) string {

@@ -10,6 +10,7 @@ import (
 	"eddy/testbench/explain/stores"
 	"eddy/testbench/explain/timeline"
 	"eddy/workload/checker"
+	"eddy/workload/history"
 	"eddy/workload/kafka/analysis"
 	"eddy/workload/report"
 )
@@ -29,6 +30,9 @@ func (d *diagnosis) remarks() (all []claim.Claim) {
 	case w.Kind == checker.Duplicated && len(w.Events) > 1:
 		remark(d.killedBetween(w.Events[0], w.Events[1]))
 		remark(claim.Claim{Mechanism: claim.WrongReply, Text: roundedIDs(d.History, string(w.Value))})
+		remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.sameIDs(w.Events[0], w.Events[1])})
+	case d.onlyNode() != "":
+		remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.interleaved()})
 	case w.Kind == checker.NotLinearizable && len(w.Events) > 0:
 		source := whereFrom(d.out, w)
 		if late := d.lateWrite(); late.Text != "" {
@@ -46,6 +50,45 @@ func (d *diagnosis) remarks() (all []claim.Claim) {
 	}
 	remark(d.staleReply())
 	return all
+}
+
+// interleaved returns a sentence about an anomaly between two transactions that one node handled at the same time. Except
+// for an intermediate read, the node must have used nothing but its own memory. Otherwise it returns "".
+func (d *diagnosis) interleaved() string {
+	w := d.witness
+	if len(w.Events) != 2 || len(d.requests) != 2 {
+		return ""
+	}
+	a, b := &d.requests[0], &d.requests[1]
+	if a.sent > b.replied || b.sent > a.replied || w.Kind != "G1b" && (!a.alone || !b.alone) {
+		return ""
+	}
+	return fmt.Sprintf(" %s handled both transactions concurrently.", a.node)
+}
+
+// sameIDsMin is the number of IDs with which two nodes must begin alike.
+const sameIDsMin = 8
+
+// sameIDs returns sentences about two nodes whose first IDs are all equal. Otherwise it returns "".
+func (d *diagnosis) sameIDs(a, b checker.Event) string {
+	if d.NodeOf == nil {
+		return ""
+	}
+	firstIDs := func(node string) (ids []string) {
+		for i := 0; i < len(d.History) && len(ids) < sameIDsMin; i++ {
+			if op := &d.History[i]; op.Type == history.OK && op.F == "generate" && d.NodeOf(op.Process) == node {
+				ids = append(ids, string(op.Value))
+			}
+		}
+		slices.Sort(ids) // Concurrent requests may complete in any order.
+		return ids
+	}
+	first, second := d.NodeOf(a.Process), d.NodeOf(b.Process)
+	if ids := firstIDs(first); first == second || len(ids) < sameIDsMin || !slices.Equal(ids, firstIDs(second)) {
+		return ""
+	}
+	return fmt.Sprintf(" The first %d IDs of %s are the same as those of %s. Eddy infers that an ID does not depend on its node.",
+		sameIDsMin, first, second)
 }
 
 // exitedNode proposes the exit of a node, for a failure that consists only of replies that are missing from then on:

@@ -42,7 +42,7 @@ func (t *traffic) wrongOffset(first, second *request) *finding {
 	}
 	f.causes = slices.Concat(f.causes, staleRead(second, accesses), rejected(second, accesses), rejected(first, accesses),
 		rejectedOffset(first, second, accesses), unconditionalWrite(first, second, accesses), t.removedFromLog(first, second),
-		t.notWritten(first, second, accesses), t.neverWritten(first, second, accesses))
+		t.notWritten(first, second, accesses), t.neverWritten(first, second, accesses), appendedAfter(first, second, accesses))
 	return f
 }
 
@@ -236,4 +236,21 @@ func (t *traffic) neverWritten(first, second *request, accesses []*stores.Access
 	}
 	return []claim.Claim{{Mechanism: claim.NotKept, Events: eventOf(reads[0]),
 		Text: fmt.Sprintf(" During both sends, %s was read and did not exist. No node wrote that key in the whole run.", place(reads[0]))}}
+}
+
+// appendedAfter proposes that the second message was appended to a stored log which already had the first, and that no
+// counter in a store was involved.
+func appendedAfter(first, second *request, accesses []*stores.Access) []claim.Claim {
+	if slices.ContainsFunc(accesses, func(a *stores.Access) bool { return counts(a.Key, a.Value, second) }) {
+		return nil
+	}
+	for _, w := range accesses {
+		if w.Wrote && second.made(w) && holds(w.Key, w.Value, second) && !holds(w.Key, held(w), second) &&
+			holds(w.Key, w.Value, first) && holds(w.Key, held(w), first) {
+			return []claim.Claim{{Mechanism: claim.WrongReply, Events: eventOf(w), Text: fmt.Sprintf(
+				" %s added message %s to a log that already had message %s, and kept both. Eddy infers that it did not take the offset from that log.",
+				w.Node, second.message, first.message)}}
+		}
+	}
+	return nil
 }

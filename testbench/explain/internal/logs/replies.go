@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"eddy/actor/node/wire"
 	"eddy/internal/jsontext"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
@@ -123,10 +124,12 @@ func (t *traffic) check(p *poll) func() *finding {
 				e.message, send.node, report.Seconds(send.replied))
 		case contradicts(l, p, e) && t.found(analysis.InconsistentOffsets, analysis.Duplicate, analysis.Unsent, analysis.FutureRead):
 			return func() *finding { return t.wrongEntry(p, e) }
+		case send != nil && send.polled && send.polledAt != e.offset && t.found(analysis.Duplicate):
+			return func() *finding { return t.wrongEntry(p, e) }
 		case e.offset < p.from && t.found(analysis.NonmonotonicPoll):
 			return evident(", but returned the earlier offset %d.", e.offset)
 		case send != nil:
-			send.polled = true
+			send.polled, send.polledAt = true, e.offset
 		}
 	}
 	sorted := slices.IsSortedFunc(p.entries, func(a, b entry) int { return cmp.Compare(a.offset, b.offset) })
@@ -229,6 +232,8 @@ func (t *traffic) wrongEntry(p *poll, e entry) *finding {
 	case send.ok:
 		f.text += fmt.Sprintf(", although %s acknowledged it with offset %d at %s.", send.node, send.offset,
 			report.Seconds(send.replied))
+	case send.polled && send.polledAt != e.offset:
+		f.text += fmt.Sprintf(", although a poll had already returned it at offset %d.", send.polledAt)
 	default:
 		f.text += "."
 	}
@@ -239,6 +244,39 @@ func (t *traffic) wrongEntry(p *poll, e entry) *finding {
 			return c.Mechanism != claim.LostUpdate && c.Mechanism != claim.KeyCollision && c.Mechanism != claim.Kill
 		})
 	}
-	f.causes = append(f.causes, t.foreignEntry(p, e)...)
+	f.causes = slices.Concat(f.causes, t.foreignEntry(p, e), t.forwardedTwice(send, p))
 	return f
+}
+
+// forwardedTwice proposes that a node received two copies of a send from the node of its client, before a poll returned
+// the message at a second offset.
+func (t *traffic) forwardedTwice(send *request, p *poll) (all []claim.Claim) {
+	if send == nil || !send.polled {
+		return nil
+	}
+	copies := make(map[int64]bool)
+	arrivals := make(map[string]claim.Event) // the first one at each node
+	err := t.each(func(m *trace.Message) bool {
+		switch {
+		case m.Src != send.node || !wire.IsNode(m.Dest):
+		case m.Kind == trace.MessageSent:
+			key, _ := jsontext.Text(jsontext.Field(m.Body, "key"))
+			if key == send.key && string(jsontext.Field(m.Body, "msg")) == send.message {
+				copies[m.ID] = true
+			}
+		case m.Kind == trace.MessageReceived && copies[m.ID]:
+			arrival := claim.Event{Kind: claim.Delivered, At: m.At, Src: m.Src, Dest: m.Dest}
+			first, again := arrivals[m.Dest]
+			if !again {
+				arrivals[m.Dest] = arrival
+				break
+			}
+			all = []claim.Claim{{Mechanism: claim.Miscounted, Events: []claim.Event{first, arrival}, Text: fmt.Sprintf(
+				" %s received that message from %s at %s, and again at %s. Eddy infers that both copies were appended.",
+				m.Dest, m.Src, report.Seconds(first.At, m.At), report.Seconds(m.At, first.At))}}
+		}
+		return all == nil && m.At <= p.replied
+	})
+	t.err = cmp.Or(t.err, err)
+	return all
 }

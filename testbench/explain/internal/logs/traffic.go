@@ -26,6 +26,7 @@ type request struct {
 	key, message string // set only for a send
 	offset       int64  // set only for a send that succeeded
 	polled       bool   // a poll has returned the message
+	polledAt     int64  // the offset at which it did
 	missedBy     *poll  // the last poll that should have returned the message
 
 	offsets string // the field of that name in a poll or a commit
@@ -50,17 +51,19 @@ type traffic struct {
 	logs      map[string]*log
 	contacts  map[string][]time.Duration // when each node sent a message to a node or a service
 	usesStore bool
-	collision [2]*request // the first two sends that were acknowledged with one offset
-	err       error       // the first error in reading the run after the requests
+	probed    time.Duration // when the progress check first repeated a send, or [claim.Forever]
+	collision [2]*request   // the first two sends that were acknowledged with one offset
+	err       error         // the first error in reading the run after the requests
 }
 
 // errDone ends a pass over the messages.
 var errDone = errors.New("done")
 
-// each calls f for the messages up to the point from which only a sample was recorded, until f returns false.
+// each calls f for the messages up to the point from which only a sample was recorded, until f returns false. It
+// also stops where the progress check repeats a send, because the checker does not see that send or its effects.
 func (t *traffic) each(f func(m *trace.Message) bool) error {
 	err := t.Run.EachMessage(func(m *trace.Message) error {
-		if t.Run.Sampled > 0 && m.At >= t.Run.Sampled || !f(m) {
+		if t.Run.Sampled > 0 && m.At >= t.Run.Sampled || m.At > t.probed || !f(m) {
 			return errDone
 		}
 		return nil
@@ -73,7 +76,7 @@ func (t *traffic) each(f func(m *trace.Message) bool) error {
 
 func readTraffic(r *claim.Recording) (*traffic, error) {
 	t := &traffic{Recording: r, polls: make(map[int64]*request), logs: make(map[string]*log),
-		contacts: make(map[string][]time.Duration)}
+		contacts: make(map[string][]time.Duration), probed: claim.Forever}
 	open := make(map[string]*request) // by client and msg_id
 	err := t.each(func(m *trace.Message) bool {
 		switch {
@@ -111,7 +114,12 @@ func (t *traffic) addRequest(m *trace.Message) *request {
 	case "send":
 		r.key, _ = jsontext.Text(jsontext.Field(m.Body, "key"))
 		r.message = history.Canonical(jsontext.Field(m.Body, "msg"))
-		t.log(r.key).byMessage[r.message] = r
+		if l := t.log(r.key); l.byMessage[r.message] == nil {
+			l.byMessage[r.message] = r
+		} else { // Clients send each message once.
+			t.probed = m.At
+			return nil
+		}
 	case "poll", "commit_offsets":
 		r.offsets = string(jsontext.Field(m.Body, "offsets"))
 	}

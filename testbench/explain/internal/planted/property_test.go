@@ -105,7 +105,7 @@ func (s *scenario) options(seed uint64) testbench.Options {
 }
 
 // explanations makes a run, and returns its explanation with a seed and from its files alone. failed is false if the
-// workload's checker found nothing.
+// workload's checker found nothing, unless the run requires availability and is invalid.
 func (s *scenario) explanations(t *testing.T, o testbench.Options) (texts [2]string, truth truth, failed bool) {
 	t.Helper()
 	files := make(stored.Memory)
@@ -117,7 +117,7 @@ func (s *scenario) explanations(t *testing.T, o testbench.Options) (texts [2]str
 	if err := recording.Close(); err != nil || out.Err != nil {
 		t.Fatal(err, out.Err)
 	}
-	if out.Results.Workload.Verdict() != checker.Invalid {
+	if out.Results.Workload.Verdict() != checker.Invalid && (o.Availability == "" || out.Results.Valid != checker.Invalid) {
 		return texts, truth, false
 	}
 	workload, err := o.Workloads.Named(o.Workload)
