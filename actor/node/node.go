@@ -87,7 +87,8 @@ func (n *Node) HoldInit() (reply func()) {
 }
 
 // Log returns the node's logger. Each line names the node. In a full trace it also names the actor and the message that
-// the actor is handling, so that eddy trace can show the line next to that message. See also [Node.For].
+// the actor is handling, so that eddy trace can show the line next to that message. Without a full trace, a line names
+// the actor only if the node comes from [Node.For].
 func (n *Node) Log() *zap.Logger { return n.log }
 
 // AnswerWithin sets the reply timeout, which should be how long clients wait for a reply. The default is 5 s. The node
@@ -139,11 +140,10 @@ func (n *Node) nameActorInLog() {
 
 // actor returns the actor that is using the node, or nil if that is unknown.
 func (n *Node) actor() actorContext {
-	if n.owner != nil {
-		return n.owner
+	if c, ok := active.Current().(actorContext); ok { // It precedes the owner, which may have shared its copy.
+		return c
 	}
-	c, _ := active.Current().(actorContext)
-	return c
+	return n.owner
 }
 
 // actorContext is the context of an actor that uses the node.

@@ -113,8 +113,9 @@ var wording = [figures]struct{ noun, heading string }{
 	ExcessMedianMs:  {"median excess latency", "median\nexcess ms"},
 	ExcessMaxMs:     {"maximum excess latency", "max\nexcess ms"},
 	DeepestMailbox:  {"deepest mailbox", "most msgs\nqueued"},
-	RefusedMessages: {"rejected messages", "rejected\nmsgs"},
+	RefusedMessages: {"rejected or dropped messages", "rejected or\ndropped msgs"},
 	HandlerUs:       {"CPU time per message", "CPU µs\nper msg"},
+	bytesPerOp:      {"bytes per op", "bytes/op"},
 }
 
 func (f Figure) noun() string {

@@ -13,8 +13,8 @@ type Standing struct {
 	First, Last int
 	// Star marks a configuration that no other beats in both messages per operation and latency.
 	Star bool
-	// Against holds the ratio of each metric to its value in the baseline row.
-	Against [figures]contrast
+	// Against holds the ratio of each of the [Figures] to its value in the baseline row.
+	Against [indexed]contrast
 }
 
 // Standings compares all rows with each other and with the baseline, and returns their standings by row index. It
