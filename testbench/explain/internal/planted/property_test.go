@@ -107,7 +107,7 @@ func (s *scenario) options(seed uint64) testbench.Options {
 
 // explanations performs a run and returns two explanations: one that uses the
 // seed, and one from the files alone. failed is false if the workload's checker
-// found nothing.
+// found nothing, unless the run requires availability and is invalid.
 func (s *scenario) explanations(t *testing.T, o testbench.Options) (texts [2]string, truth truth, failed bool) {
 	t.Helper()
 	files := make(stored.Memory)
@@ -119,7 +119,7 @@ func (s *scenario) explanations(t *testing.T, o testbench.Options) (texts [2]str
 	if err := recording.Close(); err != nil || out.Err != nil {
 		t.Fatal(err, out.Err)
 	}
-	if out.Results.Workload.Verdict() != checker.Invalid {
+	if out.Results.Workload.Verdict() != checker.Invalid && (o.Availability == "" || out.Results.Valid != checker.Invalid) {
 		return texts, truth, false
 	}
 	workload, err := o.Workloads.Named(o.Workload)
