@@ -200,6 +200,15 @@ func (s Sweep) overflowVerb(r *Row) string {
 	return "rejected"
 }
 
+// queuesBeyondMailbox reports whether the deepest mailbox of a row is larger than a mailbox size that the row sets.
+func (s Sweep) queuesBeyondMailbox(row int) bool {
+	settings, _ := s.split(&s.Rows[row])
+	return slices.ContainsFunc(settings, func(x actorSetting) bool {
+		size, err := strconv.Atoi(x.value)
+		return x.key == keyMailbox && err == nil && s.Rows[row].typical(DeepestMailbox) > float64(size)
+	})
+}
+
 // deepest returns the greatest depth that a configured mailbox reached in any run, or -1 if that is unknown.
 func (r *Row) deepest() int {
 	most := -1

@@ -202,3 +202,12 @@ func TestAWinnerThatMayMissABoundComesWithASafeChoice(t *testing.T) {
 		t.Error(s.Headline())
 	}
 }
+
+func TestAQueueThatExceedsItsMailboxIsExplained(t *testing.T) {
+	for depth, explained := range map[float64]bool{4: false, 7: true} {
+		s := onProcesses(rand.New(rand.NewPCG(1, 1)), 0.01, linkMailbox, []string{"4", "64"}, metrics{DeepestMailbox: depth})
+		if table := s.Table(); !strings.Contains(table, "most msgs") || strings.Contains(table, "queued: at any actor") != explained {
+			t.Errorf("with a depth of %v:\n%s", depth, table)
+		}
+	}
+}

@@ -115,6 +115,10 @@ func (s Sweep) table(width int, all bool) table {
 		t.columns = append(t.columns, busiest)
 	}
 	t.explain(ranked, len(groups) > 1, ratio, noisy, omitted)
+	isDepth := func(c column) bool { return c.heading == DeepestMailbox.heading() }
+	if slices.ContainsFunc(t.columns, isDepth) && slices.ContainsFunc(t.order, s.queuesBeyondMailbox) {
+		t.legend = append(t.legend, "queued: at any actor; input that waits for space can exceed a mailbox's size")
+	}
 	return t
 }
 
