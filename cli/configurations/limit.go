@@ -49,7 +49,7 @@ func limitOf(run *testbench.Run, bound time.Duration) (limit string, generator b
 	part, used := busiestPart(a), l.GeneratorCPU+l.NodesCPU
 	busiest := part.busy >= loaded && part.busy > l.GeneratorBusy
 	generatorBusy := fmt.Sprintf("the load generator, which was busy %.0f %% of the time", 100*l.GeneratorBusy)
-	generatorCPU := fmt.Sprintf("used %.0f %% of the machine's CPU time, and the nodes %.0f %%", 100*l.GeneratorCPU, 100*l.NodesCPU)
+	generatorCPU := fmt.Sprintf("used %.0f %% of the machine's CPU time, while the nodes used %.0f %%", 100*l.GeneratorCPU, 100*l.NodesCPU)
 	switch {
 	case a.Refused > 0 && l.Unserved > 0:
 		return fmt.Sprintf("full mailboxes, which rejected %d messages, most often at %s", a.Refused, a.Rejecting), false

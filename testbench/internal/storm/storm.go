@@ -1,10 +1,10 @@
 // Package storm stops simulated runs that would take too long to finish. It counts work rather than CPU time, so a seed
 // always stops at the same message.
 //
-// Work is measured in three ways: the number of messages between nodes and services, their size in bytes, and the
-// number of simulator steps. For each measure, a phase of a run has a fixed reserve, plus an allowance for every
-// operation and every second of virtual time. The allowances grow with the number of links, so that flooding a full
-// mesh stays within them.
+// Work is measured in four ways: the number of messages between nodes and services, their size in bytes, the number of
+// simulator steps, and the number of spins, which are loops that the simulator had to interrupt. For each measure, a
+// phase of a run has a fixed reserve, plus an allowance for every operation and every second of virtual time. The
+// allowances grow with the number of links, so that flooding a full mesh stays within them.
 //
 // While a run is exceeding its allowance, the [Detector] also examines the messages. If they are merely repetitions,
 // and their rate would use up the reserve before the end of the run, it stops the run immediately.
@@ -23,15 +23,22 @@ const (
 	messages   = iota
 	extraBytes // bytes in excess of plainBytes per message
 	steps
+	spins
 )
 
-type work [steps + 1]float64
+type work [spins + 1]float64
 
 // These constants define the reserve of a phase and the allowances. They are documented in docs/sim.md.
 const (
 	reserveMessages = 600_000
 	reserveBytes    = 256 << 20
 	reserveSteps    = 2_000_000
+	reserveSpins    = 100
+
+	// spinsPerNode adds enough spins to the reserve for the engine to recognise a loop that never waits on every node.
+	// Such a run is invalid rather than unknown.
+	spinsPerNode   = 50
+	spinsPerSecond = 1
 
 	plainBytes      = 256 // bytes per message that do not count towards extraBytes
 	stateBytesPerOp = 32  // bytes that an operation may add to a message that holds a node's whole state
@@ -60,6 +67,8 @@ type Storm struct {
 	Example string // the repeated message, if there is one
 	// PerOperation is set if no message was sent more than about once for each operation.
 	PerOperation bool
+	// Spins is set if the work consisted of loops that did not wait. Node is then the node that ran the last one.
+	Spins bool
 }
 
 // Detector accounts for the work of one run.
@@ -85,6 +94,7 @@ func New(c Config) *Detector {
 		messages:   scale * (reserveMessages + greetings),
 		extraBytes: c.Factor * reserveBytes,
 		steps:      scale * (reserveSteps + stepsPerMessage*greetings),
+		spins:      c.Factor * (reserveSpins + spinsPerNode*n),
 	}}
 }
 
@@ -101,7 +111,7 @@ func (d *Detector) Operation() {
 		d.tally.operations++
 	}
 	links := float64(d.config.Nodes) * float64(d.config.Nodes)
-	d.grant(200+4*links, 16+4*links)
+	d.grant(200+4*links, 16+4*links, 0)
 }
 
 // messagesPerSecond returns the allowance for timers. It covers a message and a reply on every link every 10 ms, and
@@ -121,13 +131,13 @@ func (d *Detector) advance(now time.Duration) {
 		d.began, d.used, d.excess, d.recent, d.tally = now, work{}, work{}, work{}, nil
 		return
 	}
-	d.grant(seconds*messages, seconds*messages/10)
+	d.grant(seconds*messages, seconds*messages/10, seconds*spinsPerSecond)
 }
 
-// grant adds an allowance for the given numbers of ordinary messages and of transfers of a node's whole state.
-func (d *Detector) grant(plain, states float64) {
+// grant adds an allowance for the given numbers of ordinary messages, transfers of a node's whole state, and spins.
+func (d *Detector) grant(plain, states, loops float64) {
 	plain *= max(1, d.config.Speed)
-	allowed := work{plain, states * (plainBytes + stateBytesPerOp*d.operations), plain * stepsPerMessage}
+	allowed := work{plain, states * (plainBytes + stateBytesPerOp*d.operations), plain * stepsPerMessage, loops}
 	for i, amount := range allowed {
 		d.excess[i] -= d.config.Factor * amount
 		d.recent[i] = max(0, d.recent[i]-d.config.Factor*amount)
@@ -177,6 +187,18 @@ func (d *Detector) Stepped(now time.Duration, n int) *Storm {
 	}
 	return d.exhausted(fmt.Sprintf("took %s steps and sent %s", report.Grouped(int(d.used[steps])),
 		report.Plural(int(d.used[messages]), "message", "messages")), steps)
+}
+
+// Spun accounts for a loop of a node that ran until the simulator interrupted it. It returns nil if the run may
+// continue.
+func (d *Detector) Spun(now time.Duration, node string) *Storm {
+	d.advance(now)
+	if !d.spend(spins, 1) {
+		return nil
+	}
+	return &Storm{Node: node, Spins: true, Text: fmt.Sprintf(
+		"a goroutine of %s kept running without waiting. The simulator interrupted such a loop %s times %s",
+		node, report.Grouped(int(d.used[spins])), period(now-d.began))}
 }
 
 // willExhaust reports whether the reserve would be used up if messages continued at their current rate until the end of

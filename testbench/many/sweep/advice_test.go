@@ -194,11 +194,20 @@ func TestAWinnerThatMayMissABoundComesWithASafeChoice(t *testing.T) {
 		sampled([]string{"300ms"}, figured(3, 140), figured(3, 141), figured(3, 142)),
 	}}
 	s.Goal, _ = ParseGoal("messages-per-op, median < 200ms")
-	const doubt = "But it may miss median < 200ms: its 195 ms is too close to tell. "
-	if text := s.Headline(); !strings.Contains(text, doubt+"To be sure of the bounds, use interval=300ms, with 3.") {
+	const doubt = "However, it may miss median < 200ms: its result of 195 ms is too close to the bound. "
+	if text := s.Headline(); !strings.Contains(text, doubt+"To be sure of meeting the bounds, use interval=300ms, with 3.") {
 		t.Error(text)
 	}
-	if s.Rows = s.Rows[:2]; !strings.Contains(s.Headline(), doubt+"No configuration is sure") {
+	if s.Rows = s.Rows[:2]; !strings.Contains(s.Headline(), doubt+"No configuration is certain") {
 		t.Error(s.Headline())
+	}
+}
+
+func TestAQueueThatExceedsItsMailboxIsExplained(t *testing.T) {
+	for depth, explained := range map[float64]bool{4: false, 7: true} {
+		s := onProcesses(rand.New(rand.NewPCG(1, 1)), 0.01, linkMailbox, []string{"4", "64"}, metrics{DeepestMailbox: depth})
+		if table := s.Table(); !strings.Contains(table, "most msgs") || strings.Contains(table, "queued: at any actor") != explained {
+			t.Errorf("with a depth of %v:\n%s", depth, table)
+		}
 	}
 }
