@@ -21,6 +21,8 @@ type Load struct {
 	// Unserved counts the operations that timed out, were rejected as temporarily unavailable, or were never started.
 	// Each is recorded with a latency equal to the client timeout.
 	Unserved int64
+	// NotStarted counts the unserved operations that were never started, because the load had fallen behind.
+	NotStarted int64
 	// GeneratorBusy is the utilisation of the load generator (the test bench's event loop), from 0 to 1.
 	GeneratorBusy float64
 	// These fields are the fractions of the machine's CPU time used by the test bench, the nodes and other
@@ -107,7 +109,7 @@ func (c *Conductor) load() *Load {
 	if !c.options.OpenLoop || c.rate.stopped <= c.rate.started {
 		return nil
 	}
-	served := m.latencies.Count - m.unserved + m.early
+	served, failed := m.latencies.Count-m.unserved+m.early, m.unserved
 	// Operations that were due before the cutoff but never started have waited at least until the cutoff.
 	if behind := c.main.cutoff - c.main.next; behind > 0 && c.main.next >= 0 {
 		const parts = 16
@@ -118,7 +120,7 @@ func (c *Conductor) load() *Load {
 		m.unserved += int64(each * parts)
 	}
 	return &Load{
-		PerSecond: float64(served) / (c.rate.stopped - c.rate.started).Seconds(), Unserved: m.unserved,
+		PerSecond: float64(served) / (c.rate.stopped - c.rate.started).Seconds(), Unserved: m.unserved, NotStarted: m.unserved - failed,
 		Median: m.latencies.Quantile(0.5), P99: m.latencies.Quantile(0.99), Max: m.latencies.Max,
 	}
 }

@@ -51,7 +51,7 @@ func limitOf(run *testbench.Run, bound time.Duration) (limit string, generator b
 	generatorBusy := fmt.Sprintf("the load generator, which was busy %.0f %% of the time", 100*l.GeneratorBusy)
 	generatorCPU := fmt.Sprintf("used %.0f %% of the machine's CPU time, while the nodes used %.0f %%", 100*l.GeneratorCPU, 100*l.NodesCPU)
 	switch {
-	case a.Refused > 0 && l.Unserved > 0:
+	case a.Refused > 0 && l.Unserved > l.NotStarted: // Rejections that make no request fail are an effect of the overload.
 		return fmt.Sprintf("full mailboxes, which rejected %d messages, most often at %s", a.Refused, a.Rejecting), false
 	case busiest && part.busy >= overloaded && part.name != writerName:
 		return part.String(), false

@@ -32,6 +32,8 @@ func TestLimitNamesThePartThatWasSaturated(t *testing.T) {
 		{actors{Hottest: "kafka", BusyShare: 0.3}, load{GeneratorBusy: 0.6, GeneratorCPU: 0.3, NodesCPU: 0.2}, "the load generator, which was busy", true},
 		{actors{Hottest: "kafka", BusyShare: 0.4}, load{GeneratorBusy: 0.8, GeneratorCPU: 0.1, NodesCPU: 0.15}, "the load generator, which was busy", true},
 		{actors{Hottest: "kafka", BusyShare: 0.1}, load{GeneratorBusy: 0.2}, "no single part", false},
+		{actors{Refused: 9}, load{Unserved: 9, NotStarted: 5}, "full mailboxes", false},
+		{actors{Refused: 9}, load{Unserved: 9, NotStarted: 9, GeneratorBusy: 0.95}, "the load generator", true},
 		{actors{}, load{GeneratorBusy: 0.2}, "unknown", false},
 	} {
 		got, generator := limitOf(&testbench.Run{Actors: c.actors, Load: &c.load}, 20*time.Millisecond)
