@@ -310,31 +310,3 @@ func (r *renderer) name(key reflect.Value, depth int) string {
 	}
 	return string(sub.out)
 }
-
-// omitted reports whether values of this type are left out: they are code, belong to another goroutine, or are handles
-// on the runtime.
-func omitted(t reflect.Type) bool {
-	if t.Kind() == reflect.Pointer {
-		t = t.Elem()
-	}
-	switch t.Kind() {
-	case reflect.Func, reflect.Chan, reflect.UnsafePointer:
-		return true
-	case reflect.Struct:
-	default:
-		return false
-	}
-	name, _, _ := strings.Cut(t.Name(), "[")
-	switch path := t.PkgPath(); path {
-	case "eddy/actor":
-		return !slices.Contains([]string{"Ref", "Answer", "Ended", "Pace", "Fact", "PanicError", "BudgetError", "HungError"}, name)
-	case diskPackage: // The inside of a disk is not the state of an actor.
-		return name != "File" && name != "Opened"
-	case "eddy/actor/node":
-		return name == "Node" || name == "origin" || name == "KV" || name == "departure"
-	case "sync", "context", "os", "net", "net/http", "log", "log/slog", "testing", "reflect", "math/rand", "math/rand/v2":
-		return true
-	default:
-		return strings.HasPrefix(path, "go.uber.org/zap")
-	}
-}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"eddy/internal/jsontext"
+	"eddy/internal/opaque"
 )
 
 // shape is what the renderer needs to know about a type. Asking package reflect for it takes longer than rendering a
@@ -32,7 +33,7 @@ func (s shapes) of(t reflect.Type) *shape {
 	if known := s[t]; known != nil {
 		return known
 	}
-	made := &shape{of: t, omitted: omitted(t)}
+	made := &shape{of: t, omitted: opaque.Hidden(t)}
 	if s[t] = made; t.Kind() != reflect.Struct {
 		return made
 	}
@@ -43,7 +44,7 @@ func (s shapes) of(t reflect.Type) *shape {
 	}
 	for i := range t.NumField() {
 		field := t.Field(i)
-		if field.Name == "_" || field.Tag.Get("eddy") == "-" || omitted(field.Type) {
+		if field.Name == "_" || field.Tag.Get("eddy") == "-" || opaque.Hidden(field.Type) {
 			continue
 		}
 		flat := field.Anonymous && t.NumField() == 1 && field.Type.Kind() == reflect.Struct &&
@@ -58,7 +59,7 @@ func (s shapes) of(t reflect.Type) *shape {
 // goroutine modifies terminates the program.
 func shared(t reflect.Type) bool {
 	switch {
-	case t.PkgPath() == "sync" || t.PkgPath() == "sync/atomic":
+	case opaque.Synchronizes(t):
 		return true
 	case t.Kind() == reflect.Pointer || t.Kind() == reflect.Slice || t.Kind() == reflect.Map:
 		return onlyLocks(t, lockDepthMax)

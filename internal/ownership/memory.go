@@ -4,7 +4,8 @@ import (
 	"hash/maphash"
 	"math"
 	"reflect"
-	"strings"
+
+	"eddy/internal/opaque"
 )
 
 // region is a piece of memory that a message refers to: a map, the elements of a slice, or the target of a pointer.
@@ -144,7 +145,7 @@ func (all shapes) of(t reflect.Type) *shape {
 	case reflect.Map, reflect.Slice, reflect.Interface:
 		s.refers = true
 	case reflect.Pointer:
-		s.refers = t.Elem().Size() > 0 && !concurrencySafe(t.Elem())
+		s.refers = t.Elem().Size() > 0 && !opaque.Shareable(t.Elem())
 	case reflect.Array:
 		s.refers = all.of(t.Elem()).refers
 	case reflect.Struct:
@@ -157,28 +158,6 @@ func (all shapes) of(t reflect.Type) *shape {
 	}
 	all[t] = s
 	return s
-}
-
-// concurrencySafe reports whether a pointer to this type is meant to be shared: it is a handle of the runtime, of a log
-// or of the operating system, or a struct that has its own synchronization.
-func concurrencySafe(t reflect.Type) bool {
-	switch path := t.PkgPath(); path {
-	case "eddy/actor", "eddy/actor/node", "eddy/internal/disk",
-		"sync", "sync/atomic", "context", "os", "net", "net/http", "time", "log", "log/slog", "testing", "reflect", "regexp":
-		return true
-	default:
-		if strings.HasPrefix(path, "go.uber.org/zap") {
-			return true
-		}
-	}
-	if t.Kind() == reflect.Struct {
-		for i := range t.NumField() {
-			if path := t.Field(i).Type.PkgPath(); path == "sync" || path == "sync/atomic" {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 // search visits the regions that can be reached from a value.

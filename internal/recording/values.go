@@ -11,6 +11,8 @@ import (
 	"reflect"
 	"slices"
 	"time"
+
+	"eddy/internal/opaque"
 )
 
 // Encode encodes plain data by reflection: booleans, numbers, strings, times, errors, and structs, arrays, slices, maps
@@ -119,7 +121,7 @@ func (e *valueEncoder) reference(v reflect.Value, depth int) error {
 		}
 		return nil
 	case reflect.Pointer:
-		if !slices.Contains([]string{"eddy/actor", "eddy/actor/node", "os", "net", "sync"}, v.Type().Elem().PkgPath()) {
+		if !opaque.Live(v.Type().Elem()) {
 			e.number(1)
 			return e.value(v.Elem(), depth+1)
 		}
