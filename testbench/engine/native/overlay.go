@@ -138,7 +138,9 @@ func changedLibrary(root, arch string) (library, error) {
 		if err != nil {
 			return nil, err
 		}
-		changed[file] = names.Replace(string(text))
+		// A file of the runtime may be added to another package too.
+		pkg, _, _ := strings.Cut(file, "/")
+		changed[file] = strings.Replace(names.Replace(string(text)), "\npackage runtime", "\npackage "+pkg, 1)
 	}
 	return changed, nil
 }

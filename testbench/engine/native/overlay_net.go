@@ -37,6 +37,7 @@ func prefix(file, line, statement string) edit {
 // netFiles are added to the standard library in the same way as the files in replaced.
 var netFiles = map[string]string{
 	"runtime/time_nofake.go":        "overlay/runtime/net.go",
+	"runtime/host_callkinds.go":     "overlay/runtime/callkinds.go",
 	"runtime/host_calls.go":         "overlay/runtime/calls.go",
 	"runtime/host_clock.go":         "overlay/runtime/clock.go",
 	"runtime/host_signals.go":       "overlay/runtime/signals.go",
@@ -48,5 +49,6 @@ var netFiles = map[string]string{
 	"runtime/host_ip.go":            "overlay/runtime/ip.go",
 	"runtime/host_unixsockets.go":   "overlay/runtime/unix.go",
 	"syscall/time_nofake.go":        "overlay/syscall/net.go",
+	"syscall/host_callkinds.go":     "overlay/runtime/callkinds.go",
 	"syscall/host_calls.go":         "overlay/syscall/calls.go",
 }

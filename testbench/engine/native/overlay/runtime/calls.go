@@ -15,52 +15,6 @@ import (
 	"unsafe"
 )
 
-// These constants identify the intercepted calls. calls.go in package syscall has the same list.
-const (
-	hostCallSocket = 1 + iota
-	hostCallSocketPair
-	hostCallDuplicate
-	hostCallPoll
-	hostCallPpoll
-	hostCallSelect
-	hostCallPselect
-	hostCallClock
-	hostCallTimeOfDay
-	hostCallSleep
-	hostCallClockSleep
-	hostCallKill
-	hostCallTgkill
-	hostCallEpoll
-	hostCallSplice
-	hostCallKernelTimer
-	hostCallRing
-
-	// The first argument of the remaining calls is a socket.
-	hostCallBind
-	hostCallListen
-	hostCallConnect
-	hostCallAccept
-	hostCallAccept4
-	hostCallSockName
-	hostCallPeerName
-	hostCallRead
-	hostCallWrite
-	hostCallReadv
-	hostCallWritev
-	hostCallRecvFrom
-	hostCallSendTo
-	hostCallRecvMsg
-	hostCallSendMsg
-	hostCallRecvMmsg
-	hostCallSendMmsg
-	hostCallShutdown
-	hostCallSetOption
-	hostCallGetOption
-	hostCallClose
-	hostCallFcntl
-	hostCallIoctl
-)
-
 // These are system call numbers on amd64 and arm64.
 const (
 	hostSysSocket  = 41*goarch.IsAmd64 + 198*goarch.IsArm64

@@ -7,52 +7,6 @@ package syscall
 
 import "unsafe"
 
-// These constants identify the intercepted calls. The runtime's calls.go has the same list.
-const (
-	hostCallSocket = 1 + iota
-	hostCallSocketPair
-	hostCallDuplicate
-	hostCallPoll
-	hostCallPpoll
-	hostCallSelect
-	hostCallPselect
-	hostCallClock
-	hostCallTimeOfDay
-	hostCallSleep
-	hostCallClockSleep
-	hostCallKill
-	hostCallTgkill
-	hostCallEpoll
-	hostCallSplice
-	hostCallKernelTimer
-	hostCallRing
-
-	// The first argument of the remaining calls is a socket.
-	hostCallBind
-	hostCallListen
-	hostCallConnect
-	hostCallAccept
-	hostCallAccept4
-	hostCallSockName
-	hostCallPeerName
-	hostCallRead
-	hostCallWrite
-	hostCallReadv
-	hostCallWritev
-	hostCallRecvFrom
-	hostCallSendTo
-	hostCallRecvMsg
-	hostCallSendMsg
-	hostCallRecvMmsg
-	hostCallSendMmsg
-	hostCallShutdown
-	hostCallSetOption
-	hostCallGetOption
-	hostCallClose
-	hostCallFcntl
-	hostCallIoctl
-)
-
 // hostArm is 1 on arm64 and 0 on amd64.
 const hostArm = SYS_READ / 63
 
