@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/trace"
 )
 
 // Wait is the head-of-line wait of one request. It begins when the request is sent. The zero value is no wait.
@@ -17,6 +16,15 @@ type Wait struct {
 	Took   time.Duration
 	Behind string // ID of the message that held up the request; empty if it has none
 	From   string // sender of that message
+}
+
+// Event is a line of the network's journal. If neither Sent nor Received is set, the message was lost.
+type Event struct {
+	ID             int64 // the network's number for the message
+	At             time.Duration
+	Src, Dest      string
+	Sent, Received bool
+	Name           string // becomes [Wait.Behind]; needed only when the message is sent, and may be empty
 }
 
 // Tracker follows the network's journal. The zero value is ready to use.
@@ -35,21 +43,21 @@ type flight struct {
 //
 // The wait lasts until the message ahead is delivered. If that message is late, the delay belongs to that message and
 // is not counted again for each request behind it.
-func (t *Tracker) Add(m *trace.Message) Wait {
+func (t *Tracker) Add(m Event) Wait {
 	if !wire.IsNode(m.Dest) {
 		return Wait{}
 	}
 	if t.inFlight == nil {
 		t.inFlight, t.last = make(map[int64]flight), make(map[string]flight)
 	}
-	if m.Kind == trace.MessageSent {
-		t.inFlight[m.ID] = flight{name: m.Name(), src: m.Src, sent: m.At}
+	if m.Sent {
+		t.inFlight[m.ID] = flight{name: m.Name, src: m.Src, sent: m.At}
 		return Wait{}
 	}
 	f, known := t.inFlight[m.ID]
 	delete(t.inFlight, m.ID)
 	switch ahead, found := t.last[m.Dest]; {
-	case !known || m.Kind != trace.MessageReceived:
+	case !known || !m.Received:
 	case !wire.IsClient(m.Src):
 		f.received = m.At
 		t.last[m.Dest] = f

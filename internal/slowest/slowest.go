@@ -117,7 +117,7 @@ func findRequests(r *trace.Run, n int, f trace.Filter) (*Report, error) {
 	}
 	var waits headofline.Tracker
 	err = r.EachMessage(func(m *trace.Message) error {
-		wait := waits.Add(m)
+		wait := waits.Add(networkEvent(m))
 		switch request := inFlight[m.ID]; {
 		case m.Kind == trace.MessageSent && wire.IsClient(m.Src):
 			typ := string(jsontext.Field(m.Body, "type"))
@@ -159,4 +159,15 @@ func findRequests(r *trace.Run, n int, f trace.Filter) (*Report, error) {
 		}
 	}
 	return report, err
+}
+
+// networkEvent converts a line of the journal for a [headofline.Tracker].
+func networkEvent(m *trace.Message) headofline.Event {
+	e := headofline.Event{
+		ID: m.ID, At: m.At, Src: m.Src, Dest: m.Dest, Sent: m.Kind == trace.MessageSent, Received: m.Kind == trace.MessageReceived,
+	}
+	if e.Sent && wire.IsNode(m.Dest) { // Finding the name means parsing the body.
+		e.Name = m.Name()
+	}
+	return e
 }

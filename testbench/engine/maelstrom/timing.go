@@ -102,7 +102,9 @@ func lateDeliveries(dir string, o *testbench.Options) (delays.Figures, error) {
 	due := make(map[int64]time.Duration) // due time of each message in flight, by ID
 	err = run.EachMessage(func(m *trace.Message) error {
 		at, inFlight := due[m.ID]
-		wait := waits.Add(m)
+		wait := waits.Add(headofline.Event{
+			ID: m.ID, At: m.At, Src: m.Src, Dest: m.Dest, Sent: m.Kind == trace.MessageSent, Received: m.Kind == trace.MessageReceived,
+		})
 		switch {
 		case m.Kind != trace.MessageSent:
 			if delete(due, m.ID); inFlight && m.Kind == trace.MessageReceived {
