@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"eddy/actor/internal/ownership"
 	"eddy/internal/goroutine"
-	"eddy/internal/ownership"
 )
 
 // Violation is a breach of the rules for actors that a [Simulator] has observed. See [Simulator.CheckRules].

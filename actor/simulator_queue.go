@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"eddy/internal/ownership"
+	"eddy/actor/internal/ownership"
 )
 
 // simQueue is the [queue] of a simulated actor, together with the state that the Simulator needs to schedule it.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"eddy/actor/internal/active"
-	"eddy/internal/fact"
+	"eddy/actor/internal/fact"
 )
 
 // trail is the hook that records the messages of one traced actor. The methods that [Context] calls accept a nil trail.

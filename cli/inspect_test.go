@@ -18,8 +18,8 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/zaplog"
-	"eddy/internal/slowest"
-	"eddy/internal/top"
+	"eddy/cli/internal/slowest"
+	"eddy/cli/internal/top"
 	"eddy/testbench/explain/overview"
 	"eddy/trace"
 )

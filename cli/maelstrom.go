@@ -13,8 +13,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/runsize"
 	"eddy/cli/program"
-	"eddy/internal/runsize"
 	"eddy/internal/setting"
 	"eddy/internal/suggest"
 	"eddy/testbench"

@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"eddy/internal/slowest"
+	"eddy/cli/internal/slowest"
 	"eddy/testbench/engine/maelstrom"
 	"eddy/testbench/stored"
 )

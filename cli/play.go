@@ -15,11 +15,11 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/trust"
 	"eddy/cli/lessons"
 	"eddy/cli/program"
 	"eddy/cli/scaffold"
 	"eddy/internal/inspect"
-	"eddy/internal/trust"
 	"eddy/testbench"
 	"eddy/testbench/cluster/action"
 	"eddy/testbench/engine/sim"

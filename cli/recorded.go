@@ -9,11 +9,11 @@ import (
 	"strings"
 	"time"
 
+	"eddy/cli/internal/runner"
+	"eddy/cli/internal/trust"
 	"eddy/cli/program"
 	"eddy/internal/jepsenlog"
-	"eddy/internal/replay/runner"
 	"eddy/internal/suggest"
-	"eddy/internal/trust"
 	"eddy/testbench/engine/realtime"
 	"eddy/testbench/stored"
 	"eddy/trace"

@@ -19,11 +19,11 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/runner"
 	"eddy/cli/program"
 	"eddy/internal/loggap"
 	"eddy/internal/pool"
 	"eddy/internal/replay"
-	"eddy/internal/replay/runner"
 	"eddy/testbench"
 	"eddy/testbench/stored"
 	"eddy/trace"

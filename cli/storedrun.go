@@ -6,9 +6,9 @@ import (
 	"path/filepath"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/scratch"
 	"eddy/cli/program"
 	"eddy/internal/jepsenlog"
-	"eddy/internal/scratch"
 	"eddy/testbench"
 	"eddy/testbench/engine/maelstrom"
 	"eddy/testbench/stored"

@@ -12,11 +12,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/terminal"
+	"eddy/cli/internal/top"
 	"eddy/cli/progress"
 	"eddy/internal/jsontext"
 	"eddy/internal/suggest"
-	"eddy/internal/terminal"
-	"eddy/internal/top"
 	"eddy/testbench/stored"
 )
 

@@ -16,12 +16,12 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/slowest"
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/internal/jsontext"
 	"eddy/internal/loggap"
 	"eddy/internal/redact"
-	"eddy/internal/slowest"
 	"eddy/internal/suggest"
 	"eddy/testbench/explain/overview"
 	"eddy/testbench/explain/timeline"

@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"eddy/cli/internal/runsize"
 	"eddy/cli/service"
-	"eddy/internal/runsize"
 	"eddy/internal/suggest"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"

@@ -16,10 +16,10 @@ import (
 
 	"eddy/actor/node"
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/liveactors"
+	"eddy/cli/internal/runsize"
+	"eddy/cli/internal/scratch"
 	"eddy/cli/program"
-	"eddy/internal/liveactors"
-	"eddy/internal/runsize"
-	"eddy/internal/scratch"
 	"eddy/internal/setting"
 	"eddy/testbench"
 	"eddy/testbench/engine"

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"eddy/cli/cmdline"
-	"eddy/internal/runsize"
-	"eddy/internal/trust"
+	"eddy/cli/internal/runsize"
+	"eddy/cli/internal/trust"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/engine/native"

@@ -12,8 +12,8 @@ import (
 	"strconv"
 	"unicode/utf16"
 
-	"eddy/internal/damage"
 	"eddy/internal/jsontext"
+	"eddy/testbench/engine/internal/damage"
 )
 
 // These are the type codes of Fressian, the binary format of Maelstrom's journal

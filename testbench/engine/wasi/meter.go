@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"eddy/internal/damage"
+	"eddy/testbench/engine/internal/damage"
 )
 
 // fuelExport is the name of the exported global that holds the number of loop iterations left.

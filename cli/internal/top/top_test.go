@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/terminal"
+	"eddy/cli/internal/terminal"
 	"eddy/workload/report"
 )
 

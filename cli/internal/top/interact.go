@@ -9,7 +9,7 @@ import (
 	"time"
 	"unicode"
 
-	"eddy/internal/terminal"
+	"eddy/cli/internal/terminal"
 	"eddy/workload/report"
 )
 

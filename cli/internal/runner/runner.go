@@ -19,9 +19,9 @@ import (
 	"strings"
 	"time"
 
+	"eddy/cli/internal/trust"
 	"eddy/internal/recording"
 	"eddy/internal/replay"
-	"eddy/internal/trust"
 	"eddy/testbench/stored"
 	"eddy/trace"
 )
@@ -167,7 +167,7 @@ func checkRecorded(program string, runs ...string) error {
 	if info, err := os.Stat(program); err != nil || !info.Mode().IsRegular() {
 		return fmt.Errorf("%q is not an executable file", program)
 	}
-	module := strings.TrimSuffix(reflect.TypeFor[Runner]().PkgPath(), "/internal/replay/runner")
+	module := strings.TrimSuffix(reflect.TypeFor[Runner]().PkgPath(), "/cli/internal/runner")
 	info, err := buildinfo.ReadFile(program)
 	if err != nil || info.Main.Path != module && !slices.ContainsFunc(info.Deps, func(m *debug.Module) bool { return m.Path == module }) {
 		return fmt.Errorf("%q is not a Go program that is built on Eddy", program)
