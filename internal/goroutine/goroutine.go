@@ -128,8 +128,8 @@ func Origin(frames []Frame) string {
 
 func isLibrary(function string) bool {
 	for _, prefix := range []string{
-		"eddy/actor.", "eddy/actor/node.", "eddy/internal/goroutine.", "eddy/actor/internal/ownership.", "go.uber.org/zap",
-		"runtime.", "runtime/", "internal/", "time.", "sync.", "os.", "os/", "syscall.", "io.", "bufio.", "net.", "net/",
+		"eddy/actor.", "eddy/actor/node.", "eddy/internal/goroutine.", "eddy/actor/internal/ownership.", "eddy/internal/opaque.",
+		"go.uber.org/zap", "runtime.", "runtime/", "internal/", "time.", "sync.", "os.", "os/", "syscall.", "io.", "bufio.", "net.", "net/",
 	} {
 		if strings.HasPrefix(function, prefix) {
 			return true
