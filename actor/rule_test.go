@@ -4,6 +4,7 @@ import (
 	"go/parser"
 	gotoken "go/token"
 	"io/fs"
+	"maps"
 	pathpkg "path"
 	"path/filepath"
 	"slices"
@@ -38,7 +39,7 @@ var layers = []string{
 
 const services = "counter echo gossip kafka kv lock txn uniqueids"
 
-// layer returns the layer of a package, or -1 if it is in none, like the packages in internal.
+// layer returns the layer of a package, or -1 if it is in none, like those in the top-level internal.
 func layer(path string) int {
 	for ; path != "."; path = pathpkg.Dir(path) {
 		if i := slices.IndexFunc(layers, func(l string) bool { return slices.Contains(strings.Fields(l), path) }); i >= 0 {
@@ -70,8 +71,55 @@ func TestPackagesImportOnlyLowerLayers(t *testing.T) {
 	})
 }
 
+// TestTopLevelInternalIsShared checks that no package of the top-level internal directory could move to a lower one.
+func TestTopLevelInternalIsShared(t *testing.T) {
+	users := make(map[string]map[string]bool) // by package, the top-level directories that import it
+	eachImportWithTests(t, func(path, name string) {
+		imported, _ := strings.CutPrefix(name, "eddy/")
+		if !strings.HasPrefix(name, "eddy/internal/") || pathpkg.Dir(path) == imported {
+			return
+		}
+		if users[imported] == nil {
+			users[imported] = make(map[string]bool)
+		}
+		top, _, _ := strings.Cut(path, "/")
+		users[imported][top] = true
+	})
+	if len(users) == 0 {
+		t.Fatal("no import of an internal package found: the search is broken")
+	}
+	for imported, tops := range users {
+		if len(tops) == 1 && !tops["internal"] {
+			top := slices.Collect(maps.Keys(tops))[0]
+			t.Errorf("only %s imports %s: move it to an internal directory in %s", top, imported, top)
+		}
+	}
+}
+
+// TestTopLevelInternalImportsNothingAboveNode exempts test helpers, which are the packages that only tests import.
+func TestTopLevelInternalImportsNothingAboveNode(t *testing.T) {
+	inProduct := make(map[string]bool)
+	eachImport(t, func(_, name string) { inProduct[name] = true })
+	eachImport(t, func(path, name string) {
+		imported, own := strings.CutPrefix(name, "eddy/")
+		if own && strings.HasPrefix(path, "internal/") && inProduct["eddy/"+pathpkg.Dir(path)] && layer(imported) > layer("actor/node") {
+			t.Errorf("%s imports %s, which is above actor/node", path, name)
+		}
+	})
+}
+
 // eachImport calls do for each import in the project's non-test files.
 func eachImport(t *testing.T, do func(path, name string)) {
+	t.Helper()
+	eachImportWithTests(t, func(path, name string) {
+		if !strings.HasSuffix(path, "_test.go") {
+			do(path, name)
+		}
+	})
+}
+
+// eachImportWithTests calls do for each import in the project's Go files.
+func eachImportWithTests(t *testing.T, do func(path, name string)) {
 	t.Helper()
 	files := 0
 	err := filepath.WalkDir("..", func(path string, d fs.DirEntry, err error) error {
@@ -81,7 +129,7 @@ func eachImport(t *testing.T, do func(path, name string)) {
 		if d.IsDir() && (d.Name() == "store" || d.Name() == ".git" || d.Name() == "testdata") {
 			return filepath.SkipDir
 		}
-		if !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
+		if !strings.HasSuffix(path, ".go") {
 			return nil
 		}
 		files++
