@@ -115,3 +115,35 @@ func TestOneCopyForEachOperationIsNotCalledARepetition(t *testing.T) {
 	}
 	t.Error("the run was not stopped")
 }
+
+func TestOnlyFrequentSpinsAreStopped(t *testing.T) {
+	for gap, stopped := range map[time.Duration]bool{10 * time.Millisecond: true, time.Second: false} {
+		d := detector(2, 1, time.Minute)
+		var s *Storm
+		for i := 0; i < 1000 && s == nil; i++ {
+			d.Operation() // A node that spins between requests still serves them.
+			s = d.Spun(time.Duration(i)*gap, "n1")
+		}
+		if (s != nil) != stopped || stopped && (s.Node != "n1" || !strings.Contains(s.Text, "203 times in 2.020 s")) {
+			t.Errorf("a spin every %v: %+v", gap, s)
+		}
+	}
+}
+
+func TestRepliesToAReusedIDDoNotHideARepetition(t *testing.T) {
+	d := detector(2, 1, time.Minute)
+	for round := range repeatsMin {
+		for value := range 3 {
+			if s := d.Sent(0, message(0, 1, `{"type":"copy","value":%d,"msg_id":1}`, value)); s != nil {
+				if !strings.Contains(s.Text, "n0 sent the same copy to n1") {
+					t.Error(s.Text)
+				}
+				return
+			}
+		}
+		for range 3 {
+			d.Sent(0, message(1, 0, `{"type":"copy_ok","round":%d,"in_reply_to":1}`, round))
+		}
+	}
+	t.Error("the run was not stopped")
+}

@@ -115,6 +115,10 @@ func (s Sweep) table(width int, all bool) table {
 		t.columns = append(t.columns, busiest)
 	}
 	t.explain(ranked, len(groups) > 1, ratio, noisy, omitted)
+	isDepth := func(c column) bool { return c.heading == DeepestMailbox.heading() }
+	if slices.ContainsFunc(t.columns, isDepth) && slices.ContainsFunc(t.order, s.queuesBeyondMailbox) {
+		t.legend = append(t.legend, "queued: at any actor; input that waits for space can exceed a mailbox's size")
+	}
 	return t
 }
 
@@ -189,7 +193,7 @@ func (t *table) explain(ranked, grouped bool, ratio string, noisy, omitted []str
 		{hasRatio, ratio},
 		{hasInterval && !hasRatio, "±: the 95 % confidence interval"},
 		{strings.Contains(figures, markMissed), "no: the row misses the bound in the heading"},
-		{strings.Contains(figures, markUnsure), "maybe: more seeds are needed to tell whether the row keeps the bound"},
+		{strings.Contains(figures, markUnsure), "maybe: more seeds are needed to tell whether the row meets the bound"},
 		{len(noisy) > 0, "The differences in " + listed(noisy, "and") + " may be noise."},
 		{len(omitted) > 0, "Also in --csv and --html: " + strings.Join(omitted, ", ")},
 	} {
