@@ -35,8 +35,9 @@ func TestZeroIsNoCountWhereAFlagGivesIt(t *testing.T) {
 func TestFlagsThatDoNothingAreWarnedOf(t *testing.T) {
 	for _, c := range []struct{ workload, flag, value, want string }{
 		{"broadcast", "loss-rate", "0.1", "--loss-rate has no effect without --nemesis loss."},
-		{"broadcast", "key-count", "5", "--key-count has no effect on the workload broadcast; it applies to kafka, txn-rw-register, txn-list-append."},
+		{"broadcast", "key-count", "5", "--key-count has no effect on the workload broadcast; it applies to kafka, txn-rw-register, txn-list-append, lock."},
 		{"kafka", "key-count", "5", ""},
+		{"lock", "key-count", "5", ""},
 		{"kafka", "max-txn-length", "5", "--max-txn-length has no effect on the workload kafka; it applies to txn-rw-register, txn-list-append."},
 		{"echo", "topology", "line", "--topology has no effect on the workload echo; it applies to broadcast."},
 		{"lin-kv", "consistency-models", "read-committed", "--consistency-models has no effect on the workload lin-kv; it applies to txn-rw-register, txn-list-append."},

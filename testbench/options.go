@@ -154,7 +154,7 @@ func (o *Options) Settings() setting.List {
 		{Name: "topology", Field: &o.Topology, Default: "grid", Choices: workload.Topologies(), Help: "topology that is suggested to broadcast nodes", Refusal: oneOf(workload.Topologies())},
 		{Name: "availability", Field: &o.Availability, Help: "`fraction` of operations that must succeed, such as 0.99, or total"},
 		{Name: "consistency-models", Field: &o.ConsistencyModels, Help: "transactions: `models` to check, comma-separated"},
-		{Name: "key-count", Field: &ops.KeyCount, Max: workload.KeyCountMax, Help: "transactions and kafka: keys in use at a time (default depends on the workload)", Refusal: fmt.Sprintf("expected an integer from 1 to %d", workload.KeyCountMax)},
+		{Name: "key-count", Field: &ops.KeyCount, Max: workload.KeyCountMax, Help: "transactions, kafka and lock: number of keys in use at a time (default depends on the workload)", Refusal: fmt.Sprintf("expected an integer from 1 to %d", workload.KeyCountMax)},
 		{Name: "min-txn-length", Field: &ops.MinTxnLength, Default: usual.MinTxnLength, Max: max(1, ops.MaxTxnLength), Help: "transactions: minimum number of operations per transaction", Refusal: "expected an integer from 1 to {max-txn-length}"},
 		{Name: "max-txn-length", Field: &ops.MaxTxnLength, Default: usual.MaxTxnLength, Max: workload.TxnLengthMax, Help: "transactions: maximum number of operations per transaction", Refusal: fmt.Sprintf("expected an integer from 1 to %d", workload.TxnLengthMax)},
 		{Name: "max-writes-per-key", Field: &ops.MaxWritesPerKey, Default: usual.MaxWritesPerKey, Help: "transactions and kafka: writes to a key before a new key replaces it", Refusal: "expected a positive integer"},

@@ -42,6 +42,7 @@ func New() workload.Workload {
 			MayFail: []string{fRenew, fRelease},
 		},
 		KeepsClients: true,
+		Uses:         []string{"key-count"},
 		NewGenerator: func(s workload.Setting, _ *rand.Rand) workload.Generator { return newGenerator(s) },
 		NewClient:    func(w *workload.Workload) workload.Client { return &client{workload: w} },
 		Calls: []workload.Call{
