@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -15,8 +16,8 @@ import (
 	"eddy/workload/history"
 )
 
-// RunOf builds a history from lines of the form "ms process type f value", such as "120 0 ok read [1,2]". The value "-"
-// stands for null, and a trailing "!" marks a final read.
+// RunOf builds a history from lines of the form "ms process type f value", such as "120 0 ok read [1,2]". A "-" in place of
+// the value or of one of its elements stands for null, and a trailing "!" marks a final read.
 func RunOf(t *testing.T, lines ...string) history.History {
 	t.Helper()
 	var h history.History
@@ -28,7 +29,7 @@ func RunOf(t *testing.T, lines ...string) history.History {
 		}
 		op := fmt.Sprintf(`{"index":%d,"time":%d,"type":%q,"process":%s,"f":%q,"value":%s,"final?":%v}`,
 			i, time.Duration(ms*float64(time.Millisecond)), kind, quotedNemesis(process), f,
-			strings.NewReplacer("-", "null", "!", "").Replace(value), strings.HasSuffix(value, "!"))
+			expandNulls(strings.TrimSuffix(value, "!")), strings.HasSuffix(value, "!"))
 		var parsed history.Op
 		if err := json.Unmarshal([]byte(op), &parsed); err != nil {
 			t.Fatalf("line %q: %v", line, err)
@@ -36,6 +37,19 @@ func RunOf(t *testing.T, lines ...string) history.History {
 		h = append(h, parsed)
 	}
 	return h
+}
+
+// stringOrDash matches a JSON string, or a dash and the digit that follows it, if any.
+var stringOrDash = regexp.MustCompile(`"(\\.|[^"\\])*"|-\d?`)
+
+// expandNulls replaces each lone "-" in a JSON value by null. It leaves strings and numbers unchanged.
+func expandNulls(value string) string {
+	return stringOrDash.ReplaceAllStringFunc(value, func(token string) string {
+		if token == "-" {
+			return "null"
+		}
+		return token
+	})
 }
 
 func quotedNemesis(process string) string {
