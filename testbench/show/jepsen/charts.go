@@ -27,9 +27,10 @@ const (
 )
 
 type plots struct {
-	lines  []*line // one for each combination of function and outcome
-	end    float64 // end of the time axis, in seconds
-	faulty []float64
+	lines  []*line         // one for each combination of function and outcome
+	end    float64         // end of the time axis, in seconds
+	faulty []float64       // times in seconds at which shaded intervals alternately begin and end
+	active map[string]bool // faults that have begun and not yet ended
 }
 
 // line holds the completed operations with the same function and outcome,
@@ -74,7 +75,7 @@ func plotsOf(h history.History) (*plots, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &plots{end: 1}
+	p := &plots{end: 1, active: map[string]bool{}}
 	for i, op := range h {
 		p.end = max(p.end, op.Time.Seconds())
 		if op.Process == history.Nemesis {
@@ -103,12 +104,15 @@ func (p *plots) line(f string, outcome history.Type) *line {
 	return p.lines[i]
 }
 
-// fault appends to p.faulty, which holds the times at which faults alternately
-// begin and end. Overlapping faults count as one, which ends with the next
-// nemesis operation that does not begin a fault.
+// fault records a nemesis operation. Overlapping faults share one shaded
+// interval, which lasts until all of them have ended.
 func (p *plots) fault(op history.Op) {
-	_, _, begins := nemesis.Begins(op.F)
-	if active := len(p.faulty)%2 == 1; begins != active {
+	if fault, _, begins := nemesis.Begins(op.F); begins {
+		p.active[fault] = true
+	} else if fault, ends := nemesis.Ends(op.F); ends {
+		delete(p.active, fault)
+	}
+	if shading := len(p.faulty)%2 == 1; shading != (len(p.active) > 0) {
 		p.faulty = append(p.faulty, op.Time.Seconds())
 	}
 }

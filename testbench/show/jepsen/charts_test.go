@@ -3,6 +3,7 @@ package jepsen
 import (
 	"bytes"
 	"image/png"
+	"slices"
 	"testing"
 	"time"
 
@@ -29,5 +30,21 @@ func TestAnOperationIsADotAtItsTimeAndLatency(t *testing.T) {
 	y := bottomPx - int(p.latencyScale().At(1)*(bottomPx-topPx))
 	if got, want := picture.At((leftPx+rightPx)/2, y), p.lines[0].colour; got != want {
 		t.Errorf("colour %v, want %v", got, want)
+	}
+}
+
+func TestOverlappingFaultsAreShadedUntilTheLastEnds(t *testing.T) {
+	var h history.History
+	for i, f := range []string{"resume", "start-partition", "kill", "stop-partition", "resume", "start", "pause"} {
+		// A nemesis operation appears twice: when it is invoked and when it completes.
+		op := history.Op{Process: history.Nemesis, Type: history.Info, F: f, Time: time.Duration(i) * time.Second}
+		h = append(h, op, op)
+	}
+	p, err := plotsOf(h)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if want := []float64{1, 5, 6}; !slices.Equal(p.faulty, want) {
+		t.Errorf("shading begins and ends at %v, want %v", p.faulty, want)
 	}
 }
