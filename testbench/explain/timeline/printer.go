@@ -61,9 +61,9 @@ func Short(d time.Duration) string {
 		return "0"
 	case d < time.Microsecond:
 		return fmt.Sprintf("%d ns", d)
-	case d < time.Millisecond:
+	case d < 999500*time.Nanosecond: // Anything longer rounds to 1000, so it needs the next unit.
 		return fmt.Sprintf("%.3g us", float64(d)/1e3)
-	case d < time.Second:
+	case d < 999500*time.Microsecond:
 		return fmt.Sprintf("%.3g ms", float64(d)/1e6)
 	}
 	return fmt.Sprintf("%.3f s", d.Seconds())
