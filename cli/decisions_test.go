@@ -62,13 +62,12 @@ func TestARunWithChanceApartIsTheSameRunWithItsFaultsAsActions(t *testing.T) {
 			first, second := transcribed(t, s)
 			until := o.TimeLimit
 			a, b := clients(first.History, until), clients(second.History, until)
-			if n := slices.IndexFunc(a, func(string) bool { return false }); n < 0 && !slices.Equal(a, b) {
-				for i := range a {
-					if i >= len(b) || a[i] != b[i] {
-						t.Errorf("%s, seed %d: entry %d of %d is %s, with actions %s", c.workload, seed, i, len(a), a[i], slices.Concat(b, []string{"-"})[min(i, len(b))])
-						break
-					}
+			if !slices.Equal(a, b) {
+				i := 0
+				for i < min(len(a), len(b)) && a[i] == b[i] {
+					i++
 				}
+				t.Errorf("%s, seed %d: entry %d of %d is %s, with actions %s", c.workload, seed, i, len(a), append(a, "-")[i], append(b, "-")[i])
 			}
 		}
 	}
