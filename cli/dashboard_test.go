@@ -48,7 +48,7 @@ func browse(t *testing.T, store string) func(path string, headers ...string) (st
 	}
 }
 
-// want fails the test if a page lacks one of the texts.
+// want fails the test unless the status is 200 and text contains every wanted string.
 func want(t *testing.T, page string, status int, text string, wanted ...string) {
 	t.Helper()
 	if status != http.StatusOK {

@@ -170,7 +170,8 @@ func (r *Recording) endMessage() {
 // bytes returns the total size of the files.
 func (r *Recording) bytes() int64 { return r.ops.bytes + r.messages.bytes }
 
-// wanted reports whether to record a message. Where the sampling begins it writes a line:
+// wanted reports whether m should be recorded. Once the recording reaches its size limit, only a sample of the
+// messages is kept, and wanted marks the start of the sampling with a line such as:
 //
 //	{"time":9000,"type":"sampled","every":1000}
 func (r *Recording) wanted(at time.Duration, m *network.Message) bool {

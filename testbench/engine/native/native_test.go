@@ -345,7 +345,8 @@ func TestInputDoesNotHideAGoroutineThatNeverWaits(t *testing.T) {
 	wantEndOf(t, o, "background", "a goroutine that spins and never waits")
 }
 
-// wantEnd runs a node that ends at its first request, and looks for the reason.
+// wantEnd runs a node that terminates on its first request, in the way that do selects, and checks that the reported
+// reason contains want.
 func wantEnd(t *testing.T, do, want string) {
 	t.Helper()
 	wantEndOf(t, options("echo"), do, want)

@@ -312,7 +312,7 @@ func TestWrongOptionIsExplained(t *testing.T) {
 	wantError(t, o, "topology star: expected one of")
 }
 
-// wantError makes a run that cannot take place, and checks the error.
+// wantError checks that a run with options o fails with exit status 2 and an error that contains want.
 func wantError(t *testing.T, o testbench.Options, want string) {
 	t.Helper()
 	out := runIn(t, t.TempDir(), o)

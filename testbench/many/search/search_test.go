@@ -14,7 +14,7 @@ import (
 	"eddy/workload/history"
 )
 
-// wanted are options with every fault.
+// wanted returns options that enable every kind of fault.
 func wanted() testbench.Options {
 	o := testbench.Defaults(workload.Workloads{broadcast.New()})
 	o.Seed, o.NodeCount, o.Rate, o.TimeLimit, o.LatencyMs = 100, 7, 20, 20*time.Second, 10
