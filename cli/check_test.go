@@ -100,7 +100,7 @@ func TestEveryFormOfThePageIsReadAndJudged(t *testing.T) {
 
 func TestWhatIsTakenForGrantedIsSaid(t *testing.T) {
 	for file, want := range map[string]string{
-		"maelstrom.edn": "", "no-times.edn": "no indices and no times", "no-processes.edn": "no processes", "elle.edn": "completions only", "etcd.log": "not operations: 1",
+		"maelstrom.edn": "", "no-times.edn": "no indices and no times", "no-processes.edn": "no processes", "elle.edn": "only completions", "etcd.log": "not operations: 1",
 	} {
 		_, meta, err := (&checkCommand{program: eddy}).checkHistory(workloadOfFile[file], "../docs/examples/histories/"+file, checker.Options{}, "")
 		if said := strings.Join(meta.Warnings, " "); err != nil || !strings.Contains(said, want) || want == "" && said != "" {

@@ -34,7 +34,7 @@ func TestServicesThatNoCommandCanBeMadeOfAreRefusedByName(t *testing.T) {
 		change func(*Service)
 		want   string
 	}{
-		{"no name", func(s *Service) { s.Workload.Name = "" }, "a workload has no Name"},
+		{"no name", func(s *Service) { s.Workload.Name = "" }, "a workload has no name: set its Name field"},
 		{"no checker", func(s *Service) { s.Workload.Checker.Check = nil }, `workload "echo" is missing a checker: set Checker.Check`},
 		{"no generator", func(s *Service) { s.Workload.NewGenerator = nil }, `workload "echo" is missing a generator`},
 		{"no calls", func(s *Service) { s.Workload.Calls = nil }, `workload "echo" is missing calls`},

@@ -28,7 +28,7 @@ func TestStallsAreOffWhereARunMeasuresTiming(t *testing.T) {
 		short + "--actions '1s cut n1 n2'":      false,
 		"--challenge 3e --seed 3":               false,
 	} {
-		if out, status := run("'my tools/eddy' sim --no-store " + flags); status != 0 || strings.Contains(out, "stalls of actors") != want {
+		if out, status := run("'my tools/eddy' sim --no-store " + flags); status != 0 || strings.Contains(out, "actor stalls") != want {
 			t.Errorf("%s: exit status %d, expected stalls: %v\n%s", flags, status, want, out)
 		}
 	}

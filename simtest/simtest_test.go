@@ -130,7 +130,7 @@ func TestAClusterThatMakesNoSenseIsRefused(t *testing.T) {
 		want   string
 	}{
 		{"no service", func(c *Cluster) { c.Service = nil }, "one of Service, Start and Program"},
-		{"no workload", func(c *Cluster) { c.Workload.Name = "" }, "a workload has no Name"},
+		{"no workload", func(c *Cluster) { c.Workload.Name = "" }, "a workload has no name: set its Name field"},
 		{"no fault of that name", func(c *Cluster) { c.Faults = []string{"flood"} }, "flood"},
 		{"a cluster of less than a node", func(c *Cluster) { c.Nodes = -1 }, "node-count"},
 	} {

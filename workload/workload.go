@@ -197,7 +197,7 @@ func (w *Workload) Validate() error {
 	lacks := func(what string) error { return fmt.Errorf("workload %q is missing %s", w.Name, what) }
 	switch {
 	case w.Name == "":
-		return errors.New("a workload has no Name")
+		return errors.New("a workload has no name: set its Name field")
 	case len(w.Checker.Fs) == 0:
 		return lacks("operations: list its clients' operations in Checker.Fs")
 	case w.Checker.Check == nil:

@@ -61,7 +61,7 @@ func TestReplacedValueAfterRecoveryIsALostWrite(t *testing.T) {
 		if w.LostWrites != lost || (r.Valid == checker.Valid) != (lost == 0) {
 			t.Errorf("finally %s: %v, %d writes lost", final, r.Valid, w.LostWrites)
 		}
-		if lost > 0 && (w.FailureKind() != "lost-write" || r.Witnesses[0].Note != "key 1 is 1 after recovery, although a transaction had replaced that value by 2") {
+		if lost > 0 && (w.FailureKind() != "lost-write" || r.Witnesses[0].Note != "key 1 is 1 after recovery, although a transaction had overwritten that value with 2") {
 			t.Errorf("%s: %+v", w.FailureKind(), r.Witnesses[0])
 		}
 	}

@@ -212,13 +212,13 @@ func TestAnotherWorkloadsHistoryIsRefused(t *testing.T) {
 		lines    []string
 		want     string
 	}{
-		{"broadcast", []string{"0 0 invoke generate -"}, "history holds f `generate` (operation 0): is this a unique-ids history? expected a broadcast history, in which clients only broadcast and read"},
+		{"broadcast", []string{"0 0 invoke generate -"}, "the history contains the operation `generate` (operation 0): is this a unique-ids history? expected a broadcast history, in which clients only broadcast and read"},
 		{"g-set", []string{"0 0 invoke broadcast 1"}, "is this a broadcast history?"},
-		{"echo", []string{"0 0 invoke fly -"}, "history holds f `fly` (operation 0): expected an echo history"},
+		{"echo", []string{"0 0 invoke fly -"}, "the history contains the operation `fly` (operation 0): expected an echo history"},
 		{"chess", nil, `unknown workload "chess": expected one of broadcast, echo, g-`},
-		{"g-set", []string{"0 0 invoke read -", "1 0 ok read 5"}, "operation 1: the value read is 5: expected a list of values; is this a counter's history?"},
-		{"g-set", []string{"0 0 invoke add 1", "1 0 ok add 2"}, "operation 1: add completes with the value 2, which was not invoked"},
-		{"g-set", []string{"0 0 ok add 1"}, "the history contradicts itself: operation 0: process 0 completes add without having invoked it"},
+		{"g-set", []string{"0 0 invoke read -", "1 0 ok read 5"}, "operation 1: the value read is 5: expected a list of values; is this history from a counter workload?"},
+		{"g-set", []string{"0 0 invoke add 1", "1 0 ok add 2"}, "operation 1: add completes with the value 2, but it was invoked with a different value"},
+		{"g-set", []string{"0 0 ok add 1"}, "the history is inconsistent: operation 0: process 0 completes add without having invoked it"},
 	}
 	for _, c := range cases {
 		if _, err := Workloads().Check(c.workload, workloadtest.RunOf(t, c.lines...), checker.Options{}); err == nil || !strings.Contains(err.Error(), c.want) {

@@ -84,7 +84,7 @@ func (c *Checker) Results(workload string, h history.History, options Options) (
 	}
 	pairs, err := h.Pair()
 	if err != nil {
-		return Results{}, fmt.Errorf("the history contradicts itself: %w", oneLine(err))
+		return Results{}, fmt.Errorf("the history is inconsistent: %w", oneLine(err))
 	}
 	r := c.figures(h, pairs, options)
 	outcome, witnesses, err := c.runCheck(workload, h, pairs, options)
@@ -221,7 +221,7 @@ func (c *Checker) expectFs(workload string, h history.History) error {
 			return &ForeignError{Workload: workload, Fs: c.Fs, F: op.F, Index: op.Index}
 		}
 		if op.Key != nil && !c.NamesKeys {
-			return fmt.Errorf("operation %d has the key %.40s: expected none, because all clients of %s work on the same data; split the history by key",
+			return fmt.Errorf("operation %d has the key %.40s: expected no key, because all %s clients share the same data; split the history by key",
 				op.Index, op.Key, article(workload))
 		}
 	}
@@ -243,7 +243,7 @@ func (e *ForeignError) Error() string {
 	if len(e.Likely) > 0 {
 		question = " is this " + article(either(e.Likely)) + " history?"
 	}
-	return fmt.Sprintf("history holds f `%s` (operation %d):%s expected %s history, in which clients only %s",
+	return fmt.Sprintf("the history contains the operation `%s` (operation %d):%s expected %s history, in which clients only %s",
 		strings.ReplaceAll(e.F, "\n", `\n`), e.Index, question, article(e.Workload), strings.Join(e.Fs, " and "))
 }
 

@@ -111,7 +111,7 @@ func integerOf(op history.Op) (*big.Int, error) {
 	if !ok {
 		question := ""
 		if strings.HasPrefix(string(op.Value), "[") {
-			question = "; is this a set's history?"
+			question = "; is this history from a set workload?"
 		}
 		return nil, fmt.Errorf("operation %d: the value of %s is %.40s: expected an integer%s", op.Index, op.F, history.Canonical(op.Value), question)
 	}
@@ -191,7 +191,7 @@ func (f *counterFold) difference(read history.Op) string {
 	missing := new(big.Int).Neg(off)
 	for _, p := range f.processes {
 		if adds := f.byProcess[p]; adds.sum.Cmp(missing) == 0 && (len(f.processes) > 1 || p != read.Process) {
-			return note + fmt.Sprintf(", which is as much as process %d added", p)
+			return note + fmt.Sprintf(", which equals the total that process %d added", p)
 		}
 	}
 	return note

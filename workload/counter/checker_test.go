@@ -155,14 +155,14 @@ func TestWrongSumIsProvedByTheReadAndTheAdds(t *testing.T) {
 	if got := strings.Join(kinds, " "); got != "wrong-sum wrong-sum adds adds add-in-doubt" {
 		t.Fatal(got)
 	}
-	if _, r := judgeCounter(t, "0 ok add -4", "1 ok read 0!"); r.Witnesses[0].Note != "4 more than the -4 acknowledged, which is as much as process 0 added" {
+	if _, r := judgeCounter(t, "0 ok add -4", "1 ok read 0!"); r.Witnesses[0].Note != "4 more than the -4 acknowledged, which equals the total that process 0 added" {
 		t.Errorf("%+v", r.Witnesses[0])
 	}
 	first, second, adds := r.Witnesses[0], r.Witnesses[1], r.Witnesses[2]
 	if string(first.Value) != "6" || first.Known.Index != 9 || first.Note != "3 less than the 9 acknowledged; this process alone added 6" {
 		t.Errorf("%+v", first)
 	}
-	if second.Note != "3 less than the 9 acknowledged, which is as much as process 1 added" {
+	if second.Note != "3 less than the 9 acknowledged, which equals the total that process 1 added" {
 		t.Errorf("%+v", second)
 	}
 	if string(adds.Value) != "6" || adds.Count != 2 || adds.Events[0].Index != 1 || adds.Events[1].Index != 5 {
@@ -178,7 +178,7 @@ func TestWrongSumIsProvedByTheReadAndTheAdds(t *testing.T) {
 
 func TestCountersWithoutIntegersAreRefused(t *testing.T) {
 	for line, want := range map[string]string{
-		"0 ok read [1,2]": "operation 1: the value of read is [1,2]: expected an integer; is this a set's history?",
+		"0 ok read [1,2]": "operation 1: the value of read is [1,2]: expected an integer; is this history from a set workload?",
 		"0 ok read null":  "operation 1: the value of read is null: expected an integer",
 		"0 ok read 1.5!":  "operation 1: the value of read is 1.5: expected an integer",
 		`0 ok add "x"`:    `operation 1: the value of add is "x": expected an integer`,

@@ -24,7 +24,7 @@ func sumsOf(certain *big.Int, doubtful []*big.Int) (sumSet, error) {
 	for _, delta := range doubtful {
 		sums = sums.withOrWithout(delta)
 		if len(sums) > sumRangesMax {
-			return nil, fmt.Errorf("%d adds have an unknown outcome, which allows more than %d ranges of sums: too many to check", len(doubtful), sumRangesMax)
+			return nil, fmt.Errorf("%d adds have an unknown outcome, so the sum could lie in more than %d separate ranges, which is too many to check", len(doubtful), sumRangesMax)
 		}
 	}
 	return sums, nil

@@ -29,7 +29,7 @@ func (c *Results) Reason() string {
 func (c *Results) FailureKind() string { return "wrong sums" }
 
 // WitnessTitle returns a heading but no count, because the witnesses also include the adds.
-func (c *Results) WitnessTitle() (string, int) { return "Wrong reads, and the adds of each process", 0 }
+func (c *Results) WitnessTitle() (string, int) { return "Wrong reads, and what each process added", 0 }
 
 // WriteWitnesses writes one paragraph for each wrong read, for each process's sum of adds, and for each add with an
 // unknown outcome.

@@ -39,16 +39,16 @@ func (a *assumptions) complete(op *Op, has parts) error {
 		case a.clients == 1:
 			a.unplaced = !has.process
 		case a.unplaced == has.process:
-			return fmt.Errorf("some operations have a process and some have none: expected all or none to have one")
+			return fmt.Errorf("some operations have a process and others do not: set it on all operations or on none")
 		}
 	}
 	switch {
 	case a.count == 0:
 		a.untimed, a.unindexed = !has.time, !has.index
 	case a.untimed != !has.time:
-		return fmt.Errorf("some operations have a time and some have none: expected all or none to have one")
+		return fmt.Errorf("some operations have a time and others do not: set it on all operations or on none")
 	case a.unindexed != !has.index:
-		return fmt.Errorf("some operations have an index and some have none: expected all or none to have one")
+		return fmt.Errorf("some operations have an index and others do not: set it on all operations or on none")
 	}
 	if !has.f {
 		a.unnamed++
@@ -74,7 +74,7 @@ func (a *assumptions) sort(h History) error {
 	slices.SortStableFunc(h, func(a, b Op) int { return cmp.Compare(a.Index, b.Index) })
 	for i := range h {
 		if i > 0 && h[i].Index == h[i-1].Index {
-			return fmt.Errorf("two operations have the index %d: expected each index once", h[i].Index)
+			return fmt.Errorf("two operations have the index %d: indices must be unique", h[i].Index)
 		}
 		if a.untimed {
 			h[i].Time = spaced(i)
@@ -122,7 +122,7 @@ func (a *assumptions) sentences() []string {
 	if a.count == 0 {
 		return all
 	}
-	const inOrder = "they are assumed to be 1 ms apart in the order of the file, so latencies are meaningless."
+	const inOrder = "they are assumed to be 1 ms apart, in file order, so latencies are meaningless."
 	switch {
 	case a.unindexed && a.untimed:
 		all = append(all, "The operations have no indices and no times: they are numbered from 0, and "+inOrder)
@@ -132,21 +132,21 @@ func (a *assumptions) sentences() []string {
 		all = append(all, "The operations have no times: "+inOrder)
 	}
 	if a.shifted {
-		all = append(all, "The times do not count from the start of the run: they are shifted to count from the first operation.")
+		all = append(all, "The times are not relative to the start of the run: they are treated as relative to the first operation.")
 	}
 	if a.unsorted {
-		all = append(all, "The operations are not in the order of their indices: they are sorted by index.")
+		all = append(all, "The operations are out of order: they have been sorted by index.")
 	}
 	if a.unnamed > 0 {
 		all = append(all, fmt.Sprintf("%d operations without f are assumed to be txn, because their values are lists of reads and writes.", a.unnamed))
 	}
 	if a.unplaced && !a.only {
-		all = append(all, "The operations have no processes: each invocation is assumed to have its own process, and each completion is matched to the only open operation that it fits.")
+		all = append(all, "The operations have no processes: each invocation is assumed to have its own process, and each completion is matched to the only pending invocation that is consistent with it.")
 	} else if a.unplaced {
 		all = append(all, "The operations have no processes: each is assumed to have its own process.")
 	}
 	if a.only {
-		all = append(all, "The history has completions only: each operation is assumed to have started right after the previous one of its process, so real-time order proves nothing.")
+		all = append(all, "The history contains only completions: each operation is assumed to have started right after the previous one of its process, so real-time order proves nothing.")
 	}
 	return all
 }
@@ -192,13 +192,13 @@ func completedBy(h History, completion int, open []int) (int, error) {
 	}
 	switch {
 	case len(same) == 0:
-		return 0, fmt.Errorf("operation %d completes %s, but no such operation is open: expected an earlier invocation, or completions only", op.Index, op.F)
+		return 0, fmt.Errorf("operation %d completes %s, but no such operation is pending: expected an earlier invocation, or a history that contains only completions", op.Index, op.F)
 	case len(same) == 1:
 		return same[0], nil
 	case len(fits) == 1:
 		return fits[0], nil
 	}
-	return 0, fmt.Errorf("operation %d completes %s, but it matches %d open operations: expected each operation to name its process", op.Index, op.F, max(len(fits), 2))
+	return 0, fmt.Errorf("operation %d completes %s, but it matches %d pending operations: add a process to each operation", op.Index, op.F, max(len(fits), 2))
 }
 
 // fitting reports whether a completion's value matches an invocation's. The parts that the invocation specifies must be

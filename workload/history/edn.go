@@ -76,7 +76,7 @@ func (r *ednReader) required(dst []byte, what string) ([]byte, error) {
 		return dst, err
 	}
 	if r.pos == len(r.src) {
-		return dst, fmt.Errorf("the text ends early: expected %s", what)
+		return dst, fmt.Errorf("unexpected end of input: expected %s", what)
 	}
 	return r.form(dst)
 }
@@ -155,7 +155,7 @@ func (r *ednReader) until(dst []byte, end, closing byte, item func([]byte) ([]by
 			return dst, err
 		}
 		if r.pos == len(r.src) {
-			return dst, fmt.Errorf("the text ends early: expected %q", closing)
+			return dst, fmt.Errorf("unexpected end of input: expected %q", closing)
 		}
 		if r.src[r.pos] == closing {
 			r.pos++
@@ -280,7 +280,7 @@ func (r *ednReader) stringForm(dst []byte) ([]byte, error) {
 			escaped := r.src[r.pos:min(r.pos+6, len(r.src))]
 			size := escapeSize(escaped)
 			if size == 0 {
-				return dst, fmt.Errorf("a string contains %s: expected one of \\t \\r \\n \\b \\f \\\" \\\\ \\u0000", excerpt(escaped))
+				return dst, fmt.Errorf("invalid escape %s in a string: expected one of \\t \\r \\n \\b \\f \\\" \\\\ \\u0000", excerpt(escaped))
 			}
 			dst = append(dst, escaped[:size]...)
 			r.pos += size - 1
@@ -291,7 +291,7 @@ func (r *ednReader) stringForm(dst []byte) ([]byte, error) {
 		}
 	}
 	r.pos = start // report the position at which the string was opened
-	return dst, fmt.Errorf("a string is never closed: expected a quote before the end of the text")
+	return dst, fmt.Errorf("unterminated string: expected a closing quote")
 }
 
 // escapeSize returns the length of the escape sequence at the start of b, or 0 if there is no valid one.
@@ -310,7 +310,7 @@ func (r *ednReader) regex(dst []byte) ([]byte, error) {
 	start := r.pos
 	end := jsontext.SkipString(r.src, start)
 	if r.src[end-1] != '"' || end == start+1 {
-		return dst, fmt.Errorf("a regular expression is never closed: expected a quote before the end of the text")
+		return dst, fmt.Errorf("unterminated regular expression: expected a closing quote")
 	}
 	r.pos = end
 	return jsontext.Requote(dst, string(r.src[start+1:end-1])), nil
@@ -347,7 +347,7 @@ func ednToJSON(src []byte) (json.RawMessage, *ednReader, error) {
 	r := &ednReader{src: src}
 	form, more, err := r.next(nil)
 	if err == nil && !more {
-		err = fmt.Errorf("the text is empty: expected one form")
+		err = fmt.Errorf("the input is empty: expected an EDN value")
 	}
 	if err != nil {
 		return nil, r, err

@@ -83,15 +83,15 @@ func TestEDNBecomesJSON(t *testing.T) {
 
 func TestBrokenEDNIsNamed(t *testing.T) {
 	cases := []struct{ edn, want string }{
-		{``, "the text is empty"},
-		{`[1`, `the text ends early: expected ']'`},
+		{``, "the input is empty"},
+		{`[1`, `unexpected end of input: expected ']'`},
 		{`{:a`, "expected a value for the key a"},
 		{`{:a}`, "unmatched '}'"},
 		{`)`, "unmatched ')'"},
-		{`"abc`, "a string is never closed"},
-		{`"a\x"`, `a string contains \x"`},
-		{`01`, "01 is not a number"},
-		{`1.2.3`, "1.2.3 is not a number"},
+		{`"abc`, "unterminated string"},
+		{`"a\x"`, `invalid escape \x" in a string`},
+		{`01`, "01 is not a valid number"},
+		{`1.2.3`, "1.2.3 is not a valid number"},
 		{`\abc`, `\abc is not a character`},
 		{`:`, "unexpected lone colon"},
 		{`# 1`, "unexpected lone #"},
@@ -100,8 +100,8 @@ func TestBrokenEDNIsNamed(t *testing.T) {
 		{`@x`, "@x is code, not data"},
 		{`{1 2 1 3}`, "the key 1 appears twice"},
 		{`1 2`, "unexpected 2 after EDN value"},
-		{`#"abc`, "a regular expression is never closed"},
-		{`#"`, "a regular expression is never closed"},
+		{`#"abc`, "unterminated regular expression"},
+		{`#"`, "unterminated regular expression"},
 		{`\`, `\ is not a character`},
 		{strings.Repeat("[", ednDepthMax+1), "nested more than 10000 deep"},
 	}
@@ -115,7 +115,7 @@ func TestBrokenEDNIsNamed(t *testing.T) {
 
 func TestResultsNameTheFileAndLine(t *testing.T) {
 	_, err := ReadResults(strings.NewReader("{:a 1\n :b 1.x}"), "results.edn")
-	if want := "results.edn, line 2: 1.x is not a number"; err == nil || !strings.HasPrefix(err.Error(), want) {
+	if want := "results.edn, line 2: 1.x is not a valid number"; err == nil || !strings.HasPrefix(err.Error(), want) {
 		t.Errorf("error %v, want %s", err, want)
 	}
 	if _, err := ReadResults(strings.NewReader("[1]"), "results.edn"); err == nil {

@@ -68,7 +68,7 @@ func appendNumber(dst []byte, text string) ([]byte, error) {
 			return n.Append(dst, 10), nil
 		}
 	}
-	return dst, fmt.Errorf("%s is not a number: expected one such as 1, 1N, 1.5, 1.5M or 1/2", excerpt([]byte(text)))
+	return dst, fmt.Errorf("%s is not a valid number: expected a form such as 1, 1N, 1.5, 1.5M or 1/2", excerpt([]byte(text)))
 }
 
 // jsonFloat converts a floating-point number to JSON syntax. It always keeps the decimal point, which distinguishes 1.0

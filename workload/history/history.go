@@ -47,7 +47,7 @@ func (h History) Pair() (Pairing, error) {
 		invoked, busy := open[op.Process]
 		switch {
 		case op.Type == Invoke && busy:
-			return Pairing{}, fmt.Errorf("operation %d: process %d invokes %s while its %s of operation %d is open: expected one operation at a time",
+			return Pairing{}, fmt.Errorf("operation %d: process %d invokes %s while its %s (operation %d) is still pending: a process can run only one operation at a time",
 				op.Index, op.Process, op.F, h[invoked].F, h[invoked].Index)
 		case op.Type == Invoke:
 			open[op.Process] = int32(i)

@@ -85,35 +85,35 @@ func TestHistoryWithoutTimesKeepsItsOrder(t *testing.T) {
 
 func TestWrongInputIsNamed(t *testing.T) {
 	cases := []struct{ name, text, want string }{
-		{"cut last line", line0 + "\n" + line0[:40], `h.jsonl, line 2: the line is truncated after ,"time":5,"type":"invoke","pro : expected one whole operation`},
+		{"cut last line", line0 + "\n" + line0[:40], `h.jsonl, line 2: the line is truncated after ,"time":5,"type":"invoke","pro : expected a complete JSON object`},
 		{"not JSON", line0 + "\n{\"index\":oops}\n" + line0, `line 2: the line is not JSON (invalid character 'o'`},
 		{"no type", `{"index":0,"time":5,"process":0,"f":"read"}`, `line 1: the operation has no type: expected invoke, ok, fail or info; is this a history?`},
 		{"wrong type", strings.Replace(line0, "invoke", "begin", 1), `line 1: type is "begin": expected invoke, ok, fail or info`},
 		{"no f", strings.Replace(line0, `"f"`, `"g"`, 1), `line 1: the operation has no f`},
 		{"f of another kind", strings.Replace(line0, `"read"`, `7`, 1), `line 1: json: cannot unmarshal number`},
-		{"time once", line0 + "\n" + strings.Replace(line0, `"time"`, `"when"`, 1), `line 2: some operations have a time and some have none`},
+		{"time once", line0 + "\n" + strings.Replace(line0, `"time"`, `"when"`, 1), `line 2: some operations have a time and others do not`},
 		{"vector of EDN", "[{:index 0, :time 5, :type :invoke, :process 0, :f :read, :value nil}\n {:index 1, :time 6, :type :begun, :process 0,\n :f :read}\n {:index 2}]", `line 2: type is "begun"`},
-		{"time with a point", strings.Replace(line0, `:5,`, `:5.5,`, 1), `line 1: time is 5.5: expected a whole number`},
-		{"process once", line0 + "\n" + strings.Replace(strings.Replace(line0, `"process"`, `"who"`, 1), `"index":0`, `"index":1`, 1), `line 2: some operations have a process and some have none`},
-		{"no process and several open", "[{:type :invoke, :f :add, :value 1} {:type :invoke, :f :add, :value 1} {:type :ok, :f :add, :value 1}]", `h.jsonl: operation 2 completes add, but it matches 2 open operations: expected each operation to name its process`},
-		{"no process and none open", "{:type :invoke, :f :add, :value 1}\n{:type :ok, :f :read, :value 1}", `operation 1 completes read, but no such operation is open`},
+		{"time with a point", strings.Replace(line0, `:5,`, `:5.5,`, 1), `line 1: time is 5.5: expected an integer`},
+		{"process once", line0 + "\n" + strings.Replace(strings.Replace(line0, `"process"`, `"who"`, 1), `"index":0`, `"index":1`, 1), `line 2: some operations have a process and others do not`},
+		{"no process and several open", "[{:type :invoke, :f :add, :value 1} {:type :invoke, :f :add, :value 1} {:type :ok, :f :add, :value 1}]", `h.jsonl: operation 2 completes add, but it matches 2 pending operations: add a process to each operation`},
+		{"no process and none open", "{:type :invoke, :f :add, :value 1}\n{:type :ok, :f :read, :value 1}", `operation 1 completes read, but no such operation is pending`},
 		{"f of no transaction", `{"type":"ok","process":0,"value":[["r",1,2],["x",1,2]]}`, `line 1: the operation has no f`},
-		{"EDN form of several lines", "{:index 0, :time 5, :type :invoke, :process 0, :f :read, :value nil}\n{:index 1, :type :ok,\n :process 0,\n :f 1.x}", `h.jsonl, line 2: the operation that begins here has an error in line 4: 1.x is not a number`},
-		{"EDN form never closed", "[{:index 0\n :f :read\n", `h.jsonl, line 1: the operation that begins here has an error in line 3: the text ends early: expected '}'`},
-		{"array of JSON", "[{\"type\":\"invoke\",\"f\":\"read\"},\n {\"type\":\"ok\",\n  \"f\":oops}]", `h.jsonl, line 2: the operation that begins here is not JSON`},
-		{"array of JSON never closed", "[{\"type\":\"invoke\",\"f\":\"read\"},\n", `h.jsonl, line 2: the text ends early: expected ']'`},
+		{"EDN form of several lines", "{:index 0, :time 5, :type :invoke, :process 0, :f :read, :value nil}\n{:index 1, :type :ok,\n :process 0,\n :f 1.x}", `h.jsonl, line 2: the operation that starts here has an error on line 4: 1.x is not a valid number`},
+		{"EDN form never closed", "[{:index 0\n :f :read\n", `h.jsonl, line 1: the operation that starts here has an error on line 3: unexpected end of input: expected '}'`},
+		{"array of JSON", "[{\"type\":\"invoke\",\"f\":\"read\"},\n {\"type\":\"ok\",\n  \"f\":oops}]", `h.jsonl, line 2: the operation that starts here is not valid JSON`},
+		{"array of JSON never closed", "[{\"type\":\"invoke\",\"f\":\"read\"},\n", `h.jsonl, line 2: unexpected end of input: expected ']'`},
 		{"array of another kind", "[{\"type\":\"invoke\",\"f\":\"read\"},\n 7]", `h.jsonl, line 2: 7 is not an operation`},
 		{"printed lines", "0\t:invoke\t:read\tnil\n0\t:ok\t:read\n\n1 reads", `h.jsonl, line 4: "1 reads" is not an operation: expected process, :type, :f and value`},
-		{"printed value", "0\t:invoke\t:read\t[1", `h.jsonl, line 1: the value [1: the text ends early`},
+		{"printed value", "0\t:invoke\t:read\t[1", `h.jsonl, line 1: the value [1: unexpected end of input`},
 		{"Jepsen's binary form", "JEPSEN\x00\x01", `h.jsonl: this file is in Jepsen's binary format: expected the history.edn or history.txt`},
 		{"wrong process", strings.Replace(line0, `"process":0`, `"process":"n1"`, 1), `line 1: process is "n1": expected a non-negative client number, or nemesis`},
-		{"index twice", line0 + "\n" + line0, `h.jsonl: two operations have the index 0: expected each index once`},
-		{"index once", line0 + "\n" + strings.Replace(line0, `"index":0,`, ``, 1), `line 2: some operations have an index and some have none`},
+		{"index twice", line0 + "\n" + line0, `h.jsonl: two operations have the index 0: indices must be unique`},
+		{"index once", line0 + "\n" + strings.Replace(line0, `"index":0,`, ``, 1), `line 2: some operations have an index and others do not`},
 		{"another file", "hello\nworld", `h.jsonl: the file starts with "hello": expected operations`},
-		{"EDN cut", "{:index 0, :time 5, :type :invoke, :process 0, :f :read, :value nil}\n{:index 1, :ti", `line 2: the text ends early: expected a value for the key ti`},
-		{"EDN string cut", `{:index 0, :f "rea`, `line 1: a string is never closed`},
+		{"EDN cut", "{:index 0, :time 5, :type :invoke, :process 0, :f :read, :value nil}\n{:index 1, :ti", `line 2: unexpected end of input: expected a value for the key ti`},
+		{"EDN string cut", `{:index 0, :f "rea`, `line 1: unterminated string`},
 		{"EDN not a map", "#{1}\n7", `line 1: [1] is not an operation: expected a map`},
-		{"EDN number", "\n{:index 0x, :time 0}", `line 2: 0x is not a number`},
+		{"EDN number", "\n{:index 0x, :time 0}", `line 2: 0x is not a valid number`},
 		{"EDN closing", "{:index 0]", `line 1: unmatched ']'`},
 		{"EDN results", "{:workload {:valid? true}}", `line 1: the operation has no type`},
 		{"gzip cut", "\x1f\x8b\x08", `unzip: unexpected EOF`},
@@ -275,7 +275,7 @@ func TestPairingJoinsEachProcessWithItself(t *testing.T) {
 
 func TestImpossiblePairsAreRefused(t *testing.T) {
 	twice := History{{Index: 0, Type: Invoke, F: "add"}, {Index: 1, Type: Invoke, F: "read"}}
-	if _, err := twice.Pair(); err == nil || !strings.Contains(err.Error(), "operation 1: process 0 invokes read while its add of operation 0 is open") {
+	if _, err := twice.Pair(); err == nil || !strings.Contains(err.Error(), "operation 1: process 0 invokes read while its add (operation 0) is still pending") {
 		t.Errorf("two invocations: %v", err)
 	}
 	orphan := History{{Index: 7, Type: OK, Process: 3, F: "read"}}
@@ -343,7 +343,7 @@ func TestFieldsAndKeysStandOnceInAMap(t *testing.T) {
 		t.Errorf("%s, %v", got, err)
 	}
 	_, err := Read(strings.NewReader(`{"index":0,"time":0,"type":"ok","process":0,"f":"read","value":1,"value":2}`), "h")
-	if err == nil || !strings.Contains(err.Error(), "line 1: the operation has the field value twice") {
+	if err == nil || !strings.Contains(err.Error(), "line 1: the operation has a duplicate field value") {
 		t.Error(err)
 	}
 }

@@ -26,7 +26,7 @@ type TruncatedError struct {
 
 // Error quotes the end of the truncated line.
 func (e *TruncatedError) Error() string {
-	return fmt.Sprintf("the line is truncated after %s : expected one whole operation, {...}", e.End)
+	return fmt.Sprintf("the line is truncated after %s : expected a complete JSON object", e.End)
 }
 
 // invalidLine returns the error for a line that is not JSON. A truncated line, left by a killed writer, has its own

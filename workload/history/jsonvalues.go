@@ -34,7 +34,7 @@ func readJSONValues(src io.Reader, name string) (h History, assumed []string, er
 		}
 		if i == len(text) {
 			if open > 0 {
-				return fail(len(text), fmt.Errorf("the text ends early: expected ']'"))
+				return fail(len(text), fmt.Errorf("unexpected end of input: expected ']'"))
 			}
 			return a.whole(h, name)
 		}
@@ -42,7 +42,7 @@ func readJSONValues(src io.Reader, name string) (h History, assumed []string, er
 		raw := text[i:end]
 		var any json.RawMessage
 		if err := json.Unmarshal(raw, &any); err != nil {
-			return fail(i, fmt.Errorf("the operation that begins here is not JSON (%w): expected an object such as {\"type\":\"invoke\",\"process\":0,\"f\":\"read\",\"value\":null}", err))
+			return fail(i, fmt.Errorf("the operation that starts here is not valid JSON (%w): expected an object such as {\"type\":\"invoke\",\"process\":0,\"f\":\"read\",\"value\":null}", err))
 		}
 		if err := appendOp(&h, any, &a); err != nil {
 			return fail(i, err)

@@ -91,7 +91,7 @@ func (r *opLines) finalReads() []string {
 	case !applies:
 		return nil
 	case marked == 0:
-		return []string{"This format does not mark final reads, and the history does not end with a read by each client: none counts as final."}
+		return []string{"This format does not mark final reads, and the history does not end with a read by each client, so no read is treated as final."}
 	}
 	return []string{fmt.Sprintf("This format does not mark final reads: the last read of each client is assumed to be final (%d).", marked)}
 }

@@ -147,7 +147,7 @@ func (o Op) MarshalJSON() ([]byte, error) {
 func (o *Op) UnmarshalJSON(data []byte) error {
 	has, err := o.unmarshal(data)
 	if err == nil && has.list.any {
-		err = fmt.Errorf("the value continues list %d of its history: expected an operation with its whole value", has.list.number)
+		err = fmt.Errorf("the value continues list %d of its history: expected an operation with a complete value", has.list.number)
 	}
 	return err
 }
@@ -164,7 +164,7 @@ func (o *Op) unmarshal(data []byte) (has parts, err error) {
 	case !has.index:
 		return has, fmt.Errorf("the operation has no index: expected its position in the run, such as \"index\":0")
 	case !has.time:
-		return has, fmt.Errorf("the operation has no time: expected the nanoseconds since the start of the run")
+		return has, fmt.Errorf("the operation has no time: expected the number of nanoseconds since the start of the run")
 	}
 	op.Key = append(json.RawMessage(nil), op.Key...)
 	op.Value = append(json.RawMessage(nil), op.Value...)
@@ -186,7 +186,7 @@ func parseOp(line []byte, known names) (op Op, has parts, err error) {
 		raw := field.Value
 		if i := slices.Index(opFields, string(field.Name)); i >= 0 {
 			if seen&(1<<i) != 0 {
-				return op, has, fmt.Errorf("the operation has the field %s twice: expected it once", field.Name)
+				return op, has, fmt.Errorf("the operation has a duplicate field %s: remove one of the two", field.Name)
 			}
 			seen |= 1 << i
 		}
@@ -257,7 +257,7 @@ func (n names) name(text []byte) string {
 
 var (
 	errNoF       = errors.New("the operation has no f: expected the operation's name, such as broadcast or read")
-	errNoProcess = errors.New("the operation has no process: expected a client's number or nemesis")
+	errNoProcess = errors.New("the operation has no process: expected a client number or nemesis")
 )
 
 // present returns raw, or nil if raw is the JSON literal null.
@@ -275,7 +275,7 @@ func parseInt[T int | int64](key string, raw []byte) (T, error) {
 	}
 	x, err := strconv.ParseFloat(number, 64) // Java prints an integral double as 1.5E3
 	if err != nil || x != math.Trunc(x) || math.Abs(x) >= 1<<63 || float64(T(x)) != x {
-		return 0, fmt.Errorf("%s is %s: expected a whole number", key, excerpt(raw))
+		return 0, fmt.Errorf("%s is %s: expected an integer", key, excerpt(raw))
 	}
 	return T(x), nil
 }

@@ -184,7 +184,7 @@ func readEDN(src io.Reader, name string, share bool) (h History, assumed []strin
 		start := *r // save the position; computing its line number is slow, so that is done only on error
 		form, err := r.required(nil, "an operation or the end of the vector")
 		if err != nil && r.line() != start.line() {
-			err = fmt.Errorf("the operation that begins here has an error in line %d: %w", r.line(), err)
+			err = fmt.Errorf("the operation that starts here has an error on line %d: %w", r.line(), err)
 		}
 		if err == nil {
 			err = appendOp(&h, form, &a)
@@ -236,7 +236,7 @@ func ReadResults(src io.Reader, name string) (json.RawMessage, error) {
 		return nil, fmt.Errorf("%s, line %d: %w", name, r.line(), err)
 	}
 	if results[0] != '{' {
-		return nil, fmt.Errorf("%s: the file holds %s: expected a map such as {:workload {...}, :valid? true}", name, excerpt(results))
+		return nil, fmt.Errorf("%s: the file contains %s: expected a map such as {:workload {...}, :valid? true}", name, excerpt(results))
 	}
 	return results, nil
 }

@@ -154,7 +154,7 @@ func TestLostWriteIsNamedWithItsSendAndALaterPoll(t *testing.T) {
 	if string(e["value"]) != "2" || string(e["index"]) != "1" || string(e["max-read-index"]) != "2" {
 		t.Errorf("%s", k.Anomalies["lost-write"].Errs)
 	}
-	proved(t, r, "lost-write", "key a: message 2 was acknowledged and never polled, but later messages of the key were", 3, 11)
+	proved(t, r, "lost-write", "key a: message 2 was acknowledged but never polled, although later messages for the same key were polled", 3, 11)
 }
 
 func TestMessageAtTheEndThatIsNeverPolledIsUnseenNotLost(t *testing.T) {
@@ -341,9 +341,9 @@ func TestCommittedOffsetMustNotGoBackOnANode(t *testing.T) {
 
 func TestOperationsThatAreNoSendsAndPollsAreRefused(t *testing.T) {
 	for line, want := range map[string]string{
-		`0 0 ok send [["send","a",1]]`:           "once it is acknowledged",
+		`0 0 ok send [["send","a",1]]`:           "or, once acknowledged,",
 		`0 0 ok send [["send","a"]]`:             "expected [[\"send\", key, message]]",
-		`0 0 ok send [["send","a",["x",1]]]`:     "once it is acknowledged",
+		`0 0 ok send [["send","a",["x",1]]]`:     "or, once acknowledged,",
 		`0 0 ok poll [["poll"]]`:                 "and in the reply",
 		`0 0 ok poll [["poll",{"a":[[0]]}]]`:     "and in the reply",
 		`0 0 ok poll [["poll",{"a":[["x",1]]}]]`: "and in the reply",

@@ -178,7 +178,7 @@ func describe(kind string, c analysis.Case) string {
 	case analysis.PollSkip:
 		return key + fmt.Sprintf("a process polled up to message %s, then continued at %s and skipped %s", last, next, listed(c.Skipped))
 	case analysis.LostWrite:
-		return key + fmt.Sprintf("message %s was acknowledged and never polled, but later messages of the key were", value)
+		return key + fmt.Sprintf("message %s was acknowledged but never polled, although later messages for the same key were polled", value)
 	}
 	if last == next {
 		return key + fmt.Sprintf("%s %s twice", nonmonotonic[kind], last)

@@ -196,7 +196,7 @@ func (r *register) add(d action) error {
 	default:
 		pair, ok := pairOf(d.outcome)
 		if !ok {
-			return fmt.Errorf("operation %d: the value of a cas holds %s: expected two values, the old one and the new one", d.op.Index, excerpt(d.outcome))
+			return fmt.Errorf("operation %d: the value of a cas contains %s: expected two values, the old one and the new one", d.op.Index, excerpt(d.outcome))
 		}
 		d.from, d.to = r.number(pair[0]), r.number(pair[1])
 	}
@@ -221,7 +221,7 @@ func withNamedKeys(h history.History, pairs history.Pairing) (history.History, e
 			key = h[begun].Key
 		}
 		if key == nil {
-			return nil, fmt.Errorf("operation %d: the %s has no key, although others have one: expected all or none to have one", op.Index, op.F)
+			return nil, fmt.Errorf("operation %d: the %s has no key, but other operations do: set a key on all operations or on none", op.Index, op.F)
 		}
 		pair, isPair := pairOf(op.Value)
 		within = within && isPair && history.Canonical(pair[0]) == history.Canonical(key)

@@ -191,7 +191,7 @@ func TestKeysMayHaveAFieldOfTheirOwn(t *testing.T) {
 	if r, err := judged(strings.Replace(twoKeys, `:key "a", :value 1}`+"\n{:process 1, :type :invoke, :f :cas", `:key "a", :value 2}`+"\n{:process 1, :type :invoke, :f :cas", 1)); err != nil || r.Valid != checker.Invalid {
 		t.Errorf("a read of another key's value: %+v, %v", r.Workload, err)
 	}
-	if _, err := judged(strings.Replace(twoKeys, `:f :read, :key "a", :value nil`, `:f :read, :value nil`, 1)); err == nil || !strings.Contains(err.Error(), "operation 4: the read has no key, although others have one") {
+	if _, err := judged(strings.Replace(twoKeys, `:f :read, :key "a", :value nil`, `:f :read, :value nil`, 1)); err == nil || !strings.Contains(err.Error(), "operation 4: the read has no key, but other operations do") {
 		t.Errorf("a key that is missing: %v", err)
 	}
 }

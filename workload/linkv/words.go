@@ -10,7 +10,7 @@ import (
 // WriteFigures writes [Results.AnsweredFraction].
 func (l *Results) WriteFigures(p *report.Page) {
 	if l.AnsweredFraction != nil {
-		p.Row("answered", report.Percent(*l.AnsweredFraction)+", failed preconditions included")
+		p.Row("answered", report.Percent(*l.AnsweredFraction)+", including failed preconditions")
 	}
 }
 
@@ -65,7 +65,7 @@ func (l *Results) Reason() string {
 	}
 	keys := report.Grouped(len(l.Results))
 	if count[checker.Invalid] == 0 {
-		return fmt.Sprintf("%s of %s keys undecided: the search reached its limit (eddy check --search-memory raises it)", report.Grouped(count[checker.Unknown]), keys)
+		return fmt.Sprintf("%s of %s keys undecided: the search reached its memory limit (raise it with eddy check --search-memory)", report.Grouped(count[checker.Unknown]), keys)
 	}
 	return fmt.Sprintf("%s of %s keys not linearizable", report.Grouped(count[checker.Invalid]), keys)
 }

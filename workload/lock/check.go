@@ -103,11 +103,11 @@ type collection struct {
 
 func (c *collection) take(invoke, end *history.Op) error {
 	if len(end.Value) == 0 {
-		return fmt.Errorf(`%s has no value: expected one such as {"lock":"a","token":1,"ttl_ms":1000}`, end.F)
+		return fmt.Errorf(`%s has no value: expected an object such as {"lock":"a","token":1,"ttl_ms":1000}`, end.F)
 	}
 	v, err := readValue(end.Value)
 	if err != nil || v.Lock == "" {
-		return fmt.Errorf("the value of %s is %.200s: expected a lock, and a token where there is one", end.F, end.Value)
+		return fmt.Errorf("the value of %s is %.200s: expected an object with a lock name and, if applicable, a token", end.F, end.Value)
 	}
 	l := c.locks[v.Lock]
 	if l == nil {

@@ -33,7 +33,7 @@ func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 		p.Paragraph(p.Faint(label)+" ", label+" ", strings.Join(meta.MessageFaults, ", "), "  ")
 	}
 	if meta.Stalls != "" {
-		label := padded("stalls of actors", labelWidth)
+		label := padded("actor stalls", labelWidth)
 		p.Paragraph(p.Faint(label)+" ", label+" ", meta.Stalls, "  ")
 	}
 	for i, line := range meta.PowerCuts {
@@ -55,7 +55,7 @@ func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 		p.Paragraph(p.doubt(title), title, finding+"."+effect, "  ")
 	}
 	p.warnings(r, meta.Warnings, meta.NodeOf)
-	p.problems("Failures of nodes", failures)
+	p.problems("Node failures", failures)
 	p.problems("Protocol violations", protocol)
 	if !meta.Interrupted {
 		p.witnesses(r, meta.NodeOf)
@@ -159,7 +159,7 @@ func padded(text string, width int) string {
 
 func (p *Page) headline(r checker.Results, meta Meta) {
 	if meta.Interrupted {
-		p.Line(p.doubt("INTERRUPTED") + ": no verdict, because operations were still open")
+		p.Line(p.doubt("INTERRUPTED") + ": no verdict, because operations were still pending")
 	} else {
 		p.Line(p.verdict(r.Valid, strings.ToUpper(r.Valid.String())) + ": " + Reasons(r) + beyond(r))
 	}
@@ -216,7 +216,7 @@ func (p *Page) figures(r checker.Results, meta Meta) {
 			Figure(float64(r.Net.ServerBytesPerOp)), Grouped(int(r.Net.ServerBytes))))
 	}
 	if r.Net != nil && r.Net.Packets > 0 {
-		p.Row("connections", Grouped(r.Net.Packets)+" packets with data on the nodes' own connections")
+		p.Row("connections", Grouped(r.Net.Packets)+" data packets on connections that the nodes opened")
 	}
 	if f, ok := r.Workload.(FigureWriter); ok {
 		f.WriteFigures(p)

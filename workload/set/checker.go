@@ -114,7 +114,7 @@ func (f *setFold) invokeAdd(position int32, op history.Op) {
 func (f *setFold) completeAdd(position int32, op history.Op) error {
 	id := f.intern(op.Value)
 	if f.added[id] == none {
-		return fmt.Errorf("operation %d: %s completes with the value %s, which was not invoked: expected the invocation's value",
+		return fmt.Errorf("operation %d: %s completes with the value %s, but it was invoked with a different value: the two must match",
 			op.Index, op.F, history.Canonical(op.Value))
 	}
 	if op.Type == history.OK && f.known[id] == none {
@@ -143,7 +143,7 @@ func (f *setFold) completeRead(invocation, completion int32, op history.Op) erro
 		return true
 	})
 	if !isList {
-		return fmt.Errorf("operation %d: the value read is %.40s: expected a list of values; is this a counter's history?",
+		return fmt.Errorf("operation %d: the value read is %.40s: expected a list of values; is this history from a counter workload?",
 			op.Index, history.Canonical(op.Value))
 	}
 	for _, id := range f.elements {

@@ -46,7 +46,7 @@ func chartTitle(lost, unread, forgotten int) string {
 		title += fmt.Sprintf(";  ◇ %s never read", report.Grouped(unread))
 	}
 	if forgotten > 0 {
-		title += fmt.Sprintf(";  ◇ %s forgotten with killed nodes", report.Grouped(forgotten))
+		title += fmt.Sprintf(";  ◇ %s forgotten by killed nodes", report.Grouped(forgotten))
 	}
 	return title
 }

@@ -121,7 +121,7 @@ func (r *reader) read(h history.History, pairs history.Pairing) error {
 	return nil
 }
 
-const sendForm = `expected [["send", key, message]], and once it is acknowledged [["send", key, [offset, message]]]`
+const sendForm = `expected [["send", key, message]] or, once acknowledged, [["send", key, [offset, message]]]`
 
 func (r *reader) send(o *operation, op history.Op) string {
 	parts, n := elements(only(op.Value), "send")

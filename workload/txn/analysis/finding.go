@@ -136,7 +136,7 @@ func (a *analysis) because(f *Finding, i int) string {
 		reason = fmt.Sprintf("%s wrote %s to key %s, and %s wrote %s after it", from, a.text(e.before), a.keyOf(e), to, a.text(e.after))
 	case rw:
 		if e.by != 0 {
-			reason = fmt.Sprintf("%s read key %s as %s, and %s wrote %s, which began after the write of %s had ended", from, a.keyOf(e), a.text(e.before), to, a.text(e.after), a.text(e.before))
+			reason = fmt.Sprintf("%s read key %s as %s, and %s wrote %s in a write that began after the write of %s had completed", from, a.keyOf(e), a.text(e.before), to, a.text(e.after), a.text(e.before))
 			break
 		}
 		state := "unwritten"

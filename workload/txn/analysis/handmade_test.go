@@ -176,7 +176,7 @@ func TestHistoryThatCannotBeJudgedIsRefused(t *testing.T) {
 	}{
 		{Registers, `0 1 ok 0 [["w",1,5],["w",1,5]]`, "writes 5 to key 1 twice"},
 		{Registers, `0 1 ok 0 [["w",1,null]]`, "writes null, which is the value of an unwritten key"},
-		{Registers, `0 1 ok 0 [["append",1,5]]`, "is this another workload's history?"},
+		{Registers, `0 1 ok 0 [["append",1,5]]`, "is this history from another workload?"},
 		{Registers, `0 1 ok 0 [["r",1]]`, "is neither a read nor a write"},
 		{Registers, `0 1 ok 0 17`, "expected a transaction such as"},
 		{Lists, `0 1 ok 0 [["r",1,5]]`, "expected a list or null"},

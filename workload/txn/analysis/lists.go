@@ -113,7 +113,7 @@ func (a *analysis) duplicateElements(t int32) {
 		for j := 1; j < len(sorted); j++ {
 			if sorted[j] == sorted[j-1] {
 				a.find(Finding{Kind: "duplicate-elements", ops: []int32{t}, mop: m, version: sorted[j],
-					reason: fmt.Sprintf("T1 read key %s = %s, which holds %s more than once, though it was appended once", a.names.Texts[m.key], a.listText(m.list), a.text(sorted[j]))})
+					reason: fmt.Sprintf("T1 read key %s = %s, which contains %s more than once, although it was appended only once", a.names.Texts[m.key], a.listText(m.list), a.text(sorted[j]))})
 				break
 			}
 		}

@@ -100,7 +100,7 @@ func ParseModels(names []string) ([]string, error) {
 			name = other
 		}
 		if _, known := models[name]; !known {
-			return nil, fmt.Errorf("unknown consistency model %q: expected any of %s", name, strings.Join(Models(), ", "))
+			return nil, fmt.Errorf("unknown consistency model %q: expected one or more of %s", name, strings.Join(Models(), ", "))
 		}
 		all = append(all, name)
 	}

@@ -218,7 +218,7 @@ func (r *reader) mop(raw json.RawMessage, ok bool) (mop, error) {
 		m.value = r.version(m.key, value)
 		return m, nil
 	default:
-		return m, fmt.Errorf(`%.60s is neither a read nor a write: expected "r" or %q, not %.20s; is this another workload's history?`,
+		return m, fmt.Errorf(`%.60s is neither a read nor a write: expected "r" or %q, not %.20s; is this history from another workload?`,
 			raw, r.data.writeName(), f)
 	}
 }

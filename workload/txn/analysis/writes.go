@@ -54,7 +54,7 @@ func (a *analysis) dirtyReads() {
 			}
 			if v := m.last(a.data); v != initial && a.writes.intermediate[v] && a.writes.by[v] != int32(t) {
 				a.find(Finding{Kind: "G1b", ops: []int32{int32(t), a.writes.by[v]}, mop: m, version: v,
-					reason: fmt.Sprintf("T1 read %s from key %s, an intermediate value that T2 overwrote itself", a.text(v), a.names.Texts[m.key])})
+					reason: fmt.Sprintf("T1 read %s from key %s, an intermediate value that T2 later overwrote", a.text(v), a.names.Texts[m.key])})
 			}
 			a.eachSeen(m, func(v int32) bool {
 				switch writer := a.writes.by[v]; {
