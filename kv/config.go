@@ -61,7 +61,7 @@ func (c *Config) Settings() setting.List {
 		{Name: "latency", Field: &c.Latency, Default: 10 * time.Millisecond, Help: "typical latency between nodes"},
 		{Name: "heartbeat", Field: &c.Heartbeat, Default: 5, Help: "interval between the leader's heartbeats, as a multiple of {latency}"},
 		{Name: "election", Field: &c.Election, Default: 20, Max: electionMax, Help: "election timeout of the first node, as a multiple of {latency}; the last node waits twice as long"},
-		{Name: "silence", Field: &c.Silence, Max: electionMax, Help: "maximum interval between heartbeats in an idle cluster, as a multiple of {latency}", Default: setting.Rule("one and a half times {election}", func() int {
+		{Name: "silence", Field: &c.Silence, Max: electionMax, Help: "maximum interval between heartbeats in an idle cluster, as a multiple of {latency}", Default: setting.Rule("1.5 times {election}", func() int {
 			return max(c.Election*3/2, c.Heartbeat)
 		})},
 		{Name: "batch", Field: &c.Batch, Default: 10 * time.Millisecond, Help: "minimum time between messages to the same node"},

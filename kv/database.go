@@ -71,7 +71,7 @@ func checkMetas(path string) error {
 	meta, page := make([]byte, size), int64(0)
 	for i := range 2 {
 		if _, err := file.ReadAt(meta, int64(i)*page+head); err != nil {
-			return errors.New("it is damaged: it ends before its data begins")
+			return errors.New("it is damaged: the file is truncated before the start of its data")
 		}
 		hash := fnv.New64a()
 		_, _ = hash.Write(meta[:sum])

@@ -244,7 +244,7 @@ func TestJournalThatBeganBesideADatabaseIsKeptWithAWarning(t *testing.T) {
 	}
 	c.restart()
 	c.expect("n0", read(`"k1"`), `"new"`)
-	if got := fmt.Sprint(c.logged.All()); !strings.Contains(got, "n0.db contains data from an earlier eddy that was never imported into the journal of n0") {
+	if got := fmt.Sprint(c.logged.All()); !strings.Contains(got, "n0.db contains data from an earlier version of eddy that was never imported into the journal of n0") {
 		t.Errorf("it logged %s", got)
 	}
 }

@@ -226,7 +226,7 @@ func (r *replica) checkOrigin(m *pb.Message, migrated bool) {
 	case migrated && r.state.store.isEmpty() && !hasCommands(r.storage.log):
 		r.storage.migrated, r.storage.first = true, append(r.storage.first, migratedRecord)
 	default:
-		panic(fmt.Sprintf("kv: the data of %s and of %s are not from the same cluster: one node imported a legacy %s database, and the other did not; stop all nodes and move away the data of one of these two nodes", r.nameOf(m.GetFrom()), r.node.ID(), databaseSuffix))
+		panic(fmt.Sprintf("kv: the data of %s and of %s are not from the same cluster: one node imported a legacy %s database, and the other did not; stop all nodes and move the data of one of these two to another directory", r.nameOf(m.GetFrom()), r.node.ID(), databaseSuffix))
 	}
 }
 
@@ -629,7 +629,7 @@ func (r *replica) advanceBootstrap() {
 	}
 	r.bootstrapped = true
 	if !slices.Contains(members, r.id) && len(idsAt(members, placeOf(r.id))) > 0 {
-		r.node.Log().Warn(fmt.Sprintf("%s was killed and has no disk, so its votes, its log and its store are gone. It joins the cluster as a new learner and becomes a voter when it has caught up", r.node.ID()))
+		r.node.Log().Warn(fmt.Sprintf("%s was killed and has no disk, so its votes, its log and its store are gone. It will rejoin the cluster as a learner and become a voter once it has caught up", r.node.ID()))
 	}
 	r.replyToInit()
 	must("initialize the log", r.begin(members))

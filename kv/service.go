@@ -106,7 +106,7 @@ func initialMembers(n *node.Node, config Config) ([]int, error) {
 	for _, id := range members {
 		place, known := n.Place(id)
 		if !known {
-			return nil, setting.Errorf("{members} names %q, which is not among the nodes: expected some of %v", id, n.IDs())
+			return nil, setting.Errorf("{members} includes the unknown node %q: expected one or more of %v", id, n.IDs())
 		}
 		places = append(places, place)
 	}

@@ -300,7 +300,7 @@ func decodeRecord(data []byte) (record, error) {
 		kind := data[0]
 		size, n := binary.Uvarint(data[1:])
 		if n <= 0 || size > uint64(len(data)-1-n) {
-			return r, errors.New("a part of the record has an invalid length")
+			return r, errors.New("part of the record has an invalid length")
 		}
 		part := data[1+n : 1+n+int(size)]
 		data = data[1+n+int(size):]
@@ -319,7 +319,7 @@ func decodeRecord(data []byte) (record, error) {
 			return r, fmt.Errorf("unknown record part kind %q: expected s, h or e", kind)
 		}
 		if err := proto.Unmarshal(part, m); err != nil {
-			return r, fmt.Errorf("a part of kind %q cannot be read: %w", kind, err)
+			return r, fmt.Errorf("cannot read a record part of kind %q: %w", kind, err)
 		}
 	}
 	return r, nil
