@@ -16,7 +16,7 @@ func Service(config Config) node.Service {
 			return err
 		}
 		if config.Strategy == Local && len(n.IDs()) > 1 {
-			n.Log().Warn("strategy local on several nodes: they will never agree", zap.Int("nodes", len(n.IDs())))
+			n.Log().Warn("strategy local does not replicate writes, so the nodes will never converge", zap.Int("nodes", len(n.IDs())))
 		}
 		j, records, err := openJournal(n, config)
 		if err != nil {

@@ -205,7 +205,7 @@ func (r replicate) handle(s *store, c *actor.Context[message]) {
 func (s *store) receiveItem(c *actor.Context[message], p *peer, item wire.Raw, inOrder bool) {
 	var r recordBody
 	if err := shapeOfRecord.Unmarshal(item, &r); err != nil {
-		s.node.Log().Error(fmt.Sprintf("an item of %s cannot be read: %v: %.200s", p.id, err, item))
+		s.node.Log().Error(fmt.Sprintf("cannot read an item from %s: %v: %.200s", p.id, err, item))
 		return
 	}
 	news := s.apply(r.Groups)
