@@ -112,7 +112,7 @@ func TestAHubThatNoClientComesToGreetsItsNeighbours(t *testing.T) {
 
 func TestAActionAfterTheRunIsWarnedOf(t *testing.T) {
 	out := byHand(t, "broadcast", "", "9h kill n0").Run()
-	if out.Err != nil || len(out.Run.Ineffective) != 1 || !strings.Contains(out.Run.Ineffective[0], `"9h0m0s kill n0" had no effect: the run had ended`) {
+	if out.Err != nil || len(out.Run.Ineffective) != 1 || !strings.Contains(out.Run.Ineffective[0], `"9h0m0s kill n0" had no effect: the run had already ended`) {
 		t.Errorf("%v, %q", out.Err, out.Run.Ineffective)
 	}
 }

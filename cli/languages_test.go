@@ -31,7 +31,7 @@ var wrongNodes = []struct {
 	{"python", "print", checker.Invalid, "printed a line to stdout that is not a message"},
 	{"python", "text", checker.Invalid, ", which is a string, although the client had sent a number."},
 	{"javascript", "", checker.Valid, "none lost"},
-	{"javascript", "silent", checker.Invalid, "stopped answering at "},
+	{"javascript", "silent", checker.Invalid, "stopped replying at "},
 	{"javascript", "string-ids", checker.Invalid, "The client ignored that reply, because in_reply_to is not the integer 1."},
 	{"javascript", "endless", checker.Valid, `nodes never stop sending: `},
 	{"go", "", checker.Valid, "none lost"},
@@ -39,9 +39,9 @@ var wrongNodes = []struct {
 	{"go", "nobody", checker.Invalid, `sent a message to "n99", which does not exist`},
 	{"go", "invented", checker.Valid, "Reads returned 1 value that no client added: -1"},
 	{"rust", "", checker.Valid, "none lost"},
-	{"rust", "twice", checker.Valid, "a second time; the client used the first reply"},
+	{"rust", "twice", checker.Valid, "; the client used the first reply"},
 	{"rust", "crash", checker.Invalid, "no room for value 20"},
-	{"rust", "no-newline", anyVerdict, "a second message stands on the same line and is lost; each message ends with a line feed"},
+	{"rust", "no-newline", anyVerdict, "a second message on the same line is lost; end each message with a newline"},
 }
 
 // anyVerdict accepts every verdict. It is used for a node whose messages are lost at random, because whether a loss

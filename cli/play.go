@@ -45,7 +45,7 @@ func (c *playCommand) cobra() *cobra.Command {
 	})
 	flags := cmd.Flags()
 	c.task.declare(c.program, cmd, &c.options)
-	flags.Lookup("seed").Usage = "seed of all random choices (default 1)"
+	flags.Lookup("seed").Usage = "seed for all random choices (default 1)"
 	flags.Lookup("bin").Usage = simulatedBin
 	flags.Lookup("rate").DefValue = "10"
 	flags.Lookup("time-limit").DefValue = "20"

@@ -101,7 +101,7 @@ func TestASweepOfProgramsThatNeverAnswerInitShrinksNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	report, status := inShell(t)(`'my tools/eddy' sim broadcast --bin ` + flood + ` --node-count 3 --seed 1 --seeds 2 --time-limit 1 --no-store --quiet -- -nonsense`)
-	if status != testbench.ExitCouldNot || !strings.Contains(report, "before it answered init") || strings.Contains(report, "were tried") {
+	if status != testbench.ExitCouldNot || !strings.Contains(report, "before replying to init") || strings.Contains(report, "were tried") {
 		t.Errorf("exit status %d:\n%s", status, report)
 	}
 }

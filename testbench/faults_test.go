@@ -177,7 +177,7 @@ func TestNodeThatIsMuteAfterAKillIsAProblem(t *testing.T) {
 	o := faultyOptions("kill")
 	o.Faults.Kill.Targets = []string{"one"}
 	s := simulate(t, o, func(n *fakeNode, src string, b body) bool { return b.Type == "init" && n.restarts > 0 })
-	if len(s.Problems) == 0 || !strings.Contains(s.Problems[0].Text, "was restarted after a kill and did not answer init within 10s") || s.Err != nil {
+	if len(s.Problems) == 0 || !strings.Contains(s.Problems[0].Text, "was restarted after a kill and did not reply to init within 10s") || s.Err != nil {
 		t.Errorf("problems %+v, error %v", s.Problems, s.Err)
 	}
 }
@@ -192,7 +192,7 @@ func TestExitAfterARestartIsAProblemAndNotTheEndOfTheRun(t *testing.T) {
 		}
 		return false
 	})
-	if s.Err != nil || len(s.Problems) == 0 || !strings.Contains(s.Problems[0].Text, "exited with exit status 2 before it answered init") {
+	if s.Err != nil || len(s.Problems) == 0 || !strings.Contains(s.Problems[0].Text, "exited with exit status 2 before replying to init") {
 		t.Errorf("problems %+v, error %v", s.Problems, s.Err)
 	}
 }

@@ -21,10 +21,10 @@ func TestReplyThatAnswersNoRequestIsToldWithItsLineOncePerKind(t *testing.T) {
 		name, fields string
 		want         string
 	}{
-		{"id as text", `"type":"echo_ok","in_reply_to":"%d"`, `answered c5 with "in_reply_to": "1", which is not an integer and matches no request`},
+		{"id as text", `"type":"echo_ok","in_reply_to":"%d"`, `replied to c5 with "in_reply_to": "1", which is not an integer and matches no request`},
 		{"id as a fraction", `"type":"echo_ok","in_reply_to":%d.5`, `"in_reply_to": 1.5, which is not an integer`},
 		{"id of no request", `"type":"echo_ok","in_reply_to":7%d`, `"in_reply_to": 71, but c5 sent no such request`},
-		{"no id", `"type":"echo_ok","echo":%d`, `without in_reply_to, which clients ignore; the first went to c5`},
+		{"no id", `"type":"echo_ok","echo":%d`, `without in_reply_to to clients, which ignore them; the first went to c5`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			o := lintOptions()
@@ -75,7 +75,7 @@ func TestSecondReplyAndReplyInThePlaceOfAnotherAreTold(t *testing.T) {
 		return true
 	})
 	told := strings.Join(out.Warnings, "\n")
-	for _, want := range []string{" answered request 1 of c", " a second time; the client used the first reply (26 times, first at 0.000 s); n0 did the same", "n1 answered a request that c5 had sent to n0"} {
+	for _, want := range []string{" sent a duplicate reply to request 1 from c", "; the client used the first reply (26 times, first at 0.000 s); n0 did the same", "n1 replied to a request that c5 had sent to n0"} {
 		if !strings.Contains(told, want) {
 			t.Errorf("%q is missing in %s", want, told)
 		}
@@ -93,7 +93,7 @@ func TestSecondReplyToInitIsCalledOne(t *testing.T) {
 	if len(out.Results.Problems) != 1 || out.Results.Valid != checker.Invalid {
 		t.Fatalf("verdict %v, problems %+v", out.Results.Valid, out.Results.Problems)
 	}
-	if text := out.Results.Problems[0].Text; !strings.Contains(text, `answered init a second time: client c1 had received its reply and closed; the first reply was {"type":"init_ok","in_reply_to":1}`) || strings.Contains(text, "5s") {
+	if text := out.Results.Problems[0].Text; !strings.Contains(text, `sent a duplicate reply to init after client c1 had closed; the first reply was {"type":"init_ok","in_reply_to":1}`) || strings.Contains(text, "5s") {
 		t.Errorf("%s", text)
 	}
 }
@@ -181,7 +181,7 @@ func TestALineThatOnlyMaelstromAcceptsIsAWarning(t *testing.T) {
 	run := twoNodes(t, &virtualClock{})
 	run.FromNode("n0", []byte(`{"src":"n0","dest":"seq-kv","body":{"type":"read","key":1,"msg_id":1}} {"src":"n0"}`))
 	warnings := strings.Join(run.cluster.Findings.Warnings(), "\n")
-	if !strings.Contains(warnings, "a second message stands on the same line and is lost") || len(run.cluster.Findings.Problems(false)) > 0 {
+	if !strings.Contains(warnings, "a second message on the same line is lost") || len(run.cluster.Findings.Problems(false)) > 0 {
 		t.Errorf("warnings %q, problems %+v", warnings, run.cluster.Findings.Problems(false))
 	}
 }
@@ -193,7 +193,7 @@ func TestAMessageToANodeThatMayNotRunYetIsAWarning(t *testing.T) {
 		}
 		return b.Type == "hello"
 	})
-	if told := starting(out.Warnings, "n0 "); len(told) != 1 || !strings.Contains(told[0], "sent a message to n1 before n1 had answered init") {
+	if told := starting(out.Warnings, "n0 "); len(told) != 1 || !strings.Contains(told[0], "sent a message to n1 before n1 had replied to init") {
 		t.Errorf("%q", out.Warnings)
 	}
 }

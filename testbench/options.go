@@ -64,7 +64,7 @@ type Options struct {
 	WASM          bool          // build simulated Go programs as WebAssembly
 	Pauses        string        // when goroutines of simulated programs pause; see [goroutines.ParsePauses]
 	Race          bool          // build simulated Go programs with the race detector
-	Loss          float64       // probability that a message between nodes is lost, during the whole run
+	Loss          float64       // probability that a message between nodes is lost; applies to the whole run
 	Faults        nemesis.Options
 	Actions       []action.Action // faults and requests at given times; simulator only
 	// IndependentStreams gives each message, the operations and the faults their own streams of random numbers. It is
@@ -145,51 +145,51 @@ func (o *Options) Settings() setting.List {
 		{Name: "node-count", Field: &o.NodeCount, Max: NodesMax, Help: "number of nodes (default 5: n1 to n5)", Refusal: fmt.Sprintf("expected an integer from 1 to %d", NodesMax)},
 		{Name: "nodes", Field: &o.NodeNames, Help: "`names` of the nodes, comma-separated, instead of {node-count}"},
 		{Name: "concurrency", Field: &o.Concurrency, Default: "1n", Help: "`number` of clients; 2n is two per node"},
-		{Name: "rate", Field: &o.Rate, Default: 5.0, Min: 0, Max: 1e6, Help: "operations per second, on average", Refusal: "expected a number of operations per second from 0 to 1000000"},
-		{Name: "time-limit", Field: &o.TimeLimit, Default: 60 * time.Second, Help: "how long clients start new operations", Refusal: "expected a positive time, such as 20"},
-		{Name: "latency", Field: &o.LatencyMs, Max: cluster.LatencyMsMax, Help: "mean latency between nodes", Refusal: fmt.Sprintf("expected milliseconds, an integer from 0 to %d", cluster.LatencyMsMax)},
+		{Name: "rate", Field: &o.Rate, Default: 5.0, Min: 0, Max: 1e6, Help: "average number of operations per second", Refusal: "expected a number of operations per second from 0 to 1000000"},
+		{Name: "time-limit", Field: &o.TimeLimit, Default: 60 * time.Second, Help: "how long clients keep starting new operations", Refusal: "expected a positive duration, such as 20"},
+		{Name: "latency", Field: &o.LatencyMs, Max: cluster.LatencyMsMax, Help: "mean latency between nodes", Refusal: fmt.Sprintf("expected a whole number of milliseconds from 0 to %d", cluster.LatencyMsMax)},
 		{Name: "latency-dist", Field: &o.LatencyDist, Default: network.Constant, Choices: setting.Names(network.Distributions()...), Help: "distribution of latencies", Refusal: oneOf(setting.Names(network.Distributions()...))},
 		{Name: "nemesis", Field: &o.Nemesis, Help: "`faults` to inject, comma-separated: " + strings.Join(nemesis.Known(), ", ")},
-		{Name: "nemesis-interval", Field: &o.NemesisInterval, Default: 10 * time.Second, Help: "mean time between faults", Refusal: "expected a positive time, such as 10"},
-		{Name: "topology", Field: &o.Topology, Default: "grid", Choices: workload.Topologies(), Help: "topology that is suggested to broadcast nodes", Refusal: oneOf(workload.Topologies())},
+		{Name: "nemesis-interval", Field: &o.NemesisInterval, Default: 10 * time.Second, Help: "mean time between faults", Refusal: "expected a positive duration, such as 10"},
+		{Name: "topology", Field: &o.Topology, Default: "grid", Choices: workload.Topologies(), Help: "network topology to suggest to broadcast nodes", Refusal: oneOf(workload.Topologies())},
 		{Name: "availability", Field: &o.Availability, Help: "`fraction` of operations that must succeed, such as 0.99, or total"},
 		{Name: "consistency-models", Field: &o.ConsistencyModels, Help: "transactions: `models` to check, comma-separated"},
 		{Name: "key-count", Field: &ops.KeyCount, Max: workload.KeyCountMax, Help: "transactions, kafka and lock: number of keys in use at a time (default depends on the workload)", Refusal: fmt.Sprintf("expected an integer from 1 to %d", workload.KeyCountMax)},
 		{Name: "min-txn-length", Field: &ops.MinTxnLength, Default: usual.MinTxnLength, Max: max(1, ops.MaxTxnLength), Help: "transactions: minimum number of operations per transaction", Refusal: "expected an integer from 1 to {max-txn-length}"},
 		{Name: "max-txn-length", Field: &ops.MaxTxnLength, Default: usual.MaxTxnLength, Max: workload.TxnLengthMax, Help: "transactions: maximum number of operations per transaction", Refusal: fmt.Sprintf("expected an integer from 1 to %d", workload.TxnLengthMax)},
-		{Name: "max-writes-per-key", Field: &ops.MaxWritesPerKey, Default: usual.MaxWritesPerKey, Help: "transactions and kafka: writes to a key before a new key replaces it", Refusal: "expected a positive integer"},
+		{Name: "max-writes-per-key", Field: &ops.MaxWritesPerKey, Default: usual.MaxWritesPerKey, Help: "transactions and kafka: number of writes to a key before a new key replaces it", Refusal: "expected a positive integer"},
 		{Name: "skip-operations", Field: &o.SkipOperations, Help: "`operations` that the nodes do not support, such as cas, comma-separated"},
 		{Name: "bin", Field: &o.Bin, Help: "`program` that runs a node (default: eddy serve <workload>)"},
 		{Name: "log-stderr", Field: &o.LogStderr, Help: "print what nodes write to stderr"},
 		{Name: "log-net-send", Field: &o.LogNetSend, Help: "print each message when it is sent"},
 		{Name: "log-net-recv", Field: &o.LogNetRecv, Help: "print each message when it is received"},
-		{Name: "seed", Field: &o.Seed, Help: "seed of all random choices (default: random)"},
+		{Name: "seed", Field: &o.Seed, Help: "seed for all random choices (default: random)"},
 		{Name: "recovery", Field: &o.Recovery, Default: 10 * time.Second, Min: 0, Help: "time between the last fault and the final reads", Refusal: "expected a non-negative duration, such as 10s"},
-		{Name: "ideal-delivery", Field: &o.IdealDelivery, Help: "deliver each message when it is due, even if an earlier one to the same node is not"},
+		{Name: "ideal-delivery", Field: &o.IdealDelivery, Help: "deliver each message when it is due, even if an earlier message to the same node is still in flight"},
 		{Name: "jitter", Field: &o.Jitter, Max: jitterMax, Help: "median `time` that processes add to the latency of a message between nodes, such as 800us (docs/sim.md)", Refusal: fmt.Sprintf("expected a duration from 0 to %v, such as 1ms", jitterMax)},
-		{Name: "p-loss", Field: &o.Loss, Max: 1, Help: "`probability` that a message between nodes is lost, during the whole run", Refusal: "expected a probability from 0 to 1"},
+		{Name: "p-loss", Field: &o.Loss, Max: 1, Help: "`probability` that a message between nodes is lost; applies to the whole run", Refusal: "expected a probability from 0 to 1"},
 		{Name: "strict", Field: &o.Strict, Help: "also fail a run for violations that Maelstrom's checkers ignore (docs/verdicts.md); enabled by challenges"},
-		{Name: "actor", Field: &o.Overrides, Help: "change the options of the actors whose paths match, such as 'gossip/link/*:mailbox=16'; the keys are mailbox, overflow, on-demand and service-time; repeatable (docs/benchmarks.md)"},
+		{Name: "actor", Field: &o.Overrides, Help: "override the options of actors whose paths match a pattern, such as 'gossip/link/*:mailbox=16'; the keys are mailbox, overflow, on-demand and service-time; repeatable (docs/benchmarks.md)"},
 		{Name: "strict-actors", Field: &o.StrictActors, Help: "simulator: fail a run in which actors break their rules (docs/actors.md); an explicit {strict} implies it"},
 		{Name: "no-actor-checks", Field: &o.NoActorChecks, Help: "simulator: do not check the rules for actors or their invariants, which saves some CPU time"},
-		{Name: "stalls", Field: &o.Stalls, Help: "simulator: `whether` half of the seeds stall actors and send requests in bursts: on, off, or a list printed by shrinking (default: on, unless the run measures timing; docs/sim.md)"},
+		{Name: "stalls", Field: &o.Stalls, Help: "simulator: `whether` to stall actors and send requests in bursts, for half of the seeds: on, off, or a list printed by shrinking (default: on, unless the run measures timing; docs/sim.md)"},
 		{Name: "kills-forget", Field: &o.KillsForget, Help: "accept the loss of values that only killed nodes held: report them as forgotten, not lost"},
-		{Name: "kill-process", Field: &o.KillProcess, Help: "kills end only the process, as kill -9 does: files keep what was written, and peers see a reset (default: a power cut)"},
+		{Name: "kill-process", Field: &o.KillProcess, Help: "kill only the process, as kill -9 does: unsynced writes survive, and peers see a connection reset (default: a power cut)"},
 		o.crashModelSetting(),
-		{Name: "max-work", Field: &o.MaxWork, Help: "`factor` by which to raise the bound on the messages and steps of a simulated run (docs/sim.md)", Refusal: "expected a positive integer, such as 10"},
-		{Name: "store-max", Field: &o.StoreBytesMax, Default: storeBytesMaxDefault, Min: 0, Help: "size limit for the recorded history and messages together, and for each node's recording and stderr (under Maelstrom, only the trace in it); 0 is unlimited", Refusal: "expected a non-negative size; 0 means no limit"},
+		{Name: "max-work", Field: &o.MaxWork, Help: "`factor` by which to raise the limit on messages and steps in a simulated run (docs/sim.md)", Refusal: "expected a positive integer, such as 10"},
+		{Name: "store-max", Field: &o.StoreBytesMax, Default: storeBytesMaxDefault, Min: 0, Help: "size limit for the recorded history and messages together, and for each node's recording and stderr (under Maelstrom, only the trace records in stderr); 0 means no limit", Refusal: "expected a non-negative size; 0 means no limit"},
 		{Name: "service-time", Field: &o.ServiceTime, Help: "virtual time that an actor, or a program of --bin, takes to handle a message", Refusal: "expected a non-negative duration, such as 1ms"},
-		{Name: "wasm", Field: &o.WASM, Help: "with {bin}: build Go packages as WebAssembly, not for this machine (docs/sim.md)"},
+		{Name: "wasm", Field: &o.WASM, Help: "with {bin}: build Go packages as WebAssembly instead of native code (docs/sim.md)"},
 		{Name: "pauses", Field: &o.Pauses, Help: "with {bin}: `how` goroutines pause: often (default), rarely, priorities, never, or a list printed by shrinking (docs/sim.md)"},
 		{Name: "pause-modules", Field: &o.PauseModules, Help: "with {bin}: Go `modules` in which goroutines pause at every statement, comma-separated; other dependencies pause only at locks and channels"},
 		{Name: "race", Field: &o.Race, Help: "with {bin}: build Go packages with the race detector, and report data races"},
 		{Name: "actions", Field: &o.Actions, Help: "faults and requests at given times, such as '1.5s cut n1 n2; 4s heal' (see eddy help actions)"},
-		{Name: "apart", Field: &o.IndependentStreams, Help: "draw the random choices of each message, operation and fault separately, so that removing one leaves the others as they are"},
-		{Name: "same-world", Field: &o.SameWorld, Help: "with one seed, give every configuration the same operations, faults and latencies, as eddy bench does"},
-		{Name: "preempt", Field: &o.Preempt, Max: preemptionsMax, Help: "`number` of times that a node's messages are stalled", Refusal: fmt.Sprintf("expected an integer from 0 to %d", preemptionsMax)},
-		{Name: "branch", Field: &o.Branches, Help: "reseed all random choices at a time, such as 1.5s=7; repeatable"},
-		{Name: "operations", Field: &o.OperationCount, Help: "make an ordered run with `n` operations: each step is chosen, not timed (see eddy help seeds)", Refusal: "expected a positive integer"},
-		{Name: "order", Field: &o.Order, Help: "with {operations}: the choices of the run, as a search prints them"},
+		{Name: "apart", Field: &o.IndependentStreams, Help: "use a separate random stream for each message, operation and fault, so that removing one does not affect the others"},
+		{Name: "same-world", Field: &o.SameWorld, Help: "give every configuration the same operations, faults and latencies for a given seed, as eddy bench does"},
+		{Name: "preempt", Field: &o.Preempt, Max: preemptionsMax, Help: "`number` of times to stall a node's messages", Refusal: fmt.Sprintf("expected an integer from 0 to %d", preemptionsMax)},
+		{Name: "branch", Field: &o.Branches, Help: "reseed all random choices at a given time, such as 1.5s=7; repeatable"},
+		{Name: "operations", Field: &o.OperationCount, Help: "do an ordered run of `n` operations, in which the order of events is chosen explicitly instead of by timing (see eddy help seeds)", Refusal: "expected a positive integer"},
+		{Name: "order", Field: &o.Order, Help: "with {operations}: the sequence of choices to follow, as printed by a search"},
 	}
 	for _, f := range o.Faults.All() {
 		all = append(all, f.Settings...)
@@ -275,7 +275,7 @@ func (o *Options) Validate() error {
 	}
 	_, err = checker.ParseAvailability(o.Availability)
 	check(err == nil, "availability", o.Availability, "total or a number from 0 to 1")
-	check(o.ClientTimeout > 0, "client-timeout", o.ClientTimeout, "a positive time, such as 5s")
+	check(o.ClientTimeout > 0, "client-timeout", o.ClientTimeout, "a positive duration, such as 5s")
 	check(slices.IsSortedFunc(o.Branches, func(a, b Branch) int { return cmp.Compare(a.At, b.At) }), "branch", o.Branches, "branches ordered by time")
 	o.checkOrdered(check)
 	for _, f := range o.Faults.All() {
@@ -310,7 +310,7 @@ func checkNodeNames(names []string) error {
 		case wire.IsClient(name):
 			return fmt.Errorf("%s is not allowed: names that start with c are reserved for clients", name)
 		case slices.Contains(service.Names(), name):
-			return fmt.Errorf("%s is a service", name)
+			return fmt.Errorf("%s is the name of a built-in service", name)
 		case seen[name]:
 			return fmt.Errorf("%s appears twice", name)
 		}

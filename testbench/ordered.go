@@ -93,7 +93,7 @@ type Choice struct {
 
 // String describes the step.
 func (c *Choice) String() string {
-	message := fmt.Sprintf("%s gets %s from %s", c.Dest, c.What, c.Src)
+	message := fmt.Sprintf("%s receives %s from %s", c.Dest, c.What, c.Src)
 	switch c.Step {
 	case StepLose:
 		return fmt.Sprintf("%s from %s to %s is lost", c.What, c.Src, c.Dest)
@@ -360,13 +360,13 @@ func copied(held []network.Held, of *Choice) bool {
 
 // checkOrdered validates the options of an ordered run, using the check function supplied by [Options.Validate].
 func (o *Options) checkOrdered(check func(ok bool, name string, value any, allowed string, args ...any)) {
-	check(o.Ordered() || len(o.Order) == 0, "order", o.Order, "{operations} as well: an order applies only to an ordered run")
+	check(o.Ordered() || len(o.Order) == 0, "order", o.Order, "{operations} to be set too, because an order applies only to an ordered run")
 	if !o.Ordered() {
 		return
 	}
 	if len(without(o.Nemesis, nemesis.Known())) == 0 {
 		timed := without(o.Nemesis, OrderedFaults())
-		check(len(timed) == 0, "nemesis", strings.Join(timed, ","), "some of "+strings.Join(OrderedFaults(), ", ")+" in an ordered run")
+		check(len(timed) == 0, "nemesis", strings.Join(timed, ","), "one or more of "+strings.Join(OrderedFaults(), ", ")+" in an ordered run")
 	}
 	const nodesMax = endpointsMax - 8 // The remaining endpoints are reserved for services.
 	check(len(o.Nodes()) <= nodesMax, "node-count", len(o.Nodes()), "at most %d nodes in an ordered run", nodesMax)

@@ -232,7 +232,7 @@ func silentFinally(h history.History, nodeOf func(process int) string) string {
 			part = append(part, fmt.Sprintf("%d of %d by %s", r.answered, r.asked, node))
 		}
 	}
-	text := fmt.Sprintf("%d of %d final reads were answered", all.answered, all.asked)
+	text := fmt.Sprintf("%d of %d final reads got a reply", all.answered, all.asked)
 	if len(none) > 0 {
 		text += ", none by " + firstFew(none)
 	}

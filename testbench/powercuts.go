@@ -70,7 +70,7 @@ func namesRemedy(model crashmodel.Model) string {
 func (o *Options) crashModelSetting() setting.Setting {
 	return setting.Setting{
 		Name: "crash-model", Field: &o.CrashModel,
-		Help: "`model` of what survives a power cut: strict (default), or the milder ext4 (docs/sim.md)",
+		Help: "`model` of what survives a power cut: strict (default), or the more lenient ext4 (docs/sim.md)",
 	}
 }
 

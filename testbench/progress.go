@@ -182,7 +182,7 @@ func (p *progress) stall() (stall Stall) {
 	if first.failure.Code != nil {
 		result = first.failure.Error()
 	}
-	stall.Text += fmt.Sprintf(". From %.3f s on, with no fault active, a client repeated the last failed %s for %v, and finally got %s",
+	stall.Text += fmt.Sprintf(". Starting at %.3f s, with no fault active, a client retried the last failed %s for %v, and finally got %s",
 		p.since.Seconds(), jsontext.Abbreviate([]byte(first.f), 40), report.Brief(p.limit), result)
 	if others := slices.DeleteFunc(nodes, func(node string) bool { return node == first.node }); len(others) > 0 {
 		slices.Sort(others)

@@ -36,13 +36,13 @@ func TestLineAgainstTheProtocolIsAProblemAndDeafensTheNode(t *testing.T) {
 		name, line, text, expected string
 	}{
 		{"text for people", `received a read`, `not JSON: invalid character 'r'`, `stderr`},
-		{"empty line", ``, `the line is empty`, `one JSON object a line`},
-		{"half a line", `{"src":"n1","dest":`, `unexpected end`, `one JSON object a line`},
+		{"empty line", ``, `the line is empty`, `one JSON object per line`},
+		{"half a line", `{"src":"n1","dest":`, `unexpected end`, `one JSON object per line`},
 		{"list", `[1,2]`, `not an object`, `{"src"`},
 		{"no dest", `{"src":"n1","body":{}}`, `"dest" is missing`, `"dest": "n2"`},
 		{"no body", `{"src":"n1","dest":"n0"}`, `"body" is missing`, `"body"`},
 		{"body as text", `{"src":"n1","dest":"n0","body":"hi"}`, `"body" is "hi" instead of an object`, `"body": {...}`},
-		{"field too many", `{"src":"n1","dest":"n0","body":{},"time":1}`, `"time" is not a field of a message`, `nothing else`},
+		{"field too many", `{"src":"n1","dest":"n0","body":{},"time":1}`, `"time" is not a valid message field`, `nothing else`},
 		{"numeric dest", `{"src":"n1","dest":0,"body":{}}`, `"dest" is 0 instead of a string`, `"dest"`},
 		{"client that never was", `{"src":"n1","dest":"c999","body":{}}`, `client "c999", which does not exist`, `the request's "src" as its "dest"`},
 		{"client of the setup", `{"src":"n1","dest":"c1","body":{}}`, `client c1, which had already closed (clients wait 5s for a reply)`, `before the client's timeout`},
@@ -218,16 +218,16 @@ func TestNodeThatDoesNotJoinIsNamed(t *testing.T) {
 		on   func(n *fakeNode, src string, b body) bool
 		want []string
 	}{
-		{"init unanswered", silent("init"), []string{"node n1 did not answer init within 10s", "n2 did the same", "must flush stdout", `"init_ok"`}},
-		{"topology unanswered", silent("topology"), []string{"node n1 did not answer topology within 5s", `"topology_ok"`}},
+		{"init unanswered", silent("init"), []string{"node n1 did not reply to init within 10s", "n2 did the same", "must flush stdout", `"init_ok"`}},
+		{"topology unanswered", silent("topology"), []string{"node n1 did not reply to topology within 5s", `"topology_ok"`}},
 		{"init refused", func(n *fakeNode, src string, b body) bool {
 			n.reply(src, b, `"type":"error","code":14,"text":"no disk"`)
 			return true
-		}, []string{`node n0 answered init with error 14 (abort): "no disk"`}},
+		}, []string{`node n0 replied to init with error 14 (abort): "no disk"`}},
 		{"wrong reply", func(n *fakeNode, src string, b body) bool {
 			n.reply(src, b, `"type":"ok"`)
 			return true
-		}, []string{`node n0 answered init with {"type":"ok","in_reply_to":1}`}},
+		}, []string{`node n0 replied to init with {"type":"ok","in_reply_to":1}`}},
 		{"init answered to a peer", func(n *fakeNode, src string, b body) bool {
 			n.id = b.NodeID
 			n.send("n1", `"type":"init_ok","in_reply_to":1`)
@@ -237,7 +237,7 @@ func TestNodeThatDoesNotJoinIsNamed(t *testing.T) {
 			n.id = b.NodeID
 			n.send(src, `"type":"init_ok","in_reply_to":"1"`)
 			return true
-		}, []string{`node n0 answered init with {"type":"init_ok","in_reply_to":"1"}, whose in_reply_to matches no request`, "n1, n2 did the same"}},
+		}, []string{`node n0 replied to init with {"type":"init_ok","in_reply_to":"1"}, whose in_reply_to matches no request`, "n1, n2 did the same"}},
 		{"text instead", func(n *fakeNode, src string, b body) bool {
 			n.run.FromNode(n.id, []byte("hello"))
 			return true
@@ -247,13 +247,13 @@ func TestNodeThatDoesNotJoinIsNamed(t *testing.T) {
 				n.run.Exited("n1", "exit status 3", []string{"no such flag: -x"})
 			}
 			return false
-		}, []string{`node n1 exited with exit status 3 before it answered init`, "no such flag: -x"}},
+		}, []string{`node n1 exited with exit status 3 before replying to init`, "no such flag: -x"}},
 		{"no handler", func(n *fakeNode, src string, b body) bool { // This imitates Maelstrom's Go library.
 			if b.Type == "topology" {
 				n.run.Exited(n.id, "exit status 1", []string{"No handler for topology"})
 			}
 			return b.Type == "topology"
-		}, []string{`node n0 exited with exit status 1 before it answered topology`, "No handler for topology"}},
+		}, []string{`node n0 exited with exit status 1 before replying to topology`, "No handler for topology"}},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {

@@ -83,7 +83,7 @@ func (m *rateMeter) warnings(o *Options) []string {
 			late, o.Rate))
 	}
 	if run := m.stopped - m.started; run > 0 && m.held.Figures().Sum > time.Duration(heldShareMax*float64(run)) {
-		warnings = append(warnings, fmt.Sprintf("The run reached %.1f operations per second instead of --rate %v: for %v of %v every client was waiting for a reply. Increase --concurrency to keep the rate.",
+		warnings = append(warnings, fmt.Sprintf("The run reached %.1f operations per second instead of --rate %v: for %v of %v every client was waiting for a reply. Increase --concurrency to sustain the rate.",
 			m.perSecond(), o.Rate, report.Brief(m.held.Figures().Sum), report.Brief(run)))
 	}
 	return warnings

@@ -223,7 +223,7 @@ func (c *Conductor) Run() Run {
 		run.Unanswered, run.Stall = c.cluster.Unanswered.Finding(silent), c.progress.stall()
 	}
 	if c.interrupted {
-		run.Warnings = append(run.Warnings, fmt.Sprintf("The run was interrupted after %v with operations still open, so values may look lost.", report.Brief(run.Elapsed)))
+		run.Warnings = append(run.Warnings, fmt.Sprintf("The run was interrupted after %v with operations still pending, so some values may appear to be lost.", report.Brief(run.Elapsed)))
 	}
 	if c.silent {
 		run.Warnings = append(run.Warnings, c.cluster.Silence.Warning(c.options.TimeLimit))
@@ -231,7 +231,7 @@ func (c *Conductor) Run() Run {
 	run.Ineffective = c.hands.Ineffective
 	for _, d := range c.options.Actions {
 		if d.At > run.Elapsed {
-			run.Ineffective = append(run.Ineffective, fmt.Sprintf("The action %q had no effect: the run had ended.", d))
+			run.Ineffective = append(run.Ineffective, fmt.Sprintf("The action %q had no effect: the run had already ended.", d))
 		}
 	}
 	run.Warnings = append(run.Warnings, run.Ineffective...)

@@ -82,7 +82,7 @@ func TestRequestThatAServiceDoesNotKnowIsTold(t *testing.T) {
 		return false
 	}).judge(t, o)
 	all := strings.Join(out.Meta.Warnings, "\n")
-	if !strings.Contains(all, `sent lin-kv a request that it does not answer: a request of type "delete": expected read, write, cas`) {
+	if !strings.Contains(all, `sent lin-kv an unsupported request: a request of type "delete": expected read, write, cas`) {
 		t.Errorf("warnings: %s", all)
 	}
 	if len(out.Results.Problems) != 0 {

@@ -29,7 +29,7 @@ func TestNodeThatStopsAnsweringInvalidatesTheRun(t *testing.T) {
 		t.Fatalf("verdict %v, problems %+v", out.Results.Valid, out.Results.Problems)
 	}
 	p := out.Results.Problems[0]
-	if p.Node != "n1" || p.Kind != cluster.KindSilence || !strings.HasPrefix(p.Text, "stopped answering at 0.") || !strings.Contains(p.Text, "though no fault was active at the end") {
+	if p.Node != "n1" || p.Kind != cluster.KindSilence || !strings.HasPrefix(p.Text, "stopped replying at 0.") || !strings.Contains(p.Text, "although no fault was active at the end") {
 		t.Errorf("problem %+v", p)
 	}
 }
@@ -88,7 +88,7 @@ func TestNodeThatAnswersEverySecondRequestIsNotSilent(t *testing.T) {
 	if len(out.Results.Problems) != 0 {
 		t.Errorf("problems %+v", out.Results.Problems)
 	}
-	const missing = "requests were never answered though no fault was active, the first read c"
+	const missing = "requests were never answered although no fault was active; the first was read c"
 	if found := out.Results.StrictFindings; len(found) != 1 || !strings.Contains(found[0], missing) {
 		t.Errorf("findings %q", found)
 	}

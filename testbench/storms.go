@@ -18,7 +18,7 @@ type Storm struct {
 	Stack []string // stack locations of these nodes' goroutines, if the engine reports them
 
 	example      string // the message that was sent repeatedly, if any
-	perOperation bool   // no message was sent more than about once for each operation
+	perOperation bool   // no message was sent more than about once per operation
 	unfinished   bool   // the run's operations had not completed
 }
 
@@ -123,16 +123,16 @@ func (b *workBound) stop(s *storm.Storm) {
 func (s *Storm) warning(o *Options) string {
 	text := "The nodes did too much work for the simulator to finish the run."
 	if s.example != "" {
-		text += " The message that repeats is " + s.example + "."
+		text += " The repeated message is " + s.example + "."
 		if o.LatencyMs == 0 {
 			text += " With --latency 0, an exchange of messages takes no virtual time; --latency 10 slows it down."
-			text += " Try that first if the node waits in a loop, as for a lock in a store."
+			text += " Try that first if the node waits in a loop, for example to acquire a lock in a store."
 		}
 	}
 	if s.perOperation {
-		text += " No message was sent more than about once for each operation, so a shorter --time-limit may give a verdict."
+		text += " No message was sent more than about once per operation, so a shorter --time-limit may give a verdict."
 	}
-	text += fmt.Sprintf(" If this work is intended, raise the bound with --max-work %d.", 10*max(1, o.MaxWork))
+	text += fmt.Sprintf(" If this work is intended, raise the limit with --max-work %d.", 10*max(1, o.MaxWork))
 	if len(s.Stack) > 0 {
 		text += " When the run was stopped: " + strings.Join(s.Stack, "; ") + "."
 	}

@@ -114,7 +114,7 @@ func (t *traffic) finding(nodes int, started, stopped time.Duration) string {
 	if rate <= int64(nodes)*runawayPerSecond/2 {
 		return ""
 	}
-	return fmt.Sprintf("nodes never stop sending: %d messages per second, and %d per operation, most of type %s", rate, t.sent/operations, kind)
+	return fmt.Sprintf("nodes never stop sending: %d messages per second, and %d per operation, mostly of type %s", rate, t.sent/operations, kind)
 }
 
 // withoutEnd returns a description of the traffic if the nodes keep sending in the absence of client requests.
@@ -135,7 +135,7 @@ func (t *traffic) withoutEnd(nodes int) string {
 		}
 		began--
 	}
-	return fmt.Sprintf("nodes never stop sending: %d messages per second without a client request for %v, most of type %s, and at least half that rate since second %d of the run",
+	return fmt.Sprintf("nodes never stop sending: %d messages per second without a client request for %v, mostly of type %s, and at least half that rate since second %d of the run",
 		rate, runawayQuiet, kind, began)
 }
 
@@ -158,7 +158,7 @@ func (t *traffic) growing(nodes int, started, stopped time.Duration) string {
 	if before == 0 || after < runawayGrowth*before || after < runawayPerOp || after < float64(10*nodes) {
 		return ""
 	}
-	return fmt.Sprintf("messages per operation grow over time: %.0f in the first quarter of the run, %.0f in the last, most of type %s",
+	return fmt.Sprintf("messages per operation grow over time: %.0f in the first quarter of the run, %.0f in the last, mostly of type %s",
 		before, after, kind)
 }
 

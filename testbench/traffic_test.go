@@ -28,7 +28,7 @@ func TestClusterThatSendsWithoutEndIsTold(t *testing.T) {
 	if out.Results.Valid != checker.Valid || len(out.Results.StrictFindings) != 1 {
 		t.Fatalf("verdict %v, stricter %q", out.Results.Valid, out.Results.StrictFindings)
 	}
-	if text := out.Results.StrictFindings[0]; !strings.HasPrefix(text, "nodes never stop sending: ") || !strings.Contains(text, `most of type "flood", and at least half that rate since second`) {
+	if text := out.Results.StrictFindings[0]; !strings.HasPrefix(text, "nodes never stop sending: ") || !strings.Contains(text, `mostly of type "flood", and at least half that rate since second`) {
 		t.Error(text)
 	}
 	o.Strict = true
@@ -40,7 +40,7 @@ func TestClusterThatSendsWithoutEndIsTold(t *testing.T) {
 
 func TestNodesThatAnswerEachOtherForEverAreToldWithoutARecovery(t *testing.T) {
 	for perSecond, told := range map[int]string{
-		600: `nodes never stop sending: 600 messages per second, and 600 per operation, most of type "ping"`,
+		600: `nodes never stop sending: 600 messages per second, and 600 per operation, mostly of type "ping"`,
 		400: "", // plausible for heartbeats
 	} {
 		traffic := traffic{noRecovery: true}

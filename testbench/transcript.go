@@ -157,7 +157,7 @@ func begun(o *Options, fault string, at time.Duration, value json.RawMessage) (a
 			continue
 		}
 		if err := d.SetState(state, &o.Faults); err != nil {
-			return nil, setting.Errorf("{nemesis} %s cannot be written as actions: %w", fault, err)
+			return nil, setting.Errorf("{nemesis} %s cannot be converted to actions: %w", fault, err)
 		}
 		actions = append(actions, d)
 	}
@@ -169,7 +169,7 @@ func partitionActions(at time.Duration, value json.RawMessage) (actions []action
 	var parts []json.RawMessage
 	deaf := make(map[string][]string) // for each node, the nodes from which it cannot receive messages
 	if json.Unmarshal(value, &parts) != nil || len(parts) != 2 || json.Unmarshal(parts[1], &deaf) != nil || deaf["apart"] != nil || deaf["ring"] != nil {
-		return nil, fmt.Errorf("the partition %s cannot be written as actions", jsontext.Abbreviate(value, 80))
+		return nil, fmt.Errorf("the partition %s cannot be converted to actions", jsontext.Abbreviate(value, 80))
 	}
 	nodes := slices.Sorted(maps.Keys(deaf))
 	done := make(map[string]bool)

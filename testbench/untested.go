@@ -43,7 +43,7 @@ func membersKept(h history.History) string {
 	case tried == 0 || replies["removed"]:
 		return ""
 	case len(replies) == 1 && replies[nemesis.NotSupported]:
-		return "Nodes answered every remove_member with error 10 (not-supported) and stayed members, so the run does not test --nemesis membership."
+		return "Nodes rejected every remove_member with error 10 (not-supported) and remained members, so the run does not test --nemesis membership."
 	}
 	return fmt.Sprintf("No node confirmed a remove_member (0 of %d; replies: %s), so the run may not test --nemesis membership.",
 		tried, strings.Join(slices.Sorted(maps.Keys(replies)), ", "))
@@ -58,7 +58,7 @@ func blockedByKills(o *Options, run *Run) string {
 	if blocked.Seconds() <= blockedShareMax*o.TimeLimit.Seconds() {
 		return ""
 	}
-	return fmt.Sprintf("For %v of %v every client was waiting for the timeout of a request to a killed node, so no operation could start. "+
+	return fmt.Sprintf("For %v of %v every client was waiting for a request to a killed node to time out, so no operation could start. "+
 		"Raise --concurrency, or use --kill-process in the simulator, which fails such requests immediately.", report.Brief(blocked), o.TimeLimit)
 }
 
@@ -74,7 +74,7 @@ func unsupported(h history.History) string {
 	if len(names) == 0 || len(names) == len(supported) {
 		return ""
 	}
-	return fmt.Sprintf("Nodes answered every %s with error 10 (not-supported), which Maelstrom counts as a failure. To test the other operations, add --skip-operations %s.",
+	return fmt.Sprintf("Nodes rejected every %s with error 10 (not-supported), which Maelstrom counts as a failure. To test the other operations, add --skip-operations %s.",
 		strings.Join(names, " and "), strings.Join(names, ","))
 }
 

@@ -247,7 +247,7 @@ func (ws *workers) complete(w *worker, done workload.Completion) {
 func malformedReply(f string, m *workload.MalformedError) cluster.Finding {
 	if m.Altered {
 		return cluster.Finding{Kind: cluster.KindAlteredReply, About: "altered", Line: m.Body, Expected: "a reply that repeats the requested operations, with the reads filled in",
-			What: fmt.Sprintf("answered a %s with operations that differ from those requested, so the outcome is unknown: %s", f, strings.Join(m.Faults, "; "))}
+			What: fmt.Sprintf("replied to a %s with operations that differ from those requested, so the outcome is unknown: %s", f, strings.Join(m.Faults, "; "))}
 	}
 	// Replies with the same defects are grouped into one finding, regardless of the values they contain.
 	kind := f + " "

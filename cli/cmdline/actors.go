@@ -20,7 +20,7 @@ func declareActorFlags(flags *pflag.FlagSet) *actorFlags {
 	f := &actorFlags{}
 	if flags.Lookup("actor") == nil {
 		flags.Var(actorOverrides(&f.given), "actor",
-			"change the options of the actors whose paths match, such as 'gossip/link/*:mailbox=16'; repeatable (docs/benchmarks.md)")
+			"override the options of actors whose paths match a pattern, such as 'gossip/link/*:mailbox=16'; repeatable (docs/benchmarks.md)")
 	}
 	if flags.Lookup("mailbox") == nil {
 		flags.IntVar(&f.mailbox, "mailbox", 0, "capacity of every actor's mailbox, in messages (default: each actor's own)")

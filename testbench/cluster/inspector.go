@@ -66,7 +66,7 @@ func (i *inspector) Line(n *Node, line []byte) {
 	if err := i.pass(n, parsed, lacks, line); errors.As(err, &unknown) {
 		if why := i.mayBeLate(unknown.ID); unknown.Field == "dest" && why != "" {
 			i.cluster.Findings.Add(n, Finding{Kind: kindUnknownAddress, Warning: true,
-				What: "replied to a client after its timeout; the reply is ignored, because " + why})
+				What: "replied after the client had timed out; the reply is ignored, because " + why})
 			return
 		}
 		if f, second := repeatedSetup(n, line, unknown.ID, parsed.Body); second && unknown.Field == "dest" {
@@ -164,8 +164,8 @@ const startSpread = 100 * time.Millisecond
 func (i *inspector) checkUp(n *Node, dest string) {
 	if peer := i.cluster.ByID[dest]; peer != nil && peer != n && peer.State == NodeUp && !peer.Ready && i.cluster.clock.Now()-n.initAt < startSpread {
 		i.cluster.Findings.Add(n, Finding{Kind: kindEarly, About: "early", Warning: true,
-			What:     fmt.Sprintf("sent a message to %s before %s had answered init; if Maelstrom has not started %s by then, it ignores all further output of %s", dest, dest, dest, n.ID),
-			Expected: "messages to other nodes only after the first request of a client, or with a retry some time after init"})
+			What:     fmt.Sprintf("sent a message to %s before %s had replied to init; if Maelstrom has not started %s by then, it ignores all further output of %s", dest, dest, dest, n.ID),
+			Expected: "messages to other nodes only after the first client request, or retries some time after init"})
 	}
 }
 
@@ -198,17 +198,17 @@ func (i *inspector) unknownAddress(n *Node, line []byte, e *network.UnknownEndpo
 		if i.cluster.Clients.had(e.ID) {
 			f.What = fmt.Sprintf("replied to client %s, which had already closed (clients wait %v for a reply)", e.ID, i.cluster.Silence.Timeout)
 		}
-		f.Expected = `one answer to each request, with the request's "src" as its "dest", before the client's timeout`
+		f.Expected = `one reply to each request, with the request's "src" as its "dest", before the client's timeout`
 	default:
 		f.What = fmt.Sprintf("sent a message to %q, which does not exist", e.ID)
-		f.Expected = fmt.Sprintf(`as "dest" one of the node_ids it got with init (%s to %s), a service (%s) or the "src" of a request`,
+		f.Expected = fmt.Sprintf(`a "dest" that is one of the node_ids from init (%s to %s), a service (%s) or the "src" of a request`,
 			i.cluster.Nodes[0].ID, i.cluster.Nodes[len(i.cluster.Nodes)-1].ID, strings.Join(service.Names(), ", "))
 	}
 	return f
 }
 
 func sourceForm(n *Node) string {
-	return fmt.Sprintf(`"src": %q, the node_id it got with init`, n.ID)
+	return fmt.Sprintf(`"src": %q, the node_id that it received in init`, n.ID)
 }
 
 // ClosedOutput handles a node that has closed its stdout but is still running.
@@ -235,9 +235,9 @@ func (i *inspector) Exited(n *Node, status string, lastStderr []string) {
 	i.cluster.Changes++
 	what := fmt.Sprintf("exited during the run with %s", status)
 	if !n.Ready {
-		what = fmt.Sprintf("exited with %s before it answered init", status)
+		what = fmt.Sprintf("exited with %s before replying to init", status)
 	} else if n.asksTopology {
-		what = fmt.Sprintf("exited with %s before it answered topology", status)
+		what = fmt.Sprintf("exited with %s before replying to topology", status)
 	}
 	silent := len(lastStderr) == 0
 	lastStderr = crash.WithoutTrace(lastStderr)
@@ -271,7 +271,7 @@ func (i *inspector) LineBegun(n *Node, waiting int, start []byte) {
 	at := out.unfinishedAt
 	i.cluster.clock.At(at+unfinishedPatience, func() {
 		if n.State == NodeUp && !n.Ready && out.unfinished == waiting && out.unfinishedAt == at && json.Valid(start) {
-			i.cluster.Ending.abort(n, "did not answer init: "+out.unfinishedText())
+			i.cluster.Ending.abort(n, "did not reply to init: "+out.unfinishedText())
 		}
 	})
 }
@@ -284,7 +284,7 @@ func (i *inspector) checkInitReply(n *Node, dest string, r *workload.Reply) {
 	case dest != n.initClient:
 		i.cluster.Ending.abort(n, fmt.Sprintf("sent its reply to init to %q, which had not sent the request: %s", dest, expected))
 	case !r.Answers || r.InReplyTo != 1:
-		i.cluster.Ending.abort(n, fmt.Sprintf("answered init with %s, whose in_reply_to matches no request: %s", jsontext.Abbreviate(r.Body(), 200), expected))
+		i.cluster.Ending.abort(n, fmt.Sprintf("replied to init with %s, whose in_reply_to matches no request: %s", jsontext.Abbreviate(r.Body(), 200), expected))
 	}
 }
 
@@ -292,23 +292,23 @@ func (i *inspector) checkInitReply(n *Node, dest string, r *workload.Reply) {
 // does not match a request, so the client keeps waiting.
 func (i *inspector) reply(n *Node, cl *Client, line []byte, r *workload.Reply) {
 	f := Finding{Line: line, Warning: true, Ignored: true,
-		Expected: `"in_reply_to": the integer that the request had as "msg_id", and one reply to each request`}
+		Expected: `"in_reply_to": the request's integer "msg_id", and one reply to each request`}
 	switch {
 	case r.Answered == nil:
-		f.Kind, f.What = kindReplyID, fmt.Sprintf("sent clients messages without in_reply_to, which clients ignore; the first went to %s", cl.id)
+		f.Kind, f.What = kindReplyID, fmt.Sprintf("sent messages without in_reply_to to clients, which ignore them; the first went to %s", cl.id)
 		f.About = "no in_reply_to"
 	case !r.Answers:
 		f.Kind, f.About = kindReplyID, "not an integer"
-		f.What = fmt.Sprintf("answered %s with \"in_reply_to\": %s, which is not an integer and matches no request", cl.id, jsontext.Abbreviate(r.Answered, 40))
+		f.What = fmt.Sprintf("replied to %s with \"in_reply_to\": %s, which is not an integer and matches no request", cl.id, jsontext.Abbreviate(r.Answered, 40))
 	case r.InReplyTo < 1 || r.InReplyTo > cl.lastID:
 		f.Kind, f.About = kindStrayReply, "no such request"
-		f.What = fmt.Sprintf("answered %s with \"in_reply_to\": %d, but %s sent no such request (its last msg_id is %d)", cl.id, r.InReplyTo, cl.id, cl.lastID) + i.meantFor(n, cl, r.InReplyTo)
+		f.What = fmt.Sprintf("replied to %s with \"in_reply_to\": %d, but %s sent no such request (its last msg_id is %d)", cl.id, r.InReplyTo, cl.id, cl.lastID) + i.meantFor(n, cl, r.InReplyTo)
 	case cl.node != n.ID:
 		f.Kind, f.About = kindStrayReply, "request of another node"
-		f.What = fmt.Sprintf("answered a request that %s had sent to %s", cl.id, cl.node)
+		f.What = fmt.Sprintf("replied to a request that %s had sent to %s", cl.id, cl.node)
 	case !slices.Contains(cl.open, r.InReplyTo):
 		f.Kind, f.About = kindSecondReply, "second reply"
-		f.What = fmt.Sprintf("answered request %d of %s a second time; the client used the first reply", r.InReplyTo, cl.id) + i.meantFor(n, cl, r.InReplyTo)
+		f.What = fmt.Sprintf("sent a duplicate reply to request %d from %s; the client used the first reply", r.InReplyTo, cl.id) + i.meantFor(n, cl, r.InReplyTo)
 	default:
 		cl.open = slices.DeleteFunc(cl.open, func(id int64) bool { return id == r.InReplyTo })
 		i.cluster.Unanswered.answered(cl, r.InReplyTo)
@@ -343,8 +343,8 @@ func repeatedSetup(n *Node, line []byte, client string, body []byte) (Finding, b
 		return Finding{}, false
 	}
 	f := Finding{Kind: kindSecondReply, Line: line,
-		What:     fmt.Sprintf("answered %s a second time: client %s had received its reply and closed", request, client),
-		Expected: "one reply to each request; the official libraries answer init themselves, after the node's own handler"}
+		What:     fmt.Sprintf("sent a duplicate reply to %s after client %s had closed", request, client),
+		Expected: "one reply to each request; the official libraries reply to init themselves, after the node's own handler"}
 	if request == "init" && n.initReply != nil {
 		f.What += "; the first reply was " + jsontext.Abbreviate(n.initReply, 100)
 	}
@@ -360,7 +360,7 @@ const unfinishedPatience = 2 * time.Second
 const UnfinishedBytesMax = 4096
 
 func (o *output) unfinishedText() string {
-	return fmt.Sprintf("its last %d bytes of output have no line feed: %s: expected a line feed after each message, and a flush of stdout",
+	return fmt.Sprintf("its last %d bytes of output do not end with a newline: %s: write a newline after each message, and flush stdout",
 		o.unfinished, jsontext.Abbreviate(o.unfinishedStart, findingLineBytesMax))
 }
 
@@ -428,7 +428,7 @@ func (i *inspector) serve(name string, s service.Service, m *network.Message, ra
 	if err != nil {
 		if n := i.cluster.ByID[m.Src]; n != nil {
 			i.cluster.Findings.Add(n, Finding{Kind: kindUnserved, Line: m.Body, Warning: true,
-				What: fmt.Sprintf("sent %s a request that it does not answer: %v", name, err)})
+				What: fmt.Sprintf("sent %s an unsupported request: %v", name, err)})
 		}
 		return
 	}

@@ -46,7 +46,7 @@ var concurrencyForm = lazy.Regexp(`^[0-9]+n?$`)
 // Workers returns the number of workers.
 func (l Layout) Workers() (int, error) {
 	if !concurrencyForm().MatchString(l.Concurrency) {
-		return 0, setting.Refuse("concurrency", l.Concurrency, "a positive integer such as 10, or one with n after it, such as 2n, to multiply by the number of nodes")
+		return 0, setting.Refuse("concurrency", l.Concurrency, "a positive integer such as 10, or a multiple of the node count such as 2n")
 	}
 	digits, each := strings.CutSuffix(l.Concurrency, "n")
 	workers, err := strconv.Atoi(digits)
@@ -54,7 +54,7 @@ func (l Layout) Workers() (int, error) {
 		workers *= len(l.Nodes())
 	}
 	if err != nil || workers < 1 || workers > WorkersMax {
-		return 0, setting.Refuse("concurrency", l.Concurrency, "from 1 to %d clients in total", WorkersMax)
+		return 0, setting.Refuse("concurrency", l.Concurrency, "between 1 and %d clients in total", WorkersMax)
 	}
 	return workers, nil
 }

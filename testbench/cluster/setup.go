@@ -119,20 +119,20 @@ func (s *setup) checkSetup(request string, n *Node, r workload.Reply, answered b
 	case !answered && n.output.ignoring:
 		return fmt.Errorf("sent no valid reply to %s: %s", request, s.cluster.Findings.last(n.ID))
 	case !answered && n.output.unfinished > 0:
-		return fmt.Errorf("did not answer %s within %s: %s", request, limit, n.output.unfinishedText())
+		return fmt.Errorf("did not reply to %s within %s: %s", request, limit, n.output.unfinishedText())
 	case !answered && !n.output.printed:
-		return fmt.Errorf("did not answer %s within %s and printed nothing to stdout: %s; a program that buffers its output must flush stdout after each message", request, limit, expected)
+		return fmt.Errorf("did not reply to %s within %s and printed nothing to stdout: %s; a program that buffers its output must flush stdout after each message", request, limit, expected)
 	case !answered:
-		return fmt.Errorf("did not answer %s within %s: %s, with the request's msg_id as in_reply_to and its src as dest", request, limit, expected)
+		return fmt.Errorf("did not reply to %s within %s: %s, with the request's msg_id as in_reply_to and its src as dest", request, limit, expected)
 	case r.Type == "error":
-		return fmt.Errorf("answered %s with %w: %s", request, workload.ParseError(r), expected)
+		return fmt.Errorf("replied to %s with %w: %s", request, workload.ParseError(r), expected)
 	case request == "init" && r.Type != want.Type:
-		return fmt.Errorf("answered init with %s: %s", jsontext.Abbreviate(r.Body(), 200), expected)
+		return fmt.Errorf("replied to init with %s: %s", jsontext.Abbreviate(r.Body(), 200), expected)
 	case request == "init": // Maelstrom checks only the type
 		return nil
 	}
 	if _, err := want.Take(r); err != nil {
-		return fmt.Errorf("answered %s with a %w", request, err)
+		return fmt.Errorf("replied to %s with a %w", request, err)
 	}
 	return nil
 }

@@ -109,10 +109,10 @@ func (s *SilenceDetector) Finding(n *Node, allSilent bool) (f Finding, found boo
 	if !long || !u.calm || n.exited || n.output.ignoring || n.State != NodeUp {
 		return Finding{}, false
 	}
-	what := fmt.Sprintf("stopped answering at %.3f s: %s had no reply within %v, though no fault was active at the end",
+	what := fmt.Sprintf("stopped replying at %.3f s: %s got no reply within %v, although no fault was active at the end",
 		u.since.Seconds(), report.Plural(u.requests, "request", "requests"), s.Timeout)
 	if out := &n.output; out.unfinished > 0 {
-		what += fmt.Sprintf("; its last %d bytes of output have no line feed: %s", out.unfinished, jsontext.Abbreviate(out.unfinishedStart, findingLineBytesMax))
+		what += fmt.Sprintf("; its last %d bytes of output do not end with a newline: %s", out.unfinished, jsontext.Abbreviate(out.unfinishedStart, findingLineBytesMax))
 	}
 	return Finding{Kind: KindSilence, About: "silent", What: what,
 		Expected: "a reply to each request, even if it is an error, while the node is running"}, true
@@ -120,8 +120,8 @@ func (s *SilenceDetector) Finding(n *Node, allSilent bool) (f Finding, found boo
 
 func (s *SilenceDetector) Warning(limit time.Duration) string {
 	if s.mute {
-		return fmt.Sprintf("The run ended early, after %v of %v: no node could answer any more. There were no final reads.", report.Brief(s.clock.Now()), limit)
+		return fmt.Sprintf("The run ended early, after %v of %v: no node was able to reply anymore. There were no final reads.", report.Brief(s.clock.Now()), limit)
 	}
-	return fmt.Sprintf("The run ended early, after %v of %v: no node had answered for %v, though no fault was active. There were no final reads.",
+	return fmt.Sprintf("The run ended early, after %v of %v: no node had replied for %v, although no fault was active. There were no final reads.",
 		report.Brief(s.clock.Now()), limit, report.Brief(s.clock.Now()-s.lastReply))
 }

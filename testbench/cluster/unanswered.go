@@ -65,6 +65,6 @@ func (u *unansweredRequests) Finding(silent map[*Node]bool) string {
 	if count == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%s never answered though no fault was active, the first %s %s/%d to %s at %.3f s",
+	return fmt.Sprintf("%s never answered although no fault was active; the first was %s %s/%d to %s at %.3f s",
 		report.Plural(count, "request was", "requests were"), jsontext.Abbreviate([]byte(first.f), 40), id.client, id.msgID, first.node.ID, first.sent.Seconds())
 }

@@ -45,7 +45,7 @@ func (f Figures) Excessive() bool {
 
 // String formats the summary for use in a warning.
 func (f Figures) String() string {
-	return fmt.Sprintf("median %v, p99 %v, max %v, of %d",
+	return fmt.Sprintf("median %v, p99 %v, max %v, count %d",
 		report.Brief(f.P50), report.Brief(f.P99), report.Brief(f.Max), f.Count)
 }
 

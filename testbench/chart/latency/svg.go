@@ -205,7 +205,7 @@ func (d *drawing) legend() {
 		x += 15 + textPx(each.words) + 22
 	}
 	if len(d.points) > dotsMax {
-		d.page.Text("small end", leftPx+plotPx, y, "darker marks are several operations")
+		d.page.Text("small end", leftPx+plotPx, y, "darker marks represent several operations")
 	}
 }
 

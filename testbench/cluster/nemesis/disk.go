@@ -52,10 +52,10 @@ func (o *DiskOptions) fault() Fault {
 		Name: FaultDisk, Duration: &o.Duration,
 		Colours: [2]string{"#7a4a1d", "#c69764"},
 		Settings: setting.List{
-			namesSetting("disk-harms", "what {nemesis} disk does: some of full, slow, sync, flip (default full,slow,sync)", &o.Harms, DiskHarms()),
+			namesSetting("disk-harms", "kinds of fault for {nemesis} disk: any of full, slow, sync, flip (default full,slow,sync)", &o.Harms, DiskHarms()),
 			{
 				Name: "disk-slowdown", Field: &o.Slowdown, Default: 100.0, Min: 1, Max: 1e6,
-				Help: "factor by which {nemesis} disk slows the syncs of a slow disk", Refusal: "expected a number from 1 to 1000000",
+				Help: "factor by which {nemesis} disk increases the sync latency of a slow disk", Refusal: "expected a number from 1 to 1000000",
 			},
 			targetsSetting(FaultDisk, &o.Targets),
 		},

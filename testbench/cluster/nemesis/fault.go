@@ -176,7 +176,7 @@ func durationSetting(fault string, value *time.Duration) setting.Setting {
 }
 
 func rateSetting(name, help string, value *float64) setting.Setting {
-	return setting.Setting{Name: name, Field: value, Default: 0.2, Max: 1, Help: help, Refusal: "expected a probability above 0 and up to 1"}
+	return setting.Setting{Name: name, Field: value, Default: 0.2, Max: 1, Help: help, Refusal: "expected a probability greater than 0 and at most 1"}
 }
 
 func namesSetting(name, help string, value *[]string, names []string) setting.Setting {

@@ -30,7 +30,7 @@ func membershipFault(o *NodeOptions) Fault {
 		Name: FaultMembership, Begins: "remove-members", Ends: "add-members", Duration: &o.Duration,
 		Colours: [2]string{"#2d8a3e", "#56d364"},
 		Settings: setting.List{
-			namesSetting(FaultMembership+"-targets", "node sets for {nemesis} membership: some of one, minority-third, minority (default: all of these)", &o.Targets, membershipTargets()),
+			namesSetting(FaultMembership+"-targets", "which nodes {nemesis} membership removes: any of one, minority-third, minority (default: all of these)", &o.Targets, membershipTargets()),
 		},
 		New: func(c Cluster) (Injector, error) {
 			targets := o.Targets

@@ -83,7 +83,7 @@ func (o *ReorderOptions) fault() Fault {
 			rateSetting("reorder-rate", "probability that a message between nodes is delayed during {nemesis} reorder", &o.Rate),
 			{
 				Name: "reorder-delay", Field: &o.Delay, Default: 500 * time.Millisecond, Min: time.Millisecond, Max: time.Hour,
-				Help: "maximum delay that {nemesis} reorder adds to a message", Refusal: "expected a duration from 1ms to 1h0m0s",
+				Help: "maximum delay that {nemesis} reorder adds to a message", Refusal: "expected a duration from 1ms to 1h",
 			},
 		},
 		OfMessages: true,
@@ -111,7 +111,7 @@ func (o *LatencyOptions) fault() Fault {
 		NeedsLatency:  true,
 		Settings: setting.List{{
 			Name: "latency-factor", Field: &o.Factor, Default: 10.0, Min: math.Nextafter(1, 2), Max: 1000,
-			Help: "factor by which {nemesis} latency multiplies latencies", Refusal: "expected a factor above 1 and up to 1000",
+			Help: "factor by which {nemesis} latency multiplies latencies", Refusal: "expected a factor greater than 1 and at most 1000",
 		}},
 		Vary: func(rng *rand.Rand) {
 			if o.Factor == Defaults().Latency.Factor {

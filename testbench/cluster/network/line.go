@@ -20,7 +20,7 @@ type Parsed struct {
 
 // SecondMessage is the value of [Parsed.Tolerated] for a line with several
 // messages, of which only the first is delivered.
-const SecondMessage = "a second message stands on the same line and is lost; each message ends with a line feed"
+const SecondMessage = "a second message on the same line is lost; end each message with a newline"
 
 type lineError struct {
 	Reason string // a clause, such as `"dest" is missing`
@@ -29,8 +29,8 @@ type lineError struct {
 func (e *lineError) Error() string { return e.Reason }
 
 // LineForm describes the form that [ParseLine] expects, for the author of a node.
-const LineForm = `one JSON object a line, {"src": "n1", "dest": "n2", "body": {...}}, with an optional integer "id" and nothing else; ` +
-	`anything meant for people belongs on stderr`
+const LineForm = `one JSON object per line, {"src": "n1", "dest": "n2", "body": {...}}, with an optional integer "id" and nothing else; ` +
+	`write logs and debugging output to stderr`
 
 // ParseLine parses one line of a node's stdout, without its line ending. Like
 // Maelstrom, it expects an object with the strings src and dest, the object
@@ -81,7 +81,7 @@ func (p *Parsed) take(name string, value []byte, seen *[4]bool) error {
 	case "id":
 		ok = jsontext.IsWhole(value)
 	default:
-		return &lineError{fmt.Sprintf("%q is not a field of a message", name)}
+		return &lineError{fmt.Sprintf("%q is not a valid message field", name)}
 	}
 	if !ok {
 		want := map[string]string{"src": "a string", "dest": "a string", "body": "an object", "id": "an integer"}[name]
@@ -142,7 +142,7 @@ func tolerate(line []byte) (value []byte, reason string) {
 	case len(rest) > 0:
 		reason = fmt.Sprintf("%s follows the message and is ignored", jsontext.Abbreviate(rest, 40))
 	default:
-		reason = "a string has a control character that is not escaped"
+		reason = "a string contains an unescaped control character"
 	}
 	return v, reason
 }

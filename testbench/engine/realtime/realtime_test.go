@@ -292,9 +292,9 @@ func TestAGoPackageIsBuilt(t *testing.T) {
 func TestNodeThatDoesNotCompleteTheSetupIsExplained(t *testing.T) {
 	t.Parallel()
 	cases := []struct{ mode, want string }{
-		{"exit-at-once", "exited with exit status 7 before it answered init; last lines on stderr:\n  config file not found"},
-		{"no-newline", `bytes of output have no line feed: {"body":{"in_reply_to":1`},
-		{"mute-topology", "did not answer topology within 400ms"},
+		{"exit-at-once", "exited with exit status 7 before replying to init; last lines on stderr:\n  config file not found"},
+		{"no-newline", `bytes of output do not end with a newline: {"body":{"in_reply_to":1`},
+		{"mute-topology", "did not reply to topology within 400ms"},
 	}
 	for _, c := range cases {
 		t.Run(c.mode, func(t *testing.T) {
