@@ -57,7 +57,7 @@ func (t *Results) afterRecovery() (all []string) {
 		all = append(all, fmt.Sprintf("%s failed after recovery", report.Plural(t.Unreadable, "read", "reads")))
 	}
 	if t.LostWrites > 0 {
-		all = append(all, fmt.Sprintf("%s a value after recovery that a transaction had overwritten, so that write was lost", report.Plural(t.LostWrites, "key has", "keys have")))
+		all = append(all, fmt.Sprintf("%s an overwritten value after recovery, so a write was lost", report.Plural(t.LostWrites, "key has", "keys have")))
 	}
 	return all
 }
@@ -80,7 +80,9 @@ func (t *Results) FailureKind() string {
 }
 
 // WitnessTitle returns a heading but no count, because the report shows only one witness for each kind of anomaly.
-func (t *Results) WitnessTitle() (string, int) { return "Anomalies (the shortest example of each kind)", 0 }
+func (t *Results) WitnessTitle() (string, int) {
+	return "Anomalies (the shortest example of each kind)", 0
+}
 
 // WriteWitnesses writes the transactions and the explanation of each anomaly.
 func (t *Results) WriteWitnesses(p *report.Page, loc report.Locator, witnesses []checker.Witness) {
