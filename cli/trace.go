@@ -95,7 +95,7 @@ func checkTraceModes(flags *pflag.FlagSet) error {
 		return errors.New("--at needs --state with a node, as in --state n0 --at 4.2s")
 	}
 	if flags.Changed("growth") && (!flags.Changed("state") || flags.Changed("at")) {
-		return errors.New("--growth needs --state with a node, and covers the whole run, as in --state n0 --growth")
+		return errors.New("--growth needs --state and cannot be used with --at, because it covers the whole run; for example, use --state n1 --growth")
 	}
 	if flags.Changed("bin") && !flags.Changed("state") {
 		return errors.New("--bin needs --state: only --state runs the nodes' program")

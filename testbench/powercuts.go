@@ -63,7 +63,7 @@ func namesRemedy(model crashmodel.Model) string {
 	if model == crashmodel.Ext4 {
 		return remedy
 	}
-	return remedy + " fsync(2) requires this, but ext4 also keeps the name of a synced file: --crash-model ext4 shows " +
+	return remedy + " fsync(2) requires this, but on ext4, syncing a file also persists its name. --crash-model ext4 shows " +
 		"whether the program fails there too."
 }
 

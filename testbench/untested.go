@@ -45,7 +45,7 @@ func membersKept(h history.History) string {
 	case len(replies) == 1 && replies[nemesis.NotSupported]:
 		return "Nodes rejected every remove_member with error 10 (not-supported) and remained members, so the run does not test --nemesis membership."
 	}
-	return fmt.Sprintf("No node confirmed a remove_member (0 of %d; replies: %s), so the run may not test --nemesis membership.",
+	return fmt.Sprintf("No node confirmed a remove_member (0 of %d; replies: %s), so the run may not have tested --nemesis membership.",
 		tried, strings.Join(slices.Sorted(maps.Keys(replies)), ", "))
 }
 

@@ -69,7 +69,7 @@ func healedPartition() play.Lesson {
 		case p.Count(action.DoHeal) == 0:
 			return false, "Heal the link."
 		case p.Verdict.Valid != "true":
-			return false, "The verdict is not valid: heal all links before the run ends."
+			return false, "The run did not pass the check: heal all links before the run ends."
 		}
 		return true, ""
 	})
@@ -116,7 +116,7 @@ func silentHub() play.Lesson {
 		case !moved:
 			return false, "Most nodes still use n0 as the hub: keep it silent for longer."
 		case p.Verdict.Valid != "true":
-			return false, "Another node is the hub, but the verdict is not valid: resume or heal n0 before the run ends, and do not kill any node: a killed node loses its values."
+			return false, "Another node is the hub, but the run did not pass the check: resume or heal n0 before the run ends, and do not kill any node: a killed node loses its values."
 		}
 		return true, ""
 	})
@@ -145,7 +145,7 @@ func staleLeader() play.Lesson {
 		case !two:
 			return false, "There has been only one leader at a time so far: pause it until the other nodes elect a new one."
 		case p.Verdict.Valid != "true":
-			return false, "There were two leaders, but the verdict is not valid: resume or heal what you paused or cut, so that the cluster replies again."
+			return false, "There were two leaders, but the run did not pass the check: resume or heal what you paused or cut, so that the cluster replies again."
 		}
 		return true, ""
 	})

@@ -54,7 +54,7 @@ func ListPauses(all []Pause) string {
 	return strings.Join(text, "; ")
 }
 
-// ParsePauses parses a list of pauses. It returns nil for the named values of the --pauses flag.
+// ParsePauses parses a list of pauses. It returns nil for the keywords that --pauses accepts instead of a list.
 func ParsePauses(text string) (all []Pause, err error) {
 	switch text {
 	case "", PausesNever, PausesRarely, PausesOften, PausesByPriority:

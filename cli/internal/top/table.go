@@ -20,7 +20,7 @@ import (
 
 // Special values of [View.At].
 const (
-	Now      time.Duration = math.MaxInt64 // the latest interval of a running cluster, and all of a finished run
+	Now      time.Duration = math.MaxInt64 // selects the latest interval, or the whole run if it has finished
 	WholeRun time.Duration = math.MinInt64
 )
 

@@ -155,7 +155,7 @@ func (c *connection) userTimeoutExpired() bool {
 }
 
 // retry retransmits the first segment, or probes a closed window. The other segments follow when it is acknowledged.
-// TCP_USER_TIMEOUT replaces the limit on retries. Without it, a window may stay closed while the peer responds.
+// TCP_USER_TIMEOUT replaces the limit on retries. Without it, probing continues for as long as the peer responds.
 func (c *connection) retry() {
 	if len(c.out) == 0 {
 		return

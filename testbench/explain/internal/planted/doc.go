@@ -1,4 +1,4 @@
-// Package planted tests explanations as a property, and contains only tests.
+// Package planted contains only property-based tests of explanations.
 //
 // Small in-process nodes for every workload have planted mistakes and run under injected faults, some of which are
 // harmless. The nodes write what really went wrong to a ledger. The test reads each explanation as a user would, from
