@@ -15,11 +15,11 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/trust"
 	"eddy/cli/lessons"
 	"eddy/cli/program"
 	"eddy/cli/scaffold"
 	"eddy/internal/inspect"
-	"eddy/internal/trust"
 	"eddy/testbench"
 	"eddy/testbench/cluster/action"
 	"eddy/testbench/engine/sim"
@@ -45,7 +45,7 @@ func (c *playCommand) cobra() *cobra.Command {
 	})
 	flags := cmd.Flags()
 	c.task.declare(c.program, cmd, &c.options)
-	flags.Lookup("seed").Usage = "seed of all random choices (default 1)"
+	flags.Lookup("seed").Usage = "seed for all random choices (default 1)"
 	flags.Lookup("bin").Usage = simulatedBin
 	flags.Lookup("rate").DefValue = "10"
 	flags.Lookup("time-limit").DefValue = "20"

@@ -63,14 +63,14 @@ func namesRemedy(model crashmodel.Model) string {
 	if model == crashmodel.Ext4 {
 		return remedy
 	}
-	return remedy + " fsync(2) requires this, but ext4 also keeps the name of a synced file: --crash-model ext4 shows " +
+	return remedy + " fsync(2) requires this, but on ext4, syncing a file also persists its name. --crash-model ext4 shows " +
 		"whether the program fails there too."
 }
 
 func (o *Options) crashModelSetting() setting.Setting {
 	return setting.Setting{
 		Name: "crash-model", Field: &o.CrashModel,
-		Help: "`model` of what survives a power cut: strict (default), or the milder ext4 (docs/sim.md)",
+		Help: "`model` of what survives a power cut: strict (default), or the more lenient ext4 (docs/sim.md)",
 	}
 }
 
