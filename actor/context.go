@@ -82,7 +82,8 @@ func (c *Context[M]) Stop() { c.loop.stopRequested = true }
 func (c *Context[M]) Source() Source { return c.loop.hooks.tracer().source() }
 
 // Message returns the trace ID of the message that the actor is handling, for use in log lines, for example. It returns
-// the zero MessageID if the message is not traced.
+// the zero MessageID if the message is not traced. A [Replay] may be traced differently from its recording, so what the
+// actor sends must not depend on the result of Message, nor on that of [Context.Traced].
 func (c *Context[M]) Message() MessageID { return c.loop.hooks.tracer().current().ID }
 
 // Traced reports whether the current message is traced. Handlers use it to avoid building a [Fact] that would be

@@ -150,6 +150,7 @@ func (m *meter) end(watched bool) bool {
 func (m *meter) count() {
 	now, handled := m.now(), int(m.actor.received-m.handled)
 	m.busy += now - m.busyUntil
+	m.types.reconcile(now - m.busyUntil)
 	m.busyUntil, m.handled = now, m.actor.received
 	m.sample.progress, m.sample.restarts = m.progress, m.actor.restarts
 	m.inInterval += handled

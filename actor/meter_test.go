@@ -180,3 +180,19 @@ func ExampleMetering_CloseWith() {
 	_ = sys.Stop(time.Minute) // reports the last interval
 	// Output: int 1
 }
+
+func TestRareSlowHandlerIsNotBlamedOnTheSampledTypes(t *testing.T) {
+	all := metered(t, "a", 900*time.Millisecond, func(sys *actor.System) {
+		ref := actor.Spawn(sys, "a", napper)
+		for range 4 {
+			for range 10_000 {
+				ref.SendWait(nap{"fast", time.Microsecond})
+			}
+			ref.SendWait(nap{"rare", 100 * time.Millisecond})
+		}
+		ref.SendWait(nap{"fast", time.Microsecond})
+	})
+	if types := *all[0].Types; types[0].Type != "rare" && types[0].Type != "(not timed)" || types[0].Busy < 100*time.Millisecond {
+		t.Errorf("the types are %v", types)
+	}
+}

@@ -23,6 +23,10 @@ const (
 	// Further types are counted as otherTypes.
 	maxTypes   = 32
 	otherTypes = "(other)"
+	// If a stretch of handlers takes this much longer than its sample explains, a slow one has not been timed. The
+	// difference is counted as notTimed, so that it is not blamed on the types in the sample.
+	unexplainedMin = 10 * time.Millisecond
+	notTimed       = "(not timed)"
 )
 
 // typeTimer times the handlers of one actor by the type of their message. It belongs to the actor.
@@ -33,6 +37,7 @@ type typeTimer struct {
 	inInterval uint64        // messages handled since the collector last requested a sample
 	current    *TypeMetrics  // the totals for the handler that is being timed, or nil
 	weight     int64         // the number of messages that this handler stands for
+	explained  time.Duration // the time that has been added to types since the last call of reconcile
 	startedAt  time.Duration // when it was called
 }
 
@@ -55,9 +60,21 @@ func (t *typeTimer) start(message any) {
 func (t *typeTimer) stop() {
 	if t.current != nil {
 		t.current.Handled += t.weight
-		t.current.Busy += (t.meter.now() - t.startedAt) * time.Duration(t.weight)
+		busy := (t.meter.now() - t.startedAt) * time.Duration(t.weight)
+		t.current.Busy += busy
+		t.explained += busy
 		t.current = nil
 	}
+}
+
+// reconcile is called between handlers, with the busy time since its previous call. If the sample has missed a slow
+// handler, it times all handlers again, in order to catch the next one.
+func (t *typeTimer) reconcile(busy time.Duration) {
+	if missed := busy - t.explained; t.inInterval >= exactTimings && missed >= unexplainedMin {
+		t.meter.sample.byType.of(notTimed).Busy += missed
+		t.inInterval, t.next = 0, 0
+	}
+	t.explained = 0
 }
 
 // typeTotals holds one entry for each type of message.

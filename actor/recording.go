@@ -127,9 +127,13 @@ func (a *recordedActor) idle() { a.recorder.log.End() }
 
 func (a *recordedActor) event(r Record) {
 	if err, ok := r.Err.(*PanicError); ok && r.Kind == RecordPanic && err.Value == goexit {
-		a.recorder.log.Abort("a handler of " + r.Path + " called runtime.Goexit")
+		a.recorder.log.Abort(goexitReason(r.Path))
 	}
 }
+
+// goexitReason is the reason for ending a recording in a step that has called runtime.Goexit. A replay must not take
+// that step, which would end the caller's goroutine.
+func goexitReason(path string) string { return "a handler of " + path + " called runtime.Goexit" }
 
 func (r *recorder) send(to *loop, p parcel, s sender) Delivery {
 	delivery := to.admit(p, s)

@@ -175,6 +175,12 @@ func (p *player) step() bool {
 		return false
 	}
 	s, outer := p.resolve(next), p.current // outer is non-nil if this step is nested in one that is blocked in Call.
+	if !s.Complete && s.to != nil && p.reader.Reason == goexitReason(s.to.id.path) {
+		for next != nil { // Later steps may depend on this one.
+			next, p.err = p.reader.Next()
+		}
+		return false
+	}
 	p.current, p.at = s, max(p.at, s.At)
 	defer func() { p.current = outer }()
 	switch {

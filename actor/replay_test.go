@@ -8,6 +8,7 @@ import (
 	"io"
 	"math/rand/v2"
 	"os"
+	"runtime"
 	"strconv"
 	"strings"
 	"sync"
@@ -385,4 +386,29 @@ func ExampleStartRecording() {
 	// Output:
 	// <nil> <nil>
 	// <nil> true
+}
+
+func TestReplayStopsBeforeAStepThatCalledGoexit(t *testing.T) {
+	var sys *actor.System
+	restarted := make(chan struct{}, 1)
+	program := func(on actor.Executor) func([]byte) {
+		sys = actor.NewSystem("s", on, actor.WithObserver(nil))
+		ref := actor.Spawn(sys, "a", func(c *actor.Context[int]) actor.Actor[int] {
+			if c.Restarts() > 0 {
+				restarted <- struct{}{}
+			}
+			return actor.Func[int](func(*actor.Context[int], int) { runtime.Goexit() })
+		})
+		return func([]byte) { ref.Send(1) }
+	}
+	var file bytes.Buffer
+	recording := actor.StartRecording(&file, program, actor.RecordingOptions{})
+	recording.Input(nil)
+	<-restarted
+	closed := recording.Close()
+	_ = sys.Stop(testTimeout)
+	replay, err := replayAll(file.Bytes(), program)
+	if err != nil || !strings.Contains(fmt.Sprint(closed), "Goexit") || fmt.Sprint(replay.Ended()) != closed.Error() {
+		t.Errorf("Close returned %v, and the replay %v", closed, err)
+	}
 }

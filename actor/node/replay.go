@@ -13,6 +13,7 @@ import (
 
 	"eddy/actor"
 	"eddy/internal/goroutine"
+	"eddy/internal/recording"
 	"eddy/internal/replay"
 )
 
@@ -105,6 +106,7 @@ func replayAround(request replay.Request, service Service) (replay.Result, error
 
 // replayedNode is a node that is being replayed.
 type replayedNode struct {
+	file   string // the path of the recording
 	replay *actor.Replay
 	sys    *actor.System // nil before the first step
 	result replay.Result
@@ -119,7 +121,7 @@ func newReplayedNode(request replay.Request, service Service, trace TraceOptions
 		return nil, err
 	}
 	defer file.Close()
-	r := &replayedNode{}
+	r := &replayedNode{file: request.File}
 	program := func(on actor.Executor) func([]byte) {
 		tracer := newTracer(trace)
 		if tracer != nil {
@@ -167,8 +169,9 @@ func (r *replayedNode) runTo(at time.Time) (more bool) {
 	return r.run(func(next actor.Step) bool { return !r.result.Began.Add(next.At).After(at) })
 }
 
-// hangTimeout is how long a replay waits for a handler.
-const hangTimeout = 5 * time.Second
+// hangTimeout is how long a replay waits for a handler, in addition to twice the time that the handler can have taken
+// in the recording.
+var hangTimeout = 5 * time.Second
 
 // run executes steps while cond returns true, and reports whether any steps remain. A handler that blocked the recorded
 // node blocks the replay too, so the steps are guarded.
@@ -177,15 +180,53 @@ func (r *replayedNode) run(cond func(next actor.Step) bool) bool {
 		return false
 	}
 	guard, more := goroutine.NewGuard[replayProgress](), false
-	last, _, hung := guard.Run(func() { more = r.runSteps(guard, cond) },
-		func(_ replayProgress, stall goroutine.Stall) bool { return stall.Elapsed >= hangTimeout })
+	slowStep, returned, longest := -1, false, time.Duration(0)
+	last, _, hung := guard.Run(func() { more = r.runSteps(guard, cond) }, func(p replayProgress, stall goroutine.Stall) bool {
+		if stall.Elapsed >= hangTimeout && slowStep != p.result.Steps {
+			slowStep = p.result.Steps
+			returned, longest = recordedStep(r.file, slowStep, p.next.At)
+		}
+		return stall.Elapsed >= hangTimeout+2*longest
+	})
 	if !hung {
 		return more
 	}
 	*r = replayedNode{result: last.result, hung: true}
 	r.result.Reached = r.result.Began.Add(last.next.At)
-	r.result.Difference = fmt.Sprintf("actor %s does not return from %s", last.next.Path, last.next.Message)
+	what := fmt.Sprintf("actor %s does not return from %s", last.next.Path, last.next.Message)
+	if returned {
+		r.result.Difference = fmt.Sprintf("%s, although it did in the recording (%s=off waits for it without a limit)", what, goroutine.WatchdogVariable)
+	} else {
+		r.err = fmt.Errorf("%s, in the recording as in the replay, so later steps cannot be replayed", what)
+	}
 	return false
+}
+
+// recordedStep reports whether a step of a recording ended, and if so the longest time that it can have taken before a
+// later step began. The step is the first one with the given time that follows the given number of steps.
+func recordedStep(path string, skipped int, at time.Duration) (ended bool, longest time.Duration) {
+	file, err := os.Open(path)
+	if err != nil {
+		return true, 0
+	}
+	defer file.Close()
+	reader, err := recording.NewReader(file)
+	if err != nil {
+		return true, 0
+	}
+	for found := false; ; skipped-- {
+		step, _ := reader.Next()
+		switch {
+		case step == nil:
+			return true, longest
+		case found:
+			longest = max(longest, step.At-at)
+		case skipped <= 0 && step.At == at:
+			if found = true; !step.Complete {
+				return false, 0
+			}
+		}
+	}
 }
 
 // replayProgress is a step of a replay, together with the result up to that step.

@@ -44,7 +44,7 @@ type Result struct {
 	Outputs int       `json:"outputs"` // the lines that were identical
 	Began   time.Time `json:"began"`
 	Reached time.Time `json:"reached"` // the time of the last step
-	// Difference describes the step at Reached if it differed from the recording, or did not return.
+	// Difference describes the step at Reached if it differed from the recording, or returned only there.
 	Difference string `json:"difference,omitempty"`
 	Finished   bool   `json:"finished,omitempty"` // all steps of the recording have been replayed
 	Ended      string `json:"ended,omitempty"`    // why the recording ended early
