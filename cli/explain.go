@@ -21,7 +21,7 @@ func explainRun(s sim.Simulation, out *testbench.Outcome) { again.Run(s, out, fo
 // explainTest adds an explanation of what went wrong first to the outcome of a failed eddy test run, as far as the
 // run's files show it.
 func explainTest(out *testbench.Outcome, traced bool) {
-	if !again.Failed(out) || out.Meta.Dir == "" {
+	if !again.NeedsCause(out) || out.Meta.Dir == "" {
 		return
 	}
 	commands := followCommands(out, explain.Of(out.Meta.Dir, out))

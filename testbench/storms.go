@@ -20,6 +20,7 @@ type Storm struct {
 	example      string // the message that was sent repeatedly, if any
 	perOperation bool   // no message was sent more than about once for each operation
 	spins        bool   // the work consisted of loops that did not wait
+	betweenNodes bool   // example was sent by one node to another
 	unfinished   bool   // the run's operations had not completed
 }
 
@@ -116,7 +117,8 @@ func (b *workBound) stop(s *storm.Storm) {
 	}
 	b.found = Storm{
 		Text: fmt.Sprintf("the run was stopped at %s: %s", when, s.Text), Nodes: []string{s.Node},
-		example: s.Example, perOperation: s.PerOperation, spins: s.Spins, unfinished: !c.Probing(),
+		example: s.Example, perOperation: s.PerOperation, spins: s.Spins, betweenNodes: s.BetweenNodes,
+		unfinished: !c.Probing(),
 	}
 	if s.Node == "" {
 		b.found.Nodes = c.options.Nodes()
@@ -131,7 +133,9 @@ func (s *Storm) warning(o *Options) string {
 		text += " The repeated message is " + s.example + "."
 		if o.LatencyMs == 0 {
 			text += " With --latency 0, an exchange of messages takes no virtual time; --latency 10 slows it down."
-			text += " Try that first if the node waits in a loop, for example to acquire a lock in a store."
+			if !s.betweenNodes {
+				text += " Try that first if the node waits in a loop, for example to acquire a lock in a store."
+			}
 		}
 	}
 	if s.spins {

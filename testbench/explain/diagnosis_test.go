@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -54,18 +55,23 @@ func TestAWrongPollIsShownByThePollAndNotByTheCommitThatFollowsIt(t *testing.T) 
 	}
 }
 
-func TestAnAlteredReplyComesBeforeWhatFollowedFromIt(t *testing.T) {
-	altered := checker.Problem{Node: "n0", Kind: cluster.KindAlteredReply, Text: "replied with another.", First: time.Millisecond}
-	dir, out := kafkaRun(t, pollWitness(), altered)
-	Of(dir, out)
-	if !strings.HasPrefix(out.Meta.Cause, "n0 replied with another. Eddy infers that this led to the failure: key 8:") {
-		t.Errorf("%s", out.Meta.Cause)
-	}
-	altered.First = time.Second
-	dir, out = kafkaRun(t, pollWitness(), altered)
-	Of(dir, out)
-	if !strings.HasPrefix(out.Meta.Cause, "key 8:") {
-		t.Errorf("an altered reply that came later is blamed: %s", out.Meta.Cause)
+func TestAlteredReplyIsNotSaidToLeadToAnAnomaly(t *testing.T) {
+	for _, c := range []struct {
+		workload checker.Verdict
+		first    time.Duration
+		want     string // a pattern
+	}{
+		{checker.Invalid, time.Millisecond, `^n0 replied with another\. After that, key 8:`},
+		{checker.Invalid, time.Second, `^key 8:`},
+		{checker.Valid, time.Millisecond, `^n0 replied with another\.$`}, // The checker allows the anomaly.
+	} {
+		altered := checker.Problem{Node: "n0", Kind: cluster.KindAlteredReply, Text: "replied with another.", First: c.first}
+		dir, out := kafkaRun(t, pollWitness(), altered)
+		out.Results.Workload = &checker.Unparsed{Valid: c.workload}
+		Of(dir, out)
+		if !regexp.MustCompile(c.want).MatchString(out.Meta.Cause) || strings.Contains(out.Meta.Cause, "led to") {
+			t.Errorf("%+v: %s", c, out.Meta.Cause)
+		}
 	}
 }
 

@@ -50,7 +50,7 @@ func (d *diagnosis) withPrelude(cause *claim.Claim, text string) string {
 }
 
 // incidents returns the first exit of a node, the first message that was lost because it shared its line with another,
-// and the first panic of an actor.
+// the first altered reply, and the first panic of an actor.
 func (d *diagnosis) incidents() (all []incident) {
 	if i := slices.IndexFunc(d.Stops, func(s claim.Stop) bool { return s.Exited }); i >= 0 {
 		all = append(all, incident{d.Stops[i].At, d.Stops[i].Text})
@@ -60,6 +60,10 @@ func (d *diagnosis) incidents() (all []incident) {
 			all = append(all, incident{p.First, strings.TrimSuffix(describeProblem(&p), ".")})
 			break
 		}
+	}
+	if i := slices.IndexFunc(d.out.Results.Problems, isAlteredReply); i >= 0 {
+		p := &d.out.Results.Problems[i]
+		all = append(all, incident{p.First, strings.TrimSuffix(describeProblem(p), ".")})
 	}
 	if d.Run != nil {
 		if panics, err := d.Run.Panics(); err == nil && len(panics) > 0 {

@@ -146,17 +146,19 @@ func (d *diagnosis) staleDuring(x *request) []*stores.Access {
 	})
 }
 
-// alteredReply proposes as the cause a reply that echoed the requested
-// operations incorrectly.
+// alteredReply proposes a reply that echoed the requested operations incorrectly as the failure itself, if the
+// workload's checker allows the anomalies that it found. Nothing connects such a reply with an anomaly, so in other
+// runs it is only an [incident].
 func (d *diagnosis) alteredReply() []claim.Claim {
-	for i := range d.out.Results.Problems {
-		if p := &d.out.Results.Problems[i]; p.Kind == cluster.KindAlteredReply && p.First <= d.Symptom.At {
-			return d.leadingToSymptom(claim.Claim{Mechanism: claim.WrongReply,
-				Text: strings.TrimSuffix(describeProblem(p), ".")})
-		}
+	r := &d.out.Results
+	i := slices.IndexFunc(r.Problems, isAlteredReply)
+	if i < 0 || r.Workload == nil || r.Workload.Verdict() != checker.Valid {
+		return nil
 	}
-	return nil
+	return []claim.Claim{{Mechanism: claim.WrongReply, Text: describeProblem(&r.Problems[i])}}
 }
+
+func isAlteredReply(p checker.Problem) bool { return p.Kind == cluster.KindAlteredReply }
 
 // missedWrites proposes that a write named by the witness reached the reader's
 // node too late or not at all.

@@ -36,11 +36,19 @@ func Run(s sim.Simulation, out *testbench.Outcome, follow Follow) {
 	if inLockstep(s, out) {
 		out.Meta.Warnings = append(out.Meta.Warnings, fmt.Sprintf("The nodes block each other only because all latencies are exactly equal, so their retries always collide. When the run is repeated with --jitter %v, which is typical of real processes, they answer every request.", LockstepJitter))
 	}
-	if !Failed(out) || onlyBreaksRules(out) {
+	if !NeedsCause(out) || onlyBreaksRules(out) {
 		return
 	}
 	findCause(s, out, follow)
 	Keep(out)
+}
+
+// NeedsCause reports whether a run should be explained: it has [Failed], or its verdict is unknown and most of its
+// operations did not succeed.
+func NeedsCause(out *testbench.Outcome) bool {
+	r := &out.Results
+	return Failed(out) || out.Err == nil && !out.Interrupted && r.Valid == checker.Unknown && !r.Stopped &&
+		r.Stats.FailCount+r.Stats.InfoCount > r.Stats.OKCount
 }
 
 // onlyBreaksRules reports whether a run failed only because it broke the rules

@@ -147,3 +147,21 @@ func TestRepliesToAReusedIDDoNotHideARepetition(t *testing.T) {
 	}
 	t.Error("the run was not stopped")
 }
+
+func TestMessageBetweenNodesIsNamedIfItDrivesTheRequestsToAStore(t *testing.T) {
+	for readsPerAdd, want := range map[int]string{1: "n1 sent the same add to n0", 20: "n0 sent the same read to seq-kv"} {
+		d := detector(2, 1, time.Minute)
+		read := &network.Message{Src: "n0", Dest: "seq-kv", Body: []byte(`{"type":"read","key":"sum"}`)}
+		var s *Storm
+		for i := 0; s == nil; i++ {
+			m := read
+			if i%(readsPerAdd+1) == 0 {
+				m = message(1, 0, `{"type":"add","delta":%d}`, i%5)
+			}
+			s = d.Sent(0, m)
+		}
+		if !strings.HasPrefix(s.Text, want) || !strings.Contains(s.Text, "read to seq-kv") || s.BetweenNodes != (readsPerAdd == 1) {
+			t.Errorf("%d reads for each add: %+v", readsPerAdd, s)
+		}
+	}
+}

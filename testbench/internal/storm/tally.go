@@ -70,6 +70,7 @@ type requestKey struct{ src, dest, msgID string }
 // content counts the messages on one link that are equal except for their msg_id.
 type content struct {
 	flowKey
+	order   int // the number of messages compared before the first copy; used to break ties
 	count   int
 	example string // set once count has reached copiesMin
 
@@ -153,7 +154,7 @@ func (t *tally) addContent(hash uint64, key flowKey, body []byte) *content {
 		if len(t.contents) >= entriesMax { // Few contents can have many copies, so this frees most entries.
 			maps.DeleteFunc(t.contents, func(_ uint64, c *content) bool { return c.count < copiesMin })
 		}
-		c = &content{flowKey: key}
+		c = &content{flowKey: key, order: t.compared}
 		t.contents[hash] = c
 	}
 	t.compared++
@@ -184,10 +185,33 @@ func (t *tally) onlyRepeats(factor float64) bool {
 	return float64(t.repeats) >= factor*repeatsMin && 4*t.repeats >= 3*t.compared
 }
 
-// repetition describes the most frequent message and its replies. If that message has no more copies than there were
+// driver returns the most frequent content, unless that is a request to a service from a node which was itself sent
+// at least half as many repeated messages by nodes. In that case it returns the most frequent of those messages,
+// because a node that uses a store for each message repeats its requests only as a side effect.
+func (t *tally) driver() *content {
+	if !wire.IsService(t.top.dest) {
+		return t.top
+	}
+	var top *content
+	received := 0
+	for _, c := range t.contents {
+		if c.dest != t.top.src || !wire.IsNode(c.src) || c.count < copiesMin {
+			continue
+		}
+		if received += c.count; top == nil || cmp.Or(c.count-top.count, top.order-c.order) > 0 {
+			top = c
+		}
+	}
+	if top == nil || 2*received < t.top.count || top.count <= t.operations+openMax {
+		return t.top
+	}
+	return top
+}
+
+// repetition describes the message that drives a storm, and its replies. If it has no more copies than there were
 // operations, each copy may serve a different request, so repetition describes the work per operation instead.
 func (t *tally) repetition(now time.Duration) *Storm {
-	c := t.top
+	c := t.driver()
 	if c.count <= t.operations+openMax {
 		top := t.busiest(false)
 		return &Storm{Node: top.node(), PerOperation: true, Text: fmt.Sprintf(
@@ -206,10 +230,15 @@ func (t *tally) repetition(now time.Duration) *Storm {
 	default:
 		text += fmt.Sprintf(", and %s of them were %s", report.Grouped(c.replies), c.reply)
 	}
-	if others := t.repeats - c.count; others > 0 {
+	others := t.repeats - c.count
+	if top := t.top; top != c {
+		text += fmt.Sprintf(". %s also sent the same %s to %s %s times", top.src, top.typ, top.dest, report.Grouped(top.count))
+		others -= top.count
+	}
+	if others > 0 {
 		text += fmt.Sprintf(". Other messages were repeated %s times", report.Grouped(others))
 	}
-	return &Storm{Text: text, Node: c.node(), Example: c.example}
+	return &Storm{Text: text, Node: c.node(), Example: c.example, BetweenNodes: wire.IsNode(c.src) && wire.IsNode(c.dest)}
 }
 
 // busiest returns the flow with the most messages or bytes, or nil if there is none.

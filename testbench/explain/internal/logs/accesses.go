@@ -69,6 +69,8 @@ func describeAccesses(all []*stores.Access) string {
 		switch {
 		case a.Type == "read":
 			did = fmt.Sprintf("%s read %s from %s", a.Node, clip(a.Value), where)
+		case a.Failed && a.Type == "cas":
+			did = fmt.Sprintf("%s failed to cas %s from %s to %s", a.Node, where, clip(a.From), clip(a.Value))
 		case a.Failed:
 			did = fmt.Sprintf("%s failed to %s %s to %s", a.Node, a.Type, where, clip(a.Value))
 		case a.Type == "cas":

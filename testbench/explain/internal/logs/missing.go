@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/jsontext"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/internal/payload"
 	"eddy/testbench/explain/stores"
@@ -63,21 +64,56 @@ func (t *traffic) storageOf(send, p *request) (s storage) {
 // whyMissing proposes the reasons why a poll did not return the message of a send.
 func (t *traffic) whyMissing(send *request, p *poll) []claim.Claim {
 	s := t.storageOf(send, p.request)
+	var all []claim.Claim
 	if s.stored != nil {
-		return t.missingFromStore(&s, send, p)
+		all = t.missingFromStore(&s, send, p)
+	} else {
+		all = t.notStored(&s, send, p)
 	}
+	if fact := t.offsetOfRejectedCAS(send, s.during); fact != "" {
+		all = append(all, claim.Claim{Mechanism: claim.RejectedCAS})
+		for i := range all {
+			all[i].Text = fact + all[i].Text
+		}
+	}
+	return all
+}
+
+// offsetOfRejectedCAS returns a sentence about a send whose offset is the old value of a rejected cas, provided that no
+// successful write of its node yields that offset. Otherwise it returns "".
+func (t *traffic) offsetOfRejectedCAS(send *request, during []*stores.Access) (text string) {
+	for _, a := range during {
+		switch {
+		case !a.Failed && t.fits(a, send) && counts(a.Key, a.Value, send):
+			return ""
+		case a.Failed && a.Type == "cas" && send.isOffset(a.Key, a.From, 0):
+			text = fmt.Sprintf(" That offset is the old value in a cas of key %s from %s to %s by %s, which %s had rejected at %s.",
+				clip(a.Key), clip(a.From), clip(a.Value), a.Node, a.Store, report.Seconds(a.At))
+		}
+	}
+	return text
+}
+
+// notStored explains why a poll missed a message that no store had received by then.
+func (t *traffic) notStored(s *storage, send *request, p *poll) []claim.Claim {
 	all := rejected(send, s.during)
 	if send.node != p.node {
-		all = append(all, t.lostOnTheWay(send, p)...)
+		all = append(all, t.lostOnTheWay(send, p, p.replied)...)
 	}
 	all = append(all, t.killOf(send.node, send.replied, p.sent)...)
 	if send.node != p.node {
 		all = append(all, t.killOf(p.node, send.replied, p.sent)...)
 	}
-	all = append(all, t.storedAfterPoll(&s, send, p)...)
-	switch {
-	case len(s.during) > 0:
-		c := claim.Claim{Text: fmt.Sprintf(" While that send was open, %s.", describeAccesses(lastRelated(s.during, send)))}
+	all = append(all, t.storedAfterPoll(s, send, p)...)
+	if send.node != p.node {
+		all = append(all, t.lostOnTheWay(send, p, max(p.replied, send.replied)+delayMax)...)
+	}
+	switch own := t.ownAccesses(s.during, send); {
+	case len(own) > 0:
+		c := claim.Claim{Text: fmt.Sprintf(" While that send was open, %s.", describeAccesses(own))}
+		if send.sent < p.replied && p.replied < send.replied {
+			c.Text += " The poll was answered before that send was acknowledged."
+		}
 		// Any other value may contain the message in a form that Eddy does not
 		// recognise.
 		if !s.otherValues {
@@ -97,19 +133,20 @@ func (t *traffic) whyMissing(send *request, p *poll) []claim.Claim {
 	return all
 }
 
-// storeDelayMax limits how far past the replies the search for a late write
-// goes. It avoids reading the rest of a long run.
-const storeDelayMax = 2 * time.Second
+// delayMax limits how far past the replies the search for a late write or
+// message goes. It avoids reading the rest of a long run.
+const delayMax = 2 * time.Second
 
-// storedAfterPoll proposes that the message of a send was written to a key that
-// the poll had read, but only after the poll's reply.
+// storedAfterPoll proposes that the message of a send was written to a store
+// only after the poll's reply.
 func (t *traffic) storedAfterPoll(s *storage, send *request, p *poll) (all []claim.Claim) {
-	if len(s.reads) == 0 {
-		return nil
-	}
-	t.replay(p.replied, max(p.replied, send.replied)+storeDelayMax, func(w *stores.Access) {
+	t.replay(p.replied, max(p.replied, send.replied)+delayMax, func(w *stores.Access) {
 		if all != nil || !w.Wrote || !holds(w.Key, w.Value, send) || holds(w.Key, held(w), send) {
 			return
+		}
+		if len(s.reads) == 0 {
+			all = []claim.Claim{{Mechanism: claim.Late, Text: fmt.Sprintf(" %s stored it in %s only at %s, after the poll's reply.",
+				w.Node, place(w), report.Seconds(w.At, p.replied))}}
 		}
 		for _, read := range s.reads {
 			if place(read) == place(w) {
@@ -128,16 +165,6 @@ func readTooEarly(read, w *stores.Access, send *request) claim.Claim {
 		text += " The send was acknowledged before that write."
 	}
 	return claim.Claim{Mechanism: claim.Late, Events: eventOf(read), Text: text}
-}
-
-// lastRelated returns the last few accesses, preferring those whose store keys
-// are related to the send.
-func lastRelated(all []*stores.Access, send *request) []*stores.Access {
-	related := slices.DeleteFunc(slices.Clone(all), func(a *stores.Access) bool { return roleOf(a.Key, send) == unrelated })
-	if len(related) > 0 {
-		all = related
-	}
-	return all[max(0, len(all)-accessesShown):]
 }
 
 // missingFromStore explains why a poll missed a message that had been written
@@ -178,16 +205,18 @@ func (t *traffic) missingFromStore(s *storage, send *request, p *poll) []claim.C
 }
 
 // lostOnTheWay proposes that the messages that carried an entry to the polled
-// node were lost or arrived after the poll.
-func (t *traffic) lostOnTheWay(send *request, p *poll) []claim.Claim {
-	wanted := []string{send.key, send.offsetText(), send.message}
+// node were lost or arrived after the poll. It considers the messages that were
+// sent until the given time.
+func (t *traffic) lostOnTheWay(send *request, p *poll, until time.Duration) []claim.Claim {
 	carriers := make(map[int64]bool)
 	var first, lost, received trace.Message
 	losses := 0
 	err := t.each(func(m *trace.Message) bool {
 		switch {
+		case m.At > until && losses == len(carriers):
+			return false
 		case m.At < send.sent || m.Dest != p.node || !wire.IsNode(m.Src):
-		case m.Kind == trace.MessageSent && m.At <= p.replied && carries(m.Body, wanted):
+		case m.Kind == trace.MessageSent && m.At <= until && carries(m.Body, send):
 			if carriers[m.ID] = true; len(carriers) == 1 {
 				first = *m
 			}
@@ -203,8 +232,12 @@ func (t *traffic) lostOnTheWay(send *request, p *poll) []claim.Claim {
 		return nil
 	}
 	if received.At > p.sent {
-		return []claim.Claim{{Mechanism: claim.Late, Text: fmt.Sprintf(" The first message with that entry reached %s only at %s.",
-			p.node, report.Seconds(received.At, p.sent))}}
+		text := fmt.Sprintf(" The first message with that entry reached %s only at %s", p.node,
+			report.Seconds(received.At, p.sent, p.replied))
+		if received.At > p.replied {
+			text += ", after the poll's reply"
+		}
+		return []claim.Claim{{Mechanism: claim.Late, Text: text + "."}}
 	}
 	if losses < len(carriers) || lost.At > p.replied {
 		return nil
@@ -219,10 +252,13 @@ func (t *traffic) lostOnTheWay(send *request, p *poll) []claim.Claim {
 	return []claim.Claim{{Mechanism: claim.LostMessage, Text: text, Events: []claim.Event{loss}, Fault: &loss}}
 }
 
-// carries reports whether a message contains all the wanted values, each as a
-// separate scalar.
-func carries(body []byte, wanted []string) bool {
-	missing := slices.Clone(wanted)
+// carries reports whether a message contains the key, the offset and the message
+// of a send, each as a separate scalar, and does not name another offset.
+func carries(body []byte, send *request) bool {
+	if offset := jsontext.Field(body, "offset"); jsontext.IsWhole(offset) && string(offset) != send.offsetText() {
+		return false
+	}
+	missing := []string{send.key, send.offsetText(), send.message}
 	payload.EachScalar(body, func(value []byte) {
 		for i, w := range missing {
 			if string(value) == w || string(value) == `"`+w+`"` {

@@ -35,7 +35,9 @@ func (t *traffic) wrongOffset(first, second *request) *finding {
 	if len(accesses) == 0 {
 		return f
 	}
-	f.text += " While these sends were open, " + describeAccesses(lastOfEach(accesses, first, second)) + "."
+	if shown := lastOfEach(t.withoutForeign(accesses, first, second), first, second); len(shown) > 0 {
+		f.text += " While these sends were open, " + describeAccesses(shown) + "."
+	}
 	if between != nil {
 		if c := t.overwrite(between, second); c.Mechanism == claim.KeyCollision || lowers(between) {
 			f.causes = append(f.causes, c)

@@ -149,7 +149,7 @@ func (t *traffic) check(p *poll) func() *finding {
 			return func() *finding { return t.skipped(p, send) }
 		}
 		if send.replied < p.sent {
-			send.missedBy = p
+			send.missedBy, t.missed[p.request] = p, true
 		}
 		// A poll may end anywhere, so it is evidence only about the next
 		// message. If the poll is empty although an earlier poll returned that
@@ -223,7 +223,12 @@ func (t *traffic) neverPolled() *finding {
 	p := send.missedBy
 	text := fmt.Sprintf("%s, but no poll returned it. %s, and returned %s.", send.acknowledged(), p.asked(),
 		p.returned(send.offset))
-	return &finding{text: text, reply: p.request, causes: t.whyMissing(send, p)}
+	allEmpty := !t.anyPolled && t.probed == claim.Forever
+	if allEmpty {
+		text += fmt.Sprintf(" Every poll_ok of the run was empty, although %s asked for messages that had already been acknowledged.",
+			report.Plural(len(t.missed), "poll", "polls"))
+	}
+	return &finding{text: text, reply: p.request, causes: t.whyMissing(send, p), evident: allEmpty}
 }
 
 // wrongEntry describes an entry of a poll that contradicts the sends.

@@ -51,9 +51,12 @@ type traffic struct {
 	logs      map[string]*log
 	contacts  map[string][]time.Duration // when each node sent a message to a node or a service
 	usesStore bool
-	probed    time.Duration // when the progress check first repeated a send, or [claim.Forever]
-	collision [2]*request   // the first two sends that were acknowledged with the same offset
-	err       error         // the first error from replaying the store accesses
+	probed    time.Duration     // when the progress check first repeated a send, or [claim.Forever]
+	collision [2]*request       // the first two sends that were acknowledged with the same offset
+	leads     []int64           // the result of counterLeads, once it is known
+	anyPolled bool              // whether the reply to any poll had an entry
+	missed    map[*request]bool // the polls that left out a message which had been acknowledged before they began
+	err       error             // the first error from replaying the store accesses
 }
 
 // errDone ends a pass over the messages.
@@ -76,7 +79,7 @@ func (t *traffic) each(f func(m *trace.Message) bool) error {
 
 func readTraffic(r *claim.Recording) (*traffic, error) {
 	t := &traffic{Recording: r, polls: make(map[int64]*request), logs: make(map[string]*log),
-		contacts: make(map[string][]time.Duration), probed: claim.Forever}
+		contacts: make(map[string][]time.Duration), missed: make(map[*request]bool), probed: claim.Forever}
 	open := make(map[string]*request) // keyed by client and msg_id
 	err := t.each(func(m *trace.Message) bool {
 		switch {
@@ -133,6 +136,7 @@ func (t *traffic) addReply(r *request, m *trace.Message) {
 	r.failed = reply.Type == "error" && workload.ParseError(reply).Definite()
 	if r.ok && r.typ == "poll" {
 		t.polls[m.ID] = r
+		t.anyPolled = t.anyPolled || hasEntries(m.Body)
 	}
 	if !r.ok || r.typ != "send" {
 		return
@@ -146,6 +150,16 @@ func (t *traffic) addReply(r *request, m *trace.Message) {
 	case t.collision[0] == nil:
 		t.collision = [2]*request{l.byOffset[offset], r}
 	}
+}
+
+// hasEntries reports whether the reply to a poll has an entry for any key.
+func hasEntries(reply []byte) bool {
+	for list := jsontext.In(jsontext.Field(reply, "msgs")); list.Next(); {
+		if entries := jsontext.In(list.Value); entries.Next() {
+			return true
+		}
+	}
+	return false
 }
 
 // alone reports whether a node sent nothing to another node or a service while it handled a request.

@@ -1,0 +1,28 @@
+package again
+
+import (
+	"testing"
+
+	"eddy/testbench"
+	"eddy/workload/checker"
+)
+
+func TestUnknownRunNeedsACauseIfMostOperationsDidNotSucceed(t *testing.T) {
+	for _, c := range []struct {
+		verdict       checker.Verdict
+		ok, unknown   int
+		stopped, want bool
+	}{
+		{checker.Unknown, 10, 2000, false, true},
+		{checker.Unknown, 10, 2, false, false},
+		{checker.Unknown, 10, 2000, true, false},
+		{checker.Valid, 10, 2000, false, false},
+		{checker.Invalid, 10, 0, false, true},
+	} {
+		out := &testbench.Outcome{Results: checker.Results{Valid: c.verdict, Stopped: c.stopped}}
+		out.Results.Stats.OKCount, out.Results.Stats.InfoCount = c.ok, c.unknown
+		if NeedsCause(out) != c.want {
+			t.Errorf("%+v", c)
+		}
+	}
+}

@@ -1,0 +1,68 @@
+package explain
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"eddy/workload/checker"
+	"eddy/workload/history"
+	"eddy/workload/kafka/analysis"
+)
+
+// kafkaCause explains a kafka run with the given anomaly and messages.
+func kafkaCause(t *testing.T, anomaly string, messages ...string) string {
+	t.Helper()
+	r := checker.Results{Witnesses: []checker.Witness{{Kind: anomaly, Note: "key 7"}}}
+	out := outcomeOf(t, r, history.History{{Type: history.Invoke, F: "send"}}, messages...)
+	Of(out.Meta.Dir, out)
+	return out.Meta.Cause
+}
+
+func TestSkippedEntryIsExplainedByItsOwnSend(t *testing.T) {
+	// n0 handles two sends at once, and a poll of n1 skips the first.
+	run := func(casReply, offset string, rest ...string) string {
+		return kafkaCause(t, analysis.PollSkip, slices.Concat([]string{
+			`1 send 1 c1 n0 {"type":"send","key":"7","msg":1,"msg_id":1}`,
+			`2 send 2 n0 lin-kv {"type":"cas","key":"next","from":11,"to":12,"msg_id":1}`,
+			`2 send 3 lin-kv n0 {` + casReply + `,"in_reply_to":1}`,
+			`3 send 4 c2 n0 {"type":"send","key":"7","msg":2,"msg_id":1}`,
+			`4 send 5 n0 lin-kv {"type":"cas","key":"next","from":12,"to":13,"msg_id":2}`,
+			`4 send 6 lin-kv n0 {"type":"cas_ok","in_reply_to":2}`,
+			`5 send 7 n0 c2 {"type":"send_ok","offset":13,"in_reply_to":1}`,
+			`6 send 8 c3 n1 {"type":"poll","offsets":{"7":0},"msg_id":1}`,
+			`7 send 9 n1 c3 {"type":"poll_ok","msgs":{"7":[[13,2]]},"in_reply_to":1}`,
+			`8 send 10 n0 c1 {"type":"send_ok","offset":` + offset + `,"in_reply_to":1}`,
+		}, rest)...)
+	}
+	const accepted, rejected = `"type":"cas_ok"`, `"type":"error","code":22`
+	const own = `While that send was open, n0 set key "next" of lin-kv to 12 with a cas from 11 at 0.002 s. The poll was answered before`
+	for _, c := range []struct{ got, want string }{
+		{run(accepted, "12"), own},
+		{run(rejected, "11"), `That offset is the old value in a cas of key "next" from 11 to 12 by n0, which lin-kv had rejected at 0.002 s.`},
+		{run(accepted, "12", `9 send 11 n0 n1 {"type":"copy","key":"7","offset":12,"msg":1}`, `10 recv 11 n0 n1`),
+			"The first message with that entry reached n1 only at 0.010 s, after the poll's reply."},
+		{run(accepted, "12", `9 send 11 n0 n1 {"type":"copy","key":"7","offset":1,"msg":12}`, `10 recv 11 n0 n1`), own},
+		{run(accepted, "12", `9 send 11 n0 lin-kv {"type":"write","key":"7/12","value":1,"msg_id":3}`,
+			`9 send 12 lin-kv n0 {"type":"write_ok","in_reply_to":3}`),
+			`n0 stored it in key "7/12" of lin-kv only at 0.009 s, after the poll's reply.`},
+	} {
+		if !strings.Contains(c.got, c.want) || strings.Contains(c.got, "to 13") ||
+			strings.Contains(c.got, "old value") != strings.Contains(c.want, "old value") {
+			t.Errorf("got %s\nwant %s", c.got, c.want)
+		}
+	}
+}
+
+func TestRunInWhichEveryPollIsEmpty(t *testing.T) {
+	for other, want := range map[string]bool{`[]`: true, `[[0,5]]`: false} {
+		got := kafkaCause(t, analysis.Unseen,
+			`1 send 1 c1 n0 {"type":"send","key":"7","msg":1,"msg_id":1}`,
+			`2 send 2 n0 c1 {"type":"send_ok","offset":0,"in_reply_to":1}`,
+			`3 send 3 c1 n0 {"type":"poll","offsets":{"7":0,"8":0},"msg_id":2}`,
+			`4 send 4 n0 c1 {"type":"poll_ok","msgs":{"7":[],"8":`+other+`},"in_reply_to":2}`)
+		if strings.HasSuffix(got, "Every poll_ok of the run was empty, although 1 poll asked for messages that had already been acknowledged.") != want {
+			t.Errorf("key 8 has %s: %s", other, got)
+		}
+	}
+}
