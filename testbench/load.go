@@ -21,6 +21,8 @@ type Load struct {
 	// Unserved counts the operations that timed out, were rejected as temporarily unavailable, or were never started.
 	// Each is recorded with a latency equal to the client timeout.
 	Unserved int64
+	// NotStarted counts the unserved operations that were never started, because the load had fallen behind.
+	NotStarted int64
 	// GeneratorBusy is the utilisation of the load generator (the test bench's event loop), from 0 to 1.
 	GeneratorBusy float64
 	// These fields are the fractions of the machine's CPU time used by the test bench, the nodes and other
@@ -35,8 +37,9 @@ type loadMeter struct {
 	due       []time.Duration
 	latencies histogram.Histogram
 	unserved  int64
-	warm      time.Duration // time at which the warm-up ends; 0 before the first operation
-	early     int64         // number of served operations that were due during the warm-up
+	warm      time.Duration     // time at which the warm-up ends; 0 before the first operation
+	early     int64             // number of served operations that were due during the warm-up
+	notify    func(begins bool) // see [Environment.OnLoad]
 }
 
 const warmUpMax = 200 * time.Millisecond
@@ -71,12 +74,33 @@ func (m *loadMeter) ended(worker int, done workload.Completion, now, timeout tim
 // reservedOpsMax limits the number of history entries that an open-loop run preallocates.
 const reservedOpsMax = 1 << 20
 
-// reserveHistory preallocates the history of an open-loop run and returns the time at which it finished doing so.
-// Growing the history under load would pause the generator for milliseconds, which would be counted as latency.
-func (c *Conductor) reserveHistory() (now time.Duration) {
+// prepareLoad allocates the history of an open-loop run, and writes to it so that the kernel maps its pages. Doing
+// either under load would pause the generator, which would count as latency.
+func (c *Conductor) prepareLoad() {
 	expected := 2.1 * c.options.Rate * c.options.TimeLimit.Seconds() // An operation has two entries.
-	c.entries.history = slices.Grow(c.entries.history, int(min(expected, reservedOpsMax)))
-	return c.clock.Now()
+	h := slices.Grow(c.entries.history, int(min(expected, reservedOpsMax)))
+	for i, free := 0, h[len(h):cap(h)]; i < len(free); i++ {
+		free[i].Index = 0
+	}
+	if c.entries.history = h; c.loadMeter.notify != nil {
+		c.loadMeter.notify(true)
+	}
+}
+
+// stopMeters ends the measurements of the main phase.
+func (c *Conductor) stopMeters(now time.Duration) {
+	if c.rate.stop(now); c.options.OpenLoop && c.loadMeter.notify != nil {
+		c.loadMeter.notify(false)
+	}
+}
+
+// finalWorkers returns how many workers take part in the final phase. In an open-loop run that is two per node: its
+// hundreds of clients would each read everything that was written, which takes longer than the load.
+func (c *Conductor) finalWorkers() int {
+	if c.options.OpenLoop {
+		return min(c.threads.workers, 2*len(c.cluster.Nodes))
+	}
+	return c.threads.workers
 }
 
 // load returns the measurements of a finished run, or nil if the run was not open-loop.
@@ -85,7 +109,7 @@ func (c *Conductor) load() *Load {
 	if !c.options.OpenLoop || c.rate.stopped <= c.rate.started {
 		return nil
 	}
-	served := m.latencies.Count - m.unserved + m.early
+	served, failed := m.latencies.Count-m.unserved+m.early, m.unserved
 	// Operations that were due before the cutoff but never started have waited at least until the cutoff.
 	if behind := c.main.cutoff - c.main.next; behind > 0 && c.main.next >= 0 {
 		const parts = 16
@@ -96,7 +120,7 @@ func (c *Conductor) load() *Load {
 		m.unserved += int64(each * parts)
 	}
 	return &Load{
-		PerSecond: float64(served) / (c.rate.stopped - c.rate.started).Seconds(), Unserved: m.unserved,
+		PerSecond: float64(served) / (c.rate.stopped - c.rate.started).Seconds(), Unserved: m.unserved, NotStarted: m.unserved - failed,
 		Median: m.latencies.Quantile(0.5), P99: m.latencies.Quantile(0.99), Max: m.latencies.Max,
 	}
 }

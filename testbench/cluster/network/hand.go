@@ -15,8 +15,8 @@ import (
 // were any.
 func (n *Network) Drop(id int64) bool {
 	e, found := n.takeOut(id)
-	for i := range found {
-		n.lose(&found[i], trace.LostOnTheWay)
+	for _, m := range found {
+		n.lose(m, trace.LostOnTheWay)
 	}
 	return e != nil
 }
@@ -39,18 +39,18 @@ func (n *Network) Delay(id int64, by time.Duration) bool {
 // returns the receiver and the copies. The receiver is nil if there are none.
 // Its callback stays scheduled and will find either another message or an empty
 // queue.
-func (n *Network) takeOut(id int64) (of *endpoint, found []Message) {
+func (n *Network) takeOut(id int64) (of *endpoint, found []*Message) {
 	for _, e := range n.endpoints {
 		if e.holding && e.held.ID == id {
 			e.holding = false
 			of, found = e, append(found, e.held)
 		}
-		isIt := func(q eventqueue.Event[Message]) bool { return q.Value.ID == id }
+		isIt := func(q eventqueue.Event[*Message]) bool { return q.Value.ID == id }
 		if !slices.ContainsFunc(e.queue, isIt) {
 			continue
 		}
 		of = e
-		eventqueue.DeleteFunc(&e.queue, func(q eventqueue.Event[Message]) bool {
+		eventqueue.DeleteFunc(&e.queue, func(q eventqueue.Event[*Message]) bool {
 			if isIt(q) {
 				found = append(found, q.Value)
 			}
