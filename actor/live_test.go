@@ -3,6 +3,7 @@ package actor_test
 import (
 	"errors"
 	"slices"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -115,4 +116,26 @@ func TestMetricsDoNotWakeAnIdleActor(t *testing.T) {
 			t.Errorf("the intervals have %v messages, expected one in the second", handled)
 		}
 	})
+}
+
+// nowhere is a Tracer that discards its records.
+type nowhere struct{}
+
+func (nowhere) Trail(string) actor.Trail { return nowhere{} }
+func (nowhere) Record(*actor.Record)     {}
+func (nowhere) Flush()                   {}
+
+// A channel that was created in a bubble must not be used outside it, so traces cannot share any.
+func TestTracesWorkInsideAndOutsideABubble(t *testing.T) {
+	run := func(t *testing.T) {
+		sys := actor.NewSystem("s", actor.Live(), actor.WithTracing(actor.TraceTo(nowhere{}, 1)))
+		for i := range 200 {
+			spawnIdle(sys, strconv.Itoa(i)).Send(1)
+		}
+		if err := sys.Stop(testTimeout); err != nil {
+			t.Error(err)
+		}
+	}
+	synctest.Test(t, run)
+	run(t)
 }

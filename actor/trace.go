@@ -1,6 +1,10 @@
 package actor
 
-import "strconv"
+import (
+	"strconv"
+
+	"eddy/actor/internal/active"
+)
 
 // MessageID identifies a message in a trace. Of is the prefix of the actor or node that assigned the ID, and N is a
 // sequence number that is unique for that prefix. The zero MessageID means no message.
@@ -46,9 +50,11 @@ type BodyTrail interface {
 // tracing.
 //
 // Each actor numbers the messages that it handles. A message carries the ID of its cause, which is the message that its
-// sender was handling. A message has no cause if it comes from outside the actors or from an actor that is not traced.
+// sender was handling. A message has no cause if it comes from outside the actors, or from an actor that this Tracing
+// does not trace.
 type Tracing struct {
 	tracer         Tracer
+	active         active.Actors
 	sampleInterval int    // one in this many messages without a traced cause is traced
 	idPrefix       string // prefix of all message IDs; see [Tracing.Name]
 }
@@ -57,7 +63,13 @@ type Tracing struct {
 // the messages that have no traced cause, such as ticks, each actor traces one in n, together with everything that the
 // message causes. An interval of 1 traces all messages.
 func TraceTo(to Tracer, every int) *Tracing {
-	return &Tracing{tracer: to, sampleInterval: max(every, 1)}
+	t := &Tracing{tracer: to, sampleInterval: max(every, 1)}
+	if keeper, ok := to.(active.Keeper); ok {
+		t.active = keeper.ActiveActors()
+	} else {
+		t.active = active.New()
+	}
+	return t
 }
 
 // Name sets the prefix of all message IDs, such as "n1:". Call it before any message is sent.

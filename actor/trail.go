@@ -32,7 +32,7 @@ type trail struct {
 	idleSince time.Duration // when the previous handler returned
 
 	context active.Actor  // the actor's Context
-	awake   bool          // package active names this actor for the goroutine that runs it
+	awake   bool          // tracing.active names this actor for the goroutine that runs it
 	outer   *active.Actor // the actor that it named before; a simulation can nest steps
 }
 
@@ -65,7 +65,7 @@ func (tr *trail) sending(sig *signal, from *core) *signal {
 		if from != nil {
 			return tr.tagged(sig, tag{source: from.hooks.tracer().source()})
 		}
-		if sender, known := active.Current().(Scope); known {
+		if sender, known := tr.tracing.active.Current().(Scope); known {
 			return tr.tagged(sig, tag{source: sender.owner().hooks.tracer().source()})
 		}
 	case sig.request != nil:
@@ -114,7 +114,7 @@ func (tr *trail) entering(from interface{ origin() *Source }) *signal {
 // activate makes the actor the sender of whatever the calling goroutine sends, until idle is called.
 func (tr *trail) activate() {
 	if tr != nil && !tr.awake {
-		tr.awake, tr.outer = true, active.Swap(&tr.context)
+		tr.awake, tr.outer = true, tr.tracing.active.Swap(&tr.context)
 	}
 }
 
@@ -221,7 +221,7 @@ func (tr *trail) end(failed bool) {
 
 func (tr *trail) idle() {
 	if tr.awake {
-		active.Swap(tr.outer)
+		tr.tracing.active.Swap(tr.outer)
 		tr.awake, tr.outer = false, nil
 	}
 	tr.out.Flush()

@@ -7,7 +7,6 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
-	"eddy/actor/internal/active"
 	"eddy/actor/node/wire"
 )
 
@@ -141,8 +140,10 @@ func (n *Node) nameActorInLog() {
 
 // actor returns the actor that is using the node, or nil if that is unknown.
 func (n *Node) actor() actorContext {
-	if c, ok := active.Current().(actorContext); ok { // It precedes the owner, which may have shared its copy.
-		return c
+	if t := n.tracer; t != nil && t.tracing != nil {
+		if c, ok := t.active.Current().(actorContext); ok { // It precedes the owner, which may have shared its copy.
+			return c
+		}
 	}
 	return n.owner
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/actor/internal/active"
 	"eddy/actor/node/wire"
 	"eddy/internal/jsontext"
 	"eddy/internal/setting"
@@ -100,6 +101,7 @@ type tracer struct {
 	idPrefix    string         // prefix of the IDs of output lines
 	peers       map[string]int // the cluster's nodes; only messages to them carry a markField
 	tracing     *actor.Tracing // nil unless the mode is TraceFull
+	active      active.Actors  // the running actors; valid if tracing is not nil
 	serviceTime time.Duration  // the virtual time that the stdout actor spends on each line
 	nodeID      string         // the node's ID
 	derived     *derivedIDs    // nil except in a replay
@@ -125,10 +127,14 @@ func newTracer(o TraceOptions) *tracer {
 	t := &tracer{TraceOptions: o, idPrefixes: make(map[string]string)}
 	t.stdin = t.recordWriter("stdin")
 	if o.Mode == TraceFull {
+		t.active = active.New()
 		t.tracing = actor.TraceTo(t, o.Sample)
 	}
 	return t
 }
+
+// ActiveActors implements [active.Keeper].
+func (t *tracer) ActiveActors() active.Actors { return t.active }
 
 // systemOption returns the option that configures tracing for the node's actor system.
 func (t *tracer) systemOption() actor.SystemOption {

@@ -9,7 +9,7 @@ package goroutine
 // waits. Go reuses the descriptors of goroutines, so there are no more entries than goroutines have existed at one time.
 type Local[T any] struct{ roots *[1 << rootBits]entry[T] }
 
-const rootBits = 4
+const rootBits = 3
 
 // entry is a node of the trie. It belongs to the first goroutine that claims it, and to those that later get that
 // goroutine's Key.

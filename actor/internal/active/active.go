@@ -7,11 +7,19 @@ import "eddy/internal/goroutine"
 // Actor is the *actor.Context of an actor, whatever its message type.
 type Actor interface{ Path() string }
 
-var current = goroutine.NewLocal[Actor]()
+// Actors holds the running actors of one trace. There is no such table for the whole process, because its channels
+// would belong to whichever bubble of package synctest happened to create them.
+type Actors struct{ local goroutine.Local[Actor] }
 
-// Current returns the traced actor whose step the calling goroutine is taking, or nil.
-func Current() Actor {
-	if a := current.Get(); a != nil {
+// New returns a table in which no goroutine is running an actor.
+func New() Actors { return Actors{goroutine.NewLocal[Actor]()} }
+
+// Keeper is implemented by an actor.Tracer that provides the table, so that it can look up actors itself.
+type Keeper interface{ ActiveActors() Actors }
+
+// Current returns the actor whose step the calling goroutine is taking, or nil.
+func (all Actors) Current() Actor {
+	if a := all.local.Get(); a != nil {
 		return *a
 	}
 	return nil
@@ -19,4 +27,4 @@ func Current() Actor {
 
 // Swap sets the actor of the calling goroutine, and returns the previous one. The goroutine must restore that before it
 // exits.
-func Swap(a *Actor) (previous *Actor) { return current.Swap(a) }
+func (all Actors) Swap(a *Actor) (previous *Actor) { return all.local.Swap(a) }
