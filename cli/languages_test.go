@@ -41,7 +41,7 @@ var wrongNodes = []struct {
 	{"rust", "", checker.Valid, "none lost"},
 	{"rust", "twice", checker.Valid, "; the client used the first reply"},
 	{"rust", "crash", checker.Invalid, "no room for value 20"},
-	{"rust", "no-newline", anyVerdict, "a second message on the same line is lost; end each message with a newline"},
+	{"rust", "no-newline", anyVerdict, "a second message stands on the same line and is lost; each message ends with a line feed"},
 }
 
 // anyVerdict accepts every verdict. It is used for a node whose messages are lost at random, because whether a loss

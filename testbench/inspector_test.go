@@ -181,7 +181,7 @@ func TestALineThatOnlyMaelstromAcceptsIsAWarning(t *testing.T) {
 	run := twoNodes(t, &virtualClock{})
 	run.FromNode("n0", []byte(`{"src":"n0","dest":"seq-kv","body":{"type":"read","key":1,"msg_id":1}} {"src":"n0"}`))
 	warnings := strings.Join(run.cluster.Findings.Warnings(), "\n")
-	if !strings.Contains(warnings, "a second message on the same line is lost") || len(run.cluster.Findings.Problems(false)) > 0 {
+	if !strings.Contains(warnings, "a second message stands on the same line and is lost") || len(run.cluster.Findings.Problems(false)) > 0 {
 		t.Errorf("warnings %q, problems %+v", warnings, run.cluster.Findings.Problems(false))
 	}
 }

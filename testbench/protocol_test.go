@@ -36,8 +36,8 @@ func TestLineAgainstTheProtocolIsAProblemAndDeafensTheNode(t *testing.T) {
 		name, line, text, expected string
 	}{
 		{"text for people", `received a read`, `not JSON: invalid character 'r'`, `stderr`},
-		{"empty line", ``, `the line is empty`, `one JSON object per line`},
-		{"half a line", `{"src":"n1","dest":`, `unexpected end`, `one JSON object per line`},
+		{"empty line", ``, `the line is empty`, `one JSON object a line`},
+		{"half a line", `{"src":"n1","dest":`, `unexpected end`, `one JSON object a line`},
 		{"list", `[1,2]`, `not an object`, `{"src"`},
 		{"no dest", `{"src":"n1","body":{}}`, `"dest" is missing`, `"dest": "n2"`},
 		{"no body", `{"src":"n1","dest":"n0"}`, `"body" is missing`, `"body"`},

@@ -18,7 +18,7 @@ type Storm struct {
 	Stack []string // stack locations of these nodes' goroutines, if the engine reports them
 
 	example      string // the message that was sent repeatedly, if any
-	perOperation bool   // no message was sent more than about once for each operation
+	perOperation bool   // no message had many more copies than there were operations
 	spins        bool   // the work consisted of loops that did not wait
 	betweenNodes bool   // example was sent by one node to another
 	unfinished   bool   // the run's operations had not completed
@@ -142,7 +142,7 @@ func (s *Storm) warning(o *Options) string {
 		text += " If a loop polls, as a select with an empty default case does, make it block or sleep."
 	}
 	if s.perOperation {
-		text += " No message was sent more than about once per operation, so a shorter --time-limit may give a verdict."
+		text += " A shorter --time-limit may give a verdict."
 	}
 	text += fmt.Sprintf(" If this work is intended, raise the limit with --max-work %d.", 10*max(1, o.MaxWork))
 	if len(s.Stack) > 0 {

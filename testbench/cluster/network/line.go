@@ -20,7 +20,7 @@ type Parsed struct {
 
 // SecondMessage is the value of [Parsed.Tolerated] for a line with several
 // messages, of which only the first is delivered.
-const SecondMessage = "a second message on the same line is lost; end each message with a newline"
+const SecondMessage = "a second message stands on the same line and is lost; each message ends with a line feed"
 
 type lineError struct {
 	Reason string // a clause, such as `"dest" is missing`
@@ -29,8 +29,8 @@ type lineError struct {
 func (e *lineError) Error() string { return e.Reason }
 
 // LineForm describes the form that [ParseLine] expects, for the author of a node.
-const LineForm = `one JSON object per line, {"src": "n1", "dest": "n2", "body": {...}}, with an optional integer "id" and nothing else; ` +
-	`write logs and debugging output to stderr`
+const LineForm = `one JSON object a line, {"src": "n1", "dest": "n2", "body": {...}}, with an optional integer "id" and nothing else; ` +
+	`anything meant for people belongs on stderr`
 
 // ParseLine parses one line of a node's stdout, without its line ending. Like
 // Maelstrom, it expects an object with the strings src and dest, the object

@@ -106,3 +106,15 @@ func TestAnAddThatTheStoreRefusedAndNobodyRepeatedIsNamed(t *testing.T) {
 		t.Errorf("repeated: %s, %v", text, err)
 	}
 }
+
+func TestAWriteIsBasedOnAnOldValueOnlyIfItsNodeHasReadNoNewerOne(t *testing.T) {
+	start := []string{"n0 write=5 write_ok", "n0 add=2", "n0 add=4", "n0 read read_ok=5", "n0 read read_ok=5", "n0 write=7 write_ok"}
+	for lost, rest := range map[int][]string{
+		1: {"n0 write=9 write_ok"},
+		0: {"n0 read read_ok=7", "n0 write=9 write_ok"}, // This may add 2 for a peer.
+	} {
+		if claims, err := stores.SumClaims(asked(t, append(start, rest...)...)); err != nil || len(claims) != lost {
+			t.Errorf("after %q: %+v, %v", rest, claims, err)
+		}
+	}
+}

@@ -62,6 +62,7 @@ func lostAdds(r *trace.Run) ([]claim.Claim, error) {
 		return nil, err
 	}
 	writes, pending := make(map[key][]*write), make(map[string][]*add)
+	reads := make(map[reader]*unusedReads)
 	var keys []key
 	var others []claim.Claim // for values that are not numbers, whose effect is unknown
 	err = Replay(r, func(a *Access) {
@@ -74,6 +75,13 @@ func lostAdds(r *trace.Run) ([]claim.Claim, error) {
 			others = append(others, claim.Claim{Mechanism: claim.LostUpdate, Text: a.LostText(),
 				Events: []claim.Event{a.event()}, Effect: claim.Effect{Sign: -1}})
 		}
+		by := reader{a.Node, key{a.Store, a.Key}}
+		if reads[by] == nil {
+			reads[by] = new(unusedReads)
+		}
+		if a.Type == "read" && (isNumber || a.Value == "") {
+			*reads[by] = append((*reads[by])[max(0, len(*reads[by])-versionsMax):], a.Value)
+		}
 		if !a.Wrote || !isNumber {
 			return
 		}
@@ -83,7 +91,8 @@ func lostAdds(r *trace.Run) ([]claim.Claim, error) {
 		} else {
 			w.replaced = earlier[len(earlier)-1].value
 		}
-		w.base = w.findBase(writes[at], pending[a.Node])
+		w.base = w.findBase(writes[at], pending[a.Node], *reads[by])
+		reads[by].use(w.base)
 		writes[at] = append(writes[at], w)
 	})
 	var claims []claim.Claim
@@ -109,8 +118,35 @@ func (w *write) number() *big.Int {
 	return w.value
 }
 
-// findBase returns the earlier write on which w is based. adds holds the recent adds of its node.
-func (w *write) findBase(earlier []*write, adds []*add) *write {
+// reader is a node that reads a key.
+type reader struct {
+	node string
+	key  key
+}
+
+// unusedReads holds the values of a reader's recent reads on which it has not based a write. A missing key is "".
+type unusedReads []string
+
+// index returns the position of a read that returned the value of a write, or of a missing key if w is nil. It returns
+// -1 if there is none.
+func (reads unusedReads) index(w *write) int {
+	if w == nil {
+		return slices.Index(reads, "")
+	}
+	return slices.Index(reads, w.Value)
+}
+
+// use removes a read that returned the value of a write.
+func (reads *unusedReads) use(w *write) {
+	if i := reads.index(w); i >= 0 {
+		*reads = slices.Delete(*reads, i, i+1)
+	}
+}
+
+// findBase returns the earlier write on which w is based. adds holds the recent adds of its node. A value that is older
+// than the last one that the node has seen counts only if the node has an unused read of it, and none of that last
+// value.
+func (w *write) findBase(earlier []*write, adds []*add, reads unusedReads) *write {
 	recent := append([]*write{nil}, earlier[max(0, len(earlier)-versionsMax):]...)
 	slices.Reverse(recent)
 	withValue := func(text string) int {
@@ -144,8 +180,11 @@ func (w *write) findBase(earlier []*write, adds []*add) *write {
 		}
 		return recent[copied]
 	}
+	if reads.index(recent[known]) >= 0 { // The write may be for something other than an add of a client.
+		return recent[known]
+	}
 	for _, base := range recent[known:] { // Another request may have read the key since.
-		if forAdd(base) {
+		if reads.index(base) >= 0 && forAdd(base) {
 			return base
 		}
 	}

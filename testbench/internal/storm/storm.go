@@ -67,7 +67,7 @@ type Storm struct {
 	Example string // the repeated message, if there is one
 	// BetweenNodes is set if Example was sent by one node to another.
 	BetweenNodes bool
-	// PerOperation is set if no message was sent more than about once for each operation.
+	// PerOperation is set if no message had many more copies than there were operations.
 	PerOperation bool
 	// Spins is set if the work consisted of loops that did not wait. Node is then the node that ran the last one.
 	Spins bool
