@@ -111,7 +111,7 @@ func TestNodesThatBlockEachOtherOnlyWithoutJitterAreToldSo(t *testing.T) {
 	}
 	out := made.Run()
 	explainRun(made, &out)
-	if text := strings.Join(out.Meta.Warnings, "\n"); out.Results.Stats.InfoCount == 0 || !strings.Contains(text, "With --jitter 1ms") {
+	if text := strings.Join(out.Meta.Warnings, "\n"); out.Results.Stats.InfoCount == 0 || !strings.Contains(text, "with --jitter 1ms") {
 		t.Errorf("%d requests without a reply; %s", out.Results.Stats.InfoCount, text)
 	}
 }

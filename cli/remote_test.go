@@ -105,7 +105,7 @@ func TestWorkerRunsOnlyItsOwnSimulator(t *testing.T) {
 		"expected one of":                     work([][]string{{"rm -rf /"}}, 1),
 		"runs only its own services":          work([][]string{append([]string{"broadcast"}, "--bin", "/bin/sh")}, 1),
 		"unknown flag":                        work([][]string{append([]string{"broadcast"}, "--exec", "sh")}, 1),
-		"means":                               work([][]string{append([]string{"broadcast"}, "--node-count=3")}, 1),
+		"interprets":                          work([][]string{append([]string{"broadcast"}, "--node-count=3")}, 1),
 		"strategy flags of":                   work([][]string{append([]string{"broadcast"}, "--", "--evil", "x")}, 1),
 		"expected an integer":                 work([][]string{append([]string{"broadcast"}, "--node-count", "1000000000")}, 1),
 		"cannot unmarshal":                    json.RawMessage(`{"runs": "sh", "seeds": 1}`),

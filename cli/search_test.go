@@ -158,7 +158,7 @@ func TestAHuntFindsAMistakeAndNothingWithoutOne(t *testing.T) {
 		Make(t.Context(), bugs, func(int, int) {})
 	var table, file bytes.Buffer
 	many.TellHunts(&table, hunts)
-	if text := table.String(); strings.Count(text, "valid") != 2 || strings.Contains(text, "never") || strings.Contains(text, "ALARM") {
+	if text := table.String(); strings.Count(text, "valid") != 2 || strings.Count(text, "never") != 1 || strings.Contains(text, "ALARM") {
 		t.Errorf("both searches find the bug, and nothing without it:\n%s", text)
 	}
 	if err := many.WriteHunts(&file, hunts); err != nil || strings.Count(file.String(), "\n") != 1+len(hunts) {
