@@ -191,7 +191,7 @@ func (r *replayedNode) run(cond func(next actor.Step) bool) bool {
 	if !hung {
 		return more
 	}
-	*r = replayedNode{result: last.result, hung: true}
+	r.result, r.hung = last.result, true // The blocked goroutine has read other fields, which must not change.
 	r.result.Reached = r.result.Began.Add(last.next.At)
 	what := fmt.Sprintf("actor %s does not return from %s", last.next.Path, last.next.Message)
 	if returned {
