@@ -23,7 +23,6 @@ import (
 	"eddy/cli/workers"
 	"eddy/internal/replay"
 	"eddy/internal/setting"
-	"eddy/internal/suggest"
 	"eddy/testbench"
 	"eddy/workload/report"
 )
@@ -110,7 +109,7 @@ func unknownCommand(root *cobra.Command, args []string) error {
 			names = append(names, c.Name())
 		}
 	}
-	return fmt.Errorf("unknown command %q%s", name, suggest.Among(name, names))
+	return fmt.Errorf("unknown command %q%s", name, adviceFor(root, name, names))
 }
 
 // unknownFlag improves the error for an unknown flag. The flag may be misspelled, or it may be a node flag, which

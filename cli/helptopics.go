@@ -5,6 +5,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/spf13/cobra"
 
@@ -70,11 +71,33 @@ func (h *helper) runHelp(help *cobra.Command, args []string) error {
 		for _, s := range helpSubjects(root) {
 			names = append(names, s.name)
 		}
-		return fmt.Errorf("unknown command or help topic %q%s", args[0], suggest.Among(args[0], names))
+		return fmt.Errorf("unknown command or help topic %q%s", args[0], adviceFor(root, args[0], names))
 	}
 	cmd.InitDefaultHelpFlag()
 	cmd.InitDefaultVersionFlag()
 	return cmd.Help()
+}
+
+// adviceFor returns the end of an error about an unknown word in the place of a command or a topic. It names the known
+// name that is closest to the word, or else the topic that mentions the word most often.
+func adviceFor(root *cobra.Command, word string, known []string) string {
+	word = strings.ToLower(word)
+	if i := slices.IndexFunc(known, func(name string) bool { return strings.HasPrefix(word, name) }); i >= 0 {
+		word = known[i]
+	}
+	topic, most := "", 0
+	for _, name := range helpTopics {
+		words := strings.FieldsFunc(readTopic(name).text, func(r rune) bool { return !unicode.IsLetter(r) })
+		if n := len(slices.DeleteFunc(words, func(w string) bool { return w != word })); n > most {
+			topic, most = name, n
+		}
+	}
+	if slices.Contains(helpTopics, word) {
+		topic = word
+	} else if topic == "" || suggest.Nearest(word, known) != "" {
+		return suggest.Among(word, known)
+	}
+	return fmt.Sprintf("; see %s help %s, or %[1]s --help for the commands", root.Name(), topic)
 }
 
 // helpSubject is a command or a topic that the help command accepts as an argument.

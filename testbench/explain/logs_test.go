@@ -20,7 +20,7 @@ func kafkaCause(t *testing.T, anomaly string, messages ...string) string {
 }
 
 func TestSkippedEntryIsExplainedByItsOwnSend(t *testing.T) {
-	// n0 handles two sends at once, and a poll of n1 skips the first.
+	// n0 handles two sends concurrently, and a poll of n1 skips the first.
 	run := func(casReply, offset string, rest ...string) string {
 		return kafkaCause(t, analysis.PollSkip, slices.Concat([]string{
 			`1 send 1 c1 n0 {"type":"send","key":"7","msg":1,"msg_id":1}`,

@@ -8,8 +8,8 @@ import (
 	"eddy/testbench/explain/stores"
 )
 
-// This file attributes store accesses to requests. A node may handle several requests at once, so only the key and the
-// values of an access can show which of them it serves.
+// This file attributes store accesses to requests. A node may handle several requests concurrently, so only the key and
+// the values of an access can show which of them it serves.
 
 // votesMax is the number of writes from which the meaning of a counter is determined.
 const votesMax = 200
