@@ -199,7 +199,7 @@ func (c *checkCommand) checkHistory(workload, path string, options checker.Optio
 	if err != nil {
 		return checker.Results{}, meta, err
 	}
-	meta.Warnings = assumed
+	meta.Warnings = append(assumed, missingFromHistory(path)...)
 	options.Availability = goal
 	results, err := c.program.Workloads.Check(workload, h, options)
 	return results, meta, err

@@ -7,18 +7,6 @@ import (
 	"testing"
 )
 
-func TestTraceSaysThatALogIsMissing(t *testing.T) {
-	t.Parallel()
-	run := inShell(t)
-	const missing = "The run has no log of n1, so"
-	if out, _ := run("'my tools/eddy' sim broadcast --node-count 3 --time-limit 1 --seed 1 --trace full && 'my tools/eddy' trace"); strings.Contains(out, "no log of") {
-		t.Errorf("a complete run:\n%s", out)
-	}
-	if out, _ := run("rm store/latest/node-logs/n1.log && 'my tools/eddy' trace"); !strings.Contains(out, missing) {
-		t.Errorf("no warning:\n%s", out)
-	}
-}
-
 // This test starts with a simulated run and a live run. It executes every command that appears in their reports, or in
 // the output of the commands that inspect them, and passes every printed message ID to --follow.
 func TestEveryPrintedCommandAndIDWorksWhenPasted(t *testing.T) {

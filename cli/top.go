@@ -61,6 +61,9 @@ func (c *topCommand) run(cmd *cobra.Command, paths []string) error {
 	if err != nil {
 		return err
 	}
+	if err := history.Settle(); err != nil {
+		return err
+	}
 	if c.view.At = top.Now; cmd.Flags().Changed("at") {
 		if end := history.End(); c.at <= 0 || end > 0 && c.at > end+time.Second {
 			return fmt.Errorf("--at %v: expected a time after 0s and up to %v", c.at, end.Round(time.Second))

@@ -20,7 +20,6 @@ import (
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/internal/jsontext"
-	"eddy/internal/loggap"
 	"eddy/internal/redact"
 	"eddy/internal/suggest"
 	"eddy/testbench/explain/overview"
@@ -28,7 +27,6 @@ import (
 	"eddy/testbench/show/drawing"
 	"eddy/testbench/stored"
 	"eddy/trace"
-	"eddy/workload/report"
 )
 
 type traceCommand struct {
@@ -166,21 +164,9 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 		return err
 	}
 	defer release()
-	if logs, _ := run.Incomplete(); len(logs) > 0 { // The analysis reports a log that cannot be read.
-		for i, path := range logs {
-			logs[i] = filepath.Base(path)
-		}
+	if warnings := missingFromTrace(run); len(warnings) > 0 {
 		shown.Clear()
-		warn([]string{"Records are missing from " + report.Clip(strings.Join(logs, ", ")) + ", so counts are too low and causes may be " +
-			`wrong. Unless another tool has removed them, the line "` + loggap.Event + `" in the log gives the reason.`})
-	}
-	if nodes := nodesWithoutLog(run); len(nodes) > 0 {
-		shown.Clear()
-		warn([]string{"The run has no log of " + report.Clip(strings.Join(nodes, ", ")) + ", so counts are too low and causes may be wrong."})
-	}
-	if endsInMidLine(run.Messages) {
-		shown.Clear()
-		warn([]string{trace.MessagesFile + " ends in the middle of a line, so later messages are missing, and their requests seem to have no reply."})
+		warn(warnings)
 	}
 	switch {
 	case c.otlp != "":
@@ -393,37 +379,4 @@ func (c *traceCommand) writeHTML(to io.Writer, run *trace.Run) error {
 		part = drawing.Span{From: c.filter.From, To: c.filter.To}
 	}
 	return writePicture(to, run, part, c.html, c.program.Workloads)
-}
-
-// endsInMidLine reports whether a file lacks its final line feed. It is false for an empty or unreadable file.
-func endsInMidLine(path string) bool {
-	file, err := os.Open(path)
-	if err != nil {
-		return false
-	}
-	defer file.Close()
-	var last [1]byte
-	if _, err = file.Seek(-1, io.SeekEnd); err == nil {
-		_, err = file.Read(last[:])
-	}
-	return err == nil && last[0] != '\n'
-}
-
-// nodesWithoutLog returns the nodes of a traced run whose log file is missing.
-func nodesWithoutLog(run *trace.Run) []string {
-	if run.Dir == "" || len(run.Logs) == 0 || run.Untraced() {
-		return nil
-	}
-	made, known, _ := stored.ReadManifest(run.Dir)
-	if !known {
-		return nil
-	}
-	nodes := made.Layout().Nodes()
-	missing := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool {
-		return slices.ContainsFunc(run.Logs, func(log string) bool { return strings.HasPrefix(filepath.Base(log), node+".") })
-	})
-	if len(missing) == len(nodes) { // The manifest does not describe these logs.
-		return nil
-	}
-	return missing
 }

@@ -24,17 +24,17 @@ func Begin(options Options, meta report.Meta) error { return BeginAt(options, me
 // not yet known, pass the zero time, and call BeginAt again later.
 func BeginAt(options Options, meta report.Meta, started time.Time) error {
 	o := Outcome{Options: options, Meta: meta, Interrupted: true, Run: Run{Started: started}}
-	return o.saveManifest()
+	return o.saveManifest(nil)
 }
 
-func (o *Outcome) saveManifest() error {
+func (o *Outcome) saveManifest(sizes map[string]int64) error {
 	m := stored.Manifest{
 		Workload: o.Options.Workload, Engine: o.Meta.Engine, Seed: o.Options.Seed,
 		Flags: redact.Args(o.Meta.Flags), Again: redact.Args(o.Meta.Replay),
 		Nodes: o.Options.NodeCount, NodeNames: o.Options.NodeNames, Concurrency: o.Options.Concurrency,
 		Availability: o.Options.Availability, ConsistencyModels: o.Options.ConsistencyModels, Strict: o.Options.Strict, KillsForget: o.Options.KillsForget,
 		LatencyMs:   o.Options.LatencyMs,
-		Interrupted: o.Interrupted, Started: o.Run.Started,
+		Interrupted: o.Interrupted, Started: o.Run.Started, Sizes: sizes,
 	}
 	m.Stopped, m.Unfinished = o.Run.stopped()
 	if o.History.HasLists() {
@@ -63,7 +63,13 @@ func (o *Outcome) Save() error {
 	if o.Err != nil {
 		return nil
 	}
-	if err := errors.Join(o.saveManifest(), report.WriteJSON(filepath.Join(o.Meta.Dir, stored.ResultsFile), o.Results)); err != nil {
+	sizes := make(map[string]int64)
+	for _, name := range []string{stored.HistoryFile, stored.MessagesFile} {
+		if info, err := os.Stat(filepath.Join(o.Meta.Dir, name)); err == nil {
+			sizes[name] = info.Size()
+		}
+	}
+	if err := errors.Join(o.saveManifest(sizes), report.WriteJSON(filepath.Join(o.Meta.Dir, stored.ResultsFile), o.Results)); err != nil {
 		return err
 	}
 	plot, err := os.Create(filepath.Join(o.Meta.Dir, stored.PlotFile))

@@ -54,6 +54,20 @@ func Open(paths ...string) (*History, error) {
 // Running reports whether the run is still in progress.
 func (h *History) Running() bool { return h.watcher.Running() }
 
+// Settle waits until it is known whether single log files are still being written: until they grow, or have been
+// unchanged for a few seconds. The directory of a run needs no wait, because its results mark the end.
+func (h *History) Settle() error {
+	for end := h.end; h.watcher.Dir() == "" && h.Running() && h.end == end; {
+		time.Sleep(settleEvery)
+		if err := h.Update(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+const settleEvery = 50 * time.Millisecond
+
 // End returns the time of the latest metrics, or 0 if there are none.
 func (h *History) End() time.Duration { return h.end }
 

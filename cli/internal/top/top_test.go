@@ -114,3 +114,20 @@ func TestCrashReportsDoNotQuoteMetrics(t *testing.T) {
 		t.Errorf("the last lines are %q", lines)
 	}
 }
+
+func TestALogFileIsRunningOnlyIfItGrows(t *testing.T) {
+	for _, grows := range []bool{false, true} {
+		dir, log := runningCluster(t)
+		log("n0", metricsLine("n0", 1, ""))
+		h, err := Open(filepath.Join(dir, "node-logs", "n0.log"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if grows {
+			log("n0", metricsLine("n0", 2, ""))
+		}
+		if err := h.Settle(); err != nil || h.Running() != grows {
+			t.Errorf("the file grows: %v; running: %v, error: %v", grows, h.Running(), err)
+		}
+	}
+}

@@ -1,0 +1,119 @@
+package cli
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"eddy/internal/loggap"
+	"eddy/internal/textfile"
+	"eddy/testbench/stored"
+	"eddy/trace"
+	"eddy/workload/checker"
+	"eddy/workload/report"
+)
+
+// missingFromTrace returns a warning for each kind of evidence that the files of a run lack.
+func missingFromTrace(run *trace.Run) (warnings []string) {
+	if logs, _ := run.Incomplete(); len(logs) > 0 { // The analysis reports a log that cannot be read.
+		for i, path := range logs {
+			logs[i] = filepath.Base(path)
+		}
+		warnings = append(warnings, "Records are missing from "+report.Clip(strings.Join(logs, ", "))+", so counts are too low and causes may be "+
+			`wrong. Unless another tool has removed them, the line "`+loggap.Event+`" in the log gives the reason.`)
+	}
+	if nodes := nodesWithoutLog(run); len(nodes) > 0 {
+		warnings = append(warnings, "The run has no log of "+report.Clip(strings.Join(nodes, ", "))+", so counts are too low and causes may be wrong.")
+	}
+	if how := truncation(run.Messages); how != "" {
+		warnings = append(warnings, how+", so messages are missing, and some requests may seem to have no reply.")
+	}
+	if how := truncation(run.History); how != "" {
+		warnings = append(warnings, how+", so operations are missing.")
+	}
+	return warnings
+}
+
+// missingFromHistory returns a warning for each reason why a check of the history at path may differ from the verdict
+// of its run.
+func missingFromHistory(path string) (warnings []string) {
+	if how := shrinkage(path); how != "" {
+		warnings = append(warnings, how+", so operations are missing, and the verdict may differ from the run's.")
+	}
+	var results struct {
+		Valid    checker.Verdict   `json:"valid?"`
+		Problems []checker.Problem `json:"problems"`
+	}
+	text, err := textfile.ReadFile(filepath.Join(filepath.Dir(path), stored.ResultsFile), textfile.ReportBytesMax)
+	if filepath.Base(path) != stored.HistoryFile || err != nil || json.Unmarshal(text, &results) != nil {
+		return warnings
+	}
+	if results.Valid == checker.Invalid && len(results.Problems) > 0 {
+		first := results.Problems[0]
+		warnings = append(warnings, "This check covers only the history. The run itself was invalid, and had a problem that a history does not show: "+
+			strings.TrimSpace(first.Node+" "+first.Text))
+	}
+	return warnings
+}
+
+// truncation says why a file of a run is known to be incomplete, or returns "" if it is not.
+func truncation(path string) string {
+	if path == "" {
+		return ""
+	}
+	midLine := ""
+	if endsInMidLine(path) {
+		midLine = filepath.Base(path) + " ends in the middle of a line"
+	}
+	return cmp.Or(shrinkage(path), midLine)
+}
+
+// shrinkage says how much smaller a file is than at the end of its run, or returns "" if it is not known to be smaller.
+// A file that has only lost its final line feed is still complete.
+func shrinkage(path string) string {
+	made, _, _ := stored.ReadManifest(filepath.Dir(path))
+	name := filepath.Base(path)
+	info, err := os.Stat(path)
+	if err != nil || info.Size() >= made.Sizes[name]-1 {
+		return ""
+	}
+	return fmt.Sprintf("%s has only %s of the %s bytes that the run wrote", name, report.Grouped(int(info.Size())), report.Grouped(int(made.Sizes[name])))
+}
+
+// endsInMidLine reports whether a file lacks its final line feed. It is false for an empty or unreadable file.
+func endsInMidLine(path string) bool {
+	file, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+	var last [1]byte
+	if _, err = file.Seek(-1, io.SeekEnd); err == nil {
+		_, err = file.Read(last[:])
+	}
+	return err == nil && last[0] != '\n'
+}
+
+// nodesWithoutLog returns the nodes of a traced run whose log file is missing.
+func nodesWithoutLog(run *trace.Run) []string {
+	if run.Dir == "" || len(run.Logs) == 0 || run.Untraced() {
+		return nil
+	}
+	made, known, _ := stored.ReadManifest(run.Dir)
+	if !known {
+		return nil
+	}
+	nodes := made.Layout().Nodes()
+	missing := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool {
+		return slices.ContainsFunc(run.Logs, func(log string) bool { return strings.HasPrefix(filepath.Base(log), node+".") })
+	})
+	if len(missing) == len(nodes) { // The manifest does not describe these logs.
+		return nil
+	}
+	return missing
+}
