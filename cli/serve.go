@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"os"
+	"runtime"
 	"strings"
 	"time"
 
@@ -78,6 +79,7 @@ func serveOne(s Service) *cobra.Command {
 		}
 		made.Trace.To = records
 		options := node.Options{LineMax: made.LineMax, Log: log, Trace: made.Trace, Metrics: metrics, Record: recorded, Actors: made.Overrides}
+		defer runtime.KeepAlive(newBallast())
 		if cluster.Given(cmd.Flags()) {
 			ctx, release := progress.UntilInterrupt()
 			defer release()
@@ -92,6 +94,20 @@ func serveOne(s Service) *cobra.Command {
 		return nil
 	}
 	return cmd
+}
+
+// ballastBytes is the garbage that a node may accumulate in addition to what Go allows. Go collects whenever the heap has
+// doubled, so a busy node with little state would otherwise collect about a hundred times per second.
+const ballastBytes = 8 << 20
+
+// newBallast returns memory that only makes the heap seem larger. Nothing writes to it, so the operating system does not
+// allocate it. There is none if the user has configured the garbage collector, or in WebAssembly, where all memory is
+// allocated.
+func newBallast() []byte {
+	if os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" || runtime.GOARCH == "wasm" {
+		return nil
+	}
+	return make([]byte, ballastBytes)
 }
 
 // declareRecord declares --record and --record-max, unless the service has its own flags of these names. It returns a

@@ -66,6 +66,9 @@ func memoryEntry(offset int64, value []byte) entry {
 	return entry{offset: offset, value: value, size: len(value)}
 }
 
+// inJournal reports whether the entry's value is in the journal.
+func (e entry) inJournal() bool { return e.at != 0 }
+
 func compareOffset(e entry, offset int64) int { return cmp.Compare(e.offset, offset) }
 
 // encode appends the encoding of e to dst. e.offset must be at least b.origin.
@@ -268,9 +271,13 @@ type budget struct{ count, bytes int }
 const usualPageEntries = 16
 
 // read returns the entries with offsets in [from, bound], as many as limit allows.
-func (l *log) read(from, bound int64, limit budget) (entries []entry) {
+func (l *log) read(from, bound int64, limit budget) []entry {
+	return l.readInto(make([]entry, 0, min(l.count, limit.count, usualPageEntries)), from, bound, limit)
+}
+
+// readInto is like [log.read], but uses the memory of entries, which must be empty.
+func (l *log) readInto(entries []entry, from, bound int64, limit budget) []entry {
 	var digits [20]byte
-	entries = make([]entry, 0, min(l.count, limit.count, usualPageEntries))
 	l.scan(from, func(e entry) bool {
 		if e.offset > bound || len(entries) > 0 && (len(entries) >= limit.count || e.size > limit.bytes) {
 			return false

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	"go.uber.org/zap"
 
@@ -29,6 +30,10 @@ type replica struct {
 
 	lastReadID int64                 // ID of the most recent journal read
 	reads      map[int64]pendingRead // journal reads in flight, by ID
+
+	// Each poll reuses the memory of these slices.
+	polled []polledLog `eddy:"-"`
+	page   []entry     `eddy:"-"`
 }
 
 func newReplica(config Config, logger *zap.Logger, d *disk, restored *restoredState) *replica {
@@ -77,31 +82,57 @@ func (r *replica) drop(c *actor.Context[message], key string, below int64, keep 
 // poll replies to a poll. bound returns the highest offset of a log that it may include. A log that cannot be read is
 // omitted, which to the client means only that it has no new entries.
 func (r *replica) poll(c *actor.Context[message], m poll, bound func(key string) int64) {
-	offsets, limit := m.Body.Offsets, r.config.pollBudget(len(m.Body.Offsets))
-	var keys []string
-	for key, from := range offsets {
+	polled := r.polled[:0]
+	for key, from := range m.Body.Offsets {
 		if l := r.logs[key]; l != nil && l.reaches(from) { // Most logs have nothing new.
-			keys = append(keys, key)
+			polled = append(polled, polledLog{key, l, from})
 		}
 	}
-	slices.Sort(keys)
-	pages, left := make([]keyValue, len(keys)), len(keys)
-	if left == 0 {
+	if r.polled = polled; len(polled) == 0 {
 		m.reply(nil, nil)
+		return
 	}
-	for i, key := range keys {
-		l := r.logs[key]
-		r.read(c, l, offsets[key], max(bound(key), l.maxPolled), limit, func(entries []entry, err error) {
-			if err != nil {
-				r.logger.Warn("cannot read entries for a poll", zap.String("key", key), zap.Error(err))
-			} else if len(entries) > 0 {
-				l.maxPolled = max(l.maxPolled, entries[len(entries)-1].offset)
-				pages[i] = keyValue{key, encodePage(entries)}
-			}
-			if left--; left == 0 {
-				m.reply(slices.DeleteFunc(pages, func(p keyValue) bool { return p.value == nil }), nil)
-			}
-		})
+	slices.SortFunc(polled, func(a, b polledLog) int { return strings.Compare(a.key, b.key) })
+	p := &pollReply{request: m, logger: r.logger, pages: make([]keyValue, len(polled)), left: len(polled)}
+	limit := r.config.pollBudget(len(m.Body.Offsets))
+	for i, each := range polled {
+		p.pages[i].key = each.key
+		l, upTo := each.log, max(bound(each.key), each.log.maxPolled)
+		if r.page = l.readInto(r.page[:0], each.from, upTo, limit); !slices.ContainsFunc(r.page, entry.inJournal) {
+			p.add(i, l, r.page, nil)
+			continue
+		}
+		r.fetch(c, pendingRead{l, each.from, upTo, limit, slices.Clone(r.page), func(entries []entry, err error) {
+			p.add(i, l, entries, err)
+		}})
+	}
+}
+
+// polledLog is a log that may have entries for a poll.
+type polledLog struct {
+	key  string
+	log  *log
+	from int64
+}
+
+// pollReply collects the pages of a poll, and replies when it has them all.
+type pollReply struct {
+	request poll
+	logger  *zap.Logger `eddy:"-"`
+	pages   []keyValue  // ordered by key
+	left    int         // the number of pages that have not been read yet
+}
+
+// add sets page i to the entries that were read from l.
+func (p *pollReply) add(i int, l *log, entries []entry, err error) {
+	if err != nil {
+		p.logger.Warn("cannot read entries for a poll", zap.String("key", p.pages[i].key), zap.Error(err))
+	} else if len(entries) > 0 {
+		l.maxPolled = max(l.maxPolled, entries[len(entries)-1].offset)
+		p.pages[i].value = encodePage(entries)
+	}
+	if p.left--; p.left == 0 {
+		p.request.reply(slices.DeleteFunc(p.pages, func(page keyValue) bool { return page.value == nil }), nil)
 	}
 }
 
@@ -109,19 +140,24 @@ func (r *replica) poll(c *actor.Context[message], m poll, bound func(key string)
 // read their values. The values alias the log.
 func (r *replica) read(c *actor.Context[message], l *log, from, bound int64, limit budget, done func([]entry, error)) {
 	entries := l.read(from, bound, limit)
+	if slices.ContainsFunc(entries, entry.inJournal) {
+		r.fetch(c, pendingRead{l, from, bound, limit, entries, done})
+	} else {
+		done(entries, nil)
+	}
+}
+
+// fetch asks the journal for the values that the entries of q lack.
+func (r *replica) fetch(c *actor.Context[message], q pendingRead) {
 	var at []journal.Position
-	for _, e := range entries {
-		if e.at != 0 {
+	for _, e := range q.entries {
+		if e.inJournal() {
 			at = append(at, e.at)
 		}
 	}
-	if len(at) == 0 {
-		done(entries, nil)
-		return
-	}
 	r.lastReadID++
 	id := r.lastReadID
-	r.reads[id] = pendingRead{l, from, bound, limit, entries, done}
+	r.reads[id] = q
 	journal.Fetch(c, r.disk.journal.Records(), at, func(records [][]byte, err error) message {
 		return fetched{id, records, err}
 	})
