@@ -193,6 +193,7 @@ func (c *benchCommand) run(cmd *cobra.Command, args []string) error {
 	if err := c.grid(); err != nil {
 		return err
 	}
+	planned, _ := c.round(c.all.Expected)
 	ended, err := c.make()
 	if err != nil {
 		return err
@@ -206,7 +207,11 @@ func (c *benchCommand) run(cmd *cobra.Command, args []string) error {
 		}
 		c.tellBest()
 	case ended != "" && (ended == configurations.Interrupted || c.trial.Seeds() < c.seeds):
-		fmt.Fprintf(c.reports, "\n%s after %s of each configuration\n", ended, report.Plural(c.trial.Seeds(), "run", "runs"))
+		when := "after " + report.Plural(c.trial.Seeds(), "run", "runs") + " of each configuration"
+		if ran, _ := c.round(c.all.Expected); ran < planned {
+			when = "before every configuration had run once"
+		}
+		fmt.Fprintf(c.reports, "\n%s %s\n", ended, when)
 		tellResume(c.reports, c.remote, sameFiles(flags, c.trial.Command))
 		status = testbench.ExitCouldNot
 	}
@@ -275,6 +280,9 @@ func (c *benchCommand) settle(flags *pflag.FlagSet, args, given []string) (err e
 		c.loadDefaults(flags)
 	} else if c.goal == "" && len(c.meta.ChangedFlags) == 0 {
 		c.trial.Goal = sweep.TargetsOf(c.meta.Targets).Goal()
+	} else if goal := sweep.TargetsOf(c.meta.Targets).Goal(); c.goal == "" && goal.Bounds != nil {
+		c.meta.Warnings = append(c.meta.Warnings, fmt.Sprintf("The targets of challenge %s do not apply, because its flags were changed (%s). To rank by them anyway, add --goal '%s'.",
+			c.task.challenge, strings.Join(c.meta.ChangedFlags, " "), goal))
 	}
 	switch {
 	case c.seeds < 1:
@@ -299,6 +307,7 @@ func (c *benchCommand) place(flags *pflag.FlagSet, given []string) error {
 	if err != nil {
 		return err
 	}
+	warn(slices.Concat(configurations.DropOverridden(placed), configurations.Repeated(placed)))
 	c.trial.Axes, c.all.Axes, c.all.Options = placed, placed, c.options
 	warn(slices.Concat(c.meta.Warnings, cmdline.Unused(c.program.Workloads, flags, &c.options), cmdline.UnusedOfAxes(flags, placed, &c.options)))
 	return c.checkSize()
@@ -347,7 +356,12 @@ func (c *benchCommand) grid() (err error) {
 					wrong += fmt.Sprintf(". Challenge %s sets the strategy: compare others with --vary strategy=…, or select one with -- --strategy …", c.task.challenge)
 				}
 				given := cmdline.Shell(cmdline.AxisFlags(axis)) + ": "
-				return errors.New(given + strings.TrimPrefix(wrong, given))
+				wrong = strings.TrimPrefix(wrong, given)
+				if name, text := cmdline.TestFlag(axis, value); name == "actor" { // The cause repeats the value twice.
+					wrong = strings.TrimPrefix(wrong, "--actor "+text+": ")
+					wrong = strings.TrimPrefix(wrong, text[strings.LastIndexByte(text, ':')+1:]+": ")
+				}
+				return errors.New(given + wrong)
 			}
 		}
 	}
@@ -378,7 +392,7 @@ func (c *benchCommand) make() (ended string, err error) {
 		if runs.Ended == "" && runs.Failure() == nil {
 			c.findHeavierLoad(runs.Interrupts)
 		}
-		return runs.Ended, c.explainPattern(runs.Failure())
+		return runs.Ended, c.explainPattern(configurations.AsVaried(runs.Failure(), c.trial.Axes))
 	}
 	if err := c.affordable(); err != nil {
 		return "", err
@@ -387,7 +401,7 @@ func (c *benchCommand) make() (ended string, err error) {
 	c.trial.SeedsMax, c.trial.Open = c.seeds, c.recommended
 	c.trial.Admit = func(values []string) bool { return c.all.At(values).Wrong == "" }
 	c.trial.Find()
-	return runs.Ended, runs.Failure()
+	return runs.Ended, configurations.AsVaried(runs.Failure(), c.trial.Axes)
 }
 
 // settings returns the flags that were set on the command line, except for the output flags and the flags that
@@ -465,7 +479,7 @@ func (c *benchCommand) varySearched(given []string) error {
 // tellBest prints the conclusion of a search: what was left untried, and the command that runs the best configuration.
 func (c *benchCommand) tellBest() {
 	if best := c.trial.Best(); best != nil {
-		fmt.Fprintf(c.reports, "\n%s\n%s\n", c.trial.Scope(), c.repeat(c.all.At(best)))
+		fmt.Fprintf(c.reports, "\n%s\nTo run the configuration in the first row:\n  %s\n", c.trial.Scope(), c.repeat(c.all.At(best)))
 	}
 }
 

@@ -29,6 +29,16 @@ func (x actorSetting) names(path string) bool {
 	return x.pattern != overrides.Everything && overrides.Override{Pattern: x.pattern}.Matches(path)
 }
 
+// ofActors reports whether the axis varies an actor setting.
+func (a Axis) ofActors() bool {
+	return slices.Contains([]string{keyMailbox, keyOverflow, keyOnDemand, "actor"}, a.key())
+}
+
+func (a Axis) ofServiceTime() bool { return a.key() == "service-time" }
+
+// key returns the flag of the axis without its actor pattern.
+func (a Axis) key() string { return a.Flag[strings.LastIndexByte(a.Flag, ':')+1:] }
+
 // split returns the actor settings of a row, and its other flags as text.
 func (s Sweep) split(r *Row) (settings []actorSetting, others string) {
 	var rest []string

@@ -13,29 +13,33 @@ import (
 // groupsAdvised limits the number of groups for which the headline recommends a setting.
 const groupsAdvised = 4
 
-// advice returns the headline of a sweep that compares actor settings. If the rows also differ in test conditions, the
-// headline has a line for each condition. If they differ in protocol settings, it first names the best protocol
-// setting.
-func (s Sweep) advice(all []preference) string {
+// advice returns the headline of a sweep that compares actor settings. If the rows also differ in other flags, the
+// headline has a line for each combination of them. If those are protocol settings, it first names the best one.
+func (w *writer) advice(all []preference) string {
 	if len(all) == 1 {
-		return s.recommend(&all[0])
+		return w.recommend(&all[0])
 	}
 	var lines []string
-	isProtocol := func(a Axis) bool {
-		isActors := a.Flag == keyMailbox || a.Flag == keyOverflow || a.Flag == "actor"
-		return a.Flag == "bin" || !a.OfTest && !isActors && !strings.Contains(a.Flag, ":")
-	}
-	if slices.ContainsFunc(s.Axes, isProtocol) {
-		winners := Sweep{Axes: s.Axes, Goal: s.Goal, Looks: s.Looks}
+	isProtocol := func(a Axis) bool { return a.Flag == "bin" || !a.OfTest && !a.ofActors() && !a.ofServiceTime() }
+	if slices.ContainsFunc(w.Axes, isProtocol) {
+		winners := writer{Sweep: Sweep{Axes: w.Axes, Goal: w.Goal, Looks: w.Looks}}
 		for _, p := range all {
-			winners.Rows = append(winners.Rows, s.Rows[p.order[0]])
+			r := w.Rows[p.order[0]]
+			r.Values = slices.Clone(r.Values)
+			for a, axis := range w.Axes {
+				if axis.ofActors() { // The following lines name the actor settings.
+					r.Values[a] = NotApplicable
+				}
+			}
+			winners.Rows = append(winners.Rows, r)
 		}
-		lines, all = append(lines, winners.Headline()), all[:1]
+		lines = append(lines, winners.byGoal())
+		w.quoted = append(w.quoted, winners.quoted...)
 	}
 	all = slices.DeleteFunc(slices.Clone(all), func(p preference) bool { return len(p.order) < 2 })
 	for _, p := range all[:min(len(all), groupsAdvised)] {
-		_, others := s.split(&s.Rows[p.order[0]])
-		lines = append(lines, fmt.Sprintf("For %s: %s", cmp.Or(others, "the default flags"), s.recommend(&p)))
+		_, others := w.split(&w.Rows[p.order[0]])
+		lines = append(lines, fmt.Sprintf("For %s: %s", cmp.Or(others, "the default flags"), w.recommend(&p)))
 	}
 	if more := len(all) - groupsAdvised; more > 0 {
 		lines = append(lines, fmt.Sprintf("The table ranks the settings for %d more combinations of flags.", more))
@@ -44,46 +48,71 @@ func (s Sweep) advice(all []preference) string {
 }
 
 // recommend returns a recommendation of which row of a group to use, and why.
-func (s Sweep) recommend(p *preference) string {
-	best := &s.Rows[p.order[0]]
-	if best.Failed > 0 {
-		return "Every configuration has invalid runs."
+func (w *writer) recommend(p *preference) string {
+	valid, best, names := w.valid(p.order), p.order[0], w.namesIn(p.order)
+	if len(valid) == 0 {
+		return allInvalid
 	}
-	tied := len(slices.DeleteFunc(slices.Clone(p.order), func(i int) bool { return p.rank[i] > 1 }))
-	names := s.namesIn(p.order)
+	tied := slices.DeleteFunc(slices.Clone(valid), func(i int) bool { return p.rank[i] > 1 })
 	var sentences []string
+	var cost string
 	switch {
-	case tied == len(p.order) && !p.effective():
-		sentences = append(sentences, s.noEffect(p))
-	case tied == len(p.order):
-		sentences = append(sentences, s.noDifference(p, names))
+	case len(tied) == len(p.order) && !p.effective():
+		sentences = append(sentences, w.noEffect(p))
+	case len(tied) == len(p.order):
+		sentences = append(sentences, w.noDifference(p, names))
 	default:
-		sentences = append(sentences, fmt.Sprintf("Use %s.", names.full(p.order[0])))
-		next, last := p.order[tied], p.order[len(p.order)-1]
-		sentences = append(sentences, fmt.Sprintf("With %s, %s.", names.short(next), s.drawbacks(p, next)))
-		if s.Rows[last].Failed > 0 && s.Rows[next].Failed == 0 {
-			sentences = append(sentences, fmt.Sprintf("With %s, %s.", names.short(last), s.drawbacks(p, last)))
+		verdict, doubt := "Use "+names.full(best)+".", ""
+		rest := valid[len(tied):]
+		if n := slices.IndexFunc(rest, func(i int) bool { return p.unsure(i, best) }); n >= 0 {
+			verdict, doubt, rest = "Probably use "+names.full(best)+".", w.tooFewSeeds(best), rest[n:]
 		}
-		if equals := p.order[1:tied]; len(equals) > 0 {
-			sentences = append(sentences, names.noBetter(equals))
+		if p.effective() {
+			cost = w.cost(best, valid[len(tied):], nil, names.short)
 		}
-		if p.varied[keyOverflow] && p.varied[keyMailbox] && !best.rejects() {
-			sentences = append(sentences, "The overflow policy has no effect while no mailbox is full.")
+		sentences = append(sentences, verdict)
+		if len(rest) > 0 {
+			sentences = append(sentences, fmt.Sprintf("With %s, %s.", names.short(rest[0]), w.drawbacks(p, rest[0], cost == "" && doubt == "")))
+		}
+		sentences = append(sentences, doubt, cost, w.invalid(p.order, names.short), w.equals(p, tied, names))
+		if p.varied[keyOverflow] && p.varied[keyMailbox] && !w.Rows[best].rejects() {
+			sentences = append(sentences, "The overflow policy has no effect while no mailbox overflows.")
 		}
 	}
 	if p.varied[keyOnDemand] && !p.processes {
 		sentences = append(sentences, "The simulator has no goroutines, so on-demand has no effect there; compare it with --engine builtin.")
 	}
-	if best.rejects() && !slices.ContainsFunc(p.order, func(i int) bool { return s.Rows[i].Failed == 0 && !s.Rows[i].rejects() }) {
+	if slices.ContainsFunc(valid, func(i int) bool { return !w.Rows[i].rejects() }) {
+		sentences = append(sentences, w.rejecting(best, names.short(best)))
+	} else {
+		w.quoted = append(w.quoted, RefusedMessages)
 		sentences = append(sentences, "Every valid setting rejected or dropped messages.")
-		if p.varied[keyMailbox] && p.order[0] == slices.MaxFunc(p.order, s.simpler) {
+		if p.varied[keyMailbox] && cost == "" && best == slices.MaxFunc(p.order, w.simpler) {
 			sentences = append(sentences, "Try larger mailboxes.")
 		}
 	}
-	if s.missesSurely(p.order[0]) {
-		sentences = append(sentences, "Even the best setting "+s.misses(best))
+	if w.Goal.beyond(&w.Rows[best]) > 0 {
+		sentences = append(sentences, fmt.Sprintf("With %s, the cluster %s.", names.short(best), w.misses(best)))
 	}
-	return strings.Join(sentences, " ")
+	return paragraph(sentences...)
+}
+
+func (s Sweep) tooFewSeeds(row int) string {
+	return fmt.Sprintf("With %s, this may be noise; more --seeds would tell.", report.Plural(s.Rows[row].Runs, "seed", "seeds"))
+}
+
+// equals returns a sentence about the rows that share the rank of the first one, or "" if there are none.
+func (w *writer) equals(p *preference, tied []int, names rowNames) string {
+	if len(tied) < 2 {
+		return ""
+	}
+	for _, f := range w.comparable() {
+		if rival := w.extremes(tied, f).other; p.effective() && w.worseBy(comparison{tied[0], rival, f}) >= large {
+			w.quoted = append(w.quoted, f)
+			return fmt.Sprintf("In %s, %s looks better; more --seeds would tell.", f.noun(), names.short(rival))
+		}
+	}
+	return names.noBetter(tied[1:])
 }
 
 // noEffect explains why the settings of a group cannot have made a difference.
@@ -91,102 +120,69 @@ func (s Sweep) noEffect(p *preference) string {
 	if !p.light() {
 		return "No difference."
 	}
-	mailbox := "mailbox"
+	mailbox, held := "mailbox", "a waiting message"
 	if p.pattern != overrides.Everything {
 		mailbox = "mailbox of " + p.pattern
 	}
-	fact := fmt.Sprintf("no %s ever held more than %s", mailbox, report.Plural(p.deepest, "message", "messages"))
-	if !p.varied[keyMailbox] {
-		fact = "no mailbox ever overflowed"
+	if p.deepest > 0 {
+		held = "more than " + report.Plural(p.deepest, "message", "messages")
 	}
-	if s.NeverFills {
-		return fmt.Sprintf("No difference: the setting cannot have had any effect, because %s. A much heavier load did not fill one either.", fact)
-	}
-	text := fmt.Sprintf("No difference: the load was too light to tell the settings apart, because %s. ", fact)
+	fact := fmt.Sprintf("no %s ever held %s.", mailbox, held)
+	text := "No difference: the load was too light to tell the settings apart, because " + fact
 	switch {
-	case s.HeavierCommand != "":
-		return text + "This command fills the mailboxes:"
-	case p.processes:
-		return text + "Raise --rate and --concurrency."
+	case !p.varied[keyMailbox]:
+		text = "No difference: no message was rejected or dropped, so the overflow policy never applied."
+	case s.NeverFills:
+		text = "No difference: the setting cannot have had any effect, because " + fact
 	}
-	return text + "Raise --rate and --concurrency, and add --service-time 2ms."
+	switch {
+	case s.NeverFills && !p.varied[keyMailbox]:
+		return text + " A much heavier load did not change that. The policy does not apply to input that waits for space in a full mailbox."
+	case s.NeverFills:
+		return text + " A much heavier load did not change that."
+	case s.HeavierCommand != "":
+		return text + " This command fills the mailboxes:"
+	case p.processes:
+		return text + " Raise --rate and --concurrency."
+	}
+	return text + " Raise --rate and --concurrency, and add --service-time 2ms."
 }
 
-// noDifference describes a group whose settings were exercised, but performed equally.
-func (s Sweep) noDifference(p *preference, names rowNames) string {
+// noDifference describes a group whose settings were exercised, but share a rank.
+func (w *writer) noDifference(p *preference, names rowNames) string {
 	measured := []string{"latency"}
-	if s.has(RefusedMessages) {
-		measured = append(measured, s.overflowVerb(&s.Rows[p.order[0]])+" messages")
+	if w.has(RefusedMessages) {
+		measured = append(measured, w.overflowVerb(&w.Rows[p.order[0]])+" messages")
 	}
 	for _, f := range []Figure{CPUPerThousand, PeakMiB} {
-		if s.has(f) {
+		if w.has(f) {
 			measured = append(measured, f.noun())
 		}
 	}
-	text := fmt.Sprintf("No difference found in %s, with %s of each setting.", listed(measured, "or"),
-		report.Plural(s.Rows[p.order[0]].Runs, "run", "runs"))
-	if p.vague {
-		text += " The runs vary widely, so more --seeds may find one."
+	runs, simplest := report.Plural(w.Rows[p.order[0]].Runs, "run", "runs"), names.full(p.order[0])+"."
+	filled := ""
+	if p.varied[keyMailbox] && p.smallest > 0 && p.deepest > p.smallest {
+		filled = fmt.Sprintf(", although up to %d messages were queued", p.deepest)
 	}
-	return text + " Any of them will do; the simplest is " + names.full(p.order[0]) + "."
+	if hint := w.unproven(p.order, w.comparable(), large, names.short); hint != "" {
+		return fmt.Sprintf("No clear difference with %s of each setting%s. %s The simplest is %s", runs, filled, hint, simplest)
+	}
+	return fmt.Sprintf("No difference found in %s, with %s of each setting%s. Any of them will do; the simplest is %s", listed(measured, "or"), runs, filled, simplest)
 }
 
-// drawbacksMax is the maximum number of drawbacks that the headline names for a row.
-const drawbacksMax = 2
-
-// drawbacks explains why a row ranks below the best row of its group.
-func (s Sweep) drawbacks(p *preference, row int) string {
-	best, r := &s.Rows[p.order[0]], &s.Rows[row]
-	if r.Failed > 0 {
-		return fmt.Sprintf("%d of %s %s invalid", r.Failed, report.Plural(r.Runs, "run", "runs"), map[bool]string{true: "was", false: "were"}[r.Failed == 1])
+// drawbacks explains why a valid row ranks below the best row of its group. It gives the criterion that separated them
+// and, if more is set, the next metric in which the row is clearly worse.
+func (w *writer) drawbacks(p *preference, row int, more bool) string {
+	best := p.order[0]
+	decisive := p.decisive[[2]int{row, best}]
+	if decisive == byBounds {
+		return "the cluster " + w.misses(row)
 	}
-	if s.missesSurely(row) && !s.missesSurely(p.order[0]) {
-		return "the cluster " + strings.TrimSuffix(s.misses(r), ".")
-	}
-	var found []string
+	facts := []string{w.fact(comparison{row, best, decisive})}
 	for _, f := range costs {
-		switch {
-		case !p.worse[comparison{row, p.order[0], f}]:
-		case f == RefusedMessages:
-			found = append(found, s.rejections(r, best))
-		default:
-			found = append(found, fmt.Sprintf("the %s was %s instead of %s", f.noun(), f.amount(r.typical(f)), f.amount(best.typical(f))))
+		if c := (comparison{row, best, f}); more && f != decisive && p.clear[c] && len(facts) < factsMax {
+			facts = append(facts, w.fact(c))
 		}
 	}
-	if len(found) == 0 {
-		return "the results were clearly worse than with another setting"
-	}
-	return listed(found[:min(len(found), drawbacksMax)], "and")
-}
-
-// rejections describes how many messages the mailboxes of a row rejected or dropped, compared with a better row.
-func (s Sweep) rejections(r, better *Row) string {
-	counts := r.measured(RefusedMessages)
-	total, runs := 0.0, 0
-	for _, n := range counts {
-		if total += n; n > 0 {
-			runs++
-		}
-	}
-	verb := s.overflowVerb(r)
-	text := "full mailboxes " + verb + " "
-	typical := text + report.Plural(int(max(1, r.typical(RefusedMessages)+0.5)), "message", "messages") + " per run"
-	switch {
-	case better.rejects() && s.overflowVerb(better) != verb:
-		return fmt.Sprintf("%s (with the best setting, they %s %s)", typical, s.overflowVerb(better), RefusedMessages.format(better.typical(RefusedMessages)))
-	case better.rejects():
-		return typical + " instead of " + RefusedMessages.format(better.typical(RefusedMessages))
-	case runs < len(counts):
-		return text + fmt.Sprintf("%s in %d of %d runs", report.Plural(int(total), "message", "messages"), runs, len(counts))
-	}
-	return typical
-}
-
-// listed joins words as in "a, b or c".
-func listed(words []string, conjunction string) string {
-	last := len(words) - 1
-	if last < 1 {
-		return strings.Join(words, "")
-	}
-	return strings.Join(words[:last], ", ") + " " + conjunction + " " + words[last]
+	return listed(facts, "and")
 }

@@ -53,7 +53,7 @@ func TestActorSettingsAreRecommendedInTheOrderOfTheCriteria(t *testing.T) {
 		ranks, want  string
 	}{
 		{linkMailbox, "1,256,16", []metrics{{RefusedMessages: 369, RequestP99Ms: 1}}, "[3 1 1]",
-			"Use mailbox=16 for gossip/link/*. With 1, full mailboxes rejected 369 messages per run. 256 is no better."},
+			"Use mailbox=16 for gossip/link/*. With 1, full mailboxes rejected 369 messages per run. The cost, compared to 1: the p99 request latency was 3.99 ms instead of 1.00 ms. 256 is no better."},
 		{"mailbox", "4,16", []metrics{{RequestP99Ms: 40, CPUPerThousand: 0.1}}, "[2 1]", "Use mailbox=16. With 4, the p99 request latency was "},
 		{"**:on-demand", "false,true", []metrics{{CPUPerThousand: 0.4, PeakMiB: 10}}, "[2 1]",
 			"Use on-demand=true for all actors. With on-demand=false, the CPU time was "},
@@ -64,7 +64,7 @@ func TestActorSettingsAreRecommendedInTheOrderOfTheCriteria(t *testing.T) {
 		{Configurations, "--mailbox 1,--actor **:mailbox=8,(default)", []metrics{{RefusedMessages: 5}}, "[3 1 1]", "Use the default. With --mailbox 1, "},
 		{"mailbox", "4,16", []metrics{{DeepestMailbox: 3, RequestP99Ms: 40}, light}, "[1 1]",
 			"No difference: the load was too light to tell the settings apart, because no mailbox ever held more than 3 messages."},
-		{"overflow", "drop-oldest,reject", nil, "[1 1]", "No difference: the load was too light to tell the settings apart, because no mailbox ever overflowed."},
+		{"overflow", "drop-oldest,reject", nil, "[1 1]", "No difference: no message was rejected or dropped, so the overflow policy never applied."},
 	} {
 		s := onProcesses(random(), 0.002, c.flag, strings.Split(c.values, ","), c.truths...)
 		if !strings.HasPrefix(s.Headline(), c.want) || ranks(s) != c.ranks {
@@ -194,8 +194,8 @@ func TestAWinnerThatMayMissABoundComesWithASafeChoice(t *testing.T) {
 		sampled([]string{"300ms"}, figured(3, 140), figured(3, 141), figured(3, 142)),
 	}}
 	s.Goal, _ = ParseGoal("messages-per-op, median < 200ms")
-	const doubt = "However, it may miss median < 200ms: its result of 195 ms is too close to the bound. "
-	if text := s.Headline(); !strings.Contains(text, doubt+"To be sure of meeting the bounds, use interval=300ms, with 3.") {
+	const doubt = "It met median < 200ms with 195 ms, but more --seeds are needed to confirm that. "
+	if text := s.Headline(); !strings.Contains(text, doubt+"If they do not, fall back to interval=300ms, with 3.") {
 		t.Error(text)
 	}
 	if s.Rows = s.Rows[:2]; !strings.Contains(s.Headline(), doubt+"No configuration is certain") {

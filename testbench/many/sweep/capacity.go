@@ -76,23 +76,26 @@ func (d *drawing) curves() (p panel, drawn bool) {
 			rates, latencies = append(rates, p.PerSecond), append(latencies, milliseconds(p))
 		}
 	}
-	bound := latency(d.LoadBounds)
+	bound, label := latency(d.LoadBounds), ""
 	if bound > 0 {
-		latencies = append(latencies, milliseconds(d.LoadBounds))
+		latencies, label = append(latencies, milliseconds(d.LoadBounds)), fmt.Sprint("bound: < ", bound)
 	}
 	p.title = name + " request ms at each load"
 	p.draw = func(page *chart.Page) {
-		frame(page, p.title, "operations served per second")
+		frame(page, p.title, "operations served per second", label)
 		x := chart.LogScale(slices.Min(rates), slices.Max(rates), plotLeft, plotRight)
 		y := chart.LogScale(slices.Min(latencies), slices.Max(latencies), plotBottom, plotTop)
+		// The closest ticks are a factor of two apart. If their labels could touch, only the powers of ten get one.
+		crowded := x.At(2*x.Low)-x.At(x.Low) < runeWidth*float64(len("500k "))
 		for _, v := range x.Ticks {
-			if page.Line("grid", x.At(v), plotTop, x.At(v), plotBottom); x.Labelled(v) {
+			if page.Line("grid", x.At(v), plotTop, x.At(v), plotBottom); !crowded || strings.Trim(tick(v), "0.kM") == "1" {
 				page.Text("small middle", x.At(v), plotBottom+lineHeight, tick(v))
 			}
 		}
 		page.Rows(y, plotLeft, plotRight, tick)
 		if bound > 0 {
-			boundLine(page, y.At(milliseconds(d.LoadBounds)), fmt.Sprint("bound: < ", bound))
+			at := y.At(milliseconds(d.LoadBounds))
+			page.Line("bound", plotLeft, at, plotRight, at)
 		}
 		for n, points := range all {
 			var line strings.Builder

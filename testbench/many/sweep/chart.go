@@ -17,11 +17,11 @@ import (
 // panel fits on a phone screen.
 const (
 	panelWidth  = 380.0
-	panelHeight = 270.0
+	panelHeight = 284.0
 	plotLeft    = 56.0
 	plotRight   = 364.0
-	plotTop     = 30.0
-	plotBottom  = 204.0
+	plotTop     = 44.0
+	plotBottom  = 218.0
 	pointRadius = 4.0
 	lineHeight  = 16.0
 	runeWidth   = 7.0 // estimated width of a character in an axis label
@@ -165,7 +165,12 @@ func (d *drawing) panels() (all []panel) {
 	if curves, drawn := d.curves(); drawn {
 		all = append(all, curves)
 	}
-	shown, clear := d.shown(false)
+	_, quoted := d.summary()
+	shown, clear := d.shown(quoted, false)
+	if len(shown) == 0 { // The rows are equal, so show what they have in common.
+		median, most := d.latencies()
+		shown = []Figure{median, most}
+	}
 	for _, f := range shown[:min(len(shown), panelsMax-len(all))] {
 		title := strings.ReplaceAll(f.heading(), "\n", " ")
 		if !slices.Contains(clear, f) && !d.uniform(f) {
@@ -236,7 +241,6 @@ func (d *drawing) bound(f Figure) (limit float64, label string) {
 
 // plot draws one metric against the x axis.
 func (d *drawing) plot(page *chart.Page, f Figure, title string) {
-	frame(page, title, d.xName)
 	var values []float64
 	for _, i := range d.order {
 		if x := d.Rows[i].typical(f); !math.IsNaN(x) {
@@ -244,6 +248,7 @@ func (d *drawing) plot(page *chart.Page, f Figure, title string) {
 		}
 	}
 	if len(values) == 0 {
+		frame(page, title, d.xName, "")
 		page.Text("faint", plotLeft+8, plotTop+24, "nothing measured")
 		return
 	}
@@ -262,27 +267,31 @@ func (d *drawing) plot(page *chart.Page, f Figure, title string) {
 	if label != "" && !far {
 		values = append(values, limit)
 	}
+	if far {
+		label += " (far above)"
+	}
+	frame(page, title, d.xName, label)
 	y := chart.ScaleFor(values, 0, plotBottom, plotTop)
 	page.Rows(y, plotLeft, plotRight, tick)
 	d.labelX(page)
-	if far {
-		page.Text("bound-label", plotLeft+4, plotTop+12, label+" (far above)")
-	} else if label != "" {
-		boundLine(page, y.At(limit), label)
+	if label != "" && !far {
+		page.Line("bound", plotLeft, y.At(limit), plotRight, y.At(limit))
 	}
 	d.points(page, f, y)
 }
 
-// frame draws the background of a panel and the titles of its axes.
-func frame(page *chart.Page, yTitle, xTitle string) {
+// frame draws the background of a panel, the titles of its axes, and the label of its bound, if it has one. The label
+// is above the plot, where no bar can cross it.
+func frame(page *chart.Page, yTitle, xTitle, bound string) {
 	page.Panel(plotLeft, plotTop, plotRight-plotLeft, plotBottom-plotTop)
-	page.Text("strong", plotLeft, plotTop-10, yTitle)
+	y := plotTop - 10
+	if bound != "" {
+		page.Line("bound", plotLeft, y-4, plotLeft+21, y-4)
+		page.Text("bound-label", plotLeft+26, y, bound)
+		y -= lineHeight
+	}
+	page.Text("strong", plotLeft, y, yTitle)
 	page.Text("faint middle", (plotLeft+plotRight)/2, plotBottom+2+lineHeight*(labelLines+1), xTitle)
-}
-
-func boundLine(page *chart.Page, y float64, label string) {
-	page.Line("bound", plotLeft, y, plotRight, y)
-	page.Text("bound-label", plotLeft+4, max(y-4, plotTop+10), label)
 }
 
 // tick formats a tick label, abbreviating large numbers with the suffix k or M.

@@ -21,7 +21,15 @@
 // Rows that differ only in the size or overflow policy of mailboxes, or in on-demand goroutines, send about the same
 // messages. Unless the user has chosen a goal, they are ranked by these criteria, in this order: valid runs, the bounds
 // of a challenge, rejected or dropped messages, request latency, CPU time, memory, and then stable latency, throughput
-// and messages per operation. A metric is decisive only if the tests above find a difference, and the difference is at
-// least 5 %. A row with any rejected messages ranks below a row with none. In a tie, the default or the smaller setting
-// comes first. If the settings cannot have had an effect, because no mailbox filled, all differences count as noise.
+// and messages per operation. A metric is decisive if the tests above find a difference, and the difference is at least
+// 5 %. A row with any rejected messages ranks below a row with none. A few seeds rarely prove anything, so a factor of
+// two, or 5 % in rejected messages, also orders two rows; they then get ranges of ranks. In a tie, the default or the
+// smaller setting comes first. If the settings cannot have had an effect, because no mailbox filled, all differences
+// count as noise.
+//
+// # Headlines
+//
+// A headline quotes only typical values of valid rows, and the table gives their columns priority. It calls rows equal
+// only if they are within 25 % of each other. It reports the winner's rejected messages, and its largest cost: a metric
+// without a bound in which the winner is twice as bad as another row, or significantly worse by at least 25 %.
 package sweep

@@ -208,25 +208,6 @@ func (r *Row) hottest() (path string, share float64) {
 	return path, Median(shares[path])
 }
 
-// perOp returns the number of messages between nodes per operation, by message type. Replies are counted under the type
-// of their request.
-func (r Row) perOp() map[string]float64 {
-	means := make(map[string]float64)
-	valid := float64(r.Runs - r.Failed)
-	for _, run := range r.Seeds {
-		sampled := int64(0)
-		for _, n := range run.Types {
-			sampled += n
-		}
-		for kind, n := range run.Types {
-			if run.Failure == "" {
-				means[strings.TrimSuffix(kind, "_ok")] += run.Figures[MessagesPerOp] * float64(n) / float64(sampled) / valid
-			}
-		}
-	}
-	return means
-}
-
 // Measured reports whether the row was run and measured both messages per operation and a median latency.
 func (r Row) Measured() bool {
 	return r.Skipped == "" && r.Figures[MessagesPerOp].N > 0 && (r.Figures[MedianMs].N > 0 || r.Figures[RequestMedianMs].N > 0)

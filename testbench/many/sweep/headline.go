@@ -3,7 +3,6 @@ package sweep
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -12,173 +11,172 @@ import (
 
 // Headline returns a summary of which configuration to use, why, and how certain the result is. It is empty if there is
 // only one row.
-func (s Sweep) Headline() string { return strings.TrimSpace(s.summary() + " " + s.HeavierCommand) }
+func (s Sweep) Headline() string {
+	text, _ := s.summary()
+	return strings.TrimSpace(text + " " + s.HeavierCommand)
+}
 
-// summary returns the headline without the command that may follow it.
-func (s Sweep) summary() string {
+const allInvalid = "Every configuration has invalid runs."
+
+// summary returns the headline without the command that may follow it, and the metrics that it quotes.
+func (s Sweep) summary() (text string, quoted []Figure) {
+	w := writer{Sweep: s}
 	if preferences := s.preferences(); preferences != nil {
-		return s.advice(preferences)
+		text = w.advice(preferences)
+	} else {
+		text = w.byGoal()
 	}
-	order := s.ranked()
-	if text := s.unranked(); text != "" {
+	return text, distinct(w.quoted)
+}
+
+// byGoal returns the headline of a sweep whose rows are ranked by the goal. Only valid rows compete.
+func (w *writer) byGoal() string {
+	order := w.ranked()
+	if text := w.unranked(); text != "" || len(order) < 2 {
 		return text
 	}
-	if len(order) < 2 {
-		return ""
+	valid, names := w.valid(order), w.namesIn(order)
+	if len(valid) == 0 {
+		return allInvalid
 	}
-	standings, seeds := s.Standings()
-	best, objective := &s.Rows[order[0]], s.Goal.Objective
-	if best.Failed > 0 {
-		return "Every configuration has invalid runs."
+	name := func(row int) string { return cmp.Or(names.keyed(row), w.label(&w.Rows[row])) }
+	best, invalid := valid[0], w.invalid(order, name)
+	if !w.Goal.Chosen && len(names.differ) > 0 && !slices.ContainsFunc(names.differ, func(a int) bool { return !w.Axes[a].ofServiceTime() }) {
+		return paragraph("There is no setting to recommend: service-time only sets how slow the simulated actors are.",
+			fmt.Sprintf("To find a mailbox size for each time, add --vary '%s:mailbox=1,256'.", cmp.Or(names.pattern, "**")), invalid)
 	}
-	if s.Rows[order[1]].Failed > 0 && s.Goal.beyond(best) == 0 {
-		return fmt.Sprintf("Use %s, the only configuration without invalid runs.", s.label(best))
+	var text string
+	switch meets := w.Goal.beyond(&w.Rows[best]) == 0; {
+	case meets && len(valid) == 1:
+		return paragraph(fmt.Sprintf("Use %s, the only configuration without invalid runs.", w.label(&w.Rows[best])), w.rejecting(best, name(best)))
+	case meets && w.equal(valid):
+		return paragraph(fmt.Sprintf("No difference: with every seed, %s have the same metrics.", w.competitors(valid)), w.rejecting(best, "each"), invalid)
+	case w.tied(valid):
+		if text, best = w.tie(valid, name); best < 0 {
+			return paragraph(text, w.rejecting(valid[0], name(valid[0])), invalid)
+		}
+	default:
+		text = w.winner(valid, name)
 	}
-	if s.equal(order) {
-		return s.explainEqual()
+	rivals := slices.DeleteFunc(slices.Clone(valid), func(i int) bool { return w.Goal.beyond(&w.Rows[i]) > 0 })
+	return paragraph(text, w.rejecting(best, name(best)), w.cost(best, rivals, w.Goal.figures(), name), invalid)
+}
+
+func (s Sweep) competitors(valid []int) string {
+	if len(valid) < len(s.made()) {
+		return "the valid configurations"
 	}
-	if text, tied := s.tie(order); tied {
-		return text
-	}
+	return "all configurations"
+}
+
+// winner names the first of the valid rows and the runner-up, and says how certain their order is.
+func (w *writer) winner(valid []int, name func(row int) string) string {
+	standings, seeds := w.Standings()
+	first, best, objective := valid[0], &w.Rows[valid[0]], w.Goal.Objective
 	text := superlative(objective)
 	switch {
-	case s.Goal.beyond(best) > 0:
-		_, bounds, _ := strings.Cut(s.Goal.String(), ", ")
+	case w.Goal.beyond(best) > 0:
+		_, bounds, _ := strings.Cut(w.Goal.String(), ", ")
 		text = fmt.Sprintf("No configuration meets %s. The closest", bounds)
-	case s.Goal.Bounds != nil:
-		text = fmt.Sprintf("Best for %s", s.Goal)
+		if len(valid) < len(w.made()) {
+			text = strings.Replace(text, "No", "No valid", 1)
+		}
+	case w.Goal.Bounds != nil:
+		text = fmt.Sprintf("Best for %s", w.Goal)
 	}
-	text += fmt.Sprintf(": %s, with %s%s", s.label(best), number(best.typical(objective)), objective.unit())
+	text += fmt.Sprintf(": %s, with %s", w.label(best), w.quote(first, objective))
 	next := 1
-	for next < len(order) && standings[order[next]].First == 1 && standings[order[next]].Last == 1 {
+	for next < len(valid) && standings[valid[next]].Last == 1 && w.worseBy(w.extremes(valid[:next+1], objective)) < matters {
 		next++
 	}
 	if next > 1 {
 		text += fmt.Sprintf(", tied with %d more", next-1)
 	}
-	text += "."
-	if s.Goal.beyond(best) > 0 {
-		text += " It " + s.misses(best)
+	sentences := []string{text + "."}
+	if w.Goal.beyond(best) > 0 {
+		sentences = append(sentences, "It "+w.misses(first)+".")
 	}
-	doubt := s.doubt(order)
-	if doubt != "" {
-		text += " " + doubt
-	} else if next < len(order) {
-		text += " " + s.behind(best, &s.Rows[order[next]], cmp.Or(s.namesIn(order).keyed(order[next]), s.label(&s.Rows[order[next]])))
+	if doubt := w.doubt(valid, name); doubt != "" {
+		return paragraph(append(sentences, doubt)...)
 	}
-	if doubt == "" && standings[order[0]].Last > 1 || best.Runs == 1 {
-		text += fmt.Sprintf(" With %s, this is not certain.", map[bool]string{true: "one seed", false: fmt.Sprintf("%d seeds", best.Runs)}[best.Runs == 1])
+	if next < len(valid) {
+		result := "has " + w.quote(valid[next], objective)
+		if w.Goal.beyond(&w.Rows[valid[next]]) > 0 {
+			result = w.misses(valid[next])
+		}
+		sentences = append(sentences, fmt.Sprintf("The runner-up, %s, %s.", name(valid[next]), result))
+	}
+	if standings[first].Last > 1 || best.Runs == 1 {
+		sentences = append(sentences, fmt.Sprintf("With %s, this is not certain.", report.Plural(best.Runs, "seed", "seeds")))
 	}
 	if seeds > 0 {
-		text += fmt.Sprintf(" About %d seeds would settle the ranking (set --seeds, or a time limit with --budget).", seeds)
+		sentences = append(sentences, fmt.Sprintf("About %d seeds would settle the ranking (set --seeds, or a time limit with --budget).", seeds))
 	}
-	return text
+	return paragraph(sentences...)
 }
 
 // doubt returns a warning if the best row keeps a bound only by less than the seeds vary, and names the best row that
 // surely keeps all bounds. Otherwise, it returns the empty string.
-func (s Sweep) doubt(order []int) string {
+func (w *writer) doubt(valid []int, name func(row int) string) string {
 	unsure := func(r *Row) int {
-		return slices.IndexFunc(s.Goal.Bounds, func(b Bound) bool { return b.surely(r) <= 0 && !b.room(r).same() })
+		return slices.IndexFunc(w.Goal.Bounds, func(b Bound) bool { return b.surely(r) <= 0 && !b.room(r).same() })
 	}
-	best := &s.Rows[order[0]]
-	if s.Goal.beyond(best) > 0 || unsure(best) < 0 {
+	best := &w.Rows[valid[0]]
+	if w.Goal.beyond(best) > 0 || unsure(best) < 0 {
 		return ""
 	}
-	b := s.Goal.Bounds[unsure(best)]
-	text := fmt.Sprintf("However, it may miss %s: its result of %s is too close to the bound.", b, b.amount(best.typical(b.Figure)))
-	for _, i := range order[1:] {
-		if r := &s.Rows[i]; r.Failed == 0 && s.Goal.beyond(r) == 0 && unsure(r) < 0 {
-			return text + fmt.Sprintf(" To be sure of meeting the bounds, use %s, with %s%s.", s.label(r), number(r.typical(s.Goal.Objective)), s.Goal.Objective.unit())
+	b := w.Goal.Bounds[unsure(best)]
+	text := fmt.Sprintf("It met %s with %s, but more --seeds are needed to confirm that.", b, w.quote(valid[0], b.Figure))
+	for _, i := range valid[1:] {
+		if r := &w.Rows[i]; w.Goal.beyond(r) == 0 && unsure(r) < 0 {
+			return text + fmt.Sprintf(" If they do not, fall back to %s, with %s.", name(i), w.quote(i, w.Goal.Objective))
 		}
 	}
 	return text + " No configuration is certain to meet the bounds."
 }
 
-// tie describes valid rows that the goal cannot distinguish, and names the most important metric in which they do
-// differ. It applies to runs with real processes, where noise would otherwise pick a winner. It also applies to
-// simulated runs that do not differ at all, or that have the same objective but differ in rejected messages.
-func (s Sweep) tie(order []int) (text string, tied bool) {
-	objective, best := s.Goal.Objective, &s.Rows[order[0]]
+// tied reports whether the goal cannot distinguish the valid rows. That applies to runs with real processes, where
+// noise would otherwise pick a winner. It also applies to simulated runs that do not differ at all, or that have the
+// same objective but differ in rejected messages.
+func (s Sweep) tied(valid []int) bool {
+	objective, best := s.Goal.Objective, &s.Rows[valid[0]]
 	standings, _ := s.Standings()
-	differing, level, separated := s.differing(), true, false
-	for _, i := range order {
-		if s.Rows[i].Failed > 0 || s.Goal.beyond(&s.Rows[i]) > 0 {
-			return "", false
-		}
-		if a, b := best.typical(objective), s.Rows[i].typical(objective); max(a, b) > 2*min(a, b) {
-			return "", false // Too few seeds may leave this uncertain, but it is not a tie.
-		}
-		level, separated = level && compared(best, &s.Rows[i], objective).same(), separated || standings[i].First > 1
-	}
-	simulatedTie := level && slices.Contains(differing, RefusedMessages) || len(differing) == 0 && best.Runs > 1 && s.spread(objective) < matters
-	if separated || slices.Contains(differing, objective) || !s.onProcesses() && !simulatedTie {
-		return "", false
-	}
-	if len(differing) == 0 {
-		return fmt.Sprintf("No difference found: %s cannot tell the configurations apart.", report.Plural(best.Runs, "seed", "seeds")), true
-	}
-	f, names := differing[0], s.namesIn(order)
-	byValue := func(i, j int) int { return cmp.Compare(s.Rows[i].typical(f), s.Rows[j].typical(f)) }
-	good, bad := slices.MinFunc(order, byValue), slices.MaxFunc(order, byValue)
-	if about[f].rises {
-		good, bad = bad, good
-	}
-	return fmt.Sprintf("No difference found in %s. %s: %s, with %s, compared to %s with %s.", objective.label(), superlative(f),
-		names.full(good), f.amount(s.Rows[good].typical(f)), f.amount(s.Rows[bad].typical(f)), names.short(bad)), true
-}
-
-// behind explains why the runner-up is worse than the best row.
-func (s Sweep) behind(best, next *Row, name string) string {
-	text := fmt.Sprintf("The runner-up, %s, ", name)
-	if next.Failed > 0 {
-		return text + "has invalid runs."
-	}
-	if s.Goal.beyond(next) > 0 {
-		return text + s.misses(next)
-	}
-	c := compared(best, next, s.Goal.Objective)
-	switch {
-	case c.same():
-		return text + fmt.Sprintf("has the same %s.", s.Goal.Objective.label())
-	case c.alike(chance):
-		return text + fmt.Sprintf("has the same %s, within 1 %%.", s.Goal.Objective.label())
-	}
-	return text + fmt.Sprintf("has %s times the winner's %s.", c, s.Goal.Objective.label()) + apart(best, next)
-}
-
-func (s Sweep) misses(r *Row) string {
-	b := s.Goal.missed(r)
-	return fmt.Sprintf("misses %s with %s%s.", b, number(r.typical(b.Figure)), b.unit())
-}
-
-// apart names the message type that accounts for most of the additional messages that next sends compared with best. It
-// returns "" if there is no such type. Different strategies may use different names for equivalent messages, so both
-// rows must send the type, and its difference must not be much larger than the total difference.
-func apart(best, next *Row) string {
-	less, more, kind := best.perOp(), next.perOp(), ""
-	for _, k := range slices.Sorted(maps.Keys(more)) {
-		if kind == "" || more[k]-less[k] > more[kind]-less[kind] {
-			kind = k
-		}
-	}
-	whole := next.typical(MessagesPerOp) - best.typical(MessagesPerOp)
-	if difference := more[kind] - less[kind]; less[kind] == 0 || len(more) == 1 || whole < next.typical(MessagesPerOp)/10 ||
-		difference < whole/2 || difference > 1.25*whole {
-		return ""
-	}
-	return fmt.Sprintf(" Most of the difference is in %s messages: %s per op, including replies, compared to the winner's %s.",
-		kind, number(toDigits(more[kind], 2)), number(toDigits(less[kind], 2)))
-}
-
-// equal reports whether all rows have identical metrics for every seed.
-func (s Sweep) equal(order []int) bool {
-	for _, i := range order[1:] {
-		if s.Rows[i].Failed > 0 {
+	differing, level := s.differingAmong(valid), true
+	for _, i := range valid {
+		if s.Goal.beyond(&s.Rows[i]) > 0 || standings[i].First > 1 {
 			return false
 		}
+		level = level && change(best, &s.Rows[i], objective).same()
+	}
+	spread := s.worseBy(s.extremes(valid, objective))
+	if spread >= large || slices.Contains(differing, objective) {
+		return false
+	}
+	return s.onProcesses() || level && slices.Contains(differing, RefusedMessages) || len(differing) == 0 && best.Runs > 1 && spread < matters
+}
+
+// tie describes rows that are [Sweep.tied], and returns the row that it favours, or -1. That is the row that looks best
+// by the objective, or else the best row in the most important metric in which they clearly differ.
+func (w *writer) tie(valid []int, name func(row int) string) (text string, best int) {
+	objective, differing := w.Goal.Objective, w.differingAmong(valid)
+	if hint := w.unproven(valid, []Figure{objective}, matters, name); hint != "" {
+		return fmt.Sprintf("No clear difference with %s. %s", report.Plural(w.Rows[valid[0]].Runs, "seed", "seeds"), hint), valid[0]
+	}
+	for _, f := range w.comparable() {
+		if c := w.extremes(valid, f); slices.Contains(differing, f) && w.worseBy(c) > 1 {
+			return fmt.Sprintf("No difference found in %s. %s: %s, with %s, compared to %s with %s.", objective.label(), superlative(f),
+				w.label(&w.Rows[c.other]), w.quote(c.other, f), w.quote(c.row, f), name(c.row)), c.other
+		}
+	}
+	text = fmt.Sprintf("No clear difference between %s, with %s.", strings.Replace(w.competitors(valid), "all", "the", 1), report.Plural(w.Rows[valid[0]].Runs, "seed", "seeds"))
+	return paragraph(text, w.unproven(valid, w.comparable(), large, name)), -1
+}
+
+// equal reports whether the rows have identical metrics for every seed.
+func (s Sweep) equal(rows []int) bool {
+	for _, i := range rows[1:] {
 		for _, f := range s.measured() {
-			if c := compared(&s.Rows[order[0]], &s.Rows[i], f); c.n > 0 && !c.same() {
+			if c := change(&s.Rows[rows[0]], &s.Rows[i], f); c.n > 0 && !c.same() {
 				return false
 			}
 		}
@@ -186,21 +184,11 @@ func (s Sweep) equal(order []int) bool {
 	return true
 }
 
-func (s Sweep) explainEqual() string {
-	const load = "--service-time"
-	text := "No difference: with every seed, all configurations have the same metrics."
-	loaded := slices.ContainsFunc(s.Command, func(arg string) bool { return strings.Contains(arg, load[2:]) })
-	if r := &s.Rows[s.made()[0]]; r.Figures[DeepestMailbox].N > 0 && r.typical(RefusedMessages) == 0 && !loaded {
-		text += " Mailboxes never fill in virtual time; to compare the configurations under load, add " + load + " 2ms."
-	}
-	return text
-}
-
 func superlative(f Figure) string {
 	if about[f].rises {
 		return "Most " + f.label()
 	}
-	if f == MessagesPerOp || f == bytesPerOp || f == RefusedMessages {
+	if f == MessagesPerOp || f == bytesPerOp || f == RefusedMessages || f == failedRequests {
 		return "Fewest " + f.label()
 	}
 	if f == CPUPerThousand {

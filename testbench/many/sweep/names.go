@@ -116,6 +116,7 @@ var wording = [figures]struct{ noun, heading string }{
 	RefusedMessages: {"rejected or dropped messages", "rejected or\ndropped msgs"},
 	HandlerUs:       {"CPU time per message", "CPU µs\nper msg"},
 	bytesPerOp:      {"bytes per op", "bytes/op"},
+	failedRequests:  {"failed requests", "failed\nrequests %"},
 }
 
 func (f Figure) noun() string {
@@ -124,6 +125,20 @@ func (f Figure) noun() string {
 	}
 	return wording[f].noun
 }
+
+// subject returns the noun in the singular, as in "the … was".
+func (f Figure) subject() string {
+	switch f {
+	case bytesPerOp:
+		return "number of " + f.noun()
+	case failedRequests:
+		return "share of " + f.noun()
+	}
+	return f.noun()
+}
+
+// counts reports whether the metric is a number of messages.
+func (f Figure) counts() bool { return f == DeepestMailbox || f == RefusedMessages }
 
 func (f Figure) heading() string {
 	if wording[f].heading == "" {
@@ -135,7 +150,7 @@ func (f Figure) heading() string {
 // format returns a value of the metric without its unit. Counts of messages are rounded to whole numbers.
 func (f Figure) format(x float64) string {
 	switch {
-	case f != DeepestMailbox && f != RefusedMessages:
+	case !f.counts():
 		return number(x)
 	case x > 0 && x < 1:
 		return "<1"

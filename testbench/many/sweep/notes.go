@@ -7,13 +7,14 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"eddy/internal/overrides"
 	"eddy/workload/report"
 )
 
 // note is a remark on one row.
 type note struct {
 	text string
-	// whole is set for the cause of a failure, which a terminal shows completely even if it needs several lines.
+	// whole is set for a failure or a finding, which a terminal shows completely even if it needs several lines.
 	whole bool
 }
 
@@ -27,7 +28,7 @@ func (r *Row) mistakes() (notes []note) {
 		notes = append(notes, note{text: text, whole: true})
 	}
 	if n := len(r.Found); n > 0 {
-		notes = append(notes, note{text: fmt.Sprintf("%d of %d with a finding, first seed %d: %s", n, r.Runs, r.Found[0], r.Finding)})
+		notes = append(notes, note{text: fmt.Sprintf("%d of %d with a finding, first seed %d: %s", n, r.Runs, r.Found[0], r.Finding), whole: true})
 	}
 	return notes
 }
@@ -60,6 +61,26 @@ func (r *Row) refusing() (most *Run) {
 		}
 	}
 	return most
+}
+
+// queueLegend explains why a queue is deeper than a mailbox that its row sets. If that queue belongs to an actor that
+// the row's patterns do not name, the line names it.
+func (s Sweep) queueLegend(order []int) string {
+	const prefix = "queued: at any actor; "
+	row := order[slices.IndexFunc(order, s.queuesBeyondMailbox)]
+	settings, _ := s.split(&s.Rows[row])
+	var path string
+	most := 0.0
+	for _, run := range s.Rows[row].Seeds {
+		if depth := run.Figures[DeepestMailbox]; run.Failure == "" && depth > most {
+			_, path, _ = strings.Cut(run.Busiest, " ")
+			most = depth
+		}
+	}
+	if path == "" || slices.ContainsFunc(settings, func(x actorSetting) bool { return overrides.Override{Pattern: x.pattern}.Matches(path) }) {
+		return prefix + "input that waits for space can exceed a mailbox's size"
+	}
+	return report.OneLine(prefix + "with " + cmp.Or(s.namesIn(order).keyed(row), "this setting") + ", the deepest queue was at " + path)
 }
 
 // nameWidthMax is the maximum length of a row name that still leaves space for a note on the same line.

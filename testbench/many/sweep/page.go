@@ -38,13 +38,22 @@ func (s Sweep) HTML(w io.Writer, title string, targets Targets) error {
 	}
 	t, all := s.table(math.MaxInt, false), s.table(math.MaxInt, true)
 	notes := strings.Join(slices.Concat(t.legend, s.notes(t.order, math.MaxInt)), "\n") + "\n" + s.skipped()
+	summary, _ := s.summary()
 	_, err := strings.NewReplacer(
-		"{title}", chart.Escaped(title), "{headline}", chart.Escaped(cmp.Or(s.summary(), "One configuration")),
-		"{heavier}", chart.Escaped(s.HeavierCommand), "{charts}", charts.String(), "{legend}", legend.String(),
+		"{title}", chart.Escaped(title), "{headline}", chart.Escaped(cmp.Or(summary, "One configuration")),
+		"{command}", commandHTML(title), "{heavier}", commandHTML(s.HeavierCommand), "{charts}", charts.String(), "{legend}", legend.String(),
 		"{table}", t.html(), "{all}", all.html(), "{all-legend}", chart.Escaped(strings.Join(all.legend, "\n")),
 		"{notes}", chart.Escaped(strings.TrimSpace(notes)),
 	).WriteString(w, htmlPage)
 	return err
+}
+
+// commandHTML marks up the words of a command, so that lines break between them rather than at their hyphens.
+func commandHTML(command string) string {
+	if command == "" {
+		return ""
+	}
+	return "<span>" + strings.ReplaceAll(chart.Escaped(command), " ", "</span> <span>") + "</span>"
 }
 
 // html returns the head and the body of the table.

@@ -32,8 +32,8 @@ func (s Sweep) Standings() (all []Standing, seeds int) {
 		all = make([]Standing, len(s.Rows))
 	}
 	for _, p := range preferences {
-		for i, rank := range p.rank {
-			all[i].First, all[i].Last = rank, rank
+		for _, i := range p.order {
+			all[i] = p.standing(i)
 		}
 		seeds = max(seeds, p.seeds)
 	}

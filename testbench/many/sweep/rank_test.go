@@ -124,31 +124,8 @@ func TestEqualIsEqual(t *testing.T) {
 		}
 		s.Rows[i] = Collect(s.Rows[i].Values, s.Rows[i].Seeds)
 	}
-	if got := s.Headline(); !strings.HasSuffix(got, " Mailboxes never fill in virtual time; to compare the configurations under load, add --service-time 2ms.") {
+	if got := s.Headline(); got != "No difference: with every seed, all configurations have the same metrics." {
 		t.Error(got)
-	}
-}
-
-func TestTheNextRowSaysWhichMessagesItSendsMore(t *testing.T) {
-	s := worlds(random(), 5, 0.01, 1, 4)
-	for i, types := range []map[string]int64{{"gossip": 30, "gossip_ok": 20, "hello": 10}, {"gossip": 150, "gossip_ok": 20, "hello": 10}} {
-		for n := range s.Rows[i].Seeds {
-			s.Rows[i].Seeds[n].Types = types
-		}
-	}
-	if text := s.Headline(); !strings.Contains(text, "Most of the difference is in gossip messages: ") ||
-		!strings.Contains(text, " per op, including replies, compared to the winner's 0.8") {
-		t.Error(text)
-	}
-	for n := range s.Rows[1].Seeds { // Another strategy may use different names for its messages.
-		s.Rows[1].Seeds[n].Types = map[string]int64{"relay": 170, "hello": 10}
-	}
-	if text := s.Headline(); strings.Contains(text, "Most of the difference") {
-		t.Error(text)
-	}
-	s.Rows[1] = s.Rows[0]
-	if text := s.Headline(); strings.Contains(text, "Most of the difference") {
-		t.Error(text)
 	}
 }
 

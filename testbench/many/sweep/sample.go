@@ -31,7 +31,8 @@ const (
 	RefusedMessages               // messages that full mailboxes rejected or dropped
 	HandlerUs                     // CPU time of the nodes per message that their actors handle
 
-	bytesPerOp // bytes in the bodies of messages between nodes, per client operation
+	bytesPerOp     // bytes in the bodies of messages between nodes, per client operation
+	failedRequests // percentage of the requests that did not succeed
 	figures
 )
 
@@ -63,6 +64,7 @@ var about = [figures]struct {
 	RefusedMessages: {name: "refused messages", short: "refused", heading: "rejected", column: "refused_messages", step: 1},
 	HandlerUs:       {name: "handler time", short: "handler-time", heading: "handler", column: "handler_us", step: 0.01, unit: "µs"},
 	bytesPerOp:      {name: "bytes per op", short: "bytes-per-op", heading: "bytes/op", column: "bytes_per_op", step: 0.01},
+	failedRequests:  {name: "failed requests", short: "failed-requests", heading: "failed requests", column: "failed_percent", step: 0.1, unit: "%"},
 }
 
 // Figures returns the metrics of a [Sample]. Goals, tables and files also have those of [Extra].
@@ -108,11 +110,13 @@ func MeasureExtra(o *testbench.Outcome) Extra {
 	if net := o.Results.Net; net != nil && net.Servers.MsgsPerOp != nil && (net.ServerBytes > 0 || net.Servers.MsgCount == 0) {
 		e[bytesPerOp.String()] = float64(net.ServerBytesPerOp)
 	}
+	if stats := o.Results.Stats; stats.Count > 0 {
+		e[failedRequests.String()] = 100 * float64(stats.Count-stats.OKCount) / float64(stats.Count)
+	}
 	return e
 }
 
-// Measure returns the metrics of a run. A simulated run has no throughput, CPU time or memory, and has request
-// latencies only if its workload has no stable latencies.
+// Measure returns the metrics of a run. A simulated run has no throughput, CPU time or memory.
 func Measure(o *testbench.Outcome) Sample {
 	var s Sample
 	for f := range s {
@@ -121,9 +125,7 @@ func Measure(o *testbench.Outcome) Sample {
 	if net := o.Results.Net; net != nil && net.Servers.MsgsPerOp != nil {
 		s[MessagesPerOp] = float64(*net.Servers.MsgsPerOp)
 	}
-	settles := false
 	if settling, ok := o.Results.Workload.(checker.StableLatencies); ok {
-		settles = true
 		if q := settling.StableLatency(); q != nil {
 			s[MedianMs], s[MaxMs] = float64(q.MedianMs), float64(q.MaxMs)
 		}
@@ -132,7 +134,7 @@ func Measure(o *testbench.Outcome) Sample {
 		}
 	}
 	if q := o.Run.Convergence; q != nil {
-		settles, s[MedianMs], s[MaxMs] = true, float64(q.MedianMs), float64(q.MaxMs)
+		s[MedianMs], s[MaxMs] = float64(q.MedianMs), float64(q.MaxMs)
 	}
 	metered := o.Run.Usage != testbench.Usage{} // Maelstrom starts the nodes itself, so their usage is unknown.
 	real := metered || o.Meta.Engine == "Maelstrom"
@@ -143,7 +145,7 @@ func Measure(o *testbench.Outcome) Sample {
 		}
 	}
 	requests, any := o.Results.Latencies.Combined()
-	if any && (real || !settles) {
+	if any {
 		s[RequestMedianMs], s[RequestP99Ms] = requests.MedianMs, requests.P99Ms
 	}
 	if any && real {
@@ -163,10 +165,15 @@ func Measure(o *testbench.Outcome) Sample {
 	return s
 }
 
-// Ranges returns a line for each measured metric, with its minimum, mean and maximum.
+// Ranges returns a line for each measured metric, with its minimum, mean and maximum. For simulated runs that have
+// stable latencies, it leaves out the request latencies.
 func Ranges(samples []Sample) string {
 	var text strings.Builder
+	settles := slices.ContainsFunc(samples, func(s Sample) bool { return !math.IsNaN(s[MedianMs]) && math.IsNaN(s[PerSecond]) })
 	for _, f := range Figures() {
+		if settles && (f == RequestMedianMs || f == RequestP99Ms) {
+			continue
+		}
 		var values []float64
 		for _, s := range samples {
 			if !math.IsNaN(s[f]) {

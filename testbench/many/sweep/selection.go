@@ -7,10 +7,10 @@ import (
 
 // This file selects the metrics that tables and charts show.
 
-// shown returns the metrics to show, most important first. These are the metrics that rank the rows, and the metrics in
-// which the rows clearly differ. If all is set, it adds the metrics that differ only by noise. The result clear lists
-// the metrics whose differences are reliable, or that have their own measure of certainty.
-func (s Sweep) shown(all bool) (shown, clear []Figure) {
+// shown returns the metrics to show, most important first. These are the metrics that rank the rows, those in which the
+// rows clearly differ, and those that the headline has quoted. If all is set, it adds the metrics that differ only by
+// noise. The result clear lists the metrics whose differences are reliable, or that have their own measure of certainty.
+func (s Sweep) shown(quoted []Figure, all bool) (shown, clear []Figure) {
 	if len(s.made()) < 2 {
 		return s.important(), s.important()
 	}
@@ -42,13 +42,11 @@ func (s Sweep) shown(all bool) (shown, clear []Figure) {
 	} else {
 		shown = slices.Concat(always, usual, []Figure{bytesPerOp}, clear)
 	}
-	if all {
+	if shown = append(shown, quoted...); all {
 		shown = append(shown, s.measured()...)
 	}
-	shown = slices.DeleteFunc(distinct(shown), func(f Figure) bool { return !slices.Contains(always, f) && s.uniform(f) })
-	if len(shown) == 0 { // The rows are equal, so show what they have in common.
-		shown = slices.DeleteFunc(usual, func(f Figure) bool { return !s.has(f) })
-	}
+	needed := slices.Concat(always, quoted)
+	shown = slices.DeleteFunc(distinct(shown), func(f Figure) bool { return !slices.Contains(needed, f) && s.uniform(f) })
 	return shown, slices.Concat(always, clear)
 }
 
@@ -65,8 +63,10 @@ func (s Sweep) spread(f Figure) float64 {
 
 // differing returns the metrics in which at least two rows differ significantly. The probability that any metric is
 // listed by chance is at most 5%. Rejected messages count as differing whenever one row has some and another has none.
-func (s Sweep) differing() (all []Figure) {
-	rows, lowest := s.made(), make(map[Figure]float64)
+func (s Sweep) differing() []Figure { return s.differingAmong(s.made()) }
+
+func (s Sweep) differingAmong(rows []int) []Figure {
+	lowest := make(map[Figure]float64)
 	var chances []float64
 	for _, f := range s.measured() {
 		lowest[f] = 1
@@ -82,7 +82,7 @@ func (s Sweep) differing() (all []Figure) {
 		}
 	}
 	limit, _ := holm(chances, chance)
-	return slices.DeleteFunc(distinct(slices.Concat(costs, []Figure{bytesPerOp}, allFigures())), func(f Figure) bool { return !s.has(f) || lowest[f] > limit })
+	return slices.DeleteFunc(distinct(slices.Concat(tradeOffs, allFigures())), func(f Figure) bool { return !s.has(f) || lowest[f] > limit })
 }
 
 // important returns all measured metrics, most important first. The goal's metrics come first, followed by the
@@ -94,10 +94,11 @@ func (s Sweep) important() []Figure {
 		first = slices.Concat(first, s.differing(), []Figure{RequestP99Ms, CPUPerThousand})
 	}
 	rest := []Figure{median, most}
+	others := slices.DeleteFunc(s.measured(), func(f Figure) bool { return !s.onProcesses() && (f == RequestMedianMs || f == RequestP99Ms) })
 	if slices.ContainsFunc(s.Rows, func(r Row) bool { return r.rejects() }) {
 		rest = append(rest, RefusedMessages)
 	}
-	return slices.DeleteFunc(distinct(slices.Concat(first, rest, []Figure{bytesPerOp}, s.measured())), func(f Figure) bool {
+	return slices.DeleteFunc(distinct(slices.Concat(first, rest, []Figure{bytesPerOp}, others, s.measured())), func(f Figure) bool {
 		return f != s.Goal.Objective && !s.has(f)
 	})
 }

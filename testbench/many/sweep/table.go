@@ -16,15 +16,17 @@ func (s Sweep) Table() string {
 		return "No run has finished.\n"
 	}
 	var text strings.Builder
-	if summary := s.summary(); summary != "" {
-		for line := range strings.SplitSeq(summary, "\n") {
-			text.WriteString(wrapped(line, ""))
-		}
-		if s.HeavierCommand != "" {
-			text.WriteString("  " + s.HeavierCommand + "\n")
-		}
-		text.WriteString("\n")
+	summary, _ := s.summary()
+	if summary == "" {
+		summary = "Only one configuration ran, so there is nothing to compare it with."
 	}
+	for line := range strings.SplitSeq(summary, "\n") {
+		text.WriteString(wrapped(line, ""))
+	}
+	if s.HeavierCommand != "" {
+		text.WriteString("  " + s.HeavierCommand + "\n")
+	}
+	text.WriteString("\n")
 	t := s.table(tableWidth, false)
 	text.WriteString(aligned(t.columns))
 	for _, line := range slices.Concat(t.legend, s.notes(t.order, tableWidth)) {
@@ -62,7 +64,8 @@ const (
 )
 
 // table returns a table with the ranks, the flags, and as many metrics as fit in width, most important first. Metrics
-// with bounds always appear. If all is set, the table also has the less important metrics that differ only by noise.
+// with bounds always appear, and those that the headline quotes are the last to be left out. If all is set, the table
+// also has the less important metrics that differ only by noise.
 func (s Sweep) table(width int, all bool) table {
 	standings, _ := s.Standings()
 	t := table{order: s.ranked()}
@@ -88,26 +91,34 @@ func (s Sweep) table(width int, all bool) table {
 	if busiest.cells != nil {
 		width -= busiest.width() + 2
 	}
-	shown, clear := s.shown(all)
-	var omitted, noisy []string
-	var ratio string
+	_, quoted := s.summary()
+	shown, clear := s.shown(quoted, all)
+	metrics, ratio := make(map[Figure][]column), ""
 	for n, f := range shown {
-		before := len(t.columns)
-		s.addFigure(&t, f)
-		if n == 0 && ranked && s.Rows[s.Baseline].estimate(f).N > 0 && (groups == nil || s.Baseline != s.made()[0]) {
+		part := table{order: t.order}
+		s.addFigure(&part, f)
+		if n == 0 && ranked && s.Rows[s.Baseline].typical(f) > 0 && (groups == nil || s.Baseline != s.made()[0]) {
 			ratio = strings.ReplaceAll(f.heading(), "\n", " ")
-			t.add(column{heading: "ratio"}, func(i int) string {
-				if i == s.Baseline {
-					return "baseline"
-				}
-				return compared(&s.Rows[s.Baseline], &s.Rows[i], f).String()
-			})
+			part.add(column{heading: "ratio"}, func(i int) string { return s.ratio(i, f) })
 		}
-		if n > 0 && !slices.Contains(s.Goal.figures()[1:], f) && least(t.columns) > width {
-			if t.columns = t.columns[:before]; slices.Contains(clear, f) {
-				omitted = append(omitted, f.noun())
-			}
-		} else if len(t.order) > 1 && !slices.Contains(clear, f) && !s.uniform(f) {
+		metrics[f] = part.columns
+	}
+	required := slices.Concat(shown[:min(1, len(shown))], s.Goal.figures()[1:])
+	fitting := slices.Clone(t.columns)
+	for _, f := range distinct(slices.Concat(required, quoted, shown)) {
+		if wider := slices.Concat(fitting, metrics[f]); slices.Contains(required, f) || least(wider) <= width {
+			fitting = wider
+		} else {
+			delete(metrics, f)
+		}
+	}
+	var omitted, noisy []string
+	for _, f := range shown {
+		t.columns = append(t.columns, metrics[f]...)
+		switch isClear := slices.Contains(clear, f); {
+		case metrics[f] == nil && (isClear || slices.Contains(quoted, f)):
+			omitted = append(omitted, f.noun())
+		case metrics[f] != nil && len(t.order) > 1 && !isClear && !s.uniform(f):
 			noisy = append(noisy, f.noun())
 		}
 	}
@@ -115,11 +126,21 @@ func (s Sweep) table(width int, all bool) table {
 		t.columns = append(t.columns, busiest)
 	}
 	t.explain(ranked, len(groups) > 1, ratio, noisy, omitted)
-	isDepth := func(c column) bool { return c.heading == DeepestMailbox.heading() }
-	if slices.ContainsFunc(t.columns, isDepth) && slices.ContainsFunc(t.order, s.queuesBeyondMailbox) {
-		t.legend = append(t.legend, "queued: at any actor; input that waits for space can exceed a mailbox's size")
+	if metrics[DeepestMailbox] != nil && slices.ContainsFunc(t.order, s.queuesBeyondMailbox) {
+		t.legend = append(t.legend, s.queueLegend(t.order))
 	}
 	return t
+}
+
+// ratio returns a row's cell in the column that compares a metric with the baseline, whose value is not 0.
+func (s Sweep) ratio(row int, f Figure) string {
+	switch {
+	case row == s.Baseline:
+		return "baseline"
+	case s.Rows[row].typical(f) == 0:
+		return "0"
+	}
+	return compared(&s.Rows[s.Baseline], &s.Rows[row], f).String()
 }
 
 // addFigure appends the column for a metric. If the metric has a bound, the cells show which rows miss it or may miss
@@ -138,12 +159,11 @@ func (s Sweep) addFigure(t *table, f Figure) {
 		widest = max(widest, len(mark(i)))
 	}
 	t.add(column{heading: heading}, func(i int) string {
-		switch e := *s.Rows[i].estimate(f); {
-		case e.N == 0:
+		switch values := s.Rows[i].measured(f); {
+		case s.Rows[i].estimate(f).N == 0:
 			return "-"
-		case len(t.order) == 1:
-			e.Mean = s.Rows[i].typical(f)
-			return e.String() + mark(i)
+		case len(t.order) == 1 && len(values) > 1 && slices.Min(values) < slices.Max(values):
+			return fmt.Sprintf("%s (%s%s%s)%s", f.format(s.Rows[i].typical(f)), f.format(slices.Min(values)), markRange, f.format(slices.Max(values)), mark(i))
 		}
 		return fmt.Sprintf("%s%-*s", f.format(s.Rows[i].typical(f)), widest, mark(i))
 	})
@@ -170,16 +190,15 @@ func (s Sweep) busiest(order []int, always bool) column {
 // explain sets the legend. ratio names the metric of the column "ratio", if there is one. noisy names the columns in
 // which no two rows clearly differ.
 func (t *table) explain(ranked, grouped bool, ratio string, noisy, omitted []string) {
-	var ranks, figures string
+	var ranks, figures, headings string
 	for n, c := range t.columns {
 		if n == 0 && ranked {
 			ranks = strings.Join(c.cells, "\n")
 		} else if !c.left {
-			figures += strings.Join(c.cells, "\n") + "\n"
+			figures, headings = figures+strings.Join(c.cells, "\n")+"\n", headings+c.heading
 		}
 	}
-	hasInterval := strings.Contains(figures, "±")
-	if ratio = "ratio: " + ratio + " relative to the baseline"; hasInterval {
+	if ratio = "ratio: " + ratio + " relative to the baseline"; strings.Contains(figures, "±") {
 		ratio += ", ± its 95 % confidence interval"
 	}
 	hasRatio := slices.ContainsFunc(t.columns, func(c column) bool { return c.heading == "ratio" && !c.left })
@@ -191,7 +210,9 @@ func (t *table) explain(ranked, grouped bool, ratio string, noisy, omitted []str
 		{strings.Contains(ranks, markRange), "a range of ranks: more seeds are needed to order these rows"},
 		{strings.Contains(ranks, markStar), markStar + ": one of the best trade-offs between messages and median latency"},
 		{hasRatio, ratio},
-		{hasInterval && !hasRatio, "±: the 95 % confidence interval"},
+		{strings.Contains(figures, markRange), "in brackets: the lowest and the highest result of a run"},
+		{strings.Contains(headings, "excess"), "excess: stable latency beyond the delay that partitions made unavoidable"},
+		{strings.Contains(headings, "failed"), "failed: timed out or got any error; request latencies leave these out"},
 		{strings.Contains(figures, markMissed), "no: the row misses the bound in the heading"},
 		{strings.Contains(figures, markUnsure), "maybe: more seeds are needed to tell whether the row meets the bound"},
 		{len(noisy) > 0, "The differences in " + listed(noisy, "and") + " may be noise."},

@@ -1,0 +1,74 @@
+package configurations
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"eddy/internal/overrides"
+	"eddy/testbench/many/sweep"
+)
+
+// DropOverridden finds the axes of actor options that a later axis overrides for all their actors. It replaces their
+// values with [sweep.NotApplicable], so that none of them can be recommended, and returns a warning for each.
+func DropOverridden(axes []sweep.Axis) (warnings []string) {
+	for n, a := range axes {
+		if at := slices.IndexFunc(axes[n+1:], func(later sweep.Axis) bool { return covers(later.Flag, a.Flag) }); at >= 0 {
+			axes[n].Values = []string{sweep.NotApplicable}
+			warnings = append(warnings, fmt.Sprintf("--vary %s cannot have any effect, because the later --vary %s overrides it. To compare its values, put it last.", a.Flag, axes[n+1+at].Flag))
+		}
+	}
+	return warnings
+}
+
+// covers reports whether two axes set the same option of actors, and the first certainly matches every actor that the
+// second matches.
+func covers(wide, narrow string) bool {
+	i, j := strings.LastIndexByte(wide, ':'), strings.LastIndexByte(narrow, ':')
+	if i < 0 || j < 0 || wide[i:] != narrow[j:] || narrow[:j] == overrides.Everything || strings.ContainsAny(wide[:i], `?[\`) {
+		return false
+	}
+	outer, inner := overrides.Override{Pattern: wide[:i]}, overrides.Override{Pattern: narrow[:j]}
+	return outer.Matches(inner.Pattern) && (outer.Matches("stdout") || !inner.Matches("stdout"))
+}
+
+// Repeated returns a warning for each value that is another spelling of an earlier number or duration on its axis. That
+// is no error, because comparing a configuration with itself shows how noisy a benchmark is.
+func Repeated(axes []sweep.Axis) (warnings []string) {
+	for _, a := range axes {
+		first := make(map[any]string)
+		for _, value := range a.Values {
+			var key any = value
+			if d, err := time.ParseDuration(value); err == nil {
+				key = d
+			} else if x, err := strconv.ParseFloat(value, 64); err == nil {
+				key = x
+			}
+			if earlier, repeated := first[key]; repeated {
+				warnings = append(warnings, fmt.Sprintf("--vary %s: %s and %s are the same value.", a.Flag, earlier, value))
+			} else {
+				first[key] = value
+			}
+		}
+	}
+	return warnings
+}
+
+// AsVaried rewords an error about a value of --actor that came from an axis, so that it names the flag that the user
+// has typed.
+func AsVaried(err error, axes []sweep.Axis) error {
+	if err == nil {
+		return nil
+	}
+	for _, a := range axes {
+		for _, value := range a.Values {
+			if cause, found := strings.CutPrefix(err.Error(), "--actor "+a.Flag+"="+value+": "); found {
+				return errors.New("--vary " + a.Flag + ": " + cause)
+			}
+		}
+	}
+	return err
+}
