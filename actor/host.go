@@ -13,7 +13,8 @@ type Host struct {
 	clockOffset    time.Duration // offset of the host's time of day from the simulator's
 	paused         bool
 	deferredActors []*simQueue // actors that became runnable during the pause
-	deferredCalls  []func()    // functions that were passed to Enter during the pause
+	deferredCalls  []func()    // functions that were passed to Enter while the host was paused or its input was blocked
+	blockedOn      *simQueue   // the full mailbox for which the host's input waits, or nil
 }
 
 // executor is embedded instead of the Simulator, so that the Simulator's own methods are not promoted to Host.
@@ -47,9 +48,15 @@ func (h *Host) Resume() {
 	h.paused = false
 	h.simulator.pausedHosts--
 	h.simulator.ready = append(h.simulator.ready, h.deferredActors...)
-	calls := h.deferredCalls
-	h.deferredActors, h.deferredCalls = nil, nil
-	for _, call := range calls {
+	h.deferredActors = nil
+	h.enterDeferred()
+}
+
+// enterDeferred calls the deferred functions, until one of them pauses the host or blocks its input.
+func (h *Host) enterDeferred() {
+	for len(h.deferredCalls) > 0 && !h.paused && h.blockedOn == nil {
+		call := h.deferredCalls[0]
+		h.deferredCalls[0], h.deferredCalls = nil, h.deferredCalls[1:]
 		h.Enter(call)
 	}
 }
@@ -59,12 +66,40 @@ func (h *Host) Paused() bool { return h.paused }
 
 // Enter calls f immediately or, if the host is paused, when it resumes. Use it to deliver external input, such as a
 // network message, to the host. Deferred functions run in the order in which they were passed to Enter.
+//
+// The functions stand for one goroutine that reads the host's input. If f calls [Ref.SendWait] on a full mailbox whose
+// actor has a service time, the mailbox takes that message, and later functions are deferred until the actor has made
+// space for it.
 func (h *Host) Enter(f func()) {
-	if h.paused {
+	if h.paused || h.blockedOn != nil {
 		h.deferredCalls = append(h.deferredCalls, f)
 		return
 	}
+	sim := h.simulator
+	defer func(outer *Host) { sim.entering = outer }(sim.entering)
+	sim.entering = h
 	f()
+}
+
+// blockInput defers the input of a host until the mailbox of q no longer exceeds its capacity.
+func (q *simQueue) blockInput(h *Host) {
+	if h.blockedOn == nil {
+		h.blockedOn, q.blocked = q, append(q.blocked, h)
+	}
+}
+
+// releaseInput lets the hosts that are blocked on q continue, if its mailbox has space for their messages.
+func (q *simQueue) releaseInput() {
+	if len(q.blocked) == 0 || q.queued > int(q.actor.box.capacity) {
+		return
+	}
+	for _, h := range q.blocked {
+		q.simulator.At(q.simulator.time, func() {
+			h.blockedOn = nil
+			h.enterDeferred()
+		})
+	}
+	q.blocked = nil
 }
 
 func (h *Host) now() time.Time { return h.executor.now().Add(h.clockOffset) }

@@ -3,6 +3,7 @@ package actor_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -111,4 +112,50 @@ func TestPausesAreDeterministic(t *testing.T) {
 			t.Fatalf("seed %d gave two runs", seed)
 		}
 	}
+}
+
+func TestInputOfAHostWaitsForAnActorWithAServiceTime(t *testing.T) {
+	// Each actor starts at its first service time, so slow handles its messages from 20ms on.
+	start := func(capacity int) (*actor.Simulator, *actor.Host, actor.Ref[string], *messageLog) {
+		sim, d := actor.NewSimulator(1), &messageLog{}
+		host := sim.NewHost()
+		slow := actor.Spawn(actor.NewSystem("slow", host), "slow", func(*actor.Context[string]) actor.Actor[string] {
+			return actor.Func[string](func(c *actor.Context[string], text string) {
+				d.entries = append(d.entries, fmt.Sprint(c.Elapsed(), " slow ", text))
+			})
+		}, actor.Capacity(capacity), actor.ServiceTime(10*ms))
+		quick := d.on(host, "quick")
+		sim.At(10*ms, func() {
+			for _, text := range []string{"a", "b", "c"} {
+				host.Enter(func() { slow.SendWait(text) })
+			}
+			host.Enter(func() { quick.SendWait("d") })
+		})
+		return sim, host, slow, d
+	}
+	t.Run("space", func(t *testing.T) {
+		sim, _, _, d := start(3)
+		sim.Run(time.Second)
+		d.expect(t, "10ms quick d", "20ms slow a", "30ms slow b", "40ms slow c")
+	})
+	t.Run("full", func(t *testing.T) {
+		sim, _, _, d := start(1)
+		sim.Run(time.Second)
+		d.expect(t, "20ms slow a", "30ms slow b", "30ms quick d", "40ms slow c")
+	})
+	t.Run("paused", func(t *testing.T) {
+		sim, host, _, d := start(1)
+		sim.At(25*ms, host.Pause)
+		sim.At(100*ms, host.Resume)
+		sim.Run(time.Second)
+		d.expect(t, "20ms slow a", "110ms slow b", "110ms quick d", "120ms slow c")
+	})
+	t.Run("stopped", func(t *testing.T) {
+		sim, _, slow, d := start(1)
+		sim.At(5*ms, func() { slow.Stop() })
+		sim.Run(time.Second)
+		if !slices.ContainsFunc(d.entries, func(entry string) bool { return strings.HasSuffix(entry, "quick d") }) {
+			t.Errorf("the input is still blocked after %q", d.entries)
+		}
+	})
 }

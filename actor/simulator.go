@@ -34,6 +34,7 @@ type Simulator struct {
 	systems     map[string]*System                      // the latest system with each name
 	trace       io.Writer                               // see [Simulator.Trace]; may be nil
 	running     *loop                                   // the actor that is taking a step; nil between steps
+	entering    *Host                                   // the host whose [Host.Enter] is running, or nil
 	working     int                                     // number of calls of [Do] whose work is running, each in a goroutine of its own
 	inEvent     bool                                    // an event is running
 	rules       *ruleChecker                            // nil without CheckRules

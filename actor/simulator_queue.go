@@ -19,6 +19,7 @@ type simQueue struct {
 	stepping       bool             // the actor is taking a step, in which other actors' steps may be nested
 	holder         *ownership.Actor // the actor's entry in the shared-memory checker; created on first use
 	outbox         outbox
+	blocked        []*Host       // the hosts whose input waits for space
 	ordered        *orderedActor // nil unless the simulator has an ordering
 	invariants     []*invariant  // those that the actor has declared
 	watched        *watchedActor // nil unless an invariant reads the actor's state
@@ -86,6 +87,7 @@ func (q *simQueue) evict() (p parcel, found bool) {
 func (q *simQueue) removed(p parcel) {
 	if p.sig.isMessage() {
 		q.queued--
+		q.releaseInput()
 	}
 	if q.holder != nil {
 		q.holder.Took()
@@ -103,13 +105,15 @@ func (q *simQueue) close() {
 	close(q.actor.box.done)
 	rest := q.backlog
 	q.backlog, q.queued = backlog{}, 0
+	q.releaseInput()
 	q.actor.discardAll(rest.kept.all())
 	q.actor.discardAll(rest.entries.all())
 }
 
 // wait runs the simulation for a moment, because a simulated sender cannot be suspended. If the receiver can take a
 // step, it does so immediately, which models back-pressure without advancing virtual time. Where waiting is impossible,
-// the mailbox takes the message beyond its capacity, so that nothing is lost.
+// the mailbox takes the message beyond its capacity, so that nothing is lost. The input of a [Host] can wait, so it
+// does not cut a service time short.
 func (q *simQueue) wait(p parcel, s sender) (queued bool) {
 	sim := q.simulator
 	if o := sim.ordering; o.inHandler() || o.inTest() {
@@ -122,6 +126,9 @@ func (q *simQueue) wait(p parcel, s sender) (queued bool) {
 		sim.reportDeadlock(q.actor)
 		return q.put(p)
 	case q.pausedHost() != nil:
+		return q.put(p)
+	case s.blocks && sim.entering != nil && sim.running == nil && sim.ordering == nil && q.timePerMessage() > 0:
+		q.blockInput(sim.entering)
 		return q.put(p)
 	case !q.outbox.isEmpty():
 		q.outbox.flush(sim)
