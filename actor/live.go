@@ -38,6 +38,8 @@ func (*live) awaitDone(done <-chan struct{})        { <-done }
 func (*live) launch(a *loop) {
 	if a.parent == nil {
 		go a.runRoot()
+	} else if a.box.onDemand {
+		go a.runFunc()
 	} else {
 		go a.run()
 	}
@@ -50,7 +52,7 @@ func (*live) prepare(a *loop, o options) {
 	a.typed.makeChannel(o.capacity + reservedSlots)
 	a.box.queue, a.box.signals, a.box.held = liveQueue{a}, newCounter(), newCounter()
 	if a.box.onDemand = o.onDemand; o.onDemand {
-		a.box.done = make(chan *loop, 1)
+		a.box.done, a.runFunc = make(chan *loop, 1), a.run
 	}
 }
 

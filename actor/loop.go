@@ -14,6 +14,7 @@ type loop struct {
 	box   mailbox
 	core
 
+	runFunc  func()     // for an [OnDemand] actor: the method run, which a go statement can start without allocating
 	random   *rand.Rand // nil until the actor calls [Context.Rand]
 	received uint64     // number of messages handled
 	late     int32      // number of outcomes that arrived for requests that were no longer pending

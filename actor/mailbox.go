@@ -158,7 +158,7 @@ func (l *loop) hasEnded() bool {
 	select {
 	case idle, parked := <-l.box.done:
 		if parked {
-			go idle.run()
+			go idle.runFunc()
 		}
 		return !parked
 	default:

@@ -228,7 +228,7 @@ func put[M any](c *Context[M], env envelope[M], interrupt <-chan *signal) (sent 
 	case <-interrupt:
 	case idle, parked := <-c.loop.box.done:
 		if parked {
-			go idle.run()
+			go idle.runFunc()
 		}
 	}
 	return false
