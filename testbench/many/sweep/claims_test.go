@@ -211,3 +211,14 @@ func TestTheLegendLocatesAQueueAtAnotherActor(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+func TestADeeperQueueDoesNotDecideATie(t *testing.T) {
+	s := onProcesses(random(), 0, "mailbox", []string{"1", "256"}, metrics{PerSecond: 228, DeepestMailbox: 6}, metrics{PerSecond: 259, DeepestMailbox: 261})
+	s.Goal = Goal{Objective: PerSecond, Chosen: true}
+	for i, r := range s.Rows {
+		s.Rows[i] = Collect(r.Values, r.Seeds[:1])
+	}
+	if text := s.Headline(); text != "No clear difference with 1 seed. In throughput, mailbox=256 looks best, with 259 ops/s against 228 ops/s; more --seeds would tell." {
+		t.Error(text)
+	}
+}
