@@ -88,3 +88,18 @@ func TestBenchAlternatesUnderMaelstromAndKeepsFinishedRunsAfterAnInterrupt(t *te
 		t.Errorf("exit status %d\n%s", status, text)
 	}
 }
+
+func TestBenchExplainsWhatItDoesWithItsFlags(t *testing.T) {
+	t.Parallel()
+	run := inShell(t)
+	for flags, want := range map[string]string{
+		"--challenge 3d --node-count 3 --vary interval=100ms,2s": "add --goal 'messages-per-op, median < 400ms, max < 600ms'",
+		"--vary gossip:mailbox=0,1":                              "--vary gossip:mailbox=0: expected a number",
+		"--vary gossip:mailbox=1,2 --vary '**:mailbox=8'":        "--vary gossip:mailbox cannot have any effect",
+		"--vary interval=100ms,1s --goal request-p99":            "To run the configuration in the first row:\n",
+	} {
+		if text, _ := run("'my tools/eddy' bench broadcast --time-limit 1 --seeds 1 --quiet " + flags); !strings.Contains(text, want) {
+			t.Errorf("%s: expected %q in\n%s", flags, want, text)
+		}
+	}
+}

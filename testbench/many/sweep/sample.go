@@ -64,7 +64,7 @@ var about = [figures]struct {
 	RefusedMessages: {name: "refused messages", short: "refused", heading: "rejected", column: "refused_messages", step: 1},
 	HandlerUs:       {name: "handler time", short: "handler-time", heading: "handler", column: "handler_us", step: 0.01, unit: "µs"},
 	bytesPerOp:      {name: "bytes per op", short: "bytes-per-op", heading: "bytes/op", column: "bytes_per_op", step: 0.01},
-	failedRequests:  {name: "failed requests", short: "failed-requests", heading: "failed requests", column: "failed_percent", step: 0.1, unit: "%"},
+	failedRequests:  {name: "failed requests", short: "failed-requests", heading: "failed requests", column: "failed_percent", step: 1, unit: "%"},
 }
 
 // Figures returns the metrics of a [Sample]. Goals, tables and files also have those of [Extra].
