@@ -20,7 +20,6 @@ type Storm struct {
 	example      string // the message that was sent repeatedly, if any
 	perOperation bool   // no message had many more copies than there were operations
 	spins        bool   // the work consisted of loops that did not wait
-	betweenNodes bool   // example was sent by one node to another
 	unfinished   bool   // the run's operations had not completed
 }
 
@@ -117,7 +116,7 @@ func (b *workBound) stop(s *storm.Storm) {
 	}
 	b.found = Storm{
 		Text: fmt.Sprintf("the run was stopped at %s: %s", when, s.Text), Nodes: []string{s.Node},
-		example: s.Example, perOperation: s.PerOperation, spins: s.Spins, betweenNodes: s.BetweenNodes,
+		example: s.Example, perOperation: s.PerOperation, spins: s.Spins,
 		unfinished: !c.Probing(),
 	}
 	if s.Node == "" {
@@ -133,9 +132,6 @@ func (s *Storm) warning(o *Options) string {
 		text += " The repeated message is " + s.example + "."
 		if o.LatencyMs == 0 {
 			text += " With --latency 0, an exchange of messages takes no virtual time; --latency 10 slows it down."
-			if !s.betweenNodes {
-				text += " Try that first if the node waits in a loop, for example to acquire a lock in a store."
-			}
 		}
 	}
 	if s.spins {

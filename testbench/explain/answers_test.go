@@ -150,6 +150,33 @@ func TestThePollThatLeftOutAMessageIsNamed(t *testing.T) {
 	}
 }
 
+func TestKafkaRepliesAreExplainedByOtherRequests(t *testing.T) {
+	for anomaly, c := range map[string]struct {
+		messages []string
+		want     string
+	}{
+		"poll-skip": {[]string{
+			`1 send 0 c2 n0 {"type":"send","key":"9","msg":7,"msg_id":1}`, `1 send 1 c3 n0 {"type":"send","key":"9","msg":8,"msg_id":1}`,
+			`2 send 2 n0 c3 {"type":"send_ok","offset":3,"in_reply_to":1}`,
+			`3 send 3 c3 n0 {"type":"poll","offsets":{"9":2},"msg_id":2}`, `4 send 4 n0 c3 {"type":"poll_ok","msgs":{"9":[[3,8]]},"in_reply_to":2}`,
+			`5 send 5 n0 c2 {"type":"send_ok","offset":2,"in_reply_to":1}`,
+			`6 send 6 c3 n0 {"type":"poll","offsets":{"9":2},"msg_id":3}`, `7 send 7 n0 c3 {"type":"poll_ok","msgs":{"9":[[2,7],[3,8]]},"in_reply_to":3}`,
+		}, "n0 did return its entry at 0.007 s. So the entry was not lost, but a higher offset became visible before it."},
+		"inconsistent-offsets": {[]string{
+			`1 send 0 c2 n0 {"type":"send","key":"9","msg":7,"msg_id":1}`, `2 send 1 n0 c2 {"type":"send_ok","offset":3,"in_reply_to":1}`,
+			`3 send 2 c2 n0 {"type":"commit_offsets","offsets":{"9":2},"msg_id":2}`, `4 send 3 n0 c2 {"type":"commit_offsets_ok","in_reply_to":2}`,
+			`5 send 4 c2 n0 {"type":"send","key":"9","msg":8,"msg_id":3}`, `6 send 5 n0 c2 {"type":"send_ok","offset":3,"in_reply_to":3}`,
+		}, "At 0.003 s, n0 was asked to commit offset 2 of that key."},
+	} {
+		h := history.History{{Index: 0, Type: history.OK, F: "send", Value: json.RawMessage(`[["send","9",[2,7]]]`)}}
+		w := checker.Witness{Kind: anomaly, Events: []checker.Event{*checker.EventOf(h[0])}}
+		out := outcomeOf(t, checker.Results{Witnesses: []checker.Witness{w}}, h, c.messages...)
+		if Of(out.Meta.Dir, out); !strings.HasSuffix(out.Meta.Cause, c.want) {
+			t.Errorf("%s: %s", anomaly, out.Meta.Cause)
+		}
+	}
+}
+
 func TestNodesThatKeepWritesInAnotherOrderAreTheCause(t *testing.T) {
 	reads := []checker.Event{{Process: 0, F: "txn"}, {Process: 1, F: "txn"}}
 	key, five, six := json.RawMessage(`9`), json.RawMessage(`5`), json.RawMessage(`6`)
@@ -160,7 +187,7 @@ func TestNodesThatKeepWritesInAnotherOrderAreTheCause(t *testing.T) {
 		`3 send 2 n0 n1 {"type":"put","key":9,"value":5}`, `3 send 3 n1 n0 {"type":"put","key":9,"value":6}`, `4 recv 2 n0 n1`, `5 recv 3 n1 n0`)
 	out.Meta.NodeOf = func(process int) string { return []string{"n0", "n1"}[process] }
 	Of(out.Meta.Dir, out)
-	if want := "n0 received the write of 5 to key 9 at 0.001 s and the write of 6 at 0.005 s, and kept 6; n1 received the write of 6 to key 9 at 0.002 s and the write of 5 at 0.004 s, and kept 5. Each node kept the write that arrived last. Eddy infers that this led to the failure: the final reads of key 9"; !strings.HasPrefix(out.Meta.Cause, want) {
+	if want := "n0 received the write of 5 to key 9 at 0.001 s and the write of 6 at 0.005 s, and kept 6; n1 received the write of 6 to key 9 at 0.002 s and the write of 5 at 0.004 s, and kept 5. Each node kept the write that arrived last. The checker found: the final reads of key 9"; !strings.HasPrefix(out.Meta.Cause, want) {
 		t.Errorf("%s\nwant\n%s", out.Meta.Cause, want)
 	}
 }

@@ -164,8 +164,8 @@ func (d *diagnosis) cause() *claim.Claim {
 	case d.isLoss():
 		sources = []func() []claim.Claim{d.isolation, d.overwrittenValue, d.lostValue, d.otherForm}
 	case d.Symptom.Sum != nil:
-		sources = []func() []claim.Claim{d.isolation, d.staleSum, d.storedSum, d.strandedAdds, d.miscounted,
-			d.wrongShares}
+		sources = []func() []claim.Claim{d.isolation, d.staleSum, d.isolatedReader, d.wrongSteps, d.storedSum,
+			d.strandedAdds, d.miscounted, d.wrongShares}
 	}
 	for _, propose := range append(sources, d.neededKill) {
 		if c := d.First(slices.Values(propose())); c != nil {
@@ -204,9 +204,9 @@ func (d *diagnosis) facts(remark string) string {
 	return text
 }
 
-// inferredLink joins a cause to a symptom when the recording shows both but
+// uncheckedLink joins a cause to a symptom when the recording shows both but
 // does not prove that one led to the other.
-const inferredLink = ". Eddy infers that this led to the failure: "
+const uncheckedLink = ". The checker found: "
 
 // leadingToSymptom adds the symptom to the text of each claim. It states the
 // connection as a fact only if the check compares the claim's effect with the
@@ -216,28 +216,26 @@ func (d *diagnosis) leadingToSymptom(claims ...claim.Claim) []claim.Claim {
 	for i := range claims {
 		switch c := &claims[i]; {
 		case d.Symptom.Sum != nil:
-			c.Text = fmt.Sprintf("%s %s. %s.", d.failure, capitalized(c.Text), shareOfError(d.Symptom.Sum, c))
+			c.Text = fmt.Sprintf("%s %s.%s", d.failure, capitalized(c.Text), shareOfError(d.Symptom.Sum, c))
 		case c.Effect.Dropped != nil:
 			c.Text += ". So " + d.failure
 		default:
-			c.Text += inferredLink + d.failure
+			c.Text += uncheckedLink + d.failure
 		}
 	}
 	return claims
 }
 
 // shareOfError returns a sentence that states how much of a sum's error the
-// claim accounts for.
+// claim accounts for, or "" if that is not known.
 func shareOfError(sum *claim.WrongSum, c *claim.Claim) string {
 	switch fit := sum.Fit(c.Effect); {
-	case c.Mechanism == claim.Isolation || fit == claim.Contradicts:
-		return "Eddy infers that this led to the wrong sum"
 	case fit == claim.Exactly:
-		return "That accounts for the difference"
-	case fit == claim.Partly:
-		return fmt.Sprintf("This one accounts for %s of the difference", new(big.Int).Abs(c.Effect.Change))
+		return " That accounts for the difference."
+	case fit == claim.Partly && c.Mechanism != claim.LostUpdate: // The size of a single lost update is reconstructed.
+		return fmt.Sprintf(" This one accounts for %s of the difference.", new(big.Int).Abs(c.Effect.Change))
 	}
-	return "Eddy infers that this contributes to the wrong sum"
+	return ""
 }
 
 // follow returns the message name or value that shows the failure when passed
@@ -261,7 +259,7 @@ func (d *diagnosis) follow() string {
 	return ""
 }
 
-var leadingArticle = lazy.Regexp(`^(the|an?|offset|judging) `)
+var leadingArticle = lazy.Regexp(`^(the|an?|no|offset|judging) `)
 
 // capitalized capitalizes the first word of text, unless that word may be a
 // name.

@@ -193,7 +193,7 @@ func TestCrashComesBeforeTheMessagesThatItLeftUnpolled(t *testing.T) {
 	exit := checker.Problem{Node: "n0", Kind: checker.Exit, First: time.Second}
 	dir, out := kafkaRun(t, w, exit)
 	Of(dir, out)
-	if want := "n0 exited at 1.000 s. Eddy infers that this led to the failure: " + w.Note + "."; out.Meta.Cause != want {
+	if want := "n0 exited at 1.000 s. The checker found: " + w.Note + "."; out.Meta.Cause != want {
 		t.Error(out.Meta.Cause)
 	}
 	exit.Node = "n1"

@@ -20,13 +20,23 @@ func (d *diagnosis) isolation() []claim.Claim {
 	r, nodes, kind := &d.out.Results, d.out.Options.Nodes(), d.witness.Kind
 	if len(nodes) < 2 || r.Net == nil || r.Net.Servers.MsgCount > 0 || r.Net.Packets > 0 || len(r.Problems) > 0 ||
 		r.Workload == nil || r.Workload.Verdict() != checker.Invalid || kind == checker.WrongEcho ||
-		kind == checker.Duplicated || d.onlyNode() != "" {
+		kind == checker.Duplicated || d.onlyNode() != "" || d.needsOneNode() {
 		return nil
 	}
 	return []claim.Claim{{
 		Mechanism: claim.Isolation, Omission: &claim.Action{Until: claim.Forever},
 		Text: fmt.Sprintf("%s The %d nodes never sent each other a message, and used no store.", d.failure, len(nodes)),
 	}}
+}
+
+// needsOneNode reports whether the failure shows on a single node: it lost a value that it had itself, or it handled
+// the only transaction of an anomaly.
+func (d *diagnosis) needsOneNode() bool {
+	w := d.witness
+	if d.isLoss() {
+		return d.reader() != "" && w.Known != nil && d.NodeOf(w.Known.Process) == d.reader()
+	}
+	return len(w.Because) > 0 && len(w.Events) == 1 && len(w.Missed) == 0
 }
 
 // onlyNode returns the node that handled all operations of an anomaly between transactions, or "" if there is none.

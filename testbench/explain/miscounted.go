@@ -7,8 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"eddy/actor/node/wire"
 	"eddy/testbench"
 	"eddy/testbench/explain/internal/claim"
+	"eddy/testbench/explain/stores"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 	"eddy/workload/history"
@@ -48,7 +50,11 @@ func (d *diagnosis) miscounted() (all []claim.Claim) {
 			acker: d.NodeOf(d.History[wrong.acked].Process), node: d.NodeOf(w.Known.Process)}
 		switch times := counts[read] / m.mark(); {
 		case times == 0 && !tooMany:
-			return d.leadingToSymptom(story.missing())
+			missing := story.missing()
+			if missing.Mechanism == claim.Miscounted { // Lost messages that account for the whole sum say more.
+				all = slices.DeleteFunc(d.wrongShares(), func(c claim.Claim) bool { return c.Mechanism != claim.LostMessage })
+			}
+			return append(all, d.leadingToSymptom(missing)...)
 		case times > 1 && tooMany:
 			return d.leadingToSymptom(story.repeated(times))
 		}
@@ -138,16 +144,21 @@ func (c *miscount) repeated(times int64) claim.Claim {
 			report.Seconds(wrong.at))
 		return found
 	}
+	if reads := c.repeatedReads(times); reads != "" {
+		found.Text += reads
+		return found
+	}
 	until := c.Symptom.At
 	if own := slices.IndexFunc(c.seen.shown, func(s sighting) bool {
 		return s.times > 1 &&
 			s.node == c.node
 	}); own >= 0 {
-		until = c.seen.shown[own].at
+		until, times = c.seen.shown[own].at, c.seen.shown[own].times
 	}
 	arrivals := slices.DeleteFunc(slices.Clone(c.seen.received),
 		func(d delivery) bool { return d.dest != c.node || !d.carries || d.at > until })
-	if len(arrivals) > 1 {
+	// The deliveries explain the count only if there is one for each time. A store returns the add in every read.
+	if int64(len(arrivals)) == times && !slices.ContainsFunc(arrivals, func(d delivery) bool { return wire.IsService(d.src) }) {
 		a, b := arrivals[0], arrivals[len(arrivals)-1]
 		found.Text += fmt.Sprintf(". %s received it in %s at %s, and again in %s at %s%s",
 			c.node, words(a), report.Seconds(a.at, b.at), words(b), report.Seconds(b.at, a.at), c.lostReply(a))
@@ -155,6 +166,30 @@ func (c *miscount) repeated(times int64) claim.Claim {
 			{Kind: claim.Delivered, At: b.at, Src: b.src, Dest: b.dest}}
 	}
 	return found
+}
+
+// repeatedReads returns a sentence if the wrong sum is the given multiple of a value that was read that often from one
+// key during the wrong read. Otherwise it returns "".
+func (c *miscount) repeatedReads(times int64) (text string) {
+	if len(c.requests) == 0 {
+		return ""
+	}
+	x, readers := &c.requests[0], make(map[[3]string][]string) // keyed by store, key and value
+	err := stores.ReplayUntil(c.Run, x.replied, func(a *stores.Access) {
+		value, ok := stores.Amount(a.Value)
+		if !ok || a.Type != "read" || a.At < x.sent || value.Mul(value, big.NewInt(times)).Cmp(c.Symptom.Sum.Got) != 0 {
+			return
+		}
+		same := [3]string{a.Store, a.Key, a.Value}
+		if readers[same] = append(readers[same], a.Node); int64(len(readers[same])) >= times {
+			text = fmt.Sprintf(". The sum is %d times the %s in key %s of %s, which %s read during the wrong read", times,
+				report.Clip(a.Value), report.Clip(a.Key), a.Store, listed(slices.Compact(slices.Sorted(slices.Values(readers[same])))))
+		}
+	})
+	if err != nil {
+		c.warn(err)
+	}
+	return text
 }
 
 // lostReply returns a clause stating that the reply to d was lost, or "" if it

@@ -39,13 +39,11 @@ type ownAdd struct {
 // sharing compares the shares in a run's messages with the adds that its
 // clients made.
 type sharing struct {
-	run       *trace.Run
-	out       *testbench.Outcome
-	adds      []ownAdd
-	byNode    map[string][]ownAdd
-	shares    []share
-	usesStore bool
-	sentTo    map[string]bool // nodes to which another node sent a message
+	run    *trace.Run
+	out    *testbench.Outcome
+	adds   []ownAdd
+	byNode map[string][]ownAdd
+	shares []share
 }
 
 // wrongShares proposes as causes the messages in which nodes report wrong
@@ -62,13 +60,9 @@ func wrongShares(run *trace.Run, out *testbench.Outcome) []claim.Claim {
 	if w == nil || w.Kind != checker.WrongSum || w.Known == nil || out.Meta.NodeOf == nil || run.Sampled > 0 {
 		return nil
 	}
-	s := sharing{run: run, out: out, byNode: make(map[string][]ownAdd), sentTo: make(map[string]bool)}
+	s := sharing{run: run, out: out, byNode: make(map[string][]ownAdd)}
 	if s.readAdds() != nil || s.readShares() != nil {
 		return nil
-	}
-	if reader := out.Meta.NodeOf(w.Known.Process); !s.sentTo[reader] && len(s.sentTo) > 0 && !s.usesStore {
-		text := fmt.Sprintf("no node ever sent %s a message", reader)
-		return []claim.Claim{{Mechanism: claim.Isolation, Text: text, Omission: &claim.Action{Until: claim.Forever}}}
 	}
 	if len(s.shares) >= sharesMax || len(s.shares)*len(s.adds)/(len(s.byNode)+1) > comparisonsMax {
 		return nil
@@ -137,9 +131,7 @@ func (s *sharing) readAdds() error {
 
 func (s *sharing) readShares() error {
 	return s.run.EachMessage(func(m *trace.Message) error {
-		s.usesStore = s.usesStore || wire.IsService(m.Dest)
 		if m.Kind == trace.MessageSent && wire.IsNode(m.Src) && wire.IsNode(m.Dest) && m.Src != m.Dest {
-			s.sentTo[m.Dest] = true
 			s.find(m.Body, share{at: m.At, by: m.Src, typ: workload.ParseReply(m.Body).Type, msg: m.Name()})
 		}
 		return nil

@@ -45,6 +45,37 @@ func (d *diagnosis) strandedAdds() []claim.Claim {
 	return nil
 }
 
+// isolatedReader proposes that nothing could tell the node with the wrong sum about the adds of the other nodes.
+func (d *diagnosis) isolatedReader() []claim.Claim {
+	sum := d.Symptom.Sum
+	if d.Run == nil || d.NodeOf == nil || d.witness.Known == nil || sum.Got.Cmp(sum.Acknowledged) > 0 && !sum.Offsets {
+		return nil
+	}
+	reader := d.NodeOf(d.witness.Known.Process)
+	var informed, othersSent, othersWrote bool
+	err := d.Run.EachMessage(func(m *trace.Message) error {
+		if m.Kind == trace.MessageSent && m.Src != m.Dest && wire.IsNode(m.Src) && wire.IsNode(m.Dest) {
+			informed, othersSent = informed || m.Dest == reader, true
+		}
+		return nil
+	})
+	if err != nil || informed {
+		return nil
+	}
+	err = stores.Replay(d.Run, func(a *stores.Access) {
+		othersWrote = othersWrote || a.Wrote && a.Node != reader
+		informed = informed || a.Node == reader && a.Held != nil && a.Held.Node != reader
+	})
+	if err != nil || informed || !othersSent && !othersWrote {
+		return nil
+	}
+	text := fmt.Sprintf("no node ever sent %s a message", reader)
+	if othersWrote {
+		text += fmt.Sprintf(", and %s never accessed a key that held another node's value", reader)
+	}
+	return d.leadingToSymptom(claim.Claim{Mechanism: claim.Isolation, Text: text, Omission: &claim.Action{Until: claim.Forever}})
+}
+
 // strandings returns the nodes that have stranded adds, in the order of the first such add.
 func (d *diagnosis) strandings() (all []*stranding, err error) {
 	nodes := make(map[string]*stranding)

@@ -72,8 +72,15 @@ func (s *sharing) toldAdds(reader string) []claim.Claim {
 			text = fmt.Sprintf("%d messages to %s were lost and never retransmitted. The first was %s", len(t.lost),
 				reader, t.lost[0])
 		}
+		// A run without the fault passes only if the messages to the other nodes arrive too.
+		fault := t.firstLoss
+		for _, node := range s.out.Options.Nodes() {
+			if other := nodes[node]; len(other.lost) > 0 && other.firstLoss.At < fault.At {
+				fault = other.firstLoss
+			}
+		}
 		return []claim.Claim{{
-			Mechanism: claim.LostMessage, Text: text, Events: []claim.Event{t.firstLoss}, Fault: &t.firstLoss, Effect: claim.OnSum(big.NewInt(-t.lostSum)),
+			Mechanism: claim.LostMessage, Text: text, Events: []claim.Event{t.firstLoss}, Fault: &fault, Effect: claim.OnSum(big.NewInt(-t.lostSum)),
 		}}
 	case repeated && len(t.repeated) > 0:
 		text := fmt.Sprintf("judging by its final sum, %s counted %s", reader, t.repeated[0])

@@ -1,7 +1,6 @@
 package explain
 
 import (
-	"cmp"
 	"encoding/json"
 	"math/big"
 	"slices"
@@ -31,6 +30,18 @@ func (d *diagnosis) storedSum() []claim.Claim {
 		return nil
 	}
 	claims, err := stores.SumClaims(d.Run)
+	if err != nil {
+		d.warn(err)
+	}
+	return d.leadingToSymptom(claims...)
+}
+
+// wrongSteps proposes that the nodes store other amounts than the clients add.
+func (d *diagnosis) wrongSteps() []claim.Claim {
+	if d.Run == nil || d.NodeOf == nil || d.witness.Known == nil {
+		return nil
+	}
+	claims, err := stores.WrongSteps(d.Run, d.NodeOf(d.witness.Known.Process), d.Symptom.Sum.Got)
 	if err != nil {
 		d.warn(err)
 	}
@@ -163,10 +174,10 @@ func (d *diagnosis) staleSum() (all []claim.Claim) {
 	for _, x := range d.requests {
 		total := new(big.Int)
 		for _, a := range d.staleDuring(&x) {
-			read, _ := integer(json.RawMessage(cmp.Or(a.Value, "0")))
-			latest, _ := integer(json.RawMessage(a.Held.Value))
+			read, _ := stores.Amount(a.Value)
+			latest, _ := stores.Amount(a.Held.Value)
 			if read == nil || latest == nil {
-				return nil
+				continue
 			}
 			effect := claim.OnSum(read.Sub(read, latest))
 			effect.Total = total.Add(total, effect.Change)

@@ -14,25 +14,38 @@ import (
 	"eddy/workload/report"
 )
 
-// add is a client request with a "delta" field. Nodes keep the sum of all
+// add is a message to a node with a "delta" field. Nodes keep the sum of all
 // deltas in a store.
 type add struct {
 	node     string
 	delta    *big.Int
+	fromNode bool // whether another node sent it, rather than a client
 	at       time.Duration
-	answered bool
-	until    time.Duration // when it was answered
+	answered bool          // whether it was acknowledged
+	until    time.Duration // when the client got a reply, or [claim.Forever]
 	written  bool          // whether a write has been attributed to it
 }
 
-func addsOf(r *trace.Run) (all []*add, err error) {
+// open reports whether the add was waiting for its reply at the given time.
+func (a *add) open(at time.Duration) bool { return a.at <= at && at <= a.until }
+
+// addsOf returns the adds of clients. If withNodes is set, it includes those that nodes received from nodes.
+func addsOf(r *trace.Run, withNodes bool) (all []*add, err error) {
+	inFlight := make(map[int64]*add)
 	open := make(map[string]*add) // keyed by client and msg_id
 	err = r.EachMessage(func(m *trace.Message) error {
 		switch {
+		case m.Kind == trace.MessageReceived && inFlight[m.ID] != nil:
+			inFlight[m.ID].at, all = m.At, append(all, inFlight[m.ID])
+			delete(inFlight, m.ID)
 		case m.Kind != trace.MessageSent:
-		case wire.IsClient(m.Src):
-			if delta, ok := integer(string(jsontext.Field(m.Body, "delta"))); ok && delta.Sign() != 0 {
-				a := &add{node: m.Dest, delta: delta, at: m.At}
+		case wire.IsNode(m.Dest) && (wire.IsClient(m.Src) || withNodes && wire.IsNode(m.Src)):
+			delta, ok := integer(string(jsontext.Field(m.Body, "delta")))
+			switch a := (&add{node: m.Dest, delta: delta, fromNode: wire.IsNode(m.Src), at: m.At, until: claim.Forever}); {
+			case !ok:
+			case a.fromNode:
+				inFlight[m.ID] = a
+			default:
 				all, open[m.Src+"/"+string(jsontext.Field(m.Body, "msg_id"))] = append(all, a), a
 			}
 		case wire.IsClient(m.Dest):
@@ -72,7 +85,7 @@ func (a *Access) change() (from, by *big.Int, ok bool) {
 func Dropped(r *trace.Run) (string, error) { return firstText(dropped(r)) }
 
 func dropped(r *trace.Run) ([]claim.Claim, error) {
-	adds, err := addsOf(r)
+	adds, err := addsOf(r, false)
 	if err != nil || len(adds) == 0 {
 		return nil, err
 	}

@@ -14,7 +14,7 @@ import (
 //
 // Deprecated: Such a write need not be a mistake, because a key may hold something other than a sum.
 func Excess(r *trace.Run) (text string, err error) {
-	adds, err := addsOf(r)
+	adds, err := addsOf(r, false)
 	if err != nil || len(adds) == 0 {
 		return "", err
 	}

@@ -1,6 +1,7 @@
 package stores
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math/big"
@@ -38,155 +39,137 @@ func withTotal(claims []claim.Claim) []claim.Claim {
 		total.Add(total, claims[i].Effect.Change)
 		claims[i].Effect.Total = total
 		if len(claims) > 1 {
-			claims[i].Text += ". The same happened " + report.Plural(len(claims)-1, "other time", "other times")
+			claims[i].Text += ". The same happened at least " + report.Plural(len(claims)-1, "other time", "other times")
 		}
 	}
 	return claims
 }
 
-// write is a write of a number, linked to the earlier write from whose value
-// the node computed it.
+// write is a write of an amount, linked to the earlier write from whose value the node computed it.
 type write struct {
 	*Access
 	value, replaced *big.Int
-	base            *write // nil if the node started from a missing key
+	explained       bool   // whether the messages show how the value came about
+	base            *write // nil if the node started from a missing key, or if the write is not explained
+	evidence        string // a sentence that shows an outdated base; empty if the messages leave a doubt
 }
 
-// lostAdds returns the writes that lost adds permanently. It follows the
-// ancestry of each key's final value backwards. A write in that ancestry lost
-// the difference between the value that it replaced and the value that it was
-// based on. Other writes are harmless, however stale they were.
-func lostAdds(r *trace.Run) ([]claim.Claim, error) {
-	adds, err := addsOf(r)
-	if err != nil || len(adds) == 0 {
-		return nil, err
-	}
-	writes, pending := make(map[key][]*write), make(map[string][]*add)
-	reads := make(map[reader]*unusedReads)
-	var keys []key
-	var others []claim.Claim // for values that are not numbers, whose effect is unknown
-	err = Replay(r, func(a *Access) {
-		for ; len(adds) > 0 && adds[0].at <= a.At; adds = adds[1:] {
-			recent := pending[adds[0].node]
-			pending[adds[0].node] = append(recent[max(0, len(recent)-versionsMax):], adds[0])
-		}
-		value, isNumber := integer(a.Value)
-		if !isNumber && len(others) == 0 && a.LosesUpdate() && a.Value != a.Held.Value {
-			others = append(others, claim.Claim{Mechanism: claim.LostUpdate, Text: a.LostText(),
-				Events: []claim.Event{a.event()}, Effect: claim.Effect{Sign: -1}})
-		}
-		by := reader{a.Node, key{a.Store, a.Key}}
-		if reads[by] == nil {
-			reads[by] = new(unusedReads)
-		}
-		if a.Type == "read" && (isNumber || a.Value == "") {
-			*reads[by] = append((*reads[by])[max(0, len(*reads[by])-versionsMax):], a.Value)
-		}
-		if !a.Wrote || !isNumber {
-			return
-		}
-		at, w := key{a.Store, a.Key}, &write{Access: a, value: value, replaced: new(big.Int)}
-		if earlier := writes[at]; len(earlier) == 0 {
-			keys = append(keys, at)
-		} else {
-			w.replaced = earlier[len(earlier)-1].value
-		}
-		w.base = w.findBase(writes[at], pending[a.Node], *reads[by])
-		reads[by].use(w.base)
-		writes[at] = append(writes[at], w)
-	})
-	var claims []claim.Claim
-	for _, at := range keys {
-		for w := writes[at][len(writes[at])-1]; w != nil; w = w.base {
-			if change := new(big.Int).Sub(w.base.number(), w.replaced); change.Sign() != 0 && w.Held != nil {
-				claims = append(claims, claim.Claim{
-					Mechanism: claim.LostUpdate, Events: []claim.Event{w.event()}, Effect: claim.OnSum(change),
-					Text: fmt.Sprintf("%s. Eddy infers that this write was based on the outdated value %s, and so lost adds of %s",
-						w.over(), w.base.number(), new(big.Int).Neg(change)),
-				})
-			}
-		}
-	}
-	slices.SortStableFunc(claims, func(a, b claim.Claim) int { return int(a.Began() - b.Began()) })
-	return append(withTotal(claims), others...), err
-}
-
-func (w *write) number() *big.Int {
+func (w *write) amount() *big.Int {
 	if w == nil {
 		return new(big.Int)
 	}
 	return w.value
 }
 
-// reader is a node that reads a key.
-type reader struct {
-	node string
-	key  key
+// lineage holds the writes of amounts to one key.
+type lineage struct {
+	writes []*write
+	step   *big.Int // the first add by which the key was changed
+	isSum  bool     // whether it was also changed by an add of another size, unlike a lock or a version number
 }
 
-// unusedReads holds the values of a reader's recent reads on which it has not based a write. A missing key is "".
-type unusedReads []string
-
-// index returns the position of a read that returned the value of a write, or of a missing key if w is nil. It returns
-// -1 if there is none.
-func (reads unusedReads) index(w *write) int {
-	if w == nil {
-		return slices.Index(reads, "")
+// lostAdds returns the writes that lost adds permanently. It follows the ancestry of each key's final value backwards,
+// and stops at the first write that the messages do not explain. A write in that ancestry lost the difference between
+// the value that it replaced and the value that it was based on. Other writes may be harmless, however stale they were.
+//
+// A claim states only the messages that it rests on. The ancestry is a reconstruction, so the claim has a size only as
+// part of the total, which the check compares with the error of the sum.
+func lostAdds(r *trace.Run) ([]claim.Claim, error) {
+	adds, err := addsOf(r, true)
+	if err != nil || len(adds) == 0 {
+		return nil, err
 	}
-	return slices.Index(reads, w.Value)
-}
-
-// use removes a read that returned the value of a write.
-func (reads *unusedReads) use(w *write) {
-	if i := reads.index(w); i >= 0 {
-		*reads = slices.Delete(*reads, i, i+1)
+	growOnly := !slices.ContainsFunc(adds, func(a *add) bool { return a.delta.Sign() < 0 })
+	var keys []*lineage
+	byKey, nodes := make(map[key]*lineage), newHistories(adds)
+	err = Replay(r, func(a *Access) {
+		at, node := key{a.Store, a.Key}, nodes.at(a)
+		if !a.Wrote {
+			return
+		}
+		if byKey[at] == nil {
+			byKey[at] = new(lineage)
+			keys = append(keys, byKey[at])
+		}
+		byKey[at].add(a, node, growOnly)
+	})
+	var claims []claim.Claim
+	for _, l := range keys {
+		if !l.isSum {
+			continue
+		}
+		for w := l.writes[len(l.writes)-1]; w != nil && w.explained; w = w.base {
+			if change := new(big.Int).Sub(w.base.amount(), w.replaced); change.Sign() != 0 && w.evidence != "" {
+				claims = append(claims, claim.Claim{Mechanism: claim.LostUpdate, Events: []claim.Event{w.event()},
+					Effect: claim.OnSum(change), Text: w.over() + ". " + w.evidence})
+			}
+		}
 	}
+	slices.SortStableFunc(claims, func(a, b claim.Claim) int { return int(a.Began() - b.Began()) })
+	return withTotal(claims), err
 }
 
-// findBase returns the earlier write on which w is based. adds holds the recent adds of its node. A value that is older
-// than the last one that the node has seen counts only if the node has an unused read of it, and none of that last
-// value.
-func (w *write) findBase(earlier []*write, adds []*add, reads unusedReads) *write {
-	recent := append([]*write{nil}, earlier[max(0, len(earlier)-versionsMax):]...)
+// add appends a write to the lineage, and finds its base.
+func (l *lineage) add(a *Access, node *nodeHistory, growOnly bool) {
+	value, isAmount := Amount(a.Value)
+	if !isAmount {
+		*l = lineage{}
+		return
+	}
+	// The candidates are the recent writes, latest first, and then the missing key.
+	recent := append([]*write{nil}, l.writes[max(0, len(l.writes)-versionsMax):]...)
 	slices.Reverse(recent)
-	withValue := func(text string) int {
-		return slices.IndexFunc(recent, func(e *write) bool {
-			return e == nil && text == "" || e != nil &&
-				e.Value == text
-		})
-	}
-	known := 0
-	if w.Type == "write" && w.Knew != nil {
-		known = max(0, withValue(w.Knew.Value))
-	}
-	// forAdd reports whether the write equals base plus the delta of a pending
-	// add, and if so marks that add as written.
-	forAdd := func(base *write) bool {
-		delta := new(big.Int).Sub(w.value, base.number())
-		i := slices.IndexFunc(adds, func(a *add) bool {
-			return !a.written && a.delta.Cmp(delta) == 0 && (!a.answered || a.until >= w.At)
-		})
-		if i >= 0 {
-			adds[i].written = true
+	w := &write{Access: a, value: value, replaced: recent[0].amount()}
+	l.writes = append(l.writes, w)
+	reads := node.reads[key{a.Store, a.Key}]
+	for i, base := range recent {
+		read, step := node.unusedRead(a, base.amount()), new(big.Int).Sub(value, base.amount())
+		var of *add
+		switch {
+		case a.Type == "cas": // The store has compared the base with the current value.
+			of = node.unwritten(step, a.At, a.At)
+		case read == nil:
+			continue
+		default:
+			if of = node.unwritten(step, read.at, a.At); of == nil && (step.Sign() != 0 || read != reads[len(reads)-1]) {
+				continue
+			}
+			read.used = true
 		}
-		return i >= 0
-	}
-	if forAdd(recent[known]) || w.Type == "cas" {
-		return recent[known]
-	}
-	if copied := withValue(w.Value); copied >= 0 {
-		if w.Store == "seq-kv" && copied == known { // seq-kv may apply a write that changes nothing to a past state.
-			return recent[0]
+		if w.explained, w.base = true, base; of != nil {
+			l.count(of)
 		}
-		return recent[copied]
-	}
-	if reads.index(recent[known]) >= 0 { // The write may be for something other than an add of a client.
-		return recent[known]
-	}
-	for _, base := range recent[known:] { // Another request may have read the key since.
-		if reads.index(base) >= 0 && forAdd(base) {
-			return base
+		switch current := node.unusedRead(a, w.replaced); {
+		case i == 0 || a.Held == nil:
+		case step.Sign() == 0 && a.Store == "seq-kv" && read.value != "":
+			w.base = recent[0] // seq-kv may apply a write that changes nothing to a past state.
+		case current == nil || current.at < a.Held.Since: // Otherwise the node may have used the current value.
+			w.evidence = w.afterRead(read, of)
 		}
+		return
 	}
-	return recent[known]
+	copied := slices.IndexFunc(recent, func(e *write) bool { return e.amount().Cmp(value) == 0 })
+	if copied == 0 || growOnly && copied > 0 && value.Cmp(w.replaced) < 0 {
+		w.explained, w.base = true, recent[copied]
+		w.evidence = "That set the key back to an earlier value, although no add was negative"
+	}
+}
+
+// count records that the key was changed by an add.
+func (l *lineage) count(a *add) {
+	if a.written = true; a.delta.Sign() != 0 {
+		l.step = cmp.Or(l.step, a.delta)
+		l.isSum = l.isSum || l.step.Cmp(a.delta) != 0
+	}
+}
+
+// afterRead returns a sentence about the outdated read that preceded a write, and about the add that the write
+// includes, if any.
+func (w *write) afterRead(read *reading, of *add) string {
+	text := fmt.Sprintf("%s had read %s from that key at %s", w.Node, clip(read.value), report.Seconds(read.at, w.Held.Since))
+	if of != nil {
+		text += fmt.Sprintf(", and had been sent an add of %s", of.delta)
+	}
+	return text + fmt.Sprintf("; the %s was written at %s. Unlike a cas, a write succeeds even if the key has changed",
+		clip(w.Held.Value), report.Seconds(w.Held.Since, read.at))
 }

@@ -120,7 +120,7 @@ func (l *link) claims() []claim.Claim {
 			c.Text += " (" + strings.Join(l.failures, "; ") + ")"
 		}
 		if l.dest != l.node && strings.Contains(c.Text, " "+l.dest) {
-			c.Text = fmt.Sprintf("it did not reach %s either, from which messages lead to %s. %s", l.dest, l.node, c.Text)
+			c.Text = fmt.Sprintf("it did not reach %s either. %s", l.dest, c.Text)
 		}
 	}
 	return all

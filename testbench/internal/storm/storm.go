@@ -65,9 +65,7 @@ type Storm struct {
 	Text    string // a clause that describes what was observed
 	Node    string // the node that exchanged the most messages; empty if there were hardly any messages
 	Example string // the repeated message, if there is one
-	// BetweenNodes is set if Example was sent by one node to another.
-	BetweenNodes bool
-	// PerOperation is set if no message had many more copies than there were operations.
+	// PerOperation is set if no message had many more copies than there were operations, and none circulated.
 	PerOperation bool
 	// Spins is set if the work consisted of loops that did not wait. Node is then the node that ran the last one.
 	Spins bool

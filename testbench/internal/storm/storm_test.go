@@ -160,8 +160,24 @@ func TestMessageBetweenNodesIsNamedIfItDrivesTheRequestsToAStore(t *testing.T) {
 			}
 			s = d.Sent(0, m)
 		}
-		if !strings.HasPrefix(s.Text, want) || !strings.Contains(s.Text, "read to seq-kv") || s.BetweenNodes != (readsPerAdd == 1) {
+		if !strings.HasPrefix(s.Text, want) || !strings.Contains(s.Text, "read to seq-kv") || strings.Contains(s.Example, "add") != (readsPerAdd == 1) {
 			t.Errorf("%d reads for each add: %+v", readsPerAdd, s)
 		}
 	}
+}
+
+func TestMessageThatKeepsReturningIsNamedDespiteManyOperations(t *testing.T) {
+	d := detector(2, 1, time.Minute)
+	for range 10_000 {
+		d.Operation()
+		for i := range 800 {
+			if s := d.Sent(0, message(i%2, 1-i%2, `{"type":"txn","key":%d}`, i/2)); s != nil {
+				if s.PerOperation || !strings.Contains(s.Text, "Other nodes sent that same message to n") {
+					t.Errorf("%+v", s)
+				}
+				return
+			}
+		}
+	}
+	t.Error("the run was not stopped")
 }

@@ -72,6 +72,7 @@ type content struct {
 	flowKey
 	order   int // the number of messages compared before the first copy; used to break ties
 	count   int
+	body    uint64 // hash of the message without its link
 	example string // set once count has reached copiesMin
 
 	replies int
@@ -112,8 +113,10 @@ func (t *tally) add(m *network.Message) {
 		c.addReply(key.typ, m.Body)
 		return
 	}
+	body := h.Sum64()
 	h.WriteString(m.Src + " " + m.Dest)
 	c := t.addContent(h.Sum64(), key, m.Body)
+	c.body = body
 	if msgID != nil {
 		if t.open == entriesMax {
 			clear(t.awaited)
@@ -208,11 +211,23 @@ func (t *tally) driver() *content {
 	return top
 }
 
+// returned counts the copies of a message between nodes that other nodes sent to its sender.
+func (t *tally) returned(c *content) (copies int) {
+	for _, other := range t.contents {
+		if other.body == c.body && other.dest == c.src && other.src != c.src {
+			copies += other.count
+		}
+	}
+	return copies
+}
+
 // repetition describes the message that drives a storm, and its replies. If it has no more copies than there were
-// operations, each copy may serve a different request, so repetition describes the work per operation instead.
+// operations, each copy may serve a different request. Unless the message also keeps returning to its sender,
+// repetition then describes the work per operation instead.
 func (t *tally) repetition(now time.Duration) *Storm {
 	c := t.driver()
-	if c.count <= t.operations+openMax {
+	returned := t.returned(c)
+	if c.count <= t.operations+openMax && returned < copiesMin {
 		top := t.busiest(false)
 		return &Storm{Node: top.node(), PerOperation: true, Text: fmt.Sprintf(
 			"the nodes and services sent %s messages for %s operations %s. Of these, %s sent %s of type %s to %s",
@@ -231,6 +246,9 @@ func (t *tally) repetition(now time.Duration) *Storm {
 		text += fmt.Sprintf(", and %s of them were %s", report.Grouped(c.replies), c.reply)
 	}
 	others := t.repeats - c.count
+	if returned >= copiesMin {
+		text += fmt.Sprintf(". Other nodes sent that same message to %s %s times", c.src, report.Grouped(returned))
+	}
 	if top := t.top; top != c {
 		text += fmt.Sprintf(". %s also sent the same %s to %s %s times", top.src, top.typ, top.dest, report.Grouped(top.count))
 		others -= top.count
@@ -238,7 +256,7 @@ func (t *tally) repetition(now time.Duration) *Storm {
 	if others > 0 {
 		text += fmt.Sprintf(". Other messages were repeated %s times", report.Grouped(others))
 	}
-	return &Storm{Text: text, Node: c.node(), Example: c.example, BetweenNodes: wire.IsNode(c.src) && wire.IsNode(c.dest)}
+	return &Storm{Text: text, Node: c.node(), Example: c.example}
 }
 
 // busiest returns the flow with the most messages or bytes, or nil if there is none.

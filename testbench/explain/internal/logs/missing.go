@@ -1,6 +1,7 @@
 package logs
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -108,16 +109,22 @@ func (t *traffic) notStored(s *storage, send *request, p *poll) []claim.Claim {
 	if send.node != p.node {
 		all = append(all, t.lostOnTheWay(send, p, max(p.replied, send.replied)+delayMax)...)
 	}
-	switch own := t.ownAccesses(s.during, send); {
+	own, did := t.ownAccesses(s.during, send), ""
+	if len(own) > 0 {
+		did = fmt.Sprintf(" While that send was open, %s.", describeAccesses(own))
+	}
+	switch late := t.visibleLate(send, p); {
+	case late != "":
+		all = append(all, claim.Claim{Mechanism: claim.Late, Text: did + late})
 	case len(own) > 0:
-		c := claim.Claim{Text: fmt.Sprintf(" While that send was open, %s.", describeAccesses(own))}
+		c := claim.Claim{Text: did}
 		if send.sent < p.replied && p.replied < send.replied {
 			c.Text += " The poll was answered before that send was acknowledged."
 		}
-		// Any other value may contain the message in a form that Eddy does not
-		// recognise.
-		if !s.otherValues {
-			c.Mechanism, c.Text = claim.NotKept, c.Text+" Until the poll, the nodes wrote only single numbers, and no key for this entry."
+		// Any other value may contain the message in a form that Eddy does not recognise. The entry needs no store if
+		// nodes exchange messages, or if there is only one node.
+		if !s.otherValues && !t.betweenNodes && slices.ContainsFunc(t.requests, func(r *request) bool { return r.node != p.node }) {
+			c.Mechanism, c.Text = claim.NotKept, c.Text+" Until the poll, the nodes wrote only single numbers, and sent each other no message."
 		}
 		all = append(all, c)
 	case t.usesStore && s.writes == 0:
@@ -131,6 +138,29 @@ func (t *traffic) notStored(s *storage, send *request, p *poll) []claim.Claim {
 		all = append(all, c)
 	}
 	return all
+}
+
+// visibleLate returns sentences about a poll that overlapped a send and skipped its entry, provided that the same node
+// returned the entry in a later poll. Otherwise it returns "".
+func (t *traffic) visibleLate(send *request, p *poll) (text string) {
+	if send.replied < p.sent || len(p.entries) == 0 || p.entries[len(p.entries)-1].offset < send.offset {
+		return ""
+	}
+	err := t.each(func(m *trace.Message) bool {
+		r := t.polls[m.ID]
+		if r == nil || m.Kind != trace.MessageSent || r.node != p.node || r.replyID <= p.replyID {
+			return true
+		}
+		for _, later := range pollsOf(r, m.Body) {
+			if later.key == send.key && slices.Contains(later.entries, entry{send.offset, send.message}) {
+				text = fmt.Sprintf(" That send had not been acknowledged when the poll began, and %s did return its entry at %s."+
+					" So the entry was not lost, but a higher offset became visible before it.", p.node, report.Seconds(r.replied, p.replied))
+			}
+		}
+		return text == ""
+	})
+	t.err = cmp.Or(t.err, err)
+	return text
 }
 
 // delayMax limits how far past the replies the search for a late write or
@@ -172,9 +202,11 @@ func readTooEarly(read, w *stores.Access, send *request) claim.Claim {
 func (t *traffic) missingFromStore(s *storage, send *request, p *poll) []claim.Claim {
 	w := s.stored
 	stored := fmt.Sprintf(" %s stored it in %s at %s", w.Node, place(w), report.Seconds(w.At))
-	var read *stores.Access // the poll's last read of that key
+	// Find the last read of that key during the poll. If the key holds only this entry, prefer a read that missed it,
+	// because the others may belong to concurrent polls.
+	var read *stores.Access
 	for _, a := range s.reads {
-		if place(a) == place(w) {
+		if place(a) == place(w) && (read == nil || roleOf(w.Key, send) != ofEntry || holds(w.Key, read.Value, send)) {
 			read = a
 		}
 	}

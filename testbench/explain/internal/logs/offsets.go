@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"eddy/internal/jsontext"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/stores"
 	"eddy/workload/report"
@@ -27,8 +28,12 @@ func (t *traffic) wrongOffset(first, second *request) *finding {
 	if first.node == second.node {
 		f.causes = t.killOf(first.node, first.replied, second.sent)
 	}
+	constant := t.constantOffset(second)
+	f.text, f.evident = f.text+constant, constant != ""
 	if t.alone(first) && t.alone(second) {
-		f.causes = append(f.causes, chosenAlone(first, second)...)
+		if constant == "" { // Neither a race nor a lack of messages explains an offset that never changes.
+			f.causes = slices.Concat(f.causes, chosenAlone(first, second), t.commitBetween(first, second))
+		}
 		return f
 	}
 	accesses, between := t.accessesOf(first, second)
@@ -47,6 +52,53 @@ func (t *traffic) wrongOffset(first, second *request) *finding {
 		rejectedOffset(first, second, accesses), unconditionalWrite(first, second, accesses), t.removedFromLog(first, second),
 		t.notWritten(first, second, accesses), t.neverWritten(first, second, accesses), appendedAfter(first, second, accesses))
 	return f
+}
+
+// constantSendsMin is the number of sends that one node must acknowledge with the same offset before that offset is
+// called constant.
+const constantSendsMin = 4
+
+// constantOffset returns a sentence if all sends to the key of a send got the same offset. Otherwise it returns "".
+func (t *traffic) constantOffset(send *request) string {
+	var ofKey, ofNode, ofRun int
+	everywhere := true
+	for _, r := range t.requests {
+		if r.typ != "send" || !r.ok {
+			continue
+		}
+		ofRun, everywhere = ofRun+1, everywhere && r.offset == send.offset
+		if r.key == send.key {
+			if ofKey++; r.node == send.node {
+				ofNode++
+			}
+		}
+	}
+	switch {
+	case len(t.log(send.key).acked) > 1 || ofNode < constantSendsMin || t.Run.Sampled > 0:
+		return ""
+	case everywhere && t.probed == claim.Forever:
+		return fmt.Sprintf(" All %s acknowledged sends of the run got that offset.", report.Grouped(ofRun))
+	}
+	return fmt.Sprintf(" The first %s acknowledged sends to that key all got that offset.", report.Grouped(ofKey))
+}
+
+// commitBetween proposes a commit that the node handled between two of its sends, if the second send got the committed
+// offset or the next one.
+func (t *traffic) commitBetween(first, second *request) []claim.Claim {
+	if first.node != second.node {
+		return nil
+	}
+	for _, r := range slices.Backward(t.requests) {
+		if r.typ != "commit_offsets" || r.node != second.node || r.sent > second.replied || r.replied < first.sent {
+			continue
+		}
+		offset, err := strconv.ParseInt(string(jsontext.Field([]byte(r.offsets), second.key)), 10, 64)
+		if err == nil && (offset == second.offset || offset+1 == second.offset) {
+			return []claim.Claim{{Mechanism: claim.WrongReply, Text: fmt.Sprintf(
+				" At %s, %s was asked to commit offset %d of that key.", report.Seconds(r.sent, first.replied, second.replied), r.node, offset)}}
+		}
+	}
+	return nil
 }
 
 // lowers reports whether an access replaced a number with a smaller one.
@@ -259,8 +311,8 @@ func appendedAfter(first, second *request, accesses []*stores.Access) []claim.Cl
 		if w.Wrote && second.made(w) && holds(w.Key, w.Value, second) && !holds(w.Key, held(w), second) &&
 			holds(w.Key, w.Value, first) && holds(w.Key, held(w), first) {
 			return []claim.Claim{{Mechanism: claim.WrongReply, Events: eventOf(w), Text: fmt.Sprintf(
-				" %s added message %s to a log that already had message %s, and kept both. Eddy infers that it did not take the offset from that log.",
-				w.Node, second.message, first.message)}}
+				" %s added message %s to a log that already had message %s, and kept both, but the send still got offset %d.",
+				w.Node, second.message, first.message, second.offset)}}
 		}
 	}
 	return nil

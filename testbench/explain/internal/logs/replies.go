@@ -283,7 +283,7 @@ func (t *traffic) forwardedTwice(send *request, p *poll) (all []claim.Claim) {
 				break
 			}
 			all = []claim.Claim{{Mechanism: claim.Miscounted, Events: []claim.Event{first, arrival}, Text: fmt.Sprintf(
-				" %s received that message from %s at %s, and again at %s. Eddy infers that both copies were appended.",
+				" %s received that message from %s at %s, and again at %s.",
 				m.Dest, m.Src, report.Seconds(first.At, m.At), report.Seconds(m.At, first.At))}}
 		}
 		return all == nil && m.At <= p.replied

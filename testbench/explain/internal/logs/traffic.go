@@ -45,18 +45,19 @@ type log struct {
 // traffic holds the requests of a run, in the order in which they were sent.
 type traffic struct {
 	*claim.Recording
-	anomalies []string
-	requests  []*request
-	polls     map[int64]*request // keyed by the network ID of the reply
-	logs      map[string]*log
-	contacts  map[string][]time.Duration // when each node sent a message to a node or a service
-	usesStore bool
-	probed    time.Duration     // when the progress check first repeated a send, or [claim.Forever]
-	collision [2]*request       // the first two sends that were acknowledged with the same offset
-	leads     []int64           // the result of counterLeads, once it is known
-	anyPolled bool              // whether the reply to any poll had an entry
-	missed    map[*request]bool // the polls that left out a message which had been acknowledged before they began
-	err       error             // the first error from replaying the store accesses
+	anomalies    []string
+	requests     []*request
+	polls        map[int64]*request // keyed by the network ID of the reply
+	logs         map[string]*log
+	contacts     map[string][]time.Duration // when each node sent a message to a node or a service
+	usesStore    bool
+	betweenNodes bool              // whether any node sent a message to a node
+	probed       time.Duration     // when the progress check first repeated a send, or [claim.Forever]
+	collision    [2]*request       // the first two sends that were acknowledged with the same offset
+	leads        []int64           // the result of counterLeads, once it is known
+	anyPolled    bool              // whether the reply to any poll had an entry
+	missed       map[*request]bool // the polls that left out a message which had been acknowledged before they began
+	err          error             // the first error from replaying the store accesses
 }
 
 // errDone ends a pass over the messages.
@@ -95,6 +96,7 @@ func readTraffic(r *claim.Recording) (*traffic, error) {
 		default:
 			t.contacts[m.Src] = append(t.contacts[m.Src], m.At)
 			t.usesStore = t.usesStore || wire.IsService(m.Dest)
+			t.betweenNodes = t.betweenNodes || wire.IsNode(m.Src) && wire.IsNode(m.Dest)
 		}
 		return true
 	})

@@ -131,6 +131,22 @@ func forwardingLog(copies int) program {
 	}
 }
 
+// constantOffsets gives every message the offset 0, so slowly that the sends overlap.
+func constantOffsets(n *node) func(*message) {
+	return func(m *message) {
+		switch m.Type {
+		case "send":
+			n.after(200*time.Millisecond, func() { n.reply(m, object{"offset": 0}) })
+		case "poll":
+			n.reply(m, object{"msgs": object{}})
+		case "commit_offsets":
+			n.reply(m, object{})
+		default:
+			n.reply(m, object{"offsets": object{}})
+		}
+	}
+}
+
 func TestCommonMistakesAreNamed(t *testing.T) {
 	for name, c := range map[string]struct {
 		scenario
@@ -139,8 +155,19 @@ func TestCommonMistakesAreNamed(t *testing.T) {
 		"IDs without the node": {scenario{workload: "unique-ids", program: countingIDs}, `does not depend on its node`},
 		"ignored cas": {scenario{workload: "g-counter", program: blindCounter},
 			`neither changed a store .* lin-kv rejected a cas .* That accounts for the difference`},
-		"offsets in memory": {scenario{workload: "kafka", program: ownOffsets, nodes: 2}, `did not take the offset from that log`},
-		"forwarded twice":   {scenario{workload: "kafka", program: forwardingLog(2), nodes: 2}, `already returned it .* both copies were appended`},
+		"adds 1": {scenario{workload: "g-counter", program: steppedCounter(func(old, _ int64) int64 { return old + 1 })},
+			`was sent an add of \d .* it changed key "sum" of lin-kv from .* another amount than that of the add\.$`},
+		"stores the delta": {scenario{workload: "g-counter", program: steppedCounter(func(_, delta int64) int64 { return delta })},
+			`another amount than that of the add\.$`},
+		"reads only its own key": {scenario{workload: "g-counter", program: ownKeyCounter},
+			`No node ever sent n\d a message, and n\d never accessed a key that held another node's value\.$`},
+		"deltas sent once, totals stored": {scenario{workload: "g-counter", program: storedOnce, faults: "partition"},
+			`never retransmitted`},
+		"sum in a string": {scenario{workload: "g-counter", program: encodedCounter},
+			`overwrote .* had read .* Unlike a cas`},
+		"constant offset":   {scenario{workload: "kafka", program: constantOffsets, nodes: 1}, `All \d+ acknowledged sends of the run got that offset\.$`},
+		"offsets in memory": {scenario{workload: "kafka", program: ownOffsets, nodes: 2}, `kept both, but the send still got offset`},
+		"forwarded twice":   {scenario{workload: "kafka", program: forwardingLog(2), nodes: 2}, `already returned it .* received that message from n1 at [\d.]+ s, and again at`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, texts := range c.failures(t, 2) {
