@@ -172,10 +172,14 @@ func (l *link) neverSent(had Arrival) []claim.Claim {
 		report.Seconds(had.At))
 	c := claim.Claim{Mechanism: claim.NotSent, Detail: string(NotSent), Events: events, Omission: send}
 	c.Text = fmt.Sprintf("%s, but never sent it to %s", received, l.dest)
+	mentioned := l.mentionedAfter(had.At - 1)
+	if mentioned {
+		c.Text += " in a field that holds values"
+	}
 	switch {
 	case l.src == l.origin && l.awaitsReply():
 		c.Detail, c.Text = string(unanswered), c.Text+", and never replied to the client"
-	case (!l.hasStates || l.unlearned) && l.neverShown(l.src) && l.readLater(had):
+	case (!l.hasStates || l.unlearned) && !mentioned && l.neverShown(l.src) && l.readLater(had):
 		c.Mechanism, c.Detail = claim.NotKept, string(NotKept)
 		c.Text = received + ", but did not include it in any later message or read"
 	// A message sent after the last read may be missing from the recording.
@@ -183,6 +187,11 @@ func (l *link) neverSent(had Arrival) []claim.Claim {
 		c.Text += fmt.Sprintf(" in the %s before the last read", Short(l.readBegan-had.At))
 	}
 	return append(l.interruptions(send, events, received, "sent it to "+l.dest), c)
+}
+
+// mentionedAfter reports whether a later message on the link had a number that equals the value, in another field.
+func (l *link) mentionedAfter(at time.Duration) bool {
+	return slices.ContainsFunc(l.mentions, func(t Transfer) bool { return t.Src == l.src && t.Dest == l.dest && t.Sent > at })
 }
 
 // readLater reports whether a node answered a read that began after it had received the value.
@@ -268,7 +277,7 @@ func (l *link) whyNotRetransmitted(first, last Transfer) (Kind, string) {
 		return SkippedByRetry, fmt.Sprintf("%s the retransmission at %s began at number %d", number,
 			report.Seconds(n.at), n.first)
 	}
-	if slices.ContainsFunc(l.mentions, func(t Transfer) bool { return t.Src == l.src && t.Dest == l.dest && t.Sent > last.Sent }) {
+	if l.mentionedAfter(last.Sent) {
 		return NotRepeated, l.src + " did not send it again in the same field"
 	}
 	if len(l.transfers) > 1 {

@@ -12,6 +12,7 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/jsontext"
 	"eddy/testbench/cluster/sockets"
+	"eddy/testbench/explain/internal/payload"
 	"eddy/trace"
 )
 
@@ -70,6 +71,7 @@ type ValueTrace struct {
 	handled    map[string]bool            // messages with the value that the trace shows an actor handling
 	fields     []string                   // message fields that contain values; empty if they are not known
 	anyField   bool                       // whether to search all fields, since a program may choose its own names
+	paths      map[string]bool            // where that search accepts the value in messages between nodes; empty for everywhere
 	changed    string                     // the value converted to another type, which is also searched for
 	open       map[string]bool            // unanswered requests with the value, keyed by client and msg_id
 }
@@ -91,7 +93,11 @@ func TraceWrite(r *trace.Run, key, value string) (*ValueTrace, error) {
 	}
 	v.sortOutOtherFields()
 	if !v.hasStates && len(v.Transfers) == 0 && key == "" && (len(v.Requests) > 0 || len(v.unreceived) == 0) {
-		if err := v.searchAnyField(r, ""); err != nil {
+		var err error
+		if len(v.Requests) > 0 {
+			v.paths, err = valuePaths(r)
+		}
+		if err := cmp.Or(err, v.searchAnyField(r, "")); err != nil {
 			return nil, err
 		}
 		if changed := withOtherType(value); len(v.Transfers) == 0 && changed != "" {
@@ -135,10 +141,9 @@ func (v *ValueTrace) findInOtherFields(body []byte) (kind fieldKind, found bool)
 	if _, found = findAnywhere(body, []byte(v.Value)); !found {
 		return usualField, false
 	}
-	for field := jsontext.In(body); field.Next(); {
-		if _, within := findWithin(field.Value, []byte(v.Value), false); within && field.Value[0] == '[' {
-			return otherList, true
-		}
+	inList := func(path []byte) bool { return bytes.HasSuffix(path, []byte(elementStep)) }
+	if payload.IsContainer(v.Value) || hasAt(body, v.Value, inList) {
+		return otherList, true
 	}
 	return otherField, true
 }
@@ -152,7 +157,10 @@ func sortArrivals(all []Arrival) {
 func (v *ValueTrace) searchAnyField(r *trace.Run, changed string) error {
 	v.anyField, v.changed, v.Nodes, v.Requests, v.unreceived, v.replies = true, changed, nil, nil, nil, nil
 	clear(v.starts)
-	return v.readJournal(r)
+	v.mentions = nil
+	err := v.readJournal(r)
+	v.sortOutOtherFields()
+	return err
 }
 
 // withOtherType converts a JSON number to a string, or a numeric string to a
@@ -263,15 +271,25 @@ func (v *ValueTrace) findIn(m *trace.Message, isInit bool) (index int, as string
 		return index, "", true
 	}
 	if v.anyField && !isInit {
-		if index, found = findAnywhere(m.Body, []byte(v.Value)); found {
+		if index, found = v.findAtPaths(m, v.Value); found {
 			return index, "", true
 		}
 	}
 	if v.changed != "" && !wire.IsClient(m.Src) {
-		index, found = findAnywhere(m.Body, []byte(v.changed))
+		index, found = v.findAtPaths(m, v.changed)
 		as = v.changed
 	}
 	return index, as, found
+}
+
+// findAtPaths looks for a value in all fields of a message. If a node sent the message, the value must be at one of the
+// paths at which nodes send values.
+func (v *ValueTrace) findAtPaths(m *trace.Message, value string) (index int, found bool) {
+	index, found = findAnywhere(m.Body, []byte(value))
+	if found && len(v.paths) > 0 && wire.IsNode(m.Src) && !payload.IsContainer(value) {
+		found = hasAt(m.Body, value, func(path []byte) bool { return v.paths[string(path)] })
+	}
+	return index, found
 }
 
 // find looks for the value in the fields that are expected to hold values. If
