@@ -2,6 +2,7 @@ package timeline
 
 import (
 	"bytes"
+	"strings"
 
 	"eddy/actor/node/wire"
 	"eddy/internal/jsontext"
@@ -34,7 +35,7 @@ func eachScalar(body []byte, f func(path, scalar []byte)) {
 			case part.Name == nil:
 				walk(append(path, elementStep...), part.Value)
 			case len(path) == 0 && trace.IsProtocolField(part.Name):
-			case isNumber(name) || wire.IsNode(name):
+			case isNumber(strings.TrimPrefix(name, "n")):
 				f(append(path, nameStep...), part.Name)
 				walk(append(path, dataStep...), part.Value)
 			default:
