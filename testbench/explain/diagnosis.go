@@ -241,19 +241,12 @@ func shareOfError(sum *claim.WrongSum, c *claim.Claim) string {
 // follow returns the message name or value that shows the failure when passed
 // to `eddy trace --follow`, or "" if there is none.
 func (d *diagnosis) follow() string {
-	var candidates []string
-	if len(d.requests) > 0 {
-		candidates = append(candidates, d.requests[len(d.requests)-1].name)
+	if len(d.requests) > 0 { // The request was found in the journal, so there is no need to read it again.
+		return d.requests[len(d.requests)-1].name
 	}
-	if w := firstWitness(d.out.Results); w != nil && len(w.Value) > 0 {
-		candidates = append(candidates, string(w.Value))
-	}
-	for _, name := range candidates {
-		if d.Run == nil {
-			break
-		}
-		if story, err := timeline.Follow(d.Run, name); err == nil && !story.Empty() {
-			return name
+	if w := firstWitness(d.out.Results); w != nil && len(w.Value) > 0 && d.Run != nil {
+		if story, err := timeline.Follow(d.Run, string(w.Value)); err == nil && !story.Empty() {
+			return string(w.Value)
 		}
 	}
 	return ""

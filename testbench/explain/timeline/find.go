@@ -65,7 +65,7 @@ func hasWrite(text, key, value []byte) bool {
 	for part := jsontext.In(text); part.Next(); {
 		if part.Name == nil {
 			items = append(items, part.Value)
-		} else if _, is := equalOrListed(part.Value, value); is && (named || bytes.Equal(part.Name, bytes.Trim(key, `"`))) {
+		} else if _, is := equalOrListed(part.Value, value); is && (named && namesValue(part.Name) || bytes.Equal(part.Name, bytes.Trim(key, `"`))) {
 			return true
 		}
 		named = named || bytes.HasPrefix(part.Name, []byte("k")) && bytes.Equal(part.Value, key)
@@ -80,6 +80,12 @@ func hasWrite(text, key, value []byte) bool {
 		}
 	}
 	return false
+}
+
+// namesValue reports whether a field beside a key is likely to hold its value, rather than a version or a time.
+func namesValue(field []byte) bool {
+	name := strings.ToLower(string(field))
+	return name == "v" || name == "to" || strings.Contains(name, "val")
 }
 
 // equalOrListed reports whether field equals value or is a list that contains

@@ -23,3 +23,10 @@ func TestValueIsFoundInAnyFieldOfAnothersMessage(t *testing.T) {
 		}
 	}
 }
+
+func TestVersionBesideAKeyIsNotItsValue(t *testing.T) {
+	body := []byte(`{"key":9,"value":2,"version":5}`)
+	if !hasWrite(body, []byte("9"), []byte("2")) || hasWrite(body, []byte("9"), []byte("5")) {
+		t.Errorf("%s has a write of 2 to key 9, and no other", body)
+	}
+}
