@@ -10,6 +10,7 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/testbench"
 	"eddy/testbench/explain/internal/claim"
+	"eddy/testbench/explain/internal/payload"
 	"eddy/testbench/explain/stores"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
@@ -176,7 +177,7 @@ func (c *miscount) repeatedReads(times int64) (text string) {
 	}
 	x, readers := &c.requests[0], make(map[[3]string][]string) // keyed by store, key and value
 	err := stores.ReplayUntil(c.Run, x.replied, func(a *stores.Access) {
-		value, ok := stores.Amount(a.Value)
+		value, ok := payload.Amount(a.Value)
 		if !ok || a.Type != "read" || a.At < x.sent || value.Mul(value, big.NewInt(times)).Cmp(c.Symptom.Sum.Got) != 0 {
 			return
 		}

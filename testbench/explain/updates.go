@@ -174,8 +174,8 @@ func (d *diagnosis) staleSum() (all []claim.Claim) {
 	for _, x := range d.requests {
 		total := new(big.Int)
 		for _, a := range d.staleDuring(&x) {
-			read, _ := stores.Amount(a.Value)
-			latest, _ := stores.Amount(a.Held.Value)
+			read, _ := payload.Amount(a.Value)
+			latest, _ := payload.Amount(a.Held.Value)
 			if read == nil || latest == nil {
 				continue
 			}

@@ -1,38 +1,12 @@
 package stores
 
 import (
-	"encoding/json"
 	"math/big"
 	"slices"
 	"time"
 
-	"eddy/internal/jsontext"
 	"eddy/testbench/explain/internal/payload"
 )
-
-// Amount returns what a stored value would contribute to a sum: 0 for a missing key, an integer itself, or the total of
-// the integers in a list or an object. The value may also be encoded as a JSON string. Amount does not know whether the
-// key is part of a sum, so callers must check that.
-func Amount(value string) (*big.Int, bool) {
-	if value == "" || value == "null" {
-		return new(big.Int), true
-	}
-	if text, isText := jsontext.Text([]byte(value)); isText {
-		if value = text; payload.IsContainer(value) && !json.Valid([]byte(value)) {
-			return nil, false
-		}
-	}
-	if !payload.IsContainer(value) {
-		return integer(value)
-	}
-	total := new(big.Int)
-	for _, scalar := range payload.Scalars([]byte(value)) {
-		if n, ok := integer(scalar); ok {
-			total.Add(total, n)
-		}
-	}
-	return total, true
-}
 
 // replaced returns the value that the key had before the access, or "" if it had none.
 func (a *Access) replaced() string {
@@ -107,7 +81,7 @@ func (h *histories) at(a *Access) *nodeHistory {
 	}
 	node, at := h.of(a.Node), key{a.Store, a.Key}
 	if a.Type == "read" {
-		if amount, ok := Amount(a.Value); ok {
+		if amount, ok := payload.Amount(a.Value); ok {
 			node.reads[at] = appendRecent(node.reads[at], &reading{value: a.Value, amount: amount, at: a.At})
 		}
 	}

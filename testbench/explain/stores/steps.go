@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"eddy/testbench/explain/internal/claim"
+	"eddy/testbench/explain/internal/payload"
 	"eddy/trace"
 	"eddy/workload/report"
 )
@@ -32,7 +33,7 @@ func WrongSteps(r *trace.Run, reader string, sum *big.Int) ([]claim.Claim, error
 			byKey[at] = new(steps)
 			keys = append(keys, byKey[at])
 		}
-		switch value, isAmount := Amount(a.Value); {
+		switch value, isAmount := payload.Amount(a.Value); {
 		case a.Type == "read" && a.Node == reader:
 			byKey[at].lastRead = value
 		case a.Wrote && isAmount:
@@ -71,7 +72,7 @@ type steps struct {
 }
 
 func (s *steps) add(a *Access, value *big.Int, node *nodeHistory) {
-	before, isAmount := Amount(a.replaced())
+	before, isAmount := payload.Amount(a.replaced())
 	if !isAmount || value.Cmp(before) == 0 {
 		return
 	}

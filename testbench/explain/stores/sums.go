@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"eddy/testbench/explain/internal/claim"
+	"eddy/testbench/explain/internal/payload"
 	"eddy/trace"
 	"eddy/workload/report"
 )
@@ -111,7 +112,7 @@ func lostAdds(r *trace.Run) ([]claim.Claim, error) {
 
 // add appends a write to the lineage, and finds its base.
 func (l *lineage) add(a *Access, node *nodeHistory, growOnly bool) {
-	value, isAmount := Amount(a.Value)
+	value, isAmount := payload.Amount(a.Value)
 	if !isAmount {
 		*l = lineage{}
 		return

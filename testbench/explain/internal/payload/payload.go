@@ -4,6 +4,8 @@ package payload
 
 import (
 	"bytes"
+	"encoding/json"
+	"math/big"
 
 	"eddy/internal/jsontext"
 	"eddy/trace"
@@ -57,4 +59,28 @@ func Lists(list, value []byte) bool {
 		}
 	}
 	return false
+}
+
+// Amount returns what a stored value would contribute to a sum: 0 for a missing key, an integer itself, or the total of
+// the integers in a list or an object. The value may also be encoded as a JSON string. Amount does not know whether the
+// key is part of a sum, so callers must check that.
+func Amount(value string) (*big.Int, bool) {
+	if value == "" || value == "null" {
+		return new(big.Int), true
+	}
+	if text, isText := jsontext.Text([]byte(value)); isText {
+		if value = text; IsContainer(value) && !json.Valid([]byte(value)) {
+			return nil, false
+		}
+	}
+	if !IsContainer(value) {
+		return new(big.Int).SetString(value, 10)
+	}
+	total := new(big.Int)
+	for _, scalar := range Scalars([]byte(value)) {
+		if n, ok := new(big.Int).SetString(scalar, 10); ok {
+			total.Add(total, n)
+		}
+	}
+	return total, true
 }
