@@ -136,8 +136,8 @@ func (s Sweep) noEffect(p *preference) string {
 		text = "No difference: the setting cannot have had any effect, because " + fact
 	}
 	switch {
-	case s.NeverFills && !p.varied[keyMailbox]:
-		return text + " A much heavier load did not change that. The policy does not apply to input that waits for space in a full mailbox."
+	case !p.varied[keyMailbox] && s.HeavierCommand == "":
+		return text + " Even in a full mailbox, it does not apply to input that waits for space."
 	case s.NeverFills:
 		return text + " A much heavier load did not change that."
 	case s.HeavierCommand != "":

@@ -64,7 +64,7 @@ func TestActorSettingsAreRecommendedInTheOrderOfTheCriteria(t *testing.T) {
 		{Configurations, "--mailbox 1,--actor **:mailbox=8,(default)", []metrics{{RefusedMessages: 5}}, "[3 1 1]", "Use the default. With --mailbox 1, "},
 		{"mailbox", "4,16", []metrics{{DeepestMailbox: 3, RequestP99Ms: 40}, light}, "[1 1]",
 			"No difference: the load was too light to tell the settings apart, because no mailbox ever held more than 3 messages."},
-		{"overflow", "drop-oldest,reject", nil, "[1 1]", "No difference: no message was rejected or dropped, so the overflow policy never applied."},
+		{"overflow", "drop-oldest,reject", nil, "[1 1]", "No difference: no message was rejected or dropped, so the overflow policy never applied. Even in a full mailbox, it does not apply to input that waits for space."},
 	} {
 		s := onProcesses(random(), 0.002, c.flag, strings.Split(c.values, ","), c.truths...)
 		if !strings.HasPrefix(s.Headline(), c.want) || ranks(s) != c.ranks {
