@@ -20,8 +20,8 @@
 //
 // Rows that differ only in the size or overflow policy of mailboxes, or in on-demand goroutines, send about the same
 // messages. Unless the user has chosen a goal, they are ranked by these criteria, in this order: valid runs, the bounds
-// of a challenge, rejected or dropped messages, request latency, CPU time, memory, and then stable latency, throughput
-// and messages per operation, and failed requests. A metric is decisive if the tests above find a difference of at least
+// of a challenge, rejected or dropped messages, request latency, CPU time, memory, and then stable latency, throughput,
+// messages per operation and failed requests. A metric is decisive if the tests above find a difference of at least
 // 5 %. A row with any rejected messages ranks below a row with none. A few seeds rarely prove anything, so a factor of
 // two, or 5 % in rejected messages, also orders two rows; they then get ranges of ranks. In a tie, the default or the
 // smaller setting comes first. If the settings cannot have had an effect, because no mailbox filled, all differences

@@ -9,7 +9,8 @@ import (
 
 // shown returns the metrics to show, most important first. These are the metrics that rank the rows, those in which the
 // rows clearly differ, and those that the headline has quoted. If all is set, it adds the metrics that differ only by
-// noise. The result clear lists the metrics whose differences are reliable, or that have their own measure of certainty.
+// noise. The result clear lists the metrics whose differences are reliable, or that have their own measure of
+// certainty.
 func (s Sweep) shown(quoted []Figure, all bool) (shown, clear []Figure) {
 	if len(s.made()) < 2 {
 		return s.important(), s.important()
