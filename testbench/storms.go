@@ -1,13 +1,18 @@
 package testbench
 
 import (
+	"encoding/json"
 	"fmt"
+	"math"
+	"strconv"
 	"strings"
 	"time"
 
+	"eddy/internal/jsontext"
 	"eddy/internal/setting"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/internal/storm"
+	"eddy/workload/history"
 	"eddy/workload/report"
 )
 
@@ -17,10 +22,10 @@ type Storm struct {
 	Nodes []string // the node that did the most work or that spun last, or all nodes if none stands out
 	Stack []string // stack locations of these nodes' goroutines, if the engine reports them
 
-	example      string // the message that was sent repeatedly, if any
-	perOperation bool   // no message had many more copies than there were operations
-	spins        bool   // the work consisted of loops that did not wait
-	unfinished   bool   // the run's operations had not completed
+	example    string // the message that was sent repeatedly, if any
+	tooLong    bool   // the work was spread over the operations and took a while to build up, so a shorter run may finish
+	spins      bool   // the work consisted of loops that did not wait
+	unfinished bool   // the run's operations had not completed
 }
 
 // workBound stops a run whose nodes do too much work.
@@ -114,15 +119,58 @@ func (b *workBound) stop(s *storm.Storm) {
 	if c.Probing() {
 		when += ", while it waited for failed requests to succeed again"
 	}
+	polls := emptyPolls(c.entries.history)
 	b.found = Storm{
-		Text: fmt.Sprintf("the run was stopped at %s: %s", when, s.Text), Nodes: []string{s.Node},
-		example: s.Example, perOperation: s.PerOperation, spins: s.Spins,
-		unfinished: !c.Probing(),
+		Text: fmt.Sprintf("the run was stopped at %s: %s%s", when, s.Text, polls), Nodes: []string{s.Node},
+		example: s.Example, spins: s.Spins, unfinished: !c.Probing(),
+		tooLong: s.PerOperation && polls == "" && !c.Probing() && c.clock.Now() >= shortRun,
 	}
 	if s.Node == "" {
 		b.found.Nodes = c.options.Nodes()
 	}
 	c.end()
+}
+
+// shortRun is the time before which a run is not helped by a shorter time limit.
+const shortRun = 2 * time.Second
+
+// emptyPolls returns a sentence, preceded by a full stop, if many polls of a kafka history succeeded and none returned a
+// message, although many sends were acknowledged. Otherwise it returns "". The checker cannot call that an anomaly in
+// an unfinished run, but it makes the clients poll ever more keys.
+func emptyPolls(h history.History) string {
+	const many = 100
+	polls, sends, lowest := 0, 0, int64(math.MaxInt64)
+	for i := range h {
+		op := &h[i]
+		if op.Type != history.OK || op.F != "poll" && op.F != "send" {
+			continue
+		}
+		var mops [][]json.RawMessage // [["poll", {key: entries}]] or [["send", key, [offset, message]]]
+		if json.Unmarshal(op.Value, &mops) != nil || len(mops) != 1 || len(mops[0]) < 2 {
+			return ""
+		}
+		for part := jsontext.In(mops[0][len(mops[0])-1]); part.Next(); {
+			if op.F == "send" {
+				offset, err := strconv.ParseInt(string(part.Value), 10, 64)
+				if err != nil {
+					return ""
+				}
+				sends, lowest = sends+1, min(lowest, offset)
+				break
+			}
+			if entries := jsontext.In(part.Value); entries.Next() {
+				return ""
+			}
+		}
+		if op.F == "poll" {
+			polls++
+		}
+	}
+	if polls < many || sends < many {
+		return ""
+	}
+	return fmt.Sprintf(". All %s successful polls were empty, although %s sends were acknowledged, with offsets from %d up",
+		report.Grouped(polls), report.Grouped(sends), lowest)
 }
 
 // warning returns a warning that describes the storm and explains how to let the run continue.
@@ -137,7 +185,7 @@ func (s *Storm) warning(o *Options) string {
 	if s.spins {
 		text += " If a loop polls, as a select with an empty default case does, make it block or sleep."
 	}
-	if s.perOperation {
+	if s.tooLong {
 		text += " A shorter --time-limit may give a verdict."
 	}
 	text += fmt.Sprintf(" If this work is intended, raise the limit with --max-work %d.", 10*max(1, o.MaxWork))

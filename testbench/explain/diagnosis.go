@@ -159,13 +159,13 @@ func (d *diagnosis) cause() *claim.Claim {
 		return d.First(slices.Values(append(d.passedOnError(), d.stuckCAS()...)))
 	}
 	sources := []func() []claim.Claim{d.alteredReply, d.wrongLogs, d.exitedNode, d.passedOnError, d.stuckCAS,
-		d.isolation, d.dirtyRead, d.keptWrites, d.missedWrites, d.lostUpdates, d.remarks}
+		d.isolation, d.dirtyRead, d.keptWrites, d.missedWrites, d.lostUpdates, d.ignoredRejection, d.remarks}
 	switch {
 	case d.isLoss():
-		sources = []func() []claim.Claim{d.isolation, d.overwrittenValue, d.lostValue, d.otherForm}
+		sources = []func() []claim.Claim{d.isolation, d.overwrittenValue, d.ignoredRejection, d.lostValue, d.otherForm}
 	case d.Symptom.Sum != nil:
-		sources = []func() []claim.Claim{d.isolation, d.staleSum, d.isolatedReader, d.wrongSteps, d.storedSum,
-			d.strandedAdds, d.miscounted, d.wrongShares}
+		sources = []func() []claim.Claim{d.isolation, d.staleSum, d.isolatedReader, d.wrongSteps, d.wrongFormula,
+			d.storedSum, d.strandedAdds, d.ignoredRejection, d.miscounted, d.wrongShares}
 	}
 	for _, propose := range append(sources, d.neededKill) {
 		if c := d.First(slices.Values(propose())); c != nil {

@@ -232,3 +232,30 @@ func TestErrorOfAStoreIsNamedIfTheReplyHasItsCode(t *testing.T) {
 		}
 	}
 }
+
+func TestExitIsNotPutBeforeASumThatNoLossExplains(t *testing.T) {
+	for value, want := range map[string]string{"9": `^n0 returned 9 .* from 0 to 5\..* In addition, n1 exited`, "3": `^n1 exited .* After that`} {
+		out := &testbench.Outcome{History: history.History{
+			{Index: 0, Type: history.Invoke, F: "add", Value: json.RawMessage("5")},
+			{Index: 1, Type: history.OK, F: "add", Value: json.RawMessage("5")},
+			{Index: 2, Time: 2 * time.Second, Type: history.Invoke, F: "read", Final: true},
+			{Index: 3, Time: 2 * time.Second, Type: history.OK, F: "read", Value: json.RawMessage(value), Final: true},
+		}}
+		out.Meta.NodeOf = func(int) string { return "n0" }
+		out.Results.Witnesses = []checker.Witness{{Kind: checker.WrongSum, Value: json.RawMessage(value), Note: "not 5",
+			Known: checker.EventOf(out.History[3])}}
+		out.Results.Problems = []checker.Problem{{Node: "n1", Kind: checker.Exit, First: time.Second}}
+		if Of(t.TempDir(), out); !regexp.MustCompile(want).MatchString(out.Meta.Cause) {
+			t.Error(out.Meta.Cause)
+		}
+	}
+}
+
+func TestMalformedReplyThatFailsAllAssignsComesFirst(t *testing.T) {
+	dir, out := kafkaRun(t, pollWitness())
+	out.Results.Stats.ByF = map[string]checker.Counts{"assign": {Valid: checker.Invalid}}
+	out.Run.Tolerated = []checker.Problem{{Node: "n0", Kind: cluster.KindMalformedReply, Text: "sent a malformed reply to assign."}}
+	if Of(dir, out); !strings.HasPrefix(out.Meta.Cause, "n0 sent a malformed reply to assign. No assign succeeded") {
+		t.Error(out.Meta.Cause)
+	}
+}

@@ -5,8 +5,10 @@ import (
 	"strings"
 	"time"
 
+	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/explain/internal/claim"
+	"eddy/workload/checker"
 )
 
 // incident is something that went wrong before the failure became visible,
@@ -34,7 +36,18 @@ func (d *diagnosis) withPrelude(cause *claim.Claim, text string) string {
 		began = cause.Began()
 	}
 	var before, after string
-	for _, i := range d.incidents() {
+	incidents := d.incidents()
+	// A sum that no loss can explain goes first, so that an incident is not taken for its cause.
+	if fact, at := d.impossibleRead(); fact != "" && (cause == nil || len(cause.Events) == 0 && len(incidents) > 0) {
+		if began = -1; at < d.Symptom.At {
+			fact = "Earlier, " + fact
+		}
+		text = strings.Replace(text, d.failure, d.failure+" "+fact, 1)
+	}
+	if d.Symptom.Sum != nil && cause != nil && cause.Mechanism == claim.Miscounted && len(cause.Events) == 0 {
+		began = -1 // The cause accounts for the sum without any incident.
+	}
+	for _, i := range incidents {
 		switch {
 		case i.at > d.Symptom.At || strings.Contains(text, i.text):
 		case i.at <= began:
@@ -50,7 +63,8 @@ func (d *diagnosis) withPrelude(cause *claim.Claim, text string) string {
 }
 
 // incidents returns the first exit of a node, the first message that was lost because it shared its line with another,
-// the first altered reply, and the first panic of an actor.
+// the first altered reply, the first panic of an actor, and the malformed replies that kept all assigns of a kafka run
+// from succeeding.
 func (d *diagnosis) incidents() (all []incident) {
 	if i := slices.IndexFunc(d.Stops, func(s claim.Stop) bool { return s.Exited }); i >= 0 {
 		all = append(all, incident{d.Stops[i].At, d.Stops[i].Text})
@@ -64,6 +78,14 @@ func (d *diagnosis) incidents() (all []incident) {
 	if i := slices.IndexFunc(d.out.Results.Problems, isAlteredReply); i >= 0 {
 		p := &d.out.Results.Problems[i]
 		all = append(all, incident{p.First, strings.TrimSuffix(describeProblem(p), ".")})
+	}
+	if d.witness != nil && d.out.Results.Stats.ByF["assign"].Valid == checker.Invalid {
+		for _, p := range d.out.Run.Tolerated {
+			if p.Kind == cluster.KindMalformedReply && strings.Contains(p.Text, "reply to assign") {
+				all = append(all, incident{p.First, describeProblem(&p) + " No assign succeeded in the whole run"})
+				break
+			}
+		}
 	}
 	if d.Run != nil {
 		if panics, err := d.Run.Panics(); err == nil && len(panics) > 0 {

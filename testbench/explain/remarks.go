@@ -31,7 +31,11 @@ func (d *diagnosis) remarks() (all []claim.Claim) {
 	case w.Kind == checker.Duplicated && len(w.Events) > 1:
 		remark(d.killedBetween(w.Events[0], w.Events[1]))
 		remark(claim.Claim{Mechanism: claim.WrongReply, Text: roundedIDs(d.History, string(w.Value))})
+		remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.clockInID(w.Events[0], w.Events[1])})
 		remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.sameIDs(w.Events[0], w.Events[1])})
+		remark(claim.Claim{Mechanism: claim.WrongReply, Text: narrowIDs(d.History, string(w.Value))})
+		remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.constantID(w.Events[1], string(w.Value))})
+		remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.concurrentIDs(string(w.Value))})
 	case d.onlyNode() != "":
 		remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.interleaved()})
 	case w.Kind == checker.NotLinearizable && len(w.Events) > 0:

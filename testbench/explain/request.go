@@ -28,6 +28,7 @@ type request struct {
 	alone   bool   // whether the node replied without contacting another node or service
 
 	errorCode string // empty unless the reply is an error
+	unlinked  string // the node's next message to the client, if it has no in_reply_to
 }
 
 // bodyBytesMax is the length to which quoted message bodies are truncated.
@@ -37,6 +38,9 @@ func (x *request) String() string {
 	text := fmt.Sprintf("%s was sent %s at %s", x.node, x.body, report.Seconds(x.sent, x.replied))
 	if x.lost != "" {
 		return text + ", but the request was " + trace.LossWords(x.lost) + "."
+	}
+	if x.reply == "" && x.unlinked != "" {
+		return fmt.Sprintf("%s. Its next message to that client, %s, has no in_reply_to, so it is not a reply.", text, x.unlinked)
 	}
 	if x.reply == "" {
 		return text + " and did not reply."
@@ -71,6 +75,7 @@ type candidate struct {
 	request
 	client, msgID string
 	number        int64 // ID of the message in the network
+	addressed     bool  // whether the node has sent the client a message since the request
 	fits          int   // how well it matches the operation; higher is better
 }
 
@@ -126,7 +131,13 @@ func requestsOf(run *trace.Run, all []operation) ([]request, error) {
 
 // answer records m as the reply to the request, if it is one.
 func (c *candidate) answer(m *trace.Message) {
-	if c.reply != "" || m.Dest != c.client || !answers(m.Body, c.msgID) {
+	if c.reply != "" || m.Dest != c.client {
+		return
+	}
+	if !c.addressed && jsontext.Field(m.Body, "in_reply_to") == nil {
+		c.unlinked = jsontext.Abbreviate(trace.WithoutMark(m.Body), bodyBytesMax)
+	}
+	if c.addressed = true; !answers(m.Body, c.msgID) {
 		return
 	}
 	if string(jsontext.Field(m.Body, "in_reply_to")) != c.msgID {

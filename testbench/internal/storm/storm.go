@@ -65,7 +65,8 @@ type Storm struct {
 	Text    string // a clause that describes what was observed
 	Node    string // the node that exchanged the most messages; empty if there were hardly any messages
 	Example string // the repeated message, if there is one
-	// PerOperation is set if no message had many more copies than there were operations, and none circulated.
+	// PerOperation is set if no message had many more copies than there were operations, none circulated, and few were
+	// rejected.
 	PerOperation bool
 	// Spins is set if the work consisted of loops that did not wait. Node is then the node that ran the last one.
 	Spins bool
@@ -220,6 +221,9 @@ func (d *Detector) exhausted(did string, measure int) *Storm {
 			report.Grouped(top.count), top.typ, top.dest)
 		if measure == extraBytes {
 			s.Text += fmt.Sprintf(", with up to %s bytes each", report.Grouped(top.largest))
+		}
+		if r := d.tally.mostRejected(top.node(), top.count); r != nil {
+			s.Text += d.tally.rejectionsBeside(top, r)
 		}
 	}
 	return s

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"hash/maphash"
 	"maps"
+	"strings"
 	"time"
 
 	"eddy/actor/node/wire"
@@ -45,7 +46,8 @@ type tally struct {
 	forgotten bool                      // awaited has overflowed, so the counts of replies are too low
 	compared  int                       // number of messages, excluding replies to awaited requests
 	repeats   int                       // number of compared messages whose content was sent at least copiesMin times
-	top       *content                  // the most frequent content
+	requests  int                       // number of compared messages that are not replies
+	rejected  map[rejectionKind]*rejections
 }
 
 type flowKey struct{ src, dest, typ string }
@@ -63,6 +65,7 @@ type flow struct {
 	flowKey
 	order                 int // the number of flows created before this one; used to break ties
 	count, bytes, largest int
+	isReply               bool
 }
 
 type requestKey struct{ src, dest, msgID string }
@@ -75,6 +78,9 @@ type content struct {
 	body    uint64 // hash of the message without its link
 	example string // set once count has reached copiesMin
 
+	isReply  bool
+	storeKey string // the "key" field of a request to a service
+
 	replies int
 	reply   string // describes the replies if they are all of one kind
 	mixed   bool   // the replies are of several kinds
@@ -82,14 +88,15 @@ type content struct {
 
 func newTally(now time.Duration) *tally {
 	return &tally{since: now, seed: maphash.MakeSeed(), flows: make(map[flowKey]*flow),
-		contents: make(map[uint64]*content), awaited: make(map[requestKey][]*content)}
+		contents: make(map[uint64]*content), awaited: make(map[requestKey][]*content),
+		rejected: make(map[rejectionKind]*rejections)}
 }
 
 func (t *tally) add(m *network.Message) {
 	t.sent, t.bytes = t.sent+1, t.bytes+len(m.Body)
 	var h maphash.Hash
 	h.SetSeed(t.seed)
-	var typ, msgID, inReplyTo []byte
+	var typ, msgID, inReplyTo, storeKey []byte
 	for field := jsontext.In(m.Body); field.Next(); {
 		switch string(field.Name) {
 		case "msg_id":
@@ -99,24 +106,35 @@ func (t *tally) add(m *network.Message) {
 			typ = field.Value
 		case "in_reply_to":
 			inReplyTo = field.Value
+		case "key":
+			storeKey = field.Value
 		}
 		h.Write(field.Name)
 		h.Write(field.Value)
 	}
 	name, _ := jsontext.Text(typ)
 	key := flowKey{m.Src, m.Dest, cmp.Or(jsontext.Abbreviate([]byte(name), nameBytesMax), "message")}
-	t.addToFlow(key, len(m.Body))
+	// Some libraries put an in_reply_to of 0 or null into every message.
+	isReply := strings.HasSuffix(name, "_ok") || name == "error" ||
+		msgID == nil && inReplyTo != nil && string(inReplyTo) != "0" && string(inReplyTo) != "null"
+	t.addToFlow(key, len(m.Body), isReply)
 	if m.Packet { // The body of a packet does not show the data that it carries.
 		return
 	}
 	if c := t.answered(requestKey{m.Dest, m.Src, string(inReplyTo)}); c != nil {
-		c.addReply(key.typ, m.Body)
+		t.addReply(c, key.typ, m.Body)
 		return
 	}
 	body := h.Sum64()
 	h.WriteString(m.Src + " " + m.Dest)
 	c := t.addContent(h.Sum64(), key, m.Body)
-	c.body = body
+	c.body, c.isReply = body, isReply
+	if !isReply {
+		t.requests++
+	}
+	if c.count == 1 && wire.IsService(m.Dest) {
+		c.storeKey = jsontext.Abbreviate(storeKey, nameBytesMax)
+	}
 	if msgID != nil {
 		if t.open == entriesMax {
 			clear(t.awaited)
@@ -139,13 +157,13 @@ func (t *tally) answered(request requestKey) *content {
 	return queue[0]
 }
 
-func (t *tally) addToFlow(key flowKey, bytes int) {
+func (t *tally) addToFlow(key flowKey, bytes int, isReply bool) {
 	f := t.flows[key]
 	if f == nil {
 		if len(t.flows) == entriesMax {
 			return
 		}
-		f = &flow{flowKey: key, order: len(t.flows)}
+		f = &flow{flowKey: key, order: len(t.flows), isReply: isReply}
 		t.flows[key] = f
 	}
 	f.count, f.bytes, f.largest = f.count+1, f.bytes+bytes, max(f.largest, bytes)
@@ -167,18 +185,18 @@ func (t *tally) addContent(hash uint64, key flowKey, body []byte) *content {
 	case c.count > copiesMin:
 		t.repeats++
 	}
-	if t.top == nil || c.count > t.top.count {
-		t.top = c
-	}
 	return c
 }
 
-func (c *content) addReply(typ string, body []byte) {
+func (t *tally) addReply(c *content, typ string, body []byte) {
 	reply := "answered with " + typ
 	if typ == "error" {
 		e := workload.ParseError(workload.ParseReply(body))
+		text := e.Text
 		e.Code, e.Text = e.Code[:min(len(e.Code), nameBytesMax)], nil
-		reply = "rejected with " + e.Error()
+		err := e.Error()
+		reply = "rejected with " + err
+		t.addRejection(c, err, text)
 	}
 	c.mixed = c.mixed || c.replies > 0 && reply != c.reply
 	c.replies, c.reply = c.replies+1, reply
@@ -188,27 +206,44 @@ func (t *tally) onlyRepeats(factor float64) bool {
 	return float64(t.repeats) >= factor*repeatsMin && 4*t.repeats >= 3*t.compared
 }
 
-// driver returns the most frequent content, unless that is a request to a service from a node which was itself sent
-// at least half as many repeated messages by nodes. In that case it returns the most frequent of those messages,
-// because a node that uses a store for each message repeats its requests only as a side effect.
-func (t *tally) driver() *content {
-	if !wire.IsService(t.top.dest) {
-		return t.top
-	}
-	var top *content
-	received := 0
+// mostFrequent returns the content with the most copies among those that are accepted, or nil if there is none. It also
+// returns the total number of their copies.
+func (t *tally) mostFrequent(accept func(c *content) bool) (top *content, copies int) {
 	for _, c := range t.contents {
-		if c.dest != t.top.src || !wire.IsNode(c.src) || c.count < copiesMin {
+		if !accept(c) {
 			continue
 		}
-		if received += c.count; top == nil || cmp.Or(c.count-top.count, top.order-c.order) > 0 {
+		if copies += c.count; top == nil || cmp.Or(c.count-top.count, top.order-c.order) > 0 {
 			top = c
 		}
 	}
-	if top == nil || 2*received < t.top.count || top.count <= t.operations+openMax {
-		return t.top
-	}
+	return top, copies
+}
+
+// repliesDrive reports whether replies far outnumber the other messages, as they do if nodes reply to replies.
+// Otherwise a reply is merely the effect of a request, however often it repeats.
+func (t *tally) repliesDrive() bool { return 4*t.requests < t.compared }
+
+// leader returns the most frequent content. That is a reply only if replies drive the storm.
+func (t *tally) leader() *content {
+	top, _ := t.mostFrequent(func(c *content) bool { return !c.isReply || t.repliesDrive() })
 	return top
+}
+
+// driver returns top, unless that is a request to a service from a node which was itself sent at least half as many
+// repeated requests by nodes. In that case it returns the most frequent of those requests, because a node that uses a
+// store for each message repeats its requests only as a side effect.
+func (t *tally) driver(top *content) *content {
+	if !wire.IsService(top.dest) {
+		return top
+	}
+	cause, received := t.mostFrequent(func(c *content) bool {
+		return c.dest == top.src && wire.IsNode(c.src) && c.count >= copiesMin && !c.isReply
+	})
+	if cause == nil || 2*received < top.count || cause.count <= t.operations+openMax {
+		return top
+	}
+	return cause
 }
 
 // returned counts the copies of a message between nodes that other nodes sent to its sender.
@@ -225,17 +260,44 @@ func (t *tally) returned(c *content) (copies int) {
 // operations, each copy may serve a different request. Unless the message also keeps returning to its sender,
 // repetition then describes the work per operation instead.
 func (t *tally) repetition(now time.Duration) *Storm {
-	c := t.driver()
-	returned := t.returned(c)
-	if c.count <= t.operations+openMax && returned < copiesMin {
-		top := t.busiest(false)
-		return &Storm{Node: top.node(), PerOperation: true, Text: fmt.Sprintf(
-			"the nodes and services sent %s messages for %s operations %s. Of these, %s sent %s of type %s to %s",
-			report.Grouped(t.sent), report.Grouped(t.operations), period(now-t.since), top.src, report.Grouped(top.count),
-			top.typ, top.dest)}
+	top, when := t.leader(), period(now-t.since)
+	if top == nil {
+		return t.volume(when)
 	}
-	text := fmt.Sprintf("%s sent the same %s to %s %s times %s", c.src, c.typ, c.dest, report.Grouped(c.count),
-		period(now-t.since))
+	c := t.driver(top)
+	returned := t.returned(c)
+	if c.count < copiesMin || c.count <= t.operations+openMax && returned < copiesMin {
+		return t.volume(when)
+	}
+	rejected := t.mostRejected(top.src, top.count)
+	// If the node's other requests are rejected, the message with the most copies is the harmless part of its loop.
+	if rejected != nil && c == top && wire.IsService(c.dest) && (rejected.flowKey != c.flowKey || c.reply != "rejected with "+rejected.err) {
+		return &Storm{Node: c.node(), Text: rejected.describe(t, " "+when) + ". In that time, " + t.describe(c, "")}
+	}
+	text, others := t.describe(c, " "+when), t.repeats-c.count
+	if returned >= copiesMin {
+		text += fmt.Sprintf(". Other nodes sent that same message to %s %s times", c.src, report.Grouped(returned))
+	}
+	if top != c {
+		text += fmt.Sprintf(". %s also sent the same %s to %s %s times", top.src, top.typ, top.dest, report.Grouped(top.count))
+		others -= top.count
+	}
+	switch {
+	case rejected == nil:
+	case rejected.flowKey == c.flowKey && !c.mixed && c.reply == "rejected with "+rejected.err:
+		text += rejected.details(c.storeKey)
+	default:
+		text += ". " + rejected.describe(t, "")
+	}
+	if others > 0 {
+		text += fmt.Sprintf(". Other messages were repeated %s times", report.Grouped(others))
+	}
+	return &Storm{Text: text, Node: c.node(), Example: c.example}
+}
+
+// describe returns a clause about the copies of a message and their replies. when is inserted after their count.
+func (t *tally) describe(c *content, when string) string {
+	text := fmt.Sprintf("%s sent the same %s to %s %s times%s", c.src, c.typ, c.dest, report.Grouped(c.count), when)
 	switch open := c.count - c.replies; {
 	case t.forgotten || c.mixed || c.replies == 0:
 	case open == 0:
@@ -245,18 +307,27 @@ func (t *tally) repetition(now time.Duration) *Storm {
 	default:
 		text += fmt.Sprintf(", and %s of them were %s", report.Grouped(c.replies), c.reply)
 	}
-	others := t.repeats - c.count
-	if returned >= copiesMin {
-		text += fmt.Sprintf(". Other nodes sent that same message to %s %s times", c.src, report.Grouped(returned))
+	return text
+}
+
+// volume describes a storm in which no single message stands out.
+func (t *tally) volume(when string) *Storm {
+	top := t.busiest(false)
+	s := &Storm{Node: top.node(), PerOperation: true, Text: fmt.Sprintf(
+		"the nodes and services sent %s messages for %s operations %s. Of these, %s sent %s of type %s to %s",
+		report.Grouped(t.sent), report.Grouped(t.operations), when, top.src, report.Grouped(top.count), top.typ, top.dest)}
+	if r := t.mostRejected(top.src, top.count); r != nil {
+		s.Text, s.PerOperation = s.Text+t.rejectionsBeside(top, r), false
 	}
-	if top := t.top; top != c {
-		text += fmt.Sprintf(". %s also sent the same %s to %s %s times", top.src, top.typ, top.dest, report.Grouped(top.count))
-		others -= top.count
+	return s
+}
+
+// rejectionsBeside returns sentences about rejections that follow a sentence about the flow f.
+func (t *tally) rejectionsBeside(f *flow, r *rejections) string {
+	if r.flow != f || t.forgotten {
+		return ". " + r.describe(t, "")
 	}
-	if others > 0 {
-		text += fmt.Sprintf(". Other messages were repeated %s times", report.Grouped(others))
-	}
-	return &Storm{Text: text, Node: c.node(), Example: c.example}
+	return fmt.Sprintf(". %s rejected %s of those with %s%s", r.dest, report.Grouped(r.total), r.err, r.details(""))
 }
 
 // busiest returns the flow with the most messages or bytes, or nil if there is none.
@@ -265,7 +336,7 @@ func (t *tally) busiest(byBytes bool) (top *flow) {
 		switch {
 		case byBytes:
 			return f.bytes
-		case wire.IsService(f.src): // A service only sends replies, and the requests are more informative.
+		case wire.IsService(f.src), f.isReply && !t.repliesDrive(): // The requests are more informative than their replies.
 			return 0
 		}
 		return f.count

@@ -223,6 +223,8 @@ func truthOf(out *testbench.Outcome, w *world) truth {
 	t := truth{ledger: w.ledger}
 	if lost := out.Results.FirstLost(); lost != nil {
 		t.value = string(lost.Value)
+	} else if len(out.Results.Witnesses) == 0 {
+		return t
 	} else if first := out.Results.Witnesses[0]; first.Kind == checker.WrongSum {
 		t.reader, t.excess = out.Meta.NodeOf(first.Known.Process), -1
 		if strings.Contains(first.Note, " more than ") {

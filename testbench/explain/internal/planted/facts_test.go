@@ -1,0 +1,91 @@
+package planted
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+	"time"
+)
+
+// carelessLists keeps all lists in one key, and acknowledges a transaction whatever the result of its cas.
+func carelessLists(n *node) func(*message) {
+	return func(m *message) {
+		n.read("root", func(old *message) {
+			lists := decode[map[string][]any](old.Value)
+			if lists == nil {
+				lists = map[string][]any{}
+			}
+			for i, op := range m.Txn {
+				if key := fmt.Sprint(op[1]); op[0] == "r" {
+					m.Txn[i][2] = lists[key]
+				} else {
+					lists[key] = append(lists[key], op[2])
+				}
+			}
+			cas := object{"type": "cas", "key": "root", "from": old.Value, "to": lists, "create_if_not_exists": true}
+			n.call("lin-kv", cas, func(*message) { n.reply(m, object{"txn": m.Txn}) })
+		})
+	}
+}
+
+// counting returns a counter that adds term(delta) for each add.
+func counting(term func(delta int64) int64) program {
+	return func(n *node) func(*message) {
+		var total int64
+		return func(m *message) {
+			if m.Type == "read" {
+				n.reply(m, object{"value": total})
+				return
+			}
+			total += term(m.Delta)
+			n.reply(m, object{})
+		}
+	}
+}
+
+// generating returns a node that replies with the result of id.
+func generating(id func(n *node) any) program {
+	return func(n *node) func(*message) {
+		return func(m *message) { n.reply(m, object{"id": id(n)}) }
+	}
+}
+
+func TestSimpleFactsAreStated(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	racy := func(n *node) func(*message) {
+		last := 0
+		return func(m *message) {
+			id := last + 1
+			n.after(time.Millisecond, func() { last = id; n.reply(m, object{"id": id}) })
+		}
+	}
+	unlinked := func(n *node) func(*message) {
+		return func(m *message) { n.send(m.src, object{"type": "echo_ok", "echo": m.Echo}) }
+	}
+	for _, c := range []struct {
+		workload string
+		nodes    int
+		program  program
+		want     string
+	}{
+		{"txn-list-append", 5, carelessLists, `lin-kv rejected its cas of key "root"`},
+		{"pn-counter", 1, counting(func(v int64) int64 { return max(v, -v) }), "exactly the sum of the absolute values of the deltas."},
+		{"g-counter", 1, counting(func(int64) int64 { return 1 }), "exactly the number of acknowledged adds."},
+		{"pn-counter", 1, counting(func(v int64) int64 { return v + 100 }), "any selection of the adds sent until then has a sum from"},
+		{"unique-ids", 1, generating(func(n *node) any { return fmt.Sprint("t", 1735689600+int(n.now().Seconds())) }), "Unix time of both requests, in seconds."},
+		{"unique-ids", 1, generating(func(n *node) any { return n.id }), "IDs of n0 are that one."},
+		{"unique-ids", 1, generating(func(n *node) any { return fmt.Sprint("x", random.IntN(1000)) }), `begin with "x" end in an integer`},
+		{"unique-ids", 1, racy, "Both requests were open on n0 at the same time"},
+		{"echo", 1, unlinked, "has no in_reply_to, so it is not a reply."},
+	} {
+		s := scenario{workload: c.workload, program: c.program, nodes: c.nodes}
+		o := s.options(1)
+		if o.Availability = "total"; c.workload == "unique-ids" {
+			o.Rate, o.Concurrency, o.LatencyMs = 100, "2n", 0
+		}
+		if texts, _, _ := s.explanations(t, o); !strings.Contains(texts[0], c.want) || !strings.Contains(texts[1], c.want) {
+			t.Errorf("%q is missing from:\n%s\n%s", c.want, texts[0], texts[1])
+		}
+	}
+}
