@@ -56,6 +56,15 @@ const formulaAddsMin = 20
 // omittedAddsMax is the number of its last adds that a node may have taken with it when it exited.
 const omittedAddsMax = 10
 
+// unlikelyFormula is like wrongFormula, but proposes nothing if the error is small. A match may then be a coincidence,
+// so the other causes come first.
+func (d *diagnosis) unlikelyFormula() []claim.Claim {
+	if sum := d.Symptom.Sum; new(big.Int).Sub(sum.Got, sum.Acknowledged).CmpAbs(big.NewInt(100)) < 0 {
+		return nil
+	}
+	return d.wrongFormula()
+}
+
 // wrongFormula proposes a formula that yields exactly the result of every final read.
 func (d *diagnosis) wrongFormula() []claim.Claim {
 	if d.NodeOf == nil {
@@ -68,7 +77,7 @@ func (d *diagnosis) wrongFormula() []claim.Claim {
 			if err != nil {
 				return nil
 			}
-			adds = append(adds, ownAdd{node: d.NodeOf(op.Process), value: delta})
+			adds = append(adds, ownAdd{node: d.NodeOf(op.Process), value: delta, acked: op.Time})
 		}
 	}
 	if len(adds) < formulaAddsMin {
@@ -83,8 +92,8 @@ func (d *diagnosis) wrongFormula() []claim.Claim {
 			}
 			text := fmt.Sprintf("%s That result is exactly %s", d.failure, f.name)
 			if omitted > 0 {
-				text += fmt.Sprintf(", if the last %s of %s, which exited, %s left out", report.Plural(omitted, "add", "adds"),
-					d.Stops[exit].Node, map[bool]string{true: "is", false: "are"}[omitted == 1])
+				text += fmt.Sprintf(", except for %s that %s acknowledged last before it exited",
+					report.Plural(omitted, "add", "adds"), d.Stops[exit].Node)
 			}
 			if matches > 1 {
 				text += fmt.Sprintf(". The same holds for all %d successful final reads", matches)
@@ -93,7 +102,7 @@ func (d *diagnosis) wrongFormula() []claim.Claim {
 				Effect: claim.OnSum(new(big.Int).Sub(d.Symptom.Sum.Got, d.Symptom.Sum.Acknowledged))}}
 		}
 		last := len(adds) - 1
-		for last >= 0 && (exit < 0 || adds[last].node != d.Stops[exit].Node) {
+		for last >= 0 && (exit < 0 || adds[last].node != d.Stops[exit].Node || adds[last].acked > d.Stops[exit].At) {
 			last--
 		}
 		if last < 0 {

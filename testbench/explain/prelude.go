@@ -36,9 +36,8 @@ func (d *diagnosis) withPrelude(cause *claim.Claim, text string) string {
 		began = cause.Began()
 	}
 	var before, after string
-	incidents := d.incidents()
 	// A sum that no loss can explain goes first, so that an incident is not taken for its cause.
-	if fact, at := d.impossibleRead(); fact != "" && (cause == nil || len(cause.Events) == 0 && len(incidents) > 0) {
+	if fact, at := d.impossibleRead(); fact != "" && cause == nil {
 		if began = -1; at < d.Symptom.At {
 			fact = "Earlier, " + fact
 		}
@@ -47,7 +46,7 @@ func (d *diagnosis) withPrelude(cause *claim.Claim, text string) string {
 	if d.Symptom.Sum != nil && cause != nil && cause.Mechanism == claim.Miscounted && len(cause.Events) == 0 {
 		began = -1 // The cause accounts for the sum without any incident.
 	}
-	for _, i := range incidents {
+	for _, i := range d.incidents() {
 		switch {
 		case i.at > d.Symptom.At || strings.Contains(text, i.text):
 		case i.at <= began:

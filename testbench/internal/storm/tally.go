@@ -270,9 +270,13 @@ func (t *tally) repetition(now time.Duration) *Storm {
 		return t.volume(when)
 	}
 	rejected := t.mostRejected(top.src, top.count)
-	// If the node's other requests are rejected, the message with the most copies is the harmless part of its loop.
+	// If the node's other requests are rejected, the message with the most copies may be the harmless part of its loop.
 	if rejected != nil && c == top && wire.IsService(c.dest) && (rejected.flowKey != c.flowKey || c.reply != "rejected with "+rejected.err) {
-		return &Storm{Node: c.node(), Text: rejected.describe(t, " "+when) + ". In that time, " + t.describe(c, "")}
+		s := &Storm{Node: c.node(), Text: rejected.describe(t, " "+when) + ". In that time, " + t.describe(c, "")}
+		if c.reply != "answered with read_ok" {
+			s.Example = c.example
+		}
+		return s
 	}
 	text, others := t.describe(c, " "+when), t.repeats-c.count
 	if returned >= copiesMin {
