@@ -32,7 +32,13 @@ func call[Q, A any](ctx context.Context, to Ref[Q], timeout time.Duration, build
 	defer l.id.sys.exec.endCall(c)
 	req := &request[A]{}
 	c.begin(l, &req.head, req)
-	if err := c.await(ctx, l, to.to.send(build(Reply[A]{req}), &req.head.request, nil, c)); err != nil {
+	var outcome *signal
+	delivery := to.to.send(build(Reply[A]{req}), &req.head.request, nil, c)
+	if delivery == Accepted {
+		// The wait is in this function, because each return after a goroutine switch is a mispredicted branch.
+		outcome = l.id.sys.exec.await(c)
+	}
+	if err := c.failure(ctx, l, delivery, outcome); err != nil {
 		return answer, err
 	}
 	return req.answer.Value, req.answer.Err
@@ -70,23 +76,20 @@ func (c *caller) begin(l *loop, head *requestHead, reply action) {
 	head.gen = c.seq
 }
 
-// await waits for the outcome of a request to l that was sent with the given result. It returns nil if the outcome is a
-// reply.
-func (c *caller) await(ctx context.Context, l *loop, delivery Delivery) error {
+// failure returns the error of a request to l, given the result of sending it and its outcome, if one has arrived. It
+// returns nil if the outcome is a reply.
+func (c *caller) failure(ctx context.Context, l *loop, delivery Delivery, outcome *signal) error {
+	if outcome != nil {
+		if failed, ok := outcome.action.(*requestFailure); ok {
+			return failed.err
+		}
+		return nil
+	}
 	switch {
 	case delivery == Stopped:
 		return ErrStopped
 	case delivery != Accepted && l.box.overflow != Wait:
 		return ErrFull
-	case delivery == Accepted:
-		if sig := c.sys.exec.await(c); sig != nil {
-			if failed, ok := sig.action.(*requestFailure); ok {
-				return failed.err
-			}
-			return nil
-		}
-	}
-	switch {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
 	case decide(c.sys.exec, c.sys.hasStopped):
