@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -30,11 +29,11 @@ func missingFromTrace(run *trace.Run) (warnings []string) {
 	if nodes := nodesWithoutLog(run); len(nodes) > 0 {
 		warnings = append(warnings, "The run has no log of "+report.Clip(strings.Join(nodes, ", "))+", so counts are too low and causes may be wrong.")
 	}
-	if how := truncation(run.Messages); how != "" {
-		warnings = append(warnings, how+", so messages are missing, and some requests may seem to have no reply.")
+	if how := truncation(run.Messages, "messages"); how != "" {
+		warnings = append(warnings, how+", and some requests may seem to have no reply.")
 	}
-	if how := truncation(run.History); how != "" {
-		warnings = append(warnings, how+", so operations are missing.")
+	if how := truncation(run.History, "operations"); how != "" {
+		warnings = append(warnings, how+".")
 	}
 	return warnings
 }
@@ -61,16 +60,15 @@ func missingFromHistory(path string) (warnings []string) {
 	return warnings
 }
 
-// truncation says why a file of a run is known to be incomplete, or returns "" if it is not.
-func truncation(path string) string {
-	if path == "" {
-		return ""
-	}
-	midLine := ""
+// truncation returns a clause that says why a file of a run is known to lack some of its entries, or "" if it is not.
+func truncation(path, entries string) string {
 	if endsInMidLine(path) {
-		midLine = filepath.Base(path) + " ends in the middle of a line"
+		return fmt.Sprintf("%s ends in the middle of a line, so later %s are missing", filepath.Base(path), entries)
 	}
-	return cmp.Or(shrinkage(path), midLine)
+	if how := shrinkage(path); how != "" {
+		return fmt.Sprintf("%s, so %s are missing", how, entries)
+	}
+	return ""
 }
 
 // shrinkage says how much smaller a file is than at the end of its run, or returns "" if it is not known to be smaller.

@@ -78,13 +78,16 @@ func aligned(columns []column) string {
 }
 
 // folded breaks text into lines of at most width characters. Where possible, it breaks at a space or after a hyphen.
-func folded(text string, width int) (lines []string) {
+func folded(text string, width int) []string { return foldedAt(text, width, true) }
+
+// foldedAt is like folded, but breaks after a hyphen only if hyphens is set. Sentences keep the names of flags whole.
+func foldedAt(text string, width int, hyphens bool) (lines []string) {
 	for rest := []rune(text); ; {
 		if len(rest) <= width {
 			return append(lines, string(rest))
 		}
 		at := width
-		for at > 0 && rest[at] != ' ' && !hyphenBefore(rest, at) {
+		for at > 0 && rest[at] != ' ' && !(hyphens && hyphenBefore(rest, at)) {
 			at--
 		}
 		switch {
@@ -105,6 +108,6 @@ func hyphenBefore(text []rune, at int) bool {
 
 // wrapped wraps text to the width of a terminal, and prefixes every line but the first with indent.
 func wrapped(text, indent string) string {
-	lines := folded(text, tableWidth-len(indent))
+	lines := foldedAt(text, tableWidth-len(indent), false)
 	return strings.Join(lines, "\n"+indent) + "\n"
 }
