@@ -40,6 +40,9 @@ func (d *diagnosis) ignoredRejection() (all []claim.Claim) {
 			updates = append(updates, u)
 		}
 	}
+	if len(updates) == 0 {
+		return nil
+	}
 	waiting, open := updates, make(map[string][]*update)
 	unprompted := make(map[string]bool) // the nodes that changed a stored value while they had no open update
 	err = stores.Replay(d.Run, func(a *stores.Access) {
