@@ -109,7 +109,7 @@ func TestFailedRunEndsByNamingWhatWentWrongFirst(t *testing.T) {
 	if w == nil {
 		t.Fatal("nothing is lost")
 	}
-	for _, part := range []string{fmt.Sprintf("The value %s, acknowledged by n", w.Value), "never reached n", "sent it to n", "never retransmitted it."} {
+	for _, part := range []string{fmt.Sprintf("The value %s, acknowledged by n", w.Value), "never reached n", "sent it to n", "never retransmitted it to n"} {
 		if !strings.Contains(out.Meta.Cause, part) {
 			t.Errorf("no %q in %q", part, out.Meta.Cause)
 		}

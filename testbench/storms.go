@@ -12,6 +12,7 @@ import (
 	"eddy/internal/setting"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/internal/storm"
+	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"
 )
@@ -41,7 +42,23 @@ type workBound struct {
 func newWorkBound(c *Conductor, speed float64) workBound {
 	return workBound{conductor: c, detector: storm.New(storm.Config{
 		Nodes: len(c.options.Nodes()), Speed: speed, Factor: float64(max(1, c.options.MaxWork)), Remaining: c.remaining,
+		Invalid: c.alreadyInvalid,
 	})}
+}
+
+// alreadyInvalid reports whether the operations are still running, and their history so far has an anomaly that no later
+// operation can repair.
+func (c *Conductor) alreadyInvalid() bool {
+	if c.phase != phaseMain || !c.workload.Checker.ChecksUnfinished {
+		return false
+	}
+	o := &c.options
+	checks := checker.Options{ConsistencyModels: o.ConsistencyModels, NodeOf: o.NodeOf(), Stopped: "unfinished", Unfinished: true}
+	if o.KillsForget {
+		checks.KillsForget = o.NodeOf()
+	}
+	r, err := o.Workloads.Check(o.Workload, c.entries.history, checks)
+	return err == nil && r.Valid == checker.Invalid
 }
 
 // remaining estimates the virtual time left until the end of the run. It allows one client timeout for stuck requests.

@@ -73,7 +73,8 @@ func (d *diagnosis) ignoredRejection() (all []claim.Claim) {
 		}
 		c.Text = u.describe()
 		if len(updates) > 1 {
-			c.Text += ". The same happened to at least " + report.Plural(len(updates)-1, "other request", "other requests")
+			c.Text += ". At least " + report.Plural(len(updates)-1, "other request was", "other requests were") +
+				" also acknowledged by a node whose last write had been rejected"
 		}
 		all = append(all, c)
 	}
@@ -97,7 +98,7 @@ func (u *update) observe(a *stores.Access, alone bool) {
 func (u *update) describe() string {
 	a := u.rejected
 	return fmt.Sprintf("%s was sent the %s %s at %s. While that was its only open update, %s rejected its cas of key %s, at %s."+
-		" %s still acknowledged the %s at %s, without a successful write to a store in between",
+		" %s still acknowledged the %s at %s, and made no successful write to a store in between",
 		u.node, u.f, report.Clip(string(u.invoked.Value)), report.Seconds(u.began, a.At), a.Store, report.Clip(a.Key),
 		report.Seconds(a.At, u.began, u.end), u.node, u.f, report.Seconds(u.end, a.At))
 }

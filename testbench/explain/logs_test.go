@@ -66,3 +66,38 @@ func TestRunInWhichEveryPollIsEmpty(t *testing.T) {
 		}
 	}
 }
+
+func TestListedOffsetThatNobodyCommitted(t *testing.T) {
+	for committedKey, want := range map[string]bool{"8": true, "7": false} {
+		got := kafkaCause(t, analysis.Unseen,
+			`1 send 1 c1 n0 {"type":"send","key":"7","msg":1,"msg_id":1}`,
+			`2 send 2 n0 c1 {"type":"send_ok","offset":0,"in_reply_to":1}`,
+			`3 send 3 c2 n0 {"type":"commit_offsets","offsets":{"`+committedKey+`":1},"msg_id":1}`,
+			`4 send 4 c1 n0 {"type":"list_committed_offsets","keys":["7"],"msg_id":2}`,
+			`5 send 5 n0 c1 {"type":"list_committed_offsets_ok","offsets":{"7":1},"in_reply_to":2}`,
+			`6 send 6 c1 n0 {"type":"poll","offsets":{"7":1},"msg_id":3}`,
+			`7 send 7 n0 c1 {"type":"poll_ok","msgs":{},"in_reply_to":3}`)
+		if strings.Contains(got, "with offset 1 for that key at 0.005 s, although no client had asked to commit") != want {
+			t.Errorf("commit of key %s: %s", committedKey, got)
+		}
+	}
+}
+
+func TestReadOfAConcurrentRequestIsNotListedForAPoll(t *testing.T) {
+	for otherNode, want := range map[string]bool{"n0": true, "n1": false} {
+		got := kafkaCause(t, analysis.PollSkip,
+			`1 send 1 c1 n0 {"type":"send","key":"7","msg":1,"msg_id":1}`,
+			`2 send 2 n0 lin-kv {"type":"write","key":"7/0","value":1,"msg_id":1}`,
+			`2 send 3 lin-kv n0 {"type":"write_ok","in_reply_to":1}`,
+			`3 send 4 n0 c1 {"type":"send_ok","offset":0,"in_reply_to":1}`,
+			`4 send 5 c2 `+otherNode+` {"type":"send","key":"7","msg":2,"msg_id":1}`,
+			`5 send 6 c3 n1 {"type":"poll","offsets":{"7":0},"msg_id":1}`,
+			`6 send 7 n1 lin-kv {"type":"read","key":"next","msg_id":1}`,
+			`6 send 8 lin-kv n1 {"type":"read_ok","value":1,"in_reply_to":1}`,
+			`7 send 9 n1 c3 {"type":"poll_ok","msgs":{"7":[[1,2]]},"in_reply_to":1}`,
+			`8 send 10 `+otherNode+` c2 {"type":"send_ok","offset":1,"in_reply_to":1}`)
+		if !strings.Contains(got, "did not read that key") || strings.Contains(got, `key "next"`) != want {
+			t.Errorf("concurrent send on %s: %s", otherNode, got)
+		}
+	}
+}

@@ -15,18 +15,22 @@ import (
 )
 
 // isolation proposes that the nodes never communicated. It applies only to
-// workloads whose nodes must share state.
+// workloads whose nodes must share state, and only if no node exited before the
+// symptom, because that may be why it sent nothing.
 func (d *diagnosis) isolation() []claim.Claim {
 	r, nodes, kind := &d.out.Results, d.out.Options.Nodes(), d.witness.Kind
-	if len(nodes) < 2 || r.Net == nil || r.Net.Servers.MsgCount > 0 || r.Net.Packets > 0 || len(r.Problems) > 0 ||
+	mayHaveInterfered := func(p checker.Problem) bool { return p.Kind != checker.Exit || p.First <= d.Symptom.At }
+	if len(nodes) < 2 || r.Net == nil || r.Net.Servers.MsgCount > 0 || r.Net.Packets > 0 ||
+		slices.ContainsFunc(r.Problems, mayHaveInterfered) ||
 		r.Workload == nil || r.Workload.Verdict() != checker.Invalid || kind == checker.WrongEcho ||
 		kind == checker.Duplicated || d.onlyNode() != "" || d.needsOneNode() {
 		return nil
 	}
-	return []claim.Claim{{
-		Mechanism: claim.Isolation, Omission: &claim.Action{Until: claim.Forever},
-		Text: fmt.Sprintf("%s The %d nodes never sent each other a message, and used no store.", d.failure, len(nodes)),
-	}}
+	text := fmt.Sprintf("%s The %d nodes never sent each other a message, and used no store.", d.failure, len(nodes))
+	if len(d.Stops) > 0 {
+		text += " Later, " + d.Stops[0].Text + "."
+	}
+	return []claim.Claim{{Mechanism: claim.Isolation, Omission: &claim.Action{Until: claim.Forever}, Text: text}}
 }
 
 // needsOneNode reports whether the failure shows on a single node: it lost a value that it had itself, or it handled
@@ -109,7 +113,7 @@ func (d *diagnosis) lostValue() (all []claim.Claim) {
 		outcome := "never reached " + node
 		if c.Mechanism == claim.Late {
 			outcome = "did not reach " + node + " in time"
-		} else if received {
+		} else if received || c.MayHaveArrived {
 			outcome = "is missing on " + node
 		}
 		c.Text = fmt.Sprintf("%s, %s: %s.", knownValue(d.witness, d.NodeOf), outcome, c.Text)

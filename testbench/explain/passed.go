@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -22,6 +23,25 @@ func (d *diagnosis) passedOnError() []claim.Claim {
 		return nil
 	}
 	x := &d.requests[0]
+	rejected := d.rejectionBehind(x)
+	if rejected == nil {
+		return nil
+	}
+	written := false
+	err := stores.Replay(d.Run, func(a *stores.Access) {
+		written = written || a.Wrote && a.Store == rejected.Store && a.Key == rejected.Key
+	})
+	text := fmt.Sprintf("%s While that request was open, %s rejected a %s of key %s by %s with the same error, at %s.",
+		d.facts(""), rejected.Store, rejected.Type, report.Clip(rejected.Key), x.node, report.Seconds(rejected.At))
+	if err == nil && !written && d.Run.Sampled == 0 {
+		text += " No node wrote that key in the whole run."
+	}
+	return []claim.Claim{{Mechanism: claim.WrongReply, Text: text}}
+}
+
+// rejectionBehind returns the node's last access that a store rejected while a request was open, with the error code of
+// the reply to that request. It returns nil if there is none.
+func (d *diagnosis) rejectionBehind(x *request) (rejected *stores.Access) {
 	same := make(map[string]bool) // names of the messages that delivered the same error to the node
 	err := d.Run.EachMessage(func(m *trace.Message) error {
 		if m.Kind == trace.MessageSent && m.Dest == x.node && x.sent <= m.At && m.At <= x.replied && errorCode(m.Body) == x.errorCode {
@@ -32,24 +52,15 @@ func (d *diagnosis) passedOnError() []claim.Claim {
 	if err != nil || len(same) == 0 {
 		return nil
 	}
-	var rejected *stores.Access
-	written := make(map[[2]string]bool) // keyed by store and key
-	err = stores.Replay(d.Run, func(a *stores.Access) {
-		if a.Wrote {
-			written[[2]string{a.Store, a.Key}] = true
-		} else if a.Failed && same[a.Reply] {
+	err = stores.ReplayUntil(d.Run, x.replied, func(a *stores.Access) {
+		if a.Failed && same[a.Reply] {
 			rejected = a
 		}
 	})
-	if err != nil || rejected == nil {
+	if err != nil {
 		return nil
 	}
-	text := fmt.Sprintf("%s While that request was open, %s rejected a %s of key %s by %s with the same error, at %s.",
-		d.facts(""), rejected.Store, rejected.Type, report.Clip(rejected.Key), x.node, report.Seconds(rejected.At))
-	if !written[[2]string{rejected.Store, rejected.Key}] && d.Run.Sampled == 0 {
-		text += " No node wrote that key in the whole run."
-	}
-	return []claim.Claim{{Mechanism: claim.WrongReply, Text: text}}
+	return rejected
 }
 
 // stuckCAS proposes that a request failed while its node retried a cas of a key which never changed again, as happens
@@ -101,7 +112,7 @@ var dirtyValue = lazy.Regexp(`^T1 read (\S+) from key ([^\s,]+),`)
 
 // dirtyRead proposes that the value of an aborted or intermediate read (G1a, G1b) passed through a store while the
 // transaction that wrote it was open.
-func (d *diagnosis) dirtyRead() (all []claim.Claim) {
+func (d *diagnosis) dirtyRead() []claim.Claim {
 	w := d.witness
 	if d.Run == nil || d.NodeOf == nil || w.Kind != "G1a" && w.Kind != "G1b" || len(w.Events) != 2 || len(w.Because) == 0 {
 		return nil
@@ -114,21 +125,46 @@ func (d *diagnosis) dirtyRead() (all []claim.Claim) {
 	during := func(a *stores.Access, txn checker.Event) bool {
 		return a.Node == d.NodeOf(txn.Process) && txn.Time <= a.At && a.At <= txn.Answered
 	}
-	var write *stores.Access
+	var write, read *stores.Access
 	err := stores.ReplayUntil(d.Run, reader.Answered, func(a *stores.Access) {
 		switch {
-		case all != nil || !hasToken(a.Key, key) || !slices.Contains(payload.Scalars([]byte(a.Value)), value):
+		case read != nil || !hasToken(a.Key, key) || !slices.Contains(payload.Scalars([]byte(a.Value)), value):
 		case a.Wrote && during(a, writer):
 			write = a
 		case a.Type == "read" && write != nil && during(a, reader) && a.Store == write.Store && a.Key == write.Key && a.Value == write.Value:
-			text := fmt.Sprintf("%s %s stored %s in key %s of %s at %s, while T2 was open, and %s read it from there at %s, during T1. T2 ended at %s.",
-				d.failure, write.Node, report.Clip(a.Value), report.Clip(a.Key), a.Store, report.Seconds(write.At, a.At), a.Node,
-				report.Seconds(a.At, write.At, writer.Answered), report.Seconds(writer.Answered, a.At))
-			all = []claim.Claim{{Mechanism: claim.WrongReply, Text: text, Events: []claim.Event{storeReply(write), storeReply(a)}}}
+			read = a
 		}
 	})
 	if err != nil {
 		d.warn(err)
 	}
-	return all
+	if read == nil {
+		return nil
+	}
+	stored := report.Clip(write.Value)
+	if stored != write.Value {
+		stored = "a value that contains " + value
+	}
+	text := fmt.Sprintf("%s %s stored %s in key %s of %s at %s, while T2 was open, and %s read it from there at %s, during T1.",
+		d.failure, write.Node, stored, report.Clip(write.Key), write.Store, report.Seconds(write.At, read.At), read.Node,
+		report.Seconds(read.At, write.At, writer.Answered))
+	text += cmp.Or(d.errorAfter(write), fmt.Sprintf(" T2 ended at %s.", report.Seconds(writer.Answered, read.At)))
+	return []claim.Claim{{Mechanism: claim.WrongReply, Text: text, Events: []claim.Event{storeReply(write), storeReply(read)}}}
+}
+
+// errorAfter returns sentences about the error with which a node answered the failed transaction of an aborted read,
+// after it had made the given write. It returns "" if there is no such reply.
+func (d *diagnosis) errorAfter(write *stores.Access) string {
+	i := slices.IndexFunc(d.requests, func(x request) bool { return x.errorCode != "" && x.node == write.Node && x.replied >= write.At })
+	if i < 0 || d.witness.Kind != "G1a" {
+		return ""
+	}
+	x := &d.requests[i]
+	text := fmt.Sprintf(" Despite that write, %s answered T2 with error %s at %s, a definite failure, which tells the client that T2 had no effect.",
+		x.node, x.errorCode, report.Seconds(x.replied, write.At))
+	if a := d.rejectionBehind(x); a != nil {
+		text += fmt.Sprintf(" While T2 was open, %s had rejected a %s of key %s by %s with the same error, at %s.", a.Store, a.Type,
+			report.Clip(a.Key), a.Node, report.Seconds(a.At, write.At))
+	}
+	return text
 }

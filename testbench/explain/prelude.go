@@ -55,6 +55,9 @@ func (d *diagnosis) withPrelude(cause *claim.Claim, text string) string {
 			after += " In addition, " + i.text + "."
 		}
 	}
+	if i := slices.IndexFunc(d.Stops, func(s claim.Stop) bool { return s.Exited }); i >= 0 && strings.Contains(before, d.Stops[i].Text) {
+		text = strings.Replace(text, undetermined, " Eddy could not confirm that the exit of "+d.Stops[i].Node+" caused this.", 1)
+	}
 	if before != "" && text != "" {
 		before += "After that, "
 	}

@@ -69,7 +69,7 @@ func (d *diagnosis) isolatedReader() []claim.Claim {
 	if err != nil || informed || !othersSent && !othersWrote {
 		return nil
 	}
-	text := fmt.Sprintf("no node ever sent %s a message", reader)
+	text := fmt.Sprintf("no other node ever sent %s a message", reader)
 	if othersWrote {
 		text += fmt.Sprintf(", and %s never accessed a key that held another node's value", reader)
 	}
@@ -137,7 +137,7 @@ func (d *diagnosis) strandedClaim(all []*stranding) *claim.Claim {
 			return nil
 		}
 		change.Sub(change, &s.sum)
-		others = append(others, fmt.Sprintf("%s (adds of %s)", s.node, &s.sum))
+		others = append(others, fmt.Sprintf("%s (adds of %s from %s on)", s.node, &s.sum, report.Seconds(s.first)))
 	}
 	s := all[0]
 	text := fmt.Sprintf("%s acknowledged adds of %s in total from %s on, but neither changed a store nor sent a message to another node from then until that read",

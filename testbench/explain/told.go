@@ -84,8 +84,9 @@ func (s *sharing) toldAdds(reader string) []claim.Claim {
 		}}
 	case repeated && len(t.repeated) > 0:
 		text := fmt.Sprintf("judging by its final sum, %s counted %s", reader, t.repeated[0])
-		if more := len(t.repeated) - 1; more > 0 {
-			text += ". The same happened to " + report.Plural(more, "other add", "other adds")
+		if len(t.repeated) > 1 {
+			text += fmt.Sprintf(". In total, %s received %d retransmissions of adds after its reply had been lost", reader,
+				len(t.repeated))
 		}
 		return []claim.Claim{{Mechanism: claim.Miscounted, Text: text, Effect: claim.OnSum(big.NewInt(t.repeatedSum))}}
 	}

@@ -73,7 +73,7 @@ func TestUntracedRunIsSummarisedFromItsMessages(t *testing.T) {
 	if err := s.WriteText(&text); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"The nodes recorded nothing", "value 77 is missing on n3: n1 sent it to n3 at 0.006 s (message n1:7), but the message was lost in a partition. n1 never retransmitted it"} {
+	for _, want := range []string{"The nodes recorded nothing", "value 77 is missing on n3: n1 sent it to n3 at 0.006 s (message n1:7), but the message was lost in a partition. n1 never retransmitted it to n3"} {
 		if !strings.Contains(text.String(), want) {
 			t.Errorf("no %q in\n%s", want, text.String())
 		}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/big"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 
@@ -86,10 +87,16 @@ func Dropped(r *trace.Run) (string, error) { return firstText(dropped(r)) }
 
 func dropped(r *trace.Run) ([]claim.Claim, error) {
 	adds, err := addsOf(r, false)
-	if err != nil || len(adds) == 0 {
+	if err != nil || len(adds) == 0 || r.Sampled > 0 {
 		return nil, err
 	}
 	inOrder := adds
+	acknowledged, written := make(map[amountOf]int), make(map[amountOf]int)
+	for _, a := range adds {
+		if a.answered {
+			acknowledged[amountOf{a.node, a.delta.String()}]++
+		}
+	}
 	refused := make(map[*add]*Access)
 	open := make(map[string][]*add) // adds that have not been written yet, keyed by node
 	err = Replay(r, func(a *Access) {
@@ -99,6 +106,9 @@ func dropped(r *trace.Run) ([]claim.Claim, error) {
 		_, change, whole := a.change()
 		if a.Type == "read" || !whole || change.Sign() == 0 {
 			return
+		}
+		if a.Wrote {
+			written[amountOf{a.Node, change.String()}]++
 		}
 		all := open[a.Node]
 		for i, of := range slices.Backward(all) {
@@ -116,19 +126,88 @@ func dropped(r *trace.Run) ([]claim.Claim, error) {
 			open[a.Node] = nil // Assume that the write combined several adds.
 		}
 	})
+	if err != nil || len(refused) == 0 {
+		return nil, err
+	}
+	sent, err := peerMessagesOf(r)
 	var claims []claim.Claim
 	for _, a := range inOrder {
-		if cas := refused[a]; cas != nil && a.answered && slices.Contains(open[a.node], a) {
-			claims = append(claims, claim.Claim{
-				Mechanism: claim.RejectedCAS, Effect: claim.OnSum(new(big.Int).Neg(a.delta)),
-				Events: []claim.Event{{Kind: claim.Sent, At: a.at, Dest: a.node}, cas.event()},
-				Text: fmt.Sprintf("%s acknowledged the add of %s that a client sent at %s, but no write of that amount followed: %s rejected its cas of key %s from %s to %s at %s",
-					a.node, a.delta, report.Seconds(a.at,
-						cas.At), cas.Store, clip(cas.Key), cas.From, cas.Value, report.Seconds(cas.At, a.at)),
-			})
+		cas, amount := refused[a], amountOf{a.node, a.delta.String()}
+		if cas == nil || !a.answered || written[amount] >= acknowledged[amount] || !slices.Contains(open[a.node], a) {
+			continue
 		}
+		during := sent[a.node].between(a.at, a.until+claim.Slack)
+		if during.anyArrived() { // Another node may have written the add.
+			continue
+		}
+		c := claim.Claim{
+			Mechanism: claim.RejectedCAS, Effect: claim.OnSum(new(big.Int).Neg(a.delta)),
+			Events: []claim.Event{{Kind: claim.Sent, At: a.at, Dest: a.node}, cas.event()},
+			Text:   a.describeRejection(cas, acknowledged[amount], written[amount]),
+		}
+		if len(during) > 0 {
+			c.Text += fmt.Sprintf(". %s sent %s to other nodes from %s to %s, but none arrived", a.node,
+				report.Plural(len(during), "message", "messages"), report.Seconds(a.at), report.Seconds(a.until+claim.Slack))
+		}
+		if sent[a.node].between(a.at, claim.Forever).anyArrived() { // A later message may have passed the add on.
+			c.Effect.Change = nil
+		}
+		claims = append(claims, c)
 	}
-	return withTotal(claims), err
+	return claims, err
+}
+
+// amountOf identifies the adds or the writes of one amount on one node.
+type amountOf struct{ node, amount string }
+
+// describeRejection returns sentences about an add and a rejected cas by its amount. Messages do not show which add a
+// write belongs to, so the text compares the node's totals for that amount.
+func (a *add) describeRejection(cas *Access, acknowledged, written int) string {
+	writes := "no write"
+	if written > 0 {
+		writes = "only " + report.Plural(written, "write", "writes")
+	}
+	return fmt.Sprintf("%s acknowledged the add of %s that a client sent at %s, but %s rejected its cas of key %s from %s to %s at %s."+
+		" In the whole run, %[1]s acknowledged %[9]s of %[2]s, and itself made %[10]s of that amount",
+		a.node, a.delta, report.Seconds(a.at, cas.At), cas.Store, clip(cas.Key), cas.From, cas.Value,
+		report.Seconds(cas.At, a.at), report.Plural(acknowledged, "add", "adds"), writes)
+}
+
+// peerMessage is a message from one node to another.
+type peerMessage struct {
+	sent    time.Duration
+	arrived bool
+}
+
+// peerMessages holds the messages of one node, in the order in which it sent them.
+type peerMessages []*peerMessage
+
+// peerMessagesOf returns the messages between nodes, keyed by sender.
+func peerMessagesOf(r *trace.Run) (map[string]peerMessages, error) {
+	all, inFlight := make(map[string]peerMessages), make(map[int64]*peerMessage)
+	err := r.EachMessage(func(m *trace.Message) error {
+		switch p := inFlight[m.ID]; {
+		case m.Kind == trace.MessageSent && m.Src != m.Dest && wire.IsNode(m.Src) && wire.IsNode(m.Dest):
+			p = &peerMessage{sent: m.At}
+			all[m.Src], inFlight[m.ID] = append(all[m.Src], p), p
+		case p != nil:
+			p.arrived = m.Kind == trace.MessageReceived
+			delete(inFlight, m.ID)
+		}
+		return nil
+	})
+	return all, err
+}
+
+// between returns the messages that were sent in a period, including both of its ends.
+func (all peerMessages) between(from, until time.Duration) peerMessages {
+	first := sort.Search(len(all), func(i int) bool { return all[i].sent >= from })
+	end := sort.Search(len(all), func(i int) bool { return all[i].sent > until })
+	return all[first:end]
+}
+
+func (all peerMessages) anyArrived() bool {
+	return slices.ContainsFunc(all, func(m *peerMessage) bool { return m.arrived })
 }
 
 func integer(text string) (*big.Int, bool) {

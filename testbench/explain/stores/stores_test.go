@@ -99,7 +99,7 @@ func TestTheWriteThatAddsMoreThanWasAskedForIsFound(t *testing.T) {
 func TestAnAddThatTheStoreRefusedAndNobodyRepeatedIsNamed(t *testing.T) {
 	refused := []string{"n0 add=2", "n1 add=3", "n0 added", "n1 added", "n1 cas=0>3 cas_ok", "n0 cas=0>2 error"}
 	text, err := stores.Dropped(asked(t, refused...))
-	if want := `n0 acknowledged the add of 2 that a client sent at 0.000 s, but no write of that amount followed: lin-kv rejected its cas of key "x" from 0 to 2 at 0.007 s`; err != nil || text != want {
+	if want := `n0 acknowledged the add of 2 that a client sent at 0.000 s, but lin-kv rejected its cas of key "x" from 0 to 2 at 0.007 s. In the whole run, n0 acknowledged 1 add of 2, and itself made no write of that amount`; err != nil || text != want {
 		t.Errorf("%s, %v", text, err)
 	}
 	if text, err := stores.Dropped(asked(t, append(refused, "n0 cas=3>5 cas_ok")...)); err != nil || text != "" {
@@ -115,6 +115,31 @@ func TestAWriteIsBasedOnAnOldValueOnlyIfItsNodeHasReadNoNewerOne(t *testing.T) {
 	} {
 		if claims, err := stores.SumClaims(asked(t, append(start, rest...)...)); err != nil || len(claims) != lost {
 			t.Errorf("after %q: %+v, %v", rest, claims, err)
+		}
+	}
+}
+
+func TestRejectedAddIsNotBlamedIfAnotherNodeMayHaveWrittenIt(t *testing.T) {
+	for _, c := range []struct {
+		name, fate, later string
+		blamed, sized     bool
+	}{
+		{"forwarded", `4 recv 3 n0 n1`, `100 lost 5 n0 n1 loss`, false, false},
+		{"lost", `4 lost 3 n0 n1 loss`, `100 lost 5 n0 n1 loss`, true, true},
+		{"lost and retransmitted", `4 lost 3 n0 n1 loss`, `100 recv 5 n0 n1`, true, false},
+	} {
+		claims, err := stores.SumClaims(tracetest.Untraced(t,
+			`0 send 0 c1 n0 {"type":"add","delta":2,"msg_id":1}`,
+			`1 send 1 n0 lin-kv {"type":"cas","key":"x","from":0,"to":2,"msg_id":1}`,
+			`2 send 2 lin-kv n0 {"type":"error","code":22,"in_reply_to":1}`,
+			`3 send 3 n0 n1 {"type":"add","delta":2}`, c.fate,
+			`5 send 4 n0 c1 {"type":"add_ok","in_reply_to":1}`,
+			`99 send 5 n0 n1 {"type":"add","delta":2}`, c.later))
+		if err != nil || (len(claims) > 0) != c.blamed {
+			t.Fatalf("%s: %+v, %v", c.name, claims, err)
+		}
+		if c.blamed && ((claims[0].Effect.Change != nil) != c.sized || !strings.HasSuffix(claims[0].Text, "but none arrived")) {
+			t.Errorf("%s: %+v", c.name, claims[0])
 		}
 	}
 }

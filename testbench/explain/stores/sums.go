@@ -33,14 +33,15 @@ func (a *Access) event() claim.Event {
 	return claim.Event{Kind: claim.Sent, At: a.At, Src: a.Store, Dest: a.Node}
 }
 
-// withTotal adds the combined effect of all claims to each of them.
+// withTotal adds the number and the combined effect of all outdated writes to the claim about each of them.
 func withTotal(claims []claim.Claim) []claim.Claim {
 	total := new(big.Int)
 	for i := range claims {
 		total.Add(total, claims[i].Effect.Change)
 		claims[i].Effect.Total = total
 		if len(claims) > 1 {
-			claims[i].Text += ". The same happened at least " + report.Plural(len(claims)-1, "other time", "other times")
+			claims[i].Text += ". Eddy infers that " + report.Plural(len(claims)-1, "other write was", "other writes were") +
+				" also based on an outdated value"
 		}
 	}
 	return claims

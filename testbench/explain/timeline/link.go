@@ -115,12 +115,16 @@ func (l *link) claims() []claim.Claim {
 	}
 	for i := range all {
 		c := &all[i]
-		c.Src, c.Dest = l.src, l.dest
+		c.Src, c.Dest, c.MayHaveArrived = l.src, l.dest, l.mentionReached(l.node)
 		if len(l.failures) > 0 && (c.Mechanism == claim.NotSent || c.Mechanism == claim.NotKept) {
 			c.Text += " (" + strings.Join(l.failures, "; ") + ")"
 		}
 		if l.dest != l.node && strings.Contains(c.Text, " "+l.dest) {
-			c.Text = fmt.Sprintf("it did not reach %s either. %s", l.dest, c.Text)
+			either := "it did not reach %s either. %s"
+			if l.mentionReached(l.dest) {
+				either = "it did not reach %s in a field that holds values. %s"
+			}
+			c.Text = fmt.Sprintf(either, l.dest, c.Text)
 		}
 	}
 	return all
@@ -172,7 +176,7 @@ func (l *link) neverSent(had Arrival) []claim.Claim {
 		report.Seconds(had.At))
 	c := claim.Claim{Mechanism: claim.NotSent, Detail: string(NotSent), Events: events, Omission: send}
 	c.Text = fmt.Sprintf("%s, but never sent it to %s", received, l.dest)
-	mentioned := l.mentionedAfter(had.At - 1)
+	mentioned := len(l.mentionsAfter(had.At-1)) > 0
 	if mentioned {
 		c.Text += " in a field that holds values"
 	}
@@ -189,9 +193,15 @@ func (l *link) neverSent(had Arrival) []claim.Claim {
 	return append(l.interruptions(send, events, received, "sent it to "+l.dest), c)
 }
 
-// mentionedAfter reports whether a later message on the link had a number that equals the value, in another field.
-func (l *link) mentionedAfter(at time.Duration) bool {
-	return slices.ContainsFunc(l.mentions, func(t Transfer) bool { return t.Src == l.src && t.Dest == l.dest && t.Sent > at })
+// mentionsAfter returns the later messages on the link that had a number that equals the value, in another field.
+func (l *link) mentionsAfter(at time.Duration) []Transfer {
+	return slices.DeleteFunc(slices.Clone(l.mentions), func(t Transfer) bool { return t.Src != l.src || t.Dest != l.dest || t.Sent <= at })
+}
+
+// mentionReached reports whether a node received a collection with an equal value, in another field. A single equal
+// number is usually a counter.
+func (l *link) mentionReached(node string) bool {
+	return slices.ContainsFunc(l.mentions, func(t Transfer) bool { return t.Dest == node && t.Delivered && t.collected })
 }
 
 // readLater reports whether a node answered a read that began after it had received the value.
@@ -250,7 +260,7 @@ func (l *link) lost() []claim.Claim {
 		c.Omission = nil
 		return []claim.Claim{c}
 	}
-	return append(l.interruptions(retransmit, []claim.Event{sent}, text, "retransmitted it"), c)
+	return append(l.interruptions(retransmit, []claim.Event{sent}, text, "retransmitted it to "+l.dest), c)
 }
 
 // whyNotRetransmitted finds the mistake that kept a lost value from being
@@ -277,16 +287,38 @@ func (l *link) whyNotRetransmitted(first, last Transfer) (Kind, string) {
 		return SkippedByRetry, fmt.Sprintf("%s the retransmission at %s began at number %d", number,
 			report.Seconds(n.at), n.first)
 	}
-	if l.mentionedAfter(last.Sent) {
-		return NotRepeated, l.src + " did not send it again in the same field"
+	notAgain := fmt.Sprintf("%s did not send it to %s again", l.src, l.dest)
+	if later := l.mentionsAfter(last.Sent); len(later) > 0 {
+		return NotRepeated, l.describeMentions(later)
 	}
 	if len(l.transfers) > 1 {
-		return GaveUp, l.src + " did not send it again"
+		return GaveUp, notAgain
 	}
 	if retry := l.lastRetryBefore(last); retry != nil {
-		return GaveUp, fmt.Sprintf("%s did not send it again; its last retransmission on this link was at %s", l.src, report.Seconds(retry.at))
+		return GaveUp, fmt.Sprintf("%s; its last retransmission on this link was at %s", notAgain, report.Seconds(retry.at))
 	}
-	return NotRepeated, l.src + " never retransmitted it"
+	return NotRepeated, fmt.Sprintf("%s never retransmitted it to %s", l.src, l.dest)
+}
+
+// describeMentions returns sentences about later messages on the link that may or may not have carried the value.
+func (l *link) describeMentions(later []Transfer) string {
+	arrived := 0
+	for _, t := range later {
+		if t.Delivered {
+			arrived++
+		}
+	}
+	fate := report.Grouped(arrived) + " of them arrived"
+	switch {
+	case len(later) == 1 && arrived == 1:
+		fate = "it arrived"
+	case len(later) == 1:
+		fate = "it did not arrive either"
+	case arrived == 0:
+		fate = "none of them arrived either"
+	}
+	return fmt.Sprintf("%s did not send it to %s again in the same field. An equal value was in another field of %s to %[2]s, and %[4]s",
+		l.src, l.dest, report.Plural(len(later), "later message", "later messages"), fate)
 }
 
 // lastRetryBefore returns the link's last retransmission if it preceded the

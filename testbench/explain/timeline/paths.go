@@ -94,10 +94,13 @@ func valuePaths(r *trace.Run) (map[string]bool, error) {
 	return paths, err
 }
 
+// isName reports whether a path leads to the name of a field.
+func isName(path []byte) bool { return bytes.HasSuffix(path, []byte(nameStep)) }
+
 // hasAt reports whether a body has a value at a path that accept allows.
 func hasAt(body []byte, value string, accept func(path []byte) bool) (found bool) {
 	eachScalar(body, func(path, scalar []byte) {
-		equal := string(scalar) == value || bytes.HasSuffix(path, []byte(nameStep)) && quote(string(scalar)) == value
+		equal := string(scalar) == value || isName(path) && quote(string(scalar)) == value
 		found = found || equal && accept(path)
 	})
 	return found

@@ -119,14 +119,14 @@ func TestLinkIsJudgedByWhatItsEndsSay(t *testing.T) {
 		want       timeline.Kind
 		words      string
 	}{
-		{"nothing more", "", "", timeline.NotRepeated, "(message n1/1), but the message was lost in a partition. n1 never retransmitted it"},
+		{"nothing more", "", "", timeline.NotRepeated, "(message n1/1), but the message was lost in a partition. n1 never retransmitted it to n2"},
 		{"the sender takes it for acknowledged", record(1300, "state", "n1", n1, `"about":"acked","peer":"n2","last":2`), "", timeline.AssumedAcked, "treated everything up to number 2 as acknowledged"},
-		{"an acknowledgement of less", record(1300, "state", "n1", n1, `"about":"acked","peer":"n2","last":1`), "", timeline.NotRepeated, "never retransmitted it"},
+		{"an acknowledgement of less", record(1300, "state", "n1", n1, `"about":"acked","peer":"n2","last":1`), "", timeline.NotRepeated, "never retransmitted it to n2"},
 		{"the receiver acknowledges a gap", record(1400, "state", "n1", n1, `"about":"acked","peer":"n2","last":3`), record(1300, "state", "n2", n2, `"about":"has","peer":"n1","last":3`), timeline.WronglyAcked, "n2 acknowledged everything up to number 3"},
 		{"a retry that begins behind it", record(1300, "retry", "n1", n1, `"about":"sent","peer":"n2","first":3,"last":4`), "", timeline.SkippedByRetry, "number was 2, and the retransmission at 0.000 s began at number 3"},
-		{"a retry before it that stayed without an answer", record(1150, "retry", "n1", n1, `"about":"sent","peer":"n2","first":1,"last":1`), "", timeline.GaveUp, "did not send it again; its last retransmission on this link was at"},
-		{"talk of another link", record(1300, "state", "n1", "gossip/link/n3", `"about":"acked","peer":"n3","last":9`), "", timeline.NotRepeated, "never retransmitted it"},
-		{"numbers of a time before n2 forgot", record(1120, "retry", "n1", n1, `"about":"sent","peer":"n2","first":1,"last":1`) + record(1150, "state", "n1", n1, `"about":"forgot","peer":"n2"`), "", timeline.NotRepeated, "never retransmitted it"},
+		{"a retry before it that stayed without an answer", record(1150, "retry", "n1", n1, `"about":"sent","peer":"n2","first":1,"last":1`), "", timeline.GaveUp, "did not send it to n2 again; its last retransmission on this link was at"},
+		{"talk of another link", record(1300, "state", "n1", "gossip/link/n3", `"about":"acked","peer":"n3","last":9`), "", timeline.NotRepeated, "never retransmitted it to n2"},
+		{"numbers of a time before n2 forgot", record(1120, "retry", "n1", n1, `"about":"sent","peer":"n2","first":1,"last":1`) + record(1150, "state", "n1", n1, `"about":"forgot","peer":"n2"`), "", timeline.NotRepeated, "never retransmitted it to n2"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			run := onLink(t, c.ofN1, c.ofN2)

@@ -33,6 +33,8 @@ type Transfer struct {
 	actor string // the actor that sent the message
 	cause string // the message that the actor was handling at the time
 	field fieldKind
+
+	collected bool // whether the value is outside the usual fields, in a list or as a key of an object
 }
 
 // fieldKind indicates where in a message a value was found.
@@ -227,6 +229,7 @@ func (v *ValueTrace) readJournal(r *trace.Run) error {
 				transfers[m.ID] = len(v.Transfers)
 				t := newTransfer(m, index)
 				t.As, t.field = as, field
+				t.collected = field == otherList || field == otherField && hasAt(m.Body, v.Value, isName)
 				v.Transfers = append(v.Transfers, t)
 			}
 		case trace.MessageReceived:

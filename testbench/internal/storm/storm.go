@@ -7,7 +7,8 @@
 // allowances grow with the number of links, so that flooding a full mesh stays within them.
 //
 // While a run is exceeding its allowance, the [Detector] also examines the messages. If they are merely repetitions,
-// and their rate would use up the reserve before the end of the run, it stops the run immediately.
+// and their rate would use up the reserve before the end of the run, it stops the run immediately. It also stops an
+// expensive run whose history is already invalid.
 package storm
 
 import (
@@ -46,6 +47,9 @@ const (
 
 	// watchFrom is the fraction of a reserve by which a run must exceed its allowance before its messages are examined.
 	watchFrom = 0.005
+
+	// expensiveShare is the fraction of its operations' allowance that an invalid run must use to be stopped early.
+	expensiveShare = 0.125
 )
 
 // Config describes a run.
@@ -58,6 +62,8 @@ type Config struct {
 	Factor float64
 	// Remaining returns the virtual time that the run is still expected to take.
 	Remaining func() time.Duration
+	// Invalid reports whether the history is invalid in a way that no later operation can repair. It may be nil.
+	Invalid func() bool
 }
 
 // Storm describes why a run must stop.
@@ -85,6 +91,8 @@ type Detector struct {
 	excess work          // used minus the allowances of this phase
 	recent work          // like excess, but unused allowances do not accumulate
 	tally  *tally        // nil unless the run is overspending
+
+	checked float64 // the messages of this phase when Config.Invalid was last called
 }
 
 // New returns a detector for a run that is in its first phase.
@@ -102,7 +110,7 @@ func New(c Config) *Detector {
 // NextPhase starts a phase, which has a reserve of its own.
 func (d *Detector) NextPhase(now time.Duration) {
 	d.advance(now)
-	d.began, d.used, d.excess = now, work{}, work{}
+	d.began, d.used, d.excess, d.checked = now, work{}, work{}, 0
 }
 
 // Operation grants the allowance of an operation: enough to pass it over every link twice, with replies.
@@ -112,7 +120,12 @@ func (d *Detector) Operation() {
 		d.tally.operations++
 	}
 	links := float64(d.config.Nodes) * float64(d.config.Nodes)
-	d.grant(200+4*links, 16+4*links, 0)
+	d.grant(d.messagesPerOperation(), 16+4*links, 0)
+}
+
+func (d *Detector) messagesPerOperation() float64 {
+	n := float64(d.config.Nodes)
+	return 200 + 4*n*n
 }
 
 // messagesPerSecond returns the allowance for timers. It covers a message and a reply on every link every 10 ms, and
@@ -163,10 +176,15 @@ func (d *Detector) spend(measure int, amount float64) (exhausted bool) {
 func (d *Detector) Sent(now time.Duration, m *network.Message) *Storm {
 	d.advance(now)
 	tooMany, tooLarge := d.spend(messages, 1), d.spend(extraBytes, float64(max(0, len(m.Body)-plainBytes)))
+	if d.notWorthFinishing() {
+		return &Storm{Text: fmt.Sprintf(
+			"the history was already invalid, and the nodes and services had sent %s messages for %s operations",
+			report.Grouped(int(d.used[messages])), report.Grouped(int(d.operations)))}
+	}
 	if d.tally == nil {
 		return nil
 	}
-	d.tally.add(m)
+	d.tally.add(now, m)
 	switch {
 	case d.tally.onlyRepeats(d.config.Factor) && (tooMany || d.willExhaust()):
 		return d.tally.repetition(now)
@@ -178,6 +196,18 @@ func (d *Detector) Sent(now time.Duration, m *network.Message) *Storm {
 		return d.exhausted("sent "+report.Plural(int(d.used[messages]), "message", "messages"), messages)
 	}
 	return nil
+}
+
+// notWorthFinishing reports whether an expensive run already has its verdict. It checks the history when the messages
+// exceed the reserve, without any allowances, and again whenever their number has doubled.
+func (d *Detector) notWorthFinishing() bool {
+	sent := d.used[messages]
+	if d.config.Invalid == nil || sent <= max(d.reserve[messages], 2*d.checked) ||
+		sent < expensiveShare*d.config.Factor*d.operations*d.messagesPerOperation() {
+		return false
+	}
+	d.checked = sent
+	return d.config.Invalid()
 }
 
 // Stepped accounts for n steps of the simulator. It returns nil if the run may continue.

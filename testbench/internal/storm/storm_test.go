@@ -181,3 +181,40 @@ func TestMessageThatKeepsReturningIsNamedDespiteManyOperations(t *testing.T) {
 	}
 	t.Error("the run was not stopped")
 }
+
+func TestExpensiveRunStopsOnceItsHistoryIsInvalid(t *testing.T) {
+	for _, c := range []struct{ perOperation, invalidFrom, stoppedAt, checks int }{
+		{100, 0, 1001, 1}, {100, 1500, 2003, 2}, {100, 9000, 0, 3}, {10, 0, 0, 0},
+	} {
+		d, m := detector(2, 1, time.Minute), message(0, 1, `{"type":"read"}`)
+		sent, stoppedAt, checks := 0, 0, 0
+		d.reserve[messages] = 1000
+		d.config.Invalid = func() bool {
+			checks++
+			return sent >= c.invalidFrom
+		}
+		for stoppedAt == 0 && sent < 5000 {
+			if sent%c.perOperation == 0 {
+				d.Operation()
+			}
+			if sent++; d.Sent(0, m) != nil {
+				stoppedAt = sent
+			}
+		}
+		if stoppedAt != c.stoppedAt || checks != c.checks {
+			t.Errorf("%+v: stopped at message %d, after %d checks", c, stoppedAt, checks)
+		}
+	}
+}
+
+func TestCopiesAreDescribedWithTheirOwnTimes(t *testing.T) {
+	tally := newTally(0)
+	for i := range 1001 {
+		tally.add(time.Second+time.Duration(i)*time.Millisecond, message(0, 1, `{"type":"ping"}`))
+	}
+	for now, want := range map[time.Duration]string{2 * time.Second: "in 1.000 s", 5 * time.Second: "in 1.000 s, ending at 2.000 s"} {
+		if got := tally.repetition(now).Text; got != "n0 sent the same ping to n1 1,001 times "+want {
+			t.Errorf("at %v: %s", now, got)
+		}
+	}
+}

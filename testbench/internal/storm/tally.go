@@ -34,7 +34,7 @@ const (
 
 // tally counts the messages that were sent since a run began to overspend.
 type tally struct {
-	since       time.Duration
+	since, now  time.Duration // when the tally began, and when the last message was sent
 	sent, bytes int
 	operations  int // number of operations that clients have started
 	flows       map[flowKey]*flow
@@ -60,11 +60,25 @@ func (k flowKey) node() string {
 	return k.src
 }
 
+// span holds the times of the first and the last of some messages.
+type span struct{ first, last time.Duration }
+
+// describe returns a phrase about the length of the span, preceded by a space. If the messages ended well before now,
+// it also says when.
+func (s span) describe(now time.Duration) string {
+	text := " " + period(s.last-s.first)
+	if now-s.last > max(time.Millisecond, (s.last-s.first)/10) {
+		text += ", ending at " + report.Seconds(s.last)
+	}
+	return text
+}
+
 // flow counts the messages of one type on one link.
 type flow struct {
 	flowKey
 	order                 int // the number of flows created before this one; used to break ties
 	count, bytes, largest int
+	span                  span
 	isReply               bool
 }
 
@@ -75,6 +89,7 @@ type content struct {
 	flowKey
 	order   int // the number of messages compared before the first copy; used to break ties
 	count   int
+	span    span
 	body    uint64 // hash of the message without its link
 	example string // set once count has reached copiesMin
 
@@ -92,8 +107,8 @@ func newTally(now time.Duration) *tally {
 		rejected: make(map[rejectionKind]*rejections)}
 }
 
-func (t *tally) add(m *network.Message) {
-	t.sent, t.bytes = t.sent+1, t.bytes+len(m.Body)
+func (t *tally) add(now time.Duration, m *network.Message) {
+	t.now, t.sent, t.bytes = now, t.sent+1, t.bytes+len(m.Body)
 	var h maphash.Hash
 	h.SetSeed(t.seed)
 	var typ, msgID, inReplyTo, storeKey []byte
@@ -163,9 +178,10 @@ func (t *tally) addToFlow(key flowKey, bytes int, isReply bool) {
 		if len(t.flows) == entriesMax {
 			return
 		}
-		f = &flow{flowKey: key, order: len(t.flows), isReply: isReply}
+		f = &flow{flowKey: key, order: len(t.flows), isReply: isReply, span: span{first: t.now}}
 		t.flows[key] = f
 	}
+	f.span.last = t.now
 	f.count, f.bytes, f.largest = f.count+1, f.bytes+bytes, max(f.largest, bytes)
 }
 
@@ -175,10 +191,11 @@ func (t *tally) addContent(hash uint64, key flowKey, body []byte) *content {
 		if len(t.contents) >= entriesMax { // Few contents can have many copies, so this frees most entries.
 			maps.DeleteFunc(t.contents, func(_ uint64, c *content) bool { return c.count < copiesMin })
 		}
-		c = &content{flowKey: key, order: t.compared}
+		c = &content{flowKey: key, order: t.compared, span: span{first: t.now}}
 		t.contents[hash] = c
 	}
 	t.compared++
+	c.span.last = t.now
 	switch c.count++; {
 	case c.count == copiesMin:
 		t.repeats, c.example = t.repeats+copiesMin, jsontext.Abbreviate(body, exampleBytesMax)
@@ -272,13 +289,13 @@ func (t *tally) repetition(now time.Duration) *Storm {
 	rejected := t.mostRejected(top.src, top.count)
 	// If the node's other requests are rejected, the message with the most copies may be the harmless part of its loop.
 	if rejected != nil && c == top && wire.IsService(c.dest) && (rejected.flowKey != c.flowKey || c.reply != "rejected with "+rejected.err) {
-		s := &Storm{Node: c.node(), Text: rejected.describe(t, " "+when) + ". In that time, " + t.describe(c, "")}
+		s := &Storm{Node: c.node(), Text: rejected.describe(t, rejected.span.describe(now)) + ". " + t.describe(c, c.span.describe(now))}
 		if c.reply != "answered with read_ok" {
 			s.Example = c.example
 		}
 		return s
 	}
-	text, others := t.describe(c, " "+when), t.repeats-c.count
+	text, others := t.describe(c, c.span.describe(now)), t.repeats-c.count
 	if returned >= copiesMin {
 		text += fmt.Sprintf(". Other nodes sent that same message to %s %s times", c.src, report.Grouped(returned))
 	}

@@ -70,6 +70,9 @@ type Claim struct {
 	// Detail is package timeline's classification of why a value was lost. Src
 	// and Dest identify the link that failed.
 	Detail, Src, Dest string
+
+	// MayHaveArrived is set if the node that misses a value received an equal one in a collection of unknown meaning.
+	MayHaveArrived bool
 }
 
 // Action is something that a node should have done with a value during a

@@ -124,7 +124,7 @@ func (t *traffic) notStored(s *storage, send *request, p *poll) []claim.Claim {
 		// Any other value may contain the message in a form that Eddy does not recognise. The entry needs no store if
 		// nodes exchange messages, or if there is only one node.
 		if !s.otherValues && !t.betweenNodes && slices.ContainsFunc(t.requests, func(r *request) bool { return r.node != p.node }) {
-			c.Mechanism, c.Text = claim.NotKept, c.Text+" Until the poll, the nodes wrote only single numbers, and sent each other no message."
+			c.Mechanism, c.Text = claim.NotKept, c.Text+" From that send until the poll, the nodes wrote only single numbers, and sent each other no message."
 		}
 		all = append(all, c)
 	case t.usesStore && s.writes == 0:
@@ -132,8 +132,11 @@ func (t *traffic) notStored(s *storage, send *request, p *poll) []claim.Claim {
 	case send.node != p.node && t.alone(send) && t.alone(p.request):
 		c := claim.Claim{Text: " Neither node sent a message to another node or to a store between its request and its reply."}
 		if len(t.contacts[send.node]) == 0 {
-			c = claim.Claim{Mechanism: claim.Isolation,
-				Text: fmt.Sprintf(" %s never sent a message to another node or to a store.", send.node)}
+			text := " %s never sent a message to another node or to a store."
+			if t.Run.Sampled > 0 || t.probed != claim.Forever { // The rest of the run has not been examined.
+				text = " Until the poll's reply, %s had sent no message to another node or to a store."
+			}
+			c = claim.Claim{Mechanism: claim.Isolation, Text: fmt.Sprintf(text, send.node)}
 		}
 		all = append(all, c)
 	}
@@ -230,8 +233,12 @@ func (t *traffic) missingFromStore(s *storage, send *request, p *poll) []claim.C
 		c = claim.Claim{Mechanism: claim.Late, Text: fmt.Sprintf(" %s stored it in %s only at %s, after the poll had begun.",
 			w.Node, place(w), report.Seconds(w.At, p.sent))}
 	}
-	if len(s.reads) > 0 {
-		c.Text += " During the poll, " + describeAccesses(s.reads[max(0, len(s.reads)-accessesShown):]) + "."
+	// A read may belong to any request that the node was handling.
+	own := slices.DeleteFunc(slices.Clone(s.reads[max(0, len(s.reads)-accessesShown):]), func(a *stores.Access) bool {
+		return len(t.handling(a.Node, a.At)) > 1
+	})
+	if len(own) > 0 {
+		c.Text += " While the poll was its only open request, " + describeAccesses(own) + "."
 	}
 	return append(t.killOf(p.node, send.replied, p.sent), c)
 }

@@ -1,6 +1,7 @@
 package logs
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"slices"
@@ -217,7 +218,7 @@ func (t *traffic) skipped(p *poll, send *request) *finding {
 func (t *traffic) neverPolled() *finding {
 	i := slices.IndexFunc(t.requests, func(r *request) bool { return r.missedBy != nil && !r.polled })
 	if i < 0 {
-		return nil
+		return t.uncommittedOffset()
 	}
 	send := t.requests[i]
 	p := send.missedBy
@@ -229,6 +230,40 @@ func (t *traffic) neverPolled() *finding {
 			report.Plural(len(t.missed), "poll", "polls"))
 	}
 	return &finding{text: text, reply: p.request, causes: t.whyMissing(send, p), evident: allEmpty}
+}
+
+// uncommittedOffset describes the first offset that a node listed as committed before any commit of its key, provided
+// that a client began to poll there, and that no poll returned an earlier message. It returns nil if there is none.
+func (t *traffic) uncommittedOffset() (f *finding) {
+	for i, list := range t.requests {
+		if list.typ != "list_committed_offsets" || !list.ok || t.probed != claim.Forever {
+			continue
+		}
+		jsontext.EachField([]byte(list.offsets), func(key string, value []byte) {
+			offset, err := strconv.ParseInt(string(value), 10, 64)
+			acked := t.log(key).acked
+			if f != nil || err != nil || len(acked) == 0 || acked[0].polled || acked[0].offset >= offset {
+				return
+			}
+			committed := slices.ContainsFunc(t.requests, func(r *request) bool {
+				return r.typ == "commit_offsets" && r.sent <= list.replied && jsontext.Field([]byte(r.offsets), key) != nil
+			})
+			next := slices.IndexFunc(t.requests[i:], func(r *request) bool {
+				return r.typ == "poll" && r.sent >= list.replied && bytes.Equal(jsontext.Field([]byte(r.offsets), key), value)
+			})
+			if committed || next < 0 {
+				return
+			}
+			f = &finding{reply: list, evident: true, text: fmt.Sprintf(
+				"%s, but no poll returned it. %s answered list_committed_offsets with offset %d for that key at %s, although no"+
+					" client had asked to commit any offset of it. A client then polled from offset %[3]d at %[5]s.",
+				acked[0].acknowledged(), list.node, offset, report.Seconds(list.replied), report.Seconds(t.requests[i+next].sent))}
+		})
+		if f != nil {
+			break
+		}
+	}
+	return f
 }
 
 // wrongEntry describes an entry of a poll that contradicts the sends.

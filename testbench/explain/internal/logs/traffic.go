@@ -29,7 +29,7 @@ type request struct {
 	polledAt     int64  // the offset at which it did
 	missedBy     *poll  // the last poll that should have returned the message
 
-	offsets string // the "offsets" field of a poll or a commit
+	offsets string // the "offsets" field of a poll, of a commit, or of the reply to list_committed_offsets
 }
 
 // open reports whether the node was handling the request at the given time.
@@ -139,6 +139,9 @@ func (t *traffic) addReply(r *request, m *trace.Message) {
 	if r.ok && r.typ == "poll" {
 		t.polls[m.ID] = r
 		t.anyPolled = t.anyPolled || hasEntries(m.Body)
+	}
+	if r.ok && r.typ == "list_committed_offsets" {
+		r.offsets = string(jsontext.Field(m.Body, "offsets"))
 	}
 	if !r.ok || r.typ != "send" {
 		return

@@ -110,7 +110,7 @@ func TestExplanationsFollowTheMessages(t *testing.T) {
 		"rounded IDs":            {scenario{workload: "unique-ids", program: floatIDs, nodes: 1}, `16 apart .* were rounded`, "could not"},
 		"read before each write": {scenario{workload: "kafka", program: forgetfulLog, nodes: 1}, `given to two messages`, "changed between"},
 		"value in another list":  {scenario{workload: "broadcast", program: inList, faults: "partition"}, `retransmission at .* was lost too`, "never retransmitted"},
-		"value in another field": {scenario{workload: "broadcast", program: alone, faults: "partition"}, `again in the same field`, "never retransmitted"},
+		"value in another field": {scenario{workload: "broadcast", program: alone, faults: "partition"}, `again in the same field\. An equal value was in another field of 1 later message to n\d, and it did not arrive`, "never retransmitted"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, texts := range c.failures(t, 2) {

@@ -56,3 +56,19 @@ func TestCounterInAMessageIsNotTakenForTheLostValue(t *testing.T) {
 		})
 	}
 }
+
+func TestValueThatMayHaveArrivedInACollectionIsOnlyCalledMissing(t *testing.T) {
+	fields := func(v, _ int) object {
+		earlier := object{}
+		for i := range v {
+			earlier[fmt.Sprint(i)] = true
+		}
+		return object{"message": v, "earlier": earlier}
+	}
+	want := regexp.MustCompile(`is missing on n\d: .* An equal value was in another field of .* arrived`)
+	for _, texts := range (scenario{workload: "broadcast", program: sentOnce(fields), faults: "partition"}).failures(t, 2) {
+		if !want.MatchString(texts[0]) {
+			t.Error(texts[0])
+		}
+	}
+}

@@ -160,7 +160,7 @@ func TestCommonMistakesAreNamed(t *testing.T) {
 		"stores the delta": {scenario{workload: "g-counter", program: steppedCounter(func(_, delta int64) int64 { return delta })},
 			`another amount than that of the add\.$`},
 		"reads only its own key": {scenario{workload: "g-counter", program: ownKeyCounter},
-			`No node ever sent n\d a message, and n\d never accessed a key that held another node's value\.$`},
+			`No other node ever sent n\d a message, and n\d never accessed a key that held another node's value\.$`},
 		"deltas sent once, totals stored": {scenario{workload: "g-counter", program: storedOnce, faults: "partition"},
 			`never retransmitted`},
 		"sum in a string": {scenario{workload: "g-counter", program: encodedCounter},

@@ -7,7 +7,7 @@ import (
 
 // readings lists the sentences that name a cause.
 var readings = []reading{
-	{lostMessage, `NODE sent it to n\d at TIME.* but the message was .*(never retransmitted it|did not send it again)`},
+	{lostMessage, `NODE sent it to n\d at TIME.* but the message was .*(never retransmitted it|did not send it to n\d again)`},
 	{lostMessage, `messages? to VICTIM (was|were) lost and never retransmitted`},
 	{lostMessage, `The message with the .* to VICTIM was (lost|dropped)`},
 	{killed, `NODE received it at TIME, but lost it when it was killed`},
@@ -24,7 +24,7 @@ var readings = []reading{
 	{late, `NODE held it for .* before sending it`},
 	{late, `too late for the transaction|had not reached n\d when|The .* reached n\d only at|is an old value|the message was in flight`},
 	{overwritten, `NODE overwrote .* of lin-kv at AT`},
-	{rejected, `NODE acknowledged the add of .* but no write of that amount followed`},
+	{rejected, `NODE acknowledged the add of .* rejected its cas .* itself made (no write|only .* writes?) of that amount`},
 	{stale, `NODE read .* from seq-kv at`},
 	{repeated, `NODE counted an add of`},
 	{uncounted, `n add of .* is missing from the sum of VICTIM`},
@@ -42,5 +42,5 @@ var (
 
 // admitsIgnorance reports whether an explanation gives only facts.
 func admitsIgnorance(text string) bool {
-	return strings.Contains(text, "Eddy could not determine the cause.")
+	return strings.Contains(text, "Eddy could not determine the cause.") || strings.Contains(text, "Eddy could not confirm that the exit of ")
 }
