@@ -12,6 +12,7 @@ import (
 
 	"eddy/testbench"
 	"eddy/testbench/stored"
+	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"
@@ -343,5 +344,55 @@ func TestThePollNamesTheLostMessageOfItsEntry(t *testing.T) {
 	}
 	if got := run(append(lost, `2 send 1 n0 n1 {"type":"put","key":"9","offset":2,"msg":7}`, `3 recv 1 n0 n1`)...); !strings.Contains(got, "but not 2") || strings.Contains(got, "lost") {
 		t.Errorf("it was sent again: %s", got)
+	}
+}
+
+func TestExitHidesIsolationOnlyIfItCameBeforeTheFailure(t *testing.T) {
+	known, missed := checker.Event{Process: 0, Time: 2 * time.Millisecond, F: "broadcast"}, checker.Event{Process: 1, Time: 90 * time.Millisecond, F: "read"}
+	for exit, want := range map[time.Duration]string{
+		time.Millisecond: "at 0.090 s. Eddy could not confirm that the exit of n2 caused this.",
+		time.Second:      "never sent each other a message, and used no store. Later, n2 panicked at 1.000 s (boom, at main.go:81).",
+	} {
+		out := outcomeOf(t, checker.Results{
+			Workload: &checker.Unparsed{Valid: checker.Invalid}, Net: &checker.Net{},
+			Witnesses: []checker.Witness{{Kind: checker.Lost, Value: json.RawMessage(`19`), Invoked: &known, Known: &known, LastMissed: &missed}},
+			Problems: []checker.Problem{{Node: "n2", Kind: checker.Exit, First: exit,
+				Stderr: []string{"panic: boom", "goroutine 9 [running]:", "main.main()", "\t/src/main.go:81 +0x2"}}},
+		}, nil)
+		out.Options.NodeCount = 3
+		out.Meta.NodeOf = func(process int) string { return []string{"n0", "n1"}[process] }
+		if OfRun(func() (*trace.Run, error) { return nil, os.ErrNotExist }, out); !strings.HasSuffix(out.Meta.Cause, want) {
+			t.Errorf("exit at %v: %s", exit, out.Meta.Cause)
+		}
+	}
+}
+
+func TestAbortedReadNamesTheErrorThatFollowedTheWrite(t *testing.T) {
+	const ms = time.Millisecond
+	write, read := json.RawMessage(`[["w",5,11]]`), json.RawMessage(`[["r",5,null]]`)
+	h := history.History{
+		{Index: 0, Process: 0, Type: history.Invoke, F: "txn", Value: write, Time: ms},
+		{Index: 1, Process: 1, Type: history.Invoke, F: "txn", Value: read, Time: 3 * ms},
+		{Index: 2, Process: 1, Type: history.OK, F: "txn", Value: json.RawMessage(`[["r",5,11]]`), Time: 5 * ms},
+		{Index: 3, Process: 0, Type: history.Fail, F: "txn", Value: write, Time: 7 * ms},
+	}
+	w := checker.Witness{Kind: "G1a", Because: []string{"T1 read 11 from key 5, which T2 wrote although T2 failed"}, Events: []checker.Event{
+		{Index: 2, Process: 1, F: "txn", Time: 3 * ms, Answered: 5 * ms}, {Index: 3, Process: 0, F: "txn", Time: ms, Answered: 7 * ms}}}
+	out := outcomeOf(t, checker.Results{Witnesses: []checker.Witness{w}}, h,
+		`1 send 1 c1 n0 {"type":"txn","txn":[["w",5,11]],"msg_id":1}`,
+		`2 send 2 n0 lin-kv {"type":"write","key":"5","value":11,"msg_id":1}`,
+		`2 send 3 lin-kv n0 {"type":"write_ok","in_reply_to":1}`,
+		`3 send 4 c2 n0 {"type":"txn","txn":[["r",5,null]],"msg_id":1}`,
+		`4 send 5 n0 lin-kv {"type":"read","key":"5","msg_id":2}`,
+		`4 send 6 lin-kv n0 {"type":"read_ok","value":11,"in_reply_to":2}`,
+		`5 send 7 n0 c2 {"type":"txn_ok","txn":[["r",5,11]],"in_reply_to":1}`,
+		`6 send 8 n0 lin-kv {"type":"cas","key":"lock","from":1,"to":0,"msg_id":3}`,
+		`6 send 9 lin-kv n0 {"type":"error","code":22,"in_reply_to":3}`,
+		`7 send 10 n0 c1 {"type":"error","code":22,"in_reply_to":1}`)
+	Of(out.Meta.Dir, out)
+	for _, want := range []string{"Despite that write, n0 answered T2 with error 22 at 0.007 s", `rejected a cas of key "lock" by n0 with the same error`} {
+		if !strings.Contains(out.Meta.Cause, want) {
+			t.Errorf("%s\nwant %s", out.Meta.Cause, want)
+		}
 	}
 }
