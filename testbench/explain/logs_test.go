@@ -101,3 +101,15 @@ func TestReadOfAConcurrentRequestIsNotListedForAPoll(t *testing.T) {
 		}
 	}
 }
+
+func TestASendIsAcknowledgedByTheNodeThatReplied(t *testing.T) {
+	got := kafkaCause(t, analysis.InconsistentOffsets,
+		`1 send 1 c1 n0 {"type":"send","key":"7","msg":1,"msg_id":1}`,
+		`2 send 2 n0 n1 {"type":"forward","key":"7","msg":1}`,
+		`3 send 3 c2 n1 {"type":"send","key":"7","msg":2,"msg_id":1}`,
+		`4 send 4 n1 c1 {"type":"send_ok","offset":0,"in_reply_to":1}`,
+		`5 send 5 n1 c2 {"type":"send_ok","offset":0,"in_reply_to":1}`)
+	if !strings.Contains(got, "n1 acknowledged message 1 at 0.004 s, and n1 message 2") || strings.Contains(got, "without a message") {
+		t.Errorf("got %s", got)
+	}
+}

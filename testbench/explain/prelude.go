@@ -58,10 +58,19 @@ func (d *diagnosis) withPrelude(cause *claim.Claim, text string) string {
 	if i := slices.IndexFunc(d.Stops, func(s claim.Stop) bool { return s.Exited }); i >= 0 && strings.Contains(before, d.Stops[i].Text) {
 		text = strings.Replace(text, undetermined, " Eddy could not confirm that the exit of "+d.Stops[i].Node+" caused this.", 1)
 	}
+	if text != "" && slices.ContainsFunc(d.out.Run.Tolerated, isForeignReply) {
+		after += " In this run, some requests were answered by another node than the one that received them, so an" +
+			" operation may be listed under either node."
+	}
 	if before != "" && text != "" {
 		before += "After that, "
 	}
 	return strings.TrimSpace(before + text + after)
+}
+
+// isForeignReply reports whether a finding is about a node's reply to a request that another node had received.
+func isForeignReply(p checker.Problem) bool {
+	return strings.Contains(p.Text, "replied to a request that")
 }
 
 // incidents returns the first exit of a node, the first message that was lost because it shared its line with another,

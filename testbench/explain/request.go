@@ -27,8 +27,9 @@ type request struct {
 	lost    string // why the request was lost; empty if it arrived
 	alone   bool   // whether the node replied without contacting another node or service
 
-	errorCode string // empty unless the reply is an error
-	unlinked  string // the node's next message to the client, if it has no in_reply_to
+	errorCode  string // empty unless the reply is an error
+	answeredBy string // the node that replied, if it is not the one that received the request
+	unlinked   string // the node's next message to the client, if it has no in_reply_to
 }
 
 // bodyBytesMax is the length to which quoted message bodies are truncated.
@@ -45,8 +46,12 @@ func (x *request) String() string {
 	if x.reply == "" {
 		return text + " and did not reply."
 	}
-	text += fmt.Sprintf(" and replied %s at %s", x.reply, report.Seconds(x.replied, x.sent))
-	if x.alone {
+	who := " and"
+	if x.answeredBy != "" {
+		who = ", and " + x.answeredBy
+	}
+	text += fmt.Sprintf("%s replied %s at %s", who, x.reply, report.Seconds(x.replied, x.sent))
+	if x.alone && x.answeredBy == "" {
 		text += ", without contacting another node"
 	}
 	if x.id != "" {
@@ -142,6 +147,9 @@ func (c *candidate) answer(m *trace.Message) {
 	}
 	if string(jsontext.Field(m.Body, "in_reply_to")) != c.msgID {
 		c.id = c.msgID
+	}
+	if m.Src != c.node {
+		c.answeredBy = m.Src
 	}
 	c.errorCode = errorCode(m.Body)
 	c.reply, c.replied = jsontext.Abbreviate(trace.WithoutMark(m.Body), bodyBytesMax), m.At

@@ -17,7 +17,9 @@ import (
 
 // request is a client's request to a node.
 type request struct {
-	typ, node     string
+	typ           string
+	node          string        // the node that replied, or else the one that received the request
+	forwarded     bool          // whether another node than the receiver replied
 	sent, replied time.Duration // replied is [claim.Forever] if there was no reply
 	replyID       int64         // ID of the reply in the network
 	ok            bool          // whether the request succeeded
@@ -135,6 +137,7 @@ func (t *traffic) addRequest(m *trace.Message) *request {
 func (t *traffic) addReply(r *request, m *trace.Message) {
 	reply := workload.ParseReply(m.Body)
 	r.replied, r.replyID, r.ok = m.At, m.ID, reply.Type == r.typ+"_ok"
+	r.node, r.forwarded = m.Src, m.Src != r.node
 	r.failed = reply.Type == "error" && workload.ParseError(reply).Definite()
 	if r.ok && r.typ == "poll" {
 		t.polls[m.ID] = r
@@ -171,7 +174,7 @@ func hasEntries(reply []byte) bool {
 func (t *traffic) alone(r *request) bool {
 	times := t.contacts[r.node]
 	i, _ := slices.BinarySearch(times, r.sent)
-	return i == len(times) || times[i] > r.replied
+	return !r.forwarded && (i == len(times) || times[i] > r.replied)
 }
 
 // handling returns the requests that a node was handling at the given time.
