@@ -259,3 +259,14 @@ func TestMalformedReplyThatFailsAllAssignsComesFirst(t *testing.T) {
 		t.Error(out.Meta.Cause)
 	}
 }
+
+func TestASilentNodeIsExplainedByWhereItsGoroutinesWait(t *testing.T) {
+	silence := checker.Problem{Node: "n0", Kind: cluster.KindSilence, Text: "stopped replying at 0.5 s.", Stack: []string{
+		"n0: 2 goroutines wait at main.go:31 [chan receive]", "n1: 1 goroutine waits at main.go:9 [sleep]"}}
+	out := outcomeOf(t, checker.Results{Problems: []checker.Problem{silence}}, nil)
+	Of(out.Meta.Dir, out)
+	const want = "n0 stopped replying at 0.5 s. On n0 at the end of the run, 2 goroutines wait at main.go:31 [chan receive]."
+	if out.Meta.Cause != want {
+		t.Errorf("got %q, want %q", out.Meta.Cause, want)
+	}
+}

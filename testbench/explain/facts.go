@@ -10,6 +10,7 @@ import (
 
 	"eddy/internal/jsontext"
 	"eddy/testbench"
+	"eddy/testbench/cluster"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/workload/checker"
 	"eddy/workload/history"
@@ -53,7 +54,25 @@ func describeProblem(p *checker.Problem) string {
 		return claim.Stops([]checker.Problem{{Node: p.Node, Kind: p.Kind, First: p.First, AfterFirst: p.AfterFirst,
 			Text: p.Text, Stderr: p.Stderr}})[0].Text + "."
 	}
-	return strings.TrimSpace(p.Node + " " + p.Text)
+	return strings.TrimSpace(p.Node+" "+p.Text) + waitingPlaces(p)
+}
+
+// placesShown is the number of places at which goroutines wait that an explanation lists.
+const placesShown = 4
+
+// waitingPlaces returns a sentence about the source lines at which the goroutines of a silent node wait, or "" if the
+// engine has not reported any.
+func waitingPlaces(p *checker.Problem) string {
+	var places []string
+	for _, line := range p.Stack {
+		if place, own := strings.CutPrefix(line, p.Node+": "); own && p.Kind == cluster.KindSilence && len(places) < placesShown {
+			places = append(places, place)
+		}
+	}
+	if places == nil {
+		return ""
+	}
+	return fmt.Sprintf(" On %s at the end of the run, %s.", p.Node, strings.Join(places, "; "))
 }
 
 // knownValue returns the start of a sentence about a lost value. It names the

@@ -103,15 +103,19 @@ func (t *tally) mostRejected(node string, messages int) (top *rejections) {
 	return top
 }
 
+// counted returns the number of rejections, as a lower bound if some replies were not matched with their requests.
+func (r *rejections) counted(t *tally) string {
+	if t.forgotten || r.untracked {
+		return "at least " + report.Grouped(r.total)
+	}
+	return report.Grouped(r.total)
+}
+
 // describe returns sentences about the rejections, without the final full stop. when is inserted after the count of the
 // requests.
 func (r *rejections) describe(t *tally, when string) string {
-	count := report.Grouped(r.total)
-	if t.forgotten {
-		count = "at least " + count
-	}
 	return fmt.Sprintf("%s sent %s %s requests to %s%s, and %s of them were rejected with %s%s", r.src,
-		report.Grouped(r.count), r.typ, r.dest, when, count, r.err, r.details(""))
+		report.Grouped(r.count), r.typ, r.dest, when, r.counted(t), r.err, r.details(""))
 }
 
 // details returns sentences about the keys and the values of the rejected requests, each preceded by a full stop. If

@@ -82,3 +82,12 @@ func TestLongValuesAreShownWhereTheyDiffer(t *testing.T) {
 		t.Error(a, b)
 	}
 }
+
+func TestRejectionsOfRepliesAreALowerBound(t *testing.T) {
+	s := stormOf(t, func(_ *Detector, i int) []string {
+		const format = `%s {"type":"error","code":11,"msg_id":%d,"in_reply_to":%d}`
+		return []string{fmt.Sprintf(format, "n0 n1", 3*i+1, 3*i), fmt.Sprintf(format, "n1 n0", 3*i+2, 3*i+1),
+			fmt.Sprintf(format, "n1 n0", 3*i+3, 3*i+1), fmt.Sprintf(format, "n0 n1", -i-1, 3*i+3)}
+	})
+	expectText(t, s, "rejected at least ")
+}

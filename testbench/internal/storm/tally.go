@@ -80,6 +80,7 @@ type flow struct {
 	count, bytes, largest int
 	span                  span
 	isReply               bool
+	untracked             bool // some of the messages answered a request, so replies to them have not been counted
 }
 
 type requestKey struct{ src, dest, msgID string }
@@ -138,6 +139,9 @@ func (t *tally) add(now time.Duration, m *network.Message) {
 	}
 	if c := t.answered(requestKey{m.Dest, m.Src, string(inReplyTo)}); c != nil {
 		t.addReply(c, key.typ, m.Body)
+		if f := t.flows[key]; f != nil && msgID != nil {
+			f.untracked = true
+		}
 		return
 	}
 	body := h.Sum64()
@@ -263,14 +267,17 @@ func (t *tally) driver(top *content) *content {
 	return cause
 }
 
-// returned counts the copies of a message between nodes that other nodes sent to its sender.
-func (t *tally) returned(c *content) (copies int) {
+// returned counts the copies of a message between nodes that other nodes sent to its sender. It also returns the period
+// in which they were sent.
+func (t *tally) returned(c *content) (copies int, during span) {
+	during.first = t.now
 	for _, other := range t.contents {
 		if other.body == c.body && other.dest == c.src && other.src != c.src {
 			copies += other.count
+			during = span{min(during.first, other.span.first), max(during.last, other.span.last)}
 		}
 	}
-	return copies
+	return copies, during
 }
 
 // repetition describes the message that drives a storm, and its replies. If it has no more copies than there were
@@ -282,7 +289,7 @@ func (t *tally) repetition(now time.Duration) *Storm {
 		return t.volume(when)
 	}
 	c := t.driver(top)
-	returned := t.returned(c)
+	returned, returnedDuring := t.returned(c)
 	if c.count < copiesMin || c.count <= t.operations+openMax && returned < copiesMin {
 		return t.volume(when)
 	}
@@ -297,7 +304,8 @@ func (t *tally) repetition(now time.Duration) *Storm {
 	}
 	text, others := t.describe(c, c.span.describe(now)), t.repeats-c.count
 	if returned >= copiesMin {
-		text += fmt.Sprintf(". Other nodes sent that same message to %s %s times", c.src, report.Grouped(returned))
+		text += fmt.Sprintf(". Other nodes sent that same message to %s %s times%s", c.src, report.Grouped(returned),
+			returnedDuring.describe(now))
 	}
 	if top != c {
 		text += fmt.Sprintf(". %s also sent the same %s to %s %s times", top.src, top.typ, top.dest, report.Grouped(top.count))
@@ -345,10 +353,10 @@ func (t *tally) volume(when string) *Storm {
 
 // rejectionsBeside returns sentences about rejections that follow a sentence about the flow f.
 func (t *tally) rejectionsBeside(f *flow, r *rejections) string {
-	if r.flow != f || t.forgotten {
+	if r.flow != f {
 		return ". " + r.describe(t, "")
 	}
-	return fmt.Sprintf(". %s rejected %s of those with %s%s", r.dest, report.Grouped(r.total), r.err, r.details(""))
+	return fmt.Sprintf(". %s rejected %s of those with %s%s", r.dest, r.counted(t), r.err, r.details(""))
 }
 
 // busiest returns the flow with the most messages or bytes, or nil if there is none.
