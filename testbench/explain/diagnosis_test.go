@@ -270,3 +270,13 @@ func TestASilentNodeIsExplainedByWhereItsGoroutinesWait(t *testing.T) {
 		t.Errorf("got %q, want %q", out.Meta.Cause, want)
 	}
 }
+
+func TestProblemsWithTheSameTimeAreNotOrdered(t *testing.T) {
+	out := outcomeOf(t, checker.Results{Problems: []checker.Problem{
+		{Node: "n0", Kind: "malformed line", Text: "printed a line that is not a message.", First: time.Second},
+		{Node: "n0", Kind: checker.Exit, Text: "exited during the run with exit status 2.", First: time.Second},
+	}}, nil)
+	if Of(out.Meta.Dir, out); strings.Contains(out.Meta.Cause, "After that") || !strings.Contains(out.Meta.Cause, "printed a line") {
+		t.Errorf("got %q", out.Meta.Cause)
+	}
+}

@@ -30,7 +30,7 @@ func (d *diagnosis) withPrelude(cause *claim.Claim, text string) string {
 	} else if len(d.requests) > 0 {
 		began = d.requests[0].sent
 	} else if problems := d.out.Results.Problems; len(problems) > 0 {
-		began = problems[0].First
+		began = problems[0].First - 1 // The order of two problems with the same time is not known.
 	}
 	if cause != nil && len(cause.Events) > 0 {
 		began = cause.Began()

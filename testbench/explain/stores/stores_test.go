@@ -14,7 +14,10 @@ import (
 // asked returns a run in which nodes read and write key x of lin-kv. Each line
 // has the form "node request reply". A request without a reply stays open until
 // a line of the form "node - reply".
-func asked(t *testing.T, lines ...string) *trace.Run {
+func asked(t *testing.T, lines ...string) *trace.Run { return askedOf(t, "lin-kv", lines...) }
+
+// askedOf is like asked for the given store.
+func askedOf(t *testing.T, store string, lines ...string) *trace.Run {
 	var journal []string
 	id, at, open := 0, 0, make(map[string]int)
 	say := func(src, dest, body string) {
@@ -38,7 +41,7 @@ func asked(t *testing.T, lines ...string) *trace.Run {
 			if from, to, is := strings.Cut(value, ">"); is {
 				body = `,"from":` + from + `,"to":` + to
 			}
-			say(f[0], "lin-kv", fmt.Sprintf(`{"type":%q,"key":"x"%s,"msg_id":%d}`, request, body, open[f[0]]))
+			say(f[0], store, fmt.Sprintf(`{"type":%q,"key":"x"%s,"msg_id":%d}`, request, body, open[f[0]]))
 		}
 		if len(f) > 2 {
 			typ, value, has := strings.Cut(f[2], "=")
@@ -49,7 +52,7 @@ func asked(t *testing.T, lines ...string) *trace.Run {
 			if request == "-" && len(f) > 3 {
 				fmt.Sscan(f[3], &to)
 			}
-			say("lin-kv", f[0], fmt.Sprintf(`{"type":%q%s,"in_reply_to":%d}`, typ, value, to))
+			say(store, f[0], fmt.Sprintf(`{"type":%q%s,"in_reply_to":%d}`, typ, value, to))
 		}
 	}
 	return tracetest.Untraced(t, journal...)
@@ -140,6 +143,17 @@ func TestRejectedAddIsNotBlamedIfAnotherNodeMayHaveWrittenIt(t *testing.T) {
 		}
 		if c.blamed && ((claims[0].Effect.Change != nil) != c.sized || !strings.HasSuffix(claims[0].Text, "but none arrived")) {
 			t.Errorf("%s: %+v", c.name, claims[0])
+		}
+	}
+}
+
+func TestAWriteThatSeqKVAppliedToAPastStateOverwritesNothing(t *testing.T) {
+	for cas, overwrote := range map[string]bool{"n0 cas=0>3 cas_ok": true, "n0 cas=3>6 cas_ok": false} {
+		claims, err := stores.SumClaims(askedOf(t, "seq-kv", "n1 read error", "n0 write=0 write_ok",
+			"n0 add=2", "n0 cas=0>2 cas_ok", "n0 added", "n0 add=1", "n0 cas=2>3 cas_ok", "n0 added",
+			"n1 write=0 write_ok", "n0 add=3", cas, "n0 added"))
+		if err != nil || (len(claims) > 0) != overwrote {
+			t.Errorf("after %s: %v, %v", cas, claims, err)
 		}
 	}
 }

@@ -128,8 +128,13 @@ func (l *lineage) add(a *Access, node *nodeHistory, growOnly bool) {
 		read, step := node.unusedRead(a, base.amount()), new(big.Int).Sub(value, base.amount())
 		var of *add
 		switch {
-		case a.Type == "cas": // The store has compared the base with the current value.
-			of = node.unwritten(step, a.At, a.At)
+		case a.Type == "cas":
+			// The store has compared the base with the current value. If that is not the value of the latest write,
+			// seq-kv has applied that write to a past state, and it has replaced nothing.
+			if from, ok := payload.Amount(a.From); ok && a.Store == "seq-kv" && a.Held != nil && from.Cmp(base.amount()) != 0 {
+				continue
+			}
+			of, w.replaced = node.unwritten(step, a.At, a.At), base.amount()
 		case read == nil:
 			continue
 		default:
@@ -142,7 +147,7 @@ func (l *lineage) add(a *Access, node *nodeHistory, growOnly bool) {
 			l.count(of)
 		}
 		switch current := node.unusedRead(a, w.replaced); {
-		case i == 0 || a.Held == nil:
+		case i == 0 || a.Held == nil || a.Type == "cas":
 		case step.Sign() == 0 && a.Store == "seq-kv" && read.value != "":
 			w.base = recent[0] // seq-kv may apply a write that changes nothing to a past state.
 		case current == nil || current.at < a.Held.Since: // Otherwise the node may have used the current value.
