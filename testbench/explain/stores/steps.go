@@ -53,7 +53,7 @@ func WrongSteps(r *trace.Run, reader string, sum *big.Int) ([]claim.Claim, error
 			continue
 		}
 		for _, c := range s.examples {
-			c.Text += fmt.Sprintf(". Of %s such writes to that key, %s changed it by another amount than that of the add",
+			c.Text += fmt.Sprintf(". Of %s such writes to that key, %s changed it by a different amount than the add requested",
 				report.Grouped(s.compared), report.Grouped(s.different))
 			claims = append(claims, c)
 		}
@@ -66,7 +66,7 @@ type steps struct {
 	lastRead    *big.Int      // the amount that the reader last got; nil if there is none
 	unprompted  bool          // whether the key was changed by a node that had no open add
 	compared    int           // number of writes by a node that had exactly one open add
-	different   int           // number of those that changed the key by another amount than that of the add
+	different   int           // number of those that changed the key by a different amount than the add requested
 	unexplained int           // number of those that do not equal the add plus an outdated value either
 	examples    []claim.Claim // the first write that is too low, and the first that is too high
 }
