@@ -113,3 +113,91 @@ func TestASendIsAcknowledgedByTheNodeThatReplied(t *testing.T) {
 		t.Errorf("got %s", got)
 	}
 }
+
+func TestSendsWithEqualTimesNeedNotOverlap(t *testing.T) {
+	const reply, request = `2 send 2 n0 c1 {"type":"send_ok","offset":0,"in_reply_to":1}`,
+		`2 send 3 c2 n0 {"type":"send","key":"7","msg":2,"msg_id":1}`
+	for order, want := range map[[2]string]bool{{reply, request}: false, {request, reply}: true} {
+		got := kafkaCause(t, analysis.InconsistentOffsets, `1 send 1 c1 n0 {"type":"send","key":"7","msg":1,"msg_id":1}`,
+			order[0], order[1], `3 send 4 n0 c2 {"type":"send_ok","offset":0,"in_reply_to":1}`)
+		if strings.Contains(got, "at the same time") != want {
+			t.Errorf("with %s first: %s", order[0], got)
+		}
+	}
+}
+
+func TestAccessesOfOtherRequestsAreNotBlamedForAnOffset(t *testing.T) {
+	// Both sends read the key of the commits. A third send reads the counter after the first has changed it.
+	got := kafkaCause(t, analysis.InconsistentOffsets,
+		`1 send 1 n1 lin-kv {"type":"write","key":"done-7","value":1,"msg_id":1}`,
+		`1 send 2 lin-kv n1 {"type":"write_ok","in_reply_to":1}`,
+		`2 send 3 c1 n0 {"type":"send","key":"7","msg":1,"msg_id":1}`,
+		`2 send 4 c2 n0 {"type":"send","key":"7","msg":2,"msg_id":1}`,
+		`2 send 5 c3 n0 {"type":"send","key":"7","msg":3,"msg_id":1}`,
+		`3 send 6 n0 lin-kv {"type":"cas","key":"last-7","from":4,"to":5,"msg_id":1}`,
+		`3 send 7 lin-kv n0 {"type":"cas_ok","in_reply_to":1}`,
+		`4 send 8 n0 c1 {"type":"send_ok","offset":5,"in_reply_to":1}`,
+		`5 send 9 c4 n1 {"type":"commit_offsets","offsets":{"7":2},"msg_id":1}`,
+		`5 send 10 n1 lin-kv {"type":"write","key":"done-7","value":2,"msg_id":2}`,
+		`5 send 11 lin-kv n1 {"type":"write_ok","in_reply_to":2}`,
+		`6 send 12 n0 lin-kv {"type":"read","key":"done-7","msg_id":2}`,
+		`6 send 13 lin-kv n0 {"type":"read_ok","value":2,"in_reply_to":2}`,
+		`7 send 14 n0 lin-kv {"type":"read","key":"last-7","msg_id":3}`,
+		`7 send 15 lin-kv n0 {"type":"read_ok","value":5,"in_reply_to":3}`,
+		`8 send 16 n0 lin-kv {"type":"cas","key":"last-7","from":4,"to":5,"msg_id":4}`,
+		`8 send 17 lin-kv n0 {"type":"error","code":22,"in_reply_to":4}`,
+		`9 send 18 n0 c2 {"type":"send_ok","offset":5,"in_reply_to":1}`,
+		`10 send 19 n0 c3 {"type":"send_ok","offset":6,"in_reply_to":1}`)
+	if !strings.Contains(got, "rejected a cas") || strings.Contains(got, "done-7") || strings.Contains(got, "read 5") {
+		t.Error(got)
+	}
+}
+
+func TestSkippedEntryIsNotBlamedOnReadsThatThePollDidNotUse(t *testing.T) {
+	const poll, skip = `4 send 5 c2 n1 {"type":"poll","offsets":{"7":0},"msg_id":1}`,
+		`20 send 20 n1 c2 {"type":"poll_ok","msgs":{"7":[[1,2]]},"in_reply_to":1}`
+	stored := func(key, value string) []string {
+		return []string{`1 send 1 c1 n0 {"type":"send","key":"7","msg":1,"msg_id":1}`,
+			`1 send 2 c3 n0 {"type":"send","key":"7","msg":2,"msg_id":1}`,
+			`2 send 3 n0 lin-kv {"type":"write","key":"` + key + `","value":` + value + `,"msg_id":1}`,
+			`2 send 4 lin-kv n0 {"type":"write_ok","in_reply_to":1}`, poll}
+	}
+	for name, c := range map[string]struct {
+		messages    []string
+		want, never string
+	}{
+		"concurrent poll": {append(stored("7", "[[1,2]]"),
+			`5 send 6 n1 lin-kv {"type":"read","key":"7","msg_id":1}`,
+			`5 send 7 lin-kv n1 {"type":"read_ok","value":[[1,2]],"in_reply_to":1}`,
+			`6 send 8 n0 lin-kv {"type":"write","key":"7","value":[[0,1],[1,2]],"msg_id":2}`,
+			`6 send 9 lin-kv n0 {"type":"write_ok","in_reply_to":2}`,
+			`7 send 10 n1 lin-kv {"type":"read","key":"7","msg_id":2}`,
+			`7 send 11 lin-kv n1 {"type":"read_ok","value":[[0,1],[1,2]],"in_reply_to":2}`, skip),
+			"after n1 had read that key at 0.005 s", "left the entry out"},
+		"forwarded poll": {append(stored("7/0", "1"), `5 send 6 n1 n0 {"type":"poll","offsets":{"7":0},"msg_id":1}`, skip),
+			"but not 0", "did not read"},
+		"index of offsets": {append(stored("offsets-7", "[0,1]"), skip), "but not 0", "stored it"},
+		"late gossip": {append(stored("7/0", "1"), skip, `20 send 21 n0 n1 {"type":"known","7":[0,1]}`, `20 recv 21 n0 n1`),
+			"No message from another node reached n1 from the start of that send", "first message"},
+	} {
+		got := kafkaCause(t, analysis.PollSkip, append(c.messages, `21 send 22 n0 c1 {"type":"send_ok","offset":0,"in_reply_to":1}`)...)
+		if !strings.Contains(got, c.want) || strings.Contains(got, c.never) {
+			t.Errorf("%s: %s", name, got)
+		}
+	}
+}
+
+func TestListedOffsetAboveTheLastCommit(t *testing.T) {
+	got := kafkaCause(t, analysis.Unseen,
+		`1 send 1 c1 n0 {"type":"send","key":"7","msg":1,"msg_id":1}`,
+		`2 send 2 n0 c1 {"type":"send_ok","offset":3,"in_reply_to":1}`,
+		`3 send 3 c2 n0 {"type":"commit_offsets","offsets":{"7":2},"msg_id":1}`,
+		`4 send 4 c1 n0 {"type":"list_committed_offsets","keys":["7"],"msg_id":2}`,
+		`5 send 5 n0 c1 {"type":"list_committed_offsets_ok","offsets":{"7":4},"in_reply_to":2}`,
+		`6 send 6 c1 n0 {"type":"poll","offsets":{"7":4},"msg_id":3}`,
+		`7 send 7 n0 c1 {"type":"poll_ok","msgs":{},"in_reply_to":3}`,
+		`8 send 8 c1 n0 {"type":"send","key":"7","msg":1,"msg_id":4}`) // the progress check
+	if !strings.Contains(got, "although no client had asked to commit more than offset 2.") {
+		t.Error(got)
+	}
+}

@@ -239,7 +239,7 @@ func (s *sharing) wrongOwn(field, node string, counts counting) []claim.Claim {
 		return nil
 	}
 	sum, _, _ := s.added(node, wrong.at, counts)
-	text := fmt.Sprintf("%s miscounted its own adds from %s on: its %s (message %s) had the total %d instead of %d",
+	text := fmt.Sprintf("%s reported a wrong total of its own adds from %s on: its %s (message %s) had the total %d instead of %d",
 		node, report.Seconds(wrong.at), wrong.typ, wrong.msg, wrong.value, sum)
 	var all []claim.Claim
 	if kills := (&claim.Recording{History: s.out.History}).Kills(node, lastRight+1, wrong.at); len(kills) > 0 {
@@ -247,6 +247,16 @@ func (s *sharing) wrongOwn(field, node string, counts counting) []claim.Claim {
 			wrong.value-sum, counts)
 		c.Mechanism, c.Fault, c.Events = claim.Kill, &kills[0], []claim.Event{kills[0], c.Events[0]}
 		all = append(all, c)
+	}
+	// A retransmitted or delayed message has a total that was once right, and that the node has since replaced.
+	own := func(x share) bool {
+		return x.field == field && x.by == node && x.of == node && x.at <= lastRight && s.right(x, counts)
+	}
+	if i := slices.IndexFunc(s.shares, func(x share) bool { return own(x) && x.value == wrong.value }); i >= 0 &&
+		slices.ContainsFunc(s.shares[i:], func(x share) bool { return own(x) && x.value == sum }) {
+		text += fmt.Sprintf(". It had sent %d at %s, when that was right, and had since sent %d", wrong.value,
+			report.Seconds(s.shares[i].at, wrong.at), sum)
+		return append(all, wrong.claim(text, wrong.value-sum, counts))
 	}
 	var equal []ownAdd // adds whose value equals the error
 	for _, a := range s.byNode[node] {

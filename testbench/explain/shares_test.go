@@ -109,7 +109,7 @@ func (n *sharer) SetClock(time.Duration) {}
 // is at fault, or the messages implicate no node.
 func TestTheNodeWhoseMessagesMiscountIsNamed(t *testing.T) {
 	seeds := testscale.Seeds(4, 4, 20)
-	for wrong, want := range map[string]string{"forgets": "n1 miscounted its own adds from ", "sums": "n1 reported in its gossip at ", "reads": "", "news": ""} {
+	for wrong, want := range map[string]string{"forgets": "n1 reported a wrong total of its own adds from ", "sums": "n1 reported in its gossip at ", "reads": "", "news": ""} {
 		named := uint64(0)
 		for seed := range seeds {
 			o := testbench.Defaults(workload.Workloads{counter.PN()})

@@ -73,7 +73,7 @@ type steps struct {
 
 func (s *steps) add(a *Access, value *big.Int, node *nodeHistory) {
 	before, isAmount := payload.Amount(a.replaced())
-	if !isAmount || value.Cmp(before) == 0 {
+	if !isAmount || value.Cmp(before) == 0 || a.uncertain {
 		return
 	}
 	open := slices.DeleteFunc(slices.Clone(node.adds), func(x *add) bool { return !x.open(a.At) })

@@ -157,3 +157,22 @@ func TestAWriteThatSeqKVAppliedToAPastStateOverwritesNothing(t *testing.T) {
 		}
 	}
 }
+
+func TestReadAfterAWriteToAPastStateIsNotCalledStale(t *testing.T) {
+	// n1 may still see the state in which the key held 0, unless it has changed the store since.
+	for changer, stale := range map[string]int{"n0": 0, "n1": 1} {
+		reads, err := stores.StaleReplies(askedOf(t, "seq-kv", "n0 write=0 write_ok", changer+" cas=0>2 cas_ok",
+			"n1 write=0 write_ok", "n2 read read_ok=2"))
+		if err != nil || len(reads) != stale {
+			t.Errorf("after a cas by %s: %v, %v", changer, reads, err)
+		}
+	}
+}
+
+func TestTheLargerOfTwoCausesComesFirst(t *testing.T) {
+	claims, err := stores.SumClaims(asked(t, "n1 read error", "n0 add=2", "n0 cas=0>2 cas_ok", "n0 added",
+		"n0 add=1", "n0 cas=2>3 cas_ok", "n0 added", "n1 write=0 write_ok", "n0 add=9", "n0 cas=3>12 error", "n0 added"))
+	if err != nil || len(claims) != 2 || !strings.Contains(claims[0].Text, "rejected its cas") {
+		t.Errorf("%v, %v", claims, err)
+	}
+}

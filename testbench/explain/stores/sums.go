@@ -14,11 +14,26 @@ import (
 )
 
 // SumClaims proposes the store accesses that may have made a sum wrong. It is
-// intended for package explain, which checks the claims.
+// intended for package explain, which checks the claims. If there are both lost
+// updates and rejected adds, the kind with the larger total comes first.
 func SumClaims(r *trace.Run) ([]claim.Claim, error) {
 	lost, err1 := lostAdds(r)
 	rejected, err2 := dropped(r)
+	if totalOf(rejected).CmpAbs(totalOf(lost)) > 0 {
+		return slices.Concat(rejected, lost), errors.Join(err1, err2)
+	}
 	return slices.Concat(lost, rejected), errors.Join(err1, err2)
+}
+
+// totalOf returns the combined effect of the claims whose size is known.
+func totalOf(claims []claim.Claim) *big.Int {
+	total := new(big.Int)
+	for _, c := range claims {
+		if c.Effect.Change != nil {
+			total.Add(total, c.Effect.Change)
+		}
+	}
+	return total
 }
 
 func firstText(claims []claim.Claim, err error) (string, error) {
@@ -52,9 +67,13 @@ type write struct {
 	*Access
 	value, replaced *big.Int
 	explained       bool   // whether the messages show how the value came about
+	confirmed       bool   // whether a cas has shown that it took effect, after a write that is not in doubt
 	base            *write // nil if the node started from a missing key, or if the write is not explained
 	evidence        string // a sentence that shows an outdated base; empty if the messages leave a doubt
 }
+
+// doubtful reports whether seq-kv may have applied this write, or the one that it seems to replace, to a past state.
+func (w *write) doubtful() bool { return w.uncertain && w.Store == "seq-kv" && !w.confirmed }
 
 func (w *write) amount() *big.Int {
 	if w == nil {
@@ -101,7 +120,7 @@ func lostAdds(r *trace.Run) ([]claim.Claim, error) {
 			continue
 		}
 		for w := l.writes[len(l.writes)-1]; w != nil && w.explained; w = w.base {
-			if change := new(big.Int).Sub(w.base.amount(), w.replaced); change.Sign() != 0 && w.evidence != "" {
+			if change := new(big.Int).Sub(w.base.amount(), w.replaced); change.Sign() != 0 && w.evidence != "" && !w.doubtful() {
 				claims = append(claims, claim.Claim{Mechanism: claim.LostUpdate, Events: []claim.Event{w.event()},
 					Effect: claim.OnSum(change), Text: w.over() + ". " + w.evidence})
 			}
@@ -133,6 +152,9 @@ func (l *lineage) add(a *Access, node *nodeHistory, growOnly bool) {
 			// seq-kv has applied that write to a past state, and it has replaced nothing.
 			if from, ok := payload.Amount(a.From); ok && a.Store == "seq-kv" && a.Held != nil && from.Cmp(base.amount()) != 0 {
 				continue
+			}
+			if i == 0 && base != nil && (recent[1] == nil || !recent[1].doubtful()) {
+				base.confirmed = true
 			}
 			of, w.replaced = node.unwritten(step, a.At, a.At), base.amount()
 		case read == nil:

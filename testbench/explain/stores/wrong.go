@@ -42,11 +42,15 @@ func clip(value string) string {
 // Stale reports whether a read was answered from an old state, which seq-kv and
 // lww-kv are allowed to do.
 func (a *Access) Stale() bool {
-	return a.Type == "read" && a.Held != nil && a.Value != a.Held.Value
+	return a.Type == "read" && a.Held != nil && a.Value != a.Held.Value && (!a.uncertain || a.Store == "lww-kv")
 }
 
 // StaleText returns a clause that describes a stale read.
 func (a *Access) StaleText() string {
+	if a.uncertain {
+		return fmt.Sprintf("%s read %s from %s at %s, although %s had written %s to the key at %s; %[3]s may return stale values",
+			a.Node, clip(a.Value), a.Store, report.Seconds(a.At), a.Held.Node, clip(a.Held.Value), report.Seconds(a.Held.Since))
+	}
 	return fmt.Sprintf("%s read %s from %s at %s, although the key had held %s since %s; %[3]s may return stale values",
 		a.Node, clip(a.Value), a.Store, report.Seconds(a.At), clip(a.Held.Value), report.Seconds(a.Held.Since))
 }

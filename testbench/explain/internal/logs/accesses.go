@@ -93,6 +93,9 @@ func (t *traffic) overwrite(a *stores.Access, send *request) claim.Claim {
 	}
 	c := claim.Claim{Mechanism: claim.LostUpdate, Events: eventOf(a), Text: fmt.Sprintf(" %s overwrote %s %s with %s in %s at %s",
 		a.Node, whose, clip(a.Held.Value), clip(a.Value), place(a), report.Seconds(a.At))}
+	if a.Uncertain() {
+		c.Text = " " + describeAccesses([]*stores.Access{a})
+	}
 	if owner := t.entryOwner(a, send.key); owner != nil {
 		c.Mechanism = claim.KeyCollision
 		c.Text += ". " + owner.sameName()

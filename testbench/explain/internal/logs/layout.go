@@ -76,6 +76,10 @@ func holds(storeKey, value string, send *request) bool {
 	case r == ofEntry && value[0] == '{':
 		return isRecord([]byte(value), send)
 	case payload.IsContainer(value):
+		// An index of offsets looks like a list of messages.
+		if namesOffset([]byte(storeKey)) && value[0] == '[' && !strings.ContainsAny(value[1:], "[{") {
+			return false
+		}
 		return lists([]byte(value), send)
 	}
 	records := strings.FieldsFunc(value, func(c rune) bool { return strings.ContainsRune(",;| \n", c) })

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"eddy/actor/node/wire"
@@ -97,8 +98,8 @@ func (t *traffic) offsetOfRejectedCAS(send *request, during []*stores.Access) (t
 
 // notStored explains why a poll missed a message that no store had received by then.
 func (t *traffic) notStored(s *storage, send *request, p *poll) []claim.Claim {
-	all := rejected(send, s.during)
-	if send.node != p.node {
+	all, remote := rejected(send, s.during), t.lastStay(send).node != p.node
+	if remote {
 		all = append(all, t.lostOnTheWay(send, p, p.replied)...)
 	}
 	all = append(all, t.killOf(send.node, send.replied, p.sent)...)
@@ -106,28 +107,29 @@ func (t *traffic) notStored(s *storage, send *request, p *poll) []claim.Claim {
 		all = append(all, t.killOf(p.node, send.replied, p.sent)...)
 	}
 	all = append(all, t.storedAfterPoll(s, send, p)...)
-	if send.node != p.node {
+	if remote {
 		all = append(all, t.lostOnTheWay(send, p, max(p.replied, send.replied)+delayMax)...)
 	}
 	own, did := t.ownAccesses(s.during, send), ""
 	if len(own) > 0 {
 		did = fmt.Sprintf(" While that send was open, %s.", describeAccesses(own))
 	}
-	switch late := t.visibleLate(send, p); {
+	late := t.visibleLate(send, p)
+	if late == "" && send.sent < p.replied && p.replied < send.replied {
+		did += " The poll was answered before that send was acknowledged."
+	}
+	switch late = t.outOfTouch(send, p) + late; {
 	case late != "":
 		all = append(all, claim.Claim{Mechanism: claim.Late, Text: did + late})
 	case len(own) > 0:
 		c := claim.Claim{Text: did}
-		if send.sent < p.replied && p.replied < send.replied {
-			c.Text += " The poll was answered before that send was acknowledged."
-		}
 		// Any other value may contain the message in a form that Eddy does not recognise. The entry needs no store if
 		// nodes exchange messages, or if there is only one node.
 		if !s.otherValues && !t.betweenNodes && slices.ContainsFunc(t.requests, func(r *request) bool { return r.node != p.node }) {
 			c.Mechanism, c.Text = claim.NotKept, c.Text+" From that send until the poll, the nodes wrote only single numbers, and sent each other no message."
 		}
 		all = append(all, c)
-	case t.usesStore && s.writes == 0:
+	case t.usesStore && s.writes == 0 && !t.betweenNodes:
 		all = append(all, claim.Claim{Mechanism: claim.NotKept, Text: " No node wrote to a store between that send and the poll."})
 	case send.node != p.node && t.alone(send) && t.alone(p.request):
 		c := claim.Claim{Text: " Neither node sent a message to another node or to a store between its request and its reply."}
@@ -146,7 +148,7 @@ func (t *traffic) notStored(s *storage, send *request, p *poll) []claim.Claim {
 // visibleLate returns sentences about a poll that overlapped a send and skipped its entry, provided that the same node
 // returned the entry in a later poll. Otherwise it returns "".
 func (t *traffic) visibleLate(send *request, p *poll) (text string) {
-	if send.replied < p.sent || len(p.entries) == 0 || p.entries[len(p.entries)-1].offset < send.offset {
+	if send.stay.until < p.stay.from || len(p.entries) == 0 || p.entries[len(p.entries)-1].offset < send.offset {
 		return ""
 	}
 	err := t.each(func(m *trace.Message) bool {
@@ -205,14 +207,7 @@ func readTooEarly(read, w *stores.Access, send *request) claim.Claim {
 func (t *traffic) missingFromStore(s *storage, send *request, p *poll) []claim.Claim {
 	w := s.stored
 	stored := fmt.Sprintf(" %s stored it in %s at %s", w.Node, place(w), report.Seconds(w.At))
-	// Find the last read of that key during the poll. If the key holds only this entry, prefer a read that missed it,
-	// because the others may belong to concurrent polls.
-	var read *stores.Access
-	for _, a := range s.reads {
-		if place(a) == place(w) && (read == nil || roleOf(w.Key, send) != ofEntry || holds(w.Key, read.Value, send)) {
-			read = a
-		}
-	}
+	read := readOfPoll(s.reads, w, send, p)
 	switch {
 	case s.removed != nil && (read == nil || read.At >= s.removed.At):
 		c := t.overwrite(s.removed, send)
@@ -225,11 +220,13 @@ func (t *traffic) missingFromStore(s *storage, send *request, p *poll) []claim.C
 	case read != nil && holds(w.Key, read.Value, send):
 		return []claim.Claim{{Mechanism: claim.WrongReply, Events: eventOf(read), Text: fmt.Sprintf(
 			"%s, and %s read %s from there during the poll, but left the entry out of the reply.", stored, p.node, clip(read.Value))}}
-	case read != nil:
+	case read != nil, t.passedOn(p):
 		return nil
 	}
 	c := claim.Claim{Mechanism: claim.WrongReply, Text: fmt.Sprintf("%s, but %s did not read that key during the poll.", stored, p.node)}
-	if w.At > p.sent {
+	if w.At <= p.sent {
+		c.Text += t.outOfTouch(send, p)
+	} else {
 		c = claim.Claim{Mechanism: claim.Late, Text: fmt.Sprintf(" %s stored it in %s only at %s, after the poll had begun.",
 			w.Node, place(w), report.Seconds(w.At, p.sent))}
 	}
@@ -241,6 +238,43 @@ func (t *traffic) missingFromStore(s *storage, send *request, p *poll) []claim.C
 		c.Text += " While the poll was its only open request, " + describeAccesses(own) + "."
 	}
 	return append(t.killOf(p.node, send.replied, p.sent), c)
+}
+
+// readOfPoll returns the read of a send's key that a poll most likely used, or nil. Some of the reads may belong to
+// concurrent requests. It prefers one that has the last entry of the reply, and then one that misses the send's entry.
+func readOfPoll(reads []*stores.Access, w *stores.Access, send *request, p *poll) (read *stores.Access) {
+	rank := func(a *stores.Access) (n int) {
+		if last := len(p.entries) - 1; last >= 0 &&
+			holds(a.Key, a.Value, &request{key: p.key, offset: p.entries[last].offset, message: p.entries[last].message}) {
+			n += 2
+		}
+		if !holds(a.Key, a.Value, send) {
+			n++
+		}
+		return n
+	}
+	for _, a := range reads {
+		if place(a) == place(w) && (read == nil || rank(a) >= rank(read)) {
+			read = a
+		}
+	}
+	return read
+}
+
+// passedOn reports whether the polled node may have forwarded the poll, so that another node read the store for it.
+func (t *traffic) passedOn(p *poll) (found bool) {
+	if !t.betweenNodes {
+		return false
+	}
+	err := t.each(func(m *trace.Message) bool {
+		if m.Kind == trace.MessageSent && t.position > p.stay.from && m.Src == p.node && wire.IsNode(m.Dest) {
+			typ, _ := jsontext.Text(jsontext.Field(m.Body, "type"))
+			found = strings.Contains(strings.ToLower(typ), "poll") && jsontext.Field(m.Body, "in_reply_to") == nil
+		}
+		return !found && t.position < p.stay.until
+	})
+	t.err = cmp.Or(t.err, err)
+	return found
 }
 
 // lostOnTheWay proposes that the messages that carried an entry to the polled

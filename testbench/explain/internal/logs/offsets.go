@@ -32,25 +32,26 @@ func (t *traffic) wrongOffset(first, second *request) *finding {
 	f.text, f.evident = f.text+constant, constant != ""
 	if t.alone(first) && t.alone(second) {
 		if constant == "" { // Neither a race nor a lack of messages explains an offset that never changes.
-			f.causes = slices.Concat(f.causes, chosenAlone(first, second), t.commitBetween(first, second))
+			f.causes = append(f.causes, t.chosenAlone(first, second)...)
 		}
 		return f
 	}
-	accesses, between := t.accessesOf(first, second)
-	if len(accesses) == 0 {
-		return f
-	}
-	if shown := lastOfEach(t.withoutForeign(accesses, first, second), first, second); len(shown) > 0 {
+	accesses := t.accessesOf(first, second)
+	if shown := lastOfEach(t.leadingTo(accesses, first, second), first, second); len(shown) > 0 {
 		f.text += " While these sends were open, " + describeAccesses(shown) + "."
 	}
-	if between != nil {
-		if c := t.overwrite(between, second); c.Mechanism == claim.KeyCollision || lowers(between) {
-			f.causes = append(f.causes, c)
-		}
+	if len(accesses) > 0 {
+		used := t.keysWritten(first, accesses)
+		f.causes = slices.Concat(f.causes, t.changedBetween(first, second, used), staleRead(second, accesses, used),
+			rejected(second, accesses), rejected(first, accesses), rejectedOffset(first, second, accesses),
+			unconditionalWrite(first, second, accesses), t.removedFromLog(first, second), t.notWritten(first, second, accesses),
+			t.neverWritten(first, second, accesses), appendedAfter(first, second, accesses))
 	}
-	f.causes = slices.Concat(f.causes, staleRead(second, accesses), rejected(second, accesses), rejected(first, accesses),
-		rejectedOffset(first, second, accesses), unconditionalWrite(first, second, accesses), t.removedFromLog(first, second),
-		t.notWritten(first, second, accesses), t.neverWritten(first, second, accesses), appendedAfter(first, second, accesses))
+	// If a store has a counter, the messages between the nodes say nothing about the offsets.
+	if !slices.ContainsFunc(accesses, func(a *stores.Access) bool { return a.Type != "read" && counts(a.Key, a.Value, second) }) &&
+		(constant == "" || t.notAwaited(second) != "") {
+		f.causes = append(f.causes, t.uncoordinated(first, second)...)
+	}
 	return f
 }
 
@@ -85,9 +86,6 @@ func (t *traffic) constantOffset(send *request) string {
 // commitBetween proposes a commit that the node handled between two of its sends, if the second send got the committed
 // offset or the next one.
 func (t *traffic) commitBetween(first, second *request) []claim.Claim {
-	if first.node != second.node {
-		return nil
-	}
 	for _, r := range slices.Backward(t.requests) {
 		if r.typ != "commit_offsets" || r.node != second.node || r.sent > second.replied || r.replied < first.sent {
 			continue
@@ -109,46 +107,58 @@ func lowers(a *stores.Access) bool {
 }
 
 // chosenAlone describes two offsets that were chosen without any communication.
-func chosenAlone(first, second *request) []claim.Claim {
+func (t *traffic) chosenAlone(first, second *request) []claim.Claim {
 	switch {
 	case first.node != second.node:
 		return []claim.Claim{{Mechanism: claim.Isolation,
 			Text: " Neither node sent a message to another node or to a store between its request and its reply."}}
-	case second.sent <= first.replied:
-		return []claim.Claim{{Mechanism: claim.WrongReply,
-			Text: fmt.Sprintf(" %s handled both sends concurrently, without a message to another node or to a store.", first.node)}}
+	case first.stay.overlaps(second.stay):
+		return []claim.Claim{{Mechanism: claim.WrongReply, Text: fmt.Sprintf(
+			" Both sends were open on %s at the same time, and it sent no message to another node or to a store meanwhile.", first.node)}}
+	}
+	return t.commitBetween(first, second)
+}
+
+// changedBetween proposes the last write between two sends to a key that the first wrote and the second read, if it
+// lowered a number or stored other data. It prefers a write that lowered a number.
+func (t *traffic) changedBetween(first, second *request, used keySet) []claim.Claim {
+	var between *stores.Access
+	writes := make(map[string]*stores.Access) // for each key, the last write that changed its value
+	t.replay(min(first.sent, second.sent), second.replied, func(a *stores.Access) {
+		if role := roleOf(a.Key, second); role == unrelated || role == ofEntry || !used.mayHave(a) {
+			return
+		}
+		last := writes[place(a)]
+		if a.Type == "read" && second.made(a) && between == nil {
+			between = last
+		}
+		if a.Wrote && a.Held != nil && a.Value != a.Held.Value && a.At > first.sent && (last == nil || lowers(a) || !lowers(last)) {
+			writes[place(a)] = a
+		}
+	})
+	if between == nil {
+		return nil
+	}
+	if c := t.overwrite(between, second); c.Mechanism == claim.KeyCollision || lowers(between) {
+		return []claim.Claim{c}
 	}
 	return nil
 }
 
-// accessesOf returns the accesses that may belong to two sends. It also returns
-// the last write between the sends to a key that the second send read,
-// preferring a write that lowered a number.
-func (t *traffic) accessesOf(first, second *request) (all []*stores.Access, between *stores.Access) {
-	writes := make(map[string]*stores.Access) // for each key, the last write that changed its value
+// accessesOf returns the accesses that may belong to two sends.
+func (t *traffic) accessesOf(first, second *request) (all []*stores.Access) {
 	t.replay(min(first.sent, second.sent), second.replied, func(a *stores.Access) {
-		if roleOf(a.Key, second) == unrelated {
-			return
-		}
-		if w := writes[place(a)]; w != nil && a.Type == "read" && a.Node == second.node && second.open(a.At) && between == nil {
-			between = w
-		}
-		if a.Wrote && a.Held != nil && a.Value != a.Held.Value && a.At > first.sent && roleOf(a.Key, second) != ofEntry {
-			if last := writes[place(a)]; last == nil || lowers(a) || !lowers(last) {
-				writes[place(a)] = a
-			}
-		}
-		if first.open(a.At) || second.open(a.At) {
+		if roleOf(a.Key, second) != unrelated && (first.open(a.At) || second.open(a.At)) {
 			all = append(all, a)
 		}
 	})
 	// If a node made no access itself, it may have forwarded its send.
 	for _, send := range []*request{first, second} {
 		if !slices.ContainsFunc(all, send.made) {
-			return all, between
+			return all
 		}
 	}
-	return slices.DeleteFunc(all, func(a *stores.Access) bool { return !first.made(a) && !second.made(a) }), between
+	return slices.DeleteFunc(all, func(a *stores.Access) bool { return !first.made(a) && !second.made(a) })
 }
 
 // made reports whether the access was made by the request's node while the
@@ -188,13 +198,13 @@ func lastOfEach(all []*stores.Access, first, second *request) []*stores.Access {
 // staleRead proposes as the cause the last read of a key during a send, if it
 // returned a stale value and the node did not then confirm that value with a
 // cas.
-func staleRead(send *request, accesses []*stores.Access) []claim.Claim {
+func staleRead(send *request, accesses []*stores.Access, used keySet) []claim.Claim {
 	checked := make(map[string]bool)
 	for _, a := range slices.Backward(accesses) {
 		if !send.made(a) || checked[place(a)] || a.Type == "write" {
 			continue
 		}
-		if checked[place(a)] = true; a.Stale() && roleOf(a.Key, send) >= ofKey {
+		if checked[place(a)] = true; a.Stale() && roleOf(a.Key, send) >= ofKey && used.mayHave(a) {
 			return []claim.Claim{{Mechanism: claim.StaleRead, Events: eventOf(a), Text: " " + a.StaleText() + "."}}
 		}
 	}
@@ -207,7 +217,7 @@ func unconditionalWrite(first, second *request, accesses []*stores.Access) []cla
 	for i, w := range accesses {
 		for _, pair := range [][2]*request{{second, first}, {first, second}} {
 			send, other := pair[0], pair[1]
-			if w.Type != "write" || !w.Wrote || w.Held == nil || !send.made(w) || w.Held.Node != other.node ||
+			if w.Type != "write" || !w.Wrote || w.Held == nil || w.Uncertain() || !send.made(w) || w.Held.Node != other.node ||
 				!other.open(w.Held.Since) || !holds(w.Key, w.Value, send) && !counts(w.Key, w.Value, send) || roleOf(w.Key, send) == ofEntry {
 				continue
 			}
@@ -254,7 +264,7 @@ func rejectedOffset(first, second *request, accesses []*stores.Access) []claim.C
 // message from a log before the second send completed.
 func (t *traffic) removedFromLog(first, second *request) []claim.Claim {
 	s := t.storageOf(first, second)
-	if s.removed == nil || roleOf(s.removed.Key, first) == ofEntry {
+	if s.removed == nil || s.removed.Uncertain() || roleOf(s.removed.Key, first) == ofEntry {
 		return nil
 	}
 	c := t.overwrite(s.removed, first)
@@ -263,9 +273,9 @@ func (t *traffic) removedFromLog(first, second *request) []claim.Claim {
 }
 
 // notWritten proposes that no store was changed between the first send and the
-// second.
+// second. Nodes that exchange messages need no store.
 func (t *traffic) notWritten(first, second *request, accesses []*stores.Access) []claim.Claim {
-	if second.sent <= first.replied || !slices.ContainsFunc(accesses, second.made) {
+	if t.betweenNodes || second.sent <= first.replied || !slices.ContainsFunc(accesses, second.made) {
 		return nil
 	}
 	changed := false

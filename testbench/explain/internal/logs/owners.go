@@ -94,3 +94,45 @@ func (t *traffic) ownAccesses(all []*stores.Access, send *request) []*stores.Acc
 	}
 	return own[max(0, len(own)-accessesShown):]
 }
+
+// leadingTo returns the accesses that show how two sends got their offsets. If a node made writes that fit the sends,
+// it returns only those, the read on which each may be based, and the reads that fit no other open request.
+func (t *traffic) leadingTo(all []*stores.Access, first, second *request) []*stores.Access {
+	all = t.withoutForeign(all, first, second)
+	fits := func(a *stores.Access) bool { return t.fits(a, first) || t.fits(a, second) }
+	shown, writers := make(map[*stores.Access]bool), make(map[string]bool)
+	for i, w := range all {
+		if w.Type == "read" || !fits(w) {
+			continue
+		}
+		shown[w], writers[w.Node] = true, true
+		for _, r := range slices.Backward(all[:i]) {
+			if r.Type == "read" && !shown[r] && r.Node == w.Node && place(r) == place(w) &&
+				(w.Type != "cas" || r.Value == w.From || r.Value == "") {
+				shown[r] = true
+				break
+			}
+		}
+	}
+	return slices.DeleteFunc(all, func(a *stores.Access) bool {
+		return writers[a.Node] && !shown[a] && (!fits(a) || slices.ContainsFunc(t.handling(a.Node, a.At), func(r *request) bool {
+			return r != first && r != second && t.fits(a, r)
+		}))
+	})
+}
+
+// keySet holds the places of store keys. If it is empty, the keys are not known.
+type keySet map[string]bool
+
+func (s keySet) mayHave(a *stores.Access) bool { return len(s) == 0 || s[place(a)] }
+
+// keysWritten returns the keys that were written for a send.
+func (t *traffic) keysWritten(send *request, accesses []*stores.Access) keySet {
+	keys := make(keySet)
+	for _, a := range accesses {
+		if a.Type != "read" && send.open(a.At) && t.fits(a, send) {
+			keys[place(a)] = true
+		}
+	}
+	return keys
+}

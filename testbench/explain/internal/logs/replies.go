@@ -7,10 +7,12 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"eddy/actor/node/wire"
 	"eddy/internal/jsontext"
 	"eddy/testbench/explain/internal/claim"
+	"eddy/testbench/explain/stores"
 	"eddy/trace"
 	"eddy/workload/history"
 	"eddy/workload/kafka/analysis"
@@ -133,7 +135,9 @@ func (t *traffic) check(p *poll) func() *finding {
 		case e.offset < p.from && t.found(analysis.NonmonotonicPoll):
 			return evident(", but returned the earlier offset %d.", e.offset)
 		case send != nil:
-			send.polled, send.polledAt = true, e.offset
+			if send.polled, send.polledAt = true, e.offset; send.ok && send.offset == e.offset {
+				t.agreed++
+			}
 		}
 	}
 	sorted := slices.IsSortedFunc(p.entries, func(a, b entry) int { return cmp.Compare(a.offset, b.offset) })
@@ -232,32 +236,36 @@ func (t *traffic) neverPolled() *finding {
 	return &finding{text: text, reply: p.request, causes: t.whyMissing(send, p), evident: allEmpty}
 }
 
-// uncommittedOffset describes the first offset that a node listed as committed before any commit of its key, provided
-// that a client began to poll there, and that no poll returned an earlier message. It returns nil if there is none.
+// uncommittedOffset describes the first offset that a node listed as committed although it is higher than every commit
+// of its key, provided that a client began to poll there, and that no poll returned a message in between. It returns
+// nil if there is none.
 func (t *traffic) uncommittedOffset() (f *finding) {
 	for i, list := range t.requests {
-		if list.typ != "list_committed_offsets" || !list.ok || t.probed != claim.Forever {
+		if list.typ != "list_committed_offsets" || !list.ok {
 			continue
 		}
 		jsontext.EachField([]byte(list.offsets), func(key string, value []byte) {
 			offset, err := strconv.ParseInt(string(value), 10, 64)
 			acked := t.log(key).acked
-			if f != nil || err != nil || len(acked) == 0 || acked[0].polled || acked[0].offset >= offset {
+			skipped := slices.IndexFunc(acked, func(r *request) bool { return !r.polled && r.offset < offset })
+			if f != nil || err != nil || skipped < 0 {
 				return
 			}
-			committed := slices.ContainsFunc(t.requests, func(r *request) bool {
-				return r.typ == "commit_offsets" && r.sent <= list.replied && jsontext.Field([]byte(r.offsets), key) != nil
-			})
+			highest, committed := t.highestCommit(key, list.replied)
 			next := slices.IndexFunc(t.requests[i:], func(r *request) bool {
 				return r.typ == "poll" && r.sent >= list.replied && bytes.Equal(jsontext.Field([]byte(r.offsets), key), value)
 			})
-			if committed || next < 0 {
+			if committed && highest >= acked[skipped].offset || next < 0 {
 				return
+			}
+			asked := "any offset of it"
+			if committed {
+				asked = fmt.Sprintf("more than offset %d", highest)
 			}
 			f = &finding{reply: list, evident: true, text: fmt.Sprintf(
 				"%s, but no poll returned it. %s answered list_committed_offsets with offset %d for that key at %s, although no"+
-					" client had asked to commit any offset of it. A client then polled from offset %[3]d at %[5]s.",
-				acked[0].acknowledged(), list.node, offset, report.Seconds(list.replied), report.Seconds(t.requests[i+next].sent))}
+					" client had asked to commit %s. A client then polled from offset %[3]d at %[6]s.", acked[skipped].acknowledged(),
+				list.node, offset, report.Seconds(list.replied), asked, report.Seconds(t.requests[i+next].sent))}
 		})
 		if f != nil {
 			break
@@ -266,12 +274,33 @@ func (t *traffic) uncommittedOffset() (f *finding) {
 	return f
 }
 
+// highestCommit returns the highest offset of a key that a client had asked any node to commit by the given time.
+func (t *traffic) highestCommit(key string, until time.Duration) (highest int64, found bool) {
+	for _, r := range t.requests {
+		if r.sent > until {
+			break
+		}
+		if r.typ != "commit_offsets" {
+			continue
+		}
+		if offset, err := strconv.ParseInt(string(jsontext.Field([]byte(r.offsets), key)), 10, 64); err == nil && (!found || offset > highest) {
+			highest, found = offset, true
+		}
+	}
+	return highest, found
+}
+
 // wrongEntry describes an entry of a poll that contradicts the sends.
 func (t *traffic) wrongEntry(p *poll, e entry) *finding {
 	l := t.log(p.key)
 	f := &finding{reply: p.request, evident: true,
 		text: fmt.Sprintf("%s, and returned message %s at offset %d", p.asked(), report.Clip(e.message), e.offset)}
 	send, holder := l.byMessage[e.message], l.byOffset[e.offset]
+	// Two acknowledgements with one offset are simpler to check, even if the second came after the poll.
+	if pair := t.collision; pair[1] != nil && pair[1].sent <= p.replied && t.found(analysis.InconsistentOffsets) &&
+		(slices.Contains(pair[:], send) || slices.Contains(pair[:], holder)) {
+		return t.wrongOffset(pair[0], pair[1])
+	}
 	switch {
 	case send == nil || send.sent > p.replied:
 		f.text += ", although no client had sent that message to this key."
@@ -283,6 +312,11 @@ func (t *traffic) wrongEntry(p *poll, e entry) *finding {
 	default:
 		f.text += "."
 	}
+	if t.agreed == 0 && swapped(l, p) {
+		f.text += fmt.Sprintf(" Each pair for that key in the reply matches a send if it is read as [message, offset]"+
+			" instead of [offset, message]: %s.", l.byMessage[strconv.FormatInt(e.offset, 10)].acknowledged())
+		return f
+	}
 	if holder != nil && holder.sent <= p.replied {
 		f.text += " " + holder.acknowledged() + "."
 		// The other causes explain a missing entry, but not a wrong one.
@@ -290,8 +324,36 @@ func (t *traffic) wrongEntry(p *poll, e entry) *finding {
 			return c.Mechanism != claim.LostUpdate && c.Mechanism != claim.KeyCollision && c.Mechanism != claim.Kill
 		})
 	}
-	f.causes = slices.Concat(f.causes, t.foreignEntry(p, e), t.forwardedTwice(send, p))
+	f.causes = slices.Concat(f.causes, t.foreignEntry(p, e), t.forwardedTwice(send, p), t.raced(holder, send, p))
 	return f
+}
+
+// swapped reports whether every entry of a poll has the message of a send in the place of its offset, and vice versa.
+func swapped(l *log, p *poll) bool {
+	return !slices.ContainsFunc(p.entries, func(e entry) bool {
+		send := l.byMessage[strconv.FormatInt(e.offset, 10)]
+		return send == nil || !send.ok || send.offsetText() != e.message
+	})
+}
+
+// raced describes two sends that overlapped, after a poll returned the message of one at the offset of the other, its
+// holder. If no entry has been right so far, the mistake is more likely to be systematic, and raced returns nil.
+func (t *traffic) raced(holder, send *request, p *poll) []claim.Claim {
+	if holder == nil || send == nil || !send.ok || t.agreed == 0 || !holder.stay.overlaps(send.stay) {
+		return nil
+	}
+	text := cmp.Or(t.overlap(holder, send),
+		fmt.Sprintf(" The sends of messages %s and %s were open at the same time.", holder.message, send.message))
+	w, ofHolder := t.storageOf(send, p.request).stored, t.storageOf(holder, p.request).stored
+	switch {
+	case w == nil || roleOf(w.Key, send) == ofEntry:
+	case ofHolder == nil && holder.open(w.At):
+		text += fmt.Sprintf(" While the send of message %s was open, %s. That added message %s, and no write to that key added"+
+			" the entry of message %[1]s before the poll's reply.", holder.message, describeAccesses([]*stores.Access{w}), send.message)
+	case ofHolder != nil && place(ofHolder) == place(w) && w.At < ofHolder.At:
+		text += fmt.Sprintf(" Message %s was stored first: %s.", send.message, describeAccesses([]*stores.Access{w, ofHolder}))
+	}
+	return []claim.Claim{{Mechanism: claim.WrongReply, Text: text}}
 }
 
 // forwardedTwice proposes that a node received two copies of a send from the node of its client, before a poll returned

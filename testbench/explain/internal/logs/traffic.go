@@ -24,6 +24,7 @@ type request struct {
 	replyID       int64         // ID of the reply in the network
 	ok            bool          // whether the request succeeded
 	failed        bool          // whether the reply is a definite error
+	stay          stay          // on the node that received the request
 
 	key, message string // set only for a send
 	offset       int64  // set only for a send that succeeded
@@ -59,7 +60,10 @@ type traffic struct {
 	leads        []int64           // the result of counterLeads, once it is known
 	anyPolled    bool              // whether the reply to any poll had an entry
 	missed       map[*request]bool // the polls that left out a message which had been acknowledged before they began
-	err          error             // the first error from replaying the store accesses
+	agreed       int               // the number of polled entries so far that agree with their acknowledged send
+	position     int               // the index in the journal of the message that each is visiting
+	handovers    map[*request]*handover
+	err          error // the first error from replaying the store accesses
 }
 
 // errDone ends a pass over the messages.
@@ -68,7 +72,9 @@ var errDone = errors.New("done")
 // each calls f for each message until f returns false. It stops at the point from which only a sample was recorded. It
 // also stops where the progress check repeats a send, because the checker does not see that send or its effects.
 func (t *traffic) each(f func(m *trace.Message) bool) error {
+	t.position = 0
 	err := t.Run.EachMessage(func(m *trace.Message) error {
+		t.position++
 		if t.Run.Sampled > 0 && m.At >= t.Run.Sampled || m.At > t.probed || !f(m) {
 			return errDone
 		}
@@ -82,13 +88,20 @@ func (t *traffic) each(f func(m *trace.Message) bool) error {
 
 func readTraffic(r *claim.Recording) (*traffic, error) {
 	t := &traffic{Recording: r, polls: make(map[int64]*request), logs: make(map[string]*log),
-		contacts: make(map[string][]time.Duration), missed: make(map[*request]bool), probed: claim.Forever}
+		contacts: make(map[string][]time.Duration), missed: make(map[*request]bool), probed: claim.Forever,
+		handovers: make(map[*request]*handover)}
 	open := make(map[string]*request) // keyed by client and msg_id
+	inFlight := make(map[int64]*request)
 	err := t.each(func(m *trace.Message) bool {
 		switch {
 		case m.Kind != trace.MessageSent:
+			if r := inFlight[m.ID]; r != nil {
+				delete(inFlight, m.ID)
+				r.stay.from = t.position
+			}
 		case wire.IsClient(m.Src):
-			open[m.Src+"/"+string(jsontext.Field(m.Body, "msg_id"))] = t.addRequest(m)
+			r := t.addRequest(m)
+			open[m.Src+"/"+string(jsontext.Field(m.Body, "msg_id"))], inFlight[m.ID] = r, r
 		case wire.IsClient(m.Dest):
 			id := m.Dest + "/" + string(jsontext.Field(m.Body, "in_reply_to"))
 			if r := open[id]; r != nil {
@@ -116,7 +129,7 @@ func (t *traffic) log(key string) *log {
 }
 
 func (t *traffic) addRequest(m *trace.Message) *request {
-	r := &request{node: m.Dest, sent: m.At, replied: claim.Forever}
+	r := &request{node: m.Dest, sent: m.At, replied: claim.Forever, stay: stay{m.Dest, t.position, never}}
 	switch r.typ, _ = jsontext.Text(jsontext.Field(m.Body, "type")); r.typ {
 	case "send":
 		r.key, _ = jsontext.Text(jsontext.Field(m.Body, "key"))
@@ -137,7 +150,7 @@ func (t *traffic) addRequest(m *trace.Message) *request {
 func (t *traffic) addReply(r *request, m *trace.Message) {
 	reply := workload.ParseReply(m.Body)
 	r.replied, r.replyID, r.ok = m.At, m.ID, reply.Type == r.typ+"_ok"
-	r.node, r.forwarded = m.Src, m.Src != r.node
+	r.node, r.forwarded, r.stay.until = m.Src, m.Src != r.node, t.position
 	r.failed = reply.Type == "error" && workload.ParseError(reply).Definite()
 	if r.ok && r.typ == "poll" {
 		t.polls[m.ID] = r

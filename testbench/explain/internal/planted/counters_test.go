@@ -1,10 +1,14 @@
 package planted
 
 import (
+	"encoding/json"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
+	"strings"
+	"testing"
 	"time"
 
 	"eddy/workload/report"
@@ -209,5 +213,92 @@ func racyCounter(n *node) func(*message) {
 			n.call("seq-kv", object{"type": "write", "key": "sum", "value": sum + m.Delta},
 				func(*message) { n.reply(m, object{}) })
 		})
+	}
+}
+
+// wrappedCounter returns a counter in seq-kv that is updated with compare-and-set, and trusts its reads. wrap encodes
+// the sum and a version number, and unwrap decodes them.
+func wrappedCounter(wrap func(sum, version int64) any, unwrap func(json.RawMessage) (sum, version int64)) program {
+	return func(n *node) func(*message) {
+		var handle func(m *message)
+		handle = func(m *message) {
+			n.call("seq-kv", object{"type": "read", "key": "sum"}, func(old *message) {
+				sum, version := unwrap(old.Value)
+				if m.Type == "read" {
+					n.reply(m, object{"value": sum})
+					return
+				}
+				cas := object{"type": "cas", "key": "sum", "from": wrap(sum, version), "to": wrap(sum+m.Delta, version+1),
+					"create_if_not_exists": true}
+				n.call("seq-kv", cas, func(reply *message) {
+					if reply.Type == "error" {
+						handle(m)
+					} else {
+						n.reply(m, object{})
+					}
+				})
+			})
+		}
+		return handle
+	}
+}
+
+func TestStaleReadIsNamedWhateverTheValue(t *testing.T) {
+	type versioned struct{ Sum, Version int64 }
+	for want, p := range map[string]program{
+		`n\d read {"Sum":.* may return stale values\. That accounts for the difference\.$`: wrappedCounter(
+			func(sum, version int64) any { return versioned{sum, version} },
+			func(value json.RawMessage) (int64, int64) {
+				v := decode[versioned](value)
+				return v.Sum, v.Version
+			}),
+		`While that read was open, n\d read "\d+/\d+" .* may return stale values\.$`: wrappedCounter(
+			func(sum, version int64) any { return fmt.Sprint(sum, "/", version) },
+			func(value json.RawMessage) (sum, version int64) {
+				_, _ = fmt.Sscanf(decode[string](value), "%d/%d", &sum, &version) // A missing key leaves both at 0.
+				return sum, version
+			}),
+	} {
+		for _, texts := range (scenario{workload: "g-counter", program: p}).failures(t, 2) {
+			for _, text := range texts {
+				if !regexp.MustCompile(want).MatchString(text) {
+					t.Error(text)
+				}
+			}
+		}
+	}
+}
+
+// echoingCounter sends its total to its peers after each add. Later it sends an old total again, which they accept.
+func echoingCounter(n *node) func(*message) {
+	totals := map[string]int{}
+	return func(m *message) {
+		switch m.Type {
+		case "totals":
+			maps.Copy(totals, m.Offsets)
+		case "add":
+			totals[n.id] += int(m.Delta)
+			body := object{"type": "totals", "offsets": object{n.id: totals[n.id]}}
+			for _, peer := range n.peers() {
+				n.send(peer, body)
+				if n.now() < 3*time.Second {
+					n.after(2*time.Second, func() { n.send(peer, body) })
+				}
+			}
+			n.reply(m, object{})
+		case "read":
+			sum := 0
+			for _, total := range totals {
+				sum += total
+			}
+			n.reply(m, object{"value": sum})
+		}
+	}
+}
+
+func TestRetransmittedTotalIsNotCalledAMiscount(t *testing.T) {
+	texts := scenario{workload: "g-counter", program: echoingCounter}.failures(t, 1)[0]
+	if !strings.Contains(texts[1], "when that was right, and had since sent") {
+		t.Error(texts[1])
 	}
 }

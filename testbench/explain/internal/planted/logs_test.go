@@ -221,3 +221,124 @@ func TestClassicKafkaMistakesAreNamed(t *testing.T) {
 		})
 	}
 }
+
+// memoryLog returns a kafka node that keeps its logs in memory, and leaves the sends to the function that sender returns.
+// A message of type "append" counts as a send.
+func memoryLog(sender func(n *node, logs map[string][][2]int) func(key string, m *message)) program {
+	return func(n *node) func(*message) {
+		logs := map[string][][2]int{}
+		send := sender(n, logs)
+		return func(m *message) {
+			switch m.Type {
+			case "send", "append":
+				send(decode[string](m.Key), m)
+			case "poll":
+				found := object{}
+				for key, from := range m.Offsets {
+					found[key] = append([][2]int{}, logs[key][min(from, len(logs[key])):]...)
+				}
+				n.reply(m, object{"msgs": found})
+			case "commit_offsets":
+				n.reply(m, object{})
+			default:
+				n.reply(m, object{"offsets": object{}})
+			}
+		}
+	}
+}
+
+// lateLength appends a message, and takes its offset from the length of the log only later.
+func lateLength(n *node, logs map[string][][2]int) func(string, *message) {
+	return func(key string, m *message) {
+		logs[key] = append(logs[key], [2]int{len(logs[key]), m.Msg})
+		n.after(80*time.Millisecond, func() { n.reply(m, object{"offset": len(logs[key]) - 1}) })
+	}
+}
+
+// racyLeader forwards all sends to n0, which behaves like lateLength for those of other nodes and rejects its own.
+func racyLeader(n *node, logs map[string][][2]int) func(string, *message) {
+	return func(key string, m *message) {
+		switch {
+		case m.Type == "append":
+			logs[key] = append(logs[key], [2]int{len(logs[key]), m.Msg})
+			n.after(80*time.Millisecond, func() { n.reply(m, object{"token": len(logs[key]) - 1}) })
+		case n.id == "n0":
+			n.fail(m, 11)
+		default:
+			n.call("n0", object{"type": "append", "key": key, "msg": m.Msg},
+				func(reply *message) { n.reply(m, object{"offset": reply.Token}) })
+		}
+	}
+}
+
+// hastyFollower forwards a send to n0, and does not wait for its offset.
+func hastyFollower(n *node, logs map[string][][2]int) func(string, *message) {
+	return func(key string, m *message) {
+		if n.id != "n0" {
+			n.send("n0", object{"type": "append", "key": key, "msg": m.Msg})
+			n.reply(m, object{"offset": 0})
+		} else if logs[key] = append(logs[key], [2]int{len(logs[key]), m.Msg}); m.Type == "send" {
+			n.reply(m, object{"offset": len(logs[key]) - 1})
+		}
+	}
+}
+
+// sharedBuffer gives each send the right offset, but stores the message of the latest send to the key. It is correct
+// during the first second.
+func sharedBuffer(n *node, logs map[string][][2]int) func(string, *message) {
+	latest := map[string]int{}
+	return func(key string, m *message) {
+		latest[key] = m.Msg
+		n.after(80*time.Millisecond, func() {
+			offset, stored := len(logs[key]), latest[key]
+			if n.now() < time.Second {
+				stored = m.Msg
+			}
+			logs[key] = append(logs[key], [2]int{offset, stored})
+			n.write(key, logs[key], nil, func() { n.reply(m, object{"offset": offset}) })
+		})
+	}
+}
+
+// swappedPairs stores each entry as [message, offset].
+func swappedPairs(n *node, logs map[string][][2]int) func(string, *message) {
+	return func(key string, m *message) {
+		logs[key] = append(logs[key], [2]int{m.Msg, len(logs[key])})
+		n.reply(m, object{"offset": len(logs[key]) - 1})
+	}
+}
+
+// slowShift is slow enough for sends to overlap, but its only mistake is to acknowledge offsets that are one too high.
+func slowShift(n *node, logs map[string][][2]int) func(string, *message) {
+	return func(key string, m *message) {
+		n.after(200*time.Millisecond, func() {
+			logs[key] = append(logs[key], [2]int{len(logs[key]), m.Msg})
+			n.reply(m, object{"offset": len(logs[key])})
+		})
+	}
+}
+
+func TestSendsAreFollowedThroughTheNodes(t *testing.T) {
+	for name, c := range map[string]struct {
+		program     program
+		nodes       int
+		want, never string
+	}{
+		"race on one node":   {memoryLog(lateLength), 1, `given to two messages.* open on n0 at the same time`, "was polled"},
+		"race on the leader": {memoryLog(racyLeader), 2, `open on n0 at the same time; n1 had forwarded`, "before any reply"},
+		"reply not awaited":  {memoryLog(hastyFollower), 2, `n1 passed message \d+ to n0 at .* before any reply to that`, "n0 passed"},
+		"other message":      {memoryLog(sharedBuffer), 1, `open on n0 at the same time`, "given to two"},
+		"swapped pairs":      {memoryLog(swappedPairs), 1, `read as \[message, offset\]`, "same time"},
+		"shift, not a race":  {memoryLog(slowShift), 1, `although n0 acknowledged it with offset`, "same time"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := scenario{workload: "kafka", program: c.program, nodes: c.nodes}
+			o := s.options(1)
+			o.Concurrency, o.TimeLimit = "4n", 2*time.Second
+			texts, _, _ := s.explanations(t, o)
+			if !regexp.MustCompile(c.want).MatchString(texts[0]) || strings.Contains(texts[0], c.never) || admitsIgnorance(texts[0]) {
+				t.Error(texts[0])
+			}
+		})
+	}
+}
