@@ -41,12 +41,8 @@ type Access struct {
 	Failed bool     // whether the store replied with an error
 
 	uncertain bool
+	repeated  bool // whether a later write of the same value may have taken effect instead
 }
-
-// Uncertain reports whether the messages leave a doubt that the key held Held, or that a write replaced it. seq-kv may
-// apply a write to a past state in which the key already had that value. The write then changes nothing, but its reply
-// is the same. lww-kv may apply a write to a replica that does not have Held.
-func (a *Access) Uncertain() bool { return a.uncertain }
 
 type key struct{ store, name string }
 
@@ -62,9 +58,7 @@ type replay struct {
 	open  map[string]*Access   // unanswered requests, keyed by node and msg_id
 	reads map[int64]*knowledge // read replies in flight, keyed by network ID
 	saw   map[int64]*Version
-
-	doubted map[key]bool             // the keys whose last write may have gone to a past state of seq-kv
-	current map[string]time.Duration // when each node last changed seq-kv for certain; it sees no older state
+	past  pastStates
 }
 
 // versionsMax is the number of versions that are kept for each key. seq-kv
@@ -88,7 +82,7 @@ func ReplayUntil(r *trace.Run, until time.Duration, each func(a *Access)) error 
 	p := replay{
 		held: make(map[key][]*Version), knows: make(map[knowledge]*Version), open: make(map[string]*Access),
 		reads: make(map[int64]*knowledge), saw: make(map[int64]*Version),
-		doubted: make(map[key]bool), current: make(map[string]time.Duration),
+		past: pastStates{doubts: make(map[key]*doubt), current: make(map[string]time.Duration)},
 	}
 	err := r.EachMessage(func(m *trace.Message) error {
 		switch {
@@ -150,14 +144,14 @@ func (p *replay) reply(m *trace.Message) *Access {
 		a.Held = versions[len(versions)-1]
 	}
 	typ, _ := jsontext.Text(jsontext.Field(m.Body, "type"))
-	a.uncertain = p.doubted[at] || a.Store == "lww-kv"
+	a.uncertain = p.past.doubts[at] != nil || a.Store == "lww-kv"
 	switch a.Failed = typ == "error"; {
 	case typ == "write_ok" || typ == "cas_ok":
 		// A cas from a value to the same value changes nothing unless it
 		// creates the key, because seq-kv may compare it with an old state.
 		a.Wrote = a.Type == "write" || a.From != a.Value || a.Held == nil
 		if a.Wrote && a.Store == "seq-kv" {
-			p.doubt(a, versions)
+			p.past.write(a, versions)
 		}
 		if a.Wrote && (a.Held == nil || a.Held.Value != a.Value) {
 			versions = append(versions, &Version{a.Value, a.Node, m.At})
@@ -168,6 +162,7 @@ func (p *replay) reply(m *trace.Message) *Access {
 		}
 	case a.Type == "read":
 		a.Value = canonical(m.Body, "value")
+		p.past.read(a)
 		saw := &Version{Value: a.Value}
 		for _, v := range slices.Backward(versions) {
 			if v.Value == a.Value {
@@ -178,22 +173,6 @@ func (p *replay) reply(m *trace.Message) *Access {
 		p.reads[m.ID], p.saw[m.ID] = &knowledge{a.Node, at}, saw
 	}
 	return a
-}
-
-// doubt records whether a successful write to seq-kv may have gone to a past state.
-func (p *replay) doubt(a *Access, versions []*Version) {
-	if a.Held != nil && a.Held.Value == a.Value && a.Type == "write" {
-		return // The key has that value now if it had it before.
-	}
-	past := false
-	for i := 1; i < len(versions) && a.Type == "write"; i++ {
-		past = past || versions[i-1].Value == a.Value && versions[i].Since >= p.current[a.Node] && versions[i].Node != a.Node
-	}
-	if !past {
-		p.current[a.Node] = a.At
-	}
-	p.doubted[key{a.Store, a.Key}] = past
-	a.uncertain = past || a.uncertain && (a.Type != "cas" || a.From != a.replaced())
 }
 
 func canonical(body []byte, field string) string {

@@ -176,3 +176,13 @@ func TestTheLargerOfTwoCausesComesFirst(t *testing.T) {
 		t.Errorf("%v, %v", claims, err)
 	}
 }
+
+func TestAReadShowsThatAWriteOfAnOldValueTookEffect(t *testing.T) {
+	for read, want := range map[string]int{"n0 read read_ok=2": 1, "n2 read read_ok=2": 0} { // n2 may still see the first 2.
+		claims, err := stores.SumClaims(askedOf(t, "seq-kv", "n0 add=2", "n0 cas=0>2 cas_ok", "n0 added",
+			"n0 add=1", "n0 cas=2>3 cas_ok", "n0 added", "n1 write=2 write_ok", "n3 write=2 write_ok", read))
+		if err != nil || len(claims) != want || want > 0 && !strings.Contains(claims[0].Text, "or a later one of the same value overwrote n0's 3") {
+			t.Errorf("after %s: %v, %v", read, claims, err)
+		}
+	}
+}

@@ -67,13 +67,12 @@ type write struct {
 	*Access
 	value, replaced *big.Int
 	explained       bool   // whether the messages show how the value came about
-	confirmed       bool   // whether a cas has shown that it took effect, after a write that is not in doubt
 	base            *write // nil if the node started from a missing key, or if the write is not explained
 	evidence        string // a sentence that shows an outdated base; empty if the messages leave a doubt
 }
 
 // doubtful reports whether seq-kv may have applied this write, or the one that it seems to replace, to a past state.
-func (w *write) doubtful() bool { return w.uncertain && w.Store == "seq-kv" && !w.confirmed }
+func (w *write) doubtful() bool { return w.uncertain && w.Store == "seq-kv" }
 
 func (w *write) amount() *big.Int {
 	if w == nil {
@@ -114,20 +113,25 @@ func lostAdds(r *trace.Run) ([]claim.Claim, error) {
 		}
 		byKey[at].add(a, node, growOnly)
 	})
-	var claims []claim.Claim
+	var claims, equal []claim.Claim // A write of the value that the key already has is a confusing example.
 	for _, l := range keys {
 		if !l.isSum {
 			continue
 		}
 		for w := l.writes[len(l.writes)-1]; w != nil && w.explained; w = w.base {
 			if change := new(big.Int).Sub(w.base.amount(), w.replaced); change.Sign() != 0 && w.evidence != "" && !w.doubtful() {
-				claims = append(claims, claim.Claim{Mechanism: claim.LostUpdate, Events: []claim.Event{w.event()},
-					Effect: claim.OnSum(change), Text: w.over() + ". " + w.evidence})
+				c := claim.Claim{Mechanism: claim.LostUpdate, Events: []claim.Event{w.event()},
+					Effect: claim.OnSum(change), Text: w.over() + ". " + w.evidence}
+				if w.Value == w.Held.Value {
+					equal = append(equal, c)
+				} else {
+					claims = append(claims, c)
+				}
 			}
 		}
 	}
 	slices.SortStableFunc(claims, func(a, b claim.Claim) int { return int(a.Began() - b.Began()) })
-	return withTotal(claims), err
+	return withTotal(append(claims, equal...)), err
 }
 
 // add appends a write to the lineage, and finds its base.
@@ -152,9 +156,6 @@ func (l *lineage) add(a *Access, node *nodeHistory, growOnly bool) {
 			// seq-kv has applied that write to a past state, and it has replaced nothing.
 			if from, ok := payload.Amount(a.From); ok && a.Store == "seq-kv" && a.Held != nil && from.Cmp(base.amount()) != 0 {
 				continue
-			}
-			if i == 0 && base != nil && (recent[1] == nil || !recent[1].doubtful()) {
-				base.confirmed = true
 			}
 			of, w.replaced = node.unwritten(step, a.At, a.At), base.amount()
 		case read == nil:

@@ -90,6 +90,10 @@ func (a *Access) over() string {
 	if a.Held.Node == a.Node {
 		whose = "its own"
 	}
+	if a.repeated {
+		return fmt.Sprintf("%s wrote %s to key %s of %s at %s, and that write or a later one of the same value overwrote %s %s",
+			a.Node, clip(a.Value), clip(a.Key), a.Store, report.Seconds(a.At), whose, clip(a.Held.Value))
+	}
 	return fmt.Sprintf("%s overwrote %s %s with %s in key %s of %s at %s",
 		a.Node, whose, clip(a.Held.Value), clip(a.Value), clip(a.Key), a.Store, report.Seconds(a.At))
 }

@@ -182,7 +182,9 @@ func rejected(send *request, accesses []*stores.Access) []claim.Claim {
 		if !a.Failed {
 			return nil
 		}
-		last = a
+		if !holds(a.Key, a.From, send) { // Otherwise the cas is for a later send.
+			last = a
+		}
 	}
 	if last == nil {
 		return nil

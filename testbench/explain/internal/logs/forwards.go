@@ -135,6 +135,8 @@ func (t *traffic) notAwaited(send *request) string {
 	switch {
 	case h == nil || h.answered || send.forwarded:
 		return ""
+	case h.sent > send.stay.until && !t.alone(send): // An earlier message may have passed it on in another form.
+		return ""
 	case h.sent > send.stay.until:
 		return fmt.Sprintf(" %s acknowledged message %s before it passed it to %s, at %s.", send.node, send.message, h.node,
 			report.Seconds(h.at, send.replied))

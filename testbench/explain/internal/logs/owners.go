@@ -64,7 +64,7 @@ func (t *traffic) fits(a *stores.Access, r *request) bool {
 	if r.typ != "send" || !r.ok {
 		return false
 	}
-	if roleOf(a.Key, r) == ofEntry || holds(a.Key, a.Value, r) || a.Failed && r.isOffset(a.Key, a.From, 0) {
+	if roleOf(a.Key, r) == ofEntry || holds(a.Key, a.Value, r) && !holds(a.Key, a.From, r) || a.Failed && r.isOffset(a.Key, a.From, 0) {
 		return true
 	}
 	return slices.ContainsFunc(t.counterLeads(r), func(lead int64) bool {

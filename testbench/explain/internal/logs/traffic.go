@@ -26,13 +26,16 @@ type request struct {
 	failed        bool          // whether the reply is a definite error
 	stay          stay          // on the node that received the request
 
-	key, message string // set only for a send
-	offset       int64  // set only for a send that succeeded
-	polled       bool   // whether a poll has returned the message
-	polledAt     int64  // the offset at which it did
-	missedBy     *poll  // the last poll that should have returned the message
+	key, message string   // set only for a send
+	offset       int64    // set only for a send that succeeded
+	polled       bool     // whether a poll has returned the message
+	polledAt     int64    // the offset at which it did
+	polledBy     *request // a poll that returned it and counts, or else the first that returned it
+	missedBy     *poll    // the last poll that should have returned the message
 
-	offsets string // the "offsets" field of a poll, of a commit, or of the reply to list_committed_offsets
+	offsets string   // the "offsets" field of a poll, of a commit, or of the reply to list_committed_offsets
+	commit  *request // the commit with which the client completed a poll, if any
+	fault   string   // what is wrong with the reply to a commit
 }
 
 // open reports whether the node was handling the request at the given time.
@@ -92,6 +95,7 @@ func readTraffic(r *claim.Recording) (*traffic, error) {
 		handovers: make(map[*request]*handover)}
 	open := make(map[string]*request) // keyed by client and msg_id
 	inFlight := make(map[int64]*request)
+	last := make(map[string]*request) // keyed by client
 	err := t.each(func(m *trace.Message) bool {
 		switch {
 		case m.Kind != trace.MessageSent:
@@ -101,6 +105,10 @@ func readTraffic(r *claim.Recording) (*traffic, error) {
 			}
 		case wire.IsClient(m.Src):
 			r := t.addRequest(m)
+			if p := last[m.Src]; p != nil && r != nil && p.typ == "poll" && r.typ == "commit_offsets" {
+				p.commit = r
+			}
+			last[m.Src] = r
 			open[m.Src+"/"+string(jsontext.Field(m.Body, "msg_id"))], inFlight[m.ID] = r, r
 		case wire.IsClient(m.Dest):
 			id := m.Dest + "/" + string(jsontext.Field(m.Body, "in_reply_to"))
@@ -155,6 +163,9 @@ func (t *traffic) addReply(r *request, m *trace.Message) {
 	if r.ok && r.typ == "poll" {
 		t.polls[m.ID] = r
 		t.anyPolled = t.anyPolled || hasEntries(m.Body)
+	}
+	if r.typ == "commit_offsets" {
+		r.fault = commitFault(r, m.Body)
 	}
 	if r.ok && r.typ == "list_committed_offsets" {
 		r.offsets = string(jsontext.Field(m.Body, "offsets"))

@@ -342,3 +342,26 @@ func TestSendsAreFollowedThroughTheNodes(t *testing.T) {
 		})
 	}
 }
+
+func TestPollWhoseCommitFailsIsNotCalledEmpty(t *testing.T) {
+	for want, commit := range map[string]func(*node, *message){
+		`got no reply`:                    func(*node, *message) {},
+		`was answered with {"code":13,`:   func(n *node, m *message) { n.fail(m, 13) },
+		`"offsets":{},"type":"commit_off`: func(n *node, m *message) { n.reply(m, object{"offsets": object{}}) },
+	} {
+		s := scenario{workload: "kafka", nodes: 1, program: func(n *node) func(*message) {
+			handle := forwardingLog(1)(n)
+			return func(m *message) {
+				if m.Type == "commit_offsets" {
+					commit(n, m)
+				} else {
+					handle(m)
+				}
+			}
+		}}
+		texts, _, _ := s.explanations(t, s.options(1))
+		if !strings.Contains(texts[0], "returned it in a poll at") || !strings.Contains(texts[0], want) {
+			t.Errorf("%q is missing from: %s", want, texts[0])
+		}
+	}
+}
