@@ -1,7 +1,9 @@
 package testbench
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -49,6 +51,8 @@ type Run struct {
 	PowerCuts []PowerCut
 	// Unanswered describes the requests that got no reply although no fault was active. It is empty if there are none.
 	Unanswered string
+	// Hang names the nodes that left such requests unanswered.
+	Hang Hang
 	// Stalls describes the stalls of actors; see [Options.Stalls].
 	Stalls Stalls
 	// Broken is the actor invariant whose violation ended the run, or nil if there is none.
@@ -93,12 +97,18 @@ func (r *Run) beyond() (all []checker.Problem) {
 		all = append(all, checker.Problem{Kind: "runaway", Text: r.Runaway + "."})
 	}
 	if r.Unanswered != "" {
-		all = append(all, checker.Problem{Kind: "no reply", Text: r.Unanswered + "."})
+		all = append(all, checker.Problem{Kind: "no reply", Text: r.Unanswered + ".", Stack: r.Hang.Stack})
 	}
 	if r.Stall.Text != "" {
 		all = append(all, checker.Problem{Kind: checker.NoProgress, Text: r.Stall.Text + ".", Stack: r.Stall.Stack})
 	}
 	return all
+}
+
+// A Hang describes the nodes that never answered a request, although no fault was active.
+type Hang struct {
+	Nodes []string // ordered by their first unanswered request
+	Stack []string // where their goroutines are blocked at the end of the run, if the engine reports it
 }
 
 // Stalls describes the stalls of the actors in a run.
@@ -205,11 +215,18 @@ func (c *Conductor) measure() Run {
 // Run returns the result of a run that has ended.
 func (c *Conductor) Run() Run {
 	silent, storm := make(map[*cluster.Node]bool), c.work.found
+	silences := make(map[*cluster.Node]cluster.Finding)
 	for _, n := range c.cluster.Nodes {
 		c.cluster.Inspector.Unfinished(n)
 		if f, found := c.cluster.Silence.Finding(n, c.silent); found && !storm.unfinished {
-			silent[n] = true
-			c.cluster.Findings.Add(n, f)
+			silent[n], silences[n] = true, f
+		}
+	}
+	// The report describes only the first silent node in detail.
+	earlier := func(a, b *cluster.Node) int { return cmp.Compare(silences[a].Since, silences[b].Since) }
+	for _, n := range slices.SortedStableFunc(slices.Values(c.cluster.Nodes), earlier) {
+		if silent[n] {
+			c.cluster.Findings.Add(n, silences[n])
 		}
 	}
 	run := c.measure()
@@ -224,6 +241,7 @@ func (c *Conductor) Run() Run {
 		run.Runaway = "" // The storm describes the same traffic.
 	} else if !c.interrupted {
 		run.Unanswered, run.Stall = c.cluster.Unanswered.Finding(silent), c.progress.stall()
+		run.Hang.Nodes = c.cluster.Unanswered.Nodes()
 	}
 	if c.interrupted {
 		run.Warnings = append(run.Warnings, fmt.Sprintf("The run was interrupted after %v with operations still pending, so some values may appear to be lost.", report.Brief(run.Elapsed)))

@@ -34,6 +34,26 @@ func TestNodeThatStopsAnsweringInvalidatesTheRun(t *testing.T) {
 	}
 }
 
+func TestSilenceBeginsAfterTheLastReply(t *testing.T) {
+	o := smallOptions()
+	o.TimeLimit, o.Concurrency = 30*time.Second, "2n"
+	dropped := false
+	out := simulate(t, o, func(n *fakeNode, _ string, b body) bool {
+		if n.id != "n1" || b.Type == "init" || b.Type == "topology" {
+			return false
+		}
+		first := !dropped // The node ignores one request early, and all of them from 3 s on.
+		dropped = true
+		return first || n.run.clock.Now() > 3*time.Second
+	}).judge(t, o)
+	if len(out.Results.Problems) != 1 {
+		t.Fatalf("problems %+v", out.Results.Problems)
+	}
+	if p := out.Results.Problems[0]; p.First < 2*time.Second || p.First > 3*time.Second || !strings.HasPrefix(p.Text, "stopped replying at 2.") {
+		t.Errorf("problem %+v", p)
+	}
+}
+
 func TestClusterThatAnswersNothingEndsTheRunEarlyAndIsInvalid(t *testing.T) {
 	o := smallOptions()
 	o.TimeLimit = 600 * time.Second

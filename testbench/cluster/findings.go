@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -35,6 +36,7 @@ type Finding struct {
 	What     string // a clause whose subject is the node, such as "printed ..."
 	Line     []byte
 	Expected string
+	Since    time.Duration // when the mistake began, if it was noticed only later
 	Warning  bool
 	Ignored  bool     // whether Maelstrom silently ignores the mistake
 	stderr   []string // last lines of stderr before the node exited
@@ -78,6 +80,8 @@ func (l *findings) Add(n *Node, f Finding) {
 	l.List = append(l.List, &f)
 }
 
+func (f *Finding) began() time.Duration { return cmp.Or(f.Since, f.first) }
+
 // key returns a string that is the same for equivalent findings, even if they
 // concern different nodes.
 func (f *Finding) key() string {
@@ -94,7 +98,7 @@ func (l *findings) merged() []*Finding {
 	first := make(map[string]*Finding)
 	for _, f := range l.List {
 		if same := first[f.key()]; same != nil && same.Warning == f.Warning {
-			same.others, same.othersFirst = append(same.others, f.node), append(same.othersFirst, f.first)
+			same.others, same.othersFirst = append(same.others, f.node), append(same.othersFirst, f.began())
 			continue
 		}
 		each := *f
@@ -134,7 +138,7 @@ func (l *findings) Problems(tolerated bool) []checker.Problem {
 	for _, f := range l.merged() {
 		if f.Warning == tolerated {
 			problems = append(problems, checker.Problem{
-				Node: f.node, Kind: f.Kind, Line: f.shownLine(), Expected: f.Expected, Text: f.text(), Others: f.others, Stderr: f.stderr, First: f.first, OthersFirst: f.othersFirst,
+				Node: f.node, Kind: f.Kind, Line: f.shownLine(), Expected: f.Expected, Text: f.text(), Others: f.others, Stderr: f.stderr, First: f.began(), OthersFirst: f.othersFirst,
 			})
 		}
 	}

@@ -38,6 +38,7 @@ type unanswered struct {
 	requests    int
 	calm        bool          // whether no fault was active during the latest request
 	since, last time.Duration // when the first was sent, and when the latest timed out
+	replied     time.Duration // when the node last sent anything to a client
 }
 
 func (s *SilenceDetector) FaultChanged(f string, now time.Duration) {
@@ -68,8 +69,8 @@ func (s *SilenceDetector) Overdue(since time.Duration) bool {
 
 // replied records that a node has sent a message to a client.
 func (s *SilenceDetector) replied(n *Node) {
-	n.unanswered = unanswered{}
 	s.lastReply = s.clock.Now()
+	n.unanswered = unanswered{replied: s.lastReply}
 }
 
 // TimedOut records that a request to n timed out. It reports whether all nodes
@@ -109,12 +110,13 @@ func (s *SilenceDetector) Finding(n *Node, allSilent bool) (f Finding, found boo
 	if !long || !u.calm || n.exited || n.output.ignoring || n.State != NodeUp {
 		return Finding{}, false
 	}
+	since := max(u.since, u.replied) // The node may have replied to other requests while the first one was waiting.
 	what := fmt.Sprintf("stopped replying at %.3f s: %s got no reply within %v, although no fault was active at the end",
-		u.since.Seconds(), report.Plural(u.requests, "request", "requests"), s.Timeout)
+		since.Seconds(), report.Plural(u.requests, "request", "requests"), s.Timeout)
 	if out := &n.output; out.unfinished > 0 {
 		what += fmt.Sprintf("; its last %d bytes of output do not end with a newline: %s", out.unfinished, jsontext.Abbreviate(out.unfinishedStart, findingLineBytesMax))
 	}
-	return Finding{Kind: KindSilence, About: "silent", What: what,
+	return Finding{Kind: KindSilence, About: "silent", What: what, Since: since,
 		Expected: "a reply to each request, even if it is an error, while the node is running"}, true
 }
 

@@ -3,6 +3,8 @@ package cluster
 import (
 	"cmp"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"eddy/internal/jsontext"
@@ -45,6 +47,19 @@ func (u *unansweredRequests) TimedOut(n *Node, cl *Client, f string) {
 // answered forgets a request that was answered after its timeout.
 func (u *unansweredRequests) answered(cl *Client, msgID int64) {
 	delete(u.all, requestID{cl.id, msgID})
+}
+
+// Nodes returns the nodes that left a request unanswered, ordered by the first such request.
+func (u *unansweredRequests) Nodes() (ids []string) {
+	bySending := func(a, b unansweredRequest) int {
+		return cmp.Or(cmp.Compare(a.sent, b.sent), cmp.Compare(a.node.ID, b.node.ID))
+	}
+	for _, r := range slices.SortedFunc(maps.Values(u.all), bySending) {
+		if !slices.Contains(ids, r.node.ID) {
+			ids = append(ids, r.node.ID)
+		}
+	}
+	return ids
 }
 
 // Finding returns a clause that describes the unanswered requests. It leaves

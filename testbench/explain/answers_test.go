@@ -128,7 +128,7 @@ func TestOfSeveralCrashesTheOneThatLostTheValueIsNamed(t *testing.T) {
 		`3 send 5 n2 n1 {"type":"gossip","messages":[18]}`, `4 recv 5 n2 n1`)
 	out.Meta.NodeOf = func(process int) string { return []string{"n0", "n2"}[process] }
 	Of(out.Meta.Dir, out)
-	if want := "n1 panicked at 0.001 s (boom, at main.go:81). After that, the value 19, acknowledged by n0 at 0.002 s, never reached n2: n0 received it at 0.001 s. n0 panicked at 0.005 s (boom, at main.go:81), before it had sent it to n2."; out.Meta.Cause != want {
+	if want := "n1 panicked at 0.001 s (boom, at main.go:81). In addition, the value 19, acknowledged by n0 at 0.002 s, never reached n2: n0 received it at 0.001 s. n0 panicked at 0.005 s (boom, at main.go:81), before it had sent it to n2."; out.Meta.Cause != want {
 		t.Errorf("%s\nwant\n%s", out.Meta.Cause, want)
 	}
 }

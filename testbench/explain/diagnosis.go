@@ -40,7 +40,7 @@ func OfSimulated(open func() (*trace.Run, error), again Again, out *testbench.Ou
 	run, _ := open() // Even without the files, the results and the history are available.
 	d := diagnose(run, again, out)
 	cause := d.cause()
-	out.Meta.Cause = capitalized(d.withPrelude(cause, d.withUnreadWrite(cause, d.text(cause)))) + d.faultRemark(cause)
+	out.Meta.Cause = capitalized(d.withIncidents(cause, d.withUnreadWrite(cause, d.text(cause)))) + d.faultRemark(cause)
 	return d.follow()
 }
 
@@ -81,6 +81,11 @@ func (d *diagnosis) describe() {
 		stuck, ops = firstUnsuccessful(d.out)
 		d.failure, d.witness = stuck+" In addition, "+d.failure, nil
 	}
+	d.lookUp(ops)
+}
+
+// lookUp finds the requests of the operations that show the symptom. ops are their indices in the history.
+func (d *diagnosis) lookUp(ops []int) {
 	pairs, err := d.History.Pair()
 	if err != nil {
 		return
@@ -200,6 +205,9 @@ func (d *diagnosis) facts(remark string) string {
 	for _, x := range d.requests {
 		x.alone = x.alone && shared // This matters only if a node cannot know the latest value on its own.
 		text += " " + x.String()
+		if x.reply == "" && x.lost == "" && x.unlinked == "" {
+			text += waitingPlaces(x.node, d.out.Run.Hang.Stack)
+		}
 	}
 	return text
 }

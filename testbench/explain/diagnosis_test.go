@@ -61,7 +61,7 @@ func TestAlteredReplyIsNotSaidToLeadToAnAnomaly(t *testing.T) {
 		first    time.Duration
 		want     string // a pattern
 	}{
-		{checker.Invalid, time.Millisecond, `^n0 replied with another\. After that, key 8:`},
+		{checker.Invalid, time.Millisecond, `^n0 replied with another\. In addition, key 8:`},
 		{checker.Invalid, time.Second, `^key 8:`},
 		{checker.Valid, time.Millisecond, `^n0 replied with another\.$`}, // The checker allows the anomaly.
 	} {
@@ -104,7 +104,7 @@ func TestAKindOfOperationOfWhichNoneSucceedsComesBeforeWhatFollowedFromIt(t *tes
 	out.Results.Stats.Valid = checker.Invalid
 	out.Results.Stats.ByF = map[string]checker.Counts{"poll": {Valid: checker.Invalid, Count: 1, InfoCount: 1}}
 	Of(dir, out)
-	want := `The first poll that did not succeed was sent to n0 at 0.001 s and ended at 0.003 s with an unknown outcome: indeterminate: malformed reply {"type":1}. In addition, key 8: 1 message`
+	want := `No poll succeeded in the whole run. The first was sent to n0 at 0.001 s and ended at 0.003 s with an unknown outcome: indeterminate: malformed reply {"type":1}. In addition, key 8: 1 message`
 	if !strings.HasPrefix(out.Meta.Cause, want) {
 		t.Errorf("%s", out.Meta.Cause)
 	}
@@ -131,7 +131,7 @@ func TestReadsAfterRecoveryThatFailAsAllTransactionsDidAreNotTheFirstThing(t *te
 	}
 	out.Results.Stats.Valid = checker.Invalid
 	out.Results.Stats.ByF = map[string]checker.Counts{"txn": {Valid: checker.Invalid}}
-	if text, ops := describeFailure(out); !strings.HasPrefix(text, "the first txn that did not succeed") || !slices.Equal(ops, []int{0}) {
+	if text, ops := describeFailure(out); !strings.HasPrefix(text, "no txn succeeded in the whole run. The first was sent at 0.000 s") || !slices.Equal(ops, []int{0}) {
 		t.Errorf("%v: %s", ops, text)
 	}
 }
@@ -234,7 +234,7 @@ func TestErrorOfAStoreIsNamedIfTheReplyHasItsCode(t *testing.T) {
 }
 
 func TestExitIsNotPutBeforeASumThatNoLossExplains(t *testing.T) {
-	for value, want := range map[string]string{"9": `^n0 returned 9 .* from 0 to 5\..* In addition, n1 exited`, "3": `^n1 exited .* After that`} {
+	for value, want := range map[string]string{"9": `^n0 returned 9 .* from 0 to 5\..* In addition, n1 exited`, "3": `^n1 exited .* In addition`} {
 		out := &testbench.Outcome{History: history.History{
 			{Index: 0, Type: history.Invoke, F: "add", Value: json.RawMessage("5")},
 			{Index: 1, Type: history.OK, F: "add", Value: json.RawMessage("5")},
@@ -253,9 +253,11 @@ func TestExitIsNotPutBeforeASumThatNoLossExplains(t *testing.T) {
 
 func TestMalformedReplyThatFailsAllAssignsComesFirst(t *testing.T) {
 	dir, out := kafkaRun(t, pollWitness())
+	out.History = append(out.History, history.Op{Index: 2, Process: 1, Type: history.Invoke, F: "assign"},
+		history.Op{Index: 3, Process: 1, Type: history.Info, F: "assign", Error: json.RawMessage(`"malformed reply"`)})
+	out.Results.Stats.Valid = checker.Invalid
 	out.Results.Stats.ByF = map[string]checker.Counts{"assign": {Valid: checker.Invalid}}
-	out.Run.Tolerated = []checker.Problem{{Node: "n0", Kind: cluster.KindMalformedReply, Text: "sent a malformed reply to assign."}}
-	if Of(dir, out); !strings.HasPrefix(out.Meta.Cause, "n0 sent a malformed reply to assign. No assign succeeded") {
+	if Of(dir, out); !regexp.MustCompile(`^No assign succeeded .* malformed reply\..* In addition, key 8: one poll`).MatchString(out.Meta.Cause) {
 		t.Error(out.Meta.Cause)
 	}
 }
@@ -276,7 +278,55 @@ func TestProblemsWithTheSameTimeAreNotOrdered(t *testing.T) {
 		{Node: "n0", Kind: "malformed line", Text: "printed a line that is not a message.", First: time.Second},
 		{Node: "n0", Kind: checker.Exit, Text: "exited during the run with exit status 2.", First: time.Second},
 	}}, nil)
-	if Of(out.Meta.Dir, out); strings.Contains(out.Meta.Cause, "After that") || !strings.Contains(out.Meta.Cause, "printed a line") {
+	if Of(out.Meta.Dir, out); out.Meta.Cause != "n0 printed a line that is not a message. In addition, n0 exited at 1.000 s." {
 		t.Errorf("got %q", out.Meta.Cause)
+	}
+}
+
+func TestRequestsThatAllFailAreMentionedOnlyIfTheyFailedBeforeAnExit(t *testing.T) {
+	for exit, want := range map[time.Duration]string{
+		time.Second:          `^No echo succeeded in the whole run\. .* replied {"type":"error".* In addition, n0 exited at 1\.000 s\.$`,
+		2 * time.Millisecond: `^n0 exited at 0\.002 s\.$`,
+	} {
+		h, messages := echoed(`{"type":"error","code":13,"in_reply_to":1}`)
+		out := outcomeOf(t, checker.Results{Problems: []checker.Problem{{Node: "n0", Kind: checker.Exit, First: exit}}}, h, messages...)
+		out.Results.Stats.Valid = checker.Invalid
+		out.Results.Stats.ByF = map[string]checker.Counts{"echo": {Valid: checker.Invalid}}
+		if Of(out.Meta.Dir, out); !regexp.MustCompile(want).MatchString(out.Meta.Cause) {
+			t.Errorf("exit at %v: %s", exit, out.Meta.Cause)
+		}
+	}
+}
+
+func TestSilenceAndIgnoredOutputPrecedeALaterAnomaly(t *testing.T) {
+	for _, c := range []struct {
+		problem checker.Problem
+		want    string
+	}{
+		{checker.Problem{Kind: cluster.KindSilence, Text: "stopped replying.", Stack: []string{"n1: 9 goroutines wait at main.go:49"}},
+			"n1 stopped replying. On n1 at the end of the run, 9 goroutines wait at main.go:49. In addition, key 8:"},
+		{checker.Problem{Kind: "malformed line", Text: "printed a line that is not a message.", Line: "debug"},
+			"n1 printed a line that is not a message. The line was debug. In addition, key 8:"},
+	} {
+		c.problem.Node, c.problem.First = "n1", time.Millisecond
+		dir, out := kafkaRun(t, pollWitness(), c.problem)
+		out.Run.Tolerated = []checker.Problem{{Node: "n0", Kind: "second reply", Text: "sent a duplicate reply."}} // It is harmless.
+		if Of(dir, out); !strings.HasPrefix(out.Meta.Cause, c.want) {
+			t.Errorf("got %q, want it to begin with %q", out.Meta.Cause, c.want)
+		}
+	}
+}
+
+func TestUnansweredFinalReadIsExplainedByWhereGoroutinesWait(t *testing.T) {
+	out := outcomeOf(t, checker.Results{}, history.History{
+		{Index: 0, Type: history.Invoke, F: "add"},
+		{Index: 1, Type: history.Info, F: "add", Error: json.RawMessage(`"net-timeout"`)},
+		{Index: 2, Time: time.Second, Type: history.Invoke, Process: 1, F: "read", Final: true},
+		{Index: 3, Time: 6 * time.Second, Type: history.Info, Process: 1, F: "read", Final: true, Error: json.RawMessage(`"net-timeout"`)},
+	}, `1000 send 0 c2 n0 {"type":"read","msg_id":1}`, `1000 recv 0 c2 n0`)
+	out.Run.Hang.Stack = []string{"n1: 1 goroutine waits at main.go:9", "n0: 3 goroutines wait at main.go:31"}
+	const want = `^No final read succeeded\. The first was sent to n0 at 1\.000 s .* did not reply\. On n0 at the end of the run, 3 goroutines wait at main\.go:31\.$`
+	if Of(out.Meta.Dir, out); !regexp.MustCompile(want).MatchString(out.Meta.Cause) {
+		t.Error(out.Meta.Cause)
 	}
 }

@@ -54,25 +54,32 @@ func describeProblem(p *checker.Problem) string {
 		return claim.Stops([]checker.Problem{{Node: p.Node, Kind: p.Kind, First: p.First, AfterFirst: p.AfterFirst,
 			Text: p.Text, Stderr: p.Stderr}})[0].Text + "."
 	}
-	return strings.TrimSpace(p.Node+" "+p.Text) + waitingPlaces(p)
+	text := strings.TrimSpace(p.Node + " " + p.Text)
+	switch {
+	case p.Kind == cluster.KindSilence:
+		text += waitingPlaces(p.Node, p.Stack)
+	case claim.Mutes(*p) && p.Line != "":
+		text += " The line was " + jsontext.Abbreviate([]byte(p.Line), bodyBytesMax) + "."
+	}
+	return text
 }
 
 // placesShown is the number of places at which goroutines wait that an explanation lists.
 const placesShown = 4
 
-// waitingPlaces returns a sentence about the source lines at which the goroutines of a silent node wait, or "" if the
-// engine has not reported any.
-func waitingPlaces(p *checker.Problem) string {
+// waitingPlaces returns a sentence about the source lines at which the goroutines of a node wait, or "" if the engine
+// has not reported any. Each line of stack begins with the name of a node.
+func waitingPlaces(node string, stack []string) string {
 	var places []string
-	for _, line := range p.Stack {
-		if place, own := strings.CutPrefix(line, p.Node+": "); own && p.Kind == cluster.KindSilence && len(places) < placesShown {
+	for _, line := range stack {
+		if place, own := strings.CutPrefix(line, node+": "); own && len(places) < placesShown {
 			places = append(places, place)
 		}
 	}
 	if places == nil {
 		return ""
 	}
-	return fmt.Sprintf(" On %s at the end of the run, %s.", p.Node, strings.Join(places, "; "))
+	return fmt.Sprintf(" On %s at the end of the run, %s.", node, strings.Join(places, "; "))
 }
 
 // knownValue returns the start of a sentence about a lost value. It names the
@@ -180,18 +187,21 @@ func describeNotLinearizable(w *checker.Witness, nodeOf func(int) string) string
 
 // firstUnsuccessful describes the node, time and outcome of the first operation
 // that did not succeed. If some kind of operation never succeeded, it describes
-// the first operation of that kind.
+// the first operation of that kind. Failing that, it describes a final operation
+// if none of those succeeded.
 func firstUnsuccessful(out *testbench.Outcome) (text string, ops []int) {
 	stuck := func(f string) bool {
 		return out.Results.Stats.ByF[f].Valid == checker.Invalid && !slices.Contains(out.Results.MayFail, f)
 	}
 	anyStuck := out.Results.Stats.Valid == checker.Invalid
+	finalsFail := !anyStuck && slices.ContainsFunc(out.History, func(op history.Op) bool { return op.Final }) &&
+		!slices.ContainsFunc(out.History, func(op history.Op) bool { return op.Final && op.Type == history.OK })
 	pairs, err := out.History.Pair()
 	if err != nil {
 		return "", nil
 	}
 	for i, op := range out.History {
-		if op.Process == history.Nemesis || op.Type != history.Invoke || anyStuck && !stuck(op.F) {
+		if op.Process == history.Nemesis || op.Type != history.Invoke || anyStuck && !stuck(op.F) || finalsFail && !op.Final {
 			continue
 		}
 		end, ended := pairs.Of(i)
@@ -203,6 +213,12 @@ func firstUnsuccessful(out *testbench.Outcome) (text string, ops []int) {
 			where = " to " + out.Meta.NodeOf(op.Process)
 		}
 		text := fmt.Sprintf("the first %s that did not succeed was sent%s at ", op.F, where)
+		switch {
+		case anyStuck:
+			text = fmt.Sprintf("no %s succeeded in the whole run. The first was sent%s at ", op.F, where)
+		case finalsFail:
+			text = fmt.Sprintf("no final %s succeeded. The first was sent%s at ", op.F, where)
+		}
 		if !ended {
 			return text + report.Seconds(op.Time) + " and had no reply before the end of the run.", []int{i}
 		}

@@ -71,7 +71,7 @@ func TestAPanicBeforeTheFailureIsTheFirstCause(t *testing.T) {
 	}
 	out := twoUpdates(t, `5 recv 2 n0 n1`)
 	panicAt(out, 3*time.Millisecond)
-	if Of(out.Meta.Dir, out); !strings.HasPrefix(out.Meta.Cause, "n1 at 0.003 s: actor txn/registers panicked: index out of range. After that, the write of 5") {
+	if Of(out.Meta.Dir, out); !strings.HasPrefix(out.Meta.Cause, "n1 at 0.003 s: actor txn/registers panicked: index out of range. In addition, the write of 5") {
 		t.Errorf("%s", out.Meta.Cause)
 	}
 	out = twoUpdates(t, `5 recv 2 n0 n1`)
@@ -87,7 +87,7 @@ func TestAMessageThatSharedItsLineIsTheFirstCause(t *testing.T) {
 		{Node: "n1", Text: "printed a line that Maelstrom accepts: a string has a control character."},
 		{Node: "n0", Text: "printed a line that Maelstrom accepts: " + network.SecondMessage + " (at 0.003 s).", First: 3 * time.Millisecond},
 	}
-	if Of(out.Meta.Dir, out); !strings.HasPrefix(out.Meta.Cause, "n0 printed a line that Maelstrom accepts: a second message stands on the same line and is lost; each message ends with a line feed (at 0.003 s). After that, the write of 5") {
+	if Of(out.Meta.Dir, out); !strings.HasPrefix(out.Meta.Cause, "n0 printed a line that Maelstrom accepts: a second message stands on the same line and is lost; each message ends with a line feed (at 0.003 s). In addition, the write of 5") {
 		t.Errorf("%s", out.Meta.Cause)
 	}
 }

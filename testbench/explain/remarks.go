@@ -25,6 +25,8 @@ func (d *diagnosis) remarks() (all []claim.Claim) {
 			all = append(all, c)
 		}
 	}
+	remark(claim.Claim{Mechanism: claim.WrongReply, Text: emptyReads(d.History)})
+	remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.ownWriteUnread()})
 	switch {
 	case w.Kind == checker.WrongEcho && w.Invoked != nil:
 		remark(claim.Claim{Mechanism: claim.WrongReply, Text: whoseEcho(d.out, w)})

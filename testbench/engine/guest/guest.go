@@ -314,7 +314,8 @@ type Cluster struct {
 	starts      map[string]int
 	offsets     map[string]time.Duration
 	pauses      []goroutines.Pause
-	guests      map[string]*Guest // latest incarnation of each node
+	guests      map[string]*Guest   // latest incarnation of each node
+	waits       map[string][]string // where each node's goroutines wait; a program can report that only once
 }
 
 // NewCluster returns a cluster of nodes with the given IDs. The first node runs the first executable, and so on. If
@@ -365,6 +366,7 @@ func (c *Cluster) Start(w *actor.Simulator, id string, out func(line []byte)) si
 // findings adds the nodes' pauses, goroutine stacks and data races to run.
 func (c *Cluster) findings(run *testbench.Run) {
 	run.Pauses = c.pauses
+	c.waits = make(map[string][]string)
 	for i, p := range run.Problems {
 		if p.Kind == cluster.KindSilence {
 			run.Problems[i].Stack = c.waiting(append([]string{p.Node}, p.Others...))
@@ -372,6 +374,7 @@ func (c *Cluster) findings(run *testbench.Run) {
 	}
 	run.Stall.Stack = c.waiting(run.Stall.Silent)
 	run.Storm.Stack = c.waiting(run.Storm.Nodes)
+	run.Hang.Stack = c.waiting(run.Hang.Nodes)
 	for _, id := range c.ids {
 		if home := c.homes[id]; home != nil {
 			for _, race := range goroutines.Races(home.Races()) {
@@ -392,10 +395,11 @@ func (c *Cluster) waiting(ids []string) (lines []string) {
 		if c.guests[id] == nil { // The ID may name a service, because a node can use one as a message's src.
 			continue
 		}
-		if p, can := c.guests[id].program.(interface{ Waiting() []string }); can && !c.guests[id].killed {
-			for _, line := range p.Waiting() {
-				lines = append(lines, id+": "+line)
-			}
+		if p, can := c.guests[id].program.(interface{ Waiting() []string }); can && !c.guests[id].killed && c.waits[id] == nil {
+			c.waits[id] = p.Waiting()
+		}
+		for _, line := range c.waits[id] {
+			lines = append(lines, id+": "+line)
 		}
 	}
 	return lines

@@ -44,11 +44,12 @@ func Run(s sim.Simulation, out *testbench.Outcome, follow Follow) {
 }
 
 // NeedsCause reports whether a run should be explained: it has [Failed], or its verdict is unknown and most of its
-// operations did not succeed.
+// operations, or all of its final reads, did not succeed.
 func NeedsCause(out *testbench.Outcome) bool {
 	r := &out.Results
+	unsuccessful := r.Stats.FailCount + r.Stats.InfoCount
 	return Failed(out) || out.Err == nil && !out.Interrupted && r.Valid == checker.Unknown && !r.Stopped &&
-		r.Stats.FailCount+r.Stats.InfoCount > r.Stats.OKCount
+		(unsuccessful > r.Stats.OKCount || unsuccessful > 0 && r.Unjudged != "")
 }
 
 // onlyBreaksRules reports whether a run failed only because it broke the rules

@@ -70,14 +70,15 @@ type Stop struct {
 	Text   string // a description, as a sentence without the final full stop
 }
 
-// muting lists the kinds of problems after which the test bench ignores the
-// node's output.
+// Mutes reports whether the test bench ignores the output of a node after the given problem.
+func Mutes(p checker.Problem) bool { return slices.Contains(muting, p.Kind) }
+
 var muting = []string{"malformed line", "unknown address", "closed stdout", "second reply"}
 
 // Stops returns the stops among the problems of a run, in chronological order.
 func Stops(problems []checker.Problem) (all []Stop) {
 	for _, p := range problems {
-		if p.Kind != checker.Exit && !slices.Contains(muting, p.Kind) {
+		if p.Kind != checker.Exit && !Mutes(p) {
 			continue
 		}
 		all = append(all, stopOf(&p, p.Node, p.First))

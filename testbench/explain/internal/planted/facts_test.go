@@ -29,6 +29,22 @@ func carelessLists(n *node) func(*message) {
 	}
 }
 
+// firstWriteWins ignores a transaction's second write to a key.
+func firstWriteWins(n *node) func(*message) {
+	values := map[any]any{}
+	return func(m *message) {
+		written := map[any]bool{}
+		for i, op := range m.Txn {
+			if op[0] == "r" {
+				m.Txn[i][2] = values[op[1]]
+			} else if !written[op[1]] {
+				values[op[1]], written[op[1]] = op[2], true
+			}
+		}
+		n.reply(m, object{"txn": m.Txn})
+	}
+}
+
 // counting returns a counter that adds term(delta) for each add.
 func counting(term func(delta int64) int64) program {
 	return func(n *node) func(*message) {
@@ -63,6 +79,9 @@ func TestSimpleFactsAreStated(t *testing.T) {
 	unlinked := func(n *node) func(*message) {
 		return func(m *message) { n.send(m.src, object{"type": "echo_ok", "echo": m.Echo}) }
 	}
+	echoing := func(n *node) func(*message) {
+		return func(m *message) { n.reply(m, object{"txn": m.Txn}) }
+	}
 	for _, c := range []struct {
 		workload string
 		nodes    int
@@ -70,6 +89,8 @@ func TestSimpleFactsAreStated(t *testing.T) {
 		want     string
 	}{
 		{"txn-list-append", 5, carelessLists, `lin-kv rejected its cas of key "root"`},
+		{"txn-list-append", 1, echoing, "reads of the successful transactions of the run were empty."},
+		{"txn-rw-register", 1, firstWriteWins, "did not read its own write"},
 		{"pn-counter", 1, counting(func(v int64) int64 { return max(v, -v) }), "exactly the sum of the absolute values of the deltas."},
 		{"g-counter", 1, counting(func(int64) int64 { return 1 }), "exactly the number of acknowledged adds."},
 		{"pn-counter", 1, counting(func(v int64) int64 { return v + 100 }), "any selection of the adds sent until then has a sum from"},

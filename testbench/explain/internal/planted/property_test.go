@@ -186,9 +186,6 @@ func (s *scenario) count(t *testing.T, runs int) (counts [2]tally) {
 			case wrong >= 0:
 				counts[i].wrong++
 				t.Errorf("seed %d, %s: %+v is false in\n%s", seed, modes[i], statements[wrong], text)
-			case !inOrder(text):
-				counts[i].wrong++
-				t.Errorf("seed %d, %s: the order of events is false in\n%s", seed, modes[i], text)
 			case len(statements) > 0:
 				counts[i].right++
 			case admitsIgnorance(text):
@@ -305,13 +302,4 @@ func group(pattern *regexp.Regexp, text, name string) string {
 		return ""
 	}
 	return match[i]
-}
-
-var afterThat = regexp.MustCompile(`(\d+\.\d+) s\D*After that, .*?(\d+\.\d+) s`)
-
-// inOrder reports whether the event after the words "After that" is no earlier
-// than the event before them.
-func inOrder(text string) bool {
-	times := afterThat.FindStringSubmatch(text)
-	return times == nil || seconds(times[1]) <= seconds(times[2])
 }

@@ -1,0 +1,132 @@
+package explain
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"eddy/testbench/cluster"
+	"eddy/testbench/cluster/network"
+	"eddy/testbench/explain/internal/claim"
+	"eddy/workload/checker"
+)
+
+// incident is something that went wrong in a run, whether or not it caused the failure that is being explained.
+type incident struct {
+	at   time.Duration
+	text string // one or more sentences
+	// mentions are phrases by which an explanation may already have reported the incident.
+	mentions []string
+	// exited is the node that exited, if the incident is an exit.
+	exited string
+}
+
+func (i *incident) isIn(text string) bool {
+	return slices.ContainsFunc(i.mentions, func(phrase string) bool { return strings.Contains(text, phrase) })
+}
+
+// withIncidents adds the incidents that an explanation does not already mention. They go before the explanation if they
+// happened before its cause or, if it has none, before the failure became visible. Each sentence gives its own times, so
+// the text claims no order and no connection between an incident and the failure.
+func (d *diagnosis) withIncidents(cause *claim.Claim, text string) string {
+	began := d.began(cause)
+	if fact, at := d.impossibleRead(); fact != "" && cause == nil {
+		// A sum that no loss can explain goes first, so that an incident is not taken for its cause.
+		if began = -1; at < d.Symptom.At {
+			fact = "Earlier, " + fact
+		}
+		text = strings.Replace(text, d.failure, d.failure+" "+fact, 1)
+	}
+	var before, after []string
+	for _, i := range d.incidents() {
+		switch {
+		case i.isIn(text), i.at > d.Symptom.At && i.exited == "":
+		case i.at > began:
+			after = append(after, i.text)
+		default:
+			before = append(before, i.text)
+			if i.exited != "" {
+				text = strings.Replace(text, undetermined, " Eddy could not confirm that the exit of "+i.exited+" caused this.", 1)
+			}
+		}
+	}
+	if text != "" {
+		before = append(before, text)
+	}
+	all := strings.Join(append(before, after...), " In addition, ")
+	if text != "" && slices.ContainsFunc(d.out.Run.Tolerated, isForeignReply) {
+		all += " In this run, some requests were answered by another node than the one that received them, so an" +
+			" operation may be listed under either node."
+	}
+	return all
+}
+
+// began returns the time up to which incidents go before the explanation.
+func (d *diagnosis) began(cause *claim.Claim) time.Duration {
+	switch problems := d.out.Results.Problems; {
+	case cause != nil && cause.Mechanism != "" && len(cause.Events) > 0:
+		return cause.Began()
+	case cause != nil && cause.Mechanism == claim.Miscounted && d.Symptom.Sum != nil:
+		return -1 // The cause accounts for the sum without any incident.
+	case d.witness == nil && len(d.requests) > 0 && d.requests[0].reply != "":
+		return d.requests[0].replied
+	case d.witness == nil && len(d.requests) == 0 && len(problems) > 0:
+		return problems[0].First - 1 // The order of two problems with the same time is not known.
+	}
+	return d.Symptom.At
+}
+
+// isForeignReply reports whether a finding is about a node's reply to a request that another node had received.
+func isForeignReply(p checker.Problem) bool {
+	return strings.Contains(p.Text, "replied to a request that")
+}
+
+// incidents returns the first incident of each kind, in chronological order.
+func (d *diagnosis) incidents() (all []incident) {
+	addFirst := func(problems []checker.Problem, is func(checker.Problem) bool) {
+		i := slices.IndexFunc(problems, is)
+		if i < 0 {
+			return
+		}
+		found := incident{at: problems[i].First, text: describeProblem(&problems[i]), mentions: []string{problems[i].Text}}
+		for _, stop := range claim.Stops(problems[i : i+1]) {
+			found.mentions = append(found.mentions, stop.Text)
+		}
+		all = append(all, found)
+	}
+	addFirst(d.out.Results.Problems, claim.Mutes)
+	addFirst(d.out.Results.Problems, isAlteredReply)
+	addFirst(d.out.Results.Problems, func(p checker.Problem) bool { return p.Kind == cluster.KindSilence })
+	addFirst(d.out.Run.Tolerated, func(p checker.Problem) bool { return strings.Contains(p.Text, network.SecondMessage) })
+	if i := slices.IndexFunc(d.Stops, func(s claim.Stop) bool { return s.Exited }); i >= 0 {
+		s := &d.Stops[i]
+		all = append(all, incident{at: s.At, text: s.Text + ".", mentions: []string{s.Text}, exited: s.Node})
+	}
+	// Requests that fail after one of the incidents above may fail because of it.
+	if failed, found := d.failedRequests(); found && !slices.ContainsFunc(all, func(i incident) bool { return i.at <= failed.at }) {
+		all = append(all, failed)
+	}
+	if d.Run != nil {
+		if panics, err := d.Run.Panics(); err == nil && len(panics) > 0 {
+			text := strings.TrimSuffix(panics[0].String(), ".")
+			all = append(all, incident{at: panics[0].At, text: text + ".", mentions: []string{text}})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b incident) int { return cmp.Compare(a.at, b.at) })
+	return all
+}
+
+// failedRequests explains the first operation of a kind that never succeeded, if there is such a kind.
+func (d *diagnosis) failedRequests() (i incident, found bool) {
+	if d.out.Results.Stats.Valid != checker.Invalid {
+		return incident{}, false
+	}
+	failure, ops := firstUnsuccessful(d.out)
+	if len(ops) == 0 {
+		return incident{}, false
+	}
+	own := &diagnosis{Checker: &claim.Checker{Recording: d.Recording}, out: d.out, failure: failure}
+	own.lookUp(ops)
+	return incident{at: own.Symptom.At, text: own.text(own.cause()), mentions: []string{failure}}, true
+}
