@@ -38,8 +38,8 @@ func TestSilenceBeginsAfterTheLastReply(t *testing.T) {
 	o := smallOptions()
 	o.TimeLimit, o.Concurrency = 30*time.Second, "2n"
 	dropped := false
-	out := simulate(t, o, func(n *fakeNode, _ string, b body) bool {
-		if n.id != "n1" || b.Type == "init" || b.Type == "topology" {
+	out := simulate(t, o, func(n *fakeNode, src string, b body) bool {
+		if n.id != "n1" || src[0] != 'c' || b.Type == "init" || b.Type == "topology" {
 			return false
 		}
 		first := !dropped // The node ignores one request early, and all of them from 3 s on.

@@ -76,7 +76,7 @@ func (d *diagnosis) describe() {
 	var ops []int
 	d.failure, ops = describeFailure(d.out)
 	if polls := d.out.Results.Stats.ByF["poll"]; polls.Valid == checker.Invalid && polls.InfoCount > 0 &&
-		d.witness != nil {
+		d.witness != nil && d.witness.Kind == analysis.Unseen {
 		var stuck string // If no poll succeeded, a message that was never polled is not necessarily lost.
 		stuck, ops = firstUnsuccessful(d.out)
 		d.failure, d.witness = stuck+" In addition, "+d.failure, nil
@@ -191,8 +191,8 @@ func (d *diagnosis) text(cause *claim.Claim) string {
 		return cause.Text + " That the kill is the cause is inferred from the order of events."
 	case cause != nil:
 		return cause.Text
-	case d.witness == nil:
-		return d.facts("")
+	case d.witness == nil, d.witness.Kind == checker.Unreadable && d.out.Results.Stats.Valid == checker.Invalid:
+		return d.facts("") // The failure is a request that did not succeed, not a wrong result.
 	}
 	return d.facts("") + undetermined
 }

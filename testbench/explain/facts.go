@@ -188,13 +188,14 @@ func describeNotLinearizable(w *checker.Witness, nodeOf func(int) string) string
 // firstUnsuccessful describes the node, time and outcome of the first operation
 // that did not succeed. If some kind of operation never succeeded, it describes
 // the first operation of that kind. Failing that, it describes a final operation
-// if none of those succeeded.
+// if none of those succeeded, although most others did.
 func firstUnsuccessful(out *testbench.Outcome) (text string, ops []int) {
 	stuck := func(f string) bool {
 		return out.Results.Stats.ByF[f].Valid == checker.Invalid && !slices.Contains(out.Results.MayFail, f)
 	}
 	anyStuck := out.Results.Stats.Valid == checker.Invalid
-	finalsFail := !anyStuck && slices.ContainsFunc(out.History, func(op history.Op) bool { return op.Final }) &&
+	finalsFail := !anyStuck && out.Results.Stats.OKCount >= out.Results.Stats.FailCount+out.Results.Stats.InfoCount &&
+		slices.ContainsFunc(out.History, func(op history.Op) bool { return op.Final }) &&
 		!slices.ContainsFunc(out.History, func(op history.Op) bool { return op.Final && op.Type == history.OK })
 	pairs, err := out.History.Pair()
 	if err != nil {
