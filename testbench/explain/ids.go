@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/actor"
 	"eddy/internal/lazy"
 	"eddy/workload/checker"
 	"eddy/workload/history"
@@ -15,9 +16,6 @@ import (
 )
 
 // This file describes what two requests that got the same ID have in common. Each function returns sentences, or "".
-
-// simulatedEpoch is the time that the clocks of simulated nodes show at the start of a run.
-var simulatedEpoch = time.Date(2025, 1, 1, 0, 0, 0, 0, time.UTC)
 
 // clockSlack allows for a node's clock being slightly ahead of the network's while the node computes.
 const clockSlack = time.Millisecond
@@ -58,7 +56,8 @@ func (d *diagnosis) clockInID(a, b checker.Event) string {
 // clockValue returns the digits in id that are the simulated Unix time, in the given unit, of a moment in the given
 // period. It returns "" if there are none.
 func clockValue(id string, from, until, unit time.Duration) string {
-	first, last := simulatedEpoch.Add(from).UnixNano()/int64(unit), simulatedEpoch.Add(until).UnixNano()/int64(unit)
+	epoch := actor.NewSimulator(0).Now() // Every simulated run begins at the same time of day.
+	first, last := epoch.Add(from).UnixNano()/int64(unit), epoch.Add(until).UnixNano()/int64(unit)
 	width := len(strconv.FormatInt(first, 10))
 	for _, number := range digits().FindAllString(id, -1) {
 		for ; len(number) >= width; number = number[1:] {

@@ -18,8 +18,10 @@ type incident struct {
 	text string // one or more sentences
 	// mentions are phrases by which an explanation may already have reported the incident.
 	mentions []string
-	// exited is the node that exited, if the incident is an exit.
-	exited string
+	// stop names the incident if it ended a node's output, for example "the exit of n1".
+	stop string
+	// always is set if the incident is worth mentioning even if it came after the failure.
+	always bool
 }
 
 func (i *incident) isIn(text string) bool {
@@ -41,13 +43,13 @@ func (d *diagnosis) withIncidents(cause *claim.Claim, text string) string {
 	var before, after []string
 	for _, i := range d.incidents() {
 		switch {
-		case i.isIn(text), i.at > d.Symptom.At && i.exited == "":
+		case i.isIn(text), i.at > d.Symptom.At && !i.always:
 		case i.at > began:
 			after = append(after, i.text)
 		default:
 			before = append(before, i.text)
-			if i.exited != "" {
-				text = strings.Replace(text, undetermined, " Eddy could not confirm that the exit of "+i.exited+" caused this.", 1)
+			if i.stop != "" {
+				text = strings.Replace(text, undetermined, " Eddy could not confirm that "+i.stop+" caused this.", 1)
 			}
 		}
 	}
@@ -91,7 +93,7 @@ func (d *diagnosis) incidents() (all []incident) {
 		}
 		found := incident{at: problems[i].First, text: describeProblem(&problems[i]), mentions: []string{problems[i].Text}}
 		for _, stop := range claim.Stops(problems[i : i+1]) {
-			found.mentions = append(found.mentions, stop.Text)
+			found.mentions, found.stop = append(found.mentions, stop.Text), "the protocol error of "+problems[i].Node
 		}
 		all = append(all, found)
 	}
@@ -101,7 +103,7 @@ func (d *diagnosis) incidents() (all []incident) {
 	addFirst(d.out.Run.Tolerated, func(p checker.Problem) bool { return strings.Contains(p.Text, network.SecondMessage) })
 	if i := slices.IndexFunc(d.Stops, func(s claim.Stop) bool { return s.Exited }); i >= 0 {
 		s := &d.Stops[i]
-		all = append(all, incident{at: s.At, text: s.Text + ".", mentions: []string{s.Text}, exited: s.Node})
+		all = append(all, incident{at: s.At, text: s.Text + ".", mentions: []string{s.Text}, stop: "the exit of " + s.Node, always: true})
 	}
 	// Requests that fail after one of the incidents above may fail because of it.
 	if failed, found := d.failedRequests(); found && !slices.ContainsFunc(all, func(i incident) bool { return i.at <= failed.at }) {

@@ -42,5 +42,5 @@ var (
 
 // admitsIgnorance reports whether an explanation gives only facts.
 func admitsIgnorance(text string) bool {
-	return strings.Contains(text, "Eddy could not determine the cause.") || strings.Contains(text, "Eddy could not confirm that the exit of ")
+	return strings.Contains(text, "Eddy could not determine the cause.") || strings.Contains(text, "Eddy could not confirm that the ")
 }
