@@ -73,7 +73,7 @@ type steps struct {
 
 func (s *steps) add(a *Access, value *big.Int, node *nodeHistory) {
 	before, isAmount := payload.Amount(a.replaced())
-	if !isAmount || value.Cmp(before) == 0 || a.uncertain {
+	if !isAmount || value.Cmp(before) == 0 {
 		return
 	}
 	open := slices.DeleteFunc(slices.Clone(node.adds), func(x *add) bool { return !x.open(a.At) })
@@ -92,7 +92,7 @@ func (s *steps) add(a *Access, value *big.Int, node *nodeHistory) {
 	}
 	s.unexplained++
 	if reads := node.reads[key{a.Store, a.Key}]; len(reads) > 0 && reads[len(reads)-1].at >= open[0].at && !node.hasRead(a, before, open[0].at) ||
-		slices.ContainsFunc(s.examples, func(c claim.Claim) bool { return c.Effect.Sign == sign }) {
+		a.uncertain || slices.ContainsFunc(s.examples, func(c claim.Claim) bool { return c.Effect.Sign == sign }) {
 		return // A write that follows an outdated read would be a confusing example.
 	}
 	s.examples = append(s.examples, claim.Claim{

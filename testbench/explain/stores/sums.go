@@ -55,7 +55,7 @@ func withTotal(claims []claim.Claim) []claim.Claim {
 		total.Add(total, claims[i].Effect.Change)
 		claims[i].Effect.Total = total
 		if len(claims) > 1 {
-			claims[i].Text += ". Eddy infers that " + report.Plural(len(claims)-1, "other write was", "other writes were") +
+			claims[i].Text += ". Eddy infers that at least " + report.Plural(len(claims)-1, "other write was", "other writes were") +
 				" also based on an outdated value"
 		}
 	}
