@@ -170,7 +170,7 @@ func (d *diagnosis) cause() *claim.Claim {
 		sources = []func() []claim.Claim{d.isolation, d.overwrittenValue, d.ignoredRejection, d.lostValue, d.otherForm}
 	case d.Symptom.Sum != nil:
 		sources = []func() []claim.Claim{d.isolation, d.staleSum, d.isolatedReader, d.wrongSteps, d.unlikelyFormula,
-			d.storedSum, d.strandedAdds, d.ignoredRejection, d.miscounted, d.wrongShares, d.wrongFormula}
+			d.storedSum, d.strandedAdds, d.ignoredRejection, d.staleValues, d.miscounted, d.wrongShares, d.wrongFormula}
 	}
 	for _, propose := range append(sources, d.neededKill) {
 		if c := d.First(slices.Values(propose())); c != nil {

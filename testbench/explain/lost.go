@@ -81,7 +81,7 @@ func (d *diagnosis) overwrittenValue() []claim.Claim {
 	lost, _ := stores.LostUpdates(d.Run, d.Symptom.At)
 	value := history.Canonical(d.witness.Value)
 	for _, a := range slices.Backward(lost) {
-		if contains(json.RawMessage(a.Held.Value), value) && !contains(json.RawMessage(a.Value), value) {
+		if !a.Uncertain() && contains(json.RawMessage(a.Held.Value), value) && !contains(json.RawMessage(a.Value), value) {
 			text := fmt.Sprintf("%s. So %s, was lost.", a.LostText(), knownValue(d.witness, d.NodeOf))
 			return []claim.Claim{{Mechanism: claim.LostUpdate, Text: text, Events: []claim.Event{storeReply(a)}}}
 		}

@@ -24,12 +24,8 @@ const miscountedMessagesMax = 30_000
 
 // miscounted proposes an add that a wrong sum omits or includes more than once.
 // It considers only adds that would change the sum in the direction of its
-// error. The run must be repeatable. If a stale read hid the adds, it proposes
-// that read instead.
+// error. The run must be repeatable.
 func (d *diagnosis) miscounted() (all []claim.Claim) {
-	if stale := d.staleValues(); len(stale) > 0 {
-		return d.leadingToSymptom(stale...)
-	}
 	w, sum := d.witness, d.Symptom.Sum
 	if net := d.out.Results.Net; d.again == nil || w.Known == nil || d.NodeOf == nil || net != nil &&
 		(net.All.MsgCount > miscountedMessagesMax || net.Packets > 0) {

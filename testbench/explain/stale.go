@@ -48,7 +48,7 @@ func (d *diagnosis) staleValues() (all []claim.Claim) {
 		c.Text = "While that read was open, " + c.Text
 		all = append(all, c)
 	}
-	return all
+	return d.leadingToSymptom(all...)
 }
 
 // lastStaleReads returns the stale reads of a node during a request, except those after which it accessed the key again.

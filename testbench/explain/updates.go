@@ -58,8 +58,8 @@ func (d *diagnosis) lostUpdates() []claim.Claim {
 	}
 	var drops, others []claim.Claim
 	err := stores.Replay(d.Run, func(a *stores.Access) {
-		if a.At > d.Symptom.At || !a.Wrote || a.Type != "write" || a.Held == nil || key != "" && hasDigit(a.Key) &&
-			!hasToken(a.Key, key) {
+		if a.At > d.Symptom.At || !a.Wrote || a.Type != "write" || a.Held == nil || a.Uncertain() ||
+			key != "" && hasDigit(a.Key) && !hasToken(a.Key, key) {
 			return
 		}
 		c := claim.Claim{Mechanism: claim.LostUpdate, Events: []claim.Event{storeReply(a)}}
