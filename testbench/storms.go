@@ -24,6 +24,7 @@ type Storm struct {
 	Stack []string // stack locations of these nodes' goroutines, if the engine reports them
 
 	example    string // the message that was sent repeatedly, if any
+	instant    bool   // many copies of the example were sent without virtual time passing between them
 	tooLong    bool   // the work was spread over the operations and took a while to build up, so a shorter run may finish
 	spins      bool   // the work consisted of loops that did not wait
 	unfinished bool   // the run's operations had not completed
@@ -42,7 +43,7 @@ type workBound struct {
 func newWorkBound(c *Conductor, speed float64) workBound {
 	return workBound{conductor: c, detector: storm.New(storm.Config{
 		Nodes: len(c.options.Nodes()), Speed: speed, Factor: float64(max(1, c.options.MaxWork)), Remaining: c.remaining,
-		Invalid: c.alreadyInvalid,
+		Invalid: c.alreadyInvalid, NoLatency: c.options.LatencyMs == 0,
 	})}
 }
 
@@ -126,6 +127,9 @@ func (b *workBound) checkRecovery(n int) {
 // done too much work.
 func (c *Conductor) Spun(node string) { c.work.stop(c.work.current().Spun(c.clock.Now(), node)) }
 
+// Logged reports that a node has written n bytes to its log. They count towards the bound on the run's work.
+func (c *Conductor) Logged(n int) { c.work.current().Logged(n) }
+
 // stop records the storm s and ends the run. It does nothing if s is nil.
 func (b *workBound) stop(s *storm.Storm) {
 	c := b.conductor
@@ -139,7 +143,7 @@ func (b *workBound) stop(s *storm.Storm) {
 	polls := emptyPolls(c.entries.history)
 	b.found = Storm{
 		Text: fmt.Sprintf("the run was stopped at %s: %s%s", when, s.Text, polls), Nodes: []string{s.Node},
-		example: s.Example, spins: s.Spins, unfinished: !c.Probing(),
+		example: s.Example, instant: s.Instant, spins: s.Spins, unfinished: !c.Probing(),
 		tooLong: s.PerOperation && polls == "" && !c.Probing() && c.clock.Now() >= shortRun,
 	}
 	if s.Node == "" {
@@ -195,8 +199,10 @@ func (s *Storm) warning(o *Options) string {
 	text := "The nodes did too much work for the simulator to finish the run."
 	if s.example != "" {
 		text += " The repeated message is " + s.example + "."
-		if o.LatencyMs == 0 {
+		if o.LatencyMs == 0 && s.instant {
 			text += " With --latency 0, an exchange of messages takes no virtual time; --latency 10 slows it down."
+		} else if o.LatencyMs == 0 {
+			text += " If a timer sends it, check the timer's interval."
 		}
 	}
 	if s.spins {

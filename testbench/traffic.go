@@ -196,3 +196,8 @@ func (c counted) Sent(at time.Duration, m *network.Message) {
 	}
 	c.work.sent(at, m)
 }
+
+func (c counted) Received(at time.Duration, m *network.Message) {
+	c.Observer.Received(at, m)
+	c.work.detector.Received(m)
+}

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"bytes"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -46,11 +47,9 @@ func (e *unknownTypeError) Error() string {
 	return fmt.Sprintf("a request of type %q: expected %s", e.Type, strings.Join(e.Known, ", "))
 }
 
-// Value is a JSON value. It holds the original text and a canonical form that
-// is the same for all equal values.
+// Value is a JSON value. It holds the original text.
 type Value struct {
-	Text      []byte
-	canonical string
+	Text []byte
 }
 
 // ValueOf returns the Value for text. It copies the text, so that the value
@@ -59,10 +58,14 @@ func ValueOf(text []byte) Value {
 	if len(text) == 0 {
 		text = []byte("null")
 	}
-	return Value{Text: slices.Clone(text), canonical: history.Canonical(text)}
+	return Value{Text: slices.Clone(text)}
 }
 
-func (v Value) equals(other Value) bool { return v.canonical == other.canonical }
+// equals compares two values by their canonical forms. It computes these only if the texts differ, because a node may
+// keep a whole log in one value.
+func (v Value) equals(other Value) bool {
+	return bytes.Equal(v.Text, other.Text) || history.Canonical(v.Text) == history.Canonical(other.Text)
+}
 
 // Request is a request from a node to a service.
 type Request struct {

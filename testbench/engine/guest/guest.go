@@ -281,6 +281,9 @@ func (g *Guest) Print(text []byte) {
 // Complain handles text that the program writes to its standard error.
 func (g *Guest) Complain(text []byte) {
 	_, _ = g.errors.Write(text)
+	if bench, can := g.bench.(interface{ Logged(bytes int) }); can {
+		bench.Logged(len(text))
+	}
 	if g.cluster.config.Log != nil {
 		g.cluster.config.Log(g.id, text)
 	}

@@ -335,14 +335,14 @@ func TestEndOfAProgramIsAProblemWithItsReason(t *testing.T) {
 
 func TestAGoroutineThatNeverWaitsIsAProblem(t *testing.T) {
 	testscale.CheckOnly(t) // Detection takes several seconds of CPU time.
-	wantEnd(t, "spin", `a goroutine that spins and never waits; the last message that it read: {`)
+	wantEnd(t, "spin", `a goroutine that spins and never waits, at main.go:13; the last message that it read: {`)
 }
 
 func TestInputDoesNotHideAGoroutineThatNeverWaits(t *testing.T) {
 	testscale.CheckOnly(t)
 	o := options("echo")
 	o.Rate, o.Concurrency = 500, "1000"
-	wantEndOf(t, o, "background", "a goroutine that spins and never waits")
+	wantEndOf(t, o, "background", "a goroutine that spins and never waits, at main.go:14")
 }
 
 // wantEnd runs a node that terminates on its first request, in the way that do selects, and checks that the reported

@@ -31,6 +31,7 @@ const (
 	recordNet      = 6
 	recordFileData = 7
 	recordPaused   = 10
+	recordSpun     = 11
 
 	recordHeadBytes = 5
 
@@ -51,6 +52,7 @@ type process struct {
 	grant     []byte
 	spins     int           // number of consecutive steps that ended with a spinning goroutine
 	longSpins int           // number of steps with a spinning goroutine since all goroutines last blocked voluntarily
+	spinsAt   string        // where the last spinning goroutine was, as ", at FILE:LINE"; empty if unknown
 	heldUntil time.Duration // when the last paused or spinning goroutine runs again
 	writes    int           // number of writes to standard output and standard error in the current step
 	failure   error
@@ -147,7 +149,8 @@ func (p *process) Continue() (waits guest.Wait, alive bool) {
 			return guest.Wait{}, false
 		}
 		if idle && (p.spins > spinsMax || p.longSpins > longSpinsMax) {
-			p.failure = errors.New("a goroutine that spins and never waits" + p.node.Input.Handling())
+			p.failure = errors.New("a goroutine that spins and never waits" + p.spinsAt + p.node.Input.Handling())
+			p.node.WarnOnce("native", "spin", spinWarning)
 			p.Close()
 			return guest.Wait{}, false
 		}
@@ -205,6 +208,11 @@ const (
 	longSpinsMax = 50
 	spinTime     = 10 * time.Millisecond // how long the program's runtime suspends a spinning goroutine
 )
+
+// spinWarning tells the user that the end of a spinning program, and its effects, are due to the simulator.
+const spinWarning = "was stopped because the simulator cannot run a busy loop for long. As a real process, under " +
+	"`eddy test`, it would keep running, so failures after this point may not occur there. If the loop polls, as a " +
+	"select with an empty default case does, make it block or sleep"
 
 // countSpins is called at the end of each step. spun is true if the runtime interrupted a spinning goroutine in
 // that step.
@@ -337,6 +345,11 @@ func (p *process) take() (waits guest.Wait, idle bool) {
 			pause := time.Duration(binary.LittleEndian.Uint64(content[8:]))
 			p.node.Paused(p.home.program.place(place), int(visit), pause)
 			p.heldUntil = max(p.heldUntil, p.node.Simulator.Elapsed()+pause)
+		case recordSpun:
+			p.spinsAt = ""
+			if place := p.home.program.place(binary.LittleEndian.Uint32(content)); place != "" {
+				p.spinsAt = ", at " + place
+			}
 		case recordIdle:
 			idle = true
 			waits.Input = content[8]&waitReads != 0

@@ -182,6 +182,9 @@ func (n *host) LineTooLong(start []byte, limit int) { n.run.conductor.LineTooLon
 // Spun accounts for a loop of the node that the engine had to interrupt.
 func (n *host) Spun() { n.run.conductor.Spun(n.id) }
 
+// Logged accounts for bytes that the node wrote to its standard error.
+func (n *host) Logged(bytes int) { n.run.conductor.Logged(bytes) }
+
 // Carry sends a packet of a socket connection between two nodes through the simulated network.
 func (n *host) Carry(src, dest string, shown []byte, after time.Duration, arrive func()) time.Duration {
 	return n.run.conductor.Carry(src, dest, shown, after, arrive)

@@ -106,7 +106,7 @@ func TestEndlessRetryIsStoppedAndNamed(t *testing.T) {
 	partitioned := func(o *testbench.Options) { o.Nemesis = []string{"partition"} }
 	out := runScripted("echo", partitioned, retrying(1<<30))
 	expectStopped(t, &out, checker.Unknown,
-		`^the run was stopped at .*: n0 sent the same cas to lin-kv 50,000 times in .*, and each was rejected with error 20`)
+		`^the run was stopped at .*: n0 sent the same cas of key "sum" to lin-kv at least 50,000 times between .* rejected with error 20.*no write or cas of key "sum"`)
 	if again := runScripted("echo", partitioned, retrying(1<<30)); again.Run.Storm.Text != out.Run.Storm.Text {
 		t.Errorf("a second run gave %s", again.Run.Storm.Text)
 	}
@@ -146,7 +146,7 @@ func TestStoppedRunIsInvalidOnlyIfItsHistoryAlreadyIs(t *testing.T) {
 	} {
 		oneKey := func(o *testbench.Options) { o.Operations.KeyCount = 1 }
 		out := runScripted(c.workload, oneKey, chatter(func(m *received) string { return c.replies[m.Body.Type] }))
-		expectStopped(t, &out, c.want, `sent the same hello to n\d [\d,]+ times while virtual time stood still`)
+		expectStopped(t, &out, c.want, `sent the same hello to n\d at least [\d,]+ times while virtual time stood still`)
 		if reasons := report.Reasons(out.Results); strings.Contains(reasons, "lost") || strings.Contains(reasons, "unseen") {
 			t.Errorf("%s: %s", c.workload, reasons)
 		}
@@ -159,7 +159,7 @@ func TestEndlessTimersAreStopped(t *testing.T) {
 		spin = func() { n.after(time.Nanosecond, spin) }
 		spin()
 	})
-	expectStopped(t, &out, checker.Unknown, `the nodes took [\d,]+ steps and sent 0 messages`)
+	expectStopped(t, &out, checker.Unknown, `the simulator took about [\d,]+ steps`)
 }
 
 // spinning is a node that serves requests, and reports an interrupted loop every 10 ms, as a program that polls does.

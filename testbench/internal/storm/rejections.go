@@ -103,19 +103,10 @@ func (t *tally) mostRejected(node string, messages int) (top *rejections) {
 	return top
 }
 
-// counted returns the number of rejections, as a lower bound if some replies were not matched with their requests.
-func (r *rejections) counted(t *tally) string {
-	if t.forgotten || r.untracked {
-		return "at least " + report.Grouped(r.total)
-	}
-	return report.Grouped(r.total)
-}
-
-// describe returns sentences about the rejections, without the final full stop. when is inserted after the count of the
-// requests.
-func (r *rejections) describe(t *tally, when string) string {
-	return fmt.Sprintf("%s sent %s %s requests to %s%s, and %s of them were rejected with %s%s", r.src,
-		report.Grouped(r.count), r.typ, r.dest, when, r.counted(t), r.err, r.details(""))
+// describe returns sentences about the rejections, without the final full stop. key is passed to details.
+func (r *rejections) describe(key string) string {
+	return fmt.Sprintf("%s sent at least %s %s requests to %s %s, and at least %s of them were rejected with %s%s", r.src,
+		report.Grouped(r.count), r.typ, r.dest, r.span, report.Grouped(r.total), r.err, r.details(key))
 }
 
 // details returns sentences about the keys and the values of the rejected requests, each preceded by a full stop. If
@@ -130,9 +121,9 @@ func (r *rejections) details(key string) string {
 	}
 	if k := keys[0]; len(k.held) > 0 {
 		held, from := nearDifference(jsontext.Unescape(k.held), jsontext.Unescape(k.from))
-		text := fmt.Sprintf(`. In the last rejected cas of key %s, "from" was %s, but the store had %s`, k.name, from, held)
+		text := fmt.Sprintf(`. In %s's last rejected cas of key %s, "from" was %s, but the store had %s`, r.src, keyName(k.name), from, held)
 		if k.unchanged >= copiesMin {
-			text += fmt.Sprintf(". It had that same value in the last %s rejections for that key", report.Grouped(k.unchanged))
+			text += fmt.Sprintf(". It had that same value in at least the last %s of those rejections", report.Grouped(k.unchanged))
 		}
 		return text
 	}
@@ -141,10 +132,7 @@ func (r *rejections) details(key string) string {
 	}
 	var names []string
 	for _, k := range keys[:min(len(keys), keysShown)] {
-		names = append(names, k.name)
-	}
-	if len(keys) == 1 {
-		return ". The rejected requests named key " + names[0]
+		names = append(names, keyName(k.name))
 	}
 	return ". The keys of the rejected requests include " + strings.Join(names, ", ")
 }

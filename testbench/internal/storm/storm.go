@@ -7,12 +7,15 @@
 // allowances grow with the number of links, so that flooding a full mesh stays within them.
 //
 // While a run is exceeding its allowance, the [Detector] also examines the messages. If they are merely repetitions,
-// and their rate would use up the reserve before the end of the run, it stops the run immediately. It also stops an
-// expensive run whose history is already invalid.
+// and their rate would use up the reserve before the end of the run, it stops the run immediately. Fewer
+// repetitions suffice if the nodes log a lot meanwhile. It also stops an expensive run whose history is already invalid.
+//
+// The detector sees only part of the messages in detail, so the counts in its descriptions are lower bounds.
 package storm
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"eddy/testbench/cluster/network"
@@ -48,8 +51,12 @@ const (
 	// watchFrom is the fraction of a reserve by which a run must exceed its allowance before its messages are examined.
 	watchFrom = 0.005
 
-	// expensiveShare is the fraction of its operations' allowance that an invalid run must use to be stopped early.
-	expensiveShare = 0.125
+	// An invalid run is stopped early once its cost exceeds these fractions of the reserve and of its operations'
+	// allowance of messages. In that cost, bytesPerMessage bytes of messages or logs count as one more message, because
+	// a Go program needs about as much CPU time to encode and decode them.
+	expensiveReserve = 1.0 / 3
+	expensiveShare   = 1.0 / 16
+	bytesPerMessage  = 512
 )
 
 // Config describes a run.
@@ -60,6 +67,8 @@ type Config struct {
 	Speed float64
 	// Factor multiplies all bounds.
 	Factor float64
+	// NoLatency is set if messages take no virtual time.
+	NoLatency bool
 	// Remaining returns the virtual time that the run is still expected to take.
 	Remaining func() time.Duration
 	// Invalid reports whether the history is invalid in a way that no later operation can repair. It may be nil.
@@ -71,6 +80,8 @@ type Storm struct {
 	Text    string // a clause that describes what was observed
 	Node    string // the node that exchanged the most messages; empty if there were hardly any messages
 	Example string // the repeated message, if there is one
+	// Instant is set if many copies of Example were sent without virtual time passing between them.
+	Instant bool
 	// PerOperation is set if no message had many more copies than there were operations, none circulated, and few were
 	// rejected.
 	PerOperation bool
@@ -92,7 +103,10 @@ type Detector struct {
 	recent work          // like excess, but unused allowances do not accumulate
 	tally  *tally        // nil unless the run is overspending
 
-	checked float64 // the messages of this phase when Config.Invalid was last called
+	bytes, logged float64 // total size of the bodies and of the logs of this phase
+	checked       float64 // the cost of this phase when Config.Invalid was last called
+
+	writes writes
 }
 
 // New returns a detector for a run that is in its first phase.
@@ -110,7 +124,12 @@ func New(c Config) *Detector {
 // NextPhase starts a phase, which has a reserve of its own.
 func (d *Detector) NextPhase(now time.Duration) {
 	d.advance(now)
-	d.began, d.used, d.excess, d.checked = now, work{}, work{}, 0
+	d.resetCounts()
+}
+
+func (d *Detector) resetCounts() {
+	d.began, d.used, d.excess = d.now, work{}, work{}
+	d.bytes, d.logged, d.checked = 0, 0, 0
 }
 
 // Operation grants the allowance of an operation: enough to pass it over every link twice, with replies.
@@ -142,7 +161,8 @@ func (d *Detector) advance(now time.Duration) {
 	seconds, messages := (now - d.now).Seconds(), d.messagesPerSecond()
 	d.now = now
 	if d.config.Speed == 0 {
-		d.began, d.used, d.excess, d.recent, d.tally = now, work{}, work{}, work{}, nil
+		d.resetCounts()
+		d.recent, d.tally = work{}, nil
 		return
 	}
 	d.grant(seconds*messages, seconds*messages/10, seconds*spinsPerSecond)
@@ -167,7 +187,7 @@ func (d *Detector) spend(measure int, amount float64) (exhausted bool) {
 	d.excess[measure] += amount
 	d.recent[measure] += amount
 	if d.tally == nil && d.recent[measure] > watchFrom*d.reserve[measure] {
-		d.tally = newTally(d.now)
+		d.tally = newTally(d.now, &d.writes)
 	}
 	return d.excess[measure] > d.reserve[measure]
 }
@@ -175,11 +195,13 @@ func (d *Detector) spend(measure int, amount float64) (exhausted bool) {
 // Sent accounts for a message that is neither from nor to a client. It returns nil if the run may continue.
 func (d *Detector) Sent(now time.Duration, m *network.Message) *Storm {
 	d.advance(now)
+	d.writes.sent(now, m)
+	d.bytes += float64(len(m.Body))
 	tooMany, tooLarge := d.spend(messages, 1), d.spend(extraBytes, float64(max(0, len(m.Body)-plainBytes)))
 	if d.notWorthFinishing() {
 		return &Storm{Text: fmt.Sprintf(
-			"the history was already invalid, and the nodes and services had sent %s messages for %s operations",
-			report.Grouped(int(d.used[messages])), report.Grouped(int(d.operations)))}
+			"the history was already invalid, and the nodes and services had sent each other at least %s%s for %s operations",
+			report.Plural(int(d.used[messages]), "message", "messages"), d.sizes(), report.Grouped(int(d.operations)))}
 	}
 	if d.tally == nil {
 		return nil
@@ -187,26 +209,35 @@ func (d *Detector) Sent(now time.Duration, m *network.Message) *Storm {
 	d.tally.add(now, m)
 	switch {
 	case d.tally.onlyRepeats(d.config.Factor) && (tooMany || d.willExhaust()):
-		return d.tally.repetition(now)
+		return d.tally.repetition(d.config.NoLatency)
 	case tooLarge:
-		bytes := d.used[extraBytes] + d.used[messages]*min(plainBytes, float64(d.tally.bytes)/float64(d.tally.sent))
-		return d.exhausted(fmt.Sprintf("sent about %.0f MiB in %s", bytes/(1<<20),
-			report.Plural(int(d.used[messages]), "message", "messages")), extraBytes)
+		return d.exhausted(d.traffic(), extraBytes)
 	case tooMany:
-		return d.exhausted("sent "+report.Plural(int(d.used[messages]), "message", "messages"), messages)
+		return d.exhausted(d.traffic(), messages)
 	}
 	return nil
 }
 
-// notWorthFinishing reports whether an expensive run already has its verdict. It checks the history when the messages
-// exceed the reserve, without any allowances, and again whenever their number has doubled.
+// Received notes the delivery of a message. A service must send its reply before the next message is delivered.
+func (d *Detector) Received(m *network.Message) { d.writes.received(m) }
+
+// Logged accounts for n bytes that a node has logged. They can stop the run only at a later message.
+func (d *Detector) Logged(n int) {
+	d.logged += float64(n)
+	if d.tally != nil {
+		d.tally.logged += n
+	}
+}
+
+// notWorthFinishing reports whether an expensive run already has its verdict. It checks the history when the run first
+// counts as expensive, and again whenever its cost has doubled.
 func (d *Detector) notWorthFinishing() bool {
-	sent := d.used[messages]
-	if d.config.Invalid == nil || sent <= max(d.reserve[messages], 2*d.checked) ||
-		sent < expensiveShare*d.config.Factor*d.operations*d.messagesPerOperation() {
+	cost := d.used[messages] + (d.bytes+d.logged)/bytesPerMessage
+	if d.config.Invalid == nil || cost <= max(expensiveReserve*d.reserve[messages], 2*d.checked) ||
+		cost < expensiveShare*d.config.Factor*d.operations*d.messagesPerOperation() {
 		return false
 	}
-	d.checked = sent
+	d.checked = cost
 	return d.config.Invalid()
 }
 
@@ -216,8 +247,7 @@ func (d *Detector) Stepped(now time.Duration, n int) *Storm {
 	if !d.spend(steps, float64(n)) {
 		return nil
 	}
-	return d.exhausted(fmt.Sprintf("took %s steps and sent %s", report.Grouped(int(d.used[steps])),
-		report.Plural(int(d.used[messages]), "message", "messages")), steps)
+	return d.exhausted(fmt.Sprintf("the simulator took about %s steps", report.Grouped(int(d.used[steps]))), steps)
 }
 
 // Spun accounts for a loop of a node that ran until the simulator interrupted it. It returns nil if the run may
@@ -228,43 +258,58 @@ func (d *Detector) Spun(now time.Duration, node string) *Storm {
 		return nil
 	}
 	return &Storm{Node: node, Spins: true, Text: fmt.Sprintf(
-		"a goroutine of %s kept running without waiting. The simulator interrupted such a loop %s times %s",
-		node, report.Grouped(int(d.used[spins])), period(now-d.began))}
+		"a goroutine of %s kept running without waiting. The simulator interrupted such loops of the nodes at least %s times %s",
+		node, report.Grouped(int(d.used[spins])), span{d.began, now})}
 }
 
 // willExhaust reports whether the reserve would be used up if messages continued at their current rate until the end of
-// the run.
+// the run. The logs of a verbose repetition count as further messages.
 func (d *Detector) willExhaust() bool {
 	seconds := (d.now - d.tally.since).Seconds()
 	if seconds == 0 {
 		return true
 	}
 	allowed := d.config.Factor * max(1, d.config.Speed) * d.messagesPerSecond()
-	return d.excess[messages]+(float64(d.tally.sent)/seconds-allowed)*d.config.Remaining().Seconds() > d.reserve[messages]
+	cost := float64(d.tally.sent)
+	if d.tally.isVerbose(d.config.Factor) {
+		cost += float64(d.tally.logged) / bytesPerMessage
+	}
+	return d.excess[messages]+(cost/seconds-allowed)*d.config.Remaining().Seconds() > d.reserve[messages]
 }
 
-func (d *Detector) exhausted(did string, measure int) *Storm {
-	s := &Storm{Text: fmt.Sprintf("the nodes %s %s", did, period(d.now-d.began))}
+// traffic returns a clause about the messages of this phase.
+func (d *Detector) traffic() string {
+	return "the nodes and services sent each other at least " + report.Plural(int(d.used[messages]), "message", "messages") + d.sizes()
+}
+
+// sizes returns a phrase about the bytes of this phase, preceded by a space, or "" if they hardly add to its cost.
+func (d *Detector) sizes() string {
+	var parts []string
+	least := max(1<<20, d.used[messages]*plainBytes)
+	if d.bytes > least {
+		parts = append(parts, fmt.Sprintf("%d MiB of bodies", int(d.bytes)>>20))
+	}
+	if d.logged > least {
+		parts = append(parts, fmt.Sprintf("%d MiB of logs", int(d.logged)>>20))
+	}
+	if len(parts) == 0 {
+		return ""
+	}
+	return " (with at least " + strings.Join(parts, " and ") + ")"
+}
+
+// exhausted describes a phase that has used up its reserve of a measure. what is a clause about that work.
+func (d *Detector) exhausted(what string, measure int) *Storm {
+	s := &Storm{Text: fmt.Sprintf("%s %s", what, span{d.began, d.now})}
 	if top := d.tally.busiest(measure == extraBytes); top != nil {
 		s.Node = top.node()
-		s.Text += fmt.Sprintf(". Of the last %s, %s sent %s of type %s to %s", report.Grouped(d.tally.sent), top.src,
-			report.Grouped(top.count), top.typ, top.dest)
+		s.Text += ". " + top.describe()
 		if measure == extraBytes {
-			s.Text += fmt.Sprintf(", with up to %s bytes each", report.Grouped(top.largest))
+			s.Text += fmt.Sprintf(", one of them with a body of %s bytes", report.Grouped(top.largest))
 		}
 		if r := d.tally.mostRejected(top.node(), top.count); r != nil {
 			s.Text += d.tally.rejectionsBeside(top, r)
 		}
 	}
 	return s
-}
-
-func period(d time.Duration) string {
-	if d == 0 {
-		return "while virtual time stood still"
-	}
-	if d < time.Millisecond {
-		return "in less than 0.001 s"
-	}
-	return "in " + report.Seconds(d)
 }

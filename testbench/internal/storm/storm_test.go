@@ -124,7 +124,7 @@ func TestOnlyFrequentSpinsAreStopped(t *testing.T) {
 			d.Operation() // A node that spins between requests still serves them.
 			s = d.Spun(time.Duration(i)*gap, "n1")
 		}
-		if (s != nil) != stopped || stopped && (s.Node != "n1" || !strings.Contains(s.Text, "203 times in 2.020 s")) {
+		if (s != nil) != stopped || stopped && (s.Node != "n1" || !strings.Contains(s.Text, "203 times between 0.000 s and 2.020 s")) {
 			t.Errorf("a spin every %v: %+v", gap, s)
 		}
 	}
@@ -149,7 +149,7 @@ func TestRepliesToAReusedIDDoNotHideARepetition(t *testing.T) {
 }
 
 func TestMessageBetweenNodesIsNamedIfItDrivesTheRequestsToAStore(t *testing.T) {
-	for readsPerAdd, want := range map[int]string{1: "n1 sent the same add to n0", 20: "n0 sent the same read to seq-kv"} {
+	for readsPerAdd, want := range map[int]string{1: "n1 sent the same add to n0", 20: `n0 sent the same read of key "sum" to seq-kv`} {
 		d := detector(2, 1, time.Minute)
 		read := &network.Message{Src: "n0", Dest: "seq-kv", Body: []byte(`{"type":"read","key":"sum"}`)}
 		var s *Storm
@@ -160,7 +160,7 @@ func TestMessageBetweenNodesIsNamedIfItDrivesTheRequestsToAStore(t *testing.T) {
 			}
 			s = d.Sent(0, m)
 		}
-		if !strings.HasPrefix(s.Text, want) || !strings.Contains(s.Text, "read to seq-kv") || strings.Contains(s.Example, "add") != (readsPerAdd == 1) {
+		if !strings.HasPrefix(s.Text, want) || !strings.Contains(s.Text, `read of key "sum" to seq-kv`) || strings.Contains(s.Example, "add") != (readsPerAdd == 1) {
 			t.Errorf("%d reads for each add: %+v", readsPerAdd, s)
 		}
 	}
@@ -183,12 +183,12 @@ func TestMessageThatKeepsReturningIsNamedDespiteManyOperations(t *testing.T) {
 }
 
 func TestExpensiveRunStopsOnceItsHistoryIsInvalid(t *testing.T) {
-	for _, c := range []struct{ perOperation, invalidFrom, stoppedAt, checks int }{
-		{100, 0, 1001, 1}, {100, 1500, 2003, 2}, {100, 9000, 0, 3}, {10, 0, 0, 0},
+	for _, c := range []struct{ perOperation, logged, invalidFrom, stoppedAt, checks int }{
+		{100, 0, 0, 972, 1}, {100, 0, 1500, 1945, 2}, {100, 0, 9000, 0, 3}, {10, 0, 0, 0, 0}, {10, 5000, 0, 93, 1},
 	} {
 		d, m := detector(2, 1, time.Minute), message(0, 1, `{"type":"read"}`)
 		sent, stoppedAt, checks := 0, 0, 0
-		d.reserve[messages] = 1000
+		d.reserve[messages] = 3000
 		d.config.Invalid = func() bool {
 			checks++
 			return sent >= c.invalidFrom
@@ -197,6 +197,7 @@ func TestExpensiveRunStopsOnceItsHistoryIsInvalid(t *testing.T) {
 			if sent%c.perOperation == 0 {
 				d.Operation()
 			}
+			d.Logged(c.logged)
 			if sent++; d.Sent(0, m) != nil {
 				stoppedAt = sent
 			}
@@ -207,14 +208,26 @@ func TestExpensiveRunStopsOnceItsHistoryIsInvalid(t *testing.T) {
 	}
 }
 
-func TestCopiesAreDescribedWithTheirOwnTimes(t *testing.T) {
-	tally := newTally(0)
+func TestStatedPeriodContainsAllCountedCopies(t *testing.T) {
+	tally := newTally(0, new(writes))
 	for i := range 1001 {
-		tally.add(time.Second+time.Duration(i)*time.Millisecond, message(0, 1, `{"type":"ping"}`))
+		tally.add(time.Second+700*time.Microsecond+time.Duration(i)*999500*time.Nanosecond, message(0, 1, `{"type":"ping"}`))
 	}
-	for now, want := range map[time.Duration]string{2 * time.Second: "in 1.000 s", 5 * time.Second: "in 1.000 s, ending at 2.000 s"} {
-		if got := tally.repetition(now).Text; got != "n0 sent the same ping to n1 1,001 times "+want {
-			t.Errorf("at %v: %s", now, got)
+	tally.add(5*time.Second, message(0, 1, `{"type":"other"}`))
+	if got := tally.repetition(false).Text; got != "n0 sent the same ping to n1 at least 1,001 times between 1.000 s and 2.001 s" {
+		t.Error(got)
+	}
+}
+
+func TestLogsStopOnlyARunThatRepeatsItself(t *testing.T) {
+	const lineBytes = 16 << 10
+	for values, stopped := range map[int]bool{1: true, 1 << 30: false} {
+		d, sent := detector(2, 1, time.Minute), 0
+		for ; sent < repeatsMin/2 && d.Sent(0, message(0, 1, `{"type":"copy","value":%d}`, sent%values)) == nil; sent++ {
+			d.Logged(lineBytes)
+		}
+		if sent < verboseBytes/lineBytes || (sent < repeatsMin/2) != stopped {
+			t.Errorf("%d values: %d messages were sent", values, sent)
 		}
 	}
 }

@@ -2,7 +2,6 @@ package storm
 
 import (
 	"cmp"
-	"fmt"
 	"hash/maphash"
 	"maps"
 	"strings"
@@ -12,7 +11,7 @@ import (
 	"eddy/internal/jsontext"
 	"eddy/testbench/cluster/network"
 	"eddy/workload"
-	"eddy/workload/report"
+	"eddy/workload/history"
 )
 
 // Traffic counts as mere repetition if at least repeatsMin messages, and at least three quarters of all messages, are
@@ -20,6 +19,13 @@ import (
 const (
 	repeatsMin = 50_000
 	copiesMin  = 50
+)
+
+// If the nodes have logged verboseBytes, which takes a few seconds of CPU time, verboseRepeatsMin copies suffice. One
+// message must then have more copies than there were operations.
+const (
+	verboseBytes      = 64 << 20
+	verboseRepeatsMin = 1000
 )
 
 // openMax is a margin for the operations that were already in flight when a tally began.
@@ -34,10 +40,12 @@ const (
 
 // tally counts the messages that were sent since a run began to overspend.
 type tally struct {
-	since, now  time.Duration // when the tally began, and when the last message was sent
-	sent, bytes int
-	operations  int // number of operations that clients have started
-	flows       map[flowKey]*flow
+	since, now time.Duration // when the tally began, and when the last message was sent
+	sent       int
+	logged     int // number of bytes that the nodes have logged
+	writes     *writes
+	operations int // number of operations that clients have started
+	flows      map[flowKey]*flow
 
 	seed      maphash.Seed // Only the equality of hashes matters, so a random seed does not affect the result.
 	contents  map[uint64]*content
@@ -46,6 +54,7 @@ type tally struct {
 	forgotten bool                      // awaited has overflowed, so the counts of replies are too low
 	compared  int                       // number of messages, excluding replies to awaited requests
 	repeats   int                       // number of compared messages whose content was sent at least copiesMin times
+	most      int                       // the largest number of copies of one content
 	requests  int                       // number of compared messages that are not replies
 	rejected  map[rejectionKind]*rejections
 }
@@ -63,16 +72,6 @@ func (k flowKey) node() string {
 // span holds the times of the first and the last of some messages.
 type span struct{ first, last time.Duration }
 
-// describe returns a phrase about the length of the span, preceded by a space. If the messages ended well before now,
-// it also says when.
-func (s span) describe(now time.Duration) string {
-	text := " " + period(s.last-s.first)
-	if now-s.last > max(time.Millisecond, (s.last-s.first)/10) {
-		text += ", ending at " + report.Seconds(s.last)
-	}
-	return text
-}
-
 // flow counts the messages of one type on one link.
 type flow struct {
 	flowKey
@@ -80,7 +79,6 @@ type flow struct {
 	count, bytes, largest int
 	span                  span
 	isReply               bool
-	untracked             bool // some of the messages answered a request, so replies to them have not been counted
 }
 
 type requestKey struct{ src, dest, msgID string }
@@ -92,24 +90,34 @@ type content struct {
 	count   int
 	span    span
 	body    uint64 // hash of the message without its link
-	example string // set once count has reached copiesMin
+	instant int    // number of copies that were sent at the same time as the previous one
+
+	// These fields are set once count has reached copiesMin.
+	example string
+	began   int // the number of messages compared by then; an earlier stray copy hardly affects it
 
 	isReply  bool
-	storeKey string // the "key" field of a request to a service
+	storeKey string // the "key" field of a request to a service, in canonical form
 
-	replies int
-	reply   string // describes the replies if they are all of one kind
-	mixed   bool   // the replies are of several kinds
+	replies  int
+	reply    string // describes the replies if they are all of one kind
+	mixed    bool   // the replies are of several kinds
+	rejected int    // number of replies that are errors
+
+	// These fields describe the replies to a read of a store.
+	valueHash uint64
+	unchanged int    // number of consecutive replies, up to the last one, whose value has valueHash
+	value     string // that value, abbreviated; set once unchanged has reached copiesMin
 }
 
-func newTally(now time.Duration) *tally {
-	return &tally{since: now, seed: maphash.MakeSeed(), flows: make(map[flowKey]*flow),
+func newTally(now time.Duration, w *writes) *tally {
+	return &tally{since: now, writes: w, seed: maphash.MakeSeed(), flows: make(map[flowKey]*flow),
 		contents: make(map[uint64]*content), awaited: make(map[requestKey][]*content),
 		rejected: make(map[rejectionKind]*rejections)}
 }
 
 func (t *tally) add(now time.Duration, m *network.Message) {
-	t.now, t.sent, t.bytes = now, t.sent+1, t.bytes+len(m.Body)
+	t.now, t.sent = now, t.sent+1
 	var h maphash.Hash
 	h.SetSeed(t.seed)
 	var typ, msgID, inReplyTo, storeKey []byte
@@ -139,9 +147,6 @@ func (t *tally) add(now time.Duration, m *network.Message) {
 	}
 	if c := t.answered(requestKey{m.Dest, m.Src, string(inReplyTo)}); c != nil {
 		t.addReply(c, key.typ, m.Body)
-		if f := t.flows[key]; f != nil && msgID != nil {
-			f.untracked = true
-		}
 		return
 	}
 	body := h.Sum64()
@@ -151,8 +156,8 @@ func (t *tally) add(now time.Duration, m *network.Message) {
 	if !isReply {
 		t.requests++
 	}
-	if c.count == 1 && wire.IsService(m.Dest) {
-		c.storeKey = jsontext.Abbreviate(storeKey, nameBytesMax)
+	if c.count == 1 && wire.IsService(m.Dest) && storeKey != nil {
+		c.storeKey = history.Canonical(storeKey)
 	}
 	if msgID != nil {
 		if t.open == entriesMax {
@@ -199,10 +204,15 @@ func (t *tally) addContent(hash uint64, key flowKey, body []byte) *content {
 		t.contents[hash] = c
 	}
 	t.compared++
-	c.span.last = t.now
-	switch c.count++; {
+	if c.count > 0 && c.span.last == t.now {
+		c.instant++
+	}
+	c.span.last, c.count = t.now, c.count+1
+	t.most = max(t.most, c.count)
+	switch {
 	case c.count == copiesMin:
-		t.repeats, c.example = t.repeats+copiesMin, jsontext.Abbreviate(body, exampleBytesMax)
+		t.repeats += copiesMin
+		c.example, c.began = jsontext.Abbreviate(body, exampleBytesMax), t.compared
 	case c.count > copiesMin:
 		t.repeats++
 	}
@@ -216,164 +226,30 @@ func (t *tally) addReply(c *content, typ string, body []byte) {
 		text := e.Text
 		e.Code, e.Text = e.Code[:min(len(e.Code), nameBytesMax)], nil
 		err := e.Error()
-		reply = "rejected with " + err
+		reply, c.rejected = "rejected with "+err, c.rejected+1
 		t.addRejection(c, err, text)
 	}
 	c.mixed = c.mixed || c.replies > 0 && reply != c.reply
 	c.replies, c.reply = c.replies+1, reply
+	if c.storeKey == "" || typ != "read_ok" {
+		c.unchanged = 0
+		return
+	}
+	value := jsontext.Field(body, "value")
+	if hash := maphash.Bytes(t.seed, value); hash != c.valueHash {
+		c.valueHash, c.unchanged = hash, 0
+	}
+	if c.unchanged++; c.unchanged == copiesMin {
+		c.value = bothEnds(value)
+	}
 }
 
+// onlyRepeats reports whether the traffic is mere repetition.
 func (t *tally) onlyRepeats(factor float64) bool {
-	return float64(t.repeats) >= factor*repeatsMin && 4*t.repeats >= 3*t.compared
+	return (t.isVerbose(factor) || float64(t.repeats) >= factor*repeatsMin) && 4*t.repeats >= 3*t.compared
 }
 
-// mostFrequent returns the content with the most copies among those that are accepted, or nil if there is none. It also
-// returns the total number of their copies.
-func (t *tally) mostFrequent(accept func(c *content) bool) (top *content, copies int) {
-	for _, c := range t.contents {
-		if !accept(c) {
-			continue
-		}
-		if copies += c.count; top == nil || cmp.Or(c.count-top.count, top.order-c.order) > 0 {
-			top = c
-		}
-	}
-	return top, copies
-}
-
-// repliesDrive reports whether replies far outnumber the other messages, as they do if nodes reply to replies.
-// Otherwise a reply is merely the effect of a request, however often it repeats.
-func (t *tally) repliesDrive() bool { return 4*t.requests < t.compared }
-
-// leader returns the most frequent content. That is a reply only if replies drive the storm.
-func (t *tally) leader() *content {
-	top, _ := t.mostFrequent(func(c *content) bool { return !c.isReply || t.repliesDrive() })
-	return top
-}
-
-// driver returns top, unless that is a request to a service from a node which was itself sent at least half as many
-// repeated requests by nodes. In that case it returns the most frequent of those requests, because a node that uses a
-// store for each message repeats its requests only as a side effect.
-func (t *tally) driver(top *content) *content {
-	if !wire.IsService(top.dest) {
-		return top
-	}
-	cause, received := t.mostFrequent(func(c *content) bool {
-		return c.dest == top.src && wire.IsNode(c.src) && c.count >= copiesMin && !c.isReply
-	})
-	if cause == nil || 2*received < top.count || cause.count <= t.operations+openMax {
-		return top
-	}
-	return cause
-}
-
-// returned counts the copies of a message between nodes that other nodes sent to its sender. It also returns the period
-// in which they were sent.
-func (t *tally) returned(c *content) (copies int, during span) {
-	during.first = t.now
-	for _, other := range t.contents {
-		if other.body == c.body && other.dest == c.src && other.src != c.src {
-			copies += other.count
-			during = span{min(during.first, other.span.first), max(during.last, other.span.last)}
-		}
-	}
-	return copies, during
-}
-
-// repetition describes the message that drives a storm, and its replies. If it has no more copies than there were
-// operations, each copy may serve a different request. Unless the message also keeps returning to its sender,
-// repetition then describes the work per operation instead.
-func (t *tally) repetition(now time.Duration) *Storm {
-	top, when := t.leader(), period(now-t.since)
-	if top == nil {
-		return t.volume(when)
-	}
-	c := t.driver(top)
-	returned, returnedDuring := t.returned(c)
-	if c.count < copiesMin || c.count <= t.operations+openMax && returned < copiesMin {
-		return t.volume(when)
-	}
-	rejected := t.mostRejected(top.src, top.count)
-	// If the node's other requests are rejected, the message with the most copies may be the harmless part of its loop.
-	if rejected != nil && c == top && wire.IsService(c.dest) && (rejected.flowKey != c.flowKey || c.reply != "rejected with "+rejected.err) {
-		s := &Storm{Node: c.node(), Text: rejected.describe(t, rejected.span.describe(now)) + ". " + t.describe(c, c.span.describe(now))}
-		if c.reply != "answered with read_ok" {
-			s.Example = c.example
-		}
-		return s
-	}
-	text, others := t.describe(c, c.span.describe(now)), t.repeats-c.count
-	if returned >= copiesMin {
-		text += fmt.Sprintf(". Other nodes sent that same message to %s %s times%s", c.src, report.Grouped(returned),
-			returnedDuring.describe(now))
-	}
-	if top != c {
-		text += fmt.Sprintf(". %s also sent the same %s to %s %s times", top.src, top.typ, top.dest, report.Grouped(top.count))
-		others -= top.count
-	}
-	switch {
-	case rejected == nil:
-	case rejected.flowKey == c.flowKey && !c.mixed && c.reply == "rejected with "+rejected.err:
-		text += rejected.details(c.storeKey)
-	default:
-		text += ". " + rejected.describe(t, "")
-	}
-	if others > 0 {
-		text += fmt.Sprintf(". Other messages were repeated %s times", report.Grouped(others))
-	}
-	return &Storm{Text: text, Node: c.node(), Example: c.example}
-}
-
-// describe returns a clause about the copies of a message and their replies. when is inserted after their count.
-func (t *tally) describe(c *content, when string) string {
-	text := fmt.Sprintf("%s sent the same %s to %s %s times%s", c.src, c.typ, c.dest, report.Grouped(c.count), when)
-	switch open := c.count - c.replies; {
-	case t.forgotten || c.mixed || c.replies == 0:
-	case open == 0:
-		text += ", and each was " + c.reply
-	case 100*open <= c.count:
-		text += fmt.Sprintf(", and each was %s, except for %s without a reply so far", c.reply, report.Grouped(open))
-	default:
-		text += fmt.Sprintf(", and %s of them were %s", report.Grouped(c.replies), c.reply)
-	}
-	return text
-}
-
-// volume describes a storm in which no single message stands out.
-func (t *tally) volume(when string) *Storm {
-	top := t.busiest(false)
-	s := &Storm{Node: top.node(), PerOperation: true, Text: fmt.Sprintf(
-		"the nodes and services sent %s messages for %s operations %s. Of these, %s sent %s of type %s to %s",
-		report.Grouped(t.sent), report.Grouped(t.operations), when, top.src, report.Grouped(top.count), top.typ, top.dest)}
-	if r := t.mostRejected(top.src, top.count); r != nil {
-		s.Text, s.PerOperation = s.Text+t.rejectionsBeside(top, r), false
-	}
-	return s
-}
-
-// rejectionsBeside returns sentences about rejections that follow a sentence about the flow f.
-func (t *tally) rejectionsBeside(f *flow, r *rejections) string {
-	if r.flow != f {
-		return ". " + r.describe(t, "")
-	}
-	return fmt.Sprintf(". %s rejected %s of those with %s%s", r.dest, r.counted(t), r.err, r.details(""))
-}
-
-// busiest returns the flow with the most messages or bytes, or nil if there is none.
-func (t *tally) busiest(byBytes bool) (top *flow) {
-	size := func(f *flow) int {
-		switch {
-		case byBytes:
-			return f.bytes
-		case wire.IsService(f.src), f.isReply && !t.repliesDrive(): // The requests are more informative than their replies.
-			return 0
-		}
-		return f.count
-	}
-	for _, f := range t.flows {
-		if top == nil || cmp.Or(size(f)-size(top), top.order-f.order) > 0 {
-			top = f
-		}
-	}
-	return top
+// isVerbose reports whether the nodes log so much while they repeat a message that their logs count as work.
+func (t *tally) isVerbose(factor float64) bool {
+	return float64(t.logged) >= factor*verboseBytes && t.repeats >= verboseRepeatsMin && t.most > t.operations+openMax
 }

@@ -23,6 +23,8 @@ const (
 	hostRecordStderr = 2
 	hostRecordIdle   = 3 // the time of the next timer (eight bytes, 0 for none) and flags (one byte; see hostWaitReads)
 	hostRecordWarn   = 4 // an unsupported operation that the program attempted
+
+	hostRecordSpun = 11 // the place of a goroutine that has been found spinning (four bytes)
 )
 
 const hostRecordHead = 5
@@ -242,6 +244,9 @@ func hostWaits(next int64, how byte) (*g, bool) {
 	if hostLoops {
 		how |= hostWaitSpins
 	}
+	if how&hostWaitSpins != 0 {
+		hostSend(hostRecordSpun, unsafe.Pointer(&hostSpinner), int32(unsafe.Sizeof(hostSpinner)))
+	}
 	hostLoops, hostLooks = false, 0
 	hostWait[8] = how
 	hostSend(hostRecordIdle, unsafe.Pointer(&hostWait), int32(len(hostWait)))
@@ -290,10 +295,11 @@ func syscall_hostSend(kind byte, p unsafe.Pointer, n int) {
 // A spinning goroutine is normally detected by the number of pause points that it passes, which does not depend on
 // the machine. The simulator's signals handle loops that have no pause points, such as those in dependencies.
 var (
-	hostSpins   bool  // a signal has interrupted a goroutine that keeps the step from finishing
-	hostLoops   bool  // a goroutine has passed too many pause points
-	hostSignals int   // number of signals since a pause point was last passed
-	hostSeen    int64 // value of hostPassed at the last signal
+	hostSpinner uint32 // place of the goroutine that was last found spinning
+	hostSpins   bool   // a signal has interrupted a goroutine that keeps the step from finishing
+	hostLoops   bool   // a goroutine has passed too many pause points
+	hostSignals int    // number of signals since a pause point was last passed
+	hostSeen    int64  // value of hostPassed at the last signal
 )
 
 // hostSignalsMax is the number of signals, sent 50 ms apart, after which a goroutine is preempted.
@@ -310,7 +316,7 @@ func hostPreempts(gp *g) bool {
 	}
 	if gp != nil && gp == gp.m.curg && hostSignals >= hostSignalsMax {
 		hostSignals = 0
-		hostSpins = true
+		hostSpins, hostSpinner = true, gp.hostPlace
 		gp.preempt = true
 		gp.stackguard0 = stackPreempt
 	}

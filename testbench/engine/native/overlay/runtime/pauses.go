@@ -183,7 +183,7 @@ func hostConsider(gp *g) {
 	if hostPassed >= hostSpinAt {
 		hostSpinAt = hostPassed + hostSpinWeight/64 // Detect any other spinning goroutines sooner.
 		hostNext = min(hostPlan, hostSpinAt)
-		hostLoops = true
+		hostLoops, hostSpinner = true, place
 		timeSleep(hostSpinTime)
 		return
 	}

@@ -1,0 +1,106 @@
+package sim
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/actor"
+	"eddy/testbench"
+	"eddy/workload/builtin"
+	"eddy/workload/checker"
+)
+
+// looping returns a handler with which each node, from its first client request on, sends lin-kv a list of requests.
+// It waits for a reply and for pause after each of them, and repeats the last one without end.
+func looping(begin, pause map[string]time.Duration, requests map[string][]string) func(*scripted, *received) {
+	sent := make(map[string]int)
+	return func(n *scripted, m *received) {
+		wait := pause[n.id]
+		if m.Src != "lin-kv" {
+			if sent[n.id] > 0 {
+				return
+			}
+			wait = max(0, begin[n.id]-n.simulator.Elapsed())
+		}
+		own := requests[n.id]
+		request := own[min(sent[n.id], len(own)-1)]
+		sent[n.id]++
+		n.after(wait, func() { n.send("lin-kv", request) })
+	}
+}
+
+func fastClients(o *testbench.Options) { o.Rate = 1000 }
+
+func TestEarlierLoopIsDescribedBeforeItsBusierVictim(t *testing.T) {
+	out := runScripted("echo", fastClients, looping(
+		map[string]time.Duration{"n1": 100 * time.Millisecond, "n0": 200 * time.Millisecond},
+		map[string]time.Duration{"n1": 20 * time.Microsecond, "n0": time.Microsecond},
+		map[string][]string{
+			"n1": {`"type":"write","key":"a","value":1`, `"type":"write","key":"b","value":1`, `"type":"cas","key":"b","from":2,"to":0`},
+			"n0": {`"type":"cas","key":"a","from":0,"to":1`},
+		}))
+	expectStopped(t, &out, checker.Unknown, `s: n1 sent the same cas of key "b" .* "from" was 2, but the store had 1\..*`+
+		`n0 sent the same cas of key "a" .* Key "a" was last written by n1, at 0.100 s`)
+}
+
+func TestLoopOfReadsNamesTheValueAndItsWriter(t *testing.T) {
+	out := runScripted("echo", fastClients, looping(
+		map[string]time.Duration{"n1": 100 * time.Millisecond, "n0": 200 * time.Millisecond},
+		map[string]time.Duration{"n1": time.Hour},
+		map[string][]string{"n1": {`"type":"write","key":7,"value":"locked"`}, "n0": {`"type":"read","key":7`}}))
+	expectStopped(t, &out, checker.Unknown, `n0 sent the same read of key 7 .* replies all had the value "locked"\. Key 7 was last written by n1, at 0.100 s`)
+}
+
+func TestTimerLoopIsNotDescribedAsAnEcho(t *testing.T) {
+	other, ticking := map[string]string{"n0": "n1", "n1": "n0"}, make(map[string]bool)
+	timers := func(n *scripted, _ *received) {
+		var tick func()
+		tick = func() {
+			n.send(other[n.id], `"type":"hello"`)
+			n.after(10*time.Microsecond, tick)
+		}
+		if !ticking[n.id] {
+			ticking[n.id] = true
+			tick()
+		}
+	}
+	echoes := func(n *scripted, _ *received) { n.send(other[n.id], `"type":"hello"`) }
+	for isEcho, handle := range map[bool]func(*scripted, *received){false: timers, true: echoes} {
+		out := runScripted("echo", fastClients, handle)
+		text := out.Run.Storm.Text + strings.Join(out.Meta.Warnings, " ")
+		if strings.Contains(text, "Other nodes sent") != isEcho || strings.Contains(text, "--latency 10") != isEcho ||
+			strings.Contains(text, "about 100,000 copies per second") == isEcho {
+			t.Errorf("echo %v: %s", isEcho, text)
+		}
+	}
+}
+
+// verbose is a node that reports a long log line for every message that it receives.
+type verbose struct {
+	*scripted
+	bench Bench
+}
+
+func (n *verbose) Close()         {}
+func (n *verbose) Attach(b Bench) { n.bench = b }
+
+func (n *verbose) Feed(line []byte) {
+	n.bench.(interface{ Logged(int) }).Logged(32 << 10)
+	n.scripted.Feed(line)
+}
+
+func TestVerboseRunIsStoppedOnlyIfItRepeatsItself(t *testing.T) {
+	run := func(retries int) testbench.Outcome {
+		o := testbench.Defaults(builtin.Workloads())
+		o.Workload, o.NodeCount, o.TimeLimit, o.Rate, o.Seed = "echo", 1, 5*time.Second, 1000, 1
+		return Run(o, Config{Start: func(w *actor.Simulator, id string, out func([]byte)) Process {
+			return &verbose{scripted: &scripted{simulator: w, id: id, out: out, handle: retrying(retries)}}
+		}})
+	}
+	if out := run(0); out.Results.Valid != checker.Valid {
+		t.Errorf("without retries: %s", out.Run.Storm.Text)
+	}
+	out := run(1 << 30)
+	expectStopped(t, &out, checker.Unknown, `at least 2,0\d\d times .* The nodes logged at least 64 MiB`)
+}

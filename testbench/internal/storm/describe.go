@@ -1,0 +1,150 @@
+package storm
+
+import (
+	"fmt"
+	"math"
+	"strings"
+	"time"
+
+	"eddy/actor/node/wire"
+	"eddy/internal/jsontext"
+	"eddy/workload/report"
+)
+
+// String returns a phrase that names the span. It rounds outwards, so that the stated period contains the whole span.
+func (s span) String() string {
+	if s.first == s.last {
+		return "while virtual time stood still at " + report.Seconds(s.first)
+	}
+	from, to := s.first.Truncate(time.Millisecond), (s.last + time.Millisecond - 1).Truncate(time.Millisecond)
+	return fmt.Sprintf("between %s and %s", report.Seconds(from), report.Seconds(to))
+}
+
+// repetition describes the message that drives a storm, and its replies. If it has no more copies than there were
+// operations, each copy may serve a different request. Unless the message also keeps returning to its sender,
+// repetition then describes the work per operation instead.
+func (t *tally) repetition(noLatency bool) *Storm {
+	top := t.leader()
+	if top == nil {
+		return t.volume()
+	}
+	c := t.driver(top)
+	returned, during := t.returned(c)
+	if c.count < copiesMin || c.count <= t.operations+openMax && returned < copiesMin {
+		return t.volume()
+	}
+	rejected := t.mostRejected(top.src, top.count)
+	if first := t.earlierLoop(c); first != nil {
+		c, rejected = first, t.mostRejected(first.src, first.count)
+		if rejected != nil && rejected.keys[c.storeKey] == nil {
+			rejected = nil
+		}
+	}
+	s := &Storm{Text: t.describe(c), Node: c.node(), Example: c.example, Instant: c.isInstant()}
+	switch {
+	case noLatency && !c.isInstant() && wire.IsNode(c.dest):
+		// Every node may have a timer that sends this message, so the copies that return do not show an echo.
+		rate := float64(c.count-1) / (c.span.last - c.span.first).Seconds()
+		s.Text += fmt.Sprintf(". That is about %s copies per second", report.Grouped(int(math.Round(rate))))
+	case returned >= copiesMin:
+		s.Text += fmt.Sprintf(". Other nodes sent that same message to %s at least %s times %s", c.src, report.Grouped(returned), during)
+	}
+	switch {
+	case rejected == nil:
+		s.Text += t.stored(c)
+	case rejected.flowKey == c.flowKey && !c.mixed && c.reply == "rejected with "+rejected.err:
+		s.Text += rejected.details(c.storeKey) + t.stored(c)
+	case wire.IsService(c.dest):
+		// If the node's other requests are rejected, the repeated message may be the harmless part of its loop.
+		key := ""
+		if c != top {
+			key = c.storeKey
+		}
+		s.Text = rejected.describe(key) + ". " + s.Text + t.stored(c)
+		if c.reply == "answered with read_ok" {
+			s.Example = ""
+		}
+	default:
+		s.Text += ". " + rejected.describe("")
+	}
+	if c != top {
+		s.Text += ". " + t.describe(top) + t.stored(top)
+	}
+	if t.logged >= verboseBytes {
+		s.Text += fmt.Sprintf(". The nodes logged at least %d MiB %s", t.logged>>20, span{t.since, t.now})
+	}
+	return s
+}
+
+// describe returns a clause about the copies of a message and their replies.
+func (t *tally) describe(c *content) string {
+	what := c.typ
+	if c.storeKey != "" {
+		what += " of key " + keyName(c.storeKey)
+	}
+	text := fmt.Sprintf("%s sent the same %s to %s at least %s times %s", c.src, what, c.dest, report.Grouped(c.count), c.span)
+	switch {
+	case c.mixed || c.replies < copiesMin:
+	case c.replies == c.count && !t.forgotten:
+		text += ", and each was " + c.reply
+	case wire.IsService(c.dest) || c.rejected > 0: // A node that has only fallen behind with its replies is no finding.
+		text += fmt.Sprintf(", and at least %s of them were %s", report.Grouped(c.replies), c.reply)
+	}
+	return text
+}
+
+// stored returns sentences about the key that a request to a store names, each preceded by a full stop: the value that
+// reads keep returning, and the last write.
+func (t *tally) stored(c *content) (text string) {
+	if c.storeKey == "" {
+		return ""
+	}
+	if c.unchanged >= copiesMin {
+		text = fmt.Sprintf(". At least the last %s replies all had the value %s", report.Grouped(c.unchanged), c.value)
+	}
+	if 2*c.rejected < c.count && text == "" {
+		return ""
+	}
+	return text + ". " + t.writes.describe(c.dest, c.storeKey)
+}
+
+// bothEnds returns a value as it is shown to the user. Of a long value it keeps the beginning and the end, where a list
+// has its latest entries.
+func bothEnds(value []byte) string {
+	const head, tail = 60, 120
+	text := string(value)
+	if len(text) > head+tail {
+		text = text[:head] + "…" + text[len(text)-tail:]
+	}
+	return report.Printable(strings.ToValidUTF8(text, ""))
+}
+
+// keyName returns the key of a store as it is shown to the user.
+func keyName(key string) string {
+	return report.Printable(jsontext.Abbreviate([]byte(key), nameBytesMax))
+}
+
+// describe returns a clause about the number of messages in the flow.
+func (f *flow) describe() string {
+	return fmt.Sprintf("%s sent at least %s of type %s to %s %s", f.src, report.Plural(f.count, "message", "messages"), f.typ, f.dest, f.span)
+}
+
+// volume describes a storm in which no single message stands out.
+func (t *tally) volume() *Storm {
+	top := t.busiest(false)
+	s := &Storm{Node: top.node(), PerOperation: true, Text: fmt.Sprintf(
+		"the nodes and services sent each other at least %s messages %s, while the clients began about %s. %s",
+		report.Grouped(t.sent), span{t.since, t.now}, report.Plural(t.operations, "operation", "operations"), top.describe())}
+	if r := t.mostRejected(top.src, top.count); r != nil {
+		s.Text, s.PerOperation = s.Text+t.rejectionsBeside(top, r), false
+	}
+	return s
+}
+
+// rejectionsBeside returns sentences about rejections that follow a sentence about the flow f.
+func (t *tally) rejectionsBeside(f *flow, r *rejections) string {
+	if r.flow != f {
+		return ". " + r.describe("")
+	}
+	return fmt.Sprintf(". %s rejected at least %s of those with %s%s", r.dest, report.Grouped(r.total), r.err, r.details(""))
+}

@@ -1,0 +1,58 @@
+package storm
+
+import (
+	"bytes"
+	"fmt"
+	"time"
+
+	"eddy/actor/node/wire"
+	"eddy/internal/jsontext"
+	"eddy/testbench/cluster/network"
+	"eddy/workload/history"
+	"eddy/workload/report"
+)
+
+// writes records the last acknowledged write of each key of the stores. Unlike a tally, it covers the whole run, because
+// the write that a loop waits to see undone precedes the loop. Its memory is proportional to that of the stores.
+type writes struct {
+	request []byte // body of the request that a service is handling
+	last    map[storeKey]write
+}
+
+type storeKey struct{ store, key string }
+
+type write struct {
+	node string
+	at   time.Duration
+}
+
+func (w *writes) received(m *network.Message) {
+	if wire.IsService(m.Dest) {
+		w.request = m.Body
+	}
+}
+
+// sent records a write if m acknowledges one. The services put the type first in their replies.
+func (w *writes) sent(now time.Duration, m *network.Message) {
+	if w.request == nil {
+		return
+	}
+	request := w.request
+	w.request = nil
+	if !wire.IsService(m.Src) || !bytes.HasPrefix(m.Body, []byte(`{"type":"write_ok"`)) && !bytes.HasPrefix(m.Body, []byte(`{"type":"cas_ok"`)) {
+		return
+	}
+	if w.last == nil {
+		w.last = make(map[storeKey]write)
+	}
+	w.last[storeKey{m.Src, history.Canonical(jsontext.Field(request, "key"))}] = write{m.Dest, now}
+}
+
+// describe returns a sentence about the last write of a key, without the final full stop.
+func (w *writes) describe(store, key string) string {
+	last, found := w.last[storeKey{store, key}]
+	if !found {
+		return fmt.Sprintf("%s acknowledged no write or cas of key %s in this run", store, keyName(key))
+	}
+	return fmt.Sprintf("Key %s was last written by %s, at %s", keyName(key), last.node, report.Seconds(last.at))
+}
