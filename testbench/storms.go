@@ -24,7 +24,7 @@ type Storm struct {
 	Stack []string // stack locations of these nodes' goroutines, if the engine reports them
 
 	example    string // the message that was sent repeatedly, if any
-	instant    bool   // many copies of the example were sent without virtual time passing between them
+	instant    bool   // many messages like the example were sent without virtual time passing between them
 	tooLong    bool   // the work was spread over the operations and took a while to build up, so a shorter run may finish
 	spins      bool   // the work consisted of loops that did not wait
 	unfinished bool   // the run's operations had not completed
@@ -47,10 +47,10 @@ func newWorkBound(c *Conductor, speed float64) workBound {
 	})}
 }
 
-// alreadyInvalid reports whether the operations are still running, and their history so far has an anomaly that no later
-// operation can repair.
+// alreadyInvalid reports whether the operations or the final reads are still running, and the history so far has an
+// anomaly that no later operation can repair.
 func (c *Conductor) alreadyInvalid() bool {
-	if c.phase != phaseMain || !c.workload.Checker.ChecksUnfinished {
+	if c.phase < phaseMain || c.phase == phaseOver || c.Probing() || !c.workload.Checker.ChecksUnfinished {
 		return false
 	}
 	o := &c.options

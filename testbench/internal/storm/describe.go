@@ -20,6 +20,22 @@ func (s span) String() string {
 	return fmt.Sprintf("between %s and %s", report.Seconds(from), report.Seconds(to))
 }
 
+// String returns a phrase about the number of messages. It mentions bytes only if they add much to the cost.
+func (s size) String() string {
+	text, least := "at least "+report.Plural(s.messages, "message", "messages"), max(1<<20, s.messages*plainBytes)
+	var parts []string
+	if s.bytes > least {
+		parts = append(parts, fmt.Sprintf("%d MiB of bodies", s.bytes>>20))
+	}
+	if s.logged > least {
+		parts = append(parts, fmt.Sprintf("%d MiB of logs", s.logged>>20))
+	}
+	if len(parts) == 0 {
+		return text
+	}
+	return text + " (with at least " + strings.Join(parts, " and ") + ")"
+}
+
 // repetition describes the message that drives a storm, and its replies. If it has no more copies than there were
 // operations, each copy may serve a different request. Unless the message also keeps returning to its sender,
 // repetition then describes the work per operation instead.
@@ -40,9 +56,9 @@ func (t *tally) repetition(noLatency bool) *Storm {
 			rejected = nil
 		}
 	}
-	s := &Storm{Text: t.describe(c), Node: c.node(), Example: c.example, Instant: c.isInstant()}
+	s := &Storm{Text: t.describe(c), Node: c.node(), Example: c.example, Instant: t.isInstant(c)}
 	switch {
-	case noLatency && !c.isInstant() && wire.IsNode(c.dest):
+	case noLatency && !s.Instant && wire.IsNode(c.dest) && c.span.last > c.span.first:
 		// Every node may have a timer that sends this message, so the copies that return do not show an echo.
 		rate := float64(c.count-1) / (c.span.last - c.span.first).Seconds()
 		s.Text += fmt.Sprintf(". That is about %s copies per second", report.Grouped(int(math.Round(rate))))
@@ -100,7 +116,7 @@ func (t *tally) stored(c *content) (text string) {
 		return ""
 	}
 	if c.unchanged >= copiesMin {
-		text = fmt.Sprintf(". At least the last %s replies all had the value %s", report.Grouped(c.unchanged), c.value)
+		text = fmt.Sprintf(". At least the last %s replies to it all had the value %s", report.Grouped(c.unchanged), c.value)
 	}
 	if 2*c.rejected < c.count && text == "" {
 		return ""

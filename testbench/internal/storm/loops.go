@@ -84,9 +84,12 @@ func (t *tally) earlierLoop(top *content) (first *content) {
 	return first
 }
 
-// isInstant reports whether a tenth of the copies, or more, followed the previous one without any time passing. The
-// copies that a timer sends do not.
-func (c *content) isInstant() bool { return 10*c.instant >= c.count }
+// isInstant reports whether a tenth of the messages in c's flow, or more, followed the previous one without any time
+// passing. Messages that a timer sends one at a time do not.
+func (t *tally) isInstant(c *content) bool {
+	f := t.flows[c.flowKey]
+	return f == nil || 10*f.instant >= f.count
+}
 
 // busiest returns the flow with the most messages or bytes, or nil if there is none.
 func (t *tally) busiest(byBytes bool) (top *flow) {

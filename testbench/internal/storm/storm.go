@@ -15,7 +15,6 @@ package storm
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"eddy/testbench/cluster/network"
@@ -80,13 +79,22 @@ type Storm struct {
 	Text    string // a clause that describes what was observed
 	Node    string // the node that exchanged the most messages; empty if there were hardly any messages
 	Example string // the repeated message, if there is one
-	// Instant is set if many copies of Example were sent without virtual time passing between them.
+	// Instant is set if many messages like Example were sent without virtual time passing between them.
 	Instant bool
 	// PerOperation is set if no message had many more copies than there were operations, none circulated, and few were
 	// rejected.
 	PerOperation bool
 	// Spins is set if the work consisted of loops that did not wait. Node is then the node that ran the last one.
 	Spins bool
+}
+
+// size holds the number of some messages, the bytes of their bodies, and the bytes that were logged meanwhile.
+type size struct{ messages, bytes, logged int }
+
+func (s *size) add(more size) {
+	s.messages += more.messages
+	s.bytes += more.bytes
+	s.logged += more.logged
 }
 
 // Detector accounts for the work of one run.
@@ -103,8 +111,8 @@ type Detector struct {
 	recent work          // like excess, but unused allowances do not accumulate
 	tally  *tally        // nil unless the run is overspending
 
-	bytes, logged float64 // total size of the bodies and of the logs of this phase
-	checked       float64 // the cost of this phase when Config.Invalid was last called
+	phase, run size    // totals of this phase and of all phases
+	checked    float64 // the cost of the run when Config.Invalid was last called
 
 	writes writes
 }
@@ -124,12 +132,7 @@ func New(c Config) *Detector {
 // NextPhase starts a phase, which has a reserve of its own.
 func (d *Detector) NextPhase(now time.Duration) {
 	d.advance(now)
-	d.resetCounts()
-}
-
-func (d *Detector) resetCounts() {
-	d.began, d.used, d.excess = d.now, work{}, work{}
-	d.bytes, d.logged, d.checked = 0, 0, 0
+	d.began, d.used, d.excess, d.phase = now, work{}, work{}, size{}
 }
 
 // Operation grants the allowance of an operation: enough to pass it over every link twice, with replies.
@@ -161,8 +164,8 @@ func (d *Detector) advance(now time.Duration) {
 	seconds, messages := (now - d.now).Seconds(), d.messagesPerSecond()
 	d.now = now
 	if d.config.Speed == 0 {
-		d.resetCounts()
-		d.recent, d.tally = work{}, nil
+		d.began, d.used, d.excess, d.recent, d.tally = now, work{}, work{}, work{}, nil
+		d.phase, d.run, d.checked = size{}, size{}, 0
 		return
 	}
 	d.grant(seconds*messages, seconds*messages/10, seconds*spinsPerSecond)
@@ -196,12 +199,12 @@ func (d *Detector) spend(measure int, amount float64) (exhausted bool) {
 func (d *Detector) Sent(now time.Duration, m *network.Message) *Storm {
 	d.advance(now)
 	d.writes.sent(now, m)
-	d.bytes += float64(len(m.Body))
+	d.count(size{messages: 1, bytes: len(m.Body)})
 	tooMany, tooLarge := d.spend(messages, 1), d.spend(extraBytes, float64(max(0, len(m.Body)-plainBytes)))
 	if d.notWorthFinishing() {
 		return &Storm{Text: fmt.Sprintf(
-			"the history was already invalid, and the nodes and services had sent each other at least %s%s for %s operations",
-			report.Plural(int(d.used[messages]), "message", "messages"), d.sizes(), report.Grouped(int(d.operations)))}
+			"the history was already invalid, and the nodes and services had sent each other %s for %s operations",
+			d.run, report.Grouped(int(d.operations)))}
 	}
 	if d.tally == nil {
 		return nil
@@ -211,11 +214,16 @@ func (d *Detector) Sent(now time.Duration, m *network.Message) *Storm {
 	case d.tally.onlyRepeats(d.config.Factor) && (tooMany || d.willExhaust()):
 		return d.tally.repetition(d.config.NoLatency)
 	case tooLarge:
-		return d.exhausted(d.traffic(), extraBytes)
+		return d.exhausted("the nodes and services sent each other "+d.phase.String(), extraBytes)
 	case tooMany:
-		return d.exhausted(d.traffic(), messages)
+		return d.exhausted("the nodes and services sent each other "+d.phase.String(), messages)
 	}
 	return nil
+}
+
+func (d *Detector) count(more size) {
+	d.phase.add(more)
+	d.run.add(more)
 }
 
 // Received notes the delivery of a message. A service must send its reply before the next message is delivered.
@@ -223,7 +231,7 @@ func (d *Detector) Received(m *network.Message) { d.writes.received(m) }
 
 // Logged accounts for n bytes that a node has logged. They can stop the run only at a later message.
 func (d *Detector) Logged(n int) {
-	d.logged += float64(n)
+	d.count(size{logged: n})
 	if d.tally != nil {
 		d.tally.logged += n
 	}
@@ -232,7 +240,7 @@ func (d *Detector) Logged(n int) {
 // notWorthFinishing reports whether an expensive run already has its verdict. It checks the history when the run first
 // counts as expensive, and again whenever its cost has doubled.
 func (d *Detector) notWorthFinishing() bool {
-	cost := d.used[messages] + (d.bytes+d.logged)/bytesPerMessage
+	cost := float64(d.run.messages) + float64(d.run.bytes+d.run.logged)/bytesPerMessage
 	if d.config.Invalid == nil || cost <= max(expensiveReserve*d.reserve[messages], 2*d.checked) ||
 		cost < expensiveShare*d.config.Factor*d.operations*d.messagesPerOperation() {
 		return false
@@ -275,27 +283,6 @@ func (d *Detector) willExhaust() bool {
 		cost += float64(d.tally.logged) / bytesPerMessage
 	}
 	return d.excess[messages]+(cost/seconds-allowed)*d.config.Remaining().Seconds() > d.reserve[messages]
-}
-
-// traffic returns a clause about the messages of this phase.
-func (d *Detector) traffic() string {
-	return "the nodes and services sent each other at least " + report.Plural(int(d.used[messages]), "message", "messages") + d.sizes()
-}
-
-// sizes returns a phrase about the bytes of this phase, preceded by a space, or "" if they hardly add to its cost.
-func (d *Detector) sizes() string {
-	var parts []string
-	least := max(1<<20, d.used[messages]*plainBytes)
-	if d.bytes > least {
-		parts = append(parts, fmt.Sprintf("%d MiB of bodies", int(d.bytes)>>20))
-	}
-	if d.logged > least {
-		parts = append(parts, fmt.Sprintf("%d MiB of logs", int(d.logged)>>20))
-	}
-	if len(parts) == 0 {
-		return ""
-	}
-	return " (with at least " + strings.Join(parts, " and ") + ")"
 }
 
 // exhausted describes a phase that has used up its reserve of a measure. what is a clause about that work.

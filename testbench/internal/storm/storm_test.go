@@ -197,6 +197,9 @@ func TestExpensiveRunStopsOnceItsHistoryIsInvalid(t *testing.T) {
 			if sent%c.perOperation == 0 {
 				d.Operation()
 			}
+			if sent == 500 {
+				d.NextPhase(0) // The cost of earlier phases still counts.
+			}
 			d.Logged(c.logged)
 			if sent++; d.Sent(0, m) != nil {
 				stoppedAt = sent

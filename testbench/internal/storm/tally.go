@@ -77,6 +77,7 @@ type flow struct {
 	flowKey
 	order                 int // the number of flows created before this one; used to break ties
 	count, bytes, largest int
+	instant               int // number of messages that were sent at the same time as the previous one
 	span                  span
 	isReply               bool
 }
@@ -86,11 +87,10 @@ type requestKey struct{ src, dest, msgID string }
 // content counts the messages on one link that are equal except for their msg_id.
 type content struct {
 	flowKey
-	order   int // the number of messages compared before the first copy; used to break ties
-	count   int
-	span    span
-	body    uint64 // hash of the message without its link
-	instant int    // number of copies that were sent at the same time as the previous one
+	order int // the number of messages compared before the first copy; used to break ties
+	count int
+	span  span
+	body  uint64 // hash of the message without its link
 
 	// These fields are set once count has reached copiesMin.
 	example string
@@ -190,6 +190,9 @@ func (t *tally) addToFlow(key flowKey, bytes int, isReply bool) {
 		f = &flow{flowKey: key, order: len(t.flows), isReply: isReply, span: span{first: t.now}}
 		t.flows[key] = f
 	}
+	if f.count > 0 && f.span.last == t.now {
+		f.instant++
+	}
 	f.span.last = t.now
 	f.count, f.bytes, f.largest = f.count+1, f.bytes+bytes, max(f.largest, bytes)
 }
@@ -204,9 +207,6 @@ func (t *tally) addContent(hash uint64, key flowKey, body []byte) *content {
 		t.contents[hash] = c
 	}
 	t.compared++
-	if c.count > 0 && c.span.last == t.now {
-		c.instant++
-	}
 	c.span.last, c.count = t.now, c.count+1
 	t.most = max(t.most, c.count)
 	switch {
