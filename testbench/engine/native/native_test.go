@@ -381,6 +381,9 @@ func main() {
 	if !strings.Contains(got, want) {
 		t.Errorf("%s: problem %q, want %q (%v)", do, got, want, out.Err)
 	}
+	if warnings := strings.Join(out.Meta.Warnings, " "); strings.Contains(warnings, spinWarning) != strings.Contains(want, "spins") {
+		t.Errorf("%s: the warnings are %q", do, warnings)
+	}
 }
 
 // When a goroutine busy-waits for another, the other goroutine still gets to run, as it would on several CPUs.

@@ -49,7 +49,7 @@ func TestLoopOfReadsNamesTheValueAndItsWriter(t *testing.T) {
 		map[string]time.Duration{"n1": 100 * time.Millisecond, "n0": 200 * time.Millisecond},
 		map[string]time.Duration{"n1": time.Hour},
 		map[string][]string{"n1": {`"type":"write","key":7,"value":"locked"`}, "n0": {`"type":"read","key":7`}}))
-	expectStopped(t, &out, checker.Unknown, `n0 sent the same read of key 7 .* replies to it all had the value "locked"\. Key 7 was last written by n1, at 0.100 s`)
+	expectStopped(t, &out, checker.Unknown, `n0 sent the same read of key 7 .* successive replies to it, .* had the value "locked"\. Key 7 was last written by n1, at 0.100 s`)
 }
 
 func TestTimerLoopIsNotDescribedAsAnEcho(t *testing.T) {

@@ -84,7 +84,10 @@ func (t *tally) repetition(noLatency bool) *Storm {
 		s.Text += ". " + rejected.describe("")
 	}
 	if c != top {
-		s.Text += ". " + t.describe(top) + t.stored(top)
+		s.Text += ". " + t.describe(top)
+		if c.storeKey != "" { // Otherwise top is only a side effect of c.
+			s.Text += t.stored(top)
+		}
 	}
 	if t.logged >= verboseBytes {
 		s.Text += fmt.Sprintf(". The nodes logged at least %d MiB %s", t.logged>>20, span{t.since, t.now})
@@ -110,13 +113,13 @@ func (t *tally) describe(c *content) string {
 }
 
 // stored returns sentences about the key that a request to a store names, each preceded by a full stop: the value that
-// reads keep returning, and the last write.
+// reads kept returning the longest, and the last write.
 func (t *tally) stored(c *content) (text string) {
 	if c.storeKey == "" {
 		return ""
 	}
-	if c.unchanged >= copiesMin {
-		text = fmt.Sprintf(". At least the last %s replies to it all had the value %s", report.Grouped(c.unchanged), c.value)
+	if r := c.longest; r.count >= copiesMin {
+		text = fmt.Sprintf(". At least %s successive replies to it, %s, had the value %s", report.Grouped(r.count), r.span, r.value)
 	}
 	if 2*c.rejected < c.count && text == "" {
 		return ""

@@ -123,7 +123,7 @@ func (r *rejections) details(key string) string {
 		held, from := nearDifference(jsontext.Unescape(k.held), jsontext.Unescape(k.from))
 		text := fmt.Sprintf(`. In %s's last rejected cas of key %s, "from" was %s, but the store had %s`, r.src, keyName(k.name), from, held)
 		if k.unchanged >= copiesMin {
-			text += fmt.Sprintf(". It had that same value in at least the last %s of those rejections", report.Grouped(k.unchanged))
+			text += fmt.Sprintf(". It had that same value in at least the last %s of %s's rejections for that key", report.Grouped(k.unchanged), r.src)
 		}
 		return text
 	}

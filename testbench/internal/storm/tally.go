@@ -104,10 +104,15 @@ type content struct {
 	mixed    bool   // the replies are of several kinds
 	rejected int    // number of replies that are errors
 
-	// These fields describe the replies to a read of a store.
-	valueHash uint64
-	unchanged int    // number of consecutive replies, up to the last one, whose value has valueHash
-	value     string // that value, abbreviated; set once unchanged has reached copiesMin
+	current, longest streak // of the replies to a read of a store
+}
+
+// streak describes successive replies that have the same value.
+type streak struct {
+	hash  uint64 // of the value
+	count int
+	span  span
+	value string // abbreviated; set once count has reached copiesMin
 }
 
 func newTally(now time.Duration, w *writes) *tally {
@@ -232,15 +237,19 @@ func (t *tally) addReply(c *content, typ string, body []byte) {
 	c.mixed = c.mixed || c.replies > 0 && reply != c.reply
 	c.replies, c.reply = c.replies+1, reply
 	if c.storeKey == "" || typ != "read_ok" {
-		c.unchanged = 0
+		c.current = streak{}
 		return
 	}
 	value := jsontext.Field(body, "value")
-	if hash := maphash.Bytes(t.seed, value); hash != c.valueHash {
-		c.valueHash, c.unchanged = hash, 0
+	if hash := maphash.Bytes(t.seed, value); c.current.count == 0 || hash != c.current.hash {
+		c.current = streak{hash: hash, span: span{first: t.now}}
 	}
-	if c.unchanged++; c.unchanged == copiesMin {
-		c.value = bothEnds(value)
+	c.current.count, c.current.span.last = c.current.count+1, t.now
+	if c.current.count == copiesMin {
+		c.current.value = bothEnds(value)
+	}
+	if c.current.count > c.longest.count {
+		c.longest = c.current
 	}
 }
 
