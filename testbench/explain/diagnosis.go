@@ -40,7 +40,7 @@ func OfSimulated(open func() (*trace.Run, error), again Again, out *testbench.Ou
 	run, _ := open() // Even without the files, the results and the history are available.
 	d := diagnose(run, again, out)
 	cause := d.cause()
-	out.Meta.Cause = capitalized(d.withPrelude(cause, d.withUnreadWrite(cause, d.text(cause)))) + d.faultRemark(cause)
+	out.Meta.Cause = capitalized(d.withIncidents(cause, d.withUnreadWrite(cause, d.text(cause)))) + d.faultRemark(cause)
 	return d.follow()
 }
 
@@ -76,11 +76,16 @@ func (d *diagnosis) describe() {
 	var ops []int
 	d.failure, ops = describeFailure(d.out)
 	if polls := d.out.Results.Stats.ByF["poll"]; polls.Valid == checker.Invalid && polls.InfoCount > 0 &&
-		d.witness != nil {
+		d.witness != nil && d.witness.Kind == analysis.Unseen {
 		var stuck string // If no poll succeeded, a message that was never polled is not necessarily lost.
 		stuck, ops = firstUnsuccessful(d.out)
 		d.failure, d.witness = stuck+" In addition, "+d.failure, nil
 	}
+	d.lookUp(ops)
+}
+
+// lookUp finds the requests of the operations that show the symptom. ops are their indices in the history.
+func (d *diagnosis) lookUp(ops []int) {
 	pairs, err := d.History.Pair()
 	if err != nil {
 		return
@@ -186,8 +191,8 @@ func (d *diagnosis) text(cause *claim.Claim) string {
 		return cause.Text + " That the kill is the cause is inferred from the order of events."
 	case cause != nil:
 		return cause.Text
-	case d.witness == nil:
-		return d.facts("")
+	case d.witness == nil, d.witness.Kind == checker.Unreadable && d.out.Results.Stats.Valid == checker.Invalid:
+		return d.facts("") // The failure is a request that did not succeed, not a wrong result.
 	}
 	return d.facts("") + undetermined
 }
@@ -200,6 +205,9 @@ func (d *diagnosis) facts(remark string) string {
 	for _, x := range d.requests {
 		x.alone = x.alone && shared // This matters only if a node cannot know the latest value on its own.
 		text += " " + x.String()
+		if x.reply == "" && x.lost == "" && x.unlinked == "" {
+			text += waitingPlaces(x.node, d.out.Run.Hang.Stack)
+		}
 	}
 	return text
 }
