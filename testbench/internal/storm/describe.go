@@ -89,7 +89,7 @@ func (t *tally) repetition(noLatency bool) *Storm {
 			s.Text += t.stored(top)
 		}
 	}
-	if t.logged >= verboseBytes {
+	if t.isVerbose(1) {
 		s.Text += fmt.Sprintf(". The nodes logged at least %d MiB %s", t.logged>>20, span{t.since, t.now})
 	}
 	return s

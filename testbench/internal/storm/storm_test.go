@@ -222,6 +222,18 @@ func TestStatedPeriodContainsAllCountedCopies(t *testing.T) {
 	}
 }
 
+func TestOrdinaryLogsDoNotCountAsWork(t *testing.T) {
+	tally := newTally(0, new(writes))
+	for range 100_000 {
+		tally.add(0, message(0, 1, `{"type":"ping"}`))
+	}
+	for bytes, want := range map[int]bool{700: false, 2000: true} {
+		if tally.logged = bytes * tally.sent; tally.isVerbose(1) != want {
+			t.Errorf("%d bytes for each message: verbose is %v", bytes, !want)
+		}
+	}
+}
+
 func TestLogsStopOnlyARunThatRepeatsItself(t *testing.T) {
 	const lineBytes = 16 << 10
 	for values, stopped := range map[int]bool{1: true, 1 << 30: false} {

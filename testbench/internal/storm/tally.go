@@ -22,10 +22,12 @@ const (
 )
 
 // If the nodes have logged verboseBytes, which takes a few seconds of CPU time, verboseRepeatsMin copies suffice. One
-// message must then have more copies than there were operations.
+// message must then have more copies than there were operations, and the logs must average verboseBytesPerMessage, which
+// is more than a library writes that merely logs each message.
 const (
-	verboseBytes      = 64 << 20
-	verboseRepeatsMin = 1000
+	verboseBytes           = 64 << 20
+	verboseBytesPerMessage = 1024
+	verboseRepeatsMin      = 1000
 )
 
 // openMax is a margin for the operations that were already in flight when a tally began.
@@ -260,5 +262,6 @@ func (t *tally) onlyRepeats(factor float64) bool {
 
 // isVerbose reports whether the nodes log so much while they repeat a message that their logs count as work.
 func (t *tally) isVerbose(factor float64) bool {
-	return float64(t.logged) >= factor*verboseBytes && t.repeats >= verboseRepeatsMin && t.most > t.operations+openMax
+	return float64(t.logged) >= factor*verboseBytes && t.logged/verboseBytesPerMessage >= t.sent &&
+		float64(t.repeats) >= factor*verboseRepeatsMin && t.most > t.operations+openMax
 }
