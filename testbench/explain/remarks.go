@@ -26,7 +26,6 @@ func (d *diagnosis) remarks() (all []claim.Claim) {
 		}
 	}
 	remark(claim.Claim{Mechanism: claim.WrongReply, Text: emptyReads(d.History)})
-	remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.ownWriteUnread()})
 	switch {
 	case w.Kind == checker.WrongEcho && w.Invoked != nil:
 		remark(claim.Claim{Mechanism: claim.WrongReply, Text: whoseEcho(d.out, w)})
@@ -56,6 +55,7 @@ func (d *diagnosis) remarks() (all []claim.Claim) {
 		remark(claim.Claim{Mechanism: claim.WrongReply, Text: source})
 	}
 	remark(d.staleReply())
+	remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.ownWriteUnread()})
 	return all
 }
 

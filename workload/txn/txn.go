@@ -15,6 +15,7 @@ import (
 	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/history"
+	"eddy/workload/report"
 	"eddy/workload/txn/analysis"
 )
 
@@ -110,7 +111,7 @@ func isListTxn(value []byte) bool     { return isTxn(value, "append", workload.I
 func alters(asked, replied json.RawMessage) string {
 	want, got := operations(asked), operations(replied)
 	if len(want) != len(got) {
-		return fmt.Sprintf("the request has %d operations, but the reply has %d", len(want), len(got))
+		return fmt.Sprintf("the request has %s, but the reply has %d", report.Plural(len(want), "operation", "operations"), len(got))
 	}
 	for i := range want {
 		if w, g := want[i], got[i]; repeated(w) != repeated(g) && !slices.Equal(sorted(want), sorted(got)) {

@@ -86,8 +86,8 @@ func TestBlamedFaultMustBeTheOneThatTheSymptomNeeds(t *testing.T) {
 
 func TestNodeThatTheSimulatorStoppedIsNotSaidToExit(t *testing.T) {
 	stops := Stops([]checker.Problem{{Node: "n0", Kind: checker.Exit, First: ms, Stderr: []string{"started"},
-		Text: "exited during the run with a goroutine that spins and never waits; the last message that it read: {}"}})
-	if want := "n0 was stopped by the simulator at 0.001 s, because it had a goroutine that spins and never waits"; stops[0].Text != want {
+		Text: "exited during the run with a goroutine that spins and never waits, at node/loop.go:71; the last message that it read: {}"}})
+	if want := "n0 was stopped by the simulator at 0.001 s, because it had a goroutine that spins and never waits, at node/loop.go:71"; stops[0].Text != want {
 		t.Error(stops[0].Text)
 	}
 }

@@ -91,7 +91,7 @@ func Stops(problems []checker.Problem) (all []Stop) {
 }
 
 // endlessLoop matches the description of an exit that the simulator has forced.
-var endlessLoop = lazy.Regexp(`^exited [a-z ]*with (a (?:goroutine|loop) that [a-z ]+)`)
+var endlessLoop = lazy.Regexp(`^exited [a-z ]*with (a (?:goroutine|loop) that [a-z ]+(?:, at \S+:\d+)?)`)
 
 func stopOf(p *checker.Problem, node string, at time.Duration) Stop {
 	s, when := Stop{Node: node, At: at, Exited: p.Kind == checker.Exit}, "at "+report.Seconds(at)
