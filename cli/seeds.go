@@ -266,7 +266,7 @@ func summaryOf(r *many.Result, planned int) string {
 	case r.Interrupted:
 		return fmt.Sprintf("interrupted after %d of %d seeds: %d failed, %d valid%s", made, planned, failed, len(r.Valid), vacuous) + beyond
 	case failed > 0 && made < planned:
-		return fmt.Sprintf("%s, %d of %s failed (stopped at the first failure); --keep-going runs all %d%s", outcomeOf(r), failed, report.Plural(made, "seed", "seeds"), planned, vacuous) + beyond
+		return fmt.Sprintf("%s, %d of %s failed%s (stopped at the first failure); --keep-going runs all %d", outcomeOf(r), failed, report.Plural(made, "seed", "seeds"), vacuous+beyond, planned)
 	case failed > 0:
 		return fmt.Sprintf("%s, %d of %d seeds failed%s", outcomeOf(r), failed, planned, vacuous) + beyond
 	case vacuous != "":

@@ -1,8 +1,8 @@
 package testbench
 
-// CommonError is the error reply that most of a run's unsuccessful operations received.
+// CommonError is the error reply or the malformed reply that most of a run's unsuccessful operations received.
 type CommonError struct {
-	Text string `json:"text"` // the error's row in [Run.Errors]
+	Text string `json:"text"` // the error's row in [Run.Errors], or a description of the malformed reply
 	// Persistent is set if neither faults nor chance account for the error, so that a longer run is unlikely to help.
 	Persistent bool `json:"persistent,omitempty"`
 }
@@ -16,7 +16,10 @@ const (
 
 func (c *Conductor) commonError() CommonError {
 	row, name, count := c.cluster.Inspector.Errors.Commonest()
-	if 2*count <= c.entries.counts.failed+c.entries.counts.unknown {
+	if unsuccessful := c.entries.counts.failed + c.entries.counts.unknown; 2*count <= unsuccessful {
+		if text, count := c.cluster.Findings.MalformedReplies(); 2*count > unsuccessful {
+			return CommonError{Text: text, Persistent: true}
+		}
 		return CommonError{}
 	}
 	switch name {

@@ -67,7 +67,7 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 	meta.Workload = options.Workload
 	meta.Warnings = slices.Concat(meta.Warnings, run.Warnings)
 	if run.Storm.Text != "" {
-		meta.Warnings = append(meta.Warnings, run.Storm.warning(&options))
+		meta.Warnings = append(meta.Warnings, run.stormWarning(&options))
 	}
 	meta.MessageFaults = messageFaults(run.Net.Harm)
 	if n := partitionsOf(run.History); n > 0 && run.Net.All.Sends > 0 && run.Net.Harm.LostInPartition == 0 {

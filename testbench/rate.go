@@ -75,16 +75,21 @@ func (m *rateMeter) perSecond() float64 {
 // issued.
 const heldShareMax = 0.05
 
-// warnings returns warnings about delays that affect the run's metrics.
-func (m *rateMeter) warnings(o *Options) []string {
+// warnings returns warnings about delays that affect the run's metrics. hung is set if requests were never answered, in
+// which case more clients would not help.
+func (m *rateMeter) warnings(o *Options, hung bool) []string {
 	var warnings []string
 	if late := m.late.Figures(); late.Excessive() {
 		warnings = append(warnings, fmt.Sprintf("The test bench started operations late (%v): the machine is too slow or too busy for --rate %v with this cluster, and measured latencies may be too high by the same amount.",
 			late, o.Rate))
 	}
 	if run := m.stopped - m.started; run > 0 && m.held.Figures().Sum > time.Duration(heldShareMax*float64(run)) {
-		warnings = append(warnings, fmt.Sprintf("The run reached %.1f operations per second instead of --rate %v: for %v of %v every client was waiting for a reply. Increase --concurrency to sustain the rate.",
-			m.perSecond(), o.Rate, report.Brief(m.held.Figures().Sum), report.Brief(run)))
+		advice := " Increase --concurrency to sustain the rate."
+		if hung {
+			advice = ""
+		}
+		warnings = append(warnings, fmt.Sprintf("The run reached %.1f operations per second instead of --rate %v: for %v of %v every client was waiting for a reply.%s",
+			m.perSecond(), o.Rate, report.Brief(m.held.Figures().Sum), report.Brief(run), advice))
 	}
 	return warnings
 }

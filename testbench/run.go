@@ -257,7 +257,7 @@ func (c *Conductor) Run() Run {
 	}
 	run.Warnings = append(run.Warnings, run.Ineffective...)
 	if !c.silent && !storm.unfinished {
-		run.Warnings = append(run.Warnings, c.rate.warnings(&c.options)...)
+		run.Warnings = append(run.Warnings, c.rate.warnings(&c.options, len(silent)+len(run.Hang.Nodes) > 0)...)
 	}
 	if workers := c.threads.workers; workers < len(c.cluster.Nodes) {
 		run.Warnings = append(run.Warnings, fmt.Sprintf("%d clients for %d nodes: %s and later nodes have no client. Use --concurrency 1n for one client per node.",

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"eddy/internal/jsontext"
 	"eddy/internal/setting"
 	"eddy/testbench/cluster/network"
+	"eddy/testbench/goroutines"
 	"eddy/testbench/internal/storm"
 	"eddy/workload/checker"
 	"eddy/workload/history"
@@ -25,6 +27,7 @@ type Storm struct {
 
 	example    string // the message that was sent repeatedly, if any
 	instant    bool   // many messages like the example were sent without virtual time passing between them
+	toStore    bool   // the repeated message is a request to a store
 	tooLong    bool   // the work was spread over the operations and took a while to build up, so a shorter run may finish
 	spins      bool   // the work consisted of loops that did not wait
 	unfinished bool   // the run's operations had not completed
@@ -44,6 +47,7 @@ func newWorkBound(c *Conductor, speed float64) workBound {
 	return workBound{conductor: c, detector: storm.New(storm.Config{
 		Nodes: len(c.options.Nodes()), Speed: speed, Factor: float64(max(1, c.options.MaxWork)), Remaining: c.remaining,
 		Invalid: c.alreadyInvalid, NoLatency: c.options.LatencyMs == 0,
+		Calm: func(since time.Duration) bool { return c.cluster.Silence.Calm(since) },
 	})}
 }
 
@@ -136,14 +140,15 @@ func (b *workBound) stop(s *storm.Storm) {
 	if s == nil || c.phase == phaseOver {
 		return
 	}
-	when := report.Seconds(c.clock.Now())
+	// The periods in the description are rounded up too.
+	when := report.Seconds((c.clock.Now() + time.Millisecond - 1).Truncate(time.Millisecond))
 	if c.Probing() {
 		when += ", while it waited for failed requests to succeed again"
 	}
 	polls := emptyPolls(c.entries.history)
 	b.found = Storm{
 		Text: fmt.Sprintf("the run was stopped at %s: %s%s", when, s.Text, polls), Nodes: []string{s.Node},
-		example: s.Example, instant: s.Instant, spins: s.Spins, unfinished: !c.Probing(),
+		example: s.Example, instant: s.Instant, toStore: s.ToStore, spins: s.Spins, unfinished: !c.Probing(),
 		tooLong: s.PerOperation && polls == "" && !c.Probing() && c.clock.Now() >= shortRun,
 	}
 	if s.Node == "" {
@@ -194,8 +199,9 @@ func emptyPolls(h history.History) string {
 		report.Grouped(polls), report.Grouped(sends), lowest)
 }
 
-// warning returns a warning that describes the storm and explains how to let the run continue.
-func (s *Storm) warning(o *Options) string {
+// stormWarning returns a warning that describes the run's storm and explains how to let the run continue.
+func (r *Run) stormWarning(o *Options) string {
+	s := &r.Storm
 	text := "The nodes did too much work for the simulator to finish the run."
 	if s.example != "" {
 		text += " The repeated message is " + s.example + "."
@@ -204,6 +210,9 @@ func (s *Storm) warning(o *Options) string {
 		} else if o.LatencyMs == 0 {
 			text += " If a timer sends it, check the timer's interval."
 		}
+	}
+	if s.instant && s.toStore && slices.ContainsFunc(r.Pauses, func(p goroutines.Pause) bool { return p.At+p.For > r.Elapsed }) {
+		text += " The simulator had paused a goroutine at that moment. If the loop only waits for it, --pauses never ends the storm."
 	}
 	if s.spins {
 		text += " If a loop polls, as a select with an empty default case does, make it block or sleep."

@@ -145,6 +145,19 @@ func (l *findings) Problems(tolerated bool) []checker.Problem {
 	return problems
 }
 
+// MalformedReplies returns the number of malformed replies to clients, and a description of the first.
+func (l *findings) MalformedReplies() (first string, count int) {
+	for _, f := range l.List {
+		if f.Kind != KindMalformedReply {
+			continue
+		}
+		if count += f.count; first == "" {
+			first = f.node + " " + f.text()
+		}
+	}
+	return first, count
+}
+
 // Warnings returns the findings that Maelstrom tolerates, as text.
 func (l *findings) Warnings() []string {
 	var warnings []string

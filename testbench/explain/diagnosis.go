@@ -77,9 +77,8 @@ func (d *diagnosis) describe() {
 	d.failure, ops = describeFailure(d.out)
 	if polls := d.out.Results.Stats.ByF["poll"]; polls.Valid == checker.Invalid && polls.InfoCount > 0 &&
 		d.witness != nil && d.witness.Kind == analysis.Unseen {
-		var stuck string // If no poll succeeded, a message that was never polled is not necessarily lost.
-		stuck, ops = firstUnsuccessful(d.out)
-		d.failure, d.witness = stuck+" In addition, "+d.failure, nil
+		d.witness = nil // If no poll succeeded, a message that was never polled is not necessarily lost.
+		d.failure, ops = firstUnsuccessful(d.out)
 	}
 	d.lookUp(ops)
 }

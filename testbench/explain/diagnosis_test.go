@@ -104,7 +104,7 @@ func TestAKindOfOperationOfWhichNoneSucceedsComesBeforeWhatFollowedFromIt(t *tes
 	out.Results.Stats.Valid = checker.Invalid
 	out.Results.Stats.ByF = map[string]checker.Counts{"poll": {Valid: checker.Invalid, Count: 1, InfoCount: 1}}
 	Of(dir, out)
-	want := `No poll succeeded in the whole run. The first was sent to n0 at 0.001 s and ended at 0.003 s with an unknown outcome: indeterminate: malformed reply {"type":1}. In addition, key 8: 1 message`
+	want := `No poll succeeded in the whole run. The first was sent to n0 at 0.001 s and ended at 0.003 s with an unknown outcome: indeterminate: malformed reply {"type":1}. n0 was sent {"type":"poll"`
 	if !strings.HasPrefix(out.Meta.Cause, want) {
 		t.Errorf("%s", out.Meta.Cause)
 	}
@@ -306,7 +306,7 @@ func TestSilenceAndIgnoredOutputPrecedeALaterAnomaly(t *testing.T) {
 		{checker.Problem{Kind: cluster.KindSilence, Text: "stopped replying.", Stack: []string{"n1: 9 goroutines wait at main.go:49"}},
 			"n1 stopped replying. On n1 at the end of the run, 9 goroutines wait at main.go:49. In addition, key 8:"},
 		{checker.Problem{Kind: "malformed line", Text: "printed a line that is not a message.", Line: "debug"},
-			"n1 printed a line that is not a message. The line was debug. In addition, key 8:"},
+			"n1 printed a line that is not a message. The line was `debug`. In addition, key 8:"},
 	} {
 		c.problem.Node, c.problem.First = "n1", time.Millisecond
 		dir, out := kafkaRun(t, pollWitness(), c.problem)

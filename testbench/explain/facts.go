@@ -58,11 +58,17 @@ func describeProblem(p *checker.Problem) string {
 	switch {
 	case p.Kind == cluster.KindSilence:
 		text += waitingPlaces(p.Node, p.Stack)
+	case p.Node == "" && len(p.Stack) > 0: // The problem concerns the cluster, and the first lines its first node.
+		node, _, _ := strings.Cut(p.Stack[0], ": ")
+		text += waitingPlaces(node, p.Stack)
 	case claim.Mutes(*p) && p.Line != "":
-		text += " The line was " + jsontext.Abbreviate([]byte(p.Line), bodyBytesMax) + "."
+		text += " The line was `" + jsontext.Abbreviate([]byte(p.Line), bodyBytesMax) + "`."
 	}
 	return text
 }
+
+// atTheEnd is part of every sentence about waiting goroutines.
+const atTheEnd = "at the end of the run"
 
 // placesShown is the number of places at which goroutines wait that an explanation lists.
 const placesShown = 4
@@ -79,7 +85,7 @@ func waitingPlaces(node string, stack []string) string {
 	if places == nil {
 		return ""
 	}
-	return fmt.Sprintf(" On %s at the end of the run, %s.", node, strings.Join(places, "; "))
+	return fmt.Sprintf(" On %s %s, %s.", node, atTheEnd, strings.Join(places, "; "))
 }
 
 // knownValue returns the start of a sentence about a lost value. It names the

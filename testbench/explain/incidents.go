@@ -44,7 +44,7 @@ func (d *diagnosis) withIncidents(cause *claim.Claim, text string) string {
 	for _, i := range d.incidents() {
 		switch {
 		case i.isIn(text), i.at > d.Symptom.At && !i.always:
-		case i.at > began:
+		case i.at > began, i.at == claim.Forever:
 			after = append(after, i.text)
 		default:
 			before = append(before, i.text)
@@ -106,8 +106,13 @@ func (d *diagnosis) incidents() (all []incident) {
 		all = append(all, incident{at: s.At, text: s.Text + ".", mentions: []string{s.Text}, stop: "the exit of " + s.Node, always: true})
 	}
 	// Requests that fail after one of the incidents above may fail because of it.
-	if failed, found := d.failedRequests(); found && !slices.ContainsFunc(all, func(i incident) bool { return i.at <= failed.at }) {
+	failed, found := d.failedRequests()
+	if found && !slices.ContainsFunc(all, func(i incident) bool { return i.at <= failed.at }) {
 		all = append(all, failed)
+	}
+	if run := &d.out.Run; len(all) == 0 && run.Unanswered != "" && len(run.Hang.Nodes) > 0 {
+		all = append(all, incident{at: claim.Forever, always: true, mentions: []string{run.Unanswered, atTheEnd, "did not reply"},
+			text: run.Unanswered + "." + waitingPlaces(run.Hang.Nodes[0], run.Hang.Stack)})
 	}
 	if d.Run != nil {
 		if panics, err := d.Run.Panics(); err == nil && len(panics) > 0 {

@@ -41,7 +41,7 @@ func TestEarlierLoopIsDescribedBeforeItsBusierVictim(t *testing.T) {
 			"n0": {`"type":"cas","key":"a","from":0,"to":1`},
 		}))
 	expectStopped(t, &out, checker.Unknown, `s: n1 sent the same cas of key "b" .* "from" was 2, but the store had 1\..*`+
-		`n0 sent the same cas of key "a" .* Key "a" was last written by n1, at 0.100 s`)
+		`n0 sent the same cas of key "a" .* key "a" had last been written by n1, at 0.100 s`)
 }
 
 func TestLoopOfReadsNamesTheValueAndItsWriter(t *testing.T) {
@@ -49,7 +49,7 @@ func TestLoopOfReadsNamesTheValueAndItsWriter(t *testing.T) {
 		map[string]time.Duration{"n1": 100 * time.Millisecond, "n0": 200 * time.Millisecond},
 		map[string]time.Duration{"n1": time.Hour},
 		map[string][]string{"n1": {`"type":"write","key":7,"value":"locked"`}, "n0": {`"type":"read","key":7`}}))
-	expectStopped(t, &out, checker.Unknown, `n0 sent the same read of key 7 .* successive replies to it, .* had the value "locked"\. Key 7 was last written by n1, at 0.100 s`)
+	expectStopped(t, &out, checker.Unknown, `n0 sent the same read of key 7 .* successive replies to it, .* had the value "locked"\. When the run was stopped, key 7 had last been written by n1, at 0.100 s`)
 }
 
 func TestTimerLoopIsNotDescribedAsAnEcho(t *testing.T) {
@@ -102,5 +102,5 @@ func TestVerboseRunIsStoppedOnlyIfItRepeatsItself(t *testing.T) {
 		t.Errorf("without retries: %s", out.Run.Storm.Text)
 	}
 	out := run(1 << 30)
-	expectStopped(t, &out, checker.Unknown, `at least 2,0\d\d times .* The nodes logged at least 64 MiB`)
+	expectStopped(t, &out, checker.Unknown, `at least 4,\d\d\d times .* The nodes logged at least 128 MiB`)
 }

@@ -13,6 +13,7 @@ import (
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain"
 	"eddy/testbench/goroutines"
+	"eddy/workload/checker"
 )
 
 const decisionsNamed = 3
@@ -80,7 +81,8 @@ func causeText(decisions []string) string {
 // that the failure depends on.
 func pausesText(s sim.Simulation, needs func(without testbench.Options) bool) []string {
 	listed, err := goroutines.ParsePauses(s.Options.Pauses)
-	if err != nil || len(listed) == 0 {
+	none := s.Options
+	if none.Pauses = goroutines.ListPauses(nil); err != nil || len(listed) == 0 || !needs(none) {
 		return nil
 	}
 	var seen explain.Exchanges
@@ -120,19 +122,23 @@ const testsMax = 32
 // necessity returns a function that reports whether the failure of s disappears
 // with other options. Shrinking does not guarantee that every remaining fault
 // is necessary: it may have run out of time, or a later step may have made a
-// fault redundant.
+// fault redundant. Results that are still wrong, only with other anomalies, do
+// not count as a failure that has disappeared.
 func necessity(s sim.Simulation) func(without testbench.Options) bool {
-	failure, tests := "", 0
+	isWrong := func(out *testbench.Outcome) bool {
+		return out.Results.Workload != nil && out.Results.Workload.Verdict() == checker.Invalid
+	}
+	failure, wrong, tests := "", false, 0
 	return func(without testbench.Options) bool {
 		if tests++; tests == 1 {
 			out := sim.Run(s.Options, s.Config(nil))
-			failure = sim.Failure(&out)
+			failure, wrong = sim.Failure(&out), isWrong(&out)
 		}
 		if tests > testsMax {
 			return false
 		}
 		out := sim.Run(without, s.With(without).Config(nil))
-		return out.Err == nil && sim.Failure(&out) != failure
+		return out.Err == nil && sim.Failure(&out) != failure && !(wrong && isWrong(&out))
 	}
 }
 

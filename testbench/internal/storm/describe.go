@@ -56,7 +56,7 @@ func (t *tally) repetition(noLatency bool) *Storm {
 			rejected = nil
 		}
 	}
-	s := &Storm{Text: t.describe(c), Node: c.node(), Example: c.example, Instant: t.isInstant(c)}
+	s := &Storm{Text: t.describe(c), Node: c.node(), Example: c.example, Instant: t.isInstant(c), ToStore: c.storeKey != ""}
 	switch {
 	case noLatency && !s.Instant && wire.IsNode(c.dest) && c.span.last > c.span.first:
 		// Every node may have a timer that sends this message, so the copies that return do not show an echo.

@@ -68,6 +68,8 @@ type Config struct {
 	Factor float64
 	// NoLatency is set if messages take no virtual time.
 	NoLatency bool
+	// Calm reports whether no fault has been active since the given time. It may be nil.
+	Calm func(since time.Duration) bool
 	// Remaining returns the virtual time that the run is still expected to take.
 	Remaining func() time.Duration
 	// Invalid reports whether the history is invalid in a way that no later operation can repair. It may be nil.
@@ -81,6 +83,8 @@ type Storm struct {
 	Example string // the repeated message, if there is one
 	// Instant is set if many messages like Example were sent without virtual time passing between them.
 	Instant bool
+	// ToStore is set if the repeated message is a request to a store.
+	ToStore bool
 	// PerOperation is set if no message had many more copies than there were operations, none circulated, and few were
 	// rejected.
 	PerOperation bool
@@ -211,7 +215,7 @@ func (d *Detector) Sent(now time.Duration, m *network.Message) *Storm {
 	}
 	d.tally.add(now, m)
 	switch {
-	case d.tally.onlyRepeats(d.config.Factor) && (tooMany || d.willExhaust()):
+	case d.repeats() && (tooMany || d.willExhaust()):
 		return d.tally.repetition(d.config.NoLatency)
 	case tooLarge:
 		return d.exhausted("the nodes and services sent each other "+d.phase.String(), extraBytes)
@@ -270,19 +274,23 @@ func (d *Detector) Spun(now time.Duration, node string) *Storm {
 		node, report.Grouped(int(d.used[spins])), span{d.began, now})}
 }
 
+// repeats reports whether the traffic is mere repetition. Verbose logs let it decide sooner, except during a fault, when
+// a correct node may retry for a while.
+func (d *Detector) repeats() bool {
+	t, factor := d.tally, d.config.Factor
+	soon := t.isVerbose(factor) && (d.config.Calm == nil || d.config.Calm(t.since))
+	return (soon || float64(t.repeats) >= factor*repeatsMin) && 4*t.repeats >= 3*t.compared
+}
+
 // willExhaust reports whether the reserve would be used up if messages continued at their current rate until the end of
-// the run. The logs of a verbose repetition count as further messages.
+// the run.
 func (d *Detector) willExhaust() bool {
 	seconds := (d.now - d.tally.since).Seconds()
 	if seconds == 0 {
 		return true
 	}
 	allowed := d.config.Factor * max(1, d.config.Speed) * d.messagesPerSecond()
-	cost := float64(d.tally.sent)
-	if d.tally.isVerbose(d.config.Factor) {
-		cost += float64(d.tally.logged) / bytesPerMessage
-	}
-	return d.excess[messages]+(cost/seconds-allowed)*d.config.Remaining().Seconds() > d.reserve[messages]
+	return d.excess[messages]+(float64(d.tally.sent)/seconds-allowed)*d.config.Remaining().Seconds() > d.reserve[messages]
 }
 
 // exhausted describes a phase that has used up its reserve of a measure. what is a clause about that work.

@@ -224,13 +224,24 @@ func TestStatedPeriodContainsAllCountedCopies(t *testing.T) {
 
 func TestOrdinaryLogsDoNotCountAsWork(t *testing.T) {
 	tally := newTally(0, new(writes))
-	for range 100_000 {
+	for range 200_000 {
 		tally.add(0, message(0, 1, `{"type":"ping"}`))
 	}
 	for bytes, want := range map[int]bool{700: false, 2000: true} {
 		if tally.logged = bytes * tally.sent; tally.isVerbose(1) != want {
 			t.Errorf("%d bytes for each message: verbose is %v", bytes, !want)
 		}
+	}
+}
+
+func TestLogsDoNotStopRetriesDuringAFault(t *testing.T) {
+	d := detector(2, 1, time.Minute)
+	d.config.Calm = func(time.Duration) bool { return false }
+	for sent := range repeatsMin / 2 {
+		if s := d.Sent(0, message(0, 1, `{"type":"copy"}`)); s != nil {
+			t.Fatalf("stopped after %d messages: %s", sent, s.Text)
+		}
+		d.Logged(16 << 10)
 	}
 }
 

@@ -21,11 +21,11 @@ const (
 	copiesMin  = 50
 )
 
-// If the nodes have logged verboseBytes, which takes a few seconds of CPU time, verboseRepeatsMin copies suffice. One
+// If the nodes have logged verboseBytes, which takes up to ten seconds of CPU time, verboseRepeatsMin copies suffice. One
 // message must then have more copies than there were operations, and the logs must average verboseBytesPerMessage, which
 // is more than a library writes that merely logs each message.
 const (
-	verboseBytes           = 64 << 20
+	verboseBytes           = 128 << 20
 	verboseBytesPerMessage = 1024
 	verboseRepeatsMin      = 1000
 )
@@ -253,11 +253,6 @@ func (t *tally) addReply(c *content, typ string, body []byte) {
 	if c.current.count > c.longest.count {
 		c.longest = c.current
 	}
-}
-
-// onlyRepeats reports whether the traffic is mere repetition.
-func (t *tally) onlyRepeats(factor float64) bool {
-	return (t.isVerbose(factor) || float64(t.repeats) >= factor*repeatsMin) && 4*t.repeats >= 3*t.compared
 }
 
 // isVerbose reports whether the nodes log so much while they repeat a message that their logs count as work.

@@ -54,5 +54,5 @@ func (w *writes) describe(store, key string) string {
 	if !found {
 		return fmt.Sprintf("%s acknowledged no write or cas of key %s in this run", store, keyName(key))
 	}
-	return fmt.Sprintf("Key %s was last written by %s, at %s", keyName(key), last.node, report.Seconds(last.at))
+	return fmt.Sprintf("When the run was stopped, key %s had last been written by %s, at %s", keyName(key), last.node, report.Seconds(last.at))
 }
