@@ -90,12 +90,17 @@ func (n refusing) Feed(line []byte) {
 	reply := fmt.Sprintf(`"error","code":%d`, n.code)
 	if m.Body.Type == "init" {
 		reply = `"init_ok"`
+	} else if n.code == malformed {
+		reply = `"unexpected"`
 	}
 	n.out(fmt.Appendf(nil, `{"src":%q,"dest":%q,"body":{"in_reply_to":%d,"type":%s}}`, m.Dest, m.Src, m.Body.ID, reply))
 }
 
+// malformed is a code that makes a refusing node send a reply of a wrong type instead of an error.
+const malformed = -1
+
 func TestVacuousSweepShowsTheErrorAndACommand(t *testing.T) {
-	for code, longerMayHelp := range map[int]bool{20: false, 13: false, 11: true} {
+	for code, longerMayHelp := range map[int]bool{20: false, 13: false, 11: true, malformed: false} {
 		o := testbench.Defaults(eddy.Workloads)
 		o.Workload, o.NodeCount, o.Rate, o.TimeLimit, o.Nemesis = "g-counter", 3, 20, 2*time.Second, []string{"partition"}
 		b := many.Sweep{Base: simulated(t, o, ""), First: 1, Count: 3}
@@ -106,8 +111,11 @@ func TestVacuousSweepShowsTheErrorAndACommand(t *testing.T) {
 		}
 		var out strings.Builder
 		tellVacuous(&out, b, &r, search.Random)
-		text := out.String()
-		if !strings.Contains(text, fmt.Sprintf("seed 1: error %d (", code)) || !strings.Contains(text, b.Planned(1).Command()) ||
+		text, want := out.String(), fmt.Sprintf("seed 1: error %d (", code)
+		if code == malformed {
+			want = "sent a malformed reply to "
+		}
+		if !strings.Contains(text, want) || !strings.Contains(text, b.Planned(1).Command()) ||
 			strings.Contains(text, "Use a longer") != longerMayHelp {
 			t.Errorf("error %d:\n%s", code, text)
 		}

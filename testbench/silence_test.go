@@ -1,6 +1,7 @@
 package testbench
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -31,6 +32,18 @@ func TestNodeThatStopsAnsweringInvalidatesTheRun(t *testing.T) {
 	p := out.Results.Problems[0]
 	if p.Node != "n1" || p.Kind != cluster.KindSilence || !strings.HasPrefix(p.Text, "stopped replying at 0.") || !strings.Contains(p.Text, "although no fault was active at the end") {
 		t.Errorf("problem %+v", p)
+	}
+	if !slices.Equal(out.Run.Hang.Nodes, []string{"n1"}) {
+		t.Errorf("the nodes with unanswered requests are %v", out.Run.Hang.Nodes)
+	}
+}
+
+func TestMoreClientsAreNotAdvisedIfRequestsHang(t *testing.T) {
+	o := smallOptions()
+	o.TimeLimit = 8 * time.Second
+	warnings := strings.Join(simulate(t, o, deafAfter(5)).judge(t, o).Run.Warnings, " ")
+	if !strings.Contains(warnings, "every client was waiting") || strings.Contains(warnings, "Increase --concurrency") {
+		t.Error(warnings)
 	}
 }
 

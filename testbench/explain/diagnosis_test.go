@@ -330,3 +330,13 @@ func TestUnansweredFinalReadIsExplainedByWhereGoroutinesWait(t *testing.T) {
 		t.Error(out.Meta.Cause)
 	}
 }
+
+func TestUnansweredRequestsFollowAnAnomaly(t *testing.T) {
+	dir, out := kafkaRun(t, pollWitness())
+	out.Run.Unanswered = "2 requests were never answered"
+	out.Run.Hang = testbench.Hang{Nodes: []string{"n1"}, Stack: []string{"n1: 2 goroutines wait at main.go:9"}}
+	const want = " In addition, 2 requests were never answered. On n1 at the end of the run, 2 goroutines wait at main.go:9."
+	if Of(dir, out); !strings.HasSuffix(out.Meta.Cause, want) {
+		t.Error(out.Meta.Cause)
+	}
+}

@@ -26,3 +26,10 @@ func TestUnknownRunNeedsACauseIfMostOperationsDidNotSucceed(t *testing.T) {
 		}
 	}
 }
+
+func TestRunWithoutASuccessfulFinalReadNeedsACause(t *testing.T) {
+	out := &testbench.Outcome{Results: checker.Results{Valid: checker.Unknown, Unjudged: "no final read succeeded"}}
+	if out.Results.Stats.OKCount, out.Results.Stats.InfoCount = 2000, 3; !NeedsCause(out) {
+		t.Error("the run is not explained")
+	}
+}

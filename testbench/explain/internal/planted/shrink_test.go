@@ -70,3 +70,21 @@ func TestShrunkRunNamesOnlyTheFaultsThatItNeeds(t *testing.T) {
 		t.Errorf("with a seed: %s\nfrom files: %s", texts[0], texts[1])
 	}
 }
+
+func TestFaultThatOnlyChangesTheAnomaliesIsNoCause(t *testing.T) {
+	s := scenario{workload: "txn-list-append", program: forgetfulLists, nodes: 1}
+	without := s.options(1)
+	without.IndependentStreams = true
+	with := without
+	var err error
+	if with.Actions, err = action.Parse("1s kill n0; 1.2s restart n0"); err != nil {
+		t.Fatal(err)
+	}
+	a, b := s.simulation(with).Run(), s.simulation(without).Run()
+	if first, second := sim.Failure(&a), sim.Failure(&b); first == second || second == "" {
+		t.Fatalf("the runs must fail in different ways, not as %q and %q", first, second)
+	}
+	if text := again.Decisions(s.simulation(with)); strings.Contains(text, "Cause") {
+		t.Error(text)
+	}
+}
