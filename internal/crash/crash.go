@@ -42,7 +42,8 @@ func Report(stderr []string) string {
 }
 
 // Excerpt returns at most so many lines that a report should show: the last ones or, if the line that says why the program
-// ended stands before them, that line and those after it.
+// ended stands before them, that line and those after it. The last two are then replaced if necessary, so that the
+// excerpt has the innermost call of the program itself.
 func Excerpt(stderr []string, most int) []string {
 	from := max(0, len(stderr)-most)
 	at := begin(stderr)
@@ -52,6 +53,8 @@ func Excerpt(stderr []string, most int) []string {
 	lines := slices.Clone(stderr[at : at+most])
 	if cause := rootCause(stderr[at+most:]); cause != "" {
 		lines[most-1] = cause
+	} else if i := firstOwnCall(stderr[at+1:]); i >= most-1 && most > 2 {
+		copy(lines[most-2:], stderr[at+i:at+i+2]) // Go names the function in the line before its place.
 	}
 	return lines
 }
@@ -158,11 +161,20 @@ func reported(lines []string, at int) string {
 		after = slices.Clone(lines[:at])
 		slices.Reverse(after)
 	}
-	for i, line := range after {
-		found := place().FindStringSubmatch(line)
-		if found != nil && !library().MatchString(found[1]) && (i == 0 || !goLibrary().MatchString(after[i-1])) {
-			return why + ", at " + path.Base(found[1]) + ":" + found[2]
-		}
+	if i := firstOwnCall(after); i >= 0 {
+		found := place().FindStringSubmatch(after[i])
+		return why + ", at " + path.Base(found[1]) + ":" + found[2]
 	}
 	return why
+}
+
+// firstOwnCall returns the index of the first line of a trace that names a place outside the libraries, or -1.
+func firstOwnCall(lines []string) int {
+	for i, line := range lines {
+		found := place().FindStringSubmatch(line)
+		if found != nil && !library().MatchString(found[1]) && (i == 0 || !goLibrary().MatchString(lines[i-1])) {
+			return i
+		}
+	}
+	return -1
 }

@@ -18,6 +18,8 @@ var reports = map[string]struct{ text, reason string }{
 	"Go, with -trimpath": {"panic: sync: negative WaitGroup counter\ngoroutine 9 [running]:\nsync.(*WaitGroup).Add(0x1)\n\tsync/waitgroup.go:118 +0x1\n" +
 		"github.com/jepsen-io/maelstrom/demo/go.(*Node).Run()\n\tgithub.com/jepsen-io/maelstrom/demo/go@v0.0.0/node.go:129 +0x2\nmain.add()\n\tnodes/store.go:44 +0x2\n",
 		"panic: sync: negative WaitGroup counter, at store.go:44"},
+	"Go, deep in a library": {"panic: bad\ngoroutine 9 [running]:\n" + strings.Repeat("encoding/json.encode()\n\tencoding/json/encode.go:7 +0x1\n", calls) +
+		"main.reply()\n\texample/main.go:16 +0x2\n", "panic: bad, at main.go:16"},
 	"Go, through package log": {"panic: no leader\ngoroutine 9 [running]:\nlog.Panic({0x1?, 0x2?})\n\tlog/log.go:451 +0x5a\nmain.main.func1()\n\texample/main.go:16 +0x2\n",
 		"panic: no leader, at main.go:16"},
 	"Go, installed anywhere": {"panic: bad [recovered]\ngoroutine 9 [running]:\npanic({0x1, 0x2})\n\t/opt/sdk/src/runtime/panic.go:783 +0x1\n" +

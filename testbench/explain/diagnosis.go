@@ -75,6 +75,9 @@ func (d *diagnosis) isLoss() bool { return d.witness != nil && d.witness.Kind ==
 func (d *diagnosis) describe() {
 	var ops []int
 	d.failure, ops = describeFailure(d.out)
+	if problems := d.out.Results.Problems; d.witness == nil && len(problems) > 0 {
+		d.failure += d.lateReply(&problems[0])
+	}
 	if polls := d.out.Results.Stats.ByF["poll"]; polls.Valid == checker.Invalid && polls.InfoCount > 0 &&
 		d.witness != nil && d.witness.Kind == analysis.Unseen {
 		d.witness = nil // If no poll succeeded, a message that was never polled is not necessarily lost.

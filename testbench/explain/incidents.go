@@ -91,7 +91,8 @@ func (d *diagnosis) incidents() (all []incident) {
 		if i < 0 {
 			return
 		}
-		found := incident{at: problems[i].First, text: describeProblem(&problems[i]), mentions: []string{problems[i].Text}}
+		found := incident{at: problems[i].First, text: describeProblem(&problems[i]) + d.lateReply(&problems[i]),
+			mentions: []string{problems[i].Text}}
 		for _, stop := range claim.Stops(problems[i : i+1]) {
 			found.mentions, found.stop = append(found.mentions, stop.Text), "the protocol error of "+problems[i].Node
 		}

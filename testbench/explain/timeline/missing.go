@@ -125,6 +125,7 @@ func (v *ValueTrace) Claims(k *claim.Checker, node string) iter.Seq2[claim.Claim
 				return
 			}
 		}
+		propose(m.reach())
 	}
 }
 

@@ -3,6 +3,7 @@ package planted
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -42,6 +43,24 @@ func firstWriteWins(n *node) func(*message) {
 			}
 		}
 		n.reply(m, object{"txn": m.Txn})
+	}
+}
+
+// downwards passes values along a line of nodes, but only in one direction.
+func downwards(n *node) func(*message) {
+	values := []int{}
+	return func(m *message) {
+		if m.Type == "read" {
+			n.reply(m, object{"messages": values})
+			return
+		}
+		values = append(values, m.Message)
+		if next := slices.Index(n.nodes, n.id) + 1; next < len(n.nodes) {
+			n.send(n.nodes[next], object{"type": "broadcast", "message": m.Message})
+		}
+		if m.MsgID != 0 {
+			n.reply(m, object{})
+		}
 	}
 }
 
@@ -98,6 +117,7 @@ func TestSimpleFactsAreStated(t *testing.T) {
 		{"unique-ids", 1, generating(func(n *node) any { return n.id }), "IDs of n0 are that one."},
 		{"unique-ids", 1, generating(func(n *node) any { return fmt.Sprint("x", random.IntN(1000)) }), `begin with "x" end in an integer`},
 		{"unique-ids", 1, racy, "Both requests were open on n0 at the same time"},
+		{"broadcast", 5, downwards, "and was never sent to any other node."},
 		{"echo", 1, unlinked, "has no in_reply_to, so it is not a reply."},
 	} {
 		s := scenario{workload: c.workload, program: c.program, nodes: c.nodes}

@@ -1,0 +1,51 @@
+package explain
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"eddy/actor/node/wire"
+	"eddy/internal/jsontext"
+	"eddy/trace"
+	"eddy/workload/checker"
+	"eddy/workload/report"
+)
+
+// lateReply returns sentences about what happened while a request was open, if the problem is that its reply came after
+// the client had closed. Otherwise it returns "".
+func (d *diagnosis) lateReply(p *checker.Problem) string {
+	if d.Run == nil || !strings.Contains(p.Text, "had already closed") {
+		return ""
+	}
+	line := []byte(p.Line)
+	client, _ := jsontext.Text(jsontext.Field(line, "dest"))
+	id := string(jsontext.Field(jsontext.Field(line, "body"), "in_reply_to"))
+	var body string
+	var sent time.Duration
+	rejected, lost := 0, 0
+	err := d.Run.EachMessage(func(m *trace.Message) error {
+		switch {
+		case m.At > p.First:
+		case m.Kind == trace.MessageSent && m.Src == client && m.Dest == p.Node && string(jsontext.Field(m.Body, "msg_id")) == id:
+			body, sent = jsontext.Abbreviate(m.Body, bodyBytesMax), m.At
+		case body == "":
+		case m.Kind == trace.MessageSent && wire.IsService(m.Src) && m.Dest == p.Node && errorCode(m.Body) != "":
+			rejected++
+		case m.Kind == trace.MessageLost && m.Src == p.Node:
+			lost++
+		}
+		return nil
+	})
+	if err != nil || body == "" {
+		return ""
+	}
+	text := fmt.Sprintf(" That request, %s, was sent at %s.", body, report.Seconds(sent))
+	if rejected > 0 {
+		text += fmt.Sprintf(" While it was open, stores rejected at least %s of %s.", report.Plural(rejected, "request", "requests"), p.Node)
+	}
+	if lost > 0 {
+		text += fmt.Sprintf(" While it was open, the network lost at least %s of %s.", report.Plural(lost, "message", "messages"), p.Node)
+	}
+	return text
+}
