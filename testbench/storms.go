@@ -11,6 +11,7 @@ import (
 
 	"eddy/internal/jsontext"
 	"eddy/internal/setting"
+	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/goroutines"
 	"eddy/testbench/internal/storm"
@@ -47,7 +48,8 @@ func newWorkBound(c *Conductor, speed float64) workBound {
 	return workBound{conductor: c, detector: storm.New(storm.Config{
 		Nodes: len(c.options.Nodes()), Speed: speed, Factor: float64(max(1, c.options.MaxWork)), Remaining: c.remaining,
 		Invalid: c.alreadyInvalid, NoLatency: c.options.LatencyMs == 0,
-		Calm: func(since time.Duration) bool { return c.cluster.Silence.Calm(since) },
+		Exited: func() bool { return slices.ContainsFunc(c.cluster.Nodes, (*cluster.Node).Mute) },
+		Calm:   func(since time.Duration) bool { return c.cluster.Silence.Calm(since) },
 	})}
 }
 

@@ -11,7 +11,7 @@ import (
 )
 
 // Reason returns the line that says why a program ended, with the place in its source. Without a report of a runtime it is
-// the last line that names an error, or else the last line. Lines are without blank ones; without any it is empty.
+// the last line, or the one before it if only that names an error. Lines are without blank ones; without any it is empty.
 func Reason(stderr []string) string {
 	if reason := Error(stderr); reason != "" || len(stderr) == 0 {
 		return reason
@@ -19,13 +19,13 @@ func Reason(stderr []string) string {
 	return strings.TrimSpace(stderr[len(stderr)-1])
 }
 
-// Error is like [Reason], but returns "" if no line reports an error. The last line of such output may be an ordinary
+// Error is like [Reason], but returns "" if neither of the last two lines reports an error. The last line of such output may be an ordinary
 // log line, which must not be presented as the cause.
 func Error(stderr []string) string {
 	if reason := Report(stderr); reason != "" {
 		return reason
 	}
-	for _, line := range slices.Backward(stderr) {
+	for _, line := range slices.Backward(stderr[max(0, len(stderr)-2):]) { // The program has survived any earlier error.
 		if strings.Contains(line, "Error") || strings.Contains(line, "Exception") || strings.Contains(line, "panic") {
 			return strings.TrimSpace(line)
 		}

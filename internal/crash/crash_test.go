@@ -47,9 +47,10 @@ var reports = map[string]struct{ text, reason string }{
 		"note: Some details are omitted, run with `RUST_BACKTRACE=full` for a verbose backtrace.\n", "thread 'main' panicked at src/main.rs:14:9: settings.yml is missing"},
 	"Elixir": {"** (RuntimeError) settings.yml is missing\n    node.exs:4: Node.load/0\n" + strings.Repeat("    node.exs:9: Node.again/1\n", calls),
 		"** (RuntimeError) settings.yml is missing, at node.exs:4"},
-	"a message":         {"listening\n2026/12/24 04:00:01 settings.yml is missing\n", "2026/12/24 04:00:01 settings.yml is missing"},
-	"an error, handled": {"Error: settings.yml is missing\nbye\n", "Error: settings.yml is missing"},
-	"nothing":           {"", ""},
+	"a message":          {"listening\n2026/12/24 04:00:01 settings.yml is missing\n", "2026/12/24 04:00:01 settings.yml is missing"},
+	"an error, handled":  {"Error: settings.yml is missing\nbye\n", "Error: settings.yml is missing"},
+	"an error, survived": {"Error: bad poll\nsent a reply\nno handler for list\n", "no handler for list"},
+	"nothing":            {"", ""},
 }
 
 func TestTheReasonIsFoundBeforeOrAfterALongTrace(t *testing.T) {

@@ -386,6 +386,31 @@ func main() {
 	}
 }
 
+// These tickers would take more steps than a run may use, if each tick took one.
+func TestAbandonedTickersOfAnOldModuleTakeNoSteps(t *testing.T) {
+	p, err := Load(write(t, map[string]string{"go.mod": "module node\n\ngo 1.20\n", "main.go": `package main
+
+import ("bufio"; "encoding/json"; "os"; "time")
+
+func main() {
+	for i := 0; i < 1000; i++ { <-time.Tick(10*time.Microsecond + time.Duration(i)) }
+	for in := bufio.NewScanner(os.Stdin); in.Scan(); {
+		var m struct { Src, Dest string; Body map[string]any }
+		json.Unmarshal(in.Bytes(), &m)
+		body := map[string]any{"type": m.Body["type"].(string) + "_ok", "in_reply_to": m.Body["msg_id"]}
+		if m.Body["echo"] != nil { body["echo"] = m.Body["echo"] }
+		json.NewEncoder(os.Stdout).Encode(map[string]any{"src": m.Dest, "dest": m.Src, "body": body})
+	}
+}
+`}), cacheDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if out := run(options("echo"), p); out.Err != nil || out.Results.Valid != checker.Valid {
+		t.Errorf("err %v, failure %q", out.Err, sim.Failure(&out))
+	}
+}
+
 // When a goroutine busy-waits for another, the other goroutine still gets to run, as it would on several CPUs.
 func TestGoroutinesThatSpinDoNotKeepOthersFromRunning(t *testing.T) {
 	p := loadText(t, `package main

@@ -53,6 +53,9 @@ var edits = []edit{
 	// Reading the clock advances time, and the number of CPUs is the same on every machine.
 	{"runtime/time.go", "func time_runtimeNano() int64 {\n", "func time_runtimeNano() int64 {\n\thostLook()\n"},
 	{"runtime/debug.go", "func NumCPU() int {\n", "func NumCPU() int {\n\treturn hostProcessors\n}\n\nfunc machineCPU() int {\n"},
+	// A ticker that no goroutine waits for takes no steps, even if go.mod names a version before Go 1.23. The runtime
+	// still gives its channel the semantics of that version.
+	{"time/tick.go", "sendTime, c, syncTimer(c))", "sendTime, c, *(*unsafe.Pointer)(unsafe.Pointer(&c)))"},
 	// The virtual clock starts in the past. Accept certificates that are dated days later, which were shipped with
 	// the program, but not those that the program itself issues for a time in the near future.
 	{"crypto/x509/verify.go", "if now.Before(c.NotBefore) {", "if now.Before(c.NotBefore) && c.NotBefore.Sub(now) < 24*time.Hour {"},

@@ -233,7 +233,7 @@ const stepWritesMax = 1_000_000
 // receive reads more data from the program. If the program has exited or must be terminated, receive sets p.failure
 // and returns false.
 func (p *process) receive() bool {
-	var long longStep
+	long := longStep{spinning: p.longSpins > 0}
 	for {
 		ready, err := unix.Poll([]unix.PollFd{{Fd: int32(p.out), Events: unix.POLLIN}}, int(lookEvery.Milliseconds()))
 		if errors.Is(err, syscall.EINTR) {
@@ -264,10 +264,11 @@ func (p *process) receive() bool {
 }
 
 type longStep struct {
-	began bool
-	first time.Duration // CPU time when the long step was first noticed
-	last  time.Duration
-	moved time.Time // when the CPU time last increased
+	spinning bool // the program was spinning in an earlier step
+	began    bool
+	first    time.Duration // CPU time when the long step was first noticed
+	last     time.Duration
+	moved    time.Time // when the CPU time last increased
 }
 
 // look checks on a long step. It preempts a goroutine that is starving the others, and returns an error if the step
@@ -289,7 +290,7 @@ func (l *longStep) look(pid int) error {
 		return errors.New("a step that does not end")
 	case now.Sub(l.moved) > blockedMax:
 		return errors.New("a system call that does not end")
-	case used-l.first > preemptAfter:
+	case used-l.first > preemptAfter, l.spinning && used-l.first > lookEvery/2: // The first look came lookEvery late.
 		_ = syscall.Kill(pid, syscall.SIGURG)
 	}
 	return nil

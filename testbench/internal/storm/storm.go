@@ -50,6 +50,10 @@ const (
 	// watchFrom is the fraction of a reserve by which a run must exceed its allowance before its messages are examined.
 	watchFrom = 0.005
 
+	// spinsAfterExit replaces the reserve of spins once a node has exited. Each spin takes about 100 ms of CPU
+	// time, and the run already has its verdict.
+	spinsAfterExit = 20
+
 	// An invalid run is stopped early once its cost exceeds these fractions of the reserve and of its operations'
 	// allowance of messages. In that cost, bytesPerMessage bytes of messages or logs count as one more message, because
 	// a Go program needs about as much CPU time to encode and decode them.
@@ -74,6 +78,8 @@ type Config struct {
 	Remaining func() time.Duration
 	// Invalid reports whether the history is invalid in a way that no later operation can repair. It may be nil.
 	Invalid func() bool
+	// Exited reports whether a node has exited or violated the protocol, which makes the run invalid. It may be nil.
+	Exited func() bool
 }
 
 // Storm describes why a run must stop.
@@ -266,7 +272,8 @@ func (d *Detector) Stepped(now time.Duration, n int) *Storm {
 // continue.
 func (d *Detector) Spun(now time.Duration, node string) *Storm {
 	d.advance(now)
-	if !d.spend(spins, 1) {
+	exhausted := d.spend(spins, 1)
+	if !exhausted && (d.used[spins] < d.config.Factor*spinsAfterExit || d.config.Exited == nil || !d.config.Exited()) {
 		return nil
 	}
 	return &Storm{Node: node, Spins: true, Text: fmt.Sprintf(

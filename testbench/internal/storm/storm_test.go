@@ -257,3 +257,16 @@ func TestLogsStopOnlyARunThatRepeatsItself(t *testing.T) {
 		}
 	}
 }
+
+func TestSpinsSoonStopARunInWhichANodeHasExited(t *testing.T) {
+	for exited, want := range map[bool]int{false: 201, true: spinsAfterExit} {
+		d, count := detector(2, 1, time.Minute), 1
+		d.config.Exited = func() bool { return exited }
+		for d.Spun(0, "n1") == nil {
+			count++
+		}
+		if count != want {
+			t.Errorf("exited %v: stopped at spin %d, want %d", exited, count, want)
+		}
+	}
+}
