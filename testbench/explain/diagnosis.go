@@ -10,6 +10,7 @@ import (
 	"eddy/internal/lazy"
 	"eddy/testbench"
 	"eddy/testbench/explain/internal/claim"
+	"eddy/testbench/explain/stores"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 	"eddy/workload/checker"
@@ -172,7 +173,8 @@ func (d *diagnosis) cause() *claim.Claim {
 		sources = []func() []claim.Claim{d.isolation, d.overwrittenValue, d.ignoredRejection, d.lostValue, d.otherForm}
 	case d.Symptom.Sum != nil:
 		sources = []func() []claim.Claim{d.isolation, d.staleSum, d.isolatedReader, d.wrongSteps, d.unlikelyFormula,
-			d.storedSum, d.strandedAdds, d.ignoredRejection, d.staleValues, d.miscounted, d.wrongShares, d.wrongFormula}
+			d.storedSum, d.strandedAdds, d.ignoredRejection, d.staleValues, d.miscounted, d.wrongShares, d.wrongFormula,
+			d.excessWrite}
 	}
 	for _, propose := range append(sources, d.neededKill) {
 		if c := d.First(slices.Values(propose())); c != nil {
@@ -180,6 +182,18 @@ func (d *diagnosis) cause() *claim.Claim {
 		}
 	}
 	return nil
+}
+
+// excessWrite proposes the first write that stored more than the clients had added.
+func (d *diagnosis) excessWrite() []claim.Claim {
+	if d.Run == nil || d.NodeOf == nil || d.witness.Known == nil {
+		return nil
+	}
+	claims, err := stores.ExcessWrite(d.Run, d.NodeOf(d.witness.Known.Process), d.Symptom.Sum.Got, d.Symptom.At)
+	if err != nil {
+		d.warn(err)
+	}
+	return d.leadingToSymptom(claims...)
 }
 
 // undetermined is appended to the facts if no claim passes the check.

@@ -342,23 +342,3 @@ func carries(body []byte, send *request) bool {
 	})
 	return len(missing) == 0
 }
-
-// foreignEntry proposes that a poll read an entry that a send to a different
-// log had stored under the same store key.
-func (t *traffic) foreignEntry(p *poll, e entry) (all []claim.Claim) {
-	wanted := &request{key: p.key, offset: e.offset, message: e.message}
-	owners := make(map[string]*request) // keyed by store and key
-	t.replay(0, p.replied, func(a *stores.Access) {
-		if roleOf(a.Key, wanted) != ofEntry {
-			return
-		}
-		if a.Wrote {
-			owners[place(a)] = t.entryOwner(a, p.key)
-		}
-		if owner := owners[place(a)]; owner != nil && a.Type == "read" && p.made(a) && holds(a.Key, a.Value, wanted) {
-			all = []claim.Claim{{Mechanism: claim.KeyCollision, Events: eventOf(a), Text: fmt.Sprintf(
-				" During the poll, %s read %s from %s. %s.", a.Node, clip(a.Value), place(a), owner.sameName())}}
-		}
-	})
-	return all
-}

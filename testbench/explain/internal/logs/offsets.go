@@ -1,6 +1,7 @@
 package logs
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -8,6 +9,7 @@ import (
 	"eddy/internal/jsontext"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/stores"
+	"eddy/trace"
 	"eddy/workload/report"
 )
 
@@ -116,7 +118,41 @@ func (t *traffic) chosenAlone(first, second *request) []claim.Claim {
 		return []claim.Claim{{Mechanism: claim.WrongReply, Text: fmt.Sprintf(
 			" Both sends were open on %s at the same time, and it sent no message to another node or to a store meanwhile.", first.node)}}
 	}
-	return t.commitBetween(first, second)
+	return append(t.commitBetween(first, second), t.inSequence(first, second))
+}
+
+// inSequence describes two sends that one node handled one after the other, without any communication. That rules out a
+// race between them, but it is a cause only if a poll shows that the first was acknowledged with the wrong offset.
+func (t *traffic) inSequence(first, second *request) claim.Claim {
+	c := claim.Claim{Text: fmt.Sprintf(" The two sends did not overlap: %s had replied to the first before it received the second."+
+		" It sent no message to another node or to a store during either.", first.node)}
+	if p, offset := t.firstPollOf(first); p != nil && offset != first.offset {
+		c.Mechanism = claim.WrongReply
+		c.Text += fmt.Sprintf(" The first poll that returned message %s, on %s at %s, had it at offset %d instead of %d.",
+			first.message, p.node, report.Seconds(p.replied), offset, first.offset)
+	}
+	return c
+}
+
+// firstPollOf returns the first poll that returned the message of a send, or nil, and the offset at which it did. If the
+// reply has the message more than once, it prefers the acknowledged offset.
+func (t *traffic) firstPollOf(send *request) (found *poll, offset int64) {
+	err := t.each(func(m *trace.Message) bool {
+		r := t.polls[m.ID]
+		if r == nil || m.Kind != trace.MessageSent {
+			return true
+		}
+		for _, p := range pollsOf(r, m.Body) {
+			for _, e := range p.entries {
+				if p.key == send.key && e.message == send.message && (found == nil || e.offset == send.offset) {
+					found, offset = p, e.offset
+				}
+			}
+		}
+		return found == nil
+	})
+	t.err = cmp.Or(t.err, err)
+	return found, offset
 }
 
 // changedBetween proposes the last write between two sends to a key that the first wrote and the second read, if it

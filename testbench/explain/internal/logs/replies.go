@@ -274,7 +274,8 @@ func (t *traffic) wrongEntry(p *poll, e entry) *finding {
 			return c.Mechanism != claim.LostUpdate && c.Mechanism != claim.KeyCollision && c.Mechanism != claim.Kill
 		})
 	}
-	f.causes = slices.Concat(f.causes, t.foreignEntry(p, e), t.forwardedTwice(send, p), t.raced(holder, send, p))
+	f.causes = slices.Concat(f.causes, t.foreignEntry(p, e), t.forwardedTwice(send, p), t.foreignMessage(p, e),
+		t.raced(holder, send, p))
 	return f
 }
 

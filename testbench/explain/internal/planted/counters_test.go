@@ -302,3 +302,56 @@ func TestRetransmittedTotalIsNotCalledAMiscount(t *testing.T) {
 		t.Error(texts[1])
 	}
 }
+
+// resharingCounter returns a counter that applies each add to a shared key, and then sends it to its peers, which apply
+// it to that key again during the first second. The message has the amount multiplied by scale.
+func resharingCounter(scale int64) program {
+	return func(n *node) func(*message) {
+		var apply func(delta int64, done func())
+		apply = func(delta int64, done func()) {
+			n.read("sum", func(old *message) {
+				sum := decode[int64](old.Value)
+				cas := object{"type": "cas", "key": "sum", "from": sum, "to": sum + delta, "create_if_not_exists": true}
+				n.call("lin-kv", cas, func(reply *message) {
+					if reply.Type == "error" {
+						apply(delta, done)
+					} else {
+						done()
+					}
+				})
+			})
+		}
+		return func(m *message) {
+			switch m.Type {
+			case "read":
+				n.read("sum", func(sum *message) { n.reply(m, object{"value": decode[int64](sum.Value)}) })
+			case "share":
+				if n.now() < time.Second {
+					apply(decode[int64](m.Value)/scale, func() {})
+				}
+			case "add":
+				apply(m.Delta, func() {
+					for _, peer := range n.peers() {
+						n.send(peer, object{"type": "share", "value": m.Delta * scale})
+					}
+					n.reply(m, object{})
+				})
+			}
+		}
+	}
+}
+
+func TestFirstWriteAboveAllAddsIsNamed(t *testing.T) {
+	excess := regexp.MustCompile(`first write that raised key "sum" of lin-kv .* from \d+ to \d+, when clients had sent adds of \d+` +
+		` in total\. When n\d sent that cas, it had no open add from a client\.`)
+	for _, scale := range []int64{1, 1000} {
+		s := scenario{workload: "g-counter", program: resharingCounter(scale)}
+		o := s.options(1)
+		o.LatencyMs = 1 // Each add is complete before the next one begins.
+		texts, _, _ := s.explanations(t, o)
+		// With a seed, further runs find the add that was counted again, so only the text from the files has the write.
+		if text := texts[1]; !excess.MatchString(text) || strings.Contains(text, `"type":"share"`) != (scale == 1) || admitsIgnorance(text) {
+			t.Errorf("scale %d: %s", scale, text)
+		}
+	}
+}

@@ -22,7 +22,8 @@ type logNode struct {
 	// is never written).
 	offsets string
 	// entries is "memory", "joined" (store keys have no separator), "last"
-	// (only one entry per log is kept), "late", or "after reply".
+	// (only one entry per log is kept), "late", "after reply", or "offset first"
+	// (like "joined", with the offset before the log's key).
 	entries string
 	// polls is "reversed", "gaps" (continue after a missing entry), "from 0",
 	// or "shifted" (offsets are one too high).
@@ -35,6 +36,8 @@ func (c logNode) program(n *node) func(*message) {
 		switch c.entries {
 		case "joined":
 			return fmt.Sprintf("%s%d", key, offset)
+		case "offset first":
+			return fmt.Sprintf("%d%s", offset, key)
 		case "last":
 			return "log/" + key
 		}
@@ -154,7 +157,7 @@ var logCauses = map[string]string{
 	"no communication": `Neither node sent a message|never sent a message to another node`,
 	"no cas":           `Unlike a cas, a write succeeds`,
 	"rejected cas":     `rejected (a|the) cas`,
-	"collision":        `It was handling .* and no send to key|has the same name in the store|had asked it to commit`,
+	"collision":        `It was handling .* and no send to key|has the same name in the store|its only open send of message|had asked it to commit`,
 	"overwritten":      `That removed|stored it in .* overwrote .* of lin-kv at [\d.]+ s\.$`,
 	"not stored":       `wrote only single numbers|No node wrote to a store|No node changed a store|No node wrote that key`,
 	"stored late":      `stored it in .* only at`,
@@ -362,6 +365,57 @@ func TestPollWhoseCommitFailsIsNotCalledEmpty(t *testing.T) {
 		texts, _, _ := s.explanations(t, s.options(1))
 		if !strings.Contains(texts[0], "returned it in a poll at") || !strings.Contains(texts[0], want) {
 			t.Errorf("%q is missing from: %s", want, texts[0])
+		}
+	}
+}
+
+func TestMessageOfAnotherLogIsTracedToItsWrite(t *testing.T) {
+	foreign := regexp.MustCompile(`During the poll, n\d read \d+ from key "(\d+)" .* only open send of message \d+ was to key (\d+),` +
+		` not to key \d+: .* with offset (\d+) at`)
+	explain := func(c logNode) [2]string {
+		s := scenario{workload: "kafka", program: c.program, nodes: 2}
+		o := s.options(1)
+		o.Rate, o.Concurrency, o.LatencyMs, o.TimeLimit, o.Operations.MaxWritesPerKey = 200, "4n", 0, 3*time.Second, 12
+		texts, _, _ := s.explanations(t, o)
+		return texts
+	}
+	for _, text := range explain(logNode{entries: "offset first"}) {
+		if m := foreign.FindStringSubmatch(text); m == nil || m[1] != m[3]+m[2] {
+			t.Error(text)
+		}
+	}
+	// This node also reads equal messages of other logs during a poll, but its store keys do not collide.
+	for _, text := range explain(logNode{polls: "shifted"}) {
+		if !strings.Contains(text, "was polled") || foreign.MatchString(text) {
+			t.Error(text)
+		}
+	}
+}
+
+func TestSendsInSequenceAreNotLeftToLookLikeARace(t *testing.T) {
+	const polled = "had it at offset 0 instead of 1."
+	// The node stores its messages at the offsets 0, 1, 2, …, and acknowledges one of them with a wrong offset.
+	for _, c := range []struct {
+		stored, acknowledged int
+		firstIsWrong         bool
+	}{{0, 1, true}, {1, 0, false}} {
+		s := scenario{workload: "kafka", nodes: 1, program: memoryLog(func(n *node, logs map[string][][2]int) func(string, *message) {
+			return func(key string, m *message) {
+				offset := len(logs[key])
+				if logs[key] = append(logs[key], [2]int{offset, m.Msg}); offset == c.stored {
+					offset = c.acknowledged
+				}
+				n.reply(m, object{"offset": offset})
+			}
+		})}
+		o := s.options(1)
+		o.TimeLimit = 2 * time.Second
+		texts, _, _ := s.explanations(t, o)
+		for _, text := range texts {
+			if !strings.Contains(text, "The two sends did not overlap") || strings.Contains(text, polled) != c.firstIsWrong ||
+				admitsIgnorance(text) == c.firstIsWrong {
+				t.Errorf("%+v: %s", c, text)
+			}
 		}
 	}
 }
