@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"eddy/internal/jsontext"
 	"eddy/testbench/explain/internal/claim"
@@ -61,8 +62,8 @@ func (t *traffic) sourcesOf(p *poll, message string) (all []*source) {
 	return all
 }
 
-// foreignMessage is like foreignEntry, but does not depend on how store keys are named. It proposes that the node read
-// the message of an entry from a key that was written during a send of that message to another log.
+// foreignMessage is like foreignEntry, but does not need to parse the names of store keys. It proposes that the node
+// read the message of an entry from a key that was written during a send of that message to another log.
 //
 // All logs have the same small numbers as messages, so such a read is usually a coincidence. It counts only if the
 // log's own entry does not account for the reply, and the polls of the other log do not account for the read.
@@ -82,6 +83,9 @@ func (t *traffic) foreignMessage(p *poll, e entry) (all []claim.Claim) {
 		send := t.onlySendOf(s.write, e.message)
 		if send == nil || send.key == p.key || s.write.Uncertain() || s.reads <= t.mayRead(send, p) {
 			continue
+		}
+		if name := s.write.Key; strings.Contains(name, send.key) && !strings.Contains(name, p.key) {
+			continue // The store key may be shared with a third log, for which the node read it.
 		}
 		all = append(all, claim.Claim{Mechanism: claim.KeyCollision, Events: slices.Concat(eventOf(s.write), eventOf(s.read)),
 			Text: fmt.Sprintf(" During the poll, %s. %s had written that value at %s, while its only open send of message %s"+
