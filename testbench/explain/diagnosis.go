@@ -10,7 +10,6 @@ import (
 	"eddy/internal/lazy"
 	"eddy/testbench"
 	"eddy/testbench/explain/internal/claim"
-	"eddy/testbench/explain/stores"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 	"eddy/workload/checker"
@@ -182,18 +181,6 @@ func (d *diagnosis) cause() *claim.Claim {
 		}
 	}
 	return nil
-}
-
-// excessWrite proposes the first write that stored more than the clients had added.
-func (d *diagnosis) excessWrite() []claim.Claim {
-	if d.Run == nil || d.NodeOf == nil || d.witness.Known == nil {
-		return nil
-	}
-	claims, err := stores.ExcessWrite(d.Run, d.NodeOf(d.witness.Known.Process), d.Symptom.Sum.Got, d.Symptom.At)
-	if err != nil {
-		d.warn(err)
-	}
-	return d.leadingToSymptom(claims...)
 }
 
 // undetermined is appended to the facts if no claim passes the check.

@@ -48,6 +48,18 @@ func (d *diagnosis) wrongSteps() []claim.Claim {
 	return d.leadingToSymptom(claims...)
 }
 
+// excessWrite proposes the first write that stored more than the clients had added.
+func (d *diagnosis) excessWrite() []claim.Claim {
+	if d.Run == nil || d.NodeOf == nil || d.witness.Known == nil {
+		return nil
+	}
+	claims, err := stores.ExcessWrite(d.Run, d.NodeOf(d.witness.Known.Process), d.Symptom.Sum.Got, d.Symptom.At)
+	if err != nil {
+		d.warn(err)
+	}
+	return d.leadingToSymptom(claims...)
+}
+
 // lostUpdates proposes as causes the writes to a store that replaced a value
 // that the writing node had not read. It applies to workloads with keys. Writes
 // that dropped a list element come first.
