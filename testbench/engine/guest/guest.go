@@ -85,6 +85,8 @@ type Guest struct {
 	ended   bool
 	ahead   time.Duration // clock skew set by SetClock
 
+	spinning int // see Spinning
+
 	printed  [][]byte // lines printed during the current step
 	output   network.Output
 	overlong bool // the program has printed a line that is too long
@@ -182,6 +184,20 @@ func (g *Guest) Spun() {
 	if bench, can := g.bench.(interface{ Spun() }); can {
 		bench.Spun()
 	}
+}
+
+// Spinning records for how many steps the program has been spinning, and returns the total of all running nodes. It
+// returns 0 if the program is not spinning.
+func (g *Guest) Spinning(steps int) (total int) {
+	if g.spinning = steps; steps == 0 {
+		return 0
+	}
+	for _, other := range g.cluster.guests {
+		if !other.killed && !other.ended {
+			total += other.spinning
+		}
+	}
+	return total
 }
 
 // WarnOnce adds a warning to the report, unless the run already has a warning about the same subject.

@@ -345,6 +345,30 @@ func TestInputDoesNotHideAGoroutineThatNeverWaits(t *testing.T) {
 	wantEndOf(t, o, "background", "a goroutine that spins and never waits, at main.go:14")
 }
 
+func TestNodesThatSpinTogetherShareALimit(t *testing.T) {
+	testscale.CheckOnly(t)
+	o := options("echo")
+	o.NodeCount = 5
+	out := run(o, loadText(t, `package main
+
+import ("bufio"; "encoding/json"; "os")
+
+func main() {
+	in := bufio.NewScanner(os.Stdin)
+	in.Scan()
+	var m struct { Src, Dest string }
+	json.Unmarshal(in.Bytes(), &m)
+	go func() { for {} }()
+	json.NewEncoder(os.Stdout).Encode(map[string]any{"src": m.Dest, "dest": m.Src, "body": map[string]any{"type": "init_ok", "in_reply_to": 1}})
+	for in.Scan() {}
+}
+`))
+	// The text counts only the spins after init. With a limit for each node alone, there would be about 100.
+	if out.Results.Valid != checker.Invalid || !regexp.MustCompile(`at least [56]\d times`).MatchString(out.Run.Storm.Text) {
+		t.Errorf("verdict %v, error %v, storm %q", out.Results.Valid, out.Err, out.Run.Storm.Text)
+	}
+}
+
 // wantEnd runs a node that terminates on its first request, in the way that do selects, and checks that the reported
 // reason contains want.
 func wantEnd(t *testing.T, do, want string) {

@@ -148,7 +148,7 @@ func (p *process) Continue() (waits guest.Wait, alive bool) {
 			p.Close()
 			return guest.Wait{}, false
 		}
-		if idle && (p.spins > spinsMax || p.longSpins > longSpinsMax) {
+		if idle && p.spinsForEver() {
 			p.failure = errors.New("a goroutine that spins and never waits" + p.spinsAt + p.node.Input.Handling())
 			p.node.WarnOnce("native", "spin", spinWarning)
 			p.Close()
@@ -214,6 +214,19 @@ const spinWarning = "was stopped because the simulator cannot run a busy loop fo
 	"`eddy test`, it would keep running, so failures after this point may not occur there. If the loop polls, as a " +
 	"select with an empty default case does, make it block or sleep"
 
+// Each spin takes up to 300 ms of CPU time, so nodes that spin at the same time share a limit. It applies only to a node
+// that has had sharedSpinsMin spins of its own.
+const (
+	sharedSpinsMax = 60
+	sharedSpinsMin = 4
+)
+
+// spinsForEver reports whether the program has been spinning for too long. It is called at the end of each step.
+func (p *process) spinsForEver() bool {
+	all := p.node.Spinning(p.longSpins)
+	return p.spins > spinsMax || p.longSpins > longSpinsMax || all > sharedSpinsMax && p.longSpins >= sharedSpinsMin
+}
+
 // countSpins is called at the end of each step. spun is true if the runtime interrupted a spinning goroutine in
 // that step.
 func (p *process) countSpins(spun bool) {
@@ -233,7 +246,7 @@ const stepWritesMax = 1_000_000
 // receive reads more data from the program. If the program has exited or must be terminated, receive sets p.failure
 // and returns false.
 func (p *process) receive() bool {
-	long := longStep{spinning: p.longSpins > 0}
+	var long longStep
 	for {
 		ready, err := unix.Poll([]unix.PollFd{{Fd: int32(p.out), Events: unix.POLLIN}}, int(lookEvery.Milliseconds()))
 		if errors.Is(err, syscall.EINTR) {
@@ -264,11 +277,10 @@ func (p *process) receive() bool {
 }
 
 type longStep struct {
-	spinning bool // the program was spinning in an earlier step
-	began    bool
-	first    time.Duration // CPU time when the long step was first noticed
-	last     time.Duration
-	moved    time.Time // when the CPU time last increased
+	began bool
+	first time.Duration // CPU time when the long step was first noticed
+	last  time.Duration
+	moved time.Time // when the CPU time last increased
 }
 
 // look checks on a long step. It preempts a goroutine that is starving the others, and returns an error if the step
@@ -290,7 +302,7 @@ func (l *longStep) look(pid int) error {
 		return errors.New("a step that does not end")
 	case now.Sub(l.moved) > blockedMax:
 		return errors.New("a system call that does not end")
-	case used-l.first > preemptAfter, l.spinning && used-l.first > lookEvery/2: // The first look came lookEvery late.
+	case used-l.first > preemptAfter:
 		_ = syscall.Kill(pid, syscall.SIGURG)
 	}
 	return nil

@@ -50,7 +50,7 @@ const (
 	// watchFrom is the fraction of a reserve by which a run must exceed its allowance before its messages are examined.
 	watchFrom = 0.005
 
-	// spinsAfterExit replaces the reserve of spins once a node has exited. Each spin takes about 100 ms of CPU
+	// spinsAfterExit replaces the reserve of spins once a node has exited. Each spin takes up to 300 ms of CPU
 	// time, and the run already has its verdict.
 	spinsAfterExit = 20
 

@@ -298,7 +298,6 @@ var (
 	hostSpinner uint32 // place of the goroutine that was last found spinning
 	hostSpins   bool   // a signal has interrupted a goroutine that keeps the step from finishing
 	hostLoops   bool   // a goroutine has passed too many pause points
-	hostStuck   uint32 // place of the goroutine that a signal last interrupted, plus one; 0 if there was none
 	hostSignals int    // number of signals since a pause point was last passed
 	hostSeen    int64  // value of hostPassed at the last signal
 )
@@ -307,8 +306,7 @@ var (
 const hostSignalsMax = 10
 
 // hostPreempts handles a signal from the simulator. After hostSignalsMax signals during which no pause point was
-// passed, it preempts the goroutine so that others can run. That patience keeps runs with long computations
-// deterministic. It is pointless at a place that has already needed a signal, so there the first signal suffices.
+// passed, it preempts the goroutine so that others can run.
 //
 //go:nosplit
 //go:nowritebarrierrec
@@ -316,8 +314,8 @@ func hostPreempts(gp *g) bool {
 	if hostSignals++; hostPassed != hostSeen {
 		hostSeen, hostSignals = hostPassed, 0
 	}
-	if gp != nil && gp == gp.m.curg && (hostSignals >= hostSignalsMax || hostStuck == gp.hostPlace+1) {
-		hostSignals, hostStuck = 0, gp.hostPlace+1
+	if gp != nil && gp == gp.m.curg && hostSignals >= hostSignalsMax {
+		hostSignals = 0
 		hostSpins, hostSpinner = true, gp.hostPlace
 		gp.preempt = true
 		gp.stackguard0 = stackPreempt
