@@ -168,7 +168,8 @@ func (ws *workers) replied(w *worker, r workload.Reply, answered bool) {
 		ws.follow(w, asReset(w.logic.TimedOut()))
 		return
 	}
-	ws.cluster.Unanswered.TimedOut(ws.cluster.ByID[w.node], w.client, w.invocation.F)
+	// An operation may consist of requests of several types, as a poll and its commit do.
+	ws.cluster.Unanswered.TimedOut(ws.cluster.ByID[w.node], w.client, workload.ParseReply(w.request(0)).Type)
 	if !ws.cluster.Silence.TimedOut(ws.cluster.ByID[w.node]) || !ws.silent() {
 		ws.follow(w, w.logic.TimedOut())
 	}

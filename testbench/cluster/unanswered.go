@@ -29,7 +29,7 @@ type unansweredRequest struct {
 	sent time.Duration
 }
 
-// TimedOut records that the client's last request to n timed out. After a
+// TimedOut records that the client's last request to n, of type f, timed out. After a
 // fault, nodes are given one client timeout to recover.
 func (u *unansweredRequests) TimedOut(n *Node, cl *Client, f string) {
 	s := u.silence

@@ -176,6 +176,9 @@ func (f *counterFold) witnesses(wrong []history.Op) []checker.Witness {
 	return all
 }
 
+// fewProcesses is the largest number of processes for which a small difference is attributed to one of them.
+const fewProcesses = 3
+
 // difference describes how a read differs from the acknowledged sum, and names any process whose adds account for the
 // difference.
 func (f *counterFold) difference(read history.Op) string {
@@ -189,6 +192,9 @@ func (f *counterFold) difference(read history.Op) string {
 		return note + fmt.Sprintf("; this process alone added %s", n)
 	}
 	missing := new(big.Int).Neg(off)
+	if many := int64(len(f.processes)); many > fewProcesses && missing.CmpAbs(big.NewInt(many*many)) < 0 {
+		return note // Among many processes, one is likely to have any small total by chance.
+	}
 	for _, p := range f.processes {
 		if adds := f.byProcess[p]; adds.sum.Cmp(missing) == 0 && (len(f.processes) > 1 || p != read.Process) {
 			return note + fmt.Sprintf(", which equals the total that process %d added", p)

@@ -188,3 +188,12 @@ func TestCountersWithoutIntegersAreRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestSmallDifferenceIsNotAttributedToOneOfManyProcesses(t *testing.T) {
+	for read, attributed := range map[int]bool{107: false, 10: true} {
+		_, r := judgeCounter(t, "0 ok add 1", "1 ok add 2", "2 ok add 3", "3 ok add 4", "4 ok add 100", fmt.Sprintf("0 ok read %d!", read))
+		if note := r.Witnesses[0].Note; strings.Contains(note, "equals the total") != attributed {
+			t.Error(note)
+		}
+	}
+}

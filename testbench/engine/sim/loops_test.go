@@ -104,3 +104,19 @@ func TestVerboseRunIsStoppedOnlyIfItRepeatsItself(t *testing.T) {
 	out := run(1 << 30)
 	expectStopped(t, &out, checker.Unknown, `at least 4,\d\d\d times .* The nodes logged at least 128 MiB`)
 }
+
+func TestUnansweredRequestIsNamedByItsType(t *testing.T) {
+	out := runScripted("kafka", func(o *testbench.Options) { o.Rate, o.TimeLimit = 100, 20*time.Second }, func(n *scripted, m *received) {
+		switch m.Body.Type {
+		case "send":
+			n.reply(m, `,"offset":0`)
+		case "poll":
+			n.reply(m, `,"msgs":{"9":[[0,1]]}`)
+		case "list_committed_offsets":
+			n.reply(m, `,"offsets":{}`)
+		}
+	})
+	if !strings.Contains(out.Run.Unanswered, "the first was commit_offsets c") {
+		t.Errorf("got %q", out.Run.Unanswered)
+	}
+}
