@@ -69,7 +69,7 @@ func (s *sharing) toldAdds(reader string) []claim.Claim {
 	case lost && len(t.lost) > 0:
 		text := fmt.Sprintf("a message to %s was lost and never retransmitted: %s", reader, t.lost[0])
 		if len(t.lost) > 1 {
-			text = fmt.Sprintf("%d messages to %s were lost and never retransmitted. The first was %s", len(t.lost),
+			text = fmt.Sprintf("%d messages to %s were lost and never retransmitted, not counting adds of 0. The first was %s", len(t.lost),
 				reader, t.lost[0])
 		}
 		// A run without the fault passes only if the messages to the other nodes arrive too.

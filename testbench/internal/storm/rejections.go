@@ -68,6 +68,9 @@ func (t *tally) addRejection(c *content, err string, text []byte) {
 		k.held, k.unchanged = append(k.held[:0], held...), 0
 	}
 	k.from, k.unchanged = append(k.from[:0], from...), k.unchanged+1
+	if held != nil {
+		t.stuck = max(t.stuck, k.unchanged)
+	}
 }
 
 // compared returns the two values in the text with which a store rejects a cas. It returns nil for other texts, and if

@@ -91,3 +91,17 @@ func TestRejectionsOfRepliesAreALowerBound(t *testing.T) {
 	})
 	expectText(t, s, "rejected at least ")
 }
+
+func TestCASThatGuessesIsStoppedBeforeTheBound(t *testing.T) {
+	rounds := 0
+	s := stormOf(t, func(_ *Detector, i int) []string {
+		rounds++
+		return []string{
+			fmt.Sprintf(`n0 lin-kv {"type":"cas","key":"k","from":%d,"to":0,"msg_id":%[1]d}`, i+15),
+			fmt.Sprintf(`lin-kv n0 {"type":"error","code":22,"text":"current value 14 is not %d","in_reply_to":%[1]d}`, i+15),
+		}
+	})
+	if expectText(t, s, "but the store had 14"); rounds > repeatsMin*11/10 {
+		t.Errorf("stopped after %d rounds", rounds)
+	}
+}

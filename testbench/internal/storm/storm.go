@@ -225,7 +225,8 @@ func (d *Detector) Sent(now time.Duration, m *network.Message) *Storm {
 		return d.tally.repetition(d.config.NoLatency)
 	case tooLarge:
 		return d.exhausted("the nodes and services sent each other "+d.phase.String(), extraBytes)
-	case tooMany:
+	// A loop that guesses the old value of a key sends a different cas each time, but makes no progress either.
+	case tooMany, float64(d.tally.stuck) >= d.config.Factor*repeatsMin && d.willExhaust():
 		return d.exhausted("the nodes and services sent each other "+d.phase.String(), messages)
 	}
 	return nil

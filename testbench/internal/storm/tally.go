@@ -57,6 +57,7 @@ type tally struct {
 	compared  int                       // number of messages, excluding replies to awaited requests
 	repeats   int                       // number of compared messages whose content was sent at least copiesMin times
 	most      int                       // the largest number of copies of one content
+	stuck     int                       // the most consecutive rejections of a cas that found the same value in one key
 	requests  int                       // number of compared messages that are not replies
 	rejected  map[rejectionKind]*rejections
 }
