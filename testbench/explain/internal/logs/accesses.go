@@ -20,16 +20,41 @@ func held(a *stores.Access) string {
 	return a.Held.Value
 }
 
-// replay calls each for every store access between from and until, inclusive.
+// window holds the store accesses of a period.
+type window struct {
+	from, until time.Duration
+	accesses    []*stores.Access
+}
+
+// windowMax is the largest number of accesses that is kept in memory.
+const windowMax = 100_000
+
+// replay calls each for every store access between from and until, inclusive. Each replay reads the journal from its
+// start, and most callers ask for the same short period, so the accesses of the last such period are kept.
 func (t *traffic) replay(from, until time.Duration, each func(a *stores.Access)) {
 	if !t.usesStore {
 		return
 	}
+	if w := t.recent; w != nil && w.from <= from && until <= w.until {
+		for _, a := range w.accesses {
+			if from <= a.At && a.At <= until {
+				each(a)
+			}
+		}
+		return
+	}
+	kept := &window{from: from, until: until}
 	err := stores.ReplayUntil(t.Run, until, func(a *stores.Access) {
-		if a.At >= from {
-			each(a)
+		if a.At < from {
+			return
+		}
+		if each(a); len(kept.accesses) <= windowMax {
+			kept.accesses = append(kept.accesses, a)
 		}
 	})
+	if err == nil && len(kept.accesses) <= windowMax {
+		t.recent = kept
+	}
 	if t.err == nil {
 		t.err = err
 	}

@@ -66,7 +66,8 @@ type traffic struct {
 	agreed       int               // the number of polled entries so far that agree with their acknowledged send
 	position     int               // the index in the journal of the message that each is visiting
 	handovers    map[*request]*handover
-	err          error // the first error from replaying the store accesses
+	recent       *window // see replay
+	err          error   // the first error from replaying the store accesses
 }
 
 // errDone ends a pass over the messages.
