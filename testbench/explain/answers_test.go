@@ -396,3 +396,16 @@ func TestAbortedReadNamesTheErrorThatFollowedTheWrite(t *testing.T) {
 		}
 	}
 }
+
+func TestLateCrashIsNotTheReasonWhyAValueWasNotSent(t *testing.T) {
+	known, missed := checker.Event{Process: 0, Time: 2 * time.Millisecond, F: "broadcast"}, checker.Event{Process: 1, Time: 9 * time.Second, F: "read"}
+	out := outcomeOf(t, checker.Results{
+		Witnesses: []checker.Witness{{Kind: checker.Lost, Value: json.RawMessage(`19`), Invoked: &known, Known: &known, LastMissed: &missed}},
+		Problems:  []checker.Problem{{Node: "n0", Kind: checker.Exit, First: 2 * time.Second}},
+	}, nil, `1 send 3 c2 n0 {"type":"broadcast","message":19,"msg_id":1}`, `1 recv 3 c2 n0`,
+		`2 send 4 n0 c2 {"type":"broadcast_ok","in_reply_to":1}`, `3 send 5 n2 n1 {"type":"gossip","messages":[18]}`, `4 recv 5 n2 n1`)
+	out.Meta.NodeOf = func(process int) string { return []string{"n0", "n2"}[process] }
+	if Of(out.Meta.Dir, out); !strings.HasSuffix(out.Meta.Cause, "Eddy could not confirm that the exit of n0 caused this.") {
+		t.Error(out.Meta.Cause)
+	}
+}

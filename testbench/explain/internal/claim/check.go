@@ -120,6 +120,10 @@ func (k *Checker) checkBlame(c *Claim) error {
 	return nil
 }
 
+// heldMax is how long a node may have held a value for its crash to count as the reason why it did not send it. Long
+// usual delays may themselves be the mistake, and unlike a kill, a crash cannot be tested by a second run.
+const heldMax = time.Second
+
 func (k *Checker) checkPrevented(c *Claim, usual *traffic) error {
 	a, end := c.Prevented, c.Events[len(c.Events)-1]
 	if a.Peer != "" && !usual.routine(a) {
@@ -128,7 +132,11 @@ func (k *Checker) checkPrevented(c *Claim, usual *traffic) error {
 	if end.Kind == Killed && k.StopOf(a.Node, a.From, end.At) != nil {
 		return errors.New("the node had stopped before it was killed")
 	}
-	if end.At > usual.due(a) {
+	due := usual.due(a)
+	if end.Kind == Stopped && !a.Retransmit {
+		due = min(due, a.From+heldMax)
+	}
+	if end.At > due {
 		return errors.New("the node had had enough time to send the value")
 	}
 	return nil
