@@ -58,7 +58,7 @@ func describeProblem(p *checker.Problem) string {
 	switch {
 	case p.Kind == cluster.KindSilence:
 		text += waitingPlaces(p.Node, p.Stack)
-	case p.Node == "" && len(p.Stack) > 0: // The problem concerns the cluster, and the first lines its first node.
+	case p.Node == "" && len(p.Stack) > 0: // The problem names no node, so use the first one in the stack.
 		node, _, _ := strings.Cut(p.Stack[0], ": ")
 		text += waitingPlaces(node, p.Stack)
 	case claim.Mutes(*p) && p.Line != "":

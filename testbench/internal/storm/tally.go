@@ -107,12 +107,12 @@ type content struct {
 	mixed    bool   // the replies are of several kinds
 	rejected int    // number of replies that are errors
 
-	current, longest streak // of the replies to a read of a store
+	current, longest streak // equal replies to a read of a store
 }
 
 // streak describes successive replies that have the same value.
 type streak struct {
-	hash  uint64 // of the value
+	hash  uint64 // hash of the value
 	count int
 	span  span
 	value string // abbreviated; set once count has reached copiesMin

@@ -13,7 +13,7 @@ import (
 )
 
 // writes records the last acknowledged write of each key of the stores. Unlike a tally, it covers the whole run, because
-// the write that a loop waits to see undone precedes the loop. Its memory is proportional to that of the stores.
+// the write that a loop waits to see undone precedes the loop. It keeps one entry for each key.
 type writes struct {
 	request []byte // body of the request that a service is handling
 	last    map[storeKey]write

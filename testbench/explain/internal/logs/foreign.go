@@ -99,7 +99,7 @@ func (t *traffic) foreignMessage(p *poll, e entry) (all []claim.Claim) {
 }
 
 // onlySendOf returns the writer's only open send of a message, provided that it was acknowledged and the write stores
-// its entry. It returns nil if the write may be that of a counter, or fits another open request.
+// its entry. It returns nil if the write may update a counter, or fits another open request.
 func (t *traffic) onlySendOf(w *stores.Access, message string) (send *request) {
 	for _, r := range t.handling(w.Node, w.At) {
 		switch same := r.typ == "send" && r.message == message; {
