@@ -218,7 +218,7 @@ func (c *simCommand) report(b many.Sweep, r *many.Result) (why map[uint64]string
 		}
 		if i < reasonsMax {
 			explainRun(s, &outcome)
-			why[f.Seed] = many.Reason(outcome.Meta.Cause)
+			why[f.Seed] = many.Reason(cmp.Or(outcome.Meta.Cause, outcome.Run.Storm.Summary))
 			if failures[i].Nondeterminism = outcome.Run.Nondeterminism; outcome.Run.Nondeterminism != "" {
 				why[f.Seed] = checker.NotDeterministic
 			}
@@ -307,11 +307,15 @@ func shrinkAndTell(to io.Writer, s sim.Simulation, failure string, shown *progre
 		return
 	}
 	size := func(o testbench.Options) string {
-		return fmt.Sprintf("%s, %v and %v", report.Plural(len(o.Nodes()), "node", "nodes"), o.TimeLimit, o.Rate)
+		unit := "operations"
+		if o.Rate == 1 {
+			unit = "operation"
+		}
+		return fmt.Sprintf("%s, %v and %v %s per second", report.Plural(len(o.Nodes()), "node", "nodes"), o.TimeLimit, o.Rate, unit)
 	}
-	was, is := size(s.Options)+" operations per second", size(smallest.Options)
+	was, is := size(s.Options), size(smallest.Options)
 	shrunk := "Shrunk from " + was + " to " + is
-	if strings.HasPrefix(was, is+" ") {
+	if was == is {
 		shrunk = "Found a simpler run, also with " + was
 	}
 	fmt.Fprintf(to, "\n%s; %d runs were tried. It still fails (%s)%s:\n", shrunk, tries, failure, again.Decisions(smallest))

@@ -80,6 +80,7 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	meta.Warnings = append(meta.Warnings, cmdline.Unused(c.program.Workloads, flags, o)...)
+	meta.Warnings = append(meta.Warnings, ignoredByProcesses(flags)...)
 	if err := c.instruments.settle(flags, c.engine, c.to.noStore, o); err != nil {
 		return err
 	}

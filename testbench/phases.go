@@ -67,6 +67,7 @@ func (c *Conductor) startOperations() {
 		return
 	}
 	c.main = mainPhase{next: -1, cutoff: now + c.options.TimeLimit, wake: -1}
+	c.workers.cutoff = c.main.cutoff
 	if c.options.Independent() {
 		c.main.faults = now + 1 // The first operation must not depend on the faults.
 	}

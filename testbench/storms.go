@@ -22,9 +22,10 @@ import (
 
 // A Storm describes a simulated run that was stopped because its nodes did too much work; see [Options.MaxWork].
 type Storm struct {
-	Text  string   // when the run was stopped and what was observed; empty if it was not stopped
-	Nodes []string // the node that did the most work or that spun last, or all nodes if none stands out
-	Stack []string // stack locations of these nodes' goroutines, if the engine reports them
+	Summary string   // what the nodes kept doing, without counts and times, so that it can be compared between runs
+	Text    string   // when the run was stopped and what was observed; empty if it was not stopped
+	Nodes   []string // the node that did the most work or that spun last, or all nodes if none stands out
+	Stack   []string // stack locations of these nodes' goroutines, if the engine reports them
 
 	example    string // the message that was sent repeatedly, if any
 	instant    bool   // many messages like the example were sent without virtual time passing between them
@@ -149,7 +150,7 @@ func (b *workBound) stop(s *storm.Storm) {
 	}
 	polls := emptyPolls(c.entries.history)
 	b.found = Storm{
-		Text: fmt.Sprintf("the run was stopped at %s: %s%s", when, s.Text, polls), Nodes: []string{s.Node},
+		Text: fmt.Sprintf("the run was stopped at %s: %s%s", when, s.Text, polls), Summary: s.Summary, Nodes: []string{s.Node},
 		example: s.Example, instant: s.Instant, toStore: s.ToStore, spins: s.Spins, unfinished: !c.Probing(),
 		tooLong: s.PerOperation && polls == "" && !c.Probing() && c.clock.Now() >= shortRun,
 	}
@@ -167,7 +168,7 @@ const shortRun = 2 * time.Second
 // an unfinished run, but it makes the clients poll ever more keys.
 func emptyPolls(h history.History) string {
 	const many = 100
-	polls, sends, lowest := 0, 0, int64(math.MaxInt64)
+	polls, sends, lowest, highest := 0, 0, int64(math.MaxInt64), int64(math.MinInt64)
 	for i := range h {
 		op := &h[i]
 		if op.Type != history.OK || op.F != "poll" && op.F != "send" {
@@ -183,7 +184,7 @@ func emptyPolls(h history.History) string {
 				if err != nil {
 					return ""
 				}
-				sends, lowest = sends+1, min(lowest, offset)
+				sends, lowest, highest = sends+1, min(lowest, offset), max(highest, offset)
 				break
 			}
 			if entries := jsontext.In(part.Value); entries.Next() {
@@ -197,8 +198,12 @@ func emptyPolls(h history.History) string {
 	if polls < many || sends < many {
 		return ""
 	}
-	return fmt.Sprintf(". All %s successful polls were empty, although %s sends were acknowledged, with offsets from %d up",
-		report.Grouped(polls), report.Grouped(sends), lowest)
+	offsets := fmt.Sprintf("with offsets from %d to %d", lowest, highest)
+	if lowest == highest {
+		offsets = fmt.Sprintf("all with offset %d", lowest)
+	}
+	return fmt.Sprintf(". All %s successful polls were empty, although %s sends were acknowledged, %s",
+		report.Grouped(polls), report.Grouped(sends), offsets)
 }
 
 // stormWarning returns a warning that describes the run's storm and explains how to let the run continue.

@@ -48,8 +48,10 @@ type workers struct {
 	silent    func() (over bool)                        // called when all nodes have stopped replying; may end the run
 	lists     *history.Lists                            // stores long lists from reads; nil if they are stored in full
 
-	// blocked is the total time, up to lastEvent, during which every worker was waiting for a reply from a killed node.
+	// blocked is the total time, up to lastEvent and cutoff, during which every worker was waiting for a reply from a
+	// killed node.
 	blocked   time.Duration
+	cutoff    time.Duration // when the time limit ends
 	lastEvent time.Duration // when a request was last sent or completed
 }
 
@@ -180,7 +182,7 @@ func (ws *workers) replied(w *worker, r workload.Reply, answered bool) {
 func (ws *workers) measureBlocking(cl *cluster.Client) {
 	now := ws.clock.Now()
 	if cl.NodeWasKilled() && ws.cluster.Clients.WaitingForKilled() >= len(ws.all)-1 {
-		ws.blocked += now - ws.lastEvent
+		ws.blocked += max(0, min(now, ws.cutoff)-ws.lastEvent)
 	}
 	ws.lastEvent = now
 }

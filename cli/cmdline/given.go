@@ -28,6 +28,8 @@ func CheckValues(flags *pflag.FlagSet, o *testbench.Options) error {
 		return fmt.Errorf("--test-count %d: expected an integer of at least 1", count)
 	case flags.Changed("key-count") && o.Operations.KeyCount == 0:
 		return fmt.Errorf("--key-count 0: expected an integer of at least 1")
+	case flags.Changed("max-work") && o.MaxWork == 0:
+		return fmt.Errorf("--max-work 0: expected a positive integer, such as 10; the limit cannot be turned off")
 	case flags.Changed("bin") && o.Bin == "":
 		return fmt.Errorf(`--bin "": expected the path of a program that runs a node`)
 	}

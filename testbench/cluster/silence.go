@@ -36,6 +36,7 @@ type SilenceDetector struct {
 // anything to a client.
 type unanswered struct {
 	requests    int
+	firstType   string        // type of the first request, if it is known
 	calm        bool          // whether no fault was active during the latest request
 	since, last time.Duration // when the first was sent, and when the latest timed out
 	replied     time.Duration // when the node last sent anything to a client
@@ -113,6 +114,9 @@ func (s *SilenceDetector) Finding(n *Node, allSilent bool) (f Finding, found boo
 	since := max(u.since, u.replied) // The node may have replied to other requests while the first one was waiting.
 	what := fmt.Sprintf("stopped replying at %.3f s: %s got no reply within %v, although no fault was active at the end",
 		since.Seconds(), report.Plural(u.requests, "request", "requests"), s.Timeout)
+	if u.firstType != "" {
+		what += "; the first was of type " + jsontext.Abbreviate([]byte(u.firstType), 40)
+	}
 	if out := &n.output; out.unfinished > 0 {
 		what += fmt.Sprintf("; its last %d bytes of output do not end with a newline: %s", out.unfinished, jsontext.Abbreviate(out.unfinishedStart, findingLineBytesMax))
 	}

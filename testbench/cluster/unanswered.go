@@ -32,6 +32,9 @@ type unansweredRequest struct {
 // TimedOut records that the client's last request to n, of type f, timed out. After a
 // fault, nodes are given one client timeout to recover.
 func (u *unansweredRequests) TimedOut(n *Node, cl *Client, f string) {
+	if n.unanswered.requests == 0 {
+		n.unanswered.firstType = f
+	}
 	s := u.silence
 	sent := s.clock.Now() - s.Timeout
 	calm := s.Calm(sent-s.Timeout) || s.calmSince == 0 && s.Calm(sent)

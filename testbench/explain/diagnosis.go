@@ -206,6 +206,10 @@ func (d *diagnosis) facts(remark string) string {
 	text := d.failure + remark
 	shared := len(d.out.Options.Nodes()) > 1 && d.witness != nil && d.witness.Kind == checker.NotLinearizable
 	for _, x := range d.requests {
+		if x.reply != "" && x.answeredBy == "" && strings.Contains(d.failure, "malformed reply "+x.reply) {
+			text += " The request was " + x.body + "."
+			continue
+		}
 		x.alone = x.alone && shared // This matters only if a node cannot know the latest value on its own.
 		text += " " + x.String()
 		if x.reply == "" && x.lost == "" && x.unlinked == "" {

@@ -104,7 +104,7 @@ func TestAKindOfOperationOfWhichNoneSucceedsComesBeforeWhatFollowedFromIt(t *tes
 	out.Results.Stats.Valid = checker.Invalid
 	out.Results.Stats.ByF = map[string]checker.Counts{"poll": {Valid: checker.Invalid, Count: 1, InfoCount: 1}}
 	Of(dir, out)
-	want := `No poll succeeded in the whole run. The first was sent to n0 at 0.001 s and ended at 0.003 s with an unknown outcome: indeterminate: malformed reply {"type":1}. n0 was sent {"type":"poll"`
+	want := `No poll succeeded in the whole run. The first was sent to n0 at 0.001 s and ended at 0.003 s with an unknown outcome: malformed reply {"type":1}. n0 was sent {"type":"poll"`
 	if !strings.HasPrefix(out.Meta.Cause, want) {
 		t.Errorf("%s", out.Meta.Cause)
 	}

@@ -235,7 +235,7 @@ func firstUnsuccessful(out *testbench.Outcome) (text string, ops []int) {
 			outcome = "with an unknown outcome"
 		}
 		return fmt.Sprintf("%s%s and ended at %s %s: %s.", text, report.Seconds(op.Time, reply.Time),
-			report.Seconds(reply.Time, op.Time), outcome, errorText(reply.Error)), []int{i}
+			report.Seconds(reply.Time, op.Time), outcome, strings.TrimPrefix(errorText(reply.Error), "indeterminate: ")), []int{i}
 	}
 	return "", nil
 }

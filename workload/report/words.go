@@ -120,8 +120,10 @@ func Figure(x float64) string {
 	switch {
 	case x == float64(int64(x)):
 		return Grouped(int(x))
-	case x >= 100:
+	case x >= math.MaxInt:
 		return strconv.FormatFloat(x, 'f', 0, 64)
+	case x >= 100:
+		return Grouped(int(math.RoundToEven(x)))
 	case x >= 10:
 		return strconv.FormatFloat(x, 'f', 1, 64)
 	}

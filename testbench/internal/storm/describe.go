@@ -56,7 +56,8 @@ func (t *tally) repetition(noLatency bool) *Storm {
 			rejected = nil
 		}
 	}
-	s := &Storm{Text: t.describe(c), Node: c.node(), Example: c.example, Instant: t.isInstant(c), ToStore: c.storeKey != ""}
+	s := &Storm{Text: t.describe(c), Node: c.node(), Example: c.example, Instant: t.isInstant(c), ToStore: c.storeKey != "",
+		Summary: fmt.Sprintf("%s kept sending the same %s to %s", c.src, c.name(), c.dest)}
 	switch {
 	case noLatency && !s.Instant && wire.IsNode(c.dest) && c.span.last > c.span.first:
 		// Every node may have a timer that sends this message, so the copies that return do not show an echo.
@@ -95,17 +96,23 @@ func (t *tally) repetition(noLatency bool) *Storm {
 	return s
 }
 
+// name returns the type of a message, with its key if it is a request to a store.
+func (c *content) name() string {
+	if c.storeKey == "" {
+		return c.typ
+	}
+	return c.typ + " of key " + keyName(c.storeKey)
+}
+
 // describe returns a clause about the copies of a message and their replies.
 func (t *tally) describe(c *content) string {
-	what := c.typ
-	if c.storeKey != "" {
-		what += " of key " + keyName(c.storeKey)
-	}
-	text := fmt.Sprintf("%s sent the same %s to %s at least %s times %s", c.src, what, c.dest, report.Grouped(c.count), c.span)
+	text := fmt.Sprintf("%s sent the same %s to %s at least %s times %s", c.src, c.name(), c.dest, report.Grouped(c.count), c.span)
 	switch {
 	case c.mixed || c.replies < copiesMin:
 	case c.replies == c.count && !t.forgotten:
 		text += ", and each was " + c.reply
+	case c.count-c.replies <= c.count/100 && !t.forgotten: // The last copies are still in flight.
+		text += ", and nearly all were " + c.reply
 	case wire.IsService(c.dest) || c.rejected > 0: // A node that has only fallen behind with its replies is no finding.
 		text += fmt.Sprintf(", and at least %s of them were %s", report.Grouped(c.replies), c.reply)
 	}
@@ -148,10 +155,15 @@ func (f *flow) describe() string {
 	return fmt.Sprintf("%s sent at least %s of type %s to %s %s", f.src, report.Plural(f.count, "message", "messages"), f.typ, f.dest, f.span)
 }
 
+// summary is like describe, but has no counts or times.
+func (f *flow) summary() string {
+	return fmt.Sprintf("%s kept sending messages of type %s to %s", f.src, f.typ, f.dest)
+}
+
 // volume describes a storm in which no single message stands out.
 func (t *tally) volume() *Storm {
 	top := t.busiest(false)
-	s := &Storm{Node: top.node(), PerOperation: true, Text: fmt.Sprintf(
+	s := &Storm{Node: top.node(), Summary: top.summary(), PerOperation: true, Text: fmt.Sprintf(
 		"the nodes and services sent each other at least %s messages %s, while the clients began about %s. %s",
 		report.Grouped(t.sent), span{t.since, t.now}, report.Plural(t.operations, "operation", "operations"), top.describe())}
 	if r := t.mostRejected(top.src, top.count); r != nil {

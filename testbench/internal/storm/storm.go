@@ -85,6 +85,7 @@ type Config struct {
 // Storm describes why a run must stop.
 type Storm struct {
 	Text    string // a clause that describes what was observed
+	Summary string // a clause without counts and times; empty if no activity stands out
 	Node    string // the node that exchanged the most messages; empty if there were hardly any messages
 	Example string // the repeated message, if there is one
 	// Instant is set if many messages like Example were sent without virtual time passing between them.
@@ -277,7 +278,7 @@ func (d *Detector) Spun(now time.Duration, node string) *Storm {
 	if !exhausted && (d.used[spins] < d.config.Factor*spinsAfterExit || d.config.Exited == nil || !d.config.Exited()) {
 		return nil
 	}
-	return &Storm{Node: node, Spins: true, Text: fmt.Sprintf(
+	return &Storm{Node: node, Spins: true, Summary: "a goroutine of " + node + " kept running without waiting", Text: fmt.Sprintf(
 		"a goroutine of %s kept running without waiting. The simulator interrupted such loops of the nodes at least %s times %s",
 		node, report.Grouped(int(d.used[spins])), span{d.began, now})}
 }
@@ -305,7 +306,7 @@ func (d *Detector) willExhaust() bool {
 func (d *Detector) exhausted(what string, measure int) *Storm {
 	s := &Storm{Text: fmt.Sprintf("%s %s", what, span{d.began, d.now})}
 	if top := d.tally.busiest(measure == extraBytes); top != nil {
-		s.Node = top.node()
+		s.Node, s.Summary = top.node(), top.summary()
 		s.Text += ". " + top.describe()
 		if measure == extraBytes {
 			s.Text += fmt.Sprintf(", one of them with a body of %s bytes", report.Grouped(top.largest))
