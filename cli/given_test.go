@@ -18,6 +18,7 @@ func TestZeroIsNoCountWhereAFlagGivesIt(t *testing.T) {
 	for _, c := range []struct{ flag, value, want string }{
 		{"node-count", "0", "--node-count 0: expected an integer from 1 to 100000"},
 		{"key-count", "0", "--key-count 0: expected an integer of at least 1"},
+		{"max-work", "0", "--max-work 0: expected a positive integer, such as 10; the limit cannot be turned off"},
 		{"bin", "", `--bin "": expected the path of a program that runs a node`},
 	} {
 		o := testbench.Defaults(eddy.Workloads)
@@ -52,6 +53,19 @@ func TestFlagsThatDoNothingAreWarnedOf(t *testing.T) {
 		if got := strings.Join(cmdline.Unused(eddy.Workloads, flags, &o), " "); got != c.want {
 			t.Errorf("%s --%s %q: %q", c.workload, c.flag, c.value, got)
 		}
+	}
+}
+
+func TestSimulatorFlagsAreWarnedOfForProcesses(t *testing.T) {
+	o := testbench.Defaults(eddy.Workloads)
+	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
+	cmdline.Declare(flags, &o)
+	if err := flags.Parse([]string{"--rate", "7", "--max-work", "10"}); err != nil {
+		t.Fatal(err)
+	}
+	want := []string{"--max-work has no effect on real processes; it works only in eddy sim."}
+	if got := ignoredByProcesses(flags); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

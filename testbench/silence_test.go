@@ -30,7 +30,7 @@ func TestNodeThatStopsAnsweringInvalidatesTheRun(t *testing.T) {
 		t.Fatalf("verdict %v, problems %+v", out.Results.Valid, out.Results.Problems)
 	}
 	p := out.Results.Problems[0]
-	if p.Node != "n1" || p.Kind != cluster.KindSilence || !strings.HasPrefix(p.Text, "stopped replying at 0.") || !strings.Contains(p.Text, "although no fault was active at the end") {
+	if p.Node != "n1" || p.Kind != cluster.KindSilence || !strings.HasPrefix(p.Text, "stopped replying at 0.") || !strings.Contains(p.Text, "although no fault was active at the end; the first was of type ") {
 		t.Errorf("problem %+v", p)
 	}
 	if !slices.Equal(out.Run.Hang.Nodes, []string{"n1"}) {

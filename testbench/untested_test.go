@@ -40,7 +40,8 @@ func TestMembershipChangesAreOfferedToEveryNode(t *testing.T) {
 func TestKillsThatBlockEveryClientAreReportedUnlessTheyResetConnections(t *testing.T) {
 	o := withActions(t, idOptions(), "1s kill n0; 1.5s restart n0")
 	o.NodeCount, o.Concurrency, o.TimeLimit = 1, "2", 5*time.Second
-	if out := simulate(t, o, idsUnless(neverFails)).judge(t, o); len(starting(out.Untested, "For 3.9")) != 1 {
+	// The clients wait for five seconds, but only four seconds of the time limit remain after the kill.
+	if out := simulate(t, o, idsUnless(neverFails)).judge(t, o); len(starting(out.Untested, "For 3.8")) != 1 {
 		t.Errorf("with a power cut: %q", out.Untested)
 	}
 	o.KillProcess = true

@@ -107,6 +107,9 @@ func TestEndlessRetryIsStoppedAndNamed(t *testing.T) {
 	out := runScripted("echo", partitioned, retrying(1<<30))
 	expectStopped(t, &out, checker.Unknown,
 		`^the run was stopped at .*: n0 sent the same cas of key "sum" to lin-kv at least 50,000 times between .* rejected with error 20.*no write or cas of key "sum"`)
+	if want := `n0 kept sending the same cas of key "sum" to lin-kv`; out.Run.Storm.Summary != want {
+		t.Errorf("the summary is %q, want %q", out.Run.Storm.Summary, want)
+	}
 	if again := runScripted("echo", partitioned, retrying(1<<30)); again.Run.Storm.Text != out.Run.Storm.Text {
 		t.Errorf("a second run gave %s", again.Run.Storm.Text)
 	}

@@ -92,6 +92,14 @@ func TestRejectionsOfRepliesAreALowerBound(t *testing.T) {
 	expectText(t, s, "rejected at least ")
 }
 
+func TestRequestsInFlightAreNotCountedAsRejected(t *testing.T) {
+	s := stormOf(t, func(_ *Detector, i int) []string {
+		return []string{fmt.Sprintf(`n0 lin-kv {"type":"cas","key":"k","from":0,"to":1,"msg_id":%d}`, i+1),
+			fmt.Sprintf(`lin-kv n0 {"type":"error","code":22,"in_reply_to":%d}`, i+1)}
+	})
+	expectText(t, s, "and nearly all were rejected with error 22")
+}
+
 func TestCASThatGuessesIsStoppedBeforeTheBound(t *testing.T) {
 	rounds := 0
 	s := stormOf(t, func(_ *Detector, i int) []string {
