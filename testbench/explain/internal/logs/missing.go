@@ -27,6 +27,8 @@ type storage struct {
 	// readsBefore is the number of reads that preceded stored. Timestamps
 	// cannot establish this, because they may be equal.
 	readsBefore int
+	// consulted is set if any node has read the key of stored since that write, or has had a cas of it rejected.
+	consulted bool
 	// otherValues is set if any successful write may have stored more than a
 	// single number per log.
 	otherValues bool
@@ -34,6 +36,7 @@ type storage struct {
 
 func (t *traffic) storageOf(send, p *request) (s storage) {
 	t.replay(send.sent, max(send.replied, p.replied), func(a *stores.Access) {
+		s.consulted = s.consulted || s.stored != nil && (a.Type == "read" || a.Failed) && place(a) == place(s.stored)
 		if a.Type == "read" {
 			if p.made(a) && roleOf(a.Key, send) != unrelated {
 				s.reads = append(s.reads, a)
@@ -209,7 +212,7 @@ func (t *traffic) missingFromStore(s *storage, send *request, p *poll) []claim.C
 	stored := fmt.Sprintf(" %s stored it in %s at %s", w.Node, place(w), report.Seconds(w.At))
 	read := readOfPoll(s.reads, w, send, p)
 	switch {
-	case s.removed != nil && (read == nil || read.At >= s.removed.At):
+	case s.removed != nil && s.consulted && (read == nil || read.At >= s.removed.At): // An unread overwrite is harmless.
 		c := t.overwrite(s.removed, send)
 		c.Text = stored + "." + c.Text
 		return []claim.Claim{c}

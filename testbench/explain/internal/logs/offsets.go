@@ -45,8 +45,8 @@ func (t *traffic) wrongOffset(first, second *request) *finding {
 	if len(accesses) > 0 {
 		used := t.keysWritten(first, accesses)
 		f.causes = slices.Concat(f.causes, t.changedBetween(first, second, used), staleRead(second, accesses, used),
-			rejected(second, accesses), rejected(first, accesses), rejectedOffset(first, second, accesses),
-			unconditionalWrite(first, second, accesses), t.removedFromLog(first, second), t.notWritten(first, second, accesses),
+			rejected(second, accesses), rejected(first, accesses), t.unusedStep(first, second, accesses),
+			t.rejectedOffset(first, second, accesses), unconditionalWrite(first, second, accesses), t.removedFromLog(first, second), t.notWritten(first, second, accesses),
 			t.neverWritten(first, second, accesses), appendedAfter(first, second, accesses))
 	}
 	// If a store has a counter, the messages between the nodes say nothing about the offsets.
@@ -275,9 +275,9 @@ func unconditionalWrite(first, second *request, accesses []*stores.Access) []cla
 
 // rejectedOffset proposes that a node assigned an offset although its cas on
 // the counter had been rejected.
-func rejectedOffset(first, second *request, accesses []*stores.Access) []claim.Claim {
+func (t *traffic) rejectedOffset(first, second *request, accesses []*stores.Access) []claim.Claim {
 	for _, a := range slices.Backward(accesses) {
-		if !a.Failed || a.Type != "cas" || !counts(a.Key, a.Value, second) || !first.made(a) && !second.made(a) {
+		if !a.Failed || a.Type != "cas" || !t.yields(a, second) || !first.made(a) && !second.made(a) {
 			continue
 		}
 		successes, most := make(map[string]int), 0 // number of successful writes of each value
@@ -292,6 +292,29 @@ func rejectedOffset(first, second *request, accesses []*stores.Access) []claim.C
 				" %s rejected a cas of %s to %s at %s, and both sends were still acknowledged with offset %d.",
 				a.Store, a.Node, clip(a.Value), report.Seconds(a.At), second.offset)}}
 		}
+	}
+	return nil
+}
+
+// unusedStep proposes that a send did not get the offset that its own cas of a counter had reserved. Only one write yields
+// the offset of the two sends, and another one during them yields an offset that no send got.
+func (t *traffic) unusedStep(first, second *request, accesses []*stores.Access) []claim.Claim {
+	steps := slices.DeleteFunc(slices.Clone(accesses), func(a *stores.Access) bool { return !a.Wrote || a.Type != "cas" })
+	yields := func(a *stores.Access) bool { return t.yields(a, second) }
+	i := slices.IndexFunc(steps, yields)
+	if i < 0 || slices.ContainsFunc(steps[i+1:], yields) || first.offset != second.offset || t.Run.Sampled > 0 {
+		return nil
+	}
+	for _, a := range steps {
+		value, err := strconv.ParseInt(part(a.Key, a.Value, second), 10, 64)
+		if err != nil || place(a) != place(steps[i]) || !first.made(a) && !second.made(a) ||
+			slices.ContainsFunc(t.counterLeads(second), func(lead int64) bool { return t.log(second.key).byOffset[value-lead] != nil }) ||
+			slices.ContainsFunc(t.handling(a.Node, a.At), func(r *request) bool { return r.typ == "send" && r.key == second.key && !r.ok }) {
+			continue
+		}
+		return []claim.Claim{{Mechanism: claim.WrongReply, Events: eventOf(a), Text: fmt.Sprintf(
+			" Also in that time, %s, but no send to key %s was acknowledged with the offset that this cas yields.",
+			describeAccesses([]*stores.Access{a}), second.key)}}
 	}
 	return nil
 }

@@ -53,6 +53,11 @@ func (r *request) isOffset(storeKey, value string, lead int64) bool {
 	return (role == ofKey || role == ofAllKeys) && part(storeKey, value, r) == strconv.FormatInt(r.offset+lead, 10)
 }
 
+// yields reports whether the value of an access is the step of a counter that gives a send its offset.
+func (t *traffic) yields(a *stores.Access, send *request) bool {
+	return slices.ContainsFunc(t.counterLeads(send), func(lead int64) bool { return send.isOffset(a.Key, a.Value, lead) })
+}
+
 // fits reports whether an access has the data of a request: the entry of a send, the step of a counter that yields
 // its offset, or the offset of a commit.
 func (t *traffic) fits(a *stores.Access, r *request) bool {

@@ -120,12 +120,11 @@ func (t *traffic) check(p *poll) func() *finding {
 	for i, e := range p.entries {
 		send := l.byMessage[e.message]
 		switch {
+		case send != nil && send.failed && t.found(analysis.AbortedRead):
+			return func() *finding { return t.abortedEntry(p, e, send) }
 		case i > 0 && e.offset <= p.entries[i-1].offset && t.found(analysis.InternalNonmonotonicPoll, analysis.InconsistentOffsets):
 			return evident(", and returned offset %d after offset %d. The offsets in a reply must increase.", e.offset,
 				p.entries[i-1].offset)
-		case send != nil && send.failed && t.found(analysis.AbortedRead):
-			return evident(", and returned message %s, although %s had answered its send with a definite error at %s.",
-				e.message, send.node, report.Seconds(send.replied))
 		case contradicts(l, p, e) && t.found(analysis.InconsistentOffsets, analysis.Duplicate, analysis.Unsent, analysis.FutureRead):
 			return func() *finding { return t.wrongEntry(p, e) }
 		case send != nil && send.polled && send.polledAt != e.offset && t.found(analysis.Duplicate):
@@ -240,6 +239,65 @@ func (t *traffic) neverPolled() *finding {
 	return &finding{text: text, reply: p.request, causes: t.whyMissing(send, p), evident: allEmpty}
 }
 
+// abortedEntry describes an entry of a poll whose send has failed.
+func (t *traffic) abortedEntry(p *poll, e entry, send *request) *finding {
+	text := fmt.Sprintf("%s, and returned message %s at offset %d, although %s answered its send with a definite error at %s.",
+		p.asked(), e.message, e.offset, send.node, report.Seconds(send.replied))
+	placed := *send
+	placed.offset = e.offset
+	if w := t.storageOf(&placed, p.request).stored; w != nil && send.open(w.At) {
+		text += fmt.Sprintf(" While that send was open, %s had stored the message in %s at %s.", w.Node, place(w), report.Seconds(w.At))
+	}
+	return &finding{text: text, reply: p.request, evident: true}
+}
+
+// constantEntriesMin is the number of polled entries that must have the same message before it is called constant.
+const constantEntriesMin = 20
+
+// constantMessage returns a sentence if every entry that any poll returned has the given message. Otherwise it returns "".
+func (t *traffic) constantMessage(message string) string {
+	if t.Run.Sampled > 0 || t.probed != claim.Forever {
+		return ""
+	}
+	entries, constant := 0, true
+	err := t.each(func(m *trace.Message) bool {
+		if r := t.polls[m.ID]; r != nil && m.Kind == trace.MessageSent {
+			for _, p := range pollsOf(r, m.Body) {
+				entries += len(p.entries)
+				constant = constant && !slices.ContainsFunc(p.entries, func(e entry) bool { return e.message != message })
+			}
+		}
+		return constant
+	})
+	if t.err = cmp.Or(t.err, err); !constant || entries < constantEntriesMin {
+		return ""
+	}
+	return fmt.Sprintf(" All %s entries that the polls of the run returned had that same message.", report.Grouped(entries))
+}
+
+// sharedOffset proposes that a send was acknowledged with the offset of a concurrent send to another key, as happens if
+// all keys share a counter that is read too late. polledAt is the offset at which a poll returned the message.
+func (t *traffic) sharedOffset(send *request, polledAt int64) []claim.Claim {
+	if send == nil || !send.ok || t.agreed == 0 || !t.alone(send) || t.Run.Sampled > 0 {
+		return nil
+	}
+	var other *request
+	for _, r := range t.requests {
+		switch {
+		case r.typ != "send" || !r.ok || r == send:
+		case r.offset == polledAt:
+			return nil
+		case other == nil && r.offset == send.offset && r.node == send.node && r.stay.overlaps(send.stay):
+			other = r
+		}
+	}
+	if other == nil {
+		return nil
+	}
+	return []claim.Claim{{Mechanism: claim.WrongReply, Text: fmt.Sprintf(" A send that was open at the same time got the same offset: %s."+
+		" No send to any key was acknowledged with offset %d.", other.acknowledged(), polledAt)}}
+}
+
 // wrongEntry describes an entry of a poll that contradicts the sends.
 func (t *traffic) wrongEntry(p *poll, e entry) *finding {
 	l := t.log(p.key)
@@ -253,7 +311,7 @@ func (t *traffic) wrongEntry(p *poll, e entry) *finding {
 	}
 	switch {
 	case send == nil || send.sent > p.replied:
-		f.text += ", although no client had sent that message to this key."
+		f.text += ", although no client had sent that message to this key." + t.constantMessage(e.message)
 	case send.ok:
 		f.text += fmt.Sprintf(", although %s acknowledged it with offset %d at %s.", send.node, send.offset,
 			report.Seconds(send.replied))
@@ -275,7 +333,7 @@ func (t *traffic) wrongEntry(p *poll, e entry) *finding {
 		})
 	}
 	f.causes = slices.Concat(f.causes, t.foreignEntry(p, e), t.forwardedTwice(send, p), t.foreignMessage(p, e),
-		t.raced(holder, send, p))
+		t.raced(holder, send, p), t.sharedOffset(send, e.offset))
 	return f
 }
 

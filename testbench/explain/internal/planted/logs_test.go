@@ -18,15 +18,16 @@ import (
 // counter in lin-kv, and stores each entry under its own key.
 type logNode struct {
 	// offsets is "memory", "write" (without a cas), "no retry" (of a rejected
-	// cas), "commits" (commits overwrite the counter), or "unset" (the counter
-	// is never written).
+	// cas), "commits" (commits overwrite the counter), "cached" (the reply has
+	// the node's latest offset), or "unset" (the counter is never written).
 	offsets string
 	// entries is "memory", "joined" (store keys have no separator), "last"
-	// (only one entry per log is kept), "late", "after reply", or "offset first"
-	// (like "joined", with the offset before the log's key).
+	// (only one entry per log is kept), "late", "after reply", "offset first"
+	// (like "joined", with the offset before the log's key), "zero" (the message
+	// is lost), or "refused" (some sends fail after the entry is stored).
 	entries string
 	// polls is "reversed", "gaps" (continue after a missing entry), "from 0",
-	// or "shifted" (offsets are one too high).
+	// "shifted" (offsets are one too high), or "elsewhere" (reads other keys).
 	polls string
 }
 
@@ -64,6 +65,9 @@ func (c logNode) program(n *node) func(*message) {
 			n.call("lin-kv", cas, func(reply *message) {
 				if reply.Type == "error" && c.offsets != "no retry" {
 					allocate(key, done)
+				} else if c.offsets == "cached" {
+					next[key] = max(next[key], offset)
+					n.after(100*time.Millisecond, func() { done(next[key]) })
 				} else {
 					done(offset)
 				}
@@ -75,6 +79,8 @@ func (c logNode) program(n *node) func(*message) {
 		case "memory":
 			memory[name(key, offset)] = encode(msg)
 			done()
+		case "zero":
+			n.write(name(key, offset), 0, nil, done)
 		case "last":
 			n.write(name(key, offset), [][2]int{{offset, msg}}, nil, done)
 		case "after reply":
@@ -105,6 +111,8 @@ func (c logNode) program(n *node) func(*message) {
 			done(found)
 		case c.entries == "memory":
 			take(memory[name(key, offset)])
+		case c.polls == "elsewhere":
+			n.read("other/"+key, func(reply *message) { take(reply.Value) })
 		default:
 			n.read(name(key, offset), func(reply *message) { take(reply.Value) })
 		}
@@ -136,7 +144,15 @@ func (c logNode) program(n *node) func(*message) {
 		switch m.Type {
 		case "send":
 			key := decode[string](m.Key)
-			allocate(key, func(offset int) { put(key, offset, m.Msg, func() { n.reply(m, object{"offset": offset}) }) })
+			allocate(key, func(offset int) {
+				put(key, offset, m.Msg, func() {
+					if c.entries == "refused" && offset == 1 {
+						n.fail(m, 22)
+					} else {
+						n.reply(m, object{"offset": offset})
+					}
+				})
+			})
 		case "poll":
 			poll(m)
 		case "commit_offsets":
@@ -162,6 +178,9 @@ var logCauses = map[string]string{
 	"not stored":       `wrote only single numbers|No node wrote to a store|No node changed a store|No node wrote that key`,
 	"stored late":      `stored it in .* only at`,
 	"left out":         `left the entry out|did not read that key`,
+	"constant":         `had that same message`,
+	"aborted":          `definite error at .* had stored the message`,
+	"unused step":      `the offset that this cas yields`,
 	"unsorted":         `must increase`,
 	"too early":        `returned the earlier offset`,
 	"other offset":     `although n\d acknowledged it with offset \d+ at [\d.]+ s\.( n\d acknowledged [^;]*\d s\.)?$`,
@@ -187,6 +206,10 @@ func TestClassicKafkaMistakesAreNamed(t *testing.T) {
 		{logNode{entries: "late", polls: "gaps"}, 2, "", "stored late"},
 		{logNode{entries: "after reply", polls: "gaps"}, 2, "", "stored late"},
 		{logNode{offsets: "unset"}, 2, "", "not stored"},
+		{logNode{entries: "last", polls: "elsewhere"}, 2, "", "left out"},
+		{logNode{entries: "zero"}, 2, "", "constant"},
+		{logNode{entries: "refused"}, 2, "", "aborted"},
+		{logNode{offsets: "cached"}, 1, "", "unused step"},
 		{logNode{polls: "reversed"}, 1, "", "unsorted"},
 		{logNode{polls: "from 0"}, 1, "", "too early"},
 		{logNode{polls: "shifted"}, 1, "", "other offset"},
@@ -255,6 +278,28 @@ func lateLength(n *node, logs map[string][][2]int) func(string, *message) {
 	return func(key string, m *message) {
 		logs[key] = append(logs[key], [2]int{len(logs[key]), m.Msg})
 		n.after(80*time.Millisecond, func() { n.reply(m, object{"offset": len(logs[key]) - 1}) })
+	}
+}
+
+// sharedCounter takes the offsets of all keys from one counter. From the tenth send on, it reads the counter again before
+// it replies. Sends to a key that already has an open send fail.
+func sharedCounter(n *node, logs map[string][][2]int) func(string, *message) {
+	next, open := 0, map[string]bool{}
+	return func(key string, m *message) {
+		if open[key] {
+			n.fail(m, 11)
+			return
+		}
+		next++
+		if logs[key] = append(logs[key], [2]int{next, m.Msg}); next < 10 {
+			n.reply(m, object{"offset": next})
+			return
+		}
+		open[key] = true
+		n.after(80*time.Millisecond, func() {
+			open[key] = false
+			n.reply(m, object{"offset": next})
+		})
 	}
 }
 
@@ -332,6 +377,7 @@ func TestSendsAreFollowedThroughTheNodes(t *testing.T) {
 		"reply not awaited":  {memoryLog(hastyFollower), 2, `n1 passed message \d+ to n0 at .* before any reply to that`, "n0 passed"},
 		"other message":      {memoryLog(sharedBuffer), 1, `open on n0 at the same time`, "given to two"},
 		"swapped pairs":      {memoryLog(swappedPairs), 1, `read as \[message, offset\]`, "same time"},
+		"shared counter":     {memoryLog(sharedCounter), 1, `A send that was open at the same time got the same offset`, "given to two"},
 		"shift, not a race":  {memoryLog(slowShift), 1, `although n0 acknowledged it with offset`, "same time"},
 	} {
 		t.Run(name, func(t *testing.T) {
